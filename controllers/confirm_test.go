@@ -15,26 +15,26 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
-// lagging is a reader that is behind: what it returns is changed first.
-type lagging struct {
+// staleClient simulates a stale cache by modifying every object that it reads.
+type staleClient struct {
 	client.Client
-	behind func(any)
+	makeStale func(any)
 }
 
-func (c lagging) Get(ctx context.Context, key client.ObjectKey, o client.Object, opts ...client.GetOption) error {
+func (c staleClient) Get(ctx context.Context, key client.ObjectKey, o client.Object, opts ...client.GetOption) error {
 	err := c.Client.Get(ctx, key, o, opts...)
-	c.behind(o)
+	c.makeStale(o)
 	return err
 }
 
-func (c lagging) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
+func (c staleClient) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	err := c.Client.List(ctx, list, opts...)
-	c.behind(list)
+	c.makeStale(list)
 	return err
 }
 
-// What changes the membership or destroys something is decided again on the
-// API server's own word: a cache that is behind makes nobody leave.
+// TestStaleCacheDecidesNothing verifies that a stale cache never causes the removal of a member, because deletions and
+// membership changes are confirmed against the API server.
 func TestStaleCacheDecidesNothing(t *testing.T) {
 	t.Parallel()
 	oldSpec := func(o any) {
@@ -42,79 +42,80 @@ func TestStaleCacheDecidesNothing(t *testing.T) {
 			c.Spec.Replicas = 1
 		}
 	}
-	oldClaim := func(o any) { // one that was being deleted, and another is there since
-		if claims, ok := o.(*corev1.PersistentVolumeClaimList); ok {
-			claims.Items[2].DeletionTimestamp = new(metav1.Now())
+	oldPVC := func(o any) { // a terminating PVC that has since been replaced
+		if pvcs, ok := o.(*corev1.PersistentVolumeClaimList); ok {
+			pvcs.Items[2].DeletionTimestamp = new(metav1.Now())
 		}
 	}
-	for name, behind := range map[string]func(any){"spec": oldSpec, "claims": oldClaim} {
+	for name, makeStale := range map[string]func(any){"spec": oldSpec, "PVCs": oldPVC} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			f := newFormed(t, 3, nil)
-			f.Client = lagging{f.Client, behind}
+			f := newClusterFixture(t, 3, nil)
+			f.Client = staleClient{f.Client, makeStale}
 			f.Observer.Cached = f.Client
-			cached := fresh(t, f.c)
-			behind(cached)
-			seen, err := f.EtcdClusterReconciler.look(t.Context(), f.Observer, cached)
-			if err != nil || action.Describe(seen.decision.Action).AllowCached {
-				t.Fatalf("on the past is decided %+v, %v: the test shows nothing", seen.decision, err)
+			cached := getCluster(t, f.cluster)
+			makeStale(cached)
+			planned, err := f.EtcdClusterReconciler.observeAndPlan(t.Context(), f.Observer, cached)
+			if err != nil || action.Describe(planned.decision.Action).AllowCached {
+				t.Fatalf("invalid test setup: the decision on stale data is %+v, %v", planned.decision, err)
 			}
 			before := f.writes.Load()
-			result, err := f.Reconcile(t.Context(), requestFor(f.c))
-			if err != nil || result.RequeueAfter != conflictPause {
+			result, err := f.Reconcile(t.Context(), requestFor(f.cluster))
+			if err != nil || result.RequeueAfter != conflictRetryDelay {
 				t.Errorf("got %+v, %v", result, err)
 			}
 			if n := f.writes.Load() - before; n != 0 || len(f.etcd.Calls()) != 0 {
-				t.Errorf("%d writes, and of etcd was asked %v", n, f.etcd.Calls())
+				t.Errorf("got %d writes and the etcd calls %v, want none", n, f.etcd.Calls())
 			}
 		})
 	}
 }
 
-// The same decision on live state is done, once.
-func TestLiveDecisionIsDone(t *testing.T) {
+// TestConfirmedActionIsPerformed verifies that an action is performed once if the live state leads to the same decision.
+func TestConfirmedActionIsPerformed(t *testing.T) {
 	t.Parallel()
-	f := newFormed(t, 3, nil)
+	f := newClusterFixture(t, 3, nil)
 	f.scale(1)
-	f.reconcile(t, f.c)
-	if label := f.pod(2).Labels[v1alpha1.LabelServing]; label != "false" {
-		t.Fatalf("demo-2 bears %q", label)
+	f.reconcile(t, f.cluster)
+	if label := f.getPod(2).Labels[v1alpha1.LabelServing]; label != "false" {
+		t.Fatalf("demo-2 has the serving label %q", label)
 	}
-	if label := f.pod(1).Labels[v1alpha1.LabelServing]; label != "true" {
-		t.Fatalf("demo-1 bears %q", label)
+	if label := f.getPod(1).Labels[v1alpha1.LabelServing]; label != "true" {
+		t.Fatalf("demo-1 has the serving label %q", label)
 	}
 }
 
-// A cluster that is deleted between the two looks is left alone.
-func TestGoneBetweenLooks(t *testing.T) {
+// TestClusterDeletedBeforeConfirmation verifies that nothing is written if the cluster is deleted between the two
+// observations.
+func TestClusterDeletedBeforeConfirmation(t *testing.T) {
 	t.Parallel()
-	f := newFormed(t, 3, nil)
+	f := newClusterFixture(t, 3, nil)
 	f.scale(1)
-	f.Observer.Live = vanished{apiServer}
-	f.wantWrites(t, 0, "a cluster that is gone", func() { f.reconcile(t, f.c) })
+	f.Observer.Live = clusterNotFoundReader{apiServer}
+	f.wantWrites(t, 0, "a deleted cluster", func() { f.reconcile(t, f.cluster) })
 }
 
-// vanished has no EtcdClusters.
-type vanished struct{ client.Reader }
+// clusterNotFoundReader returns NotFound for every EtcdCluster.
+type clusterNotFoundReader struct{ client.Reader }
 
-func (v vanished) Get(ctx context.Context, key client.ObjectKey, o client.Object, opts ...client.GetOption) error {
+func (r clusterNotFoundReader) Get(ctx context.Context, key client.ObjectKey, o client.Object, opts ...client.GetOption) error {
 	if _, ok := o.(*v1alpha1.EtcdCluster); ok {
 		key.Name = "no-such-cluster"
 	}
-	return v.Reader.Get(ctx, key, o, opts...)
+	return r.Reader.Get(ctx, key, o, opts...)
 }
 
-// An observation that fails the second time fails the reconcile.
+// TestLiveReadFails verifies that the reconcile fails if the confirming observation fails.
 func TestLiveReadFails(t *testing.T) {
 	t.Parallel()
-	f := newFormed(t, 3, nil)
+	f := newClusterFixture(t, 3, nil)
 	f.scale(1)
-	f.Observer.Live = deny{apiServer}
-	_, err := f.Reconcile(t.Context(), requestFor(f.c))
+	f.Observer.Live = failingReader{apiServer}
+	_, err := f.Reconcile(t.Context(), requestFor(f.cluster))
 	if err == nil || errors.Is(err, context.Canceled) {
 		t.Errorf("got %v", err)
 	}
-	if label := f.pod(2).Labels[v1alpha1.LabelServing]; label != "true" {
-		t.Errorf("demo-2 bears %q", label)
+	if label := f.getPod(2).Labels[v1alpha1.LabelServing]; label != "true" {
+		t.Errorf("demo-2 has the serving label %q", label)
 	}
 }

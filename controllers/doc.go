@@ -1,6 +1,9 @@
-// Package controllers reconciles Quorate's kinds, one file per kind: get,
-// observe, plan, act, patch status. A reconcile never sleeps: it is called
-// again when Kubernetes changes, and after a while while etcd is to be asked.
+// Package controllers contains the reconcilers for EtcdCluster, EtcdBackup, EtcdBackupSchedule and EtcdRestore, one
+// file for each kind. Start with etcdcluster.go.
 //
-// It may import everything below internal but agent.
+// A reconcile gets the object, observes, plans, performs at most one action, and updates the status. The packages
+// below internal/operator implement these steps. A reconcile never sleeps. It is triggered by watch events, and
+// requeued at intervals to poll etcd.
+//
+// This package may use the protocol and the client of the member agent, but must not import the agent itself.
 package controllers

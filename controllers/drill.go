@@ -15,70 +15,70 @@ import (
 	"github.com/quorate/quorate/internal/operator/status"
 )
 
-// sameDrill reports whether two looks decide the very same step.
-func sameDrill(a, b drill.Decision) bool {
+// isSameDrillStep reports whether two decisions describe the same step.
+func isSameDrillStep(a, b drill.Decision) bool {
 	return a.Action == b.Action && a.Name == b.Name && a.Backup == b.Backup && a.Outcome.Result == b.Outcome.Result
 }
 
-// actDrill takes the step of a drill, if there is one, and tells it once.
-func (r *EtcdBackupScheduleReconciler) actDrill(ctx context.Context, seen *scheduleLook) error {
-	d := seen.drill
+// performDrillAction performs the planned drill action, if any, and reports it in the log and as an Event.
+func (r *EtcdBackupScheduleReconciler) performDrillAction(ctx context.Context, planned *schedulePlan) error {
+	d := planned.drillDecision
 	if d.Action == drill.None {
-		return r.Actor.TieDrill(ctx, seen.schedule, seen.drills.Cluster)
+		return r.Actor.TieDrill(ctx, planned.schedule, planned.observedDrill.Cluster)
 	}
-	situation := &act.DrillSituation{Schedule: seen.schedule, Like: seen.sight.Cluster, Drilled: seen.drills.Cluster}
-	err := r.Actor.Drill(ctx, situation, d)
-	if why := whyRefused(err); why != "" && d.Action == drill.Begin {
-		seen.drills.Observation.Refused, seen.drill = why, drill.Decision{}
+	scope := &act.DrillSituation{Schedule: planned.schedule, Like: planned.observed.Cluster, Drilled: planned.observedDrill.Cluster}
+	err := r.Actor.Drill(ctx, scope, d)
+	if rejection := rejectionMessage(err); rejection != "" && d.Action == drill.Begin {
+		planned.observedDrill.Observation.Refused, planned.drillDecision = rejection, drill.Decision{}
 		return nil
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", d.Action, err)
 	}
-	seen.drills.Cluster = situation.Drilled
+	planned.observedDrill.Cluster = scope.Drilled
 	log.FromContext(ctx).Info(d.Why, "action", d.Action, "cluster", d.Name, "backup", d.Backup, "reason", d.Reason)
 	if d.Action == drill.Record {
-		return nil // the condition tells it
+		return nil // The change of the DrillSucceeded condition emits the Event.
 	}
-	about := &v1alpha1.EtcdCluster{}
-	about.Namespace, about.Name = seen.schedule.Namespace, d.Name
-	r.event(seen.schedule, about, false, string(drill.ReasonDrilling), string(d.Action), d.Why)
+	related := &v1alpha1.EtcdCluster{}
+	related.Namespace, related.Name = planned.schedule.Namespace, d.Name
+	r.recordEvent(planned.schedule, related, false, string(drill.ReasonDrilling), string(d.Action), d.Why)
 	return nil
 }
 
-// drillView is what is shown of drills once a step was taken.
-func (r *EtcdBackupScheduleReconciler) drillView(seen *scheduleLook, made drill.Decision, now time.Time) status.DrillView {
-	begun := now
-	if c := seen.drills.Cluster; made.Action == drill.Begin && c != nil {
-		begun = c.CreationTimestamp.Time
+// buildDrillView returns the input for the drill status, including the effect of the step that was just performed.
+func (r *EtcdBackupScheduleReconciler) buildDrillView(planned *schedulePlan, performed drill.Decision, now time.Time) status.DrillView {
+	startTime := now
+	if c := planned.observedDrill.Cluster; performed.Action == drill.Begin && c != nil {
+		startTime = c.CreationTimestamp.Time
 	}
-	seen.drills.Observation = seen.drills.Observation.With(made, begun)
+	planned.observedDrill.Observation = planned.observedDrill.Observation.With(performed, startTime)
 	return status.DrillView{
-		Observation: seen.drills.Observation, Terms: seen.drills.Terms,
-		Decision: drill.Next(seen.drills.Observation, now), Made: made,
+		Observation: planned.observedDrill.Observation, Terms: planned.observedDrill.Terms,
+		Decision: drill.Next(planned.observedDrill.Observation, now), Made: performed,
 	}
 }
 
-// untilDrill says when to look next: at once where a step remains to be taken.
-func untilDrill(v status.DrillView) time.Duration {
+// drillRequeueAfter returns the delay until the drill needs another reconcile. The delay is short if a step is pending.
+func drillRequeueAfter(v status.DrillView) time.Duration {
 	if v.Decision.Action != drill.None {
-		return notYetPause
+		return transientRetryDelay
 	}
 	return min(v.Decision.After, time.Hour)
 }
 
-// sooner is the shorter of two pauses; zero is none.
-func sooner(a, b time.Duration) time.Duration {
+// minNonZero returns the shorter of two requeue delays. It ignores zero, which means no requeue.
+func minNonZero(a, b time.Duration) time.Duration {
 	if a == 0 || b != 0 && b < a {
 		return b
 	}
 	return a
 }
 
-// drillChange passes what decides how far a drill is.
-func drillChange() predicate.Predicate {
-	return changed(func(was, is *v1alpha1.EtcdCluster) bool {
-		return was.DeletionTimestamp.IsZero() != is.DeletionTimestamp.IsZero() ||
-			was.Status.ClusterID != is.Status.ClusterID || !equality.Semantic.DeepEqual(was.Status.Conditions, is.Status.Conditions)
+// drillProgressChanged accepts the EtcdCluster updates that affect the progress of a drill.
+func drillProgressChanged() predicate.Predicate {
+	return updatePredicate(func(old, updated *v1alpha1.EtcdCluster) bool {
+		return old.DeletionTimestamp.IsZero() != updated.DeletionTimestamp.IsZero() ||
+			old.Status.ClusterID != updated.Status.ClusterID || !equality.Semantic.DeepEqual(old.Status.Conditions, updated.Status.Conditions)
 	})
 }

@@ -24,275 +24,280 @@ import (
 	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
-// drillTimeout is long: the test's clock is ahead of the API server's.
+// drillTimeout is long because the test's clock runs ahead of the API server's clock.
 const drillTimeout = 240 * time.Hour
 
-// drills is a schedule with a drill each hour and one verified backup, which is not tried
-// yet. What becomes of the throw-away cluster the test tells.
-type drills struct {
-	*schedules
-	backup string
+// drillFixture is a schedule with an hourly drill and one verified backup that has not been drilled yet. The test sets
+// the status of the temporary drill cluster.
+type drillFixture struct {
+	*scheduleFixture
+	backupName string
 }
 
-var promised = etcdclient.HashKV{Revision: 57, CompactRevision: 10, Hash: 0xf0f0f0f0}
+var expectedHash = etcdclient.HashKV{Revision: 57, CompactRevision: 10, Hash: 0xf0f0f0f0}
 
-func newDrills(t *testing.T) *drills {
+func newDrillFixture(t *testing.T) *drillFixture {
 	t.Helper()
-	s := &drills{schedules: newSchedules(t, nil)}
-	s.backup = s.run(true)
-	b := s.backupNow(s.backup)
+	s := &drillFixture{scheduleFixture: newScheduleFixture(t, nil)}
+	s.backupName = s.runBackup(true)
+	b := s.getBackup(s.backupName)
 	b.Status.SHA256 = restoredSHA256
-	b.Status.HashKV = &v1alpha1.BackupHashKV{Revision: promised.Revision, CompactRevision: promised.CompactRevision, Hash: int64(promised.Hash)}
+	b.Status.HashKV = &v1alpha1.BackupHashKV{Revision: expectedHash.Revision, CompactRevision: expectedHash.CompactRevision, Hash: int64(expectedHash.Hash)}
 	updateStatus(t, b)
-	s.look()
-	s.change(func(s *v1alpha1.EtcdBackupSchedule) {
-		s.Spec.Schedule = "0 0 29 2 *" // no other backup comes between
+	s.settleSchedule()
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) {
+		s.Spec.Schedule = "0 0 29 2 *" // No other backup runs during the test.
 		s.Spec.Drill = &v1alpha1.BackupDrill{Interval: &metav1.Duration{Duration: time.Hour}, Timeout: &metav1.Duration{Duration: drillTimeout}}
 	})
 	return s
 }
 
-// clusters are the EtcdClusters beside the one that is backed up.
-func (s *drills) clusters() (found []v1alpha1.EtcdCluster) {
+// listDrillClusters returns all EtcdClusters in the namespace except the source cluster.
+func (s *drillFixture) listDrillClusters() []v1alpha1.EtcdCluster {
 	s.t.Helper()
 	list := &v1alpha1.EtcdClusterList{}
-	listInto(s.t, list, client.InNamespace(s.c.Namespace))
-	return slices.DeleteFunc(list.Items, func(c v1alpha1.EtcdCluster) bool { return c.Name == s.c.Name })
+	listInto(s.t, list, client.InNamespace(s.cluster.Namespace))
+	return slices.DeleteFunc(list.Items, func(c v1alpha1.EtcdCluster) bool { return c.Name == s.cluster.Name })
 }
 
-// begins wants that a drill begins, and returns its cluster.
-func (s *drills) begins() *v1alpha1.EtcdCluster {
+// wantDrillStarted reconciles the schedule, checks that one drill has started, and returns the drill cluster.
+func (s *drillFixture) wantDrillStarted() *v1alpha1.EtcdCluster {
 	s.t.Helper()
-	s.look()
-	found := s.clusters()
-	if len(found) != 1 {
-		s.t.Fatalf("there are %d throw-away clusters", len(found))
+	s.settleSchedule()
+	clusters := s.listDrillClusters()
+	if len(clusters) != 1 {
+		s.t.Fatalf("there are %d drill clusters", len(clusters))
 	}
-	return &found[0]
+	return &clusters[0]
 }
 
-// serves has a throw-away cluster serve as its controller would show it.
-func (s *drills) serves(c *v1alpha1.EtcdCluster) {
+// makeClusterReady gives a drill cluster the Secret, the pod and the status of a ready cluster.
+func (s *drillFixture) makeClusterReady(c *v1alpha1.EtcdCluster) {
 	s.t.Helper()
-	secret, own := &corev1.Secret{}, &corev1.Secret{}
-	get(s.t, keyIn(s.c, pki.OperatorTLS.SecretName(s.c.Name)), secret)
-	own.Namespace, own.Name, own.Data = s.c.Namespace, pki.OperatorTLS.SecretName(c.Name), secret.Data
+	sourceSecret, drillSecret := &corev1.Secret{}, &corev1.Secret{}
+	get(s.t, keyIn(s.cluster, pki.OperatorTLS.SecretName(s.cluster.Name)), sourceSecret)
+	drillSecret.Namespace, drillSecret.Name, drillSecret.Data = s.cluster.Namespace, pki.OperatorTLS.SecretName(c.Name), sourceSecret.Data
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "member", Image: "member"}}}}
-	pod.Namespace, pod.Name, pod.Labels = s.c.Namespace, string(builders.PodName(c.Name, 0)), builders.Selector(c.Name)
-	create(s.t, own)
+	pod.Namespace, pod.Name, pod.Labels = s.cluster.Namespace, string(builders.PodName(c.Name, 0)), builders.Selector(c.Name)
+	create(s.t, drillSecret)
 	create(s.t, pod)
 	pod.Status.PodIP, pod.Status.PodIPs = "127.0.0.9", []corev1.PodIP{{IP: "127.0.0.9"}}
 	updateStatus(s.t, pod)
-	s.shows(c, v1alpha1.ConditionReady, "Steady", "It serves.", func(st *v1alpha1.EtcdClusterStatus) {
+	s.setClusterCondition(c, v1alpha1.ConditionReady, "Steady", "It serves.", func(st *v1alpha1.EtcdClusterStatus) {
 		st.ClusterID = "d1"
 		st.Bootstrap = &v1alpha1.BootstrapRecord{Token: "t", Restore: &v1alpha1.BootstrapRestore{SHA256: restoredSHA256}}
 	})
 }
 
-// shows has a cluster bear a condition that is True, 42 seconds after it began.
-func (s *drills) shows(c *v1alpha1.EtcdCluster, kind, reason, message string, change func(*v1alpha1.EtcdClusterStatus)) {
+// setClusterCondition sets a condition to True, with a transition time of 42 seconds after the cluster's creation.
+func (s *drillFixture) setClusterCondition(c *v1alpha1.EtcdCluster, conditionType, reason, message string, change func(*v1alpha1.EtcdClusterStatus)) {
 	s.t.Helper()
 	get(s.t, client.ObjectKeyFromObject(c), c)
 	if change != nil {
 		change(&c.Status)
 	}
 	meta.SetStatusCondition(&c.Status.Conditions, metav1.Condition{
-		Type: kind, Status: metav1.ConditionTrue, Reason: reason, Message: message, ObservedGeneration: c.Generation,
+		Type: conditionType, Status: metav1.ConditionTrue, Reason: reason, Message: message, ObservedGeneration: c.Generation,
 		LastTransitionTime: metav1.NewTime(c.CreationTimestamp.Add(42 * time.Second)),
 	})
 	updateStatus(s.t, c)
 }
 
-// ended wants that no throw-away cluster is left, and what the drill showed.
-func (s *drills) ended(result v1alpha1.DrillResult, status metav1.ConditionStatus, reason, words string) *v1alpha1.BackupDrillEnd {
+// wantDrillFinished checks the result of the drill, and that no drill cluster remains.
+func (s *drillFixture) wantDrillFinished(result v1alpha1.DrillResult, status metav1.ConditionStatus, reason, substring string) *v1alpha1.BackupDrillEnd {
 	s.t.Helper()
-	read := s.says(v1alpha1.ConditionDrillSucceeded, status, reason, words)
-	if left := s.clusters(); len(left) > 0 {
-		s.t.Errorf("%d throw-away clusters are left", len(left))
+	current := s.wantScheduleCondition(v1alpha1.ConditionDrillSucceeded, status, reason, substring)
+	if remaining := s.listDrillClusters(); len(remaining) > 0 {
+		s.t.Errorf("%d drill clusters are left", len(remaining))
 	}
-	if read.Status.LastDrill == nil || read.Status.LastDrill.Result != result || read.Status.Drill != nil {
-		s.t.Fatalf("the status is %+v, %+v", read.Status.LastDrill, read.Status.Drill)
+	if current.Status.LastDrill == nil || current.Status.LastDrill.Result != result || current.Status.Drill != nil {
+		s.t.Fatalf("the status is %+v, %+v", current.Status.LastDrill, current.Status.Drill)
 	}
-	s.quiet()
-	return read.Status.LastDrill
+	s.wantSteadyState()
+	return current.Status.LastDrill
 }
 
-// The newest backup is restored into a cluster of its own, which is like the one that is
-// backed up; its keys are compared, and it is gone. The next one comes in its time.
+// TestDrillCycle verifies that a drill restores the newest backup into a cluster modeled on the source, compares the
+// key hash, and deletes the cluster. The next drill starts after the interval.
 func TestDrillCycle(t *testing.T) {
 	t.Parallel()
-	s := newDrills(t)
-	c := s.begins()
-	read := s.says(v1alpha1.ConditionDrillSucceeded, metav1.ConditionUnknown, "Drilling", s.backup)
-	if run := read.Status.Drill; run == nil || run.Name != c.Name || run.Backup != s.backup || !run.StartedAt.Equal(&c.CreationTimestamp) {
-		t.Errorf("the drill is told as %+v", run)
+	s := newDrillFixture(t)
+	c := s.wantDrillStarted()
+	current := s.wantScheduleCondition(v1alpha1.ConditionDrillSucceeded, metav1.ConditionUnknown, "Drilling", s.backupName)
+	if run := current.Status.Drill; run == nil || run.Name != c.Name || run.Backup != s.backupName || !run.StartedAt.Equal(&c.CreationTimestamp) {
+		t.Errorf("status.drill is %+v", run)
 	}
-	if c.Spec.Bootstrap.Restore.BackupName != s.backup || c.Spec.Storage.WhenDeleted != v1alpha1.RetentionDelete || c.Spec.Replicas != 1 ||
-		c.Spec.Version != s.c.Spec.Version || !metav1.IsControlledBy(c, s.s) || c.Annotations[v1alpha1.AnnotationOperator] != s.Observer.Self {
-		t.Errorf("its cluster is %+v", c)
+	if c.Spec.Bootstrap.Restore.BackupName != s.backupName || c.Spec.Storage.WhenDeleted != v1alpha1.RetentionDelete || c.Spec.Replicas != 1 ||
+		c.Spec.Version != s.cluster.Spec.Version || !metav1.IsControlledBy(c, s.schedule) || c.Annotations[v1alpha1.AnnotationOperator] != s.Observer.Self {
+		t.Errorf("the drill cluster is %+v", c)
 	}
-	s.quiet()
-	s.etcd.Hash(promised)
-	s.serves(c)
-	end := s.ended(v1alpha1.DrillEqual, metav1.ConditionTrue, "DrillEqual", "up to revision 57")
-	if end.Duration != "42s" || end.Backup != s.backup || end.Name != c.Name {
-		t.Errorf("it ended as %+v", end)
+	s.wantSteadyState()
+	s.etcd.Hash(expectedHash)
+	s.makeClusterReady(c)
+	lastDrill := s.wantDrillFinished(v1alpha1.DrillEqual, metav1.ConditionTrue, "DrillEqual", "up to revision 57")
+	if lastDrill.Duration != "42s" || lastDrill.Backup != s.backupName || lastDrill.Name != c.Name {
+		t.Errorf("status.lastDrill is %+v", lastDrill)
 	}
-	for name, want := range map[string]float64{"last_drill_success": 1, "last_drill_seconds": 42, "last_drill_timestamp_seconds": float64(end.CompletedAt.Unix())} {
+	for name, want := range map[string]float64{
+		"last_drill_success": 1, "last_drill_seconds": 42, "last_drill_timestamp_seconds": float64(lastDrill.CompletedAt.Unix()),
+	} {
 		if got := s.drillGauge(name); got != want {
 			t.Errorf("%s is %v, want %v", name, got, want)
 		}
 	}
-	s.healthy(metav1.ConditionTrue, string(reason.BackupRecent), s.backup)
+	s.wantBackupHealth(metav1.ConditionTrue, string(reason.BackupRecent), s.backupName)
 
-	// An hour later, with other data.
+	// The next drill, an hour later, restores different data.
 	s.now = s.now.Add(time.Hour)
-	next := s.begins()
+	next := s.wantDrillStarted()
 	if next.Name == c.Name {
 		t.Errorf("the second drill has the name of the first, %s", c.Name)
 	}
-	other := promised
-	other.Hash++
-	s.etcd.Hash(other)
-	s.serves(next)
-	s.ended(v1alpha1.DrillDifferent, metav1.ConditionFalse, "DrillDifferent", "with other data")
+	wrongHash := expectedHash
+	wrongHash.Hash++
+	s.etcd.Hash(wrongHash)
+	s.makeClusterReady(next)
+	s.wantDrillFinished(v1alpha1.DrillDifferent, metav1.ConditionFalse, "DrillDifferent", "with other data")
 	if got := s.drillGauge("last_drill_success"); got != 0 {
 		t.Errorf("last_drill_success is %v", got)
 	}
-	s.healthy(metav1.ConditionFalse, string(reason.DrillFailed), `The last drill of EtcdBackupSchedule "often" failed`)
-	remove(t, s.read())
-	if _, err := s.pass(); err != nil || s.drillGauge("last_drill_success") != -1 {
-		t.Errorf("the metrics of a schedule that is gone stay: %v", err)
+	s.wantBackupHealth(metav1.ConditionFalse, string(reason.DrillFailed), `The last drill of EtcdBackupSchedule "often" failed`)
+	remove(t, s.getSchedule())
+	if _, err := s.reconcileSchedule(); err != nil || s.drillGauge("last_drill_success") != -1 {
+		t.Errorf("the metrics of the deleted schedule still exist: %v", err)
 	}
 }
 
-func (s *drills) drillGauge(name string) float64 {
-	return gaugeOf(s.t, s.s, "quorate_schedule_"+name)
+func (s *drillFixture) drillGauge(name string) float64 {
+	return readGauge(s.t, s.schedule, "quorate_schedule_"+name)
 }
 
-// A drill that gives no cluster says why: damaged data at once, whatever else in time.
+// TestDrillFails verifies that a failed drill reports its cause: at once for a damaged backup, and otherwise after the
+// timeout.
 func TestDrillFails(t *testing.T) {
 	t.Parallel()
-	s := newDrills(t)
-	c := s.begins()
-	job := builders.SendJob(c, c, builders.RestoreFrom{Store: s.s.Spec.Template.Store, Name: "a"}, nil, builders.BackupImages{Backup: "backup:test"})
+	s := newDrillFixture(t)
+	c := s.wantDrillStarted()
+	job := builders.SendJob(c, c, builders.RestoreFrom{Store: s.schedule.Spec.Template.Store, Name: "a"}, nil, builders.BackupImages{Backup: "backup:test"})
 	create(t, job)
-	claim := &corev1.PersistentVolumeClaim{Spec: corev1.PersistentVolumeClaimSpec{
+	pvc := &corev1.PersistentVolumeClaim{Spec: corev1.PersistentVolumeClaimSpec{
 		AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 		Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: *c.Spec.Storage.Size}},
 	}}
-	claim.Namespace, claim.Name, claim.Labels = c.Namespace, builders.ClaimName(1, builders.PodName(c.Name, 0)), builders.Selector(c.Name)
-	create(t, claim)
-	s.look()
-	s.quiet()
-	endJob(t, client.ObjectKeyFromObject(job), false, backupformat.Result{Reason: backupformat.Damaged, Message: "the snapshot is damaged"})
-	s.ended(v1alpha1.DrillFailed, metav1.ConditionFalse, "DrillFailed", "the snapshot is damaged")
-	get(t, client.ObjectKeyFromObject(claim), claim)
-	if !metav1.IsControlledBy(claim, c) {
-		t.Error("the claim of a cluster that was never formed stays")
+	pvc.Namespace, pvc.Name, pvc.Labels = c.Namespace, builders.ClaimName(1, builders.PodName(c.Name, 0)), builders.Selector(c.Name)
+	create(t, pvc)
+	s.settleSchedule()
+	s.wantSteadyState()
+	finishJob(t, client.ObjectKeyFromObject(job), false, backupformat.Result{Reason: backupformat.Damaged, Message: "the snapshot is damaged"})
+	s.wantDrillFinished(v1alpha1.DrillFailed, metav1.ConditionFalse, "DrillFailed", "the snapshot is damaged")
+	get(t, client.ObjectKeyFromObject(pvc), pvc)
+	if !metav1.IsControlledBy(pvc, c) {
+		t.Error("the drill cluster never bootstrapped and does not own its PVC, which would leak")
 	}
 
 	s.now = s.now.Add(time.Hour)
-	c = s.begins()
-	s.shows(c, v1alpha1.ConditionStalled, "PodsUnschedulable", "No node takes it.", nil)
-	s.quiet()
-	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Suspend = true }) // or another begins at once
-	s.look()
+	c = s.wantDrillStarted()
+	s.setClusterCondition(c, v1alpha1.ConditionStalled, "PodsUnschedulable", "No node takes it.", nil)
+	s.wantSteadyState()
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Suspend = true }) // Otherwise the next drill starts at once.
+	s.settleSchedule()
 	s.now = c.CreationTimestamp.Add(drillTimeout)
-	s.ended(v1alpha1.DrillTimedOut, metav1.ConditionFalse, "DrillTimedOut", "No node takes it.")
+	s.wantDrillFinished(v1alpha1.DrillTimedOut, metav1.ConditionFalse, "DrillTimedOut", "No node takes it.")
 }
 
-// Whatever write is not sent, or its reply lost: the drill comes to the same end, once.
+// TestDrillInterrupted verifies that a drill runs once and has the same result if any one write fails or loses its
+// response.
 func TestDrillInterrupted(t *testing.T) {
 	t.Parallel()
-	s := newDrills(t)
-	s.look()
-	s.etcd.Hash(promised)
+	s := newDrillFixture(t)
+	s.settleSchedule()
+	s.etcd.Hash(expectedHash)
 	for n := range 8 {
 		if n > 0 {
 			s.now = s.now.Add(time.Hour)
 		}
-		s.harm(n/2+1, n%2 == 1) // the cluster, the status, what it showed, the deletion
-		s.insist()
-		found := s.clusters()
-		if len(found) != 1 {
-			t.Fatalf("round %d: there are %d throw-away clusters", n, len(found))
+		s.failNthWrite(n/2+1, n%2 == 1) // The writes are: cluster, status, result, deletion.
+		s.reconcileWithRetries()
+		clusters := s.listDrillClusters()
+		if len(clusters) != 1 {
+			t.Fatalf("round %d: there are %d drill clusters", n, len(clusters))
 		}
-		s.serves(&found[0])
-		s.insist()
-		s.before, s.after = nil, nil
-		if end := s.ended(v1alpha1.DrillEqual, metav1.ConditionTrue, "DrillEqual", ""); end.Name != found[0].Name {
-			t.Errorf("round %d: %s was made, and %s has ended", n, found[0].Name, end.Name)
+		s.makeClusterReady(&clusters[0])
+		s.reconcileWithRetries()
+		s.beforeWrite, s.afterWrite = nil, nil
+		if lastDrill := s.wantDrillFinished(v1alpha1.DrillEqual, metav1.ConditionTrue, "DrillEqual", ""); lastDrill.Name != clusters[0].Name {
+			t.Errorf("round %d: drill %s started, but drill %s finished", n, clusters[0].Name, lastDrill.Name)
 		}
 	}
-	if s.harmed != 8 {
-		t.Errorf("%d writes were harmed", s.harmed)
+	if s.injectedFaults != 8 {
+		t.Errorf("%d faults were injected", s.injectedFaults)
 	}
 }
 
-// A cluster that no drill of this schedule made is never deleted, whatever its name and
-// labels say.
-func TestDrillLeavesOthersAlone(t *testing.T) {
+// TestDrillKeepsUnownedClusters verifies that a schedule never deletes a cluster that it does not own, regardless of
+// name and labels.
+func TestDrillKeepsUnownedClusters(t *testing.T) {
 	t.Parallel()
-	s := newDrills(t)
-	c := s.begins()
-	// Somebody keeps it, and another takes the label.
+	s := newDrillFixture(t)
+	c := s.wantDrillStarted()
+	// A user removes the owner reference to keep the cluster. A second cluster has the drill label, but another owner.
 	get(t, client.ObjectKeyFromObject(c), c)
 	c.OwnerReferences = nil
 	update(t, c)
-	other := builders.DrillCluster(s.read(), s.c, "other", s.backup, "system/a")
+	other := builders.DrillCluster(s.getSchedule(), s.cluster, "other", s.backupName, "system/a")
 	other.OwnerReferences[0].UID = "another"
 	create(t, other)
-	for _, o := range []*v1alpha1.EtcdCluster{c, other, fresh(t, s.c)} {
-		situation := &act.DrillSituation{Schedule: s.read(), Drilled: o}
-		if err := s.Actor.Drill(t.Context(), situation, drill.Decision{Action: drill.Remove, Name: o.Name}); err == nil {
+	for _, o := range []*v1alpha1.EtcdCluster{c, other, getCluster(t, s.cluster)} {
+		scope := &act.DrillSituation{Schedule: s.getSchedule(), Drilled: o}
+		if err := s.Actor.Drill(t.Context(), scope, drill.Decision{Action: drill.Remove, Name: o.Name}); err == nil {
 			t.Fatalf("EtcdCluster %s was deleted", o.Name)
 		}
 	}
-	read := s.says(v1alpha1.ConditionDrillSucceeded, metav1.ConditionFalse, "DrillFailed", "lost its label or owner")
-	if n := len(s.clusters()); n != 2 || read.Status.Drill != nil {
-		t.Errorf("there are %d clusters, and the status has %+v", n, read.Status.Drill)
+	current := s.wantScheduleCondition(v1alpha1.ConditionDrillSucceeded, metav1.ConditionFalse, "DrillFailed", "lost its label or owner")
+	if n := len(s.listDrillClusters()); n != 2 || current.Status.Drill != nil {
+		t.Errorf("there are %d clusters, and the status has %+v", n, current.Status.Drill)
 	}
-	// Nor is one that has the name of the next.
+	// The next drill starts. Disabling drills deletes only the cluster of that drill.
 	s.now = s.now.Add(time.Hour)
-	s.look()
-	taken := s.clusters()
-	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Drill = nil })
-	s.look()
-	if read := s.look(); meta.FindStatusCondition(read.Status.Conditions, v1alpha1.ConditionDrillSucceeded) != nil || read.Status.Drill != nil || read.Status.DrillTerms != nil {
-		t.Errorf("drills are not asked for, and the status is %+v", read.Status)
+	s.settleSchedule()
+	clustersBefore := s.listDrillClusters()
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Drill = nil })
+	s.settleSchedule()
+	if current := s.settleSchedule(); meta.FindStatusCondition(current.Status.Conditions, v1alpha1.ConditionDrillSucceeded) != nil ||
+		current.Status.Drill != nil || current.Status.DrillTerms != nil {
+		t.Errorf("drills are disabled, but the status is %+v", current.Status)
 	}
-	if left := s.clusters(); len(taken) != 3 || len(left) != 2 {
-		t.Errorf("of %d clusters %d are left", len(taken), len(left))
+	if remaining := s.listDrillClusters(); len(clustersBefore) != 3 || len(remaining) != 2 {
+		t.Errorf("of %d clusters %d are left", len(clustersBefore), len(remaining))
 	}
-	fresh(t, c) // both are still there
-	fresh(t, other)
-	s.quiet()
+	getCluster(t, c) // Both clusters still exist.
+	getCluster(t, other)
+	s.wantSteadyState()
 }
 
-// A cluster that has changed since it was observed is not deleted, and one that is there
-// already is not made twice.
-func TestDrillActs(t *testing.T) {
+// TestDrillActionPreconditions verifies that a drill cluster is not created twice, and is not deleted if it changed
+// after the observation.
+func TestDrillActionPreconditions(t *testing.T) {
 	t.Parallel()
-	s := newDrills(t)
-	c := s.begins()
-	situation := &act.DrillSituation{Schedule: s.read(), Like: s.c, Drilled: c.DeepCopy()}
-	begins := drill.Decision{Action: drill.Begin, Name: c.Name, Backup: s.backup}
-	if err := s.Actor.Drill(t.Context(), situation, begins); !errors.Is(err, act.ErrNotYet) {
-		t.Errorf("one that is there: %v", err)
+	s := newDrillFixture(t)
+	c := s.wantDrillStarted()
+	scope := &act.DrillSituation{Schedule: s.getSchedule(), Like: s.cluster, Drilled: c.DeepCopy()}
+	startDecision := drill.Decision{Action: drill.Begin, Name: c.Name, Backup: s.backupName}
+	if err := s.Actor.Drill(t.Context(), scope, startDecision); !errors.Is(err, act.ErrNotYet) {
+		t.Errorf("creating an existing cluster: %v", err)
 	}
-	removes := drill.Decision{Action: drill.Remove, Name: c.Name}
-	s.shows(c, v1alpha1.ConditionStalled, "Any", "It changes.", nil)
-	if err := s.Actor.Drill(t.Context(), situation, removes); !apierrors.IsConflict(err) {
-		t.Errorf("one that has changed: %v", err)
+	removeDecision := drill.Decision{Action: drill.Remove, Name: c.Name}
+	s.setClusterCondition(c, v1alpha1.ConditionStalled, "Any", "It changes.", nil)
+	if err := s.Actor.Drill(t.Context(), scope, removeDecision); !apierrors.IsConflict(err) {
+		t.Errorf("deleting a modified cluster: %v", err)
 	}
-	situation.Drilled = c
+	scope.Drilled = c
 	for range 2 {
-		if err := s.Actor.Drill(t.Context(), situation, removes); err != nil {
+		if err := s.Actor.Drill(t.Context(), scope, removeDecision); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if left := s.clusters(); len(left) > 0 {
-		t.Errorf("%d are left", len(left))
+	if remaining := s.listDrillClusters(); len(remaining) > 0 {
+		t.Errorf("%d drill clusters remain", len(remaining))
 	}
 }

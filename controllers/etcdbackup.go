@@ -28,42 +28,43 @@ import (
 // EtcdBackupReconciler reconciles EtcdBackups.
 type EtcdBackupReconciler struct{ Operator }
 
-// Reconcile looks at one backup and takes at most one step.
+// Reconcile observes one EtcdBackup, performs at most one action, and updates the status.
 func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	b := &v1alpha1.EtcdBackup{}
-	if err := r.Client.Get(ctx, req.NamespacedName, b); err != nil {
+	backup := &v1alpha1.EtcdBackup{}
+	if err := r.Client.Get(ctx, req.NamespacedName, backup); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
-	sight, err := r.Observer.Backup(ctx, b)
+	observed, err := r.Observer.Backup(ctx, backup)
 	if err != nil {
 		return ctrl.Result{}, fmt.Errorf("observe: %w", err)
 	}
-	if !r.ours(sight.Cluster, b.Status.Operator) {
+	if !r.isResponsible(observed.Cluster, backup.Status.Operator) {
 		return ctrl.Result{}, nil
 	}
-	decision := backupplan.Next(sight.Observation)
-	failure := r.act(ctx, b, sight, decision)
+	decision := backupplan.Next(observed.Observation)
+	actionErr := r.performAction(ctx, backup, observed, decision)
 	switch {
-	case apierrors.IsConflict(failure), errors.Is(failure, act.ErrNotYet):
-		return ctrl.Result{RequeueAfter: notYetPause}, nil
-	case apierrors.HasStatusCause(failure, corev1.NamespaceTerminatingCause):
-		return ctrl.Result{}, nil // nothing can be made any more, and the data stays
-	case decision.Action == backupplan.Start && (apierrors.IsInvalid(failure) || apierrors.IsForbidden(failure)):
-		decision = backupplan.Refused(quote(failure), apierrors.IsInvalid(failure))
-	case decision.Action == backupplan.Erase && refused(failure):
-		decision = sight.Observation.EraseRefused(quote(failure))
-	case failure != nil:
-		return ctrl.Result{}, fmt.Errorf("%s: %w", decision.Action, failure)
+	case apierrors.IsConflict(actionErr), errors.Is(actionErr, act.ErrNotYet):
+		return ctrl.Result{RequeueAfter: transientRetryDelay}, nil
+	case apierrors.HasStatusCause(actionErr, corev1.NamespaceTerminatingCause):
+		return ctrl.Result{}, nil // No Job can be created in a terminating namespace. The data stays in the store.
+	case decision.Action == backupplan.Start && (apierrors.IsInvalid(actionErr) || apierrors.IsForbidden(actionErr)):
+		decision = backupplan.Refused(sanitizeError(actionErr), apierrors.IsInvalid(actionErr))
+	case decision.Action == backupplan.Erase && isRejection(actionErr):
+		decision = observed.Observation.EraseRefused(sanitizeError(actionErr))
+	case actionErr != nil:
+		return ctrl.Result{}, fmt.Errorf("%s: %w", decision.Action, actionErr)
 	case decision.Action == backupplan.Remove:
-		return ctrl.Result{}, nil // the object tells of itself, if it is still there
+		return ctrl.Result{}, nil // If the object still exists, a watch event triggers the next reconcile.
 	}
-	if err := r.publish(ctx, b, sight, decision); err != nil {
+	if err := r.updateStatus(ctx, backup, observed, decision); err != nil {
 		return ctrl.Result{}, err
 	}
-	return ctrl.Result{RequeueAfter: r.again(decision)}, nil
+	return ctrl.Result{RequeueAfter: r.requeueAfter(decision)}, nil
 }
 
-func (r *EtcdBackupReconciler) act(ctx context.Context, b *v1alpha1.EtcdBackup, s *observe.BackupSight, d backupplan.Decision) error {
+// performAction performs the planned action, if any, and reports it in the log and as an Event.
+func (r *EtcdBackupReconciler) performAction(ctx context.Context, b *v1alpha1.EtcdBackup, s *observe.BackupSight, d backupplan.Decision) error {
 	if d.Action == backupplan.None {
 		return nil
 	}
@@ -76,58 +77,59 @@ func (r *EtcdBackupReconciler) act(ctx context.Context, b *v1alpha1.EtcdBackup, 
 		return err
 	}
 	log.FromContext(ctx).Info(d.Message, "action", d.Action, "reason", d.Reason)
-	r.event(b, nil, d.Warn, string(d.Reason), string(d.Action), d.Message)
+	r.recordEvent(b, nil, d.Warn, string(d.Reason), string(d.Action), d.Message)
 	return nil
 }
 
-// publish applies the status where it differs, and tells how a backup has ended.
-func (r *EtcdBackupReconciler) publish(ctx context.Context, b *v1alpha1.EtcdBackup, s *observe.BackupSight, d backupplan.Decision) error {
-	var began metav1.Time
+// updateStatus applies the status if it has changed, and emits an Event when the backup completes or fails.
+func (r *EtcdBackupReconciler) updateStatus(ctx context.Context, b *v1alpha1.EtcdBackup, s *observe.BackupSight, d backupplan.Decision) error {
+	var startTime metav1.Time
 	if s.Saving != nil {
-		began = s.Saving.CreationTimestamp
+		startTime = s.Saving.CreationTimestamp
 	}
-	want := status.Backup(b, s.Observation, d, r.Observer.Self, began, r.now())
-	if s.Saving != nil && want.JobUID == "" {
-		want.JobUID = string(s.Saving.UID)
+	desired := status.Backup(b, s.Observation, d, r.Observer.Self, startTime, r.now())
+	if s.Saving != nil && desired.JobUID == "" {
+		desired.JobUID = string(s.Saving.UID)
 	}
-	if equality.Semantic.DeepEqual(b.Status, want) {
+	if equality.Semantic.DeepEqual(b.Status, desired) {
 		return nil
 	}
-	if _, err := r.applyStatus(ctx, v1alpha1.KindEtcdBackup, b, want); client.IgnoreNotFound(err) != nil {
+	if _, err := r.applyStatus(ctx, v1alpha1.KindEtcdBackup, b, desired); client.IgnoreNotFound(err) != nil {
 		return err
 	}
 	if d.Outcome != "" && s.Observation.Outcome != d.Outcome {
 		log.FromContext(ctx).Info(d.Message, "reason", d.Reason, "outcome", d.Outcome)
-		r.event(b, nil, d.Outcome == backupplan.OutcomeFailed, string(d.Reason), string(d.Outcome), d.Message)
+		r.recordEvent(b, nil, d.Outcome == backupplan.OutcomeFailed, string(d.Reason), string(d.Outcome), d.Message)
 	}
 	return nil
 }
 
-// again says when to look next: Jobs and clusters are watched, Secrets and what
-// hinders a pod are not.
-func (r *EtcdBackupReconciler) again(d backupplan.Decision) time.Duration {
+// requeueAfter returns the delay until the next reconcile, or zero for none. Jobs and clusters are watched, but
+// Secrets and the causes that keep a pod from starting must be polled.
+func (r *EtcdBackupReconciler) requeueAfter(d backupplan.Decision) time.Duration {
 	switch {
 	case d.Reason == "" || d.Outcome != "":
 		return 0
 	case d.Reason == backupplan.ReasonRunning || d.Reason == backupplan.ReasonPodTrouble:
-		return pollBlocked
+		return blockedPollInterval
 	}
-	return pollSteady
+	return steadyPollInterval
 }
 
-// unfinished reports whether something is still to be done with a backup.
-func unfinished(o client.Object) bool {
+// hasPendingWork reports whether an EtcdBackup has not completed yet, or its data is to be deleted.
+func hasPendingWork(o client.Object) bool {
 	b := o.(*v1alpha1.EtcdBackup)
 	return b.Status.CompletedAt == nil || b.Annotations[v1alpha1.AnnotationDeleteData] != ""
 }
 
-// SetupWithManager registers the reconciler and what it watches.
+// SetupWithManager registers the reconciler and its watches.
 func (r *EtcdBackupReconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.EtcdBackup{}).
 		Owns(&batchv1.Job{}).
-		Watches(&corev1.Pod{}, named(v1alpha1.LabelBackup)).
-		Watches(&v1alpha1.EtcdCluster{}, r.ofCluster(&v1alpha1.EtcdBackupList{}, "backups", unfinished), builder.WithPredicates(quorumChange())).
-		WithOptions(limits()).
-		Complete(fairly(r, r.Room, nil))
+		Watches(&corev1.Pod{}, enqueueByLabel(v1alpha1.LabelBackup)).
+		Watches(&v1alpha1.EtcdCluster{}, r.enqueueDependents(&v1alpha1.EtcdBackupList{}, "backups", hasPendingWork),
+			builder.WithPredicates(clusterAvailabilityChanged())).
+		WithOptions(controllerOptions()).
+		Complete(newFairReconciler(r, r.CacheBudget, nil))
 }

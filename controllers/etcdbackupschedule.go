@@ -29,201 +29,213 @@ import (
 // EtcdBackupScheduleReconciler reconciles EtcdBackupSchedules.
 type EtcdBackupScheduleReconciler struct{ Operator }
 
-// scheduleLook is what was seen of a schedule, and decided upon it.
-type scheduleLook struct {
-	schedule *v1alpha1.EtcdBackupSchedule
-	sight    *observe.ScheduleSight
-	decision series.Decision
-	drills   *observe.DrillSight
-	drill    drill.Decision
+// schedulePlan holds the observations of a schedule and of its drill, and the decision for each.
+type schedulePlan struct {
+	schedule      *v1alpha1.EtcdBackupSchedule
+	observed      *observe.ScheduleSight
+	decision      series.Decision
+	observedDrill *observe.DrillSight
+	drillDecision drill.Decision
 }
 
-// acts reports whether anything is to be done.
-func (l *scheduleLook) acts() bool {
-	return l.decision.Action != series.None || l.drill.Action != drill.None
+// hasAction reports whether either decision has an action.
+func (p *schedulePlan) hasAction() bool {
+	return p.decision.Action != series.None || p.drillDecision.Action != drill.None
 }
 
-// Reconcile looks at one schedule and takes at most one step.
+// Reconcile observes one EtcdBackupSchedule, performs at most one action, and updates the status.
 func (r *EtcdBackupScheduleReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	s := &v1alpha1.EtcdBackupSchedule{}
-	if err := r.Client.Get(ctx, req.NamespacedName, s); err != nil {
+	schedule := &v1alpha1.EtcdBackupSchedule{}
+	if err := r.Client.Get(ctx, req.NamespacedName, schedule); err != nil {
 		if apierrors.IsNotFound(err) {
-			forgetDrillMetrics(req.NamespacedName)
+			deleteDrillMetrics(req.NamespacedName)
 		}
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
-	seen, err := r.look(ctx, r.Observer, s)
+	planned, err := r.observeAndPlan(ctx, r.Observer, schedule)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	if s.DeletionTimestamp != nil || !r.ours(seen.sight.Cluster, s.Status.Operator) {
-		return ctrl.Result{}, nil // its backups stay
+	if schedule.DeletionTimestamp != nil || !r.isResponsible(planned.observed.Cluster, schedule.Status.Operator) {
+		return ctrl.Result{}, nil // Backups outlive their schedule, so no cleanup is needed.
 	}
-	if seen.acts() {
-		if seen, err = r.confirm(ctx, seen); err != nil {
+	if planned.hasAction() {
+		if planned, err = r.confirmPlan(ctx, planned); err != nil {
 			return ctrl.Result{}, err
 		}
-		if seen == nil {
-			return ctrl.Result{RequeueAfter: conflictPause}, nil
+		if planned == nil {
+			return ctrl.Result{RequeueAfter: conflictRetryDelay}, nil
 		}
 	}
-	failure := r.actOrStepBack(ctx, seen)
-	made, drilled := seen.decision, seen.drill
-	if made.Action != series.None {
-		drilled = drill.Decision{} // one change in each pass
-	} else if failure == nil {
-		failure = r.actDrill(ctx, seen)
-		drilled = seen.drill
+	actionErr := r.performOrReplan(ctx, planned)
+	performed, performedDrill := planned.decision, planned.drillDecision
+	if performed.Action != series.None {
+		performedDrill = drill.Decision{} // A reconcile performs at most one action.
+	} else if actionErr == nil {
+		actionErr = r.performDrillAction(ctx, planned)
+		performedDrill = planned.drillDecision
 	}
 	switch {
-	case apierrors.IsConflict(failure), errors.Is(failure, act.ErrNotYet):
-		return ctrl.Result{RequeueAfter: notYetPause}, nil
-	case apierrors.HasStatusCause(failure, corev1.NamespaceTerminatingCause):
-		return ctrl.Result{}, nil // nothing can be made any more
-	case failure != nil:
-		return ctrl.Result{}, failure
+	case apierrors.IsConflict(actionErr), errors.Is(actionErr, act.ErrNotYet):
+		return ctrl.Result{RequeueAfter: transientRetryDelay}, nil
+	case apierrors.HasStatusCause(actionErr, corev1.NamespaceTerminatingCause):
+		return ctrl.Result{}, nil // No object can be created in a terminating namespace.
+	case actionErr != nil:
+		return ctrl.Result{}, actionErr
 	}
-	// What was made belongs to what is shown: so a run costs one write of the status.
+	// Add the effect of the action to the observation, so that a scheduled run needs only one status write.
 	now := r.Observer.Now()
-	seen.sight.With(made, now)
-	shown := series.Next(seen.sight.Observation, now)
-	health := seen.sight.Health(shown.Next, now)
-	drills := r.drillView(seen, drilled, now)
-	if err := r.publish(ctx, seen, made, shown, health, drills); err != nil {
+	planned.observed.With(performed, now)
+	next := series.Next(planned.observed.Observation, now)
+	health := planned.observed.Health(next.Next, now)
+	drillView := r.buildDrillView(planned, performedDrill, now)
+	if err := r.updateStatus(ctx, planned, performed, next, health, drillView); err != nil {
 		return ctrl.Result{}, err
 	}
-	return ctrl.Result{RequeueAfter: sooner(untilNext(shown, health, now), untilDrill(drills))}, nil
+	return ctrl.Result{RequeueAfter: minNonZero(scheduleRequeueAfter(next, health, now), drillRequeueAfter(drillView))}, nil
 }
 
-func (r *EtcdBackupScheduleReconciler) look(ctx context.Context, observer *observe.Observer, s *v1alpha1.EtcdBackupSchedule) (*scheduleLook, error) {
-	sight, err := observer.Schedule(ctx, s)
+// observeAndPlan observes a schedule and its drill, and decides the next step for each.
+func (r *EtcdBackupScheduleReconciler) observeAndPlan(
+	ctx context.Context, observer *observe.Observer, s *v1alpha1.EtcdBackupSchedule,
+) (*schedulePlan, error) {
+	observed, err := observer.Schedule(ctx, s)
 	if err != nil {
 		return nil, fmt.Errorf("observe: %w", err)
 	}
-	drills, err := observer.Drill(ctx, s, sight)
+	observedDrill, err := observer.Drill(ctx, s, observed)
 	if err != nil {
 		return nil, fmt.Errorf("observe drills: %w", err)
 	}
-	if run := drills.Observation.Current; run != nil {
-		sight.Observation.Wanted = append(sight.Observation.Wanted, run.Backup)
+	if run := observedDrill.Observation.Current; run != nil {
+		observed.Observation.Wanted = append(observed.Observation.Wanted, run.Backup)
 	}
 	now := observer.Now()
-	return &scheduleLook{s, sight, series.Next(sight.Observation, now), drills, drill.Next(drills.Observation, now)}, nil
+	return &schedulePlan{s, observed, series.Next(observed.Observation, now), observedDrill, drill.Next(observedDrill.Observation, now)}, nil
 }
 
-// confirm looks again with the API server itself in place of the cache, and returns
-// that look where the very same step is decided, otherwise nil: no backup is deleted,
-// and none made, on the past.
-func (r *EtcdBackupScheduleReconciler) confirm(ctx context.Context, seen *scheduleLook) (*scheduleLook, error) {
-	live := r.Observer.Confirming()
+// confirmPlan observes and plans again, reading from the API server instead of the cache, so that no backup is created
+// or deleted because of stale data. It returns the new plan if that has the same step, and nil otherwise.
+func (r *EtcdBackupScheduleReconciler) confirmPlan(ctx context.Context, cached *schedulePlan) (*schedulePlan, error) {
+	liveObserver := r.Observer.Confirming()
 	s := &v1alpha1.EtcdBackupSchedule{}
-	if err := live.Live.Get(ctx, client.ObjectKeyFromObject(seen.schedule), s); err != nil {
+	if err := liveObserver.Live.Get(ctx, client.ObjectKeyFromObject(cached.schedule), s); err != nil {
 		return nil, client.IgnoreNotFound(err)
 	}
-	now, err := r.look(ctx, live, s)
-	if err != nil || !r.ours(now.sight.Cluster, s.Status.Operator) || s.UID != seen.schedule.UID ||
-		now.decision.Action != seen.decision.Action || now.decision.Backup != seen.decision.Backup || !sameDrill(now.drill, seen.drill) {
+	live, err := r.observeAndPlan(ctx, liveObserver, s)
+	if err != nil || !r.isResponsible(live.observed.Cluster, s.Status.Operator) || s.UID != cached.schedule.UID ||
+		live.decision.Action != cached.decision.Action || live.decision.Backup != cached.decision.Backup ||
+		!isSameDrillStep(live.drillDecision, cached.drillDecision) {
 		return nil, err
 	}
-	return now, nil
+	return live, nil
 }
 
-// actOrStepBack acts. Where Kubernetes refuses a new backup or the check of the store, it decides again without that.
-func (r *EtcdBackupScheduleReconciler) actOrStepBack(ctx context.Context, seen *scheduleLook) error {
-	err := r.act(ctx, seen)
-	switch o, why := &seen.sight.Observation, whyRefused(err); {
-	case why != "" && seen.decision.Action == series.Make:
-		o.Refused = why
-	case why != "" && seen.decision.Action == series.CheckStore:
-		o.Look.Refused = why
+// performOrReplan performs the planned action. If the API server rejects a new EtcdBackup or the Job of a store check,
+// it records the rejection in the observation and plans again.
+func (r *EtcdBackupScheduleReconciler) performOrReplan(ctx context.Context, planned *schedulePlan) error {
+	err := r.performAction(ctx, planned)
+	switch o, rejection := &planned.observed.Observation, rejectionMessage(err); {
+	case rejection != "" && planned.decision.Action == series.Make:
+		o.Refused = rejection
+	case rejection != "" && planned.decision.Action == series.CheckStore:
+		o.Look.Refused = rejection
 	default:
 		return err
 	}
-	seen.decision = series.Next(seen.sight.Observation, r.Observer.Now())
-	return r.actOrStepBack(ctx, seen) // what was refused is not decided again
+	planned.decision = series.Next(planned.observed.Observation, r.Observer.Now())
+	return r.performOrReplan(ctx, planned) // The recursion ends because a rejected action is not planned again.
 }
 
-// whyRefused is the API server's answer where it has refused something; empty for any other end.
-func whyRefused(err error) string {
-	answer, ok := errors.AsType[*apierrors.StatusError](err)
-	if !ok || !refused(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
+// rejectionMessage returns the API server's message if it rejected the write. It returns "" for any other result, and
+// in a terminating namespace.
+func rejectionMessage(err error) string {
+	statusErr, ok := errors.AsType[*apierrors.StatusError](err)
+	if !ok || !isRejection(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
 		return ""
 	}
-	return quote(answer)
+	return sanitizeError(statusErr)
 }
 
-func (r *EtcdBackupScheduleReconciler) act(ctx context.Context, seen *scheduleLook) error {
-	d := seen.decision
+// performAction performs the planned action, if any, and reports it in the log and as an Event.
+func (r *EtcdBackupScheduleReconciler) performAction(ctx context.Context, planned *schedulePlan) error {
+	d := planned.decision
 	if d.Action == series.None {
 		return nil
 	}
-	if err := r.Actor.Schedule(ctx, &act.ScheduleSituation{Schedule: seen.schedule, Backups: seen.sight.Backups, StoreCheck: seen.sight.StoreCheck}, d); err != nil {
+	scope := &act.ScheduleSituation{Schedule: planned.schedule, Backups: planned.observed.Backups, StoreCheck: planned.observed.StoreCheck}
+	if err := r.Actor.Schedule(ctx, scope, d); err != nil {
 		return fmt.Errorf("%s: %w", d.Action, err)
 	}
 	log.FromContext(ctx).Info(d.Why, "action", d.Action, "backup", d.Backup, "reason", d.Because)
-	var about runtime.Object
+	var related runtime.Object
 	if d.Backup != "" {
-		about = &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: seen.schedule.Namespace, Name: d.Backup}}
+		related = &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: planned.schedule.Namespace, Name: d.Backup}}
 	}
 	warn := d.Because == series.ReasonMissingInStore || d.Because == series.ReasonStoreCheckFailed
-	r.event(seen.schedule, about, warn, string(d.Because), string(d.Action), d.Why)
+	r.recordEvent(planned.schedule, related, warn, string(d.Because), string(d.Action), d.Why)
 	return nil
 }
 
-// publish applies the status where it differs.
-func (r *EtcdBackupScheduleReconciler) publish(ctx context.Context, seen *scheduleLook, made, shown series.Decision, health series.Health, drills status.DrillView) error {
-	s := seen.schedule
-	want := status.Schedule(s, status.ScheduleView{
-		Observation: seen.sight.Observation, Health: health, Terms: seen.sight.Terms,
-		Decision: shown, Made: made, Backups: seen.sight.Backups, Operator: r.Observer.Self, Drill: drills,
+// updateStatus updates the drill metrics, and applies the status if it has changed.
+func (r *EtcdBackupScheduleReconciler) updateStatus(
+	ctx context.Context, planned *schedulePlan, performed, next series.Decision, health series.Health, drillView status.DrillView,
+) error {
+	s := planned.schedule
+	desired := status.Schedule(s, status.ScheduleView{
+		Observation: planned.observed.Observation, Health: health, Terms: planned.observed.Terms,
+		Decision: next, Made: performed, Backups: planned.observed.Backups, Operator: r.Observer.Self, Drill: drillView,
 	}, r.now())
-	setDrillMetrics(client.ObjectKeyFromObject(s), want)
-	if equality.Semantic.DeepEqual(s.Status, want) {
+	setDrillMetrics(client.ObjectKeyFromObject(s), desired)
+	if equality.Semantic.DeepEqual(s.Status, desired) {
 		return nil
 	}
-	if _, err := r.applyStatus(ctx, v1alpha1.KindEtcdBackupSchedule, s, want); client.IgnoreNotFound(err) != nil {
+	if _, err := r.applyStatus(ctx, v1alpha1.KindEtcdBackupSchedule, s, desired); client.IgnoreNotFound(err) != nil {
 		return err
 	}
-	r.announce(ctx, s, want, shown.Warn)
+	r.reportConditionChanges(ctx, s, desired, next.Warn)
 	return nil
 }
 
-// announce tells each change of a condition's reason as one Event: but those of
-// runs, which were told as they were made.
-func (r *EtcdBackupScheduleReconciler) announce(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, want v1alpha1.EtcdBackupScheduleStatus, warn bool) {
-	for _, c := range want.Conditions {
+// reportConditionChanges emits one Event for each condition whose status or reason has changed. Events for actions
+// come from performAction.
+func (r *EtcdBackupScheduleReconciler) reportConditionChanges(
+	ctx context.Context, s *v1alpha1.EtcdBackupSchedule, desired v1alpha1.EtcdBackupScheduleStatus, warn bool,
+) {
+	for _, c := range desired.Conditions {
 		if c.Type == v1alpha1.ConditionStoreChecked || c.Type == v1alpha1.ConditionReconciling || c.Type == v1alpha1.ConditionStalled {
-			continue // told as it was recorded, or by the condition that it is made from
+			continue // A store check is reported when it is recorded. Reconciling and Stalled are derived from other conditions.
 		}
-		was := meta.FindStatusCondition(s.Status.Conditions, c.Type)
-		if was != nil && was.Status == c.Status && was.Reason == c.Reason {
+		previous := meta.FindStatusCondition(s.Status.Conditions, c.Type)
+		if previous != nil && previous.Status == c.Status && previous.Reason == c.Reason {
 			continue
 		}
-		bad := c.Type == v1alpha1.ConditionScheduled && warn || c.Type != v1alpha1.ConditionScheduled && c.Status == metav1.ConditionFalse
+		isWarning := c.Type == v1alpha1.ConditionScheduled && warn || c.Type != v1alpha1.ConditionScheduled && c.Status == metav1.ConditionFalse
 		log.FromContext(ctx).Info(c.Message, "condition", c.Type, "status", c.Status, "reason", c.Reason)
-		r.event(s, nil, bad, c.Reason, c.Type, c.Message)
+		r.recordEvent(s, nil, isWarning, c.Reason, c.Type, c.Message)
 	}
 }
 
-// untilNext says when to look next, should nothing happen: what is made and deleted
-// wakes us by itself. Zero: never.
-func untilNext(shown series.Decision, health series.Health, now time.Time) time.Duration {
+// scheduleRequeueAfter returns the delay until the next reconcile, or zero for none. The creation or deletion of a
+// backup needs no requeue, because it triggers a watch event.
+func scheduleRequeueAfter(next series.Decision, health series.Health, now time.Time) time.Duration {
 	if health.Until.IsZero() {
-		return shown.After
+		return next.After
 	}
-	overdue := min(max(health.Until.Sub(now), time.Second), time.Hour)
-	return sooner(shown.After, overdue)
+	untilOverdue := min(max(health.Until.Sub(now), time.Second), time.Hour)
+	return minNonZero(next.After, untilOverdue)
 }
 
-// SetupWithManager registers the reconciler and what it watches.
+// SetupWithManager registers the reconciler and its watches.
 func (r *EtcdBackupScheduleReconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return ctrl.NewControllerManagedBy(mgr).
-		For(&v1alpha1.EtcdBackupSchedule{}, builder.WithPredicates(specChange())).
+		For(&v1alpha1.EtcdBackupSchedule{}, builder.WithPredicates(specChanged())).
 		Owns(&batchv1.Job{}).
-		Watches(&corev1.Pod{}, named(v1alpha1.LabelSchedule)).
-		Watches(&v1alpha1.EtcdBackup{}, named(v1alpha1.LabelSchedule)).
-		Watches(&v1alpha1.EtcdCluster{}, named(v1alpha1.LabelDrill), builder.WithPredicates(drillChange())).
-		Watches(&v1alpha1.EtcdCluster{}, r.ofCluster(&v1alpha1.EtcdBackupScheduleList{}, "schedules", nil), builder.WithPredicates(quorumChange())).
-		WithOptions(limits()).
-		Complete(fairly(r, r.Room, nil))
+		Watches(&corev1.Pod{}, enqueueByLabel(v1alpha1.LabelSchedule)).
+		Watches(&v1alpha1.EtcdBackup{}, enqueueByLabel(v1alpha1.LabelSchedule)).
+		Watches(&v1alpha1.EtcdCluster{}, enqueueByLabel(v1alpha1.LabelDrill), builder.WithPredicates(drillProgressChanged())).
+		Watches(&v1alpha1.EtcdCluster{}, r.enqueueDependents(&v1alpha1.EtcdBackupScheduleList{}, "schedules", nil),
+			builder.WithPredicates(clusterAvailabilityChanged())).
+		WithOptions(controllerOptions()).
+		Complete(newFairReconciler(r, r.CacheBudget, nil))
 }

@@ -16,208 +16,213 @@ import (
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 )
 
-// Backups are made at their times, one at a time, as the template says; between them
-// nothing is written.
+// TestScheduleRuns verifies that backups are created from the template at the scheduled times, one at a time, with no
+// writes in between.
 func TestScheduleRuns(t *testing.T) {
 	t.Parallel()
-	s := newSchedules(t, nil)
-	read := s.says(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "The next backup begins at")
-	wantCondition(t, read.Status.Conditions, v1alpha1.ConditionHealthy, metav1.ConditionUnknown, string(reason.NoBackup), "")
-	s.want()
-	s.quiet()
+	s := newScheduleFixture(t, nil)
+	current := s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "The next backup begins at")
+	wantCondition(t, current.Status.Conditions, v1alpha1.ConditionHealthy, metav1.ConditionUnknown, string(reason.NoBackup), "")
+	s.wantBackups()
+	s.wantSteadyState()
 	s.now = s.now.Truncate(time.Hour).Add(time.Hour - time.Second)
-	s.quiet()
-	if result, _ := s.pass(); result.RequeueAfter != time.Second {
-		t.Errorf("a second before its time it looks again after %s", result.RequeueAfter)
+	s.wantSteadyState()
+	if result, _ := s.reconcileSchedule(); result.RequeueAfter != time.Second {
+		t.Errorf("one second before the scheduled time, RequeueAfter is %s", result.RequeueAfter)
 	}
 
-	slot := s.turn()
+	slot := s.advanceToNextRun()
 	first := schedule.Name("often", slot)
-	s.wantWrites(t, 2, "a run, with its backup and the status,", func() { read = s.look() })
-	s.want(first)
-	if st := read.Status; st.LastBackup != first || !st.LastScheduleTime.Time.Equal(slot) || !slices.Equal(st.Active, []string{first}) ||
+	s.wantWrites(t, 2, "a run, with its backup and the status,", func() { current = s.settleSchedule() })
+	s.wantBackups(first)
+	if st := current.Status; st.LastBackup != first || !st.LastScheduleTime.Time.Equal(slot) || !slices.Equal(st.Active, []string{first}) ||
 		!st.NextScheduleTime.Time.Equal(slot.Add(time.Hour)) || st.Operator != s.Observer.Self {
 		t.Errorf("the status is %+v", st)
 	}
-	b := s.backupNow(first)
-	if b.Labels[v1alpha1.LabelSchedule] != "often" || len(b.OwnerReferences) != 0 || b.Spec.ClusterName != s.c.Name ||
-		b.Spec.Store != s.s.Spec.Template.Store || b.Spec.Verification != v1alpha1.VerificationRestore || b.Spec.DeletionPolicy != v1alpha1.DeletionRetain {
-		t.Errorf("it made %+v", b)
+	b := s.getBackup(first)
+	if b.Labels[v1alpha1.LabelSchedule] != "often" || len(b.OwnerReferences) != 0 || b.Spec.ClusterName != s.cluster.Name ||
+		b.Spec.Store != s.schedule.Spec.Template.Store || b.Spec.Verification != v1alpha1.VerificationRestore || b.Spec.DeletionPolicy != v1alpha1.DeletionRetain {
+		t.Errorf("the created backup is %+v", b)
 	}
 
-	// The next one waits for it, and is made when it has ended.
-	second := schedule.Name("often", s.turn())
-	s.says(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "StillRunning", first)
-	s.want(first)
-	s.quiet()
-	s.ends(first, true)
-	read = s.says(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "")
-	s.want(first, second)
-	if read.Status.LastSuccessfulTime == nil {
-		t.Error("the success of the first is not told")
+	// The second backup is created only after the first has finished.
+	second := schedule.Name("often", s.advanceToNextRun())
+	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "StillRunning", first)
+	s.wantBackups(first)
+	s.wantSteadyState()
+	s.finishBackup(first, true)
+	current = s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "")
+	s.wantBackups(first, second)
+	if current.Status.LastSuccessfulTime == nil {
+		t.Error("lastSuccessfulTime is not set after the first backup")
 	}
-	wantCondition(t, read.Status.Conditions, v1alpha1.ConditionHealthy, metav1.ConditionTrue, string(reason.BackupRecent), first)
-	s.ends(second, false)
-	s.says(v1alpha1.ConditionHealthy, metav1.ConditionFalse, string(reason.BackupFailed), "The store is full")
-	s.quiet()
+	wantCondition(t, current.Status.Conditions, v1alpha1.ConditionHealthy, metav1.ConditionTrue, string(reason.BackupRecent), first)
+	s.finishBackup(second, false)
+	s.wantScheduleCondition(v1alpha1.ConditionHealthy, metav1.ConditionFalse, string(reason.BackupFailed), "The store is full")
+	s.wantSteadyState()
 }
 
-// What was missed while nobody looked is made once, and a person who deletes a backup
-// does not get it back.
+// TestScheduleMissed verifies that several missed runs result in one backup, and that a backup is not recreated after
+// a user deletes it.
 func TestScheduleMissed(t *testing.T) {
 	t.Parallel()
-	s := newSchedules(t, nil)
-	s.look()
+	s := newScheduleFixture(t, nil)
+	s.settleSchedule()
 	for range 5 {
-		s.turn()
+		s.advanceToNextRun()
 	}
 	name := schedule.Name("often", s.now)
 	s.now = s.now.Add(10 * time.Minute)
-	s.look()
-	s.want(name)
-	remove(t, s.backupNow(name))
-	s.look()
-	s.want()
+	s.settleSchedule()
+	s.wantBackups(name)
+	remove(t, s.getBackup(name))
+	s.settleSchedule()
+	s.wantBackups()
 }
 
-// The first one is made at once, but not before there is a cluster to back up.
+// TestScheduleImmediate verifies that spec.immediate creates the first backup at once, but not before the cluster has
+// bootstrapped.
 func TestScheduleImmediate(t *testing.T) {
 	t.Parallel()
-	s := newSchedules(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Immediate = true })
-	read := s.says(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "")
-	first := schedule.Name("often", read.CreationTimestamp.Time)
-	s.want(first)
-	s.ends(first, true)
-	s.look()
-	s.want(first)
+	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Immediate = true })
+	current := s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "")
+	first := schedule.Name("often", current.CreationTimestamp.Time)
+	s.wantBackups(first)
+	s.finishBackup(first, true)
+	s.settleSchedule()
+	s.wantBackups(first)
 
-	unformed := newCluster(t, nil)
-	o := newOperator("system/a")
-	unformed = o.settle(t, unformed)
-	other := &schedules{formed: &formed{t: t, operator: o, c: unformed}, s: scheduleOf(unformed), now: time.Now(), controller: &EtcdBackupScheduleReconciler{o.Operator}}
-	other.s.Spec.Immediate = true
-	create(t, other.s)
-	other.says(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "ClusterNotReady", "is not formed yet")
-	other.want()
-	other.quiet()
+	pendingCluster := createCluster(t, nil)
+	o := newTestOperator("system/a")
+	pendingCluster = o.settle(t, pendingCluster)
+	other := &scheduleFixture{
+		clusterFixture: &clusterFixture{t: t, testOperator: o, cluster: pendingCluster}, schedule: newHourlySchedule(pendingCluster),
+		now: time.Now(), controller: &EtcdBackupScheduleReconciler{o.Operator},
+	}
+	other.schedule.Spec.Immediate = true
+	create(t, other.schedule)
+	other.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "ClusterNotReady", "is not formed yet")
+	other.wantBackups()
+	other.wantSteadyState()
 }
 
-// While it is suspended nothing is made; resumed it makes up for nothing.
+// TestScheduleSuspended verifies that a suspended schedule creates no backups, and does not catch up on them when it
+// is resumed.
 func TestScheduleSuspended(t *testing.T) {
 	t.Parallel()
-	s := newSchedules(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Suspend = true })
-	s.turn()
-	read := s.says(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "Suspended", "Set it to false")
-	if read.Status.NextScheduleTime != nil {
-		t.Errorf("it names a next one: %s", read.Status.NextScheduleTime)
+	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Suspend = true })
+	s.advanceToNextRun()
+	current := s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "Suspended", "Set it to false")
+	if current.Status.NextScheduleTime != nil {
+		t.Errorf("the suspended schedule has nextScheduleTime %s", current.Status.NextScheduleTime)
 	}
-	s.turn()
+	s.advanceToNextRun()
 	s.now = s.now.Add(time.Minute)
-	s.look()
-	s.quiet()
-	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Suspend = false })
-	s.says(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "")
-	s.want()
-	name := schedule.Name("often", s.turn())
-	s.look()
-	s.want(name)
+	s.settleSchedule()
+	s.wantSteadyState()
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Suspend = false })
+	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "")
+	s.wantBackups()
+	name := schedule.Name("often", s.advanceToNextRun())
+	s.settleSchedule()
+	s.wantBackups(name)
 }
 
-// Retention deletes what no rule keeps, one in each pass, and never the last verified
-// one; what does not bear the label is none of its business.
+// TestScheduleRetention verifies that retention deletes one expired backup in each reconcile, and never the last
+// verified one. It ignores backups without the schedule's label.
 func TestScheduleRetention(t *testing.T) {
 	t.Parallel()
-	s := newSchedules(t, nil)
+	s := newScheduleFixture(t, nil)
 	var names []string
 	for range 4 {
-		names = append(names, s.run(true))
+		names = append(names, s.runBackup(true))
 	}
-	byHand := &v1alpha1.EtcdBackup{}
-	byHand.Namespace, byHand.Name = s.c.Namespace, "by-hand"
-	byHand.Spec.ClusterName, byHand.Spec.Store = s.c.Name, s.s.Spec.Template.Store
-	create(t, byHand)
-	s.want(append([]string{"by-hand"}, names...)...)
-	s.change(func(s *v1alpha1.EtcdBackupSchedule) {
+	manualBackup := &v1alpha1.EtcdBackup{}
+	manualBackup.Namespace, manualBackup.Name = s.cluster.Namespace, "by-hand"
+	manualBackup.Spec.ClusterName, manualBackup.Spec.Store = s.cluster.Name, s.schedule.Spec.Template.Store
+	create(t, manualBackup)
+	s.wantBackups(append([]string{"by-hand"}, names...)...)
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) {
 		s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 2, KeepFailed: 1}
 	})
-	reconcileOnce(t, s.controller, s.s)
-	s.want(append([]string{"by-hand"}, names[1:]...)...)
-	read := s.look()
-	s.want(append([]string{"by-hand"}, names[2:]...)...)
-	s.quiet()
-	if read.Status.LastSuccessfulTime == nil || read.Status.LastBackup != names[3] {
-		t.Errorf("what was deleted is forgotten: %+v", read.Status)
+	reconcileOnce(t, s.controller, s.schedule)
+	s.wantBackups(append([]string{"by-hand"}, names[1:]...)...)
+	current := s.settleSchedule()
+	s.wantBackups(append([]string{"by-hand"}, names[2:]...)...)
+	s.wantSteadyState()
+	if current.Status.LastSuccessfulTime == nil || current.Status.LastBackup != names[3] {
+		t.Errorf("the status lost the last run after retention: %+v", current.Status)
 	}
-	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention.KeepLast = 1 })
-	s.look()
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention.KeepLast = 1 })
+	s.settleSchedule()
 	verified := names[3]
 	var failed string
 	for range 3 {
-		failed = s.run(false)
+		failed = s.runBackup(false)
 	}
-	s.want("by-hand", verified, failed)
+	s.wantBackups("by-hand", verified, failed)
 }
 
-// What cannot be used says so with the field and the fix, and holds from when it is
-// fixed.
+// TestScheduleMalformed verifies that the condition names an invalid field and its problem, and that the schedule
+// starts at the time of the correction.
 func TestScheduleMalformed(t *testing.T) {
 	t.Parallel()
-	s := newSchedules(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.TimeZone = "Europe/Berlinn" })
-	s.says(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "BadSchedule", `spec.timeZone "Europe/Berlinn": there is no such time zone`)
-	s.turn()
-	s.quiet()
-	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.TimeZone, s.Spec.Schedule = "", "0 0 31 2 *" })
-	s.says(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "BadSchedule", `spec.schedule "0 0 31 2 *": it never comes true`)
-	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Schedule = "0 * * * *" })
+	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.TimeZone = "Europe/Berlinn" })
+	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "BadSchedule", `spec.timeZone "Europe/Berlinn": there is no such time zone`)
+	s.advanceToNextRun()
+	s.wantSteadyState()
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.TimeZone, s.Spec.Schedule = "", "0 0 31 2 *" })
+	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "BadSchedule", `spec.schedule "0 0 31 2 *": it never comes true`)
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Schedule = "0 * * * *" })
 	s.now = s.now.Add(time.Minute)
-	s.says(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "")
-	s.want()
+	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "")
+	s.wantBackups()
 }
 
-// A schedule that is deleted leaves its backups, and one whose cluster is gone makes
-// and deletes none.
-func TestScheduleGone(t *testing.T) {
+// TestScheduleOrClusterDeleted verifies that a schedule without its cluster neither creates nor deletes backups, and
+// that backups outlive their schedule.
+func TestScheduleOrClusterDeleted(t *testing.T) {
 	t.Parallel()
-	s := newSchedules(t, nil)
-	names := []string{s.run(true), s.run(true)}
-	remove(t, fresh(t, s.c))
-	s.change(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
-	s.turn()
-	read := s.says(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "ClusterNotFound", `no EtcdCluster "demo"`)
-	s.want(names...)
-	s.quiet()
-	remove(t, read)
-	reconcileOnce(t, s.controller, s.s)
-	wantGone[v1alpha1.EtcdBackupSchedule](t, client.ObjectKeyFromObject(read))
-	s.want(names...)
+	s := newScheduleFixture(t, nil)
+	names := []string{s.runBackup(true), s.runBackup(true)}
+	remove(t, getCluster(t, s.cluster))
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
+	s.advanceToNextRun()
+	current := s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "ClusterNotFound", `no EtcdCluster "demo"`)
+	s.wantBackups(names...)
+	s.wantSteadyState()
+	remove(t, current)
+	reconcileOnce(t, s.controller, s.schedule)
+	wantNotFound[v1alpha1.EtcdBackupSchedule](t, client.ObjectKeyFromObject(current))
+	s.wantBackups(names...)
 }
 
-// Another operator's schedule is left alone.
+// TestScheduleOfAnotherOperator verifies that the operator ignores a schedule of another operator's cluster.
 func TestScheduleOfAnotherOperator(t *testing.T) {
 	t.Parallel()
-	s := newSchedules(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Immediate = true })
-	other := newOperator("system/b")
-	other.wantWrites(t, 0, "the other operator", func() { reconcileOnce(t, &EtcdBackupScheduleReconciler{other.Operator}, s.s) })
-	s.want()
+	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Immediate = true })
+	other := newTestOperator("system/b")
+	other.wantWrites(t, 0, "the other operator", func() { reconcileOnce(t, &EtcdBackupScheduleReconciler{other.Operator}, s.schedule) })
+	s.wantBackups()
 }
 
-// One that was deleted and made again while the operator did not watch is another,
-// though its generation is the same.
-func TestScheduleMadeAgain(t *testing.T) {
+// TestScheduleRecreated verifies that a schedule is reconciled if it was deleted and recreated during a gap in the
+// watch, although its generation is the same.
+func TestScheduleRecreated(t *testing.T) {
 	t.Parallel()
-	old, now := &v1alpha1.EtcdBackupSchedule{}, &v1alpha1.EtcdBackupSchedule{}
-	old.UID, old.Generation, now.UID, now.Generation = "a", 1, "b", 1
-	passes := func(old, now client.Object) bool {
-		return specChange().Update(event.UpdateEvent{ObjectOld: old, ObjectNew: now})
+	old, updated := &v1alpha1.EtcdBackupSchedule{}, &v1alpha1.EtcdBackupSchedule{}
+	old.UID, old.Generation, updated.UID, updated.Generation = "a", 1, "b", 1
+	isEnqueued := func(old, updated client.Object) bool {
+		return specChanged().Update(event.UpdateEvent{ObjectOld: old, ObjectNew: updated})
 	}
-	if !passes(old, now) {
-		t.Error("another of the same name and generation is passed over")
+	if !isEnqueued(old, updated) {
+		t.Error("a recreated schedule with the same generation is ignored")
 	}
-	if passes(old, old) {
-		t.Error("a status wakes us")
+	if isEnqueued(old, old) {
+		t.Error("a status update triggers a reconcile")
 	}
-	now.UID, now.Generation = "a", 2
-	if !passes(old, now) {
-		t.Error("another spec is passed over")
+	updated.UID, updated.Generation = "a", 2
+	if !isEnqueued(old, updated) {
+		t.Error("a spec change is ignored")
 	}
 }

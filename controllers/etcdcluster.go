@@ -23,172 +23,181 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// EtcdClusterReconciler reconciles EtcdClusters.
+// EtcdClusterReconciler reconciles EtcdClusters. It connects four packages: observe reads the state of Kubernetes and
+// etcd, plan decides the next action, act performs it, and status computes the conditions.
 type EtcdClusterReconciler struct {
 	Operator
 
-	written latest
-	refused refusals
-	// stoodBack keeps what was said of others' clusters, by name.
-	stoodBack sync.Map
+	// lastWritten holds the result of the last write to each cluster, which the cache may not have yet.
+	lastWritten writeCache
+	// rejections holds the actions that the API server has recently rejected.
+	rejections rejectionTracker
+	// reported holds the last Event for each cluster of another operator, by namespace and name.
+	reported sync.Map
 }
 
-// Reconcile looks at one cluster and takes at most one step.
+// Reconcile observes one EtcdCluster, performs at most one action, and updates the status. A longer operation, such as
+// scaling, takes many reconciles, each of which starts from a new observation.
 func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	cluster := &v1alpha1.EtcdCluster{}
 	if err := r.Client.Get(ctx, req.NamespacedName, cluster); err != nil {
 		if apierrors.IsNotFound(err) {
-			r.gone(req.NamespacedName)
+			r.forgetCluster(req.NamespacedName)
 			return ctrl.Result{}, nil
 		}
 		return ctrl.Result{}, fmt.Errorf("read EtcdCluster: %w", err)
 	}
-	cluster = r.written.newer(cluster)
+	cluster = r.lastWritten.newestVersion(cluster)
 
-	seen, err := r.look(ctx, r.Observer, cluster)
+	planned, err := r.observeAndPlan(ctx, r.Observer, cluster)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	switch seen.decision.Reason {
+	switch planned.decision.Reason {
 	case reason.OtherOperator:
 		r.Observer.Forget(req.NamespacedName)
-		forgetMetrics(req.NamespacedName)
-		r.standBack(cluster, seen.decision)
+		deleteClusterMetrics(req.NamespacedName)
+		r.reportOtherOperator(cluster, planned.decision)
 		return ctrl.Result{}, nil
 	case reason.Deleting:
 		return ctrl.Result{}, nil
 	}
-	if !action.Describe(seen.decision.Action).AllowCached {
-		if seen, err = r.confirm(ctx, seen); err != nil {
+	// The cache may be stale, so by default an action is confirmed against the API server first.
+	if !action.Describe(planned.decision.Action).AllowCached {
+		if planned, err = r.confirmPlan(ctx, planned); err != nil {
 			return ctrl.Result{}, err
 		}
-		if seen == nil {
-			return ctrl.Result{RequeueAfter: conflictPause}, nil
+		if planned == nil {
+			return ctrl.Result{RequeueAfter: conflictRetryDelay}, nil
 		}
 	}
-	return r.step(ctx, seen)
+	return r.executePlan(ctx, planned)
 }
 
-// step does what was decided, if there is anything to do, and shows it.
-func (r *EtcdClusterReconciler) step(ctx context.Context, seen *look) (ctrl.Result, error) {
-	failure := r.act(ctx, seen.cluster, seen.sight, seen.decision)
-	if apierrors.IsConflict(failure) {
-		return ctrl.Result{RequeueAfter: conflictPause}, nil
+// executePlan performs the planned action, if any, updates the status, and schedules the next reconcile.
+func (r *EtcdClusterReconciler) executePlan(ctx context.Context, planned *clusterPlan) (ctrl.Result, error) {
+	actionErr := r.performAction(ctx, planned.cluster, planned.observed, planned.decision)
+	if apierrors.IsConflict(actionErr) {
+		return ctrl.Result{RequeueAfter: conflictRetryDelay}, nil
 	}
-	if apierrors.HasStatusCause(failure, corev1.NamespaceTerminatingCause) {
-		return ctrl.Result{}, nil // what is being deleted is never repaired
+	if apierrors.HasStatusCause(actionErr, corev1.NamespaceTerminatingCause) {
+		return ctrl.Result{}, nil // Objects in a terminating namespace are never repaired.
 	}
-	if r.refused.note(seen.cluster, seen.decision.Action, failure, r.Observer.Now()) {
-		return ctrl.Result{RequeueAfter: soon}, nil // everything else goes on, and the condition says why this does not
+	if r.rejections.recordIfDeferrable(planned.cluster, planned.decision.Action, actionErr, r.Observer.Now()) {
+		return ctrl.Result{RequeueAfter: nextActionDelay}, nil // The next plan skips this action, and a condition reports the rejection.
 	}
-	next := again(seen.decision, seen.sight, r.Observer.Now())
-	if errors.Is(failure, act.ErrNotYet) {
-		log.FromContext(ctx).V(1).Info("not yet", "action", action.Describe(seen.decision.Action).String(), "cause", failure.Error())
-		seen.decision.Outcome, seen.decision.Message = plan.OutcomeWait, underWay(seen.decision, failure)
-		failure, next = nil, notYetPause
+	delay := requeueAfter(planned.decision, planned.observed, r.Observer.Now())
+	if errors.Is(actionErr, act.ErrNotYet) {
+		log.FromContext(ctx).V(1).Info("not yet", "action", action.Describe(planned.decision.Action).String(), "cause", actionErr.Error())
+		planned.decision.Outcome, planned.decision.Message = plan.OutcomeWait, retryMessage(planned.decision, actionErr)
+		actionErr, delay = nil, transientRetryDelay
 	}
-	if err := r.publish(ctx, seen.cluster, seen.sight, seen.decision, failure); err != nil {
+	if err := r.updateStatus(ctx, planned.cluster, planned.observed, planned.decision, actionErr); err != nil {
 		return ctrl.Result{}, err
 	}
-	if failure != nil {
-		return ctrl.Result{}, fmt.Errorf("%s: %w", action.Describe(seen.decision.Action).Name, failure)
+	if actionErr != nil {
+		return ctrl.Result{}, fmt.Errorf("%s: %w", action.Describe(planned.decision.Action).Name, actionErr)
 	}
-	return ctrl.Result{RequeueAfter: next}, nil
+	return ctrl.Result{RequeueAfter: delay}, nil
 }
 
-// underWay says what an action that is tried again waits for.
-func underWay(d plan.Decision, failure error) string {
-	return fmt.Sprintf("%s Not yet (%s). Quorate tries again.", d.Message, quote(failure))
+// retryMessage returns the condition message for an action that failed temporarily and will be retried.
+func retryMessage(decision plan.Decision, cause error) string {
+	return fmt.Sprintf("%s Not yet (%s). Quorate tries again.", decision.Message, sanitizeError(cause))
 }
 
-// act performs the decided action, if there is one, and says so once.
-func (r *EtcdClusterReconciler) act(ctx context.Context, cluster *v1alpha1.EtcdCluster, sight *observe.Result, decision plan.Decision) error {
+// performAction performs the planned action, if any. On success it writes one log line and one Event.
+func (r *EtcdClusterReconciler) performAction(ctx context.Context, cluster *v1alpha1.EtcdCluster, observed *observe.Result, decision plan.Decision) error {
 	if decision.Outcome != plan.OutcomeAct {
 		return nil
 	}
-	situation := &act.Scope{
-		Cluster: cluster, Agents: sight.Agents, Pods: sight.Pods, Claims: sight.Claims,
-		Wanted: sight.Wanted, Next: sight.Next, PKI: sight.PKI, Etcd: sight.Etcd, From: sight.From, Restore: sight.Restore, Restored: sight.Restored,
+	scope := &act.Scope{
+		Cluster: cluster, Agents: observed.Agents, Pods: observed.Pods, Claims: observed.Claims,
+		Wanted: observed.Wanted, Next: observed.Next, PKI: observed.PKI, Etcd: observed.Etcd,
+		From: observed.From, Restore: observed.Restore, Restored: observed.Restored,
 	}
-	err := r.Actor.Do(ctx, situation, decision.Action)
-	r.written.remember(cluster)
+	err := r.Actor.Do(ctx, scope, decision.Action)
+	r.lastWritten.store(cluster)
 	if err != nil {
 		return err
 	}
 	log.FromContext(ctx).Info(decision.Message, "rule", decision.Rule, "action", action.Describe(decision.Action).String(), "reason", decision.Reason)
-	r.event(cluster, related(sight, decision), false, string(decision.Reason), action.Describe(decision.Action).Name, decision.Message)
+	r.recordEvent(cluster, actionTargetPod(observed, decision), false, string(decision.Reason), action.Describe(decision.Action).Name, decision.Message)
 	return nil
 }
 
-// gone forgets what was kept for a cluster.
-func (r *EtcdClusterReconciler) gone(name client.ObjectKey) {
-	r.written.forget(name)
-	r.refused.forget(name)
-	r.stoodBack.Delete(name)
+// forgetCluster drops the in-memory state, the connections and the metrics of a deleted cluster.
+func (r *EtcdClusterReconciler) forgetCluster(name client.ObjectKey) {
+	r.lastWritten.forget(name)
+	r.rejections.forget(name)
+	r.reported.Delete(name)
 	r.Observer.Forget(name)
-	forgetMetrics(name)
+	deleteClusterMetrics(name)
 }
 
+// Delays until the next reconcile. Agents and etcd are not watched, so they are polled.
 const (
-	// conflictPause is how long until the cache has probably caught up with
-	// the write that a conflict spoke of.
-	conflictPause = 20 * time.Millisecond
-	// notYetPause is how long until etcd is asked again for what it refused for
-	// now: it wants members to have been connected for five seconds.
-	notYetPause = 500 * time.Millisecond
-	// soon is the next look after a step was taken.
-	soon = time.Millisecond
-	// How often agents and etcd are asked: while a cluster is bootstrapped, while a member
-	// comes or goes beside others that serve and want the processors too, while
-	// something is awaited, while a person is, and at rest.
-	pollBootstrap  = 50 * time.Millisecond
-	pollMembership = 100 * time.Millisecond
-	pollProgress   = time.Second
-	pollBlocked    = 3 * time.Second
-	pollSteady     = 10 * time.Second
+	// conflictRetryDelay gives the cache time to catch up with the write that caused a conflict.
+	conflictRetryDelay = 20 * time.Millisecond
+	// transientRetryDelay applies after act.ErrNotYet. For example, etcd rejects a membership change until its members
+	// have been connected for five seconds.
+	transientRetryDelay = 500 * time.Millisecond
+	// nextActionDelay applies after an action, because another action may follow at once.
+	nextActionDelay = time.Millisecond
+	// bootstrapPollInterval applies while a cluster bootstraps.
+	bootstrapPollInterval = 50 * time.Millisecond
+	// membershipPollInterval applies while a member joins or leaves. It is longer, because the serving members need
+	// CPU too.
+	membershipPollInterval = 100 * time.Millisecond
+	// progressPollInterval applies while the operator waits for any other progress.
+	progressPollInterval = time.Second
+	// blockedPollInterval applies while the user has to intervene.
+	blockedPollInterval = 3 * time.Second
+	// steadyPollInterval applies in the steady state.
+	steadyPollInterval = 10 * time.Second
 )
 
-// again says when to look next, should Kubernetes not change before.
-func again(d plan.Decision, sight *observe.Result, now time.Time) time.Duration {
-	next := pollSteady
-	switch d.Outcome {
+// requeueAfter returns the delay until the next reconcile. A watch event may trigger a reconcile earlier.
+func requeueAfter(decision plan.Decision, observed *observe.Result, now time.Time) time.Duration {
+	delay := steadyPollInterval
+	switch decision.Outcome {
 	case plan.OutcomeAct:
-		next = soon
+		delay = nextActionDelay
 	case plan.OutcomeBlocked:
-		next = pollBlocked
+		delay = blockedPollInterval
 	case plan.OutcomeWait:
-		next = pollProgress
-		if d.Reason != reason.Paused && (forming(sight) || leaving(sight)) {
-			next = pollMembership
-			if sight.Observation.Record.ClusterID == 0 {
-				next = pollBootstrap
+		delay = progressPollInterval
+		if decision.Reason != reason.Paused && (hasStartingMember(observed) || hasDrainingMember(observed)) {
+			delay = membershipPollInterval
+			if observed.Observation.Record.ClusterID == 0 {
+				delay = bootstrapPollInterval
 			}
 		}
 	}
-	if sight.Restore != nil {
-		next = min(next, pollBlocked) // what it waits for may be no object of the cluster
+	if observed.Restore != nil {
+		delay = min(delay, blockedPollInterval) // A restore may wait for an object that is not watched for this cluster.
 	}
-	for _, due := range []time.Time{sight.Expires, sight.NextCheck} {
-		if !due.IsZero() {
-			next = min(next, max(due.Sub(now), pollProgress))
+	for _, deadline := range []time.Time{observed.Expires, observed.NextCheck} {
+		if !deadline.IsZero() {
+			delay = min(delay, max(deadline.Sub(now), progressPollInterval))
 		}
 	}
-	return next
+	return delay
 }
 
-// forming reports whether a pod with an address has yet to become a healthy
-// member: then a fraction of a second counts.
-func forming(sight *observe.Result) bool {
-	for _, m := range sight.Observation.Members {
-		if _, reachable := sight.Agents[m.Name]; reachable && m.Problem == nil && !m.Healthy() {
+// hasStartingMember reports whether a member's pod has an address and no known problem, but the member is not healthy
+// yet. A short poll interval then speeds up the operation.
+func hasStartingMember(observed *observe.Result) bool {
+	for _, m := range observed.Observation.Members {
+		if _, reachable := observed.Agents[m.Name]; reachable && m.Problem == nil && !m.Healthy() {
 			return true
 		}
 	}
 	return false
 }
 
-// leaving reports whether clients are being sent away from a member: they are
-// meant to notice nothing, and somebody waits for them.
-func leaving(sight *observe.Result) bool {
-	return slices.ContainsFunc(sight.Observation.Members, func(m state.Member) bool { return m.Clients == state.ClientsLeaving })
+// hasDrainingMember reports whether clients are being moved off a member. The next action waits for that, so that the
+// clients see no errors.
+func hasDrainingMember(observed *observe.Result) bool {
+	return slices.ContainsFunc(observed.Observation.Members, func(m state.Member) bool { return m.Clients == state.ClientsLeaving })
 }

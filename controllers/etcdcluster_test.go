@@ -27,11 +27,12 @@ import (
 	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
-// A cluster whose pods do not come makes its objects, then nothing: what the
-// API server defaults is no drift. A richly filled spec has the most defaults.
-func TestSettledIsSilent(t *testing.T) {
+// TestSettledClusterCausesNoWrites verifies that the operator stops writing once it has created the objects of a
+// cluster whose pods never start. The API server's defaults must not count as drift. The spec sets many fields, to
+// trigger many defaults.
+func TestSettledClusterCausesNoWrites(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, func(c *v1alpha1.EtcdCluster) {
+	c := createCluster(t, func(c *v1alpha1.EtcdCluster) {
 		c.Spec.PodTemplate.Tolerations = []corev1.Toleration{{Key: "dedicated", Operator: corev1.TolerationOpExists}}
 		c.Spec.PodTemplate.Env = []corev1.EnvVar{{Name: "TZ", ValueFrom: &corev1.EnvVarSource{FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.uid"}}}}
 		c.Spec.PodTemplate.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{
@@ -40,7 +41,7 @@ func TestSettledIsSilent(t *testing.T) {
 			}}},
 		}}
 	})
-	o := newOperator("system/a")
+	o := newTestOperator("system/a")
 	settled := o.settle(t, c)
 	ready := meta.FindStatusCondition(settled.Status.Conditions, v1alpha1.ConditionReady)
 	if ready == nil || ready.Status != metav1.ConditionFalse || ready.ObservedGeneration != settled.Generation || ready.Reason != string(reason.PodsStarting) {
@@ -49,16 +50,16 @@ func TestSettledIsSilent(t *testing.T) {
 	for range 3 {
 		o.wantWrites(t, 0, "a settled cluster", func() { o.reconcile(t, c) })
 	}
-	// Another process of the same operator remembers nothing, and still is silent.
-	again := newOperator("system/a")
-	again.wantWrites(t, 0, "a restart of the operator", func() { again.reconcile(t, c) })
+	// A restarted operator has no in-memory state, and must not write either.
+	restarted := newTestOperator("system/a")
+	restarted.wantWrites(t, 0, "a restart of the operator", func() { restarted.reconcile(t, c) })
 }
 
-// What somebody changes or deletes comes back; what others add stays.
+// TestDriftIsRepaired verifies that modified and deleted objects are repaired, and that third-party annotations are kept.
 func TestDriftIsRepaired(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, nil)
-	o := newOperator("system/a")
+	c := createCluster(t, nil)
+	o := newTestOperator("system/a")
 	o.settle(t, c)
 
 	service := getAs[corev1.Service](t, keyIn(c, "demo-client"))
@@ -79,7 +80,8 @@ func TestDriftIsRepaired(t *testing.T) {
 
 	o.settle(t, c)
 	get(t, keyIn(c, "demo-client"), service)
-	if service.Spec.Ports[0].Port != 2379 || service.Spec.ClusterIP != clusterIP || service.Annotations["example.com/theirs"] != "stays" || service.Labels["app.kubernetes.io/managed-by"] != "quorate" {
+	if service.Spec.Ports[0].Port != 2379 || service.Spec.ClusterIP != clusterIP ||
+		service.Annotations["example.com/theirs"] != "stays" || service.Labels["app.kubernetes.io/managed-by"] != "quorate" {
 		t.Errorf("the client Service was not repaired: %+v", service)
 	}
 	get(t, keyIn(c, "demo"), pdb)
@@ -91,7 +93,7 @@ func TestDriftIsRepaired(t *testing.T) {
 		t.Errorf("the image was not repaired: %s", sts.Spec.Template.Spec.Containers[0].Image)
 	}
 	if spec := sts.Spec.Template.Spec; len(spec.Containers) != 1 || spec.NodeSelector != nil {
-		t.Errorf("what somebody has added to the pods stays: %+v", spec)
+		t.Errorf("additions to the pod template were not removed: %+v", spec)
 	}
 	get(t, keyIn(c, "demo"), &networkingv1.NetworkPolicy{})
 
@@ -100,15 +102,15 @@ func TestDriftIsRepaired(t *testing.T) {
 	o.settle(t, c)
 	get(t, keyIn(c, "demo"), sts)
 	if len(sts.Spec.Template.Spec.InitContainers) != 0 {
-		t.Errorf("a container that somebody has added stays where nothing else differs: %+v", sts.Spec.Template.Spec)
+		t.Errorf("an added init container was not removed when it was the only drift: %+v", sts.Spec.Template.Spec)
 	}
 }
 
-// A wish that is taken back leaves nothing behind.
-func TestRemovedFieldGoes(t *testing.T) {
+// TestRemovedFieldIsCleared verifies that a field that is removed from the spec is also removed from the StatefulSet.
+func TestRemovedFieldIsCleared(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, func(c *v1alpha1.EtcdCluster) { c.Spec.PodTemplate.NodeSelector = map[string]string{"disk": "fast"} })
-	o := newOperator("system/a")
+	c := createCluster(t, func(c *v1alpha1.EtcdCluster) { c.Spec.PodTemplate.NodeSelector = map[string]string{"disk": "fast"} })
+	o := newTestOperator("system/a")
 	c = o.settle(t, c)
 	c.Spec.PodTemplate.NodeSelector = nil
 	update(t, c)
@@ -119,35 +121,36 @@ func TestRemovedFieldGoes(t *testing.T) {
 	}
 }
 
-// What others own is never touched, and the refusal names it.
+// TestNameTaken verifies that an unrelated object with a conflicting name is never modified, and that the condition
+// names it.
 func TestNameTaken(t *testing.T) {
 	t.Parallel()
-	for _, taken := range []client.Object{
+	for _, existing := range []client.Object{
 		&corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "demo-client"}, Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}}},
 		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-client-ca"}, StringData: map[string]string{"mine": "yes"}},
 		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-client-tls"}},
 	} {
-		t.Run(taken.GetName(), func(t *testing.T) {
-			c := newCluster(t, nil)
-			taken.SetNamespace(c.Namespace)
-			create(t, taken)
-			version := taken.GetResourceVersion()
-			settled := newOperator("system/a").settle(t, c)
-			wantCondition(t, settled.Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, string(reason.NameTaken), taken.GetName())
-			get(t, client.ObjectKeyFromObject(taken), taken)
-			if taken.GetResourceVersion() != version {
-				t.Error("somebody else's object was written")
+		t.Run(existing.GetName(), func(t *testing.T) {
+			c := createCluster(t, nil)
+			existing.SetNamespace(c.Namespace)
+			create(t, existing)
+			version := existing.GetResourceVersion()
+			settled := newTestOperator("system/a").settle(t, c)
+			wantCondition(t, settled.Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, string(reason.NameTaken), existing.GetName())
+			get(t, client.ObjectKeyFromObject(existing), existing)
+			if existing.GetResourceVersion() != version {
+				t.Error("the unrelated object was modified")
 			}
 		})
 	}
 }
 
-// Of two operators the first that records itself acts; the other writes
-// nothing at all, until the annotation names it.
+// TestOneOperatorActs verifies that the first operator to record itself manages the cluster. A second operator writes
+// nothing until the annotation names it.
 func TestOneOperatorActs(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, nil)
-	first, second := newOperator("system/a"), newOperator("other/b")
+	c := createCluster(t, nil)
+	first, second := newTestOperator("system/a"), newTestOperator("other/b")
 	c = first.settle(t, c)
 	second.wantWrites(t, 0, "the second operator", func() { second.reconcile(t, c) })
 	c.Annotations = map[string]string{v1alpha1.AnnotationOperator: "other/b"}
@@ -159,60 +162,60 @@ func TestOneOperatorActs(t *testing.T) {
 	first.wantWrites(t, 0, "the first operator", func() { first.reconcile(t, c) })
 }
 
-// An operator that observed before another wrote cannot act on what it saw:
-// the intent's resourceVersion is the fence.
+// TestIntentFences verifies that an operator cannot act on an observation that predates another operator's write. The
+// intent is written with the observed resourceVersion, and therefore conflicts.
 func TestIntentFences(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, nil)
-	o := newOperator("system/a")
+	c := createCluster(t, nil)
+	o := newTestOperator("system/a")
 	o.reconcile(t, c) // acquires ownership
-	stale := fresh(t, c)
-	sight, err := o.Observer.Observe(t.Context(), stale)
+	stale := getCluster(t, c)
+	observed, err := o.Observer.Observe(t.Context(), stale)
 	if err != nil {
 		t.Fatal(err)
 	}
-	decision := plan.Next(sight.Desired, sight.Observation)
+	decision := plan.Next(observed.Desired, observed.Observation)
 	if action.Describe(decision.Action).Name != "IssueCertificates" {
 		t.Fatalf("decided %+v", decision)
 	}
-	newOperator("system/a").reconcile(t, c) // another process of it acts first
-	err = o.act(t.Context(), stale, sight, decision)
+	newTestOperator("system/a").reconcile(t, c) // Another replica acts first.
+	err = o.performAction(t.Context(), stale, observed, decision)
 	if !apierrors.IsConflict(err) {
 		t.Fatalf("acting on a stale view gave %v, want a conflict", err)
 	}
 }
 
-// The operator dies before or after any of its writes; the next one ends in
-// the same state, with each object created once.
+// TestCrashAtEveryWrite verifies that, after a crash at any write, a restarted operator reaches the same state and
+// creates each object once.
 func TestCrashAtEveryWrite(t *testing.T) {
 	t.Parallel()
-	errDead := errors.New("the operator died here")
+	errCrashed := errors.New("the operator died here")
 	stride := int64(1)
 	if testing.Short() {
 		stride = 5
 	}
-	for at := int64(1); ; at += stride {
-		c := newCluster(t, nil)
-		o := newOperator("system/a")
-		o.before = func(string, runtime.Object) error {
-			if o.writes.Load() >= at {
-				return errDead
+	for crashAtWrite := int64(1); ; crashAtWrite += stride {
+		c := createCluster(t, nil)
+		o := newTestOperator("system/a")
+		o.beforeWrite = func(string, runtime.Object) error {
+			if o.writes.Load() >= crashAtWrite {
+				return errCrashed
 			}
 			return nil
 		}
-		died := false
+		crashed := false
 		for range 30 {
 			if _, err := o.Reconcile(t.Context(), requestFor(c)); err != nil {
-				died = errors.Is(err, errDead)
+				crashed = errors.Is(err, errCrashed)
 				break
 			}
 		}
-		settled := newOperator("system/a").settle(t, c)
+		settled := newTestOperator("system/a").settle(t, c)
 		checkSettled(t, settled)
-		if !died {
-			t.Logf("swept %d writes", at-1)
-			if at < 15 {
-				t.Fatalf("only %d writes were swept: the sweep itself is broken", at-1)
+		if !crashed {
+			t.Logf("swept %d writes", crashAtWrite-1)
+			if crashAtWrite < 15 {
+				t.Fatalf("only %d writes were swept: the sweep itself is broken", crashAtWrite-1)
 			}
 			return
 		}
@@ -229,12 +232,11 @@ func checkSettled(t *testing.T, c *v1alpha1.EtcdCluster) {
 	get(t, client.ObjectKeyFromObject(c), &appsv1.StatefulSet{})
 }
 
-// An authority is created while nothing was formed, and never again once a
-// claim remembers that something was.
-func TestAuthorityIsNeverMintedTwice(t *testing.T) {
+// TestCAIsNeverRecreated verifies that no CA is created once a PVC's annotation shows that the cluster has bootstrapped.
+func TestCAIsNeverRecreated(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, nil)
-	claim := &corev1.PersistentVolumeClaim{
+	c := createCluster(t, nil)
+	pvc := &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: c.Namespace, Name: "data-demo-0", Labels: builders.Labels("demo"),
 			Annotations: map[string]string{v1alpha1.AnnotationFormed: "abc"},
@@ -244,50 +246,51 @@ func TestAuthorityIsNeverMintedTwice(t *testing.T) {
 			Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: *c.Spec.Storage.Size}},
 		},
 	}
-	create(t, claim)
-	settled := newOperator("system/a").settle(t, c)
+	create(t, pvc)
+	settled := newTestOperator("system/a").settle(t, c)
 	wantCondition(t, settled.Status.Conditions, v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, string(reason.CertificateAuthorityLost))
-	wantGone[corev1.Secret](t, keyIn(c, "demo-peer-ca"))
+	wantNotFound[corev1.Secret](t, keyIn(c, "demo-peer-ca"))
 }
 
-// The observation of a deleted or foreign cluster reads nothing.
-func TestNothingIsReadOfOthers(t *testing.T) {
+// TestOtherOperatorsClusterIsNotObserved verifies that the operator reads no objects of a cluster that another
+// operator manages.
+func TestOtherOperatorsClusterIsNotObserved(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, func(c *v1alpha1.EtcdCluster) {
+	c := createCluster(t, func(c *v1alpha1.EtcdCluster) {
 		c.Annotations = map[string]string{v1alpha1.AnnotationOperator: "somebody/else"}
 	})
-	o := newOperator("system/a")
-	nothing := deny{apiServer}
-	o.Observer.Cached, o.Observer.Live, o.Observer.Secrets = nothing, nothing, observe.NewSecrets(nothing, time.Hour)
-	o.wantWrites(t, 0, "somebody else's cluster", func() { o.reconcile(t, c) })
+	o := newTestOperator("system/a")
+	reader := failingReader{apiServer}
+	o.Observer.Cached, o.Observer.Live, o.Observer.Secrets = reader, reader, observe.NewSecrets(reader, time.Hour)
+	o.wantWrites(t, 0, "another operator's cluster", func() { o.reconcile(t, c) })
 }
 
-type deny struct{ client.Reader }
+type failingReader struct{ client.Reader }
 
-func (deny) Get(_ context.Context, key client.ObjectKey, _ client.Object, _ ...client.GetOption) error {
+func (failingReader) Get(_ context.Context, key client.ObjectKey, _ client.Object, _ ...client.GetOption) error {
 	return errors.New("read " + key.String())
 }
 
-func (deny) List(context.Context, client.ObjectList, ...client.ListOption) error {
+func (failingReader) List(context.Context, client.ObjectList, ...client.ListOption) error {
 	return errors.New("list")
 }
 
-// Secrets are not watched. One that vanished between two readings must not
-// make the operator insist on what it remembers.
-func TestVanishedAuthorityIsNoticed(t *testing.T) {
+// TestDeletedCAIsDetected verifies that the operator stops relying on its cached copy of a deleted CA Secret. Secrets
+// are not watched, so no event reports the deletion.
+func TestDeletedCAIsDetected(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, nil)
-	o := newOperator("system/a")
+	c := createCluster(t, nil)
+	o := newTestOperator("system/a")
 	o.settle(t, c)
 	if err := apiServer.DeleteAllOf(t.Context(), &corev1.Secret{}, client.InNamespace(c.Namespace)); err != nil {
 		t.Fatal(err)
 	}
 	for _, kind := range builders.PKIPlan(c, nil).Kinds() {
-		if !kind.IsCA() { // as after five minutes, but for the authorities
+		if !kind.IsCA() { // Expire all cached Secrets except the CAs.
 			o.Observer.Secrets.Forget(keyIn(c, kind.SecretName(c.Name)))
 		}
 	}
-	for range 5 { // the first pass may fail: it acts on what is not there any more
+	for range 5 { // The first reconcile may fail, because it uses a deleted CA.
 		_, _ = o.Reconcile(t.Context(), requestFor(c))
 	}
 	checkSettled(t, o.settle(t, c))

@@ -22,20 +22,19 @@ import (
 	"github.com/quorate/quorate/internal/operator/status"
 )
 
-// EtcdRestoreReconciler shows how far EtcdRestores are. It carries none out: what
-// changes a cluster is decided and done by the EtcdCluster's own reconciler, so that
-// only one thing happens to it at a time.
+// EtcdRestoreReconciler only updates the status of EtcdRestores. EtcdClusterReconciler performs the restore, so that a
+// cluster is changed by one action at a time.
 type EtcdRestoreReconciler struct {
 	Operator
-	refused *refusals
+	rejections *rejectionTracker
 }
 
-// Restores returns the reconciler that shows the restores which this one carries out.
-func (r *EtcdClusterReconciler) Restores() *EtcdRestoreReconciler {
-	return &EtcdRestoreReconciler{Operator: r.Operator, refused: &r.refused}
+// NewRestoreReconciler returns the reconciler that reports the progress of the restores that r performs.
+func (r *EtcdClusterReconciler) NewRestoreReconciler() *EtcdRestoreReconciler {
+	return &EtcdRestoreReconciler{Operator: r.Operator, rejections: &r.rejections}
 }
 
-// Reconcile shows one EtcdRestore.
+// Reconcile updates the status of one EtcdRestore.
 func (r *EtcdRestoreReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	restore := &v1alpha1.EtcdRestore{}
 	if err := r.Client.Get(ctx, req.NamespacedName, restore); err != nil {
@@ -50,114 +49,125 @@ func (r *EtcdRestoreReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	case client.IgnoreNotFound(err) != nil:
 		return ctrl.Result{}, fmt.Errorf("read EtcdCluster %q: %w", restore.Spec.ClusterName, err)
 	case err != nil:
-		progress := plan.RestoreStatus{Reason: reason.ClusterNotFound, Message: fmt.Sprintf("There is no EtcdCluster %q in this namespace. If spec.clusterName is wrong, delete this EtcdRestore and apply a corrected one. To create a cluster from a backup, use its spec.bootstrap.restore.", restore.Spec.ClusterName)}
-		return ctrl.Result{}, r.publish(ctx, restore, nil, progress)
+		progress := plan.RestoreStatus{Reason: reason.ClusterNotFound, Message: fmt.Sprintf("There is no EtcdCluster %q in this namespace. "+
+			"If spec.clusterName is wrong, delete this EtcdRestore and apply a corrected one. "+
+			"To create a cluster from a backup, use its spec.bootstrap.restore.", restore.Spec.ClusterName)}
+		return ctrl.Result{}, r.updateStatus(ctx, restore, nil, progress)
 	case cluster.Status.Operator != r.Observer.Self || cluster.DeletionTimestamp != nil:
 		return ctrl.Result{}, nil
 	}
-	progress, again, err := r.progress(ctx, restore, cluster)
+	progress, delay, err := r.observeProgress(ctx, restore, cluster)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	return ctrl.Result{RequeueAfter: again}, r.publish(ctx, restore, cluster, progress)
+	return ctrl.Result{RequeueAfter: delay}, r.updateStatus(ctx, restore, cluster, progress)
 }
 
-// progress observes the cluster as its own reconciler does, and when to look again.
-func (r *EtcdRestoreReconciler) progress(ctx context.Context, restore *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster) (plan.RestoreStatus, time.Duration, error) {
-	sight, err := r.Observer.Observe(ctx, cluster)
+// observeProgress observes the cluster as EtcdClusterReconciler does. It returns the progress of the restore and the
+// delay until the next reconcile, or zero for none.
+func (r *EtcdRestoreReconciler) observeProgress(
+	ctx context.Context, restore *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster,
+) (plan.RestoreStatus, time.Duration, error) {
+	observed, err := r.Observer.Observe(ctx, cluster)
 	if err != nil {
 		return plan.RestoreStatus{}, 0, fmt.Errorf("observe: %w", err)
 	}
-	sight.Observation.Refused = r.refused.of(cluster, r.Observer.Now())
+	observed.Observation.Refused = r.rejections.activeRejections(cluster, r.Observer.Now())
 	if restore.Spec.DryRun {
-		if err := r.Observer.Preview(ctx, cluster, restore, sight); err != nil {
+		if err := r.Observer.Preview(ctx, cluster, restore, observed); err != nil {
 			return plan.RestoreStatus{}, 0, err
 		}
-		return plan.DryRun(sight.Desired, sight.Observation), pollSteady, nil
+		return plan.DryRun(observed.Desired, observed.Observation), steadyPollInterval, nil
 	}
 	if record := cluster.Status.Restore; record != nil && record.UID == string(restore.UID) && record.CompletedAt != nil {
 		return plan.RestoreComplete(resource.OriginUnchecked(restore.Spec.Backup)), 0, nil
 	}
-	if repeats, same := sight.Repeats(cluster, restore); repeats {
+	if isRepeat, same := observed.Repeats(cluster, restore); isRepeat {
 		return plan.RestoreRepeated(same), 0, nil
 	}
-	if sight.Restore == nil || sight.Restore.UID != restore.UID {
-		return waitsFor(sight, cluster), pollBlocked, nil
+	if observed.Restore == nil || observed.Restore.UID != restore.UID {
+		return queuedRestoreProgress(observed, cluster), blockedPollInterval, nil
 	}
-	progress := progressOf(sight)
+	progress := activeRestoreProgress(observed)
 	if progress.Blocked {
-		return progress, pollBlocked, nil
+		return progress, blockedPollInterval, nil
 	}
-	return progress, pollProgress, nil
+	return progress, progressPollInterval, nil
 }
 
-func progressOf(sight *observe.Result) plan.RestoreStatus {
-	return plan.RestoreStatusOf(sight.Desired, sight.Observation, plan.Next(sight.Desired, sight.Observation))
+func activeRestoreProgress(observed *observe.Result) plan.RestoreStatus {
+	return plan.RestoreStatusOf(observed.Desired, observed.Observation, plan.Next(observed.Desired, observed.Observation))
 }
 
-// waitsFor tells which EtcdRestore goes first, and the way out where that one cannot begin. It never gives
-// way by itself: it would begin later, and replace what was restored meanwhile.
-func waitsFor(sight *observe.Result, cluster *v1alpha1.EtcdCluster) plan.RestoreStatus {
-	first := "Another EtcdRestore"
+// queuedRestoreProgress returns the progress of an EtcdRestore that waits for an earlier one. If the earlier one is
+// blocked, the message advises deleting it. The operator never skips a blocked restore, because that could start later
+// and overwrite the data restored in the meantime.
+func queuedRestoreProgress(observed *observe.Result, cluster *v1alpha1.EtcdCluster) plan.RestoreStatus {
+	predecessor := "Another EtcdRestore"
 	switch {
-	case sight.Restore != nil:
-		first = fmt.Sprintf("EtcdRestore %q", sight.Restore.Name)
+	case observed.Restore != nil:
+		predecessor = fmt.Sprintf("EtcdRestore %q", observed.Restore.Name)
 	case cluster.Status.Restore != nil:
-		first = fmt.Sprintf("EtcdRestore %q", cluster.Status.Restore.Name)
+		predecessor = fmt.Sprintf("EtcdRestore %q", cluster.Status.Restore.Name)
 	}
-	progress := plan.RestoreStatus{Reason: reason.WaitingForOtherRestore, Message: first + " of this cluster is carried out first."}
-	if sight.Restore == nil {
+	progress := plan.RestoreStatus{Reason: reason.WaitingForOtherRestore, Message: predecessor + " of this cluster is carried out first."}
+	if observed.Restore == nil {
 		return progress
 	}
-	if before := progressOf(sight); before.Blocked {
+	if active := activeRestoreProgress(observed); active.Blocked {
 		progress.Blocked = true
-		progress.Message += fmt.Sprintf(" It is blocked. To go ahead of it, delete that EtcdRestore. Its own message is: %s", before.Message)
+		progress.Message += fmt.Sprintf(" It is blocked. To go ahead of it, delete that EtcdRestore. Its own message is: %s", active.Message)
 	}
 	return progress
 }
 
-// publish applies the status where it differs.
-func (r *EtcdRestoreReconciler) publish(ctx context.Context, restore *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, progress plan.RestoreStatus) error {
-	want := status.Restore(restore, cluster, progress, r.now())
-	if equality.Semantic.DeepEqual(restore.Status, want) {
+// updateStatus applies the status if it has changed, and emits an Event for each new reason.
+func (r *EtcdRestoreReconciler) updateStatus(
+	ctx context.Context, restore *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, progress plan.RestoreStatus,
+) error {
+	desired := status.Restore(restore, cluster, progress, r.now())
+	if equality.Semantic.DeepEqual(restore.Status, desired) {
 		return nil
 	}
-	if _, err := r.applyStatus(ctx, v1alpha1.KindEtcdRestore, restore, want); client.IgnoreNotFound(err) != nil {
+	if _, err := r.applyStatus(ctx, v1alpha1.KindEtcdRestore, restore, desired); client.IgnoreNotFound(err) != nil {
 		return err
 	}
-	was := meta.FindStatusCondition(restore.Status.Conditions, v1alpha1.ConditionComplete)
-	if was == nil || was.Reason != string(progress.Reason) {
+	previous := meta.FindStatusCondition(restore.Status.Conditions, v1alpha1.ConditionComplete)
+	if previous == nil || previous.Reason != string(progress.Reason) {
 		log.FromContext(ctx).Info(progress.Message, "condition", v1alpha1.ConditionComplete, "reason", progress.Reason)
-		var about runtime.Object
+		var related runtime.Object
 		if cluster != nil {
-			about = cluster
+			related = cluster
 		}
-		r.event(restore, about, progress.Blocked, string(progress.Reason), "Restore", progress.Message)
+		r.recordEvent(restore, related, progress.Blocked, string(progress.Reason), "Restore", progress.Message)
 	}
 	return nil
 }
 
-// SetupWithManager registers the reconciler and what it watches.
+// SetupWithManager registers the reconciler and its watches.
 func (r *EtcdRestoreReconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return ctrl.NewControllerManagedBy(mgr).
-		For(&v1alpha1.EtcdRestore{}, builder.WithPredicates(specChange())).
-		Watches(&v1alpha1.EtcdCluster{}, r.ofCluster(&v1alpha1.EtcdRestoreList{}, "restores", nil), builder.WithPredicates(recordChange())).
-		WithOptions(limits()).
-		Complete(fairly(r, r.Room, nil))
+		For(&v1alpha1.EtcdRestore{}, builder.WithPredicates(specChanged())).
+		Watches(&v1alpha1.EtcdCluster{}, r.enqueueDependents(&v1alpha1.EtcdRestoreList{}, "restores", nil),
+			builder.WithPredicates(restoreProgressChanged())).
+		WithOptions(controllerOptions()).
+		Complete(newFairReconciler(r, r.CacheBudget, nil))
 }
 
-// recordChange passes what an EtcdRestore's status is made of.
-func recordChange() predicate.Predicate {
-	return changed(func(was, is *v1alpha1.EtcdCluster) bool {
-		return was.Status.Operator != is.Status.Operator ||
-			!equality.Semantic.DeepEqual(was.Status.Restore, is.Status.Restore) || !equality.Semantic.DeepEqual(was.Status.Conditions, is.Status.Conditions)
+// restoreProgressChanged accepts the EtcdCluster updates that affect the status of an EtcdRestore.
+func restoreProgressChanged() predicate.Predicate {
+	return updatePredicate(func(old, updated *v1alpha1.EtcdCluster) bool {
+		return old.Status.Operator != updated.Status.Operator ||
+			!equality.Semantic.DeepEqual(old.Status.Restore, updated.Status.Restore) ||
+			!equality.Semantic.DeepEqual(old.Status.Conditions, updated.Status.Conditions)
 	})
 }
 
-// restoreChange passes what a cluster has to know of its EtcdRestores.
-func restoreChange() predicate.Predicate {
-	return changed(func(was, is *v1alpha1.EtcdRestore) bool {
-		return was.Generation != is.Generation || was.DeletionTimestamp.IsZero() != is.DeletionTimestamp.IsZero() ||
-			meta.IsStatusConditionTrue(was.Status.Conditions, v1alpha1.ConditionComplete) != meta.IsStatusConditionTrue(is.Status.Conditions, v1alpha1.ConditionComplete)
+// restoreRequestChanged accepts an EtcdRestore update that changes the spec, starts the deletion, or completes the restore.
+func restoreRequestChanged() predicate.Predicate {
+	return updatePredicate(func(old, updated *v1alpha1.EtcdRestore) bool {
+		return old.Generation != updated.Generation || old.DeletionTimestamp.IsZero() != updated.DeletionTimestamp.IsZero() ||
+			meta.IsStatusConditionTrue(old.Status.Conditions, v1alpha1.ConditionComplete) !=
+				meta.IsStatusConditionTrue(updated.Status.Conditions, v1alpha1.ConditionComplete)
 	})
 }

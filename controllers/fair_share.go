@@ -15,88 +15,91 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
-// fair gives each object and each namespace its share of a controller and no more:
-// members that hang, or always want something else, hold up their own clusters alone.
-type fair struct {
+// fairReconciler limits the reconcile rate of each object and the number of workers for each namespace. Members that
+// hang or that cause endless reconciles therefore cannot delay other tenants.
+type fairReconciler struct {
 	reconcile.Reconciler
-	room     *Room
-	withheld withheld
-	mu       sync.Mutex
-	passes   map[types.NamespacedName]*rate.Limiter
-	busy     map[string]int // workers by namespace
-	all      int            // workers that are busy
+	budget           *CacheBudget
+	reportOverBudget overBudgetReporter
+	mu               sync.Mutex
+	limiters         map[types.NamespacedName]*rate.Limiter
+	busyWorkers      map[string]int // by namespace
+	totalBusyWorkers int
 }
 
-// withheld says on an object that nothing is done in its namespace, for want of room for the missing ones. Only an
-// EtcdCluster says so, for all.
-type withheld func(ctx context.Context, name types.NamespacedName, missing string) error
+// overBudgetReporter reports in an object's status that its namespace is not reconciled. omitted describes the objects
+// that exceed the memory budget. Only the EtcdCluster controller has a reporter, which reports for all kinds.
+type overBudgetReporter func(ctx context.Context, name types.NamespacedName, omitted string) error
 
-func fairly(r reconcile.Reconciler, room *Room, told withheld) *fair {
-	return &fair{Reconciler: r, room: room, withheld: told, passes: map[types.NamespacedName]*rate.Limiter{}, busy: map[string]int{}}
+func newFairReconciler(r reconcile.Reconciler, budget *CacheBudget, report overBudgetReporter) *fairReconciler {
+	return &fairReconciler{
+		Reconciler: r, budget: budget, reportOverBudget: report,
+		limiters: map[types.NamespacedName]*rate.Limiter{}, busyWorkers: map[string]int{},
+	}
 }
 
 // Reconcile implements reconcile.Reconciler.
-func (f *fair) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	if wait := f.enter(req.NamespacedName); wait > 0 {
-		return ctrl.Result{RequeueAfter: wait}, nil
+func (f *fairReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+	if delay := f.acquireWorker(req.NamespacedName); delay > 0 {
+		return ctrl.Result{RequeueAfter: delay}, nil
 	}
-	defer f.leave(req.Namespace)
-	if f.room.forbidden.skips(req.Namespace) {
-		return ctrl.Result{RequeueAfter: pollBlocked}, nil
+	defer f.releaseWorker(req.Namespace)
+	if f.budget.forbidden.hasUnsyncedCache(req.Namespace) {
+		return ctrl.Result{RequeueAfter: blockedPollInterval}, nil
 	}
-	if missing := f.room.missing(req.Namespace); missing != "" {
-		return f.withhold(ctx, req, missing)
+	if missing := f.budget.describeStubs(req.Namespace); missing != "" {
+		return f.skipOverBudget(ctx, req, missing)
 	}
-	result, err := f.pass(ctx, req)
-	if errors.Is(err, bounds.ErrTooMuchRead) && f.withheld != nil {
-		return f.withhold(ctx, req, "all pods, PVCs and other objects with this cluster's label etcd.quorate.dev/cluster")
+	result, err := f.reconcileWithReadBudget(ctx, req)
+	if errors.Is(err, bounds.ErrTooMuchRead) && f.reportOverBudget != nil {
+		return f.skipOverBudget(ctx, req, "all pods, PVCs and other objects with this cluster's label etcd.quorate.dev/cluster")
 	}
 	return result, err
 }
 
-// pass reconciles within what the namespace may read from the API server.
-func (f *fair) pass(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	ctx, end := f.room.reads.Begin(ctx, req.Namespace)
-	defer end()
+// reconcileWithReadBudget reconciles with a limit on the bytes that may be read from the API server for the namespace.
+func (f *fairReconciler) reconcileWithReadBudget(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+	ctx, release := f.budget.reads.Begin(ctx, req.Namespace)
+	defer release()
 	return f.Reconciler.Reconcile(ctx, req)
 }
 
-func (f *fair) withhold(ctx context.Context, req ctrl.Request, missing string) (ctrl.Result, error) {
-	if f.withheld != nil {
-		if err := f.withheld(ctx, req.NamespacedName, missing); err != nil {
+func (f *fairReconciler) skipOverBudget(ctx context.Context, req ctrl.Request, omitted string) (ctrl.Result, error) {
+	if f.reportOverBudget != nil {
+		if err := f.reportOverBudget(ctx, req.NamespacedName, omitted); err != nil {
 			return ctrl.Result{}, err
 		}
 	}
-	return ctrl.Result{RequeueAfter: pollSteady}, nil
+	return ctrl.Result{RequeueAfter: steadyPollInterval}, nil
 }
 
-// enter begins a pass, or says how long that has to wait.
-func (f *fair) enter(name types.NamespacedName) time.Duration {
+// acquireWorker reserves a worker for the object and returns zero, or returns the delay until the next attempt.
+func (f *fairReconciler) acquireWorker(name types.NamespacedName) time.Duration {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	// A namespace takes as many as are free beside it: so there is always one for the next namespace.
-	if f.busy[name.Namespace] >= concurrency-f.all {
-		return pollProgress / 4
+	// A namespace may use only as many workers as remain free, which leaves workers for the next namespace.
+	if f.busyWorkers[name.Namespace] >= maxWorkers-f.totalBusyWorkers {
+		return progressPollInterval / 4
 	}
-	if f.passes[name] == nil {
-		maps.DeleteFunc(f.passes, func(_ types.NamespacedName, l *rate.Limiter) bool { return l.Tokens() >= bounds.Passes })
-		f.passes[name] = rate.NewLimiter(bounds.PassesPerSecond, bounds.Passes)
+	if f.limiters[name] == nil {
+		maps.DeleteFunc(f.limiters, func(_ types.NamespacedName, l *rate.Limiter) bool { return l.Tokens() >= bounds.Passes })
+		f.limiters[name] = rate.NewLimiter(bounds.PassesPerSecond, bounds.Passes)
 	}
-	pass := f.passes[name].Reserve()
-	if wait := pass.Delay(); wait > 0 {
-		pass.Cancel()
-		return wait
+	reservation := f.limiters[name].Reserve()
+	if delay := reservation.Delay(); delay > 0 {
+		reservation.Cancel()
+		return delay
 	}
-	f.busy[name.Namespace]++
-	f.all++
+	f.busyWorkers[name.Namespace]++
+	f.totalBusyWorkers++
 	return 0
 }
 
-func (f *fair) leave(namespace string) {
+func (f *fairReconciler) releaseWorker(namespace string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.all--
-	if f.busy[namespace]--; f.busy[namespace] == 0 {
-		delete(f.busy, namespace)
+	f.totalBusyWorkers--
+	if f.busyWorkers[namespace]--; f.busyWorkers[namespace] == 0 {
+		delete(f.busyWorkers, namespace)
 	}
 }

@@ -24,116 +24,117 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
-func request(namespace string, i int) ctrl.Request {
+func newRequest(namespace string, i int) ctrl.Request {
 	return ctrl.Request{NamespacedName: types.NamespacedName{Namespace: namespace, Name: fmt.Sprint(i)}}
 }
 
-// A tenant's clusters hang, as many as there are workers and more: those of others
-// are reconciled at once.
-func TestHungNamespaceHoldsUpNobodyElse(t *testing.T) {
+// TestHungNamespaceDoesNotBlockOthers verifies that other namespaces are reconciled at once while one tenant has more
+// hanging clusters than there are workers.
+func TestHungNamespaceDoesNotBlockOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		ctx, end := context.WithCancel(t.Context())
-		passed := 0
-		f := fairly(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+		ctx, cancel := context.WithCancel(t.Context())
+		reconciles := 0
+		f := newFairReconciler(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 			if req.Namespace == "tenant" {
 				<-ctx.Done()
 			} else {
-				passed++
+				reconciles++
 			}
 			return ctrl.Result{}, nil
-		}), NewRoom(), nil)
-		waiting := make(chan time.Duration, 2*concurrency)
-		for i := range 2 * concurrency {
+		}), NewCacheBudget(), nil)
+		requeueDelays := make(chan time.Duration, 2*maxWorkers)
+		for i := range 2 * maxWorkers {
 			go func() {
-				result, _ := f.Reconcile(ctx, request("tenant", i))
-				waiting <- result.RequeueAfter
+				result, _ := f.Reconcile(ctx, newRequest("tenant", i))
+				requeueDelays <- result.RequeueAfter
 			}()
 		}
 		synctest.Wait()
-		if held := 2*concurrency - len(waiting); held != concurrency/2 {
-			t.Errorf("one namespace holds %d of %d workers", held, concurrency)
+		if busyWorkers := 2*maxWorkers - len(requeueDelays); busyWorkers != maxWorkers/2 {
+			t.Errorf("one namespace holds %d of %d workers", busyWorkers, maxWorkers)
 		}
-		if result, _ := f.Reconcile(ctx, request("other", 0)); passed != 1 || result.RequeueAfter != 0 {
+		if result, _ := f.Reconcile(ctx, newRequest("other", 0)); reconciles != 1 || result.RequeueAfter != 0 {
 			t.Error("a cluster of another namespace had to wait")
 		}
-		end()
+		cancel()
 		synctest.Wait()
-		if len(f.busy) != 0 {
-			t.Errorf("nobody works, and %v are held", f.busy)
+		if len(f.busyWorkers) != 0 {
+			t.Errorf("no reconcile is running, but workers are reserved: %v", f.busyWorkers)
 		}
 	})
 }
 
-// However many namespaces are hostile, the next one finds a worker.
+// TestManyHungNamespaces verifies that a worker remains free after several hostile namespaces have taken their full share.
 func TestManyHungNamespaces(t *testing.T) {
-	f := fairly(nil, NewRoom(), nil)
+	f := newFairReconciler(nil, NewCacheBudget(), nil)
 	for tenant := range 5 {
-		for i := range concurrency {
-			f.enter(request(fmt.Sprint("tenant", tenant), i).NamespacedName)
+		for i := range maxWorkers {
+			f.acquireWorker(newRequest(fmt.Sprint("tenant", tenant), i).NamespacedName)
 		}
 	}
-	if f.all >= concurrency || f.enter(request("other", 0).NamespacedName) != 0 {
-		t.Errorf("%d of %d workers are taken: %v", f.all, concurrency, f.busy)
+	if f.totalBusyWorkers >= maxWorkers || f.acquireWorker(newRequest("other", 0).NamespacedName) != 0 {
+		t.Errorf("%d of %d workers are taken: %v", f.totalBusyWorkers, maxWorkers, f.busyWorkers)
 	}
 }
 
-// A cluster that wants to be looked at without end is looked at twice a second, once it
-// has had more passes than the longest rollout takes. What is at rest costs no memory.
-func TestPassesOfOneCluster(t *testing.T) {
+// TestReconcileRateLimit verifies that a cluster that requeues forever is limited to two reconciles a second, after a
+// burst that suffices for the longest rollout. The limiters of idle clusters are freed.
+func TestReconcileRateLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		passed := 0
-		f := fairly(reconcile.Func(func(context.Context, ctrl.Request) (ctrl.Result, error) {
-			passed++
-			return ctrl.Result{RequeueAfter: soon}, nil
-		}), NewRoom(), nil)
-		for began := time.Now(); time.Since(began) < time.Minute; {
-			result, _ := f.Reconcile(t.Context(), request("tenant", 0))
+		reconciles := 0
+		f := newFairReconciler(reconcile.Func(func(context.Context, ctrl.Request) (ctrl.Result, error) {
+			reconciles++
+			return ctrl.Result{RequeueAfter: nextActionDelay}, nil
+		}), NewCacheBudget(), nil)
+		for start := time.Now(); time.Since(start) < time.Minute; {
+			result, _ := f.Reconcile(t.Context(), newRequest("tenant", 0))
 			time.Sleep(result.RequeueAfter)
 		}
-		if most := bounds.Passes + 60*bounds.PassesPerSecond + 1; passed < bounds.Passes || passed > most {
-			t.Errorf("%d passes in a minute, not at most %d", passed, most)
+		if limit := bounds.Passes + 60*bounds.PassesPerSecond + 1; reconciles < bounds.Passes || reconciles > limit {
+			t.Errorf("%d reconciles in a minute, want at most %d", reconciles, limit)
 		}
 		time.Sleep(time.Hour)
-		_, _ = f.Reconcile(t.Context(), request("other", 0))
-		if len(f.passes) != 1 {
-			t.Errorf("%d clusters are remembered", len(f.passes))
+		_, _ = f.Reconcile(t.Context(), newRequest("other", 0))
+		if len(f.limiters) != 1 {
+			t.Errorf("got %d rate limiters, want 1", len(f.limiters))
 		}
 	})
 }
 
-// A tenant gives pods of a megabyte the labels of members, but not the one by which caches take them. The list
-// that confirms an action has them all. It is not read to its end, and the cluster says why.
+// TestLongListsAreNotRead verifies that an oversized list is aborted and reported. A tenant can create pods of a
+// megabyte with the member labels but without the label that the cache selects. The live list that confirms an action
+// includes them all.
 func TestLongListsAreNotRead(t *testing.T) {
 	t.Parallel()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		pods, large := 1, strings.Repeat("x", 1<<20)
+		pods, padding := 1, strings.Repeat("x", 1<<20)
 		if strings.Contains(r.URL.Path, "/tenant/") {
 			pods = 2 * bounds.MaxReads >> 20
 		}
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = io.WriteString(w, `{"kind": "PodList", "apiVersion": "v1", "items": [{}`)
 		for range pods {
-			_, _ = fmt.Fprintf(w, `, {"status": {"message": "%s"}}`, large)
+			_, _ = fmt.Fprintf(w, `, {"status": {"message": "%s"}}`, padding)
 		}
 		_, _ = io.WriteString(w, "]}")
 	}))
 	defer server.Close()
 	api := corev1client.NewForConfigOrDie(&rest.Config{Host: server.URL, WrapTransport: bounds.Events, QPS: -1})
-	var told []string
-	f := fairly(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+	var reportedNamespaces []string
+	f := newFairReconciler(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 		_, err := api.Pods(req.Namespace).List(ctx, metav1.ListOptions{})
 		return ctrl.Result{}, err
-	}), NewRoom(), func(_ context.Context, name types.NamespacedName, _ string) error {
-		told = append(told, name.Namespace)
+	}), NewCacheBudget(), func(_ context.Context, name types.NamespacedName, _ string) error {
+		reportedNamespaces = append(reportedNamespaces, name.Namespace)
 		return nil
 	})
-	// What a pass has read counts no longer than it runs.
+	// Bytes count against the read budget only until their reconcile returns.
 	for _, namespace := range append([]string{"tenant"}, slices.Repeat([]string{"other"}, 2*bounds.MaxReads>>20)...) {
-		if _, err := f.Reconcile(t.Context(), request(namespace, 0)); err != nil {
+		if _, err := f.Reconcile(t.Context(), newRequest(namespace, 0)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if !slices.Equal(told, []string{"tenant"}) {
-		t.Errorf("these were told that their namespace is too large: %v", told)
+	if !slices.Equal(reportedNamespaces, []string{"tenant"}) {
+		t.Errorf("namespaces reported as too large: %v, want only tenant", reportedNamespaces)
 	}
 }

@@ -13,21 +13,21 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
-func joinOf(f *formed, n int, id etcd.MemberID, volume string) action.Action {
-	return action.AuthorizeLearner{Name: f.name(n), ID: id, VolumeID: volume}
+func authorizeAction(f *clusterFixture, n int, id etcd.MemberID, volume string) action.Action {
+	return action.AuthorizeLearner{Name: f.memberName(n), ID: id, VolumeID: volume}
 }
 
-// Whoever observed before somebody else wrote does nothing at all: neither to
-// Kubernetes nor to etcd nor to an agent.
+// TestEveryChangeIsFenced verifies that no action changes Kubernetes, etcd or an agent if the EtcdCluster was modified
+// after the observation.
 func TestEveryChangeIsFenced(t *testing.T) {
 	t.Parallel()
-	f := growing(t)
+	f := newScaleUpFixture(t)
 	id := f.addLearner(3)
-	asked := len(f.etcd.Calls())
+	callsBefore := len(f.etcd.Calls())
 	names := []etcd.MemberName{"demo-1"}
-	for _, step := range []action.Action{
+	for _, staleAction := range []action.Action{
 		action.AddLearner{Name: "demo-4", PeerURL: f.peerURL(4), VolumeID: "new-demo-4"},
-		joinOf(f, 3, id, "new-demo-3"),
+		authorizeAction(f, 3, id, "new-demo-3"),
 		action.Promote{Name: "demo-3", ID: id},
 		action.MoveLeader{From: "demo-0", FromID: 0xa0, To: "demo-1", ToID: 0xa1},
 		action.RemoveMember{Name: "demo-2", ID: 0xa2},
@@ -45,46 +45,47 @@ func TestEveryChangeIsFenced(t *testing.T) {
 		action.DeleteObjects{Objects: []string{"PodDisruptionBudget/demo"}},
 		action.MarkVolumes{ClusterID: clusterID, Claims: []string{"data-demo-0"}},
 	} {
-		c, sight := f.look()
-		f.edit(func(c *v1alpha1.EtcdCluster) {
-			c.Annotations = map[string]string{"example.com/seen": action.Describe(step).String()}
+		c, observed := f.observeCluster()
+		f.updateCluster(func(c *v1alpha1.EtcdCluster) {
+			c.Annotations = map[string]string{"example.com/seen": action.Describe(staleAction).String()}
 		})
 		before := f.writes.Load()
-		if err := f.doOn(c, sight, step); !apierrors.IsConflict(err) {
-			t.Errorf("%s on a stale view gave %v, want a conflict", action.Describe(step), err)
+		if err := f.runActionOn(c, observed, staleAction); !apierrors.IsConflict(err) {
+			t.Errorf("%s on a stale view gave %v, want a conflict", action.Describe(staleAction), err)
 		}
-		if n := f.writes.Load() - before; n > 1 { // the intent that was refused
-			t.Errorf("%s on a stale view wrote %d times", action.Describe(step), n)
+		if n := f.writes.Load() - before; n > 1 { // The one write is the rejected intent.
+			t.Errorf("%s on a stale view wrote %d times", action.Describe(staleAction), n)
 		}
 	}
-	if calls := f.etcd.Calls(); len(calls) != asked {
-		t.Errorf("of etcd was asked %v", calls)
+	if calls := f.etcd.Calls(); len(calls) != callsBefore {
+		t.Errorf("unexpected etcd calls: %v", calls)
 	}
-	if joins := f.agents[3].joined(); len(joins) != 0 {
-		t.Errorf("the agent was told %+v", joins)
+	if joins := f.agents[3].joinRequests(); len(joins) != 0 {
+		t.Errorf("the agent received the join requests %+v", joins)
 	}
 }
 
-// A dead operator has asked to delete an empty PVC. The request arrives after that volume has joined.
+// TestLateDeletionFails verifies that a crashed operator's request to delete an empty PVC fails if it arrives after
+// the volume has joined the cluster.
 func TestLateDeletionFails(t *testing.T) {
 	t.Parallel()
-	f := growing(t)
+	f := newScaleUpFixture(t)
 	id := f.addLearner(3)
-	read := f.claim(3)
-	f.succeeds(joinOf(f, 3, id, "new-demo-3"))
-	late := client.Preconditions{UID: &read.UID, ResourceVersion: &read.ResourceVersion}
-	if err := apiServer.Delete(t.Context(), read, late); !apierrors.IsConflict(err) {
+	stalePVC := f.getPVC(3)
+	f.mustRunAction(authorizeAction(f, 3, id, "new-demo-3"))
+	preconditions := client.Preconditions{UID: &stalePVC.UID, ResourceVersion: &stalePVC.ResourceVersion}
+	if err := apiServer.Delete(t.Context(), stalePVC, preconditions); !apierrors.IsConflict(err) {
 		t.Errorf("the late deletion gave %v, want a conflict", err)
 	}
 }
 
-// An operator that is not recorded on the cluster does nothing.
-func TestOthersChangeNothing(t *testing.T) {
+// TestOnlyRecordedOperatorActs verifies that actions fail if status.operator names another operator.
+func TestOnlyRecordedOperatorActs(t *testing.T) {
 	t.Parallel()
-	f := newFormed(t, 3, nil)
-	c, sight := f.look()
+	f := newClusterFixture(t, 3, nil)
+	c, observed := f.observeCluster()
 	c.Status.Operator = "other/b"
-	f.refusesOn(c, sight, action.RemoveMember{Name: "demo-2", ID: 0xa2}, "another operator manages this cluster")
-	f.refusesOn(c, sight, action.DeleteStaleClaim{Name: "demo-2"}, "another operator manages this cluster")
-	f.claim(2) // it is still there
+	f.wantRejectedOn(c, observed, action.RemoveMember{Name: "demo-2", ID: 0xa2}, "another operator manages this cluster")
+	f.wantRejectedOn(c, observed, action.DeleteStaleClaim{Name: "demo-2"}, "another operator manages this cluster")
+	f.getPVC(2) // The PVC still exists.
 }

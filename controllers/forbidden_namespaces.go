@@ -16,47 +16,52 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 )
 
-// forbidden knows the namespaces of --watch-namespaces in which the operator may not list a kind. Its RoleBinding goes with a
-// namespace that is deleted, and a tenant can change it at any time. No controller starts before all caches are filled, so
-// such a cache starts empty. Nothing is done in its namespace until it has got a real list.
-type forbidden struct {
+// forbiddenNamespaces tracks the namespaces of --watch-namespaces in which the operator may not list some kind. The
+// operator's RoleBinding is deleted with its namespace, and a tenant can change it at any time. No controller starts
+// until all caches have synced, so a forbidden cache starts empty. Its namespace is not reconciled until a list succeeds.
+type forbiddenNamespaces struct {
 	mu     sync.Mutex
-	stores map[string][]toolscache.Store // whose list was refused, by namespace
+	stores map[string][]toolscache.Store // informer stores whose list request was forbidden, by namespace
 }
 
-// inNamespace finds the namespace in the API server's refusal. An informer is not told its own.
-var inNamespace = regexp.MustCompile(`cannot list resource "[^"]*" in API group "[^"]*" in the namespace "([^"]+)"`)
+// forbiddenNamespacePattern extracts the namespace from a Forbidden error, because the informer constructor does not
+// receive it.
+var forbiddenNamespacePattern = regexp.MustCompile(`cannot list resource "[^"]*" in API group "[^"]*" in the namespace "([^"]+)"`)
 
-// informer makes one that starts empty if it may not list, and keeps trying.
-func (f *forbidden) informer(source toolscache.ListerWatcher, kind runtime.Object, resync time.Duration, indexers toolscache.Indexers) toolscache.SharedIndexInformer {
+// newInformer creates an informer that starts empty if its first list request is forbidden, and keeps retrying.
+func (f *forbiddenNamespaces) newInformer(
+	source toolscache.ListerWatcher, kind runtime.Object, resync time.Duration, indexers toolscache.Indexers,
+) toolscache.SharedIndexInformer {
 	var informer toolscache.SharedIndexInformer
-	server := toolscache.ToListerWatcherWithContext(source)
+	delegate := toolscache.ToListerWatcherWithContext(source)
 	informer = toolscache.NewSharedIndexInformer(&toolscache.ListWatch{
 		ListWithContextFunc: func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
-			list, err := server.ListWithContext(ctx, options)
-			if apierrors.IsForbidden(err) && f.note(err, informer.GetStore()) && informer.LastSyncResourceVersion() == "" {
+			list, err := delegate.ListWithContext(ctx, options)
+			if apierrors.IsForbidden(err) && f.recordError(err, informer.GetStore()) && informer.LastSyncResourceVersion() == "" {
 				return &metav1.List{}, nil
 			}
 			return list, err
 		},
 		WatchFuncWithContext: func(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
 			if options.ResourceVersion == "" && options.SendInitialEvents == nil {
-				// After the empty list a watch would bring the objects one by one, and not say when it has brought all.
+				// Force a new list. After the empty list, a watch would deliver the objects one by one, and not signal
+				// when the cache is complete.
 				return nil, apierrors.NewResourceExpired(fmt.Sprintf("%T has to be listed first", kind))
 			}
-			return server.WatchWithContext(ctx, options)
+			return delegate.WatchWithContext(ctx, options)
 		},
 	}, kind, resync, indexers)
 	return informer
 }
 
-// note remembers and reports a refusal, if it is about one namespace.
-func (f *forbidden) note(refusal error, store toolscache.Store) bool {
-	found := inNamespace.FindStringSubmatch(refusal.Error())
-	if found == nil {
+// recordError records, logs and counts a Forbidden error. It returns false and does nothing if the error names no
+// namespace.
+func (f *forbiddenNamespaces) recordError(err error, store toolscache.Store) bool {
+	match := forbiddenNamespacePattern.FindStringSubmatch(err.Error())
+	if match == nil {
 		return false
 	}
-	namespace := found[1]
+	namespace := match[1]
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.stores == nil {
@@ -65,13 +70,14 @@ func (f *forbidden) note(refusal error, store toolscache.Store) bool {
 	if !slices.Contains(f.stores[namespace], store) {
 		f.stores[namespace] = append(f.stores[namespace], store)
 	}
-	metricForbidden.WithLabelValues(namespace).Inc()
-	ctrl.Log.Error(refusal, "a namespace cannot be watched: give the operator its RoleBinding there, or remove it from --watch-namespaces", "namespace", namespace)
+	metricForbiddenLists.WithLabelValues(namespace).Inc()
+	ctrl.Log.Error(err, "a namespace cannot be watched: give the operator its RoleBinding there, or remove it from --watch-namespaces",
+		"namespace", namespace)
 	return true
 }
 
-// skips reports whether a cache of the namespace is still empty for want of rights.
-func (f *forbidden) skips(namespace string) bool {
+// hasUnsyncedCache reports whether a cache of the namespace is still empty because of missing permissions.
+func (f *forbiddenNamespaces) hasUnsyncedCache(namespace string) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return slices.ContainsFunc(f.stores[namespace], func(s toolscache.Store) bool { return s.LastStoreSyncResourceVersion() == "" })

@@ -18,54 +18,60 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// A tenant leaves the operator a part of its rights. Other namespaces are reconciled at once. The tenant's is when the
-// rights are back, and never while its cache lacks something.
+// TestForbiddenNamespace verifies that other namespaces are reconciled at once while a tenant has revoked some of the
+// operator's permissions. The tenant's namespace is reconciled when the permissions are restored, and never with an
+// incomplete cache.
 func TestForbiddenNamespace(t *testing.T) {
 	t.Parallel()
-	const honest, tenant, operator = "forbidden-honest", "forbidden-tenant", "forbidden-operator"
+	const otherNamespace, tenantNamespace, operatorUser = "forbidden-honest", "forbidden-tenant", "forbidden-operator"
 	allow := func(namespace, resource string) {
-		named := metav1.ObjectMeta{Namespace: namespace, Name: resource}
-		create(t, &rbacv1.Role{ObjectMeta: named, Rules: []rbacv1.PolicyRule{{APIGroups: []string{""}, Resources: []string{resource}, Verbs: []string{"list", "watch"}}}})
-		create(t, &rbacv1.RoleBinding{ObjectMeta: named, RoleRef: rbacv1.RoleRef{Kind: "Role", Name: resource}, Subjects: []rbacv1.Subject{{Kind: "User", Name: operator}}})
+		objectMeta := metav1.ObjectMeta{Namespace: namespace, Name: resource}
+		create(t, &rbacv1.Role{ObjectMeta: objectMeta, Rules: []rbacv1.PolicyRule{
+			{APIGroups: []string{""}, Resources: []string{resource}, Verbs: []string{"list", "watch"}},
+		}})
+		create(t, &rbacv1.RoleBinding{
+			ObjectMeta: objectMeta, RoleRef: rbacv1.RoleRef{Kind: "Role", Name: resource}, Subjects: []rbacv1.Subject{{Kind: "User", Name: operatorUser}},
+		})
 	}
-	for _, namespace := range []string{honest, tenant} {
+	for _, namespace := range []string{otherNamespace, tenantNamespace} {
 		create(t, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}})
 		create(t, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "0"}})
 		allow(namespace, "pods")
 	}
-	allow(honest, "configmaps")
-	room := NewRoom()
-	caches := startCaches(t, operator, Cache([]string{honest, tenant}, room), &corev1.Pod{}, &corev1.ConfigMap{})
-	f := fairly(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+	allow(otherNamespace, "configmaps")
+	budget := NewCacheBudget()
+	caches := startCaches(t, operatorUser, CacheOptions([]string{otherNamespace, tenantNamespace}, budget), &corev1.Pod{}, &corev1.ConfigMap{})
+	f := newFairReconciler(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 		return ctrl.Result{}, caches.Get(ctx, req.NamespacedName, &corev1.ConfigMap{})
-	}), room, nil)
-	reconciled := func(namespace string) wait.ConditionWithContextFunc {
+	}), budget, nil)
+	isReconciled := func(namespace string) wait.ConditionWithContextFunc {
 		return func(ctx context.Context) (bool, error) {
-			result, err := f.Reconcile(ctx, request(namespace, 0))
+			result, err := f.Reconcile(ctx, newRequest(namespace, 0))
 			return result.IsZero(), err
 		}
 	}
-	if err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, time.Minute, true, reconciled(honest)); err != nil {
+	if err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, time.Minute, true, isReconciled(otherNamespace)); err != nil {
 		t.Fatalf("the other namespace: %v", err)
 	}
-	if done, err := reconciled(tenant)(t.Context()); done {
+	if done, err := isReconciled(tenantNamespace)(t.Context()); done {
 		t.Fatalf("a namespace was reconciled with an empty cache: %v", err)
 	}
-	if !metricForbidden.DeleteLabelValues(tenant) {
-		t.Error("no metric tells of it")
+	if !metricForbiddenLists.DeleteLabelValues(tenantNamespace) {
+		t.Error("the forbidden list request was not counted")
 	}
-	allow(tenant, "configmaps")
-	if err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, 2*time.Minute, true, reconciled(tenant)); err != nil {
-		t.Fatalf("with its rights back: %v", err)
+	allow(tenantNamespace, "configmaps")
+	if err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, 2*time.Minute, true, isReconciled(tenantNamespace)); err != nil {
+		t.Fatalf("after the permissions were restored: %v", err)
 	}
 }
 
-// startCaches returns when controllers would start.
+// startCaches starts caches as the given user and waits until they have synced, as the manager does before it starts
+// controllers.
 func startCaches(t *testing.T, user string, options cache.Options, kinds ...client.Object) cache.Cache {
 	t.Helper()
-	as := rest.CopyConfig(server.Config)
-	as.Impersonate.UserName = user
-	caches, err := cache.New(as, options)
+	config := rest.CopyConfig(testEnv.Config)
+	config.Impersonate.UserName = user
+	caches, err := cache.New(config, options)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,9 +82,9 @@ func startCaches(t *testing.T, user string, options cache.Options, kinds ...clie
 			t.Fatal(err)
 		}
 	}
-	go func() { _ = caches.Start(t.Context()) }() // a failure shows below
+	go func() { _ = caches.Start(t.Context()) }() // If Start fails, WaitForCacheSync fails too.
 	if !caches.WaitForCacheSync(ctx) {
-		t.Fatal("the caches are not filled")
+		t.Fatal("the caches did not sync")
 	}
 	return caches
 }

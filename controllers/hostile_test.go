@@ -16,42 +16,42 @@ import (
 	"github.com/quorate/quorate/test/hostile"
 )
 
-// A pod with its member's certificates lies in every way: each pass ends in time and in
-// good order, and the status is one that the API server takes.
+// TestHostilePod verifies that malicious responses from a pod with valid member certificates do no harm. Each
+// reconcile succeeds in time, and the API server accepts the status.
 func TestHostilePod(t *testing.T) {
 	t.Parallel()
-	f := &formed{t: t, operator: newOperator("system/a"), c: newCluster(t, nil)}
-	f.settle(t, f.c)
-	secret, folder := &corev1.Secret{}, t.TempDir()
-	get(t, keyIn(f.c, pki.MemberTLS.SecretName("demo")), secret)
+	f := &clusterFixture{t: t, testOperator: newTestOperator("system/a"), cluster: createCluster(t, nil)}
+	f.settle(t, f.cluster)
+	secret, dir := &corev1.Secret{}, t.TempDir()
+	get(t, keyIn(f.cluster, pki.MemberTLS.SecretName("demo")), secret)
 	for name, content := range secret.Data {
-		if err := os.WriteFile(filepath.Join(folder, name), content, 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, name), content, 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	address := fmt.Sprintf("127.12.%d.%d", os.Getpid()/250%250, 1+os.Getpid()%250) // another clone may run this test at the same time
-	pod := f.addPod(0, waiting("demo-0", "v"))
+	address := fmt.Sprintf("127.12.%d.%d", os.Getpid()/250%250, 1+os.Getpid()%250) // unique for each process, because test runs may overlap
+	pod := f.addPod(0, waitingReport("demo-0", "v"))
 	pod.Status.PodIP, pod.Status.PodIPs = address, []corev1.PodIP{{IP: address}}
 	updateStatus(t, pod)
-	go func() { t.Error(hostile.Pod(folder, address, "demo-0")) }() // it never returns
-	said := map[string]bool{}
-	for range 2 * len(hostile.Lies) { // every second answer is a lie, and etcd is asked when the agent tells none
-		began := time.Now()
-		f.reconcile(t, f.c)
-		if took := time.Since(began); took > 20*time.Second {
-			t.Errorf("a pass took %s", took)
+	go func() { t.Error(hostile.Pod(dir, address, "demo-0")) }() // The call returns only on failure.
+	messages := map[string]bool{}
+	for range 2 * len(hostile.Lies) { // Every second response is malicious. etcd is queried when the agent's response is valid.
+		start := time.Now()
+		f.reconcile(t, f.cluster)
+		if elapsed := time.Since(start); elapsed > 20*time.Second {
+			t.Errorf("a reconcile took %s", elapsed)
 		}
-		_, sight := f.look()
-		said[sight.Observation.Members[0].AgentFailure.Message] = true
-		said[sight.Observation.Etcd.Error] = true
+		_, observed := f.observeCluster()
+		messages[observed.Observation.Members[0].AgentFailure.Message] = true
+		messages[observed.Observation.Etcd.Error] = true
 	}
-	for s := range said {
+	for s := range messages {
 		t.Logf("%.160q", s)
 		if strings.ContainsAny(s, "\x1b\r\n\u202e") {
 			t.Errorf("a condition would show %q", s)
 		}
 	}
-	if len(said) < len(hostile.Lies)-1 { // some lies end alike
-		t.Errorf("the operator was told %d different things", len(said))
+	if len(messages) < len(hostile.Lies)-1 { // Some malicious responses cause the same error.
+		t.Errorf("the operator observed only %d distinct errors", len(messages))
 	}
 }

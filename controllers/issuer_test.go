@@ -29,29 +29,29 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 )
 
-// certManager is the program that runs cert-manager's controllers.
-var certManager = filepath.Join("..", "hack", "tools", "certmanager")
+// certManagerDir is the Go module of the command that runs cert-manager's controllers.
+var certManagerDir = filepath.Join("..", "hack", "tools", "certmanager")
 
-func inCertManager(t *testing.T, args ...string) string {
+func runGoInCertManagerDir(t *testing.T, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "go", args...)
-	cmd.Dir = certManager
+	cmd.Dir = certManagerDir
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off")
-	var wrong bytes.Buffer
-	cmd.Stderr = &wrong
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		t.Fatalf("go %s: %v\n%s", strings.Join(args, " "), err, wrong.String())
+		t.Fatalf("go %s: %v\n%s", strings.Join(args, " "), err, stderr.String())
 	}
 	return strings.TrimSpace(string(out))
 }
 
-// withCertManager runs cert-manager's controllers until the test ends.
-func withCertManager(t *testing.T) {
+// startCertManager runs cert-manager's controllers until the test ends.
+func startCertManager(t *testing.T) {
 	t.Helper()
 	binary := filepath.Join(t.TempDir(), "certmanager")
-	inCertManager(t, "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", binary, ".") // as e2e.mk does: one build for both
-	user, err := server.AddUser(envtest.User{Name: "cert-manager", Groups: []string{"system:masters"}}, nil)
+	runGoInCertManagerDir(t, "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", binary, ".") // e2e.mk's flags, to share the build cache
+	user, err := testEnv.AddUser(envtest.User{Name: "cert-manager", Groups: []string{"system:masters"}}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -66,8 +66,8 @@ func withCertManager(t *testing.T) {
 	ctx, stop := context.WithCancel(context.Background())
 	cmd := exec.CommandContext(ctx, binary)
 	cmd.Env = append(os.Environ(), "KUBECONFIG="+path)
-	var said bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &said, &said
+	var output bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &output, &output
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -75,12 +75,12 @@ func withCertManager(t *testing.T) {
 		stop()
 		_ = cmd.Wait()
 		if t.Failed() {
-			t.Logf("cert-manager said:\n%s", said.String())
+			t.Logf("cert-manager output:\n%s", output.String())
 		}
 	})
 }
 
-func issuerObject(namespace, name string, spec map[string]any) *unstructured.Unstructured {
+func newIssuerObject(namespace, name string, spec map[string]any) *unstructured.Unstructured {
 	o := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
 	o.SetGroupVersionKind(schema.GroupVersionKind{Group: "cert-manager.io", Version: "v1", Kind: "Issuer"})
 	o.SetNamespace(namespace)
@@ -88,110 +88,110 @@ func issuerObject(namespace, name string, spec map[string]any) *unstructured.Uns
 	return o
 }
 
-// TestIssuer: cert-manager itself is asked. Until it is installed, and until
-// the issuer is there, the condition says so; what it issues passes the checks
-// as it is, is copied, and a renewal is followed. At rest nothing is written.
+// TestIssuer verifies spec.tls.issuerRef with the real cert-manager. The condition reports a missing cert-manager or
+// Issuer. Issued certificates pass validation unchanged and are copied, also after a renewal. The steady state causes
+// no writes.
 func TestIssuer(t *testing.T) {
 	if testing.Short() {
 		t.Skip("compiles cert-manager")
 	}
 	t.Parallel()
-	c := newCluster(t, func(c *v1alpha1.EtcdCluster) {
+	c := createCluster(t, func(c *v1alpha1.EtcdCluster) {
 		c.Spec.TLS.IssuerRef, c.Spec.TLS.AuthorityGrace = &v1alpha1.IssuerReference{Name: "ours"}, &metav1.Duration{Duration: time.Second}
 	})
-	o := newOperator("system/a")
-	o.says(t, c, reason.CertManagerMissing, "spec.tls.issuerRef", "Install cert-manager")
-	inCertManager(t, "mod", "download", "github.com/cert-manager/cert-manager") // list alone names no folder before
-	module := inCertManager(t, "list", "-m", "-f", "{{.Dir}}", "github.com/cert-manager/cert-manager")
-	if _, err := envtest.InstallCRDs(server.Config, envtest.CRDInstallOptions{Paths: []string{filepath.Join(module, "deploy", "crds")}, ErrorIfPathMissing: true}); err != nil {
+	o := newTestOperator("system/a")
+	o.wantCertificatesInvalid(t, c, reason.CertManagerMissing, "spec.tls.issuerRef", "Install cert-manager")
+	runGoInCertManagerDir(t, "mod", "download", "github.com/cert-manager/cert-manager") // go list prints no directory before the download.
+	module := runGoInCertManagerDir(t, "list", "-m", "-f", "{{.Dir}}", "github.com/cert-manager/cert-manager")
+	crds := envtest.CRDInstallOptions{Paths: []string{filepath.Join(module, "deploy", "crds")}, ErrorIfPathMissing: true}
+	if _, err := envtest.InstallCRDs(testEnv.Config, crds); err != nil {
 		t.Fatal(err)
 	}
-	withCertManager(t)
-	eventuallySays(t, o, c, "Certificate demo-server-cert is not Ready", "Issuer ours of spec.tls.issuerRef")
+	startCertManager(t)
+	waitForCertificatesMessage(t, o, c, "Certificate demo-server-cert is not Ready", "Issuer ours of spec.tls.issuerRef")
 
-	newIssuer(t, c, "ours")
-	eventuallySays(t, o, c, "All certificates are valid")
-	first := o.servedBy(t, c)
+	createIssuer(t, c, "ours")
+	waitForCertificatesMessage(t, o, c, "All certificates are valid")
+	firstCert := o.getServerCert(t, c)
 
 	for range 3 {
 		o.wantWrites(t, 0, "a settled cluster", func() { o.reconcile(t, c) })
 	}
-	user := getAs[corev1.Secret](t, keyIn(c, "demo-client-tls"))
-	if _, err := pki.UserTLS(user.Data); err != nil {
+	userSecret := getAs[corev1.Secret](t, keyIn(c, "demo-client-tls"))
+	if _, err := pki.UserTLS(userSecret.Data); err != nil {
 		t.Errorf("the users' Secret: %v", err)
 	}
 
 	remove(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "demo-server-cert"}})
-	o.Observer.Secrets.Forget(keyIn(c, "demo-server-cert")) // as after five minutes
+	o.Observer.Secrets.Forget(keyIn(c, "demo-server-cert")) // Expire the cached Secret.
 	eventually(t, time.Minute, func() error {
-		if o.settle(t, c); bytes.Equal(first, o.servedBy(t, c)) {
-			return errors.New("the renewal was not followed")
+		if o.settle(t, c); bytes.Equal(firstCert, o.getServerCert(t, c)) {
+			return errors.New("the renewed certificate was not copied")
 		}
 		return nil
 	})
-	eventuallySays(t, o, c, "All certificates are valid")
+	waitForCertificatesMessage(t, o, c, "All certificates are valid")
 
-	newIssuer(t, c, "others")
-	signer := o.changesIssuer(t, c, &v1alpha1.IssuerReference{Name: "others"})
+	createIssuer(t, c, "others")
+	signer := o.switchIssuer(t, c, &v1alpha1.IssuerReference{Name: "others"})
 	if signer != "others" {
-		t.Errorf("members show a certificate of %s", signer)
+		t.Errorf("members serve a certificate signed by %s", signer)
 	}
-	if signer = o.changesIssuer(t, c, nil); signer != "demo-client-ca" {
-		t.Errorf("without an issuer members show a certificate of %s", signer)
+	if signer = o.switchIssuer(t, c, nil); signer != "demo-client-ca" {
+		t.Errorf("without an issuer members serve a certificate signed by %s", signer)
 	}
-	certificate := issuerObject(c.Namespace, "demo-server-cert", nil)
+	certificate := newIssuerObject(c.Namespace, "demo-server-cert", nil)
 	certificate.SetKind("Certificate")
 	if err := apiServer.Get(t.Context(), client.ObjectKeyFromObject(certificate), certificate); !apierrors.IsNotFound(err) {
-		t.Errorf("cert-manager is still asked for a certificate: %v", err)
+		t.Errorf("the Certificate still exists: %v", err)
 	}
 }
 
-// newIssuer makes an Issuer that signs with an authority of its name.
-func newIssuer(t *testing.T, c *v1alpha1.EtcdCluster, name string) {
+// createIssuer creates an Issuer that signs with a new CA of the same name.
+func createIssuer(t *testing.T, c *v1alpha1.EtcdCluster, name string) {
 	t.Helper()
-	authority, err := pki.NewCA(pki.Plan{Cluster: strings.TrimSuffix(name, "-ca")}, pki.PeerCA, time.Now())
+	ca, err := pki.NewCA(pki.Plan{Cluster: strings.TrimSuffix(name, "-ca")}, pki.PeerCA, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
-	create(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name}, Type: corev1.SecretTypeTLS, Data: authority})
-	create(t, issuerObject(c.Namespace, name, map[string]any{"ca": map[string]any{"secretName": name}}))
+	create(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name}, Type: corev1.SecretTypeTLS, Data: ca})
+	create(t, newIssuerObject(c.Namespace, name, map[string]any{"ca": map[string]any{"secretName": name}}))
 }
 
-// changesIssuer waits until members show another certificate, and returns who has
-// signed it.
-func (o *operator) changesIssuer(t *testing.T, c *v1alpha1.EtcdCluster, ref *v1alpha1.IssuerReference) string {
+// switchIssuer sets spec.tls.issuerRef, waits until the server certificate has changed, and returns the name of its signer.
+func (o *testOperator) switchIssuer(t *testing.T, c *v1alpha1.EtcdCluster, ref *v1alpha1.IssuerReference) string {
 	t.Helper()
-	before := o.servedBy(t, c)
+	before := o.getServerCert(t, c)
 	live := getAs[v1alpha1.EtcdCluster](t, client.ObjectKeyFromObject(c))
 	live.Spec.TLS.IssuerRef = ref
 	update(t, live)
 	eventually(t, time.Minute, func() error {
-		o.Observer.Secrets.Forget(keyIn(c, "demo-server-cert")) // as after five minutes
-		if o.settle(t, c); bytes.Equal(before, o.servedBy(t, c)) {
-			return errors.New("members show the same certificate as before")
+		o.Observer.Secrets.Forget(keyIn(c, "demo-server-cert")) // Expire the cached Secret.
+		if o.settle(t, c); bytes.Equal(before, o.getServerCert(t, c)) {
+			return errors.New("the server certificate has not changed")
 		}
 		return nil
 	})
-	eventuallySays(t, o, c, "All certificates are valid")
-	block, _ := pem.Decode(o.servedBy(t, c))
-	served, err := x509.ParseCertificate(block.Bytes)
+	waitForCertificatesMessage(t, o, c, "All certificates are valid")
+	block, _ := pem.Decode(o.getServerCert(t, c))
+	cert, err := x509.ParseCertificate(block.Bytes)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return strings.TrimSuffix(served.Issuer.CommonName, "-peer-ca")
+	return strings.TrimSuffix(cert.Issuer.CommonName, "-peer-ca")
 }
 
-// servedBy is the certificate that members show to clients.
-func (o *operator) servedBy(t *testing.T, c *v1alpha1.EtcdCluster) []byte {
+// getServerCert returns the PEM certificate that members present to clients.
+func (o *testOperator) getServerCert(t *testing.T, c *v1alpha1.EtcdCluster) []byte {
 	t.Helper()
 	return getAs[corev1.Secret](t, keyIn(c, "demo-member-tls")).Data["server.crt"]
 }
 
-func eventuallySays(t *testing.T, o *operator, c *v1alpha1.EtcdCluster, words ...string) {
+func waitForCertificatesMessage(t *testing.T, o *testOperator, c *v1alpha1.EtcdCluster, substrings ...string) {
 	t.Helper()
 	eventually(t, time.Minute, func() error {
-		if condition := certificatesCondition(t, o.settle(t, c)); !containsAll(condition.Message, words) {
-			return fmt.Errorf("CertificatesValid does not say %q: %s %s", words, condition.Reason, condition.Message)
+		if condition := certificatesCondition(t, o.settle(t, c)); !containsAll(condition.Message, substrings) {
+			return fmt.Errorf("CertificatesValid does not contain %q: %s %s", substrings, condition.Reason, condition.Message)
 		}
 		return nil
 	})

@@ -11,50 +11,49 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// latest keeps what was written last of each cluster, so that a reconcile that
-// runs before the cache has seen it does not decide on the past. It saves
-// conflicts; safety does not rest on it.
-type latest struct {
+// writeCache holds the last written version of each EtcdCluster, so that a reconcile does not use stale data while the
+// informer cache catches up. It only avoids conflicts. Safety does not depend on it.
+type writeCache struct {
 	mu      sync.Mutex
-	objects map[types.NamespacedName]remembered
+	objects map[types.NamespacedName]writeCacheEntry
 }
 
-type remembered struct {
+type writeCacheEntry struct {
 	*v1alpha1.EtcdCluster
-	at time.Time
+	writtenAt time.Time
 }
 
-// lag is how long a cache may be behind a write. What is older than that and still newer
-// than the cache is of another history: the API server was restored from a backup of its own.
-const lag = 10 * time.Second
+// maxCacheLag is how long the informer cache may lag behind a write. If the written resourceVersion is still higher
+// after that time, the API server was restored from a backup, and the entry is ignored.
+const maxCacheLag = 10 * time.Second
 
-// newer returns the cached object or the remembered one, whichever is newer.
-func (l *latest) newer(cached *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	have, ok := l.objects[client.ObjectKeyFromObject(cached)]
-	if !ok || have.UID != cached.UID || time.Since(have.at) >= lag {
+// newestVersion returns the cached object or the last written one, whichever is newer.
+func (w *writeCache) newestVersion(cached *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	entry, ok := w.objects[client.ObjectKeyFromObject(cached)]
+	if !ok || entry.UID != cached.UID || time.Since(entry.writtenAt) >= maxCacheLag {
 		return cached
 	}
-	if order, err := resourceversion.CompareResourceVersion(have.ResourceVersion, cached.ResourceVersion); err == nil && order > 0 {
-		return have.DeepCopy()
+	if order, err := resourceversion.CompareResourceVersion(entry.ResourceVersion, cached.ResourceVersion); err == nil && order > 0 {
+		return entry.DeepCopy()
 	}
 	return cached
 }
 
-// remember keeps an object that a write returned.
-func (l *latest) remember(written *v1alpha1.EtcdCluster) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.objects == nil {
-		l.objects = map[types.NamespacedName]remembered{}
+// store saves a copy of the object that a write returned.
+func (w *writeCache) store(written *v1alpha1.EtcdCluster) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.objects == nil {
+		w.objects = map[types.NamespacedName]writeCacheEntry{}
 	}
-	l.objects[client.ObjectKeyFromObject(written)] = remembered{written.DeepCopy(), time.Now()}
+	w.objects[client.ObjectKeyFromObject(written)] = writeCacheEntry{written.DeepCopy(), time.Now()}
 }
 
-// forget drops what was kept of a cluster.
-func (l *latest) forget(name types.NamespacedName) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	delete(l.objects, name)
+// forget drops the entry of a cluster.
+func (w *writeCache) forget(name types.NamespacedName) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	delete(w.objects, name)
 }

@@ -19,83 +19,96 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// Metrics of each cluster. Every series bears namespace and name.
+// Per-cluster metrics. Every series has the labels namespace and name.
 var (
-	metricReady    = gauge("cluster", "ready", "1 while the cluster's present generation is served.")
-	metricStall    = gauge("cluster", "stalled", "1 while a person must act; the cluster's condition Stalled says how.")
-	metricMembers  = gauge("cluster", "members", "Number of members by role and health.", "role", "healthy")
-	metricMargin   = gauge("cluster", "quorum_margin", "How many more healthy voters may fail; negative without a quorum, absent where nobody knows.")
-	metricDBSize   = gauge("cluster", "database_size_bytes", "Size of a member's database.", "member")
-	metricDBUsed   = gauge("cluster", "database_in_use_bytes", "How much of a member's database is in use; the rest is given back by defragmentation.", "member")
-	metricQuota    = gauge("cluster", "database_quota_bytes", "Quota of a member's database; at the quota etcd refuses writes.", "member")
-	metricExpiry   = gauge("cluster", "certificate_expiry_timestamp_seconds", "When the first of the cluster's certificates ends.")
-	metricVerified = gauge("cluster", "last_verified_backup_timestamp_seconds", "When the data of the newest verified backup was read: what was written since would be lost with all volumes. Absent while there is none.")
-	metricBackups  = gauge("cluster", "backup_healthy", "1 while the last backup is verified and recent; 0 when it failed or is overdue; absent while nothing is known.")
-	metricActions  = prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "quorate", Subsystem: "cluster", Name: "actions_total", Help: "Steps that the operator has taken, by action."}, []string{"namespace", "name", "action"})
-	gauges         = []*prometheus.GaugeVec{metricReady, metricStall, metricMembers, metricMargin, metricDBSize, metricDBUsed, metricQuota, metricExpiry, metricVerified, metricBackups}
+	metricReady        = newGauge("cluster", "ready", "1 if the cluster's Ready condition is True for the current generation, otherwise 0.")
+	metricStalled      = newGauge("cluster", "stalled", "1 if the cluster needs manual intervention, otherwise 0. The Stalled condition has the details.")
+	metricMembers      = newGauge("cluster", "members", "Number of members by role and health.", "role", "healthy")
+	metricQuorumMargin = newGauge("cluster", "quorum_margin",
+		"Number of healthy voters that can fail without loss of quorum. Negative if quorum is lost, absent if unknown.")
+	metricDBSize = newGauge("cluster", "database_size_bytes", "Size of a member's database.", "member")
+	metricDBUsed = newGauge("cluster", "database_in_use_bytes",
+		"Bytes in use in a member's database. Defragmentation reclaims the rest.", "member")
+	metricQuota              = newGauge("cluster", "database_quota_bytes", "Quota of a member's database. etcd rejects writes when it is reached.", "member")
+	metricCertExpiry         = newGauge("cluster", "certificate_expiry_timestamp_seconds", "Earliest expiry time of the cluster's certificates.")
+	metricLastVerifiedBackup = newGauge("cluster", "last_verified_backup_timestamp_seconds",
+		"Snapshot time of the newest verified backup. Later writes are lost if all volumes are lost. Absent if there is no verified backup.")
+	metricBackupHealthy = newGauge("cluster", "backup_healthy",
+		"1 if the last backup is verified and recent, 0 if it failed or is overdue. Absent if unknown.")
+	metricActions = prometheus.NewCounterVec(prometheus.CounterOpts{
+		Namespace: "quorate", Subsystem: "cluster", Name: "actions_total", Help: "Number of actions that the operator has performed, by action.",
+	}, []string{"namespace", "name", "action"})
+	clusterGauges = []*prometheus.GaugeVec{
+		metricReady, metricStalled, metricMembers, metricQuorumMargin, metricDBSize, metricDBUsed, metricQuota,
+		metricCertExpiry, metricLastVerifiedBackup, metricBackupHealthy,
+	}
 )
 
-var metricForbidden = prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "quorate", Subsystem: "operator", Name: "forbidden_lists_total", Help: "How often the operator lacked the right to list a kind in a namespace that it is to watch."}, []string{"namespace"})
+var metricForbiddenLists = prometheus.NewCounterVec(prometheus.CounterOpts{
+	Namespace: "quorate", Subsystem: "operator", Name: "forbidden_lists_total",
+	Help: "Number of list requests in a watched namespace that failed because the operator lacked permission.",
+}, []string{"namespace"})
 
-func gauge(subsystem, name, help string, extra ...string) *prometheus.GaugeVec {
-	return prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "quorate", Subsystem: subsystem, Name: name, Help: help}, append([]string{"namespace", "name"}, extra...))
+func newGauge(subsystem, name, help string, extraLabels ...string) *prometheus.GaugeVec {
+	return prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "quorate", Subsystem: subsystem, Name: name, Help: help},
+		append([]string{"namespace", "name"}, extraLabels...))
 }
 
 func init() { metrics.Registry.MustRegister(Metrics()...) }
 
-// Metrics returns all that the operator tells of clusters and schedules: docs/metrics.md is written from them.
+// Metrics returns the collectors of all metrics that this package defines. docs/metrics.md is generated from them.
 func Metrics() []prometheus.Collector {
-	all := []prometheus.Collector{metricActions, metricForbidden}
-	for _, g := range slices.Concat(gauges, drillGauges) {
-		all = append(all, g)
+	collectors := []prometheus.Collector{metricActions, metricForbiddenLists}
+	for _, g := range slices.Concat(clusterGauges, drillGauges) {
+		collectors = append(collectors, g)
 	}
-	return all
+	return collectors
 }
 
-// setMetrics publishes what was just observed.
-func setMetrics(c *v1alpha1.EtcdCluster, sight *observe.Result, d plan.Decision, s v1alpha1.EtcdClusterStatus) {
-	at := []string{c.Namespace, c.Name}
+// setClusterMetrics updates a cluster's metrics from the latest observation, decision and status.
+func setClusterMetrics(c *v1alpha1.EtcdCluster, observed *observe.Result, d plan.Decision, s v1alpha1.EtcdClusterStatus) {
+	labelValues := []string{c.Namespace, c.Name}
 	if c.Spec.Hibernated {
-		metricReady.DeleteLabelValues(at...)
+		metricReady.DeleteLabelValues(labelValues...)
 	} else {
-		metricReady.WithLabelValues(at...).Set(truth(s.Conditions, v1alpha1.ConditionReady))
+		metricReady.WithLabelValues(labelValues...).Set(conditionGaugeValue(s.Conditions, v1alpha1.ConditionReady))
 	}
-	metricStall.WithLabelValues(at...).Set(truth(s.Conditions, v1alpha1.ConditionStalled))
-	mine := prometheus.Labels{"namespace": c.Namespace, "name": c.Name}
-	metricMembers.DeletePartialMatch(mine)
-	healthy := 0
+	metricStalled.WithLabelValues(labelValues...).Set(conditionGaugeValue(s.Conditions, v1alpha1.ConditionStalled))
+	clusterLabels := prometheus.Labels{"namespace": c.Namespace, "name": c.Name}
+	metricMembers.DeletePartialMatch(clusterLabels)
+	healthyVoters := 0
 	for _, m := range s.Members {
 		ready := "false"
 		if m.Ready {
 			ready = "true"
 			if m.Role == v1alpha1.RoleLeader || m.Role == v1alpha1.RoleVoter {
-				healthy++
+				healthyVoters++
 			}
 		}
 		metricMembers.WithLabelValues(c.Namespace, c.Name, string(m.Role), ready).Inc()
 	}
-	voters := max(len(sight.Observation.Etcd.Members.Voters()), 1)
+	voters := max(len(observed.Observation.Etcd.Members.Voters()), 1)
 	quorum := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionQuorumAvailable)
-	heard := slices.ContainsFunc(sight.Observation.Members, func(m state.Member) bool { return m.Agent != nil })
-	if sight.Observation.Record.ClusterID != 0 && !c.Spec.Hibernated && (heard || quorum != nil && quorum.Status != metav1.ConditionUnknown) {
-		metricMargin.WithLabelValues(at...).Set(float64(healthy - etcd.Quorum(voters)))
+	hasAgentReport := slices.ContainsFunc(observed.Observation.Members, func(m state.Member) bool { return m.Agent != nil })
+	if observed.Observation.Record.ClusterID != 0 && !c.Spec.Hibernated && (hasAgentReport || quorum != nil && quorum.Status != metav1.ConditionUnknown) {
+		metricQuorumMargin.WithLabelValues(labelValues...).Set(float64(healthyVoters - etcd.Quorum(voters)))
 	} else {
-		metricMargin.DeleteLabelValues(at...) // nobody is to serve, or nobody knows
+		metricQuorumMargin.DeleteLabelValues(labelValues...) // The cluster is not bootstrapped, is hibernated, or its quorum is unknown.
 	}
 	for _, g := range []*prometheus.GaugeVec{metricDBSize, metricDBUsed, metricQuota} {
-		g.DeletePartialMatch(mine)
+		g.DeletePartialMatch(clusterLabels)
 	}
-	for _, m := range sight.Observation.Members {
+	for _, m := range observed.Observation.Members {
 		if m.Agent != nil && m.Agent.Etcd != nil {
 			metricDBSize.WithLabelValues(c.Namespace, c.Name, string(m.Name)).Set(float64(m.Agent.Etcd.DBSize))
 			metricDBUsed.WithLabelValues(c.Namespace, c.Name, string(m.Name)).Set(float64(m.Agent.Etcd.DBSizeInUse))
 			metricQuota.WithLabelValues(c.Namespace, c.Name, string(m.Name)).Set(float64(m.Agent.Etcd.Quota))
 		}
 	}
-	if at, err := time.Parse(time.RFC3339, sight.Observation.Certificates.Expiry); err == nil {
-		metricExpiry.WithLabelValues(c.Namespace, c.Name).Set(float64(at.Unix()))
+	if expiry, err := time.Parse(time.RFC3339, observed.Observation.Certificates.Expiry); err == nil {
+		metricCertExpiry.WithLabelValues(c.Namespace, c.Name).Set(float64(expiry.Unix()))
 	}
-	setBackupMetrics(c, sight.Backups)
+	setBackupMetrics(c, observed.Backups)
 	if d.Outcome == plan.OutcomeAct {
 		metricActions.WithLabelValues(c.Namespace, c.Name, action.Describe(d.Action).Name).Inc()
 	}
@@ -103,66 +116,69 @@ func setMetrics(c *v1alpha1.EtcdCluster, sight *observe.Result, d plan.Decision,
 
 func setBackupMetrics(c *v1alpha1.EtcdCluster, h series.Health) {
 	if h.Proven.IsZero() {
-		metricVerified.DeleteLabelValues(c.Namespace, c.Name)
+		metricLastVerifiedBackup.DeleteLabelValues(c.Namespace, c.Name)
 	} else {
-		metricVerified.WithLabelValues(c.Namespace, c.Name).Set(float64(h.Proven.Unix()))
+		metricLastVerifiedBackup.WithLabelValues(c.Namespace, c.Name).Set(float64(h.Proven.Unix()))
 	}
 	switch h.State {
 	case series.HealthUnknown:
-		metricBackups.DeleteLabelValues(c.Namespace, c.Name)
+		metricBackupHealthy.DeleteLabelValues(c.Namespace, c.Name)
 	case series.HealthRecent:
-		metricBackups.WithLabelValues(c.Namespace, c.Name).Set(1)
+		metricBackupHealthy.WithLabelValues(c.Namespace, c.Name).Set(1)
 	default:
-		metricBackups.WithLabelValues(c.Namespace, c.Name).Set(0)
+		metricBackupHealthy.WithLabelValues(c.Namespace, c.Name).Set(0)
 	}
 }
 
-func truth(conditions []metav1.Condition, kind string) float64 {
-	if meta.IsStatusConditionTrue(conditions, kind) {
+func conditionGaugeValue(conditions []metav1.Condition, conditionType string) float64 {
+	if meta.IsStatusConditionTrue(conditions, conditionType) {
 		return 1
 	}
 	return 0
 }
 
-// forgetMetrics drops the series of a cluster that is gone.
-func forgetMetrics(name types.NamespacedName) {
-	mine := prometheus.Labels{"namespace": name.Namespace, "name": name.Name}
-	for _, g := range gauges {
-		g.DeletePartialMatch(mine)
+// deleteClusterMetrics deletes all series of a cluster.
+func deleteClusterMetrics(name types.NamespacedName) {
+	clusterLabels := prometheus.Labels{"namespace": name.Namespace, "name": name.Name}
+	for _, g := range clusterGauges {
+		g.DeletePartialMatch(clusterLabels)
 	}
-	metricActions.DeletePartialMatch(mine)
+	metricActions.DeletePartialMatch(clusterLabels)
 }
 
-// Metrics of the drills of each schedule. Every series bears namespace and name.
+// Per-schedule drill metrics. Every series has the labels namespace and name.
 var (
-	metricDrilled = gauge("schedule", "last_drill_timestamp_seconds", "When the last drill of a schedule ended; absent while none has.")
-	metricDrillIn = gauge("schedule", "last_drill_seconds", "How long the last drill of a schedule took until its cluster served; absent where it never did.")
-	metricDrillOK = gauge("schedule", "last_drill_success", "1 where the last drill of a schedule gave a cluster with the data that was backed up, 0 where it did not, absent while nothing is known.")
-	drillGauges   = []*prometheus.GaugeVec{metricDrilled, metricDrillIn, metricDrillOK}
+	metricDrillTimestamp = newGauge("schedule", "last_drill_timestamp_seconds",
+		"Completion time of the schedule's last drill. Absent if no drill has finished.")
+	metricDrillDuration = newGauge("schedule", "last_drill_seconds",
+		"Time that the cluster of the schedule's last drill took to become ready. Absent if it never became ready.")
+	metricDrillSuccess = newGauge("schedule", "last_drill_success",
+		"1 if the schedule's last drill restored a cluster with the data that was backed up, 0 if it did not. Absent if unknown.")
+	drillGauges = []*prometheus.GaugeVec{metricDrillTimestamp, metricDrillDuration, metricDrillSuccess}
 )
 
-// setDrillMetrics follows the status: an operator that starts knows them at once.
-func setDrillMetrics(of types.NamespacedName, s v1alpha1.EtcdBackupScheduleStatus) {
-	forgetDrillMetrics(of)
+// setDrillMetrics derives the drill metrics from the status, so that they are available right after an operator restart.
+func setDrillMetrics(schedule types.NamespacedName, s v1alpha1.EtcdBackupScheduleStatus) {
+	deleteDrillMetrics(schedule)
 	c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionDrillSucceeded)
 	if s.LastDrill == nil || c == nil {
 		return
 	}
-	metricDrilled.WithLabelValues(of.Namespace, of.Name).Set(float64(s.LastDrill.CompletedAt.Unix()))
-	if took, err := time.ParseDuration(s.LastDrill.Duration); err == nil {
-		metricDrillIn.WithLabelValues(of.Namespace, of.Name).Set(took.Seconds())
+	metricDrillTimestamp.WithLabelValues(schedule.Namespace, schedule.Name).Set(float64(s.LastDrill.CompletedAt.Unix()))
+	if duration, err := time.ParseDuration(s.LastDrill.Duration); err == nil {
+		metricDrillDuration.WithLabelValues(schedule.Namespace, schedule.Name).Set(duration.Seconds())
 	}
 	switch c.Status {
 	case metav1.ConditionTrue:
-		metricDrillOK.WithLabelValues(of.Namespace, of.Name).Set(1)
+		metricDrillSuccess.WithLabelValues(schedule.Namespace, schedule.Name).Set(1)
 	case metav1.ConditionFalse:
-		metricDrillOK.WithLabelValues(of.Namespace, of.Name).Set(0)
+		metricDrillSuccess.WithLabelValues(schedule.Namespace, schedule.Name).Set(0)
 	}
 }
 
-// forgetDrillMetrics drops the series of a schedule that is gone.
-func forgetDrillMetrics(of types.NamespacedName) {
+// deleteDrillMetrics deletes all series of a schedule.
+func deleteDrillMetrics(schedule types.NamespacedName) {
 	for _, g := range drillGauges {
-		g.DeleteLabelValues(of.Namespace, of.Name)
+		g.DeleteLabelValues(schedule.Namespace, schedule.Name)
 	}
 }

@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// What a test does to objects, and wants of them. Each fails the test where the API server refuses.
+// The helpers in this file read, write and check objects. They fail the test if the API server returns an error.
 
 func create(t *testing.T, o client.Object) {
 	t.Helper()
@@ -32,7 +32,7 @@ func get(t *testing.T, key client.ObjectKey, into client.Object) {
 	}
 }
 
-// getAs is get into a new object.
+// getAs reads an object into a new T.
 func getAs[T any](t *testing.T, key client.ObjectKey) *T {
 	t.Helper()
 	o := new(T)
@@ -68,17 +68,17 @@ func remove(t *testing.T, o client.Object, options ...client.DeleteOption) {
 	}
 }
 
-// keyIn is that of a name in the namespace of an object.
-func keyIn(beside client.Object, name string) client.ObjectKey {
-	return client.ObjectKey{Namespace: beside.GetNamespace(), Name: name}
+// keyIn returns the key for name in the namespace of o.
+func keyIn(o client.Object, name string) client.ObjectKey {
+	return client.ObjectKey{Namespace: o.GetNamespace(), Name: name}
 }
 
 func requestFor(o client.Object) ctrl.Request {
 	return ctrl.Request{NamespacedName: client.ObjectKeyFromObject(o)}
 }
 
-// wantGone fails the test unless there is no object of that kind and name.
-func wantGone[T any](t *testing.T, key client.ObjectKey) {
+// wantNotFound fails the test if the object exists.
+func wantNotFound[T any](t *testing.T, key client.ObjectKey) {
 	t.Helper()
 	o := any(new(T)).(client.Object)
 	if err := apiServer.Get(t.Context(), key, o); !apierrors.IsNotFound(err) {
@@ -86,24 +86,24 @@ func wantGone[T any](t *testing.T, key client.ObjectKey) {
 	}
 }
 
-// wantCondition fails the test unless a condition has that status and reason, and its message all the words.
-func wantCondition(t *testing.T, conditions []metav1.Condition, kind string, status metav1.ConditionStatus, reason string, words ...string) {
+// wantCondition checks the status and the reason of a condition, and that its message contains all substrings.
+func wantCondition(t *testing.T, conditions []metav1.Condition, conditionType string, status metav1.ConditionStatus, reason string, substrings ...string) {
 	t.Helper()
-	c := meta.FindStatusCondition(conditions, kind)
-	if c == nil || c.Status != status || c.Reason != reason || !containsAll(c.Message, words) {
-		t.Fatalf("%s is %+v, want %s %s saying %q", kind, c, status, reason, words)
+	c := meta.FindStatusCondition(conditions, conditionType)
+	if c == nil || c.Status != status || c.Reason != reason || !containsAll(c.Message, substrings) {
+		t.Fatalf("%s is %+v, want %s %s containing %q", conditionType, c, status, reason, substrings)
 	}
 }
 
-func containsAll(text string, words []string) bool {
-	return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(text, word) })
+func containsAll(text string, substrings []string) bool {
+	return !slices.ContainsFunc(substrings, func(s string) bool { return !strings.Contains(text, s) })
 }
 
-// eventually tries until there is no error, and fails the test with the last one.
-func eventually(t *testing.T, within time.Duration, try func() error) {
+// eventually calls check until it succeeds. After the timeout it fails the test with the last error.
+func eventually(t *testing.T, timeout time.Duration, check func() error) {
 	t.Helper()
-	deadline := time.Now().Add(within)
-	for err := try(); err != nil; err = try() {
+	deadline := time.Now().Add(timeout)
+	for err := check(); err != nil; err = check() {
 		if time.Now().After(deadline) {
 			t.Fatal(err)
 		}
@@ -111,7 +111,7 @@ func eventually(t *testing.T, within time.Duration, try func() error) {
 	}
 }
 
-// reconcileOnce fails the test where the pass fails.
+// reconcileOnce runs one reconcile and fails the test on an error.
 func reconcileOnce(t *testing.T, r reconcile.Reconciler, o client.Object) {
 	t.Helper()
 	if _, err := r.Reconcile(t.Context(), requestFor(o)); err != nil {

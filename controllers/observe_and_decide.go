@@ -12,35 +12,35 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// look is what was seen of a cluster, and decided upon it.
-type look struct {
+// clusterPlan holds one observation of a cluster and the decision that is based on it.
+type clusterPlan struct {
 	cluster  *v1alpha1.EtcdCluster
-	sight    *observe.Result
+	observed *observe.Result
 	decision plan.Decision
 }
 
-func (r *EtcdClusterReconciler) look(ctx context.Context, observer *observe.Observer, cluster *v1alpha1.EtcdCluster) (*look, error) {
-	sight, err := observer.Observe(ctx, cluster)
+// observeAndPlan observes a cluster and decides the next step. It changes nothing.
+func (r *EtcdClusterReconciler) observeAndPlan(ctx context.Context, observer *observe.Observer, cluster *v1alpha1.EtcdCluster) (*clusterPlan, error) {
+	observed, err := observer.Observe(ctx, cluster)
 	if err != nil {
 		return nil, fmt.Errorf("observe: %w", err)
 	}
-	sight.Observation.Refused = r.refused.of(cluster, observer.Now())
-	return &look{cluster, sight, plan.Next(sight.Desired, sight.Observation)}, nil
+	observed.Observation.Refused = r.rejections.activeRejections(cluster, observer.Now())
+	return &clusterPlan{cluster, observed, plan.Next(observed.Desired, observed.Observation)}, nil
 }
 
-// confirm looks again with the API server itself in place of the cache, and
-// returns that look where the very same action is decided, otherwise nil. What
-// destroys something, or changes who is a member, never rests on the past.
-// observe.Confirming says what is read anew.
-func (r *EtcdClusterReconciler) confirm(ctx context.Context, seen *look) (*look, error) {
-	live := r.Observer.Confirming()
+// confirmPlan observes and plans again, reading from the API server instead of the cache, so that no deletion or
+// membership change is based on stale data. It returns the new plan if that has the same action, and nil otherwise.
+// The observe package defines which objects are read again.
+func (r *EtcdClusterReconciler) confirmPlan(ctx context.Context, cached *clusterPlan) (*clusterPlan, error) {
+	liveObserver := r.Observer.Confirming()
 	cluster := &v1alpha1.EtcdCluster{}
-	if err := live.Live.Get(ctx, client.ObjectKeyFromObject(seen.cluster), cluster); err != nil {
+	if err := liveObserver.Live.Get(ctx, client.ObjectKeyFromObject(cached.cluster), cluster); err != nil {
 		return nil, client.IgnoreNotFound(err)
 	}
-	now, err := r.look(ctx, live, cluster)
-	if err != nil || !reflect.DeepEqual(now.decision.Action, seen.decision.Action) {
+	live, err := r.observeAndPlan(ctx, liveObserver, cluster)
+	if err != nil || !reflect.DeepEqual(live.decision.Action, cached.decision.Action) {
 		return nil, err
 	}
-	return now, nil
+	return live, nil
 }

@@ -19,30 +19,30 @@ import (
 	"github.com/quorate/quorate/internal/operator/observe"
 )
 
-// Operator is what the reconcilers of all kinds work with.
+// Operator holds the dependencies that all reconcilers share.
 type Operator struct {
-	Client   client.Client
-	Observer *observe.Observer
-	Actor    *act.Actor
-	Recorder events.EventRecorder
-	Room     *Room
+	Client      client.Client
+	Observer    *observe.Observer
+	Actor       *act.Actor
+	Recorder    events.EventRecorder
+	CacheBudget *CacheBudget
 }
 
-// ours reports whether this operator acts on a backup or a schedule: it is the one that acts on
-// the cluster or, where there is none, the one that the object has recorded, if any.
-func (o Operator) ours(cluster *v1alpha1.EtcdCluster, recorded string) bool {
+// isResponsible reports whether this operator manages a backup or schedule. The operator of the cluster does. If
+// cluster is nil, the operator recorded in the object's status does, or any operator if none is recorded.
+func (o Operator) isResponsible(cluster *v1alpha1.EtcdCluster, recordedOperator string) bool {
 	if cluster != nil {
 		return cluster.Status.Operator == o.Observer.Self
 	}
-	return recorded == o.Observer.Self || recorded == ""
+	return recordedOperator == o.Observer.Self || recordedOperator == ""
 }
 
-// now is the time as a status keeps it.
+// now returns the current time in whole seconds, which is the precision of a status.
 func (o Operator) now() metav1.Time { return metav1.NewTime(o.Observer.Now().Truncate(time.Second)) }
 
-// applyStatus applies a status to this very object: one of the same name that was made later is
-// not touched. It returns the object as it is afterwards.
-func (o Operator) applyStatus(ctx context.Context, kind string, of client.Object, status any) (*unstructured.Unstructured, error) {
+// applyStatus writes a status with server-side apply and returns the updated object. The patch includes the UID, so it
+// cannot change a recreated object of the same name.
+func (o Operator) applyStatus(ctx context.Context, kind string, obj client.Object, status any) (*unstructured.Unstructured, error) {
 	encoded, err := json.Marshal(status)
 	if err != nil {
 		return nil, fmt.Errorf("encode status: %w", err)
@@ -53,21 +53,22 @@ func (o Operator) applyStatus(ctx context.Context, kind string, of client.Object
 	}
 	patch := &unstructured.Unstructured{Object: map[string]any{"status": fields}}
 	patch.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind))
-	patch.SetNamespace(of.GetNamespace())
-	patch.SetName(of.GetName())
-	patch.SetUID(of.GetUID())
-	if err := o.Client.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(patch), client.FieldOwner(statusManager), client.ForceOwnership); err != nil {
+	patch.SetNamespace(obj.GetNamespace())
+	patch.SetName(obj.GetName())
+	patch.SetUID(obj.GetUID())
+	err = o.Client.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(patch), client.FieldOwner(statusFieldManager), client.ForceOwnership)
+	if err != nil {
 		return nil, fmt.Errorf("apply status: %w", err)
 	}
 	return patch, nil
 }
 
-// event records an Event on an object; a warning where a person should look. about may be nil.
-func (o Operator) event(on, about runtime.Object, warn bool, reason, action, message string) {
-	kind := corev1.EventTypeNormal
+// recordEvent records an Event for the object regarding, as a Warning if warn is set. related may be nil.
+func (o Operator) recordEvent(regarding, related runtime.Object, warn bool, reason, action, message string) {
+	eventType := corev1.EventTypeNormal
 	if warn {
-		kind = corev1.EventTypeWarning
+		eventType = corev1.EventTypeWarning
 	}
-	const maxNote = 1024 // what the API server accepts
-	o.Recorder.Eventf(on, about, kind, reason, action, "%s", bounds.Cut(message, maxNote))
+	const maxNoteBytes = 1024 // the API server's limit
+	o.Recorder.Eventf(regarding, related, eventType, reason, action, "%s", bounds.Cut(message, maxNoteBytes))
 }

@@ -17,12 +17,12 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// An EtcdCluster is deleted with --cascade=orphan, and applied again: what Quorate had made for it
-// is taken back. A Service of that name without its mark is somebody else's still.
-func TestOrphansAreTakenBack(t *testing.T) {
+// TestOrphansAreAdopted verifies that an EtcdCluster adopts its objects after it is deleted with --cascade=orphan and
+// applied again. A Service without Quorate's annotations is not adopted.
+func TestOrphansAreAdopted(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, nil)
-	o := newOperator("system/a")
+	c := createCluster(t, nil)
+	o := newTestOperator("system/a")
 	o.settle(t, c)
 	objects := []client.Object{&appsv1.StatefulSet{}, &corev1.Service{}, &corev1.Secret{}}
 	uids := map[string]string{}
@@ -30,29 +30,29 @@ func TestOrphansAreTakenBack(t *testing.T) {
 		get(t, keyIn(c, name), objects[i])
 		uids[name] = string(objects[i].GetUID())
 	}
-	// The garbage collector does this; there is none here.
-	orphan(t, c)
+	// envtest has no garbage collector, so the test orphans the objects itself.
+	orphanObjects(t, c)
 	remove(t, c)
 	o.reconcile(t, c)
-	again := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}, Spec: c.Spec}
-	create(t, again)
-	o.settle(t, again)
+	recreated := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}, Spec: c.Spec}
+	create(t, recreated)
+	o.settle(t, recreated)
 	for i, name := range []string{"demo", "demo-client", "demo-member-tls"} {
 		get(t, keyIn(c, name), objects[i])
 		owner := metav1.GetControllerOf(objects[i])
-		if string(objects[i].GetUID()) != uids[name] || owner == nil || owner.UID != again.UID {
-			t.Errorf("%s is another one, or has the owner %+v", name, owner)
+		if string(objects[i].GetUID()) != uids[name] || owner == nil || owner.UID != recreated.UID {
+			t.Errorf("%s was recreated, or has the wrong owner %+v", name, owner)
 		}
 	}
 
 	service := objects[1].(*corev1.Service)
 	service.OwnerReferences, service.Annotations = nil, nil
 	update(t, service)
-	wantCondition(t, o.settle(t, again).Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionFalse, string(reason.NameTaken), "Service/demo-client")
+	wantCondition(t, o.settle(t, recreated).Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionFalse, string(reason.NameTaken), "Service/demo-client")
 }
 
-// orphan takes the owner off everything in a cluster's namespace.
-func orphan(t *testing.T, c *v1alpha1.EtcdCluster) {
+// orphanObjects removes the owner references from the objects in a cluster's namespace.
+func orphanObjects(t *testing.T, c *v1alpha1.EtcdCluster) {
 	t.Helper()
 	for _, list := range []client.ObjectList{
 		&appsv1.StatefulSetList{}, &corev1.ServiceList{}, &corev1.SecretList{}, &policyv1.PodDisruptionBudgetList{}, &networkingv1.NetworkPolicyList{},

@@ -23,47 +23,49 @@ import (
 	"github.com/quorate/quorate/internal/operator/status"
 )
 
-// statusManager owns the part of the status that is shown. What the operator
-// records for itself belongs to act.FieldManager.
-const statusManager = "quorate-status"
+// statusFieldManager owns the status fields that inform users. act.FieldManager owns the fields in which the operator
+// records its own state.
+const statusFieldManager = "quorate-status"
 
-// publish applies the status when it differs from the one that is there.
-func (r *EtcdClusterReconciler) publish(ctx context.Context, cluster *v1alpha1.EtcdCluster, sight *observe.Result, decision plan.Decision, failure error) error {
+// updateStatus updates the metrics, and applies the status if it has changed.
+func (r *EtcdClusterReconciler) updateStatus(
+	ctx context.Context, cluster *v1alpha1.EtcdCluster, observed *observe.Result, decision plan.Decision, actionErr error,
+) error {
 	view := status.View{
-		Generation: cluster.Generation, Desired: sight.Desired, Observation: sight.Observation, Decision: decision, Backups: sight.Backups,
+		Generation: cluster.Generation, Desired: observed.Desired, Observation: observed.Observation, Decision: decision, Backups: observed.Backups,
 		Selector:    labels.SelectorFromSet(resource.Selector(cluster.Name)).String(),
 		ServiceName: resource.ClientService(cluster.Name),
 	}
-	view.Observation.Record.ClusterID = formedID(cluster, sight)
-	if failure != nil {
-		view.Failure = classify.APIError(quote(failure))
+	view.Observation.Record.ClusterID = recordedClusterID(cluster, observed)
+	if actionErr != nil {
+		view.Failure = classify.APIError(sanitizeError(actionErr))
 	}
-	want := status.Of(view, cluster.Status.Conditions, r.now())
-	setMetrics(cluster, sight, decision, want)
+	desired := status.Of(view, cluster.Status.Conditions, r.now())
+	setClusterMetrics(cluster, observed, decision, desired)
 
-	have := withoutRecord(cluster.Status)
-	if equality.Semantic.DeepEqual(have, want) || decision.Outcome == plan.OutcomeAct && failure == nil && sameButMessages(have, want) {
+	current := withoutRecord(cluster.Status)
+	if equality.Semantic.DeepEqual(current, desired) || decision.Outcome == plan.OutcomeAct && actionErr == nil && equalExceptMessages(current, desired) {
 		return nil
 	}
-	applied, err := r.applyStatus(ctx, v1alpha1.KindEtcdCluster, cluster, want)
+	applied, err := r.applyStatus(ctx, v1alpha1.KindEtcdCluster, cluster, desired)
 	if err != nil {
 		return client.IgnoreNotFound(err)
 	}
-	r.announce(cluster, sight, want)
-	// What somebody else has changed meanwhile came back with it: the record above all, which says who acts.
-	now := &v1alpha1.EtcdCluster{}
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(applied.Object, now); err != nil {
+	r.reportConditionChanges(cluster, observed, desired)
+	// Keep the complete response, because it includes concurrent changes. The most important one is a change of
+	// status.operator.
+	updated := &v1alpha1.EtcdCluster{}
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(applied.Object, updated); err != nil {
 		return fmt.Errorf("read the status that was applied: %w", err)
 	}
-	*cluster = *now
-	r.written.remember(cluster)
+	*cluster = *updated
+	r.lastWritten.store(cluster)
 	return nil
 }
 
-// sameButMessages reports whether two statuses differ in nothing but messages. Of one
-// action among several that follow each other at once the Event tells; what is
-// awaited after them is shown.
-func sameButMessages(a, b v1alpha1.EtcdClusterStatus) bool {
+// equalExceptMessages reports whether two statuses differ only in their messages. That saves status writes during a
+// quick series of actions: each action has its Event, and the messages are updated when the operator next waits.
+func equalExceptMessages(a, b v1alpha1.EtcdClusterStatus) bool {
 	return equality.Semantic.DeepEqual(withoutMessages(a), withoutMessages(b))
 }
 
@@ -78,70 +80,72 @@ func withoutMessages(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 	return s
 }
 
-// withoutRecord is what a status shows, without what the operator recorded for itself.
+// withoutRecord returns the status without the fields in which the operator records its own state.
 func withoutRecord(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 	s.Operator, s.ClusterID, s.Bootstrap, s.Joining, s.Intent = "", "", nil, nil, nil
 	s.Epoch, s.Restore, s.Restored, s.RevisionFloor, s.VolumesOwned = 0, nil, nil, 0, false
 	return s
 }
 
-// formedID is the cluster ID as recorded by now: the action may just have done it.
-func formedID(cluster *v1alpha1.EtcdCluster, sight *observe.Result) (id etcd.ClusterID) {
+// recordedClusterID returns the cluster ID from the status, which the action may have set after the observation.
+func recordedClusterID(cluster *v1alpha1.EtcdCluster, observed *observe.Result) (id etcd.ClusterID) {
 	if err := id.UnmarshalText([]byte(cluster.Status.ClusterID)); err != nil {
-		return sight.Observation.Record.ClusterID
+		return observed.Observation.Record.ClusterID
 	}
 	return id
 }
 
-// announce tells each change that a person cares for as one Event: Ready
-// reached or left, and each new cause of standing still. A change of the spec is no cause for a Warning.
-func (r *EtcdClusterReconciler) announce(cluster *v1alpha1.EtcdCluster, sight *observe.Result, want v1alpha1.EtcdClusterStatus) {
-	before := cluster.Status.Conditions
-	ready := meta.FindStatusCondition(want.Conditions, v1alpha1.ConditionReady)
-	switch is, was := ready.Status == metav1.ConditionTrue, meta.IsStatusConditionTrue(before, v1alpha1.ConditionReady); {
-	case is && !was:
-		r.tell(cluster, nil, false, ready, "Ready")
-	case was && !is:
-		pod := troubled(sight)
-		asked := meta.FindStatusCondition(before, v1alpha1.ConditionReady).ObservedGeneration != cluster.Generation
-		r.tell(cluster, pod, pod != nil || !asked, ready, "Unready")
+// reportConditionChanges emits an Event when the cluster becomes Ready or stops being Ready, and for each new reason
+// of Stalled. A spec change alone causes no Warning.
+func (r *EtcdClusterReconciler) reportConditionChanges(cluster *v1alpha1.EtcdCluster, observed *observe.Result, desired v1alpha1.EtcdClusterStatus) {
+	oldConditions := cluster.Status.Conditions
+	ready := meta.FindStatusCondition(desired.Conditions, v1alpha1.ConditionReady)
+	switch isReady, wasReady := ready.Status == metav1.ConditionTrue, meta.IsStatusConditionTrue(oldConditions, v1alpha1.ConditionReady); {
+	case isReady && !wasReady:
+		r.reportCondition(cluster, nil, false, ready, "Ready")
+	case wasReady && !isReady:
+		pod := firstUnhealthyPod(observed)
+		hasNewSpec := meta.FindStatusCondition(oldConditions, v1alpha1.ConditionReady).ObservedGeneration != cluster.Generation
+		r.reportCondition(cluster, pod, pod != nil || !hasNewSpec, ready, "Unready")
 	}
-	stalled := meta.FindStatusCondition(want.Conditions, v1alpha1.ConditionStalled)
-	was := meta.FindStatusCondition(before, v1alpha1.ConditionStalled)
-	if stalled.Status == metav1.ConditionTrue && (was == nil || was.Status != stalled.Status || was.Reason != stalled.Reason) {
-		r.tell(cluster, troubled(sight), true, stalled, "Stall")
+	stalled := meta.FindStatusCondition(desired.Conditions, v1alpha1.ConditionStalled)
+	previous := meta.FindStatusCondition(oldConditions, v1alpha1.ConditionStalled)
+	if stalled.Status == metav1.ConditionTrue && (previous == nil || previous.Status != stalled.Status || previous.Reason != stalled.Reason) {
+		r.reportCondition(cluster, firstUnhealthyPod(observed), true, stalled, "Stall")
 	}
 }
 
-// tell says a condition's change in the log and as an Event.
-func (r *EtcdClusterReconciler) tell(cluster *v1alpha1.EtcdCluster, about runtime.Object, warn bool, c *metav1.Condition, action string) {
-	ctrl.Log.WithName("etcdcluster").Info(c.Message, "namespace", cluster.Namespace, "name", cluster.Name, "condition", c.Type, "status", c.Status, "reason", c.Reason)
-	r.event(cluster, about, warn, c.Reason, action, c.Message)
+// reportCondition reports a changed condition in the log and as an Event.
+func (r *EtcdClusterReconciler) reportCondition(cluster *v1alpha1.EtcdCluster, related runtime.Object, warn bool, c *metav1.Condition, action string) {
+	ctrl.Log.WithName("etcdcluster").Info(c.Message, "namespace", cluster.Namespace, "name", cluster.Name,
+		"condition", c.Type, "status", c.Status, "reason", c.Reason)
+	r.recordEvent(cluster, related, warn, c.Reason, action, c.Message)
 }
 
-// standBack says, once for each cause, that another operator acts on the
-// cluster. Nothing is written on the cluster itself: it is not ours.
-func (r *EtcdClusterReconciler) standBack(cluster *v1alpha1.EtcdCluster, decision plan.Decision) {
-	said := string(cluster.UID) + decision.Message
-	if last, told := r.stoodBack.Swap(client.ObjectKeyFromObject(cluster), said); told && last == said {
+// reportOtherOperator emits an Event, once for each cause, stating that another operator manages the cluster. It does
+// not write to the EtcdCluster.
+func (r *EtcdClusterReconciler) reportOtherOperator(cluster *v1alpha1.EtcdCluster, decision plan.Decision) {
+	eventKey := string(cluster.UID) + decision.Message
+	if previous, ok := r.reported.Swap(client.ObjectKeyFromObject(cluster), eventKey); ok && previous == eventKey {
 		return
 	}
-	r.event(cluster, nil, false, string(decision.Reason), "StandBack", decision.Message)
+	r.recordEvent(cluster, nil, false, string(decision.Reason), "StandBack", decision.Message)
 }
 
-// related is the pod that an action is about, when it is about one.
-func related(sight *observe.Result, decision plan.Decision) runtime.Object {
+// actionTargetPod returns the pod of the action's member. It returns nil unless the action targets exactly one member
+// that has a pod.
+func actionTargetPod(observed *observe.Result, decision plan.Decision) runtime.Object {
 	names := action.Describe(decision.Action).Members
-	if len(names) != 1 || sight.Pods[names[0]] == nil {
+	if len(names) != 1 || observed.Pods[names[0]] == nil {
 		return nil
 	}
-	return sight.Pods[names[0]]
+	return observed.Pods[names[0]]
 }
 
-// troubled is the pod of the first member that does not serve.
-func troubled(sight *observe.Result) runtime.Object {
-	for _, m := range sight.Observation.Members {
-		if pod := sight.Pods[m.Name]; pod != nil && !m.Healthy() {
+// firstUnhealthyPod returns the pod of the first unhealthy member that has one, or nil.
+func firstUnhealthyPod(observed *observe.Result) runtime.Object {
+	for _, m := range observed.Observation.Members {
+		if pod := observed.Pods[m.Name]; pod != nil && !m.Healthy() {
 			return pod
 		}
 	}

@@ -13,28 +13,29 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// What a person asks for is neither a Warning nor a repair. A deleted Service is both.
+// TestEventsTellChangesFromFaults verifies that a deleted Service causes a Warning with the reason Repairing, and that
+// a spec change causes neither.
 func TestEventsTellChangesFromFaults(t *testing.T) {
 	t.Parallel()
-	f := newFormed(t, 3, nil)
-	f.newEvents()
-	remove(t, getAs[corev1.Service](t, keyIn(f.c, "demo-client")))
-	if told := f.newEvents(); !slices.Contains(told, "Warning Repairing") {
-		t.Errorf("after the Service was deleted: %q", told)
+	f := newClusterFixture(t, 3, nil)
+	f.collectEvents()
+	remove(t, getAs[corev1.Service](t, keyIn(f.cluster, "demo-client")))
+	if got := f.collectEvents(); !slices.Contains(got, "Warning Repairing") {
+		t.Errorf("after the Service was deleted: %q", got)
 	}
-	f.edit(func(c *v1alpha1.EtcdCluster) { c.Spec.Replicas = 5 })
-	told := f.newEvents()
-	fault := func(e string) bool { return strings.HasPrefix(e, "Warning") || strings.HasSuffix(e, "Repairing") }
-	if !slices.Contains(told, "Normal UpdatingObjects") || slices.ContainsFunc(told, fault) {
-		t.Errorf("after the spec was changed: %q", told)
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Replicas = 5 })
+	got := f.collectEvents()
+	isFault := func(e string) bool { return strings.HasPrefix(e, "Warning") || strings.HasSuffix(e, "Repairing") }
+	if !slices.Contains(got, "Normal UpdatingObjects") || slices.ContainsFunc(got, isFault) {
+		t.Errorf("after the spec was changed: %q", got)
 	}
 }
 
-// newEvents settles the cluster, and returns type and reason of each Event since the last call.
-func (f *formed) newEvents() (told []string) {
-	f.settle(f.t, f.c)
-	for all := f.Recorder.(*events.FakeRecorder).Events; len(all) > 0; {
-		told = append(told, strings.Join(strings.Fields(<-all)[:2], " "))
+// collectEvents settles the cluster, and returns the type and the reason of each Event since the last call.
+func (f *clusterFixture) collectEvents() (summaries []string) {
+	f.settle(f.t, f.cluster)
+	for queue := f.Recorder.(*events.FakeRecorder).Events; len(queue) > 0; {
+		summaries = append(summaries, strings.Join(strings.Fields(<-queue)[:2], " "))
 	}
-	return told
+	return summaries
 }

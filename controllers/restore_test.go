@@ -21,28 +21,28 @@ import (
 
 const restoredSHA256 = "5aa2565aa2565aa2565aa2565aa2565aa2565aa2565aa2565aa2565aa2565aa2"
 
-// A cluster that begins with a backup waits for it, has one Job bring it to its empty
-// volumes, and grants nothing before it lies on all of them.
-func TestBeginWithABackup(t *testing.T) {
+// TestBootstrapFromBackup verifies that a new cluster waits for its backup, and that one Job sends the snapshot to the
+// empty volumes. The bootstrap is authorized only when all volumes have the snapshot.
+func TestBootstrapFromBackup(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, func(c *v1alpha1.EtcdCluster) {
+	c := createCluster(t, func(c *v1alpha1.EtcdCluster) {
 		c.Spec.Replicas = 3
 		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{BackupName: "nightly"}}
 	})
-	f := &formed{t: t, operator: newOperator("system/a"), c: c}
+	f := &clusterFixture{t: t, testOperator: newTestOperator("system/a"), cluster: c}
 	f.settle(t, c)
 	for n := range 3 {
-		f.addClaim(n, nil)
-		f.addPod(n, waiting(f.name(n), "vol-"+string(f.name(n))))
+		f.addPVC(n, nil)
+		f.addPod(n, waitingReport(f.memberName(n), "vol-"+string(f.memberName(n))))
 	}
-	f.stalls("BackupMissing", `no EtcdBackup "nightly"`)
+	f.wantStalled("BackupMissing", `no EtcdBackup "nightly"`)
 
 	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "nightly"}}
 	b.Spec.ClusterName, b.Spec.Store = "old", v1alpha1.BackupStore{URL: "volume://backups"}
 	create(t, b)
-	waits := f.settle(t, c).Status.Conditions
-	wantCondition(t, waits, v1alpha1.ConditionReady, metav1.ConditionFalse, "BackupMissing", "not complete")
-	wantCondition(t, waits, v1alpha1.ConditionStalled, metav1.ConditionFalse, "BackupMissing", "")
+	conditions := f.settle(t, c).Status.Conditions
+	wantCondition(t, conditions, v1alpha1.ConditionReady, metav1.ConditionFalse, "BackupMissing", "not complete")
+	wantCondition(t, conditions, v1alpha1.ConditionStalled, metav1.ConditionFalse, "BackupMissing", "")
 	meta.SetStatusCondition(&b.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionTrue, Reason: "Complete"})
 	updateStatus(t, b)
 	f.settle(t, c)
@@ -54,48 +54,49 @@ func TestBeginWithABackup(t *testing.T) {
 			t.Errorf("the Job has the arguments %s, which lack %s", args, want)
 		}
 	}
-	endJob(t, key, false, backupformat.Result{Reason: backupformat.WrongKey, Message: "the key does not open it"})
-	f.stalls("RestoreFailed", "the key does not open it", "then delete Job")
+	finishJob(t, key, false, backupformat.Result{Reason: backupformat.WrongKey, Message: "the key does not open it"})
+	f.wantStalled("RestoreFailed", "the key does not open it", "then delete Job")
 	removeJob(t, job)
 	f.settle(t, c)
 	get(t, key, job)
 
-	told := backupformat.Result{Plain: &backupformat.Content{Size: 1, SHA256: restoredSHA256}, Manifest: &backupformat.Manifest{EtcdVersion: "3.7.3"}}
+	result := backupformat.Result{Plain: &backupformat.Content{Size: 1, SHA256: restoredSHA256}, Manifest: &backupformat.Manifest{EtcdVersion: "3.7.3"}}
 	for n, a := range f.agents {
 		if n > 0 {
-			a.set(staged)
+			a.updateReport(setSnapshotStaged)
 		}
 	}
-	// One volume has not got it, whatever the Job says: it is brought once more.
-	first := job.UID
-	endJob(t, key, true, told)
+	// The Job reports success, but one volume lacks the snapshot, so the Job must run again.
+	firstJobUID := job.UID
+	finishJob(t, key, true, result)
 	f.reconcile(t, c)
 	f.settle(t, c)
-	if err := apiServer.Get(t.Context(), key, job); err == nil && job.UID == first && job.DeletionTimestamp == nil {
-		t.Error("the Job stays, and the snapshot is missing from a volume")
+	if err := apiServer.Get(t.Context(), key, job); err == nil && job.UID == firstJobUID && job.DeletionTimestamp == nil {
+		t.Error("the Job was not replaced, although the snapshot is missing from a volume")
 	}
-	if bootstrap := fresh(t, c).Status.Bootstrap; bootstrap != nil {
-		t.Fatalf("granted without the snapshot: %+v", bootstrap)
+	if bootstrap := getCluster(t, c).Status.Bootstrap; bootstrap != nil {
+		t.Fatalf("the bootstrap was authorized without the snapshot: %+v", bootstrap)
 	}
 	removeJob(t, job)
 	f.settle(t, c)
-	f.agents[0].set(staged)
-	endJob(t, key, true, told)
+	f.agents[0].updateReport(setSnapshotStaged)
+	finishJob(t, key, true, result)
 	for range 3 {
-		if fresh(t, c).Status.Bootstrap == nil {
+		if getCluster(t, c).Status.Bootstrap == nil {
 			f.reconcile(t, c)
 		}
 	}
-	if bootstrap := fresh(t, c).Status.Bootstrap; bootstrap == nil || bootstrap.Restore == nil || bootstrap.Restore.SHA256 != restoredSHA256 || bootstrap.Restore.BumpRevisions != 1_000_000_000 {
-		t.Errorf("granted: %+v", bootstrap)
+	if bootstrap := getCluster(t, c).Status.Bootstrap; bootstrap == nil || bootstrap.Restore == nil ||
+		bootstrap.Restore.SHA256 != restoredSHA256 || bootstrap.Restore.BumpRevisions != 1_000_000_000 {
+		t.Errorf("status.bootstrap is %+v", bootstrap)
 	}
 }
 
-// After the loss of a Kubernetes cluster no EtcdBackup says how the Job runs. The manifest does, and
-// it gets a ServiceAccount only where that allows it.
+// TestRestoreFromAStoreWithAnIdentity verifies that the spec can set the ServiceAccount of the restore Job, but only
+// one that permits this by annotation. After the loss of a Kubernetes cluster, no EtcdBackup provides the Job's settings.
 func TestRestoreFromAStoreWithAnIdentity(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, func(c *v1alpha1.EtcdCluster) {
+	c := createCluster(t, func(c *v1alpha1.EtcdCluster) {
 		c.Spec.Replicas = 1
 		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{
 			Store: &v1alpha1.BackupStore{URL: "s3://bucket/etcd"}, Job: &v1alpha1.JobTemplate{ServiceAccountName: "cloud"},
@@ -103,13 +104,13 @@ func TestRestoreFromAStoreWithAnIdentity(t *testing.T) {
 	})
 	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "cloud"}}
 	create(t, account)
-	f := &formed{t: t, operator: newOperator("system/a"), c: c}
+	f := &clusterFixture{t: t, testOperator: newTestOperator("system/a"), cluster: c}
 	f.settle(t, c)
-	f.addClaim(0, nil)
-	f.addPod(0, waiting(f.name(0), "vol-demo-0"))
-	f.stalls("SecretInvalid", "annotate serviceaccount cloud")
+	f.addPVC(0, nil)
+	f.addPod(0, waitingReport(f.memberName(0), "vol-demo-0"))
+	f.wantStalled("SecretInvalid", "annotate serviceaccount cloud")
 	key := keyIn(c, builders.SendJobName(c))
-	wantGone[batchv1.Job](t, key)
+	wantNotFound[batchv1.Job](t, key)
 
 	account.Annotations = map[string]string{v1alpha1.AnnotationBackups: "true"}
 	update(t, account)
@@ -119,12 +120,12 @@ func TestRestoreFromAStoreWithAnIdentity(t *testing.T) {
 	}
 }
 
-// staged has an agent report the snapshot as lying on its volume.
-func staged(r *memberapi.Report) {
+// setSnapshotStaged makes an agent report that the snapshot is stored on its volume.
+func setSnapshotStaged(r *memberapi.Report) {
 	r.Snapshot = &memberapi.Snapshot{State: memberapi.SnapshotStaged, SHA256: restoredSHA256, Size: 1, Received: 1}
 }
 
-// removeJob deletes a Job with its pods, as a person does: nothing collects garbage here.
+// removeJob deletes a Job and its pods, because envtest has no garbage collector.
 func removeJob(t *testing.T, job *batchv1.Job) {
 	t.Helper()
 	if err := apiServer.Delete(t.Context(), job, client.PropagationPolicy(metav1.DeletePropagationBackground)); err != nil && !apierrors.IsNotFound(err) {

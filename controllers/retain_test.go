@@ -22,26 +22,27 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-func deletesVolumes(c *v1alpha1.EtcdCluster) { c.Spec.Storage.WhenDeleted = v1alpha1.RetentionDelete }
+func withDeletePolicy(c *v1alpha1.EtcdCluster) { c.Spec.Storage.WhenDeleted = v1alpha1.RetentionDelete }
 
-func (f *formed) whenDeleted(policy v1alpha1.RetentionPolicy) {
-	f.edit(func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.WhenDeleted = policy })
+func (f *clusterFixture) setWhenDeleted(policy v1alpha1.RetentionPolicy) {
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.WhenDeleted = policy })
 }
 
-// tryDelete asks whether the EtcdCluster may be deleted, and leaves it there.
-func (f *formed) tryDelete(how metav1.DeletionPropagation) error {
-	return apiServer.Delete(f.t.Context(), f.c, client.DryRunAll, client.PropagationPolicy(how))
+// dryRunDelete returns the result of a dry-run deletion of the EtcdCluster.
+func (f *clusterFixture) dryRunDelete(propagation metav1.DeletionPropagation) error {
+	return apiServer.Delete(f.t.Context(), f.cluster, client.DryRunAll, client.PropagationPolicy(propagation))
 }
 
-// refusedDeletion waits for the refusal: a policy takes a moment to come into force.
-func (f *formed) refusedDeletion() error {
+// waitForDeleteRejection waits until the deletion is rejected, and returns the error. A new admission policy needs a
+// moment to take effect.
+func (f *clusterFixture) waitForDeleteRejection() error {
 	f.t.Helper()
 	for deadline := time.Now().Add(20 * time.Second); time.Now().Before(deadline); <-time.After(100 * time.Millisecond) {
-		if err := f.tryDelete(metav1.DeletePropagationBackground); err != nil {
+		if err := f.dryRunDelete(metav1.DeletePropagationBackground); err != nil {
 			return err
 		}
 	}
-	promise.Broken(f.t, "an EtcdCluster that says Retain can be deleted, and its claim has the owners %v", f.claim(0).OwnerReferences)
+	promise.Broken(f.t, "an EtcdCluster with Retain can be deleted while its PVC has the owners %v", f.getPVC(0).OwnerReferences)
 	f.t.FailNow()
 	return nil
 }
@@ -63,85 +64,93 @@ func installPolicy(t *testing.T) {
 	}
 }
 
-// TestRetainWins: whenDeleted becomes Retain while the operator is away. The EtcdCluster cannot take
-// its volumes with it, and nothing has to wait for the operator.
+// TestRetainWins verifies that PVCs cannot be deleted with their EtcdCluster if setWhenDeleted changes to Retain while
+// the operator is down. The user can still delete the EtcdCluster without the operator.
 func TestRetainWins(t *testing.T) {
 	t.Parallel()
 	installPolicy(t)
-	f := newFormed(t, 3, deletesVolumes)
-	allowed := func(when string, how metav1.DeletionPropagation) {
+	f := newClusterFixture(t, 3, withDeletePolicy)
+	wantDeleteAllowed := func(stage string, propagation metav1.DeletionPropagation) {
 		t.Helper()
-		if err := f.tryDelete(how); err != nil {
-			t.Errorf("%s: %v", when, err)
+		if err := f.dryRunDelete(propagation); err != nil {
+			t.Errorf("%s: %v", stage, err)
 		}
 	}
-	f.whenDeleted(v1alpha1.RetentionRetain)
-	if err := f.refusedDeletion(); !strings.Contains(err.Error(), "the operator has not acted") {
-		t.Errorf("it is refused with: %v", err)
+	f.setWhenDeleted(v1alpha1.RetentionRetain)
+	if err := f.waitForDeleteRejection(); !strings.Contains(err.Error(), "the operator has not acted") {
+		t.Errorf("the deletion was rejected with: %v", err)
 	}
-	if f.tryDelete(metav1.DeletePropagationForeground) == nil {
-		t.Error("it can be deleted in the foreground")
+	if f.dryRunDelete(metav1.DeletePropagationForeground) == nil {
+		t.Error("a foreground deletion is allowed")
 	}
-	allowed("with --cascade=orphan", metav1.DeletePropagationOrphan)
-	f.whenDeleted(v1alpha1.RetentionDelete)
-	allowed("with Delete", metav1.DeletePropagationBackground)
+	wantDeleteAllowed("with --cascade=orphan", metav1.DeletePropagationOrphan)
+	f.setWhenDeleted(v1alpha1.RetentionDelete)
+	wantDeleteAllowed("with Delete", metav1.DeletePropagationBackground)
 
-	// The operator's cache does not show yet what it owns.
-	f.whenDeleted(v1alpha1.RetentionRetain)
-	f.succeeds(action.Retain{})
-	allowed("after the operator has acted", metav1.DeletePropagationBackground)
-	authority := getAs[corev1.Secret](t, keyIn(f.c, pki.PeerCA.SecretName(f.c.Name)))
-	for _, o := range []client.Object{f.claim(0), f.claim(1), f.claim(2), authority} {
+	// The action lists no objects, as if the cache did not show their owner references yet.
+	f.setWhenDeleted(v1alpha1.RetentionRetain)
+	f.mustRunAction(action.Retain{})
+	wantDeleteAllowed("after the operator has acted", metav1.DeletePropagationBackground)
+	caSecret := getAs[corev1.Secret](t, keyIn(f.cluster, pki.PeerCA.SecretName(f.cluster.Name)))
+	for _, o := range []client.Object{f.getPVC(0), f.getPVC(1), f.getPVC(2), caSecret} {
 		if len(o.GetOwnerReferences()) > 0 {
-			promise.Broken(t, "%s still goes with the EtcdCluster", o.GetName())
+			promise.Broken(t, "%s is still owned by the EtcdCluster", o.GetName())
 		}
 	}
 
-	// The operator has said that it would own them, and never did.
-	f.whenDeleted(v1alpha1.RetentionDelete)
-	f.succeeds(action.MarkVolumes{ClusterID: clusterID})
-	f.whenDeleted(v1alpha1.RetentionRetain)
-	_ = f.refusedDeletion()
-	f.settle(t, f.c)
-	allowed("with nothing to give up", metav1.DeletePropagationBackground)
+	// The operator has recorded that the cluster owns the PVCs, but never added the owner references.
+	f.setWhenDeleted(v1alpha1.RetentionDelete)
+	f.mustRunAction(action.MarkVolumes{ClusterID: clusterID})
+	f.setWhenDeleted(v1alpha1.RetentionRetain)
+	_ = f.waitForDeleteRejection()
+	f.settle(t, f.cluster)
+	wantDeleteAllowed("with no owner references to remove", metav1.DeletePropagationBackground)
 }
 
-// TestRetainHoldsUpNoNamespace: its volumes go anyway.
-func TestRetainHoldsUpNoNamespace(t *testing.T) {
+// TestRetainAllowsNamespaceDeletion verifies that the admission policy does not block the deletion of a namespace,
+// which deletes the PVCs anyway.
+func TestRetainAllowsNamespaceDeletion(t *testing.T) {
 	t.Parallel()
 	installPolicy(t)
-	f := newFormed(t, 1, deletesVolumes)
-	f.whenDeleted(v1alpha1.RetentionRetain)
-	_ = f.refusedDeletion()
-	remove(t, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: f.c.Namespace}})
+	f := newClusterFixture(t, 1, withDeletePolicy)
+	f.setWhenDeleted(v1alpha1.RetentionRetain)
+	_ = f.waitForDeleteRejection()
+	remove(t, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: f.cluster.Namespace}})
 	eventually(t, 20*time.Second, func() error {
-		return apiServer.DeleteAllOf(t.Context(), &v1alpha1.EtcdCluster{}, client.InNamespace(f.c.Namespace)) // as Kubernetes does
+		return apiServer.DeleteAllOf(t.Context(), &v1alpha1.EtcdCluster{}, client.InNamespace(f.cluster.Namespace)) // as the namespace controller does
 	})
 }
 
-// TestOldVolumesFollowWhenDeleted: also where it was changed after the restore.
+// TestOldVolumesFollowWhenDeleted verifies that setWhenDeleted also applies to the PVCs from before a restore, even if it
+// is changed afterwards.
 func TestOldVolumesFollowWhenDeleted(t *testing.T) {
 	t.Parallel()
-	f := newFormed(t, 1, nil)
-	old := f.claim(0)
-	present := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: old.Namespace, Name: "data-3-demo-0", Labels: old.Labels, Annotations: old.Annotations}, Spec: old.Spec}
-	byHand := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: old.Namespace, Name: "data-2-demo-0", Labels: old.Labels}, Spec: old.Spec}
-	create(t, present)
-	create(t, byHand)
-	old.Annotations = map[string]string{v1alpha1.AnnotationFormed: "c0", v1alpha1.AnnotationSuperseded: "3"}
-	update(t, old)
-	c := fresh(t, f.c)
+	f := newClusterFixture(t, 1, nil)
+	oldPVC := f.getPVC(0)
+	currentPVC := &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Namespace: oldPVC.Namespace, Name: "data-3-demo-0", Labels: oldPVC.Labels, Annotations: oldPVC.Annotations},
+		Spec:       oldPVC.Spec,
+	}
+	manualPVC := &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Namespace: oldPVC.Namespace, Name: "data-2-demo-0", Labels: oldPVC.Labels},
+		Spec:       oldPVC.Spec,
+	}
+	create(t, currentPVC)
+	create(t, manualPVC)
+	oldPVC.Annotations = map[string]string{v1alpha1.AnnotationFormed: "c0", v1alpha1.AnnotationSuperseded: "3"}
+	update(t, oldPVC)
+	c := getCluster(t, f.cluster)
 	c.Status.Epoch = 3
 	updateStatus(t, c)
-	set := getAs[appsv1.StatefulSet](t, client.ObjectKeyFromObject(c))
-	remove(t, set) // the operator makes one for the new volumes
+	sts := getAs[appsv1.StatefulSet](t, client.ObjectKeyFromObject(c))
+	remove(t, sts) // The operator recreates the StatefulSet for the new PVCs.
 	for _, policy := range []v1alpha1.RetentionPolicy{v1alpha1.RetentionRetain, v1alpha1.RetentionDelete, v1alpha1.RetentionRetain} {
-		f.whenDeleted(policy)
-		c = f.settle(t, f.c)
-		for _, claim := range []*corev1.PersistentVolumeClaim{present, old, byHand} {
-			live := getAs[corev1.PersistentVolumeClaim](t, client.ObjectKeyFromObject(claim))
-			if goes := metav1.IsControlledBy(live, c); goes != (policy == v1alpha1.RetentionDelete && claim != byHand) {
-				t.Errorf("with %s, %s goes with the EtcdCluster: %t", policy, claim.Name, goes)
+		f.setWhenDeleted(policy)
+		c = f.settle(t, f.cluster)
+		for _, pvc := range []*corev1.PersistentVolumeClaim{currentPVC, oldPVC, manualPVC} {
+			live := getAs[corev1.PersistentVolumeClaim](t, client.ObjectKeyFromObject(pvc))
+			if isOwned := metav1.IsControlledBy(live, c); isOwned != (policy == v1alpha1.RetentionDelete && pvc != manualPVC) {
+				t.Errorf("with %s, %s is owned by the EtcdCluster: %t", policy, pvc.Name, isOwned)
 			}
 		}
 	}

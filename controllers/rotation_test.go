@@ -17,16 +17,15 @@ import (
 	"github.com/quorate/quorate/internal/operator/observe"
 )
 
-// content is what a Secret of the cluster holds.
-func (f *formed) content(kind pki.Kind) pki.Content {
+// secretData returns the data of one of the cluster's Secrets.
+func (f *clusterFixture) secretData(kind pki.Kind) pki.Content {
 	f.t.Helper()
-	return getAs[corev1.Secret](f.t, keyIn(f.c, kind.SecretName(f.c.Name))).Data
+	return getAs[corev1.Secret](f.t, keyIn(f.cluster, kind.SecretName(f.cluster.Name))).Data
 }
 
-// mounts lets the agents report that the members' Secret has come, and that etcd
-// has loaded it.
-func (f *formed) mounts() {
-	s := f.content(pki.MemberTLS)
+// mountSecret makes the agents report that the current member Secret is mounted and that etcd has loaded it.
+func (f *clusterFixture) mountSecret() {
+	s := f.secretData(pki.MemberTLS)
 	trust := memberapi.Trust{
 		OnDisk:  memberapi.TrustDigest(s["peer-ca.crt"], s["client-ca.crt"]),
 		Control: memberapi.TrustDigest(s["control-ca.crt"]),
@@ -34,81 +33,83 @@ func (f *formed) mounts() {
 	}
 	trust.Loaded = trust.OnDisk
 	for _, a := range f.agents {
-		a.set(func(r *memberapi.Report) { r.Trust = &trust })
+		a.updateReport(func(r *memberapi.Report) { r.Trust = &trust })
 	}
 }
 
-// Authorities are replaced once for each value of the annotation, stage by stage,
-// each when all members have loaded the one before and clients have had their time.
-func TestRotateAuthorities(t *testing.T) {
+// TestRotateCAs verifies that the CAs are rotated once for each value of the annotation. A stage starts when all
+// members have loaded the previous stage and the grace period for clients has passed.
+func TestRotateCAs(t *testing.T) {
 	t.Parallel()
-	f := newFormed(t, 3, func(c *v1alpha1.EtcdCluster) {
+	f := newClusterFixture(t, 3, func(c *v1alpha1.EtcdCluster) {
 		c.Spec.TLS.AuthorityGrace = &metav1.Duration{Duration: time.Minute}
 	})
 	now := time.Now()
 	clock := func() time.Time { return now }
 	f.Observer.Now, f.Actor.Now = clock, clock
-	f.mounts()
-	first := f.content(pki.PeerCA)
-	c := fresh(t, f.c)
+	f.mountSecret()
+	oldCA := f.secretData(pki.PeerCA)
+	c := getCluster(t, f.cluster)
 	c.Annotations = map[string]string{v1alpha1.AnnotationRotateCA: "leaked"}
 	update(t, c)
 	for _, want := range []pki.Stage{pki.Announced, pki.Retiring, pki.Rotated} {
 		f.settle(t, c)
-		if got := f.stage("leaked"); got != want {
-			t.Fatalf("the stage is %s, want %s; %+v", got, want, fresh(t, c).Status.Conditions)
+		if got := f.rotationStage("leaked"); got != want {
+			t.Fatalf("the stage is %s, want %s; %+v", got, want, getCluster(t, c).Status.Conditions)
 		}
 		before := f.writes.Load()
-		f.settle(t, c) // the members' disks are behind, and clients have time
-		if n := f.writes.Load() - before; n != 0 || f.stage("leaked") != want {
-			t.Errorf("at %s it wrote %d times", want, n)
+		f.settle(t, c) // The members have not loaded the Secret, and the grace period has not passed.
+		if n := f.writes.Load() - before; n != 0 || f.rotationStage("leaked") != want {
+			t.Errorf("in stage %s the operator wrote %d times", want, n)
 		}
-		f.mounts()
+		f.mountSecret()
 		now = now.Add(70 * time.Second)
 	}
-	f.c = f.settle(t, c)
-	if !meta.IsStatusConditionTrue(f.c.Status.Conditions, v1alpha1.ConditionReady) {
-		t.Errorf("the cluster is not Ready: %+v", f.c.Status.Conditions)
+	f.cluster = f.settle(t, c)
+	if !meta.IsStatusConditionTrue(f.cluster.Status.Conditions, v1alpha1.ConditionReady) {
+		t.Errorf("the cluster is not Ready: %+v", f.cluster.Status.Conditions)
 	}
-	if last := f.content(pki.PeerCA); string(last["tls.crt"]) == string(first["tls.crt"]) || string(last["ca.crt"]) != string(last["tls.crt"]) {
-		t.Error("the old authority is left")
+	if newCA := f.secretData(pki.PeerCA); string(newCA["tls.crt"]) == string(oldCA["tls.crt"]) || string(newCA["ca.crt"]) != string(newCA["tls.crt"]) {
+		t.Error("the old CA is still in the Secret")
 	}
 }
 
-func (f *formed) stage(rotation string) pki.Stage {
+func (f *clusterFixture) rotationStage(rotation string) pki.Stage {
 	f.t.Helper()
-	_, sight := f.look()
-	return sight.PKI.Stage(map[pki.Kind]pki.Content{
-		pki.PeerCA: f.content(pki.PeerCA), pki.ClientCA: f.content(pki.ClientCA), pki.ControlCA: f.content(pki.ControlCA),
+	_, observed := f.observeCluster()
+	return observed.PKI.Stage(map[pki.Kind]pki.Content{
+		pki.PeerCA: f.secretData(pki.PeerCA), pki.ClientCA: f.secretData(pki.ClientCA), pki.ControlCA: f.secretData(pki.ControlCA),
 	}, rotation)
 }
 
-// An annotation that stays after its rotation does not ask for another one when all authorities are lost.
-func TestOldAnnotationReplacesNoLostAuthority(t *testing.T) {
+// TestOldAnnotationDoesNotReplaceLostCAs verifies that the annotation of a finished rotation does not start another
+// rotation when all CAs are lost.
+func TestOldAnnotationDoesNotReplaceLostCAs(t *testing.T) {
 	t.Parallel()
-	f := newFormed(t, 1, nil)
+	f := newClusterFixture(t, 1, nil)
 	f.Observer.Secrets = observe.NewSecrets(f.Observer.Live, 0)
-	f.mounts()
-	annotate := func(word string) *v1alpha1.EtcdCluster {
-		c := fresh(t, f.c)
-		c.Annotations = map[string]string{v1alpha1.AnnotationRotateCA: word}
+	f.mountSecret()
+	annotate := func(value string) *v1alpha1.EtcdCluster {
+		c := getCluster(t, f.cluster)
+		c.Annotations = map[string]string{v1alpha1.AnnotationRotateCA: value}
 		update(t, c)
 		return f.settle(t, c)
 	}
-	var authorities []*corev1.Secret
+	var caSecrets []*corev1.Secret
 	for _, kind := range []pki.Kind{pki.PeerCA, pki.ClientCA, pki.ControlCA} {
-		secret := getAs[corev1.Secret](t, keyIn(f.c, kind.SecretName(f.c.Name)))
+		secret := getAs[corev1.Secret](t, keyIn(f.cluster, kind.SecretName(f.cluster.Name)))
 		secret.Data[pki.KeyRotation] = []byte("one")
 		update(t, secret)
-		authorities = append(authorities, secret)
+		caSecrets = append(caSecrets, secret)
 	}
 	annotate("one")
-	for _, secret := range authorities {
+	for _, secret := range caSecrets {
 		remove(t, secret)
 	}
-	wantCondition(t, annotate("one").Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, string(reason.CertificateAuthorityLost), "a value not used before")
+	wantCondition(t, annotate("one").Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue,
+		string(reason.CertificateAuthorityLost), "a value not used before")
 	annotate("two")
-	if got := f.stage("two"); got != pki.Announced {
-		t.Errorf("with a new word the stage is %s", got)
+	if got := f.rotationStage("two"); got != pki.Announced {
+		t.Errorf("with a new value the stage is %s", got)
 	}
 }

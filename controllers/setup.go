@@ -31,32 +31,34 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// concurrency is how many clusters are reconciled at once. A reconcile mostly waits for its members, each call bounded.
-const concurrency = 64
+// maxWorkers is the number of concurrent reconciles for each controller. A reconcile mostly waits for calls to
+// members, which all have timeouts.
+const maxWorkers = 64
 
-// Cordoned are the only nodes that are ever cached: few, or none.
-var Cordoned = fields.OneTermEqualSelector("spec.unschedulable", "true")
+// CordonedNodeSelector selects the only nodes that the operator caches. Usually there are few or none.
+var CordonedNodeSelector = fields.OneTermEqualSelector("spec.unschedulable", "true")
 
-// managedKinds are the kinds of which only what Quorate made is cached: a large cluster's pods are
-// none of our business.
+// managedKinds returns the kinds for which only objects with Quorate's managed-by label are cached. The operator thus
+// does not cache all pods of a large Kubernetes cluster.
 func managedKinds() []client.Object {
 	return []client.Object{
 		&appsv1.StatefulSet{}, &batchv1.Job{}, &corev1.Service{}, &policyv1.PodDisruptionBudget{}, &networkingv1.NetworkPolicy{},
-		&corev1.Pod{}, &corev1.PersistentVolumeClaim{}, &discoveryv1.EndpointSlice{}, // these bear the labels of their Service
+		&corev1.Pod{}, &corev1.PersistentVolumeClaim{}, &discoveryv1.EndpointSlice{}, // EndpointSlices inherit the labels of their Service.
 	}
 }
 
-// Cache restricts the caches to what concerns Quorate, and to the room that there is. Secrets are never cached.
-func Cache(namespaces []string, room *Room) cache.Options {
+// CacheOptions restricts the manager's caches to the objects that Quorate needs, and to the budget. An empty list of
+// namespaces means all namespaces. Secrets are never cached.
+func CacheOptions(namespaces []string, budget *CacheBudget) cache.Options {
 	options := cache.Options{
-		DefaultTransform: room.transform(cache.TransformStripManagedFields()),
-		ByObject:         map[client.Object]cache.ByObject{&corev1.Node{}: {Field: Cordoned}},
+		DefaultTransform: budget.wrapTransform(cache.TransformStripManagedFields()),
+		ByObject:         map[client.Object]cache.ByObject{&corev1.Node{}: {Field: CordonedNodeSelector}},
 	}
 	for _, kind := range managedKinds() {
 		options.ByObject[kind] = cache.ByObject{Label: labels.SelectorFromSet(labels.Set{resource.ManagedByLabel: resource.ManagedByValue})}
 	}
 	if len(namespaces) > 0 {
-		options.NewInformer = room.forbidden.informer
+		options.NewInformer = budget.forbidden.newInformer
 		options.DefaultNamespaces = map[string]cache.Config{}
 		for _, n := range namespaces {
 			options.DefaultNamespaces[n] = cache.Config{}
@@ -65,57 +67,57 @@ func Cache(namespaces []string, room *Room) cache.Options {
 	return options
 }
 
-// SetupWithManager registers the reconciler and what it watches.
+// SetupWithManager registers the reconciler and its watches.
 func (r *EtcdClusterReconciler) SetupWithManager(mgr ctrl.Manager) error {
-	if err := r.Room.forgetDeleted(context.Background(), mgr.GetCache()); err != nil {
+	if err := r.CacheBudget.releaseOnDelete(context.Background(), mgr.GetCache()); err != nil {
 		return err
 	}
-	toCluster := named(v1alpha1.LabelCluster)
-	watching := ctrl.NewControllerManagedBy(mgr)
+	enqueueCluster := enqueueByLabel(v1alpha1.LabelCluster)
+	controllerBuilder := ctrl.NewControllerManagedBy(mgr)
 	if r.Observer.Cordoned != nil {
-		watching.Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.onNode))
+		controllerBuilder.Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.mapNodeToClusters))
 	}
-	return watching.
-		For(&v1alpha1.EtcdCluster{}, builder.WithPredicates(othersChange())).
+	return controllerBuilder.
+		For(&v1alpha1.EtcdCluster{}, builder.WithPredicates(clusterChangedExternally())).
 		Owns(&appsv1.StatefulSet{}).
 		Owns(&corev1.Service{}).
 		Owns(&policyv1.PodDisruptionBudget{}).
 		Owns(&networkingv1.NetworkPolicy{}).
-		Watches(&corev1.Pod{}, toCluster).
-		Watches(&corev1.PersistentVolumeClaim{}, toCluster).
-		Watches(&discoveryv1.EndpointSlice{}, toCluster).
-		Watches(&batchv1.Job{}, toCluster).
-		Watches(&v1alpha1.EtcdRestore{}, handler.EnqueueRequestsFromMapFunc(clusterOf), builder.WithPredicates(restoreChange())).
-		Watches(&v1alpha1.EtcdBackup{}, handler.EnqueueRequestsFromMapFunc(clusterOf), builder.WithPredicates(outcomeChange())).
-		Watches(&v1alpha1.EtcdBackupSchedule{}, handler.EnqueueRequestsFromMapFunc(clusterOf), builder.WithPredicates(outcomeChange())).
-		WithOptions(limits()).
-		Complete(fairly(r, r.Room, r.withheld))
+		Watches(&corev1.Pod{}, enqueueCluster).
+		Watches(&corev1.PersistentVolumeClaim{}, enqueueCluster).
+		Watches(&discoveryv1.EndpointSlice{}, enqueueCluster).
+		Watches(&batchv1.Job{}, enqueueCluster).
+		Watches(&v1alpha1.EtcdRestore{}, handler.EnqueueRequestsFromMapFunc(mapToCluster), builder.WithPredicates(restoreRequestChanged())).
+		Watches(&v1alpha1.EtcdBackup{}, handler.EnqueueRequestsFromMapFunc(mapToCluster), builder.WithPredicates(backupHealthChanged())).
+		Watches(&v1alpha1.EtcdBackupSchedule{}, handler.EnqueueRequestsFromMapFunc(mapToCluster), builder.WithPredicates(backupHealthChanged())).
+		WithOptions(controllerOptions()).
+		Complete(newFairReconciler(r, r.CacheBudget, r.reportOverBudget))
 }
 
-// limits are those of every controller.
-func limits() controller.Options {
+// controllerOptions returns the concurrency and the error backoff that all controllers use.
+func controllerOptions() controller.Options {
 	return controller.Options{
-		MaxConcurrentReconciles: concurrency,
-		RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](conflictPause, pollSteady),
+		MaxConcurrentReconciles: maxWorkers,
+		RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](conflictRetryDelay, steadyPollInterval),
 	}
 }
 
-// named enqueues the object in the same namespace that a label names.
-func named(label string) handler.EventHandler {
+// enqueueByLabel enqueues the object in the same namespace whose name is the value of the label.
+func enqueueByLabel(label string) handler.EventHandler {
 	return handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []reconcile.Request {
-		return beside(o, o.GetLabels()[label])
+		return requestsForName(o, o.GetLabels()[label])
 	})
 }
 
-// beside is the request for a name in the namespace of an object; none for no name.
-func beside(o client.Object, name string) []reconcile.Request {
+// requestsForName returns one request for name in the namespace of o, or nil if name is empty.
+func requestsForName(o client.Object, name string) []reconcile.Request {
 	if name == "" {
 		return nil
 	}
 	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: o.GetNamespace(), Name: name}}}
 }
 
-// clusterName is that of the cluster of a backup, a schedule or a restore.
+// clusterName returns spec.clusterName of a backup, schedule or restore.
 func clusterName(o client.Object) string {
 	switch o := o.(type) {
 	case *v1alpha1.EtcdBackup:
@@ -128,55 +130,57 @@ func clusterName(o client.Object) string {
 	return ""
 }
 
-// clusterOf is that cluster. There is none where there was no room for more of an object than its name: see Room.
-func clusterOf(_ context.Context, o client.Object) []reconcile.Request {
-	return beside(o, clusterName(o))
+// mapToCluster maps a backup, schedule or restore to its cluster. It returns nil for a stub, which has no spec (see
+// CacheBudget).
+func mapToCluster(_ context.Context, o client.Object) []reconcile.Request {
+	return requestsForName(o, clusterName(o))
 }
 
-// ofCluster enqueues the backups, the schedules or the restores of a cluster: those that pass, or all for nil.
-// It runs where the events of all tenants pass: nothing is copied.
-func (o Operator) ofCluster(empty client.ObjectList, what string, pass func(client.Object) bool) handler.EventHandler {
+// enqueueDependents enqueues the backups, schedules or restores of a cluster that match filter. A nil filter matches
+// all. The handler processes the events of all tenants, so it avoids deep copies.
+func (o Operator) enqueueDependents(emptyList client.ObjectList, pluralName string, filter func(client.Object) bool) handler.EventHandler {
 	return handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, cluster client.Object) (requests []reconcile.Request) {
-		list := empty.DeepCopyObject().(client.ObjectList)
+		list := emptyList.DeepCopyObject().(client.ObjectList)
 		if err := o.Client.List(ctx, list, client.InNamespace(cluster.GetNamespace()), client.UnsafeDisableDeepCopy); err != nil {
-			log.FromContext(ctx).Error(err, "list the "+what+" of a cluster", "cluster", cluster.GetName())
+			log.FromContext(ctx).Error(err, "list the "+pluralName+" of a cluster", "cluster", cluster.GetName())
 			return nil
 		}
-		items, _ := meta.ExtractList(list) // fails only for what is no list
+		items, _ := meta.ExtractList(list) // ExtractList fails only if its argument is not a list.
 		for _, item := range items {
-			if one := item.(client.Object); clusterName(one) == cluster.GetName() && (pass == nil || pass(one)) {
-				requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(one)})
+			if dependent := item.(client.Object); clusterName(dependent) == cluster.GetName() && (filter == nil || filter(dependent)) {
+				requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(dependent)})
 			}
 		}
 		return requests
 	})
 }
 
-// changed passes an update that differs, and another object of the name: the generation of
-// one that was deleted and made again while nobody watched is 1 as before. Other kinds pass.
-func changed[T client.Object](differs func(was, is T) bool) predicate.Predicate {
+// updatePredicate accepts an update if hasChanged returns true, or if the object is not a T. It also accepts a new
+// UID: an object that was deleted and recreated during a gap in the watch may have generation 1, as before.
+func updatePredicate[T client.Object](hasChanged func(old, updated T) bool) predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		was, ok1 := e.ObjectOld.(T)
-		is, ok2 := e.ObjectNew.(T)
-		return !ok1 || !ok2 || was.GetUID() != is.GetUID() || differs(was, is)
+		old, ok1 := e.ObjectOld.(T)
+		updated, ok2 := e.ObjectNew.(T)
+		return !ok1 || !ok2 || old.GetUID() != updated.GetUID() || hasChanged(old, updated)
 	}}
 }
 
-// outcomeChange passes what decides how healthy a cluster's backups are.
-func outcomeChange() predicate.Predicate {
+// backupHealthChanged accepts the backup and schedule updates that affect a cluster's BackupHealthy condition.
+func backupHealthChanged() predicate.Predicate {
 	return predicate.And(
-		changed(func(was, is *v1alpha1.EtcdBackup) bool {
-			return was.DeletionTimestamp.IsZero() != is.DeletionTimestamp.IsZero() || !equality.Semantic.DeepEqual(was.Status.Conditions, is.Status.Conditions)
+		updatePredicate(func(old, updated *v1alpha1.EtcdBackup) bool {
+			return old.DeletionTimestamp.IsZero() != updated.DeletionTimestamp.IsZero() ||
+				!equality.Semantic.DeepEqual(old.Status.Conditions, updated.Status.Conditions)
 		}),
-		changed(func(was, is *v1alpha1.EtcdBackupSchedule) bool {
-			return was.Generation != is.Generation || !was.Status.NextScheduleTime.Equal(is.Status.NextScheduleTime) ||
-				!equality.Semantic.DeepEqual(was.Status.LastDrill, is.Status.LastDrill)
+		updatePredicate(func(old, updated *v1alpha1.EtcdBackupSchedule) bool {
+			return old.Generation != updated.Generation || !old.Status.NextScheduleTime.Equal(updated.Status.NextScheduleTime) ||
+				!equality.Semantic.DeepEqual(old.Status.LastDrill, updated.Status.LastDrill)
 		}),
 	)
 }
 
-// onNode are the clusters that have a member on a node.
-func (r *EtcdClusterReconciler) onNode(ctx context.Context, node client.Object) []reconcile.Request {
+// mapNodeToClusters returns requests for the clusters that have a member on the node.
+func (r *EtcdClusterReconciler) mapNodeToClusters(ctx context.Context, node client.Object) []reconcile.Request {
 	pods := &corev1.PodList{}
 	if err := r.Client.List(ctx, pods); err != nil {
 		log.FromContext(ctx).Error(err, "list the pods on a node", "node", node.GetName())
@@ -185,31 +189,31 @@ func (r *EtcdClusterReconciler) onNode(ctx context.Context, node client.Object) 
 	var requests []reconcile.Request
 	for i := range pods.Items {
 		if p := &pods.Items[i]; p.Spec.NodeName == node.GetName() {
-			requests = append(requests, beside(p, p.Labels[v1alpha1.LabelCluster])...)
+			requests = append(requests, requestsForName(p, p.Labels[v1alpha1.LabelCluster])...)
 		}
 	}
 	return requests
 }
 
-// othersChange passes what somebody else changed on an EtcdCluster. Our own
-// records would wake us at once, and an action that fails for good would be
-// tried without a pause.
-func othersChange() predicate.Predicate {
-	return changed(func(was, is *v1alpha1.EtcdCluster) bool {
-		return was.Generation != is.Generation || was.DeletionTimestamp.IsZero() != is.DeletionTimestamp.IsZero() ||
-			was.Status.Operator != is.Status.Operator || !maps.Equal(was.Annotations, is.Annotations)
+// clusterChangedExternally accepts the EtcdCluster updates of users and other operators. If this operator's own status
+// writes triggered a reconcile, a permanently failing action would be retried without backoff.
+func clusterChangedExternally() predicate.Predicate {
+	return updatePredicate(func(old, updated *v1alpha1.EtcdCluster) bool {
+		return old.Generation != updated.Generation || old.DeletionTimestamp.IsZero() != updated.DeletionTimestamp.IsZero() ||
+			old.Status.Operator != updated.Status.Operator || !maps.Equal(old.Annotations, updated.Annotations)
 	})
 }
 
-// quorumChange passes what decides whether a cluster can be backed up.
-func quorumChange() predicate.Predicate {
-	return changed(func(was, is *v1alpha1.EtcdCluster) bool {
-		return was.Generation != is.Generation || was.Status.ClusterID != is.Status.ClusterID || was.Status.Operator != is.Status.Operator ||
-			meta.IsStatusConditionTrue(was.Status.Conditions, v1alpha1.ConditionQuorumAvailable) != meta.IsStatusConditionTrue(is.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
+// clusterAvailabilityChanged accepts the EtcdCluster updates that affect whether the cluster can be backed up.
+func clusterAvailabilityChanged() predicate.Predicate {
+	return updatePredicate(func(old, updated *v1alpha1.EtcdCluster) bool {
+		return old.Generation != updated.Generation || old.Status.ClusterID != updated.Status.ClusterID || old.Status.Operator != updated.Status.Operator ||
+			meta.IsStatusConditionTrue(old.Status.Conditions, v1alpha1.ConditionQuorumAvailable) !=
+				meta.IsStatusConditionTrue(updated.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
 	})
 }
 
-// specChange passes a changed spec.
-func specChange() predicate.Predicate {
-	return changed(func(was, is client.Object) bool { return was.GetGeneration() != is.GetGeneration() })
+// specChanged accepts updates that change the spec.
+func specChanged() predicate.Predicate {
+	return updatePredicate(func(old, updated client.Object) bool { return old.GetGeneration() != updated.GetGeneration() })
 }

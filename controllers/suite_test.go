@@ -34,18 +34,18 @@ import (
 	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
-// apiServer is the kube-apiserver that all tests of this package share. There
-// is no kubelet and no controller-manager: what Quorate writes stays as it is.
+// apiServer is a client of the kube-apiserver that all tests of this package share. There is no kubelet and no
+// controller manager, so only the operator and the tests change objects.
 var apiServer client.WithWatch
 
-// server is where it runs.
-var server *envtest.Environment
+// testEnv runs the kube-apiserver and its etcd.
+var testEnv *envtest.Environment
 
 func TestMain(m *testing.M) {
-	os.Exit(runOnServer(m))
+	os.Exit(runWithAPIServer(m))
 }
 
-func runOnServer(m *testing.M) int {
+func runWithAPIServer(m *testing.M) int {
 	ctrl.SetLogger(logr.Discard())
 	binaries := os.Getenv("KUBEBUILDER_ASSETS")
 	if binaries == "" {
@@ -55,121 +55,122 @@ func runOnServer(m *testing.M) int {
 		fmt.Fprintf(os.Stderr, "%v: run `make kubernetes-programs`\n", err)
 		return 1
 	}
-	server = &envtest.Environment{BinaryAssetsDirectory: binaries, CRDDirectoryPaths: kinds().Paths, ErrorIfCRDPathMissing: true}
-	config, err := server.Start()
+	testEnv = &envtest.Environment{BinaryAssetsDirectory: binaries, CRDDirectoryPaths: crdInstallOptions().Paths, ErrorIfCRDPathMissing: true}
+	config, err := testEnv.Start()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "starting a kube-apiserver:", err)
 		return 1
 	}
-	defer func() { _ = server.Stop() }()
+	defer func() { _ = testEnv.Stop() }()
 	scheme := runtime.NewScheme()
 	if err := errors.Join(clientgoscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
 		panic(err)
 	}
 	if apiServer, err = client.NewWithWatch(config, client.Options{Scheme: scheme}); err != nil {
-		fmt.Fprintln(os.Stderr, "making a client:", err)
+		fmt.Fprintln(os.Stderr, "creating a client:", err)
 		return 1
 	}
 	return m.Run()
 }
 
-// operator is one operator under test, which reads without a cache and counts
-// what it writes.
-type operator struct {
+// testOperator is an operator that reads without a cache and counts its writes.
+type testOperator struct {
 	*EtcdClusterReconciler
 	writes atomic.Int64
-	// before, when set, is called before each write; an error fails it. after is
-	// called when it was done; an error is a lost reply.
-	before, after func(verb string, o runtime.Object) error
+	// beforeWrite and afterWrite are optional hooks. An error from beforeWrite prevents the write. An error from
+	// afterWrite simulates a lost response.
+	beforeWrite, afterWrite func(verb string, o runtime.Object) error
 }
 
-func newOperator(self string) *operator {
-	o := &operator{}
-	counted := interceptor.NewClient(apiServer, o.intercept())
+func newTestOperator(operatorID string) *testOperator {
+	o := &testOperator{}
+	countingClient := interceptor.NewClient(apiServer, o.interceptorFuncs())
 	secrets := observe.NewSecrets(apiServer, time.Hour)
 	agents := memberclient.NewPool()
 	o.EtcdClusterReconciler = &EtcdClusterReconciler{Operator: Operator{
-		Client: counted,
+		Client: countingClient,
 		Observer: &observe.Observer{
 			Cached: apiServer, Live: apiServer, DryRun: apiServer, Secrets: secrets, Agents: agents, Etcd: etcdclient.NewPool(),
 			Renderer: builders.Renderer{MemberImage: "member:{version}", OperatorNamespace: "quorate-system"},
-			Domains:  []string{"cluster.local"}, Self: self, Now: time.Now,
+			Domains:  []string{"cluster.local"}, Self: operatorID, Now: time.Now,
 		},
-		Actor:    &act.Actor{Client: counted, Live: apiServer, Agents: agents, Forget: secrets.Forget, BackupImage: "backup:test", Self: self, Now: time.Now},
+		Actor: &act.Actor{
+			Client: countingClient, Live: apiServer, Agents: agents, Forget: secrets.Forget, BackupImage: "backup:test", Self: operatorID, Now: time.Now,
+		},
 		Recorder: events.NewFakeRecorder(1000),
 	}}
 	return o
 }
 
-// write does one write, or what a test wants in its place.
-func (o *operator) write(verb string, object runtime.Object, send func() error) error {
+// interceptWrite counts one write and sends it between the two hooks.
+func (o *testOperator) interceptWrite(verb string, object runtime.Object, send func() error) error {
 	o.writes.Add(1)
-	if o.before != nil {
-		if err := o.before(verb, object); err != nil {
+	if o.beforeWrite != nil {
+		if err := o.beforeWrite(verb, object); err != nil {
 			return err
 		}
 	}
 	if err := send(); err != nil {
 		return err
 	}
-	if o.after != nil {
-		return o.after(verb, object)
+	if o.afterWrite != nil {
+		return o.afterWrite(verb, object)
 	}
 	return nil
 }
 
-func (o *operator) intercept() interceptor.Funcs {
+func (o *testOperator) interceptorFuncs() interceptor.Funcs {
 	return interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, obj client.Object, opts ...client.CreateOption) error {
-			return o.write("create", obj, func() error { return c.Create(ctx, obj, opts...) })
+			return o.interceptWrite("create", obj, func() error { return c.Create(ctx, obj, opts...) })
 		},
 		Delete: func(ctx context.Context, c client.WithWatch, obj client.Object, opts ...client.DeleteOption) error {
-			return o.write("delete", obj, func() error { return c.Delete(ctx, obj, opts...) })
+			return o.interceptWrite("delete", obj, func() error { return c.Delete(ctx, obj, opts...) })
 		},
 		Update: func(ctx context.Context, c client.WithWatch, obj client.Object, opts ...client.UpdateOption) error {
-			return o.write("update", obj, func() error { return c.Update(ctx, obj, opts...) })
+			return o.interceptWrite("update", obj, func() error { return c.Update(ctx, obj, opts...) })
 		},
 		Patch: func(ctx context.Context, c client.WithWatch, obj client.Object, patch client.Patch, opts ...client.PatchOption) error {
-			return o.write("patch", obj, func() error { return c.Patch(ctx, obj, patch, opts...) })
+			return o.interceptWrite("patch", obj, func() error { return c.Patch(ctx, obj, patch, opts...) })
 		},
 		Apply: func(ctx context.Context, c client.WithWatch, obj runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
-			return o.write("apply", nil, func() error { return c.Apply(ctx, obj, opts...) })
+			return o.interceptWrite("apply", nil, func() error { return c.Apply(ctx, obj, opts...) })
 		},
 		SubResourcePatch: func(ctx context.Context, c client.Client, sub string, obj client.Object, patch client.Patch, opts ...client.SubResourcePatchOption) error {
-			return o.write("patch "+sub, obj, func() error { return c.SubResource(sub).Patch(ctx, obj, patch, opts...) })
+			return o.interceptWrite("patch "+sub, obj, func() error { return c.SubResource(sub).Patch(ctx, obj, patch, opts...) })
 		},
 		SubResourceApply: func(ctx context.Context, c client.Client, sub string, obj runtime.ApplyConfiguration, opts ...client.SubResourceApplyOption) error {
-			return o.write("apply "+sub, nil, func() error { return c.SubResource(sub).Apply(ctx, obj, opts...) })
+			return o.interceptWrite("apply "+sub, nil, func() error { return c.SubResource(sub).Apply(ctx, obj, opts...) })
 		},
 	}
 }
 
-// settle reconciles until a pass writes nothing, and returns the object.
-func (o *operator) settle(t *testing.T, c *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
+// settle reconciles until a reconcile writes nothing, and returns the cluster.
+func (o *testOperator) settle(t *testing.T, c *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
 	t.Helper()
 	for range 50 {
 		before := o.writes.Load()
 		o.reconcile(t, c)
 		if o.writes.Load() == before {
-			return fresh(t, c)
+			return getCluster(t, c)
 		}
 	}
-	t.Fatalf("the operator went on writing for 50 passes; the status is %+v", fresh(t, c).Status)
+	t.Fatalf("the operator was still writing after 50 reconciles; the status is %+v", getCluster(t, c).Status)
 	return nil
 }
 
-func (o *operator) reconcile(t *testing.T, c *v1alpha1.EtcdCluster) {
+func (o *testOperator) reconcile(t *testing.T, c *v1alpha1.EtcdCluster) {
 	t.Helper()
 	reconcileOnce(t, o, c)
 }
 
-func fresh(t *testing.T, c *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
+func getCluster(t *testing.T, c *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
 	t.Helper()
 	return getAs[v1alpha1.EtcdCluster](t, client.ObjectKeyFromObject(c))
 }
 
-// newCluster creates an EtcdCluster in a namespace of its own.
-func newCluster(t *testing.T, change func(*v1alpha1.EtcdCluster)) *v1alpha1.EtcdCluster {
+// createCluster creates an EtcdCluster in a new namespace.
+func createCluster(t *testing.T, change func(*v1alpha1.EtcdCluster)) *v1alpha1.EtcdCluster {
 	t.Helper()
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "controllers-"}}
 	create(t, ns)
@@ -185,30 +186,30 @@ func newCluster(t *testing.T, change func(*v1alpha1.EtcdCluster)) *v1alpha1.Etcd
 	return c
 }
 
-// wantWrites fails the test unless the operator writes that often while something is done.
-func (o *operator) wantWrites(t *testing.T, want int64, what string, do func()) {
+// wantWrites checks the number of writes that the operator makes during fn.
+func (o *testOperator) wantWrites(t *testing.T, want int64, description string, fn func()) {
 	t.Helper()
 	before := o.writes.Load()
-	do()
+	fn()
 	if n := o.writes.Load() - before; n != want {
-		t.Errorf("%s cost %d writes, want %d", what, n, want)
+		t.Errorf("%s caused %d writes, want %d", description, n, want)
 	}
 }
 
-// failCreation has the API server answer so to each creation of that kind.
-func failCreation[T client.Object](o *operator, answer error) {
-	o.before = func(verb string, object runtime.Object) error {
+// failCreation makes every creation of a T fail with err.
+func failCreation[T client.Object](o *testOperator, err error) {
+	o.beforeWrite = func(verb string, object runtime.Object) error {
 		if _, ok := object.(T); ok && verb == "create" {
-			return answer
+			return err
 		}
 		return nil
 	}
 }
 
-// errNoLimits is how a policy refuses a Job.
+// errNoLimits is the error of an admission policy that rejects a Job.
 var errNoLimits = apierrors.NewForbidden(batchv1.Resource("jobs"), "any", errors.New("limits are required"))
 
-// kinds are the CRDs of Quorate.
-func kinds() envtest.CRDInstallOptions {
+// crdInstallOptions returns the options that install Quorate's CRDs.
+func crdInstallOptions() envtest.CRDInstallOptions {
 	return envtest.CRDInstallOptions{Paths: []string{filepath.Join("..", "config", "crd", "bases")}, ErrorIfPathMissing: true}
 }

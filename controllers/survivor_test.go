@@ -16,118 +16,119 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
-// newLost is a cluster of three of which two members are silent, and an EtcdRestore.
-func newLost(t *testing.T) (*formed, *v1alpha1.EtcdRestore) {
+// newSurvivorFixture returns a healthy cluster of three members, and an EtcdRestore with the source Survivor.
+func newSurvivorFixture(t *testing.T) (*clusterFixture, *v1alpha1.EtcdRestore) {
 	t.Helper()
-	f := newFormed(t, 3, nil)
-	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.c.Namespace, Name: "back"}}
+	f := newClusterFixture(t, 3, nil)
+	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}}
 	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreFromSurvivor}
 	create(t, r)
 	return f, r
 }
 
-// quorumEnds leaves the first member alone.
-func (f *formed) quorumEnds() {
+// loseQuorum stops all etcd members except the first.
+func (f *clusterFixture) loseQuorum() {
 	for n := 1; n < 3; n++ {
 		f.etcd.SetDown(etcd.MemberID(0xa0+n), true)
 	}
-	f.agents[0].set(func(r *memberapi.Report) {
+	f.agents[0].updateReport(func(r *memberapi.Report) {
 		e := *r.Etcd
 		e.Leader, e.Ready = 0, false
 		r.Etcd, r.Listed = &e, f.etcd.Members()
 	})
 }
 
-// While a quorum answers nobody is halted, given up or made to survive, whatever was
-// decided; and without the record of the restore neither.
+// TestNoSurvivorWithQuorum verifies that no member is halted, deleted or forced into a new cluster while a quorum
+// responds, or while no restore is recorded.
 func TestNoSurvivorWithQuorum(t *testing.T) {
 	t.Parallel()
-	f, r := newLost(t)
+	f, r := newSurvivorFixture(t)
 	grant := string(r.UID)
-	halt, giveUp := action.HaltEtcd{Members: []etcd.MemberName{"demo-0"}, Grant: grant}, action.DeleteLostMember{Name: "demo-1"}
-	survive := action.ForceNewCluster{Name: "demo-0", ID: 0xa0, Grant: grant, Log: memberapi.LogPosition{Term: 2, Index: 10}}
-	for _, action := range []action.Action{halt, survive} {
-		f.refuses(action, "no such restore")
+	halt, deleteLost := action.HaltEtcd{Members: []etcd.MemberName{"demo-0"}, Grant: grant}, action.DeleteLostMember{Name: "demo-1"}
+	forceNew := action.ForceNewCluster{Name: "demo-0", ID: 0xa0, Grant: grant, Log: memberapi.LogPosition{Term: 2, Index: 10}}
+	for _, action := range []action.Action{halt, forceNew} {
+		f.wantRejected(action, "no such restore")
 	}
-	f.refuses(giveUp, "no restore from a survivor")
-	f.succeeds(action.BeginRestore{Name: "back", UID: grant, Epoch: 1})
-	for _, action := range []action.Action{halt, giveUp, survive} {
-		f.refuses(action, "a quorum of cluster")
+	f.wantRejected(deleteLost, "no restore from a survivor")
+	f.mustRunAction(action.BeginRestore{Name: "back", UID: grant, Epoch: 1})
+	for _, action := range []action.Action{halt, deleteLost, forceNew} {
+		f.wantRejected(action, "a quorum of cluster")
 	}
-	f.untouched(1)
-	if got := fresh(t, f.c).Status.Restore; got.Source != v1alpha1.RestoreFromSurvivor || got.Survivor != "" {
-		t.Errorf("recorded: %+v", got)
+	f.wantNotDeleted(1)
+	if got := getCluster(t, f.cluster).Status.Restore; got.Source != v1alpha1.RestoreFromSurvivor || got.Survivor != "" {
+		t.Errorf("status.restore is %+v", got)
 	}
-	f.succeeds(action.CancelRestore{Name: "back"})
-	if got := fresh(t, f.c).Status.Restore; got != nil {
-		t.Errorf("it is remembered: %+v", got)
+	f.mustRunAction(action.CancelRestore{Name: "back"})
+	if got := getCluster(t, f.cluster).Status.Restore; got != nil {
+		t.Errorf("the cancelled restore is still recorded: %+v", got)
 	}
-	f.refuses(action.CreateRestore{}, "is not Survivor")
+	f.wantRejected(action.CreateRestore{}, "is not Survivor")
 }
 
-// Each step checks anew what it rests on, and who survives is recorded before it hears
-// of it.
+// TestSurvivorSteps verifies that each step rechecks its preconditions, and that the survivor is recorded before its
+// agent receives the request.
 func TestSurvivorSteps(t *testing.T) {
 	t.Parallel()
-	f, r := newLost(t)
-	f.quorumEnds()
+	f, r := newSurvivorFixture(t)
+	f.loseQuorum()
 	grant := string(r.UID)
-	f.succeeds(action.BeginRestore{Name: "back", UID: grant, Epoch: 1})
-	survive := action.ForceNewCluster{Name: "demo-0", ID: 0xa0, Grant: grant, Log: memberapi.LogPosition{Term: 2, Index: 10}}
-	f.refuses(survive, "is not halted where it was seen")
-	f.succeeds(action.HaltEtcd{Members: []etcd.MemberName{"demo-0"}, Grant: grant})
+	f.mustRunAction(action.BeginRestore{Name: "back", UID: grant, Epoch: 1})
+	forceNew := action.ForceNewCluster{Name: "demo-0", ID: 0xa0, Grant: grant, Log: memberapi.LogPosition{Term: 2, Index: 10}}
+	f.wantRejected(forceNew, "is not halted where it was seen")
+	f.mustRunAction(action.HaltEtcd{Members: []etcd.MemberName{"demo-0"}, Grant: grant})
 
-	f.refuses(action.DeleteLostMember{Name: "demo-1"}, "answers and holds data")
-	f.untouched(1)
+	f.wantRejected(action.DeleteLostMember{Name: "demo-1"}, "answers and holds data")
+	f.wantNotDeleted(1)
 	f.agents[1].stop()
-	f.annotateClaim(1, v1alpha1.AnnotationFormed, "c2")
-	f.refuses(action.DeleteLostMember{Name: "demo-1"}, "belongs to cluster c2")
-	f.untouched(1)
-	f.annotateClaim(1, v1alpha1.AnnotationFormed, clusterID.String())
-	f.succeeds(action.MarkUniqueWrites{Members: []etcd.MemberName{"demo-1"}})
-	f.refuses(action.DeleteLostMember{Name: "demo-1"}, "acknowledged writes that no other member has")
-	f.untouched(1)
-	claim := f.claim(1)
-	delete(claim.Annotations, v1alpha1.AnnotationUniqueWrites)
-	update(t, claim)
-	f.succeeds(action.DeleteLostMember{Name: "demo-1"})
-	if err := apiServer.Get(t.Context(), client.ObjectKeyFromObject(claim), claim); err == nil && claim.DeletionTimestamp == nil {
-		t.Error("the claim stays")
+	f.annotatePVC(1, v1alpha1.AnnotationFormed, "c2")
+	f.wantRejected(action.DeleteLostMember{Name: "demo-1"}, "belongs to cluster c2")
+	f.wantNotDeleted(1)
+	f.annotatePVC(1, v1alpha1.AnnotationFormed, clusterID.String())
+	f.mustRunAction(action.MarkUniqueWrites{Members: []etcd.MemberName{"demo-1"}})
+	f.wantRejected(action.DeleteLostMember{Name: "demo-1"}, "acknowledged writes that no other member has")
+	f.wantNotDeleted(1)
+	pvc := f.getPVC(1)
+	delete(pvc.Annotations, v1alpha1.AnnotationUniqueWrites)
+	update(t, pvc)
+	f.mustRunAction(action.DeleteLostMember{Name: "demo-1"})
+	if err := apiServer.Get(t.Context(), client.ObjectKeyFromObject(pvc), pvc); err == nil && pvc.DeletionTimestamp == nil {
+		t.Error("the PVC was not deleted")
 	}
 	pod := &corev1.Pod{}
-	if err := apiServer.Get(t.Context(), keyIn(f.c, "demo-1"), pod); err == nil && pod.DeletionTimestamp == nil {
-		t.Error("the pod stays")
+	if err := apiServer.Get(t.Context(), keyIn(f.cluster, "demo-1"), pod); err == nil && pod.DeletionTimestamp == nil {
+		t.Error("the pod was not deleted")
 	}
-	f.untouched(2)
+	f.wantNotDeleted(2)
 
-	elsewhere := survive
-	elsewhere.Log.Index--
-	f.refuses(elsewhere, "is not halted where it was seen")
-	another := survive
-	another.ID++
-	f.refuses(another, "is not member")
-	if got := fresh(t, f.c).Status.Restore.Survivor; got != "" {
-		t.Errorf("%s is recorded", got)
+	withWrongIndex := forceNew
+	withWrongIndex.Log.Index--
+	f.wantRejected(withWrongIndex, "is not halted where it was seen")
+	withWrongID := forceNew
+	withWrongID.ID++
+	f.wantRejected(withWrongID, "is not member")
+	if got := getCluster(t, f.cluster).Status.Restore.Survivor; got != "" {
+		t.Errorf("%s is recorded as the survivor", got)
 	}
-	f.succeeds(survive)
-	if got := fresh(t, f.c).Status.Restore.Survivor; got != "a0" {
-		t.Errorf("%q is recorded", got)
+	f.mustRunAction(forceNew)
+	if got := getCluster(t, f.cluster).Status.Restore.Survivor; got != "a0" {
+		t.Errorf("%q is recorded as the survivor", got)
 	}
-	if _, sight := f.look(); sight.Observation.Record.Restore.Chosen != 0xa0 {
-		t.Errorf("it is read as %+v", sight.Observation.Record.Restore)
+	if _, observed := f.observeCluster(); observed.Observation.Record.Restore.Chosen != 0xa0 {
+		t.Errorf("the observed restore record is %+v", observed.Observation.Record.Restore)
 	}
 }
 
-// The EtcdRestore that the policy makes is one for each loss of quorum.
+// TestCreateRestore verifies that spec.quorumLoss: Survivor creates exactly one EtcdRestore for each loss of quorum.
 func TestCreateRestore(t *testing.T) {
 	t.Parallel()
-	f := newFormed(t, 3, func(c *v1alpha1.EtcdCluster) { c.Spec.QuorumLoss = v1alpha1.QuorumLossSurvivor })
-	f.quorumEnds()
-	f.succeeds(action.CreateRestore{})
-	f.succeeds(action.CreateRestore{})
+	f := newClusterFixture(t, 3, func(c *v1alpha1.EtcdCluster) { c.Spec.QuorumLoss = v1alpha1.QuorumLossSurvivor })
+	f.loseQuorum()
+	f.mustRunAction(action.CreateRestore{})
+	f.mustRunAction(action.CreateRestore{})
 	list := &v1alpha1.EtcdRestoreList{}
-	listInto(t, list, client.InNamespace(f.c.Namespace))
-	if len(list.Items) != 1 || !metav1.IsControlledBy(&list.Items[0], f.c) || list.Items[0].Spec.Source != v1alpha1.RestoreFromSurvivor || !strings.HasPrefix(list.Items[0].Name, "demo-survivor-") {
-		t.Errorf("made: %+v", list.Items)
+	listInto(t, list, client.InNamespace(f.cluster.Namespace))
+	if len(list.Items) != 1 || !metav1.IsControlledBy(&list.Items[0], f.cluster) ||
+		list.Items[0].Spec.Source != v1alpha1.RestoreFromSurvivor || !strings.HasPrefix(list.Items[0].Name, "demo-survivor-") {
+		t.Errorf("the EtcdRestores are %+v", list.Items)
 	}
 }

@@ -25,188 +25,187 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// mode is what happens to the one write of a run that does not go well.
-type mode string
+// faultMode describes how the one faulty write of a run fails.
+type faultMode string
 
 const (
-	unharmed mode = "unharmed"
-	failed   mode = "not sent"
-	lost     mode = "sent, its reply lost"
-	died     mode = "sent, and the operator died"
+	faultNone         faultMode = "no fault"
+	faultNotSent      faultMode = "not sent"
+	faultResponseLost faultMode = "sent, its reply lost"
+	faultCrash        faultMode = "sent, and the operator died"
 )
 
-var errHarm = errors.New("the connection broke")
+var errInjected = errors.New("the connection broke")
 
-// writes counts what the operators of one run write, to Kubernetes, to etcd
-// and to agents, and harms one of it.
-type writes struct {
-	mu    sync.Mutex
-	n, at int
-	how   mode
-	dead  bool
-	what  string
-	// made counts what was created, deleted and changed of the membership.
-	made map[string]int
+// faultInjector counts the writes of one run to Kubernetes, etcd and agents, and makes write number failAt fail.
+type faultInjector struct {
+	mu                 sync.Mutex
+	writeCount, failAt int
+	mode               faultMode
+	crashed            bool
+	failedWrite        string
+	// effects counts the creations, deletions and membership changes, by kind.
+	effects map[string]int
 }
 
-func (w *writes) before(verb string, o runtime.Object) error {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.dead {
-		return errHarm
+func (f *faultInjector) beforeWrite(verb string, o runtime.Object) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.crashed {
+		return errInjected
 	}
-	w.n++
-	if w.n == w.at {
-		w.what = verb
-		if named, ok := o.(client.Object); ok {
-			w.what += fmt.Sprintf(" %T %s", o, named.GetName())
+	f.writeCount++
+	if f.writeCount == f.failAt {
+		f.failedWrite = verb
+		if object, ok := o.(client.Object); ok {
+			f.failedWrite += fmt.Sprintf(" %T %s", o, object.GetName())
 		}
-		if w.how == failed {
-			return errHarm
+		if f.mode == faultNotSent {
+			return errInjected
 		}
 	}
 	return nil
 }
 
-func (w *writes) after(verb string, o runtime.Object) error {
-	w.mu.Lock()
-	defer w.mu.Unlock()
+func (f *faultInjector) afterWrite(verb string, o runtime.Object) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	switch verb {
 	case "create", "delete":
-		w.made[fmt.Sprintf("%s %T", verb, o)]++
+		f.effects[fmt.Sprintf("%s %T", verb, o)]++
 	case "AddLearner", "Promote", "Remove", "MoveLeader":
-		w.made[verb]++
+		f.effects[verb]++
 	}
-	if w.n != w.at || w.how == failed {
+	if f.writeCount != f.failAt || f.mode == faultNotSent {
 		return nil
 	}
-	w.dead = w.how == died
-	return errHarm
+	f.crashed = f.mode == faultCrash
+	return errInjected
 }
 
-// sweptEtcd is etcd as operators under a sweep reach it.
-type sweptEtcd struct {
+// interceptedEtcd passes membership changes through the operator's write hooks.
+type interceptedEtcd struct {
 	etcdclient.Changer
-	o *operator
+	operator *testOperator
 }
 
-func (s sweptEtcd) change(verb string, do func() error) error {
-	err := s.o.write(verb, nil, do)
-	if errors.Is(err, errHarm) {
+func (e interceptedEtcd) intercept(verb string, send func() error) error {
+	err := e.operator.interceptWrite(verb, nil, send)
+	if errors.Is(err, errInjected) {
 		return fmt.Errorf("%w: %w", err, context.DeadlineExceeded)
 	}
 	return err
 }
 
-func (s sweptEtcd) AddLearner(ctx context.Context, url string) (id etcd.MemberID, err error) {
-	return id, s.change("AddLearner", func() error { id, err = s.Changer.AddLearner(ctx, url); return err })
+func (e interceptedEtcd) AddLearner(ctx context.Context, url string) (id etcd.MemberID, err error) {
+	return id, e.intercept("AddLearner", func() error { id, err = e.Changer.AddLearner(ctx, url); return err })
 }
 
-func (s sweptEtcd) Promote(ctx context.Context, id etcd.MemberID) error {
-	return s.change("Promote", func() error { return s.Changer.Promote(ctx, id) })
+func (e interceptedEtcd) Promote(ctx context.Context, id etcd.MemberID) error {
+	return e.intercept("Promote", func() error { return e.Changer.Promote(ctx, id) })
 }
 
-func (s sweptEtcd) Remove(ctx context.Context, id etcd.MemberID) error {
-	return s.change("Remove", func() error { return s.Changer.Remove(ctx, id) })
+func (e interceptedEtcd) Remove(ctx context.Context, id etcd.MemberID) error {
+	return e.intercept("Remove", func() error { return e.Changer.Remove(ctx, id) })
 }
 
-func (s sweptEtcd) MoveLeader(ctx context.Context, from, to etcd.MemberID) error {
-	return s.change("MoveLeader", func() error { return s.Changer.MoveLeader(ctx, from, to) })
+func (e interceptedEtcd) MoveLeader(ctx context.Context, from, to etcd.MemberID) error {
+	return e.intercept("MoveLeader", func() error { return e.Changer.MoveLeader(ctx, from, to) })
 }
 
-// run is one cluster that goes through a scenario, with operators that follow
-// each other when one dies.
-type run struct {
-	*nature
-	writes *writes
-	op     *operator
+// sweepRun runs one cluster through a scenario, and restarts the operator after a crash.
+type sweepRun struct {
+	*simulator
+	faults *faultInjector
+	op     *testOperator
 }
 
-func newRun(t *testing.T, replicas, at int, how mode) *run {
-	r := &run{nature: newNature(newFormed(t, replicas, nil)), writes: &writes{at: at, how: how, made: map[string]int{}}}
+func newSweepRun(t *testing.T, replicas, failAt int, mode faultMode) *sweepRun {
+	r := &sweepRun{simulator: newSimulator(newClusterFixture(t, replicas, nil)), faults: &faultInjector{failAt: failAt, mode: mode, effects: map[string]int{}}}
 	r.onJoin = func(authorize func()) error {
-		return r.op.write("AuthorizeLearner", nil, func() error { authorize(); return nil })
+		return r.op.interceptWrite("AuthorizeLearner", nil, func() error { authorize(); return nil })
 	}
-	r.start()
+	r.startOperator()
 	return r
 }
 
-// start starts an operator, which knows nothing of the one before.
-func (r *run) start() {
-	op := newOperator("system/a")
-	op.before, op.after = r.writes.before, r.writes.after
-	op.Observer.Etcd = etcdclient.PoolOf(func(string, etcdclient.Target) (etcdclient.Changer, error) { return sweptEtcd{r.etcd, op}, nil })
+// startOperator starts a new operator without in-memory state.
+func (r *sweepRun) startOperator() {
+	op := newTestOperator("system/a")
+	op.beforeWrite, op.afterWrite = r.faults.beforeWrite, r.faults.afterWrite
+	op.Observer.Etcd = etcdclient.PoolOf(func(string, etcdclient.Target) (etcdclient.Changer, error) { return interceptedEtcd{r.etcd, op}, nil })
 	now := func() time.Time { return r.clock }
 	op.Observer.Now, op.Actor.Now = now, now
-	r.op, r.writes.dead = op, false
+	r.op, r.faults.crashed = op, false
 }
 
-// settle runs until nobody does anything any more and nothing is left to do.
-func (r *run) settle() {
+// settle runs the simulator and the operator until neither changes anything and the cluster is in the steady state.
+func (r *sweepRun) settle() {
 	r.t.Helper()
-	for quiet, i := 0, 0; quiet < 2; i++ {
+	for idleRounds, i := 0, 0; idleRounds < 2; i++ {
 		if i == 200 {
-			r.t.Fatalf("write %d (%s) %s: not settled: %+v\nof etcd was asked %v", r.writes.at, r.writes.what, r.writes.how, fresh(r.t, r.c).Status, r.etcd.Calls())
+			r.t.Fatalf("write %d (%s) %s: not settled: %+v\netcd calls: %v",
+				r.faults.failAt, r.faults.failedWrite, r.faults.mode, getCluster(r.t, r.cluster).Status, r.etcd.Calls())
 		}
-		moved := r.step()
+		changed := r.step()
 		before := r.op.writes.Load()
-		_, err := r.op.Reconcile(r.t.Context(), requestFor(r.c))
-		if r.writes.dead {
-			r.start()
-			quiet = 0
+		_, err := r.op.Reconcile(r.t.Context(), requestFor(r.cluster))
+		if r.faults.crashed {
+			r.startOperator()
+			idleRounds = 0
 			continue
 		}
-		if err != nil && !errors.Is(err, errHarm) {
-			r.t.Logf("write %d (%s) %s: %v", r.writes.at, r.writes.what, r.writes.how, err)
+		if err != nil && !errors.Is(err, errInjected) {
+			r.t.Logf("write %d (%s) %s: %v", r.faults.failAt, r.faults.failedWrite, r.faults.mode, err)
 		}
-		quiet++
-		if moved || err != nil || r.op.writes.Load() != before || !r.rests() {
-			quiet = 0
+		idleRounds++
+		if changed || err != nil || r.op.writes.Load() != before || !r.isSteady() {
+			idleRounds = 0
 		}
 	}
 }
 
-func (r *run) rests() bool {
-	ready := meta.FindStatusCondition(fresh(r.t, r.c).Status.Conditions, v1alpha1.ConditionReady)
+func (r *sweepRun) isSteady() bool {
+	ready := meta.FindStatusCondition(getCluster(r.t, r.cluster).Status.Conditions, v1alpha1.ConditionReady)
 	return ready.Reason == string(reason.Hibernated) || ready.Status == "True" && ready.Reason == string(reason.Steady)
 }
 
-// scenario is a life of a cluster in phases, each of which ends at rest.
+// scenario is a sequence of changes to a cluster. The cluster settles after each phase.
 type scenario struct {
 	replicas int
-	phases   []func(*run)
+	phases   []func(*sweepRun)
 }
 
 var scenarios = map[string]scenario{
-	"OutAndIn": {1, []func(*run){
-		func(r *run) { r.scale(3) },
-		func(r *run) { // in, while the leader has the highest ordinal
+	"OutAndIn": {1, []func(*sweepRun){
+		func(r *sweepRun) { r.scale(3) },
+		func(r *sweepRun) { // Scale in while the leader has the highest ordinal.
 			m, _ := r.etcd.Members().ByPeerURL(r.peerURL(2))
 			_ = r.etcd.MoveLeader(context.Background(), r.etcd.Leader(), m.ID)
 			r.scale(1)
 		},
 	}},
-	"DataLost": {3, []func(*run){func(r *run) {
-		r.homes[r.pod(2).UID].agent.set(func(report *memberapi.Report) {
+	"DataLost": {3, []func(*sweepRun){func(r *sweepRun) {
+		r.runningPods[r.getPod(2).UID].agent.updateReport(func(report *memberapi.Report) {
 			report.State, report.Reason, report.Message, report.Etcd = memberapi.StateRefused, memberapi.ReasonDataLost, "The data is gone.", nil
 			report.Confirmed = true
 		})
 		r.etcd.SetDown(0xa2, true)
 	}}},
-	"HibernateAndWake": {3, []func(*run){
-		func(r *run) { r.hibernate(true) },
-		func(r *run) { r.hibernate(false) },
+	"HibernateAndWake": {3, []func(*sweepRun){
+		func(r *sweepRun) { r.setHibernated(true) },
+		func(r *sweepRun) { r.setHibernated(false) },
 	}},
 }
 
-func (f *formed) hibernate(is bool) {
+func (f *clusterFixture) setHibernated(hibernated bool) {
 	f.t.Helper()
-	f.edit(func(c *v1alpha1.EtcdCluster) { c.Spec.Hibernated = is })
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Hibernated = hibernated })
 }
 
-func (s scenario) play(t *testing.T, at int, how mode) *run {
+func (s scenario) execute(t *testing.T, failAt int, mode faultMode) *sweepRun {
 	t.Helper()
-	r := newRun(t, s.replicas, at, how)
+	r := newSweepRun(t, s.replicas, failAt, mode)
 	for _, phase := range s.phases {
 		phase(r)
 		r.settle()
@@ -214,42 +213,42 @@ func (s scenario) play(t *testing.T, at int, how mode) *run {
 	return r
 }
 
-// Every write of the operator, to Kubernetes, to etcd and to an agent, is in
-// turn not sent, sent with its reply lost, and the last one of its operator.
-// Each run ends as the undisturbed one does, with as many creations and
-// deletions. That takes minutes: by default a few writes suffer one of the
-// three each, spread over the scenario, and QUORATE_SWEEP=all makes it all.
+// TestSweep verifies that a fault at any write to Kubernetes, etcd or an agent changes neither the final state nor the
+// number of creations and deletions. The write is not sent, loses its response, or is followed by a crash.
+//
+// All combinations take minutes and run with QUORATE_SWEEP=all. By default a few writes, spread over the scenario, get
+// one fault each.
 func TestSweep(t *testing.T) {
 	t.Parallel()
 	for _, name := range slices.Sorted(maps.Keys(scenarios)) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := scenarios[name]
-			calm := s.play(t, 0, unharmed)
-			state := calm.state()
-			t.Logf("%d writes, %v, ends in\n%s", calm.writes.n, calm.writes.made, state)
-			if calm.writes.n < 5 {
-				t.Fatalf("only %d writes: the sweep itself is broken", calm.writes.n)
+			baseline := s.execute(t, 0, faultNone)
+			wantState := baseline.describeState()
+			t.Logf("%d writes, %v, ends in\n%s", baseline.faults.writeCount, baseline.faults.effects, wantState)
+			if baseline.faults.writeCount < 5 {
+				t.Fatalf("only %d writes: the sweep itself is broken", baseline.faults.writeCount)
 			}
-			swept := 0
-			t.Cleanup(func() { t.Logf("%d writes were harmed", swept) })
-			all, stride := os.Getenv("QUORATE_SWEEP") == "all", max(calm.writes.n/6, 1)
+			injectedFaults := 0
+			t.Cleanup(func() { t.Logf("%d faults were injected", injectedFaults) })
+			isFullSweep, stride := os.Getenv("QUORATE_SWEEP") == "all", max(baseline.faults.writeCount/6, 1)
 			if testing.Short() {
-				stride = calm.writes.n/2 + 1 // one write, whose reply is lost
+				stride = baseline.faults.writeCount/2 + 1 // selects one write, which loses its response
 			}
-			for at := 1; at <= calm.writes.n; at++ {
-				for i, how := range []mode{failed, lost, died} {
-					if !all && (at%stride != 0 || at/stride%3 != i) {
+			for failAt := 1; failAt <= baseline.faults.writeCount; failAt++ {
+				for i, mode := range []faultMode{faultNotSent, faultResponseLost, faultCrash} {
+					if !isFullSweep && (failAt%stride != 0 || failAt/stride%3 != i) {
 						continue
 					}
-					swept++
-					t.Run(fmt.Sprintf("%d-%d", at, i), func(t *testing.T) {
-						r := s.play(t, at, how)
-						if got := r.state(); got != state {
-							t.Errorf("write %d (%s) %s: it ends in\n%swant\n%s", at, r.writes.what, how, got, state)
+					injectedFaults++
+					t.Run(fmt.Sprintf("%d-%d", failAt, i), func(t *testing.T) {
+						r := s.execute(t, failAt, mode)
+						if got := r.describeState(); got != wantState {
+							t.Errorf("write %d (%s) %s: the final state is\n%swant\n%s", failAt, r.faults.failedWrite, mode, got, wantState)
 						}
-						if !reflect.DeepEqual(r.writes.made, calm.writes.made) {
-							t.Errorf("write %d (%s) %s: done was %v, want %v", at, r.writes.what, how, r.writes.made, calm.writes.made)
+						if !reflect.DeepEqual(r.faults.effects, baseline.faults.effects) {
+							t.Errorf("write %d (%s) %s: the effects are %v, want %v", failAt, r.faults.failedWrite, mode, r.faults.effects, baseline.faults.effects)
 						}
 					})
 				}

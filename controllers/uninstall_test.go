@@ -20,63 +20,62 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// ownServer is set where this program was started for one test, which deletes the CRDs.
-const ownServer = "QUORATE_OWN_SERVER"
+// subprocessEnvVar is set in the subprocess that runs one test with its own API server, because that test deletes the CRDs.
+const subprocessEnvVar = "QUORATE_OWN_SERVER"
 
-// TestUninstallWithBackups: whoever deletes the CRDs, be the operator there or not, and
-// installs them again, finds all data of all backups in the store, and can restore it by
-// its place there. There are no pods and no garbage collector here: that Jobs which run
-// meanwhile end with their owners is Kubernetes' part.
+// TestUninstallWithBackups verifies that all backup data survives the deletion and reinstallation of the CRDs, with or
+// without a running operator, and can be restored from its store location. envtest has no pods and no garbage
+// collector, so the test does not cover that Kubernetes deletes running Jobs with their owners.
 func TestUninstallWithBackups(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a second kube-apiserver")
 	}
-	if os.Getenv(ownServer) == "" {
+	if os.Getenv(subprocessEnvVar) == "" {
 		t.Parallel()
-		alone := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", "-test.v")
-		alone.Env = append(os.Environ(), ownServer+"=yes")
-		if out, err := alone.CombinedOutput(); err != nil || !strings.Contains(string(out), "--- PASS: "+t.Name()+" ") {
+		subprocess := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", "-test.v")
+		subprocess.Env = append(os.Environ(), subprocessEnvVar+"=yes")
+		if out, err := subprocess.CombinedOutput(); err != nil || !strings.Contains(string(out), "--- PASS: "+t.Name()+" ") {
 			t.Errorf("%v: %s", err, out)
 		}
 		return
 	}
-	program := backupProgram(t)
+	binary := buildBackupBinary(t)
 	for _, c := range []struct {
-		name     string
-		operator bool
-	}{{"with the operator", true}, {"without it", false}} {
+		name         string
+		withOperator bool
+	}{{"with the operator", true}, {"without the operator", false}} {
 		t.Run(c.name, func(t *testing.T) {
-			s := newShelf(t, program, func(b *v1alpha1.EtcdBackup) { b.Spec.DeletionPolicy = v1alpha1.DeletionDelete })
-			b := s.made()
-			if err := envtest.UninstallCRDs(server.Config, kinds()); err != nil {
+			s := newStoreFixture(t, binary, func(b *v1alpha1.EtcdBackup) { b.Spec.DeletionPolicy = v1alpha1.DeletionDelete })
+			b := s.takeBackup()
+			if err := envtest.UninstallCRDs(testEnv.Config, crdInstallOptions()); err != nil {
 				t.Fatal(err)
 			}
-			s.kindsGone(c.operator)
-			if _, err := envtest.InstallCRDs(server.Config, kinds()); err != nil {
+			s.waitForCRDDeletion(c.withOperator)
+			if _, err := envtest.InstallCRDs(testEnv.Config, crdInstallOptions()); err != nil {
 				t.Fatal(err)
 			}
-			if left := s.look(); left != nil {
-				t.Errorf("its object is there: %+v", left)
+			if remaining := s.settleBackup(); remaining != nil {
+				t.Errorf("the EtcdBackup still exists: %+v", remaining)
 			}
-			if have := s.holds(); !slices.Equal(have, files(b)) {
-				t.Errorf("the store has %v, want %v", have, files(b))
+			if got := s.listFiles(); !slices.Equal(got, backupFiles(b)) {
+				t.Errorf("the store has %v, want %v", got, backupFiles(b))
 			}
-			told, err := s.runs("read", "--store=file:///store/etcd", "--namespace="+b.Namespace, "--cluster="+b.Spec.ClusterName, "--result=")
-			if err != nil || told.Plain == nil || told.Plain.SHA256 != b.Status.SHA256 {
-				t.Errorf("it cannot be restored by its place: %v, %+v", err, told)
+			result, err := s.runBinary("read", "--store=file:///store/etcd", "--namespace="+b.Namespace, "--cluster="+b.Spec.ClusterName, "--result=")
+			if err != nil || result.Plain == nil || result.Plain.SHA256 != b.Status.SHA256 {
+				t.Errorf("the backup cannot be read from its store location: %v, %+v", err, result)
 			}
 		})
 	}
 }
 
-// kindsGone waits until no CRD of ours is left, which takes that no object is.
-func (s *shelf) kindsGone(operator bool) {
+// waitForCRDDeletion waits until Quorate's CRDs are deleted, which requires that all their objects are deleted.
+func (s *storeFixture) waitForCRDDeletion(withOperator bool) {
 	s.t.Helper()
 	crds := &metav1.PartialObjectMetadataList{}
 	crds.SetGroupVersionKind(schema.GroupVersionKind{Group: "apiextensions.k8s.io", Version: "v1", Kind: "CustomResourceDefinitionList"})
 	eventually(s.t, time.Minute, func() error {
-		if operator {
-			_, err := s.controller.Reconcile(s.t.Context(), requestFor(s.b))
+		if withOperator {
+			_, err := s.controller.Reconcile(s.t.Context(), requestFor(s.backup))
 			if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsMethodNotSupported(err) && !meta.IsNoMatchError(err) {
 				s.t.Fatal(err)
 			}
@@ -84,7 +83,7 @@ func (s *shelf) kindsGone(operator bool) {
 		listInto(s.t, crds)
 		for _, crd := range crds.Items {
 			if strings.HasSuffix(crd.Name, "."+v1alpha1.GroupName) {
-				return fmt.Errorf("CRD %s hangs", crd.Name)
+				return fmt.Errorf("CRD %s still exists", crd.Name)
 			}
 		}
 		return nil

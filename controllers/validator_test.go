@@ -17,24 +17,24 @@ import (
 	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
-// validators are the pods that validate a change.
-func (f *formed) validators() []corev1.Pod {
+// listValidatorPods returns the pods that validate a spec change.
+func (f *clusterFixture) listValidatorPods() []corev1.Pod {
 	f.t.Helper()
 	pods := &corev1.PodList{}
-	listInto(f.t, pods, client.InNamespace(f.c.Namespace), client.MatchingLabels(builders.ValidatorSelector(f.c.Name)))
+	listInto(f.t, pods, client.InNamespace(f.cluster.Namespace), client.MatchingLabels(builders.ValidatorSelector(f.cluster.Name)))
 	return pods.Items
 }
 
-// A validating pod whose node is lost is taken off it by Kubernetes, at once, and
-// another one answers.
+// TestValidatorOfALostNode verifies that Kubernetes can evict a validator pod from a lost node at once, and that the
+// operator creates a new one.
 func TestValidatorOfALostNode(t *testing.T) {
 	t.Parallel()
-	f := newFormed(t, 3, nil)
-	f.edit(func(c *v1alpha1.EtcdCluster) { c.Spec.Etcd.SnapshotCount = new(int64(5000)) })
-	f.settle(t, f.c)
-	pods := f.validators()
+	f := newClusterFixture(t, 3, nil)
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Etcd.SnapshotCount = new(int64(5000)) })
+	f.settle(t, f.cluster)
+	pods := f.listValidatorPods()
 	if len(pods) != 1 {
-		t.Fatalf("%d pods validate, want one", len(pods))
+		t.Fatalf("got %d validator pods, want one", len(pods))
 	}
 	first := pods[0]
 	for _, taint := range []string{corev1.TaintNodeUnreachable, corev1.TaintNodeNotReady} {
@@ -42,43 +42,46 @@ func TestValidatorOfALostNode(t *testing.T) {
 			t.Errorf("the pod stays on a node with the taint %s: %v", taint, first.Spec.Tolerations)
 		}
 	}
-	bind := &corev1.Binding{ObjectMeta: metav1.ObjectMeta{Namespace: first.Namespace, Name: first.Name}, Target: corev1.ObjectReference{Kind: "Node", Name: "lost"}}
-	if err := apiServer.SubResource("binding").Create(t.Context(), &first, bind); err != nil {
+	binding := &corev1.Binding{
+		ObjectMeta: metav1.ObjectMeta{Namespace: first.Namespace, Name: first.Name},
+		Target:     corev1.ObjectReference{Kind: "Node", Name: "lost"},
+	}
+	if err := apiServer.SubResource("binding").Create(t.Context(), &first, binding); err != nil {
 		t.Fatal(err)
 	}
-	// As the taint eviction controller does. With a grace of 0 s nobody waits for
-	// the node to confirm it.
+	// Delete the pod as the taint eviction controller does. With a grace period of 0 s, the deletion does not wait for
+	// the kubelet.
 	remove(t, &first)
-	f.settle(t, f.c)
-	pods = f.validators()
+	f.settle(t, f.cluster)
+	pods = f.listValidatorPods()
 	if len(pods) != 1 || pods[0].UID == first.UID || pods[0].DeletionTimestamp != nil {
 		t.Fatalf("validating pods after the first was lost: %v, want one other", pods)
 	}
 }
 
-// Where members may run, the pod that validates a change may, too: a LimitRange asks each pod for a limit of
-// ephemeral storage, and a ResourceQuota has none left for another member.
+// TestValidatorWithinLimits verifies that the validator pod is admitted in any namespace that admits the members. Here
+// a LimitRange requires an ephemeral storage limit, and the ResourceQuota is too small for another member.
 func TestValidatorWithinLimits(t *testing.T) {
 	t.Parallel()
 	const storage, limits = corev1.ResourceEphemeralStorage, corev1.ResourceLimitsEphemeralStorage
-	f := newFormed(t, 3, func(c *v1alpha1.EtcdCluster) {
+	f := newClusterFixture(t, 3, func(c *v1alpha1.EtcdCluster) {
 		c.Spec.PodTemplate.Resources.Limits = corev1.ResourceList{storage: resource.MustParse("1Gi")}
 	})
-	in := metav1.ObjectMeta{Namespace: f.c.Namespace, Name: "limits"}
-	create(t, &corev1.LimitRange{ObjectMeta: in, Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{
+	objectMeta := metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "limits"}
+	create(t, &corev1.LimitRange{ObjectMeta: objectMeta, Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{
 		{Type: corev1.LimitTypePod, Max: corev1.ResourceList{storage: resource.MustParse("1Gi")}},
 	}}})
-	quota := &corev1.ResourceQuota{ObjectMeta: in, Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{limits: resource.MustParse("3500Mi")}}}
+	quota := &corev1.ResourceQuota{ObjectMeta: objectMeta, Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{limits: resource.MustParse("3500Mi")}}}
 	create(t, quota)
 	quota.Status = corev1.ResourceQuotaStatus{Hard: quota.Spec.Hard, Used: corev1.ResourceList{limits: resource.MustParse("3Gi")}}
 	updateStatus(t, quota)
-	bare := &corev1.Pod{ObjectMeta: in, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "bare", Image: "bare"}}}}
-	for apiServer.Create(t.Context(), bare.DeepCopy(), client.DryRunAll) == nil {
-		time.Sleep(10 * time.Millisecond) // the API server does not know the LimitRange yet
+	podWithoutLimits := &corev1.Pod{ObjectMeta: objectMeta, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "bare", Image: "bare"}}}}
+	for apiServer.Create(t.Context(), podWithoutLimits.DeepCopy(), client.DryRunAll) == nil {
+		time.Sleep(10 * time.Millisecond) // The API server does not enforce the LimitRange yet.
 	}
-	f.edit(func(c *v1alpha1.EtcdCluster) { c.Spec.Etcd.SnapshotCount = new(int64(5000)) })
-	f.settle(t, f.c)
-	if pods := f.validators(); len(pods) != 1 {
-		t.Errorf("%d pods validate, want one", len(pods))
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Etcd.SnapshotCount = new(int64(5000)) })
+	f.settle(t, f.cluster)
+	if pods := f.listValidatorPods(); len(pods) != 1 {
+		t.Errorf("got %d validator pods, want one", len(pods))
 	}
 }

@@ -11,29 +11,30 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// revisions is an API server that answers with one after the other, and then with the last. At "" it is down.
-type revisions struct {
+// fakeRevisionReader returns the given revisions in order, and then repeats the last one. An empty revision simulates
+// an outage.
+type fakeRevisionReader struct {
 	client.Reader
-	next []string
+	revisions []string
 }
 
-func (r *revisions) List(_ context.Context, list client.ObjectList, options ...client.ListOption) error {
+func (r *fakeRevisionReader) List(_ context.Context, list client.ObjectList, options ...client.ListOption) error {
 	if new(client.ListOptions).ApplyOptions(options).Namespace == "forbidden" {
 		return errors.New("forbidden")
 	}
-	now := r.next[0]
-	if len(r.next) > 1 {
-		r.next = r.next[1:]
+	revision := r.revisions[0]
+	if len(r.revisions) > 1 {
+		r.revisions = r.revisions[1:]
 	}
-	if now == "" {
+	if revision == "" {
 		return errors.New("connection refused")
 	}
-	list.SetResourceVersion(now)
+	list.SetResourceVersion(revision)
 	return nil
 }
 
-func TestOperatorEndsWhenTheAPIServerGoesBack(t *testing.T) {
-	for history, ends := range map[string]bool{
+func TestOperatorExitsWhenRevisionDecreases(t *testing.T) {
+	for history, wantErr := range map[string]bool{
 		"90,450,450,,,451": false,
 		"450,opaque,451":   false,
 		"90,450,,,118":     true,
@@ -42,9 +43,9 @@ func TestOperatorEndsWhenTheAPIServerGoesBack(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 				defer cancel()
-				err := rewindWatch{&revisions{next: strings.Split(history, ",")}, namespaces}.Start(ctx)
-				if (err != nil) != ends {
-					t.Errorf("revisions %s, namespaces %q: got %v, want an error: %t", history, namespaces, err, ends)
+				err := revisionMonitor{&fakeRevisionReader{revisions: strings.Split(history, ",")}, namespaces}.Start(ctx)
+				if (err != nil) != wantErr {
+					t.Errorf("revisions %s, namespaces %q: got %v, want an error: %t", history, namespaces, err, wantErr)
 				}
 			})
 		}

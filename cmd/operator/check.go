@@ -11,19 +11,19 @@ import (
 	"github.com/quorate/quorate/internal/lib/version"
 )
 
-// checkWithin is how long an operator that has just been installed may take to begin.
-const checkWithin = time.Minute
+// checkTimeout is how long a newly installed operator may take to acquire its Lease.
+const checkTimeout = time.Minute
 
-// check reports whether an operator looks after clusters: `helm test` runs it.
-func check(ctx context.Context, o *options) error {
-	c, err := connect(ctx)
+// runCheck waits until an operator is managing clusters, and returns an error after checkTimeout. `helm test` runs it.
+func runCheck(ctx context.Context, o *options) error {
+	c, err := newCommandClient(ctx)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, checkWithin)
+	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 	for {
-		holder, err := leading(ctx, c, client.ObjectKey{Namespace: o.namespace, Name: o.name})
+		holder, err := getLeaseHolder(ctx, c, client.ObjectKey{Namespace: o.namespace, Name: o.name})
 		if err == nil {
 			fmt.Printf("operator %s is managing clusters; this is Quorate %s\n", holder, version.Version)
 			return nil
@@ -36,18 +36,18 @@ func check(ctx context.Context, o *options) error {
 	}
 }
 
-// leading names the replica that holds the Lease and renews it.
-func leading(ctx context.Context, c client.Reader, key client.ObjectKey) (string, error) {
+// getLeaseHolder returns the replica that holds the Lease. It returns an error if the Lease has no holder or has expired.
+func getLeaseHolder(ctx context.Context, c client.Reader, key client.ObjectKey) (string, error) {
 	lease := &coordinationv1.Lease{}
 	if err := c.Get(ctx, key, lease); err != nil {
 		return "", fmt.Errorf("read Lease %s: %w", key, err)
 	}
-	s := lease.Spec
-	if s.HolderIdentity == nil || *s.HolderIdentity == "" || s.RenewTime == nil || s.LeaseDurationSeconds == nil {
+	spec := lease.Spec
+	if spec.HolderIdentity == nil || *spec.HolderIdentity == "" || spec.RenewTime == nil || spec.LeaseDurationSeconds == nil {
 		return "", fmt.Errorf("no replica holds Lease %s", key)
 	}
-	if age := time.Since(s.RenewTime.Time); age > time.Duration(*s.LeaseDurationSeconds)*time.Second {
-		return "", fmt.Errorf("%s has not renewed Lease %s for %s", *s.HolderIdentity, key, age.Round(time.Second))
+	if age := time.Since(spec.RenewTime.Time); age > time.Duration(*spec.LeaseDurationSeconds)*time.Second {
+		return "", fmt.Errorf("%s has not renewed Lease %s for %s", *spec.HolderIdentity, key, age.Round(time.Second))
 	}
-	return *s.HolderIdentity, nil
+	return *spec.HolderIdentity, nil
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
-// A tenant has filled its namespace with long Events: that they are too long is told as
-// such, through client-go, and everything else is read whole.
+// TestLongEventsAreNotRead verifies that client-go returns http.MaxBytesError for an oversized list of Events, and
+// that the limit does not apply to other kinds.
 func TestLongEventsAreNotRead(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
@@ -29,8 +29,8 @@ func TestLongEventsAreNotRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var tooLong *http.MaxBytesError
-	if _, err := client.CoreV1().Events("tenant").List(t.Context(), metav1.ListOptions{}); !errors.As(err, &tooLong) {
+	var maxBytesErr *http.MaxBytesError
+	if _, err := client.CoreV1().Events("tenant").List(t.Context(), metav1.ListOptions{}); !errors.As(err, &maxBytesErr) {
 		t.Errorf("Events: %v", err)
 	}
 	if pods, err := client.CoreV1().Pods("tenant").List(t.Context(), metav1.ListOptions{}); err != nil || len(pods.Items) != 1 {

@@ -1,4 +1,4 @@
-// Command operator runs Quorate's manager: flags and wiring only.
+// Command operator runs Quorate's controller manager. It parses flags and wires up the reconcilers of package controllers.
 package main
 
 import (
@@ -13,18 +13,18 @@ import (
 )
 
 func main() {
-	options := defaults()
-	options.bind(pflag.CommandLine)
-	pflag.Usage = usage
+	options := defaultOptions()
+	options.bindFlags(pflag.CommandLine)
+	pflag.Usage = printUsage
 	pflag.Parse()
 	ctrl.SetLogger(zap.New(zap.UseFlagOptions(&options.log)))
-	if err := command(ctrl.SetupSignalHandler(), pflag.Args(), options); err != nil {
+	if err := runCommand(ctrl.SetupSignalHandler(), pflag.Args(), options); err != nil {
 		fmt.Fprintln(os.Stderr, "operator:", err)
 		os.Exit(1)
 	}
 }
 
-func usage() {
+func printUsage() {
 	fmt.Fprint(os.Stderr, `Usage:
   operator [flags]      manage etcd clusters
   operator check        check whether an operator is managing clusters
@@ -35,14 +35,14 @@ Flags:
 	pflag.PrintDefaults()
 }
 
-func command(ctx context.Context, args []string, o *options) error {
+func runCommand(ctx context.Context, args []string, o *options) error {
 	switch {
 	case len(args) == 0:
-		return run(ctx, o)
+		return runManager(ctx, o)
 	case len(args) == 1 && args[0] == "check":
-		return check(ctx, o)
+		return runCheck(ctx, o)
 	case len(args) == 1 && args[0] == "install-crds":
-		return installDefinitions(ctx)
+		return installCRDs(ctx)
 	default:
 		return fmt.Errorf("unknown command %q; see operator --help", args)
 	}

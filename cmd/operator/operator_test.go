@@ -16,7 +16,7 @@ func TestKubernetesMustBeNewEnough(t *testing.T) {
 		"v1.30.9":          "needs 1.31.0 or later",
 		"unknown":          "read the API server's version",
 	} {
-		err := tooOld(version)
+		err := requireMinimumVersion(version)
 		if (err == nil) != (wantErr == "") || err != nil && !strings.Contains(err.Error(), wantErr) {
 			t.Errorf("%s: got %v, want %q", version, err, wantErr)
 		}
@@ -33,11 +33,11 @@ func TestClusterDomainIsReadFromTheSearchList(t *testing.T) {
 		if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if got := clusterDomains(path); !slices.Equal(got, want) {
+		if got := readClusterDomains(path); !slices.Equal(got, want) {
 			t.Errorf("%q: got %v, want %v", content, got, want)
 		}
 	}
-	if got := clusterDomains(filepath.Join(t.TempDir(), "missing")); got != nil {
+	if got := readClusterDomains(filepath.Join(t.TempDir(), "missing")); got != nil {
 		t.Errorf("without the file: got %v", got)
 	}
 }

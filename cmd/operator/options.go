@@ -14,14 +14,14 @@ import (
 	"github.com/quorate/quorate/internal/lib/version"
 )
 
-// options are the operator's flags.
+// options holds the values of the operator's flags.
 type options struct {
 	namespace, name string
-	watch           []string
+	watchNamespaces []string
 	memberImage     string
 	memberDigests   map[string]string
 	backupImage     string
-	domains         []string
+	clusterDomains  []string
 	leaderElect     bool
 	secretInterval  time.Duration
 	compareInterval time.Duration
@@ -31,14 +31,14 @@ type options struct {
 	log             zap.Options
 }
 
-func defaults() *options {
+func defaultOptions() *options {
 	return &options{
 		namespace:       cmp.Or(os.Getenv("POD_NAMESPACE"), "default"),
 		name:            cmp.Or(os.Getenv("OPERATOR_NAME"), "quorate-operator"),
 		memberImage:     "ghcr.io/quorate/member:" + version.Version + "-etcd{version}",
 		backupImage:     "ghcr.io/quorate/backup:" + version.Version,
-		domains:         clusterDomains("/etc/resolv.conf"),
-		secretInterval:  4*time.Minute + 45*time.Second, // noticed within five minutes: a cluster at rest is looked at every ten seconds
+		clusterDomains:  readClusterDomains("/etc/resolv.conf"),
+		secretInterval:  4*time.Minute + 45*time.Second, // plus the poll interval of 10 s: a change is detected within five minutes
 		compareInterval: 24 * time.Hour,
 		metricsAddress:  ":8443",
 		metricsSecure:   true,
@@ -47,28 +47,32 @@ func defaults() *options {
 	}
 }
 
-func (o *options) bind(f *pflag.FlagSet) {
-	f.StringVar(&o.namespace, "namespace", o.namespace, "The operator's own namespace.")
-	f.StringVar(&o.name, "name", o.name, "The operator's name, also used for its Lease. With the namespace, it identifies which operator manages an EtcdCluster.")
-	f.StringSliceVar(&o.watch, "watch-namespaces", nil, "Namespaces to watch; empty for all.")
-	f.StringVar(&o.memberImage, "member-image", o.memberImage, "The members' image; {version} stands for the etcd version.")
-	f.StringToStringVar(&o.memberDigests, "member-digest", nil, "Digests of the members' images by etcd version, such as 3.7.3=sha256:...; they replace the tag.")
-	f.StringVar(&o.backupImage, "backup-image", o.backupImage, "The image of the Jobs that make backups.")
-	f.StringSliceVar(&o.domains, "cluster-domain", o.domains, "Cluster domains to include in certificates, in addition to the short DNS names. Read from /etc/resolv.conf if unset.")
+func (o *options) bindFlags(f *pflag.FlagSet) {
+	f.StringVar(&o.namespace, "namespace", o.namespace, "Namespace that the operator runs in.")
+	f.StringVar(&o.name, "name", o.name,
+		"Name of the operator and of its Lease. Together with --namespace, it identifies the operator that manages an EtcdCluster.")
+	f.StringSliceVar(&o.watchNamespaces, "watch-namespaces", nil, "Comma-separated namespaces to watch. If empty, all namespaces are watched.")
+	f.StringVar(&o.memberImage, "member-image", o.memberImage, "Container image for member pods. {version} is replaced by the etcd version.")
+	f.StringToStringVar(&o.memberDigests, "member-digest", nil,
+		"Member image digests by etcd version, such as 3.7.3=sha256:DIGEST. A digest replaces the tag of --member-image.")
+	f.StringVar(&o.backupImage, "backup-image", o.backupImage, "Container image for backup and restore Jobs.")
+	f.StringSliceVar(&o.clusterDomains, "cluster-domain", o.clusterDomains,
+		"Cluster domains to include in certificates, in addition to the short DNS names. Read from /etc/resolv.conf if unset.")
 	f.BoolVar(&o.leaderElect, "leader-elect", false, "Enable leader election, so that only one replica is active.")
-	f.DurationVar(&o.secretInterval, "secret-interval", o.secretInterval, "How often Secrets are read again: they are never watched.")
-	f.DurationVar(&o.compareInterval, "compare-interval", o.compareInterval, "How often the keys of a cluster's members are compared; 0 compares them only when etcd is compacted, and once more if they differ.")
-	f.StringVar(&o.metricsAddress, "metrics-bind-address", o.metricsAddress, "The address to serve metrics on; 0 disables metrics.")
+	f.DurationVar(&o.secretInterval, "secret-interval", o.secretInterval, "How often to re-read Secrets. The operator does not watch Secrets.")
+	f.DurationVar(&o.compareInterval, "compare-interval", o.compareInterval,
+		"How often to compare the key hashes of a cluster's members. If 0, they are compared only after a compaction, and once more if they differ.")
+	f.StringVar(&o.metricsAddress, "metrics-bind-address", o.metricsAddress, "Address to serve metrics on. Set to 0 to disable metrics.")
 	f.BoolVar(&o.metricsSecure, "metrics-secure", o.metricsSecure, "Serve metrics over TLS, only to clients that the API server authenticates and authorizes.")
-	f.StringVar(&o.probeAddress, "health-probe-bind-address", o.probeAddress, "The address to serve /healthz and /readyz on.")
-	logs := flag.NewFlagSet("logs", flag.ContinueOnError)
-	o.log.BindFlags(logs)
-	f.AddGoFlagSet(logs)
+	f.StringVar(&o.probeAddress, "health-probe-bind-address", o.probeAddress, "Address to serve /healthz and /readyz on.")
+	logFlags := flag.NewFlagSet("logs", flag.ContinueOnError)
+	o.log.BindFlags(logFlags)
+	f.AddGoFlagSet(logFlags)
 }
 
-// clusterDomains reads the cluster domain from the search list that the
-// kubelet wrote: the entry svc.DOMAIN.
-func clusterDomains(path string) []string {
+// readClusterDomains returns the cluster domain from the entry svc.DOMAIN that the kubelet writes to the search list
+// in resolv.conf. It returns nil if the file or the entry is missing.
+func readClusterDomains(path string) []string {
 	content, err := os.ReadFile(path)
 	if err != nil {
 		return nil

@@ -10,26 +10,26 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
 )
 
-// logged is what the operator logs with these flags: a message for debugging, one for all, an error.
-func logged(t *testing.T, flags ...string) []string {
+// captureLogLines logs one debug, one info and one error message with the given flags, and returns the output lines.
+func captureLogLines(t *testing.T, flags ...string) []string {
 	t.Helper()
-	o, f := defaults(), pflag.NewFlagSet("operator", pflag.ContinueOnError)
-	o.bind(f)
+	o, f := defaultOptions(), pflag.NewFlagSet("operator", pflag.ContinueOnError)
+	o.bindFlags(f)
 	if err := f.Parse(flags); err != nil {
 		t.Fatalf("%q: %v", flags, err)
 	}
 	var out bytes.Buffer
 	log := zap.New(zap.UseFlagOptions(&o.log), zap.WriteTo(&out))
-	log.V(1).Info("looked")
+	log.V(1).Info("observed")
 	log.Info("acted")
 	log.Error(nil, "failed")
 	return strings.Split(strings.TrimSpace(out.String()), "\n")
 }
 
 func TestLogFlags(t *testing.T) {
-	lines := logged(t)
+	lines := captureLogLines(t)
 	if len(lines) != 2 {
-		t.Fatalf("without flags the log has not one line each for info and error:\n%s", strings.Join(lines, "\n"))
+		t.Fatalf("without flags, want one info line and one error line, got:\n%s", strings.Join(lines, "\n"))
 	}
 	for _, line := range lines {
 		var entry struct{ Level, TS, Msg string }
@@ -37,10 +37,10 @@ func TestLogFlags(t *testing.T) {
 			t.Errorf("%q has no level, time or message in JSON: %v", line, err)
 		}
 	}
-	if lines := logged(t, "--zap-log-level=debug"); len(lines) != 3 {
+	if lines := captureLogLines(t, "--zap-log-level=debug"); len(lines) != 3 {
 		t.Errorf("--zap-log-level=debug logs %q", lines)
 	}
-	if lines := logged(t, "--zap-log-level=error", "--zap-encoder=console"); len(lines) != 1 || json.Valid([]byte(lines[0])) {
-		t.Errorf("errors alone, for people, are %q", lines)
+	if lines := captureLogLines(t, "--zap-log-level=error", "--zap-encoder=console"); len(lines) != 1 || json.Valid([]byte(lines[0])) {
+		t.Errorf("got %q, want one error line in console format", lines)
 	}
 }

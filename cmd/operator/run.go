@@ -26,48 +26,49 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-func run(ctx context.Context, o *options) error {
+// runManager sets up all controllers and runs them until ctx is done.
+func runManager(ctx context.Context, o *options) error {
 	config, err := ctrl.GetConfig()
 	if err != nil {
 		return fmt.Errorf("find the API server: %w", err)
 	}
-	config.QPS, config.Burst = 200, 400 // the API server's own fairness is the bound
+	config.QPS, config.Burst = 200, 400 // API Priority and Fairness on the server is the effective limit.
 	config.Wrap(fault.Kubernetes)
 	config.Wrap(bounds.Events)
-	if err := checkKubernetes(config); err != nil {
+	if err := checkKubernetesVersion(config); err != nil {
 		return err
 	}
-	room := controllers.NewRoom()
-	mgr, err := newManager(config, o, room)
+	budget := controllers.NewCacheBudget()
+	mgr, err := newManager(config, o, budget)
 	if err != nil {
 		return err
 	}
-	if err := checkDefinitions(ctx, mgr.GetAPIReader()); err != nil {
+	if err := checkCRDRelease(ctx, mgr.GetAPIReader()); err != nil {
 		return err
 	}
-	if err := mgr.Add(manager.RunnableFunc(watchDefinitions(mgr.GetAPIReader()))); err != nil {
+	if err := mgr.Add(manager.RunnableFunc(watchCRDRelease(mgr.GetAPIReader()))); err != nil {
 		return fmt.Errorf("watch the CustomResourceDefinitions: %w", err)
 	}
-	if err := mgr.Add(rewindWatch{mgr.GetAPIReader(), o.watch}); err != nil {
+	if err := mgr.Add(revisionMonitor{mgr.GetAPIReader(), o.watchNamespaces}); err != nil {
 		return fmt.Errorf("watch the API server's revision: %w", err)
 	}
-	self := o.namespace + "/" + o.name
-	resizes, err := resizesPods(config)
+	operatorID := o.namespace + "/" + o.name
+	canResize, err := supportsPodResize(config)
 	if err != nil {
 		return err
 	}
-	operator := newOperator(mgr, o, self)
-	operator.Room = room
-	operator.Observer.Renderer.ResizesPods = resizes
-	if seen, err := seesNodes(ctx, config); err != nil {
+	operator := newOperator(mgr, o, operatorID)
+	operator.CacheBudget = budget
+	operator.Observer.Renderer.ResizesPods = canResize
+	if allowed, err := canListNodes(ctx, config); err != nil {
 		return err
-	} else if seen {
+	} else if allowed {
 		operator.Observer.Cordoned = mgr.GetClient()
 	} else {
 		ctrl.Log.Info("no permission to watch nodes: etcd leadership stays on a cordoned node until its pod is terminated")
 	}
-	clusters := &controllers.EtcdClusterReconciler{Operator: operator}
-	if err := clusters.SetupWithManager(mgr); err != nil {
+	clusterReconciler := &controllers.EtcdClusterReconciler{Operator: operator}
+	if err := clusterReconciler.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the EtcdCluster controller: %w", err)
 	}
 	if err := (&controllers.EtcdBackupReconciler{Operator: operator}).SetupWithManager(mgr); err != nil {
@@ -76,14 +77,14 @@ func run(ctx context.Context, o *options) error {
 	if err := (&controllers.EtcdBackupScheduleReconciler{Operator: operator}).SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the EtcdBackupSchedule controller: %w", err)
 	}
-	if err := clusters.Restores().SetupWithManager(mgr); err != nil {
+	if err := clusterReconciler.NewRestoreReconciler().SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the EtcdRestore controller: %w", err)
 	}
-	ctrl.Log.Info("starting", "version", version.Version, "operator", self, "namespaces", o.watch, "clusterDomains", o.domains)
+	ctrl.Log.Info("starting", "version", version.Version, "operator", operatorID, "namespaces", o.watchNamespaces, "clusterDomains", o.clusterDomains)
 	return mgr.Start(ctx)
 }
 
-func newManager(config *rest.Config, o *options, room *controllers.Room) (manager.Manager, error) {
+func newManager(config *rest.Config, o *options, budget *controllers.CacheBudget) (manager.Manager, error) {
 	scheme := runtime.NewScheme()
 	if err := clientgoscheme.AddToScheme(scheme); err != nil {
 		return nil, fmt.Errorf("register Kubernetes types: %w", err)
@@ -93,12 +94,12 @@ func newManager(config *rest.Config, o *options, room *controllers.Room) (manage
 	}
 	options := ctrl.Options{
 		Scheme:  scheme,
-		Cache:   controllers.Cache(o.watch, room),
+		Cache:   controllers.CacheOptions(o.watchNamespaces, budget),
 		Client:  client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
-		Metrics: metricsserver.Options{BindAddress: noPort}, // see openPorts
+		Metrics: metricsserver.Options{BindAddress: disabledAddress}, // see addHTTPServers
 	}
 	if o.leaderElect {
-		lock, err := newLock(config, o)
+		lock, err := newLeaderElectionLock(config, o)
 		if err != nil {
 			return nil, err
 		}
@@ -110,10 +111,10 @@ func newManager(config *rest.Config, o *options, room *controllers.Room) (manage
 	if err != nil {
 		return nil, fmt.Errorf("create the manager: %w", err)
 	}
-	return mgr, openPorts(mgr, o)
+	return mgr, addHTTPServers(mgr, o)
 }
 
-func newOperator(mgr manager.Manager, o *options, self string) controllers.Operator {
+func newOperator(mgr manager.Manager, o *options, operatorID string) controllers.Operator {
 	secrets := observe.NewSecrets(mgr.GetAPIReader(), o.secretInterval)
 	agents := memberclient.NewPool()
 	return controllers.Operator{
@@ -124,11 +125,11 @@ func newOperator(mgr manager.Manager, o *options, self string) controllers.Opera
 			Issued:   observe.NewIssued(o.secretInterval),
 			Nodes:    &observe.Nodes{},
 			Renderer: resource.Renderer{MemberImage: o.memberImage, Digests: o.memberDigests, OperatorNamespace: o.namespace},
-			Domains:  o.domains, Self: self, Now: time.Now, CompareEvery: o.compareInterval,
+			Domains:  o.clusterDomains, Self: operatorID, Now: time.Now, CompareEvery: o.compareInterval,
 		},
 		Actor: &act.Actor{
 			Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Agents: agents,
-			Forget: secrets.Forget, BackupImage: o.backupImage, Self: self, Now: time.Now,
+			Forget: secrets.Forget, BackupImage: o.backupImage, Self: operatorID, Now: time.Now,
 		},
 		Recorder: mgr.GetEventRecorder("quorate"),
 	}

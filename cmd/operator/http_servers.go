@@ -17,54 +17,56 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
-// noPort is the address that turns a port off.
-const noPort = "0"
+// disabledAddress is the bind address that disables a server.
+const disabledAddress = "0"
 
-// openPorts serves probes and metrics. The manager's own servers have no bounds: any pod could fill the operator's memory through them.
-func openPorts(mgr manager.Manager, o *options) error {
+// addHTTPServers adds the probe and metrics servers to the manager. The manager's built-in servers are not used
+// because they have no limits: any pod could exhaust the operator's memory through them.
+func addHTTPServers(mgr manager.Manager, o *options) error {
 	probes := http.NewServeMux()
 	for _, path := range []string{"GET /healthz", "GET /readyz"} {
 		probes.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "ok") })
 	}
-	if err := openPort(mgr, "probes", o.probeAddress, probes, nil); err != nil {
+	if err := addHTTPServer(mgr, "probes", o.probeAddress, probes, nil); err != nil {
 		return err
 	}
 	handler := promhttp.HandlerFor(metrics.Registry, promhttp.HandlerOpts{})
-	var secure *tls.Config
+	var tlsConfig *tls.Config
 	if o.metricsSecure {
-		allowed, err := newCollectors(mgr.GetConfig())
+		authorizer, err := newMetricsAuthorizer(mgr.GetConfig())
 		if err != nil {
 			return err
 		}
-		if secure, err = selfSigned(); err != nil {
+		if tlsConfig, err = newSelfSignedTLSConfig(); err != nil {
 			return fmt.Errorf("create a certificate for the metrics: %w", err)
 		}
-		handler = allowed.only(handler)
+		handler = authorizer.requireAuthorization(handler)
 	}
 	routes := http.NewServeMux()
 	routes.Handle("GET "+metricsPath, handler)
-	return openPort(mgr, "metrics", o.metricsAddress, routes, secure)
+	return addHTTPServer(mgr, "metrics", o.metricsAddress, routes, tlsConfig)
 }
 
-func openPort(mgr manager.Manager, name, address string, handler http.Handler, secure *tls.Config) error {
-	if address == noPort {
+func addHTTPServer(mgr manager.Manager, name, address string, handler http.Handler, tlsConfig *tls.Config) error {
+	if address == disabledAddress {
 		return nil
 	}
 	listener, err := net.Listen("tcp", address)
 	if err != nil {
 		return fmt.Errorf("listen for %s: %w", name, err)
 	}
-	if secure != nil {
-		listener = tls.NewListener(listener, secure)
+	if tlsConfig != nil {
+		listener = tls.NewListener(listener, tlsConfig)
 	}
 	return mgr.Add(&manager.Server{Name: name, Listener: listener, ShutdownTimeout: new(time.Second), Server: bounds.Server(&http.Server{
 		Handler: handler, ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second, IdleTimeout: 90 * time.Second,
-		ErrorLog: log.New(io.Discard, "", 0), // strangers must not fill the log
+		ErrorLog: log.New(io.Discard, "", 0), // Untrusted clients must not be able to flood the log.
 	})})
 }
 
-// selfSigned offers no HTTP/2, where one connection could bring hundreds of requests.
-func selfSigned() (*tls.Config, error) {
+// newSelfSignedTLSConfig returns a TLS configuration with a self-signed certificate. It does not offer HTTP/2, which
+// would allow hundreds of concurrent requests on one connection.
+func newSelfSignedTLSConfig() (*tls.Config, error) {
 	crt, key, err := cert.GenerateSelfSignedCertKey("localhost", []net.IP{{127, 0, 0, 1}}, nil)
 	if err != nil {
 		return nil, err

@@ -1,0 +1,49 @@
+package controllers
+
+import (
+	"context"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// reportOverBudget reports in a cluster's conditions that its namespace exceeds the CacheBudget and is not reconciled.
+// It drops the member status, which may be stale.
+func (r *EtcdClusterReconciler) reportOverBudget(ctx context.Context, name types.NamespacedName, omitted string) error {
+	cluster := &v1alpha1.EtcdCluster{}
+	if err := r.Observer.Live.Get(ctx, name, cluster); err != nil {
+		return client.IgnoreNotFound(err)
+	}
+	if owner := cluster.Status.Operator; owner != "" && owner != r.Observer.Self {
+		return nil
+	}
+	condition := metav1.Condition{
+		Reason: string(reason.NamespaceTooLarge), ObservedGeneration: cluster.Generation,
+		Message: fmt.Sprintf("Quorate does nothing in namespace %q: its objects take too much of the operator's memory, and there is no room for %s. "+
+			"Delete what is not needed, or make it smaller. If this message then still names an object, add any annotation to that object, "+
+			"so that Quorate reads it again. Repeat that for each object that it names next.", name.Namespace, omitted),
+	}
+	var desired v1alpha1.EtcdClusterStatus
+	for _, conditionType := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionStalled} {
+		if existing := meta.FindStatusCondition(cluster.Status.Conditions, conditionType); existing != nil {
+			desired.Conditions = append(desired.Conditions, *existing)
+		}
+	}
+	before := desired.DeepCopy()
+	condition.Type, condition.Status = v1alpha1.ConditionReady, metav1.ConditionUnknown
+	meta.SetStatusCondition(&desired.Conditions, condition)
+	condition.Type, condition.Status = v1alpha1.ConditionStalled, metav1.ConditionTrue
+	meta.SetStatusCondition(&desired.Conditions, condition)
+	if equality.Semantic.DeepEqual(*before, desired) {
+		return nil
+	}
+	_, err := r.applyStatus(ctx, v1alpha1.KindEtcdCluster, cluster, desired)
+	return client.IgnoreNotFound(err)
+}

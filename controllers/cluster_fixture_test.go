@@ -1,0 +1,266 @@
+//go:build envtest
+
+package controllers
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/lib/etcdclient/fake"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	builders "github.com/quorate/quorate/internal/operator/resource"
+)
+
+const clusterID etcd.ClusterID = 0xc1
+
+// clusterFixture is a running cluster with real Kubernetes objects, fake agents and a fake etcd.
+type clusterFixture struct {
+	t *testing.T
+	*testOperator
+	cluster *v1alpha1.EtcdCluster
+	etcd    *fake.Cluster
+	agents  []*fakeAgent
+}
+
+// newClusterFixture creates a Ready cluster with the given number of voters. The first voter is the leader.
+func newClusterFixture(t *testing.T, replicas int, change func(*v1alpha1.EtcdCluster)) *clusterFixture {
+	t.Helper()
+	c := createCluster(t, func(c *v1alpha1.EtcdCluster) {
+		c.Spec.Replicas = int32(replicas)
+		if change != nil {
+			change(c)
+		}
+	})
+	f := &clusterFixture{t: t, testOperator: newTestOperator("system/a"), cluster: c}
+	f.Observer.Etcd = f.newEtcdPool()
+	f.settle(t, c)
+	var members etcd.Members
+	for n := range replicas {
+		members = append(members, etcd.Member{
+			ID: etcd.MemberID(0xa0 + n), Name: f.memberName(n), PeerURLs: []string{f.peerURL(n)}, ClientURLs: []string{"https://" + string(f.memberName(n))},
+		})
+	}
+	f.etcd = fake.New(clusterID, members...)
+	for n, m := range members {
+		f.addPVC(n, map[string]string{v1alpha1.AnnotationFormed: clusterID.String(), v1alpha1.AnnotationMember: m.ID.String()})
+		f.addPod(n, runningReport(f.memberName(n), m.ID))
+	}
+	f.cluster = f.settle(t, c)
+	if !meta.IsStatusConditionTrue(f.cluster.Status.Conditions, v1alpha1.ConditionReady) {
+		t.Fatalf("the cluster is not Ready: %+v", f.cluster.Status)
+	}
+	return f
+}
+
+// newMemberPod builds the pod of ordinal n as the StatefulSet controller would.
+func newMemberPod(t *testing.T, c *v1alpha1.EtcdCluster, n int) *corev1.Pod {
+	t.Helper()
+	sts := getAs[appsv1.StatefulSet](t, client.ObjectKeyFromObject(c))
+	pod := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: c.Namespace, Name: string(builders.PodName(c.Name, n)), Labels: sts.Spec.Template.Labels, Annotations: sts.Spec.Template.Annotations,
+			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(sts, appsv1.SchemeGroupVersion.WithKind("StatefulSet"))},
+		},
+		Spec: sts.Spec.Template.Spec,
+	}
+	pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{
+		Name: builders.ClaimTemplate(1), VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}},
+	})
+	return pod
+}
+
+// newEtcdPool returns a pool that connects to f.etcd, which may be set later.
+func (f *clusterFixture) newEtcdPool() *etcdclient.Pool {
+	return etcdclient.PoolOf(func(string, etcdclient.Target) (etcdclient.Changer, error) { return f.etcd, nil })
+}
+
+// newOperatorReplica returns a second process of the same operator, without in-memory state.
+func (f *clusterFixture) newOperatorReplica() *testOperator {
+	o := newTestOperator("system/a")
+	o.Observer.Etcd = f.newEtcdPool()
+	return o
+}
+
+func (f *clusterFixture) memberName(n int) etcd.MemberName {
+	return etcd.MemberName(builders.PodName("demo", n))
+}
+
+func (f *clusterFixture) peerURL(n int) string {
+	return builders.PeerURL(f.cluster, builders.PodName("demo", n))
+}
+
+// runningReport returns the agent report of a healthy member.
+func runningReport(name etcd.MemberName, id etcd.MemberID) memberapi.Report {
+	return memberapi.Report{
+		Member: name, State: memberapi.StateRunning, Binary: "3.7.3",
+		Volume: memberapi.Volume{
+			ID: "volume-of-" + id.String(), Contents: memberapi.ContentsData,
+			Authorization: &memberapi.Authorization{ClusterID: clusterID, MemberID: id, Formed: true},
+		},
+		Etcd: &memberapi.Etcd{ClusterID: clusterID, MemberID: id, Leader: 0xa0, Term: 2, Index: 10, AppliedIndex: 10, Revision: 5, Version: "3.7.0", Ready: true},
+	}
+}
+
+// waitingReport returns the report of an agent that waits on an empty volume.
+func waitingReport(name etcd.MemberName, volume string) memberapi.Report {
+	return memberapi.Report{Member: name, State: memberapi.StateWaiting, Binary: "3.7.3", Volume: memberapi.Volume{ID: volume, Contents: memberapi.ContentsEmpty}}
+}
+
+// addPod creates the pod of ordinal n as the StatefulSet controller would, and starts its agent.
+func (f *clusterFixture) addPod(n int, report memberapi.Report) *corev1.Pod {
+	f.t.Helper()
+	pod := newMemberPod(f.t, f.cluster, n)
+	pod.Spec.NodeName = fmt.Sprintf("node-%s-%d", f.cluster.Namespace, n)
+	create(f.t, pod)
+	a := startFakeAgent(f.t, f.cluster.Namespace, report)
+	f.agents = append(f.agents, a)
+	pod.Status = corev1.PodStatus{
+		Phase: corev1.PodRunning, PodIP: a.address, PodIPs: []corev1.PodIP{{IP: a.address}},
+		Conditions:        []corev1.PodCondition{{Type: corev1.PodReady, Status: toConditionStatus(report.State == memberapi.StateRunning)}},
+		ContainerStatuses: []corev1.ContainerStatus{{Name: builders.ContainerName, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}},
+	}
+	updateStatus(f.t, pod)
+	return pod
+}
+
+func toConditionStatus(isTrue bool) corev1.ConditionStatus {
+	if isTrue {
+		return corev1.ConditionTrue
+	}
+	return corev1.ConditionFalse
+}
+
+// addPVC creates the PVC of ordinal n as the StatefulSet controller would.
+func (f *clusterFixture) addPVC(n int, annotations map[string]string) *corev1.PersistentVolumeClaim {
+	f.t.Helper()
+	sts := getAs[appsv1.StatefulSet](f.t, client.ObjectKeyFromObject(f.cluster))
+	template := sts.Spec.VolumeClaimTemplates[0]
+	pvc := &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: f.cluster.Namespace, Name: builders.ClaimName(1, builders.PodName("demo", n)), Labels: template.Labels, Annotations: annotations,
+		},
+		Spec: template.Spec,
+	}
+	create(f.t, pvc)
+	return pvc
+}
+
+func (f *clusterFixture) getPVC(n int) *corev1.PersistentVolumeClaim {
+	f.t.Helper()
+	return getAs[corev1.PersistentVolumeClaim](f.t, keyIn(f.cluster, builders.ClaimName(1, builders.PodName("demo", n))))
+}
+
+func (f *clusterFixture) getPod(n int) *corev1.Pod {
+	f.t.Helper()
+	return getAs[corev1.Pod](f.t, keyIn(f.cluster, string(f.memberName(n))))
+}
+
+// observeCluster reads and observes the cluster as a reconcile does.
+func (f *clusterFixture) observeCluster() (*v1alpha1.EtcdCluster, *observe.Result) {
+	f.t.Helper()
+	c := getCluster(f.t, f.cluster)
+	observed, err := f.Observer.Observe(f.t.Context(), c)
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	return c, observed
+}
+
+// runAction observes the cluster and performs an action, bypassing the planner.
+func (f *clusterFixture) runAction(action action.Action) error {
+	f.t.Helper()
+	c, observed := f.observeCluster()
+	return f.runActionOn(c, observed, action)
+}
+
+// runActionOn performs an action with an earlier observation.
+func (f *clusterFixture) runActionOn(c *v1alpha1.EtcdCluster, observed *observe.Result, action action.Action) error {
+	f.t.Helper()
+	return f.performAction(f.t.Context(), c, observed, plan.Decision{Outcome: plan.OutcomeAct, Action: action, Reason: "Test", Message: "A test."})
+}
+
+// wantRejected checks that the action fails with an error that contains wantErr, and does not change etcd.
+func (f *clusterFixture) wantRejected(action action.Action, wantErr string) {
+	f.t.Helper()
+	c, observed := f.observeCluster()
+	f.wantRejectedOn(c, observed, action, wantErr)
+}
+
+// wantRejectedOn is like wantRejected, but uses an earlier observation.
+func (f *clusterFixture) wantRejectedOn(c *v1alpha1.EtcdCluster, observed *observe.Result, action action.Action, wantErr string) {
+	f.t.Helper()
+	before := len(f.etcd.Calls())
+	if err := f.runActionOn(c, observed, action); err == nil || !strings.Contains(err.Error(), wantErr) {
+		f.t.Errorf("%s gave %v, want %q", action, err, wantErr)
+	}
+	if calls := f.etcd.Calls(); len(calls) != before {
+		f.t.Errorf("%s was rejected only after the etcd calls %v", action, calls[before:])
+	}
+}
+
+// mustRunAction performs the action and fails the test on an error.
+func (f *clusterFixture) mustRunAction(action action.Action) {
+	f.t.Helper()
+	if err := f.runAction(action); err != nil {
+		f.t.Fatal(err)
+	}
+}
+
+// wantStalled settles the cluster and checks the reason and the message of its Stalled condition.
+func (f *clusterFixture) wantStalled(reason string, substrings ...string) {
+	f.t.Helper()
+	wantCondition(f.t, f.settle(f.t, f.cluster).Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, reason, substrings...)
+}
+
+// updateCluster applies change to the latest version of the EtcdCluster.
+func (f *clusterFixture) updateCluster(change func(*v1alpha1.EtcdCluster)) {
+	f.t.Helper()
+	c := getCluster(f.t, f.cluster)
+	change(c)
+	update(f.t, c)
+}
+
+// scale sets spec.replicas.
+func (f *clusterFixture) scale(replicas int32) {
+	f.t.Helper()
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Replicas = replicas })
+}
+
+// annotatePVC sets an annotation on the PVC of ordinal n.
+func (f *clusterFixture) annotatePVC(n int, key, value string) {
+	f.t.Helper()
+	pvc := f.getPVC(n)
+	metav1.SetMetaDataAnnotation(&pvc.ObjectMeta, key, value)
+	update(f.t, pvc)
+}
+
+// addLearner adds a learner to etcd, bypassing the operator.
+func (f *clusterFixture) addLearner(n int) etcd.MemberID {
+	f.t.Helper()
+	id, err := f.etcd.AddLearner(f.t.Context(), f.peerURL(n))
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	return id
+}
+
+// removeMember removes a member from etcd, bypassing the operator.
+func (f *clusterFixture) removeMember(id etcd.MemberID) {
+	f.t.Helper()
+	if err := f.etcd.Remove(f.t.Context(), id); err != nil {
+		f.t.Fatal(err)
+	}
+}

@@ -1,0 +1,141 @@
+//go:build envtest
+
+package controllers
+
+import (
+	"testing"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	builders "github.com/quorate/quorate/internal/operator/resource"
+)
+
+// TestBackupObjectDeleted verifies that deleting an EtcdBackup, whether by hand, by Helm or with its CRD, deletes only
+// the object. The deletion does not wait for the operator, and no Job changes the store.
+func TestBackupObjectDeleted(t *testing.T) {
+	t.Parallel()
+	s := newBackupFixture(t, func(b *v1alpha1.EtcdBackup) { b.Spec.DeletionPolicy = v1alpha1.DeletionDelete })
+	b := s.completeBackup()
+	if len(b.Finalizers) > 0 {
+		t.Errorf("the finalizers are %v", b.Finalizers)
+	}
+	remove(t, b)
+	wantNotFound[v1alpha1.EtcdBackup](t, client.ObjectKeyFromObject(b))
+	s.settleBackup()
+	s.wantNoEraseJob()
+}
+
+func (s *backupFixture) wantNoEraseJob() {
+	s.t.Helper()
+	wantNotFound[batchv1.Job](s.t, keyIn(s.cluster, builders.EraseJobName(s.backup.Name)))
+}
+
+// TestBackupDataDeleted verifies that the delete-data annotation starts a Job that deletes the data, and that the
+// object is deleted afterwards.
+func TestBackupDataDeleted(t *testing.T) {
+	t.Parallel()
+	s := newBackupFixture(t, nil)
+	s.completeBackup()
+	s.annotateDeleteData("yes")
+	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "BadAnnotation", `Set it to "true"`)
+	s.wantNoEraseJob()
+	s.annotateDeleteData("true")
+	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "ErasingData", "is being deleted")
+	s.finishJob(builders.EraseJobName("nightly"), false, backupformat.Result{Message: "the store is read-only"})
+	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "ErasingData", "the store is read-only")
+	job := getAs[batchv1.Job](t, keyIn(s.cluster, builders.EraseJobName("nightly")))
+	s.annotateDeleteData("") // The user cancels the deletion. The condition disappears with the Job.
+	removeJob(t, job)
+	if b := s.settleBackup(); meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionDataDeleted) != nil {
+		t.Errorf("the DataDeleted condition still exists: %+v", b.Status.Conditions)
+	}
+	s.annotateDeleteData("true")
+	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "ErasingData", "is being deleted")
+	s.finishJob(job.Name, true, backupformat.Result{Command: "delete"})
+	if remaining := s.settleBackup(); remaining != nil {
+		t.Errorf("the EtcdBackup still exists: %+v", remaining.Status)
+	}
+}
+
+// TestUnknownFormatBackupStaysComplete verifies that a backup is still complete after the deletion Job has rejected its
+// format and the user has removed the annotation.
+func TestUnknownFormatBackupStaysComplete(t *testing.T) {
+	t.Parallel()
+	s := newBackupFixture(t, nil)
+	s.completeBackup()
+	s.annotateDeleteData("true")
+	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "ErasingData", "is being deleted")
+	jobName := builders.EraseJobName("nightly")
+	s.finishJob(jobName, false, backupformat.Result{Reason: backupformat.UnknownFormat, Message: "format version 9 is unknown"})
+	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletingData", "format version 9 is unknown")
+	s.annotateDeleteData("")
+	removeJob(t, getAs[batchv1.Job](t, keyIn(s.cluster, jobName)))
+	s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "")
+}
+
+// annotateDeleteData sets the delete-data annotation, or removes it if value is empty.
+func (s *backupFixture) annotateDeleteData(value string) {
+	s.t.Helper()
+	b := getAs[v1alpha1.EtcdBackup](s.t, client.ObjectKeyFromObject(s.backup))
+	if delete(b.Annotations, v1alpha1.AnnotationDeleteData); value != "" {
+		metav1.SetMetaDataAnnotation(&b.ObjectMeta, v1alpha1.AnnotationDeleteData, value)
+	}
+	update(s.t, b)
+}
+
+// TestRetentionDeletesDataFirst verifies that retention deletes a backup's data before its object. With the policy
+// Retain it deletes only the object.
+func TestRetentionDeletesDataFirst(t *testing.T) {
+	t.Parallel()
+	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.DeletionPolicy = v1alpha1.DeletionDelete })
+	first, second, third := s.runBackup(true), s.runBackup(true), s.runBackup(true)
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
+	s.settleSchedule()
+	s.wantBackups(first, second, third)
+	if s.getBackup(first).Annotations[v1alpha1.AnnotationDeleteData] != "true" ||
+		metav1.HasAnnotation(s.getBackup(second).ObjectMeta, v1alpha1.AnnotationDeleteData) {
+		t.Error("want the delete-data annotation on the oldest backup only")
+	}
+	s.wantSteadyState()
+	b := s.backupFixtureFor(first)
+	b.createStoreSecret()
+	b.settleBackup()
+	b.finishJob(builders.EraseJobName(first), true, backupformat.Result{Command: "delete"})
+	if remaining := b.settleBackup(); remaining != nil {
+		t.Errorf("%s still exists: %+v", first, remaining.Status)
+	}
+
+	retained := s.getBackup(second)
+	retained.Spec.DeletionPolicy = v1alpha1.DeletionRetain
+	update(t, retained)
+	s.settleSchedule()
+	s.wantBackups(third)
+}
+
+// TestRejectedDeletionDoesNotBlockRetention verifies that an EtcdBackup reports an admission policy's rejection of its
+// deletion Job, and delays retention only for a limited time.
+func TestRejectedDeletionDoesNotBlockRetention(t *testing.T) {
+	t.Parallel()
+	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.DeletionPolicy = v1alpha1.DeletionDelete })
+	first, second, _ := s.runBackup(true), s.runBackup(true), s.runBackup(true)
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
+	s.settleSchedule()
+	failCreation[*batchv1.Job](s.testOperator, errNoLimits)
+	b := s.backupFixtureFor(first)
+	b.createStoreSecret()
+	reconcileOnce(t, b.controller, b.backup)
+	s.now = s.now.Add(30 * time.Minute)
+	s.settleSchedule()
+	if s.getBackup(second).Annotations[v1alpha1.AnnotationDeleteData] != "true" {
+		t.Error("retention still waits for the first backup")
+	}
+	b.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletingData", "limits are required")
+	b.annotateDeleteData("") // No data was deleted, so the backup is still complete.
+	b.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "")
+}

@@ -1,0 +1,93 @@
+package controllers
+
+import (
+	"maps"
+	"strings"
+	"sync"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/operator/observe/classify"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+)
+
+// rejectionTracker records actions that the API server has rejected for a lasting reason, such as a PVC that exceeds a
+// ResourceQuota. The planner skips these actions, so that they do not block other work.
+type rejectionTracker struct {
+	mu        sync.Mutex
+	byCluster map[types.NamespacedName]map[string]rejectedAction
+}
+
+type rejectedAction struct {
+	message string
+	retryAt time.Time
+	// generation identifies the rejected spec. After a spec change the action is retried at once.
+	generation int64
+}
+
+// rejectionRetryDelay is the delay until a rejected action is retried.
+const rejectionRetryDelay = time.Minute
+
+// isRejection reports whether the API server or an admission webhook rejected a write, or a webhook could not be called.
+func isRejection(err error) bool {
+	return apierrors.IsForbidden(err) || apierrors.IsInvalid(err) ||
+		apierrors.IsBadRequest(err) || // from a webhook that sets no status code
+		apierrors.IsInternalError(err) && strings.Contains(err.Error(), "failed calling webhook")
+}
+
+// sanitizeError formats an error for use in a condition message. A webhook can return any text, so the text is
+// truncated to leave space for the advice that follows it.
+func sanitizeError(err error) string {
+	return strings.TrimSuffix(bounds.Text(strings.ReplaceAll(err.Error(), "\n", "; ")), ".")
+}
+
+// recordIfDeferrable records err and returns true if err is a rejection and the action is deferrable.
+func (r *rejectionTracker) recordIfDeferrable(c *v1alpha1.EtcdCluster, attempted action.Action, err error, now time.Time) bool {
+	if !isRejection(err) || !action.Describe(attempted).Deferrable {
+		return false
+	}
+	cluster := client.ObjectKeyFromObject(c)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.byCluster == nil {
+		r.byCluster = map[types.NamespacedName]map[string]rejectedAction{}
+	}
+	if r.byCluster[cluster] == nil {
+		r.byCluster[cluster] = map[string]rejectedAction{}
+	}
+	r.byCluster[cluster][action.Describe(attempted).Name] = rejectedAction{sanitizeError(err), now.Add(rejectionRetryDelay), c.Generation}
+	return true
+}
+
+// activeRejections returns a cluster's rejections by action name, or nil. It drops those that have expired or belong
+// to an older spec.
+func (r *rejectionTracker) activeRejections(c *v1alpha1.EtcdCluster, now time.Time) map[string]state.Failure {
+	cluster := client.ObjectKeyFromObject(c)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	maps.DeleteFunc(r.byCluster[cluster], func(_ string, entry rejectedAction) bool {
+		return !now.Before(entry.retryAt) || entry.generation < c.Generation
+	})
+	if len(r.byCluster[cluster]) == 0 {
+		delete(r.byCluster, cluster)
+		return nil
+	}
+	failures := map[string]state.Failure{}
+	for name, entry := range r.byCluster[cluster] {
+		failures[name] = classify.APIError(entry.message)
+	}
+	return failures
+}
+
+// forget drops the rejections of a cluster.
+func (r *rejectionTracker) forget(cluster types.NamespacedName) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.byCluster, cluster)
+}

@@ -1,0 +1,163 @@
+//go:build envtest
+
+package controllers
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
+	"github.com/quorate/quorate/internal/operator/backupplan/series"
+)
+
+// TestScheduleConfirms verifies that a decision based on a stale cache is not carried out. A user has just deleted the
+// newest backup, and retention would delete the only remaining one.
+func TestScheduleConfirms(t *testing.T) {
+	t.Parallel()
+	s := newScheduleFixture(t, nil)
+	names := []string{s.runBackup(true), s.runBackup(true)}
+	staleList := &v1alpha1.EtcdBackupList{}
+	listInto(t, staleList, client.InNamespace(s.cluster.Namespace))
+	staleCache := staleClient{apiServer, func(o any) {
+		if list, ok := o.(*v1alpha1.EtcdBackupList); ok {
+			staleList.DeepCopyInto(list)
+		}
+	}}
+	remove(t, s.getBackup(names[1]))
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
+	s.Observer.Cached = staleCache
+	for range 3 {
+		reconcileOnce(t, s.controller, s.schedule)
+	}
+	s.wantBackups(names[0])
+	// A backup that the cache does not show yet is not created again.
+	s.Observer.Cached = apiServer
+	name := schedule.Name("often", s.advanceToNextRun())
+	s.Observer.Cached = staleCache
+	for range 3 {
+		reconcileOnce(t, s.controller, s.schedule)
+	}
+	s.wantBackups(names[0], name)
+	s.wantSteadyState()
+}
+
+// TestScheduleInterrupted verifies that the result is the same, and no backup is created twice, if any one write fails
+// or loses its response.
+func TestScheduleInterrupted(t *testing.T) {
+	t.Parallel()
+	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) {
+		s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 2}
+	})
+	s.settleSchedule()
+	var wantNames []string
+	for n := range 6 {
+		s.failNthWrite(n/2+1, n%2 == 1) // The writes are: backup, status. From the third run on, a deletion comes first.
+		name := schedule.Name("often", s.advanceToNextRun())
+		s.reconcileWithRetries()
+		s.finishBackup(name, true)
+		s.reconcileWithRetries()
+		s.beforeWrite, s.afterWrite = nil, nil
+		s.settleSchedule()
+		wantNames = append(wantNames, name)
+		wantNames = wantNames[max(0, len(wantNames)-2):]
+		s.wantBackups(wantNames...)
+		s.wantSteadyState()
+	}
+	if s.injectedFaults != 6 {
+		t.Errorf("%d faults were injected", s.injectedFaults)
+	}
+}
+
+// failNthWrite makes the nth write from now fail. With loseResponse the write takes effect, and otherwise it is not sent.
+func (s *scheduleFixture) failNthWrite(nth int, loseResponse bool) {
+	fail := func(string, runtime.Object) error {
+		if nth--; nth == 0 {
+			s.injectedFaults++
+			return errors.New("injected fault")
+		}
+		return nil
+	}
+	if loseResponse {
+		s.afterWrite = fail
+	} else {
+		s.beforeWrite = fail
+	}
+}
+
+// reconcileWithRetries reconciles several times and ignores injected faults.
+func (s *scheduleFixture) reconcileWithRetries() {
+	s.t.Helper()
+	for range 6 {
+		if _, err := s.reconcileSchedule(); err != nil && !strings.Contains(err.Error(), "injected fault") {
+			s.t.Fatal(err)
+		}
+	}
+}
+
+// TestScheduleActionPreconditions verifies that schedule actions are idempotent, and that a backup is not deleted if
+// it changed after the observation.
+func TestScheduleActionPreconditions(t *testing.T) {
+	t.Parallel()
+	s := newScheduleFixture(t, nil)
+	createDecision := series.Decision{Action: series.Make, Backup: "often-202611280300"}
+	scope := &act.ScheduleSituation{Schedule: s.getSchedule()}
+	for range 2 {
+		if err := s.Actor.Schedule(t.Context(), scope, createDecision); err != nil {
+			t.Fatal(err)
+		}
+	}
+	s.wantBackups(createDecision.Backup)
+	deleteDecision := series.Decision{Action: series.Delete, Backup: createDecision.Backup}
+	if err := s.Actor.Schedule(t.Context(), scope, deleteDecision); !errors.Is(err, act.ErrNotYet) {
+		t.Errorf("deleting a backup that was not observed: %v", err)
+	}
+	backup := s.getBackup(createDecision.Backup)
+	scope.Backups = map[string]*v1alpha1.EtcdBackup{backup.Name: backup.DeepCopy()}
+	s.finishBackup(createDecision.Backup, true)
+	if err := s.Actor.Schedule(t.Context(), scope, deleteDecision); !apierrors.IsConflict(err) {
+		t.Errorf("deleting a backup that completed after the observation: %v", err)
+	}
+	s.wantBackups(createDecision.Backup)
+	get(t, client.ObjectKeyFromObject(backup), scope.Backups[backup.Name])
+	for range 2 {
+		if err := s.Actor.Schedule(t.Context(), scope, deleteDecision); err != nil {
+			t.Fatal(err)
+		}
+	}
+	s.wantBackups()
+}
+
+// TestScheduleRecordsInterruptedRun verifies that the next reconcile records a backup in the status if the reconcile
+// that created it was interrupted.
+func TestScheduleRecordsInterruptedRun(t *testing.T) {
+	t.Parallel()
+	for name, failingWrite := range map[string]int{"the create response is lost": 1, "the status is not written": 2} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Immediate = true })
+			s.failNthWrite(failingWrite, failingWrite == 1)
+			s.reconcileWithRetries()
+			s.beforeWrite, s.afterWrite = nil, nil
+			slot := s.getSchedule().CreationTimestamp.UTC().Truncate(60e9)
+			first := schedule.Name("often", slot)
+			s.wantBackups(first)
+			if st := s.settleSchedule().Status; st.LastBackup != first || st.LastScheduleTime == nil || !st.LastScheduleTime.Time.Equal(slot) {
+				t.Errorf("the status is %+v, want %s as the last backup", st, first)
+			}
+			s.wantSteadyState()
+			// The status keeps the last backup after a user deletes it.
+			remove(t, s.getBackup(first))
+			if st := s.settleSchedule().Status; st.LastBackup != first {
+				t.Errorf("the status lost the last backup: %+v", st)
+			}
+			s.wantBackups()
+		})
+	}
+}
