@@ -16,10 +16,10 @@ import (
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
-	context.AfterFunc(ctx, stop) // a second Ctrl-C ends it at once
+	context.AfterFunc(ctx, stop) // Restore the default handler, so that a second Ctrl-C exits immediately.
 	args := os.Args[1:]
 	if strings.HasPrefix(filepath.Base(os.Args[0]), "kubectl_complete") {
-		args = append([]string{"__complete"}, args...) // kubectl asks a program of this name what may follow
+		args = append([]string{"__complete"}, args...) // kubectl runs a binary of this name for shell completion.
 	}
 	streams := genericiooptions.IOStreams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr}
 	code := plugin.Run(ctx, args, streams)

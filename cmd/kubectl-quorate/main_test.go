@@ -8,30 +8,30 @@ import (
 	"testing"
 )
 
-const asPlugin = "TEST_AS_PLUGIN"
+const runAsPluginEnv = "TEST_AS_PLUGIN"
 
-// TestMain lets a test run this very program.
+// TestMain runs the plugin instead of the tests if runAsPluginEnv is set.
 func TestMain(m *testing.M) {
-	if os.Getenv(asPlugin) != "" {
+	if os.Getenv(runAsPluginEnv) != "" {
 		main()
 	}
 	os.Exit(m.Run())
 }
 
-// TestCompletes: kubectl asks a program of another name what may follow.
+// TestCompletes verifies that the binary prints shell completions when it is run as kubectl_complete-quorate.
 func TestCompletes(t *testing.T) {
-	program, err := os.Executable()
+	binary, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
 	link := filepath.Join(t.TempDir(), "kubectl_complete-quorate")
-	if err := os.Symlink(program, link); err != nil {
+	if err := os.Symlink(binary, link); err != nil {
 		t.Fatal(err)
 	}
 	cmd := exec.CommandContext(t.Context(), link, "stat")
-	cmd.Env = append(os.Environ(), asPlugin+"=1")
+	cmd.Env = append(os.Environ(), runAsPluginEnv+"=1")
 	out, err := cmd.Output()
 	if err != nil || !strings.HasPrefix(string(out), "status\t") {
-		t.Errorf("after \"stat\" may follow %q, %v", out, err)
+		t.Errorf("completions of \"stat\": got %q, %v", out, err)
 	}
 }

@@ -13,7 +13,7 @@ import (
 
 func (k *kube) approveCommand() *cobra.Command {
 	var all, dryRun bool
-	var w waiting
+	var w waitOptions
 	cmd := &cobra.Command{
 		Use:   "approve [NAME]",
 		Short: "Approve the next member restart of a supervised update",
@@ -21,9 +21,9 @@ func (k *kube) approveCommand() *cobra.Command {
 and waits until that member is ready again.`,
 		Example: `  kubectl quorate approve demo
   kubectl quorate approve demo --all    # one at a time, until all members are updated`,
-		Args:              atMost(1),
-		ValidArgsFunction: k.complete(k.clusterNames),
-		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
+		Args:              maxArgs(1),
+		ValidArgsFunction: k.completeWith(k.clusterNames),
+		RunE: k.runEWithCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
 			return k.approve(ctx, c, w, all, dryRun)
 		}),
 	}
@@ -37,7 +37,7 @@ and waits until that member is ready again.`,
 var asked = regexp.MustCompile(regexp.QuoteMeta(v1alpha1.AnnotationApprove) + `=([a-z0-9-]+@([0-9A-Za-z]+))`)
 
 func approvalAsked(c *v1alpha1.EtcdCluster) (approval, change, message string) {
-	s := trueCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
+	s := findTrueCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
 	if s == nil {
 		return "", "", ""
 	}
@@ -47,8 +47,8 @@ func approvalAsked(c *v1alpha1.EtcdCluster) (approval, change, message string) {
 	return "", "", ""
 }
 
-func (k *kube) approve(ctx context.Context, c *v1alpha1.EtcdCluster, w waiting, all, dryRun bool) error {
-	if err := active(c); err != nil {
+func (k *kube) approve(ctx context.Context, c *v1alpha1.EtcdCluster, w waitOptions, all, dryRun bool) error {
+	if err := checkActive(c); err != nil {
 		return err
 	}
 	approval, change, message := approvalAsked(c)
@@ -58,23 +58,23 @@ func (k *kube) approve(ctx context.Context, c *v1alpha1.EtcdCluster, w waiting, 
 		}
 		return fmt.Errorf("%s is not waiting for approval. Run `kubectl quorate status %s` to see its state", c.Name, c.Name)
 	}
-	k.sayf(k.Out, "%s", message)
+	k.printLinef(k.Out, "%s", message)
 	if dryRun {
 		fmt.Fprintln(k.Out, "Nothing was approved (dry run).")
 		return nil
 	}
 	for {
-		if err := k.change(ctx, c, func() { metav1.SetMetaDataAnnotation(&c.ObjectMeta, v1alpha1.AnnotationApprove, approval) }); err != nil {
+		if err := k.patchCluster(ctx, c, func() { metav1.SetMetaDataAnnotation(&c.ObjectMeta, v1alpha1.AnnotationApprove, approval) }); err != nil {
 			return err
 		}
 		fmt.Fprintf(k.Out, "Approved: %s.\n", approval)
 		next := ""
-		err := k.followCluster(ctx, w, c, "The restart continues in the background.", func(c *v1alpha1.EtcdCluster) (bool, error) {
+		err := k.waitForCluster(ctx, w, c, "The restart continues in the background.", func(c *v1alpha1.EtcdCluster) (bool, error) {
 			switch next, _, _ = approvalAsked(c); next {
 			case approval:
 				return false, nil // not seen yet
 			case "":
-				return untilReady(c)
+				return readyOrStalled(c)
 			default:
 				return true, nil
 			}
@@ -83,7 +83,7 @@ func (k *kube) approve(ctx context.Context, c *v1alpha1.EtcdCluster, w waiting, 
 			return err
 		}
 		if _, of, message := approvalAsked(c); !all || of != change {
-			k.sayf(k.Out, "%s\nTo approve this restart: kubectl quorate approve %s", message, c.Name)
+			k.printLinef(k.Out, "%s\nTo approve this restart: kubectl quorate approve %s", message, c.Name)
 			return nil
 		}
 		approval = next

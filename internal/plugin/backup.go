@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// backupOptions is what a person says of a backup.
+// backupOptions holds the flags of the backup command.
 type backupOptions struct {
 	name, store, secret string
 	dryRun              bool
@@ -27,7 +27,7 @@ type backupOptions struct {
 
 func (k *kube) backupCommand() *cobra.Command {
 	var options backupOptions
-	var w waiting
+	var w waitOptions
 	cmd := &cobra.Command{
 		Use:   "backup [NAME]",
 		Short: "Create a backup and wait until it is verified",
@@ -36,10 +36,10 @@ the command uses the store, encryption and signing settings of the cluster's Etc
 of the last complete EtcdBackup.`,
 		Example: `  kubectl quorate backup demo
   kubectl quorate backup demo --store s3://my-bucket/etcd --secret s3-credentials`,
-		Args:              atMost(1),
-		ValidArgsFunction: k.complete(k.clusterNames),
-		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
-			return k.backup(ctx, c, options, w)
+		Args:              maxArgs(1),
+		ValidArgsFunction: k.completeWith(k.clusterNames),
+		RunE: k.runEWithCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
+			return k.runBackup(ctx, c, options, w)
 		}),
 	}
 	flags := cmd.Flags()
@@ -51,30 +51,30 @@ of the last complete EtcdBackup.`,
 	return cmd
 }
 
-func (k *kube) backup(ctx context.Context, c *v1alpha1.EtcdCluster, options backupOptions, w waiting) error {
+func (k *kube) runBackup(ctx context.Context, c *v1alpha1.EtcdCluster, options backupOptions, w waitOptions) error {
 	if c.Spec.Hibernated {
-		return active(c) // the backup would wait until somebody wakes it
+		return checkActive(c) // The backup would stay pending until the cluster is woken.
 	}
-	template, from, err := k.backupTemplate(ctx, c, options)
+	template, templateOrigin, err := k.chooseTemplate(ctx, c, options)
 	if err != nil {
 		return err
 	}
-	if err := k.claimOf(ctx, c, template.Store.URL); err != nil {
+	if err := k.checkStorePVC(ctx, c, template.Store.URL); err != nil {
 		return err
 	}
-	where := fmt.Sprintf("of %s: destination %s%s.", c.Name, template.Store.URL, from)
+	description := fmt.Sprintf("of %s: destination %s%s.", c.Name, template.Store.URL, templateOrigin)
 	b := &v1alpha1.EtcdBackup{
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: options.name},
 		Spec:       v1alpha1.EtcdBackupSpec{ClusterName: c.Name, BackupTemplate: template},
 	}
-	var how []client.CreateOption
+	var createOptions []client.CreateOption
 	if options.dryRun {
-		how = append(how, client.DryRunAll) // Kubernetes looks at it, and keeps nothing
+		createOptions = append(createOptions, client.DryRunAll) // The API server validates the object without storing it.
 	}
 	if options.name == "" {
-		err = k.createDated(ctx, b, c.Name, how...)
+		err = k.createTimestamped(ctx, b, c.Name, createOptions...)
 	} else {
-		err = k.Create(ctx, b, how...)
+		err = k.Create(ctx, b, createOptions...)
 	}
 	switch {
 	case apierrors.IsAlreadyExists(err):
@@ -82,28 +82,28 @@ func (k *kube) backup(ctx context.Context, c *v1alpha1.EtcdCluster, options back
 	case err != nil:
 		return invalidAsUsage(err)
 	case options.dryRun:
-		fmt.Fprintf(k.Out, "Backup %s\nNothing was done (dry run).\n", where)
+		fmt.Fprintf(k.Out, "Backup %s\nNothing was done (dry run).\n", description)
 		return nil
 	}
-	fmt.Fprintf(k.Out, "EtcdBackup %s %s\n", b.Name, where)
-	if err := k.followBackup(ctx, w, b); err != nil || !w.wait {
+	fmt.Fprintf(k.Out, "EtcdBackup %s %s\n", b.Name, description)
+	if err := k.waitForBackup(ctx, w, b); err != nil || !w.wait {
 		return err
 	}
-	k.sayf(k.Out, "To restore it: kubectl quorate restore %s --backup %s", c.Name, b.Name)
+	k.printLinef(k.Out, "To restore it: kubectl quorate restore %s --backup %s", c.Name, b.Name)
 	return nil
 }
 
-// claimOf is an error where a backup goes to a claim that does not exist: it would be made whenever somebody creates that.
-// Who may not read claims finds out by waiting.
-func (k *kube) claimOf(ctx context.Context, c *v1alpha1.EtcdCluster, store string) error {
-	path, isClaim := strings.CutPrefix(store, "volume://")
-	if !isClaim {
+// checkStorePVC returns an error if a volume:// store names a PVC that does not exist. The backup would otherwise stay
+// pending and start unexpectedly when the PVC is created. The check is skipped if the user may not read PVCs.
+func (k *kube) checkStorePVC(ctx context.Context, c *v1alpha1.EtcdCluster, storeURL string) error {
+	path, isPVC := strings.CutPrefix(storeURL, "volume://")
+	if !isPVC {
 		return nil
 	}
 	name, _, _ := strings.Cut(path, "/")
 	err := k.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, &corev1.PersistentVolumeClaim{})
 	if apierrors.IsNotFound(err) {
-		return endWith(exitStalled, "there is no PersistentVolumeClaim %s in the namespace %s, so nothing was done. Create it, or specify another one with --store", name, c.Namespace)
+		return exitErrorf(exitStalled, "there is no PersistentVolumeClaim %s in the namespace %s, so nothing was done. Create it, or specify another one with --store", name, c.Namespace)
 	}
 	if apierrors.IsForbidden(err) {
 		return nil
@@ -111,42 +111,44 @@ func (k *kube) claimOf(ctx context.Context, c *v1alpha1.EtcdCluster, store strin
 	return err
 }
 
-func (k *kube) followBackup(ctx context.Context, w waiting, b *v1alpha1.EtcdBackup) error {
-	began := time.Now()
-	var refused error
-	err := k.followObject(ctx, b, w, "The backup continues in the background: kubectl get etcdbackup "+b.Name, func(context.Context) (string, bool, error) {
-		if failed := trueCondition(b.Status.Conditions, v1alpha1.ConditionFailed); failed != nil {
-			return "", false, endWith(exitFailed, "EtcdBackup %s failed (%s): %s Then create a new backup", b.Name, failed.Reason, failed.Message)
+// waitForBackup waits until the backup completes or fails. It deletes a backup that is rejected before it has started.
+func (k *kube) waitForBackup(ctx context.Context, w waitOptions, b *v1alpha1.EtcdBackup) error {
+	start := time.Now()
+	var rejection error
+	err := k.waitForObject(ctx, b, w, "The backup continues in the background: kubectl get etcdbackup "+b.Name, func(context.Context) (string, bool, error) {
+		if failed := findTrueCondition(b.Status.Conditions, v1alpha1.ConditionFailed); failed != nil {
+			return "", false, exitErrorf(exitFailed, "EtcdBackup %s failed (%s): %s Then create a new backup", b.Name, failed.Reason, failed.Message)
 		}
-		if refused = refusedBackup(b); refused != nil {
+		if rejection = checkNotRejected(b); rejection != nil {
 			return "", true, nil
 		}
-		said := conditionText(b.Status.Conditions, v1alpha1.ConditionComplete)
-		return cmp.Or(said, unseen(began)), isComplete(*b), nil
+		progress := formatCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
+		return cmp.Or(progress, unobservedHint(start)), isComplete(*b), nil
 	})
-	if refused == nil {
+	if rejection == nil {
 		return err
 	}
 	if b.Status.StartedAt != nil {
-		return refused
+		return rejection
 	}
-	if err := k.deleteOwn(ctx, b); err != nil {
-		return endWith(exitStalled, "%w\nEtcdBackup %s could not be deleted (%w). Delete it with `kubectl delete etcdbackup %s`", refused, b.Name, err, b.Name)
+	if err := k.deleteByUID(ctx, b); err != nil {
+		return exitErrorf(exitStalled, "%w\nEtcdBackup %s could not be deleted (%w). Delete it with `kubectl delete etcdbackup %s`", rejection, b.Name, err, b.Name)
 	}
-	return endWith(exitStalled, "%w\nNothing was written, and EtcdBackup %s was deleted. Fix the cause, then run this command again", refused, b.Name)
+	return exitErrorf(exitStalled, "%w\nNothing was written, and EtcdBackup %s was deleted. Fix the cause, then run this command again", rejection, b.Name)
 }
 
-// refusedBackup is an error where a backup waits for a person to change what it names.
-func refusedBackup(b *v1alpha1.EtcdBackup) error {
+// checkNotRejected returns an error if the backup cannot start until the user corrects its store or Secret.
+func checkNotRejected(b *v1alpha1.EtcdBackup) error {
 	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
 	if c == nil || c.Status == metav1.ConditionTrue || c.Reason != reasonMembersVolume && c.Reason != string(reason.SecretInvalid) {
 		return nil
 	}
-	return endWith(exitStalled, "the backup cannot start (%s): %s", c.Reason, c.Message)
+	return exitErrorf(exitStalled, "the backup cannot start (%s): %s", c.Reason, c.Message)
 }
 
-// backupTemplate says where a backup goes and how, and in words from where that is known.
-func (k *kube) backupTemplate(ctx context.Context, c *v1alpha1.EtcdCluster, options backupOptions) (v1alpha1.BackupTemplate, string, error) {
+// chooseTemplate returns the backup settings from the flags, else from a schedule of the cluster, else from its last
+// complete backup. The string names the origin of the settings, as a suffix for the output.
+func (k *kube) chooseTemplate(ctx context.Context, c *v1alpha1.EtcdCluster, options backupOptions) (v1alpha1.BackupTemplate, string, error) {
 	if options.store != "" {
 		return v1alpha1.BackupTemplate{
 			Store: v1alpha1.BackupStore{URL: options.store, SecretName: options.secret},
@@ -154,7 +156,7 @@ func (k *kube) backupTemplate(ctx context.Context, c *v1alpha1.EtcdCluster, opti
 		}, "", nil
 	}
 	if options.secret != "" {
-		return v1alpha1.BackupTemplate{}, "", badUsage("--secret requires --store")
+		return v1alpha1.BackupTemplate{}, "", usageErrorf("--secret requires --store")
 	}
 	schedules := &v1alpha1.EtcdBackupScheduleList{}
 	if err := k.List(ctx, schedules, client.InNamespace(c.Namespace)); err != nil {
@@ -165,29 +167,29 @@ func (k *kube) backupTemplate(ctx context.Context, c *v1alpha1.EtcdCluster, opti
 			return s.Spec.Template.BackupTemplate, " (from EtcdBackupSchedule " + s.Name + ")", nil
 		}
 	}
-	backups, err := k.backupsOf(ctx, c)
+	backups, err := k.listBackups(ctx, c)
 	if err != nil {
 		return v1alpha1.BackupTemplate{}, "", err
 	}
-	// One that was refused or has failed may name a store that takes none.
+	// A rejected or failed backup may name an unusable store.
 	last := slices.IndexFunc(backups, isComplete)
 	if last < 0 {
-		return v1alpha1.BackupTemplate{}, "", badUsage("%s has no backup schedule and no complete backup. Specify a destination: --store s3://BUCKET/PREFIX --secret NAME. See docs/backup.md for all store types", c.Name)
+		return v1alpha1.BackupTemplate{}, "", usageErrorf("%s has no backup schedule and no complete backup. Specify a destination: --store s3://BUCKET/PREFIX --secret NAME. See docs/backup.md for all store types", c.Name)
 	}
 	return backups[last].Spec.BackupTemplate, " (from EtcdBackup " + backups[last].Name + ")", nil
 }
 
-// backupsOf are the EtcdBackups of a cluster, the newest first.
-func (k *kube) backupsOf(ctx context.Context, c *v1alpha1.EtcdCluster) ([]v1alpha1.EtcdBackup, error) {
+// listBackups returns the EtcdBackups of a cluster, newest first.
+func (k *kube) listBackups(ctx context.Context, c *v1alpha1.EtcdCluster) ([]v1alpha1.EtcdBackup, error) {
 	list := &v1alpha1.EtcdBackupList{}
 	if err := k.List(ctx, list, client.InNamespace(c.Namespace)); err != nil {
 		return nil, err
 	}
-	all := slices.DeleteFunc(list.Items, func(b v1alpha1.EtcdBackup) bool { return b.Spec.ClusterName != c.Name })
-	slices.SortFunc(all, func(a, b v1alpha1.EtcdBackup) int {
+	backups := slices.DeleteFunc(list.Items, func(b v1alpha1.EtcdBackup) bool { return b.Spec.ClusterName != c.Name })
+	slices.SortFunc(backups, func(a, b v1alpha1.EtcdBackup) int {
 		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(b.Name, a.Name))
 	})
-	return all, nil
+	return backups, nil
 }
 
 func isComplete(b v1alpha1.EtcdBackup) bool {

@@ -9,69 +9,71 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// paused is an error where Quorate changes nothing, so that nobody should wait for it.
-func paused(c *v1alpha1.EtcdCluster) error {
+// checkNotPaused returns an exitStalled error if spec.paused is set, because waiting for the operator would never end.
+func checkNotPaused(c *v1alpha1.EtcdCluster) error {
 	if !c.Spec.Paused {
 		return nil
 	}
-	return endWith(exitStalled, "%s is paused (spec.paused is true), so Quorate makes no changes. Unpause it, then run this command again: `%s`", c.Name, unpause(c))
+	return exitErrorf(exitStalled, "%s is paused (spec.paused is true), so Quorate makes no changes. Unpause it, then run this command again: `%s`", c.Name, unpauseCommand(c))
 }
 
-func unpause(c *v1alpha1.EtcdCluster) string {
+// unpauseCommand returns the kubectl command line that clears spec.paused.
+func unpauseCommand(c *v1alpha1.EtcdCluster) string {
 	return fmt.Sprintf(`kubectl patch etcd %s --type merge -p '{"spec":{"paused":false}}'`, c.Name)
 }
 
-// active is an error where no member runs on purpose, or Quorate changes nothing.
-func active(c *v1alpha1.EtcdCluster) error {
+// checkActive returns an exitStalled error if the cluster is hibernated or paused.
+func checkActive(c *v1alpha1.EtcdCluster) error {
 	if c.Spec.Hibernated {
-		return endWith(exitStalled, "%s is hibernated, so no member is running. Run `kubectl quorate wake %s` to start it", c.Name, c.Name)
+		return exitErrorf(exitStalled, "%s is hibernated, so no member is running. Run `kubectl quorate wake %s` to start it", c.Name, c.Name)
 	}
-	return paused(c)
+	return checkNotPaused(c)
 }
 
-// conditionText is "Reason: message" of a condition.
-func conditionText(conditions []metav1.Condition, kind string) string {
-	c := meta.FindStatusCondition(conditions, kind)
+// formatCondition returns "Reason: message", or "" if the condition is absent.
+func formatCondition(conditions []metav1.Condition, conditionType string) string {
+	c := meta.FindStatusCondition(conditions, conditionType)
 	if c == nil {
 		return ""
 	}
 	return c.Reason + ": " + c.Message
 }
 
-// trueCondition returns a condition where it is true, and otherwise nil.
-func trueCondition(conditions []metav1.Condition, kind string) *metav1.Condition {
-	if !meta.IsStatusConditionTrue(conditions, kind) {
+// findTrueCondition returns the condition if its status is True, and nil otherwise.
+func findTrueCondition(conditions []metav1.Condition, conditionType string) *metav1.Condition {
+	if !meta.IsStatusConditionTrue(conditions, conditionType) {
 		return nil
 	}
-	return meta.FindStatusCondition(conditions, kind)
+	return meta.FindStatusCondition(conditions, conditionType)
 }
 
-// stalled is an error where Quorate cannot go on by itself; it says what to do.
-func stalled(c *v1alpha1.EtcdCluster) error {
-	if s := trueCondition(c.Status.Conditions, v1alpha1.ConditionStalled); s != nil {
-		return endWith(exitStalled, "%s is stalled (%s): %s", c.Name, s.Reason, s.Message)
+// checkNotStalled returns an exitStalled error with the operator's advice if the Stalled condition is True.
+func checkNotStalled(c *v1alpha1.EtcdCluster) error {
+	if s := findTrueCondition(c.Status.Conditions, v1alpha1.ConditionStalled); s != nil {
+		return exitErrorf(exitStalled, "%s is stalled (%s): %s", c.Name, s.Reason, s.Message)
 	}
 	return nil
 }
 
-// untilReady has followCluster wait until the cluster is Ready, or stalled.
-func untilReady(c *v1alpha1.EtcdCluster) (bool, error) { return isReady(c), stalled(c) }
+// readyOrStalled is a wait condition that succeeds when the cluster is ready and fails when it is stalled.
+func readyOrStalled(c *v1alpha1.EtcdCluster) (bool, error) { return isReady(c), checkNotStalled(c) }
 
-// isReady reports whether the present generation is served.
+// isReady reports whether the Ready condition is True for the current generation.
 func isReady(c *v1alpha1.EtcdCluster) bool {
-	r := trueCondition(c.Status.Conditions, v1alpha1.ConditionReady)
+	r := findTrueCondition(c.Status.Conditions, v1alpha1.ConditionReady)
 	return r != nil && r.ObservedGeneration == c.Generation
 }
 
-// lostQuorum reports whether a cluster that should serve is known to have no quorum.
-func lostQuorum(c *v1alpha1.EtcdCluster) bool {
+// hasLostQuorum reports whether a cluster that should be serving is known to have no quorum.
+func hasLostQuorum(c *v1alpha1.EtcdCluster) bool {
 	q := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
 	return q != nil && q.Status == metav1.ConditionFalse && q.Reason == reasonQuorumLost
 }
 
-func message(c *v1alpha1.EtcdCluster, kind string) string {
-	if found := meta.FindStatusCondition(c.Status.Conditions, kind); found != nil {
-		return found.Message
+// conditionMessage returns the message of a condition for display, or "" if the condition is absent.
+func conditionMessage(c *v1alpha1.EtcdCluster, conditionType string) string {
+	if condition := meta.FindStatusCondition(c.Status.Conditions, conditionType); condition != nil {
+		return condition.Message
 	}
 	return ""
 }

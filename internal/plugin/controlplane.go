@@ -27,8 +27,9 @@ import (
 
 const controlPlaneLabel = "node-role.kubernetes.io/control-plane"
 
-// showControlPlane has a pod on a control-plane node show the etcd of Kubernetes, for as long as the person looks.
-func (k *kube) showControlPlane(ctx context.Context, options uiOptions) error {
+// serveControlPlane runs the explorer in a pod on a control-plane node, and forwards a local port to it until the
+// command is interrupted or the pod exits.
+func (k *kube) serveControlPlane(ctx context.Context, options uiOptions) error {
 	nodes, err := k.clientset.CoreV1().Nodes().List(ctx, metav1.ListOptions{LabelSelector: controlPlaneLabel})
 	if err != nil {
 		return err
@@ -36,11 +37,11 @@ func (k *kube) showControlPlane(ctx context.Context, options uiOptions) error {
 	if len(nodes.Items) == 0 {
 		return fmt.Errorf("this Kubernetes cluster has no control-plane nodes. The etcd of a managed control plane is not accessible. --control-plane works on minikube, kind and kubeadm")
 	}
-	pod, err := controlPlanePod(ownPodName(), options.image, options.certificatesOn(nodes.Items[0]))
+	pod, err := newControlPlanePod(explorerPodName(), options.image, options.certificateDir(nodes.Items[0]))
 	if err != nil {
 		return err
 	}
-	if err := k.removePod(ctx, pod); err != nil { // one that was left
+	if err := k.deletePodAndWait(ctx, pod); err != nil { // An earlier run may have left its pod behind.
 		return err
 	}
 	listener, err := options.listen()
@@ -49,7 +50,7 @@ func (k *kube) showControlPlane(ctx context.Context, options uiOptions) error {
 	}
 	defer func() { _ = listener.Close() }()
 	fmt.Fprintf(k.Out, "Starting the pod %s in %s. It is deleted when this command exits.\n", pod.Name, pod.Namespace)
-	defer func() { // also after Ctrl-C, and where the answer to Create is lost
+	defer func() { // Clean up even after Ctrl-C, or if the response to Create is lost.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 20*time.Second)
 		defer cancel()
 		if err := client.IgnoreNotFound(k.Delete(ctx, pod, client.GracePeriodSeconds(1))); err != nil {
@@ -59,64 +60,65 @@ func (k *kube) showControlPlane(ctx context.Context, options uiOptions) error {
 	if err := k.Create(ctx, pod); err != nil {
 		return err
 	}
-	link, err := k.awaitLink(ctx, pod)
+	link, err := k.waitForExplorerURL(ctx, pod)
 	if err != nil {
 		return err
 	}
 	port := link.Port()
 	link.Host = listener.Addr().String()
-	go k.forwardAll(ctx, listener, pod, port)
-	k.show(options, link.String())
-	return k.untilEnded(ctx, pod)
+	go k.forwardConnections(ctx, listener, pod, port)
+	k.openInBrowser(options, link.String())
+	return k.waitForPodExit(ctx, pod)
 }
 
-// ownPodName is the same for one person at one machine: what was left is replaced, and nobody else's pod.
-func ownPodName() string {
+// explorerPodName derives the name from the local user and host, so that a run replaces its own leftover pod but never
+// the pod of another user.
+func explorerPodName() string {
 	host, _ := os.Hostname()
-	name := ""
-	if who, err := user.Current(); err == nil {
-		name = who.Username
+	username := ""
+	if currentUser, err := user.Current(); err == nil {
+		username = currentUser.Username
 	}
-	sum := sha256.Sum256([]byte(name + "@" + host))
+	sum := sha256.Sum256([]byte(username + "@" + host))
 	return "quorate-explorer-" + hex.EncodeToString(sum[:4])
 }
 
-// certificatesOn is the folder where a control-plane node has the certificates of its etcd.
-func (o uiOptions) certificatesOn(node corev1.Node) string {
+// certificateDir returns the directory of the etcd certificates on a control-plane node.
+func (o uiOptions) certificateDir(node corev1.Node) string {
 	switch {
-	case o.certificates != "":
-		return o.certificates
+	case o.certDir != "":
+		return o.certDir
 	case node.Labels["minikube.k8s.io/name"] != "":
-		return minikubeCertificates
+		return minikubeCertDir
 	default:
-		return kubeadmCertificates
+		return kubeadmCertDir
 	}
 }
 
-// removePod waits until a pod is gone.
-func (k *kube) removePod(ctx context.Context, pod *corev1.Pod) error {
+// deletePodAndWait force-deletes the pod and waits until it no longer exists.
+func (k *kube) deletePodAndWait(ctx context.Context, pod *corev1.Pod) error {
 	return wait.PollUntilContextCancel(ctx, pollInterval, true, func(ctx context.Context) (bool, error) {
 		err := k.Delete(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name}}, client.GracePeriodSeconds(0))
 		return apierrors.IsNotFound(err), client.IgnoreNotFound(err)
 	})
 }
 
-var localLink = regexp.MustCompile(`http://127\.0\.0\.1:\d+/\?token=[^\s"]+`)
+var explorerURLPattern = regexp.MustCompile(`http://127\.0\.0\.1:\d+/\?token=[^\s"]+`)
 
-// awaitLink reads the pod's log until it says where the explorer is.
-func (k *kube) awaitLink(ctx context.Context, pod *corev1.Pod) (*url.URL, error) {
+// waitForExplorerURL polls the pod's log until it contains the explorer's URL with its access token.
+func (k *kube) waitForExplorerURL(ctx context.Context, pod *corev1.Pod) (*url.URL, error) {
 	var link *url.URL
-	began := time.Now()
-	err := k.followObject(ctx, pod, waiting{wait: true, timeout: 2 * time.Minute}, "The pod was deleted.", func(ctx context.Context) (string, bool, error) {
+	start := time.Now()
+	err := k.waitForObject(ctx, pod, waitOptions{wait: true, timeout: 2 * time.Minute}, "The pod was deleted.", func(ctx context.Context) (string, bool, error) {
 		if pod.Status.Phase != corev1.PodRunning {
-			return k.whyNotRunning(ctx, pod, time.Since(began))
+			return k.explainPodNotRunning(ctx, pod, time.Since(start))
 		}
-		log, err := k.podLog(ctx, pod, corev1.PodLogOptions{})
+		log, err := k.readPodLog(ctx, pod, corev1.PodLogOptions{})
 		if err != nil {
 			return "", false, err
 		}
-		if found := localLink.Find(log); found != nil {
-			link, err = url.Parse(string(found))
+		if match := explorerURLPattern.Find(log); match != nil {
+			link, err = url.Parse(string(match))
 			return "", err == nil, err
 		}
 		return "", false, nil
@@ -124,19 +126,20 @@ func (k *kube) awaitLink(ctx context.Context, pod *corev1.Pod) (*url.URL, error)
 	return link, err
 }
 
-// whyNotRunning says why a pod does not run yet, or that it never will.
-func (k *kube) whyNotRunning(ctx context.Context, pod *corev1.Pod, waited time.Duration) (string, bool, error) {
+// explainPodNotRunning returns the results of a pollFunc for a pod that is not running: the cause as progress, or an
+// error if the pod has terminated or its image cannot be pulled. elapsed is the time since the caller started to wait.
+func (k *kube) explainPodNotRunning(ctx context.Context, pod *corev1.Pod, elapsed time.Duration) (string, bool, error) {
 	if pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded {
-		log, _ := k.podLog(ctx, pod, corev1.PodLogOptions{})
-		return "", false, endWith(exitFailed, "the pod has terminated: %s %s", pod.Status.Message, strings.TrimSpace(string(log)))
+		log, _ := k.readPodLog(ctx, pod, corev1.PodLogOptions{})
+		return "", false, exitErrorf(exitFailed, "the pod has terminated: %s %s", pod.Status.Message, strings.TrimSpace(string(log)))
 	}
 	for _, c := range pod.Status.ContainerStatuses {
 		if w := c.State.Waiting; w != nil && strings.Contains(w.Reason, "Image") {
-			return "", false, endWith(exitFailed, "the image %s cannot be pulled (%s). Load it onto the nodes (see docs/install.md for kind and minikube), or specify another image with --image", pod.Spec.Containers[0].Image, w.Reason)
+			return "", false, exitErrorf(exitFailed, "the image %s cannot be pulled (%s). Load it onto the nodes (see docs/install.md for kind and minikube), or specify another image with --image", pod.Spec.Containers[0].Image, w.Reason)
 		} else if w != nil && w.Message != "" {
 			return w.Message, false, nil
-		} else if w != nil && w.Reason == "ContainerCreating" && waited > creating {
-			return notCreated(pod), false, nil
+		} else if w != nil && w.Reason == "ContainerCreating" && elapsed > containerCreatingHintDelay {
+			return containerCreatingHint(pod), false, nil
 		}
 	}
 	for _, c := range pod.Status.Conditions {
@@ -147,11 +150,11 @@ func (k *kube) whyNotRunning(ctx context.Context, pod *corev1.Pod, waited time.D
 	return "", false, nil
 }
 
-// creating is how long a person waits for a container without a word.
-const creating = 10 * time.Second
+// containerCreatingHintDelay is how long a container may be in ContainerCreating before possible causes are printed.
+const containerCreatingHintDelay = 10 * time.Second
 
-// notCreated says why a container may not be created yet. Its status does not tell.
-func notCreated(pod *corev1.Pod) string {
+// containerCreatingHint lists the likely causes of a long ContainerCreating, which the pod's status does not report.
+func containerCreatingHint(pod *corev1.Pod) string {
 	var files []string
 	for _, v := range pod.Spec.Volumes {
 		if v.HostPath != nil {
@@ -162,29 +165,29 @@ func notCreated(pod *corev1.Pod) string {
 		pod.Spec.NodeName, strings.Join(files, ", "))
 }
 
-// forwardAll hands each connection on to the pod.
-func (k *kube) forwardAll(ctx context.Context, listener net.Listener, pod *corev1.Pod, port string) {
-	dial := k.dialMember(pod.Namespace)
+// forwardConnections forwards each accepted connection to a port of the pod, until the listener is closed.
+func (k *kube) forwardConnections(ctx context.Context, listener net.Listener, pod *corev1.Pod, port string) {
+	dial := k.newPodDialer(pod.Namespace)
 	for {
-		near, err := listener.Accept()
+		localConn, err := listener.Accept()
 		if err != nil {
 			return
 		}
 		go func() {
-			defer func() { _ = near.Close() }()
-			far, err := dial(ctx, net.JoinHostPort(pod.Name, port))
+			defer func() { _ = localConn.Close() }()
+			podConn, err := dial(ctx, net.JoinHostPort(pod.Name, port))
 			if err != nil {
 				return
 			}
-			defer func() { _ = far.Close() }()
-			go func() { _, _ = io.Copy(far, near); _ = far.Close() }()
-			_, _ = io.Copy(near, far)
+			defer func() { _ = podConn.Close() }()
+			go func() { _, _ = io.Copy(podConn, localConn); _ = podConn.Close() }()
+			_, _ = io.Copy(localConn, podConn)
 		}()
 	}
 }
 
-// untilEnded returns when the person or the pod has ended it.
-func (k *kube) untilEnded(ctx context.Context, pod *corev1.Pod) error {
+// waitForPodExit returns an error when the pod stops running, or nil when the command is interrupted.
+func (k *kube) waitForPodExit(ctx context.Context, pod *corev1.Pod) error {
 	for {
 		select {
 		case <-ctx.Done():
@@ -198,14 +201,15 @@ func (k *kube) untilEnded(ctx context.Context, pod *corev1.Pod) error {
 	}
 }
 
-// Where the certificates of the control plane's etcd lie on its node.
+// The default certificate directories on a control-plane node.
 const (
-	kubeadmCertificates  = "/etc/kubernetes/pki/"
-	minikubeCertificates = "/var/lib/minikube/certs/"
+	kubeadmCertDir  = "/etc/kubernetes/pki/"
+	minikubeCertDir = "/var/lib/minikube/certs/"
 )
 
-// controlPlanePod is the pod of config/explorer, under a name of its own. Folder has the certificates on the node.
-func controlPlanePod(name, image, folder string) (*corev1.Pod, error) {
+// newControlPlanePod builds the pod from the manifest in config/explorer. certDir is the certificate directory on the
+// node. An empty image keeps the image of the manifest.
+func newControlPlanePod(name, image, certDir string) (*corev1.Pod, error) {
 	pod := &corev1.Pod{}
 	if err := yaml.UnmarshalStrict(manifests.Pod, pod); err != nil {
 		return nil, fmt.Errorf("read the pod's manifest: %w", err)
@@ -216,7 +220,7 @@ func controlPlanePod(name, image, folder string) (*corev1.Pod, error) {
 		pod.Spec.Containers[0].Image = image
 	}
 	for _, v := range pod.Spec.Volumes {
-		v.HostPath.Path = path.Join(folder, strings.TrimPrefix(v.HostPath.Path, kubeadmCertificates))
+		v.HostPath.Path = path.Join(certDir, strings.TrimPrefix(v.HostPath.Path, kubeadmCertDir))
 	}
 	return pod, nil
 }

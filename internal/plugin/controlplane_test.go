@@ -10,19 +10,19 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// TestControlPlanePod: `ui --control-plane` makes the very pods that config/explorer has.
+// TestControlPlanePod verifies that `ui --control-plane` creates the same pods as the overlays in config/explorer.
 func TestControlPlanePod(t *testing.T) {
-	for folder, certificates := range map[string]string{"kubeadm": kubeadmCertificates, "kind": kubeadmCertificates, "minikube": minikubeCertificates} {
-		built, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), "../../config/explorer/"+folder)
+	for overlay, certDir := range map[string]string{"kubeadm": kubeadmCertDir, "kind": kubeadmCertDir, "minikube": minikubeCertDir} {
+		resources, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), "../../config/explorer/"+overlay)
 		must(t, err)
-		text, err := built.AsYaml()
+		text, err := resources.AsYaml()
 		must(t, err)
 		want := &corev1.Pod{}
 		must(t, yaml.UnmarshalStrict(text, want))
-		pod, err := controlPlanePod("mine", "", certificates)
+		pod, err := newControlPlanePod("mine", "", certDir)
 		must(t, err)
 		if difference := cmp.Diff(want.Spec, pod.Spec); difference != "" || pod.Namespace != want.Namespace || pod.Name != "mine" {
-			t.Errorf("on %s it is another pod: %s %s", folder, pod.Namespace, difference)
+			t.Errorf("the pod differs from the overlay %s: %s %s", overlay, pod.Namespace, difference)
 		}
 	}
 }

@@ -9,33 +9,35 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// ownLabels are the labels of what this command makes.
-var ownLabels = map[string]string{"app.kubernetes.io/created-by": "kubectl-quorate"}
+// createdByLabels mark the auxiliary objects that the plugin creates. Callers must not modify the map.
+var createdByLabels = map[string]string{"app.kubernetes.io/created-by": "kubectl-quorate"}
 
-// createDated creates an object under a name that is free: two people may begin in the same second.
-func (k *kube) createDated(ctx context.Context, o client.Object, cluster string, how ...client.CreateOption) error {
-	const tries = 20
+// createTimestamped creates o under a name from timestampedName. It retries if the name is taken, because two users
+// may run a command in the same second.
+func (k *kube) createTimestamped(ctx context.Context, o client.Object, cluster string, options ...client.CreateOption) error {
+	const maxAttempts = 20
 	now := time.Now()
-	for n := 1; ; n++ {
-		o.SetName(dated(cluster, now, n))
-		if err := k.Create(ctx, o, how...); !apierrors.IsAlreadyExists(err) || n == tries {
+	for attempt := 1; ; attempt++ {
+		o.SetName(timestampedName(cluster, now, attempt))
+		if err := k.Create(ctx, o, options...); !apierrors.IsAlreadyExists(err) || attempt == maxAttempts {
 			return err
 		}
 	}
 }
 
-// dated is the n-th name of a second for what is made once, such as demo-20261222-200501: it fits into the 52 characters
-// that there are.
-func dated(cluster string, now time.Time, n int) string {
-	stamp := now.UTC().Format("-20060102-150405")
-	if n > 1 {
-		stamp += fmt.Sprintf("-%d", n)
+// timestampedName returns a name such as demo-20261222-200501, in UTC. Attempts after the first append their number.
+// The cluster name is truncated so that the result fits the API's limit of 52 characters.
+func timestampedName(cluster string, now time.Time, attempt int) string {
+	suffix := now.UTC().Format("-20060102-150405")
+	if attempt > 1 {
+		suffix += fmt.Sprintf("-%d", attempt)
 	}
-	return cluster[:min(len(cluster), 52-len(stamp))] + stamp
+	return cluster[:min(len(cluster), 52-len(suffix))] + suffix
 }
 
-// deleteOwn deletes what this command has made, and no other object of that name. It does so also where the person has left.
-func (k *kube) deleteOwn(ctx context.Context, o client.Object) error {
+// deleteByUID deletes o, but not another object of the same name. It is meant for cleanup, so it runs even if ctx is
+// canceled, and ignores NotFound.
+func (k *kube) deleteByUID(ctx context.Context, o client.Object) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 	defer cancel()
 	uid := o.GetUID()

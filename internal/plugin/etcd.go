@@ -16,8 +16,9 @@ import (
 	"github.com/quorate/quorate/internal/lib/access"
 )
 
-// target is how a cluster's members are reached from here: through port-forwards, by their own names.
-func (k *kube) target(ctx context.Context, c *v1alpha1.EtcdCluster) (keyspace.Target, error) {
+// resolveTarget returns the endpoints, client certificate and dialer for a cluster. The endpoints are the members'
+// in-cluster URLs, which the dialer maps to port-forwards.
+func (k *kube) resolveTarget(ctx context.Context, c *v1alpha1.EtcdCluster) (keyspace.Target, error) {
 	config, err := access.TLS(ctx, k, c)
 	if apierrors.IsNotFound(err) {
 		return keyspace.Target{}, fmt.Errorf("%s has no client certificate yet: %w. `kubectl quorate status %s` shows the progress", c.Name, err, c.Name)
@@ -25,68 +26,70 @@ func (k *kube) target(ctx context.Context, c *v1alpha1.EtcdCluster) (keyspace.Ta
 	if err != nil {
 		return keyspace.Target{}, err
 	}
-	endpoints, err := k.endpoints(ctx, c)
+	endpoints, err := k.listEndpoints(ctx, c)
 	if err != nil {
 		return keyspace.Target{}, err
 	}
-	return reachableFirst(ctx, keyspace.Target{Endpoints: endpoints, TLS: config, Dial: k.dialMember(c.Namespace)})
+	return moveReachableFirst(ctx, keyspace.Target{Endpoints: endpoints, TLS: config, Dial: k.newPodDialer(c.Namespace)})
 }
 
-// reachableFirst puts an endpoint first that takes a connection: a pod looks well for a while after its node has
-// failed. If none does, it says why, for gRPC says only that time is up.
-func reachableFirst(ctx context.Context, t keyspace.Target) (keyspace.Target, error) {
-	var failed error
+// moveReachableFirst rotates the endpoints so that the first one accepts connections, because a pod still appears
+// ready for a while after its node fails. If none is reachable, it returns the last dial error; gRPC would report only
+// a timeout.
+func moveReachableFirst(ctx context.Context, t keyspace.Target) (keyspace.Target, error) {
+	var lastErr error
 	for i, endpoint := range t.Endpoints {
-		at, err := url.Parse(endpoint)
+		endpointURL, err := url.Parse(endpoint)
 		if err != nil {
 			return t, err
 		}
-		once, cancel := context.WithTimeout(ctx, 5*time.Second)
-		conn, err := t.Dial(once, at.Host)
+		dialCtx, cancel := context.WithTimeout(ctx, 5*time.Second)
+		conn, err := t.Dial(dialCtx, endpointURL.Host)
 		cancel()
 		if err == nil {
 			t.Endpoints = slices.Concat(t.Endpoints[i:], t.Endpoints[:i])
 			return t, conn.Close()
 		}
-		failed = err
+		lastErr = err
 	}
-	return t, failed
+	return t, lastErr
 }
 
-// endpoints are the members whose pods run, those that serve first.
-func (k *kube) endpoints(ctx context.Context, c *v1alpha1.EtcdCluster) ([]string, error) {
-	pods, err := k.memberPods(ctx, c)
+// listEndpoints returns the client URLs of all running member pods, serving members first.
+func (k *kube) listEndpoints(ctx context.Context, c *v1alpha1.EtcdCluster) ([]string, error) {
+	pods, err := k.listMemberPods(ctx, c)
 	if err != nil {
 		return nil, err
 	}
-	var serving, others []string
+	var serving, notServing []string
 	for _, p := range pods {
 		switch url := memberURL(c, p.Name); {
 		case p.Status.Phase != corev1.PodRunning || p.DeletionTimestamp != nil:
 		case p.Labels[v1alpha1.LabelServing] == "true" && isPodReady(&p):
 			serving = append(serving, url)
 		default:
-			others = append(others, url)
+			notServing = append(notServing, url)
 		}
 	}
-	if all := append(serving, others...); len(all) > 0 {
-		return all, nil
+	if urls := append(serving, notServing...); len(urls) > 0 {
+		return urls, nil
 	}
 	if c.Spec.Hibernated {
-		return nil, active(c)
+		return nil, checkActive(c)
 	}
 	return nil, fmt.Errorf("no member of %s is running. `kubectl quorate status %s` shows why", c.Name, c.Name)
 }
 
-func (k *kube) memberPods(ctx context.Context, c *v1alpha1.EtcdCluster) ([]corev1.Pod, error) {
+// listMemberPods returns the pods of the cluster's members, in any phase.
+func (k *kube) listMemberPods(ctx context.Context, c *v1alpha1.EtcdCluster) ([]corev1.Pod, error) {
 	list := &corev1.PodList{}
 	err := k.List(ctx, list, client.InNamespace(c.Namespace), client.MatchingLabels(memberLabels(c.Name)))
 	return list.Items, err
 }
 
-// open connects to a cluster. Whoever calls it closes it.
-func (k *kube) open(ctx context.Context, c *v1alpha1.EtcdCluster) (*keyspace.Client, error) {
-	target, err := k.target(ctx, c)
+// openEtcd connects to the members of a cluster. The caller must close the client.
+func (k *kube) openEtcd(ctx context.Context, c *v1alpha1.EtcdCluster) (*keyspace.Client, error) {
+	target, err := k.resolveTarget(ctx, c)
 	if err != nil {
 		return nil, err
 	}

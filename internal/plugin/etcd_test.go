@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 )
 
-// TestMemberOnFailedNodeComesLast: etcdctl asks the first endpoint alone.
+// TestMemberOnFailedNodeComesLast verifies that the first endpoint is reachable, because etcdctl uses only that one.
 func TestMemberOnFailedNodeComesLast(t *testing.T) {
 	dial := func(_ context.Context, address string) (net.Conn, error) {
 		if address == "demo-0:2379" {
@@ -19,7 +19,7 @@ func TestMemberOnFailedNodeComesLast(t *testing.T) {
 		conn, _ := net.Pipe()
 		return conn, nil
 	}
-	target, err := reachableFirst(t.Context(), keyspace.Target{Endpoints: []string{"https://demo-0:2379", "https://demo-1:2379"}, Dial: dial})
+	target, err := moveReachableFirst(t.Context(), keyspace.Target{Endpoints: []string{"https://demo-0:2379", "https://demo-1:2379"}, Dial: dial})
 	must(t, err)
 	if want := []string{"https://demo-1:2379", "https://demo-0:2379"}; !slices.Equal(target.Endpoints, want) {
 		t.Errorf("the endpoints are %v, want %v", target.Endpoints, want)

@@ -31,78 +31,78 @@ The exit code is that of etcdctl.`,
 		Example: `  kubectl quorate etcdctl demo -- get --prefix --keys-only /
   kubectl quorate etcdctl demo -- endpoint status --cluster -w table
   kubectl quorate etcdctl demo -- snapshot save demo.db`,
-		ValidArgsFunction: k.complete(k.clusterNames),
+		ValidArgsFunction: k.completeWith(k.clusterNames),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			at := cmd.ArgsLenAtDash()
-			if at < 0 || at > 1 {
-				return badUsage("put -- before the etcdctl arguments, for example: kubectl quorate etcdctl demo -- endpoint status")
+			dashIndex := cmd.ArgsLenAtDash()
+			if dashIndex < 0 || dashIndex > 1 {
+				return usageErrorf("put -- before the etcdctl arguments, for example: kubectl quorate etcdctl demo -- endpoint status")
 			}
-			return k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
-				return k.etcdctl(ctx, c, args[at:])
-			})(cmd, args[:at])
+			return k.runEWithCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
+				return k.runEtcdctl(ctx, c, args[dashIndex:])
+			})(cmd, args[:dashIndex])
 		},
 	}
 }
 
-// etcdctl takes certificates from files alone, which would stay where it ends the process, as it does on each
-// error. But it speaks to its members through an HTTP proxy where there is one: that is us, who add the certificate
-// and the way through the API server.
-func (k *kube) etcdctl(ctx context.Context, c *v1alpha1.EtcdCluster, args []string) error {
-	target, err := k.target(ctx, c)
+// runEtcdctl runs etcdctl in this process. etcdctl reads certificates only from files, and temporary files would be
+// left behind because it calls os.Exit on every error. It does honor HTTPS_PROXY, so a local proxy adds the client
+// certificate and tunnels through the API server.
+func (k *kube) runEtcdctl(ctx context.Context, c *v1alpha1.EtcdCluster, args []string) error {
+	target, err := k.resolveTarget(ctx, c)
 	if err != nil {
 		return err
 	}
-	members, err := openProxy(target.TLS, target.Dial)
+	memberProxy, err := startProxy(target.TLS, target.Dial)
 	if err != nil {
 		return err
 	}
-	defer members.close()
-	if err := useProxy(members.url()); err != nil {
+	defer memberProxy.close()
+	if err := useProxy(memberProxy.url()); err != nil {
 		return err
 	}
 	for _, setting := range []string{"API", "ENDPOINTS", "CACERT", "CERT", "KEY", "INSECURE_TRANSPORT", "INSECURE_SKIP_TLS_VERIFY", "DISCOVERY_SRV"} {
-		_ = os.Unsetenv("ETCDCTL_" + setting) // it is for another cluster
+		_ = os.Unsetenv("ETCDCTL_" + setting) // The user's value is meant for another cluster.
 	}
-	own := []string{"etcdctl"}
+	baseArgs := []string{"etcdctl"}
 	if target.TLS != nil {
-		// The proxy checks whom it speaks to. Between it and etcdctl is this process alone.
-		own = append(own, "--insecure-transport=false", "--insecure-skip-tls-verify")
+		// The proxy verifies the member's certificate. The unverified connection to the proxy stays within this process.
+		baseArgs = append(baseArgs, "--insecure-transport=false", "--insecure-skip-tls-verify")
 	}
 	if !slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "--endpoints") }) {
-		own = append(own, "--endpoints="+target.Endpoints[0])
+		baseArgs = append(baseArgs, "--endpoints="+target.Endpoints[0])
 	}
-	if _, set := os.LookupEnv("ETCDCTL_DIAL_TIMEOUT"); !set { // two seconds are little for a login through the API server
-		own = append(own, "--dial-timeout=10s")
+	if _, set := os.LookupEnv("ETCDCTL_DIAL_TIMEOUT"); !set { // The default of 2s is too short to authenticate through the API server.
+		baseArgs = append(baseArgs, "--dial-timeout=10s")
 	}
-	os.Args = append(own, args...)
-	if lostQuorum(c) { // etcdctl ends the process, and says only that time is up
-		k.sayf(k.ErrOut, "%s has no quorum, so most requests fail with \"context deadline exceeded\". For next steps: kubectl quorate status %s", c.Name, c.Name)
+	os.Args = append(baseArgs, args...)
+	if hasLostQuorum(c) { // Warn now, because etcdctl reports only a timeout and then exits the process.
+		k.printLinef(k.ErrOut, "%s has no quorum, so most requests fail with \"context deadline exceeded\". For next steps: kubectl quorate status %s", c.Name, c.Name)
 	}
-	signal.Reset(os.Interrupt, syscall.SIGTERM) // `watch` ends so
-	cobra.EnablePrefixMatching = true           // as etcdctl has it
+	signal.Reset(os.Interrupt, syscall.SIGTERM) // Let Ctrl-C terminate `etcdctl watch`.
+	cobra.EnablePrefixMatching = true           // This is etcdctl's default.
 	ctlv3.MustStart()
 	return nil
 }
 
-// useProxy makes a proxy that of all gRPC in this process. Go reads the environment for it once, so that is as
-// before afterwards: programs that log in to Kubernetes get it, too.
-func useProxy(proxy string) error {
+// useProxy routes all gRPC connections of this process through the proxy. net/http reads the proxy variables only
+// once, so useProxy triggers that read and then restores the variables, which credential plugins inherit.
+func useProxy(proxyURL string) error {
 	names := []string{"HTTPS_PROXY", "https_proxy", "NO_PROXY", "no_proxy"}
-	before := map[string]string{}
+	savedEnv := map[string]string{}
 	for _, name := range names {
 		if value, ok := os.LookupEnv(name); ok {
-			before[name] = value
+			savedEnv[name] = value
 		}
 		_ = os.Unsetenv(name)
 	}
-	_ = os.Setenv("HTTPS_PROXY", proxy)
+	_ = os.Setenv("HTTPS_PROXY", proxyURL)
 	probe := &http.Request{URL: &url.URL{Scheme: "https", Host: "etcd.example:2379"}}
 	got, err := http.ProxyFromEnvironment(probe)
 	_ = os.Unsetenv("HTTPS_PROXY")
-	for name, value := range before {
+	for name, value := range savedEnv {
 		_ = os.Setenv(name, value)
 	}
-	if err != nil || got == nil || got.String() != proxy {
+	if err != nil || got == nil || got.String() != proxyURL {
 		return fmt.Errorf("this process already uses another proxy (%v): please report this as a bug", httpproxy.FromEnvironment().HTTPSProxy)
 	}
 	return nil

@@ -9,16 +9,17 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
-// Exit codes. docs/kubectl-quorate.md has them for people.
+// The exit codes of the plugin. They are documented in exitHelp and in docs/kubectl-quorate.md.
 const (
-	exitDone        = 0
-	exitFailed      = 1
-	exitUsage       = 2
-	exitStalled     = 3
-	exitNotAgreed   = 4
-	exitInterrupted = 130
+	exitOK           = 0
+	exitFailed       = 1
+	exitUsage        = 2
+	exitStalled      = 3
+	exitNotConfirmed = 4
+	exitInterrupted  = 130
 )
 
+// exitHelp describes the exit codes for --help.
 const exitHelp = `Exit codes:
   0    success
   1    failure; the message says why and what to do
@@ -27,7 +28,7 @@ const exitHelp = `Exit codes:
   4    not confirmed; nothing was done
   130  interrupted; an operation that has already started in the cluster continues`
 
-// exitError is an error with an exit code of its own.
+// exitError attaches an exit code to an error.
 type exitError struct {
 	code int
 	error
@@ -35,13 +36,16 @@ type exitError struct {
 
 func (e exitError) Unwrap() error { return e.error }
 
-func endWith(code int, format string, args ...any) error {
+// exitErrorf is like fmt.Errorf, and attaches an exit code to the error.
+func exitErrorf(code int, format string, args ...any) error {
 	return exitError{code, fmt.Errorf(format, args...)}
 }
 
-func badUsage(format string, args ...any) error { return endWith(exitUsage, format, args...) }
+// usageErrorf returns an error for an invalid command line.
+func usageErrorf(format string, args ...any) error { return exitErrorf(exitUsage, format, args...) }
 
-// invalidAsUsage blames the command line for an object that the API server finds invalid.
+// invalidAsUsage turns a validation error from the API server into a usage error, for objects that were built from
+// flags. Other errors are returned unchanged.
 func invalidAsUsage(err error) error {
 	if apierrors.IsInvalid(err) {
 		return exitError{exitUsage, err}
@@ -49,12 +53,13 @@ func invalidAsUsage(err error) error {
 	return err
 }
 
+// exitCode returns the exit code for err, which may be nil.
 func exitCode(err error) int {
-	switch own, ok := errors.AsType[exitError](err); {
+	switch exitErr, ok := errors.AsType[exitError](err); {
 	case err == nil:
-		return exitDone
+		return exitOK
 	case ok:
-		return own.code
+		return exitErr.code
 	case errors.Is(err, context.Canceled):
 		return exitInterrupted
 	default:
@@ -62,11 +67,11 @@ func exitCode(err error) int {
 	}
 }
 
-// atMost is how many arguments a verb takes.
-func atMost(n int) cobra.PositionalArgs {
+// maxArgs is like cobra.MaximumNArgs, but returns a usage error.
+func maxArgs(n int) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if len(args) > n {
-			return badUsage("unexpected argument %q. Usage: %s", args[n], cmd.UseLine())
+			return usageErrorf("unexpected argument %q. Usage: %s", args[n], cmd.UseLine())
 		}
 		return nil
 	}

@@ -21,8 +21,9 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// fakeKube has objects, and an operator that at once sets the status of what is created.
-func fakeKube(t *testing.T, operator func(client.Client, client.Object), objects ...client.Object) *kube {
+// newFakeSession returns a session with buffered streams and a fake client that holds the objects in the namespace
+// "prod". If reconcile is not nil, it plays the operator: it sets the status of each object right after its creation.
+func newFakeSession(t *testing.T, reconcile func(client.Client, client.Object), objects ...client.Object) *kube {
 	t.Helper()
 	scheme := runtime.NewScheme()
 	must(t, errors.Join(appsv1.AddToScheme(scheme), corev1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)))
@@ -33,48 +34,50 @@ func fakeKube(t *testing.T, operator func(client.Client, client.Object), objects
 		WithStatusSubresource(&v1alpha1.EtcdCluster{}, &v1alpha1.EtcdBackup{}, &v1alpha1.EtcdRestore{}).
 		WithInterceptorFuncs(interceptor.Funcs{Create: func(ctx context.Context, c client.WithWatch, o client.Object, options ...client.CreateOption) error {
 			o.SetUID(uuid.NewUUID())
-			if err := c.Create(ctx, o, options...); err != nil || operator == nil {
+			if err := c.Create(ctx, o, options...); err != nil || reconcile == nil {
 				return err
 			}
-			seen := o.DeepCopyObject().(client.Object)
-			operator(c, seen)
-			must(t, c.Status().Update(ctx, seen))
+			stored := o.DeepCopyObject().(client.Object)
+			reconcile(c, stored)
+			must(t, c.Status().Update(ctx, stored))
 			return nil
 		}}).Build()
 	return &kube{Client: c, namespace: "prod", IOStreams: genericiooptions.IOStreams{In: &bytes.Buffer{}, Out: &bytes.Buffer{}, ErrOut: &bytes.Buffer{}}}
 }
 
-// run runs the plugin, and gives all that it prints.
-func run(t *testing.T, args ...string) (code int, said string) {
+// runPlugin runs the plugin and returns its exit code and combined output.
+func runPlugin(t *testing.T, args ...string) (code int, printed string) {
 	var out bytes.Buffer
 	code = Run(t.Context(), args, genericiooptions.IOStreams{In: &bytes.Buffer{}, Out: &out, ErrOut: &out})
 	return code, out.String()
 }
 
-// count is how many objects there are.
-func count(t *testing.T, k *kube, list client.ObjectList) int {
+// countObjects returns the number of objects of the list's kind.
+func countObjects(t *testing.T, k *kube, list client.ObjectList) int {
 	t.Helper()
 	must(t, k.List(t.Context(), list))
 	return meta.LenList(list)
 }
 
-func condition(kind string, is metav1.ConditionStatus, reason, message string) metav1.Condition {
-	return metav1.Condition{Type: kind, Status: is, Reason: reason, Message: message}
+// newCondition returns a condition for generation 0.
+func newCondition(conditionType string, status metav1.ConditionStatus, reason, message string) metav1.Condition {
+	return metav1.Condition{Type: conditionType, Status: status, Reason: reason, Message: message}
 }
 
-// wantError fails the test where an error has another code, or lacks a part.
-func wantError(t *testing.T, err error, code int, parts ...string) {
+// requireExitCode fails the test unless err has the exit code and contains all substrings.
+func requireExitCode(t *testing.T, err error, code int, substrings ...string) {
 	t.Helper()
 	if got := exitCode(err); got != code {
-		t.Fatalf("it ends with %d, and not %d: %v", got, code, err)
+		t.Fatalf("got exit code %d, want %d: %v", got, code, err)
 	}
-	for _, part := range parts {
+	for _, part := range substrings {
 		if !strings.Contains(err.Error(), part) {
 			t.Errorf("the error lacks %q: %v", part, err)
 		}
 	}
 }
 
+// must stops the test if err is not nil.
 func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {

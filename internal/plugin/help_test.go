@@ -8,10 +8,10 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
-// TestHelp has what a person reads who asks for help, or types something wrong. `-rewrite` writes it anew.
+// TestHelp verifies the help texts and usage errors against a golden file. Update the file with -rewrite.
 func TestHelp(t *testing.T) {
 	datadriven.RunTest(t, "testdata/help.txt", func(t *testing.T, d *datadriven.TestData) string {
-		code, said := run(t, strings.Fields(d.Input)...)
-		return fmt.Sprintf("%sexit code %d\n", said, code)
+		code, printed := runPlugin(t, strings.Fields(d.Input)...)
+		return fmt.Sprintf("%sexit code %d\n", printed, code)
 	})
 }

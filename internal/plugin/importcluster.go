@@ -13,37 +13,38 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// releases are what a new cluster runs, for each line of the old etcd: a move is no upgrade.
-var releases = map[string]string{"3.5": "3.5.35", "3.6": "3.6.16", "3.7": "3.7.3"}
+// releaseByMinorVersion maps the minor version of the source to the release that the new cluster runs. An import never
+// changes the minor version.
+var releaseByMinorVersion = map[string]string{"3.5": "3.5.35", "3.6": "3.6.16", "3.7": "3.7.3"}
 
-// successor is a cluster like the old one, which begins with the copy.
-func (s *source) successor(name string) (*v1alpha1.EtcdCluster, error) {
+// buildCluster returns an EtcdCluster that resembles the source and bootstraps from the copied snapshot.
+func (s *source) buildCluster(name string) (*v1alpha1.EtcdCluster, error) {
 	major, rest, _ := strings.Cut(s.version, ".")
 	minor, _, _ := strings.Cut(rest, ".")
-	release, ok := releases[major+"."+minor]
+	release, ok := releaseByMinorVersion[major+"."+minor]
 	if !ok {
-		return nil, endWith(exitStalled, "%s runs etcd %s, but Quorate supports 3.5 to 3.7. Upgrade it first, one minor version at a time", s.set.Name, s.version)
+		return nil, exitErrorf(exitStalled, "%s runs etcd %s, but Quorate supports 3.5 to 3.7. Upgrade it first, one minor version at a time", s.statefulSet.Name, s.version)
 	}
 	storage := v1alpha1.Storage{Size: new(resource.MustParse("8Gi"))}
-	if s.claim != nil {
-		storage.Size, storage.StorageClassName = new(s.claim.Spec.Resources.Requests[corev1.ResourceStorage]), s.claim.Spec.StorageClassName
+	if s.pvc != nil {
+		storage.Size, storage.StorageClassName = new(s.pvc.Spec.Resources.Requests[corev1.ResourceStorage]), s.pvc.Spec.StorageClassName
 	}
-	// etcd's quota is a little less than half of the volume, and the database is to fill half of that at most.
-	if least := gibibytes(4*s.size + 1<<29); storage.Size.Cmp(least) < 0 {
-		storage.Size = &least
+	// The backend quota is slightly less than half of the volume, and the database should fill at most half of the quota.
+	if minSize := roundUpToGiB(4*s.dbSizeBytes + 1<<29); storage.Size.Cmp(minSize) < 0 {
+		storage.Size = &minSize
 	}
-	replicas, like := ptr.Deref(s.set.Spec.Replicas, 1), s.podSettings()
+	replicas, settings := ptr.Deref(s.statefulSet.Spec.Replicas, 1), s.podSettings()
 	return &v1alpha1.EtcdCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: s.set.Namespace, Name: name},
+		ObjectMeta: metav1.ObjectMeta{Namespace: s.statefulSet.Namespace, Name: name},
 		Spec: v1alpha1.EtcdClusterSpec{
-			Replicas: min(9, replicas|1), Version: release, Storage: storage, // an even number survives no more than one less
-			Bootstrap:   &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://" + copyClaim(name)}, File: copyFile, Job: &like}},
-			PodTemplate: v1alpha1.PodTemplate{NodeSelector: like.NodeSelector, Tolerations: like.Tolerations, Resources: like.Resources, ImagePullSecrets: like.ImagePullSecrets},
+			Replicas: min(9, replicas|1), Version: release, Storage: storage, // Round up to an odd size: an even size adds no fault tolerance.
+			Bootstrap:   &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://" + copyPVCName(name)}, File: snapshotFileName, Job: &settings}},
+			PodTemplate: v1alpha1.PodTemplate{NodeSelector: settings.NodeSelector, Tolerations: settings.Tolerations, Resources: settings.Resources, ImagePullSecrets: settings.ImagePullSecrets},
 		},
 	}, nil
 }
 
-// printManifest shows what a person may keep in Git.
+// printManifest prints the EtcdCluster as YAML that the user can commit to Git.
 func (k *kube) printManifest(c *v1alpha1.EtcdCluster) error {
 	text, err := yaml.Marshal(map[string]any{
 		"apiVersion": v1alpha1.GroupVersion.String(), "kind": v1alpha1.KindEtcdCluster, "metadata": map[string]string{"name": c.Name}, "spec": c.Spec,
@@ -54,18 +55,19 @@ func (k *kube) printManifest(c *v1alpha1.EtcdCluster) error {
 	return err
 }
 
-// plan says what is about to happen.
-func (s *source) plan(made *v1alpha1.EtcdCluster) string {
+// describeImport returns the text of the confirmation prompt.
+func (s *source) describeImport(target *v1alpha1.EtcdCluster) string {
 	return fmt.Sprintf(`%[1]s will get the data and users of %[2]s (etcd %[3]s, %[4]s): replicas: %[5]d, etcd %[6]s, volumes of %[7]s.
 %[10]s
 A test copy is taken first, while applications can still write. Then the old etcd refuses writes, and the final copy is taken.
 Applications can write again once they use %[1]s. To roll back before that: %[8]s
 Do not restart the old pods during the import.%[9]s`,
-		made.Name, s.set.Name, s.version, amount(s.size), made.Spec.Replicas, made.Spec.Version, made.Spec.Storage.Size, s.wayBack(), s.danger(), s.settingsLeft())
+		target.Name, s.statefulSet.Name, s.version, formatBytes(s.dbSizeBytes), target.Spec.Replicas, target.Spec.Version, target.Spec.Storage.Size, s.undoCommand(), s.disasterRecoveryWarning(), s.describeUncopiedSettings())
 }
 
-// danger is what Bitnami's scripts do with disasterRecovery.enabled: they take an alarm for a lost cluster.
-func (s *source) danger() string {
+// disasterRecoveryWarning returns a warning if the Bitnami chart has disasterRecovery.enabled, and "" otherwise. With
+// that setting, the chart's scripts mistake an alarm for a lost cluster.
+func (s *source) disasterRecoveryWarning() string {
 	for _, c := range s.pod.Spec.Containers {
 		for _, e := range c.Env {
 			if e.Name == "ETCD_DISASTER_RECOVERY" && e.Value == "yes" {
@@ -76,12 +78,12 @@ func (s *source) danger() string {
 	return ""
 }
 
-// whatNext is for the person who has waited.
-func (s *source) whatNext(made *v1alpha1.EtcdCluster) string {
+// describeNextSteps returns the instructions that are printed after a successful import.
+func (s *source) describeNextSteps(target *v1alpha1.EtcdCluster) string {
 	return fmt.Sprintf(`
 %[1]s now has all data of %[2]s. The old etcd refuses writes.
 1. Point applications to https://%[1]s-client:%[3]d, with the certificate in the Secret %[1]s-client-tls. Users and passwords are unchanged.
    If an application uses etcd for locks or leader election, stop all its instances before you start one on the new cluster. Locks in the old etcd do not expire.
 2. When all applications have moved, stop the old etcd: kubectl scale statefulset %[2]s --replicas=0
-To roll back instead, before applications write to %[1]s: %[4]s`, made.Name, s.set.Name, clientPort, s.wayBack())
+To roll back instead, before applications write to %[1]s: %[4]s`, target.Name, s.statefulSet.Name, clientPort, s.undoCommand())
 }

@@ -19,148 +19,151 @@ import (
 )
 
 const (
-	copyFile  = "snapshot.db"
-	copyMount = "/copy"
-	// copyUser is the one that the operator's Jobs run as, which read the copy.
-	copyUser = 65532
+	snapshotFileName = "snapshot.db"
+	copyMountPath    = "/copy"
+	// copyUserID matches the user of the operator's Jobs, which read the snapshot.
+	copyUserID = 65532
 )
 
-// copyClaim is the name of the claim that has the copy for a new cluster.
-func copyClaim(cluster string) string { return cluster + "-import" }
+// copyPVCName returns the name of the PVC that stores the snapshot for a new cluster.
+func copyPVCName(cluster string) string { return cluster + "-import" }
 
-// copyAll takes two copies. The first one shows, while clients write, that the second will succeed. Before the second one
-// writes are stopped. After an error they are not.
-func (k *kube) copyAll(ctx context.Context, old *source, made *v1alpha1.EtcdCluster, image string) error {
-	claim := old.copyClaim(made)
-	if err := k.Create(ctx, claim); apierrors.IsAlreadyExists(err) {
-		if err := k.Get(ctx, client.ObjectKeyFromObject(claim), claim); err != nil {
+// copyAndFence takes a test snapshot while clients can still write, then fences the source and takes the final
+// snapshot. On error, it removes the fence.
+func (k *kube) copyAndFence(ctx context.Context, src *source, target *v1alpha1.EtcdCluster, image string) error {
+	pvc := src.buildCopyPVC(target)
+	if err := k.Create(ctx, pvc); apierrors.IsAlreadyExists(err) {
+		if err := k.Get(ctx, client.ObjectKeyFromObject(pvc), pvc); err != nil {
 			return err
 		}
-		if !labels.SelectorFromSet(ownLabels).Matches(labels.Set(claim.Labels)) {
-			return badUsage("the PVC %s already exists and was not created by this command, so nothing was done. Choose another name for --into", claim.Name)
+		if !labels.SelectorFromSet(createdByLabels).Matches(labels.Set(pvc.Labels)) {
+			return usageErrorf("the PVC %s already exists and was not created by this command, so nothing was done. Choose another name for --into", pvc.Name)
 		}
 	} else if err != nil {
 		return err
 	}
-	pod := old.copyPod(claim.Name, image)
-	fmt.Fprintf(k.Out, "Copying %s to the PVC %s. Applications can still write.\n", old.set.Name, claim.Name)
-	began := time.Now()
-	timeout := 2*time.Minute + time.Duration(old.size/10_000_000)*time.Second
-	if err := k.copyOnce(ctx, old, pod.DeepCopy(), timeout); err != nil {
-		return fmt.Errorf("%w. %s was not changed", err, old.set.Name)
+	pod := src.buildCopyPod(pvc.Name, image)
+	fmt.Fprintf(k.Out, "Copying %s to the PVC %s. Applications can still write.\n", src.statefulSet.Name, pvc.Name)
+	start := time.Now()
+	timeout := 2*time.Minute + time.Duration(src.dbSizeBytes/10_000_000)*time.Second
+	if err := k.runCopyPod(ctx, src, pod.DeepCopy(), timeout); err != nil {
+		return fmt.Errorf("%w. %s was not changed", err, src.statefulSet.Name)
 	}
-	bound := time.Minute + 3*time.Since(began)
-	users, err := old.etcd.UsersRevision(ctx)
+	finalCopyTimeout := time.Minute + 3*time.Since(start)
+	authRevision, err := src.etcd.UsersRevision(ctx)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(k.Out, "The test copy succeeded. %s refuses writes from now on. Taking the final copy.\n", old.set.Name)
-	if err = old.stopWrites(ctx); err == nil {
-		err = k.copyOnce(ctx, old, pod, bound)
+	fmt.Fprintf(k.Out, "The test copy succeeded. %s refuses writes from now on. Taking the final copy.\n", src.statefulSet.Name)
+	if err = src.stopWrites(ctx); err == nil {
+		err = k.runCopyPod(ctx, src, pod, finalCopyTimeout)
 	}
 	if err == nil {
-		err = old.sameUsers(ctx, users)
+		err = src.checkAuthUnchanged(ctx, authRevision)
 	}
 	if err == nil {
-		err = old.stillFenced(ctx)
+		err = src.checkStillFenced(ctx)
 	}
 	if err != nil {
-		return old.unfenceAfter(ctx, err)
+		return src.unfenceAfterFailure(ctx, err)
 	}
 	return nil
 }
 
-// sameUsers is an error where somebody has changed users since. Behind the fence etcd 3.5 lets anybody do that.
-func (s *source) sameUsers(ctx context.Context, before uint64) error {
-	now, err := s.etcd.UsersRevision(ctx)
-	if err == nil && now != before {
-		err = endWith(exitFailed, "the users or roles of %s were changed during the copy. Check them, then import again", s.set.Name)
+// checkAuthUnchanged returns an error if users or roles have changed since wantRevision. While it is fenced, etcd 3.5
+// allows any client to change them.
+func (s *source) checkAuthUnchanged(ctx context.Context, wantRevision uint64) error {
+	revision, err := s.etcd.UsersRevision(ctx)
+	if err == nil && revision != wantRevision {
+		err = exitErrorf(exitFailed, "the users or roles of %s were changed during the copy. Check them, then import again", s.statefulSet.Name)
 	}
 	return err
 }
 
-// copyOnce waits until the pod has taken the copy, and removes it.
-func (k *kube) copyOnce(ctx context.Context, old *source, pod *corev1.Pod, timeout time.Duration) error {
+// runCopyPod creates the pod, waits until it has saved the snapshot, and deletes it.
+func (k *kube) runCopyPod(ctx context.Context, src *source, pod *corev1.Pod, timeout time.Duration) error {
 	if err := k.Create(ctx, pod); err != nil {
 		return err
 	}
-	defer func() { _ = k.deleteOwn(ctx, pod) }()
-	return k.followObject(ctx, pod, waiting{wait: true, timeout: timeout}, "The copy did not finish. Check that other pods can connect to the old etcd: a NetworkPolicy may block them", func(ctx context.Context) (string, bool, error) {
+	defer func() { _ = k.deleteByUID(ctx, pod) }()
+	return k.waitForObject(ctx, pod, waitOptions{wait: true, timeout: timeout}, "The copy did not finish. Check that other pods can connect to the old etcd: a NetworkPolicy may block them", func(ctx context.Context) (string, bool, error) {
 		switch pod.Status.Phase {
 		case corev1.PodSucceeded:
 			return "", true, nil
 		case corev1.PodFailed:
-			log, _ := k.podLog(ctx, pod, corev1.PodLogOptions{TailLines: new(int64(1))})
-			return "", false, endWith(exitFailed, "etcdctl could not copy the data: %s", strings.TrimSpace(string(log)))
+			log, _ := k.readPodLog(ctx, pod, corev1.PodLogOptions{TailLines: new(int64(1))})
+			return "", false, exitErrorf(exitFailed, "etcdctl could not copy the data: %s", strings.TrimSpace(string(log)))
 		}
-		if err := k.sameAddress(ctx, old.pod); err != nil {
+		if err := k.checkPodNotReplaced(ctx, src.pod); err != nil {
 			return "", false, err
 		}
-		return k.whyNotRunning(ctx, pod, 0)
+		return k.explainPodNotRunning(ctx, pod, 0)
 	})
 }
 
-// sameAddress is an error where the pod that is copied was replaced: etcdctl knows its address alone, and would try that for
-// minutes, in which nobody can write.
-func (k *kube) sameAddress(ctx context.Context, copied *corev1.Pod) error {
-	now := &corev1.Pod{}
-	err := k.Get(ctx, client.ObjectKeyFromObject(copied), now)
-	if apierrors.IsNotFound(err) || err == nil && now.UID != copied.UID {
-		return endWith(exitFailed, "the pod %s of the old etcd was replaced during the copy", copied.Name)
+// checkPodNotReplaced returns an error if the source pod was deleted or recreated. etcdctl knows only the old IP
+// address and would retry it for minutes, while writes are blocked.
+func (k *kube) checkPodNotReplaced(ctx context.Context, sourcePod *corev1.Pod) error {
+	current := &corev1.Pod{}
+	err := k.Get(ctx, client.ObjectKeyFromObject(sourcePod), current)
+	if apierrors.IsNotFound(err) || err == nil && current.UID != sourcePod.UID {
+		return exitErrorf(exitFailed, "the pod %s of the old etcd was replaced during the copy", sourcePod.Name)
 	}
 	return err
 }
 
-// copyClaim has room for two copies: etcdctl writes the new one beside the old one.
-func (s *source) copyClaim(made *v1alpha1.EtcdCluster) *corev1.PersistentVolumeClaim {
+// buildCopyPVC returns a PVC with space for two snapshots, because etcdctl writes the new file before it replaces the
+// old one.
+func (s *source) buildCopyPVC(target *v1alpha1.EtcdCluster) *corev1.PersistentVolumeClaim {
 	return &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: made.Namespace, Name: copyClaim(made.Name), Labels: ownLabels},
+		ObjectMeta: metav1.ObjectMeta{Namespace: target.Namespace, Name: copyPVCName(target.Name), Labels: createdByLabels},
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes:      []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
-			StorageClassName: made.Spec.Storage.StorageClassName,
-			Resources:        corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: gibibytes(3 * s.size)}},
+			StorageClassName: target.Spec.Storage.StorageClassName,
+			Resources:        corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: roundUpToGiB(3 * s.dbSizeBytes)}},
 		},
 	}
 }
 
-// gibibytes rounds up.
-func gibibytes(n int64) resource.Quantity {
+// roundUpToGiB rounds a number of bytes up to a multiple of 1 GiB, and to at least 1 GiB.
+func roundUpToGiB(n int64) resource.Quantity {
 	const gibibyte = 1 << 30
 	return *resource.NewQuantity(max(1, (n+gibibyte-1)/gibibyte)*gibibyte, resource.BinarySI)
 }
 
-// copyPod runs etcdctl beside the old etcd, whose image the node has: registries no longer have each image of Bitnami's.
-func (s *source) copyPod(claim, image string) *corev1.Pod {
-	own := map[string]string{s.set.Name + "-client": "true"} // the chart's NetworkPolicy may ask for it
-	maps.Copy(own, ownLabels)
-	like := s.podSettings()
-	near := corev1.PodAffinityTerm{LabelSelector: s.set.Spec.Selector, TopologyKey: corev1.LabelHostname}
+// buildCopyPod returns a pod that runs `etcdctl snapshot save`. It prefers the nodes of the source, which have the
+// image cached, because some Bitnami images are no longer in any registry.
+func (s *source) buildCopyPod(pvcName, image string) *corev1.Pod {
+	podLabels := map[string]string{s.statefulSet.Name + "-client": "true"} // The chart's NetworkPolicy may require this label.
+	maps.Copy(podLabels, createdByLabels)
+	settings := s.podSettings()
+	sameNodeAsSource := corev1.PodAffinityTerm{LabelSelector: s.statefulSet.Spec.Selector, TopologyKey: corev1.LabelHostname}
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: s.set.Namespace, GenerateName: claim + "-", Labels: own},
+		ObjectMeta: metav1.ObjectMeta{Namespace: s.statefulSet.Namespace, GenerateName: pvcName + "-", Labels: podLabels},
 		Spec: corev1.PodSpec{
 			RestartPolicy:                corev1.RestartPolicyNever,
 			AutomountServiceAccountToken: new(false),
-			EnableServiceLinks:           new(false), // a Service called etcdctl would give it settings
-			ImagePullSecrets:             like.ImagePullSecrets,
-			NodeSelector:                 like.NodeSelector,
-			Tolerations:                  like.Tolerations,
-			HostAliases:                  []corev1.HostAlias{{IP: s.pod.Status.PodIP, Hostnames: []string{s.name}}},
-			Affinity:                     &corev1.Affinity{PodAffinity: &corev1.PodAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{Weight: 100, PodAffinityTerm: near}}}},
+			EnableServiceLinks:           new(false), // A Service named etcdctl would inject ETCDCTL_* variables.
+			ImagePullSecrets:             settings.ImagePullSecrets,
+			NodeSelector:                 settings.NodeSelector,
+			Tolerations:                  settings.Tolerations,
+			HostAliases:                  []corev1.HostAlias{{IP: s.pod.Status.PodIP, Hostnames: []string{s.hostname}}},
+			Affinity:                     &corev1.Affinity{PodAffinity: &corev1.PodAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{Weight: 100, PodAffinityTerm: sameNodeAsSource}}}},
 			SecurityContext: &corev1.PodSecurityContext{
-				RunAsNonRoot: new(true), RunAsUser: new(int64(copyUser)), RunAsGroup: new(int64(copyUser)), FSGroup: new(int64(copyUser)),
+				RunAsNonRoot: new(true), RunAsUser: new(int64(copyUserID)), RunAsGroup: new(int64(copyUserID)), FSGroup: new(int64(copyUserID)),
 				SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
 			},
 			Containers: []corev1.Container{{
-				Name: "copy", Image: cmp.Or(image, etcdContainer(s.pod.Spec).Image), Command: []string{"etcdctl"}, Resources: like.Resources,
-				Args: []string{fmt.Sprintf("--endpoints=%s://%s:%d", s.login.scheme(), s.name, etcdPort(s.pod)), "--dial-timeout=30s", "snapshot", "save", copyMount + "/" + copyFile},
+				Name: "copy", Image: cmp.Or(image, etcdContainer(s.pod.Spec).Image), Command: []string{"etcdctl"}, Resources: settings.Resources,
+				Args: []string{fmt.Sprintf("--endpoints=%s://%s:%d", s.credentials.scheme(), s.hostname, etcdPort(s.pod)), "--dial-timeout=30s", "snapshot", "save", copyMountPath + "/" + snapshotFileName},
 				SecurityContext: &corev1.SecurityContext{
 					AllowPrivilegeEscalation: new(false), ReadOnlyRootFilesystem: new(true), Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
 				},
-				VolumeMounts: []corev1.VolumeMount{{Name: "copy", MountPath: copyMount}},
+				VolumeMounts: []corev1.VolumeMount{{Name: "copy", MountPath: copyMountPath}},
 			}},
-			Volumes: []corev1.Volume{{Name: "copy", VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim}}}},
+			Volumes: []corev1.Volume{{Name: "copy", VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: pvcName}}}},
 		},
 	}
-	s.login.give(&pod.Spec)
+	s.credentials.addToPod(&pod.Spec)
 	return pod
 }

@@ -11,82 +11,83 @@ import (
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 )
 
-// fences are those of all imports that have stopped the writes of the old etcd.
-func (s *source) fences(ctx context.Context) (all []keyspace.Fence, err error) {
-	alarms, err := s.alarms(ctx)
+// listFences returns the fences on the source, including those of other imports.
+func (s *source) listFences(ctx context.Context) (fences []keyspace.Fence, err error) {
+	alarms, err := s.listAlarms(ctx)
 	for _, a := range alarms {
-		if fence, is := a.Fence(); is {
-			all = append(all, fence)
+		if fence, isFence := a.Fence(); isFence {
+			fences = append(fences, fence)
 		}
 	}
-	return all, err
+	return fences, err
 }
 
-// unfenced is an error where an alarm says that the data is damaged, or an earlier import did not end.
-func (s *source) unfenced(ctx context.Context) error {
-	alarms, err := s.alarms(ctx)
+// checkAlarms returns an error if the source has a NOSPACE or CORRUPT alarm, or the fence of another import.
+func (s *source) checkAlarms(ctx context.Context) error {
+	alarms, err := s.listAlarms(ctx)
 	for _, a := range alarms {
-		switch fence, is := a.Fence(); {
+		switch fence, isFence := a.Fence(); {
 		case fence == s.fence:
-		case is:
-			return endWith(exitStalled, "%s already refuses writes: another import has started. If that import is no longer running, unblock writes to %s: %s", s.set.Name, s.set.Name, s.wayBack())
+		case isFence:
+			return exitErrorf(exitStalled, "%s already refuses writes: another import has started. If that import is no longer running, unblock writes to %s: %s", s.statefulSet.Name, s.statefulSet.Name, s.undoCommand())
 		case a.Name == "NOSPACE":
-			return endWith(exitStalled, "%s refuses writes because the database of member %s is full (alarm NOSPACE). Compact and defragment it first, then clear the alarm: etcdctl alarm disarm", s.set.Name, a.Member)
+			return exitErrorf(exitStalled, "%s refuses writes because the database of member %s is full (alarm NOSPACE). Compact and defragment it first, then clear the alarm: etcdctl alarm disarm", s.statefulSet.Name, a.Member)
 		case a.Name == "CORRUPT":
-			return endWith(exitStalled, "etcd reports that the data of member %s of %s differs from the other members (alarm CORRUPT). Replace that member first, then clear the alarm: etcdctl alarm disarm", a.Member, s.set.Name)
+			return exitErrorf(exitStalled, "etcd reports that the data of member %s of %s differs from the other members (alarm CORRUPT). Replace that member first, then clear the alarm: etcdctl alarm disarm", a.Member, s.statefulSet.Name)
 		}
 	}
 	return err
 }
 
-// stopWrites does so unless another import has done it: of two, none goes on.
+// stopWrites fences the source. It returns an error if another import has also fenced it, so two imports never both
+// proceed.
 func (s *source) stopWrites(ctx context.Context) error {
-	if err := retryTimeouts(ctx, func() error { return s.etcd.Fence(ctx, s.fence) }); err != nil {
+	if err := retryOnTimeout(ctx, func() error { return s.etcd.Fence(ctx, s.fence) }); err != nil {
 		return err
 	}
-	return s.unfenced(ctx)
+	return s.checkAlarms(ctx)
 }
 
-// stillFenced is an error where somebody has ended this import's fence: by --undo, or by `etcdctl alarm disarm`, which
-// jobs do that defragment. Nobody raises it again, so while it stands it has stood since the copy began.
-func (s *source) stillFenced(ctx context.Context) error {
-	fences, err := s.fences(ctx)
+// checkStillFenced returns an error if this import's fence was removed, by --undo or by `etcdctl alarm disarm`, which
+// defragmentation jobs run. A fence is never raised twice, so if it exists now, it has existed throughout the copy.
+func (s *source) checkStillFenced(ctx context.Context) error {
+	fences, err := s.listFences(ctx)
 	if err != nil || slices.Contains(fences, s.fence) {
 		return err
 	}
-	return endWith(exitFailed, "writes to %s were unblocked during the import (by `--undo` or `etcdctl alarm disarm`), so the copy may be missing writes", s.set.Name)
+	return exitErrorf(exitFailed, "writes to %s were unblocked during the import (by `--undo` or `etcdctl alarm disarm`), so the copy may be missing writes", s.statefulSet.Name)
 }
 
-// unfenceAfter lets the old etcd accept writes again after a failure, also where the person has left. The fence of
-// another import stays.
-func (s *source) unfenceAfter(ctx context.Context, failed error) error {
+// unfenceAfterFailure removes this import's fence, even if ctx is canceled, and returns cause with the outcome
+// appended. The fences of other imports remain.
+func (s *source) unfenceAfterFailure(ctx context.Context, cause error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
 	defer cancel()
-	err := retryTimeouts(ctx, func() error { return s.etcd.Unfence(ctx, s.fence) })
-	if others, _ := s.fences(ctx); err == nil && len(others) > 0 {
-		return failed
+	err := retryOnTimeout(ctx, func() error { return s.etcd.Unfence(ctx, s.fence) })
+	if otherFences, _ := s.listFences(ctx); err == nil && len(otherFences) > 0 {
+		return cause
 	}
 	if err == nil {
-		return endWith(exitCode(failed), "%w. %s accepts writes again, and no cluster was created", failed, s.set.Name)
+		return exitErrorf(exitCode(cause), "%w. %s accepts writes again, and no cluster was created", cause, s.statefulSet.Name)
 	}
-	return endWith(exitCode(failed), "%w. %s may still refuse writes. To unblock them: %s", errors.Join(failed, err), s.set.Name, s.wayBack())
+	return exitErrorf(exitCode(cause), "%w. %s may still refuse writes. To unblock them: %s", errors.Join(cause, err), s.statefulSet.Name, s.undoCommand())
 }
 
-func (s *source) alarms(ctx context.Context) (all []keyspace.Alarm, err error) {
-	err = retryTimeouts(ctx, func() error { all, err = s.etcd.Alarms(ctx); return err })
-	return all, err
+func (s *source) listAlarms(ctx context.Context) (alarms []keyspace.Alarm, err error) {
+	err = retryOnTimeout(ctx, func() error { alarms, err = s.etcd.Alarms(ctx); return err })
+	return alarms, err
 }
 
-// unfence ends the fences of all imports.
-func (s *source) unfence(ctx context.Context) error {
-	fences, err := s.fences(ctx)
+// removeAllFences removes the fences of all imports.
+func (s *source) removeAllFences(ctx context.Context) error {
+	fences, err := s.listFences(ctx)
 	for _, fence := range fences {
-		err = errors.Join(err, retryTimeouts(ctx, func() error { return s.etcd.Unfence(ctx, fence) }))
+		err = errors.Join(err, retryOnTimeout(ctx, func() error { return s.etcd.Unfence(ctx, fence) }))
 	}
 	return err
 }
 
-// wayBack is the command as it has to be typed for this very etcd.
-func (s *source) wayBack() string {
-	return strings.TrimSpace(fmt.Sprintf("kubectl quorate import %s --undo %s", s.set.Name, s.login.typed))
+// undoCommand returns the command line that rolls back the import, including the credential flags.
+func (s *source) undoCommand() string {
+	return strings.TrimSpace(fmt.Sprintf("kubectl quorate import %s --undo %s", s.statefulSet.Name, s.credentials.flags))
 }

@@ -14,15 +14,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// bitnamiPassword is the key of the Secret that Bitnami's chart names like its StatefulSet.
-const bitnamiPassword = "etcd-root-password"
+// bitnamiPasswordKey is the key of the root password in the Bitnami chart's Secret, which has the name of the StatefulSet.
+const bitnamiPasswordKey = "etcd-root-password"
 
-type loginOptions struct{ user, passwordSecret, tlsSecret string }
+type credentialOptions struct{ user, passwordSecret, tlsSecret string }
 
 const rootUser = "root"
 
-// typed is what a person has to type again to log in.
-func (o loginOptions) typed() string {
+// formatFlags returns the options that differ from their defaults, as command-line flags.
+func (o credentialOptions) formatFlags() string {
 	var flags []string
 	if o.user != rootUser {
 		flags = append(flags, "--user "+o.user)
@@ -36,125 +36,127 @@ func (o loginOptions) typed() string {
 	return strings.Join(flags, " ")
 }
 
-func (o *loginOptions) addFlags(flags *pflag.FlagSet) {
+func (o *credentialOptions) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&o.user, "user", rootUser, "user in the old etcd; must have the root role")
 	flags.StringVar(&o.passwordSecret, "password-secret", "", "Secret with the password of that user, as NAME/KEY")
 	flags.StringVar(&o.tlsSecret, "tls-secret", "", "if the old etcd uses TLS: Secret with ca.crt, plus tls.crt and tls.key if it requires client certificates")
 }
 
-// login is how one speaks to the old etcd: from here, and from a pod that reads the same Secrets.
-type login struct {
-	// typed are the flags that led to it.
-	typed          string
+// credentials authenticate both the plugin and the copy pod to the source. The pod reads them from the same Secrets.
+type credentials struct {
+	// flags holds the command-line flags that selected these credentials.
+	flags          string
 	user, password string
-	// passwordFrom is nil where etcd has no users.
-	passwordFrom *corev1.SecretKeySelector
-	tls          *tls.Config
-	// shown is the certificate of the member that was connected to last.
-	shown *x509.Certificate
-	// tlsFrom is the Secret, and files are its keys for each of etcdctl's flags.
-	tlsFrom string
-	files   map[string]string
+	// passwordRef is nil if no password is used.
+	passwordRef *corev1.SecretKeySelector
+	tls         *tls.Config
+	// serverCert is the certificate that a member presented in the most recent TLS handshake.
+	serverCert *x509.Certificate
+	// tlsSecret names the Secret with the TLS files. secretKeyByFlag maps each TLS flag of etcdctl to a key of that Secret.
+	tlsSecret       string
+	secretKeyByFlag map[string]string
 }
 
-func (k *kube) login(ctx context.Context, set string, o loginOptions) (*login, error) {
-	l := &login{typed: o.typed()}
-	secret, key, named := strings.Cut(o.passwordSecret, "/")
-	if o.passwordSecret != "" && !named {
-		return l, badUsage("--password-secret must be NAME/KEY, such as %s/%s", o.passwordSecret, bitnamiPassword)
+func (k *kube) loadCredentials(ctx context.Context, statefulSetName string, o credentialOptions) (*credentials, error) {
+	creds := &credentials{flags: o.formatFlags()}
+	secretName, key, explicit := strings.Cut(o.passwordSecret, "/")
+	if o.passwordSecret != "" && !explicit {
+		return creds, usageErrorf("--password-secret must be NAME/KEY, such as %s/%s", o.passwordSecret, bitnamiPasswordKey)
 	}
-	if !named {
-		secret, key = set, bitnamiPassword
+	if !explicit {
+		secretName, key = statefulSetName, bitnamiPasswordKey
 	}
-	found := &corev1.Secret{}
-	err := k.Get(ctx, client.ObjectKey{Namespace: k.namespace, Name: secret}, found)
+	secret := &corev1.Secret{}
+	err := k.Get(ctx, client.ObjectKey{Namespace: k.namespace, Name: secretName}, secret)
 	switch {
-	case err != nil && (named || !apierrors.IsNotFound(err)):
-		return l, err
-	case named && len(found.Data[key]) == 0:
-		return l, badUsage("Secret %s has no key %s", secret, key)
-	case len(found.Data[key]) > 0:
-		l.user, l.password = o.user, string(found.Data[key])
-		l.passwordFrom = &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: secret}, Key: key}
+	case err != nil && (explicit || !apierrors.IsNotFound(err)):
+		return creds, err
+	case explicit && len(secret.Data[key]) == 0:
+		return creds, usageErrorf("Secret %s has no key %s", secretName, key)
+	case len(secret.Data[key]) > 0:
+		creds.user, creds.password = o.user, string(secret.Data[key])
+		creds.passwordRef = &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: secretName}, Key: key}
 	}
 	if o.tlsSecret == "" {
-		return l, nil
+		return creds, nil
 	}
-	return l, k.loginTLS(ctx, o.tlsSecret, l)
+	return creds, k.loadTLSConfig(ctx, o.tlsSecret, creds)
 }
 
-// tlsKeys are what Secrets call the files that etcdctl's flags name.
-var tlsKeys = map[string][]string{
+// tlsKeyCandidates lists the usual Secret keys for each TLS flag of etcdctl, in order of preference.
+var tlsKeyCandidates = map[string][]string{
 	"cacert": {"ca.crt", "ca.pem"}, "cert": {"tls.crt", "cert.pem", "client.crt"}, "key": {"tls.key", "key.pem", "client.key"},
 }
 
-func (k *kube) loginTLS(ctx context.Context, name string, l *login) error {
+func (k *kube) loadTLSConfig(ctx context.Context, secretName string, creds *credentials) error {
 	secret := &corev1.Secret{}
-	if err := k.Get(ctx, client.ObjectKey{Namespace: k.namespace, Name: name}, secret); err != nil {
+	if err := k.Get(ctx, client.ObjectKey{Namespace: k.namespace, Name: secretName}, secret); err != nil {
 		return err
 	}
-	l.tlsFrom, l.files = name, map[string]string{}
-	for flag, keys := range tlsKeys {
+	creds.tlsSecret, creds.secretKeyByFlag = secretName, map[string]string{}
+	for flag, keys := range tlsKeyCandidates {
 		for _, key := range keys {
-			if len(secret.Data[key]) > 0 && l.files[flag] == "" {
-				l.files[flag] = key
+			if len(secret.Data[key]) > 0 && creds.secretKeyByFlag[flag] == "" {
+				creds.secretKeyByFlag[flag] = key
 			}
 		}
 	}
 	roots := x509.NewCertPool()
-	if !roots.AppendCertsFromPEM(secret.Data[l.files["cacert"]]) {
-		return badUsage("Secret %s has no valid ca.crt. It must contain the CA that signed the certificate of the old etcd", name)
+	if !roots.AppendCertsFromPEM(secret.Data[creds.secretKeyByFlag["cacert"]]) {
+		return usageErrorf("Secret %s has no valid ca.crt. It must contain the CA that signed the certificate of the old etcd", secretName)
 	}
-	// The API server has led us to this pod, so its name need not be in the certificate: its authority has to be right.
-	l.tls = &tls.Config{MinVersion: tls.VersionTLS12, InsecureSkipVerify: true, VerifyConnection: func(s tls.ConnectionState) error {
-		l.shown = s.PeerCertificates[0] // a server always shows one
-		return signedBy(roots, s.PeerCertificates)
+	// The port-forward already identifies the pod, so only the CA is verified and not the host name.
+	creds.tls = &tls.Config{MinVersion: tls.VersionTLS12, InsecureSkipVerify: true, VerifyConnection: func(s tls.ConnectionState) error {
+		creds.serverCert = s.PeerCertificates[0] // A TLS server always presents a certificate.
+		return verifyChain(roots, s.PeerCertificates)
 	}}
-	if l.files["cert"] == "" {
+	if creds.secretKeyByFlag["cert"] == "" {
 		return nil
 	}
-	pair, err := tls.X509KeyPair(secret.Data[l.files["cert"]], secret.Data[l.files["key"]])
+	pair, err := tls.X509KeyPair(secret.Data[creds.secretKeyByFlag["cert"]], secret.Data[creds.secretKeyByFlag["key"]])
 	if err != nil {
-		return badUsage("Secret %s has no usable certificate: %w", name, err)
+		return usageErrorf("Secret %s has no usable certificate: %w", secretName, err)
 	}
-	l.tls.Certificates = []tls.Certificate{pair}
+	creds.tls.Certificates = []tls.Certificate{pair}
 	return nil
 }
 
-func signedBy(roots *x509.CertPool, chain []*x509.Certificate) error {
-	between := x509.NewCertPool()
+func verifyChain(roots *x509.CertPool, chain []*x509.Certificate) error {
+	intermediates := x509.NewCertPool()
 	for _, c := range chain[1:] {
-		between.AddCert(c)
+		intermediates.AddCert(c)
 	}
-	_, err := chain[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: between})
+	_, err := chain[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: intermediates})
 	return err
 }
 
-const tlsMount = "/tls"
+const tlsMountPath = "/tls"
 
-// give lets a container with etcdctl log in. A password is no argument: others could read it.
-func (l *login) give(pod *corev1.PodSpec) {
-	c := &pod.Containers[0]
-	if l.passwordFrom != nil {
-		c.Env = append(c.Env, corev1.EnvVar{Name: "ETCDCTL_USER", Value: strings.ReplaceAll(l.user, "$", "$$")}, // the kubelet expands $
-			corev1.EnvVar{Name: "ETCDCTL_PASSWORD", ValueFrom: &corev1.EnvVarSource{SecretKeyRef: l.passwordFrom}})
+// addToPod passes the credentials to etcdctl in the pod's first container. The password is not passed as an argument,
+// because other users can read arguments.
+func (c *credentials) addToPod(pod *corev1.PodSpec) {
+	container := &pod.Containers[0]
+	if c.passwordRef != nil {
+		container.Env = append(container.Env, corev1.EnvVar{Name: "ETCDCTL_USER", Value: strings.ReplaceAll(c.user, "$", "$$")}, // the kubelet expands $
+			corev1.EnvVar{Name: "ETCDCTL_PASSWORD", ValueFrom: &corev1.EnvVarSource{SecretKeyRef: c.passwordRef}})
 	}
-	if l.tlsFrom == "" {
+	if c.tlsSecret == "" {
 		return
 	}
-	for flag, key := range l.files {
-		c.Env = append(c.Env, corev1.EnvVar{Name: "ETCDCTL_" + strings.ToUpper(flag), Value: path.Join(tlsMount, key)})
+	for flag, key := range c.secretKeyByFlag {
+		container.Env = append(container.Env, corev1.EnvVar{Name: "ETCDCTL_" + strings.ToUpper(flag), Value: path.Join(tlsMountPath, key)})
 	}
-	c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: "tls", MountPath: tlsMount, ReadOnly: true})
-	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: "tls", VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: l.tlsFrom}}})
+	container.VolumeMounts = append(container.VolumeMounts, corev1.VolumeMount{Name: "tls", MountPath: tlsMountPath, ReadOnly: true})
+	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: "tls", VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: c.tlsSecret}}})
 }
 
-// nameOf is a name of a pod that the certificate shown has, whoever made it: other pods are told its address.
-func (l *login) nameOf(pod string) (string, error) {
-	if l.tls == nil {
+// serverName returns a host name for the pod that is valid for its certificate. The name need not be in DNS, because
+// the copy pod resolves it through a host alias.
+func (c *credentials) serverName(pod string) (string, error) {
+	if c.tls == nil {
 		return pod, nil
 	}
-	for _, name := range l.shown.DNSNames {
+	for _, name := range c.serverCert.DNSNames {
 		if domain, wildcard := strings.CutPrefix(name, "*."); wildcard {
 			return pod + "." + domain, nil
 		} else if name != "localhost" {
@@ -164,15 +166,15 @@ func (l *login) nameOf(pod string) (string, error) {
 	return "", fmt.Errorf("the certificate of %s has no DNS name, so other pods cannot verify it", pod)
 }
 
-func (l *login) scheme() string {
-	if l.tls != nil {
+func (c *credentials) scheme() string {
+	if c.tls != nil {
 		return "https"
 	}
 	return "http"
 }
 
-// explainRefusal adds to what etcd says which flag helps.
-func explainRefusal(err error) error {
+// explainConnectError adds to an error from etcd the flag that is likely to fix it.
+func explainConnectError(err error) error {
 	switch text := err.Error(); {
 	case strings.Contains(text, "user name is empty"):
 		return fmt.Errorf("the old etcd requires authentication: specify the Secret with the root password with --password-secret NAME/KEY (%w)", err)

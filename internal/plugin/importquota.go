@@ -15,53 +15,54 @@ import (
 	"github.com/quorate/quorate/internal/lib/admission"
 )
 
-// fitsQuotas is an error where the namespace has no room for the new cluster and its copy. It counts only what the
-// manifests ask for, and only in quotas without scopes: it may miss a quota, but never refuses an import that would fit.
-func (k *kube) fitsQuotas(ctx context.Context, made *v1alpha1.EtcdCluster, copied *corev1.PersistentVolumeClaim) error {
+// checkQuotas returns an error if the new cluster and the copy PVC would exceed a ResourceQuota. It counts only the
+// resources in the manifests and ignores scoped quotas, so it may miss a violation but never rejects an import that
+// would fit.
+func (k *kube) checkQuotas(ctx context.Context, target *v1alpha1.EtcdCluster, copyPVC *corev1.PersistentVolumeClaim) error {
 	quotas := &corev1.ResourceQuotaList{}
-	if err := k.List(ctx, quotas, client.InNamespace(made.Namespace)); err != nil && !apierrors.IsForbidden(err) {
+	if err := k.List(ctx, quotas, client.InNamespace(target.Namespace)); err != nil && !apierrors.IsForbidden(err) {
 		return err
 	}
-	needs := usageOf(made)
-	switch err := k.Get(ctx, client.ObjectKeyFromObject(copied), &corev1.PersistentVolumeClaim{}); {
-	case apierrors.IsNotFound(err): // that of an earlier try is counted already
-		needs.AddClaims(1, *copied.Spec.Resources.Requests.Storage(), copied.Spec.StorageClassName)
+	usage := estimateUsage(target)
+	switch err := k.Get(ctx, client.ObjectKeyFromObject(copyPVC), &corev1.PersistentVolumeClaim{}); {
+	case apierrors.IsNotFound(err): // A PVC from an earlier attempt already counts as used.
+		usage.AddClaims(1, *copyPVC.Spec.Resources.Requests.Storage(), copyPVC.Spec.StorageClassName)
 	case err != nil:
 		return err
 	}
 	for _, quota := range quotas.Items {
-		if short := beyond(quota, needs); len(short) > 0 && len(quota.Spec.Scopes) == 0 && quota.Spec.ScopeSelector == nil {
-			return endWith(exitStalled, "ResourceQuota %s is too low for the new cluster, so nothing was done. Raise its %s", quota.Name, strings.Join(short, ", "))
+		if exceeded := findExceededLimits(quota, usage); len(exceeded) > 0 && len(quota.Spec.Scopes) == 0 && quota.Spec.ScopeSelector == nil {
+			return exitErrorf(exitStalled, "ResourceQuota %s is too low for the new cluster, so nothing was done. Raise its %s", quota.Name, strings.Join(exceeded, ", "))
 		}
 	}
 	return nil
 }
 
-// usageOf counts a cluster while a Job restores it.
-func usageOf(c *v1alpha1.EtcdCluster) admission.Usage {
+// estimateUsage returns the quota usage of a cluster together with its restore Job.
+func estimateUsage(c *v1alpha1.EtcdCluster) admission.Usage {
 	u, replicas := admission.Usage{}, int(c.Spec.Replicas)
 	u.AddObjects(replicas+1, "pods", "count/pods")
 	u.AddObjects(2, "services", "count/services")
-	u.AddObjects(6, "secrets", "count/secrets") // three authorities, three certificates
+	u.AddObjects(6, "secrets", "count/secrets") // three CAs and three certificates
 	u.AddObjects(1, "count/statefulsets.apps", "count/jobs.batch")
 	u.AddClaims(replicas, *c.Spec.Storage.Size, c.Spec.Storage.StorageClassName)
-	for name, asked := range c.Spec.PodTemplate.Resources.Requests {
-		u.Add(replicas+1, asked, name, "requests."+name)
+	for name, request := range c.Spec.PodTemplate.Resources.Requests {
+		u.Add(replicas+1, request, name, "requests."+name)
 	}
-	for name, asked := range c.Spec.PodTemplate.Resources.Limits {
-		u.Add(replicas+1, asked, "limits."+name)
+	for name, limit := range c.Spec.PodTemplate.Resources.Limits {
+		u.Add(replicas+1, limit, "limits."+name)
 	}
 	return u
 }
 
-// beyond says of each limit that is too low how high it has to be.
-func beyond(quota corev1.ResourceQuota, u admission.Usage) (short []string) {
-	for _, name := range slices.Sorted(maps.Keys(u)) {
-		needed := u[name].DeepCopy()
+// findExceededLimits returns "RESOURCE from LIMIT to NEEDED" for each limit that the additional usage would exceed.
+func findExceededLimits(quota corev1.ResourceQuota, usage admission.Usage) (exceeded []string) {
+	for _, name := range slices.Sorted(maps.Keys(usage)) {
+		needed := usage[name].DeepCopy()
 		needed.Add(quota.Status.Used[name])
 		if hard, limited := quota.Spec.Hard[name]; limited && needed.Cmp(hard) > 0 {
-			short = append(short, fmt.Sprintf("%s from %s to %s", name, &hard, &needed))
+			exceeded = append(exceeded, fmt.Sprintf("%s from %s to %s", name, &hard, &needed))
 		}
 	}
-	return short
+	return exceeded
 }

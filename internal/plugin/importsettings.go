@@ -10,21 +10,22 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// etcdContainer is the one called etcd, or the first one.
+// etcdContainer returns the container named etcd, or else the first container.
 func etcdContainer(pod corev1.PodSpec) corev1.Container {
 	return pod.Containers[max(0, slices.IndexFunc(pod.Containers, func(c corev1.Container) bool { return c.Name == "etcd" }))]
 }
 
-// podSettings let the old pods run in this namespace, with its quotas, nodes and registry. Every pod of the import gets them:
-// one that cannot start would be noticed only while writes are refused.
+// podSettings returns the scheduling constraints, resources and pull secrets of the source pods, which are known to
+// work in this namespace. Every pod of the import uses them, because a pod that cannot start would be noticed only
+// while writes are blocked.
 func (s *source) podSettings() v1alpha1.JobTemplate {
-	template := s.set.Spec.Template.Spec
-	resources := etcdContainer(s.pod.Spec).Resources // with the defaults of a LimitRange
+	template := s.statefulSet.Spec.Template.Spec
+	resources := etcdContainer(s.pod.Spec).Resources // Unlike the template, the pod includes LimitRange defaults.
 	job := v1alpha1.JobTemplate{
 		NodeSelector: template.NodeSelector, Tolerations: template.Tolerations,
 		Resources: corev1.ResourceRequirements{Requests: resources.Requests, Limits: resources.Limits},
 	}
-	for _, secret := range s.pod.Spec.ImagePullSecrets { // the pod also has those of its ServiceAccount, and may have one twice
+	for _, secret := range s.pod.Spec.ImagePullSecrets { // The list includes the ServiceAccount's pull secrets, and may have duplicates.
 		if secret.Name != "" && !slices.Contains(job.ImagePullSecrets, secret) {
 			job.ImagePullSecrets = append(job.ImagePullSecrets, secret)
 		}
@@ -32,19 +33,20 @@ func (s *source) podSettings() v1alpha1.JobTemplate {
 	return job
 }
 
-// notedSettings are flags of etcd on which applications depend, with their fields in an EtcdCluster.
-var notedSettings = []struct{ flag, field string }{
+// importantSettings lists the etcd flags that applications depend on, each with its field in spec.etcd.
+var importantSettings = []struct{ flag, field string }{
 	{"auto-compaction-retention", "autoCompaction"},
 	{"quota-backend-bytes", "quotaBackend"},
 	{"max-request-bytes", "maxRequestBytes"},
 	{"max-txn-ops", "extraConfig"},
 }
 
-// settingsLeft names those that the old pod shows. Their values may lie in files and scripts, so none is copied.
-func (s *source) settingsLeft() string {
+// describeUncopiedSettings warns about the settings of the source pod that the new cluster will not have. No etcd
+// setting is copied, because values may come from files or scripts.
+func (s *source) describeUncopiedSettings() string {
 	c, text := etcdContainer(s.pod.Spec), "etcd's settings are not copied. Without spec.etcd.autoCompaction, the new cluster keeps all history."
 	command := strings.Join(slices.Concat(c.Command, c.Args), " ")
-	for _, setting := range notedSettings {
+	for _, setting := range importantSettings {
 		variable := "ETCD_" + strings.ToUpper(strings.ReplaceAll(setting.flag, "-", "_"))
 		if strings.Contains(command, "-"+setting.flag) || slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == variable }) {
 			text += fmt.Sprintf("\nThe old etcd sets %s: set it in spec.etcd.%s after the import.", setting.flag, setting.field)

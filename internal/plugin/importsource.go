@@ -17,46 +17,47 @@ import (
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 )
 
-// source is an etcd that a StatefulSet runs, and that is not ours.
+// source is the etcd cluster to import. It runs as a StatefulSet that Quorate does not manage.
 type source struct {
-	set *appsv1.StatefulSet
-	// pod has the one member that is asked, fenced and copied, and etcd speaks to that member alone.
-	pod     *corev1.Pod
-	etcd    *keyspace.Client
-	version string
-	size    int64
-	// name is the member's for other pods.
-	name  string
-	login *login
-	// claim is the volume of that member; nil where it has none.
-	claim *corev1.PersistentVolumeClaim
-	// fence is this import's own.
+	statefulSet *appsv1.StatefulSet
+	// pod runs the member that is queried, fenced and copied. The etcd client connects only to this member.
+	pod         *corev1.Pod
+	etcd        *keyspace.Client
+	version     string
+	dbSizeBytes int64
+	// hostname is the name under which the copy pod connects to the member.
+	hostname    string
+	credentials *credentials
+	// pvc is the member's PVC, or nil if it has none.
+	pvc *corev1.PersistentVolumeClaim
+	// fence identifies the alarm with which this import blocks writes.
 	fence keyspace.Fence
 }
 
-func (k *kube) source(ctx context.Context, name string, options loginOptions) (*source, error) {
-	s := &source{set: &appsv1.StatefulSet{}, fence: keyspace.NewFence()}
-	err := k.Get(ctx, client.ObjectKey{Namespace: k.namespace, Name: name}, s.set)
+// openSource connects to a voter of the named StatefulSet. The caller must close the etcd client of the result.
+func (k *kube) openSource(ctx context.Context, name string, options credentialOptions) (*source, error) {
+	s := &source{statefulSet: &appsv1.StatefulSet{}, fence: keyspace.NewFence()}
+	err := k.Get(ctx, client.ObjectKey{Namespace: k.namespace, Name: name}, s.statefulSet)
 	switch {
 	case apierrors.IsNotFound(err):
 		return nil, fmt.Errorf("there is no StatefulSet %s in the namespace %s. Run `kubectl get statefulsets -A` to list all StatefulSets", name, k.namespace)
 	case err != nil:
 		return nil, err
-	case s.set.Labels[v1alpha1.LabelCluster] != "":
-		return nil, badUsage("%s is already managed by Quorate. To create a second cluster with its data, see `kubectl quorate restore --help`", name)
+	case s.statefulSet.Labels[v1alpha1.LabelCluster] != "":
+		return nil, usageErrorf("%s is already managed by Quorate. To create a second cluster with its data, see `kubectl quorate restore --help`", name)
 	}
-	if s.login, err = k.login(ctx, name, options); err != nil {
+	if s.credentials, err = k.loadCredentials(ctx, name, options); err != nil {
 		return nil, err
 	}
-	pods, err := k.podsOf(ctx, s.set)
+	pods, err := k.listRunningPods(ctx, s.statefulSet)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.connect(ctx, pods, k); err != nil {
+	if err := s.connectToVoter(ctx, pods, k); err != nil {
 		return nil, err
 	}
-	if s.name, err = s.login.nameOf(s.pod.Name); err == nil {
-		s.claim, err = k.firstClaim(ctx, s.pod)
+	if s.hostname, err = s.credentials.serverName(s.pod.Name); err == nil {
+		s.pvc, err = k.getFirstPVC(ctx, s.pod)
 	}
 	if err != nil {
 		s.etcd.Close()
@@ -64,8 +65,8 @@ func (k *kube) source(ctx context.Context, name string, options loginOptions) (*
 	return s, err
 }
 
-// podsOf are the running pods of a StatefulSet.
-func (k *kube) podsOf(ctx context.Context, set *appsv1.StatefulSet) ([]corev1.Pod, error) {
+// listRunningPods returns the running pods of a StatefulSet, or an error if there are none.
+func (k *kube) listRunningPods(ctx context.Context, set *appsv1.StatefulSet) ([]corev1.Pod, error) {
 	selector, err := metav1.LabelSelectorAsSelector(set.Spec.Selector)
 	if err != nil {
 		return nil, err
@@ -83,42 +84,42 @@ func (k *kube) podsOf(ctx context.Context, set *appsv1.StatefulSet) ([]corev1.Po
 	return running, nil
 }
 
-// connect finds a member that serves.
-func (s *source) connect(ctx context.Context, pods []corev1.Pod, k *kube) error {
-	target := keyspace.Target{TLS: s.login.tls, Username: s.login.user, Password: s.login.password, Dial: k.dialMember(s.set.Namespace)}
-	return retryTimeouts(ctx, func() error {
-		failed := errors.New("none of its running members is a voter")
+// connectToVoter connects to the first voter that responds, and records its pod, version and database size.
+func (s *source) connectToVoter(ctx context.Context, pods []corev1.Pod, k *kube) error {
+	target := keyspace.Target{TLS: s.credentials.tls, Username: s.credentials.user, Password: s.credentials.password, Dial: k.newPodDialer(s.statefulSet.Namespace)}
+	return retryOnTimeout(ctx, func() error {
+		lastErr := errors.New("none of its running members is a voter")
 		for i, p := range pods {
-			target.Endpoints = []string{fmt.Sprintf("%s://%s:%d", s.login.scheme(), p.Name, etcdPort(&p))}
+			target.Endpoints = []string{fmt.Sprintf("%s://%s:%d", s.credentials.scheme(), p.Name, etcdPort(&p))}
 			etcd, err := keyspace.Open(ctx, target)
 			if err != nil {
-				failed = err
+				lastErr = err
 				continue
 			}
 			if m := etcd.Members(ctx)[0]; m.Err == nil && !m.Learner {
-				s.pod, s.etcd, s.version, s.size = &pods[i], etcd, m.Version, m.Size
+				s.pod, s.etcd, s.version, s.dbSizeBytes = &pods[i], etcd, m.Version, m.Size
 				return nil
 			} else if m.Err != nil {
-				failed = m.Err
+				lastErr = m.Err
 			}
 			etcd.Close()
 		}
-		return explainRefusal(failed)
+		return explainConnectError(lastErr)
 	})
 }
 
-// retryTimeouts tries again what a busy etcd has not done in time.
-func retryTimeouts(ctx context.Context, do func() error) error {
-	const tries = 5
-	for n := 1; ; n++ {
-		err := do()
-		if err == nil || n == tries || ctx.Err() != nil || !strings.Contains(err.Error(), context.DeadlineExceeded.Error()) {
+// retryOnTimeout repeats a request that times out, because the source may be under heavy load.
+func retryOnTimeout(ctx context.Context, request func() error) error {
+	const maxAttempts = 5
+	for attempt := 1; ; attempt++ {
+		err := request()
+		if err == nil || attempt == maxAttempts || ctx.Err() != nil || !strings.Contains(err.Error(), context.DeadlineExceeded.Error()) {
 			return err
 		}
 	}
 }
 
-// etcdPort is where a pod answers clients: the port that is called so, or etcd's own.
+// etcdPort returns the container port named "client", or else etcd's default client port.
 func etcdPort(pod *corev1.Pod) int {
 	for _, c := range pod.Spec.Containers {
 		for _, p := range c.Ports {
@@ -130,14 +131,14 @@ func etcdPort(pod *corev1.Pod) int {
 	return clientPort
 }
 
-// firstClaim is the first volume claim of a pod.
-func (k *kube) firstClaim(ctx context.Context, pod *corev1.Pod) (*corev1.PersistentVolumeClaim, error) {
+// getFirstPVC returns the first PVC among the pod's volumes, or nil if there is none.
+func (k *kube) getFirstPVC(ctx context.Context, pod *corev1.Pod) (*corev1.PersistentVolumeClaim, error) {
 	for _, v := range pod.Spec.Volumes {
 		if v.PersistentVolumeClaim == nil {
 			continue
 		}
-		claim := &corev1.PersistentVolumeClaim{}
-		return claim, k.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: v.PersistentVolumeClaim.ClaimName}, claim)
+		pvc := &corev1.PersistentVolumeClaim{}
+		return pvc, k.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: v.PersistentVolumeClaim.ClaimName}, pvc)
 	}
 	return nil, nil
 }

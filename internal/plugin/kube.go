@@ -27,7 +27,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// kube is the Kubernetes that kubectl's own flags name, once connect has read them.
+// kube holds the I/O streams and Kubernetes clients of one plugin invocation. The clients, the REST config and the
+// namespace are unset until loadConfig is called.
 type kube struct {
 	genericiooptions.IOStreams
 	client.Client
@@ -37,8 +38,8 @@ type kube struct {
 	namespace string
 }
 
-// connect reads the flags and the kubeconfig. It speaks to nobody yet.
-func (k *kube) connect() error {
+// loadConfig creates the clients from the flags and the kubeconfig. It sends no request.
+func (k *kube) loadConfig() error {
 	loader := k.flags.ToRawKubeConfigLoader()
 	var err error
 	if k.namespace, _, err = loader.Namespace(); err != nil {
@@ -47,10 +48,11 @@ func (k *kube) connect() error {
 	if k.config, err = k.flags.ToRESTConfig(); err != nil {
 		return fmt.Errorf("read the kubeconfig: %w", err)
 	}
-	k.config.QPS, k.config.Burst = 50, 100 // one person's
+	k.config.QPS, k.config.Burst = 50, 100 // Generous limits are safe for one interactive user.
 	k.config.WarningHandler = rest.NoWarnings{}
 	if k.config.Proxy == nil {
-		// As by default, but without a look at http.ProxyFromEnvironment, whose first answer stays: see etcdctl.
+		// This matches the default, but avoids http.ProxyFromEnvironment. That function caches the environment on its
+		// first call, which the etcdctl command must make to install its own proxy.
 		proxy := httpproxy.FromEnvironment().ProxyFunc()
 		k.config.Proxy = func(r *http.Request) (*url.URL, error) { return proxy(r.URL) }
 	}
@@ -61,12 +63,12 @@ func (k *kube) connect() error {
 	if err := errors.Join(kscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
 		return err
 	}
-	k.Client, err = client.New(k.config, client.Options{Scheme: scheme, Mapper: resources()})
+	k.Client, err = client.New(k.config, client.Options{Scheme: scheme, Mapper: newRESTMapper()})
 	return err
 }
 
-// resources are all that is asked for by kind. They are known, so nobody needs to ask the API server.
-func resources() meta.RESTMapper {
+// newRESTMapper returns a static mapper for all kinds that the plugin uses, which avoids API discovery.
+func newRESTMapper() meta.RESTMapper {
 	mapper := meta.NewDefaultRESTMapper([]schema.GroupVersion{v1alpha1.GroupVersion, corev1.SchemeGroupVersion})
 	for _, kind := range []string{v1alpha1.KindEtcdCluster, v1alpha1.KindEtcdBackup, v1alpha1.KindEtcdBackupSchedule, v1alpha1.KindEtcdRestore} {
 		mapper.Add(v1alpha1.GroupVersion.WithKind(kind), meta.RESTScopeNamespace)
@@ -80,31 +82,31 @@ func resources() meta.RESTMapper {
 	return mapper
 }
 
-// verb is what a command does once it is connected.
-func (k *kube) verb(do func(ctx context.Context, args []string) error) func(*cobra.Command, []string) error {
+// runE returns a cobra RunE function that calls loadConfig and then run.
+func (k *kube) runE(run func(ctx context.Context, args []string) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
-		if err := k.connect(); err != nil {
+		if err := k.loadConfig(); err != nil {
 			return err
 		}
-		return do(cmd.Context(), args)
+		return run(cmd.Context(), args)
 	}
 }
 
-// onCluster is what a command does with the EtcdCluster that its arguments begin with.
-func (k *kube) onCluster(do func(ctx context.Context, c *v1alpha1.EtcdCluster, args []string) error) func(*cobra.Command, []string) error {
-	return k.verb(func(ctx context.Context, args []string) error {
-		c, err := k.cluster(ctx, args)
+// runEWithCluster is like runE, and also passes the result of getCluster to run.
+func (k *kube) runEWithCluster(run func(ctx context.Context, c *v1alpha1.EtcdCluster, args []string) error) func(*cobra.Command, []string) error {
+	return k.runE(func(ctx context.Context, args []string) error {
+		c, err := k.getCluster(ctx, args)
 		if err != nil {
 			return err
 		}
-		return do(ctx, c, args)
+		return run(ctx, c, args)
 	})
 }
 
-// explain adds to an error what the person can do about it.
-func explain(err error) string {
+// formatError returns the text of an error for the user, with advice for common errors from the API server.
+func formatError(err error) string {
 	text := strings.TrimSuffix(err.Error(), ".")
-	var unanswered *url.Error
+	var urlErr *url.Error
 	switch {
 	case apierrors.IsForbidden(err), strings.Contains(text, "is forbidden: User"):
 		return text + ".\nYou do not have this permission. docs/kubectl-quorate.md lists the permissions that each command needs. Ask your cluster administrator for them."
@@ -112,9 +114,9 @@ func explain(err error) string {
 		return text + ".\nThe API server rejected your credentials. Log in again, or check the user in `kubectl config view --minify`."
 	case meta.IsNoMatchError(err), strings.Contains(text, "could not find the requested resource"):
 		return "Quorate is not installed in this Kubernetes cluster: the EtcdCluster resource type was not found. Check `kubectl config current-context`, or see docs/install.md to install it."
-	case errors.As(err, &unanswered):
+	case errors.As(err, &urlErr):
 		return text + ".\nCannot reach the API server. Check its address: kubectl config view --minify"
-	case finalCommand(text) != "": // a full stop would be pasted with it
+	case trailingCommand(text) != "": // A period would be copied together with the command.
 		return text
 	}
 	return text + "."

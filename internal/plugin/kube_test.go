@@ -11,16 +11,19 @@ import (
 	"testing"
 )
 
-// TestContext: --context names another cluster and its namespace, and nobody speaks to the present one.
+// TestContext verifies that --context selects the API server and the namespace, and that the current context gets no
+// request.
 func TestContext(t *testing.T) {
 	t.Parallel()
-	serve := func(answer http.HandlerFunc) string {
-		server := httptest.NewServer(answer)
+	startServer := func(handler http.HandlerFunc) string {
+		server := httptest.NewServer(handler)
 		t.Cleanup(server.Close)
 		return server.URL
 	}
-	present := serve(func(_ http.ResponseWriter, r *http.Request) { t.Errorf("the present context is asked for %s", r.URL) })
-	other := serve(func(w http.ResponseWriter, r *http.Request) {
+	currentURL := startServer(func(_ http.ResponseWriter, r *http.Request) {
+		t.Errorf("the current context got a request for %s", r.URL)
+	})
+	otherURL := startServer(func(w http.ResponseWriter, r *http.Request) {
 		if !strings.Contains(r.URL.Path, "/namespaces/team/") {
 			t.Errorf("the other context is asked for %s", r.URL)
 		}
@@ -30,12 +33,12 @@ func TestContext(t *testing.T) {
 	config := filepath.Join(t.TempDir(), "kubeconfig")
 	text := fmt.Sprintf(`{apiVersion: v1, kind: Config, current-context: present,
 clusters: [{name: present, cluster: {server: %q}}, {name: other, cluster: {server: %q}}],
-contexts: [{name: present, context: {cluster: present}}, {name: other, context: {cluster: other, namespace: team}}]}`, present, other)
+contexts: [{name: present, context: {cluster: present}}, {name: other, context: {cluster: other, namespace: team}}]}`, currentURL, otherURL)
 	must(t, os.WriteFile(config, []byte(text), 0o600))
-	for _, of := range []struct{ context, want string }{{"other", "no EtcdCluster in the namespace team"}, {"gone", "context was not found for specified context: gone"}} {
-		code, said := run(t, "ui", "--kubeconfig", config, "--context", of.context)
-		if code != exitFailed || !strings.Contains(said, of.want) {
-			t.Errorf("--context %s: it ends with %d: %s", of.context, code, said)
+	for _, test := range []struct{ context, want string }{{"other", "no EtcdCluster in the namespace team"}, {"gone", "context was not found for specified context: gone"}} {
+		code, printed := runPlugin(t, "ui", "--kubeconfig", config, "--context", test.context)
+		if code != exitFailed || !strings.Contains(printed, test.want) {
+			t.Errorf("--context %s: got exit code %d: %s", test.context, code, printed)
 		}
 	}
 }

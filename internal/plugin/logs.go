@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// logOptions is which lines a person wants.
+// logOptions holds the flags of the logs command.
 type logOptions struct {
 	follow, previous bool
 	since            time.Duration
@@ -33,10 +33,10 @@ func (k *kube) logsCommand() *cobra.Command {
 		Short: "Show the logs of all members, sorted by time",
 		Example: `  kubectl quorate logs demo -f
   kubectl quorate logs demo --since 10m | grep -v '"level":"info"'`,
-		Args:              atMost(1),
-		ValidArgsFunction: k.complete(k.clusterNames),
-		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
-			return k.logs(ctx, c, options)
+		Args:              maxArgs(1),
+		ValidArgsFunction: k.completeWith(k.clusterNames),
+		RunE: k.runEWithCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
+			return k.printLogs(ctx, c, options)
 		}),
 	}
 	flags := cmd.Flags()
@@ -47,16 +47,16 @@ func (k *kube) logsCommand() *cobra.Command {
 	return cmd
 }
 
-// logLine is a line of one member.
+// logLine is one line of a member's log.
 type logLine struct {
-	at           time.Time
+	timestamp    time.Time
 	member, text string
 }
 
 func (l logLine) print(out io.Writer) { fmt.Fprintf(out, "%s  %s\n", l.member, l.text) }
 
-func (k *kube) logs(ctx context.Context, c *v1alpha1.EtcdCluster, options logOptions) error {
-	pods, err := k.memberPods(ctx, c)
+func (k *kube) printLogs(ctx context.Context, c *v1alpha1.EtcdCluster, options logOptions) error {
+	pods, err := k.listMemberPods(ctx, c)
 	if err != nil {
 		return err
 	}
@@ -64,26 +64,26 @@ func (k *kube) logs(ctx context.Context, c *v1alpha1.EtcdCluster, options logOpt
 		return fmt.Errorf("%s has no pods. `kubectl quorate status %s` shows why", c.Name, c.Name)
 	}
 	var sources []*logSource
-	var silent error
-	last, began := map[string]time.Time{}, time.Now()
+	var openErrs error
+	lastPrinted, start := map[string]time.Time{}, time.Now()
 	for _, p := range pods {
-		stream, err := k.logStream(ctx, p.Namespace, p.Name, options.query())
+		stream, err := k.openLogStream(ctx, p.Namespace, p.Name, options.podLogOptions())
 		if err != nil {
-			silent = errors.Join(silent, fmt.Errorf("%s: %w", p.Name, err))
+			openErrs = errors.Join(openErrs, fmt.Errorf("%s: %w", p.Name, err))
 			continue
 		}
 		defer func() { _ = stream.Close() }()
-		sources = append(sources, &logSource{member: p.Name, from: bufio.NewReader(stream)})
+		sources = append(sources, &logSource{member: p.Name, reader: bufio.NewReader(stream)})
 	}
-	merge(sources, func(l logLine) {
-		last[l.member] = l.at
+	mergeLogs(sources, func(l logLine) {
+		lastPrinted[l.member] = l.timestamp
 		l.print(k.Out)
 	})
-	if silent != nil {
-		fmt.Fprintf(k.ErrOut, "Could not read the logs of some members: %s.\n", strings.ReplaceAll(silent.Error(), "\n", "; "))
+	if openErrs != nil {
+		fmt.Fprintf(k.ErrOut, "Could not read the logs of some members: %s.\n", strings.ReplaceAll(openErrs.Error(), "\n", "; "))
 	}
 	if options.follow {
-		return k.followLogs(ctx, c, last, began)
+		return k.followLogs(ctx, c, lastPrinted, start)
 	}
 	if len(sources) == 0 {
 		return errors.New("could not read the logs of any member")
@@ -91,7 +91,7 @@ func (k *kube) logs(ctx context.Context, c *v1alpha1.EtcdCluster, options logOpt
 	return nil
 }
 
-func (o logOptions) query() *corev1.PodLogOptions {
+func (o logOptions) podLogOptions() *corev1.PodLogOptions {
 	query := &corev1.PodLogOptions{Container: memberContainer, Timestamps: true, Previous: o.previous}
 	if o.since > 0 {
 		query.SinceSeconds = new(int64(o.since.Seconds()))
@@ -102,116 +102,117 @@ func (o logOptions) query() *corev1.PodLogOptions {
 	return query
 }
 
-// podLog reads the log that people want, whatever was injected beside that container: the API server does not choose.
-func (k *kube) podLog(ctx context.Context, pod *corev1.Pod, options corev1.PodLogOptions) ([]byte, error) {
+// readPodLog returns the log of the pod's default container, or else of its first container. The API server requires a
+// container name if a sidecar was injected.
+func (k *kube) readPodLog(ctx context.Context, pod *corev1.Pod, options corev1.PodLogOptions) ([]byte, error) {
 	options.Container = cmp.Or(pod.Annotations["kubectl.kubernetes.io/default-container"], pod.Spec.Containers[0].Name)
 	return k.clientset.CoreV1().Pods(pod.Namespace).GetLogs(pod.Name, &options).DoRaw(ctx)
 }
 
-func (k *kube) logStream(ctx context.Context, namespace, pod string, options *corev1.PodLogOptions) (io.ReadCloser, error) {
+func (k *kube) openLogStream(ctx context.Context, namespace, pod string, options *corev1.PodLogOptions) (io.ReadCloser, error) {
 	return k.clientset.CoreV1().Pods(namespace).GetLogs(pod, options).Stream(ctx)
 }
 
-// logSource is the log of one member, line by line.
+// logSource reads the log of one member line by line.
 type logSource struct {
 	member string
-	from   *bufio.Reader
+	reader *bufio.Reader
 	line   logLine
-	ended  bool
+	eof    bool
 }
 
-func (s *logSource) next() {
-	text, err := s.from.ReadString('\n')
-	s.ended = err != nil && text == ""
-	at, rest, _ := strings.Cut(strings.TrimSuffix(text, "\n"), " ")
-	when, err := time.Parse(time.RFC3339Nano, at)
+func (s *logSource) readLine() {
+	text, err := s.reader.ReadString('\n')
+	s.eof = err != nil && text == ""
+	prefix, rest, _ := strings.Cut(strings.TrimSuffix(text, "\n"), " ")
+	timestamp, err := time.Parse(time.RFC3339Nano, prefix)
 	if err != nil {
-		when, rest = s.line.at, strings.TrimSuffix(text, "\n") // it belongs to the line before
+		timestamp, rest = s.line.timestamp, strings.TrimSuffix(text, "\n") // A line without a timestamp continues the previous line.
 	}
-	s.line = logLine{when, s.member, rest}
+	s.line = logLine{timestamp, s.member, rest}
 }
 
-// merge gives the lines of all in the order of time. No more than one line of each is in memory.
-func merge(sources []*logSource, show func(logLine)) {
+// mergeLogs calls emit for the lines of all sources in timestamp order. It keeps only one line per source in memory.
+func mergeLogs(sources []*logSource, emit func(logLine)) {
 	for _, s := range sources {
-		s.next()
+		s.readLine()
 	}
 	for {
-		sources = slices.DeleteFunc(sources, func(s *logSource) bool { return s.ended })
+		sources = slices.DeleteFunc(sources, func(s *logSource) bool { return s.eof })
 		if len(sources) == 0 {
 			return
 		}
-		first := slices.MinFunc(sources, func(a, b *logSource) int { return a.line.at.Compare(b.line.at) })
-		show(first.line)
-		first.next()
+		oldest := slices.MinFunc(sources, func(a, b *logSource) int { return a.line.timestamp.Compare(b.line.timestamp) })
+		emit(oldest.line)
+		oldest.readLine()
 	}
 }
 
-// together is how long lines are held back, so that those of several members come in order.
-const together = 300 * time.Millisecond
+// logFlushInterval is how long streamed lines are buffered, so that the lines of different members can be sorted.
+const logFlushInterval = 300 * time.Millisecond
 
-// followLogs goes on after the last line of each member, for as long as the person looks.
-func (k *kube) followLogs(ctx context.Context, c *v1alpha1.EtcdCluster, last map[string]time.Time, began time.Time) error {
+// followLogs streams the lines after the last printed line of each member, until ctx is canceled.
+func (k *kube) followLogs(ctx context.Context, c *v1alpha1.EtcdCluster, lastPrinted map[string]time.Time, start time.Time) error {
 	lines := make(chan logLine)
 	followed := map[string]bool{}
-	followNew := func() {
-		pods, _ := k.memberPods(ctx, c) // the next look may succeed
+	followNewPods := func() {
+		pods, _ := k.listMemberPods(ctx, c) // The next tick retries.
 		for _, p := range pods {
 			if !followed[p.Name] {
 				followed[p.Name] = true
-				go k.followPod(ctx, c.Namespace, p.Name, last[p.Name], began, lines)
+				go k.followPod(ctx, c.Namespace, p.Name, lastPrinted[p.Name], start, lines)
 			}
 		}
 	}
-	look, flush := time.NewTicker(3*time.Second), time.NewTicker(together)
-	defer look.Stop()
-	defer flush.Stop()
-	var held []logLine
-	followNew()
+	listTicker, flushTicker := time.NewTicker(3*time.Second), time.NewTicker(logFlushInterval)
+	defer listTicker.Stop()
+	defer flushTicker.Stop()
+	var buffered []logLine
+	followNewPods()
 	for {
 		select {
 		case l := <-lines:
-			held = append(held, l)
-		case <-flush.C:
-			slices.SortStableFunc(held, func(a, b logLine) int { return a.at.Compare(b.at) })
-			for _, l := range held {
+			buffered = append(buffered, l)
+		case <-flushTicker.C:
+			slices.SortStableFunc(buffered, func(a, b logLine) int { return a.timestamp.Compare(b.timestamp) })
+			for _, l := range buffered {
 				l.print(k.Out)
 			}
-			held = held[:0]
-		case <-look.C:
-			followNew()
+			buffered = buffered[:0]
+		case <-listTicker.C:
+			followNewPods()
 		case <-ctx.Done():
-			return nil // that is how one leaves
+			return nil // Ctrl-C is the normal way to stop following.
 		}
 	}
 }
 
-// logsFrom asks for what follows the last line that was shown. Where none was, it asks for what was written since the
-// command began, by the node's own clock, and a moment before: earlier lines were not wanted.
-func logsFrom(after time.Time, running time.Duration) *corev1.PodLogOptions {
+// resumeLogOptions requests the lines after lastPrinted. If lastPrinted is zero, it requests the lines since shortly
+// before the command started. That start is given as a duration, so that only the node's clock matters.
+func resumeLogOptions(lastPrinted time.Time, elapsed time.Duration) *corev1.PodLogOptions {
 	options := &corev1.PodLogOptions{Container: memberContainer, Timestamps: true, Follow: true}
-	if after.IsZero() {
-		options.SinceSeconds = new(int64(running.Seconds()) + 2)
+	if lastPrinted.IsZero() {
+		options.SinceSeconds = new(int64(elapsed.Seconds()) + 2)
 	} else {
-		options.SinceTime = &metav1.Time{Time: after} // to the second: what was shown comes again
+		options.SinceTime = &metav1.Time{Time: lastPrinted} // SinceTime is truncated to seconds, so some lines are sent again.
 	}
 	return options
 }
 
-// followPod reads a member's log, and that of the pods that come after it.
-func (k *kube) followPod(ctx context.Context, namespace, pod string, after, began time.Time, lines chan<- logLine) {
+// followPod streams a member's log to lines, and reconnects when the pod is restarted or replaced.
+func (k *kube) followPod(ctx context.Context, namespace, pod string, lastPrinted, start time.Time, lines chan<- logLine) {
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
-		stream, err := k.logStream(ctx, namespace, pod, logsFrom(after, time.Since(began)))
+		stream, err := k.openLogStream(ctx, namespace, pod, resumeLogOptions(lastPrinted, time.Since(start)))
 		if err != nil {
 			return
 		}
 		defer func() { _ = stream.Close() }()
-		source := &logSource{member: pod, from: bufio.NewReader(stream)}
-		for source.next(); !source.ended; source.next() {
-			if !source.line.at.After(after) {
+		source := &logSource{member: pod, reader: bufio.NewReader(stream)}
+		for source.readLine(); !source.eof; source.readLine() {
+			if !source.line.timestamp.After(lastPrinted) {
 				continue
 			}
-			after = source.line.at
+			lastPrinted = source.line.timestamp
 			select {
 			case lines <- source.line:
 			case <-ctx.Done():

@@ -11,135 +11,138 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func clusterOf(leader string, members ...v1alpha1.MemberStatus) *v1alpha1.EtcdCluster {
+// newCluster returns an EtcdCluster named demo with the given status.
+func newCluster(leader string, members ...v1alpha1.MemberStatus) *v1alpha1.EtcdCluster {
 	c := &v1alpha1.EtcdCluster{}
 	c.Name, c.Status.Leader, c.Status.Members = "demo", leader, members
 	return c
 }
 
-func voter(name string, ready bool) v1alpha1.MemberStatus {
+func newVoter(name string, ready bool) v1alpha1.MemberStatus {
 	return v1alpha1.MemberStatus{Name: name, ID: "id-" + name, Role: v1alpha1.RoleVoter, Ready: ready}
 }
 
-// TestReplacementKeepsQuorum: no member is given up without which the others are no quorum.
+// TestReplacementKeepsQuorum verifies that a replacement is rejected if the remaining voters would have no quorum.
 func TestReplacementKeepsQuorum(t *testing.T) {
 	unknown := v1alpha1.MemberStatus{Name: "a", ID: "id-a"}
 	for _, test := range []struct {
 		name    string
-		members []v1alpha1.MemberStatus // the first is replaced
-		refusal string
+		members []v1alpha1.MemberStatus // The first member is replaced.
+		wantErr string
 	}{
-		{"one of three is away", []v1alpha1.MemberStatus{voter("a", false), voter("b", true), voter("c", true)}, ""},
-		{"one of three that serves", []v1alpha1.MemberStatus{voter("a", true), voter("b", true), voter("c", true)}, ""},
-		{"two of three are away", []v1alpha1.MemberStatus{voter("a", false), voter("b", false), voter("c", true)}, "only 1 ready"},
-		{"two of five are away", []v1alpha1.MemberStatus{voter("a", false), voter("b", false), voter("c", true), voter("d", true), voter("e", true)}, ""},
-		{"the only one serves", []v1alpha1.MemberStatus{voter("a", true)}, ""},
-		{"the only one is away", []v1alpha1.MemberStatus{voter("a", false)}, "the only member"},
+		{"one of three is down", []v1alpha1.MemberStatus{newVoter("a", false), newVoter("b", true), newVoter("c", true)}, ""},
+		{"all three are ready", []v1alpha1.MemberStatus{newVoter("a", true), newVoter("b", true), newVoter("c", true)}, ""},
+		{"two of three are down", []v1alpha1.MemberStatus{newVoter("a", false), newVoter("b", false), newVoter("c", true)}, "only 1 ready"},
+		{"two of five are down", []v1alpha1.MemberStatus{newVoter("a", false), newVoter("b", false), newVoter("c", true), newVoter("d", true), newVoter("e", true)}, ""},
+		{"the only member is ready", []v1alpha1.MemberStatus{newVoter("a", true)}, ""},
+		{"the only member is down", []v1alpha1.MemberStatus{newVoter("a", false)}, "the only member"},
 		{"there is no quorum", []v1alpha1.MemberStatus{unknown, unknown, unknown}, "the voters of demo are unknown"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			c := clusterOf("", test.members...)
-			_, err := replacement(c, &c.Status.Members[0])
+			c := newCluster("", test.members...)
+			_, err := describeReplacement(c, &c.Status.Members[0])
 			switch {
-			case test.refusal == "" && err != nil:
-				t.Errorf("refused: %v", err)
-			case test.refusal != "" && (err == nil || !strings.Contains(err.Error(), test.refusal)):
-				t.Errorf("it is not refused as %q: %v", test.refusal, err)
+			case test.wantErr == "" && err != nil:
+				t.Errorf("unexpected error: %v", err)
+			case test.wantErr != "" && (err == nil || !strings.Contains(err.Error(), test.wantErr)):
+				t.Errorf("want an error with %q, got %v", test.wantErr, err)
 			}
 		})
 	}
 }
 
-// TestReplaced: it is done once the member has another ID and serves; a replacement that somebody has taken back ends.
+// TestReplaced verifies that a replacement is pending until the member has a new ID, and fails if the annotation
+// changes before that.
 func TestReplaced(t *testing.T) {
-	c := clusterOf("", voter("a", false), voter("b", true))
+	c := newCluster("", newVoter("a", false), newVoter("b", true))
 	metav1.SetMetaDataAnnotation(&c.ObjectMeta, v1alpha1.AnnotationReplace, "id-a")
-	if done, err := replaced(c, "a", "id-a"); done || err != nil {
-		t.Errorf("while it is asked for: %v, %v", done, err)
+	if done, err := isReplaced(c, "a", "id-a"); done || err != nil {
+		t.Errorf("while the replacement is pending: %v, %v", done, err)
 	}
-	wantError(t, otherReplacement(c, "id-b"), exitStalled, "a (id-a)", "one at a time")
-	if err := otherReplacement(c, "id-a"); err != nil {
-		t.Errorf("to ask for the same again: %v", err)
+	requireExitCode(t, checkNoOtherReplacement(c, "id-b"), exitStalled, "a (id-a)", "one at a time")
+	if err := checkNoOtherReplacement(c, "id-a"); err != nil {
+		t.Errorf("repeating the same request: %v", err)
 	}
 	c.Annotations[v1alpha1.AnnotationReplace] = "id-b"
-	_, err := replaced(c, "a", "id-a")
-	wantError(t, err, exitFailed, "a was not replaced", "while this command was waiting")
+	_, err := isReplaced(c, "a", "id-a")
+	requireExitCode(t, err, exitFailed, "a was not replaced", "while this command was waiting")
 	c.Status.Members[0].ID = "id-new"
-	if _, err := replaced(c, "a", "id-a"); err != nil {
-		t.Errorf("it has left, and the annotation is free: %v", err)
+	if _, err := isReplaced(c, "a", "id-a"); err != nil {
+		t.Errorf("annotation reused after the member got a new ID: %v", err)
 	}
 	c.Annotations[v1alpha1.AnnotationReplace] = "id-a"
-	if err := otherReplacement(c, "id-b"); err != nil {
-		t.Errorf("a replacement that is done is in the way: %v", err)
+	if err := checkNoOtherReplacement(c, "id-b"); err != nil {
+		t.Errorf("a completed replacement blocks the next one: %v", err)
 	}
 }
 
-// TestAskReplacement: of two who ask at once only the first gets the annotation.
-func TestAskReplacement(t *testing.T) {
-	c := clusterOf("", voter("a", true), voter("b", true))
-	k := fakeKube(t, nil, c)
-	must(t, k.askReplacement(t.Context(), c, "id-a"))
-	wantError(t, k.askReplacement(t.Context(), c, "id-b"), exitStalled, "a (id-a)") // c is as before
+// TestRequestReplacement verifies that the second of two concurrent requests does not overwrite the first.
+func TestRequestReplacement(t *testing.T) {
+	c := newCluster("", newVoter("a", true), newVoter("b", true))
+	k := newFakeSession(t, nil, c)
+	must(t, k.requestReplacement(t.Context(), c, "id-a"))
+	requireExitCode(t, k.requestReplacement(t.Context(), c, "id-b"), exitStalled, "a (id-a)") // c is stale: it lacks the first annotation.
 }
 
-// TestPausedMeanwhile: nobody waits for a cluster that somebody has paused.
+// TestPausedMeanwhile verifies that waiting for a cluster fails if the cluster is paused.
 func TestPausedMeanwhile(t *testing.T) {
 	t.Parallel()
-	c := clusterOf("")
+	c := newCluster("")
 	c.Spec.Paused = true
-	k := fakeKube(t, nil, c)
-	err := k.followCluster(t.Context(), waiting{wait: true, timeout: time.Minute}, c, "", func(*v1alpha1.EtcdCluster) (bool, error) { return false, nil })
-	wantError(t, err, exitStalled, "spec.paused")
+	k := newFakeSession(t, nil, c)
+	err := k.waitForCluster(t.Context(), waitOptions{wait: true, timeout: time.Minute}, c, "", func(*v1alpha1.EtcdCluster) (bool, error) { return false, nil })
+	requireExitCode(t, err, exitStalled, "spec.paused")
 }
 
-// TestRests: who waits for a cluster to rest or wake learns that somebody wants the opposite.
-func TestRests(t *testing.T) {
-	c := clusterOf("")
-	_, err := hibernationDone(c, true)
-	wantError(t, err, exitFailed, "spec.hibernated was set back to false")
+// TestHibernationReverted verifies that hibernate and wake fail if spec.hibernated is reverted while they wait.
+func TestHibernationReverted(t *testing.T) {
+	c := newCluster("")
+	_, err := isHibernationApplied(c, true)
+	requireExitCode(t, err, exitFailed, "spec.hibernated was set back to false")
 	c.Spec.Hibernated = true
-	_, err = hibernationDone(c, false)
-	wantError(t, err, exitFailed, "spec.hibernated was set back to true")
-	if done, err := hibernationDone(c, true); done || err != nil {
-		t.Errorf("on its way: %v, %v", done, err)
+	_, err = isHibernationApplied(c, false)
+	requireExitCode(t, err, exitFailed, "spec.hibernated was set back to true")
+	if done, err := isHibernationApplied(c, true); done || err != nil {
+		t.Errorf("while hibernation is in progress: %v, %v", done, err)
 	}
-	wantError(t, active(c), exitStalled, "kubectl quorate wake demo")
+	requireExitCode(t, checkActive(c), exitStalled, "kubectl quorate wake demo")
 	c.Spec.Hibernated, c.Spec.Paused = false, true
-	wantError(t, active(c), exitStalled, "spec.paused", "kubectl patch etcd demo")
+	requireExitCode(t, checkActive(c), exitStalled, "spec.paused", "kubectl patch etcd demo")
 }
 
-// TestLogsFrom: the log of a member of which no line was shown is not followed from its beginning.
-func TestLogsFrom(t *testing.T) {
-	if o := logsFrom(time.Time{}, 1500*time.Millisecond); o.SinceSeconds == nil || *o.SinceSeconds != 3 {
-		t.Errorf("it asks for %+v", o)
+// TestResumeLogOptions verifies that following a log does not replay it from the start, even if no line has been
+// printed yet.
+func TestResumeLogOptions(t *testing.T) {
+	if o := resumeLogOptions(time.Time{}, 1500*time.Millisecond); o.SinceSeconds == nil || *o.SinceSeconds != 3 {
+		t.Errorf("without a printed line: got %+v", o)
 	}
-	if o := logsFrom(time.Now(), time.Hour); o.SinceTime == nil || o.SinceSeconds != nil {
-		t.Errorf("after a line it asks for %+v", o)
+	if o := resumeLogOptions(time.Now(), time.Hour); o.SinceTime == nil || o.SinceSeconds != nil {
+		t.Errorf("after a printed line: got %+v", o)
 	}
 }
 
-// TestRestartOrder: the highest ordinal first, the leader last, and only whom the person names.
+// TestRestartOrder verifies that only the selected members restart, by descending ordinal with the leader last.
 func TestRestartOrder(t *testing.T) {
-	c := clusterOf("demo-1", voter("demo-0", true), voter("demo-1", true), voter("demo-2", true))
-	for wanted, want := range map[string]string{"": "demo-2 demo-0 demo-1", "demo-1 demo-0": "demo-0 demo-1"} {
-		order, err := restartOrder(c, strings.Fields(wanted))
+	c := newCluster("demo-1", newVoter("demo-0", true), newVoter("demo-1", true), newVoter("demo-2", true))
+	for selected, want := range map[string]string{"": "demo-2 demo-0 demo-1", "demo-1 demo-0": "demo-0 demo-1"} {
+		order, err := restartOrder(c, strings.Fields(selected))
 		if got := strings.Join(order, " "); err != nil || got != want {
-			t.Errorf("of %q restart %q, %v", wanted, got, err)
+			t.Errorf("selected %q: got order %q, %v", selected, got, err)
 		}
 	}
 }
 
-// TestMerge: lines come in the order of time; one without a time stays with the line before it.
+// TestMerge verifies that log lines are sorted by time, and that a line without a timestamp follows its predecessor.
 func TestMerge(t *testing.T) {
-	log := func(member string, lines ...string) *logSource {
-		return &logSource{member: member, from: bufio.NewReader(strings.NewReader(strings.Join(lines, "\n")))}
+	newLogSource := func(member string, lines ...string) *logSource {
+		return &logSource{member: member, reader: bufio.NewReader(strings.NewReader(strings.Join(lines, "\n")))}
 	}
 	var out strings.Builder
-	merge([]*logSource{
-		log("a", "2026-12-22T20:00:01Z panic", "goroutine 1", "2026-12-22T20:00:04Z again"),
-		log("b"), log("c", "2026-12-22T20:00:02.5Z hello", ""),
+	mergeLogs([]*logSource{
+		newLogSource("a", "2026-12-22T20:00:01Z panic", "goroutine 1", "2026-12-22T20:00:04Z again"),
+		newLogSource("b"), newLogSource("c", "2026-12-22T20:00:02.5Z hello", ""),
 	}, func(l logLine) { l.print(&out) })
 	if want := "a  panic\na  goroutine 1\nc  hello\na  again\n"; out.String() != want {
-		t.Errorf("it prints\n%swant\n%s", &out, want)
+		t.Errorf("got\n%swant\n%s", &out, want)
 	}
 }

@@ -8,14 +8,14 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// What the operator calls things. The plugin does not import it: a test holds them equal.
+// These values duplicate the operator's, which the plugin must not import. TestNames verifies that they match.
 const (
-	// clientPort is where a member answers clients.
+	// clientPort is etcd's client port.
 	clientPort = 2379
-	// memberContainer is the one container of a member's pod that is ours.
+	// memberContainer is the name of the container that runs etcd in a member's pod.
 	memberContainer = "member"
-	// inputs is an annotation with the pod template of the spec, and so its environment, as JSON.
-	inputs = v1alpha1.GroupName + "/inputs"
+	// inputsAnnotation holds spec.podTemplate as JSON, including the values of environment variables.
+	inputsAnnotation = v1alpha1.GroupName + "/inputs"
 
 	reasonApproval      = "AwaitingApproval"
 	reasonDryRun        = "DryRun"
@@ -39,23 +39,25 @@ const (
 	previewAdvice   = "Set spec.dryRun to false to do it."
 )
 
-// memberLabels select the pods of a cluster's members.
+// memberLabels returns the labels that select the member pods of a cluster.
 func memberLabels(cluster string) map[string]string {
 	return map[string]string{v1alpha1.LabelCluster: cluster, "app.kubernetes.io/component": "member"}
 }
 
-// peersService and clientService are the Services of a cluster.
-func peersService(cluster string) string  { return cluster + "-peers" }
+// peersService returns the name of the cluster's headless Service.
+func peersService(cluster string) string { return cluster + "-peers" }
+
+// clientService returns the name of the cluster's client Service.
 func clientService(cluster string) string { return cluster + "-client" }
 
-// isMemberClaim reports whether a member of a new cluster would use a PVC, by its name.
-func isMemberClaim(cluster, claim string) bool {
-	ordinal, ok := strings.CutPrefix(claim, "data-"+cluster+"-")
+// isMemberPVC reports whether a member of a new cluster would mount the PVC with this name.
+func isMemberPVC(cluster, pvcName string) bool {
+	ordinal, ok := strings.CutPrefix(pvcName, "data-"+cluster+"-")
 	_, err := strconv.ParseUint(ordinal, 10, 8)
 	return ok && err == nil
 }
 
-// memberURL is where a member answers clients inside Kubernetes. Its certificate bears that name.
+// memberURL returns the in-cluster client URL of a member. The member's certificate is valid for its host name.
 func memberURL(c *v1alpha1.EtcdCluster, pod string) string {
 	scheme := "https"
 	if c.Spec.TLS.Disabled {

@@ -12,23 +12,23 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// TestNames: what the plugin says by itself, for it does not import the operator, is what the operator says.
+// TestNames verifies that the names that the plugin duplicates match the operator's.
 func TestNames(t *testing.T) {
 	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo"}}
 	for _, disabled := range []bool{false, true} {
 		c.Spec.TLS.Disabled = disabled
 		if got, want := memberURL(c, "demo-1"), resource.ClientURL(c, "demo-1"); got != want {
-			t.Errorf("a member is at %s, and not at %s", want, got)
+			t.Errorf("want member URL %s, got %s", want, got)
 		}
 	}
 	if want := resource.Selector("demo"); !maps.Equal(memberLabels("demo"), want) {
 		t.Errorf("members have the labels %v", want)
 	}
-	if claim := resource.ClaimName(1, "demo-7"); !isMemberClaim("demo", claim) || isMemberClaim("dem", claim) {
-		t.Errorf("members of demo have PVCs such as %s", claim)
+	if pvcName := resource.ClaimName(1, "demo-7"); !isMemberPVC("demo", pvcName) || isMemberPVC("dem", pvcName) {
+		t.Errorf("members of demo have PVCs such as %s", pvcName)
 	}
 	for got, want := range map[string]string{
-		memberContainer: resource.ContainerName, inputs: resource.AnnotationInputs,
+		memberContainer: resource.ContainerName, inputsAnnotation: resource.AnnotationInputs,
 		reasonCrashLooping: string(reason.PodCrashLooping), reasonImagePull: string(reason.ImagePullFailed), reasonMountFailed: string(reason.MountFailed),
 		reasonPodRejected: string(reason.PodRejected), reasonQuotaExceeded: string(reason.QuotaExceeded),
 		reasonApproval: string(reason.AwaitingApproval), reasonHibernated: string(reason.Hibernated),
@@ -39,7 +39,7 @@ func TestNames(t *testing.T) {
 		peersService("demo"):         resource.PeersService("demo"), clientService("demo"): resource.ClientService("demo"),
 	} {
 		if got != want {
-			t.Errorf("the operator says %q, and not %q", want, got)
+			t.Errorf("the operator uses %q, but the plugin uses %q", want, got)
 		}
 	}
 }

@@ -17,42 +17,43 @@ import (
 	"time"
 )
 
-// proxy is an HTTP proxy on loopback for one process: who comes without its password is refused. Behind it are
-// the members of one cluster, to whom it shows the client certificate that it has in memory.
+// proxy is an HTTP CONNECT proxy on the loopback interface that leads to the members of one cluster. A random password
+// restricts it to this process. It terminates TLS, and presents a client certificate to the members that is kept only
+// in memory.
 type proxy struct {
-	listener net.Listener
-	password string
-	members  *tls.Config // nil for a cluster without TLS
-	visitors *tls.Config
-	dial     func(context.Context, string) (net.Conn, error)
+	listener    net.Listener
+	password    string
+	upstreamTLS *tls.Config // nil for a cluster without TLS
+	serverTLS   *tls.Config
+	dial        func(context.Context, string) (net.Conn, error)
 }
 
-func openProxy(members *tls.Config, dial func(context.Context, string) (net.Conn, error)) (*proxy, error) {
-	g := &proxy{password: rand.Text(), members: members, dial: dial}
-	if members != nil {
-		own, err := selfSigned()
+func startProxy(upstreamTLS *tls.Config, dial func(context.Context, string) (net.Conn, error)) (*proxy, error) {
+	p := &proxy{password: rand.Text(), upstreamTLS: upstreamTLS, dial: dial}
+	if upstreamTLS != nil {
+		cert, err := newSelfSignedCert()
 		if err != nil {
 			return nil, err
 		}
-		g.visitors = &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{own}, NextProtos: []string{"h2"}}
+		p.serverTLS = &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{cert}, NextProtos: []string{"h2"}}
 	}
 	var err error
-	if g.listener, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
+	if p.listener, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
 		return nil, err
 	}
-	server := &http.Server{Handler: g, ReadHeaderTimeout: 10 * time.Second}
-	go func() { _ = server.Serve(g.listener) }()
-	return g, nil
+	server := &http.Server{Handler: p, ReadHeaderTimeout: 10 * time.Second}
+	go func() { _ = server.Serve(p.listener) }()
+	return p, nil
 }
 
-func (g *proxy) close() { _ = g.listener.Close() }
+func (p *proxy) close() { _ = p.listener.Close() }
 
-func (g *proxy) url() string {
-	return (&url.URL{Scheme: "http", User: url.UserPassword("quorate", g.password), Host: g.listener.Addr().String()}).String()
+func (p *proxy) url() string {
+	return (&url.URL{Scheme: "http", User: url.UserPassword("quorate", p.password), Host: p.listener.Addr().String()}).String()
 }
 
-func (g *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if !g.knows(r) {
+func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if !p.isAuthorized(r) {
 		http.Error(w, "this proxy is for another process", http.StatusProxyAuthRequired)
 		return
 	}
@@ -60,57 +61,57 @@ func (g *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "this proxy supports only CONNECT", http.StatusMethodNotAllowed)
 		return
 	}
-	member, err := g.connect(r.Context(), r.Host)
+	memberConn, err := p.dialUpstream(r.Context(), r.Host)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadGateway)
 		return
 	}
-	visitor, buffered, err := http.NewResponseController(w).Hijack()
+	clientConn, buffered, err := http.NewResponseController(w).Hijack()
 	if err != nil {
-		_ = member.Close()
+		_ = memberConn.Close()
 		return
 	}
-	_ = visitor.SetDeadline(time.Time{})
-	if _, err := io.WriteString(visitor, "HTTP/1.1 200 Connected\r\n\r\n"); err != nil || buffered.Reader.Buffered() > 0 {
-		_ = visitor.Close()
-		_ = member.Close()
+	_ = clientConn.SetDeadline(time.Time{})
+	if _, err := io.WriteString(clientConn, "HTTP/1.1 200 Connected\r\n\r\n"); err != nil || buffered.Reader.Buffered() > 0 {
+		_ = clientConn.Close()
+		_ = memberConn.Close()
 		return
 	}
-	if g.visitors != nil {
-		visitor = tls.Server(visitor, g.visitors)
+	if p.serverTLS != nil {
+		clientConn = tls.Server(clientConn, p.serverTLS)
 	}
-	go func() { _, _ = io.Copy(member, visitor); _ = member.Close() }()
-	go func() { _, _ = io.Copy(visitor, member); _ = visitor.Close() }()
+	go func() { _, _ = io.Copy(memberConn, clientConn); _ = memberConn.Close() }()
+	go func() { _, _ = io.Copy(clientConn, memberConn); _ = clientConn.Close() }()
 }
 
-func (g *proxy) knows(r *http.Request) bool {
+func (p *proxy) isAuthorized(r *http.Request) bool {
 	r.Header.Set("Authorization", r.Header.Get("Proxy-Authorization"))
 	_, password, ok := r.BasicAuth()
-	return ok && subtle.ConstantTimeCompare([]byte(password), []byte(g.password)) == 1
+	return ok && subtle.ConstantTimeCompare([]byte(password), []byte(p.password)) == 1
 }
 
-// connect reaches a member and checks that it is the one.
-func (g *proxy) connect(ctx context.Context, address string) (net.Conn, error) {
-	conn, err := g.dial(ctx, address)
-	if err != nil || g.members == nil {
+// dialUpstream connects to a member and, with TLS, verifies its certificate for the requested host.
+func (p *proxy) dialUpstream(ctx context.Context, address string) (net.Conn, error) {
+	conn, err := p.dial(ctx, address)
+	if err != nil || p.upstreamTLS == nil {
 		return conn, err
 	}
-	config := g.members.Clone()
+	config := p.upstreamTLS.Clone()
 	config.NextProtos = []string{"h2"}
 	if config.ServerName, _, err = net.SplitHostPort(address); err != nil {
 		_ = conn.Close()
 		return nil, err
 	}
-	member := tls.Client(conn, config)
-	if err := member.HandshakeContext(ctx); err != nil {
+	tlsConn := tls.Client(conn, config)
+	if err := tlsConn.HandshakeContext(ctx); err != nil {
 		_ = conn.Close()
 		return nil, fmt.Errorf("TLS handshake with the member at %s failed: %w", address, err)
 	}
-	return member, nil
+	return tlsConn, nil
 }
 
-// selfSigned is a certificate for this process to show itself.
-func selfSigned() (tls.Certificate, error) {
+// newSelfSignedCert creates the certificate that the proxy presents to etcdctl.
+func newSelfSignedCert() (tls.Certificate, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return tls.Certificate{}, err

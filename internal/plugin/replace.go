@@ -16,129 +16,131 @@ import (
 )
 
 func (k *kube) replaceCommand() *cobra.Command {
-	var agreed consent
-	var w waiting
+	var confirmation confirmOptions
+	var w waitOptions
 	cmd := &cobra.Command{
 		Use:   "replace NAME MEMBER",
 		Short: "Replace a member whose data is permanently lost",
 		Long: `Replace a member: remove it from the cluster, delete its volume, and add it again with an empty volume. It then gets the
 data from the other members. Quorate does this automatically when it can prove that the data is lost. Use this command when it cannot.`,
 		Example:           `  kubectl quorate replace demo demo-1`,
-		Args:              atMost(2),
-		ValidArgsFunction: k.complete(k.clusterThenMemberNames),
-		RunE: k.verb(func(ctx context.Context, args []string) error {
+		Args:              maxArgs(2),
+		ValidArgsFunction: k.completeWith(k.clusterThenMemberNames),
+		RunE: k.runE(func(ctx context.Context, args []string) error {
 			if len(args) < 2 {
-				return badUsage("specify the cluster and the member, for example: kubectl quorate replace demo demo-1")
+				return usageErrorf("specify the cluster and the member, for example: kubectl quorate replace demo demo-1")
 			}
-			c, err := k.cluster(ctx, args)
+			c, err := k.getCluster(ctx, args)
 			if err != nil {
 				return err
 			}
-			return k.replace(ctx, c, args[1], agreed, w)
+			return k.replaceMember(ctx, c, args[1], confirmation, w)
 		}),
 	}
-	agreed.addFlags(cmd.Flags())
+	confirmation.addFlags(cmd.Flags())
 	w.addFlags(cmd.Flags())
 	return cmd
 }
 
-func (k *kube) replace(ctx context.Context, c *v1alpha1.EtcdCluster, name string, agreed consent, w waiting) error {
-	member := memberOf(c, name)
+func (k *kube) replaceMember(ctx context.Context, c *v1alpha1.EtcdCluster, name string, confirmation confirmOptions, w waitOptions) error {
+	member := findMember(c, name)
 	if member == nil {
-		return noMember(c, name)
+		return unknownMemberError(c, name)
 	}
 	if member.ID == "" {
 		return fmt.Errorf("%s has no member ID: it has not joined the cluster yet, so there is nothing to replace: %s", name, member.Message)
 	}
-	if err := errors.Join(active(c), otherReplacement(c, member.ID)); err != nil {
+	if err := errors.Join(checkActive(c), checkNoOtherReplacement(c, member.ID)); err != nil {
 		return err
 	}
-	former := member.ID
-	what, err := replacement(c, member)
+	oldID := member.ID
+	description, err := describeReplacement(c, member)
 	if err != nil {
 		return err
 	}
-	if goOn, err := k.agree(ctx, agreed, what); !goOn {
+	if proceed, err := k.confirm(ctx, confirmation, description); !proceed {
 		return err
 	}
-	if err := k.askReplacement(ctx, c, former); err != nil {
+	if err := k.requestReplacement(ctx, c, oldID); err != nil {
 		return err
 	}
-	return k.followCluster(ctx, w, c, "The replacement continues in the background.", func(c *v1alpha1.EtcdCluster) (bool, error) {
-		return replaced(c, name, former)
+	return k.waitForCluster(ctx, w, c, "The replacement continues in the background.", func(c *v1alpha1.EtcdCluster) (bool, error) {
+		return isReplaced(c, name, oldID)
 	})
 }
 
-// askReplacement writes the annotation, which holds one ID, over none that was not seen.
-func (k *kube) askReplacement(ctx context.Context, c *v1alpha1.EtcdCluster, id string) error {
+// requestReplacement sets the replace annotation. It holds only one ID, so an optimistic lock prevents overwriting a
+// concurrent request.
+func (k *kube) requestReplacement(ctx context.Context, c *v1alpha1.EtcdCluster, id string) error {
 	return retry.RetryOnConflict(retry.DefaultBackoff, func() error {
-		fresh := &v1alpha1.EtcdCluster{}
-		if err := k.Get(ctx, client.ObjectKeyFromObject(c), fresh); err != nil {
+		latest := &v1alpha1.EtcdCluster{}
+		if err := k.Get(ctx, client.ObjectKeyFromObject(c), latest); err != nil {
 			return err
 		}
-		if err := otherReplacement(fresh, id); err != nil {
+		if err := checkNoOtherReplacement(latest, id); err != nil {
 			return err
 		}
-		before := fresh.DeepCopy()
-		metav1.SetMetaDataAnnotation(&fresh.ObjectMeta, v1alpha1.AnnotationReplace, id)
-		return k.Patch(ctx, fresh, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), client.FieldOwner("kubectl-quorate"))
+		before := latest.DeepCopy()
+		metav1.SetMetaDataAnnotation(&latest.ObjectMeta, v1alpha1.AnnotationReplace, id)
+		return k.Patch(ctx, latest, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), client.FieldOwner("kubectl-quorate"))
 	})
 }
 
-// otherReplacement is an error where another member is to be replaced, and still has its ID.
-func otherReplacement(c *v1alpha1.EtcdCluster, id string) error {
-	asked := c.Annotations[v1alpha1.AnnotationReplace]
-	i := slices.IndexFunc(c.Status.Members, func(m v1alpha1.MemberStatus) bool { return m.ID != "" && m.ID == asked })
-	if i < 0 || asked == id {
+// checkNoOtherReplacement returns an error if the replace annotation holds the current ID of a different member.
+func checkNoOtherReplacement(c *v1alpha1.EtcdCluster, id string) error {
+	requestedID := c.Annotations[v1alpha1.AnnotationReplace]
+	i := slices.IndexFunc(c.Status.Members, func(m v1alpha1.MemberStatus) bool { return m.ID != "" && m.ID == requestedID })
+	if i < 0 || requestedID == id {
 		return nil
 	}
-	return endWith(exitStalled, "a replacement of %s (%s) is already pending, and members are replaced one at a time. Nothing was changed. Wait for it to finish, or cancel it with `kubectl annotate etcd %s %s-`",
-		c.Status.Members[i].Name, asked, c.Name, v1alpha1.AnnotationReplace)
+	return exitErrorf(exitStalled, "a replacement of %s (%s) is already pending, and members are replaced one at a time. Nothing was changed. Wait for it to finish, or cancel it with `kubectl annotate etcd %s %s-`",
+		c.Status.Members[i].Name, requestedID, c.Name, v1alpha1.AnnotationReplace)
 }
 
-// replaced reports whether a member has come back under another ID, and serves.
-func replaced(c *v1alpha1.EtcdCluster, name, former string) (bool, error) {
-	now := memberOf(c, name)
+// isReplaced reports whether the member has rejoined with a new ID and the cluster is ready.
+func isReplaced(c *v1alpha1.EtcdCluster, name, oldID string) (bool, error) {
+	member := findMember(c, name)
 	switch {
-	case now == nil || now.ID == "":
+	case member == nil || member.ID == "":
 		return false, nil
-	case now.ID != former:
-		return now.Ready && isReady(c), stalled(c)
-	case c.Annotations[v1alpha1.AnnotationReplace] != former:
-		return false, endWith(exitFailed, "%s was not replaced: the annotation %s was changed or removed while this command was waiting. To replace the member, run this command again", name, v1alpha1.AnnotationReplace)
+	case member.ID != oldID:
+		return member.Ready && isReady(c), checkNotStalled(c)
+	case c.Annotations[v1alpha1.AnnotationReplace] != oldID:
+		return false, exitErrorf(exitFailed, "%s was not replaced: the annotation %s was changed or removed while this command was waiting. To replace the member, run this command again", name, v1alpha1.AnnotationReplace)
 	}
 	return false, nil
 }
 
-// replacement says what replacing a member does; an error where that would cost the quorum.
-func replacement(c *v1alpha1.EtcdCluster, member *v1alpha1.MemberStatus) (string, error) {
-	remaining, serving, votes := 0, 0, false
+// describeReplacement returns the text of the confirmation prompt, or an error if the remaining voters would have no
+// quorum.
+func describeReplacement(c *v1alpha1.EtcdCluster, member *v1alpha1.MemberStatus) (string, error) {
+	otherVoters, readyVoters, isVoter := 0, 0, false
 	for _, m := range c.Status.Members {
 		switch {
 		case m.Role != v1alpha1.RoleLeader && m.Role != v1alpha1.RoleVoter:
 		case m.Name == member.Name:
-			votes = true
+			isVoter = true
 		default:
-			remaining++
+			otherVoters++
 			if m.Ready {
-				serving++
+				readyVoters++
 			}
 		}
 	}
-	see := fmt.Sprintf("`kubectl quorate status %s` shows why they are not ready", c.Name)
+	statusHint := fmt.Sprintf("`kubectl quorate status %s` shows why they are not ready", c.Name)
 	switch {
-	case remaining == 0 && !votes:
-		return "", endWith(exitStalled, "the voters of %s are unknown because it has no quorum. Replacing a member requires a quorum. Bring the members back first; %s", c.Name, see)
-	case remaining == 0 && !member.Ready:
-		return "", endWith(exitStalled, "%s is the only member of %s, so no other member has its data. Bring it back, or restore a backup: kubectl quorate restore %s", member.Name, c.Name, c.Name)
-	case remaining > 0 && serving < remaining/2+1:
-		return "", endWith(exitStalled, "the %d other voters have no quorum: only %d ready. Bring more of them back first; %s", remaining, serving, see)
+	case otherVoters == 0 && !isVoter:
+		return "", exitErrorf(exitStalled, "the voters of %s are unknown because it has no quorum. Replacing a member requires a quorum. Bring the members back first; %s", c.Name, statusHint)
+	case otherVoters == 0 && !member.Ready:
+		return "", exitErrorf(exitStalled, "%s is the only member of %s, so no other member has its data. Bring it back, or restore a backup: kubectl quorate restore %s", member.Name, c.Name, c.Name)
+	case otherVoters > 0 && readyVoters < otherVoters/2+1:
+		return "", exitErrorf(exitStalled, "the %d other voters have no quorum: only %d ready. Bring more of them back first; %s", otherVoters, readyVoters, statusHint)
 	}
-	what := fmt.Sprintf("%s (%s) will be removed from %s, and its volume will be permanently deleted. It will rejoin with an empty volume and a new ID, and get the data from the other members.", member.Name, member.ID, c.Name)
+	description := fmt.Sprintf("%s (%s) will be removed from %s, and its volume will be permanently deleted. It will rejoin with an empty volume and a new ID, and get the data from the other members.", member.Name, member.ID, c.Name)
 	if member.Ready {
-		what += " It is currently ready: its data is not lost."
+		description += " It is currently ready: its data is not lost."
 	} else {
-		what += fmt.Sprintf(" It is currently not ready (%s). If it might still recover with its data, wait instead.", strings.TrimPrefix(member.Message, member.Name+": "))
+		description += fmt.Sprintf(" It is currently not ready (%s). If it might still recover with its data, wait instead.", strings.TrimPrefix(member.Message, member.Name+": "))
 	}
-	return what, nil
+	return description, nil
 }

@@ -31,21 +31,21 @@ func (k *kube) reportCommand() *cobra.Command {
 member status. The archive contains no Secrets, no environment variable values and no etcd keys. It does contain node
 names, image names and addresses, so review it before you share it.`,
 		Example:           `  kubectl quorate report demo`,
-		Args:              atMost(1),
-		ValidArgsFunction: k.complete(k.clusterNames),
-		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
-			name := "quorate-" + dated(c.Name, time.Now(), 1)
+		Args:              maxArgs(1),
+		ValidArgsFunction: k.completeWith(k.clusterNames),
+		RunE: k.runEWithCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
+			name := "quorate-" + timestampedName(c.Name, time.Now(), 1)
 			if file == "-" {
-				return k.report(ctx, c, name, k.Out)
+				return k.writeReport(ctx, c, name, k.Out)
 			}
 			if file == "" {
 				file = name + ".tar.gz"
 			}
-			var packed bytes.Buffer
-			if err := k.report(ctx, c, name, &packed); err != nil {
+			var compressed bytes.Buffer
+			if err := k.writeReport(ctx, c, name, &compressed); err != nil {
 				return err
 			}
-			if err := os.WriteFile(file, packed.Bytes(), 0o600); err != nil {
+			if err := os.WriteFile(file, compressed.Bytes(), 0o600); err != nil {
 				return err
 			}
 			fmt.Fprintf(k.Out, "Wrote %s with diagnostics for %s. Review it before you share it.\n", file, c.Name)
@@ -56,8 +56,8 @@ names, image names and addresses, so review it before you share it.`,
 	return cmd
 }
 
-// reported are the kinds whose objects belong to a cluster, by its label or by its name.
-var reported = []schema.GroupVersionResource{
+// reportedResources lists the resources that are searched for objects related to the cluster.
+var reportedResources = []schema.GroupVersionResource{
 	v1alpha1.GroupVersion.WithResource("etcdclusters"),
 	v1alpha1.GroupVersion.WithResource("etcdbackups"),
 	v1alpha1.GroupVersion.WithResource("etcdbackupschedules"),
@@ -74,24 +74,24 @@ var reported = []schema.GroupVersionResource{
 	{Version: "v1", Resource: "events"},
 }
 
-// report writes the archive. What could not be read is named in it.
-func (k *kube) report(ctx context.Context, c *v1alpha1.EtcdCluster, name string, out io.Writer) error {
-	objects, err := dynamic.NewForConfig(k.config)
+// writeReport writes the archive to out. Items that cannot be read are listed in its file missing.txt.
+func (k *kube) writeReport(ctx context.Context, c *v1alpha1.EtcdCluster, name string, out io.Writer) error {
+	dynamicClient, err := dynamic.NewForConfig(k.config)
 	if err != nil {
 		return err
 	}
 	a := newArchive(name, out)
 	var pods []corev1.Pod
-	for _, kind := range reported {
-		list, err := objects.Resource(kind).Namespace(c.Namespace).List(ctx, metav1.ListOptions{})
+	for _, gvr := range reportedResources {
+		list, err := dynamicClient.Resource(gvr).Namespace(c.Namespace).List(ctx, metav1.ListOptions{})
 		if err != nil {
-			a.lacks(kind.Resource, err)
+			a.recordMissing(gvr.Resource, err)
 			continue
 		}
-		list.Items = slices.DeleteFunc(list.Items, func(o unstructured.Unstructured) bool { return !concerns(c.Name, kind.Resource, o) })
+		list.Items = slices.DeleteFunc(list.Items, func(o unstructured.Unstructured) bool { return !isRelatedToCluster(c.Name, gvr.Resource, o) })
 		for i, o := range list.Items {
-			list.Items[i].Object = withoutValues(o.Object).(map[string]any)
-			if kind.Resource == "pods" {
+			list.Items[i].Object = redact(o.Object).(map[string]any)
+			if gvr.Resource == "pods" {
 				var pod corev1.Pod
 				if err := runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, &pod); err != nil {
 					return err
@@ -103,24 +103,24 @@ func (k *kube) report(ctx context.Context, c *v1alpha1.EtcdCluster, name string,
 		if err != nil {
 			return err
 		}
-		a.add("objects/"+kind.Resource+".yaml", text)
+		a.add("objects/"+gvr.Resource+".yaml", text)
 	}
-	k.reportState(ctx, c, a)
+	k.collectStatus(ctx, c, a)
 	for _, pod := range pods {
-		k.reportLogs(ctx, &pod, a)
+		k.collectPodLogs(ctx, &pod, a)
 	}
-	k.reportOperator(ctx, c, a)
+	k.collectOperatorLogs(ctx, c, a)
 	return a.close()
 }
 
-// concerns reports whether an object of the namespace has to do with the cluster.
-func concerns(cluster, resource string, o unstructured.Unstructured) bool {
+// isRelatedToCluster reports whether an object in the namespace is relevant to the cluster, by its label or by name.
+func isRelatedToCluster(cluster, resource string, o unstructured.Unstructured) bool {
 	if o.GetLabels()[v1alpha1.LabelCluster] == cluster || resource == "resourcequotas" {
 		return true
 	}
-	of, _, _ := unstructured.NestedString(o.Object, "spec", "clusterName")
-	about, _, _ := unstructured.NestedString(o.Object, "involvedObject", "name")
-	for _, name := range []string{of, about} {
+	specClusterName, _, _ := unstructured.NestedString(o.Object, "spec", "clusterName")
+	involvedName, _, _ := unstructured.NestedString(o.Object, "involvedObject", "name")
+	for _, name := range []string{specClusterName, involvedName} {
 		if name == cluster || strings.HasPrefix(name, cluster+"-") || strings.HasSuffix(name, "-"+cluster) || strings.Contains(name, "-"+cluster+"-") {
 			return true
 		}
@@ -128,107 +128,107 @@ func concerns(cluster, resource string, o unstructured.Unstructured) bool {
 	return resource == "etcdclusters" && o.GetName() == cluster
 }
 
-// reportState adds what `status` shows.
-func (k *kube) reportState(ctx context.Context, c *v1alpha1.EtcdCluster, a *archive) {
+// collectStatus adds the output of the status command to the archive.
+func (k *kube) collectStatus(ctx context.Context, c *v1alpha1.EtcdCluster, a *archive) {
 	s := summarize(c)
-	if err := k.askMembers(ctx, c, &s); err != nil {
-		s.Unasked = err.Error()
-		a.lacks("etcd status", err)
+	if err := k.queryEtcdStatus(ctx, c, &s); err != nil {
+		s.QueryError = err.Error()
+		a.recordMissing("etcd status", err)
 	}
-	s.NextBackup = k.nextBackup(ctx, c)
+	s.NextBackup = k.findNextBackupTime(ctx, c)
 	var text bytes.Buffer
 	s.print(&text)
 	a.add("status.txt", text.Bytes())
 }
 
-// logLimit is more than people read of one pod.
-const logLimit = 4 << 20
+// maxLogBytes limits the size of each pod log in the archive.
+const maxLogBytes = 4 << 20
 
-func (k *kube) reportLogs(ctx context.Context, pod *corev1.Pod, a *archive) {
+func (k *kube) collectPodLogs(ctx context.Context, pod *corev1.Pod, a *archive) {
 	for _, previous := range []bool{false, true} {
-		text, err := k.podLog(ctx, pod, corev1.PodLogOptions{Timestamps: true, Previous: previous, LimitBytes: new(int64(logLimit)), TailLines: new(int64(20000))})
+		text, err := k.readPodLog(ctx, pod, corev1.PodLogOptions{Timestamps: true, Previous: previous, LimitBytes: new(int64(maxLogBytes)), TailLines: new(int64(20000))})
 		switch {
 		case err == nil && previous:
 			a.add("logs/"+pod.Name+".previous.log", text)
 		case err == nil:
 			a.add("logs/"+pod.Name+".log", text)
-		case !previous: // most containers never crashed
-			a.lacks("the log of "+pod.Name, err)
+		case !previous: // Most containers have never restarted, and so have no previous log.
+			a.recordMissing("the log of "+pod.Name, err)
 		}
 	}
 }
 
-// reportOperator adds what the operator wrote of this cluster. It serves others, too, whose lines are left out.
-func (k *kube) reportOperator(ctx context.Context, c *v1alpha1.EtcdCluster, a *archive) {
+// collectOperatorLogs adds the operator's log lines about this cluster. Lines about other clusters are omitted.
+func (k *kube) collectOperatorLogs(ctx context.Context, c *v1alpha1.EtcdCluster, a *archive) {
 	namespace, name, _ := strings.Cut(c.Status.Operator, "/")
 	if name == "" {
 		return
 	}
 	pods, err := k.clientset.CoreV1().Pods(namespace).List(ctx, metav1.ListOptions{LabelSelector: "app.kubernetes.io/name=quorate"})
 	if err != nil {
-		a.lacks("the operator's log", err)
+		a.recordMissing("the operator's log", err)
 		return
 	}
 	for _, p := range pods.Items {
-		text, err := k.podLog(ctx, &p, corev1.PodLogOptions{TailLines: new(int64(50000))})
+		text, err := k.readPodLog(ctx, &p, corev1.PodLogOptions{TailLines: new(int64(50000))})
 		if err != nil {
-			a.lacks("the operator's log", err)
+			a.recordMissing("the operator's log", err)
 			continue
 		}
-		var own bytes.Buffer
+		var matchingLines bytes.Buffer
 		for line := range bytes.Lines(text) {
 			if bytes.Contains(line, []byte(`"`+c.Namespace+`"`)) && bytes.Contains(line, []byte(`"`+c.Name+`"`)) {
-				own.Write(line)
+				matchingLines.Write(line)
 			}
 		}
-		a.add("logs/operator-"+p.Name+".log", own.Bytes())
+		a.add("logs/operator-"+p.Name+".log", matchingLines.Bytes())
 	}
 }
 
-const leftOut = "(left out)"
+const redactedValue = "(left out)"
 
-// withoutValues returns a part of an object without what may be secret: the values of environment variables, and
-// annotations that repeat them. References to Secrets stay: they are names.
-func withoutValues(part any) any {
+// redact returns a copy of an unstructured value without possible secrets: the values of environment variables, and
+// the annotations that repeat them. References to Secrets are kept, because they contain only names.
+func redact(part any) any {
 	switch part := part.(type) {
 	case []any:
-		clean := make([]any, len(part))
+		redacted := make([]any, len(part))
 		for i, p := range part {
-			clean[i] = withoutValues(p)
+			redacted[i] = redact(p)
 		}
-		return clean
+		return redacted
 	case map[string]any:
-		clean := make(map[string]any, len(part))
+		redacted := make(map[string]any, len(part))
 		for key, value := range part {
 			switch key {
 			case "managedFields":
 				continue
-			case corev1.LastAppliedConfigAnnotation, inputs:
-				clean[key] = leftOut
+			case corev1.LastAppliedConfigAnnotation, inputsAnnotation:
+				redacted[key] = redactedValue
 			case "env":
-				clean[key] = withoutEnvironment(value)
+				redacted[key] = redactEnv(value)
 			default:
-				clean[key] = withoutValues(value)
+				redacted[key] = redact(value)
 			}
 		}
-		return clean
+		return redacted
 	default:
 		return part
 	}
 }
 
-func withoutEnvironment(variables any) any {
+func redactEnv(variables any) any {
 	list, ok := variables.([]any)
 	if !ok {
-		return leftOut
+		return redactedValue
 	}
-	clean := make([]any, len(list))
+	redacted := make([]any, len(list))
 	for i, v := range list {
-		variable, _ := withoutValues(v).(map[string]any)
+		variable, _ := redact(v).(map[string]any)
 		if _, ok := variable["value"]; ok {
-			variable["value"] = leftOut
+			variable["value"] = redactedValue
 		}
-		clean[i] = variable
+		redacted[i] = variable
 	}
-	return clean
+	return redacted
 }

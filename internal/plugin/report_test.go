@@ -8,8 +8,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// TestWithoutValues: an object loses each value that may be secret, wherever it is repeated, and nothing else.
-func TestWithoutValues(t *testing.T) {
+// TestRedact verifies that redaction removes environment values wherever they are repeated, and keeps other fields.
+func TestRedact(t *testing.T) {
 	pod := map[string]any{}
 	if err := yaml.Unmarshal([]byte(`
 metadata:
@@ -30,13 +30,13 @@ spec:
 `), &pod); err != nil {
 		t.Fatal(err)
 	}
-	text := fmt.Sprint(withoutValues(pod))
+	text := fmt.Sprint(redact(pod))
 	if strings.Contains(text, "SECRET") {
-		t.Errorf("it has a secret: %s", text)
+		t.Errorf("the result contains a secret: %s", text)
 	}
-	for _, part := range []string{"demo-0", "team:storage", "name:A", "name:keys", leftOut} {
+	for _, part := range []string{"demo-0", "team:storage", "name:A", "name:keys", redactedValue} {
 		if !strings.Contains(text, part) {
-			t.Errorf("it lacks %q: %s", part, text)
+			t.Errorf("the result lacks %q: %s", part, text)
 		}
 	}
 }

@@ -20,13 +20,13 @@ import (
 )
 
 type restartOptions struct {
-	waiting
+	waitOptions
 	force bool
 }
 
 func (k *kube) restartCommand() *cobra.Command {
 	var dryRun bool
-	options := restartOptions{waiting: waiting{wait: true}}
+	options := restartOptions{waitOptions: waitOptions{wait: true}}
 	cmd := &cobra.Command{
 		Use:   "restart [NAME] [MEMBER...]",
 		Short: "Restart members one at a time",
@@ -38,9 +38,9 @@ You do not need this command after a spec change: Quorate restarts the members a
 		Example: `  kubectl quorate restart demo
   kubectl quorate restart demo demo-1`,
 		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: k.complete(k.clusterThenMemberNames),
-		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, args []string) error {
-			if err := active(c); err != nil {
+		ValidArgsFunction: k.completeWith(k.clusterThenMemberNames),
+		RunE: k.runEWithCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, args []string) error {
+			if err := checkActive(c); err != nil {
 				return err
 			}
 			order, err := restartOrder(c, args[min(1, len(args)):])
@@ -50,7 +50,7 @@ You do not need this command after a spec change: Quorate restarts the members a
 			fmt.Fprintf(k.Out, "Restart order: %s.\n", strings.Join(order, ", "))
 			warning, err := k.checkNewPods(ctx, c, options, order...)
 			if err != nil {
-				fmt.Fprintln(k.Out, notRestarted(order))
+				fmt.Fprintln(k.Out, formatNotRestarted(order))
 				return err
 			}
 			fmt.Fprint(k.ErrOut, warning)
@@ -59,7 +59,7 @@ You do not need this command after a spec change: Quorate restarts the members a
 				return nil
 			}
 			for i, name := range order {
-				if err := k.restart(ctx, options, c, name, order[i+1:]); err != nil {
+				if err := k.restartMember(ctx, options, c, name, order[i+1:]); err != nil {
 					return err
 				}
 			}
@@ -73,14 +73,14 @@ You do not need this command after a spec change: Quorate restarts the members a
 	return cmd
 }
 
-// restartOrder is the highest ordinal first, and the leader last.
-func restartOrder(c *v1alpha1.EtcdCluster, wanted []string) ([]string, error) {
-	for _, name := range wanted {
-		if memberOf(c, name) == nil {
-			return nil, noMember(c, name)
+// restartOrder returns the selected members, or all if none is selected, by descending ordinal with the leader last.
+func restartOrder(c *v1alpha1.EtcdCluster, selected []string) ([]string, error) {
+	for _, name := range selected {
+		if findMember(c, name) == nil {
+			return nil, unknownMemberError(c, name)
 		}
 	}
-	order := slices.DeleteFunc(memberNames(c), func(name string) bool { return len(wanted) > 0 && !slices.Contains(wanted, name) })
+	order := slices.DeleteFunc(memberNames(c), func(name string) bool { return len(selected) > 0 && !slices.Contains(selected, name) })
 	slices.Reverse(order)
 	if i := slices.Index(order, c.Status.Leader); i >= 0 {
 		order = append(slices.Delete(order, i, i+1), c.Status.Leader)
@@ -91,40 +91,40 @@ func restartOrder(c *v1alpha1.EtcdCluster, wanted []string) ([]string, error) {
 	return order, nil
 }
 
-// restart evicts the pod of one member, and waits until it is ready again. One timeout covers both.
-func (k *kube) restart(ctx context.Context, options restartOptions, c *v1alpha1.EtcdCluster, name string, left []string) error {
+// restartMember evicts the pod of one member and waits until the member is ready again. One timeout covers both steps.
+func (k *kube) restartMember(ctx context.Context, options restartOptions, c *v1alpha1.EtcdCluster, name string, remaining []string) error {
 	if options.timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, options.timeout)
 		defer cancel()
 	}
-	evicted, err := k.evictMember(ctx, options, c, name, left)
+	evictedUID, err := k.evictMember(ctx, options, c, name, remaining)
 	if err != nil {
 		return err
 	}
-	return k.awaitRestarted(ctx, options.waiting, c, name, evicted, left)
+	return k.waitForRestart(ctx, options.waitOptions, c, name, evictedUID, remaining)
 }
 
-// evictMember evicts the pod of a member once all others are ready, and returns the UID of that pod.
-func (k *kube) evictMember(ctx context.Context, options restartOptions, c *v1alpha1.EtcdCluster, name string, left []string) (types.UID, error) {
+// evictMember evicts the pod of a member once all other members are ready, and returns the UID of that pod.
+func (k *kube) evictMember(ctx context.Context, options restartOptions, c *v1alpha1.EtcdCluster, name string, remaining []string) (types.UID, error) {
 	pod := &corev1.Pod{}
-	err := k.followRestart(ctx, c, options.waiting, notRestarted(append([]string{name}, left...)), func(ctx context.Context) (string, bool, error) {
-		if err := active(c); err != nil {
+	err := k.waitForRestartStep(ctx, c, options.waitOptions, formatNotRestarted(append([]string{name}, remaining...)), func(ctx context.Context) (string, bool, error) {
+		if err := checkActive(c); err != nil {
 			return "", false, err
 		}
-		if others := othersNotReady(c, name); others != "" {
-			return fmt.Sprintf("Waiting for %s to be ready before restarting %s.", others, name), false, stalled(c)
+		if notReady := notReadyMembersExcept(c, name); notReady != "" {
+			return fmt.Sprintf("Waiting for %s to be ready before restarting %s.", notReady, name), false, checkNotStalled(c)
 		}
 		if _, err := k.checkNewPods(ctx, c, options, name); err != nil {
 			return "", false, err
 		}
 		err := k.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, pod)
 		if err == nil {
-			err = k.evict(ctx, pod)
+			err = k.evictPod(ctx, pod)
 		}
 		switch {
 		case apierrors.IsNotFound(err):
-			return "", false, endWith(exitFailed, "%s has no pod, so there is nothing to restart. The pod is being recreated, or cannot be created. `kubectl quorate status %s` shows why", name, c.Name)
+			return "", false, exitErrorf(exitFailed, "%s has no pod, so there is nothing to restart. The pod is being recreated, or cannot be created. `kubectl quorate status %s` shows why", name, c.Name)
 		case apierrors.IsTooManyRequests(err):
 			return fmt.Sprintf("Cannot evict %s yet: its PodDisruptionBudget protects the quorum. Retrying.", name), false, nil
 		case err != nil:
@@ -135,66 +135,70 @@ func (k *kube) evictMember(ctx context.Context, options restartOptions, c *v1alp
 	return pod.UID, err
 }
 
-// awaitRestarted waits until a member is ready in a new pod. It does not promise that: the node may be dead.
-func (k *kube) awaitRestarted(ctx context.Context, w waiting, c *v1alpha1.EtcdCluster, name string, evicted types.UID, left []string) error {
-	state := fmt.Sprintf("%s was evicted, but its restart is not confirmed yet. Check `kubectl quorate status %s`.", name, c.Name)
-	if len(left) > 0 {
-		state += " " + notRestarted(left)
+// waitForRestart waits until a member is ready in a new pod. Its messages do not promise that the member returns,
+// because the node may have failed.
+func (k *kube) waitForRestart(ctx context.Context, w waitOptions, c *v1alpha1.EtcdCluster, name string, evictedUID types.UID, remaining []string) error {
+	detachMessage := fmt.Sprintf("%s was evicted, but its restart is not confirmed yet. Check `kubectl quorate status %s`.", name, c.Name)
+	if len(remaining) > 0 {
+		detachMessage += " " + formatNotRestarted(remaining)
 	}
-	return k.followRestart(ctx, c, w, state, func(ctx context.Context) (string, bool, error) {
-		if err := active(c); err != nil {
+	return k.waitForRestartStep(ctx, c, w, detachMessage, func(ctx context.Context) (string, bool, error) {
+		if err := checkActive(c); err != nil {
 			return "", false, err
 		}
 		pod := &corev1.Pod{}
 		switch err := k.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, pod); {
 		case apierrors.IsNotFound(err):
-			return fmt.Sprintf("Waiting for the pod %s to be recreated.%s", name, whyNotReady(c, name)), false, nil
+			return fmt.Sprintf("Waiting for the pod %s to be recreated.%s", name, notReadySuffix(c, name)), false, nil
 		case err != nil:
 			return "", false, err
-		case pod.UID != evicted && isPodReady(pod) && memberOf(c, name) != nil && memberOf(c, name).Ready && othersNotReady(c, name) == "":
+		case pod.UID != evictedUID && isPodReady(pod) && findMember(c, name) != nil && findMember(c, name).Ready && notReadyMembersExcept(c, name) == "":
 			return name + " is ready again.", true, nil
 		}
-		return fmt.Sprintf("Waiting for %s to be ready.%s", name, whyNotReady(c, name)), false, nil
+		return fmt.Sprintf("Waiting for %s to be ready.%s", name, notReadySuffix(c, name)), false, nil
 	})
 }
 
-// followRestart is followObject that also prints the state of the restart when an error ends it. After a timeout or
-// Ctrl-C, the error itself has that state.
-func (k *kube) followRestart(ctx context.Context, c *v1alpha1.EtcdCluster, w waiting, state string, ask look) error {
-	err := k.followObject(ctx, c, w, state, ask)
-	if err != nil && !strings.HasSuffix(err.Error(), state) {
-		k.sayf(k.Out, "%s", state)
+// waitForRestartStep is like waitForObject, but also prints detachMessage if polling fails. After a timeout or Ctrl-C,
+// the error already includes it.
+func (k *kube) waitForRestartStep(ctx context.Context, c *v1alpha1.EtcdCluster, w waitOptions, detachMessage string, poll pollFunc) error {
+	err := k.waitForObject(ctx, c, w, detachMessage, poll)
+	if err != nil && !strings.HasSuffix(err.Error(), detachMessage) {
+		k.printLinef(k.Out, "%s", detachMessage)
 	}
 	return err
 }
 
-// whyNotReady is the member's message, or else the Ready condition's, after a space. It is empty while the status shows no problem.
-func whyNotReady(c *v1alpha1.EtcdCluster, name string) string {
-	if m := memberOf(c, name); m != nil && !m.Ready && m.Message != "" {
+// notReadySuffix returns a space followed by the member's message, or else by the Ready condition. It returns "" if
+// the status shows no problem.
+func notReadySuffix(c *v1alpha1.EtcdCluster, name string) string {
+	if m := findMember(c, name); m != nil && !m.Ready && m.Message != "" {
 		return " " + m.Message
 	}
 	if meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionReady) {
-		return " " + conditionText(c.Status.Conditions, v1alpha1.ConditionReady)
+		return " " + formatCondition(c.Status.Conditions, v1alpha1.ConditionReady)
 	}
 	return ""
 }
 
-func notRestarted(names []string) string { return "Not restarted: " + strings.Join(names, ", ") + "." }
-
-// othersNotReady names the members beside one that do not serve; empty when all do.
-func othersNotReady(c *v1alpha1.EtcdCluster, name string) string {
-	var away []string
-	for _, m := range c.Status.Members {
-		if m.Name != name && !m.Ready {
-			away = append(away, m.Name)
-		}
-	}
-	return strings.Join(away, ", ")
+func formatNotRestarted(names []string) string {
+	return "Not restarted: " + strings.Join(names, ", ") + "."
 }
 
-// evict asks for the very pod that was seen to go. Ctrl-C and --timeout do not cancel the request: it would be unknown
-// whether the pod was evicted.
-func (k *kube) evict(ctx context.Context, pod *corev1.Pod) error {
+// notReadyMembersExcept returns the comma-separated names of the other members that are not ready, or "" if all are ready.
+func notReadyMembersExcept(c *v1alpha1.EtcdCluster, name string) string {
+	var notReady []string
+	for _, m := range c.Status.Members {
+		if m.Name != name && !m.Ready {
+			notReady = append(notReady, m.Name)
+		}
+	}
+	return strings.Join(notReady, ", ")
+}
+
+// evictPod evicts the pod, with its UID as a precondition. Ctrl-C and --timeout do not cancel the request, because it
+// would then be unknown whether the pod was evicted.
+func (k *kube) evictPod(ctx context.Context, pod *corev1.Pod) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 30*time.Second)
 	defer cancel()
 	return k.SubResource("eviction").Create(ctx, pod, &policyv1.Eviction{
@@ -203,6 +207,7 @@ func (k *kube) evict(ctx context.Context, pod *corev1.Pod) error {
 	})
 }
 
+// isPodReady reports whether the pod's Ready condition is True.
 func isPodReady(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue

@@ -18,26 +18,26 @@ import (
 	"github.com/quorate/quorate/internal/lib/admission"
 )
 
-// podCannotStart are the reasons of Stalled that mean that a new pod may not start. A PVC that does not bind is not one
-// of them: a ready member keeps its volume.
-var podCannotStart = []string{reasonUnschedulable, reasonQuotaExceeded, reasonPodRejected, reasonImagePull, reasonMountFailed, reasonCrashLooping}
+// podStartFailureReasons are the reasons of the Stalled condition that indicate that a new pod may not start. An
+// unbound PVC is not among them, because a ready member keeps its volume.
+var podStartFailureReasons = []string{reasonUnschedulable, reasonQuotaExceeded, reasonPodRejected, reasonImagePull, reasonMountFailed, reasonCrashLooping}
 
-// checkNewPods is an error where one of the members is ready, and may not come back after an eviction.
-// It returns a warning where the user lacks a right to find that out.
+// checkNewPods returns an error if one of the named members is ready now but might not start after an eviction. It
+// returns a warning if the user lacks the permissions for this check.
 func (k *kube) checkNewPods(ctx context.Context, c *v1alpha1.EtcdCluster, options restartOptions, names ...string) (warning string, _ error) {
-	ready := slices.DeleteFunc(slices.Clone(names), func(name string) bool { m := memberOf(c, name); return m == nil || !m.Ready })
+	ready := slices.DeleteFunc(slices.Clone(names), func(name string) bool { m := findMember(c, name); return m == nil || !m.Ready })
 	if options.force || len(ready) == 0 {
 		return "", nil
 	}
-	refused := fmt.Sprintf("cannot restart %s: a new pod may not start", strings.Join(ready, ", "))
-	if s := trueCondition(c.Status.Conditions, v1alpha1.ConditionStalled); s != nil && slices.Contains(podCannotStart, s.Reason) {
-		return "", fmt.Errorf("%s. %w", refused, stalled(c))
+	errPrefix := fmt.Sprintf("cannot restart %s: a new pod may not start", strings.Join(ready, ", "))
+	if s := findTrueCondition(c.Status.Conditions, v1alpha1.ConditionStalled); s != nil && slices.Contains(podStartFailureReasons, s.Reason) {
+		return "", fmt.Errorf("%s. %w", errPrefix, checkNotStalled(c))
 	}
-	if badCertificates(c) {
-		return "", endWith(exitStalled, "%s, because the certificates are not valid: %s. `kubectl quorate status %s` says what to do. To skip this check, use --force",
-			refused, strings.TrimSuffix(message(c, v1alpha1.ConditionCertificatesValid), "."), c.Name)
+	if hasInvalidCertificates(c) {
+		return "", exitErrorf(exitStalled, "%s, because the certificates are not valid: %s. `kubectl quorate status %s` says what to do. To skip this check, use --force",
+			errPrefix, strings.TrimSuffix(conditionMessage(c, v1alpha1.ConditionCertificatesValid), "."), c.Name)
 	}
-	verdict, err := k.admission(ctx, c, ready)
+	verdict, err := k.predictAdmission(ctx, c, ready)
 	if err != nil {
 		return "", err
 	}
@@ -47,53 +47,54 @@ func (k *kube) checkNewPods(ctx context.Context, c *v1alpha1.EtcdCluster, option
 	case admission.NotChecked:
 		return "Warning: cannot check whether Kubernetes accepts the new pods: " + verdict.Why + ".\n", nil
 	case admission.NoAnswer:
-		return "", endWith(exitFailed, "%s, because %s Try again", refused, verdict.Explain())
+		return "", exitErrorf(exitFailed, "%s, because %s Try again", errPrefix, verdict.Explain())
 	default:
-		return "", endWith(exitStalled, "%s, because %s To skip this check, use --force", refused, verdict.Explain())
+		return "", exitErrorf(exitStalled, "%s, because %s To skip this check, use --force", errPrefix, verdict.Explain())
 	}
 }
 
-// badCertificates reports whether a new pod may get certificates that do not work. Those of a lost authority
-// work while it is being replaced.
-func badCertificates(c *v1alpha1.EtcdCluster) bool {
+// hasInvalidCertificates reports whether a new pod may get unusable certificates. The certificates of a lost CA remain
+// usable while that CA is being replaced.
+func hasInvalidCertificates(c *v1alpha1.EtcdCluster) bool {
 	valid := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionCertificatesValid)
-	return valid != nil && valid.Status == metav1.ConditionFalse && (valid.Reason != string(reason.CertificateAuthorityLost) || stalled(c) != nil)
+	return valid != nil && valid.Status == metav1.ConditionFalse && (valid.Reason != string(reason.CertificateAuthorityLost) || checkNotStalled(c) != nil)
 }
 
-// admission asks whether the API server accepts new pods in place of the named ones.
-func (k *kube) admission(ctx context.Context, c *v1alpha1.EtcdCluster, names []string) (admission.Verdict, error) {
+// predictAdmission checks whether the API server would admit replacements for the named pods, and whether they fit on
+// a node.
+func (k *kube) predictAdmission(ctx context.Context, c *v1alpha1.EtcdCluster, names []string) (admission.Verdict, error) {
 	set := &appsv1.StatefulSet{}
 	switch err := k.Get(ctx, client.ObjectKeyFromObject(c), set); {
-	case apierrors.IsForbidden(err), apierrors.IsNotFound(err): // the operator creates a missing one again
+	case apierrors.IsForbidden(err), apierrors.IsNotFound(err): // The operator recreates a missing StatefulSet.
 		return admission.Verdict{Outcome: admission.NotChecked, Why: err.Error()}, nil
 	case err != nil:
 		return admission.Verdict{}, err
 	}
-	var old []*corev1.Pod
+	var currentPods []*corev1.Pod
 	for _, name := range names {
 		pod := &corev1.Pod{}
 		if err := k.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, pod); err == nil {
-			old = append(old, pod)
+			currentPods = append(currentPods, pod)
 		} else if !apierrors.IsNotFound(err) {
 			return admission.Verdict{}, err
 		}
 	}
-	forecast, err := admission.Checker{Live: k.Client, DryRun: k.Client}.Check(ctx, set, old)
+	forecast, err := admission.Checker{Live: k.Client, DryRun: k.Client}.Check(ctx, set, currentPods)
 	if err != nil {
 		return admission.Verdict{}, err
 	}
-	if exceeds, err := k.exceedsNodes(ctx, forecast.Requests()); exceeds || err != nil {
+	if exceeds, err := k.exceedsAllNodes(ctx, forecast.Requests()); exceeds || err != nil {
 		return admission.Verdict{Outcome: admission.ExceedsNodes}, err
 	}
 	return forecast.Verdict, nil
 }
 
-// exceedsNodes reports whether every node is known to be too small.
-func (k *kube) exceedsNodes(ctx context.Context, requests corev1.ResourceList) (bool, error) {
-	for next := client.Continue(""); ; {
+// exceedsAllNodes reports whether every node is known to be too small for the requests.
+func (k *kube) exceedsAllNodes(ctx context.Context, requests corev1.ResourceList) (bool, error) {
+	for continueToken := client.Continue(""); ; {
 		page := &corev1.NodeList{}
-		switch err := k.List(ctx, page, client.Limit(100), next); {
-		case apierrors.IsForbidden(err): // as for most users
+		switch err := k.List(ctx, page, client.Limit(100), continueToken); {
+		case apierrors.IsForbidden(err): // Most users may not list nodes.
 			return false, nil
 		case err != nil:
 			return false, err
@@ -102,6 +103,6 @@ func (k *kube) exceedsNodes(ctx context.Context, requests corev1.ResourceList) (
 		case page.Continue == "":
 			return len(page.Items) > 0, nil
 		}
-		next = client.Continue(page.Continue)
+		continueToken = client.Continue(page.Continue)
 	}
 }

@@ -14,17 +14,17 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// restoreOptions is what a person says of a restore.
+// restoreOptions holds the flags of the restore command.
 type restoreOptions struct {
 	backup, into string
 	survivor     bool
-	lost         []string
+	lostMembers  []string
 }
 
 func (k *kube) restoreCommand() *cobra.Command {
 	var options restoreOptions
-	var agreed consent
-	var w waiting
+	var confirmation confirmOptions
+	var w waitOptions
 	cmd := &cobra.Command{
 		Use:   "restore [NAME] --backup BACKUP",
 		Short: "Restore a backup in place or into a new cluster",
@@ -36,38 +36,38 @@ quorum is permanently lost.`,
 		Example: `  kubectl quorate restore demo --backup demo-first --dry-run
   kubectl quorate restore demo --backup demo-first
   kubectl quorate restore demo --backup demo-first --into demo-copy`,
-		Args:              atMost(1),
-		ValidArgsFunction: k.complete(k.clusterNames),
-		RunE: k.onCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
+		Args:              maxArgs(1),
+		ValidArgsFunction: k.completeWith(k.clusterNames),
+		RunE: k.runEWithCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
 			switch {
 			case options.survivor && (options.backup != "" || options.into != ""):
-				return badUsage("--survivor restores from a member's data and cannot be combined with --backup or --into")
+				return usageErrorf("--survivor restores from a member's data and cannot be combined with --backup or --into")
 			case !options.survivor && options.backup == "":
-				return k.whichBackup(ctx, c)
+				return k.missingBackupFlagError(ctx, c)
 			}
-			if err := k.restorable(ctx, options.backup); err != nil {
+			if err := k.checkRestorable(ctx, options.backup); err != nil {
 				return err
 			}
 			if options.into != "" {
-				return k.restoreInto(ctx, c, options, agreed, w)
+				return k.restoreIntoNewCluster(ctx, c, options, confirmation, w)
 			}
-			return k.restoreInPlace(ctx, c, options, agreed, w)
+			return k.restoreInPlace(ctx, c, options, confirmation, w)
 		}),
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&options.backup, "backup", "", "name of the EtcdBackup")
 	flags.StringVar(&options.into, "into", "", "restore into a new cluster with this name and the same spec")
 	flags.BoolVar(&options.survivor, "survivor", false, "restore from the most up-to-date member; only when quorum is lost")
-	flags.StringSliceVar(&options.lost, "lost-member", nil, "with --survivor: ID of a member that will never run again, anywhere")
-	agreed.addFlags(flags)
+	flags.StringSliceVar(&options.lostMembers, "lost-member", nil, "with --survivor: ID of a member that will never run again, anywhere")
+	confirmation.addFlags(flags)
 	w.addFlags(flags)
-	_ = cmd.RegisterFlagCompletionFunc("backup", k.complete(k.backupNames))
+	_ = cmd.RegisterFlagCompletionFunc("backup", k.completeWith(k.backupNames))
 	return cmd
 }
 
-// whichBackup lists what can be restored.
-func (k *kube) whichBackup(ctx context.Context, c *v1alpha1.EtcdCluster) error {
-	backups, err := k.backupsOf(ctx, c)
+// missingBackupFlagError returns a usage error that lists the complete backups of the cluster.
+func (k *kube) missingBackupFlagError(ctx context.Context, c *v1alpha1.EtcdCluster) error {
+	backups, err := k.listBackups(ctx, c)
 	if err != nil {
 		return err
 	}
@@ -78,13 +78,13 @@ func (k *kube) whichBackup(ctx context.Context, c *v1alpha1.EtcdCluster) error {
 		}
 	}
 	if len(names) == 0 {
-		return badUsage("no EtcdBackup of %s is complete. To restore directly from a store, see docs/restore.md#from-a-store", c.Name)
+		return usageErrorf("no EtcdBackup of %s is complete. To restore directly from a store, see docs/restore.md#from-a-store", c.Name)
 	}
-	return badUsage("specify a backup. Available backups, newest first:\n%s", strings.Join(names, "\n"))
+	return usageErrorf("specify a backup. Available backups, newest first:\n%s", strings.Join(names, "\n"))
 }
 
-// restorable is an error where there is no such backup, or nothing can be restored of it. Without a name it is nil.
-func (k *kube) restorable(ctx context.Context, name string) error {
+// checkRestorable returns an error if the named backup is missing, incomplete or being deleted. An empty name is accepted.
+func (k *kube) checkRestorable(ctx context.Context, name string) error {
 	if name == "" {
 		return nil
 	}
@@ -95,28 +95,28 @@ func (k *kube) restorable(ctx context.Context, name string) error {
 	i := slices.IndexFunc(list.Items, func(b v1alpha1.EtcdBackup) bool { return b.Name == name })
 	switch {
 	case i < 0:
-		return badUsage("there is no EtcdBackup %s in the namespace %s, so nothing was done. Omit --backup to list the available backups", name, k.namespace)
+		return usageErrorf("there is no EtcdBackup %s in the namespace %s, so nothing was done. Omit --backup to list the available backups", name, k.namespace)
 	case list.Items[i].DeletionTimestamp != nil, list.Items[i].Annotations[v1alpha1.AnnotationDeleteData] == "true":
-		return badUsage("EtcdBackup %s is being deleted, so nothing was done. Omit --backup to list the available backups", name)
+		return usageErrorf("EtcdBackup %s is being deleted, so nothing was done. Omit --backup to list the available backups", name)
 	case !isComplete(list.Items[i]):
-		return badUsage("EtcdBackup %s is not complete, so nothing was done. Omit --backup to list the available backups", name)
+		return usageErrorf("EtcdBackup %s is not complete, so nothing was done. Omit --backup to list the available backups", name)
 	}
 	return nil
 }
 
-// restoreInto makes a cluster like this one, which begins with the backup.
-func (k *kube) restoreInto(ctx context.Context, c *v1alpha1.EtcdCluster, options restoreOptions, agreed consent, w waiting) error {
-	made := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: options.into}, Spec: *c.Spec.DeepCopy()}
-	made.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{BackupName: options.backup}}
-	made.Spec.Hibernated, made.Spec.Paused = false, false
-	if err := k.nameFree(ctx, made); err != nil {
+// restoreIntoNewCluster creates a cluster with the spec of c that bootstraps from the backup.
+func (k *kube) restoreIntoNewCluster(ctx context.Context, c *v1alpha1.EtcdCluster, options restoreOptions, confirmation confirmOptions, w waitOptions) error {
+	target := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: options.into}, Spec: *c.Spec.DeepCopy()}
+	target.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{BackupName: options.backup}}
+	target.Spec.Hibernated, target.Spec.Paused = false, false
+	if err := k.checkNameAvailable(ctx, target); err != nil {
 		return err
 	}
-	if goOn, err := k.agree(ctx, agreed, fmt.Sprintf("A new cluster %s will be created from EtcdBackup %s. It gets the size and settings of %s, which is not changed.", made.Name, options.backup, c.Name)); !goOn {
+	if proceed, err := k.confirm(ctx, confirmation, fmt.Sprintf("A new cluster %s will be created from EtcdBackup %s. It gets the size and settings of %s, which is not changed.", target.Name, options.backup, c.Name)); !proceed {
 		return err
 	}
-	if err := k.Create(ctx, made); err != nil {
+	if err := k.Create(ctx, target); err != nil {
 		return invalidAsUsage(err)
 	}
-	return k.followCluster(ctx, w, made, "Creation of the new cluster continues in the background.", untilReady)
+	return k.waitForCluster(ctx, w, target, "Creation of the new cluster continues in the background.", readyOrStalled)
 }

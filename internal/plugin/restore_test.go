@@ -17,119 +17,120 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-func restoreOf(name, reason string, is metav1.ConditionStatus) *v1alpha1.EtcdRestore {
+func newRestore(name, reason string, complete metav1.ConditionStatus) *v1alpha1.EtcdRestore {
 	r := &v1alpha1.EtcdRestore{Spec: v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreFromBackup}}
 	r.Name, r.UID = name, types.UID("uid-"+name)
-	r.Status.Conditions = []metav1.Condition{condition(v1alpha1.ConditionComplete, is, reason, "A message.")}
+	r.Status.Conditions = []metav1.Condition{newCondition(v1alpha1.ConditionComplete, complete, reason, "A message.")}
 	return r
 }
 
-var fromFirst = restoreOptions{backup: "first"}
+var fromFirstBackup = restoreOptions{backup: "first"}
 
-// TestRestoreInTheWay: no EtcdRestore is made while another one is not done: it would wait, and replace newer data later.
-func TestRestoreInTheWay(t *testing.T) {
-	for name, agreed := range map[string]consent{"yes": {yes: true}, "asked": {}, "dry run": {dryRun: true}} {
+// TestRestoreBlockedByEarlierRestore verifies that no EtcdRestore is created while another one is unfinished. It would
+// run later and overwrite newer data.
+func TestRestoreBlockedByEarlierRestore(t *testing.T) {
+	for name, confirmation := range map[string]confirmOptions{"yes": {yes: true}, "prompt": {}, "dry run": {dryRun: true}} {
 		t.Run(name, func(t *testing.T) {
-			k := fakeKube(t, nil, restoreOf("bad", "BackupMissing", metav1.ConditionFalse), restoreOf("old", "Complete", metav1.ConditionTrue))
-			c := clusterOf("")
+			k := newFakeSession(t, nil, newRestore("bad", "BackupMissing", metav1.ConditionFalse), newRestore("old", "Complete", metav1.ConditionTrue))
+			c := newCluster("")
 			c.Namespace = "prod"
-			err := k.restoreInPlace(t.Context(), c, fromFirst, agreed, waiting{wait: true})
-			wantError(t, err, exitStalled, "EtcdRestore bad", "BackupMissing", "kubectl delete etcdrestore bad")
-			if n := count(t, k, &v1alpha1.EtcdRestoreList{}); n != 2 {
+			err := k.restoreInPlace(t.Context(), c, fromFirstBackup, confirmation, waitOptions{wait: true})
+			requireExitCode(t, err, exitStalled, "EtcdRestore bad", "BackupMissing", "kubectl delete etcdrestore bad")
+			if n := countObjects(t, k, &v1alpha1.EtcdRestoreList{}); n != 2 {
 				t.Errorf("there are %d EtcdRestores", n)
 			}
 		})
 	}
 }
 
-// TestRestoreWithdrawn: a restore that cannot begin is deleted again; one that has begun stays.
+// TestRestoreWithdrawn verifies that a stalled EtcdRestore is deleted unless it has already started.
 func TestRestoreWithdrawn(t *testing.T) {
 	for name, test := range map[string]struct {
-		begun bool
-		stay  int
-		says  string
-	}{"not begun": {false, 0, "nothing was changed"}, "begun": {true, 1, "has already started"}} {
+		started      bool
+		wantRestores int
+		wantErr      string
+	}{"not started": {false, 0, "nothing was changed"}, "started": {true, 1, "has already started"}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := clusterOf("")
-			k := fakeKube(t, func(api client.Client, o client.Object) {
+			c := newCluster("")
+			k := newFakeSession(t, func(api client.Client, o client.Object) {
 				r := o.(*v1alpha1.EtcdRestore)
 				r.Status.Conditions = []metav1.Condition{
-					condition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "RestoreFailed", "The backup is no good."),
-					condition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "RestoreFailed", "The backup is no good."),
+					newCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "RestoreFailed", "The backup is no good."),
+					newCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "RestoreFailed", "The backup is no good."),
 				}
-				if test.begun {
-					now := c.DeepCopy()
-					now.Status.Restore = &v1alpha1.RestoreRecord{Name: r.Name, UID: string(r.UID), Source: r.Spec.Source}
-					must(t, api.Status().Update(t.Context(), now))
+				if test.started {
+					updated := c.DeepCopy()
+					updated.Status.Restore = &v1alpha1.RestoreRecord{Name: r.Name, UID: string(r.UID), Source: r.Spec.Source}
+					must(t, api.Status().Update(t.Context(), updated))
 				}
 			}, c)
-			err := k.restoreInPlace(t.Context(), c, fromFirst, consent{yes: true}, waiting{wait: true})
-			wantError(t, err, exitStalled, "The backup is no good", test.says)
-			if n := count(t, k, &v1alpha1.EtcdRestoreList{}); n != test.stay {
-				t.Errorf("%d EtcdRestores stay", n)
+			err := k.restoreInPlace(t.Context(), c, fromFirstBackup, confirmOptions{yes: true}, waitOptions{wait: true})
+			requireExitCode(t, err, exitStalled, "The backup is no good", test.wantErr)
+			if n := countObjects(t, k, &v1alpha1.EtcdRestoreList{}); n != test.wantRestores {
+				t.Errorf("%d EtcdRestores remain", n)
 			}
 		})
 	}
 }
 
-// TestPreviewIsGone: while a person reads what a restore would do, there is no EtcdRestore that they could leave behind. What a
-// command has left that was killed before, is deleted; what others have made themselves, is not.
-func TestPreviewIsGone(t *testing.T) {
-	old := func(name string, labels map[string]string, age time.Duration) *v1alpha1.EtcdRestore {
-		r := restoreOf(name, reasonDryRun, metav1.ConditionFalse)
+// TestPreviewIsDeleted verifies that the dry-run EtcdRestore is deleted before the prompt, along with stale ones from
+// killed commands. Recent ones, and those that users created, are kept.
+func TestPreviewIsDeleted(t *testing.T) {
+	newPreview := func(name string, labels map[string]string, age time.Duration) *v1alpha1.EtcdRestore {
+		r := newRestore(name, reasonDryRun, metav1.ConditionFalse)
 		r.Spec.DryRun, r.Labels, r.CreationTimestamp = true, labels, metav1.NewTime(time.Now().Add(-age))
 		return r
 	}
-	c := clusterOf("")
-	k := fakeKube(t, func(_ client.Client, o client.Object) {
+	c := newCluster("")
+	k := newFakeSession(t, func(_ client.Client, o client.Object) {
 		r := o.(*v1alpha1.EtcdRestore)
-		r.Status.Conditions = []metav1.Condition{condition(v1alpha1.ConditionComplete, metav1.ConditionFalse, reasonDryRun, "All is replaced.")}
-	}, c, old("killed", ownLabels, time.Hour), old("theirs", nil, time.Hour), old("asking", ownLabels, time.Minute))
+		r.Status.Conditions = []metav1.Condition{newCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, reasonDryRun, "All is replaced.")}
+	}, c, newPreview("killed", createdByLabels, time.Hour), newPreview("user-created", nil, time.Hour), newPreview("recent", createdByLabels, time.Minute))
 	k.In = readerFunc(func([]byte) (int, error) {
 		list := &v1alpha1.EtcdRestoreList{}
-		if err := k.List(t.Context(), list); err != nil || len(list.Items) != 2 || list.Items[0].Name != "asking" || list.Items[1].Name != "theirs" {
-			t.Errorf("while a person is asked, there are %v, %v", list.Items, err)
+		if err := k.List(t.Context(), list); err != nil || len(list.Items) != 2 || list.Items[0].Name != "recent" || list.Items[1].Name != "user-created" {
+			t.Errorf("EtcdRestores at the prompt: %v, %v", list.Items, err)
 		}
 		return 0, io.EOF
 	})
-	wantError(t, k.restoreInPlace(t.Context(), c, fromFirst, consent{}, waiting{wait: true}), exitNotAgreed, "not confirmed")
-	if said := k.Out.(*bytes.Buffer).String(); !strings.Contains(said, "All is replaced.") {
-		t.Errorf("it says %q", said)
+	requireExitCode(t, k.restoreInPlace(t.Context(), c, fromFirstBackup, confirmOptions{}, waitOptions{wait: true}), exitNotConfirmed, "not confirmed")
+	if printed := k.Out.(*bytes.Buffer).String(); !strings.Contains(printed, "All is replaced.") {
+		t.Errorf("got output %q", printed)
 	}
 }
 
 type readerFunc func([]byte) (int, error)
 
-func (f readerFunc) Read(into []byte) (int, error) { return f(into) }
+func (f readerFunc) Read(buf []byte) (int, error) { return f(buf) }
 
-// TestGoesFirst: of two that were made at once, one gives way, and not both.
-func TestGoesFirst(t *testing.T) {
-	a, b := restoreOf("a", "VerifyingBackup", metav1.ConditionFalse), restoreOf("b", "VerifyingBackup", metav1.ConditionFalse)
+// TestRunsBefore verifies that exactly one of two simultaneous restores runs first.
+func TestRunsBefore(t *testing.T) {
+	a, b := newRestore("a", "VerifyingBackup", metav1.ConditionFalse), newRestore("b", "VerifyingBackup", metav1.ConditionFalse)
 	a.UID, b.UID = "1", "2"
-	if !goesFirst(a, b) || goesFirst(b, a) || goesFirst(a, a) {
+	if !runsBefore(a, b) || runsBefore(b, a) || runsBefore(a, a) {
 		t.Error("the order is not that of the operator")
 	}
 	a.Spec.Source = v1alpha1.RestoreFromSurvivor
-	if goesFirst(a, b) {
-		t.Error("a survivor is in the way of a backup, which takes its place")
+	if runsBefore(a, b) {
+		t.Error("a restore from a survivor blocks a restore from a backup, which should supersede it")
 	}
 }
 
-// TestRestoreInto: nothing is made where the backup is missing, or the name is taken.
+// TestRestoreInto verifies that --into is rejected if the backup is unusable or the name is taken.
 func TestRestoreInto(t *testing.T) {
 	partial := &v1alpha1.EtcdBackup{}
 	partial.Name = "partial"
-	c := clusterOf("")
-	left := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-2-deleted-0", Labels: memberLabels("deleted")}}
-	k := fakeKube(t, nil, c, partial, left)
-	wantError(t, k.restorable(t.Context(), "nope"), exitUsage, "no EtcdBackup nope")
-	wantError(t, k.restorable(t.Context(), "partial"), exitUsage, "not complete")
-	for _, agreed := range []consent{{dryRun: true}, {yes: true}} {
-		err := k.restoreInto(t.Context(), c, restoreOptions{backup: "first", into: "demo"}, agreed, waiting{})
-		wantError(t, err, exitUsage, "EtcdCluster demo already exists")
-		err = k.restoreInto(t.Context(), c, restoreOptions{backup: "first", into: "deleted"}, agreed, waiting{})
-		wantError(t, err, exitUsage, "PVCs of an earlier EtcdCluster deleted")
+	c := newCluster("")
+	leftoverPVC := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-2-deleted-0", Labels: memberLabels("deleted")}}
+	k := newFakeSession(t, nil, c, partial, leftoverPVC)
+	requireExitCode(t, k.checkRestorable(t.Context(), "nope"), exitUsage, "no EtcdBackup nope")
+	requireExitCode(t, k.checkRestorable(t.Context(), "partial"), exitUsage, "not complete")
+	for _, confirmation := range []confirmOptions{{dryRun: true}, {yes: true}} {
+		err := k.restoreIntoNewCluster(t.Context(), c, restoreOptions{backup: "first", into: "demo"}, confirmation, waitOptions{})
+		requireExitCode(t, err, exitUsage, "EtcdCluster demo already exists")
+		err = k.restoreIntoNewCluster(t.Context(), c, restoreOptions{backup: "first", into: "deleted"}, confirmation, waitOptions{})
+		requireExitCode(t, err, exitUsage, "PVCs of an earlier EtcdCluster deleted")
 	}
 }
 

@@ -12,33 +12,33 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// preview has the operator say what a restore would do. The EtcdRestore that asks it is gone when a person reads that:
-// whoever is killed then leaves nothing.
-func (k *kube) preview(ctx context.Context, r *v1alpha1.EtcdRestore) (said string, err error) {
-	if err := k.createDated(ctx, r, r.Spec.ClusterName); err != nil {
+// previewRestore returns the operator's description of the effects of a restore, or an error if it could not start.
+// The dry-run EtcdRestore is deleted before the confirmation prompt, so killing the command there leaves nothing behind.
+func (k *kube) previewRestore(ctx context.Context, r *v1alpha1.EtcdRestore) (description string, err error) {
+	if err := k.createTimestamped(ctx, r, r.Spec.ClusterName); err != nil {
 		return "", err
 	}
-	defer func() { err = cmp.Or(err, k.deleteOwn(ctx, r)) }()
-	began := time.Now()
-	err = k.followObject(ctx, r, waiting{wait: true}, "Nothing was done.", func(context.Context) (string, bool, error) {
+	defer func() { err = cmp.Or(err, k.deleteByUID(ctx, r)) }()
+	start := time.Now()
+	err = k.waitForObject(ctx, r, waitOptions{wait: true}, "Nothing was done.", func(context.Context) (string, bool, error) {
 		c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete)
 		if c == nil || r.Status.ObservedGeneration < r.Generation {
-			return unseen(began), false, nil
+			return unobservedHint(start), false, nil
 		}
 		if c.Reason == reasonDryRun {
-			said = c.Message
+			description = c.Message
 			return "", true, nil
 		}
-		return c.Reason + ": " + c.Message, false, stalledRestore(r)
+		return c.Reason + ": " + c.Message, false, checkRestoreNotStalled(r)
 	})
 	if err != nil {
 		return "", err
 	}
-	said, possible := previewed(said)
+	description, possible := previewed(description)
 	if !possible {
-		return "", endWith(exitStalled, "%s Nothing was done", said)
+		return "", exitErrorf(exitStalled, "%s Nothing was done", description)
 	}
-	return said, nil
+	return description, nil
 }
 
 // previewed takes from the operator's words what is for those who write an EtcdRestore by hand, and reports whether the
@@ -48,18 +48,19 @@ func previewed(said string) (string, bool) {
 	return strings.TrimSpace(strings.TrimSuffix(said, previewAdvice)), possible
 }
 
-// previewFor is longer than anybody waits for the operator's answer.
-const previewFor = 10 * time.Minute
+// stalePreviewAge is the age at which a dry-run EtcdRestore is assumed to have no command waiting for it.
+const stalePreviewAge = 10 * time.Minute
 
-// dropPreviews deletes those of commands that were killed while they waited. They do nothing, and would stay for ever.
-func (k *kube) dropPreviews(ctx context.Context, c *v1alpha1.EtcdCluster) error {
-	left := &v1alpha1.EtcdRestoreList{}
-	if err := k.List(ctx, left, client.InNamespace(c.Namespace), client.MatchingLabels(ownLabels)); err != nil {
+// deleteStalePreviews deletes the dry-run EtcdRestores that killed commands left behind. They are harmless, but
+// nothing else removes them.
+func (k *kube) deleteStalePreviews(ctx context.Context, c *v1alpha1.EtcdCluster) error {
+	restores := &v1alpha1.EtcdRestoreList{}
+	if err := k.List(ctx, restores, client.InNamespace(c.Namespace), client.MatchingLabels(createdByLabels)); err != nil {
 		return err
 	}
-	for _, r := range left.Items {
-		if r.Spec.DryRun && r.Spec.ClusterName == c.Name && time.Since(r.CreationTimestamp.Time) > previewFor {
-			if err := k.deleteOwn(ctx, &r); err != nil {
+	for _, r := range restores.Items {
+		if r.Spec.DryRun && r.Spec.ClusterName == c.Name && time.Since(r.CreationTimestamp.Time) > stalePreviewAge {
+			if err := k.deleteByUID(ctx, &r); err != nil {
 				return err
 			}
 		}

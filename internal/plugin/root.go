@@ -16,12 +16,13 @@ import (
 	"github.com/quorate/quorate/internal/lib/version"
 )
 
-// Run does what the arguments say, and returns the exit code.
+// Run executes a command line, given without the name of the binary, and returns the exit code. The etcdctl command
+// may exit the process instead of returning.
 func Run(ctx context.Context, args []string, streams genericiooptions.IOStreams) int {
-	klog.SetLogger(logr.Discard()) // client-go complains of connections that were only closed
+	klog.SetLogger(logr.Discard()) // client-go logs errors for connections that were closed normally.
 	k := &kube{IOStreams: streams, flags: genericclioptions.NewConfigFlags(true)}
-	cobra.EnablePrefixMatching = false // etcdctl allows it for all: half a word should restore nothing
-	root := k.root()
+	cobra.EnablePrefixMatching = false // etcdctl enables this globally, but an abbreviation must not start a restore.
+	root := k.newRootCommand()
 	root.SetArgs(args)
 	root.SetIn(streams.In)
 	root.SetOut(streams.Out)
@@ -29,14 +30,14 @@ func Run(ctx context.Context, args []string, streams genericiooptions.IOStreams)
 	err := root.ExecuteContext(ctx)
 	if err != nil {
 		if ctx.Err() != nil && exitCode(err) == exitFailed {
-			err = endWith(exitInterrupted, "interrupted")
+			err = exitErrorf(exitInterrupted, "interrupted")
 		}
-		k.sayf(k.ErrOut, "Error: %s", explain(err))
+		k.printLinef(k.ErrOut, "Error: %s", formatError(err))
 	}
 	return exitCode(err)
 }
 
-func (k *kube) root() *cobra.Command {
+func (k *kube) newRootCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "kubectl-quorate",
 		Short: "Inspect and operate etcd clusters managed by Quorate",
@@ -59,33 +60,33 @@ including those not listed here.
 			if similar := cmd.SuggestionsFor(args[0]); len(similar) > 0 {
 				hint = fmt.Sprintf(" Did you mean %s?", strings.Join(similar, " or "))
 			}
-			return badUsage("unknown command %q.%s Run `kubectl quorate --help` to list the commands", args[0], hint)
+			return usageErrorf("unknown command %q.%s Run `kubectl quorate --help` to list the commands", args[0], hint)
 		},
 	}
 	root.SuggestionsMinimumDistance = 2
-	root.CompletionOptions.DisableDefaultCmd = true // kubectl asks for completions itself
+	root.CompletionOptions.DisableDefaultCmd = true // kubectl provides the shell integration.
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
-		return badUsage("%w. Run `%s --help` for usage", err, cmd.CommandPath())
+		return usageErrorf("%w. Run `%s --help` for usage", err, cmd.CommandPath())
 	})
-	k.addFlags(root.PersistentFlags())
-	root.AddGroup(&cobra.Group{ID: "see", Title: "Inspect a cluster:"}, &cobra.Group{ID: "do", Title: "Manage a cluster:"})
-	root.SetHelpCommandGroupID("see")
-	add := func(group string, commands ...*cobra.Command) {
+	k.addConnectionFlags(root.PersistentFlags())
+	root.AddGroup(&cobra.Group{ID: "inspect", Title: "Inspect a cluster:"}, &cobra.Group{ID: "manage", Title: "Manage a cluster:"})
+	root.SetHelpCommandGroupID("inspect")
+	addCommands := func(group string, commands ...*cobra.Command) {
 		for _, c := range commands {
 			c.GroupID = group
 		}
 		root.AddCommand(commands...)
 	}
-	add("see", k.statusCommand(), k.uiCommand(), k.etcdctlCommand(), k.logsCommand(), k.reportCommand())
-	add("do", k.backupCommand(), k.restoreCommand(), k.importCommand(), k.approveCommand(), k.replaceCommand(), k.restartCommand(),
+	addCommands("inspect", k.statusCommand(), k.uiCommand(), k.etcdctlCommand(), k.logsCommand(), k.reportCommand())
+	addCommands("manage", k.backupCommand(), k.restoreCommand(), k.importCommand(), k.approveCommand(), k.replaceCommand(), k.restartCommand(),
 		k.hibernateCommand(), k.wakeCommand())
-	_ = root.RegisterFlagCompletionFunc("context", k.complete(k.contextNames))
-	_ = root.RegisterFlagCompletionFunc("namespace", k.complete(k.namespaceNames))
+	_ = root.RegisterFlagCompletionFunc("context", k.completeWith(k.contextNames))
+	_ = root.RegisterFlagCompletionFunc("namespace", k.completeWith(k.namespaceNames))
 	return root
 }
 
-// addFlags adds kubectl's own flags, and lists those that people use.
-func (k *kube) addFlags(flags *pflag.FlagSet) {
+// addConnectionFlags registers kubectl's connection flags, and hides all but the common ones from --help.
+func (k *kube) addConnectionFlags(flags *pflag.FlagSet) {
 	k.flags.AddFlags(flags)
 	flags.VisitAll(func(f *pflag.Flag) {
 		f.Hidden = !slices.Contains([]string{"as", "context", "kubeconfig", "namespace"}, f.Name)

@@ -9,10 +9,10 @@ import (
 	"time"
 )
 
-// width is where lines end: a terminal at night may be a small one.
-const width = 100
+// lineWidth is the column at which text is wrapped, so that it fits a small terminal.
+const lineWidth = 100
 
-// print shows one cluster: what is wrong and what to do first, then the rest.
+// print writes the status of one cluster, starting with its current state and the user's next step.
 func (s Summary) print(out io.Writer) {
 	state := "is not Ready"
 	switch {
@@ -22,33 +22,33 @@ func (s Summary) print(out io.Writer) {
 		state = "is Ready"
 	}
 	fmt.Fprintf(out, "%s in namespace %s %s.\n\n", s.Name, s.Namespace, state)
-	paragraph(out, "Now", cmp.Or(s.Reason, "Unknown")+": "+s.Message)
-	paragraph(out, "Next step", s.Next)
+	printParagraph(out, "Now", cmp.Or(s.Reason, "Unknown")+": "+s.Message)
+	printParagraph(out, "Next step", s.NextStep)
 	fmt.Fprintln(out)
 	if len(s.Members) > 0 {
 		s.printMembers(out)
 		fmt.Fprintln(out)
 	}
-	paragraph(out, "Quorum", s.quorum())
-	paragraph(out, "Version", s.version())
+	printParagraph(out, "Quorum", s.formatQuorum())
+	printParagraph(out, "Version", s.formatVersion())
 	if len(s.Alarms) > 0 {
-		paragraph(out, "Alarms", strings.Join(s.Alarms, ", ")+". See docs/maintenance.md for NOSPACE and docs/replace-member.md for CORRUPT.")
-	} else if s.Unasked == "" {
-		paragraph(out, "Alarms", "none")
+		printParagraph(out, "Alarms", strings.Join(s.Alarms, ", ")+". See docs/maintenance.md for NOSPACE and docs/replace-member.md for CORRUPT.")
+	} else if s.QueryError == "" {
+		printParagraph(out, "Alarms", "none")
 	}
-	if s.Unasked != "" {
-		paragraph(out, "Not shown", "alarms and database sizes, because etcd could not be queried: "+s.Unasked)
+	if s.QueryError != "" {
+		printParagraph(out, "Not shown", "alarms and database sizes, because etcd could not be queried: "+s.QueryError)
 	}
-	paragraph(out, "Certificates", s.Certificates)
-	paragraph(out, "Security", s.Security)
-	backups := cmp.Or(s.Backups, s.scope.addTo("None, and none is scheduled. To create one: kubectl quorate backup "+s.Name))
+	printParagraph(out, "Certificates", s.Certificates)
+	printParagraph(out, "Security", s.Security)
+	backups := cmp.Or(s.Backups, s.targetFlags.addToCommands("None, and none is scheduled. To create one: kubectl quorate backup "+s.Name))
 	if s.NextBackup != nil {
 		backups += " The next one starts at " + s.NextBackup.UTC().Format(time.RFC3339) + "."
 	}
-	paragraph(out, "Backups", backups)
+	printParagraph(out, "Backups", backups)
 }
 
-func (s Summary) quorum() string {
+func (s Summary) formatQuorum() string {
 	switch {
 	case s.Quorum == "":
 		return "not reported yet"
@@ -58,11 +58,11 @@ func (s Summary) quorum() string {
 	return s.Quorum + " voters are healthy; " + s.Leader + " is the leader"
 }
 
-func (s Summary) version() string {
-	if s.Version == s.Wanted || s.Version == "" {
-		return "etcd " + s.Wanted
+func (s Summary) formatVersion() string {
+	if s.Version == s.DesiredVersion || s.Version == "" {
+		return "etcd " + s.DesiredVersion
 	}
-	return fmt.Sprintf("etcd %s, changing to %s", s.Version, s.Wanted)
+	return fmt.Sprintf("etcd %s, changing to %s", s.Version, s.DesiredVersion)
 }
 
 func (s Summary) printMembers(out io.Writer) {
@@ -71,93 +71,93 @@ func (s Summary) printMembers(out io.Writer) {
 	for _, m := range s.Members {
 		database := "-"
 		if m.Size > 0 {
-			database = fmt.Sprintf("%s, %s in use", amount(m.Size), amount(m.InUse))
+			database = fmt.Sprintf("%s, %s in use", formatBytes(m.Size), formatBytes(m.InUse))
 		}
 		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", m.Name, cmp.Or(m.Role, "-"), cmp.Or(m.Version, "-"), database, yesNo(m.Ready), cmp.Or(m.ID, "-"))
 	}
 	_ = table.Flush()
 	for _, m := range s.Members {
 		if m.Message != "" {
-			paragraph(out, m.Name, m.Message)
+			printParagraph(out, m.Name, m.Message)
 		}
 	}
 }
 
-// printAll shows each cluster on a line, and below what is stalled.
-func printAll(out io.Writer, all []Summary, namespaces bool) {
+// printClusterTable prints one row for each cluster, followed by the details of the stalled clusters.
+func printClusterTable(out io.Writer, summaries []Summary, showNamespace bool) {
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
-	row := func(namespace string, cells ...string) {
-		if namespaces {
+	printRow := func(namespace string, cells ...string) {
+		if showNamespace {
 			cells = append([]string{namespace}, cells...)
 		}
 		fmt.Fprintln(table, strings.Join(cells, "\t"))
 	}
-	row("NAMESPACE", "NAME", "READY", "QUORUM", "LEADER", "VERSION", "REASON")
-	for _, s := range all {
-		now := s.Reason
+	printRow("NAMESPACE", "NAME", "READY", "QUORUM", "LEADER", "VERSION", "REASON")
+	for _, s := range summaries {
+		reasonCell := s.Reason
 		if s.Stalled {
-			now += " (stalled)"
+			reasonCell += " (stalled)"
 		}
-		row(s.Namespace, s.Name, yesNo(s.Ready), cmp.Or(s.Quorum, "-"), cmp.Or(s.Leader, "-"), cmp.Or(s.Version, "-"), now)
+		printRow(s.Namespace, s.Name, yesNo(s.Ready), cmp.Or(s.Quorum, "-"), cmp.Or(s.Leader, "-"), cmp.Or(s.Version, "-"), reasonCell)
 	}
 	_ = table.Flush()
-	for _, s := range all {
+	for _, s := range summaries {
 		if !s.Stalled {
 			continue
 		}
 		name := s.Name
-		if namespaces {
+		if showNamespace {
 			name = s.Namespace + "/" + name
 		}
 		fmt.Fprintln(out)
-		paragraph(out, name, s.Message)
-		paragraph(out, "Next step", s.Next)
+		printParagraph(out, name, s.Message)
+		printParagraph(out, "Next step", s.NextStep)
 	}
 }
 
-func yesNo(is bool) string {
-	if is {
+func yesNo(value bool) string {
+	if value {
 		return "yes"
 	}
 	return "no"
 }
 
-// paragraph prints a word and what belongs to it, in lines that fit.
-func paragraph(out io.Writer, head, text string) {
+// printParagraph prints a label and its text, wrapped at lineWidth. It prints nothing if the text is empty.
+func printParagraph(out io.Writer, label, text string) {
 	if text == "" {
 		return
 	}
 	const indent = 14
-	line := fmt.Sprintf("%-*s", indent, head)
-	if len(head) >= indent {
-		line = head + " "
+	line := fmt.Sprintf("%-*s", indent, label)
+	if len(label) >= indent {
+		line = label + " "
 	}
-	used := false
-	for _, word := range words(text) {
-		if used && len(line)+1+len(word) > width {
+	lineHasWords := false
+	for _, word := range splitWords(text) {
+		if lineHasWords && len(line)+1+len(word) > lineWidth {
 			fmt.Fprintln(out, line)
-			line, used = strings.Repeat(" ", indent), false
+			line, lineHasWords = strings.Repeat(" ", indent), false
 		}
-		if used {
+		if lineHasWords {
 			line += " "
 		}
 		line += word
-		used = true
+		lineHasWords = true
 	}
 	fmt.Fprintln(out, line)
 }
 
-// words keeps a command at the end in one piece, so that it can be copied.
-func words(text string) []string {
-	command := finalCommand(text)
+// splitWords splits text at spaces, but keeps a trailing command in one piece so that it can be copied.
+func splitWords(text string) []string {
+	command := trailingCommand(text)
 	if command == "" {
 		return strings.Fields(text)
 	}
 	return append(strings.Fields(strings.TrimSuffix(text, command)), command)
 }
 
-// amount is a number of bytes for people.
-func amount(n int64) string {
+// formatBytes formats a number of bytes with a binary unit, such as "7.5 MiB".
+func formatBytes(n int64) string {
 	const units = "KMGT"
 	if n < 1024 {
 		return fmt.Sprintf("%d B", n)

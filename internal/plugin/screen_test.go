@@ -12,11 +12,11 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestScreens prints each cluster of testdata/status.txt as `status` does. `go test ./internal/plugin -rewrite` writes
-// what is printed now: read the difference.
-func TestScreens(t *testing.T) {
+// TestStatusOutput verifies the output of the status command for each cluster in testdata/status.txt. Update the file
+// with -rewrite, and review the diff.
+func TestStatusOutput(t *testing.T) {
 	datadriven.RunTest(t, "testdata/status.txt", func(t *testing.T, d *datadriven.TestData) string {
-		var all []Summary
+		var summaries []Summary
 		for text := range strings.SplitSeq(d.Input, "\n---\n") {
 			c := &v1alpha1.EtcdCluster{}
 			must(t, yaml.UnmarshalStrict([]byte(text), c))
@@ -26,27 +26,27 @@ func TestScreens(t *testing.T) {
 					s.Members[i].Size, s.Members[i].InUse = 21<<20, 7<<20+1<<19
 				}
 			} else {
-				s.Unasked = "you may not read the Secret demo-client-tls."
+				s.QueryError = "you may not read the Secret demo-client-tls."
 			}
 			if d.HasArg("alarm") {
 				s.Alarms = []string{"NOSPACE on demo-1"}
 			}
 			if d.HasArg("namespaces") {
-				s.setScope(scope{namespace: s.Namespace})
+				s.setTargetFlags(targetFlags{namespace: s.Namespace})
 			}
-			all = append(all, s)
+			summaries = append(summaries, s)
 		}
 		var out bytes.Buffer
 		switch d.Cmd {
 		case "one":
-			all[0].print(&out)
+			summaries[0].print(&out)
 		case "all":
-			printAll(&out, all, d.HasArg("namespaces"))
+			printClusterTable(&out, summaries, d.HasArg("namespaces"))
 		default:
 			t.Fatalf("unknown command %q", d.Cmd)
 		}
 		for line := range strings.Lines(out.String()) {
-			if len(line) > width+1 && !strings.Contains(line, "   ") {
+			if len(line) > lineWidth+1 && !strings.Contains(line, "   ") {
 				t.Errorf("a line has %d characters: %s", len(line), line)
 			}
 		}
@@ -54,24 +54,24 @@ func TestScreens(t *testing.T) {
 	})
 }
 
-// TestUnasked: `status` does not advise to type `status`.
-func TestUnasked(t *testing.T) {
-	k := fakeKube(t, nil)
-	_, err := k.endpoints(t.Context(), clusterOf(""))
-	if got := unasked(err); got != "no member of demo is running." {
-		t.Errorf("it says %q", got)
+// TestFormatQueryError verifies that the status command does not advise running the status command.
+func TestFormatQueryError(t *testing.T) {
+	k := newFakeSession(t, nil)
+	_, err := k.listEndpoints(t.Context(), newCluster(""))
+	if got := formatQueryError(err); got != "no member of demo is running." {
+		t.Errorf("got %q", got)
 	}
 }
 
-// TestDocumentedStatus: the documentation shows what `status` prints.
+// TestDocumentedStatus verifies that the example in the documentation matches the real output.
 func TestDocumentedStatus(t *testing.T) {
 	page, err := os.ReadFile("../../docs/kubectl-quorate.md")
 	must(t, err)
 	printed, err := os.ReadFile("testdata/status.txt")
 	must(t, err)
-	_, shown, _ := strings.Cut(string(page), "```text\n")
-	shown, _, _ = strings.Cut(shown, "```")
-	if shown = strings.Replace(shown, "namespace default", "namespace prod", 1); shown == "" || !strings.Contains(string(printed), shown) {
-		t.Errorf("status does not print this:\n%s", shown)
+	_, example, _ := strings.Cut(string(page), "```text\n")
+	example, _, _ = strings.Cut(example, "```")
+	if example = strings.Replace(example, "namespace default", "namespace prod", 1); example == "" || !strings.Contains(string(printed), example) {
+		t.Errorf("status does not print this:\n%s", example)
 	}
 }

@@ -13,8 +13,8 @@ import (
 )
 
 func (k *kube) statusCommand() *cobra.Command {
-	var all, watch bool
-	var output string
+	var allNamespaces, watch bool
+	var format string
 	cmd := &cobra.Command{
 		Use:   "status [NAME]",
 		Short: "Show the status of etcd clusters and the next step",
@@ -25,95 +25,95 @@ The exit code is 3 if a cluster is stalled (action required) or has no quorum.`,
 		Example: `  kubectl quorate status -A
   kubectl quorate status demo
   kubectl quorate status demo -o json | jq -r .next`,
-		Args:              atMost(1),
-		ValidArgsFunction: k.complete(k.clusterNames),
-		RunE: k.verb(func(ctx context.Context, args []string) error {
-			if output != "" && output != "json" {
-				return badUsage("unsupported output format %q: -o supports only json", output)
+		Args:              maxArgs(1),
+		ValidArgsFunction: k.completeWith(k.clusterNames),
+		RunE: k.runE(func(ctx context.Context, args []string) error {
+			if format != "" && format != "json" {
+				return usageErrorf("unsupported output format %q: -o supports only json", format)
 			}
 			if len(args) == 0 {
-				return k.showAll(ctx, all, output == "json")
+				return k.showClusters(ctx, allNamespaces, format == "json")
 			}
-			return k.showOne(ctx, args, output == "json", watch)
+			return k.showCluster(ctx, args, format == "json", watch)
 		}),
 	}
-	cmd.Flags().BoolVarP(&all, "all-namespaces", "A", false, "list clusters in all namespaces")
+	cmd.Flags().BoolVarP(&allNamespaces, "all-namespaces", "A", false, "list clusters in all namespaces")
 	cmd.Flags().BoolVarP(&watch, "watch", "w", false, "with NAME: show progress until the cluster is Ready")
-	cmd.Flags().StringVarP(&output, "output", "o", "", "output format: json")
+	cmd.Flags().StringVarP(&format, "output", "o", "", "output format: json")
 	return cmd
 }
 
-func (k *kube) showOne(ctx context.Context, args []string, asJSON, watch bool) error {
-	c, err := k.cluster(ctx, args)
+func (k *kube) showCluster(ctx context.Context, args []string, asJSON, watch bool) error {
+	c, err := k.getCluster(ctx, args)
 	if err != nil {
 		return err
 	}
 	s := summarize(c)
-	if err := k.askMembers(ctx, c, &s); err != nil {
-		s.Unasked = unasked(err)
+	if err := k.queryEtcdStatus(ctx, c, &s); err != nil {
+		s.QueryError = formatQueryError(err)
 	}
-	s.NextBackup = k.nextBackup(ctx, c)
-	s.setScope(k.scope())
+	s.NextBackup = k.findNextBackupTime(ctx, c)
+	s.setTargetFlags(k.targetFlags())
 	if asJSON {
 		if err := k.printJSON(s); err != nil {
 			return err
 		}
-		return alarming(c)
+		return checkNoActionRequired(c)
 	}
 	s.print(k.Out)
 	if !watch || s.Ready {
-		return alarming(c)
+		return checkNoActionRequired(c)
 	}
 	fmt.Fprintln(k.Out)
-	return k.followCluster(ctx, waiting{wait: true}, c, "Quorate continues in the background.", untilReady)
+	return k.waitForCluster(ctx, waitOptions{wait: true}, c, "Quorate continues in the background.", readyOrStalled)
 }
 
-// unasked is why etcd was not asked, without the advice to type the command that says so.
-func unasked(err error) string {
+// formatQueryError is why etcd was not asked, without the advice to type the command that says so.
+func formatQueryError(err error) string {
 	why, _, _ := strings.Cut(err.Error(), ". `kubectl quorate status ")
 	return strings.TrimSuffix(why, ".") + "."
 }
 
-func (k *kube) showAll(ctx context.Context, everywhere, asJSON bool) error {
+func (k *kube) showClusters(ctx context.Context, allNamespaces, asJSON bool) error {
 	namespace := k.namespace
-	if everywhere {
+	if allNamespaces {
 		namespace = ""
 	}
 	list := &v1alpha1.EtcdClusterList{}
 	if err := k.List(ctx, list, client.InNamespace(namespace)); err != nil {
 		return err
 	}
-	all := make([]Summary, len(list.Items))
-	var alarms []string
+	summaries := make([]Summary, len(list.Items))
+	var problems []string
 	for i := range list.Items {
-		all[i] = summarize(&list.Items[i])
-		where := k.scope()
-		if everywhere {
-			where.namespace = all[i].Namespace
+		summaries[i] = summarize(&list.Items[i])
+		flags := k.targetFlags()
+		if allNamespaces {
+			flags.namespace = summaries[i].Namespace
 		}
-		all[i].setScope(where)
-		if err := alarming(&list.Items[i]); err != nil {
+		summaries[i].setTargetFlags(flags)
+		if err := checkNoActionRequired(&list.Items[i]); err != nil {
 			text := err.Error()
-			if everywhere {
+			if allNamespaces {
 				text = list.Items[i].Namespace + "/" + text
 			}
-			alarms = append(alarms, text)
+			problems = append(problems, text)
 		}
 	}
 	switch {
 	case asJSON:
-		if err := k.printJSON(all); err != nil {
+		if err := k.printJSON(summaries); err != nil {
 			return err
 		}
-	case len(all) == 0 && everywhere:
+	case len(summaries) == 0 && allNamespaces:
 		fmt.Fprintln(k.Out, "No EtcdClusters found in any namespace. To create one, see docs/first-cluster.md.")
-	case len(all) == 0:
+	case len(summaries) == 0:
 		fmt.Fprintf(k.Out, "No EtcdClusters found in namespace %s. Use -A to list all namespaces.\n", namespace)
 	default:
-		printAll(k.Out, all, everywhere)
+		printClusterTable(k.Out, summaries, allNamespaces)
 	}
-	if len(alarms) > 0 {
-		return endWith(exitStalled, "%s", strings.Join(alarms, "; "))
+	if len(problems) > 0 {
+		return exitErrorf(exitStalled, "%s", strings.Join(problems, "; "))
 	}
 	return nil
 }
@@ -124,13 +124,14 @@ func (k *kube) printJSON(v any) error {
 	return encoder.Encode(v)
 }
 
-// alarming is an error where somebody should look at a cluster now. What to do was printed.
-func alarming(c *v1alpha1.EtcdCluster) error {
-	if stalled(c) != nil {
-		return endWith(exitStalled, "%s is stalled", c.Name)
+// checkNoActionRequired returns an exitStalled error if the cluster is stalled or has lost quorum. The error is brief,
+// because the advice has already been printed.
+func checkNoActionRequired(c *v1alpha1.EtcdCluster) error {
+	if checkNotStalled(c) != nil {
+		return exitErrorf(exitStalled, "%s is stalled", c.Name)
 	}
-	if lostQuorum(c) {
-		return endWith(exitStalled, "%s has no quorum", c.Name)
+	if hasLostQuorum(c) {
+		return exitErrorf(exitStalled, "%s has no quorum", c.Name)
 	}
 	return nil
 }

@@ -7,49 +7,49 @@ import (
 	"strings"
 )
 
-// A command that a message suggests gets the flags that chose the Kubernetes cluster and the namespace. Without them it
-// would act on an etcd cluster of the same name elsewhere. They follow its first word: kubectl takes none before a plugin's name.
-
 var (
-	suggested = regexp.MustCompile(`\bkubectl (-n \S+ )?(quorate|annotate|config|delete|describe|get|label|logs|patch|scale|uncordon) `)
-	plainWord = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
+	kubectlCommandPattern = regexp.MustCompile(`\bkubectl (-n \S+ )?(quorate|annotate|config|delete|describe|get|label|logs|patch|scale|uncordon) `)
+	shellSafePattern      = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
 )
 
-// scope is what the command line says of where to act.
-type scope struct{ connection, namespace string }
+// targetFlags holds the user's flags that select the Kubernetes cluster and the namespace. They are added to every
+// suggested command, which could otherwise act on an etcd cluster of the same name elsewhere.
+type targetFlags struct{ connection, namespace string }
 
-func (k *kube) scope() (s scope) {
+// targetFlags returns the flags to repeat in suggested commands.
+func (k *kube) targetFlags() (flags targetFlags) {
 	if f := k.flags; f != nil {
-		s.connection = typedFlag("--kubeconfig", *f.KubeConfig) + typedFlag("--context", *f.Context) + typedFlag("--cluster", *f.ClusterName) +
-			typedFlag("--server", *f.APIServer) + typedFlag("--as", *f.Impersonate)
-		s.namespace = *f.Namespace
+		flags.connection = formatFlag("--kubeconfig", *f.KubeConfig) + formatFlag("--context", *f.Context) + formatFlag("--cluster", *f.ClusterName) +
+			formatFlag("--server", *f.APIServer) + formatFlag("--as", *f.Impersonate)
+		flags.namespace = *f.Namespace
 	}
-	return s
+	return flags
 }
 
-// addTo puts the flags into each command in a text.
-func (s scope) addTo(text string) string {
-	return suggested.ReplaceAllStringFunc(text, func(command string) string {
+// addToCommands inserts the flags into each kubectl command in text. They follow the subcommand, because kubectl
+// accepts no flags before the name of a plugin.
+func (f targetFlags) addToCommands(text string) string {
+	return kubectlCommandPattern.ReplaceAllStringFunc(text, func(command string) string {
 		if strings.HasPrefix(command, "kubectl -n ") {
-			return command + s.connection
+			return command + f.connection
 		}
-		return command + s.connection + typedFlag("-n", s.namespace)
+		return command + f.connection + formatFlag("-n", f.namespace)
 	})
 }
 
-// typedFlag is a flag as it is typed into a shell, and a space; empty without a value.
-func typedFlag(name, value string) string {
+// formatFlag returns the flag with its shell-quoted value and a trailing space, or "" if the value is empty.
+func formatFlag(name, value string) string {
 	switch {
 	case value == "":
 		return ""
-	case !plainWord.MatchString(value):
+	case !shellSafePattern.MatchString(value):
 		value = "'" + strings.ReplaceAll(value, "'", `'\''`) + "'"
 	}
 	return name + " " + value + " "
 }
 
-// finalCommand is the command that a text ends with; empty for none.
-func finalCommand(text string) string {
+// trailingCommand returns the kubectl command at the end of text, or "" if there is none.
+func trailingCommand(text string) string {
 	i := strings.LastIndex(text, ": kubectl ")
 	if i < 0 || strings.Contains(text[i:], ". ") {
 		return ""
@@ -57,18 +57,18 @@ func finalCommand(text string) string {
 	return text[i+len(": "):]
 }
 
-// sayf prints a line that may suggest a command.
-func (k *kube) sayf(out io.Writer, format string, args ...any) {
-	fmt.Fprintln(out, k.scope().addTo(fmt.Sprintf(format, args...)))
+// printLinef prints a line, and adds the user's target flags to any command that it suggests.
+func (k *kube) printLinef(out io.Writer, format string, args ...any) {
+	fmt.Fprintln(out, k.targetFlags().addToCommands(fmt.Sprintf(format, args...)))
 }
 
-// setScope puts the flags into the commands of a summary.
-func (s *Summary) setScope(to scope) {
-	s.scope = to
-	for _, text := range []*string{&s.Message, &s.Next, &s.Unasked, &s.Certificates, &s.Backups} {
-		*text = to.addTo(*text)
+// setTargetFlags adds the flags to the commands that the summary suggests.
+func (s *Summary) setTargetFlags(flags targetFlags) {
+	s.targetFlags = flags
+	for _, text := range []*string{&s.Message, &s.NextStep, &s.QueryError, &s.Certificates, &s.Backups} {
+		*text = flags.addToCommands(*text)
 	}
 	for i := range s.Members {
-		s.Members[i].Message = to.addTo(s.Members[i].Message)
+		s.Members[i].Message = flags.addToCommands(s.Members[i].Message)
 	}
 }

@@ -3,7 +3,7 @@ package plugin
 import "testing"
 
 func TestSuggestedCommands(t *testing.T) {
-	where := scope{typedFlag("--context", "ann's $1") + typedFlag("--server", ""), "prod"}
+	flags := targetFlags{formatFlag("--context", "ann's $1") + formatFlag("--server", ""), "prod"}
 	const flag = `--context 'ann'\''s $1' `
 	for text, want := range map[string]string{
 		"Run `kubectl quorate wake demo`":          "Run `kubectl quorate " + flag + "-n prod wake demo`",
@@ -11,10 +11,10 @@ func TestSuggestedCommands(t *testing.T) {
 		"kubectl -n other annotate pod":            "kubectl -n other annotate " + flag + "pod",
 		"See why with kubectl logs.":               "See why with kubectl logs.",
 	} {
-		if got := where.addTo(text); got != want {
+		if got := flags.addToCommands(text); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
-		if got := (scope{}).addTo(text); got != text {
+		if got := (targetFlags{}).addToCommands(text); got != text {
 			t.Errorf("without flags, %q becomes %q", text, got)
 		}
 	}
@@ -22,7 +22,7 @@ func TestSuggestedCommands(t *testing.T) {
 
 func TestNoFullStopAfterACommand(t *testing.T) {
 	const text = "See it: kubectl get pvc. Or delete it: kubectl delete pvc old"
-	if got := explain(badUsage(text)); got != text {
-		t.Errorf("it says %q", got)
+	if got := formatError(usageErrorf(text)); got != text {
+		t.Errorf("got %q", got)
 	}
 }

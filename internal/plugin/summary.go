@@ -15,36 +15,37 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Summary is what `status NAME -o json` prints: fields are added, never changed.
+// Summary is the output of `status NAME -o json`. Scripts depend on it, so JSON fields may be added but never changed.
 type Summary struct {
 	Name      string `json:"name"`
 	Namespace string `json:"namespace"`
 	Ready     bool   `json:"ready"`
-	// Stalled is true where Quorate cannot go on by itself.
+	// Stalled is true if the operator cannot continue without the user.
 	Stalled bool `json:"stalled"`
-	// Reason and Message are what Quorate does or waits for; Next is what you do.
-	Reason  string `json:"reason"`
-	Message string `json:"message"`
-	Next    string `json:"next"`
-	Quorum  string `json:"quorum"`
-	Leader  string `json:"leader,omitempty"`
-	Version string `json:"version,omitempty"`
-	Wanted  string `json:"wantedVersion"`
+	// Reason and Message describe the operator's current activity. NextStep is the advice to the user.
+	Reason         string `json:"reason"`
+	Message        string `json:"message"`
+	NextStep       string `json:"next"`
+	Quorum         string `json:"quorum"`
+	Leader         string `json:"leader,omitempty"`
+	Version        string `json:"version,omitempty"`
+	DesiredVersion string `json:"wantedVersion"`
 
 	Members []MemberSummary `json:"members"`
-	// Alarms are etcd's own. Unasked says why neither they nor the sizes are known.
-	Alarms  []string `json:"alarms"`
-	Unasked string   `json:"unasked,omitempty"`
+	// Alarms lists etcd's active alarms. If etcd could not be queried for alarms and database sizes, QueryError has
+	// the cause.
+	Alarms     []string `json:"alarms"`
+	QueryError string   `json:"unasked,omitempty"`
 
 	Certificates string     `json:"certificates,omitempty"`
 	Security     string     `json:"security,omitempty"`
 	Backups      string     `json:"backups,omitempty"`
 	NextBackup   *time.Time `json:"nextBackup,omitempty"`
 
-	scope scope
+	targetFlags targetFlags
 }
 
-// MemberSummary is one member.
+// MemberSummary is the status of one member in a Summary.
 type MemberSummary struct {
 	Name    string `json:"name"`
 	ID      string `json:"id,omitempty"`
@@ -52,26 +53,26 @@ type MemberSummary struct {
 	Version string `json:"version,omitempty"`
 	Ready   bool   `json:"ready"`
 	Message string `json:"message,omitempty"`
-	// Size of the database in bytes, and how much of that is in use.
+	// Size is the size of the database file, and InUse is the part that holds data. Both are in bytes, and zero if unknown.
 	Size  int64 `json:"size,omitempty"`
 	InUse int64 `json:"inUse,omitempty"`
 }
 
-// summarize says what the EtcdCluster itself tells.
+// summarize builds a Summary from the EtcdCluster alone, without querying etcd.
 func summarize(c *v1alpha1.EtcdCluster) Summary {
 	s := Summary{
 		Name: c.Name, Namespace: c.Namespace, Ready: isReady(c), Quorum: c.Status.Quorum, Leader: c.Status.Leader,
-		Version: c.Status.Version, Wanted: c.Spec.Version, Alarms: []string{}, Members: []MemberSummary{},
-		Certificates: message(c, v1alpha1.ConditionCertificatesValid), Backups: message(c, v1alpha1.ConditionBackupHealthy),
+		Version: c.Status.Version, DesiredVersion: c.Spec.Version, Alarms: []string{}, Members: []MemberSummary{},
+		Certificates: conditionMessage(c, v1alpha1.ConditionCertificatesValid), Backups: conditionMessage(c, v1alpha1.ConditionBackupHealthy),
 	}
 	if !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionSecured) {
-		s.Security = message(c, v1alpha1.ConditionSecured)
+		s.Security = conditionMessage(c, v1alpha1.ConditionSecured)
 	}
 	if r := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady); r != nil {
 		s.Reason, s.Message = r.Reason, r.Message
 	}
-	if st := trueCondition(c.Status.Conditions, v1alpha1.ConditionStalled); st != nil {
-		s.Stalled, s.Reason, s.Message = true, st.Reason, st.Message
+	if stalled := findTrueCondition(c.Status.Conditions, v1alpha1.ConditionStalled); stalled != nil {
+		s.Stalled, s.Reason, s.Message = true, stalled.Reason, stalled.Message
 	}
 	for _, m := range c.Status.Members {
 		s.Members = append(s.Members, MemberSummary{
@@ -81,13 +82,13 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 	if c.Status.ObservedGeneration <= 0 {
 		s.Reason, s.Message = "NotSeen", "The operator has not reconciled this cluster yet."
 	}
-	s.Next = next(c, s)
+	s.NextStep = suggestNextStep(c, s)
 	return s
 }
 
-// next is what the person does now. Where a command of ours does it, that is named.
-func next(c *v1alpha1.EtcdCluster, s Summary) string {
-	away := slices.IndexFunc(s.Members, func(m MemberSummary) bool {
+// suggestNextStep returns the advice to the user, with a command if one applies.
+func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
+	replaceable := slices.IndexFunc(s.Members, func(m MemberSummary) bool {
 		return m.ID != "" && strings.Contains(s.Message, v1alpha1.AnnotationReplace+"="+m.ID)
 	})
 	switch {
@@ -98,9 +99,9 @@ func next(c *v1alpha1.EtcdCluster, s Summary) string {
 	case s.Reason == reasonHibernated:
 		return "To wake it: kubectl quorate wake " + c.Name
 	case s.Reason == reasonPaused:
-		return "To unpause it: " + unpause(c)
-	case away >= 0:
-		return fmt.Sprintf("Bring %s back. Only if its data is permanently lost: kubectl quorate replace %s %s", s.Members[away].Name, c.Name, s.Members[away].Name)
+		return "To unpause it: " + unpauseCommand(c)
+	case replaceable >= 0:
+		return fmt.Sprintf("Bring %s back. Only if its data is permanently lost: kubectl quorate replace %s %s", s.Members[replaceable].Name, c.Name, s.Members[replaceable].Name)
 	case s.Reason == reasonQuorumLost:
 		return "Bring back the members named above. Delete a pod or PVC only where the message says so. If the members cannot be recovered, see docs/lost-quorum.md."
 	case s.Stalled, s.Reason == reasonUnschedulable:
@@ -112,50 +113,50 @@ func next(c *v1alpha1.EtcdCluster, s Summary) string {
 	}
 }
 
-// askMembers adds what only etcd knows.
-func (k *kube) askMembers(ctx context.Context, c *v1alpha1.EtcdCluster, s *Summary) error {
+// queryEtcdStatus adds the database sizes and alarms to s, which only etcd reports.
+func (k *kube) queryEtcdStatus(ctx context.Context, c *v1alpha1.EtcdCluster, s *Summary) error {
 	if c.Spec.Hibernated {
 		return errors.New("the cluster is hibernated")
 	}
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	etcd, err := k.open(ctx, c)
+	etcd, err := k.openEtcd(ctx, c)
 	if err != nil {
 		return err
 	}
 	defer etcd.Close()
-	for _, said := range etcd.Members(ctx) {
-		at, err := url.Parse(said.Endpoint)
+	for _, member := range etcd.Members(ctx) {
+		endpointURL, err := url.Parse(member.Endpoint)
 		if err != nil {
 			continue
 		}
-		name, _, _ := strings.Cut(at.Hostname(), ".")
+		name, _, _ := strings.Cut(endpointURL.Hostname(), ".")
 		if i := slices.IndexFunc(s.Members, func(m MemberSummary) bool { return m.Name == name }); i >= 0 {
-			s.Members[i].Size, s.Members[i].InUse = said.Size, said.Use
+			s.Members[i].Size, s.Members[i].InUse = member.Size, member.Use
 		}
 	}
 	alarms, err := etcd.Alarms(ctx)
 	for _, a := range alarms {
-		at := slices.IndexFunc(s.Members, func(m MemberSummary) bool { return m.ID == a.Member })
-		if at >= 0 {
-			a.Member = s.Members[at].Name
+		i := slices.IndexFunc(s.Members, func(m MemberSummary) bool { return m.ID == a.Member })
+		if i >= 0 {
+			a.Member = s.Members[i].Name
 		}
 		s.Alarms = append(s.Alarms, fmt.Sprintf("%s on %s", a.Name, a.Member))
 	}
 	return err
 }
 
-// nextBackup is when the first of the cluster's schedules is due.
-func (k *kube) nextBackup(ctx context.Context, c *v1alpha1.EtcdCluster) *time.Time {
+// findNextBackupTime returns the earliest next run of the cluster's backup schedules, or nil if none is known.
+func (k *kube) findNextBackupTime(ctx context.Context, c *v1alpha1.EtcdCluster) *time.Time {
 	list := &v1alpha1.EtcdBackupScheduleList{}
 	if err := k.List(ctx, list, client.InNamespace(c.Namespace)); err != nil {
-		return nil // who may not list them sees the rest
+		return nil // A user who may not list schedules still gets the rest of the status.
 	}
-	var first *time.Time
+	var earliest *time.Time
 	for _, s := range list.Items {
-		if at := s.Status.NextScheduleTime; s.Spec.ClusterName == c.Name && at != nil && (first == nil || at.Time.Before(*first)) {
-			first = &at.Time
+		if next := s.Status.NextScheduleTime; s.Spec.ClusterName == c.Name && next != nil && (earliest == nil || next.Time.Before(*earliest)) {
+			earliest = &next.Time
 		}
 	}
-	return first
+	return earliest
 }

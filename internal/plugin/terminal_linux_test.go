@@ -13,67 +13,67 @@ import (
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 )
 
-// terminal is one, and the person who sits at it.
-func terminal(t *testing.T) (terminal, person *os.File) {
+// openPTY opens a pseudo-terminal. The plugin uses terminal, and the test types and reads on userEnd.
+func openPTY(t *testing.T) (terminal, userEnd *os.File) {
 	t.Helper()
-	person, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
+	userEnd, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
 	must(t, err)
-	must(t, unix.IoctlSetPointerInt(int(person.Fd()), unix.TIOCSPTLCK, 0))
-	number, err := unix.IoctlGetInt(int(person.Fd()), unix.TIOCGPTN)
+	must(t, unix.IoctlSetPointerInt(int(userEnd.Fd()), unix.TIOCSPTLCK, 0))
+	number, err := unix.IoctlGetInt(int(userEnd.Fd()), unix.TIOCGPTN)
 	must(t, err)
 	terminal, err = os.OpenFile(fmt.Sprintf("/dev/pts/%d", number), os.O_RDWR|unix.O_NOCTTY, 0)
 	must(t, err)
 	t.Cleanup(func() { _ = terminal.Close() })
-	t.Cleanup(func() { _ = person.Close() }) // first: that ends what still reads
-	return terminal, person
+	t.Cleanup(func() { _ = userEnd.Close() }) // This cleanup runs first, and unblocks pending reads.
+	return terminal, userEnd
 }
 
-// shows waits until a terminal shows what is typed, or hides it.
-func shows(t *testing.T, terminal *os.File, want bool) {
+// waitForEcho waits until the terminal's ECHO flag has the wanted value.
+func waitForEcho(t *testing.T, terminal *os.File, want bool) {
 	t.Helper()
-	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(30 * time.Second); time.Now().Before(deadline); time.Sleep(time.Millisecond) {
 		state, err := unix.IoctlGetTermios(int(terminal.Fd()), unix.TCGETS)
 		must(t, err)
 		if (state.Lflag&unix.ECHO != 0) == want {
 			return
 		}
 	}
-	t.Fatalf("what is typed is shown: %v", !want)
+	t.Fatalf("echo is still: %v", !want)
 }
 
-// TestPasswordIsTyped: nobody sees a password that is typed, and the terminal is as before afterwards, also after Ctrl-C.
+// TestPasswordIsTyped verifies that the password is not echoed, and that echo is restored afterwards, even after Ctrl-C.
 func TestPasswordIsTyped(t *testing.T) {
 	t.Parallel()
-	at, person := terminal(t)
-	k := &kube{IOStreams: genericiooptions.IOStreams{In: at, Out: at, ErrOut: at}}
-	type answer struct {
+	terminal, userEnd := openPTY(t)
+	k := &kube{IOStreams: genericiooptions.IOStreams{In: terminal, Out: terminal, ErrOut: terminal}}
+	type promptResult struct {
 		password string
 		err      error
 	}
-	ask := func(ctx context.Context) <-chan answer {
-		answers := make(chan answer, 1)
+	startPrompt := func(ctx context.Context) <-chan promptResult {
+		results := make(chan promptResult, 1)
 		go func() {
-			password, err := k.password(ctx, endpointOptions{user: "reader"})
-			answers <- answer{password, err}
+			password, err := k.readPassword(ctx, endpointOptions{user: "reader"})
+			results <- promptResult{password, err}
 		}()
-		shows(t, at, false)
-		return answers
+		waitForEcho(t, terminal, false)
+		return results
 	}
-	answers := ask(t.Context())
-	if _, err := io.WriteString(person, "correct horse\n"); err != nil {
+	results := startPrompt(t.Context())
+	if _, err := io.WriteString(userEnd, "correct horse\n"); err != nil {
 		t.Fatal(err)
 	}
-	if got := <-answers; got.password != "correct horse" || got.err != nil {
-		t.Errorf("typed: %q, %v", got.password, got.err)
+	if got := <-results; got.password != "correct horse" || got.err != nil {
+		t.Errorf("got password %q, %v", got.password, got.err)
 	}
-	shows(t, at, true)
-	if seen, err := bufio.NewReader(person).ReadString('\n'); seen != "Password for etcd user reader: \r\n" {
-		t.Errorf("one sees %q, %v", seen, err)
+	waitForEcho(t, terminal, true)
+	if displayed, err := bufio.NewReader(userEnd).ReadString('\n'); displayed != "Password for etcd user reader: \r\n" {
+		t.Errorf("the terminal shows %q, %v", displayed, err)
 	}
 
 	ctx, interrupt := context.WithCancel(t.Context())
-	answers = ask(ctx)
+	results = startPrompt(ctx)
 	interrupt()
-	wantError(t, (<-answers).err, exitInterrupted)
-	shows(t, at, true)
+	requireExitCode(t, (<-results).err, exitInterrupted)
+	waitForEcho(t, terminal, true)
 }

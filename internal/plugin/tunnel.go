@@ -16,28 +16,28 @@ import (
 	"k8s.io/client-go/transport/spdy"
 )
 
-// dialPod connects to a port of a pod through the API server, as `kubectl port-forward` does, but without a
-// port on this machine that others could use.
+// dialPod connects to a port of a pod through the API server. Unlike `kubectl port-forward`, it opens no local port
+// that other users of the machine could connect to.
 func (k *kube) dialPod(ctx context.Context, namespace, pod string, port int) (net.Conn, error) {
-	type answer struct {
+	type dialResult struct {
 		net.Conn
 		error
 	}
-	answers := make(chan answer, 1)
-	go func() { // the dialer knows no context
+	results := make(chan dialResult, 1)
+	go func() { // client-go's dialer does not take a context.
 		conn, err := k.openTunnel(namespace, pod, port)
-		answers <- answer{conn, err}
+		results <- dialResult{conn, err}
 	}()
 	select {
-	case a := <-answers:
-		if a.error != nil {
-			return nil, fmt.Errorf("forward port %d of pod %s: %w", port, pod, a.error)
+	case result := <-results:
+		if result.error != nil {
+			return nil, fmt.Errorf("forward port %d of pod %s: %w", port, pod, result.error)
 		}
-		return a.Conn, nil
+		return result.Conn, nil
 	case <-ctx.Done():
 		go func() {
-			if a := <-answers; a.Conn != nil {
-				_ = a.Close()
+			if result := <-results; result.Conn != nil {
+				_ = result.Close()
 			}
 		}()
 		return nil, ctx.Err()
@@ -45,11 +45,11 @@ func (k *kube) dialPod(ctx context.Context, namespace, pod string, port int) (ne
 }
 
 func (k *kube) openTunnel(namespace, pod string, port int) (net.Conn, error) {
-	dialer, err := k.forwarder(namespace, pod)
+	dialer, err := k.newPortForwardDialer(namespace, pod)
 	if err != nil {
 		return nil, err
 	}
-	whole, _, err := dialer.Dial(portforward.PortForwardProtocolV1Name)
+	streamConn, _, err := dialer.Dial(portforward.PortForwardProtocolV1Name)
 	if err != nil {
 		return nil, err
 	}
@@ -57,58 +57,59 @@ func (k *kube) openTunnel(namespace, pod string, port int) (net.Conn, error) {
 	headers.Set(corev1.PortHeader, strconv.Itoa(port))
 	headers.Set(corev1.PortForwardRequestIDHeader, "0")
 	headers.Set(corev1.StreamType, corev1.StreamTypeError)
-	complaints, err := whole.CreateStream(headers)
+	errorStream, err := streamConn.CreateStream(headers)
 	if err != nil {
-		return nil, errors.Join(err, whole.Close())
+		return nil, errors.Join(err, streamConn.Close())
 	}
-	_ = complaints.Close() // we write nothing there
+	_ = errorStream.Close() // The error stream is only read.
 	headers.Set(corev1.StreamType, corev1.StreamTypeData)
-	data, err := whole.CreateStream(headers)
+	dataStream, err := streamConn.CreateStream(headers)
 	if err != nil {
-		return nil, errors.Join(err, whole.Close())
+		return nil, errors.Join(err, streamConn.Close())
 	}
-	// A pipe has the deadlines that a stream lacks.
-	near, far := net.Pipe()
-	end := func() { _ = far.Close(); _ = whole.Close() }
-	go func() { _, _ = io.Copy(data, far); end() }()
-	go func() { _, _ = io.Copy(far, data); end() }()
+	// net.Pipe adds deadlines, which a stream does not support.
+	callerEnd, tunnelEnd := net.Pipe()
+	closeTunnel := func() { _ = tunnelEnd.Close(); _ = streamConn.Close() }
+	go func() { _, _ = io.Copy(dataStream, tunnelEnd); closeTunnel() }()
+	go func() { _, _ = io.Copy(tunnelEnd, dataStream); closeTunnel() }()
 	go func() {
-		if said, _ := io.ReadAll(complaints); len(said) > 0 {
-			end() // such as: nobody listens there
+		if errorText, _ := io.ReadAll(errorStream); len(errorText) > 0 {
+			closeTunnel() // For example, no process listens on the port.
 		}
 	}()
-	return near, nil
+	return callerEnd, nil
 }
 
-// forwarder speaks WebSocket, and SPDY to an API server or a proxy that does not.
-func (k *kube) forwarder(namespace, pod string) (httpstream.Dialer, error) {
+// newPortForwardDialer returns a dialer that uses WebSocket, and falls back to SPDY for API servers and proxies that
+// do not support it.
+func (k *kube) newPortForwardDialer(namespace, pod string) (httpstream.Dialer, error) {
 	url := k.clientset.CoreV1().RESTClient().Post().Namespace(namespace).Resource("pods").Name(pod).SubResource("portforward").URL()
 	transport, upgrader, err := spdy.RoundTripperFor(k.config)
 	if err != nil {
 		return nil, err
 	}
-	older := spdy.NewDialer(upgrader, &http.Client{Transport: transport}, http.MethodPost, url)
-	newer, err := portforward.NewSPDYOverWebsocketDialer(url, k.config)
+	spdyDialer := spdy.NewDialer(upgrader, &http.Client{Transport: transport}, http.MethodPost, url)
+	websocketDialer, err := portforward.NewSPDYOverWebsocketDialer(url, k.config)
 	if err != nil {
 		return nil, err
 	}
-	// Whatever the reason: the newer way also needs the right to get pods/portforward, which older Roles lack.
-	return portforward.NewFallbackDialer(newer, older, func(error) bool { return true }), nil
+	// Fall back on any error, because WebSocket also needs the get permission on pods/portforward, which older Roles lack.
+	return portforward.NewFallbackDialer(websocketDialer, spdyDialer, func(error) bool { return true }), nil
 }
 
-// dialMember connects to a member by the name that it has inside Kubernetes, such as
-// demo-0.demo-peers.default.svc:2379.
-func (k *kube) dialMember(namespace string) func(context.Context, string) (net.Conn, error) {
+// newPodDialer returns a function that connects to pods in the namespace through port-forwards. The first label of the
+// host is the pod's name, as in demo-0.demo-peers.default.svc:2379.
+func (k *kube) newPodDialer(namespace string) func(context.Context, string) (net.Conn, error) {
 	return func(ctx context.Context, address string) (net.Conn, error) {
 		host, port, err := net.SplitHostPort(address)
 		if err != nil {
 			return nil, err
 		}
-		number, err := strconv.Atoi(port)
+		portNumber, err := strconv.Atoi(port)
 		if err != nil {
 			return nil, err
 		}
 		pod, _, _ := strings.Cut(host, ".")
-		return k.dialPod(ctx, namespace, pod, number)
+		return k.dialPod(ctx, namespace, pod, portNumber)
 	}
 }

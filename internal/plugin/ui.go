@@ -16,12 +16,12 @@ import (
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 )
 
-// uiOptions is how a person wants the explorer.
+// uiOptions holds the flags of the ui command.
 type uiOptions struct {
 	noBrowser, controlPlane, readOnly, registryWrites bool
 	port                                              int
-	image, certificates                               string
-	files                                             endpointOptions
+	image, certDir                                    string
+	external                                          endpointOptions
 }
 
 func (k *kube) uiCommand() *cobra.Command {
@@ -37,9 +37,9 @@ on minikube, kind and kubeadm: a pod on a control-plane node serves the page, an
 		Example: `  kubectl quorate ui demo
   kubectl quorate ui --control-plane
   kubectl quorate ui --endpoints https://10.0.0.5:2379 --cacert ca.crt --cert client.crt --key client.key`,
-		Args:              atMost(1),
-		ValidArgsFunction: k.complete(k.clusterNames),
-		RunE:              func(cmd *cobra.Command, args []string) error { return k.ui(cmd.Context(), args, options) },
+		Args:              maxArgs(1),
+		ValidArgsFunction: k.completeWith(k.clusterNames),
+		RunE:              func(cmd *cobra.Command, args []string) error { return k.runUI(cmd.Context(), args, options) },
 	}
 	flags := cmd.Flags()
 	flags.BoolVar(&options.noBrowser, "no-browser", false, "print the link without opening a browser")
@@ -48,89 +48,90 @@ on minikube, kind and kubeadm: a pod on a control-plane node serves the page, an
 	flags.BoolVar(&options.registryWrites, "allow-registry-writes", false, "allow changes to keys owned by a Kubernetes API server; this bypasses its validation")
 	flags.BoolVar(&options.controlPlane, "control-plane", false, "show the etcd of the Kubernetes control plane, read-only")
 	flags.StringVar(&options.image, "image", "", "with --control-plane: image of the pod, such as one in your own registry")
-	flags.StringVar(&options.certificates, "certificates", "", "with --control-plane: directory of the kubeadm certificates on the node, if not /etc/kubernetes/pki")
-	options.files.addFlags(flags)
+	flags.StringVar(&options.certDir, "certificates", "", "with --control-plane: directory of the kubeadm certificates on the node, if not /etc/kubernetes/pki")
+	options.external.addFlags(flags)
 	return cmd
 }
 
-func (k *kube) ui(ctx context.Context, args []string, options uiOptions) error {
-	hasEndpoints := len(options.files.endpoints) > 0
+func (k *kube) runUI(ctx context.Context, args []string, options uiOptions) error {
+	hasEndpoints := len(options.external.endpoints) > 0
 	switch {
 	case hasEndpoints && (len(args) > 0 || options.controlPlane):
-		return badUsage("--endpoints cannot be combined with NAME or --control-plane")
-	case !hasEndpoints && options.files.isSet():
-		return badUsage("--cacert, --cert, --key, --user and --password-file require --endpoints")
+		return usageErrorf("--endpoints cannot be combined with NAME or --control-plane")
+	case !hasEndpoints && options.external.hasCredentialFlags():
+		return usageErrorf("--cacert, --cert, --key, --user and --password-file require --endpoints")
 	case options.controlPlane && len(args) > 0:
-		return badUsage("--control-plane shows the etcd of Kubernetes itself, not %s: specify only one of them", args[0])
-	case hasEndpoints: // it needs no Kubernetes
-		place, err := k.endpointsPlace(ctx, options)
+		return usageErrorf("--control-plane shows the etcd of Kubernetes itself, not %s: specify only one of them", args[0])
+	case hasEndpoints: // This mode works without a kubeconfig.
+		target, err := k.resolveExternalTarget(ctx, options)
 		if err != nil {
 			return err
 		}
-		return k.serve(ctx, options, place)
+		return k.serveExplorer(ctx, options, target)
 	}
-	if err := k.connect(); err != nil {
+	if err := k.loadConfig(); err != nil {
 		return err
 	}
 	if options.controlPlane {
-		return k.showControlPlane(ctx, options)
+		return k.serveControlPlane(ctx, options)
 	}
-	places, err := k.places(ctx, args, options)
+	targets, err := k.resolveClusterTargets(ctx, args, options)
 	if err != nil {
 		return err
 	}
-	return k.serve(ctx, options, places...)
+	return k.serveExplorer(ctx, options, targets...)
 }
 
-// places are the clusters that are shown: the one that is named, or all of the namespace.
-func (k *kube) places(ctx context.Context, args []string, options uiOptions) ([]explorer.Place, error) {
-	place := func(c *v1alpha1.EtcdCluster) explorer.Place {
+// resolveClusterTargets returns the explorer target for the named cluster, or for every cluster in the namespace if
+// args is empty.
+func (k *kube) resolveClusterTargets(ctx context.Context, args []string, options uiOptions) ([]explorer.Place, error) {
+	newClusterTarget := func(c *v1alpha1.EtcdCluster) explorer.Place {
 		return explorer.Place{
-			Target: options.target(c.Name, fmt.Sprintf("%s (%s)", c.Name, c.Namespace)),
+			Target: options.newTarget(c.Name, fmt.Sprintf("%s (%s)", c.Name, c.Namespace)),
 			Connect: func(ctx context.Context) (*keyspace.Client, error) {
-				etcd, err := k.open(ctx, c)
-				if err != nil && suggested.MatchString(err.Error()) {
-					err = explorer.Refuse(explorer.Unavailable, "%s", k.scope().addTo(explain(err)))
+				etcd, err := k.openEtcd(ctx, c)
+				if err != nil && kubectlCommandPattern.MatchString(err.Error()) {
+					err = explorer.Refuse(explorer.Unavailable, "%s", k.targetFlags().addToCommands(formatError(err)))
 				}
 				return etcd, err
 			},
 		}
 	}
 	if len(args) > 0 {
-		c, err := k.cluster(ctx, args)
+		c, err := k.getCluster(ctx, args)
 		if err != nil {
 			return nil, err
 		}
-		// Now, while there is somebody to read it, and not in the browser.
-		_, err = k.target(ctx, c)
-		return []explorer.Place{place(c)}, err
+		// Check the connection now, so that errors appear in the terminal instead of the browser.
+		_, err = k.resolveTarget(ctx, c)
+		return []explorer.Place{newClusterTarget(c)}, err
 	}
-	all, err := k.clusters(ctx)
-	var places []explorer.Place
-	for i := range all {
-		places = append(places, place(&all[i]))
+	clusters, err := k.listClusters(ctx)
+	var targets []explorer.Place
+	for i := range clusters {
+		targets = append(targets, newClusterTarget(&clusters[i]))
 	}
-	return places, err
+	return targets, err
 }
 
-func (o uiOptions) target(id, title string) explorer.Target {
-	t := explorer.Target{ID: id, Title: title, Reveals: true} // it is this person's own certificate
+func (o uiOptions) newTarget(id, title string) explorer.Target {
+	t := explorer.Target{ID: id, Title: title, Reveals: true} // The user's own certificate can already read Secret values.
 	if o.readOnly {
 		t.ReadOnly = "The explorer was started with --read-only. To change keys, restart it without that flag."
 	}
 	return t
 }
 
-// serve shows places in a browser until the person has seen enough.
-func (k *kube) serve(ctx context.Context, options uiOptions, places ...explorer.Place) error {
+// serveExplorer serves the explorer on a local port until ctx is canceled.
+func (k *kube) serveExplorer(ctx context.Context, options uiOptions, targets ...explorer.Place) error {
 	listener, err := options.listen()
 	if err != nil {
 		return err
 	}
-	local := &explorer.Local{Listener: listener, Places: places, AllowRegistryWrites: options.registryWrites,
-		Log: slog.New(slog.NewTextHandler(k.ErrOut, nil))} // what was revealed or changed
-	k.show(options, local.URL())
-	return local.Serve(ctx)
+	server := &explorer.Local{Listener: listener, Places: targets, AllowRegistryWrites: options.registryWrites,
+		Log: slog.New(slog.NewTextHandler(k.ErrOut, nil))} // The log records revealed and changed keys.
+	k.openInBrowser(options, server.URL())
+	return server.Serve(ctx)
 }
 
 func (o uiOptions) listen() (net.Listener, error) {
@@ -141,8 +142,8 @@ func (o uiOptions) listen() (net.Listener, error) {
 	return listener, nil
 }
 
-// show tells the link, and opens it.
-func (k *kube) show(options uiOptions, url string) {
+// openInBrowser prints the explorer's URL, and opens it unless --no-browser is set.
+func (k *kube) openInBrowser(options uiOptions, url string) {
 	fmt.Fprintf(k.Out, "The explorer is at %s\nThe link works in one browser only. Press Ctrl-C to stop.\n", url)
 	if options.noBrowser {
 		return

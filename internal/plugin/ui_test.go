@@ -8,41 +8,41 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// TestPortInUse: the page's port may be another program's.
+// TestPortInUse verifies that the error for a port that is in use suggests --port.
 func TestPortInUse(t *testing.T) {
 	t.Parallel()
-	other, err := net.Listen("tcp", "127.0.0.1:0")
+	otherListener, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
-	defer func() { _ = other.Close() }()
-	listener, err := uiOptions{port: other.Addr().(*net.TCPAddr).Port}.listen()
+	defer func() { _ = otherListener.Close() }()
+	listener, err := uiOptions{port: otherListener.Addr().(*net.TCPAddr).Port}.listen()
 	if err == nil || !strings.Contains(err.Error(), "Choose another --port") {
-		t.Errorf("it listens at %v: %v", listener, err)
+		t.Errorf("got listener %v and error %v", listener, err)
 	}
 }
 
-// TestControlPlaneHasNoName: a name beside --control-plane would be passed over.
+// TestControlPlaneHasNoName verifies that a cluster name with --control-plane is rejected instead of ignored.
 func TestControlPlaneHasNoName(t *testing.T) {
 	t.Parallel()
-	code, said := run(t, "ui", "demo", "--control-plane")
-	if code != exitUsage || !strings.Contains(said, "specify only one of them") {
-		t.Errorf("it ends with %d: %s", code, said)
+	code, printed := runPlugin(t, "ui", "demo", "--control-plane")
+	if code != exitUsage || !strings.Contains(printed, "specify only one of them") {
+		t.Errorf("got exit code %d: %s", code, printed)
 	}
 }
 
-// TestNoCertificates: the certificates may be in another folder of the node. People learn that soon, and what to do.
+// TestNoCertificates verifies that a pod stuck in ContainerCreating leads to a hint about the certificate directory.
 func TestNoCertificates(t *testing.T) {
 	t.Parallel()
-	pod, err := controlPlanePod("mine", "", "/etc/kubernetes/pki")
+	pod, err := newControlPlanePod("mine", "", "/etc/kubernetes/pki")
 	must(t, err)
 	pod.Spec.NodeName, pod.Status.Phase = "node-1", corev1.PodPending
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ContainerCreating"}}}}
-	if said, _, err := (&kube{}).whyNotRunning(t.Context(), pod, creating/2); err != nil || said != "" {
-		t.Errorf("at first it says %q, %v", said, err)
+	if hint, _, err := (&kube{}).explainPodNotRunning(t.Context(), pod, containerCreatingHintDelay/2); err != nil || hint != "" {
+		t.Errorf("before the delay: got %q, %v", hint, err)
 	}
-	said, _, err := (&kube{}).whyNotRunning(t.Context(), pod, 2*creating)
+	hint, _, err := (&kube{}).explainPodNotRunning(t.Context(), pod, 2*containerCreatingHintDelay)
 	for _, part := range []string{"node-1", "/etc/kubernetes/pki/apiserver-etcd-client.crt", "--certificates"} {
-		if err != nil || !strings.Contains(said, part) {
-			t.Errorf("then it lacks %s: %q, %v", part, said, err)
+		if err != nil || !strings.Contains(hint, part) {
+			t.Errorf("after the delay, the hint lacks %s: %q, %v", part, hint, err)
 		}
 	}
 }

@@ -18,41 +18,41 @@ import (
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 )
 
-// endpointOptions name an etcd of which a person has the addresses and the certificate. A password is never an argument:
-// others on the machine could read it.
+// endpointOptions holds the flags for a direct connection to any etcd. There is no flag for the password itself,
+// because other users of the machine can read arguments.
 type endpointOptions struct {
 	endpoints                             []string
 	cacert, cert, key, user, passwordFile string
 }
 
-func (f *endpointOptions) addFlags(flags *pflag.FlagSet) {
-	flags.StringSliceVar(&f.endpoints, "endpoints", nil, "client URLs of any etcd cluster, such as https://10.0.0.5:2379")
-	flags.StringVar(&f.cacert, "cacert", "", "with --endpoints: CA bundle file to verify the server certificates")
-	flags.StringVar(&f.cert, "cert", "", "with --endpoints: client certificate file")
-	flags.StringVar(&f.key, "key", "", "with --endpoints: client key file")
-	flags.StringVar(&f.user, "user", "", "with --endpoints: etcd user name; prompts for the password")
-	flags.StringVar(&f.passwordFile, "password-file", "", "with --user: file with the password")
+func (o *endpointOptions) addFlags(flags *pflag.FlagSet) {
+	flags.StringSliceVar(&o.endpoints, "endpoints", nil, "client URLs of any etcd cluster, such as https://10.0.0.5:2379")
+	flags.StringVar(&o.cacert, "cacert", "", "with --endpoints: CA bundle file to verify the server certificates")
+	flags.StringVar(&o.cert, "cert", "", "with --endpoints: client certificate file")
+	flags.StringVar(&o.key, "key", "", "with --endpoints: client key file")
+	flags.StringVar(&o.user, "user", "", "with --endpoints: etcd user name; prompts for the password")
+	flags.StringVar(&o.passwordFile, "password-file", "", "with --user: file with the password")
 }
 
-func (f *endpointOptions) isSet() bool {
-	return f.cacert != "" || f.cert != "" || f.key != "" || f.user != "" || f.passwordFile != ""
+func (o *endpointOptions) hasCredentialFlags() bool {
+	return o.cacert != "" || o.cert != "" || o.key != "" || o.user != "" || o.passwordFile != ""
 }
 
-func (k *kube) endpointsPlace(ctx context.Context, options uiOptions) (explorer.Place, error) {
-	f := options.files
+func (k *kube) resolveExternalTarget(ctx context.Context, options uiOptions) (explorer.Place, error) {
+	external := options.external
 	var err error
-	if f.endpoints, err = f.urls(); err != nil {
+	if external.endpoints, err = external.parseURLs(); err != nil {
 		return explorer.Place{}, err
 	}
-	target := keyspace.Target{Endpoints: f.endpoints, Username: f.user}
-	if target.TLS, err = f.tls(); err != nil {
+	target := keyspace.Target{Endpoints: external.endpoints, Username: external.user}
+	if target.TLS, err = external.loadTLS(); err != nil {
 		return explorer.Place{}, err
 	}
-	if target.Password, err = k.password(ctx, f); err != nil {
+	if target.Password, err = k.readPassword(ctx, external); err != nil {
 		return explorer.Place{}, err
 	}
 	return explorer.Place{
-		Target: options.target("etcd", strings.Join(f.endpoints, ", ")),
+		Target: options.newTarget("etcd", strings.Join(external.endpoints, ", ")),
 		Connect: func(ctx context.Context) (*keyspace.Client, error) {
 			client, err := keyspace.Open(ctx, target)
 			if errors.Is(err, keyspace.ErrCertificate) {
@@ -63,50 +63,51 @@ func (k *kube) endpointsPlace(ctx context.Context, options uiOptions) (explorer.
 	}, nil
 }
 
-// urls are the endpoints as the page and clientv3 need them. etcdctl takes them without a scheme, and so do people.
-func (f *endpointOptions) urls() ([]string, error) {
+// parseURLs returns the endpoints as the full URLs that the explorer and clientv3 need. As with etcdctl, the user may
+// omit the scheme.
+func (o *endpointOptions) parseURLs() ([]string, error) {
 	scheme := "http://"
-	if f.cacert != "" || f.cert != "" {
+	if o.cacert != "" || o.cert != "" {
 		scheme = "https://"
 	}
-	urls := make([]string, len(f.endpoints))
-	for i, endpoint := range f.endpoints {
+	urls := make([]string, len(o.endpoints))
+	for i, endpoint := range o.endpoints {
 		if !strings.Contains(endpoint, "://") {
 			endpoint = scheme + endpoint
 		}
-		at, err := url.Parse(endpoint)
-		if err != nil || at.Host == "" || at.Scheme != "http" && at.Scheme != "https" {
-			return nil, badUsage("the endpoint %q is not a valid URL, such as https://10.0.0.5:2379", f.endpoints[i])
+		parsed, err := url.Parse(endpoint)
+		if err != nil || parsed.Host == "" || parsed.Scheme != "http" && parsed.Scheme != "https" {
+			return nil, usageErrorf("the endpoint %q is not a valid URL, such as https://10.0.0.5:2379", o.endpoints[i])
 		}
 		urls[i] = endpoint
 	}
 	return urls, nil
 }
 
-// tls is nil for plain text.
-func (f *endpointOptions) tls() (*tls.Config, error) {
-	if !strings.HasPrefix(f.endpoints[0], "https://") {
-		if f.cacert != "" || f.cert != "" {
-			return nil, badUsage("--cacert and --cert require https:// endpoints")
+// loadTLS reads the certificate files. It returns nil for http:// endpoints.
+func (o *endpointOptions) loadTLS() (*tls.Config, error) {
+	if !strings.HasPrefix(o.endpoints[0], "https://") {
+		if o.cacert != "" || o.cert != "" {
+			return nil, usageErrorf("--cacert and --cert require https:// endpoints")
 		}
 		return nil, nil
 	}
 	config := &tls.Config{MinVersion: tls.VersionTLS12}
-	if f.cacert != "" {
-		text, err := os.ReadFile(f.cacert)
+	if o.cacert != "" {
+		text, err := os.ReadFile(o.cacert)
 		if err != nil {
 			return nil, err
 		}
 		config.RootCAs = x509.NewCertPool()
 		if !config.RootCAs.AppendCertsFromPEM(text) {
-			return nil, fmt.Errorf("%s contains no PEM certificate", f.cacert)
+			return nil, fmt.Errorf("%s contains no PEM certificate", o.cacert)
 		}
 	}
-	if (f.cert == "") != (f.key == "") {
-		return nil, badUsage("--cert and --key must be specified together")
+	if (o.cert == "") != (o.key == "") {
+		return nil, usageErrorf("--cert and --key must be specified together")
 	}
-	if f.cert != "" {
-		pair, err := tls.LoadX509KeyPair(f.cert, f.key)
+	if o.cert != "" {
+		pair, err := tls.LoadX509KeyPair(o.cert, o.key)
 		if err != nil {
 			return nil, fmt.Errorf("read the client certificate: %w", err)
 		}
@@ -115,28 +116,28 @@ func (f *endpointOptions) tls() (*tls.Config, error) {
 	return config, nil
 }
 
-func (k *kube) password(ctx context.Context, f endpointOptions) (string, error) {
+func (k *kube) readPassword(ctx context.Context, options endpointOptions) (string, error) {
 	switch {
-	case f.user == "" && f.passwordFile != "":
-		return "", badUsage("--password-file requires --user")
-	case f.user == "":
+	case options.user == "" && options.passwordFile != "":
+		return "", usageErrorf("--password-file requires --user")
+	case options.user == "":
 		return "", nil
-	case f.passwordFile != "":
-		text, err := os.ReadFile(f.passwordFile)
+	case options.passwordFile != "":
+		text, err := os.ReadFile(options.passwordFile)
 		return string(bytes.TrimRight(text, "\r\n")), err
 	}
 	terminal, ok := k.In.(*os.File)
 	if !ok || !term.IsTerminal(int(terminal.Fd())) {
 		return "", errors.New("cannot prompt for the password: stdin is not a terminal. Use --password-file")
 	}
-	fmt.Fprintf(k.ErrOut, "Password for etcd user %s: ", f.user)
+	fmt.Fprintf(k.ErrOut, "Password for etcd user %s: ", options.user)
 	defer fmt.Fprintln(k.ErrOut)
 	state, err := term.GetState(int(terminal.Fd()))
 	if err != nil {
 		return "", err
 	}
-	defer func() { _ = term.Restore(int(terminal.Fd()), state) }() // after Ctrl-C it would show nothing that is typed
-	return typed(ctx, func() (string, error) {
+	defer func() { _ = term.Restore(int(terminal.Fd()), state) }() // Otherwise echo would stay disabled after Ctrl-C.
+	return readInput(ctx, func() (string, error) {
 		text, err := term.ReadPassword(int(terminal.Fd()))
 		return string(text), err
 	})

@@ -16,10 +16,10 @@ import (
 	"github.com/quorate/quorate/test/realetcd"
 )
 
-// TestEndpoints: people name endpoints as they do for etcdctl; the page needs URLs.
+// TestEndpoints verifies that endpoints in etcdctl's syntax are converted to URLs.
 func TestEndpoints(t *testing.T) {
 	t.Parallel()
-	for _, of := range []struct{ endpoint, cert, want string }{
+	for _, test := range []struct{ endpoint, cert, want string }{
 		{"127.0.0.1:2379", "", "http://127.0.0.1:2379"},
 		{"localhost:2379", "client.crt", "https://localhost:2379"},
 		{"[::1]:2379", "", "http://[::1]:2379"},
@@ -27,26 +27,26 @@ func TestEndpoints(t *testing.T) {
 		{"unix:///run/etcd.sock", "", ""},
 		{"", "", ""},
 	} {
-		files := endpointOptions{endpoints: []string{of.endpoint}, cert: of.cert}
-		urls, err := files.urls()
-		if of.want == "" {
-			wantError(t, err, exitUsage, "not a valid URL")
-		} else if err != nil || urls[0] != of.want {
-			t.Errorf("%q becomes %q, %v", of.endpoint, urls, err)
+		options := endpointOptions{endpoints: []string{test.endpoint}, cert: test.cert}
+		urls, err := options.parseURLs()
+		if test.want == "" {
+			requireExitCode(t, err, exitUsage, "not a valid URL")
+		} else if err != nil || urls[0] != test.want {
+			t.Errorf("%q becomes %q, %v", test.endpoint, urls, err)
 		}
 	}
-	place, err := (&kube{}).endpointsPlace(t.Context(), uiOptions{files: endpointOptions{endpoints: []string{"127.0.0.1:2379"}}})
-	if err != nil || place.Title != "http://127.0.0.1:2379" {
-		t.Errorf("the target is %q, %v", place.Title, err)
+	target, err := (&kube{}).resolveExternalTarget(t.Context(), uiOptions{external: endpointOptions{endpoints: []string{"127.0.0.1:2379"}}})
+	if err != nil || target.Title != "http://127.0.0.1:2379" {
+		t.Errorf("the target is %q, %v", target.Title, err)
 	}
 }
 
-// written has the certificates of a cluster in files, as people have them.
-func written(t *testing.T, cluster string) (folder string) {
+// writeCertificates issues the certificates of a cluster and writes them to a temporary directory.
+func writeCertificates(t *testing.T, cluster string) (dir string) {
 	t.Helper()
 	plan := pki.Plan{Cluster: cluster, Namespace: "prod", PeersService: "peers", ClientService: "client", ServerNames: []string{"127.0.0.1"}}
 	secrets := map[pki.Kind]pki.Content{}
-	folder = t.TempDir()
+	dir = t.TempDir()
 	for _, kind := range plan.Kinds() {
 		var err error
 		if kind.IsCA() {
@@ -58,44 +58,45 @@ func written(t *testing.T, cluster string) (folder string) {
 	}
 	for _, kind := range []pki.Kind{pki.MemberTLS, pki.ClientTLS} {
 		for name, text := range secrets[kind] {
-			must(t, os.WriteFile(filepath.Join(folder, name), text, 0o600))
+			must(t, os.WriteFile(filepath.Join(dir, name), text, 0o600))
 		}
 	}
-	return folder
+	return dir
 }
 
-// TestCertificates: who has none that etcd takes reads what to do; and so does who may not read everything with it.
+// TestCertificates verifies the errors for a missing or untrusted client certificate, and for keys that its user may
+// not read.
 func TestCertificates(t *testing.T) {
 	t.Parallel()
-	own, foreign := written(t, "demo"), written(t, "other")
+	trustedDir, untrustedDir := writeCertificates(t, "demo"), writeCertificates(t, "other")
 	m := realetcd.New(t, "a")
 	m.Client = strings.Replace(m.Client, "http", "https", 1)
-	m.TLS = transport.TLSInfo{CertFile: filepath.Join(own, "server.crt"), KeyFile: filepath.Join(own, "server.key"),
-		TrustedCAFile: filepath.Join(own, "client-ca.crt"), ClientCertAuth: true}
+	m.TLS = transport.TLSInfo{CertFile: filepath.Join(trustedDir, "server.crt"), KeyFile: filepath.Join(trustedDir, "server.key"),
+		TrustedCAFile: filepath.Join(trustedDir, "client-ca.crt"), ClientCertAuth: true}
 	m.Start(t, t.TempDir(), "new", "a="+m.Peer)
 
-	connect := func(cert string) (*keyspace.Client, error) {
+	connect := func(certDir string) (*keyspace.Client, error) {
 		t.Helper()
-		files := endpointOptions{endpoints: []string{m.Client}, cacert: filepath.Join(own, "ca.crt")}
-		if cert != "" {
-			files.cert, files.key = filepath.Join(cert, "tls.crt"), filepath.Join(cert, "tls.key")
+		options := endpointOptions{endpoints: []string{m.Client}, cacert: filepath.Join(trustedDir, "ca.crt")}
+		if certDir != "" {
+			options.cert, options.key = filepath.Join(certDir, "tls.crt"), filepath.Join(certDir, "tls.key")
 		}
-		place, err := (&kube{}).endpointsPlace(t.Context(), uiOptions{files: files})
+		target, err := (&kube{}).resolveExternalTarget(t.Context(), uiOptions{external: options})
 		must(t, err)
-		return place.Connect(t.Context())
+		return target.Connect(t.Context())
 	}
-	for name, cert := range map[string]string{"none": "", "that of another cluster": foreign} {
-		if _, err := connect(cert); !errors.Is(err, keyspace.ErrCertificate) || !strings.Contains(err.Error(), "--cert and --key") {
+	for name, certDir := range map[string]string{"none": "", "that of another cluster": untrustedDir} {
+		if _, err := connect(certDir); !errors.Is(err, keyspace.ErrCertificate) || !strings.Contains(err.Error(), "--cert and --key") {
 			t.Errorf("with %s: %v", name, err)
 		}
 	}
-	c, err := connect(own)
+	c, err := connect(trustedDir)
 	must(t, err)
 	defer c.Close()
 	if _, err := c.Create(t.Context(), "mine/a", "1", 0); err != nil {
 		t.Error(err)
 	}
-	restrict(t, m, own)
+	restrictCertUser(t, m, trustedDir)
 	for prefix, want := range map[string]string{"mine/": "", "": "permission denied"} {
 		rows := 0
 		_, err := c.Level(t.Context(), keyspace.Page{Prefix: prefix, Limit: 10}, func(keyspace.Row) { rows++ })
@@ -105,19 +106,19 @@ func TestCertificates(t *testing.T) {
 	}
 }
 
-// restrict lets the user whom a certificate names read one folder alone.
-func restrict(t *testing.T, m *realetcd.Member, folder string) {
+// restrictCertUser enables authentication, and allows the user of the client certificate to read only the prefix "mine/".
+func restrictCertUser(t *testing.T, m *realetcd.Member, certDir string) {
 	t.Helper()
-	files := endpointOptions{endpoints: []string{m.Client}, cacert: filepath.Join(folder, "ca.crt"), cert: filepath.Join(folder, "tls.crt"), key: filepath.Join(folder, "tls.key")}
-	config, err := files.tls()
+	options := endpointOptions{endpoints: []string{m.Client}, cacert: filepath.Join(certDir, "ca.crt"), cert: filepath.Join(certDir, "tls.crt"), key: filepath.Join(certDir, "tls.key")}
+	config, err := options.loadTLS()
 	must(t, err)
-	etcd, err := clientv3.New(clientv3.Config{Endpoints: files.endpoints, TLS: config})
+	etcd, err := clientv3.New(clientv3.Config{Endpoints: options.endpoints, TLS: config})
 	must(t, err)
 	defer func() { _ = etcd.Close() }()
 	realetcd.OnlyReads(t, etcd, config.Certificates[0].Leaf.Subject.CommonName, "mine/")
 }
 
-// TestPassword: etcd's own users get in by a password from a file. It is asked for only where somebody can type it.
+// TestPassword verifies authentication with --password-file, and that a password prompt requires a terminal.
 func TestPassword(t *testing.T) {
 	t.Parallel()
 	m := realetcd.Cluster(t, "a")[0]
@@ -130,12 +131,12 @@ func TestPassword(t *testing.T) {
 	realetcd.OnlyReads(t, etcd, "reader", "mine/")
 
 	file := filepath.Join(t.TempDir(), "password")
-	files := endpointOptions{endpoints: []string{m.Client}, user: "reader", passwordFile: file}
+	options := endpointOptions{endpoints: []string{m.Client}, user: "reader", passwordFile: file}
 	for password, want := range map[string]string{realetcd.Password + "\n": "", "guessed": "authentication failed"} {
 		must(t, os.WriteFile(file, []byte(password), 0o600))
-		place, err := (&kube{}).endpointsPlace(t.Context(), uiOptions{files: files})
+		target, err := (&kube{}).resolveExternalTarget(t.Context(), uiOptions{external: options})
 		must(t, err)
-		c, err := place.Connect(t.Context())
+		c, err := target.Connect(t.Context())
 		if err == nil {
 			_, err = c.Get(t.Context(), "mine/a", 0)
 			c.Close()
@@ -144,8 +145,8 @@ func TestPassword(t *testing.T) {
 			t.Errorf("with the password %q: %v", password, err)
 		}
 	}
-	files.passwordFile = ""
-	if _, err := (&kube{}).endpointsPlace(t.Context(), uiOptions{files: files}); err == nil || !strings.Contains(err.Error(), "--password-file") {
+	options.passwordFile = ""
+	if _, err := (&kube{}).resolveExternalTarget(t.Context(), uiOptions{external: options}); err == nil || !strings.Contains(err.Error(), "--password-file") {
 		t.Errorf("without a terminal: %v", err)
 	}
 }

@@ -14,33 +14,36 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// waiting is how long a person waits for what was begun.
-type waiting struct {
+// waitOptions holds the --wait and --timeout flags. A zero timeout means no limit.
+type waitOptions struct {
 	wait    bool
 	timeout time.Duration
 }
 
-func (w *waiting) addFlags(flags *pflag.FlagSet) {
+// addConnectionFlags registers --wait and --timeout.
+func (w *waitOptions) addFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&w.wait, "wait", true, "wait for completion and show progress; with --wait=false the operation continues in the background")
 	flags.DurationVar(&w.timeout, "timeout", 0, "how long to wait, such as 5m; 0 means no limit")
 }
 
 const (
+	// pollInterval is the time between two polls of a wait.
 	pollInterval = 500 * time.Millisecond
-	// unseenFor is how long the operator may take to notice a change before one wonders.
-	unseenFor = 20 * time.Second
-	// stalledFor is how long it has to be stalled until nobody waits any more: a step that failed may succeed the next time.
-	stalledFor = 5 * time.Second
+	// unobservedHintDelay is how long the operator may take to observe a change before a hint is printed.
+	unobservedHintDelay = 20 * time.Second
+	// stalledGracePeriod is how long a stall must last to end the wait, because a failed step may succeed on retry.
+	stalledGracePeriod = 5 * time.Second
 )
 
-// look asks how far something is. said is what the operator says of it now.
-type look func(context.Context) (said string, done bool, err error)
+// pollFunc checks an operation once. progress is a line for the user, or "". Transient errors are retried, an
+// exitStalled error ends the wait if it persists, and any other error ends it immediately.
+type pollFunc func(context.Context) (progress string, done bool, err error)
 
-// follow prints what the operator says, each thing once, until it is done. goesOn tells who leaves before
-// what happens without them.
-func (k *kube) follow(ctx context.Context, w waiting, goesOn string, ask look) error {
+// waitFor polls until the operation is done, and prints its progress whenever that changes. detachMessage describes
+// the state of the operation if the command stops waiting early: with --wait=false, on timeout, or on Ctrl-C.
+func (k *kube) waitFor(ctx context.Context, w waitOptions, detachMessage string, poll pollFunc) error {
 	if !w.wait {
-		k.sayf(k.Out, "%s", goesOn)
+		k.printLinef(k.Out, "%s", detachMessage)
 		return nil
 	}
 	if w.timeout > 0 {
@@ -48,81 +51,82 @@ func (k *kube) follow(ctx context.Context, w waiting, goesOn string, ask look) e
 		ctx, cancel = context.WithTimeout(ctx, w.timeout)
 		defer cancel()
 	}
-	var since time.Time // it is stalled
-	for before := ""; ; {
-		said, done, err := ask(ctx)
+	var stalledSince time.Time
+	for lastProgress := ""; ; {
+		progress, done, err := poll(ctx)
 		switch {
 		case err == nil || ctx.Err() != nil:
-			since = time.Time{}
-		case exitCode(err) == exitStalled && (since.IsZero() || time.Since(since) < stalledFor):
-			if since.IsZero() {
-				since = time.Now()
+			stalledSince = time.Time{}
+		case exitCode(err) == exitStalled && (stalledSince.IsZero() || time.Since(stalledSince) < stalledGracePeriod):
+			if stalledSince.IsZero() {
+				stalledSince = time.Now()
 			}
 		case !isTransient(err):
 			return err
 		default:
-			said = err.Error()
+			progress = err.Error()
 		}
-		if said != "" && said != before && ctx.Err() == nil {
-			k.sayf(k.Out, "%s  %s", time.Now().Format(time.TimeOnly), said)
-			before = said
+		if progress != "" && progress != lastProgress && ctx.Err() == nil {
+			k.printLinef(k.Out, "%s  %s", time.Now().Format(time.TimeOnly), progress)
+			lastProgress = progress
 		}
 		if done {
 			return nil
 		}
-		if err := w.pause(ctx, goesOn); err != nil {
+		if err := w.sleepUntilNextPoll(ctx, detachMessage); err != nil {
 			return err
 		}
 	}
 }
 
-// pause lets some time pass, or says why nobody waits any more.
-func (w *waiting) pause(ctx context.Context, goesOn string) error {
+// sleepUntilNextPoll waits for pollInterval. It returns an error with detachMessage on timeout or Ctrl-C.
+func (w *waitOptions) sleepUntilNextPoll(ctx context.Context, detachMessage string) error {
 	select {
 	case <-time.After(pollInterval):
 		return nil
 	case <-ctx.Done():
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-			return fmt.Errorf("timed out after %s. %s", w.timeout, goesOn)
+			return fmt.Errorf("timed out after %s. %s", w.timeout, detachMessage)
 		}
-		return endWith(exitInterrupted, "interrupted. %s", goesOn)
+		return exitErrorf(exitInterrupted, "interrupted. %s", detachMessage)
 	}
 }
 
-// isTransient reports whether an error may be gone the next time.
+// isTransient reports whether a retry may succeed.
 func isTransient(err error) bool {
-	var own exitError
-	return !errors.As(err, &own) && !apierrors.IsForbidden(err) && !apierrors.IsUnauthorized(err) && !apierrors.IsNotFound(err) && !meta.IsNoMatchError(err)
+	var exitErr exitError
+	return !errors.As(err, &exitErr) && !apierrors.IsForbidden(err) && !apierrors.IsUnauthorized(err) && !apierrors.IsNotFound(err) && !meta.IsNoMatchError(err)
 }
 
-// followObject reads an object again before each look at it.
-func (k *kube) followObject(ctx context.Context, o client.Object, w waiting, goesOn string, ask look) error {
-	return k.follow(ctx, w, goesOn, func(ctx context.Context) (string, bool, error) {
+// waitForObject is like waitFor, and reads o from the API server before each poll.
+func (k *kube) waitForObject(ctx context.Context, o client.Object, w waitOptions, detachMessage string, poll pollFunc) error {
+	return k.waitFor(ctx, w, detachMessage, func(ctx context.Context) (string, bool, error) {
 		if err := k.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
 			return "", false, err
 		}
-		return ask(ctx)
+		return poll(ctx)
 	})
 }
 
-// followCluster follows an EtcdCluster until done says so. An error from done ends it, too.
-func (k *kube) followCluster(ctx context.Context, w waiting, c *v1alpha1.EtcdCluster, goesOn string, done func(*v1alpha1.EtcdCluster) (bool, error)) error {
-	began := time.Now()
-	return k.followObject(ctx, c, w, goesOn, func(context.Context) (string, bool, error) {
+// waitForCluster is like waitForObject, with the Ready condition as progress. It calls isDone only after the operator
+// has observed the current generation, and fails if the cluster is paused.
+func (k *kube) waitForCluster(ctx context.Context, w waitOptions, c *v1alpha1.EtcdCluster, detachMessage string, isDone func(*v1alpha1.EtcdCluster) (bool, error)) error {
+	start := time.Now()
+	return k.waitForObject(ctx, c, w, detachMessage, func(context.Context) (string, bool, error) {
 		if c.Status.ObservedGeneration < c.Generation {
-			return unseen(began), false, nil
+			return unobservedHint(start), false, nil
 		}
-		end, err := done(c)
-		if !end && err == nil {
-			err = paused(c)
+		done, err := isDone(c)
+		if !done && err == nil {
+			err = checkNotPaused(c)
 		}
-		return conditionText(c.Status.Conditions, v1alpha1.ConditionReady), end, err
+		return formatCondition(c.Status.Conditions, v1alpha1.ConditionReady), done, err
 	})
 }
 
-// unseen is what there is to say while the operator has not looked.
-func unseen(since time.Time) string {
-	if time.Since(since) < unseenFor {
+// unobservedHint returns the progress line for a change that the operator has not observed since start. It is "" at first.
+func unobservedHint(start time.Time) string {
+	if time.Since(start) < unobservedHintDelay {
 		return ""
 	}
 	return "The operator has not observed the change yet. Check that it is running: kubectl get pods -A -l app.kubernetes.io/name=quorate"

@@ -24,7 +24,7 @@ import (
 	"github.com/quorate/quorate/test/freeport"
 )
 
-func create(t *testing.T, objects ...client.Object) {
+func createObjects(t *testing.T, objects ...client.Object) {
 	t.Helper()
 	for _, o := range objects {
 		if err := server.Create(t.Context(), o); err != nil {
@@ -33,7 +33,7 @@ func create(t *testing.T, objects ...client.Object) {
 	}
 }
 
-// cluster is an EtcdCluster called demo, in a namespace of its own, as the operator would leave it.
+// cluster is a ready EtcdCluster named demo in its own namespace.
 type cluster struct {
 	t         *testing.T
 	namespace string
@@ -45,30 +45,30 @@ func newCluster(t *testing.T, members int) *cluster {
 	startKubelet(t)
 	c := &cluster{t: t, namespace: "plugin-" + rand.String(5)}
 	size := resource.MustParse("1Gi")
-	create(t, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.namespace}})
-	create(t, &v1alpha1.EtcdCluster{
+	createObjects(t, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.namespace}})
+	createObjects(t, &v1alpha1.EtcdCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo"},
 		Spec:       v1alpha1.EtcdClusterSpec{Replicas: int32(members), Version: "3.7.3", Storage: v1alpha1.Storage{Size: &size}},
 	})
 	for i := range members {
-		c.pods = append(c.pods, c.pod(fmt.Sprintf("demo-%d", i)))
+		c.pods = append(c.pods, c.createReadyPod(fmt.Sprintf("demo-%d", i)))
 	}
-	c.status(func(o *v1alpha1.EtcdCluster) { serving(o) })
+	c.updateStatus(func(o *v1alpha1.EtcdCluster) { setReadyStatus(o) })
 	return c
 }
 
-// pod makes a member's pod that runs and is ready.
-func (c *cluster) pod(name string) *corev1.Pod {
+// createReadyPod creates a member pod and marks it as running and ready.
+func (c *cluster) createReadyPod(name string) *corev1.Pod {
 	c.t.Helper()
 	p := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: name, Labels: map[string]string{
 			v1alpha1.LabelCluster: "demo", "app.kubernetes.io/component": "member", v1alpha1.LabelServing: "true",
 		}},
 		Spec: corev1.PodSpec{NodeName: nodeName, Containers: []corev1.Container{{
-			Name: "member", Image: "member", Env: []corev1.EnvVar{{Name: "PASSWORD", Value: secretWord}},
-		}, {Name: "mesh", Image: "mesh"}}}, // others inject what they like
+			Name: "member", Image: "member", Env: []corev1.EnvVar{{Name: "PASSWORD", Value: secretValue}},
+		}, {Name: "mesh", Image: "mesh"}}}, // an injected sidecar
 	}
-	create(c.t, p)
+	createObjects(c.t, p)
 	p.Status = corev1.PodStatus{Phase: corev1.PodRunning, Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}}
 	if err := server.Status().Update(c.t.Context(), p); err != nil {
 		c.t.Fatal(err)
@@ -76,11 +76,11 @@ func (c *cluster) pod(name string) *corev1.Pod {
 	return p
 }
 
-// secretWord may be in no report.
-const secretWord = "correct-horse-battery"
+// secretValue must not appear in any report.
+const secretValue = "correct-horse-battery"
 
-// object reads the EtcdCluster.
-func (c *cluster) object() *v1alpha1.EtcdCluster {
+// getObject reads the EtcdCluster from the API server.
+func (c *cluster) getObject() *v1alpha1.EtcdCluster {
 	c.t.Helper()
 	o := &v1alpha1.EtcdCluster{}
 	if err := server.Get(c.t.Context(), client.ObjectKey{Namespace: c.namespace, Name: "demo"}, o); err != nil {
@@ -89,18 +89,18 @@ func (c *cluster) object() *v1alpha1.EtcdCluster {
 	return o
 }
 
-// status writes what the operator would say.
-func (c *cluster) status(change func(*v1alpha1.EtcdCluster)) {
+// updateStatus writes the status in place of the operator.
+func (c *cluster) updateStatus(mutate func(*v1alpha1.EtcdCluster)) {
 	c.t.Helper()
-	o := c.object()
-	change(o)
+	o := c.getObject()
+	mutate(o)
 	if err := server.Status().Update(c.t.Context(), o); err != nil {
 		c.t.Fatal(err)
 	}
 }
 
-// serving is the status of a cluster at rest.
-func serving(o *v1alpha1.EtcdCluster) {
+// setReadyStatus sets the status of a healthy cluster in steady state.
+func setReadyStatus(o *v1alpha1.EtcdCluster) {
 	n := int(o.Spec.Replicas)
 	o.Status = v1alpha1.EtcdClusterStatus{ObservedGeneration: o.Generation, Quorum: fmt.Sprintf("%d/%d", n, n), Leader: "demo-0", Version: o.Spec.Version}
 	for i := range n {
@@ -110,16 +110,16 @@ func serving(o *v1alpha1.EtcdCluster) {
 		}
 		o.Status.Members = append(o.Status.Members, m)
 	}
-	says(o, v1alpha1.ConditionReady, metav1.ConditionTrue, "Steady", "All voters serve.")
-	says(o, v1alpha1.ConditionQuorumAvailable, metav1.ConditionTrue, "QuorumHealthy", "A linearizable read was answered.")
-	says(o, v1alpha1.ConditionStalled, metav1.ConditionFalse, "Steady", "No action required.")
+	setCondition(o, v1alpha1.ConditionReady, metav1.ConditionTrue, "Steady", "All voters serve.")
+	setCondition(o, v1alpha1.ConditionQuorumAvailable, metav1.ConditionTrue, "QuorumHealthy", "A linearizable read was answered.")
+	setCondition(o, v1alpha1.ConditionStalled, metav1.ConditionFalse, "Steady", "No action required.")
 }
 
-func says(o *v1alpha1.EtcdCluster, kind string, is metav1.ConditionStatus, reason, message string) {
-	o.Status.Conditions = withCondition(o.Status.Conditions, kind, is, reason, message, o.Generation)
+func setCondition(o *v1alpha1.EtcdCluster, conditionType string, status metav1.ConditionStatus, reason, message string) {
+	o.Status.Conditions = withCondition(o.Status.Conditions, conditionType, status, reason, message, o.Generation)
 }
 
-// startEtcd lets a real etcd answer as demo-0, behind the TLS of the cluster's own authorities.
+// startEtcd serves a real etcd on the client port of demo-0, with mutual TLS from the cluster's CAs.
 func (c *cluster) startEtcd() {
 	c.t.Helper()
 	plan := pki.Plan{Cluster: "demo", Namespace: c.namespace, PeersService: "demo-peers", ClientService: "demo-client", Members: 1}
@@ -137,27 +137,28 @@ func (c *cluster) startEtcd() {
 		}
 		secrets[kind] = content
 	}
-	create(c.t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo-client-tls"}, Data: secrets[pki.ClientTLS]})
-	member := secrets[pki.MemberTLS]
-	own, err := tls.X509KeyPair(member["server.crt"], member["server.key"])
+	createObjects(c.t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo-client-tls"}, Data: secrets[pki.ClientTLS]})
+	memberSecret := secrets[pki.MemberTLS]
+	serverCert, err := tls.X509KeyPair(memberSecret["server.crt"], memberSecret["server.key"])
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	clients := x509.NewCertPool()
-	clients.AppendCertsFromPEM(member["client-ca.crt"])
-	config := &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{own}, ClientCAs: clients, ClientAuth: tls.RequireAndVerifyClientCert, NextProtos: []string{"h2"}}
-	answers(c.pods[0], 2379, withTLS(config, c.plainEtcd()))
+	clientCAs := x509.NewCertPool()
+	clientCAs.AppendCertsFromPEM(memberSecret["client-ca.crt"])
+	config := &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{serverCert}, ClientCAs: clientCAs, ClientAuth: tls.RequireAndVerifyClientCert, NextProtos: []string{"h2"}}
+	setPortHandler(c.pods[0], 2379, terminateTLS(config, c.startPlaintextEtcd()))
 }
 
-// plainEtcd runs an etcd that tells the address that a member has in Kubernetes, and returns its own.
-func (c *cluster) plainEtcd() string {
+// startPlaintextEtcd starts an etcd without TLS that advertises the in-cluster URL of demo-0. It returns the local
+// host:port.
+func (c *cluster) startPlaintextEtcd() string {
 	c.t.Helper()
-	address := func(text string) url.URL { u, _ := url.Parse(text); return *u }
+	parseURL := func(text string) url.URL { u, _ := url.Parse(text); return *u }
 	config := embed.NewConfig()
 	config.Name, config.Dir, config.LogLevel, config.UnsafeNoFsync = "demo-0", filepath.Join(c.t.TempDir(), "etcd"), "fatal", true
 	client, peer := "http://"+freeport.Address(c.t), "http://"+freeport.Address(c.t)
-	config.ListenClientUrls, config.ListenPeerUrls, config.AdvertisePeerUrls = []url.URL{address(client)}, []url.URL{address(peer)}, []url.URL{address(peer)}
-	config.AdvertiseClientUrls = []url.URL{address(fmt.Sprintf("https://demo-0.demo-peers.%s.svc:2379", c.namespace))}
+	config.ListenClientUrls, config.ListenPeerUrls, config.AdvertisePeerUrls = []url.URL{parseURL(client)}, []url.URL{parseURL(peer)}, []url.URL{parseURL(peer)}
+	config.AdvertiseClientUrls = []url.URL{parseURL(fmt.Sprintf("https://demo-0.demo-peers.%s.svc:2379", c.namespace))}
 	config.InitialCluster = "demo-0=" + peer
 	etcd, err := embed.StartEtcd(config)
 	if err != nil {

@@ -22,64 +22,64 @@ import (
 	"github.com/quorate/quorate/internal/plugin"
 )
 
-// TestPluginControlPlane: a pod is started, reached through a port-forward, and removed at the end; one that was left is
-// replaced.
+// TestPluginControlPlane verifies that the explorer pod is created, reached through a port-forward and deleted on
+// exit, and that a leftover pod is replaced.
 func TestPluginControlPlane(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
-	create(t, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "control-plane", Labels: map[string]string{"node-role.kubernetes.io/control-plane": ""}}})
-	etcd := c.plainEtcd()
-	var left *corev1.Pod
+	createObjects(t, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "control-plane", Labels: map[string]string{"node-role.kubernetes.io/control-plane": ""}}})
+	etcdAddress := c.startPlaintextEtcd()
+	var leftoverPod *corev1.Pod
 	for range 2 {
 		ctx, stop := context.WithCancel(t.Context())
-		out, ended := &output{}, make(chan int, 1)
+		out, exitCodes := &syncBuffer{}, make(chan int, 1)
 		go func() {
-			ended <- plugin.Run(ctx, c.administrator().flags([]string{"ui", "--control-plane", "--no-browser"}), genericiooptions.IOStreams{Out: out, ErrOut: out})
+			exitCodes <- plugin.Run(ctx, c.newAdmin().withConnectionFlags([]string{"ui", "--control-plane", "--no-browser"}), genericiooptions.IOStreams{Out: out, ErrOut: out})
 		}()
-		pod := controlPlanePod(t, left)
-		left = pod.DeepCopy()
-		served := serveExplorer(t, pod, etcd)
+		pod := scheduleExplorerPod(t, leftoverPod)
+		leftoverPod = pod.DeepCopy()
+		stopExplorer := serveExplorer(t, pod, etcdAddress)
 		eventually(t, "it prints the link", func(context.Context) error {
-			if !link.MatchString(out.String()) {
+			if !explorerURLPattern.MatchString(out.String()) {
 				return errNotYet
 			}
 			return nil
 		})
 		jar, _ := cookiejar.New(nil)
 		browser := &http.Client{Jar: jar}
-		at, _ := url.Parse(link.FindString(out.String()))
-		get(t, browser, at.String())
-		wants(t, get(t, browser, "http://"+at.Host+"/api/v1/targets"), "control-plane")
+		explorerURL, _ := url.Parse(explorerURLPattern.FindString(out.String()))
+		httpGet(t, browser, explorerURL.String())
+		assertContains(t, httpGet(t, browser, "http://"+explorerURL.Host+"/api/v1/targets"), "control-plane")
 		stop()
-		if code := <-ended; code != 0 {
-			t.Errorf("it ends with %d:\n%s", code, out)
+		if code := <-exitCodes; code != 0 {
+			t.Errorf("got exit code %d:\n%s", code, out)
 		}
-		served()
+		stopExplorer()
 		eventually(t, "the pod is gone", func(ctx context.Context) error {
-			// There is no kubelet that lets it end.
-			_ = server.Delete(ctx, left, client.GracePeriodSeconds(0))
-			if server.Get(ctx, client.ObjectKeyFromObject(left), &corev1.Pod{}) == nil {
+			// The fake kubelet does not complete a graceful deletion.
+			_ = server.Delete(ctx, leftoverPod, client.GracePeriodSeconds(0))
+			if server.Get(ctx, client.ObjectKeyFromObject(leftoverPod), &corev1.Pod{}) == nil {
 				return errNotYet
 			}
 			return nil
 		})
-		left.ResourceVersion, left.UID = "", ""
-		left.Status = corev1.PodStatus{}
-		create(t, left) // as after kill -9
+		leftoverPod.ResourceVersion, leftoverPod.UID = "", ""
+		leftoverPod.Status = corev1.PodStatus{}
+		createObjects(t, leftoverPod) // Simulate a plugin that was killed before its cleanup.
 	}
 }
 
-// controlPlanePod waits for the pod, which is not the one that was left, and puts it on our node.
-func controlPlanePod(t *testing.T, left *corev1.Pod) *corev1.Pod {
+// scheduleExplorerPod waits for an explorer pod other than leftoverPod, and binds it to the fake node.
+func scheduleExplorerPod(t *testing.T, leftoverPod *corev1.Pod) *corev1.Pod {
 	t.Helper()
 	var pod corev1.Pod
-	eventually(t, "the pod is made", func(ctx context.Context) error {
+	eventually(t, "the pod is created", func(ctx context.Context) error {
 		list := &corev1.PodList{}
 		if err := server.List(ctx, list, client.InNamespace("kube-system")); err != nil {
 			return err
 		}
 		for _, p := range list.Items {
-			if strings.HasPrefix(p.Name, "quorate-explorer") && (left == nil || p.UID != left.UID) {
+			if strings.HasPrefix(p.Name, "quorate-explorer") && (leftoverPod == nil || p.UID != leftoverPod.UID) {
 				pod = p
 				return nil
 			}
@@ -93,8 +93,8 @@ func controlPlanePod(t *testing.T, left *corev1.Pod) *corev1.Pod {
 	return &pod
 }
 
-// serveExplorer is what the pod's container does. It runs until the returned function is called.
-func serveExplorer(t *testing.T, pod *corev1.Pod, etcd string) (end func()) {
+// serveExplorer runs the explorer in place of the pod's container, until the returned function is called.
+func serveExplorer(t *testing.T, pod *corev1.Pod, etcdAddress string) (shutdown func()) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -103,24 +103,24 @@ func serveExplorer(t *testing.T, pod *corev1.Pod, etcd string) (end func()) {
 	local := &explorer.Local{Listener: listener, Places: []explorer.Place{{
 		Target: explorer.Target{ID: "control-plane", Title: "Kubernetes"},
 		Connect: func(ctx context.Context) (*keyspace.Client, error) {
-			return keyspace.Open(ctx, keyspace.Target{Endpoints: []string{"http://" + etcd}})
+			return keyspace.Open(ctx, keyspace.Target{Endpoints: []string{"http://" + etcdAddress}})
 		},
 	}}}
 	address := listener.Addr().(*net.TCPAddr)
-	answers(pod, address.Port, func(conn net.Conn) {
+	setPortHandler(pod, address.Port, func(conn net.Conn) {
 		defer func() { _ = conn.Close() }()
-		to, err := net.Dial("tcp", address.String())
+		upstream, err := net.Dial("tcp", address.String())
 		if err != nil {
 			return
 		}
-		defer func() { _ = to.Close() }()
-		go func() { _, _ = io.Copy(to, conn); _ = to.Close() }()
-		_, _ = io.Copy(conn, to)
+		defer func() { _ = upstream.Close() }()
+		go func() { _, _ = io.Copy(upstream, conn); _ = upstream.Close() }()
+		_, _ = io.Copy(conn, upstream)
 	})
-	writes(pod, local.URL()+"\n")
+	setPodLog(pod, local.URL()+"\n")
 	ctx, stop := context.WithCancel(t.Context())
-	ended := make(chan struct{})
-	go func() { defer close(ended); _ = local.Serve(ctx) }()
+	done := make(chan struct{})
+	go func() { defer close(done); _ = local.Serve(ctx) }()
 	eventually(t, "the pod runs", func(ctx context.Context) error {
 		if err := server.Get(ctx, client.ObjectKeyFromObject(pod), pod); err != nil {
 			return err
@@ -128,5 +128,5 @@ func serveExplorer(t *testing.T, pod *corev1.Pod, etcd string) (end func()) {
 		pod.Status.Phase = corev1.PodRunning
 		return server.Status().Update(ctx, pod)
 	})
-	return func() { stop(); <-ended }
+	return func() { stop(); <-done }
 }

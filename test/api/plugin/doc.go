@@ -1,6 +1,6 @@
-// Package plugin shows `kubectl quorate` on a real kube-apiserver: each verb as a user who has just the rights that
-// docs/kubectl-quorate.md lists for it.
+// Package plugin tests `kubectl quorate` against a real kube-apiserver. Each command runs as a user with exactly the
+// permissions that docs/kubectl-quorate.md lists for it.
 //
-// No node and no operator run. Instead of a kubelet there is one of ours, behind which a real etcd answers with the
-// certificates of the cluster; and where a verb waits for the operator, the test writes the status.
+// There are no real nodes and no operator. A fake kubelet forwards ports to a real etcd that uses the cluster's
+// certificates. When a command waits for the operator, the test writes the status.
 package plugin

@@ -28,35 +28,36 @@ import (
 	"github.com/quorate/quorate/internal/plugin"
 )
 
-// TestPluginStatus: it shows what the operator says and what etcd says, in words and as JSON.
+// TestPluginStatus verifies that status combines the EtcdCluster's status with data from etcd, as text and as JSON.
 func TestPluginStatus(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
 	c.startEtcd()
-	p := c.personFor("status")
-	wants(t, p.types(0, "", "status"), "NAME", "demo", "Steady")
-	wants(t, p.types(0, "", "status", "demo"), "is Ready", "KiB in use", "Alarms        none")
+	user := c.newUserFor("status")
+	assertContains(t, user.run(0, "", "status"), "NAME", "demo", "Steady")
+	assertContains(t, user.run(0, "", "status", "demo"), "is Ready", "KiB in use", "Alarms        none")
 	s := plugin.Summary{}
-	if err := json.Unmarshal([]byte(p.types(0, "", "status", "demo", "-o", "json")), &s); err != nil {
+	if err := json.Unmarshal([]byte(user.run(0, "", "status", "demo", "-o", "json")), &s); err != nil {
 		t.Fatal(err)
 	}
-	if !s.Ready || len(s.Members) != 1 || s.Members[0].Size == 0 || s.Unasked != "" {
-		t.Errorf("it says %+v", s)
+	if !s.Ready || len(s.Members) != 1 || s.Members[0].Size == 0 || s.QueryError != "" {
+		t.Errorf("got summary %+v", s)
 	}
-	// Who may not reach etcd sees the rest.
-	wants(t, c.personFor("wake").types(0, "", "status", "demo"), "is Ready", "Not shown", "forbidden")
+	// A user without access to etcd still gets the rest of the status.
+	assertContains(t, c.newUserFor("wake").run(0, "", "status", "demo"), "is Ready", "Not shown", "forbidden")
 }
 
-// TestPluginEtcdctl: etcdctl reaches the members through the API server, also those that etcd itself names, and leaves no file.
+// TestPluginEtcdctl verifies that etcdctl reaches members through the API server, including endpoints from the member
+// list, and leaves no files behind.
 func TestPluginEtcdctl(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
 	c.startEtcd()
-	p := c.personFor("etcdctl")
+	user := c.newUserFor("etcdctl")
 	home := t.TempDir()
 	etcdctl := func(args ...string) string {
 		t.Helper()
-		cmd := p.process(append([]string{"etcdctl", "demo", "--"}, args...)...)
+		cmd := user.newSubprocess(append([]string{"etcdctl", "demo", "--"}, args...)...)
 		cmd.Env = append(cmd.Env, "TMPDIR="+home, "HOME="+home, "ETCDCTL_CACERT=/nowhere", "NO_PROXY=*")
 		out, err := cmd.CombinedOutput()
 		if err != nil {
@@ -64,19 +65,19 @@ func TestPluginEtcdctl(t *testing.T) {
 		}
 		return string(out)
 	}
-	wants(t, etcdctl("put", "greeting", "hello"), "OK")
-	wants(t, etcdctl("get", "greeting"), "greeting\nhello\n")
-	wants(t, etcdctl("endpoint", "status", "--cluster"), "https://demo-0.demo-peers."+c.namespace+".svc:2379")
-	if err := p.process("etcdctl", "demo", "--", "no-such-word").Run(); err == nil {
-		t.Error("a wrong word is no error")
+	assertContains(t, etcdctl("put", "greeting", "hello"), "OK")
+	assertContains(t, etcdctl("get", "greeting"), "greeting\nhello\n")
+	assertContains(t, etcdctl("endpoint", "status", "--cluster"), "https://demo-0.demo-peers."+c.namespace+".svc:2379")
+	if err := user.newSubprocess("etcdctl", "demo", "--", "no-such-word").Run(); err == nil {
+		t.Error("an unknown etcdctl command succeeded")
 	}
-	c.status(func(o *v1alpha1.EtcdCluster) {
-		says(o, v1alpha1.ConditionQuorumAvailable, metav1.ConditionFalse, "QuorumLost", "No linearizable read is answered.")
+	c.updateStatus(func(o *v1alpha1.EtcdCluster) {
+		setCondition(o, v1alpha1.ConditionQuorumAvailable, metav1.ConditionFalse, "QuorumLost", "No linearizable read is answered.")
 	})
-	wants(t, etcdctl("get", "greeting"), p.suggestion("status demo"), "hello")
+	assertContains(t, etcdctl("get", "greeting"), user.suggestedCommand("status demo"), "hello")
 	if err := filepath.WalkDir(home, func(path string, entry fs.DirEntry, err error) error {
-		if err == nil && !entry.IsDir() { // the folder of envtest is the test's own
-			t.Errorf("it leaves %s", path)
+		if err == nil && !entry.IsDir() { // envtest creates a directory when the test binary starts.
+			t.Errorf("the file %s was left behind", path)
 		}
 		return err
 	}); err != nil {
@@ -86,124 +87,125 @@ func TestPluginEtcdctl(t *testing.T) {
 
 var errNotYet = errors.New("not yet")
 
-var link = regexp.MustCompile(`http://127\.0\.0\.1:\d+/\?token=\S+`)
+var explorerURLPattern = regexp.MustCompile(`http://127\.0\.0\.1:\d+/\?token=\S+`)
 
-// TestPluginUI: the link leads to the page and to the keys, for one browser; at the end nobody answers.
+// TestPluginUI verifies that the printed URL gives access to the page and the keys, and that the server stops with the
+// command.
 func TestPluginUI(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
 	c.startEtcd()
-	p := c.personFor("ui")
-	if out, err := c.administrator().process("etcdctl", "--", "put", "greeting", "hello").CombinedOutput(); err != nil {
+	user := c.newUserFor("ui")
+	if out, err := c.newAdmin().newSubprocess("etcdctl", "--", "put", "greeting", "hello").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	ctx, stop := context.WithCancel(t.Context())
-	out, ended := &output{}, make(chan int, 1)
+	out, exitCodes := &syncBuffer{}, make(chan int, 1)
 	go func() {
-		ended <- plugin.Run(ctx, p.flags([]string{"ui", "demo", "--no-browser"}), genericiooptions.IOStreams{In: strings.NewReader(""), Out: out, ErrOut: out})
+		exitCodes <- plugin.Run(ctx, user.withConnectionFlags([]string{"ui", "demo", "--no-browser"}), genericiooptions.IOStreams{In: strings.NewReader(""), Out: out, ErrOut: out})
 	}()
 	eventually(t, "it prints the link", func(context.Context) error {
-		if !link.MatchString(out.String()) {
+		if !explorerURLPattern.MatchString(out.String()) {
 			return errNotYet
 		}
 		return nil
 	})
-	first := link.FindString(out.String())
+	loginURL := explorerURLPattern.FindString(out.String())
 	jar, _ := cookiejar.New(nil)
 	browser := &http.Client{Jar: jar}
-	get(t, browser, first)
-	at, _ := url.Parse(first)
-	level := get(t, browser, "http://"+at.Host+"/api/v1/targets/demo/level?prefix=")
-	wants(t, level, base64.RawURLEncoding.EncodeToString([]byte("greeting")))
+	httpGet(t, browser, loginURL)
+	parsed, _ := url.Parse(loginURL)
+	listing := httpGet(t, browser, "http://"+parsed.Host+"/api/v1/targets/demo/level?prefix=")
+	assertContains(t, listing, base64.RawURLEncoding.EncodeToString([]byte("greeting")))
 	stop()
-	if code := <-ended; code != 0 {
-		t.Errorf("it ends with %d:\n%s", code, out)
+	if code := <-exitCodes; code != 0 {
+		t.Errorf("got exit code %d:\n%s", code, out)
 	}
-	if _, err := browser.Get(first); err == nil {
-		t.Error("somebody still answers")
+	if _, err := browser.Get(loginURL); err == nil {
+		t.Error("the server is still running")
 	}
 }
 
-func get(t *testing.T, browser *http.Client, url string) string {
+func httpGet(t *testing.T, browser *http.Client, url string) string {
 	t.Helper()
-	answer, err := browser.Get(url)
+	response, err := browser.Get(url)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = answer.Body.Close() }()
-	text, err := io.ReadAll(answer.Body)
-	if err != nil || answer.StatusCode != http.StatusOK {
-		t.Fatalf("%s: %s, %v\n%s", url, answer.Status, err, text)
+	defer func() { _ = response.Body.Close() }()
+	text, err := io.ReadAll(response.Body)
+	if err != nil || response.StatusCode != http.StatusOK {
+		t.Fatalf("%s: %s, %v\n%s", url, response.Status, err, text)
 	}
 	return string(text)
 }
 
-// TestPluginLogs: the lines of all members come in the order of time, and those that follow, too.
+// TestPluginLogs verifies that the logs of all members are merged by time, and that -f streams new lines.
 func TestPluginLogs(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3)
-	writes(c.pods[0], "2026-12-22T20:00:01.1Z first\n2026-12-22T20:00:03Z third\n")
-	writes(c.pods[1], "2026-12-22T20:00:02Z second\n")
-	p := c.personFor("logs")
-	if got, want := p.types(0, "", "logs", "demo"), "demo-0  first\ndemo-1  second\ndemo-0  third\n"; got != want {
-		t.Errorf("it prints\n%swant\n%s", got, want)
+	setPodLog(c.pods[0], "2026-12-22T20:00:01.1Z first\n2026-12-22T20:00:03Z third\n")
+	setPodLog(c.pods[1], "2026-12-22T20:00:02Z second\n")
+	user := c.newUserFor("logs")
+	if got, want := user.run(0, "", "logs", "demo"), "demo-0  first\ndemo-1  second\ndemo-0  third\n"; got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
 	}
 	ctx, stop := context.WithCancel(t.Context())
-	out, ended := &output{}, make(chan int, 1)
+	out, exitCodes := &syncBuffer{}, make(chan int, 1)
 	go func() {
-		ended <- plugin.Run(ctx, p.flags([]string{"logs", "demo", "-f"}), genericiooptions.IOStreams{Out: out, ErrOut: out})
+		exitCodes <- plugin.Run(ctx, user.withConnectionFlags([]string{"logs", "demo", "-f"}), genericiooptions.IOStreams{Out: out, ErrOut: out})
 	}()
-	eventually(t, "it has the lines", func(context.Context) error {
+	eventually(t, "the existing lines are printed", func(context.Context) error {
 		if !strings.Contains(out.String(), "third") {
 			return errNotYet
 		}
 		return nil
 	})
-	writes(c.pods[2], "2026-12-22T20:00:04Z fourth\n")
-	eventually(t, "it goes on", func(context.Context) error {
+	setPodLog(c.pods[2], "2026-12-22T20:00:04Z fourth\n")
+	eventually(t, "the new line is printed", func(context.Context) error {
 		if !strings.HasSuffix(out.String(), "demo-2  fourth\n") {
 			return errNotYet
 		}
 		return nil
 	})
 	stop()
-	if code := <-ended; code != 0 || strings.Count(out.String(), "third") != 1 {
-		t.Errorf("it ends with %d:\n%s", code, out)
+	if code := <-exitCodes; code != 0 || strings.Count(out.String(), "third") != 1 {
+		t.Errorf("got exit code %d:\n%s", code, out)
 	}
 }
 
-// TestPluginReport: it has objects, logs and what etcd says, and no secret.
+// TestPluginReport verifies that the archive contains objects, logs and etcd's status, but no secrets.
 func TestPluginReport(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
 	c.startEtcd()
-	writes(c.pods[0], "2026-12-22T20:00:01Z a line\n")
-	create(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo-other"}, StringData: map[string]string{"password": secretWord}})
-	files := unpack(t, c.personFor("report").types(0, "", "report", "demo", "-o", "-"))
-	wants(t, files["objects/pods.yaml"], "name: demo-0", "name: PASSWORD", "(left out)")
-	wants(t, files["objects/etcdclusters.yaml"], "All voters serve.")
-	wants(t, files["logs/demo-0.log"], "a line")
-	wants(t, files["status.txt"], "Alarms        none")
+	setPodLog(c.pods[0], "2026-12-22T20:00:01Z a line\n")
+	createObjects(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo-other"}, StringData: map[string]string{"password": secretValue}})
+	files := extractArchive(t, c.newUserFor("report").run(0, "", "report", "demo", "-o", "-"))
+	assertContains(t, files["objects/pods.yaml"], "name: demo-0", "name: PASSWORD", "(left out)")
+	assertContains(t, files["objects/etcdclusters.yaml"], "All voters serve.")
+	assertContains(t, files["logs/demo-0.log"], "a line")
+	assertContains(t, files["status.txt"], "Alarms        none")
 	for name, text := range files {
-		for _, secret := range []string{secretWord, base64.StdEncoding.EncodeToString([]byte(secretWord)), "PRIVATE KEY"} {
+		for _, secret := range []string{secretValue, base64.StdEncoding.EncodeToString([]byte(secretValue)), "PRIVATE KEY"} {
 			if strings.Contains(text, secret) {
 				t.Errorf("%s has a secret", name)
 			}
 		}
 	}
 	if missing := files["missing.txt"]; missing != "" {
-		t.Errorf("with the documented rights it lacks:\n%s", missing)
+		t.Errorf("with the documented permissions, the report lacks:\n%s", missing)
 	}
 }
 
-func unpack(t *testing.T, packed string) map[string]string {
+func extractArchive(t *testing.T, compressed string) map[string]string {
 	t.Helper()
-	zip, err := gzip.NewReader(strings.NewReader(packed))
+	gzipReader, err := gzip.NewReader(strings.NewReader(compressed))
 	if err != nil {
 		t.Fatal(err)
 	}
 	files := map[string]string{}
-	for archive := tar.NewReader(zip); ; {
+	for archive := tar.NewReader(gzipReader); ; {
 		header, err := archive.Next()
 		if errors.Is(err, io.EOF) {
 			return files

@@ -19,65 +19,65 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestPluginImport: the old etcd refuses writes once its successor is made, and only then. Where the last copy fails it accepts
-// them again; so it does when the person goes back.
+// TestPluginImport verifies that the source rejects writes after a successful import, and accepts them again after a
+// failed final copy or --undo.
 func TestPluginImport(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
-	etcd := c.oldEtcd()
+	etcd := c.startSourceEtcd()
 	write := func() error { _, err := etcd.Put(t.Context(), "key", "value"); return err }
-	copies := []corev1.PodPhase{corev1.PodFailed, corev1.PodSucceeded, corev1.PodFailed, corev1.PodSucceeded, corev1.PodSucceeded}
-	operator(t, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}, &corev1.PodList{}, func(p *corev1.Pod) bool {
-		if p.GenerateName != "fresh-import-" || p.Status.Phase != corev1.PodPending || len(copies) == 0 {
+	copyOutcomes := []corev1.PodPhase{corev1.PodFailed, corev1.PodSucceeded, corev1.PodFailed, corev1.PodSucceeded, corev1.PodSucceeded}
+	startFakeController(t, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}, &corev1.PodList{}, func(p *corev1.Pod) bool {
+		if p.GenerateName != "fresh-import-" || p.Status.Phase != corev1.PodPending || len(copyOutcomes) == 0 {
 			return false
 		}
-		p.Status.Phase, copies = copies[0], copies[1:]
+		p.Status.Phase, copyOutcomes = copyOutcomes[0], copyOutcomes[1:]
 		return true
 	})
-	c.operated(func(o *v1alpha1.EtcdCluster) bool {
+	c.startFakeOperator(func(o *v1alpha1.EtcdCluster) bool {
 		if o.Status.ObservedGeneration == o.Generation {
 			return false
 		}
-		serving(o)
+		setReadyStatus(o)
 		return true
 	})
-	p := c.personFor("import")
-	wants(t, p.types(0, "", "import", "old", "--into", "fresh", "--dry-run"), "volume://fresh-import", "Nothing was done")
-	wants(t, p.types(2, "", "import", "old", "--into", "with.dot", "--dry-run"), "is invalid", "Nothing was done")
-	wants(t, p.types(4, "no\n", "import", "old", "--into", "fresh"), "refuses writes", "nothing was done")
-	wants(t, p.types(1, "", "import", "old", "--into", "fresh", "--yes", "--timeout=1s"), "No operator has responded", "nothing was done")
-	operator(t, &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}, &v1alpha1.EtcdRestoreList{}, func(r *v1alpha1.EtcdRestore) bool {
+	user := c.newUserFor("import")
+	assertContains(t, user.run(0, "", "import", "old", "--into", "fresh", "--dry-run"), "volume://fresh-import", "Nothing was done")
+	assertContains(t, user.run(2, "", "import", "old", "--into", "with.dot", "--dry-run"), "is invalid", "Nothing was done")
+	assertContains(t, user.run(4, "no\n", "import", "old", "--into", "fresh"), "refuses writes", "nothing was done")
+	assertContains(t, user.run(1, "", "import", "old", "--into", "fresh", "--yes", "--timeout=1s"), "No operator has responded", "nothing was done")
+	startFakeController(t, &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}, &v1alpha1.EtcdRestoreList{}, func(r *v1alpha1.EtcdRestore) bool {
 		unanswered := len(r.Status.Conditions) == 0
 		r.Status.Conditions = withCondition(r.Status.Conditions, v1alpha1.ConditionComplete, metav1.ConditionFalse, "ClusterNotFound", "There is none.", r.Generation)
 		return unanswered
 	})
-	wants(t, p.types(1, "", "import", "old", "--into", "fresh", "--yes"), "old was not changed")
-	wants(t, p.types(1, "", "import", "old", "--into", "fresh", "--yes"), "accepts writes again, and no cluster was created")
+	assertContains(t, user.run(1, "", "import", "old", "--into", "fresh", "--yes"), "old was not changed")
+	assertContains(t, user.run(1, "", "import", "old", "--into", "fresh", "--yes"), "accepts writes again, and no cluster was created")
 	if err := write(); err != nil {
-		t.Errorf("after a failure the old etcd says %v", err)
+		t.Errorf("after a failure a write to the source returns %v", err)
 	}
-	wants(t, p.types(0, "", "import", "old", "--into", "fresh", "--yes"), "https://fresh-client:2379")
+	assertContains(t, user.run(0, "", "import", "old", "--into", "fresh", "--yes"), "https://fresh-client:2379")
 	if err := write(); !errors.Is(err, rpctypes.ErrCorrupt) {
-		t.Errorf("while its successor serves, the old etcd says %v", err)
+		t.Errorf("after the import a write to the source returns %v", err)
 	}
-	wants(t, p.types(3, "", "import", "old", "--into", "other", "--yes"), p.suggestion("import old --undo"))
-	wants(t, p.types(0, "yes\n", "import", "old", "--undo"), "will accept writes again")
+	assertContains(t, user.run(3, "", "import", "old", "--into", "other", "--yes"), user.suggestedCommand("import old --undo"))
+	assertContains(t, user.run(0, "yes\n", "import", "old", "--undo"), "will accept writes again")
 	if err := write(); err != nil {
-		t.Errorf("after the way back the old etcd says %v", err)
+		t.Errorf("after --undo a write to the source returns %v", err)
 	}
-	wants(t, p.types(2, "", "import", "old", "--into", "fresh", "--yes"), "fresh already")
+	assertContains(t, user.run(2, "", "import", "old", "--into", "fresh", "--yes"), "fresh already")
 }
 
-// oldEtcd is a StatefulSet of somebody else's, with a real etcd behind its pod.
-func (c *cluster) oldEtcd() *clientv3.Client {
+// startSourceEtcd creates an unmanaged StatefulSet whose pod leads to a real etcd, and returns a client for that etcd.
+func (c *cluster) startSourceEtcd() *clientv3.Client {
 	c.t.Helper()
 	labels := map[string]string{"app": "old"}
 	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "old"}, Spec: appsv1.StatefulSetSpec{
 		Replicas: ptr.To[int32](1), ServiceName: "old", Selector: &metav1.LabelSelector{MatchLabels: labels},
 		Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "etcd", Image: "etcd"}}}},
 	}}
-	create(c.t, set)
-	pod := c.pod("old-0")
+	createObjects(c.t, set)
+	pod := c.createReadyPod("old-0")
 	pod.Labels, pod.OwnerReferences = labels, []metav1.OwnerReference{*metav1.NewControllerRef(set, appsv1.SchemeGroupVersion.WithKind("StatefulSet"))}
 	if err := server.Update(c.t.Context(), pod); err != nil {
 		c.t.Fatal(err)
@@ -86,16 +86,16 @@ func (c *cluster) oldEtcd() *clientv3.Client {
 	if err := server.Status().Update(c.t.Context(), pod); err != nil {
 		c.t.Fatal(err)
 	}
-	address := c.plainEtcd()
-	answers(pod, 2379, func(visitor net.Conn) {
-		defer func() { _ = visitor.Close() }()
-		to, err := net.Dial("tcp", strings.TrimPrefix(address, "http://"))
+	address := c.startPlaintextEtcd()
+	setPortHandler(pod, 2379, func(clientConn net.Conn) {
+		defer func() { _ = clientConn.Close() }()
+		upstream, err := net.Dial("tcp", strings.TrimPrefix(address, "http://"))
 		if err != nil {
 			return
 		}
-		defer func() { _ = to.Close() }()
-		go func() { _, _ = io.Copy(to, visitor); _ = to.Close() }()
-		_, _ = io.Copy(visitor, to)
+		defer func() { _ = upstream.Close() }()
+		go func() { _, _ = io.Copy(upstream, clientConn); _ = upstream.Close() }()
+		_, _ = io.Copy(clientConn, upstream)
 	})
 	etcd, err := clientv3.New(clientv3.Config{Endpoints: []string{address}})
 	if err != nil {

@@ -24,16 +24,16 @@ import (
 
 const nodeName = "node"
 
-// kubelet answers the API server in place of a node: it forwards ports and has logs.
+// kubelet is the state of the fake kubelet, which serves port-forwards and logs to the API server.
 var kubelet struct {
 	once sync.Once
 	mu   sync.Mutex
-	// ports answer in place of a pod: "namespace/pod:port".
+	// ports maps "namespace/pod:port" to its connection handler.
 	ports map[string]func(net.Conn)
-	logs  map[string]string // of "namespace/pod"
+	logs  map[string]string // keyed by "namespace/pod"
 }
 
-// startKubelet makes the node that the tests' pods are on.
+// startKubelet starts the fake kubelet and registers its Node, once for all tests.
 func startKubelet(t *testing.T) {
 	t.Helper()
 	kubelet.once.Do(func() {
@@ -41,29 +41,29 @@ func startKubelet(t *testing.T) {
 		mux := http.NewServeMux()
 		mux.HandleFunc("GET /containerLogs/{namespace}/{pod}/{container}", serveLogs)
 		mux.HandleFunc("POST /portForward/{namespace}/{pod}", servePorts)
-		served := httptest.NewTLSServer(mux) // for as long as the API server runs
-		_, port, _ := net.SplitHostPort(served.Listener.Addr().String())
-		number, _ := strconv.Atoi(port)
+		httpServer := httptest.NewTLSServer(mux) // It is never closed, because all tests share it.
+		_, port, _ := net.SplitHostPort(httpServer.Listener.Addr().String())
+		portNumber, _ := strconv.Atoi(port)
 		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: nodeName}}
-		create(t, node)
+		createObjects(t, node)
 		node.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: "127.0.0.1"}}
-		node.Status.DaemonEndpoints.KubeletEndpoint.Port = int32(number)
+		node.Status.DaemonEndpoints.KubeletEndpoint.Port = int32(portNumber)
 		if err := server.Status().Update(t.Context(), node); err != nil {
 			t.Fatal(err)
 		}
 	})
 }
 
-// answers lets a port of a pod be served by a function.
-func answers(pod *corev1.Pod, port int, serve func(net.Conn)) {
+// setPortHandler registers the handler for connections that are forwarded to a port of the pod.
+func setPortHandler(pod *corev1.Pod, port int, serve func(net.Conn)) {
 	key := fmt.Sprintf("%s/%s:%d", pod.Namespace, pod.Name, port)
 	kubelet.mu.Lock()
 	defer kubelet.mu.Unlock()
 	kubelet.ports[key] = serve
 }
 
-// writes gives a pod its log, with the time before each line.
-func writes(pod *corev1.Pod, log string) {
+// setPodLog sets the log of a pod. The text is served as is, so it must include any timestamps.
+func setPodLog(pod *corev1.Pod, log string) {
 	kubelet.mu.Lock()
 	defer kubelet.mu.Unlock()
 	kubelet.logs[pod.Namespace+"/"+pod.Name] = log
@@ -74,12 +74,12 @@ func serveLogs(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "previous terminated container not found", http.StatusBadRequest)
 		return
 	}
-	for shown := 0; ; {
+	for sentBytes := 0; ; {
 		kubelet.mu.Lock()
 		log := kubelet.logs[r.PathValue("namespace")+"/"+r.PathValue("pod")]
 		kubelet.mu.Unlock()
-		_, _ = io.WriteString(w, log[shown:])
-		shown = len(log)
+		_, _ = io.WriteString(w, log[sentBytes:])
+		sentBytes = len(log)
 		if r.URL.Query().Get("follow") != "true" {
 			return
 		}
@@ -105,54 +105,54 @@ func servePorts(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer func() { _ = connection.Close() }()
-	complaints := map[string]httpstream.Stream{}
+	errorStreams := map[string]httpstream.Stream{}
 	for {
 		select {
 		case s := <-streams:
-			request := s.Headers().Get(corev1.PortForwardRequestIDHeader)
+			requestID := s.Headers().Get(corev1.PortForwardRequestIDHeader)
 			if s.Headers().Get(corev1.StreamType) == corev1.StreamTypeError {
-				complaints[request] = s
+				errorStreams[requestID] = s
 				continue
 			}
 			key := fmt.Sprintf("%s/%s:%s", r.PathValue("namespace"), r.PathValue("pod"), s.Headers().Get(corev1.PortHeader))
-			go forward(key, s, complaints[request])
+			go forwardStream(key, s, errorStreams[requestID])
 		case <-connection.CloseChan():
 			return
 		}
 	}
 }
 
-func forward(key string, data, complaints httpstream.Stream) {
-	defer func() { _ = complaints.Close() }()
+func forwardStream(key string, dataStream, errorStream httpstream.Stream) {
+	defer func() { _ = errorStream.Close() }()
 	kubelet.mu.Lock()
 	serve := kubelet.ports[key]
 	kubelet.mu.Unlock()
 	if serve == nil {
-		_, _ = io.WriteString(complaints, "nobody listens at "+key)
-		_ = data.Reset()
+		_, _ = io.WriteString(errorStream, "no handler for "+key)
+		_ = dataStream.Reset()
 		return
 	}
-	near, far := net.Pipe()
-	go serve(far)
-	go func() { _, _ = io.Copy(near, data); _ = near.Close() }()
-	_, _ = io.Copy(data, near)
-	_ = data.Close()
+	streamEnd, podEnd := net.Pipe()
+	go serve(podEnd)
+	go func() { _, _ = io.Copy(streamEnd, dataStream); _ = streamEnd.Close() }()
+	_, _ = io.Copy(dataStream, streamEnd)
+	_ = dataStream.Close()
 }
 
-// withTLS ends TLS as a member does, and hands the rest to a plain address.
-func withTLS(config *tls.Config, address string) func(net.Conn) {
+// terminateTLS returns a handler that terminates TLS like a member, and forwards the plaintext to address.
+func terminateTLS(config *tls.Config, address string) func(net.Conn) {
 	return func(conn net.Conn) {
-		visitor := tls.Server(conn, config)
-		defer func() { _ = visitor.Close() }()
-		if visitor.Handshake() != nil {
+		clientConn := tls.Server(conn, config)
+		defer func() { _ = clientConn.Close() }()
+		if clientConn.Handshake() != nil {
 			return
 		}
-		to, err := net.Dial("tcp", strings.TrimPrefix(address, "http://"))
+		upstream, err := net.Dial("tcp", strings.TrimPrefix(address, "http://"))
 		if err != nil {
 			return
 		}
-		defer func() { _ = to.Close() }()
-		go func() { _, _ = io.Copy(to, visitor); _ = to.Close() }()
-		_, _ = io.Copy(visitor, to)
+		defer func() { _ = upstream.Close() }()
+		go func() { _, _ = io.Copy(upstream, clientConn); _ = upstream.Close() }()
+		_, _ = io.Copy(clientConn, upstream)
 	}
 }

@@ -23,89 +23,90 @@ import (
 	"github.com/quorate/quorate/internal/plugin"
 )
 
-// person types commands, with the rights of one verb.
-type person struct {
+// pluginUser runs plugin commands with its own kubeconfig.
+type pluginUser struct {
 	t          *testing.T
 	kubeconfig string
 	namespace  string
 }
 
-func (c *cluster) personFor(verb string) *person {
+func (c *cluster) newUserFor(command string) *pluginUser {
 	c.t.Helper()
-	return &person{c.t, userWith(c.t, c.namespace, verb), c.namespace}
+	return &pluginUser{c.t, createUserForCommand(c.t, c.namespace, command), c.namespace}
 }
 
-// administrator may do everything, and so reaches pods by WebSocket.
-func (c *cluster) administrator() *person {
+// newAdmin returns a user with all permissions, whose port-forwards therefore use WebSocket instead of SPDY.
+func (c *cluster) newAdmin() *pluginUser {
 	c.t.Helper()
-	return &person{c.t, kubeconfigOf(c.t, envtest.User{Name: "admin", Groups: []string{"system:masters"}}), c.namespace}
+	return &pluginUser{c.t, writeKubeconfig(c.t, envtest.User{Name: "admin", Groups: []string{"system:masters"}}), c.namespace}
 }
 
-func (p *person) flags(args []string) []string {
-	return append([]string{args[0], "--kubeconfig", p.kubeconfig, "-n", p.namespace}, args[1:]...)
+func (u *pluginUser) withConnectionFlags(args []string) []string {
+	return append([]string{args[0], "--kubeconfig", u.kubeconfig, "-n", u.namespace}, args[1:]...)
 }
 
-// types runs a command that ends by itself, and returns what it printed.
-func (p *person) types(want int, answer string, args ...string) string {
-	p.t.Helper()
-	ctx, cancel := context.WithTimeout(p.t.Context(), 3*time.Minute)
+// run runs a command to completion, checks its exit code, and returns its combined output.
+func (u *pluginUser) run(wantCode int, stdin string, args ...string) string {
+	u.t.Helper()
+	ctx, cancel := context.WithTimeout(u.t.Context(), 3*time.Minute)
 	defer cancel()
-	out := &output{}
-	code := plugin.Run(ctx, p.flags(args), genericiooptions.IOStreams{In: strings.NewReader(answer), Out: out, ErrOut: out})
-	if code != want {
-		p.t.Fatalf("%s ends with %d, not %d:\n%s", strings.Join(args, " "), code, want, out)
+	out := &syncBuffer{}
+	code := plugin.Run(ctx, u.withConnectionFlags(args), genericiooptions.IOStreams{In: strings.NewReader(stdin), Out: out, ErrOut: out})
+	if code != wantCode {
+		u.t.Fatalf("%s exited with %d, want %d:\n%s", strings.Join(args, " "), code, wantCode, out)
 	}
 	return out.String()
 }
 
-// process prepares a command that runs in a process of its own.
-func (p *person) process(args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(p.t.Context(), os.Args[0], p.flags(args)...)
-	cmd.Env = append(os.Environ(), asPlugin+"=1")
+// newSubprocess prepares a command that runs in a separate process.
+func (u *pluginUser) newSubprocess(args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(u.t.Context(), os.Args[0], u.withConnectionFlags(args)...)
+	cmd.Env = append(os.Environ(), runAsPluginEnv+"=1")
 	return cmd
 }
 
-// output may be read while it is written.
-type output struct {
+// syncBuffer is a buffer that is safe for concurrent use.
+type syncBuffer struct {
 	mu   sync.Mutex
 	text bytes.Buffer
 }
 
-func (o *output) Write(b []byte) (int, error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.text.Write(b)
+func (s *syncBuffer) Write(b []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.text.Write(b)
 }
 
-func (o *output) String() string {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.text.String()
+func (s *syncBuffer) String() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.text.String()
 }
 
-// wants fails the test for each part that a text lacks.
-func wants(t *testing.T, text string, parts ...string) {
+// assertContains reports an error for each substring that text lacks.
+func assertContains(t *testing.T, text string, substrings ...string) {
 	t.Helper()
-	for _, part := range parts {
+	for _, part := range substrings {
 		if !strings.Contains(text, part) {
-			t.Errorf("it lacks %q:\n%s", part, text)
+			t.Errorf("the output lacks %q:\n%s", part, text)
 		}
 	}
 }
 
-// operator answers changes of an object until the test ends: act returns whether it has changed the status.
-func operator[T client.Object](t *testing.T, o T, list client.ObjectList, act func(T) bool) {
+// startFakeController calls reconcile repeatedly for each object of the list's kind in the namespace of o, until the
+// test ends. If reconcile returns true, the object's status is written.
+func startFakeController[T client.Object](t *testing.T, o T, list client.ObjectList, reconcile func(T) bool) {
 	t.Helper()
 	ctx, stop := context.WithCancel(context.Background())
-	ended := make(chan struct{})
-	t.Cleanup(func() { stop(); <-ended })
+	done := make(chan struct{})
+	t.Cleanup(func() { stop(); <-done })
 	namespace := o.GetNamespace()
 	go func() {
-		defer close(ended)
+		defer close(done)
 		for ctx.Err() == nil {
 			if err := server.List(ctx, list, client.InNamespace(namespace)); err == nil {
 				_ = meta.EachListItem(list, func(item runtime.Object) error {
-					if item := item.(T); act(item) {
+					if item := item.(T); reconcile(item) {
 						_ = server.Status().Update(ctx, item)
 					}
 					return nil
@@ -119,18 +120,18 @@ func operator[T client.Object](t *testing.T, o T, list client.ObjectList, act fu
 	}()
 }
 
-func withCondition(all []metav1.Condition, kind string, is metav1.ConditionStatus, reason, message string, generation int64) []metav1.Condition {
-	meta.SetStatusCondition(&all, metav1.Condition{Type: kind, Status: is, Reason: reason, Message: message, ObservedGeneration: generation})
-	return all
+func withCondition(conditions []metav1.Condition, conditionType string, status metav1.ConditionStatus, reason, message string, generation int64) []metav1.Condition {
+	meta.SetStatusCondition(&conditions, metav1.Condition{Type: conditionType, Status: status, Reason: reason, Message: message, ObservedGeneration: generation})
+	return conditions
 }
 
-// operated answers changes of the EtcdCluster.
-func (c *cluster) operated(act func(*v1alpha1.EtcdCluster) bool) {
+// startFakeOperator runs startFakeController for the EtcdClusters in the namespace.
+func (c *cluster) startFakeOperator(reconcile func(*v1alpha1.EtcdCluster) bool) {
 	c.t.Helper()
-	operator(c.t, &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}, &v1alpha1.EtcdClusterList{}, act)
+	startFakeController(c.t, &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}, &v1alpha1.EtcdClusterList{}, reconcile)
 }
 
-// suggestion is a command as a message prints it: with the flags that this person types.
-func (p *person) suggestion(command string) string {
-	return "kubectl quorate --kubeconfig " + p.kubeconfig + " -n " + p.namespace + " " + command
+// suggestedCommand returns a command as the plugin suggests it, including this user's connection flags.
+func (u *pluginUser) suggestedCommand(command string) string {
+	return "kubectl quorate --kubeconfig " + u.kubeconfig + " -n " + u.namespace + " " + command
 }

@@ -22,10 +22,10 @@ import (
 	"github.com/quorate/quorate/internal/plugin"
 )
 
-const root = "../../.."
+const repoRoot = "../../.."
 
-// asPlugin, in the environment, makes this program the plugin: some verbs end the process.
-const asPlugin = "QUORATE_TEST_AS_PLUGIN"
+// runAsPluginEnv makes the test binary run the plugin. Tests need this for commands that exit the process.
+const runAsPluginEnv = "QUORATE_TEST_AS_PLUGIN"
 
 // server is the kube-apiserver that all tests share.
 var server struct {
@@ -34,30 +34,30 @@ var server struct {
 }
 
 func TestMain(m *testing.M) {
-	if os.Getenv(asPlugin) != "" {
+	if os.Getenv(runAsPluginEnv) != "" {
 		ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 		defer stop()
 		os.Exit(plugin.Run(ctx, os.Args[1:], genericiooptions.IOStreams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr}))
 	}
-	os.Exit(runOnServer(m))
+	os.Exit(runWithAPIServer(m))
 }
 
-func runOnServer(m *testing.M) int {
-	folder := os.Getenv("KUBEBUILDER_ASSETS")
-	if folder == "" {
-		folder = filepath.Join(root, ".embedded", "bin")
+func runWithAPIServer(m *testing.M) int {
+	assetsDir := os.Getenv("KUBEBUILDER_ASSETS")
+	if assetsDir == "" {
+		assetsDir = filepath.Join(repoRoot, ".embedded", "bin")
 	}
-	folder, err := filepath.Abs(folder)
+	assetsDir, err := filepath.Abs(assetsDir)
 	if err == nil {
-		_, err = os.Stat(filepath.Join(folder, "kube-apiserver"))
+		_, err = os.Stat(filepath.Join(assetsDir, "kube-apiserver"))
 	}
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "%v\nType: make kubernetes-programs\n", err)
 		return 1
 	}
 	server.env = &envtest.Environment{
-		BinaryAssetsDirectory: folder,
-		CRDDirectoryPaths:     []string{filepath.Join(root, "config", "crd", "bases")},
+		BinaryAssetsDirectory: assetsDir,
+		CRDDirectoryPaths:     []string{filepath.Join(repoRoot, "config", "crd", "bases")},
 		ErrorIfCRDPathMissing: true,
 	}
 	defer func() { _ = server.env.Stop() }()

@@ -14,36 +14,37 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// A shell does not wait long for what may follow.
-const completeWithin = 3 * time.Second
+// completionTimeout is short because the shell blocks until completion returns.
+const completionTimeout = 3 * time.Second
 
-// complete asks Kubernetes for the names that may follow some arguments. Where it does not answer there are none.
-func (k *kube) complete(names func(ctx context.Context, args []string) ([]string, error)) cobra.CompletionFunc {
-	return func(_ *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
-		ctx, cancel := context.WithTimeout(context.Background(), completeWithin)
+// completeWith returns a shell completion function that offers the results of listNames. Errors result in no completions.
+func (k *kube) completeWith(listNames func(ctx context.Context, args []string) ([]string, error)) cobra.CompletionFunc {
+	return func(_ *cobra.Command, args []string, prefix string) ([]string, cobra.ShellCompDirective) {
+		ctx, cancel := context.WithTimeout(context.Background(), completionTimeout)
 		defer cancel()
-		if k.connect() != nil {
+		if k.loadConfig() != nil {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		all, _ := names(ctx, args)
-		return slices.DeleteFunc(all, func(name string) bool { return !strings.HasPrefix(name, typed) }), cobra.ShellCompDirectiveNoFileComp
+		names, _ := listNames(ctx, args)
+		return slices.DeleteFunc(names, func(name string) bool { return !strings.HasPrefix(name, prefix) }), cobra.ShellCompDirectiveNoFileComp
 	}
 }
 
+// clusterNames lists the completions of a command whose only argument is a cluster.
 func (k *kube) clusterNames(ctx context.Context, args []string) ([]string, error) {
 	if len(args) > 0 {
 		return nil, nil
 	}
-	all, err := k.clusters(ctx)
-	return namesOf(all, (*v1alpha1.EtcdCluster).GetName), err
+	clusters, err := k.listClusters(ctx)
+	return namesOf(clusters, (*v1alpha1.EtcdCluster).GetName), err
 }
 
-// clusterThenMemberNames gives the cluster first, and then its members.
+// clusterThenMemberNames lists clusters for the first argument, and that cluster's members for later arguments.
 func (k *kube) clusterThenMemberNames(ctx context.Context, args []string) ([]string, error) {
 	if len(args) == 0 {
 		return k.clusterNames(ctx, args)
 	}
-	c, err := k.cluster(ctx, args)
+	c, err := k.getCluster(ctx, args)
 	if err != nil {
 		return nil, err
 	}
@@ -51,11 +52,11 @@ func (k *kube) clusterThenMemberNames(ctx context.Context, args []string) ([]str
 }
 
 func (k *kube) backupNames(ctx context.Context, args []string) ([]string, error) {
-	c, err := k.cluster(ctx, args)
+	c, err := k.getCluster(ctx, args)
 	if err != nil {
 		return nil, err
 	}
-	backups, err := k.backupsOf(ctx, c)
+	backups, err := k.listBackups(ctx, c)
 	return namesOf(backups, (*v1alpha1.EtcdBackup).GetName), err
 }
 

@@ -1,0 +1,256 @@
+//go:build envtest
+
+package plugin
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// TestPluginApprove verifies that approve fails if no restart is pending, and that --all approves each pending restart
+// in turn.
+func TestPluginApprove(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3)
+	user := c.newUserFor("approve")
+	assertContains(t, user.run(1, "", "approve", "demo"), "is not waiting for approval")
+	requestApproval := func(o *v1alpha1.EtcdCluster, member string) {
+		setCondition(o, v1alpha1.ConditionReady, metav1.ConditionFalse, "AwaitingApproval", member+" must restart")
+		setCondition(o, v1alpha1.ConditionStalled, metav1.ConditionTrue, "AwaitingApproval", member+" must restart (x), and spec.update.mode is Supervised. To approve, annotate the EtcdCluster with etcd.quorate.dev/approve="+member+"@0a1b.")
+	}
+	c.updateStatus(func(o *v1alpha1.EtcdCluster) { requestApproval(o, "demo-2") })
+	assertContains(t, user.run(3, "", "status"), "AwaitingApproval (stalled)", user.suggestedCommand("approve demo"))
+	assertContains(t, user.run(0, "", "approve", "--dry-run"), "demo-2 must restart", "Nothing was approved")
+	if got := c.getObject().Annotations[v1alpha1.AnnotationApprove]; got != "" {
+		t.Errorf("--dry-run has approved %s", got)
+	}
+	c.startFakeOperator(func(o *v1alpha1.EtcdCluster) bool {
+		switch o.Annotations[v1alpha1.AnnotationApprove] {
+		case "demo-2@0a1b":
+			requestApproval(o, "demo-0")
+		case "demo-0@0a1b":
+			setReadyStatus(o)
+		default:
+			return false
+		}
+		return true
+	})
+	assertContains(t, user.run(0, "", "approve", "demo", "--all"), "Approved: demo-2@0a1b", "Approved: demo-0@0a1b", "All voters serve")
+}
+
+// TestPluginReplace verifies that replace describes the data loss, asks for confirmation and waits for the new member
+// ID. It must reject a replacement that would lose quorum.
+func TestPluginReplace(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3)
+	user := c.newUserFor("replace")
+	assertContains(t, user.run(4, "n\n", "replace", "demo", "demo-1"), "c0101", "permanently deleted", "nothing was done")
+	if got := c.getObject().Annotations[v1alpha1.AnnotationReplace]; got != "" {
+		t.Fatalf("without confirmation %s is replaced", got)
+	}
+	c.startFakeOperator(func(o *v1alpha1.EtcdCluster) bool {
+		if o.Annotations[v1alpha1.AnnotationReplace] != "c0101" || o.Status.Members[1].ID != "c0101" {
+			return false
+		}
+		o.Status.Members[1].ID = "c0181"
+		return true
+	})
+	user.run(0, "y\n", "replace", "demo", "demo-1")
+	c.updateStatus(func(o *v1alpha1.EtcdCluster) { o.Status.Members[0].Ready = false })
+	assertContains(t, user.run(3, "", "replace", "demo", "demo-2", "--yes"), "no quorum")
+}
+
+// TestPluginHibernate verifies that hibernate requires confirmation, and that wake reverts it.
+func TestPluginHibernate(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1)
+	c.startFakeOperator(func(o *v1alpha1.EtcdCluster) bool {
+		if o.Status.ObservedGeneration == o.Generation {
+			return false
+		}
+		setReadyStatus(o)
+		if o.Spec.Hibernated {
+			setCondition(o, v1alpha1.ConditionReady, metav1.ConditionFalse, "Hibernated", "It rests.")
+		}
+		return true
+	})
+	hibernateUser := c.newUserFor("hibernate")
+	assertContains(t, hibernateUser.run(4, "", "hibernate", "demo"), "will be unavailable")
+	assertContains(t, hibernateUser.run(0, "", "hibernate", "demo", "--yes"), "Hibernated: It rests.")
+	assertContains(t, c.newUserFor("wake").run(0, "", "wake", "demo"), "All voters serve")
+	if c.getObject().Spec.Hibernated {
+		t.Error("the cluster is still hibernated")
+	}
+}
+
+// TestPluginRestart verifies that the pods are evicted one at a time, the leader last.
+func TestPluginRestart(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3)
+	ctx, stop := context.WithCancel(t.Context())
+	done := make(chan struct{})
+	var order []string
+	go func() { // Recreate evicted pods, in place of the kubelet and the StatefulSet controller.
+		defer close(done)
+		for ctx.Err() == nil {
+			pods := &corev1.PodList{}
+			_ = server.List(ctx, pods, client.InNamespace(c.namespace))
+			for _, p := range pods.Items {
+				if p.DeletionTimestamp != nil && server.Delete(ctx, &p, &client.DeleteOptions{GracePeriodSeconds: ptr.To[int64](0)}) == nil {
+					order = append(order, p.Name)
+					c.createReadyPod(p.Name)
+				}
+			}
+		}
+	}()
+	user := c.newUserFor("restart")
+	assertContains(t, user.run(2, "", "restart", "demo", "demo-7"), "no member demo-7")
+	assertContains(t, user.run(0, "", "restart", "demo"), "demo-2, demo-1, demo-0", "demo-0 is ready again", "Warning: cannot check")
+	stop()
+	<-done
+	if got := strings.Join(order, " "); got != "demo-2 demo-1 demo-0" {
+		t.Errorf("got restart order %s", got)
+	}
+}
+
+// TestPluginRestartRefused verifies that restart fails while a new pod would not start, even in a dry run.
+func TestPluginRestartRefused(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1)
+	c.updateStatus(func(o *v1alpha1.EtcdCluster) {
+		setCondition(o, v1alpha1.ConditionStalled, metav1.ConditionTrue, "Unschedulable", "Lower the requests.")
+	})
+	user := c.newUserFor("restart")
+	for _, flag := range []string{"--dry-run", "--timeout=1s"} {
+		assertContains(t, user.run(3, "", "restart", "demo", flag), "Unschedulable", "Lower the requests.", "Not restarted: demo-0.")
+	}
+}
+
+// TestPluginWakeWithoutQuorum verifies that wake distinguishes a cluster that has lost quorum from one that is still
+// waking up.
+func TestPluginWakeWithoutQuorum(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1)
+	user := c.newUserFor("wake")
+	setNotReady := func(reason string) {
+		c.updateStatus(func(o *v1alpha1.EtcdCluster) {
+			setCondition(o, v1alpha1.ConditionReady, metav1.ConditionFalse, reason, "No member runs.")
+			setCondition(o, v1alpha1.ConditionQuorumAvailable, metav1.ConditionFalse, reason, "No member runs.")
+		})
+	}
+	setNotReady("QuorumLost")
+	assertContains(t, user.run(3, "", "wake", "demo", "--wait=false"), "is not hibernated", "no quorum", user.suggestedCommand("status demo"))
+	setNotReady("Waking")
+	assertContains(t, user.run(0, "", "wake", "demo", "--wait=false"), "not ready yet")
+}
+
+// TestPluginBackup verifies that the first backup requires --store, that later backups reuse that store, and that the
+// command waits for the result and reports failures.
+func TestPluginBackup(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1)
+	user := c.newUserFor("backup")
+	assertContains(t, user.run(2, "", "backup", "demo"), "--store")
+	startFakeController(t, &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}, &v1alpha1.EtcdBackupList{}, func(b *v1alpha1.EtcdBackup) bool {
+		if len(b.Status.Conditions) > 0 {
+			return false
+		}
+		b.Status.ObservedGeneration = b.Generation
+		conditionType, message := v1alpha1.ConditionComplete, "It was read back."
+		status, conditionReason := metav1.ConditionTrue, "Done"
+		switch b.Name {
+		case "bad":
+			conditionType, message = v1alpha1.ConditionFailed, "The store refuses the key."
+		case "refused":
+			status, conditionReason, message = metav1.ConditionFalse, string(reason.SecretInvalid), "There is no Secret nope."
+		}
+		b.Status.Conditions = withCondition(b.Status.Conditions, conditionType, status, conditionReason, message, b.Generation)
+		return true
+	})
+	assertContains(t, user.run(0, "", "backup", "demo", "--store", "s3://bucket/etcd", "--secret", "keys", "--name", "first"), "read back", "--backup first")
+	assertContains(t, user.run(0, "", "backup", "demo"), "s3://bucket/etcd (from EtcdBackup first)")
+	assertContains(t, user.run(1, "", "backup", "demo", "--name", "bad"), "The store refuses the key.")
+	assertContains(t, user.run(3, "", "backup", "demo", "--name", "refused", "--store", "s3://b", "--secret", "nope"), "There is no Secret nope", "EtcdBackup refused was deleted")
+}
+
+// TestPluginRestore verifies that restore prints the operator's preview before the prompt, and leaves no EtcdRestore
+// behind if the user declines.
+func TestPluginRestore(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1)
+	user := c.newUserFor("restore")
+	startFakeController(t, &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}, &v1alpha1.EtcdRestoreList{}, func(r *v1alpha1.EtcdRestore) bool {
+		if r.Status.ObservedGeneration == r.Generation {
+			return false
+		}
+		r.Status.ObservedGeneration = r.Generation
+		status, reason, message := metav1.ConditionTrue, "Restored", "The cluster has the backup's data."
+		if r.Spec.DryRun {
+			status, reason, message = metav1.ConditionFalse, "DryRun", "What was written since 02:30 would be lost."
+		}
+		r.Status.Conditions = withCondition(r.Status.Conditions, v1alpha1.ConditionComplete, status, reason, message, r.Generation)
+		return true
+	})
+	countRestores := func() int {
+		list := &v1alpha1.EtcdRestoreList{}
+		if err := server.List(t.Context(), list, client.InNamespace(c.namespace)); err != nil {
+			t.Fatal(err)
+		}
+		return len(list.Items)
+	}
+	assertContains(t, user.run(2, "", "restore", "demo"), "no EtcdBackup")
+	assertContains(t, user.run(2, "", "restore", "demo", "--backup", "first", "--dry-run"), "no EtcdBackup first")
+	backup := &v1alpha1.EtcdBackup{
+		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "first"},
+		Spec:       v1alpha1.EtcdBackupSpec{ClusterName: "demo", BackupTemplate: v1alpha1.BackupTemplate{Store: v1alpha1.BackupStore{URL: "s3://bucket"}}},
+	}
+	createObjects(t, backup)
+	backup.Status.Conditions = withCondition(nil, v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "It was read back.", backup.Generation)
+	if err := server.Status().Update(t.Context(), backup); err != nil {
+		t.Fatal(err)
+	}
+	assertContains(t, user.run(0, "", "restore", "demo", "--backup", "first", "--dry-run"), "would be lost")
+	assertContains(t, user.run(4, "no\n", "restore", "demo", "--backup", "first"), "would be lost", "Continue?")
+	if n := countRestores(); n != 0 {
+		t.Errorf("%d EtcdRestores remain without confirmation", n)
+	}
+	assertContains(t, user.run(0, "yes\n", "restore", "demo", "--backup", "first"), "The cluster has the backup's data.")
+	if n := countRestores(); n != 1 {
+		t.Errorf("there are %d EtcdRestores", n)
+	}
+}
+
+// TestPluginRefused verifies that a Forbidden error names the missing permission and links to the documentation.
+func TestPluginRefused(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1)
+	assertContains(t, c.newUserFor("logs").run(1, "", "hibernate", "demo", "--yes"), "cannot patch resource", "docs/kubectl-quorate.md")
+	if c.getObject().Spec.Hibernated {
+		t.Error("the cluster was hibernated without permission")
+	}
+}
+
+// TestPluginCompletes verifies shell completion of commands, clusters, members and backups.
+func TestPluginCompletes(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3)
+	createObjects(t, &v1alpha1.EtcdBackup{
+		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "nightly"},
+		Spec:       v1alpha1.EtcdBackupSpec{ClusterName: "demo", BackupTemplate: v1alpha1.BackupTemplate{Store: v1alpha1.BackupStore{URL: "volume://backups"}}},
+	})
+	user := c.newUserFor("restore")
+	for input, want := range map[string]string{
+		"stat": "status", "status d": "demo", "restart demo demo-": "demo-0\ndemo-1\ndemo-2\n", "restore demo --backup n": "nightly",
+	} {
+		assertContains(t, user.run(0, "", append([]string{"__complete"}, strings.Fields(input)...)...), want)
+	}
+}
