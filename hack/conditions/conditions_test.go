@@ -36,7 +36,7 @@ func TestReasonsAreDocumented(t *testing.T) {
 	}
 	declarationPattern := regexp.MustCompile(`(?m)^\t?(?:const )?(?:[Rr]eason|Condition)[A-Z]\w*(?: \w+)? += "`)
 	// Code in these directories only reads reasons, or uses them inside messages.
-	exemptDirs := []string{"internal/member/", "internal/plugin/", "hack/", "test/"}
+	exemptDirs := []string{"internal/member/", "hack/", "test/"}
 	for file, source := range readSources(t) {
 		exempt := slices.ContainsFunc(exemptDirs, func(dir string) bool { return strings.HasPrefix(file, dir) })
 		if declarationPattern.MatchString(source) && !slices.Contains(sectionFiles, file) && !exempt {
@@ -70,7 +70,7 @@ func TestEveryReasonIsUsed(t *testing.T) {
 		for _, c := range constants {
 			checked++
 			name := c.name
-			if strings.HasPrefix(s.files[0], "api/reason/") {
+			if c.inReasonPackage {
 				name = "reason." + name
 			}
 			if uses[name] <= 0 {

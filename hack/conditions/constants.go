@@ -12,6 +12,8 @@ import (
 // constant is a condition type or a reason.
 type constant struct {
 	name, value string
+	// inReasonPackage is true for the constants of api/reason, whose names have no prefix.
+	inReasonPackage bool
 	// meaning describes when the value appears, and advice is the user's next step. Both are Markdown, and empty for
 	// an undocumented constant.
 	meaning, advice string
@@ -46,7 +48,7 @@ func parseConstants(root, file string) ([]constant, error) {
 			if err != nil {
 				return nil, err
 			}
-			c := constant{name: spec.Names[0].Name, value: value}
+			c := constant{name: spec.Names[0].Name, value: value, inReasonPackage: strings.HasPrefix(file, "api/reason/")}
 			c.parseDoc(doc)
 			constants = append(constants, c)
 		}

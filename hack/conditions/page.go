@@ -37,7 +37,7 @@ var sections = []section{
 		[]string{"api/reason/restore.go"}, allConstants,
 	},
 	{"EtcdBackup", "", []string{backupConditionsFile}, []string{"Condition"}},
-	{"", "", []string{"internal/operator/backupplan/decision.go"}, reasonPrefixes},
+	{"", "", []string{"api/reason/backup.go", "internal/operator/backupplan/decision.go"}, reasonPrefixes},
 	{"", "When the Job of a backup or a restore fails, it reports one of these reasons:", []string{"internal/backup/backupformat/reason.go"}, allConstants},
 	{"EtcdBackupSchedule", "", []string{"api/v1alpha1/etcdbackupschedule.go"}, []string{"Condition"}},
 	{"", "`Healthy` has the reasons of the EtcdCluster's `BackupHealthy`.", []string{
@@ -98,7 +98,7 @@ func (s section) readConstants(root string) ([]constant, error) {
 			return nil, err
 		}
 		for _, c := range declared {
-			selected := slices.ContainsFunc(s.prefixes, func(prefix string) bool { return strings.HasPrefix(c.name, prefix) })
+			selected := c.inReasonPackage || slices.ContainsFunc(s.prefixes, func(prefix string) bool { return strings.HasPrefix(c.name, prefix) })
 			if !selected || slices.ContainsFunc(constants, func(other constant) bool { return other.value == c.value }) {
 				continue
 			}

@@ -3,11 +3,13 @@ package plugin
 import (
 	"context"
 	"fmt"
-	"regexp"
+	"strings"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -18,7 +20,9 @@ func (k *kube) approveCommand() *cobra.Command {
 		Use:   "approve [NAME]",
 		Short: "Approve the next member restart of a supervised update",
 		Long: `Approve the next member restart when spec.update.mode is Supervised. The command prints which member restarts and why,
-and waits until that member is ready again.`,
+and waits until that member is ready again.
+
+A CA rotation restarts each member in two separate stages. --all approves only the current stage.`,
 		Example: `  kubectl quorate approve demo
   kubectl quorate approve demo --all    # one at a time, until all members are updated`,
 		Args:              maxArgs(1),
@@ -27,65 +31,83 @@ and waits until that member is ready again.`,
 			return k.approve(ctx, c, w, all, dryRun)
 		}),
 	}
-	cmd.Flags().BoolVar(&all, "all", false, "approve every restart of this update, one at a time")
+	cmd.Flags().BoolVar(&all, "all", false, "approve every restart of this update or CA rotation stage, one at a time")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only print what would be approved")
 	w.addFlags(cmd.Flags())
 	return cmd
 }
 
-// asked is the approval that the condition names: of one member, for one change.
-var asked = regexp.MustCompile(regexp.QuoteMeta(v1alpha1.AnnotationApprove) + `=([a-z0-9-]+@([0-9A-Za-z]+))`)
-
-func approvalAsked(c *v1alpha1.EtcdCluster) (approval, change, message string) {
-	s := findTrueCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
-	if s == nil {
-		return "", "", ""
-	}
-	if found := asked.FindStringSubmatch(s.Message); found != nil {
-		return found[1], found[2], s.Message
-	}
-	return "", "", ""
-}
-
+// approve approves the restart in status.pendingApproval. With all, it continues while the next restart belongs to the
+// same change, so it never approves a change that was not shown to the user.
 func (k *kube) approve(ctx context.Context, c *v1alpha1.EtcdCluster, w waitOptions, all, dryRun bool) error {
 	if err := checkActive(c); err != nil {
 		return err
 	}
-	approval, change, message := approvalAsked(c)
-	if approval == "" {
+	if c.Status.PendingApproval == nil {
 		if c.Spec.Update.Mode != v1alpha1.UpdateSupervised {
 			return fmt.Errorf("%s is not waiting for approval: spec.update.mode is not Supervised, so members restart automatically", c.Name)
 		}
 		return fmt.Errorf("%s is not waiting for approval. Run `kubectl quorate status %s` to see its state", c.Name, c.Name)
 	}
-	k.printLinef(k.Out, "%s", message)
+	k.printLinef(k.Out, "%s", conditionMessage(c, v1alpha1.ConditionStalled))
 	if dryRun {
 		fmt.Fprintln(k.Out, "Nothing was approved (dry run).")
 		return nil
 	}
 	for {
-		if err := k.patchCluster(ctx, c, func() { metav1.SetMetaDataAnnotation(&c.ObjectMeta, v1alpha1.AnnotationApprove, approval) }); err != nil {
+		approved := *c.Status.PendingApproval
+		if err := k.approveAndWait(ctx, c, w, approved.Value); err != nil || !w.wait {
 			return err
 		}
-		fmt.Fprintf(k.Out, "Approved: %s.\n", approval)
-		next := ""
-		err := k.waitForCluster(ctx, w, c, "The restart continues in the background.", func(c *v1alpha1.EtcdCluster) (bool, error) {
-			switch next, _, _ = approvalAsked(c); next {
-			case approval:
-				return false, nil // not seen yet
-			case "":
-				return readyOrStalled(c)
-			default:
-				return true, nil
-			}
-		})
-		if err != nil || next == "" || !w.wait {
-			return err
-		}
-		if _, of, message := approvalAsked(c); !all || of != change {
-			k.printLinef(k.Out, "%s\nTo approve this restart: kubectl quorate approve %s", message, c.Name)
+		if next := c.Status.PendingApproval; !all || next == nil || next.Change != approved.Change {
+			k.printLinef(k.Out, "%s", describeRemainingApprovals(c, approved.Change, all))
 			return nil
 		}
-		approval = next
 	}
+}
+
+// approveAndWait sets the approval annotation to value. It waits until that approval is no longer pending, and either
+// the cluster is ready or another approval is pending.
+func (k *kube) approveAndWait(ctx context.Context, c *v1alpha1.EtcdCluster, w waitOptions, value string) error {
+	if err := k.patchCluster(ctx, c, func() { metav1.SetMetaDataAnnotation(&c.ObjectMeta, v1alpha1.AnnotationApprove, value) }); err != nil {
+		return err
+	}
+	fmt.Fprintf(k.Out, "Approved: %s.\n", value)
+	return k.waitForCluster(ctx, w, c, "The restart continues in the background.", func(c *v1alpha1.EtcdCluster) (bool, error) {
+		// An annotation does not change the generation, so only this field shows that the operator has observed it.
+		if pending := c.Status.PendingApproval; pending != nil {
+			return pending.Value != value, nil
+		}
+		return readyOrStalled(c)
+	})
+}
+
+// describeRemainingApprovals explains how to continue after the last restart that the command has approved.
+func describeRemainingApprovals(c *v1alpha1.EtcdCluster, approvedChange string, all bool) string {
+	command := "kubectl quorate approve " + c.Name
+	if all {
+		command += " --all"
+	}
+	next, message := c.Status.PendingApproval, conditionMessage(c, v1alpha1.ConditionStalled)
+	switch {
+	case next == nil && isRotatingCAs(c):
+		return "No restart is waiting for approval now, but the CA rotation is not complete.\nIf its next stage waits for approval: " + command
+	case next == nil:
+		return "No restart is waiting for approval now."
+	case next.Change != approvedChange:
+		return fmt.Sprintf("%s\nThis restart of %s belongs to another update or CA rotation stage. To approve it: %s", message, next.Member, command)
+	default:
+		return fmt.Sprintf("%s\nTo approve the restart of %s: %s", message, next.Member, command)
+	}
+}
+
+// isRotatingCAs reports whether a CA rotation is known to be incomplete. The cluster is ready between the stages of a
+// rotation. An automatic rotation has no annotation, so it is not detected during its grace period.
+func isRotatingCAs(c *v1alpha1.EtcdCluster) bool {
+	// The operator clears completedCARotation when the annotation changes.
+	if strings.TrimSpace(c.Annotations[v1alpha1.AnnotationRotateCA]) != "" && c.Status.CompletedCARotation == "" {
+		return true
+	}
+	ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
+	return ready != nil && ready.Reason == string(reason.RotatingCertificateAuthorities)
 }

@@ -140,7 +140,7 @@ func (k *kube) waitForBackup(ctx context.Context, w waitOptions, b *v1alpha1.Etc
 // checkNotRejected returns an error if the backup cannot start until the user corrects its store or Secret.
 func checkNotRejected(b *v1alpha1.EtcdBackup) error {
 	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
-	if c == nil || c.Status == metav1.ConditionTrue || c.Reason != reasonMembersVolume && c.Reason != string(reason.SecretInvalid) {
+	if c == nil || c.Status == metav1.ConditionTrue || c.Reason != string(reason.MembersVolume) && c.Reason != string(reason.SecretInvalid) {
 		return nil
 	}
 	return exitErrorf(exitStalled, "the backup cannot start (%s): %s", c.Reason, c.Message)

@@ -39,7 +39,7 @@ func TestBackupTemplate(t *testing.T) {
 // TestBackupCommandRefused verifies that the command stops waiting for a rejected backup, and deletes it unless it has
 // started.
 func TestBackupCommandRefused(t *testing.T) {
-	for _, reason := range []string{reasonMembersVolume, string(reason.SecretInvalid)} {
+	for _, reason := range []string{string(reason.MembersVolume), string(reason.SecretInvalid)} {
 		for _, started := range []bool{false, true} {
 			c := newCluster("")
 			k := newFakeSession(t, func(_ client.Client, o client.Object) {

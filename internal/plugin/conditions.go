@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -67,7 +68,7 @@ func isReady(c *v1alpha1.EtcdCluster) bool {
 // hasLostQuorum reports whether a cluster that should be serving is known to have no quorum.
 func hasLostQuorum(c *v1alpha1.EtcdCluster) bool {
 	q := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
-	return q != nil && q.Status == metav1.ConditionFalse && q.Reason == reasonQuorumLost
+	return q != nil && q.Status == metav1.ConditionFalse && q.Reason == string(reason.QuorumLost)
 }
 
 // conditionMessage returns the message of a condition for display, or "" if the condition is absent.

@@ -16,12 +16,27 @@ import (
 	"github.com/quorate/quorate/internal/lib/access"
 )
 
+// unavailableError reports that a cluster cannot accept connections in its current state.
+type unavailableError struct {
+	// Cause describes the state.
+	Cause error
+	// advice refers the user to the status command.
+	advice string
+}
+
+func (e *unavailableError) Error() string { return e.Cause.Error() + ". " + e.advice }
+
+func (e *unavailableError) Unwrap() error { return e.Cause }
+
 // resolveTarget returns the endpoints, client certificate and dialer for a cluster. The endpoints are the members'
 // in-cluster URLs, which the dialer maps to port-forwards.
 func (k *kube) resolveTarget(ctx context.Context, c *v1alpha1.EtcdCluster) (keyspace.Target, error) {
 	config, err := access.TLS(ctx, k, c)
 	if apierrors.IsNotFound(err) {
-		return keyspace.Target{}, fmt.Errorf("%s has no client certificate yet: %w. `kubectl quorate status %s` shows the progress", c.Name, err, c.Name)
+		return keyspace.Target{}, &unavailableError{
+			Cause:  fmt.Errorf("%s has no client certificate yet: %w", c.Name, err),
+			advice: fmt.Sprintf("`kubectl quorate status %s` shows the progress", c.Name),
+		}
 	}
 	if err != nil {
 		return keyspace.Target{}, err
@@ -77,7 +92,10 @@ func (k *kube) listEndpoints(ctx context.Context, c *v1alpha1.EtcdCluster) ([]st
 	if c.Spec.Hibernated {
 		return nil, checkActive(c)
 	}
-	return nil, fmt.Errorf("no member of %s is running. `kubectl quorate status %s` shows why", c.Name, c.Name)
+	return nil, &unavailableError{
+		Cause:  fmt.Errorf("no member of %s is running", c.Name),
+		advice: fmt.Sprintf("`kubectl quorate status %s` shows why", c.Name),
+	}
 }
 
 // listMemberPods returns the pods of the cluster's members, in any phase.

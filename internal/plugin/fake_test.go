@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -83,4 +84,29 @@ func must(t *testing.T, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// recordWrites returns a log of the session's writes from now on: "create TYPE", "update TYPE", "delete TYPE" or "patch BODY".
+func recordWrites(k *kube) *[]string {
+	var writes []string
+	k.Client = interceptor.NewClient(k.Client.(client.WithWatch), interceptor.Funcs{
+		Create: func(ctx context.Context, c client.WithWatch, o client.Object, options ...client.CreateOption) error {
+			writes = append(writes, fmt.Sprintf("create %T", o))
+			return c.Create(ctx, o, options...)
+		},
+		Update: func(ctx context.Context, c client.WithWatch, o client.Object, options ...client.UpdateOption) error {
+			writes = append(writes, fmt.Sprintf("update %T", o))
+			return c.Update(ctx, o, options...)
+		},
+		Delete: func(ctx context.Context, c client.WithWatch, o client.Object, options ...client.DeleteOption) error {
+			writes = append(writes, fmt.Sprintf("delete %T", o))
+			return c.Delete(ctx, o, options...)
+		},
+		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, patch client.Patch, options ...client.PatchOption) error {
+			body, err := patch.Data(o)
+			writes = append(writes, "patch "+string(body))
+			return errors.Join(err, c.Patch(ctx, o, patch, options...))
+		},
+	})
+	return &writes
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/api/meta"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -87,7 +88,7 @@ func isHibernationApplied(c *v1alpha1.EtcdCluster, hibernated bool) (bool, error
 		return false, exitErrorf(exitFailed, "%s will not hibernate: spec.hibernated was set back to false while this command was waiting", c.Name)
 	case hibernated:
 		r := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
-		return r != nil && r.Reason == reasonHibernated && r.ObservedGeneration == c.Generation, checkNotStalled(c)
+		return r != nil && r.Reason == string(reason.Hibernated) && r.ObservedGeneration == c.Generation, checkNotStalled(c)
 	}
 	return readyOrStalled(c)
 }

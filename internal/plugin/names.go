@@ -16,27 +16,6 @@ const (
 	memberContainer = "member"
 	// inputsAnnotation holds spec.podTemplate as JSON, including the values of environment variables.
 	inputsAnnotation = v1alpha1.GroupName + "/inputs"
-
-	reasonApproval      = "AwaitingApproval"
-	reasonDryRun        = "DryRun"
-	reasonHibernated    = "Hibernated"
-	reasonMembersVolume = "MembersVolume"
-	reasonNextUp        = "WaitingForOtherRestore"
-	reasonPaused        = "Paused"
-	reasonQuorumLost    = "QuorumLost"
-	reasonUnschedulable = "Unschedulable"
-	reasonRepeated      = "AlreadyRestored"
-
-	reasonCrashLooping  = "PodCrashLooping"
-	reasonImagePull     = "ImagePullFailed"
-	reasonMountFailed   = "MountFailed"
-	reasonPodRejected   = "PodRejected"
-	reasonQuotaExceeded = "QuotaExceeded"
-
-	// What the preview of a restore begins with where nothing would happen, and ends with where something would.
-	previewBlocked  = "It could not begin."
-	previewNeedless = "It would do nothing"
-	previewAdvice   = "Set spec.dryRun to false to do it."
 )
 
 // memberLabels returns the labels that select the member pods of a cluster.

@@ -29,12 +29,6 @@ func TestNames(t *testing.T) {
 	}
 	for got, want := range map[string]string{
 		memberContainer: resource.ContainerName, inputsAnnotation: resource.AnnotationInputs,
-		reasonCrashLooping: string(reason.PodCrashLooping), reasonImagePull: string(reason.ImagePullFailed), reasonMountFailed: string(reason.MountFailed),
-		reasonPodRejected: string(reason.PodRejected), reasonQuotaExceeded: string(reason.QuotaExceeded),
-		reasonApproval: string(reason.AwaitingApproval), reasonHibernated: string(reason.Hibernated),
-		reasonPaused: string(reason.Paused), reasonQuorumLost: string(reason.QuorumLost), reasonDryRun: string(reason.DryRun),
-		reasonUnschedulable: string(reason.Unschedulable),
-		reasonNextUp:        string(reason.WaitingForOtherRestore), reasonRepeated: string(reason.AlreadyRestored), reasonMembersVolume: string(backupplan.ReasonMembersVolume),
 		string(reason.SecretInvalid): string(backupplan.ReasonSecretInvalid),
 		peersService("demo"):         resource.PeersService("demo"), clientService("demo"): resource.ClientService("demo"),
 	} {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -140,7 +139,7 @@ func describeReplacement(c *v1alpha1.EtcdCluster, member *v1alpha1.MemberStatus)
 	if member.Ready {
 		description += " It is currently ready: its data is not lost."
 	} else {
-		description += fmt.Sprintf(" It is currently not ready (%s). If it might still recover with its data, wait instead.", strings.TrimPrefix(member.Message, member.Name+": "))
+		description += fmt.Sprintf(" It is currently not ready (%s). If it might still recover with its data, wait instead.", member.Message)
 	}
 	return description, nil
 }

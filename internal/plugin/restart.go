@@ -163,7 +163,7 @@ func (k *kube) waitForRestart(ctx context.Context, w waitOptions, c *v1alpha1.Et
 // the error already includes it.
 func (k *kube) waitForRestartStep(ctx context.Context, c *v1alpha1.EtcdCluster, w waitOptions, detachMessage string, poll pollFunc) error {
 	err := k.waitForObject(ctx, c, w, detachMessage, poll)
-	if err != nil && !strings.HasSuffix(err.Error(), detachMessage) {
+	if err != nil && !isDetached(err) {
 		k.printLinef(k.Out, "%s", detachMessage)
 	}
 	return err

@@ -20,7 +20,9 @@ import (
 
 // podStartFailureReasons are the reasons of the Stalled condition that indicate that a new pod may not start. An
 // unbound PVC is not among them, because a ready member keeps its volume.
-var podStartFailureReasons = []string{reasonUnschedulable, reasonQuotaExceeded, reasonPodRejected, reasonImagePull, reasonMountFailed, reasonCrashLooping}
+var podStartFailureReasons = []reason.Reason{
+	reason.Unschedulable, reason.QuotaExceeded, reason.PodRejected, reason.ImagePullFailed, reason.MountFailed, reason.PodCrashLooping,
+}
 
 // checkNewPods returns an error if one of the named members is ready now but might not start after an eviction. It
 // returns a warning if the user lacks the permissions for this check.
@@ -30,7 +32,7 @@ func (k *kube) checkNewPods(ctx context.Context, c *v1alpha1.EtcdCluster, option
 		return "", nil
 	}
 	errPrefix := fmt.Sprintf("cannot restart %s: a new pod may not start", strings.Join(ready, ", "))
-	if s := findTrueCondition(c.Status.Conditions, v1alpha1.ConditionStalled); s != nil && slices.Contains(podStartFailureReasons, s.Reason) {
+	if s := findTrueCondition(c.Status.Conditions, v1alpha1.ConditionStalled); s != nil && slices.Contains(podStartFailureReasons, reason.Reason(s.Reason)) {
 		return "", fmt.Errorf("%s. %w", errPrefix, checkNotStalled(c))
 	}
 	if hasInvalidCertificates(c) {

@@ -2,7 +2,10 @@ package plugin
 
 import (
 	"bytes"
+	"context"
+	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,9 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
-	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 func newRestore(name, reason string, complete metav1.ConditionStatus) *v1alpha1.EtcdRestore {
@@ -78,14 +80,14 @@ func TestRestoreWithdrawn(t *testing.T) {
 // killed commands. Recent ones, and those that users created, are kept.
 func TestPreviewIsDeleted(t *testing.T) {
 	newPreview := func(name string, labels map[string]string, age time.Duration) *v1alpha1.EtcdRestore {
-		r := newRestore(name, reasonDryRun, metav1.ConditionFalse)
+		r := newRestore(name, string(reason.DryRun), metav1.ConditionFalse)
 		r.Spec.DryRun, r.Labels, r.CreationTimestamp = true, labels, metav1.NewTime(time.Now().Add(-age))
 		return r
 	}
 	c := newCluster("")
 	k := newFakeSession(t, func(_ client.Client, o client.Object) {
 		r := o.(*v1alpha1.EtcdRestore)
-		r.Status.Conditions = []metav1.Condition{newCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, reasonDryRun, "All is replaced.")}
+		r.Status.Conditions = []metav1.Condition{newCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, string(reason.DryRun), "All is replaced.")}
 	}, c, newPreview("killed", createdByLabels, time.Hour), newPreview("user-created", nil, time.Hour), newPreview("recent", createdByLabels, time.Minute))
 	k.In = readerFunc(func([]byte) (int, error) {
 		list := &v1alpha1.EtcdRestoreList{}
@@ -134,21 +136,32 @@ func TestRestoreInto(t *testing.T) {
 	}
 }
 
-// TestPreviewed: the operator's advice for those who write an EtcdRestore is left out, and what cannot begin is no success.
-func TestPreviewed(t *testing.T) {
-	formed := state.Record{ClusterID: 1}
-	for name, test := range map[string]struct {
-		desired  state.Desired
-		seen     state.Observation
-		possible bool
-	}{
-		"it could begin": {state.Desired{Replicas: 3, Version: "3.7.3"}, state.Observation{Record: formed, RestoreRequest: &state.RestoreRequest{}}, true},
-		"it could not":   {state.Desired{Ephemeral: true}, state.Observation{Record: formed, RestoreRequest: &state.RestoreRequest{}}, false},
-		"no survivor":    {state.Desired{}, state.Observation{RestoreRequest: &state.RestoreRequest{Survivor: true}}, false},
-	} {
-		said := plan.DryRun(test.desired, test.seen).Message
-		if text, possible := previewed(said); possible != test.possible || strings.Contains(text, "dryRun") {
-			t.Errorf("%s: %v, %s", name, possible, text)
+// TestDryRunIgnoresMessages verifies that the reason alone decides the result of restore --dry-run, and that the
+// command only creates and deletes one dry-run EtcdRestore.
+func TestDryRunIgnoresMessages(t *testing.T) {
+	for result, wantCode := range map[reason.Reason]int{reason.DryRun: exitOK, reason.DryRunBlocked: exitStalled} {
+		for _, message := range []string{"All data would be replaced.", "It could not begin. The backup is missing.", "x"} {
+			t.Run(string(result)+"/"+message, func(t *testing.T) {
+				c := newCluster("")
+				k := newFakeSession(t, func(_ client.Client, o client.Object) {
+					r := o.(*v1alpha1.EtcdRestore)
+					if !r.Spec.DryRun {
+						t.Error("the EtcdRestore is not a dry run")
+					}
+					r.Status.Conditions = []metav1.Condition{newCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, string(result), message)}
+				}, c)
+				writes := recordWrites(k)
+				ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+				defer cancel()
+				err := k.restoreInPlace(ctx, c, fromFirstBackup, confirmOptions{dryRun: true}, waitOptions{wait: true})
+				requireExitCode(t, err, wantCode)
+				if want := []string{"create *v1alpha1.EtcdRestore", "delete *v1alpha1.EtcdRestore"}; !slices.Equal(*writes, want) {
+					t.Errorf("got writes %q, want %q", *writes, want)
+				}
+				if printed := fmt.Sprint(k.Out, err); !strings.Contains(printed, message) {
+					t.Errorf("the operator's message is not shown: %s", printed)
+				}
+			})
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -79,7 +80,7 @@ func (k *kube) waitForRestore(ctx context.Context, w waitOptions, r *v1alpha1.Et
 }
 
 func checkRestoreNotStalled(r *v1alpha1.EtcdRestore) error {
-	if c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete); c != nil && c.Reason == reasonNextUp {
+	if c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete); c != nil && c.Reason == string(reason.WaitingForOtherRestore) {
 		return exitErrorf(exitStalled, "the restore cannot start: %s", c.Message)
 	}
 	if s := findTrueCondition(r.Status.Conditions, v1alpha1.ConditionStalled); s != nil {

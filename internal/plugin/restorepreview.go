@@ -3,12 +3,13 @@ package plugin
 import (
 	"cmp"
 	"context"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -20,13 +21,14 @@ func (k *kube) previewRestore(ctx context.Context, r *v1alpha1.EtcdRestore) (des
 	}
 	defer func() { err = cmp.Or(err, k.deleteByUID(ctx, r)) }()
 	start := time.Now()
+	var result metav1.Condition
 	err = k.waitForObject(ctx, r, waitOptions{wait: true}, "Nothing was done.", func(context.Context) (string, bool, error) {
 		c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete)
 		if c == nil || r.Status.ObservedGeneration < r.Generation {
 			return unobservedHint(start), false, nil
 		}
-		if c.Reason == reasonDryRun {
-			description = c.Message
+		if c.Reason == string(reason.DryRun) || c.Reason == string(reason.DryRunBlocked) {
+			result = *c
 			return "", true, nil
 		}
 		return c.Reason + ": " + c.Message, false, checkRestoreNotStalled(r)
@@ -34,18 +36,10 @@ func (k *kube) previewRestore(ctx context.Context, r *v1alpha1.EtcdRestore) (des
 	if err != nil {
 		return "", err
 	}
-	description, possible := previewed(description)
-	if !possible {
-		return "", exitErrorf(exitStalled, "%s Nothing was done", description)
+	if result.Reason == string(reason.DryRunBlocked) {
+		return "", exitErrorf(exitStalled, "%s Nothing was done", result.Message)
 	}
-	return description, nil
-}
-
-// previewed takes from the operator's words what is for those who write an EtcdRestore by hand, and reports whether the
-// restore could begin.
-func previewed(said string) (string, bool) {
-	possible := !strings.HasPrefix(said, previewBlocked) && !strings.HasPrefix(said, previewNeedless)
-	return strings.TrimSpace(strings.TrimSuffix(said, previewAdvice)), possible
+	return result.Message, nil
 }
 
 // stalePreviewAge is the age at which a dry-run EtcdRestore is assumed to have no command waiting for it.

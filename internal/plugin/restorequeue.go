@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -39,7 +40,7 @@ func runsBefore(other, r *v1alpha1.EtcdRestore) bool {
 	switch {
 	case other.Spec.ClusterName != r.Spec.ClusterName, other.Spec.DryRun, other.DeletionTimestamp != nil, r.UID != "" && other.UID == r.UID:
 		return false
-	case complete != nil && (complete.Status == "True" || complete.Reason == reasonRepeated):
+	case complete != nil && (complete.Status == "True" || complete.Reason == string(reason.AlreadyRestored)):
 		return false
 	case other.Spec.Source == v1alpha1.RestoreFromSurvivor && r.Spec.Source == v1alpha1.RestoreFromBackup:
 		return false // A restore from a backup supersedes a restore from a survivor.

@@ -78,7 +78,7 @@ func (s Summary) printMembers(out io.Writer) {
 	_ = table.Flush()
 	for _, m := range s.Members {
 		if m.Message != "" {
-			printParagraph(out, m.Name, m.Message)
+			printParagraph(out, "Not ready", m.Message)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"bytes"
+	"encoding/json"
 	"os"
 	"strings"
 	"testing"
@@ -20,6 +21,7 @@ func TestStatusOutput(t *testing.T) {
 		for text := range strings.SplitSeq(d.Input, "\n---\n") {
 			c := &v1alpha1.EtcdCluster{}
 			must(t, yaml.UnmarshalStrict([]byte(text), c))
+			assertIgnoresMessages(t, c)
 			s := summarize(c)
 			if d.HasArg("sizes") {
 				for i := range s.Members {
@@ -56,8 +58,10 @@ func TestStatusOutput(t *testing.T) {
 
 // TestFormatQueryError verifies that the status command does not advise running the status command.
 func TestFormatQueryError(t *testing.T) {
+	c := newCluster("")
+	c.Spec.TLS.Disabled = true
 	k := newFakeSession(t, nil)
-	_, err := k.listEndpoints(t.Context(), newCluster(""))
+	_, err := k.resolveTarget(t.Context(), c)
 	if got := formatQueryError(err); got != "no member of demo is running." {
 		t.Errorf("got %q", got)
 	}
@@ -73,5 +77,33 @@ func TestDocumentedStatus(t *testing.T) {
 	example, _, _ = strings.Cut(example, "```")
 	if example = strings.Replace(example, "namespace default", "namespace prod", 1); example == "" || !strings.Contains(string(printed), example) {
 		t.Errorf("status does not print this:\n%s", example)
+	}
+}
+
+// assertIgnoresMessages checks that the status command writes nothing, and has the same next step and exit code if
+// every message in the cluster's status is "x".
+func assertIgnoresMessages(t *testing.T, c *v1alpha1.EtcdCluster) {
+	t.Helper()
+	runStatus := func(c *v1alpha1.EtcdCluster) (nextStep string, code int) {
+		k := newFakeSession(t, nil, c)
+		writes := recordWrites(k)
+		code = exitCode(k.showCluster(t.Context(), []string{c.Name}, true, false))
+		if len(*writes) > 0 {
+			t.Errorf("got writes %q, want none", *writes)
+		}
+		var s Summary
+		must(t, json.Unmarshal(k.Out.(*bytes.Buffer).Bytes(), &s))
+		return s.NextStep, code
+	}
+	masked := c.DeepCopy()
+	for i := range masked.Status.Conditions {
+		masked.Status.Conditions[i].Message = "x"
+	}
+	for i := range masked.Status.Members {
+		masked.Status.Members[i].Message = "x"
+	}
+	wantStep, wantCode := runStatus(c.DeepCopy())
+	if step, code := runStatus(masked); step != wantStep || code != wantCode {
+		t.Errorf("without messages: got %q and exit code %d, want %q and %d", step, code, wantStep, wantCode)
 	}
 }

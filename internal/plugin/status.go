@@ -3,6 +3,7 @@ package plugin
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -68,10 +69,12 @@ func (k *kube) showCluster(ctx context.Context, args []string, asJSON, watch boo
 	return k.waitForCluster(ctx, waitOptions{wait: true}, c, "Quorate continues in the background.", readyOrStalled)
 }
 
-// formatQueryError is why etcd was not asked, without the advice to type the command that says so.
+// formatQueryError returns the error as a sentence, without the advice to run the status command.
 func formatQueryError(err error) string {
-	why, _, _ := strings.Cut(err.Error(), ". `kubectl quorate status ")
-	return strings.TrimSuffix(why, ".") + "."
+	if unavailable, ok := errors.AsType[*unavailableError](err); ok {
+		err = unavailable.Cause
+	}
+	return strings.TrimSuffix(err.Error(), ".") + "."
 }
 
 func (k *kube) showClusters(ctx context.Context, allNamespaces, asJSON bool) error {

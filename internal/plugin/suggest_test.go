@@ -1,6 +1,8 @@
 package plugin
 
-import "testing"
+import (
+	"testing"
+)
 
 func TestSuggestedCommands(t *testing.T) {
 	flags := targetFlags{formatFlag("--context", "ann's $1") + formatFlag("--server", ""), "prod"}

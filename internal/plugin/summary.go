@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -76,7 +77,7 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 	}
 	for _, m := range c.Status.Members {
 		s.Members = append(s.Members, MemberSummary{
-			Name: m.Name, ID: m.ID, Role: string(m.Role), Version: m.Version, Ready: m.Ready, Message: strings.TrimPrefix(m.Message, m.Name+": "),
+			Name: m.Name, ID: m.ID, Role: string(m.Role), Version: m.Version, Ready: m.Ready, Message: m.Message,
 		})
 	}
 	if c.Status.ObservedGeneration <= 0 {
@@ -88,23 +89,22 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 
 // suggestNextStep returns the advice to the user, with a command if one applies.
 func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
-	replaceable := slices.IndexFunc(s.Members, func(m MemberSummary) bool {
-		return m.ID != "" && strings.Contains(s.Message, v1alpha1.AnnotationReplace+"="+m.ID)
-	})
-	switch {
-	case s.Reason == "NotSeen":
+	replaceable := slices.IndexFunc(c.Status.Members, func(m v1alpha1.MemberStatus) bool { return m.Replaceable })
+	switch current := reason.Reason(s.Reason); {
+	case c.Status.ObservedGeneration <= 0:
 		return "Wait a moment. If nothing changes, check that the operator is running: kubectl get pods -A -l app.kubernetes.io/name=quorate"
-	case s.Reason == reasonApproval:
+	case current == reason.AwaitingApproval:
 		return "To approve the restart: kubectl quorate approve " + c.Name
-	case s.Reason == reasonHibernated:
+	case current == reason.Hibernated:
 		return "To wake it: kubectl quorate wake " + c.Name
-	case s.Reason == reasonPaused:
+	case current == reason.Paused:
 		return "To unpause it: " + unpauseCommand(c)
 	case replaceable >= 0:
-		return fmt.Sprintf("Bring %s back. Only if its data is permanently lost: kubectl quorate replace %s %s", s.Members[replaceable].Name, c.Name, s.Members[replaceable].Name)
-	case s.Reason == reasonQuorumLost:
+		member := c.Status.Members[replaceable].Name
+		return fmt.Sprintf("Bring %s back. Only if its data is permanently lost: kubectl quorate replace %s %s", member, c.Name, member)
+	case current == reason.QuorumLost:
 		return "Bring back the members named above. Delete a pod or PVC only where the message says so. If the members cannot be recovered, see docs/lost-quorum.md."
-	case s.Stalled, s.Reason == reasonUnschedulable:
+	case s.Stalled, current == reason.Unschedulable:
 		return "Follow the message above. docs/conditions.md explains " + s.Reason + "."
 	case s.Ready:
 		return "None."

@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -90,7 +91,7 @@ func (k *kube) resolveClusterTargets(ctx context.Context, args []string, options
 			Target: options.newTarget(c.Name, fmt.Sprintf("%s (%s)", c.Name, c.Namespace)),
 			Connect: func(ctx context.Context) (*keyspace.Client, error) {
 				etcd, err := k.openEtcd(ctx, c)
-				if err != nil && kubectlCommandPattern.MatchString(err.Error()) {
+				if _, unavailable := errors.AsType[*unavailableError](err); unavailable || exitCode(err) == exitStalled {
 					err = explorer.Refuse(explorer.Unavailable, "%s", k.targetFlags().addToCommands(formatError(err)))
 				}
 				return etcd, err

@@ -35,6 +35,15 @@ const (
 	stalledGracePeriod = 5 * time.Second
 )
 
+// A wait that ends early returns an error that wraps one of these, followed by the detach message.
+var (
+	errTimedOut    = errors.New("timed out")
+	errInterrupted = errors.New("interrupted")
+)
+
+// isDetached reports whether a wait ended by timeout or Ctrl-C. The error then includes the detach message.
+func isDetached(err error) bool { return errors.Is(err, errTimedOut) || errors.Is(err, errInterrupted) }
+
 // pollFunc checks an operation once. progress is a line for the user, or "". Transient errors are retried, an
 // exitStalled error ends the wait if it persists, and any other error ends it immediately.
 type pollFunc func(context.Context) (progress string, done bool, err error)
@@ -86,9 +95,9 @@ func (w *waitOptions) sleepUntilNextPoll(ctx context.Context, detachMessage stri
 		return nil
 	case <-ctx.Done():
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-			return fmt.Errorf("timed out after %s. %s", w.timeout, detachMessage)
+			return fmt.Errorf("%w after %s. %s", errTimedOut, w.timeout, detachMessage)
 		}
-		return exitErrorf(exitInterrupted, "interrupted. %s", detachMessage)
+		return exitErrorf(exitInterrupted, "%w. %s", errInterrupted, detachMessage)
 	}
 }
 

@@ -1,6 +1,9 @@
 package backupplan
 
-import "github.com/quorate/quorate/internal/backup/backupformat"
+import (
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+)
 
 // Action is the change that the controller makes for an EtcdBackup.
 type Action string
@@ -46,9 +49,8 @@ const (
 	// ReasonSecretInvalid: a Secret or ServiceAccount that the backup needs is missing or incomplete.
 	// Next: Correct the object that the message names.
 	ReasonSecretInvalid Reason = "SecretInvalid"
-	// ReasonMembersVolume: the backup would be written to a volume of the cluster itself.
-	// Next: Create another EtcdBackup, with another PVC in spec.store.url.
-	ReasonMembersVolume Reason = "MembersVolume"
+	// ReasonMembersVolume is declared in api/reason, because the plugin uses it too.
+	ReasonMembersVolume = Reason(reason.MembersVolume)
 	// ReasonPodTrouble: the pod of the backup's Job does not start, or its node is not ready.
 	// Next: Fix the cause that the message names.
 	ReasonPodTrouble Reason = "PodNotStarting"

@@ -25,7 +25,8 @@ func TestPluginApprove(t *testing.T) {
 	assertContains(t, user.run(1, "", "approve", "demo"), "is not waiting for approval")
 	requestApproval := func(o *v1alpha1.EtcdCluster, member string) {
 		setCondition(o, v1alpha1.ConditionReady, metav1.ConditionFalse, "AwaitingApproval", member+" must restart")
-		setCondition(o, v1alpha1.ConditionStalled, metav1.ConditionTrue, "AwaitingApproval", member+" must restart (x), and spec.update.mode is Supervised. To approve, annotate the EtcdCluster with etcd.quorate.dev/approve="+member+"@0a1b.")
+		setCondition(o, v1alpha1.ConditionStalled, metav1.ConditionTrue, "AwaitingApproval", member+" must restart")
+		o.Status.PendingApproval = &v1alpha1.PendingApproval{Member: member, Change: "0a1b", Value: member + "@0a1b"}
 	}
 	c.updateStatus(func(o *v1alpha1.EtcdCluster) { requestApproval(o, "demo-2") })
 	assertContains(t, user.run(3, "", "status"), "AwaitingApproval (stalled)", user.suggestedCommand("approve demo"))

@@ -1,0 +1,8 @@
+package reason
+
+// Reasons of an EtcdBackup that clients act on. An EtcdBackup also uses SecretInvalid. docs/conditions.md lists all its reasons.
+const (
+	// MembersVolume: the backup would be written to a volume of the cluster itself.
+	// Next: Create another EtcdBackup, with another PVC in spec.store.url.
+	MembersVolume Reason = "MembersVolume"
+)
