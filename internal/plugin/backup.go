@@ -174,7 +174,7 @@ func (k *kube) chooseTemplate(ctx context.Context, c *v1alpha1.EtcdCluster, opti
 	// A rejected or failed backup may name an unusable store.
 	last := slices.IndexFunc(backups, isComplete)
 	if last < 0 {
-		return v1alpha1.BackupTemplate{}, "", usageErrorf("%s has no backup schedule and no complete backup. Specify a destination: --store s3://BUCKET/PREFIX --secret NAME. See docs/backup.md for all store types", c.Name)
+		return v1alpha1.BackupTemplate{}, "", usageErrorf("%s has no backup schedule and no complete backup. Specify a destination: --store s3://BUCKET/PREFIX --secret NAME. See %s for all store types", c.Name, docsURL("backup.md"))
 	}
 	return backups[last].Spec.BackupTemplate, " (from EtcdBackup " + backups[last].Name + ")", nil
 }

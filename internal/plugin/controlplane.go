@@ -135,7 +135,7 @@ func (k *kube) explainPodNotRunning(ctx context.Context, pod *corev1.Pod, elapse
 	}
 	for _, c := range pod.Status.ContainerStatuses {
 		if w := c.State.Waiting; w != nil && strings.Contains(w.Reason, "Image") {
-			return "", false, exitErrorf(exitFailed, "the image %s cannot be pulled (%s). Load it onto the nodes (see docs/install.md for kind and minikube), or specify another image with --image", pod.Spec.Containers[0].Image, w.Reason)
+			return "", false, exitErrorf(exitFailed, "the image %s cannot be pulled (%s). Load it onto the nodes (see %s for kind and minikube), or specify another image with --image", pod.Spec.Containers[0].Image, w.Reason, docsURL("install.md"))
 		} else if w != nil && w.Message != "" {
 			return w.Message, false, nil
 		} else if w != nil && w.Reason == "ContainerCreating" && elapsed > containerCreatingHintDelay {

@@ -109,11 +109,13 @@ func formatError(err error) string {
 	var urlErr *url.Error
 	switch {
 	case apierrors.IsForbidden(err), strings.Contains(text, "is forbidden: User"):
-		return text + ".\nYou do not have this permission. docs/kubectl-quorate.md lists the permissions that each command needs. Ask your cluster administrator for them."
+		return text + ".\nYou do not have this permission. " + docsURL("kubectl-quorate.md") +
+			" lists the permissions that each command needs. Ask your cluster administrator for them."
 	case apierrors.IsUnauthorized(err):
 		return text + ".\nThe API server rejected your credentials. Log in again, or check the user in `kubectl config view --minify`."
 	case meta.IsNoMatchError(err), strings.Contains(text, "could not find the requested resource"):
-		return "Quorate is not installed in this Kubernetes cluster: the EtcdCluster resource type was not found. Check `kubectl config current-context`, or see docs/install.md to install it."
+		return "Quorate is not installed in this Kubernetes cluster: the EtcdCluster resource type was not found. " +
+			"Check `kubectl config current-context`, or see " + docsURL("install.md") + " to install it."
 	case errors.As(err, &urlErr):
 		return text + ".\nCannot reach the API server. Check its address: kubectl config view --minify"
 	case trailingCommand(text) != "": // A period would be copied together with the command.

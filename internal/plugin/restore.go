@@ -78,7 +78,7 @@ func (k *kube) missingBackupFlagError(ctx context.Context, c *v1alpha1.EtcdClust
 		}
 	}
 	if len(names) == 0 {
-		return usageErrorf("no EtcdBackup of %s is complete. To restore directly from a store, see docs/restore.md#from-a-store", c.Name)
+		return usageErrorf("no EtcdBackup of %s is complete. See %s to restore directly from a store", c.Name, docsURL("restore.md#from-a-store"))
 	}
 	return usageErrorf("specify a backup. Available backups, newest first:\n%s", strings.Join(names, "\n"))
 }

@@ -32,7 +32,8 @@ func (s Summary) print(out io.Writer) {
 	printParagraph(out, "Quorum", s.formatQuorum())
 	printParagraph(out, "Version", s.formatVersion())
 	if len(s.Alarms) > 0 {
-		printParagraph(out, "Alarms", strings.Join(s.Alarms, ", ")+". See docs/maintenance.md for NOSPACE and docs/replace-member.md for CORRUPT.")
+		printParagraph(out, "Alarms", fmt.Sprintf("%s. See %s for NOSPACE and %s for CORRUPT.",
+			strings.Join(s.Alarms, ", "), docsURL("maintenance.md"), docsURL("replace-member.md")))
 	} else if s.QueryError == "" {
 		printParagraph(out, "Alarms", "none")
 	}

@@ -109,7 +109,7 @@ func (k *kube) showClusters(ctx context.Context, allNamespaces, asJSON bool) err
 			return err
 		}
 	case len(summaries) == 0 && allNamespaces:
-		fmt.Fprintln(k.Out, "No EtcdClusters found in any namespace. To create one, see docs/first-cluster.md.")
+		fmt.Fprintln(k.Out, "No EtcdClusters found in any namespace. To create one, see", docsURL("first-cluster.md"))
 	case len(summaries) == 0:
 		fmt.Fprintf(k.Out, "No EtcdClusters found in namespace %s. Use -A to list all namespaces.\n", namespace)
 	default:

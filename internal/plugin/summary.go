@@ -103,9 +103,10 @@ func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
 		member := c.Status.Members[replaceable].Name
 		return fmt.Sprintf("Bring %s back. Only if its data is permanently lost: kubectl quorate replace %s %s", member, c.Name, member)
 	case current == reason.QuorumLost:
-		return "Bring back the members named above. Delete a pod or PVC only where the message says so. If the members cannot be recovered, see docs/lost-quorum.md."
+		return "Bring back the members named above. Delete a pod or PVC only where the message says so. " +
+			"If the members cannot be recovered, see " + docsURL("lost-quorum.md")
 	case s.Stalled, current == reason.Unschedulable:
-		return "Follow the message above. docs/conditions.md explains " + s.Reason + "."
+		return "Follow the message above. " + docsURL("conditions.md") + " explains " + s.Reason + "."
 	case s.Ready:
 		return "None."
 	default:

@@ -234,7 +234,7 @@ func TestPluginRestore(t *testing.T) {
 func TestPluginRefused(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
-	assertContains(t, c.newUserFor("logs").run(1, "", "hibernate", "demo", "--yes"), "cannot patch resource", "docs/kubectl-quorate.md")
+	assertContains(t, c.newUserFor("logs").run(1, "", "hibernate", "demo", "--yes"), "cannot patch resource", "/blob/main/docs/kubectl-quorate.md")
 	if c.getObject().Spec.Hibernated {
 		t.Error("the cluster was hibernated without permission")
 	}
