@@ -236,15 +236,17 @@ linters:
             - {pkg: net, desc: "it speaks to nobody"}
             - {pkg: os, desc: "it speaks to nobody"}
         plugin:
-          files: ["**/internal/plugin/*.go", "!$test"]
+          files: ["**/internal/plugin/**", "!$test"]
           deny:
             - {pkg: github.com/quorate/quorate/controllers, desc: "the plugin is not the operator"}
-            - {pkg: github.com/quorate/quorate/internal/operator/act, desc: "the plugin is not the operator"}
-            - {pkg: github.com/quorate/quorate/internal/operator/observe, desc: "the plugin is not the operator"}
-            - {pkg: github.com/quorate/quorate/internal/operator/plan, desc: "the plugin is not the operator"}
-            - {pkg: github.com/quorate/quorate/internal/operator/resource, desc: "the plugin is not the operator"}
+            - {pkg: github.com/quorate/quorate/internal/operator, desc: "the plugin is not the operator"}
+            - {pkg: github.com/quorate/quorate/internal/plugin/plugintest, desc: "only tests use the fake session"}
+        plugin-commands:
+          files: ["**/internal/plugin/*/**", "!$test"]
+          deny:
+            - {pkg: github.com/quorate/quorate/internal/plugin/commands, desc: "only the root command imports commands"}
         explorer:
-          files: ["**/*.go", "!**/internal/explorer/**/*.go", "!**/internal/explorer/*.go", "!**/cmd/explorer/*.go", "!**/internal/plugin/*.go", "!**/cmd/kubectl-quorate/*.go", "!**/test/**/*.go", "!$test"]
+          files: ["**/*.go", "!**/internal/explorer/**/*.go", "!**/internal/explorer/*.go", "!**/cmd/explorer/*.go", "!**/internal/plugin/**", "!**/cmd/kubectl-quorate/*.go", "!**/test/**/*.go", "!$test"]
           deny:
             - {pkg: github.com/quorate/quorate/internal/explorer, desc: "the explorer is no part of the operator"}
             - {pkg: github.com/quorate/quorate/internal/explorer/keyspace, desc: "the operator never looks at keys"}

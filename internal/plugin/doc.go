@@ -1,9 +1,14 @@
-// Package plugin is `kubectl quorate`: what people do with etcd clusters, in one word each.
+// Package plugin implements `kubectl quorate`.
 //
-// It acts with the rights of whoever types, through the API server alone: it reads objects, writes the same
-// fields and annotations that a person would, and reaches etcd through port-forwards. The operator decides and acts as
-// ever, so nothing here is needed for anything. It imports nothing that the operator runs.
+// The plugin acts with the user's own permissions. It reads objects, writes the same fields and annotations that a user
+// could write with kubectl, and reaches etcd through port-forwards. It is optional, and imports no package of the
+// operator. Its decisions depend on status fields and on the constants in api/reason, never on the text of a message.
 //
-// Each verb has its file. What all of them share: kube.go (the API server), cluster.go and conditions.go (the EtcdCluster),
-// etcd.go and tunnel.go (its members), waiting.go (what the operator says while one waits), create.go, ask.go, exit.go.
+// This package assembles the root command. Each of the following packages imports only those listed after it:
+//
+//   - commands/...: the commands, grouped by topic. They do not import each other.
+//   - etcdconn: connections to etcd through the API server.
+//   - session: the Kubernetes clients, confirmation prompts and waiting.
+//   - etcdcluster: the conditions, members and object names of an EtcdCluster.
+//   - output and exit: text formatting and exit codes.
 package plugin

@@ -161,7 +161,8 @@ func TestPluginBackup(t *testing.T) {
 	c := newCluster(t, 1)
 	user := c.newUserFor("backup")
 	assertContains(t, user.run(2, "", "backup", "demo"), "--store")
-	startFakeController(t, &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}, &v1alpha1.EtcdBackupList{}, func(b *v1alpha1.EtcdBackup) bool {
+	prototype := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}
+	startFakeController(t, prototype, &v1alpha1.EtcdBackupList{}, func(b *v1alpha1.EtcdBackup) bool {
 		if len(b.Status.Conditions) > 0 {
 			return false
 		}
@@ -180,7 +181,8 @@ func TestPluginBackup(t *testing.T) {
 	assertContains(t, user.run(0, "", "backup", "demo", "--store", "s3://bucket/etcd", "--secret", "keys", "--name", "first"), "read back", "--backup first")
 	assertContains(t, user.run(0, "", "backup", "demo"), "s3://bucket/etcd (from EtcdBackup first)")
 	assertContains(t, user.run(1, "", "backup", "demo", "--name", "bad"), "The store refuses the key.")
-	assertContains(t, user.run(3, "", "backup", "demo", "--name", "refused", "--store", "s3://b", "--secret", "nope"), "There is no Secret nope", "EtcdBackup refused was deleted")
+	assertContains(t, user.run(3, "", "backup", "demo", "--name", "refused", "--store", "s3://b", "--secret", "nope"),
+		"There is no Secret nope", "EtcdBackup refused was deleted")
 }
 
 // TestPluginRestore verifies that restore prints the operator's preview before the prompt, and leaves no EtcdRestore
@@ -189,7 +191,8 @@ func TestPluginRestore(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
 	user := c.newUserFor("restore")
-	startFakeController(t, &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}, &v1alpha1.EtcdRestoreList{}, func(r *v1alpha1.EtcdRestore) bool {
+	prototype := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}
+	startFakeController(t, prototype, &v1alpha1.EtcdRestoreList{}, func(r *v1alpha1.EtcdRestore) bool {
 		if r.Status.ObservedGeneration == r.Generation {
 			return false
 		}

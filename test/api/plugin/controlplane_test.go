@@ -34,7 +34,8 @@ func TestPluginControlPlane(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		out, exitCodes := &syncBuffer{}, make(chan int, 1)
 		go func() {
-			exitCodes <- plugin.Run(ctx, c.newAdmin().withConnectionFlags([]string{"ui", "--control-plane", "--no-browser"}), genericiooptions.IOStreams{Out: out, ErrOut: out})
+			streams := genericiooptions.IOStreams{Out: out, ErrOut: out}
+			exitCodes <- plugin.Run(ctx, c.newAdmin().withConnectionFlags([]string{"ui", "--control-plane", "--no-browser"}), streams)
 		}()
 		pod := scheduleExplorerPod(t, leftoverPod)
 		leftoverPod = pod.DeepCopy()
@@ -86,7 +87,10 @@ func scheduleExplorerPod(t *testing.T, leftoverPod *corev1.Pod) *corev1.Pod {
 		}
 		return errNotYet
 	})
-	binding := &corev1.Binding{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name}, Target: corev1.ObjectReference{Kind: "Node", Name: nodeName}}
+	binding := &corev1.Binding{
+		ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name},
+		Target:     corev1.ObjectReference{Kind: "Node", Name: nodeName},
+	}
 	if err := server.SubResource("binding").Create(t.Context(), &pod, binding); err != nil {
 		t.Fatal(err)
 	}

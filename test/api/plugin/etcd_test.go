@@ -26,6 +26,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin"
+	"github.com/quorate/quorate/internal/plugin/commands/inspect"
 )
 
 // TestPluginStatus verifies that status combines the EtcdCluster's status with data from etcd, as text and as JSON.
@@ -36,7 +37,7 @@ func TestPluginStatus(t *testing.T) {
 	user := c.newUserFor("status")
 	assertContains(t, user.run(0, "", "status"), "NAME", "demo", "Steady")
 	assertContains(t, user.run(0, "", "status", "demo"), "is Ready", "KiB in use", "Alarms        none")
-	s := plugin.Summary{}
+	s := inspect.Summary{}
 	if err := json.Unmarshal([]byte(user.run(0, "", "status", "demo", "-o", "json")), &s); err != nil {
 		t.Fatal(err)
 	}
@@ -102,7 +103,8 @@ func TestPluginUI(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	out, exitCodes := &syncBuffer{}, make(chan int, 1)
 	go func() {
-		exitCodes <- plugin.Run(ctx, user.withConnectionFlags([]string{"ui", "demo", "--no-browser"}), genericiooptions.IOStreams{In: strings.NewReader(""), Out: out, ErrOut: out})
+		streams := genericiooptions.IOStreams{In: strings.NewReader(""), Out: out, ErrOut: out}
+		exitCodes <- plugin.Run(ctx, user.withConnectionFlags([]string{"ui", "demo", "--no-browser"}), streams)
 	}()
 	eventually(t, "it prints the link", func(context.Context) error {
 		if !explorerURLPattern.MatchString(out.String()) {
@@ -180,7 +182,10 @@ func TestPluginReport(t *testing.T) {
 	c := newCluster(t, 1)
 	c.startEtcd()
 	setPodLog(c.pods[0], "2026-12-22T20:00:01Z a line\n")
-	createObjects(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo-other"}, StringData: map[string]string{"password": secretValue}})
+	createObjects(t, &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo-other"},
+		StringData: map[string]string{"password": secretValue},
+	})
 	files := extractArchive(t, c.newUserFor("report").run(0, "", "report", "demo", "-o", "-"))
 	assertContains(t, files["objects/pods.yaml"], "name: demo-0", "name: PASSWORD", "(left out)")
 	assertContains(t, files["objects/etcdclusters.yaml"], "All voters serve.")

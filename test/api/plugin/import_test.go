@@ -46,7 +46,8 @@ func TestPluginImport(t *testing.T) {
 	assertContains(t, user.run(2, "", "import", "old", "--into", "with.dot", "--dry-run"), "is invalid", "Nothing was done")
 	assertContains(t, user.run(4, "no\n", "import", "old", "--into", "fresh"), "refuses writes", "nothing was done")
 	assertContains(t, user.run(1, "", "import", "old", "--into", "fresh", "--yes", "--timeout=1s"), "No operator has responded", "nothing was done")
-	startFakeController(t, &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}, &v1alpha1.EtcdRestoreList{}, func(r *v1alpha1.EtcdRestore) bool {
+	prototype := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}
+	startFakeController(t, prototype, &v1alpha1.EtcdRestoreList{}, func(r *v1alpha1.EtcdRestore) bool {
 		unanswered := len(r.Status.Conditions) == 0
 		r.Status.Conditions = withCondition(r.Status.Conditions, v1alpha1.ConditionComplete, metav1.ConditionFalse, "ClusterNotFound", "There is none.", r.Generation)
 		return unanswered
@@ -74,7 +75,10 @@ func (c *cluster) startSourceEtcd() *clientv3.Client {
 	labels := map[string]string{"app": "old"}
 	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "old"}, Spec: appsv1.StatefulSetSpec{
 		Replicas: ptr.To[int32](1), ServiceName: "old", Selector: &metav1.LabelSelector{MatchLabels: labels},
-		Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "etcd", Image: "etcd"}}}},
+		Template: corev1.PodTemplateSpec{
+			ObjectMeta: metav1.ObjectMeta{Labels: labels},
+			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "etcd", Image: "etcd"}}},
+		},
 	}}
 	createObjects(c.t, set)
 	pod := c.createReadyPod("old-0")

@@ -95,9 +95,12 @@ func waitForPermission(t *testing.T, user, namespace string, rule rbacv1.PolicyR
 	t.Helper()
 	resource, subresource, _ := strings.Cut(rule.Resources[0], "/")
 	eventually(t, fmt.Sprintf("%s may %s %s", user, verb, rule.Resources[0]), func(ctx context.Context) error {
-		review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{User: user, ResourceAttributes: &authorizationv1.ResourceAttributes{
-			Namespace: namespace, Verb: verb, Group: rule.APIGroups[0], Resource: resource, Subresource: subresource,
-		}}}
+		review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
+			User: user,
+			ResourceAttributes: &authorizationv1.ResourceAttributes{
+				Namespace: namespace, Verb: verb, Group: rule.APIGroups[0], Resource: resource, Subresource: subresource,
+			},
+		}}
 		if err := server.Create(ctx, review); err != nil {
 			return err
 		}

@@ -120,7 +120,9 @@ func startFakeController[T client.Object](t *testing.T, o T, list client.ObjectL
 	}()
 }
 
-func withCondition(conditions []metav1.Condition, conditionType string, status metav1.ConditionStatus, reason, message string, generation int64) []metav1.Condition {
+func withCondition(
+	conditions []metav1.Condition, conditionType string, status metav1.ConditionStatus, reason, message string, generation int64,
+) []metav1.Condition {
 	meta.SetStatusCondition(&conditions, metav1.Condition{Type: conditionType, Status: status, Reason: reason, Message: message, ObservedGeneration: generation})
 	return conditions
 }

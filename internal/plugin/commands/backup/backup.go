@@ -1,0 +1,204 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/etcdcluster"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+// backupOptions holds the flags of the backup command.
+type backupOptions struct {
+	name, store, secret string
+	dryRun              bool
+}
+
+// NewBackupCommand returns the command `kubectl quorate backup`.
+func NewBackupCommand(sess *session.Session) *cobra.Command {
+	var options backupOptions
+	var w session.WaitOptions
+	cmd := &cobra.Command{
+		Use:   "backup [NAME]",
+		Short: "Create a backup and wait until it is verified",
+		Long: `Create a backup of a cluster now, and wait until it has been read back from the store and verified. Without --store,
+the command uses the store, encryption and signing settings of the cluster's EtcdBackupSchedule or, if there is none,
+of the last complete EtcdBackup.`,
+		Example: `  kubectl quorate backup demo
+  kubectl quorate backup demo --store s3://my-bucket/etcd --secret s3-credentials`,
+		Args:              session.MaxArgs(1),
+		ValidArgsFunction: sess.CompleteWith(sess.ClusterNames),
+		RunE: sess.RunEWithCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
+			return runBackup(ctx, sess, c, options, w)
+		}),
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&options.name, "name", "", "name of the EtcdBackup; defaults to the cluster name plus a timestamp")
+	flags.StringVar(&options.store, "store", "", "destination: s3://BUCKET/PREFIX, gs://..., azblob://... or volume://CLAIM/PREFIX")
+	flags.StringVar(&options.secret, "secret", "", "Secret with the credentials for --store")
+	flags.BoolVar(&options.dryRun, "dry-run", false, "only print where the backup would be stored")
+	w.AddFlags(flags)
+	return cmd
+}
+
+func runBackup(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, options backupOptions, w session.WaitOptions) error {
+	if c.Spec.Hibernated {
+		return etcdcluster.CheckActive(c) // The backup would stay pending until the cluster is woken.
+	}
+	template, templateOrigin, err := chooseTemplate(ctx, sess, c, options)
+	if err != nil {
+		return err
+	}
+	if err := checkStorePVC(ctx, sess, c, template.Store.URL); err != nil {
+		return err
+	}
+	description := fmt.Sprintf("of %s: destination %s%s.", c.Name, template.Store.URL, templateOrigin)
+	b := &v1alpha1.EtcdBackup{
+		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: options.name},
+		Spec:       v1alpha1.EtcdBackupSpec{ClusterName: c.Name, BackupTemplate: template},
+	}
+	var createOptions []client.CreateOption
+	if options.dryRun {
+		createOptions = append(createOptions, client.DryRunAll) // The API server validates the object without storing it.
+	}
+	if options.name == "" {
+		err = sess.CreateTimestamped(ctx, b, c.Name, createOptions...)
+	} else {
+		err = sess.Create(ctx, b, createOptions...)
+	}
+	switch {
+	case apierrors.IsAlreadyExists(err):
+		return fmt.Errorf("EtcdBackup %s already exists and cannot be run again. Choose another --name", b.Name)
+	case err != nil:
+		return exit.InvalidAsUsage(err)
+	case options.dryRun:
+		fmt.Fprintf(sess.Out, "Backup %s\nNothing was done (dry run).\n", description)
+		return nil
+	}
+	fmt.Fprintf(sess.Out, "EtcdBackup %s %s\n", b.Name, description)
+	if err := waitForBackup(ctx, sess, w, b); err != nil || !w.Wait {
+		return err
+	}
+	sess.PrintLinef(sess.Out, "To restore it: kubectl quorate restore %s --backup %s", c.Name, b.Name)
+	return nil
+}
+
+// checkStorePVC returns an error if a volume:// store names a PVC that does not exist. The backup would otherwise stay
+// pending and start unexpectedly when the PVC is created. The check is skipped if the user may not read PVCs.
+func checkStorePVC(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, storeURL string) error {
+	path, isPVC := strings.CutPrefix(storeURL, "volume://")
+	if !isPVC {
+		return nil
+	}
+	name, _, _ := strings.Cut(path, "/")
+	err := sess.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, &corev1.PersistentVolumeClaim{})
+	if apierrors.IsNotFound(err) {
+		return exit.Errorf(exit.Stalled, "there is no PersistentVolumeClaim %s in the namespace %s, so nothing was done. "+
+			"Create it, or specify another one with --store", name, c.Namespace)
+	}
+	if apierrors.IsForbidden(err) {
+		return nil
+	}
+	return err
+}
+
+// waitForBackup waits until the backup completes or fails. It deletes a backup that is rejected before it has started.
+func waitForBackup(ctx context.Context, sess *session.Session, w session.WaitOptions, b *v1alpha1.EtcdBackup) error {
+	start := time.Now()
+	var rejection error
+	err := sess.WaitForObject(ctx, b, w, "The backup continues in the background: kubectl get etcdbackup "+b.Name, func(context.Context) (string, bool, error) {
+		if failed := etcdcluster.FindTrueCondition(b.Status.Conditions, v1alpha1.ConditionFailed); failed != nil {
+			return "", false, exit.Errorf(exit.Failed, "EtcdBackup %s failed (%s): %s Then create a new backup", b.Name, failed.Reason, failed.Message)
+		}
+		if rejection = checkNotRejected(b); rejection != nil {
+			return "", true, nil
+		}
+		progress := etcdcluster.FormatCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
+		return cmp.Or(progress, session.UnobservedHint(start)), isComplete(*b), nil
+	})
+	if rejection == nil {
+		return err
+	}
+	if b.Status.StartedAt != nil {
+		return rejection
+	}
+	if err := sess.DeleteByUID(ctx, b); err != nil {
+		return exit.Errorf(exit.Stalled, "%w\nEtcdBackup %s could not be deleted (%w). Delete it with `kubectl delete etcdbackup %s`", rejection, b.Name, err, b.Name)
+	}
+	return exit.Errorf(exit.Stalled, "%w\nNothing was written, and EtcdBackup %s was deleted. Fix the cause, then run this command again", rejection, b.Name)
+}
+
+// checkNotRejected returns an error if the backup cannot start until the user corrects its store or Secret.
+func checkNotRejected(b *v1alpha1.EtcdBackup) error {
+	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
+	if c == nil || c.Status == metav1.ConditionTrue || c.Reason != string(reason.MembersVolume) && c.Reason != string(reason.SecretInvalid) {
+		return nil
+	}
+	return exit.Errorf(exit.Stalled, "the backup cannot start (%s): %s", c.Reason, c.Message)
+}
+
+// chooseTemplate returns the backup settings from the flags, else from a schedule of the cluster, else from its last
+// complete backup. The string names the origin of the settings, as a suffix for the output.
+func chooseTemplate(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, options backupOptions) (v1alpha1.BackupTemplate, string, error) {
+	if options.store != "" {
+		return v1alpha1.BackupTemplate{
+			Store: v1alpha1.BackupStore{URL: options.store, SecretName: options.secret},
+			Job:   v1alpha1.JobTemplate{ImagePullSecrets: c.Spec.PodTemplate.ImagePullSecrets},
+		}, "", nil
+	}
+	if options.secret != "" {
+		return v1alpha1.BackupTemplate{}, "", exit.UsageErrorf("--secret requires --store")
+	}
+	schedules := &v1alpha1.EtcdBackupScheduleList{}
+	if err := sess.List(ctx, schedules, client.InNamespace(c.Namespace)); err != nil {
+		return v1alpha1.BackupTemplate{}, "", err
+	}
+	for _, s := range schedules.Items {
+		if s.Spec.ClusterName == c.Name {
+			return s.Spec.Template.BackupTemplate, " (from EtcdBackupSchedule " + s.Name + ")", nil
+		}
+	}
+	backups, err := listBackups(ctx, sess, c)
+	if err != nil {
+		return v1alpha1.BackupTemplate{}, "", err
+	}
+	// A rejected or failed backup may name an unusable store.
+	last := slices.IndexFunc(backups, isComplete)
+	if last < 0 {
+		return v1alpha1.BackupTemplate{}, "", exit.UsageErrorf("%s has no backup schedule and no complete backup. "+
+			"Specify a destination: --store s3://BUCKET/PREFIX --secret NAME. See %s for all store types", c.Name, output.DocsURL("backup.md"))
+	}
+	return backups[last].Spec.BackupTemplate, " (from EtcdBackup " + backups[last].Name + ")", nil
+}
+
+// listBackups returns the EtcdBackups of a cluster, newest first.
+func listBackups(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) ([]v1alpha1.EtcdBackup, error) {
+	list := &v1alpha1.EtcdBackupList{}
+	if err := sess.List(ctx, list, client.InNamespace(c.Namespace)); err != nil {
+		return nil, err
+	}
+	backups := slices.DeleteFunc(list.Items, func(b v1alpha1.EtcdBackup) bool { return b.Spec.ClusterName != c.Name })
+	slices.SortFunc(backups, func(a, b v1alpha1.EtcdBackup) int {
+		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(b.Name, a.Name))
+	})
+	return backups, nil
+}
+
+func isComplete(b v1alpha1.EtcdBackup) bool {
+	return meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
+}

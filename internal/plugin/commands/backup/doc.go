@@ -1,0 +1,2 @@
+// Package backup implements the commands backup and restore.
+package backup

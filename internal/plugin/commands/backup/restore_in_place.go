@@ -1,0 +1,97 @@
+package backup
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/etcdcluster"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+// restoreInPlace replaces the data of c. It deletes an EtcdRestore that cannot start, which could otherwise start
+// later and overwrite newer data.
+func restoreInPlace(
+	ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, options restoreOptions, confirmation session.ConfirmOptions, w session.WaitOptions,
+) error {
+	if err := etcdcluster.CheckActive(c); err != nil {
+		return err
+	}
+	// The EtcdRestore is created as a dry run, so that it is harmless if the response to Create is lost.
+	r := &v1alpha1.EtcdRestore{
+		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Labels: session.CreatedByLabels},
+		Spec:       v1alpha1.EtcdRestoreSpec{ClusterName: c.Name, Source: v1alpha1.RestoreFromSurvivor, LostMembers: options.lostMembers, DryRun: true},
+	}
+	if !options.survivor {
+		r.Spec.Source, r.Spec.Backup = v1alpha1.RestoreFromBackup, &v1alpha1.RestoreSource{BackupName: options.backup}
+	}
+	if err := checkNoEarlierRestore(ctx, sess, r); err != nil {
+		return err
+	}
+	if err := deleteStalePreviews(ctx, sess, c); err != nil {
+		return err
+	}
+	if !confirmation.Yes || confirmation.DryRun {
+		description, err := previewRestore(ctx, sess, r.DeepCopy())
+		if err != nil {
+			return err
+		}
+		if proceed, err := sess.Confirm(ctx, confirmation, description); !proceed {
+			return err
+		}
+	}
+	if err := sess.CreateTimestamped(ctx, r, c.Name); err != nil {
+		return err
+	}
+	if err := startRestore(ctx, sess, r); err != nil {
+		return cancelRestore(ctx, sess, r, err)
+	}
+	err := waitForRestore(ctx, sess, w, r)
+	if exit.Code(err) == exit.Stalled {
+		return cancelRestore(ctx, sess, r, err)
+	}
+	return err
+}
+
+// startRestore clears spec.DryRun. It checks for a competing restore both before and after, to detect a concurrent command.
+func startRestore(ctx context.Context, sess *session.Session, r *v1alpha1.EtcdRestore) error {
+	if err := checkNoEarlierRestore(ctx, sess, r); err != nil {
+		return err
+	}
+	before := r.DeepCopy()
+	r.Spec.DryRun = false
+	if err := sess.Patch(ctx, r, client.MergeFrom(before)); err != nil {
+		return err
+	}
+	return checkNoEarlierRestore(ctx, sess, r)
+}
+
+func waitForRestore(ctx context.Context, sess *session.Session, w session.WaitOptions, r *v1alpha1.EtcdRestore) error {
+	detachMessage := fmt.Sprintf("The restore continues in the background: kubectl get etcdrestore %s. "+
+		"To roll it back before the cluster has formed: kubectl delete etcdrestore %s", r.Name, r.Name)
+	start := time.Now()
+	return sess.WaitForObject(ctx, r, w, detachMessage, func(context.Context) (string, bool, error) {
+		if r.Status.ObservedGeneration < r.Generation {
+			return session.UnobservedHint(start), false, nil
+		}
+		progress := etcdcluster.FormatCondition(r.Status.Conditions, v1alpha1.ConditionComplete)
+		return progress, meta.IsStatusConditionTrue(r.Status.Conditions, v1alpha1.ConditionComplete), checkRestoreNotStalled(r)
+	})
+}
+
+func checkRestoreNotStalled(r *v1alpha1.EtcdRestore) error {
+	if c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete); c != nil && c.Reason == string(reason.WaitingForOtherRestore) {
+		return exit.Errorf(exit.Stalled, "the restore cannot start: %s", c.Message)
+	}
+	if s := etcdcluster.FindTrueCondition(r.Status.Conditions, v1alpha1.ConditionStalled); s != nil {
+		return exit.Errorf(exit.Stalled, "the restore cannot continue (%s): %s", s.Reason, s.Message)
+	}
+	return nil
+}

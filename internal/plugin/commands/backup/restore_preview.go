@@ -1,0 +1,65 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+// previewRestore returns the operator's description of the effects of a restore, or an error if it could not start.
+// The dry-run EtcdRestore is deleted before the confirmation prompt, so killing the command there leaves nothing behind.
+func previewRestore(ctx context.Context, sess *session.Session, r *v1alpha1.EtcdRestore) (description string, err error) {
+	if err := sess.CreateTimestamped(ctx, r, r.Spec.ClusterName); err != nil {
+		return "", err
+	}
+	defer func() { err = cmp.Or(err, sess.DeleteByUID(ctx, r)) }()
+	start := time.Now()
+	var result metav1.Condition
+	err = sess.WaitForObject(ctx, r, session.WaitOptions{Wait: true}, "Nothing was done.", func(context.Context) (string, bool, error) {
+		c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete)
+		if c == nil || r.Status.ObservedGeneration < r.Generation {
+			return session.UnobservedHint(start), false, nil
+		}
+		if c.Reason == string(reason.DryRun) || c.Reason == string(reason.DryRunBlocked) {
+			result = *c
+			return "", true, nil
+		}
+		return c.Reason + ": " + c.Message, false, checkRestoreNotStalled(r)
+	})
+	if err != nil {
+		return "", err
+	}
+	if result.Reason == string(reason.DryRunBlocked) {
+		return "", exit.Errorf(exit.Stalled, "%s Nothing was done", result.Message)
+	}
+	return result.Message, nil
+}
+
+// stalePreviewAge is the age at which a dry-run EtcdRestore is assumed to have no command waiting for it.
+const stalePreviewAge = 10 * time.Minute
+
+// deleteStalePreviews deletes the dry-run EtcdRestores that killed commands left behind. They are harmless, but
+// nothing else removes them.
+func deleteStalePreviews(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) error {
+	restores := &v1alpha1.EtcdRestoreList{}
+	if err := sess.List(ctx, restores, client.InNamespace(c.Namespace), client.MatchingLabels(session.CreatedByLabels)); err != nil {
+		return err
+	}
+	for _, r := range restores.Items {
+		if r.Spec.DryRun && r.Spec.ClusterName == c.Name && time.Since(r.CreationTimestamp.Time) > stalePreviewAge {
+			if err := sess.DeleteByUID(ctx, &r); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

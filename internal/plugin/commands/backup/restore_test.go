@@ -1,0 +1,175 @@
+package backup
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/etcdcluster"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/plugintest"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+func newRestore(name, reason string, complete metav1.ConditionStatus) *v1alpha1.EtcdRestore {
+	r := &v1alpha1.EtcdRestore{Spec: v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreFromBackup}}
+	r.Name, r.UID = name, types.UID("uid-"+name)
+	r.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionComplete, complete, reason, "A message.")}
+	return r
+}
+
+var fromFirstBackup = restoreOptions{backup: "first"}
+
+// TestRestoreBlockedByEarlierRestore verifies that no EtcdRestore is created while another one is unfinished. It would
+// run later and overwrite newer data.
+func TestRestoreBlockedByEarlierRestore(t *testing.T) {
+	for name, confirmation := range map[string]session.ConfirmOptions{"yes": {Yes: true}, "prompt": {}, "dry run": {DryRun: true}} {
+		t.Run(name, func(t *testing.T) {
+			sess := plugintest.NewSession(t, nil, newRestore("bad", "BackupMissing", metav1.ConditionFalse), newRestore("old", "Complete", metav1.ConditionTrue))
+			c := plugintest.NewCluster("")
+			c.Namespace = "prod"
+			err := restoreInPlace(t.Context(), sess, c, fromFirstBackup, confirmation, session.WaitOptions{Wait: true})
+			plugintest.RequireExitCode(t, err, exit.Stalled, "EtcdRestore bad", "BackupMissing", "kubectl delete etcdrestore bad")
+			if n := plugintest.CountObjects(t, sess, &v1alpha1.EtcdRestoreList{}); n != 2 {
+				t.Errorf("there are %d EtcdRestores", n)
+			}
+		})
+	}
+}
+
+// TestRestoreWithdrawn verifies that a stalled EtcdRestore is deleted unless it has already started.
+func TestRestoreWithdrawn(t *testing.T) {
+	for name, test := range map[string]struct {
+		started      bool
+		wantRestores int
+		wantErr      string
+	}{"not started": {false, 0, "nothing was changed"}, "started": {true, 1, "has already started"}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := plugintest.NewCluster("")
+			sess := plugintest.NewSession(t, func(api client.Client, o client.Object) {
+				r := o.(*v1alpha1.EtcdRestore)
+				r.Status.Conditions = []metav1.Condition{
+					plugintest.NewCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "RestoreFailed", "The backup is no good."),
+					plugintest.NewCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "RestoreFailed", "The backup is no good."),
+				}
+				if test.started {
+					updated := c.DeepCopy()
+					updated.Status.Restore = &v1alpha1.RestoreRecord{Name: r.Name, UID: string(r.UID), Source: r.Spec.Source}
+					plugintest.Must(t, api.Status().Update(t.Context(), updated))
+				}
+			}, c)
+			err := restoreInPlace(t.Context(), sess, c, fromFirstBackup, session.ConfirmOptions{Yes: true}, session.WaitOptions{Wait: true})
+			plugintest.RequireExitCode(t, err, exit.Stalled, "The backup is no good", test.wantErr)
+			if n := plugintest.CountObjects(t, sess, &v1alpha1.EtcdRestoreList{}); n != test.wantRestores {
+				t.Errorf("%d EtcdRestores remain", n)
+			}
+		})
+	}
+}
+
+// TestPreviewIsDeleted verifies that the dry-run EtcdRestore is deleted before the prompt, along with stale ones from
+// killed commands. Recent ones, and those that users created, are kept.
+func TestPreviewIsDeleted(t *testing.T) {
+	newPreview := func(name string, labels map[string]string, age time.Duration) *v1alpha1.EtcdRestore {
+		r := newRestore(name, string(reason.DryRun), metav1.ConditionFalse)
+		r.Spec.DryRun, r.Labels, r.CreationTimestamp = true, labels, metav1.NewTime(time.Now().Add(-age))
+		return r
+	}
+	c := plugintest.NewCluster("")
+	sess := plugintest.NewSession(t, func(_ client.Client, o client.Object) {
+		r := o.(*v1alpha1.EtcdRestore)
+		r.Status.Conditions = []metav1.Condition{
+			plugintest.NewCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, string(reason.DryRun), "All is replaced."),
+		}
+	}, c, newPreview("killed", session.CreatedByLabels, time.Hour), newPreview("user-created", nil, time.Hour),
+		newPreview("recent", session.CreatedByLabels, time.Minute))
+	sess.In = readerFunc(func([]byte) (int, error) {
+		list := &v1alpha1.EtcdRestoreList{}
+		if err := sess.List(t.Context(), list); err != nil || len(list.Items) != 2 || list.Items[0].Name != "recent" || list.Items[1].Name != "user-created" {
+			t.Errorf("EtcdRestores at the prompt: %v, %v", list.Items, err)
+		}
+		return 0, io.EOF
+	})
+	err := restoreInPlace(t.Context(), sess, c, fromFirstBackup, session.ConfirmOptions{}, session.WaitOptions{Wait: true})
+	plugintest.RequireExitCode(t, err, exit.NotConfirmed, "not confirmed")
+	if printed := sess.Out.(*bytes.Buffer).String(); !strings.Contains(printed, "All is replaced.") {
+		t.Errorf("got output %q", printed)
+	}
+}
+
+type readerFunc func([]byte) (int, error)
+
+func (f readerFunc) Read(buf []byte) (int, error) { return f(buf) }
+
+// TestRunsBefore verifies that exactly one of two simultaneous restores runs first.
+func TestRunsBefore(t *testing.T) {
+	a, b := newRestore("a", "VerifyingBackup", metav1.ConditionFalse), newRestore("b", "VerifyingBackup", metav1.ConditionFalse)
+	a.UID, b.UID = "1", "2"
+	if !runsBefore(a, b) || runsBefore(b, a) || runsBefore(a, a) {
+		t.Error("the order is not that of the operator")
+	}
+	a.Spec.Source = v1alpha1.RestoreFromSurvivor
+	if runsBefore(a, b) {
+		t.Error("a restore from a survivor blocks a restore from a backup, which should supersede it")
+	}
+}
+
+// TestRestoreInto verifies that --into is rejected if the backup is unusable or the name is taken.
+func TestRestoreInto(t *testing.T) {
+	partial := &v1alpha1.EtcdBackup{}
+	partial.Name = "partial"
+	c := plugintest.NewCluster("")
+	leftoverPVC := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-2-deleted-0", Labels: etcdcluster.MemberLabels("deleted")}}
+	sess := plugintest.NewSession(t, nil, c, partial, leftoverPVC)
+	plugintest.RequireExitCode(t, checkRestorable(t.Context(), sess, "nope"), exit.Usage, "no EtcdBackup nope")
+	plugintest.RequireExitCode(t, checkRestorable(t.Context(), sess, "partial"), exit.Usage, "not complete")
+	for _, confirmation := range []session.ConfirmOptions{{DryRun: true}, {Yes: true}} {
+		err := restoreIntoNewCluster(t.Context(), sess, c, restoreOptions{backup: "first", into: "demo"}, confirmation, session.WaitOptions{})
+		plugintest.RequireExitCode(t, err, exit.Usage, "EtcdCluster demo already exists")
+		err = restoreIntoNewCluster(t.Context(), sess, c, restoreOptions{backup: "first", into: "deleted"}, confirmation, session.WaitOptions{})
+		plugintest.RequireExitCode(t, err, exit.Usage, "PVCs of an earlier EtcdCluster deleted")
+	}
+}
+
+// TestDryRunIgnoresMessages verifies that the reason alone decides the result of restore --dry-run, and that the
+// command only creates and deletes one dry-run EtcdRestore.
+func TestDryRunIgnoresMessages(t *testing.T) {
+	for result, wantCode := range map[reason.Reason]int{reason.DryRun: exit.OK, reason.DryRunBlocked: exit.Stalled} {
+		for _, message := range []string{"All data would be replaced.", "It could not begin. The backup is missing.", "x"} {
+			t.Run(string(result)+"/"+message, func(t *testing.T) {
+				c := plugintest.NewCluster("")
+				sess := plugintest.NewSession(t, func(_ client.Client, o client.Object) {
+					r := o.(*v1alpha1.EtcdRestore)
+					if !r.Spec.DryRun {
+						t.Error("the EtcdRestore is not a dry run")
+					}
+					r.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, string(result), message)}
+				}, c)
+				writes := plugintest.RecordWrites(sess)
+				ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+				defer cancel()
+				err := restoreInPlace(ctx, sess, c, fromFirstBackup, session.ConfirmOptions{DryRun: true}, session.WaitOptions{Wait: true})
+				plugintest.RequireExitCode(t, err, wantCode)
+				if want := []string{"create *v1alpha1.EtcdRestore", "delete *v1alpha1.EtcdRestore"}; !slices.Equal(*writes, want) {
+					t.Errorf("got writes %q, want %q", *writes, want)
+				}
+				if printed := fmt.Sprint(sess.Out, err); !strings.Contains(printed, message) {
+					t.Errorf("the operator's message is not shown: %s", printed)
+				}
+			})
+		}
+	}
+}

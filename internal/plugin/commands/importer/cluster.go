@@ -1,0 +1,106 @@
+package importer
+
+import (
+	"fmt"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/yaml"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/etcdcluster"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+// releaseByMinorVersion maps the minor version of the source to the release that the new cluster runs. An import never
+// changes the minor version.
+var releaseByMinorVersion = map[string]string{"3.5": "3.5.35", "3.6": "3.6.16", "3.7": "3.7.3"}
+
+// buildCluster returns an EtcdCluster that resembles the source and bootstraps from the copied snapshot.
+func (s *source) buildCluster(name string) (*v1alpha1.EtcdCluster, error) {
+	major, rest, _ := strings.Cut(s.version, ".")
+	minor, _, _ := strings.Cut(rest, ".")
+	release, ok := releaseByMinorVersion[major+"."+minor]
+	if !ok {
+		return nil, exit.Errorf(exit.Stalled, "%s runs etcd %s, but Quorate supports 3.5 to 3.7. Upgrade it first, one minor version at a time",
+			s.statefulSet.Name, s.version)
+	}
+	storage := v1alpha1.Storage{Size: new(resource.MustParse("8Gi"))}
+	if s.pvc != nil {
+		storage.Size, storage.StorageClassName = new(s.pvc.Spec.Resources.Requests[corev1.ResourceStorage]), s.pvc.Spec.StorageClassName
+	}
+	// The backend quota is slightly less than half of the volume, and the database should fill at most half of the quota.
+	if minSize := roundUpToGiB(4*s.dbSizeBytes + 1<<29); storage.Size.Cmp(minSize) < 0 {
+		storage.Size = &minSize
+	}
+	replicas, settings := ptr.Deref(s.statefulSet.Spec.Replicas, 1), s.podSettings()
+	return &v1alpha1.EtcdCluster{
+		ObjectMeta: metav1.ObjectMeta{Namespace: s.statefulSet.Namespace, Name: name},
+		Spec: v1alpha1.EtcdClusterSpec{
+			Replicas: min(9, replicas|1), Version: release, Storage: storage, // Round up to an odd size: an even size adds no fault tolerance.
+			Bootstrap: &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{
+				Store: &v1alpha1.BackupStore{URL: "volume://" + copyPVCName(name)},
+				File:  snapshotFileName,
+				Job:   &settings,
+			}},
+			PodTemplate: v1alpha1.PodTemplate{
+				NodeSelector:     settings.NodeSelector,
+				Tolerations:      settings.Tolerations,
+				Resources:        settings.Resources,
+				ImagePullSecrets: settings.ImagePullSecrets,
+			},
+		},
+	}, nil
+}
+
+// printManifest prints the EtcdCluster as YAML that the user can commit to Git.
+func printManifest(sess *session.Session, c *v1alpha1.EtcdCluster) error {
+	text, err := yaml.Marshal(map[string]any{
+		"apiVersion": v1alpha1.GroupVersion.String(), "kind": v1alpha1.KindEtcdCluster, "metadata": map[string]string{"name": c.Name}, "spec": c.Spec,
+	})
+	if err == nil {
+		_, err = fmt.Fprintf(sess.Out, "%s\n", text)
+	}
+	return err
+}
+
+// describeImport returns the text of the confirmation prompt.
+func (s *source) describeImport(target *v1alpha1.EtcdCluster) string {
+	return fmt.Sprintf(`%[1]s will get the data and users of %[2]s (etcd %[3]s, %[4]s): replicas: %[5]d, etcd %[6]s, volumes of %[7]s.
+%[10]s
+A test copy is taken first, while applications can still write. Then the old etcd refuses writes, and the final copy is taken.
+Applications can write again once they use %[1]s. To roll back before that: %[8]s
+Do not restart the old pods during the import.%[9]s`,
+		target.Name, s.statefulSet.Name, s.version, output.FormatBytes(s.dbSizeBytes), target.Spec.Replicas, target.Spec.Version, target.Spec.Storage.Size,
+		s.undoCommand(), s.disasterRecoveryWarning(), s.describeUncopiedSettings())
+}
+
+// disasterRecoveryWarning returns a warning if the Bitnami chart has disasterRecovery.enabled, and "" otherwise. With
+// that setting, the chart's scripts mistake an alarm for a lost cluster.
+func (s *source) disasterRecoveryWarning() string {
+	for _, c := range s.pod.Spec.Containers {
+		for _, e := range c.Env {
+			if e.Name == "ETCD_DISASTER_RECOVERY" && e.Value == "yes" {
+				return "\nWith disasterRecovery.enabled, an old pod that restarts while writes are refused deletes its data. " +
+					"Stop the old etcd soon after the import, or roll back."
+			}
+		}
+	}
+	return ""
+}
+
+// describeNextSteps returns the instructions that are printed after a successful import.
+func (s *source) describeNextSteps(target *v1alpha1.EtcdCluster) string {
+	return fmt.Sprintf(`
+%[1]s now has all data of %[2]s. The old etcd refuses writes.
+1. Point applications to https://%[1]s-client:%[3]d, with the certificate in the Secret %[1]s-client-tls. Users and passwords are unchanged.
+   If an application uses etcd for locks or leader election, stop all its instances before you start one on the new cluster.
+   Locks in the old etcd do not expire.
+2. When all applications have moved, stop the old etcd: kubectl scale statefulset %[2]s --replicas=0
+To roll back instead, before applications write to %[1]s: %[4]s`, target.Name, s.statefulSet.Name, etcdcluster.ClientPort, s.undoCommand())
+}

@@ -1,0 +1,184 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+const (
+	snapshotFileName = "snapshot.db"
+	copyMountPath    = "/copy"
+	// copyUserID matches the user of the operator's Jobs, which read the snapshot.
+	copyUserID = 65532
+)
+
+// copyPVCName returns the name of the PVC that stores the snapshot for a new cluster.
+func copyPVCName(cluster string) string { return cluster + "-import" }
+
+// copyAndFence takes a test snapshot while clients can still write, then fences the source and takes the final
+// snapshot. On error, it removes the fence.
+func copyAndFence(ctx context.Context, sess *session.Session, src *source, target *v1alpha1.EtcdCluster, image string) error {
+	pvc := src.buildCopyPVC(target)
+	if err := sess.Create(ctx, pvc); apierrors.IsAlreadyExists(err) {
+		if err := sess.Get(ctx, client.ObjectKeyFromObject(pvc), pvc); err != nil {
+			return err
+		}
+		if !labels.SelectorFromSet(session.CreatedByLabels).Matches(labels.Set(pvc.Labels)) {
+			return exit.UsageErrorf("the PVC %s already exists and was not created by this command, so nothing was done. Choose another name for --into", pvc.Name)
+		}
+	} else if err != nil {
+		return err
+	}
+	pod := src.buildCopyPod(pvc.Name, image)
+	fmt.Fprintf(sess.Out, "Copying %s to the PVC %s. Applications can still write.\n", src.statefulSet.Name, pvc.Name)
+	start := time.Now()
+	timeout := 2*time.Minute + time.Duration(src.dbSizeBytes/10_000_000)*time.Second
+	if err := runCopyPod(ctx, sess, src, pod.DeepCopy(), timeout); err != nil {
+		return fmt.Errorf("%w. %s was not changed", err, src.statefulSet.Name)
+	}
+	finalCopyTimeout := time.Minute + 3*time.Since(start)
+	authRevision, err := src.etcd.UsersRevision(ctx)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(sess.Out, "The test copy succeeded. %s refuses writes from now on. Taking the final copy.\n", src.statefulSet.Name)
+	if err = src.stopWrites(ctx); err == nil {
+		err = runCopyPod(ctx, sess, src, pod, finalCopyTimeout)
+	}
+	if err == nil {
+		err = src.checkAuthUnchanged(ctx, authRevision)
+	}
+	if err == nil {
+		err = src.checkStillFenced(ctx)
+	}
+	if err != nil {
+		return src.unfenceAfterFailure(ctx, err)
+	}
+	return nil
+}
+
+// checkAuthUnchanged returns an error if users or roles have changed since wantRevision. While it is fenced, etcd 3.5
+// allows any client to change them.
+func (s *source) checkAuthUnchanged(ctx context.Context, wantRevision uint64) error {
+	revision, err := s.etcd.UsersRevision(ctx)
+	if err == nil && revision != wantRevision {
+		err = exit.Errorf(exit.Failed, "the users or roles of %s were changed during the copy. Check them, then import again", s.statefulSet.Name)
+	}
+	return err
+}
+
+// runCopyPod creates the pod, waits until it has saved the snapshot, and deletes it.
+func runCopyPod(ctx context.Context, sess *session.Session, src *source, pod *corev1.Pod, timeout time.Duration) error {
+	if err := sess.Create(ctx, pod); err != nil {
+		return err
+	}
+	defer func() { _ = sess.DeleteByUID(ctx, pod) }()
+	const detachMessage = "The copy did not finish. Check that other pods can connect to the old etcd: a NetworkPolicy may block them"
+	return sess.WaitForObject(ctx, pod, session.WaitOptions{Wait: true, Timeout: timeout}, detachMessage, func(ctx context.Context) (string, bool, error) {
+		switch pod.Status.Phase {
+		case corev1.PodSucceeded:
+			return "", true, nil
+		case corev1.PodFailed:
+			log, _ := sess.ReadPodLog(ctx, pod, corev1.PodLogOptions{TailLines: new(int64(1))})
+			return "", false, exit.Errorf(exit.Failed, "etcdctl could not copy the data: %s", strings.TrimSpace(string(log)))
+		}
+		if err := checkPodNotReplaced(ctx, sess, src.pod); err != nil {
+			return "", false, err
+		}
+		cause, err := sess.ExplainPodNotRunning(ctx, pod)
+		return cause, false, err
+	})
+}
+
+// checkPodNotReplaced returns an error if the source pod was deleted or recreated. etcdctl knows only the old IP
+// address and would retry it for minutes, while writes are blocked.
+func checkPodNotReplaced(ctx context.Context, sess *session.Session, sourcePod *corev1.Pod) error {
+	current := &corev1.Pod{}
+	err := sess.Get(ctx, client.ObjectKeyFromObject(sourcePod), current)
+	if apierrors.IsNotFound(err) || err == nil && current.UID != sourcePod.UID {
+		return exit.Errorf(exit.Failed, "the pod %s of the old etcd was replaced during the copy", sourcePod.Name)
+	}
+	return err
+}
+
+// buildCopyPVC returns a PVC with space for two snapshots, because etcdctl writes the new file before it replaces the
+// old one.
+func (s *source) buildCopyPVC(target *v1alpha1.EtcdCluster) *corev1.PersistentVolumeClaim {
+	return &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Namespace: target.Namespace, Name: copyPVCName(target.Name), Labels: session.CreatedByLabels},
+		Spec: corev1.PersistentVolumeClaimSpec{
+			AccessModes:      []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
+			StorageClassName: target.Spec.Storage.StorageClassName,
+			Resources:        corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: roundUpToGiB(3 * s.dbSizeBytes)}},
+		},
+	}
+}
+
+// roundUpToGiB rounds a number of bytes up to a multiple of 1 GiB, and to at least 1 GiB.
+func roundUpToGiB(n int64) resource.Quantity {
+	const gibibyte = 1 << 30
+	return *resource.NewQuantity(max(1, (n+gibibyte-1)/gibibyte)*gibibyte, resource.BinarySI)
+}
+
+// buildCopyPod returns a pod that runs `etcdctl snapshot save`. It prefers the nodes of the source, which have the
+// image cached, because some Bitnami images are no longer in any registry.
+func (s *source) buildCopyPod(pvcName, image string) *corev1.Pod {
+	podLabels := map[string]string{s.statefulSet.Name + "-client": "true"} // The chart's NetworkPolicy may require this label.
+	maps.Copy(podLabels, session.CreatedByLabels)
+	settings := s.podSettings()
+	sameNodeAsSource := corev1.PodAffinityTerm{LabelSelector: s.statefulSet.Spec.Selector, TopologyKey: corev1.LabelHostname}
+	pod := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: s.statefulSet.Namespace, GenerateName: pvcName + "-", Labels: podLabels},
+		Spec: corev1.PodSpec{
+			RestartPolicy:                corev1.RestartPolicyNever,
+			AutomountServiceAccountToken: new(false),
+			EnableServiceLinks:           new(false), // A Service named etcdctl would inject ETCDCTL_* variables.
+			ImagePullSecrets:             settings.ImagePullSecrets,
+			NodeSelector:                 settings.NodeSelector,
+			Tolerations:                  settings.Tolerations,
+			HostAliases:                  []corev1.HostAlias{{IP: s.pod.Status.PodIP, Hostnames: []string{s.hostname}}},
+			Affinity: &corev1.Affinity{PodAffinity: &corev1.PodAffinity{
+				PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{Weight: 100, PodAffinityTerm: sameNodeAsSource}},
+			}},
+			SecurityContext: &corev1.PodSecurityContext{
+				RunAsNonRoot: new(true), RunAsUser: new(int64(copyUserID)), RunAsGroup: new(int64(copyUserID)), FSGroup: new(int64(copyUserID)),
+				SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
+			},
+			Containers: []corev1.Container{{
+				Name: "copy", Image: cmp.Or(image, etcdContainer(s.pod.Spec).Image), Command: []string{"etcdctl"}, Resources: settings.Resources,
+				Args: []string{
+					fmt.Sprintf("--endpoints=%s://%s:%d", s.credentials.scheme(), s.hostname, etcdPort(s.pod)),
+					"--dial-timeout=30s",
+					"snapshot",
+					"save",
+					copyMountPath + "/" + snapshotFileName,
+				},
+				SecurityContext: &corev1.SecurityContext{
+					AllowPrivilegeEscalation: new(false), ReadOnlyRootFilesystem: new(true), Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
+				},
+				VolumeMounts: []corev1.VolumeMount{{Name: "copy", MountPath: copyMountPath}},
+			}},
+			Volumes: []corev1.Volume{{
+				Name:         "copy",
+				VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: pvcName}},
+			}},
+		},
+	}
+	s.credentials.addToPod(&pod.Spec)
+	return pod
+}

@@ -1,0 +1,71 @@
+package importer
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/admission"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+// checkQuotas returns an error if the new cluster and the copy PVC would exceed a ResourceQuota. It counts only the
+// resources in the manifests and ignores scoped quotas, so it may miss a violation but never rejects an import that
+// would fit.
+func checkQuotas(ctx context.Context, sess *session.Session, target *v1alpha1.EtcdCluster, copyPVC *corev1.PersistentVolumeClaim) error {
+	quotas := &corev1.ResourceQuotaList{}
+	if err := sess.List(ctx, quotas, client.InNamespace(target.Namespace)); err != nil && !apierrors.IsForbidden(err) {
+		return err
+	}
+	usage := estimateUsage(target)
+	switch err := sess.Get(ctx, client.ObjectKeyFromObject(copyPVC), &corev1.PersistentVolumeClaim{}); {
+	case apierrors.IsNotFound(err): // A PVC from an earlier attempt already counts as used.
+		usage.AddClaims(1, *copyPVC.Spec.Resources.Requests.Storage(), copyPVC.Spec.StorageClassName)
+	case err != nil:
+		return err
+	}
+	for _, quota := range quotas.Items {
+		if exceeded := findExceededLimits(quota, usage); len(exceeded) > 0 && len(quota.Spec.Scopes) == 0 && quota.Spec.ScopeSelector == nil {
+			return exit.Errorf(exit.Stalled, "ResourceQuota %s is too low for the new cluster, so nothing was done. Raise its %s",
+				quota.Name, strings.Join(exceeded, ", "))
+		}
+	}
+	return nil
+}
+
+// estimateUsage returns the quota usage of a cluster together with its restore Job.
+func estimateUsage(c *v1alpha1.EtcdCluster) admission.Usage {
+	u, replicas := admission.Usage{}, int(c.Spec.Replicas)
+	u.AddObjects(replicas+1, "pods", "count/pods")
+	u.AddObjects(2, "services", "count/services")
+	u.AddObjects(6, "secrets", "count/secrets") // three CAs and three certificates
+	u.AddObjects(1, "count/statefulsets.apps", "count/jobs.batch")
+	u.AddClaims(replicas, *c.Spec.Storage.Size, c.Spec.Storage.StorageClassName)
+	for name, request := range c.Spec.PodTemplate.Resources.Requests {
+		u.Add(replicas+1, request, name, "requests."+name)
+	}
+	for name, limit := range c.Spec.PodTemplate.Resources.Limits {
+		u.Add(replicas+1, limit, "limits."+name)
+	}
+	return u
+}
+
+// findExceededLimits returns "RESOURCE from LIMIT to NEEDED" for each limit that the additional usage would exceed.
+func findExceededLimits(quota corev1.ResourceQuota, usage admission.Usage) (exceeded []string) {
+	for _, name := range slices.Sorted(maps.Keys(usage)) {
+		needed := usage[name].DeepCopy()
+		needed.Add(quota.Status.Used[name])
+		if hard, limited := quota.Spec.Hard[name]; limited && needed.Cmp(hard) > 0 {
+			exceeded = append(exceeded, fmt.Sprintf("%s from %s to %s", name, &hard, &needed))
+		}
+	}
+	return exceeded
+}

@@ -1,0 +1,62 @@
+package importer
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// etcdContainer returns the container named etcd, or else the first container.
+func etcdContainer(pod corev1.PodSpec) corev1.Container {
+	return pod.Containers[max(0, slices.IndexFunc(pod.Containers, func(c corev1.Container) bool { return c.Name == "etcd" }))]
+}
+
+// podSettings returns the scheduling constraints, resources and pull secrets of the source pods, which are known to
+// work in this namespace. Every pod of the import uses them, because a pod that cannot start would be noticed only
+// while writes are blocked.
+func (s *source) podSettings() v1alpha1.JobTemplate {
+	template := s.statefulSet.Spec.Template.Spec
+	resources := etcdContainer(s.pod.Spec).Resources // Unlike the template, the pod includes LimitRange defaults.
+	job := v1alpha1.JobTemplate{
+		NodeSelector: template.NodeSelector, Tolerations: template.Tolerations,
+		Resources: corev1.ResourceRequirements{Requests: resources.Requests, Limits: resources.Limits},
+	}
+	for _, secret := range s.pod.Spec.ImagePullSecrets { // The list includes the ServiceAccount's pull secrets, and may have duplicates.
+		if secret.Name != "" && !slices.Contains(job.ImagePullSecrets, secret) {
+			job.ImagePullSecrets = append(job.ImagePullSecrets, secret)
+		}
+	}
+	return job
+}
+
+// importantSettings lists the etcd flags that applications depend on, each with its field in spec.etcd.
+var importantSettings = []struct{ flag, field string }{
+	{"auto-compaction-retention", "autoCompaction"},
+	{"quota-backend-bytes", "quotaBackend"},
+	{"max-request-bytes", "maxRequestBytes"},
+	{"max-txn-ops", "extraConfig"},
+}
+
+// describeUncopiedSettings warns about the settings of the source pod that the new cluster will not have. No etcd
+// setting is copied, because values may come from files or scripts.
+func (s *source) describeUncopiedSettings() string {
+	c, text := etcdContainer(s.pod.Spec), "etcd's settings are not copied. Without spec.etcd.autoCompaction, the new cluster keeps all history."
+	command := strings.Join(slices.Concat(c.Command, c.Args), " ")
+	for _, setting := range importantSettings {
+		variable := "ETCD_" + strings.ToUpper(strings.ReplaceAll(setting.flag, "-", "_"))
+		if strings.Contains(command, "-"+setting.flag) || slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == variable }) {
+			text += fmt.Sprintf("\nThe old etcd sets %s: set it in spec.etcd.%s after the import.", setting.flag, setting.field)
+		}
+	}
+	if len(c.EnvFrom) > 0 {
+		text += "\nThe old etcd also gets variables from envFrom: check them for more settings."
+	}
+	if a := s.pod.Spec.Affinity; a != nil && a.NodeAffinity != nil {
+		text += "\nThe nodeAffinity of the old pods is not copied: new members may run on other nodes."
+	}
+	return text
+}

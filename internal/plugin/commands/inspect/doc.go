@@ -1,0 +1,2 @@
+// Package inspect implements the read-only commands status, logs and report.
+package inspect

@@ -1,0 +1,146 @@
+package inspect
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/etcdcluster"
+	"github.com/quorate/quorate/internal/plugin/etcdconn"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+// NewStatusCommand returns the command `kubectl quorate status`.
+func NewStatusCommand(sess *session.Session) *cobra.Command {
+	var allNamespaces, watch bool
+	var format string
+	cmd := &cobra.Command{
+		Use:   "status [NAME]",
+		Short: "Show the status of etcd clusters and the next step",
+		Long: `Show the status of a cluster: what Quorate is doing or waiting for, your next step, members, database sizes, alarms,
+certificates and backups. Without NAME, list all clusters in the namespace.
+
+The exit code is 3 if a cluster is stalled (action required) or has no quorum.`,
+		Example: `  kubectl quorate status -A
+  kubectl quorate status demo
+  kubectl quorate status demo -o json | jq -r .next`,
+		Args:              session.MaxArgs(1),
+		ValidArgsFunction: sess.CompleteWith(sess.ClusterNames),
+		RunE: sess.RunE(func(ctx context.Context, args []string) error {
+			if format != "" && format != "json" {
+				return exit.UsageErrorf("unsupported output format %q: -o supports only json", format)
+			}
+			if len(args) == 0 {
+				return showClusters(ctx, sess, allNamespaces, format == "json")
+			}
+			return showCluster(ctx, sess, args, format == "json", watch)
+		}),
+	}
+	cmd.Flags().BoolVarP(&allNamespaces, "all-namespaces", "A", false, "list clusters in all namespaces")
+	cmd.Flags().BoolVarP(&watch, "watch", "w", false, "with NAME: show progress until the cluster is Ready")
+	cmd.Flags().StringVarP(&format, "output", "o", "", "output format: json")
+	return cmd
+}
+
+func showCluster(ctx context.Context, sess *session.Session, args []string, asJSON, watch bool) error {
+	c, err := sess.GetCluster(ctx, args)
+	if err != nil {
+		return err
+	}
+	s := summarize(c)
+	if err := queryEtcdStatus(ctx, sess, c, &s); err != nil {
+		s.QueryError = formatQueryError(err)
+	}
+	s.NextBackup = findNextBackupTime(ctx, sess, c)
+	s.setTargetFlags(sess.TargetFlags())
+	if asJSON {
+		if err := printJSON(sess, s); err != nil {
+			return err
+		}
+		return checkNoActionRequired(c)
+	}
+	s.print(sess.Out)
+	if !watch || s.Ready {
+		return checkNoActionRequired(c)
+	}
+	fmt.Fprintln(sess.Out)
+	return sess.WaitForCluster(ctx, session.WaitOptions{Wait: true}, c, "Quorate continues in the background.", etcdcluster.ReadyOrStalled)
+}
+
+// formatQueryError returns the error as a sentence, without the advice to run the status command.
+func formatQueryError(err error) string {
+	if unavailable, ok := errors.AsType[*etcdconn.UnavailableError](err); ok {
+		err = unavailable.Cause
+	}
+	return strings.TrimSuffix(err.Error(), ".") + "."
+}
+
+func showClusters(ctx context.Context, sess *session.Session, allNamespaces, asJSON bool) error {
+	namespace := sess.Namespace
+	if allNamespaces {
+		namespace = ""
+	}
+	list := &v1alpha1.EtcdClusterList{}
+	if err := sess.List(ctx, list, client.InNamespace(namespace)); err != nil {
+		return err
+	}
+	summaries := make([]Summary, len(list.Items))
+	var problems []string
+	for i := range list.Items {
+		summaries[i] = summarize(&list.Items[i])
+		flags := sess.TargetFlags()
+		if allNamespaces {
+			flags.Namespace = summaries[i].Namespace
+		}
+		summaries[i].setTargetFlags(flags)
+		if err := checkNoActionRequired(&list.Items[i]); err != nil {
+			text := err.Error()
+			if allNamespaces {
+				text = list.Items[i].Namespace + "/" + text
+			}
+			problems = append(problems, text)
+		}
+	}
+	switch {
+	case asJSON:
+		if err := printJSON(sess, summaries); err != nil {
+			return err
+		}
+	case len(summaries) == 0 && allNamespaces:
+		fmt.Fprintln(sess.Out, "No EtcdClusters found in any namespace. To create one, see", output.DocsURL("first-cluster.md"))
+	case len(summaries) == 0:
+		fmt.Fprintf(sess.Out, "No EtcdClusters found in namespace %s. Use -A to list all namespaces.\n", namespace)
+	default:
+		printClusterTable(sess.Out, summaries, allNamespaces)
+	}
+	if len(problems) > 0 {
+		return exit.Errorf(exit.Stalled, "%s", strings.Join(problems, "; "))
+	}
+	return nil
+}
+
+func printJSON(sess *session.Session, v any) error {
+	encoder := json.NewEncoder(sess.Out)
+	encoder.SetIndent("", "  ")
+	return encoder.Encode(v)
+}
+
+// checkNoActionRequired returns an exit.Stalled error if the cluster is stalled or has lost quorum. The error is brief,
+// because the advice has already been printed.
+func checkNoActionRequired(c *v1alpha1.EtcdCluster) error {
+	if etcdcluster.CheckNotStalled(c) != nil {
+		return exit.Errorf(exit.Stalled, "%s is stalled", c.Name)
+	}
+	if etcdcluster.HasLostQuorum(c) {
+		return exit.Errorf(exit.Stalled, "%s has no quorum", c.Name)
+	}
+	return nil
+}

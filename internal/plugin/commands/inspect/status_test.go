@@ -1,0 +1,113 @@
+package inspect
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/cockroachdb/datadriven"
+	"sigs.k8s.io/yaml"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/etcdconn"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/plugintest"
+)
+
+// TestStatusOutput verifies the output of the status command for each cluster in testdata/status.txt. Update the file
+// with -rewrite, and review the diff.
+func TestStatusOutput(t *testing.T) {
+	datadriven.RunTest(t, "testdata/status.txt", func(t *testing.T, d *datadriven.TestData) string {
+		var summaries []Summary
+		for text := range strings.SplitSeq(d.Input, "\n---\n") {
+			c := &v1alpha1.EtcdCluster{}
+			plugintest.Must(t, yaml.UnmarshalStrict([]byte(text), c))
+			assertIgnoresMessages(t, c)
+			s := summarize(c)
+			if d.HasArg("sizes") {
+				for i := range s.Members {
+					s.Members[i].Size, s.Members[i].InUse = 21<<20, 7<<20+1<<19
+				}
+			} else {
+				s.QueryError = "you may not read the Secret demo-client-tls."
+			}
+			if d.HasArg("alarm") {
+				s.Alarms = []string{"NOSPACE on demo-1"}
+			}
+			if d.HasArg("namespaces") {
+				s.setTargetFlags(output.TargetFlags{Namespace: s.Namespace})
+			}
+			summaries = append(summaries, s)
+		}
+		var out bytes.Buffer
+		switch d.Cmd {
+		case "one":
+			summaries[0].print(&out)
+		case "all":
+			printClusterTable(&out, summaries, d.HasArg("namespaces"))
+		default:
+			t.Fatalf("unknown command %q", d.Cmd)
+		}
+		for line := range strings.Lines(out.String()) {
+			if len(line) > output.LineWidth+1 && !strings.Contains(line, "   ") {
+				t.Errorf("a line has %d characters: %s", len(line), line)
+			}
+		}
+		return out.String()
+	})
+}
+
+// TestFormatQueryError verifies that the status command does not advise running the status command.
+func TestFormatQueryError(t *testing.T) {
+	c := plugintest.NewCluster("")
+	c.Spec.TLS.Disabled = true
+	sess := plugintest.NewSession(t, nil)
+	_, err := etcdconn.ResolveTarget(t.Context(), sess, c)
+	if got := formatQueryError(err); got != "no member of demo is running." {
+		t.Errorf("got %q", got)
+	}
+}
+
+// TestDocumentedStatus verifies that the example in the documentation matches the real output.
+func TestDocumentedStatus(t *testing.T) {
+	page, err := os.ReadFile("../../../../docs/kubectl-quorate.md")
+	plugintest.Must(t, err)
+	printed, err := os.ReadFile("testdata/status.txt")
+	plugintest.Must(t, err)
+	_, example, _ := strings.Cut(string(page), "```text\n")
+	example, _, _ = strings.Cut(example, "```")
+	if example = strings.Replace(example, "namespace default", "namespace prod", 1); example == "" || !strings.Contains(string(printed), example) {
+		t.Errorf("status does not print this:\n%s", example)
+	}
+}
+
+// assertIgnoresMessages checks that the status command writes nothing, and has the same next step and exit code if
+// every message in the cluster's status is "x".
+func assertIgnoresMessages(t *testing.T, c *v1alpha1.EtcdCluster) {
+	t.Helper()
+	runStatus := func(c *v1alpha1.EtcdCluster) (nextStep string, code int) {
+		sess := plugintest.NewSession(t, nil, c)
+		writes := plugintest.RecordWrites(sess)
+		code = exit.Code(showCluster(t.Context(), sess, []string{c.Name}, true, false))
+		if len(*writes) > 0 {
+			t.Errorf("got writes %q, want none", *writes)
+		}
+		var s Summary
+		plugintest.Must(t, json.Unmarshal(sess.Out.(*bytes.Buffer).Bytes(), &s))
+		return s.NextStep, code
+	}
+	masked := c.DeepCopy()
+	for i := range masked.Status.Conditions {
+		masked.Status.Conditions[i].Message = "x"
+	}
+	for i := range masked.Status.Members {
+		masked.Status.Members[i].Message = "x"
+	}
+	wantStep, wantCode := runStatus(c.DeepCopy())
+	if step, code := runStatus(masked); step != wantStep || code != wantCode {
+		t.Errorf("without messages: got %q and exit code %d, want %q and %d", step, code, wantStep, wantCode)
+	}
+}

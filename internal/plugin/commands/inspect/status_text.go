@@ -1,0 +1,123 @@
+package inspect
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/quorate/quorate/internal/plugin/output"
+)
+
+// print writes the status of one cluster, starting with its current state and the user's next step.
+func (s Summary) print(out io.Writer) {
+	state := "is not Ready"
+	switch {
+	case s.Stalled:
+		state = "is stalled: action required"
+	case s.Ready:
+		state = "is Ready"
+	}
+	fmt.Fprintf(out, "%s in namespace %s %s.\n\n", s.Name, s.Namespace, state)
+	output.PrintParagraph(out, "Now", cmp.Or(s.Reason, "Unknown")+": "+s.Message)
+	output.PrintParagraph(out, "Next step", s.NextStep)
+	fmt.Fprintln(out)
+	if len(s.Members) > 0 {
+		s.printMembers(out)
+		fmt.Fprintln(out)
+	}
+	output.PrintParagraph(out, "Quorum", s.formatQuorum())
+	output.PrintParagraph(out, "Version", s.formatVersion())
+	if len(s.Alarms) > 0 {
+		output.PrintParagraph(out, "Alarms", fmt.Sprintf("%s. See %s for NOSPACE and %s for CORRUPT.",
+			strings.Join(s.Alarms, ", "), output.DocsURL("maintenance.md"), output.DocsURL("replace-member.md")))
+	} else if s.QueryError == "" {
+		output.PrintParagraph(out, "Alarms", "none")
+	}
+	if s.QueryError != "" {
+		output.PrintParagraph(out, "Not shown", "alarms and database sizes, because etcd could not be queried: "+s.QueryError)
+	}
+	output.PrintParagraph(out, "Certificates", s.Certificates)
+	output.PrintParagraph(out, "Security", s.Security)
+	backups := cmp.Or(s.Backups, s.targetFlags.AddToCommands("None, and none is scheduled. To create one: kubectl quorate backup "+s.Name))
+	if s.NextBackup != nil {
+		backups += " The next one starts at " + s.NextBackup.UTC().Format(time.RFC3339) + "."
+	}
+	output.PrintParagraph(out, "Backups", backups)
+}
+
+func (s Summary) formatQuorum() string {
+	switch {
+	case s.Quorum == "":
+		return "not reported yet"
+	case s.Leader == "":
+		return s.Quorum + " voters are healthy; there is no leader"
+	}
+	return s.Quorum + " voters are healthy; " + s.Leader + " is the leader"
+}
+
+func (s Summary) formatVersion() string {
+	if s.Version == s.DesiredVersion || s.Version == "" {
+		return "etcd " + s.DesiredVersion
+	}
+	return fmt.Sprintf("etcd %s, changing to %s", s.Version, s.DesiredVersion)
+}
+
+func (s Summary) printMembers(out io.Writer) {
+	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
+	fmt.Fprintln(table, "MEMBER\tROLE\tVERSION\tDATABASE\tREADY\tID")
+	for _, m := range s.Members {
+		database := "-"
+		if m.Size > 0 {
+			database = fmt.Sprintf("%s, %s in use", output.FormatBytes(m.Size), output.FormatBytes(m.InUse))
+		}
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", m.Name, cmp.Or(m.Role, "-"), cmp.Or(m.Version, "-"), database, yesNo(m.Ready), cmp.Or(m.ID, "-"))
+	}
+	_ = table.Flush()
+	for _, m := range s.Members {
+		if m.Message != "" {
+			output.PrintParagraph(out, "Not ready", m.Message)
+		}
+	}
+}
+
+// printClusterTable prints one row for each cluster, followed by the details of the stalled clusters.
+func printClusterTable(out io.Writer, summaries []Summary, showNamespace bool) {
+	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
+	printRow := func(namespace string, cells ...string) {
+		if showNamespace {
+			cells = append([]string{namespace}, cells...)
+		}
+		fmt.Fprintln(table, strings.Join(cells, "\t"))
+	}
+	printRow("NAMESPACE", "NAME", "READY", "QUORUM", "LEADER", "VERSION", "REASON")
+	for _, s := range summaries {
+		reasonCell := s.Reason
+		if s.Stalled {
+			reasonCell += " (stalled)"
+		}
+		printRow(s.Namespace, s.Name, yesNo(s.Ready), cmp.Or(s.Quorum, "-"), cmp.Or(s.Leader, "-"), cmp.Or(s.Version, "-"), reasonCell)
+	}
+	_ = table.Flush()
+	for _, s := range summaries {
+		if !s.Stalled {
+			continue
+		}
+		name := s.Name
+		if showNamespace {
+			name = s.Namespace + "/" + name
+		}
+		fmt.Fprintln(out)
+		output.PrintParagraph(out, name, s.Message)
+		output.PrintParagraph(out, "Next step", s.NextStep)
+	}
+}
+
+func yesNo(value bool) string {
+	if value {
+		return "yes"
+	}
+	return "no"
+}

@@ -1,0 +1,178 @@
+package inspect
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/etcdcluster"
+	"github.com/quorate/quorate/internal/plugin/etcdconn"
+	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+// Summary is the output of `status NAME -o json`. Scripts depend on it, so JSON fields may be added but never changed.
+type Summary struct {
+	Name      string `json:"name"`
+	Namespace string `json:"namespace"`
+	Ready     bool   `json:"ready"`
+	// Stalled is true if the operator cannot continue without the user.
+	Stalled bool `json:"stalled"`
+	// Reason and Message describe the operator's current activity. NextStep is the advice to the user.
+	Reason         string `json:"reason"`
+	Message        string `json:"message"`
+	NextStep       string `json:"next"`
+	Quorum         string `json:"quorum"`
+	Leader         string `json:"leader,omitempty"`
+	Version        string `json:"version,omitempty"`
+	DesiredVersion string `json:"wantedVersion"`
+
+	Members []MemberSummary `json:"members"`
+	// Alarms lists etcd's active alarms. If etcd could not be queried for alarms and database sizes, QueryError has
+	// the cause.
+	Alarms     []string `json:"alarms"`
+	QueryError string   `json:"unasked,omitempty"`
+
+	Certificates string     `json:"certificates,omitempty"`
+	Security     string     `json:"security,omitempty"`
+	Backups      string     `json:"backups,omitempty"`
+	NextBackup   *time.Time `json:"nextBackup,omitempty"`
+
+	targetFlags output.TargetFlags
+}
+
+// MemberSummary is the status of one member in a Summary.
+type MemberSummary struct {
+	Name    string `json:"name"`
+	ID      string `json:"id,omitempty"`
+	Role    string `json:"role,omitempty"`
+	Version string `json:"version,omitempty"`
+	Ready   bool   `json:"ready"`
+	Message string `json:"message,omitempty"`
+	// Size is the size of the database file, and InUse is the part that holds data. Both are in bytes, and zero if unknown.
+	Size  int64 `json:"size,omitempty"`
+	InUse int64 `json:"inUse,omitempty"`
+}
+
+// summarize builds a Summary from the EtcdCluster alone, without querying etcd.
+func summarize(c *v1alpha1.EtcdCluster) Summary {
+	s := Summary{
+		Name: c.Name, Namespace: c.Namespace, Ready: etcdcluster.IsReady(c), Quorum: c.Status.Quorum, Leader: c.Status.Leader,
+		Version: c.Status.Version, DesiredVersion: c.Spec.Version, Alarms: []string{}, Members: []MemberSummary{},
+		Certificates: etcdcluster.ConditionMessage(c, v1alpha1.ConditionCertificatesValid), Backups: etcdcluster.ConditionMessage(c, v1alpha1.ConditionBackupHealthy),
+	}
+	if !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionSecured) {
+		s.Security = etcdcluster.ConditionMessage(c, v1alpha1.ConditionSecured)
+	}
+	if r := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady); r != nil {
+		s.Reason, s.Message = r.Reason, r.Message
+	}
+	if stalled := etcdcluster.FindTrueCondition(c.Status.Conditions, v1alpha1.ConditionStalled); stalled != nil {
+		s.Stalled, s.Reason, s.Message = true, stalled.Reason, stalled.Message
+	}
+	for _, m := range c.Status.Members {
+		s.Members = append(s.Members, MemberSummary{
+			Name: m.Name, ID: m.ID, Role: string(m.Role), Version: m.Version, Ready: m.Ready, Message: m.Message,
+		})
+	}
+	if c.Status.ObservedGeneration <= 0 {
+		s.Reason, s.Message = "NotSeen", "The operator has not reconciled this cluster yet."
+	}
+	s.NextStep = suggestNextStep(c, s)
+	return s
+}
+
+// suggestNextStep returns the advice to the user, with a command if one applies.
+func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
+	replaceable := slices.IndexFunc(c.Status.Members, func(m v1alpha1.MemberStatus) bool { return m.Replaceable })
+	switch current := reason.Reason(s.Reason); {
+	case c.Status.ObservedGeneration <= 0:
+		return "Wait a moment. If nothing changes, check that the operator is running: kubectl get pods -A -l app.kubernetes.io/name=quorate"
+	case current == reason.AwaitingApproval:
+		return "To approve the restart: kubectl quorate approve " + c.Name
+	case current == reason.Hibernated:
+		return "To wake it: kubectl quorate wake " + c.Name
+	case current == reason.Paused:
+		return "To unpause it: " + etcdcluster.UnpauseCommand(c)
+	case replaceable >= 0:
+		member := c.Status.Members[replaceable].Name
+		return fmt.Sprintf("Bring %s back. Only if its data is permanently lost: kubectl quorate replace %s %s", member, c.Name, member)
+	case current == reason.QuorumLost:
+		return "Bring back the members named above. Delete a pod or PVC only where the message says so. " +
+			"If the members cannot be recovered, see " + output.DocsURL("lost-quorum.md")
+	case s.Stalled, current == reason.Unschedulable:
+		return "Follow the message above. " + output.DocsURL("conditions.md") + " explains " + s.Reason + "."
+	case s.Ready:
+		return "None."
+	default:
+		return "Wait: Quorate is working on it. To follow the progress: kubectl quorate status " + c.Name + " --watch"
+	}
+}
+
+// queryEtcdStatus adds the database sizes and alarms to s, which only etcd reports.
+func queryEtcdStatus(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, s *Summary) error {
+	if c.Spec.Hibernated {
+		return errors.New("the cluster is hibernated")
+	}
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	etcd, err := etcdconn.Open(ctx, sess, c)
+	if err != nil {
+		return err
+	}
+	defer etcd.Close()
+	for _, member := range etcd.Members(ctx) {
+		endpointURL, err := url.Parse(member.Endpoint)
+		if err != nil {
+			continue
+		}
+		name, _, _ := strings.Cut(endpointURL.Hostname(), ".")
+		if i := slices.IndexFunc(s.Members, func(m MemberSummary) bool { return m.Name == name }); i >= 0 {
+			s.Members[i].Size, s.Members[i].InUse = member.Size, member.Use
+		}
+	}
+	alarms, err := etcd.Alarms(ctx)
+	for _, a := range alarms {
+		i := slices.IndexFunc(s.Members, func(m MemberSummary) bool { return m.ID == a.Member })
+		if i >= 0 {
+			a.Member = s.Members[i].Name
+		}
+		s.Alarms = append(s.Alarms, fmt.Sprintf("%s on %s", a.Name, a.Member))
+	}
+	return err
+}
+
+// findNextBackupTime returns the earliest next run of the cluster's backup schedules, or nil if none is known.
+func findNextBackupTime(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) *time.Time {
+	list := &v1alpha1.EtcdBackupScheduleList{}
+	if err := sess.List(ctx, list, client.InNamespace(c.Namespace)); err != nil {
+		return nil // A user who may not list schedules still gets the rest of the status.
+	}
+	var earliest *time.Time
+	for _, s := range list.Items {
+		if next := s.Status.NextScheduleTime; s.Spec.ClusterName == c.Name && next != nil && (earliest == nil || next.Time.Before(*earliest)) {
+			earliest = &next.Time
+		}
+	}
+	return earliest
+}
+
+// setTargetFlags adds the flags to the commands that the summary suggests.
+func (s *Summary) setTargetFlags(flags output.TargetFlags) {
+	s.targetFlags = flags
+	for _, text := range []*string{&s.Message, &s.NextStep, &s.QueryError, &s.Certificates, &s.Backups} {
+		*text = flags.AddToCommands(*text)
+	}
+	for i := range s.Members {
+		s.Members[i].Message = flags.AddToCommands(s.Members[i].Message)
+	}
+}

@@ -1,0 +1,146 @@
+package ui
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"strings"
+
+	"github.com/spf13/pflag"
+	"golang.org/x/term"
+
+	"github.com/quorate/quorate/internal/explorer"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+// endpointOptions holds the flags for a direct connection to any etcd. There is no flag for the password itself,
+// because other users of the machine can read arguments.
+type endpointOptions struct {
+	endpoints                             []string
+	cacert, cert, key, user, passwordFile string
+}
+
+func (o *endpointOptions) addFlags(flags *pflag.FlagSet) {
+	flags.StringSliceVar(&o.endpoints, "endpoints", nil, "client URLs of any etcd cluster, such as https://10.0.0.5:2379")
+	flags.StringVar(&o.cacert, "cacert", "", "with --endpoints: CA bundle file to verify the server certificates")
+	flags.StringVar(&o.cert, "cert", "", "with --endpoints: client certificate file")
+	flags.StringVar(&o.key, "key", "", "with --endpoints: client key file")
+	flags.StringVar(&o.user, "user", "", "with --endpoints: etcd user name; prompts for the password")
+	flags.StringVar(&o.passwordFile, "password-file", "", "with --user: file with the password")
+}
+
+func (o *endpointOptions) hasCredentialFlags() bool {
+	return o.cacert != "" || o.cert != "" || o.key != "" || o.user != "" || o.passwordFile != ""
+}
+
+func resolveExternalTarget(ctx context.Context, sess *session.Session, options uiOptions) (explorer.Place, error) {
+	external := options.external
+	var err error
+	if external.endpoints, err = external.parseURLs(); err != nil {
+		return explorer.Place{}, err
+	}
+	target := keyspace.Target{Endpoints: external.endpoints, Username: external.user}
+	if target.TLS, err = external.loadTLS(); err != nil {
+		return explorer.Place{}, err
+	}
+	if target.Password, err = readPassword(ctx, sess, external); err != nil {
+		return explorer.Place{}, err
+	}
+	return explorer.Place{
+		Target: options.newTarget("etcd", strings.Join(external.endpoints, ", ")),
+		Connect: func(ctx context.Context) (*keyspace.Client, error) {
+			client, err := keyspace.Open(ctx, target)
+			if errors.Is(err, keyspace.ErrCertificate) {
+				err = fmt.Errorf("%w. Run this command again with --cert and --key for a certificate signed by a CA that etcd trusts", err)
+			}
+			return client, err
+		},
+	}, nil
+}
+
+// parseURLs returns the endpoints as the full URLs that the explorer and clientv3 need. As with etcdctl, the user may
+// omit the scheme.
+func (o *endpointOptions) parseURLs() ([]string, error) {
+	scheme := "http://"
+	if o.cacert != "" || o.cert != "" {
+		scheme = "https://"
+	}
+	urls := make([]string, len(o.endpoints))
+	for i, endpoint := range o.endpoints {
+		if !strings.Contains(endpoint, "://") {
+			endpoint = scheme + endpoint
+		}
+		parsed, err := url.Parse(endpoint)
+		if err != nil || parsed.Host == "" || parsed.Scheme != "http" && parsed.Scheme != "https" {
+			return nil, exit.UsageErrorf("the endpoint %q is not a valid URL, such as https://10.0.0.5:2379", o.endpoints[i])
+		}
+		urls[i] = endpoint
+	}
+	return urls, nil
+}
+
+// loadTLS reads the certificate files. It returns nil for http:// endpoints.
+func (o *endpointOptions) loadTLS() (*tls.Config, error) {
+	if !strings.HasPrefix(o.endpoints[0], "https://") {
+		if o.cacert != "" || o.cert != "" {
+			return nil, exit.UsageErrorf("--cacert and --cert require https:// endpoints")
+		}
+		return nil, nil
+	}
+	config := &tls.Config{MinVersion: tls.VersionTLS12}
+	if o.cacert != "" {
+		text, err := os.ReadFile(o.cacert)
+		if err != nil {
+			return nil, err
+		}
+		config.RootCAs = x509.NewCertPool()
+		if !config.RootCAs.AppendCertsFromPEM(text) {
+			return nil, fmt.Errorf("%s contains no PEM certificate", o.cacert)
+		}
+	}
+	if (o.cert == "") != (o.key == "") {
+		return nil, exit.UsageErrorf("--cert and --key must be specified together")
+	}
+	if o.cert != "" {
+		pair, err := tls.LoadX509KeyPair(o.cert, o.key)
+		if err != nil {
+			return nil, fmt.Errorf("read the client certificate: %w", err)
+		}
+		config.Certificates = []tls.Certificate{pair}
+	}
+	return config, nil
+}
+
+func readPassword(ctx context.Context, sess *session.Session, options endpointOptions) (string, error) {
+	switch {
+	case options.user == "" && options.passwordFile != "":
+		return "", exit.UsageErrorf("--password-file requires --user")
+	case options.user == "":
+		return "", nil
+	case options.passwordFile != "":
+		text, err := os.ReadFile(options.passwordFile)
+		return string(bytes.TrimRight(text, "\r\n")), err
+	}
+	terminal, ok := sess.In.(*os.File)
+	if !ok || !term.IsTerminal(int(terminal.Fd())) {
+		return "", errors.New("cannot prompt for the password: stdin is not a terminal. Use --password-file")
+	}
+	fmt.Fprintf(sess.ErrOut, "Password for etcd user %s: ", options.user)
+	defer fmt.Fprintln(sess.ErrOut)
+	state, err := term.GetState(int(terminal.Fd()))
+	if err != nil {
+		return "", err
+	}
+	defer func() { _ = term.Restore(int(terminal.Fd()), state) }() // Otherwise echo would stay disabled after Ctrl-C.
+	return session.ReadInput(ctx, func() (string, error) {
+		text, err := term.ReadPassword(int(terminal.Fd()))
+		return string(text), err
+	})
+}

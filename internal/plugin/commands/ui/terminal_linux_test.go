@@ -1,0 +1,83 @@
+package ui
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+	"k8s.io/cli-runtime/pkg/genericiooptions"
+
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/plugintest"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+// openPTY opens a pseudo-terminal. The plugin uses terminal, and the test types and reads on userEnd.
+func openPTY(t *testing.T) (terminal, userEnd *os.File) {
+	t.Helper()
+	userEnd, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
+	plugintest.Must(t, err)
+	plugintest.Must(t, unix.IoctlSetPointerInt(int(userEnd.Fd()), unix.TIOCSPTLCK, 0))
+	number, err := unix.IoctlGetInt(int(userEnd.Fd()), unix.TIOCGPTN)
+	plugintest.Must(t, err)
+	terminal, err = os.OpenFile(fmt.Sprintf("/dev/pts/%d", number), os.O_RDWR|unix.O_NOCTTY, 0)
+	plugintest.Must(t, err)
+	t.Cleanup(func() { _ = terminal.Close() })
+	t.Cleanup(func() { _ = userEnd.Close() }) // This cleanup runs first, and unblocks pending reads.
+	return terminal, userEnd
+}
+
+// waitForEcho waits until the terminal's ECHO flag has the wanted value.
+func waitForEcho(t *testing.T, terminal *os.File, want bool) {
+	t.Helper()
+	for deadline := time.Now().Add(30 * time.Second); time.Now().Before(deadline); time.Sleep(time.Millisecond) {
+		state, err := unix.IoctlGetTermios(int(terminal.Fd()), unix.TCGETS)
+		plugintest.Must(t, err)
+		if (state.Lflag&unix.ECHO != 0) == want {
+			return
+		}
+	}
+	t.Fatalf("echo is still: %v", !want)
+}
+
+// TestPasswordIsTyped verifies that the password is not echoed, and that echo is restored afterwards, even after Ctrl-C.
+func TestPasswordIsTyped(t *testing.T) {
+	t.Parallel()
+	terminal, userEnd := openPTY(t)
+	sess := &session.Session{IOStreams: genericiooptions.IOStreams{In: terminal, Out: terminal, ErrOut: terminal}}
+	type promptResult struct {
+		password string
+		err      error
+	}
+	startPrompt := func(ctx context.Context) <-chan promptResult {
+		results := make(chan promptResult, 1)
+		go func() {
+			password, err := readPassword(ctx, sess, endpointOptions{user: "reader"})
+			results <- promptResult{password, err}
+		}()
+		waitForEcho(t, terminal, false)
+		return results
+	}
+	results := startPrompt(t.Context())
+	if _, err := io.WriteString(userEnd, "correct horse\n"); err != nil {
+		t.Fatal(err)
+	}
+	if got := <-results; got.password != "correct horse" || got.err != nil {
+		t.Errorf("got password %q, %v", got.password, got.err)
+	}
+	waitForEcho(t, terminal, true)
+	if displayed, err := bufio.NewReader(userEnd).ReadString('\n'); displayed != "Password for etcd user reader: \r\n" {
+		t.Errorf("the terminal shows %q, %v", displayed, err)
+	}
+
+	ctx, interrupt := context.WithCancel(t.Context())
+	results = startPrompt(ctx)
+	interrupt()
+	plugintest.RequireExitCode(t, (<-results).err, exit.Interrupted)
+	waitForEcho(t, terminal, true)
+}

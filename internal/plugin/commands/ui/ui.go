@@ -1,0 +1,161 @@
+package ui
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"strconv"
+
+	"github.com/pkg/browser"
+	"github.com/spf13/cobra"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/explorer"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/plugin/etcdconn"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+// uiOptions holds the flags of the ui command.
+type uiOptions struct {
+	noBrowser, controlPlane, readOnly, registryWrites bool
+	port                                              int
+	image, certDir                                    string
+	external                                          endpointOptions
+}
+
+// NewCommand returns the command `kubectl quorate ui`.
+func NewCommand(sess *session.Session) *cobra.Command {
+	var options uiOptions
+	cmd := &cobra.Command{
+		Use:   "ui [NAME]",
+		Short: "Browse and edit the keys of a cluster in a web browser",
+		Long: `Browse and edit the keys of a cluster in a web browser. The page is served on this machine, only to you, while this
+command runs. Without NAME, it shows all clusters in the namespace.
+
+With --endpoints, it shows any etcd. With --control-plane, it shows the etcd of Kubernetes itself, read-only. This works
+on minikube, kind and kubeadm: a pod on a control-plane node serves the page, and is deleted when the command exits.`,
+		Example: `  kubectl quorate ui demo
+  kubectl quorate ui --control-plane
+  kubectl quorate ui --endpoints https://10.0.0.5:2379 --cacert ca.crt --cert client.crt --key client.key`,
+		Args:              session.MaxArgs(1),
+		ValidArgsFunction: sess.CompleteWith(sess.ClusterNames),
+		RunE:              func(cmd *cobra.Command, args []string) error { return runUI(cmd.Context(), sess, args, options) },
+	}
+	flags := cmd.Flags()
+	flags.BoolVar(&options.noBrowser, "no-browser", false, "print the link without opening a browser")
+	flags.IntVar(&options.port, "port", 0, "local port to listen on; defaults to a free port")
+	flags.BoolVar(&options.readOnly, "read-only", false, "do not allow changes")
+	flags.BoolVar(&options.registryWrites, "allow-registry-writes", false, "allow changes to keys owned by a Kubernetes API server; this bypasses its validation")
+	flags.BoolVar(&options.controlPlane, "control-plane", false, "show the etcd of the Kubernetes control plane, read-only")
+	flags.StringVar(&options.image, "image", "", "with --control-plane: image of the pod, such as one in your own registry")
+	flags.StringVar(&options.certDir, "certificates", "", "with --control-plane: directory of the kubeadm certificates on the node, if not /etc/kubernetes/pki")
+	options.external.addFlags(flags)
+	return cmd
+}
+
+func runUI(ctx context.Context, sess *session.Session, args []string, options uiOptions) error {
+	hasEndpoints := len(options.external.endpoints) > 0
+	switch {
+	case hasEndpoints && (len(args) > 0 || options.controlPlane):
+		return exit.UsageErrorf("--endpoints cannot be combined with NAME or --control-plane")
+	case !hasEndpoints && options.external.hasCredentialFlags():
+		return exit.UsageErrorf("--cacert, --cert, --key, --user and --password-file require --endpoints")
+	case options.controlPlane && len(args) > 0:
+		return exit.UsageErrorf("--control-plane shows the etcd of Kubernetes itself, not %s: specify only one of them", args[0])
+	case hasEndpoints: // This mode works without a kubeconfig.
+		target, err := resolveExternalTarget(ctx, sess, options)
+		if err != nil {
+			return err
+		}
+		return serveExplorer(ctx, sess, options, target)
+	}
+	if err := sess.LoadConfig(); err != nil {
+		return err
+	}
+	if options.controlPlane {
+		return serveControlPlane(ctx, sess, options)
+	}
+	targets, err := resolveClusterTargets(ctx, sess, args, options)
+	if err != nil {
+		return err
+	}
+	return serveExplorer(ctx, sess, options, targets...)
+}
+
+// resolveClusterTargets returns the explorer target for the named cluster, or for every cluster in the namespace if
+// args is empty.
+func resolveClusterTargets(ctx context.Context, sess *session.Session, args []string, options uiOptions) ([]explorer.Place, error) {
+	newClusterTarget := func(c *v1alpha1.EtcdCluster) explorer.Place {
+		return explorer.Place{
+			Target: options.newTarget(c.Name, fmt.Sprintf("%s (%s)", c.Name, c.Namespace)),
+			Connect: func(ctx context.Context) (*keyspace.Client, error) {
+				etcd, err := etcdconn.Open(ctx, sess, c)
+				if _, unavailable := errors.AsType[*etcdconn.UnavailableError](err); unavailable || exit.Code(err) == exit.Stalled {
+					err = explorer.Refuse(explorer.Unavailable, "%s", sess.TargetFlags().AddToCommands(output.FormatError(err)))
+				}
+				return etcd, err
+			},
+		}
+	}
+	if len(args) > 0 {
+		c, err := sess.GetCluster(ctx, args)
+		if err != nil {
+			return nil, err
+		}
+		// Check the connection now, so that errors appear in the terminal instead of the browser.
+		_, err = etcdconn.ResolveTarget(ctx, sess, c)
+		return []explorer.Place{newClusterTarget(c)}, err
+	}
+	clusters, err := sess.ListClusters(ctx)
+	var targets []explorer.Place
+	for i := range clusters {
+		targets = append(targets, newClusterTarget(&clusters[i]))
+	}
+	return targets, err
+}
+
+func (o uiOptions) newTarget(id, title string) explorer.Target {
+	t := explorer.Target{ID: id, Title: title, Reveals: true} // The user's own certificate can already read Secret values.
+	if o.readOnly {
+		t.ReadOnly = "The explorer was started with --read-only. To change keys, restart it without that flag."
+	}
+	return t
+}
+
+// serveExplorer serves the explorer on a local port until ctx is canceled.
+func serveExplorer(ctx context.Context, sess *session.Session, options uiOptions, targets ...explorer.Place) error {
+	listener, err := options.listen()
+	if err != nil {
+		return err
+	}
+	server := &explorer.Local{Listener: listener, Places: targets, AllowRegistryWrites: options.registryWrites,
+		Log: slog.New(slog.NewTextHandler(sess.ErrOut, nil))} // The log records revealed and changed keys.
+	openInBrowser(sess, options, server.URL())
+	return server.Serve(ctx)
+}
+
+func (o uiOptions) listen() (net.Listener, error) {
+	listener, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(o.port)))
+	if err != nil {
+		return nil, fmt.Errorf("%w. Choose another --port, or omit it", err)
+	}
+	return listener, nil
+}
+
+// openInBrowser prints the explorer's URL, and opens it unless --no-browser is set.
+func openInBrowser(sess *session.Session, options uiOptions, url string) {
+	fmt.Fprintf(sess.Out, "The explorer is at %s\nThe link works in one browser only. Press Ctrl-C to stop.\n", url)
+	if options.noBrowser {
+		return
+	}
+	browser.Stdout, browser.Stderr = io.Discard, io.Discard
+	if err := browser.OpenURL(url); err != nil {
+		fmt.Fprintln(sess.ErrOut, "Could not open a browser. Open the link manually.")
+	}
+}

@@ -1,0 +1,84 @@
+package etcdcluster
+
+import (
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/exit"
+)
+
+// CheckNotPaused returns an exit.Stalled error if spec.paused is set, because waiting for the operator would never end.
+func CheckNotPaused(c *v1alpha1.EtcdCluster) error {
+	if !c.Spec.Paused {
+		return nil
+	}
+	return exit.Errorf(exit.Stalled, "%s is paused (spec.paused is true), so Quorate makes no changes. Unpause it, then run this command again: `%s`",
+		c.Name, UnpauseCommand(c))
+}
+
+// UnpauseCommand returns the kubectl command line that clears spec.paused.
+func UnpauseCommand(c *v1alpha1.EtcdCluster) string {
+	return fmt.Sprintf(`kubectl patch etcd %s --type merge -p '{"spec":{"paused":false}}'`, c.Name)
+}
+
+// CheckActive returns an exit.Stalled error if the cluster is hibernated or paused.
+func CheckActive(c *v1alpha1.EtcdCluster) error {
+	if c.Spec.Hibernated {
+		return exit.Errorf(exit.Stalled, "%s is hibernated, so no member is running. Run `kubectl quorate wake %s` to start it", c.Name, c.Name)
+	}
+	return CheckNotPaused(c)
+}
+
+// FormatCondition returns "Reason: message", or "" if the condition is absent.
+func FormatCondition(conditions []metav1.Condition, conditionType string) string {
+	c := meta.FindStatusCondition(conditions, conditionType)
+	if c == nil {
+		return ""
+	}
+	return c.Reason + ": " + c.Message
+}
+
+// FindTrueCondition returns the condition if its status is True, and nil otherwise.
+func FindTrueCondition(conditions []metav1.Condition, conditionType string) *metav1.Condition {
+	if !meta.IsStatusConditionTrue(conditions, conditionType) {
+		return nil
+	}
+	return meta.FindStatusCondition(conditions, conditionType)
+}
+
+// CheckNotStalled returns an exit.Stalled error with the operator's advice if the Stalled condition is True.
+func CheckNotStalled(c *v1alpha1.EtcdCluster) error {
+	if s := FindTrueCondition(c.Status.Conditions, v1alpha1.ConditionStalled); s != nil {
+		return exit.Errorf(exit.Stalled, "%s is stalled (%s): %s", c.Name, s.Reason, s.Message)
+	}
+	return nil
+}
+
+// ReadyOrStalled is a wait condition that succeeds when the cluster is ready and fails when it is stalled.
+func ReadyOrStalled(c *v1alpha1.EtcdCluster) (bool, error) {
+	return IsReady(c), CheckNotStalled(c)
+}
+
+// IsReady reports whether the Ready condition is True for the current generation.
+func IsReady(c *v1alpha1.EtcdCluster) bool {
+	r := FindTrueCondition(c.Status.Conditions, v1alpha1.ConditionReady)
+	return r != nil && r.ObservedGeneration == c.Generation
+}
+
+// HasLostQuorum reports whether a cluster that should be serving is known to have no quorum.
+func HasLostQuorum(c *v1alpha1.EtcdCluster) bool {
+	q := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
+	return q != nil && q.Status == metav1.ConditionFalse && q.Reason == string(reason.QuorumLost)
+}
+
+// ConditionMessage returns the message of a condition for display, or "" if the condition is absent.
+func ConditionMessage(c *v1alpha1.EtcdCluster, conditionType string) string {
+	if condition := meta.FindStatusCondition(c.Status.Conditions, conditionType); condition != nil {
+		return condition.Message
+	}
+	return ""
+}

@@ -1,0 +1,109 @@
+package etcdconn
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/lib/access"
+	"github.com/quorate/quorate/internal/plugin/etcdcluster"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+// UnavailableError reports that a cluster cannot accept connections in its current state.
+type UnavailableError struct {
+	// Cause describes the state.
+	Cause error
+	// advice refers the user to the status command.
+	advice string
+}
+
+func (e *UnavailableError) Error() string { return e.Cause.Error() + ". " + e.advice }
+
+func (e *UnavailableError) Unwrap() error { return e.Cause }
+
+// ResolveTarget returns the endpoints, client certificate and dialer for a cluster. The endpoints are the members'
+// in-cluster URLs, which the dialer maps to port-forwards.
+func ResolveTarget(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) (keyspace.Target, error) {
+	config, err := access.TLS(ctx, sess, c)
+	if apierrors.IsNotFound(err) {
+		return keyspace.Target{}, &UnavailableError{
+			Cause:  fmt.Errorf("%s has no client certificate yet: %w", c.Name, err),
+			advice: fmt.Sprintf("`kubectl quorate status %s` shows the progress", c.Name),
+		}
+	}
+	if err != nil {
+		return keyspace.Target{}, err
+	}
+	endpoints, err := listEndpoints(ctx, sess, c)
+	if err != nil {
+		return keyspace.Target{}, err
+	}
+	return moveReachableFirst(ctx, keyspace.Target{Endpoints: endpoints, TLS: config, Dial: NewPodDialer(sess, c.Namespace)})
+}
+
+// moveReachableFirst rotates the endpoints so that the first one accepts connections, because a pod still appears
+// ready for a while after its node fails. If none is reachable, it returns the last dial error; gRPC would report only
+// a timeout.
+func moveReachableFirst(ctx context.Context, t keyspace.Target) (keyspace.Target, error) {
+	var lastErr error
+	for i, endpoint := range t.Endpoints {
+		endpointURL, err := url.Parse(endpoint)
+		if err != nil {
+			return t, err
+		}
+		dialCtx, cancel := context.WithTimeout(ctx, 5*time.Second)
+		conn, err := t.Dial(dialCtx, endpointURL.Host)
+		cancel()
+		if err == nil {
+			t.Endpoints = slices.Concat(t.Endpoints[i:], t.Endpoints[:i])
+			return t, conn.Close()
+		}
+		lastErr = err
+	}
+	return t, lastErr
+}
+
+// listEndpoints returns the client URLs of all running member pods, serving members first.
+func listEndpoints(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) ([]string, error) {
+	pods, err := sess.ListMemberPods(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	var serving, notServing []string
+	for _, p := range pods {
+		switch url := etcdcluster.MemberURL(c, p.Name); {
+		case p.Status.Phase != corev1.PodRunning || p.DeletionTimestamp != nil:
+		case p.Labels[v1alpha1.LabelServing] == "true" && etcdcluster.IsPodReady(&p):
+			serving = append(serving, url)
+		default:
+			notServing = append(notServing, url)
+		}
+	}
+	if urls := append(serving, notServing...); len(urls) > 0 {
+		return urls, nil
+	}
+	if c.Spec.Hibernated {
+		return nil, etcdcluster.CheckActive(c)
+	}
+	return nil, &UnavailableError{
+		Cause:  fmt.Errorf("no member of %s is running", c.Name),
+		advice: fmt.Sprintf("`kubectl quorate status %s` shows why", c.Name),
+	}
+}
+
+// Open connects to the members of a cluster. The caller must close the client.
+func Open(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) (*keyspace.Client, error) {
+	target, err := ResolveTarget(ctx, sess, c)
+	if err != nil {
+		return nil, err
+	}
+	return keyspace.Open(ctx, target)
+}

@@ -1,0 +1,51 @@
+package output
+
+import (
+	"regexp"
+	"strings"
+)
+
+var (
+	kubectlCommandPattern = regexp.MustCompile(`\bkubectl (-n \S+ )?(quorate|annotate|config|delete|describe|get|label|logs|patch|scale|uncordon) `)
+	shellSafePattern      = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
+)
+
+// TargetFlags holds the user's flags that select the Kubernetes cluster and the namespace. They are added to every
+// suggested command, which could otherwise act on an etcd cluster of the same name elsewhere.
+type TargetFlags struct {
+	// Connection is a concatenation of results of FormatFlag.
+	Connection string
+	// Namespace is the value of -n, or "" if the user omitted it.
+	Namespace string
+}
+
+// AddToCommands inserts the flags into each kubectl command in text. They follow the subcommand, because kubectl
+// accepts no flags before the name of a plugin.
+func (f TargetFlags) AddToCommands(text string) string {
+	return kubectlCommandPattern.ReplaceAllStringFunc(text, func(command string) string {
+		if strings.HasPrefix(command, "kubectl -n ") {
+			return command + f.Connection
+		}
+		return command + f.Connection + FormatFlag("-n", f.Namespace)
+	})
+}
+
+// FormatFlag returns the flag with its shell-quoted value and a trailing space, or "" if the value is empty.
+func FormatFlag(name, value string) string {
+	switch {
+	case value == "":
+		return ""
+	case !shellSafePattern.MatchString(value):
+		value = "'" + strings.ReplaceAll(value, "'", `'\''`) + "'"
+	}
+	return name + " " + value + " "
+}
+
+// trailingCommand returns the kubectl command at the end of text, or "" if there is none.
+func trailingCommand(text string) string {
+	i := strings.LastIndex(text, ": kubectl ")
+	if i < 0 || strings.Contains(text[i:], ". ") {
+		return ""
+	}
+	return text[i+len(": "):]
+}

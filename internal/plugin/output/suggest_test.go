@@ -1,0 +1,32 @@
+package output
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/internal/plugin/exit"
+)
+
+func TestSuggestedCommands(t *testing.T) {
+	flags := TargetFlags{FormatFlag("--context", "ann's $1") + FormatFlag("--server", ""), "prod"}
+	const flag = `--context 'ann'\''s $1' `
+	for text, want := range map[string]string{
+		"Run `kubectl quorate wake demo`":          "Run `kubectl quorate " + flag + "-n prod wake demo`",
+		"kubectl get pvc, then kubectl delete pvc": "kubectl get " + flag + "-n prod pvc, then kubectl delete " + flag + "-n prod pvc",
+		"kubectl -n other annotate pod":            "kubectl -n other annotate " + flag + "pod",
+		"See why with kubectl logs.":               "See why with kubectl logs.",
+	} {
+		if got := flags.AddToCommands(text); got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+		if got := (TargetFlags{}).AddToCommands(text); got != text {
+			t.Errorf("without flags, %q becomes %q", text, got)
+		}
+	}
+}
+
+func TestNoFullStopAfterACommand(t *testing.T) {
+	const text = "See it: kubectl get pvc. Or delete it: kubectl delete pvc old"
+	if got := FormatError(exit.UsageErrorf(text)); got != text {
+		t.Errorf("got %q", got)
+	}
+}

@@ -1,0 +1,60 @@
+package output
+
+import (
+	"fmt"
+	"io"
+	"strings"
+)
+
+// LineWidth is the column at which text is wrapped, so that it fits a small terminal.
+const LineWidth = 100
+
+// PrintParagraph prints a label and its text, wrapped at LineWidth. It prints nothing if the text is empty.
+func PrintParagraph(out io.Writer, label, text string) {
+	if text == "" {
+		return
+	}
+	const indent = 14
+	line := fmt.Sprintf("%-*s", indent, label)
+	if len(label) >= indent {
+		line = label + " "
+	}
+	lineHasWords := false
+	for _, word := range splitWords(text) {
+		if lineHasWords && len(line)+1+len(word) > LineWidth {
+			fmt.Fprintln(out, line)
+			line, lineHasWords = strings.Repeat(" ", indent), false
+		}
+		if lineHasWords {
+			line += " "
+		}
+		line += word
+		lineHasWords = true
+	}
+	fmt.Fprintln(out, line)
+}
+
+// splitWords splits text at spaces, but keeps a trailing command in one piece so that it can be copied.
+func splitWords(text string) []string {
+	command := trailingCommand(text)
+	if command == "" {
+		return strings.Fields(text)
+	}
+	return append(strings.Fields(strings.TrimSuffix(text, command)), command)
+}
+
+// FormatBytes formats a number of bytes with a binary unit, such as "7.5 MiB".
+func FormatBytes(n int64) string {
+	const units = "KMGT"
+	if n < 1024 {
+		return fmt.Sprintf("%d B", n)
+	}
+	value, unit := float64(n)/1024, 0
+	for ; value >= 1024 && unit < len(units)-1; unit++ {
+		value /= 1024
+	}
+	if value >= 10 {
+		return fmt.Sprintf("%.0f %ciB", value, units[unit])
+	}
+	return fmt.Sprintf("%.1f %ciB", value, units[unit])
+}

@@ -1,0 +1,65 @@
+package session
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/spf13/pflag"
+	"golang.org/x/term"
+
+	"github.com/quorate/quorate/internal/plugin/exit"
+)
+
+// ConfirmOptions holds the --yes and --dry-run flags of a disruptive command.
+type ConfirmOptions struct{ Yes, DryRun bool }
+
+// AddFlags registers --yes and --dry-run.
+func (c *ConfirmOptions) AddFlags(flags *pflag.FlagSet) {
+	flags.BoolVarP(&c.Yes, "yes", "y", false, "skip the confirmation prompt")
+	flags.BoolVar(&c.DryRun, "dry-run", false, "only print what would be done")
+}
+
+// Confirm prints the description of an operation and reports whether to proceed. A dry run returns false and no error.
+// If the user declines, or stdin is not a terminal, the error has the code exit.NotConfirmed.
+func (s *Session) Confirm(ctx context.Context, options ConfirmOptions, description string) (bool, error) {
+	s.PrintLinef(s.Out, "%s", description)
+	switch {
+	case options.DryRun:
+		fmt.Fprintln(s.Out, "Nothing was done (dry run).")
+		return false, nil
+	case options.Yes:
+		return true, nil
+	}
+	if file, ok := s.In.(*os.File); ok && !term.IsTerminal(int(file.Fd())) {
+		return false, exit.Errorf(exit.NotConfirmed, "cannot ask for confirmation: stdin is not a terminal, so nothing was done. Use --yes to confirm")
+	}
+	fmt.Fprint(s.Out, "Continue? [y/N] ")
+	answer, err := ReadInput(ctx, func() (string, error) { return bufio.NewReader(s.In).ReadString('\n') })
+	if err != nil {
+		fmt.Fprintln(s.Out)
+		return false, err
+	}
+	if a := strings.ToLower(strings.TrimSpace(answer)); a != "y" && a != "yes" {
+		return false, exit.Errorf(exit.NotConfirmed, "not confirmed, so nothing was done")
+	}
+	return true, nil
+}
+
+// ReadInput returns the result of read, or an error as soon as ctx is canceled, because Ctrl-C does not interrupt a
+// blocked read. Read errors are ignored, so that EOF counts as the end of the answer.
+func ReadInput(ctx context.Context, read func() (string, error)) (string, error) {
+	answers := make(chan string, 1)
+	go func() {
+		answer, _ := read()
+		answers <- answer
+	}()
+	select {
+	case answer := <-answers:
+		return answer, nil
+	case <-ctx.Done():
+		return "", exit.Errorf(exit.Interrupted, "interrupted, so nothing was done")
+	}
+}

@@ -1,0 +1,58 @@
+package session
+
+import (
+	"context"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/etcdcluster"
+	"github.com/quorate/quorate/internal/plugin/exit"
+)
+
+// CheckNameAvailable returns a usage error if a new cluster cannot use its name, because one of these exists:
+//   - an EtcdCluster of that name, or its leftover PVCs, whose data the new cluster would resume;
+//   - a StatefulSet or Service with a name that the cluster needs, which would block an import while the source is fenced;
+//   - an unrelated PVC that a new member would mount, such as a volume of the import's source.
+func (s *Session) CheckNameAvailable(ctx context.Context, target *v1alpha1.EtcdCluster) error {
+	switch err := s.Get(ctx, client.ObjectKeyFromObject(target), &v1alpha1.EtcdCluster{}); {
+	case err == nil:
+		return exit.UsageErrorf("EtcdCluster %s already exists, so nothing was done. Choose another name for --into", target.Name)
+	case !apierrors.IsNotFound(err):
+		return err
+	}
+	for _, needed := range []struct {
+		kind, name string
+		object     client.Object
+	}{
+		{"StatefulSet", target.Name, &appsv1.StatefulSet{}},
+		{"Service", etcdcluster.PeersService(target.Name), &corev1.Service{}},
+		{"Service", etcdcluster.ClientService(target.Name), &corev1.Service{}},
+	} {
+		switch err := s.Get(ctx, client.ObjectKey{Namespace: target.Namespace, Name: needed.name}, needed.object); {
+		case err == nil:
+			return exit.UsageErrorf("%s %s already exists and the new cluster needs that name, so nothing was done. Choose another name for --into",
+				needed.kind, needed.name)
+		case !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err): // Without read permission, the operator reports the conflict later.
+			return err
+		}
+	}
+	pvcs := &corev1.PersistentVolumeClaimList{}
+	if err := s.List(ctx, pvcs, client.InNamespace(target.Namespace)); err != nil {
+		return err
+	}
+	for _, pvc := range pvcs.Items {
+		switch {
+		case pvc.Labels[v1alpha1.LabelCluster] == target.Name:
+			return exit.UsageErrorf("PVCs of an earlier EtcdCluster %[1]s still hold its data, so nothing was done. "+
+				"Choose another name for --into, or delete them: kubectl delete pvc -l %[2]s=%[1]s", target.Name, v1alpha1.LabelCluster)
+		case etcdcluster.IsMemberPVC(target.Name, pvc.Name):
+			return exit.UsageErrorf("the new cluster would use the existing PVC %s, which does not belong to it, so nothing was done. "+
+				"Choose another name for --into", pvc.Name)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,33 @@
+package session_test
+
+import (
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/plugintest"
+)
+
+// TestCheckNameAvailable verifies that a name is rejected if the new cluster would reuse existing PVCs, or conflict
+// with a StatefulSet or Service.
+func TestCheckNameAvailable(t *testing.T) {
+	objectMeta := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Name: name} }
+	leftoverPVC := &corev1.PersistentVolumeClaim{ObjectMeta: objectMeta("data-demo-0")}
+	leftoverPVC.Labels = map[string]string{v1alpha1.LabelCluster: "demo"}
+	sess := plugintest.NewSession(t, nil, leftoverPVC, &appsv1.StatefulSet{ObjectMeta: objectMeta("etcd")}, &corev1.Service{ObjectMeta: objectMeta("old-client")},
+		&corev1.PersistentVolumeClaim{ObjectMeta: objectMeta("data-left-0")})
+	checkName := func(name string) error {
+		return sess.CheckNameAvailable(t.Context(), &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name}})
+	}
+	plugintest.RequireExitCode(t, checkName("demo"), exit.Usage, "kubectl delete pvc -l etcd.quorate.dev/cluster=demo")
+	plugintest.RequireExitCode(t, checkName("etcd"), exit.Usage, "StatefulSet etcd already exists")
+	plugintest.RequireExitCode(t, checkName("old"), exit.Usage, "Service old-client already exists")
+	plugintest.RequireExitCode(t, checkName("left"), exit.Usage, "PVC data-left-0")
+	if err := checkName("other"); err != nil {
+		t.Error(err)
+	}
+}

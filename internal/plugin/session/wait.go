@@ -1,0 +1,147 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/pflag"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/etcdcluster"
+	"github.com/quorate/quorate/internal/plugin/exit"
+)
+
+// WaitOptions holds the --wait and --timeout flags. A zero timeout means no limit.
+type WaitOptions struct {
+	Wait    bool
+	Timeout time.Duration
+}
+
+// AddFlags registers --wait and --timeout.
+func (w *WaitOptions) AddFlags(flags *pflag.FlagSet) {
+	flags.BoolVar(&w.Wait, "wait", true, "wait for completion and show progress; with --wait=false the operation continues in the background")
+	flags.DurationVar(&w.Timeout, "timeout", 0, "how long to wait, such as 5m; 0 means no limit")
+}
+
+const (
+	// PollInterval is the time between two polls of a wait.
+	PollInterval = 500 * time.Millisecond
+	// unobservedHintDelay is how long the operator may take to observe a change before a hint is printed.
+	unobservedHintDelay = 20 * time.Second
+	// stalledGracePeriod is how long a stall must last to end the wait, because a failed step may succeed on retry.
+	stalledGracePeriod = 5 * time.Second
+)
+
+// A wait that ends early returns an error that wraps one of these, followed by the detach message.
+var (
+	errTimedOut    = errors.New("timed out")
+	errInterrupted = errors.New("interrupted")
+)
+
+// IsDetached reports whether a wait ended by timeout or Ctrl-C. The error then includes the detach message.
+func IsDetached(err error) bool {
+	return errors.Is(err, errTimedOut) || errors.Is(err, errInterrupted)
+}
+
+// PollFunc checks an operation once. progress is a line for the user, or "". Transient errors are retried, an
+// exit.Stalled error ends the wait if it persists, and any other error ends it immediately.
+type PollFunc func(context.Context) (progress string, done bool, err error)
+
+// WaitFor polls until the operation is done, and prints its progress whenever that changes. detachMessage describes
+// the state of the operation if the command stops waiting early: with --wait=false, on timeout, or on Ctrl-C.
+func (s *Session) WaitFor(ctx context.Context, w WaitOptions, detachMessage string, poll PollFunc) error {
+	if !w.Wait {
+		s.PrintLinef(s.Out, "%s", detachMessage)
+		return nil
+	}
+	if w.Timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, w.Timeout)
+		defer cancel()
+	}
+	var stalledSince time.Time
+	for lastProgress := ""; ; {
+		progress, done, err := poll(ctx)
+		switch {
+		case err == nil || ctx.Err() != nil:
+			stalledSince = time.Time{}
+		case exit.Code(err) == exit.Stalled && (stalledSince.IsZero() || time.Since(stalledSince) < stalledGracePeriod):
+			if stalledSince.IsZero() {
+				stalledSince = time.Now()
+			}
+		case !isTransient(err):
+			return err
+		default:
+			progress = err.Error()
+		}
+		if progress != "" && progress != lastProgress && ctx.Err() == nil {
+			s.PrintLinef(s.Out, "%s  %s", time.Now().Format(time.TimeOnly), progress)
+			lastProgress = progress
+		}
+		if done {
+			return nil
+		}
+		if err := w.sleepUntilNextPoll(ctx, detachMessage); err != nil {
+			return err
+		}
+	}
+}
+
+// sleepUntilNextPoll waits for PollInterval. It returns an error with detachMessage on timeout or Ctrl-C.
+func (w *WaitOptions) sleepUntilNextPoll(ctx context.Context, detachMessage string) error {
+	select {
+	case <-time.After(PollInterval):
+		return nil
+	case <-ctx.Done():
+		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+			return fmt.Errorf("%w after %s. %s", errTimedOut, w.Timeout, detachMessage)
+		}
+		return exit.Errorf(exit.Interrupted, "%w. %s", errInterrupted, detachMessage)
+	}
+}
+
+// isTransient reports whether a retry may succeed.
+func isTransient(err error) bool {
+	return !exit.HasCode(err) && !apierrors.IsForbidden(err) && !apierrors.IsUnauthorized(err) && !apierrors.IsNotFound(err) && !meta.IsNoMatchError(err)
+}
+
+// WaitForObject is like WaitFor, and reads o from the API server before each poll.
+func (s *Session) WaitForObject(ctx context.Context, o client.Object, w WaitOptions, detachMessage string, poll PollFunc) error {
+	return s.WaitFor(ctx, w, detachMessage, func(ctx context.Context) (string, bool, error) {
+		if err := s.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
+			return "", false, err
+		}
+		return poll(ctx)
+	})
+}
+
+// WaitForCluster is like WaitForObject, with the Ready condition as progress. It calls isDone only after the operator
+// has observed the current generation, and fails if the cluster is paused.
+func (s *Session) WaitForCluster(
+	ctx context.Context, w WaitOptions, c *v1alpha1.EtcdCluster, detachMessage string, isDone func(*v1alpha1.EtcdCluster) (bool, error),
+) error {
+	start := time.Now()
+	return s.WaitForObject(ctx, c, w, detachMessage, func(context.Context) (string, bool, error) {
+		if c.Status.ObservedGeneration < c.Generation {
+			return UnobservedHint(start), false, nil
+		}
+		done, err := isDone(c)
+		if !done && err == nil {
+			err = etcdcluster.CheckNotPaused(c)
+		}
+		return etcdcluster.FormatCondition(c.Status.Conditions, v1alpha1.ConditionReady), done, err
+	})
+}
+
+// UnobservedHint returns the progress line for a change that the operator has not observed since start. It is "" at first.
+func UnobservedHint(start time.Time) string {
+	if time.Since(start) < unobservedHintDelay {
+		return ""
+	}
+	return "The operator has not observed the change yet. Check that it is running: kubectl get pods -A -l app.kubernetes.io/name=quorate"
+}
