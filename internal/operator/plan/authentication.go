@@ -7,11 +7,20 @@ import (
 	"github.com/quorate/quorate/api/reason"
 )
 
-// refusesOperator: etcd answers, but not to the operator. With a certificate the operator is the user root, which
-// exists wherever authentication is enabled by etcd's own rules; without TLS nothing says who it is.
-func refusesOperator(w *planner) *Decision {
-	if !w.Etcd.Unauthorized {
+// reportOperatorUnauthorized reports that etcd's authentication rejects the operator. With TLS, the operator's
+// certificate identifies it as the user root, which etcd requires before it enables authentication. Without TLS, the
+// operator has no identity.
+func reportOperatorUnauthorized(p *planner) *Decision {
+	if !p.Etcd.Unauthorized {
 		return nil
 	}
-	return blocked(reason.EtcdRefusesOperator, fmt.Sprintf("etcd refuses the operator (%s): etcd's own authentication is enabled and has no user for it. Clients may still be served, but Quorate cannot manage the cluster. With TLS, the operator is the user root: create that user, with the role root. Without TLS (spec.tls.disabled) it has no name: turn authentication off with etcdctl --user root auth disable.", strings.TrimSuffix(w.Etcd.Error, ".")))
+	return blocked(reason.EtcdRefusesOperator, p.operatorUnauthorizedMessage())
+}
+
+func (p *planner) operatorUnauthorizedMessage() string {
+	return fmt.Sprintf(
+		"etcd refuses the operator (%s): etcd's own authentication is enabled and has no user for it. Clients may still be served, "+
+			"but Quorate cannot manage the cluster. With TLS, the operator is the user root: create that user, with the role root. "+
+			"Without TLS (spec.tls.disabled) it has no name: turn authentication off with etcdctl --user root auth disable.",
+		strings.TrimSuffix(p.Etcd.Error, "."))
 }

@@ -9,41 +9,43 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// await waits for members. A trouble that only a person can fix is Blocked, so that it shows as
-// Stalled: Kubernetes says what is missing, or the agent refuses to run.
-func await(absent []state.Member, reasonCode reason.Reason, message string) *Decision {
-	switch trouble := state.FirstProblemReason(absent); {
-	case trouble != "" && slices.ContainsFunc(absent, state.Member.IsStuck):
-		return blocked(trouble, message)
-	case trouble != "":
-		return wait(trouble, message)
-	case slices.ContainsFunc(absent, func(m state.Member) bool { return m.RefusesToStart() && m.Pod != state.PodTerminating }): // its next pod may start
+// awaitMembers waits for unavailable members. The outcome is Blocked, which the status shows as Stalled, if only the
+// user can fix the cause: Kubernetes reports a permanent problem, or an agent refuses to start etcd.
+func awaitMembers(members []state.Member, reasonCode reason.Reason, message string) *Decision {
+	switch problemReason := state.FirstProblemReason(members); {
+	case problemReason != "" && slices.ContainsFunc(members, state.Member.IsStuck):
+		return blocked(problemReason, message)
+	case problemReason != "":
+		return wait(problemReason, message)
+	// A terminating pod does not count, because its replacement may be able to start.
+	case slices.ContainsFunc(members, func(m state.Member) bool { return m.RefusesToStart() && m.Pod != state.PodTerminating }):
 		return blocked(reason.MemberCannotStart, message)
 	default:
 		return wait(reasonCode, message)
 	}
 }
 
-// awaitListed waits for members of the list. One that is no pod is a person's matter.
-func awaitListed(entries []state.ListedMember, reason reason.Reason, message string) *Decision {
-	if slices.ContainsFunc(entries, func(s state.ListedMember) bool { return s.Replica == nil }) {
-		return blocked(reason, message)
+// awaitListed is awaitMembers for entries of the member list. An unknown member blocks, because only the user can deal
+// with it.
+func awaitListed(members []state.ListedMember, reasonCode reason.Reason, message string) *Decision {
+	if slices.ContainsFunc(members, func(l state.ListedMember) bool { return l.Replica == nil }) {
+		return blocked(reasonCode, message)
 	}
-	return await(list.Map(entries, func(s state.ListedMember) state.Member { return *s.Replica }), reason, message)
+	return awaitMembers(list.Map(members, func(l state.ListedMember) state.Member { return *l.Replica }), reasonCode, message)
 }
 
-// awaitStop waits for pods to end, or says what keeps them.
-func awaitStop(running []state.Member, reason reason.Reason, message string) *Decision {
-	if lost := list.Filter(running, func(m state.Member) bool { return m.Problem != nil }); len(lost) > 0 {
-		return blocked(lost[0].Problem.Reason, message+fmt.Sprintf(" %s.", state.NotReadyMessages(lost)))
+// awaitPodTermination waits for pods to terminate. It is blocked if one of them has a problem.
+func awaitPodTermination(running []state.Member, reasonCode reason.Reason, message string) *Decision {
+	if stuck := list.Filter(running, func(m state.Member) bool { return m.Problem != nil }); len(stuck) > 0 {
+		return blocked(stuck[0].Problem.Reason, message+fmt.Sprintf(" %s.", state.NotReadyMessages(stuck)))
 	}
-	return wait(reason, message)
+	return wait(reasonCode, message)
 }
 
 // awaitProblem waits for a transient problem, and is blocked by any other.
-func awaitProblem(t *state.Problem, message string) *Decision {
-	if t.Transient {
-		return wait(t.Reason, message)
+func awaitProblem(problem *state.Problem, message string) *Decision {
+	if problem.Transient {
+		return wait(problem.Reason, message)
 	}
-	return blocked(t.Reason, message)
+	return blocked(problem.Reason, message)
 }

@@ -8,12 +8,13 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// Quorate deletes the pod of a member to check its data again. Its agent answers until it has ended.
-func TestRefusalOfAnEndingPodStallsNothing(t *testing.T) {
+// TestTerminatingPodDoesNotBlock verifies that an agent's refusal to start does not block the cluster while its pod
+// terminates. Quorate deletes a pod to check its data again, and the agent keeps answering until it exits.
+func TestTerminatingPodDoesNotBlock(t *testing.T) {
 	for pod, want := range map[state.PodState]Outcome{state.PodRunning: OutcomeBlocked, state.PodTerminating: OutcomeWait} {
 		m := state.Member{Pod: pod, Agent: &memberapi.Report{State: memberapi.StateRefused}}
-		if got := await([]state.Member{m}, reason.MemberNotReady, "").Outcome; got != want {
-			t.Errorf("its pod is %s: %s, want %s", pod, got, want)
+		if got := awaitMembers([]state.Member{m}, reason.MemberNotReady, "").Outcome; got != want {
+			t.Errorf("pod %s: got outcome %s, want %s", pod, got, want)
 		}
 	}
 }

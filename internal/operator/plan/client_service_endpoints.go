@@ -10,42 +10,40 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// Removals, restarts and defragmentations each take a voter away from its clients. No more than one
-// is out of the client Service at a time.
+// A removal, a restart and a defragmentation each drain the clients of a voter first. At most one voter is out of the
+// client Service at a time.
 
-// nextAway is the voter that is about to be taken away from clients for a while,
-// or for ever: to leave, to be defragmented because nobody can write, to restart,
-// or to be defragmented. That is the order of the rules.
-func (w *planner) nextAway() etcd.MemberID {
-	if s, _, ok := w.nextToRemove(); ok && w.cannotComeBack(s) == nil {
-		return s.Entry.ID
+// nextVoterToDrain returns the voter that is taken out of service next, or zero. It follows the order of the rules:
+// removal, defragmentation for a NOSPACE alarm, restart, routine defragmentation.
+func (p *planner) nextVoterToDrain() etcd.MemberID {
+	if voter, _, ok := p.nextToRemove(); ok && p.replacementProblem(voter) == nil {
+		return voter.Entry.ID
 	}
-	fragmented, _, defragments := w.nextDefragment()
-	if defragments && len(w.Full()) > 0 && len(w.NotReadyVotersExcept(fragmented)) == 0 {
+	fragmented, _, needsDefragmentation := p.nextToDefragment()
+	if needsDefragmentation && len(p.Full()) > 0 && len(p.NotReadyVotersExcept(fragmented)) == 0 {
 		return fragmented.Entry.ID
 	}
-	if s, ok := w.nextRestart(); ok {
-		return s.Entry.ID
+	if voter, ok := p.nextToRestart(); ok {
+		return voter.Entry.ID
 	}
-	if w.slowDefragment() != nil {
-		return 0 // none is, and clients may come back
+	if p.checkLastDefragmentations() != nil {
+		return 0 // Defragmentation is blocked, so clients may return to all voters.
 	}
 	return fragmented.Entry.ID
 }
 
-// rejoinService puts voters back into the client Service that are not the next to
-// leave, to restart or to be defragmented: at any time no more than one is out of
-// it.
-func (w *planner) rejoinService(next etcd.MemberID) *Decision {
-	var back []state.Member
-	for _, s := range w.Voters() {
-		if s.Replica != nil && s.Entry.ID != next && s.Replica.Clients != state.ClientsServed && s.Replica.Pod == state.PodRunning && s.Replica.CanAnswerClients() {
-			back = append(back, *s.Replica)
+// rejoinService adds all voters except nextToDrain back to the client Service, so that at most one is out of it at a time.
+func (p *planner) rejoinService(nextToDrain etcd.MemberID) *Decision {
+	var rejoining []state.Member
+	for _, voter := range p.Voters() {
+		if voter.Replica != nil && voter.Entry.ID != nextToDrain && voter.Replica.Clients != state.ClientsServed &&
+			voter.Replica.Pod == state.PodRunning && voter.Replica.CanAnswerClients() {
+			rejoining = append(rejoining, *voter.Replica)
 		}
 	}
-	if len(back) == 0 {
+	if len(rejoining) == 0 {
 		return nil
 	}
-	names := state.MemberNames(back)
+	names := state.MemberNames(rejoining)
 	return act(action.JoinService{Members: names}, reason.Repairing, fmt.Sprintf("Sending clients to %s again.", list.Join(names)))
 }

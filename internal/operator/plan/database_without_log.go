@@ -9,96 +9,122 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// A member whose log is lost never runs again, but the database beside the log may be whole. Without a
-// quorum it may be the only place where acknowledged writes are left.
+// A member whose log is lost can never run again, but its database may be intact. After a loss of quorum, that
+// database may have the only copy of some acknowledged writes.
 
-// mostCompleteDatabase is the member with the whole database that goes furthest.
-func mostCompleteDatabase(all []state.Member) (best state.Member, found bool) {
-	var most uint64
-	for _, m := range all {
-		if d, whole := m.IntactDatabase(); whole && d.Index > most {
-			best, found, most = m, true, d.Index
+// mostCompleteDatabase returns the member whose intact database has the highest applied index.
+func mostCompleteDatabase(members []state.Member) (best state.Member, found bool) {
+	var highestIndex uint64
+	for _, m := range members {
+		if database, intact := m.IntactDatabase(); intact && database.Index > highestIndex {
+			best, found, highestIndex = m, true, database.Index
 		}
 	}
 	return best, found
 }
 
-// databasesAhead are the members whose whole databases hold more than any member that could survive, as they say or,
-// if they are silent, as is noted on their claims. It is nobody who says nothing and of whom nothing is noted.
-func (f survey) databasesAhead() (more []state.Member) {
-	for _, one := range f.unknown {
-		if one.HasUniqueWrites() {
-			more = append(more, one.Member)
+// databasesAhead returns the members whose intact databases have entries that every possible survivor lacks. It uses
+// the agent's report or, for an unreachable member, the annotation on the PVC. An unreachable member without that
+// annotation is not included.
+func (s memberSurvey) databasesAhead() (ahead []state.Member) {
+	for _, m := range s.undetermined {
+		if m.HasUniqueWrites() {
+			ahead = append(ahead, m.Member)
 		}
 	}
-	best, ok := f.mostComplete()
-	for _, one := range f.lost {
-		if d, whole := one.IntactDatabase(); ok && whole && !best.HasEntriesThrough(d) {
-			more = append(more, one.Member)
+	best, ok := s.mostCompleteVoter()
+	for _, m := range s.lost {
+		if database, intact := m.IntactDatabase(); ok && intact && !best.HasEntriesThrough(database) {
+			ahead = append(ahead, m.Member)
 		}
 	}
-	return more
+	return ahead
 }
 
-// learnerAhead is a learner that has applied what no voter that is left has. It cannot survive, and only
-// committed writes are applied.
-func (f survey) learnerAhead() (ahead state.Member, found bool) {
-	best, ok := f.mostComplete()
-	for _, m := range f.membersWithData {
-		d := m.Agent.Database
-		if !ok || m.IsVoter() || m.Claim == nil || d == nil || best.HasEntriesThrough(*d) {
+// learnerAhead returns the most advanced learner that has applied entries that no remaining voter has. Those entries
+// were committed, because etcd applies no other entries, but a learner cannot be the survivor.
+func (s memberSurvey) learnerAhead() (ahead state.Member, found bool) {
+	best, ok := s.mostCompleteVoter()
+	for _, m := range s.membersWithData {
+		database := m.Agent.Database
+		if !ok || m.IsVoter() || m.Claim == nil || database == nil || best.HasEntriesThrough(*database) {
 			continue
 		}
-		if !found || d.Index > ahead.Agent.Database.Index {
+		if !found || database.Index > ahead.Agent.Database.Index {
 			ahead, found = m, true
 		}
 	}
 	return ahead, found
 }
 
-// losesWrites reports whether a database is known to hold more than any member that could survive.
-func (f survey) losesWrites() bool {
-	_, ahead := f.learnerAhead()
-	return ahead || len(f.databasesAhead()) > 0
+// wouldLoseWrites reports whether a database is known to have entries that every possible survivor lacks.
+func (s memberSurvey) wouldLoseWrites() bool {
+	_, ahead := s.learnerAhead()
+	return ahead || len(s.databasesAhead()) > 0
 }
 
-// wouldLoseWrites refuses a survivor that lacks what a whole database holds.
-func (w *planner) wouldLoseWrites(f survey, best state.Member) *Decision {
-	more := f.databasesAhead()
-	m, found := mostCompleteDatabase(more)
+// checkNoWritesLost blocks the recovery if the survivor lacks entries of an intact database or of a learner. It first
+// records the finding on the PVCs of those databases.
+func (p *planner) checkNoWritesLost(survey memberSurvey, survivor state.Member) *Decision {
+	ahead := survey.databasesAhead()
+	m, found := mostCompleteDatabase(ahead)
 	if !found {
-		return f.wouldLoseLearnerWrites(best)
+		return survey.checkNoLearnerWritesLost(survivor)
 	}
-	if unmarked := list.Filter(more, func(m state.Member) bool { return !m.HasUniqueWrites() }); len(unmarked) > 0 {
-		return act(action.MarkUniqueWrites{Members: state.MemberNames(unmarked)}, reason.RecoveringFromSurvivor, fmt.Sprintf("Noting on the PVCs of %s that they hold acknowledged writes which %s lacks.", list.Join(state.MemberNames(unmarked)), best.Name))
+	if unmarked := list.Filter(ahead, func(m state.Member) bool { return !m.HasUniqueWrites() }); len(unmarked) > 0 {
+		return act(action.MarkUniqueWrites{Members: state.MemberNames(unmarked)}, reason.RecoveringFromSurvivor, fmt.Sprintf(
+			"Noting on the PVCs of %s that they hold acknowledged writes which %s lacks.",
+			list.Join(state.MemberNames(unmarked)), survivor.Name))
 	}
-	return blocked(reason.QuorumLost, fmt.Sprintf("Recovery is blocked, because it would lose acknowledged writes: %s has the most complete log, and the database of %s goes further. %s Only if you accept the loss of these writes, delete the PVCs and the pods of %s.", best.Name, m.Name, m.RestorableMessage(), list.Join(state.MemberNames(more))))
+	return blocked(reason.QuorumLost, databaseAheadMessage(survivor, m, ahead))
 }
 
-// wouldLoseLearnerWrites refuses a survivor that lacks what a learner holds.
-func (f survey) wouldLoseLearnerWrites(best state.Member) *Decision {
-	m, found := f.learnerAhead()
+// checkNoLearnerWritesLost blocks the recovery if the survivor lacks entries that a learner has applied.
+func (s memberSurvey) checkNoLearnerWritesLost(survivor state.Member) *Decision {
+	learner, found := s.learnerAhead()
 	if !found {
 		return nil
 	}
-	return blocked(reason.QuorumLost, fmt.Sprintf("Recovery is blocked, because it would lose acknowledged writes: %s is the voter with the most complete log, and the learner %s has more. %s Only if you accept the loss of these writes, delete the PVC and the pod of %s.", best.Name, m.Name, m.DatabaseRestoreAdvice(), m.Name))
+	return blocked(reason.QuorumLost, learnerAheadMessage(survivor, learner))
 }
 
-// silentWithWrites refuses a survivor while a member is silent that had more than any other.
-func (w *planner) silentWithWrites(f survey) *Decision {
-	silent := list.Filter(list.Map(f.unknown, lostMember.member), state.Member.HasUniqueWrites)
-	if len(silent) == 0 {
+// checkUnreachableWrites blocks the recovery while a member that is known to have unique writes does not answer.
+func (p *planner) checkUnreachableWrites(survey memberSurvey) *Decision {
+	unreachable := list.Filter(list.Map(survey.undetermined, absentMember.member), state.Member.HasUniqueWrites)
+	if len(unreachable) == 0 {
 		return nil
 	}
-	names := list.Join(state.MemberNames(silent))
-	return blocked(reason.QuorumLost, fmt.Sprintf("Recovery is blocked, because it would lose acknowledged writes: the database of %s has writes that the log of no member has. Now it does not answer. Find the cause with kubectl describe pod, and fix it. Only if you accept the loss of these writes, delete the PVC and the pod of %s.", names, names))
+	names := list.Join(state.MemberNames(unreachable))
+	return blocked(reason.QuorumLost, unreachableWritesMessage(names))
 }
 
-// noSurvivor says how a cluster comes back of which no member can survive.
-func (w *planner) noSurvivor(why string) *Decision {
-	way := "Restore a backup: apply an EtcdRestore with spec.source: backup (docs/restore.md)."
-	if m, found := mostCompleteDatabase(w.Members); found {
-		way = m.RestorableMessage()
+// reportNoSurvivor explains how to restore a cluster in which no member can be the survivor.
+func (p *planner) reportNoSurvivor(cause string) *Decision {
+	advice := "Restore a backup: apply an EtcdRestore with spec.source: backup (docs/restore.md)."
+	if m, found := mostCompleteDatabase(p.Members); found {
+		advice = m.RestorableMessage()
 	}
-	return blocked(reason.QuorumLost, fmt.Sprintf("%s, so the cluster cannot be recovered from a member. %s", why, way))
+	return blocked(reason.QuorumLost, fmt.Sprintf("%s, so the cluster cannot be recovered from a member. %s", cause, advice))
+}
+
+func databaseAheadMessage(survivor, m state.Member, ahead []state.Member) string {
+	return fmt.Sprintf(
+		"Recovery is blocked, because it would lose acknowledged writes: %s has the most complete log, "+
+			"and the database of %s goes further. %s Only if you accept the loss of these writes, delete the PVCs and the pods of %s.",
+		survivor.Name, m.Name, m.RestorableMessage(), list.Join(state.MemberNames(ahead)))
+}
+
+func learnerAheadMessage(survivor, learner state.Member) string {
+	return fmt.Sprintf(
+		"Recovery is blocked, because it would lose acknowledged writes: %s is the voter with the most complete log, "+
+			"and the learner %s has more. %s Only if you accept the loss of these writes, delete the PVC and the pod of %s.",
+		survivor.Name, learner.Name, learner.DatabaseRestoreAdvice(), learner.Name)
+}
+
+func unreachableWritesMessage(names string) string {
+	return fmt.Sprintf(
+		"Recovery is blocked, because it would lose acknowledged writes: the database of %s has writes that the log of no member has. "+
+			"Now it does not answer. Find the cause with kubectl describe pod, and fix it. "+
+			"Only if you accept the loss of these writes, delete the PVC and the pod of %s.",
+		names, names)
 }

@@ -6,22 +6,21 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
-// Outcome says what kind of decision was taken.
+// Outcome is the kind of a Decision.
 type Outcome string
 
 const (
-	// OutcomeAct: do the Action, then observe again.
+	// OutcomeAct means that the controller must perform the Action, and then observe again.
 	OutcomeAct Outcome = "Act"
-	// OutcomeWait: something is under way that needs no act of ours.
+	// OutcomeWait means that the cluster is expected to make progress without an action.
 	OutcomeWait Outcome = "Wait"
-	// OutcomeBlocked: nothing will happen until somebody does what the
-	// message says.
+	// OutcomeBlocked means that there is no progress until the user follows the advice in the message.
 	OutcomeBlocked Outcome = "Blocked"
-	// OutcomeSteady: the cluster is what it shall be.
+	// OutcomeSteady means that the cluster is in its desired state.
 	OutcomeSteady Outcome = "Steady"
 )
 
-// Decision is what Next decided. Reason and Message are always set.
+// Decision is the result of Next. Reason and Message are always set.
 type Decision struct {
 	Outcome Outcome
 	// Rule is the name of the rule that decided.
@@ -62,14 +61,14 @@ type Approval struct {
 // Value returns the value of the annotation etcd.quorate.dev/approve that approves this restart.
 func (a Approval) Value() string { return string(a.Member) + "@" + a.Change }
 
-func act(a action.Action, reason reason.Reason, message string) *Decision {
-	return &Decision{Outcome: OutcomeAct, Action: a, Reason: reason, Message: message}
+func act(a action.Action, reasonCode reason.Reason, message string) *Decision {
+	return &Decision{Outcome: OutcomeAct, Action: a, Reason: reasonCode, Message: message}
 }
 
-func wait(reason reason.Reason, message string) *Decision {
-	return &Decision{Outcome: OutcomeWait, Reason: reason, Message: message}
+func wait(reasonCode reason.Reason, message string) *Decision {
+	return &Decision{Outcome: OutcomeWait, Reason: reasonCode, Message: message}
 }
 
-func blocked(reason reason.Reason, message string) *Decision {
-	return &Decision{Outcome: OutcomeBlocked, Reason: reason, Message: message}
+func blocked(reasonCode reason.Reason, message string) *Decision {
+	return &Decision{Outcome: OutcomeBlocked, Reason: reasonCode, Message: message}
 }

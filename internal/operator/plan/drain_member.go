@@ -10,79 +10,93 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// leave takes one member off the member list, step by step: clients first,
-// then leadership, then the membership itself. Nothing of it begins while the
-// voters that would remain are no quorum of themselves.
-func (w *planner) leave(s state.ListedMember, reason reason.Reason, why string) *Decision {
-	if !w.CanRemove(s) {
-		return w.cannotRemove(s, reason, why)
+// drainAndRemove returns the next step in removing a member: move its clients, move leadership, then remove it from
+// the member list. No step is taken unless the healthy voters that remain are a quorum of the smaller cluster.
+func (p *planner) drainAndRemove(member state.ListedMember, reasonCode reason.Reason, cause string) *Decision {
+	if !p.CanRemove(member) {
+		return p.reportUnsafeRemoval(member, reasonCode, cause)
 	}
-	if s.Entry.IsLearner {
-		return act(action.RemoveMember{Name: s.Replica.Name, ID: s.Entry.ID}, reason, fmt.Sprintf("Removing learner %s: %s.", s, why))
+	if member.Entry.IsLearner {
+		return act(action.RemoveMember{Name: member.Replica.Name, ID: member.Entry.ID}, reasonCode, fmt.Sprintf("Removing learner %s: %s.", member, cause))
 	}
-	if d := w.drain(s, reason, fmt.Sprintf("must be removed (%s)", why)); d != nil {
+	if d := p.drainVoter(member, reasonCode, fmt.Sprintf("must be removed (%s)", cause)); d != nil {
 		return d
 	}
-	return act(action.RemoveMember{Name: s.Replica.Name, ID: s.Entry.ID}, reason, fmt.Sprintf("Removing %s: %s.", s, why))
+	return act(action.RemoveMember{Name: member.Replica.Name, ID: member.Entry.ID}, reasonCode, fmt.Sprintf("Removing %s: %s.", member, cause))
 }
 
-// drain takes from a voter what others have to do in its place, step by step:
-// its clients first, then leadership; nil when it has neither.
-func (w *planner) drain(s state.ListedMember, reason reason.Reason, hasTo string) *Decision {
-	if w.IsInQuorum(s) {
-		switch s.Replica.Clients {
+// drainVoter returns the next step in moving first the clients and then leadership off a voter, or nil if it has
+// neither. requirement follows the voter's name in messages, as in "must restart (...)".
+func (p *planner) drainVoter(voter state.ListedMember, reasonCode reason.Reason, requirement string) *Decision {
+	if p.IsInQuorum(voter) {
+		switch voter.Replica.Clients {
 		case state.ClientsServed:
-			if !w.othersServe(s) {
-				return awaitListed(w.VotersOutOfQuorumExcept(s.Entry.ID), reason, fmt.Sprintf("%s %s, but no other voter serves clients yet.%s", s, hasTo, w.waitingFor(w.NotReadyVotersExcept(s))))
+			if !p.hasOtherServingVoter(voter) {
+				return awaitListed(p.VotersOutOfQuorumExcept(voter.Entry.ID), reasonCode,
+					fmt.Sprintf("%s %s, but no other voter serves clients yet.%s", voter, requirement, p.waitingForNote(p.NotReadyVotersExcept(voter))))
 			}
-			return act(action.LeaveService{Members: []etcd.MemberName{s.Replica.Name}}, reason, fmt.Sprintf("%s %s. Removing it from the client Service first.", s, hasTo))
+			return act(action.LeaveService{Members: []etcd.MemberName{voter.Replica.Name}}, reasonCode,
+				fmt.Sprintf("%s %s. Removing it from the client Service first.", voter, requirement))
 		case state.ClientsLeaving:
-			return wait(reason, fmt.Sprintf("%s %s. Waiting until no new clients are sent to it.", s, hasTo))
+			return wait(reasonCode, fmt.Sprintf("%s %s. Waiting until no new clients are sent to it.", voter, requirement))
 		case state.ClientsConnected:
-			return act(action.DisconnectClients{Name: s.Replica.Name}, reason, fmt.Sprintf("%s %s. Moving its clients to other members.", s, hasTo))
+			return act(action.DisconnectClients{Name: voter.Replica.Name}, reasonCode,
+				fmt.Sprintf("%s %s. Moving its clients to other members.", voter, requirement))
 		}
 	}
-	if w.Leader() != s.Entry.ID {
+	if p.Leader() != voter.Entry.ID {
 		return nil
 	}
-	if !s.IsRunning() {
-		return wait(reason, fmt.Sprintf("%s %s, but it is the leader, and only the operator cannot reach it. Quorate waits until another member leads. Fix the network between the operator and its pod, or move leadership yourself: etcdctl move-leader <ID of another voter> --endpoints=<client URL of the leader>. etcdctl member list shows IDs and URLs.", s, hasTo))
+	if !voter.IsRunning() {
+		return wait(reasonCode, unreachableLeaderMessage(voter, requirement))
 	}
-	return w.transferLeadership(s, reason, hasTo)
+	return p.transferLeadership(voter, reasonCode, requirement)
 }
 
-// waitingFor says what voters lack; nothing where there is none.
-func (w *planner) waitingFor(entries []state.ListedMember) string {
-	if len(entries) == 0 {
+// waitingForNote returns a sentence that explains why these voters are not ready, or "" if there are none.
+func (p *planner) waitingForNote(voters []state.ListedMember) string {
+	if len(voters) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" Waiting for %s.", w.ExplainNotReady(entries))
+	return fmt.Sprintf(" Waiting for %s.", p.ExplainNotReady(voters))
 }
 
-// othersServe reports whether clients are sent to another voter, so that their
-// Service does not become empty.
-func (w *planner) othersServe(s state.ListedMember) bool {
-	return slices.ContainsFunc(w.VotersInQuorumExcept(s.Entry.ID), func(o state.ListedMember) bool { return o.Replica.Clients == state.ClientsServed && o.Replica.Ready })
+// hasOtherServingVoter reports whether the client Service would still have a ready endpoint without this voter.
+func (p *planner) hasOtherServingVoter(voter state.ListedMember) bool {
+	return slices.ContainsFunc(p.VotersInQuorumExcept(voter.Entry.ID), func(other state.ListedMember) bool {
+		return other.Replica.Clients == state.ClientsServed && other.Replica.Ready
+	})
 }
 
-// cannotRemove says why a member that has to go cannot go yet. Of a lost one
-// that is a person's matter: what it waits for does not come by itself.
-func (w *planner) cannotRemove(s state.ListedMember, reasonCode reason.Reason, why string) *Decision {
-	remaining := len(w.Voters()) - 1
-	healthy := w.HealthyVotersExcept(s.Entry.ID)
+// reportUnsafeRemoval explains why a member cannot be removed yet. If the member is lost and another voter is out of
+// the quorum, the outcome is Blocked, because that situation does not resolve itself.
+func (p *planner) reportUnsafeRemoval(member state.ListedMember, reasonCode reason.Reason, cause string) *Decision {
+	remaining := len(p.Voters()) - 1
+	healthy := p.HealthyVotersExcept(member.Entry.ID)
 	if remaining == 0 {
-		return blocked(reason.MemberLost, fmt.Sprintf("%s: %s. It is the only voter, so it cannot be replaced. Restore a backup: apply an EtcdRestore with spec.source: backup (docs/restore.md).", s, why))
+		return blocked(reason.MemberLost, fmt.Sprintf(
+			"%s: %s. It is the only voter, so it cannot be replaced. Restore a backup: apply an EtcdRestore with spec.source: backup (docs/restore.md).",
+			member, cause))
 	}
-	if d := w.tooManyAlarms(); d != nil {
+	if d := p.checkCorruptAlarmCount(); d != nil {
 		return d
 	}
-	others := slices.DeleteFunc(w.Voters(), func(o state.ListedMember) bool {
-		return o.Entry.ID == s.Entry.ID || slices.ContainsFunc(healthy, func(good state.ListedMember) bool { return good.Entry.ID == o.Entry.ID })
+	unhealthy := slices.DeleteFunc(p.Voters(), func(other state.ListedMember) bool {
+		return other.Entry.ID == member.Entry.ID || slices.ContainsFunc(healthy, func(l state.ListedMember) bool { return l.Entry.ID == other.Entry.ID })
 	})
-	message := fmt.Sprintf("%s must be removed (%s). Quorate does that once it is safe. Other voters that are healthy: %d of %d, and %d are needed. Waiting for %s.",
-		s, why, len(healthy), remaining, etcd.Quorum(remaining), w.ExplainNotReady(others))
-	if w.LossEvidence(s) != "" && len(w.VotersOutOfQuorumExcept(s.Entry.ID)) > 0 {
-		return w.withReplaceAdvice(others, blocked(reason.MemberLost, message))
+	message := fmt.Sprintf(
+		"%s must be removed (%s). Quorate does that once it is safe. Other voters that are healthy: %d of %d, and %d are needed. Waiting for %s.",
+		member, cause, len(healthy), remaining, etcd.Quorum(remaining), p.ExplainNotReady(unhealthy))
+	if p.LossEvidence(member) != "" && len(p.VotersOutOfQuorumExcept(member.Entry.ID)) > 0 {
+		return p.withReplaceAdvice(unhealthy, blocked(reason.MemberLost, message))
 	}
-	return w.withReplaceAdvice(others, awaitListed(others, reasonCode, message))
+	return p.withReplaceAdvice(unhealthy, awaitListed(unhealthy, reasonCode, message))
+}
+
+func unreachableLeaderMessage(voter state.ListedMember, requirement string) string {
+	return fmt.Sprintf(
+		"%s %s, but it is the leader, and only the operator cannot reach it. Quorate waits until another member leads. "+
+			"Fix the network between the operator and its pod, or move leadership yourself: "+
+			"etcdctl move-leader <ID of another voter> --endpoints=<client URL of the leader>. etcdctl member list shows IDs and URLs.",
+		voter, requirement)
 }

@@ -8,42 +8,44 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// transferLeadership moves leadership away from a member, preferably to one that need not
-// hand it over again.
-func (w *planner) transferLeadership(s state.ListedMember, reason reason.Reason, hasTo string) *Decision {
-	to, ok := w.successor(s)
+// transferLeadership moves leadership to another voter, preferably one that will not have to transfer it again.
+func (p *planner) transferLeadership(leader state.ListedMember, reasonCode reason.Reason, requirement string) *Decision {
+	successor, ok := p.chooseNextLeader(leader)
 	if !ok {
-		return wait(reason, fmt.Sprintf("%s is the leader and %s, but no other voter has caught up.%s", s, hasTo, w.waitingFor(w.NotReadyVotersExcept(s))))
+		return wait(reasonCode, fmt.Sprintf(
+			"%s is the leader and %s, but no other voter has caught up.%s",
+			leader, requirement, p.waitingForNote(p.NotReadyVotersExcept(leader))))
 	}
-	return act(moveLeader(s, to), reason, fmt.Sprintf("%s is the leader and %s. Moving leadership to %s.", s, hasTo, to))
+	return act(newMoveLeader(leader, successor), reasonCode,
+		fmt.Sprintf("%s is the leader and %s. Moving leadership to %s.", leader, requirement, successor))
 }
 
-func moveLeader(from, to state.ListedMember) action.MoveLeader {
+func newMoveLeader(from, to state.ListedMember) action.MoveLeader {
 	return action.MoveLeader{From: from.Replica.Name, To: to.Replica.Name, FromID: from.Entry.ID, ToID: to.Entry.ID}
 }
 
-// successor is the voter in the quorum that leadership moves to: caught up, one that
-// stays, is on a node that is not cordoned and need not restart if there is any,
-// the lowest ordinal.
-func (w *planner) successor(from state.ListedMember) (state.ListedMember, bool) {
+// chooseNextLeader returns the best new leader among the healthy, caught-up voters. In order of importance, it prefers
+// a voter that is not outvoted, is not about to be removed, is not on a cordoned node, and needs no restart. The
+// lowest ordinal breaks a tie.
+func (p *planner) chooseNextLeader(leader state.ListedMember) (state.ListedMember, bool) {
 	var best state.ListedMember
-	least, found := 0, false
-	for _, s := range w.HealthyVotersExcept(from.Entry.ID) {
+	lowestCost, found := 0, false
+	for _, voter := range p.HealthyVotersExcept(leader.Entry.ID) {
 		cost := 0
-		if outvoted, _ := w.IsOutvoted(s.Entry.ID); outvoted {
+		if outvoted, _ := p.IsOutvoted(voter.Entry.ID); outvoted {
 			cost += 8
 		}
-		if w.whyRemove(s) != "" {
+		if p.removalCause(voter) != "" {
 			cost += 4
 		}
-		if s.Replica.Cordoned {
+		if voter.Replica.Cordoned {
 			cost += 2
 		}
-		if s.Replica.RestartChanges != "" {
+		if voter.Replica.RestartChanges != "" {
 			cost++
 		}
-		if !found || cost < least {
-			best, least, found = s, cost, true
+		if !found || cost < lowestCost {
+			best, lowestCost, found = voter, cost, true
 		}
 	}
 	return best, found

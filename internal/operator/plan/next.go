@@ -5,14 +5,14 @@ import "github.com/quorate/quorate/internal/operator/plan/state"
 // Next returns the one next step for a cluster. It is pure: it modifies no argument, and equal arguments give an equal
 // decision. It cannot fail. If no rule applies, the outcome is OutcomeSteady.
 func Next(desired state.Desired, observation state.Observation) Decision {
-	w := newPlanner(desired, observation)
+	p := newPlanner(desired, observation)
 	for _, r := range rules {
-		if d := r.decide(w); d != nil && !w.deferred(d) {
+		if d := r.decide(p); d != nil && !p.isDeferred(d) {
 			d.Rule = r.name
-			return w.remark(*d)
+			return p.addNotes(*d)
 		}
 	}
-	return w.remark(steady(w))
+	return p.addNotes(reportSteady(p))
 }
 
 // planner is the receiver of the rules and their helpers. It adds decisions to the facts of state.Cluster.

@@ -6,29 +6,32 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// newPodTrouble says why a new pod may not start with the spec; nil if no cause is known.
-// No member that runs is stopped then (decision 0054).
-func (w *planner) newPodTrouble() *state.Problem {
-	if w.Template.PodRefused != nil || !w.HasQuorum() { // a doubt must not keep a cluster down
-		return w.Template.PodRefused
+// newPodProblem returns a problem that may keep a new pod with the current spec from starting, or nil. No running
+// member is stopped while there is one (decision 0054).
+func (p *planner) newPodProblem() *state.Problem {
+	if p.Template.PodRefused != nil || !p.HasQuorum() { // An unconfirmed rejection must not keep a cluster down.
+		return p.Template.PodRefused
 	}
-	return w.Template.PodInDoubt
+	return p.Template.PodInDoubt
 }
 
-// cannotComeBack says why no pod could take the place of a healthy member that a person wants replaced; nil if one could.
-// A member whose PVC is deleted, or whose keys may be wrong, is not worth keeping.
-func (w *planner) cannotComeBack(s state.ListedMember) *state.Problem {
-	if w.Replace != s.Entry.ID || !w.IsInQuorum(s) || state.LosesVolumeWithPod(*s.Replica) || w.HasHashMismatch() || s.Ordinal >= w.Replicas {
+// replacementProblem returns the problem that would keep a new pod from replacing a healthy member that the user wants
+// replaced, or nil. It returns nil for a member whose PVC is deleted or whose keys may be corrupt, because such a
+// member is not worth keeping.
+func (p *planner) replacementProblem(member state.ListedMember) *state.Problem {
+	if p.Replace != member.Entry.ID || !p.IsInQuorum(member) || state.LosesVolumeWithPod(*member.Replica) ||
+		p.HasHashMismatch() || member.Ordinal >= p.Replicas {
 		return nil
 	}
-	return w.newPodTrouble()
+	return p.newPodProblem()
 }
 
-// postponeReplacement says what the replacement waits for. A changed spec may be the fix: it comes first.
-func (w *planner) postponeReplacement(s state.ListedMember, t *state.Problem) *Decision {
-	if w.Template.Changes.Any() {
-		return nil // see rollout
+// postponeReplacement reports the problem that delays a replacement. A pending spec change takes priority, because it
+// may be the fix.
+func (p *planner) postponeReplacement(member state.ListedMember, problem *state.Problem) *Decision {
+	if p.Template.Changes.Any() {
+		return nil // See restartOutdatedMembers.
 	}
-	return awaitProblem(t, fmt.Sprintf("%s%s is not replaced yet, because %s Rollouts, CA rotation and defragmentation are on hold too. "+
-		"To cancel the replacement, remove the annotation etcd.quorate.dev/replace.", w.unhealthyVoters(), s, t.Message))
+	return awaitProblem(problem, fmt.Sprintf("%s%s is not replaced yet, because %s Rollouts, CA rotation and defragmentation are on hold too. "+
+		"To cancel the replacement, remove the annotation etcd.quorate.dev/replace.", p.unhealthyVotersNote(), member, problem.Message))
 }

@@ -21,16 +21,16 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// decidePurely calls Next on a view and on a deep copy of it: equal arguments,
-// equal decision, and neither is changed. Every story decides through it.
-func decidePurely(t *testing.T, desired state.Desired, seen state.Observation) plan.Decision {
+// decideAndCheckPurity calls Next on an observation and on a deep copy of it. It verifies that the decisions are equal
+// and complete, and that Next does not modify its input. Every story decides through it.
+func decideAndCheckPurity(t *testing.T, desired state.Desired, observation state.Observation) plan.Decision {
 	t.Helper()
-	deep := clone(t, seen)
-	d := plan.Next(desired, seen)
-	if diff := cmp.Diff(deep, seen, cmpopts.EquateEmpty()); diff != "" {
-		t.Fatalf("Next changed what it was shown (-before +after):\n%s", diff)
+	clone := deepCopy(t, observation)
+	d := plan.Next(desired, observation)
+	if diff := cmp.Diff(clone, observation, cmpopts.EquateEmpty()); diff != "" {
+		t.Fatalf("Next modified the observation (-before +after):\n%s", diff)
 	}
-	if diff := cmp.Diff(d, plan.Next(desired, deep), cmpopts.EquateEmpty()); diff != "" {
+	if diff := cmp.Diff(d, plan.Next(desired, clone), cmpopts.EquateEmpty()); diff != "" {
 		t.Fatalf("Next decided differently on equal arguments:\n%s", diff)
 	}
 	if d.Rule == "" || d.Reason == "" || d.Message == "" || (d.Action != nil) != (d.Outcome == plan.OutcomeAct) {
@@ -47,34 +47,33 @@ func requireFieldsMatchMessage(t *testing.T, d plan.Decision) {
 	if (pending != nil) != (d.Reason == reason.AwaitingApproval) || pending != nil && !strings.Contains(d.Message, "approve="+pending.Value()+".") {
 		t.Fatalf("the pending approval is %+v, but the message is: %s", pending, d.Message)
 	}
-	offered := list.Map(replaceOffer.FindAllStringSubmatch(d.Message, -1), func(match []string) string { return match[1] })
+	offered := list.Map(replaceAdvicePattern.FindAllStringSubmatch(d.Message, -1), func(match []string) string { return match[1] })
 	if list.JoinIDs(d.Replaceable) != list.Join(offered) {
 		t.Fatalf("the replaceable members are %v, but the message is: %s", d.Replaceable, d.Message)
 	}
 }
 
-var replaceOffer = regexp.MustCompile(`replace=(\w+) for `)
+var replaceAdvicePattern = regexp.MustCompile(`replace=(\w+) for `)
 
-func clone(t *testing.T, seen state.Observation) state.Observation {
+func deepCopy(t *testing.T, observation state.Observation) state.Observation {
 	t.Helper()
-	text, err := json.Marshal(seen)
+	encoded, err := json.Marshal(observation)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var deep state.Observation
-	if err := json.Unmarshal(text, &deep); err != nil {
+	var clone state.Observation
+	if err := json.Unmarshal(encoded, &clone); err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(seen, deep, cmpopts.EquateEmpty()); diff != "" {
-		t.Fatalf("the copy is not whole:\n%s", diff)
+	if diff := cmp.Diff(observation, clone, cmpopts.EquateEmpty()); diff != "" {
+		t.Fatalf("the copy is incomplete:\n%s", diff)
 	}
-	return deep
+	return clone
 }
 
-// TestImports holds the planner to what it may know: no client, clock, logger
-// or context.
+// TestImports verifies that the planner imports no client, clock, logger or context.
 func TestImports(t *testing.T) {
-	may := []string{
+	allowed := []string{
 		"cmp", "fmt", "maps", "slices", "strings",
 		"github.com/quorate/quorate/api/reason",
 		"github.com/quorate/quorate/internal/operator/plan/action",
@@ -100,23 +99,23 @@ func TestImports(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, spec := range parsed.Imports {
-			if path, _ := strconv.Unquote(spec.Path.Value); !slices.Contains(may, path) {
+			if path, _ := strconv.Unquote(spec.Path.Value); !slices.Contains(allowed, path) {
 				t.Errorf("%s imports %s", file, path)
 			}
 		}
 	}
 }
 
-// TestDependencies looks at what comes with the imports.
+// TestDependencies verifies that the planner has no transitive dependency on another module, or on net, log or context.
 func TestDependencies(t *testing.T) {
 	out, err := exec.Command("go", "list", "-deps", ".").Output()
 	if err != nil {
 		t.Fatalf("go list: %v", err)
 	}
 	for _, path := range strings.Fields(string(out)) {
-		first, _, _ := strings.Cut(path, "/")
-		ours := strings.HasPrefix(path, "github.com/quorate/quorate/")
-		if strings.Contains(first, ".") && !ours || first == "net" || first == "log" || first == "context" {
+		root, _, _ := strings.Cut(path, "/")
+		inModule := strings.HasPrefix(path, "github.com/quorate/quorate/")
+		if strings.Contains(root, ".") && !inModule || root == "net" || root == "log" || root == "context" {
 			t.Errorf("the planner depends on %s", path)
 		}
 	}

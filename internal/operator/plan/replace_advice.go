@@ -8,27 +8,31 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// withReplaceAdvice tells how a person can declare members lost that do not answer. It names none that
-// the others need for their quorum: where several are merely slow, following all of it would lose that.
-func (w *planner) withReplaceAdvice(entries []state.ListedMember, d *Decision) *Decision {
-	var ids []string
-	then := ""
-	for _, s := range entries {
+// withReplaceAdvice adds advice on how to declare unavailable members lost. It offers only members that the quorum
+// does not need. Otherwise, if several members were merely slow, following the advice would lose the quorum.
+func (p *planner) withReplaceAdvice(members []state.ListedMember, d *Decision) *Decision {
+	var annotations []string
+	warning := ""
+	for _, member := range members {
 		switch {
-		case s.Replica == nil, !w.CanRemove(s), s.Replica.FailsTLSHandshake(): // the last is there, and lacks only certificates
+		// A member that fails the TLS handshake is alive, and only needs the right certificates.
+		case member.Replica == nil, !p.CanRemove(member), member.Replica.FailsTLSHandshake():
 			continue
-		case s.Replica.HasForeignVolume():
-			then = " Its present volume belongs to another pod: give that back first."
-		case s.Replica.IsDiskStalled(), s.Replica.RefusesToStart() && (s.Replica.Agent.Reason == memberapi.ReasonVolumeUnusable || s.Replica.Agent.Reason == memberapi.ReasonForeignData):
-		case s.Replica.Agent != nil || s.Replica.Pod != state.PodRunning && s.Replica.Problem == nil:
+		case member.Replica.HasForeignVolume():
+			warning = " Its present volume belongs to another pod: give that back first."
+		case member.Replica.IsDiskStalled(),
+			member.Replica.RefusesToStart() &&
+				(member.Replica.Agent.Reason == memberapi.ReasonVolumeUnusable || member.Replica.Agent.Reason == memberapi.ReasonForeignData):
+		case member.Replica.Agent != nil || member.Replica.Pod != state.PodRunning && member.Replica.Problem == nil:
 			continue
 		}
-		d.Replaceable = append(d.Replaceable, s.Entry.ID)
-		ids = append(ids, fmt.Sprintf("etcd.quorate.dev/replace=%s for %s", s.Entry.ID, s.Replica.Name))
+		d.Replaceable = append(d.Replaceable, member.Entry.ID)
+		annotations = append(annotations, fmt.Sprintf("etcd.quorate.dev/replace=%s for %s", member.Entry.ID, member.Replica.Name))
 	}
-	if len(ids) == 0 {
+	if len(annotations) == 0 {
 		return d
 	}
-	d.Message += " Only if a member's data will never come back, have it replaced: annotate the EtcdCluster with " + strings.Join(ids, " or ") + "." + then
+	d.Message += " Only if a member's data will never come back, have it replaced: annotate the EtcdCluster with " +
+		strings.Join(annotations, " or ") + "." + warning
 	return d
 }

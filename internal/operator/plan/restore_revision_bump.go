@@ -1,19 +1,18 @@
 package plan
 
-// A watcher that sees revisions go back gets no more events. So a restore raises the revision, and marks the earlier
-// ones as compacted: clients then list again.
+// A watcher gets no more events if revisions go backwards. A restore therefore raises the revision and marks all
+// earlier revisions as compacted, which makes clients list again.
 
-// bumpRevisions is how far a restored cluster's first revision lies above the
-// backup's: no cluster that the backup was made of has come so far since.
-const bumpRevisions = 1_000_000_000
+// minRevisionBump is the minimum distance between the backup's revision and the first revision of the restored
+// cluster. It is larger than the number of revisions that the original cluster can have written since the backup.
+const minRevisionBump = 1_000_000_000
 
-// bump is by how much the revisions rise. Where the cluster that clients know was
-// seen, it is counted from what that had last: the same backup restored twice then
-// shows no revision twice.
-func (w *planner) bump() int64 {
-	rec := w.Record.Restore
-	if !rec.InProgress() {
-		return bumpRevisions
+// revisionBump returns the number to add to the backup's revision. An in-place restore counts from the last observed
+// revision of the old cluster, so that restoring the same backup twice never repeats a revision.
+func (p *planner) revisionBump() int64 {
+	record := p.Record.Restore
+	if !record.InProgress() {
+		return minRevisionBump
 	}
-	return bumpRevisions + max(0, rec.LastRevision-w.BackupSource.Revision)
+	return minRevisionBump + max(0, record.LastRevision-p.BackupSource.Revision)
 }

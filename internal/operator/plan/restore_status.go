@@ -9,99 +9,137 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// RestoreStatus is how far an EtcdRestore is, for its condition.
+// RestoreStatus is the progress of an EtcdRestore, from which its conditions are derived.
 type RestoreStatus struct {
 	Complete bool
-	// Blocked: it goes no further until somebody does what the message says.
+	// Blocked is true if there is no progress until the user follows the advice in the message.
 	Blocked bool
 	Reason  reason.Reason
 	Message string
 }
 
-// RestoreComplete is the status of an EtcdRestore that is complete; unchecked: of a backup of unknown origin.
-func RestoreComplete(unchecked bool) RestoreStatus {
-	s := RestoreStatus{Complete: true, Reason: reason.Complete, Message: "The cluster serves the restored data."}
-	if unchecked {
-		s.Message += " The origin of the backup was not checked: whoever can write to the store may have made it."
+// RestoreComplete returns the status of a completed EtcdRestore. originUnchecked adds a warning that the origin of the
+// backup is unknown.
+func RestoreComplete(originUnchecked bool) RestoreStatus {
+	status := RestoreStatus{Complete: true, Reason: reason.Complete, Message: "The cluster serves the restored data."}
+	if originUnchecked {
+		status.Message += " The origin of the backup was not checked: whoever can write to the store may have made it."
 	}
-	return s
+	return status
 }
 
-// RestoreRepeated is the status of an EtcdRestore of a name under which one was carried
-// out before; same: it asks for the same, as a manifest does that is applied again.
-func RestoreRepeated(same bool) RestoreStatus {
-	if same {
-		return RestoreStatus{Complete: true, Reason: reason.AlreadyRestored, Message: "This EtcdRestore was carried out before. Applied again, it changes nothing. To restore again, give it another name."}
-	}
-	return RestoreStatus{Blocked: true, Reason: reason.AlreadyRestored, Message: "An EtcdRestore of this name was carried out before, from another backup. This one changes nothing. Give it another name."}
-}
-
-// RestoreStatusOf says how far the EtcdRestore in the observation's Request is, given
-// what was decided for its cluster.
-func RestoreStatusOf(desired state.Desired, observation state.Observation, decision Decision) RestoreStatus {
-	w := newPlanner(desired, observation)
-	r, rec := w.RestoreRequest, w.Record.Restore
-	switch {
-	case w.restoreDone(r):
-		return RestoreComplete(r.BackupSource.Unchecked)
-	case rec.InProgress() && rec.UID == r.UID:
-		return RestoreStatus{Blocked: decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
-	case w.Paused || acquireOwnership(w) != nil || resolveNameConflicts(w) != nil:
-		return RestoreStatus{Blocked: w.Paused || decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
-	case r.Survivor:
-		return w.survivorStatus(decision)
-	}
-	if t := w.restoreBlocker(r); t != nil {
-		return RestoreStatus{Blocked: !t.Transient, Reason: t.Reason, Message: t.Message}
-	}
-	return w.verificationStatus(r)
-}
-
-const correctRestore = "To name another backup or store, delete the EtcdRestore and apply a corrected one."
-
-// verificationStatus is how far the proof of the backup is. The cluster serves meanwhile.
-func (w *planner) verificationStatus(r *state.RestoreRequest) RestoreStatus {
-	refused := w.refusal(action.VerifyBackup{}, fmt.Sprintf("The Job that verifies the backup %s cannot be created", r.BackupSource.Location))
-	switch p := r.Verification; {
-	case refused != nil:
-		return RestoreStatus{Blocked: true, Reason: refused.Reason, Message: refused.Message}
-	case p.State == state.JobFailed:
-		return RestoreStatus{Blocked: true, Reason: reason.RestoreFailed, Message: fmt.Sprintf("The backup %s cannot be restored: %s. The cluster was not changed. Fix the cause, then delete Job %q to try again. %s", r.BackupSource.Location, strings.TrimSuffix(p.Failure, "."), p.Job, correctRestore)}
-	case p.PodProblem != "":
-		return RestoreStatus{Blocked: true, Reason: reason.RestoreFailed, Message: fmt.Sprintf("The pod that verifies the backup %s does not run: %s. The cluster was not changed. The restore continues once the pod runs. If the pod's settings are wrong, correct spec.backup.job and delete Job %q. %s", r.BackupSource.Location, strings.TrimSuffix(p.PodProblem, "."), p.Job, correctRestore)}
-	case p.State == state.JobSucceeded && w.awaitedBackup(r) != "":
-		return RestoreStatus{Reason: reason.WaitingForBackup, Message: fmt.Sprintf("EtcdBackup %q is still saving the data that this restore replaces. The restore begins once it has ended. If you do not need that backup, delete it.", r.RunningBackup)}
-	case !w.IsFormed() || !w.HasQuorum():
-		return RestoreStatus{Reason: reason.VerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s.", r.BackupSource.Location)}
-	default:
-		return RestoreStatus{Reason: reason.VerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s. The cluster keeps serving.", r.BackupSource.Location)}
-	}
-}
-
-// DryRun says what an EtcdRestore would do, and what would be lost.
-func DryRun(desired state.Desired, observation state.Observation) RestoreStatus {
-	w := newPlanner(desired, observation)
-	r := w.RestoreRequest
-	if r.Survivor {
-		return w.survivorDryRun(r)
-	}
-	if t := w.restoreBlocker(r); t != nil {
-		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "It could not begin. " + t.Message}
-	}
-	lost := "Writes since the backup would be lost"
-	if seen := w.lastRevision(); seen > 0 {
-		lost += fmt.Sprintf(" (the members are at revision %d)", seen)
-	}
-	return RestoreStatus{Reason: reason.DryRun, Message: fmt.Sprintf("The backup %s would be verified. Then all members would stop, and the cluster would form again on new volumes, with spec.replicas %d. Name, Services and certificates stay. %s. The old volumes would be kept.", r.BackupSource.Location, w.Replicas, lost)}
-}
-
-// lastRevision is the highest that any member has, by its agent.
-func (w *planner) lastRevision() int64 {
-	last := int64(0)
-	for _, m := range w.Members {
-		if m.Agent != nil && m.Agent.Etcd != nil {
-			last = max(last, m.Agent.Etcd.Revision)
+// RestoreRepeated returns the status of an EtcdRestore that has the name of an earlier, completed one. sameSource is
+// true if both ask for the same data, as when a manifest is applied again.
+func RestoreRepeated(sameSource bool) RestoreStatus {
+	if sameSource {
+		return RestoreStatus{
+			Complete: true,
+			Reason:   reason.AlreadyRestored,
+			Message:  "This EtcdRestore was carried out before. Applied again, it changes nothing. To restore again, give it another name.",
 		}
 	}
-	return last
+	return RestoreStatus{
+		Blocked: true,
+		Reason:  reason.AlreadyRestored,
+		Message: "An EtcdRestore of this name was carried out before, from another backup. This one changes nothing. Give it another name.",
+	}
+}
+
+// RestoreStatusOf returns the status of observation.RestoreRequest, which must not be nil. decision is the result of
+// Next for the same arguments.
+func RestoreStatusOf(desired state.Desired, observation state.Observation, decision Decision) RestoreStatus {
+	p := newPlanner(desired, observation)
+	request, record := p.RestoreRequest, p.Record.Restore
+	switch {
+	case p.isRestoreCompleted(request):
+		return RestoreComplete(request.BackupSource.Unchecked)
+	case record.InProgress() && record.UID == request.UID:
+		return RestoreStatus{Blocked: decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
+	case p.Paused || acquireOwnership(p) != nil || resolveNameConflicts(p) != nil:
+		return RestoreStatus{Blocked: p.Paused || decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
+	case request.Survivor:
+		return p.survivorStatus(decision)
+	}
+	if problem := p.restoreBlocker(request); problem != nil {
+		return RestoreStatus{Blocked: !problem.Transient, Reason: problem.Reason, Message: problem.Message}
+	}
+	return p.verificationStatus(request)
+}
+
+const correctRestoreAdvice = "To name another backup or store, delete the EtcdRestore and apply a corrected one."
+
+// verificationStatus returns the status of a restore whose backup is being verified. The cluster keeps serving during
+// that time.
+func (p *planner) verificationStatus(request *state.RestoreRequest) RestoreStatus {
+	rejection := p.reportRejection(action.VerifyBackup{}, fmt.Sprintf("The Job that verifies the backup %s cannot be created", request.BackupSource.Location))
+	switch verification := request.Verification; {
+	case rejection != nil:
+		return RestoreStatus{Blocked: true, Reason: rejection.Reason, Message: rejection.Message}
+	case verification.State == state.JobFailed:
+		return RestoreStatus{
+			Blocked: true,
+			Reason:  reason.RestoreFailed,
+			Message: fmt.Sprintf("The backup %s cannot be restored: %s. The cluster was not changed. Fix the cause, then delete Job %q to try again. %s",
+				request.BackupSource.Location, strings.TrimSuffix(verification.Failure, "."), verification.Job, correctRestoreAdvice),
+		}
+	case verification.PodProblem != "":
+		return RestoreStatus{
+			Blocked: true,
+			Reason:  reason.RestoreFailed,
+			Message: fmt.Sprintf(
+				"The pod that verifies the backup %s does not run: %s. The cluster was not changed. "+
+					"The restore continues once the pod runs. If the pod's settings are wrong, correct spec.backup.job and delete Job %q. %s",
+				request.BackupSource.Location, strings.TrimSuffix(verification.PodProblem, "."), verification.Job, correctRestoreAdvice),
+		}
+	case verification.State == state.JobSucceeded && p.backupToAwait(request) != "":
+		return RestoreStatus{
+			Reason: reason.WaitingForBackup,
+			Message: fmt.Sprintf(
+				"EtcdBackup %q is still saving the data that this restore replaces. "+
+					"The restore begins once it has ended. If you do not need that backup, delete it.",
+				request.RunningBackup),
+		}
+	case !p.IsFormed() || !p.HasQuorum():
+		return RestoreStatus{Reason: reason.VerifyingBackup, Message: fmt.Sprintf("Verifying the backup %s.", request.BackupSource.Location)}
+	default:
+		return RestoreStatus{
+			Reason:  reason.VerifyingBackup,
+			Message: fmt.Sprintf("Verifying the backup %s. The cluster keeps serving.", request.BackupSource.Location),
+		}
+	}
+}
+
+// DryRun describes the steps that observation.RestoreRequest would take, and the data that would be lost. The request
+// must not be nil.
+func DryRun(desired state.Desired, observation state.Observation) RestoreStatus {
+	p := newPlanner(desired, observation)
+	request := p.RestoreRequest
+	if request.Survivor {
+		return p.survivorDryRun(request)
+	}
+	if problem := p.restoreBlocker(request); problem != nil {
+		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "It could not begin. " + problem.Message}
+	}
+	lossWarning := "Writes since the backup would be lost"
+	if revision := p.highestRevision(); revision > 0 {
+		lossWarning += fmt.Sprintf(" (the members are at revision %d)", revision)
+	}
+	return RestoreStatus{
+		Reason: reason.DryRun,
+		Message: fmt.Sprintf(
+			"The backup %s would be verified. Then all members would stop, and the cluster would form again on new volumes, "+
+				"with spec.replicas %d. Name, Services and certificates stay. %s. The old volumes would be kept.",
+			request.BackupSource.Location, p.Replicas, lossWarning),
+	}
+}
+
+// highestRevision returns the highest revision that an agent reports, or zero.
+func (p *planner) highestRevision() int64 {
+	highest := int64(0)
+	for _, m := range p.Members {
+		if m.Agent != nil && m.Agent.Etcd != nil {
+			highest = max(highest, m.Agent.Etcd.Revision)
+		}
+	}
+	return highest
 }

@@ -9,58 +9,68 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// finishRotationStep ends a step that was cut short, before anybody is told of the half of it
-// that was done: members would restart for each half.
-func finishRotationStep(w *planner) *Decision {
-	r := w.Certificates.Rotation
-	if r == nil || !r.Lagging || !w.WasFormed() || len(w.Certificates.Foreign) > 0 {
+// finishRotationStep completes an interrupted step of a CA rotation before its partial result is distributed.
+// Otherwise, the members would restart once for each part.
+func finishRotationStep(p *planner) *Decision {
+	rotation := p.Certificates.Rotation
+	if rotation == nil || !rotation.Lagging || !p.WasFormed() || len(p.Certificates.Foreign) > 0 {
 		return nil
 	}
-	if slices.ContainsFunc(w.Voters(), func(s state.ListedMember) bool { return s.Replica == nil || s.Replica.Trust != state.TrustLoaded }) {
+	if slices.ContainsFunc(p.Voters(), func(l state.ListedMember) bool { return l.Replica == nil || l.Replica.Trust != state.TrustLoaded }) {
 		return nil
 	}
-	return act(action.RotateAuthorities{Name: r.Name, From: r.Stage}, reason.RotatingCertificateAuthorities, rotationStep(r))
+	return act(action.RotateAuthorities{Name: rotation.Name, From: rotation.Stage}, reason.RotatingCertificateAuthorities, rotationStepMessage(rotation))
 }
 
-// rotateCAs replaces the authorities: the new ones are trusted beside the old, then
-// sign, then are trusted alone. Each stage begins once every member has loaded
-// the one before; the restarts for that are a rollout.
-func rotateCAs(w *planner) *Decision {
-	r := w.Certificates.Rotation
-	if r == nil || !w.WasFormed() || len(w.Certificates.Foreign) > 0 || r.Stage == state.RotationOver {
-		return nil // members are never told of what their Secret does not get
+// rotateCAs replaces the CAs in three stages: the new CAs are trusted in addition to the old ones, then they sign,
+// then only they are trusted. A stage starts once every member has loaded the previous one. The rollout rule performs
+// the restarts.
+func rotateCAs(p *planner) *Decision {
+	rotation := p.Certificates.Rotation
+	if rotation == nil || !p.WasFormed() || len(p.Certificates.Foreign) > 0 || rotation.Stage == state.RotationOver {
+		return nil // A mismatched Secret is not updated, so the members would never receive the next stage.
 	}
-	if learners := w.Learners(); len(learners) > 0 {
-		return nil // seen through first
+	if learners := p.Learners(); len(learners) > 0 {
+		return nil // The learner must finish joining first.
 	}
-	if notReady := w.NotReadyVotersExcept(state.ListedMember{}); len(notReady) > 0 {
-		return awaitListed(notReady, reason.RotatingCertificateAuthorities, fmt.Sprintf("The certificate authorities are replaced (%s) once every voter is healthy and has caught up. Waiting for %s.", r.Name, w.ExplainNotReady(notReady)))
+	if notReady := p.NotReadyVotersExcept(state.ListedMember{}); len(notReady) > 0 {
+		return awaitListed(notReady, reason.RotatingCertificateAuthorities, fmt.Sprintf(
+			"The certificate authorities are replaced (%s) once every voter is healthy and has caught up. Waiting for %s.",
+			rotation.Name, p.ExplainNotReady(notReady)))
 	}
-	for _, s := range w.Voters() {
-		if s.Replica.Trust == "" {
-			return blocked(reason.RotatingCertificateAuthorities, fmt.Sprintf("The certificate authorities cannot be replaced yet (%s): %s does not report which authorities it trusts. Restart it: kubectl delete pod %s.", r.Name, s, s.Replica.Name))
+	for _, voter := range p.Voters() {
+		if voter.Replica.Trust == "" {
+			return blocked(reason.RotatingCertificateAuthorities, fmt.Sprintf(
+				"The certificate authorities cannot be replaced yet (%s): %s does not report which authorities it trusts. "+
+					"Restart it: kubectl delete pod %s.",
+				rotation.Name, voter, voter.Replica.Name))
 		}
 	}
-	if r.Stage != state.RotationNotBegun {
-		for _, s := range w.Voters() {
-			if s.Replica.Trust != state.TrustLoaded {
-				return wait(reason.RotatingCertificateAuthorities, fmt.Sprintf("The certificate authorities are being replaced (rotate-ca=%s). Waiting until the kubelet has updated the CA bundle of %s, which takes up to two minutes.", r.Name, s))
+	if rotation.Stage != state.RotationNotBegun {
+		for _, voter := range p.Voters() {
+			if voter.Replica.Trust != state.TrustLoaded {
+				return wait(reason.RotatingCertificateAuthorities, fmt.Sprintf(
+					"The certificate authorities are being replaced (rotate-ca=%s). "+
+						"Waiting until the kubelet has updated the CA bundle of %s, which takes up to two minutes.",
+					rotation.Name, voter))
 			}
 		}
 	}
-	if r.Until != "" {
-		return nil // the conditions tell
+	if rotation.Until != "" {
+		return nil // The conditions report the grace period.
 	}
-	return act(action.RotateAuthorities{Name: r.Name, From: r.Stage}, reason.RotatingCertificateAuthorities, rotationStep(r))
+	return act(action.RotateAuthorities{Name: rotation.Name, From: rotation.Stage}, reason.RotatingCertificateAuthorities, rotationStepMessage(rotation))
 }
 
-func rotationStep(r *state.Rotation) string {
-	switch r.Stage {
+func rotationStepMessage(rotation *state.Rotation) string {
+	switch rotation.Stage {
 	case state.RotationNotBegun:
-		return fmt.Sprintf("Replacing the certificate authorities (%s): creating new ones, which are trusted beside the old ones.", r.Name)
+		return fmt.Sprintf("Replacing the certificate authorities (%s): creating new ones, which are trusted beside the old ones.", rotation.Name)
 	case state.RotationAnnounced:
-		return fmt.Sprintf("Replacing the certificate authorities (%s): all members trust the new ones, which sign from now on.", r.Name)
+		return fmt.Sprintf("Replacing the certificate authorities (%s): all members trust the new ones, which sign from now on.", rotation.Name)
 	default:
-		return fmt.Sprintf("Replacing the certificate authorities (%s): the new ones have signed all certificates, and the old ones are no longer trusted.", r.Name)
+		return fmt.Sprintf(
+			"Replacing the certificate authorities (%s): the new ones have signed all certificates, and the old ones are no longer trusted.",
+			rotation.Name)
 	}
 }

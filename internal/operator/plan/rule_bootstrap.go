@@ -11,153 +11,163 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// bootstrapCluster forms a cluster, once: grant, authorize, and the quorum's own word.
-func bootstrapCluster(w *planner) *Decision {
+// bootstrapCluster forms a cluster exactly once. It records a bootstrap, authorizes its volumes, and waits for a
+// linearizable read to prove a quorum.
+func bootstrapCluster(p *planner) *Decision {
 	switch {
-	case w.IsFormed():
+	case p.IsFormed():
 		return nil
-	case w.Record.Bootstrap == nil && w.Pods != state.NoStatefulSet && w.Pods != w.TargetSize():
-		return act(action.ScaleStatefulSet{From: w.Pods, To: w.TargetSize()}, reason.Creating, fmt.Sprintf("Bootstrapping the cluster with %d members.", w.TargetSize()))
-	case w.Record.Bootstrap == nil:
-		return beginBootstrap(w)
-	case w.Pods != state.NoStatefulSet && w.Pods < w.granted():
-		return act(action.ScaleStatefulSet{From: w.Pods, To: w.granted()}, reason.Repairing, fmt.Sprintf("The StatefulSet was scaled to %d while the cluster forms with %d members; the others start again.", w.Pods, w.granted()))
-	case w.Record.Bootstrap.Discarding:
-		return discard(w)
+	case p.Record.Bootstrap == nil && p.Pods != state.NoStatefulSet && p.Pods != p.TargetSize():
+		return act(action.ScaleStatefulSet{From: p.Pods, To: p.TargetSize()}, reason.Creating,
+			fmt.Sprintf("Bootstrapping the cluster with %d members.", p.TargetSize()))
+	case p.Record.Bootstrap == nil:
+		return beginBootstrap(p)
+	case p.Pods != state.NoStatefulSet && p.Pods < p.podsForBootstrap():
+		return act(action.ScaleStatefulSet{From: p.Pods, To: p.podsForBootstrap()}, reason.Repairing, fmt.Sprintf(
+			"The StatefulSet was scaled to %d while the cluster forms with %d members; the others start again.",
+			p.Pods, p.podsForBootstrap()))
+	case p.Record.Bootstrap.Discarding:
+		return discardFailedBootstrap(p)
 	default:
-		return form(w)
+		return formCluster(p)
 	}
 }
 
-// granted is how many pods it takes to reach all volumes of the grant.
-func (w *planner) granted() (pods int) {
-	for i, m := range w.Members {
-		if _, ok := w.Record.Bootstrap.GrantedVolumeID(m.Name); ok {
+// podsForBootstrap returns the number of pods that is needed to mount all volumes of the recorded bootstrap.
+func (p *planner) podsForBootstrap() (pods int) {
+	for i, m := range p.Members {
+		if _, ok := p.Record.Bootstrap.GrantedVolumeID(m.Name); ok {
 			pods = i + 1
 		}
 	}
 	return pods
 }
 
-// initialMembers are the members that the bootstrap is about: the lowest ordinals.
-func (w *planner) initialMembers() []state.Member { return w.FirstMembers(w.TargetSize()) }
+// initialMembers returns the members that take part in the bootstrap, which have the lowest ordinals.
+func (p *planner) initialMembers() []state.Member { return p.FirstMembers(p.TargetSize()) }
 
-// form hands the grant out and waits for a quorum's linearizable answer. A
-// disk lost before any quorum existed ends the bootstrap.
-func form(w *planner) *Decision {
-	b := w.Record.Bootstrap
-	candidates := w.initialMembers()
-	if d := recordIfFormed(w, candidates); d != nil {
+// formCluster authorizes the volumes of the recorded bootstrap, and waits for a linearizable read to succeed. The
+// bootstrap fails if a volume is lost before the first quorum.
+func formCluster(p *planner) *Decision {
+	bootstrap := p.Record.Bootstrap
+	candidates := p.initialMembers()
+	if d := recordIfFormed(p, candidates); d != nil {
 		return d
 	}
-	if lost := lostInBootstrap(b, candidates); len(lost) > 0 {
-		return act(action.FailBootstrap{Token: b.Token, Members: b.Members}, reason.RetryingBootstrap, fmt.Sprintf("The bootstrap failed before there was a quorum: %s. Wiping its volumes and starting again.", strings.Join(lost, "; ")))
+	if lost := describeLostBootstrapVolumes(bootstrap, candidates); len(lost) > 0 {
+		return act(action.FailBootstrap{Token: bootstrap.Token, Members: bootstrap.Members}, reason.RetryingBootstrap,
+			fmt.Sprintf("The bootstrap failed before there was a quorum: %s. Wiping its volumes and starting again.", strings.Join(lost, "; ")))
 	}
-	if d := refusingMember(candidates); d != nil {
+	if d := checkMembersCanStart(candidates); d != nil {
 		return d
 	}
-	if ready := authorizable(b, candidates); len(ready) > 0 {
-		return act(action.AuthorizeVolumes{Members: state.MemberNames(ready)}, reason.Forming, fmt.Sprintf("Authorizing %s to form the cluster.", list.Join(state.MemberNames(ready))))
+	if ready := membersToAuthorize(bootstrap, candidates); len(ready) > 0 {
+		return act(action.AuthorizeVolumes{Members: state.MemberNames(ready)}, reason.Forming,
+			fmt.Sprintf("Authorizing %s to form the cluster.", list.Join(state.MemberNames(ready))))
 	}
 	if absent := state.MembersWithoutReport(candidates); len(absent) > 0 {
-		return await(absent, reason.Forming, fmt.Sprintf("Forming the cluster. Waiting for %s.", state.NotReadyMessages(absent)))
+		return awaitMembers(absent, reason.Forming, fmt.Sprintf("Forming the cluster. Waiting for %s.", state.NotReadyMessages(absent)))
 	}
-	if d := refusesOperator(w); d != nil { // so is the backup that it begins with
+	if d := reportOperatorUnauthorized(p); d != nil { // The restored backup may have authentication enabled.
 		return d
 	}
 	return wait(reason.Forming, fmt.Sprintf("Forming the cluster. Waiting for %s to elect a leader.", list.Join(state.MemberNames(candidates))))
 }
 
-// lostInBootstrap says which volumes can no longer take part: replaced, corrupt, without
-// the snapshot that is to be restored there, for it was spoilt on the volume, or
-// authorized for another bootstrap by a message that arrived late. A volume that
-// cannot be identified is not lost.
-func lostInBootstrap(b *state.Bootstrap, candidates []state.Member) []string {
+// describeLostBootstrapVolumes returns a message clause for each volume that can no longer take part in the bootstrap.
+// Such a volume was replaced, is corrupt, has lost the staged snapshot to corruption, or was authorized for another
+// bootstrap by a delayed request. A volume that cannot be identified does not count as lost.
+func describeLostBootstrapVolumes(bootstrap *state.Bootstrap, candidates []state.Member) []string {
 	var lost []string
 	for _, m := range candidates {
 		if m.Agent == nil || m.Agent.Volume.ID == "" {
 			continue
 		}
-		v := m.Agent.Volume
-		granted, _ := b.GrantedVolumeID(m.Name)
+		volume := m.Agent.Volume
+		grantedID, _ := bootstrap.GrantedVolumeID(m.Name)
 		switch {
-		case v.ID != granted:
-			lost = append(lost, fmt.Sprintf("%s has volume %s instead of %s", m.Name, v.ID, granted))
-		case v.Authorization != nil && v.Authorization.Token != b.Token:
-			lost = append(lost, fmt.Sprintf("the volume of %s belongs to another bootstrap, %s", m.Name, v.Authorization.Token))
+		case volume.ID != grantedID:
+			lost = append(lost, fmt.Sprintf("%s has volume %s instead of %s", m.Name, volume.ID, grantedID))
+		case volume.Authorization != nil && volume.Authorization.Token != bootstrap.Token:
+			lost = append(lost, fmt.Sprintf("the volume of %s belongs to another bootstrap, %s", m.Name, volume.Authorization.Token))
 		case m.IsDataLossConfirmed():
 			lost = append(lost, m.NotReadyMessage())
-		case b.Restore != nil && m.Agent.State == memberapi.StateWaiting && !hasSnapshot(m, b.Restore.SHA256):
+		case bootstrap.Restore != nil && m.Agent.State == memberapi.StateWaiting && !hasSnapshot(m, bootstrap.Restore.SHA256):
 			lost = append(lost, fmt.Sprintf("%s has lost the snapshot to restore", m.Name))
 		}
 	}
 	return lost
 }
 
-// authorizable are the members that wait on the very volume that was granted.
-func authorizable(b *state.Bootstrap, candidates []state.Member) []state.Member {
+// membersToAuthorize returns the candidates that wait on exactly the volume that the bootstrap names.
+func membersToAuthorize(bootstrap *state.Bootstrap, candidates []state.Member) []state.Member {
 	return list.Filter(candidates, func(m state.Member) bool {
 		if m.Agent == nil || m.Agent.State != memberapi.StateWaiting {
 			return false
 		}
-		granted, ok := b.GrantedVolumeID(m.Name)
-		a := m.Agent.Volume.Authorization
-		return ok && m.Agent.Volume.ID == granted && (a == nil || a.Token == b.Token)
+		grantedID, ok := bootstrap.GrantedVolumeID(m.Name)
+		auth := m.Agent.Volume.Authorization
+		return ok && m.Agent.Volume.ID == grantedID && (auth == nil || auth.Token == bootstrap.Token)
 	})
 }
 
-// discard wipes what a failed bootstrap left, then forgets it. An agent that cannot
-// run etcd on its volume cannot tell that no key was ever written, and refuses
-// to wipe it: somebody has to take the claim away.
-func discard(w *planner) *Decision {
-	b := w.Record.Bootstrap
-	holders := list.Filter(w.Members, func(m state.Member) bool {
-		return m.Agent != nil && m.Agent.Volume.Authorization != nil && m.Agent.Volume.Authorization.Token == b.Token
+// discardFailedBootstrap wipes the volumes of a failed bootstrap, and then removes it from the status. An agent that
+// cannot run etcd on its volume cannot verify that no key was ever written, so it refuses to wipe the volume. The user
+// must then delete the PVC.
+func discardFailedBootstrap(p *planner) *Decision {
+	bootstrap := p.Record.Bootstrap
+	authorized := list.Filter(p.Members, func(m state.Member) bool {
+		return m.Agent != nil && m.Agent.Volume.Authorization != nil && m.Agent.Volume.Authorization.Token == bootstrap.Token
 	})
-	wipeable := list.Filter(holders, func(m state.Member) bool {
+	wipeable := list.Filter(authorized, func(m state.Member) bool {
 		return m.Agent.State != memberapi.StateStopping && (!m.RefusesToStart() || m.Agent.Volume.Contents != memberapi.ContentsData)
 	})
 	if len(wipeable) > 0 {
-		return act(action.DiscardBootstrap{Token: b.Token, Members: state.MemberNames(wipeable)}, reason.RetryingBootstrap, fmt.Sprintf("Wiping the volumes of %s after the failed bootstrap.", list.Join(state.MemberNames(wipeable))))
+		return act(action.DiscardBootstrap{Token: bootstrap.Token, Members: state.MemberNames(wipeable)}, reason.RetryingBootstrap,
+			fmt.Sprintf("Wiping the volumes of %s after the failed bootstrap.", list.Join(state.MemberNames(wipeable))))
 	}
-	if m, found := list.First(holders, state.Member.RefusesToStart); found {
-		return blocked(reason.MemberCannotStart, fmt.Sprintf("A volume of the failed bootstrap cannot be wiped: %s. It never served a client. Delete the PVC of %s, then its pod.", m.NotReadyMessage(), m.Name))
+	if m, found := list.First(authorized, state.Member.RefusesToStart); found {
+		return blocked(reason.MemberCannotStart, fmt.Sprintf(
+			"A volume of the failed bootstrap cannot be wiped: %s. It never served a client. Delete the PVC of %s, then its pod.",
+			m.NotReadyMessage(), m.Name))
 	}
-	if absent := state.MembersWithoutReport(list.Filter(w.Members, func(m state.Member) bool { _, ok := b.GrantedVolumeID(m.Name); return ok })); len(absent) > 0 {
-		return await(absent, reason.RetryingBootstrap, fmt.Sprintf("Every volume of the failed bootstrap must be wiped first. Waiting for %s.", state.NotReadyMessages(absent)))
+	isInBootstrap := func(m state.Member) bool { _, ok := bootstrap.GrantedVolumeID(m.Name); return ok }
+	if absent := state.MembersWithoutReport(list.Filter(p.Members, isInBootstrap)); len(absent) > 0 {
+		return awaitMembers(absent, reason.RetryingBootstrap,
+			fmt.Sprintf("Every volume of the failed bootstrap must be wiped first. Waiting for %s.", state.NotReadyMessages(absent)))
 	}
 	return act(action.ForgetBootstrap{}, reason.RetryingBootstrap, "All volumes of the failed bootstrap are wiped.")
 }
 
-// refusingMember stops a bootstrap in which an agent refuses its disk or configuration.
-func refusingMember(candidates []state.Member) *Decision {
+// checkMembersCanStart blocks the bootstrap if an agent rejects its volume or its configuration.
+func checkMembersCanStart(candidates []state.Member) *Decision {
 	if m, found := list.First(candidates, state.Member.RefusesToStart); found {
 		return blocked(reason.MemberCannotStart, fmt.Sprintf("%s (%s).", m.NotReadyMessage(), m.Agent.Reason))
 	}
 	return nil
 }
 
-// awaitAgents waits for pods and agents.
-func awaitAgents(w *planner, candidates, absent []state.Member) *Decision {
-	message := fmt.Sprintf("The cluster forms when all its pods are up. %d of %d pods are up.", len(candidates)-len(absent), w.TargetSize())
+// awaitAgents waits until the pods of all initial members run and their agents answer.
+func awaitAgents(p *planner, candidates, absent []state.Member) *Decision {
+	message := fmt.Sprintf("The cluster forms when all its pods are up. %d of %d pods are up.", len(candidates)-len(absent), p.TargetSize())
 	if len(absent) > 0 {
 		message += " Waiting for " + state.NotReadyMessages(absent) + "."
 	}
 	if state.FirstProblemReason(absent) != "" {
-		message += w.rollbackAdvice()
+		message += p.rollbackAdvice()
 	}
-	return await(absent, reason.PodsStarting, message)
+	return awaitMembers(absent, reason.PodsStarting, message)
 }
 
-// recordIfFormed takes the quorum's own word: a cluster that these members were
-// authorized for and that gives a linearizable answer is formed.
-func recordIfFormed(w *planner, candidates []state.Member) *Decision {
+// recordIfFormed records the cluster as formed once it answers a linearizable read with a cluster ID for which a
+// candidate was authorized.
+func recordIfFormed(p *planner, candidates []state.Member) *Decision {
 	for _, m := range candidates {
 		if m.Agent == nil || m.Agent.Volume.Authorization == nil {
 			continue
 		}
-		if a := m.Agent.Volume.Authorization; w.HasQuorumAs(a.ClusterID) {
-			return act(action.RecordFormed{ClusterID: a.ClusterID}, reason.Formed, fmt.Sprintf("Cluster %s has a quorum.", a.ClusterID))
+		if auth := m.Agent.Volume.Authorization; p.HasQuorumAs(auth.ClusterID) {
+			return act(action.RecordFormed{ClusterID: auth.ClusterID}, reason.Formed, fmt.Sprintf("Cluster %s has a quorum.", auth.ClusterID))
 		}
 	}
 	return nil

@@ -13,43 +13,45 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// beginBootstrap records the right to form a cluster when all N volumes report that
-// they are empty and were never authorized.
-func beginBootstrap(w *planner) *Decision {
-	candidates := w.initialMembers()
-	if d := awaitRestore(w); d != nil {
+// beginBootstrap records a new bootstrap once the agents of all initial members report volumes that are empty and were
+// never authorized.
+func beginBootstrap(p *planner) *Decision {
+	candidates := p.initialMembers()
+	if d := awaitRestoreResumption(p); d != nil {
 		return d
 	}
-	if d := awaitDeletedClaims(w); d != nil {
+	if d := awaitPVCDeletion(p); d != nil {
 		return d
 	}
-	if d := refusingMember(candidates); d != nil {
+	if d := checkMembersCanStart(candidates); d != nil {
 		return d
 	}
-	if absent := state.MembersWithoutReport(candidates); len(absent) > 0 || len(candidates) < w.TargetSize() {
-		return awaitAgents(w, candidates, absent)
+	if absent := state.MembersWithoutReport(candidates); len(absent) > 0 || len(candidates) < p.TargetSize() {
+		return awaitAgents(p, candidates, absent)
 	}
-	if d := cmp.Or(unreadClaims(w), interruptedRestore(w), unreadFormer(w)); d != nil {
+	if d := cmp.Or(checkNoUnreadPVCs(p), checkNoAbandonedRestore(p), checkNoOlderEpochData(p)); d != nil {
 		return d
 	}
-	if d := unfinishedBootstrap(w, candidates); d != nil {
+	if d := resolveUnrecordedBootstrap(p, candidates); d != nil {
 		return d
 	}
-	if d := requireEmptyVolumes(candidates); d != nil {
+	if d := checkVolumesEmpty(candidates); d != nil {
 		return d
 	}
-	if w.Restores {
-		if d := copySnapshot(w, candidates); d != nil {
+	if p.Restores {
+		if d := copySnapshot(p, candidates); d != nil {
 			return d
 		}
-		return act(action.BeginBootstrap{Members: asBootstrapMembers(candidates), Restore: w.restore()}, reason.Restoring, fmt.Sprintf("The backup %s is on the volume of each member. Forming a cluster from it.", w.BackupSource.Location))
+		return act(action.BeginBootstrap{Members: asBootstrapMembers(candidates), Restore: p.restoreOptions()}, reason.Restoring,
+			fmt.Sprintf("The backup %s is on the volume of each member. Forming a cluster from it.", p.BackupSource.Location))
 	}
-	return act(action.BeginBootstrap{Members: asBootstrapMembers(candidates), Restore: nil}, reason.Forming, "The volume of each member is empty. Forming a new cluster.")
+	return act(action.BeginBootstrap{Members: asBootstrapMembers(candidates), Restore: nil}, reason.Forming,
+		"The volume of each member is empty. Forming a new cluster.")
 }
 
-// awaitDeletedClaims waits for claims that are being deleted: what lies on them ends.
-func awaitDeletedClaims(w *planner) *Decision {
-	for _, m := range w.Members {
+// awaitPVCDeletion waits for PVCs that are being deleted, because any data on them is about to be lost.
+func awaitPVCDeletion(p *planner) *Decision {
+	for _, m := range p.Members {
 		if m.Claim == nil || !m.Claim.Deleting {
 			continue
 		}
@@ -62,71 +64,75 @@ func awaitDeletedClaims(w *planner) *Decision {
 	return nil
 }
 
-// unreadClaims forms no cluster beside volumes that may have the data of an earlier one, and that no pod reads.
-func unreadClaims(w *planner) *Decision {
-	old := list.Filter(w.Members[len(w.initialMembers()):], func(m state.Member) bool { return m.Claim != nil && m.Claim.Inherited })
-	if len(old) == 0 {
+// checkNoUnreadPVCs blocks the bootstrap while a PVC that no pod mounts may have the data of an earlier cluster.
+func checkNoUnreadPVCs(p *planner) *Decision {
+	inherited := list.Filter(p.Members[len(p.initialMembers()):], func(m state.Member) bool { return m.Claim != nil && m.Claim.Inherited })
+	if len(inherited) == 0 {
 		return nil
 	}
-	last := old[len(old)-1]
-	return blocked(reason.VolumeMismatch, fmt.Sprintf("No new cluster is formed: PVC %q is older than this EtcdCluster and may have data. No pod reads it, because spec.replicas is %d. If the data is needed, raise spec.replicas so that %s starts. If not, delete the PVC.",
-		last.Claim.Name, w.Replicas, last.Name))
+	last := inherited[len(inherited)-1]
+	return blocked(reason.VolumeMismatch, p.unreadPVCMessage(last))
 }
 
-// unfinishedBootstrap answers volumes that remember an unfinished bootstrap which the object
-// does not: the EtcdCluster was deleted and applied again in between. Members
-// that can elect a leader are heard first: what the lost record said of them,
-// and whom it let serve, is not known.
-func unfinishedBootstrap(w *planner, candidates []state.Member) *Decision {
-	holders := map[string][]state.Member{}
-	var first string
+// resolveUnrecordedBootstrap resumes or fails an unfinished bootstrap that is stored on the volumes but not in the
+// status, because the EtcdCluster was deleted and applied again. If its members can elect a leader, it waits for them
+// instead of wiping them: the lost status may have recorded them as formed, and allowed some to serve clients.
+func resolveUnrecordedBootstrap(p *planner, candidates []state.Member) *Decision {
+	membersByToken := map[string][]state.Member{}
+	var firstToken string
 	for _, m := range candidates {
-		if a := m.Agent.Volume.Authorization; a != nil {
-			if first == "" {
-				first = a.Token
+		if auth := m.Agent.Volume.Authorization; auth != nil {
+			if firstToken == "" {
+				firstToken = auth.Token
 			}
-			holders[a.Token] = append(holders[a.Token], m)
+			membersByToken[auth.Token] = append(membersByToken[auth.Token], m)
 		}
 	}
-	if first == "" {
+	if firstToken == "" {
 		return nil
 	}
-	if d := recordIfFormed(w, candidates); d != nil {
+	if d := recordIfFormed(p, candidates); d != nil {
 		return d
 	}
 	for _, m := range candidates {
-		if a := m.Agent.Volume.Authorization; a != nil && electable(holders[a.Token]) && !sameBootstrap(candidates, a.Token) {
-			return wait(reason.Forming, fmt.Sprintf("The volumes of %s belong to an unfinished bootstrap and are enough to complete it. Waiting for a leader.", list.Join(state.MemberNames(holders[a.Token]))))
+		if auth := m.Agent.Volume.Authorization; auth != nil && canElectLeader(membersByToken[auth.Token]) && !matchesBootstrap(candidates, auth.Token) {
+			return wait(reason.Forming, fmt.Sprintf(
+				"The volumes of %s belong to an unfinished bootstrap and are enough to complete it. Waiting for a leader.",
+				list.Join(state.MemberNames(membersByToken[auth.Token]))))
 		}
 	}
-	if sameBootstrap(candidates, first) {
-		return act(action.ResumeBootstrap{Token: first, Members: asBootstrapMembers(candidates)}, reason.Forming, "The volumes belong to an unfinished bootstrap. Continuing it.")
+	if matchesBootstrap(candidates, firstToken) {
+		return act(action.ResumeBootstrap{Token: firstToken, Members: asBootstrapMembers(candidates)}, reason.Forming,
+			"The volumes belong to an unfinished bootstrap. Continuing it.")
 	}
-	return act(action.FailBootstrap{Token: first, Members: asBootstrapMembers(holders[first])}, reason.RetryingBootstrap, "Only some of the volumes belong to an unfinished bootstrap. Wiping them and starting again.")
+	return act(action.FailBootstrap{Token: firstToken, Members: asBootstrapMembers(membersByToken[firstToken])}, reason.RetryingBootstrap,
+		"Only some of the volumes belong to an unfinished bootstrap. Wiping them and starting again.")
 }
 
-// electable reports whether the members that hold data of one bootstrap are a
-// majority of it.
-func electable(holders []state.Member) bool {
-	running := list.Filter(holders, func(m state.Member) bool { return m.Agent.Volume.Contents == memberapi.ContentsData })
-	return etcd.HasQuorum(len(running), len(holders[0].Agent.Volume.Authorization.Members))
+// canElectLeader reports whether a majority of a bootstrap's members has data. All given members must be authorized
+// for that bootstrap.
+func canElectLeader(authorized []state.Member) bool {
+	withData := list.Filter(authorized, func(m state.Member) bool { return m.Agent.Volume.Contents == memberapi.ContentsData })
+	return etcd.HasQuorum(len(withData), len(authorized[0].Agent.Volume.Authorization.Members))
 }
 
-// sameBootstrap reports whether the candidates are exactly the members of the bootstrap
-// under that token.
-func sameBootstrap(candidates []state.Member, token string) bool {
+// matchesBootstrap reports whether the candidates are exactly the members of the bootstrap with this token.
+func matchesBootstrap(candidates []state.Member, token string) bool {
 	return !slices.ContainsFunc(candidates, func(m state.Member) bool {
-		a := m.Agent.Volume.Authorization
-		return a == nil || a.Token != token || len(a.Members) != len(candidates)
+		auth := m.Agent.Volume.Authorization
+		return auth == nil || auth.Token != token || len(auth.Members) != len(candidates)
 	})
 }
 
-// requireEmptyVolumes refuses a volume that does not itself report that it is empty.
-func requireEmptyVolumes(candidates []state.Member) *Decision {
+// checkVolumesEmpty holds the bootstrap until every agent reports that its volume is empty.
+func checkVolumesEmpty(candidates []state.Member) *Decision {
 	for _, m := range candidates {
 		switch {
 		case m.Agent.Volume.Contents != memberapi.ContentsEmpty:
-			return blocked(reason.MemberCannotStart, fmt.Sprintf("%s: its volume %s holds etcd data that Quorate does not know. If the data is not needed, delete the PVC and then the pod. If it is, give the volume back to the pod that it belongs to.", m.Name, m.Agent.Volume.ID))
+			return blocked(reason.MemberCannotStart, fmt.Sprintf(
+				"%s: its volume %s holds etcd data that Quorate does not know. "+
+					"If the data is not needed, delete the PVC and then the pod. If it is, give the volume back to the pod that it belongs to.",
+				m.Name, m.Agent.Volume.ID))
 		case m.Agent.State != memberapi.StateWaiting || m.Agent.Volume.ID == "":
 			return wait(reason.PodsStarting, fmt.Sprintf("Waiting for %s to report its volume.", m.NotReadyMessage()))
 		}
@@ -134,8 +140,15 @@ func requireEmptyVolumes(candidates []state.Member) *Decision {
 	return nil
 }
 
-func asBootstrapMembers(ms []state.Member) []state.BootstrapMember {
-	return list.Map(ms, func(m state.Member) state.BootstrapMember {
+func asBootstrapMembers(members []state.Member) []state.BootstrapMember {
+	return list.Map(members, func(m state.Member) state.BootstrapMember {
 		return state.BootstrapMember{Name: m.Name, VolumeID: m.Agent.Volume.ID}
 	})
+}
+
+func (p *planner) unreadPVCMessage(last state.Member) string {
+	return fmt.Sprintf(
+		"No new cluster is formed: PVC %q is older than this EtcdCluster and may have data. No pod reads it, "+
+			"because spec.replicas is %d. If the data is needed, raise spec.replicas so that %s starts. If not, delete the PVC.",
+		last.Claim.Name, p.Replicas, last.Name)
 }

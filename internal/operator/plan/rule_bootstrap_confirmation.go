@@ -10,97 +10,104 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// confirmBootstrap completes a formed cluster: claims are marked first, so that
-// what was served is remembered even by a new object; then agents are told to
-// serve, and late members of the grant are authorized.
-func confirmBootstrap(w *planner) *Decision {
-	if !w.IsFormed() {
+// confirmBootstrap completes the bootstrap of a formed cluster. It marks the PVCs first, so that even a recreated
+// EtcdCluster knows that they may have client data. Then it allows the agents to serve clients, and authorizes late
+// members of the bootstrap.
+func confirmBootstrap(p *planner) *Decision {
+	if !p.IsFormed() {
 		return nil
 	}
-	if d := markVolumes(w); d != nil {
+	if d := markVolumes(p); d != nil {
 		return d
 	}
-	if d := confirm(w); d != nil {
+	if d := confirmFormed(p); d != nil {
 		return d
 	}
-	if late := w.lateMembers(); len(late) > 0 {
-		return act(action.AuthorizeVolumes{Members: state.MemberNames(late)}, reason.Forming, fmt.Sprintf("Authorizing %s, which has not started since the bootstrap.", list.Join(state.MemberNames(late))))
+	if late := p.lateMembers(); len(late) > 0 {
+		return act(action.AuthorizeVolumes{Members: state.MemberNames(late)}, reason.Forming,
+			fmt.Sprintf("Authorizing %s, which has not started since the bootstrap.", list.Join(state.MemberNames(late))))
 	}
 	return nil
 }
 
-// confirm lets agents serve once the claims of a quorum remember the cluster:
-// no minority of lost volumes then makes it look as if it had never been.
-func confirm(w *planner) *Decision {
-	unconfirmed := list.Filter(w.Members, func(m state.Member) bool { return w.HasClusterData(m) && !m.Agent.Volume.Authorization.Formed })
-	if len(unconfirmed) == 0 || !w.HasQuorum() {
+// confirmFormed allows the agents to serve clients once the PVCs of a quorum are marked. After that, the loss of a
+// minority of volumes cannot make the cluster look as if it had never formed.
+func confirmFormed(p *planner) *Decision {
+	unconfirmed := list.Filter(p.Members, func(m state.Member) bool { return p.HasClusterData(m) && !m.Agent.Volume.Authorization.Formed })
+	if len(unconfirmed) == 0 || !p.HasQuorum() {
 		return nil
 	}
-	unmarked := list.Filter(w.Members, func(m state.Member) bool {
-		return w.IsListed(m) && (m.Claim == nil && !w.Ephemeral || m.Claim != nil && !m.Claim.Marked)
+	unmarked := list.Filter(p.Members, func(m state.Member) bool {
+		return p.IsListed(m) && (m.Claim == nil && !p.Ephemeral || m.Claim != nil && !m.Claim.Marked)
 	})
-	if n := len(w.Voters()); !etcd.HasQuorum(n-len(unmarked), n) {
-		if d := w.neverMarked(unmarked); d != nil && len(unconfirmed) == len(list.Filter(w.Members, w.HasClusterData)) {
+	if voters := len(p.Voters()); !etcd.HasQuorum(voters-len(unmarked), voters) {
+		if d := p.checkEnoughMarkablePVCs(unmarked); d != nil && len(unconfirmed) == len(list.Filter(p.Members, p.HasClusterData)) {
 			return d
 		}
-		return wait(reason.MarkingVolumes, fmt.Sprintf("The cluster has formed. Before it serves clients, Quorate writes its ID on the PVCs, as an annotation. Waiting for %s.", state.NotReadyMessages(unmarked)))
+		return wait(reason.MarkingVolumes, fmt.Sprintf(
+			"The cluster has formed. Before it serves clients, Quorate writes its ID on the PVCs, as an annotation. Waiting for %s.",
+			state.NotReadyMessages(unmarked)))
 	}
 	names := state.MemberNames(unconfirmed)
-	return act(action.ConfirmFormed{ClusterID: w.Record.ClusterID, Members: names}, reason.Formed, fmt.Sprintf("Telling %s that the cluster is formed and may serve clients.", list.Join(names)))
+	return act(action.ConfirmFormed{ClusterID: p.Record.ClusterID, Members: names}, reason.Formed,
+		fmt.Sprintf("Telling %s that the cluster is formed and may serve clients.", list.Join(names)))
 }
 
-// neverMarked says that too few claims are left that can be marked; nil where that is not so.
-func (w *planner) neverMarked(unmarked []state.Member) *Decision {
-	deleting := func(m state.Member) bool { return m.Claim != nil && m.Claim.Deleting }
-	deleted, never := list.Filter(unmarked, deleting), list.Filter(unmarked, func(m state.Member) bool { return deleting(m) || w.emptied(m) })
-	if n := len(w.Voters()); len(deleted) == 0 || etcd.HasQuorum(n-len(never), n) {
+// checkEnoughMarkablePVCs blocks if PVCs are being deleted, and those that can still be marked are fewer than a quorum.
+func (p *planner) checkEnoughMarkablePVCs(unmarked []state.Member) *Decision {
+	isDeleting := func(m state.Member) bool { return m.Claim != nil && m.Claim.Deleting }
+	deleted, unmarkable := list.Filter(unmarked, isDeleting), list.Filter(unmarked, func(m state.Member) bool { return isDeleting(m) || p.hasNoUsableData(m) })
+	if voters := len(p.Voters()); len(deleted) == 0 || etcd.HasQuorum(voters-len(unmarkable), voters) {
 		return nil
 	}
-	return blocked(reason.QuorumLost, fmt.Sprintf("The cluster has formed, but the PVCs of %s are being deleted, so it does not begin to serve clients. Delete these pods: the status then says how to recover.", list.Join(state.MemberNames(deleted))))
+	return blocked(reason.QuorumLost, fmt.Sprintf(
+		"The cluster has formed, but the PVCs of %s are being deleted, so it does not begin to serve clients. "+
+			"Delete these pods: the status then says how to recover.",
+		list.Join(state.MemberNames(deleted))))
 }
 
-// lateMembers are members of the bootstrap that have never started: their volume is the
-// granted one, holds nothing, and the cluster itself has never seen them. Such
-// a member has voted for nobody, so its empty disk contradicts nothing.
-func (w *planner) lateMembers() []state.Member {
-	b := w.Record.Bootstrap
-	if b == nil || b.Discarding || !w.HasQuorum() || !w.WasBootstrappedBy(b) {
+// lateMembers returns the members of the bootstrap that have never started: they wait on the granted volume, it is
+// empty, and the member list shows them as not started. Such a member has never voted, so it is safe to start it on an
+// empty volume.
+func (p *planner) lateMembers() []state.Member {
+	bootstrap := p.Record.Bootstrap
+	if bootstrap == nil || bootstrap.Discarding || !p.HasQuorum() || !p.WasBootstrappedBy(bootstrap) {
 		return nil
 	}
-	return list.Filter(authorizable(b, w.Members), func(m state.Member) bool {
-		entry, listed := w.Etcd.Members.ByPeerURL(m.PeerURL)
+	return list.Filter(membersToAuthorize(bootstrap, p.Members), func(m state.Member) bool {
+		entry, listed := p.Etcd.Members.ByPeerURL(m.PeerURL)
 		return listed && !entry.Started()
 	})
 }
 
-// markVolumes writes the cluster's ID on the claims of volumes that hold it,
-// and the owner on those that already bear it.
-func markVolumes(w *planner) *Decision {
-	claims := state.PVCNames(list.Filter(w.Members, w.markable))
-	if len(claims) == 0 {
+// markVolumes annotates the PVCs that store the cluster's data with its ID, and sets the owner reference on PVCs that
+// are already annotated.
+func markVolumes(p *planner) *Decision {
+	pvcs := state.PVCNames(list.Filter(p.Members, p.shouldMarkPVC))
+	if len(pvcs) == 0 {
 		return nil
 	}
-	return act(action.MarkVolumes{ClusterID: w.Record.ClusterID, Claims: claims}, reason.MarkingVolumes, fmt.Sprintf("Annotating the PVCs of cluster %s.", w.Record.ClusterID))
+	return act(action.MarkVolumes{ClusterID: p.Record.ClusterID, Claims: pvcs}, reason.MarkingVolumes,
+		fmt.Sprintf("Annotating the PVCs of cluster %s.", p.Record.ClusterID))
 }
 
-// markable reports whether a claim lacks its mark and can get it: what its
-// volume holds is known from its agent, or from the mark itself where only the
-// owner is missing. A mark of a member that is counted gives way to no other
-// one, and a member that was removed needs none.
-func (w *planner) markable(m state.Member) bool {
-	if m.Claim == nil || m.Claim.Marked || m.Claim.Deleting || w.HasQuorum() && !w.IsListed(m) {
+// shouldMarkPVC reports whether a PVC is not marked yet, and its contents are known. They are known from the agent or,
+// if only the owner reference is missing, from the existing annotations. An annotation that names a listed member is
+// never overwritten with another ID, and the PVC of a removed member is not marked.
+func (p *planner) shouldMarkPVC(m state.Member) bool {
+	if m.Claim == nil || m.Claim.Marked || m.Claim.Deleting || p.HasQuorum() && !p.IsListed(m) {
 		return false
 	}
-	if w.HasClusterData(m) {
-		_, counted := w.Etcd.Members.ByID(m.Claim.Member)
-		return m.Claim.Member == 0 || m.Claim.Member == m.Agent.Volume.Authorization.MemberID || w.listedAtOwnPod(m) && !counted
+	if p.HasClusterData(m) {
+		_, isListed := p.Etcd.Members.ByID(m.Claim.Member)
+		return m.Claim.Member == 0 || m.Claim.Member == m.Agent.Volume.Authorization.MemberID || p.isListedAtOwnPod(m) && !isListed
 	}
-	return m.Agent == nil && m.Claim.Formed == w.Record.ClusterID && m.Claim.Member != 0
+	return m.Agent == nil && m.Claim.Formed == p.Record.ClusterID && m.Claim.Member != 0
 }
 
-// listedAtOwnPod reports whether the list shows at this pod the very member that
-// lives on its volume.
-func (w *planner) listedAtOwnPod(m state.Member) bool {
-	entry, listed := w.Etcd.Members.ByPeerURL(m.PeerURL)
-	return w.HasQuorum() && listed && entry.ID == m.Agent.Volume.Authorization.MemberID
+// isListedAtOwnPod reports whether the member that is listed with this pod's peer URL is the one whose data is on the
+// pod's volume.
+func (p *planner) isListedAtOwnPod(m state.Member) bool {
+	entry, listed := p.Etcd.Members.ByPeerURL(m.PeerURL)
+	return p.HasQuorum() && listed && entry.ID == m.Agent.Volume.Authorization.MemberID
 }

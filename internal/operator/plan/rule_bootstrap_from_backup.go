@@ -14,113 +14,126 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// rollbackAdvice is how a restore in place is taken back; empty for a new cluster.
-func (w *planner) rollbackAdvice() string {
-	if rec := w.Record.Restore; rec.InProgress() {
-		return fmt.Sprintf(" The cluster serves no clients now. To return to the data that it had, delete EtcdRestore %q.", rec.Name)
+// rollbackAdvice explains how to roll back an in-place restore. It returns "" for a new cluster.
+func (p *planner) rollbackAdvice() string {
+	if record := p.Record.Restore; record.InProgress() {
+		return fmt.Sprintf(" The cluster serves no clients now. To return to the data that it had, delete EtcdRestore %q.", record.Name)
 	}
 	return ""
 }
 
-// otherBackupAdvice is the way out of a mistyped store: the API server lets nobody change it.
-func (w *planner) otherBackupAdvice() string {
-	return cmp.Or(w.rollbackAdvice(), " To name another backup or store, delete the EtcdCluster and apply a corrected one.")
+// otherBackupAdvice explains how to correct a mistyped backup or store. The API server rejects changes to these fields.
+func (p *planner) otherBackupAdvice() string {
+	return cmp.Or(p.rollbackAdvice(), " To name another backup or store, delete the EtcdCluster and apply a corrected one.")
 }
 
-func (w *planner) jobField() string {
-	if w.Record.Restore.InProgress() {
+func (p *planner) jobFieldPath() string {
+	if p.Record.Restore.InProgress() {
 		return "spec.backup.job of the EtcdRestore"
 	}
 	return "spec.bootstrap.restore.job"
 }
 
-// copySnapshot sees to it that the same snapshot lies on every volume before anything is
-// granted; nil once it does. Nothing starts from anything else.
-func copySnapshot(w *planner, candidates []state.Member) *Decision {
-	src := w.BackupSource
-	if src == nil {
+// copySnapshot stages the same snapshot on every volume before the bootstrap is recorded, so that no member can start
+// from other data. It returns nil once that is done.
+func copySnapshot(p *planner, candidates []state.Member) *Decision {
+	source := p.BackupSource
+	if source == nil {
 		return wait(reason.Restoring, "The backup to restore is not known yet.")
 	}
-	staged := withoutSnapshot(candidates, src.SHA256) == ""
-	copying := wait(reason.Restoring, fmt.Sprintf("Copying the backup %s to the members%s.", src.Location, copyProgress(candidates)))
+	staged := joinNamesWithoutSnapshot(candidates, source.SHA256) == ""
+	waitForCopy := wait(reason.Restoring, fmt.Sprintf("Copying the backup %s to the members%s.", source.Location, describeCopyProgress(candidates)))
 	switch {
-	case src.State == state.JobSucceeded && staged:
-		return incompatibleBackup(w, src)
-	case src.State == state.JobSucceeded && slices.ContainsFunc(candidates, receivesSnapshot):
-		return copying
-	case src.State == state.JobSucceeded:
-		return act(action.DeleteSendJob{}, reason.Restoring, fmt.Sprintf("Some volumes lack the snapshot (%s). Copying it again.", withoutSnapshot(candidates, src.SHA256)))
-	case src.State == state.JobFailed:
-		return blocked(reason.RestoreFailed, fmt.Sprintf("The backup %s cannot be restored: %s. No volume was changed. Fix the cause, then delete Job %q to try again.", src.Location, strings.TrimSuffix(src.Failure, "."), src.Job)+w.otherBackupAdvice())
-	case src.State == state.JobRunning && src.PodProblem != "":
-		return blocked(reason.RestoreFailed, fmt.Sprintf("The pod that copies the backup %s to the members does not run: %s. If the pod's settings are the cause, correct %s. To start another pod, delete Job %q.", src.Location, strings.TrimSuffix(src.PodProblem, "."), w.jobField(), src.Job)+w.otherBackupAdvice())
-	case src.State == state.JobRunning && src.Failure != "":
-		return wait(reason.Restoring, fmt.Sprintf("Copying the backup %s to the members. An attempt failed: %s. It is tried again.", src.Location, strings.TrimSuffix(src.Failure, "."))+w.rollbackAdvice())
-	case src.State == state.JobRunning:
-		return copying
-	case src.Missing != nil && src.Missing.Transient:
-		return wait(src.Missing.Reason, src.Missing.Message+w.rollbackAdvice())
-	case src.Missing != nil:
-		return blocked(src.Missing.Reason, src.Missing.Message+w.rollbackAdvice())
+	case source.State == state.JobSucceeded && staged:
+		return checkBackupVersion(p, source)
+	case source.State == state.JobSucceeded && slices.ContainsFunc(candidates, isReceivingSnapshot):
+		return waitForCopy
+	case source.State == state.JobSucceeded:
+		return act(action.DeleteSendJob{}, reason.Restoring,
+			fmt.Sprintf("Some volumes lack the snapshot (%s). Copying it again.", joinNamesWithoutSnapshot(candidates, source.SHA256)))
+	case source.State == state.JobFailed:
+		return blocked(reason.RestoreFailed, fmt.Sprintf(
+			"The backup %s cannot be restored: %s. No volume was changed. Fix the cause, then delete Job %q to try again.",
+			source.Location, strings.TrimSuffix(source.Failure, "."), source.Job)+p.otherBackupAdvice())
+	case source.State == state.JobRunning && source.PodProblem != "":
+		return blocked(reason.RestoreFailed, fmt.Sprintf(
+			"The pod that copies the backup %s to the members does not run: %s. "+
+				"If the pod's settings are the cause, correct %s. To start another pod, delete Job %q.",
+			source.Location, strings.TrimSuffix(source.PodProblem, "."), p.jobFieldPath(), source.Job)+p.otherBackupAdvice())
+	case source.State == state.JobRunning && source.Failure != "":
+		return wait(reason.Restoring, fmt.Sprintf(
+			"Copying the backup %s to the members. An attempt failed: %s. It is tried again.",
+			source.Location, strings.TrimSuffix(source.Failure, "."))+p.rollbackAdvice())
+	case source.State == state.JobRunning:
+		return waitForCopy
+	case source.Missing != nil && source.Missing.Transient:
+		return wait(source.Missing.Reason, source.Missing.Message+p.rollbackAdvice())
+	case source.Missing != nil:
+		return blocked(source.Missing.Reason, source.Missing.Message+p.rollbackAdvice())
 	}
-	return act(action.SendSnapshot{Members: asBootstrapMembers(candidates)}, reason.Restoring, fmt.Sprintf("A Job copies the backup %s to the members before they start.", src.Location))
+	return act(action.SendSnapshot{Members: asBootstrapMembers(candidates)}, reason.Restoring,
+		fmt.Sprintf("A Job copies the backup %s to the members before they start.", source.Location))
 }
 
-// restore is what the grant says of the snapshot; nil where the cluster begins empty.
-func (w *planner) restore() *memberapi.Restore {
-	if !w.Restores {
+// restoreOptions returns the snapshot and the revision settings for the bootstrap, or nil if the cluster starts empty.
+func (p *planner) restoreOptions() *memberapi.Restore {
+	if !p.Restores {
 		return nil
 	}
-	if w.Exactly {
-		return &memberapi.Restore{SHA256: w.BackupSource.SHA256}
+	if p.Exactly {
+		return &memberapi.Restore{SHA256: p.BackupSource.SHA256}
 	}
-	return &memberapi.Restore{SHA256: w.BackupSource.SHA256, BumpRevisions: w.bump(), MarkCompacted: true}
+	return &memberapi.Restore{SHA256: p.BackupSource.SHA256, BumpRevisions: p.revisionBump(), MarkCompacted: true}
 }
 
-// incompatibleBackup refuses data that the release asked for cannot read; agents refuse it too.
-func incompatibleBackup(w *planner, src *state.BackupSource) *Decision {
-	from, err := etcd.ParseVersion(src.Version)
-	to, ok := w.SupportedVersion()
+// checkBackupVersion blocks the restore of a backup that spec.version cannot read. The agents enforce the same rule.
+func checkBackupVersion(p *planner, source *state.BackupSource) *Decision {
+	from, err := etcd.ParseVersion(source.Version)
+	to, ok := p.SupportedVersion()
 	if err != nil || !ok || from.Minor == to.Minor || from.Minor+1 == to.Minor {
 		return nil
 	}
-	lines := from.Line()
+	compatibleVersions := from.Line()
 	if next := (etcd.Version{Major: from.Major, Minor: from.Minor + 1}).Line(); slices.Contains(etcd.SupportedLines(), next) {
-		lines += " or " + next
+		compatibleVersions += " or " + next
 	}
-	return blocked(reason.IncompatibleVersion, fmt.Sprintf("The backup %s was made by etcd %s, and etcd %s cannot read it. Set spec.version to a release of %s.", src.Location, src.Version, w.Version, lines))
+	return blocked(reason.IncompatibleVersion, fmt.Sprintf(
+		"The backup %s was made by etcd %s, and etcd %s cannot read it. Set spec.version to a release of %s.",
+		source.Location, source.Version, p.Version, compatibleVersions))
 }
 
-// hasSnapshot reports whether a snapshot lies on a volume, be it that it is restored.
+// hasSnapshot reports whether the complete snapshot is on the member's volume, either staged or being restored.
 func hasSnapshot(m state.Member, sha256 string) bool {
-	s := m.Agent.Snapshot
-	return s != nil && s.State != memberapi.SnapshotReceiving && s.SHA256 == sha256
+	snapshot := m.Agent.Snapshot
+	return snapshot != nil && snapshot.State != memberapi.SnapshotReceiving && snapshot.SHA256 == sha256
 }
 
-// receivesSnapshot: a member was asked before the last of the snapshot came, and the Job after.
-func receivesSnapshot(m state.Member) bool {
+// isReceivingSnapshot reports whether the agent is still receiving the snapshot. That is possible for a Job that has
+// succeeded, if the agent was observed before the transfer ended and the Job after it.
+func isReceivingSnapshot(m state.Member) bool {
 	return m.Agent.Snapshot != nil && m.Agent.Snapshot.State == memberapi.SnapshotReceiving
 }
 
-// withoutSnapshot names the members on whose volumes the snapshot does not lie.
-func withoutSnapshot(candidates []state.Member, sha256 string) string {
-	without := list.Filter(candidates, func(m state.Member) bool {
-		s := m.Agent.Snapshot
-		return sha256 == "" || s == nil || s.State != memberapi.SnapshotStaged || s.SHA256 != sha256
+// joinNamesWithoutSnapshot formats the names of the members on whose volumes the snapshot is not staged. It returns ""
+// if there are none.
+func joinNamesWithoutSnapshot(candidates []state.Member, sha256 string) string {
+	lacking := list.Filter(candidates, func(m state.Member) bool {
+		snapshot := m.Agent.Snapshot
+		return sha256 == "" || snapshot == nil || snapshot.State != memberapi.SnapshotStaged || snapshot.SHA256 != sha256
 	})
-	return list.Join(state.MemberNames(without))
+	return list.Join(state.MemberNames(lacking))
 }
 
-// copyProgress says how much has arrived where least has.
-func copyProgress(candidates []state.Member) string {
-	least, size := int64(-1), int64(0)
+// describeCopyProgress returns a message suffix with the progress of the slowest member, or "" if it is unknown.
+func describeCopyProgress(candidates []state.Member) string {
+	minReceived, size := int64(-1), int64(0)
 	for _, m := range candidates {
-		if s := m.Agent.Snapshot; s != nil && s.Size > 0 && (least < 0 || s.Received < least) {
-			least, size = s.Received, s.Size
+		if snapshot := m.Agent.Snapshot; snapshot != nil && snapshot.Size > 0 && (minReceived < 0 || snapshot.Received < minReceived) {
+			minReceived, size = snapshot.Received, snapshot.Size
 		}
 	}
 	if size == 0 {
 		return ""
 	}
-	return fmt.Sprintf(": %d%% of %d MiB", least*100/size, size>>20)
+	return fmt.Sprintf(": %d%% of %d MiB", minReceived*100/size, size>>20)
 }

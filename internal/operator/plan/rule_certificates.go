@@ -11,128 +11,154 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// trusted reports whether clients may trust the cluster's authorities. During a restore in place they still do,
-// although nothing is formed on the new volumes.
-func (w *planner) trusted() bool {
-	return w.WasFormed() || w.Record.Restore.InProgress() || len(w.SupersededPVCsWithData()) > 0
+// areCAsInUse reports whether clients may already trust the cluster's CAs. That includes an in-place restore, although
+// no cluster has formed on the new volumes yet.
+func (p *planner) areCAsInUse() bool {
+	return p.WasFormed() || p.Record.Restore.InProgress() || len(p.SupersededPVCsWithData()) > 0
 }
 
-// issueCertificates issues what is missing or due. An authority is created only
-// while no volume of the cluster was ever formed: a second authority would
-// lock every client and peer out.
-func issueCertificates(w *planner) *Decision {
-	lost := w.Certificates.LostAuthorities
-	if len(lost) > 0 && w.trusted() {
-		c := w.Certificates
-		switch replaced := c.Rotation.InProgress() && !c.OperatorLockedOut && !c.Unsigned; {
-		case replaced, w.Etcd.QuorumReadOK:
-		case w.Hibernated && w.Pods > 0:
-			return nil // what else is to be done comes first
-		case c.OperatorLockedOut:
-			return operatorCertificateLost(w)
-		case c.Unsigned:
-			return reportMissingCertificates(w)
+// issueCertificates issues the certificates that are missing or due for renewal. It creates a CA only if the cluster
+// has never formed on any of its volumes, because a second CA would lock out every client and peer.
+func issueCertificates(p *planner) *Decision {
+	lostCAs := p.Certificates.LostAuthorities
+	if len(lostCAs) > 0 && p.areCAsInUse() {
+		certs := p.Certificates
+		switch beingReplaced := certs.Rotation.InProgress() && !certs.OperatorLockedOut && !certs.Unsigned; {
+		case beingReplaced, p.Etcd.QuorumReadOK:
+		case p.Hibernated && p.Pods > 0:
+			return nil // Let the hibernation stop the pods first.
+		case certs.OperatorLockedOut:
+			return reportOperatorLockedOut(p)
+		case certs.Unsigned:
+			return reportMissingCertificates(p)
 		}
-		lost = nil // what the others can sign is signed
+		lostCAs = nil // Issue only the certificates that the remaining CAs can sign.
 	}
-	secrets := slices.Concat(lost, w.Certificates.SecretsToIssue, w.Certificates.Misowned)
-	if !w.trusted() {
-		secrets = append(secrets, w.Certificates.Foreign...)
+	secrets := slices.Concat(lostCAs, p.Certificates.SecretsToIssue, p.Certificates.Misowned)
+	if !p.areCAsInUse() {
+		secrets = append(secrets, p.Certificates.Foreign...)
 	}
 	if len(secrets) == 0 {
 		return nil
 	}
-	early := w.IsFormed() && w.Certificates.Early && len(secrets) == len(w.Certificates.SecretsToIssue)+len(w.Certificates.Misowned)
-	return act(action.IssueCertificates{Secrets: secrets, Early: early}, reason.IssuingCertificates, fmt.Sprintf("Issuing %s.", strings.Join(secrets, ", ")))
+	stillValid := p.IsFormed() && p.Certificates.Early && len(secrets) == len(p.Certificates.SecretsToIssue)+len(p.Certificates.Misowned)
+	return act(action.IssueCertificates{Secrets: secrets, StillValid: stillValid}, reason.IssuingCertificates,
+		fmt.Sprintf("Issuing %s.", strings.Join(secrets, ", ")))
 }
 
-// reportRejectedRenewal says why certificates that end soon are not renewed.
-func reportRejectedRenewal(w *planner) *Decision {
-	if len(w.Certificates.SecretsToIssue)+len(w.Certificates.Misowned) == 0 {
+// reportRejectedRenewal reports that the API server rejects the renewal of certificates that expire soon.
+func reportRejectedRenewal(p *planner) *Decision {
+	if len(p.Certificates.SecretsToIssue)+len(p.Certificates.Misowned) == 0 {
 		return nil
 	}
-	return w.refusal(action.IssueCertificates{}, fmt.Sprintf("The certificates cannot be renewed, and the first expires %s", w.Certificates.Expiry))
+	return p.reportRejection(action.IssueCertificates{},
+		fmt.Sprintf("The certificates cannot be renewed, and the first expires %s", p.Certificates.Expiry))
 }
 
-// renewalAdvice is the way out where certificates are lost together with the authority that could sign others.
-func (w *planner) renewalAdvice(first string) string {
-	if !w.Certificates.Rotation.InProgress() {
-		first += "annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>, "
+// renewalAdvice explains how to recover when certificates are lost together with their CA. firstSteps is empty, or
+// ends in ", ".
+func (p *planner) renewalAdvice(firstSteps string) string {
+	if !p.Certificates.Rotation.InProgress() {
+		firstSteps += "annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>, "
 	}
-	return "Restore the Secrets from a backup of the namespace. If there is none: " + first + "set spec.hibernated to true, wait until no pod is left, and set it back to false. The members keep their data and get new certificate authorities. Clients must load their Secret again."
+	return "Restore the Secrets from a backup of the namespace. If there is none: " + firstSteps +
+		"set spec.hibernated to true, wait until no pod is left, and set it back to false. " +
+		"The members keep their data and get new certificate authorities. Clients must load their Secret again."
 }
 
-// operatorCertificateLost says that the operator cannot look after a cluster any more.
-func operatorCertificateLost(w *planner) *Decision {
-	advice := w.renewalAdvice("")
-	if !w.IsFormed() && !w.TLSDisabled { // a new object on old volumes, which no agent can be asked about
-		advice = fmt.Sprintf("If these volumes are of a cluster with spec.tls.disabled, it never had authorities for TLS, and nothing is lost. %s with spec.tls.disabled: true. If the cluster had TLS: %s", applyAgain, advice)
+// reportOperatorLockedOut reports that the operator has lost its certificate, and can no longer manage the cluster.
+func reportOperatorLockedOut(p *planner) *Decision {
+	advice := p.renewalAdvice("")
+	if !p.IsFormed() && !p.TLSDisabled { // The EtcdCluster is new, and no agent can be asked about its old volumes.
+		advice = fmt.Sprintf(
+			"If these volumes are of a cluster with spec.tls.disabled, it never had authorities for TLS, and nothing is lost. "+
+				"%s with spec.tls.disabled: true. If the cluster had TLS: %s",
+			reapplyAdvice, advice)
 	}
-	return blocked(reason.CertificateAuthorityLost, fmt.Sprintf("The operator's certificate is lost, and so is the certificate authority in Secret %s that could sign a new one. %s %s", list.JoinQuoted(w.Certificates.LostAuthorities), w.keepServing("the operator cannot reach them"), advice))
+	return blocked(reason.CertificateAuthorityLost, fmt.Sprintf(
+		"The operator's certificate is lost, and so is the certificate authority in Secret %s that could sign a new one. %s %s",
+		list.JoinQuoted(p.Certificates.LostAuthorities), p.stillServingNote("the operator cannot reach them"), advice))
 }
 
-// keepServing says that running members serve, and what they lack; or that there are none.
-func (w *planner) keepServing(but string) string {
-	if !slices.ContainsFunc(w.Members, func(m state.Member) bool { return m.Pod == state.PodRunning }) {
+// stillServingNote returns a sentence that running members keep serving with the given limitation, or that no member runs.
+func (p *planner) stillServingNote(limitation string) string {
+	if !slices.ContainsFunc(p.Members, func(m state.Member) bool { return m.Pod == state.PodRunning }) {
 		return "No member runs."
 	}
-	return fmt.Sprintf("Running members keep serving, but %s.", but)
+	return fmt.Sprintf("Running members keep serving, but %s.", limitation)
 }
 
-// reportMissingCertificates keeps members running that could not start again, and says so: nothing below is done that
-// restarts one, or needs another one.
-func reportMissingCertificates(w *planner) *Decision {
-	if w.usesForeignCertificates() && slices.ContainsFunc(w.Members, state.Member.HasOutdatedCertificates) {
-		return w.foreignCertificates() // where only the authority was replaced, members still start
+// reportMissingCertificates blocks if a new or restarted pod would have no usable certificates. This keeps the later
+// rules from restarting or adding a member, so the current members keep running.
+func reportMissingCertificates(p *planner) *Decision {
+	if p.usesMismatchedCerts() && slices.ContainsFunc(p.Members, state.Member.HasOutdatedCertificates) {
+		return p.reportCAMismatch() // If only the CA was replaced, no member has outdated certificates, and all can still start.
 	}
-	if !w.Certificates.Unsigned || len(w.Certificates.LostAuthorities) == 0 || !w.trusted() {
+	if !p.Certificates.Unsigned || len(p.Certificates.LostAuthorities) == 0 || !p.areCAsInUse() {
 		return nil
 	}
-	return blocked(reason.CertificateAuthorityLost, fmt.Sprintf("The members' certificates are lost, and so is the certificate authority in Secret %s that could sign new ones. %s %s", list.JoinQuoted(w.Certificates.LostAuthorities), w.keepServing("none could start again: none is restarted, added or replaced"), w.renewalAdvice("")))
+	return blocked(reason.CertificateAuthorityLost, fmt.Sprintf(
+		"The members' certificates are lost, and so is the certificate authority in Secret %s that could sign new ones. %s %s",
+		list.JoinQuoted(p.Certificates.LostAuthorities), p.stillServingNote("none could start again: none is restarted, added or replaced"),
+		p.renewalAdvice("")))
 }
 
-// reportLostCAs says that an authority is lost, which only a person can fix.
-func reportLostCAs(w *planner) *Decision {
-	lost := w.Certificates.LostAuthorities
-	if !w.WasFormed() {
+// reportLostCAs reports a lost or replaced CA, which only the user can fix.
+func reportLostCAs(p *planner) *Decision {
+	lostCAs := p.Certificates.LostAuthorities
+	if !p.WasFormed() {
 		return nil
 	}
-	if len(w.Certificates.Foreign) > 0 {
-		return w.foreignCertificates()
+	if len(p.Certificates.Foreign) > 0 {
+		return p.reportCAMismatch()
 	}
-	if len(lost) == 0 || w.Certificates.Rotation.InProgress() {
+	if len(lostCAs) == 0 || p.Certificates.Rotation.InProgress() {
 		return nil
 	}
-	return blocked(reason.CertificateAuthorityLost, fmt.Sprintf("The certificate authority in Secret %s is missing or unusable. Quorate does not replace it by itself, because members and clients trust the old one. Restore the Secret from a backup of the namespace, or replace all authorities: annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>. The members then restart one at a time, and clients must load their Secret again (docs/certificates.md#new-authorities). Until you do one of these, certificates that it signed are not renewed.", list.JoinQuoted(lost)))
+	return blocked(reason.CertificateAuthorityLost, lostCAMessage(lostCAs))
 }
 
-// awaitCertificatePropagation waits for nodes to bring members what their Secret holds by now: only
-// then is it known who has to restart for it.
-func awaitCertificatePropagation(w *planner) *Decision {
-	var without []string
-	for _, s := range w.Voters() {
-		if s.Replica != nil && s.Replica.Trust == state.TrustAwaited {
-			without = append(without, string(s.Replica.Name))
+// awaitCertificatePropagation waits until the kubelets have updated the members' Secret in the pods. Only then is it
+// known which members must restart.
+func awaitCertificatePropagation(p *planner) *Decision {
+	var pending []string
+	for _, voter := range p.Voters() {
+		if voter.Replica != nil && voter.Replica.Trust == state.TrustAwaited {
+			pending = append(pending, string(voter.Replica.Name))
 		}
 	}
-	if len(without) == 0 {
+	if len(pending) == 0 {
 		return nil
 	}
-	return wait(reason.IssuingCertificates, fmt.Sprintf("New certificates were issued, but the pods of %s still have the earlier ones.%s", strings.Join(without, ", "), w.propagationAdvice()))
+	return wait(reason.IssuingCertificates, fmt.Sprintf(
+		"New certificates were issued, but the pods of %s still have the earlier ones.%s",
+		strings.Join(pending, ", "), p.propagationAdvice()))
 }
 
-// withoutCertificates says why members that are stopped would not come back; nil if they would.
-func (w *planner) withoutCertificates() *Decision {
-	switch c := w.Certificates; {
-	case c.Incomplete:
-		return reportExternalCertificates(w)
-	case c.OperatorLockedOut && len(c.LostAuthorities) > 0:
-		return operatorCertificateLost(w)
-	case w.usesForeignCertificates():
-		return w.foreignCertificates()
-	case len(c.SecretsToIssue) > 0 && !c.Early && !c.Unsigned:
-		return wait(reason.IssuingCertificates, fmt.Sprintf("Secret %s must be issued first. If this lasts, the EtcdCluster's condition Ready says why.", list.JoinQuoted(c.SecretsToIssue)))
+// checkCertificatesForRestart blocks or waits if stopped members would lack the certificates to come back.
+func (p *planner) checkCertificatesForRestart() *Decision {
+	switch certs := p.Certificates; {
+	case certs.Incomplete:
+		return reportExternalCertificates(p)
+	case certs.OperatorLockedOut && len(certs.LostAuthorities) > 0:
+		return reportOperatorLockedOut(p)
+	case p.usesMismatchedCerts():
+		return p.reportCAMismatch()
+	case len(certs.SecretsToIssue) > 0 && !certs.Early && !certs.Unsigned:
+		return wait(reason.IssuingCertificates, fmt.Sprintf(
+			"Secret %s must be issued first. If this lasts, the EtcdCluster's condition Ready says why.",
+			list.JoinQuoted(certs.SecretsToIssue)))
 	default:
-		return reportMissingCertificates(w)
+		return reportMissingCertificates(p)
 	}
+}
+
+func lostCAMessage(lostCAs []string) string {
+	return fmt.Sprintf(
+		"The certificate authority in Secret %s is missing or unusable. Quorate does not replace it by itself, "+
+			"because members and clients trust the old one. Restore the Secret from a backup of the namespace, or replace all authorities: "+
+			"annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>. "+
+			"The members then restart one at a time, and clients must load their Secret again (docs/certificates.md#new-authorities). "+
+			"Until you do one of these, certificates that it signed are not renewed.",
+		list.JoinQuoted(lostCAs))
 }

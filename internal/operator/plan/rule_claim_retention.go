@@ -8,21 +8,23 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/list"
 )
 
-// retainPVCs does what spec.storage.whenDeleted has come to say, also while the
-// cluster is paused: it destroys nothing, and what a person wants to keep would go
-// with the EtcdCluster until then.
-func retainPVCs(w *planner) *Decision {
-	if !w.OwnerRefsToRemove.Recorded && len(w.OwnerRefsToRemove.Claims)+len(w.OwnerRefsToRemove.Secrets) == 0 {
+// retainPVCs applies a change of spec.storage.whenDeleted to Retain. It runs even while the cluster is paused: it
+// destroys nothing, and until it has run, deleting the EtcdCluster would delete data that the user wants to keep.
+func retainPVCs(p *planner) *Decision {
+	if !p.OwnerRefsToRemove.Recorded && len(p.OwnerRefsToRemove.Claims)+len(p.OwnerRefsToRemove.Secrets) == 0 {
 		return nil
 	}
-	return act(action.Retain(w.OwnerRefsToRemove), reason.MarkingVolumes, fmt.Sprintf("%s are kept when the EtcdCluster is deleted, as spec.storage.whenDeleted asks.", w.OwnerRefsToRemove.Names()))
+	return act(action.Retain(p.OwnerRefsToRemove), reason.MarkingVolumes,
+		fmt.Sprintf("%s are kept when the EtcdCluster is deleted, as spec.storage.whenDeleted asks.", p.OwnerRefsToRemove.Names()))
 }
 
-// ownOldVolumes has whenDeleted: Delete hold for all data of the cluster. Not before a restore
-// is complete: until then the old volumes are the way back.
-func ownOldVolumes(w *planner) *Decision {
-	if len(w.OwnerRefsToAdd) == 0 || !w.IsFormed() || w.Record.Restore.InProgress() {
+// ownOldVolumes applies spec.storage.whenDeleted: Delete to the PVCs from before a restore. It waits until the restore
+// is complete, because a rollback needs those PVCs.
+func ownOldVolumes(p *planner) *Decision {
+	if len(p.OwnerRefsToAdd) == 0 || !p.IsFormed() || p.Record.Restore.InProgress() {
 		return nil
 	}
-	return act(action.OwnOldVolumes{Claims: w.OwnerRefsToAdd}, reason.MarkingVolumes, fmt.Sprintf("PVC %s from before a restore will be deleted with the EtcdCluster, as spec.storage.whenDeleted asks.", list.JoinQuoted(w.OwnerRefsToAdd)))
+	return act(action.OwnOldVolumes{Claims: p.OwnerRefsToAdd}, reason.MarkingVolumes, fmt.Sprintf(
+		"PVC %s from before a restore will be deleted with the EtcdCluster, as spec.storage.whenDeleted asks.",
+		list.JoinQuoted(p.OwnerRefsToAdd)))
 }

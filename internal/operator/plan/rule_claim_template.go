@@ -9,32 +9,35 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// updateClaimTemplate makes the StatefulSet anew, around its running pods, when its claim
-// template is not what the spec asks for: Kubernetes cannot change it. Not while
-// the pods' template does not follow the spec: what was refused stays so.
-func updateClaimTemplate(w *planner) *Decision {
-	if !w.IsFormed() || w.ClaimTemplateDiff == "" || w.Pods == state.NoStatefulSet || w.Template.Changes.Any() {
+// updateClaimTemplate recreates the StatefulSet, without stopping its pods, if its immutable volume claim template
+// differs from the spec. It does not run while the pod template is outdated, so that it cannot apply a spec change
+// that was rejected.
+func updateClaimTemplate(p *planner) *Decision {
+	if !p.IsFormed() || p.ClaimTemplateDiff == "" || p.Pods == state.NoStatefulSet || p.Template.Changes.Any() {
 		return nil
 	}
-	if w.growing() && !w.onOtherClass() {
-		return nil // the default quota follows the volumes: the template comes after them
+	if p.isAnyVolumeExpanding() && !p.hasPVCOfOtherClass() {
+		return nil // The default quota depends on the volume size, so the volumes must expand first.
 	}
-	if slices.ContainsFunc(w.Members, w.expandable) && !w.onOtherClass() {
-		return nil // larger volumes were refused: a new member would get none at all
+	if slices.ContainsFunc(p.Members, p.shouldExpandPVC) && !p.hasPVCOfOtherClass() {
+		return nil // The larger size was rejected, so a new member would get no volume at all.
 	}
-	return act(action.RecreateStatefulSet{Optional: true}, reason.ExpandingVolumes, fmt.Sprintf("Recreating the StatefulSet, without restarting its pods, so that new volumes follow the spec: %s.", w.ClaimTemplateDiff))
+	return act(action.RecreateStatefulSet{Optional: true}, reason.ExpandingVolumes,
+		fmt.Sprintf("Recreating the StatefulSet, without restarting its pods, so that new volumes follow the spec: %s.", p.ClaimTemplateDiff))
 }
 
-// onOtherClass reports whether a claim is of another StorageClass than the spec
-// names: moving away is also the way out for volumes that fail to grow.
-func (w *planner) onOtherClass() bool {
-	return w.StorageClass != "" && slices.ContainsFunc(w.Members, func(m state.Member) bool { return m.Claim != nil && m.Claim.Class != w.StorageClass })
+// hasPVCOfOtherClass reports whether a PVC's StorageClass differs from the spec. Moving to another class is also the
+// fix for volumes that fail to expand.
+func (p *planner) hasPVCOfOtherClass() bool {
+	return p.StorageClass != "" && slices.ContainsFunc(p.Members, func(m state.Member) bool { return m.Claim != nil && m.Claim.Class != p.StorageClass })
 }
 
-// reportOutdatedClaimTemplate says why new volumes do not follow the spec.
-func reportOutdatedClaimTemplate(w *planner) *Decision {
-	if w.ClaimTemplateDiff == "" {
+// reportOutdatedClaimTemplate reports that new volumes do not match the spec, because the API server rejects the
+// recreation of the StatefulSet.
+func reportOutdatedClaimTemplate(p *planner) *Decision {
+	if p.ClaimTemplateDiff == "" {
 		return nil
 	}
-	return w.refusal(action.RecreateStatefulSet{}, fmt.Sprintf("The StatefulSet cannot be recreated, so new volumes do not follow the spec (%s)", w.ClaimTemplateDiff))
+	return p.reportRejection(action.RecreateStatefulSet{},
+		fmt.Sprintf("The StatefulSet cannot be recreated, so new volumes do not follow the spec (%s)", p.ClaimTemplateDiff))
 }

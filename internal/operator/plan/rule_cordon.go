@@ -6,16 +6,17 @@ import (
 	"github.com/quorate/quorate/api/reason"
 )
 
-// moveLeaderOffCordonedNode moves leadership away from a node that may be drained next, to a voter
-// on one that is not: then the drain costs no election and no time.
-func moveLeaderOffCordonedNode(w *planner) *Decision {
-	s, ok := w.LeaderInQuorum()
-	if !ok || !s.Replica.Cordoned {
+// moveLeaderOffCordonedNode moves leadership from a cordoned node to one that is not cordoned, so that a later drain
+// causes no election and no delay.
+func moveLeaderOffCordonedNode(p *planner) *Decision {
+	leader, ok := p.LeaderInQuorum()
+	if !ok || !leader.Replica.Cordoned {
 		return nil
 	}
-	to, ok := w.successor(s)
-	if !ok || to.Replica.Cordoned {
-		return nil // the stop of its pod hands it over
+	successor, ok := p.chooseNextLeader(leader)
+	if !ok || successor.Replica.Cordoned {
+		return nil // The agent transfers leadership when its pod stops.
 	}
-	return act(moveLeader(s, to), reason.NodeCordoned, fmt.Sprintf("The node of the leader, %s, is cordoned. Moving leadership to %s.", s, to))
+	return act(newMoveLeader(leader, successor), reason.NodeCordoned,
+		fmt.Sprintf("The node of the leader, %s, is cordoned. Moving leadership to %s.", leader, successor))
 }

@@ -9,93 +9,98 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// defragmentMembers gives space back: one member at a time, the leader last, after
-// all else. A member answers nobody meanwhile, so it is drained first, as one
-// that restarts.
-func defragmentMembers(w *planner) *Decision {
-	if w.Defragmentation.Malformed != "" {
-		return blocked(reason.BadConfig, fmt.Sprintf("spec.maintenance.defragmentation.schedule is invalid: %s. Correct it. Until then, nothing is defragmented.", w.Defragmentation.Malformed))
+// defragmentMembers reclaims free space, one member at a time and the leader last, when no more urgent work is left. A
+// member serves no requests while it defragments, so it is drained first, as for a restart.
+func defragmentMembers(p *planner) *Decision {
+	if p.Defragmentation.Malformed != "" {
+		return blocked(reason.BadConfig, fmt.Sprintf(
+			"spec.maintenance.defragmentation.schedule is invalid: %s. Correct it. Until then, nothing is defragmented.",
+			p.Defragmentation.Malformed))
 	}
-	s, why, ok := w.nextDefragment()
+	voter, cause, ok := p.nextToDefragment()
 	if !ok {
 		return nil
 	}
-	if d := w.slowDefragment(); d != nil {
+	if d := p.checkLastDefragmentations(); d != nil {
 		return d
 	}
-	return w.defragment(s, why, reason.Defragmenting)
+	return p.defragmentVoter(voter, cause, reason.Defragmenting)
 }
 
-// defragment takes the next step towards the defragmentation of a voter.
-func (w *planner) defragment(s state.ListedMember, why string, reason reason.Reason) *Decision {
-	hasTo := fmt.Sprintf("must be defragmented (%s)", why)
-	if s.Replica.Agent.Etcd.Defragmenting {
-		return wait(reason, fmt.Sprintf("%s is being defragmented (%s). It answers no clients until that is done.", s, why))
+// defragmentVoter returns the next step in defragmenting a voter.
+func (p *planner) defragmentVoter(voter state.ListedMember, cause string, reasonCode reason.Reason) *Decision {
+	requirement := fmt.Sprintf("must be defragmented (%s)", cause)
+	if voter.Replica.Agent.Etcd.Defragmenting {
+		return wait(reasonCode, fmt.Sprintf("%s is being defragmented (%s). It answers no clients until that is done.", voter, cause))
 	}
-	if others := w.NotReadyVotersExcept(s); len(others) > 0 {
-		return awaitListed(others, reason, fmt.Sprintf("%s %s, once every other voter is healthy and has caught up. Waiting for %s.", s, hasTo, w.ExplainNotReady(others)))
+	if notReady := p.NotReadyVotersExcept(voter); len(notReady) > 0 {
+		return awaitListed(notReady, reasonCode,
+			fmt.Sprintf("%s %s, once every other voter is healthy and has caught up. Waiting for %s.", voter, requirement, p.ExplainNotReady(notReady)))
 	}
-	if len(w.Voters()) > 1 {
-		if d := w.drain(s, reason, hasTo); d != nil {
+	if len(p.Voters()) > 1 {
+		if d := p.drainVoter(voter, reasonCode, requirement); d != nil {
 			return d
 		}
 	} else {
-		hasTo += "; it is the only voter, so clients wait until it is done"
+		requirement += "; it is the only voter, so clients wait until it is done"
 	}
-	return act(action.Defragment{Name: s.Replica.Name, ID: s.Entry.ID}, reason, fmt.Sprintf("%s %s.", s, hasTo))
+	return act(action.Defragment{Name: voter.Replica.Name, ID: voter.Entry.ID}, reasonCode, fmt.Sprintf("%s %s.", voter, requirement))
 }
 
-// nextDefragment picks the voter that is defragmented next, and says why. What
-// was begun with one is gone on with.
-func (w *planner) nextDefragment() (next state.ListedMember, why string, found bool) {
-	next, found = w.firstInTurn(func(s state.ListedMember) bool { return w.fragmented(s) == "" })
-	return next, w.fragmented(next), found
+// nextToDefragment returns the voter to defragment next, and the cause. A voter whose drain has started keeps its turn.
+func (p *planner) nextToDefragment() (next state.ListedMember, cause string, found bool) {
+	next, found = p.nextToDisrupt(func(l state.ListedMember) bool { return p.defragmentationCause(l) == "" })
+	return next, p.defragmentationCause(next), found
 }
 
-// fragmented says why a voter is to be defragmented; empty when it is not.
-func (w *planner) fragmented(s state.ListedMember) string {
-	if !s.IsRunning() {
+// defragmentationCause explains why a voter needs defragmentation, or returns "" if it does not.
+func (p *planner) defragmentationCause(voter state.ListedMember) string {
+	if !voter.IsRunning() {
 		return ""
 	}
-	e, limits := s.Replica.Agent.Etcd, w.Defragmentation
-	free := e.DBSize - e.DBSizeInUse
-	told := fmt.Sprintf("%s of %s are free", state.FormatMiB(free), state.FormatMiB(e.DBSize))
+	status, policy := voter.Replica.Agent.Etcd, p.Defragmentation
+	free := status.DBSize - status.DBSizeInUse
+	cause := fmt.Sprintf("%s of %s are free", state.FormatMiB(free), state.FormatMiB(status.DBSize))
 	switch {
-	case e.Defragmenting:
-		return told
-	case len(w.Full()) > 0:
-		if worthDefragmenting(e) && defragmentFailure(e) == "" {
-			return told
+	case status.Defragmenting:
+		return cause
+	case len(p.Full()) > 0:
+		if isWorthDefragmenting(status) && describeDefragmentFailure(status) == "" {
+			return cause
 		}
 		return ""
-	case limits.Now && limits.FreePercent > 0 && free >= limits.MinFree && free*100 >= limits.FreePercent*e.DBSize:
-		return told
+	case policy.Now && policy.FreePercent > 0 && free >= policy.MinFree && free*100 >= policy.FreePercent*status.DBSize:
+		return cause
 	default:
 		return ""
 	}
 }
 
-// defragmentFailure says that a member's last defragmentation has failed; empty when it has
-// not.
-func defragmentFailure(e *memberapi.Etcd) string {
-	if e.Defragmented == nil || e.Defragmented.Error == "" {
+// describeDefragmentFailure returns a clause to follow the member's name if its last defragmentation failed, and ""
+// otherwise.
+func describeDefragmentFailure(status *memberapi.Etcd) string {
+	if status.Defragmented == nil || status.Defragmented.Error == "" {
 		return ""
 	}
-	return " could not be defragmented: " + e.Defragmented.Error
+	return " could not be defragmented: " + status.Defragmented.Error
 }
 
-// slowDefragment stops before the next member when one has failed, or has taken
-// longer than it may.
-func (w *planner) slowDefragment() *Decision {
-	for _, s := range w.Voters() {
-		if !s.IsRunning() || s.Replica.Agent.Etcd.Defragmented == nil || s.Replica.Agent.Etcd.Defragmenting {
+// checkLastDefragmentations blocks further defragmentation if a member's last one failed or took longer than maxPause.
+func (p *planner) checkLastDefragmentations() *Decision {
+	for _, voter := range p.Voters() {
+		if !voter.IsRunning() || voter.Replica.Agent.Etcd.Defragmented == nil || voter.Replica.Agent.Etcd.Defragmenting {
 			continue
 		}
-		switch last := s.Replica.Agent.Etcd.Defragmented; {
+		switch last := voter.Replica.Agent.Etcd.Defragmented; {
 		case last.Error != "":
-			return blocked(reason.Defragmenting, fmt.Sprintf("%s%s. Fix the cause, then delete its pod. Until then, no other member is defragmented.", s, defragmentFailure(s.Replica.Agent.Etcd)))
-		case last.Seconds > w.Defragmentation.MaxPause:
-			return blocked(reason.Defragmenting, fmt.Sprintf("Defragmenting %s took %.0f s, longer than spec.maintenance.defragmentation.maxPause (%.0f s). No other member is defragmented. Raise maxPause to continue, or set spec.maintenance.defragmentation.disabled to true.", s, last.Seconds, w.Defragmentation.MaxPause))
+			return blocked(reason.Defragmenting, fmt.Sprintf(
+				"%s%s. Fix the cause, then delete its pod. Until then, no other member is defragmented.",
+				voter, describeDefragmentFailure(voter.Replica.Agent.Etcd)))
+		case last.Seconds > p.Defragmentation.MaxPause:
+			return blocked(reason.Defragmenting, fmt.Sprintf(
+				"Defragmenting %s took %.0f s, longer than spec.maintenance.defragmentation.maxPause (%.0f s). "+
+					"No other member is defragmented. Raise maxPause to continue, or set spec.maintenance.defragmentation.disabled to true.",
+				voter, last.Seconds, p.Defragmentation.MaxPause))
 		}
 	}
 	return nil

@@ -2,10 +2,10 @@ package plan
 
 import "github.com/quorate/quorate/api/reason"
 
-// skipDeletedCluster leaves a cluster that is being deleted alone: the garbage collector
-// takes what it owns, and the volumes stay unless they are owned too. Quorate sets no finalizer on an EtcdCluster.
-func skipDeletedCluster(w *planner) *Decision {
-	if !w.Deleting {
+// skipDeletedCluster changes nothing in a cluster that is being deleted. The garbage collector deletes the objects
+// that the EtcdCluster owns, and the PVCs stay unless it owns them too. Quorate sets no finalizer on an EtcdCluster.
+func skipDeletedCluster(p *planner) *Decision {
+	if !p.Deleting {
 		return nil
 	}
 	return wait(reason.Deleting, "The EtcdCluster is being deleted. Quorate changes nothing.")

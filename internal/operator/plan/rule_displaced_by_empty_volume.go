@@ -9,46 +9,53 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// sameStartSeconds is within how many seconds the pods and the claims of one start of the cluster are made.
-const sameStartSeconds = 30
+// startWindowSeconds is the time within which all pods and PVCs of one start of the cluster are created.
+const startWindowSeconds = 30
 
-// freeNodeForMember frees a node for a member with data, where a pod with a new volume was scheduled first.
-// The claim must be as old as the pod that waits. An older one may have a disk that is mounted late. A newer one
-// came in place of one that was deleted in vain: that ends the attempts.
-func freeNodeForMember(w *planner) *Decision {
-	if !w.WasFormed() || w.Record.Restore.InProgress() {
+// freeNodeForMember frees the node of a member with data, if a pod with a new, empty volume was scheduled there first.
+//
+// The empty PVC must be about as old as the unschedulable pod. An older PVC may only look empty because its disk is
+// mounted late. A newer PVC replaced one whose deletion did not help, so the rule does not try again.
+func freeNodeForMember(p *planner) *Decision {
+	if !p.WasFormed() || p.Record.Restore.InProgress() {
 		return nil
 	}
-	for _, kept := range list.Filter(w.Members, state.Member.IsBlockedByTopologySpread) {
-		for _, m := range list.Filter(w.Members, w.neverJoined) {
-			if apart := m.Claim.Created - kept.PodCreated; apart >= -sameStartSeconds && apart <= sameStartSeconds {
-				return act(action.DeleteEmptyClaim{Name: m.Name, VolumeID: m.Agent.Volume.ID}, reason.Repairing, fmt.Sprintf("%s cannot be scheduled, and %s may have taken its node. Deleting the new, empty PVC %q and the pod of %s, so that it starts on another node.", kept.Name, m.Name, m.Claim.Name, m.Name))
+	for _, displaced := range list.Filter(p.Members, state.Member.IsBlockedByTopologySpread) {
+		for _, m := range list.Filter(p.Members, p.hasNeverJoined) {
+			if ageDifference := m.Claim.Created - displaced.PodCreated; ageDifference >= -startWindowSeconds && ageDifference <= startWindowSeconds {
+				return act(action.DeleteEmptyClaim{Name: m.Name, VolumeID: m.Agent.Volume.ID}, reason.Repairing, fmt.Sprintf(
+					"%s cannot be scheduled, and %s may have taken its node. "+
+						"Deleting the new, empty PVC %q and the pod of %s, so that it starts on another node.",
+					displaced.Name, m.Name, m.Claim.Name, m.Name))
 			}
 		}
 	}
 	return nil
 }
 
-// neverJoined reports whether agent, claim and record all say that a volume has no data, and was promised none.
-func (w *planner) neverJoined(m state.Member) bool {
+// hasNeverJoined reports whether the agent, the PVC and the status all show that a volume has no data and was never
+// assigned to a member.
+func (p *planner) hasNeverJoined(m state.Member) bool {
 	if !m.WaitsOnNewVolume() || m.Claim.Formed != 0 || m.Claim.Joining || m.Claim.ByHand || m.Claim.Foreign {
 		return false
 	}
-	if b := w.Record.Bootstrap; b != nil {
-		if granted, _ := b.GrantedVolumeID(m.Name); granted == m.Agent.Volume.ID {
+	if bootstrap := p.Record.Bootstrap; bootstrap != nil {
+		if grantedID, _ := bootstrap.GrantedVolumeID(m.Name); grantedID == m.Agent.Volume.ID {
 			return false
 		}
 	}
-	return w.Record.Joining == nil || w.Record.Joining.VolumeID != m.Agent.Volume.ID
+	return p.Record.Joining == nil || p.Record.Joining.VolumeID != m.Agent.Volume.ID
 }
 
-// displacementAdvice tells the way out where the rule does not take it; empty where nobody is displaced.
-// Another node does not help: the volume is bound to its own.
-func (w *planner) displacementAdvice() string {
-	kept, empty := list.Filter(w.Members, state.Member.IsBlockedByTopologySpread), list.Filter(w.Members, state.Member.WaitsOnNewVolume)
-	if len(kept) == 0 || len(empty) == 0 {
+// displacementAdvice explains how to free the node by hand when freeNodeForMember does not apply. It returns "" if no
+// member is displaced. Adding a node does not help, because the volume is bound to its node.
+func (p *planner) displacementAdvice() string {
+	displaced, empty := list.Filter(p.Members, state.Member.IsBlockedByTopologySpread), list.Filter(p.Members, state.Member.WaitsOnNewVolume)
+	if len(displaced) == 0 || len(empty) == 0 {
 		return ""
 	}
 	names := list.Join(state.MemberNames(empty))
-	return fmt.Sprintf(" A pod with a new, empty volume may have taken the node that the volume of %s is bound to. To free that node, delete PVC %s and pod %s.", kept[0].Name, list.JoinQuoted(state.PVCNames(empty)), names)
+	return fmt.Sprintf(
+		" A pod with a new, empty volume may have taken the node that the volume of %s is bound to. To free that node, delete PVC %s and pod %s.",
+		displaced[0].Name, list.JoinQuoted(state.PVCNames(empty)), names)
 }

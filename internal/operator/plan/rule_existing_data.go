@@ -12,66 +12,77 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// adoptExistingData takes the volumes' word: one that was ever formed means formed, even
-// when the EtcdCluster object is new.
-func adoptExistingData(w *planner) *Decision {
-	found := w.FormedEvidence()
-	if len(found) == 0 {
+// adoptExistingData records the cluster ID that the volumes have, and blocks if they disagree. One volume of a formed
+// cluster is enough to count the cluster as formed, even if the EtcdCluster object is new.
+func adoptExistingData(p *planner) *Decision {
+	evidence := p.FormedEvidence()
+	if len(evidence) == 0 {
 		return nil
 	}
-	want := w.Record.ClusterID
-	if want == 0 {
-		want = found[0].ClusterID
+	clusterID := p.Record.ClusterID
+	if clusterID == 0 {
+		clusterID = evidence[0].ClusterID
 	}
-	foreign := list.Filter(found, func(f state.FormedEvidence) bool { return f.ClusterID != want })
-	if !w.IsFormed() && (len(foreign) > 0 || !w.anyVolumeFormed()) {
-		if w.Hibernated || w.Pods == 0 {
-			return nil // they are asked once the cluster wakes
+	conflicting := list.Filter(evidence, func(e state.FormedEvidence) bool { return e.ClusterID != clusterID })
+	if !p.IsFormed() && (len(conflicting) > 0 || !p.hasAnyFormedVolume()) {
+		if p.Hibernated || p.Pods == 0 {
+			return nil // The agents report their volumes when the cluster wakes.
 		}
-		if d := freeNodeForMember(w); d != nil && len(foreign) == 0 {
-			return d // the pod that is waited for cannot start otherwise
+		if d := freeNodeForMember(p); d != nil && len(conflicting) == 0 {
+			return d // Otherwise, the pod whose report is needed cannot start.
 		}
-		if silent := w.notReportedYet(); len(silent) > 0 {
-			return await(silent, reason.PodsStarting, fmt.Sprintf("The cluster was formed before. Waiting until its pods report which data their volumes have: %s.", state.NotReadyMessages(silent)))
+		if pending := p.membersYetToReport(); len(pending) > 0 {
+			return awaitMembers(pending, reason.PodsStarting, fmt.Sprintf(
+				"The cluster was formed before. Waiting until its pods report which data their volumes have: %s.",
+				state.NotReadyMessages(pending)))
 		}
 	}
-	if len(foreign) > 0 {
-		return blocked(reason.VolumeMismatch, w.disagreement(want, found[0], foreign))
+	if len(conflicting) > 0 {
+		return blocked(reason.VolumeMismatch, p.clusterIDConflictMessage(clusterID, evidence[0], conflicting))
 	}
-	if w.IsFormed() {
+	if p.IsFormed() {
 		return nil
 	}
-	return act(action.RecordFormed{ClusterID: want}, reason.Formed, fmt.Sprintf("The cluster was formed before, and its data is used again: %s belongs to cluster %s.", found[0].Source, want))
+	return act(action.RecordFormed{ClusterID: clusterID}, reason.Formed,
+		fmt.Sprintf("The cluster was formed before, and its data is used again: %s belongs to cluster %s.", evidence[0].Source, clusterID))
 }
 
-// anyVolumeFormed reports whether a member has said which formed cluster its volume holds.
-func (w *planner) anyVolumeFormed() bool {
-	return slices.ContainsFunc(w.Members, state.Member.HasFormedVolume)
+// hasAnyFormedVolume reports whether any agent confirms that its volume belongs to a formed cluster.
+func (p *planner) hasAnyFormedVolume() bool {
+	return slices.ContainsFunc(p.Members, state.Member.HasFormedVolume)
 }
 
-// notReportedYet are members that may yet say what their volume holds, of which only an annotation speaks
-// so far. One whose volume is lost, or that cannot start, is not waited for.
-func (w *planner) notReportedYet() []state.Member {
-	return list.Filter(w.Members, func(m state.Member) bool {
+// membersYetToReport returns the members whose PVC is annotated with a cluster ID that their agent has not confirmed
+// yet. It omits members whose volume is lost or that cannot start, because they will not report.
+func (p *planner) membersYetToReport() []state.Member {
+	return list.Filter(p.Members, func(m state.Member) bool {
 		marked := m.Claim != nil && m.Claim.Formed != 0 && !m.Claim.Deleting
 		return marked && m.Agent == nil && m.VolumeLossEvidence == "" && !m.IsStuck()
 	})
 }
 
-func (w *planner) disagreement(want etcd.ClusterID, first state.FormedEvidence, foreign []state.FormedEvidence) string {
-	source, recorded := first.Source, w.IsFormed()
+func (p *planner) clusterIDConflictMessage(clusterID etcd.ClusterID, first state.FormedEvidence, conflicting []state.FormedEvidence) string {
+	source, recorded := first.Source, p.IsFormed()
 	if recorded {
 		source = "the EtcdCluster's status"
 	}
-	parts := list.Map(foreign, func(s state.FormedEvidence) string {
-		return fmt.Sprintf("%s belongs to cluster %s", s.Source, s.ClusterID)
+	conflicts := list.Map(conflicting, func(e state.FormedEvidence) string {
+		return fmt.Sprintf("%s belongs to cluster %s", e.Source, e.ClusterID)
 	})
-	if recorded && len(foreign) > 1 {
-		return fmt.Sprintf("According to %s this is cluster %s, but %s. Quorate changes nothing. Do not delete these volumes: probably somebody has changed annotations, and the status is wrong. Correct the annotation etcd.quorate.dev/formed on all PVCs, then have the status written anew from them, which changes no data: kubectl patch etcd %s --subresource=status --type merge -p '{\"status\":{\"clusterID\":null}}'", source, want, strings.Join(parts, " and "), w.Members[0].ClusterName())
+	if recorded && len(conflicting) > 1 {
+		return fmt.Sprintf(
+			"According to %s this is cluster %s, but %s. Quorate changes nothing. "+
+				"Do not delete these volumes: probably somebody has changed annotations, and the status is wrong. "+
+				"Correct the annotation etcd.quorate.dev/formed on all PVCs, then have the status written anew from them, "+
+				"which changes no data: kubectl patch etcd %s --subresource=status --type merge -p '{\"status\":{\"clusterID\":null}}'",
+			source, clusterID, strings.Join(conflicts, " and "), p.Members[0].ClusterName())
 	}
 	advice := ""
 	if !recorded {
 		advice = "If only the annotation etcd.quorate.dev/formed of a PVC is wrong, correct it. "
 	}
-	return fmt.Sprintf("According to %s this is cluster %s, but %s. Quorate changes nothing. %sIf a volume belongs to another cluster, keep its data: set the reclaim policy of its PersistentVolume to Retain. Then delete the PVC and its pod: the member gets a new volume.", source, want, strings.Join(parts, " and "), advice)
+	return fmt.Sprintf(
+		"According to %s this is cluster %s, but %s. Quorate changes nothing. %sIf a volume belongs to another cluster, keep its data: "+
+			"set the reclaim policy of its PersistentVolume to Retain. Then delete the PVC and its pod: the member gets a new volume.",
+		source, clusterID, strings.Join(conflicts, " and "), advice)
 }

@@ -10,39 +10,37 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// requestCertificates asks cert-manager for what is missing or differs, before anything that
-// needs certificates. Where members have theirs, that is an object like any other.
-func requestCertificates(w *planner) *Decision {
-	if w.IsFormed() && !w.Certificates.Incomplete {
+// requestCertificates applies missing or changed cert-manager Certificates before any rule that needs certificates.
+// Once the members have theirs, applyObjects treats Certificates like any other object.
+func requestCertificates(p *planner) *Decision {
+	if p.IsFormed() && !p.Certificates.Incomplete {
 		return nil
 	}
-	targets := objectNames(list.Filter(w.broken(), func(o state.Object) bool { return o.Kind == state.KindCertificate }))
+	targets := objectNames(list.Filter(p.objectsToApply(), func(o state.Object) bool { return o.Kind == state.KindCertificate }))
 	if len(targets) == 0 {
 		return nil
 	}
 	return act(action.Apply{Objects: targets}, reason.IssuingCertificates, "Asking the issuer for "+strings.Join(targets, ", ")+".")
 }
 
-// awaitRequiredSecrets waits for certificates from elsewhere, without which no pod can start
-// and the operator reaches none. A cluster that answers has them already: what
-// else is to be done comes first.
-func awaitRequiredSecrets(w *planner) *Decision {
-	if !w.Certificates.Incomplete || w.Etcd.QuorumReadOK {
+// awaitRequiredSecrets waits for the external certificates without which no pod can start and the operator cannot
+// connect. A cluster that answers already has certificates, so its other work takes priority.
+func awaitRequiredSecrets(p *planner) *Decision {
+	if !p.Certificates.Incomplete || p.Etcd.QuorumReadOK {
 		return nil
 	}
-	return reportExternalCertificates(w)
+	return reportExternalCertificates(p)
 }
 
-// reportExternalCertificates says what is wrong with the Secrets that certificates come from. A
-// Certificate that is not issued yet may be at any moment; all else takes a
-// person.
-func reportExternalCertificates(w *planner) *Decision {
-	troubles := w.Certificates.Sources
-	if len(troubles) == 0 {
+// reportExternalCertificates reports problems with the Secrets that the user or cert-manager provides. It waits for a
+// Certificate that is not issued yet. Any other problem blocks, because the user must fix it.
+func reportExternalCertificates(p *planner) *Decision {
+	problems := p.Certificates.Sources
+	if len(problems) == 0 {
 		return nil
 	}
-	if i := slices.IndexFunc(troubles, func(t state.Source) bool { return t.Reason != reason.CertificateNotIssued }); i >= 0 {
-		return blocked(troubles[i].Reason, w.Certificates.SourcesMessage())
+	if i := slices.IndexFunc(problems, func(problem state.Source) bool { return problem.Reason != reason.CertificateNotIssued }); i >= 0 {
+		return blocked(problems[i].Reason, p.Certificates.SourcesMessage())
 	}
-	return wait(reason.CertificateNotIssued, w.Certificates.SourcesMessage())
+	return wait(reason.CertificateNotIssued, p.Certificates.SourcesMessage())
 }

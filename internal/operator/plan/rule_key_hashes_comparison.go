@@ -10,95 +10,101 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// How long after a comparison that has named a member the next one follows, in seconds: soon, for that
-// member still serves clients; later, where a member has given no hash when it was asked.
-const recompareSeconds, retrySeconds = 10, 600
+// recompareDelaySeconds is the delay before a comparison that outvoted a member is repeated. It is short, because that
+// member still serves clients.
+const recompareDelaySeconds = 10
 
-// validSeconds is for how many seconds a comparison is good enough to remove a member.
-const validSeconds = 600
+// hashRetryDelaySeconds replaces recompareDelaySeconds after a member has failed to deliver a requested hash.
+const hashRetryDelaySeconds = 600
 
-// repeatHashComparison has all keys hashed again once a majority has named a member for the first time.
-func repeatHashComparison(w *planner) *Decision {
-	all, voters := w.HashComparisons(), len(w.Voters())
-	if len(all) == 0 || namedTwice(all, voters) {
+// maxComparisonAgeSeconds is how long a comparison is recent enough to allow the removal of a member.
+const maxComparisonAgeSeconds = 600
+
+// repeatHashComparison compares the key hashes again after a member was outvoted for the first time.
+func repeatHashComparison(p *planner) *Decision {
+	comparisons, voters := p.HashComparisons(), len(p.Voters())
+	if len(comparisons) == 0 || isOutvotedTwice(comparisons, voters) {
 		return nil
 	}
-	c, after := all[len(all)-1], float64(recompareSeconds)
-	if c.Repeated || slices.ContainsFunc(w.Voters(), state.ListedMember.FailedToHash) {
-		after = retrySeconds
+	latest, delaySeconds := comparisons[len(comparisons)-1], float64(recompareDelaySeconds)
+	if latest.Repeated || slices.ContainsFunc(p.Voters(), state.ListedMember.FailedToHash) {
+		delaySeconds = hashRetryDelaySeconds
 	}
-	minority, named := c.Minority(voters)
-	if !named || len(minority) == 0 || !w.comparesAfter(after) {
+	minority, hasMajority := latest.Minority(voters)
+	if !hasMajority || len(minority) == 0 || !p.areHashesOlderThan(delaySeconds) {
 		return nil
 	}
-	return w.compare(reason.KeysDiffer, differs(minority, c)+" Comparing it again.")
+	return p.compareKeys(reason.KeysDiffer, hashMismatchMessage(minority, latest)+" Comparing it again.")
 }
 
-// compareHashesDaily has all keys hashed where no compaction has done it for a day.
-func compareHashesDaily(w *planner) *Decision {
-	if w.CompareEvery <= 0 || !w.comparesAfter(w.CompareEvery) {
+// compareHashesDaily compares the key hashes if no compaction has done so within the interval, which is normally a day.
+func compareHashesDaily(p *planner) *Decision {
+	if p.CompareEvery <= 0 || !p.areHashesOlderThan(p.CompareEvery) {
 		return nil
 	}
-	return w.compare(reason.ComparingKeys, "Comparing the data of all members: etcd itself does not notice silent disk corruption.")
+	return p.compareKeys(reason.ComparingKeys, "Comparing the data of all members: etcd itself does not notice silent disk corruption.")
 }
 
-// compareFirst has all keys compared before a healthy voter leaves: it may be the last one with the right keys.
-// It is nil once they were asked for, whatever came of it, and where a voter cannot be asked.
-func (w *planner) compareFirst(s state.ListedMember, reason reason.Reason, why string) *Decision {
-	voters := w.Voters()
-	unable := func(v state.ListedMember) bool {
+// compareBeforeRemoval compares the key hashes before a healthy voter is removed, because it may be the last one with
+// the correct keys. It returns nil once a recent comparison has ended, with any result, or if a voter cannot take part.
+func (p *planner) compareBeforeRemoval(member state.ListedMember, reasonCode reason.Reason, cause string) *Decision {
+	voters := p.Voters()
+	cannotHash := func(v state.ListedMember) bool {
 		return !v.IsRunning() || v.Replica.IsDiskStalled() || v.Replica.Agent.Etcd.Comparing == nil
 	}
-	if w.CompareEvery == 0 || slices.ContainsFunc(voters, unable) {
+	if p.CompareEvery == 0 || slices.ContainsFunc(voters, cannotHash) {
 		return nil
 	}
-	if busy := list.Filter(voters, func(v state.ListedMember) bool { return v.Replica.Agent.Etcd.Comparing.Runs }); len(busy) > 0 {
-		return wait(reason, fmt.Sprintf("%s must be removed (%s). The data of all members is compared first. %s", s, why, awaitedHashes(busy)))
+	if hashing := list.Filter(voters, func(v state.ListedMember) bool { return v.Replica.Agent.Etcd.Comparing.Runs }); len(hashing) > 0 {
+		return wait(reasonCode,
+			fmt.Sprintf("%s must be removed (%s). The data of all members is compared first. %s", member, cause, pendingHashesMessage(hashing)))
 	}
-	round := s.Replica.Agent.Etcd.Comparing.Round
-	asked := round > 0 && !slices.ContainsFunc(voters, func(v state.ListedMember) bool { return v.Replica.Agent.Etcd.Comparing.Round != round })
-	if asked && !w.comparesAfter(validSeconds) {
+	round := member.Replica.Agent.Etcd.Comparing.Round
+	allRequested := round > 0 && !slices.ContainsFunc(voters, func(v state.ListedMember) bool { return v.Replica.Agent.Etcd.Comparing.Round != round })
+	if allRequested && !p.areHashesOlderThan(maxComparisonAgeSeconds) {
 		return nil
 	}
-	return w.compare(reason, fmt.Sprintf("%s must be removed (%s). Checking first that all members have the same data, so that no good copy is lost.", s, why))
+	return p.compareKeys(reasonCode,
+		fmt.Sprintf("%s must be removed (%s). Checking first that all members have the same data, so that no good copy is lost.", member, cause))
 }
 
-// awaitedHashes says who still reads its keys, and how that ends. The limit is the agent's comparingTime.
-func awaitedHashes(busy []state.ListedMember) string {
-	message := fmt.Sprintf("Waiting for the hash of %s. A member gives up after two hours, and the removal then continues.", state.JoinListedNames(busy))
-	if m := *busy[0].Replica; !state.LosesVolumeWithPod(m) { // otherwise its data would end with its pod
+// pendingHashesMessage names the members that are still hashing their keys, and explains how the wait ends. The two
+// hours in the message must match the agent's timeout for hashing, in internal/member/server.
+func pendingHashesMessage(hashing []state.ListedMember) string {
+	message := fmt.Sprintf("Waiting for the hash of %s. A member gives up after two hours, and the removal then continues.", state.JoinListedNames(hashing))
+	if m := *hashing[0].Replica; !state.LosesVolumeWithPod(m) { // Never advise deleting a pod whose data would be lost with it.
 		message += fmt.Sprintf(" If %s is stuck, check its disk and delete its pod: the removal may then continue without its hash.", m.Name)
 	}
 	return message
 }
 
-// comparesAfter reports whether no voter has hashed its keys for so many seconds.
-func (w *planner) comparesAfter(seconds float64) bool {
-	return !slices.ContainsFunc(w.Voters(), func(s state.ListedMember) bool {
-		return !s.IsRunning() || s.Replica.Agent.Etcd.Comparing == nil || float64(s.Replica.Agent.Etcd.Comparing.Seconds) < seconds
+// areHashesOlderThan reports whether all voters run, and none has hashed its keys within the given time.
+func (p *planner) areHashesOlderThan(seconds float64) bool {
+	return !slices.ContainsFunc(p.Voters(), func(l state.ListedMember) bool {
+		return !l.IsRunning() || l.Replica.Agent.Etcd.Comparing == nil || float64(l.Replica.Agent.Etcd.Comparing.Seconds) < seconds
 	})
 }
 
-// compare has all voters hash their keys at one revision; nil where one of them cannot,
-// or does it already.
-func (w *planner) compare(reason reason.Reason, message string) *Decision {
-	voters, next, compacted := w.Voters(), action.CompareKeys{}, int64(0)
-	for i, s := range voters {
-		if !s.IsRunning() || state.ReleaseLine(s.Replica.Agent.Binary) != state.ReleaseLine(state.FirstRunningVersion(voters)) {
+// compareKeys asks all voters to hash their keys at the same revision. It returns nil if a voter cannot do so, or is
+// already hashing.
+func (p *planner) compareKeys(reasonCode reason.Reason, message string) *Decision {
+	voters, request, compacted := p.Voters(), action.CompareKeys{}, int64(0)
+	for i, voter := range voters {
+		if !voter.IsRunning() || state.ReleaseLine(voter.Replica.Agent.Binary) != state.ReleaseLine(state.FirstRunningVersion(voters)) {
 			return nil
 		}
-		e := s.Replica.Agent.Etcd
-		if e.Comparing == nil || e.Comparing.Runs {
+		status := voter.Replica.Agent.Etcd
+		if status.Comparing == nil || status.Comparing.Runs {
 			return nil
 		}
-		next.Members = append(next.Members, s.Replica.Name)
-		next.Round, compacted = max(next.Round, e.Comparing.Round+1), max(compacted, e.Compacted)
-		if i == 0 || e.Revision < next.Revision {
-			next.Revision = e.Revision
+		request.Members = append(request.Members, voter.Replica.Name)
+		request.Round, compacted = max(request.Round, status.Comparing.Round+1), max(compacted, status.Compacted)
+		if i == 0 || status.Revision < request.Revision {
+			request.Revision = status.Revision
 		}
 	}
-	if len(voters) < 2 || next.Revision < compacted {
+	if len(voters) < 2 || request.Revision < compacted {
 		return nil
 	}
-	return act(next, reason, message)
+	return act(request, reasonCode, message)
 }

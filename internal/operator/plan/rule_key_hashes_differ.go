@@ -8,62 +8,88 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// moveOutvotedLeader takes leadership from a member whose keys are others, once one comparison has found so:
-// what it sends to a new member would be wrong too. It is replaced when another one finds the
-// same (see loss).
-func moveOutvotedLeader(w *planner) *Decision {
-	s, ok := w.LeaderInQuorum()
-	if outvoted, _ := w.IsOutvoted(s.Entry.ID); !ok || !outvoted {
+// moveOutvotedLeader moves leadership off a member as soon as one comparison outvotes it, because it would send its
+// wrong keys to any new member. The member is replaced if a second comparison confirms the result; see
+// state.Cluster.LossEvidence.
+func moveOutvotedLeader(p *planner) *Decision {
+	leader, ok := p.LeaderInQuorum()
+	if outvoted, _ := p.IsOutvoted(leader.Entry.ID); !ok || !outvoted {
 		return nil
 	}
-	to, ok := w.successor(s)
-	if worse, _ := w.IsOutvoted(to.Entry.ID); !ok || worse {
+	successor, ok := p.chooseNextLeader(leader)
+	if alsoOutvoted, _ := p.IsOutvoted(successor.Entry.ID); !ok || alsoOutvoted {
 		return nil
 	}
-	return act(moveLeader(s, to), reason.KeysDiffer, fmt.Sprintf("%s is the leader, and its data differs from that of the other members. Moving leadership to %s.", s, to))
+	return act(newMoveLeader(leader, successor), reason.KeysDiffer,
+		fmt.Sprintf("%s is the leader, and its data differs from that of the other members. Moving leadership to %s.", leader, successor))
 }
 
-// reportHashMismatch says whose keys are others, and what comes of it.
-func reportHashMismatch(w *planner) *Decision {
-	all := w.HashComparisons()
-	if len(all) == 0 {
+// reportHashMismatch reports the members whose key hash differs, and explains the next step.
+func reportHashMismatch(p *planner) *Decision {
+	comparisons := p.HashComparisons()
+	if len(comparisons) == 0 {
 		return nil
 	}
-	c, voters := all[len(all)-1], len(w.Voters()) // the newest counts
-	minority, named := c.Minority(voters)
+	latest, voters := comparisons[len(comparisons)-1], len(p.Voters())
+	minority, hasMajority := latest.Minority(voters)
 	switch {
 	case len(minority) == 0:
 		return nil
-	case !named:
-		return w.undecidedKeys()
-	case !slices.ContainsFunc(minority, func(s state.ListedMember) bool { return !w.HasCorruptKeys(s.Entry.ID) }): // removeLostMembers replaces them
-		return wait(reason.KeysDiffer, differs(minority, c)+" Clients may read wrong values from it until it is replaced.")
-	case namedTwice(all, voters):
-		return blocked(reason.KeysDiffer, fmt.Sprintf("The data of %s differs from that of the other members: two comparisons found it. Quorate cannot tell which side is wrong, because it has not seen all of them agree before. Compare what each member serves: etcdctl get '' --prefix --consistency=s --endpoints=<its client URL, from etcdctl member list>. If this member is wrong, annotate the EtcdCluster with etcd.quorate.dev/replace=%s: a new member then replaces it, with the data of the others.", state.JoinListedNames(minority), minority[0].Entry.ID))
+	case !hasMajority:
+		return p.checkHashMajority()
+	case !slices.ContainsFunc(minority, func(l state.ListedMember) bool { return !p.HasCorruptKeys(l.Entry.ID) }):
+		// All of the minority is proven corrupt, so removeLostMembers replaces it.
+		return wait(reason.KeysDiffer, hashMismatchMessage(minority, latest)+" Clients may read wrong values from it until it is replaced.")
+	case isOutvotedTwice(comparisons, voters):
+		return blocked(reason.KeysDiffer, unprovenMismatchMessage(minority))
 	default:
-		return wait(reason.KeysDiffer, differs(minority, c)+" Clients may read wrong values from it. Waiting for a second comparison, which decides whether it is replaced. Until then, the cluster is not scaled in.")
+		return wait(reason.KeysDiffer,
+			hashMismatchMessage(minority, latest)+
+				" Clients may read wrong values from it. Waiting for a second comparison, which decides whether it is replaced. "+
+				"Until then, the cluster is not scaled in.")
 	}
 }
 
-// namedTwice reports whether the two newest comparisons name the same member.
-func namedTwice(all []state.HashComparison, voters int) bool {
-	minority, _ := all[len(all)-1].Minority(voters)
-	return len(all) > 1 && slices.ContainsFunc(minority, func(s state.ListedMember) bool { return all[len(all)-2].Outvotes(s.Entry.ID, voters) })
+// isOutvotedTwice reports whether the two newest comparisons outvote the same member.
+func isOutvotedTwice(comparisons []state.HashComparison, voters int) bool {
+	minority, _ := comparisons[len(comparisons)-1].Minority(voters)
+	return len(comparisons) > 1 && slices.ContainsFunc(minority, func(l state.ListedMember) bool {
+		return comparisons[len(comparisons)-2].Outvotes(l.Entry.ID, voters)
+	})
 }
 
-func differs(minority []state.ListedMember, c state.HashComparison) string {
-	return fmt.Sprintf("The data of %s differs from that of the other members (comparison at revision %d).", state.JoinListedNames(minority), c.Revision)
+func hashMismatchMessage(minority []state.ListedMember, comparison state.HashComparison) string {
+	return fmt.Sprintf("The data of %s differs from that of the other members (comparison at revision %d).", state.JoinListedNames(minority), comparison.Revision)
 }
 
-// undecidedKeys says that members have different keys, and nobody knows whose are right; nil where that is not so.
-func (w *planner) undecidedKeys() *Decision {
-	all := w.HashComparisons()
-	if len(all) == 0 {
+// checkHashMajority blocks if the key hashes differ and no hash has a majority, so that the correct keys are unknown.
+func (p *planner) checkHashMajority() *Decision {
+	comparisons := p.HashComparisons()
+	if len(comparisons) == 0 {
 		return nil
 	}
-	c := all[len(all)-1]
-	if minority, named := c.Minority(len(w.Voters())); named || len(minority) == 0 {
+	latest := comparisons[len(comparisons)-1]
+	if minority, hasMajority := latest.Minority(len(p.Voters())); hasMajority || len(minority) == 0 {
 		return nil
 	}
-	return blocked(reason.KeysDiffer, fmt.Sprintf("The data of the members differs, and no majority agrees: the comparison at revision %d gives %d hashes. Quorate changes nothing. Compare what each member serves: etcdctl get '' --prefix --consistency=s --endpoints=<its client URL, from etcdctl member list>. Then restore a backup from before, or declare the wrong members lost, one at a time: annotate the EtcdCluster with etcd.quorate.dev/replace=<member ID>. The IDs are in status.members.", c.Revision, len(c.MembersByHash)))
+	return blocked(reason.KeysDiffer, noHashMajorityMessage(latest))
+}
+
+func unprovenMismatchMessage(minority []state.ListedMember) string {
+	return fmt.Sprintf(
+		"The data of %s differs from that of the other members: two comparisons found it. "+
+			"Quorate cannot tell which side is wrong, because it has not seen all of them agree before. Compare what each member serves: "+
+			"etcdctl get '' --prefix --consistency=s --endpoints=<its client URL, from etcdctl member list>. If this member is wrong, "+
+			"annotate the EtcdCluster with etcd.quorate.dev/replace=%s: a new member then replaces it, with the data of the others.",
+		state.JoinListedNames(minority), minority[0].Entry.ID)
+}
+
+func noHashMajorityMessage(latest state.HashComparison) string {
+	return fmt.Sprintf(
+		"The data of the members differs, and no majority agrees: the comparison at revision %d gives %d hashes. "+
+			"Quorate changes nothing. Compare what each member serves: "+
+			"etcdctl get '' --prefix --consistency=s --endpoints=<its client URL, from etcdctl member list>. "+
+			"Then restore a backup from before, or declare the wrong members lost, one at a time: "+
+			"annotate the EtcdCluster with etcd.quorate.dev/replace=<member ID>. The IDs are in status.members.",
+		latest.Revision, len(latest.MembersByHash))
 }

@@ -8,19 +8,19 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// completeHashComparison keeps a difference from being forgotten when the members change: one that has
-// joined since has no hash of that revision, so no majority names anybody any more.
-func completeHashComparison(w *planner) *Decision {
-	at, found := w.UnresolvedHashMismatch()
+// completeHashComparison keeps a mismatch from being forgotten after a membership change. A member that joined later
+// has no hash for that revision, so the old comparison no longer has a majority.
+func completeHashComparison(p *planner) *Decision {
+	mismatch, found := p.UnresolvedHashMismatch()
 	if !found {
 		return nil
 	}
-	message := fmt.Sprintf("The data of the members differs (comparison at revision %d), and not every member took part.", at.Revision)
-	neverAsked := slices.ContainsFunc(w.Voters(), func(s state.ListedMember) bool {
-		return s.IsRunning() && s.Replica.Agent.Etcd.Comparing != nil && s.Replica.Agent.Etcd.Comparing.Round == 0
+	message := fmt.Sprintf("The data of the members differs (comparison at revision %d), and not every member took part.", mismatch.Revision)
+	hasUncomparedVoter := slices.ContainsFunc(p.Voters(), func(l state.ListedMember) bool {
+		return l.IsRunning() && l.Replica.Agent.Etcd.Comparing != nil && l.Replica.Agent.Etcd.Comparing.Round == 0
 	})
-	if neverAsked {
-		if d := w.compare(reason.KeysDiffer, message+" Comparing all of them."); d != nil {
+	if hasUncomparedVoter {
+		if d := p.compareKeys(reason.KeysDiffer, message+" Comparing all of them."); d != nil {
 			return d
 		}
 	}

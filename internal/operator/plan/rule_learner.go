@@ -11,51 +11,57 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// advanceLearner sees the one learner through: joined, caught up, promoted. One that
-// is not wanted any more leaves at once.
-func advanceLearner(w *planner) *Decision {
-	for _, s := range w.Learners() {
-		if s.Replica == nil {
-			continue // an unknown member's
+// advanceLearner starts the learner, waits until it has caught up, and promotes it. A learner that is no longer needed
+// is removed immediately.
+func advanceLearner(p *planner) *Decision {
+	for _, learner := range p.Learners() {
+		if learner.Replica == nil {
+			continue // See reportUnknownMembers.
 		}
-		if s.Ordinal >= w.target() {
-			return w.leave(s, reason.ScalingIn, "it is no longer needed")
+		if learner.Ordinal >= p.sizeWithSurge() {
+			return p.drainAndRemove(learner, reason.ScalingIn, "it is no longer needed")
 		}
-		if why := w.mustBeReplaced(*s.Replica); why != "" {
-			return w.leave(s, reason.ReplacingMember, why)
+		if cause := p.replacementCause(*learner.Replica); cause != "" {
+			return p.drainAndRemove(learner, reason.ReplacingMember, cause)
 		}
-		if s.Replica.Clients != state.ClientsServed && s.Replica.Pod == state.PodRunning {
-			return act(action.JoinService{Members: []etcd.MemberName{s.Replica.Name}}, w.joinReason(s.Ordinal), fmt.Sprintf("Sending clients to %s again.", s))
+		if learner.Replica.Clients != state.ClientsServed && learner.Replica.Pod == state.PodRunning {
+			return act(action.JoinService{Members: []etcd.MemberName{learner.Replica.Name}}, p.joinReason(learner.Ordinal),
+				fmt.Sprintf("Sending clients to %s again.", learner))
 		}
-		return w.nextLearnerStep(s)
+		return p.nextLearnerStep(learner)
 	}
 	return nil
 }
 
-// nextLearnerStep does the next step of a learner that shall become a voter.
-func (w *planner) nextLearnerStep(s state.ListedMember) *Decision {
-	reason := w.joinReason(s.Ordinal)
-	m := s.Replica
+// nextLearnerStep returns the next step in making a learner a voter.
+func (p *planner) nextLearnerStep(learner state.ListedMember) *Decision {
+	reasonCode := p.joinReason(learner.Ordinal)
+	replica := learner.Replica
 	switch {
-	case m.Agent != nil && m.Agent.State == memberapi.StateWaiting:
-		return act(action.AuthorizeLearner{Name: m.Name, ID: s.Entry.ID, VolumeID: m.Agent.Volume.ID}, reason, fmt.Sprintf("%s joins the cluster as a learner.", s))
-	case !s.IsRunning() || !s.Entry.Started():
-		return w.withReplaceAdvice([]state.ListedMember{s}, await([]state.Member{*m}, reason, fmt.Sprintf("Waiting for learner %s to start: %s.", s, m.NotReadyMessage())))
-	case !w.IsCaughtUp(s):
-		return wait(reason, fmt.Sprintf("Learner %s is catching up with the leader.", s))
+	case replica.Agent != nil && replica.Agent.State == memberapi.StateWaiting:
+		return act(action.AuthorizeLearner{Name: replica.Name, ID: learner.Entry.ID, VolumeID: replica.Agent.Volume.ID}, reasonCode,
+			fmt.Sprintf("%s joins the cluster as a learner.", learner))
+	case !learner.IsRunning() || !learner.Entry.Started():
+		return p.withReplaceAdvice([]state.ListedMember{learner},
+			awaitMembers([]state.Member{*replica}, reasonCode, fmt.Sprintf("Waiting for learner %s to start: %s.", learner, replica.NotReadyMessage())))
+	case !p.IsCaughtUp(learner):
+		return wait(reasonCode, fmt.Sprintf("Learner %s is catching up with the leader.", learner))
 	}
-	n, healthy := len(w.Voters()), len(w.VotersInQuorumExcept(0))
-	if !etcd.HasQuorum(healthy+1, n+1) {
-		return w.withReplaceAdvice(w.VotersOutOfQuorumExcept(0), awaitListed(w.VotersOutOfQuorumExcept(0), reason, fmt.Sprintf("Learner %s has caught up. It becomes a voter once %d of the %d voters are healthy. Waiting for %s.",
-			s, etcd.Quorum(n+1)-1, n, w.ExplainOutOfQuorum(w.VotersOutOfQuorumExcept(0)))))
+	voters, healthy := len(p.Voters()), len(p.VotersInQuorumExcept(0))
+	if !etcd.HasQuorum(healthy+1, voters+1) {
+		outOfQuorum := p.VotersOutOfQuorumExcept(0)
+		return p.withReplaceAdvice(outOfQuorum, awaitListed(outOfQuorum, reasonCode, fmt.Sprintf(
+			"Learner %s has caught up. It becomes a voter once %d of the %d voters are healthy. Waiting for %s.",
+			learner, etcd.Quorum(voters+1)-1, voters, p.ExplainOutOfQuorum(outOfQuorum))))
 	}
-	return act(action.Promote{Name: m.Name, ID: s.Entry.ID}, reason, fmt.Sprintf("Learner %s has caught up. Promoting it to voter.", s))
+	return act(action.Promote{Name: replica.Name, ID: learner.Entry.ID}, reasonCode,
+		fmt.Sprintf("Learner %s has caught up. Promoting it to voter.", learner))
 }
 
-// joinReason tells growth from replacement: a voter with a higher number
-// means that this one was there before.
-func (w *planner) joinReason(ordinal int) reason.Reason {
-	if slices.ContainsFunc(w.Voters(), func(s state.ListedMember) bool { return s.Ordinal > ordinal }) {
+// joinReason distinguishes a replacement from a scale-out. If a voter has a higher ordinal, this ordinal was a member
+// before.
+func (p *planner) joinReason(ordinal int) reason.Reason {
+	if slices.ContainsFunc(p.Voters(), func(l state.ListedMember) bool { return l.Ordinal > ordinal }) {
 		return reason.ReplacingMember
 	}
 	return reason.ScalingOut

@@ -8,20 +8,21 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// replaceLostCAs replaces lost authorities of a cluster that is hibernated, when a person
-// asks for new ones. It is the way out where the operator's own certificate went with them.
-func replaceLostCAs(w *planner) *Decision {
-	r := w.Certificates.Rotation
-	if r == nil || r.Stage == state.RotationOver || len(w.Certificates.LostAuthorities) == 0 || !w.trusted() || !w.fullyHibernated() {
+// replaceLostCAs replaces the lost CAs of a hibernated cluster when the user requests a rotation. This is the way to
+// recover if the operator's own certificate was lost with them.
+func replaceLostCAs(p *planner) *Decision {
+	rotation := p.Certificates.Rotation
+	if rotation == nil || rotation.Stage == state.RotationOver || len(p.Certificates.LostAuthorities) == 0 || !p.areCAsInUse() || !p.isFullyHibernated() {
 		return nil
 	}
-	if r.Stage != state.RotationNotBegun && !w.Certificates.OperatorLockedOut && !w.Certificates.Unsigned {
-		return nil // clients were promised time: it goes on once members run again
+	if rotation.Stage != state.RotationNotBegun && !p.Certificates.OperatorLockedOut && !p.Certificates.Unsigned {
+		return nil // Clients were promised a grace period. The rotation continues when the members run again.
 	}
-	return act(action.ReplaceAuthorities{Name: r.Name}, reason.RotatingCertificateAuthorities, fmt.Sprintf("Replacing the lost certificate authorities (%s) while no member runs. Clients must load their Secret again.", r.Name))
+	return act(action.ReplaceAuthorities{Name: rotation.Name}, reason.RotatingCertificateAuthorities,
+		fmt.Sprintf("Replacing the lost certificate authorities (%s) while no member runs. Clients must load their Secret again.", rotation.Name))
 }
 
-// fullyHibernated reports whether a hibernated cluster has no pod any more.
-func (w *planner) fullyHibernated() bool {
-	return w.Hibernated && w.Pods <= 0 && len(w.MembersWithPods()) == 0
+// isFullyHibernated reports whether the cluster is hibernated and all of its pods are gone.
+func (p *planner) isFullyHibernated() bool {
+	return p.Hibernated && p.Pods <= 0 && len(p.MembersWithPods()) == 0
 }

@@ -12,73 +12,74 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// objectsThatAre names those in one state.
-func (w *planner) objectsThatAre(stateName state.ObjectState) []string {
-	return objectNames(list.Filter(w.Objects, func(o state.Object) bool { return o.State == stateName }))
+// objectNamesInState returns the objects that are in the given state, as "Kind/name".
+func (p *planner) objectNamesInState(objectState state.ObjectState) []string {
+	return objectNames(list.Filter(p.Objects, func(o state.Object) bool { return o.State == objectState }))
 }
 
-// objectNames names objects as Kind/name.
-func objectNames(all []state.Object) []string {
-	return list.Map(all, func(o state.Object) string { return o.Kind + "/" + o.Name })
+// objectNames returns "Kind/name" for each object.
+func objectNames(objects []state.Object) []string {
+	return list.Map(objects, func(o state.Object) string { return o.Kind + "/" + o.Name })
 }
 
-// applyObjects creates what is missing and repairs what drifted, all at once: each
-// object is applied by itself and none of it disturbs a running member. Once the
-// cluster is formed, what is optional comes last and alone: all else goes on
-// where the API server refuses it.
-func applyObjects(w *planner) *Decision {
-	if d := surplus(w); d != nil {
+// applyObjects creates missing objects and repairs drifted ones in a single action. That is safe because the objects
+// are applied independently, and none disturbs a running member. In a formed cluster, optional objects are applied
+// last and in a separate action, so that other work continues if the API server rejects them.
+func applyObjects(p *planner) *Decision {
+	if d := deleteUnneededObjects(p); d != nil {
 		return d
 	}
-	broken := w.broken()
-	needed := list.Filter(broken, func(o state.Object) bool { return !w.IsFormed() || !o.IsOptional() })
+	pending := p.objectsToApply()
+	required := list.Filter(pending, func(o state.Object) bool { return !p.IsFormed() || !o.IsOptional() })
 	switch {
-	case len(broken) == 0:
+	case len(pending) == 0:
 		return nil
-	case len(needed) == 0:
-		return w.repair(broken, true)
+	case len(required) == 0:
+		return p.decideApply(pending, true)
 	default:
-		return w.repair(needed, false)
+		return p.decideApply(required, false)
 	}
 }
 
-// broken are the objects to create or repair.
-func (w *planner) broken() []state.Object {
-	return list.Filter(w.Objects, func(o state.Object) bool { return o.State == state.ObjectMissing || o.State.Differs() })
+// objectsToApply returns the objects that are missing, drifted or outdated.
+func (p *planner) objectsToApply() []state.Object {
+	return list.Filter(p.Objects, func(o state.Object) bool { return o.State == state.ObjectMissing || o.State.Differs() })
 }
 
-// repair calls it a repair only where somebody else has changed or deleted something.
-func (w *planner) repair(broken []state.Object, optional bool) *Decision {
-	names := objectNames(broken)
+// decideApply returns the decision to apply the objects. Its reason is Repairing only if an object was changed or
+// deleted from outside.
+func (p *planner) decideApply(objects []state.Object, optional bool) *Decision {
+	names := objectNames(objects)
 	apply := action.Apply{Objects: names, Optional: optional}
 	switch {
-	case !w.IsFormed() && slices.ContainsFunc(broken, func(o state.Object) bool { return o.Kind == "StatefulSet" && o.State == state.ObjectMissing }):
+	case !p.IsFormed() && slices.ContainsFunc(objects, func(o state.Object) bool { return o.Kind == "StatefulSet" && o.State == state.ObjectMissing }):
 		return act(apply, reason.Creating, "Creating "+strings.Join(names, ", ")+".")
-	case !slices.ContainsFunc(broken, func(o state.Object) bool { return o.State != state.ObjectOutdated }):
+	case !slices.ContainsFunc(objects, func(o state.Object) bool { return o.State != state.ObjectOutdated }):
 		return act(apply, reason.UpdatingObjects, "Updating "+strings.Join(names, ", ")+" to match the spec and the members.")
 	default:
-		return act(apply, reason.Repairing, strings.Join(list.Map(broken, state.Object.DescribeDrift), "; ")+".")
+		return act(apply, reason.Repairing, strings.Join(list.Map(objects, state.Object.DescribeDrift), "; ")+".")
 	}
 }
 
-// reportUnappliedObjects says which objects the API server refuses, or somebody else has.
-func reportUnappliedObjects(w *planner) *Decision {
-	all := func(state.Object) bool { return true }
-	if d := cmp.Or(w.taken(all), w.undeleted(all)); d != nil {
+// reportUnappliedObjects reports objects that have another owner, are being deleted, or are rejected by the API server.
+func reportUnappliedObjects(p *planner) *Decision {
+	matchAll := func(state.Object) bool { return true }
+	if d := cmp.Or(p.reportNameConflict(matchAll), p.awaitObjectDeletion(matchAll)); d != nil {
 		return d
 	}
-	if len(w.broken()) == 0 {
+	if len(p.objectsToApply()) == 0 {
 		return nil
 	}
-	return w.refusal(action.Apply{}, "Not all objects of the cluster can be created or repaired")
+	return p.reportRejection(action.Apply{}, "Not all objects of the cluster can be created or repaired")
 }
 
-// surplus deletes what the cluster does not need any more: the budget of a
-// cluster that shrank to one member would block every drain.
-func surplus(w *planner) *Decision {
-	targets := w.objectsThatAre(state.ObjectSurplus)
+// deleteUnneededObjects deletes the objects that the cluster no longer needs. For example, the PodDisruptionBudget of
+// a cluster that was scaled in to one member would block every drain.
+func deleteUnneededObjects(p *planner) *Decision {
+	targets := p.objectNamesInState(state.ObjectSurplus)
 	if len(targets) == 0 {
 		return nil
 	}
-	return act(action.DeleteObjects{Objects: targets}, reason.UpdatingObjects, fmt.Sprintf("Deleting %s, which is no longer needed.", strings.Join(targets, ", ")))
+	return act(action.DeleteObjects{Objects: targets}, reason.UpdatingObjects,
+		fmt.Sprintf("Deleting %s, which is no longer needed.", strings.Join(targets, ", ")))
 }

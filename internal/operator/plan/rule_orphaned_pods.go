@@ -8,12 +8,13 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// deleteOrphanedPods deletes pods whose Node is confirmed to be gone: nothing else ever will,
-// and their names are needed elsewhere.
-func deleteOrphanedPods(w *planner) *Decision {
-	for _, m := range w.Members {
+// deleteOrphanedPods force-deletes pods whose Node is confirmed to be deleted. No kubelet is left to complete their
+// deletion, and the StatefulSet needs their names for new pods.
+func deleteOrphanedPods(p *planner) *Decision {
+	for _, m := range p.Members {
 		if m.NodeGone && m.Pod != state.PodAbsent {
-			return act(action.ForceDeletePod{Name: m.Name}, reason.ReplacingMember, fmt.Sprintf("The node of pod %q no longer exists. Deleting the pod.", m.Name))
+			return act(action.ForceDeletePod{Name: m.Name}, reason.ReplacingMember,
+				fmt.Sprintf("The node of pod %q no longer exists. Deleting the pod.", m.Name))
 		}
 	}
 	return nil

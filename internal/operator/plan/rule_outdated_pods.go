@@ -9,31 +9,31 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// recreateOutdatedPods deletes pods of an older template where no voter can be hurt. The
-// StatefulSet, being OnDelete, would keep a pod with a mistyped image for ever.
-func recreateOutdatedPods(w *planner) *Decision {
-	stale := list.Filter(w.Members, func(m state.Member) bool { return (m.Outdated || m.InPlaceChanges.Any()) && w.runsNoVoter(m) })
-	if len(stale) == 0 {
+// recreateOutdatedPods deletes outdated pods in which no voter runs. The StatefulSet uses the OnDelete strategy, so it
+// would otherwise keep a pod with a mistyped image forever.
+func recreateOutdatedPods(p *planner) *Decision {
+	outdated := list.Filter(p.Members, func(m state.Member) bool { return (m.Outdated || m.InPlaceChanges.Any()) && p.canRecreatePod(m) })
+	if len(outdated) == 0 {
 		return nil
 	}
-	return act(action.RecreatePods{Members: state.MemberNames(stale)}, reason.RecreatingPods, fmt.Sprintf("Recreating the pods of %s, which have an outdated spec and run no voter.", list.Join(state.MemberNames(stale))))
+	return act(action.RecreatePods{Members: state.MemberNames(outdated)}, reason.RecreatingPods,
+		fmt.Sprintf("Recreating the pods of %s, which have an outdated spec and run no voter.", list.Join(state.MemberNames(outdated))))
 }
 
-// runsNoVoter reports whether no etcd that anybody could count on runs in the pod: it
-// never ran, its agent refuses to start one, it crashes or, while no cluster was
-// ever formed, nothing was authorized yet. A volume that ends with its pod is no
-// reason to hurry.
-func (w *planner) runsNoVoter(m state.Member) bool {
+// canRecreatePod reports whether the cluster cannot depend on an etcd in this pod: the pod never ran, its agent
+// refuses to start etcd, it is crash-looping, or the cluster has never formed and no volume is authorized yet. In a
+// formed cluster, a running pod is kept if its volume would be lost with it.
+func (p *planner) canRecreatePod(m state.Member) bool {
 	switch {
 	case m.Pod == state.PodPending:
 		return true
 	case m.Pod != state.PodRunning:
 		return false
-	case w.WasFormed():
+	case p.WasFormed():
 		return (m.RefusesToStart() || m.IsCrashLooping() || m.SeemsEmptied()) && m.Claim != nil && !m.Claim.Deleting
 	case m.Agent == nil:
-		return w.Record.Bootstrap == nil || m.IsCrashLooping()
+		return p.Record.Bootstrap == nil || m.IsCrashLooping()
 	default:
-		return m.RefusesToStart() || w.Record.Bootstrap == nil && m.Agent.Volume.Authorization == nil
+		return m.RefusesToStart() || p.Record.Bootstrap == nil && m.Agent.Volume.Authorization == nil
 	}
 }

@@ -8,17 +8,17 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// stopIfPaused stops every action of the rules that follow it in rules.go; the status stays true. Two come before
-// it: ownership records the operator, and retainPVCs keeps volumes from being deleted with the EtcdCluster.
-func stopIfPaused(w *planner) *Decision {
-	if !w.Paused {
+// stopIfPaused prevents the actions of all later rules. The status is still updated. Two earlier rules act even while
+// paused: acquireOwnership records the operator, and retainPVCs keeps volumes from being deleted with the EtcdCluster.
+func stopIfPaused(p *planner) *Decision {
+	if !p.Paused {
 		return nil
 	}
 	message := "spec.paused is true. Quorate changes nothing until it is false."
-	if name := w.StoppedFor(); name != "" {
+	if name := p.StoppedFor(); name != "" {
 		message += fmt.Sprintf(" EtcdRestore %q has stopped the members, and none starts until then.", name)
 	}
-	if slices.ContainsFunc(w.Objects, state.Object.IsOutdatedPDB) {
+	if slices.ContainsFunc(p.Objects, state.Object.IsOutdatedPDB) {
 		message += " The PodDisruptionBudget is out of date, and may block node drains until then."
 	}
 	return wait(reason.Paused, message)

@@ -5,28 +5,35 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan/list"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// reportWrongPeerURL stops changes of the membership while etcd lists a member at another address than that of
-// its pod. Every rule below finds a member's pod by that address, and would take the member for
-// lost and its volume for a leftover.
-func reportWrongPeerURL(w *planner) *Decision {
-	var first *Decision
-	for _, s := range w.ListedMembers() {
-		home := w.ReplicaAtOtherPeerURL(s)
-		if home == nil {
+// reportWrongPeerURL blocks membership changes while etcd lists a member with a peer URL that is not its pod's. All
+// later rules match members to pods by that URL, so they would treat the member as lost and its PVC as stale.
+func reportWrongPeerURL(p *planner) *Decision {
+	var firstConflict *Decision
+	for _, member := range p.ListedMembers() {
+		replica := p.ReplicaAtOtherPeerURL(member)
+		if replica == nil {
 			continue
 		}
-		d := blocked(reason.WrongPeerURL, fmt.Sprintf("etcd lists %s (member ID %s) with the peer URL %s, which is not that of its pod. Somebody has changed it. Do not remove the member. Until this is corrected, Quorate adds, removes and restarts no members. Correct it: etcdctl member update %s --peer-urls=%s",
-			home.Name, s.Entry.ID, list.JoinQuoted(s.Entry.PeerURLs), s.Entry.ID, home.PeerURL))
-		other, taken := w.Etcd.Members.ByPeerURL(home.PeerURL)
-		if !taken {
+		d := blocked(reason.WrongPeerURL, wrongPeerURLMessage(member, replica))
+		other, urlInUse := p.Etcd.Members.ByPeerURL(replica.PeerURL)
+		if !urlInUse {
 			return d
 		}
-		if first == nil {
+		if firstConflict == nil {
 			d.Message += fmt.Sprintf(" (the member with ID %s has that URL now: give it an unused one first).", other.ID)
-			first = d
+			firstConflict = d
 		}
 	}
-	return first
+	return firstConflict
+}
+
+func wrongPeerURLMessage(member state.ListedMember, replica *state.Member) string {
+	return fmt.Sprintf(
+		"etcd lists %s (member ID %s) with the peer URL %s, which is not that of its pod. Somebody has changed it. "+
+			"Do not remove the member. Until this is corrected, Quorate adds, removes and restarts no members. "+
+			"Correct it: etcdctl member update %s --peer-urls=%s",
+		replica.Name, member.Entry.ID, list.JoinQuoted(member.Entry.PeerURLs), member.Entry.ID, replica.PeerURL)
 }

@@ -11,106 +11,108 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// wantedPods is how many pods there shall be: those of the target, and those
-// of every member that the list still counts.
-func (w *planner) wantedPods() int {
-	want := w.target()
-	for _, s := range w.ListedMembers() {
-		want = max(want, s.Ordinal+1)
+// desiredPodCount returns the number of pods that covers both the desired size and every listed member.
+func (p *planner) desiredPodCount() int {
+	want := p.sizeWithSurge()
+	for _, member := range p.ListedMembers() {
+		want = max(want, member.Ordinal+1)
 	}
 	return want
 }
 
-// scaleStatefulSet brings the StatefulSet to the wanted number of pods. A new pod comes
-// before its member is counted, one at a time, and only where no old disk waits
-// for it; old ones go after they are not counted any more.
-func scaleStatefulSet(w *planner) *Decision {
-	want := w.wantedPods()
+// scaleStatefulSet scales the StatefulSet towards desiredPodCount. New pods start one at a time, before their member
+// is added, and only if they would not mount an old volume. Pods stop only after their member is removed.
+func scaleStatefulSet(p *planner) *Decision {
+	want := p.desiredPodCount()
 	switch {
-	case w.Pods == state.NoStatefulSet || w.Pods == want:
+	case p.Pods == state.NoStatefulSet || p.Pods == want:
 		return nil
-	case w.Pods > want:
-		return act(action.ScaleStatefulSet{From: w.Pods, To: want}, reason.ScalingIn, fmt.Sprintf("Deleting the pods of %s, which are no longer members.", list.Join(w.between(w.Pods, want))))
+	case p.Pods > want:
+		return act(action.ScaleStatefulSet{From: p.Pods, To: want}, reason.ScalingIn,
+			fmt.Sprintf("Deleting the pods of %s, which are no longer members.", list.Join(p.memberNamesBetween(p.Pods, want))))
 	}
-	want = min(want, w.nextPods())
-	if want <= w.Pods {
+	want = min(want, p.allowedPodCount())
+	if want <= p.Pods {
 		return nil
 	}
-	for i := w.Pods; i < min(want, len(w.Members)); i++ {
-		if m := w.Members[i]; m.Claim != nil && !m.Claim.ByHand && !m.HasUnreadPVC() && !w.IsListed(m) {
-			return nil // of a former member; it is being deleted
+	for i := p.Pods; i < min(want, len(p.Members)); i++ {
+		if m := p.Members[i]; m.Claim != nil && !m.Claim.ByHand && !m.HasUnreadPVC() && !p.IsListed(m) {
+			return nil // The PVC belongs to a removed member, and must be deleted first.
 		}
 	}
-	names := list.Join(w.between(w.Pods, want))
+	names := list.Join(p.memberNamesBetween(p.Pods, want))
 	if names == "" {
 		names = "one additional member, so that others can be replaced"
 	}
-	return act(action.ScaleStatefulSet{From: w.Pods, To: want}, reason.ScalingOut, fmt.Sprintf("Starting %s.", names))
+	return act(action.ScaleStatefulSet{From: p.Pods, To: want}, reason.ScalingOut, fmt.Sprintf("Starting %s.", names))
 }
 
-// nextPods is up to where pods may run by now: those that are counted, and the
-// first that is no voter yet. To start many at once would take the processor and
-// the disk from those that serve.
-func (w *planner) nextPods() int {
-	next, coming := 0, false
-	for i, m := range w.Members {
-		entry, listed := w.Etcd.Members.ByPeerURL(m.PeerURL)
-		if listed || !coming {
-			next = i + 1
+// allowedPodCount returns the number of pods that may run now: those of all listed members, and the first one that is
+// not a voter yet. Starting many pods at once would take CPU and disk bandwidth from the serving members.
+func (p *planner) allowedPodCount() int {
+	count, foundNonVoter := 0, false
+	for i, m := range p.Members {
+		entry, listed := p.Etcd.Members.ByPeerURL(m.PeerURL)
+		if listed || !foundNonVoter {
+			count = i + 1
 		}
-		coming = coming || !listed || entry.IsLearner
+		foundNonVoter = foundNonVoter || !listed || entry.IsLearner
 	}
-	if !coming {
-		return len(w.Members) + 1
+	if !foundNonVoter {
+		return len(p.Members) + 1
 	}
-	return next
+	return count
 }
 
-// between names the members of the ordinals from one up to another.
-func (w *planner) between(a, b int) []etcd.MemberName {
+// memberNamesBetween returns the names from the lower ordinal up to, but not including, the higher one.
+func (p *planner) memberNamesBetween(from, to int) []etcd.MemberName {
 	var names []etcd.MemberName
-	for i := min(a, b); i < max(a, b) && i < len(w.Members); i++ {
-		names = append(names, w.Members[i].Name)
+	for i := min(from, to); i < max(from, to) && i < len(p.Members); i++ {
+		names = append(names, p.Members[i].Name)
 	}
 	return names
 }
 
-// revertManualScaleDown starts the pods of members again that ended because somebody scaled the
-// StatefulSet, as tools do that save money at night. While a quorum answers, scaleStatefulSet does so by
-// the member list.
-func revertManualScaleDown(w *planner) *Decision {
-	if !w.IsFormed() || w.Pods == state.NoStatefulSet || w.Etcd.QuorumReadOK {
+// revertManualScaleDown restarts the members that stopped because the StatefulSet was scaled down from outside, for
+// example by a tool that saves costs at night. While there is a quorum, scaleStatefulSet does this from the member list.
+func revertManualScaleDown(p *planner) *Decision {
+	if !p.IsFormed() || p.Pods == state.NoStatefulSet || p.Etcd.QuorumReadOK {
 		return nil
 	}
-	if led := w.MembersReporting(func(m state.Member, r memberapi.Report) bool {
+	if withLeader := p.MembersReporting(func(m state.Member, r memberapi.Report) bool {
 		return r.Etcd != nil && r.Etcd.Leader != 0 && !m.IsLearner()
-	}); len(led) > 0 {
-		return nil // there is a quorum, which only does not answer the operator
+	}); len(withLeader) > 0 {
+		return nil // There is a quorum, but the operator cannot reach it.
 	}
-	want := w.Pods
-	for i := w.Pods; i < len(w.Members); i++ {
-		if w.hasMember(i, w.Members[i]) {
+	want := p.Pods
+	for i := p.Pods; i < len(p.Members); i++ {
+		if p.mayStoreListedMember(i, p.Members[i]) {
 			want = i + 1
 		}
 	}
-	if want == w.Pods {
+	if want == p.Pods {
 		return nil
 	}
-	return act(action.ScaleStatefulSet{From: w.Pods, To: want}, reason.Repairing, fmt.Sprintf("Somebody scaled the StatefulSet to %d, which is too few for a quorum. Starting the pods of %s again. To change the number of members, set spec.replicas. To stop the cluster for a while, set spec.hibernated.", w.Pods, list.Join(state.MemberNames(w.Members[w.Pods:want]))))
+	return act(action.ScaleStatefulSet{From: p.Pods, To: want}, reason.Repairing, fmt.Sprintf(
+		"Somebody scaled the StatefulSet to %d, which is too few for a quorum. Starting the pods of %s again. "+
+			"To change the number of members, set spec.replicas. To stop the cluster for a while, set spec.hibernated.",
+		p.Pods, list.Join(state.MemberNames(p.Members[p.Pods:want]))))
 }
 
-// hasMember reports whether a claim may hold a member that the cluster counts, as those that are up list
-// it; where none of them lists members, having no data, the claim's word is enough. One without its
-// annotations may hold the member that is listed at its pod, or that the spec asks for: whoever starts on it looks first.
-func (w *planner) hasMember(ordinal int, m state.Member) bool {
+// mayStoreListedMember reports whether a PVC may store a member that the running agents list. If no agent has data,
+// and therefore none has a member list, the PVC's annotations are enough.
+//
+// A PVC without annotations may store the member that is listed with its pod's peer URL or, without a list, a member
+// within spec.replicas. Starting its pod is safe, because the agent inspects the volume first.
+func (p *planner) mayStoreListedMember(ordinal int, m state.Member) bool {
 	if m.Claim == nil || m.Claim.Deleting {
 		return false
 	}
-	listed := w.MembersListedByAgents()
-	if m.Claim.Member == 0 || m.Claim.Formed != w.Record.ClusterID {
-		_, counted := listed.ByPeerURL(m.PeerURL)
-		return counted || len(listed) == 0 && ordinal < w.Replicas
+	listed := p.MembersListedByAgents()
+	if m.Claim.Member == 0 || m.Claim.Formed != p.Record.ClusterID {
+		_, isListed := listed.ByPeerURL(m.PeerURL)
+		return isListed || len(listed) == 0 && ordinal < p.Replicas
 	}
-	_, counted := listed.ByID(m.Claim.Member)
-	return counted || len(listed) == 0
+	_, isListed := listed.ByID(m.Claim.Member)
+	return isListed || len(listed) == 0
 }

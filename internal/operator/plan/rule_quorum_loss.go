@@ -7,73 +7,75 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// reportQuorumLoss answers a formed cluster that gives no linearizable answer.
-// Nothing is restarted, removed or wiped: without a quorum every act destroys
-// evidence.
-func reportQuorumLoss(w *planner) *Decision {
-	if w.HasQuorum() {
+// reportQuorumLoss explains why a formed cluster answers no linearizable read. It never restarts, removes or wipes a
+// member, because without a quorum each of these actions destroys evidence.
+func reportQuorumLoss(p *planner) *Decision {
+	if p.HasQuorum() {
 		return nil
 	}
-	if w.Etcd.QuorumReadOK {
-		return blocked(reason.VolumeMismatch, fmt.Sprintf("The members answer as cluster %s, but this EtcdCluster is cluster %s. Quorate changes nothing. Keep the other cluster's data: set the reclaim policy of its PersistentVolumes to Retain. Then bind the volumes of this cluster again (docs/volumes.md#bind-a-volume-again).", w.Etcd.ClusterID, w.Record.ClusterID))
+	if p.Etcd.QuorumReadOK {
+		return blocked(reason.VolumeMismatch, p.wrongClusterIDMessage())
 	}
-	if d := refusesOperator(w); d != nil {
+	if d := reportOperatorUnauthorized(p); d != nil {
 		return d
 	}
-	present := w.ExpectedMembers()
-	if copies := list.Filter(present, state.Member.HasForeignVolume); len(copies) > 0 {
+	expected := p.ExpectedMembers()
+	if copies := list.Filter(expected, state.Member.HasForeignVolume); len(copies) > 0 {
 		message := copies[0].NotReadyMessage() + "."
-		if others := copies[1:]; len(others) > 0 {
-			message += fmt.Sprintf(" The same applies to %s.", list.Join(state.MemberNames(others)))
+		if moreCopies := copies[1:]; len(moreCopies) > 0 {
+			message += fmt.Sprintf(" The same applies to %s.", list.Join(state.MemberNames(moreCopies)))
 		}
 		return blocked(reason.VolumesCopied, message)
 	}
-	if d := cmp.Or(w.lostForGood(present), w.votersElsewhere(present)); d != nil {
+	if d := cmp.Or(p.reportPermanentQuorumLoss(expected), p.reportUnknownVoters(expected)); d != nil {
 		return d
 	}
-	absent := list.Filter(present, func(m state.Member) bool { return !m.Healthy() })
-	hindered := slices.ContainsFunc(absent, func(m state.Member) bool { return m.RefusesToStart() || m.IsStuck() })
-	if w.Waking && !hindered && len(absent) > 0 {
-		return wait(reason.Waking, fmt.Sprintf("The cluster was hibernated, and its members are starting. Waiting for %s.", state.NotReadyMessages(absent)))
+	unhealthy := list.Filter(expected, func(m state.Member) bool { return !m.Healthy() })
+	anyStuck := slices.ContainsFunc(unhealthy, func(m state.Member) bool { return m.RefusesToStart() || m.IsStuck() })
+	if p.Waking && !anyStuck && len(unhealthy) > 0 {
+		return wait(reason.Waking,
+			fmt.Sprintf("The cluster was hibernated, and its members are starting. Waiting for %s.", state.NotReadyMessages(unhealthy)))
 	}
-	message := fmt.Sprintf("The cluster has no quorum that answers (%s).", strings.TrimSuffix(w.Etcd.Error, "."))
-	if len(absent) > 0 {
-		message += " Waiting for " + state.NotReadyMessages(absent) + "."
+	message := fmt.Sprintf("The cluster has no quorum that answers (%s).", strings.TrimSuffix(p.Etcd.Error, "."))
+	if len(unhealthy) > 0 {
+		message += " Waiting for " + state.NotReadyMessages(unhealthy) + "."
 	}
 	message += " Without a quorum, Quorate does not remove members or delete data."
-	if hindered {
+	if anyStuck {
 		return blocked(reason.QuorumLost, message+" Fix what stops these members. The cluster recovers by itself as soon as a majority of its members runs.")
 	}
-	unreachable := list.Filter(present, func(m state.Member) bool { return m.Pod == state.PodRunning && m.Agent == nil })
-	if len(unreachable) > 0 && !slices.ContainsFunc(present, state.IsLeaderless) {
+	unreachable := list.Filter(expected, func(m state.Member) bool { return m.Pod == state.PodRunning && m.Agent == nil })
+	if len(unreachable) > 0 && !slices.ContainsFunc(expected, state.IsLeaderless) {
 		return wait(reason.MembersUnreachable, message+unreachableAdvice(unreachable))
 	}
 	return wait(reason.QuorumLost, message)
 }
 
-// unreachableAdvice blames the network only where nothing else explains why pods do not answer.
+// unreachableAdvice returns advice for pods that do not answer. It suggests a network problem only if there is no
+// other explanation.
 func unreachableAdvice(unreachable []state.Member) string {
-	const mayServe = " The operator cannot reach the members, but they may still serve clients."
+	const mayServeNote = " The operator cannot reach the members, but they may still serve clients."
 	switch {
 	case len(list.Filter(unreachable, state.Member.SeemsToRestart)) == len(unreachable):
 		return fmt.Sprintf(" The container may be restarting. If this repeats, `kubectl describe pod %s` says why it ended.", unreachable[0].Name)
 	case slices.ContainsFunc(unreachable, state.Member.FailsTLSHandshake):
-		return mayServe
+		return mayServeNote
 	default:
-		return mayServe + " Check the network between the operator and the pods."
+		return mayServeNote + " Check the network between the operator and the pods."
 	}
 }
 
-// vanished are members that the others list, and of which nothing is left: their claims were deleted
-// while the cluster was hibernated, so no pod wakes for them.
-func (w *planner) vanished() []state.Member {
+// vanishedMembers returns the members that their peers still list, but that have neither a pod nor a PVC. Their PVCs
+// were deleted during hibernation, so waking starts no pod for them.
+func (p *planner) vanishedMembers() []state.Member {
 	var vanished []state.Member
-	for i, m := range w.Members {
-		if i >= w.Pods && m.Pod == state.PodAbsent && m.Claim == nil && len(w.KnownIDs(m)) > 0 {
+	for i, m := range p.Members {
+		if i >= p.Pods && m.Pod == state.PodAbsent && m.Claim == nil && len(p.KnownIDs(m)) > 0 {
 			m.Problem = &state.Problem{Reason: reason.MemberLost, Message: m.VolumeLossMessage()}
 			vanished = append(vanished, m)
 		}
@@ -81,48 +83,71 @@ func (w *planner) vanished() []state.Member {
 	return vanished
 }
 
-// lostForGood says that no quorum can come back by itself: all members that
-// hold data are up, and the others have lost theirs. An empty volume alone
-// proves nothing: it may never have held a member.
-func (w *planner) lostForGood(present []state.Member) *Decision {
-	vanished := w.vanished()
-	gone := append(list.Filter(present, w.emptied), vanished...)
-	awaited := list.Filter(present, func(m state.Member) bool { return !w.emptied(m) && !state.IsLeaderless(m) })
-	present = slices.Concat(present, vanished)
-	f := w.surveyMembers(nil)
-	if len(gone) == 0 || len(awaited) > 0 || len(f.quorum()) > 0 {
-		return nil // the last: those that have data elect a leader by themselves
+// reportPermanentQuorumLoss reports that the quorum cannot return by itself: all members with data are up, and all
+// other members have lost their data. An empty volume alone does not prove that, because it may never have stored a member.
+func (p *planner) reportPermanentQuorumLoss(expected []state.Member) *Decision {
+	vanished := p.vanishedMembers()
+	lost := append(list.Filter(expected, p.hasNoUsableData), vanished...)
+	mayReturn := list.Filter(expected, func(m state.Member) bool { return !p.hasNoUsableData(m) && !state.IsLeaderless(m) })
+	expected = slices.Concat(expected, vanished)
+	survey := p.surveyMembers(nil)
+	if len(lost) == 0 || len(mayReturn) > 0 || len(survey.possibleQuorum()) > 0 {
+		return nil // If the members with data are a quorum, they elect a leader by themselves.
 	}
-	advice, without := "apply an EtcdRestore with spec.source: survivor (docs/lost-quorum.md). Writes that only these members had are then lost", "have no data"
-	whole, found := mostCompleteDatabase(gone)
+	advice, symptom := "apply an EtcdRestore with spec.source: survivor (docs/lost-quorum.md). Writes that only these members had are then lost", "have no data"
+	restorable, found := mostCompleteDatabase(lost)
 	switch {
-	case found && len(gone) == len(present):
-		return blocked(reason.QuorumLost, fmt.Sprintf("Quorum is lost and does not come back by itself: no member can start. %s Until then, Quorate changes nothing.", whole.RestorableMessage()))
+	case found && len(lost) == len(expected):
+		return blocked(reason.QuorumLost, fmt.Sprintf(
+			"Quorum is lost and does not come back by itself: no member can start. %s Until then, Quorate changes nothing.",
+			restorable.RestorableMessage()))
 	case found:
-		without = "cannot start"
-		advice += fmt.Sprintf(". The database of %s can be read, up to revision %d: nothing is deleted if it goes further than the survivor", whole.Name, whole.Agent.Database.Revision)
-	case len(gone) == len(present) && w.Ephemeral:
+		symptom = "cannot start"
+		advice += fmt.Sprintf(". The database of %s can be read, up to revision %d: nothing is deleted if it goes further than the survivor",
+			restorable.Name, restorable.Agent.Database.Revision)
+	case len(lost) == len(expected) && p.Ephemeral:
 		advice = "delete the EtcdCluster and apply it again, with a backup in spec.bootstrap.restore if there is one"
-	case len(gone) == len(present):
+	case len(lost) == len(expected):
 		advice = "restore a backup: apply an EtcdRestore with spec.source: backup (docs/restore.md)"
 	}
-	return blocked(reason.QuorumLost, fmt.Sprintf("Quorum is lost and does not come back by itself: %d of %d members %s. %s. If you still have the volumes with their data, bind them again (docs/volumes.md#bind-a-volume-again). If not, %s. Until then, Quorate changes nothing.%s", len(gone), len(present), without, state.NotReadyMessages(gone), advice, f.warning()))
+	return blocked(reason.QuorumLost, fmt.Sprintf(
+		"Quorum is lost and does not come back by itself: %d of %d members %s. %s. If you still have the volumes with their data, "+
+			"bind them again (docs/volumes.md#bind-a-volume-again). If not, %s. Until then, Quorate changes nothing.%s",
+		len(lost), len(expected), symptom, state.NotReadyMessages(lost), advice, survey.corruptionNote()))
 }
 
-// votersElsewhere says that all pods are up, and that a quorum needs voters that are none of them. Somebody has added
-// these by hand, or Kubernetes was restored from a backup of before a scale-out.
-func (w *planner) votersElsewhere(present []state.Member) *Decision {
-	f := w.surveyMembers(nil)
-	elsewhere := f.foreign.Voters()
-	if len(elsewhere) == 0 || len(f.quorum()) > 0 || slices.ContainsFunc(present, func(m state.Member) bool { return !state.IsLeaderless(m) || m.IsDiskStalled() }) {
+// reportUnknownVoters reports that all pods are up, but a quorum needs voters that are not among them. Those voters
+// were added by hand, or Kubernetes was restored from a backup that predates a scale-out.
+func (p *planner) reportUnknownVoters(expected []state.Member) *Decision {
+	survey := p.surveyMembers(nil)
+	unknownVoters := survey.unknownMembers.Voters()
+	if len(unknownVoters) == 0 || len(survey.possibleQuorum()) > 0 ||
+		slices.ContainsFunc(expected, func(m state.Member) bool { return !state.IsLeaderless(m) || m.IsDiskStalled() }) {
 		return nil
 	}
-	return blocked(reason.QuorumLost, fmt.Sprintf("Quorum is lost, because etcd counts voters that do not answer (%s). Bring them back if you can. If they will never run again, apply an EtcdRestore with spec.source: survivor that names them in spec.lostMembers (docs/lost-quorum.md). Until then, Quorate changes nothing.", strings.Join(list.Map(elsewhere, state.DescribeUnknownMember), "; ")))
+	return blocked(reason.QuorumLost, unknownVotersMessage(unknownVoters))
 }
 
-// emptied reports whether a member holds no data that could ever take part again. Of one that does not
-// answer the next pod may tell, unless Kubernetes knows that its volume is gone.
-func (w *planner) emptied(m state.Member) bool {
-	found, _ := w.DataVerdict(m)
-	return (found == state.VerdictLost || found == state.VerdictEmpty) && (m.Agent != nil || m.VolumeLossEvidence != "")
+// hasNoUsableData reports whether a member is known to have no data with which it could ever vote again. For an
+// unreachable member, that requires evidence from Kubernetes that its volume is lost. Otherwise, its next pod may
+// still find data.
+func (p *planner) hasNoUsableData(m state.Member) bool {
+	verdict, _ := p.DataVerdict(m)
+	return (verdict == state.VerdictLost || verdict == state.VerdictEmpty) && (m.Agent != nil || m.VolumeLossEvidence != "")
+}
+
+func (p *planner) wrongClusterIDMessage() string {
+	return fmt.Sprintf(
+		"The members answer as cluster %s, but this EtcdCluster is cluster %s. Quorate changes nothing. "+
+			"Keep the other cluster's data: set the reclaim policy of its PersistentVolumes to Retain. "+
+			"Then bind the volumes of this cluster again (docs/volumes.md#bind-a-volume-again).",
+		p.Etcd.ClusterID, p.Record.ClusterID)
+}
+
+func unknownVotersMessage(unknownVoters etcd.Members) string {
+	return fmt.Sprintf(
+		"Quorum is lost, because etcd counts voters that do not answer (%s). Bring them back if you can. "+
+			"If they will never run again, apply an EtcdRestore with spec.source: survivor that names them in spec.lostMembers "+
+			"(docs/lost-quorum.md). Until then, Quorate changes nothing.",
+		strings.Join(list.Map(unknownVoters, state.DescribeUnknownMember), "; "))
 }

@@ -8,41 +8,40 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// target is how many members the cluster shall have by pods: one more than the
-// spec says while members have to move to other volumes and none can be spared.
-func (w *planner) target() int {
-	if w.surges() {
-		return w.Replicas + 1
+// sizeWithSurge returns the number of members that the cluster should have now. That is spec.replicas, plus one while
+// members must move to new volumes and none can be spared.
+func (p *planner) sizeWithSurge() int {
+	if p.needsSurge() {
+		return p.Replicas + 1
 	}
-	return w.Replicas
+	return p.Replicas
 }
 
-// surges reports whether one member more is needed meanwhile: to move members
-// to another StorageClass, or to replace the only one.
-func (w *planner) surges() bool {
-	for _, m := range w.FirstMembers(w.Replicas) {
-		if w.wrongClass(m) || w.Replicas == 1 && w.mustBeReplaced(m) != "" {
+// needsSurge reports whether a temporary extra member is needed, to move members to another StorageClass or to replace
+// the only member.
+func (p *planner) needsSurge() bool {
+	for _, m := range p.FirstMembers(p.Replicas) {
+		if p.hasWrongStorageClass(m) || p.Replicas == 1 && p.replacementCause(m) != "" {
 			return true
 		}
 	}
-	// The only member has left for another volume and is not back as a voter.
-	return w.Replicas == 1 && w.Pods > 1 && len(w.Voters()) == 1 && w.Voters()[0].Ordinal == 1
+	// The only member was removed to get a new volume, and is not a voter again yet.
+	return p.Replicas == 1 && p.Pods > 1 && len(p.Voters()) == 1 && p.Voters()[0].Ordinal == 1
 }
 
-// wrongClass reports whether a member's claim is of another StorageClass than
-// the spec names, and new claims would be of that one.
-func (w *planner) wrongClass(m state.Member) bool {
-	return w.ClaimTemplateDiff == "" && w.StorageClass != "" && m.Claim != nil && !m.Claim.Deleting && m.Claim.Class != w.StorageClass
+// hasWrongStorageClass reports whether a PVC's StorageClass differs from the spec, and a new PVC would get the right one.
+func (p *planner) hasWrongStorageClass(m state.Member) bool {
+	return p.ClaimTemplateDiff == "" && p.StorageClass != "" && m.Claim != nil && !m.Claim.Deleting && m.Claim.Class != p.StorageClass
 }
 
-// mustBeReplaced says why a member that runs will not survive its next restart, or is
-// to be replaced by a person's word; empty when neither is so.
-func (w *planner) mustBeReplaced(m state.Member) string {
-	entry, listed := w.Etcd.Members.ByPeerURL(m.PeerURL)
+// replacementCause explains why a reachable member must be replaced: the user asks for it, or its data would not
+// survive a restart. It returns "" otherwise.
+func (p *planner) replacementCause(m state.Member) string {
+	entry, listed := p.Etcd.Members.ByPeerURL(m.PeerURL)
 	switch {
 	case m.Agent == nil || !listed:
 		return ""
-	case w.Replace == entry.ID:
+	case p.Replace == entry.ID:
 		return "the annotation etcd.quorate.dev/replace asks for its replacement"
 	case m.Claim == nil:
 		return "its PVC is gone"
@@ -53,82 +52,83 @@ func (w *planner) mustBeReplaced(m state.Member) string {
 	}
 }
 
-// whyRemove says why a voter is to leave; empty when it stays.
-func (w *planner) whyRemove(s state.ListedMember) string {
-	if s.Replica == nil {
+// removalCause explains why a voter must be removed, or returns "" if it stays.
+func (p *planner) removalCause(voter state.ListedMember) string {
+	if voter.Replica == nil {
 		return ""
 	}
-	if why := w.mustBeReplaced(*s.Replica); why != "" {
-		return why
+	if cause := p.replacementCause(*voter.Replica); cause != "" {
+		return cause
 	}
 	switch {
-	case s.Ordinal >= w.Replicas && !w.surges(), s.Ordinal > w.Replicas:
-		return fmt.Sprintf("spec.replicas is %d", w.Replicas)
-	case w.wrongClass(*s.Replica):
-		return fmt.Sprintf("its volume has StorageClass %q and the spec asks for %q", s.Replica.Claim.Class, w.StorageClass)
+	case voter.Ordinal >= p.Replicas && !p.needsSurge(), voter.Ordinal > p.Replicas:
+		return fmt.Sprintf("spec.replicas is %d", p.Replicas)
+	case p.hasWrongStorageClass(*voter.Replica):
+		return fmt.Sprintf("its volume has StorageClass %q and the spec asks for %q", voter.Replica.Claim.Class, p.StorageClass)
 	default:
 		return ""
 	}
 }
 
-// removeMember takes away the next voter that has to leave: first those whose volume
-// is to be replaced, then those beyond the size, the highest ordinal first, then those
-// on another StorageClass while there is one voter more than the spec asks for.
-func removeMember(w *planner) *Decision {
-	if d := w.rejoinService(w.nextAway()); d != nil {
+// removeMember drains and removes the next voter. Voters that must be replaced come first. Voters beyond spec.replicas
+// follow, the highest ordinal first. Voters on the wrong StorageClass come last, and only while there are more voters
+// than spec.replicas.
+func removeMember(p *planner) *Decision {
+	if d := p.rejoinService(p.nextVoterToDrain()); d != nil {
 		return d
 	}
-	s, reason, ok := w.nextToRemove()
+	voter, reasonCode, ok := p.nextToRemove()
 	if !ok {
 		return nil
 	}
-	if t := w.cannotComeBack(s); t != nil {
-		return w.postponeReplacement(s, t)
+	if problem := p.replacementProblem(voter); problem != nil {
+		return p.postponeReplacement(voter, problem)
 	}
-	why := w.whyRemove(s)
-	if d := w.compareFirst(s, reason, why); d != nil {
+	cause := p.removalCause(voter)
+	if d := p.compareBeforeRemoval(voter, reasonCode, cause); d != nil {
 		return d
 	}
-	return w.leave(s, reason, why)
+	return p.drainAndRemove(voter, reasonCode, cause)
 }
 
-// nextToRemove picks the voter that leaves next. Of those that are replaced or beyond the size, one that
-// can be spared comes first, so that an absent one does not hold up the others.
-func (w *planner) nextToRemove() (state.ListedMember, reason.Reason, bool) {
-	var replaced, beyond, moving []state.ListedMember
-	voters := w.Voters()
+// nextToRemove returns the voter to remove next. For a replacement or a scale-in, it prefers a voter that can be
+// removed safely now, so that an unavailable voter does not delay the rest.
+func (p *planner) nextToRemove() (state.ListedMember, reason.Reason, bool) {
+	var toReplace, excess, toMigrate []state.ListedMember
+	voters := p.Voters()
 	for i := len(voters) - 1; i >= 0; i-- {
-		switch s := voters[i]; {
-		case w.whyRemove(s) == "":
-		case w.MayHaveUniqueKeys(s.Entry.ID) && w.Replace != s.Entry.ID: // they may be the right ones
-		case state.LosesVolumeWithPod(*s.Replica):
-			replaced = append([]state.ListedMember{s}, replaced...) // its data goes with its pod: before all others
-		case w.mustBeReplaced(*s.Replica) != "":
-			replaced = append(replaced, s)
-		case s.Ordinal >= w.Replicas:
-			beyond = append(beyond, s)
+		switch voter := voters[i]; {
+		case p.removalCause(voter) == "":
+		case p.MayHaveUniqueKeys(voter.Entry.ID) && p.Replace != voter.Entry.ID: // Its keys may be the correct ones.
+		case state.LosesVolumeWithPod(*voter.Replica):
+			toReplace = append([]state.ListedMember{voter}, toReplace...) // Most urgent: its data is lost when its pod stops.
+		case p.replacementCause(*voter.Replica) != "":
+			toReplace = append(toReplace, voter)
+		case voter.Ordinal >= p.Replicas:
+			excess = append(excess, voter)
 		default:
-			moving = append(moving, s)
+			toMigrate = append(toMigrate, voter)
 		}
 	}
-	n := len(voters)
+	voterCount := len(voters)
 	switch {
-	case len(replaced) > 0 && n >= w.Replicas && n > 1:
-		return w.firstRemovable(replaced), reason.ReplacingMember, true
-	case w.HasHashMismatch(): // who leaves may have the right ones: see reportHashMismatch
+	case len(toReplace) > 0 && voterCount >= p.Replicas && voterCount > 1:
+		return p.firstRemovable(toReplace), reason.ReplacingMember, true
+	case p.HasHashMismatch(): // The removed voter might have the correct keys. See reportHashMismatch.
 		return state.ListedMember{}, "", false
-	case len(beyond) > 0 && n > w.Replicas:
-		return w.firstRemovable(beyond), reason.ScalingIn, true
-	case len(moving) > 0 && n > w.Replicas:
-		return moving[0], reason.MovingVolumes, true
+	case len(excess) > 0 && voterCount > p.Replicas:
+		return p.firstRemovable(excess), reason.ScalingIn, true
+	case len(toMigrate) > 0 && voterCount > p.Replicas:
+		return toMigrate[0], reason.MovingVolumes, true
 	default:
 		return state.ListedMember{}, "", false
 	}
 }
 
-func (w *planner) firstRemovable(candidates []state.ListedMember) state.ListedMember {
-	if s, found := list.First(candidates, w.CanRemove); found {
-		return s
+// firstRemovable returns the first candidate that can be removed safely, or else the first candidate.
+func (p *planner) firstRemovable(candidates []state.ListedMember) state.ListedMember {
+	if voter, found := list.First(candidates, p.CanRemove); found {
+		return voter
 	}
 	return candidates[0]
 }

@@ -10,202 +10,220 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// restoreInPlace puts other data in the place of a cluster's own, on new volumes:
-// stop all members, go over to the next epoch, be bootstrapped there. Until the cluster has
-// formed again all of it can be taken back, by deleting the EtcdRestore.
-func restoreInPlace(w *planner) *Decision {
-	rec := w.Record.Restore
+// restoreInPlace replaces the cluster's data with a backup. It stops all members and switches to the new volumes of
+// the next epoch, on which bootstrapCluster forms the cluster again. Until it has formed, deleting the EtcdRestore
+// rolls everything back.
+func restoreInPlace(p *planner) *Decision {
+	record := p.Record.Restore
 	switch {
-	case rec.InProgress() && rec.Survivor:
+	case record.InProgress() && record.Survivor:
 		return nil
-	case rec.InProgress() && w.Record.Epoch < rec.Epoch:
-		return stopForRestore(w, rec)
-	case !rec.InProgress() && !w.IsFormed() && len(w.Unlabelled.Claims) > 0:
-		return unlabelled(w.Unlabelled)
-	case w.formedUnrecorded():
+	case record.InProgress() && p.Record.Epoch < record.Epoch:
+		return stopForRestore(p, record)
+	case !record.InProgress() && !p.IsFormed() && len(p.Unlabelled.Claims) > 0:
+		return reportUnlabeledPVCs(p.Unlabelled)
+	case p.isFormedButUnrecorded():
 		return nil
-	case rec.InProgress() && !w.IsFormed():
-		return switchVolumes(w, rec)
-	case rec.InProgress():
-		return completeRestore(w, rec)
-	case w.Record.Epoch < w.LatestEpoch() && w.IsFormed():
-		return outdatedStatus(w)
-	case w.Record.Epoch < w.LatestEpoch():
-		return useLatestVolumes(w)
+	case record.InProgress() && !p.IsFormed():
+		return switchVolumes(p, record)
+	case record.InProgress():
+		return completeRestore(p, record)
+	case p.Record.Epoch < p.LatestEpoch() && p.IsFormed():
+		return reportOutdatedStatus(p)
+	case p.Record.Epoch < p.LatestEpoch():
+		return useLatestVolumes(p)
 	default:
-		return beginRestore(w)
+		return beginRestore(p)
 	}
 }
 
-// beginRestore begins with an EtcdRestore that may begin: its backup was read through
-// first, so that no cluster is stopped for one that is no good. Until then the
-// cluster is looked after as ever: see RestoreStatusOf for what the EtcdRestore waits for.
-func beginRestore(w *planner) *Decision {
-	r := w.RestoreRequest
-	if d := interruptedRestore(w); d != nil && !w.readsFirst() {
+// beginRestore starts an EtcdRestore whose preconditions are met. It verifies the backup first, so that no cluster is
+// stopped for an unusable backup. Until then, the later rules manage the cluster as usual, and RestoreStatusOf reports
+// why the EtcdRestore waits.
+func beginRestore(p *planner) *Decision {
+	request := p.RestoreRequest
+	if d := checkNoAbandonedRestore(p); d != nil && !p.mustReadPVCsFirst() {
 		return d
 	}
-	if r == nil || r.Survivor || w.restoreDone(r) || w.restoreBlocker(r) != nil {
+	if request == nil || request.Survivor || p.isRestoreCompleted(request) || p.restoreBlocker(request) != nil {
 		return nil
 	}
-	if r.Verification.State == "" || r.Verification.State == state.JobSucceeded && r.Verification.Old {
-		return act(action.VerifyBackup{Restore: r.Name}, reason.VerifyingBackup, fmt.Sprintf("A Job verifies the backup %s before the cluster is stopped for it.", r.BackupSource.Location))
+	if request.Verification.State == "" || request.Verification.State == state.JobSucceeded && request.Verification.Old {
+		return act(action.VerifyBackup{Restore: request.Name}, reason.VerifyingBackup,
+			fmt.Sprintf("A Job verifies the backup %s before the cluster is stopped for it.", request.BackupSource.Location))
 	}
-	if r.Verification.State != state.JobSucceeded || w.awaitedBackup(r) != "" {
+	if request.Verification.State != state.JobSucceeded || p.backupToAwait(request) != "" {
 		return nil
 	}
-	return act(action.BeginRestore{Name: r.Name, UID: r.UID, Epoch: w.nextEpoch(r)}, reason.Restoring, fmt.Sprintf("EtcdRestore %q: replacing the cluster's data by the backup %s.", r.Name, r.BackupSource.Location))
+	return act(action.BeginRestore{Name: request.Name, UID: request.UID, Epoch: p.nextEpoch(request)}, reason.Restoring,
+		fmt.Sprintf("EtcdRestore %q: replacing the cluster's data by the backup %s.", request.Name, request.BackupSource.Location))
 }
 
-// awaitedBackup is a backup that may be meant to save the data which the restore replaces. Without a quorum
-// it may never end, and nobody waits for it.
-func (w *planner) awaitedBackup(r *state.RestoreRequest) string {
-	if !w.HasQuorum() {
+// backupToAwait returns the name of a running EtcdBackup that may be meant to save the data that the restore replaces,
+// or "". Without a quorum the backup may never finish, so the restore does not wait for it.
+func (p *planner) backupToAwait(request *state.RestoreRequest) string {
+	if !p.HasQuorum() {
 		return ""
 	}
-	return r.RunningBackup
+	return request.RunningBackup
 }
 
-// restoreDone reports whether a restore was carried out: once is enough.
-func (w *planner) restoreDone(r *state.RestoreRequest) bool {
-	rec := w.Record.Restore
-	return rec != nil && rec.UID == r.UID && rec.Completed
+// isRestoreCompleted reports whether this EtcdRestore has already completed. Each one runs only once.
+func (p *planner) isRestoreCompleted(request *state.RestoreRequest) bool {
+	record := p.Record.Restore
+	return record != nil && record.UID == request.UID && record.Completed
 }
 
-// nextEpoch is that of the volumes to come. A restore that has lost its record, with
-// its EtcdCluster, goes on where it was.
-func (w *planner) nextEpoch(r *state.RestoreRequest) int {
-	goesOn := slices.ContainsFunc(w.OtherEpochPVCs, func(v state.Volume) bool { return v.SupersededBy == r.UID && v.Superseded == w.Record.Epoch })
-	if goesOn || !w.IsFormed() {
-		return w.Record.Epoch
+// nextEpoch returns the epoch of the volumes to restore onto. A restore whose record was lost with its EtcdCluster
+// resumes in the same epoch.
+func (p *planner) nextEpoch(request *state.RestoreRequest) int {
+	isResuming := slices.ContainsFunc(p.OtherEpochPVCs, func(pvc state.Volume) bool {
+		return pvc.SupersededBy == request.UID && pvc.Superseded == p.Record.Epoch
+	})
+	if isResuming || !p.IsFormed() {
+		return p.Record.Epoch
 	}
-	last := w.Record.Epoch
-	for _, v := range w.AllOtherEpochPVCs() {
-		last = max(last, v.Epoch, v.Superseded)
+	highest := p.Record.Epoch
+	for _, pvc := range p.AllOtherEpochPVCs() {
+		highest = max(highest, pvc.Epoch, pvc.Superseded)
 	}
-	return last + 1
+	return highest + 1
 }
 
-// claimsExistAlready lets no restore go on with claims that it has not made: their data would be served as the backup's.
-func claimsExistAlready(w *planner, rec *state.RestoreRecord) *Decision {
-	taken := list.Filter(w.AllOtherEpochPVCs(), func(v state.Volume) bool { return v.Epoch == rec.Epoch && !v.Deleting })
-	if len(taken) == 0 {
+// checkNewEpochUnused blocks a restore if PVCs of its new epoch already exist. Their data would be served as if it
+// came from the backup.
+func checkNewEpochUnused(p *planner, record *state.RestoreRecord) *Decision {
+	existing := list.Filter(p.AllOtherEpochPVCs(), func(pvc state.Volume) bool { return pvc.Epoch == record.Epoch && !pvc.Deleting })
+	if len(existing) == 0 {
 		return nil
 	}
-	return blocked(reason.VolumeMismatch, fmt.Sprintf("EtcdRestore %q needs new volumes, but PVC %s exists already and may have data. Delete the EtcdRestore and apply it again: it then uses other names.", rec.Name, list.JoinQuoted(claims(taken))))
+	return blocked(reason.VolumeMismatch, fmt.Sprintf(
+		"EtcdRestore %q needs new volumes, but PVC %s exists already and may have data. "+
+			"Delete the EtcdRestore and apply it again: it then uses other names.",
+		record.Name, list.JoinQuoted(epochPVCNames(existing))))
 }
 
-// stopForRestore ends all members, and then the epoch. All of them: two halves of one cluster
-// with different data would be worse than none.
-func stopForRestore(w *planner, rec *state.RestoreRecord) *Decision {
-	if w.restoreDeleted(rec) {
-		return act(action.RollBackRestore{To: w.Record.Epoch}, reason.RollingBackRestore, fmt.Sprintf("EtcdRestore %q was deleted before it replaced anything. The cluster keeps its data.", rec.Name))
+// stopForRestore stops all members, and then switches to the new epoch. Every member must have stopped, because two
+// parts of a cluster that serve different data are worse than an outage.
+func stopForRestore(p *planner, record *state.RestoreRecord) *Decision {
+	if p.isRestoreDeleted(record) {
+		return act(action.RollBackRestore{To: p.Record.Epoch}, reason.RollingBackRestore,
+			fmt.Sprintf("EtcdRestore %q was deleted before it replaced anything. The cluster keeps its data.", record.Name))
 	}
-	if d := claimsExistAlready(w, rec); d != nil {
+	if d := checkNewEpochUnused(p, record); d != nil {
 		return d
 	}
-	if d := w.oldDataAtRisk(); d != nil && w.Pods > 0 {
-		if w.HasQuorum() {
-			return nil // the rules below move the members to new volumes
+	if d := p.checkOldDataSurvivesStop(); d != nil && p.Pods > 0 {
+		if p.HasQuorum() {
+			return nil // Later rules move the members to new volumes.
 		}
 		return d
 	}
-	if w.Pods > 0 {
-		if w.podsInDoubt() != nil {
-			return nil // a node has failed since the restore began: the rules below look after the cluster
+	if p.Pods > 0 {
+		if p.checkPodsReachable() != nil {
+			return nil // A node has failed since the restore started. Later rules keep managing the cluster.
 		}
-		return act(action.ScaleStatefulSet{From: w.Pods, To: 0}, reason.StoppingForRestore, fmt.Sprintf("EtcdRestore %q: stopping all members to replace their data. To roll back, delete the EtcdRestore.", rec.Name))
+		return act(action.ScaleStatefulSet{From: p.Pods, To: 0}, reason.StoppingForRestore,
+			fmt.Sprintf("EtcdRestore %q: stopping all members to replace their data. To roll back, delete the EtcdRestore.", record.Name))
 	}
-	if d := awaitPodsGone(w, rec); d != nil {
+	if d := awaitAllPodsStopped(p, record); d != nil {
 		return d
 	}
-	unmarked := list.Filter(w.Members, func(m state.Member) bool { return m.Claim != nil && m.Claim.Superseded != rec.Epoch })
+	unmarked := list.Filter(p.Members, func(m state.Member) bool { return m.Claim != nil && m.Claim.Superseded != record.Epoch })
 	if len(unmarked) > 0 {
 		names := state.PVCNames(unmarked)
-		return act(action.SupersedeVolumes{Claims: names, Epoch: rec.Epoch, By: rec.UID}, reason.StoppingForRestore, fmt.Sprintf("The restored data goes onto new PVCs. Keeping the old data, for a rollback, in PVC %s.", list.JoinQuoted(names)))
+		return act(action.SupersedeVolumes{Claims: names, Epoch: record.Epoch, By: record.UID}, reason.StoppingForRestore,
+			fmt.Sprintf("The restored data goes onto new PVCs. Keeping the old data, for a rollback, in PVC %s.", list.JoinQuoted(names)))
 	}
-	return act(action.SwitchEpoch{From: w.Record.Epoch, To: rec.Epoch}, reason.Restoring, "All members have stopped. Forming the cluster again on new volumes.")
+	return act(action.SwitchEpoch{From: p.Record.Epoch, To: record.Epoch}, reason.Restoring, "All members have stopped. Forming the cluster again on new volumes.")
 }
 
-// awaitPodsGone waits for pods to end.
-func awaitPodsGone(w *planner, rec *state.RestoreRecord) *Decision {
-	running := w.MembersWithPods()
+// awaitAllPodsStopped waits until no member has a pod, and force-deletes pods whose Node no longer exists.
+func awaitAllPodsStopped(p *planner, record *state.RestoreRecord) *Decision {
+	running := p.MembersWithPods()
 	if len(running) == 0 {
 		return nil
 	}
-	if d := deleteOrphanedPods(w); d != nil {
+	if d := deleteOrphanedPods(p); d != nil {
 		return d
 	}
-	return awaitStop(running, reason.StoppingForRestore, fmt.Sprintf("EtcdRestore %q waits for the pods of %s to stop. No member serves meanwhile. To roll back, delete the EtcdRestore.", rec.Name, list.Join(state.MemberNames(running))))
+	return awaitPodTermination(running, reason.StoppingForRestore, fmt.Sprintf(
+		"EtcdRestore %q waits for the pods of %s to stop. No member serves meanwhile. To roll back, delete the EtcdRestore.",
+		record.Name, list.Join(state.MemberNames(running))))
 }
 
-// restoreDeleted reports whether the EtcdRestore that was begun with is gone.
-func (w *planner) restoreDeleted(rec *state.RestoreRecord) bool {
-	return w.RestoreRequest == nil || w.RestoreRequest.UID != rec.UID
+// isRestoreDeleted reports whether the recorded EtcdRestore no longer exists.
+func (p *planner) isRestoreDeleted(record *state.RestoreRecord) bool {
+	return p.RestoreRequest == nil || p.RestoreRequest.UID != record.UID
 }
 
-// switchVolumes makes way for the bootstrap on the new volumes, or goes back.
-func switchVolumes(w *planner, rec *state.RestoreRecord) *Decision {
-	if !w.restoreDeleted(rec) {
-		if w.StaleEpoch {
+// switchVolumes recreates the StatefulSet for the bootstrap on the new volumes. If the EtcdRestore was deleted, it
+// rolls back to the old volumes instead.
+func switchVolumes(p *planner, record *state.RestoreRecord) *Decision {
+	if !p.isRestoreDeleted(record) {
+		if p.StaleEpoch {
 			return act(action.RecreateStatefulSet{}, reason.Restoring, "Recreating the StatefulSet for new volumes.")
 		}
 		return nil
 	}
-	if w.Pods > 0 && !w.StaleEpoch {
-		return act(action.ScaleStatefulSet{From: w.Pods, To: 0}, reason.RollingBackRestore, fmt.Sprintf("EtcdRestore %q was deleted before the cluster had formed again. Returning to the volumes from before the restore.", rec.Name))
+	if p.Pods > 0 && !p.StaleEpoch {
+		return act(action.ScaleStatefulSet{From: p.Pods, To: 0}, reason.RollingBackRestore, fmt.Sprintf(
+			"EtcdRestore %q was deleted before the cluster had formed again. Returning to the volumes from before the restore.",
+			record.Name))
 	}
-	if d := awaitPodsGone(w, rec); d != nil {
+	if d := awaitAllPodsStopped(p, record); d != nil {
 		return d
 	}
-	if w.Pods != state.NoStatefulSet && !w.StaleEpoch {
+	if p.Pods != state.NoStatefulSet && !p.StaleEpoch {
 		return act(action.RecreateStatefulSet{}, reason.RollingBackRestore, "Recreating the StatefulSet for the volumes from before the restore.")
 	}
-	return act(action.RollBackRestore{To: rec.FormerEpoch}, reason.RollingBackRestore, "Returning to the volumes from before the restore.")
+	return act(action.RollBackRestore{To: record.FormerEpoch}, reason.RollingBackRestore, "Returning to the volumes from before the restore.")
 }
 
-// completeRestore ends a restore once every member serves. Until then the cluster is looked
-// after as any.
-func completeRestore(w *planner, rec *state.RestoreRecord) *Decision {
-	if w.restoreDeleted(rec) {
-		return act(action.CompleteRestore{Name: rec.Name}, reason.Formed, fmt.Sprintf("EtcdRestore %q was deleted after the cluster had formed again. The restored data stays.", rec.Name))
+// completeRestore completes a restore once every member serves. Until then, the later rules manage the cluster as usual.
+func completeRestore(p *planner, record *state.RestoreRecord) *Decision {
+	if p.isRestoreDeleted(record) {
+		return act(action.CompleteRestore{Name: record.Name}, reason.Formed,
+			fmt.Sprintf("EtcdRestore %q was deleted after the cluster had formed again. The restored data stays.", record.Name))
 	}
-	if !w.HasQuorum() || !w.allServe() {
+	if !p.HasQuorum() || !p.areAllMembersServing() {
 		return nil
 	}
-	return act(action.CompleteRestore{Name: rec.Name}, reason.Formed, fmt.Sprintf("EtcdRestore %q is complete: all members serve the restored data.", rec.Name))
+	return act(action.CompleteRestore{Name: record.Name}, reason.Formed,
+		fmt.Sprintf("EtcdRestore %q is complete: all members serve the restored data.", record.Name))
 }
 
-// allServe reports whether the members are as many as the spec asks for or more, and all of them healthy voters.
-func (w *planner) allServe() bool {
-	unhealthy := slices.ContainsFunc(w.Voters(), func(s state.ListedMember) bool { return s.Replica == nil || !s.Replica.Healthy() })
-	return !unhealthy && len(w.Learners()) == 0 && len(w.Voters()) >= w.Replicas
+// areAllMembersServing reports whether there are at least spec.replicas members, and all of them are healthy voters.
+func (p *planner) areAllMembersServing() bool {
+	unhealthy := slices.ContainsFunc(p.Voters(), func(l state.ListedMember) bool { return l.Replica == nil || !l.Replica.Healthy() })
+	return !unhealthy && len(p.Learners()) == 0 && len(p.Voters()) >= p.Replicas
 }
 
-// deleteExpiredVolumes deletes claims of other epochs whose time has passed. A missing annotation proves nothing:
-// a restore that is rolled back says so on its own claims.
-func deleteExpiredVolumes(w *planner) *Decision {
-	if !w.IsFormed() || w.Record.Restore.InProgress() || !w.HasQuorum() {
+// deleteExpiredVolumes deletes PVCs of other epochs whose retention time has expired. A PVC without the expiry
+// annotation is never deleted. A restore that is rolled back annotates its own PVCs explicitly.
+func deleteExpiredVolumes(p *planner) *Decision {
+	if !p.IsFormed() || p.Record.Restore.InProgress() || !p.HasQuorum() {
 		return nil
 	}
-	past := list.Filter(w.OtherEpochPVCs, func(v state.Volume) bool { return v.Due && !v.Deleting })
-	if len(past) == 0 {
+	expired := list.Filter(p.OtherEpochPVCs, func(pvc state.Volume) bool { return pvc.Due && !pvc.Deleting })
+	if len(expired) == 0 {
 		return nil
 	}
-	return act(action.DeleteOldVolumes{Claims: claims(past)}, reason.DeletingOldVolumes, fmt.Sprintf("Deleting PVC %s from before a restore: the time to keep them is over.", list.JoinQuoted(claims(past))))
+	return act(action.DeleteOldVolumes{Claims: epochPVCNames(expired)}, reason.DeletingOldVolumes,
+		fmt.Sprintf("Deleting PVC %s from before a restore: the time to keep them is over.", list.JoinQuoted(epochPVCNames(expired))))
 }
 
-// unusedClaims names the claims that nothing uses and nothing will delete; empty where there are none.
-func (w *planner) unusedClaims() string {
-	left := slices.Concat(
-		claims(list.Filter(w.OtherEpochPVCs, func(v state.Volume) bool { return !v.Kept && !v.Deleting })),
-		state.PVCNames(list.Filter(w.Members, func(m state.Member) bool { return m.HasUnreadPVC() && !w.IsListed(m) })))
-	if len(left) == 0 || w.Record.Restore.InProgress() {
+// unusedPVCsNote lists the PVCs that are not in use and will not be deleted automatically. It returns "" if there are none.
+func (p *planner) unusedPVCsNote() string {
+	unused := slices.Concat(
+		epochPVCNames(list.Filter(p.OtherEpochPVCs, func(pvc state.Volume) bool { return !pvc.Kept && !pvc.Deleting })),
+		state.PVCNames(list.Filter(p.Members, func(m state.Member) bool { return m.HasUnreadPVC() && !p.IsListed(m) })))
+	if len(unused) == 0 || p.Record.Restore.InProgress() {
 		return ""
 	}
-	return fmt.Sprintf(" Not in use, and kept without a time limit: PVC %s. Delete what nobody needs.", list.JoinQuoted(left))
+	return fmt.Sprintf(" Not in use, and kept without a time limit: PVC %s. Delete what nobody needs.", list.JoinQuoted(unused))
 }
 
-func claims(volumes []state.Volume) []string {
-	return list.Map(volumes, func(v state.Volume) string { return v.Claim })
+func epochPVCNames(pvcs []state.Volume) []string {
+	return list.Map(pvcs, func(pvc state.Volume) string { return pvc.Claim })
 }

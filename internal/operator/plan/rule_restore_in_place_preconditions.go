@@ -9,109 +9,165 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// restoreBlocker is why a restore from a backup cannot begin, for a person; nil if it can.
-func (w *planner) restoreBlocker(r *state.RestoreRequest) *state.Problem {
+// restoreBlocker returns the problem that keeps a restore from a backup from starting, or nil if it can start.
+func (p *planner) restoreBlocker(request *state.RestoreRequest) *state.Problem {
 	switch {
-	case w.Ephemeral:
-		return &state.Problem{Reason: reason.RestoreFailed, Message: "The cluster has no volumes (spec.storage.ephemeral), so its old data could not be kept. Delete it and apply it again with spec.bootstrap.restore."}
-	case w.Hibernated:
+	case p.Ephemeral:
+		return &state.Problem{
+			Reason: reason.RestoreFailed,
+			Message: "The cluster has no volumes (spec.storage.ephemeral), so its old data could not be kept. " +
+				"Delete it and apply it again with spec.bootstrap.restore.",
+		}
+	case p.Hibernated:
 		return &state.Problem{Reason: reason.Hibernated, Message: "The cluster is hibernated. Set spec.hibernated to false: the restore then begins."}
-	case !w.IsFormed() && len(w.SupersededPVCsWithData()) == 0:
-		return &state.Problem{Reason: reason.Forming, Transient: true, Message: "The cluster was never formed, so it has no data to replace. The restore begins once it is formed. To start a new cluster from a backup, use spec.bootstrap.restore."}
-	case w.latestUnread():
-		return &state.Problem{Reason: reason.PodsStarting, Transient: true, Message: "The restore begins once the cluster's pods have reported what their volumes hold. The EtcdCluster's condition Ready says what it waits for."}
-	case r.BackupSource.Missing != nil:
-		return r.BackupSource.Missing
-	case r.Shortage != "" && w.IsFormed():
-		return &state.Problem{Reason: reason.QuotaExceeded, Message: fmt.Sprintf("The restore needs new volumes beside the old ones, and a Job beside the new members. There is no quota for that: %s. Raise the quota: the restore then begins.", r.Shortage)}
-	case r.ClaimRefused != "" && w.IsFormed():
-		return &state.Problem{Reason: reason.RestoreFailed, Message: fmt.Sprintf("The restore must annotate the old PVCs and create new ones. %s. Change the LimitRange: the restore then begins.", r.ClaimRefused)}
-	case r.StatefulSetRejected != "":
-		return &state.Problem{Reason: reason.RestoreFailed, Message: fmt.Sprintf("The restore must create the StatefulSet again. The API server refused that in a dry run: %s. Allow this StatefulSet: the restore then begins.", r.StatefulSetRejected)}
+	case !p.IsFormed() && len(p.SupersededPVCsWithData()) == 0:
+		return &state.Problem{
+			Reason:    reason.Forming,
+			Transient: true,
+			Message: "The cluster was never formed, so it has no data to replace. The restore begins once it is formed. " +
+				"To start a new cluster from a backup, use spec.bootstrap.restore.",
+		}
+	case p.mayHaveUnreadData():
+		return &state.Problem{
+			Reason:    reason.PodsStarting,
+			Transient: true,
+			Message: "The restore begins once the cluster's pods have reported what their volumes hold. " +
+				"The EtcdCluster's condition Ready says what it waits for.",
+		}
+	case request.BackupSource.Missing != nil:
+		return request.BackupSource.Missing
+	case request.Shortage != "" && p.IsFormed():
+		return &state.Problem{Reason: reason.QuotaExceeded, Message: restoreQuotaMessage(request.Shortage)}
+	case request.ClaimRefused != "" && p.IsFormed():
+		return &state.Problem{
+			Reason: reason.RestoreFailed,
+			Message: fmt.Sprintf("The restore must annotate the old PVCs and create new ones. %s. Change the LimitRange: the restore then begins.",
+				request.ClaimRefused),
+		}
+	case request.StatefulSetRejected != "":
+		return &state.Problem{Reason: reason.RestoreFailed, Message: statefulSetRejectedMessage(request.StatefulSetRejected)}
 	}
-	if d := cmp.Or(w.specCannotStart(), w.withoutCertificates(), w.oldDataAtRisk(), w.podsInDoubt(), incompatibleBackup(w, &state.BackupSource{Location: r.BackupSource.Location, Version: r.Verification.Version})); d != nil {
+	if d := cmp.Or(
+		p.checkSpecCanStart(),
+		p.checkCertificatesForRestart(),
+		p.checkOldDataSurvivesStop(),
+		p.checkPodsReachable(),
+		checkBackupVersion(p, &state.BackupSource{Location: request.BackupSource.Location, Version: request.Verification.Version}),
+	); d != nil {
 		return &state.Problem{Reason: d.Reason, Message: d.Message, Transient: d.Outcome == OutcomeWait}
 	}
-	return cmp.Or(w.quotaWouldShrink(r.Verification.Size), w.tooSmall(r.Verification.Size))
+	return cmp.Or(p.checkBackupFitsQuota(request.Verification.Size), p.checkBackupFitsVolumes(request.Verification.Size))
 }
 
-// specCannotStart says why members may not start with the spec. Those of a restore get it as it is, without a rollout.
-func (w *planner) specCannotStart() *Decision {
-	if _, ok := w.SupportedVersion(); !ok {
-		return blocked(reason.VersionUnsupported, unsupportedVersion(w.Version))
+// checkSpecCanStart blocks or waits if members may fail to start with the current spec. A restore applies the spec to
+// all members at once, without a rollout.
+func (p *planner) checkSpecCanStart() *Decision {
+	if _, ok := p.SupportedVersion(); !ok {
+		return blocked(reason.VersionUnsupported, unsupportedVersionMessage(p.Version))
 	}
-	if t := w.newPodTrouble(); t != nil {
-		return awaitProblem(t, "The restore has not begun: it stops all members, and their new pods may not start, because "+t.Message)
+	if problem := p.newPodProblem(); problem != nil {
+		return awaitProblem(problem, "The restore has not begun: it stops all members, and their new pods may not start, because "+problem.Message)
 	}
-	classless := list.Filter(w.Members, func(m state.Member) bool {
-		return m.Problem != nil && m.Problem.Reason == reason.NoStorageClass && m.Claim != nil && m.Claim.Class == w.StorageClass
+	missingClass := list.Filter(p.Members, func(m state.Member) bool {
+		return m.Problem != nil && m.Problem.Reason == reason.NoStorageClass && m.Claim != nil && m.Claim.Class == p.StorageClass
 	})
-	if w.IsFormed() && len(classless) > 0 {
-		return blocked(reason.NoStorageClass, fmt.Sprintf("The restore needs new volumes, and none can be made. %s.", state.NotReadyMessages(classless)))
+	if p.IsFormed() && len(missingClass) > 0 {
+		return blocked(reason.NoStorageClass, fmt.Sprintf("The restore needs new volumes, and none can be made. %s.", state.NotReadyMessages(missingClass)))
 	}
 	switch {
-	case !w.IsFormed() || !w.Template.Changes.Any():
+	case !p.IsFormed() || !p.Template.Changes.Any():
 		return nil
-	case w.Template.Validation != "":
-		return w.unvalidated()
-	case !w.HasQuorum() || w.specRefused() != nil:
-		return nil // a check that cannot be begun keeps no cluster down
+	case p.Template.Validation != "":
+		return p.checkValidation()
+	case !p.HasQuorum() || p.checkSpecChange() != nil:
+		return nil // A validation that cannot start must not keep a cluster down.
 	default:
-		return cmp.Or(w.unvalidated(), wait(reason.RollingOut, "The restore begins once the changed spec of the EtcdCluster is checked."))
+		return cmp.Or(p.checkValidation(), wait(reason.RollingOut, "The restore begins once the changed spec of the EtcdCluster is checked."))
 	}
 }
 
-// oldDataAtRisk says which data would end with its pod, and so be neither kept nor there to roll back to.
-func (w *planner) oldDataAtRisk() *Decision {
-	held := list.Filter(w.Members, func(m state.Member) bool {
+// checkOldDataSurvivesStop holds a restore while a member's data would be lost with its pod. That data could be
+// neither retained nor used for a rollback.
+func (p *planner) checkOldDataSurvivesStop() *Decision {
+	atRisk := list.Filter(p.Members, func(m state.Member) bool {
 		return state.LosesVolumeWithPod(m) && m.HasFormedVolume() && !m.IsDataLossConfirmed()
 	})
-	if len(held) == 0 {
+	if len(atRisk) == 0 {
 		return nil
 	}
-	message := fmt.Sprintf("The PVCs of %s are being deleted. Their data would be lost when the pods stop, and the restore could not be rolled back.", list.Join(state.MemberNames(held)))
-	const giveUp = "To give that data up, delete these pods: the restore then begins."
-	if w.HasQuorum() {
-		return wait(reason.ReplacingMember, message+" Waiting until the members have moved to new volumes. "+giveUp)
+	message := fmt.Sprintf(
+		"The PVCs of %s are being deleted. Their data would be lost when the pods stop, and the restore could not be rolled back.",
+		list.Join(state.MemberNames(atRisk)))
+	const discardAdvice = "To give that data up, delete these pods: the restore then begins."
+	if p.HasQuorum() {
+		return wait(reason.ReplacingMember, message+" Waiting until the members have moved to new volumes. "+discardAdvice)
 	}
-	return blocked(reason.QuorumLost, message+" To save it first, make an EtcdBackup with spec.withoutQuorum. "+giveUp)
+	return blocked(reason.QuorumLost, message+" To save it first, make an EtcdBackup with spec.withoutQuorum. "+discardAdvice)
 }
 
-// podsInDoubt keeps a cluster serving whose restore would stop the healthy members and then wait: every old pod
-// has to end, and every new one has to run. An answer shows that, and the absence of a trouble does not:
-// Kubernetes tells of a failed node late. A pod that crashes has a node that works.
-func (w *planner) podsInDoubt() *Decision {
-	doubted := list.Filter(w.ExpectedMembers(), func(m state.Member) bool { return m.Pod != state.PodRunning || m.Agent == nil && !m.IsCrashLooping() })
-	if len(doubted) == 0 || !w.HasQuorum() {
+// checkPodsReachable keeps a cluster serving if a restore would stop its healthy members and then get stuck. Every old
+// pod must be able to terminate, and every new pod to run.
+//
+// An answer from the agent shows that. The absence of a problem does not, because Kubernetes reports a failed node
+// late. A crash-looping pod passes, because its node works.
+func (p *planner) checkPodsReachable() *Decision {
+	unreachable := list.Filter(p.ExpectedMembers(), func(m state.Member) bool { return m.Pod != state.PodRunning || m.Agent == nil && !m.IsCrashLooping() })
+	if len(unreachable) == 0 || !p.HasQuorum() {
 		return nil
 	}
-	return await(doubted, reason.MemberNotReady, fmt.Sprintf("The restore needs the pods of all members, and begins once they run and answer. Until then the cluster keeps serving. Waiting for %s. The conditions of the EtcdCluster say what else may help.", state.NotReadyMessages(doubted)))
+	return awaitMembers(unreachable, reason.MemberNotReady, fmt.Sprintf(
+		"The restore needs the pods of all members, and begins once they run and answer. "+
+			"Until then the cluster keeps serving. Waiting for %s. The conditions of the EtcdCluster say what else may help.",
+		state.NotReadyMessages(unreachable)))
 }
 
-// quotaWouldShrink says that the restore would lower the quota below the backup's size in bytes; nil if it would not.
-// That happens after spec.storage.size was lowered: the old volumes keep their quota, and the new ones do not.
-func (w *planner) quotaWouldShrink(size int64) *state.Problem {
-	if w.NewVolumeQuota == 0 || w.NewVolumeQuota >= min(size, w.Template.Quota) {
+// checkBackupFitsQuota returns a problem if the restore would lower etcd's quota below the size of the backup. That
+// happens after spec.storage.size was lowered: the old volumes keep their quota, but the new ones get a smaller one.
+func (p *planner) checkBackupFitsQuota(databaseBytes int64) *state.Problem {
+	if p.NewVolumeQuota == 0 || p.NewVolumeQuota >= min(databaseBytes, p.Template.Quota) {
 		return nil
 	}
-	return &state.Problem{Reason: reason.RestoreFailed, Message: fmt.Sprintf("The backup's database has %s, but on new volumes of %s etcd would refuse writes above %s. "+
-		"Set spec.storage.size of the EtcdCluster back to %s: the restore then begins.",
-		state.FormatMiB(size), state.FormatQuantity(w.StorageSize), state.FormatMiB(w.NewVolumeQuota), state.FormatQuantity(w.smallestClaimSize()))}
+	return &state.Problem{
+		Reason: reason.RestoreFailed,
+		Message: fmt.Sprintf(
+			"The backup's database has %s, but on new volumes of %s etcd would refuse writes above %s. "+
+				"Set spec.storage.size of the EtcdCluster back to %s: the restore then begins.",
+			state.FormatMiB(databaseBytes), state.FormatQuantity(p.StorageSize), state.FormatMiB(p.NewVolumeQuota),
+			state.FormatQuantity(p.smallestPVCSize())),
+	}
 }
 
-// logRoom is what a member's log takes beside its database: two files of etcd, and as
-// much again. A file system keeps up to a sixteenth of its volume to itself.
-const logRoom = 256 << 20
+// walReserveBytes is the space for a member's WAL: twice the size of two of etcd's WAL files.
+const walReserveBytes = 256 << 20
 
-// tooSmall says that new volumes cannot hold a database of that size and a log; nil if
-// they may.
-func (w *planner) tooSmall(size int64) *state.Problem {
-	need := (size + logRoom) / 15 * 16
-	if w.StorageSize == 0 || need <= w.StorageSize {
+// checkBackupFitsVolumes returns a problem if the new volumes are too small for the database and the WAL.
+func (p *planner) checkBackupFitsVolumes(databaseBytes int64) *state.Problem {
+	// A file system uses up to a sixteenth of the volume for itself.
+	requiredBytes := (databaseBytes + walReserveBytes) / 15 * 16
+	if p.StorageSize == 0 || requiredBytes <= p.StorageSize {
 		return nil
 	}
 	const gibibyte = 1 << 30
-	wanted := need/gibibyte + 1
-	return &state.Problem{Reason: reason.RestoreFailed, Message: fmt.Sprintf("The backup's database has %d MiB. With etcd's log it does not fit on volumes of %s. Set spec.storage.size of the EtcdCluster to %dGi or more: the restore then begins.",
-		size>>20, state.FormatQuantity(w.StorageSize), wanted)}
+	requiredGiB := requiredBytes/gibibyte + 1
+	return &state.Problem{
+		Reason: reason.RestoreFailed,
+		Message: fmt.Sprintf(
+			"The backup's database has %d MiB. With etcd's log it does not fit on volumes of %s. "+
+				"Set spec.storage.size of the EtcdCluster to %dGi or more: the restore then begins.",
+			databaseBytes>>20, state.FormatQuantity(p.StorageSize), requiredGiB),
+	}
+}
+
+func restoreQuotaMessage(shortage string) string {
+	return fmt.Sprintf(
+		"The restore needs new volumes beside the old ones, and a Job beside the new members. "+
+			"There is no quota for that: %s. Raise the quota: the restore then begins.",
+		shortage)
+}
+
+func statefulSetRejectedMessage(rejection string) string {
+	return fmt.Sprintf(
+		"The restore must create the StatefulSet again. The API server refused that in a dry run: %s. "+
+			"Allow this StatefulSet: the restore then begins.",
+		rejection)
 }

@@ -10,195 +10,212 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// updateTemplate makes the pods' template what the spec asks for, unless that is
-// refused. It comes early: a corrected spec has to reach members that do not
-// run because of what it corrects.
-func updateTemplate(w *planner) *Decision {
-	if !w.WasFormed() || w.Pods == state.NoStatefulSet || !w.Template.Changes.Any() || w.specRefused() != nil {
+// updateTemplate validates a changed spec, and writes it to the pod template unless it is rejected. The rule comes
+// early, because a corrected spec must reach the members that the previous spec keeps from running.
+func updateTemplate(p *planner) *Decision {
+	if !p.WasFormed() || p.Pods == state.NoStatefulSet || !p.Template.Changes.Any() || p.checkSpecChange() != nil {
 		return nil
 	}
-	switch w.Template.Validation {
+	switch p.Template.Validation {
 	case "":
-		return act(action.ValidateSpec{Wanted: w.Template.Wanted}, reason.RollingOut,
-			fmt.Sprintf("The spec has changed: %s. Checking whether etcd %s accepts it.", w.Template.Changes, w.Version))
+		return act(action.ValidateSpec{Wanted: p.Template.Wanted}, reason.RollingOut,
+			fmt.Sprintf("The spec has changed: %s. Checking whether etcd %s accepts it.", p.Template.Changes, p.Version))
 	case state.ValidationRuns, state.ValidationFailed:
-		return nil // see unvalidated
+		return nil // See checkValidation.
 	}
-	if !w.mayUpdateTemplate() || w.unapproved() != nil {
-		return nil // see upgradeStep, and rollout
+	if !p.canSkipPreparation() || p.checkTemplateApproval() != nil {
+		return nil // See nextUpgradeStep and restartOutdatedMembers.
 	}
-	return act(action.UpdateTemplate{Wanted: w.Template.Wanted}, reason.RollingOut,
-		fmt.Sprintf("The spec has changed: %s. Restarting the members one by one.", w.Template.Changes))
+	return act(action.UpdateTemplate{TemplateHash: p.Template.Wanted}, reason.RollingOut,
+		fmt.Sprintf("The spec has changed: %s. Restarting the members one by one.", p.Template.Changes))
 }
 
-// specRefused says why the spec is not brought to the members; nil when it may be.
-func (w *planner) specRefused() *Decision {
-	if d := w.versionRefused(); d != nil {
+// checkSpecChange blocks a spec that must not reach the members, because of its version or a quota that is too small.
+func (p *planner) checkSpecChange() *Decision {
+	if d := p.checkVersionChange(); d != nil {
 		return d
 	}
-	for _, s := range w.Voters() {
-		if quota := w.Template.Quota; quota > 0 && s.IsRunning() && quota < s.Replica.Agent.Etcd.Quota && nearQuota(s.Replica.Agent.Etcd.DBSize, quota) {
-			return blocked(reason.BadConfig, fmt.Sprintf("The new quota would be %s, but the database of %s has %s: etcd would refuse all writes. Raise spec.etcd.quotaBackend. Or delete keys, compact and defragment first. %s", state.FormatMiB(quota), s.Replica.Name, state.FormatMiB(s.Replica.Agent.Etcd.DBSize), membersKeepRunning))
+	for _, voter := range p.Voters() {
+		if quota := p.Template.Quota; quota > 0 && voter.IsRunning() &&
+			quota < voter.Replica.Agent.Etcd.Quota && isNearQuota(voter.Replica.Agent.Etcd.DBSize, quota) {
+			return blocked(reason.BadConfig, fmt.Sprintf(
+				"The new quota would be %s, but the database of %s has %s: etcd would refuse all writes. "+
+					"Raise spec.etcd.quotaBackend. Or delete keys, compact and defragment first. %s",
+				state.FormatMiB(quota), voter.Replica.Name, state.FormatMiB(voter.Replica.Agent.Etcd.DBSize), membersKeepRunningNote))
 		}
 	}
 	return nil
 }
 
-const membersKeepRunning = "The members keep running as they are."
+const membersKeepRunningNote = "The members keep running as they are."
 
-// unvalidated says what is wrong with a change, or that it is not known yet:
-// nobody restarts for it.
-func (w *planner) unvalidated() *Decision {
-	t := w.Template
-	if d := w.refusal(action.ValidateSpec{}, fmt.Sprintf("No member restarts for the new spec (%s), because Kubernetes refuses the pod that validates it", t.Changes)); d != nil && t.Validation == "" {
+// checkValidation blocks or waits if the validation of a spec change has failed, cannot run, or is still running. No
+// member restarts for such a change.
+func (p *planner) checkValidation() *Decision {
+	template := p.Template
+	summary := fmt.Sprintf("No member restarts for the new spec (%s), because Kubernetes refuses the pod that validates it", template.Changes)
+	if d := p.reportRejection(action.ValidateSpec{}, summary); d != nil && template.Validation == "" {
 		return d
 	}
 	switch {
-	case t.Validation == state.ValidationFailed:
+	case template.Validation == state.ValidationFailed:
 		fields := "spec.etcd"
-		if t.Changes.Has(state.FieldEnv) {
+		if template.Changes.Has(state.FieldEnv) {
 			fields = "spec.podTemplate.env or spec.etcd"
 		}
-		return blocked(reason.BadConfig, fmt.Sprintf("etcd %s does not accept the new spec (%s): %s. Correct %s. %s", w.Version, t.Changes, strings.TrimSuffix(t.Verdict, "."), fields, membersKeepRunning))
-	case t.Problem != nil:
-		return blocked(t.Problem.Reason, fmt.Sprintf("No member restarts for the new spec (%s), because the pod that validates it does not start: %s. If the change is the cause, correct or revert it. %s", t.Changes, strings.TrimSuffix(t.Problem.Message, "."), membersKeepRunning))
-	case t.Validation == state.ValidationRuns:
-		return wait(reason.RollingOut, fmt.Sprintf("Checking whether etcd %s accepts %s.", w.Version, t.Changes))
+		return blocked(reason.BadConfig, fmt.Sprintf(
+			"etcd %s does not accept the new spec (%s): %s. Correct %s. %s",
+			p.Version, template.Changes, strings.TrimSuffix(template.Verdict, "."), fields, membersKeepRunningNote))
+	case template.Problem != nil:
+		return blocked(template.Problem.Reason, fmt.Sprintf(
+			"No member restarts for the new spec (%s), because the pod that validates it does not start: %s. "+
+				"If the change is the cause, correct or revert it. %s",
+			template.Changes, strings.TrimSuffix(template.Problem.Message, "."), membersKeepRunningNote))
+	case template.Validation == state.ValidationRuns:
+		return wait(reason.RollingOut, fmt.Sprintf("Checking whether etcd %s accepts %s.", p.Version, template.Changes))
 	default:
 		return nil
 	}
 }
 
-// restartOutdatedMembers restarts the members whose pods were made from another spec: one at a
-// time, those that do not serve first, the leader last.
-func restartOutdatedMembers(w *planner) *Decision {
-	if w.Template.Changes.Any() {
-		if d := w.specRefused(); d != nil {
+// restartOutdatedMembers restarts the members whose pods have an outdated spec, one at a time. Members that do not
+// serve come first, and the leader comes last.
+func restartOutdatedMembers(p *planner) *Decision {
+	if p.Template.Changes.Any() {
+		if d := p.checkSpecChange(); d != nil {
 			return d
 		}
-		if d := w.unvalidated(); d != nil {
+		if d := p.checkValidation(); d != nil {
 			return d
 		}
-		if d := w.refusal(action.UpdateTemplate{}, fmt.Sprintf("The StatefulSet cannot be updated to the new spec (%s)", w.Template.Changes)); d != nil {
+		if d := p.reportRejection(action.UpdateTemplate{}, fmt.Sprintf("The StatefulSet cannot be updated to the new spec (%s)", p.Template.Changes)); d != nil {
 			return d
 		}
-		if d := w.upgradeStep(); d != nil {
+		if d := p.nextUpgradeStep(); d != nil {
 			return d
 		}
-		return w.unapproved()
+		return p.checkTemplateApproval()
 	}
-	s, ok := w.nextRestart()
+	voter, ok := p.nextToRestart()
 	if !ok {
 		return nil
 	}
-	return w.restart(s)
+	return p.restartVoter(voter)
 }
 
-// unapproved keeps a change from the template while nobody has approved any restart for it: a pod
-// that ends for another cause, as in a drain, would be the first to try it.
-func (w *planner) unapproved() *Decision {
-	if !w.Supervised || !w.Etcd.QuorumReadOK || strings.Contains(w.Approved, "@"+w.Template.Wanted) {
+// checkTemplateApproval keeps a supervised change out of the pod template until the user has approved a restart for
+// it. Otherwise, a pod that is recreated for another cause, such as a drain, would be the first to try the change.
+func (p *planner) checkTemplateApproval() *Decision {
+	if !p.Supervised || !p.Etcd.QuorumReadOK || strings.Contains(p.Approved, "@"+p.Template.Wanted) {
 		return nil
 	}
-	if slices.ContainsFunc(w.Members, state.Member.MayBeFixedByNewSpec) {
+	if slices.ContainsFunc(p.Members, state.Member.MayBeFixedByNewSpec) {
 		return nil
 	}
-	s, ok := w.nextStale()
+	voter, ok := p.nextOutdatedVoter()
 	if !ok {
 		return nil
 	}
-	return w.awaitApproval(s, w.Template.Changes.String())
+	return p.awaitApproval(voter, p.Template.Changes.String())
 }
 
-func (w *planner) awaitApproval(s state.ListedMember, change string) *Decision {
-	approval := w.approval(s)
-	d := blocked(reason.AwaitingApproval, fmt.Sprintf("%s must restart (%s), and spec.update.mode is Supervised. To approve, annotate the EtcdCluster with etcd.quorate.dev/approve=%s.", s, change, approval.Value()))
+func (p *planner) awaitApproval(voter state.ListedMember, change string) *Decision {
+	approval := p.requiredApproval(voter)
+	d := blocked(reason.AwaitingApproval, fmt.Sprintf(
+		"%s must restart (%s), and spec.update.mode is Supervised. To approve, annotate the EtcdCluster with etcd.quorate.dev/approve=%s.",
+		voter, change, approval.Value()))
 	d.PendingApproval = &approval
 	return d
 }
 
-// nextRestart picks the voter that restarts next, once the template is what it restarts for.
-func (w *planner) nextRestart() (state.ListedMember, bool) {
-	if w.Template.Changes.Any() {
+// nextToRestart returns the voter to restart next. It returns false until the pod template matches the spec.
+func (p *planner) nextToRestart() (state.ListedMember, bool) {
+	if p.Template.Changes.Any() {
 		return state.ListedMember{}, false
 	}
-	return w.nextStale()
+	return p.nextOutdatedVoter()
 }
 
-// nextStale is the first of those that have to restart. A follower that was begun with is gone on with.
-func (w *planner) nextStale() (state.ListedMember, bool) {
-	return w.firstInTurn(func(s state.ListedMember) bool {
-		return s.Replica == nil || s.Replica.RestartChanges == "" || w.whyRemove(s) != ""
+// nextOutdatedVoter returns the first of the voters that need a restart. A follower whose drain has started keeps its turn.
+func (p *planner) nextOutdatedVoter() (state.ListedMember, bool) {
+	return p.nextToDisrupt(func(l state.ListedMember) bool {
+		return l.Replica == nil || l.Replica.RestartChanges == "" || p.removalCause(l) != ""
 	})
 }
 
-// firstInTurn is the voter whose turn comes first, but for those that are spared.
-func (w *planner) firstInTurn(spared func(state.ListedMember) bool) (next state.ListedMember, found bool) {
-	if len(w.Voters()) == 2 && w.HasHashMismatch() {
-		return next, false // neither may leave, and without either there is no quorum
+// nextToDisrupt returns the voter with the lowest disruptionRank that is not skipped.
+func (p *planner) nextToDisrupt(skip func(state.ListedMember) bool) (next state.ListedMember, found bool) {
+	if len(p.Voters()) == 2 && p.HasHashMismatch() {
+		return next, false // Neither voter may be removed, and the quorum needs both.
 	}
-	least := 0
-	for _, s := range slices.DeleteFunc(w.Voters(), spared) {
-		if turn := w.turn(s); !found || turn <= least { // of equals the highest ordinal
-			next, least, found = s, turn, true
+	lowestRank := 0
+	for _, voter := range slices.DeleteFunc(p.Voters(), skip) {
+		if rank := p.disruptionRank(voter); !found || rank <= lowestRank { // The highest ordinal breaks a tie.
+			next, lowestRank, found = voter, rank, true
 		}
 	}
 	return next, found
 }
 
-// turn orders restarts and defragmentations.
-func (w *planner) turn(s state.ListedMember) int {
+// disruptionRank orders restarts and defragmentations: first voters that are out of the quorum, then followers whose
+// drain has started, then other followers, and last the leader.
+func (p *planner) disruptionRank(voter state.ListedMember) int {
 	switch {
-	case !w.IsInQuorum(s):
+	case !p.IsInQuorum(voter):
 		return 0
-	case w.Leader() == s.Entry.ID:
+	case p.Leader() == voter.Entry.ID:
 		return 3
-	case s.Replica.Clients == state.ClientsServed:
+	case voter.Replica.Clients == state.ClientsServed:
 		return 2
 	default:
 		return 1
 	}
 }
 
-// restart takes the next step towards the restart of a voter. Nothing of it
-// begins before all others serve and have caught up.
-func (w *planner) restart(s state.ListedMember) *Decision {
-	hasTo := fmt.Sprintf("must restart (%s)", s.Replica.RestartChanges)
-	if s.Replica.Pod != state.PodRunning || s.Replica.Agent == nil {
-		return awaitListed([]state.ListedMember{s}, reason.RollingOut, fmt.Sprintf("%s %s. Waiting for %s. No other member restarts before.", s, hasTo, s.Replica.NotReadyMessage()))
+// restartVoter returns the next step in restarting a voter. No step is taken until all other voters serve and have
+// caught up.
+func (p *planner) restartVoter(voter state.ListedMember) *Decision {
+	requirement := fmt.Sprintf("must restart (%s)", voter.Replica.RestartChanges)
+	if voter.Replica.Pod != state.PodRunning || voter.Replica.Agent == nil {
+		return awaitListed([]state.ListedMember{voter}, reason.RollingOut,
+			fmt.Sprintf("%s %s. Waiting for %s. No other member restarts before.", voter, requirement, voter.Replica.NotReadyMessage()))
 	}
-	if s.IsRunning() && s.Replica.Agent.Etcd.Defragmenting {
-		return wait(reason.RollingOut, fmt.Sprintf("%s %s, once its database is defragmented.", s, hasTo))
+	if voter.IsRunning() && voter.Replica.Agent.Etcd.Defragmenting {
+		return wait(reason.RollingOut, fmt.Sprintf("%s %s, once its database is defragmented.", voter, requirement))
 	}
-	if others := w.NotReadyVotersExcept(s); len(others) > 0 {
-		advice := w.splitTrustAdvice()
-		if slices.ContainsFunc(others, func(s state.ListedMember) bool { return s.Replica != nil && s.Replica.Problem != nil }) {
+	if notReady := p.NotReadyVotersExcept(voter); len(notReady) > 0 {
+		advice := p.splitTrustAdvice()
+		if slices.ContainsFunc(notReady, func(l state.ListedMember) bool { return l.Replica != nil && l.Replica.Problem != nil }) {
 			advice = " If the change is the cause, correct or revert it."
 		}
-		return awaitListed(others, reason.RollingOut, fmt.Sprintf("%s %s, once every other voter is healthy and has caught up. Waiting for %s.%s",
-			s, hasTo, w.ExplainNotReady(others), advice))
+		return awaitListed(notReady, reason.RollingOut, fmt.Sprintf("%s %s, once every other voter is healthy and has caught up. Waiting for %s.%s",
+			voter, requirement, p.ExplainNotReady(notReady), advice))
 	}
-	if t := w.newPodTrouble(); t != nil {
-		return awaitProblem(t, "The rollout is on hold, because "+t.Message+" CA rotation and defragmentation are on hold too. Do not delete pods now: they might not come back.")
+	if problem := p.newPodProblem(); problem != nil {
+		return awaitProblem(problem,
+			"The rollout is on hold, because "+problem.Message+
+				" CA rotation and defragmentation are on hold too. Do not delete pods now: they might not come back.")
 	}
-	if w.IsInQuorum(s) && w.Supervised && w.Approved != w.approval(s).Value() {
-		return w.awaitApproval(s, s.Replica.RestartChanges)
+	if p.IsInQuorum(voter) && p.Supervised && p.Approved != p.requiredApproval(voter).Value() {
+		return p.awaitApproval(voter, voter.Replica.RestartChanges)
 	}
-	if len(w.Voters()) == 1 {
-		return act(action.RestartMember{Name: s.Replica.Name, ID: s.Entry.ID}, reason.RollingOut, fmt.Sprintf("%s %s. It is the only voter: clients wait until it is back.", s, hasTo))
+	if len(p.Voters()) == 1 {
+		return act(action.RestartMember{Name: voter.Replica.Name, ID: voter.Entry.ID}, reason.RollingOut,
+			fmt.Sprintf("%s %s. It is the only voter: clients wait until it is back.", voter, requirement))
 	}
-	if d := w.drain(s, reason.RollingOut, hasTo); d != nil {
+	if d := p.drainVoter(voter, reason.RollingOut, requirement); d != nil {
 		return d
 	}
-	return act(action.RestartMember{Name: s.Replica.Name, ID: s.Entry.ID}, reason.RollingOut, fmt.Sprintf("%s %s. Recreating its pod.", s, hasTo))
+	return act(action.RestartMember{Name: voter.Replica.Name, ID: voter.Entry.ID}, reason.RollingOut,
+		fmt.Sprintf("%s %s. Recreating its pod.", voter, requirement))
 }
 
-// approval names one restart: of this member, for what the spec asks for now, and
-// for whom it has to trust.
-func (w *planner) approval(s state.ListedMember) Approval {
-	approval := Approval{Member: s.Replica.Name, Change: w.Template.Wanted}
-	if s.Replica.Trust == state.TrustOnDisk {
-		approval.Change += "-" + w.Certificates.Trust
+// requiredApproval identifies one restart by the member, the desired pod template, and any new CA bundle that the
+// member must load.
+func (p *planner) requiredApproval(voter state.ListedMember) Approval {
+	approval := Approval{Member: voter.Replica.Name, Change: p.Template.Wanted}
+	if voter.Replica.Trust == state.TrustOnDisk {
+		approval.Change += "-" + p.Certificates.Trust
 	}
 	return approval
 }

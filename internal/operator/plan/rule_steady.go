@@ -7,35 +7,40 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
-// steady says that all is as it shall be.
-func steady(w *planner) Decision {
-	n := len(w.Etcd.Members.Voters())
-	message := fmt.Sprintf("%d of %d voters are healthy. The cluster survives the loss of %d.", n, n, etcd.FaultTolerance(n))
-	if n == 1 {
+// reportSteady reports that the cluster is in its desired state, and how many failures it tolerates.
+func reportSteady(p *planner) Decision {
+	voters := len(p.Etcd.Members.Voters())
+	message := fmt.Sprintf("%d of %d voters are healthy. The cluster survives the loss of %d.", voters, voters, etcd.FaultTolerance(voters))
+	if voters == 1 {
 		message = "The only voter is healthy. The cluster does not survive the loss of this voter."
-	} else if node, has := w.busiestNode(); has > etcd.FaultTolerance(n) {
+	} else if node, votersOnNode := p.busiestNode(); votersOnNode > etcd.FaultTolerance(voters) {
 		message = fmt.Sprintf("%d of %d voters are healthy. The cluster survives the loss of %d, but not of node %q, which runs %d of them. "+
 			"To spread them, add nodes and follow docs/volumes.md#spreading-members. Deleting a pod does not move a volume that is on its node.",
-			n, n, etcd.FaultTolerance(n), node, has)
-		if has == n {
+			voters, voters, etcd.FaultTolerance(voters), node, votersOnNode)
+		if votersOnNode == voters {
 			message += " If this is to stay the only node, one member is as safe: set spec.replicas to 1."
 		}
 	}
-	return Decision{Outcome: OutcomeSteady, Rule: "steady", Reason: reason.Steady, Message: message + w.skippedRestoreNote() + w.unusedClaims() + w.largerVolumesNote()}
+	return Decision{
+		Outcome: OutcomeSteady,
+		Rule:    "steady",
+		Reason:  reason.Steady,
+		Message: message + p.skippedRestoreNote() + p.unusedPVCsNote() + p.largerVolumesNote(),
+	}
 }
 
-// busiestNode is the node with the most voters, the first by name, and how many it has.
-func (w *planner) busiestNode() (node string, most int) {
-	voters := map[string]int{}
-	for _, s := range w.Voters() {
-		if s.Replica != nil && s.Replica.Node != "" {
-			voters[s.Replica.Node]++
+// busiestNode returns the node that runs the most voters, and their number. The first name in sort order breaks a tie.
+func (p *planner) busiestNode() (node string, maxCount int) {
+	votersByNode := map[string]int{}
+	for _, voter := range p.Voters() {
+		if voter.Replica != nil && voter.Replica.Node != "" {
+			votersByNode[voter.Replica.Node]++
 		}
 	}
-	for name, has := range voters {
-		if has > most || has == most && name < node {
-			node, most = name, has
+	for name, count := range votersByNode {
+		if count > maxCount || count == maxCount && name < node {
+			node, maxCount = name, count
 		}
 	}
-	return node, most
+	return node, maxCount
 }

@@ -12,253 +12,276 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// recoverFromSurvivor brings a cluster without a quorum back from one of its members. Nothing
-// begins before every other member is there, or lost by evidence or by a person's
-// word; nobody survives before those that are lost are out of reach. Then the
-// ordinary rules take the cluster of one back to its size.
-func recoverFromSurvivor(w *planner) *Decision {
-	if !w.IsFormed() || w.Etcd.QuorumReadOK && !w.HasQuorum() {
+// recoverFromSurvivor rebuilds a cluster that has lost its quorum from one of its members.
+//
+// The recovery starts only when every member is reachable, is proven lost, or is declared lost by the user. The
+// survivor forces a new cluster only after the lost members are fenced. The membership rules then grow the
+// single-member cluster back to its size.
+func recoverFromSurvivor(p *planner) *Decision {
+	if !p.IsFormed() || p.Etcd.QuorumReadOK && !p.HasQuorum() {
 		return nil
 	}
-	rec, r := w.Record.Restore, w.RestoreRequest
+	record, request := p.Record.Restore, p.RestoreRequest
 	switch {
-	case rec.InProgress() && rec.Survivor:
-		return w.continueRecovery(rec)
-	case rec.InProgress():
+	case record.InProgress() && record.Survivor:
+		return p.continueRecovery(record)
+	case record.InProgress():
 		return nil
-	case len(w.halted("")) > 0:
-		return w.resumeEtcd(w.halted(""), "No recovery from a survivor is under way")
-	case w.HasQuorum():
+	case len(p.haltedMembers("")) > 0:
+		return p.resumeEtcd(p.haltedMembers(""), "No recovery from a survivor is under way")
+	case p.HasQuorum():
 		return nil
-	case r != nil && r.Survivor && !w.restoreDone(r):
-		return w.beginRecovery(r)
-	case r == nil && w.SurvivorWanted && w.LostLong:
-		return w.requestRecovery()
+	case request != nil && request.Survivor && !p.isRestoreCompleted(request):
+		return p.beginRecovery(request)
+	case request == nil && p.SurvivorWanted && p.LostLong:
+		return p.requestRecovery()
 	default:
 		return nil
 	}
 }
 
-// halted are the members whose agents say that etcd is halted, under another grant
-// than one. With a quorum those that it does not count are none of them: they are
-// cleared.
-func (w *planner) halted(but string) []state.Member {
-	return list.Filter(w.Members, func(m state.Member) bool {
-		if m.Agent == nil || m.Agent.State != memberapi.StateHalted || m.Agent.Volume.Halted == but {
+// haltedMembers returns the members whose etcd is halted, except those halted for the EtcdRestore with the given UID.
+// With a quorum, it omits members that are no longer listed, because their PVCs are deleted instead.
+func (p *planner) haltedMembers(exceptUID string) []state.Member {
+	return list.Filter(p.Members, func(m state.Member) bool {
+		if m.Agent == nil || m.Agent.State != memberapi.StateHalted || m.Agent.Volume.Halted == exceptUID {
 			return false
 		}
-		_, counted := w.Etcd.Members.ByID(state.AuthorizedMemberID(m))
-		return counted || !w.Etcd.QuorumReadOK
+		_, isListed := p.Etcd.Members.ByID(state.AuthorizedMemberID(m))
+		return isListed || !p.Etcd.QuorumReadOK
 	})
 }
 
-func (w *planner) resumeEtcd(members []state.Member, why string) *Decision {
+func (p *planner) resumeEtcd(members []state.Member, cause string) *Decision {
 	names := state.MemberNames(members)
-	return act(action.HaltEtcd{Members: names, Grant: ""}, reason.RollingBackRestore, fmt.Sprintf("%s. Starting etcd on %s again.", why, list.Join(names)))
+	return act(action.HaltEtcd{Members: names, Grant: ""}, reason.RollingBackRestore,
+		fmt.Sprintf("%s. Starting etcd on %s again.", cause, list.Join(names)))
 }
 
-// beginRecovery records an EtcdRestore once it may begin.
-func (w *planner) beginRecovery(r *state.RestoreRequest) *Decision {
-	f := w.surveyMembers(r.Lost)
-	if d := w.unrecoverable(f, r.Name); d != nil {
+// beginRecovery records the EtcdRestore as in progress once its preconditions are met.
+func (p *planner) beginRecovery(request *state.RestoreRequest) *Decision {
+	survey := p.surveyMembers(request.Lost)
+	if d := p.checkRecoveryPreconditions(survey, request.Name); d != nil {
 		return d
 	}
-	return act(action.BeginRestore{Name: r.Name, UID: r.UID, Epoch: w.Record.Epoch}, reason.RecoveringFromSurvivor, fmt.Sprintf("EtcdRestore %q: quorum is lost for good. Recovering the cluster from %s.", r.Name, oneOf(list.Filter(f.membersWithData, state.Member.IsVoter))))
+	return act(action.BeginRestore{Name: request.Name, UID: request.UID, Epoch: p.Record.Epoch}, reason.RecoveringFromSurvivor, fmt.Sprintf(
+		"EtcdRestore %q: quorum is lost for good. Recovering the cluster from %s.",
+		request.Name, describeCandidates(list.Filter(survey.membersWithData, state.Member.IsVoter))))
 }
 
-func oneOf(ms []state.Member) string {
-	if len(ms) == 1 {
-		return string(ms[0].Name)
+func describeCandidates(members []state.Member) string {
+	if len(members) == 1 {
+		return string(members[0].Name)
 	}
-	return "one of " + list.Join(state.MemberNames(ms))
+	return "one of " + list.Join(state.MemberNames(members))
 }
 
-// requestRecovery makes the EtcdRestore that a person would make, under the same
-// conditions, and without anybody's word that a member is lost.
-func (w *planner) requestRecovery() *Decision {
-	f := w.surveyMembers(nil)
-	if d := w.unrecoverable(f, ""); d != nil {
+// requestRecovery creates the EtcdRestore for spec.quorumLoss: Survivor. The preconditions are the same as for a
+// manual recovery without spec.lostMembers.
+func (p *planner) requestRecovery() *Decision {
+	survey := p.surveyMembers(nil)
+	if d := p.checkRecoveryPreconditions(survey, ""); d != nil {
 		if d.Outcome == OutcomeWait {
 			return nil
 		}
 		return d
 	}
-	return act(action.CreateRestore{}, reason.RecoveringFromSurvivor, "Quorum is lost for good, and spec.quorumLoss is Survivor. Creating an EtcdRestore with spec.source: survivor.")
+	return act(action.CreateRestore{}, reason.RecoveringFromSurvivor,
+		"Quorum is lost for good, and spec.quorumLoss is Survivor. Creating an EtcdRestore with spec.source: survivor.")
 }
 
-// continueRecovery carries a restore on from wherever it is.
-func (w *planner) continueRecovery(rec *state.RestoreRecord) *Decision {
-	if w.HasQuorum() {
-		return w.completeRecovery(rec)
+// continueRecovery returns the next step of a recovery that is in progress.
+func (p *planner) continueRecovery(record *state.RestoreRecord) *Decision {
+	if p.HasQuorum() {
+		return p.completeRecovery(record)
 	}
-	var acknowledged []etcd.MemberID
-	if !w.restoreDeleted(rec) {
-		acknowledged = w.RestoreRequest.Lost
+	var declaredLost []etcd.MemberID
+	if !p.isRestoreDeleted(record) {
+		declaredLost = p.RestoreRequest.Lost
 	}
-	f := w.surveyMembers(acknowledged)
-	if w.survived(rec) {
-		return w.awaitRecovered(rec, f)
+	survey := p.surveyMembers(declaredLost)
+	if p.hasForcedNewCluster(record) {
+		return p.awaitRecoveredCluster(record, survey)
 	}
-	if rec.Chosen == 0 && (w.restoreDeleted(rec) || len(f.quorum()) > 0) {
-		return w.cancelUnneeded(rec)
+	if record.Chosen == 0 && (p.isRestoreDeleted(record) || len(survey.possibleQuorum()) > 0) {
+		return p.cancelUnneededRecovery(record)
 	}
-	if working := list.Filter(f.membersWithData, func(m state.Member) bool {
+	if recovering := list.Filter(survey.membersWithData, func(m state.Member) bool {
 		return m.Agent.State != memberapi.StateHalted && m.Agent.Volume.Halted != ""
-	}); len(working) > 0 {
-		return wait(reason.RecoveringFromSurvivor, fmt.Sprintf("%s is becoming the new cluster.", list.Join(state.MemberNames(working))))
+	}); len(recovering) > 0 {
+		return wait(reason.RecoveringFromSurvivor, fmt.Sprintf("%s is becoming the new cluster.", list.Join(state.MemberNames(recovering))))
 	}
-	if w.noCandidate(f) && w.recoveryUnwanted(rec) {
-		return w.cancelImpossible(rec)
+	if p.hasNoCandidate(survey) && p.isRecoveryAbandoned(record) {
+		return p.cancelImpossibleRecovery(record)
 	}
-	if d := w.replacedByBackup(rec, f); d != nil {
+	if d := p.cancelForBackup(record, survey); d != nil {
 		return d
 	}
-	if d := w.unrecoverable(f, rec.Name); d != nil {
+	if d := p.checkRecoveryPreconditions(survey, record.Name); d != nil {
 		return d
 	}
-	return w.forceNewCluster(rec, f)
+	return p.forceNewCluster(record, survey)
 }
 
-// replacedByBackup cancels a recovery that would do harm, once a backup is to be restored. Who is halted starts again then.
-func (w *planner) replacedByBackup(rec *state.RestoreRecord, f survey) *Decision {
-	if rec.Chosen != 0 || w.RestoreRequest.SupersededBy == "" {
+// cancelForBackup cancels a recovery that would lose writes or keep corrupt data, once the user has asked to restore a
+// backup instead. Halted members then start again.
+func (p *planner) cancelForBackup(record *state.RestoreRecord, survey memberSurvey) *Decision {
+	if record.Chosen != 0 || p.RestoreRequest.SupersededBy == "" {
 		return nil
 	}
 	harm := "would lose acknowledged writes"
-	if !f.losesWrites() {
-		if !slices.ContainsFunc(f.membersWithData, f.differs) {
+	if !survey.wouldLoseWrites() {
+		if !slices.ContainsFunc(survey.membersWithData, survey.wasOutvoted) {
 			return nil
 		}
 		harm = "might keep corrupt data"
 	}
-	return act(action.CancelRestore{Name: rec.Name}, reason.RollingBackRestore, fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q, which %s.", w.RestoreRequest.SupersededBy, rec.Name, harm))
+	return act(action.CancelRestore{Name: record.Name}, reason.RollingBackRestore,
+		fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q, which %s.", p.RestoreRequest.SupersededBy, record.Name, harm))
 }
 
-// noCandidate reports whether nobody can survive any more: all members are known, and none that
-// has data is a voter.
-func (w *planner) noCandidate(f survey) bool {
-	told := !slices.ContainsFunc(f.membersWithData, state.Member.LacksMemberList)
-	return told && len(f.unknown) == 0 && len(f.foreign) == 0 && len(list.Filter(f.membersWithData, state.Member.IsVoter)) == 0
+// hasNoCandidate reports whether no member can ever be the survivor: the state of all members is known, and none with
+// data is a voter.
+func (p *planner) hasNoCandidate(survey memberSurvey) bool {
+	allReported := !slices.ContainsFunc(survey.membersWithData, state.Member.LacksMemberList)
+	return allReported && len(survey.undetermined) == 0 && len(survey.unknownMembers) == 0 && len(list.Filter(survey.membersWithData, state.Member.IsVoter)) == 0
 }
 
-// recoveryUnwanted reports whether a person wants something else by now: has deleted the EtcdRestore,
-// or applied one from a backup.
-func (w *planner) recoveryUnwanted(rec *state.RestoreRecord) bool {
-	return w.restoreDeleted(rec) || w.RestoreRequest.SupersededBy != ""
+// isRecoveryAbandoned reports whether the user has deleted the EtcdRestore, or has applied another one that restores a
+// backup.
+func (p *planner) isRecoveryAbandoned(record *state.RestoreRecord) bool {
+	return p.isRestoreDeleted(record) || p.RestoreRequest.SupersededBy != ""
 }
 
-// cancelImpossible ends a restore from a survivor that can come to nothing any more.
-func (w *planner) cancelImpossible(rec *state.RestoreRecord) *Decision {
-	why := fmt.Sprintf("EtcdRestore %q was deleted", rec.Name)
-	if !w.restoreDeleted(rec) {
-		why = fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q", w.RestoreRequest.SupersededBy, rec.Name)
+// cancelImpossibleRecovery cancels a recovery that can no longer succeed.
+func (p *planner) cancelImpossibleRecovery(record *state.RestoreRecord) *Decision {
+	cause := fmt.Sprintf("EtcdRestore %q was deleted", record.Name)
+	if !p.isRestoreDeleted(record) {
+		cause = fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q", p.RestoreRequest.SupersededBy, record.Name)
 	}
-	return w.cancel(rec, why, " Cancelling the recovery, which cannot be completed.")
+	return p.cancelRecovery(record, cause, " Cancelling the recovery, which cannot be completed.")
 }
 
-// cancel lets etcd start again where it is halted, and then forgets the restore.
-func (w *planner) cancel(rec *state.RestoreRecord, why, more string) *Decision {
-	if halted := w.halted(""); len(halted) > 0 {
-		return w.resumeEtcd(halted, why)
+// cancelRecovery starts etcd again on the halted members, and then removes the recovery from the status.
+func (p *planner) cancelRecovery(record *state.RestoreRecord, cause, note string) *Decision {
+	if halted := p.haltedMembers(""); len(halted) > 0 {
+		return p.resumeEtcd(halted, cause)
 	}
-	return act(action.CancelRestore{Name: rec.Name}, reason.RollingBackRestore, why+"."+more)
+	return act(action.CancelRestore{Name: record.Name}, reason.RollingBackRestore, cause+"."+note)
 }
 
-// survived reports whether a member says that it has become a cluster of its own.
-func (w *planner) survived(rec *state.RestoreRecord) bool {
-	return len(w.MembersReporting(func(_ state.Member, r memberapi.Report) bool { return r.Volume.Survived == rec.UID })) > 0
+// hasForcedNewCluster reports whether a member has already become a new cluster for this recovery.
+func (p *planner) hasForcedNewCluster(record *state.RestoreRecord) bool {
+	return len(p.MembersReporting(func(_ state.Member, r memberapi.Report) bool { return r.Volume.Survived == record.UID })) > 0
 }
 
-// awaitRecovered is a cluster that has survived and gives no answer: not yet, or not any more,
-// since it has lost its quorum once more. A grant is good for one time.
-func (w *planner) awaitRecovered(rec *state.RestoreRecord, f survey) *Decision {
-	there := f.quorum()
-	if len(there) == 0 {
-		there = list.Filter(f.membersWithData, func(m state.Member) bool { return m.Agent.Volume.Survived == rec.UID && m.IsOpeningDatabase() })
+// awaitRecoveredCluster handles a recovered cluster that does not answer, because it is still starting or has lost its
+// quorum again. A second loss needs a new EtcdRestore, because each one may force a new cluster only once.
+func (p *planner) awaitRecoveredCluster(record *state.RestoreRecord, survey memberSurvey) *Decision {
+	starting := survey.possibleQuorum()
+	if len(starting) == 0 {
+		starting = list.Filter(survey.membersWithData, func(m state.Member) bool { return m.Agent.Volume.Survived == record.UID && m.IsOpeningDatabase() })
 	}
-	if len(there) > 0 {
-		return wait(reason.RecoveringFromSurvivor, fmt.Sprintf("Waiting for %s to serve the recovered data.", list.Join(state.MemberNames(there))))
+	if len(starting) > 0 {
+		return wait(reason.RecoveringFromSurvivor, fmt.Sprintf("Waiting for %s to serve the recovered data.", list.Join(state.MemberNames(starting))))
 	}
-	if d := w.quorumPossible(f); d != nil {
+	if d := p.awaitPossibleQuorum(survey); d != nil {
 		return d
 	}
-	if w.recoveryUnwanted(rec) {
-		return w.cancelImpossible(rec)
+	if p.isRecoveryAbandoned(record) {
+		return p.cancelImpossibleRecovery(record)
 	}
-	return w.awaitSilent(f, fmt.Sprintf("Quorum was lost again after EtcdRestore %q. Bring the members back. If one will never run again, delete the EtcdRestore and apply another one.", rec.Name))
+	return p.awaitUndeterminedMembers(survey, fmt.Sprintf(
+		"Quorum was lost again after EtcdRestore %q. Bring the members back. "+
+			"If one will never run again, delete the EtcdRestore and apply another one.",
+		record.Name))
 }
 
-// cancelUnneeded ends a restore from a survivor that was deleted, or is not needed.
-func (w *planner) cancelUnneeded(rec *state.RestoreRecord) *Decision {
-	why := fmt.Sprintf("EtcdRestore %q was deleted before the recovery", rec.Name)
-	if !w.restoreDeleted(rec) {
-		why = fmt.Sprintf("EtcdRestore %q is not needed: the members that are back are a quorum", rec.Name)
+// cancelUnneededRecovery cancels a recovery whose EtcdRestore was deleted, or whose members are a quorum again.
+func (p *planner) cancelUnneededRecovery(record *state.RestoreRecord) *Decision {
+	cause := fmt.Sprintf("EtcdRestore %q was deleted before the recovery", record.Name)
+	if !p.isRestoreDeleted(record) {
+		cause = fmt.Sprintf("EtcdRestore %q is not needed: the members that are back are a quorum", record.Name)
 	}
-	return w.cancel(rec, why, "")
+	return p.cancelRecovery(record, cause, "")
 }
 
-// forceNewCluster stops those that are there, picks the one that has most, puts the lost ones
-// out of reach, and lets it survive.
-func (w *planner) forceNewCluster(rec *state.RestoreRecord, f survey) *Decision {
-	if others := w.halted(rec.UID); len(others) > 0 {
-		return w.resumeEtcd(others, "They were stopped for an earlier EtcdRestore")
+// forceNewCluster halts the members with data, chooses the one with the most complete log, fences the lost members,
+// and then makes the chosen member a new cluster.
+func (p *planner) forceNewCluster(record *state.RestoreRecord, survey memberSurvey) *Decision {
+	if haltedEarlier := p.haltedMembers(record.UID); len(haltedEarlier) > 0 {
+		return p.resumeEtcd(haltedEarlier, "They were stopped for an earlier EtcdRestore")
 	}
-	if running := list.Filter(f.membersWithData, func(m state.Member) bool { return m.Agent.State != memberapi.StateHalted }); len(running) > 0 {
-		return act(action.HaltEtcd{Members: state.MemberNames(running), Grant: rec.UID}, reason.RecoveringFromSurvivor, fmt.Sprintf("EtcdRestore %q: stopping etcd on %s to compare the logs.", rec.Name, list.Join(state.MemberNames(running))))
+	if running := list.Filter(survey.membersWithData, func(m state.Member) bool { return m.Agent.State != memberapi.StateHalted }); len(running) > 0 {
+		return act(action.HaltEtcd{Members: state.MemberNames(running), Grant: record.UID}, reason.RecoveringFromSurvivor,
+			fmt.Sprintf("EtcdRestore %q: stopping etcd on %s to compare the logs.", record.Name, list.Join(state.MemberNames(running))))
 	}
-	if blank := list.Filter(f.membersWithData, func(m state.Member) bool { return m.Agent.Log == nil || len(m.Agent.Listed) == 0 }); len(blank) > 0 {
-		return blocked(reason.QuorumLost, fmt.Sprintf("Recovery is blocked: the etcd log or the member list of %s cannot be read. See why with kubectl logs. To cancel the recovery, delete EtcdRestore %q.", list.Join(state.MemberNames(blank)), rec.Name))
+	isUnreadable := func(m state.Member) bool { return m.Agent.Log == nil || len(m.Agent.Listed) == 0 }
+	if unreadable := list.Filter(survey.membersWithData, isUnreadable); len(unreadable) > 0 {
+		return blocked(reason.QuorumLost, fmt.Sprintf(
+			"Recovery is blocked: the etcd log or the member list of %s cannot be read. "+
+				"See why with kubectl logs. To cancel the recovery, delete EtcdRestore %q.",
+			list.Join(state.MemberNames(unreadable)), record.Name))
 	}
-	best, ok := f.mostComplete()
+	survivor, ok := survey.mostCompleteVoter()
 	if !ok {
-		return w.noSurvivor("No voter is left")
+		return p.reportNoSurvivor("No voter is left")
 	}
-	best = f.chosenOr(rec.Chosen, best)
-	if d := f.outvotedAhead(best, rec.Chosen); d != nil {
+	survivor = survey.preferChosen(record.Chosen, survivor)
+	if d := survey.checkSurvivorTrusted(survivor, record.Chosen); d != nil {
 		return d
 	}
-	if d := w.wouldLoseWrites(f, best); d != nil {
+	if d := p.checkNoWritesLost(survey, survivor); d != nil {
 		return d
 	}
-	if d := w.fenceLostMembers(rec, f, best); d != nil {
+	if d := p.fenceLostMembers(record, survey, survivor); d != nil {
 		return d
 	}
-	return act(action.ForceNewCluster{Name: best.Name, ID: state.AuthorizedMemberID(best), Grant: rec.UID, Log: *best.Agent.Log}, reason.RecoveringFromSurvivor,
-		fmt.Sprintf("Recovering the cluster from %s, whose log is the most complete (term %d, index %d). The other members start again on new volumes.%s", best.Name, best.Agent.Log.Term, best.Agent.Log.Index, f.warning()))
+	return act(action.ForceNewCluster{Name: survivor.Name, ID: state.AuthorizedMemberID(survivor), Grant: record.UID, Log: *survivor.Agent.Log},
+		reason.RecoveringFromSurvivor, fmt.Sprintf(
+			"Recovering the cluster from %s, whose log is the most complete (term %d, index %d). The other members start again on new volumes.%s",
+			survivor.Name, survivor.Agent.Log.Term, survivor.Agent.Log.Index, survey.corruptionNote()))
 }
 
-// fenceLostMembers gives lost members up one after the other, and waits for their pods to
-// end: an old member that came back with another one would be a second cluster.
-func (w *planner) fenceLostMembers(rec *state.RestoreRecord, f survey, best state.Member) *Decision {
-	leaving := list.Filter(f.lost, lostMember.terminating)
-	for _, one := range f.lost {
-		if one.canComeBack() && !one.terminating() {
-			return act(action.DeleteLostMember{Name: one.Name}, reason.RecoveringFromSurvivor, fmt.Sprintf("EtcdRestore %q: %s is lost (%s). Deleting its PVC and its pod, so that it cannot come back beside %s.", rec.Name, one, one.why, best.Name))
+// fenceLostMembers deletes the PVCs and pods of lost members one at a time, and waits for the pods to terminate. Old
+// members that came back together could otherwise form a second cluster.
+func (p *planner) fenceLostMembers(record *state.RestoreRecord, survey memberSurvey, survivor state.Member) *Decision {
+	terminating := list.Filter(survey.lost, absentMember.isTerminating)
+	for _, m := range survey.lost {
+		if m.canComeBack() && !m.isTerminating() {
+			return act(action.DeleteLostMember{Name: m.Name}, reason.RecoveringFromSurvivor, fmt.Sprintf(
+				"EtcdRestore %q: %s is lost (%s). Deleting its PVC and its pod, so that it cannot come back beside %s.",
+				record.Name, m, m.evidence, survivor.Name))
 		}
 	}
-	if len(leaving) > 0 {
-		return awaitStop(list.Map(leaving, lostMember.member), reason.RecoveringFromSurvivor, fmt.Sprintf("The recovery from %s begins once the pods of %s have stopped. Do not delete them by force: they may still run.", best.Name, lostNames(leaving)))
+	if len(terminating) > 0 {
+		return awaitPodTermination(list.Map(terminating, absentMember.member), reason.RecoveringFromSurvivor, fmt.Sprintf(
+			"The recovery from %s begins once the pods of %s have stopped. Do not delete them by force: they may still run.",
+			survivor.Name, joinAbsentNames(terminating)))
 	}
-	if len(f.new) > 0 {
-		return wait(reason.RecoveringFromSurvivor, fmt.Sprintf("The recovery from %s begins once the new pods of %s report that their volumes are empty.", best.Name, lostNames(f.new)))
+	if len(survey.recreated) > 0 {
+		return wait(reason.RecoveringFromSurvivor, fmt.Sprintf(
+			"The recovery from %s begins once the new pods of %s report that their volumes are empty.",
+			survivor.Name, joinAbsentNames(survey.recreated)))
 	}
 	return nil
 }
 
-// terminating reports whether nothing is left to delete of what is in reach.
-func (f lostMember) terminating() bool {
-	return f.canComeBack() && (f.Pod == state.PodTerminating || f.Pod == state.PodAbsent) && (f.Claim == nil || f.Claim.Deleting)
+// isTerminating reports whether the member still has a pod or a PVC, and all that remains is already being deleted.
+func (m absentMember) isTerminating() bool {
+	return m.canComeBack() && (m.Pod == state.PodTerminating || m.Pod == state.PodAbsent) && (m.Claim == nil || m.Claim.Deleting)
 }
 
-// completeRecovery sees the cluster through that has a quorum again: by itself, or since one
-// has survived.
-func (w *planner) completeRecovery(rec *state.RestoreRecord) *Decision {
-	if rec.Chosen == 0 {
-		return w.cancel(rec, fmt.Sprintf("EtcdRestore %q is not needed: the cluster has a quorum", rec.Name), "")
+// completeRecovery ends a recovery once there is a quorum. It cancels the recovery if the quorum returned before a
+// survivor was chosen. Otherwise, it completes the recovery when all members serve.
+func (p *planner) completeRecovery(record *state.RestoreRecord) *Decision {
+	if record.Chosen == 0 {
+		return p.cancelRecovery(record, fmt.Sprintf("EtcdRestore %q is not needed: the cluster has a quorum", record.Name), "")
 	}
-	halted := list.Filter(w.Members, func(m state.Member) bool { return m.Agent != nil && m.Agent.State == memberapi.StateHalted })
-	if len(halted) > 0 || !w.allServe() {
+	halted := list.Filter(p.Members, func(m state.Member) bool { return m.Agent != nil && m.Agent.State == memberapi.StateHalted })
+	if len(halted) > 0 || !p.areAllMembersServing() {
 		return nil
 	}
-	return act(action.CompleteRestore{Name: rec.Name}, reason.Formed, fmt.Sprintf("EtcdRestore %q is complete: all members serve the recovered data.", rec.Name))
+	return act(action.CompleteRestore{Name: record.Name}, reason.Formed,
+		fmt.Sprintf("EtcdRestore %q is complete: all members serve the recovered data.", record.Name))
 }

@@ -6,41 +6,42 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// mostComplete is the voter whose log goes furthest: it holds all that any of those that
-// are there could have acknowledged. Of equals the lowest ordinal that no other is preferred to.
-func (f survey) mostComplete() (state.Member, bool) {
+// mostCompleteVoter returns the voter with the most up-to-date log, which has every write that the reachable members
+// could have acknowledged. Ties are broken by isBetterSurvivor, and then by the lowest ordinal.
+func (s memberSurvey) mostCompleteVoter() (state.Member, bool) {
 	var best state.Member
 	found := false
-	for _, m := range f.membersWithData {
+	for _, m := range s.membersWithData {
 		if !m.IsVoter() || m.Agent.Log == nil {
 			continue
 		}
-		if !found || logAhead(*m.Agent.Log, *best.Agent.Log) || !logAhead(*best.Agent.Log, *m.Agent.Log) && f.prefers(m, best) {
+		if !found || isLogAhead(*m.Agent.Log, *best.Agent.Log) || !isLogAhead(*best.Agent.Log, *m.Agent.Log) && s.isBetterSurvivor(m, best) {
 			best, found = m, true
 		}
 	}
 	return best, found
 }
 
-// prefers reports whether a member is a better survivor than another with the same log: by its keys, then by its claim.
-func (f survey) prefers(m, other state.Member) bool {
-	if f.differs(m) != f.differs(other) {
-		return f.differs(other)
+// isBetterSurvivor compares two members with equal logs. It prefers one that was not outvoted, and then one whose
+// volume outlives its pod.
+func (s memberSurvey) isBetterSurvivor(m, other state.Member) bool {
+	if s.wasOutvoted(m) != s.wasOutvoted(other) {
+		return s.wasOutvoted(other)
 	}
 	return state.LosesVolumeWithPod(other) && !state.LosesVolumeWithPod(m)
 }
 
-// chosenOr keeps to the member that was chosen, unless the best one has more: the request to survive
-// may still reach it, and then there would be two clusters.
-func (f survey) chosenOr(chosen etcd.MemberID, best state.Member) state.Member {
-	for _, m := range f.membersWithData {
-		if state.AuthorizedMemberID(m) == chosen && m.Agent.Log != nil && !logAhead(*best.Agent.Log, *m.Agent.Log) {
+// preferChosen returns the previously chosen survivor, unless best has a more complete log. The earlier request to
+// force a new cluster may still reach the chosen member, so changing the choice could create two clusters.
+func (s memberSurvey) preferChosen(chosen etcd.MemberID, best state.Member) state.Member {
+	for _, m := range s.membersWithData {
+		if state.AuthorizedMemberID(m) == chosen && m.Agent.Log != nil && !isLogAhead(*best.Agent.Log, *m.Agent.Log) {
 			return m
 		}
 	}
 	return best
 }
 
-func logAhead(a, b memberapi.LogPosition) bool {
+func isLogAhead(a, b memberapi.LogPosition) bool {
 	return a.Term > b.Term || a.Term == b.Term && a.Index > b.Index
 }

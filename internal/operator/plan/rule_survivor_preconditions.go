@@ -12,92 +12,115 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// unrecoverable is why nobody may survive; nil when one may. The EtcdRestore is named
-// that would have to say more.
-func (w *planner) unrecoverable(f survey, restore string) *Decision {
-	if d := cmp.Or(w.quorumPossible(f), w.silentWithWrites(f)); d != nil {
+// checkRecoveryPreconditions blocks or waits while no member may become the survivor. restoreName is the EtcdRestore
+// in which the user can declare members lost, or "" if there is none yet.
+func (p *planner) checkRecoveryPreconditions(survey memberSurvey, restoreName string) *Decision {
+	if d := cmp.Or(p.awaitPossibleQuorum(survey), p.checkUnreachableWrites(survey)); d != nil {
 		return d
 	}
-	silent := list.Filter(f.membersWithData, state.Member.LacksMemberList)
-	voters := list.Filter(f.membersWithData, state.Member.IsVoter)
+	withoutList := list.Filter(survey.membersWithData, state.Member.LacksMemberList)
+	voters := list.Filter(survey.membersWithData, state.Member.IsVoter)
 	switch {
-	case w.Hibernated:
+	case p.Hibernated:
 		return blocked(reason.QuorumLost, "The cluster is hibernated, so no member can be asked for its data. Set spec.hibernated to false.")
-	case len(f.unknown) > 0 || len(f.foreign) > 0:
-		return w.notKnownLost(f, restore)
-	case len(silent) > 0:
-		return wait(reason.QuorumLost, fmt.Sprintf("Waiting for %s to report who is in the cluster.", list.Join(state.MemberNames(silent))))
+	case len(survey.undetermined) > 0 || len(survey.unknownMembers) > 0:
+		return p.reportUndeterminedMembers(survey, restoreName)
+	case len(withoutList) > 0:
+		return wait(reason.QuorumLost, fmt.Sprintf("Waiting for %s to report who is in the cluster.", list.Join(state.MemberNames(withoutList))))
 	case len(voters) == 0:
-		return w.noSurvivor("No voter with data answers")
-	case w.SurvivorWanted && len(f.agreeing()) == 0:
-		return f.onlyOutvoted()
+		return p.reportNoSurvivor("No voter with data answers")
+	case p.SurvivorWanted && len(survey.trustedVoters()) == 0:
+		return survey.reportNoTrustedVoter()
 	default:
 		return nil
 	}
 }
 
-// quorumPossible answers members that are a quorum, or have one.
-func (w *planner) quorumPossible(f survey) *Decision {
-	led := list.Filter(f.membersWithData, func(m state.Member) bool { return m.Agent.Etcd != nil && m.Agent.Etcd.Leader != 0 && !m.IsLearner() })
-	if len(led) > 0 {
-		return wait(reason.MembersUnreachable, fmt.Sprintf("%s has a leader: the cluster has a quorum, and only the operator cannot reach it. No recovery is needed. Check the network between the operator and the pods.", list.Join(state.MemberNames(led))))
+// awaitPossibleQuorum waits instead of recovering if the members with data have a leader, or are enough to elect one.
+func (p *planner) awaitPossibleQuorum(survey memberSurvey) *Decision {
+	withLeader := list.Filter(survey.membersWithData, func(m state.Member) bool { return m.Agent.Etcd != nil && m.Agent.Etcd.Leader != 0 && !m.IsLearner() })
+	if len(withLeader) > 0 {
+		return wait(reason.MembersUnreachable, fmt.Sprintf(
+			"%s has a leader: the cluster has a quorum, and only the operator cannot reach it. "+
+				"No recovery is needed. Check the network between the operator and the pods.",
+			list.Join(state.MemberNames(withLeader))))
 	}
-	if there := f.quorum(); len(there) > 0 {
-		return wait(reason.QuorumLost, fmt.Sprintf("%s have their data and are a quorum. They elect a leader as soon as they reach each other. If they do not, check what is between them: NetworkPolicies, DNS, certificates.", list.Join(state.MemberNames(there))))
+	if quorum := survey.possibleQuorum(); len(quorum) > 0 {
+		return wait(reason.QuorumLost, fmt.Sprintf(
+			"%s have their data and are a quorum. They elect a leader as soon as they reach each other. "+
+				"If they do not, check what is between them: NetworkPolicies, DNS, certificates.",
+			list.Join(state.MemberNames(quorum))))
 	}
 	return nil
 }
 
-// notKnownLost says of whom it is not known that they are lost, and how a person says so.
-func (w *planner) notKnownLost(f survey, restore string) *Decision {
-	if len(f.membersWithData) == 0 {
-		return wait(reason.QuorumLost, fmt.Sprintf("No member with data answers. Waiting for %s.", describeSilent(f.unknown, f.foreign)))
+// reportUndeterminedMembers reports the members that may still have data, and explains how to declare them lost.
+func (p *planner) reportUndeterminedMembers(survey memberSurvey, restoreName string) *Decision {
+	if len(survey.membersWithData) == 0 {
+		return wait(reason.QuorumLost,
+			fmt.Sprintf("No member with data answers. Waiting for %s.", describeUnreachable(survey.undetermined, survey.unknownMembers)))
 	}
-	undeclarable := list.Filter(f.unknown, func(one lostMember) bool { return !w.mayBeDeclared(one) })
-	if unread := list.Filter(list.Map(undeclarable, lostMember.member), w.getsNoPod); len(unread) > 0 {
-		return blocked(reason.QuorumLost, fmt.Sprintf("Recovery is blocked: PVC %s may have data, but no pod reads it. Start one: kubectl scale statefulset %s --replicas=%d. Only if its volume is gone or its data is not needed, delete the PVC instead.", list.JoinQuoted(state.PVCNames(unread)), unread[0].ClusterName(), len(w.Members)))
+	undeclarable := list.Filter(survey.undetermined, func(m absentMember) bool { return !p.canDeclareLost(m) })
+	if unread := list.Filter(list.Map(undeclarable, absentMember.member), p.hasPVCBeyondReplicas); len(unread) > 0 {
+		return blocked(reason.QuorumLost, fmt.Sprintf(
+			"Recovery is blocked: PVC %s may have data, but no pod reads it. Start one: kubectl scale statefulset %s --replicas=%d. "+
+				"Only if its volume is gone or its data is not needed, delete the PVC instead.",
+			list.JoinQuoted(state.PVCNames(unread)), unread[0].ClusterName(), len(p.Members)))
 	}
-	message := declarationAdvice(f, restore)
+	message := declareLostAdvice(survey, restoreName)
 	if len(undeclarable) > 0 {
-		message = fmt.Sprintf("Recovery is blocked, because these members may have writes that no other has: %s. Bring them back if you can. They cannot be declared lost by spec.lostMembers. Only if a member will never run again, delete its PVC and its pod. These writes are then lost.", describeSilent(undeclarable, nil))
+		message = undeclarableMembersMessage(undeclarable)
 	}
-	return w.awaitSilent(f, message)
+	return p.awaitUndeterminedMembers(survey, message)
 }
 
-// awaitSilent waits while pods only stop or start. Anything else needs a person.
-func (w *planner) awaitSilent(f survey, message string) *Decision {
-	troubled := slices.ContainsFunc(f.unknown, func(one lostMember) bool { return one.Pod == state.PodRunning || one.Problem != nil })
-	if troubled || len(f.unknown) == 0 || len(f.foreign) > 0 || w.LostLong {
+// awaitUndeterminedMembers waits while the pods of these members are only stopping or starting, up to
+// spec.quorumLossAfter. Any other case blocks, because it needs the user.
+func (p *planner) awaitUndeterminedMembers(survey memberSurvey, message string) *Decision {
+	needsUser := slices.ContainsFunc(survey.undetermined, func(m absentMember) bool { return m.Pod == state.PodRunning || m.Problem != nil })
+	if needsUser || len(survey.undetermined) == 0 || len(survey.unknownMembers) > 0 || p.LostLong {
 		return blocked(reason.QuorumLost, message)
 	}
 	return wait(reason.QuorumLost, message)
 }
 
-// getsNoPod reports whether a claim is beyond the pods of the StatefulSet.
-func (w *planner) getsNoPod(m state.Member) bool {
-	ordinal := slices.IndexFunc(w.Members, func(other state.Member) bool { return other.Name == m.Name })
-	return ordinal >= w.Pods && m.Claim != nil && !m.Claim.Deleting
+// hasPVCBeyondReplicas reports whether a member has a PVC at an ordinal for which the StatefulSet creates no pod.
+func (p *planner) hasPVCBeyondReplicas(m state.Member) bool {
+	ordinal := slices.IndexFunc(p.Members, func(other state.Member) bool { return other.Name == m.Name })
+	return ordinal >= p.Pods && m.Claim != nil && !m.Claim.Deleting
 }
 
-// describeSilent lists the members that do not answer, each with the cause and its IDs.
-func describeSilent(unknown []lostMember, foreign etcd.Members) string {
-	parts := list.Map(unknown, func(one lostMember) string {
-		return fmt.Sprintf("%s (member ID %s)", one.NotReadyMessage(), cmp.Or(list.JoinIDs(one.ids), "unknown"))
+// describeUnreachable lists the members that do not answer, each with the cause and its IDs.
+func describeUnreachable(undetermined []absentMember, unknownMembers etcd.Members) string {
+	parts := list.Map(undetermined, func(m absentMember) string {
+		return fmt.Sprintf("%s (member ID %s)", m.NotReadyMessage(), cmp.Or(list.JoinIDs(m.ids), "unknown"))
 	})
-	return strings.Join(append(parts, list.Map(foreign, state.DescribeUnknownMember)...), "; ")
+	return strings.Join(append(parts, list.Map(unknownMembers, state.DescribeUnknownMember)...), "; ")
 }
 
-func declarationAdvice(f survey, restore string) string {
+func declareLostAdvice(survey memberSurvey, restoreName string) string {
 	var lost []etcd.MemberID
-	for _, one := range f.unknown {
-		lost = append(lost, one.ids...)
+	for _, m := range survey.undetermined {
+		lost = append(lost, m.ids...)
 	}
-	for _, s := range f.foreign {
-		lost = append(lost, s.ID)
+	for _, entry := range survey.unknownMembers {
+		lost = append(lost, entry.ID)
 	}
-	how := fmt.Sprintf("edit EtcdRestore %q and set", restore)
-	if restore == "" {
-		how = "apply an EtcdRestore with spec.source: survivor and"
+	instruction := fmt.Sprintf("edit EtcdRestore %q and set", restoreName)
+	if restoreName == "" {
+		instruction = "apply an EtcdRestore with spec.source: survivor and"
 	}
-	return fmt.Sprintf("Recovery is blocked, because these members may still have data: %s. Bring them back if you can. Only if a member will never run again, %s spec.lostMembers: [%s]. Writes that only it has are then lost, and its PVC is deleted. If it still runs somewhere, there will be two clusters.", describeSilent(f.unknown, f.foreign), how, list.JoinIDs(lost))
+	return fmt.Sprintf(
+		"Recovery is blocked, because these members may still have data: %s. "+
+			"Bring them back if you can. Only if a member will never run again, %s spec.lostMembers: [%s]. "+
+			"Writes that only it has are then lost, and its PVC is deleted. If it still runs somewhere, there will be two clusters.",
+		describeUnreachable(survey.undetermined, survey.unknownMembers), instruction, list.JoinIDs(lost))
+}
+
+func undeclarableMembersMessage(undeclarable []absentMember) string {
+	return fmt.Sprintf(
+		"Recovery is blocked, because these members may have writes that no other has: %s. "+
+			"Bring them back if you can. They cannot be declared lost by spec.lostMembers. "+
+			"Only if a member will never run again, delete its PVC and its pod. These writes are then lost.",
+		describeUnreachable(undeclarable, nil))
 }

@@ -9,91 +9,94 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// lostMember is an ordinal other than those that hold data.
-type lostMember struct {
+// absentMember is a replica that is not known to have usable data of the cluster.
+type absentMember struct {
 	state.Member
-	// ids are all under which it may be known: by the lists of the others, by the mark
-	// of its claim, by its agent.
+	// ids lists all member IDs that the replica may have. See state.Cluster.KnownIDs.
 	ids []etcd.MemberID
-	// why it counts as lost.
-	why string
+	// evidence explains why the member counts as lost.
+	evidence string
 }
 
-// survey is what a cluster without a quorum consists of.
-type survey struct {
-	membersWithData    []state.Member
-	unknown, lost, new []lostMember
-	// foreign are listed, and none of the pods.
-	foreign etcd.Members
-	// outvoted: see Observation.Outvoted.
+// memberSurvey groups the members of a cluster without a quorum by their DataVerdict. It omits empty replicas.
+type memberSurvey struct {
+	membersWithData []state.Member
+	// undetermined, lost and recreated have VerdictUnknown, VerdictLost and VerdictNew, respectively.
+	undetermined, lost, recreated []absentMember
+	// unknownMembers are listed by an agent, but are not among the cluster's pods and are not declared lost.
+	unknownMembers etcd.Members
+	// outvoted is the recorded result of state.Observation.OutvotedMembers.
 	outvoted []etcd.MemberID
 }
 
-// surveyMembers judges every ordinal, whatever any list says: lists may be of the past. A
-// person's word counts where it names every ID of an ordinal that may be declared lost.
-func (w *planner) surveyMembers(acknowledged []etcd.MemberID) survey {
-	if w.Replace != 0 {
-		acknowledged = append(slices.Clone(acknowledged), w.Replace)
+// surveyMembers classifies every replica, whether or not it is listed, because the agents' member lists may be
+// outdated. The user's declaration counts only if canDeclareLost allows it, and it names every ID that the replica may
+// have.
+func (p *planner) surveyMembers(declaredLost []etcd.MemberID) memberSurvey {
+	if p.Replace != 0 {
+		declaredLost = append(slices.Clone(declaredLost), p.Replace)
 	}
-	f := survey{outvoted: w.Record.Outvoted}
-	for _, m := range w.Members {
-		one := lostMember{Member: m, ids: w.KnownIDs(m)}
-		var found state.Verdict
-		if found, one.why = w.DataVerdict(m); found == state.VerdictUnknown && w.mayBeDeclared(one) && one.named(acknowledged) {
-			found, one.why = state.VerdictLost, "a person declares it lost"
+	survey := memberSurvey{outvoted: p.Record.Outvoted}
+	for _, m := range p.Members {
+		absent := absentMember{Member: m, ids: p.KnownIDs(m)}
+		var verdict state.Verdict
+		if verdict, absent.evidence = p.DataVerdict(m); verdict == state.VerdictUnknown && p.canDeclareLost(absent) && absent.isDeclaredLost(declaredLost) {
+			verdict, absent.evidence = state.VerdictLost, "a person declares it lost"
 		}
-		switch found {
+		switch verdict {
 		case state.VerdictHasData:
-			f.membersWithData = append(f.membersWithData, m)
+			survey.membersWithData = append(survey.membersWithData, m)
 		case state.VerdictUnknown:
-			f.unknown = append(f.unknown, one)
+			survey.undetermined = append(survey.undetermined, absent)
 		case state.VerdictLost:
-			f.lost = append(f.lost, one)
+			survey.lost = append(survey.lost, absent)
 		case state.VerdictNew:
-			f.new = append(f.new, one)
+			survey.recreated = append(survey.recreated, absent)
 		}
 	}
-	for _, listed := range w.MembersListedByAgents() {
-		ours := slices.ContainsFunc(w.Members, func(m state.Member) bool { return slices.Contains(listed.PeerURLs, m.PeerURL) })
-		if !ours && !slices.Contains(acknowledged, listed.ID) {
-			f.foreign = append(f.foreign, listed)
+	for _, listed := range p.MembersListedByAgents() {
+		hasReplica := slices.ContainsFunc(p.Members, func(m state.Member) bool { return slices.Contains(listed.PeerURLs, m.PeerURL) })
+		if !hasReplica && !slices.Contains(declaredLost, listed.ID) {
+			survey.unknownMembers = append(survey.unknownMembers, listed)
 		}
 	}
-	return f
+	return survey
 }
 
-// mayBeDeclared reports whether a person can declare a member lost by its ID. Not one that was seen to have more
-// than all others, as the chosen survivor was: the declaration may be older than that answer.
-func (w *planner) mayBeDeclared(one lostMember) bool {
-	rec := w.Record.Restore
-	chosen := rec.InProgress() && slices.Contains(one.ids, rec.Chosen)
-	return len(one.ids) > 0 && !one.HasUniqueWrites() && !chosen
+// canDeclareLost reports whether the user can declare a member lost by its ID. That is not allowed for a member that
+// was found to have more data than all other members, such as the chosen survivor, because the declaration may predate
+// that finding.
+func (p *planner) canDeclareLost(m absentMember) bool {
+	record := p.Record.Restore
+	chosen := record.InProgress() && slices.Contains(m.ids, record.Chosen)
+	return len(m.ids) > 0 && !m.HasUniqueWrites() && !chosen
 }
 
-// named reports whether a person has declared all lost under which a member may be known.
-func (f lostMember) named(acknowledged []etcd.MemberID) bool {
-	return !slices.ContainsFunc(f.ids, func(id etcd.MemberID) bool { return !slices.Contains(acknowledged, id) })
+// isDeclaredLost reports whether declaredLost includes every ID that the member may have.
+func (m absentMember) isDeclaredLost(declaredLost []etcd.MemberID) bool {
+	return !slices.ContainsFunc(m.ids, func(id etcd.MemberID) bool { return !slices.Contains(declaredLost, id) })
 }
 
-// canComeBack reports whether something is left of a lost member that could run again: a
-// pod, or a claim with its volume.
-func (f lostMember) canComeBack() bool { return f.Pod != state.PodAbsent || f.Claim != nil }
+// canComeBack reports whether a lost member still has a pod or a PVC, from which it could run again.
+func (m absentMember) canComeBack() bool { return m.Pod != state.PodAbsent || m.Claim != nil }
 
-// quorum names holders that are a quorum of a cluster that one of them lists: then
-// none is lost.
-func (f survey) quorum() []state.Member {
-	for _, of := range f.membersWithData {
-		voters := of.Agent.Listed.Voters()
-		there := list.Filter(f.membersWithData, func(m state.Member) bool { _, ok := voters.ByID(state.AuthorizedMemberID(m)); return ok })
-		if etcd.HasQuorum(len(there), len(voters)) {
-			return there
+// possibleQuorum returns members with data that are a quorum according to the member list of one of them, or nil. If
+// there are such members, the quorum can return without a recovery.
+func (s memberSurvey) possibleQuorum() []state.Member {
+	for _, reporter := range s.membersWithData {
+		voters := reporter.Agent.Listed.Voters()
+		available := list.Filter(s.membersWithData, func(m state.Member) bool { _, ok := voters.ByID(state.AuthorizedMemberID(m)); return ok })
+		if etcd.HasQuorum(len(available), len(voters)) {
+			return available
 		}
 	}
 	return nil
 }
 
-func (f lostMember) member() state.Member { return f.Member }
+func (m absentMember) member() state.Member { return m.Member }
 
-func (f lostMember) String() string { return string(f.Name) }
+func (m absentMember) String() string { return string(m.Name) }
 
-func lostNames(all []lostMember) string { return strings.Join(list.Map(all, lostMember.String), ", ") }
+func joinAbsentNames(members []absentMember) string {
+	return strings.Join(list.Map(members, absentMember.String), ", ")
+}

@@ -9,12 +9,14 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// recheckSuspectedDataLoss has data looked at again that one start of a pod has found lost or
-// corrupt. No etcd runs there, so this costs nobody anything, with a quorum or without.
-func recheckSuspectedDataLoss(w *planner) *Decision {
-	suspects := list.Filter(w.Members, func(m state.Member) bool { return m.IsDataLossSuspected() && w.runsNoVoter(m) })
+// recheckSuspectedDataLoss restarts pods that found their data lost or corrupt in a single start, so that they check
+// it again. No etcd runs in these pods, so this is safe with or without a quorum.
+func recheckSuspectedDataLoss(p *planner) *Decision {
+	suspects := list.Filter(p.Members, func(m state.Member) bool { return m.IsDataLossSuspected() && p.canRecreatePod(m) })
 	if len(suspects) == 0 {
 		return nil
 	}
-	return act(action.RecreatePods{Members: state.MemberNames(suspects)}, reason.CheckingData, fmt.Sprintf("%s. Restarting the pod of %s to check again, before the data counts as lost.", state.NotReadyMessages(suspects), list.Join(state.MemberNames(suspects))))
+	return act(action.RecreatePods{Members: state.MemberNames(suspects)}, reason.CheckingData, fmt.Sprintf(
+		"%s. Restarting the pod of %s to check again, before the data counts as lost.",
+		state.NotReadyMessages(suspects), list.Join(state.MemberNames(suspects))))
 }

@@ -10,50 +10,50 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// rejectUnsupportedVersion starts nothing that cannot be run. Once formed, the members run what
-// they run: see versionRefused. Only a StatefulSet or a pod says what that is.
-func rejectUnsupportedVersion(w *planner) *Decision {
-	if w.WasFormed() && (w.Pods != state.NoStatefulSet || len(w.MembersWithPods()) > 0) {
+// rejectUnsupportedVersion starts no pod with an unsupported etcd version. A formed cluster keeps its current version
+// instead (see checkVersionChange), but only if a StatefulSet or a pod shows which version that is.
+func rejectUnsupportedVersion(p *planner) *Decision {
+	if p.WasFormed() && (p.Pods != state.NoStatefulSet || len(p.MembersWithPods()) > 0) {
 		return nil
 	}
-	if _, ok := w.SupportedVersion(); ok {
+	if _, ok := p.SupportedVersion(); ok {
 		return nil
 	}
-	return blocked(reason.VersionUnsupported, unsupportedVersion(w.Version))
+	return blocked(reason.VersionUnsupported, unsupportedVersionMessage(p.Version))
 }
 
-// versionRefused says why running members do not change to spec.version; nil when they may.
-func (w *planner) versionRefused() *Decision {
-	to, ok := w.SupportedVersion()
+// checkVersionChange blocks if the running members must not change to spec.version.
+func (p *planner) checkVersionChange() *Decision {
+	to, ok := p.SupportedVersion()
 	if !ok {
-		return blocked(reason.VersionUnsupported, unsupportedVersion(w.Version)+" "+membersKeepRunning)
+		return blocked(reason.VersionUnsupported, unsupportedVersionMessage(p.Version)+" "+membersKeepRunningNote)
 	}
-	for _, from := range w.versions() {
-		if err := etcd.Step(from, to); err != nil && !w.releaseCannotRead() {
-			return blocked(reason.IncompatibleVersion, fmt.Sprintf("spec.version is %s, and members run %s: %s. %s", to, from, err, membersKeepRunning))
+	for _, from := range p.versionsInUse() {
+		if err := etcd.Step(from, to); err != nil && !p.isDataVersionIncompatible() {
+			return blocked(reason.IncompatibleVersion, fmt.Sprintf("spec.version is %s, and members run %s: %s. %s", to, from, err, membersKeepRunningNote))
 		}
 	}
 	return nil
 }
 
-// versions are the releases that members run, or would be started with.
-func (w *planner) versions() []etcd.Version {
-	texts := []string{w.Template.Version}
-	for _, m := range w.Members {
+// versionsInUse returns the distinct etcd versions of the pod template and of the agents.
+func (p *planner) versionsInUse() []etcd.Version {
+	reported := []string{p.Template.Version}
+	for _, m := range p.Members {
 		if m.Agent != nil {
-			texts = append(texts, m.Agent.Binary)
+			reported = append(reported, m.Agent.Binary)
 		}
 	}
-	var found []etcd.Version
-	for _, text := range texts {
-		if v, err := etcd.ParseVersion(text); err == nil && !slices.Contains(found, v) {
-			found = append(found, v)
+	var versions []etcd.Version
+	for _, text := range reported {
+		if v, err := etcd.ParseVersion(text); err == nil && !slices.Contains(versions, v) {
+			versions = append(versions, v)
 		}
 	}
-	return found
+	return versions
 }
 
-func unsupportedVersion(version string) string {
+func unsupportedVersionMessage(version string) string {
 	return fmt.Sprintf("This release of Quorate does not support spec.version %q. Set it to a release of etcd that it supports (%s), such as 3.7.3.",
 		version, strings.Join(etcd.SupportedLines(), ", "))
 }

@@ -12,22 +12,22 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/sim"
 )
 
-// TestStories tells testdata/*.txt; `go test ./internal/operator/plan -rewrite` writes
-// the answers anew. A file is one story of one cluster, named demo:
+// TestStories verifies the decisions in testdata/*.txt. To regenerate the expected output, run
+// `go test ./internal/operator/plan -rewrite`. Each file has stories about a cluster named demo, with these commands:
 //
 //	new [replicas=3] [until=Action] [formed]
-//	                            begin just after the apply, where the action is
-//	                            next, or with a cluster that is steady
-//	next                        print the decision
-//	run [until=Action]          decide and do until nothing is left to do, or
-//	                            stop before the named action
-//	do                          do the one decision that is next
-//	partly members=(demo-0)     do the decision for these members only, as an
-//	                            operator does that dies in the middle
-//	show                        print the record and the volumes
-//	progress                    print what the EtcdRestore's own condition says
+//	                          start with a cluster that was just applied, whose next
+//	                          action is the named one, or that is in a steady state
+//	next                      print the next decision
+//	run [until=Action]        decide and act until no action is left, or stop before
+//	                          the named action
+//	do                        perform the next action
+//	partly members=(demo-0)   perform the next action for these members only, like an
+//	                          operator that crashes halfway
+//	show                      print the record and the volumes
+//	progress                  print the condition of the EtcdRestore
 //
-// The lines below a command change the world before it: see sim.Story.Tell.
+// The input lines of a command change the simulated cluster before the command runs. See sim.Story.
 func TestStories(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		var s *story
@@ -45,21 +45,21 @@ func TestStories(t *testing.T) {
 			case "new":
 				return ""
 			case "next":
-				return tell(s.decide())
+				return formatDecision(s.decide())
 			case "run":
-				return s.run(until(t, d))
+				return s.run(untilArg(t, d))
 			case "do":
 				s.Do(s.decide().Action)
 				return ""
 			case "partly":
 				decision := s.decide()
-				s.Do(decision.Action, partial(t, d)...)
+				s.Do(decision.Action, membersArg(t, d)...)
 				s.Settle()
-				return tell(decision) + "(only " + strings.Join(partial(t, d), ", ") + "; then the operator dies)\n"
+				return formatDecision(decision) + "(only " + strings.Join(membersArg(t, d), ", ") + "; then the operator dies)\n"
 			case "show":
 				return s.Show()
 			case "progress":
-				return s.progress()
+				return s.formatRestoreStatus()
 			default:
 				d.Fatalf(t, "unknown command %q", d.Cmd)
 				return ""
@@ -78,21 +78,21 @@ func newStory(t *testing.T, d *datadriven.TestData) *story {
 	d.MaybeScanArgs(t, "replicas", &replicas)
 	s := &story{sim.NewStory(replicas), t}
 	if d.HasArg("formed") || d.HasArg("until") {
-		s.run(until(t, d))
-		if end := s.decide(); end.Outcome != plan.OutcomeSteady && (until(t, d) == "" || action.Describe(end.Action).Name != until(t, d)) {
-			d.Fatalf(t, "it came to %s", tell(end))
+		s.run(untilArg(t, d))
+		if last := s.decide(); last.Outcome != plan.OutcomeSteady && (untilArg(t, d) == "" || action.Describe(last.Action).Name != untilArg(t, d)) {
+			d.Fatalf(t, "the setup ended with an unexpected decision: %s", formatDecision(last))
 		}
 	}
 	return s
 }
 
-func until(t *testing.T, d *datadriven.TestData) string {
+func untilArg(t *testing.T, d *datadriven.TestData) string {
 	var name string
 	d.MaybeScanArgs(t, "until", &name)
 	return name
 }
 
-func partial(t *testing.T, d *datadriven.TestData) []string {
+func membersArg(t *testing.T, d *datadriven.TestData) []string {
 	for _, arg := range d.CmdArgs {
 		if arg.Key == "members" {
 			return arg.Vals
@@ -102,24 +102,23 @@ func partial(t *testing.T, d *datadriven.TestData) []string {
 	return nil
 }
 
-func (s *story) decide() plan.Decision { return decidePurely(s.t, s.Desired(), s.Observe()) }
+func (s *story) decide() plan.Decision { return decideAndCheckPurity(s.t, s.Desired(), s.Observe()) }
 
-func (s *story) progress() string {
+func (s *story) formatRestoreStatus() string {
 	status := plan.RestoreStatusOf(s.Desired(), s.Observe(), s.decide())
 	return fmt.Sprintf("blocked=%t %s\n    %s\n", status.Blocked, status.Reason, status.Message)
 }
 
-// run decides and does until nothing is left to do, or until the named action
-// would be next.
-func (s *story) run(until string) string {
+// run decides and acts until no action is left, or until the named action is next. It returns the formatted decisions.
+func (s *story) run(stopBefore string) string {
 	var out strings.Builder
 	for range 40 {
 		d := s.decide()
-		out.WriteString(tell(d))
+		out.WriteString(formatDecision(d))
 		if d.Outcome != plan.OutcomeAct {
 			return out.String()
 		}
-		if action.Describe(d.Action).Name == until {
+		if action.Describe(d.Action).Name == stopBefore {
 			return out.String() + "(not done)\n"
 		}
 		before := s.Show()
@@ -132,9 +131,8 @@ func (s *story) run(until string) string {
 	return out.String() + "(and so on for ever)\n"
 }
 
-// tell writes one decision: outcome, rule and reason, the action, and the
-// message below.
-func tell(d plan.Decision) string {
+// formatDecision prints the outcome, rule, reason and action on one line, and the message on the next.
+func formatDecision(d plan.Decision) string {
 	head := fmt.Sprintf("%s %s/%s", d.Outcome, d.Rule, d.Reason)
 	if d.Action != nil {
 		head += ": " + action.Describe(d.Action).String()

@@ -9,83 +9,103 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// foreignCertificates says that certificates and their authority do not belong together.
-func (w *planner) foreignCertificates() *Decision {
-	c := w.Certificates
-	leaves := list.JoinQuoted(c.Foreign)
-	message := fmt.Sprintf("The certificate authority in Secret %q did not sign the certificates in Secret %s. ", c.ForeignTo, leaves)
-	restore := fmt.Sprintf("Secret %[1]q from a backup of the namespace: running members trust the old one. Only if there is no such backup, delete Secret %[1]q, then annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>.", c.ForeignTo)
+// reportCAMismatch reports certificates that their CA did not sign.
+func (p *planner) reportCAMismatch() *Decision {
+	certs := p.Certificates
+	leafSecrets := list.JoinQuoted(certs.Foreign)
+	message := fmt.Sprintf("The certificate authority in Secret %q did not sign the certificates in Secret %s. ", certs.ForeignTo, leafSecrets)
+	restoreAdvice := fmt.Sprintf(
+		"Secret %[1]q from a backup of the namespace: running members trust the old one. Only if there is no such backup, "+
+			"delete Secret %[1]q, then annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>.",
+		certs.ForeignTo)
 	switch {
-	case w.servesOnForeignCertificates():
-		message += "The members work with these certificates, so the authority seems to have been replaced. Quorate issues no certificates. Do not delete the members' Secret: a member with new certificates could not reach the others. Restore " + restore
-	case c.ForeignToMembers && len(c.LostAuthorities) > 0:
-		message += fmt.Sprintf("Quorate cannot issue them again, because the authority in Secret %s is lost. %s", list.JoinQuoted(c.LostAuthorities), w.renewalAdvice("delete Secret "+leaves+", "))
+	case p.servesWithMismatchedCerts():
+		message += "The members work with these certificates, so the authority seems to have been replaced. " +
+			"Quorate issues no certificates. " +
+			"Do not delete the members' Secret: a member with new certificates could not reach the others. Restore " + restoreAdvice
+	case certs.ForeignToMembers && len(certs.LostAuthorities) > 0:
+		message += fmt.Sprintf("Quorate cannot issue them again, because the authority in Secret %s is lost. %s",
+			list.JoinQuoted(certs.LostAuthorities), p.renewalAdvice("delete Secret "+leafSecrets+", "))
 	default:
-		message += fmt.Sprintf("One side was replaced. Quorate cannot tell which, and issues no certificates. If Secret %q is unchanged, delete Secret %s: Quorate issues it again. If the authority was replaced, restore %s", c.ForeignTo, leaves, restore)
+		message += fmt.Sprintf(
+			"One side was replaced. Quorate cannot tell which, and issues no certificates. "+
+				"If Secret %q is unchanged, delete Secret %s: Quorate issues it again. If the authority was replaced, restore %s",
+			certs.ForeignTo, leafSecrets, restoreAdvice)
 	}
 	return blocked(reason.CertificateAuthorityLost, message)
 }
 
-// servesOnForeignCertificates reports whether a quorum answers, and each member that answers runs on just what its Secret has.
-func (w *planner) servesOnForeignCertificates() bool {
-	return w.Certificates.ForeignToMembers && w.HasQuorum() && !slices.ContainsFunc(w.Members, func(m state.Member) bool {
+// servesWithMismatchedCerts reports whether the members work although the CA did not sign their Secret: there is a
+// quorum, and every reachable member is healthy and has loaded the current contents of that Secret.
+func (p *planner) servesWithMismatchedCerts() bool {
+	return p.Certificates.ForeignToMembers && p.HasQuorum() && !slices.ContainsFunc(p.Members, func(m state.Member) bool {
 		return m.Agent != nil && (m.Trust != state.TrustLoaded || !m.Healthy())
 	})
 }
 
-// usesForeignCertificates reports whether members may not reach each other, or the operator may not reach them.
-func (w *planner) usesForeignCertificates() bool { return w.Certificates.ForeignInUse && w.trusted() }
+// usesMismatchedCerts reports whether a CA mismatch may prevent connections between the members, or from the operator
+// to them.
+func (p *planner) usesMismatchedCerts() bool { return p.Certificates.ForeignInUse && p.areCAsInUse() }
 
-// blameCertificates adds to a wait for members where wrong certificates are: in the Secret, in the pods, or only in etcd.
-// A repair reaches them in that order, and the last only by a restart.
-func (w *planner) blameCertificates(d Decision) Decision {
-	suspects := list.Filter(w.Members, func(m state.Member) bool { return m.Pod == state.PodRunning && (!w.Etcd.QuorumReadOK || !m.Healthy()) })
-	inPod := list.Filter(suspects, func(m state.Member) bool { return m.Trust == state.TrustAwaited || m.FailsTLSHandshake() })
-	inEtcd := list.Filter(suspects, func(m state.Member) bool { return m.Trust == state.TrustOnDisk })
-	rotates := w.Certificates.Rotation.InProgress() // members then have earlier certificates for a while, and these are still trusted
+// addCertificateNote extends a decision that waits for members with the location of wrong certificates: the Secret,
+// the pods, or only the etcd process. A fix propagates in that order, and reaches etcd only through a restart.
+func (p *planner) addCertificateNote(d Decision) Decision {
+	suspects := list.Filter(p.Members, func(m state.Member) bool { return m.Pod == state.PodRunning && (!p.Etcd.QuorumReadOK || !m.Healthy()) })
+	staleInPod := list.Filter(suspects, func(m state.Member) bool { return m.Trust == state.TrustAwaited || m.FailsTLSHandshake() })
+	staleInEtcd := list.Filter(suspects, func(m state.Member) bool { return m.Trust == state.TrustOnDisk })
+	// During a rotation, members have older certificates for a while, and those are still trusted.
+	rotating := p.Certificates.Rotation.InProgress()
 	switch {
-	case w.usesForeignCertificates():
-		d.Outcome, d.Message = OutcomeBlocked, d.Message+" "+w.foreignCertificates().Message
-	case rotates && slices.ContainsFunc(w.ExpectedMembers(), func(m state.Member) bool { return m.Pod != state.PodRunning || m.Problem != nil }): // that is the cause
-	case len(inPod) > 0:
-		d.Message += fmt.Sprintf(" The pods of %s seem to have earlier certificates than their Secret.%s", list.Join(state.MemberNames(inPod)), w.propagationAdvice())
-	case len(inEtcd) > 0 && w.dataOutlivesPods():
-		d.Message += fmt.Sprintf(" %s started with other certificate authorities than the Secret has now, and etcd loads them only at its start. ", list.Join(state.MemberNames(inEtcd)))
-		if rotates {
-			d.Message += "If this lasts for a minute, " + w.deletePodsAdvice()
+	case p.usesMismatchedCerts():
+		d.Outcome, d.Message = OutcomeBlocked, d.Message+" "+p.reportCAMismatch().Message
+	case rotating && slices.ContainsFunc(p.ExpectedMembers(), func(m state.Member) bool { return m.Pod != state.PodRunning || m.Problem != nil }):
+		// The cause is the pod, not its certificates.
+	case len(staleInPod) > 0:
+		d.Message += fmt.Sprintf(" The pods of %s seem to have earlier certificates than their Secret.%s",
+			list.Join(state.MemberNames(staleInPod)), p.propagationAdvice())
+	case len(staleInEtcd) > 0 && p.dataOutlivesPods():
+		d.Message += fmt.Sprintf(" %s started with other certificate authorities than the Secret has now, and etcd loads them only at its start. ",
+			list.Join(state.MemberNames(staleInEtcd)))
+		if rotating {
+			d.Message += "If this lasts for a minute, " + p.deletePodsAdvice()
 		} else {
-			d.Outcome, d.Message = OutcomeBlocked, d.Message+"To load the right ones, "+w.deletePodsAdvice()
+			d.Outcome, d.Message = OutcomeBlocked, d.Message+"To load the right ones, "+p.deletePodsAdvice()
 		}
 	}
 	return d
 }
 
-// splitTrustAdvice is for a member that has restarted with other authorities than the others have, and does not join.
-// Only a rotation makes sure that both kinds trust each other. Empty where there is no such member.
-func (w *planner) splitTrustAdvice() string {
-	restarted := list.Filter(w.Members, func(m state.Member) bool { return m.Trust == state.TrustLoaded && state.IsLeaderless(m) })
-	earlier := list.Filter(w.Members, func(m state.Member) bool { return m.Trust == state.TrustOnDisk })
-	if len(restarted) == 0 || len(earlier) == 0 || w.Certificates.Rotation.InProgress() {
+// splitTrustAdvice returns advice for a member that restarted with different CAs than its peers and does not join, or
+// "" if there is none. Only a rotation guarantees that old and new certificates are both trusted.
+func (p *planner) splitTrustAdvice() string {
+	restarted := list.Filter(p.Members, func(m state.Member) bool { return m.Trust == state.TrustLoaded && state.IsLeaderless(m) })
+	notRestarted := list.Filter(p.Members, func(m state.Member) bool { return m.Trust == state.TrustOnDisk })
+	if len(restarted) == 0 || len(notRestarted) == 0 || p.Certificates.Rotation.InProgress() {
 		return ""
 	}
-	return fmt.Sprintf(" %s has other certificate authorities than %s. If it does not join within a minute, they reject each other: see docs/certificates.md#an-authority-was-replaced-by-hand.", list.Join(state.MemberNames(restarted)), list.Join(state.MemberNames(earlier)))
+	return fmt.Sprintf(
+		" %s has other certificate authorities than %s. "+
+			"If it does not join within a minute, they reject each other: see docs/certificates.md#an-authority-was-replaced-by-hand.",
+		list.Join(state.MemberNames(restarted)), list.Join(state.MemberNames(notRestarted)))
 }
 
-// propagationAdvice is for pods with earlier certificates. A kubelet stops updating a Secret that was immutable.
-func (w *planner) propagationAdvice() string {
+// propagationAdvice returns advice for pods that have outdated certificates. A kubelet stops updating a Secret that
+// was once immutable.
+func (p *planner) propagationAdvice() string {
 	advice := " The kubelet updates them within two minutes."
-	if w.dataOutlivesPods() {
-		advice += " If it does not, as after an immutable Secret, " + w.deletePodsAdvice()
+	if p.dataOutlivesPods() {
+		advice += " If it does not, as after an immutable Secret, " + p.deletePodsAdvice()
 	}
 	return advice
 }
 
-// deletePodsAdvice keeps a quorum that may serve. Without one, the first new pod does not become Ready alone.
-func (w *planner) deletePodsAdvice() string {
-	if !w.Etcd.QuorumReadOK && w.Leaderless() {
+// deletePodsAdvice advises deleting the pods one at a time, to preserve a quorum that may still serve. Without a
+// quorum they must be deleted together, because the first new pod cannot become Ready alone.
+func (p *planner) deletePodsAdvice() string {
+	if !p.Etcd.QuorumReadOK && p.Leaderless() {
 		return "delete these pods. Their data stays."
 	}
 	return "delete these pods one at a time. Their data stays."
 }
 
-func (w *planner) dataOutlivesPods() bool { return !w.Ephemeral && !w.KeepsDeletedClaims() }
+func (p *planner) dataOutlivesPods() bool { return !p.Ephemeral && !p.KeepsDeletedClaims() }

@@ -10,12 +10,12 @@ import (
 // IssueCertificates creates or renews the named Secrets.
 type IssueCertificates struct {
 	Secrets []string
-	// Early is true if the certificates in all of these Secrets are still valid.
-	Early bool
+	// StillValid is true if the certificates in all of these Secrets are still valid.
+	StillValid bool
 }
 
 func (a IssueCertificates) describe() Description {
-	return Description{Name: "IssueCertificates", Target: list.Join(a.Secrets), AllowCached: true, Deferrable: a.Early}
+	return Description{Name: "IssueCertificates", Target: list.Join(a.Secrets), AllowCached: true, Deferrable: a.StillValid}
 }
 
 // RotateAuthorities advances a CA rotation by one stage.

@@ -28,9 +28,9 @@ func (a BeginRestore) describe() Description {
 
 // SupersedeVolumes annotates the current PVCs with the epoch that replaces them.
 type SupersedeVolumes struct {
-	Claims []string
-	Epoch  int
-	By     string // UID of the EtcdRestore
+	Claims/*=>PVCs*/ []string
+	Epoch int
+	By/*=>RestoreUID*/ string
 }
 
 func (a SupersedeVolumes) describe() Description {
@@ -66,7 +66,9 @@ func (a CompleteRestore) describe() Description {
 }
 
 // DeleteOldVolumes deletes PVCs of other epochs whose retention time has expired.
-type DeleteOldVolumes struct{ Claims []string }
+type DeleteOldVolumes struct {
+	Claims /*=>PVCs*/ []string
+}
 
 func (a DeleteOldVolumes) describe() Description {
 	return Description{Name: "DeleteOldVolumes", Target: list.Join(a.Claims)}

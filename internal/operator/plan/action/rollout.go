@@ -7,8 +7,8 @@ import (
 
 // ValidateSpec starts a pod that checks whether the new image accepts the new configuration.
 type ValidateSpec struct {
-	// Wanted is the hash of the desired pod template.
-	Wanted string
+	// TemplateHash is the hash of the desired pod template.
+	Wanted /*=>TemplateHash*/ string
 }
 
 func (a ValidateSpec) describe() Description {
@@ -17,12 +17,12 @@ func (a ValidateSpec) describe() Description {
 
 // UpdateTemplate updates the pod template of the StatefulSet. No pod restarts, because the update strategy is OnDelete.
 type UpdateTemplate struct {
-	// Wanted is the hash of the desired pod template.
-	Wanted string
+	// TemplateHash is the hash of the desired pod template.
+	TemplateHash string
 }
 
 func (a UpdateTemplate) describe() Description {
-	return Description{Name: "UpdateTemplate", Target: a.Wanted, Deferrable: true}
+	return Description{Name: "UpdateTemplate", Target: a.TemplateHash, Deferrable: true}
 }
 
 // UpdatePod changes the labels, annotations and resources of a running pod without a restart.

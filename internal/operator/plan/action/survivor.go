@@ -18,8 +18,8 @@ func (CreateRestore) describe() Description {
 // HaltEtcd asks the agents of these members to stop etcd and keep it stopped, or to start it again.
 type HaltEtcd struct {
 	Members []etcd.MemberName
-	// Grant is the UID of the EtcdRestore for which etcd is stopped. If it is empty, etcd starts again.
-	Grant string
+	// RestoreUID is the UID of the EtcdRestore for which etcd is stopped. If it is empty, etcd starts again.
+	Grant/*=>RestoreUID*/ string
 }
 
 func (a HaltEtcd) describe() Description {
@@ -51,8 +51,8 @@ func (a MarkUniqueWrites) describe() Description {
 type ForceNewCluster struct {
 	Name etcd.MemberName
 	ID   etcd.MemberID
-	// Grant is the UID of the EtcdRestore.
-	Grant string
+	// RestoreUID is the UID of the EtcdRestore.
+	Grant/*=>RestoreUID*/ string
 	// Log is the last log entry of the survivor when it was chosen.
 	Log memberapi.LogPosition
 }

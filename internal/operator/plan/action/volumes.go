@@ -11,7 +11,7 @@ import (
 // MarkVolumes annotates PVCs with the ID of the cluster whose data they store.
 type MarkVolumes struct {
 	ClusterID etcd.ClusterID
-	Claims    []string
+	Claims/*=>PVCs*/ []string
 }
 
 func (a MarkVolumes) describe() Description {
@@ -20,8 +20,8 @@ func (a MarkVolumes) describe() Description {
 
 // ExpandVolumes raises the storage request of PVCs.
 type ExpandVolumes struct {
-	Claims []string
-	Size   int64 // bytes
+	Claims/*=>PVCs*/ []string
+	Size/*=>SizeBytes*/ int64
 }
 
 func (a ExpandVolumes) describe() Description {
@@ -59,7 +59,9 @@ func (a Retain) describe() Description {
 }
 
 // OwnOldVolumes adds an owner reference to PVCs from before a restore, so that they are deleted with the EtcdCluster.
-type OwnOldVolumes struct{ Claims []string }
+type OwnOldVolumes struct {
+	Claims /*=>PVCs*/ []string
+}
 
 func (a OwnOldVolumes) describe() Description {
 	return Description{Name: "OwnOldVolumes", Target: list.Join(a.Claims)}

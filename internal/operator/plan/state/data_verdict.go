@@ -9,76 +9,77 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// Verdict is what is known of a member's data. It is judged here and nowhere else, whether the
-// member is then replaced, survived by another one, or a person is told of it.
+// Verdict classifies a member's data. Only DataVerdict derives it, so that member replacement, recovery from a
+// survivor and status messages always agree.
 type Verdict int
 
 const (
-	// VerdictUnknown: there may be data, and it may come back.
+	// VerdictUnknown means that the member may have data, and may come back.
 	VerdictUnknown Verdict = iota
-	// VerdictHasData: its agent answers, and holds data of this cluster.
+	// VerdictHasData means that the agent answers and has data of this cluster.
 	VerdictHasData
-	// VerdictLost: it never runs again on what is left. That may still be a whole database: see
-	// IntactDatabase. It has to be out of reach before another member survives it.
+	// VerdictLost means that the member can never run on its remaining data again. That data may still include a
+	// readable database; see IntactDatabase. The member must be fenced before the cluster is recovered from a survivor.
 	VerdictLost
-	// VerdictNew: what is there came after the loss, and no agent has said yet that it is
-	// empty.
+	// VerdictNew means that the volume was created after the loss, but no agent has confirmed yet that it is empty.
 	VerdictNew
-	// VerdictEmpty: what is there holds nothing that could ever vote.
+	// VerdictEmpty means that the replica has no data with which it could ever vote.
 	VerdictEmpty
 )
 
-// DataVerdict takes an agent's word, or else Kubernetes' evidence, and says why as a clause for people.
-// Silence proves nothing.
-func (w *Cluster) DataVerdict(m Member) (found Verdict, why string) {
+// DataVerdict classifies a member's data from its agent's report or, without one, from the state of Kubernetes.
+// evidence is a message clause, and may be empty. An agent that does not answer proves nothing.
+func (c *Cluster) DataVerdict(m Member) (verdict Verdict, evidence string) {
 	if m.Agent != nil {
-		return w.verdictByAgent(m)
+		return c.verdictFromAgent(m)
 	}
-	return w.verdictByEvidence(m)
+	return c.verdictFromKubernetes(m)
 }
 
-func (w *Cluster) verdictByAgent(m Member) (Verdict, string) {
-	v, a := m.Agent.Volume, m.Agent.Volume.Authorization
+func (c *Cluster) verdictFromAgent(m Member) (Verdict, string) {
+	volume, auth := m.Agent.Volume, m.Agent.Volume.Authorization
 	switch {
-	case m.Agent.Member != m.Name || m.HasForeignVolume(): // its own volume may be elsewhere
+	case m.Agent.Member != m.Name || m.HasForeignVolume(): // The member's own volume may still exist elsewhere.
 		return VerdictUnknown, ""
 	case m.IsDataLossConfirmed():
 		return VerdictLost, strings.TrimSuffix(m.Agent.Message, ".")
 	case m.Agent.State == memberapi.StateRemoved:
 		return VerdictEmpty, "the cluster has removed it"
-	case a != nil && a.ClusterID != w.Record.ClusterID:
-		return VerdictEmpty, fmt.Sprintf("its volume belongs to another bootstrap, %s", cmp.Or(a.Token, a.ClusterID.String()))
-	case v.Contents != memberapi.ContentsData && m.Agent.State == memberapi.StateWaiting && !m.SeemsEmptied():
+	case auth != nil && auth.ClusterID != c.Record.ClusterID:
+		return VerdictEmpty, fmt.Sprintf("its volume belongs to another bootstrap, %s", cmp.Or(auth.Token, auth.ClusterID.String()))
+	case volume.Contents != memberapi.ContentsData && m.Agent.State == memberapi.StateWaiting && !m.SeemsEmptied():
 		return VerdictEmpty, "its volume is empty"
-	case a != nil && v.Contents == memberapi.ContentsData && (m.Agent.State == memberapi.StateHalted || m.Agent.State == memberapi.StateRunning || m.Agent.State == memberapi.StateStarting):
+	case auth != nil && volume.Contents == memberapi.ContentsData &&
+		(m.Agent.State == memberapi.StateHalted || m.Agent.State == memberapi.StateRunning || m.Agent.State == memberapi.StateStarting):
 		return VerdictHasData, ""
 	default:
-		return VerdictUnknown, "" // it refuses for a cause that can be fixed, or is stopping
+		return VerdictUnknown, "" // The agent is stopping, or refuses to start for a cause that can be fixed.
 	}
 }
 
-// verdictByEvidence is for members that do not answer.
-func (w *Cluster) verdictByEvidence(m Member) (Verdict, string) {
-	switch why := m.VolumeLossMessage(); {
-	case m.Claim == nil && m.Pod == PodAbsent && len(w.KnownIDs(m)) == 0:
-		return VerdictEmpty, why
-	case w.Ephemeral && m.Pod == PodPending: // its volume is as new as the pod
+// verdictFromKubernetes is DataVerdict for a member whose agent does not answer.
+func (c *Cluster) verdictFromKubernetes(m Member) (Verdict, string) {
+	switch evidence := m.VolumeLossMessage(); {
+	case m.Claim == nil && m.Pod == PodAbsent && len(c.KnownIDs(m)) == 0:
+		return VerdictEmpty, evidence
+	case c.Ephemeral && m.Pod == PodPending: // An ephemeral volume is created with its pod.
 		if FirstProblemReason([]Member{m}) == reason.Unschedulable {
-			return VerdictEmpty, why
+			return VerdictEmpty, evidence
 		}
-		return VerdictNew, why
+		return VerdictNew, evidence
 	case m.Claim != nil && m.Claim.Unused && (m.Pod == PodAbsent || m.Pod == PodPending):
-		return VerdictEmpty, why
+		return VerdictEmpty, evidence
 	case m.Claim != nil && m.Claim.Unused && m.Pod == PodRunning:
-		return VerdictNew, why
-	case why != "":
-		return VerdictLost, why
+		return VerdictNew, evidence
+	case evidence != "":
+		return VerdictLost, evidence
 	default:
 		return VerdictUnknown, ""
 	}
 }
 
-// VolumeLossMessage is Kubernetes' evidence that the volume is gone of a member that does not answer.
+// VolumeLossMessage returns the evidence from Kubernetes that the volume of an unreachable member is lost, or "" if
+// there is none.
 func (m Member) VolumeLossMessage() string {
 	if m.VolumeLossEvidence == "" && m.Claim == nil && m.Pod != PodRunning {
 		return "its PVC is gone"

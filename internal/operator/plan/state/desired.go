@@ -2,70 +2,69 @@ package state
 
 import "github.com/quorate/quorate/internal/lib/etcd"
 
-// Desired is what the user asks for, as far as a decision depends on it.
+// Desired holds the parts of the EtcdCluster's spec and annotations on which decisions depend.
 type Desired struct {
-	// Replicas is how many voters the cluster shall have.
+	// Replicas is the desired number of voters.
 	Replicas int
-	// Version is spec.version as written: validated by its pattern only.
+	// Version is spec.version. Only its pattern has been validated; see SupportedVersion.
 	Version string
-	// Restores: the cluster begins with the data of a backup.
-	Restores bool
-	// Exactly: with its very revisions and history. Whoever watched the cluster that
-	// was backed up must never be sent to it: it is there to be compared.
-	Exactly bool
-	// OriginUnchecked: whoever can write to the store may have made that backup.
+	// FromBackup is true if the cluster is bootstrapped from a backup.
+	Restores/*=>FromBackup*/ bool
+	// KeepRevisions is true if the backup is restored with its exact revisions and history, so that a drill can
+	// compare them. Clients that watched the original cluster must never be sent to such a cluster.
+	Exactly/*=>KeepRevisions*/ bool
+	// OriginUnchecked is true if anyone with write access to the store could have created the backup.
 	OriginUnchecked bool
-	// Ephemeral: members have no volumes.
+	// Ephemeral is true if the members have no persistent volumes.
 	Ephemeral bool
-	// Paused stops every action.
+	// Paused is spec.paused.
 	Paused bool
-	// Operator names the operator that shall act, "namespace/name"; empty for
-	// whichever comes first.
-	Operator string
+	// AssignedOperator is the operator that should manage the cluster, as "namespace/name". If it is empty, the first
+	// operator to reconcile the cluster takes it.
+	Operator/*=>AssignedOperator*/ string
 	// TLSDisabled is spec.tls.disabled.
 	TLSDisabled bool
-	// Hibernated: no pods, volumes kept.
+	// Hibernated is spec.hibernated, which stops all pods and keeps the volumes.
 	Hibernated bool
-	// Supervised: no member that serves is restarted before a person approves.
+	// Supervised is true if the user must approve each restart of a serving member.
 	Supervised bool
-	// Approved is the restart that a person approved: see approval.
-	Approved string
-	// Replace is the member that a person declared lost, or zero.
-	Replace etcd.MemberID
-	// NoMember is what the annotation for it says where that is no member's ID.
-	NoMember string
-	// StorageClass is spec.storage.storageClassName; empty when it is not set,
-	// and then the class of a claim does not matter.
+	// ApprovedRestart is the value of the annotation etcd.quorate.dev/approve. See plan.Approval.
+	Approved/*=>ApprovedRestart*/ string
+	// MemberToReplace is the member that the annotation etcd.quorate.dev/replace declares lost, or zero.
+	Replace/*=>MemberToReplace*/ etcd.MemberID
+	// InvalidReplaceValue is the value of the annotation etcd.quorate.dev/replace if that is not a member ID.
+	NoMember/*=>InvalidReplaceValue*/ string
+	// StorageClass is spec.storage.storageClassName. If it is empty, PVCs of any class are accepted.
 	StorageClass string
-	// StorageSize is spec.storage.size in bytes; zero when it is not set.
+	// StorageSize is spec.storage.size in bytes, or zero if it is not set.
 	StorageSize int64
-	// NewVolumeQuota is etcd's quota in bytes on volumes of StorageSize; zero when that is not set.
+	// NewVolumeQuota is etcd's backend quota in bytes on volumes of StorageSize, or zero if that is not set.
 	NewVolumeQuota int64
-	// Defragmentation is spec.maintenance.defragmentation, at this moment.
+	// Defragmentation is spec.maintenance.defragmentation, evaluated at the time of the observation.
 	Defragmentation Defragmentation
-	// CompareEvery is how often the keys of all members are compared, in seconds; zero:
-	// only when etcd is compacted.
-	CompareEvery float64
-	// SurvivorWanted: spec.quorumLoss is Survivor.
-	SurvivorWanted bool
-	// CompactOnNoSpace: the history of all keys may go once a database is full.
+	// CompareIntervalSeconds is the interval between comparisons of the members' key hashes. If it is zero, they are
+	// compared only when etcd compacts.
+	CompareEvery/*=>CompareIntervalSeconds*/ float64
+	// AutoRecover is true if spec.quorumLoss is Survivor.
+	SurvivorWanted/*=>AutoRecover*/ bool
+	// CompactOnNoSpace allows the history of all keys to be discarded when a database reaches its quota.
 	CompactOnNoSpace bool
 }
 
-// SupportedVersion returns the version, or the reason why it cannot be run.
+// SupportedVersion parses Version. It returns false if the version is invalid or not supported.
 func (d Desired) SupportedVersion() (etcd.Version, bool) {
 	v, err := etcd.ParseVersion(d.Version)
 	return v, err == nil && v.Supported()
 }
 
-// Defragmentation is when a member's database is copied without its free pages.
+// Defragmentation is the policy for routine defragmentation.
 type Defragmentation struct {
-	// Now: it may begin; false while it is disabled, or out of its hours.
-	Now bool
-	// Malformed says why the schedule cannot be read; empty when it can.
-	Malformed string
-	// FreePercent of the database and MinFree bytes must be free.
-	FreePercent, MinFree int64
-	// MaxPause is how many seconds a member may take.
-	MaxPause float64
+	// AllowedNow is false if defragmentation is disabled, or if the current time is outside its schedule.
+	Now/*=>AllowedNow*/ bool
+	// ScheduleError explains why the schedule is invalid. It is empty for a valid schedule.
+	Malformed/*=>ScheduleError*/ string
+	// MinFreePercent and MinFreeBytes are thresholds for the free space in a database. Both must be reached.
+	FreePercent /*=>MinFreePercent*/, MinFree/*=>MinFreeBytes*/ int64
+	// MaxPauseSeconds is the longest acceptable duration of one member's defragmentation.
+	MaxPause/*=>MaxPauseSeconds*/ float64
 }

@@ -10,92 +10,91 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/list"
 )
 
-// What is true of a cluster is judged here, each question in one function. Rules, status and
-// restores ask it, and none of them judges by itself. What is true of one member is in facts_member.go, the
-// evidence for a loss in lost_member_evidence.go, that for wrong keys in key_hashes.go.
+// This file derives the facts about a cluster as a whole. See facts_member.go for a single member,
+// lost_member_evidence.go for lost data, and key_hashes.go for corrupt keys.
 
-// IsOwnedByOther reports whether another operator manages the cluster, or is assigned to it (see Desired.Operator).
-// The recorded operator keeps a cluster until the assigned one has taken over, so a mistyped name leaves no cluster unmanaged.
-func (w *Observation) IsOwnedByOther(assigned string) bool {
-	return w.Record.Operator != w.Self && cmp.Or(assigned, w.Record.Operator, w.Self) != w.Self
+// IsOwnedByOther reports whether another operator manages the cluster, or is assigned to it (see
+// Desired.AssignedOperator). The recorded operator keeps a cluster until the assigned one has taken over, so a
+// mistyped name leaves no cluster unmanaged.
+func (o *Observation) IsOwnedByOther(assigned string) bool {
+	return o.Record.Operator != o.Self && cmp.Or(assigned, o.Record.Operator, o.Self) != o.Self
 }
 
-// IsFormed reports whether the cluster was recorded as formed.
-func (w *Cluster) IsFormed() bool { return w.Record.ClusterID != 0 }
+// IsFormed reports whether the status records the cluster as formed. WasFormed also considers the volumes.
+func (c *Cluster) IsFormed() bool { return c.Record.ClusterID != 0 }
 
-// HasQuorumAs reports whether etcd itself, asked through a linearizable read,
-// answered as the cluster of that ID.
-func (w *Observation) HasQuorumAs(id etcd.ClusterID) bool {
-	return w.Etcd.QuorumReadOK && w.Etcd.ClusterID == id
+// HasQuorumAs reports whether etcd answered a linearizable read with this cluster ID.
+func (o *Observation) HasQuorumAs(id etcd.ClusterID) bool {
+	return o.Etcd.QuorumReadOK && o.Etcd.ClusterID == id
 }
 
-// HasQuorum reports that of the recorded cluster.
-func (w *Observation) HasQuorum() bool { return w.HasQuorumAs(w.Record.ClusterID) }
+// HasQuorum reports whether etcd answered a linearizable read with the recorded cluster ID.
+func (o *Observation) HasQuorum() bool { return o.HasQuorumAs(o.Record.ClusterID) }
 
-// Leader is the member that leads by the word of the highest term; zero when
-// nobody knows.
-func (w *Observation) Leader() etcd.MemberID {
-	var lead etcd.MemberID
+// Leader returns the leader that is reported for the highest term, or zero if no running member knows a leader.
+func (o *Observation) Leader() etcd.MemberID {
+	var leader etcd.MemberID
 	var term uint64
-	for _, m := range w.Members {
-		if e := m.running(); e != nil && e.Leader != 0 && (lead == 0 || e.Term > term) {
-			lead, term = e.Leader, e.Term
+	for _, m := range o.Members {
+		if status := m.etcdStatus(); status != nil && status.Leader != 0 && (leader == 0 || status.Term > term) {
+			leader, term = status.Leader, status.Term
 		}
 	}
-	return lead
+	return leader
 }
 
-// EntryOf finds a pod's member in the member list. One that runs is found by its ID: it votes
-// even where somebody has changed its peer URL.
-func (w *Observation) EntryOf(m Member) (etcd.Member, bool) {
-	if e := m.running(); e != nil {
-		if entry, listed := w.Etcd.Members.ByID(e.MemberID); listed {
+// EntryOf returns a replica's entry in the member list. A running member is matched by its ID, because it still votes
+// after its peer URL was changed.
+func (o *Observation) EntryOf(m Member) (etcd.Member, bool) {
+	if status := m.etcdStatus(); status != nil {
+		if entry, listed := o.Etcd.Members.ByID(status.MemberID); listed {
 			return entry, true
 		}
 	}
-	return w.Etcd.Members.ByPeerURL(m.PeerURL)
+	return o.Etcd.Members.ByPeerURL(m.PeerURL)
 }
 
-// HealthyVoters counts the voters of the member list that serve.
-func (w *Observation) HealthyVoters() (count int) {
-	for _, m := range w.Members {
-		if entry, listed := w.EntryOf(m); listed && !entry.IsLearner && m.Healthy() {
+// CountHealthyVoters returns the number of listed voters that are healthy.
+func (o *Observation) HealthyVoters /*=>CountHealthyVoters*/ () (count int) {
+	for _, m := range o.Members {
+		if entry, listed := o.EntryOf(m); listed && !entry.IsLearner && m.Healthy() {
 			count++
 		}
 	}
 	return count
 }
 
-// LacksClientService reports whether the Service for clients is missing, being deleted, or somebody else's.
-func (w *Observation) LacksClientService() bool {
-	return slices.ContainsFunc(w.Objects, func(o Object) bool {
-		return o.ForClients && (o.State == ObjectMissing || o.State == ObjectLeaving || o.State == ObjectTaken)
-	})
+// HasLostCA reports whether a CA that members and clients trust is lost.
+func (o *Observation) LostAuthority /*=>HasLostCA*/ () bool {
+	return len(o.Certificates.LostAuthorities) > 0 && o.WasFormed()
 }
 
-// LostAuthority reports whether a certificate authority is lost that members and clients trust.
-func (w *Observation) LostAuthority() bool {
-	return len(w.Certificates.LostAuthorities) > 0 && w.WasFormed()
+// HasDataOnDeletedPVCs reports whether a member's data would be lost if all pods stopped.
+func (o *Observation) KeepsDeletedClaims /*=>HasDataOnDeletedPVCs*/ () bool {
+	return slices.ContainsFunc(o.Members, Member.hasDataOnDeletedPVC)
 }
 
-// OnDeletedClaims names the members whose data ends with their pod; empty where there is none.
-func (w *Observation) OnDeletedClaims() string {
-	return list.Join(MemberNames(list.Filter(w.Members, Member.keepsDeletedClaim)))
+// JoinNamesOnDeletedPVCs formats the names of the members whose data would be lost with their pod. It returns "" if
+// there are none.
+func (o *Observation) OnDeletedClaims /*=>JoinNamesOnDeletedPVCs*/ () string {
+	return list.Join(MemberNames(list.Filter(o.Members, Member.hasDataOnDeletedPVC)))
 }
 
-// Leaderless reports whether a member says itself that it finds no quorum.
-func (w *Observation) Leaderless() bool { return slices.ContainsFunc(w.Members, IsLeaderless) }
-
-// FormedClaims counts the claims that are marked as those of a formed cluster.
-func (w *Observation) FormedClaims() int {
-	return len(list.Filter(w.Members, func(m Member) bool { return m.Claim != nil && m.Claim.Formed != 0 }))
+// HasLeaderlessMember reports whether any member reports that it finds no quorum.
+func (o *Observation) Leaderless /*=>HasLeaderlessMember*/ () bool {
+	return slices.ContainsFunc(o.Members, IsLeaderless)
 }
 
-// KnownVoters counts the voters without a linearizable answer. A voter whose claim was made anew
-// bears no mark, but the others still list it.
-func (w *Observation) KnownVoters() int {
-	count := w.FormedClaims()
-	for _, m := range w.Members {
+// CountFormedPVCs returns the number of PVCs that are annotated with the ID of a formed cluster.
+func (o *Observation) FormedClaims /*=>CountFormedPVCs*/ () int {
+	return len(list.Filter(o.Members, func(m Member) bool { return m.Claim != nil && m.Claim.Formed != 0 }))
+}
+
+// CountKnownVoters estimates the number of voters without a linearizable read. It also uses the agents' member lists,
+// because a voter whose PVC was recreated has no annotation, but is still listed by its peers.
+func (o *Observation) KnownVoters /*=>CountKnownVoters*/ () int {
+	count := o.FormedClaims()
+	for _, m := range o.Members {
 		if m.Agent != nil {
 			count = max(count, len(m.Agent.Listed.Voters()))
 		}
@@ -103,98 +102,109 @@ func (w *Observation) KnownVoters() int {
 	return count
 }
 
-// IsInQuorum reports whether a voter takes part in the quorum: it runs, follows the
-// leader that the others follow, its data is good, and it answers: not one that
-// copies its database. Kubernetes' own
-// readiness comes later and means less: a CORRUPT alarm makes all unready.
-func (w *Cluster) IsInQuorum(s ListedMember) bool {
-	lead := w.Leader()
-	return s.IsRunning() && !s.Entry.IsLearner && lead != 0 && s.Replica.Agent.Etcd.Leader == lead && !s.Replica.Agent.Etcd.Defragmenting && w.LossEvidence(s) == ""
+// IsInQuorum reports whether a voter takes part in the quorum: it runs, follows the current leader, has intact data,
+// and is not blocked by a defragmentation. Pod readiness is not used, because it changes later and is less precise: a
+// CORRUPT alarm makes all pods unready.
+func (c *Cluster) IsInQuorum(member ListedMember) bool {
+	leader := c.Leader()
+	return member.IsRunning() && !member.Entry.IsLearner && leader != 0 && member.Replica.Agent.Etcd.Leader == leader &&
+		!member.Replica.Agent.Etcd.Defragmenting && c.LossEvidence(member) == ""
 }
 
-// VotersInQuorumExcept are the voters in the quorum other than one.
-func (w *Cluster) VotersInQuorumExcept(id etcd.MemberID) []ListedMember {
-	return slices.DeleteFunc(w.Voters(), func(s ListedMember) bool { return s.Entry.ID == id || !w.IsInQuorum(s) })
+// VotersInQuorumExcept returns the voters that take part in the quorum, except the given one. Zero excludes none.
+func (c *Cluster) VotersInQuorumExcept(id etcd.MemberID) []ListedMember {
+	return slices.DeleteFunc(c.Voters(), func(l ListedMember) bool { return l.Entry.ID == id || !c.IsInQuorum(l) })
 }
 
-// VotersOutOfQuorumExcept are the voters, other than one, that do not take part.
-func (w *Cluster) VotersOutOfQuorumExcept(but etcd.MemberID) []ListedMember {
-	return slices.DeleteFunc(w.Voters(), func(s ListedMember) bool { return s.Entry.ID == but || w.IsInQuorum(s) })
+// VotersOutOfQuorumExcept returns the voters that do not take part in the quorum, except the given one. Zero excludes none.
+func (c *Cluster) VotersOutOfQuorumExcept(id etcd.MemberID) []ListedMember {
+	return slices.DeleteFunc(c.Voters(), func(l ListedMember) bool { return l.Entry.ID == id || c.IsInQuorum(l) })
 }
 
-// HealthyVotersExcept are the voters other than one that can acknowledge the next write. One that is far behind follows the
-// leader, and answers, long before it can.
-func (w *Cluster) HealthyVotersExcept(id etcd.MemberID) []ListedMember {
-	return slices.DeleteFunc(w.VotersInQuorumExcept(id), func(s ListedMember) bool { return !w.IsCaughtUp(s) })
+// HealthyVotersExcept returns the voters that can acknowledge the next write, except the given one. They must have
+// caught up: a voter that is far behind follows the leader and answers requests long before it can acknowledge a write.
+func (c *Cluster) HealthyVotersExcept(id etcd.MemberID) []ListedMember {
+	return slices.DeleteFunc(c.VotersInQuorumExcept(id), func(l ListedMember) bool { return !c.IsCaughtUp(l) })
 }
 
-// CanRemove reports whether the voters that remain without one are a quorum of
-// themselves by those that are healthy: only then may it be taken away.
-func (w *Cluster) CanRemove(s ListedMember) bool {
-	if s.Entry.IsLearner {
+// NotReadyVotersExcept returns the voters, except the given one, that are out of the quorum, not Ready, or lagging.
+// While there is one, no other voter may be taken out of service, even briefly. The zero ListedMember excludes none.
+func (c *Cluster) NotReadyVotersExcept(excluded ListedMember) []ListedMember {
+	return slices.DeleteFunc(c.Voters(), func(l ListedMember) bool {
+		return l.Entry.ID == excluded.Entry.ID || c.IsInQuorum(l) && l.Replica.Ready && c.IsCaughtUp(l)
+	})
+}
+
+// CanRemove reports whether a member can be removed safely: the healthy voters that remain must be a quorum of the
+// smaller cluster. A learner can always be removed.
+func (c *Cluster) CanRemove(member ListedMember) bool {
+	if member.Entry.IsLearner {
 		return true
 	}
-	return etcd.HasQuorum(len(w.HealthyVotersExcept(s.Entry.ID)), len(w.Voters())-1)
+	return etcd.HasQuorum(len(c.HealthyVotersExcept(member.Entry.ID)), len(c.Voters())-1)
 }
 
-// IsCaughtUp reports whether a running member holds nearly all that the leader
-// holds: not further behind than a moment's writes, nor than a tenth of the
-// log, which etcd refuses.
-func (w *Cluster) IsCaughtUp(s ListedMember) bool {
-	if !s.IsRunning() {
+// MaxLagEntries is the number of entries by which a member may lag and still count as caught up. At any write rate, a
+// member applies that many within milliseconds.
+const MaxLagEntries = 1000
+
+// IsCaughtUp reports whether a running member has applied nearly all committed entries. It may lag by at most
+// MaxLagEntries, and by at most a tenth of the log, beyond which etcd rejects a promotion.
+func (c *Cluster) IsCaughtUp(member ListedMember) bool {
+	if !member.IsRunning() {
 		return false
 	}
-	var newest uint64
-	for _, other := range w.ListedMembers() {
+	var committed uint64
+	for _, other := range c.ListedMembers() {
 		if other.IsRunning() {
-			newest = max(newest, other.Replica.Agent.Etcd.Index)
+			committed = max(committed, other.Replica.Agent.Etcd.Index)
 		}
 	}
-	has := s.Replica.Agent.Etcd.AppliedIndex
-	return has+MaxLagEntries >= newest && has*10 >= newest*9
+	applied := member.Replica.Agent.Etcd.AppliedIndex
+	return applied+MaxLagEntries >= committed && applied*10 >= committed*9
 }
 
-// ReplicaAtOtherPeerURL is the pod that has a listed member's data, where the member's peer URL is not that
-// pod's; nil otherwise. The list has the name under which the member last started. The pod's agent must
-// confirm it or, while that does not answer or cannot tell, the claim.
-func (w *Cluster) ReplicaAtOtherPeerURL(s ListedMember) *Member {
-	if s.Replica != nil && s.Replica.Name == s.Entry.Name {
+// ReplicaAtOtherPeerURL returns the replica that has a listed member's data although their peer URLs differ, or nil.
+// It finds the replica by name, because the member list has the name under which the member last started. The agent
+// must confirm the member ID. If the agent does not answer or has no verdict, the PVC must confirm it.
+func (c *Cluster) ReplicaAtOtherPeerURL(member ListedMember) *Member {
+	if member.Replica != nil && member.Replica.Name == member.Entry.Name {
 		return nil
 	}
-	for i, m := range w.Members {
-		if m.Name != s.Entry.Name || slices.Contains(s.Entry.PeerURLs, m.PeerURL) {
+	for i, m := range c.Members {
+		if m.Name != member.Entry.Name || slices.Contains(member.Entry.PeerURLs, m.PeerURL) {
 			continue
 		}
-		found, _ := w.DataVerdict(m)
-		unread := m.Agent == nil || found == VerdictUnknown
-		if w.HasClusterData(m) && AuthorizedMemberID(m) == s.Entry.ID || unread && PVCMemberID(m) == s.Entry.ID {
-			return &w.Members[i]
+		verdict, _ := c.DataVerdict(m)
+		contentsUnknown := m.Agent == nil || verdict == VerdictUnknown
+		if c.HasClusterData(m) && AuthorizedMemberID(m) == member.Entry.ID || contentsUnknown && PVCMemberID(m) == member.Entry.ID {
+			return &c.Members[i]
 		}
 	}
 	return nil
 }
 
-// Corrupt are the members that CORRUPT alarms name.
-func (w *Observation) Corrupt() []etcd.MemberID {
-	return w.alarmed(func(e *memberapi.Etcd) []etcd.MemberID { return e.Corrupt })
+// CorruptAlarms returns the members for which a CORRUPT alarm is raised.
+func (o *Observation) CorruptAlarms() []etcd.MemberID {
+	return o.majorityAlarms(func(e *memberapi.Etcd) []etcd.MemberID { return e.Corrupt })
 }
 
-// Full are the members that NOSPACE alarms name: etcd then refuses writes.
-func (w *Observation) Full() []etcd.MemberID {
-	return w.alarmed(func(e *memberapi.Etcd) []etcd.MemberID { return e.NoSpace })
+// NoSpaceAlarms returns the members for which a NOSPACE alarm is raised. etcd rejects writes while there is one.
+func (o *Observation) Full /*=>NoSpaceAlarms*/ () []etcd.MemberID {
+	return o.majorityAlarms(func(e *memberapi.Etcd) []etcd.MemberID { return e.NoSpace })
 }
 
-// alarmed are the members that most of those that run name: an alarm is in the log of each, and
-// what one says alone costs no other its place.
-func (w *Observation) alarmed(named func(*memberapi.Etcd) []etcd.MemberID) (ids []etcd.MemberID) {
+// majorityAlarms returns the members for which a majority of the running members reports an alarm. A real alarm is in
+// every member's log, and the report of a single member must not get another member removed.
+func (o *Observation) majorityAlarms(alarmsOf func(*memberapi.Etcd) []etcd.MemberID) (ids []etcd.MemberID) {
 	running, votes := 0, map[etcd.MemberID]int{}
-	for _, m := range w.Members {
-		e := m.running()
-		if e == nil {
+	for _, m := range o.Members {
+		status := m.etcdStatus()
+		if status == nil {
 			continue
 		}
 		running++
-		for _, id := range slices.Compact(slices.Sorted(slices.Values(named(e)))) {
+		for _, id := range slices.Compact(slices.Sorted(slices.Values(alarmsOf(status)))) {
 			votes[id]++
 		}
 	}
@@ -207,26 +217,9 @@ func (w *Observation) alarmed(named func(*memberapi.Etcd) []etcd.MemberID) (ids 
 }
 
 // HasClusterData reports whether a member's volume holds data of the formed cluster.
-func (w *Cluster) HasClusterData(m Member) bool {
+func (c *Cluster) HasClusterData(m Member) bool {
 	if m.Agent == nil || m.Agent.Volume.Authorization == nil || m.HasForeignVolume() {
 		return false
 	}
-	return m.Agent.Volume.Authorization.ClusterID == w.Record.ClusterID && m.Agent.Volume.Contents == memberapi.ContentsData
-}
-
-// NotReadyVotersExcept are the voters other than one without which no other may be taken away,
-// even for a moment.
-func (w *Cluster) NotReadyVotersExcept(but ListedMember) []ListedMember {
-	return slices.DeleteFunc(w.Voters(), func(s ListedMember) bool {
-		return s.Entry.ID == but.Entry.ID || w.IsInQuorum(s) && s.Replica.Ready && w.IsCaughtUp(s)
-	})
-}
-
-// MaxLagEntries is how many entries a member may be behind and still count as caught
-// up: at any rate of writes it has them within milliseconds.
-const MaxLagEntries = 1000
-
-// KeepsDeletedClaims reports whether some member's data would be lost if all pods stopped.
-func (w *Observation) KeepsDeletedClaims() bool {
-	return slices.ContainsFunc(w.Members, Member.keepsDeletedClaim)
+	return m.Agent.Volume.Authorization.ClusterID == c.Record.ClusterID && m.Agent.Volume.Contents == memberapi.ContentsData
 }

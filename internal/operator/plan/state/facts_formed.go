@@ -5,38 +5,38 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// WasBootstrappedBy reports whether the cluster is the one of that bootstrap, as a member says.
-func (w *Cluster) WasBootstrappedBy(b *Bootstrap) bool {
-	return len(w.MembersReporting(func(_ Member, r memberapi.Report) bool {
-		a := r.Volume.Authorization
-		return a != nil && a.Token == b.Token && a.ClusterID == w.Record.ClusterID
+// WasBootstrappedBy reports whether an agent confirms that this bootstrap formed the recorded cluster.
+func (c *Cluster) WasBootstrappedBy(bootstrap *Bootstrap) bool {
+	return len(c.MembersReporting(func(_ Member, r memberapi.Report) bool {
+		auth := r.Volume.Authorization
+		return auth != nil && auth.Token == bootstrap.Token && auth.ClusterID == c.Record.ClusterID
 	})) > 0
 }
 
 // FormedEvidence is one piece of evidence that a cluster was formed.
 type FormedEvidence struct {
+	// Source names the volume or the PVC for a message.
 	Source    string
 	ClusterID etcd.ClusterID
 }
 
-// FormedEvidence are the agents and claims that remember a formed cluster. An agent knows what its volume
-// holds. A claim's annotation, which anybody may have changed, counts only where neither the record nor
-// an agent says more; one that is being deleted is waited for.
-func (w *Observation) FormedEvidence() []FormedEvidence {
-	var found []FormedEvidence
-	for _, m := range w.Members {
-		switch recorded := w.Record.ClusterID != 0; {
+// FormedEvidence returns the volumes and PVCs that belong to a formed cluster. An agent's report of its volume is
+// authoritative. A PVC's annotation can be edited, so it counts only if neither the status nor the agent has a cluster
+// ID. Until the status has one, a PVC that is being deleted does not count: the planner waits for its deletion.
+func (o *Observation) FormedEvidence() []FormedEvidence {
+	var evidence []FormedEvidence
+	for _, m := range o.Members {
+		switch recorded := o.Record.ClusterID != 0; {
 		case !recorded && m.Claim != nil && m.Claim.Deleting:
-		case recorded && m.HasForeignVolume(): // nothing starts on it, and the others go on
+		case recorded && m.HasForeignVolume(): // etcd does not start on this volume, and the other members continue.
 		case m.HasFormedVolume():
-			found = append(found, FormedEvidence{"the volume of " + string(m.Name), m.Agent.Volume.Authorization.ClusterID})
+			evidence = append(evidence, FormedEvidence{"the volume of " + string(m.Name), m.Agent.Volume.Authorization.ClusterID})
 		case !recorded && m.Claim != nil && m.Claim.Formed != 0:
-			found = append(found, FormedEvidence{"PVC " + m.Claim.Name, m.Claim.Formed})
+			evidence = append(evidence, FormedEvidence{"PVC " + m.Claim.Name, m.Claim.Formed})
 		}
 	}
-	return found
+	return evidence
 }
 
-// WasFormed reports whether anything says that the cluster was formed:
-// the record, a claim or a volume. Any of them is enough.
-func (w *Observation) WasFormed() bool { return w.Record.ClusterID != 0 || len(w.FormedEvidence()) > 0 }
+// WasFormed reports whether the status, a PVC or a volume shows that the cluster was formed. Any one of them is enough.
+func (o *Observation) WasFormed() bool { return o.Record.ClusterID != 0 || len(o.FormedEvidence()) > 0 }

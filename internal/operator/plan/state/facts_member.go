@@ -8,30 +8,33 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// What is true of one member, whatever the others do.
+// This file derives the facts about a single member that do not depend on other members.
 
-// Runs reports whether the member's etcd has joined its cluster, by its agent's word.
-func (m Member) Runs() bool { return m.Agent != nil && m.Agent.State == memberapi.StateRunning }
+// IsRunning reports whether the member's etcd has joined its cluster, according to the agent.
+func (m Member) Runs /*=>IsRunning*/ () bool {
+	return m.Agent != nil && m.Agent.State == memberapi.StateRunning
+}
 
-// running is what the member's etcd says of itself; nil while it does not run.
-func (m Member) running() *memberapi.Etcd {
+// etcdStatus returns the local status of the member's etcd, or nil if it is not running.
+func (m Member) etcdStatus() *memberapi.Etcd {
 	if !m.Runs() {
 		return nil
 	}
 	return m.Agent.Etcd
 }
 
-// Healthy reports whether a member serves, by its agent and by its pod.
-func (m Member) Healthy() bool {
-	e := m.running()
-	return e != nil && e.Ready && m.Ready
+// IsHealthy reports whether both etcd and its pod are ready.
+func (m Member) Healthy /*=>IsHealthy*/ () bool {
+	status := m.etcdStatus()
+	return status != nil && status.Ready && m.Ready
 }
 
+// RefusesToStart reports whether the agent refuses to start etcd. Agent.Reason has the cause.
 func (m Member) RefusesToStart() bool {
 	return m.Agent != nil && m.Agent.State == memberapi.StateRefused
 }
 
-// IsCrashLooping reports whether Kubernetes says that the pod's process is crash-looping.
+// IsCrashLooping reports whether the agent does not answer and Kubernetes reports a crash loop.
 func (m Member) IsCrashLooping() bool {
 	return m.Agent == nil && m.Problem != nil && m.Problem.Reason == reason.PodCrashLooping
 }
@@ -41,7 +44,7 @@ func (m Member) IsDiskStalled() bool {
 	return m.Agent != nil && m.Agent.Etcd != nil && m.Agent.Etcd.Stalled
 }
 
-// HasOutdatedCertificates reports whether the member would start with other certificates than it has now.
+// HasOutdatedCertificates reports whether a restart would give the member different certificates.
 func (m Member) HasOutdatedCertificates() bool {
 	return m.Trust == TrustAwaited || m.Trust == TrustOnDisk
 }
@@ -51,43 +54,44 @@ func (m Member) FailsTLSHandshake() bool {
 	return m.Agent == nil && m.AgentFailure.Cause == CauseTLSHandshake
 }
 
-// SeemsToRestart reports whether nothing listens in a pod, and its kubelet agrees. A firewall alone leaves the pod Ready.
+// SeemsToRestart reports whether the pod refuses connections and is not Ready. A firewall alone would leave the pod Ready.
 func (m Member) SeemsToRestart() bool {
 	return m.Agent == nil && !m.Ready && m.AgentFailure.Cause == CauseConnectionRefused
 }
 
-// IsLearner reports whether a learner believes in a leader, as it does for ever: it
-// tells nobody's list, and is nobody's quorum.
+// IsLearner reports whether the member's etcd runs as a learner. A learner never forgets its last leader, so it
+// reports no member list, and its leader is no evidence of a quorum. Agent must not be nil.
 func (m Member) IsLearner() bool { return m.Agent.Etcd != nil && m.Agent.Etcd.IsLearner }
 
-// IsVoter reports whether a member that holds data counts for its cluster's quorum, by
-// its own list.
+// IsVoter reports whether a member with data is a voter according to its local member list. Agent must not be nil.
 func (m Member) IsVoter() bool {
 	self, ok := m.Agent.Listed.ByID(AuthorizedMemberID(m))
 	return ok && !self.IsLearner
 }
 
+// HasFormedVolume reports whether the agent confirms that its volume belongs to a formed cluster.
 func (m Member) HasFormedVolume() bool {
 	return m.Agent != nil && m.Agent.Volume.Authorization != nil && m.Agent.Volume.Authorization.Formed
 }
 
-// waitsEmpty reports whether the agent waits on a volume that never held anything.
-func (m Member) waitsEmpty() bool {
+// waitsOnEmptyVolume reports whether the agent waits on an empty volume that was never authorized.
+func (m Member) waitsOnEmptyVolume() bool {
 	return m.Agent != nil && m.Agent.State == memberapi.StateWaiting && m.Agent.Volume.ID != "" &&
 		m.Agent.Volume.Contents == memberapi.ContentsEmpty && m.Agent.Volume.Authorization == nil
 }
 
-// keepsDeletedClaim reports whether a member's claim is gone as soon as its pod is.
-func (m Member) keepsDeletedClaim() bool {
+// hasDataOnDeletedPVC reports whether only the running pod keeps the member's deleted PVC in existence.
+func (m Member) hasDataOnDeletedPVC() bool {
 	return m.Pod == PodRunning && m.Claim != nil && m.Claim.Deleting && m.Claim.Member != 0
 }
 
-// LosesVolumeWithPod reports whether a member that runs has a volume that ends with
-// its pod.
+// LosesVolumeWithPod reports whether the agent answers, but its volume will be lost when the pod stops.
 func LosesVolumeWithPod(m Member) bool { return m.Agent != nil && (m.Claim == nil || m.Claim.Deleting) }
 
+// HasPVC reports whether the member has a PVC, even one that is being deleted.
 func HasPVC(m Member) bool { return m.Claim != nil }
 
+// PVCMemberID returns the member ID in the PVC's annotation, or zero if there is none.
 func PVCMemberID(m Member) etcd.MemberID {
 	if m.Claim == nil {
 		return 0
@@ -95,6 +99,7 @@ func PVCMemberID(m Member) etcd.MemberID {
 	return m.Claim.Member
 }
 
+// AuthorizedMemberID returns the member ID for which the volume is authorized, or zero if the agent reports none.
 func AuthorizedMemberID(m Member) etcd.MemberID {
 	if m.Agent == nil || m.Agent.Volume.Authorization == nil {
 		return 0
@@ -102,17 +107,17 @@ func AuthorizedMemberID(m Member) etcd.MemberID {
 	return m.Agent.Volume.Authorization.MemberID
 }
 
-// ClusterName is the name of a member's EtcdCluster, and of its StatefulSet.
+// ClusterName returns the name of the member's EtcdCluster, which is also the name of its StatefulSet.
 func (m Member) ClusterName() string {
 	return strings.TrimSuffix(strings.TrimRight(string(m.Name), "0123456789"), "-")
 }
 
-// IsStuck reports whether a member has a trouble that does not end by itself.
+// IsStuck reports whether the member has a problem that will not resolve itself.
 func (m Member) IsStuck() bool { return m.Problem != nil && !m.Problem.Transient }
 
-// FirstProblemReason returns the first trouble's reason; empty where there is none.
-func FirstProblemReason(ms []Member) reason.Reason {
-	for _, m := range ms {
+// FirstProblemReason returns the reason of the first member that has a problem, or "" if none has.
+func FirstProblemReason(members []Member) reason.Reason {
+	for _, m := range members {
 		if m.Problem != nil {
 			return m.Problem.Reason
 		}
@@ -120,25 +125,26 @@ func FirstProblemReason(ms []Member) reason.Reason {
 	return ""
 }
 
-// CanAnswerClients reports whether a member may answer clients: not while it copies its
-// database, and of one that is silent nobody knows whether it does.
+// CanAnswerClients reports whether the member is known not to be defragmenting. It is false for an unreachable member,
+// which may be defragmenting.
 func (m *Member) CanAnswerClients() bool {
 	return m.Agent != nil && (m.Agent.Etcd == nil || !m.Agent.Etcd.Defragmenting)
 }
 
-// IsPinnedToNewVolume reports whether a pod cannot run on the node of a volume that Quorate made and no member has used.
+// IsPinnedToNewVolume reports whether the pod cannot be scheduled on the node of its volume, which Quorate created and
+// no member has used.
 func (m Member) IsPinnedToNewVolume() bool {
-	c := m.Claim
-	return c != nil && c.Member == 0 && !c.ByHand && !c.Inherited && m.Problem.Has(CauseVolumeNodeAffinity)
+	pvc := m.Claim
+	return pvc != nil && pvc.Member == 0 && !pvc.ByHand && !pvc.Inherited && m.Problem.Has(CauseVolumeNodeAffinity)
 }
 
-// CanJoin reports whether a member waits on an empty volume that stays.
-func (m Member) CanJoin() bool { return m.waitsEmpty() && m.Claim != nil && !m.Claim.Deleting }
+// CanJoin reports whether the member waits on an empty volume whose PVC is not being deleted.
+func (m Member) CanJoin() bool { return m.waitsOnEmptyVolume() && m.Claim != nil && !m.Claim.Deleting }
 
-// WaitsOnNewVolume reports whether a pod runs on an empty volume whose claim names no member. The claim
-// may be deleted already: the pod keeps it, and its node.
+// WaitsOnNewVolume reports whether the pod runs on an empty volume whose PVC names no member. This includes a deleted
+// PVC, because the pod still holds the PVC and occupies its node.
 func (m Member) WaitsOnNewVolume() bool {
-	return m.Pod == PodRunning && m.waitsEmpty() && m.Claim != nil && m.Claim.Member == 0
+	return m.Pod == PodRunning && m.waitsOnEmptyVolume() && m.Claim != nil && m.Claim.Member == 0
 }
 
 // IsBlockedByTopologySpread reports whether the scheduler keeps a member that may have data off a node because another member runs there.
@@ -146,33 +152,33 @@ func (m Member) IsBlockedByTopologySpread() bool {
 	return m.Claim != nil && (m.Claim.Member != 0 || m.Claim.Inherited) && m.Problem.Has(CauseTopologySpread)
 }
 
-// IsLeaderless reports whether a member is up and finds no quorum, by its own
-// word: then it is no fault of the operator's view that none answers. One that
-// starts may be the only member, and be there in a moment: unless it knows of
-// another voter by now.
+// IsLeaderless reports whether the member is up and reports that it has no leader. In that case, a failed quorum read
+// is not just a connection problem of the operator. A starting member counts only if it knows of another voter,
+// because a single member is about to elect itself.
 func IsLeaderless(m Member) bool {
 	if m.Agent == nil || m.Agent.Etcd == nil || m.Agent.Etcd.Leader != 0 {
 		return false
 	}
-	a := m.Agent.Volume.Authorization
-	alone := m.Agent.Etcd.Voters <= 1 && (a == nil || len(a.Members) == 1)
-	return m.Agent.State == memberapi.StateRunning || m.Agent.State == memberapi.StateStarting && !alone
+	auth := m.Agent.Volume.Authorization
+	isOnlyVoter := m.Agent.Etcd.Voters <= 1 && (auth == nil || len(auth.Members) == 1)
+	return m.Agent.State == memberapi.StateRunning || m.Agent.State == memberapi.StateStarting && !isOnlyVoter
 }
 
-// MayBeFixedByNewSpec reports whether what the spec asks for now may be what a member that does not run lacks.
+// MayBeFixedByNewSpec reports whether the member cannot run, and has pending spec changes that may fix that.
 func (m Member) MayBeFixedByNewSpec() bool {
 	return m.RestartChanges != "" && (m.RefusesToStart() || m.IsCrashLooping() || m.Pod == PodPending && m.IsStuck())
 }
 
-// HasUnreadPVC reports whether neither an annotation nor an agent says what a claim holds that is older than the EtcdCluster.
+// HasUnreadPVC reports whether the PVC is older than the EtcdCluster, and neither an annotation nor an agent has
+// identified its contents.
 func (m Member) HasUnreadPVC() bool {
 	return m.Claim != nil && m.Claim.Inherited && !m.Claim.Deleting && m.Agent == nil && m.VolumeLossEvidence == ""
 }
 
-// LacksMemberList reports whether a member has yet to say who is in its cluster.
+// LacksMemberList reports whether the agent has yet to report its local member list. Agent must not be nil.
 func (m Member) LacksMemberList() bool { return len(m.Agent.Listed) == 0 && !m.IsLearner() }
 
-// IsOpeningDatabase reports whether etcd is opening its database: it lists nobody yet.
+// IsOpeningDatabase reports whether etcd is starting and has not loaded its member list yet. Agent must not be nil.
 func (m Member) IsOpeningDatabase() bool {
 	return m.Agent.State == memberapi.StateStarting && len(m.Agent.Listed) == 0
 }

@@ -1,18 +1,20 @@
 package state
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
-// KindCertificate is what cert-manager calls a certificate that it is to fill
-// a Secret with.
+// KindCertificate is the kind of cert-manager's Certificate resource.
 const KindCertificate = "Certificate"
 
-// IsOptional reports whether nothing that Quorate does rests on what is wrong with the object. Where a
-// NetworkPolicy is missing nobody is kept away; one that was changed may keep members from each other.
+// IsOptional reports whether all operations can continue while the object is not repaired. A missing NetworkPolicy
+// blocks no traffic, but a changed one may partition the members.
 func (o Object) IsOptional() bool {
 	return o.ForClients || o.Kind == KindCertificate || o.Kind == "NetworkPolicy" && o.State == ObjectMissing
 }
 
-// DescribeDrift says in a clause what is wrong with a broken object.
+// DescribeDrift returns a message clause for an object that has drifted, is outdated or is missing.
 func (o Object) DescribeDrift() string {
 	switch o.State {
 	case ObjectDrifted:
@@ -24,7 +26,15 @@ func (o Object) DescribeDrift() string {
 	}
 }
 
-// IsOutdatedPDB reports whether a budget may keep more pods than it should, as one does that was raised for a removal.
+// IsOutdatedPDB reports whether the object is a PodDisruptionBudget that may protect too many pods, for example
+// because it was raised for a removal.
 func (o Object) IsOutdatedPDB() bool {
 	return o.Kind == "PodDisruptionBudget" && (o.State.Differs() || o.State == ObjectSurplus)
+}
+
+// LacksClientService reports whether the client Service is missing, is being deleted, or has another owner.
+func (o *Observation) LacksClientService() bool {
+	return slices.ContainsFunc(o.Objects, func(object Object) bool {
+		return object.ForClients && (object.State == ObjectMissing || object.State == ObjectLeaving || object.State == ObjectTaken)
+	})
 }

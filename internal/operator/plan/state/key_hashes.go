@@ -9,115 +9,108 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/list"
 )
 
-// etcd does not notice a byte that flips in a value: it serves it, and every backup has it. But
-// each compaction hashes all keys, at the same revision on every member, and so do the agents
-// once a day where nothing is compacted (see rule_key_hashes_comparison.go). So a majority names the one
-// whose keys are others.
+// etcd does not detect a flipped byte in a value: it serves the value, and every backup contains it. However, each
+// compaction hashes all keys at the same revision on every member. Without compactions, the agents do so once a day
+// (see rule_key_hashes_comparison.go in package plan). A member whose hash differs from that of a majority is "outvoted".
 
-// HashComparison is who has which hash at one revision.
+// HashComparison groups the voters by their key hash at one revision.
 type HashComparison struct {
 	memberapi.KeysHash
 	MembersByHash map[uint32][]ListedMember
-	// Repeated: a later one was made, and lacks the hash of a member that this one found to differ.
+	// Repeated is true if a later comparison exists, but lacks the hash of a member that this one outvoted.
 	Repeated bool
 }
 
-// hashes gathers all that running voters remember, oldest first, and how many of them could have told.
-// Only members of one release line are compared.
-func (w *Cluster) hashes() (all []HashComparison, running int) {
-	voters := w.Voters()
-	if !slices.ContainsFunc(voters, func(s ListedMember) bool { return s.IsRunning() && len(s.Replica.Agent.Etcd.Hashes) > 0 }) {
-		return nil, 0 // by far the most cases, and asked for often
+// collectHashes returns all comparisons for which a running voter has a hash, oldest first, and the number of voters
+// that could have reported one. Only members of the same etcd minor version are compared.
+func (c *Cluster) collectHashes() (comparisons []HashComparison, running int) {
+	voters := c.Voters()
+	if !slices.ContainsFunc(voters, func(l ListedMember) bool { return l.IsRunning() && len(l.Replica.Agent.Etcd.Hashes) > 0 }) {
+		return nil, 0 // Fast path: this is by far the most common case, and the function is called often.
 	}
-	found := map[memberapi.KeysHash]*HashComparison{}
-	for _, s := range voters {
-		if !s.IsRunning() || ReleaseLine(s.Replica.Agent.Binary) != ReleaseLine(FirstRunningVersion(voters)) {
+	byKey := map[memberapi.KeysHash]*HashComparison{}
+	for _, voter := range voters {
+		if !voter.IsRunning() || ReleaseLine(voter.Replica.Agent.Binary) != ReleaseLine(FirstRunningVersion(voters)) {
 			continue
 		}
 		running++
-		voted := map[memberapi.KeysHash]bool{} // who tells a hash twice is no majority
-		for _, h := range s.Replica.Agent.Etcd.Hashes {
-			at := memberapi.KeysHash{Revision: h.Revision, CompactRevision: h.CompactRevision, Round: h.Round}
-			if voted[at] {
+		voted := map[memberapi.KeysHash]bool{} // A member that reports a hash twice must not count as a majority.
+		for _, h := range voter.Replica.Agent.Etcd.Hashes {
+			key := memberapi.KeysHash{Revision: h.Revision, CompactRevision: h.CompactRevision, Round: h.Round}
+			if voted[key] {
 				continue
 			}
-			voted[at] = true
-			if found[at] == nil {
-				found[at] = &HashComparison{KeysHash: at, MembersByHash: map[uint32][]ListedMember{}}
+			voted[key] = true
+			if byKey[key] == nil {
+				byKey[key] = &HashComparison{KeysHash: key, MembersByHash: map[uint32][]ListedMember{}}
 			}
-			found[at].MembersByHash[h.Hash] = append(found[at].MembersByHash[h.Hash], s)
+			byKey[key].MembersByHash[h.Hash] = append(byKey[key].MembersByHash[h.Hash], voter)
 		}
 	}
-	for _, c := range found {
-		all = append(all, *c)
+	for _, comparison := range byKey {
+		comparisons = append(comparisons, *comparison)
 	}
-	slices.SortFunc(all, func(a, b HashComparison) int {
+	slices.SortFunc(comparisons, func(a, b HashComparison) int {
 		return cmp.Or(cmp.Compare(a.Revision, b.Revision), cmp.Compare(a.Round, b.Round), cmp.Compare(a.CompactRevision, b.CompactRevision))
 	})
-	return all, running
+	return comparisons, running
 }
 
-// HashComparisons are those that count, oldest first: a majority agrees, or all that run have told.
-func (w *Cluster) HashComparisons() []HashComparison {
-	all, running := w.hashes()
-	if len(all) == 0 {
+// HashComparisons returns the conclusive comparisons, oldest first. A comparison is conclusive if a majority agrees,
+// or if all running voters have reported a hash and they are a quorum.
+func (c *Cluster) HashComparisons() []HashComparison {
+	comparisons, running := c.collectHashes()
+	if len(comparisons) == 0 {
 		return nil
 	}
-	voters := len(w.Voters())
-	return conclusive(list.Filter(all, func(c HashComparison) bool {
-		told := 0
-		for _, members := range c.MembersByHash {
-			told += len(members)
+	voters := len(c.Voters())
+	return dropInconclusive(list.Filter(comparisons, func(comparison HashComparison) bool {
+		reported := 0
+		for _, members := range comparison.MembersByHash {
+			reported += len(members)
 		}
-		_, named := c.Minority(voters)
-		return named || told == running && etcd.HasQuorum(told, voters)
+		_, hasMajority := comparison.Minority(voters)
+		return hasMajority || reported == running && etcd.HasQuorum(reported, voters)
 	}), voters)
 }
 
-// conclusive leaves out the comparisons in which all agree, but for a member that differed before and has no
-// hash in them: it may only be the slowest.
-func conclusive(all []HashComparison, voters int) (kept []HashComparison) {
-	for _, c := range all {
-		if len(kept) > 0 && len(c.MembersByHash) == 1 {
+// dropInconclusive drops each unanimous comparison that lacks the hash of a previously outvoted member. That member
+// may just be the slowest to report.
+func dropInconclusive(comparisons []HashComparison, voters int) (kept []HashComparison) {
+	for _, comparison := range comparisons {
+		if len(kept) > 0 && len(comparison.MembersByHash) == 1 {
 			last := &kept[len(kept)-1]
-			if minority, _ := last.Minority(voters); !c.agree(list.Map(minority, ListedMember.id)) {
+			if minority, _ := last.Minority(voters); !comparison.allAgree(list.Map(minority, ListedMember.id)) {
 				last.Repeated = true
 				continue
 			}
 		}
-		kept = append(kept, c)
+		kept = append(kept, comparison)
 	}
 	return kept
 }
 
-func FirstRunningVersion(voters []ListedMember) string {
-	if s, found := list.First(voters, ListedMember.IsRunning); found {
-		return s.Replica.Agent.Binary
-	}
-	return ""
-}
-
 // KeysDiffer reports whether clients may get different values from different members.
-func (w *Observation) KeysDiffer() bool { return (&Cluster{Observation: *w}).HasHashMismatch() }
+func (o *Observation) KeysDiffer() bool { return (&Cluster{Observation: *o}).HasHashMismatch() }
 
-// HasHashMismatch reports whether the newest comparison has found more than one hash.
-func (w *Cluster) HasHashMismatch() bool {
-	all := w.HashComparisons()
-	_, open := w.UnresolvedHashMismatch()
-	return open || len(all) > 0 && len(all[len(all)-1].MembersByHash) > 1
+// HasHashMismatch reports whether the newest conclusive comparison, or a later incomplete one, found more than one hash.
+func (c *Cluster) HasHashMismatch() bool {
+	comparisons := c.HashComparisons()
+	_, unresolved := c.UnresolvedHashMismatch()
+	return unresolved || len(comparisons) > 0 && len(comparisons[len(comparisons)-1].MembersByHash) > 1
 }
 
-// MayHaveUniqueKeys reports whether the newest comparison has found keys on a member that no other one has,
-// or may have: not every member took part in it.
-func (w *Cluster) MayHaveUniqueKeys(id etcd.MemberID) bool {
-	if _, open := w.UnresolvedHashMismatch(); open {
+// MayHaveUniqueKeys reports whether the newest comparison found a hash on this member that no other member has. It is
+// true for all members if a comparison found a mismatch and not every member took part.
+func (c *Cluster) MayHaveUniqueKeys(id etcd.MemberID) bool {
+	if _, unresolved := c.UnresolvedHashMismatch(); unresolved {
 		return true
 	}
-	all := w.HashComparisons()
-	if len(all) == 0 || len(all[len(all)-1].MembersByHash) < 2 {
+	comparisons := c.HashComparisons()
+	if len(comparisons) == 0 || len(comparisons[len(comparisons)-1].MembersByHash) < 2 {
 		return false
 	}
-	for _, members := range all[len(all)-1].MembersByHash {
+	for _, members := range comparisons[len(comparisons)-1].MembersByHash {
 		if len(members) == 1 && members[0].Entry.ID == id {
 			return true
 		}
@@ -125,23 +118,25 @@ func (w *Cluster) MayHaveUniqueKeys(id etcd.MemberID) bool {
 	return false
 }
 
-// IsOutvoted reports whether the newest comparison names a member, and wrong whether its keys are
-// known to be the wrong ones: two comparisons name it, and before them it agreed with the very members
-// that outvote it now. One that joined since may have its keys from the member whose disk is bad.
-func (w *Cluster) IsOutvoted(id etcd.MemberID) (outvoted, wrong bool) {
-	all, voters := w.HashComparisons(), len(w.Voters())
-	first := slices.IndexFunc(all, func(c HashComparison) bool { return c.Outvotes(id, voters) })
-	if first < 0 || !all[len(all)-1].Outvotes(id, voters) {
+// IsOutvoted reports whether a majority disagrees with the member in the newest comparison.
+//
+// corrupt is true if the member's keys are known to be the wrong ones: two comparisons outvote it, and before them it
+// agreed with the same members that outvote it now. The earlier agreement is required because a member that joined
+// later may have received its keys from the member with the bad disk.
+func (c *Cluster) IsOutvoted(id etcd.MemberID) (outvoted, corrupt bool) {
+	comparisons, voters := c.HashComparisons(), len(c.Voters())
+	first := slices.IndexFunc(comparisons, func(comparison HashComparison) bool { return comparison.Outvotes(id, voters) })
+	if first < 0 || !comparisons[len(comparisons)-1].Outvotes(id, voters) {
 		return false, false
 	}
-	majority := all[len(all)-1].majority(voters)
-	agreed := slices.ContainsFunc(all[:first], func(c HashComparison) bool { return c.agree(append(majority, id)) })
-	return true, agreed && first < len(all)-1
+	majority := comparisons[len(comparisons)-1].majority(voters)
+	agreedBefore := slices.ContainsFunc(comparisons[:first], func(comparison HashComparison) bool { return comparison.allAgree(append(majority, id)) })
+	return true, agreedBefore && first < len(comparisons)-1
 }
 
-// majority are the members that have the hash of most.
-func (c HashComparison) majority(voters int) []etcd.MemberID {
-	for _, members := range c.MembersByHash {
+// majority returns the members that share a hash and are a quorum of the voters, or nil.
+func (h HashComparison) majority(voters int) []etcd.MemberID {
+	for _, members := range h.MembersByHash {
 		if etcd.HasQuorum(len(members), voters) {
 			return list.Map(members, ListedMember.id)
 		}
@@ -149,11 +144,11 @@ func (c HashComparison) majority(voters int) []etcd.MemberID {
 	return nil
 }
 
-// agree reports whether all of these had the same hash.
-func (c HashComparison) agree(ids []etcd.MemberID) bool {
-	for _, members := range c.MembersByHash {
+// allAgree reports whether all of these members reported the same hash.
+func (h HashComparison) allAgree(ids []etcd.MemberID) bool {
+	for _, members := range h.MembersByHash {
 		if !slices.ContainsFunc(ids, func(id etcd.MemberID) bool {
-			return !slices.ContainsFunc(members, func(s ListedMember) bool { return s.Entry.ID == id })
+			return !slices.ContainsFunc(members, func(l ListedMember) bool { return l.Entry.ID == id })
 		}) {
 			return true
 		}
@@ -161,77 +156,72 @@ func (c HashComparison) agree(ids []etcd.MemberID) bool {
 	return false
 }
 
-// Minority are the members that disagree with a majority of all voters; named is false where there is
-// none.
-func (c HashComparison) Minority(voters int) (minority []ListedMember, named bool) {
-	for _, members := range c.MembersByHash {
+// Minority returns the members that disagree with a majority of all voters. If no hash has a majority, it returns all
+// members that reported one, and false.
+func (h HashComparison) Minority(voters int) (minority []ListedMember, hasMajority bool) {
+	for _, members := range h.MembersByHash {
 		if etcd.HasQuorum(len(members), voters) {
-			named = true
+			hasMajority = true
 		} else {
 			minority = append(minority, members...)
 		}
 	}
-	return minority, named
+	return minority, hasMajority
 }
 
 // Outvotes reports whether a majority disagrees with a member.
-func (c HashComparison) Outvotes(id etcd.MemberID, voters int) bool {
-	minority, named := c.Minority(voters)
-	return named && slices.ContainsFunc(minority, func(s ListedMember) bool { return s.Entry.ID == id })
+func (h HashComparison) Outvotes(id etcd.MemberID, voters int) bool {
+	minority, hasMajority := h.Minority(voters)
+	return hasMajority && slices.ContainsFunc(minority, func(l ListedMember) bool { return l.Entry.ID == id })
 }
 
-// FailedToHash reports whether a member has no hash of the last comparison that it was asked for.
-func (s ListedMember) FailedToHash() bool {
-	if !s.IsRunning() {
+// FailedToHash reports whether a running member has no hash for the last comparison that it was asked to take part in.
+func (l ListedMember) FailedToHash() bool {
+	if !l.IsRunning() {
 		return false
 	}
-	e := s.Replica.Agent.Etcd
-	return e.Comparing != nil && e.Comparing.Round > 0 && !slices.ContainsFunc(e.Hashes, func(h memberapi.KeysHash) bool { return h.Round == e.Comparing.Round })
+	status := l.Replica.Agent.Etcd
+	return status.Comparing != nil && status.Comparing.Round > 0 &&
+		!slices.ContainsFunc(status.Hashes, func(h memberapi.KeysHash) bool { return h.Round == status.Comparing.Round })
 }
 
-// UnresolvedHashMismatch is the newest revision at which two voters have different hashes, if that is after
-// all comparisons that count.
-func (w *Cluster) UnresolvedHashMismatch() (at memberapi.KeysHash, found bool) {
-	all, _ := w.hashes()
-	for _, c := range all {
-		if len(c.MembersByHash) > 1 && hashedAfter(c.KeysHash, at) {
-			at, found = c.KeysHash, true
+// UnresolvedHashMismatch returns the newest revision at which two voters have different hashes. found is true only if
+// that is later than all conclusive comparisons.
+func (c *Cluster) UnresolvedHashMismatch() (mismatch memberapi.KeysHash, found bool) {
+	comparisons, _ := c.collectHashes()
+	for _, comparison := range comparisons {
+		if len(comparison.MembersByHash) > 1 && isHashedAfter(comparison.KeysHash, mismatch) {
+			mismatch, found = comparison.KeysHash, true
 		}
 	}
-	return at, found && !slices.ContainsFunc(w.HashComparisons(), func(c HashComparison) bool { return !hashedAfter(at, c.KeysHash) })
+	return mismatch, found && !slices.ContainsFunc(c.HashComparisons(), func(comparison HashComparison) bool {
+		return !isHashedAfter(mismatch, comparison.KeysHash)
+	})
 }
 
-func hashedAfter(a, b memberapi.KeysHash) bool {
+func isHashedAfter(a, b memberapi.KeysHash) bool {
 	return a.Revision > b.Revision || a.Revision == b.Revision && a.Round > b.Round
 }
 
-// Outvoted are the voters whose keys differed from those of a majority, and that no later comparison has cleared.
-func (w *Observation) Outvoted() (named []etcd.MemberID) {
-	if !w.HasQuorum() {
-		return w.Record.Outvoted
+// OutvotedMembers returns the voters whose key hash differed from that of a majority, and that no later comparison has
+// cleared. Without a quorum, it returns the recorded list.
+func (o *Observation) Outvoted /*=>OutvotedMembers*/ () (ids []etcd.MemberID) {
+	if !o.HasQuorum() {
+		return o.Record.Outvoted
 	}
-	now := &Cluster{Observation: *w}
-	voters := now.Voters()
+	cluster := &Cluster{Observation: *o}
+	voters := cluster.Voters()
 	var cleared []etcd.MemberID
-	if _, open := now.UnresolvedHashMismatch(); !open {
-		if all := now.HashComparisons(); len(all) > 0 {
-			cleared = all[len(all)-1].majority(len(voters))
+	if _, unresolved := cluster.UnresolvedHashMismatch(); !unresolved {
+		if comparisons := cluster.HashComparisons(); len(comparisons) > 0 {
+			cleared = comparisons[len(comparisons)-1].majority(len(voters))
 		}
 	}
-	for _, s := range voters {
-		id := s.Entry.ID
-		if outvoted, _ := now.IsOutvoted(id); outvoted || slices.Contains(w.Record.Outvoted, id) && !slices.Contains(cleared, id) {
-			named = append(named, id)
+	for _, voter := range voters {
+		id := voter.Entry.ID
+		if outvoted, _ := cluster.IsOutvoted(id); outvoted || slices.Contains(o.Record.Outvoted, id) && !slices.Contains(cleared, id) {
+			ids = append(ids, id)
 		}
 	}
-	return named
-}
-
-// ReleaseLine is the release line of a release; empty when it is none.
-func ReleaseLine(release string) string {
-	v, err := etcd.ParseVersion(release)
-	if err != nil {
-		return ""
-	}
-	return v.Line()
+	return ids
 }

@@ -10,146 +10,117 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/list"
 )
 
-// ListedMember is one entry of the member list together with the pod that bears it.
-// They are matched by peer URL, never by position.
+// ListedMember is an entry of etcd's member list, together with the replica that runs it. The two are matched by peer
+// URL, never by position.
 type ListedMember struct {
 	Entry etcd.Member
-	// Ordinal is the pod's number; -1 for an unknown member.
+	// Ordinal is the ordinal of the pod, or -1 for an unknown member.
 	Ordinal int
-	// Replica is nil for an unknown member: a member that is none of our pods.
+	// Replica is nil for an unknown member, whose peer URL matches none of the cluster's pods.
 	Replica *Member
 }
 
-// String names a listed member for people, as its pod is named. Its ID is told where it is asked for.
-func (s ListedMember) String() string {
-	if s.Replica == nil {
-		return fmt.Sprintf("member ID %s at %s", s.Entry.ID, strings.Join(s.Entry.PeerURLs, ", "))
+// String returns the name of the member's pod or, for an unknown member, its ID and peer URLs.
+func (l ListedMember) String() string {
+	if l.Replica == nil {
+		return fmt.Sprintf("member ID %s at %s", l.Entry.ID, strings.Join(l.Entry.PeerURLs, ", "))
 	}
-	return string(s.Replica.Name)
+	return string(l.Replica.Name)
 }
 
-func (s ListedMember) id() etcd.MemberID { return s.Entry.ID }
+func (l ListedMember) id() etcd.MemberID { return l.Entry.ID }
 
-// ListedMembers joins the member list with the pods, in the order of ordinals.
-func (w *Cluster) ListedMembers() []ListedMember {
-	entries := make([]ListedMember, 0, len(w.Etcd.Members))
-	for _, entry := range w.Etcd.Members {
-		s := ListedMember{Entry: entry, Ordinal: -1}
-		for i := range w.Members {
-			if slices.Contains(entry.PeerURLs, w.Members[i].PeerURL) {
-				s.Ordinal, s.Replica = i, &w.Members[i]
+// ListedMembers matches the member list with the replicas, and returns it sorted by ordinal.
+func (c *Cluster) ListedMembers() []ListedMember {
+	members := make([]ListedMember, 0, len(c.Etcd.Members))
+	for _, entry := range c.Etcd.Members {
+		member := ListedMember{Entry: entry, Ordinal: -1}
+		for i := range c.Members {
+			if slices.Contains(entry.PeerURLs, c.Members[i].PeerURL) {
+				member.Ordinal, member.Replica = i, &c.Members[i]
 				break
 			}
 		}
-		entries = append(entries, s)
+		members = append(members, member)
 	}
-	slices.SortFunc(entries, func(a, b ListedMember) int {
+	slices.SortFunc(members, func(a, b ListedMember) int {
 		return cmp.Or(cmp.Compare(a.Ordinal, b.Ordinal), cmp.Compare(a.Entry.ID, b.Entry.ID))
 	})
-	return entries
+	return members
 }
 
-// Voters and learners are the two kinds of listed members.
-func (w *Cluster) Voters() []ListedMember {
-	return slices.DeleteFunc(w.ListedMembers(), func(s ListedMember) bool { return s.Entry.IsLearner })
+// Voters returns the listed members that are not learners, sorted by ordinal.
+func (c *Cluster) Voters() []ListedMember {
+	return slices.DeleteFunc(c.ListedMembers(), func(l ListedMember) bool { return l.Entry.IsLearner })
 }
 
-func (w *Cluster) Learners() []ListedMember {
-	return slices.DeleteFunc(w.ListedMembers(), func(s ListedMember) bool { return !s.Entry.IsLearner })
+// Learners returns the listed members that are learners, sorted by ordinal.
+func (c *Cluster) Learners() []ListedMember {
+	return slices.DeleteFunc(c.ListedMembers(), func(l ListedMember) bool { return !l.Entry.IsLearner })
 }
 
-// LeaderInQuorum is the voter that leads, if it takes part in the quorum.
-func (w *Cluster) LeaderInQuorum() (ListedMember, bool) {
-	lead := w.Leader()
-	return list.First(w.Voters(), func(s ListedMember) bool { return s.Entry.ID == lead && w.IsInQuorum(s) })
+// LeaderInQuorum returns the leader, or false if there is none that takes part in the quorum.
+func (c *Cluster) LeaderInQuorum() (ListedMember, bool) {
+	leader := c.Leader()
+	return list.First(c.Voters(), func(l ListedMember) bool { return l.Entry.ID == leader && c.IsInQuorum(l) })
 }
 
-// IsListed reports whether the member list counts a pod.
-func (w *Cluster) IsListed(m Member) bool {
-	_, ok := w.Etcd.Members.ByPeerURL(m.PeerURL)
+// IsListed reports whether the member list has an entry with the replica's peer URL.
+func (c *Cluster) IsListed(m Member) bool {
+	_, ok := c.Etcd.Members.ByPeerURL(m.PeerURL)
 	return ok
 }
 
-// IsStarted reports whether the listed member's own etcd has been started in its pod, and runs
-// whether it has joined too, by its agent's word.
-func (s ListedMember) IsStarted() bool {
-	return s.Replica != nil && s.Replica.Agent != nil && s.Replica.Agent.Etcd != nil && s.Replica.Agent.Etcd.MemberID == s.Entry.ID
+// IsStarted reports whether the agent has started etcd with this member's ID.
+func (l ListedMember) IsStarted() bool {
+	return l.Replica != nil && l.Replica.Agent != nil && l.Replica.Agent.Etcd != nil && l.Replica.Agent.Etcd.MemberID == l.Entry.ID
 }
 
-func (s ListedMember) IsRunning() bool { return s.IsStarted() && s.Replica.Runs() }
+// IsRunning reports whether etcd has started with this member's ID and has joined the cluster, according to the agent.
+func (l ListedMember) IsRunning() bool { return l.IsStarted() && l.Replica.Runs() }
 
-// ExplainOutOfQuorum joins what is known of listed members that do not take part.
-func (w *Cluster) ExplainOutOfQuorum(entries []ListedMember) string {
-	return JoinCauses(list.Map(entries, w.explainAbsence))
-}
-
-func (w *Cluster) explainAbsence(s ListedMember) Explanation {
-	switch {
-	case s.Replica == nil:
-		return Explanation{s.String(), unknownMemberCause}
-	case w.LossEvidence(s) != "":
-		return Explanation{s.String(), w.LossEvidence(s)}
-	default:
-		return s.Replica.explainNotReady()
-	}
-}
-
-const unknownMemberCause = "it is no pod of this cluster"
-
-// ExplainNotReady says of each what it lacks.
-func (w *Cluster) ExplainNotReady(entries []ListedMember) string {
-	return JoinCauses(list.Map(entries, func(s ListedMember) Explanation {
-		if w.IsInQuorum(s) && !w.IsCaughtUp(s) {
-			return Explanation{s.String(), "it is catching up with the leader"}
-		}
-		return w.explainAbsence(s)
-	}))
-}
-
-func JoinListedNames(entries []ListedMember) string {
-	parts := list.Map(entries, ListedMember.String)
+// JoinListedNames formats the sorted names of members for a message: "demo-0 and demo-1".
+func JoinListedNames(members []ListedMember) string {
+	parts := list.Map(members, ListedMember.String)
 	slices.Sort(parts)
 	return strings.Join(parts, " and ")
 }
 
-// JoinNamesByID are members by name where they have one.
-func (w *Cluster) JoinNamesByID(of []etcd.MemberID) string {
-	names := make([]string, len(of))
-	for i, id := range of {
+// JoinNamesByID formats members for a message. It uses the pod name if there is one, and the ID otherwise.
+func (c *Cluster) JoinNamesByID(ids []etcd.MemberID) string {
+	names := make([]string, len(ids))
+	for i, id := range ids {
 		names[i] = id.String()
-		for _, s := range w.ListedMembers() {
-			if s.Entry.ID == id && s.Replica != nil {
-				names[i] = string(s.Replica.Name)
+		for _, member := range c.ListedMembers() {
+			if member.Entry.ID == id && member.Replica != nil {
+				names[i] = string(member.Replica.Name)
 			}
 		}
 	}
 	return strings.Join(names, ", ")
 }
 
-// DescribeUnknownMember names a member that is none of the pods.
-func DescribeUnknownMember(entry etcd.Member) string {
-	return ListedMember{Entry: entry}.String() + ": " + unknownMemberCause
-}
-
-// MembersListedByAgents are all members that any agent lists.
-func (w *Cluster) MembersListedByAgents() etcd.Members {
-	var all etcd.Members
-	for _, m := range w.Members {
+// MembersListedByAgents returns the union of the agents' local member lists. It needs no quorum, and may be outdated.
+func (c *Cluster) MembersListedByAgents() etcd.Members {
+	var union etcd.Members
+	for _, m := range c.Members {
 		if m.Agent == nil {
 			continue
 		}
 		for _, listed := range m.Agent.Listed {
-			if _, known := all.ByID(listed.ID); !known {
-				all = append(all, listed)
+			if _, known := union.ByID(listed.ID); !known {
+				union = append(union, listed)
 			}
 		}
 	}
-	return all
+	return union
 }
 
-func (w *Cluster) KnownIDs(m Member) []etcd.MemberID {
+// KnownIDs returns all member IDs that a replica may have according to its PVC, its volume and the agents' member
+// lists, sorted.
+func (c *Cluster) KnownIDs(m Member) []etcd.MemberID {
 	ids := []etcd.MemberID{PVCMemberID(m), AuthorizedMemberID(m)}
-	for _, listed := range w.MembersListedByAgents() {
+	for _, listed := range c.MembersListedByAgents() {
 		if slices.Contains(listed.PeerURLs, m.PeerURL) {
 			ids = append(ids, listed.ID)
 		}

@@ -8,85 +8,86 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// LossEvidence is the evidence that a listed member's data is gone for good, as a
-// clause for people; empty when there is none. Unknown is not dead: silence,
-// however long, is no evidence.
-func (w *Cluster) LossEvidence(s ListedMember) string {
-	switch m := s.Replica; {
-	case m == nil, w.ReplicaAtOtherPeerURL(s) != nil:
+// LossEvidence returns a message clause with the evidence that a member's data is permanently lost, or "" if there is
+// none. Being unreachable is never evidence, however long it lasts.
+func (c *Cluster) LossEvidence(member ListedMember) string {
+	switch replica := member.Replica; {
+	case replica == nil, c.ReplicaAtOtherPeerURL(member) != nil:
 		return ""
-	case w.HasCorruptAlarm(s.Entry.ID):
+	case c.HasCorruptAlarm(member.Entry.ID):
 		return "a CORRUPT alarm names it"
-	case m.Agent != nil:
-		return w.lossByAgent(s, m)
-	case w.Replace == s.Entry.ID:
+	case replica.Agent != nil:
+		return c.lossEvidenceFromAgent(member, replica)
+	case c.Replace == member.Entry.ID:
 		return "it does not answer, and the annotation etcd.quorate.dev/replace declares it lost"
 	default:
-		_, why := w.DataVerdict(*m)
-		return why
+		_, evidence := c.DataVerdict(*replica)
+		return evidence
 	}
 }
 
-func (w *Cluster) HasCorruptAlarm(id etcd.MemberID) bool {
-	return slices.Contains(w.Corrupt(), id)
+// HasCorruptAlarm reports whether a CORRUPT alarm is raised for the member.
+func (c *Cluster) HasCorruptAlarm(id etcd.MemberID) bool {
+	return slices.Contains(c.CorruptAlarms(), id)
 }
 
-// lossByAgent takes the word of the agent that holds the member's volume.
-func (w *Cluster) lossByAgent(s ListedMember, m *Member) string {
-	a := m.Agent.Volume.Authorization
-	switch found, why := w.DataVerdict(*m); {
-	case m.HasForeignVolume() && w.Replace != s.Entry.ID:
+// lossEvidenceFromAgent is LossEvidence for a member whose agent answers.
+func (c *Cluster) lossEvidenceFromAgent(member ListedMember, replica *Member) string {
+	auth := replica.Agent.Volume.Authorization
+	switch verdict, evidence := c.DataVerdict(*replica); {
+	case replica.HasForeignVolume() && c.Replace != member.Entry.ID:
 		return ""
-	case found == VerdictLost:
-		return why
-	case w.HasCorruptKeys(s.Entry.ID):
+	case verdict == VerdictLost:
+		return evidence
+	case c.HasCorruptKeys(member.Entry.ID):
 		return "two comparisons found that its data differs from that of the other members, and it was the same before"
-	case m.Agent.State == memberapi.StateStopping:
+	case replica.Agent.State == memberapi.StateStopping:
 		return ""
-	case found == VerdictEmpty && !w.expected(s, m):
-		return why
-	case a != nil && a.MemberID != s.Entry.ID:
-		return fmt.Sprintf("its volume holds the data of another member, ID %s", a.MemberID)
-	case !m.Runs() && w.Replace == s.Entry.ID:
+	case verdict == VerdictEmpty && !c.isExpectedToBeEmpty(member, replica):
+		return evidence
+	case auth != nil && auth.MemberID != member.Entry.ID:
+		return fmt.Sprintf("its volume holds the data of another member, ID %s", auth.MemberID)
+	case !replica.Runs() && c.Replace == member.Entry.ID:
 		return "the annotation etcd.quorate.dev/replace declares it lost"
 	default:
 		return ""
 	}
 }
 
-func (w *Cluster) HasCorruptKeys(id etcd.MemberID) bool {
-	_, wrong := w.IsOutvoted(id)
-	return wrong
+// HasCorruptKeys reports whether hash comparisons prove that the member's keys are wrong. See IsOutvoted.
+func (c *Cluster) HasCorruptKeys(id etcd.MemberID) bool {
+	_, corrupt := c.IsOutvoted(id)
+	return corrupt
 }
 
-// expected reports whether an empty volume is just the one that shall bear the
-// member: a learner that was added for it, or a late member of the bootstrap.
-func (w *Cluster) expected(s ListedMember, m *Member) bool {
-	a := m.Agent.Volume.Authorization
-	if s.Entry.Started() || m.Agent.State != memberapi.StateWaiting || a != nil && a.ClusterID != w.Record.ClusterID {
+// isExpectedToBeEmpty reports whether the member has yet to start on this empty volume: it is a learner that was added
+// for the volume, or a late member of the bootstrap.
+func (c *Cluster) isExpectedToBeEmpty(member ListedMember, replica *Member) bool {
+	auth := replica.Agent.Volume.Authorization
+	if member.Entry.Started() || replica.Agent.State != memberapi.StateWaiting || auth != nil && auth.ClusterID != c.Record.ClusterID {
 		return false
 	}
-	if s.Entry.IsLearner {
-		j := w.Record.Joining
-		return j == nil || j.ID != s.Entry.ID || j.VolumeID == m.Agent.Volume.ID
+	if member.Entry.IsLearner {
+		joining := c.Record.Joining
+		return joining == nil || joining.ID != member.Entry.ID || joining.VolumeID == replica.Agent.Volume.ID
 	}
-	b := w.Record.Bootstrap
-	if b == nil || !w.WasBootstrappedBy(b) {
+	bootstrap := c.Record.Bootstrap
+	if bootstrap == nil || !c.WasBootstrappedBy(bootstrap) {
 		return false
 	}
-	granted, ok := b.GrantedVolumeID(m.Name)
-	return ok && granted == m.Agent.Volume.ID
+	grantedID, ok := bootstrap.GrantedVolumeID(replica.Name)
+	return ok && grantedID == replica.Agent.Volume.ID
 }
 
-// IsDataLossConfirmed reports whether the agent proves that etcd can never start on its data again: two
-// starts found the same. The other refusals name something that can be fixed. Who does not tell
-// what is left beside a corrupt log, as an older release, is not believed.
+// IsDataLossConfirmed reports whether the agent proves that etcd can never start on its data again, because two starts
+// found the same damage. All other reasons to refuse a start can be fixed. A report of a corrupt WAL is not trusted
+// unless it also describes the database, which may be intact.
 func (m Member) IsDataLossConfirmed() bool {
-	return m.saysGone() && m.Agent.Confirmed && (m.Agent.Database != nil || m.Agent.Reason != memberapi.ReasonCorruptWAL)
+	return m.reportsDataLoss() && m.Agent.Confirmed && (m.Agent.Database != nil || m.Agent.Reason != memberapi.ReasonCorruptWAL)
 }
 
-// saysGone reports whether the agent says so, verified or not.
-func (m Member) saysGone() bool {
+// reportsDataLoss reports whether the agent considers its data lost or corrupt, with or without confirmation.
+func (m Member) reportsDataLoss() bool {
 	if !m.RefusesToStart() {
 		return false
 	}
@@ -98,26 +99,26 @@ func (m Member) saysGone() bool {
 	}
 }
 
-// IsDataLossSuspected reports whether one start of the pod has found the data lost, corrupt, or gone
-// with all that was on the volume.
+// IsDataLossSuspected reports whether a single start of the pod found the data lost or corrupt, or the whole volume empty.
 func (m Member) IsDataLossSuspected() bool {
 	return m.RefusesToStart() && m.Agent.Reason == memberapi.ReasonSuspectedDataLoss || m.SeemsEmptied() && m.Agent.Volume.Again
 }
 
-// SeemsEmptied reports whether one start of the pod has found nothing on the volume of a
-// claim that held a member. A disk that its node mounts late looks like that too.
+// SeemsEmptied reports whether a single start of the pod found an empty volume, although the PVC held a member before.
+// A disk that the node mounts late looks the same.
 func (m Member) SeemsEmptied() bool {
 	return m.Agent != nil && m.Agent.State == memberapi.StateWaiting && m.Agent.Volume.Starts == 1 &&
 		m.Claim != nil && m.Claim.Member != 0 && !m.Claim.Deleting
 }
 
-// HasForeignVolume reports whether the volume belongs to another pod. It may hold that one's only data,
-// so it is deleted only when a person has declared the member lost that should be on it.
+// HasForeignVolume reports whether the volume belongs to another pod. It may store the only copy of that pod's data,
+// so it is deleted only after the user has declared the member lost that should be on it.
 func (m Member) HasForeignVolume() bool {
 	return m.RefusesToStart() && m.Agent.Reason == memberapi.ReasonCopiedVolume
 }
 
-// HasForeignPVC reports whether a member's claim has another pod's volume, as the agent says or has said.
+// HasForeignPVC reports whether the PVC is bound to another pod's volume, according to a current or an earlier report
+// of the agent.
 func (m Member) HasForeignPVC() bool {
 	return m.Claim != nil && (m.HasForeignVolume() || m.Claim.Foreign)
 }

@@ -1,146 +1,105 @@
 package state
 
-import (
-	"slices"
+import "github.com/quorate/quorate/internal/lib/etcd"
 
-	"github.com/quorate/quorate/internal/lib/etcd"
-)
-
-// RestoreRequest is an EtcdRestore that is carried out, or wants to be.
+// RestoreRequest is an EtcdRestore that is pending or in progress.
 type RestoreRequest struct {
 	Name, UID string
-	// Survivor: the data is that of a member; otherwise that of Origin.
-	Survivor bool
-	// Lost are the members that a person declares lost, for a survivor.
-	Lost []etcd.MemberID
-	// SupersededBy names a later EtcdRestore from a backup: it takes the place of one from a
-	// survivor where nobody can survive. Empty for none.
+	// FromSurvivor is true if the data comes from a surviving member, and false if it comes from BackupSource.
+	Survivor/*=>FromSurvivor*/ bool
+	// LostMembers is spec.lostMembers: the members that the user declares lost for a recovery from a survivor.
+	Lost/*=>LostMembers*/ []etcd.MemberID
+	// SupersededBy names a later EtcdRestore from a backup, or is empty. That restore replaces a recovery for which no
+	// member can be the survivor.
 	SupersededBy string
-	// BackupSource is the backup, and how far the Job is that brings it.
+	// BackupSource is the backup, and the state of the Job that copies it to the members.
 	BackupSource BackupSource
-	// Verification is how far the Job is that reads it through beforehand.
+	// Verification is the state of the Job that verifies the backup first.
 	Verification Verification
-	// Shortage says which quota leaves no room for new volumes beside those that are kept, as
-	// a clause for people; empty where all do.
-	Shortage string
-	// ClaimRefused says which LimitRange refuses the old or the new PVCs.
-	ClaimRefused string
-	// StatefulSetRejected is why the API server would not create the StatefulSet again.
-	StatefulSetRejected string
-	// RunningBackup is an EtcdBackup of the cluster that was applied before the EtcdRestore, and still runs.
+	// QuotaShortage is a message clause that names the ResourceQuota that has no room for the new volumes in addition
+	// to the old ones, or for the Job. It is empty if all quotas suffice.
+	Shortage/*=>QuotaShortage*/ string
+	// PVCRejection names the LimitRange that rejects the old or the new PVCs, or is empty.
+	ClaimRefused/*=>PVCRejection*/ string
+	// StatefulSetRejection explains why the API server would reject the recreated StatefulSet, or is empty.
+	StatefulSetRejected/*=>StatefulSetRejection*/ string
+	// RunningBackup names an EtcdBackup of the cluster that was applied before the EtcdRestore and is still running,
+	// or is empty.
 	RunningBackup string
 }
 
-// Verification is how far a backup was read through before a cluster is stopped for it.
+// Verification is the state of the Job that reads a whole backup before the cluster is stopped to restore it.
 type Verification struct {
 	State JobState
-	// Old: it was read through a while ago, and may be gone since; or what was found is lost.
-	Old bool
-	// Job is the name of the Job. Trouble is why its pod does not start, Failure why it failed.
+	// Expired is true if the verification must be repeated: it is so old that the backup may have been deleted since,
+	// or its result is lost.
+	Old/*=>Expired*/ bool
+	// Job is the name of the Job. PodProblem explains why its pod does not start, and Failure why it failed.
 	Job, PodProblem, Failure string
-	// Revision is the backup's; zero where nobody knows. Version is the etcd release
-	// that it is from.
+	// Revision is the revision of the backup, or zero if it is unknown.
 	Revision int64
-	Version  string
-	// Size is that of the database in bytes; zero where nobody knows.
-	Size int64
+	// Version is the etcd version that created the backup.
+	Version string
+	// SizeBytes is the size of the database, or zero if it is unknown.
+	Size/*=>SizeBytes*/ int64
 }
 
-// RestoreRecord is what the record says of the EtcdRestore that is carried out, or
-// was the last one.
-type RestoreRecord struct {
-	Name, UID string
-	Survivor  bool
-	// Epoch is that of the new volumes, FormerEpoch that of the old ones.
-	Epoch, FormerEpoch int
-	FormerClusterID    etcd.ClusterID
-	// LastRevision is the highest one that the former cluster was seen to have.
-	LastRevision int64
-	// Chosen is the member that was told to survive, or zero.
-	Chosen etcd.MemberID
-	// Completed: the cluster was Ready again.
-	Completed bool
-}
-
-// InProgress reports whether a restore is under way.
-func (r *RestoreRecord) InProgress() bool { return r != nil && !r.Completed }
-
-// StoppedFor names the EtcdRestore for which no member serves; empty when there is none.
-func (w *Observation) StoppedFor() string {
-	if r := w.Record.Restore; r.InProgress() && !r.Survivor && !w.Etcd.QuorumReadOK {
-		return r.Name
-	}
-	return ""
-}
-
-// Volume is a claim of another epoch than the cluster's.
-type Volume struct {
-	Claim string
+// EpochPVC is a PVC of an epoch other than the cluster's current one.
+type Volume /*=>EpochPVC*/ struct {
+	Claim/*=>Name*/ string
 	Epoch int
-	// Formed is the cluster that lives or lived on it, or zero.
-	Formed etcd.ClusterID
-	// Superseded is the epoch that came in its place, by the EtcdRestore of that
-	// UID; zero where none did.
-	Superseded   int
-	SupersededBy string
-	// Kept: it is marked until when it is kept. Due: until then and no longer.
-	Kept, Due bool
-	Deleting  bool
-	// Bound: it has a volume, and so may have data.
+	// ClusterID is the cluster that was formed on the volume, or zero.
+	Formed/*=>ClusterID*/ etcd.ClusterID
+	// SupersededByEpoch is the epoch whose PVCs replaced this one, or zero.
+	Superseded/*=>SupersededByEpoch*/ int
+	// SupersededByUID is the UID of the EtcdRestore that replaced the PVC.
+	SupersededBy/*=>SupersededByUID*/ string
+	// HasExpiry is true if an annotation sets the end of the PVC's retention. Expired is true once that time has passed.
+	Kept /*=>HasExpiry*/, Due/*=>Expired*/ bool
+	Deleting bool
+	// Bound is true if the PVC has a volume, and therefore may have data.
 	Bound bool
 }
 
-// Unlabelled are claims with the cluster's names, one of them of a later epoch, and the labels that they lack, as kubectl takes them.
-type Unlabelled struct {
-	Claims []Volume
-	Labels string
+// UnlabeledPVCs lists PVCs that have the cluster's PVC names but lack its labels. It is empty unless one of them
+// belongs to a later epoch.
+type Unlabelled /*=>UnlabeledPVCs*/ struct {
+	Claims/*=>PVCs*/ []Volume
+	// MissingLabels is formatted as arguments for kubectl label.
+	Labels/*=>MissingLabels*/ string
 }
 
-// BackupSource is the backup that a new cluster begins with, and the Job that brings it.
+// BackupSource is the backup from which a cluster is bootstrapped, and the state of the Job that copies it to the members.
 type BackupSource struct {
-	// Location is the backup for people; empty while it is not known.
+	// Location identifies the backup in messages. It is empty while it is unknown.
 	Location string
-	// Unchecked: whoever can write to the store may have made it.
-	Unchecked bool
-	// Missing says what is wanted and not there: the backup itself, or a Secret.
-	Missing *Problem
-	// State is how far the Job of that name is; Trouble is why its pod does not start, Failure
-	// why it failed.
-	State                    JobState
+	// OriginUnchecked is true if anyone with write access to the store could have created the backup.
+	Unchecked/*=>OriginUnchecked*/ bool
+	// MissingInput is set if the backup or a required Secret is not available.
+	Missing/*=>MissingInput*/ *Problem
+	// State is the state of the Job.
+	State JobState
+	// Job is the name of the Job. PodProblem explains why its pod does not start, and Failure why it failed.
 	Job, PodProblem, Failure string
-	// SHA256, Version and Revision are of the snapshot that the Job has brought to
-	// every volume, once it has; Version is the etcd release that it is from and
-	// Revision its last, where they are known.
+	// SHA256, Version and Revision describe the snapshot once the Job has copied it to every volume. Version is the
+	// etcd version that created it, and Revision is its last revision. Both are unset if they are unknown.
 	SHA256, Version string
 	Revision        int64
 }
 
-// JobState is how far a Job is that brings a snapshot to the members.
+// JobState is the state of a Job that verifies or copies a backup. It is empty if the Job does not exist.
 type JobState string
 
-// The states of a Job; it is absent where nothing else is said.
+// The states of an existing Job.
 const (
 	JobRunning   JobState = "Runs"
 	JobSucceeded JobState = "Done"
 	JobFailed    JobState = "Failed"
 )
 
-// SkippedRestore says that spec.bootstrap.restore names a backup that was not restored. On volumes with data it never is.
-// That is right for a manifest that is applied again, and wrong for a person who wants the backup.
+// SkippedRestore describes a backup in spec.bootstrap.restore that was not restored. A backup is never restored onto
+// volumes that have data. That is correct for a manifest that is applied again, but not for a user who wants the backup.
 type SkippedRestore struct {
-	// SHA256 is that of the backup; empty where no EtcdBackup tells it.
+	// SHA256 is the checksum of the backup. It is empty if no EtcdBackup reports it.
 	SHA256 string
-}
-
-// ServesOtherData reports whether a volume proves that the data did not come from the backup in spec.bootstrap.restore.
-// Only the first members know how a cluster began, and later volumes began with an EtcdRestore.
-func (w *Observation) ServesOtherData() bool {
-	skipped := w.SkippedRestore
-	return skipped != nil && w.Record.Epoch <= 1 && slices.ContainsFunc(w.Members, func(m Member) bool {
-		if !m.HasFormedVolume() || m.HasForeignVolume() {
-			return false
-		}
-		a := m.Agent.Volume.Authorization
-		return a.Token != "" && (a.Restored == nil || skipped.SHA256 != "" && a.Restored.SHA256 != skipped.SHA256)
-	})
 }

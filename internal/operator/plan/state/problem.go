@@ -1,5 +1,11 @@
 package state
 
+import (
+	"slices"
+
+	"github.com/quorate/quorate/api/reason"
+)
+
 // Cause classifies a message from another program. Package observe/classify assigns it, so that no rule reads text.
 // It is empty for a message that is not recognized.
 type Cause string
@@ -37,3 +43,16 @@ type Failure struct {
 
 // Failed reports whether there is a failure.
 func (f Failure) Failed() bool { return f != Failure{} }
+
+// Problem is an obstacle outside of Quorate, with the reason and the message for a condition.
+type Problem struct {
+	Reason  reason.Reason
+	Message string
+	// Transient is true if the problem is likely to resolve itself, for example while a node is being added for the pod.
+	Transient bool
+	// Causes are the scheduler's causes if Reason is Unschedulable.
+	Causes []Cause
+}
+
+// Has reports whether the problem has this cause. It is false for nil.
+func (p *Problem) Has(cause Cause) bool { return p != nil && slices.Contains(p.Causes, cause) }

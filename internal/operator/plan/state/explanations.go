@@ -1,0 +1,137 @@
+package state
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan/list"
+)
+
+// Explanation is a message clause about one member or PVC.
+type Explanation struct{ Subject, Cause string }
+
+// String returns "subject: cause".
+func (e Explanation) String() string { return e.Subject + ": " + e.Cause }
+
+// JoinCauses joins explanations for a message. Causes that differ at most in the name of their subject appear once:
+// "demo-0 (also demo-1, demo-2): its pod is starting".
+func JoinCauses(explanations []Explanation) string {
+	var clauses []string
+	for len(explanations) > 0 {
+		first := explanations[0]
+		var sameCause []string
+		var remaining []Explanation
+		for _, other := range explanations[1:] {
+			if other.Cause == first.Cause || other.Cause == strings.ReplaceAll(first.Cause, first.Subject, other.Subject) {
+				sameCause = append(sameCause, other.Subject)
+			} else {
+				remaining = append(remaining, other)
+			}
+		}
+		if len(sameCause) > 0 {
+			first.Subject += " (also " + list.Join(sameCause) + ")"
+		}
+		clauses, explanations = append(clauses, first.String()), remaining
+	}
+	return strings.Join(clauses, "; ")
+}
+
+// NotReadyMessages explains why these members are not ready, in the format of JoinCauses.
+func NotReadyMessages(members []Member) string {
+	return JoinCauses(list.Map(members, Member.explainNotReady))
+}
+
+// NotReadyMessage returns "name: cause" with the most direct known cause for which the member is not ready.
+func (m Member) NotReadyMessage() string { return m.explainNotReady().String() }
+
+func (m Member) explainNotReady() Explanation { return Explanation{string(m.Name), m.notReadyCause()} }
+
+func (m Member) notReadyCause() string {
+	switch {
+	case m.Problem != nil:
+		return strings.TrimSuffix(m.Problem.Message, ".")
+	case m.Pod == PodAbsent && m.Claim != nil && m.Claim.Deleting:
+		return fmt.Sprintf("its old PVC %q must be deleted first", m.Claim.Name)
+	case m.Pod == PodAbsent:
+		return "its pod does not exist yet"
+	case m.Pod == PodTerminating:
+		return "its pod is being deleted"
+	case m.Pod == PodPending:
+		return "its pod is starting"
+	case m.Agent == nil:
+		return fmt.Sprintf("its pod does not answer the operator: %s", m.AgentFailure.Message)
+	case m.reportsDataLoss() && !m.IsDataLossConfirmed():
+		return strings.TrimSuffix(m.Agent.Message, ".") + ". Its report is incomplete, and may be wrong. Delete the pod to check again"
+	case m.SeemsEmptied():
+		return "its volume is empty, but held a member before. The disk may only be mounted late, so it is checked again after a minute"
+	case m.IsDiskStalled():
+		return fmt.Sprintf("its disk does not answer, so etcd cannot write. Check its volume%s, and the disks of its node", m.pvcSuffix())
+	case m.Agent.Message != "":
+		return strings.TrimSuffix(m.Agent.Message, ".")
+	}
+	return m.describeAgentState()
+}
+
+// pvcSuffix returns a message suffix that names the member's PVC, or "" if it has none.
+func (m Member) pvcSuffix() string {
+	if m.Claim == nil {
+		return ""
+	}
+	return fmt.Sprintf(" (PVC %q)", m.Claim.Name)
+}
+
+// describeAgentState explains the state of an agent whose report has no message.
+func (m Member) describeAgentState() string {
+	switch m.Agent.State {
+	case memberapi.StateWaiting:
+		return "its volume is empty, and it waits to join"
+	case memberapi.StateStarting:
+		return "etcd has started, but has not joined its cluster yet"
+	case memberapi.StateRunning:
+		if m.Agent.Etcd != nil && m.Agent.Etcd.Defragmenting {
+			return "its database is being defragmented"
+		}
+		return "etcd runs, but is not Ready yet"
+	case memberapi.StateStopping:
+		return "it is stopping"
+	case memberapi.StateRemoved:
+		return "the cluster has removed it"
+	default:
+		return fmt.Sprintf("it is %s (%s)", m.Agent.State, m.Agent.Reason)
+	}
+}
+
+// ExplainOutOfQuorum explains why these members do not take part in the quorum, in the format of JoinCauses.
+func (c *Cluster) ExplainOutOfQuorum(members []ListedMember) string {
+	return JoinCauses(list.Map(members, c.explainAbsence))
+}
+
+// ExplainNotReady is like ExplainOutOfQuorum, but also covers members that are catching up with the leader.
+func (c *Cluster) ExplainNotReady(members []ListedMember) string {
+	return JoinCauses(list.Map(members, func(l ListedMember) Explanation {
+		if c.IsInQuorum(l) && !c.IsCaughtUp(l) {
+			return Explanation{l.String(), "it is catching up with the leader"}
+		}
+		return c.explainAbsence(l)
+	}))
+}
+
+func (c *Cluster) explainAbsence(member ListedMember) Explanation {
+	switch {
+	case member.Replica == nil:
+		return Explanation{member.String(), unknownMemberCause}
+	case c.LossEvidence(member) != "":
+		return Explanation{member.String(), c.LossEvidence(member)}
+	default:
+		return member.Replica.explainNotReady()
+	}
+}
+
+const unknownMemberCause = "it is no pod of this cluster"
+
+// DescribeUnknownMember returns a message clause for a member that is not one of the cluster's pods.
+func DescribeUnknownMember(entry etcd.Member) string {
+	return ListedMember{Entry: entry}.String() + ": " + unknownMemberCause
+}

@@ -1,0 +1,69 @@
+package state
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/internal/operator/plan/list"
+)
+
+// AllOtherEpochPVCs returns the PVCs of other epochs, including those without Quorate's labels.
+func (o *Observation) AllOtherEpochPVCs() []Volume {
+	return slices.Concat(o.OtherEpochPVCs, o.Unlabelled.Claims)
+}
+
+// LatestEpoch returns the latest epoch that, according to the PVCs, was formed or was meant to replace another. If the
+// annotations were removed, it returns the latest epoch that may have data.
+func (o *Observation) LatestEpoch() int {
+	latest, unknown := 0, o.isLatestEpochUnknown()
+	for _, pvc := range o.OtherEpochPVCs {
+		latest = max(latest, pvc.Superseded)
+		if pvc.Formed != 0 || pvc.Bound && unknown {
+			latest = max(latest, pvc.Epoch)
+		}
+	}
+	for _, m := range o.Members {
+		if m.Claim != nil {
+			latest = max(latest, m.Claim.Superseded)
+		}
+	}
+	return latest
+}
+
+// isLatestEpochUnknown reports whether neither the status nor an annotation shows which volumes last served clients.
+func (o *Observation) isLatestEpochUnknown() bool {
+	return o.Record.ClusterID == 0 && !o.Record.Restore.InProgress() &&
+		!slices.ContainsFunc(o.OtherEpochPVCs, func(pvc Volume) bool { return pvc.Formed != 0 && pvc.Superseded == 0 }) &&
+		!slices.ContainsFunc(o.Members, func(m Member) bool { return m.Claim != nil && m.Claim.Formed != 0 && m.Claim.Superseded == 0 })
+}
+
+// SupersededPVCs returns the PVCs that a restore replaced with those of the current epoch.
+func (o *Observation) SupersededPVCs() []Volume {
+	return list.Filter(o.OtherEpochPVCs, func(pvc Volume) bool { return pvc.Superseded == o.Record.Epoch })
+}
+
+// SupersededPVCsWithData returns the SupersededPVCs on which a cluster was formed.
+func (o *Observation) SupersededPVCsWithData() []Volume {
+	return list.Filter(o.SupersededPVCs(), func(pvc Volume) bool { return pvc.Formed != 0 })
+}
+
+// StoppedByRestore returns the name of the EtcdRestore because of which no member serves, or "" if there is none.
+func (o *Observation) StoppedFor /*=>StoppedByRestore*/ () string {
+	if r := o.Record.Restore; r.InProgress() && !r.Survivor && !o.Etcd.QuorumReadOK {
+		return r.Name
+	}
+	return ""
+}
+
+// ServesPreexistingData reports whether a volume proves that the data did not come from the backup in
+// spec.bootstrap.restore. Only the initial members record how a cluster was bootstrapped, and the volumes of later
+// epochs come from an EtcdRestore.
+func (o *Observation) ServesOtherData /*=>ServesPreexistingData*/ () bool {
+	skipped := o.SkippedRestore
+	return skipped != nil && o.Record.Epoch <= 1 && slices.ContainsFunc(o.Members, func(m Member) bool {
+		if !m.HasFormedVolume() || m.HasForeignVolume() {
+			return false
+		}
+		auth := m.Agent.Volume.Authorization
+		return auth.Token != "" && (auth.Restored == nil || skipped.SHA256 != "" && auth.Restored.SHA256 != skipped.SHA256)
+	})
+}

@@ -1,0 +1,80 @@
+package state
+
+import (
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/memberapi"
+)
+
+// Record is the state that the operator persists in the EtcdCluster's status, so that it survives a restart of the
+// operator. Each write is conditional on the resourceVersion that the operator had read.
+type Record struct {
+	// Operator identifies the operator that manages the cluster, as "namespace/name".
+	Operator string
+	// ClusterID is zero until the cluster is first observed with a quorum.
+	ClusterID etcd.ClusterID
+	// Bootstrap is the bootstrap that forms or has formed the cluster, or nil.
+	Bootstrap *Bootstrap
+	// JoiningLearner is the last volume that was authorized to start as a learner, or nil.
+	Joining/*=>JoiningLearner*/ *Joining
+	// OutvotedMembers is the result of Observation.OutvotedMembers in the previous reconcile.
+	Outvoted/*=>OutvotedMembers*/ []etcd.MemberID
+	// CompletedRotation is the value of the annotation etcd.quorate.dev/rotate-ca for which the CAs were last replaced.
+	CompletedRotation string
+	// Epoch numbers the set of volumes that the cluster uses, starting at 1.
+	Epoch int
+	// Restore is the restore that is in progress, or else the last one. It is nil if there is none.
+	Restore *RestoreRecord
+}
+
+// JoiningLearner binds a member ID to the only volume that may use it. A learner that has lost its volume may have
+// acknowledged entries, so its ID is never given to another volume.
+type Joining /*=>JoiningLearner*/ struct {
+	ID       etcd.MemberID
+	Name     etcd.MemberName
+	VolumeID string
+}
+
+// Bootstrap is a one-time grant that allows exactly these volumes to form a cluster.
+type Bootstrap struct {
+	Token   string
+	Members []BootstrapMember
+	// Restore names the snapshot to bootstrap from. It is nil for an empty cluster.
+	Restore *memberapi.Restore
+	// Discarding is true if the bootstrap has failed and its volumes are being wiped.
+	Discarding bool
+}
+
+// BootstrapMember is one member of a Bootstrap, with the volume on which it may start.
+type BootstrapMember struct {
+	Name     etcd.MemberName
+	VolumeID string
+}
+
+// GrantedVolumeID returns the ID of the volume on which a member may start, or false if the member is not part of the
+// bootstrap.
+func (b *Bootstrap) GrantedVolumeID(name etcd.MemberName) (string, bool) {
+	for _, m := range b.Members {
+		if m.Name == name {
+			return m.VolumeID, true
+		}
+	}
+	return "", false
+}
+
+// RestoreRecord is the persisted state of the EtcdRestore that is in progress, or of the last one.
+type RestoreRecord struct {
+	Name, UID string
+	Survivor/*=>FromSurvivor*/ bool
+	// Epoch is the epoch of the new volumes, and FormerEpoch is the epoch of the old ones.
+	Epoch, FormerEpoch int
+	FormerClusterID    etcd.ClusterID
+	// LastRevision is the highest revision that was observed in the former cluster.
+	LastRevision int64
+	// ChosenSurvivor is the member that was asked to force a new cluster, or zero.
+	Chosen/*=>ChosenSurvivor*/ etcd.MemberID
+	// Completed is true once the cluster has been Ready again.
+	Completed bool
+}
+
+// InProgress reports whether the restore has started and is not complete. It is false for nil.
+func (r *RestoreRecord) InProgress() bool { return r != nil && !r.Completed }
