@@ -27,7 +27,7 @@ import (
 //	show                      print the record and the volumes
 //	progress                  print the condition of the EtcdRestore
 //
-// The input lines of a command change the simulated cluster before the command runs. See sim.Story.
+// The input lines of a command change the simulated cluster before the command runs. See sim.Story.ApplyLine.
 func TestStories(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		var s *story

@@ -9,9 +9,9 @@ type RestoreRequest struct {
 	Survivor/*=>FromSurvivor*/ bool
 	// LostMembers is spec.lostMembers: the members that the user declares lost for a recovery from a survivor.
 	Lost/*=>LostMembers*/ []etcd.MemberID
-	// SupersededBy names a later EtcdRestore from a backup, or is empty. That restore replaces a recovery for which no
+	// ReplacedBy names a later EtcdRestore from a backup, or is empty. That restore replaces a recovery for which no
 	// member can be the survivor.
-	SupersededBy string
+	SupersededBy/*=>ReplacedBy*/ string
 	// BackupSource is the backup, and the state of the Job that copies it to the members.
 	BackupSource BackupSource
 	// Verification is the state of the Job that verifies the backup first.
