@@ -65,7 +65,7 @@ func startFakeAgent(t *testing.T, namespace string, report memberapi.Report) *fa
 	mux.HandleFunc("POST "+memberapi.PathPrepare, commandHandler(a, a.prepare))
 	mux.HandleFunc("POST "+memberapi.PathDefragment, commandHandler(a, a.defragment))
 	mux.HandleFunc("POST "+memberapi.PathHalt, commandHandler(a, a.halt))
-	mux.HandleFunc("POST "+memberapi.PathSurvive, commandHandler(a, a.survive))
+	mux.HandleFunc("POST "+memberapi.PathForceNewCluster, commandHandler(a, a.survive))
 	a.server = &http.Server{Handler: mux} //nolint:gosec // a test
 	go func() { _ = a.server.Serve(listener) }()
 	t.Cleanup(func() { _ = a.server.Close() })
@@ -119,7 +119,7 @@ func commandHandler[T any](a *fakeAgent, apply func(T)) http.HandlerFunc {
 	}
 }
 
-func (a *fakeAgent) drain(r memberapi.DrainRequest) { a.lastWithdrawal = r.Withdrawal }
+func (a *fakeAgent) drain(r memberapi.DrainRequest) { a.lastWithdrawal = r.DrainID }
 
 func (a *fakeAgent) defragment(memberapi.DefragmentRequest) {
 	e := *a.report.Etcd
@@ -128,9 +128,9 @@ func (a *fakeAgent) defragment(memberapi.DefragmentRequest) {
 }
 
 func (a *fakeAgent) prepare(r memberapi.PrepareRequest) {
-	a.report.Step = nil
+	a.report.Upgrade = nil
 	if r.To != "" {
-		a.report.Step = &memberapi.Step{To: r.To, State: memberapi.StepWorking}
+		a.report.Upgrade = &memberapi.UpgradePreparation{To: r.To, State: memberapi.PreparationWorking}
 	}
 }
 
@@ -139,7 +139,7 @@ func (a *fakeAgent) halt(r memberapi.HaltRequest) {
 	a.report.Volume.Halted = r.Grant
 }
 
-func (a *fakeAgent) survive(r memberapi.SurviveRequest) { a.report.Volume.Survived = r.Grant }
+func (a *fakeAgent) survive(r memberapi.ForceNewClusterRequest) { a.report.Volume.Survived = r.Grant }
 
 func (a *fakeAgent) serveJoin(w http.ResponseWriter, r *http.Request) {
 	var request memberapi.JoinRequest

@@ -47,7 +47,7 @@ type CacheBudget struct {
 	// forbidden tracks the namespaces whose caches are incomplete because of missing permissions.
 	forbidden forbiddenNamespaces
 	// reads limits the bytes that reconciles read directly from the API server.
-	reads bounds.Reads
+	reads bounds.ReadBudget
 }
 
 type objectID struct {

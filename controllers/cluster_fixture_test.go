@@ -77,14 +77,14 @@ func newMemberPod(t *testing.T, c *v1alpha1.EtcdCluster, n int) *corev1.Pod {
 		Spec: sts.Spec.Template.Spec,
 	}
 	pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{
-		Name: builders.ClaimTemplate(1), VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}},
+		Name: builders.ClaimTemplateName(1), VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}},
 	})
 	return pod
 }
 
 // newEtcdPool returns a pool that connects to f.etcd, which may be set later.
 func (f *clusterFixture) newEtcdPool() *etcdclient.Pool {
-	return etcdclient.PoolOf(func(string, etcdclient.Target) (etcdclient.Changer, error) { return f.etcd, nil })
+	return etcdclient.NewFakePool(func(string, etcdclient.Target) (etcdclient.Changer, error) { return f.etcd, nil })
 }
 
 // newOperatorReplica returns a second process of the same operator, without in-memory state.
@@ -150,7 +150,7 @@ func (f *clusterFixture) addPVC(n int, annotations map[string]string) *corev1.Pe
 	template := sts.Spec.VolumeClaimTemplates[0]
 	pvc := &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: f.cluster.Namespace, Name: builders.ClaimName(1, builders.PodName("demo", n)), Labels: template.Labels, Annotations: annotations,
+			Namespace: f.cluster.Namespace, Name: builders.PVCName(1, builders.PodName("demo", n)), Labels: template.Labels, Annotations: annotations,
 		},
 		Spec: template.Spec,
 	}
@@ -160,7 +160,7 @@ func (f *clusterFixture) addPVC(n int, annotations map[string]string) *corev1.Pe
 
 func (f *clusterFixture) getPVC(n int) *corev1.PersistentVolumeClaim {
 	f.t.Helper()
-	return getAs[corev1.PersistentVolumeClaim](f.t, keyIn(f.cluster, builders.ClaimName(1, builders.PodName("demo", n))))
+	return getAs[corev1.PersistentVolumeClaim](f.t, keyIn(f.cluster, builders.PVCName(1, builders.PodName("demo", n))))
 }
 
 func (f *clusterFixture) getPod(n int) *corev1.Pod {

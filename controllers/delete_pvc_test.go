@@ -93,8 +93,8 @@ func TestRecreatedObjectsAreNotChanged(t *testing.T) {
 	}
 	f.recreate(f.getPVC(2))
 	for _, action := range []action.Action{
-		action.DeleteStaleClaim{Name: "demo-2"}, action.ExpandVolumes{Claims: []string{"data-demo-2"}, Size: 9 << 30},
-		action.MarkVolumes{ClusterID: clusterID, Claims: []string{"data-demo-2"}},
+		action.DeleteStaleClaim{Name: "demo-2"}, action.ExpandVolumes{PVCs: []string{"data-demo-2"}, SizeBytes: 9 << 30},
+		action.MarkVolumes{ClusterID: clusterID, PVCs: []string{"data-demo-2"}},
 	} {
 		f.wantRejectedOn(getCluster(t, f.cluster), observed, action, "claim data-demo-2 is not the one that was seen")
 	}
@@ -142,7 +142,7 @@ func TestDeleteOnlyEmptyClaims(t *testing.T) {
 	pvc.Annotations = map[string]string{v1alpha1.AnnotationJoining: "a3"}
 	update(t, pvc)
 	f.wantRejectedOn(c, observed, deletion, v1alpha1.AnnotationJoining)
-	if _, observed := f.observeCluster(); !observed.Observation.Members[3].Claim.Joining {
+	if _, observed := f.observeCluster(); !observed.Observation.Members[3].PVC.AssignedToLearner {
 		t.Error("the annotation is not observed")
 	}
 	pvc.Annotations = nil

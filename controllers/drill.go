@@ -24,25 +24,25 @@ func isSameDrillStep(a, b drill.Decision) bool {
 func (r *EtcdBackupScheduleReconciler) performDrillAction(ctx context.Context, planned *schedulePlan) error {
 	d := planned.drillDecision
 	if d.Action == drill.None {
-		return r.Actor.TieDrill(ctx, planned.schedule, planned.observedDrill.Cluster)
+		return r.Actor.EnsureDrillPVCOwners(ctx, planned.schedule, planned.observedDrill.Cluster)
 	}
-	scope := &act.DrillSituation{Schedule: planned.schedule, Like: planned.observed.Cluster, Drilled: planned.observedDrill.Cluster}
-	err := r.Actor.Drill(ctx, scope, d)
+	scope := &act.DrillScope{Schedule: planned.schedule, SourceCluster: planned.observed.Cluster, DrillCluster: planned.observedDrill.Cluster}
+	err := r.Actor.DoDrillAction(ctx, scope, d)
 	if rejection := rejectionMessage(err); rejection != "" && d.Action == drill.Begin {
-		planned.observedDrill.Observation.Refused, planned.drillDecision = rejection, drill.Decision{}
+		planned.observedDrill.Observation.CreateError, planned.drillDecision = rejection, drill.Decision{}
 		return nil
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", d.Action, err)
 	}
-	planned.observedDrill.Cluster = scope.Drilled
-	log.FromContext(ctx).Info(d.Why, "action", d.Action, "cluster", d.Name, "backup", d.Backup, "reason", d.Reason)
+	planned.observedDrill.Cluster = scope.DrillCluster
+	log.FromContext(ctx).Info(d.ActionMessage, "action", d.Action, "cluster", d.Name, "backup", d.Backup, "reason", d.Reason)
 	if d.Action == drill.Record {
 		return nil // The change of the DrillSucceeded condition emits the Event.
 	}
 	related := &v1alpha1.EtcdCluster{}
 	related.Namespace, related.Name = planned.schedule.Namespace, d.Name
-	r.recordEvent(planned.schedule, related, false, string(drill.ReasonDrilling), string(d.Action), d.Why)
+	r.recordEvent(planned.schedule, related, false, string(drill.ReasonDrilling), string(d.Action), d.ActionMessage)
 	return nil
 }
 
@@ -52,10 +52,10 @@ func (r *EtcdBackupScheduleReconciler) buildDrillView(planned *schedulePlan, per
 	if c := planned.observedDrill.Cluster; performed.Action == drill.Begin && c != nil {
 		startTime = c.CreationTimestamp.Time
 	}
-	planned.observedDrill.Observation = planned.observedDrill.Observation.With(performed, startTime)
+	planned.observedDrill.Observation = planned.observedDrill.Observation.AfterAction(performed, startTime)
 	return status.DrillView{
-		Observation: planned.observedDrill.Observation, Terms: planned.observedDrill.Terms,
-		Decision: drill.Next(planned.observedDrill.Observation, now), Made: performed,
+		Observation: planned.observedDrill.Observation, ObservedSpec: planned.observedDrill.ObservedSpec,
+		Decision: drill.Next(planned.observedDrill.Observation, now), Performed: performed,
 	}
 }
 
@@ -64,7 +64,7 @@ func drillRequeueAfter(v status.DrillView) time.Duration {
 	if v.Decision.Action != drill.None {
 		return transientRetryDelay
 	}
-	return min(v.Decision.After, time.Hour)
+	return min(v.Decision.RequeueAfter, time.Hour)
 }
 
 // minNonZero returns the shorter of two requeue delays. It ignores zero, which means no requeue.

@@ -132,7 +132,7 @@ func TestDrillCycle(t *testing.T) {
 		t.Errorf("the drill cluster is %+v", c)
 	}
 	s.wantSteadyState()
-	s.etcd.Hash(expectedHash)
+	s.etcd.SetHash(expectedHash)
 	s.makeClusterReady(c)
 	lastDrill := s.wantDrillFinished(v1alpha1.DrillEqual, metav1.ConditionTrue, "DrillEqual", "up to revision 57")
 	if lastDrill.Duration != "42s" || lastDrill.Backup != s.backupName || lastDrill.Name != c.Name {
@@ -155,7 +155,7 @@ func TestDrillCycle(t *testing.T) {
 	}
 	wrongHash := expectedHash
 	wrongHash.Hash++
-	s.etcd.Hash(wrongHash)
+	s.etcd.SetHash(wrongHash)
 	s.makeClusterReady(next)
 	s.wantDrillFinished(v1alpha1.DrillDifferent, metav1.ConditionFalse, "DrillDifferent", "with other data")
 	if got := s.drillGauge("last_drill_success"); got != 0 {
@@ -184,7 +184,7 @@ func TestDrillFails(t *testing.T) {
 		AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 		Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: *c.Spec.Storage.Size}},
 	}}
-	pvc.Namespace, pvc.Name, pvc.Labels = c.Namespace, builders.ClaimName(1, builders.PodName(c.Name, 0)), builders.Selector(c.Name)
+	pvc.Namespace, pvc.Name, pvc.Labels = c.Namespace, builders.PVCName(1, builders.PodName(c.Name, 0)), builders.Selector(c.Name)
 	create(t, pvc)
 	s.settleSchedule()
 	s.wantSteadyState()
@@ -211,7 +211,7 @@ func TestDrillInterrupted(t *testing.T) {
 	t.Parallel()
 	s := newDrillFixture(t)
 	s.settleSchedule()
-	s.etcd.Hash(expectedHash)
+	s.etcd.SetHash(expectedHash)
 	for n := range 8 {
 		if n > 0 {
 			s.now = s.now.Add(time.Hour)
@@ -248,8 +248,8 @@ func TestDrillKeepsUnownedClusters(t *testing.T) {
 	other.OwnerReferences[0].UID = "another"
 	create(t, other)
 	for _, o := range []*v1alpha1.EtcdCluster{c, other, getCluster(t, s.cluster)} {
-		scope := &act.DrillSituation{Schedule: s.getSchedule(), Drilled: o}
-		if err := s.Actor.Drill(t.Context(), scope, drill.Decision{Action: drill.Remove, Name: o.Name}); err == nil {
+		scope := &act.DrillScope{Schedule: s.getSchedule(), DrillCluster: o}
+		if err := s.Actor.DoDrillAction(t.Context(), scope, drill.Decision{Action: drill.Remove, Name: o.Name}); err == nil {
 			t.Fatalf("EtcdCluster %s was deleted", o.Name)
 		}
 	}
@@ -281,19 +281,19 @@ func TestDrillActionPreconditions(t *testing.T) {
 	t.Parallel()
 	s := newDrillFixture(t)
 	c := s.wantDrillStarted()
-	scope := &act.DrillSituation{Schedule: s.getSchedule(), Like: s.cluster, Drilled: c.DeepCopy()}
+	scope := &act.DrillScope{Schedule: s.getSchedule(), SourceCluster: s.cluster, DrillCluster: c.DeepCopy()}
 	startDecision := drill.Decision{Action: drill.Begin, Name: c.Name, Backup: s.backupName}
-	if err := s.Actor.Drill(t.Context(), scope, startDecision); !errors.Is(err, act.ErrNotYet) {
+	if err := s.Actor.DoDrillAction(t.Context(), scope, startDecision); !errors.Is(err, act.ErrNotYet) {
 		t.Errorf("creating an existing cluster: %v", err)
 	}
 	removeDecision := drill.Decision{Action: drill.Remove, Name: c.Name}
 	s.setClusterCondition(c, v1alpha1.ConditionStalled, "Any", "It changes.", nil)
-	if err := s.Actor.Drill(t.Context(), scope, removeDecision); !apierrors.IsConflict(err) {
+	if err := s.Actor.DoDrillAction(t.Context(), scope, removeDecision); !apierrors.IsConflict(err) {
 		t.Errorf("deleting a modified cluster: %v", err)
 	}
-	scope.Drilled = c
+	scope.DrillCluster = c
 	for range 2 {
-		if err := s.Actor.Drill(t.Context(), scope, removeDecision); err != nil {
+		if err := s.Actor.DoDrillAction(t.Context(), scope, removeDecision); err != nil {
 			t.Fatal(err)
 		}
 	}

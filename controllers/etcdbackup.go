@@ -34,7 +34,7 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 	if err := r.Client.Get(ctx, req.NamespacedName, backup); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
-	observed, err := r.Observer.Backup(ctx, backup)
+	observed, err := r.Observer.ObserveBackup(ctx, backup)
 	if err != nil {
 		return ctrl.Result{}, fmt.Errorf("observe: %w", err)
 	}
@@ -49,9 +49,9 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 	case apierrors.HasStatusCause(actionErr, corev1.NamespaceTerminatingCause):
 		return ctrl.Result{}, nil // No Job can be created in a terminating namespace. The data stays in the store.
 	case decision.Action == backupplan.Start && (apierrors.IsInvalid(actionErr) || apierrors.IsForbidden(actionErr)):
-		decision = backupplan.Refused(sanitizeError(actionErr), apierrors.IsInvalid(actionErr))
+		decision = backupplan.SaveJobRejected(sanitizeError(actionErr), apierrors.IsInvalid(actionErr))
 	case decision.Action == backupplan.Erase && isRejection(actionErr):
-		decision = observed.Observation.EraseRefused(sanitizeError(actionErr))
+		decision = observed.Observation.EraseJobRejected(sanitizeError(actionErr))
 	case actionErr != nil:
 		return ctrl.Result{}, fmt.Errorf("%s: %w", decision.Action, actionErr)
 	case decision.Action == backupplan.Remove:
@@ -64,7 +64,7 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 }
 
 // performAction performs the planned action, if any, and reports it in the log and as an Event.
-func (r *EtcdBackupReconciler) performAction(ctx context.Context, b *v1alpha1.EtcdBackup, s *observe.BackupSight, d backupplan.Decision) error {
+func (r *EtcdBackupReconciler) performAction(ctx context.Context, b *v1alpha1.EtcdBackup, s *observe.BackupResult, d backupplan.Decision) error {
 	if d.Action == backupplan.None {
 		return nil
 	}
@@ -72,7 +72,7 @@ func (r *EtcdBackupReconciler) performAction(ctx context.Context, b *v1alpha1.Et
 	if s.Cluster != nil {
 		images.Member = r.Observer.Renderer.Image(cmp.Or(s.Cluster.Status.Version, s.Cluster.Spec.Version))
 	}
-	err := r.Actor.Backup(ctx, &act.BackupSituation{Backup: b, Cluster: s.Cluster, Saving: s.Saving, Images: images}, d.Action)
+	err := r.Actor.DoBackupAction(ctx, &act.BackupScope{Backup: b, Cluster: s.Cluster, SaveJob: s.SaveJob, Images: images}, d.Action)
 	if err != nil {
 		return err
 	}
@@ -82,14 +82,14 @@ func (r *EtcdBackupReconciler) performAction(ctx context.Context, b *v1alpha1.Et
 }
 
 // updateStatus applies the status if it has changed, and emits an Event when the backup completes or fails.
-func (r *EtcdBackupReconciler) updateStatus(ctx context.Context, b *v1alpha1.EtcdBackup, s *observe.BackupSight, d backupplan.Decision) error {
+func (r *EtcdBackupReconciler) updateStatus(ctx context.Context, b *v1alpha1.EtcdBackup, s *observe.BackupResult, d backupplan.Decision) error {
 	var startTime metav1.Time
-	if s.Saving != nil {
-		startTime = s.Saving.CreationTimestamp
+	if s.SaveJob != nil {
+		startTime = s.SaveJob.CreationTimestamp
 	}
-	desired := status.Backup(b, s.Observation, d, r.Observer.Self, startTime, r.now())
-	if s.Saving != nil && desired.JobUID == "" {
-		desired.JobUID = string(s.Saving.UID)
+	desired := status.ForBackup(b, s.Observation, d, r.Observer.Self, startTime, r.now())
+	if s.SaveJob != nil && desired.JobUID == "" {
+		desired.JobUID = string(s.SaveJob.UID)
 	}
 	if equality.Semantic.DeepEqual(b.Status, desired) {
 		return nil

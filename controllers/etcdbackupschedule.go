@@ -32,9 +32,9 @@ type EtcdBackupScheduleReconciler struct{ Operator }
 // schedulePlan holds the observations of a schedule and of its drill, and the decision for each.
 type schedulePlan struct {
 	schedule      *v1alpha1.EtcdBackupSchedule
-	observed      *observe.ScheduleSight
+	observed      *observe.ScheduleResult
 	decision      series.Decision
-	observedDrill *observe.DrillSight
+	observedDrill *observe.DrillResult
 	drillDecision drill.Decision
 }
 
@@ -85,9 +85,9 @@ func (r *EtcdBackupScheduleReconciler) Reconcile(ctx context.Context, req ctrl.R
 	}
 	// Add the effect of the action to the observation, so that a scheduled run needs only one status write.
 	now := r.Observer.Now()
-	planned.observed.With(performed, now)
+	planned.observed.ApplyDecision(performed, now)
 	next := series.Next(planned.observed.Observation, now)
-	health := planned.observed.Health(next.Next, now)
+	health := planned.observed.Health(next.NextRun, now)
 	drillView := r.buildDrillView(planned, performedDrill, now)
 	if err := r.updateStatus(ctx, planned, performed, next, health, drillView); err != nil {
 		return ctrl.Result{}, err
@@ -99,16 +99,16 @@ func (r *EtcdBackupScheduleReconciler) Reconcile(ctx context.Context, req ctrl.R
 func (r *EtcdBackupScheduleReconciler) observeAndPlan(
 	ctx context.Context, observer *observe.Observer, s *v1alpha1.EtcdBackupSchedule,
 ) (*schedulePlan, error) {
-	observed, err := observer.Schedule(ctx, s)
+	observed, err := observer.ObserveSchedule(ctx, s)
 	if err != nil {
 		return nil, fmt.Errorf("observe: %w", err)
 	}
-	observedDrill, err := observer.Drill(ctx, s, observed)
+	observedDrill, err := observer.ObserveDrill(ctx, s, observed)
 	if err != nil {
 		return nil, fmt.Errorf("observe drills: %w", err)
 	}
-	if run := observedDrill.Observation.Current; run != nil {
-		observed.Observation.Wanted = append(observed.Observation.Wanted, run.Backup)
+	if run := observedDrill.Observation.TempCluster; run != nil {
+		observed.Observation.BackupsInUse = append(observed.Observation.BackupsInUse, run.Backup)
 	}
 	now := observer.Now()
 	return &schedulePlan{s, observed, series.Next(observed.Observation, now), observedDrill, drill.Next(observedDrill.Observation, now)}, nil
@@ -117,7 +117,7 @@ func (r *EtcdBackupScheduleReconciler) observeAndPlan(
 // confirmPlan observes and plans again, reading from the API server instead of the cache, so that no backup is created
 // or deleted because of stale data. It returns the new plan if that has the same step, and nil otherwise.
 func (r *EtcdBackupScheduleReconciler) confirmPlan(ctx context.Context, cached *schedulePlan) (*schedulePlan, error) {
-	liveObserver := r.Observer.Confirming()
+	liveObserver := r.Observer.WithLiveReads()
 	s := &v1alpha1.EtcdBackupSchedule{}
 	if err := liveObserver.Live.Get(ctx, client.ObjectKeyFromObject(cached.schedule), s); err != nil {
 		return nil, client.IgnoreNotFound(err)
@@ -137,9 +137,9 @@ func (r *EtcdBackupScheduleReconciler) performOrReplan(ctx context.Context, plan
 	err := r.performAction(ctx, planned)
 	switch o, rejection := &planned.observed.Observation, rejectionMessage(err); {
 	case rejection != "" && planned.decision.Action == series.Make:
-		o.Refused = rejection
+		o.CreateError = rejection
 	case rejection != "" && planned.decision.Action == series.CheckStore:
-		o.Look.Refused = rejection
+		o.StoreCheck.CreateError = rejection
 	default:
 		return err
 	}
@@ -163,17 +163,17 @@ func (r *EtcdBackupScheduleReconciler) performAction(ctx context.Context, planne
 	if d.Action == series.None {
 		return nil
 	}
-	scope := &act.ScheduleSituation{Schedule: planned.schedule, Backups: planned.observed.Backups, StoreCheck: planned.observed.StoreCheck}
-	if err := r.Actor.Schedule(ctx, scope, d); err != nil {
+	scope := &act.ScheduleScope{Schedule: planned.schedule, Backups: planned.observed.Backups, StoreCheck: planned.observed.StoreCheck}
+	if err := r.Actor.DoScheduleAction(ctx, scope, d); err != nil {
 		return fmt.Errorf("%s: %w", d.Action, err)
 	}
-	log.FromContext(ctx).Info(d.Why, "action", d.Action, "backup", d.Backup, "reason", d.Because)
+	log.FromContext(ctx).Info(d.ActionMessage, "action", d.Action, "backup", d.Backup, "reason", d.ActionReason)
 	var related runtime.Object
 	if d.Backup != "" {
 		related = &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: planned.schedule.Namespace, Name: d.Backup}}
 	}
-	warn := d.Because == series.ReasonMissingInStore || d.Because == series.ReasonStoreCheckFailed
-	r.recordEvent(planned.schedule, related, warn, string(d.Because), string(d.Action), d.Why)
+	warn := d.ActionReason == series.ReasonMissingInStore || d.ActionReason == series.ReasonStoreCheckFailed
+	r.recordEvent(planned.schedule, related, warn, string(d.ActionReason), string(d.Action), d.ActionMessage)
 	return nil
 }
 
@@ -182,9 +182,9 @@ func (r *EtcdBackupScheduleReconciler) updateStatus(
 	ctx context.Context, planned *schedulePlan, performed, next series.Decision, health series.Health, drillView status.DrillView,
 ) error {
 	s := planned.schedule
-	desired := status.Schedule(s, status.ScheduleView{
-		Observation: planned.observed.Observation, Health: health, Terms: planned.observed.Terms,
-		Decision: next, Made: performed, Backups: planned.observed.Backups, Operator: r.Observer.Self, Drill: drillView,
+	desired := status.ForSchedule(s, status.ScheduleView{
+		Observation: planned.observed.Observation, Health: health, ObservedSpec: planned.observed.ObservedSpec,
+		Decision: next, Performed: performed, Backups: planned.observed.Backups, Operator: r.Observer.Self, Drill: drillView,
 	}, r.now())
 	setDrillMetrics(client.ObjectKeyFromObject(s), desired)
 	if equality.Semantic.DeepEqual(s.Status, desired) {
@@ -219,11 +219,11 @@ func (r *EtcdBackupScheduleReconciler) reportConditionChanges(
 // scheduleRequeueAfter returns the delay until the next reconcile, or zero for none. The creation or deletion of a
 // backup needs no requeue, because it triggers a watch event.
 func scheduleRequeueAfter(next series.Decision, health series.Health, now time.Time) time.Duration {
-	if health.Until.IsZero() {
-		return next.After
+	if health.OverdueAt.IsZero() {
+		return next.RequeueAfter
 	}
-	untilOverdue := min(max(health.Until.Sub(now), time.Second), time.Hour)
-	return minNonZero(next.After, untilOverdue)
+	untilOverdue := min(max(health.OverdueAt.Sub(now), time.Second), time.Hour)
+	return minNonZero(next.RequeueAfter, untilOverdue)
 }
 
 // SetupWithManager registers the reconciler and its watches.

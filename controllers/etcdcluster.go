@@ -112,9 +112,9 @@ func (r *EtcdClusterReconciler) performAction(ctx context.Context, cluster *v1al
 		return nil
 	}
 	scope := &act.Scope{
-		Cluster: cluster, Agents: observed.Agents, Pods: observed.Pods, Claims: observed.Claims,
-		Wanted: observed.Wanted, Next: observed.Next, PKI: observed.PKI, Etcd: observed.Etcd,
-		From: observed.From, Restore: observed.Restore, Restored: observed.Restored,
+		Cluster: cluster, Agents: observed.Agents, Pods: observed.Pods, PVCs: observed.PVCs,
+		DesiredObjects: observed.DesiredObjects, NextStatefulSet: observed.NextStatefulSet, PKI: observed.PKI, Etcd: observed.Etcd,
+		RestoreFrom: observed.RestoreFrom, Restore: observed.Restore, RestoredKeys: observed.RestoredKeys,
 	}
 	err := r.Actor.Do(ctx, scope, decision.Action)
 	r.lastWritten.store(cluster)
@@ -177,7 +177,7 @@ func requeueAfter(decision plan.Decision, observed *observe.Result, now time.Tim
 	if observed.Restore != nil {
 		delay = min(delay, blockedPollInterval) // A restore may wait for an object that is not watched for this cluster.
 	}
-	for _, deadline := range []time.Time{observed.Expires, observed.NextCheck} {
+	for _, deadline := range []time.Time{observed.NextPVCExpiry, observed.NextCheck} {
 		if !deadline.IsZero() {
 			delay = min(delay, max(deadline.Sub(now), progressPollInterval))
 		}
@@ -189,7 +189,7 @@ func requeueAfter(decision plan.Decision, observed *observe.Result, now time.Tim
 // yet. A short poll interval then speeds up the operation.
 func hasStartingMember(observed *observe.Result) bool {
 	for _, m := range observed.Observation.Members {
-		if _, reachable := observed.Agents[m.Name]; reachable && m.Problem == nil && !m.Healthy() {
+		if _, reachable := observed.Agents[m.Name]; reachable && m.Problem == nil && !m.IsHealthy() {
 			return true
 		}
 	}
@@ -199,5 +199,5 @@ func hasStartingMember(observed *observe.Result) bool {
 // hasDrainingMember reports whether clients are being moved off a member. The next action waits for that, so that the
 // clients see no errors.
 func hasDrainingMember(observed *observe.Result) bool {
-	return slices.ContainsFunc(observed.Observation.Members, func(m state.Member) bool { return m.Clients == state.ClientsLeaving })
+	return slices.ContainsFunc(observed.Observation.Members, func(m state.Member) bool { return m.ClientState == state.ClientsLeaving })
 }

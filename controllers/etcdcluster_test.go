@@ -261,7 +261,7 @@ func TestOtherOperatorsClusterIsNotObserved(t *testing.T) {
 	})
 	o := newTestOperator("system/a")
 	reader := failingReader{apiServer}
-	o.Observer.Cached, o.Observer.Live, o.Observer.Secrets = reader, reader, observe.NewSecrets(reader, time.Hour)
+	o.Observer.Cached, o.Observer.Live, o.Observer.Secrets = reader, reader, observe.NewSecretCache(reader, time.Hour)
 	o.wantWrites(t, 0, "another operator's cluster", func() { o.reconcile(t, c) })
 }
 

@@ -72,17 +72,17 @@ func (r *EtcdRestoreReconciler) observeProgress(
 	if err != nil {
 		return plan.RestoreStatus{}, 0, fmt.Errorf("observe: %w", err)
 	}
-	observed.Observation.Refused = r.rejections.activeRejections(cluster, r.Observer.Now())
+	observed.Observation.RejectedActions = r.rejections.activeRejections(cluster, r.Observer.Now())
 	if restore.Spec.DryRun {
-		if err := r.Observer.Preview(ctx, cluster, restore, observed); err != nil {
+		if err := r.Observer.ObserveDryRun(ctx, cluster, restore, observed); err != nil {
 			return plan.RestoreStatus{}, 0, err
 		}
 		return plan.DryRun(observed.Desired, observed.Observation), steadyPollInterval, nil
 	}
 	if record := cluster.Status.Restore; record != nil && record.UID == string(restore.UID) && record.CompletedAt != nil {
-		return plan.RestoreComplete(resource.OriginUnchecked(restore.Spec.Backup)), 0, nil
+		return plan.RestoreComplete(resource.IsSourceUnauthenticated(restore.Spec.Backup)), 0, nil
 	}
-	if isRepeat, same := observed.Repeats(cluster, restore); isRepeat {
+	if isRepeat, same := observed.IsRepeatedRestore(cluster, restore); isRepeat {
 		return plan.RestoreRepeated(same), 0, nil
 	}
 	if observed.Restore == nil || observed.Restore.UID != restore.UID {
@@ -125,7 +125,7 @@ func queuedRestoreProgress(observed *observe.Result, cluster *v1alpha1.EtcdClust
 func (r *EtcdRestoreReconciler) updateStatus(
 	ctx context.Context, restore *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, progress plan.RestoreStatus,
 ) error {
-	desired := status.Restore(restore, cluster, progress, r.now())
+	desired := status.ForRestore(restore, cluster, progress, r.now())
 	if equality.Semantic.DeepEqual(restore.Status, desired) {
 		return nil
 	}

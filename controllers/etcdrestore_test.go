@@ -129,12 +129,12 @@ func TestRestoreActionPreconditions(t *testing.T) {
 	f := newClusterFixture(t, 3, nil)
 	for wantErr, action := range map[string]action.Action{
 		`EtcdRestore "back" is not asked for`: action.BeginRestore{Name: "back", UID: "u1", Epoch: 2},
-		"no restore supersedes":               action.SupersedeVolumes{Claims: []string{"data-demo-0"}, Epoch: 2, By: "u1"},
+		"no restore supersedes":               action.SupersedeVolumes{PVCs: []string{"data-demo-0"}, Epoch: 2, RestoreUID: "u1"},
 		"no restore raises the epoch":         action.SwitchEpoch{From: 1, To: 2},
 		"at epoch 1 is recorded":              action.RecordEpoch{Epoch: 2},
 		"no restore to roll back":             action.RollBackRestore{To: 1},
 		`EtcdRestore "back" is not under way`: action.CompleteRestore{Name: "back"},
-		"is the cluster's own":                action.DeleteOldVolumes{Claims: []string{"data-demo-0"}},
+		"is the cluster's own":                action.DeleteOldVolumes{PVCs: []string{"data-demo-0"}},
 		"still shows":                         action.ScaleStatefulSet{From: 3, To: 0},
 		"nobody knows where the backup is":    action.VerifyBackup{Restore: "back"},
 	} {
@@ -160,13 +160,13 @@ func TestRestoreActionPreconditions(t *testing.T) {
 		},
 	}, Spec: *f.getPVC(0).Spec.DeepCopy()}
 	create(t, oldPVC)
-	f.wantRejected(action.DeleteOldVolumes{Claims: []string{oldPVC.Name}}, "is kept until")
+	f.wantRejected(action.DeleteOldVolumes{PVCs: []string{oldPVC.Name}}, "is kept until")
 	oldPVC.Annotations = nil // Missing annotations do not permit the deletion either.
 	update(t, oldPVC)
-	f.wantRejected(action.DeleteOldVolumes{Claims: []string{oldPVC.Name}}, "is kept until")
+	f.wantRejected(action.DeleteOldVolumes{PVCs: []string{oldPVC.Name}}, "is kept until")
 	// An expiry time that was set on a PVC in use must not cause its deletion after the restore.
 	f.annotatePVC(0, v1alpha1.AnnotationKeptUntil, now.UTC().Format(time.RFC3339))
-	f.mustRunAction(action.SupersedeVolumes{Claims: []string{"data-demo-0"}, Epoch: 2, By: "u1"})
+	f.mustRunAction(action.SupersedeVolumes{PVCs: []string{"data-demo-0"}, Epoch: 2, RestoreUID: "u1"})
 	if until := f.getPVC(0).Annotations[v1alpha1.AnnotationKeptUntil]; until != "" {
 		t.Errorf("the PVC is kept until %s, before the restore has ended", until)
 	}

@@ -51,7 +51,7 @@ func (f *fairReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.
 		return f.skipOverBudget(ctx, req, missing)
 	}
 	result, err := f.reconcileWithReadBudget(ctx, req)
-	if errors.Is(err, bounds.ErrTooMuchRead) && f.reportOverBudget != nil {
+	if errors.Is(err, bounds.ErrReadBudgetExceeded) && f.reportOverBudget != nil {
 		return f.skipOverBudget(ctx, req, "all pods, PVCs and other objects with this cluster's label etcd.quorate.dev/cluster")
 	}
 	return result, err
@@ -59,7 +59,7 @@ func (f *fairReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.
 
 // reconcileWithReadBudget reconciles with a limit on the bytes that may be read from the API server for the namespace.
 func (f *fairReconciler) reconcileWithReadBudget(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	ctx, release := f.budget.reads.Begin(ctx, req.Namespace)
+	ctx, release := f.budget.reads.Track(ctx, req.Namespace)
 	defer release()
 	return f.Reconciler.Reconcile(ctx, req)
 }
@@ -82,8 +82,8 @@ func (f *fairReconciler) acquireWorker(name types.NamespacedName) time.Duration 
 		return progressPollInterval / 4
 	}
 	if f.limiters[name] == nil {
-		maps.DeleteFunc(f.limiters, func(_ types.NamespacedName, l *rate.Limiter) bool { return l.Tokens() >= bounds.Passes })
-		f.limiters[name] = rate.NewLimiter(bounds.PassesPerSecond, bounds.Passes)
+		maps.DeleteFunc(f.limiters, func(_ types.NamespacedName, l *rate.Limiter) bool { return l.Tokens() >= bounds.ReconcileBurst })
+		f.limiters[name] = rate.NewLimiter(bounds.ReconcilesPerSecond, bounds.ReconcileBurst)
 	}
 	reservation := f.limiters[name].Reserve()
 	if delay := reservation.Delay(); delay > 0 {

@@ -90,7 +90,7 @@ func TestReconcileRateLimit(t *testing.T) {
 			result, _ := f.Reconcile(t.Context(), newRequest("tenant", 0))
 			time.Sleep(result.RequeueAfter)
 		}
-		if limit := bounds.Passes + 60*bounds.PassesPerSecond + 1; reconciles < bounds.Passes || reconciles > limit {
+		if limit := bounds.ReconcileBurst + 60*bounds.ReconcilesPerSecond + 1; reconciles < bounds.ReconcileBurst || reconciles > limit {
 			t.Errorf("%d reconciles in a minute, want at most %d", reconciles, limit)
 		}
 		time.Sleep(time.Hour)
@@ -109,7 +109,7 @@ func TestLongListsAreNotRead(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		pods, padding := 1, strings.Repeat("x", 1<<20)
 		if strings.Contains(r.URL.Path, "/tenant/") {
-			pods = 2 * bounds.MaxReads >> 20
+			pods = 2 * bounds.MaxReadBytes >> 20
 		}
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = io.WriteString(w, `{"kind": "PodList", "apiVersion": "v1", "items": [{}`)
@@ -119,7 +119,7 @@ func TestLongListsAreNotRead(t *testing.T) {
 		_, _ = io.WriteString(w, "]}")
 	}))
 	defer server.Close()
-	api := corev1client.NewForConfigOrDie(&rest.Config{Host: server.URL, WrapTransport: bounds.Events, QPS: -1})
+	api := corev1client.NewForConfigOrDie(&rest.Config{Host: server.URL, WrapTransport: bounds.WrapTransport, QPS: -1})
 	var reportedNamespaces []string
 	f := newFairReconciler(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 		_, err := api.Pods(req.Namespace).List(ctx, metav1.ListOptions{})
@@ -129,7 +129,7 @@ func TestLongListsAreNotRead(t *testing.T) {
 		return nil
 	})
 	// Bytes count against the read budget only until their reconcile returns.
-	for _, namespace := range append([]string{"tenant"}, slices.Repeat([]string{"other"}, 2*bounds.MaxReads>>20)...) {
+	for _, namespace := range append([]string{"tenant"}, slices.Repeat([]string{"other"}, 2*bounds.MaxReadBytes>>20)...) {
 		if _, err := f.Reconcile(t.Context(), newRequest(namespace, 0)); err != nil {
 			t.Fatal(err)
 		}

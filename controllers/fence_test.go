@@ -41,9 +41,9 @@ func TestEveryChangeIsFenced(t *testing.T) {
 		action.ForceDeletePod{Name: "demo-4"},
 		action.ScaleStatefulSet{From: 5, To: 7},
 		action.RecreateStatefulSet{},
-		action.ExpandVolumes{Claims: []string{"data-demo-0"}, Size: 4 << 30},
+		action.ExpandVolumes{PVCs: []string{"data-demo-0"}, SizeBytes: 4 << 30},
 		action.DeleteObjects{Objects: []string{"PodDisruptionBudget/demo"}},
-		action.MarkVolumes{ClusterID: clusterID, Claims: []string{"data-demo-0"}},
+		action.MarkVolumes{ClusterID: clusterID, PVCs: []string{"data-demo-0"}},
 	} {
 		c, observed := f.observeCluster()
 		f.updateCluster(func(c *v1alpha1.EtcdCluster) {

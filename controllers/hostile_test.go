@@ -33,9 +33,9 @@ func TestHostilePod(t *testing.T) {
 	pod := f.addPod(0, waitingReport("demo-0", "v"))
 	pod.Status.PodIP, pod.Status.PodIPs = address, []corev1.PodIP{{IP: address}}
 	updateStatus(t, pod)
-	go func() { t.Error(hostile.Pod(dir, address, "demo-0")) }() // The call returns only on failure.
+	go func() { t.Error(hostile.RunPod(dir, address, "demo-0")) }() // The call returns only on failure.
 	messages := map[string]bool{}
-	for range 2 * len(hostile.Lies) { // Every second response is malicious. etcd is queried when the agent's response is valid.
+	for range 2 * len(hostile.Attacks) { // Every second response is malicious. etcd is queried when the agent's response is valid.
 		start := time.Now()
 		f.reconcile(t, f.cluster)
 		if elapsed := time.Since(start); elapsed > 20*time.Second {
@@ -51,7 +51,7 @@ func TestHostilePod(t *testing.T) {
 			t.Errorf("a condition would show %q", s)
 		}
 	}
-	if len(messages) < len(hostile.Lies)-1 { // Some malicious responses cause the same error.
+	if len(messages) < len(hostile.Attacks)-1 { // Some malicious responses cause the same error.
 		t.Errorf("the operator observed only %d distinct errors", len(messages))
 	}
 }

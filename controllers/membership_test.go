@@ -201,7 +201,7 @@ func TestDisarm(t *testing.T) {
 	f.wantRejected(action.DisarmCorrupt{ID: 0xa2}, "still shows a2")
 	f.removeMember(0xa2)
 	f.mustRunAction(action.DisarmCorrupt{ID: 0xa2})
-	if f.etcd.Corrupt(0xa2) {
+	if f.etcd.HasCorruptAlarm(0xa2) {
 		t.Error("the alarm is still raised")
 	}
 }

@@ -105,7 +105,7 @@ func setClusterMetrics(c *v1alpha1.EtcdCluster, observed *observe.Result, d plan
 			metricQuota.WithLabelValues(c.Namespace, c.Name, string(m.Name)).Set(float64(m.Agent.Etcd.Quota))
 		}
 	}
-	if expiry, err := time.Parse(time.RFC3339, observed.Observation.Certificates.Expiry); err == nil {
+	if expiry, err := time.Parse(time.RFC3339, observed.Observation.Certificates.EarliestExpiry); err == nil {
 		metricCertExpiry.WithLabelValues(c.Namespace, c.Name).Set(float64(expiry.Unix()))
 	}
 	setBackupMetrics(c, observed.Backups)
@@ -115,10 +115,10 @@ func setClusterMetrics(c *v1alpha1.EtcdCluster, observed *observe.Result, d plan
 }
 
 func setBackupMetrics(c *v1alpha1.EtcdCluster, h series.Health) {
-	if h.Proven.IsZero() {
+	if h.LastVerifiedTime.IsZero() {
 		metricLastVerifiedBackup.DeleteLabelValues(c.Namespace, c.Name)
 	} else {
-		metricLastVerifiedBackup.WithLabelValues(c.Namespace, c.Name).Set(float64(h.Proven.Unix()))
+		metricLastVerifiedBackup.WithLabelValues(c.Namespace, c.Name).Set(float64(h.LastVerifiedTime.Unix()))
 	}
 	switch h.State {
 	case series.HealthUnknown:

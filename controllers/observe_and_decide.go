@@ -25,7 +25,7 @@ func (r *EtcdClusterReconciler) observeAndPlan(ctx context.Context, observer *ob
 	if err != nil {
 		return nil, fmt.Errorf("observe: %w", err)
 	}
-	observed.Observation.Refused = r.rejections.activeRejections(cluster, observer.Now())
+	observed.Observation.RejectedActions = r.rejections.activeRejections(cluster, observer.Now())
 	return &clusterPlan{cluster, observed, plan.Next(observed.Desired, observed.Observation)}, nil
 }
 
@@ -33,7 +33,7 @@ func (r *EtcdClusterReconciler) observeAndPlan(ctx context.Context, observer *ob
 // membership change is based on stale data. It returns the new plan if that has the same action, and nil otherwise.
 // The observe package defines which objects are read again.
 func (r *EtcdClusterReconciler) confirmPlan(ctx context.Context, cached *clusterPlan) (*clusterPlan, error) {
-	liveObserver := r.Observer.Confirming()
+	liveObserver := r.Observer.WithLiveReads()
 	cluster := &v1alpha1.EtcdCluster{}
 	if err := liveObserver.Live.Get(ctx, client.ObjectKeyFromObject(cached.cluster), cluster); err != nil {
 		return nil, client.IgnoreNotFound(err)

@@ -70,5 +70,5 @@ func (o Operator) recordEvent(regarding, related runtime.Object, warn bool, reas
 		eventType = corev1.EventTypeWarning
 	}
 	const maxNoteBytes = 1024 // the API server's limit
-	o.Recorder.Eventf(regarding, related, eventType, reason, action, "%s", bounds.Cut(message, maxNoteBytes))
+	o.Recorder.Eventf(regarding, related, eventType, reason, action, "%s", bounds.Truncate(message, maxNoteBytes))
 }

@@ -40,7 +40,7 @@ func (r *EtcdClusterReconciler) updateStatus(
 	if actionErr != nil {
 		view.Failure = classify.APIError(sanitizeError(actionErr))
 	}
-	desired := status.Of(view, cluster.Status.Conditions, r.now())
+	desired := status.ForCluster(view, cluster.Status.Conditions, r.now())
 	setClusterMetrics(cluster, observed, decision, desired)
 
 	current := withoutRecord(cluster.Status)
@@ -145,7 +145,7 @@ func actionTargetPod(observed *observe.Result, decision plan.Decision) runtime.O
 // firstUnhealthyPod returns the pod of the first unhealthy member that has one, or nil.
 func firstUnhealthyPod(observed *observe.Result) runtime.Object {
 	for _, m := range observed.Observation.Members {
-		if pod := observed.Pods[m.Name]; pod != nil && !m.Healthy() {
+		if pod := observed.Pods[m.Name]; pod != nil && !m.IsHealthy() {
 			return pod
 		}
 	}

@@ -44,7 +44,7 @@ func isRejection(err error) bool {
 // sanitizeError formats an error for use in a condition message. A webhook can return any text, so the text is
 // truncated to leave space for the advice that follows it.
 func sanitizeError(err error) string {
-	return strings.TrimSuffix(bounds.Text(strings.ReplaceAll(err.Error(), "\n", "; ")), ".")
+	return strings.TrimSuffix(bounds.SanitizeText(strings.ReplaceAll(err.Error(), "\n", "; ")), ".")
 }
 
 // recordIfDeferrable records err and returns true if err is a rejection and the action is deferrable.

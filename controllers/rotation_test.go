@@ -87,7 +87,7 @@ func (f *clusterFixture) rotationStage(rotation string) pki.Stage {
 func TestOldAnnotationDoesNotReplaceLostCAs(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 1, nil)
-	f.Observer.Secrets = observe.NewSecrets(f.Observer.Live, 0)
+	f.Observer.Secrets = observe.NewSecretCache(f.Observer.Live, 0)
 	f.mountSecret()
 	annotate := func(value string) *v1alpha1.EtcdCluster {
 		c := getCluster(t, f.cluster)

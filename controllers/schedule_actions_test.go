@@ -107,27 +107,27 @@ func TestScheduleActionPreconditions(t *testing.T) {
 	t.Parallel()
 	s := newScheduleFixture(t, nil)
 	createDecision := series.Decision{Action: series.Make, Backup: "often-202611280300"}
-	scope := &act.ScheduleSituation{Schedule: s.getSchedule()}
+	scope := &act.ScheduleScope{Schedule: s.getSchedule()}
 	for range 2 {
-		if err := s.Actor.Schedule(t.Context(), scope, createDecision); err != nil {
+		if err := s.Actor.DoScheduleAction(t.Context(), scope, createDecision); err != nil {
 			t.Fatal(err)
 		}
 	}
 	s.wantBackups(createDecision.Backup)
 	deleteDecision := series.Decision{Action: series.Delete, Backup: createDecision.Backup}
-	if err := s.Actor.Schedule(t.Context(), scope, deleteDecision); !errors.Is(err, act.ErrNotYet) {
+	if err := s.Actor.DoScheduleAction(t.Context(), scope, deleteDecision); !errors.Is(err, act.ErrNotYet) {
 		t.Errorf("deleting a backup that was not observed: %v", err)
 	}
 	backup := s.getBackup(createDecision.Backup)
 	scope.Backups = map[string]*v1alpha1.EtcdBackup{backup.Name: backup.DeepCopy()}
 	s.finishBackup(createDecision.Backup, true)
-	if err := s.Actor.Schedule(t.Context(), scope, deleteDecision); !apierrors.IsConflict(err) {
+	if err := s.Actor.DoScheduleAction(t.Context(), scope, deleteDecision); !apierrors.IsConflict(err) {
 		t.Errorf("deleting a backup that completed after the observation: %v", err)
 	}
 	s.wantBackups(createDecision.Backup)
 	get(t, client.ObjectKeyFromObject(backup), scope.Backups[backup.Name])
 	for range 2 {
-		if err := s.Actor.Schedule(t.Context(), scope, deleteDecision); err != nil {
+		if err := s.Actor.DoScheduleAction(t.Context(), scope, deleteDecision); err != nil {
 			t.Fatal(err)
 		}
 	}

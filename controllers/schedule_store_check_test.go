@@ -39,7 +39,7 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	s.now = time.Now().Add(-2 * time.Hour)
 	s.finishBackup(running, false)
 	job := s.startStoreCheck()
-	if names := resource.StoreCheckExpected(job); strings.Join(names, " ") != newer+" "+older && strings.Join(names, " ") != older+" "+newer {
+	if names := resource.ParseExpectedBackups(job); strings.Join(names, " ") != newer+" "+older && strings.Join(names, " ") != older+" "+newer {
 		t.Errorf("the Job checks %v, want %s and %s", names, newer, older)
 	}
 	s.wantSteadyState()
@@ -58,7 +58,7 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	// The next check does not find the newer backup.
 	job = s.startNextStoreCheck(job)
 	index := 0
-	if resource.StoreCheckExpected(job)[0] != newer {
+	if resource.ParseExpectedBackups(job)[0] != newer {
 		index = 1
 	}
 	s.finishStoreCheck(backupformat.Result{Command: "list", Missing: []int{index}})
@@ -86,8 +86,8 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	s.wantSteadyState()
 
 	// If the previous Job still exists, it is deleted first.
-	scope := &act.ScheduleSituation{Schedule: s.getSchedule(), StoreCheck: job}
-	if err := s.Actor.Schedule(t.Context(), scope, series.Decision{Action: series.CheckStore}); !errors.Is(err, act.ErrNotYet) {
+	scope := &act.ScheduleScope{Schedule: s.getSchedule(), StoreCheck: job}
+	if err := s.Actor.DoScheduleAction(t.Context(), scope, series.Decision{Action: series.CheckStore}); !errors.Is(err, act.ErrNotYet) {
 		t.Errorf("while the previous Job exists: %v", err)
 	}
 	wantNotFound[batchv1.Job](t, s.storeCheckJobKey())

@@ -74,7 +74,7 @@ func (r *EtcdClusterReconciler) SetupWithManager(mgr ctrl.Manager) error {
 	}
 	enqueueCluster := enqueueByLabel(v1alpha1.LabelCluster)
 	controllerBuilder := ctrl.NewControllerManagedBy(mgr)
-	if r.Observer.Cordoned != nil {
+	if r.Observer.CordonedNodes != nil {
 		controllerBuilder.Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.mapNodeToClusters))
 	}
 	return controllerBuilder.

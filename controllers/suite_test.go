@@ -85,7 +85,7 @@ type testOperator struct {
 func newTestOperator(operatorID string) *testOperator {
 	o := &testOperator{}
 	countingClient := interceptor.NewClient(apiServer, o.interceptorFuncs())
-	secrets := observe.NewSecrets(apiServer, time.Hour)
+	secrets := observe.NewSecretCache(apiServer, time.Hour)
 	agents := memberclient.NewPool()
 	o.EtcdClusterReconciler = &EtcdClusterReconciler{Operator: Operator{
 		Client: countingClient,
@@ -95,7 +95,7 @@ func newTestOperator(operatorID string) *testOperator {
 			Domains:  []string{"cluster.local"}, Self: operatorID, Now: time.Now,
 		},
 		Actor: &act.Actor{
-			Client: countingClient, Live: apiServer, Agents: agents, Forget: secrets.Forget, BackupImage: "backup:test", Self: operatorID, Now: time.Now,
+			Client: countingClient, APIReader: apiServer, Agents: agents, InvalidateSecret: secrets.Forget, BackupImage: "backup:test", Self: operatorID, Now: time.Now,
 		},
 		Recorder: events.NewFakeRecorder(1000),
 	}}

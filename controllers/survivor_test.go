@@ -34,7 +34,7 @@ func (f *clusterFixture) loseQuorum() {
 	f.agents[0].updateReport(func(r *memberapi.Report) {
 		e := *r.Etcd
 		e.Leader, e.Ready = 0, false
-		r.Etcd, r.Listed = &e, f.etcd.Members()
+		r.Etcd, r.LocalMembers = &e, f.etcd.Members()
 	})
 }
 
@@ -44,8 +44,8 @@ func TestNoSurvivorWithQuorum(t *testing.T) {
 	t.Parallel()
 	f, r := newSurvivorFixture(t)
 	grant := string(r.UID)
-	halt, deleteLost := action.HaltEtcd{Members: []etcd.MemberName{"demo-0"}, Grant: grant}, action.DeleteLostMember{Name: "demo-1"}
-	forceNew := action.ForceNewCluster{Name: "demo-0", ID: 0xa0, Grant: grant, Log: memberapi.LogPosition{Term: 2, Index: 10}}
+	halt, deleteLost := action.HaltEtcd{Members: []etcd.MemberName{"demo-0"}, RestoreUID: grant}, action.DeleteLostMember{Name: "demo-1"}
+	forceNew := action.ForceNewCluster{Name: "demo-0", ID: 0xa0, RestoreUID: grant, Log: memberapi.LogPosition{Term: 2, Index: 10}}
 	for _, action := range []action.Action{halt, forceNew} {
 		f.wantRejected(action, "no such restore")
 	}
@@ -73,9 +73,9 @@ func TestSurvivorSteps(t *testing.T) {
 	f.loseQuorum()
 	grant := string(r.UID)
 	f.mustRunAction(action.BeginRestore{Name: "back", UID: grant, Epoch: 1})
-	forceNew := action.ForceNewCluster{Name: "demo-0", ID: 0xa0, Grant: grant, Log: memberapi.LogPosition{Term: 2, Index: 10}}
+	forceNew := action.ForceNewCluster{Name: "demo-0", ID: 0xa0, RestoreUID: grant, Log: memberapi.LogPosition{Term: 2, Index: 10}}
 	f.wantRejected(forceNew, "is not halted where it was seen")
-	f.mustRunAction(action.HaltEtcd{Members: []etcd.MemberName{"demo-0"}, Grant: grant})
+	f.mustRunAction(action.HaltEtcd{Members: []etcd.MemberName{"demo-0"}, RestoreUID: grant})
 
 	f.wantRejected(action.DeleteLostMember{Name: "demo-1"}, "answers and holds data")
 	f.wantNotDeleted(1)
@@ -113,7 +113,7 @@ func TestSurvivorSteps(t *testing.T) {
 	if got := getCluster(t, f.cluster).Status.Restore.Survivor; got != "a0" {
 		t.Errorf("%q is recorded as the survivor", got)
 	}
-	if _, observed := f.observeCluster(); observed.Observation.Record.Restore.Chosen != 0xa0 {
+	if _, observed := f.observeCluster(); observed.Observation.Record.Restore.ChosenSurvivor != 0xa0 {
 		t.Errorf("the observed restore record is %+v", observed.Observation.Record.Restore)
 	}
 }

@@ -133,7 +133,7 @@ func newSweepRun(t *testing.T, replicas, failAt int, mode faultMode) *sweepRun {
 func (r *sweepRun) startOperator() {
 	op := newTestOperator("system/a")
 	op.beforeWrite, op.afterWrite = r.faults.beforeWrite, r.faults.afterWrite
-	op.Observer.Etcd = etcdclient.PoolOf(func(string, etcdclient.Target) (etcdclient.Changer, error) { return interceptedEtcd{r.etcd, op}, nil })
+	op.Observer.Etcd = etcdclient.NewFakePool(func(string, etcdclient.Target) (etcdclient.Changer, error) { return interceptedEtcd{r.etcd, op}, nil })
 	now := func() time.Time { return r.clock }
 	op.Observer.Now, op.Actor.Now = now, now
 	r.op, r.faults.crashed = op, false

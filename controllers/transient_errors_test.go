@@ -50,7 +50,7 @@ func TestTransientErrorIsRetried(t *testing.T) {
 	t.Parallel()
 	f := newScaleUpFixture(t)
 	for _, m := range f.etcd.Members() {
-		f.etcd.SetFresh(m.ID, true)
+		f.etcd.SetRecentlyConnected(m.ID, true)
 	}
 	for range 3 {
 		result, err := f.Reconcile(t.Context(), requestFor(f.cluster))
@@ -67,7 +67,7 @@ func TestTransientErrorIsRetried(t *testing.T) {
 		t.Errorf("the message is %q", message)
 	}
 	for _, m := range f.etcd.Members() {
-		f.etcd.SetFresh(m.ID, false)
+		f.etcd.SetRecentlyConnected(m.ID, false)
 	}
 	f.reconcile(t, f.cluster)
 	if _, ok := f.etcd.Members().ByPeerURL(f.peerURL(3)); !ok {

@@ -17,13 +17,13 @@ func TestPrepareForMinorVersion(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
 	f.mustRunAction(action.PrepareMember{Name: "demo-1", To: "3.6"})
-	if _, observed := f.observeCluster(); observed.Observation.Members[1].Agent.Step == nil ||
-		observed.Observation.Members[1].Agent.Step.To != "3.6" || observed.Observation.Members[0].Agent.Step != nil {
-		t.Errorf("the agents report %+v and %+v", observed.Observation.Members[0].Agent.Step, observed.Observation.Members[1].Agent.Step)
+	if _, observed := f.observeCluster(); observed.Observation.Members[1].Agent.Upgrade == nil ||
+		observed.Observation.Members[1].Agent.Upgrade.To != "3.6" || observed.Observation.Members[0].Agent.Upgrade != nil {
+		t.Errorf("the agents report %+v and %+v", observed.Observation.Members[0].Agent.Upgrade, observed.Observation.Members[1].Agent.Upgrade)
 	}
 	f.mustRunAction(action.EndPreparation{Name: "demo-1"})
-	if _, observed := f.observeCluster(); observed.Observation.Members[1].Agent.Step != nil {
-		t.Errorf("the agent still reports %+v", observed.Observation.Members[1].Agent.Step)
+	if _, observed := f.observeCluster(); observed.Observation.Members[1].Agent.Upgrade != nil {
+		t.Errorf("the agent still reports %+v", observed.Observation.Members[1].Agent.Upgrade)
 	}
 	f.agents[2].updateReport(func(r *memberapi.Report) { r.Etcd = nil })
 	f.wantRejected(action.PrepareMember{Name: "demo-2", To: "3.6"}, "does not run etcd")
@@ -36,7 +36,7 @@ func TestDowngradeAndCancel(t *testing.T) {
 	f := newClusterFixture(t, 3, nil)
 	for range 2 {
 		f.mustRunAction(action.Downgrade{To: "3.6"})
-		if target := f.etcd.Lowers(); target != "3.6" {
+		if target := f.etcd.DowngradeTarget(); target != "3.6" {
 			t.Errorf("the downgrade target is %q", target)
 		}
 	}
@@ -44,7 +44,7 @@ func TestDowngradeAndCancel(t *testing.T) {
 	f.etcd.Fail("MemberList", fake.Before, context.DeadlineExceeded)
 	f.wantRejectedOn(c, observed, action.CancelDowngrade{To: "3.6"}, "not yet")
 	f.mustRunAction(action.CancelDowngrade{To: "3.6"})
-	if target := f.etcd.Lowers(); target != "" {
+	if target := f.etcd.DowngradeTarget(); target != "" {
 		t.Errorf("the downgrade target is still %q", target)
 	}
 }

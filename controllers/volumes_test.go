@@ -44,7 +44,7 @@ func TestResize(t *testing.T) {
 func (f *clusterFixture) desiredStatefulSet() *appsv1.StatefulSet {
 	f.t.Helper()
 	_, observed := f.observeCluster()
-	for _, o := range observed.Wanted {
+	for _, o := range observed.DesiredObjects {
 		if sts, ok := o.(*appsv1.StatefulSet); ok {
 			return sts
 		}
@@ -77,13 +77,13 @@ func TestExpandVolumes(t *testing.T) {
 	create(t, class)
 	f := newClusterFixture(t, 3, func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.StorageClassName = &class.Name })
 	bindPVCs(t, f)
-	f.mustRunAction(action.ExpandVolumes{Claims: []string{"data-demo-0", "data-demo-2"}, Size: 3 << 30})
+	f.mustRunAction(action.ExpandVolumes{PVCs: []string{"data-demo-0", "data-demo-2"}, SizeBytes: 3 << 30})
 	for n, want := range []string{"3Gi", "2Gi", "3Gi"} {
 		if got := f.getPVC(n).Spec.Resources.Requests[corev1.ResourceStorage]; got.String() != want {
 			t.Errorf("PVC %d requests %s, want %s", n, &got, want)
 		}
 	}
-	f.mustRunAction(action.ExpandVolumes{Claims: []string{"data-demo-0"}, Size: 1 << 30})
+	f.mustRunAction(action.ExpandVolumes{PVCs: []string{"data-demo-0"}, SizeBytes: 1 << 30})
 	if got := f.getPVC(0).Spec.Resources.Requests[corev1.ResourceStorage]; got.String() != "3Gi" {
 		t.Errorf("the PVC shrank to %s", &got)
 	}
@@ -122,7 +122,7 @@ func bindPVCs(t *testing.T, f *clusterFixture) {
 func TestMarkVolumes(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
-	mark := action.MarkVolumes{ClusterID: clusterID, Claims: []string{"data-demo-2"}}
+	mark := action.MarkVolumes{ClusterID: clusterID, PVCs: []string{"data-demo-2"}}
 	setAnnotations := func(annotations map[string]string) {
 		pvc := f.getPVC(2)
 		pvc.Annotations = annotations
@@ -163,7 +163,7 @@ func TestPrune(t *testing.T) {
 	f.wantRejected(action.DeleteObjects{Objects: []string{"PodDisruptionBudget/demo"}}, "shall have")
 	f.wantRejected(action.DeleteObjects{Objects: []string{"PersistentVolumeClaim/data-demo-0"}}, "no PersistentVolumeClaim is ever pruned")
 	_, observed := f.observeCluster()
-	observed.Wanted = slices.DeleteFunc(observed.Wanted, func(o client.Object) bool { _, ok := o.(*policyv1.PodDisruptionBudget); return ok })
+	observed.DesiredObjects = slices.DeleteFunc(observed.DesiredObjects, func(o client.Object) bool { _, ok := o.(*policyv1.PodDisruptionBudget); return ok })
 	unownedPDB := &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "theirs"}}
 	create(t, unownedPDB)
 	f.wantRejectedOn(getCluster(t, f.cluster), observed, action.DeleteObjects{Objects: []string{"PodDisruptionBudget/theirs"}}, "not this cluster's")

@@ -11,5 +11,5 @@ import (
 // gRPC's next buffer size is 1 MiB, and it zeroes the entire buffer for each message. This pool adds two sizes for
 // snapshots to gRPC's default sizes. It must be set before gRPC is used.
 func init() {
-	experimental.SetDefaultBufferPool(mem.NewTieredBufferPool(256, 4<<10, 16<<10, 32<<10, 64<<10, etcd.MaxPiece, 1<<20))
+	experimental.SetDefaultBufferPool(mem.NewTieredBufferPool(256, 4<<10, 16<<10, 32<<10, 64<<10, etcd.MaxChunkBytes, 1<<20))
 }

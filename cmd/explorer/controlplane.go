@@ -40,9 +40,9 @@ func setUpControlPlane(flags *flag.FlagSet) func(context.Context, io.Writer, *sl
 		if err != nil {
 			return err
 		}
-		server := &explorer.Local{Listener: listener, IdleTimeout: *idleTimeout, Log: log,
-			Places: []explorer.Place{{Connect: target.connect, Target: explorer.Target{
-				ID: "control-plane", Title: "Kubernetes", StartPrefix: "/registry/", Reveals: *reveal,
+		server := &explorer.LocalServer{Listener: listener, IdleTimeout: *idleTimeout, Log: log,
+			Targets: []explorer.ResolvedTarget{{Connect: target.connect, Target: explorer.Target{
+				ID: "control-plane", Title: "Kubernetes", StartPrefix: "/registry/", CanReveal: *reveal,
 				ReadOnly: "The control plane's etcd is read-only here. Change its objects with kubectl.",
 			}}}}
 		if _, err := fmt.Fprintln(stdout, server.URL()); err != nil {

@@ -74,12 +74,12 @@ func (o *sharedOptions) serve(ctx context.Context, _ io.Writer, log *slog.Logger
 		return err
 	}
 	go func() {
-		_ = bounds.Server(&http.Server{ReadHeaderTimeout: time.Second, Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}).Serve(healthListener)
+		_ = bounds.LimitServer(&http.Server{ReadHeaderTimeout: time.Second, Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}).Serve(healthListener)
 	}()
-	authenticator := shareddoor.NewDoor(kubeClient)
+	authenticator := shareddoor.NewAuthenticator(kubeClient)
 	server := &explorer.Server{Authenticate: authenticator.Authenticate, Unauthenticated: http.HandlerFunc(authenticator.SignIn),
 		Shared: true, AllowRegistryWrites: o.allowRegistryWrites, Log: log,
-		IsHost: func(name string) bool { return slices.Contains(o.hosts, name) }}
+		IsAllowedHost: func(name string) bool { return slices.Contains(o.hosts, name) }}
 	log.Info("the explorer is listening", "address", o.listenAddress, "hosts", o.hosts)
 	return server.Serve(ctx, listener)
 }

@@ -20,11 +20,11 @@ import (
 func TestLongEventsAreNotRead(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
-		_, _ = fmt.Fprintf(w, `{"items":[{"metadata":{"name":"a"},"message":%q}]}`, strings.Repeat("a", bounds.MaxEvents))
+		_, _ = fmt.Fprintf(w, `{"items":[{"metadata":{"name":"a"},"message":%q}]}`, strings.Repeat("a", bounds.MaxEventListBytes))
 	}))
 	defer server.Close()
 	config := &rest.Config{Host: server.URL}
-	config.Wrap(bounds.Events)
+	config.Wrap(bounds.WrapTransport)
 	client, err := kubernetes.NewForConfig(config)
 	if err != nil {
 		t.Fatal(err)

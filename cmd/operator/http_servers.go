@@ -58,7 +58,7 @@ func addHTTPServer(mgr manager.Manager, name, address string, handler http.Handl
 	if tlsConfig != nil {
 		listener = tls.NewListener(listener, tlsConfig)
 	}
-	return mgr.Add(&manager.Server{Name: name, Listener: listener, ShutdownTimeout: new(time.Second), Server: bounds.Server(&http.Server{
+	return mgr.Add(&manager.Server{Name: name, Listener: listener, ShutdownTimeout: new(time.Second), Server: bounds.LimitServer(&http.Server{
 		Handler: handler, ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second, IdleTimeout: 90 * time.Second,
 		ErrorLog: log.New(io.Discard, "", 0), // Untrusted clients must not be able to flood the log.
 	})})

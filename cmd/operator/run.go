@@ -34,7 +34,7 @@ func runManager(ctx context.Context, o *options) error {
 	}
 	config.QPS, config.Burst = 200, 400 // API Priority and Fairness on the server is the effective limit.
 	config.Wrap(fault.Kubernetes)
-	config.Wrap(bounds.Events)
+	config.Wrap(bounds.WrapTransport)
 	if err := checkKubernetesVersion(config); err != nil {
 		return err
 	}
@@ -59,11 +59,11 @@ func runManager(ctx context.Context, o *options) error {
 	}
 	operator := newOperator(mgr, o, operatorID)
 	operator.CacheBudget = budget
-	operator.Observer.Renderer.ResizesPods = canResize
+	operator.Observer.Renderer.CanResizePods = canResize
 	if allowed, err := canListNodes(ctx, config); err != nil {
 		return err
 	} else if allowed {
-		operator.Observer.Cordoned = mgr.GetClient()
+		operator.Observer.CordonedNodes = mgr.GetClient()
 	} else {
 		ctrl.Log.Info("no permission to watch nodes: etcd leadership stays on a cordoned node until its pod is terminated")
 	}
@@ -115,21 +115,21 @@ func newManager(config *rest.Config, o *options, budget *controllers.CacheBudget
 }
 
 func newOperator(mgr manager.Manager, o *options, operatorID string) controllers.Operator {
-	secrets := observe.NewSecrets(mgr.GetAPIReader(), o.secretInterval)
+	secrets := observe.NewSecretCache(mgr.GetAPIReader(), o.secretInterval)
 	agents := memberclient.NewPool()
 	return controllers.Operator{
 		Client: mgr.GetClient(),
 		Observer: &observe.Observer{
 			Cached: mgr.GetClient(), Live: mgr.GetAPIReader(), DryRun: mgr.GetClient(),
 			Secrets: secrets, Agents: agents, Etcd: etcdclient.NewPool(),
-			Issued:   observe.NewIssued(o.secretInterval),
-			Nodes:    &observe.Nodes{},
-			Renderer: resource.Renderer{MemberImage: o.memberImage, Digests: o.memberDigests, OperatorNamespace: o.namespace},
-			Domains:  o.clusterDomains, Self: operatorID, Now: time.Now, CompareEvery: o.compareInterval,
+			Certificates: observe.NewCertificateCache(o.secretInterval),
+			Nodes:        &observe.NodeCache{},
+			Renderer:     resource.Renderer{MemberImage: o.memberImage, Digests: o.memberDigests, OperatorNamespace: o.namespace},
+			Domains:      o.clusterDomains, Self: operatorID, Now: time.Now, KeyComparisonInterval: o.compareInterval,
 		},
 		Actor: &act.Actor{
-			Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Agents: agents,
-			Forget: secrets.Forget, BackupImage: o.backupImage, Self: operatorID, Now: time.Now,
+			Client: mgr.GetClient(), APIReader: mgr.GetAPIReader(), Agents: agents,
+			InvalidateSecret: secrets.Forget, BackupImage: o.backupImage, Self: operatorID, Now: time.Now,
 		},
 		Recorder: mgr.GetEventRecorder("quorate"),
 	}

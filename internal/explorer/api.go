@@ -49,7 +49,7 @@ type Target struct {
 	// ReadOnly is the reason why the target cannot be changed. It is empty if the target is writable.
 	ReadOnly string `json:"readOnly,omitempty"`
 	// CanReveal is true if the user may request the masked values of Secrets.
-	Reveals/*=>CanReveal*/ bool `json:"reveals"`
+	CanReveal bool `json:"reveals"`
 	// Members is set only in the response to targets/{target}.
 	Members []Member `json:"members,omitempty"`
 }
@@ -117,7 +117,7 @@ type Value struct {
 	Note string `json:"note,omitempty"`
 	// ReadOnlyReason explains why the value cannot be edited, and names the alternative. It is empty if the value is
 	// editable.
-	Refusal/*=>ReadOnlyReason*/ string `json:"refusal,omitempty"`
+	ReadOnlyReason string `json:"refusal,omitempty"`
 	// EditCommand is the kubectl command that edits a key which Kubernetes manages. It is empty if none is known.
 	EditCommand string `json:"editCommand,omitempty"`
 	// RevealToEdit is true if the value is read-only because it is masked.

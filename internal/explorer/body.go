@@ -20,13 +20,13 @@ const (
 func (c *call) decodeBody(dst any) error {
 	text, err := io.ReadAll(http.MaxBytesReader(c.w, c.r.Body, maxBodyBytes))
 	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
-		return Refuse(Refused, "The request is too large: the explorer's limit is %d MiB.", maxBodyBytes>>20)
+		return Errorf(CodeRejected, "The request is too large: the explorer's limit is %d MiB.", maxBodyBytes>>20)
 	}
 	if err == nil {
 		err = unmarshalStrict(text, dst)
 	}
 	if err != nil {
-		return Refuse(CodeInvalid, "The request cannot be read: %v.", err)
+		return Errorf(CodeInvalid, "The request cannot be read: %v.", err)
 	}
 	return nil
 }

@@ -14,7 +14,7 @@ import (
 func (c *call) serveTarget() error {
 	target := c.resolved.Target
 	for _, m := range c.Members(c.r.Context()) {
-		member := Member{Endpoint: m.Endpoint, Version: bounds.Text(m.Version), Leader: m.Leader, Learner: m.Learner, Size: m.Size, InUse: m.Use}
+		member := Member{Endpoint: m.Endpoint, Version: bounds.SanitizeText(m.Version), Leader: m.Leader, Learner: m.Learner, Size: m.Size, InUse: m.SizeInUse}
 		if m.Err != nil {
 			member.Error = toAPIError(m.Err).Message
 		}
@@ -35,7 +35,7 @@ func (c *call) serveLevel() error {
 		return p.err
 	}
 	if page.From != "" && !strings.HasPrefix(page.From, page.Prefix) {
-		return Refuse(CodeInvalid, "The key in from must start with the prefix.")
+		return Errorf(CodeInvalid, "The key in from must start with the prefix.")
 	}
 	c.audit("list", page.Prefix)
 	var err, writeErr error
@@ -43,7 +43,7 @@ func (c *call) serveLevel() error {
 	listRows := func() {
 		ctx, cancel := context.WithTimeout(c.r.Context(), levelTimeout)
 		defer cancel()
-		page, err = c.Level(ctx, page, func(r keyspace.Row) {
+		page, err = c.ListLevel(ctx, page, func(r keyspace.Row) {
 			if writeErr != nil {
 				return
 			}

@@ -25,7 +25,7 @@ import (
 type browser struct {
 	*testing.T
 	*http.Client
-	server  *Local
+	server  *LocalServer
 	baseURL string // URL without a path
 	log     *logBuffer
 }
@@ -56,7 +56,7 @@ func listen(t *testing.T) net.Listener {
 }
 
 // startServer runs server until the test finishes. The returned browser has not signed in yet.
-func startServer(t *testing.T, server *Local) *browser {
+func startServer(t *testing.T, server *LocalServer) *browser {
 	t.Helper()
 	if server.Listener == nil {
 		server.Listener = listen(t)
@@ -78,7 +78,7 @@ func startServer(t *testing.T, server *Local) *browser {
 }
 
 // startAndSignIn runs server and returns a browser that has opened the sign-in link.
-func startAndSignIn(t *testing.T, server *Local) *browser {
+func startAndSignIn(t *testing.T, server *LocalServer) *browser {
 	t.Helper()
 	b := startServer(t, server)
 	if status, text := b.fetch("GET", b.signInPath(), nil); status != http.StatusOK {
@@ -94,7 +94,7 @@ func (b *browser) signInPath() string { return strings.TrimPrefix(b.server.URL()
 func startExplorer(t *testing.T) (*browser, *clientv3.Client) {
 	t.Helper()
 	target, etcd, _ := startCluster(t, "a")
-	return startAndSignIn(t, &Local{Places: []Place{target}}), etcd
+	return startAndSignIn(t, &LocalServer{Targets: []ResolvedTarget{target}}), etcd
 }
 
 // fetch sends a request and returns the status and body of the response. Headers have the form "Name: value".
@@ -210,12 +210,12 @@ func (b *browser) requireError(method, path string, body any) Error {
 }
 
 // startCluster runs an etcd cluster and returns it as the target "etcd".
-func startCluster(t *testing.T, names ...string) (Place, *clientv3.Client, []*realetcd.Member) {
+func startCluster(t *testing.T, names ...string) (ResolvedTarget, *clientv3.Client, []*realetcd.Member) {
 	t.Helper()
-	members := realetcd.Cluster(t, names...)
+	members := realetcd.StartCluster(t, names...)
 	var endpoints []string
 	for _, m := range members {
-		endpoints = append(endpoints, m.Client)
+		endpoints = append(endpoints, m.ClientURL)
 	}
 	etcd, err := clientv3.New(clientv3.Config{Endpoints: endpoints})
 	must(t, err)
@@ -223,9 +223,9 @@ func startCluster(t *testing.T, names ...string) (Place, *clientv3.Client, []*re
 	return newTestTarget(keyspace.Target{Endpoints: endpoints}), etcd, members
 }
 
-func newTestTarget(target keyspace.Target) Place {
-	return Place{
-		Target:  Target{ID: "etcd", Title: "etcd", Reveals: true},
+func newTestTarget(target keyspace.Target) ResolvedTarget {
+	return ResolvedTarget{
+		Target:  Target{ID: "etcd", Title: "etcd", CanReveal: true},
 		Connect: func(ctx context.Context) (*keyspace.Client, error) { return keyspace.Open(ctx, target) },
 	}
 }

@@ -20,7 +20,7 @@ type call struct {
 	w         http.ResponseWriter
 	r         *http.Request
 	user      User
-	resolved  Place
+	resolved  ResolvedTarget
 	streaming bool // streaming is true once a newline-delimited JSON response has started.
 }
 
@@ -119,7 +119,7 @@ func (c *call) runHandler(handler func(*call) error) (reusable bool) {
 		err = cmp.Or(c.cancelCause(), err)
 	}
 	// A canceled request, such as from a closed tab, does not mean that etcd is unavailable.
-	reusable = ctx.Err() != nil || toAPIError(err).Code != Unavailable
+	reusable = ctx.Err() != nil || toAPIError(err).Code != CodeUnavailable
 	c.sendError(err)
 	return reusable
 }
@@ -142,7 +142,7 @@ func (c *call) reauthorizeLoop(ctx context.Context, cancel context.CancelCauseFu
 		if err == nil {
 			_, err = user.ResolveTarget(ctx, c.resolved.ID, PermissionRead)
 		}
-		if apiErr, ok := errors.AsType[*Error](err); ok && apiErr.Code != Unavailable {
+		if apiErr, ok := errors.AsType[*Error](err); ok && apiErr.Code != CodeUnavailable {
 			cancel(apiErr)
 			return
 		}

@@ -50,7 +50,7 @@ const (
 
 // acquire returns the connection to target, and opens it if necessary. The caller must call release, with false if the
 // connection must not be reused.
-func (c *connectionPool) acquire(ctx context.Context, target Place) (conn *connection, release func(reusable bool), err error) {
+func (c *connectionPool) acquire(ctx context.Context, target ResolvedTarget) (conn *connection, release func(reusable bool), err error) {
 	c.mu.Lock()
 	c.dropIdle()
 	if conn = c.byTarget[target.ID]; conn != nil && conn.configKey != target.ConfigKey {
@@ -77,7 +77,7 @@ func (c *connectionPool) acquire(ctx context.Context, target Place) (conn *conne
 	return conn, release, nil
 }
 
-func (c *connectionPool) connect(ctx context.Context, target Place) *connection {
+func (c *connectionPool) connect(ctx context.Context, target ResolvedTarget) *connection {
 	conn := &connection{
 		targetID: target.ID, configKey: target.ConfigKey, readSlots: semaphore.NewWeighted(maxConcurrentReads),
 		ready: make(chan struct{}), closed: make(chan struct{}),

@@ -41,7 +41,7 @@ func TestArbitraryBytes(t *testing.T) {
 			t.Errorf("%.40q is downloaded as %.40q, %v, %v", key, got.String(), resp.Header, err)
 		}
 		if len(value) > maxDisplayBytes {
-			if v.Text != "" || v.Bytes != "" || !strings.Contains(v.Note, "1.5 MiB") || v.Refusal == "" {
+			if v.Text != "" || v.Bytes != "" || !strings.Contains(v.Note, "1.5 MiB") || v.ReadOnlyReason == "" {
 				t.Errorf("an oversized value is shown: %.300v", v)
 			}
 			continue
@@ -51,7 +51,7 @@ func TestArbitraryBytes(t *testing.T) {
 		if v = getJSON[Value](b, "value", "key", key); v.Bytes != edit.Bytes || v.Format != "binary" {
 			t.Errorf("%.40q became %.300v", key, v)
 		}
-		if e := b.requireError("PUT", apiPath("value"), Edit{Key: v.Key, Modified: v.Modified, Text: "text"}); e.Code != Refused {
+		if e := b.requireError("PUT", apiPath("value"), Edit{Key: v.Key, Modified: v.Modified, Text: "text"}); e.Code != CodeRejected {
 			t.Errorf("saving a binary value as text: %v", e)
 		}
 	}
@@ -196,11 +196,11 @@ func TestDeletedKey(t *testing.T) {
 func TestFailoverWhenMemberStops(t *testing.T) {
 	t.Parallel()
 	target, etcd, members := startCluster(t, "a", "b", "c")
-	b := startAndSignIn(t, &Local{Places: []Place{target}})
+	b := startAndSignIn(t, &LocalServer{Targets: []ResolvedTarget{target}})
 	putKey(t, etcd, "a", "1")
 	lines := b.watch()
 	initial := nextActiveMember(t, lines)
-	isInitial := func(m *realetcd.Member) bool { return m.Client == initial.Member }
+	isInitial := func(m *realetcd.Member) bool { return m.ClientURL == initial.Member }
 	if initial.Unavailable != "" || !slices.ContainsFunc(members, isInitial) {
 		t.Fatalf("the initial member is %v", initial)
 	}
@@ -220,7 +220,7 @@ func TestFailoverWhenMemberStops(t *testing.T) {
 		}
 		member.Close()
 	}
-	if e := b.requireError("GET", apiPath("value", "key", "a"), nil); e.Code != Unavailable {
+	if e := b.requireError("GET", apiPath("value", "key", "a"), nil); e.Code != CodeUnavailable {
 		t.Errorf("without any member: %v", e)
 	}
 	if status, text := b.fetch("GET", "/api/v1/targets", nil); status != http.StatusOK || !strings.Contains(text, `"id":"etcd"`) {
@@ -251,7 +251,7 @@ func TestMemberHangs(t *testing.T) {
 		conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
 		return blackholeConn{conn, &hungAddress}, err
 	}})
-	b := startAndSignIn(t, &Local{Places: []Place{target}})
+	b := startAndSignIn(t, &LocalServer{Targets: []ResolvedTarget{target}})
 	lines := b.watch()
 	initial := nextActiveMember(t, lines)
 	hungAddress.Store(strings.TrimPrefix(initial.Member, "http://"))

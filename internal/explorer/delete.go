@@ -10,10 +10,10 @@ func (c *call) serveDelete() error {
 		return p.err
 	}
 	if modified == 0 {
-		return Refuse(CodeInvalid, "To delete a key, specify the revision at which it was read.")
+		return Errorf(CodeInvalid, "To delete a key, specify the revision at which it was read.")
 	}
 	if c.isProtected(key) {
-		return Refuse(Refused, "Kubernetes manages this key. Deleting it here would bypass finalizers and owners. Use kubectl delete.")
+		return Errorf(CodeRejected, "Kubernetes manages this key. Deleting it here would bypass finalizers and owners. Use kubectl delete.")
 	}
 	c.audit("delete", key)
 	return c.sendWriteResult(c.Delete(c.r.Context(), keyspace.KeyValue{Key: key, Modified: modified}))

@@ -41,13 +41,13 @@ func (c *call) parseEdit() (validatedEdit, error) {
 		return validatedEdit{}, err
 	}
 	if key == "" {
-		return validatedEdit{}, Refuse(CodeInvalid, "A key needs a name.")
+		return validatedEdit{}, Errorf(CodeInvalid, "A key needs a name.")
 	}
 	if edit.Bytes, err = decodeBase64("bytes", edit.Bytes); err != nil {
 		return validatedEdit{}, err
 	}
 	if edit.Text != "" && edit.Bytes != "" {
-		return validatedEdit{}, Refuse(CodeInvalid, "Specify either text or bytes, not both.")
+		return validatedEdit{}, Errorf(CodeInvalid, "Specify either text or bytes, not both.")
 	}
 	if edit.Modified == 0 {
 		return c.validateCreate(key, edit)
@@ -68,16 +68,16 @@ func (c *call) parseEdit() (validatedEdit, error) {
 
 func (c *call) validateCreate(key string, edit Edit) (validated validatedEdit, err error) {
 	if c.isProtected(key) {
-		return validatedEdit{}, Refuse(Refused, "Kubernetes manages the keys under this prefix. Use kubectl apply.")
+		return validatedEdit{}, Errorf(CodeRejected, "Kubernetes manages the keys under this prefix. Use kubectl apply.")
 	}
 	if edit.Lease != "" {
-		lease := bounds.Cut(edit.Lease, maxLeaseIDLength) // strconv's error copies its input
+		lease := bounds.Truncate(edit.Lease, maxLeaseIDLength) // strconv's error copies its input
 		if validated.lease, err = strconv.ParseInt(lease, 16, 64); err != nil {
-			return validatedEdit{}, Refuse(CodeInvalid, "The lease %q is not a hexadecimal number.", lease)
+			return validatedEdit{}, Errorf(CodeInvalid, "The lease %q is not a hexadecimal number.", lease)
 		}
 	}
 	if edit.Seconds < 0 || edit.Seconds > maxLeaseSeconds || edit.Seconds > 0 && edit.Lease != "" {
-		return validatedEdit{}, Refuse(CodeInvalid, "Specify either an existing lease or a TTL of 1 to %d seconds.", maxLeaseSeconds)
+		return validatedEdit{}, Errorf(CodeInvalid, "Specify either an existing lease or a TTL of 1 to %d seconds.", maxLeaseSeconds)
 	}
 	validated.original.Key, validated.value, validated.leaseSeconds = key, edit.Text+edit.Bytes, edit.Seconds
 	err = c.limits.withDecodeSlot(c.r.Context(), c.resolved.ID, func() { validated.after = displayText(validated.value) })
@@ -108,8 +108,8 @@ func (c *call) withOriginal(key string, modified int64, fn func(keyspace.KeyValu
 // validateUpdate checks an edit of an existing key, and encodes the value to store.
 func (c *call) validateUpdate(kv keyspace.KeyValue, edit Edit) (validatedEdit, error) {
 	before := c.describeValue(kv, kubevalue.Revealed)
-	if before.Refusal != "" {
-		return validatedEdit{}, Refuse(Refused, "%s", before.Refusal)
+	if before.ReadOnlyReason != "" {
+		return validatedEdit{}, Errorf(CodeRejected, "%s", before.ReadOnlyReason)
 	}
 	validated := validatedEdit{original: kv, value: edit.Text + edit.Bytes, before: before.Text}
 	switch {
@@ -120,11 +120,11 @@ func (c *call) validateUpdate(kv keyspace.KeyValue, edit Edit) (validatedEdit, e
 		}
 		value, err := kubevalue.Edit([]byte(kv.Value), text)
 		if err != nil {
-			return validatedEdit{}, Refuse(Refused, "The value cannot be saved: %v.", err)
+			return validatedEdit{}, Errorf(CodeRejected, "The value cannot be saved: %v.", err)
 		}
 		validated.value = string(value)
 	case (before.Format == "binary" || before.Format == "protobuf") && edit.Bytes == "":
-		return validatedEdit{}, Refuse(Refused, "This value is binary: saving it as text would corrupt it.")
+		return validatedEdit{}, Errorf(CodeRejected, "This value is binary: saving it as text would corrupt it.")
 	}
 	validated.after = displayText(validated.value)
 	return validated, nil
@@ -154,7 +154,7 @@ func (c *call) serveCreate() error {
 		return err
 	}
 	if edit.original.Modified != 0 {
-		return Refuse(CodeInvalid, "Do not specify a revision for a new key.")
+		return Errorf(CodeInvalid, "Do not specify a revision for a new key.")
 	}
 	c.audit("create", edit.original.Key)
 	if edit.leaseSeconds > 0 {
@@ -169,7 +169,7 @@ func (c *call) serveUpdate() error {
 		return err
 	}
 	if edit.original.Modified == 0 {
-		return Refuse(CodeInvalid, "An edit needs the revision at which the key was read.")
+		return Errorf(CodeInvalid, "An edit needs the revision at which the key was read.")
 	}
 	c.audit("update", edit.original.Key)
 	return c.sendWriteResult(c.Put(c.r.Context(), edit.original, edit.value))

@@ -17,20 +17,20 @@ import (
 
 // These are the values of Error.Code.
 const (
-	CodeConflict        = "conflict"                          // The key has changed since it was read.
-	CodeCompacted       = "compacted"                         // The revision was compacted.
-	Denied              = /*=>CodeDenied*/ "denied"           // The user or the client certificate lacks permission.
-	CodeNotFound        = "missing"                           // The target, key or lease does not exist.
-	Refused             = /*=>CodeRejected*/ "refused"        // The request is not allowed, regardless of permissions.
-	Unavailable         = /*=>CodeUnavailable*/ "unavailable" // The etcd cluster does not respond.
-	CodeInvalid         = "invalid"                           // The request is malformed.
-	CodeBusy            = "busy"                              // A concurrency or memory limit was reached.
-	CodeUnauthenticated = "unknown"                           // The user is not authenticated.
+	CodeConflict        = "conflict"    // The key has changed since it was read.
+	CodeCompacted       = "compacted"   // The revision was compacted.
+	CodeDenied          = "denied"      // The user or the client certificate lacks permission.
+	CodeNotFound        = "missing"     // The target, key or lease does not exist.
+	CodeRejected        = "refused"     // The request is not allowed, regardless of permissions.
+	CodeUnavailable     = "unavailable" // The etcd cluster does not respond.
+	CodeInvalid         = "invalid"     // The request is malformed.
+	CodeBusy            = "busy"        // A concurrency or memory limit was reached.
+	CodeUnauthenticated = "unknown"     // The user is not authenticated.
 )
 
 var httpStatusByCode = map[string]int{
-	CodeConflict: http.StatusConflict, CodeCompacted: http.StatusGone, Denied: http.StatusForbidden, CodeNotFound: http.StatusNotFound,
-	Refused: http.StatusUnprocessableEntity, Unavailable: http.StatusServiceUnavailable, CodeInvalid: http.StatusBadRequest,
+	CodeConflict: http.StatusConflict, CodeCompacted: http.StatusGone, CodeDenied: http.StatusForbidden, CodeNotFound: http.StatusNotFound,
+	CodeRejected: http.StatusUnprocessableEntity, CodeUnavailable: http.StatusServiceUnavailable, CodeInvalid: http.StatusBadRequest,
 	CodeBusy: http.StatusTooManyRequests, CodeUnauthenticated: http.StatusUnauthorized,
 }
 
@@ -38,13 +38,13 @@ func (e *Error) Error() string { return e.Message }
 
 // Errorf returns an *Error with a formatted message. It truncates string and error arguments first, because %q can
 // make them four times as long.
-func Refuse /*=>Errorf*/ (code, format string, args ...any) error {
+func Errorf(code, format string, args ...any) error {
 	for i, argument := range args {
 		switch argument := argument.(type) {
 		case string:
-			args[i] = bounds.Text(argument)
+			args[i] = bounds.SanitizeText(argument)
 		case error:
-			args[i] = bounds.Error(argument)
+			args[i] = bounds.SanitizeError(argument)
 		}
 	}
 	return &Error{Code: code, Message: fmt.Sprintf(format, args...)}
@@ -54,7 +54,7 @@ func Refuse /*=>Errorf*/ (code, format string, args ...any) error {
 // the message.
 func toAPIError(err error) *Error {
 	e := *classifyError(err) // Copy the error, because requests share some errors.
-	e.Message = bounds.Text(e.Message)
+	e.Message = bounds.SanitizeText(e.Message)
 	return &e
 }
 
@@ -71,25 +71,25 @@ func classifyError(err error) *Error {
 	case errors.Is(err, keyspace.ErrCompacted):
 		return &Error{Code: CodeCompacted, Message: "This revision was compacted: etcd has only later ones. Read the current value."}
 	case errors.Is(err, keyspace.ErrTooLarge):
-		return &Error{Code: Refused, Message: "The request is too large. " +
+		return &Error{Code: CodeRejected, Message: "The request is too large. " +
 			"etcd accepts at most 1.5 MiB, unless its members run with a larger --max-request-bytes."}
 	case status.Code(err) == codes.ResourceExhausted && strings.Contains(err.Error(), "received message larger"):
-		return &Error{Code: Refused, Message: "The response from etcd is too large for this explorer. " +
+		return &Error{Code: CodeRejected, Message: "The response from etcd is too large for this explorer. " +
 			"Open a folder by its name, or use kubectl quorate etcdctl."}
 	case errors.Is(err, keyspace.ErrOutcomeUnknown):
-		return &Error{Code: Unavailable, Message: "etcd did not answer in time, and the change may have been made. Read the key again."}
+		return &Error{Code: CodeUnavailable, Message: "etcd did not answer in time, and the change may have been made. Read the key again."}
 	case errors.Is(err, context.DeadlineExceeded):
-		return &Error{Code: Unavailable, Message: "etcd did not answer in time. Try again."}
+		return &Error{Code: CodeUnavailable, Message: "etcd did not answer in time. Try again."}
 	case status.Code(err) == codes.Unavailable:
-		return &Error{Code: Unavailable, Message: "No member of etcd answers. " +
-			"Check that the cluster runs and is not hibernated, then try again. The cause: " + bounds.Text(status.Convert(err).Message())}
+		return &Error{Code: CodeUnavailable, Message: "No member of etcd answers. " +
+			"Check that the cluster runs and is not hibernated, then try again. The cause: " + bounds.SanitizeText(status.Convert(err).Message())}
 	case errors.As(err, &etcdErr) && etcdErr.Code() == codes.PermissionDenied:
-		return &Error{Code: Denied, Message: "This etcd user has no permission to read or change these keys. " +
+		return &Error{Code: CodeDenied, Message: "This etcd user has no permission to read or change these keys. " +
 			"Open a folder that the user can read: type its name, including the trailing slash."}
 	case errors.As(err, &etcdErr) && etcdErr.Code() == codes.OutOfRange:
 		return &Error{Code: CodeInvalid, Message: "etcd has not reached this revision yet."}
 	case errors.As(err, &etcdErr) && slices.Contains([]codes.Code{codes.InvalidArgument, codes.FailedPrecondition, codes.ResourceExhausted}, etcdErr.Code()):
-		return &Error{Code: Refused, Message: "etcd rejected the request: " + bounds.Text(err.Error())}
+		return &Error{Code: CodeRejected, Message: "etcd rejected the request: " + bounds.SanitizeText(err.Error())}
 	}
-	return &Error{Code: Unavailable, Message: "The request to etcd failed: " + bounds.Text(err.Error())}
+	return &Error{Code: CodeUnavailable, Message: "The request to etcd failed: " + bounds.SanitizeText(err.Error())}
 }

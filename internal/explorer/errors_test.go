@@ -28,15 +28,15 @@ func measureAllocatedBytes(fn func()) int {
 	return int(after.TotalAlloc - before.TotalAlloc)
 }
 
-func newSharedHandler(t *testing.T, target Place) http.Handler {
-	server := &Server{Shared: true, IsHost: func(string) bool { return true },
+func newSharedHandler(t *testing.T, target ResolvedTarget) http.Handler {
+	server := &Server{Shared: true, IsAllowedHost: func(string) bool { return true },
 		Authenticate: func(*http.Request) (User, error) { return localUser{target}, nil }}
 	t.Cleanup(server.connections.close)
 	return server.Handler()
 }
 
 func TestInvalidBodyIsNotAmplified(t *testing.T) {
-	target := Place{Target: Target{ID: "etcd"}, Connect: func(context.Context) (*keyspace.Client, error) { return nil, nil }}
+	target := ResolvedTarget{Target: Target{ID: "etcd"}, Connect: func(context.Context) (*keyspace.Client, error) { return nil, nil }}
 	fillBody := func(pattern string) string { return strings.Repeat(pattern, (maxBodyBytes-100)/len(pattern)) }
 	for name, test := range map[string]struct{ body, want string }{
 		"lease":             {`{"key":"YQ","lease":"` + fillBody("\x7f") + `"}`, "hexadecimal"},
@@ -53,7 +53,7 @@ func TestInvalidBodyIsNotAmplified(t *testing.T) {
 			if n := measureAllocatedBytes(func() { handler.ServeHTTP(recorder, request) }); n > 5*maxBodyBytes {
 				t.Errorf("it allocates %d MiB", n>>20)
 			}
-			if text := recorder.Body.String(); recorder.Code != http.StatusBadRequest || len(text) > bounds.MaxText || !strings.Contains(text, test.want) {
+			if text := recorder.Body.String(); recorder.Code != http.StatusBadRequest || len(text) > bounds.MaxTextBytes || !strings.Contains(text, test.want) {
 				t.Errorf("status %d, %d bytes: %.100q", recorder.Code, len(text), text)
 			}
 		})
@@ -64,18 +64,18 @@ func TestMessagesAreBounded(t *testing.T) {
 	longText := strings.Repeat("\x7f", maxBodyBytes)
 	cause := errors.New(longText)
 	for name, newError := range map[string]func() error{
-		"quoted text":  func() error { return Refuse(CodeInvalid, "%q", longText) },
-		"quoted error": func() error { return Refuse(CodeInvalid, "%q", cause) },
+		"quoted text":  func() error { return Errorf(CodeInvalid, "%q", longText) },
+		"quoted error": func() error { return Errorf(CodeInvalid, "%q", cause) },
 		"other error":  func() error { return cause },
 		"literal":      func() error { return &Error{Code: CodeInvalid, Message: longText} },
 	} {
 		var message string
-		if n := measureAllocatedBytes(func() { message = toAPIError(newError()).Message }); n > maxBodyBytes/4 || len(message) > bounds.MaxText {
+		if n := measureAllocatedBytes(func() { message = toAPIError(newError()).Message }); n > maxBodyBytes/4 || len(message) > bounds.MaxTextBytes {
 			t.Errorf("%s: %d bytes allocated for a message of %d", name, n, len(message))
 		}
 	}
 	reason := kubectlEditCommand(Value{Kind: "Pod", Text: "metadata:\n  name: " + strings.Repeat("a", maxDisplayBytes)})
-	if len(reason) > bounds.MaxText {
+	if len(reason) > bounds.MaxTextBytes {
 		t.Errorf("the read-only reason has %d bytes", len(reason))
 	}
 }
@@ -97,7 +97,7 @@ func TestMemberVersionIsBounded(t *testing.T) {
 	recorder := httptest.NewRecorder()
 	handler := newSharedHandler(t, newTestTarget(keyspace.Target{Endpoints: []string{listener.Addr().String()}}))
 	handler.ServeHTTP(recorder, httptest.NewRequest("GET", "/api/v1/targets/etcd", nil))
-	if text := recorder.Body.String(); len(text) > 2*bounds.MaxText || !strings.Contains(text, "vvv") {
+	if text := recorder.Body.String(); len(text) > 2*bounds.MaxTextBytes || !strings.Contains(text, "vvv") {
 		t.Errorf("%d bytes: %.200s", len(text), text)
 	}
 }

@@ -50,7 +50,7 @@ func TestHistoryOfLongTypeNames(t *testing.T) {
 		putKey(t, etcd, "a", fmt.Sprintf(`{"apiVersion":%[1]q,"kind":%[1]q}`, strings.Repeat("<", length)))
 	}
 	for _, v := range getJSON[History](b, "history", "key", "a").Values {
-		if n := len(v.APIVersion + v.Kind + v.Note + v.Refusal); n > 16<<10 {
+		if n := len(v.APIVersion + v.Kind + v.Note + v.ReadOnlyReason); n > 16<<10 {
 			t.Errorf("a value of %d bytes is described in %d", v.Size, n)
 		}
 	}

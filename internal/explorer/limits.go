@@ -96,7 +96,7 @@ func (l *limits) acquire(kind, target string, limit int) (release func(), err er
 	defer l.mu.Unlock()
 	key := kind + " " + target
 	if l.active[key] >= limit {
-		return nil, Refuse(CodeBusy, "Too many %s are running on this cluster. Try again soon.", kind)
+		return nil, Errorf(CodeBusy, "Too many %s are running on this cluster. Try again soon.", kind)
 	}
 	l.active[key]++
 	return func() {
@@ -109,7 +109,7 @@ func (l *limits) acquire(kind, target string, limit int) (release func(), err er
 }
 
 // errSearchSuperseded cancels a search when the same user starts another one.
-var errSearchSuperseded = Refuse(CodeBusy, "This search was canceled because you started another one.")
+var errSearchSuperseded = Errorf(CodeBusy, "This search was canceled because you started another one.")
 
 // startSearch cancels the user's previous search and waits for it to finish. The caller must call the returned
 // function when the new search finishes.

@@ -25,7 +25,7 @@ func TestDecodeQueueIsFair(t *testing.T) {
 					var done atomic.Int32
 					for range requests {
 						go func() {
-							request(&call{Server: server, r: httptest.NewRequest("POST", "/", nil), resolved: Place{Target: Target{ID: target}}})
+							request(&call{Server: server, r: httptest.NewRequest("POST", "/", nil), resolved: ResolvedTarget{Target: Target{ID: target}}})
 							done.Add(1)
 						}()
 					}

@@ -71,9 +71,9 @@ func TestWatchStopsWhenTokenExpires(t *testing.T) {
 	t.Parallel()
 	target, _, _ := startCluster(t, "a")
 	var tokenExpired atomic.Bool
-	s := &Server{IsHost: isLoopback, Authenticate: func(*http.Request) (User, error) {
+	s := &Server{IsAllowedHost: isLoopback, Authenticate: func(*http.Request) (User, error) {
 		if tokenExpired.Load() {
-			return nil, Refuse(CodeUnauthenticated, "Sign in again.")
+			return nil, Errorf(CodeUnauthenticated, "Sign in again.")
 		}
 		return localUser{target}, nil
 	}}
@@ -121,18 +121,18 @@ func TestRestrictedEtcdUser(t *testing.T) {
 	_, etcd, _ := startCluster(t, "a")
 	putKey(t, etcd, "mine/a", "1")
 	putKey(t, etcd, "other", "1")
-	realetcd.OnlyReads(t, etcd, "reader", "mine/")
+	realetcd.EnableAuthWithReader(t, etcd, "reader", "mine/")
 	target := newTestTarget(keyspace.Target{Endpoints: etcd.Endpoints(), Username: "reader", Password: realetcd.Password})
-	b := startAndSignIn(t, &Local{Places: []Place{target}})
+	b := startAndSignIn(t, &LocalServer{Targets: []ResolvedTarget{target}})
 	if rows := getLines[LevelLine](b, "level", "prefix", "mine/"); len(rows) != 2 {
 		t.Errorf("the folder has %v", rows)
 	}
 	for _, path := range []string{apiPath("level"), apiPath("value", "key", "other")} {
-		if e := b.requireError("GET", path, nil); e.Code != Denied || !strings.Contains(e.Message, "Open a folder that the user can read") {
+		if e := b.requireError("GET", path, nil); e.Code != CodeDenied || !strings.Contains(e.Message, "Open a folder that the user can read") {
 			t.Errorf("%s: %v", path, e)
 		}
 	}
-	if e := b.requireError("POST", apiPath("value"), Edit{Key: encodeBase64("mine/b"), Text: "1"}); e.Code != Denied {
+	if e := b.requireError("POST", apiPath("value"), Edit{Key: encodeBase64("mine/b"), Text: "1"}); e.Code != CodeDenied {
 		t.Errorf("a write: %v", e)
 	}
 }
@@ -143,7 +143,7 @@ func TestLocalServerExits(t *testing.T) {
 	for address, wantStart := range map[string]bool{"127.0.0.1:0": true, "0.0.0.0:0": false} {
 		listener, err := net.Listen("tcp", address)
 		must(t, err)
-		err = (&Local{Listener: listener, IdleTimeout: time.Millisecond}).Serve(t.Context())
+		err = (&LocalServer{Listener: listener, IdleTimeout: time.Millisecond}).Serve(t.Context())
 		if (err == nil) != wantStart {
 			t.Errorf("at %s: %v", address, err)
 		}
@@ -161,7 +161,7 @@ func TestConnections(t *testing.T) {
 		connectCalls <- true
 		return connect(ctx)
 	}
-	b := startAndSignIn(t, &Local{Places: []Place{target}})
+	b := startAndSignIn(t, &LocalServer{Targets: []ResolvedTarget{target}})
 	for range 3 {
 		_ = b.sendRequest("GET", apiPath("watch"), nil).Body.Close()
 		getLines[LevelLine](b, "level")
@@ -169,7 +169,7 @@ func TestConnections(t *testing.T) {
 	if len(connectCalls) != 1 {
 		t.Errorf("%d connections were made", len(connectCalls))
 	}
-	b.server.Places[0].ConfigKey = "another" // A scale-out changes the key like this.
+	b.server.Targets[0].ConfigKey = "another" // A scale-out changes the key like this.
 	for range 2 {
 		getLines[LevelLine](b, "level")
 	}
@@ -200,7 +200,7 @@ func (l smallBufferListener) Accept() (net.Conn, error) {
 func TestSlowReaders(t *testing.T) {
 	t.Parallel()
 	target, etcd, _ := startCluster(t, "a")
-	b := startAndSignIn(t, &Local{Places: []Place{target}, Listener: smallBufferListener{listen(t)}})
+	b := startAndSignIn(t, &LocalServer{Targets: []ResolvedTarget{target}, Listener: smallBufferListener{listen(t)}})
 	putKey(t, etcd, "large", strings.Repeat("x", maxDisplayBytes))
 	putKey(t, etcd, "small", "1")
 	address, err := url.Parse(b.baseURL)

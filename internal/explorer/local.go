@@ -14,10 +14,10 @@ import (
 
 // LocalServer serves the explorer to a single user: on the user's machine, or in a pod behind a port-forward. Only the
 // first browser that opens its URL gets access.
-type Local /*=>LocalServer*/ struct {
+type LocalServer struct {
 	// Listener must listen on a loopback address.
 	Listener net.Listener
-	Places/*=>Targets*/ []Place
+	Targets  []ResolvedTarget
 	// AllowRegistryWrites allows changes to keys that a Kubernetes API server manages.
 	AllowRegistryWrites bool
 	// IdleTimeout is the time without requests after which Serve returns. Zero means no timeout.
@@ -33,7 +33,7 @@ type Local /*=>LocalServer*/ struct {
 	idleTimer                 *time.Timer
 }
 
-func (l *Local) init() {
+func (l *LocalServer) init() {
 	l.once.Do(func() {
 		l.token, l.cookie = rand.Text(), rand.Text()
 		l.cookieName = "quorate-explorer-" + rand.Text()[:8] // The name is unique, because browsers share cookies between ports.
@@ -41,13 +41,13 @@ func (l *Local) init() {
 }
 
 // URL returns the single-use link that opens the explorer in a browser.
-func (l *Local) URL() string {
+func (l *LocalServer) URL() string {
 	l.init()
 	return "http://" + l.Listener.Addr().String() + "/?token=" + l.token
 }
 
 // Serve handles requests until ctx is done or IdleTimeout expires. It fails if Listener is not on a loopback address.
-func (l *Local) Serve(ctx context.Context) error {
+func (l *LocalServer) Serve(ctx context.Context) error {
 	l.init()
 	if address, ok := l.Listener.Addr().(*net.TCPAddr); !ok || !address.IP.IsLoopback() {
 		return errors.New("the explorer would be open to other machines: it has to listen on 127.0.0.1")
@@ -59,20 +59,20 @@ func (l *Local) Serve(ctx context.Context) error {
 		defer l.idleTimer.Stop()
 	}
 	s := &Server{Authenticate: l.authenticate, Unauthenticated: http.HandlerFunc(l.redeemToken),
-		IsHost: isLoopback, AllowRegistryWrites: l.AllowRegistryWrites, Log: l.Log}
+		IsAllowedHost: isLoopback, AllowRegistryWrites: l.AllowRegistryWrites, Log: l.Log}
 	return s.Serve(ctx, l.Listener)
 }
 
 func isLoopback(host string) bool { return host == "localhost" || host == "127.0.0.1" || host == "::1" }
 
-func (l *Local) authenticate(r *http.Request) (User, error) {
+func (l *LocalServer) authenticate(r *http.Request) (User, error) {
 	if cookie, err := r.Cookie(l.cookieName); err != nil || !constantTimeEqual(cookie.Value, l.cookie) {
-		return nil, Refuse(CodeUnauthenticated, "Open the link that the explorer printed when it started.")
+		return nil, Errorf(CodeUnauthenticated, "Open the link that the explorer printed when it started.")
 	}
 	if l.idleTimer != nil {
 		l.idleTimer.Reset(l.IdleTimeout)
 	}
-	return localUser(l.Places), nil
+	return localUser(l.Targets), nil
 }
 
 func constantTimeEqual(a, b string) bool {
@@ -80,7 +80,7 @@ func constantTimeEqual(a, b string) bool {
 }
 
 // redeemToken exchanges the token in the URL for the session cookie.
-func (l *Local) redeemToken(w http.ResponseWriter, r *http.Request) {
+func (l *LocalServer) redeemToken(w http.ResponseWriter, r *http.Request) {
 	if !constantTimeEqual(r.URL.Query().Get("token"), l.token) {
 		sendPlainPage(w, http.StatusUnauthorized, "This link is not valid", "Open the link that the explorer printed when it started.")
 		return

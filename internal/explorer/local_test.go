@@ -12,8 +12,8 @@ func TestRejectedRequests(t *testing.T) {
 	target, etcd, _ := startCluster(t, "a")
 	readOnly, masked := target, target
 	readOnly.ID, readOnly.ReadOnly = "read-only", "It is only shown here."
-	masked.ID, masked.Reveals = "masked", false
-	b := startAndSignIn(t, &Local{Places: []Place{target, readOnly, masked}})
+	masked.ID, masked.CanReveal = "masked", false
+	b := startAndSignIn(t, &LocalServer{Targets: []ResolvedTarget{target, readOnly, masked}})
 	anonymous := *b
 	anonymous.Client = &http.Client{}
 	revision := putKey(t, etcd, "a", "1")
@@ -90,7 +90,7 @@ func TestRejectedRequests(t *testing.T) {
 // attributes and the page's Content-Security-Policy.
 func TestSignInLink(t *testing.T) {
 	t.Parallel()
-	first, second := startAndSignIn(t, &Local{}), startServer(t, &Local{})
+	first, second := startAndSignIn(t, &LocalServer{}), startServer(t, &LocalServer{})
 	second.Client = first.Client // cookies ignore ports
 	if status, _ := second.fetch("GET", "/", nil); status != http.StatusUnauthorized {
 		t.Errorf("the cookie of one explorer opens another one: %d", status)
@@ -107,7 +107,7 @@ func TestSignInLink(t *testing.T) {
 			t.Errorf("the page: %d with %q", resp.StatusCode, policy)
 		}
 	}
-	third := startServer(t, &Local{})
+	third := startServer(t, &LocalServer{})
 	resp := third.sendRequest("GET", third.signInPath(), nil)
 	_ = resp.Body.Close()
 	if cookies := resp.Cookies(); len(cookies) != 1 || !cookies[0].HttpOnly || cookies[0].SameSite != http.SameSiteStrictMode {

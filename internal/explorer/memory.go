@@ -26,7 +26,7 @@ const (
 	shedGracePeriod = 250 * time.Millisecond
 )
 
-var errLowMemory = Refuse(CodeBusy, "The shared explorer is low on memory and canceled the requests to this cluster. "+
+var errLowMemory = Errorf(CodeBusy, "The shared explorer is low on memory and canceled the requests to this cluster. "+
 	"Try again. For very large keys and values, use kubectl quorate ui.")
 
 // trafficCounter is an exponentially decaying count of a connection's bytes: from etcd, and from and to browsers.

@@ -44,7 +44,7 @@ func serveShared(endpoint string) error {
 	if err != nil {
 		return err
 	}
-	server := &Server{Shared: true, Log: slog.Default(), IsHost: func(string) bool { return true },
+	server := &Server{Shared: true, Log: slog.Default(), IsAllowedHost: func(string) bool { return true },
 		Authenticate: func(*http.Request) (User, error) { return targets, nil }}
 	return server.Serve(context.Background(), smallBufferListener{listener})
 }
@@ -100,7 +100,7 @@ func TestTenantCannotFillTheMemory(t *testing.T) {
 		"watches":   {"GET", apiPath("watch", "prefix", "long/", "revision", revision), "", maxWatches},
 	} {
 		t.Run(name, func(t *testing.T) {
-			b, peakMiB := startShared(t, members[0].Client)
+			b, peakMiB := startShared(t, members[0].ClientURL)
 			watch := b.watch("prefix", name, "revision", revision)
 			var requests sync.WaitGroup
 			for range attack.requests {
@@ -134,7 +134,7 @@ func TestOversizedEtcdResponse(t *testing.T) {
 	for i := range 10 {
 		putKey(t, etcd, fmt.Sprint(i, strings.Repeat("k", 1300<<10)), "")
 	}
-	b, _ := startShared(t, members[0].Client)
+	b, _ := startShared(t, members[0].ClientURL)
 	if _, text := b.fetch("GET", apiPath("search", "text", "none"), nil); !strings.Contains(text, "use kubectl quorate") {
 		t.Errorf("got %.500s", text)
 	}

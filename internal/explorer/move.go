@@ -24,7 +24,7 @@ func (c *call) serveRename() error {
 		return err
 	}
 	if c.isProtected(source.Key) {
-		return Refuse(Refused, "Kubernetes manages this key and would not find it under another name.")
+		return Errorf(CodeRejected, "Kubernetes manages this key and would not find it under another name.")
 	}
 	c.audit("rename", source.Key)
 	c.audit("create", name)
@@ -46,11 +46,11 @@ func (c *call) parseMove() (source keyspace.KeyValue, name string, err error) {
 	}
 	switch {
 	case key == "" || name == "" || move.Modified == 0:
-		return source, "", Refuse(CodeInvalid, "Specify the key, the revision at which it was read, and the new name.")
+		return source, "", Errorf(CodeInvalid, "Specify the key, the revision at which it was read, and the new name.")
 	case key == name:
-		return source, "", Refuse(Refused, "The key already has this name. Choose another one.")
+		return source, "", Errorf(CodeRejected, "The key already has this name. Choose another one.")
 	case c.isProtected(name):
-		return source, "", Refuse(Refused, "The new name is under a prefix that Kubernetes manages. Use kubectl apply.")
+		return source, "", Errorf(CodeRejected, "The new name is under a prefix that Kubernetes manages. Use kubectl apply.")
 	}
 	revealErr := c.authorize(PermissionReveal)
 	err = c.withOriginal(key, move.Modified, func(kv keyspace.KeyValue) error {

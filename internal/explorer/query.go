@@ -13,7 +13,7 @@ func encodeBase64(raw string) string { return base64.RawURLEncoding.EncodeToStri
 func decodeBase64(name, text string) (string, error) {
 	raw, err := base64.RawURLEncoding.DecodeString(text)
 	if err != nil {
-		return "", Refuse(CodeInvalid, "%s is not base64url without padding.", name)
+		return "", Errorf(CodeInvalid, "%s is not base64url without padding.", name)
 	}
 	return string(raw), nil
 }
@@ -37,7 +37,7 @@ func (p *params) decoded(name string) string {
 func (p *params) key() string {
 	key := p.decoded("key")
 	if key == "" {
-		p.err = cmp.Or(p.err, Refuse(CodeInvalid, "No key is specified."))
+		p.err = cmp.Or(p.err, Errorf(CodeInvalid, "No key is specified."))
 	}
 	return key
 }
@@ -46,7 +46,7 @@ func (p *params) key() string {
 func (p *params) number(name string) int64 {
 	n, err := strconv.ParseInt(cmp.Or(p.query.Get(name), "0"), 10, 64)
 	if err != nil || n < 0 {
-		p.err = cmp.Or(p.err, Refuse(CodeInvalid, "%s is not a valid number.", name))
+		p.err = cmp.Or(p.err, Errorf(CodeInvalid, "%s is not a valid number.", name))
 	}
 	return n
 }

@@ -19,8 +19,8 @@ func TestSecretsAreMasked(t *testing.T) {
 	t.Parallel()
 	target, etcd, _ := startCluster(t, "a")
 	noReveal := target
-	noReveal.ID, noReveal.Reveals = "hidden", false
-	b := startAndSignIn(t, &Local{Places: []Place{target, noReveal}, AllowRegistryWrites: true})
+	noReveal.ID, noReveal.CanReveal = "hidden", false
+	b := startAndSignIn(t, &LocalServer{Targets: []ResolvedTarget{target, noReveal}, AllowRegistryWrites: true})
 	const prefix, noRevealPath = "/registry/secrets/x/", "/api/v1/targets/hidden/"
 	secretJSON := func(value string) string {
 		return `{"apiVersion":"v1","kind":"Secret","data":{"a":"` + base64.StdEncoding.EncodeToString([]byte(value)) + `"}}`
@@ -67,7 +67,7 @@ func TestSecretsAreMasked(t *testing.T) {
 				t.Errorf("%s: %s %s leaks the secret, as %s:\n%.600s", name, request.method, request.path, encoding, text)
 			}
 		}
-		if v := getJSON[Value](b, "value", "key", key); !v.Masked || v.Revealed || v.Refusal == "" || v.RevealToEdit == (v.EditCommand != "") {
+		if v := getJSON[Value](b, "value", "key", key); !v.Masked || v.Revealed || v.ReadOnlyReason == "" || v.RevealToEdit == (v.EditCommand != "") {
 			t.Errorf("%s: the value is not reported as masked: %.600v", name, v)
 		}
 	}
@@ -75,7 +75,7 @@ func TestSecretsAreMasked(t *testing.T) {
 		t.Errorf("nothing was revealed, and the log says:\n%s", log)
 	}
 	v := getJSON[Value](b, "value", "key", prefix+"secret", "reveal", "true")
-	if !strings.Contains(v.Text, "aHVudGVyMg==") || v.Masked || !v.Revealed || v.Refusal != "" {
+	if !strings.Contains(v.Text, "aHVudGVyMg==") || v.Masked || !v.Revealed || v.ReadOnlyReason != "" {
 		t.Errorf("revealed, it is %v", v)
 	}
 	if log := b.log.String(); !strings.Contains(log, `verb=reveal`) || !strings.Contains(log, prefix+"secret") {

@@ -28,7 +28,7 @@ type Server struct {
 	Unauthenticated http.Handler
 	// IsAllowedHost reports whether name is a host name of this server. Other names are rejected, because they would
 	// let another site send requests through DNS rebinding.
-	IsHost/*=>IsAllowedHost*/ func(name string) bool
+	IsAllowedHost func(name string) bool
 	// Shared is true if any pod can connect. Connections, headers and memory are then limited, and very long keys
 	// cannot be opened.
 	Shared bool
@@ -59,7 +59,7 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 		ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute, IdleTimeout: 2 * time.Minute,
 		BaseContext: func(net.Listener) context.Context { return ctx }, ErrorLog: slog.NewLogLogger(s.Log.Handler(), slog.LevelWarn)}
 	if s.Shared {
-		server = bounds.ServerFor(maxSharedConnections, server)
+		server = bounds.LimitServerTo(maxSharedConnections, server)
 	}
 	stop := context.AfterFunc(ctx, func() {
 		shutdownCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second)
@@ -94,7 +94,7 @@ func (s *Server) Handler() http.Handler {
 		header.Set("Cache-Control", "no-store")
 		header.Set("Cross-Origin-Resource-Policy", "same-origin")
 		header.Set("Cross-Origin-Opener-Policy", "same-origin")
-		if !s.IsHost(stripPort(r.Host)) {
+		if !s.IsAllowedHost(stripPort(r.Host)) {
 			sendPlainPage(w, http.StatusMisdirectedRequest, "The explorer does not accept this host name", "Open it at the address that it was started with.")
 			return
 		}

@@ -18,7 +18,7 @@ func TestSharedPortIsBounded(t *testing.T) {
 	t.Parallel()
 	listener := listen(t)
 	go func() {
-		_ = (&Server{Shared: true, IsHost: func(string) bool { return false }}).Serve(t.Context(), listener)
+		_ = (&Server{Shared: true, IsAllowedHost: func(string) bool { return false }}).Serve(t.Context(), listener)
 	}()
 	sendHeader := func(header string) (net.Conn, int) {
 		conn, err := net.Dial("tcp", listener.Addr().String())

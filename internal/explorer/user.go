@@ -7,7 +7,7 @@ import (
 )
 
 // ResolvedTarget is a Target together with the function that connects to it. Connect is called on the first request.
-type Place /*=>ResolvedTarget*/ struct {
+type ResolvedTarget struct {
 	Target
 	Connect func(context.Context) (*keyspace.Client, error)
 	// ConfigKey identifies the endpoints and credentials that Connect uses. When it changes, later requests use a new
@@ -34,35 +34,35 @@ type User interface {
 	// Name returns the user name for the audit log. It is empty in a local explorer.
 	Name() string
 	// ListTargets returns the targets whose keys the user may read.
-	ListTargets(context.Context) ([]Place, error)
+	ListTargets(context.Context) ([]ResolvedTarget, error)
 	// ResolveTarget returns the target with the given ID. It returns an *Error if the target does not exist or the
 	// user lacks the permission.
-	ResolveTarget(ctx context.Context, target string, permission Permission) (Place, error)
+	ResolveTarget(ctx context.Context, target string, permission Permission) (ResolvedTarget, error)
 }
 
 // localUser is the User of a LocalServer. It has every permission that the targets allow.
-type localUser []Place
+type localUser []ResolvedTarget
 
 func (u localUser) Name() string { return "" }
 
-func (u localUser) ListTargets(context.Context) ([]Place, error) { return u, nil }
+func (u localUser) ListTargets(context.Context) ([]ResolvedTarget, error) { return u, nil }
 
-func (u localUser) ResolveTarget(_ context.Context, target string, permission Permission) (Place, error) {
+func (u localUser) ResolveTarget(_ context.Context, target string, permission Permission) (ResolvedTarget, error) {
 	for _, resolved := range u {
 		if resolved.ID == target {
 			return resolved, resolved.CheckPermission(permission)
 		}
 	}
-	return Place{}, Refuse(CodeNotFound, "There is no target %q here.", target)
+	return ResolvedTarget{}, Errorf(CodeNotFound, "There is no target %q here.", target)
 }
 
 // CheckPermission returns an *Error if the target's settings deny the permission, regardless of the user.
 func (t Target) CheckPermission(permission Permission) error {
 	switch {
-	case permission == PermissionReveal && !t.Reveals:
-		return Refuse(Denied, "The values of Secrets are not shown here.")
+	case permission == PermissionReveal && !t.CanReveal:
+		return Errorf(CodeDenied, "The values of Secrets are not shown here.")
 	case (permission == PermissionUpdate || permission == PermissionDelete) && t.ReadOnly != "":
-		return Refuse(Denied, "%s", t.ReadOnly)
+		return Errorf(CodeDenied, "%s", t.ReadOnly)
 	}
 	return nil
 }

@@ -89,7 +89,7 @@ func (c *call) serveDownload() error {
 		return err
 	}
 	if isMasked {
-		return Refuse(Refused, "This value contains Secret data. Reveal it to download it.")
+		return Errorf(CodeRejected, "This value contains Secret data. Reveal it to download it.")
 	}
 	c.w.Header().Set("Content-Type", "application/octet-stream")
 	c.w.Header().Set("Content-Length", strconv.Itoa(len(stored)))
@@ -152,11 +152,11 @@ func (c *call) describeValue(kv keyspace.KeyValue, visibility kubevalue.SecretVi
 	v := renderValue(kv, visibility)
 	switch {
 	case c.resolved.ReadOnly != "":
-		v.Refusal = c.resolved.ReadOnly
+		v.ReadOnlyReason = c.resolved.ReadOnly
 	case c.isProtected(kv.Key):
-		v.Refusal, v.EditCommand = managedKeyReason, kubectlEditCommand(v)
+		v.ReadOnlyReason, v.EditCommand = managedKeyReason, kubectlEditCommand(v)
 	case v.Masked:
-		v.Refusal, v.RevealToEdit = "Secret data in this value is masked. Reveal it to edit the value.", true
+		v.ReadOnlyReason, v.RevealToEdit = "Secret data in this value is masked. Reveal it to edit the value.", true
 	}
 	return v
 }
@@ -168,11 +168,11 @@ func renderValue(kv keyspace.KeyValue, visibility kubevalue.SecretVisibility) Va
 	if len(stored) > maxDisplayBytes {
 		v.setType(kubevalue.TypeOf(stored), kubevalue.HasSecrets(stored), visibility)
 		v.Note = fmt.Sprintf("The value is %.1f MiB. Values larger than 1 MiB are not shown. Download it.", float64(len(stored))/(1<<20))
-		v.Refusal = "It is larger than 1 MiB, and can only be downloaded here."
+		v.ReadOnlyReason = "It is larger than 1 MiB, and can only be downloaded here."
 		return v
 	}
 	decoded := kubevalue.Read(stored, visibility)
-	decoded.ReadOnly = bounds.Text(decoded.ReadOnly) // a decoder's error may quote the value
+	decoded.ReadOnly = bounds.SanitizeText(decoded.ReadOnly) // a decoder's error may quote the value
 	isObject, isLossy := decoded.Kind != "", decoded.Format == kubevalue.JSON && !utf8.Valid(stored)
 	if isLossy && !isObject {
 		decoded.Format = kubevalue.Binary
@@ -191,9 +191,9 @@ func renderValue(kv keyspace.KeyValue, visibility kubevalue.SecretVisibility) Va
 	}
 	switch {
 	case isLossy && isObject:
-		v.Refusal = "It contains bytes that are not valid UTF-8, and an edit would lose them."
+		v.ReadOnlyReason = "It contains bytes that are not valid UTF-8, and an edit would lose them."
 	case isObject, decoded.Format == kubevalue.Encrypted, decoded.Format == kubevalue.CBOR:
-		v.Refusal = decoded.ReadOnly
+		v.ReadOnlyReason = decoded.ReadOnly
 	}
 	if !v.Masked {
 		v.Bytes = encodeBase64(kv.Value)
@@ -202,7 +202,7 @@ func renderValue(kv keyspace.KeyValue, visibility kubevalue.SecretVisibility) Va
 }
 
 func (v *Value) setType(decoded kubevalue.Value, hasSecrets bool, visibility kubevalue.SecretVisibility) {
-	v.Format, v.APIVersion, v.Kind = strings.ToLower(string(decoded.Format)), bounds.Text(decoded.APIVersion), bounds.Text(decoded.Kind)
+	v.Format, v.APIVersion, v.Kind = strings.ToLower(string(decoded.Format)), bounds.SanitizeText(decoded.APIVersion), bounds.SanitizeText(decoded.Kind)
 	v.Masked, v.Revealed = hasSecrets && visibility == kubevalue.Masked, hasSecrets && visibility == kubevalue.Revealed
 }
 

@@ -49,11 +49,11 @@ func TestCopyOfAnEmptyVolumeGetsNewID(t *testing.T) {
 	must(t, p.stop())
 	c := clonePod(t, p)
 	c.start()
-	if v := c.report().Volume; v.ID == original.ID || v.Starts != 1 || c.report().State != memberapi.StateWaiting {
+	if v := c.report().Volume; v.ID == original.ID || v.EmptyStarts != 1 || c.report().State != memberapi.StateWaiting {
 		t.Errorf("the copy is %+v, the original %+v", v, original)
 	}
 	p.start()
-	if v := p.report().Volume; v.ID != original.ID || v.Starts != 1 || v.Again {
+	if v := p.report().Volume; v.ID != original.ID || v.EmptyStarts != 1 || v.RestartWouldCount {
 		t.Errorf("started again at once it is %+v, it was %+v", v, original)
 	}
 }

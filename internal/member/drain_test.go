@@ -17,7 +17,7 @@ import (
 
 func drainRequest(p *pod, drainID string) memberapi.DrainRequest {
 	e := p.report().Etcd
-	return memberapi.DrainRequest{ClusterID: e.ClusterID, MemberID: e.MemberID, Withdrawal: drainID}
+	return memberapi.DrainRequest{ClusterID: e.ClusterID, MemberID: e.MemberID, DrainID: drainID}
 }
 
 // TestDrain verifies that each drain makes clients reconnect without losing a response or a watch event. The member
@@ -100,7 +100,7 @@ func localAddress(t *testing.T, c *clientv3.Client) string {
 func TestDrainRefused(t *testing.T) {
 	t.Parallel()
 	p := newCluster(t, 1, withoutTLS)[0]
-	_, err := p.control().Drain(t.Context(), memberapi.DrainRequest{Withdrawal: "first"})
+	_, err := p.control().Drain(t.Context(), memberapi.DrainRequest{DrainID: "first"})
 	requireRefusal(t, err, "never authorized")
 	formCluster(t, []*pod{p})
 	_, err = p.control().Drain(t.Context(), drainRequest(p, ""))

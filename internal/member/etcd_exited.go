@@ -73,7 +73,7 @@ func (m *Member) handleEtcdExit(cause error) error {
 		return nil
 	}
 	removed := m.removed.Load() || s.Server.IsIDRemoved(uint64(s.ID()))
-	s.End()
+	s.Stop()
 	if !removed {
 		m.Crashes.RecordCrash(cause.Error())
 		return cause

@@ -103,7 +103,7 @@ func TestHashKVIsAnswered(t *testing.T) {
 		must(t, err)
 		waitFor(t, "the report to have the hash", func() bool {
 			now := p.report().Etcd
-			return !now.Comparing.Runs && len(now.Hashes) == 1 && now.Hashes[0] == want
+			return !now.Comparing.Running && len(now.Hashes) == 1 && now.Hashes[0] == want
 		})
 	}
 	request.MemberID++
@@ -118,7 +118,7 @@ func TestHashesOutliveARestart(t *testing.T) {
 	t.Parallel()
 	p := newSingleMember(t, withoutTLS)
 	waitForHashes := func(hashes int) *memberapi.Etcd {
-		waitFor(t, fmt.Sprint(hashes, " hashes"), func() bool { now := p.report().Etcd; return !now.Comparing.Runs && len(now.Hashes) == hashes })
+		waitFor(t, fmt.Sprint(hashes, " hashes"), func() bool { now := p.report().Etcd; return !now.Comparing.Running && len(now.Hashes) == hashes })
 		return p.report().Etcd
 	}
 	compact := func() {

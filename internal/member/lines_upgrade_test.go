@@ -71,8 +71,8 @@ func (c *processCluster) prepare(target string) {
 	c.t.Helper()
 	for _, p := range c.pods {
 		awaitReady(p)
-		if _, r := p.prepareFor(target); r.Step.State != memberapi.StepReady || r.Volume.Kept != target {
-			c.t.Fatalf("%s is not prepared for %s: %+v, kept before %q", p.config.Name, target, *r.Step, r.Volume.Kept)
+		if _, r := p.prepareFor(target); r.Upgrade.State != memberapi.PreparationReady || r.Volume.UpgradeSnapshot != target {
+			c.t.Fatalf("%s is not prepared for %s: %+v, kept before %q", p.config.Name, target, *r.Upgrade, r.Volume.UpgradeSnapshot)
 		}
 	}
 }
@@ -84,13 +84,13 @@ func (c *processCluster) upgrade(target string) {
 	c.rollingRestart(target)
 	for _, p := range c.pods {
 		r := p.report()
-		if r.Volume.Kept != target {
-			c.t.Errorf("after its restart %s tells of a snapshot kept before %q", p.config.Name, r.Volume.Kept)
+		if r.Volume.UpgradeSnapshot != target {
+			c.t.Errorf("after its restart %s tells of a snapshot kept before %q", p.config.Name, r.Volume.UpgradeSnapshot)
 		}
 		r, err := p.control().Prepare(c.t.Context(), memberapi.PrepareRequest{ClusterID: r.Etcd.ClusterID, MemberID: r.Etcd.MemberID})
 		must(c.t, err)
-		if files, _ := filepath.Glob(filepath.Join(p.config.Dir, "before-*")); r.Volume.Kept != "" || len(files) > 0 {
-			c.t.Errorf("%s still keeps %q: %v", p.config.Name, r.Volume.Kept, files)
+		if files, _ := filepath.Glob(filepath.Join(p.config.Dir, "before-*")); r.Volume.UpgradeSnapshot != "" || len(files) > 0 {
+			c.t.Errorf("%s still keeps %q: %v", p.config.Name, r.Volume.UpgradeSnapshot, files)
 		}
 	}
 }

@@ -248,7 +248,7 @@ func TestSurviveAheadOfTheLog(t *testing.T) {
 	must(t, pods[1].stop())
 	dropAppliedEntries(t, p, 20)
 	p.start()
-	waitFor(t, "etcd without a quorum", func() bool { return len(p.report().Listed) == 3 })
+	waitFor(t, "etcd without a quorum", func() bool { return len(p.report().LocalMembers) == 3 })
 	must(t, p.halt("g"))
 	p.forceNewCluster("g")
 	for i := range 30 {

@@ -84,8 +84,8 @@ const headerTimeout = 5 * time.Second
 // startHTTPServers opens the probe port and the control port. Both stay open until Run returns.
 func (m *Member) startHTTPServers() ([]*http.Server, error) {
 	l := m.Config.Listen
-	probeServer := bounds.Server(&http.Server{Handler: m.probeHandler(), ReadHeaderTimeout: headerTimeout, ErrorLog: newHTTPErrorLog(m.Log)})
-	controlServer := bounds.Server(&http.Server{Handler: m.HTTPHandler(), ReadHeaderTimeout: headerTimeout, ReadTimeout: 10 * time.Second,
+	probeServer := bounds.LimitServer(&http.Server{Handler: m.probeHandler(), ReadHeaderTimeout: headerTimeout, ErrorLog: newHTTPErrorLog(m.Log)})
+	controlServer := bounds.LimitServer(&http.Server{Handler: m.HTTPHandler(), ReadHeaderTimeout: headerTimeout, ReadTimeout: 10 * time.Second,
 		TLSConfig: m.TLSConfig(), ErrorLog: newHTTPErrorLog(m.Log)})
 	probeListener, err := net.Listen("tcp", l.Address(l.Probe))
 	if err != nil {

@@ -67,7 +67,7 @@ func (m *Member) CloseEtcd(s *server.Server) {
 // closeEtcd returns once the WAL and the database are synced and closed. etcd then waits in the background for about a
 // second for its peer connections.
 func (m *Member) closeEtcd(s *server.Server) {
-	m.background.Go(s.End)
+	m.background.Go(s.Stop)
 	<-s.Server.StopNotify()
 	m.ResetCrashes()
 }

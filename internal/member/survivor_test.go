@@ -24,9 +24,9 @@ func (p *pod) halt(grant string) error {
 	return err
 }
 
-func (p *pod) forceNewClusterRequest(grant string) memberapi.SurviveRequest {
+func (p *pod) forceNewClusterRequest(grant string) memberapi.ForceNewClusterRequest {
 	r := p.report()
-	return memberapi.SurviveRequest{
+	return memberapi.ForceNewClusterRequest{
 		VolumeID: r.Volume.ID, ClusterID: r.Volume.Authorization.ClusterID, MemberID: r.Volume.Authorization.MemberID, Grant: grant, Log: *r.Log,
 	}
 }
@@ -159,12 +159,12 @@ func TestHalt(t *testing.T) {
 	must(t, p.halt("lost"))
 	requireRefusal(t, p.halt("another"), "another occasion")
 	valid := p.forceNewClusterRequest("lost")
-	for wantMessage, change := range map[string]func(*memberapi.SurviveRequest){
-		"This volume is":    func(r *memberapi.SurviveRequest) { r.VolumeID = "other" },
-		"This is member":    func(r *memberapi.SurviveRequest) { r.MemberID++ },
-		"Halt it first":     func(r *memberapi.SurviveRequest) { r.Grant = "another" },
-		"ends elsewhere":    func(r *memberapi.SurviveRequest) { r.Log.Index-- },
-		" is not halted on": func(r *memberapi.SurviveRequest) { r.Grant = "" },
+	for wantMessage, change := range map[string]func(*memberapi.ForceNewClusterRequest){
+		"This volume is":    func(r *memberapi.ForceNewClusterRequest) { r.VolumeID = "other" },
+		"This is member":    func(r *memberapi.ForceNewClusterRequest) { r.MemberID++ },
+		"Halt it first":     func(r *memberapi.ForceNewClusterRequest) { r.Grant = "another" },
+		"ends elsewhere":    func(r *memberapi.ForceNewClusterRequest) { r.Log.Index-- },
+		" is not halted on": func(r *memberapi.ForceNewClusterRequest) { r.Grant = "" },
 	} {
 		invalid := valid
 		change(&invalid)
@@ -176,7 +176,7 @@ func TestHalt(t *testing.T) {
 		other.start()
 	}
 	awaitReady(p)
-	if r := p.report(); r.Volume.Halted != "" || r.Log != nil || r.Listed != nil || r.Etcd.Voters != 3 {
+	if r := p.report(); r.Volume.Halted != "" || r.Log != nil || r.LocalMembers != nil || r.Etcd.Voters != 3 {
 		t.Errorf("after the halt: %+v", r)
 	}
 }
@@ -184,7 +184,7 @@ func TestHalt(t *testing.T) {
 // requireLocalMembers checks that p, which has no quorum, reports pods as its member list.
 func requireLocalMembers(t *testing.T, p *pod, pods []*pod) {
 	t.Helper()
-	got := p.report().Listed
+	got := p.report().LocalMembers
 	for _, peer := range pods {
 		a := peer.authorization()
 		if m, ok := got.ByID(a.MemberID); !ok || m.Name != peer.config.Name || len(m.PeerURLs) != 1 || m.PeerURLs[0] != peer.config.PeerURL || m.IsLearner {
@@ -208,7 +208,7 @@ func TestLearnerCannotBeSurvivor(t *testing.T) {
 	must(t, p.halt("lost"))
 	_, err := p.control().ForceNewCluster(t.Context(), p.forceNewClusterRequest("lost"))
 	requireRefusal(t, err, "is a learner")
-	if self, ok := p.report().Listed.ByID(req.MemberID); !ok || !self.IsLearner {
+	if self, ok := p.report().LocalMembers.ByID(req.MemberID); !ok || !self.IsLearner {
 		t.Errorf("it is reported as %+v", self)
 	}
 	if r := p.report(); r.State != memberapi.StateHalted {

@@ -20,7 +20,10 @@ func (p *pod) prepareFor(target string) (memberapi.PrepareRequest, memberapi.Rep
 	req := memberapi.PrepareRequest{ClusterID: e.ClusterID, MemberID: e.MemberID, To: target}
 	r, err := p.control().Prepare(p.t.Context(), req)
 	must(p.t, err)
-	waitFor(p.t, "the preparation", func() bool { r = p.report(); return r.Step != nil && r.Step.State != memberapi.StepWorking })
+	waitFor(p.t, "the preparation", func() bool {
+		r = p.report()
+		return r.Upgrade != nil && r.Upgrade.State != memberapi.PreparationWorking
+	})
 	return req, r
 }
 
@@ -31,8 +34,8 @@ func TestPrepare(t *testing.T) {
 	p := newSingleMember(t, withoutTLS)
 	putKeys(t, p, 20, 100)
 	req, r := p.prepareFor("3.9")
-	if r.Step.State != memberapi.StepReady || r.Volume.Kept != "3.9" {
-		t.Fatalf("it reports %+v, kept before %q", r.Step, r.Volume.Kept)
+	if r.Upgrade.State != memberapi.PreparationReady || r.Volume.UpgradeSnapshot != "3.9" {
+		t.Fatalf("it reports %+v, kept before %q", r.Upgrade, r.Volume.UpgradeSnapshot)
 	}
 	path := p.layout().UpgradeSnapshotFile("3.9")
 	content, err := os.ReadFile(path)
@@ -53,8 +56,8 @@ func TestPrepare(t *testing.T) {
 	must(t, p.stop())
 	must(t, os.WriteFile(p.layout().UpgradeSnapshotFile("3.9")+".tmp", []byte("cut short"), 0o600))
 	startReady(p)
-	if r := p.report(); r.Step != nil || r.Volume.Kept != "3.9" {
-		t.Errorf("after a restart it reports %+v, kept before %q", r.Step, r.Volume.Kept)
+	if r := p.report(); r.Upgrade != nil || r.Volume.UpgradeSnapshot != "3.9" {
+		t.Errorf("after a restart it reports %+v, kept before %q", r.Upgrade, r.Volume.UpgradeSnapshot)
 	}
 	for wantMessage, invalid := range map[string]memberapi.PrepareRequest{
 		"This is member":   {ClusterID: req.ClusterID, MemberID: req.MemberID + 1, To: "3.9"},
@@ -65,15 +68,15 @@ func TestPrepare(t *testing.T) {
 		requireRefusal(t, err, strings.TrimSuffix(wantMessage, " a"))
 	}
 	_, r = p.prepareFor("3.8") // a new target replaces the snapshot
-	if r.Volume.Kept != "3.8" {
-		t.Errorf("for another step it keeps %q", r.Volume.Kept)
+	if r.Volume.UpgradeSnapshot != "3.8" {
+		t.Errorf("for another step it keeps %q", r.Volume.UpgradeSnapshot)
 	}
 	req.To = ""
 	for range 2 {
 		r, err = p.control().Prepare(t.Context(), req)
 		must(t, err)
-		if r.Step != nil || r.Volume.Kept != "" || p.layout().UpgradeSnapshotTarget() != "" {
-			t.Errorf("at the end it reports %+v, kept before %q", r.Step, r.Volume.Kept)
+		if r.Upgrade != nil || r.Volume.UpgradeSnapshot != "" || p.layout().UpgradeSnapshotTarget() != "" {
+			t.Errorf("at the end it reports %+v, kept before %q", r.Upgrade, r.Volume.UpgradeSnapshot)
 		}
 	}
 	entries, err := os.ReadDir(p.config.Dir)

@@ -25,9 +25,9 @@ func TestDataOfTheV2API(t *testing.T) {
 	}
 	sendV2Request("PUT")
 	_, r := p.prepareFor("3.6")
-	if r.Step.State != memberapi.StepBlocked || !strings.Contains(r.Step.Message, "v2 API") || r.Volume.Kept != "" {
-		t.Errorf("with data of the v2 API: %+v, kept before %q", r.Step, r.Volume.Kept)
+	if r.Upgrade.State != memberapi.PreparationBlocked || !strings.Contains(r.Upgrade.Message, "v2 API") || r.Volume.UpgradeSnapshot != "" {
+		t.Errorf("with data of the v2 API: %+v, kept before %q", r.Upgrade, r.Volume.UpgradeSnapshot)
 	}
 	sendV2Request("DELETE")
-	waitFor(t, "the preparation", func() bool { return p.report().Step.State == memberapi.StepReady })
+	waitFor(t, "the preparation", func() bool { return p.report().Upgrade.State == memberapi.PreparationReady })
 }

@@ -49,7 +49,7 @@ func TestExplorerShared(t *testing.T) {
 	}
 	mustKubectl(t, "", "create", "rolebinding", "reader", "-n", namespace, "--role=demo-keys", "--serviceaccount="+namespace+":reader")
 	mustKubectl(t, "", "create", "rolebinding", "editor", "-n", namespace, "--clusterrole=quorate-keys", "--serviceaccount="+namespace+":editor")
-	pod := startExplorerPod(t, realetcd.Cluster(t, "a")[0], tokens)
+	pod := startExplorerPod(t, realetcd.StartCluster(t, "a")[0], tokens)
 	// The authorizer sees new roles only after a delay.
 	targetPath := "/api/v1/targets/" + namespace + ".demo"
 	pod.waitForStatus(t, http.StatusOK, "editor", "GET", targetPath)
@@ -123,12 +123,12 @@ func startExplorerPod(t *testing.T, member *realetcd.Member, tokens map[string]s
 	if err != nil {
 		t.Fatal(err)
 	}
-	authenticator := shared.NewDoor(kubeClient)
+	authenticator := shared.NewAuthenticator(kubeClient)
 	authenticator.Dial = func(ctx context.Context, _ string) (net.Conn, error) {
-		return (&net.Dialer{}).DialContext(ctx, "tcp", strings.TrimPrefix(member.Client, "http://"))
+		return (&net.Dialer{}).DialContext(ctx, "tcp", strings.TrimPrefix(member.ClientURL, "http://"))
 	}
 	s := &explorer.Server{Authenticate: authenticator.Authenticate, Unauthenticated: http.HandlerFunc(authenticator.SignIn),
-		IsHost: func(name string) bool { return name == "127.0.0.1" }}
+		IsAllowedHost: func(name string) bool { return name == "127.0.0.1" }}
 	pod := &explorerPod{httptest.NewServer(s.Handler()), tokens}
 	t.Cleanup(pod.Close)
 	return pod

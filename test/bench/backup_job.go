@@ -33,7 +33,7 @@ type backupResult struct {
 
 // saveRate returns the throughput in MiB/s of the transfer from the member to the store. overallRate also includes the
 // time to hash the keys and to read the backup back.
-func (s backupResult) saveRate() float64    { return mibPerSecond(s.Plain.Size, s.Saved()) }
+func (s backupResult) saveRate() float64    { return mibPerSecond(s.Plain.Size, s.SaveDuration()) }
 func (s backupResult) overallRate() float64 { return mibPerSecond(s.Plain.Size, s.Duration()) }
 
 // window returns the interval during which the Job ran.

@@ -71,7 +71,7 @@ func (d *backupBench) measureSaveRate(ctx context.Context) error {
 		}
 		printNote("save %.1f MiB, turn %d: an EtcdBackup %.2f s, and %.2f s to read it back, of %.2f s; etcdctl snapshot save %.2f s; load %s",
 			toMiB(backup.Plain.Size), round,
-			backup.Saved().Seconds(), backup.ReadBack().Seconds(), backup.Duration().Seconds(), etcdctl.duration().Seconds(),
+			backup.SaveDuration().Seconds(), backup.ReadBackDuration().Seconds(), backup.Duration().Seconds(), etcdctl.duration().Seconds(),
 			readFirstFields("/proc/loadavg", 1))
 		backupRates, etcdctlRates = append(backupRates, backup.saveRate()), append(etcdctlRates, etcdctl.rate())
 		overallRates = append(overallRates, backup.overallRate())

@@ -113,8 +113,8 @@ type phase struct {
 // write the small manifest at the end is ignored.
 func (s backupResult) phases() []phase {
 	end := s.window().to
-	readBackStart := end.Add(-s.ReadBack())
-	saveStart := readBackStart.Add(-s.Saved())
+	readBackStart := end.Add(-s.ReadBackDuration())
+	saveStart := readBackStart.Add(-s.SaveDuration())
 	return []phase{
 		{"chooses a member and has it hash its keys", window{s.CreatedAt, saveStart}},
 		{"saves", window{saveStart, readBackStart}},

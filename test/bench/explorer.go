@@ -37,7 +37,7 @@ func serveExplorer(ctx context.Context, endpoint string) error {
 	if err != nil {
 		return err
 	}
-	server := &explorer.Local{Listener: listener, Places: []explorer.Place{{
+	server := &explorer.LocalServer{Listener: listener, Targets: []explorer.ResolvedTarget{{
 		Target: explorer.Target{ID: "etcd", Title: "etcd"},
 		Connect: func(ctx context.Context) (*keyspace.Client, error) {
 			return keyspace.Open(ctx, keyspace.Target{Endpoints: []string{endpoint}})

@@ -54,7 +54,7 @@ func compareGets(ctx context.Context, dir string, useTLS bool) (float64, error) 
 	if err != nil {
 		return 0, err
 	}
-	defer s.End()
+	defer s.Stop()
 	var serverTLS, clientTLS *tls.Config
 	if useTLS {
 		if serverTLS, err = s.Config().ClientTLSInfo.ServerConfig(); err != nil {

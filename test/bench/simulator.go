@@ -11,7 +11,7 @@ import (
 // measureSimulator explores the planner's state space for the standard scenarios of the simulator's tests.
 func (b *bench) measureSimulator(ctx context.Context) error {
 	states, start := 0, time.Now()
-	for _, scenario := range sim.Standard() {
+	for _, scenario := range sim.StandardScenarios() {
 		scenarioStart := time.Now()
 		scenario.Options.Stop = func() bool { return ctx.Err() != nil }
 		r := sim.Explore(scenario.Options)

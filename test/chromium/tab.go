@@ -62,7 +62,7 @@ func Launch(t testing.TB, url string) *Tab {
 		t.Fatal(err)
 	}
 	b.Do(chromedp.Navigate(url))
-	b.Until("the page has loaded", `document.querySelector('main')`)
+	b.WaitUntil("the page has loaded", `document.querySelector('main')`)
 	return b
 }
 
@@ -98,7 +98,7 @@ func (b *Tab) recordConsoleError(message string) {
 }
 
 // TakeConsoleErrors returns the errors that the browser has reported since the previous call.
-func (b *Tab) Complained /*=>TakeConsoleErrors*/ () []string {
+func (b *Tab) TakeConsoleErrors() []string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	messages := b.consoleErrors
@@ -117,7 +117,7 @@ func (b *Tab) Do(actions ...chromedp.Action[chromedp.Void]) {
 }
 
 // Evaluate returns the value of a JavaScript expression. It awaits the value if it is a promise.
-func Ask /*=>Evaluate*/ [T any](b *Tab, expression string) T {
+func Evaluate[T any](b *Tab, expression string) T {
 	b.Helper()
 	ctx, cancel := context.WithTimeout(b.ctx, 30*time.Second)
 	defer cancel()
@@ -130,7 +130,7 @@ func Ask /*=>Evaluate*/ [T any](b *Tab, expression string) T {
 
 // WaitUntil waits up to 30 seconds for a JavaScript condition. On timeout, it takes a screenshot and fails with the
 // page's text.
-func (b *Tab) Until /*=>WaitUntil*/ (description, condition string) {
+func (b *Tab) WaitUntil(description, condition string) {
 	b.Helper()
 	var err error
 	for deadline := time.Now().Add(30 * time.Second); time.Now().Before(deadline); time.Sleep(30 * time.Millisecond) {
@@ -144,15 +144,15 @@ func (b *Tab) Until /*=>WaitUntil*/ (description, condition string) {
 		}
 	}
 	b.SaveScreenshot("failed")
-	text := Ask[string](b, "location.hash + '\\n' + document.body.innerText")
+	text := Evaluate[string](b, "location.hash + '\\n' + document.body.innerText")
 	b.Fatalf("timed out waiting until %s (%s): %v\ndist/explorer/failed.png shows it:\n%.3000s", description, condition, err, text)
 }
 
 // WaitForText waits until each text appears anywhere on the page.
-func (b *Tab) Sees /*=>WaitForText*/ (texts ...string) {
+func (b *Tab) WaitForText(texts ...string) {
 	b.Helper()
 	for _, text := range texts {
-		b.Until("the page shows "+text, fmt.Sprintf("document.body.innerText.includes(%s)", Quote(text)))
+		b.WaitUntil("the page shows "+text, fmt.Sprintf("document.body.innerText.includes(%s)", Quote(text)))
 	}
 }
 
@@ -171,8 +171,8 @@ const findClickableJS = `((text, all) => all.find(e => e.visibleText === text) ?
 func (b *Tab) Click(text string) {
 	b.Helper()
 	elementJS := fmt.Sprintf(findClickableJS, Quote(text))
-	b.Until(text+" is clickable", elementJS)
-	point := Ask[struct{ X, Y float64 }](b, `(e => { e.scrollIntoView({block: 'nearest'}); const r = e.getBoundingClientRect();
+	b.WaitUntil(text+" is clickable", elementJS)
+	point := Evaluate[struct{ X, Y float64 }](b, `(e => { e.scrollIntoView({block: 'nearest'}); const r = e.getBoundingClientRect();
 		return {X: r.x + Math.min(r.width / 2, 60), Y: r.y + r.height / 2}; })(`+elementJS+`)`)
 	b.Do(chromedp.MouseClickXY(point.X, point.Y))
 }
@@ -203,15 +203,15 @@ func (b *Tab) Find(text string) {
 		_, err := chromedp.Call(ctx, input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: input.DispatchKeyEventTypeKeyDown, Key: "/", Text: "/"})
 		return err
 	}))
-	b.Until("the box has the focus", `document.activeElement.id === 'find'`)
+	b.WaitUntil("the box has the focus", `document.activeElement.id === 'find'`)
 	b.Press(text, kb.Enter)
 }
 
 // Navigate loads the page with the given URL fragment, as if the user followed a link.
-func (b *Tab) At /*=>Navigate*/ (fragment string) {
+func (b *Tab) Navigate(fragment string) {
 	b.Helper()
 	b.Do(chromedp.Navigate("about:blank"), chromedp.Navigate(b.baseURL+"/#"+fragment))
-	b.Until("the page has loaded", `document.querySelector('main')`)
+	b.WaitUntil("the page has loaded", `document.querySelector('main')`)
 }
 
 // EmulateDisplay sets the preferred color scheme ("light" or "dark") and the viewport size in pixels.

@@ -25,13 +25,13 @@ type Block struct {
 }
 
 // IsShell reports whether the block contains shell commands.
-func (b Block) IsShell() bool { return b.Info == "sh" || b.Run() }
+func (b Block) IsShell() bool { return b.Info == "sh" || b.IsRunnable() }
 
 // IsRunnable reports whether the block is marked "sh run", which means that a test must execute it.
-func (b Block) Run /*=>IsRunnable*/ () bool { return b.Info == "sh run" }
+func (b Block) IsRunnable() bool { return b.Info == "sh run" }
 
 // LoadPages reads README.md, CONTRIBUTING.md and all pages in docs. root is the path of the repository.
-func Pages /*=>LoadPages*/ (root string) ([]Page, error) {
+func LoadPages(root string) ([]Page, error) {
 	paths := []string{"README.md", "CONTRIBUTING.md"}
 	for _, pattern := range []string{"docs/*.md", "docs/moving/*.md", "docs/decisions/*.md"} {
 		matches, err := filepath.Glob(filepath.Join(root, pattern))

@@ -13,7 +13,7 @@ const repoRoot = "../.."
 
 func mustLoadPages(t *testing.T) []Page {
 	t.Helper()
-	all, err := Pages(repoRoot)
+	all, err := LoadPages(repoRoot)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -96,8 +96,8 @@ func TestAdmissionAgrees(t *testing.T) {
 			sts := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: ns.name, Name: "demo"}}
 			sts.Spec.Template.Spec = ns.newGatedPod("", tc).Spec
 			eventually(t, mediumTimeout, fmt.Sprintf("the check says %q", tc.want), func(ctx context.Context) error {
-				v, err := admission.Checker{Live: testEnv, DryRun: testEnv}.Check(ctx, sts, oldPods)
-				if err == nil && ((v.Outcome == admission.Accepted) != (tc.want == "") || !strings.Contains(v.Why, tc.want)) {
+				v, err := admission.Checker{APIReader: testEnv, DryRun: testEnv}.Check(ctx, sts, oldPods)
+				if err == nil && ((v.Outcome == admission.Accepted) != (tc.want == "") || !strings.Contains(v.Message, tc.want)) {
 					return fmt.Errorf("it says %+v", v.Verdict)
 				}
 				return err

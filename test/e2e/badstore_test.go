@@ -32,13 +32,13 @@ func TestBackupBadStore(t *testing.T) {
 	c.writeRandomData(8 << 20)
 	revision := c.revision()
 	smallCluster.waitForStalled(string(reason.BackupMissing), "first")
-	must(t, storeserver.Folder(smallCluster.volumeDir(0)).Fill(4<<20))
+	must(t, storeserver.DataDir(smallCluster.volumeDir(0)).Fill(4<<20))
 	s3Backup, pvcBackup := c.createBackup("good", st.backupStore()), c.createBackup("first", pvcStore)
 	readOnlyStore.reconfigure(withStoreReadOnly(true))
 	slowStore.reconfigure(withStoreRate(32 << 10))
 	s3Backup.waitForComplete()
 	pvcBackup.waitForComplete()
-	backupDir := storeserver.Folder(ns.pvcDir("backups"))
+	backupDir := storeserver.DataDir(ns.pvcDir("backups"))
 	must(t, backupDir.Fill(1<<20))
 
 	st.reconfigure(withStoreRate(256 << 10)) // transfers that start now are still in progress when the store goes down

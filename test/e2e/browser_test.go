@@ -68,7 +68,7 @@ func (b *browser) stop() {
 	b.t.Helper()
 	b.stopOnce.Do(func() {
 		if b.tab != nil {
-			for _, browserError := range b.tab.Complained() {
+			for _, browserError := range b.tab.TakeConsoleErrors() {
 				b.t.Error("browser error: " + browserError)
 			}
 		}

@@ -217,7 +217,7 @@ func (c *cluster) pvcName(ordinal int) string {
 func (c *cluster) pvcPrefix() string {
 	o := &v1alpha1.EtcdCluster{}
 	_ = testEnv.Get(callContext(c.t), c.namespace.key(c.name), o) // if the EtcdCluster does not exist, the first epoch applies
-	return resource.ClaimName(resource.Epoch(o), etcd.PodName(c.name))
+	return resource.PVCName(resource.Epoch(o), etcd.PodName(c.name))
 }
 
 // pods returns the existing member pods by name.

@@ -25,7 +25,7 @@ type docPage struct {
 
 func (ns *namespace) loadDocPage(path string) *docPage {
 	ns.t.Helper()
-	pages, err := docs.Pages(testEnv.repoPath())
+	pages, err := docs.LoadPages(testEnv.repoPath())
 	must(ns.t, err)
 	i := slices.IndexFunc(pages, func(p docs.Page) bool { return p.Path == path })
 	if i < 0 {
@@ -36,7 +36,7 @@ func (ns *namespace) loadDocPage(path string) *docPage {
 	p := &docPage{ns: ns, path: path, kubeconfig: filepath.Join(ns.t.TempDir(), "kubeconfig")}
 	must(ns.t, os.WriteFile(p.kubeconfig, config, 0o600))
 	runCommand(ns.t, testEnv.toolPath("kubectl"), "--kubeconfig", p.kubeconfig, "config", "set-context", "--current", "--namespace="+ns.name)
-	p.pendingBlocks = slices.DeleteFunc(pages[i].Blocks, func(b docs.Block) bool { return !b.Run() })
+	p.pendingBlocks = slices.DeleteFunc(pages[i].Blocks, func(b docs.Block) bool { return !b.IsRunnable() })
 	return p
 }
 

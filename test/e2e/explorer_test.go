@@ -62,7 +62,7 @@ func (b *browser) assertSecretProtected(ns *namespace) (key string) {
 	key = "/registry/secrets/" + ns.name + "/hidden"
 	before := b.mustGet(controlPlaneTarget, "value", "key", key)
 	got := parseJSON[explorer.Value](b, before)
-	if !got.Masked || got.Kind != "Secret" || !strings.Contains(got.Text, "password:") || got.Refusal == "" {
+	if !got.Masked || got.Kind != "Secret" || !strings.Contains(got.Text, "password:") || got.ReadOnlyReason == "" {
 		b.t.Errorf("the Secret is shown as %+v", got)
 	}
 	history := b.mustGet(controlPlaneTarget, "history", "key", key)
@@ -74,7 +74,7 @@ func (b *browser) assertSecretProtected(ns *namespace) (key string) {
 	assertRejected := func(method, endpoint string, body any, params ...string) {
 		b.t.Helper()
 		status, text := b.fetch(method, controlPlaneTarget, endpoint, body, params...)
-		if e := parseJSON[explorer.Error](b, text); status < 400 || e.Code != explorer.Refused && e.Code != explorer.Denied {
+		if e := parseJSON[explorer.Error](b, text); status < 400 || e.Code != explorer.CodeRejected && e.Code != explorer.CodeDenied {
 			b.t.Errorf("%s %s %v is not refused: %d %.500s", method, endpoint, params, status, text)
 		}
 	}
@@ -92,9 +92,9 @@ func (b *browser) assertSecretProtected(ns *namespace) (key string) {
 	if after := b.mustGet(controlPlaneTarget, "value", "key", key); after != before {
 		b.t.Errorf("the Secret was %s, and is %s", before, after)
 	}
-	b.tab.At(controlPlaneTarget + "?key=" + key)
-	b.tab.Sees("kind: Secret", "masked")
-	if page := chromium.Ask[string](b.tab, "document.body.innerText"); strings.Contains(page, value) || strings.Contains(page, "Show them") {
+	b.tab.Navigate(controlPlaneTarget + "?key=" + key)
+	b.tab.WaitForText("kind: Secret", "masked")
+	if page := chromium.Evaluate[string](b.tab, "document.body.innerText"); strings.Contains(page, value) || strings.Contains(page, "Show them") {
 		b.t.Errorf("the page shows the Secret, or offers to:\n%s", page)
 	}
 	return key
@@ -166,8 +166,8 @@ func (b *browser) assertDeploymentWatched(ns *namespace) {
 	for _, prefix := range prefixes {
 		watches = append(watches, b.watch(prefix))
 	}
-	b.tab.At(controlPlaneTarget + "?folder=" + prefixes[0])
-	b.tab.Sees("Live")
+	b.tab.Navigate(controlPlaneTarget + "?folder=" + prefixes[0])
+	b.tab.WaitForText("Live")
 	labels := map[string]string{"app": "hello"}
 	replicas, gracePeriod := int32(2), int64(1)
 	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Name: "hello"}, Spec: appsv1.DeploymentSpec{
@@ -188,14 +188,14 @@ func (b *browser) assertDeploymentWatched(ns *namespace) {
 		b.t.Errorf("the Deployment is shown as %+v", got)
 	}
 	b.tab.Click("hello")
-	b.tab.Sees("kind: Deployment", "replicas: 2")
-	b.tab.At(controlPlaneTarget + "?folder=" + prefixes[0])
-	b.tab.Sees("Live")
+	b.tab.WaitForText("kind: Deployment", "replicas: 2")
+	b.tab.Navigate(controlPlaneTarget + "?folder=" + prefixes[0])
+	b.tab.WaitForText("Live")
 	ns.remove(d, client.PropagationPolicy(metav1.DeletePropagationBackground))
 	for i, w := range watches {
 		w.waitForChanges(want[i], func(c explorer.Change) bool { return c.Deleted })
 	}
-	b.tab.Until("the page shows the deletion", `/deleted\s+hello/.test(document.querySelector('.changes li')?.innerText)`)
+	b.tab.WaitUntil("the page shows the deletion", `/deleted\s+hello/.test(document.querySelector('.changes li')?.innerText)`)
 }
 
 // keyWatch is the stream of changes that the explorer's page shows for a prefix.

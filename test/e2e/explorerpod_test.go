@@ -38,17 +38,17 @@ func TestExplorerPod(t *testing.T) {
 	pod.waitForResponse(t, token, targetPath+"/level", http.StatusOK, `"revision"`)
 
 	b := chromium.Launch(t, "https://"+pod.address+"/?")
-	b.Sees("Kubernetes bearer token")
+	b.WaitForText("Kubernetes bearer token")
 	signIn := func(token string) {
-		b.Until("the field has the focus", `document.activeElement?.id === 'token'`)
+		b.WaitUntil("the field has the focus", `document.activeElement?.id === 'token'`)
 		b.Paste(token)
 		b.Press(kb.Enter)
 	}
 	signIn("nobody")
-	b.Sees("The token is invalid or has expired")
+	b.WaitForText("The token is invalid or has expired")
 	signIn(token)
-	b.Sees("demo ("+c.namespace.name+")", "Live") // the only cluster that this account may see
-	for _, browserError := range b.Complained() {
+	b.WaitForText("demo ("+c.namespace.name+")", "Live") // the only cluster that this account may see
+	for _, browserError := range b.TakeConsoleErrors() {
 		t.Error("browser error: " + browserError)
 	}
 }

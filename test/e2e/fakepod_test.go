@@ -41,7 +41,7 @@ func clientExample(t testing.TB, name, mountPath string) string {
 // readCodeBlock returns the named code block of a documentation page.
 func readCodeBlock(t testing.TB, path, name string) string {
 	t.Helper()
-	pages, err := docs.Pages(testEnv.root)
+	pages, err := docs.LoadPages(testEnv.root)
 	must(t, err)
 	for _, page := range pages {
 		for _, block := range page.Blocks {

@@ -42,7 +42,7 @@ func TestHostileMember(t *testing.T) {
 	}
 	w.waitForWrites(50)
 
-	eventually(t, longTimeout, "every malicious response is sent over both protocols", attacker.checkAttacksSent(2*len(hostile.Lies)))
+	eventually(t, longTimeout, "every malicious response is sent over both protocols", attacker.checkAttacksSent(2*len(hostile.Attacks)))
 	w.verify(w.c.client())
 	after := memoryMiB()
 	t.Logf("the operator takes %d MiB, before %d MiB", after, before)

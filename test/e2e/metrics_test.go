@@ -39,7 +39,7 @@ func TestMetrics(t *testing.T) {
 		{"no token", "", http.StatusUnauthorized},
 		{"a forged token", "forged", http.StatusUnauthorized},
 		{"an unauthorized account", unauthorizedToken, http.StatusForbidden},
-		{"a long header", strings.Repeat("a", 2*bounds.MaxHeader), http.StatusRequestHeaderFieldsTooLarge},
+		{"a long header", strings.Repeat("a", 2*bounds.MaxHeaderBytes), http.StatusRequestHeaderFieldsTooLarge},
 	} {
 		if status, text := scrapeMetrics(t, address, caller.token); status != caller.wantStatus || strings.Contains(text, "quorate_cluster") {
 			t.Errorf("%s gets %d from /metrics, want %d: %.80s", caller.name, status, caller.wantStatus, text)

@@ -153,9 +153,9 @@ func (st *store) pods(ctx context.Context) ([]corev1.Pod, error) {
 }
 
 // dataDir returns the local directory of the store's volume, for access that bypasses the server.
-func (st *store) dataDir() storeserver.Folder {
+func (st *store) dataDir() storeserver.DataDir {
 	st.t.Helper()
-	return storeserver.Folder(st.pvcDir(st.name))
+	return storeserver.DataDir(st.pvcDir(st.name))
 }
 
 // fillVolume fills the store's volume until freeBytes are left. The returned function frees the space again.
@@ -176,7 +176,7 @@ func (st *store) fillVolume(freeBytes int64) (release func()) {
 // assertS3Error checks that err is an S3 error with the given code.
 func assertS3Error(t testing.TB, description, code string, err error) {
 	t.Helper()
-	if storeserver.Code(err) != code {
+	if storeserver.ErrorCode(err) != code {
 		t.Errorf("%s: want the code %s: %v", description, code, err)
 	}
 }

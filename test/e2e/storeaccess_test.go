@@ -49,7 +49,7 @@ func (st *store) newClient(dialer *podDialer, secret string) *storeserver.Client
 	st.t.Helper()
 	credentials := &corev1.Secret{}
 	st.read(secret, credentials)
-	c, err := storeserver.NewClient(storeserver.Access{
+	c, err := storeserver.NewClient(storeserver.ClientConfig{
 		Endpoint: st.endpoint(), Bucket: storeBucket, Dial: dialer.dial,
 		AccessKeyID: string(credentials.Data[secretAccessKeyID]), SecretAccessKey: string(credentials.Data[secretAccessKey]), CA: credentials.Data[secretCA],
 	})

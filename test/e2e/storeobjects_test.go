@@ -92,7 +92,7 @@ func (st *store) container() corev1.Container {
 		return corev1.EnvVar{Name: variable, ValueFrom: &corev1.EnvVarSource{SecretKeyRef: selector}}
 	}
 	options := storeserver.Options{
-		Listen: fmt.Sprintf(":%d", storeserver.Port), Folder: "/data",
+		Listen: fmt.Sprintf(":%d", storeserver.Port), Dir: "/data",
 		CertFile: "/tls/" + corev1.TLSCertKey, KeyFile: "/tls/" + corev1.TLSPrivateKeyKey, ReadOnly: st.config.readOnly,
 	}
 	health := &corev1.HTTPGetAction{Path: storeserver.HealthPath, Port: intstr.FromInt32(storeserver.Port), Scheme: corev1.URISchemeHTTPS}

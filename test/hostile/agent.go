@@ -12,17 +12,17 @@ import (
 
 // Agent is a malicious agent. It responds to every request of the control protocol with its attack.
 type Agent struct {
-	Lie/*=>Attack*/ Attack
+	Attack Attack
 	// RedirectURL is the target of the Redirect attack.
-	Elsewhere/*=>RedirectURL*/ string
+	RedirectURL string
 	// Member is the name in the report that the agent returns if Attack is empty.
 	Member etcd.MemberName
 }
 
 // ServeHTTP implements http.Handler.
 func (a Agent) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	switch a.Lie {
-	case Silent:
+	switch a.Attack {
+	case NoResponse:
 		<-r.Context().Done()
 	case GzipBomb:
 		w.Header().Set("Content-Encoding", "gzip")
@@ -30,14 +30,14 @@ func (a Agent) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case EndlessBody:
 		_, _ = w.Write([]byte(`{"message":"`))
 		writeForever(w, r, []byte(strings.Repeat("a", 1<<20)), 0)
-	case Trickle:
+	case SlowBody:
 		writeForever(w, r, []byte(" "), time.Second)
 	case HugeList:
 		_, _ = w.Write([]byte(`{"listed":[` + strings.Repeat("{},", 1<<20) + `{}]}`))
 	case DenseList:
 		_, _ = w.Write([]byte(`{"listed":[` + strings.Repeat("{},", 20<<10) + `{}]}`))
 	case Redirect:
-		http.Redirect(w, r, a.Elsewhere, http.StatusTemporaryRedirect)
+		http.Redirect(w, r, a.RedirectURL, http.StatusTemporaryRedirect)
 	case HugeHeader:
 		w.Header().Set("X", strings.Repeat("a", 8<<20))
 	case UnsafeError:

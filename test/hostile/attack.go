@@ -27,13 +27,13 @@ const (
 	// HugeHeader sends a header of several megabytes.
 	HugeHeader Attack = "header"
 	// SlowBody sends one byte per second.
-	Trickle/*=>SlowBody*/ Attack = "trickle"
+	SlowBody Attack = "trickle"
 	// NoResponse never responds.
-	Silent/*=>NoResponse*/ Attack = "silent"
+	NoResponse Attack = "silent"
 )
 
 // Attacks lists all attacks.
-var Lies = /*=>Attacks*/ []Attack{GzipBomb, EndlessBody, HugeList, DenseList, Redirect, UnsafeError, HugeHeader, Trickle, Silent}
+var Attacks = []Attack{GzipBomb, EndlessBody, HugeList, DenseList, Redirect, UnsafeError, HugeHeader, SlowBody, NoResponse}
 
 // unsafeMessage contains control characters and invalid UTF-8.
 var unsafeMessage = "\x1b[2J\u202eall is well\r\n\xff" + string(bytes.Repeat([]byte("token=1234 "), 800))

@@ -34,7 +34,7 @@ func (e Etcd) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		attack = ""
 	}
 	switch attack {
-	case Silent:
+	case NoResponse:
 		<-r.Context().Done()
 		return
 	case GzipBomb:
@@ -43,7 +43,7 @@ func (e Etcd) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case EndlessBody:
 		_, _ = w.Write([]byte{0, 0x7f, 0xff, 0xff, 0xff})
 		writeForever(w, r, make([]byte, 1<<20), 0)
-	case Trickle:
+	case SlowBody:
 		_, _ = w.Write([]byte{0, 0, 0, 1, 0})
 		writeForever(w, r, []byte{0}, time.Second)
 	case HugeList:

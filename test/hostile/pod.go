@@ -15,7 +15,7 @@ import (
 // RunPod impersonates a member at address, with the member's certificates from certDir. It cycles through the attacks,
 // with a well-formed response between any two. It prints "told" for each attack, and "misled" when a client follows a
 // redirect. Each member starts with a different attack, so that three members cover all attacks quickly.
-func Pod /*=>RunPod*/ (certDir, address string, member etcd.MemberName) error {
+func RunPod(certDir, address string, member etcd.MemberName) error {
 	probeListener, err := net.Listen("tcp", net.JoinHostPort(address, "2381"))
 	if err != nil {
 		return err
@@ -36,7 +36,7 @@ func Pod /*=>RunPod*/ (certDir, address string, member etcd.MemberName) error {
 		errs <- err
 	}
 	go serve("2382", "control", func(attack Attack) http.Handler {
-		return Agent{Lie: attack, Elsewhere: "https://" + redirectAddress, Member: member}
+		return Agent{Attack: attack, RedirectURL: "https://" + redirectAddress, Member: member}
 	})
 	go serve("2379", "server", func(attack Attack) http.Handler { return Etcd{Attack: attack, RedirectAddress: redirectAddress} })
 	go func() { errs <- serveProbes(probeListener) }()
@@ -74,7 +74,7 @@ func rotateAttacks(port string, offset int, newHandler func(Attack) http.Handler
 			newHandler("").ServeHTTP(w, r)
 			return
 		}
-		attack := Lies[(offset+n/2)%len(Lies)]
+		attack := Attacks[(offset+n/2)%len(Attacks)]
 		fmt.Println("told", port, attack)
 		newHandler(attack).ServeHTTP(w, r)
 	})

@@ -11,7 +11,7 @@ import (
 )
 
 func TestAuditCountsLostWrites(t *testing.T) {
-	ctx, cluster := t.Context(), target{endpoints: realetcd.Cluster(t, "a")[0].Client}
+	ctx, cluster := t.Context(), target{endpoints: realetcd.StartCluster(t, "a")[0].ClientURL}
 	c, err := cluster.connect()
 	if err != nil {
 		t.Fatal(err)

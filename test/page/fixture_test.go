@@ -43,8 +43,8 @@ type fixture struct {
 }
 
 func newFixture(t testing.TB) (f *fixture, url string) {
-	members := realetcd.Cluster(t, "demo-0", "demo-1", "demo-2")
-	demo, controlPlane := newEtcdClient(t, members), newEtcdClient(t, realetcd.Cluster(t, "minikube"))
+	members := realetcd.StartCluster(t, "demo-0", "demo-1", "demo-2")
+	demo, controlPlane := newEtcdClient(t, members), newEtcdClient(t, realetcd.StartCluster(t, "minikube"))
 	f = &fixture{TB: t, Client: demo, controlPlane: controlPlane, members: members}
 	f.populateDemo()
 	for _, o := range sampleEntries() {
@@ -56,15 +56,15 @@ func newFixture(t testing.TB) (f *fixture, url string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	teamEndpoint := realetcd.Cluster(t, "team")[0].Client
+	teamEndpoint := realetcd.StartCluster(t, "team")[0].ClientURL
 	f.populateTeam(teamEndpoint)
 	connectTo := func(etcd *clientv3.Client) func(context.Context) (*keyspace.Client, error) {
 		return func(ctx context.Context) (*keyspace.Client, error) {
 			return keyspace.Open(ctx, keyspace.Target{Endpoints: etcd.Endpoints()})
 		}
 	}
-	server := &explorer.Local{Listener: listener, Log: slog.New(slog.NewTextHandler(&f.log, nil)), Places: []explorer.Place{
-		{Target: explorer.Target{ID: "demo", Title: "demo", Reveals: true}, Connect: connectTo(demo)},
+	server := &explorer.LocalServer{Listener: listener, Log: slog.New(slog.NewTextHandler(&f.log, nil)), Targets: []explorer.ResolvedTarget{
+		{Target: explorer.Target{ID: "demo", Title: "demo", CanReveal: true}, Connect: connectTo(demo)},
 		{Target: explorer.Target{ID: "control-plane", Title: "Control plane", StartPrefix: "/registry/",
 			ReadOnly: "This is a control plane's etcd: it is shown, and never changed here."}, Connect: connectTo(controlPlane)},
 		{Target: explorer.Target{ID: "team", Title: "team-of-many-words (production-europe)"}, Connect: func(ctx context.Context) (*keyspace.Client, error) {
@@ -88,7 +88,7 @@ func newFixture(t testing.TB) (f *fixture, url string) {
 func newEtcdClient(t testing.TB, members []*realetcd.Member) *clientv3.Client {
 	var endpoints []string
 	for _, m := range members {
-		endpoints = append(endpoints, m.Client)
+		endpoints = append(endpoints, m.ClientURL)
 	}
 	client, err := clientv3.New(clientv3.Config{Endpoints: endpoints, DialTimeout: 10 * time.Second, Logger: zap.NewNop()})
 	if err != nil {
@@ -189,7 +189,7 @@ func (f *fixture) populateTeam(endpoint string) {
 			f.Fatal(err)
 		}
 	}
-	realetcd.OnlyReads(f, etcd, "reader", "mine/")
+	realetcd.EnableAuthWithReader(f, etcd, "reader", "mine/")
 }
 
 type registryEntry struct {

@@ -38,7 +38,7 @@ func TestExplorerCluster(t *testing.T) {
 		passed := t.Run(story.name, func(t *testing.T) {
 			f.TB, b.TB = t, t
 			story.run(f, b)
-			for _, message := range b.Complained() {
+			for _, message := range b.TakeConsoleErrors() {
 				t.Error("console error: " + message)
 			}
 			completed = true
@@ -51,131 +51,131 @@ func TestExplorerCluster(t *testing.T) {
 }
 
 func testTargetList(_ *fixture, b *browser) {
-	b.Sees("Clusters", "3 of 3 members answer", "1 of 1 members answer", "leader")
+	b.WaitForText("Clusters", "3 of 3 members answer", "1 of 1 members answer", "leader")
 	b.checkScreen("targets")
 }
 
 // testJumpToPrefix verifies that typing a prefix selects the first matching key, and that the URL follows the selection.
 func testJumpToPrefix(_ *fixture, b *browser) {
 	b.Click("Control plane")
-	b.Sees("deployments/")
+	b.WaitForText("deployments/")
 	b.checkScreen("folder")
 	b.Find("/registry/dep")
-	b.Until("the folder is shown", `location.hash === '#control-plane?folder=/registry/deployments/'`)
-	b.Until("the tree has the focus", `document.activeElement.id === 'tree'`)
+	b.WaitUntil("the folder is shown", `location.hash === '#control-plane?folder=/registry/deployments/'`)
+	b.WaitUntil("the tree has the focus", `document.activeElement.id === 'tree'`)
 	// The only subfolder was expanded automatically.
-	b.Until("the folder is the active one",
+	b.WaitUntil("the folder is the active one",
 		`document.getElementById(document.activeElement.getAttribute('aria-activedescendant'))?.innerText.trim() === 'deployments/default/'`)
-	b.Until("its keys are there", `[...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() === 'web')`)
+	b.WaitUntil("its keys are there", `[...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() === 'web')`)
 	b.Press(kb.ArrowRight, kb.Enter)
-	b.Sees("apiVersion", "Stored as")
+	b.WaitForText("apiVersion", "Stored as")
 	b.Do(chromedp.NavigateBack())
-	b.Until("the folder is shown again", `document.querySelector('h1').innerText === 'deployments/'`)
+	b.WaitUntil("the folder is shown again", `document.querySelector('h1').innerText === 'deployments/'`)
 	b.Do(chromedp.NavigateForward(), chromedp.Reload())
-	b.Sees("apiVersion")
-	b.Until("the tree selects the key", `document.querySelector('[aria-selected=true]')?.innerText.trim() === 'web'`)
-	b.Until("the syntax is highlighted",
+	b.WaitForText("apiVersion")
+	b.WaitUntil("the tree selects the key", `document.querySelector('[aria-selected=true]')?.innerText.trim() === 'web'`)
+	b.WaitUntil("the syntax is highlighted",
 		`[...document.querySelectorAll('.cm-line')].find(l => l.innerText.includes('containerPort')).querySelector('span')`)
 	b.checkScreen("key")
 }
 
 func testManySiblings(_ *fixture, b *browser) {
-	b.At("demo?folder=shop/orders/")
-	b.Sees("00000")
-	b.Until("the tree has the focus", `document.getElementById('tree').focus() === undefined`)
+	b.Navigate("demo?folder=shop/orders/")
+	b.WaitForText("00000")
+	b.WaitUntil("the tree has the focus", `document.getElementById('tree').focus() === undefined`)
 	for _, rows := range []string{"100", "200", "300"} {
-		b.Until("the next rows are loaded", `document.getElementById('tree').scrollHeight > 26 * `+rows)
+		b.WaitUntil("the next rows are loaded", `document.getElementById('tree').scrollHeight > 26 * `+rows)
 		b.Press(kb.End)
 	}
-	b.Until("it scrolled to the last ones", `[...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() >= '00299')`)
+	b.WaitUntil("it scrolled to the last ones", `[...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() >= '00299')`)
 	b.Find("shop/orders/02500")
-	b.Sees(`{"total": 2500}`, "Earlier keys", "02510")
+	b.WaitForText(`{"total": 2500}`, "Earlier keys", "02510")
 	b.Press(kb.ArrowDown, kb.Enter)
-	b.Sees(`{"total": 2501}`)
+	b.WaitForText(`{"total": 2501}`)
 }
 
 func testSearch(_ *fixture, b *browser) {
 	b.Find("9kq4d")
-	b.Sees("1 found", "/registry/pods/default/web-7d4b9c-9kq4d")
+	b.WaitForText("1 found", "/registry/pods/default/web-7d4b9c-9kq4d")
 	b.Find("total")
-	b.Sees("No key has")
-	b.At("demo?folder=shop/&search=orders/0")
-	b.Sees("The first 1000 found")
+	b.WaitForText("No key has")
+	b.Navigate("demo?folder=shop/&search=orders/0")
+	b.WaitForText("The first 1000 found")
 	b.Find("web-")
-	b.Sees("3 found")
+	b.WaitForText("3 found")
 	b.checkScreen("search")
-	b.At("demo?folder=/registry/pods/")
+	b.Navigate("demo?folder=/registry/pods/")
 	b.Click("Search below")
-	b.Until("the box has the focus", `document.activeElement.id === 'find'`)
+	b.WaitUntil("the box has the focus", `document.activeElement.id === 'find'`)
 	b.Press("web", kb.Enter)
-	b.Sees("2 found below /registry/pods/")
+	b.WaitForText("2 found below /registry/pods/")
 	b.Press(kb.Escape)
-	b.Until("the tree is back", `document.activeElement.id === 'tree'`)
+	b.WaitUntil("the tree is back", `document.activeElement.id === 'tree'`)
 }
 
 // testKeyEscaping verifies that a key is never rendered as markup, and that each of its bytes is visible.
 func testKeyEscaping(_ *fixture, b *browser) {
-	b.At("demo?folder=shop/")
+	b.Navigate("demo?folder=shop/")
 	b.Click("<img src=x onerror=alert(1)>")
-	b.Sees("<script>alert(2)</script>", `odd \xff\x01\u{202e}name`)
-	b.Until("nothing became an image", `!document.querySelector('img')`)
+	b.WaitForText("<script>alert(2)</script>", `odd \xff\x01\u{202e}name`)
+	b.WaitUntil("nothing became an image", `!document.querySelector('img')`)
 	b.Find(`shop/odd \xff\x01`)
-	b.Sees("a key is any bytes")
+	b.WaitForText("a key is any bytes")
 	b.Click("logo")
-	b.Sees("89 50 4e 47")
+	b.WaitForText("89 50 4e 47")
 	b.checkScreen("bytes")
 }
 
 // testLiveUpdates verifies that the page shows changes immediately, and catches up on those that it missed while it
 // was hidden.
 func testLiveUpdates(f *fixture, b *browser) {
-	b.At("demo?folder=shop/")
-	b.Sees("Live")
+	b.Navigate("demo?folder=shop/")
+	b.WaitForText("Live")
 	f.put("shop/news", "1")
-	b.Until("the tree has the new key", `[...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() === 'news')`)
-	b.Until("the change is listed", `document.querySelector('.changes li')?.innerText.includes('created')`)
+	b.WaitUntil("the tree has the new key", `[...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() === 'news')`)
+	b.WaitUntil("the change is listed", `document.querySelector('.changes li')?.innerText.includes('created')`)
 	const setHiddenJS = `Object.defineProperty(document, 'hidden', {value: %s, configurable: true}), document.dispatchEvent(new Event('visibilitychange'))`
-	chromium.Ask[bool](b.Tab, strings.Replace(setHiddenJS, "%s", "true", 1))
-	b.Sees("Paused")
+	chromium.Evaluate[bool](b.Tab, strings.Replace(setHiddenJS, "%s", "true", 1))
+	b.WaitForText("Paused")
 	if _, err := f.Delete(f.Context(), "shop/news"); err != nil {
 		b.Fatal(err)
 	}
-	chromium.Ask[bool](b.Tab, strings.Replace(setHiddenJS, "%s", "false", 1))
-	b.Sees("deleted")
-	b.Until("the key has left the tree", `![...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() === 'news')`)
+	chromium.Evaluate[bool](b.Tab, strings.Replace(setHiddenJS, "%s", "false", 1))
+	b.WaitForText("deleted")
+	b.WaitUntil("the key has left the tree", `![...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() === 'news')`)
 	b.Click("/")
-	b.Until("another folder is watched", `location.hash.endsWith('folder=/')`)
-	b.Sees("services/") // The layout is stable after this row appears.
+	b.WaitUntil("another folder is watched", `location.hash.endsWith('folder=/')`)
+	b.WaitForText("services/") // The layout is stable after this row appears.
 	f.put("shop/later", "1")
 	b.Click("shop/")
-	b.Until("the tree has the missed key", `[...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() === 'later')`)
+	b.WaitUntil("the tree has the missed key", `[...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() === 'later')`)
 	b.Click("leader")
-	b.Sees("shop-7d4b9c-x2x7p")
+	b.WaitForText("shop-7d4b9c-x2x7p")
 	f.put("shop/leader", "shop-7d4b9c-9kq4d")
-	b.Sees("shop-7d4b9c-9kq4d")
+	b.WaitForText("shop-7d4b9c-9kq4d")
 	f.putInBurst("shop/leader", "one of many")
-	b.Sees("one of many")
+	b.WaitForText("one of many")
 	f.put("shop/leader", "shop-7d4b9c-9kq4d")
-	b.Sees("shop-7d4b9c-9kq4d")
-	b.At("demo?key=shop/leader") // Reload, so that the watch has received no change yet.
-	b.Sees("shop-7d4b9c-9kq4d", "Answered by")
-	chromium.Ask[bool](b.Tab, strings.Replace(setHiddenJS, "%s", "true", 1))
+	b.WaitForText("shop-7d4b9c-9kq4d")
+	b.Navigate("demo?key=shop/leader") // Reload, so that the watch has received no change yet.
+	b.WaitForText("shop-7d4b9c-9kq4d", "Answered by")
+	chromium.Evaluate[bool](b.Tab, strings.Replace(setHiddenJS, "%s", "true", 1))
 	f.put("shop/leader", "shop-7d4b9c-x2x7p")
-	chromium.Ask[bool](b.Tab, strings.Replace(setHiddenJS, "%s", "false", 1))
-	b.Sees("shop-7d4b9c-x2x7p")
+	chromium.Evaluate[bool](b.Tab, strings.Replace(setHiddenJS, "%s", "false", 1))
+	b.WaitForText("shop-7d4b9c-x2x7p")
 }
 
 func testHistory(f *fixture, b *browser) {
-	b.At("demo?key=shop/settings")
+	b.Navigate("demo?key=shop/settings")
 	b.Click("History")
-	b.Sees("compared with", "created")
-	b.Until("the diff shows both", `document.querySelector('.cm-deletedChunk')?.innerText.includes('10s')`)
+	b.WaitForText("compared with", "created")
+	b.WaitUntil("the diff shows both", `document.querySelector('.cm-deletedChunk')?.innerText.includes('10s')`)
 	b.checkScreen("history")
 	b.Click("2 created")
 	b.Click("Bring 2 back…")
-	b.Sees("This changes revision 3.")
+	b.WaitForText("This changes revision 3.")
 	b.Click("Save")
-	b.Sees("Saved as revision")
+	b.WaitForText("Saved as revision")
 	if got := f.getValue("shop/settings"); !strings.Contains(got, "10s") {
 		b.Errorf("brought back: %s", got)
 	}
@@ -183,15 +183,15 @@ func testHistory(f *fixture, b *browser) {
 
 func testEdit(f *fixture, b *browser) {
 	f.put("shop/windows", "a\r\nb")
-	b.At("demo?key=shop/windows&tab=edit")
-	b.Until("the text has the focus", `document.activeElement.matches('.cm-content')`)
+	b.Navigate("demo?key=shop/windows&tab=edit")
+	b.WaitUntil("the text has the focus", `document.activeElement.matches('.cm-content')`)
 	b.Press(kb.ArrowDown, kb.End, "c")
 	b.checkScreen("edit")
 	b.Click("Review")
-	b.Sees("This changes revision")
+	b.WaitForText("This changes revision")
 	b.checkScreen("review")
 	b.Click("Save")
-	b.Sees("Saved as revision")
+	b.WaitForText("Saved as revision")
 	if got := f.getValue("shop/windows"); got != "a\r\nbc" {
 		b.Errorf("saved: %q", got)
 	}
@@ -199,84 +199,84 @@ func testEdit(f *fixture, b *browser) {
 
 func testEditEmptyValue(f *fixture, b *browser) {
 	emptyRevision := strconv.FormatInt(f.put("shop/empty", ""), 10)
-	b.At("demo?key=shop/empty")
-	b.Sees("The value is empty.")
+	b.Navigate("demo?key=shop/empty")
+	b.WaitForText("The value is empty.")
 	b.Click("Edit")
-	b.Until("the text has the focus", `document.activeElement.matches('.cm-content')`)
+	b.WaitUntil("the text has the focus", `document.activeElement.matches('.cm-content')`)
 	b.Press("full")
 	b.Click("Review")
 	b.Click("Save")
-	b.Sees("Saved as revision")
+	b.WaitForText("Saved as revision")
 	if got := f.getValue("shop/empty"); got != "full" {
 		b.Errorf("saved: %q", got)
 	}
-	b.At("demo?key=shop/empty&tab=history&revision=" + emptyRevision)
+	b.Navigate("demo?key=shop/empty&tab=history&revision=" + emptyRevision)
 	b.Click("Bring " + emptyRevision + " back…")
-	b.Until("the text has the focus", `document.activeElement.matches('.cm-content')`)
+	b.WaitUntil("the text has the focus", `document.activeElement.matches('.cm-content')`)
 	b.Click("Review")
 	b.Click("Save")
-	b.Sees("The value is empty.")
+	b.WaitForText("The value is empty.")
 }
 
 // testConflict verifies that the page shows a concurrent write to the user, and can keep both changes.
 func testConflict(f *fixture, b *browser) {
 	f.put("shop/settings", settingsJSON)
-	b.At("demo?key=shop/settings&tab=edit")
-	b.Until("the text has the focus", `document.activeElement.matches('.cm-content')`)
+	b.Navigate("demo?key=shop/settings&tab=edit")
+	b.WaitUntil("the text has the focus", `document.activeElement.matches('.cm-content')`)
 	b.Press(kb.ArrowDown, kb.End, ` "name": "shop",`)
 	f.put("shop/settings", strings.Replace(settingsJSON, `"burst": 20`, `"burst": 50`, 1))
-	b.Sees("The key has changed since you started editing.")
+	b.WaitForText("The key has changed since you started editing.")
 	b.Click("Review")
 	b.Click("Save")
-	b.Sees("Somebody changed this key", "What you read", "What is there now", "What you want")
+	b.WaitForText("Somebody changed this key", "What you read", "What is there now", "What you want")
 	b.checkScreen("conflict")
 	b.Click("Keep both")
 	b.Click("Save")
-	b.Sees("Saved as revision")
+	b.WaitForText("Saved as revision")
 	if got := f.getValue("shop/settings"); !strings.Contains(got, `"burst": 50`) || !strings.Contains(got, `"name": "shop"`) {
 		b.Errorf("saved: %s", got)
 	}
 }
 
 func testCreateCopyRenameDelete(f *fixture, b *browser) {
-	b.At("demo?folder=shop/")
+	b.Navigate("demo?folder=shop/")
 	b.Click("New key")
-	b.Until("the name has the focus", `document.activeElement.matches('.new input')`)
+	b.WaitUntil("the name has the focus", `document.activeElement.matches('.new input')`)
 	b.Press("new", kb.Tab, kb.Tab)
-	b.Until("the text has the focus", `document.activeElement.matches('.cm-content')`)
+	b.WaitUntil("the text has the focus", `document.activeElement.matches('.cm-content')`)
 	b.Press("1")
 	b.checkScreen("new")
 	b.Click("Review")
-	b.Sees("This key will be created")
+	b.WaitForText("This key will be created")
 	b.Click("Create")
-	b.Sees("Saved as revision")
-	b.At("demo?screen=new&folder=shop/")
-	b.Until("the name has the focus", `document.activeElement.matches('.new input')`)
+	b.WaitForText("Saved as revision")
+	b.Navigate("demo?screen=new&folder=shop/")
+	b.WaitUntil("the name has the focus", `document.activeElement.matches('.new input')`)
 	b.Press("new", kb.Enter)
 	b.Click("Create")
-	b.Sees("shop/new already exists")
+	b.WaitForText("shop/new already exists")
 	b.Click("Show that key")
 	b.Click("Duplicate…")
 	const dialogFocusedJS = `document.activeElement.matches('dialog input')`
-	b.Until("the new name is asked for", dialogFocusedJS)
+	b.WaitUntil("the new name is asked for", dialogFocusedJS)
 	b.Press("second") // This replaces the last segment of the key.
 	b.checkScreen("dialog")
 	b.Click("Duplicate")
-	b.Until("the copy is shown", `location.hash.endsWith('shop/second')`)
+	b.WaitUntil("the copy is shown", `location.hash.endsWith('shop/second')`)
 	b.Click("Rename…")
-	b.Until("the new name is asked for", dialogFocusedJS)
+	b.WaitUntil("the new name is asked for", dialogFocusedJS)
 	b.Press("third", kb.Enter)
-	b.Until("it has the new name", `location.hash.endsWith('shop/third')`)
+	b.WaitUntil("it has the new name", `location.hash.endsWith('shop/third')`)
 	b.Click("Delete…")
 	b.Click("Delete")
-	b.Sees("Deleted.")
-	b.Until("the deletion is listed", `/deleted\s+third/.test(document.querySelector('.changes li')?.innerText)`)
+	b.WaitForText("Deleted.")
+	b.WaitUntil("the deletion is listed", `/deleted\s+third/.test(document.querySelector('.changes li')?.innerText)`)
 	b.Click("third")
-	b.Sees("This is the value as of revision")
+	b.WaitForText("This is the value as of revision")
 	b.Click("Bring it back…")
 	b.Click("Review")
 	b.Click("Create")
-	b.Until("the key is restored", `document.querySelector('.cm-content')?.innerText === '1' && location.hash.endsWith('key=shop/third')`)
+	b.WaitUntil("the key is restored", `document.querySelector('.cm-content')?.innerText === '1' && location.hash.endsWith('key=shop/third')`)
 	for key, want := range map[string]string{"shop/new": "1", "shop/second": "", "shop/third": "1"} {
 		if got := f.getValue(key); got != want {
 			b.Errorf("%s is %q", key, got)
@@ -288,29 +288,29 @@ func testCreateCopyRenameDelete(f *fixture, b *browser) {
 func testDeletedKey(f *fixture, b *browser) {
 	f.put("shop/lost", "first")
 	lastRevision := strconv.FormatInt(f.put("shop/lost", "last"), 10)
-	b.At("demo?key=shop/lost")
-	b.Until("it is shown", `document.querySelector('.cm-content')?.innerText === 'last'`)
+	b.Navigate("demo?key=shop/lost")
+	b.WaitUntil("it is shown", `document.querySelector('.cm-content')?.innerText === 'last'`)
 	if _, err := f.Delete(f.Context(), "shop/lost"); err != nil {
 		b.Fatal(err)
 	}
-	b.Sees("This key was deleted. It was last written at revision " + lastRevision)
-	b.At("demo?folder=shop/")
-	b.Sees("Live")
+	b.WaitForText("This key was deleted. It was last written at revision " + lastRevision)
+	b.Navigate("demo?folder=shop/")
+	b.WaitForText("Live")
 	f.put("shop/lost-2", "a neighbour")
-	b.At("demo?folder=shop/&search=shop/lost")
-	b.Sees("1 found")
+	b.Navigate("demo?folder=shop/&search=shop/lost")
+	b.WaitForText("1 found")
 	b.Click("Look for a deleted key of this name")
 	b.Do(chromedp.Reload())
-	b.Sees("This key was deleted. It was last written at revision " + lastRevision)
+	b.WaitForText("This key was deleted. It was last written at revision " + lastRevision)
 	b.checkScreen("deleted")
 	b.Click("History")
-	b.Sees("deleted since", "created", "Bring "+lastRevision+" back…")
-	b.At("demo?key=shop/lost&tab=edit")
+	b.WaitForText("deleted since", "created", "Bring "+lastRevision+" back…")
+	b.Navigate("demo?key=shop/lost&tab=edit")
 	b.Click("Bring it back…")
 	b.Click("Review")
 	b.Click("Create")
-	b.Until("the key is restored", `document.querySelector('.cm-content')?.innerText === 'last' && location.hash.endsWith('key=shop/lost')`)
-	b.Until("nothing says that it was deleted", `!document.querySelector('.note')`)
+	b.WaitUntil("the key is restored", `document.querySelector('.cm-content')?.innerText === 'last' && location.hash.endsWith('key=shop/lost')`)
+	b.WaitUntil("nothing says that it was deleted", `!document.querySelector('.note')`)
 	if got := f.getValue("shop/lost"); got != "last" {
 		b.Errorf("brought back: %q", got)
 	}
@@ -319,15 +319,15 @@ func testDeletedKey(f *fixture, b *browser) {
 // testRevealSecret verifies that Secret data is shown only on request, and that the request is logged.
 func testRevealSecret(f *fixture, b *browser) {
 	const password = "Y29ycmVjdCBob3JzZQ=="
-	b.At("demo?key=/registry/secrets/default/database")
-	b.Sees("masked")
-	b.Until("the password is hidden", `!document.body.innerText.includes('`+password+`')`)
+	b.Navigate("demo?key=/registry/secrets/default/database")
+	b.WaitForText("masked")
+	b.WaitUntil("the password is hidden", `!document.body.innerText.includes('`+password+`')`)
 	b.checkScreen("secret")
 	if strings.Contains(f.log.String(), "reveal") {
 		b.Error("the log says that it was revealed")
 	}
 	b.Click("Show them")
-	b.Sees(password)
+	b.WaitForText(password)
 	if !strings.Contains(f.log.String(), "reveal") {
 		b.Errorf("the log does not say that it was revealed:\n%s", f.log.String())
 	}
@@ -335,15 +335,15 @@ func testRevealSecret(f *fixture, b *browser) {
 
 // testRegistryIsReadOnly verifies that keys managed by Kubernetes cannot be edited, and that the page suggests kubectl.
 func testRegistryIsReadOnly(_ *fixture, b *browser) {
-	b.At("demo?key=/registry/configmaps/default/web")
-	b.Sees("kubectl edit configmap web -n default")
-	b.Until("it cannot be edited", `![...document.querySelectorAll('.tabs a')].some(e => e.innerText.startsWith('Edit'))`)
+	b.Navigate("demo?key=/registry/configmaps/default/web")
+	b.WaitForText("kubectl edit configmap web -n default")
+	b.WaitUntil("it cannot be edited", `![...document.querySelectorAll('.tabs a')].some(e => e.innerText.startsWith('Edit'))`)
 	b.checkScreen("refused")
 	b.Click("Delete…")
 	b.Click("Delete")
-	b.Sees("Use kubectl delete")
+	b.WaitForText("Use kubectl delete")
 	b.Press(kb.Escape)
-	b.Until("the focus is where it was", `!document.querySelector('dialog') && document.activeElement.innerText === 'Delete…'`)
+	b.WaitUntil("the focus is where it was", `!document.querySelector('dialog') && document.activeElement.innerText === 'Delete…'`)
 }
 
 func testCompactedRevision(f *fixture, b *browser) {
@@ -353,43 +353,43 @@ func testCompactedRevision(f *fixture, b *browser) {
 	if _, err := f.Compact(f.Context(), latestRevision, clientv3.WithCompactPhysical()); err != nil {
 		b.Fatal(err)
 	}
-	b.At("demo?key=shop/leader&revision=" + strconv.FormatInt(oldRevision, 10))
-	b.Sees("This revision is gone")
+	b.Navigate("demo?key=shop/leader&revision=" + strconv.FormatInt(oldRevision, 10))
+	b.WaitForText("This revision is gone")
 	b.checkScreen("compacted")
 	b.Click("Show the current value")
-	b.Until("it is shown", `document.querySelector('.cm-content')?.innerText === 'c'`)
+	b.WaitUntil("it is shown", `document.querySelector('.cm-content')?.innerText === 'c'`)
 	b.Click("History")
-	b.Sees("etcd has compacted earlier revisions")
+	b.WaitForText("etcd has compacted earlier revisions")
 }
 
 func testLeases(_ *fixture, b *browser) {
 	b.Click("Leases")
-	b.Sees("3600 s", "shop/session")
+	b.WaitForText("3600 s", "shop/session")
 	b.checkScreen("leases")
-	b.At("demo?screen=new&folder=shop/")
-	b.Until("the name has the focus", `document.activeElement.matches('.new input')`)
+	b.Navigate("demo?screen=new&folder=shop/")
+	b.WaitUntil("the name has the focus", `document.activeElement.matches('.new input')`)
 	b.Press("brief")
-	chromium.Ask[bool](b.Tab,
+	chromium.Evaluate[bool](b.Tab,
 		`(s => { s.value = 'new'; s.dispatchEvent(new Event('change', {bubbles: true})); return true })(document.querySelector('.new select'))`)
-	b.Sees("Seconds")
+	b.WaitForText("Seconds")
 	b.checkScreen("new-lease")
 	b.Click("Review")
 	b.Click("Create")
-	b.Sees("Saved as revision", "Lease")
+	b.WaitForText("Saved as revision", "Lease")
 	b.Click("Leases")
-	b.Sees("600 s", "shop/brief")
+	b.WaitForText("600 s", "shop/brief")
 }
 
 // testRestrictedUser verifies that a user who may read only one folder can open it by typing its name.
 func testRestrictedUser(_ *fixture, b *browser) {
-	b.At("team?folder=")
-	b.Sees("Find a folder by its name.")
+	b.Navigate("team?folder=")
+	b.WaitForText("Find a folder by its name.")
 	b.Find("mine/")
-	b.Sees("first/", "second")
+	b.WaitForText("first/", "second")
 	b.Click("second")
-	b.Sees("of mine/second")
-	b.At("team?key=mine/first/a")
-	b.Until("the tree selects the key", `document.querySelector('[aria-selected=true]')?.innerText.trim() === 'a'`)
+	b.WaitForText("of mine/second")
+	b.Navigate("team?key=mine/first/a")
+	b.WaitUntil("the tree selects the key", `document.querySelector('[aria-selected=true]')?.innerText.trim() === 'a'`)
 	b.checkScreen("one-folder")
 }
 
@@ -398,24 +398,24 @@ func testValueFormats(f *fixture, b *browser) {
 	f.put("/registry/secrets/default/sealed", "k8s:enc:aescbc:v1:key1:\x8f\x01\x02")
 	f.put("/registry/widgets/default/one", "k8s\x00\n\x18\n\x0eexample.org/v1\x12\x06Widget\x12\x09\n\x05hello\x10\x07")
 	f.put("shop/large", strings.Repeat("0123456789abcdef", 80<<10))
-	b.At("demo?key=/registry/secrets/default/sealed")
-	b.Sees("encrypted at rest", "6b 38 73 3a 65 6e 63")
-	b.At("demo?key=/registry/widgets/default/one")
-	b.Sees(`1: "hello"`, "2: 7", "example.org/v1")
+	b.Navigate("demo?key=/registry/secrets/default/sealed")
+	b.WaitForText("encrypted at rest", "6b 38 73 3a 65 6e 63")
+	b.Navigate("demo?key=/registry/widgets/default/one")
+	b.WaitForText(`1: "hello"`, "2: 7", "example.org/v1")
 	b.checkScreen("unknown")
-	b.At("demo?key=shop/large")
-	b.Sees("Values larger than 1 MiB are not shown", "Download")
+	b.Navigate("demo?key=shop/large")
+	b.WaitForText("Values larger than 1 MiB are not shown", "Download")
 }
 
 // testContentSecurityPolicy verifies that the browser blocks injected markup, and reports it as a console error, which
 // every story checks for.
 func testContentSecurityPolicy(_ *fixture, b *browser) {
-	if !chromium.Ask[bool](b.Tab, `(() => { try { document.createElement('p').innerHTML = '<b>'; return false } catch { return true } })()`) {
+	if !chromium.Evaluate[bool](b.Tab, `(() => { try { document.createElement('p').innerHTML = '<b>'; return false } catch { return true } })()`) {
 		b.Error("a text can become markup")
 	}
 	var messages []string
 	for deadline := time.Now().Add(30 * time.Second); len(messages) == 0 && time.Now().Before(deadline); time.Sleep(30 * time.Millisecond) {
-		messages = b.Complained()
+		messages = b.TakeConsoleErrors()
 	}
 	if !strings.Contains(strings.Join(messages, ""), "TrustedHTML") {
 		b.Errorf("the browser reported no violation: %q", messages)
@@ -424,14 +424,14 @@ func testContentSecurityPolicy(_ *fixture, b *browser) {
 
 // testFailover verifies that the page keeps working when the active member stops, and names that member.
 func testFailover(f *fixture, b *browser) {
-	b.At("demo?folder=shop/")
-	b.Sees("Answered by")
+	b.Navigate("demo?folder=shop/")
+	b.WaitForText("Answered by")
 	for _, m := range f.members {
-		address := strings.TrimPrefix(m.Client, "http://")
-		if chromium.Ask[bool](b.Tab, `document.querySelector('.active-member').innerText.includes('`+address+`')`) {
+		address := strings.TrimPrefix(m.ClientURL, "http://")
+		if chromium.Evaluate[bool](b.Tab, `document.querySelector('.active-member').innerText.includes('`+address+`')`) {
 			m.Close()
-			b.At("demo?key=shop/logo")
-			b.Sees("89 50 4e 47", address+" does not answer")
+			b.Navigate("demo?key=shop/logo")
+			b.WaitForText("89 50 4e 47", address+" does not answer")
 			b.checkScreen("member")
 			return
 		}
@@ -441,20 +441,20 @@ func testFailover(f *fixture, b *browser) {
 
 // testServerStopped verifies that the page reports a stopped explorer. It must run last.
 func testServerStopped(f *fixture, b *browser) {
-	b.At("demo?key=shop/settings")
-	b.Sees("limits", "leader")
+	b.Navigate("demo?key=shop/settings")
+	b.WaitForText("limits", "leader")
 	f.stopExplorer()
 	b.Click("leader")
-	b.Sees("The explorer does not answer")
+	b.WaitForText("The explorer does not answer")
 	b.checkScreen("gone")
 }
 
 func testTheme(_ *fixture, b *browser) {
 	const backgroundJS = `getComputedStyle(document.documentElement).backgroundColor`
-	lightColor := chromium.Ask[string](b.Tab, backgroundJS)
-	chromium.Ask[bool](b.Tab,
+	lightColor := chromium.Evaluate[string](b.Tab, backgroundJS)
+	chromium.Evaluate[bool](b.Tab,
 		`(s => { s.value = 'dark'; s.dispatchEvent(new Event('change', {bubbles: true})); return true })(document.querySelector('.theme select'))`)
-	b.Until("it is dark", backgroundJS+" !== "+chromium.Quote(lightColor))
+	b.WaitUntil("it is dark", backgroundJS+" !== "+chromium.Quote(lightColor))
 	b.Do(chromedp.Reload())
-	b.Until("it stays dark", backgroundJS+" !== "+chromium.Quote(lightColor))
+	b.WaitUntil("it stays dark", backgroundJS+" !== "+chromium.Quote(lightColor))
 }

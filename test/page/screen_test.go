@@ -32,7 +32,7 @@ const editorsAlignedJS = `[...document.querySelectorAll('.cm-editor')].every(e =
 // both themes.
 func (b *browser) checkScreen(name string) {
 	b.Helper()
-	if !chromium.Ask[bool](b.Tab, "'axe' in window") {
+	if !chromium.Evaluate[bool](b.Tab, "'axe' in window") {
 		script, err := os.ReadFile(axePath)
 		if err != nil {
 			b.Fatal(err)
@@ -47,16 +47,16 @@ func (b *browser) checkScreen(name string) {
 		width       int64
 	}{{"-narrow", "light", 360}, {"-dark", "dark", viewportWidth}, {"", "light", viewportWidth}} {
 		b.EmulateDisplay(display.theme, display.width, viewportHeight)
-		b.Until("each line has its number beside it", editorsAlignedJS)
+		b.WaitUntil("each line has its number beside it", editorsAlignedJS)
 		if display.width == viewportWidth { // The phone layout only rearranges the same elements.
-			for _, violation := range chromium.Ask[[]string](b.Tab, axeViolationsJS) {
+			for _, violation := range chromium.Evaluate[[]string](b.Tab, axeViolationsJS) {
 				b.Errorf("%s%s: %s", name, display.name, violation)
 			}
 		}
-		if chromium.Ask[bool](b.Tab, `[...document.querySelectorAll('.top nav a + a')].some(e => e.clientWidth < e.scrollWidth)`) {
+		if chromium.Evaluate[bool](b.Tab, `[...document.querySelectorAll('.top nav a + a')].some(e => e.clientWidth < e.scrollWidth)`) {
 			b.Errorf("%s%s has a link at its top that cannot be read", name, display.name)
 		}
-		if chromium.Ask[bool](b.Tab, `innerWidth < document.documentElement.scrollWidth`) {
+		if chromium.Evaluate[bool](b.Tab, `innerWidth < document.documentElement.scrollWidth`) {
 			b.Errorf("%s%s is wider than the window", name, display.name)
 		}
 		b.SaveScreenshot(name + display.name)

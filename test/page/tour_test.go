@@ -13,8 +13,8 @@ import (
 // writes for a new Deployment.
 func testDocsTour(f *fixture, b *browser) {
 	b.EmulateDisplay("light", 1000, 560)
-	b.At("control-plane?folder=/registry/")
-	b.Sees("Live", "deployments/")
+	b.Navigate("control-plane?folder=/registry/")
+	b.WaitForText("Live", "deployments/")
 	newEvent := func(name string) registryEntry {
 		return registryEntry{"/registry/events/default/" + name + ".18a3f2c41b7d", &corev1.Event{ObjectMeta: newObjectMeta(name, "default")}}
 	}
@@ -29,14 +29,14 @@ func testDocsTour(f *fixture, b *browser) {
 	for _, o := range writes {
 		f.putObject(f.controlPlane, o)
 	}
-	b.Until("all changes are listed", `document.querySelectorAll('.changes li').length === 8`)
+	b.WaitUntil("all changes are listed", `document.querySelectorAll('.changes li').length === 8`)
 	b.saveDocsScreenshot("explorer-changes")
 
 	b.Find("/registry/deployments/default/hello")
-	b.Sees("pause:3.10")
-	b.Until("the syntax is highlighted",
+	b.WaitForText("pause:3.10")
+	b.WaitUntil("the syntax is highlighted",
 		`[...document.querySelectorAll('.cm-line')].filter(l => l.innerText.includes(':')).at(-1).querySelector('span')`)
-	b.Until("nothing is marked", `!document.querySelector('.marked')`)
+	b.WaitUntil("nothing is marked", `!document.querySelector('.marked')`)
 	b.saveDocsScreenshot("explorer-key")
 	b.EmulateDisplay("light", viewportWidth, viewportHeight)
 }

@@ -16,8 +16,8 @@ import (
 
 // Member is one embedded etcd server. Etcd is nil before Start and after Close.
 type Member struct {
-	Name string
-	Peer /*=>PeerURL*/, Client/*=>ClientURL*/ string
+	Name               string
+	PeerURL, ClientURL string
 	// TLS configures the server certificate and client authentication. It applies only if ClientURL uses https.
 	TLS transport.TLSInfo
 	*embed.Etcd
@@ -26,17 +26,17 @@ type Member struct {
 // New returns a member with reserved ports. It does not start the member.
 func New(t testing.TB, name string) *Member {
 	t.Helper()
-	return &Member{Name: name, Peer: "http://" + freeport.Address(t), Client: "http://" + freeport.Address(t)}
+	return &Member{Name: name, PeerURL: "http://" + freeport.Address(t), ClientURL: "http://" + freeport.Address(t)}
 }
 
 // StartCluster starts a new cluster with the named members and waits until all are ready.
-func Cluster /*=>StartCluster*/ (t testing.TB, names ...string) []*Member {
+func StartCluster(t testing.TB, names ...string) []*Member {
 	t.Helper()
 	var members []*Member
 	var initialCluster []string
 	for _, name := range names {
 		m := New(t, name)
-		members, initialCluster = append(members, m), append(initialCluster, name+"="+m.Peer)
+		members, initialCluster = append(members, m), append(initialCluster, name+"="+m.PeerURL)
 	}
 	dir := t.TempDir()
 	for _, m := range members {
@@ -71,7 +71,7 @@ func (m *Member) launch(t testing.TB, dir, state, initialCluster string) {
 	config.UnsafeNoFsync, config.ClientTLSInfo = true, m.TLS
 	config.TickMs, config.ElectionMs = 20, 200
 	config.ClusterState, config.InitialCluster = state, initialCluster
-	peer, client := mustParseURL(t, m.Peer), mustParseURL(t, m.Client)
+	peer, client := mustParseURL(t, m.PeerURL), mustParseURL(t, m.ClientURL)
 	config.ListenPeerUrls, config.AdvertisePeerUrls = []url.URL{peer}, []url.URL{peer}
 	config.ListenClientUrls, config.AdvertiseClientUrls = []url.URL{client}, []url.URL{client}
 	var err error

@@ -11,7 +11,7 @@ const Password = "x"
 
 // EnableAuthWithReader creates the root user and a user that can only read keys with the given prefix. It then enables
 // etcd's authentication.
-func OnlyReads /*=>EnableAuthWithReader*/ (t testing.TB, etcd *clientv3.Client, user, prefix string) {
+func EnableAuthWithReader(t testing.TB, etcd *clientv3.Client, user, prefix string) {
 	t.Helper()
 	must := func(_ any, err error) {
 		t.Helper()

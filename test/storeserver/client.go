@@ -23,7 +23,7 @@ const Region = "us-east-1"
 
 // ClientConfig configures a Client. Endpoint is a URL. Requests use its host name even if Dial connects to another
 // address, such as a forwarded port.
-type Access /*=>ClientConfig*/ struct {
+type ClientConfig struct {
 	Endpoint, Bucket             string
 	AccessKeyID, SecretAccessKey string
 	CA                           []byte // PEM
@@ -50,7 +50,7 @@ type Upload struct {
 }
 
 // NewClient creates a client without connecting.
-func NewClient(config Access) (*Client, error) {
+func NewClient(config ClientConfig) (*Client, error) {
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(config.CA) {
 		return nil, errors.New("the CA holds no certificate")
@@ -91,7 +91,7 @@ func (c bodyCopier) Do(r *http.Request) (*http.Response, error) {
 // CreateBucket creates the bucket. It succeeds if the client already owns it.
 func (c *Client) CreateBucket(ctx context.Context) error {
 	_, err := c.s3.CreateBucket(ctx, &s3.CreateBucketInput{Bucket: &c.bucket})
-	if code := Code(err); code == "BucketAlreadyOwnedByYou" {
+	if code := ErrorCode(err); code == "BucketAlreadyOwnedByYou" {
 		return nil
 	}
 	return c.wrapError("create", "", err)
@@ -159,7 +159,7 @@ func (c *Client) wrapError(op, key string, err error) error {
 }
 
 // ErrorCode returns the S3 error code of err, or "" if it has none.
-func Code /*=>ErrorCode*/ (err error) string {
+func ErrorCode(err error) string {
 	if apiErr, ok := errors.AsType[smithy.APIError](err); ok {
 		return apiErr.ErrorCode()
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // DataDir is the directory in which a server stores its buckets. Its methods bypass the server.
-type Folder /*=>DataDir*/ string
+type DataDir string
 
 // fillerFileName is the file that Fill uses to occupy disk space. The server treats only directories as buckets, and
 // ignores it.
@@ -19,7 +19,7 @@ const fillerFileName = ".filler"
 // FlipBit flips one bit of an object on disk, and leaves its size, ETag and stored checksums unchanged. By default,
 // the AWS SDK detects this for an object that was uploaded in a single request. Use Client.Tamper for corruption that
 // only Quorate's own hashes detect.
-func (d Folder) FlipBit(bucket, key string, offset int64, bit uint) error {
+func (d DataDir) FlipBit(bucket, key string, offset int64, bit uint) error {
 	path := filepath.Join(string(d), bucket, filepath.FromSlash(key))
 	file, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
@@ -38,7 +38,7 @@ func (d Folder) FlipBit(bucket, key string, offset int64, bit uint) error {
 }
 
 // FreeBytes returns the disk space that is available to a non-root user.
-func (d Folder) FreeBytes() (int64, error) {
+func (d DataDir) FreeBytes() (int64, error) {
 	var s syscall.Statfs_t
 	if err := syscall.Statfs(string(d), &s); err != nil {
 		return 0, fmt.Errorf("measure %s: %w", d, err)
@@ -47,7 +47,7 @@ func (d Folder) FreeBytes() (int64, error) {
 }
 
 // Fill allocates all free disk space except leaveBytes, without writing data.
-func (d Folder) Fill(leaveBytes int64) error {
+func (d DataDir) Fill(leaveBytes int64) error {
 	free, err := d.FreeBytes()
 	if err != nil {
 		return err
@@ -87,11 +87,11 @@ func allocateSpace(file *os.File, offset, size int64) error {
 }
 
 // Release frees the space that Fill allocated.
-func (d Folder) Release() error {
+func (d DataDir) Release() error {
 	if err := os.Remove(d.fillerPath()); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil
 }
 
-func (d Folder) fillerPath() string { return filepath.Join(string(d), fillerFileName) }
+func (d DataDir) fillerPath() string { return filepath.Join(string(d), fillerFileName) }

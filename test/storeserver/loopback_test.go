@@ -33,7 +33,7 @@ func findServerBinary(t *testing.T) string {
 // loopbackServer is a server on 127.0.0.1 that a test can stop and restart.
 type loopbackServer struct {
 	t           *testing.T
-	dataDir     storeserver.Folder
+	dataDir     storeserver.DataDir
 	options     storeserver.Options
 	certificate *storeserver.Certificate
 	stop        func()
@@ -48,9 +48,9 @@ func startLoopbackServer(t *testing.T) *loopbackServer {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
-	l := &loopbackServer{t: t, dataDir: storeserver.Folder(filepath.Join(dir, "data")), certificate: cert}
+	l := &loopbackServer{t: t, dataDir: storeserver.DataDir(filepath.Join(dir, "data")), certificate: cert}
 	l.options = storeserver.Options{
-		Listen: freeport.Address(t), Folder: string(l.dataDir),
+		Listen: freeport.Address(t), Dir: string(l.dataDir),
 		CertFile: filepath.Join(dir, "tls.crt"), KeyFile: filepath.Join(dir, "tls.key"),
 	}
 	for path, content := range map[string][]byte{l.options.CertFile: cert.Cert, l.options.KeyFile: cert.Key} {
@@ -108,14 +108,14 @@ func (l *loopbackServer) restart(change func(*storeserver.Options)) {
 	l.start()
 }
 
-func (l *loopbackServer) clientConfig() storeserver.Access {
-	return storeserver.Access{
+func (l *loopbackServer) clientConfig() storeserver.ClientConfig {
+	return storeserver.ClientConfig{
 		Endpoint: "https://" + l.options.Listen, Bucket: bucket,
 		AccessKeyID: accessKey, SecretAccessKey: secretKey, CA: l.certificate.CA,
 	}
 }
 
-func (l *loopbackServer) newClient(changes ...func(*storeserver.Access)) *storeserver.Client {
+func (l *loopbackServer) newClient(changes ...func(*storeserver.ClientConfig)) *storeserver.Client {
 	l.t.Helper()
 	config := l.clientConfig()
 	for _, change := range changes {

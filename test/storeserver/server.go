@@ -18,7 +18,7 @@ type Options struct {
 	// Listen is "ADDRESS:PORT" or ":PORT".
 	Listen string
 	// Dir stores the buckets. Its file system must support extended attributes, which hold the ETags and checksums.
-	Folder/*=>Dir*/ string
+	Dir string
 	// CertFile and KeyFile are PEM files that the server reads once at startup. It serves only TLS.
 	CertFile, KeyFile string
 	// ReadOnly makes the server reject every write with 403 AccessDenied.
@@ -31,5 +31,5 @@ func (o Options) Args() []string {
 	if o.ReadOnly {
 		args = append(args, "--readonly")
 	}
-	return append(args, "posix", o.Folder)
+	return append(args, "posix", o.Dir)
 }

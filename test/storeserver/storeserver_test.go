@@ -45,7 +45,7 @@ func TestObjects(t *testing.T) {
 	if got := listKeys(t, c, ""); !slices.Equal(got, []string{"daily/a.json", "other"}) {
 		t.Errorf("listed %q", got)
 	}
-	if _, err := c.Read(t.Context(), "daily/a.db"); storeserver.Code(err) != "NoSuchKey" {
+	if _, err := c.Read(t.Context(), "daily/a.db"); storeserver.ErrorCode(err) != "NoSuchKey" {
 		t.Errorf("read what was deleted: %v", err)
 	}
 }
@@ -95,29 +95,29 @@ func TestRefused(t *testing.T) {
 	must(t, server.newClient().Write(t.Context(), "kept", patternBytes(10)))
 	otherCert, err := storeserver.NewCertificate("127.0.0.1")
 	must(t, err)
-	write := func(change func(*storeserver.Access)) error {
+	write := func(change func(*storeserver.ClientConfig)) error {
 		return server.newClient(change).Write(t.Context(), "new", patternBytes(10))
 	}
 	for name, c := range map[string]struct {
-		change func(*storeserver.Access)
+		change func(*storeserver.ClientConfig)
 		code   string
 	}{
-		"wrong secret": {func(a *storeserver.Access) { a.SecretAccessKey = "wrong" }, "SignatureDoesNotMatch"},
-		"unknown key":  {func(a *storeserver.Access) { a.AccessKeyID = "NOBODY" }, "XAdminUserNotFound"}, // AWS: InvalidAccessKeyId
-		"other bucket": {func(a *storeserver.Access) { a.Bucket = "elsewhere" }, "NoSuchBucket"},
-		"untrusted CA": {func(a *storeserver.Access) { a.CA = otherCert.CA }, ""},
+		"wrong secret": {func(a *storeserver.ClientConfig) { a.SecretAccessKey = "wrong" }, "SignatureDoesNotMatch"},
+		"unknown key":  {func(a *storeserver.ClientConfig) { a.AccessKeyID = "NOBODY" }, "XAdminUserNotFound"}, // AWS: InvalidAccessKeyId
+		"other bucket": {func(a *storeserver.ClientConfig) { a.Bucket = "elsewhere" }, "NoSuchBucket"},
+		"untrusted CA": {func(a *storeserver.ClientConfig) { a.CA = otherCert.CA }, ""},
 	} {
-		if err := write(c.change); err == nil || storeserver.Code(err) != c.code {
-			t.Errorf("%s: code %q: %v", name, storeserver.Code(err), err)
+		if err := write(c.change); err == nil || storeserver.ErrorCode(err) != c.code {
+			t.Errorf("%s: code %q: %v", name, storeserver.ErrorCode(err), err)
 		} else if strings.Contains(err.Error(), secretKey) {
 			t.Errorf("%s: the error leaks the secret: %v", name, err)
 		}
 	}
-	err = write(func(a *storeserver.Access) { a.CA = otherCert.CA })
+	err = write(func(a *storeserver.ClientConfig) { a.CA = otherCert.CA })
 	if _, ok := errors.AsType[x509.UnknownAuthorityError](err); !ok {
 		t.Errorf("untrusted certificate: %v", err)
 	}
-	err = write(func(a *storeserver.Access) { a.Endpoint = strings.Replace(a.Endpoint, "https", "http", 1) })
+	err = write(func(a *storeserver.ClientConfig) { a.Endpoint = strings.Replace(a.Endpoint, "https", "http", 1) })
 	if err == nil {
 		t.Error("the server takes plain text")
 	}
@@ -132,7 +132,7 @@ func TestRefusedWhileSending(t *testing.T) {
 	server := startLoopbackServer(t)
 	var clients sync.WaitGroup
 	for delay := time.Duration(0); delay < 80*time.Millisecond; delay += 5 * time.Millisecond {
-		c := server.newClient(func(a *storeserver.Access) {
+		c := server.newClient(func(a *storeserver.ClientConfig) {
 			a.SecretAccessKey = "wrong"
 			a.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
 				conn, err := (&net.Dialer{}).DialContext(ctx, network, address)
@@ -143,7 +143,7 @@ func TestRefusedWhileSending(t *testing.T) {
 			}
 		})
 		clients.Go(func() {
-			if err := c.Write(t.Context(), "new", patternBytes(10)); storeserver.Code(err) != "SignatureDoesNotMatch" {
+			if err := c.Write(t.Context(), "new", patternBytes(10)); storeserver.ErrorCode(err) != "SignatureDoesNotMatch" {
 				t.Errorf("with %s after each write: %v", delay, err)
 			}
 		})
@@ -161,7 +161,7 @@ func TestReadOnly(t *testing.T) {
 	for op, err := range map[string]error{
 		"write": c.Write(t.Context(), "kept", nil), "delete": c.Delete(t.Context(), "kept"), "begin an upload": uploadErr,
 	} {
-		if storeserver.Code(err) != "AccessDenied" {
+		if storeserver.ErrorCode(err) != "AccessDenied" {
 			t.Errorf("%s: %v", op, err)
 		}
 	}
@@ -244,7 +244,7 @@ func TestCompleteUpload(t *testing.T) {
 
 // TestFill verifies that Fill leaves the requested space free, and that Release frees the rest.
 func TestFill(t *testing.T) {
-	dataDir := storeserver.Folder(t.TempDir())
+	dataDir := storeserver.DataDir(t.TempDir())
 	const fillBytes = 64 << 20
 	free, err := dataDir.FreeBytes()
 	must(t, err)
@@ -325,7 +325,7 @@ func (l *loopbackServer) newFailingClient(maxBytes int) *storeserver.Client {
 
 // newFailingClientWithHook is like newFailingClient, and calls beforeReset just before the reset.
 func (l *loopbackServer) newFailingClientWithHook(beforeReset func(), maxBytes int) *storeserver.Client {
-	return l.newClient(func(a *storeserver.Access) {
+	return l.newClient(func(a *storeserver.ClientConfig) {
 		a.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
 			if maxBytes <= 0 {
 				return nil, net.ErrClosed

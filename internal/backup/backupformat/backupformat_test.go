@@ -43,8 +43,8 @@ func TestManifestRoundTrip(t *testing.T) {
 		}
 	}
 	m := newTestManifest()
-	if m.Duration() != 1500*time.Millisecond || m.Saved() != 900*time.Millisecond || m.ReadBack() != 500*time.Millisecond {
-		t.Errorf("durations %v, %v, %v", m.Duration(), m.Saved(), m.ReadBack())
+	if m.Duration() != 1500*time.Millisecond || m.SaveDuration() != 900*time.Millisecond || m.ReadBackDuration() != 500*time.Millisecond {
+		t.Errorf("durations %v, %v, %v", m.Duration(), m.SaveDuration(), m.ReadBackDuration())
 	}
 }
 

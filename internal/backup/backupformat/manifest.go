@@ -119,12 +119,12 @@ type Encryption struct {
 func (m Manifest) Duration() time.Duration { return time.Duration(m.DurationMillis) * time.Millisecond }
 
 // SaveDuration returns SavedMillis as a time.Duration.
-func (m Manifest) Saved /*=>SaveDuration*/ () time.Duration {
+func (m Manifest) SaveDuration() time.Duration {
 	return time.Duration(m.SavedMillis) * time.Millisecond
 }
 
 // ReadBackDuration returns ReadBackMillis as a time.Duration.
-func (m Manifest) ReadBack /*=>ReadBackDuration*/ () time.Duration {
+func (m Manifest) ReadBackDuration() time.Duration {
 	return time.Duration(m.ReadBackMillis) * time.Millisecond
 }
 

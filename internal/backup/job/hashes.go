@@ -58,7 +58,7 @@ func hashKeys(ctx context.Context, source Source, member etcdclient.MemberStatus
 	defer cancel()
 	for attempt := 1; ; attempt++ {
 		hash, err := source.HashKV(ctx, member.Endpoint, revision)
-		if !errors.Is(err, etcdclient.ErrAhead) || attempt == 5 {
+		if !errors.Is(err, etcdclient.ErrFutureRevision) || attempt == 5 {
 			return hash, err
 		}
 		select {

@@ -29,13 +29,13 @@ func TestSavePhases(t *testing.T) {
 			},
 		}
 		saved := mustSave(t, newThreeMemberCluster(), slowStore, newSaveOptions("b1"))
-		if m := saved.Manifest; m.Saved() != 3*time.Second || m.ReadBack() != 2*time.Second || m.Duration() != 5*time.Second {
-			t.Errorf("saved in %v, read back in %v, of %v", m.Saved(), m.ReadBack(), m.Duration())
+		if m := saved.Manifest; m.SaveDuration() != 3*time.Second || m.ReadBackDuration() != 2*time.Second || m.Duration() != 5*time.Second {
+			t.Errorf("saved in %v, read back in %v, of %v", m.SaveDuration(), m.ReadBackDuration(), m.Duration())
 		}
 		o := newSaveOptions("b2")
 		o.Verification = backupformat.VerificationNone
 		saved, err := Save(t.Context(), newThreeMemberCluster(), slowStore, o)
-		if err != nil || saved.Manifest.ReadBackMillis != 0 || saved.Manifest.Saved() != 3*time.Second {
+		if err != nil || saved.Manifest.ReadBackMillis != 0 || saved.Manifest.SaveDuration() != 3*time.Second {
 			t.Errorf("without reading back: %+v, %v", saved.Manifest, err)
 		}
 	})
@@ -51,7 +51,7 @@ func TestSaveRateLimit(t *testing.T) {
 		o.Stream.Compression, o.RateLimit = backupformat.CompressionNone, stream.NewRateLimit(1<<20)
 		saved := mustSave(t, source, newStore(t), o)
 		// The first 256 KiB are the limiter's burst and are not delayed.
-		for phase, elapsed := range map[string]time.Duration{"saving": saved.Manifest.Saved(), "reading back": saved.Manifest.ReadBack()} {
+		for phase, elapsed := range map[string]time.Duration{"saving": saved.Manifest.SaveDuration(), "reading back": saved.Manifest.ReadBackDuration()} {
 			if elapsed < 3700*time.Millisecond || elapsed > 4300*time.Millisecond {
 				t.Errorf("4 MiB at 1 MiB/s: %s took %v", phase, elapsed)
 			}

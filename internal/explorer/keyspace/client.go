@@ -154,12 +154,12 @@ func (c *Client) Close() {
 
 // Member is the status that one member reports.
 type Member struct {
-	Endpoint                       string
-	Version                        string
-	Leader                         bool
-	Learner                        bool
-	Size, Use/*=>SizeInUse*/ int64 // Both are database sizes in bytes.
-	Err                            error // Err is set if the status request failed or the member has no leader.
+	Endpoint        string
+	Version         string
+	Leader          bool
+	Learner         bool
+	Size, SizeInUse int64 // Both are database sizes in bytes.
+	Err             error // Err is set if the status request failed or the member has no leader.
 }
 
 // isReachable reports whether the member responded, even if it has no leader.

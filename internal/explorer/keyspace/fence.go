@@ -53,7 +53,7 @@ func (a Alarm) Fence() (Fence, bool) {
 }
 
 // AuthRevision returns etcd's auth revision, which increases with each change to users, roles or permissions.
-func (c *Client) UsersRevision /*=>AuthRevision*/ (ctx context.Context) (uint64, error) {
+func (c *Client) AuthRevision(ctx context.Context) (uint64, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	status, err := c.clusterClient.AuthStatus(ctx)

@@ -148,12 +148,12 @@ func TestFailoverDuringListing(t *testing.T) {
 	}
 	initial, _ := c.ActiveMember()
 	var rows []string
-	_, err := c.Level(t.Context(), Page{Prefix: "k/", Revision: lastRevision}, func(r Row) {
+	_, err := c.ListLevel(t.Context(), Page{Prefix: "k/", Revision: lastRevision}, func(r Row) {
 		if rows = append(rows, r.Name); len(rows) != folders/2 {
 			return
 		}
 		for _, m := range members {
-			if m.Client == initial {
+			if m.ClientURL == initial {
 				m.Close()
 			}
 		}
@@ -171,7 +171,7 @@ func TestMemberReturns(t *testing.T) {
 	t.Parallel()
 	c, _, members := startCluster(t, "a", "b", "c")
 	initial, _ := c.ActiveMember()
-	stoppedMember := members[slices.IndexFunc(members, func(m *realetcd.Member) bool { return m.Client == initial })]
+	stoppedMember := members[slices.IndexFunc(members, func(m *realetcd.Member) bool { return m.ClientURL == initial })]
 	config := stoppedMember.Config()
 	stoppedMember.Close()
 	if _, err := c.Get(t.Context(), "a", 0); !errors.Is(err, ErrNoKey) {

@@ -39,7 +39,7 @@ const (
 
 func (m Meter) dialOptions() []grpc.DialOption {
 	return []grpc.DialOption{
-		grpc.WithMaxHeaderListSize(bounds.MaxHeader),
+		grpc.WithMaxHeaderListSize(bounds.MaxHeaderBytes),
 		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(meteredCodec{encoding.GetCodecV2("proto"), m})),
 	}
 }

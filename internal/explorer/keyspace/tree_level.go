@@ -29,7 +29,7 @@ type Page struct {
 // ListLevel calls onRow for each row of page as soon as it is found, and returns the next page. The result's From is
 // empty at the end of the level; after an error, it resumes after the last reported row. The result's Revision is
 // later than the requested one if that was compacted.
-func (c *Client) Level /*=>ListLevel*/ (ctx context.Context, page Page, onRow func(Row)) (Page, error) {
+func (c *Client) ListLevel(ctx context.Context, page Page, onRow func(Row)) (Page, error) {
 	l := levelLister{Page: page, onRow: onRow}
 	l.From = cmp.Or(page.From, page.Prefix, minKey)
 	if !strings.HasPrefix(l.From, l.Prefix) {

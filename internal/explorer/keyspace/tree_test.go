@@ -19,10 +19,10 @@ import (
 // startCluster runs an etcd cluster, and returns a Client, a plain etcd client and the members.
 func startCluster(t *testing.T, names ...string) (*Client, *clientv3.Client, []*realetcd.Member) {
 	t.Helper()
-	members := realetcd.Cluster(t, names...)
+	members := realetcd.StartCluster(t, names...)
 	var endpoints []string
 	for _, m := range members {
-		endpoints = append(endpoints, m.Client)
+		endpoints = append(endpoints, m.ClientURL)
 	}
 	c, err := Open(t.Context(), Target{Endpoints: endpoints})
 	must(t, err)
@@ -81,7 +81,7 @@ func listAllRows(t *testing.T, c *Client, prefix string, limit int) []string {
 	t.Helper()
 	var rows []string
 	for page := (Page{Prefix: prefix, Limit: limit}); ; {
-		nextPage, err := c.Level(t.Context(), page, func(r Row) {
+		nextPage, err := c.ListLevel(t.Context(), page, func(r Row) {
 			if r.Folder {
 				r.Name += "/"
 			}
@@ -159,12 +159,12 @@ func TestPagesAreOfOneRevision(t *testing.T) {
 	}
 	var rows []string
 	onRow := func(r Row) { rows = append(rows, r.Name) }
-	page, err := c.Level(t.Context(), Page{Prefix: "k/", Limit: 3}, onRow)
+	page, err := c.ListLevel(t.Context(), Page{Prefix: "k/", Limit: 3}, onRow)
 	if err != nil || page.Revision == 0 {
 		t.Fatal(page, err)
 	}
 	revision := put("k/5")
-	if page, err = c.Level(t.Context(), page, onRow); err != nil || page.Revision >= revision {
+	if page, err = c.ListLevel(t.Context(), page, onRow); err != nil || page.Revision >= revision {
 		t.Fatal(page, err)
 	}
 	revision = put("k/7") // This key sorts after the rows listed so far.
@@ -172,7 +172,7 @@ func TestPagesAreOfOneRevision(t *testing.T) {
 		t.Fatal(err)
 	}
 	page.Limit = 100
-	page, err = c.Level(t.Context(), page, onRow)
+	page, err = c.ListLevel(t.Context(), page, onRow)
 	if want := "0 10 12 14 16 18 2 4 5 6 7 8"; err != nil || strings.Join(rows, " ") != want || page.Revision != revision || page.From != "" {
 		t.Errorf("rows %q, want %s; %+v, %v", rows, want, page, err)
 	}
@@ -211,7 +211,7 @@ func TestMillionSiblings(t *testing.T) {
 		c.members[0].noStreaming.Store(noStreaming)
 		for _, start := range []int{0, million / 2, million - 50} {
 			var rows []string
-			nextPage, err := c.Level(t.Context(), Page{Prefix: "k/", From: key(start), Limit: 100}, func(r Row) { rows = append(rows, "k/"+r.Name) })
+			nextPage, err := c.ListLevel(t.Context(), Page{Prefix: "k/", From: key(start), Limit: 100}, func(r Row) { rows = append(rows, "k/"+r.Name) })
 			last := min(start+100, million)
 			if err != nil || len(rows) != last-start || rows[0] != key(start) || rows[len(rows)-1] != key(last-1) || (nextPage.From == "") != (last == million) {
 				t.Errorf("noStreaming %t, from %d: %d rows, %+v, %v", noStreaming, start, len(rows), nextPage, err)

@@ -31,7 +31,7 @@ type Authenticator struct {
 }
 
 // NewAuthenticator returns an Authenticator. kubeClient must read directly from the API server, without a cache.
-func NewDoor /*=>NewAuthenticator*/ (kubeClient client.Client) *Authenticator {
+func NewAuthenticator(kubeClient client.Client) *Authenticator {
 	return &Authenticator{kubeClient: kubeClient, tokenCache: cache.NewExpiring(), accessCache: cache.NewExpiring()}
 }
 
@@ -65,12 +65,12 @@ func (u kubeUser) Name() string { return u.user.Username }
 const maxConcurrentReviews = 16
 
 // ListTargets implements explorer.User.
-func (u kubeUser) ListTargets(ctx context.Context) ([]explorer.Place, error) {
+func (u kubeUser) ListTargets(ctx context.Context) ([]explorer.ResolvedTarget, error) {
 	clusters := &v1alpha1.EtcdClusterList{}
 	if err := u.kubeClient.List(ctx, clusters); err != nil {
-		return nil, explorer.Refuse(explorer.Unavailable, "Cannot list the EtcdClusters: %v", err)
+		return nil, explorer.Errorf(explorer.CodeUnavailable, "Cannot list the EtcdClusters: %v", err)
 	}
-	results := make([]*explorer.Place, len(clusters.Items))
+	results := make([]*explorer.ResolvedTarget, len(clusters.Items))
 	var group errgroup.Group
 	group.SetLimit(maxConcurrentReviews)
 	for i := range clusters.Items {
@@ -82,7 +82,7 @@ func (u kubeUser) ListTargets(ctx context.Context) ([]explorer.Place, error) {
 	if err := group.Wait(); err != nil {
 		return nil, err
 	}
-	var targets []explorer.Place
+	var targets []explorer.ResolvedTarget
 	for _, target := range results {
 		if target != nil {
 			targets = append(targets, *target)
@@ -93,28 +93,28 @@ func (u kubeUser) ListTargets(ctx context.Context) ([]explorer.Place, error) {
 
 // ResolveTarget implements explorer.User. It authorizes first, so that a user without read permission cannot learn
 // whether the cluster exists.
-func (u kubeUser) ResolveTarget(ctx context.Context, target string, permission explorer.Permission) (explorer.Place, error) {
+func (u kubeUser) ResolveTarget(ctx context.Context, target string, permission explorer.Permission) (explorer.ResolvedTarget, error) {
 	namespace, name, _ := strings.Cut(target, ".")
 	cluster := &v1alpha1.EtcdCluster{}
 	cluster.Namespace, cluster.Name = namespace, name
 	for _, required := range []explorer.Permission{explorer.PermissionRead, permission} {
 		allowed, err := u.hasPermission(ctx, cluster, required)
 		if err != nil {
-			return explorer.Place{}, err
+			return explorer.ResolvedTarget{}, err
 		}
 		if !allowed {
-			return explorer.Place{}, explorer.Refuse(explorer.Denied, "%s", deniedMessage(cluster, required))
+			return explorer.ResolvedTarget{}, explorer.Errorf(explorer.CodeDenied, "%s", deniedMessage(cluster, required))
 		}
 	}
 	if err := u.kubeClient.Get(ctx, client.ObjectKeyFromObject(cluster), cluster); err != nil {
-		return explorer.Place{}, explorer.Refuse(explorer.CodeNotFound, "There is no EtcdCluster %s in %s.", name, namespace)
+		return explorer.ResolvedTarget{}, explorer.Errorf(explorer.CodeNotFound, "There is no EtcdCluster %s in %s.", name, namespace)
 	}
 	resolved, err := u.resolveCluster(ctx, cluster)
 	if err != nil {
-		return explorer.Place{}, err
+		return explorer.ResolvedTarget{}, err
 	}
 	if resolved == nil {
-		return explorer.Place{}, explorer.Refuse(explorer.CodeNotFound,
+		return explorer.ResolvedTarget{}, explorer.Errorf(explorer.CodeNotFound,
 			"The explorer may not read the Secret %s in %s. A RoleBinding has to allow it.", access.SecretName(cluster), namespace)
 	}
 	return *resolved, nil
@@ -122,7 +122,7 @@ func (u kubeUser) ResolveTarget(ctx context.Context, target string, permission e
 
 // resolveCluster returns the target for cluster with the user's permissions. It returns nil if the user or the pod
 // lacks read access.
-func (u kubeUser) resolveCluster(ctx context.Context, cluster *v1alpha1.EtcdCluster) (*explorer.Place, error) {
+func (u kubeUser) resolveCluster(ctx context.Context, cluster *v1alpha1.EtcdCluster) (*explorer.ResolvedTarget, error) {
 	allowed := map[explorer.Permission]bool{}
 	for _, permission := range []explorer.Permission{explorer.PermissionRead, explorer.PermissionUpdate, explorer.PermissionReveal} {
 		var err error
@@ -136,8 +136,8 @@ func (u kubeUser) resolveCluster(ctx context.Context, cluster *v1alpha1.EtcdClus
 	if podAllowed, err := u.canReadClientSecret(ctx, cluster); err != nil || !podAllowed {
 		return nil, err
 	}
-	target := &explorer.Place{Connect: u.newConnectFunc(cluster), ConfigKey: configKey(cluster), Target: explorer.Target{
-		ID: cluster.Namespace + "." + cluster.Name, Title: cluster.Name + " (" + cluster.Namespace + ")", Reveals: allowed[explorer.PermissionReveal],
+	target := &explorer.ResolvedTarget{Connect: u.newConnectFunc(cluster), ConfigKey: configKey(cluster), Target: explorer.Target{
+		ID: cluster.Namespace + "." + cluster.Name, Title: cluster.Name + " (" + cluster.Namespace + ")", CanReveal: allowed[explorer.PermissionReveal],
 	}}
 	if !allowed[explorer.PermissionUpdate] {
 		target.ReadOnly = deniedMessage(cluster, explorer.PermissionUpdate)

@@ -22,15 +22,15 @@ const reviewTTL = 5 * time.Second
 // reviewToken returns the user to whom token belongs.
 func (a *Authenticator) reviewToken(ctx context.Context, token string) (authenticationv1.UserInfo, error) {
 	if token == "" {
-		return authenticationv1.UserInfo{}, explorer.Refuse(explorer.CodeUnauthenticated, "Sign in with a Kubernetes bearer token.")
+		return authenticationv1.UserInfo{}, explorer.Errorf(explorer.CodeUnauthenticated, "Sign in with a Kubernetes bearer token.")
 	}
 	return getOrFetch(a.tokenCache, []byte(token), func() (authenticationv1.UserInfo, error) {
 		review := &authenticationv1.TokenReview{Spec: authenticationv1.TokenReviewSpec{Token: token}}
 		if err := a.kubeClient.Create(ctx, review); err != nil {
-			return review.Status.User, explorer.Refuse(explorer.Unavailable, "Cannot verify your token with Kubernetes: %v", err)
+			return review.Status.User, explorer.Errorf(explorer.CodeUnavailable, "Cannot verify your token with Kubernetes: %v", err)
 		}
 		if !review.Status.Authenticated {
-			return review.Status.User, explorer.Refuse(explorer.CodeUnauthenticated, "The token is invalid or has expired. Sign in again.")
+			return review.Status.User, explorer.Errorf(explorer.CodeUnauthenticated, "The token is invalid or has expired. Sign in again.")
 		}
 		return review.Status.User, nil
 	})
@@ -91,7 +91,7 @@ func (a *Authenticator) cachedAccessReview(spec any, review func() (bool, error)
 	return getOrFetch(a.accessCache, request, func() (bool, error) {
 		allowed, err := review()
 		if err != nil {
-			return false, explorer.Refuse(explorer.Unavailable, "Cannot check your permissions with Kubernetes: %v", err)
+			return false, explorer.Errorf(explorer.CodeUnavailable, "Cannot check your permissions with Kubernetes: %v", err)
 		}
 		return allowed, nil
 	})

@@ -37,19 +37,19 @@ var (
 )
 
 // IsQuotaExceeded reports whether err means that a request exceeded a ResourceQuota.
-func ByQuota /*=>IsQuotaExceeded*/ (err error) bool {
+func IsQuotaExceeded(err error) bool {
 	return err != nil && quotaExceededPattern.MatchString(err.Error())
 }
 
 // IsLimitRangeViolation reports whether err means that a LimitRange rejected a pod or its resize.
-func ByLimitRange /*=>IsLimitRangeViolation*/ (err error) bool {
+func IsLimitRangeViolation(err error) bool {
 	return err != nil && limitRangePattern.MatchString(err.Error())
 }
 
 // IsPolicyRejection reports whether err means that admission rejected a pod for a reason other than a ResourceQuota or
 // a LimitRange.
-func ByPolicy /*=>IsPolicyRejection*/ (err error) bool {
-	return err != nil && !ByQuota(err) && classifyError(err).Outcome == Rejected
+func IsPolicyRejection(err error) bool {
+	return err != nil && !IsQuotaExceeded(err) && classifyError(err).Outcome == Rejected
 }
 
 // dryRunResult is the result of a dry run. An exceeded quota counts as Accepted, because quotas are the last admission
@@ -77,7 +77,7 @@ func (c Checker) dryRun(ctx context.Context, o client.Object) dryRunResult {
 		return dryRunResult{Verdict: Verdict{Outcome: Accepted}, quota: q, requested: parseAmounts(match[2])}
 	}
 	v := classifyError(err)
-	v.Why = bounds.Cut(strings.Join(strings.Fields(v.Why), " "), maxMessageBytes)
+	v.Message = bounds.Truncate(strings.Join(strings.Fields(v.Message), " "), maxMessageBytes)
 	return dryRunResult{Verdict: v}
 }
 

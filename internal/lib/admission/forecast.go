@@ -18,7 +18,7 @@ import (
 // Checker runs admission checks against the API server. It does not modify any object.
 type Checker struct {
 	// APIReader lists ResourceQuotas and LimitRanges.
-	Live/*=>APIReader*/ client.Reader
+	APIReader client.Reader
 	// DryRun is the client for dry-run requests. It receives no other writes.
 	DryRun client.Writer
 }
@@ -43,16 +43,16 @@ func (c Checker) Check(ctx context.Context, set *appsv1.StatefulSet, oldPods []*
 	quotasErr, rangesErr := c.list(ctx, set.Namespace, "ResourceQuotas", quotas), c.list(ctx, set.Namespace, "LimitRanges", ranges)
 	var result dryRunResult
 	switch {
-	case bounds.TooLong(rangesErr) || ranges.Continue != "": // The response to a dry run would contain the defaults of all LimitRanges.
+	case bounds.IsTooLarge(rangesErr) || ranges.Continue != "": // The response to a dry run would contain the defaults of all LimitRanges.
 		result.Verdict, ranges.Items = Verdict{TooManyRules, "LimitRanges"}, nil
-	case bounds.TooLong(quotasErr) || quotas.Continue != "":
+	case bounds.IsTooLarge(quotasErr) || quotas.Continue != "":
 		result.Verdict = Verdict{TooManyRules, "ResourceQuotas"}
 	default:
 		result = c.dryRun(ctx, pod)
 	}
 	capLimitRanges(ranges.Items)
 	for _, err := range []error{quotasErr, rangesErr} {
-		if err != nil && !bounds.TooLong(err) && !apierrors.IsForbidden(err) {
+		if err != nil && !bounds.IsTooLarge(err) && !apierrors.IsForbidden(err) {
 			return Forecast{}, err
 		}
 		if err != nil && result.Outcome == Accepted {
@@ -94,7 +94,7 @@ func (f *Forecast) Requests() corev1.ResourceList {
 
 // CanFitOnNode reports whether the requests would fit on the node if it ran no other pods. It ignores selectors and
 // taints, because admission may change the pod's placement and a false negative would block all restarts.
-func LargeEnough /*=>CanFitOnNode*/ (node *corev1.Node, requests corev1.ResourceList) bool {
+func CanFitOnNode(node *corev1.Node, requests corev1.ResourceList) bool {
 	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage} {
 		if allocatable, known := node.Status.Allocatable[name]; known && allocatable.Cmp(requests[name]) < 0 {
 			return false
@@ -104,7 +104,7 @@ func LargeEnough /*=>CanFitOnNode*/ (node *corev1.Node, requests corev1.Resource
 }
 
 func (c Checker) list(ctx context.Context, namespace, kind string, result client.ObjectList) error {
-	if err := c.Live.List(ctx, result, client.InNamespace(namespace), client.Limit(100)); err != nil {
+	if err := c.APIReader.List(ctx, result, client.InNamespace(namespace), client.Limit(100)); err != nil {
 		return fmt.Errorf("list %s: %w", kind, err)
 	}
 	return nil

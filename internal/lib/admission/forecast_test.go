@@ -63,7 +63,7 @@ func TestCheck(t *testing.T) {
 		set := &appsv1.StatefulSet{}
 		set.Spec.Template.Spec.Containers = []corev1.Container{newContainer("member", tc.memory)}
 		got, err := Checker{server, server}.Check(t.Context(), set, []*corev1.Pod{oldPod})
-		if err != nil || got.Outcome != tc.want || !strings.Contains(got.Why, tc.wantMessage) || len(got.Why) > maxMessageBytes {
+		if err != nil || got.Outcome != tc.want || !strings.Contains(got.Message, tc.wantMessage) || len(got.Message) > maxMessageBytes {
 			t.Errorf("%s: %+v, %v; want %s with %q", tc.name, got.Verdict, err, tc.want, tc.wantMessage)
 		}
 	}
@@ -90,8 +90,8 @@ func TestHostileLimits(t *testing.T) {
 	set := &appsv1.StatefulSet{}
 	set.Spec.Template.Spec.Containers = []corev1.Container{{Resources: corev1.ResourceRequirements{Requests: huge}}}
 	got, err := Checker{server, server}.Check(t.Context(), set, []*corev1.Pod{{}})
-	if err != nil || !strings.Contains(got.Why, "allows memory=1E, but must allow 2E") {
-		t.Errorf("huge amounts: %.200s, %v", got.Why, err)
+	if err != nil || !strings.Contains(got.Message, "allows memory=1E, but must allow 2E") {
+		t.Errorf("huge amounts: %.200s, %v", got.Message, err)
 	}
 
 	for kind, oversizedList := range map[string]client.ObjectList{"LimitRanges": &corev1.LimitRangeList{}, "ResourceQuotas": &corev1.ResourceQuotaList{}} {
@@ -103,7 +103,7 @@ func TestHostileLimits(t *testing.T) {
 				return c.List(ctx, list, options...)
 			},
 		})
-		if got, err := (Checker{Live: reader}).Check(t.Context(), set, nil); err != nil || got.Verdict != (Verdict{TooManyRules, kind}) {
+		if got, err := (Checker{APIReader: reader}).Check(t.Context(), set, nil); err != nil || got.Verdict != (Verdict{TooManyRules, kind}) {
 			t.Errorf("long %s: %+v, %v", kind, got.Verdict, err)
 		}
 	}

@@ -9,14 +9,14 @@ import (
 
 // CheckPVC predicts whether a PVC of the given size and StorageClass can be created after the old PVC is deleted. The
 // result is calculated, because a dry run would need permission to create PVCs.
-func (f *Forecast) CheckClaim /*=>CheckPVC*/ (old *corev1.PersistentVolumeClaim, size resource.Quantity, class *string) Verdict {
-	if message := f.ClaimRefused(size); message != "" {
-		return Verdict{ClaimBreaksLimitRange, message}
+func (f *Forecast) CheckPVC(old *corev1.PersistentVolumeClaim, size resource.Quantity, class *string) Verdict {
+	if message := f.CheckPVCLimitRanges(size); message != "" {
+		return Verdict{PVCBreaksLimitRange, message}
 	}
 	needed, freed, oldRequests := Usage{}, Usage{}, old.Spec.Resources.Requests.DeepCopy()
 	capAmounts(oldRequests)
-	needed.AddClaims(1, size, class)
-	freed.AddClaims(1, *oldRequests.Storage(), old.Spec.StorageClassName)
+	needed.AddPVCs(1, size, class)
+	freed.AddPVCs(1, *oldRequests.Storage(), old.Spec.StorageClassName)
 	needed.addResources(-1, corev1.ResourceList(freed))
 	if message := f.checkPVCQuotas(needed); message != "" {
 		return Verdict{ExceedsQuota, message}
@@ -37,7 +37,7 @@ func (f *Forecast) checkPVCQuotas(needed Usage) string {
 
 // CheckPVCLimitRanges returns a message about the first LimitRange that forbids creating or updating a PVC of the
 // requested size, or "" if there is none.
-func (f *Forecast) ClaimRefused /*=>CheckPVCLimitRanges*/ (requested resource.Quantity) string {
+func (f *Forecast) CheckPVCLimitRanges(requested resource.Quantity) string {
 	requests := corev1.ResourceList{corev1.ResourceStorage: requested}
 	capAmounts(requests)
 	size := requests.Storage()

@@ -11,9 +11,9 @@ import (
 // CheckRestorePVCQuotas checks whether one new PVC per replica, and the objects that a restore creates with them, fit
 // in addition to the old PVCs. It returns a message about the first exceeded quota, or "" if there is none.
 // hasVerifyJob means that the Job that verified the backup and its pod still exist when the next Job is created.
-func (f *Forecast) VolumesLack /*=>CheckRestorePVCQuotas*/ (replicas int, size resource.Quantity, class *string, hasVerifyJob bool) string {
+func (f *Forecast) CheckRestorePVCQuotas(replicas int, size resource.Quantity, class *string, hasVerifyJob bool) string {
 	needed := Usage{}
-	needed.AddClaims(replicas, size, class)
+	needed.AddPVCs(replicas, size, class)
 	needed.AddObjects(0, "count/statefulsets.apps") // The StatefulSet is recreated, which fails if the quota was lowered below its usage.
 	if hasVerifyJob {
 		needed.AddObjects(1, "count/jobs.batch", "count/pods")
@@ -23,7 +23,7 @@ func (f *Forecast) VolumesLack /*=>CheckRestorePVCQuotas*/ (replicas int, size r
 
 // CheckRestorePodQuotas checks whether one new pod per replica and the pod of a Job fit after all old pods are
 // deleted. It returns a message about the first exceeded quota, or "" if there is none.
-func (f *Forecast) PodsLack /*=>CheckRestorePodQuotas*/ (replicas int, job corev1.PodSpec) string {
+func (f *Forecast) CheckRestorePodQuotas(replicas int, job corev1.PodSpec) string {
 	jobPod := &corev1.Pod{Spec: *job.DeepCopy()}
 	simulateAdmission(jobPod, f.limitRanges, nil)
 	for _, q := range f.quotas {

@@ -25,7 +25,7 @@ func (u Usage) AddObjects(count int, names ...corev1.ResourceName) {
 
 // AddPVCs adds the usage of count PVCs of the given size. A nil class means that the StorageClass is unknown, so no
 // per-class usage is added.
-func (u Usage) AddClaims /*=>AddPVCs*/ (count int, size resource.Quantity, class *string) {
+func (u Usage) AddPVCs(count int, size resource.Quantity, class *string) {
 	u.AddObjects(count, "persistentvolumeclaims", "count/persistentvolumeclaims")
 	u.Add(count, size, "requests.storage")
 	if class != nil {

@@ -12,7 +12,7 @@ const (
 	ExceedsQuota     Outcome = "ExceedsQuota"
 	BreaksLimitRange Outcome = "BreaksLimitRange"
 	// PVCBreaksLimitRange means that a LimitRange would reject the pod's new PVC.
-	ClaimBreaksLimitRange/*=>PVCBreaksLimitRange*/ Outcome = "ClaimBreaksLimitRange"
+	PVCBreaksLimitRange Outcome = "ClaimBreaksLimitRange"
 	// Rejected covers all other rejections, such as by Pod Security, an admission policy, a webhook or a missing
 	// PriorityClass.
 	Rejected Outcome = "Rejected"
@@ -28,7 +28,7 @@ const (
 type Verdict struct {
 	Outcome Outcome
 	// Message is a human-readable clause with details. It is empty if the outcome needs none.
-	Why/*=>Message*/ string
+	Message string
 }
 
 // Explain returns why a new pod may fail to start, and how to fix that. The text is worded to follow "because".
@@ -39,19 +39,19 @@ func (v Verdict) Explain() string {
 		return "a new pod requests more CPU, memory or ephemeral storage than any node has. " +
 			"Lower the requests in " + resources + ", or those that a LimitRange or a sidecar adds. Or add larger nodes."
 	case ExceedsQuota:
-		return fmt.Sprintf("%s. Change the quota. If it is about CPU, memory or ephemeral storage, you can change %s instead.", v.Why, resources)
+		return fmt.Sprintf("%s. Change the quota. If it is about CPU, memory or ephemeral storage, you can change %s instead.", v.Message, resources)
 	case BreaksLimitRange:
 		return fmt.Sprintf("a LimitRange of the namespace would refuse a new pod: %s. "+
-			"Set both requests and limits in %s to values that it allows, or change the LimitRange.", v.Why, resources)
-	case ClaimBreaksLimitRange:
-		return v.Why + ". Change the LimitRange."
+			"Set both requests and limits in %s to values that it allows, or change the LimitRange.", v.Message, resources)
+	case PVCBreaksLimitRange:
+		return v.Message + ". Change the LimitRange."
 	case Rejected:
-		return fmt.Sprintf("the API server refused a new pod in a dry run: %s. Correct spec.podTemplate, or fix what the refusal names.", v.Why)
+		return fmt.Sprintf("the API server refused a new pod in a dry run: %s. Correct spec.podTemplate, or fix what the refusal names.", v.Message)
 	case NoAnswer:
-		return fmt.Sprintf("the dry run of a new pod had no result: %s. If this lasts, check the admission webhooks for pods.", v.Why)
+		return fmt.Sprintf("the dry run of a new pod had no result: %s. If this lasts, check the admission webhooks for pods.", v.Message)
 	case TooManyRules:
-		return fmt.Sprintf("the %s of the namespace are too large to check a new pod against them. Delete some, or shorten them.", v.Why)
+		return fmt.Sprintf("the %s of the namespace are too large to check a new pod against them. Delete some, or shorten them.", v.Message)
 	default:
-		return v.Why
+		return v.Message
 	}
 }

@@ -6,7 +6,7 @@ import "time"
 // longest names that Kubernetes allows has 6 KiB and 150 values.
 const (
 	// MaxResponseBytes is the maximum size of a response after decompression.
-	MaxAnswer = /*=>MaxResponseBytes*/ 64 << 10
+	MaxResponseBytes = 64 << 10
 	// MaxValues is the maximum number of values in a response. An empty value takes two bytes on the wire, but a
 	// hundred or more in memory.
 	MaxValues = 2048
@@ -14,29 +14,29 @@ const (
 	MaxItems = 64
 	// MaxTextBytes is the maximum length of each string. It matches the limit of a message in an Event or in a
 	// member's status.
-	MaxText = /*=>MaxTextBytes*/ 1024
+	MaxTextBytes = 1024
 	// MaxHeaderBytes is the maximum size of the headers. It also limits gRPC errors, which are sent as headers.
-	MaxHeader = /*=>MaxHeaderBytes*/ 16 << 10
+	MaxHeaderBytes = 16 << 10
 )
 
 // MaxSecretBytes limits how much data of one Secret is kept in memory. A bundle of all public CAs is smaller.
-const MaxSecret = /*=>MaxSecretBytes*/ 256 << 10
+const MaxSecretBytes = 256 << 10
 
 // MaxSecretCacheBytes limits the cached Secrets of one namespace, including their keys and annotations. It is enough
 // for hundreds of clusters. Secrets that do not fit are read each time they are needed.
-const MaxSecrets = /*=>MaxSecretCacheBytes*/ 16 << 20
+const MaxSecretCacheBytes = 16 << 20
 
 // Timeouts for a complete call, even if data keeps arriving, so that one unresponsive cluster cannot block a worker.
 // Writes get more time, because they return only after the change is durable on one disk or a quorum of disks, and
 // because a failed write may still have been applied.
 const (
-	AskAgent         = /*=>AgentReadTimeout*/ time.Second
-	TellAgent        = /*=>AgentWriteTimeout*/ 5 * time.Second
-	EtcdReadTimeout  = 2 * time.Second
-	EtcdWriteTimeout = 5 * time.Second
+	AgentReadTimeout  = time.Second
+	AgentWriteTimeout = 5 * time.Second
+	EtcdReadTimeout   = 2 * time.Second
+	EtcdWriteTimeout  = 5 * time.Second
 	// HashKeysTimeout covers all members of a drill's cluster, which hash their keys one member at a time. Hashing 8
 	// GiB takes about 20 s per member.
-	HashKeys = /*=>HashKeysTimeout*/ 3 * time.Minute
+	HashKeysTimeout = 3 * time.Minute
 )
 
 // The rate limit for data received on one connection, whether requested or not. For comparison, a bootstrapping
@@ -48,10 +48,10 @@ const (
 
 // MaxEventListBytes is the maximum size of a list of Events or ResourceQuotas. A user with write access to a namespace
 // can create any number of Events of a megabyte each.
-const MaxEvents = /*=>MaxEventListBytes*/ 1 << 20
+const MaxEventListBytes = 1 << 20
 
 // The rate limit for reconciles of one cluster. A rollout of nine members uses half of the burst.
 const (
-	Passes          = /*=>ReconcileBurst*/ 1000
-	PassesPerSecond = /*=>ReconcilesPerSecond*/ 2
+	ReconcileBurst      = 1000
+	ReconcilesPerSecond = 2
 )

@@ -13,18 +13,18 @@ import (
 
 func TestText(t *testing.T) {
 	for input, want := range map[string]string{
-		"no space left on /data (größer)": "no space left on /data (größer)",
-		"a\r\nb\x1b[2Jc\u202ed":           "a  b [2Jc d",
-		"a\xffb":                          "a\ufffdb",
-		strings.Repeat("ä", MaxText):      strings.Repeat("ä", (MaxText-3)/2) + "...",
-		strings.Repeat("\xff", MaxText):   strings.Repeat("\ufffd", (MaxText-3)/3) + "...",
+		"no space left on /data (größer)":    "no space left on /data (größer)",
+		"a\r\nb\x1b[2Jc\u202ed":              "a  b [2Jc d",
+		"a\xffb":                             "a\ufffdb",
+		strings.Repeat("ä", MaxTextBytes):    strings.Repeat("ä", (MaxTextBytes-3)/2) + "...",
+		strings.Repeat("\xff", MaxTextBytes): strings.Repeat("\ufffd", (MaxTextBytes-3)/3) + "...",
 	} {
-		if got := Text(input); got != want || len(got) > MaxText || !utf8.ValidString(got) {
+		if got := SanitizeText(input); got != want || len(got) > MaxTextBytes || !utf8.ValidString(got) {
 			t.Errorf("%.50q became %.50q", input, got)
 		}
 	}
-	err := Error(context.DeadlineExceeded)
-	if !errors.Is(err, context.DeadlineExceeded) || Error(nil) != nil {
+	err := SanitizeError(context.DeadlineExceeded)
+	if !errors.Is(err, context.DeadlineExceeded) || SanitizeError(nil) != nil {
 		t.Error("sanitizing changed the identity of an error")
 	}
 }
@@ -56,11 +56,11 @@ func TestFlood(t *testing.T) {
 func TestAnswerIsBounded(t *testing.T) {
 	type item struct{ Names []string }
 	for text, want := range map[string]string{
-		`[{"names":["a\nb"]}]`:                              "",
-		"[" + strings.Repeat("{},", MaxItems) + "{}]":       "it has a list of 65 items",
-		"[" + strings.Repeat("{},", MaxValues+1) + "{}]":    "it has more than 2048 parts",
-		`[{"names":["` + strings.Repeat("a", MaxAnswer):     "it is longer than 65536 bytes",
-		`[{"names":[` + strings.Repeat(`"",`, 64) + `""]}]`: "it has a list of 65 items",
+		`[{"names":["a\nb"]}]`:                                 "",
+		"[" + strings.Repeat("{},", MaxItems) + "{}]":          "it has a list of 65 items",
+		"[" + strings.Repeat("{},", MaxValues+1) + "{}]":       "it has more than 2048 parts",
+		`[{"names":["` + strings.Repeat("a", MaxResponseBytes): "it is longer than 65536 bytes",
+		`[{"names":[` + strings.Repeat(`"",`, 64) + `""]}]`:    "it has a list of 65 items",
 	} {
 		var got []item
 		err := Decode(strings.NewReader(text), &got)

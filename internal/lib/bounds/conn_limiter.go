@@ -16,7 +16,7 @@ const defaultMaxConns = 64
 // ConnLimiter limits the number of connections that clients can open without credentials. At the limit, it closes the
 // oldest connection of the IP address that has the most. It never rejects a new connection, because one pod could then
 // fill all slots and make the kubelet's probe fail.
-type Unauthenticated /*=>ConnLimiter*/ struct {
+type ConnLimiter struct {
 	// Max is the maximum number of open connections.
 	Max int
 
@@ -32,7 +32,7 @@ type trackedConn struct {
 }
 
 // Track starts counting a connection. The returned context is canceled when the connection is untracked or evicted.
-func (l *Unauthenticated) Enter /*=>Track*/ (ctx context.Context, conn net.Conn) context.Context {
+func (l *ConnLimiter) Track(ctx context.Context, conn net.Conn) context.Context {
 	ctx, cancel := context.WithCancel(ctx)
 	address, _, _ := net.SplitHostPort(conn.RemoteAddr().String())
 	l.mu.Lock()
@@ -54,13 +54,13 @@ func (l *Unauthenticated) Enter /*=>Track*/ (ctx context.Context, conn net.Conn)
 }
 
 // Untrack stops counting a connection. It does not close the connection.
-func (l *Unauthenticated) Leave /*=>Untrack*/ (conn net.Conn) {
+func (l *ConnLimiter) Untrack(conn net.Conn) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.remove(conn)
 }
 
-func (l *Unauthenticated) remove(conn net.Conn) {
+func (l *ConnLimiter) remove(conn net.Conn) {
 	i := slices.IndexFunc(l.conns, func(o trackedConn) bool { return o.conn == conn })
 	if i < 0 {
 		return
@@ -75,18 +75,18 @@ func (l *Unauthenticated) remove(conn net.Conn) {
 
 // LimitServer limits the header size and the connections of server, and returns it. This bounds the memory that
 // clients can consume: by default, Go accepts any number of connections with 1 MiB of headers each.
-func Server /*=>LimitServer*/ (server *http.Server) *http.Server {
-	return ServerFor(defaultMaxConns, server)
+func LimitServer(server *http.Server) *http.Server {
+	return LimitServerTo(defaultMaxConns, server)
 }
 
 // LimitServerTo is like LimitServer with a custom connection limit.
-func ServerFor /*=>LimitServerTo*/ (maxConns int, server *http.Server) *http.Server {
-	limiter := &Unauthenticated{Max: maxConns}
-	server.MaxHeaderBytes = MaxHeader
-	server.ConnContext = limiter.Enter
+func LimitServerTo(maxConns int, server *http.Server) *http.Server {
+	limiter := &ConnLimiter{Max: maxConns}
+	server.MaxHeaderBytes = MaxHeaderBytes
+	server.ConnContext = limiter.Track
 	server.ConnState = func(conn net.Conn, state http.ConnState) {
 		if state == http.StateClosed || state == http.StateHijacked {
-			limiter.Leave(conn)
+			limiter.Untrack(conn)
 		}
 	}
 	return server

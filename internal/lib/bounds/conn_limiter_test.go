@@ -25,7 +25,7 @@ func startTestServer(t *testing.T) testServer {
 		t.Fatal(err)
 	}
 	s := testServer{t, listener.Addr().String(), make(chan struct{}), make(chan struct{})}
-	server := Server(&http.Server{ReadHeaderTimeout: time.Hour, Handler: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	server := LimitServer(&http.Server{ReadHeaderTimeout: time.Hour, Handler: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/wait" {
 			close(s.requestStarted)
 			<-r.Context().Done()
@@ -122,7 +122,7 @@ func TestRequestEndsWithItsConnection(t *testing.T) {
 }
 
 func TestLongHeaderIsRefused(t *testing.T) {
-	if status := getStatus(startTestServer(t).dial(2), strings.Repeat("a", 2*MaxHeader)); status != http.StatusRequestHeaderFieldsTooLarge {
+	if status := getStatus(startTestServer(t).dial(2), strings.Repeat("a", 2*MaxHeaderBytes)); status != http.StatusRequestHeaderFieldsTooLarge {
 		t.Errorf("got %d", status)
 	}
 }

@@ -13,14 +13,14 @@ import (
 //
 // All namespaces share a budget of twice this limit. A namespace may use only as much of that budget as remains free
 // afterwards.
-const MaxReads = /*=>MaxReadBytes*/ 32 << 20
+const MaxReadBytes = 32 << 20
 
 // ErrReadBudgetExceeded is returned when reading a response of the API server exceeds the ReadBudget.
-var ErrTooMuchRead = /*=>ErrReadBudgetExceeded*/ errors.New("the objects of this namespace are too large to be read")
+var ErrReadBudgetExceeded = errors.New("the objects of this namespace are too large to be read")
 
 // ReadBudget tracks the bytes that running reconciles have read, by namespace. It requires a transport from
 // WrapTransport, which counts the bytes. The zero value is ready to use.
-type Reads /*=>ReadBudget*/ struct {
+type ReadBudget struct {
 	mu               sync.Mutex
 	bytesByNamespace map[string]int
 	totalBytes       int
@@ -28,7 +28,7 @@ type Reads /*=>ReadBudget*/ struct {
 
 // readTracker counts the bytes that one reconcile has read.
 type readTracker struct {
-	budget    *Reads
+	budget    *ReadBudget
 	namespace string
 	bytesRead int
 }
@@ -36,7 +36,7 @@ type readTracker struct {
 type readTrackerKey struct{}
 
 // Track returns a context whose reads are charged to the namespace. Call release when the reconcile finishes.
-func (r *Reads) Begin /*=>Track*/ (ctx context.Context, namespace string) (_ context.Context, release func()) {
+func (r *ReadBudget) Track(ctx context.Context, namespace string) (_ context.Context, release func()) {
 	tracker := &readTracker{budget: r, namespace: namespace}
 	return context.WithValue(ctx, readTrackerKey{}, tracker), tracker.release
 }
@@ -51,7 +51,7 @@ func (t *readTracker) charge(n int) bool {
 	t.bytesRead += n
 	t.budget.bytesByNamespace[t.namespace] += n
 	t.budget.totalBytes += n
-	return t.budget.bytesByNamespace[t.namespace] <= 2*MaxReads-t.budget.totalBytes
+	return t.budget.bytesByNamespace[t.namespace] <= 2*MaxReadBytes-t.budget.totalBytes
 }
 
 func (t *readTracker) release() {
@@ -76,7 +76,7 @@ type trackedBody struct {
 func (c trackedBody) Read(b []byte) (int, error) {
 	n, err := c.ReadCloser.Read(b)
 	if !c.tracker.charge(n) {
-		return 0, ErrTooMuchRead
+		return 0, ErrReadBudgetExceeded
 	}
 	return n, err
 }

@@ -11,12 +11,12 @@ import (
 // Decode decodes a JSON response into the pointer out and applies Sanitize to it. It returns an error if the response
 // exceeds MaxResponseBytes, MaxValues or MaxItems.
 func Decode(r io.Reader, out any) error {
-	body, err := io.ReadAll(io.LimitReader(r, MaxAnswer+1))
+	body, err := io.ReadAll(io.LimitReader(r, MaxResponseBytes+1))
 	switch {
 	case err != nil:
 		return fmt.Errorf("read it: %w", err)
-	case len(body) > MaxAnswer:
-		return fmt.Errorf("it is longer than %d bytes", MaxAnswer)
+	case len(body) > MaxResponseBytes:
+		return fmt.Errorf("it is longer than %d bytes", MaxResponseBytes)
 	}
 	if err := CheckValueCount(bytes.Count(body, []byte{','})); err != nil {
 		return err
@@ -46,7 +46,7 @@ func sanitizeValue(v reflect.Value) error {
 			return sanitizeValue(v.Elem())
 		}
 	case reflect.String:
-		v.SetString(Text(v.String()))
+		v.SetString(SanitizeText(v.String()))
 	case reflect.Struct:
 		for i := range v.NumField() {
 			if err := sanitizeValue(v.Field(i)); err != nil {

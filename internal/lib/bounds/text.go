@@ -8,18 +8,18 @@ import (
 
 // SanitizeText makes untrusted text safe for conditions, Events and logs. The result is one line of valid UTF-8 of at
 // most MaxTextBytes. Non-printable characters, including those that change the writing direction, become spaces.
-func Text /*=>SanitizeText*/ (s string) string {
-	return Cut(strings.Map(func(r rune) rune {
+func SanitizeText(s string) string {
+	return Truncate(strings.Map(func(r rune) rune {
 		if unicode.IsPrint(r) {
 			return r
 		}
 		return ' '
-	}, Cut(s, 4*MaxText)), MaxText)
+	}, Truncate(s, 4*MaxTextBytes)), MaxTextBytes)
 }
 
 // Truncate shortens s to at most n bytes without splitting a character. A shortened string ends with "...", so n must
 // be at least 3.
-func Cut /*=>Truncate*/ (s string, n int) string {
+func Truncate(s string, n int) string {
 	if len(s) <= n {
 		return s
 	}
@@ -32,11 +32,11 @@ func Cut /*=>Truncate*/ (s string, n int) string {
 
 // SanitizeError wraps err and applies SanitizeText to its message. errors.Is and errors.As still see the original
 // error. It returns nil if err is nil.
-func Error /*=>SanitizeError*/ (err error) error {
+func SanitizeError(err error) error {
 	if err == nil {
 		return nil
 	}
-	return &sanitizedError{err, Text(err.Error())}
+	return &sanitizedError{err, SanitizeText(err.Error())}
 }
 
 type sanitizedError struct {

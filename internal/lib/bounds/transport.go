@@ -13,12 +13,12 @@ const maxLimitRangeListBytes = 64 << 10
 // WrapTransport adds size limits to a transport to the API server. Reading an oversized list of Events, ResourceQuotas
 // or LimitRanges fails with an error for which IsTooLarge is true. Namespaced reads during a reconcile are charged to
 // its ReadBudget.
-func Events /*=>WrapTransport*/ (next http.RoundTripper) http.RoundTripper {
+func WrapTransport(next http.RoundTripper) http.RoundTripper {
 	return limitedTransport{next}
 }
 
 // IsTooLarge reports whether err means that a list exceeded its size limit.
-func TooLong /*=>IsTooLarge*/ (err error) bool {
+func IsTooLarge(err error) bool {
 	_, ok := errors.AsType[*http.MaxBytesError](err)
 	return ok
 }
@@ -33,7 +33,7 @@ func (t limitedTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 	}
 	switch path.Base(req.URL.Path) {
 	case "events", "resourcequotas":
-		resp.Body = http.MaxBytesReader(nil, resp.Body, MaxEvents)
+		resp.Body = http.MaxBytesReader(nil, resp.Body, MaxEventListBytes)
 	case "limitranges":
 		resp.Body = http.MaxBytesReader(nil, resp.Body, maxLimitRangeListBytes)
 	}

@@ -4,8 +4,8 @@ package etcd
 // both ends. Quorate's members send larger chunks if the client requests them.
 const (
 	// LargeChunksMetadataKey is the gRPC metadata key with which a client requests large chunks. Upstream etcd ignores it.
-	LargePieces = /*=>LargeChunksMetadataKey*/ "quorate-large-pieces"
+	LargeChunksMetadataKey = "quorate-large-pieces"
 	// MaxChunkBytes is the maximum size of a large message. With 1 MiB, a backup would be faster but its Job would use
 	// 7 MiB more memory.
-	MaxPiece = /*=>MaxChunkBytes*/ 256 << 10
+	MaxChunkBytes = 256 << 10
 )

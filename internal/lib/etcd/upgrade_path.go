@@ -13,7 +13,7 @@ var oldestDowngrade = Version{3, 5, 0}
 
 // ValidateVersionChange returns nil if members can be restarted directly from one version to the other. Otherwise the
 // error explains why not, and which intermediate version to use.
-func Step /*=>ValidateVersionChange*/ (from, to Version) error {
+func ValidateVersionChange(from, to Version) error {
 	switch {
 	case from.Major != to.Major:
 		return fmt.Errorf("etcd goes from %s to %s by no way that Quorate knows", from, to)

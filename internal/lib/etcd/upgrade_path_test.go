@@ -28,7 +28,7 @@ func TestValidateVersionChange(t *testing.T) {
 		if err1 != nil || err2 != nil {
 			t.Fatal(err1, err2)
 		}
-		err := etcd.Step(from, to)
+		err := etcd.ValidateVersionChange(from, to)
 		if (err == nil) != (tc.wantErr == "") || err != nil && !strings.Contains(err.Error(), tc.wantErr) {
 			t.Errorf("%s to %s: %v, want %q", from, to, err, tc.wantErr)
 		}

@@ -8,7 +8,7 @@ var firstFixedVersions = map[string]Version{"3.5": {3, 5, 33}, "3.6": {3, 6, 14}
 
 // DescribeVulnerabilities returns a warning that lists the known vulnerabilities of v and the release that fixes them,
 // or "" if none are known.
-func Vulnerable /*=>DescribeVulnerabilities*/ (v Version) string {
+func DescribeVulnerabilities(v Version) string {
 	firstFixed, known := firstFixedVersions[v.Line()]
 	if !known || v.Compare(firstFixed) >= 0 {
 		return ""

@@ -14,7 +14,7 @@ func TestVulnerable(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := Vulnerable(v); (got == "") != (wantFixedIn == "") || !strings.Contains(got, wantFixedIn) {
+		if got := DescribeVulnerabilities(v); (got == "") != (wantFixedIn == "") || !strings.Contains(got, wantFixedIn) {
 			t.Errorf("unexpected warning for %s: %q", release, got)
 		}
 	}

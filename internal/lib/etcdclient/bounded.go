@@ -26,8 +26,8 @@ func boundedDialOptions(endpoint string) []grpc.DialOption {
 			}
 			return bounds.Dial(ctx, endpointURL.Host)
 		}),
-		grpc.WithMaxHeaderListSize(bounds.MaxHeader),
-		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(bounds.MaxAnswer), grpc.ForceCodecV2(boundedCodec{encoding.GetCodecV2(proto.Name)})),
+		grpc.WithMaxHeaderListSize(bounds.MaxHeaderBytes),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(bounds.MaxResponseBytes), grpc.ForceCodecV2(boundedCodec{encoding.GetCodecV2(proto.Name)})),
 		grpc.WithChainUnaryInterceptor(sanitizeErrors),
 	}
 }
@@ -40,7 +40,7 @@ func sanitizeErrors(ctx context.Context, method string, req, reply any, cc *grpc
 		return nil
 	}
 	grpcStatus := status.Convert(err)
-	return status.Error(grpcStatus.Code(), bounds.Text(grpcStatus.Message()))
+	return status.Error(grpcStatus.Code(), bounds.SanitizeText(grpcStatus.Message()))
 }
 
 // boundedCodec rejects a message with too many fields before it allocates memory for them.

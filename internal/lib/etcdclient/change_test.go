@@ -18,7 +18,7 @@ func TestDowngradeOfARealCluster(t *testing.T) {
 		}
 		<-time.After(20 * time.Millisecond)
 	}
-	if err := c.Downgrade(t.Context(), "3.5"); err == nil || NotYet(err) {
+	if err := c.Downgrade(t.Context(), "3.5"); err == nil || IsRetryable(err) {
 		t.Errorf("a downgrade by two minor versions returned %v", err)
 	}
 	for range 2 {

@@ -99,7 +99,7 @@ func dial(target Target, endpoint string, options ...grpc.DialOption) (*clientv3
 		DialKeepAliveTime:    10 * time.Second,
 		DialKeepAliveTimeout: 5 * time.Second,
 		MaxUnaryRetries:      2,
-		MaxCallRecvMsgSize:   bounds.MaxAnswer,
+		MaxCallRecvMsgSize:   bounds.MaxResponseBytes,
 		DialOptions:          options,
 		Logger:               zap.NewNop(), // clientv3's log only repeats the returned errors.
 	})

@@ -34,7 +34,7 @@ const transferTimeoutMessage = "leader transfer took too long"
 
 // IsRetryable reports whether err is temporary. This includes errors caused by a member list that changed after the
 // decision was made, because the next observation shows the remaining work.
-func NotYet /*=>IsRetryable*/ (err error) bool {
+func IsRetryable(err error) bool {
 	if err == nil {
 		return false
 	}
@@ -56,7 +56,7 @@ var authErrors = []error{
 
 // IsUnauthorized reports whether etcd responded but rejected the caller. This happens when etcd's built-in
 // authentication is enabled and has no matching user.
-func Unauthorized /*=>IsUnauthorized*/ (err error) bool { return isAny(err, authErrors) }
+func IsUnauthorized(err error) bool { return isAny(err, authErrors) }
 
 func isAny(err error, targets []error) bool {
 	return slices.ContainsFunc(targets, func(target error) bool { return errors.Is(err, target) })

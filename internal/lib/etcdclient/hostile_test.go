@@ -112,7 +112,7 @@ func TestHostileEtcd(t *testing.T) {
 			_ = c.Close()
 		}
 	}()
-	for _, attack := range hostile.Lies {
+	for _, attack := range hostile.Attacks {
 		for _, onlyMethod := range []string{"", "Alarm"} { // "" also attacks Status, which is the first call of every change.
 			t.Run(strings.TrimSuffix(string(attack)+"/"+onlyMethod, "/"), func(t *testing.T) {
 				t.Parallel()
@@ -162,7 +162,7 @@ func checkCallResults(t *testing.T, attack hostile.Attack, onlyMethod string, re
 		if result.Duration > 3*bounds.EtcdWriteTimeout { // The factor allows for a busy machine. Without a timeout, the call would take 20 s.
 			t.Errorf("%s took %s", result.Call, result.Duration)
 		}
-		if len(result.Err) > bounds.MaxText+100 || !utf8.ValidString(result.Err) || strings.ContainsAny(result.Err, "\x1b\r\n\u202e") {
+		if len(result.Err) > bounds.MaxTextBytes+100 || !utf8.ValidString(result.Err) || strings.ContainsAny(result.Err, "\x1b\r\n\u202e") {
 			t.Errorf("%s: the error message is not sanitized: %q", result.Call, result.Err)
 		}
 		if result.Err == "" && attack != hostile.Redirect && (onlyMethod == "" || result.Call == "WriteNoOp") {
@@ -185,7 +185,7 @@ func TestLongestHonestMemberList(t *testing.T) {
 	must(t, err)
 	var decoded MemberList
 	must(t, bounds.Decode(strings.NewReader(string(encoded)), &decoded))
-	if reencoded, _ := json.Marshal(decoded); string(reencoded) != string(encoded) || 8*len(encoded) > bounds.MaxAnswer {
+	if reencoded, _ := json.Marshal(decoded); string(reencoded) != string(encoded) || 8*len(encoded) > bounds.MaxResponseBytes {
 		t.Errorf("the list of %d bytes is too close to the limit, or decoding changed it: %s", len(encoded), reencoded)
 	}
 }

@@ -28,7 +28,7 @@ type connections struct {
 func NewPool() *Pool { return &Pool{clusters: map[string]*connections{}} }
 
 // NewFakePool returns a pool for tests. Its Get method calls get instead of connecting.
-func PoolOf /*=>NewFakePool*/ (get func(cluster string, target Target) (Changer, error)) *Pool {
+func NewFakePool(get func(cluster string, target Target) (Changer, error)) *Pool {
 	return &Pool{clusters: map[string]*connections{}, getOverride: get}
 }
 

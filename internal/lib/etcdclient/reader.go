@@ -125,8 +125,8 @@ func (r *Reader) Members(ctx context.Context) (MemberList, error) {
 // ErrFutureRevision means that a member has not reached the requested revision. ErrCompacted means that the member has
 // already compacted it.
 var (
-	ErrAhead     = /*=>ErrFutureRevision*/ errors.New("the revision lies ahead")
-	ErrCompacted = errors.New("the revision is compacted")
+	ErrFutureRevision = errors.New("the revision lies ahead")
+	ErrCompacted      = errors.New("the revision is compacted")
 )
 
 // HashKVs implements Changer.
@@ -153,7 +153,7 @@ func hashKV(ctx context.Context, member *clientv3.Client, endpoint string, revis
 	resp, err := member.HashKV(ctx, endpoint, revision)
 	switch {
 	case errors.Is(err, rpctypes.ErrFutureRev):
-		err = ErrAhead
+		err = ErrFutureRevision
 	case errors.Is(err, rpctypes.ErrCompacted):
 		err = ErrCompacted
 	}
@@ -166,9 +166,9 @@ func hashKV(ctx context.Context, member *clientv3.Client, endpoint string, revis
 // Snapshot streams the database of the member at endpoint, followed by its SHA-256. Closing the stream cancels the
 // transfer.
 func (r *Reader) Snapshot(ctx context.Context, endpoint string) (io.ReadCloser, error) {
-	ctx, cancel := context.WithCancel(metadata.AppendToOutgoingContext(ctx, etcd.LargePieces, "true"))
+	ctx, cancel := context.WithCancel(metadata.AppendToOutgoingContext(ctx, etcd.LargeChunksMetadataKey, "true"))
 	stream, err := etcdserverpb.NewMaintenanceClient(r.members[endpoint].ActiveConnection()).
-		Snapshot(ctx, &etcdserverpb.SnapshotRequest{}, grpc.WaitForReady(true), grpc.MaxCallRecvMsgSize(etcd.MaxPiece))
+		Snapshot(ctx, &etcdserverpb.SnapshotRequest{}, grpc.WaitForReady(true), grpc.MaxCallRecvMsgSize(etcd.MaxChunkBytes))
 	reader := &snapshotReader{stream: stream, cancel: cancel}
 	if err == nil {
 		err = reader.receiveChunk() // If the member rejects the request, the error arrives instead of the first chunk.

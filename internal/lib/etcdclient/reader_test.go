@@ -20,7 +20,7 @@ func TestReaderOfARealCluster(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	running, neverStarted := realetcd.New(t, "one"), realetcd.New(t, "two")
-	running.Start(t, dir, "new", "one="+running.Peer)
+	running.Start(t, dir, "new", "one="+running.PeerURL)
 	client := newRawClient(t, running)
 	var revision int64
 	for n := range 20 {
@@ -28,7 +28,7 @@ func TestReaderOfARealCluster(t *testing.T) {
 		must(t, err)
 		revision = put.Header.Revision
 	}
-	reader, err := NewReader(Target{Endpoints: []string{running.Client, neverStarted.Client}})
+	reader, err := NewReader(Target{Endpoints: []string{running.ClientURL, neverStarted.ClientURL}})
 	must(t, err)
 	defer func() { _ = reader.Close() }()
 
@@ -40,22 +40,22 @@ func TestReaderOfARealCluster(t *testing.T) {
 	if err != nil || len(statuses) != 1 {
 		t.Fatalf("with one of two members running: %+v, %v", statuses, err)
 	}
-	if s := statuses[0]; s.Endpoint != running.Client || s.ID != list.Members[0].ID || s.ClusterID != list.ClusterID ||
+	if s := statuses[0]; s.Endpoint != running.ClientURL || s.ID != list.Members[0].ID || s.ClusterID != list.ClusterID ||
 		s.Revision != revision || s.Leader != s.ID || s.IsLearner || s.Version == "" {
 		t.Errorf("the status is %+v, at revision %d", s, revision)
 	}
-	hash, err := reader.HashKV(t.Context(), running.Client, revision-5)
-	secondHash, secondErr := reader.HashKV(t.Context(), running.Client, revision-5)
+	hash, err := reader.HashKV(t.Context(), running.ClientURL, revision-5)
+	secondHash, secondErr := reader.HashKV(t.Context(), running.ClientURL, revision-5)
 	if err != nil || secondErr != nil || hash.Revision != revision-5 || hash != secondHash {
 		t.Errorf("the hash is %+v, and again %+v: %v, %v", hash, secondHash, err, secondErr)
 	}
-	if laterHash, err := reader.HashKV(t.Context(), running.Client, revision); err != nil || laterHash.Hash == hash.Hash {
+	if laterHash, err := reader.HashKV(t.Context(), running.ClientURL, revision); err != nil || laterHash.Hash == hash.Hash {
 		t.Errorf("five writes later the hash is the same: %+v, %v", laterHash, err)
 	}
-	checkSnapshotChecksum(t, reader, running.Client)
+	checkSnapshotChecksum(t, reader, running.ClientURL)
 
 	// Adding a voter that never starts makes the cluster lose quorum.
-	if _, err := client.MemberAdd(t.Context(), []string{neverStarted.Peer}); err != nil {
+	if _, err := client.MemberAdd(t.Context(), []string{neverStarted.PeerURL}); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := reader.Members(t.Context()); err == nil {
@@ -64,10 +64,10 @@ func TestReaderOfARealCluster(t *testing.T) {
 	if _, err := reader.Statuses(t.Context()); err != nil {
 		t.Errorf("Statuses failed without quorum: %v", err)
 	}
-	if hashWithoutQuorum, err := reader.HashKV(t.Context(), running.Client, revision-5); err != nil || hashWithoutQuorum.Hash != hash.Hash {
+	if hashWithoutQuorum, err := reader.HashKV(t.Context(), running.ClientURL, revision-5); err != nil || hashWithoutQuorum.Hash != hash.Hash {
 		t.Errorf("its hash is %+v, and was %+v: %v", hashWithoutQuorum, hash, err)
 	}
-	checkSnapshotChecksum(t, reader, running.Client)
+	checkSnapshotChecksum(t, reader, running.ClientURL)
 }
 
 // checkSnapshotChecksum reads a snapshot and checks that it ends with the SHA-256 of the preceding bytes.
@@ -94,22 +94,22 @@ func TestHashKVsOfARealCluster(t *testing.T) {
 	revision := writeRevisions(t, m)
 	must(t, c.Compact(t.Context(), revision-5))
 	hashes, err := c.HashKVs(t.Context(), revision-1)
-	if h := hashes[m.Client]; err != nil || len(hashes) != 1 || h.Revision != revision-1 || h.CompactRevision != revision-5 || h.Hash == 0 {
+	if h := hashes[m.ClientURL]; err != nil || len(hashes) != 1 || h.Revision != revision-1 || h.CompactRevision != revision-5 || h.Hash == 0 {
 		t.Errorf("the hashes are %+v: %v", hashes, err)
 	}
-	if laterHashes, err := c.HashKVs(t.Context(), revision); err != nil || laterHashes[m.Client].Hash == hashes[m.Client].Hash {
+	if laterHashes, err := c.HashKVs(t.Context(), revision); err != nil || laterHashes[m.ClientURL].Hash == hashes[m.ClientURL].Hash {
 		t.Errorf("a write later they are %+v: %v", laterHashes, err)
 	}
-	if _, err := c.HashKVs(t.Context(), revision+1); !errors.Is(err, ErrAhead) {
+	if _, err := c.HashKVs(t.Context(), revision+1); !errors.Is(err, ErrFutureRevision) {
 		t.Errorf("future revision: %v", err)
 	}
 	if _, err := c.HashKVs(t.Context(), revision-6); !errors.Is(err, ErrCompacted) {
 		t.Errorf("compacted revision: %v", err)
 	}
-	unreachableClient := connect(t, realetcd.New(t, "two").Client)
+	unreachableClient := connect(t, realetcd.New(t, "two").ClientURL)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
-	if _, err := unreachableClient.HashKVs(ctx, revision); err == nil || errors.Is(err, ErrAhead) || errors.Is(err, ErrCompacted) {
+	if _, err := unreachableClient.HashKVs(ctx, revision); err == nil || errors.Is(err, ErrFutureRevision) || errors.Is(err, ErrCompacted) {
 		t.Errorf("unreachable member: %v", err)
 	}
 }

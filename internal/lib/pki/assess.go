@@ -49,7 +49,7 @@ type Report struct {
 	// certificate. If it is false for a leaf Secret with a problem, a CA must be fixed first.
 	Usable bool
 	// ExpectedCA is the CA that should have signed the leaf, if Finding is ForeignIssuer or Untrusted.
-	Authority/*=>ExpectedCA*/ Kind
+	ExpectedCA Kind
 	// Fingerprint is the SHA-256 of a CA's certificate, in hexadecimal.
 	Fingerprint string
 	// RenewAt and NotAfter are the earliest renewal and expiry times among the Secret's certificates. They are zero if
@@ -70,7 +70,7 @@ type Assessment struct {
 }
 
 // ReportFor returns the report for one Secret. A Secret that is not in the plan is reported as Current.
-func (a Assessment) Of /*=>ReportFor*/ (kind Kind) Report {
+func (a Assessment) ReportFor(kind Kind) Report {
 	for _, r := range a.Reports {
 		if r.Kind == kind {
 			return r
@@ -80,7 +80,7 @@ func (a Assessment) Of /*=>ReportFor*/ (kind Kind) Report {
 }
 
 // ReportsWith returns the reports that have the given finding.
-func (a Assessment) With /*=>ReportsWith*/ (finding Finding) []Report {
+func (a Assessment) ReportsWith(finding Finding) []Report {
 	var found []Report
 	for _, r := range a.Reports {
 		if r.Finding == finding {
@@ -170,7 +170,7 @@ func (p Plan) assessLeaves(kind Kind, secrets map[Kind]Content, now time.Time) R
 // merge adds the report of one more certificate. It keeps the more severe finding and the earlier times.
 func (r Report) merge(other Report) Report {
 	if other.Finding < r.Finding {
-		r.Finding, r.Message, r.Authority = other.Finding, other.Message, other.Authority
+		r.Finding, r.Message, r.ExpectedCA = other.Finding, other.Message, other.ExpectedCA
 	}
 	r.RenewAt, r.NotAfter = earliestTime(r.RenewAt, other.RenewAt), earliestTime(r.NotAfter, other.NotAfter)
 	return r

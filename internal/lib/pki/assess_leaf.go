@@ -31,7 +31,7 @@ func (p Plan) assessLeaf(l leafSpec, content, caContent Content, ca *signingCA, 
 	case l.certKey == "server.crt" && p.serverCert.revertToOwnCA:
 		r.Finding, r.Message = Superseded, l.certKey+": is an issuer's, and is to be Quorate's own"
 	case !isSignedByCurrentCA(pair.cert, caContent, trusted) && !isSignedByTrustedCA(pair.cert, caContent):
-		r.Finding, r.Authority = classifyUnknownSigner(pair.cert, trusted, ca != nil && bytes.Equal(content[l.bundleKey], wantBundle)), l.ca
+		r.Finding, r.ExpectedCA = classifyUnknownSigner(pair.cert, trusted, ca != nil && bytes.Equal(content[l.bundleKey], wantBundle)), l.ca
 		r.Message = l.certKey + ": was not signed by the CA in " + l.ca.SecretName(p.Cluster)
 	case l.describeMismatch(pair.cert) != "":
 		r.Finding, r.Message = WrongNames, l.certKey+": "+l.describeMismatch(pair.cert)

@@ -226,7 +226,7 @@ func TestFindings(t *testing.T) {
 			now := startTime.Add(tc.elapsed)
 			a := pki.Assess(p, secrets, now)
 			for _, w := range tc.want {
-				r := a.Of(w.kind)
+				r := a.ReportFor(w.kind)
 				if r.Finding != w.finding || r.Usable != w.usable || !strings.Contains(r.Message, w.message) {
 					t.Errorf("%s: %s, usable %t, %q; want %s, usable %t, %q",
 						w.kind, r.Finding, r.Usable, r.Message, w.finding, w.usable, w.message)
@@ -249,7 +249,7 @@ func assertIssueConverges(t *testing.T, p pki.Plan, secrets secretsMap, a pki.As
 			continue
 		}
 		secrets[r.Kind] = mustIssue(t, p, r.Kind, secrets, now)
-		if after := pki.Assess(p, secrets, now).Of(r.Kind); after.Usable {
+		if after := pki.Assess(p, secrets, now).ReportFor(r.Kind); after.Usable {
 			t.Errorf("%s: %s again after Issue: %s", r.Kind, after.Finding, after.Message)
 		}
 	}
@@ -270,7 +270,7 @@ func TestNextCheckAndExpiry(t *testing.T) {
 	if a := pki.Assess(p, secrets, due); !a.NextCheck.Equal(startTime.Add(90 * day)) {
 		t.Errorf("next check %s, want the expiry", a.NextCheck)
 	}
-	if a := pki.Assess(p, nil, startTime); !a.NextCheck.IsZero() || !a.EarliestExpiry.IsZero() || len(a.With(pki.Missing)) != 6 {
+	if a := pki.Assess(p, nil, startTime); !a.NextCheck.IsZero() || !a.EarliestExpiry.IsZero() || len(a.ReportsWith(pki.Missing)) != 6 {
 		t.Errorf("without Secrets: %+v", a)
 	}
 }
@@ -278,13 +278,13 @@ func TestNextCheckAndExpiry(t *testing.T) {
 func TestCAFingerprint(t *testing.T) {
 	p := newPlan()
 	secrets := newPKI(t, p, startTime)
-	before := pki.Assess(p, secrets, startTime).Of(pki.PeerCA).Fingerprint
+	before := pki.Assess(p, secrets, startTime).ReportFor(pki.PeerCA).Fingerprint
 	delete(secrets[pki.PeerCA], "tls.key")
-	if got := pki.Assess(p, secrets, startTime).Of(pki.PeerCA).Fingerprint; len(got) != 64 || got != before {
+	if got := pki.Assess(p, secrets, startTime).ReportFor(pki.PeerCA).Fingerprint; len(got) != 64 || got != before {
 		t.Errorf("fingerprint %q changed with the key's loss, was %q", got, before)
 	}
 	secrets[pki.PeerCA] = createCA(t, p, pki.PeerCA, startTime)
-	if got := pki.Assess(p, secrets, startTime).Of(pki.PeerCA).Fingerprint; got == before {
+	if got := pki.Assess(p, secrets, startTime).ReportFor(pki.PeerCA).Fingerprint; got == before {
 		t.Error("another CA has the same fingerprint")
 	}
 }

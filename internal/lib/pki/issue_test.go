@@ -40,7 +40,7 @@ func TestLeafEndsWithItsCA(t *testing.T) {
 	if got, want := parseCertificate(t, secrets[pki.ClientTLS]["tls.crt"]).NotAfter, startTime.Add(pki.CAValidity); !got.Equal(want) {
 		t.Errorf("ends %s, want %s", got, want)
 	}
-	if r := pki.Assess(p, secrets, nearExpiry.Add(29*day)).Of(pki.ClientTLS); r.Finding != pki.Current {
+	if r := pki.Assess(p, secrets, nearExpiry.Add(29*day)).ReportFor(pki.ClientTLS); r.Finding != pki.Current {
 		t.Errorf("a day before the CA's end: %s", r.Finding)
 	}
 }

@@ -141,7 +141,7 @@ func (p Plan) updateIssuerTrust(secrets map[Kind]Content, now time.Time) issuerT
 // previousIssuerDeadline returns the time at which previous issuers are no longer trusted. Clients get one grace
 // period before the members switch, and another one after.
 func (p Plan) previousIssuerDeadline(changedAt time.Time) time.Time {
-	return changedAt.Add(2*p.Grace + secretPropagationDelay)
+	return changedAt.Add(2*p.GracePeriod + secretPropagationDelay)
 }
 
 // clientGraceDeadline returns the time until which members must not present the issuer's certificate, so that clients
@@ -153,9 +153,9 @@ func (p Plan) clientGraceDeadline(secrets map[Kind]Content, now time.Time) time.
 	}
 	sourceChain, _, err := secrets[ServerSource].parseChain()
 	if err != nil || !chainsToBundle(sourceChain, secrets[ClientTLS][KeyBundle]) {
-		return now.Add(p.Grace) // the clients' bundle does not contain the CA yet
+		return now.Add(p.GracePeriod) // the clients' bundle does not contain the CA yet
 	}
-	return futureOrZero(now, p.updateIssuerTrust(secrets, now).changedAt.Add(p.Grace))
+	return futureOrZero(now, p.updateIssuerTrust(secrets, now).changedAt.Add(p.GracePeriod))
 }
 
 // chainsToBundle reports whether chain leads to a CA in the PEM bundle. It ignores whether a certificate has expired

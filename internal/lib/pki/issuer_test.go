@@ -14,7 +14,7 @@ const memberHost = "demo-0.demo-peers.prod.svc"
 // newIssuerPlan returns a plan whose server certificate comes from an issuer.
 func newIssuerPlan() pki.Plan {
 	p := newPlan()
-	p.Members, p.Grace = 3, time.Minute
+	p.Members, p.GracePeriod = 3, time.Minute
 	p.Sources = pki.Sources{pki.ServerSource: "demo-server-cert"}
 	return p
 }
@@ -63,7 +63,7 @@ func (i fakeIssuer) assertOtherCertsRejected(t *testing.T, members secretsMap) {
 func TestIssuerOfServers(t *testing.T) {
 	p, i := newIssuerPlan(), newIssuer(t)
 	s := newCAs(t, p, startTime)
-	if r := pki.Assess(p, s, startTime).Of(pki.MemberTLS); r.Usable {
+	if r := pki.Assess(p, s, startTime).ReportFor(pki.MemberTLS); r.Usable {
 		t.Errorf("members could start without the issuer: %+v", r)
 	}
 	i.issueServerCert(t, s, startTime)
@@ -106,14 +106,14 @@ func TestChangeOfIssuer(t *testing.T) {
 		i.issueServerCert(t, s, now)
 		oldCert := s[pki.MemberTLS]["server.crt"]
 		reconcile(p)
-		r := pki.Assess(p, s, now).Of(pki.ServerSource)
-		if !hasServerCert(oldCert) || r.Finding != pki.AuthorityChanged || !r.RenewAt.Equal(now.Add(p.Grace)) {
+		r := pki.Assess(p, s, now).ReportFor(pki.ServerSource)
+		if !hasServerCert(oldCert) || r.Finding != pki.AuthorityChanged || !r.RenewAt.Equal(now.Add(p.GracePeriod)) {
 			t.Fatalf("members changed before clients could: %+v", r)
 		}
-		if next := pki.Assess(p, s, now).NextCheck; !next.Equal(now.Add(p.Grace)) {
+		if next := pki.Assess(p, s, now).NextCheck; !next.Equal(now.Add(p.GracePeriod)) {
 			t.Errorf("unexpected next check: %s", next)
 		}
-		now = now.Add(p.Grace)
+		now = now.Add(p.GracePeriod)
 		reconcile(p)
 		if !hasServerCert(s[pki.ServerSource]["tls.crt"]) {
 			t.Fatal("members do not present the issuer's certificate")

@@ -33,7 +33,7 @@ func (p Plan) leafSpecs(kind Kind) []leafSpec {
 			clientLeaf(ClientCA, rootCommonName, "client-ca.crt", "client.crt", "client.key"),
 			clientLeaf(ControlCA, operatorCommonName, "control-ca.crt", "control.crt", "control.key"),
 		}
-		if p.Restores {
+		if p.IssueRestoreCert {
 			specs = append(specs, clientLeaf(ControlCA, restoreCommonName, "control-ca.crt", "restore.crt", "restore.key"))
 		}
 	case ClientTLS:

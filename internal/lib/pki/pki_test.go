@@ -57,7 +57,7 @@ func mustIssue(t *testing.T, p pki.Plan, kind pki.Kind, secrets map[pki.Kind]pki
 // assertAllCurrent checks that every Secret is reported as Current.
 func assertAllCurrent(t *testing.T, p pki.Plan, s secretsMap, now time.Time) {
 	t.Helper()
-	if a := pki.Assess(p, s, now); len(a.With(pki.Current)) != len(a.Reports) {
+	if a := pki.Assess(p, s, now); len(a.ReportsWith(pki.Current)) != len(a.Reports) {
 		t.Errorf("not current: %+v", a.Reports)
 	}
 }
@@ -81,7 +81,7 @@ func TestKeysOfSecrets(t *testing.T) {
 // TestRestoreHasItsOwnName verifies that the restore Job gets its own certificate, and only if the plan asks for it.
 func TestRestoreHasItsOwnName(t *testing.T) {
 	p := newPlan()
-	p.Restores = true
+	p.IssueRestoreCert = true
 	secrets := newPKI(t, p, startTime)
 	cert := parseCertificate(t, secrets[pki.OperatorTLS]["restore.crt"])
 	if cert.Subject.CommonName != memberapi.RestoreCommonName || len(secrets[pki.OperatorTLS]["restore.key"]) == 0 {

@@ -71,13 +71,13 @@ type Plan struct {
 	// If it includes PeerSource, Quorate creates no peer CA, no client CA and no client certificate for users.
 	Sources Sources
 	// GracePeriod is the time that clients get to load the CA of a new issuer.
-	Grace/*=>GracePeriod*/ time.Duration
+	GracePeriod time.Duration
 	// Members is the number of members that an external certificate must be valid for.
 	Members int
 	// CAsLoaded is true if running processes have loaded the current CAs. A source then cannot switch to another CA.
-	Bound/*=>CAsLoaded*/ bool
+	CAsLoaded bool
 	// IssueRestoreCert adds a dedicated certificate with which a Job sends the members their initial snapshot.
-	Restores/*=>IssueRestoreCert*/ bool
+	IssueRestoreCert bool
 	// Validity is the lifetime of a leaf. Zero means DefaultValidity.
 	Validity time.Duration
 	// RenewBefore is how long before its expiry a leaf is renewed. If it is zero, or not less than the lifetime, a

@@ -66,7 +66,7 @@ func (p Plan) Stage(secrets map[Kind]Content, rotation string) Stage {
 
 // HasPartialStep reports whether a rotation step was interrupted: some CAs are ahead, and the members' Secret already
 // has the current bundle of every CA that is behind.
-func (p Plan) Lagging /*=>HasPartialStep*/ (secrets map[Kind]Content, rotation string) bool {
+func (p Plan) HasPartialStep(secrets map[Kind]Content, rotation string) bool {
 	minStage, anyAhead := p.Stage(secrets, rotation), false
 	for _, kind := range p.CAs() {
 		switch {
@@ -123,7 +123,7 @@ func (c Content) stageStartTime(stage Stage) time.Time {
 
 // ActiveRotation returns the name of the rotation that is in progress for any CA, or "" if there is none. A missing CA
 // Secret does not restart a rotation that the other CAs have completed.
-func (p Plan) Begun /*=>ActiveRotation*/ (secrets map[Kind]Content) string {
+func (p Plan) ActiveRotation(secrets map[Kind]Content) string {
 	for _, kind := range p.CAs() {
 		name := string(secrets[kind][KeyRotation])
 		if stage := secrets[kind].rotationStage(name); stage == Announced || stage == Retiring {
@@ -138,7 +138,7 @@ const expirySeparator = " before "
 
 // HasStartedRotation reports whether the rotation that the user requested was already started, even if an automatic
 // rotation has followed it.
-func (p Plan) Obeyed /*=>HasStartedRotation*/ (secrets map[Kind]Content, requested string) bool {
+func (p Plan) HasStartedRotation(secrets map[Kind]Content, requested string) bool {
 	return slices.ContainsFunc(p.CAs(), func(kind Kind) bool {
 		name := string(secrets[kind][KeyRotation])
 		return name == requested || strings.HasPrefix(name, requested+expirySeparator)
@@ -147,14 +147,14 @@ func (p Plan) Obeyed /*=>HasStartedRotation*/ (secrets map[Kind]Content, request
 
 // ExpiryRotationName returns the name of the automatic rotation for CAs whose earliest expiry is leafNotAfter. It includes
 // the last name that the user requested, so that this request is not executed again.
-func AgedRotation /*=>ExpiryRotationName*/ (requested string, notAfter time.Time) string {
+func ExpiryRotationName(requested string, notAfter time.Time) string {
 	return requested + expirySeparator + notAfter.UTC().Format(time.DateOnly)
 }
 
 // AdvanceRotation returns the content of a CA Secret for the stage after from. A CA at any other stage is returned
 // unchanged. If the CA's Secret is missing or unreadable, the old CA certificate is recovered from the leaves' trust
 // bundles.
-func Turn /*=>AdvanceRotation*/ (p Plan, kind Kind, from Stage, rotation string, secrets map[Kind]Content, now time.Time) (Content, error) {
+func AdvanceRotation(p Plan, kind Kind, from Stage, rotation string, secrets map[Kind]Content, now time.Time) (Content, error) {
 	content := secrets[kind]
 	if content.rotationStage(rotation) != from {
 		return content, nil

@@ -14,7 +14,7 @@ import (
 func advanceAllCAs(t *testing.T, p pki.Plan, s secretsMap, from pki.Stage, now time.Time) {
 	t.Helper()
 	for _, kind := range p.CAs() {
-		s[kind] = must(pki.Turn(p, kind, from, "r1", s, now))(t)
+		s[kind] = must(pki.AdvanceRotation(p, kind, from, "r1", s, now))(t)
 	}
 	reissueLeaves(t, p, s, now)
 }
@@ -102,15 +102,15 @@ func TestRotation(t *testing.T) {
 		assertHandshakes(s, before, true)
 		before = cloneSecrets(s)
 	}
-	if got := p.Stage(s, "r1"); got != pki.Rotated || p.Begun(s) != "" {
-		t.Errorf("the stage is %s, begun is %q", got, p.Begun(s))
+	if got := p.Stage(s, "r1"); got != pki.Rotated || p.ActiveRotation(s) != "" {
+		t.Errorf("the stage is %s, begun is %q", got, p.ActiveRotation(s))
 	}
 	assertAllCurrent(t, p, s, startTime)
 	assertHandshakes(s, original, false)
 	assertHandshakes(original, s, false)
 	for _, kind := range p.CAs() {
 		for from := pki.NotBegun; from <= pki.Rotated; from++ {
-			if repeated := must(pki.Turn(p, kind, from, "r1", s, startTime))(t); !maps.EqualFunc(repeated, s[kind], bytes.Equal) {
+			if repeated := must(pki.AdvanceRotation(p, kind, from, "r1", s, startTime))(t); !maps.EqualFunc(repeated, s[kind], bytes.Equal) {
 				t.Errorf("%s changes again at stage %s", kind, from)
 			}
 		}
@@ -182,21 +182,21 @@ func TestAnnouncedTooEarly(t *testing.T) {
 func TestHasStartedRotation(t *testing.T) {
 	p := newPlan()
 	s := newPKI(t, p, startTime)
-	if p.Obeyed(s, "r1") {
+	if p.HasStartedRotation(s, "r1") {
 		t.Error("the rotation is reported as started too early")
 	}
-	for _, name := range []string{"r1", pki.AgedRotation("r1", startTime)} {
+	for _, name := range []string{"r1", pki.ExpiryRotationName("r1", startTime)} {
 		for from := pki.NotBegun; from <= pki.Retiring; from++ {
 			for _, kind := range p.CAs() {
-				s[kind] = must(pki.Turn(p, kind, from, name, s, startTime))(t)
+				s[kind] = must(pki.AdvanceRotation(p, kind, from, name, s, startTime))(t)
 			}
 		}
-		if !p.Obeyed(s, "r1") || p.Obeyed(s, "r") || p.Obeyed(s, "r2") {
-			t.Errorf("after %q: r1 %t, r %t, r2 %t", name, p.Obeyed(s, "r1"), p.Obeyed(s, "r"), p.Obeyed(s, "r2"))
+		if !p.HasStartedRotation(s, "r1") || p.HasStartedRotation(s, "r") || p.HasStartedRotation(s, "r2") {
+			t.Errorf("after %q: r1 %t, r %t, r2 %t", name, p.HasStartedRotation(s, "r1"), p.HasStartedRotation(s, "r"), p.HasStartedRotation(s, "r2"))
 		}
 	}
 	delete(s, pki.PeerCA)
-	if !p.Obeyed(s, "r1") || p.Begun(s) != "" {
+	if !p.HasStartedRotation(s, "r1") || p.ActiveRotation(s) != "" {
 		t.Error("a lost Secret restarts the rotation")
 	}
 }
@@ -207,11 +207,11 @@ func TestHasPartialStep(t *testing.T) {
 	p := newPlan()
 	s := newPKI(t, p, startTime)
 	for from := pki.NotBegun; from <= pki.Retiring; from++ {
-		if p.Lagging(s, "r1") {
+		if p.HasPartialStep(s, "r1") {
 			t.Errorf("lagging before the step from %s", from)
 		}
-		s[pki.PeerCA] = must(pki.Turn(p, pki.PeerCA, from, "r1", s, startTime))(t)
-		if !p.Lagging(s, "r1") {
+		s[pki.PeerCA] = must(pki.AdvanceRotation(p, pki.PeerCA, from, "r1", s, startTime))(t)
+		if !p.HasPartialStep(s, "r1") {
 			t.Errorf("the step from %s was cut short, and that is not seen", from)
 		}
 		advanceAllCAs(t, p, s, from, startTime)
@@ -220,9 +220,9 @@ func TestHasPartialStep(t *testing.T) {
 	advanceAllCAs(t, p, s, pki.NotBegun, startTime)
 	delete(s[pki.PeerCA], "next.key")
 	for _, kind := range []pki.Kind{pki.PeerCA, pki.ClientCA, pki.ControlCA} {
-		s[kind] = must(pki.Turn(p, kind, pki.Announced, "r1", s, startTime))(t)
+		s[kind] = must(pki.AdvanceRotation(p, kind, pki.Announced, "r1", s, startTime))(t)
 	}
-	if p.Lagging(s, "r1") {
+	if p.HasPartialStep(s, "r1") {
 		t.Error("the bundle of a re-announced CA is treated as distributed")
 	}
 }

@@ -54,7 +54,7 @@ type CertificateSpec struct {
 }
 
 // ServerCertificateSpec returns the server certificate to request from an issuer.
-func (p Plan) ServerWants /*=>ServerCertificateSpec*/ () CertificateSpec {
+func (p Plan) ServerCertificateSpec() CertificateSpec {
 	l := p.serverLeaf()
 	spec := CertificateSpec{CommonName: l.commonName, DNS: l.dnsNames, IPs: formatIPs(l.ips)}
 	for _, usage := range l.usages {
@@ -242,7 +242,7 @@ func (p Plan) assessSourceForAdoption(kind Kind, secrets map[Kind]Content, now t
 			r.Finding, r.RenewAt = AuthorityChanged, deadline
 			r.Message = "clients take up its authority first"
 		}
-	case p.Bound && !p.chainsToLoadedCA(kind, secrets):
+	case p.CAsLoaded && !p.chainsToLoadedCA(kind, secrets):
 		r.Finding = AuthorityChanged
 		r.Message = fmt.Sprintf("%s: is not from the authority that members have loaded, or %s does not contain that one any more", KeyCert, KeyBundle)
 	}

@@ -54,7 +54,7 @@ func newExternalCluster(t *testing.T) (pki.Plan, fakeIssuer, secretsMap) {
 	for _, kind := range []pki.Kind{pki.MemberTLS, pki.OperatorTLS} {
 		s[kind] = mustIssue(t, p, kind, s, startTime)
 	}
-	p.Bound = true
+	p.CAsLoaded = true
 	return p, i, s
 }
 
@@ -156,7 +156,7 @@ func TestBadSources(t *testing.T) {
 			before := maps.Clone(s[pki.MemberTLS])
 			tc.mutate(t, i, s)
 			a := pki.Assess(p, s, later)
-			got := a.Of(tc.kind)
+			got := a.ReportFor(tc.kind)
 			if got.Finding != tc.finding || !strings.Contains(got.Message, tc.message) {
 				t.Errorf("found %s %q, want %s %q", got.Finding, got.Message, tc.finding, tc.message)
 			}
@@ -180,7 +180,7 @@ func TestSourceIsFollowed(t *testing.T) {
 	p, i, s := newExternalCluster(t)
 	later := startTime.Add(time.Hour)
 	i.fillSources(t, s, later)
-	if r := pki.Assess(p, s, later).Of(pki.MemberTLS); r.Finding != pki.StaleBundle || !r.Usable ||
+	if r := pki.Assess(p, s, later).ReportFor(pki.MemberTLS); r.Finding != pki.StaleBundle || !r.Usable ||
 		!strings.Contains(r.Message, "peer.crt: is another one in Secret my-peer") {
 		t.Errorf("the renewal was found as %+v", r)
 	}
@@ -202,7 +202,7 @@ func TestAuthorityOfSourceIsKept(t *testing.T) {
 	later := startTime.Add(time.Hour)
 	bothCAs := slices.Concat(oldIssuer.secrets[pki.PeerCA]["tls.crt"], nextIssuer.secrets[pki.PeerCA]["tls.crt"])
 	s[pki.PeerSource]["ca.crt"] = bothCAs
-	if a := pki.Assess(p, s, later); a.Of(pki.PeerSource).Finding != pki.Current || a.Of(pki.MemberTLS).Finding != pki.StaleBundle {
+	if a := pki.Assess(p, s, later); a.ReportFor(pki.PeerSource).Finding != pki.Current || a.ReportFor(pki.MemberTLS).Finding != pki.StaleBundle {
 		t.Fatalf("a larger bundle: %+v", a)
 	}
 	s[pki.MemberTLS] = mustIssue(t, p, pki.MemberTLS, s, later)
@@ -211,18 +211,18 @@ func TestAuthorityOfSourceIsKept(t *testing.T) {
 	}
 
 	s[pki.PeerSource]["ca.crt"] = nextIssuer.secrets[pki.PeerCA]["tls.crt"]
-	if r := pki.Assess(p, s, later).Of(pki.PeerSource); r.Finding != pki.ForeignIssuer {
+	if r := pki.Assess(p, s, later).ReportFor(pki.PeerSource); r.Finding != pki.ForeignIssuer {
 		t.Errorf("a bundle without the old authority: %+v", r)
 	}
 
 	nextIssuer.fillSources(t, s, later)
 	s[pki.PeerSource]["ca.crt"] = bothCAs
-	if r := pki.Assess(p, s, later).Of(pki.PeerSource); r.Finding != pki.AuthorityChanged {
+	if r := pki.Assess(p, s, later).ReportFor(pki.PeerSource); r.Finding != pki.AuthorityChanged {
 		t.Errorf("a leaf of the new authority: %+v", r)
 	}
 	stoppedPlan := p
-	stoppedPlan.Bound = false
-	if r := pki.Assess(stoppedPlan, s, later).Of(pki.PeerSource); r.Finding != pki.Current {
+	stoppedPlan.CAsLoaded = false
+	if r := pki.Assess(stoppedPlan, s, later).ReportFor(pki.PeerSource); r.Finding != pki.Current {
 		t.Errorf("with no running members: %+v", r)
 	}
 }
@@ -245,7 +245,7 @@ func TestNothingToCopy(t *testing.T) {
 	p, i, s := newExternalPlan(), newIssuer(t), secretsMap{}
 	s[pki.ControlCA] = i.secrets[pki.ControlCA]
 	a := pki.Assess(p, s, startTime)
-	if r := a.Of(pki.MemberTLS); r.Finding != pki.Missing || r.Usable {
+	if r := a.ReportFor(pki.MemberTLS); r.Finding != pki.Missing || r.Usable {
 		t.Errorf("the members' Secret: %+v", r)
 	}
 	if _, err := pki.Issue(p, pki.MemberTLS, s, startTime); err == nil || !strings.Contains(err.Error(), "my-peer") {
@@ -258,7 +258,7 @@ func TestNothingToCopy(t *testing.T) {
 func TestMembersThatACertificateDoesNotName(t *testing.T) {
 	p, _, s := newExternalCluster(t)
 	p.Members = 5
-	if r := pki.Assess(p, s, startTime).Of(pki.PeerSource); r.Finding != pki.Current {
+	if r := pki.Assess(p, s, startTime).ReportFor(pki.PeerSource); r.Finding != pki.Current {
 		t.Errorf("a wildcard covers all, but: %+v", r)
 	}
 }

@@ -136,7 +136,7 @@ func (h *Handler) discardBootstrap(req memberapi.DiscardRequest) (followUp func(
 		return nil, r
 	}
 	if v.Server != nil {
-		v.Server.End()
+		v.Server.Stop()
 	}
 	record := v.Record.Blank()
 	err = h.Layout.Wipe()

@@ -73,7 +73,7 @@ func checkFormedMember(v View, volume string, cluster etcd.ClusterID, member etc
 }
 
 // forceNewCluster turns a halted member into a single-member cluster.
-func (h *Handler) forceNewCluster(req memberapi.SurviveRequest) (followUp func() error, err error) {
+func (h *Handler) forceNewCluster(req memberapi.ForceNewClusterRequest) (followUp func() error, err error) {
 	v := h.View()
 	if refusal := checkFormedMember(v, req.VolumeID, req.ClusterID, req.MemberID); refusal != nil {
 		return nil, refusal
@@ -94,7 +94,7 @@ func (h *Handler) forceNewCluster(req memberapi.SurviveRequest) (followUp func()
 }
 
 // checkForceNewCluster returns a refusal unless the member is a halted voter that matches the request.
-func checkForceNewCluster(v View, req memberapi.SurviveRequest) *memberapi.Refusal {
+func checkForceNewCluster(v View, req memberapi.ForceNewClusterRequest) *memberapi.Refusal {
 	switch {
 	case v.State != memberapi.StateHalted || req.Grant == "" || v.Record.Halted != req.Grant:
 		return memberapi.Refuse(v.Reason, "etcd is not halted on this occasion. Halt it first. %s", v.Message)

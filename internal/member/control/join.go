@@ -66,7 +66,7 @@ func (h *Handler) leave(req memberapi.LeaveRequest) (followUp func() error, err 
 	if v.Server == nil {
 		return nil, nil
 	}
-	return func() error { v.Server.End(); return nil }, nil
+	return func() error { v.Server.Stop(); return nil }, nil
 }
 
 // MarkRemoved persists and reports that the cluster has removed this member.

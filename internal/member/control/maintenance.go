@@ -13,19 +13,19 @@ import (
 // to other members, so none is connected when this member leaves or stops.
 func (h *Handler) drain(req memberapi.DrainRequest) (followUp func() error, err error) {
 	v := h.View()
-	if req.Withdrawal == "" {
+	if req.DrainID == "" {
 		return nil, memberapi.Refuse("", "The request names no withdrawal.")
 	}
 	if r := checkRunningMember(v, req.ClusterID, req.MemberID); r != nil {
 		return nil, r
 	}
-	if v.Server.Clients.LastDrainID() == req.Withdrawal {
+	if v.Server.Clients.LastDrainID() == req.DrainID {
 		return nil, nil
 	}
-	if err := v.Server.Clients.Drain(v.Server, req.Withdrawal); err != nil {
+	if err := v.Server.Clients.Drain(v.Server, req.DrainID); err != nil {
 		return nil, memberapi.Refuse("", "Clients cannot be told to reconnect: %v.", err)
 	}
-	h.Log.Info("clients are told to reconnect", zap.String("withdrawal", req.Withdrawal))
+	h.Log.Info("clients are told to reconnect", zap.String("withdrawal", req.DrainID))
 	return nil, nil
 }
 

@@ -21,20 +21,20 @@ func (h *Handler) Report() memberapi.Report {
 		Member: h.Config.Name, State: v.State, Reason: v.Reason, Message: v.Message,
 		Confirmed: record.SuspectedLoss != nil && record.SuspectedLoss.Reason == v.Reason,
 		Volume: memberapi.Volume{
-			ID: record.ID, Contents: v.Contents, Starts: record.EmptyStarts, Again: record.RestartWouldCount(volume.CurrentUptime()),
+			ID: record.ID, Contents: v.Contents, EmptyStarts: record.EmptyStarts, RestartWouldCount: record.RestartWouldCount(volume.CurrentUptime()),
 			Authorization: record.Authorization, Halted: record.Halted, Survived: record.Survived,
 		},
 		Binary: etcdline.BinaryVersion().String(), Trust: h.Config.Trust(v.Server), Snapshot: snapshot,
 	}
-	r.Step, r.Volume.Kept = h.Upgrade.Status()
+	r.Upgrade, r.Volume.UpgradeSnapshot = h.Upgrade.Status()
 	if v.Server == nil {
-		r.Log, r.Database, r.Listed = v.LogEnd, v.Database, v.Members
+		r.Log, r.Database, r.LocalMembers = v.LogEnd, v.Database, v.Members
 		return r
 	}
 	running, last := h.defragmentations.Status() // read first, so that the sizes are not older than the end of the defragmentation
 	r.Etcd = v.Server.Status(v.NotReadyMessage() == "")
 	if r.Etcd.Leader == 0 {
-		r.Listed = v.Server.Members()
+		r.LocalMembers = v.Server.Members()
 	}
 	r.Etcd.Defragmenting, r.Etcd.Defragmented = running, last
 	return r

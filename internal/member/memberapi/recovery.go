@@ -4,8 +4,8 @@ import "github.com/quorate/quorate/internal/lib/etcd"
 
 // Paths for recovering a cluster from one surviving member.
 const (
-	PathHalt    = "/v1/halt"                              // POST HaltRequest: Report. Idempotent.
-	PathSurvive = /*=>PathForceNewCluster*/ "/v1/survive" // POST ForceNewClusterRequest: Report. Idempotent.
+	PathHalt            = "/v1/halt"    // POST HaltRequest: Report. Idempotent.
+	PathForceNewCluster = "/v1/survive" // POST ForceNewClusterRequest: Report. Idempotent.
 )
 
 // StateHalted means that the operator has stopped etcd, and that it stays stopped across pod restarts. Report.Log
@@ -42,7 +42,7 @@ type DatabasePosition struct {
 // become committed, and the other members are removed. Those members must never start again, because they have the
 // same cluster ID. The agent rejects the request if the member is not halted with this grant, if its log does not end
 // at Log, or if it is a learner.
-type SurviveRequest /*=>ForceNewClusterRequest*/ struct {
+type ForceNewClusterRequest struct {
 	VolumeID  string         `json:"volumeID"`
 	ClusterID etcd.ClusterID `json:"clusterID"`
 	MemberID  etcd.MemberID  `json:"memberID"`

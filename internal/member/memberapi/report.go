@@ -91,13 +91,13 @@ type Volume struct {
 	Contents Contents `json:"contents"`
 	// EmptyStarts counts the pod starts, at least a minute apart, that found the volume empty and never authorized. It
 	// is zero if none was counted. RestartWouldCount is true if another start would increase the count.
-	Starts/*=>EmptyStarts*/ int       `json:"starts,omitempty"`
-	Again/*=>RestartWouldCount*/ bool `json:"again,omitempty"`
+	EmptyStarts       int  `json:"starts,omitempty"`
+	RestartWouldCount bool `json:"again,omitempty"`
 	// Authorization is the identity that the operator authorized for this volume, or nil if there is none.
 	Authorization *Authorization `json:"admission,omitempty"`
 	// UpgradeSnapshot is the target release line, such as "3.7", of the pre-upgrade snapshot on the volume. It is
 	// empty if there is no such snapshot.
-	Kept/*=>UpgradeSnapshot*/ string `json:"kept,omitempty"`
+	UpgradeSnapshot string `json:"kept,omitempty"`
 	// Halted is the HaltRequest.Grant that keeps etcd from starting. It is empty if etcd is not halted.
 	Halted string `json:"halted,omitempty"`
 	// Survived is the Grant of the last ForceNewClusterRequest that this member completed.
@@ -150,7 +150,7 @@ type Report struct {
 	// Etcd is the status of the embedded server, or nil if etcd is not running.
 	Etcd *Etcd `json:"etcd,omitempty"`
 	// Upgrade is the preparation for another release line, or nil if none was requested since the agent started.
-	Step/*=>Upgrade*/ *Step `json:"step,omitempty"`
+	Upgrade *UpgradePreparation `json:"step,omitempty"`
 	// Trust holds the digests of the member's CA bundles and certificates. Nil means unknown.
 	Trust *Trust `json:"trust,omitempty"`
 	// Snapshot describes the snapshot that is staged on the volume or being received, or is nil if there is none.
@@ -162,7 +162,7 @@ type Report struct {
 	Database *DatabasePosition `json:"database,omitempty"`
 	// LocalMembers is the member list as this member has applied it, and may be stale. It is set only while the member
 	// knows no leader or is halted.
-	Listed/*=>LocalMembers*/ etcd.Members `json:"listed,omitempty"`
+	LocalMembers etcd.Members `json:"listed,omitempty"`
 }
 
 // Etcd is the status of an embedded server. All values are local; none is confirmed by a quorum.
@@ -194,7 +194,7 @@ type Etcd struct {
 	// group is ordered oldest first.
 	Hashes []KeysHash `json:"hashes,omitempty"`
 	// Comparing is the state of the key hashing. Nil means unknown.
-	Comparing *Comparing `json:"comparing,omitempty"`
+	Comparing *ComparisonStatus `json:"comparing,omitempty"`
 	// Defragmenting is true while the database is being copied. The member serves no client during that time, and the
 	// database fields hold their last known values.
 	Defragmenting bool `json:"defragmenting,omitempty"`

@@ -23,7 +23,7 @@ type PrepareRequest struct {
 }
 
 // UpgradePreparation is the progress of a PrepareRequest.
-type Step /*=>UpgradePreparation*/ struct {
+type UpgradePreparation struct {
 	To    string           `json:"to"`
 	State PreparationState `json:"state"`
 	// Message gives the cause and the next step if State is PreparationBlocked.
@@ -34,8 +34,8 @@ type Step /*=>UpgradePreparation*/ struct {
 type PreparationState string
 
 const (
-	StepWorking/*=>PreparationWorking*/ PreparationState = "Working"
-	StepReady/*=>PreparationReady*/ PreparationState     = "Ready"
+	PreparationWorking PreparationState = "Working"
+	PreparationReady   PreparationState = "Ready"
 	// PreparationBlocked means that a problem prevents the upgrade. The agent retries periodically.
-	StepBlocked/*=>PreparationBlocked*/ PreparationState = "Blocked"
+	PreparationBlocked PreparationState = "Blocked"
 )

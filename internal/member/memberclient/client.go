@@ -39,7 +39,7 @@ func New(address, serverName string, tlsConfig *tls.Config, timeout time.Duratio
 			DialContext:            func(ctx context.Context, _, _ string) (net.Conn, error) { return dial(ctx) },
 			TLSClientConfig:        config,
 			MaxIdleConnsPerHost:    1,
-			MaxResponseHeaderBytes: bounds.MaxHeader,
+			MaxResponseHeaderBytes: bounds.MaxHeaderBytes,
 			DisableCompression:     true,
 			IdleConnTimeout:        time.Minute,
 			TLSHandshakeTimeout:    timeout,
@@ -120,8 +120,8 @@ func (c *Client) Halt(ctx context.Context, req memberapi.HaltRequest) (memberapi
 }
 
 // ForceNewCluster turns the halted member into a single-member cluster.
-func (c *Client) ForceNewCluster(ctx context.Context, req memberapi.SurviveRequest) (memberapi.Report, error) {
-	return c.call(ctx, http.MethodPost, memberapi.PathSurvive, req)
+func (c *Client) ForceNewCluster(ctx context.Context, req memberapi.ForceNewClusterRequest) (memberapi.Report, error) {
+	return c.call(ctx, http.MethodPost, memberapi.PathForceNewCluster, req)
 }
 
 // PutSnapshot uploads a snapshot to the agent's empty volume. Only ctx limits its duration. It does not read body if
@@ -163,18 +163,18 @@ func send[T any](client *http.Client, req *http.Request) (T, error) {
 	var result, zero T
 	resp, err := client.Do(req)
 	if err != nil {
-		return zero, fmt.Errorf("call agent: %w", bounds.Error(err))
+		return zero, fmt.Errorf("call agent: %w", bounds.SanitizeError(err))
 	}
 	defer func() { _ = resp.Body.Close() }()
 	if resp.StatusCode != http.StatusOK {
 		refusal := &memberapi.Refusal{}
 		if err := bounds.Decode(resp.Body, refusal); err != nil {
-			return zero, fmt.Errorf("agent answered %s: %s", req.URL.Path, bounds.Text(resp.Status))
+			return zero, fmt.Errorf("agent answered %s: %s", req.URL.Path, bounds.SanitizeText(resp.Status))
 		}
 		return zero, refusal
 	}
 	if err := bounds.Decode(resp.Body, &result); err != nil {
-		return zero, fmt.Errorf("answer to %s: %w", req.URL.Path, bounds.Error(err))
+		return zero, fmt.Errorf("answer to %s: %w", req.URL.Path, bounds.SanitizeError(err))
 	}
 	return result, nil
 }

@@ -34,9 +34,9 @@ func TestHostileAgent(t *testing.T) {
 	t.Cleanup(redirectTarget.Close)
 	trusted := x509.NewCertPool()
 	trusted.AddCert(redirectTarget.Certificate())
-	for i, lie := range hostile.Lies {
+	for i, lie := range hostile.Attacks {
 		t.Run(string(lie), func(t *testing.T) {
-			slow := lie == hostile.Trickle || lie == hostile.Silent
+			slow := lie == hostile.SlowBody || lie == hostile.NoResponse
 			if slow {
 				t.Parallel()
 			}
@@ -46,7 +46,7 @@ func TestHostileAgent(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer func() { _ = l.Close() }()
-			go hostile.Serve(l, &tls.Config{Certificates: redirectTarget.TLS.Certificates}, hostile.Agent{Lie: lie, Elsewhere: redirectTarget.URL, Member: "demo-0"})
+			go hostile.Serve(l, &tls.Config{Certificates: redirectTarget.TLS.Certificates}, hostile.Agent{Attack: lie, RedirectURL: redirectTarget.URL, Member: "demo-0"})
 			pool := NewPool()
 			agent := Agent{Cluster: "x", Address: address, ServerName: "example.com", TLS: &tls.Config{RootCAs: trusted}}
 			defer pool.Drop("x")
@@ -54,8 +54,8 @@ func TestHostileAgent(t *testing.T) {
 			if !slow {
 				_ = fetchReport() // the first call builds the hostile response in this process, which must not be measured
 			}
-			requireBoundedFailure(t, "report", bounds.AskAgent, fetchReport)
-			requireBoundedFailure(t, "authorize", bounds.TellAgent, func() error {
+			requireBoundedFailure(t, "report", bounds.AgentReadTimeout, fetchReport)
+			requireBoundedFailure(t, "authorize", bounds.AgentWriteTimeout, func() error {
 				_, err := pool.Client(agent).Authorize(context.Background(), memberapi.AuthorizeRequest{Token: "secret"})
 				return err
 			})
@@ -86,7 +86,7 @@ func requireBoundedFailure(t *testing.T, name string, timeout time.Duration, cal
 	if elapsed > timeout+10*time.Second { // margin for a busy machine; without a timeout the call would never return
 		t.Errorf("%s took %s", name, elapsed)
 	}
-	if message := err.Error(); len(message) > bounds.MaxText+100 || !utf8.ValidString(message) ||
+	if message := err.Error(); len(message) > bounds.MaxTextBytes+100 || !utf8.ValidString(message) ||
 		strings.ContainsAny(message, "\x1b\r\n\u202e") || strings.Contains(message, "hunter2") {
 		t.Errorf("%s: the error text is too long or unsafe: %q", name, message)
 	}
@@ -104,7 +104,7 @@ func TestLongestHonestReport(t *testing.T) {
 	}
 	for i := range 9 {
 		report.Volume.Authorization.Members = append(report.Volume.Authorization.Members, memberapi.Peer{Name: etcd.MemberName(name), PeerURL: url})
-		report.Listed = append(report.Listed, etcd.Member{ID: etcd.MemberID(i), Name: etcd.MemberName(name), PeerURLs: []string{url}, ClientURLs: []string{url}})
+		report.LocalMembers = append(report.LocalMembers, etcd.Member{ID: etcd.MemberID(i), Name: etcd.MemberName(name), PeerURLs: []string{url}, ClientURLs: []string{url}})
 	}
 	encoded, err := json.Marshal(report)
 	if err != nil {
@@ -114,7 +114,7 @@ func TestLongestHonestReport(t *testing.T) {
 	if err := bounds.Decode(strings.NewReader(string(encoded)), &decoded); err != nil {
 		t.Fatal(err)
 	}
-	if reencoded, _ := json.Marshal(decoded); string(reencoded) != string(encoded) || 6*len(encoded) > bounds.MaxAnswer {
+	if reencoded, _ := json.Marshal(decoded); string(reencoded) != string(encoded) || 6*len(encoded) > bounds.MaxResponseBytes {
 		t.Errorf("of %d bytes there remained: %s", len(encoded), reencoded)
 	}
 }

@@ -51,7 +51,7 @@ func (p *Pool) Client(agent Agent) *Client {
 	if ok {
 		cached.Close()
 	}
-	client := New(agent.Address, agent.ServerName, agent.TLS, bounds.TellAgent)
+	client := New(agent.Address, agent.ServerName, agent.TLS, bounds.AgentWriteTimeout)
 	agents[agent.ServerName] = pooledAgent{client, agent.Address, agent.Version}
 	return client
 }
@@ -68,7 +68,7 @@ func (p *Pool) Drop(cluster string) {
 
 // Report fetches the report of one agent, with a timeout.
 func (p *Pool) Report(ctx context.Context, agent Agent) (*memberapi.Report, error) {
-	ctx, cancel := context.WithTimeout(ctx, bounds.AskAgent)
+	ctx, cancel := context.WithTimeout(ctx, bounds.AgentReadTimeout)
 	defer cancel()
 	report, err := p.Client(agent).Report(ctx)
 	if err != nil {

@@ -21,7 +21,7 @@ type clientPort struct {
 	listener      net.Listener
 	failed        chan error // receives the error that stopped the port
 	snapshotReads snapshotReads
-	handshaking   bounds.Unauthenticated // connections whose TLS handshake is not done
+	handshaking   bounds.ConnLimiter // connections whose TLS handshake is not done
 
 	ctx    context.Context // done once the port closes
 	cancel context.CancelFunc
@@ -41,7 +41,7 @@ func openClientPort(address string) (*clientPort, error) {
 	if fdLimit, err := runtime.FDLimit(); err == nil && fdLimit > reservedFDs {
 		l = transport.LimitListener(l, int(min(fdLimit-reservedFDs, 1<<30)))
 	}
-	p := &clientPort{listener: l, failed: make(chan error, 1), handshaking: bounds.Unauthenticated{Max: maxHandshakes}, draining: map[*clientServers]bool{}}
+	p := &clientPort{listener: l, failed: make(chan error, 1), handshaking: bounds.ConnLimiter{Max: maxHandshakes}, draining: map[*clientServers]bool{}}
 	p.ctx, p.cancel = context.WithCancel(context.Background())
 	return p, nil
 }
@@ -103,8 +103,8 @@ func (p *clientPort) serve(s *Server) {
 
 // dispatchConn passes a connection to the server for its protocol.
 func (p *clientPort) dispatchConn(conn net.Conn, detector protocolDetector) {
-	ctx, cancel := context.WithTimeout(p.handshaking.Enter(p.ctx, conn), handshakeTimeout)
-	defer p.handshaking.Leave(conn)
+	ctx, cancel := context.WithTimeout(p.handshaking.Track(p.ctx, conn), handshakeTimeout)
+	defer p.handshaking.Untrack(conn)
 	defer cancel()
 	stopTimeout := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	client, isGRPC, err := detector.detect(conn)

@@ -45,7 +45,7 @@ func (hh *hashHistory) load(layout volume.Layout, cluster etcd.ClusterID, member
 
 // report stores new compaction hashes, which etcd keeps only in memory. It returns the compaction hashes followed by
 // the requested hashes, and the comparison status.
-func (hh *hashHistory) report(database any, revision int64, compactions []memberapi.KeysHash) ([]memberapi.KeysHash, *memberapi.Comparing) {
+func (hh *hashHistory) report(database any, revision int64, compactions []memberapi.KeysHash) ([]memberapi.KeysHash, *memberapi.ComparisonStatus) {
 	hh.mu.Lock()
 	defer hh.mu.Unlock()
 	hh.resetIfReplaced(database, revision)
@@ -59,7 +59,7 @@ func (hh *hashHistory) report(database any, revision int64, compactions []member
 		}
 	}
 	hh.saveAsync()
-	status := &memberapi.Comparing{Runs: hh.running, Round: hh.state.Round, Seconds: int64(time.Since(hh.state.Since).Seconds())}
+	status := &memberapi.ComparisonStatus{Running: hh.running, Round: hh.state.Round, Seconds: int64(time.Since(hh.state.Since).Seconds())}
 	return slices.Concat(hh.state.Compactions, hh.state.Requested), status
 }
 

@@ -79,7 +79,7 @@ func startSingleMember(t *testing.T) *Server {
 	must(t, volume.Layout(config.Dir).WriteBootstrapData(identity, zap.NewNop()))
 	s, err := Start(config, zap.NewNop())
 	must(t, err)
-	t.Cleanup(s.End)
+	t.Cleanup(s.Stop)
 	<-s.Server.ReadyNotify()
 	return s
 }

@@ -139,7 +139,7 @@ func (s *Server) sleep(ctx context.Context, d time.Duration) bool {
 const closeGrace = 500 * time.Millisecond
 
 // Stop closes the client port and then etcd. It must be called only once.
-func (s *Server) End /*=>Stop*/ () {
+func (s *Server) Stop() {
 	close(s.Stopped)
 	s.database.close()
 	s.hashes.close()

@@ -9,11 +9,11 @@ import (
 )
 
 // flushThresholdBytes leaves room for one more of etcd's messages below the maximum size.
-const flushThresholdBytes = etcd.MaxPiece - 64<<10
+const flushThresholdBytes = etcd.MaxChunkBytes - 64<<10
 
 // batchIfRequested wraps a snapshot stream so that it sends large messages, if the client has asked for them.
 func batchIfRequested(stream grpc.ServerStream) grpc.ServerStream {
-	if len(metadata.ValueFromIncomingContext(stream.Context(), etcd.LargePieces)) == 0 {
+	if len(metadata.ValueFromIncomingContext(stream.Context(), etcd.LargeChunksMetadataKey)) == 0 {
 		return stream
 	}
 	return &batchingStream{ServerStream: stream}

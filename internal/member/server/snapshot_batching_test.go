@@ -33,7 +33,7 @@ func (s *sizeRecorder) SendMsg(m any) error {
 func TestSnapshotBatching(t *testing.T) {
 	t.Parallel()
 	const small, sum = 32 << 10, 32
-	large := metadata.Pairs(etcd.LargePieces, "true")
+	large := metadata.Pairs(etcd.LargeChunksMetadataKey, "true")
 	for name, c := range map[string]struct {
 		requestMetadata metadata.MD
 		size            int

@@ -20,14 +20,14 @@ const prepareRetryInterval = 10 * time.Second
 // of the database may take minutes.
 type Preparation struct {
 	mu             sync.Mutex
-	status         memberapi.Step // To is empty if there is no preparation
+	status         memberapi.UpgradePreparation // To is empty if there is no preparation
 	snapshotTarget string
 	stop           context.CancelFunc
 }
 
 // Status returns the state of the preparation, or nil if there is none, and the target release line of the pre-upgrade
 // snapshot.
-func (p *Preparation) Status() (*memberapi.Step, string) {
+func (p *Preparation) Status() (*memberapi.UpgradePreparation, string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.status.To == "" {
@@ -55,7 +55,7 @@ func (p *Preparation) Start(s *Server, target string, log *zap.Logger) {
 	}
 	var ctx context.Context
 	ctx, p.stop = context.WithCancel(context.Background())
-	p.status = memberapi.Step{To: target, State: memberapi.StepWorking}
+	p.status = memberapi.UpgradePreparation{To: target, State: memberapi.PreparationWorking}
 	log.Info("preparing for another release line of etcd", zap.String("to", target))
 	go p.runUntilReady(ctx, s, target, log)
 }
@@ -67,7 +67,7 @@ func (p *Preparation) Cancel() {
 	if p.stop != nil {
 		p.stop()
 	}
-	p.stop, p.status = nil, memberapi.Step{}
+	p.stop, p.status = nil, memberapi.UpgradePreparation{}
 }
 
 // setStatus records the state of a preparation, unless it was canceled.
@@ -86,11 +86,11 @@ func (p *Preparation) runUntilReady(ctx context.Context, s *Server, target strin
 		problem := s.prepareOnce(ctx, l, target)
 		if problem == "" {
 			log.Info("prepared", zap.String("to", target))
-			p.setStatus(ctx, memberapi.StepReady, "", target)
+			p.setStatus(ctx, memberapi.PreparationReady, "", target)
 			return
 		}
 		log.Info("an upgrade is in question", zap.String("to", target), zap.String("problem", problem))
-		p.setStatus(ctx, memberapi.StepBlocked, problem, l.UpgradeSnapshotTarget())
+		p.setStatus(ctx, memberapi.PreparationBlocked, problem, l.UpgradeSnapshotTarget())
 		if !s.sleep(ctx, prepareRetryInterval) {
 			return
 		}

@@ -28,11 +28,11 @@ const FieldManager = resource.FieldManager
 // Actor performs actions.
 type Actor struct {
 	// Client is used for writes. APIReader reads directly from the API server, bypassing the cache.
-	Client client.Client
-	Live/*=>APIReader*/ client.Reader
-	Agents *memberclient.Pool
+	Client    client.Client
+	APIReader client.Reader
+	Agents    *memberclient.Pool
 	// InvalidateSecret drops a Secret from the observer's cache, so that the next observation reads it again.
-	Forget/*=>InvalidateSecret*/ func(types.NamespacedName)
+	InvalidateSecret func(types.NamespacedName)
 	// BackupImage is the image of the Jobs that access backup stores.
 	BackupImage string
 	// Self identifies this operator as "namespace/name". It is compared with status.operator.
@@ -46,18 +46,18 @@ type Scope struct {
 	Cluster *v1alpha1.EtcdCluster
 	Agents  map[etcd.MemberName]memberclient.Agent
 	Pods    map[etcd.MemberName]*corev1.Pod
-	Claims/*=>PVCs*/ map[etcd.MemberName]*corev1.PersistentVolumeClaim
+	PVCs    map[etcd.MemberName]*corev1.PersistentVolumeClaim
 	// DesiredObjects are the rendered objects that the cluster should have, except for its Secrets.
-	Wanted/*=>DesiredObjects*/ []client.Object
+	DesiredObjects []client.Object
 	// RestoreFrom locates the backup to restore. It is nil if the location is unknown.
-	From/*=>RestoreFrom*/ *resource.RestoreFrom
+	RestoreFrom *resource.RestoreFrom
 	// Restore is the EtcdRestore behind Observation.RestoreRequest, or nil.
 	Restore *v1alpha1.EtcdRestore
 	// RestoredKeys holds the resource.RestoreKey of each EtcdRestore that was already performed.
-	Restored/*=>RestoredKeys*/ []string
+	RestoredKeys []string
 	// NextStatefulSet is the StatefulSet with the pending spec changes. It is nil if the live one matches the spec.
-	Next/*=>NextStatefulSet*/ *appsv1.StatefulSet
-	PKI pki.Plan
+	NextStatefulSet *appsv1.StatefulSet
+	PKI             pki.Plan
 	// Etcd is a client for the cluster. It is nil if no member was available during the observation.
 	Etcd etcdclient.Changer
 }

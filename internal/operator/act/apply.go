@@ -27,7 +27,7 @@ import (
 // still controls them. An error for one object does not block the remaining objects.
 func (a *Actor) apply(ctx context.Context, s *Scope, step action.Apply) error {
 	var failures []error
-	for _, want := range s.Wanted {
+	for _, want := range s.DesiredObjects {
 		name := kindAndName(want)
 		if !slices.Contains(step.Objects, name) {
 			continue
@@ -41,7 +41,7 @@ func (a *Actor) apply(ctx context.Context, s *Scope, step action.Apply) error {
 
 func (a *Actor) applyObject(ctx context.Context, owner, want client.Object) error {
 	live := resource.EmptyLike(want)
-	err := a.Live.Get(ctx, client.ObjectKeyFromObject(want), live)
+	err := a.APIReader.Get(ctx, client.ObjectKeyFromObject(want), live)
 	if apierrors.IsNotFound(err) {
 		return a.Client.Create(ctx, want.DeepCopyObject().(client.Object), client.FieldOwner(FieldManager))
 	}
@@ -90,7 +90,7 @@ func findForeignFields(live, want client.Object) [][]string {
 	if !ok {
 		return nil
 	}
-	return resource.AddedByOthers(sts, want.(*appsv1.StatefulSet))
+	return resource.FindForeignPodFields(sts, want.(*appsv1.StatefulSet))
 }
 
 // kindAndName returns "Kind/name", the form in which actions refer to objects.

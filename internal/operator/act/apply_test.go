@@ -30,10 +30,10 @@ func TestApplyContinuesAfterRejection(t *testing.T) {
 	}).Build()
 	objectMeta := metav1.ObjectMeta{Namespace: "prod", Name: "demo"}
 	policy := &networkingv1.NetworkPolicy{TypeMeta: metav1.TypeMeta{Kind: "NetworkPolicy"}, ObjectMeta: objectMeta}
-	s := &Scope{Cluster: &v1alpha1.EtcdCluster{ObjectMeta: objectMeta}, Wanted: []client.Object{
+	s := &Scope{Cluster: &v1alpha1.EtcdCluster{ObjectMeta: objectMeta}, DesiredObjects: []client.Object{
 		&corev1.Service{TypeMeta: metav1.TypeMeta{Kind: "Service"}, ObjectMeta: objectMeta}, policy,
 	}}
-	a := &Actor{Client: server, Live: server}
+	a := &Actor{Client: server, APIReader: server}
 	err := a.apply(t.Context(), s, action.Apply{Objects: []string{"Service/demo", "NetworkPolicy/demo"}})
 	if !apierrors.IsForbidden(err) || !strings.Contains(err.Error(), "apply Service/demo: ") {
 		t.Errorf("apply returned %v, want Forbidden for the Service", err)

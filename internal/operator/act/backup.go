@@ -14,22 +14,22 @@ import (
 )
 
 // BackupScope holds the observed objects of the EtcdBackup that an action applies to.
-type BackupSituation /*=>BackupScope*/ struct {
+type BackupScope struct {
 	Backup  *v1alpha1.EtcdBackup
 	Cluster *v1alpha1.EtcdCluster
-	Saving/*=>SaveJob*/ *batchv1.Job
-	Images resource.BackupImages
+	SaveJob *batchv1.Job
+	Images  resource.BackupImages
 }
 
 // DoBackupAction performs one action on an EtcdBackup. All actions are idempotent: Jobs have fixed names, and the
 // EtcdBackup is written only if it is unchanged since the observation.
-func (a *Actor) Backup /*=>DoBackupAction*/ (ctx context.Context, s *BackupSituation, action backupplan.Action) error {
+func (a *Actor) DoBackupAction(ctx context.Context, s *BackupScope, action backupplan.Action) error {
 	b := s.Backup
 	switch action {
 	case backupplan.Start:
 		// If the EtcdCluster was recreated under the same name, the Job would back up the wrong cluster.
 		live := &v1alpha1.EtcdCluster{}
-		if err := a.Live.Get(ctx, client.ObjectKeyFromObject(s.Cluster), live); err != nil {
+		if err := a.APIReader.Get(ctx, client.ObjectKeyFromObject(s.Cluster), live); err != nil {
 			return fmt.Errorf("read EtcdCluster %q: %w", s.Cluster.Name, err)
 		}
 		if live.UID != s.Cluster.UID {
@@ -37,18 +37,18 @@ func (a *Actor) Backup /*=>DoBackupAction*/ (ctx context.Context, s *BackupSitua
 		}
 		return a.startBackup(ctx, b, resource.SaveJob(b, live, s.Images))
 	case backupplan.Stop:
-		if s.Saving == nil {
+		if s.SaveJob == nil {
 			return nil
 		}
-		preconditions := client.Preconditions{UID: &s.Saving.UID}
-		err := a.Client.Delete(ctx, s.Saving, preconditions, client.PropagationPolicy(metav1.DeletePropagationForeground))
+		preconditions := client.Preconditions{UID: &s.SaveJob.UID}
+		err := a.Client.Delete(ctx, s.SaveJob, preconditions, client.PropagationPolicy(metav1.DeletePropagationForeground))
 		return client.IgnoreNotFound(err)
 	case backupplan.Erase:
 		live := &v1alpha1.EtcdBackup{}
-		if err := a.Live.Get(ctx, client.ObjectKeyFromObject(b), live); err != nil {
+		if err := a.APIReader.Get(ctx, client.ObjectKeyFromObject(b), live); err != nil {
 			return client.IgnoreNotFound(err)
 		}
-		if live.UID != b.UID || live.DeletionTimestamp != nil || live.Annotations[v1alpha1.AnnotationDeleteData] != backupplan.Asked {
+		if live.UID != b.UID || live.DeletionTimestamp != nil || live.Annotations[v1alpha1.AnnotationDeleteData] != backupplan.DeleteDataRequested {
 			return notYetf("nobody asks any more for the data of EtcdBackup %q to be deleted", b.Name)
 		}
 		if live.Spec.Job.ServiceAccountName != b.Spec.Job.ServiceAccountName {

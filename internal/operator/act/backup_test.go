@@ -21,14 +21,14 @@ func TestEraseUsesOnlyTheCheckedAccount(t *testing.T) {
 		t.Fatal(err)
 	}
 	observed := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{
-		Namespace: "prod", Name: "first", UID: "uid", Annotations: map[string]string{v1alpha1.AnnotationDeleteData: backupplan.Asked},
+		Namespace: "prod", Name: "first", UID: "uid", Annotations: map[string]string{v1alpha1.AnnotationDeleteData: backupplan.DeleteDataRequested},
 	}}
 	observed.Spec.Job.ServiceAccountName = "backups"
 	live := observed.DeepCopy()
 	live.Spec.Job.ServiceAccountName = "admin"
 	server := fake.NewClientBuilder().WithScheme(scheme).WithObjects(live).Build()
-	actor := &Actor{Client: server, Live: server}
-	if err := actor.Backup(t.Context(), &BackupSituation{Backup: observed}, backupplan.Erase); !errors.Is(err, ErrNotYet) {
+	actor := &Actor{Client: server, APIReader: server}
+	if err := actor.DoBackupAction(t.Context(), &BackupScope{Backup: observed}, backupplan.Erase); !errors.Is(err, ErrNotYet) {
 		t.Errorf("got error %v, want %v", err, ErrNotYet)
 	}
 	jobs := &batchv1.JobList{}

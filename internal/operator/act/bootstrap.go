@@ -188,7 +188,7 @@ func (a *Actor) checkNeverFormed(ctx context.Context, c *v1alpha1.EtcdCluster) e
 		return err
 	}
 	for _, pvc := range pvcs {
-		if resource.EpochOf(c.Name, pvc.Name) < resource.Epoch(c) && pvc.Annotations[v1alpha1.AnnotationSuperseded] != "" {
+		if resource.ParsePVCEpoch(c.Name, pvc.Name) < resource.Epoch(c) && pvc.Annotations[v1alpha1.AnnotationSuperseded] != "" {
 			continue // A PVC that a restore has superseded belongs to a different etcd cluster.
 		}
 		if pvc.Annotations[v1alpha1.AnnotationFormed] != "" {

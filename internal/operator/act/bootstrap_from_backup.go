@@ -15,7 +15,7 @@ import (
 
 // sendSnapshot creates the Job that sends the snapshot to the empty volumes.
 func (a *Actor) sendSnapshot(ctx context.Context, s *Scope, step action.SendSnapshot) error {
-	if s.From == nil {
+	if s.RestoreFrom == nil {
 		return fmt.Errorf("nobody knows where the backup is")
 	}
 	if err := a.checkNeverFormed(ctx, s.Cluster); err != nil {
@@ -25,14 +25,14 @@ func (a *Actor) sendSnapshot(ctx context.Context, s *Scope, step action.SendSnap
 	for _, m := range step.Members {
 		volumeIDs[m.Name] = m.VolumeID
 	}
-	return a.createJob(ctx, resource.SendJob(s.Cluster, s.sendJobOwner(), *s.From, volumeIDs, resource.BackupImages{Backup: a.BackupImage}))
+	return a.createJob(ctx, resource.SendJob(s.Cluster, s.sendJobOwner(), *s.RestoreFrom, volumeIDs, resource.BackupImages{Backup: a.BackupImage}))
 }
 
 // deleteSendJob deletes the send Job, so that a new one can be created.
 func (a *Actor) deleteSendJob(ctx context.Context, s *Scope, _ action.DeleteSendJob) error {
 	job := &batchv1.Job{}
 	job.Namespace, job.Name = s.Cluster.Namespace, resource.SendJobName(s.sendJobOwner())
-	if err := a.Live.Get(ctx, client.ObjectKeyFromObject(job), job); err != nil {
+	if err := a.APIReader.Get(ctx, client.ObjectKeyFromObject(job), job); err != nil {
 		return client.IgnoreNotFound(err)
 	}
 	if !metav1.IsControlledBy(job, s.sendJobOwner()) {

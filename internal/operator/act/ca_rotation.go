@@ -14,7 +14,7 @@ import (
 
 // pkiStages maps the planner's rotation stages to those of package pki.
 var pkiStages = map[state.RotationStage]pki.Stage{
-	state.RotationNotBegun: pki.NotBegun, state.RotationAnnounced: pki.Announced, state.RotationRetiring: pki.Retiring,
+	state.RotationNotStarted: pki.NotBegun, state.RotationAnnounced: pki.Announced, state.RotationRetiring: pki.Retiring,
 }
 
 // rotateAuthorities advances each CA by one rotation stage, based on the live content of its Secret. A CA that has
@@ -32,7 +32,7 @@ func (a *Actor) rotateAuthorities(ctx context.Context, s *Scope, step action.Rot
 		return notYetf("the rotation has come to %s", current)
 	}
 	for _, kind := range s.PKI.CAs() {
-		advanced, err := pki.Turn(s.PKI, kind, from, step.Name, contents, a.Now())
+		advanced, err := pki.AdvanceRotation(s.PKI, kind, from, step.Name, contents, a.Now())
 		if err != nil {
 			return err
 		}
@@ -62,7 +62,7 @@ func (a *Actor) replaceAuthorities(ctx context.Context, s *Scope, step action.Re
 	}
 	lost := map[pki.Kind]bool{}
 	for _, kind := range s.PKI.CAs() {
-		lost[kind] = !pki.Assess(s.PKI, contents, a.Now()).Of(kind).Usable
+		lost[kind] = !pki.Assess(s.PKI, contents, a.Now()).ReportFor(kind).Usable
 		if contents[kind], err = pki.NewCA(s.PKI, kind, a.Now()); err != nil {
 			return err
 		}

@@ -61,8 +61,8 @@ func (a *Actor) readSecrets(ctx context.Context, s *Scope) (map[pki.Kind]pki.Con
 // readSecret reads a Secret from the API server. It returns nil if the Secret does not exist.
 func (a *Actor) readSecret(ctx context.Context, s *Scope, name string) (*corev1.Secret, error) {
 	key, secret := types.NamespacedName{Namespace: s.Cluster.Namespace, Name: name}, &corev1.Secret{}
-	a.Forget(key) // Even if this action fails, the next decision must use the live Secret.
-	switch err := a.Live.Get(ctx, key, secret); {
+	a.InvalidateSecret(key) // Even if this action fails, the next decision must use the live Secret.
+	switch err := a.APIReader.Get(ctx, key, secret); {
 	case apierrors.IsNotFound(err):
 		return nil, nil
 	case err != nil:
@@ -81,7 +81,7 @@ func (a *Actor) generateSecretContent(ctx context.Context, s *Scope, kind pki.Ki
 		}
 		return content, nil
 	}
-	if pki.Assess(s.PKI, contents, a.Now()).Of(kind).Usable {
+	if pki.Assess(s.PKI, contents, a.Now()).ReportFor(kind).Usable {
 		return contents[kind], nil // The CA was repaired after the observation.
 	}
 	if err := a.checkNeverFormed(ctx, s.Cluster); err != nil {
@@ -98,7 +98,7 @@ func (a *Actor) generateSecretContent(ctx context.Context, s *Scope, kind pki.Ki
 // cluster and is unchanged since it was read.
 func (a *Actor) writeSecret(ctx context.Context, c *v1alpha1.EtcdCluster, kind pki.Kind, content pki.Content, live *corev1.Secret) error {
 	want := resource.Secret(c, kind, content)
-	defer a.Forget(client.ObjectKeyFromObject(want))
+	defer a.InvalidateSecret(client.ObjectKeyFromObject(want))
 	if live == nil {
 		if err := a.Client.Create(ctx, want, client.FieldOwner(FieldManager)); err != nil {
 			return fmt.Errorf("create Secret %q: %w", want.Name, err)
@@ -131,13 +131,13 @@ func (a *Actor) readSourceSecrets(ctx context.Context, s *Scope, contents map[pk
 			contents[kind] = secret.Data
 		}
 	}
-	if len(s.PKI.Sources) == 0 || s.PKI.Bound || a.checkNeverFormed(ctx, s.Cluster) == nil {
+	if len(s.PKI.Sources) == 0 || s.PKI.CAsLoaded || a.checkNeverFormed(ctx, s.Cluster) == nil {
 		return nil
 	}
 	pods, err := a.listPods(ctx, s.Cluster)
 	if err != nil {
 		return err
 	}
-	s.PKI.Bound = len(pods) > 0
+	s.PKI.CAsLoaded = len(pods) > 0
 	return nil
 }

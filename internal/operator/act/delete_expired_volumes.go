@@ -21,7 +21,7 @@ func (a *Actor) deleteOldVolumes(ctx context.Context, s *Scope, step action.Dele
 	}
 	for i := range pvcs {
 		pvc := &pvcs[i]
-		if !slices.Contains(step.Claims, pvc.Name) || pvc.DeletionTimestamp != nil {
+		if !slices.Contains(step.PVCs, pvc.Name) || pvc.DeletionTimestamp != nil {
 			continue
 		}
 		if err := a.checkPVCExpired(s.Cluster, pvc); err != nil {
@@ -47,7 +47,7 @@ func lastStatusWriteTime(c *v1alpha1.EtcdCluster) time.Time {
 }
 
 func (a *Actor) checkPVCExpired(c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim) error {
-	if c.Status.ClusterID == "" || resource.EpochOf(c.Name, pvc.Name) == resource.Epoch(c) ||
+	if c.Status.ClusterID == "" || resource.ParsePVCEpoch(c.Name, pvc.Name) == resource.Epoch(c) ||
 		pvc.Annotations[v1alpha1.AnnotationFormed] == c.Status.ClusterID {
 		return fmt.Errorf("claim %s is the cluster's own", pvc.Name)
 	}

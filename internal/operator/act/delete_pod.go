@@ -22,7 +22,7 @@ func (a *Actor) recreatePods(ctx context.Context, s *Scope, step action.Recreate
 			continue
 		}
 		pod := &corev1.Pod{}
-		if err := a.Live.Get(ctx, client.ObjectKeyFromObject(observed), pod); client.IgnoreNotFound(err) != nil {
+		if err := a.APIReader.Get(ctx, client.ObjectKeyFromObject(observed), pod); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("read pod %q: %w", observed.Name, err)
 		} else if err != nil || pod.UID != observed.UID {
 			continue

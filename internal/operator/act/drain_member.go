@@ -74,7 +74,7 @@ func (a *Actor) disconnectClients(ctx context.Context, s *Scope, step action.Dis
 	}
 	request := memberapi.DrainRequest{
 		ClusterID: report.Etcd.ClusterID, MemberID: report.Etcd.MemberID,
-		Withdrawal: pod.Annotations[v1alpha1.AnnotationWithdrawn],
+		DrainID: pod.Annotations[v1alpha1.AnnotationWithdrawn],
 	}
 	_, err = a.Agents.Client(agent).Drain(ctx, request)
 	if hasAgentResponded(err) {

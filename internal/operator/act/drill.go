@@ -13,23 +13,23 @@ import (
 )
 
 // DrillScope holds the objects of a schedule's drill, as read from the API server.
-type DrillSituation /*=>DrillScope*/ struct {
+type DrillScope struct {
 	Schedule *v1alpha1.EtcdBackupSchedule
 	// SourceCluster is the cluster that is backed up. DrillCluster is the temporary cluster of the drill; it is nil
 	// until one is created.
-	Like /*=>SourceCluster*/, Drilled/*=>DrillCluster*/ *v1alpha1.EtcdCluster
+	SourceCluster, DrillCluster *v1alpha1.EtcdCluster
 }
 
 // DoDrillAction creates or deletes the temporary cluster of a drill. Both are idempotent. A cluster is deleted only if
 // it is unchanged since the observation, and only if a drill of this schedule created it. The caller records the
 // drill's result in the status.
-func (a *Actor) Drill /*=>DoDrillAction*/ (ctx context.Context, s *DrillSituation, d drill.Decision) error {
+func (a *Actor) DoDrillAction(ctx context.Context, s *DrillScope, d drill.Decision) error {
 	switch d.Action {
 	case drill.Begin:
-		if s.Like == nil {
+		if s.SourceCluster == nil {
 			return notYetf("EtcdCluster %q was not observed", s.Schedule.Spec.ClusterName)
 		}
-		cluster := resource.DrillCluster(s.Schedule, s.Like, d.Name, d.Backup, a.Self)
+		cluster := resource.DrillCluster(s.Schedule, s.SourceCluster, d.Name, d.Backup, a.Self)
 		err := a.Client.Create(ctx, cluster, client.FieldOwner(FieldManager))
 		if apierrors.IsAlreadyExists(err) {
 			return notYetf("there is an EtcdCluster %q already", d.Name) // The next observation shows its owner.
@@ -37,14 +37,14 @@ func (a *Actor) Drill /*=>DoDrillAction*/ (ctx context.Context, s *DrillSituatio
 		if err != nil {
 			return fmt.Errorf("create EtcdCluster %q: %w", d.Name, err)
 		}
-		s.Drilled = cluster
+		s.DrillCluster = cluster
 		return nil
 	case drill.Remove:
-		c := s.Drilled
+		c := s.DrillCluster
 		switch {
 		case c == nil || c.Name != d.Name:
 			return notYetf("EtcdCluster %q was not observed", d.Name)
-		case !resource.OwnDrill(s.Schedule, c):
+		case !resource.IsDrillClusterOf(s.Schedule, c):
 			return fmt.Errorf("EtcdCluster %q belongs to no drill of EtcdBackupSchedule %q", c.Name, s.Schedule.Name)
 		}
 		if err := a.setDrillPVCOwners(ctx, c); err != nil {
@@ -63,8 +63,8 @@ func (a *Actor) Drill /*=>DoDrillAction*/ (ctx context.Context, s *DrillSituatio
 
 // EnsureDrillPVCOwners sets the cluster of a running drill as the owner of its PVCs, so that they are
 // garbage-collected with the schedule. Once the schedule is deleted, no reconcile is left to clean them up. c may be nil.
-func (a *Actor) TieDrill /*=>EnsureDrillPVCOwners*/ (ctx context.Context, s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) error {
-	if c == nil || c.DeletionTimestamp != nil || !resource.OwnDrill(s, c) {
+func (a *Actor) EnsureDrillPVCOwners(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) error {
+	if c == nil || c.DeletionTimestamp != nil || !resource.IsDrillClusterOf(s, c) {
 		return nil
 	}
 	return a.setDrillPVCOwners(ctx, c)

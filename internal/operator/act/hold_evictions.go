@@ -17,8 +17,8 @@ import (
 // PodDisruptionBudget counts that voter's pod until it becomes unready, so it must require one more pod. The observer
 // renders the same budget after the removal.
 func (a *Actor) holdEvictions(ctx context.Context, s *Scope, leaving etcd.MemberName, remainingVoters int) error {
-	raisedBudget := resource.BudgetForRemoval(s.Wanted, remainingVoters)
-	if raisedBudget == nil || !resource.Available(s.Pods[leaving]) {
+	raisedBudget := resource.BudgetForRemoval(s.DesiredObjects, remainingVoters)
+	if raisedBudget == nil || !resource.IsPodAvailable(s.Pods[leaving]) {
 		return nil
 	}
 	switch err := a.applyObject(ctx, s.Cluster, raisedBudget); {
@@ -34,7 +34,7 @@ func (a *Actor) holdEvictions(ctx context.Context, s *Scope, leaving etcd.Member
 	}
 	// An eviction that was already allowed appears first in the budget's status, and only later on the pod.
 	for name, observed := range s.Pods {
-		if name == leaving || !resource.Available(observed) {
+		if name == leaving || !resource.IsPodAvailable(observed) {
 			continue
 		}
 		pod, err := a.getLivePod(ctx, s, name)

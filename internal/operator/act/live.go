@@ -18,7 +18,7 @@ import (
 
 // getLive reads an object from the API server, and reports whether it exists.
 func (a *Actor) getLive(ctx context.Context, key client.ObjectKey, into client.Object) (bool, error) {
-	err := a.Live.Get(ctx, key, into)
+	err := a.APIReader.Get(ctx, key, into)
 	if apierrors.IsNotFound(err) {
 		return false, nil
 	}
@@ -45,13 +45,13 @@ func (a *Actor) getLivePod(ctx context.Context, s *Scope, name etcd.MemberName) 
 // getLivePVC reads a member's PVC from the API server. It returns nil if there is none, and an error if it is not the
 // observed PVC, because a new PVC with the same name has a different volume.
 func (a *Actor) getLivePVC(ctx context.Context, s *Scope, name etcd.MemberName) (*corev1.PersistentVolumeClaim, error) {
-	key := client.ObjectKey{Namespace: s.Cluster.Namespace, Name: resource.ClaimName(resource.Epoch(s.Cluster), etcd.PodName(name))}
+	key := client.ObjectKey{Namespace: s.Cluster.Namespace, Name: resource.PVCName(resource.Epoch(s.Cluster), etcd.PodName(name))}
 	pvc := &corev1.PersistentVolumeClaim{}
 	found, err := a.getLive(ctx, key, pvc)
 	if err != nil || !found {
 		return nil, err
 	}
-	if observed := s.Claims[name]; observed == nil || observed.UID != pvc.UID {
+	if observed := s.PVCs[name]; observed == nil || observed.UID != pvc.UID {
 		return nil, fmt.Errorf("claim %s is not the one that was seen", key.Name)
 	}
 	return pvc, nil
@@ -81,7 +81,7 @@ func (a *Actor) listPVCs(ctx context.Context, c *v1alpha1.EtcdCluster) ([]corev1
 // listMemberPVCs returns the live PVCs that a StatefulSet of the cluster has created, in any epoch.
 func (a *Actor) listMemberPVCs(ctx context.Context, s *Scope) ([]corev1.PersistentVolumeClaim, error) {
 	pvcs, err := a.listPVCs(ctx, s.Cluster)
-	return slices.DeleteFunc(pvcs, func(c corev1.PersistentVolumeClaim) bool { return resource.EpochOf(s.Cluster.Name, c.Name) == 0 }), err
+	return slices.DeleteFunc(pvcs, func(c corev1.PersistentVolumeClaim) bool { return resource.ParsePVCEpoch(s.Cluster.Name, c.Name) == 0 }), err
 }
 
 func (a *Actor) listPods(ctx context.Context, c *v1alpha1.EtcdCluster) ([]corev1.Pod, error) {
@@ -91,7 +91,7 @@ func (a *Actor) listPods(ctx context.Context, c *v1alpha1.EtcdCluster) ([]corev1
 }
 
 func (a *Actor) listClusterObjects(ctx context.Context, c *v1alpha1.EtcdCluster, into client.ObjectList) error {
-	if err := a.Live.List(ctx, into, client.InNamespace(c.Namespace), client.MatchingLabels(resource.Selector(c.Name))); err != nil {
+	if err := a.APIReader.List(ctx, into, client.InNamespace(c.Namespace), client.MatchingLabels(resource.Selector(c.Name))); err != nil {
 		return fmt.Errorf("list what belongs to %s: %w", c.Name, err)
 	}
 	return nil

@@ -23,8 +23,8 @@ func (a *Actor) markVolumes(ctx context.Context, s *Scope, step action.MarkVolum
 		return fmt.Errorf("the cluster is not recorded as %s", step.ClusterID)
 	}
 	var errs []error
-	for name, observed := range s.Claims {
-		if slices.Contains(step.Claims, observed.Name) {
+	for name, observed := range s.PVCs {
+		if slices.Contains(step.PVCs, observed.Name) {
 			errs = append(errs, a.markVolume(ctx, s, name, step.ClusterID))
 		}
 	}
@@ -54,11 +54,11 @@ func (a *Actor) markVolume(ctx context.Context, s *Scope, name etcd.MemberName, 
 		metav1.SetMetaDataAnnotation(&pvc.ObjectMeta, v1alpha1.AnnotationMember, memberID)
 	}
 	resource.SetRestoreKeys(pvc.Annotations, s.restoreKeys())
-	for key, value := range resource.CachedBy(s.Cluster.Name) { // A manually created PVC lacks these labels.
+	for key, value := range resource.CacheLabels(s.Cluster.Name) { // A manually created PVC lacks these labels.
 		metav1.SetMetaDataLabel(&pvc.ObjectMeta, key, value)
 	}
 	otherOwners := slices.DeleteFunc(pvc.OwnerReferences, func(r metav1.OwnerReference) bool { return r.Kind == v1alpha1.KindEtcdCluster })
-	pvc.OwnerReferences = append(otherOwners, resource.RetainedOwners(s.Cluster)...)
+	pvc.OwnerReferences = append(otherOwners, resource.VolumeOwnerRefs(s.Cluster)...)
 	if err := a.patch(ctx, base, pvc); err != nil {
 		return fmt.Errorf("mark claim %s: %w", pvc.Name, err)
 	}

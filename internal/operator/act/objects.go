@@ -29,7 +29,7 @@ func (a *Actor) adoptOrphans(ctx context.Context, s *Scope, step action.Adopt) e
 		if found, err := a.getLive(ctx, client.ObjectKeyFromObject(o), live); err != nil || !found {
 			return err
 		}
-		if !resource.Orphan(live, s.Cluster) {
+		if !resource.IsOrphan(live, s.Cluster) {
 			return fmt.Errorf("%s has an owner by now", name)
 		}
 		base := live.DeepCopyObject().(client.Object)
@@ -38,7 +38,7 @@ func (a *Actor) adoptOrphans(ctx context.Context, s *Scope, step action.Adopt) e
 			return fmt.Errorf("adopt %s: %w", name, err)
 		}
 		if secret, ok := live.(*corev1.Secret); ok {
-			a.Forget(client.ObjectKeyFromObject(secret))
+			a.InvalidateSecret(client.ObjectKeyFromObject(secret))
 		}
 	}
 	return nil
@@ -46,7 +46,7 @@ func (a *Actor) adoptOrphans(ctx context.Context, s *Scope, step action.Adopt) e
 
 // adoptableObjects returns the objects that the cluster may own: the desired objects and the PKI Secrets.
 func (s *Scope) adoptableObjects() []client.Object {
-	objects := slices.Clone(s.Wanted)
+	objects := slices.Clone(s.DesiredObjects)
 	for _, kind := range s.PKI.Kinds() {
 		objects = append(objects, &corev1.Secret{
 			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
@@ -59,7 +59,7 @@ func (s *Scope) adoptableObjects() []client.Object {
 // deleteObjects deletes objects that the cluster controls but no longer needs.
 func (a *Actor) deleteObjects(ctx context.Context, s *Scope, step action.DeleteObjects) error {
 	for _, object := range step.Objects {
-		if slices.ContainsFunc(s.Wanted, func(o client.Object) bool { return kindAndName(o) == object }) {
+		if slices.ContainsFunc(s.DesiredObjects, func(o client.Object) bool { return kindAndName(o) == object }) {
 			return fmt.Errorf("the cluster shall have %s", object)
 		}
 		if err := a.pruneObject(ctx, s, object); err != nil {

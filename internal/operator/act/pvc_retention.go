@@ -17,14 +17,14 @@ import (
 // retain removes the EtcdCluster's owner reference from the PVCs and CA Secrets that must outlive it. The EtcdCluster
 // may be deleted as soon as that is recorded, so retain reads all of them from the API server, not only the observed ones.
 func (a *Actor) retain(ctx context.Context, s *Scope, step action.Retain) error {
-	if len(resource.RetainedOwners(s.Cluster)) > 0 {
+	if len(resource.VolumeOwnerRefs(s.Cluster)) > 0 {
 		return fmt.Errorf("spec.storage.whenDeleted is not Retain any more")
 	}
 	live, err := a.listPVCs(ctx, s.Cluster)
 	if err != nil {
 		return err
 	}
-	pvcNames := slices.Clone(step.Claims) // An observed PVC may lack the labels, and so be missing from the list.
+	pvcNames := slices.Clone(step.PVCs) // An observed PVC may lack the labels, and so be missing from the list.
 	for i := range live {
 		pvcNames = append(pvcNames, live[i].Name)
 	}
@@ -46,7 +46,7 @@ func (a *Actor) retain(ctx context.Context, s *Scope, step action.Retain) error 
 
 func (a *Actor) removeOwnerRef(ctx context.Context, s *Scope, live client.Object, name string) error {
 	key := client.ObjectKey{Namespace: s.Cluster.Namespace, Name: name}
-	defer a.Forget(key)
+	defer a.InvalidateSecret(key)
 	found, err := a.getLive(ctx, key, live)
 	refersToCluster := func(r metav1.OwnerReference) bool { return r.UID == s.Cluster.UID }
 	if err != nil || !found || !slices.ContainsFunc(live.GetOwnerReferences(), refersToCluster) {
@@ -69,7 +69,7 @@ func (a *Actor) ownOldVolumes(ctx context.Context, s *Scope, step action.OwnOldV
 	}
 	for i := range pvcs {
 		pvc := &pvcs[i]
-		if !slices.Contains(step.Claims, pvc.Name) || !resource.OldClaimUnowned(s.Cluster, pvc) {
+		if !slices.Contains(step.PVCs, pvc.Name) || !resource.OldPVCNeedsOwner(s.Cluster, pvc) {
 			continue
 		}
 		if err := a.setPVCOwner(ctx, s.Cluster, pvc); err != nil {
@@ -82,7 +82,7 @@ func (a *Actor) ownOldVolumes(ctx context.Context, s *Scope, step action.OwnOldV
 // setPVCOwner sets the EtcdCluster as the owner of a PVC if spec.storage.whenDeleted is Delete.
 func (a *Actor) setPVCOwner(ctx context.Context, c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim) error {
 	base := pvc.DeepCopy()
-	pvc.OwnerReferences = resource.RetainedOwners(c)
+	pvc.OwnerReferences = resource.VolumeOwnerRefs(c)
 	if err := a.patch(ctx, base, pvc); err != nil {
 		return fmt.Errorf("make %s the owner of PVC %s: %w", c.Name, pvc.Name, err)
 	}

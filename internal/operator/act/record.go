@@ -30,7 +30,7 @@ func (a *Actor) writeIntent(ctx context.Context, s *Scope, step action.Action, m
 	base := s.Cluster.DeepCopy()
 	next := s.Cluster.DeepCopy()
 	mutate(&next.Status)
-	if len(resource.RetainedOwners(base)) > 0 {
+	if len(resource.VolumeOwnerRefs(base)) > 0 {
 		next.Status.VolumesOwned = true // Set before any action can add an owner reference. Only retain clears it.
 	}
 	next.Status.Intent = &v1alpha1.Intent{Number: 1, Action: action.Describe(step).Name, Target: intentTarget(step)}

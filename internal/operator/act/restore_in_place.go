@@ -28,7 +28,7 @@ func (a *Actor) beginRestore(ctx context.Context, s *Scope, step action.BeginRes
 		return fmt.Errorf("EtcdRestore %q is not asked for any more", step.Name)
 	}
 	if step.Epoch > resource.MaxEpoch {
-		return fmt.Errorf("no number is left for new PVCs: delete those whose names begin with %s", resource.ClaimTemplate(resource.MaxEpoch))
+		return fmt.Errorf("no number is left for new PVCs: delete those whose names begin with %s", resource.ClaimTemplateName(resource.MaxEpoch))
 	}
 	if r := activeRestore(s.Cluster); r != nil {
 		return fmt.Errorf("EtcdRestore %q is under way", r.Name)
@@ -39,13 +39,13 @@ func (a *Actor) beginRestore(ctx context.Context, s *Scope, step action.BeginRes
 		FormerEpoch: int32(resource.Epoch(s.Cluster)), FormerClusterID: current.ClusterID, //nolint:gosec // at most MaxEpoch
 		LastRevision: max(a.fetchHighestRevision(ctx, s), recordedRevision(current)), StartedAt: a.statusTime(),
 	}
-	if s.From != nil && s.Restore != nil && s.Restore.UID == restore.UID {
-		record.Backup, record.SHA256 = s.From.Name, s.From.SHA256
+	if s.RestoreFrom != nil && s.Restore != nil && s.Restore.UID == restore.UID {
+		record.Backup, record.SHA256 = s.RestoreFrom.Name, s.RestoreFrom.SHA256
 	}
 	if superseded, err := a.findSupersededPVC(ctx, s, step.Epoch); err != nil {
 		return err
 	} else if superseded != nil { // This restore resumes one whose record was lost.
-		record.FormerEpoch = int32(resource.EpochOf(s.Cluster.Name, superseded.Name)) //nolint:gosec // at most MaxEpoch
+		record.FormerEpoch = int32(resource.ParsePVCEpoch(s.Cluster.Name, superseded.Name)) //nolint:gosec // at most MaxEpoch
 		record.FormerClusterID = superseded.Annotations[v1alpha1.AnnotationFormed]
 	}
 	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restore = record })
@@ -84,7 +84,7 @@ func (a *Actor) completeRestore(ctx context.Context, s *Scope, step action.Compl
 	}
 	keys := s.restoreKeys()
 	for i := range pvcs {
-		if resource.EpochOf(s.Cluster.Name, pvcs[i].Name) == resource.Epoch(s.Cluster) {
+		if resource.ParsePVCEpoch(s.Cluster.Name, pvcs[i].Name) == resource.Epoch(s.Cluster) {
 			if err := a.annotatePVC(ctx, &pvcs[i], func(annotations map[string]string) { resource.SetRestoreKeys(annotations, keys) }); err != nil {
 				return err
 			}
@@ -122,9 +122,9 @@ func isSupersededBy(r *v1alpha1.RestoreRecord, pvc *corev1.PersistentVolumeClaim
 func (s *Scope) restoreKeys() []string {
 	r := activeRestore(s.Cluster)
 	if r != nil && r.Source == v1alpha1.RestoreFromBackup && int(r.Epoch) == resource.Epoch(s.Cluster) {
-		return resource.Remember(s.Restored, restoreKey(s, r))
+		return resource.AppendRestoreKey(s.RestoredKeys, restoreKey(s, r))
 	}
-	return s.Restored
+	return s.RestoredKeys
 }
 
 // restoreKey returns the key of a recorded restore. If the EtcdRestore was deleted, the key has only the name and no hash.
@@ -137,10 +137,10 @@ func restoreKey(s *Scope, r *v1alpha1.RestoreRecord) string {
 
 // verifyBackup creates the Job that reads and verifies the complete backup.
 func (a *Actor) verifyBackup(ctx context.Context, s *Scope, _ action.VerifyBackup) error {
-	if s.From == nil || s.Restore == nil {
+	if s.RestoreFrom == nil || s.Restore == nil {
 		return fmt.Errorf("nobody knows where the backup is")
 	}
-	job := resource.VerificationJob(s.Restore, *s.From, resource.BackupImages{Backup: a.BackupImage})
+	job := resource.VerificationJob(s.Restore, *s.RestoreFrom, resource.BackupImages{Backup: a.BackupImage})
 	if found, err := a.getLive(ctx, client.ObjectKeyFromObject(job), &batchv1.Job{}); err != nil {
 		return err
 	} else if found {

@@ -22,20 +22,20 @@ func isEpochSwitchPending(c *v1alpha1.EtcdCluster) bool {
 
 // supersedeVolumes annotates the PVCs that the restore replaces with new ones.
 func (a *Actor) supersedeVolumes(ctx context.Context, s *Scope, step action.SupersedeVolumes) error {
-	if r := s.Cluster.Status.Restore; !isEpochSwitchPending(s.Cluster) || r.UID != step.By || int(r.Epoch) != step.Epoch {
+	if r := s.Cluster.Status.Restore; !isEpochSwitchPending(s.Cluster) || r.UID != step.RestoreUID || int(r.Epoch) != step.Epoch {
 		return fmt.Errorf("no restore supersedes the volumes")
 	}
-	for _, name := range slices.Sorted(maps.Keys(s.Claims)) {
+	for _, name := range slices.Sorted(maps.Keys(s.PVCs)) {
 		pvc, err := a.getLivePVC(ctx, s, name)
 		if err != nil {
 			return err
 		}
-		if pvc == nil || !slices.Contains(step.Claims, pvc.Name) {
+		if pvc == nil || !slices.Contains(step.PVCs, pvc.Name) {
 			continue
 		}
 		err = a.annotatePVC(ctx, pvc, func(annotations map[string]string) {
 			annotations[v1alpha1.AnnotationSuperseded] = strconv.Itoa(step.Epoch)
-			annotations[v1alpha1.AnnotationSupersededBy] = step.By
+			annotations[v1alpha1.AnnotationSupersededBy] = step.RestoreUID
 			delete(annotations, v1alpha1.AnnotationKeptUntil) // An existing expiry time was not set by this restore.
 		})
 		if err != nil {
@@ -83,7 +83,7 @@ func (a *Actor) recordEpoch(ctx context.Context, s *Scope, step action.RecordEpo
 	}
 	if !slices.ContainsFunc(pvcs, func(c corev1.PersistentVolumeClaim) bool {
 		used := c.Annotations[v1alpha1.AnnotationFormed] != "" || c.Spec.VolumeName != ""
-		return used && resource.EpochOf(s.Cluster.Name, c.Name) == step.Epoch || c.Annotations[v1alpha1.AnnotationSuperseded] == strconv.Itoa(step.Epoch)
+		return used && resource.ParsePVCEpoch(s.Cluster.Name, c.Name) == step.Epoch || c.Annotations[v1alpha1.AnnotationSuperseded] == strconv.Itoa(step.Epoch)
 	}) {
 		return fmt.Errorf("no volume remembers epoch %d any more", step.Epoch)
 	}

@@ -60,7 +60,7 @@ func (a *Actor) rollBackRestore(ctx context.Context, s *Scope, step action.RollB
 // time, because that is in the past by the API server's clock too.
 func (a *Actor) expireCurrentPVCs(ctx context.Context, s *Scope, pvcs []corev1.PersistentVolumeClaim) error {
 	for i := range pvcs {
-		if resource.EpochOf(s.Cluster.Name, pvcs[i].Name) != resource.Epoch(s.Cluster) {
+		if resource.ParsePVCEpoch(s.Cluster.Name, pvcs[i].Name) != resource.Epoch(s.Cluster) {
 			continue
 		}
 		err := a.annotatePVC(ctx, &pvcs[i], func(annotations map[string]string) {
@@ -87,7 +87,7 @@ func (a *Actor) checkNeverServed(ctx context.Context, s *Scope, pvcs []corev1.Pe
 		return fmt.Errorf("there is no restore to roll back: the restored cluster has already formed")
 	}
 	for i := range pvcs {
-		if resource.EpochOf(s.Cluster.Name, pvcs[i].Name) == resource.Epoch(s.Cluster) && pvcs[i].Annotations[v1alpha1.AnnotationFormed] != "" {
+		if resource.ParsePVCEpoch(s.Cluster.Name, pvcs[i].Name) == resource.Epoch(s.Cluster) && pvcs[i].Annotations[v1alpha1.AnnotationFormed] != "" {
 			return fmt.Errorf("PVC %s shows that the restored cluster has already formed", pvcs[i].Name)
 		}
 	}

@@ -74,7 +74,7 @@ func TestDeleteVerificationJobs(t *testing.T) {
 	r.Spec.Source = v1alpha1.RestoreFromBackup
 	unrelatedJob := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: resource.SecondVerificationJobName(r.Name)}}
 	server := fake.NewClientBuilder().WithObjects(resource.VerificationJob(r, resource.RestoreFrom{}, resource.BackupImages{}), unrelatedJob).Build()
-	if err := (&Actor{Client: server, Live: server}).deleteVerificationJobs(t.Context(), r); err != nil {
+	if err := (&Actor{Client: server, APIReader: server}).deleteVerificationJobs(t.Context(), r); err != nil {
 		t.Fatal(err)
 	}
 	remaining := &batchv1.JobList{}

@@ -24,16 +24,16 @@ import (
 // validateSpec creates the pod that validates the new settings with the new image. If admission rejects the pod,
 // validateSpec retries with the resources or the metadata of a member pod.
 func (a *Actor) validateSpec(ctx context.Context, s *Scope, step action.ValidateSpec) error {
-	if s.Next == nil {
+	if s.NextStatefulSet == nil {
 		return fmt.Errorf("nothing has changed")
 	}
-	pod := resource.Validator(s.Cluster, step.Wanted, s.Next)
+	pod := resource.Validator(s.Cluster, step.TemplateHash, s.NextStatefulSet)
 	err := a.createIfMissing(ctx, pod)
-	if admission.ByLimitRange(err) {
+	if admission.IsLimitRangeViolation(err) {
 		pod = resource.WithMemberResources(pod, s.Cluster)
 		err = a.createIfMissing(ctx, pod)
 	}
-	if admission.ByPolicy(err) {
+	if admission.IsPolicyRejection(err) {
 		err = a.createIfMissing(ctx, resource.WithUserMetadata(pod, s.Cluster))
 	}
 	if err != nil {
@@ -45,14 +45,14 @@ func (a *Actor) validateSpec(ctx context.Context, s *Scope, step action.Validate
 // updateTemplate updates the StatefulSet's pod template to match the spec. It uses optimistic locking and keeps the
 // live replica count.
 func (a *Actor) updateTemplate(ctx context.Context, s *Scope, _ action.UpdateTemplate) error {
-	if s.Next == nil {
+	if s.NextStatefulSet == nil {
 		return fmt.Errorf("nothing has changed")
 	}
 	live, err := a.getLiveStatefulSet(ctx, s)
 	if err != nil {
 		return err
 	}
-	return a.applyIfUnchanged(ctx, live, resource.WithReplicas(s.Next, ptr.Deref(live.Spec.Replicas, 1)))
+	return a.applyIfUnchanged(ctx, live, resource.WithReplicas(s.NextStatefulSet, ptr.Deref(live.Spec.Replicas, 1)))
 }
 
 // restartMember evicts the observed pod, after a fresh member list has confirmed the member's identity. With an
@@ -125,7 +125,7 @@ func (a *Actor) resizePod(ctx context.Context, pod *corev1.Pod, want corev1.Reso
 // does not help against a missing permission, a ResourceQuota or a LimitRange: the new pod would be rejected too.
 func requiresNewPod(err error) bool {
 	return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) &&
-		!admission.ByQuota(err) && !admission.ByLimitRange(err) &&
+		!admission.IsQuotaExceeded(err) && !admission.IsLimitRangeViolation(err) &&
 		!strings.Contains(err.Error(), "cannot patch resource")
 }
 

@@ -15,7 +15,7 @@ import (
 )
 
 // ScheduleScope holds the objects of an EtcdBackupSchedule, as read from the API server.
-type ScheduleSituation /*=>ScheduleScope*/ struct {
+type ScheduleScope struct {
 	Schedule *v1alpha1.EtcdBackupSchedule
 	// Backups are the schedule's EtcdBackups by name.
 	Backups map[string]*v1alpha1.EtcdBackup
@@ -25,7 +25,7 @@ type ScheduleSituation /*=>ScheduleScope*/ struct {
 
 // DoScheduleAction creates, deletes or marks an EtcdBackup, or starts a store check. Each action is one idempotent
 // write: a backup is named after its time slot, and is deleted only if it is unchanged since the observation.
-func (a *Actor) Schedule /*=>DoScheduleAction*/ (ctx context.Context, s *ScheduleSituation, d series.Decision) error {
+func (a *Actor) DoScheduleAction(ctx context.Context, s *ScheduleScope, d series.Decision) error {
 	switch d.Action {
 	case series.Make:
 		if err := a.createIfMissing(ctx, resource.ScheduledBackup(s.Schedule, d.Backup)); err != nil {
@@ -37,7 +37,7 @@ func (a *Actor) Schedule /*=>DoScheduleAction*/ (ctx context.Context, s *Schedul
 		if b == nil {
 			return notYetf("EtcdBackup %q was not observed", d.Backup)
 		}
-		if err := a.deleteBackup(ctx, b, d.Because); client.IgnoreNotFound(err) != nil {
+		if err := a.deleteBackup(ctx, b, d.ActionReason); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("delete EtcdBackup %q: %w", d.Backup, err)
 		}
 		return nil
@@ -60,6 +60,6 @@ func (a *Actor) deleteBackup(ctx context.Context, b *v1alpha1.EtcdBackup, reason
 		return a.Client.Delete(ctx, b, preconditionsFor(b))
 	}
 	annotated := b.DeepCopy()
-	metav1.SetMetaDataAnnotation(&annotated.ObjectMeta, v1alpha1.AnnotationDeleteData, backupplan.Asked)
+	metav1.SetMetaDataAnnotation(&annotated.ObjectMeta, v1alpha1.AnnotationDeleteData, backupplan.DeleteDataRequested)
 	return a.patch(ctx, b, annotated)
 }

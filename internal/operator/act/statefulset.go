@@ -17,7 +17,7 @@ import (
 // scaleStatefulSet changes the StatefulSet's replica count, provided that it still has the observed count.
 func (a *Actor) scaleStatefulSet(ctx context.Context, s *Scope, step action.ScaleStatefulSet) error {
 	var want *appsv1.StatefulSet
-	for _, o := range s.Wanted {
+	for _, o := range s.DesiredObjects {
 		if sts, ok := o.(*appsv1.StatefulSet); ok {
 			want = resource.WithReplicas(sts, int32(step.To)) //nolint:gosec // at most 32
 		}

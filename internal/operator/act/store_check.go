@@ -21,19 +21,19 @@ import (
 const maxExpectedBackups = 200
 
 // checkStore creates the store check Job. If the previous Job still exists, checkStore deletes it and returns ErrNotYet.
-func (a *Actor) checkStore(ctx context.Context, s *ScheduleSituation) error {
+func (a *Actor) checkStore(ctx context.Context, s *ScheduleScope) error {
 	if old := s.StoreCheck; old != nil {
 		if err := a.deleteJob(ctx, old); err != nil {
 			return err
 		}
 		return notYetf("Job %q of the last time goes first", old.Name)
 	}
-	request := resource.StoreCheckRequest{NamePrefix: schedule.Before(s.Schedule.Name), ExpectedBackups: expectedBackupNames(s)}
+	request := resource.StoreCheckRequest{NamePrefix: schedule.NamePrefix(s.Schedule.Name), ExpectedBackups: expectedBackupNames(s)}
 	return a.createJob(ctx, resource.StoreCheckJob(s.Schedule, request, resource.BackupImages{Backup: a.BackupImage}))
 }
 
 // expectedBackupNames returns the names, within the store, of the newest backups that should exist there.
-func expectedBackupNames(s *ScheduleSituation) []string {
+func expectedBackupNames(s *ScheduleScope) []string {
 	var backups []*v1alpha1.EtcdBackup
 	for _, b := range s.Backups {
 		complete := meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
@@ -53,17 +53,17 @@ func expectedBackupNames(s *ScheduleSituation) []string {
 
 // setBackupAvailability records in a backup's Available condition whether it exists in the store. It uses optimistic
 // locking.
-func (a *Actor) setBackupAvailability(ctx context.Context, s *ScheduleSituation, d series.Decision) error {
+func (a *Actor) setBackupAvailability(ctx context.Context, s *ScheduleScope, d series.Decision) error {
 	b := s.Backups[d.Backup]
 	if b == nil {
 		return notYetf("EtcdBackup %q was not observed", d.Backup)
 	}
 	marked, status := b.DeepCopy(), metav1.ConditionTrue
-	if d.Because == series.ReasonMissingInStore {
+	if d.ActionReason == series.ReasonMissingInStore {
 		status = metav1.ConditionFalse
 	}
 	meta.SetStatusCondition(&marked.Status.Conditions, metav1.Condition{
-		Type: v1alpha1.ConditionAvailable, Status: status, Reason: string(d.Because), Message: d.Why, ObservedGeneration: b.Generation,
+		Type: v1alpha1.ConditionAvailable, Status: status, Reason: string(d.ActionReason), Message: d.ActionMessage, ObservedGeneration: b.Generation,
 	})
 	if err := a.patchStatus(ctx, b, marked); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("mark EtcdBackup %q: %w", d.Backup, err)

@@ -18,8 +18,8 @@ import (
 // haltEtcd stops etcd on the members of a cluster without quorum, or lets it start again if the grant is empty. An
 // agent that sees a leader rejects the request to stop.
 func (a *Actor) haltEtcd(ctx context.Context, s *Scope, step action.HaltEtcd) error {
-	if step.Grant != "" {
-		if err := a.checkSurvivorRestore(ctx, s, step.Grant); err != nil {
+	if step.RestoreUID != "" {
+		if err := a.checkSurvivorRestore(ctx, s, step.RestoreUID); err != nil {
 			return err
 		}
 	}
@@ -29,7 +29,7 @@ func (a *Actor) haltEtcd(ctx context.Context, s *Scope, step action.HaltEtcd) er
 			return fmt.Errorf("the volume holds no member of the cluster")
 		}
 		_, err := c.Halt(ctx, memberapi.HaltRequest{
-			VolumeID: report.Volume.ID, ClusterID: authorization.ClusterID, MemberID: authorization.MemberID, Grant: step.Grant,
+			VolumeID: report.Volume.ID, ClusterID: authorization.ClusterID, MemberID: authorization.MemberID, Grant: step.RestoreUID,
 		})
 		return err
 	})
@@ -107,7 +107,7 @@ func (a *Actor) checkMemberIsLost(ctx context.Context, s *Scope, name etcd.Membe
 // sent, and from then on the restore cannot be canceled. The agent rejects the request if it is not halted under this
 // grant, or if its log ends at a different position.
 func (a *Actor) forceNewCluster(ctx context.Context, s *Scope, step action.ForceNewCluster) error {
-	if err := a.checkSurvivorRestore(ctx, s, step.Grant); err != nil {
+	if err := a.checkSurvivorRestore(ctx, s, step.RestoreUID); err != nil {
 		return err
 	}
 	report, err := a.refreshReport(ctx, s, step.Name)
@@ -119,14 +119,14 @@ func (a *Actor) forceNewCluster(ctx context.Context, s *Scope, step action.Force
 	case report.Member != step.Name || v.Authorization == nil || v.Authorization.MemberID != step.ID ||
 		v.Authorization.ClusterID.String() != s.Cluster.Status.ClusterID:
 		return fmt.Errorf("%s is not member %s any more", step.Name, step.ID)
-	case report.State != memberapi.StateHalted || v.Halted != step.Grant || report.Log == nil || *report.Log != step.Log:
+	case report.State != memberapi.StateHalted || v.Halted != step.RestoreUID || report.Log == nil || *report.Log != step.Log:
 		return fmt.Errorf("%s is not halted where it was seen", step.Name)
 	}
 	if err := a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restore.Survivor = step.ID.String() }); err != nil {
 		return err
 	}
-	_, err = a.Agents.Client(s.Agents[step.Name]).ForceNewCluster(ctx, memberapi.SurviveRequest{
-		VolumeID: v.ID, ClusterID: v.Authorization.ClusterID, MemberID: step.ID, Grant: step.Grant, Log: step.Log,
+	_, err = a.Agents.Client(s.Agents[step.Name]).ForceNewCluster(ctx, memberapi.ForceNewClusterRequest{
+		VolumeID: v.ID, ClusterID: v.Authorization.ClusterID, MemberID: step.ID, Grant: step.RestoreUID, Log: step.Log,
 	})
 	return wrapAgentError(err)
 }

@@ -15,10 +15,10 @@ import (
 
 // expandVolumes raises the storage requests of PVCs. It never lowers a request.
 func (a *Actor) expandVolumes(ctx context.Context, s *Scope, step action.ExpandVolumes) error {
-	size := *resource.NewQuantity(step.Size, resource.BinarySI)
+	size := *resource.NewQuantity(step.SizeBytes, resource.BinarySI)
 	var errs []error
-	for name, observed := range s.Claims {
-		if slices.Contains(step.Claims, observed.Name) {
+	for name, observed := range s.PVCs {
+		if slices.Contains(step.PVCs, observed.Name) {
 			errs = append(errs, a.expandPVC(ctx, s, name, size))
 		}
 	}

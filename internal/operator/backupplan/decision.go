@@ -90,6 +90,6 @@ type Decision struct {
 }
 
 // IsAboutDeletion reports whether the decision concerns the deletion of the data, and not the progress of the backup.
-func (d Decision) OfDeletion /*=>IsAboutDeletion*/ () bool {
+func (d Decision) IsAboutDeletion() bool {
 	return d.Reason == ReasonDeletingData || d.Reason == ReasonInUse || d.Reason == ReasonErasing || d.Reason == ReasonBadAnnotation
 }

@@ -9,16 +9,16 @@ import (
 )
 
 // DeleteDataRequested is the only value of the annotation etcd.quorate.dev/delete-data that deletes the data.
-const Asked = /*=>DeleteDataRequested*/ "true"
+const DeleteDataRequested = "true"
 
 // Next returns the next action and the status of an EtcdBackup. It is a pure function.
 func Next(o Observation) Decision {
 	switch {
 	case o.Deleting:
 		return Decision{}
-	case o.DeleteData == Asked || o.Erasing.State != JobAbsent: // An existing Job may already have deleted part of the data.
+	case o.DeleteData == DeleteDataRequested || o.EraseJob.State != JobAbsent: // An existing Job may already have deleted part of the data.
 		return o.planDeletion()
-	case o.Touched:
+	case o.MaybePartlyDeleted:
 		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonPartlyDeleted, Message: fmt.Sprintf(
 			"The data at %s was being deleted when the annotation etcd.quorate.dev/delete-data was removed. "+
 				"Some of it may be gone, so it is no longer a backup. Set the annotation again to delete the rest, or delete this object.", o.Location)}
@@ -26,14 +26,14 @@ func Next(o Observation) Decision {
 		return o.planSave()
 	case o.DeleteData != "":
 		return waitWithWarning(ReasonBadAnnotation, "The annotation etcd.quorate.dev/delete-data has the unknown value %q, so nothing is deleted. "+
-			"Set it to %q to delete the data and then this object, or remove it.", o.DeleteData, Asked)
+			"Set it to %q to delete the data and then this object, or remove it.", o.DeleteData, DeleteDataRequested)
 	}
 	return Decision{}
 }
 
 // planSave returns the decision for a backup that has not finished yet.
 func (o Observation) planSave() Decision {
-	switch o.Writing.State {
+	switch o.SaveJob.State {
 	case JobSucceeded:
 		return o.reportSucceededJob()
 	case JobFailed:
@@ -46,11 +46,11 @@ func (o Observation) planSave() Decision {
 	case !c.Found:
 		return waitWithWarning(ReasonClusterNotFound,
 			"There is no EtcdCluster %q in this namespace. Create it: the backup is then made. Or delete this EtcdBackup.", c.Name)
-	case o.Replaced != "":
+	case o.ReplacedByRestore != "":
 		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonDataReplaced, Message: fmt.Sprintf(
 			"Nothing was saved: EtcdRestore %q replaced the data of EtcdCluster %q while this backup waited. "+
 				"The earlier data is on the old PVCs for as long as that restore keeps them. To back up the restored data, make another EtcdBackup.",
-			o.Replaced, c.Name)}
+			o.ReplacedByRestore, c.Name)}
 	case c.Hibernated:
 		return waitWithWarning(ReasonClusterNotReady, "EtcdCluster %q is hibernated. Set its spec.hibernated to false: the backup is then made.", c.Name)
 	case !c.Formed:
@@ -62,11 +62,11 @@ func (o Observation) planSave() Decision {
 		return waitWithWarning(ReasonQuorumLost, "EtcdCluster %q has no quorum (%s), so a backup could lack acknowledged writes. "+
 			"The backup is made once there is a quorum. To save the data of one member now, set spec.withoutQuorum to true.",
 			c.Name, strings.TrimSuffix(c.QuorumMessage, "."))
-	case o.Within != "":
+	case o.StoreVolumeOwner != "":
 		return waitWithWarning(ReasonMembersVolume, "%s is on a volume of EtcdCluster %q, and would be lost together with it. Nothing was written. "+
-			"Delete this EtcdBackup, and make one with another PVC in spec.store.url.", o.Location, o.Within)
-	case o.Missing != "":
-		return waitWithWarning(ReasonSecretInvalid, "%s. The backup is made once that is fixed.", o.Missing)
+			"Delete this EtcdBackup, and make one with another PVC in spec.store.url.", o.Location, o.StoreVolumeOwner)
+	case o.MissingPrerequisite != "":
+		return waitWithWarning(ReasonSecretInvalid, "%s. The backup is made once that is fixed.", o.MissingPrerequisite)
 	}
 	return Decision{Action: Start, Reason: ReasonStarting, Message: fmt.Sprintf("A Job backs up EtcdCluster %q to %s.", c.Name, o.Location)}
 }
@@ -74,19 +74,19 @@ func (o Observation) planSave() Decision {
 func (o Observation) reportRunningJob() Decision {
 	d := Decision{Reason: ReasonRunning, Message: fmt.Sprintf("A Job backs up EtcdCluster %q to %s.", o.Cluster.Name, o.Location)}
 	switch {
-	case o.Writing.Trouble != "":
+	case o.SaveJob.PodProblem != "":
 		d.Reason, d.Warn = ReasonPodTrouble, true
 		d.Message = fmt.Sprintf("The Job's pod does not run: %s. The backup continues once that is fixed. "+
 			"If the spec is wrong, delete this EtcdBackup and apply a corrected one. For a scheduled backup, correct the EtcdBackupSchedule.",
-			strings.TrimSuffix(o.Writing.Trouble, "."))
-	case o.Writing.Attempts > 0 && o.Writing.Result != nil && o.Writing.Result.Message != "":
-		d.Message = fmt.Sprintf("Attempt %d has failed (%s). Trying again.", o.Writing.Attempts, strings.TrimSuffix(o.Writing.Result.Message, "."))
+			strings.TrimSuffix(o.SaveJob.PodProblem, "."))
+	case o.SaveJob.Attempts > 0 && o.SaveJob.Result != nil && o.SaveJob.Result.Message != "":
+		d.Message = fmt.Sprintf("Attempt %d has failed (%s). Trying again.", o.SaveJob.Attempts, strings.TrimSuffix(o.SaveJob.Result.Message, "."))
 	}
 	return d
 }
 
 func (o Observation) reportSucceededJob() Decision {
-	r := o.Writing.Result
+	r := o.SaveJob.Result
 	if r == nil || r.Manifest == nil {
 		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonFailed,
 			Message: fmt.Sprintf("The Job succeeded but reported no result, so it is not known whether %s is complete. "+
@@ -116,13 +116,13 @@ func describeConfirmation(member string) string {
 // reportFailedJob marks the backup as failed. It prefers the reason and the message that the Job reported.
 func (o Observation) reportFailedJob() Decision {
 	d := Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonFailed, Message: "The Job failed without a message. See the logs of its pods."}
-	if o.Writing.Trouble != "" {
-		d.Reason, d.Message = ReasonPodTrouble, fmt.Sprintf("The Job's pod could not run: %s.", strings.TrimSuffix(o.Writing.Trouble, "."))
+	if o.SaveJob.PodProblem != "" {
+		d.Reason, d.Message = ReasonPodTrouble, fmt.Sprintf("The Job's pod could not run: %s.", strings.TrimSuffix(o.SaveJob.PodProblem, "."))
 	}
-	if r := o.Writing.Result; r != nil && r.Message != "" {
+	if r := o.SaveJob.Result; r != nil && r.Message != "" {
 		d.Reason, d.Message = Reason(cmp.Or(string(r.Reason), string(ReasonFailed))), toSentence(r.Message)
 	}
-	if o.Writing.Cause == string(ReasonDeadline) {
+	if o.SaveJob.FailureReason == string(ReasonDeadline) {
 		d.Message = "spec.deadline is over. " + d.Message
 		if d.Reason == ReasonFailed {
 			d.Reason = ReasonDeadline // No more specific reason is known.
@@ -135,44 +135,44 @@ func (o Observation) reportFailedJob() Decision {
 // planDeletion deletes the data first and the EtcdBackup afterwards, so that no finalizer is needed.
 func (o Observation) planDeletion() Decision {
 	switch {
-	case !o.Begun:
+	case !o.Started:
 		return Decision{Action: Remove, Reason: ReasonDeletingData, Message: "Nothing was written yet. Deleting the object."}
-	case o.Writing.Ending:
+	case o.SaveJob.Terminating:
 		return Decision{Reason: ReasonDeletingData, Message: "Waiting for the backup's Job to stop. Then its data is deleted."}
-	case o.Writing.State == JobRunning:
+	case o.SaveJob.State == JobRunning:
 		return Decision{Action: Stop, Reason: ReasonDeletingData, Message: "Stopping the backup's Job. Then its data is deleted."}
 	}
-	switch o.Erasing.State {
+	switch o.EraseJob.State {
 	case JobSucceeded:
 		return Decision{Action: Remove, Reason: ReasonErasing, Message: fmt.Sprintf("The data at %s is deleted. Deleting the object.", o.Location)}
 	case JobRunning:
-		return Decision{Reason: ReasonErasing, Message: fmt.Sprintf("The data at %s is being deleted.%s", o.Location, describePodProblem(o.Erasing))}
+		return Decision{Reason: ReasonErasing, Message: fmt.Sprintf("The data at %s is being deleted.%s", o.Location, describePodProblem(o.EraseJob))}
 	case JobFailed:
 		cause := "its Job failed without a message"
-		if r := o.Erasing.Result; r != nil && r.Message != "" {
+		if r := o.EraseJob.Result; r != nil && r.Message != "" {
 			cause = strings.TrimSuffix(r.Message, ".")
 		}
 		reason := ReasonErasing
-		if r := o.Erasing.Result; r != nil && r.Reason == backupformat.UnknownFormat {
+		if r := o.EraseJob.Result; r != nil && r.Reason == backupformat.UnknownFormat {
 			// The manifest still exists, and every deletion removes it first, so the backup is intact. ReasonErasing would
 			// record that part of the data may be deleted.
 			reason = ReasonDeletingData
 		}
 		return waitWithWarning(reason, "The data at %s could not be deleted: %s. Fix the cause, then delete Job %q to try again now; "+
-			"otherwise it is tried again after a day. To keep the data, delete this object.", o.Location, cause, o.Erasing.Name)
+			"otherwise it is tried again after a day. To keep the data, delete this object.", o.Location, cause, o.EraseJob.Name)
 	}
-	if o.NeededBy != "" && o.Outcome == OutcomeComplete && !o.Touched {
+	if o.NeededBy != "" && o.Outcome == OutcomeComplete && !o.MaybePartlyDeleted {
 		return waitWithWarning(ReasonInUse, "The data at %s is not deleted yet, because %s may need it for a restore. "+
 			"It is deleted when that restore is complete or cancelled. To keep the backup, remove the annotation etcd.quorate.dev/delete-data.", o.Location, o.NeededBy)
 	}
-	if o.Missing != "" {
-		return o.reportBlockedDeletion(o.Missing)
+	if o.MissingPrerequisite != "" {
+		return o.reportBlockedDeletion(o.MissingPrerequisite)
 	}
 	return Decision{Action: Erase, Reason: ReasonErasing, Message: fmt.Sprintf("A Job deletes the data at %s.", o.Location)}
 }
 
 // EraseJobRejected returns the status to report when the API server rejects the Job that deletes the data.
-func (o Observation) EraseRefused /*=>EraseJobRejected*/ (cause string) Decision {
+func (o Observation) EraseJobRejected(cause string) Decision {
 	return o.reportBlockedDeletion("Kubernetes refuses the Job: " + cause)
 }
 
@@ -180,7 +180,7 @@ func (o Observation) EraseRefused /*=>EraseJobRejected*/ (cause string) Decision
 // that part of the data may be deleted.
 func (o Observation) reportBlockedDeletion(cause string) Decision {
 	reason := ReasonDeletingData
-	if o.Touched {
+	if o.MaybePartlyDeleted {
 		reason = ReasonErasing
 	}
 	return waitWithWarning(reason, "%s. The data at %s is deleted once that is fixed. To keep the data, delete this object.", cause, o.Location)
@@ -188,7 +188,7 @@ func (o Observation) reportBlockedDeletion(cause string) Decision {
 
 // SaveJobRejected returns the status to report when the API server rejects the Job that saves the backup. A permanent
 // rejection fails the backup.
-func Refused /*=>SaveJobRejected*/ (cause string, permanent bool) Decision {
+func SaveJobRejected(cause string, permanent bool) Decision {
 	if permanent {
 		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonFailed,
 			Message: fmt.Sprintf("Kubernetes refuses the Job: %s. Correct spec.job, here or in the EtcdBackupSchedule, and make another EtcdBackup.", cause)}
@@ -197,10 +197,10 @@ func Refused /*=>SaveJobRejected*/ (cause string, permanent bool) Decision {
 }
 
 func describePodProblem(j Job) string {
-	if j.Trouble == "" {
+	if j.PodProblem == "" {
 		return ""
 	}
-	return fmt.Sprintf(" The Job's pod does not run: %s.", strings.TrimSuffix(j.Trouble, "."))
+	return fmt.Sprintf(" The Job's pod does not run: %s.", strings.TrimSuffix(j.PodProblem, "."))
 }
 
 func waitWithWarning(reason Reason, format string, args ...any) Decision {

@@ -49,15 +49,15 @@ func (o *Observation) applyInput(key, value string) (err error) {
 	case "delete-data":
 		o.DeleteData = value
 	case "touched":
-		o.Touched = true
+		o.MaybePartlyDeleted = true
 	case "begun":
-		o.Begun = true
+		o.Started = true
 	case "outcome":
 		o.Outcome = Outcome(value)
 	case "within":
-		o.Within = value
+		o.StoreVolumeOwner = value
 	case "missing":
-		o.Missing = value
+		o.MissingPrerequisite = value
 	case "no-cluster":
 		o.Cluster.Found = false
 	case "unformed":
@@ -65,7 +65,7 @@ func (o *Observation) applyInput(key, value string) (err error) {
 	case "hibernated":
 		o.Cluster.Hibernated = true
 	case "replaced":
-		o.Replaced = value
+		o.ReplacedByRestore = value
 	case "without-quorum":
 		o.WithoutQuorum = true
 	case "no-quorum":
@@ -75,30 +75,30 @@ func (o *Observation) applyInput(key, value string) (err error) {
 	case "needed-by":
 		o.NeededBy = value
 	case "writing":
-		o.Writing.State, o.Begun = JobState(value), true
+		o.SaveJob.State, o.Started = JobState(value), true
 	case "ending":
-		o.Writing.Ending = true
+		o.SaveJob.Terminating = true
 	case "cause":
-		o.Writing.Cause = value
+		o.SaveJob.FailureReason = value
 	case "trouble":
-		o.Writing.Trouble = value
+		o.SaveJob.PodProblem = value
 	case "attempts":
-		o.Writing.Attempts, err = strconv.Atoi(value)
+		o.SaveJob.Attempts, err = strconv.Atoi(value)
 	case "told":
 		reason, message, _ := strings.Cut(value, ": ")
-		ensureResult(&o.Writing).Reason, ensureResult(&o.Writing).Message = backupformat.Reason(reason), message
+		ensureResult(&o.SaveJob).Reason, ensureResult(&o.SaveJob).Message = backupformat.Reason(reason), message
 	case "verified":
-		ensureResult(&o.Writing).Manifest = &backupformat.Manifest{Revision: 42, Verification: backupformat.Verification(value)}
+		ensureResult(&o.SaveJob).Manifest = &backupformat.Manifest{Revision: 42, Verification: backupformat.Verification(value)}
 	case "confirmed":
-		ensureResult(&o.Writing).Manifest.ConfirmedBy = value
+		ensureResult(&o.SaveJob).Manifest.ConfirmedBy = value
 	case "erasing":
-		o.Erasing.Name, o.Erasing.State = "nightly-delete", JobState(value)
+		o.EraseJob.Name, o.EraseJob.State = "nightly-delete", JobState(value)
 	case "erasing-told":
-		ensureResult(&o.Erasing).Message = value
+		ensureResult(&o.EraseJob).Message = value
 	case "erasing-reason":
-		ensureResult(&o.Erasing).Reason = backupformat.Reason(value)
+		ensureResult(&o.EraseJob).Reason = backupformat.Reason(value)
 	case "erasing-trouble":
-		o.Erasing.Trouble = value
+		o.EraseJob.PodProblem = value
 	default:
 		err = fmt.Errorf("unknown key")
 	}

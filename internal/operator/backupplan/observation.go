@@ -13,13 +13,13 @@ type Observation struct {
 	// the deletion of the data and then of the object.
 	DeleteData string
 	// MaybePartlyDeleted is true if a deletion Job was started and may have deleted part of the data.
-	Touched/*=>MaybePartlyDeleted*/ bool
+	MaybePartlyDeleted bool
 	// NeededBy is the kind and name of the object that is restoring this backup, or empty.
 	NeededBy string
 	// WithoutQuorum is true if the user accepts the data of a single member when there is no quorum.
 	WithoutQuorum bool
 	// Started is true if a save Job was ever started, so that the store may contain data.
-	Begun/*=>Started*/ bool
+	Started bool
 	// Outcome is the final result recorded in the status. It is empty until the backup finishes.
 	Outcome Outcome
 	// Location is the URL at which the data is or will be stored.
@@ -27,13 +27,13 @@ type Observation struct {
 	Cluster  Cluster
 	// ReplacedByRestore names the EtcdRestore that replaced the cluster's data after a user created this backup, or is
 	// empty.
-	Replaced/*=>ReplacedByRestore*/ string
+	ReplacedByRestore string
 	// MissingPrerequisite describes a missing input of the Job, such as a key of a Secret. It is empty if all inputs exist.
-	Missing/*=>MissingPrerequisite*/ string
+	MissingPrerequisite string
 	// StoreVolumeOwner names the EtcdCluster if the store is on a volume of one of its members. Otherwise it is empty.
-	Within/*=>StoreVolumeOwner*/ string
+	StoreVolumeOwner string
 	// SaveJob writes the backup to the store. EraseJob deletes it from the store.
-	Writing /*=>SaveJob*/, Erasing/*=>EraseJob*/ Job
+	SaveJob, EraseJob Job
 }
 
 // Outcome is the final result of a backup.
@@ -76,11 +76,11 @@ type Job struct {
 	Name  string
 	State JobState
 	// Terminating is true if the Job and its pods are being deleted.
-	Ending/*=>Terminating*/ bool
+	Terminating bool
 	// FailureReason is the reason that Kubernetes gives for a failed Job, such as DeadlineExceeded.
-	Cause/*=>FailureReason*/ string
+	FailureReason string
 	// PodProblem describes why the Job's pod does not run. It is empty if there is no problem.
-	Trouble/*=>PodProblem*/ string
+	PodProblem string
 	// Attempts is the number of failed pods.
 	Attempts int
 	// Result is the report of the pod that exited last, or nil if it reported nothing.

@@ -97,7 +97,7 @@ func (o *Observer) observeEtcd(ctx context.Context, c *v1alpha1.EtcdCluster, res
 	res.Etcd = etcdClient
 	list, err := etcdClient.MemberList(ctx)
 	if err != nil {
-		return state.EtcdView{Error: describeError(err), Unauthorized: etcdclient.Unauthorized(err)}
+		return state.EtcdView{Error: describeError(err), Unauthorized: etcdclient.IsUnauthorized(err)}
 	}
 	return state.EtcdView{QuorumReadOK: true, ClusterID: list.ClusterID, Members: list.Members}
 }
@@ -118,7 +118,7 @@ func (o *Observer) buildEtcdTarget(c *v1alpha1.EtcdCluster, res *Result) (etcdcl
 	}
 	for _, m := range res.Observation.Members {
 		// A learner does not serve linearizable reads.
-		if m.Runs() && (m.Agent.Etcd == nil || !m.Agent.Etcd.IsLearner) {
+		if m.IsRunning() && (m.Agent.Etcd == nil || !m.Agent.Etcd.IsLearner) {
 			target.Endpoints = append(target.Endpoints, scheme+"://"+net.JoinHostPort(res.Pods[m.Name].Status.PodIP, "2379"))
 		}
 	}

@@ -16,18 +16,18 @@ import (
 )
 
 // BackupResult is the observation of one EtcdBackup, with the objects needed to act on it.
-type BackupSight /*=>BackupResult*/ struct {
+type BackupResult struct {
 	Observation backupplan.Observation
 	// Cluster is the cluster to back up. It is nil if the cluster does not exist.
 	Cluster *v1alpha1.EtcdCluster
 	// SaveJob is the Job that saves the backup. It is nil if the Job does not exist.
-	Saving/*=>SaveJob*/ *batchv1.Job
+	SaveJob *batchv1.Job
 }
 
 // ObserveBackup observes one EtcdBackup, its cluster, its Jobs and the Secrets that they need. An error means that
 // Kubernetes could not be read.
-func (o *Observer) Backup /*=>ObserveBackup*/ (ctx context.Context, b *v1alpha1.EtcdBackup) (*BackupSight, error) {
-	res := &BackupSight{}
+func (o *Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*BackupResult, error) {
+	res := &BackupResult{}
 	cluster, err := o.getCluster(ctx, b.Namespace, b.Spec.ClusterName)
 	if err != nil {
 		return nil, err
@@ -44,7 +44,7 @@ func (o *Observer) Backup /*=>ObserveBackup*/ (ctx context.Context, b *v1alpha1.
 	deleteData := b.Annotations[v1alpha1.AnnotationDeleteData]
 	keys := []requiredKeys{signingKeys(b.Spec.Signing), encryptionKeys(b.Spec.Encryption, "recipients", "identities")}
 	switch {
-	case deleteData == backupplan.Asked:
+	case deleteData == backupplan.DeleteDataRequested:
 		keys = nil // Deleting the data needs no signing or encryption keys.
 	case eraseJob == nil:
 		eraseStatus = backupplan.Job{} // The Job of an earlier EtcdBackup with this name does not delete this backup's data.
@@ -57,19 +57,19 @@ func (o *Observer) Backup /*=>ObserveBackup*/ (ctx context.Context, b *v1alpha1.
 	if err != nil {
 		return nil, err
 	}
-	res.Saving = saveJob
+	res.SaveJob = saveJob
 	var manifest *backupformat.Manifest
 	if saveStatus.Result != nil {
 		manifest = saveStatus.Result.Manifest
 	}
 	res.Observation = backupplan.Observation{
 		Name: b.Name, WithoutQuorum: b.Spec.WithoutQuorum, Deleting: b.DeletionTimestamp != nil, DeleteData: deleteData,
-		Begun: b.Status.StartedAt != nil || saveJob != nil, Touched: hasEraseStarted(b),
+		Started: b.Status.StartedAt != nil || saveJob != nil, MaybePartlyDeleted: hasEraseStarted(b),
 		Outcome: recordedOutcome(b), Location: resource.BackupLocation(b, manifest),
-		Cluster:  summarizeCluster(b.Spec.ClusterName, res.Cluster),
-		Replaced: findReplacingRestore(b, cluster), Missing: missing, Within: pvcCluster, Writing: saveStatus, Erasing: eraseStatus,
+		Cluster:           summarizeCluster(b.Spec.ClusterName, res.Cluster),
+		ReplacedByRestore: findReplacingRestore(b, cluster), MissingPrerequisite: missing, StoreVolumeOwner: pvcCluster, SaveJob: saveStatus, EraseJob: eraseStatus,
 	}
-	if deleteData == backupplan.Asked && eraseStatus.State == backupplan.JobAbsent {
+	if deleteData == backupplan.DeleteDataRequested && eraseStatus.State == backupplan.JobAbsent {
 		res.Observation.NeededBy, err = o.findDependentRestore(ctx, b)
 	}
 	return res, err

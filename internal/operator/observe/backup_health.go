@@ -56,8 +56,8 @@ func (o *Observer) checkStorePVC(ctx context.Context, h series.Health, backups [
 	}
 	for i := range backups {
 		b := &backups[i]
-		name := resource.StoreClaim(b.Spec.Store)
-		if b.Name != h.Last || name == "" {
+		name := resource.StorePVCName(b.Spec.Store)
+		if b.Name != h.LastVerifiedName || name == "" {
 			continue
 		}
 		pvc := &corev1.PersistentVolumeClaim{}

@@ -37,7 +37,7 @@ func (o *Observer) isBackupOutdated(ctx context.Context, b *v1alpha1.EtcdBackup,
 	if c == nil || c.ObservedGeneration != b.Generation || recordedOutcome(b) != "" {
 		return false, nil
 	}
-	if !slices.Contains(specWaitReasons, backupplan.Reason(c.Reason)) || !resource.TemplateChanged(s, b) {
+	if !slices.Contains(specWaitReasons, backupplan.Reason(c.Reason)) || !resource.HasTemplateChanged(s, b) {
 		return false, nil
 	}
 	return o.hasNeverRun(ctx, b)

@@ -35,7 +35,7 @@ func TestOutdatedBackup(t *testing.T) {
 			b.Status.StartedAt = new(metav1.NewTime(now))
 		}
 		s.Spec.Template.Store.SecretName = c.secret
-		res, err := newTestObserver(nil, b).Schedule(t.Context(), s)
+		res, err := newTestObserver(nil, b).ObserveSchedule(t.Context(), s)
 		must(t, err)
 		if got := res.Observation.Backups; len(got) != 1 || got[0].Outdated != c.want {
 			t.Errorf("%s: the backups are %+v, want one with Outdated %t", c.name, got, c.want)
@@ -49,7 +49,7 @@ func TestWaitingBackup(t *testing.T) {
 	} {
 		b := &v1alpha1.EtcdBackup{}
 		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(reason)}}
-		if got := summarizeBackup(b, now).Waiting; got != want {
+		if got := summarizeBackup(b, now).WaitReason; got != want {
 			t.Errorf("%s: it waits for %q, want %q", reason, got, want)
 		}
 	}
@@ -80,7 +80,7 @@ func TestOutdatedBackupWithAJob(t *testing.T) {
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "a", Labels: map[string]string{batchv1.JobNameLabel: job.Name}}}
 		c.change(job, pod)
 		s.Spec.Template.Store.URL = "volume://backups"
-		res, err := newTestObserver(nil, b, job, pod).Schedule(t.Context(), s)
+		res, err := newTestObserver(nil, b, job, pod).ObserveSchedule(t.Context(), s)
 		must(t, err)
 		if got := res.Observation.Backups[0].Outdated; got != c.want {
 			t.Errorf("%s: Outdated is %t", name, got)

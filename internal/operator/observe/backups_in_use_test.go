@@ -68,14 +68,14 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 		"from another store":           {newRestore(v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://other"}}), false},
 		"from a file":                  {newRestore(v1alpha1.RestoreSource{Store: &store, File: "snapshot.db"}), false},
 	} {
-		res, err := newTestObserver(nil, newCluster(setFormed), newBackup(now.Add(-time.Hour)), newBackup(now), c.restore).Schedule(t.Context(), s)
+		res, err := newTestObserver(nil, newCluster(setFormed), newBackup(now.Add(-time.Hour)), newBackup(now), c.restore).ObserveSchedule(t.Context(), s)
 		must(t, err)
 		if d := series.Next(res.Observation, now.Add(2*time.Minute)); (d.Action != series.Delete) != c.wantKept {
 			t.Errorf("%s: got decision %q %s; want the backup of 11:00 kept: %v", name, d.Action, d.Backup, c.wantKept)
 		}
 		toDelete := newBackup(now.Add(-time.Hour)).(*v1alpha1.EtcdBackup)
 		toDelete.Annotations = map[string]string{v1alpha1.AnnotationDeleteData: "true"}
-		backupResult, err := newTestObserver(nil, newCluster(setFormed), toDelete, newBackup(now), c.restore).Backup(t.Context(), toDelete)
+		backupResult, err := newTestObserver(nil, newCluster(setFormed), toDelete, newBackup(now), c.restore).ObserveBackup(t.Context(), toDelete)
 		must(t, err)
 		wantWait := c.wantKept || name == "until a later time" // The restore reads this backup if it has a clusterUID, or the later backup is gone.
 		if neededBy := backupResult.Observation.NeededBy; (neededBy != "") != wantWait {

@@ -20,7 +20,7 @@ import (
 // observeBootstrapSource stores in res the backup that the cluster bootstraps from, and the state of the Job that
 // sends it to the members. It does nothing once the cluster has formed.
 func (o *Observer) observeBootstrapSource(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
-	if !resource.Restores(c) || c.Status.ClusterID != "" {
+	if !resource.UsesSendJob(c) || c.Status.ClusterID != "" {
 		return nil
 	}
 	if r := res.Observation.Record.Restore; r != nil && !r.Completed {
@@ -32,7 +32,7 @@ func (o *Observer) observeBootstrapSource(ctx context.Context, c *v1alpha1.EtcdC
 	src, from, err := o.observeBackupSource(ctx, c, backupRequest{
 		c, c, *c.Spec.Bootstrap.Restore, "spec.bootstrap.restore", "The cluster begins", "Delete the EtcdCluster and apply it",
 	})
-	res.Observation.BackupSource, res.From = src, from
+	res.Observation.BackupSource, res.RestoreFrom = src, from
 	return err
 }
 
@@ -62,7 +62,7 @@ func (req backupRequest) hasVerifiedOtherBackup(b *v1alpha1.EtcdBackup) bool {
 // observeBackupSource returns the state of the requested backup and of the Job that sends it to the members. The
 // second result is the location of the backup, or nil if it cannot be resolved.
 func (o *Observer) observeBackupSource(ctx context.Context, c *v1alpha1.EtcdCluster, req backupRequest) (*state.BackupSource, *resource.RestoreFrom, error) {
-	src := &state.BackupSource{Unchecked: resource.OriginUnchecked(&req.source)}
+	src := &state.BackupSource{OriginUnchecked: resource.IsSourceUnauthenticated(&req.source)}
 	from, err := o.resolveBackup(ctx, req, src)
 	if err != nil {
 		return nil, nil, err
@@ -73,7 +73,7 @@ func (o *Observer) observeBackupSource(ctx context.Context, c *v1alpha1.EtcdClus
 			return nil, nil, err
 		}
 		if missing != "" {
-			src.Missing = &state.Problem{Reason: reason.SecretInvalid, Message: missing + ". The backup is restored once that is fixed."}
+			src.MissingInput = &state.Problem{Reason: reason.SecretInvalid, Message: missing + ". The backup is restored once that is fixed."}
 		}
 		src.Location = describeBackupLocation(*from)
 	}
@@ -82,7 +82,7 @@ func (o *Observer) observeBackupSource(ctx context.Context, c *v1alpha1.EtcdClus
 	if err != nil {
 		return nil, nil, err
 	}
-	src.State, src.PodProblem = plannerJobStates[job.State], job.Trouble
+	src.State, src.PodProblem = plannerJobStates[job.State], job.PodProblem
 	plain, manifest, failure := unpackJobResult(job)
 	src.Failure, src.SHA256 = failure, plain.SHA256
 	if manifest != nil {
@@ -125,7 +125,7 @@ var plannerJobStates = map[backupplan.JobState]state.JobState{
 func (o *Observer) resolveBackup(ctx context.Context, req backupRequest, src *state.BackupSource) (*resource.RestoreFrom, error) {
 	if req.source.Store != nil {
 		if _, err := time.Parse(time.RFC3339, req.source.At); req.source.At != "" && err != nil {
-			src.Missing = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
+			src.MissingInput = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
 				"%s.at is %s, which is no valid date. %s again with a valid one.", req.fieldPath, req.source.At, req.recreateAdvice)}
 			return nil, nil
 		}
@@ -139,21 +139,21 @@ func (o *Observer) resolveBackup(ctx context.Context, req backupRequest, src *st
 	case err != nil:
 		return nil, err
 	case req.isInProgress() && (!complete || req.hasVerifiedOtherBackup(b)): // The backup was complete when the restore started.
-		src.Missing = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
+		src.MissingInput = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
 			"EtcdBackup %q was deleted after the restore had begun, so the restore cannot continue. "+
 				"A new EtcdBackup of that name does not help: only the backup that was verified is restored. Roll back first. "+
 				"If the backup is still in its store, then apply a new EtcdRestore with spec.backup.store and spec.backup.at (docs/restore.md).", req.source.BackupName)}
 		return nil, nil
 	case !found:
-		src.Missing = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
+		src.MissingInput = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
 			"There is no EtcdBackup %q in this namespace (%s.backupName). %s when that EtcdBackup exists. %s again if you need to correct the name.",
 			req.source.BackupName, req.fieldPath, req.startPhrase, req.recreateAdvice)}
 		return nil, nil
-	case b.DeletionTimestamp != nil, b.Annotations[v1alpha1.AnnotationDeleteData] == backupplan.Asked && !isDeletionDeferred(b):
-		src.Missing = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
+	case b.DeletionTimestamp != nil, b.Annotations[v1alpha1.AnnotationDeleteData] == backupplan.DeleteDataRequested && !isDeletionDeferred(b):
+		src.MissingInput = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
 			"EtcdBackup %q is being deleted. %s again with another one.", b.Name, req.recreateAdvice)}
 	case !complete:
-		src.Missing = &state.Problem{
+		src.MissingInput = &state.Problem{
 			Reason: reason.BackupMissing, Transient: !meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionFailed),
 			Message: fmt.Sprintf("EtcdBackup %q is not complete. %s once it is. A failed backup cannot be restored.", b.Name, req.startPhrase),
 		}

@@ -74,7 +74,7 @@ func TestBackupGoneDuringRestore(t *testing.T) {
 		"deleted after it has begun":              {nil, stopped, false, "was deleted after the restore had begun"},
 	} {
 		request, _ := mustObserveRestore(t, c.cluster, r, c.objects...)
-		if m := request.BackupSource.Missing; m == nil || m.Transient != c.wantTransient || !strings.Contains(m.Message, c.wantMessage) {
+		if m := request.BackupSource.MissingInput; m == nil || m.Transient != c.wantTransient || !strings.Contains(m.Message, c.wantMessage) {
 			t.Errorf("%s: %+v", name, m)
 		}
 	}
@@ -127,7 +127,7 @@ func TestRestoreTakesOnlyWhatItVerified(t *testing.T) {
 	})
 	for _, c := range []*v1alpha1.EtcdCluster{newCluster(setFormed), stopped} {
 		got, from := mustObserveRestore(t, c, r, append(jobObjects, first)...)
-		if got.Verification.State != state.JobSucceeded || got.BackupSource.Missing != nil || from.Name != verified.Name {
+		if got.Verification.State != state.JobSucceeded || got.BackupSource.MissingInput != nil || from.Name != verified.Name {
 			t.Errorf("the same EtcdBackup: %+v from %+v", got, from)
 		}
 	}
@@ -138,7 +138,7 @@ func TestRestoreTakesOnlyWhatItVerified(t *testing.T) {
 			t.Errorf("before the restore begins: %+v", got.Verification)
 		}
 		got, from := mustObserveRestore(t, stopped, r, recreated)
-		if from != nil || got.BackupSource.Missing == nil || !strings.Contains(got.BackupSource.Missing.Message, "was deleted after the restore had begun") {
+		if from != nil || got.BackupSource.MissingInput == nil || !strings.Contains(got.BackupSource.MissingInput.Message, "was deleted after the restore had begun") {
 			t.Errorf("after it has begun: %+v from %+v", got.BackupSource, from)
 		}
 	}

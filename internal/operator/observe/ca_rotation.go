@@ -21,10 +21,10 @@ func (o *Observer) observeCARotation(c *v1alpha1.EtcdCluster, res *Result, asses
 		return
 	}
 	stage := res.PKI.Stage(res.Secrets, name)
-	r := &state.Rotation{Name: name, Stage: state.RotationStage(stage.String()), Lagging: res.PKI.Lagging(res.Secrets, name)}
+	r := &state.Rotation{Name: name, Stage: state.RotationStage(stage.String()), StepInterrupted: res.PKI.HasPartialStep(res.Secrets, name)}
 	if since := res.PKI.StageSince(res.Secrets, name); !since.IsZero() {
-		if until := since.Add(res.PKI.Grace); until.After(o.Now()) {
-			r.Until = until.UTC().Format(time.RFC3339)
+		if until := since.Add(res.PKI.GracePeriod); until.After(o.Now()) {
+			r.GracePeriodEnd = until.UTC().Format(time.RFC3339)
 			if res.NextCheck.IsZero() || until.Before(res.NextCheck) {
 				res.NextCheck = until
 			}
@@ -39,8 +39,8 @@ const maxRotationNameLength = 253
 // recordCompletedRotation records that the requested rotation has completed, for as long as the annotation keeps its
 // value. The CA Secrets store the same fact, but they can be lost.
 func (res *Result) recordCompletedRotation(requested string) {
-	switch completed, name := &res.Observation.Record.CompletedRotation, bounds.Cut(requested, maxRotationNameLength); {
-	case res.PKI.Begun(res.Secrets) == "" && res.PKI.Obeyed(res.Secrets, requested):
+	switch completed, name := &res.Observation.Record.CompletedRotation, bounds.Truncate(requested, maxRotationNameLength); {
+	case res.PKI.ActiveRotation(res.Secrets) == "" && res.PKI.HasStartedRotation(res.Secrets, requested):
 		*completed = name
 	case *completed != name:
 		*completed = ""
@@ -50,16 +50,16 @@ func (res *Result) recordCompletedRotation(requested string) {
 // selectRotation returns the name of the rotation to continue or to start, or "" if there is none. A rotation in
 // progress takes precedence, even if the annotation has changed. Each value of the annotation starts only one rotation.
 func selectRotation(res *Result, requested string, assessment pki.Assessment) string {
-	if active := res.PKI.Begun(res.Secrets); active != "" {
+	if active := res.PKI.ActiveRotation(res.Secrets); active != "" {
 		return active
 	}
-	caLostAfterRotation := res.Observation.Record.CompletedRotation != "" && len(res.Observation.Certificates.LostAuthorities) > 0
-	if requested != "" && !res.PKI.Obeyed(res.Secrets, requested) && !caLostAfterRotation {
+	caLostAfterRotation := res.Observation.Record.CompletedRotation != "" && len(res.Observation.Certificates.LostCAs) > 0
+	if requested != "" && !res.PKI.HasStartedRotation(res.Secrets, requested) && !caLostAfterRotation {
 		return requested
 	}
-	for _, r := range assessment.With(pki.RenewDue) {
+	for _, r := range assessment.ReportsWith(pki.RenewDue) {
 		if r.Kind.IsCA() {
-			return pki.AgedRotation(requested, r.NotAfter)
+			return pki.ExpiryRotationName(requested, r.NotAfter)
 		}
 	}
 	return ""
@@ -73,7 +73,7 @@ func (res *Result) observeTrust() {
 	controlCADigest := memberapi.TrustDigest(secret["control-ca.crt"])
 	leafDigest := memberapi.TrustDigest(secret["peer.crt"], secret["server.crt"], secret["control.crt"])
 	if secret != nil {
-		res.Observation.Certificates.Trust = etcdCADigest
+		res.Observation.Certificates.TrustDigest = etcdCADigest
 	}
 	for i := range res.Observation.Members {
 		m := &res.Observation.Members[i]
@@ -82,7 +82,7 @@ func (res *Result) observeTrust() {
 		}
 		switch t := m.Agent.Trust; {
 		case t.OnDisk != etcdCADigest || t.Control != controlCADigest || t.Leaves != leafDigest:
-			m.Trust = state.TrustAwaited
+			m.Trust = state.TrustPending
 		case t.Loaded != "" && t.Loaded != etcdCADigest:
 			m.Trust = state.TrustOnDisk
 			if m.RestartChanges == "" {

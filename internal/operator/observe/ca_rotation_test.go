@@ -62,15 +62,15 @@ func TestObserveTrust(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		reported    *memberapi.Trust
-		want        state.Trust
+		want        state.TrustState
 		wantRestart bool
 	}{
 		"incomplete report":          {nil, "", false},
 		"up to date":                 {&current, state.TrustLoaded, false},
 		"CAs on disk but not loaded": {trustWith(func(t *memberapi.Trust) { t.Loaded = "old" }), state.TrustOnDisk, true},
-		"old etcd CAs on disk":       {trustWith(func(t *memberapi.Trust) { t.OnDisk, t.Loaded = "old", "old" }), state.TrustAwaited, false},
-		"old control CA":             {trustWith(func(t *memberapi.Trust) { t.Control = "old" }), state.TrustAwaited, false},
-		"old leaf certificates":      {trustWith(func(t *memberapi.Trust) { t.Leaves = "old" }), state.TrustAwaited, false},
+		"old etcd CAs on disk":       {trustWith(func(t *memberapi.Trust) { t.OnDisk, t.Loaded = "old", "old" }), state.TrustPending, false},
+		"old control CA":             {trustWith(func(t *memberapi.Trust) { t.Control = "old" }), state.TrustPending, false},
+		"old leaf certificates":      {trustWith(func(t *memberapi.Trust) { t.Leaves = "old" }), state.TrustPending, false},
 		"etcd is not running":        {trustWith(func(t *memberapi.Trust) { t.Loaded = "" }), state.TrustLoaded, false},
 	} {
 		res := &Result{Secrets: map[pki.Kind]pki.Content{pki.MemberTLS: secret}}
@@ -78,7 +78,7 @@ func TestObserveTrust(t *testing.T) {
 		res.observeTrust()
 		m := res.Observation.Members[0]
 		if m.Trust != c.want || (m.RestartChanges != "") != c.wantRestart ||
-			res.Observation.Certificates.Trust != etcdCADigest || res.Observation.Members[1].Trust != "" {
+			res.Observation.Certificates.TrustDigest != etcdCADigest || res.Observation.Members[1].Trust != "" {
 			t.Errorf("%s: %q, stale %q", name, m.Trust, m.RestartChanges)
 		}
 	}
@@ -88,13 +88,13 @@ func TestObserveTrust(t *testing.T) {
 // check for it.
 func TestRotationGracePeriod(t *testing.T) {
 	t.Parallel()
-	p := pki.Plan{Cluster: "demo", Grace: 24 * time.Hour}
+	p := pki.Plan{Cluster: "demo", GracePeriod: 24 * time.Hour}
 	secrets := map[pki.Kind]pki.Content{}
 	for _, kind := range p.CAs() {
 		ca, err := pki.NewCA(p, kind, now)
 		if err == nil {
 			secrets[kind] = ca
-			secrets[kind], err = pki.Turn(p, kind, pki.NotBegun, "r1", secrets, now)
+			secrets[kind], err = pki.AdvanceRotation(p, kind, pki.NotBegun, "r1", secrets, now)
 		}
 		must(t, err)
 	}
@@ -102,7 +102,7 @@ func TestRotationGracePeriod(t *testing.T) {
 		o, res := &Observer{Now: func() time.Time { return now.Add(elapsed) }}, &Result{PKI: p, Secrets: secrets}
 		o.observeCARotation(newCluster(), res, pki.Assessment{})
 		r := res.Observation.Certificates.Rotation
-		if r == nil || r.Stage != state.RotationAnnounced || r.Until != wantUntil || res.NextCheck.IsZero() != (wantUntil == "") {
+		if r == nil || r.Stage != state.RotationAnnounced || r.GracePeriodEnd != wantUntil || res.NextCheck.IsZero() != (wantUntil == "") {
 			t.Errorf("after %s: %+v, next %s", elapsed, r, res.NextCheck)
 		}
 	}

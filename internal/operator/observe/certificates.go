@@ -49,7 +49,7 @@ func (o *Observer) observeCertificates(ctx context.Context, c *v1alpha1.EtcdClus
 		}
 		res.Secrets[kind] = pki.Content(secret.Data)
 		// The owner reference of a CA Secret is wrong after a change of spec.storage.whenDeleted.
-		if owned, retained := metav1.GetControllerOf(secret) != nil, len(resource.RetainedOwners(c)) == 0; kind.IsCA() && owned == retained {
+		if owned, retained := metav1.GetControllerOf(secret) != nil, len(resource.VolumeOwnerRefs(c)) == 0; kind.IsCA() && owned == retained {
 			if retained {
 				res.Observation.OwnerRefsToRemove.Secrets = append(res.Observation.OwnerRefsToRemove.Secrets, secret.Name)
 			} else {
@@ -67,7 +67,7 @@ func (o *Observer) observeCertificates(ctx context.Context, c *v1alpha1.EtcdClus
 	res.NextCheck = assessment.NextCheck
 	res.Observation.Certificates = summarizeCertificates(assessment, res.PKI, o.Now())
 	o.observeSourceProblems(c, res, assessment)
-	res.Observation.Certificates.Misowned = secretsToOwn
+	res.Observation.Certificates.CAsWithWrongOwner = secretsToOwn
 	o.observeCARotation(c, res, assessment)
 	return nil
 }
@@ -99,7 +99,7 @@ func isSecretLost(r pki.Report) bool { return r.Finding <= pki.Malformed && !r.U
 func summarizeCertificates(a pki.Assessment, p pki.Plan, now time.Time) state.Certificates {
 	var out state.Certificates
 	if !a.EarliestExpiry.IsZero() {
-		out.Expiry = a.EarliestExpiry.UTC().Format(time.RFC3339)
+		out.EarliestExpiry = a.EarliestExpiry.UTC().Format(time.RFC3339)
 	}
 	for _, r := range a.Reports {
 		name := r.Kind.SecretName(p.Cluster)
@@ -112,9 +112,9 @@ func summarizeCertificates(a pki.Assessment, p pki.Plan, now time.Time) state.Ce
 			out.Incomplete = true
 			continue
 		case r.Kind == pki.MemberTLS && isSecretLost(r):
-			out.Unsigned = true
+			out.MemberCertsLost = true
 		case r.Kind.IsCA() && !r.Usable:
-			out.LostAuthorities = append(out.LostAuthorities, name)
+			out.LostCAs = append(out.LostCAs, name)
 		case r.Kind.IsCA():
 			continue // The CA can still sign. It is renewed by a CA rotation.
 		case r.Finding == pki.ForeignIssuer:
@@ -126,15 +126,15 @@ func summarizeCertificates(a pki.Assessment, p pki.Plan, now time.Time) state.Ce
 			out.Problems = append(out.Problems, fmt.Sprintf("Secret %q: %s", name, r.Message))
 		}
 	}
-	out.Due, out.Early = isRenewalDue(a.Reports, p, out.SecretsToIssue), hasOnlyEarlyRenewals(a.Reports, now)
+	out.RenewalDue, out.StillValid = isRenewalDue(a.Reports, p, out.SecretsToIssue), hasOnlyEarlyRenewals(a.Reports, now)
 	return out
 }
 
 func addForeignSecret(certs *state.Certificates, r pki.Report, cluster string) {
-	certs.Foreign = append(certs.Foreign, r.Kind.SecretName(cluster))
-	certs.ForeignTo = cmp.Or(certs.ForeignTo, r.Authority.SecretName(cluster))
-	certs.ForeignInUse = certs.ForeignInUse || r.Kind != pki.ClientTLS
-	certs.ForeignToMembers = certs.ForeignToMembers || r.Kind == pki.MemberTLS
+	certs.MismatchedSecrets = append(certs.MismatchedSecrets, r.Kind.SecretName(cluster))
+	certs.MismatchedCA = cmp.Or(certs.MismatchedCA, r.ExpectedCA.SecretName(cluster))
+	certs.MismatchInUse = certs.MismatchInUse || r.Kind != pki.ClientTLS
+	certs.MemberSecretMismatched = certs.MemberSecretMismatched || r.Kind == pki.MemberTLS
 }
 
 // isRenewalDue reports whether one of the Secrets in toIssue must be renewed because of its age.

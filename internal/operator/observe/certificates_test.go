@@ -24,7 +24,7 @@ func TestRenewedEarly(t *testing.T) {
 		"one missing":    {[]pki.Report{dueReport(pki.MemberTLS, time.Hour), {Kind: pki.OperatorTLS, Finding: pki.Missing, Usable: true}}, false},
 		"a CA is behind": {[]pki.Report{dueReport(pki.MemberTLS, time.Hour), {Kind: pki.PeerCA, Finding: pki.StaleBundle, Usable: true}}, true},
 	} {
-		if got := summarizeCertificates(pki.Assessment{Reports: c.reports}, pki.Plan{Cluster: "demo"}, now).Early; got != c.wantEarly {
+		if got := summarizeCertificates(pki.Assessment{Reports: c.reports}, pki.Plan{Cluster: "demo"}, now).StillValid; got != c.wantEarly {
 			t.Errorf("%s: early is %t", name, got)
 		}
 	}
@@ -35,7 +35,7 @@ func TestRenewedEarly(t *testing.T) {
 func TestOnlyAgeMakesCertificatesDue(t *testing.T) {
 	for finding, wantDue := range map[pki.Finding]bool{pki.RenewDue: true, pki.Missing: false, pki.Malformed: false, pki.WrongNames: false} {
 		reports := []pki.Report{{Kind: pki.OperatorTLS, Finding: finding, Usable: true}}
-		if got := summarizeCertificates(pki.Assessment{Reports: reports}, pki.Plan{Cluster: "demo"}, now); got.Due != wantDue || len(got.SecretsToIssue) != 1 {
+		if got := summarizeCertificates(pki.Assessment{Reports: reports}, pki.Plan{Cluster: "demo"}, now); got.RenewalDue != wantDue || len(got.SecretsToIssue) != 1 {
 			t.Errorf("%s: %+v", finding, got)
 		}
 	}
@@ -49,7 +49,7 @@ func TestTLSOverPlaintext(t *testing.T) {
 	ca, err := pki.NewCA(p, pki.ControlCA, now)
 	must(t, err)
 	got := summarizeCertificates(pki.Assess(p, map[pki.Kind]pki.Content{pki.ControlCA: ca}, now), p, now)
-	if !got.OperatorLockedOut || len(got.LostAuthorities) != 2 {
+	if !got.OperatorLockedOut || len(got.LostCAs) != 2 {
 		t.Errorf("%+v", got)
 	}
 }

@@ -28,11 +28,11 @@ func (o *Observer) observeClientRouting(ctx context.Context, c *v1alpha1.EtcdClu
 		m := &res.Observation.Members[i]
 		pod := res.Pods[m.Name]
 		if pod == nil {
-			m.Clients = state.ClientsGone
+			m.ClientState = state.ClientsDrained
 			continue
 		}
-		if resource.Serving(pod) {
-			m.Clients = state.ClientsServed
+		if resource.IsServing(pod) {
+			m.ClientState = state.ClientsServed
 			continue
 		}
 		if endpointSlices == nil {
@@ -45,11 +45,11 @@ func (o *Observer) observeClientRouting(ctx context.Context, c *v1alpha1.EtcdClu
 		}
 		switch {
 		case hasServingEndpoint(endpointSlices, pod) || o.wasRecentlyWithdrawn(pod):
-			m.Clients = state.ClientsLeaving
+			m.ClientState = state.ClientsLeaving
 		case mayHaveConnectedClients(m, pod):
-			m.Clients = state.ClientsConnected
+			m.ClientState = state.ClientsConnected
 		default:
-			m.Clients = state.ClientsGone
+			m.ClientState = state.ClientsDrained
 		}
 	}
 	return nil
@@ -78,7 +78,7 @@ func isEndpointOfPod(e discoveryv1.Endpoint, pod *corev1.Pod) bool {
 // mayHaveConnectedClients reports whether the member is serving and has not drained its connections for the pod's
 // current withdrawal. It returns false if the agent's report has no drain state.
 func mayHaveConnectedClients(m *state.Member, pod *corev1.Pod) bool {
-	if !m.Runs() || m.Agent.Etcd == nil || m.Agent.Etcd.Drained == nil {
+	if !m.IsRunning() || m.Agent.Etcd == nil || m.Agent.Etcd.Drained == nil {
 		return false
 	}
 	return *m.Agent.Etcd.Drained != pod.Annotations[v1alpha1.AnnotationWithdrawn]

@@ -38,13 +38,13 @@ func TestClients(t *testing.T) {
 		name    string
 		pod     *corev1.Pod
 		objects []client.Object
-		want    state.Clients
+		want    state.ClientState
 	}{
-		{"no pod", nil, nil, state.ClientsGone},
+		{"no pod", nil, nil, state.ClientsDrained},
 		{"in the Service", newPod("demo-0", "set"), nil, state.ClientsServed},
 		{"just withdrawn", newPod("demo-0", "set", withdrawnAgo(499*time.Millisecond)), nil, state.ClientsLeaving},
-		{"withdrawn", newPod("demo-0", "set", withdrawnAgo(501*time.Millisecond)), nil, state.ClientsGone},
-		{"withdrawn by somebody else", newPod("demo-0", "set", func(p *corev1.Pod) { delete(p.Labels, v1alpha1.LabelServing) }), nil, state.ClientsGone},
+		{"withdrawn", newPod("demo-0", "set", withdrawnAgo(501*time.Millisecond)), nil, state.ClientsDrained},
+		{"withdrawn by somebody else", newPod("demo-0", "set", func(p *corev1.Pod) { delete(p.Labels, v1alpha1.LabelServing) }), nil, state.ClientsDrained},
 		{
 			"still listed", newPod("demo-0", "set", withdrawnLongAgo),
 			[]client.Object{newEndpointSlice("demo-client", ready, podRef("uid-demo-0"), "10.0.0.1")}, state.ClientsLeaving,
@@ -67,20 +67,20 @@ func TestClients(t *testing.T) {
 		{
 			"listed and neither ready nor serving", newPod("demo-0", "set", withdrawnLongAgo),
 			[]client.Object{newEndpointSlice("demo-client", discoveryv1.EndpointConditions{Ready: no, Serving: no}, podRef("uid-demo-0"), "10.0.0.1")},
-			state.ClientsGone,
+			state.ClientsDrained,
 		},
 		{
 			"another pod has its address", newPod("demo-0", "set", withdrawnLongAgo),
-			[]client.Object{newEndpointSlice("demo-client", ready, podRef("uid-demo-1"), "10.0.0.1")}, state.ClientsGone,
+			[]client.Object{newEndpointSlice("demo-client", ready, podRef("uid-demo-1"), "10.0.0.1")}, state.ClientsDrained,
 		},
 		{
 			"listed for its peers", newPod("demo-0", "set", withdrawnLongAgo),
-			[]client.Object{newEndpointSlice("demo-peers", ready, podRef("uid-demo-0"), "10.0.0.1")}, state.ClientsGone,
+			[]client.Object{newEndpointSlice("demo-peers", ready, podRef("uid-demo-0"), "10.0.0.1")}, state.ClientsDrained,
 		},
 	} {
 		res := newUnreachableResult(tc.pod, nil)
 		must(t, newTestObserver(nil, tc.objects...).observeClientRouting(t.Context(), newCluster(), res))
-		if got := res.Observation.Members[0].Clients; got != tc.want {
+		if got := res.Observation.Members[0].ClientState; got != tc.want {
 			t.Errorf("%s: %q, want %q", tc.name, got, tc.want)
 		}
 	}
@@ -93,19 +93,19 @@ func TestConnectedClients(t *testing.T) {
 	for _, tc := range []struct {
 		name  string
 		agent *memberapi.Report
-		want  state.Clients
+		want  state.ClientState
 	}{
 		{"never drained", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{Drained: new("")}}, state.ClientsConnected},
 		{"drained for an earlier withdrawal", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{Drained: new("once")}}, state.ClientsConnected},
-		{"drained", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{Drained: new(withdrawnAt)}}, state.ClientsGone},
-		{"it does not run", &memberapi.Report{State: memberapi.StateStarting, Etcd: &memberapi.Etcd{Drained: new("")}}, state.ClientsGone},
-		{"incomplete report", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{}}, state.ClientsGone},
-		{"it is not reached", nil, state.ClientsGone},
+		{"drained", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{Drained: new(withdrawnAt)}}, state.ClientsDrained},
+		{"it does not run", &memberapi.Report{State: memberapi.StateStarting, Etcd: &memberapi.Etcd{Drained: new("")}}, state.ClientsDrained},
+		{"incomplete report", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{}}, state.ClientsDrained},
+		{"it is not reached", nil, state.ClientsDrained},
 	} {
 		res := newUnreachableResult(newPod("demo-0", "set", withdrawnAgo(time.Minute)), nil)
 		res.Observation.Members[0].Agent = tc.agent
 		must(t, newTestObserver(nil).observeClientRouting(t.Context(), newCluster(), res))
-		if got := res.Observation.Members[0].Clients; got != tc.want {
+		if got := res.Observation.Members[0].ClientState; got != tc.want {
 			t.Errorf("%s: %q, want %q", tc.name, got, tc.want)
 		}
 	}

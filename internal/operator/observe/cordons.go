@@ -8,7 +8,7 @@ import (
 
 // observeCordons marks the members in res whose node is cordoned, because a drain may follow.
 func (o *Observer) observeCordons(ctx context.Context, res *Result) error {
-	if o.Cordoned == nil {
+	if o.CordonedNodes == nil {
 		return nil
 	}
 	for i := range res.Observation.Members {
@@ -18,7 +18,7 @@ func (o *Observer) observeCordons(ctx context.Context, res *Result) error {
 			continue
 		}
 		node := &corev1.Node{}
-		found, err := getIfExists(ctx, o.Cordoned, "node", "", pod.Spec.NodeName, node)
+		found, err := getIfExists(ctx, o.CordonedNodes, "node", "", pod.Spec.NodeName, node)
 		if err != nil {
 			return err
 		}

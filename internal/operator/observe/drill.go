@@ -21,36 +21,36 @@ const (
 )
 
 // DrillResult is the observation of a schedule's restore drills, with the objects needed to act on it.
-type DrillSight /*=>DrillResult*/ struct {
+type DrillResult struct {
 	Observation drill.Observation
 	// ObservedSpec is the drill timing that is in effect. It is zero if spec.drill is not set.
-	Terms/*=>ObservedSpec*/ schedule.Terms
+	ObservedSpec schedule.ObservedSpec
 	// Cluster is the temporary drill cluster. It is nil if none exists.
 	Cluster *v1alpha1.EtcdCluster
 }
 
 // ObserveDrill observes the drills of a schedule. scheduleResult must be the result of ObserveSchedule for s.
-func (o *Observer) Drill /*=>ObserveDrill*/ (ctx context.Context, s *v1alpha1.EtcdBackupSchedule, scheduleResult *ScheduleSight) (*DrillSight, error) {
-	res := &DrillSight{Observation: drill.Observation{
+func (o *Observer) ObserveDrill(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, scheduleResult *ScheduleResult) (*DrillResult, error) {
+	res := &DrillResult{Observation: drill.Observation{
 		Created: s.CreationTimestamp.Time, Cluster: drill.Cluster{Name: s.Spec.ClusterName, Found: scheduleResult.Observation.Cluster.Found},
 	}}
 	obs := &res.Observation
 	if c := scheduleResult.Cluster; c != nil {
-		obs.Cluster.Unwell = !c.Spec.Hibernated && !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionReady)
+		obs.Cluster.NotReady = !c.Spec.Hibernated && !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionReady)
 	}
-	res.Terms = observeDrillSpec(obs, s, o.Now())
+	res.ObservedSpec = observeDrillSpec(obs, s, o.Now())
 	for _, b := range scheduleResult.clusterBackups {
-		if b.Leaving.IsZero() {
+		if b.DeletingSince.IsZero() {
 			obs.Backups = append(obs.Backups, schedule.Backup{Name: b.Name, Created: b.Created, Verified: b.IsVerified()})
 		}
 	}
 	names := []string{}
 	if running := s.Status.Drill; running != nil {
-		obs.Begun = &drill.Begun{Name: running.Name, Backup: running.Backup, Started: running.StartedAt.Time}
+		obs.ActiveRun = &drill.Run{Name: running.Name, Backup: running.Backup, Started: running.StartedAt.Time}
 		names = append(names, running.Name)
 	}
 	if last := s.Status.LastDrill; last != nil {
-		obs.Ended = last.Name
+		obs.LastFinished = last.Name
 		names = append(names, last.Name)
 	}
 	owned, otherNames, err := o.listDrillClusters(ctx, s)
@@ -62,36 +62,36 @@ func (o *Observer) Drill /*=>ObserveDrill*/ (ctx context.Context, s *v1alpha1.Et
 	}
 	for _, name := range names {
 		if slot, ok := schedule.DrillSlotOf(s.Name, name); ok {
-			obs.Made = append(obs.Made, slot)
+			obs.StartedSlots = append(obs.StartedSlots, slot)
 		}
 	}
-	obs.Others = otherNames
-	if res.Cluster = selectDrillCluster(owned, obs.Begun); res.Cluster != nil {
-		obs.Current, err = o.observeDrillCluster(ctx, res.Cluster, obs.Ended)
+	obs.OtherClusters = otherNames
+	if res.Cluster = selectDrillCluster(owned, obs.ActiveRun); res.Cluster != nil {
+		obs.TempCluster, err = o.observeDrillCluster(ctx, res.Cluster, obs.LastFinished)
 	}
 	return res, err
 }
 
 // observeDrillSpec reads spec.drill into obs and returns the timing that is in effect. Changed timing applies from now
 // on, but the first slot of an interval is still due immediately.
-func observeDrillSpec(obs *drill.Observation, s *v1alpha1.EtcdBackupSchedule, now time.Time) schedule.Terms {
+func observeDrillSpec(obs *drill.Observation, s *v1alpha1.EtcdBackupSchedule, now time.Time) schedule.ObservedSpec {
 	spec := s.Spec.Drill
 	if spec == nil {
-		return schedule.Terms{}
+		return schedule.ObservedSpec{}
 	}
-	obs.Asked, obs.Timeout = true, durationOrDefault(spec.Timeout, defaultDrillTimeout)
+	obs.Enabled, obs.Timeout = true, durationOrDefault(spec.Timeout, defaultDrillTimeout)
 	obs.Drill = schedule.Spec{Schedule: s.Name, UID: string(s.UID), Suspended: s.Spec.Suspend, Jitter: durationOrDefault(s.Spec.Jitter, 0)}
 	slots, err := parseDrillSlots(s)
 	if err != nil {
-		obs.Malformed = "drill." + err.Error()
-		return schedule.Terms{Slots: obs.Malformed, Suspended: s.Spec.Suspend, Since: now.Truncate(time.Second)}
+		obs.SpecError = "drill." + err.Error()
+		return schedule.ObservedSpec{Slots: obs.SpecError, Suspended: s.Spec.Suspend, Since: now.Truncate(time.Second)}
 	}
 	obs.Drill.Slots = slots
-	observedSpec := schedule.Terms{Slots: slots.String(), Suspended: s.Spec.Suspend, Since: now.Truncate(time.Second)}
+	observedSpec := schedule.ObservedSpec{Slots: slots.String(), Suspended: s.Spec.Suspend, Since: now.Truncate(time.Second)}
 	if recorded := s.Status.DrillTerms; recorded != nil {
-		observedSpec = observedSpecFromStatus(*recorded).Renew(slots, s.Spec.Suspend, observedSpec.Since)
+		observedSpec = observedSpecFromStatus(*recorded).Update(slots, s.Spec.Suspend, observedSpec.Since)
 	}
-	obs.Since = observedSpec.Since
+	obs.EffectiveSince = observedSpec.Since
 	return observedSpec
 }
 
@@ -113,7 +113,7 @@ func (o *Observer) listDrillClusters(ctx context.Context, s *v1alpha1.EtcdBackup
 		return nil, nil, fmt.Errorf("list EtcdClusters: %w", err)
 	}
 	for i := range list.Items {
-		if c := &list.Items[i]; resource.OwnDrill(s, c) {
+		if c := &list.Items[i]; resource.IsDrillClusterOf(s, c) {
 			owned = append(owned, c)
 		} else {
 			otherNames = append(otherNames, c.Name)
@@ -124,7 +124,7 @@ func (o *Observer) listDrillClusters(ctx context.Context, s *v1alpha1.EtcdBackup
 
 // selectDrillCluster returns the drill cluster that the status records, or else the oldest, or nil. A schedule has
 // more than one only if labels were edited.
-func selectDrillCluster(owned []*v1alpha1.EtcdCluster, recorded *drill.Begun) *v1alpha1.EtcdCluster {
+func selectDrillCluster(owned []*v1alpha1.EtcdCluster, recorded *drill.Run) *v1alpha1.EtcdCluster {
 	if len(owned) == 0 {
 		return nil
 	}

@@ -27,30 +27,30 @@ import (
 
 // observeDrillCluster returns the progress of a drill cluster. The cluster named finishedName is not queried, because
 // its drill has finished.
-func (o *Observer) observeDrillCluster(ctx context.Context, c *v1alpha1.EtcdCluster, finishedName string) (*drill.Current, error) {
-	progress := &drill.Current{
-		Begun:   drill.Begun{Name: c.Name, Started: c.CreationTimestamp.Time},
-		Leaving: c.DeletionTimestamp != nil,
+func (o *Observer) observeDrillCluster(ctx context.Context, c *v1alpha1.EtcdCluster, finishedName string) (*drill.TempCluster, error) {
+	progress := &drill.TempCluster{
+		Run:      drill.Run{Name: c.Name, Started: c.CreationTimestamp.Time},
+		Deleting: c.DeletionTimestamp != nil,
 	}
-	if resource.Restores(c) {
+	if resource.UsesSendJob(c) {
 		progress.Backup = c.Spec.Bootstrap.Restore.BackupName
 	}
-	if progress.Leaving || c.Name == finishedName {
+	if progress.Deleting || c.Name == finishedName {
 		return progress, nil
 	}
-	progress.Waiting = clusterWaitMessage(c)
+	progress.WaitMessage = clusterWaitMessage(c)
 	if c.Status.ClusterID == "" {
 		failure, err := o.observeDrillFailure(ctx, c)
-		progress.Failed = failure
+		progress.FailureMessage = failure
 		return progress, err
 	}
 	ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
 	if ready == nil || ready.Status != metav1.ConditionTrue || ready.ObservedGeneration != c.Generation {
 		return progress, nil
 	}
-	progress.Serving = ready.LastTransitionTime.Time
+	progress.ServingSince = ready.LastTransitionTime.Time
 	restored, waitMessage, err := o.observeDrillData(ctx, c, progress.Backup)
-	progress.Shown, progress.Waiting = restored, cmp.Or(waitMessage, progress.Waiting)
+	progress.Comparison, progress.WaitMessage = restored, cmp.Or(waitMessage, progress.WaitMessage)
 	return progress, err
 }
 
@@ -96,28 +96,28 @@ func (o *Observer) observeDrillFailure(ctx context.Context, c *v1alpha1.EtcdClus
 
 // observeDrillData returns the key hashes of a serving drill cluster, and the values that its backup expects. If the
 // members cannot be queried, waitMessage gives the reason, and a later reconcile retries.
-func (o *Observer) observeDrillData(ctx context.Context, c *v1alpha1.EtcdCluster, backupName string) (restored *drill.Data, waitMessage string, err error) {
-	restored = &drill.Data{Members: map[string]drill.Hash{}}
+func (o *Observer) observeDrillData(ctx context.Context, c *v1alpha1.EtcdCluster, backupName string) (restored *drill.Comparison, waitMessage string, err error) {
+	restored = &drill.Comparison{MemberHashes: map[string]drill.Hash{}}
 	if bootstrap := c.Status.Bootstrap; bootstrap != nil && bootstrap.Restore != nil {
-		restored.Restored = bootstrap.Restore.SHA256
+		restored.RestoredSHA256 = bootstrap.Restore.SHA256
 	}
 	b := &v1alpha1.EtcdBackup{}
 	if _, err := getIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackup, c.Namespace, backupName, b); err != nil {
 		return nil, "", err
 	}
-	restored.BackedUp = b.Status.SHA256
+	restored.BackupSHA256 = b.Status.SHA256
 	expectedHash := b.Status.HashKV
 	if expectedHash == nil { // This includes a deleted EtcdBackup.
 		return restored, "", nil
 	}
-	restored.Promised = &drill.Hash{Revision: expectedHash.Revision, CompactRevision: expectedHash.CompactRevision, Hash: uint32(expectedHash.Hash)}
+	restored.ExpectedHash = &drill.Hash{Revision: expectedHash.Revision, CompactRevision: expectedHash.CompactRevision, Hash: uint32(expectedHash.Hash)}
 	target, err := o.buildDrillTarget(ctx, c)
 	if err != nil {
 		return nil, "", err
 	}
 	hashes, err := o.fetchKeyHashes(ctx, c, target, expectedHash.Revision)
 	switch {
-	case errors.Is(err, etcdclient.ErrAhead):
+	case errors.Is(err, etcdclient.ErrFutureRevision):
 		restored.Behind = true
 	case errors.Is(err, etcdclient.ErrCompacted):
 		restored.Compacted = true
@@ -127,7 +127,7 @@ func (o *Observer) observeDrillData(ctx context.Context, c *v1alpha1.EtcdCluster
 		return nil, fmt.Sprintf("EtcdCluster %q serves, and only %d of its %d members can be asked for their hashes.", c.Name, len(hashes), c.Spec.Replicas), nil
 	}
 	for endpoint, h := range hashes {
-		restored.Members[endpoint] = drill.Hash{Revision: h.Revision, CompactRevision: h.CompactRevision, Hash: h.Hash}
+		restored.MemberHashes[endpoint] = drill.Hash{Revision: h.Revision, CompactRevision: h.CompactRevision, Hash: h.Hash}
 	}
 	return restored, "", nil
 }
@@ -137,7 +137,7 @@ func (o *Observer) observeDrillData(ctx context.Context, c *v1alpha1.EtcdCluster
 func (o *Observer) fetchKeyHashes(
 	ctx context.Context, c *v1alpha1.EtcdCluster, target etcdclient.Target, revision int64,
 ) (map[string]etcdclient.HashKV, error) {
-	ctx, cancel := context.WithTimeout(ctx, bounds.HashKeys)
+	ctx, cancel := context.WithTimeout(ctx, bounds.HashKeysTimeout)
 	defer cancel()
 	poolKey := string(c.UID) + "/drill"
 	defer o.Etcd.Drop(poolKey)

@@ -19,7 +19,7 @@ func (o *Observer) findLastEventMessage(ctx context.Context, obj client.Object, 
 	if err != nil || event == nil {
 		return "", err
 	}
-	return bounds.Text(event.Message), nil
+	return bounds.SanitizeText(event.Message), nil
 }
 
 // findLastEvent returns the newest matching Event for an object, or nil. It reads from the API server.
@@ -27,7 +27,7 @@ func (o *Observer) findLastEvent(ctx context.Context, obj client.Object, kind st
 	events := &corev1.EventList{}
 	err := o.Live.List(ctx, events, client.InNamespace(obj.GetNamespace()), client.Limit(200),
 		client.MatchingFields{"involvedObject.kind": kind, "involvedObject.name": obj.GetName()})
-	if bounds.TooLong(err) || apierrors.IsForbidden(err) {
+	if bounds.IsTooLarge(err) || apierrors.IsForbidden(err) {
 		return nil, nil // Events only explain a problem, so the reconcile continues without them.
 	}
 	if err != nil {

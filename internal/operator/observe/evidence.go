@@ -36,7 +36,7 @@ func (o *Observer) observeLossEvidence(ctx context.Context, res *Result) error {
 
 // observeMemberLoss sets m.NodeGone and m.VolumeLossEvidence for one unreachable member.
 func (o *Observer) observeMemberLoss(ctx context.Context, res *Result, m *state.Member) error {
-	pod, pvc := res.Pods[m.Name], res.Claims[m.Name]
+	pod, pvc := res.Pods[m.Name], res.PVCs[m.Name]
 	if pod != nil && pod.DeletionTimestamp == nil && o.Now().Sub(pod.CreationTimestamp.Time) < diagnosisDelay {
 		return nil // The pod was only just created.
 	}
@@ -51,7 +51,7 @@ func (o *Observer) observeMemberLoss(ctx context.Context, res *Result, m *state.
 		if err != nil {
 			return err
 		}
-		m.NodeGone = !found
+		m.NodeDeleted = !found
 		runsOnLiveNode = found && !isOutOfService(*node) && pod.Status.Phase == corev1.PodRunning
 	}
 	if pvc == nil || runsOnLiveNode && pvc.Status.Phase == corev1.ClaimBound {

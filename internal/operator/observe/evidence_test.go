@@ -118,12 +118,12 @@ func TestEvidenceIsOnlySoughtWhereItCounts(t *testing.T) {
 		"the pod was just made": func(res *Result) {
 			res.Pods["demo-0"] = newPod("demo-0", "set", func(p *corev1.Pod) { p.Spec.NodeName, p.CreationTimestamp = "a", metav1.NewTime(now) })
 		},
-		"no volume, no pod": func(res *Result) { delete(res.Claims, "demo-0") },
+		"no volume, no pod": func(res *Result) { delete(res.PVCs, "demo-0") },
 	} {
 		res := newUnreachableResult(nil, newPVC("data-demo-0"))
 		change(res)
 		must(t, newTestObserver([]string{"Node", "PersistentVolume"}).observeLossEvidence(t.Context(), res))
-		if m := res.Observation.Members[0]; m.AgentFailure.Message != "" || m.VolumeLossEvidence != "" || m.NodeGone {
+		if m := res.Observation.Members[0]; m.AgentFailure.Message != "" || m.VolumeLossEvidence != "" || m.NodeDeleted {
 			t.Errorf("%s: %+v", name, m)
 		}
 	}
@@ -135,7 +135,7 @@ func TestEvidenceIsSoughtUntilItHibernates(t *testing.T) {
 	res := newUnreachableResult(nil, newPVC("data-demo-0"))
 	res.Desired.Hibernated = true
 	res.Observation.Members = append(res.Observation.Members,
-		state.Member{Pod: state.PodRunning, Agent: &memberapi.Report{}, Claim: &state.Claim{Deleting: true, Member: 1}})
+		state.Member{Pod: state.PodRunning, Agent: &memberapi.Report{}, PVC: &state.PVC{Deleting: true, MemberID: 1}})
 	must(t, newTestObserver(nil).observeLossEvidence(t.Context(), res))
 	if res.Observation.Members[0].VolumeLossEvidence == "" {
 		t.Error("the deleted volume was not detected")
@@ -172,8 +172,8 @@ func TestNodeGone(t *testing.T) {
 		res := newUnreachableResult(tc.pod, newPVC("data-demo-0"))
 		must(t, newTestObserver(nil, tc.objects...).observeLossEvidence(t.Context(), res))
 		m := res.Observation.Members[0]
-		if m.NodeGone != tc.wantNodeGone || (m.VolumeLossEvidence == "") != (tc.wantEvidence == "") || !strings.Contains(m.VolumeLossEvidence, tc.wantEvidence) {
-			t.Errorf("%s: node gone %t, loss %q", tc.name, m.NodeGone, m.VolumeLossEvidence)
+		if m.NodeDeleted != tc.wantNodeGone || (m.VolumeLossEvidence == "") != (tc.wantEvidence == "") || !strings.Contains(m.VolumeLossEvidence, tc.wantEvidence) {
+			t.Errorf("%s: node gone %t, loss %q", tc.name, m.NodeDeleted, m.VolumeLossEvidence)
 		}
 	}
 }
@@ -187,7 +187,7 @@ func TestForbiddenEvidence(t *testing.T) {
 		res.Observation.Members[0].Problem = &state.Problem{Message: "its node is not ready"}
 		must(t, newTestObserver([]string{kind}, newNode("a")).observeLossEvidence(t.Context(), res))
 		m := res.Observation.Members[0]
-		if m.VolumeLossEvidence != "" || m.NodeGone {
+		if m.VolumeLossEvidence != "" || m.NodeDeleted {
 			t.Errorf("%s: unexpected evidence: %+v", kind, m)
 		}
 		for _, text := range []string{m.AgentFailure.Message, m.Problem.Message} {

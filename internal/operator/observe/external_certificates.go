@@ -19,7 +19,7 @@ func (o *Observer) observeSourceSecrets(ctx context.Context, c *v1alpha1.EtcdClu
 		return nil
 	}
 	res.PKI.Members = max(int(c.Spec.Replicas), len(res.Observation.Members))
-	res.PKI.Bound = mayHaveLoadedCAs(res)
+	res.PKI.CAsLoaded = mayHaveLoadedCAs(res)
 	for _, kind := range res.PKI.Sources.Kinds() {
 		name := types.NamespacedName{Namespace: c.Namespace, Name: res.PKI.Sources[kind]}
 		if res.Observation.WasFormed() && len(res.Pods) == 0 {
@@ -44,11 +44,11 @@ func mayHaveLoadedCAs(res *Result) bool { return res.Observation.WasFormed() && 
 // from the cache, so that the next reconcile sees a fix.
 func (o *Observer) observeSourceProblems(c *v1alpha1.EtcdCluster, res *Result, assessment pki.Assessment) {
 	certs := &res.Observation.Certificates
-	certs.Elsewhere = c.Spec.TLS.SecretRefs != nil
+	certs.UsesSecretRefs = c.Spec.TLS.SecretRefs != nil
 	for _, kind := range res.PKI.Sources.Kinds() {
-		report := assessment.Of(kind)
+		report := assessment.ReportFor(kind)
 		if report.Finding == pki.AuthorityChanged && res.PKI.HasIssuer() {
-			certs.IssuerFrom = report.RenewAt.UTC().Format(time.RFC3339)
+			certs.IssuerSwitchTime = report.RenewAt.UTC().Format(time.RFC3339)
 			continue
 		}
 		if report.Finding == pki.Current {
@@ -56,7 +56,7 @@ func (o *Observer) observeSourceProblems(c *v1alpha1.EtcdCluster, res *Result, a
 		}
 		name := res.PKI.Sources[kind]
 		o.Secrets.Forget(types.NamespacedName{Namespace: c.Namespace, Name: name})
-		problem := state.Source{Name: name, Reason: reason.SecretInvalid, Message: fmt.Sprintf(
+		problem := state.SecretProblem{Name: name, Reason: reason.SecretInvalid, Message: fmt.Sprintf(
 			"Secret %q (%s): %s. Correct that Secret. Until then, the members keep their present certificates", name, describeSourceField(c, kind), report.Message)}
 		if report.Finding == pki.AuthorityChanged {
 			problem.Reason = reason.AuthorityChanged
@@ -66,7 +66,7 @@ func (o *Observer) observeSourceProblems(c *v1alpha1.EtcdCluster, res *Result, a
 				"Or set spec.hibernated to true, wait until no pod is left, and set it back to false: all members start with the new one",
 				name, describeSourceField(c, kind), report.Message)
 		}
-		certs.Sources = append(certs.Sources, problem)
+		certs.ExternalProblems = append(certs.ExternalProblems, problem)
 	}
 }
 

@@ -66,7 +66,7 @@ func newTestObserver(forbiddenKinds []string, objects ...client.Object) *Observe
 			},
 		}).Build()
 	return &Observer{
-		Cached: server, Live: server, Secrets: NewSecrets(server, time.Hour), Agents: memberclient.NewPool(), Etcd: etcdclient.NewPool(),
+		Cached: server, Live: server, Secrets: NewSecretCache(server, time.Hour), Agents: memberclient.NewPool(), Etcd: etcdclient.NewPool(),
 		Renderer: resource.Renderer{MemberImage: "member:{version}", OperatorNamespace: "quorate-system"},
 		Self:     "system/a", Now: func() time.Time { return now },
 	}
@@ -152,14 +152,14 @@ func newSecret(name string, keys ...string) *corev1.Secret {
 // newUnreachableResult returns the Result for a formed cluster with one unreachable member. The pod and the PVC may be nil.
 func newUnreachableResult(p *corev1.Pod, c *corev1.PersistentVolumeClaim) *Result {
 	res := &Result{
-		Pods: map[etcd.MemberName]*corev1.Pod{}, Claims: map[etcd.MemberName]*corev1.PersistentVolumeClaim{},
+		Pods: map[etcd.MemberName]*corev1.Pod{}, PVCs: map[etcd.MemberName]*corev1.PersistentVolumeClaim{},
 		Observation: state.Observation{Record: state.Record{ClusterID: 0xabc}, Members: []state.Member{{Name: "demo-0", Pod: state.PodAbsent}}},
 	}
 	if p != nil {
 		res.Pods["demo-0"], res.Observation.Members[0].Pod = p, podState(p)
 	}
 	if c != nil {
-		res.Claims["demo-0"] = c
+		res.PVCs["demo-0"] = c
 	}
 	return res
 }

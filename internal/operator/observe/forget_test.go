@@ -65,7 +65,7 @@ func TestForgetClosesConnections(t *testing.T) {
 	agent, member := serve(memberapi.Port, hostile.Agent{Member: "demo-0"}), serve(2379, hostile.Etcd{})
 
 	name := types.NamespacedName{Namespace: "tenant", Name: "demo"}
-	o := &Observer{Agents: memberclient.NewPool(), Etcd: etcdclient.NewPool(), Secrets: NewSecrets(largeSecretReader{}, time.Hour)}
+	o := &Observer{Agents: memberclient.NewPool(), Etcd: etcdclient.NewPool(), Secrets: NewSecretCache(largeSecretReader{}, time.Hour)}
 	if _, err := o.Agents.Report(t.Context(), memberclient.Agent{
 		Cluster: name.String(), Address: address, ServerName: "example.com", TLS: clientTLS,
 	}); err != nil {

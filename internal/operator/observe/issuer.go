@@ -30,7 +30,7 @@ type CertificateCache struct {
 }
 
 // NewCertificateCache returns a cache whose entries expire after ttl.
-func NewIssued /*=>NewCertificateCache*/ (ttl time.Duration) *CertificateCache {
+func NewCertificateCache(ttl time.Duration) *CertificateCache {
 	return &CertificateCache{ttl: ttl, appliedHashes: cache.NewExpiring()}
 }
 
@@ -59,14 +59,14 @@ func (o *Observer) observeIssuerCertificate(ctx context.Context, c *v1alpha1.Etc
 	if want == nil {
 		return o.observeSurplusCertificate(ctx, c, res)
 	}
-	res.Wanted = append(res.Wanted, want)
+	res.DesiredObjects = append(res.DesiredObjects, want)
 	certs := &res.Observation.Certificates
-	if len(certs.Sources) == 0 && o.Issued.isCurrent(want) {
+	if len(certs.ExternalProblems) == 0 && o.Certificates.isCurrent(want) {
 		return nil
 	}
 	have, err := o.getCertificate(ctx, client.ObjectKeyFromObject(want))
 	if meta.IsNoMatchError(err) {
-		certs.Sources = []state.Source{{
+		certs.ExternalProblems = []state.SecretProblem{{
 			Reason:  reason.CertManagerMissing,
 			Message: "spec.tls.issuerRef needs cert-manager, which is not installed in this Kubernetes cluster. Install cert-manager",
 		}}
@@ -79,12 +79,12 @@ func (o *Observer) observeIssuerCertificate(ctx context.Context, c *v1alpha1.Etc
 	res.Observation.Objects = append(res.Observation.Objects, object)
 	problem := diagnoseCertificate(c, have, object.State)
 	if problem != nil {
-		certs.Sources = slices.DeleteFunc(certs.Sources, func(t state.Source) bool {
+		certs.ExternalProblems = slices.DeleteFunc(certs.ExternalProblems, func(t state.SecretProblem) bool {
 			return t.Reason == reason.SecretInvalid // The Certificate's problem is the root cause and replaces this one.
 		})
-		certs.Sources = append(certs.Sources, *problem)
+		certs.ExternalProblems = append(certs.ExternalProblems, *problem)
 	}
-	o.Issued.setCurrent(want, object.State == state.ObjectCurrent && len(certs.Sources) == 0)
+	o.Certificates.setCurrent(want, object.State == state.ObjectCurrent && len(certs.ExternalProblems) == 0)
 	return nil
 }
 
@@ -101,7 +101,7 @@ func (o *Observer) observeSurplusCertificate(ctx context.Context, c *v1alpha1.Et
 		return err
 	}
 	if ownership, _ := checkOwnership(have, c); ownership == state.ObjectCurrent {
-		res.Observation.Objects = append(res.Observation.Objects, state.Object{Kind: resource.CertificateKind.Kind, Name: have.GetName(), State: state.ObjectSurplus})
+		res.Observation.Objects = append(res.Observation.Objects, state.Object{Kind: resource.CertificateKind.Kind, Name: have.GetName(), State: state.ObjectUnneeded})
 	}
 	return nil
 }
@@ -121,7 +121,7 @@ func (o *Observer) getCertificate(ctx context.Context, name types.NamespacedName
 
 // diagnoseCertificate returns a problem that quotes why cert-manager has not made a Certificate Ready. It returns nil
 // if the Certificate is Ready, missing, or not owned by the cluster.
-func diagnoseCertificate(c *v1alpha1.EtcdCluster, have client.Object, objectState state.ObjectState) *state.Source {
+func diagnoseCertificate(c *v1alpha1.EtcdCluster, have client.Object, objectState state.ObjectState) *state.SecretProblem {
 	if objectState != state.ObjectCurrent && !objectState.Differs() {
 		return nil
 	}
@@ -138,7 +138,7 @@ func diagnoseCertificate(c *v1alpha1.EtcdCluster, have client.Object, objectStat
 		message = strings.TrimSuffix(fmt.Sprint(condition["message"]), ".")
 	}
 	ref := c.Spec.TLS.IssuerRef
-	return &state.Source{Name: have.GetName(), Reason: reason.CertificateNotIssued, Message: fmt.Sprintf(
+	return &state.SecretProblem{Name: have.GetName(), Reason: reason.CertificateNotIssued, Message: fmt.Sprintf(
 		"Certificate %s is not Ready: %s. If this lasts, check that the %s %s of spec.tls.issuerRef exists and is Ready: kubectl describe certificate %s",
 		have.GetName(), message, ref.Kind, ref.Name, have.GetName())}
 }

@@ -28,10 +28,10 @@ func (o *Observer) observeJob(ctx context.Context, owner client.Object, name str
 		return nil, backupplan.Job{}, err
 	}
 	if !metav1.IsControlledBy(job, owner) {
-		return nil, backupplan.Job{State: backupplan.JobRunning, Trouble: fmt.Sprintf(
+		return nil, backupplan.Job{State: backupplan.JobRunning, PodProblem: fmt.Sprintf(
 			"a Job %q exists that Quorate has not created; delete it if nobody needs it", name)}, nil
 	}
-	out := backupplan.Job{Name: name, State: backupplan.JobRunning, Ending: job.DeletionTimestamp != nil, Attempts: int(job.Status.Failed)}
+	out := backupplan.Job{Name: name, State: backupplan.JobRunning, Terminating: job.DeletionTimestamp != nil, Attempts: int(job.Status.Failed)}
 	for _, c := range job.Status.Conditions {
 		if c.Status != corev1.ConditionTrue {
 			continue
@@ -40,7 +40,7 @@ func (o *Observer) observeJob(ctx context.Context, owner client.Object, name str
 		case batchv1.JobComplete:
 			out.State = backupplan.JobSucceeded
 		case batchv1.JobFailed:
-			out.State, out.Cause = backupplan.JobFailed, c.Reason
+			out.State, out.FailureReason = backupplan.JobFailed, c.Reason
 		}
 	}
 	if err := o.observeJobPods(ctx, job, &out); err != nil {
@@ -80,7 +80,7 @@ func (o *Observer) observeJobPods(ctx context.Context, job *batchv1.Job, out *ba
 			}
 			hasActive = true
 			var err error
-			if out.Trouble, err = o.diagnoseJobPod(ctx, pod); err != nil {
+			if out.PodProblem, err = o.diagnoseJobPod(ctx, pod); err != nil {
 				return err
 			}
 		}
@@ -119,12 +119,12 @@ func (o *Observer) inferJobState(ctx context.Context, job *batchv1.Job, out *bac
 	case pods.hasSucceeded && !pods.hasActive && running:
 		out.State = backupplan.JobSucceeded
 	case pods.count > 0 && !pods.hasActive && running && pods.deadlineExceeded: // Kubernetes reports this only after all pods are gone.
-		out.State, out.Cause = backupplan.JobFailed, batchv1.JobReasonDeadlineExceeded
+		out.State, out.FailureReason = backupplan.JobFailed, batchv1.JobReasonDeadlineExceeded
 	case pods.count == 0 && out.State != backupplan.JobSucceeded && o.Now().Sub(job.CreationTimestamp.Time) >= diagnosisDelay:
 		var err error
-		out.Trouble, err = o.findLastEventMessage(ctx, job, "Job", func(e corev1.Event) bool { return e.Reason == "FailedCreate" })
-		if classify.APIError(out.Trouble).Cause == state.CauseQuotaExceeded {
-			out.Trouble = strings.TrimSuffix(out.Trouble, ".") + ". Raise the namespace's ResourceQuota"
+		out.PodProblem, err = o.findLastEventMessage(ctx, job, "Job", func(e corev1.Event) bool { return e.Reason == "FailedCreate" })
+		if classify.APIError(out.PodProblem).Cause == state.CauseQuotaExceeded {
+			out.PodProblem = strings.TrimSuffix(out.PodProblem, ".") + ". Raise the namespace's ResourceQuota"
 		}
 		return err
 	}
@@ -154,7 +154,7 @@ func (o *Observer) diagnoseJobPod(ctx context.Context, pod *corev1.Pod) (string,
 		}
 		return "it cannot be scheduled: " + message, nil
 	}
-	if pod.Spec.NodeName == "" || resource.Available(pod) || o.Now().Sub(pod.CreationTimestamp.Time) < diagnosisDelay {
+	if pod.Spec.NodeName == "" || resource.IsPodAvailable(pod) || o.Now().Sub(pod.CreationTimestamp.Time) < diagnosisDelay {
 		return "", nil
 	}
 	switch nodeProblem, err := o.diagnoseNode(ctx, pod); {

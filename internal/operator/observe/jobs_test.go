@@ -48,10 +48,10 @@ func TestPodOnADeadNode(t *testing.T) {
 			second.CreationTimestamp = metav1.NewTime(now)
 			return observeSaveJob(t, job, pod, second)
 		}
-		if j := observeAtAge(90*time.Second, corev1.PodSucceeded); j.State != backupplan.JobRunning || !strings.Contains(j.Trouble, "node-1") {
+		if j := observeAtAge(90*time.Second, corev1.PodSucceeded); j.State != backupplan.JobRunning || !strings.Contains(j.PodProblem, "node-1") {
 			t.Errorf("%s, just after the deadline: %+v", phase, j)
 		}
-		if j := observeAtAge(3*time.Minute, corev1.PodFailed); j.State != backupplan.JobFailed || j.Cause != batchv1.JobReasonDeadlineExceeded {
+		if j := observeAtAge(3*time.Minute, corev1.PodFailed); j.State != backupplan.JobFailed || j.FailureReason != batchv1.JobReasonDeadlineExceeded {
 			t.Errorf("%s, long after the deadline: %+v", phase, j)
 		}
 	}
@@ -62,11 +62,11 @@ func TestPodOnADeadNode(t *testing.T) {
 func TestPodOnANodeThatIsNotReady(t *testing.T) {
 	job := newSaveJob()
 	pod := &corev1.Pod{ObjectMeta: newJobMeta("a", job, "Job"), Spec: corev1.PodSpec{NodeName: "node-1"}, Status: corev1.PodStatus{Phase: corev1.PodRunning}}
-	if j := observeSaveJob(t, job, pod, newJobNode(corev1.ConditionTrue)); j.Trouble != "" {
+	if j := observeSaveJob(t, job, pod, newJobNode(corev1.ConditionTrue)); j.PodProblem != "" {
 		t.Errorf("while the node is ready: %+v", j)
 	}
 	j := observeSaveJob(t, job, pod, newJobNode(corev1.ConditionUnknown))
-	if j.State != backupplan.JobRunning || !strings.Contains(j.Trouble, `node "node-1" is not ready`) {
+	if j.State != backupplan.JobRunning || !strings.Contains(j.PodProblem, `node "node-1" is not ready`) {
 		t.Errorf("%+v", j)
 	}
 }
@@ -81,7 +81,7 @@ func TestUnschedulableJob(t *testing.T) {
 		pod := &corev1.Pod{ObjectMeta: newJobMeta("a", job, "Job"), Status: corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{
 			{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: schedulerMessage},
 		}}}
-		if got := observeSaveJob(t, job, pod).Trouble; got != want {
+		if got := observeSaveJob(t, job, pod).PodProblem; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -100,7 +100,7 @@ func TestPodWithinItsGracePeriod(t *testing.T) {
 	job := newSaveJob()
 	pod := &corev1.Pod{ObjectMeta: newJobMeta("a", job, "Job"), Spec: corev1.PodSpec{NodeName: "node-1"}, Status: corev1.PodStatus{Phase: corev1.PodRunning}}
 	pod.DeletionTimestamp, pod.Finalizers = new(metav1.NewTime(now.Add(29*time.Second))), []string{"batch.kubernetes.io/job-tracking"}
-	if j := observeSaveJob(t, job, pod, newJobNode(corev1.ConditionTrue)); j.State != backupplan.JobRunning || j.Trouble != "" {
+	if j := observeSaveJob(t, job, pod, newJobNode(corev1.ConditionTrue)); j.State != backupplan.JobRunning || j.PodProblem != "" {
 		t.Errorf("%+v", j)
 	}
 }

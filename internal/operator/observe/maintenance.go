@@ -24,20 +24,20 @@ const (
 func desiredDefragmentation(c *v1alpha1.EtcdCluster, now time.Time) state.Defragmentation {
 	spec := c.Spec.Maintenance.Defragmentation
 	d := state.Defragmentation{
-		Now: !spec.Disabled, FreePercent: int64(ptr.Deref(spec.FreePercent, defaultFreePercent)),
-		MinFree: defaultMinFreeBytes, MaxPause: durationOrDefault(spec.MaxPause, defaultMaxPause).Seconds(),
+		AllowedNow: !spec.Disabled, MinFreePercent: int64(ptr.Deref(spec.FreePercent, defaultFreePercent)),
+		MinFreeBytes: defaultMinFreeBytes, MaxPauseSeconds: durationOrDefault(spec.MaxPause, defaultMaxPause).Seconds(),
 	}
 	if spec.MinFree != nil {
-		d.MinFree = spec.MinFree.Value()
+		d.MinFreeBytes = spec.MinFree.Value()
 	}
 	if spec.Disabled || spec.Schedule == "" {
 		return d
 	}
 	slots, err := schedule.Parse(spec.Schedule, "")
 	if err != nil {
-		d.Now, d.Malformed = false, err.Error()
+		d.AllowedNow, d.ScheduleError = false, err.Error()
 		return d
 	}
-	d.Now = !slots.Next(now.Add(-defragmentationWindow)).After(now)
+	d.AllowedNow = !slots.Next(now.Add(-defragmentationWindow)).After(now)
 	return d
 }

@@ -33,14 +33,14 @@ func TestDefragmentationByTheClock(t *testing.T) {
 	} {
 		cluster := &v1alpha1.EtcdCluster{}
 		cluster.Spec.Maintenance.Defragmentation = v1alpha1.Defragmentation{Schedule: c.schedule, Disabled: c.disabled}
-		if got := desiredDefragmentation(cluster, parseClock(c.clock)); got.Now != c.want || got.Malformed != "" {
+		if got := desiredDefragmentation(cluster, parseClock(c.clock)); got.AllowedNow != c.want || got.ScheduleError != "" {
 			t.Errorf("%q at %s, disabled %t: %+v", c.schedule, c.clock, c.disabled, got)
 		}
 	}
 	for schedule, wantError := range map[string]string{"0 5-3 * * *": "beyond end of range", "0 0 30 2 *": "it never comes true"} {
 		cluster := &v1alpha1.EtcdCluster{}
 		cluster.Spec.Maintenance.Defragmentation.Schedule = schedule
-		if got := desiredDefragmentation(cluster, parseClock("12:00:00")); got.Now || !strings.Contains(got.Malformed, wantError) {
+		if got := desiredDefragmentation(cluster, parseClock("12:00:00")); got.AllowedNow || !strings.Contains(got.ScheduleError, wantError) {
 			t.Errorf("%q: %+v", schedule, got)
 		}
 	}

@@ -35,7 +35,7 @@ func (o *Observer) observeMembers(ctx context.Context, c *v1alpha1.EtcdCluster, 
 		return fmt.Errorf("list claims of %s: %w", c.Name, err)
 	}
 	res.Pods, res.leftoverPods = map[etcd.MemberName]*corev1.Pod{}, map[string]*corev1.Pod{}
-	res.Claims = map[etcd.MemberName]*corev1.PersistentVolumeClaim{}
+	res.PVCs = map[etcd.MemberName]*corev1.PersistentVolumeClaim{}
 	for i := range pods.Items {
 		pod := &pods.Items[i]
 		n, ok := parseOrdinal(pod.Name, c.Name+"-")
@@ -46,20 +46,20 @@ func (o *Observer) observeMembers(ctx context.Context, c *v1alpha1.EtcdCluster, 
 			res.leftoverPods[pod.Name] = pod
 		}
 	}
-	res.Restored = c.Status.Restored
-	res.Observation.OwnerRefsToRemove.Recorded = c.Status.VolumesOwned && len(resource.RetainedOwners(c)) == 0
+	res.RestoredKeys = c.Status.Restored
+	res.Observation.OwnerRefsToRemove.DeletableInStatus = c.Status.VolumesOwned && len(resource.VolumeOwnerRefs(c)) == 0
 	for i := range pvcs.Items {
 		res.observePVCMetadata(c, &pvcs.Items[i])
-		if n, ok := parseOrdinal(pvcs.Items[i].Name, resource.ClaimName(resource.Epoch(c), etcd.PodName(c.Name+"-"))); ok {
-			res.Claims[memberName(c, n)] = &pvcs.Items[i]
+		if n, ok := parseOrdinal(pvcs.Items[i].Name, resource.PVCName(resource.Epoch(c), etcd.PodName(c.Name+"-"))); ok {
+			res.PVCs[memberName(c, n)] = &pvcs.Items[i]
 		} else {
 			res.observeOtherEpochPVC(c, &pvcs.Items[i], o.Now())
 		}
 	}
-	res.Observation.Pods = state.NoStatefulSet
+	res.Observation.StatefulSetReplicas = state.NoStatefulSet
 	if sts != nil {
-		res.Observation.Pods = replicasOf(sts)
-		res.Observation.StaleEpoch = !resource.OfEpoch(c, sts)
+		res.Observation.StatefulSetReplicas = replicasOf(sts)
+		res.Observation.StatefulSetEpochDiffers = !resource.UsesCurrentEpoch(c, sts)
 	}
 	if err := o.observeUnlabelledPVCs(ctx, c, res); err != nil {
 		return err
@@ -76,14 +76,14 @@ func (o *Observer) observeMembers(ctx context.Context, c *v1alpha1.EtcdCluster, 
 // observePVCMetadata adds to res the restores that are recorded in a PVC's annotations. It also lists the PVC in
 // OwnerRefsToRemove if the PVC must outlive the EtcdCluster but is owned by it.
 func (res *Result) observePVCMetadata(c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim) {
-	for _, key := range resource.RestoredOn(pvc.Annotations) {
-		if !slices.Contains(res.Restored, key) {
-			res.Restored = resource.Remember(res.Restored, key)
+	for _, key := range resource.GetRestoreKeys(pvc.Annotations) {
+		if !slices.Contains(res.RestoredKeys, key) {
+			res.RestoredKeys = resource.AppendRestoreKey(res.RestoredKeys, key)
 		}
 	}
 	owned := slices.ContainsFunc(pvc.OwnerReferences, func(r metav1.OwnerReference) bool { return r.UID == c.UID })
-	if owned && len(resource.RetainedOwners(c)) == 0 && pvc.DeletionTimestamp == nil {
-		res.Observation.OwnerRefsToRemove.Claims = append(res.Observation.OwnerRefsToRemove.Claims, pvc.Name)
+	if owned && len(resource.VolumeOwnerRefs(c)) == 0 && pvc.DeletionTimestamp == nil {
+		res.Observation.OwnerRefsToRemove.PVCs = append(res.Observation.OwnerRefsToRemove.PVCs, pvc.Name)
 	}
 }
 
@@ -92,17 +92,17 @@ func (res *Result) observePVCMetadata(c *v1alpha1.EtcdCluster, pvc *corev1.Persi
 func (o *Observer) observeUnlabelledPVCs(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
 	for n := range countOrdinals(c, res) {
 		name := memberName(c, n)
-		if res.Claims[name] != nil {
+		if res.PVCs[name] != nil {
 			continue
 		}
 		pvc := &corev1.PersistentVolumeClaim{}
-		key := client.ObjectKey{Namespace: c.Namespace, Name: resource.ClaimName(resource.Epoch(c), etcd.PodName(name))}
+		key := client.ObjectKey{Namespace: c.Namespace, Name: resource.PVCName(resource.Epoch(c), etcd.PodName(name))}
 		found, err := o.getCachedOrLive(ctx, key, pvc)
 		if err != nil {
 			return err
 		}
 		if found {
-			res.Claims[name] = pvc
+			res.PVCs[name] = pvc
 			res.observePVCMetadata(c, pvc)
 		}
 	}
@@ -124,7 +124,7 @@ func (o *Observer) observeUnlabelledPods(ctx context.Context, c *v1alpha1.EtcdCl
 		if err != nil {
 			return err
 		}
-		if found && !resource.Labelled(pod) && pod.Annotations[resource.AnnotationConfigHash] != "" && isMemberPod(pod, sts) {
+		if found && !resource.HasSelectorLabels(pod) && pod.Annotations[resource.AnnotationConfigHash] != "" && isMemberPod(pod, sts) {
 			res.Pods[memberName(c, n)] = pod
 		}
 	}
@@ -142,7 +142,7 @@ func replicasOf(sts *appsv1.StatefulSet) int { return int(ptr.Deref(sts.Spec.Rep
 // countOrdinals returns the number of ordinals that exist or should exist. It covers the StatefulSet, the bootstrap
 // record, and all pods and PVCs. It also covers spec.replicas, except during a bootstrap, which keeps its own size.
 func countOrdinals(c *v1alpha1.EtcdCluster, res *Result) int {
-	count := max(0, res.Observation.Pods)
+	count := max(0, res.Observation.StatefulSetReplicas)
 	if bootstrap := c.Status.Bootstrap; bootstrap != nil {
 		for _, m := range bootstrap.Members {
 			count = max(count, countOrdinalsThrough(m.Name, c.Name+"-"))
@@ -154,7 +154,7 @@ func countOrdinals(c *v1alpha1.EtcdCluster, res *Result) int {
 	for name := range res.Pods {
 		count = max(count, countOrdinalsThrough(string(name), c.Name+"-"))
 	}
-	for name := range res.Claims {
+	for name := range res.PVCs {
 		count = max(count, countOrdinalsThrough(string(name), c.Name+"-"))
 	}
 	return count
@@ -208,8 +208,8 @@ func newMember(c *v1alpha1.EtcdCluster, sts *appsv1.StatefulSet, n int, res *Res
 	m := state.Member{Name: name, Pod: state.PodAbsent, PeerURL: resource.PeerURL(c, etcd.PodName(name))}
 	if pod := res.Pods[name]; pod != nil {
 		m.Pod, m.Node, m.PodCreated = podState(pod), pod.Spec.NodeName, pod.CreationTimestamp.Unix()
-		m.Ready = m.Pod == state.PodRunning && resource.Available(pod)
-		m.Outdated = sts != nil && (isPodOutdated(pod, sts) || m.Pod == state.PodPending && hasOldRevision(pod, sts))
+		m.Ready = m.Pod == state.PodRunning && resource.IsPodAvailable(pod)
+		m.PodOutdated = sts != nil && (isPodOutdated(pod, sts) || m.Pod == state.PodPending && hasOldRevision(pod, sts))
 	}
 	return m
 }

@@ -94,20 +94,20 @@ func TestEveryOrdinal(t *testing.T) {
 	} {
 		res := mustObserve(t, newTestObserver(nil, tc.objects...), tc.cluster)
 		o := res.Observation
-		if len(o.Members) != tc.wantMembers || o.Pods != tc.wantReplicas {
-			t.Errorf("%s: %d members, %d pods; want %d, %d", tc.name, len(o.Members), o.Pods, tc.wantMembers, tc.wantReplicas)
+		if len(o.Members) != tc.wantMembers || o.StatefulSetReplicas != tc.wantReplicas {
+			t.Errorf("%s: %d members, %d pods; want %d, %d", tc.name, len(o.Members), o.StatefulSetReplicas, tc.wantMembers, tc.wantReplicas)
 		}
 		for i, m := range o.Members {
 			if m.Name != memberName(tc.cluster, i) {
 				t.Errorf("%s: member %d is %s", tc.name, i, m.Name)
 			}
 		}
-		i := slices.IndexFunc(res.Wanted, func(o client.Object) bool { _, ok := o.(*appsv1.StatefulSet); return ok })
+		i := slices.IndexFunc(res.DesiredObjects, func(o client.Object) bool { _, ok := o.(*appsv1.StatefulSet); return ok })
 		want := tc.wantNewReplicas
 		if want < 0 {
 			want = tc.wantReplicas
 		}
-		if got := int(*res.Wanted[i].(*appsv1.StatefulSet).Spec.Replicas); got != want {
+		if got := int(*res.DesiredObjects[i].(*appsv1.StatefulSet).Spec.Replicas); got != want {
 			t.Errorf("%s: the StatefulSet has %d replicas, want %d", tc.name, got, want)
 		}
 	}
@@ -165,7 +165,7 @@ func TestPodOwnership(t *testing.T) {
 			t.Errorf("%s: accepted %t, want %t", tc.name, got, tc.want)
 		}
 		i := slices.IndexFunc(res.Observation.Objects, func(o state.Object) bool { return o.Kind == "StatefulSet" })
-		if got := res.Observation.Objects[i].State; (got == state.ObjectLeaving) != (tc.set == terminating) {
+		if got := res.Observation.Objects[i].State; (got == state.ObjectTerminating) != (tc.set == terminating) {
 			t.Errorf("%s: the StatefulSet is %s", tc.name, got)
 		}
 	}
@@ -175,7 +175,7 @@ func TestPodOwnership(t *testing.T) {
 func TestObjectsForClients(t *testing.T) {
 	var found []string
 	for _, o := range mustObserve(t, newTestObserver(nil), newCluster()).Observation.Objects {
-		if o.ForClients {
+		if o.ClientsOnly {
 			found = append(found, o.Kind+"/"+o.Name)
 		}
 	}
@@ -212,7 +212,7 @@ func TestSurplusBudget(t *testing.T) {
 	} {
 		res := mustObserve(t, newTestObserver(nil, tc.objects...), tc.cluster)
 		got := slices.ContainsFunc(res.Observation.Objects, func(o state.Object) bool {
-			return o.State == state.ObjectSurplus && o.Kind == "PodDisruptionBudget" && o.Name == "demo"
+			return o.State == state.ObjectUnneeded && o.Kind == "PodDisruptionBudget" && o.Name == "demo"
 		})
 		if got != tc.want {
 			t.Errorf("%s: surplus %t, want %t", name, got, tc.want)
@@ -227,19 +227,19 @@ func TestDesired(t *testing.T) {
 		c.Status.Joining = &v1alpha1.Joining{Name: "demo-3", ID: "a3", VolumeID: "v"}
 		c.Status.OutvotedMembers = []string{"a1"}
 	})
-	if ids := readRecord(c).Outvoted; len(ids) != 1 || ids[0] != 0xa1 {
+	if ids := readRecord(c).OutvotedMembers; len(ids) != 1 || ids[0] != 0xa1 {
 		t.Errorf("outvoted %v", ids)
 	}
 	d := buildDesired(c, time.Now())
-	if !d.Hibernated || d.Replace != 0x8e9e05c52164694d || d.StorageClass != "fast" || d.StorageSize != 2<<30 || d.NewVolumeQuota != 768<<20 {
+	if !d.Hibernated || d.MemberToReplace != 0x8e9e05c52164694d || d.StorageClass != "fast" || d.StorageSize != 2<<30 || d.NewVolumeQuota != 768<<20 {
 		t.Errorf("desired %+v", d)
 	}
-	if j := readRecord(c).Joining; j == nil || j.ID != 0xa3 || j.Name != "demo-3" || j.VolumeID != "v" {
+	if j := readRecord(c).JoiningLearner; j == nil || j.ID != 0xa3 || j.Name != "demo-3" || j.VolumeID != "v" {
 		t.Errorf("joining %+v", j)
 	}
 	c.Annotations[v1alpha1.AnnotationReplace] = "demo-2"
-	if d := buildDesired(c, time.Now()); d.Replace != 0 {
-		t.Errorf("a name is no ID: %s", d.Replace)
+	if d := buildDesired(c, time.Now()); d.MemberToReplace != 0 {
+		t.Errorf("a name is no ID: %s", d.MemberToReplace)
 	}
 }
 
@@ -262,7 +262,7 @@ func TestPodOfOldRevision(t *testing.T) {
 		newPod("demo-2", "set", withRevision("old", corev1.PodRunning)),
 	), newCluster(setFormed))
 	for i, want := range []bool{true, false, false} {
-		if got := res.Observation.Members[i].Outdated; got != want {
+		if got := res.Observation.Members[i].PodOutdated; got != want {
 			t.Errorf("demo-%d is outdated: %t, want %t", i, got, want)
 		}
 	}

@@ -19,18 +19,18 @@ import (
 func checkOwnership(obj client.Object, c *v1alpha1.EtcdCluster) (state.ObjectState, string) {
 	owner := metav1.GetControllerOf(obj)
 	switch {
-	case owner == nil && resource.Orphan(obj, c):
+	case owner == nil && resource.IsOrphan(obj, c):
 		return state.ObjectOrphaned, ""
 	case owner == nil:
-		return state.ObjectTaken, "somebody else has created it"
+		return state.ObjectNameTaken, "somebody else has created it"
 	case owner.UID == c.UID && obj.GetDeletionTimestamp() != nil:
-		return state.ObjectLeaving, "it is being deleted"
+		return state.ObjectTerminating, "it is being deleted"
 	case owner.UID == c.UID:
 		return state.ObjectCurrent, ""
 	case owner.Kind == v1alpha1.KindEtcdCluster && owner.Name == c.Name:
-		return state.ObjectLeaving, "it belongs to a former EtcdCluster of this name and waits for the garbage collector"
+		return state.ObjectTerminating, "it belongs to a former EtcdCluster of this name and waits for the garbage collector"
 	default:
-		return state.ObjectTaken, fmt.Sprintf("its controller is %s %s", owner.Kind, owner.Name)
+		return state.ObjectNameTaken, fmt.Sprintf("its controller is %s %s", owner.Kind, owner.Name)
 	}
 }
 
@@ -38,7 +38,7 @@ func checkOwnership(obj client.Object, c *v1alpha1.EtcdCluster) (state.ObjectSta
 // owner. Their labels then identify the cluster.
 func checkSecretOwnership(c *v1alpha1.EtcdCluster, kind pki.Kind, secret *corev1.Secret) (state.ObjectState, string) {
 	if secret.DeletionTimestamp != nil {
-		return state.ObjectLeaving, "it is being deleted"
+		return state.ObjectTerminating, "it is being deleted"
 	}
 	if kind.IsCA() && metav1.GetControllerOf(secret) == nil && resource.HasLabels(secret, resource.Labels(c.Name)) {
 		return state.ObjectCurrent, ""

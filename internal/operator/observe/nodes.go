@@ -24,7 +24,7 @@ const (
 
 // NodeCache caches the Kubernetes nodes for five minutes, and reads only as many pages as its callers need. The zero
 // value is ready to use, and it is safe for concurrent use.
-type Nodes /*=>NodeCache*/ struct {
+type NodeCache struct {
 	mu            sync.Mutex
 	listedAt      time.Time
 	nodes         []corev1.Node
@@ -39,7 +39,7 @@ func (o *Observer) countEligibleNodes(ctx context.Context, c *v1alpha1.EtcdClust
 	if o.Nodes == nil || c.Spec.Replicas < 2 {
 		return 0
 	}
-	count, _ := o.Nodes.countMatching(ctx, o.Live, o.Now(), int(c.Spec.Replicas), func(node *corev1.Node) bool { return resource.Fits(c, node) })
+	count, _ := o.Nodes.countMatching(ctx, o.Live, o.Now(), int(c.Spec.Replicas), func(node *corev1.Node) bool { return resource.IsNodeEligible(c, node) })
 	return count
 }
 
@@ -48,13 +48,13 @@ func (o *Observer) exceedsAllNodes(ctx context.Context, requests corev1.Resource
 	if o.Nodes == nil {
 		return false
 	}
-	count, known := o.Nodes.countMatching(ctx, o.Live, o.Now(), 1, func(node *corev1.Node) bool { return admission.LargeEnough(node, requests) })
+	count, known := o.Nodes.countMatching(ctx, o.Live, o.Now(), 1, func(node *corev1.Node) bool { return admission.CanFitOnNode(node, requests) })
 	return known && count == 0
 }
 
 // countMatching counts the nodes that fit, and stops at limit. A lower count is known only if all nodes were read. The
 // lock is not held while fits runs, because a tenant's affinity rules determine how long that takes.
-func (n *Nodes) countMatching(ctx context.Context, live client.Reader, now time.Time, limit int, fits func(*corev1.Node) bool) (_ int, known bool) {
+func (n *NodeCache) countMatching(ctx context.Context, live client.Reader, now time.Time, limit int, fits func(*corev1.Node) bool) (_ int, known bool) {
 	for count, offset := 0, 0; ; {
 		nodes, complete := n.listFrom(ctx, live, now, offset)
 		switch {
@@ -76,7 +76,7 @@ func (n *Nodes) countMatching(ctx context.Context, live client.Reader, now time.
 }
 
 // listFrom returns the nodes from offset on, and whether the list is complete. It reads more pages if necessary.
-func (n *Nodes) listFrom(ctx context.Context, live client.Reader, now time.Time, offset int) (nodes []corev1.Node, complete bool) {
+func (n *NodeCache) listFrom(ctx context.Context, live client.Reader, now time.Time, offset int) (nodes []corev1.Node, complete bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if now.Sub(n.listedAt) >= nodeCacheTTL {
@@ -89,7 +89,7 @@ func (n *Nodes) listFrom(ctx context.Context, live client.Reader, now time.Time,
 }
 
 // readNextPage appends the next page to the cache. The caller must hold n.mu.
-func (n *Nodes) readNextPage(ctx context.Context, live client.Reader) {
+func (n *NodeCache) readNextPage(ctx context.Context, live client.Reader) {
 	page := &corev1.NodeList{}
 	if err := live.List(ctx, page, client.Limit(nodePageSize), client.Continue(n.continueToken)); err != nil {
 		n.listFailed = true

@@ -73,7 +73,7 @@ func TestNodesAreCounted(t *testing.T) {
 		"the others are not known": {fakeNodeLister{nodes: 250, labelled: 51, failingPage: 3}, selectByLabel, 0, 3},
 		"more than are read":       {fakeNodeLister{nodes: 2 * maxNodes, labelled: 3}, selectByLabel, 0, maxNodes / nodePageSize},
 	} {
-		o := &Observer{Live: &c.lister, Nodes: &Nodes{}, Now: func() time.Time { return now }}
+		o := &Observer{Live: &c.lister, Nodes: &NodeCache{}, Now: func() time.Time { return now }}
 		cluster := newCluster(func(e *v1alpha1.EtcdCluster) { e.Spec.PodTemplate = c.template })
 		for range 2 { // The second call must use the cache.
 			if got := o.countEligibleNodes(t.Context(), cluster); got != c.want || c.lister.pagesRead != c.wantPages {
@@ -100,7 +100,7 @@ func TestRequestsExceedNodes(t *testing.T) {
 		"all disks are too small":  {fakeNodeLister{nodes: 3}, corev1.ResourceList{corev1.ResourceEphemeralStorage: quantity.MustParse("1Ti")}, true},
 		"none is listed":           {fakeNodeLister{}, memoryResources("8Gi"), false},
 	} {
-		o := &Observer{Live: &c.lister, Nodes: &Nodes{}, Now: func() time.Time { return now }}
+		o := &Observer{Live: &c.lister, Nodes: &NodeCache{}, Now: func() time.Time { return now }}
 		if got := o.exceedsAllNodes(t.Context(), c.requests); got != c.want {
 			t.Errorf("%s: %t", name, got)
 		}
@@ -111,7 +111,7 @@ func TestRequestsExceedNodes(t *testing.T) {
 // thousands of terms.
 func TestNodeMatchingHoldsNoLock(t *testing.T) {
 	t.Parallel()
-	nodes := &Nodes{}
+	nodes := &NodeCache{}
 	nodes.countMatching(t.Context(), &fakeNodeLister{nodes: 1}, now, 1, func(*corev1.Node) bool {
 		if !nodes.mu.TryLock() {
 			t.Fatal("the clusters of all other tenants wait while a node is matched")

@@ -23,12 +23,12 @@ func (o *Observer) observeObjects(ctx context.Context, c *v1alpha1.EtcdCluster, 
 	input := res.buildRenderInput(res.ownedStatefulSet(c))
 	input.Nodes = o.countEligibleNodes(ctx, c)
 	rendered := o.Renderer.Render(c, input)
-	res.Wanted = rendered.Objects
-	res.Observation.ClaimTemplateDiff = rendered.StaleClaims
-	res.Next, res.volumeSize = rendered.Next, rendered.VolumeSize
-	res.Observation.Template = state.Template{Wanted: rendered.Wanted, Version: rendered.Version, Changes: rendered.Changes, Quota: rendered.Quota}
+	res.DesiredObjects = rendered.Objects
+	res.Observation.ClaimTemplateDiff = rendered.ClaimTemplateDiff
+	res.NextStatefulSet, res.volumeSize = rendered.NextStatefulSet, rendered.VolumeSize
+	res.Observation.Template = state.Template{DesiredHash: rendered.DesiredHash, Version: rendered.Version, Changes: rendered.Changes, QuotaBytes: rendered.Quota}
 	res.setPodDifferences(rendered.Pods)
-	for _, want := range res.Wanted {
+	for _, want := range res.DesiredObjects {
 		object, err := o.observeObject(ctx, c, want, res)
 		if err != nil {
 			return err
@@ -60,23 +60,23 @@ func (o *Observer) observeSurplusObjects(ctx context.Context, c *v1alpha1.EtcdCl
 			continue
 		}
 		if ownership, _ := checkOwnership(have, c); ownership == state.ObjectCurrent {
-			res.Observation.Objects = append(res.Observation.Objects, state.Object{Kind: kindOf(unwanted), Name: unwanted.GetName(), State: state.ObjectSurplus})
+			res.Observation.Objects = append(res.Observation.Objects, state.Object{Kind: kindOf(unwanted), Name: unwanted.GetName(), State: state.ObjectUnneeded})
 		}
 	}
 	return nil
 }
 
 // buildRenderInput describes the current state of the cluster for the renderer.
-func (res *Result) buildRenderInput(sts *appsv1.StatefulSet) resource.Present {
-	p := resource.Present{
-		StatefulSet: sts,
-		FormerPods:  slices.Collect(maps.Keys(res.leftoverPods)),
-		Formed:      res.Observation.WasFormed(),
-		Replicas:    res.initialReplicas(),
-		Voters:      res.countVoters(),
-		Removed:     res.countRemovedPods(),
+func (res *Result) buildRenderInput(sts *appsv1.StatefulSet) resource.LiveState {
+	p := resource.LiveState{
+		StatefulSet:      sts,
+		FormerPods:       slices.Collect(maps.Keys(res.leftoverPods)),
+		Formed:           res.Observation.WasFormed(),
+		Replicas:         res.initialReplicas(),
+		Voters:           res.countVoters(),
+		RemovedReadyPods: res.countRemovedPods(),
 	}
-	p.Smallest, p.SmallestRequest = res.smallestVolume()
+	p.SmallestCapacity, p.SmallestRequest = res.smallestVolume()
 	for _, m := range res.Observation.Members {
 		if pod := res.Pods[m.Name]; pod != nil {
 			p.Pods = append(p.Pods, pod)
@@ -90,7 +90,7 @@ func (res *Result) buildRenderInput(sts *appsv1.StatefulSet) resource.Present {
 func (res *Result) setPodDifferences(diffs []resource.PodDifference) {
 	for i := range res.Observation.Members {
 		if m := &res.Observation.Members[i]; res.Pods[m.Name] != nil {
-			m.RestartChanges, m.InPlaceChanges, m.Adjusting = diffs[0].Stale, diffs[0].Adjust, diffs[0].Adjusting
+			m.RestartChanges, m.InPlaceChanges, m.PendingResize = diffs[0].RestartChanges, diffs[0].InPlaceChanges, diffs[0].PendingResize
 			diffs = diffs[1:]
 		}
 	}
@@ -99,8 +99,8 @@ func (res *Result) setPodDifferences(diffs []resource.PodDifference) {
 // smallestVolume returns the smallest capacity and the smallest request among the PVCs that hold a member.
 func (res *Result) smallestVolume() (capacity, request *quantity.Quantity) {
 	for _, m := range res.Observation.Members {
-		if m.Claim != nil && m.Claim.Formed != 0 {
-			pvc := res.Claims[m.Name]
+		if m.PVC != nil && m.PVC.ClusterID != 0 {
+			pvc := res.PVCs[m.Name]
 			capacity, request = minStorage(capacity, pvc.Status.Capacity), minStorage(request, pvc.Spec.Resources.Requests)
 		}
 	}
@@ -117,7 +117,7 @@ func minStorage(smallest *quantity.Quantity, resources corev1.ResourceList) *qua
 // shouldHibernate reports whether hibernation is requested and all pods may stop. Until then the cluster is reconciled
 // as usual.
 func (res *Result) shouldHibernate() bool {
-	return res.Desired.Hibernated && !res.Observation.KeepsDeletedClaims()
+	return res.Desired.Hibernated && !res.Observation.HasDataOnDeletedPVCs()
 }
 
 // initialReplicas returns the replica count for a new or recreated StatefulSet. For a formed cluster it covers the
@@ -135,7 +135,7 @@ func (res *Result) initialReplicas() int {
 	for i := len(res.Observation.Members) - 1; i >= 0; i-- {
 		m := res.Observation.Members[i]
 		_, listed := res.Observation.Etcd.Members.ByPeerURL(m.PeerURL)
-		if m.Pod != state.PodAbsent || m.Claim != nil && m.Claim.Formed != 0 || listed {
+		if m.Pod != state.PodAbsent || m.PVC != nil && m.PVC.ClusterID != 0 || listed {
 			return i + 1
 		}
 	}
@@ -156,10 +156,10 @@ func (res *Result) countVoters() int {
 		}
 		return len(view.Members.Voters())
 	}
-	if formed := res.Observation.FormedClaims(); formed > 0 {
+	if formed := res.Observation.CountFormedPVCs(); formed > 0 {
 		return formed
 	}
-	return max(0, res.Observation.Pods)
+	return max(0, res.Observation.StatefulSetReplicas)
 }
 
 // countRemovedPods counts the ready pods whose members are not in the member list.
@@ -189,7 +189,7 @@ func (o *Observer) observeObject(ctx context.Context, c *v1alpha1.EtcdCluster, w
 // compareObject compares a live object with the desired one. have is nil if the object does not exist.
 func compareObject(c *v1alpha1.EtcdCluster, have, want client.Object) state.Object {
 	name := want.GetName()
-	object := state.Object{Kind: kindOf(want), Name: name, State: state.ObjectMissing, ForClients: name == resource.ClientService(c.Name)}
+	object := state.Object{Kind: kindOf(want), Name: name, State: state.ObjectMissing, ClientsOnly: name == resource.ClientService(c.Name)}
 	if have == nil {
 		return object
 	}
@@ -197,7 +197,7 @@ func compareObject(c *v1alpha1.EtcdCluster, have, want client.Object) state.Obje
 		return object
 	}
 	const hashAnnotation = v1alpha1.AnnotationAppliedHash
-	switch drift := resource.Drift(have, want); {
+	switch drift := resource.FindDrift(have, want); {
 	case drift == "":
 	case have.GetAnnotations()[hashAnnotation] != want.GetAnnotations()[hashAnnotation]:
 		object.State = state.ObjectOutdated
@@ -213,14 +213,14 @@ func kindOf(o client.Object) string { return o.GetObjectKind().GroupVersionKind(
 // container, for example, can keep a member from starting. The StatefulSet is read from the API server, because the
 // cache does not show which client set a field.
 func (o *Observer) describeForeignFields(ctx context.Context, have, want *appsv1.StatefulSet) (string, error) {
-	if len(resource.Foreign(have, want)) == 0 {
+	if len(resource.FindExtraPodFields(have, want)) == 0 {
 		return "", nil
 	}
 	live := &appsv1.StatefulSet{}
 	if err := o.Live.Get(ctx, client.ObjectKeyFromObject(have), live); err != nil {
 		return "", client.IgnoreNotFound(err)
 	}
-	if added := resource.AddedByOthers(live, want); len(added) > 0 {
+	if added := resource.FindForeignPodFields(live, want); len(added) > 0 {
 		return "somebody has added " + strings.Join(added[0], ".") + " to its pods", nil
 	}
 	return "", nil

@@ -36,22 +36,22 @@ type Observer struct {
 	// DryRun receives only dry-run requests. If it is nil, admission is not checked.
 	DryRun client.Writer
 	// Certificates caches which cert-manager Certificates are Ready. If it is nil, they are read on every observation.
-	Issued/*=>Certificates*/ *CertificateCache
+	Certificates *CertificateCache
 	// Renderer builds the desired objects of a cluster.
 	Renderer resource.Renderer
 	// Domains are the cluster DNS domains that certificates must cover.
 	Domains []string
 	// CordonedNodes reads the cordoned nodes, and may return other nodes too. It is nil if the operator may not watch
 	// nodes.
-	Cordoned/*=>CordonedNodes*/ client.Reader
+	CordonedNodes client.Reader
 	// Nodes caches the node list. If it is nil, the number and size of nodes are treated as unknown.
-	Nodes *Nodes
+	Nodes *NodeCache
 	// Self identifies this operator as "namespace/name".
 	Self string
 	Now  func() time.Time
 	// KeyComparisonInterval is how often the key hashes of all members are compared. If it is zero, they are compared
 	// only when etcd is compacted.
-	CompareEvery/*=>KeyComparisonInterval*/ time.Duration
+	KeyComparisonInterval time.Duration
 	// originalCache is the informer cache of a confirming observer, whose Cached field reads from the API server. It
 	// is nil in other observers.
 	originalCache client.Reader
@@ -62,7 +62,7 @@ type Observer struct {
 //
 // Objects that are only checked for drift still come from the cache. A stale Service can only lead to a different
 // decision, or to none.
-func (o *Observer) Confirming /*=>WithLiveReads*/ () *Observer {
+func (o *Observer) WithLiveReads() *Observer {
 	confirming := *o
 	confirming.Cached, confirming.originalCache = o.Live, o.Cached
 	return &confirming
@@ -86,19 +86,19 @@ type Result struct {
 	Agents map[etcd.MemberName]memberclient.Agent
 	// Pods and PVCs are the live objects of each member.
 	Pods map[etcd.MemberName]*corev1.Pod
-	Claims/*=>PVCs*/ map[etcd.MemberName]*corev1.PersistentVolumeClaim
+	PVCs map[etcd.MemberName]*corev1.PersistentVolumeClaim
 	// DesiredObjects are the objects that the cluster should have.
-	Wanted/*=>DesiredObjects*/ []client.Object
+	DesiredObjects []client.Object
 	// NextStatefulSet is the StatefulSet that matches the spec. It is nil if the live one already matches.
-	Next/*=>NextStatefulSet*/ *appsv1.StatefulSet
+	NextStatefulSet *appsv1.StatefulSet
 	// RestoreFrom is the location of the backup to restore. It is nil if there is none, or it cannot be resolved.
-	From/*=>RestoreFrom*/ *resource.RestoreFrom
+	RestoreFrom *resource.RestoreFrom
 	// Restore is the EtcdRestore behind Observation.RestoreRequest, or nil.
 	Restore *v1alpha1.EtcdRestore
 	// Restores are all EtcdRestores of the cluster, oldest first.
 	Restores []v1alpha1.EtcdRestore
 	// RestoredKeys identify the EtcdRestores that were already performed.
-	Restored/*=>RestoredKeys*/ []string
+	RestoredKeys []string
 	// Secrets is the content of the cluster's Secrets. PKI describes the certificates that they should contain.
 	Secrets map[pki.Kind]pki.Content
 	PKI     pki.Plan
@@ -114,7 +114,7 @@ type Result struct {
 	leftoverPods map[string]*corev1.Pod
 	// NextPVCExpiry is the earliest time at which the retention of a PVC from another epoch ends. It is zero if none
 	// is retained.
-	Expires/*=>NextPVCExpiry*/ time.Time
+	NextPVCExpiry time.Time
 	// NextCheck is when the certificates must be assessed again. Zero means never.
 	NextCheck time.Time
 }
@@ -125,13 +125,13 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 	res := &Result{
 		Desired: buildDesired(cluster, o.Now()),
 		Observation: state.Observation{
-			Deleting: cluster.DeletionTimestamp != nil,
-			Self:     o.Self,
-			Record:   readRecord(cluster),
+			Deleting:     cluster.DeletionTimestamp != nil,
+			ThisOperator: o.Self,
+			Record:       readRecord(cluster),
 		},
 	}
-	res.Desired.CompareEvery = o.CompareEvery.Seconds()
-	if res.Observation.Deleting || res.Observation.IsOwnedByOther(res.Desired.Operator) {
+	res.Desired.CompareIntervalSeconds = o.KeyComparisonInterval.Seconds()
+	if res.Observation.Deleting || res.Observation.IsOwnedByOther(res.Desired.AssignedOperator) {
 		return res, nil // This operator does not act on the cluster, so nothing more is read.
 	}
 	// Each step stores its findings in res, and may use those of earlier steps.
@@ -164,30 +164,30 @@ func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 	d := state.Desired{
 		Defragmentation:  desiredDefragmentation(c, now),
 		CompactOnNoSpace: c.Spec.Maintenance.CompactOnNoSpace,
-		SurvivorWanted:   c.Spec.QuorumLoss == v1alpha1.QuorumLossSurvivor,
+		AutoRecover:      c.Spec.QuorumLoss == v1alpha1.QuorumLossSurvivor,
 
-		Replicas:     int(c.Spec.Replicas),
-		Restores:     resource.Restores(c),
-		Exactly:      resource.DrillOf(c) != "",
-		Ephemeral:    c.Spec.Storage.Ephemeral != nil,
-		Version:      c.Spec.Version,
-		Paused:       c.Spec.Paused,
-		Operator:     c.Annotations[v1alpha1.AnnotationOperator],
-		Supervised:   c.Spec.Update.Mode == v1alpha1.UpdateSupervised,
-		Approved:     strings.TrimSpace(c.Annotations[v1alpha1.AnnotationApprove]),
-		TLSDisabled:  c.Spec.TLS.Disabled,
-		Hibernated:   c.Spec.Hibernated,
-		Replace:      parseMemberID(c.Annotations[v1alpha1.AnnotationReplace]),
-		StorageClass: ptr.Deref(c.Spec.Storage.StorageClassName, ""),
+		Replicas:         int(c.Spec.Replicas),
+		FromBackup:       resource.UsesSendJob(c),
+		KeepRevisions:    resource.DrillScheduleName(c) != "",
+		Ephemeral:        c.Spec.Storage.Ephemeral != nil,
+		Version:          c.Spec.Version,
+		Paused:           c.Spec.Paused,
+		AssignedOperator: c.Annotations[v1alpha1.AnnotationOperator],
+		Supervised:       c.Spec.Update.Mode == v1alpha1.UpdateSupervised,
+		ApprovedRestart:  strings.TrimSpace(c.Annotations[v1alpha1.AnnotationApprove]),
+		TLSDisabled:      c.Spec.TLS.Disabled,
+		Hibernated:       c.Spec.Hibernated,
+		MemberToReplace:  parseMemberID(c.Annotations[v1alpha1.AnnotationReplace]),
+		StorageClass:     ptr.Deref(c.Spec.Storage.StorageClassName, ""),
 	}
-	if d.Replace == 0 {
-		d.NoMember = bounds.Cut(c.Annotations[v1alpha1.AnnotationReplace], 40)
+	if d.MemberToReplace == 0 {
+		d.InvalidReplaceValue = bounds.Truncate(c.Annotations[v1alpha1.AnnotationReplace], 40)
 	}
 	if size := c.Spec.Storage.Size; size != nil {
 		d.StorageSize, d.NewVolumeQuota = size.Value(), resource.QuotaBackendBytes(c.Spec)
 	}
 	if b := c.Spec.Bootstrap; b != nil && resource.Epoch(c) == 1 { // The data of later epochs comes from an EtcdRestore.
-		d.OriginUnchecked = resource.OriginUnchecked(b.Restore)
+		d.OriginUnchecked = resource.IsSourceUnauthenticated(b.Restore)
 	}
 	return d
 }

@@ -20,12 +20,12 @@ func (o *Observer) observeAdmission(ctx context.Context, c *v1alpha1.EtcdCluster
 	obs := &res.Observation
 	hasPodChanges := slices.ContainsFunc(obs.Members, func(m state.Member) bool { return m.RestartChanges != "" || m.InPlaceChanges.Any() })
 	request := obs.RestoreRequest
-	restorePending := request != nil && !request.Survivor && (obs.Record.Restore == nil || obs.Record.Restore.UID != request.UID)
+	restorePending := request != nil && !request.FromSurvivor && (obs.Record.Restore == nil || obs.Record.Restore.UID != request.UID)
 	replacedIndex := slices.IndexFunc(obs.Members, func(m state.Member) bool {
 		entry, listed := obs.Etcd.Members.ByPeerURL(m.PeerURL)
-		return listed && entry.ID == res.Desired.Replace && m.Runs()
+		return listed && entry.ID == res.Desired.MemberToReplace && m.IsRunning()
 	})
-	if o.DryRun == nil || len(res.Wanted) == 0 || !hasPodChanges && !restorePending && replacedIndex < 0 {
+	if o.DryRun == nil || len(res.DesiredObjects) == 0 || !hasPodChanges && !restorePending && replacedIndex < 0 {
 		return nil
 	}
 	sts := res.desiredStatefulSet()
@@ -34,10 +34,10 @@ func (o *Observer) observeAdmission(ctx context.Context, c *v1alpha1.EtcdCluster
 	case err != nil || !restorePending && replacedIndex < 0:
 		return err
 	case !restorePending:
-		return o.observeReplacementAdmission(ctx, c, res, res.Claims[obs.Members[replacedIndex].Name], &forecast)
+		return o.observeReplacementAdmission(ctx, c, res, res.PVCs[obs.Members[replacedIndex].Name], &forecast)
 	}
 	if v := o.newAdmissionChecker().CheckStatefulSet(ctx, sts); v.Outcome == admission.Rejected {
-		request.StatefulSetRejected = v.Why
+		request.StatefulSetRejection = v.Message
 	} else {
 		recordVerdict(&obs.Template, v)
 	}
@@ -50,9 +50,9 @@ func (o *Observer) observeReplacementAdmission(
 	ctx context.Context, c *v1alpha1.EtcdCluster, res *Result, oldPVC *corev1.PersistentVolumeClaim, forecast *admission.Forecast,
 ) error {
 	if size := res.volumeSize; size != nil && oldPVC != nil {
-		recordVerdict(&res.Observation.Template, forecast.CheckClaim(oldPVC, *size, cmp.Or(c.Spec.Storage.StorageClassName, oldPVC.Spec.StorageClassName)))
+		recordVerdict(&res.Observation.Template, forecast.CheckPVC(oldPVC, *size, cmp.Or(c.Spec.Storage.StorageClassName, oldPVC.Spec.StorageClassName)))
 	}
-	if res.Next == nil || res.statefulSet == nil {
+	if res.NextStatefulSet == nil || res.statefulSet == nil {
 		return nil
 	}
 	_, err := o.observePodAdmission(ctx, res.statefulSet, res)
@@ -60,7 +60,7 @@ func (o *Observer) observeReplacementAdmission(
 }
 
 func (o *Observer) newAdmissionChecker() admission.Checker {
-	return admission.Checker{Live: o.Live, DryRun: o.DryRun}
+	return admission.Checker{APIReader: o.Live, DryRun: o.DryRun}
 }
 
 // observePodAdmission checks pods from the StatefulSet's template, and stores any rejection in
@@ -90,22 +90,22 @@ func recordVerdict(t *state.Template, v admission.Verdict) {
 	}
 	switch v.Outcome {
 	case admission.ExceedsNodes:
-		setOnce(&t.PodRefused, reason.Unschedulable, " Quorate sees a new node within five minutes. If you use a node autoscaler, see docs/rollout.md#resources.")
+		setOnce(&t.PodRejection, reason.Unschedulable, " Quorate sees a new node within five minutes. If you use a node autoscaler, see docs/rollout.md#resources.")
 	case admission.ExceedsQuota:
-		setOnce(&t.PodRefused, reason.QuotaExceeded, "")
-	case admission.BreaksLimitRange, admission.ClaimBreaksLimitRange, admission.TooManyRules:
-		setOnce(&t.PodRefused, reason.PodRejected, "")
+		setOnce(&t.PodRejection, reason.QuotaExceeded, "")
+	case admission.BreaksLimitRange, admission.PVCBreaksLimitRange, admission.TooManyRules:
+		setOnce(&t.PodRejection, reason.PodRejected, "")
 	case admission.Rejected:
-		setOnce(&t.PodInDoubt, reason.PodRejected, " A policy must also allow the operator's ServiceAccount to create this pod.")
+		setOnce(&t.PossiblePodRejection, reason.PodRejected, " A policy must also allow the operator's ServiceAccount to create this pod.")
 	case admission.NoAnswer:
-		setOnce(&t.PodInDoubt, reason.CheckingAdmission, " Quorate tries again.")
+		setOnce(&t.PossiblePodRejection, reason.CheckingAdmission, " Quorate tries again.")
 	}
 }
 
 // desiredStatefulSet returns a copy of the StatefulSet that matches the spec, with the UID of the live one.
 func (res *Result) desiredStatefulSet() *appsv1.StatefulSet {
-	next := res.Next
-	for _, want := range res.Wanted {
+	next := res.NextStatefulSet
+	for _, want := range res.DesiredObjects {
 		if sts, ok := want.(*appsv1.StatefulSet); ok && next == nil {
 			next = sts
 		}

@@ -42,10 +42,10 @@ func TestVerdictsOfAdmission(t *testing.T) {
 		var template state.Template
 		recordVerdict(&template, admission.Verdict{Outcome: admission.NotChecked})
 		recordVerdict(&template, admission.Verdict{Outcome: outcome})
-		got := cmp.Or(template.PodRefused, template.PodInDoubt, &state.Problem{})
-		if (template.PodRefused != nil) != want.conclusive || got.Reason != want.reason || !strings.Contains(got.Message, want.advice) ||
+		got := cmp.Or(template.PodRejection, template.PossiblePodRejection, &state.Problem{})
+		if (template.PodRejection != nil) != want.conclusive || got.Reason != want.reason || !strings.Contains(got.Message, want.advice) ||
 			got.Transient != (outcome == admission.NoAnswer) {
-			t.Errorf("%s: refused %+v, in doubt %+v", outcome, template.PodRefused, template.PodInDoubt)
+			t.Errorf("%s: refused %+v, in doubt %+v", outcome, template.PodRejection, template.PossiblePodRejection)
 		}
 	}
 }
@@ -66,11 +66,11 @@ func TestReplacementChecksBothTemplates(t *testing.T) {
 		},
 	}).Build()
 	for _, sts := range []*appsv1.StatefulSet{live, next} {
-		res := &Result{Desired: state.Desired{Replace: 7}, Wanted: []client.Object{sts}, statefulSet: sts, Next: next}
+		res := &Result{Desired: state.Desired{MemberToReplace: 7}, DesiredObjects: []client.Object{sts}, statefulSet: sts, NextStatefulSet: next}
 		res.Observation.Members = []state.Member{{PeerURL: "https://demo-0", Agent: &memberapi.Report{State: memberapi.StateRunning}}}
 		res.Observation.Etcd.Members = etcd.Members{{ID: 7, PeerURLs: []string{"https://demo-0"}}}
-		if err := o.observeAdmission(t.Context(), newCluster(), res); err != nil || (res.Observation.Template.PodInDoubt != nil) != (sts == live) {
-			t.Errorf("with the nodeSelector %v, the doubt is %+v: %v", sts.Spec.Template.Spec.NodeSelector, res.Observation.Template.PodInDoubt, err)
+		if err := o.observeAdmission(t.Context(), newCluster(), res); err != nil || (res.Observation.Template.PossiblePodRejection != nil) != (sts == live) {
+			t.Errorf("with the nodeSelector %v, the doubt is %+v: %v", sts.Spec.Template.Spec.NodeSelector, res.Observation.Template.PossiblePodRejection, err)
 		}
 	}
 }
@@ -85,7 +85,7 @@ func TestQuotaRefusesTheJobsPod(t *testing.T) {
 	}
 	got := &backupplan.Job{State: backupplan.JobRunning}
 	err := newTestObserver(nil, event).inferJobState(t.Context(), job, got, jobPodSummary{})
-	if err != nil || got.Trouble != "exceeded quota: team. Raise the namespace's ResourceQuota" {
-		t.Errorf("the problem is %q: %v", got.Trouble, err)
+	if err != nil || got.PodProblem != "exceeded quota: team. Raise the namespace's ResourceQuota" {
+		t.Errorf("the problem is %q: %v", got.PodProblem, err)
 	}
 }

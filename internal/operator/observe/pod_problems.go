@@ -40,7 +40,7 @@ func (o *Observer) observePodProblems(ctx context.Context, sts *appsv1.StatefulS
 }
 
 func (o *Observer) diagnoseMember(ctx context.Context, sts *appsv1.StatefulSet, res *Result, m *state.Member) (*state.Problem, error) {
-	pod, pvc := res.Pods[m.Name], res.Claims[m.Name]
+	pod, pvc := res.Pods[m.Name], res.PVCs[m.Name]
 	switch {
 	case pod == nil && !isPodExpected(sts, m):
 		return nil, nil
@@ -80,7 +80,7 @@ func (o *Observer) diagnoseMissingPod(ctx context.Context, sts *appsv1.StatefulS
 	if err != nil || event == nil || event.Reason == "SuccessfulCreate" {
 		return nil, err // A later success supersedes earlier failures.
 	}
-	message := bounds.Text(event.Message)
+	message := bounds.SanitizeText(event.Message)
 	if _, cause, found := strings.Cut(message, " failed error: "); found {
 		message = cause
 	}

@@ -70,7 +70,7 @@ func TestStorageClassAdvice(t *testing.T) {
 		"new":                    {state.Observation{}, "delete the EtcdCluster and its Pending PVCs"},
 		"formed":                 {state.Observation{Record: state.Record{ClusterID: 1}}, "set spec.storage.storageClassName"},
 		"being restored":         {state.Observation{Record: state.Record{Restore: &state.RestoreRecord{}}}, "delete the EtcdRestore"},
-		"an interrupted restore": {state.Observation{OtherEpochPVCs: []state.Volume{{Formed: 1}}}, "set spec.storage.storageClassName"},
+		"an interrupted restore": {state.Observation{OtherEpochPVCs: []state.EpochPVC{{ClusterID: 1}}}, "set spec.storage.storageClassName"},
 	} {
 		if got := storageClassAdvice(&c.obs); !strings.HasPrefix(got, c.want) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)

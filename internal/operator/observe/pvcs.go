@@ -22,51 +22,51 @@ func (o *Observer) observePVCs(ctx context.Context, c *v1alpha1.EtcdCluster, res
 	expandableByClass := map[string]bool{}
 	for i := range res.Observation.Members {
 		m := &res.Observation.Members[i]
-		pvc := res.Claims[m.Name]
+		pvc := res.PVCs[m.Name]
 		if pvc == nil {
 			continue
 		}
 		summary := summarizePVC(c, pvc, m)
-		if summary.Size < res.Desired.StorageSize {
-			if _, known := expandableByClass[summary.Class]; !known {
-				expandable, err := o.isClassExpandable(ctx, summary.Class)
+		if summary.SizeBytes < res.Desired.StorageSize {
+			if _, known := expandableByClass[summary.StorageClass]; !known {
+				expandable, err := o.isClassExpandable(ctx, summary.StorageClass)
 				if err != nil {
 					return err
 				}
-				expandableByClass[summary.Class] = expandable
+				expandableByClass[summary.StorageClass] = expandable
 			}
-			summary.Growable = expandableByClass[summary.Class]
+			summary.Expandable = expandableByClass[summary.StorageClass]
 		}
-		m.Claim = summary
+		m.PVC = summary
 	}
 	return nil
 }
 
-func summarizePVC(c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim, m *state.Member) *state.Claim {
+func summarizePVC(c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim, m *state.Member) *state.PVC {
 	size := pvc.Spec.Resources.Requests[corev1.ResourceStorage]
-	summary := &state.Claim{
-		Name:     pvc.Name,
-		Formed:   parseClusterID(pvc.Annotations[v1alpha1.AnnotationFormed]),
-		Member:   parseMemberID(pvc.Annotations[v1alpha1.AnnotationMember]),
-		Joining:  pvc.Annotations[v1alpha1.AnnotationJoining] != "",
-		Created:  pvc.CreationTimestamp.Unix(),
-		Deleting: pvc.DeletionTimestamp != nil,
-		Class:    ptr.Deref(pvc.Spec.StorageClassName, ""),
-		Size:     size.Value(),
-		Growing:  describeExpansion(pvc),
+	summary := &state.PVC{
+		Name:              pvc.Name,
+		ClusterID:         parseClusterID(pvc.Annotations[v1alpha1.AnnotationFormed]),
+		MemberID:          parseMemberID(pvc.Annotations[v1alpha1.AnnotationMember]),
+		AssignedToLearner: pvc.Annotations[v1alpha1.AnnotationJoining] != "",
+		Created:           pvc.CreationTimestamp.Unix(),
+		Deleting:          pvc.DeletionTimestamp != nil,
+		StorageClass:      ptr.Deref(pvc.Spec.StorageClassName, ""),
+		SizeBytes:         size.Value(),
+		PendingExpansion:  describeExpansion(pvc),
 	}
-	labelled := resource.HasLabels(pvc, resource.CachedBy(c.Name))
-	summary.Foreign = pvc.Annotations[v1alpha1.AnnotationForeign] != ""
+	labelled := resource.HasLabels(pvc, resource.CacheLabels(c.Name))
+	summary.ForeignVolume = pvc.Annotations[v1alpha1.AnnotationForeign] != ""
 	summary.UniqueWrites = pvc.Annotations[v1alpha1.AnnotationUniqueWrites] != ""
-	summary.Inherited = summary.Formed == 0 && !summary.Joining && labelled && pvc.Spec.VolumeName != "" && pvc.CreationTimestamp.Before(&c.CreationTimestamp)
-	summary.ByHand = summary.Formed == 0 && summary.Member == 0 && !labelled
-	summary.Superseded, _ = strconv.Atoi(pvc.Annotations[v1alpha1.AnnotationSuperseded])
-	summary.Marked = summary.Formed != 0 && resource.ClaimOwned(c, pvc) && labelled
+	summary.Inherited = summary.ClusterID == 0 && !summary.AssignedToLearner && labelled && pvc.Spec.VolumeName != "" && pvc.CreationTimestamp.Before(&c.CreationTimestamp)
+	summary.UserCreated = summary.ClusterID == 0 && summary.MemberID == 0 && !labelled
+	summary.SupersededByEpoch, _ = strconv.Atoi(pvc.Annotations[v1alpha1.AnnotationSuperseded])
+	summary.Marked = summary.ClusterID != 0 && resource.HasDesiredPVCOwner(c, pvc) && labelled
 	// Only the agent knows which member is on the volume. Without its report the annotations cannot be written, so
 	// requiring them would block forever.
 	if m.Agent != nil && m.Agent.Volume.Authorization != nil {
 		authorization := m.Agent.Volume.Authorization
-		summary.Marked = summary.Marked && authorization.ClusterID == summary.Formed && authorization.MemberID == summary.Member
+		summary.Marked = summary.Marked && authorization.ClusterID == summary.ClusterID && authorization.MemberID == summary.MemberID
 	}
 	return summary
 }

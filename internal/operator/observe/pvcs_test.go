@@ -85,8 +85,8 @@ func TestExpandableStorageClass(t *testing.T) {
 		res := newUnreachableResult(nil, newPVC("data-demo-0"))
 		res.Desired.StorageSize = tc.desiredBytes
 		must(t, newTestObserver(tc.forbidden, tc.objects...).observePVCs(t.Context(), newCluster(), res))
-		c := res.Observation.Members[0].Claim
-		if c.Growable != tc.want || c.Size != 2<<30 || c.Class != "fast" {
+		c := res.Observation.Members[0].PVC
+		if c.Expandable != tc.want || c.SizeBytes != 2<<30 || c.StorageClass != "fast" {
 			t.Errorf("%s: %+v", tc.name, c)
 		}
 	}
@@ -109,8 +109,8 @@ func TestInheritedPVC(t *testing.T) {
 	} {
 		pvc := newPVC("data-demo-0")
 		pvc.CreationTimestamp, pvc.Spec.VolumeName = metav1.NewTime(c.CreationTimestamp.Add(tc.createdAfter)), tc.volume
-		pvc.Labels, pvc.Annotations = resource.CachedBy(c.Name), map[string]string{tc.annotation: "c01"}
-		if got := summarizePVC(c, pvc, &state.Member{}); got.Inherited != tc.want || got.ByHand {
+		pvc.Labels, pvc.Annotations = resource.CacheLabels(c.Name), map[string]string{tc.annotation: "c01"}
+		if got := summarizePVC(c, pvc, &state.Member{}); got.Inherited != tc.want || got.UserCreated {
 			t.Errorf("%s: %+v", tc.name, got)
 		}
 	}
@@ -123,7 +123,7 @@ func TestPVCMetadataIsCurrent(t *testing.T) {
 		}
 	}
 	withOwnerRef := func(c *corev1.PersistentVolumeClaim) {
-		c.OwnerReferences = resource.RetainedOwners(newCluster(withDeletePolicy))
+		c.OwnerReferences = resource.VolumeOwnerRefs(newCluster(withDeletePolicy))
 	}
 	for _, tc := range []struct {
 		name    string
@@ -147,7 +147,7 @@ func TestPVCMetadataIsCurrent(t *testing.T) {
 		res := newUnreachableResult(nil, newPVC("data-demo-0", tc.change...))
 		res.Observation.Members[0].Agent = tc.agent
 		must(t, newTestObserver(nil).observePVCs(t.Context(), tc.cluster, res))
-		if c := res.Observation.Members[0].Claim; c.Marked != tc.want {
+		if c := res.Observation.Members[0].PVC; c.Marked != tc.want {
 			t.Errorf("%s: %+v", tc.name, c)
 		}
 	}

@@ -23,16 +23,16 @@ func readRecord(c *v1alpha1.EtcdCluster) state.Record {
 	r.Epoch = resource.Epoch(c)
 	if restore := c.Status.Restore; restore != nil {
 		r.Restore = &state.RestoreRecord{
-			Name: restore.Name, UID: restore.UID, Survivor: restore.Source == v1alpha1.RestoreFromSurvivor,
+			Name: restore.Name, UID: restore.UID, FromSurvivor: restore.Source == v1alpha1.RestoreFromSurvivor,
 			Epoch: int(restore.Epoch), FormerEpoch: max(1, int(restore.FormerEpoch)), FormerClusterID: parseClusterID(restore.FormerClusterID),
-			LastRevision: restore.LastRevision, Chosen: parseMemberID(restore.Survivor), Completed: restore.CompletedAt != nil,
+			LastRevision: restore.LastRevision, ChosenSurvivor: parseMemberID(restore.Survivor), Completed: restore.CompletedAt != nil,
 		}
 	}
 	if j := c.Status.Joining; j != nil {
-		r.Joining = &state.Joining{ID: parseMemberID(j.ID), Name: etcd.MemberName(j.Name), VolumeID: j.VolumeID}
+		r.JoiningLearner = &state.JoiningLearner{ID: parseMemberID(j.ID), Name: etcd.MemberName(j.Name), VolumeID: j.VolumeID}
 	}
 	for _, id := range c.Status.OutvotedMembers {
-		r.Outvoted = append(r.Outvoted, parseMemberID(id))
+		r.OutvotedMembers = append(r.OutvotedMembers, parseMemberID(id))
 	}
 	return r
 }

@@ -20,7 +20,7 @@ import (
 // observeRestores lists the cluster's EtcdRestores into res.Restores. It stores the one in progress, or else the next
 // one, in res.Restore and res.Observation.RestoreRequest.
 func (o *Observer) observeRestores(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
-	slices.SortFunc(res.Observation.OtherEpochPVCs, func(a, b state.Volume) int { return cmp.Compare(a.Claim, b.Claim) })
+	slices.SortFunc(res.Observation.OtherEpochPVCs, func(a, b state.EpochPVC) int { return cmp.Compare(a.Name, b.Name) })
 	slices.Sort(res.Observation.OwnerRefsToAdd)
 	list := &v1alpha1.EtcdRestoreList{}
 	if err := o.Cached.List(ctx, list, client.InNamespace(c.Namespace)); err != nil {
@@ -31,7 +31,7 @@ func (o *Observer) observeRestores(ctx context.Context, c *v1alpha1.EtcdCluster,
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 	})
 	candidates := slices.DeleteFunc(slices.Clone(res.Restores), func(r v1alpha1.EtcdRestore) bool {
-		repeated, _ := res.Repeats(c, &r)
+		repeated, _ := res.IsRepeatedRestore(c, &r)
 		return repeated
 	})
 	res.Restore = selectRestore(candidates, c.Status.Restore)
@@ -40,19 +40,19 @@ func (o *Observer) observeRestores(ctx context.Context, c *v1alpha1.EtcdCluster,
 	}
 	r, from, err := o.ObserveRestore(ctx, c, res.Restore)
 	if superseding := findSupersedingRestore(candidates, res.Restore); r != nil && superseding != nil {
-		r.SupersededBy = superseding.Name
+		r.ReplacedBy = superseding.Name
 	}
-	res.Observation.RestoreRequest, res.From = r, from
+	res.Observation.RestoreRequest, res.RestoreFrom = r, from
 	return err
 }
 
 // IsRepeatedRestore reports whether an EtcdRestore with the name of r was already performed, and whether it requested
 // the same restore. The restore in the cluster's status is not a repetition of itself.
-func (res *Result) Repeats /*=>IsRepeatedRestore*/ (c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore) (repeated, sameRequest bool) {
+func (res *Result) IsRepeatedRestore(c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore) (repeated, sameRequest bool) {
 	if c.Status.Restore != nil && c.Status.Restore.UID == string(r.UID) {
 		return false, false
 	}
-	return resource.Repeats(res.Restored, r)
+	return resource.MatchRestoreKey(res.RestoredKeys, r)
 }
 
 // findSupersedingRestore returns an unfinished restore from a backup that was created after the given restore from a
@@ -98,9 +98,9 @@ func selectRestore(restores []v1alpha1.EtcdRestore, record *v1alpha1.RestoreReco
 }
 
 // ObserveDryRun updates res as if r, an EtcdRestore with spec.dryRun, were the next restore.
-func (o *Observer) Preview /*=>ObserveDryRun*/ (ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, res *Result) (err error) {
+func (o *Observer) ObserveDryRun(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, res *Result) (err error) {
 	res.Restore = r
-	if res.Observation.RestoreRequest, res.From, err = o.ObserveRestore(ctx, c, r); err != nil {
+	if res.Observation.RestoreRequest, res.RestoreFrom, err = o.ObserveRestore(ctx, c, r); err != nil {
 		return err
 	}
 	return o.observeAdmission(ctx, c, res)
@@ -109,9 +109,9 @@ func (o *Observer) Preview /*=>ObserveDryRun*/ (ctx context.Context, c *v1alpha1
 // ObserveRestore observes one EtcdRestore. The second result is the location of its backup, or nil if it has none or
 // the backup cannot be resolved.
 func (o *Observer) ObserveRestore(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore) (*state.RestoreRequest, *resource.RestoreFrom, error) {
-	out := &state.RestoreRequest{Name: r.Name, UID: string(r.UID), Survivor: r.Spec.Source == v1alpha1.RestoreFromSurvivor}
+	out := &state.RestoreRequest{Name: r.Name, UID: string(r.UID), FromSurvivor: r.Spec.Source == v1alpha1.RestoreFromSurvivor}
 	for _, id := range r.Spec.LostMembers {
-		out.Lost = append(out.Lost, parseMemberID(id))
+		out.LostMembers = append(out.LostMembers, parseMemberID(id))
 	}
 	if r.Spec.Backup == nil {
 		return out, nil, nil
@@ -137,23 +137,23 @@ func (o *Observer) ObserveRestore(ctx context.Context, c *v1alpha1.EtcdCluster, 
 // observeOtherEpochPVC adds a PVC to res.Observation.OtherEpochPVCs if it belongs to another epoch. It also updates
 // NextPVCExpiry and OwnerRefsToAdd.
 func (res *Result) observeOtherEpochPVC(c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim, now time.Time) {
-	epoch := resource.EpochOf(c.Name, pvc.Name)
+	epoch := resource.ParsePVCEpoch(c.Name, pvc.Name)
 	if epoch == 0 || epoch == resource.Epoch(c) {
 		return
 	}
-	v := state.Volume{
-		Claim: pvc.Name, Epoch: epoch, Formed: parseClusterID(pvc.Annotations[v1alpha1.AnnotationFormed]),
-		SupersededBy: pvc.Annotations[v1alpha1.AnnotationSupersededBy], Deleting: pvc.DeletionTimestamp != nil,
+	v := state.EpochPVC{
+		Name: pvc.Name, Epoch: epoch, ClusterID: parseClusterID(pvc.Annotations[v1alpha1.AnnotationFormed]),
+		SupersededByUID: pvc.Annotations[v1alpha1.AnnotationSupersededBy], Deleting: pvc.DeletionTimestamp != nil,
 		Bound: pvc.Spec.VolumeName != "",
 	}
-	v.Superseded, _ = strconv.Atoi(pvc.Annotations[v1alpha1.AnnotationSuperseded])
+	v.SupersededByEpoch, _ = strconv.Atoi(pvc.Annotations[v1alpha1.AnnotationSuperseded])
 	if keptUntil, err := time.Parse(time.RFC3339, pvc.Annotations[v1alpha1.AnnotationKeptUntil]); err == nil {
-		v.Kept, v.Due = true, !now.Before(keptUntil)
-		if !v.Due && (res.Expires.IsZero() || keptUntil.Before(res.Expires)) {
-			res.Expires = keptUntil
+		v.HasExpiry, v.Expired = true, !now.Before(keptUntil)
+		if !v.Expired && (res.NextPVCExpiry.IsZero() || keptUntil.Before(res.NextPVCExpiry)) {
+			res.NextPVCExpiry = keptUntil
 		}
 	}
-	if resource.OldClaimUnowned(c, pvc) {
+	if resource.OldPVCNeedsOwner(c, pvc) {
 		res.Observation.OwnerRefsToAdd = append(res.Observation.OwnerRefsToAdd, pvc.Name)
 	}
 	res.Observation.OtherEpochPVCs = append(res.Observation.OtherEpochPVCs, v)

@@ -26,17 +26,17 @@ func (o *Observer) observeRestoreAdmission(ctx context.Context, c *v1alpha1.Etcd
 		if err != nil {
 			return err
 		}
-		r.Shortage, r.ClaimRefused = forecast.VolumesLack(res.Desired.Replicas, *size, class, verified), forecast.ClaimRefused(*size)
+		r.QuotaShortage, r.PVCRejection = forecast.CheckRestorePVCQuotas(res.Desired.Replicas, *size, class, verified), forecast.CheckPVCLimitRanges(*size)
 	}
 	for _, m := range res.Observation.Members {
-		if pvc := res.Claims[m.Name]; pvc != nil {
-			r.ClaimRefused = cmp.Or(r.ClaimRefused, forecast.ClaimRefused(*pvc.Spec.Resources.Requests.Storage()))
+		if pvc := res.PVCs[m.Name]; pvc != nil {
+			r.PVCRejection = cmp.Or(r.PVCRejection, forecast.CheckPVCLimitRanges(*pvc.Spec.Resources.Requests.Storage()))
 		}
 	}
 	// Until the backup is verified, the verification pod counts against the quota too.
-	if res.From != nil && (verified || res.Restore.Spec.DryRun) {
-		job := resource.SendJob(c, res.Restore, *res.From, nil, resource.BackupImages{})
-		r.Shortage = cmp.Or(r.Shortage, forecast.PodsLack(res.Desired.Replicas, job.Spec.Template.Spec))
+	if res.RestoreFrom != nil && (verified || res.Restore.Spec.DryRun) {
+		job := resource.SendJob(c, res.Restore, *res.RestoreFrom, nil, resource.BackupImages{})
+		r.QuotaShortage = cmp.Or(r.QuotaShortage, forecast.CheckRestorePodQuotas(res.Desired.Replicas, job.Spec.Template.Spec))
 	}
 	return nil
 }

@@ -70,8 +70,8 @@ func TestRestoreQuotaShortage(t *testing.T) {
 func observeQuotaShortage(t *testing.T, o *Observer, c *v1alpha1.EtcdCluster) string {
 	t.Helper()
 	res := &Result{
-		Desired: buildDesired(c, now),
-		Wanted:  []client.Object{&appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}},
+		Desired:        buildDesired(c, now),
+		DesiredObjects: []client.Object{&appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}},
 	}
 	res.Observation.RestoreRequest = &state.RestoreRequest{}
 	res.Observation.RestoreRequest.Verification.State = state.JobSucceeded
@@ -79,5 +79,5 @@ func observeQuotaShortage(t *testing.T, o *Observer, c *v1alpha1.EtcdCluster) st
 	if err := o.observeAdmission(t.Context(), c, res); err != nil {
 		t.Fatal(err)
 	}
-	return res.Observation.RestoreRequest.Shortage
+	return res.Observation.RestoreRequest.QuotaShortage
 }

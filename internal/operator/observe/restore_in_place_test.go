@@ -40,9 +40,9 @@ func TestBackupAfterSurvivor(t *testing.T) {
 		o := newTestObserver(nil,
 			newRestore("survivor", time.Hour, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromSurvivor}),
 			newRestore("backup", c.age, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromBackup, DryRun: c.dryRun}))
-		res := &Result{Restored: c.restoredKeys}
+		res := &Result{RestoredKeys: c.restoredKeys}
 		must(t, o.observeRestores(t.Context(), newCluster(setFormed, func(e *v1alpha1.EtcdCluster) { e.Status.Restore = c.record }), res))
-		if got := res.Observation.RestoreRequest; got == nil || got.Name != c.want || got.SupersededBy != c.wantSupersededBy {
+		if got := res.Observation.RestoreRequest; got == nil || got.Name != c.want || got.ReplacedBy != c.wantSupersededBy {
 			t.Errorf("%s: the request is %+v, want %q, superseded by %q", c.name, got, c.want, c.wantSupersededBy)
 		}
 	}
@@ -74,12 +74,12 @@ func TestUnlabelledEpochs(t *testing.T) {
 		if c.formed {
 			setFormed(etcdCluster)
 		}
-		if res.Observation.StaleEpoch = c.staleEpoch; c.hasStatefulSet {
+		if res.Observation.StatefulSetEpochDiffers = c.staleEpoch; c.hasStatefulSet {
 			res.statefulSet = newStatefulSet(3)
 		}
 		res.Observation.RestoreRequest, res.Observation.Record.Restore = c.request, c.record
 		must(t, o.observeUnlabelledEpochs(t.Context(), etcdCluster, res))
-		if got := res.Observation.Unlabelled.Claims; len(got) != c.want {
+		if got := res.Observation.UnlabeledPVCs.PVCs; len(got) != c.want {
 			t.Errorf("%s: found %v, want %d", name, got, c.want)
 		}
 	}

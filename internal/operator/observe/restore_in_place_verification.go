@@ -21,7 +21,7 @@ func (o *Observer) observeVerification(
 	isSecondJob := liveJob != nil
 	if err == nil && !isSecondJob {
 		liveJob, job, err = o.observeJob(ctx, r, resource.VerificationJobName(r.Name))
-		verification.Old = liveJob != nil && liveJob.Status.CompletionTime != nil && o.Now().Sub(liveJob.Status.CompletionTime.Time) > verificationMaxAge
+		verification.Expired = liveJob != nil && liveJob.Status.CompletionTime != nil && o.Now().Sub(liveJob.Status.CompletionTime.Time) > verificationMaxAge
 	}
 	if err != nil {
 		return err
@@ -30,7 +30,7 @@ func (o *Observer) observeVerification(
 		verification.Job = liveJob.Name
 	}
 	plain, manifest, failure := unpackJobResult(job)
-	verification.State, verification.PodProblem, verification.Failure, verification.Size = plannerJobStates[job.State], job.Trouble, failure, plain.Size
+	verification.State, verification.PodProblem, verification.Failure, verification.SizeBytes = plannerJobStates[job.State], job.PodProblem, failure, plain.Size
 	if manifest != nil {
 		verification.Version, verification.Revision = backupVersionAndRevision(from, manifest)
 	}
@@ -43,7 +43,7 @@ func (o *Observer) observeVerification(
 	case isSecondJob:
 		verification.State, verification.Failure = state.JobFailed, "the pod that verified it was deleted, and its result with it"
 	default:
-		verification.Old = true
+		verification.Expired = true
 		excludeBackupsAfter(from, liveJob.CreationTimestamp.Time)
 	}
 	pinVerifiedBackup(from, c.Status.Restore, out.UID, manifest, plain.SHA256)

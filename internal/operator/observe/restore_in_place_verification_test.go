@@ -25,7 +25,7 @@ func TestVerificationWithoutItsPod(t *testing.T) {
 		must(t, newTestObserver(nil, job).observeVerification(t.Context(), newCluster(), r, &out, &from))
 		return out, from
 	}
-	if out, from := observeAfterJob(resource.VerificationJobName(r.Name)); !out.Verification.Old || from.At != jobCreatedAt.UTC().Format(time.RFC3339) {
+	if out, from := observeAfterJob(resource.VerificationJobName(r.Name)); !out.Verification.Expired || from.At != jobCreatedAt.UTC().Format(time.RFC3339) {
 		t.Errorf("after the first Job: %+v, of a backup until %q", out.Verification, from.At)
 	}
 	if out, _ := observeAfterJob(resource.SecondVerificationJobName(r.Name)); out.Verification.State != state.JobFailed {

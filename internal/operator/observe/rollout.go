@@ -36,13 +36,13 @@ func (o *Observer) observeValidation(ctx context.Context, c *v1alpha1.EtcdCluste
 			continue
 		}
 		validation, message := readValidationResult(pod)
-		if !template.Changes.Any() || pod.Name != resource.ValidatorName(c.Name, template.Wanted) || validation == "" {
-			res.Observation.Objects = append(res.Observation.Objects, state.Object{Kind: "Pod", Name: pod.Name, State: state.ObjectSurplus})
+		if !template.Changes.Any() || pod.Name != resource.ValidatorName(c.Name, template.DesiredHash) || validation == "" {
+			res.Observation.Objects = append(res.Observation.Objects, state.Object{Kind: "Pod", Name: pod.Name, State: state.ObjectUnneeded})
 			continue
 		}
-		template.Validation, template.Verdict = validation, message
-		if validation == state.ValidationRuns {
-			template.Problem = cmp.Or(findSchedulingProblem(pod), diagnoseContainers(pod))
+		template.Validation, template.ValidationError = validation, message
+		if validation == state.ValidationRunning {
+			template.ValidationProblem = cmp.Or(findSchedulingProblem(pod), diagnoseContainers(pod))
 		}
 	}
 	return nil
@@ -68,7 +68,7 @@ func readValidationResult(pod *corev1.Pod) (state.Validation, string) {
 	if isPodFinished(pod) {
 		return "", ""
 	}
-	return state.ValidationRuns, ""
+	return state.ValidationRunning, ""
 }
 
 // extractFatalLine returns only the log line that explains why the process exited. Other lines may contain values from

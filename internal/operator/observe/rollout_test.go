@@ -20,7 +20,7 @@ func TestValidationResult(t *testing.T) {
 	}{
 		"accepted, and a sidecar still runs": {corev1.PodRunning, resource.ContainerName, 0, state.ValidationPassed},
 		"rejected, and a sidecar still runs": {corev1.PodRunning, resource.ContainerName, exitCodeRejected, state.ValidationFailed},
-		"only the sidecar has ended":         {corev1.PodRunning, "proxy", 0, state.ValidationRuns},
+		"only the sidecar has ended":         {corev1.PodRunning, "proxy", 0, state.ValidationRunning},
 		"killed":                             {corev1.PodFailed, resource.ContainerName, 137, ""},
 		"evicted before it ran":              {corev1.PodFailed, "proxy", exitCodeRejected, ""},
 	} {

@@ -19,10 +19,10 @@ import (
 )
 
 // ScheduleResult is the observation of one EtcdBackupSchedule, with the objects needed to act on it.
-type ScheduleSight /*=>ScheduleResult*/ struct {
+type ScheduleResult struct {
 	Observation series.Observation
 	// ObservedSpec is the backup timing that is in effect.
-	Terms/*=>ObservedSpec*/ schedule.Terms
+	ObservedSpec schedule.ObservedSpec
 	// Cluster is the cluster to back up. It is nil if the cluster does not exist.
 	Cluster *v1alpha1.EtcdCluster
 	// Backups are the EtcdBackups that the schedule has created, by name.
@@ -37,26 +37,26 @@ type ScheduleSight /*=>ScheduleResult*/ struct {
 }
 
 // ApplyDecision updates the result in place to the state after d was performed.
-func (s *ScheduleSight) With /*=>ApplyDecision*/ (d series.Decision, now time.Time) {
+func (s *ScheduleResult) ApplyDecision(d series.Decision, now time.Time) {
 	previousCount := len(s.Observation.Backups)
-	s.Observation = s.Observation.With(d, now)
+	s.Observation = s.Observation.AfterAction(d, now)
 	s.clusterBackups = append(s.clusterBackups, s.Observation.Backups[previousCount:]...)
 }
 
 // Health returns the health of the schedule's own backups. next is when the next backup is due.
-func (s *ScheduleSight) Health(next, now time.Time) series.Health {
+func (s *ScheduleResult) Health(next, now time.Time) series.Health {
 	healthSource, c := s.healthSource, s.Observation.Cluster
-	healthSource.Next, healthSource.Drill = next, "" // A schedule reports drills in a separate condition.
+	healthSource.NextRun, healthSource.DrillFailure = next, "" // A schedule reports drills in a separate condition.
 	if !c.Found {
-		healthSource.Idle = "has no cluster to back up"
+		healthSource.IdleCause = "has no cluster to back up"
 	}
 	return series.HealthOf(s.clusterBackups, []series.Source{healthSource}, c, now)
 }
 
 // ObserveSchedule observes one EtcdBackupSchedule, its cluster, its backups and its store check. An error means that
 // Kubernetes could not be read.
-func (o *Observer) Schedule /*=>ObserveSchedule*/ (ctx context.Context, s *v1alpha1.EtcdBackupSchedule) (*ScheduleSight, error) {
-	res := &ScheduleSight{Backups: map[string]*v1alpha1.EtcdBackup{}}
+func (o *Observer) ObserveSchedule(ctx context.Context, s *v1alpha1.EtcdBackupSchedule) (*ScheduleResult, error) {
+	res := &ScheduleResult{Backups: map[string]*v1alpha1.EtcdBackup{}}
 	cluster, err := o.getCluster(ctx, s.Namespace, s.Spec.ClusterName)
 	if err != nil {
 		return nil, err
@@ -68,25 +68,25 @@ func (o *Observer) Schedule /*=>ObserveSchedule*/ (ctx context.Context, s *v1alp
 	}
 	obs := &res.Observation
 	slots, parseError := parseBackupSlots(s)
-	res.Terms = currentObservedSpec(s, slots, o.Now())
+	res.ObservedSpec = currentObservedSpec(s, slots, o.Now())
 	c := summarizeCluster(s.Spec.ClusterName, cluster)
 	*obs = series.Observation{
-		Deleting: s.DeletionTimestamp != nil, Malformed: parseError, Schedule: scheduleSpec(s, slots), Policy: retentionPolicy(s, slots),
+		Deleting: s.DeletionTimestamp != nil, SpecError: parseError, Schedule: scheduleSpec(s, slots), Policy: retentionPolicy(s, slots),
 		Cluster: series.Cluster{Name: c.Name, Found: c.Found, Formed: c.Formed, Hibernated: c.Hibernated},
-		Created: s.CreationTimestamp.Time, Since: res.Terms.Since, Last: s.Status.LastBackup,
+		Created: s.CreationTimestamp.Time, EffectiveSince: res.ObservedSpec.Since, LastBackup: s.Status.LastBackup,
 	}
 	if t := s.Status.LastScheduleTime; t != nil {
-		obs.Made = append(obs.Made, t.Time)
+		obs.StartedSlots = append(obs.StartedSlots, t.Time)
 	}
 	for i := range backups.Items {
 		b := &backups.Items[i]
 		slot, hasSlotName := schedule.SlotOf(s.Name, b.Name)
 		if hasSlotName {
-			obs.Made = append(obs.Made, slot)
+			obs.StartedSlots = append(obs.StartedSlots, slot)
 		}
 		summary := summarizeBackup(b, o.Now())
-		if b.Spec.ClusterName == s.Spec.ClusterName && (summary.State == retention.Running || !summary.Leaving.IsZero()) {
-			obs.Look.Busy = append(obs.Look.Busy, b.Name)
+		if b.Spec.ClusterName == s.Spec.ClusterName && (summary.State == retention.Running || !summary.DeletingSince.IsZero()) {
+			obs.StoreCheck.OtherActiveBackups = append(obs.StoreCheck.OtherActiveBackups, b.Name)
 		}
 		// The label alone is not enough, because users copy it along with the YAML of an EtcdBackup.
 		if !hasSlotName || b.Labels[v1alpha1.LabelSchedule] != s.Name || b.Spec.ClusterName != s.Spec.ClusterName {
@@ -101,7 +101,7 @@ func (o *Observer) Schedule /*=>ObserveSchedule*/ (ctx context.Context, s *v1alp
 			res.clusterBackups = append(res.clusterBackups, summary)
 		}
 	}
-	if obs.Wanted, err = o.listBackupsInUse(ctx, s.Namespace, res.Backups); err != nil {
+	if obs.BackupsInUse, err = o.listBackupsInUse(ctx, s.Namespace, res.Backups); err != nil {
 		return nil, err
 	}
 	return res, o.observeStoreCheck(ctx, s, res)
@@ -128,16 +128,16 @@ func parseBackupSlots(s *v1alpha1.EtcdBackupSchedule) (slots *schedule.Cron, par
 
 // currentObservedSpec returns the backup timing that is in effect. An invalid schedule is recorded too, so that its
 // correction applies only from the time of the correction.
-func currentObservedSpec(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron, now time.Time) schedule.Terms {
+func currentObservedSpec(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron, now time.Time) schedule.ObservedSpec {
 	recorded := observedSpecFromStatus(ptr.Deref(s.Status.Terms, v1alpha1.ScheduleTerms{}))
 	if slots == nil {
-		return schedule.Terms{Slots: s.Spec.Schedule + " " + s.Spec.TimeZone, Suspended: s.Spec.Suspend, Since: recorded.Since}
+		return schedule.ObservedSpec{Slots: s.Spec.Schedule + " " + s.Spec.TimeZone, Suspended: s.Spec.Suspend, Since: recorded.Since}
 	}
-	return recorded.Renew(slots, s.Spec.Suspend, now.Truncate(time.Second))
+	return recorded.Update(slots, s.Spec.Suspend, now.Truncate(time.Second))
 }
 
-func observedSpecFromStatus(t v1alpha1.ScheduleTerms) schedule.Terms {
-	spec := schedule.Terms{Slots: t.Slots, Suspended: t.Suspended}
+func observedSpecFromStatus(t v1alpha1.ScheduleTerms) schedule.ObservedSpec {
+	spec := schedule.ObservedSpec{Slots: t.Slots, Suspended: t.Suspended}
 	if t.Since != nil {
 		spec.Since = t.Since.Time
 	}
@@ -173,12 +173,12 @@ func durationOrDefault(d *metav1.Duration, defaultValue time.Duration) time.Dura
 
 // summarizeBackup returns the facts about a backup that scheduling, retention and backup health need.
 func summarizeBackup(b *v1alpha1.EtcdBackup, now time.Time) series.Backup {
-	summary := series.Backup{Retained: b.Spec.DeletionPolicy != v1alpha1.DeletionDelete}
+	summary := series.Backup{RetainData: b.Spec.DeletionPolicy != v1alpha1.DeletionDelete}
 	summary.Name, summary.Created, summary.State = b.Name, b.CreationTimestamp.Time, retention.Running
 	if t := b.Status.StartedAt; t != nil {
 		summary.Created = t.Time
 	}
-	summary.Leaving = deletionStartTime(b, now)
+	summary.DeletingSince = deletionStartTime(b, now)
 	switch recordedOutcome(b) {
 	case backupplan.OutcomeComplete:
 		summary.State, summary.Verified, summary.Cluster = retention.Complete, retention.Verification(b.Status.Verified), b.Status.ClusterID
@@ -188,7 +188,7 @@ func summarizeBackup(b *v1alpha1.EtcdBackup, now time.Time) series.Backup {
 	case backupplan.OutcomeFailed:
 		summary.State, summary.Failure = retention.Failed, meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionFailed).Message
 	default:
-		summary.Waiting = backupWaitReason(b)
+		summary.WaitReason = backupWaitReason(b)
 	}
 	return summary
 }
@@ -203,7 +203,7 @@ func deletionStartTime(b *v1alpha1.EtcdBackup, now time.Time) time.Time {
 	switch {
 	case cond != nil && (cond.Reason == string(backupplan.ReasonDeletingData) || cond.Reason == string(backupplan.ReasonErasing) || isDeletionDeferred(b)):
 		return cond.LastTransitionTime.Time
-	case b.Annotations[v1alpha1.AnnotationDeleteData] == backupplan.Asked:
+	case b.Annotations[v1alpha1.AnnotationDeleteData] == backupplan.DeleteDataRequested:
 		return now // The EtcdBackup controller has not seen the annotation yet.
 	}
 	return time.Time{}
@@ -225,27 +225,27 @@ func isBackupOfCluster(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) bool {
 // summarizeSchedule returns the facts about a schedule that backup health depends on. c may be nil.
 func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) series.Source {
 	slots, parseError := parseBackupSlots(s)
-	summary := series.Source{Name: s.Name, Since: s.CreationTimestamp.Time}
-	if t := s.Status.Terms; t != nil && t.Since != nil && t.Since.After(summary.Since) {
-		summary.Since = t.Since.Time
+	summary := series.Source{Name: s.Name, EffectiveSince: s.CreationTimestamp.Time}
+	if t := s.Status.Terms; t != nil && t.Since != nil && t.Since.After(summary.EffectiveSince) {
+		summary.EffectiveSince = t.Since.Time
 	}
-	if c != nil && c.CreationTimestamp.After(summary.Since) {
-		summary.Since = c.CreationTimestamp.Time
+	if c != nil && c.CreationTimestamp.After(summary.EffectiveSince) {
+		summary.EffectiveSince = c.CreationTimestamp.Time
 	}
-	if c != nil && c.Status.Restore != nil && c.Status.Restore.CompletedAt != nil && c.Status.Restore.CompletedAt.After(summary.Since) {
-		summary.Since = c.Status.Restore.CompletedAt.Time // A restore creates a new etcd cluster, which earlier backups do not cover.
+	if c != nil && c.Status.Restore != nil && c.Status.Restore.CompletedAt != nil && c.Status.Restore.CompletedAt.After(summary.EffectiveSince) {
+		summary.EffectiveSince = c.Status.Restore.CompletedAt.Time // A restore creates a new etcd cluster, which earlier backups do not cover.
 	}
 	if t := s.Status.NextScheduleTime; t != nil {
-		summary.Next = t.Time
+		summary.NextRun = t.Time
 	}
 	if last := s.Status.LastDrill; s.Spec.Drill != nil && last != nil && meta.IsStatusConditionFalse(s.Status.Conditions, v1alpha1.ConditionDrillSucceeded) {
-		summary.Drill = last.Message
+		summary.DrillFailure = last.Message
 	}
 	switch {
 	case parseError != "":
-		summary.Idle = "cannot be used: spec." + parseError
+		summary.IdleCause = "cannot be used: spec." + parseError
 	case s.Spec.Suspend:
-		summary.Idle = "is suspended"
+		summary.IdleCause = "is suspended"
 	default:
 		summary.Slots = slots
 		summary.Offset = schedule.Offset(string(s.UID), scheduleSpec(s, slots).Jitter)

@@ -37,7 +37,7 @@ type cachedSecret struct {
 const minRevalidateInterval = 8 * time.Second
 
 // NewSecretCache returns a cache whose entries expire after ttl.
-func NewSecrets /*=>NewSecretCache*/ (live client.Reader, ttl time.Duration) *SecretCache {
+func NewSecretCache(live client.Reader, ttl time.Duration) *SecretCache {
 	return &SecretCache{live: live, ttl: ttl, now: time.Now, entries: map[types.NamespacedName]cachedSecret{}}
 }
 
@@ -63,10 +63,10 @@ func (s *SecretCache) Get(ctx context.Context, name types.NamespacedName) (*core
 		return nil, nil
 	}
 	secret.ManagedFields = nil
-	if secretDataBytes(secret) > bounds.MaxSecret {
+	if secretDataBytes(secret) > bounds.MaxSecretBytes {
 		secret.Data = nil
 	}
-	if bytes := estimateMemory(secret); s.namespaceBytes(name.Namespace)+bytes <= bounds.MaxSecrets {
+	if bytes := estimateMemory(secret); s.namespaceBytes(name.Namespace)+bytes <= bounds.MaxSecretCacheBytes {
 		s.entries[name] = cachedSecret{secret, s.now(), s.now(), bytes}
 	}
 	return secret, nil

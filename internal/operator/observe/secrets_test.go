@@ -47,7 +47,7 @@ func (s *countingSecretReader) Get(_ context.Context, name client.ObjectKey, o c
 // Secrets were deleted. A changed Secret is detected when its turn for revalidation comes.
 func TestDeletedSecretsAreDetected(t *testing.T) {
 	now, server := time.Now(), &countingSecretReader{versions: map[string]string{"a": "1", "b": "1"}}
-	s := NewSecrets(server, time.Hour)
+	s := NewSecretCache(server, time.Hour)
 	s.now = func() time.Time { return now }
 	names := []types.NamespacedName{{Namespace: "prod", Name: "a"}, {Namespace: "prod", Name: "b"}}
 	observeSecrets := func() (found []string) {
@@ -81,7 +81,7 @@ func TestDeletedSecretsAreDetected(t *testing.T) {
 // data of oversized Secrets.
 func TestSecretsAreForgotten(t *testing.T) {
 	now := time.Now()
-	s := NewSecrets(largeSecretReader{bytes: bounds.MaxSecret}, time.Minute)
+	s := NewSecretCache(largeSecretReader{bytes: bounds.MaxSecretBytes}, time.Minute)
 	s.now = func() time.Time { return now }
 	getSecret := func(namespace string, i int) *corev1.Secret {
 		secret, err := s.Get(t.Context(), types.NamespacedName{Namespace: namespace, Name: fmt.Sprint(i)})
@@ -100,7 +100,7 @@ func TestSecretsAreForgotten(t *testing.T) {
 	if len(s.entries) != 1 {
 		t.Errorf("of two namespaces one is gone, and %d Secrets are kept", len(s.entries))
 	}
-	s.live = largeSecretReader{bytes: bounds.MaxSecret + 1}
+	s.live = largeSecretReader{bytes: bounds.MaxSecretBytes + 1}
 	if secret := getSecret("tenant", 1); len(secret.Data) != 0 {
 		t.Error("a Secret that is too large was kept")
 	}
@@ -117,8 +117,8 @@ func (largeAnnotationReader) Get(_ context.Context, _ client.ObjectKey, o client
 // TestSecretsOfOneNamespaceAreBounded verifies that one namespace cannot exceed its share of the cache. A namespace
 // can have any number of EtcdBackups, and each may name three Secrets.
 func TestSecretsOfOneNamespaceAreBounded(t *testing.T) {
-	for name, server := range map[string]client.Reader{"data": largeSecretReader{bytes: bounds.MaxSecret}, "annotations": largeAnnotationReader{}} {
-		s := NewSecrets(server, time.Hour)
+	for name, server := range map[string]client.Reader{"data": largeSecretReader{bytes: bounds.MaxSecretBytes}, "annotations": largeAnnotationReader{}} {
+		s := NewSecretCache(server, time.Hour)
 		for i := range 300 {
 			if secret, err := s.Get(t.Context(), types.NamespacedName{Namespace: "tenant", Name: fmt.Sprint(i)}); secret == nil || err != nil {
 				t.Fatalf("%s: Secret %d is not returned: %v", name, i, err)

@@ -55,7 +55,7 @@ func (o *Observer) checkServiceAccount(ctx context.Context, namespace string, st
 // usesWorkloadIdentity reports whether a Job authenticates to the store with the cloud identity of its ServiceAccount.
 func (o *Observer) usesWorkloadIdentity(ctx context.Context, namespace string, store v1alpha1.BackupStore) (bool, error) {
 	if store.SecretName == "" {
-		return resource.StoreClaim(store) == "", nil // A store on a PVC needs no identity.
+		return resource.StorePVCName(store) == "", nil // A store on a PVC needs no identity.
 	}
 	secret, err := o.Secrets.Get(ctx, types.NamespacedName{Namespace: namespace, Name: store.SecretName})
 	return secret != nil && hasOnlyLocation(secret.Data), err
@@ -63,7 +63,7 @@ func (o *Observer) usesWorkloadIdentity(ctx context.Context, namespace string, s
 
 // findClusterOfStorePVC returns the name of the cluster that uses the backup's store PVC as a member volume, or "".
 func (o *Observer) findClusterOfStorePVC(ctx context.Context, b *v1alpha1.EtcdBackup) (string, error) {
-	name := resource.StoreClaim(b.Spec.Store)
+	name := resource.StorePVCName(b.Spec.Store)
 	if name == "" {
 		return "", nil
 	}

@@ -23,11 +23,11 @@ func (res *Result) observeUnusedPVCs(c *v1alpha1.EtcdCluster) {
 	}
 	for i := range res.Observation.Members {
 		m := &res.Observation.Members[i]
-		pvc := res.Claims[m.Name]
-		if m.Claim == nil || pvc == nil || m.Claim.Formed != 0 || m.Claim.Member != 0 {
+		pvc := res.PVCs[m.Name]
+		if m.PVC == nil || pvc == nil || m.PVC.ClusterID != 0 || m.PVC.MemberID != 0 {
 			continue
 		}
-		m.Claim.Unused = pvc.Spec.VolumeName == "" || !startedAt.IsZero() && pvc.CreationTimestamp.After(startedAt)
+		m.PVC.Unused = pvc.Spec.VolumeName == "" || !startedAt.IsZero() && pvc.CreationTimestamp.After(startedAt)
 	}
 }
 
@@ -57,5 +57,5 @@ func (res *Result) observeQuorumLossTimeout(c *v1alpha1.EtcdCluster, now time.Ti
 		return
 	}
 	timeout := durationOrDefault(c.Spec.QuorumLossAfter, v1alpha1.DefaultQuorumLossAfter)
-	res.Observation.LostLong = !now.Before(quorum.LastTransitionTime.Add(timeout))
+	res.Observation.QuorumLossTimedOut = !now.Before(quorum.LastTransitionTime.Add(timeout))
 }

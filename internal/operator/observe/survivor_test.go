@@ -50,13 +50,13 @@ func TestUnusedPVCs(t *testing.T) {
 		}
 		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: c.created}}
 		pvc.Spec.VolumeName = c.volume
-		res := &Result{Claims: map[etcd.MemberName]*corev1.PersistentVolumeClaim{"demo-0": pvc}}
+		res := &Result{PVCs: map[etcd.MemberName]*corev1.PersistentVolumeClaim{"demo-0": pvc}}
 		if !c.restoreCreated.IsZero() {
 			res.Restore = &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: c.restoreCreated}}
 		}
-		res.Observation.Members = []state.Member{{Name: "demo-0", Claim: &state.Claim{Member: c.memberID}}}
+		res.Observation.Members = []state.Member{{Name: "demo-0", PVC: &state.PVC{MemberID: c.memberID}}}
 		res.observeUnusedPVCs(cluster)
-		if got := res.Observation.Members[0].Claim.Unused; got != c.want {
+		if got := res.Observation.Members[0].PVC.Unused; got != c.want {
 			t.Errorf("%s: %t", name, got)
 		}
 	}
@@ -116,8 +116,8 @@ func TestQuorumLossTimeout(t *testing.T) {
 		}
 		res := &Result{}
 		res.observeQuorumLossTimeout(cluster, since.Add(c.elapsed))
-		if res.Observation.LostLong != c.want {
-			t.Errorf("%s: %t", name, res.Observation.LostLong)
+		if res.Observation.QuorumLossTimedOut != c.want {
+			t.Errorf("%s: %t", name, res.Observation.QuorumLossTimedOut)
 		}
 	}
 }

@@ -18,10 +18,10 @@ import (
 // mayEnterLaterEpoch reports whether pods may soon start on the PVCs of a later epoch.
 func (res *Result) mayEnterLaterEpoch(c *v1alpha1.EtcdCluster) bool {
 	if c.Status.ClusterID == "" {
-		return res.ownedStatefulSet(c) == nil || res.Observation.StaleEpoch
+		return res.ownedStatefulSet(c) == nil || res.Observation.StatefulSetEpochDiffers
 	}
 	request, record := res.Observation.RestoreRequest, res.Observation.Record.Restore
-	if request == nil || request.Survivor {
+	if request == nil || request.FromSurvivor {
 		return false
 	}
 	if record != nil && record.UID == request.UID {
@@ -36,8 +36,8 @@ func (o *Observer) observeUnlabelledEpochs(ctx context.Context, c *v1alpha1.Etcd
 	if !res.mayEnterLaterEpoch(c) {
 		return nil
 	}
-	var found []state.Volume
-	requiredLabels, hasLaterEpoch := resource.CachedBy(c.Name), false
+	var found []state.EpochPVC
+	requiredLabels, hasLaterEpoch := resource.CacheLabels(c.Name), false
 	for continueToken, hasMore := "", true; hasMore; {
 		page := &metav1.PartialObjectMetadataList{}
 		page.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaimList"))
@@ -46,15 +46,15 @@ func (o *Observer) observeUnlabelledEpochs(ctx context.Context, c *v1alpha1.Etcd
 		}
 		for i := range page.Items {
 			pvc := &page.Items[i]
-			epoch := resource.EpochOf(c.Name, pvc.Name)
+			epoch := resource.ParsePVCEpoch(c.Name, pvc.Name)
 			if epoch != 0 && pvc.DeletionTimestamp == nil && !resource.HasLabels(pvc, requiredLabels) {
-				found, hasLaterEpoch = append(found, state.Volume{Claim: pvc.Name, Epoch: epoch}), hasLaterEpoch || epoch > resource.Epoch(c)
+				found, hasLaterEpoch = append(found, state.EpochPVC{Name: pvc.Name, Epoch: epoch}), hasLaterEpoch || epoch > resource.Epoch(c)
 			}
 		}
 		continueToken, hasMore = page.Continue, page.Continue != "" && len(found) <= maxOrdinal
 	}
 	if hasLaterEpoch {
-		res.Observation.Unlabelled = state.Unlabelled{Claims: found, Labels: strings.ReplaceAll(labels.Set(requiredLabels).String(), ",", " ")}
+		res.Observation.UnlabeledPVCs = state.UnlabeledPVCs{PVCs: found, MissingLabels: strings.ReplaceAll(labels.Set(requiredLabels).String(), ",", " ")}
 	}
 	return nil
 }

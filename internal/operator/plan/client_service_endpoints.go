@@ -20,7 +20,7 @@ func (p *planner) nextVoterToDrain() etcd.MemberID {
 		return voter.Entry.ID
 	}
 	fragmented, _, needsDefragmentation := p.nextToDefragment()
-	if needsDefragmentation && len(p.Full()) > 0 && len(p.NotReadyVotersExcept(fragmented)) == 0 {
+	if needsDefragmentation && len(p.NoSpaceAlarms()) > 0 && len(p.NotReadyVotersExcept(fragmented)) == 0 {
 		return fragmented.Entry.ID
 	}
 	if voter, ok := p.nextToRestart(); ok {
@@ -36,7 +36,7 @@ func (p *planner) nextVoterToDrain() etcd.MemberID {
 func (p *planner) rejoinService(nextToDrain etcd.MemberID) *Decision {
 	var rejoining []state.Member
 	for _, voter := range p.Voters() {
-		if voter.Replica != nil && voter.Entry.ID != nextToDrain && voter.Replica.Clients != state.ClientsServed &&
+		if voter.Replica != nil && voter.Entry.ID != nextToDrain && voter.Replica.ClientState != state.ClientsServed &&
 			voter.Replica.Pod == state.PodRunning && voter.Replica.CanAnswerClients() {
 			rejoining = append(rejoining, *voter.Replica)
 		}

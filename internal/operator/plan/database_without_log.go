@@ -47,7 +47,7 @@ func (s memberSurvey) learnerAhead() (ahead state.Member, found bool) {
 	best, ok := s.mostCompleteVoter()
 	for _, m := range s.membersWithData {
 		database := m.Agent.Database
-		if !ok || m.IsVoter() || m.Claim == nil || database == nil || best.HasEntriesThrough(*database) {
+		if !ok || m.IsVoter() || m.PVC == nil || database == nil || best.HasEntriesThrough(*database) {
 			continue
 		}
 		if !found || database.Index > ahead.Agent.Database.Index {

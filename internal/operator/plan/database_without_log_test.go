@@ -17,11 +17,11 @@ func TestDryRunWithIntactDatabase(t *testing.T) {
 	newMember := func(name string, id etcd.MemberID, report memberapi.Report) state.Member {
 		report.Member = etcd.MemberName(name)
 		report.Volume = memberapi.Volume{Contents: memberapi.ContentsData, Authorization: &memberapi.Authorization{ClusterID: 7, MemberID: id, Formed: true}}
-		return state.Member{Name: report.Member, PeerURL: listed[id-1].PeerURLs[0], Pod: state.PodRunning, Claim: &state.Claim{Name: "data-" + name}, Agent: &report}
+		return state.Member{Name: report.Member, PeerURL: listed[id-1].PeerURLs[0], Pod: state.PodRunning, PVC: &state.PVC{Name: "data-" + name}, Agent: &report}
 	}
-	request := &state.RestoreRequest{Name: "back", Survivor: true}
+	request := &state.RestoreRequest{Name: "back", FromSurvivor: true}
 	observation := state.Observation{Record: state.Record{ClusterID: 7}, RestoreRequest: request, Members: []state.Member{
-		newMember("demo-0", 1, memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{Revision: 9}, Listed: listed}),
+		newMember("demo-0", 1, memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{Revision: 9}, LocalMembers: listed}),
 		newMember("demo-1", 2, memberapi.Report{
 			State: memberapi.StateRefused, Reason: memberapi.ReasonCorruptWAL, Confirmed: true,
 			Database: &memberapi.DatabasePosition{Index: 12, Revision: 11},

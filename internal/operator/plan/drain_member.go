@@ -29,7 +29,7 @@ func (p *planner) drainAndRemove(member state.ListedMember, reasonCode reason.Re
 // neither. requirement follows the voter's name in messages, as in "must restart (...)".
 func (p *planner) drainVoter(voter state.ListedMember, reasonCode reason.Reason, requirement string) *Decision {
 	if p.IsInQuorum(voter) {
-		switch voter.Replica.Clients {
+		switch voter.Replica.ClientState {
 		case state.ClientsServed:
 			if !p.hasOtherServingVoter(voter) {
 				return awaitListed(p.VotersOutOfQuorumExcept(voter.Entry.ID), reasonCode,
@@ -64,7 +64,7 @@ func (p *planner) waitingForNote(voters []state.ListedMember) string {
 // hasOtherServingVoter reports whether the client Service would still have a ready endpoint without this voter.
 func (p *planner) hasOtherServingVoter(voter state.ListedMember) bool {
 	return slices.ContainsFunc(p.VotersInQuorumExcept(voter.Entry.ID), func(other state.ListedMember) bool {
-		return other.Replica.Clients == state.ClientsServed && other.Replica.Ready
+		return other.Replica.ClientState == state.ClientsServed && other.Replica.Ready
 	})
 }
 

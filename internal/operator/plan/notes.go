@@ -22,7 +22,7 @@ func (p *planner) addNotes(d Decision) Decision {
 	if mismatch := reportHashMismatch(p); mismatch != nil && d.Reason != reason.KeysDiffer {
 		d.Message += " " + mismatch.Message
 	}
-	if atRisk := p.OnDeletedClaims(); (d.Phase == PhaseNoQuorum || d.Reason == reason.Paused) && atRisk != "" {
+	if atRisk := p.JoinNamesOnDeletedPVCs(); (d.Phase == PhaseNoQuorum || d.Reason == reason.Paused) && atRisk != "" {
 		d.Message += fmt.Sprintf(" Do not delete the pods of %s: their PVCs are being deleted, and the data would be lost with the pods.", atRisk)
 	}
 	if d.Phase == PhaseBootstrap || d.Phase == PhaseNoQuorum || d.Phase == PhaseDegraded {
@@ -42,7 +42,7 @@ func (p *planner) addNotes(d Decision) Decision {
 // is none.
 func (p *planner) pendingRestoreNote() string {
 	request := p.RestoreRequest
-	if request == nil || request.Survivor || p.Record.Restore.InProgress() || p.isRestoreCompleted(request) {
+	if request == nil || request.FromSurvivor || p.Record.Restore.InProgress() || p.isRestoreCompleted(request) {
 		return ""
 	}
 	return fmt.Sprintf(" EtcdRestore %q is waiting, and replaces the cluster's data afterwards. To keep the data, delete the EtcdRestore first.", request.Name)
@@ -50,30 +50,30 @@ func (p *planner) pendingRestoreNote() string {
 
 // unhealthyVotersNote returns a message prefix that explains which voters are unhealthy and why, or "" if all are healthy.
 func (p *planner) unhealthyVotersNote() string {
-	if p.IsFormed() && !p.Etcd.QuorumReadOK && p.StoppedFor() == "" { // There is no member list.
-		if unhealthy := append(list.Filter(p.ExpectedMembers(), func(m state.Member) bool { return !m.Healthy() }), p.vanishedMembers()...); len(unhealthy) > 0 {
+	if p.IsFormed() && !p.Etcd.QuorumReadOK && p.StoppedByRestore() == "" { // There is no member list.
+		if unhealthy := append(list.Filter(p.ExpectedMembers(), func(m state.Member) bool { return !m.IsHealthy() }), p.vanishedMembers()...); len(unhealthy) > 0 {
 			return fmt.Sprintf("No quorum answers. %s. ", state.NotReadyMessages(unhealthy))
 		}
 	}
 	unhealthy := list.Filter(p.Voters(), func(l state.ListedMember) bool {
-		return l.Replica != nil && !l.Replica.Healthy() && p.ReplicaAtOtherPeerURL(l) == nil
+		return l.Replica != nil && !l.Replica.IsHealthy() && p.ReplicaAtOtherPeerURL(l) == nil
 	})
 	if len(unhealthy) == 0 || !p.HasQuorum() {
 		return ""
 	}
-	return fmt.Sprintf("%d of %d voters are healthy. %s. ", p.HealthyVoters(), len(p.Voters()), p.ExplainOutOfQuorum(unhealthy))
+	return fmt.Sprintf("%d of %d voters are healthy. %s. ", p.CountHealthyVoters(), len(p.Voters()), p.ExplainOutOfQuorum(unhealthy))
 }
 
 // ignoredReplaceNote explains why the annotation etcd.quorate.dev/replace has no effect. It returns "" if there is
 // nothing to report.
 func (p *planner) ignoredReplaceNote() string {
 	switch {
-	case p.Replace == 0 && p.NoMember == "":
+	case p.MemberToReplace == 0 && p.InvalidReplaceValue == "":
 	case p.Record.Restore.InProgress() && !p.WasFormed(): // The annotation is left over from before the restore.
 	case !p.WasFormed():
 		return " The annotation etcd.quorate.dev/replace has no effect: the cluster has not formed yet, so no member can be replaced."
-	case p.NoMember != "":
-		return fmt.Sprintf(" The annotation etcd.quorate.dev/replace has no effect: %q is no member ID. The IDs are in status.members.", p.NoMember)
+	case p.InvalidReplaceValue != "":
+		return fmt.Sprintf(" The annotation etcd.quorate.dev/replace has no effect: %q is no member ID. The IDs are in status.members.", p.InvalidReplaceValue)
 	}
 	return ""
 }

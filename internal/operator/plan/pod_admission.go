@@ -9,17 +9,17 @@ import (
 // newPodProblem returns a problem that may keep a new pod with the current spec from starting, or nil. No running
 // member is stopped while there is one (decision 0054).
 func (p *planner) newPodProblem() *state.Problem {
-	if p.Template.PodRefused != nil || !p.HasQuorum() { // An unconfirmed rejection must not keep a cluster down.
-		return p.Template.PodRefused
+	if p.Template.PodRejection != nil || !p.HasQuorum() { // An unconfirmed rejection must not keep a cluster down.
+		return p.Template.PodRejection
 	}
-	return p.Template.PodInDoubt
+	return p.Template.PossiblePodRejection
 }
 
 // replacementProblem returns the problem that would keep a new pod from replacing a healthy member that the user wants
 // replaced, or nil. It returns nil for a member whose PVC is deleted or whose keys may be corrupt, because such a
 // member is not worth keeping.
 func (p *planner) replacementProblem(member state.ListedMember) *state.Problem {
-	if p.Replace != member.Entry.ID || !p.IsInQuorum(member) || state.LosesVolumeWithPod(*member.Replica) ||
+	if p.MemberToReplace != member.Entry.ID || !p.IsInQuorum(member) || state.LosesVolumeWithPod(*member.Replica) ||
 		p.HasHashMismatch() || member.Ordinal >= p.Replicas {
 		return nil
 	}

@@ -11,13 +11,13 @@ import (
 // isDeferred reports whether the decision has a deferrable action that the API server recently rejected with a
 // permanent error. Next then continues with the later rules, one of which reports the rejection.
 func (p *planner) isDeferred(d *Decision) bool {
-	return d.Outcome == OutcomeAct && action.Describe(d.Action).Deferrable && p.Refused[action.Describe(d.Action).Name].Failed()
+	return d.Outcome == OutcomeAct && action.Describe(d.Action).Deferrable && p.RejectedActions[action.Describe(d.Action).Name].Failed()
 }
 
 // reportRejection reports that the API server rejected an action of this type, or returns nil if it did not. The
 // message starts with summary.
 func (p *planner) reportRejection(rejected action.Action, summary string) *Decision {
-	failure := p.Refused[action.Describe(rejected).Name]
+	failure := p.RejectedActions[action.Describe(rejected).Name]
 	switch {
 	case !failure.Failed():
 		return nil

@@ -52,12 +52,12 @@ func RestoreStatusOf(desired state.Desired, observation state.Observation, decis
 	request, record := p.RestoreRequest, p.Record.Restore
 	switch {
 	case p.isRestoreCompleted(request):
-		return RestoreComplete(request.BackupSource.Unchecked)
+		return RestoreComplete(request.BackupSource.OriginUnchecked)
 	case record.InProgress() && record.UID == request.UID:
 		return RestoreStatus{Blocked: decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
 	case p.Paused || acquireOwnership(p) != nil || resolveNameConflicts(p) != nil:
 		return RestoreStatus{Blocked: p.Paused || decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
-	case request.Survivor:
+	case request.FromSurvivor:
 		return p.survivorStatus(decision)
 	}
 	if problem := p.restoreBlocker(request); problem != nil {
@@ -114,7 +114,7 @@ func (p *planner) verificationStatus(request *state.RestoreRequest) RestoreStatu
 func DryRun(desired state.Desired, observation state.Observation) RestoreStatus {
 	p := newPlanner(desired, observation)
 	request := p.RestoreRequest
-	if request.Survivor {
+	if request.FromSurvivor {
 		return p.survivorDryRun(request)
 	}
 	if problem := p.restoreBlocker(request); problem != nil {

@@ -28,7 +28,7 @@ func (p *planner) survivorDryRun(request *state.RestoreRequest) RestoreStatus {
 	if !p.IsFormed() || p.HasQuorum() {
 		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "It would do nothing: the cluster has a quorum, or was never formed."}
 	}
-	survey := p.surveyMembers(request.Lost)
+	survey := p.surveyMembers(request.LostMembers)
 	if d := cmp.Or(reportTLSMismatch(p), p.checkRecoveryPreconditions(survey, request.Name)); d != nil {
 		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "It could not begin. " + d.Message}
 	}

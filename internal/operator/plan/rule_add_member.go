@@ -20,7 +20,7 @@ func addMember(p *planner) *Decision {
 	}
 	reasonCode := p.joinReason(slices.IndexFunc(p.Members, func(m state.Member) bool { return m.Name == missing[0].Name }))
 	voters, healthy := len(p.Voters()), len(p.VotersInQuorumExcept(0))
-	if len(joinable) == 0 && len(p.Full()) > 0 && (voters == 1 || etcd.HasQuorum(healthy-1, voters)) {
+	if len(joinable) == 0 && len(p.NoSpaceAlarms()) > 0 && (voters == 1 || etcd.HasQuorum(healthy-1, voters)) {
 		return nil // Clearing the NOSPACE alarm takes priority, provided that a voter can be spared for it.
 	}
 	if len(joinable) == 0 {
@@ -29,7 +29,7 @@ func addMember(p *planner) *Decision {
 				return d
 			}
 		}
-		hasUnfitPVC := func(m state.Member) bool { return m.Claim != nil && p.isPVCUnfitForNewMember(m) }
+		hasUnfitPVC := func(m state.Member) bool { return m.PVC != nil && p.isPVCUnfitForNewMember(m) }
 		if d := p.reportRejectedPVCDeletion(); d != nil && slices.ContainsFunc(missing, hasUnfitPVC) {
 			return d
 		}
@@ -52,14 +52,14 @@ func addMember(p *planner) *Decision {
 // It returns "" if there is none.
 func wrongVolumeAdvice(missing []state.Member) string {
 	if m, found := list.First(missing, state.Member.HasForeignPVC); found {
-		return fmt.Sprintf(" First check that no other pod or cluster needs that data. Delete PVC %q to give %s a new volume.", m.Claim.Name, m.Name)
+		return fmt.Sprintf(" First check that no other pod or cluster needs that data. Delete PVC %q to give %s a new volume.", m.PVC.Name, m.Name)
 	}
 	if m, found := list.First(missing, func(m state.Member) bool { return m.HasUnreadPVC() && m.Pod == state.PodPending }); found {
-		return fmt.Sprintf(" PVC %q is older than this EtcdCluster, and is kept until its pod has read it. If its volume is gone, delete the PVC.", m.Claim.Name)
+		return fmt.Sprintf(" PVC %q is older than this EtcdCluster, and is kept until its pod has read it. If its volume is gone, delete the PVC.", m.PVC.Name)
 	}
 	if m, found := list.First(missing, state.Member.IsPinnedToNewVolume); found {
 		return fmt.Sprintf(" %s is not a member yet, and its volume is bound to one node. To start it on another node, delete PVC %q and the pod.",
-			m.Name, m.Claim.Name)
+			m.Name, m.PVC.Name)
 	}
 	return ""
 }

@@ -13,7 +13,7 @@ import (
 // Otherwise, the members would restart once for each part.
 func finishRotationStep(p *planner) *Decision {
 	rotation := p.Certificates.Rotation
-	if rotation == nil || !rotation.Lagging || !p.WasFormed() || len(p.Certificates.Foreign) > 0 {
+	if rotation == nil || !rotation.StepInterrupted || !p.WasFormed() || len(p.Certificates.MismatchedSecrets) > 0 {
 		return nil
 	}
 	if slices.ContainsFunc(p.Voters(), func(l state.ListedMember) bool { return l.Replica == nil || l.Replica.Trust != state.TrustLoaded }) {
@@ -27,7 +27,7 @@ func finishRotationStep(p *planner) *Decision {
 // the restarts.
 func rotateCAs(p *planner) *Decision {
 	rotation := p.Certificates.Rotation
-	if rotation == nil || !p.WasFormed() || len(p.Certificates.Foreign) > 0 || rotation.Stage == state.RotationOver {
+	if rotation == nil || !p.WasFormed() || len(p.Certificates.MismatchedSecrets) > 0 || rotation.Stage == state.RotationComplete {
 		return nil // A mismatched Secret is not updated, so the members would never receive the next stage.
 	}
 	if learners := p.Learners(); len(learners) > 0 {
@@ -46,7 +46,7 @@ func rotateCAs(p *planner) *Decision {
 				rotation.Name, voter, voter.Replica.Name))
 		}
 	}
-	if rotation.Stage != state.RotationNotBegun {
+	if rotation.Stage != state.RotationNotStarted {
 		for _, voter := range p.Voters() {
 			if voter.Replica.Trust != state.TrustLoaded {
 				return wait(reason.RotatingCertificateAuthorities, fmt.Sprintf(
@@ -56,7 +56,7 @@ func rotateCAs(p *planner) *Decision {
 			}
 		}
 	}
-	if rotation.Until != "" {
+	if rotation.GracePeriodEnd != "" {
 		return nil // The conditions report the grace period.
 	}
 	return act(action.RotateAuthorities{Name: rotation.Name, From: rotation.Stage}, reason.RotatingCertificateAuthorities, rotationStepMessage(rotation))
@@ -64,7 +64,7 @@ func rotateCAs(p *planner) *Decision {
 
 func rotationStepMessage(rotation *state.Rotation) string {
 	switch rotation.Stage {
-	case state.RotationNotBegun:
+	case state.RotationNotStarted:
 		return fmt.Sprintf("Replacing the certificate authorities (%s): creating new ones, which are trusted beside the old ones.", rotation.Name)
 	case state.RotationAnnounced:
 		return fmt.Sprintf("Replacing the certificate authorities (%s): all members trust the new ones, which sign from now on.", rotation.Name)

@@ -17,15 +17,15 @@ func bootstrapCluster(p *planner) *Decision {
 	switch {
 	case p.IsFormed():
 		return nil
-	case p.Record.Bootstrap == nil && p.Pods != state.NoStatefulSet && p.Pods != p.TargetSize():
-		return act(action.ScaleStatefulSet{From: p.Pods, To: p.TargetSize()}, reason.Creating,
+	case p.Record.Bootstrap == nil && p.StatefulSetReplicas != state.NoStatefulSet && p.StatefulSetReplicas != p.TargetSize():
+		return act(action.ScaleStatefulSet{From: p.StatefulSetReplicas, To: p.TargetSize()}, reason.Creating,
 			fmt.Sprintf("Bootstrapping the cluster with %d members.", p.TargetSize()))
 	case p.Record.Bootstrap == nil:
 		return beginBootstrap(p)
-	case p.Pods != state.NoStatefulSet && p.Pods < p.podsForBootstrap():
-		return act(action.ScaleStatefulSet{From: p.Pods, To: p.podsForBootstrap()}, reason.Repairing, fmt.Sprintf(
+	case p.StatefulSetReplicas != state.NoStatefulSet && p.StatefulSetReplicas < p.podsForBootstrap():
+		return act(action.ScaleStatefulSet{From: p.StatefulSetReplicas, To: p.podsForBootstrap()}, reason.Repairing, fmt.Sprintf(
 			"The StatefulSet was scaled to %d while the cluster forms with %d members; the others start again.",
-			p.Pods, p.podsForBootstrap()))
+			p.StatefulSetReplicas, p.podsForBootstrap()))
 	case p.Record.Bootstrap.Discarding:
 		return discardFailedBootstrap(p)
 	default:

@@ -38,7 +38,7 @@ func beginBootstrap(p *planner) *Decision {
 	if d := checkVolumesEmpty(candidates); d != nil {
 		return d
 	}
-	if p.Restores {
+	if p.FromBackup {
 		if d := copySnapshot(p, candidates); d != nil {
 			return d
 		}
@@ -52,10 +52,10 @@ func beginBootstrap(p *planner) *Decision {
 // awaitPVCDeletion waits for PVCs that are being deleted, because any data on them is about to be lost.
 func awaitPVCDeletion(p *planner) *Decision {
 	for _, m := range p.Members {
-		if m.Claim == nil || !m.Claim.Deleting {
+		if m.PVC == nil || !m.PVC.Deleting {
 			continue
 		}
-		message := fmt.Sprintf("Waiting until PVC %q is deleted.", m.Claim.Name)
+		message := fmt.Sprintf("Waiting until PVC %q is deleted.", m.PVC.Name)
 		if m.Pod == state.PodRunning {
 			message += fmt.Sprintf(" Pod %q still uses it: delete that pod.", m.Name)
 		}
@@ -66,7 +66,7 @@ func awaitPVCDeletion(p *planner) *Decision {
 
 // checkNoUnreadPVCs blocks the bootstrap while a PVC that no pod mounts may have the data of an earlier cluster.
 func checkNoUnreadPVCs(p *planner) *Decision {
-	inherited := list.Filter(p.Members[len(p.initialMembers()):], func(m state.Member) bool { return m.Claim != nil && m.Claim.Inherited })
+	inherited := list.Filter(p.Members[len(p.initialMembers()):], func(m state.Member) bool { return m.PVC != nil && m.PVC.Inherited })
 	if len(inherited) == 0 {
 		return nil
 	}
@@ -150,5 +150,5 @@ func (p *planner) unreadPVCMessage(last state.Member) string {
 	return fmt.Sprintf(
 		"No new cluster is formed: PVC %q is older than this EtcdCluster and may have data. No pod reads it, "+
 			"because spec.replicas is %d. If the data is needed, raise spec.replicas so that %s starts. If not, delete the PVC.",
-		last.Claim.Name, p.Replicas, last.Name)
+		last.PVC.Name, p.Replicas, last.Name)
 }

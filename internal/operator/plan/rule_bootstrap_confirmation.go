@@ -38,7 +38,7 @@ func confirmFormed(p *planner) *Decision {
 		return nil
 	}
 	unmarked := list.Filter(p.Members, func(m state.Member) bool {
-		return p.IsListed(m) && (m.Claim == nil && !p.Ephemeral || m.Claim != nil && !m.Claim.Marked)
+		return p.IsListed(m) && (m.PVC == nil && !p.Ephemeral || m.PVC != nil && !m.PVC.Marked)
 	})
 	if voters := len(p.Voters()); !etcd.HasQuorum(voters-len(unmarked), voters) {
 		if d := p.checkEnoughMarkablePVCs(unmarked); d != nil && len(unconfirmed) == len(list.Filter(p.Members, p.HasClusterData)) {
@@ -55,7 +55,7 @@ func confirmFormed(p *planner) *Decision {
 
 // checkEnoughMarkablePVCs blocks if PVCs are being deleted, and those that can still be marked are fewer than a quorum.
 func (p *planner) checkEnoughMarkablePVCs(unmarked []state.Member) *Decision {
-	isDeleting := func(m state.Member) bool { return m.Claim != nil && m.Claim.Deleting }
+	isDeleting := func(m state.Member) bool { return m.PVC != nil && m.PVC.Deleting }
 	deleted, unmarkable := list.Filter(unmarked, isDeleting), list.Filter(unmarked, func(m state.Member) bool { return isDeleting(m) || p.hasNoUsableData(m) })
 	if voters := len(p.Voters()); len(deleted) == 0 || etcd.HasQuorum(voters-len(unmarkable), voters) {
 		return nil
@@ -87,7 +87,7 @@ func markVolumes(p *planner) *Decision {
 	if len(pvcs) == 0 {
 		return nil
 	}
-	return act(action.MarkVolumes{ClusterID: p.Record.ClusterID, Claims: pvcs}, reason.MarkingVolumes,
+	return act(action.MarkVolumes{ClusterID: p.Record.ClusterID, PVCs: pvcs}, reason.MarkingVolumes,
 		fmt.Sprintf("Annotating the PVCs of cluster %s.", p.Record.ClusterID))
 }
 
@@ -95,14 +95,14 @@ func markVolumes(p *planner) *Decision {
 // if only the owner reference is missing, from the existing annotations. An annotation that names a listed member is
 // never overwritten with another ID, and the PVC of a removed member is not marked.
 func (p *planner) shouldMarkPVC(m state.Member) bool {
-	if m.Claim == nil || m.Claim.Marked || m.Claim.Deleting || p.HasQuorum() && !p.IsListed(m) {
+	if m.PVC == nil || m.PVC.Marked || m.PVC.Deleting || p.HasQuorum() && !p.IsListed(m) {
 		return false
 	}
 	if p.HasClusterData(m) {
-		_, isListed := p.Etcd.Members.ByID(m.Claim.Member)
-		return m.Claim.Member == 0 || m.Claim.Member == m.Agent.Volume.Authorization.MemberID || p.isListedAtOwnPod(m) && !isListed
+		_, isListed := p.Etcd.Members.ByID(m.PVC.MemberID)
+		return m.PVC.MemberID == 0 || m.PVC.MemberID == m.Agent.Volume.Authorization.MemberID || p.isListedAtOwnPod(m) && !isListed
 	}
-	return m.Agent == nil && m.Claim.Formed == p.Record.ClusterID && m.Claim.Member != 0
+	return m.Agent == nil && m.PVC.ClusterID == p.Record.ClusterID && m.PVC.MemberID != 0
 }
 
 // isListedAtOwnPod reports whether the member that is listed with this pod's peer URL is the one whose data is on the

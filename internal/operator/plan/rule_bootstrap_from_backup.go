@@ -66,10 +66,10 @@ func copySnapshot(p *planner, candidates []state.Member) *Decision {
 			source.Location, strings.TrimSuffix(source.Failure, "."))+p.rollbackAdvice())
 	case source.State == state.JobRunning:
 		return waitForCopy
-	case source.Missing != nil && source.Missing.Transient:
-		return wait(source.Missing.Reason, source.Missing.Message+p.rollbackAdvice())
-	case source.Missing != nil:
-		return blocked(source.Missing.Reason, source.Missing.Message+p.rollbackAdvice())
+	case source.MissingInput != nil && source.MissingInput.Transient:
+		return wait(source.MissingInput.Reason, source.MissingInput.Message+p.rollbackAdvice())
+	case source.MissingInput != nil:
+		return blocked(source.MissingInput.Reason, source.MissingInput.Message+p.rollbackAdvice())
 	}
 	return act(action.SendSnapshot{Members: asBootstrapMembers(candidates)}, reason.Restoring,
 		fmt.Sprintf("A Job copies the backup %s to the members before they start.", source.Location))
@@ -77,10 +77,10 @@ func copySnapshot(p *planner, candidates []state.Member) *Decision {
 
 // restoreOptions returns the snapshot and the revision settings for the bootstrap, or nil if the cluster starts empty.
 func (p *planner) restoreOptions() *memberapi.Restore {
-	if !p.Restores {
+	if !p.FromBackup {
 		return nil
 	}
-	if p.Exactly {
+	if p.KeepRevisions {
 		return &memberapi.Restore{SHA256: p.BackupSource.SHA256}
 	}
 	return &memberapi.Restore{SHA256: p.BackupSource.SHA256, BumpRevisions: p.revisionBump(), MarkCompacted: true}

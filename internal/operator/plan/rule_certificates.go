@@ -20,39 +20,39 @@ func (p *planner) areCAsInUse() bool {
 // issueCertificates issues the certificates that are missing or due for renewal. It creates a CA only if the cluster
 // has never formed on any of its volumes, because a second CA would lock out every client and peer.
 func issueCertificates(p *planner) *Decision {
-	lostCAs := p.Certificates.LostAuthorities
+	lostCAs := p.Certificates.LostCAs
 	if len(lostCAs) > 0 && p.areCAsInUse() {
 		certs := p.Certificates
-		switch beingReplaced := certs.Rotation.InProgress() && !certs.OperatorLockedOut && !certs.Unsigned; {
+		switch beingReplaced := certs.Rotation.InProgress() && !certs.OperatorLockedOut && !certs.MemberCertsLost; {
 		case beingReplaced, p.Etcd.QuorumReadOK:
-		case p.Hibernated && p.Pods > 0:
+		case p.Hibernated && p.StatefulSetReplicas > 0:
 			return nil // Let the hibernation stop the pods first.
 		case certs.OperatorLockedOut:
 			return reportOperatorLockedOut(p)
-		case certs.Unsigned:
+		case certs.MemberCertsLost:
 			return reportMissingCertificates(p)
 		}
 		lostCAs = nil // Issue only the certificates that the remaining CAs can sign.
 	}
-	secrets := slices.Concat(lostCAs, p.Certificates.SecretsToIssue, p.Certificates.Misowned)
+	secrets := slices.Concat(lostCAs, p.Certificates.SecretsToIssue, p.Certificates.CAsWithWrongOwner)
 	if !p.areCAsInUse() {
-		secrets = append(secrets, p.Certificates.Foreign...)
+		secrets = append(secrets, p.Certificates.MismatchedSecrets...)
 	}
 	if len(secrets) == 0 {
 		return nil
 	}
-	stillValid := p.IsFormed() && p.Certificates.Early && len(secrets) == len(p.Certificates.SecretsToIssue)+len(p.Certificates.Misowned)
+	stillValid := p.IsFormed() && p.Certificates.StillValid && len(secrets) == len(p.Certificates.SecretsToIssue)+len(p.Certificates.CAsWithWrongOwner)
 	return act(action.IssueCertificates{Secrets: secrets, StillValid: stillValid}, reason.IssuingCertificates,
 		fmt.Sprintf("Issuing %s.", strings.Join(secrets, ", ")))
 }
 
 // reportRejectedRenewal reports that the API server rejects the renewal of certificates that expire soon.
 func reportRejectedRenewal(p *planner) *Decision {
-	if len(p.Certificates.SecretsToIssue)+len(p.Certificates.Misowned) == 0 {
+	if len(p.Certificates.SecretsToIssue)+len(p.Certificates.CAsWithWrongOwner) == 0 {
 		return nil
 	}
 	return p.reportRejection(action.IssueCertificates{},
-		fmt.Sprintf("The certificates cannot be renewed, and the first expires %s", p.Certificates.Expiry))
+		fmt.Sprintf("The certificates cannot be renewed, and the first expires %s", p.Certificates.EarliestExpiry))
 }
 
 // renewalAdvice explains how to recover when certificates are lost together with their CA. firstSteps is empty, or
@@ -77,7 +77,7 @@ func reportOperatorLockedOut(p *planner) *Decision {
 	}
 	return blocked(reason.CertificateAuthorityLost, fmt.Sprintf(
 		"The operator's certificate is lost, and so is the certificate authority in Secret %s that could sign a new one. %s %s",
-		list.JoinQuoted(p.Certificates.LostAuthorities), p.stillServingNote("the operator cannot reach them"), advice))
+		list.JoinQuoted(p.Certificates.LostCAs), p.stillServingNote("the operator cannot reach them"), advice))
 }
 
 // stillServingNote returns a sentence that running members keep serving with the given limitation, or that no member runs.
@@ -94,22 +94,22 @@ func reportMissingCertificates(p *planner) *Decision {
 	if p.usesMismatchedCerts() && slices.ContainsFunc(p.Members, state.Member.HasOutdatedCertificates) {
 		return p.reportCAMismatch() // If only the CA was replaced, no member has outdated certificates, and all can still start.
 	}
-	if !p.Certificates.Unsigned || len(p.Certificates.LostAuthorities) == 0 || !p.areCAsInUse() {
+	if !p.Certificates.MemberCertsLost || len(p.Certificates.LostCAs) == 0 || !p.areCAsInUse() {
 		return nil
 	}
 	return blocked(reason.CertificateAuthorityLost, fmt.Sprintf(
 		"The members' certificates are lost, and so is the certificate authority in Secret %s that could sign new ones. %s %s",
-		list.JoinQuoted(p.Certificates.LostAuthorities), p.stillServingNote("none could start again: none is restarted, added or replaced"),
+		list.JoinQuoted(p.Certificates.LostCAs), p.stillServingNote("none could start again: none is restarted, added or replaced"),
 		p.renewalAdvice("")))
 }
 
 // reportLostCAs reports a lost or replaced CA, which only the user can fix.
 func reportLostCAs(p *planner) *Decision {
-	lostCAs := p.Certificates.LostAuthorities
+	lostCAs := p.Certificates.LostCAs
 	if !p.WasFormed() {
 		return nil
 	}
-	if len(p.Certificates.Foreign) > 0 {
+	if len(p.Certificates.MismatchedSecrets) > 0 {
 		return p.reportCAMismatch()
 	}
 	if len(lostCAs) == 0 || p.Certificates.Rotation.InProgress() {
@@ -123,7 +123,7 @@ func reportLostCAs(p *planner) *Decision {
 func awaitCertificatePropagation(p *planner) *Decision {
 	var pending []string
 	for _, voter := range p.Voters() {
-		if voter.Replica != nil && voter.Replica.Trust == state.TrustAwaited {
+		if voter.Replica != nil && voter.Replica.Trust == state.TrustPending {
 			pending = append(pending, string(voter.Replica.Name))
 		}
 	}
@@ -140,11 +140,11 @@ func (p *planner) checkCertificatesForRestart() *Decision {
 	switch certs := p.Certificates; {
 	case certs.Incomplete:
 		return reportExternalCertificates(p)
-	case certs.OperatorLockedOut && len(certs.LostAuthorities) > 0:
+	case certs.OperatorLockedOut && len(certs.LostCAs) > 0:
 		return reportOperatorLockedOut(p)
 	case p.usesMismatchedCerts():
 		return p.reportCAMismatch()
-	case len(certs.SecretsToIssue) > 0 && !certs.Early && !certs.Unsigned:
+	case len(certs.SecretsToIssue) > 0 && !certs.StillValid && !certs.MemberCertsLost:
 		return wait(reason.IssuingCertificates, fmt.Sprintf(
 			"Secret %s must be issued first. If this lasts, the EtcdCluster's condition Ready says why.",
 			list.JoinQuoted(certs.SecretsToIssue)))

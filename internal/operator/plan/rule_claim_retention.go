@@ -11,7 +11,7 @@ import (
 // retainPVCs applies a change of spec.storage.whenDeleted to Retain. It runs even while the cluster is paused: it
 // destroys nothing, and until it has run, deleting the EtcdCluster would delete data that the user wants to keep.
 func retainPVCs(p *planner) *Decision {
-	if !p.OwnerRefsToRemove.Recorded && len(p.OwnerRefsToRemove.Claims)+len(p.OwnerRefsToRemove.Secrets) == 0 {
+	if !p.OwnerRefsToRemove.DeletableInStatus && len(p.OwnerRefsToRemove.PVCs)+len(p.OwnerRefsToRemove.Secrets) == 0 {
 		return nil
 	}
 	return act(action.Retain(p.OwnerRefsToRemove), reason.MarkingVolumes,
@@ -24,7 +24,7 @@ func ownOldVolumes(p *planner) *Decision {
 	if len(p.OwnerRefsToAdd) == 0 || !p.IsFormed() || p.Record.Restore.InProgress() {
 		return nil
 	}
-	return act(action.OwnOldVolumes{Claims: p.OwnerRefsToAdd}, reason.MarkingVolumes, fmt.Sprintf(
+	return act(action.OwnOldVolumes{PVCs: p.OwnerRefsToAdd}, reason.MarkingVolumes, fmt.Sprintf(
 		"PVC %s from before a restore will be deleted with the EtcdCluster, as spec.storage.whenDeleted asks.",
 		list.JoinQuoted(p.OwnerRefsToAdd)))
 }

@@ -13,7 +13,7 @@ import (
 // differs from the spec. It does not run while the pod template is outdated, so that it cannot apply a spec change
 // that was rejected.
 func updateClaimTemplate(p *planner) *Decision {
-	if !p.IsFormed() || p.ClaimTemplateDiff == "" || p.Pods == state.NoStatefulSet || p.Template.Changes.Any() {
+	if !p.IsFormed() || p.ClaimTemplateDiff == "" || p.StatefulSetReplicas == state.NoStatefulSet || p.Template.Changes.Any() {
 		return nil
 	}
 	if p.isAnyVolumeExpanding() && !p.hasPVCOfOtherClass() {
@@ -29,7 +29,7 @@ func updateClaimTemplate(p *planner) *Decision {
 // hasPVCOfOtherClass reports whether a PVC's StorageClass differs from the spec. Moving to another class is also the
 // fix for volumes that fail to expand.
 func (p *planner) hasPVCOfOtherClass() bool {
-	return p.StorageClass != "" && slices.ContainsFunc(p.Members, func(m state.Member) bool { return m.Claim != nil && m.Claim.Class != p.StorageClass })
+	return p.StorageClass != "" && slices.ContainsFunc(p.Members, func(m state.Member) bool { return m.PVC != nil && m.PVC.StorageClass != p.StorageClass })
 }
 
 // reportOutdatedClaimTemplate reports that new volumes do not match the spec, because the API server rejects the

@@ -12,10 +12,10 @@ import (
 // defragmentMembers reclaims free space, one member at a time and the leader last, when no more urgent work is left. A
 // member serves no requests while it defragments, so it is drained first, as for a restart.
 func defragmentMembers(p *planner) *Decision {
-	if p.Defragmentation.Malformed != "" {
+	if p.Defragmentation.ScheduleError != "" {
 		return blocked(reason.BadConfig, fmt.Sprintf(
 			"spec.maintenance.defragmentation.schedule is invalid: %s. Correct it. Until then, nothing is defragmented.",
-			p.Defragmentation.Malformed))
+			p.Defragmentation.ScheduleError))
 	}
 	voter, cause, ok := p.nextToDefragment()
 	if !ok {
@@ -64,12 +64,12 @@ func (p *planner) defragmentationCause(voter state.ListedMember) string {
 	switch {
 	case status.Defragmenting:
 		return cause
-	case len(p.Full()) > 0:
+	case len(p.NoSpaceAlarms()) > 0:
 		if isWorthDefragmenting(status) && describeDefragmentFailure(status) == "" {
 			return cause
 		}
 		return ""
-	case policy.Now && policy.FreePercent > 0 && free >= policy.MinFree && free*100 >= policy.FreePercent*status.DBSize:
+	case policy.AllowedNow && policy.MinFreePercent > 0 && free >= policy.MinFreeBytes && free*100 >= policy.MinFreePercent*status.DBSize:
 		return cause
 	default:
 		return ""
@@ -96,11 +96,11 @@ func (p *planner) checkLastDefragmentations() *Decision {
 			return blocked(reason.Defragmenting, fmt.Sprintf(
 				"%s%s. Fix the cause, then delete its pod. Until then, no other member is defragmented.",
 				voter, describeDefragmentFailure(voter.Replica.Agent.Etcd)))
-		case last.Seconds > p.Defragmentation.MaxPause:
+		case last.Seconds > p.Defragmentation.MaxPauseSeconds:
 			return blocked(reason.Defragmenting, fmt.Sprintf(
 				"Defragmenting %s took %.0f s, longer than spec.maintenance.defragmentation.maxPause (%.0f s). "+
 					"No other member is defragmented. Raise maxPause to continue, or set spec.maintenance.defragmentation.disabled to true.",
-				voter, last.Seconds, p.Defragmentation.MaxPause))
+				voter, last.Seconds, p.Defragmentation.MaxPauseSeconds))
 		}
 	}
 	return nil

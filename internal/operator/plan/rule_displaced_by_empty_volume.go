@@ -22,11 +22,11 @@ func freeNodeForMember(p *planner) *Decision {
 	}
 	for _, displaced := range list.Filter(p.Members, state.Member.IsBlockedByTopologySpread) {
 		for _, m := range list.Filter(p.Members, p.hasNeverJoined) {
-			if ageDifference := m.Claim.Created - displaced.PodCreated; ageDifference >= -startWindowSeconds && ageDifference <= startWindowSeconds {
+			if ageDifference := m.PVC.Created - displaced.PodCreated; ageDifference >= -startWindowSeconds && ageDifference <= startWindowSeconds {
 				return act(action.DeleteEmptyClaim{Name: m.Name, VolumeID: m.Agent.Volume.ID}, reason.Repairing, fmt.Sprintf(
 					"%s cannot be scheduled, and %s may have taken its node. "+
 						"Deleting the new, empty PVC %q and the pod of %s, so that it starts on another node.",
-					displaced.Name, m.Name, m.Claim.Name, m.Name))
+					displaced.Name, m.Name, m.PVC.Name, m.Name))
 			}
 		}
 	}
@@ -36,7 +36,7 @@ func freeNodeForMember(p *planner) *Decision {
 // hasNeverJoined reports whether the agent, the PVC and the status all show that a volume has no data and was never
 // assigned to a member.
 func (p *planner) hasNeverJoined(m state.Member) bool {
-	if !m.WaitsOnNewVolume() || m.Claim.Formed != 0 || m.Claim.Joining || m.Claim.ByHand || m.Claim.Foreign {
+	if !m.WaitsOnNewVolume() || m.PVC.ClusterID != 0 || m.PVC.AssignedToLearner || m.PVC.UserCreated || m.PVC.ForeignVolume {
 		return false
 	}
 	if bootstrap := p.Record.Bootstrap; bootstrap != nil {
@@ -44,7 +44,7 @@ func (p *planner) hasNeverJoined(m state.Member) bool {
 			return false
 		}
 	}
-	return p.Record.Joining == nil || p.Record.Joining.VolumeID != m.Agent.Volume.ID
+	return p.Record.JoiningLearner == nil || p.Record.JoiningLearner.VolumeID != m.Agent.Volume.ID
 }
 
 // displacementAdvice explains how to free the node by hand when freeNodeForMember does not apply. It returns "" if no

@@ -25,7 +25,7 @@ func adoptExistingData(p *planner) *Decision {
 	}
 	conflicting := list.Filter(evidence, func(e state.FormedEvidence) bool { return e.ClusterID != clusterID })
 	if !p.IsFormed() && (len(conflicting) > 0 || !p.hasAnyFormedVolume()) {
-		if p.Hibernated || p.Pods == 0 {
+		if p.Hibernated || p.StatefulSetReplicas == 0 {
 			return nil // The agents report their volumes when the cluster wakes.
 		}
 		if d := freeNodeForMember(p); d != nil && len(conflicting) == 0 {
@@ -56,7 +56,7 @@ func (p *planner) hasAnyFormedVolume() bool {
 // yet. It omits members whose volume is lost or that cannot start, because they will not report.
 func (p *planner) membersYetToReport() []state.Member {
 	return list.Filter(p.Members, func(m state.Member) bool {
-		marked := m.Claim != nil && m.Claim.Formed != 0 && !m.Claim.Deleting
+		marked := m.PVC != nil && m.PVC.ClusterID != 0 && !m.PVC.Deleting
 		return marked && m.Agent == nil && m.VolumeLossEvidence == "" && !m.IsStuck()
 	})
 }

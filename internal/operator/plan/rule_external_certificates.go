@@ -35,12 +35,12 @@ func awaitRequiredSecrets(p *planner) *Decision {
 // reportExternalCertificates reports problems with the Secrets that the user or cert-manager provides. It waits for a
 // Certificate that is not issued yet. Any other problem blocks, because the user must fix it.
 func reportExternalCertificates(p *planner) *Decision {
-	problems := p.Certificates.Sources
+	problems := p.Certificates.ExternalProblems
 	if len(problems) == 0 {
 		return nil
 	}
-	if i := slices.IndexFunc(problems, func(problem state.Source) bool { return problem.Reason != reason.CertificateNotIssued }); i >= 0 {
-		return blocked(problems[i].Reason, p.Certificates.SourcesMessage())
+	if i := slices.IndexFunc(problems, func(problem state.SecretProblem) bool { return problem.Reason != reason.CertificateNotIssued }); i >= 0 {
+		return blocked(problems[i].Reason, p.Certificates.ExternalProblemsMessage())
 	}
-	return wait(reason.CertificateNotIssued, p.Certificates.SourcesMessage())
+	return wait(reason.CertificateNotIssued, p.Certificates.ExternalProblemsMessage())
 }

@@ -35,7 +35,7 @@ func isWellBelowQuota(size, quota int64) bool { return size <= quota/4*3 }
 // clearNoSpaceAlarm makes a full cluster writable again. It compacts the history if the spec allows that, defragments
 // every database that benefits, and then disarms the alarm.
 func clearNoSpaceAlarm(p *planner) *Decision {
-	alarms := p.Full()
+	alarms := p.NoSpaceAlarms()
 	if len(alarms) == 0 {
 		return nil
 	}
@@ -85,7 +85,7 @@ func (p *planner) votersNearQuota() []state.ListedMember {
 
 // reportNoSpace explains how the user can make room in a full database.
 func reportNoSpace(p *planner) *Decision {
-	alarms := p.Full()
+	alarms := p.NoSpaceAlarms()
 	if len(alarms) == 0 {
 		return nil
 	}

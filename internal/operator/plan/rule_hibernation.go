@@ -13,11 +13,11 @@ import (
 // hibernateOrWake stops all pods at once for spec.hibernated, and keeps all other objects. Waking starts one pod for
 // each volume, even if spec.replicas has changed, because the cluster needs its quorum before it can scale.
 func hibernateOrWake(p *planner) *Decision {
-	if p.Pods == state.NoStatefulSet {
+	if p.StatefulSetReplicas == state.NoStatefulSet {
 		return nil
 	}
 	if !p.Hibernated {
-		if p.Pods > 0 {
+		if p.StatefulSetReplicas > 0 {
 			return nil
 		}
 		return act(action.ScaleStatefulSet{From: 0, To: p.podsToWake()}, reason.Waking, "Waking the cluster: starting its pods on their volumes.")
@@ -25,8 +25,8 @@ func hibernateOrWake(p *planner) *Decision {
 	if p.isHibernationDelayed() {
 		return nil
 	}
-	if p.Pods > 0 {
-		return act(action.ScaleStatefulSet{From: p.Pods, To: 0}, reason.Hibernating,
+	if p.StatefulSetReplicas > 0 {
+		return act(action.ScaleStatefulSet{From: p.StatefulSetReplicas, To: 0}, reason.Hibernating,
 			"spec.hibernated is true: stopping all pods. Volumes and certificates are kept.")
 	}
 	if running := p.MembersWithPods(); len(running) > 0 {
@@ -48,7 +48,7 @@ func hibernateOrWake(p *planner) *Decision {
 // isHibernationDelayed reports whether members must move to new volumes before the cluster hibernates, because a PVC
 // was deleted and only its pod keeps the data.
 func (p *planner) isHibernationDelayed() bool {
-	return p.Hibernated && p.Pods > 0 && p.KeepsDeletedClaims()
+	return p.Hibernated && p.StatefulSetReplicas > 0 && p.HasDataOnDeletedPVCs()
 }
 
 // podsToWake returns the number of pods that is needed to mount every PVC that may store a member.
@@ -57,7 +57,7 @@ func (p *planner) podsToWake() int {
 		return p.TargetSize()
 	}
 	for i := len(p.Members) - 1; i >= 0; i-- {
-		if p.Members[i].Claim != nil {
+		if p.Members[i].PVC != nil {
 			return i + 1
 		}
 	}

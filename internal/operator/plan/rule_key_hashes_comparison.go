@@ -39,7 +39,7 @@ func repeatHashComparison(p *planner) *Decision {
 
 // compareHashesDaily compares the key hashes if no compaction has done so within the interval, which is normally a day.
 func compareHashesDaily(p *planner) *Decision {
-	if p.CompareEvery <= 0 || !p.areHashesOlderThan(p.CompareEvery) {
+	if p.CompareIntervalSeconds <= 0 || !p.areHashesOlderThan(p.CompareIntervalSeconds) {
 		return nil
 	}
 	return p.compareKeys(reason.ComparingKeys, "Comparing the data of all members: etcd itself does not notice silent disk corruption.")
@@ -52,10 +52,10 @@ func (p *planner) compareBeforeRemoval(member state.ListedMember, reasonCode rea
 	cannotHash := func(v state.ListedMember) bool {
 		return !v.IsRunning() || v.Replica.IsDiskStalled() || v.Replica.Agent.Etcd.Comparing == nil
 	}
-	if p.CompareEvery == 0 || slices.ContainsFunc(voters, cannotHash) {
+	if p.CompareIntervalSeconds == 0 || slices.ContainsFunc(voters, cannotHash) {
 		return nil
 	}
-	if hashing := list.Filter(voters, func(v state.ListedMember) bool { return v.Replica.Agent.Etcd.Comparing.Runs }); len(hashing) > 0 {
+	if hashing := list.Filter(voters, func(v state.ListedMember) bool { return v.Replica.Agent.Etcd.Comparing.Running }); len(hashing) > 0 {
 		return wait(reasonCode,
 			fmt.Sprintf("%s must be removed (%s). The data of all members is compared first. %s", member, cause, pendingHashesMessage(hashing)))
 	}
@@ -94,7 +94,7 @@ func (p *planner) compareKeys(reasonCode reason.Reason, message string) *Decisio
 			return nil
 		}
 		status := voter.Replica.Agent.Etcd
-		if status.Comparing == nil || status.Comparing.Runs {
+		if status.Comparing == nil || status.Comparing.Running {
 			return nil
 		}
 		request.Members = append(request.Members, voter.Replica.Name)

@@ -24,7 +24,7 @@ func advanceLearner(p *planner) *Decision {
 		if cause := p.replacementCause(*learner.Replica); cause != "" {
 			return p.drainAndRemove(learner, reason.ReplacingMember, cause)
 		}
-		if learner.Replica.Clients != state.ClientsServed && learner.Replica.Pod == state.PodRunning {
+		if learner.Replica.ClientState != state.ClientsServed && learner.Replica.Pod == state.PodRunning {
 			return act(action.JoinService{Members: []etcd.MemberName{learner.Replica.Name}}, p.joinReason(learner.Ordinal),
 				fmt.Sprintf("Sending clients to %s again.", learner))
 		}

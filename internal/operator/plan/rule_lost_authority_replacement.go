@@ -12,10 +12,10 @@ import (
 // recover if the operator's own certificate was lost with them.
 func replaceLostCAs(p *planner) *Decision {
 	rotation := p.Certificates.Rotation
-	if rotation == nil || rotation.Stage == state.RotationOver || len(p.Certificates.LostAuthorities) == 0 || !p.areCAsInUse() || !p.isFullyHibernated() {
+	if rotation == nil || rotation.Stage == state.RotationComplete || len(p.Certificates.LostCAs) == 0 || !p.areCAsInUse() || !p.isFullyHibernated() {
 		return nil
 	}
-	if rotation.Stage != state.RotationNotBegun && !p.Certificates.OperatorLockedOut && !p.Certificates.Unsigned {
+	if rotation.Stage != state.RotationNotStarted && !p.Certificates.OperatorLockedOut && !p.Certificates.MemberCertsLost {
 		return nil // Clients were promised a grace period. The rotation continues when the members run again.
 	}
 	return act(action.ReplaceAuthorities{Name: rotation.Name}, reason.RotatingCertificateAuthorities,
@@ -24,5 +24,5 @@ func replaceLostCAs(p *planner) *Decision {
 
 // isFullyHibernated reports whether the cluster is hibernated and all of its pods are gone.
 func (p *planner) isFullyHibernated() bool {
-	return p.Hibernated && p.Pods <= 0 && len(p.MembersWithPods()) == 0
+	return p.Hibernated && p.StatefulSetReplicas <= 0 && len(p.MembersWithPods()) == 0
 }

@@ -12,7 +12,7 @@ import (
 // awaitUnhealthyMembers waits for voters that are not healthy. An unreachable member does not count as lost, and is
 // left unchanged.
 func awaitUnhealthyMembers(p *planner) *Decision {
-	unhealthy := slices.DeleteFunc(p.Voters(), func(l state.ListedMember) bool { return l.Replica == nil || l.Replica.Healthy() })
+	unhealthy := slices.DeleteFunc(p.Voters(), func(l state.ListedMember) bool { return l.Replica == nil || l.Replica.IsHealthy() })
 	if len(unhealthy) == 0 {
 		return nil
 	}

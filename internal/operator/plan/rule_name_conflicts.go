@@ -14,14 +14,14 @@ import (
 // deleted EtcdCluster to disappear. The members of a formed cluster do not need the client Service, so
 // reportUnappliedObjects reports that one later.
 func resolveNameConflicts(p *planner) *Decision {
-	isRequired := func(o state.Object) bool { return !p.IsFormed() || !o.ForClients }
+	isRequired := func(o state.Object) bool { return !p.IsFormed() || !o.ClientsOnly }
 	return cmp.Or(p.reportNameConflict(isRequired), adoptOrphans(p), p.awaitObjectDeletion(isRequired))
 }
 
 // awaitObjectDeletion waits for the first matching object that is being deleted.
 func (p *planner) awaitObjectDeletion(match func(state.Object) bool) *Decision {
 	for _, o := range p.Objects {
-		if o.State == state.ObjectLeaving && match(o) {
+		if o.State == state.ObjectTerminating && match(o) {
 			return wait(reason.WaitingForGarbageCollection, fmt.Sprintf("Waiting until %s/%s is deleted: %s.", o.Kind, o.Name, o.Detail))
 		}
 	}
@@ -31,7 +31,7 @@ func (p *planner) awaitObjectDeletion(match func(state.Object) bool) *Decision {
 // reportNameConflict reports the first matching object that does not belong to this cluster.
 func (p *planner) reportNameConflict(match func(state.Object) bool) *Decision {
 	for _, o := range p.Objects {
-		if o.State == state.ObjectTaken && match(o) {
+		if o.State == state.ObjectNameTaken && match(o) {
 			advice := fmt.Sprintf("Delete this EtcdCluster, and apply it under another name. Or delete that %s if nobody needs it.", o.Kind)
 			if p.IsFormed() {
 				advice = fmt.Sprintf("Delete that %s if nobody needs it. An EtcdCluster with another name would not have this one's data.", o.Kind)

@@ -76,7 +76,7 @@ func reportUnappliedObjects(p *planner) *Decision {
 // deleteUnneededObjects deletes the objects that the cluster no longer needs. For example, the PodDisruptionBudget of
 // a cluster that was scaled in to one member would block every drain.
 func deleteUnneededObjects(p *planner) *Decision {
-	targets := p.objectNamesInState(state.ObjectSurplus)
+	targets := p.objectNamesInState(state.ObjectUnneeded)
 	if len(targets) == 0 {
 		return nil
 	}

@@ -12,7 +12,7 @@ import (
 // deletion, and the StatefulSet needs their names for new pods.
 func deleteOrphanedPods(p *planner) *Decision {
 	for _, m := range p.Members {
-		if m.NodeGone && m.Pod != state.PodAbsent {
+		if m.NodeDeleted && m.Pod != state.PodAbsent {
 			return act(action.ForceDeletePod{Name: m.Name}, reason.ReplacingMember,
 				fmt.Sprintf("The node of pod %q no longer exists. Deleting the pod.", m.Name))
 		}

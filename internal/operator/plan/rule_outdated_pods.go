@@ -12,7 +12,7 @@ import (
 // recreateOutdatedPods deletes outdated pods in which no voter runs. The StatefulSet uses the OnDelete strategy, so it
 // would otherwise keep a pod with a mistyped image forever.
 func recreateOutdatedPods(p *planner) *Decision {
-	outdated := list.Filter(p.Members, func(m state.Member) bool { return (m.Outdated || m.InPlaceChanges.Any()) && p.canRecreatePod(m) })
+	outdated := list.Filter(p.Members, func(m state.Member) bool { return (m.PodOutdated || m.InPlaceChanges.Any()) && p.canRecreatePod(m) })
 	if len(outdated) == 0 {
 		return nil
 	}
@@ -30,7 +30,7 @@ func (p *planner) canRecreatePod(m state.Member) bool {
 	case m.Pod != state.PodRunning:
 		return false
 	case p.WasFormed():
-		return (m.RefusesToStart() || m.IsCrashLooping() || m.SeemsEmptied()) && m.Claim != nil && !m.Claim.Deleting
+		return (m.RefusesToStart() || m.IsCrashLooping() || m.SeemsEmptied()) && m.PVC != nil && !m.PVC.Deleting
 	case m.Agent == nil:
 		return p.Record.Bootstrap == nil || m.IsCrashLooping()
 	default:

@@ -15,7 +15,7 @@ func stopIfPaused(p *planner) *Decision {
 		return nil
 	}
 	message := "spec.paused is true. Quorate changes nothing until it is false."
-	if name := p.StoppedFor(); name != "" {
+	if name := p.StoppedByRestore(); name != "" {
 		message += fmt.Sprintf(" EtcdRestore %q has stopped the members, and none starts until then.", name)
 	}
 	if slices.ContainsFunc(p.Objects, state.Object.IsOutdatedPDB) {

@@ -25,26 +25,26 @@ func (p *planner) desiredPodCount() int {
 func scaleStatefulSet(p *planner) *Decision {
 	want := p.desiredPodCount()
 	switch {
-	case p.Pods == state.NoStatefulSet || p.Pods == want:
+	case p.StatefulSetReplicas == state.NoStatefulSet || p.StatefulSetReplicas == want:
 		return nil
-	case p.Pods > want:
-		return act(action.ScaleStatefulSet{From: p.Pods, To: want}, reason.ScalingIn,
-			fmt.Sprintf("Deleting the pods of %s, which are no longer members.", list.Join(p.memberNamesBetween(p.Pods, want))))
+	case p.StatefulSetReplicas > want:
+		return act(action.ScaleStatefulSet{From: p.StatefulSetReplicas, To: want}, reason.ScalingIn,
+			fmt.Sprintf("Deleting the pods of %s, which are no longer members.", list.Join(p.memberNamesBetween(p.StatefulSetReplicas, want))))
 	}
 	want = min(want, p.allowedPodCount())
-	if want <= p.Pods {
+	if want <= p.StatefulSetReplicas {
 		return nil
 	}
-	for i := p.Pods; i < min(want, len(p.Members)); i++ {
-		if m := p.Members[i]; m.Claim != nil && !m.Claim.ByHand && !m.HasUnreadPVC() && !p.IsListed(m) {
+	for i := p.StatefulSetReplicas; i < min(want, len(p.Members)); i++ {
+		if m := p.Members[i]; m.PVC != nil && !m.PVC.UserCreated && !m.HasUnreadPVC() && !p.IsListed(m) {
 			return nil // The PVC belongs to a removed member, and must be deleted first.
 		}
 	}
-	names := list.Join(p.memberNamesBetween(p.Pods, want))
+	names := list.Join(p.memberNamesBetween(p.StatefulSetReplicas, want))
 	if names == "" {
 		names = "one additional member, so that others can be replaced"
 	}
-	return act(action.ScaleStatefulSet{From: p.Pods, To: want}, reason.ScalingOut, fmt.Sprintf("Starting %s.", names))
+	return act(action.ScaleStatefulSet{From: p.StatefulSetReplicas, To: want}, reason.ScalingOut, fmt.Sprintf("Starting %s.", names))
 }
 
 // allowedPodCount returns the number of pods that may run now: those of all listed members, and the first one that is
@@ -76,7 +76,7 @@ func (p *planner) memberNamesBetween(from, to int) []etcd.MemberName {
 // revertManualScaleDown restarts the members that stopped because the StatefulSet was scaled down from outside, for
 // example by a tool that saves costs at night. While there is a quorum, scaleStatefulSet does this from the member list.
 func revertManualScaleDown(p *planner) *Decision {
-	if !p.IsFormed() || p.Pods == state.NoStatefulSet || p.Etcd.QuorumReadOK {
+	if !p.IsFormed() || p.StatefulSetReplicas == state.NoStatefulSet || p.Etcd.QuorumReadOK {
 		return nil
 	}
 	if withLeader := p.MembersReporting(func(m state.Member, r memberapi.Report) bool {
@@ -84,19 +84,19 @@ func revertManualScaleDown(p *planner) *Decision {
 	}); len(withLeader) > 0 {
 		return nil // There is a quorum, but the operator cannot reach it.
 	}
-	want := p.Pods
-	for i := p.Pods; i < len(p.Members); i++ {
+	want := p.StatefulSetReplicas
+	for i := p.StatefulSetReplicas; i < len(p.Members); i++ {
 		if p.mayStoreListedMember(i, p.Members[i]) {
 			want = i + 1
 		}
 	}
-	if want == p.Pods {
+	if want == p.StatefulSetReplicas {
 		return nil
 	}
-	return act(action.ScaleStatefulSet{From: p.Pods, To: want}, reason.Repairing, fmt.Sprintf(
+	return act(action.ScaleStatefulSet{From: p.StatefulSetReplicas, To: want}, reason.Repairing, fmt.Sprintf(
 		"Somebody scaled the StatefulSet to %d, which is too few for a quorum. Starting the pods of %s again. "+
 			"To change the number of members, set spec.replicas. To stop the cluster for a while, set spec.hibernated.",
-		p.Pods, list.Join(state.MemberNames(p.Members[p.Pods:want]))))
+		p.StatefulSetReplicas, list.Join(state.MemberNames(p.Members[p.StatefulSetReplicas:want]))))
 }
 
 // mayStoreListedMember reports whether a PVC may store a member that the running agents list. If no agent has data,
@@ -105,14 +105,14 @@ func revertManualScaleDown(p *planner) *Decision {
 // A PVC without annotations may store the member that is listed with its pod's peer URL or, without a list, a member
 // within spec.replicas. Starting its pod is safe, because the agent inspects the volume first.
 func (p *planner) mayStoreListedMember(ordinal int, m state.Member) bool {
-	if m.Claim == nil || m.Claim.Deleting {
+	if m.PVC == nil || m.PVC.Deleting {
 		return false
 	}
 	listed := p.MembersListedByAgents()
-	if m.Claim.Member == 0 || m.Claim.Formed != p.Record.ClusterID {
+	if m.PVC.MemberID == 0 || m.PVC.ClusterID != p.Record.ClusterID {
 		_, isListed := listed.ByPeerURL(m.PeerURL)
 		return isListed || len(listed) == 0 && ordinal < p.Replicas
 	}
-	_, isListed := listed.ByID(m.Claim.Member)
+	_, isListed := listed.ByID(m.PVC.MemberID)
 	return isListed || len(listed) == 0
 }

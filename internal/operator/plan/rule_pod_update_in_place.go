@@ -12,7 +12,7 @@ import (
 // updatePodsInPlace applies the changes that need no restart to running pods. It updates one pod at a time, because
 // the effect of a change shows only after it is applied.
 func updatePodsInPlace(p *planner) *Decision {
-	if !p.WasFormed() || slices.ContainsFunc(p.Members, func(m state.Member) bool { return m.Adjusting != "" }) {
+	if !p.WasFormed() || slices.ContainsFunc(p.Members, func(m state.Member) bool { return m.PendingResize != "" }) {
 		return nil
 	}
 	var notReady []state.ListedMember // A resize may be why these voters are not ready, so it must not spread to the other pods.
@@ -43,15 +43,15 @@ func reportUnhealthyPodUpdate(p *planner) *Decision {
 func reportPendingPodUpdate(p *planner) *Decision {
 	needsUpdate := func(m state.Member) bool { return m.InPlaceChanges.Any() }
 	if d := p.reportRejection(action.UpdatePod{}, "The running pods cannot be updated"); d != nil && slices.ContainsFunc(p.Members, needsUpdate) {
-		if problem := p.Template.PodRefused; problem != nil && problem.Reason == reason.PodRejected { // A LimitRange rejects the new resources.
+		if problem := p.Template.PodRejection; problem != nil && problem.Reason == reason.PodRejected { // A LimitRange rejects the new resources.
 			return blocked(problem.Reason, "The running pods keep their resources, because "+problem.Message+" Until then, a pod that ends does not come back.")
 		}
 		return d
 	}
 	notReady := p.NotReadyVotersExcept(state.ListedMember{})
 	for _, m := range p.Members {
-		if m.Adjusting != "" { // The wait may be long, so the message must also report members that are down.
-			return awaitListed(notReady, reason.UpdatingPods, fmt.Sprintf("%s%s: %s.", p.unhealthyVotersNote(), m.Name, m.Adjusting))
+		if m.PendingResize != "" { // The wait may be long, so the message must also report members that are down.
+			return awaitListed(notReady, reason.UpdatingPods, fmt.Sprintf("%s%s: %s.", p.unhealthyVotersNote(), m.Name, m.PendingResize))
 		}
 	}
 	for _, m := range p.Members {

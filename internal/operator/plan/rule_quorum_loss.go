@@ -35,7 +35,7 @@ func reportQuorumLoss(p *planner) *Decision {
 	if d := cmp.Or(p.reportPermanentQuorumLoss(expected), p.reportUnknownVoters(expected)); d != nil {
 		return d
 	}
-	unhealthy := list.Filter(expected, func(m state.Member) bool { return !m.Healthy() })
+	unhealthy := list.Filter(expected, func(m state.Member) bool { return !m.IsHealthy() })
 	anyStuck := slices.ContainsFunc(unhealthy, func(m state.Member) bool { return m.RefusesToStart() || m.IsStuck() })
 	if p.Waking && !anyStuck && len(unhealthy) > 0 {
 		return wait(reason.Waking,
@@ -75,7 +75,7 @@ func unreachableAdvice(unreachable []state.Member) string {
 func (p *planner) vanishedMembers() []state.Member {
 	var vanished []state.Member
 	for i, m := range p.Members {
-		if i >= p.Pods && m.Pod == state.PodAbsent && m.Claim == nil && len(p.KnownIDs(m)) > 0 {
+		if i >= p.StatefulSetReplicas && m.Pod == state.PodAbsent && m.PVC == nil && len(p.KnownIDs(m)) > 0 {
 			m.Problem = &state.Problem{Reason: reason.MemberLost, Message: m.VolumeLossMessage()}
 			vanished = append(vanished, m)
 		}

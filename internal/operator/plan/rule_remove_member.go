@@ -26,12 +26,12 @@ func (p *planner) needsSurge() bool {
 		}
 	}
 	// The only member was removed to get a new volume, and is not a voter again yet.
-	return p.Replicas == 1 && p.Pods > 1 && len(p.Voters()) == 1 && p.Voters()[0].Ordinal == 1
+	return p.Replicas == 1 && p.StatefulSetReplicas > 1 && len(p.Voters()) == 1 && p.Voters()[0].Ordinal == 1
 }
 
 // hasWrongStorageClass reports whether a PVC's StorageClass differs from the spec, and a new PVC would get the right one.
 func (p *planner) hasWrongStorageClass(m state.Member) bool {
-	return p.ClaimTemplateDiff == "" && p.StorageClass != "" && m.Claim != nil && !m.Claim.Deleting && m.Claim.Class != p.StorageClass
+	return p.ClaimTemplateDiff == "" && p.StorageClass != "" && m.PVC != nil && !m.PVC.Deleting && m.PVC.StorageClass != p.StorageClass
 }
 
 // replacementCause explains why a reachable member must be replaced: the user asks for it, or its data would not
@@ -41,12 +41,12 @@ func (p *planner) replacementCause(m state.Member) string {
 	switch {
 	case m.Agent == nil || !listed:
 		return ""
-	case p.Replace == entry.ID:
+	case p.MemberToReplace == entry.ID:
 		return "the annotation etcd.quorate.dev/replace asks for its replacement"
-	case m.Claim == nil:
+	case m.PVC == nil:
 		return "its PVC is gone"
-	case m.Claim.Deleting:
-		return fmt.Sprintf("its PVC %q was deleted", m.Claim.Name)
+	case m.PVC.Deleting:
+		return fmt.Sprintf("its PVC %q was deleted", m.PVC.Name)
 	default:
 		return ""
 	}
@@ -64,7 +64,7 @@ func (p *planner) removalCause(voter state.ListedMember) string {
 	case voter.Ordinal >= p.Replicas && !p.needsSurge(), voter.Ordinal > p.Replicas:
 		return fmt.Sprintf("spec.replicas is %d", p.Replicas)
 	case p.hasWrongStorageClass(*voter.Replica):
-		return fmt.Sprintf("its volume has StorageClass %q and the spec asks for %q", voter.Replica.Claim.Class, p.StorageClass)
+		return fmt.Sprintf("its volume has StorageClass %q and the spec asks for %q", voter.Replica.PVC.StorageClass, p.StorageClass)
 	default:
 		return ""
 	}
@@ -99,7 +99,7 @@ func (p *planner) nextToRemove() (state.ListedMember, reason.Reason, bool) {
 	for i := len(voters) - 1; i >= 0; i-- {
 		switch voter := voters[i]; {
 		case p.removalCause(voter) == "":
-		case p.MayHaveUniqueKeys(voter.Entry.ID) && p.Replace != voter.Entry.ID: // Its keys may be the correct ones.
+		case p.MayHaveUniqueKeys(voter.Entry.ID) && p.MemberToReplace != voter.Entry.ID: // Its keys may be the correct ones.
 		case state.LosesVolumeWithPod(*voter.Replica):
 			toReplace = append([]state.ListedMember{voter}, toReplace...) // Most urgent: its data is lost when its pod stops.
 		case p.replacementCause(*voter.Replica) != "":

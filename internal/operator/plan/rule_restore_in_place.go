@@ -16,12 +16,12 @@ import (
 func restoreInPlace(p *planner) *Decision {
 	record := p.Record.Restore
 	switch {
-	case record.InProgress() && record.Survivor:
+	case record.InProgress() && record.FromSurvivor:
 		return nil
 	case record.InProgress() && p.Record.Epoch < record.Epoch:
 		return stopForRestore(p, record)
-	case !record.InProgress() && !p.IsFormed() && len(p.Unlabelled.Claims) > 0:
-		return reportUnlabeledPVCs(p.Unlabelled)
+	case !record.InProgress() && !p.IsFormed() && len(p.UnlabeledPVCs.PVCs) > 0:
+		return reportUnlabeledPVCs(p.UnlabeledPVCs)
 	case p.isFormedButUnrecorded():
 		return nil
 	case record.InProgress() && !p.IsFormed():
@@ -45,10 +45,10 @@ func beginRestore(p *planner) *Decision {
 	if d := checkNoAbandonedRestore(p); d != nil && !p.mustReadPVCsFirst() {
 		return d
 	}
-	if request == nil || request.Survivor || p.isRestoreCompleted(request) || p.restoreBlocker(request) != nil {
+	if request == nil || request.FromSurvivor || p.isRestoreCompleted(request) || p.restoreBlocker(request) != nil {
 		return nil
 	}
-	if request.Verification.State == "" || request.Verification.State == state.JobSucceeded && request.Verification.Old {
+	if request.Verification.State == "" || request.Verification.State == state.JobSucceeded && request.Verification.Expired {
 		return act(action.VerifyBackup{Restore: request.Name}, reason.VerifyingBackup,
 			fmt.Sprintf("A Job verifies the backup %s before the cluster is stopped for it.", request.BackupSource.Location))
 	}
@@ -77,15 +77,15 @@ func (p *planner) isRestoreCompleted(request *state.RestoreRequest) bool {
 // nextEpoch returns the epoch of the volumes to restore onto. A restore whose record was lost with its EtcdCluster
 // resumes in the same epoch.
 func (p *planner) nextEpoch(request *state.RestoreRequest) int {
-	isResuming := slices.ContainsFunc(p.OtherEpochPVCs, func(pvc state.Volume) bool {
-		return pvc.SupersededBy == request.UID && pvc.Superseded == p.Record.Epoch
+	isResuming := slices.ContainsFunc(p.OtherEpochPVCs, func(pvc state.EpochPVC) bool {
+		return pvc.SupersededByUID == request.UID && pvc.SupersededByEpoch == p.Record.Epoch
 	})
 	if isResuming || !p.IsFormed() {
 		return p.Record.Epoch
 	}
 	highest := p.Record.Epoch
 	for _, pvc := range p.AllOtherEpochPVCs() {
-		highest = max(highest, pvc.Epoch, pvc.Superseded)
+		highest = max(highest, pvc.Epoch, pvc.SupersededByEpoch)
 	}
 	return highest + 1
 }
@@ -93,7 +93,7 @@ func (p *planner) nextEpoch(request *state.RestoreRequest) int {
 // checkNewEpochUnused blocks a restore if PVCs of its new epoch already exist. Their data would be served as if it
 // came from the backup.
 func checkNewEpochUnused(p *planner, record *state.RestoreRecord) *Decision {
-	existing := list.Filter(p.AllOtherEpochPVCs(), func(pvc state.Volume) bool { return pvc.Epoch == record.Epoch && !pvc.Deleting })
+	existing := list.Filter(p.AllOtherEpochPVCs(), func(pvc state.EpochPVC) bool { return pvc.Epoch == record.Epoch && !pvc.Deleting })
 	if len(existing) == 0 {
 		return nil
 	}
@@ -113,26 +113,26 @@ func stopForRestore(p *planner, record *state.RestoreRecord) *Decision {
 	if d := checkNewEpochUnused(p, record); d != nil {
 		return d
 	}
-	if d := p.checkOldDataSurvivesStop(); d != nil && p.Pods > 0 {
+	if d := p.checkOldDataSurvivesStop(); d != nil && p.StatefulSetReplicas > 0 {
 		if p.HasQuorum() {
 			return nil // Later rules move the members to new volumes.
 		}
 		return d
 	}
-	if p.Pods > 0 {
+	if p.StatefulSetReplicas > 0 {
 		if p.checkPodsReachable() != nil {
 			return nil // A node has failed since the restore started. Later rules keep managing the cluster.
 		}
-		return act(action.ScaleStatefulSet{From: p.Pods, To: 0}, reason.StoppingForRestore,
+		return act(action.ScaleStatefulSet{From: p.StatefulSetReplicas, To: 0}, reason.StoppingForRestore,
 			fmt.Sprintf("EtcdRestore %q: stopping all members to replace their data. To roll back, delete the EtcdRestore.", record.Name))
 	}
 	if d := awaitAllPodsStopped(p, record); d != nil {
 		return d
 	}
-	unmarked := list.Filter(p.Members, func(m state.Member) bool { return m.Claim != nil && m.Claim.Superseded != record.Epoch })
+	unmarked := list.Filter(p.Members, func(m state.Member) bool { return m.PVC != nil && m.PVC.SupersededByEpoch != record.Epoch })
 	if len(unmarked) > 0 {
 		names := state.PVCNames(unmarked)
-		return act(action.SupersedeVolumes{Claims: names, Epoch: record.Epoch, By: record.UID}, reason.StoppingForRestore,
+		return act(action.SupersedeVolumes{PVCs: names, Epoch: record.Epoch, RestoreUID: record.UID}, reason.StoppingForRestore,
 			fmt.Sprintf("The restored data goes onto new PVCs. Keeping the old data, for a rollback, in PVC %s.", list.JoinQuoted(names)))
 	}
 	return act(action.SwitchEpoch{From: p.Record.Epoch, To: record.Epoch}, reason.Restoring, "All members have stopped. Forming the cluster again on new volumes.")
@@ -161,20 +161,20 @@ func (p *planner) isRestoreDeleted(record *state.RestoreRecord) bool {
 // rolls back to the old volumes instead.
 func switchVolumes(p *planner, record *state.RestoreRecord) *Decision {
 	if !p.isRestoreDeleted(record) {
-		if p.StaleEpoch {
+		if p.StatefulSetEpochDiffers {
 			return act(action.RecreateStatefulSet{}, reason.Restoring, "Recreating the StatefulSet for new volumes.")
 		}
 		return nil
 	}
-	if p.Pods > 0 && !p.StaleEpoch {
-		return act(action.ScaleStatefulSet{From: p.Pods, To: 0}, reason.RollingBackRestore, fmt.Sprintf(
+	if p.StatefulSetReplicas > 0 && !p.StatefulSetEpochDiffers {
+		return act(action.ScaleStatefulSet{From: p.StatefulSetReplicas, To: 0}, reason.RollingBackRestore, fmt.Sprintf(
 			"EtcdRestore %q was deleted before the cluster had formed again. Returning to the volumes from before the restore.",
 			record.Name))
 	}
 	if d := awaitAllPodsStopped(p, record); d != nil {
 		return d
 	}
-	if p.Pods != state.NoStatefulSet && !p.StaleEpoch {
+	if p.StatefulSetReplicas != state.NoStatefulSet && !p.StatefulSetEpochDiffers {
 		return act(action.RecreateStatefulSet{}, reason.RollingBackRestore, "Recreating the StatefulSet for the volumes from before the restore.")
 	}
 	return act(action.RollBackRestore{To: record.FormerEpoch}, reason.RollingBackRestore, "Returning to the volumes from before the restore.")
@@ -195,7 +195,7 @@ func completeRestore(p *planner, record *state.RestoreRecord) *Decision {
 
 // areAllMembersServing reports whether there are at least spec.replicas members, and all of them are healthy voters.
 func (p *planner) areAllMembersServing() bool {
-	unhealthy := slices.ContainsFunc(p.Voters(), func(l state.ListedMember) bool { return l.Replica == nil || !l.Replica.Healthy() })
+	unhealthy := slices.ContainsFunc(p.Voters(), func(l state.ListedMember) bool { return l.Replica == nil || !l.Replica.IsHealthy() })
 	return !unhealthy && len(p.Learners()) == 0 && len(p.Voters()) >= p.Replicas
 }
 
@@ -205,18 +205,18 @@ func deleteExpiredVolumes(p *planner) *Decision {
 	if !p.IsFormed() || p.Record.Restore.InProgress() || !p.HasQuorum() {
 		return nil
 	}
-	expired := list.Filter(p.OtherEpochPVCs, func(pvc state.Volume) bool { return pvc.Due && !pvc.Deleting })
+	expired := list.Filter(p.OtherEpochPVCs, func(pvc state.EpochPVC) bool { return pvc.Expired && !pvc.Deleting })
 	if len(expired) == 0 {
 		return nil
 	}
-	return act(action.DeleteOldVolumes{Claims: epochPVCNames(expired)}, reason.DeletingOldVolumes,
+	return act(action.DeleteOldVolumes{PVCs: epochPVCNames(expired)}, reason.DeletingOldVolumes,
 		fmt.Sprintf("Deleting PVC %s from before a restore: the time to keep them is over.", list.JoinQuoted(epochPVCNames(expired))))
 }
 
 // unusedPVCsNote lists the PVCs that are not in use and will not be deleted automatically. It returns "" if there are none.
 func (p *planner) unusedPVCsNote() string {
 	unused := slices.Concat(
-		epochPVCNames(list.Filter(p.OtherEpochPVCs, func(pvc state.Volume) bool { return !pvc.Kept && !pvc.Deleting })),
+		epochPVCNames(list.Filter(p.OtherEpochPVCs, func(pvc state.EpochPVC) bool { return !pvc.HasExpiry && !pvc.Deleting })),
 		state.PVCNames(list.Filter(p.Members, func(m state.Member) bool { return m.HasUnreadPVC() && !p.IsListed(m) })))
 	if len(unused) == 0 || p.Record.Restore.InProgress() {
 		return ""
@@ -224,6 +224,6 @@ func (p *planner) unusedPVCsNote() string {
 	return fmt.Sprintf(" Not in use, and kept without a time limit: PVC %s. Delete what nobody needs.", list.JoinQuoted(unused))
 }
 
-func epochPVCNames(pvcs []state.Volume) []string {
-	return list.Map(pvcs, func(pvc state.Volume) string { return pvc.Claim })
+func epochPVCNames(pvcs []state.EpochPVC) []string {
+	return list.Map(pvcs, func(pvc state.EpochPVC) string { return pvc.Name })
 }

@@ -36,11 +36,11 @@ func (p *planner) mayHaveUnreadData() bool {
 
 // reportUnlabeledPVCs keeps all pods from starting while PVCs without Quorate's labels, which the operator normally
 // does not see, may have newer data.
-func reportUnlabeledPVCs(unlabeled state.Unlabelled) *Decision {
+func reportUnlabeledPVCs(unlabeled state.UnlabeledPVCs) *Decision {
 	return blocked(reason.VolumeMismatch, fmt.Sprintf(
 		"No member starts: PVC %s may have this cluster's data, but Quorate's labels are missing. "+
 			"Delete those whose data is not needed. To start on the latest of them: kubectl label --overwrite pvc %s %s",
-		list.JoinQuoted(epochPVCNames(unlabeled.Claims)), strings.Join(epochPVCNames(unlabeled.Claims), " "), unlabeled.Labels))
+		list.JoinQuoted(epochPVCNames(unlabeled.PVCs)), strings.Join(epochPVCNames(unlabeled.PVCs), " "), unlabeled.MissingLabels))
 }
 
 // useLatestVolumes switches to the latest epoch that the PVCs show. Pods on older volumes must stop first, because
@@ -48,11 +48,11 @@ func reportUnlabeledPVCs(unlabeled state.Unlabelled) *Decision {
 func useLatestVolumes(p *planner) *Decision {
 	const cause = "A restore has replaced the volumes. "
 	switch running := p.MembersWithPods(); {
-	case p.Pods == state.NoStatefulSet || p.StaleEpoch:
+	case p.StatefulSetReplicas == state.NoStatefulSet || p.StatefulSetEpochDiffers:
 		return act(action.RecordEpoch{Epoch: p.LatestEpoch()}, reason.Restoring,
 			fmt.Sprintf(cause+"Using the new ones (status.epoch: %d).", p.LatestEpoch()))
-	case p.Pods > 0:
-		return act(action.ScaleStatefulSet{From: p.Pods, To: 0}, reason.Restoring, cause+"Stopping the pods that use the old ones.")
+	case p.StatefulSetReplicas > 0:
+		return act(action.ScaleStatefulSet{From: p.StatefulSetReplicas, To: 0}, reason.Restoring, cause+"Stopping the pods that use the old ones.")
 	case len(running) > 0:
 		return cmp.Or(deleteOrphanedPods(p), awaitPodTermination(running, reason.Restoring,
 			fmt.Sprintf(cause+"Waiting for the pods of %s to stop.", list.Join(state.MemberNames(running)))))
@@ -65,7 +65,7 @@ func useLatestVolumes(p *planner) *Decision {
 // epoch has formed, because the PVCs may briefly look superseded after a rollback.
 func reportOutdatedStatus(p *planner) *Decision {
 	message := p.outdatedStatusMessage()
-	if slices.ContainsFunc(p.OtherEpochPVCs, func(pvc state.Volume) bool { return pvc.Formed != 0 && pvc.Epoch > p.Record.Epoch }) {
+	if slices.ContainsFunc(p.OtherEpochPVCs, func(pvc state.EpochPVC) bool { return pvc.ClusterID != 0 && pvc.Epoch > p.Record.Epoch }) {
 		return blocked(reason.VolumesSuperseded, message)
 	}
 	return wait(reason.VolumesSuperseded, message)
@@ -74,14 +74,14 @@ func reportOutdatedStatus(p *planner) *Decision {
 // checkNoAbandonedRestore blocks a bootstrap on the volumes of a restore whose EtcdRestore no longer exists.
 func checkNoAbandonedRestore(p *planner) *Decision {
 	oldPVCs := p.SupersededPVCsWithData()
-	if request := p.RestoreRequest; p.IsFormed() || len(oldPVCs) == 0 || request != nil && !request.Survivor {
+	if request := p.RestoreRequest; p.IsFormed() || len(oldPVCs) == 0 || request != nil && !request.FromSurvivor {
 		return nil
 	}
 	rollbackSteps := fmt.Sprintf(
 		"set spec.storage.whenDeleted to Retain, remove the annotation etcd.quorate.dev/superseded-by-epoch from PVC %s, "+
 			"then delete this EtcdCluster and apply it again.",
 		list.JoinQuoted(epochPVCNames(p.SupersededPVCs())))
-	if oldPVCs[0].Kept { // Only a completed restore sets an expiry on the old PVCs.
+	if oldPVCs[0].HasExpiry { // Only a completed restore sets an expiry on the old PVCs.
 		return blocked(reason.VolumesSuperseded, latestVolumesLostMessage(oldPVCs, rollbackSteps))
 	}
 	return blocked(reason.VolumesSuperseded, abandonedRestoreMessage(oldPVCs, rollbackSteps))
@@ -91,11 +91,11 @@ func checkNoAbandonedRestore(p *planner) *Decision {
 // resume. A cluster that formed on them earlier would be served instead of the real data.
 func awaitRestoreResumption(p *planner) *Decision {
 	request, oldPVCs := p.RestoreRequest, p.SupersededPVCsWithData()
-	if request == nil || request.Survivor || p.Record.Restore.InProgress() || len(oldPVCs) == 0 || p.mayHaveUnreadData() {
+	if request == nil || request.FromSurvivor || p.Record.Restore.InProgress() || len(oldPVCs) == 0 || p.mayHaveUnreadData() {
 		return nil
 	}
-	message := fmt.Sprintf("The restore of the cluster with ID %s was interrupted. The old volumes are still there.", oldPVCs[0].Formed)
-	if oldPVCs[0].Kept {
+	message := fmt.Sprintf("The restore of the cluster with ID %s was interrupted. The old volumes are still there.", oldPVCs[0].ClusterID)
+	if oldPVCs[0].HasExpiry {
 		message = "No volume is known to have this cluster's latest data."
 	}
 	if p.restoreBlocker(request) == nil && !p.verificationStatus(request).Blocked {
@@ -110,13 +110,13 @@ func awaitRestoreResumption(p *planner) *Decision {
 // checkNoOlderEpochData blocks a bootstrap while volumes from before a restore exist. Regardless of their annotations,
 // they may have the latest data.
 func checkNoOlderEpochData(p *planner) *Decision {
-	oldPVCs := list.Filter(p.OtherEpochPVCs, func(pvc state.Volume) bool { return pvc.Bound && !pvc.Deleting && pvc.Epoch < p.Record.Epoch })
+	oldPVCs := list.Filter(p.OtherEpochPVCs, func(pvc state.EpochPVC) bool { return pvc.Bound && !pvc.Deleting && pvc.Epoch < p.Record.Epoch })
 	if len(oldPVCs) == 0 || p.Record.Restore.InProgress() {
 		return nil
 	}
-	newestEpoch := slices.MaxFunc(oldPVCs, func(a, b state.Volume) int { return a.Epoch - b.Epoch }).Epoch
+	newestEpoch := slices.MaxFunc(oldPVCs, func(a, b state.EpochPVC) int { return a.Epoch - b.Epoch }).Epoch
 	// Name only the newest of these epochs. The annotations of earlier ones keep them out of use.
-	oldPVCs = list.Filter(oldPVCs, func(pvc state.Volume) bool { return pvc.Epoch == newestEpoch })
+	oldPVCs = list.Filter(oldPVCs, func(pvc state.EpochPVC) bool { return pvc.Epoch == newestEpoch })
 	return blocked(reason.VolumeMismatch, p.olderEpochDataMessage(oldPVCs))
 }
 
@@ -128,21 +128,21 @@ func (p *planner) outdatedStatusMessage() string {
 		p.Record.ClusterID, p.Record.Epoch)
 }
 
-func latestVolumesLostMessage(oldPVCs []state.Volume, rollbackSteps string) string {
+func latestVolumesLostMessage(oldPVCs []state.EpochPVC, rollbackSteps string) string {
 	return fmt.Sprintf(
 		"The volumes with this cluster's latest data are gone. Those from before its last restore are still there, "+
 			"with the older data of cluster %s. To restore a backup, apply an EtcdRestore with a new name. To return to the older data, %s",
-		oldPVCs[0].Formed, rollbackSteps)
+		oldPVCs[0].ClusterID, rollbackSteps)
 }
 
-func abandonedRestoreMessage(oldPVCs []state.Volume, rollbackSteps string) string {
+func abandonedRestoreMessage(oldPVCs []state.EpochPVC, rollbackSteps string) string {
 	return fmt.Sprintf(
 		"The restore of the cluster with ID %s was interrupted, because its EtcdRestore was deleted. "+
 			"The old volumes are still there. To finish the restore, apply the EtcdRestore again. To return to the old data, %s",
-		oldPVCs[0].Formed, rollbackSteps)
+		oldPVCs[0].ClusterID, rollbackSteps)
 }
 
-func (p *planner) olderEpochDataMessage(oldPVCs []state.Volume) string {
+func (p *planner) olderEpochDataMessage(oldPVCs []state.EpochPVC) string {
 	return fmt.Sprintf(
 		"No new cluster is formed: PVC %s from before a restore may have data, and no cluster has formed on the newer PVC %s. "+
 			"To use the older PVCs: (1) set spec.storage.whenDeleted to Retain; "+

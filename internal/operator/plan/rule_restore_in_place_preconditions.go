@@ -34,18 +34,18 @@ func (p *planner) restoreBlocker(request *state.RestoreRequest) *state.Problem {
 			Message: "The restore begins once the cluster's pods have reported what their volumes hold. " +
 				"The EtcdCluster's condition Ready says what it waits for.",
 		}
-	case request.BackupSource.Missing != nil:
-		return request.BackupSource.Missing
-	case request.Shortage != "" && p.IsFormed():
-		return &state.Problem{Reason: reason.QuotaExceeded, Message: restoreQuotaMessage(request.Shortage)}
-	case request.ClaimRefused != "" && p.IsFormed():
+	case request.BackupSource.MissingInput != nil:
+		return request.BackupSource.MissingInput
+	case request.QuotaShortage != "" && p.IsFormed():
+		return &state.Problem{Reason: reason.QuotaExceeded, Message: restoreQuotaMessage(request.QuotaShortage)}
+	case request.PVCRejection != "" && p.IsFormed():
 		return &state.Problem{
 			Reason: reason.RestoreFailed,
 			Message: fmt.Sprintf("The restore must annotate the old PVCs and create new ones. %s. Change the LimitRange: the restore then begins.",
-				request.ClaimRefused),
+				request.PVCRejection),
 		}
-	case request.StatefulSetRejected != "":
-		return &state.Problem{Reason: reason.RestoreFailed, Message: statefulSetRejectedMessage(request.StatefulSetRejected)}
+	case request.StatefulSetRejection != "":
+		return &state.Problem{Reason: reason.RestoreFailed, Message: statefulSetRejectedMessage(request.StatefulSetRejection)}
 	}
 	if d := cmp.Or(
 		p.checkSpecCanStart(),
@@ -56,7 +56,7 @@ func (p *planner) restoreBlocker(request *state.RestoreRequest) *state.Problem {
 	); d != nil {
 		return &state.Problem{Reason: d.Reason, Message: d.Message, Transient: d.Outcome == OutcomeWait}
 	}
-	return cmp.Or(p.checkBackupFitsQuota(request.Verification.Size), p.checkBackupFitsVolumes(request.Verification.Size))
+	return cmp.Or(p.checkBackupFitsQuota(request.Verification.SizeBytes), p.checkBackupFitsVolumes(request.Verification.SizeBytes))
 }
 
 // checkSpecCanStart blocks or waits if members may fail to start with the current spec. A restore applies the spec to
@@ -69,7 +69,7 @@ func (p *planner) checkSpecCanStart() *Decision {
 		return awaitProblem(problem, "The restore has not begun: it stops all members, and their new pods may not start, because "+problem.Message)
 	}
 	missingClass := list.Filter(p.Members, func(m state.Member) bool {
-		return m.Problem != nil && m.Problem.Reason == reason.NoStorageClass && m.Claim != nil && m.Claim.Class == p.StorageClass
+		return m.Problem != nil && m.Problem.Reason == reason.NoStorageClass && m.PVC != nil && m.PVC.StorageClass == p.StorageClass
 	})
 	if p.IsFormed() && len(missingClass) > 0 {
 		return blocked(reason.NoStorageClass, fmt.Sprintf("The restore needs new volumes, and none can be made. %s.", state.NotReadyMessages(missingClass)))
@@ -124,7 +124,7 @@ func (p *planner) checkPodsReachable() *Decision {
 // checkBackupFitsQuota returns a problem if the restore would lower etcd's quota below the size of the backup. That
 // happens after spec.storage.size was lowered: the old volumes keep their quota, but the new ones get a smaller one.
 func (p *planner) checkBackupFitsQuota(databaseBytes int64) *state.Problem {
-	if p.NewVolumeQuota == 0 || p.NewVolumeQuota >= min(databaseBytes, p.Template.Quota) {
+	if p.NewVolumeQuota == 0 || p.NewVolumeQuota >= min(databaseBytes, p.Template.QuotaBytes) {
 		return nil
 	}
 	return &state.Problem{

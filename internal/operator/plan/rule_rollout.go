@@ -13,20 +13,20 @@ import (
 // updateTemplate validates a changed spec, and writes it to the pod template unless it is rejected. The rule comes
 // early, because a corrected spec must reach the members that the previous spec keeps from running.
 func updateTemplate(p *planner) *Decision {
-	if !p.WasFormed() || p.Pods == state.NoStatefulSet || !p.Template.Changes.Any() || p.checkSpecChange() != nil {
+	if !p.WasFormed() || p.StatefulSetReplicas == state.NoStatefulSet || !p.Template.Changes.Any() || p.checkSpecChange() != nil {
 		return nil
 	}
 	switch p.Template.Validation {
 	case "":
-		return act(action.ValidateSpec{Wanted: p.Template.Wanted}, reason.RollingOut,
+		return act(action.ValidateSpec{TemplateHash: p.Template.DesiredHash}, reason.RollingOut,
 			fmt.Sprintf("The spec has changed: %s. Checking whether etcd %s accepts it.", p.Template.Changes, p.Version))
-	case state.ValidationRuns, state.ValidationFailed:
+	case state.ValidationRunning, state.ValidationFailed:
 		return nil // See checkValidation.
 	}
 	if !p.canSkipPreparation() || p.checkTemplateApproval() != nil {
 		return nil // See nextUpgradeStep and restartOutdatedMembers.
 	}
-	return act(action.UpdateTemplate{TemplateHash: p.Template.Wanted}, reason.RollingOut,
+	return act(action.UpdateTemplate{TemplateHash: p.Template.DesiredHash}, reason.RollingOut,
 		fmt.Sprintf("The spec has changed: %s. Restarting the members one by one.", p.Template.Changes))
 }
 
@@ -36,7 +36,7 @@ func (p *planner) checkSpecChange() *Decision {
 		return d
 	}
 	for _, voter := range p.Voters() {
-		if quota := p.Template.Quota; quota > 0 && voter.IsRunning() &&
+		if quota := p.Template.QuotaBytes; quota > 0 && voter.IsRunning() &&
 			quota < voter.Replica.Agent.Etcd.Quota && isNearQuota(voter.Replica.Agent.Etcd.DBSize, quota) {
 			return blocked(reason.BadConfig, fmt.Sprintf(
 				"The new quota would be %s, but the database of %s has %s: etcd would refuse all writes. "+
@@ -65,13 +65,13 @@ func (p *planner) checkValidation() *Decision {
 		}
 		return blocked(reason.BadConfig, fmt.Sprintf(
 			"etcd %s does not accept the new spec (%s): %s. Correct %s. %s",
-			p.Version, template.Changes, strings.TrimSuffix(template.Verdict, "."), fields, membersKeepRunningNote))
-	case template.Problem != nil:
-		return blocked(template.Problem.Reason, fmt.Sprintf(
+			p.Version, template.Changes, strings.TrimSuffix(template.ValidationError, "."), fields, membersKeepRunningNote))
+	case template.ValidationProblem != nil:
+		return blocked(template.ValidationProblem.Reason, fmt.Sprintf(
 			"No member restarts for the new spec (%s), because the pod that validates it does not start: %s. "+
 				"If the change is the cause, correct or revert it. %s",
-			template.Changes, strings.TrimSuffix(template.Problem.Message, "."), membersKeepRunningNote))
-	case template.Validation == state.ValidationRuns:
+			template.Changes, strings.TrimSuffix(template.ValidationProblem.Message, "."), membersKeepRunningNote))
+	case template.Validation == state.ValidationRunning:
 		return wait(reason.RollingOut, fmt.Sprintf("Checking whether etcd %s accepts %s.", p.Version, template.Changes))
 	default:
 		return nil
@@ -106,7 +106,7 @@ func restartOutdatedMembers(p *planner) *Decision {
 // checkTemplateApproval keeps a supervised change out of the pod template until the user has approved a restart for
 // it. Otherwise, a pod that is recreated for another cause, such as a drain, would be the first to try the change.
 func (p *planner) checkTemplateApproval() *Decision {
-	if !p.Supervised || !p.Etcd.QuorumReadOK || strings.Contains(p.Approved, "@"+p.Template.Wanted) {
+	if !p.Supervised || !p.Etcd.QuorumReadOK || strings.Contains(p.ApprovedRestart, "@"+p.Template.DesiredHash) {
 		return nil
 	}
 	if slices.ContainsFunc(p.Members, state.Member.MayBeFixedByNewSpec) {
@@ -165,7 +165,7 @@ func (p *planner) disruptionRank(voter state.ListedMember) int {
 		return 0
 	case p.Leader() == voter.Entry.ID:
 		return 3
-	case voter.Replica.Clients == state.ClientsServed:
+	case voter.Replica.ClientState == state.ClientsServed:
 		return 2
 	default:
 		return 1
@@ -196,7 +196,7 @@ func (p *planner) restartVoter(voter state.ListedMember) *Decision {
 			"The rollout is on hold, because "+problem.Message+
 				" CA rotation and defragmentation are on hold too. Do not delete pods now: they might not come back.")
 	}
-	if p.IsInQuorum(voter) && p.Supervised && p.Approved != p.requiredApproval(voter).Value() {
+	if p.IsInQuorum(voter) && p.Supervised && p.ApprovedRestart != p.requiredApproval(voter).Value() {
 		return p.awaitApproval(voter, voter.Replica.RestartChanges)
 	}
 	if len(p.Voters()) == 1 {
@@ -213,9 +213,9 @@ func (p *planner) restartVoter(voter state.ListedMember) *Decision {
 // requiredApproval identifies one restart by the member, the desired pod template, and any new CA bundle that the
 // member must load.
 func (p *planner) requiredApproval(voter state.ListedMember) Approval {
-	approval := Approval{Member: voter.Replica.Name, Change: p.Template.Wanted}
+	approval := Approval{Member: voter.Replica.Name, Change: p.Template.DesiredHash}
 	if voter.Replica.Trust == state.TrustOnDisk {
-		approval.Change += "-" + p.Certificates.Trust
+		approval.Change += "-" + p.Certificates.TrustDigest
 	}
 	return approval
 }

@@ -10,7 +10,7 @@ const restoreInPlaceAdvice = "To replace this data with the backup, apply an Etc
 
 // reportSkippedRestore asks the user to choose between the existing data on the volumes and the backup.
 func reportSkippedRestore(p *planner) *Decision {
-	if !p.ServesOtherData() {
+	if !p.ServesPreexistingData() {
 		return nil
 	}
 	return blocked(reason.RestoreSkipped, fmt.Sprintf(

@@ -14,12 +14,12 @@ import (
 // deleteStalePVCs deletes PVCs that no listed member uses: those of removed members, and those that would give a new
 // member an old volume.
 func deleteStalePVCs(p *planner) *Decision {
-	if p.Pods == state.NoStatefulSet {
+	if p.StatefulSetReplicas == state.NoStatefulSet {
 		return nil
 	}
 	if m, ok := p.findDeletedForeignPVC(); ok {
 		return act(action.RecreatePods{Members: []etcd.MemberName{m.Name}}, reason.DeletingStaleClaim,
-			fmt.Sprintf("PVC %q is being deleted. Recreating the pod of %s with a new volume.", m.Claim.Name, m.Name))
+			fmt.Sprintf("PVC %q is being deleted. Recreating the pod of %s with a new volume.", m.PVC.Name, m.Name))
 	}
 	for i, m := range p.Members {
 		if !p.hasStalePVC(i, m) {
@@ -28,7 +28,7 @@ func deleteStalePVCs(p *planner) *Decision {
 		if p.reportMisplacedPVC(m) != nil {
 			continue // reportStalePVCs or addMember reports this PVC. It must not delay the remaining ones.
 		}
-		if m.Claim.Deleting && (i >= p.Pods || m.Pod == state.PodAbsent || m.Pod == state.PodTerminating) {
+		if m.PVC.Deleting && (i >= p.StatefulSetReplicas || m.Pod == state.PodAbsent || m.Pod == state.PodTerminating) {
 			continue // The deletion completes by itself, and rules that need the name wait for it.
 		}
 		return act(action.DeleteStaleClaim{Name: m.Name}, reason.DeletingStaleClaim,
@@ -40,12 +40,12 @@ func deleteStalePVCs(p *planner) *Decision {
 // hasStalePVC reports whether a replica has a PVC that no listed member uses, and that may be deleted.
 func (p *planner) hasStalePVC(ordinal int, m state.Member) bool {
 	switch {
-	case m.Claim == nil, p.IsListed(m), m.HasUnreadPVC(), m.Claim.ByHand && !p.isAuthorizedForCluster(m):
+	case m.PVC == nil, p.IsListed(m), m.HasUnreadPVC(), m.PVC.UserCreated && !p.isAuthorizedForCluster(m):
 		return false
-	case m.Claim.Foreign, m.HasForeignVolume() && p.isDataNeededElsewhere(m):
+	case m.PVC.ForeignVolume, m.HasForeignVolume() && p.isDataNeededElsewhere(m):
 		return false // addMember advises the user.
 	}
-	return ordinal >= p.Pods || ordinal < p.sizeWithSurge() && p.isPVCUnfitForNewMember(m)
+	return ordinal >= p.StatefulSetReplicas || ordinal < p.sizeWithSurge() && p.isPVCUnfitForNewMember(m)
 }
 
 // isAuthorizedForCluster reports whether the agent confirms that its volume stored a member of this cluster. If that
@@ -64,7 +64,7 @@ func (p *planner) isDataNeededElsewhere(m state.Member) bool {
 
 // findDeletedForeignPVC returns an unlisted replica that mounts another pod's volume, and whose PVC the user has deleted.
 func (p *planner) findDeletedForeignPVC() (state.Member, bool) {
-	return list.First(p.Members, func(m state.Member) bool { return m.HasForeignPVC() && m.Claim.Deleting && !p.IsListed(m) })
+	return list.First(p.Members, func(m state.Member) bool { return m.HasForeignPVC() && m.PVC.Deleting && !p.IsListed(m) })
 }
 
 // reportStalePVCs reports PVCs that should not exist, and that wait for their deletion or for the user.
@@ -76,9 +76,9 @@ func reportStalePVCs(p *planner) *Decision {
 		if d := p.reportMisplacedPVC(m); d != nil {
 			return d
 		}
-		if m.Claim != nil && m.Claim.Deleting && !p.IsListed(m) {
+		if m.PVC != nil && m.PVC.Deleting && !p.IsListed(m) {
 			return awaitMembers([]state.Member{m}, reason.DeletingStaleClaim,
-				fmt.Sprintf("Waiting until PVC %q of a removed member is deleted.", m.Claim.Name))
+				fmt.Sprintf("Waiting until PVC %q of a removed member is deleted.", m.PVC.Name))
 		}
 	}
 	return nil
@@ -88,7 +88,7 @@ func reportStalePVCs(p *planner) *Decision {
 func (p *planner) reportRejectedPVCDeletion() *Decision {
 	for i, m := range p.Members {
 		if p.hasStalePVC(i, m) && p.reportMisplacedPVC(m) == nil {
-			return p.reportRejection(action.DeleteStaleClaim{}, fmt.Sprintf("%s is not a member, and its old PVC %q or its pod cannot be deleted", m.Name, m.Claim.Name))
+			return p.reportRejection(action.DeleteStaleClaim{}, fmt.Sprintf("%s is not a member, and its old PVC %q or its pod cannot be deleted", m.Name, m.PVC.Name))
 		}
 	}
 	return nil
@@ -98,7 +98,7 @@ func (p *planner) reportRejectedPVCDeletion() *Decision {
 // may store that member's data.
 func (p *planner) reportMisplacedPVC(m state.Member) *Decision {
 	id, isListed := p.listedIDOnVolume(m)
-	if m.Claim == nil || !isListed || p.IsListed(m) || m.HasForeignPVC() {
+	if m.PVC == nil || !isListed || p.IsListed(m) || m.HasForeignPVC() {
 		return nil // addMember reports a copied volume that the agent has recognized.
 	}
 	for _, member := range p.ListedMembers() {
@@ -106,7 +106,7 @@ func (p *planner) reportMisplacedPVC(m state.Member) *Decision {
 			return blocked(reason.VolumeMismatch, fmt.Sprintf(
 				"PVC %q has the annotations of the member with ID %s, which runs on PVC %q. "+
 					"Either its volume is a copy of that one, or somebody copied the annotations. Delete it if nobody needs it.",
-				m.Claim.Name, id, member.Replica.Claim.Name))
+				m.PVC.Name, id, member.Replica.PVC.Name))
 		}
 	}
 	return blocked(reason.VolumeMismatch, fmt.Sprintf(
@@ -117,7 +117,7 @@ func (p *planner) reportMisplacedPVC(m state.Member) *Decision {
 
 // isPVCUnfitForNewMember reports whether a PVC may have old data, or is otherwise unsuitable for a new member to start on.
 func (p *planner) isPVCUnfitForNewMember(m state.Member) bool {
-	if m.Claim.Deleting || m.Claim.Formed != 0 || m.Claim.Member != 0 || p.hasWrongStorageClass(m) {
+	if m.PVC.Deleting || m.PVC.ClusterID != 0 || m.PVC.MemberID != 0 || p.hasWrongStorageClass(m) {
 		return true
 	}
 	if m.Agent == nil {

@@ -23,7 +23,7 @@ func recoverFromSurvivor(p *planner) *Decision {
 	}
 	record, request := p.Record.Restore, p.RestoreRequest
 	switch {
-	case record.InProgress() && record.Survivor:
+	case record.InProgress() && record.FromSurvivor:
 		return p.continueRecovery(record)
 	case record.InProgress():
 		return nil
@@ -31,9 +31,9 @@ func recoverFromSurvivor(p *planner) *Decision {
 		return p.resumeEtcd(p.haltedMembers(""), "No recovery from a survivor is under way")
 	case p.HasQuorum():
 		return nil
-	case request != nil && request.Survivor && !p.isRestoreCompleted(request):
+	case request != nil && request.FromSurvivor && !p.isRestoreCompleted(request):
 		return p.beginRecovery(request)
-	case request == nil && p.SurvivorWanted && p.LostLong:
+	case request == nil && p.AutoRecover && p.QuorumLossTimedOut:
 		return p.requestRecovery()
 	default:
 		return nil
@@ -54,13 +54,13 @@ func (p *planner) haltedMembers(exceptUID string) []state.Member {
 
 func (p *planner) resumeEtcd(members []state.Member, cause string) *Decision {
 	names := state.MemberNames(members)
-	return act(action.HaltEtcd{Members: names, Grant: ""}, reason.RollingBackRestore,
+	return act(action.HaltEtcd{Members: names, RestoreUID: ""}, reason.RollingBackRestore,
 		fmt.Sprintf("%s. Starting etcd on %s again.", cause, list.Join(names)))
 }
 
 // beginRecovery records the EtcdRestore as in progress once its preconditions are met.
 func (p *planner) beginRecovery(request *state.RestoreRequest) *Decision {
-	survey := p.surveyMembers(request.Lost)
+	survey := p.surveyMembers(request.LostMembers)
 	if d := p.checkRecoveryPreconditions(survey, request.Name); d != nil {
 		return d
 	}
@@ -97,13 +97,13 @@ func (p *planner) continueRecovery(record *state.RestoreRecord) *Decision {
 	}
 	var declaredLost []etcd.MemberID
 	if !p.isRestoreDeleted(record) {
-		declaredLost = p.RestoreRequest.Lost
+		declaredLost = p.RestoreRequest.LostMembers
 	}
 	survey := p.surveyMembers(declaredLost)
 	if p.hasForcedNewCluster(record) {
 		return p.awaitRecoveredCluster(record, survey)
 	}
-	if record.Chosen == 0 && (p.isRestoreDeleted(record) || len(survey.possibleQuorum()) > 0) {
+	if record.ChosenSurvivor == 0 && (p.isRestoreDeleted(record) || len(survey.possibleQuorum()) > 0) {
 		return p.cancelUnneededRecovery(record)
 	}
 	if recovering := list.Filter(survey.membersWithData, func(m state.Member) bool {
@@ -126,7 +126,7 @@ func (p *planner) continueRecovery(record *state.RestoreRecord) *Decision {
 // cancelForBackup cancels a recovery that would lose writes or keep corrupt data, once the user has asked to restore a
 // backup instead. Halted members then start again.
 func (p *planner) cancelForBackup(record *state.RestoreRecord, survey memberSurvey) *Decision {
-	if record.Chosen != 0 || p.RestoreRequest.SupersededBy == "" {
+	if record.ChosenSurvivor != 0 || p.RestoreRequest.ReplacedBy == "" {
 		return nil
 	}
 	harm := "would lose acknowledged writes"
@@ -137,7 +137,7 @@ func (p *planner) cancelForBackup(record *state.RestoreRecord, survey memberSurv
 		harm = "might keep corrupt data"
 	}
 	return act(action.CancelRestore{Name: record.Name}, reason.RollingBackRestore,
-		fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q, which %s.", p.RestoreRequest.SupersededBy, record.Name, harm))
+		fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q, which %s.", p.RestoreRequest.ReplacedBy, record.Name, harm))
 }
 
 // hasNoCandidate reports whether no member can ever be the survivor: the state of all members is known, and none with
@@ -150,14 +150,14 @@ func (p *planner) hasNoCandidate(survey memberSurvey) bool {
 // isRecoveryAbandoned reports whether the user has deleted the EtcdRestore, or has applied another one that restores a
 // backup.
 func (p *planner) isRecoveryAbandoned(record *state.RestoreRecord) bool {
-	return p.isRestoreDeleted(record) || p.RestoreRequest.SupersededBy != ""
+	return p.isRestoreDeleted(record) || p.RestoreRequest.ReplacedBy != ""
 }
 
 // cancelImpossibleRecovery cancels a recovery that can no longer succeed.
 func (p *planner) cancelImpossibleRecovery(record *state.RestoreRecord) *Decision {
 	cause := fmt.Sprintf("EtcdRestore %q was deleted", record.Name)
 	if !p.isRestoreDeleted(record) {
-		cause = fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q", p.RestoreRequest.SupersededBy, record.Name)
+		cause = fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q", p.RestoreRequest.ReplacedBy, record.Name)
 	}
 	return p.cancelRecovery(record, cause, " Cancelling the recovery, which cannot be completed.")
 }
@@ -213,10 +213,10 @@ func (p *planner) forceNewCluster(record *state.RestoreRecord, survey memberSurv
 		return p.resumeEtcd(haltedEarlier, "They were stopped for an earlier EtcdRestore")
 	}
 	if running := list.Filter(survey.membersWithData, func(m state.Member) bool { return m.Agent.State != memberapi.StateHalted }); len(running) > 0 {
-		return act(action.HaltEtcd{Members: state.MemberNames(running), Grant: record.UID}, reason.RecoveringFromSurvivor,
+		return act(action.HaltEtcd{Members: state.MemberNames(running), RestoreUID: record.UID}, reason.RecoveringFromSurvivor,
 			fmt.Sprintf("EtcdRestore %q: stopping etcd on %s to compare the logs.", record.Name, list.Join(state.MemberNames(running))))
 	}
-	isUnreadable := func(m state.Member) bool { return m.Agent.Log == nil || len(m.Agent.Listed) == 0 }
+	isUnreadable := func(m state.Member) bool { return m.Agent.Log == nil || len(m.Agent.LocalMembers) == 0 }
 	if unreadable := list.Filter(survey.membersWithData, isUnreadable); len(unreadable) > 0 {
 		return blocked(reason.QuorumLost, fmt.Sprintf(
 			"Recovery is blocked: the etcd log or the member list of %s cannot be read. "+
@@ -227,8 +227,8 @@ func (p *planner) forceNewCluster(record *state.RestoreRecord, survey memberSurv
 	if !ok {
 		return p.reportNoSurvivor("No voter is left")
 	}
-	survivor = survey.preferChosen(record.Chosen, survivor)
-	if d := survey.checkSurvivorTrusted(survivor, record.Chosen); d != nil {
+	survivor = survey.preferChosen(record.ChosenSurvivor, survivor)
+	if d := survey.checkSurvivorTrusted(survivor, record.ChosenSurvivor); d != nil {
 		return d
 	}
 	if d := p.checkNoWritesLost(survey, survivor); d != nil {
@@ -237,7 +237,7 @@ func (p *planner) forceNewCluster(record *state.RestoreRecord, survey memberSurv
 	if d := p.fenceLostMembers(record, survey, survivor); d != nil {
 		return d
 	}
-	return act(action.ForceNewCluster{Name: survivor.Name, ID: state.AuthorizedMemberID(survivor), Grant: record.UID, Log: *survivor.Agent.Log},
+	return act(action.ForceNewCluster{Name: survivor.Name, ID: state.AuthorizedMemberID(survivor), RestoreUID: record.UID, Log: *survivor.Agent.Log},
 		reason.RecoveringFromSurvivor, fmt.Sprintf(
 			"Recovering the cluster from %s, whose log is the most complete (term %d, index %d). The other members start again on new volumes.%s",
 			survivor.Name, survivor.Agent.Log.Term, survivor.Agent.Log.Index, survey.corruptionNote()))
@@ -269,13 +269,13 @@ func (p *planner) fenceLostMembers(record *state.RestoreRecord, survey memberSur
 
 // isTerminating reports whether the member still has a pod or a PVC, and all that remains is already being deleted.
 func (m absentMember) isTerminating() bool {
-	return m.canComeBack() && (m.Pod == state.PodTerminating || m.Pod == state.PodAbsent) && (m.Claim == nil || m.Claim.Deleting)
+	return m.canComeBack() && (m.Pod == state.PodTerminating || m.Pod == state.PodAbsent) && (m.PVC == nil || m.PVC.Deleting)
 }
 
 // completeRecovery ends a recovery once there is a quorum. It cancels the recovery if the quorum returned before a
 // survivor was chosen. Otherwise, it completes the recovery when all members serve.
 func (p *planner) completeRecovery(record *state.RestoreRecord) *Decision {
-	if record.Chosen == 0 {
+	if record.ChosenSurvivor == 0 {
 		return p.cancelRecovery(record, fmt.Sprintf("EtcdRestore %q is not needed: the cluster has a quorum", record.Name), "")
 	}
 	halted := list.Filter(p.Members, func(m state.Member) bool { return m.Agent != nil && m.Agent.State == memberapi.StateHalted })

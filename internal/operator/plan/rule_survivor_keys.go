@@ -52,7 +52,7 @@ func (s memberSurvey) checkSurvivorTrusted(survivor state.Member, chosen etcd.Me
 		"Recovery is blocked: %s has the most complete log, "+
 			"and %s may lack acknowledged writes.%s Only if you accept the loss of these writes, delete the PVC and the pod of %s.",
 		survivor.Name, list.Join(state.MemberNames(trusted)), s.corruptionNote(), survivor.Name)
-	if survivor.Claim != nil && survivor.Agent.Database != nil {
+	if survivor.PVC != nil && survivor.Agent.Database != nil {
 		message += " Or keep its data. " + survivor.DatabaseRestoreAdvice()
 	}
 	return blocked(reason.QuorumLost, message)

@@ -29,7 +29,7 @@ func (p *planner) checkRecoveryPreconditions(survey memberSurvey, restoreName st
 		return wait(reason.QuorumLost, fmt.Sprintf("Waiting for %s to report who is in the cluster.", list.Join(state.MemberNames(withoutList))))
 	case len(voters) == 0:
 		return p.reportNoSurvivor("No voter with data answers")
-	case p.SurvivorWanted && len(survey.trustedVoters()) == 0:
+	case p.AutoRecover && len(survey.trustedVoters()) == 0:
 		return survey.reportNoTrustedVoter()
 	default:
 		return nil
@@ -78,7 +78,7 @@ func (p *planner) reportUndeterminedMembers(survey memberSurvey, restoreName str
 // spec.quorumLossAfter. Any other case blocks, because it needs the user.
 func (p *planner) awaitUndeterminedMembers(survey memberSurvey, message string) *Decision {
 	needsUser := slices.ContainsFunc(survey.undetermined, func(m absentMember) bool { return m.Pod == state.PodRunning || m.Problem != nil })
-	if needsUser || len(survey.undetermined) == 0 || len(survey.unknownMembers) > 0 || p.LostLong {
+	if needsUser || len(survey.undetermined) == 0 || len(survey.unknownMembers) > 0 || p.QuorumLossTimedOut {
 		return blocked(reason.QuorumLost, message)
 	}
 	return wait(reason.QuorumLost, message)
@@ -87,7 +87,7 @@ func (p *planner) awaitUndeterminedMembers(survey memberSurvey, message string) 
 // hasPVCBeyondReplicas reports whether a member has a PVC at an ordinal for which the StatefulSet creates no pod.
 func (p *planner) hasPVCBeyondReplicas(m state.Member) bool {
 	ordinal := slices.IndexFunc(p.Members, func(other state.Member) bool { return other.Name == m.Name })
-	return ordinal >= p.Pods && m.Claim != nil && !m.Claim.Deleting
+	return ordinal >= p.StatefulSetReplicas && m.PVC != nil && !m.PVC.Deleting
 }
 
 // describeUnreachable lists the members that do not answer, each with the cause and its IDs.

@@ -33,10 +33,10 @@ type memberSurvey struct {
 // outdated. The user's declaration counts only if canDeclareLost allows it, and it names every ID that the replica may
 // have.
 func (p *planner) surveyMembers(declaredLost []etcd.MemberID) memberSurvey {
-	if p.Replace != 0 {
-		declaredLost = append(slices.Clone(declaredLost), p.Replace)
+	if p.MemberToReplace != 0 {
+		declaredLost = append(slices.Clone(declaredLost), p.MemberToReplace)
 	}
-	survey := memberSurvey{outvoted: p.Record.Outvoted}
+	survey := memberSurvey{outvoted: p.Record.OutvotedMembers}
 	for _, m := range p.Members {
 		absent := absentMember{Member: m, ids: p.KnownIDs(m)}
 		var verdict state.Verdict
@@ -68,7 +68,7 @@ func (p *planner) surveyMembers(declaredLost []etcd.MemberID) memberSurvey {
 // that finding.
 func (p *planner) canDeclareLost(m absentMember) bool {
 	record := p.Record.Restore
-	chosen := record.InProgress() && slices.Contains(m.ids, record.Chosen)
+	chosen := record.InProgress() && slices.Contains(m.ids, record.ChosenSurvivor)
 	return len(m.ids) > 0 && !m.HasUniqueWrites() && !chosen
 }
 
@@ -78,13 +78,13 @@ func (m absentMember) isDeclaredLost(declaredLost []etcd.MemberID) bool {
 }
 
 // canComeBack reports whether a lost member still has a pod or a PVC, from which it could run again.
-func (m absentMember) canComeBack() bool { return m.Pod != state.PodAbsent || m.Claim != nil }
+func (m absentMember) canComeBack() bool { return m.Pod != state.PodAbsent || m.PVC != nil }
 
 // possibleQuorum returns members with data that are a quorum according to the member list of one of them, or nil. If
 // there are such members, the quorum can return without a recovery.
 func (s memberSurvey) possibleQuorum() []state.Member {
 	for _, reporter := range s.membersWithData {
-		voters := reporter.Agent.Listed.Voters()
+		voters := reporter.Agent.LocalMembers.Voters()
 		available := list.Filter(s.membersWithData, func(m state.Member) bool { _, ok := voters.ByID(state.AuthorizedMemberID(m)); return ok })
 		if etcd.HasQuorum(len(available), len(voters)) {
 			return available

@@ -69,7 +69,7 @@ func (p *planner) isDataVersionIncompatible() bool {
 }
 
 func (p *planner) isEtcdDownInAllPods() bool {
-	return p.Pods > 0 && len(p.MembersReporting(func(_ state.Member, r memberapi.Report) bool { return r.Etcd != nil })) == 0
+	return p.StatefulSetReplicas > 0 && len(p.MembersReporting(func(_ state.Member, r memberapi.Report) bool { return r.Etcd != nil })) == 0
 }
 
 func isDowngrade(from, to etcd.Version) bool {
@@ -107,7 +107,7 @@ func (p *planner) nextUpgradeStep() *Decision {
 	if d := p.checkTemplateApproval(); d != nil {
 		return d
 	}
-	return act(action.UpdateTemplate{TemplateHash: p.Template.Wanted}, reason.RollingOut,
+	return act(action.UpdateTemplate{TemplateHash: p.Template.DesiredHash}, reason.RollingOut,
 		fmt.Sprintf("%s (%s). All members are prepared. Restarting them one by one.", summary, p.Template.Changes))
 }
 
@@ -137,15 +137,15 @@ func (p *planner) prepareMembers(to etcd.Version, summary string) *Decision {
 		if !voter.IsRunning() || state.ReleaseLine(voter.Replica.Agent.Binary) == to.Line() {
 			continue
 		}
-		switch preparation := voter.Replica.Agent.Step; {
+		switch preparation := voter.Replica.Agent.Upgrade; {
 		case preparation == nil || preparation.To != to.Line():
 			return act(action.PrepareMember{Name: voter.Replica.Name, To: to.Line()}, reason.RollingOut,
 				fmt.Sprintf("%s. Preparing %s: its data must be readable by %s, and a snapshot of its database is kept on the volume.", summary, voter, to.Line()))
-		case preparation.State == memberapi.StepBlocked:
+		case preparation.State == memberapi.PreparationBlocked:
 			return blocked(reason.IncompatibleVersion, fmt.Sprintf(
 				"%s, but %s cannot be prepared for it: %s %s To change anything else first, such as the StorageClass, set spec.version back.",
 				summary, voter, preparation.Message, membersKeepRunningNote))
-		case preparation.State != memberapi.StepReady:
+		case preparation.State != memberapi.PreparationReady:
 			return wait(reason.RollingOut, fmt.Sprintf("%s. Waiting until %s is prepared: it saves a snapshot of its database on the volume.", summary, voter))
 		}
 	}
@@ -189,7 +189,7 @@ func finishUpgrade(p *planner) *Decision {
 		return nil
 	}
 	for _, voter := range p.Voters() {
-		if voter.IsRunning() && (voter.Replica.Agent.Step != nil || voter.Replica.Agent.Volume.Kept != "") {
+		if voter.IsRunning() && (voter.Replica.Agent.Upgrade != nil || voter.Replica.Agent.Volume.UpgradeSnapshot != "") {
 			return act(action.EndPreparation{Name: voter.Replica.Name}, reason.RollingOut,
 				fmt.Sprintf("Every member runs etcd %s. Deleting the snapshot that %s saved on its volume before.", to.Line(), voter))
 		}

@@ -13,7 +13,7 @@ import (
 // rejectUnsupportedVersion starts no pod with an unsupported etcd version. A formed cluster keeps its current version
 // instead (see checkVersionChange), but only if a StatefulSet or a pod shows which version that is.
 func rejectUnsupportedVersion(p *planner) *Decision {
-	if p.WasFormed() && (p.Pods != state.NoStatefulSet || len(p.MembersWithPods()) > 0) {
+	if p.WasFormed() && (p.StatefulSetReplicas != state.NoStatefulSet || len(p.MembersWithPods()) > 0) {
 		return nil
 	}
 	if _, ok := p.SupportedVersion(); ok {
@@ -29,7 +29,7 @@ func (p *planner) checkVersionChange() *Decision {
 		return blocked(reason.VersionUnsupported, unsupportedVersionMessage(p.Version)+" "+membersKeepRunningNote)
 	}
 	for _, from := range p.versionsInUse() {
-		if err := etcd.Step(from, to); err != nil && !p.isDataVersionIncompatible() {
+		if err := etcd.ValidateVersionChange(from, to); err != nil && !p.isDataVersionIncompatible() {
 			return blocked(reason.IncompatibleVersion, fmt.Sprintf("spec.version is %s, and members run %s: %s. %s", to, from, err, membersKeepRunningNote))
 		}
 	}

@@ -13,7 +13,7 @@ import (
 
 // isAnyVolumeExpanding reports whether a requested volume expansion has not completed yet.
 func (p *planner) isAnyVolumeExpanding() bool {
-	return slices.ContainsFunc(p.Members, func(m state.Member) bool { return m.Claim != nil && !m.Claim.Deleting && m.Claim.Growing != "" })
+	return slices.ContainsFunc(p.Members, func(m state.Member) bool { return m.PVC != nil && !m.PVC.Deleting && m.PVC.PendingExpansion != "" })
 }
 
 // expandVolumes expands the PVCs whose StorageClass allows it. The rule comes early because it disturbs no member, and
@@ -25,17 +25,17 @@ func expandVolumes(p *planner) *Decision {
 		return nil
 	}
 	names := state.PVCNames(undersized)
-	return act(action.ExpandVolumes{Claims: names, Size: p.StorageSize}, reason.ExpandingVolumes,
+	return act(action.ExpandVolumes{PVCs: names, SizeBytes: p.StorageSize}, reason.ExpandingVolumes,
 		fmt.Sprintf("Expanding %s to %s.", strings.Join(names, ", "), state.FormatQuantity(p.StorageSize)))
 }
 
 // shouldExpandPVC reports whether a PVC is too small, and its StorageClass allows expansion.
-func (p *planner) shouldExpandPVC(m state.Member) bool { return p.isPVCTooSmall(m) && m.Claim.Growable }
+func (p *planner) shouldExpandPVC(m state.Member) bool { return p.isPVCTooSmall(m) && m.PVC.Expandable }
 
 // isPVCTooSmall reports whether a PVC requests less than spec.storage.size. It ignores a PVC that is being deleted, or
 // that will be replaced by one of another StorageClass.
 func (p *planner) isPVCTooSmall(m state.Member) bool {
-	return m.Claim != nil && !m.Claim.Deleting && m.Claim.Size < p.StorageSize && !p.hasWrongStorageClass(m)
+	return m.PVC != nil && !m.PVC.Deleting && m.PVC.SizeBytes < p.StorageSize && !p.hasWrongStorageClass(m)
 }
 
 // reportPendingExpansion reports PVCs that cannot be expanded, or are still expanding.
@@ -44,11 +44,11 @@ func reportPendingExpansion(p *planner) *Decision {
 	var expanding []state.Explanation
 	for _, m := range p.Members {
 		switch {
-		case m.Claim == nil:
+		case m.PVC == nil:
 		case p.isPVCTooSmall(m):
-			stuck = append(stuck, fmt.Sprintf("%s (StorageClass %q)", m.Claim.Name, m.Claim.Class))
-		case m.Claim.Growing != "":
-			expanding = append(expanding, state.Explanation{Subject: m.Claim.Name, Cause: m.Claim.Growing})
+			stuck = append(stuck, fmt.Sprintf("%s (StorageClass %q)", m.PVC.Name, m.PVC.StorageClass))
+		case m.PVC.PendingExpansion != "":
+			expanding = append(expanding, state.Explanation{Subject: m.PVC.Name, Cause: m.PVC.PendingExpansion})
 		}
 	}
 	if len(stuck) > 0 {
@@ -69,8 +69,8 @@ func reportPendingExpansion(p *planner) *Decision {
 // smallestPVCSize returns the smallest storage request of a member's PVC in bytes, or zero if there is no PVC.
 func (p *planner) smallestPVCSize() (size int64) {
 	for _, m := range p.Members {
-		if m.Claim != nil && !m.Claim.Deleting && (size == 0 || m.Claim.Size < size) {
-			size = m.Claim.Size
+		if m.PVC != nil && !m.PVC.Deleting && (size == 0 || m.PVC.SizeBytes < size) {
+			size = m.PVC.SizeBytes
 		}
 	}
 	return size

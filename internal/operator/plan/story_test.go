@@ -36,7 +36,7 @@ func TestStories(t *testing.T) {
 				s = newStory(t, d)
 			}
 			for _, line := range strings.Split(strings.TrimSpace(d.Input), "\n") {
-				if err := s.Tell(line); err != nil {
+				if err := s.ApplyLine(line); err != nil {
 					d.Fatalf(t, "%q: %v", line, err)
 				}
 			}

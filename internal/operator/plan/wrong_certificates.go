@@ -12,25 +12,25 @@ import (
 // reportCAMismatch reports certificates that their CA did not sign.
 func (p *planner) reportCAMismatch() *Decision {
 	certs := p.Certificates
-	leafSecrets := list.JoinQuoted(certs.Foreign)
-	message := fmt.Sprintf("The certificate authority in Secret %q did not sign the certificates in Secret %s. ", certs.ForeignTo, leafSecrets)
+	leafSecrets := list.JoinQuoted(certs.MismatchedSecrets)
+	message := fmt.Sprintf("The certificate authority in Secret %q did not sign the certificates in Secret %s. ", certs.MismatchedCA, leafSecrets)
 	restoreAdvice := fmt.Sprintf(
 		"Secret %[1]q from a backup of the namespace: running members trust the old one. Only if there is no such backup, "+
 			"delete Secret %[1]q, then annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>.",
-		certs.ForeignTo)
+		certs.MismatchedCA)
 	switch {
 	case p.servesWithMismatchedCerts():
 		message += "The members work with these certificates, so the authority seems to have been replaced. " +
 			"Quorate issues no certificates. " +
 			"Do not delete the members' Secret: a member with new certificates could not reach the others. Restore " + restoreAdvice
-	case certs.ForeignToMembers && len(certs.LostAuthorities) > 0:
+	case certs.MemberSecretMismatched && len(certs.LostCAs) > 0:
 		message += fmt.Sprintf("Quorate cannot issue them again, because the authority in Secret %s is lost. %s",
-			list.JoinQuoted(certs.LostAuthorities), p.renewalAdvice("delete Secret "+leafSecrets+", "))
+			list.JoinQuoted(certs.LostCAs), p.renewalAdvice("delete Secret "+leafSecrets+", "))
 	default:
 		message += fmt.Sprintf(
 			"One side was replaced. Quorate cannot tell which, and issues no certificates. "+
 				"If Secret %q is unchanged, delete Secret %s: Quorate issues it again. If the authority was replaced, restore %s",
-			certs.ForeignTo, leafSecrets, restoreAdvice)
+			certs.MismatchedCA, leafSecrets, restoreAdvice)
 	}
 	return blocked(reason.CertificateAuthorityLost, message)
 }
@@ -38,20 +38,22 @@ func (p *planner) reportCAMismatch() *Decision {
 // servesWithMismatchedCerts reports whether the members work although the CA did not sign their Secret: there is a
 // quorum, and every reachable member is healthy and has loaded the current contents of that Secret.
 func (p *planner) servesWithMismatchedCerts() bool {
-	return p.Certificates.ForeignToMembers && p.HasQuorum() && !slices.ContainsFunc(p.Members, func(m state.Member) bool {
-		return m.Agent != nil && (m.Trust != state.TrustLoaded || !m.Healthy())
+	return p.Certificates.MemberSecretMismatched && p.HasQuorum() && !slices.ContainsFunc(p.Members, func(m state.Member) bool {
+		return m.Agent != nil && (m.Trust != state.TrustLoaded || !m.IsHealthy())
 	})
 }
 
 // usesMismatchedCerts reports whether a CA mismatch may prevent connections between the members, or from the operator
 // to them.
-func (p *planner) usesMismatchedCerts() bool { return p.Certificates.ForeignInUse && p.areCAsInUse() }
+func (p *planner) usesMismatchedCerts() bool { return p.Certificates.MismatchInUse && p.areCAsInUse() }
 
 // addCertificateNote extends a decision that waits for members with the location of wrong certificates: the Secret,
 // the pods, or only the etcd process. A fix propagates in that order, and reaches etcd only through a restart.
 func (p *planner) addCertificateNote(d Decision) Decision {
-	suspects := list.Filter(p.Members, func(m state.Member) bool { return m.Pod == state.PodRunning && (!p.Etcd.QuorumReadOK || !m.Healthy()) })
-	staleInPod := list.Filter(suspects, func(m state.Member) bool { return m.Trust == state.TrustAwaited || m.FailsTLSHandshake() })
+	suspects := list.Filter(p.Members, func(m state.Member) bool {
+		return m.Pod == state.PodRunning && (!p.Etcd.QuorumReadOK || !m.IsHealthy())
+	})
+	staleInPod := list.Filter(suspects, func(m state.Member) bool { return m.Trust == state.TrustPending || m.FailsTLSHandshake() })
 	staleInEtcd := list.Filter(suspects, func(m state.Member) bool { return m.Trust == state.TrustOnDisk })
 	// During a rotation, members have older certificates for a while, and those are still trusted.
 	rotating := p.Certificates.Rotation.InProgress()
@@ -102,10 +104,10 @@ func (p *planner) propagationAdvice() string {
 // deletePodsAdvice advises deleting the pods one at a time, to preserve a quorum that may still serve. Without a
 // quorum they must be deleted together, because the first new pod cannot become Ready alone.
 func (p *planner) deletePodsAdvice() string {
-	if !p.Etcd.QuorumReadOK && p.Leaderless() {
+	if !p.Etcd.QuorumReadOK && p.HasLeaderlessMember() {
 		return "delete these pods. Their data stays."
 	}
 	return "delete these pods one at a time. Their data stays."
 }
 
-func (p *planner) dataOutlivesPods() bool { return !p.Ephemeral && !p.KeepsDeletedClaims() }
+func (p *planner) dataOutlivesPods() bool { return !p.Ephemeral && !p.HasDataOnDeletedPVCs() }

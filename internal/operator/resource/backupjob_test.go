@@ -64,7 +64,7 @@ func TestGoldenStoreCheck(t *testing.T) {
 		"prod/demo/nightly-202611280300.0a1b2c3d-0000-4000-8000-000000000009", "prod/demo/nightly-202611270300", // The second name has no UID.
 	}}, images)
 	checkGolden(t, "check", []client.Object{resource.StoreCheckJob(minimal, resource.StoreCheckRequest{NamePrefix: "nightly-"}, images), job})
-	if got := resource.StoreCheckExpected(job); !slices.Equal(got, names) {
+	if got := resource.ParseExpectedBackups(job); !slices.Equal(got, names) {
 		t.Errorf("the Job expects %v, but %v was parsed", names, got)
 	}
 	if longestName := resource.StoreCheckJobName(strings.Repeat("x", 52)); len(longestName) > 63 {
@@ -125,7 +125,7 @@ func TestGoldenDrill(t *testing.T) {
 	full := resource.DrillCluster(s, source, "drill-nightly-202611290000", "nightly-202611280230", "system/a")
 	checkGolden(t, "drill", []client.Object{minimal, full})
 
-	if resource.DrillOf(minimal) != "nightly" || !resource.OwnDrill(s, minimal) {
+	if resource.DrillScheduleName(minimal) != "nightly" || !resource.IsDrillClusterOf(s, minimal) {
 		t.Error("the cluster of a drill is not recognized")
 	}
 	for name, change := range map[string]func(*v1alpha1.EtcdCluster){
@@ -137,7 +137,7 @@ func TestGoldenDrill(t *testing.T) {
 	} {
 		c := minimal.DeepCopy()
 		change(c)
-		if resource.OwnDrill(s, c) {
+		if resource.IsDrillClusterOf(s, c) {
 			t.Errorf("%s: the cluster is treated as a drill's, and could be deleted", name)
 		}
 	}

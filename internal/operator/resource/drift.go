@@ -19,7 +19,7 @@ import (
 // write forever. It therefore compares lists and maps as server-side apply does.
 //
 // The result never quotes string values, because it is used in Events and environment variables may hold secrets.
-func Drift /*=>FindDrift*/ (live, want Object) string {
+func FindDrift(live, want Object) string {
 	if reflect.TypeOf(live) != reflect.TypeOf(want) {
 		return "kind"
 	}

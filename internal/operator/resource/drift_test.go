@@ -45,7 +45,7 @@ func TestUntouchedNeverDrifts(t *testing.T) {
 	for name, in := range goldenCases() {
 		objects := resource.BuildObjects(in)
 		for i, got := range loadLiveObjects(t, name, objects) {
-			if reason := resource.Drift(got, objects[i]); reason != "" {
+			if reason := resource.FindDrift(got, objects[i]); reason != "" {
 				t.Errorf("%s: %T: drift at %s", name, got, reason)
 			}
 			if reason := resource.ImmutableDrift(got, objects[i]); reason != "" {
@@ -109,7 +109,7 @@ func TestDriftOfStatefulSet(t *testing.T) {
 			objects := resource.BuildObjects(defaultInputs())
 			got := loadLiveObjects(t, "default", objects)[len(objects)-1].(set)
 			tc.mutate(got)
-			if reason := resource.Drift(got, want); reason != tc.want {
+			if reason := resource.FindDrift(got, want); reason != tc.want {
 				t.Errorf("drift %q, want %q", reason, tc.want)
 			}
 		})
@@ -150,12 +150,12 @@ func TestDriftOfServicesAndPolicies(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			got := loadLiveObjects(t, "default", objects)[tc.objectIndex]
 			tc.mutate(got)
-			if reason := resource.Drift(got, objects[tc.objectIndex]); reason != tc.want {
+			if reason := resource.FindDrift(got, objects[tc.objectIndex]); reason != tc.want {
 				t.Errorf("drift %q, want %q", reason, tc.want)
 			}
 		})
 	}
-	if reason := resource.Drift(&corev1.Pod{}, objects[peers]); reason != "kind" {
+	if reason := resource.FindDrift(&corev1.Pod{}, objects[peers]); reason != "kind" {
 		t.Errorf("another kind: drift %q", reason)
 	}
 }
@@ -167,11 +167,11 @@ func TestDriftOfSecretQuotesNothing(t *testing.T) {
 	want := resource.Secret(cluster, pki.MemberTLS, pki.Content{"peer.key": []byte("new secret")})
 	got := resource.Secret(cluster, pki.MemberTLS, pki.Content{"peer.key": []byte("old secret"), "more": []byte("x")})
 	got.Annotations = want.Annotations
-	if reason := resource.Drift(got, want); reason != "data[peer.key]" {
+	if reason := resource.FindDrift(got, want); reason != "data[peer.key]" {
 		t.Errorf("drift %q", reason)
 	}
 	got.Data["peer.key"] = want.Data["peer.key"]
-	if reason := resource.Drift(got, want); reason != "" {
+	if reason := resource.FindDrift(got, want); reason != "" {
 		t.Errorf("drift %q", reason)
 	}
 }

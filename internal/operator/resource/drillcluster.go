@@ -12,7 +12,7 @@ import (
 
 // DrillScheduleName returns the name of the schedule whose drill created the cluster, or "" for any other cluster. Any
 // user can set the label, so the controller reference must match it.
-func DrillOf /*=>DrillScheduleName*/ (c *v1alpha1.EtcdCluster) string {
+func DrillScheduleName(c *v1alpha1.EtcdCluster) string {
 	owner := metav1.GetControllerOf(c)
 	name := c.Labels[v1alpha1.LabelDrill]
 	if owner == nil || owner.APIVersion != v1alpha1.GroupVersion.String() || owner.Kind != v1alpha1.KindEtcdBackupSchedule || owner.Name != name {
@@ -23,8 +23,8 @@ func DrillOf /*=>DrillScheduleName*/ (c *v1alpha1.EtcdCluster) string {
 
 // IsDrillClusterOf reports whether a drill of this schedule, identified by UID, created the cluster. The operator may
 // delete only such clusters.
-func OwnDrill /*=>IsDrillClusterOf*/ (s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) bool {
-	return DrillOf(c) == s.Name && metav1.IsControlledBy(c, s)
+func IsDrillClusterOf(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) bool {
+	return DrillScheduleName(c) == s.Name && metav1.IsControlledBy(c, s)
 }
 
 // DrillCluster builds the temporary cluster of a drill. It copies the settings of the source cluster that affect

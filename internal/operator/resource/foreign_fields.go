@@ -17,7 +17,7 @@ var defaultedPodFields = []string{"dnsPolicy", "restartPolicy", "schedulerName",
 // FindExtraPodFields returns the containers, volumes and top-level fields that the pod spec of live has and that of
 // want lacks. FindDrift ignores them, as server-side apply does. Each result is a path relative to the pod spec, in
 // managedFields notation.
-func Foreign /*=>FindExtraPodFields*/ (live, want *appsv1.StatefulSet) (paths [][]string) {
+func FindExtraPodFields(live, want *appsv1.StatefulSet) (paths [][]string) {
 	have, built := podSpecFields(live), podSpecFields(want)
 	for _, field := range sortedKeys(have) {
 		entries, _ := have[field].([]any)
@@ -40,8 +40,8 @@ func Foreign /*=>FindExtraPodFields*/ (live, want *appsv1.StatefulSet) (paths []
 
 // FindForeignPodFields returns the results of FindExtraPodFields that another field manager owns. Fields that an
 // admission webhook adds to Quorate's writes have no other manager, and are kept, because the webhook would add them again.
-func AddedByOthers /*=>FindForeignPodFields*/ (live, want *appsv1.StatefulSet) [][]string {
-	return slices.DeleteFunc(Foreign(live, want), func(path []string) bool {
+func FindForeignPodFields(live, want *appsv1.StatefulSet) [][]string {
+	return slices.DeleteFunc(FindExtraPodFields(live, want), func(path []string) bool {
 		return !slices.ContainsFunc(live.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
 			return entry.Manager != FieldManager && entry.FieldsV1 != nil && managesPodField(entry.FieldsV1.GetRawBytes(), path)
 		})

@@ -37,7 +37,7 @@ func IssuedCertificate(cluster *v1alpha1.EtcdCluster, p pki.Plan) *unstructured.
 	if ref == nil {
 		return nil
 	}
-	name, serverSpec := p.Sources[pki.ServerSource], p.ServerWants()
+	name, serverSpec := p.Sources[pki.ServerSource], p.ServerCertificateSpec()
 	spec := map[string]any{
 		"secretName": name,
 		"commonName": serverSpec.CommonName,

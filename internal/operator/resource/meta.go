@@ -47,7 +47,7 @@ func Selector(cluster string) map[string]string {
 }
 
 // CacheLabels returns the labels that a member's pod or PVC needs in order to be found in the operator's cache.
-func CachedBy /*=>CacheLabels*/ (cluster string) map[string]string {
+func CacheLabels(cluster string) map[string]string {
 	return mergeMaps(Selector(cluster), map[string]string{ManagedByLabel: ManagedByValue})
 }
 
@@ -67,7 +67,7 @@ func servingSelector(cluster string) map[string]string {
 }
 
 // IsServing reports whether the client Service selects a member's pod.
-func Serving /*=>IsServing*/ (pod Object) bool {
+func IsServing(pod Object) bool {
 	return pod.GetLabels()[v1alpha1.LabelServing] == servingLabelValue
 }
 
@@ -84,7 +84,7 @@ func OwnerRefs(cluster *v1alpha1.EtcdCluster) []metav1.OwnerReference {
 
 // VolumeOwnerRefs returns the owner references for the PVCs, and for the CA Secrets that are needed to reuse them. It
 // returns nil unless spec.storage.whenDeleted is Delete.
-func RetainedOwners /*=>VolumeOwnerRefs*/ (cluster *v1alpha1.EtcdCluster) []metav1.OwnerReference {
+func VolumeOwnerRefs(cluster *v1alpha1.EtcdCluster) []metav1.OwnerReference {
 	if cluster.Spec.Storage.WhenDeleted == v1alpha1.RetentionDelete {
 		return OwnerRefs(cluster)
 	}
@@ -115,7 +115,7 @@ func mergeMaps(base, overrides map[string]string) map[string]string {
 
 // IsOrphan reports whether Quorate created an object for a cluster with this name, and the object has no controller.
 // It also requires the applied-hash annotation, because a user may have copied the labels.
-func Orphan /*=>IsOrphan*/ (o Object, cluster *v1alpha1.EtcdCluster) bool {
+func IsOrphan(o Object, cluster *v1alpha1.EtcdCluster) bool {
 	return metav1.GetControllerOf(o) == nil && o.GetDeletionTimestamp() == nil &&
 		HasLabels(o, Labels(cluster.Name)) && o.GetAnnotations()[v1alpha1.AnnotationAppliedHash] != ""
 }

@@ -36,7 +36,7 @@ const MaxEpoch = 99_999
 const claimTemplatePrefix = "data"
 
 // ClaimTemplateName returns the name of the volume claim template and of the pod's data volume in an epoch.
-func ClaimTemplate /*=>ClaimTemplateName*/ (epoch int) string {
+func ClaimTemplateName(epoch int) string {
 	if epoch <= 1 {
 		return claimTemplatePrefix
 	}
@@ -44,12 +44,12 @@ func ClaimTemplate /*=>ClaimTemplateName*/ (epoch int) string {
 }
 
 // PVCName returns the name of a pod's PVC in an epoch.
-func ClaimName /*=>PVCName*/ (epoch int, pod etcd.PodName) string {
-	return ClaimTemplate(epoch) + "-" + string(pod)
+func PVCName(epoch int, pod etcd.PodName) string {
+	return ClaimTemplateName(epoch) + "-" + string(pod)
 }
 
 // ParsePVCEpoch returns the epoch in a PVC name, or 0 if the name does not belong to a member of the cluster.
-func EpochOf /*=>ParsePVCEpoch*/ (cluster, pvcName string) int {
+func ParsePVCEpoch(cluster, pvcName string) int {
 	dash := strings.LastIndexByte(pvcName, '-')
 	if _, err := strconv.ParseUint(pvcName[dash+1:], 10, 8); dash < 0 || err != nil {
 		return 0
@@ -60,7 +60,7 @@ func EpochOf /*=>ParsePVCEpoch*/ (cluster, pvcName string) int {
 	}
 	digits, found := strings.CutPrefix(template, claimTemplatePrefix+"-")
 	epoch, err := strconv.Atoi(digits)
-	if !ok || !found || err != nil || epoch < 2 || epoch > MaxEpoch || ClaimTemplate(epoch) != template {
+	if !ok || !found || err != nil || epoch < 2 || epoch > MaxEpoch || ClaimTemplateName(epoch) != template {
 		return 0
 	}
 	return epoch

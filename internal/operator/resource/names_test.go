@@ -16,12 +16,12 @@ func TestParsePVCEpoch(t *testing.T) {
 		"data-99999-demo-0": 99999, "data-20270101-demo-0": 0, "data-20270101120000-demo-0": 0,
 		"data-demo-x": 0, "data-demo": 0, "data-other-0": 0, "data-2-other-demo-0": 0, "backups": 0, "": 0, "demo-0": 0,
 	} {
-		if got := resource.EpochOf("demo", pvc); got != want {
+		if got := resource.ParsePVCEpoch("demo", pvc); got != want {
 			t.Errorf("%q has epoch %d, want %d", pvc, got, want)
 		}
 	}
 	for epoch := 1; epoch < 12; epoch++ {
-		if got := resource.EpochOf("a-b", resource.ClaimName(epoch, etcd.PodName("a-b-7"))); got != epoch {
+		if got := resource.ParsePVCEpoch("a-b", resource.PVCName(epoch, etcd.PodName("a-b-7"))); got != epoch {
 			t.Errorf("the PVC name of epoch %d is parsed as epoch %d", epoch, got)
 		}
 	}

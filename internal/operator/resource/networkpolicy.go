@@ -26,7 +26,7 @@ func NetworkPolicy(in Inputs) *networkingv1.NetworkPolicy {
 		PodSelector: &metav1.LabelSelector{MatchLabels: OperatorPodLabels()},
 	}
 	controlPeers := []networkingv1.NetworkPolicyPeer{operator}
-	if Restores(in.Cluster) {
+	if UsesSendJob(in.Cluster) {
 		controlPeers = append(controlPeers, networkingv1.NetworkPolicyPeer{
 			PodSelector: &metav1.LabelSelector{MatchLabels: restoreSelector(in.Cluster.Name)},
 		})

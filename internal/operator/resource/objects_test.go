@@ -100,7 +100,7 @@ func TestOwners(t *testing.T) {
 				t.Errorf("%q: %s is owned: %t, want %t", retention, kind, got, want)
 			}
 		}
-		if got := len(resource.RetainedOwners(cluster)) == 1; got != deletesVolumes {
+		if got := len(resource.VolumeOwnerRefs(cluster)) == 1; got != deletesVolumes {
 			t.Errorf("%q: PVCs are owned: %t", retention, got)
 		}
 	}
@@ -118,7 +118,7 @@ func TestNames(t *testing.T) {
 	plaintext := fullInputs().Cluster
 	for got, want := range map[string]string{
 		string(pod):                                                    "demo-2",
-		resource.ClaimName(1, pod):                                     "data-demo-2",
+		resource.PVCName(1, pod):                                       "data-demo-2",
 		resource.PodHost(cluster, pod):                                 "demo-2.demo-peers.prod.svc",
 		resource.PeerURL(cluster, pod):                                 "https://demo-2.demo-peers.prod.svc:2380",
 		resource.ClientURL(cluster, pod):                               "https://demo-2.demo-peers.prod.svc:2379",

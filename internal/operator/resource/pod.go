@@ -71,7 +71,7 @@ func buildMemberContainer(in Inputs) corev1.Container {
 		Ports:           containerPorts(),
 		Resources:       MemberResources(in.Cluster.Spec),
 		VolumeMounts: []corev1.VolumeMount{
-			{Name: ClaimTemplate(Epoch(in.Cluster)), MountPath: mountData},
+			{Name: ClaimTemplateName(Epoch(in.Cluster)), MountPath: mountData},
 			{Name: volumeTLS, MountPath: mountTLS, ReadOnly: true},
 		},
 		// Probe every second. A stopping member fails this probe first, and the sooner its endpoint is removed, the
@@ -171,7 +171,7 @@ func buildVolumes(in Inputs) []corev1.Volume {
 	podVolumes := []corev1.Volume{secretVolume(volumeTLS, pki.MemberTLS.SecretName(in.Cluster.Name))}
 	if in.Cluster.Spec.Storage.Ephemeral != nil {
 		podVolumes = append(podVolumes, corev1.Volume{
-			Name: ClaimTemplate(Epoch(in.Cluster)), VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}},
+			Name: ClaimTemplateName(Epoch(in.Cluster)), VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}},
 		})
 	}
 	return podVolumes

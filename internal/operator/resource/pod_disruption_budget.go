@@ -33,7 +33,7 @@ func PodDisruptionBudget(in Inputs) *policyv1.PodDisruptionBudget {
 }
 
 // IsPodAvailable reports whether the budget counts a pod: it exists, is ready, and is not being deleted.
-func Available /*=>IsPodAvailable*/ (pod *corev1.Pod) bool {
+func IsPodAvailable(pod *corev1.Pod) bool {
 	return pod != nil && pod.DeletionTimestamp == nil && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
 	})

@@ -37,11 +37,11 @@ func readInPlaceInputs(pod *corev1.Pod) (inPlaceInputs, bool) {
 // pod is up to date.
 type PodDifference struct {
 	// RestartChanges describes, for users, the changes that require a restart.
-	Stale/*=>RestartChanges*/ string
+	RestartChanges string
 	// InPlaceChanges lists the changes that can be applied to the running pod.
-	Adjust/*=>InPlaceChanges*/ state.Changes
+	InPlaceChanges state.Changes
 	// PendingResize describes, for users, an in-place change that the kubelet has not completed.
-	Adjusting/*=>PendingResize*/ string
+	PendingResize string
 }
 
 // diffInPlaceInputs returns the changes that can be applied to the running pod. If its resources cannot be changed in
@@ -50,7 +50,7 @@ func (r Renderer) diffInPlaceInputs(pod *corev1.Pod, spec v1alpha1.EtcdClusterSp
 	have, ok := readInPlaceInputs(pod)
 	want := newInPlaceInputs(spec)
 	var diff state.Changes
-	if !Labelled(pod) {
+	if !HasSelectorLabels(pod) {
 		diff = append(diff, state.Change{Field: "metadata.labels"})
 	}
 	if !ok || equality.Semantic.DeepEqual(have, want) {
@@ -73,7 +73,7 @@ func (r Renderer) diffInPlaceInputs(pod *corev1.Pod, spec v1alpha1.EtcdClusterSp
 
 // findResizeBlocker returns the reason why Kubernetes cannot resize the pod in place, or "" if it can.
 func (r Renderer) findResizeBlocker(pod *corev1.Pod, have, want corev1.ResourceRequirements) string {
-	if !r.ResizesPods {
+	if !r.CanResizePods {
 		return "this Kubernetes does not do that"
 	}
 	if rejectedHash, message, found := strings.Cut(pod.Annotations[AnnotationResizeRefused], " "); found && rejectedHash == hashJSON(want) {
@@ -172,12 +172,12 @@ func WithUpdatedMetadata(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec) *corev1
 
 // HasSelectorLabels reports whether a member pod has the labels that its StatefulSet and Services select. A user may
 // have removed them.
-func Labelled /*=>HasSelectorLabels*/ (pod *corev1.Pod) bool {
+func HasSelectorLabels(pod *corev1.Pod) bool {
 	return HasLabels(pod, requiredPodLabels(pod))
 }
 
 func requiredPodLabels(pod *corev1.Pod) map[string]string {
-	return CachedBy(pod.Name[:max(0, strings.LastIndexByte(pod.Name, '-'))])
+	return CacheLabels(pod.Name[:max(0, strings.LastIndexByte(pod.Name, '-'))])
 }
 
 func replaceEntries(entries, oldEntries, newEntries map[string]string) map[string]string {

@@ -57,22 +57,22 @@ func TestInPlace(t *testing.T) {
 	} {
 		c := defaultInputs().Cluster
 		c.Spec.PodTemplate.Resources = tc.initialResources
-		live := requireStatefulSet(t, renderer.Render(c, resource.Present{Replicas: 1}))
-		p := resource.Present{StatefulSet: live, Formed: true, Pods: []*corev1.Pod{podFromTemplate(live)}}
+		live := requireStatefulSet(t, renderer.Render(c, resource.LiveState{Replicas: 1}))
+		p := resource.LiveState{StatefulSet: live, Formed: true, Pods: []*corev1.Pod{podFromTemplate(live)}}
 		tc.change(&c.Spec.PodTemplate)
 		got := renderer.Render(c, p).Pods[0]
-		if got.Adjust.String() != tc.wantInPlace || (got.Stale == "") != (tc.wantRestart == "") || !strings.Contains(got.Stale, tc.wantRestart) {
+		if got.InPlaceChanges.String() != tc.wantInPlace || (got.RestartChanges == "") != (tc.wantRestart == "") || !strings.Contains(got.RestartChanges, tc.wantRestart) {
 			t.Errorf("%s: %+v, want in-place changes %q and restart changes %q", tc.name, got, tc.wantInPlace, tc.wantRestart)
 		}
 		next := requireStatefulSet(t, renderer.Render(c, p))
-		updated := renderer.Render(c, resource.Present{StatefulSet: next, Formed: true, Pods: []*corev1.Pod{podFromTemplate(next)}})
+		updated := renderer.Render(c, resource.LiveState{StatefulSet: next, Formed: true, Pods: []*corev1.Pod{podFromTemplate(next)}})
 		if updated.Changes.String() != "" || !reflect.DeepEqual(updated.Pods[0], resource.PodDifference{}) {
 			t.Errorf("%s: a pod of the new template differs: %+v", tc.name, updated.Pods[0])
 		}
 		noResize := renderer
-		noResize.ResizesPods = false
+		noResize.CanResizePods = false
 		if d := noResize.Render(c, p).Pods[0]; strings.Contains(tc.wantInPlace, "resources") &&
-			(d.Adjust.String() != "" || !strings.Contains(d.Stale, "does not do that")) {
+			(d.InPlaceChanges.String() != "" || !strings.Contains(d.RestartChanges, "does not do that")) {
 			t.Errorf("%s, where pods cannot be resized: %+v", tc.name, d)
 		}
 	}
@@ -83,7 +83,7 @@ func TestInPlace(t *testing.T) {
 func TestWithUpdatedMetadata(t *testing.T) {
 	c := defaultInputs().Cluster
 	c.Spec.PodTemplate.Metadata = v1alpha1.PodMetadata{Labels: map[string]string{"team": "a", "tier": "x"}, Annotations: map[string]string{"note": "1"}}
-	live := requireStatefulSet(t, renderer.Render(c, resource.Present{Replicas: 1}))
+	live := requireStatefulSet(t, renderer.Render(c, resource.LiveState{Replicas: 1}))
 	pod := podFromTemplate(live)
 	pod.Labels["sidecar.example/injected"] = "yes"
 	pod.Labels[v1alpha1.LabelServing] = "false"
@@ -100,7 +100,7 @@ func TestWithUpdatedMetadata(t *testing.T) {
 	if _, ok := next.Annotations["note"]; ok {
 		t.Error("an annotation that was removed from the spec is still on the pod")
 	}
-	p := resource.Present{StatefulSet: live, Formed: true, Pods: []*corev1.Pod{next}}
+	p := resource.LiveState{StatefulSet: live, Formed: true, Pods: []*corev1.Pod{next}}
 	if d := renderer.Render(c, p).Pods[0]; !reflect.DeepEqual(d, resource.PodDifference{}) {
 		t.Errorf("the updated pod still differs: %+v", d)
 	}
@@ -109,8 +109,8 @@ func TestWithUpdatedMetadata(t *testing.T) {
 // TestResizePending verifies that an infeasible resize causes a restart, and that a deferred resize is waited for.
 func TestResizePending(t *testing.T) {
 	for reason, want := range map[string]resource.PodDifference{
-		corev1.PodReasonInfeasible: {Stale: "its node does not give it spec.podTemplate.resources (Infeasible): too much"},
-		corev1.PodReasonDeferred:   {Adjusting: "its node does not give it spec.podTemplate.resources (Deferred): too much"},
+		corev1.PodReasonInfeasible: {RestartChanges: "its node does not give it spec.podTemplate.resources (Infeasible): too much"},
+		corev1.PodReasonDeferred:   {PendingResize: "its node does not give it spec.podTemplate.resources (Deferred): too much"},
 	} {
 		c, p := newFormedCluster(t)
 		p.Pods[0].Status.Conditions = []corev1.PodCondition{{Type: corev1.PodResizePending, Status: corev1.ConditionTrue, Reason: reason, Message: "too much"}}
@@ -127,11 +127,11 @@ func TestResizeFails(t *testing.T) {
 	p.Pods[0].Status.Conditions = []corev1.PodCondition{{
 		Type: corev1.PodResizeInProgress, Status: corev1.ConditionTrue, Reason: corev1.PodReasonError, Message: "below current usage",
 	}}
-	if d := renderer.Render(c, p).Pods[0]; !strings.Contains(d.Adjusting, "below current usage. Correct spec.podTemplate.resources") {
+	if d := renderer.Render(c, p).Pods[0]; !strings.Contains(d.PendingResize, "below current usage. Correct spec.podTemplate.resources") {
 		t.Errorf("failed: %+v", d)
 	}
 	c.Spec.PodTemplate.Resources.Requests = resourceList("cpu", "1", "memory", "1Gi")
-	if d := renderer.Render(c, p).Pods[0]; d.Adjusting != "" || !d.Adjust.Any() {
+	if d := renderer.Render(c, p).Pods[0]; d.PendingResize != "" || !d.InPlaceChanges.Any() {
 		t.Errorf("corrected: %+v", d)
 	}
 }
@@ -140,7 +140,7 @@ func TestResizeFails(t *testing.T) {
 func TestResizeNotYetObserved(t *testing.T) {
 	c, p := newFormedCluster(t)
 	p.Pods[0].Generation, p.Pods[0].Status.ObservedGeneration = 2, 1
-	if d := renderer.Render(c, p).Pods[0]; d.Adjusting == "" || d.Stale != "" {
+	if d := renderer.Render(c, p).Pods[0]; d.PendingResize == "" || d.RestartChanges != "" {
 		t.Errorf("unseen: %+v", d)
 	}
 	p.Pods[0].Status.ObservedGeneration = 2
@@ -155,11 +155,11 @@ func TestResizeRefused(t *testing.T) {
 	c, p := newFormedCluster(t)
 	c.Spec.PodTemplate.Resources.Requests = resourceList("cpu", "5000", "memory", "1Gi")
 	p.Pods[0] = resource.WithResizeRejection(p.Pods[0], c.Spec, "node did not have enough")
-	if d := renderer.Render(c, p).Pods[0]; d.Adjust.String() != "" || !strings.Contains(d.Stale, "node did not have enough") {
+	if d := renderer.Render(c, p).Pods[0]; d.InPlaceChanges.String() != "" || !strings.Contains(d.RestartChanges, "node did not have enough") {
 		t.Errorf("refused: %+v", d)
 	}
 	c.Spec.PodTemplate.Resources.Requests = resourceList("cpu", "1", "memory", "1Gi")
-	if d := renderer.Render(c, p).Pods[0]; d.Adjust.String() != "spec.podTemplate.resources" || d.Stale != "" {
+	if d := renderer.Render(c, p).Pods[0]; d.InPlaceChanges.String() != "spec.podTemplate.resources" || d.RestartChanges != "" {
 		t.Errorf("different resources: %+v", d)
 	}
 }

@@ -18,7 +18,7 @@ import (
 func diffClaimTemplate(c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet) string {
 	var diffs []string
 	for _, t := range live.Spec.VolumeClaimTemplates {
-		if t.Name != ClaimTemplate(Epoch(c)) {
+		if t.Name != ClaimTemplateName(Epoch(c)) {
 			continue
 		}
 		want := c.Spec.Storage
@@ -34,16 +34,16 @@ func diffClaimTemplate(c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet) string
 
 // keepVolumeSize returns the cluster with spec.storage.size raised to the size that all of its volumes have reached.
 // The database may already need that size, so neither the default quota nor the volume of a new member may be smaller.
-func (p Present) keepVolumeSize(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
+func (p LiveState) keepVolumeSize(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
 	if c.Spec.Storage.Size == nil || p.SmallestRequest == nil {
 		return c
 	}
 	sizes := []resource.Quantity{*p.SmallestRequest}
-	if p.Smallest != nil {
-		sizes = append(sizes, *p.Smallest) // An expansion may never finish.
+	if p.SmallestCapacity != nil {
+		sizes = append(sizes, *p.SmallestCapacity) // An expansion may never finish.
 	}
 	// Only the spec raises a live claim template. Otherwise the size would flap while the smallest volume is replaced.
-	if p.StatefulSet != nil && OfEpoch(c, p.StatefulSet) {
+	if p.StatefulSet != nil && UsesCurrentEpoch(c, p.StatefulSet) {
 		for _, t := range p.StatefulSet.Spec.VolumeClaimTemplates {
 			sizes = append(sizes, *t.Spec.Resources.Requests.Storage())
 		}
@@ -59,13 +59,13 @@ func (p Present) keepVolumeSize(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
 
 // UsesCurrentEpoch reports whether a StatefulSet creates PVCs for the cluster's current epoch. A StatefulSet without
 // volume claim templates matches every epoch.
-func OfEpoch /*=>UsesCurrentEpoch*/ (c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet) bool {
-	return !slices.ContainsFunc(live.Spec.VolumeClaimTemplates, func(t corev1.PersistentVolumeClaim) bool { return t.Name != ClaimTemplate(Epoch(c)) })
+func UsesCurrentEpoch(c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet) bool {
+	return !slices.ContainsFunc(live.Spec.VolumeClaimTemplates, func(t corev1.PersistentVolumeClaim) bool { return t.Name != ClaimTemplateName(Epoch(c)) })
 }
 
 // HasDesiredPVCOwner reports whether a PVC has the correct owner: this EtcdCluster if spec.storage.whenDeleted is
 // Delete, and otherwise no EtcdCluster.
-func ClaimOwned /*=>HasDesiredPVCOwner*/ (c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim) bool {
+func HasDesiredPVCOwner(c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim) bool {
 	owned := false
 	for _, ref := range pvc.OwnerReferences {
 		if ref.Kind != v1alpha1.KindEtcdCluster {
@@ -76,13 +76,13 @@ func ClaimOwned /*=>HasDesiredPVCOwner*/ (c *v1alpha1.EtcdCluster, pvc *corev1.P
 		}
 		owned = true
 	}
-	return owned == (len(RetainedOwners(c)) > 0)
+	return owned == (len(VolumeOwnerRefs(c)) > 0)
 }
 
 // OldPVCNeedsOwner reports whether a PVC from before a restore should be deleted with the EtcdCluster, but has no
 // owner reference. It returns false for a PVC that no restore has annotated, or that has any owner.
-func OldClaimUnowned /*=>OldPVCNeedsOwner*/ (c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim) bool {
+func OldPVCNeedsOwner(c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim) bool {
 	markedByRestore := pvc.Annotations[v1alpha1.AnnotationSuperseded] != "" || pvc.Annotations[v1alpha1.AnnotationKeptUntil] != ""
-	return len(RetainedOwners(c)) > 0 && markedByRestore && EpochOf(c.Name, pvc.Name) < Epoch(c) &&
+	return len(VolumeOwnerRefs(c)) > 0 && markedByRestore && ParsePVCEpoch(c.Name, pvc.Name) < Epoch(c) &&
 		len(pvc.OwnerReferences) == 0 && pvc.DeletionTimestamp == nil
 }

@@ -22,7 +22,7 @@ func TestLowerStorageSize(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c, p := newFormedCluster(t)
 			quota := resource.QuotaBackendBytes(c.Spec)
-			c.Spec.Storage.Size, p.SmallestRequest, p.Smallest = quantity(tc.spec), quantity(tc.request), quantity(tc.capacity)
+			c.Spec.Storage.Size, p.SmallestRequest, p.SmallestCapacity = quantity(tc.spec), quantity(tc.request), quantity(tc.capacity)
 			if tc.template == "" {
 				p.StatefulSet = nil
 			} else {
@@ -32,7 +32,7 @@ func TestLowerStorageSize(t *testing.T) {
 			if r.Quota != quota || r.Changes.String() != "" || strings.Join(restartChanges(r), "") != "" {
 				t.Errorf("quota %d, want %d; changes %q, pods to restart %q", r.Quota, quota, r.Changes, restartChanges(r))
 			}
-			if r.StaleClaims != "" { // The planner recreates the StatefulSet.
+			if r.ClaimTemplateDiff != "" { // The planner recreates the StatefulSet.
 				p.StatefulSet = nil
 				r = renderer.Render(c, p)
 			}

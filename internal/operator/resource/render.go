@@ -22,11 +22,11 @@ type Renderer struct {
 	// OperatorNamespace is the namespace of the operator's pods.
 	OperatorNamespace string
 	// CanResizePods is true if the Kubernetes cluster supports in-place pod resize.
-	ResizesPods/*=>CanResizePods*/ bool
+	CanResizePods bool
 }
 
 // LiveState holds the observed objects and facts of a cluster that rendering depends on.
-type Present /*=>LiveState*/ struct {
+type LiveState struct {
 	// StatefulSet is the cluster's StatefulSet, or nil.
 	StatefulSet *appsv1.StatefulSet
 	// Pods are the member pods.
@@ -41,12 +41,12 @@ type Present /*=>LiveState*/ struct {
 	// Voters is the best known number of voters.
 	Voters int
 	// RemovedReadyPods is the number of pods that are still ready although their members were removed.
-	Removed/*=>RemovedReadyPods*/ int
+	RemovedReadyPods int
 	// Nodes is the number of nodes that can run members, or 0 if it is unknown.
 	Nodes int
 	// SmallestCapacity is the capacity of the smallest member volume, or nil if there is none. The default quota is
 	// based on it, because a requested expansion may not have finished.
-	Smallest/*=>SmallestCapacity*/ *resource.Quantity
+	SmallestCapacity *resource.Quantity
 	// SmallestRequest is the smallest size that the PVC of a member requests; nil when there is none.
 	SmallestRequest *resource.Quantity
 }
@@ -58,11 +58,11 @@ type Rendered struct {
 	Surplus []Object
 	// ClaimTemplateDiff describes how the StatefulSet's volume claim template differs from the spec, or is empty. The
 	// template is immutable, so an apply cannot fix it.
-	StaleClaims/*=>ClaimTemplateDiff*/ string
+	ClaimTemplateDiff string
 	// VolumeSize is the size for a new member's volume: spec.storage.size, or more if all volumes are larger.
 	VolumeSize *resource.Quantity
 	// DesiredHash is the first 8 characters of the RestartHash that members should have.
-	Wanted/*=>DesiredHash*/ string
+	DesiredHash string
 	// Version is the etcd version in the rendered pod template.
 	Version string
 	// Changes lists the spec changes that require a restart and are not yet in the StatefulSet's pod template.
@@ -70,7 +70,7 @@ type Rendered struct {
 	// Quota is the desired size limit of etcd's database, in bytes.
 	Quota int64
 	// NextStatefulSet is the StatefulSet with Changes applied, or nil if there are none.
-	Next/*=>NextStatefulSet*/ *appsv1.StatefulSet
+	NextStatefulSet *appsv1.StatefulSet
 	// Pods describes how each pod differs from the spec, in the order of LiveState.Pods.
 	Pods []PodDifference
 }
@@ -78,13 +78,13 @@ type Rendered struct {
 // Render returns the desired objects of a cluster, given its live state. An existing StatefulSet keeps its replica
 // count and its volume claim template. Once the cluster has formed, the pod template also keeps its restart inputs
 // until the planner updates them. Otherwise a pod that restarts by chance would be the first to run an unapproved change.
-func (r Renderer) Render(c *v1alpha1.EtcdCluster, p Present) Rendered {
+func (r Renderer) Render(c *v1alpha1.EtcdCluster, p LiveState) Rendered {
 	c = p.keepVolumeSize(c)
 	in := Inputs{
 		Cluster:           c,
 		Replicas:          int32(p.Replicas), //nolint:gosec // at most 32
 		Voters:            max(int(c.Spec.Replicas), p.Voters),
-		RemovedReadyPods:  p.Removed,
+		RemovedReadyPods:  p.RemovedReadyPods,
 		StrictSpread:      p.shouldSpreadStrictly(c.Spec.Replicas),
 		TooFewNodes:       p.Nodes > 0 && p.Nodes < minNodeCount(c.Spec.Replicas),
 		MemberImage:       r.Image(c.Spec.Version),
@@ -102,14 +102,14 @@ func (r Renderer) Render(c *v1alpha1.EtcdCluster, p Present) Rendered {
 	i := slices.IndexFunc(out.Objects, func(o Object) bool { _, ok := o.(*appsv1.StatefulSet); return ok })
 	want := out.Objects[i].(*appsv1.StatefulSet)
 	annotateFormerPods(want, p.FormerPods)
-	fittedInputs := in.fitQuotaToVolumes(p.Smallest, p.currentRestartInputs(""))
+	fittedInputs := in.fitQuotaToVolumes(p.SmallestCapacity, p.currentRestartInputs(""))
 	want.Spec.Template = buildPodTemplate(fittedInputs)
 	if p.StatefulSet != nil {
-		out.StaleClaims = diffClaimTemplate(c, p.StatefulSet)
+		out.ClaimTemplateDiff = diffClaimTemplate(c, p.StatefulSet)
 		want.Spec.VolumeClaimTemplates = p.StatefulSet.Spec.VolumeClaimTemplates
 	}
 	desired := newRestartInputs(fittedInputs.Cluster.Spec)
-	out.Wanted, out.Version, out.Quota = hashJSON(desired)[:8], desired.Version, desired.QuotaBytes
+	out.DesiredHash, out.Version, out.Quota = hashJSON(desired)[:8], desired.Version, desired.QuotaBytes
 	out.Pods = make([]PodDifference, len(p.Pods))
 	if p.Formed {
 		r.deferRestartChanges(want, in, desired, p, &out)
@@ -120,7 +120,7 @@ func (r Renderer) Render(c *v1alpha1.EtcdCluster, p Present) Rendered {
 
 // deferRestartChanges resets the pod template of want to the current restart inputs, and reports the pending changes
 // in out.
-func (r Renderer) deferRestartChanges(want *appsv1.StatefulSet, in Inputs, desired restartInputs, p Present, out *Rendered) {
+func (r Renderer) deferRestartChanges(want *appsv1.StatefulSet, in Inputs, desired restartInputs, p LiveState, out *Rendered) {
 	spec := in.Cluster.Spec
 	for i, pod := range p.Pods {
 		out.Pods[i] = r.diffPod(pod, spec, desired)
@@ -129,7 +129,7 @@ func (r Renderer) deferRestartChanges(want *appsv1.StatefulSet, in Inputs, desir
 	if current == nil || current.satisfies(desired, spec) {
 		return
 	}
-	out.Changes, out.Next, out.Version = diffInputs(*current, desired), setAppliedHash(want.DeepCopy()), current.Version
+	out.Changes, out.NextStatefulSet, out.Version = diffInputs(*current, desired), setAppliedHash(want.DeepCopy()), current.Version
 	in.Cluster, in.MemberImage = current.applyTo(in.Cluster), r.Image(current.Version)
 	want.Spec.Template = buildPodTemplate(in)
 }

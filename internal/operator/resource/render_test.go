@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-var renderer = resource.Renderer{MemberImage: "member:{version}", OperatorNamespace: "quorate-system", ResizesPods: true}
+var renderer = resource.Renderer{MemberImage: "member:{version}", OperatorNamespace: "quorate-system", CanResizePods: true}
 
 func findObject[T resource.Object](objects []resource.Object) (found T, ok bool) {
 	for _, o := range objects {
@@ -42,11 +42,11 @@ func requireStatefulSet(t *testing.T, r resource.Rendered) *appsv1.StatefulSet {
 }
 
 // newFormedCluster returns a formed three-member cluster with its rendered StatefulSet and pods.
-func newFormedCluster(t *testing.T) (*v1alpha1.EtcdCluster, resource.Present) {
+func newFormedCluster(t *testing.T) (*v1alpha1.EtcdCluster, resource.LiveState) {
 	t.Helper()
 	c := defaultInputs().Cluster
-	live := requireStatefulSet(t, renderer.Render(c, resource.Present{Replicas: 3}))
-	p := resource.Present{StatefulSet: live, Formed: true, Voters: 3, Smallest: quantity("8Gi")}
+	live := requireStatefulSet(t, renderer.Render(c, resource.LiveState{Replicas: 3}))
+	p := resource.LiveState{StatefulSet: live, Formed: true, Voters: 3, SmallestCapacity: quantity("8Gi")}
 	for range 3 {
 		p.Pods = append(p.Pods, podFromTemplate(live))
 	}
@@ -129,12 +129,12 @@ func TestClaimTemplateDiff(t *testing.T) {
 		p.StatefulSet.Spec.VolumeClaimTemplates[0].Spec.StorageClassName = tc.liveClass
 		tc.change(&c.Spec.Storage)
 		r := renderer.Render(c, p)
-		if (r.StaleClaims == "") != (tc.want == nil) {
-			t.Errorf("%s: stale: %q", tc.name, r.StaleClaims)
+		if (r.ClaimTemplateDiff == "") != (tc.want == nil) {
+			t.Errorf("%s: stale: %q", tc.name, r.ClaimTemplateDiff)
 		}
 		for _, substring := range tc.want {
-			if !strings.Contains(r.StaleClaims, substring) {
-				t.Errorf("%s: %q does not contain %q", tc.name, r.StaleClaims, substring)
+			if !strings.Contains(r.ClaimTemplateDiff, substring) {
+				t.Errorf("%s: %q does not contain %q", tc.name, r.ClaimTemplateDiff, substring)
 			}
 		}
 		if drift := resource.ImmutableDrift(p.StatefulSet, requireStatefulSet(t, r)); drift != "" {
@@ -187,7 +187,7 @@ func TestChanges(t *testing.T) {
 				t.Errorf("%s, and the StatefulSet %s: changes %q, want %q", tc.name, scenario, r.Changes, tc.want)
 			}
 			for _, pod := range r.Pods {
-				if (!reflect.DeepEqual(pod, resource.PodDifference{Stale: tc.want})) {
+				if (!reflect.DeepEqual(pod, resource.PodDifference{RestartChanges: tc.want})) {
 					t.Errorf("%s: a pod differs by %+v, want %q", tc.name, pod, tc.want)
 				}
 			}
@@ -195,7 +195,7 @@ func TestChanges(t *testing.T) {
 				t.Errorf("%s, and the StatefulSet %s: the template of running members changed:\n%s", tc.name, scenario, cmp.Diff(running, got))
 			}
 			p.Formed = false
-			if r := renderer.Render(c, p); r.Changes.String() != "" || r.Next != nil {
+			if r := renderer.Render(c, p); r.Changes.String() != "" || r.NextStatefulSet != nil {
 				t.Errorf("%s: a cluster that is not formed follows the spec, but %q has changed", tc.name, r.Changes)
 			}
 		}
@@ -208,30 +208,30 @@ func TestNextStatefulSet(t *testing.T) {
 	c, p := newFormedCluster(t)
 	c.Spec.Version, c.Spec.Storage.Size = "3.7.2", quantity("12Gi")
 	r := renderer.Render(c, p)
-	if r.Next == nil || resource.MemberImageOf(r.Next.Spec.Template.Spec) != "member:3.7.2" {
-		t.Fatalf("next: %+v", r.Next)
+	if r.NextStatefulSet == nil || resource.MemberImageOf(r.NextStatefulSet.Spec.Template.Spec) != "member:3.7.2" {
+		t.Fatalf("next: %+v", r.NextStatefulSet)
 	}
-	if drift := resource.ImmutableDrift(p.StatefulSet, r.Next); drift != "" {
+	if drift := resource.ImmutableDrift(p.StatefulSet, r.NextStatefulSet); drift != "" {
 		t.Errorf("an immutable field changed: %s", drift)
 	}
-	if r.Next.Annotations[v1alpha1.AnnotationAppliedHash] != resource.ContentHash(r.Next) {
+	if r.NextStatefulSet.Annotations[v1alpha1.AnnotationAppliedHash] != resource.ContentHash(r.NextStatefulSet) {
 		t.Error("the next StatefulSet has an outdated applied hash")
 	}
-	desiredHash := r.Wanted
-	p.StatefulSet, p.Pods[0] = r.Next, podFromTemplate(r.Next)
+	desiredHash := r.DesiredHash
+	p.StatefulSet, p.Pods[0] = r.NextStatefulSet, podFromTemplate(r.NextStatefulSet)
 	r = renderer.Render(c, p)
-	if r.Changes.String() != "" || r.Next != nil || r.Wanted != desiredHash ||
+	if r.Changes.String() != "" || r.NextStatefulSet != nil || r.DesiredHash != desiredHash ||
 		!slices.Equal(restartChanges(r), []string{"", "spec.version 3.7.3 -> 3.7.2", "spec.version 3.7.3 -> 3.7.2"}) {
 		t.Errorf("after the update: template changes %q, pod changes %q", r.Changes, restartChanges(r))
 	}
-	if drift := resource.Drift(p.StatefulSet, requireStatefulSet(t, r)); drift != "" {
+	if drift := resource.FindDrift(p.StatefulSet, requireStatefulSet(t, r)); drift != "" {
 		t.Errorf("unexpected drift: %s", drift)
 	}
 }
 
 func restartChanges(r resource.Rendered) (changes []string) {
 	for _, p := range r.Pods {
-		changes = append(changes, p.Stale)
+		changes = append(changes, p.RestartChanges)
 	}
 	return changes
 }
@@ -267,12 +267,12 @@ func TestQuotaWaitsForTheVolumes(t *testing.T) {
 		t.Errorf("recreated before the volumes grew: quota %s, changes %q", quotaFlag(r), r.Changes)
 	}
 	for _, sts := range []*appsv1.StatefulSet{live, nil} {
-		p.StatefulSet, p.Smallest = sts, quantity("16Gi")
+		p.StatefulSet, p.SmallestCapacity = sts, quantity("16Gi")
 		if r := renderer.Render(c, p); quotaFlag(r) == before || r.Changes.String() != "" || strings.Join(restartChanges(r), "") != "" {
 			t.Errorf("the volumes grew: quota %s, changes %q, restarts %q; want a new quota and no restart", quotaFlag(r), r.Changes, restartChanges(r))
 		}
 	}
-	c.Spec.Storage.Size, p.Smallest = quantity("8Gi"), quantity("16Gi") // The volume is larger than requested.
+	c.Spec.Storage.Size, p.SmallestCapacity = quantity("8Gi"), quantity("16Gi") // The volume is larger than requested.
 	if got := quotaFlag(renderer.Render(c, p)); got != before {
 		t.Errorf("a larger volume raises the quota to %s", got)
 	}
@@ -284,7 +284,7 @@ func TestExplicitQuotaRemoved(t *testing.T) {
 	c, p := newFormedCluster(t)
 	withQuota := c.DeepCopy()
 	withQuota.Spec.Etcd.QuotaBackend = quantity("5Gi")
-	p.StatefulSet = requireStatefulSet(t, renderer.Render(withQuota, resource.Present{Replicas: 3}))
+	p.StatefulSet = requireStatefulSet(t, renderer.Render(withQuota, resource.LiveState{Replicas: 3}))
 	p.Pods = []*corev1.Pod{podFromTemplate(p.StatefulSet)}
 	if r := renderer.Render(c, p); r.Changes.String() != "spec.etcd.quotaBackend 5Gi -> 3840Mi" || restartChanges(r)[0] != r.Changes.String() {
 		t.Errorf("changes %q, of the pod %q", r.Changes, restartChanges(r))
@@ -296,7 +296,7 @@ func TestExplicitQuotaRemoved(t *testing.T) {
 func TestSpecChangeReverted(t *testing.T) {
 	c, p := newFormedCluster(t)
 	c.Spec.Version = "3.7.2"
-	p.StatefulSet = renderer.Render(c, p).Next
+	p.StatefulSet = renderer.Render(c, p).NextStatefulSet
 	p.Pods[2] = podFromTemplate(p.StatefulSet)
 	c.Spec.Version = "3.7.3"
 	r := renderer.Render(c, p)
@@ -310,10 +310,10 @@ func TestWithdrawnPodIsUpToDate(t *testing.T) {
 	c, p := newFormedCluster(t)
 	p.Pods[0].Labels[v1alpha1.LabelServing] = "false"
 	metav1.SetMetaDataAnnotation(&p.Pods[0].ObjectMeta, v1alpha1.AnnotationWithdrawn, "2026-01-01T00:00:00Z")
-	if r := renderer.Render(c, p); strings.Join(restartChanges(r), "") != "" || resource.Drift(p.StatefulSet, requireStatefulSet(t, r)) != "" {
+	if r := renderer.Render(c, p); strings.Join(restartChanges(r), "") != "" || resource.FindDrift(p.StatefulSet, requireStatefulSet(t, r)) != "" {
 		t.Errorf("unexpected drift or restart changes %q", restartChanges(r))
 	}
-	if resource.Serving(p.Pods[0]) || !resource.Serving(p.Pods[1]) {
+	if resource.IsServing(p.Pods[0]) || !resource.IsServing(p.Pods[1]) {
 		t.Error("want pod 0 withdrawn and pod 1 serving")
 	}
 }

@@ -24,7 +24,7 @@ func RestoreKey(r *v1alpha1.EtcdRestore) string {
 
 // AppendRestoreKey returns a copy of keys with key appended. It drops an earlier key with the same name, and keeps
 // only the newest maxRestoreKeys keys.
-func Remember /*=>AppendRestoreKey*/ (keys []string, key string) []string {
+func AppendRestoreKey(keys []string, key string) []string {
 	name, _, _ := strings.Cut(key, "/")
 	keys = slices.DeleteFunc(slices.Clone(keys), func(k string) bool { return strings.HasPrefix(k, name+"/") })
 	keys = append(keys, key)
@@ -33,7 +33,7 @@ func Remember /*=>AppendRestoreKey*/ (keys []string, key string) []string {
 
 // MatchRestoreKey reports whether keys has a completed EtcdRestore with the name of r, and whether that also restored
 // the same data.
-func Repeats /*=>MatchRestoreKey*/ (keys []string, r *v1alpha1.EtcdRestore) (sameName, sameSpec bool) {
+func MatchRestoreKey(keys []string, r *v1alpha1.EtcdRestore) (sameName, sameSpec bool) {
 	if r.Spec.Source == v1alpha1.RestoreFromSurvivor {
 		return false, false // A survivor restore is safe to repeat: it changes nothing while the cluster has quorum.
 	}
@@ -41,7 +41,7 @@ func Repeats /*=>MatchRestoreKey*/ (keys []string, r *v1alpha1.EtcdRestore) (sam
 }
 
 // GetRestoreKeys returns the restore keys in a PVC's annotations.
-func RestoredOn /*=>GetRestoreKeys*/ (annotations map[string]string) []string {
+func GetRestoreKeys(annotations map[string]string) []string {
 	return strings.Fields(annotations[v1alpha1.AnnotationRestored])
 }
 

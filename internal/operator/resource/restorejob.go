@@ -49,7 +49,7 @@ func SecondVerificationJobName(restore string) string { return restore + "-proof
 
 // UsesSendJob reports whether a cluster's spec bootstraps it from a backup, or an in-place restore from a backup is in
 // progress.
-func Restores /*=>UsesSendJob*/ (c *v1alpha1.EtcdCluster) bool {
+func UsesSendJob(c *v1alpha1.EtcdCluster) bool {
 	r := c.Status.Restore
 	inPlace := r != nil && r.Source == v1alpha1.RestoreFromBackup && r.CompletedAt == nil
 	return inPlace || c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Restore != nil
@@ -57,7 +57,7 @@ func Restores /*=>UsesSendJob*/ (c *v1alpha1.EtcdCluster) bool {
 
 // IsSourceUnauthenticated reports whether any writer of the store could have forged the backup: the source names no
 // EtcdBackup and requires no signature.
-func OriginUnchecked /*=>IsSourceUnauthenticated*/ (s *v1alpha1.RestoreSource) bool {
+func IsSourceUnauthenticated(s *v1alpha1.RestoreSource) bool {
 	return s != nil && s.Store != nil && s.PublicKey == ""
 }
 

@@ -24,7 +24,7 @@ func ScheduledBackup(s *v1alpha1.EtcdBackupSchedule, name string) *v1alpha1.Etcd
 
 // HasTemplateChanged reports whether the schedule's template has changed since the backup was created. Comparing the
 // specs is not enough, because a user or an admission policy may have modified the backup.
-func TemplateChanged /*=>HasTemplateChanged*/ (s *v1alpha1.EtcdBackupSchedule, b *v1alpha1.EtcdBackup) bool {
+func HasTemplateChanged(s *v1alpha1.EtcdBackupSchedule, b *v1alpha1.EtcdBackup) bool {
 	template := s.Spec.Template.BackupTemplate
 	return b.Annotations[annotationTemplateHash] != hashJSON(template) && !equality.Semantic.DeepEqual(b.Spec.BackupTemplate, template)
 }

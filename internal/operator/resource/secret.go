@@ -18,19 +18,19 @@ const defaultCAGracePeriod = 24 * time.Hour
 // cluster domains.
 func PKIPlan(cluster *v1alpha1.EtcdCluster, domains []string) pki.Plan {
 	return pki.Plan{
-		Cluster:       cluster.Name,
-		Namespace:     cluster.Namespace,
-		PeersService:  PeersService(cluster.Name),
-		ClientService: ClientService(cluster.Name),
-		Domains:       domains,
-		ServerNames:   cluster.Spec.TLS.ServerNames,
-		Disabled:      cluster.Spec.TLS.Disabled,
-		Sources:       CertificateSources(cluster),
-		Members:       int(cluster.Spec.Replicas),
-		Restores:      Restores(cluster),
-		Validity:      durationOrZero(cluster.Spec.TLS.Validity),
-		RenewBefore:   durationOrZero(cluster.Spec.TLS.RenewBefore),
-		Grace:         cmp.Or(durationOrZero(cluster.Spec.TLS.AuthorityGrace), defaultCAGracePeriod),
+		Cluster:          cluster.Name,
+		Namespace:        cluster.Namespace,
+		PeersService:     PeersService(cluster.Name),
+		ClientService:    ClientService(cluster.Name),
+		Domains:          domains,
+		ServerNames:      cluster.Spec.TLS.ServerNames,
+		Disabled:         cluster.Spec.TLS.Disabled,
+		Sources:          CertificateSources(cluster),
+		Members:          int(cluster.Spec.Replicas),
+		IssueRestoreCert: UsesSendJob(cluster),
+		Validity:         durationOrZero(cluster.Spec.TLS.Validity),
+		RenewBefore:      durationOrZero(cluster.Spec.TLS.RenewBefore),
+		GracePeriod:      cmp.Or(durationOrZero(cluster.Spec.TLS.AuthorityGrace), defaultCAGracePeriod),
 	}
 }
 
@@ -47,7 +47,7 @@ func Secret(cluster *v1alpha1.EtcdCluster, kind pki.Kind, content pki.Content) *
 		secret.Type = corev1.SecretTypeTLS
 	}
 	if kind.IsCA() {
-		secret.OwnerReferences = RetainedOwners(cluster)
+		secret.OwnerReferences = VolumeOwnerRefs(cluster)
 	}
 	return setAppliedHash(secret)
 }

@@ -49,7 +49,7 @@ func minNodeCount(replicas int32) int {
 // shouldSpreadStrictly decides Inputs.StrictSpread. Strict spreading is enabled when a cluster is created, or later
 // when all pods are scheduled and no node has too many, so that no member must leave the node with its volume. It then
 // stays enabled, because missing nodes usually return.
-func (p Present) shouldSpreadStrictly(replicas int32) bool {
+func (p LiveState) shouldSpreadStrictly(replicas int32) bool {
 	if replicas < 2 {
 		return false
 	}
@@ -87,7 +87,7 @@ func withDefaultSelector(cluster string, constraints []corev1.TopologySpreadCons
 
 // IsNodeEligible reports whether a node can run members of the cluster, based on its name, labels and taints.
 // Transient taints are ignored.
-func Fits /*=>IsNodeEligible*/ (cluster *v1alpha1.EtcdCluster, node *corev1.Node) bool {
+func IsNodeEligible(cluster *v1alpha1.EtcdCluster, node *corev1.Node) bool {
 	userTemplate := cluster.Spec.PodTemplate
 	if matches, err := nodeaffinity.NewRequiredNodeAffinity(userTemplate.NodeSelector, userTemplate.Affinity).Match(node); err != nil || !matches {
 		return false

@@ -27,24 +27,24 @@ func TestShouldSpreadStrictly(t *testing.T) {
 	relaxedSet.Spec.Replicas = new(int32(3))
 	for name, c := range map[string]struct {
 		replicas int32
-		live     Present
+		live     LiveState
 		want     bool
 	}{
-		"three nodes":                          {3, Present{Nodes: 3}, true},
-		"two nodes":                            {3, Present{Nodes: 2}, false},
-		"minikube":                             {3, Present{Nodes: 1}, false},
-		"five on three nodes":                  {5, Present{Nodes: 3}, true},
-		"five on two nodes":                    {5, Present{Nodes: 2}, false},
-		"one member":                           {1, Present{Nodes: 3}, false},
-		"nodes may not be listed":              {3, Present{}, false},
-		"not listed, and on three":             {3, Present{Pods: podsOnNodes("a", "b", "c")}, false},
-		"two on one node already":              {3, Present{Nodes: 5, Pods: podsOnNodes("a", "b", "a")}, false},
-		"one is not scheduled":                 {3, Present{Nodes: 3, Pods: podsOnNodes("a", "b", "")}, false},
-		"one has no pod at the moment":         {3, Present{Nodes: 3, Pods: podsOnNodes("a", "b"), StatefulSet: relaxedSet}, false},
-		"hibernated":                           {3, Present{Nodes: 3, StatefulSet: relaxedSet}, false},
-		"one member per node":                  {3, Present{Nodes: 3, Pods: podsOnNodes("a", "b", "c"), StatefulSet: relaxedSet}, true},
-		"enabled, and a node is missing":       {3, Present{Nodes: 2, StatefulSet: strictSet}, true},
-		"enabled for three, and grown to five": {5, Present{Nodes: 2, StatefulSet: strictSet}, false},
+		"three nodes":                          {3, LiveState{Nodes: 3}, true},
+		"two nodes":                            {3, LiveState{Nodes: 2}, false},
+		"minikube":                             {3, LiveState{Nodes: 1}, false},
+		"five on three nodes":                  {5, LiveState{Nodes: 3}, true},
+		"five on two nodes":                    {5, LiveState{Nodes: 2}, false},
+		"one member":                           {1, LiveState{Nodes: 3}, false},
+		"nodes may not be listed":              {3, LiveState{}, false},
+		"not listed, and on three":             {3, LiveState{Pods: podsOnNodes("a", "b", "c")}, false},
+		"two on one node already":              {3, LiveState{Nodes: 5, Pods: podsOnNodes("a", "b", "a")}, false},
+		"one is not scheduled":                 {3, LiveState{Nodes: 3, Pods: podsOnNodes("a", "b", "")}, false},
+		"one has no pod at the moment":         {3, LiveState{Nodes: 3, Pods: podsOnNodes("a", "b"), StatefulSet: relaxedSet}, false},
+		"hibernated":                           {3, LiveState{Nodes: 3, StatefulSet: relaxedSet}, false},
+		"one member per node":                  {3, LiveState{Nodes: 3, Pods: podsOnNodes("a", "b", "c"), StatefulSet: relaxedSet}, true},
+		"enabled, and a node is missing":       {3, LiveState{Nodes: 2, StatefulSet: strictSet}, true},
+		"enabled for three, and grown to five": {5, LiveState{Nodes: 2, StatefulSet: strictSet}, false},
 	} {
 		if got := c.live.shouldSpreadStrictly(c.replicas); got != c.want {
 			t.Errorf("%s: %t", name, got)
@@ -82,7 +82,7 @@ func TestIsNodeEligible(t *testing.T) {
 	} {
 		cluster := &v1alpha1.EtcdCluster{}
 		cluster.Spec.PodTemplate = c.template
-		if got := Fits(cluster, node); got != c.want {
+		if got := IsNodeEligible(cluster, node); got != c.want {
 			t.Errorf("%s: %t", name, got)
 		}
 	}

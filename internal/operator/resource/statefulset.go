@@ -66,8 +66,8 @@ func buildClaimTemplates(in Inputs) []corev1.PersistentVolumeClaim {
 	}
 	return []corev1.PersistentVolumeClaim{{
 		ObjectMeta: metav1.ObjectMeta{
-			Name:   ClaimTemplate(Epoch(in.Cluster)),
-			Labels: CachedBy(in.Cluster.Name),
+			Name:   ClaimTemplateName(Epoch(in.Cluster)),
+			Labels: CacheLabels(in.Cluster.Name),
 		},
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes:      []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},

@@ -54,7 +54,7 @@ func StoreCheckJob(s *v1alpha1.EtcdBackupSchedule, r StoreCheckRequest, images B
 
 // ParseExpectedBackups returns the names of the EtcdBackups that a store check Job expects, in the order of its
 // --expect flag.
-func StoreCheckExpected /*=>ParseExpectedBackups*/ (job *batchv1.Job) []string {
+func ParseExpectedBackups(job *batchv1.Job) []string {
 	for _, c := range job.Spec.Template.Spec.Containers {
 		for _, arg := range c.Args {
 			list, ok := strings.CutPrefix(arg, argExpect)

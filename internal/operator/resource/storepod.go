@@ -133,7 +133,7 @@ func WithStoreURL(job *batchv1.Job, message string) string {
 }
 
 // StorePVCName returns the name of the PVC of a volume:// store, or "" for any other store.
-func StoreClaim /*=>StorePVCName*/ (store v1alpha1.BackupStore) string {
+func StorePVCName(store v1alpha1.BackupStore) string {
 	pvc, _, _ := parseVolumeStore(store)
 	return pvc
 }

@@ -10,7 +10,7 @@ import (
 // currentRestartInputs returns the inputs that members are currently started with, or nil if they are unknown. It
 // reads them from the StatefulSet's template. Without a StatefulSet it reads them from the pods, but returns nil if
 // any pod already has desiredHash.
-func (p Present) currentRestartInputs(desiredHash string) *restartInputs {
+func (p LiveState) currentRestartInputs(desiredHash string) *restartInputs {
 	if p.StatefulSet != nil {
 		return readRestartInputs(p.StatefulSet.Spec.Template.Annotations)
 	}
@@ -47,19 +47,19 @@ func (in restartInputs) satisfies(desired restartInputs, spec v1alpha1.EtcdClust
 
 // diffPod returns how a pod differs from the spec. Changes that require a restart take precedence.
 func (r Renderer) diffPod(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec, desired restartInputs) PodDifference {
-	d := PodDifference{Stale: describeRestartChanges(pod, spec, desired)}
+	d := PodDifference{RestartChanges: describeRestartChanges(pod, spec, desired)}
 	inPlaceChanges, restartReason := r.diffInPlaceInputs(pod, spec)
 	pending, infeasible := describePendingResize(pod)
 	switch {
-	case d.Stale != "":
+	case d.RestartChanges != "":
 	case restartReason != "":
-		d.Stale = restartReason
+		d.RestartChanges = restartReason
 	case inPlaceChanges.Any():
-		d.Adjust = inPlaceChanges
+		d.InPlaceChanges = inPlaceChanges
 	case infeasible:
-		d.Stale = pending
+		d.RestartChanges = pending
 	default:
-		d.Adjusting = pending
+		d.PendingResize = pending
 	}
 	return d
 }

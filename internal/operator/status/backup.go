@@ -12,11 +12,11 @@ import (
 )
 
 // ForBackup returns the status of an EtcdBackup after a decision. jobCreatedAt is zero if the backup has no Job.
-func Backup /*=>ForBackup*/ (
+func ForBackup(
 	b *v1alpha1.EtcdBackup, o backupplan.Observation, d backupplan.Decision, operator string, jobCreatedAt, now metav1.Time,
 ) v1alpha1.EtcdBackupStatus {
 	s := *b.Status.DeepCopy()
-	if !d.OfDeletion() {
+	if !d.IsAboutDeletion() {
 		meta.RemoveStatusCondition(&s.Conditions, v1alpha1.ConditionDataDeleted)
 	}
 	if d.Reason == "" {
@@ -31,7 +31,7 @@ func Backup /*=>ForBackup*/ (
 			Type: conditionType, Status: conditionStatus(isTrue), Reason: string(d.Reason), Message: d.Message,
 		}, b.Generation, now)
 	}
-	if d.OfDeletion() {
+	if d.IsAboutDeletion() {
 		setFromDecision(v1alpha1.ConditionDataDeleted, false)
 	} else {
 		setFromDecision(v1alpha1.ConditionComplete, d.Outcome == backupplan.OutcomeComplete)
@@ -63,7 +63,7 @@ func backupKstatusType(d backupplan.Decision) string {
 func setBackupDetails(s *v1alpha1.EtcdBackupStatus, o backupplan.Observation, d backupplan.Decision, now metav1.Time) {
 	m := d.Manifest
 	s.CompletedAt, s.Duration = &now, m.Duration().Round(1e6).String()
-	s.SavedIn, s.ReadBackIn = formatDuration(m.Saved()), formatDuration(m.ReadBack())
+	s.SavedIn, s.ReadBackIn = formatDuration(m.SaveDuration()), formatDuration(m.ReadBackDuration())
 	s.Location, s.Revision, s.SHA256 = o.Location, m.Revision, m.Plain.SHA256
 	s.Size, s.StoredSize = formatBytes(m.Plain.Size), formatBytes(m.Stored.Size)
 	s.Verified = v1alpha1.BackupVerification(m.Verification)

@@ -14,13 +14,13 @@ import (
 func TestLostAuthorityIsBeingReplaced(t *testing.T) {
 	const deadline = "2026-12-27T02:00:00Z"
 	for r, want := range map[state.Rotation]string{
-		{Name: "one", Stage: state.RotationNotBegun}:                   "See condition Ready.",
-		{Name: "one", Stage: state.RotationAnnounced}:                  "are being replaced (rotate-ca=one).",
-		{Name: "one", Stage: state.RotationAnnounced, Until: deadline}: "Clients must load ca.crt from their Secret again before " + deadline,
+		{Name: "one", Stage: state.RotationNotStarted}:                          "See condition Ready.",
+		{Name: "one", Stage: state.RotationAnnounced}:                           "are being replaced (rotate-ca=one).",
+		{Name: "one", Stage: state.RotationAnnounced, GracePeriodEnd: deadline}: "Clients must load ca.crt from their Secret again before " + deadline,
 	} {
 		var v View
 		v.Observation.Record.ClusterID = 1
-		v.Observation.Certificates.LostAuthorities = []string{"demo-client-ca"}
+		v.Observation.Certificates.LostCAs = []string{"demo-client-ca"}
 		v.Observation.Certificates.Rotation = &r
 		if got := certificatesValidCondition(v).Message; !strings.Contains(got, want) || !strings.Contains(got, "demo-client-ca") {
 			t.Errorf("%+v: the message is %q, want %q in it", r, got, want)

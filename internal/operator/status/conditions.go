@@ -44,7 +44,7 @@ func (v View) IsReady() bool {
 	if o.Record.ClusterID == 0 || !o.HasQuorumAs(o.Record.ClusterID) || o.Deleting || v.Desired.Hibernated || o.LacksClientService() {
 		return false
 	}
-	if v.isChangingOrDegraded() || o.ServesOtherData() {
+	if v.isChangingOrDegraded() || o.ServesPreexistingData() {
 		return false
 	}
 	listedMembers := 0
@@ -52,28 +52,28 @@ func (v View) IsReady() bool {
 		if _, listed := o.Etcd.Members.ByPeerURL(m.PeerURL); !listed {
 			continue
 		}
-		if i >= v.Desired.Replicas || !v.isPVCUpToDate(m.Claim) || m.RestartChanges != "" || m.InPlaceChanges.Any() || m.Adjusting != "" {
+		if i >= v.Desired.Replicas || !v.isPVCUpToDate(m.PVC) || m.RestartChanges != "" || m.InPlaceChanges.Any() || m.PendingResize != "" {
 			return false
 		}
 		listedMembers++
 	}
-	return listedMembers == v.Desired.Replicas && len(o.Etcd.Members.Voters()) == v.Desired.Replicas && o.HealthyVoters() == v.Desired.Replicas
+	return listedMembers == v.Desired.Replicas && len(o.Etcd.Members.Voters()) == v.Desired.Replicas && o.CountHealthyVoters() == v.Desired.Replicas
 }
 
 // isChangingOrDegraded reports whether a change is pending, a database is full, or the members' data differs.
 func (v View) isChangingOrDegraded() bool {
 	o := v.Observation
-	_, replacementPending := o.Etcd.Members.ByID(v.Desired.Replace)
-	return replacementPending || o.OnDeletedClaims() != "" || o.Template.Changes.Any() || o.ClaimTemplateDiff != "" ||
-		len(o.Etcd.Members.Learners()) > 0 || len(o.Full()) > 0 || o.KeysDiffer()
+	_, replacementPending := o.Etcd.Members.ByID(v.Desired.MemberToReplace)
+	return replacementPending || o.JoinNamesOnDeletedPVCs() != "" || o.Template.Changes.Any() || o.ClaimTemplateDiff != "" ||
+		len(o.Etcd.Members.Learners()) > 0 || len(o.NoSpaceAlarms()) > 0 || o.KeysDiffer()
 }
 
 // isPVCUpToDate reports whether a PVC has at least the desired size and the desired StorageClass. It returns true for nil.
-func (v View) isPVCUpToDate(c *state.Claim) bool {
+func (v View) isPVCUpToDate(c *state.PVC) bool {
 	if c == nil {
 		return true
 	}
-	return c.Size >= v.Desired.StorageSize && c.Growing == "" && (v.Desired.StorageClass == "" || c.Class == v.Desired.StorageClass)
+	return c.SizeBytes >= v.Desired.StorageSize && c.PendingExpansion == "" && (v.Desired.StorageClass == "" || c.StorageClass == v.Desired.StorageClass)
 }
 
 // readyCondition returns the Ready condition. It has the decision's reason and message regardless of its status,
@@ -124,7 +124,7 @@ func (v View) explainFailedQuorumRead() (_ metav1.ConditionStatus, conditionReas
 	switch o := v.Observation; {
 	case !v.hasRunningPods():
 		return metav1.ConditionFalse, string(v.Decision.Reason), "No member runs."
-	case v.Decision.Reason == reason.Paused && o.Leaderless(): // With the reason QuorumLost, the pause would count towards spec.quorumLossAfter.
+	case v.Decision.Reason == reason.Paused && o.HasLeaderlessMember(): // With the reason QuorumLost, the pause would count towards spec.quorumLossAfter.
 		return metav1.ConditionFalse, string(reason.Paused), "etcd answers no linearizable read: " + o.Etcd.Error + "."
 	default:
 		return metav1.ConditionUnknown, string(reason.MembersUnreachable), "The operator cannot reach any member: " + o.Etcd.Error + "."
@@ -188,9 +188,9 @@ func stalledCondition(v View, previous []metav1.Condition) metav1.Condition {
 func (v View) findProblemWhilePaused() (problem string, inDecision bool) {
 	hibernated := v.Desired.Hibernated && !v.hasRunningPods()
 	switch {
-	case v.Observation.StoppedFor() != "":
-		return fmt.Sprintf("EtcdRestore %q has stopped the members", v.Observation.StoppedFor()), true
-	case v.Observation.LostAuthority():
+	case v.Observation.StoppedByRestore() != "":
+		return fmt.Sprintf("EtcdRestore %q has stopped the members", v.Observation.StoppedByRestore()), true
+	case v.Observation.HasLostCA():
 		return unusableCAMessage(v.Observation.Certificates) + ". Restore it from a backup of the namespace, or see docs/certificates.md for new authorities", false
 	case len(v.Observation.Certificates.SecretsToIssue) > 0:
 		return v.describePendingCertificates(), false
@@ -198,10 +198,10 @@ func (v View) findProblemWhilePaused() (problem string, inDecision bool) {
 		return v.describeClusterIDMismatch(), false
 	case v.Observation.Record.ClusterID != 0 && !v.Observation.Etcd.QuorumReadOK && !hibernated:
 		cluster := state.Cluster{Observation: v.Observation}
-		return "No quorum answers", slices.ContainsFunc(cluster.ExpectedMembers(), func(m state.Member) bool { return !m.Healthy() })
-	case v.Observation.OnDeletedClaims() != "":
+		return "No quorum answers", slices.ContainsFunc(cluster.ExpectedMembers(), func(m state.Member) bool { return !m.IsHealthy() })
+	case v.Observation.JoinNamesOnDeletedPVCs() != "":
 		return "The PVC of a member is being deleted", false
-	case len(v.Observation.Full()) > 0:
+	case len(v.Observation.NoSpaceAlarms()) > 0:
 		return "etcd refuses writes, because a database has reached its quota", false
 	case v.Observation.KeysDiffer():
 		return "The data of the members differs", false

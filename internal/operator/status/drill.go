@@ -13,11 +13,11 @@ import (
 
 // DrillView is the input for the drill fields of a schedule's status.
 type DrillView struct {
-	Observation drill.Observation
-	Terms/*=>ObservedSpec*/ schedule.Terms
-	Decision drill.Decision
+	Observation  drill.Observation
+	ObservedSpec schedule.ObservedSpec
+	Decision     drill.Decision
 	// Performed is the decision that this reconcile has performed. Its Action is None if there was none.
-	Made/*=>Performed*/ drill.Decision
+	Performed drill.Decision
 }
 
 // maxDrillMessageLength is the API server's limit for status.lastDrill.message.
@@ -26,30 +26,30 @@ const maxDrillMessageLength = 2048
 // setDrillFields writes the drill fields of a schedule's status into out.
 func (v DrillView) setDrillFields(out *v1alpha1.EtcdBackupScheduleStatus, now metav1.Time) {
 	o := v.Observation
-	out.NextDrillTime, out.DrillTerms, out.Drill = timeOrNil(v.Decision.Next), nil, nil
-	if o.Asked {
-		out.DrillTerms = &v1alpha1.ScheduleTerms{Slots: v.Terms.Slots, Suspended: v.Terms.Suspended, Since: timeOrNil(v.Terms.Since)}
+	out.NextDrillTime, out.DrillTerms, out.Drill = timeOrNil(v.Decision.NextRun), nil, nil
+	if o.Enabled {
+		out.DrillTerms = &v1alpha1.ScheduleTerms{Slots: v.ObservedSpec.Slots, Suspended: v.ObservedSpec.Suspended, Since: timeOrNil(v.ObservedSpec.Since)}
 	}
 	switch {
-	case o.Current != nil && o.Current.Name != o.Ended:
-		out.Drill = newDrillRun(o.Current.Begun)
-	case o.Begun != nil && o.Asked:
-		out.Drill = newDrillRun(*o.Begun)
+	case o.TempCluster != nil && o.TempCluster.Name != o.LastFinished:
+		out.Drill = newDrillRun(o.TempCluster.Run)
+	case o.ActiveRun != nil && o.Enabled:
+		out.Drill = newDrillRun(*o.ActiveRun)
 	}
-	if v.Made.Action != drill.Record {
+	if v.Performed.Action != drill.Record {
 		return
 	}
-	outcome := v.Made.Outcome
+	outcome := v.Performed.Outcome
 	out.LastDrill = &v1alpha1.BackupDrillEnd{
-		BackupDrillRun: *newDrillRun(outcome.Begun), CompletedAt: now,
-		Result: v1alpha1.DrillResult(outcome.Result), Message: bounds.Cut(outcome.Message, maxDrillMessageLength),
+		BackupDrillRun: *newDrillRun(outcome.Run), CompletedAt: now,
+		Result: v1alpha1.DrillResult(outcome.Result), Message: bounds.Truncate(outcome.Message, maxDrillMessageLength),
 	}
-	if outcome.Took > 0 {
-		out.LastDrill.Duration = outcome.Took.Round(time.Second).String()
+	if outcome.Duration > 0 {
+		out.LastDrill.Duration = outcome.Duration.Round(time.Second).String()
 	}
 }
 
-func newDrillRun(b drill.Begun) *v1alpha1.BackupDrillRun {
+func newDrillRun(b drill.Run) *v1alpha1.BackupDrillRun {
 	return &v1alpha1.BackupDrillRun{Name: b.Name, Backup: b.Backup, StartedAt: metav1.NewTime(b.Started)}
 }
 

@@ -20,24 +20,24 @@ func buildMemberStatuses(v View) []v1alpha1.MemberStatus {
 	for i, m := range o.Members {
 		entry, listed := o.EntryOf(m)
 		desired := i < v.Desired.Replicas
-		if !listed && !desired && m.Pod == state.PodAbsent && m.Claim == nil {
+		if !listed && !desired && m.Pod == state.PodAbsent && m.PVC == nil {
 			continue
 		}
-		s := v1alpha1.MemberStatus{Name: string(m.Name), ID: resolveMemberID(o, m, entry), Ready: m.Healthy()}
+		s := v1alpha1.MemberStatus{Name: string(m.Name), ID: resolveMemberID(o, m, entry), Ready: m.IsHealthy()}
 		switch {
 		case listed:
 			s.Role = memberRole(m, entry, leaderName)
 		case o.Record.ClusterID == 0, o.Etcd.QuorumReadOK && (desired || isAwaitingAuthorization(m)):
 			s.Role = v1alpha1.RoleJoining // In a formed cluster, roles are unknown without a member list.
 		}
-		if m.Runs() {
+		if m.IsRunning() {
 			if v, err := etcd.ParseVersion(m.Agent.Binary); err == nil {
 				s.Version = v.String()
 			}
 		}
 		s.Replaceable = slices.Contains(v.Decision.Replaceable, entry.ID)
 		if !s.Ready {
-			s.Message = bounds.Cut(explainNotReady(v, m, listed || desired), 1024)
+			s.Message = bounds.Truncate(explainNotReady(v, m, listed || desired), 1024)
 		}
 		statuses = append(statuses, s)
 	}
@@ -72,8 +72,8 @@ func resolveMemberID(o state.Observation, m state.Member, entry etcd.Member) str
 		return ""
 	case m.Agent != nil && m.Agent.Volume.Authorization != nil:
 		return m.Agent.Volume.Authorization.MemberID.String()
-	case m.Claim != nil && m.Claim.Member != 0:
-		return m.Claim.Member.String()
+	case m.PVC != nil && m.PVC.MemberID != 0:
+		return m.PVC.MemberID.String()
 	default:
 		return ""
 	}
@@ -86,10 +86,10 @@ func explainNotReady(v View, m state.Member, isExpected bool) string {
 		return fmt.Sprintf("%s: it is stopped, because spec.hibernated is true", m.Name)
 	case m.Pod == state.PodAbsent && m.VolumeLossEvidence != "":
 		return fmt.Sprintf("%s: %s", m.Name, m.VolumeLossEvidence)
-	case m.Pod == state.PodAbsent && !isExpected && (m.Claim.Inherited || m.Claim.ByHand) && !m.Claim.Deleting && v.Observation.Etcd.QuorumReadOK:
-		return fmt.Sprintf("%s: it is not a member, and its PVC %q is kept", m.Name, m.Claim.Name)
+	case m.Pod == state.PodAbsent && !isExpected && (m.PVC.Inherited || m.PVC.UserCreated) && !m.PVC.Deleting && v.Observation.Etcd.QuorumReadOK:
+		return fmt.Sprintf("%s: it is not a member, and its PVC %q is kept", m.Name, m.PVC.Name)
 	case m.Pod == state.PodAbsent && !isExpected && v.Observation.Etcd.QuorumReadOK:
-		return fmt.Sprintf("%s: it is no longer a member, and its PVC %q is being deleted", m.Name, m.Claim.Name)
+		return fmt.Sprintf("%s: it is no longer a member, and its PVC %q is being deleted", m.Name, m.PVC.Name)
 	default:
 		return m.NotReadyMessage()
 	}

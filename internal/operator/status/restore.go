@@ -12,7 +12,7 @@ import (
 )
 
 // ForRestore returns the status of an EtcdRestore. cluster is nil if the EtcdCluster does not exist.
-func Restore /*=>ForRestore*/ (r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.RestoreStatus, now metav1.Time) v1alpha1.EtcdRestoreStatus {
+func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.RestoreStatus, now metav1.Time) v1alpha1.EtcdRestoreStatus {
 	out := *r.Status.DeepCopy()
 	out.ObservedGeneration = r.Generation
 	complete := metav1.Condition{Type: v1alpha1.ConditionComplete, Status: conditionStatus(s.Complete), Reason: string(s.Reason), Message: s.Message}

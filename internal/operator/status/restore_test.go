@@ -21,11 +21,11 @@ func TestDryRunIsNeitherStalledNorReconciling(t *testing.T) {
 	} {
 		for previousType, blocked := range map[string]bool{v1alpha1.ConditionReconciling: false, v1alpha1.ConditionStalled: true} {
 			r := &v1alpha1.EtcdRestore{}
-			r.Status = Restore(r, nil, plan.RestoreStatus{Reason: reason.BackupMissing, Blocked: blocked}, metav1.Now())
+			r.Status = ForRestore(r, nil, plan.RestoreStatus{Reason: reason.BackupMissing, Blocked: blocked}, metav1.Now())
 			if !meta.IsStatusConditionTrue(r.Status.Conditions, previousType) {
 				t.Fatalf("got conditions %+v, want %s=True", r.Status.Conditions, previousType)
 			}
-			got := Restore(r, nil, result, metav1.Now()).Conditions
+			got := ForRestore(r, nil, result, metav1.Now()).Conditions
 			if len(got) != 1 || !meta.IsStatusConditionFalse(got, v1alpha1.ConditionComplete) || got[0].Reason != string(result.Reason) {
 				t.Errorf("%+v after %s: got conditions %+v, want only Complete=False with that reason", result, previousType, got)
 			}

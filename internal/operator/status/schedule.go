@@ -15,12 +15,12 @@ import (
 
 // ScheduleView is the input for the status of an EtcdBackupSchedule.
 type ScheduleView struct {
-	Observation series.Observation
-	Health      series.Health
-	Terms/*=>ObservedSpec*/ schedule.Terms
-	Decision series.Decision
+	Observation  series.Observation
+	Health       series.Health
+	ObservedSpec schedule.ObservedSpec
+	Decision     series.Decision
 	// Performed is the decision that this reconcile has performed. Its Action is None if there was none.
-	Made/*=>Performed*/ series.Decision
+	Performed series.Decision
 	// Backups are the EtcdBackups that the schedule has created, by name.
 	Backups  map[string]*v1alpha1.EtcdBackup
 	Operator string
@@ -29,23 +29,23 @@ type ScheduleView struct {
 
 // ForSchedule returns the status of an EtcdBackupSchedule. Recorded times are kept after the backups that they refer
 // to are deleted.
-func Schedule /*=>ForSchedule*/ (s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time) v1alpha1.EtcdBackupScheduleStatus {
+func ForSchedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time) v1alpha1.EtcdBackupScheduleStatus {
 	out := *s.Status.DeepCopy()
 	set := func(c metav1.Condition) { setCondition(&out.Conditions, c, s.Generation, now) }
 	out.ObservedGeneration, out.Operator = s.Generation, v.Operator
-	out.Terms = &v1alpha1.ScheduleTerms{Slots: v.Terms.Slots, Suspended: v.Terms.Suspended, Since: timeOrNil(v.Terms.Since)}
-	out.NextScheduleTime = timeOrNil(v.Decision.Next)
-	out.Active = v.Observation.Running()
+	out.Terms = &v1alpha1.ScheduleTerms{Slots: v.ObservedSpec.Slots, Suspended: v.ObservedSpec.Suspended, Since: timeOrNil(v.ObservedSpec.Since)}
+	out.NextScheduleTime = timeOrNil(v.Decision.NextRun)
+	out.Active = v.Observation.RunningBackups()
 	slices.Sort(out.Active)
 	out.Active = out.Active[:min(len(out.Active), maxActiveBackups)]
 	v.syncLastBackup(s, &out)
-	if v.Made.Action == series.Make {
-		out.LastScheduleTime, out.LastBackup = timeOrNil(v.Made.Slot), v.Made.Backup
+	if v.Performed.Action == series.Make {
+		out.LastScheduleTime, out.LastBackup = timeOrNil(v.Performed.Slot), v.Performed.Backup
 	}
-	if v.Made.Action == series.Record {
-		out.LastStoreCheckTime = timeOrNil(v.Observation.Look.Began)
-		checked := conditionStatus(v.Made.Because == series.ReasonStoreChecked)
-		set(metav1.Condition{Type: v1alpha1.ConditionStoreChecked, Status: checked, Reason: string(v.Made.Because), Message: v.Made.Why})
+	if v.Performed.Action == series.Record {
+		out.LastStoreCheckTime = timeOrNil(v.Observation.StoreCheck.StartedAt)
+		checked := conditionStatus(v.Performed.ActionReason == series.ReasonStoreChecked)
+		set(metav1.Condition{Type: v1alpha1.ConditionStoreChecked, Status: checked, Reason: string(v.Performed.ActionReason), Message: v.Performed.ActionMessage})
 	}
 	for _, b := range v.Backups {
 		if completedAt := b.Status.CompletedAt; completedAt != nil && (out.LastSuccessfulTime == nil || completedAt.After(out.LastSuccessfulTime.Time)) {
@@ -57,7 +57,7 @@ func Schedule /*=>ForSchedule*/ (s *v1alpha1.EtcdBackupSchedule, v ScheduleView,
 		Type: v1alpha1.ConditionScheduled, Status: conditionStatus(v.Decision.Scheduled), Reason: string(v.Decision.Reason), Message: v.Decision.Message,
 	})
 	set(backupHealthCondition(v1alpha1.ConditionHealthy, v.Health))
-	if v.Drill.Observation.Asked {
+	if v.Drill.Observation.Enabled {
 		set(drillSucceededCondition(out.LastDrill, v.Drill.Decision))
 	} else {
 		meta.RemoveStatusCondition(&out.Conditions, v1alpha1.ConditionDrillSucceeded)
@@ -71,12 +71,12 @@ func Schedule /*=>ForSchedule*/ (s *v1alpha1.EtcdBackupSchedule, v ScheduleView,
 // been interrupted, or lost the response, before it could record it. Backups of an earlier schedule with the same name
 // are ignored. An outdated backup is cleared, so that its run is repeated.
 func (v ScheduleView) syncLastBackup(s *v1alpha1.EtcdBackupSchedule, out *v1alpha1.EtcdBackupScheduleStatus) {
-	if v.Observation.Outdated(out.LastBackup) {
+	if v.Observation.IsOutdated(out.LastBackup) {
 		out.LastScheduleTime, out.LastBackup = nil, ""
 	}
 	for _, b := range v.Backups {
 		slot, ok := schedule.SlotOf(s.Name, b.Name)
-		if !ok || b.CreationTimestamp.Before(&s.CreationTimestamp) || v.Observation.Outdated(b.Name) {
+		if !ok || b.CreationTimestamp.Before(&s.CreationTimestamp) || v.Observation.IsOutdated(b.Name) {
 			continue
 		}
 		if out.LastScheduleTime == nil || slot.After(out.LastScheduleTime.Time) {

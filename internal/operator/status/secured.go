@@ -51,5 +51,5 @@ func describeVulnerabilities(release string) string {
 	if err != nil {
 		return ""
 	}
-	return etcd.Vulnerable(version)
+	return etcd.DescribeVulnerabilities(version)
 }

@@ -16,7 +16,7 @@ const maxConditionMessageLength = 32768
 // setCondition adds or updates c in conds, with the given observed generation. The transition time changes only if the
 // status does.
 func setCondition(conds *[]metav1.Condition, c metav1.Condition, generation int64, now metav1.Time) {
-	c.ObservedGeneration, c.LastTransitionTime, c.Message = generation, now, bounds.Cut(c.Message, maxConditionMessageLength)
+	c.ObservedGeneration, c.LastTransitionTime, c.Message = generation, now, bounds.Truncate(c.Message, maxConditionMessageLength)
 	meta.SetStatusCondition(conds, c)
 }
 

@@ -28,7 +28,7 @@ type View struct {
 
 // ForCluster returns the status of an EtcdCluster. It omits the fields that the operator records for itself, such as
 // operator, clusterID and bootstrap. Unchanged conditions keep their transition times from previous.
-func Of /*=>ForCluster*/ (v View, previous []metav1.Condition, now metav1.Time) v1alpha1.EtcdClusterStatus {
+func ForCluster(v View, previous []metav1.Condition, now metav1.Time) v1alpha1.EtcdClusterStatus {
 	s := v1alpha1.EtcdClusterStatus{
 		ObservedGeneration:  v.Generation,
 		Selector:            v.Selector,
@@ -45,7 +45,7 @@ func Of /*=>ForCluster*/ (v View, previous []metav1.Condition, now metav1.Time) 
 			s.ReadyReplicas++
 		}
 	}
-	for _, id := range v.Observation.Outvoted() {
+	for _, id := range v.Observation.OutvotedMembers() {
 		s.OutvotedMembers = append(s.OutvotedMembers, id.String())
 	}
 	if a := v.Decision.PendingApproval; a != nil {
@@ -60,7 +60,7 @@ func Of /*=>ForCluster*/ (v View, previous []metav1.Condition, now metav1.Time) 
 // formatQuorum returns "healthy voters/voters". Without a linearizable read, no voter is known to be healthy.
 func formatQuorum(v View) string {
 	if o := v.Observation; o.Etcd.QuorumReadOK && v.describeClusterIDMismatch() == "" {
-		return fmt.Sprintf("%d/%d", o.HealthyVoters(), len(o.Etcd.Members.Voters()))
+		return fmt.Sprintf("%d/%d", o.CountHealthyVoters(), len(o.Etcd.Members.Voters()))
 	}
 	return fmt.Sprintf("0/%d", estimateVoters(v))
 }
@@ -68,7 +68,7 @@ func formatQuorum(v View) string {
 // estimateVoters returns the number of voters while the member list cannot be read. It uses the agents' reports and
 // the PVCs, then the bootstrap record, and then spec.replicas.
 func estimateVoters(v View) int {
-	switch known, bootstrap := v.Observation.KnownVoters(), v.Observation.Record.Bootstrap; {
+	switch known, bootstrap := v.Observation.CountKnownVoters(), v.Observation.Record.Bootstrap; {
 	case known > 0:
 		return known
 	case v.Observation.Record.ClusterID == 0 && bootstrap != nil:

@@ -33,7 +33,7 @@ func TestStories(t *testing.T) {
 				d.Fatalf(t, "read the view: %v", err)
 			}
 			clock = clock.Add(time.Minute)
-			s := Of(v, conditions, metav1.NewTime(clock))
+			s := ForCluster(v, conditions, metav1.NewTime(clock))
 			conditions = s.Conditions
 			return formatStatus(s)
 		})
@@ -62,8 +62,8 @@ func formatStatus(s v1alpha1.EtcdClusterStatus) string {
 
 // TestOutvotedAreRemembered verifies that status.outvotedMembers is preserved while the cluster has no quorum.
 func TestOutvotedAreRemembered(t *testing.T) {
-	v := View{Observation: state.Observation{Record: state.Record{ClusterID: 0xc1, Outvoted: []etcd.MemberID{0xa1}}}}
-	if got := Of(v, nil, metav1.Time{}).OutvotedMembers; len(got) != 1 || got[0] != "a1" {
+	v := View{Observation: state.Observation{Record: state.Record{ClusterID: 0xc1, OutvotedMembers: []etcd.MemberID{0xa1}}}}
+	if got := ForCluster(v, nil, metav1.Time{}).OutvotedMembers; len(got) != 1 || got[0] != "a1" {
 		t.Errorf("got %v", got)
 	}
 }
@@ -71,13 +71,13 @@ func TestOutvotedAreRemembered(t *testing.T) {
 // TestQuorumCountsVotersOnNewPVCs verifies that three voters are counted when two of three PVCs are new and the
 // remaining member still lists three.
 func TestQuorumCountsVotersOnNewPVCs(t *testing.T) {
-	survivorReport := &memberapi.Report{Listed: etcd.Members{{ID: 0xa0}, {ID: 0xa1}, {ID: 0xa2}, {ID: 0xa3, IsLearner: true}}}
+	survivorReport := &memberapi.Report{LocalMembers: etcd.Members{{ID: 0xa0}, {ID: 0xa1}, {ID: 0xa2}, {ID: 0xa3, IsLearner: true}}}
 	v := View{Observation: state.Observation{Record: state.Record{ClusterID: 0xc1}, Members: []state.Member{
-		{Name: "demo-0", Claim: &state.Claim{}},
-		{Name: "demo-1", Claim: &state.Claim{Formed: 0xc1}, Agent: survivorReport},
-		{Name: "demo-2", Claim: &state.Claim{}},
+		{Name: "demo-0", PVC: &state.PVC{}},
+		{Name: "demo-1", PVC: &state.PVC{ClusterID: 0xc1}, Agent: survivorReport},
+		{Name: "demo-2", PVC: &state.PVC{}},
 	}}}
-	if got := Of(v, nil, metav1.Time{}).Quorum; got != "0/3" {
+	if got := ForCluster(v, nil, metav1.Time{}).Quorum; got != "0/3" {
 		t.Errorf("the quorum is %s, want 0/3", got)
 	}
 }
@@ -87,7 +87,7 @@ func TestPauseHidesNoLostAuthority(t *testing.T) {
 	v := View{Decision: plan.Decision{Outcome: plan.OutcomeWait, Reason: reason.Paused}, Observation: state.Observation{
 		Record:       state.Record{ClusterID: 0xc1},
 		Etcd:         state.EtcdView{QuorumReadOK: true, ClusterID: 0xc1},
-		Certificates: state.Certificates{LostAuthorities: []string{"demo-peer-ca"}},
+		Certificates: state.Certificates{LostCAs: []string{"demo-peer-ca"}},
 	}}
 	if c := stalledCondition(v, nil); c.Status != metav1.ConditionTrue || !strings.Contains(c.Message, `"demo-peer-ca" is missing`) {
 		t.Errorf("Stalled is %s: %s", c.Status, c.Message)
@@ -106,7 +106,7 @@ func TestLeaderThatSteppedDown(t *testing.T) {
 	v := View{Observation: state.Observation{Record: state.Record{ClusterID: 0xc1}, Members: []state.Member{
 		{Name: "demo-0", Agent: newReport(0xa0, 0)}, {Name: "demo-1"}, {Name: "demo-2", Agent: newReport(0xa2, 0xa0)},
 	}}}
-	if got := Of(v, nil, metav1.Time{}).Leader; got != "" {
+	if got := ForCluster(v, nil, metav1.Time{}).Leader; got != "" {
 		t.Errorf("the leader is %s, want none", got)
 	}
 }
@@ -120,12 +120,12 @@ func TestNotReadyWhileAMemberIsToBeReplaced(t *testing.T) {
 	}}}
 	v.Observation.Etcd.QuorumReadOK, v.Observation.Etcd.ClusterID, v.Observation.Etcd.Members = true, 0xc1, etcd.Members{{ID: 0xa0, PeerURLs: []string{url}}}
 	for replace, want := range map[etcd.MemberID]bool{0: true, 0xa0: false, 0xb0: true} {
-		if v.Desired.Replace = replace; v.IsReady() != want {
+		if v.Desired.MemberToReplace = replace; v.IsReady() != want {
 			t.Errorf("with the annotation %s the cluster is ready: %v", replace, !want)
 		}
 	}
-	v.Desired.Replace = 0
-	v.Observation.Members[0].Pod, v.Observation.Members[0].Claim = state.PodRunning, &state.Claim{Member: 0xa0, Deleting: true}
+	v.Desired.MemberToReplace = 0
+	v.Observation.Members[0].Pod, v.Observation.Members[0].PVC = state.PodRunning, &state.PVC{MemberID: 0xa0, Deleting: true}
 	if v.IsReady() {
 		t.Error("the cluster is ready on a PVC that is being deleted")
 	}

@@ -24,7 +24,7 @@ func TestNames(t *testing.T) {
 	if want := resource.Selector("demo"); !maps.Equal(MemberLabels("demo"), want) {
 		t.Errorf("members have the labels %v", want)
 	}
-	if pvcName := resource.ClaimName(1, "demo-7"); !IsMemberPVC("demo", pvcName) || IsMemberPVC("dem", pvcName) {
+	if pvcName := resource.PVCName(1, "demo-7"); !IsMemberPVC("demo", pvcName) || IsMemberPVC("dem", pvcName) {
 		t.Errorf("members of demo have PVCs such as %s", pvcName)
 	}
 	for got, want := range map[string]string{

@@ -104,7 +104,7 @@ func serveExplorer(t *testing.T, pod *corev1.Pod, etcdAddress string) (shutdown 
 	if err != nil {
 		t.Fatal(err)
 	}
-	local := &explorer.Local{Listener: listener, Places: []explorer.Place{{
+	local := &explorer.LocalServer{Listener: listener, Targets: []explorer.ResolvedTarget{{
 		Target: explorer.Target{ID: "control-plane", Title: "Kubernetes"},
 		Connect: func(ctx context.Context) (*keyspace.Client, error) {
 			return keyspace.Open(ctx, keyspace.Target{Endpoints: []string{"http://" + etcdAddress}})

@@ -29,7 +29,7 @@ var promptingCommand = regexp.MustCompile(`kubectl quorate (hibernate|replace|re
 // TestCommands verifies that every runnable block succeeds. The blocks run in a dedicated namespace.
 func TestCommands(t *testing.T) {
 	shell := newShell(t)
-	pages, err := docs.Pages(shell.root)
+	pages, err := docs.LoadPages(shell.root)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +43,7 @@ func TestCommands(t *testing.T) {
 				shell.run(t, "kubectl apply -f config/samples/etcdcluster.yaml\nkubectl wait etcd/demo --for=condition=Ready --timeout=3m")
 			}
 			for _, block := range byPath[path].Blocks {
-				if block.Run() {
+				if block.IsRunnable() {
 					shell.run(t, block.Text)
 				}
 			}
@@ -58,7 +58,7 @@ func TestCommands(t *testing.T) {
 			continue
 		}
 		for _, block := range page.Blocks {
-			if block.Run() {
+			if block.IsRunnable() {
 				t.Errorf("%s:%d is marked as runnable, but its page is not in pageOrder", path, block.Line)
 			}
 		}

@@ -63,7 +63,7 @@ func runHostileMember() error {
 	if err != nil {
 		return err
 	}
-	return hostile.Pod("/etc/quorate/tls", addresses[0], etcd.MemberName(member))
+	return hostile.RunPod("/etc/quorate/tls", addresses[0], etcd.MemberName(member))
 }
 
 // runRelay proxies connections until the context is canceled.

@@ -197,7 +197,7 @@ func (c *Cluster) CancelDowngrade(context.Context) error {
 func (c *Cluster) HashKVs(_ context.Context, revision int64) (hashes map[string]etcdclient.HashKV, err error) {
 	err = c.invoke(fmt.Sprintf("HashKVs %d", revision), func() error {
 		if revision > c.hash.Revision {
-			return etcdclient.ErrAhead
+			return etcdclient.ErrFutureRevision
 		}
 		hashes = map[string]etcdclient.HashKV{}
 		for _, m := range c.members {

@@ -89,7 +89,7 @@ func (c *Cluster) SetDown(id etcd.MemberID, down bool) {
 }
 
 // SetRecentlyConnected sets whether a member has been connected for less than five seconds.
-func (c *Cluster) SetFresh /*=>SetRecentlyConnected*/ (id etcd.MemberID, recent bool) {
+func (c *Cluster) SetRecentlyConnected(id etcd.MemberID, recent bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.recentlyConnected[id] = recent
@@ -121,21 +121,21 @@ func (c *Cluster) SetCorrupt(id etcd.MemberID) {
 }
 
 // HasCorruptAlarm reports whether the CORRUPT alarm of a member is raised.
-func (c *Cluster) Corrupt /*=>HasCorruptAlarm*/ (id etcd.MemberID) bool {
+func (c *Cluster) HasCorruptAlarm(id etcd.MemberID) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.corrupt[id]
 }
 
 // DowngradeTarget returns the minor version of the downgrade in progress, or "" if there is none.
-func (c *Cluster) Lowers /*=>DowngradeTarget*/ () string {
+func (c *Cluster) DowngradeTarget() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.downgradeTarget
 }
 
 // SetHash sets the hash that every member returns for revisions up to and including hash.Revision.
-func (c *Cluster) Hash /*=>SetHash*/ (hash etcdclient.HashKV) {
+func (c *Cluster) SetHash(hash etcdclient.HashKV) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.hash = hash

@@ -16,14 +16,14 @@ type Hash struct {
 
 // Comparison holds the expected and the observed hashes of a drill. The drill restores the backup exactly: with its
 // history, and without a revision bump.
-type Data /*=>Comparison*/ struct {
+type Comparison struct {
 	// ExpectedHash is the hash that the source cluster reported during the backup, or nil if it is unknown.
-	Promised/*=>ExpectedHash*/ *Hash
+	ExpectedHash *Hash
 	// BackupSHA256 is the checksum of the snapshot that was backed up, and RestoredSHA256 that of the snapshot from
 	// which the members started. Each is empty if unknown.
-	BackedUp /*=>BackupSHA256*/, Restored/*=>RestoredSHA256*/ string
+	BackupSHA256, RestoredSHA256 string
 	// MemberHashes has the hash of each member at the expected revision, by name. It is empty if ExpectedHash is nil.
-	Members/*=>MemberHashes*/ map[string]Hash
+	MemberHashes map[string]Hash
 	// Behind is true if a member's last revision is below the expected revision, so that data is missing.
 	Behind bool
 	// Compacted is true if a member's history starts after the expected revision.
@@ -32,35 +32,35 @@ type Data /*=>Comparison*/ struct {
 
 // evaluate returns the result of the drill and its message. The result is NotComparable if no member reported a hash,
 // or if a member has a different compact revision than the source cluster had.
-func (c Data) evaluate(backup string, duration time.Duration) (Result, string) {
+func (c Comparison) evaluate(backup string, duration time.Duration) (Result, string) {
 	summary := fmt.Sprintf("EtcdBackup %q was restored into a cluster that served after %s", backup, duration)
 	advice := fmt.Sprintf("Do not rely on EtcdBackup %q: make another, and find out who wrote into the store.", backup)
 	switch {
-	case c.BackedUp != "" && c.Restored != "" && c.BackedUp != c.Restored:
-		return Different, fmt.Sprintf("%s, but from another snapshot: its SHA-256 is %s, and %s was backed up. %s", summary, c.Restored, c.BackedUp, advice)
-	case c.Promised == nil:
+	case c.BackupSHA256 != "" && c.RestoredSHA256 != "" && c.BackupSHA256 != c.RestoredSHA256:
+		return Different, fmt.Sprintf("%s, but from another snapshot: its SHA-256 is %s, and %s was backed up. %s", summary, c.RestoredSHA256, c.BackupSHA256, advice)
+	case c.ExpectedHash == nil:
 		return NotComparable, summary + ". What the backed up cluster said of its keys is not known, because the EtcdBackup is gone or has no hash in its status: " +
 			"there is nothing to compare with. The next drill tries the newest backup then."
 	case c.Behind:
 		return Different, fmt.Sprintf("%s, but its data does not reach revision %d, up to which everything was backed up. %s",
-			summary, c.Promised.Revision, advice)
+			summary, c.ExpectedHash.Revision, advice)
 	case c.Compacted:
 		return NotComparable, fmt.Sprintf("%s. Its history begins only after revision %d, at which the keys of the backed up cluster were hashed: "+
-			"it was compacted just then, and nothing can be compared. The next drill tries the newest backup then.", summary, c.Promised.Revision)
-	case len(c.Members) == 0:
+			"it was compacted just then, and nothing can be compared. The next drill tries the newest backup then.", summary, c.ExpectedHash.Revision)
+	case len(c.MemberHashes) == 0:
 		return NotComparable, summary + ". No member said anything of its keys."
 	}
-	for _, name := range slices.Sorted(maps.Keys(c.Members)) {
-		actual := c.Members[name]
+	for _, name := range slices.Sorted(maps.Keys(c.MemberHashes)) {
+		actual := c.MemberHashes[name]
 		switch {
-		case actual.CompactRevision != c.Promised.CompactRevision:
+		case actual.CompactRevision != c.ExpectedHash.CompactRevision:
 			return NotComparable, fmt.Sprintf("%s. Its history begins at revision %d, and that of the backed up cluster began at %d as its keys were hashed: "+
 				"it was compacted just then, and nothing can be compared. The next drill tries the newest backup then.",
-				summary, actual.CompactRevision, c.Promised.CompactRevision)
-		case actual != *c.Promised:
+				summary, actual.CompactRevision, c.ExpectedHash.CompactRevision)
+		case actual != *c.ExpectedHash:
 			return Different, fmt.Sprintf("%s, but with other data: up to revision %d the hash of its keys and their history is %d on member %s, "+
-				"and was %d in the cluster that was backed up. %s", summary, c.Promised.Revision, actual.Hash, name, c.Promised.Hash, advice)
+				"and was %d in the cluster that was backed up. %s", summary, c.ExpectedHash.Revision, actual.Hash, name, c.ExpectedHash.Hash, advice)
 		}
 	}
-	return Equal, fmt.Sprintf("%s, and up to revision %d its keys and their history are those that were backed up.", summary, c.Promised.Revision)
+	return Equal, fmt.Sprintf("%s, and up to revision %d its keys and their history are those that were backed up.", summary, c.ExpectedHash.Revision)
 }

@@ -69,11 +69,11 @@ const (
 
 // Outcome describes a finished drill.
 type Outcome struct {
-	Begun
+	Run
 	Result Result
 	// Duration is the time until the temporary cluster was serving, or zero if it never served.
-	Took/*=>Duration*/ time.Duration
-	Message string
+	Duration time.Duration
+	Message  string
 }
 
 // Decision is the next action for a schedule's drills and the status to report.
@@ -81,9 +81,9 @@ type Decision struct {
 	Action Action
 	// Name is the temporary cluster, Backup is the EtcdBackup that it restores, and ActionMessage explains the action
 	// to the user. They are set only with an Action. Slot is the scheduled time, and is set only with Begin.
-	Name, Backup string
-	Slot         time.Time
-	Why/*=>ActionMessage*/ string
+	Name, Backup  string
+	Slot          time.Time
+	ActionMessage string
 	// Outcome is set only with Record.
 	Outcome Outcome
 
@@ -93,7 +93,7 @@ type Decision struct {
 	Message string
 	Warn    bool
 	// NextRun is the start time of the next drill, or zero if it is unknown.
-	Next/*=>NextRun*/ time.Time
+	NextRun time.Time
 	// RequeueAfter is the longest time until the next reconcile. Zero means that only a change triggers one.
-	After/*=>RequeueAfter*/ time.Duration
+	RequeueAfter time.Duration
 }

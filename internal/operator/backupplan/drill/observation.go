@@ -10,30 +10,30 @@ import (
 // Observation is the observed state of a schedule's drills.
 type Observation struct {
 	// Enabled is true if spec.drill is set.
-	Asked/*=>Enabled*/ bool
+	Enabled bool
 	// SpecError describes why spec.drill is invalid, starting with the field's path below spec. If it is set, Drill
 	// has no Slots.
-	Malformed/*=>SpecError*/ string
-	Drill schedule.Spec
+	SpecError string
+	Drill     schedule.Spec
 	// Timeout is how long a drill may take.
 	Timeout time.Duration
 	// Created is the creation time of the schedule. EffectiveSince is when the current drill schedule took effect.
 	// StartedSlots lists the slots for which a drill was started.
-	Created, Since/*=>EffectiveSince*/ time.Time
-	Made/*=>StartedSlots*/ []time.Time
+	Created, EffectiveSince time.Time
+	StartedSlots            []time.Time
 	// Backups lists the backups that a drill may restore.
 	Backups []schedule.Backup
 	Cluster Cluster
 	// TempCluster is the existing temporary cluster, or nil.
-	Current/*=>TempCluster*/ *Current
+	TempCluster *TempCluster
 	// ActiveRun is the drill that the status records as started but not finished, or nil.
-	Begun/*=>ActiveRun*/ *Begun
+	ActiveRun *Run
 	// LastFinished is the name of the drill that the status last recorded as finished.
-	Ended/*=>LastFinished*/ string
+	LastFinished string
 	// OtherClusters names the EtcdClusters in the namespace that do not belong to a drill of this schedule.
-	Others/*=>OtherClusters*/ []string
+	OtherClusters []string
 	// CreateError is the message with which the API server just rejected the temporary cluster, or empty.
-	Refused/*=>CreateError*/ string
+	CreateError string
 }
 
 // Cluster is the observed state of the cluster that is backed up.
@@ -42,44 +42,44 @@ type Cluster struct {
 	// Found is true if the EtcdCluster exists and is not being deleted.
 	Found bool
 	// NotReady is true if some members do not serve. They may need the resources that a drill would use.
-	Unwell/*=>NotReady*/ bool
+	NotReady bool
 }
 
 // Run identifies a drill that has started.
-type Begun /*=>Run*/ struct {
+type Run struct {
 	// Name is the temporary cluster, and Backup is the EtcdBackup that it restores.
 	Name, Backup string
 	Started      time.Time
 }
 
 // TempCluster is the observed state of a drill's temporary cluster.
-type Current /*=>TempCluster*/ struct {
-	Begun
+type TempCluster struct {
+	Run
 	// Deleting is true if the cluster is being deleted.
-	Leaving/*=>Deleting*/ bool
+	Deleting bool
 	// FailureMessage explains in full sentences why the restore cannot succeed. It is empty while success is possible.
-	Failed/*=>FailureMessage*/ string
+	FailureMessage string
 	// ServingSince is when the cluster started serving, or zero if it does not serve.
-	Serving/*=>ServingSince*/ time.Time
+	ServingSince time.Time
 	// WaitMessage explains in full sentences why the restore or the comparison has not finished.
-	Waiting/*=>WaitMessage*/ string
+	WaitMessage string
 	// Comparison is nil until the members have been queried for their hashes.
-	Shown/*=>Comparison*/ *Data
+	Comparison *Comparison
 }
 
 // AfterAction returns the observation as it will be after the decision's action has been performed.
-func (o Observation) With /*=>AfterAction*/ (d Decision, now time.Time) Observation {
+func (o Observation) AfterAction(d Decision, now time.Time) Observation {
 	switch d.Action {
 	case Begin:
-		run := Begun{Name: d.Name, Backup: d.Backup, Started: now.Truncate(time.Second)}
-		o.Current, o.Begun = &Current{Begun: run}, &run
-		o.Made = append(slices.Clone(o.Made), d.Slot)
+		run := Run{Name: d.Name, Backup: d.Backup, Started: now.Truncate(time.Second)}
+		o.TempCluster, o.ActiveRun = &TempCluster{Run: run}, &run
+		o.StartedSlots = append(slices.Clone(o.StartedSlots), d.Slot)
 	case Record:
-		o.Begun, o.Ended = nil, d.Name
+		o.ActiveRun, o.LastFinished = nil, d.Name
 	case Remove:
-		cluster := *o.Current
-		cluster.Leaving = true
-		o.Current = &cluster
+		cluster := *o.TempCluster
+		cluster.Deleting = true
+		o.TempCluster = &cluster
 	case None:
 	}
 	return o

@@ -39,7 +39,7 @@ func TestStories(t *testing.T) {
 				t.Fatal(err)
 			}
 			s := &story{t: t, Observation: Observation{
-				Asked: true, Timeout: time.Hour, Created: created, Cluster: Cluster{Name: "demo", Found: true},
+				Enabled: true, Timeout: time.Hour, Created: created, Cluster: Cluster{Name: "demo", Found: true},
 				Drill: schedule.Spec{Schedule: "nightly", UID: "uid", Slots: slots},
 			}}
 			for line := range strings.Lines(d.Input) {
@@ -59,11 +59,11 @@ func (s *story) applyInput(words []string) {
 	value := strings.Join(words[1:], " ")
 	switch words[0] {
 	case "unasked":
-		s.Asked = false
+		s.Enabled = false
 	case "suspended":
 		s.Drill.Suspended = true
 	case "unwell":
-		s.Cluster.Unwell = true
+		s.Cluster.NotReady = true
 	case "no-cluster":
 		s.Cluster.Found = false
 	case "slots":
@@ -73,19 +73,19 @@ func (s *story) applyInput(words []string) {
 		}
 		s.Drill.Slots = slots
 	case "malformed":
-		s.Malformed, s.Drill.Slots = value, nil
+		s.SpecError, s.Drill.Slots = value, nil
 	case "since":
-		s.Since = mustParseTime(s.t, value)
+		s.EffectiveSince = mustParseTime(s.t, value)
 	case "made":
-		s.Made = append(s.Made, mustParseTime(s.t, value))
+		s.StartedSlots = append(s.StartedSlots, mustParseTime(s.t, value))
 	case "backup":
 		s.Backups = append(s.Backups, schedule.Backup{Name: words[1], Created: mustParseTime(s.t, words[2]), Verified: len(words) == 3})
 	case "other":
-		s.Others = append(s.Others, value)
+		s.OtherClusters = append(s.OtherClusters, value)
 	case "ended":
-		s.Ended = value
+		s.LastFinished = value
 	case "begun":
-		s.Begun = &Begun{words[1], words[2], mustParseTime(s.t, words[3])}
+		s.ActiveRun = &Run{words[1], words[2], mustParseTime(s.t, words[3])}
 	default:
 		s.applyClusterInput(words, value)
 	}
@@ -94,39 +94,39 @@ func (s *story) applyInput(words []string) {
 func (s *story) applyClusterInput(words []string, value string) {
 	switch words[0] {
 	case "cluster":
-		s.Current = &Current{Begun: Begun{words[1], words[2], mustParseTime(s.t, words[3])}}
+		s.TempCluster = &TempCluster{Run: Run{words[1], words[2], mustParseTime(s.t, words[3])}}
 		for _, word := range words[4:] {
 			if at, ok := strings.CutPrefix(word, "serving="); ok {
-				s.Current.Serving = mustParseTime(s.t, at)
+				s.TempCluster.ServingSince = mustParseTime(s.t, at)
 			}
-			s.Current.Leaving = s.Current.Leaving || word == "leaving"
+			s.TempCluster.Deleting = s.TempCluster.Deleting || word == "leaving"
 		}
 	case "failed":
-		s.Current.Failed = value
+		s.TempCluster.FailureMessage = value
 	case "waiting":
-		s.Current.Waiting = value
+		s.TempCluster.WaitMessage = value
 	case "sha":
-		s.ensureComparison().BackedUp, s.ensureComparison().Restored = words[1], words[2]
+		s.ensureComparison().BackupSHA256, s.ensureComparison().RestoredSHA256 = words[1], words[2]
 	case "behind":
 		s.ensureComparison().Behind = true
 	case "compacted":
 		s.ensureComparison().Compacted = true
 	case "promised":
 		h := s.parseHash(words[1:])
-		s.ensureComparison().Promised = &h
+		s.ensureComparison().ExpectedHash = &h
 	case "member":
-		s.ensureComparison().Members[words[1]] = s.parseHash(words[2:])
+		s.ensureComparison().MemberHashes[words[1]] = s.parseHash(words[2:])
 	default:
 		s.t.Fatalf("unknown line %q", words)
 	}
 }
 
 // ensureComparison returns the Comparison of the temporary cluster, and creates it if necessary.
-func (s *story) ensureComparison() *Data {
-	if s.Current.Shown == nil {
-		s.Current.Shown = &Data{Members: map[string]Hash{}}
+func (s *story) ensureComparison() *Comparison {
+	if s.TempCluster.Comparison == nil {
+		s.TempCluster.Comparison = &Comparison{MemberHashes: map[string]Hash{}}
 	}
-	return s.Current.Shown
+	return s.TempCluster.Comparison
 }
 
 func (s *story) parseHash(words []string) (h Hash) {
@@ -142,7 +142,7 @@ func (s *story) decide(now time.Time) Decision {
 	if repeated := Next(s.Observation, now); repeated != d {
 		s.t.Fatalf("Next is not deterministic: got %+v and %+v", d, repeated)
 	}
-	following := Next(s.With(d, now), now)
+	following := Next(s.AfterAction(d, now), now)
 	if d.Action != None && following.Action == d.Action || d.Action != None && following.Action == Begin {
 		s.t.Fatalf("action %s must not be followed by %s", d.Action, following.Action)
 	}
@@ -155,12 +155,12 @@ func formatDecision(d Decision) string {
 	}
 	var out strings.Builder
 	if d.Action != None {
-		fmt.Fprintf(&out, "%s %s of %s: %s\n", d.Action, d.Name, d.Backup, d.Why)
+		fmt.Fprintf(&out, "%s %s of %s: %s\n", d.Action, d.Name, d.Backup, d.ActionMessage)
 	}
 	if d.Action == Record {
 		fmt.Fprintf(&out, "    %s", d.Outcome.Result)
-		if d.Outcome.Took > 0 {
-			fmt.Fprintf(&out, " in %s", d.Outcome.Took)
+		if d.Outcome.Duration > 0 {
+			fmt.Fprintf(&out, " in %s", d.Outcome.Duration)
 		}
 		out.WriteString("\n")
 	}
@@ -168,8 +168,8 @@ func formatDecision(d Decision) string {
 	if d.Warn {
 		out.WriteString(" warning")
 	}
-	if d.After > 0 {
-		fmt.Fprintf(&out, " after=%s", d.After)
+	if d.RequeueAfter > 0 {
+		fmt.Fprintf(&out, " after=%s", d.RequeueAfter)
 	}
 	fmt.Fprintf(&out, "\n    %s\n", d.Message)
 	return out.String()

@@ -19,11 +19,11 @@ const slotLayout = "200601021504"
 // stable name. The name is a DNS label of at most MaxNameLength characters: a schedule name that is too long or has
 // dots is shortened and gets a hash of the full name.
 func Name(schedule string, slot time.Time) string {
-	return Before(schedule) + slot.UTC().Format(slotLayout)
+	return NamePrefix(schedule) + slot.UTC().Format(slotLayout)
 }
 
 // NamePrefix returns the part of a schedule's backup names that precedes the slot.
-func Before /*=>NamePrefix*/ (schedule string) string {
+func NamePrefix(schedule string) string {
 	return shortenName(schedule, MaxNameLength-1-len(slotLayout)) + "-"
 }
 

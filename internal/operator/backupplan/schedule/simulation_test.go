@@ -12,7 +12,7 @@ import (
 type simulation struct {
 	t            *testing.T
 	spec         Spec
-	observedSpec Terms
+	observedSpec ObservedSpec
 	now          time.Time
 	// created is the creation time of the schedule.
 	created time.Time
@@ -57,7 +57,7 @@ func (s *simulation) state() State {
 // is about to be due, on one more second passing.
 func (s *simulation) decide() Decision {
 	s.t.Helper()
-	s.observedSpec = s.observedSpec.Renew(s.spec.Slots, s.spec.Suspended, s.now)
+	s.observedSpec = s.observedSpec.Update(s.spec.Slots, s.spec.Suspended, s.now)
 	state := s.state()
 	d := Next(s.spec, state, s.now)
 	slices.Reverse(state.StartedSlots)

@@ -61,7 +61,7 @@ func (s State) slotLowerBound(now time.Time, offset time.Duration) time.Time {
 
 // ObservedSpec is stored in the status, so that a resumed or changed schedule does not catch up on earlier slots. For
 // example, changing 03:00 to 09:00 at ten o'clock must not start a backup at ten.
-type Terms /*=>ObservedSpec*/ struct {
+type ObservedSpec struct {
 	Slots     string
 	Suspended bool
 	// Since is the time of the last change, or zero if nothing has changed since the schedule was created.
@@ -70,8 +70,8 @@ type Terms /*=>ObservedSpec*/ struct {
 
 // Update returns the ObservedSpec for the current settings, and sets Since to now if they have changed. The zero
 // ObservedSpec stands for a new schedule.
-func (s Terms) Renew /*=>Update*/ (slots Slots, suspended bool, now time.Time) Terms {
-	updated := Terms{Slots: slots.String(), Suspended: suspended, Since: s.Since}
+func (s ObservedSpec) Update(slots Slots, suspended bool, now time.Time) ObservedSpec {
+	updated := ObservedSpec{Slots: slots.String(), Suspended: suspended, Since: s.Since}
 	if s.Slots != "" && updated != s {
 		updated.Since = now
 	}

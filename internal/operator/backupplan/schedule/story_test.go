@@ -60,7 +60,7 @@ func TestStories(t *testing.T) {
 					sim.spec.Slots = args.parseCron(args.zone.String())
 				}
 			case "lose":
-				sim.backups, sim.lastSlotInStatus, sim.observedSpec = nil, time.Time{}, Terms{}
+				sim.backups, sim.lastSlotInStatus, sim.observedSpec = nil, time.Time{}, ObservedSpec{}
 			default:
 				d.Fatalf(t, "unknown command")
 			}

@@ -72,10 +72,10 @@ type Decision struct {
 	Action Action
 	// Backup names the EtcdBackup to create, delete or mark, and Slot is the scheduled time of a new one.
 	// ActionMessage and ActionReason explain the action to the user. These fields are set only with an Action.
-	Backup string
-	Slot   time.Time
-	Why/*=>ActionMessage*/ string
-	Because/*=>ActionReason*/ Reason
+	Backup        string
+	Slot          time.Time
+	ActionMessage string
+	ActionReason  Reason
 
 	// Scheduled is true if backups are created on schedule. Reason and Message give the details. They change only when
 	// the state does, never because time passes.
@@ -85,7 +85,7 @@ type Decision struct {
 	// Warn is true if the state needs the user's attention.
 	Warn bool
 	// NextRun is the start time of the next backup, or zero if none is scheduled.
-	Next/*=>NextRun*/ time.Time
+	NextRun time.Time
 	// RequeueAfter is the longest time until the next reconcile. Zero means that only a change triggers one.
-	After/*=>RequeueAfter*/ time.Duration
+	RequeueAfter time.Duration
 }

@@ -45,11 +45,11 @@ type Health struct {
 	State   HealthState
 	Message string
 	// LastVerifiedTime is when the data of the newest verified backup was read, or zero if there is none.
-	Proven/*=>LastVerifiedTime*/ time.Time
+	LastVerifiedTime time.Time
 	// LastVerifiedName is the name of that backup.
-	Last/*=>LastVerifiedName*/ string
+	LastVerifiedName string
 	// OverdueAt is when the state becomes HealthOverdue unless it changes earlier. Zero means never.
-	Until/*=>OverdueAt*/ time.Time
+	OverdueAt time.Time
 }
 
 // Source holds the properties of one schedule that affect backup health.
@@ -57,26 +57,26 @@ type Source struct {
 	Name string
 	// IdleCause is a clause that explains why the schedule creates no backups, such as "is suspended". It is empty for
 	// an active schedule.
-	Idle/*=>IdleCause*/ string
-	Slots  schedule.Slots
-	Offset time.Duration
+	IdleCause string
+	Slots     schedule.Slots
+	Offset    time.Duration
 	// EffectiveSince is when the current settings of the schedule took effect.
-	Since/*=>EffectiveSince*/ time.Time
+	EffectiveSince time.Time
 	// NextRun is the start time of the next backup, or zero if it is unknown.
-	Next/*=>NextRun*/ time.Time
+	NextRun time.Time
 	// DrillFailure explains in full sentences why the last drill failed. It is empty if it did not fail, or if no
 	// drill has run.
-	Drill/*=>DrillFailure*/ string
+	DrillFailure string
 }
 
 // overdueAt returns the deadline for the schedule's next verified backup, and the message to report after it. Changing
 // or resuming the schedule does not make an old backup count as recent.
 func (s Source) overdueAt(lastVerified time.Time) (deadline time.Time, message string) {
 	message = fmt.Sprintf("EtcdBackupSchedule %q has missed %d runs. See its conditions, and those of its newest EtcdBackup.", s.Name, toleratedMissedRuns+1)
-	if !s.Since.After(lastVerified) {
+	if !s.EffectiveSince.After(lastVerified) {
 		return s.deadlineAfter(lastVerified), message
 	}
-	deadline = s.deadlineAfter(s.Since)
+	deadline = s.deadlineAfter(s.EffectiveSince)
 	if lastVerified.IsZero() {
 		return deadline, message
 	}
@@ -110,22 +110,22 @@ func HealthOf(backups []Backup, sources []Source, cluster Cluster, now time.Time
 	last := findLastFinished(backups, sources, scheduleOf)
 	h := Health{}
 	if hasVerified {
-		h.Proven, h.Last = verified.Created, verified.Name
+		h.LastVerifiedTime, h.LastVerifiedName = verified.Created, verified.Name
 	}
 	overdueMessage := ""
 	if !cluster.isInactive() {
-		h.Until, overdueMessage = earliestDeadline(sources, backups, scheduleOf)
+		h.OverdueAt, overdueMessage = earliestDeadline(sources, backups, scheduleOf)
 	}
 	switch {
 	case last.State == retention.Failed:
-		h.State, h.Until = HealthFailed, time.Time{}
+		h.State, h.OverdueAt = HealthFailed, time.Time{}
 		h.Message = fmt.Sprintf("EtcdBackup %q has failed: %s %s", last.Name, cmp.Or(last.Failure, "See its conditions."), describeLastVerified(verified))
 	case last.State == retention.Missing:
-		h.State, h.Until = HealthMissing, time.Time{}
+		h.State, h.OverdueAt = HealthMissing, time.Time{}
 		h.Message = fmt.Sprintf("The data of EtcdBackup %q is missing in the store. See its condition Available, and make another one. %s",
 			last.Name, describeLastVerified(verified))
-	case !h.Until.IsZero() && !now.Before(h.Until):
-		h.State, h.Until = HealthOverdue, time.Time{}
+	case !h.OverdueAt.IsZero() && !now.Before(h.OverdueAt):
+		h.State, h.OverdueAt = HealthOverdue, time.Time{}
 		h.Message = fmt.Sprintf("%s %s", describeLastVerified(verified), overdueMessage)
 	case !hasVerified:
 		h.Message = describeUnknownHealth(backups, sources, cluster)
@@ -133,9 +133,9 @@ func HealthOf(backups []Backup, sources []Source, cluster Cluster, now time.Time
 		h.State = HealthRecent
 		h.Message = describeLastVerified(verified) + describeWaitingBackup(backups) +
 			describeIdleSchedules(sources, " No schedule makes new ones: apply an EtcdBackupSchedule.")
-		if i := slices.IndexFunc(sources, func(s Source) bool { return s.Drill != "" }); i >= 0 {
+		if i := slices.IndexFunc(sources, func(s Source) bool { return s.DrillFailure != "" }); i >= 0 {
 			h.State = HealthDrillFailed
-			h.Message = fmt.Sprintf("The last drill of EtcdBackupSchedule %q failed. %s %s", sources[i].Name, sources[i].Drill, h.Message)
+			h.Message = fmt.Sprintf("The last drill of EtcdBackupSchedule %q failed. %s %s", sources[i].Name, sources[i].DrillFailure, h.Message)
 		}
 	}
 	return h
@@ -153,7 +153,7 @@ func findLastFinished(backups []Backup, sources []Source, scheduleOf map[string]
 		lastOfSchedule, ok := findNewest(backups, func(b Backup) bool {
 			return isFinished(b) && scheduleOf[b.Name] == s.Name || b.IsVerified() && scheduleOf[b.Name] == ""
 		})
-		if ok && s.Idle == "" && !lastOfSchedule.IsVerified() && last.IsVerified() {
+		if ok && s.IdleCause == "" && !lastOfSchedule.IsVerified() && last.IsVerified() {
 			return lastOfSchedule
 		}
 	}
@@ -165,8 +165,8 @@ func findLastFinished(backups []Backup, sources []Source, scheduleOf map[string]
 func earliestDeadline(sources []Source, backups []Backup, scheduleOf map[string]string) (earliest time.Time, overdueMessage string) {
 	anyActive, lastChange := false, time.Time{}
 	for _, s := range sources {
-		lastChange = maxTime(lastChange, s.Since)
-		if s.Idle != "" {
+		lastChange = maxTime(lastChange, s.EffectiveSince)
+		if s.IdleCause != "" {
 			continue
 		}
 		anyActive = true
@@ -189,7 +189,7 @@ func earliestDeadline(sources []Source, backups []Backup, scheduleOf map[string]
 func mapBackupsToSchedules(backups []Backup, sources []Source) map[string]string {
 	scheduleOf := map[string]string{}
 	for _, s := range sources {
-		prefix := schedule.Before(s.Name)
+		prefix := schedule.NamePrefix(s.Name)
 		for _, b := range backups {
 			if !strings.HasPrefix(b.Name, prefix) {
 				continue
@@ -216,10 +216,10 @@ func describeUnknownHealth(backups []Backup, sources []Source, cluster Cluster) 
 		return fmt.Sprintf("%s EtcdBackup %q is running.", unverifiedMessage, running.Name)
 	}
 	for _, s := range sources {
-		if s.Idle == "" && !s.Next.IsZero() {
-			return fmt.Sprintf("%s EtcdBackupSchedule %q makes one at %s.", unverifiedMessage, s.Name, formatTime(s.Next))
+		if s.IdleCause == "" && !s.NextRun.IsZero() {
+			return fmt.Sprintf("%s EtcdBackupSchedule %q makes one at %s.", unverifiedMessage, s.Name, formatTime(s.NextRun))
 		}
-		if s.Idle == "" {
+		if s.IdleCause == "" {
 			return fmt.Sprintf("%s EtcdBackupSchedule %q makes one.", unverifiedMessage, s.Name)
 		}
 	}
@@ -228,11 +228,11 @@ func describeUnknownHealth(backups []Backup, sources []Source, cluster Cluster) 
 
 // describeWaitingBackup returns a sentence about the newest backup that cannot start, or "" if there is none.
 func describeWaitingBackup(backups []Backup) string {
-	b, ok := findNewest(backups, func(b Backup) bool { return b.Waiting != "" })
+	b, ok := findNewest(backups, func(b Backup) bool { return b.WaitReason != "" })
 	if !ok {
 		return ""
 	}
-	return fmt.Sprintf(" EtcdBackup %q cannot begin (%s): see its condition Complete.", b.Name, b.Waiting)
+	return fmt.Sprintf(" EtcdBackup %q cannot begin (%s): see its condition Complete.", b.Name, b.WaitReason)
 }
 
 // describeIdleSchedules explains why no schedule creates backups. It returns "" if any schedule is active, and
@@ -240,10 +240,10 @@ func describeWaitingBackup(backups []Backup) string {
 func describeIdleSchedules(sources []Source, noScheduleMessage string) string {
 	message := ""
 	for _, s := range sources {
-		if s.Idle == "" {
+		if s.IdleCause == "" {
 			return ""
 		}
-		message += fmt.Sprintf(" EtcdBackupSchedule %q %s.", s.Name, s.Idle)
+		message += fmt.Sprintf(" EtcdBackupSchedule %q %s.", s.Name, s.IdleCause)
 	}
 	return cmp.Or(message, noScheduleMessage)
 }

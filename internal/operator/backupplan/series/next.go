@@ -21,8 +21,8 @@ func Next(o Observation, now time.Time) Decision {
 	switch {
 	case o.Deleting:
 		return Decision{}
-	case o.Malformed != "":
-		return reportNotScheduled(ReasonBadSchedule, "spec.%s. No backup is made until you correct it.", o.Malformed)
+	case o.SpecError != "":
+		return reportNotScheduled(ReasonBadSchedule, "spec.%s. No backup is made until you correct it.", o.SpecError)
 	case o.Schedule.Suspended:
 		d := reportNotScheduled(ReasonSuspended, "spec.suspend is true, so no backup is made or deleted. Set it to false to continue.")
 		d.Warn = false
@@ -36,10 +36,10 @@ func Next(o Observation, now time.Time) Decision {
 		return reportNotScheduled(ReasonClusterNotReady, "EtcdCluster %q is hibernated. Backups are made once its spec.hibernated is false.", c.Name)
 	}
 	d := o.createIfDue(now)
-	if d.Action == Make && o.Refused != "" { // Retention continues, because it may free the exhausted quota.
+	if d.Action == Make && o.CreateError != "" { // Retention continues, because it may free the exhausted quota.
 		d = reportNotScheduled(ReasonBackupRefused, "Kubernetes refuses the backup that is due: %s. Quorate tries again. "+
-			"If a quota is used up, raise it, or let spec.retention keep fewer backups.", o.Refused)
-		d.After = time.Minute
+			"If a quota is used up, raise it, or let spec.retention keep fewer backups.", o.CreateError)
+		d.RequeueAfter = time.Minute
 	}
 	if d.Action == None {
 		o.dropOutdated(&d)
@@ -55,14 +55,14 @@ func Next(o Observation, now time.Time) Decision {
 
 // createIfDue decides to create a backup if a slot is due.
 func (o Observation) createIfDue(now time.Time) Decision {
-	state := schedule.State{Created: o.Created, EffectiveSince: o.Since, StartedSlots: o.Made, Running: o.Running()}
+	state := schedule.State{Created: o.Created, EffectiveSince: o.EffectiveSince, StartedSlots: o.StartedSlots, Running: o.RunningBackups()}
 	s := schedule.Next(o.Schedule, state, now)
 	d := Decision{
-		Scheduled: true, Reason: Reason(s.Reason), Message: s.Message, Next: s.NextRun, After: s.RequeueAfter,
+		Scheduled: true, Reason: Reason(s.Reason), Message: s.Message, NextRun: s.NextRun, RequeueAfter: s.RequeueAfter,
 		Warn: s.Reason == schedule.ReasonMissed,
 	}
 	if s.Outcome == schedule.Run {
-		d.Action, d.Backup, d.Slot, d.Why, d.Because = Make, s.Name, s.Slot, s.Message, d.Reason
+		d.Action, d.Backup, d.Slot, d.ActionMessage, d.ActionReason = Make, s.Name, s.Slot, s.Message, d.Reason
 	}
 	return d
 }
@@ -73,11 +73,11 @@ func (o Observation) dropOutdated(d *Decision) {
 	for _, b := range excludeDeleting(o.Backups) {
 		switch {
 		case !b.Outdated:
-		case b.Name == o.Last:
-			d.After = time.Second
+		case b.Name == o.LastBackup:
+			d.RequeueAfter = time.Second
 		default:
-			d.Action, d.Backup, d.Because = Delete, b.Name, ReasonTemplateChanged
-			d.Why = fmt.Sprintf("EtcdBackup %q is deleted: it could not begin, and spec.template has changed since. It has no data.", b.Name)
+			d.Action, d.Backup, d.ActionReason = Delete, b.Name, ReasonTemplateChanged
+			d.ActionMessage = fmt.Sprintf("EtcdBackup %q is deleted: it could not begin, and spec.template has changed since. It has no data.", b.Name)
 		}
 	}
 }
@@ -86,32 +86,32 @@ func (o Observation) dropOutdated(d *Decision) {
 // runs a Job. A stuck deletion delays the next one only for deletionGracePeriod.
 func (o Observation) pruneExpired(d *Decision, now time.Time) {
 	for _, b := range o.Backups {
-		if b.Leaving.IsZero() {
+		if b.DeletingSince.IsZero() {
 			continue
 		}
-		if remaining := b.Leaving.Add(deletionGracePeriod).Sub(now); remaining > 0 {
-			d.After = min(d.After, max(remaining, time.Second))
+		if remaining := b.DeletingSince.Add(deletionGracePeriod).Sub(now); remaining > 0 {
+			d.RequeueAfter = min(d.RequeueAfter, max(remaining, time.Second))
 			return
 		}
 		d.Warn = true
 		d.Message += fmt.Sprintf(" EtcdBackup %q is being deleted since %s, but its data is still there: see its condition DataDeleted.",
-			b.Name, formatTime(b.Leaving))
+			b.Name, formatTime(b.DeletingSince))
 	}
 	backups := excludeDeleting(o.Backups)
 	candidates := make([]retention.Backup, 0, len(backups))
 	retainData := map[string]bool{}
 	for _, b := range backups {
 		candidates = append(candidates, b.Backup)
-		retainData[b.Name] = b.Retained
+		retainData[b.Name] = b.RetainData
 	}
 	for _, v := range retention.Evaluate(candidates, o.Policy, now) {
-		if !v.Delete || slices.Contains(o.Wanted, v.Backup.Name) {
+		if !v.Delete || slices.Contains(o.BackupsInUse, v.Backup.Name) {
 			continue
 		}
-		d.Action, d.Backup, d.Because = Delete, v.Backup.Name, ReasonRetention
-		d.Why = fmt.Sprintf("EtcdBackup %q is deleted: %s.", v.Backup.Name, v.Reason)
+		d.Action, d.Backup, d.ActionReason = Delete, v.Backup.Name, ReasonRetention
+		d.ActionMessage = fmt.Sprintf("EtcdBackup %q is deleted: %s.", v.Backup.Name, v.Reason)
 		if retainData[v.Backup.Name] {
-			d.Why += " Its deletionPolicy is Retain: the data stays in the store."
+			d.ActionMessage += " Its deletionPolicy is Retain: the data stays in the store."
 		}
 	}
 }

@@ -14,23 +14,23 @@ type Observation struct {
 	Deleting bool
 	// Schedule is the desired schedule. If the spec is invalid, Schedule has no Slots, and SpecError describes the
 	// error, starting with the field's path below spec.
-	Schedule schedule.Spec
-	Malformed/*=>SpecError*/ string
-	Policy  retention.Policy
-	Cluster Cluster
+	Schedule  schedule.Spec
+	SpecError string
+	Policy    retention.Policy
+	Cluster   Cluster
 	// Created is the creation time of the schedule. EffectiveSince is when its current settings took effect.
-	Created, Since/*=>EffectiveSince*/ time.Time
+	Created, EffectiveSince time.Time
 	// StartedSlots lists the slots for which a backup was started.
-	Made/*=>StartedSlots*/ []time.Time
+	StartedSlots []time.Time
 	// LastBackup is the backup that the status names as the newest.
-	Last/*=>LastBackup*/ string
+	LastBackup string
 	// Backups lists the backups that belong to the schedule.
-	Backups []Backup
-	Look/*=>StoreCheck*/ StoreCheck
+	Backups    []Backup
+	StoreCheck StoreCheck
 	// BackupsInUse names the backups that a restore or a drill needs. Retention does not delete them.
-	Wanted/*=>BackupsInUse*/ []string
+	BackupsInUse []string
 	// CreateError is the message with which the API server just rejected the due EtcdBackup, or empty.
-	Refused/*=>CreateError*/ string
+	CreateError string
 }
 
 // Cluster is the observed state of the cluster to back up.
@@ -52,42 +52,42 @@ func (c Cluster) isInactive() bool { return !c.Formed || c.Hibernated }
 type Backup struct {
 	retention.Backup
 	// DeletingSince is when the deletion of the data or the object started, or zero.
-	Leaving/*=>DeletingSince*/ time.Time
+	DeletingSince time.Time
 	// RetainData is true if retention deletes only the object and leaves the data in the store.
-	Retained/*=>RetainData*/ bool
+	RetainData bool
 	// Outdated is true if the backup cannot start and the schedule's template has changed since its creation.
 	Outdated bool
 	// WaitReason is the reason why the backup cannot start. It is empty if the backup is running or finished.
-	Waiting/*=>WaitReason*/ string
+	WaitReason string
 	// Failure explains in full sentences why the backup failed.
 	Failure string
 }
 
 // excludeDeleting returns the backups that are not being deleted.
 func excludeDeleting(backups []Backup) []Backup {
-	return slices.DeleteFunc(slices.Clone(backups), func(b Backup) bool { return !b.Leaving.IsZero() })
+	return slices.DeleteFunc(slices.Clone(backups), func(b Backup) bool { return !b.DeletingSince.IsZero() })
 }
 
 // AfterAction returns the observation as it will be after a Make or Record action. Other actions leave it unchanged.
-func (o Observation) With /*=>AfterAction*/ (d Decision, now time.Time) Observation {
+func (o Observation) AfterAction(d Decision, now time.Time) Observation {
 	if d.Action == Record {
-		o.Look.Recorded = o.Look.Began
+		o.StoreCheck.LastRecordedStart = o.StoreCheck.StartedAt
 	}
 	if d.Action != Make {
 		return o
 	}
-	o.Made = append(slices.Clone(o.Made), d.Slot)
+	o.StartedSlots = append(slices.Clone(o.StartedSlots), d.Slot)
 	o.Backups = append(slices.Clone(o.Backups), Backup{Backup: retention.Backup{Name: d.Backup, Created: now, State: retention.Running}})
 	return o
 }
 
 // IsOutdated reports whether the named backup is outdated.
-func (o Observation) Outdated /*=>IsOutdated*/ (name string) bool {
+func (o Observation) IsOutdated(name string) bool {
 	return slices.ContainsFunc(o.Backups, func(b Backup) bool { return b.Name == name && b.Outdated })
 }
 
 // RunningBackups returns the names of the backups that are in progress.
-func (o Observation) Running /*=>RunningBackups*/ () []string {
+func (o Observation) RunningBackups() []string {
 	var names []string
 	for _, b := range excludeDeleting(o.Backups) {
 		if b.State != retention.Complete && b.State != retention.Failed && b.State != retention.Missing {

@@ -47,13 +47,13 @@ func TestStories(t *testing.T) {
 				Schedule: schedule.Spec{Schedule: "nightly", UID: "uid"},
 			}, slots: "0 3 * * *"}
 			if !strings.HasSuffix(path, "store_check.txt") {
-				s.Look.Recorded = now // No store check is due in the other stories.
+				s.StoreCheck.LastRecordedStart = now // No store check is due in the other stories.
 			}
 			for line := range strings.Lines(d.Input) {
 				key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
 				s.applyInput(key, value)
 			}
-			if s.Malformed == "" {
+			if s.SpecError == "" {
 				s.Schedule.Slots = mustParseCron(t, s.slots, s.zone)
 				s.Policy.Zone = s.Schedule.Slots.Zone()
 			}
@@ -85,13 +85,13 @@ func (s *story) applyInput(key, value string) {
 	case "created":
 		s.Created = mustParseTime(s.t, value)
 	case "since":
-		s.Since = mustParseTime(s.t, value)
+		s.EffectiveSince = mustParseTime(s.t, value)
 	case "made":
-		s.Made = append(s.Made, mustParseTime(s.t, value))
+		s.StartedSlots = append(s.StartedSlots, mustParseTime(s.t, value))
 	case "last":
-		s.Last = value
+		s.LastBackup = value
 	case "malformed":
-		s.Malformed = value
+		s.SpecError = value
 	case "suspended":
 		s.Schedule.Suspended = true
 	case "immediate":
@@ -113,25 +113,25 @@ func (s *story) applyInput(key, value string) {
 	case "backup":
 		s.addBackup(strings.Fields(value))
 	case "looked":
-		s.Look.Recorded = mustParseTime(s.t, value)
+		s.StoreCheck.LastRecordedStart = mustParseTime(s.t, value)
 	case "look":
 		s.setStoreCheck(strings.Fields(value))
 	case "look-failed":
 		startedAt, failure, _ := strings.Cut(value, " ")
-		s.Look.Began, s.Look.Ended, s.Look.Failure = mustParseTime(s.t, startedAt), true, failure
+		s.StoreCheck.StartedAt, s.StoreCheck.Finished, s.StoreCheck.Failure = mustParseTime(s.t, startedAt), true, failure
 	case "busy":
-		s.Look.Busy = append(s.Look.Busy, value)
+		s.StoreCheck.OtherActiveBackups = append(s.StoreCheck.OtherActiveBackups, value)
 	case "source":
 		name, slots, _ := strings.Cut(value, " ")
-		s.sources = append(s.sources, Source{Name: name, Slots: mustParseCron(s.t, slots, ""), Since: s.Created})
+		s.sources = append(s.sources, Source{Name: name, Slots: mustParseCron(s.t, slots, ""), EffectiveSince: s.Created})
 	case "wanted":
-		s.Wanted = append(s.Wanted, value)
+		s.BackupsInUse = append(s.BackupsInUse, value)
 	case "drill":
 		name, failure, _ := strings.Cut(value, " ")
-		s.sources = append(s.sources, Source{Name: name, Slots: mustParseCron(s.t, s.slots, ""), Since: s.Created, Drill: failure})
+		s.sources = append(s.sources, Source{Name: name, Slots: mustParseCron(s.t, s.slots, ""), EffectiveSince: s.Created, DrillFailure: failure})
 	case "idle":
 		name, cause, _ := strings.Cut(value, " ")
-		s.sources = append(s.sources, Source{Name: name, Idle: cause})
+		s.sources = append(s.sources, Source{Name: name, IdleCause: cause})
 	default:
 		s.t.Fatalf("unknown line %q", key)
 	}
@@ -162,19 +162,19 @@ func (s *story) setPolicy(rules []string) {
 }
 
 func (s *story) setStoreCheck(words []string) {
-	s.Look.Began, s.Look.Ended = mustParseTime(s.t, words[0]), true
+	s.StoreCheck.StartedAt, s.StoreCheck.Finished = mustParseTime(s.t, words[0]), true
 	for _, word := range words[1:] {
 		switch key, value, _ := strings.Cut(word, "="); key {
 		case "running":
-			s.Look.Ended = false
+			s.StoreCheck.Finished = false
 		case "cleaned":
-			if _, err := fmt.Sscan(value, &s.Look.Cleaned); err != nil {
+			if _, err := fmt.Sscan(value, &s.StoreCheck.RemovedCount); err != nil {
 				s.t.Fatal(err)
 			}
 		case "missing":
-			s.Look.Missing = append(s.Look.Missing, value)
+			s.StoreCheck.Missing = append(s.StoreCheck.Missing, value)
 		case "present":
-			s.Look.Present = append(s.Look.Present, value)
+			s.StoreCheck.Present = append(s.StoreCheck.Present, value)
 		}
 	}
 }
@@ -195,17 +195,17 @@ func (s *story) addBackup(words []string) {
 	}
 	for _, word := range words[3:] {
 		if at, ok := strings.CutPrefix(word, "leaving="); ok {
-			b.Leaving = mustParseTime(s.t, at)
+			b.DeletingSince = mustParseTime(s.t, at)
 		}
 		if reason, ok := strings.CutPrefix(word, "waiting="); ok {
-			b.Waiting = reason
+			b.WaitReason = reason
 		}
-		b.Retained = b.Retained || word == "retain"
+		b.RetainData = b.RetainData || word == "retain"
 		b.Outdated = b.Outdated || word == "outdated"
 	}
 	s.Backups = append(s.Backups, b)
 	if slot, ok := schedule.SlotOf("nightly", b.Name); ok {
-		s.Made = append(s.Made, slot)
+		s.StartedSlots = append(s.StartedSlots, slot)
 	}
 }
 
@@ -215,10 +215,10 @@ func (s *story) decide(now time.Time) Decision {
 	if repeated := Next(s.Observation, now); repeated != d {
 		s.t.Fatalf("Next is not deterministic: got %+v and %+v", d, repeated)
 	}
-	if following := Next(s.With(d, now), now); d.Action == Make && following.Action == Make {
+	if following := Next(s.AfterAction(d, now), now); d.Action == Make && following.Action == Make {
 		s.t.Fatalf("backup %s is followed immediately by %s", d.Backup, following.Backup)
 	}
-	if following := Next(s.With(d, now), now); d.Action == Record && (following.Action == Record || following.Action == CheckStore) {
+	if following := Next(s.AfterAction(d, now), now); d.Action == Record && (following.Action == Record || following.Action == CheckStore) {
 		s.t.Fatalf("a recorded store check is repeated: %+v", following)
 	}
 	return d
@@ -227,19 +227,19 @@ func (s *story) decide(now time.Time) Decision {
 func (s *story) evaluateHealth(now time.Time) Health {
 	sources := s.sources
 	if sources == nil {
-		sources = []Source{{Name: "nightly", Slots: s.Schedule.Slots, Since: s.Created}}
+		sources = []Source{{Name: "nightly", Slots: s.Schedule.Slots, EffectiveSince: s.Created}}
 	}
 	if sources[0].Name == "none" {
 		sources = nil
 	}
 	h := HealthOf(s.Backups, sources, s.Cluster, now)
-	if !h.Until.IsZero() {
+	if !h.OverdueAt.IsZero() {
 		// The health must stay the same until OverdueAt, and be overdue from then on.
-		if beforeDeadline := HealthOf(s.Backups, sources, s.Cluster, h.Until.Add(-time.Second)); beforeDeadline != h {
-			s.t.Fatalf("before %s the health changes to %+v", h.Until, beforeDeadline)
+		if beforeDeadline := HealthOf(s.Backups, sources, s.Cluster, h.OverdueAt.Add(-time.Second)); beforeDeadline != h {
+			s.t.Fatalf("before %s the health changes to %+v", h.OverdueAt, beforeDeadline)
 		}
-		if atDeadline := HealthOf(s.Backups, sources, s.Cluster, h.Until); atDeadline.State != HealthOverdue {
-			s.t.Fatalf("at %s the health is %+v, want overdue", h.Until, atDeadline)
+		if atDeadline := HealthOf(s.Backups, sources, s.Cluster, h.OverdueAt); atDeadline.State != HealthOverdue {
+			s.t.Fatalf("at %s the health is %+v, want overdue", h.OverdueAt, atDeadline)
 		}
 	}
 	return h
@@ -251,14 +251,14 @@ func formatDecision(d Decision) string {
 	}
 	var out strings.Builder
 	if d.Action != None {
-		fmt.Fprintf(&out, "%s %s: %s\n", d.Action, d.Backup, d.Why)
+		fmt.Fprintf(&out, "%s %s: %s\n", d.Action, d.Backup, d.ActionMessage)
 	}
 	fmt.Fprintf(&out, "Scheduled=%v %s", d.Scheduled, d.Reason)
 	if d.Warn {
 		out.WriteString(" warning")
 	}
-	if d.After > 0 {
-		fmt.Fprintf(&out, " after=%s", d.After)
+	if d.RequeueAfter > 0 {
+		fmt.Fprintf(&out, " after=%s", d.RequeueAfter)
 	}
 	fmt.Fprintf(&out, "\n    %s\n", d.Message)
 	return out.String()
@@ -269,8 +269,8 @@ func formatHealth(h Health) string {
 	if h.State == HealthUnknown {
 		state = "Unknown"
 	}
-	if !h.Until.IsZero() {
-		state += " until " + formatTime(h.Until)
+	if !h.OverdueAt.IsZero() {
+		state += " until " + formatTime(h.OverdueAt)
 	}
 	return fmt.Sprintf("%s\n    %s\n", state, h.Message)
 }

@@ -28,13 +28,13 @@ func (a BeginRestore) describe() Description {
 
 // SupersedeVolumes annotates the current PVCs with the epoch that replaces them.
 type SupersedeVolumes struct {
-	Claims/*=>PVCs*/ []string
-	Epoch int
-	By/*=>RestoreUID*/ string
+	PVCs       []string
+	Epoch      int
+	RestoreUID string
 }
 
 func (a SupersedeVolumes) describe() Description {
-	return Description{Name: "SupersedeVolumes", Target: fmt.Sprintf("%s by epoch %d", list.Join(a.Claims), a.Epoch)}
+	return Description{Name: "SupersedeVolumes", Target: fmt.Sprintf("%s by epoch %d", list.Join(a.PVCs), a.Epoch)}
 }
 
 // SwitchEpoch moves the cluster to the volumes of a new epoch, on which it is not formed yet.
@@ -67,9 +67,9 @@ func (a CompleteRestore) describe() Description {
 
 // DeleteOldVolumes deletes PVCs of other epochs whose retention time has expired.
 type DeleteOldVolumes struct {
-	Claims /*=>PVCs*/ []string
+	PVCs []string
 }
 
 func (a DeleteOldVolumes) describe() Description {
-	return Description{Name: "DeleteOldVolumes", Target: list.Join(a.Claims)}
+	return Description{Name: "DeleteOldVolumes", Target: list.Join(a.PVCs)}
 }

@@ -8,11 +8,11 @@ import (
 // ValidateSpec starts a pod that checks whether the new image accepts the new configuration.
 type ValidateSpec struct {
 	// TemplateHash is the hash of the desired pod template.
-	Wanted /*=>TemplateHash*/ string
+	TemplateHash string
 }
 
 func (a ValidateSpec) describe() Description {
-	return Description{Name: "ValidateSpec", Target: a.Wanted, AllowCached: true, Deferrable: true}
+	return Description{Name: "ValidateSpec", Target: a.TemplateHash, AllowCached: true, Deferrable: true}
 }
 
 // UpdateTemplate updates the pod template of the StatefulSet. No pod restarts, because the update strategy is OnDelete.

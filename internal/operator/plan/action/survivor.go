@@ -19,12 +19,12 @@ func (CreateRestore) describe() Description {
 type HaltEtcd struct {
 	Members []etcd.MemberName
 	// RestoreUID is the UID of the EtcdRestore for which etcd is stopped. If it is empty, etcd starts again.
-	Grant/*=>RestoreUID*/ string
+	RestoreUID string
 }
 
 func (a HaltEtcd) describe() Description {
 	target := list.Join(a.Members)
-	if a.Grant == "" {
+	if a.RestoreUID == "" {
 		target += " no more"
 	}
 	return Description{Name: "HaltEtcd", Target: target, Members: a.Members}
@@ -52,7 +52,7 @@ type ForceNewCluster struct {
 	Name etcd.MemberName
 	ID   etcd.MemberID
 	// RestoreUID is the UID of the EtcdRestore.
-	Grant/*=>RestoreUID*/ string
+	RestoreUID string
 	// Log is the last log entry of the survivor when it was chosen.
 	Log memberapi.LogPosition
 }

@@ -11,23 +11,23 @@ import (
 // MarkVolumes annotates PVCs with the ID of the cluster whose data they store.
 type MarkVolumes struct {
 	ClusterID etcd.ClusterID
-	Claims/*=>PVCs*/ []string
+	PVCs      []string
 }
 
 func (a MarkVolumes) describe() Description {
-	return Description{Name: "MarkVolumes", Target: a.ClusterID.String() + " on " + list.Join(a.Claims), AllowCached: true}
+	return Description{Name: "MarkVolumes", Target: a.ClusterID.String() + " on " + list.Join(a.PVCs), AllowCached: true}
 }
 
 // ExpandVolumes raises the storage request of PVCs.
 type ExpandVolumes struct {
-	Claims/*=>PVCs*/ []string
-	Size/*=>SizeBytes*/ int64
+	PVCs      []string
+	SizeBytes int64
 }
 
 func (a ExpandVolumes) describe() Description {
 	return Description{
 		Name:        "ExpandVolumes",
-		Target:      fmt.Sprintf("to %s: %s", state.FormatQuantity(a.Size), list.Join(a.Claims)),
+		Target:      fmt.Sprintf("to %s: %s", state.FormatQuantity(a.SizeBytes), list.Join(a.PVCs)),
 		AllowCached: true,
 		Deferrable:  true,
 	}
@@ -60,9 +60,9 @@ func (a Retain) describe() Description {
 
 // OwnOldVolumes adds an owner reference to PVCs from before a restore, so that they are deleted with the EtcdCluster.
 type OwnOldVolumes struct {
-	Claims /*=>PVCs*/ []string
+	PVCs []string
 }
 
 func (a OwnOldVolumes) describe() Description {
-	return Description{Name: "OwnOldVolumes", Target: list.Join(a.Claims)}
+	return Description{Name: "OwnOldVolumes", Target: list.Join(a.PVCs)}
 }

@@ -111,7 +111,7 @@ func checkAuthorizeVolumes(members []etcd.MemberName, o *state.Observation) Viol
 func checkConfirmFormed(a action.ConfirmFormed, o *state.Observation) Violation {
 	markedPVCs := 0
 	for _, m := range o.Members {
-		if m.Claim != nil && m.Claim.Formed == a.ClusterID {
+		if m.PVC != nil && m.PVC.ClusterID == a.ClusterID {
 			markedPVCs++
 		}
 	}

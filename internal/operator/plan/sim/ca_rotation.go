@@ -17,7 +17,7 @@ const (
 	stageOver
 )
 
-var stageNames = [...]state.RotationStage{state.RotationNotBegun, state.RotationAnnounced, state.RotationRetiring, state.RotationOver}
+var stageNames = [...]state.RotationStage{state.RotationNotStarted, state.RotationAnnounced, state.RotationRetiring, state.RotationComplete}
 
 // trustBundle returns the CAs that the Secret of a stage trusts: 0 for the old CA, 1 for both, 2 for the new CA.
 func trustBundle(stage uint8) uint8 { return (stage + 1) / 2 }
@@ -46,7 +46,7 @@ func (s *State) observeTrust(m *state.Member, n *node) {
 	switch {
 	case m.Agent == nil:
 	case n.mountedStage != s.rotation.issuedStage:
-		m.Trust = state.TrustAwaited
+		m.Trust = state.TrustPending
 	case trustBundle(n.loadedStage) != trustBundle(n.mountedStage):
 		m.Trust = state.TrustOnDisk
 		if m.RestartChanges == "" {

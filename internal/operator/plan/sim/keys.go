@@ -83,7 +83,7 @@ func (s *State) reportHashes(n *node, e *memberapi.Etcd) {
 	if !s.options.ByteFlips {
 		return
 	}
-	e.Comparing = &memberapi.Comparing{}
+	e.Comparing = &memberapi.ComparisonStatus{}
 	if s.comparisonDue {
 		e.Comparing.Seconds = compareIntervalSeconds
 	}

@@ -26,31 +26,31 @@ var quotaRejections = map[string]state.Failure{
 // desired returns the spec in the planner's form.
 func (s *State) desired() state.Desired {
 	return state.Desired{
-		Replicas: int(s.spec.replicas), Version: defaultVersion, Paused: s.spec.paused, Hibernated: s.spec.hibernated, Restores: s.isBootstrapFromBackup(),
-		Defragmentation: state.Defragmentation{Now: s.options.Fragmentation, FreePercent: 50, MinFree: 1, MaxPause: 30},
-		CompareEvery:    compareIntervalSeconds,
-		Replace:         s.spec.replace.memberID(), StorageClass: storageClasses[s.spec.class], StorageSize: int64(s.spec.size) * gib,
+		Replicas: int(s.spec.replicas), Version: defaultVersion, Paused: s.spec.paused, Hibernated: s.spec.hibernated, FromBackup: s.isBootstrapFromBackup(),
+		Defragmentation:        state.Defragmentation{AllowedNow: s.options.Fragmentation, MinFreePercent: 50, MinFreeBytes: 1, MaxPauseSeconds: 30},
+		CompareIntervalSeconds: compareIntervalSeconds,
+		MemberToReplace:        s.spec.replace.memberID(), StorageClass: storageClasses[s.spec.class], StorageSize: int64(s.spec.size) * gib,
 	}
 }
 
 // observe returns the operator's observation. If live is false, it reads through the cache, which may be stale.
 func (s *State) observe(live bool) state.Observation {
 	o := state.Observation{
-		Self:    operatorName,
-		Record:  state.Record{Operator: operatorName, ClusterID: clusterID(s.bootstrap.recordedCluster), Epoch: 1, Bootstrap: s.bootstrap.observeGrant()},
-		Objects: []state.Object{{Kind: "StatefulSet", Name: "demo", State: state.ObjectCurrent}},
-		Pods:    int(s.sts.replicas),
+		ThisOperator:        operatorName,
+		Record:              state.Record{Operator: operatorName, ClusterID: clusterID(s.bootstrap.recordedCluster), Epoch: 1, Bootstrap: s.bootstrap.observeGrant()},
+		Objects:             []state.Object{{Kind: "StatefulSet", Name: "demo", State: state.ObjectCurrent}},
+		StatefulSetReplicas: int(s.sts.replicas),
 	}
 	if s.joining.id != 0 {
 		i := int(s.joining.ordinal)
-		o.Record.Joining = &state.Joining{ID: s.joining.memberID(), Name: memberNames[i], VolumeID: volumeIDs[i][s.joining.volume]}
+		o.Record.JoiningLearner = &state.JoiningLearner{ID: s.joining.memberID(), Name: memberNames[i], VolumeID: volumeIDs[i][s.joining.volume]}
 	}
 	if s.sts.absent {
-		o.Pods, o.Objects[0].State = state.NoStatefulSet, state.ObjectMissing
+		o.StatefulSetReplicas, o.Objects[0].State = state.NoStatefulSet, state.ObjectMissing
 	} else if s.sts.size != s.spec.size || s.spec.class != 0 && s.sts.class != s.spec.class {
 		o.ClaimTemplateDiff = "the claim template differs"
 	}
-	o.Template.Wanted = revisions[s.spec.config]
+	o.Template.DesiredHash = revisions[s.spec.config]
 	if !s.sts.absent && s.sts.config != s.spec.config {
 		o.Template.Changes = state.Changes{{Field: specChanged}}
 		if s.validatedConfig == s.spec.config+1 {
@@ -58,7 +58,7 @@ func (s *State) observe(live bool) state.Observation {
 		}
 	}
 	if s.options.APIRejections {
-		o.Refused = quotaRejections
+		o.RejectedActions = quotaRejections
 	}
 	s.observeCertificates(&o)
 	s.observeRecovery(&o)
@@ -105,19 +105,19 @@ func (s *State) observeMemberList(live bool) state.EtcdView {
 
 var (
 	podStates    = [...]state.PodState{state.PodAbsent, state.PodPending, state.PodRunning, state.PodTerminating}
-	clientStates = [...]state.Clients{state.ClientsServed, state.ClientsLeaving, state.ClientsConnected, state.ClientsGone}
+	clientStates = [...]state.ClientState{state.ClientsServed, state.ClientsLeaving, state.ClientsConnected, state.ClientsDrained}
 )
 
 func (s *State) observeMember(i int, n *node) state.Member {
 	m := state.Member{
-		Name: memberNames[i], PeerURL: peerURLs[i][0], Pod: podStates[n.pod], Clients: clientStates[n.clients],
-		NodeGone: n.nodeDeleted, AgentFailure: state.Failure{Message: "its pod has no address"},
+		Name: memberNames[i], PeerURL: peerURLs[i][0], Pod: podStates[n.pod], ClientState: clientStates[n.clients],
+		NodeDeleted: n.nodeDeleted, AgentFailure: state.Failure{Message: "its pod has no address"},
 	}
 	if n.pod == podAbsent {
-		m.Clients = state.ClientsGone
+		m.ClientState = state.ClientsDrained
 	}
-	m.Claim = s.observePVC(i, n)
-	if m.Claim != nil && n.volumeLost && !s.canHibernate() {
+	m.PVC = s.observePVC(i, n)
+	if m.PVC != nil && n.volumeLost && !s.canHibernate() {
 		m.VolumeLossEvidence = "its volume is on a node that does not exist any more"
 	}
 	if n.pod == podPending && n.volumeLost {
@@ -136,9 +136,9 @@ func (s *State) observeMember(i int, n *node) state.Member {
 	}
 	s.observePodChanges(&m, n)
 	s.observeTrust(&m, n)
-	m.Clients = observeClients(m)
-	if m.Claim != nil {
-		m.Claim.Marked = n.markedCluster != 0 && (m.Agent == nil || n.isMarkedCorrectly())
+	m.ClientState = observeClients(m)
+	if m.PVC != nil {
+		m.PVC.Marked = n.markedCluster != 0 && (m.Agent == nil || n.isMarkedCorrectly())
 	}
 	return m
 }
@@ -148,7 +148,7 @@ func (s *State) observePodChanges(m *state.Member, n *node) {
 	if n.pod == podAbsent {
 		return
 	}
-	m.Outdated = !s.sts.absent && n.config != s.sts.config
+	m.PodOutdated = !s.sts.absent && n.config != s.sts.config
 	if n.config != s.spec.config {
 		m.RestartChanges = specChanged
 	}
@@ -159,25 +159,25 @@ func (n *node) isMarkedCorrectly() bool {
 	return n.authorizedID == 0 || n.authorizedID == n.markedMember && n.token == n.markedCluster
 }
 
-func (s *State) observePVC(i int, n *node) *state.Claim {
+func (s *State) observePVC(i int, n *node) *state.PVC {
 	if n.pvc == pvcAbsent {
 		return nil
 	}
-	c := &state.Claim{
-		Name: pvcNames[1][i], Deleting: n.pvc == pvcDeleting, Class: storageClasses[n.class], Size: int64(n.size) * gib,
-		Growable: true, Member: memberID(i, n.markedMember), Formed: clusterID(n.markedCluster), Unused: s.recovery.started && n.markedCluster == 0,
+	c := &state.PVC{
+		Name: pvcNames[1][i], Deleting: n.pvc == pvcDeleting, StorageClass: storageClasses[n.class], SizeBytes: int64(n.size) * gib,
+		Expandable: true, MemberID: memberID(i, n.markedMember), ClusterID: clusterID(n.markedCluster), Unused: s.recovery.started && n.markedCluster == 0,
 	}
-	c.Foreign, c.UniqueWrites = n.markedForeign, n.markedUnique
+	c.ForeignVolume, c.UniqueWrites = n.markedForeign, n.markedUnique
 	if n.expanding {
-		c.Growing = "its provisioner is at work"
+		c.PendingExpansion = "its provisioner is at work"
 	}
 	return c
 }
 
 // observeClients returns the state of a member's clients. They count as gone if no running agent can disconnect them.
-func observeClients(m state.Member) state.Clients {
-	if m.Clients == state.ClientsConnected && (m.Agent == nil || m.Agent.State != memberapi.StateRunning) {
-		return state.ClientsGone
+func observeClients(m state.Member) state.ClientState {
+	if m.ClientState == state.ClientsConnected && (m.Agent == nil || m.Agent.State != memberapi.StateRunning) {
+		return state.ClientsDrained
 	}
-	return m.Clients
+	return m.ClientState
 }

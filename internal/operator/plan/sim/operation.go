@@ -145,9 +145,9 @@ func (s *State) withClusterArgs(o operation, a action.Action) operation {
 	case action.ScaleStatefulSet:
 		o.fromReplicas, o.number = int8(a.From), int8(a.To)
 	case action.ExpandVolumes:
-		o.members, o.number = maskOf(a.Claims), int8(a.Size/gib)
+		o.members, o.number = maskOf(a.PVCs), int8(a.SizeBytes/gib)
 	case action.MarkVolumes:
-		o.members, o.token = maskOf(a.Claims), s.bootstrap.recordedCluster
+		o.members, o.token = maskOf(a.PVCs), s.bootstrap.recordedCluster
 	case action.LeaveService, action.JoinService, action.RecreatePods:
 		o.members = maskOf(action.Describe(a).Members)
 	case action.AddLearner, action.DeleteStaleClaim, action.ForceDeletePod, action.DisconnectClients, action.WriteNoOp:

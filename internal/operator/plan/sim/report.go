@@ -41,7 +41,7 @@ func (s *State) agentReport(i int, n *node) *memberapi.Report {
 		r.State, r.Message = memberapi.StateRemoved, "the cluster removed this member"
 	case n.contents <= dataUnstarted:
 		r.State, r.Volume.Contents = memberapi.StateWaiting, contentNames[n.contents]
-		r.Volume.Starts = 2 // Two starts rule out a disk that was mounted late.
+		r.Volume.EmptyStarts = 2 // Two starts rule out a disk that was mounted late.
 	case n.corruptStarts > 0:
 		r.State, r.Reason, r.Message = memberapi.StateRefused, memberapi.ReasonSuspectedDataLoss, "the write-ahead log cannot be read"
 		r.Database = &memberapi.DatabasePosition{}
@@ -61,7 +61,7 @@ func (s *State) agentReport(i int, n *node) *memberapi.Report {
 	if r.Etcd != nil && s.leader == noOrdinal && n.token == s.bootstrap.activeToken {
 		for k := range s.nodes {
 			if id := s.nodes[k].id; id != 0 {
-				r.Listed = append(r.Listed, etcd.Member{ID: memberID(k, id), PeerURLs: peerURLs[k], IsLearner: s.nodes[k].learner})
+				r.LocalMembers = append(r.LocalMembers, etcd.Member{ID: memberID(k, id), PeerURLs: peerURLs[k], IsLearner: s.nodes[k].learner})
 			}
 		}
 	}

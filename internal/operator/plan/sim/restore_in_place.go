@@ -172,11 +172,11 @@ func (s *State) deleteOldVolumes(r *inPlaceRestore, o operation) {
 func (o operation) withRestoreArgs(a action.Action) operation {
 	switch a := a.(type) {
 	case action.SupersedeVolumes:
-		o.members = maskOf(a.Claims)
+		o.members = maskOf(a.PVCs)
 	case action.RecordEpoch:
 		o.number = int8(a.Epoch)
 	case action.DeleteOldVolumes:
-		for _, pvc := range a.Claims {
+		for _, pvc := range a.PVCs {
 			for e := range pvcNames {
 				if i := slices.Index(pvcNames[e][:], pvc); i >= 0 {
 					o.epochsToDelete[i] |= 1 << e

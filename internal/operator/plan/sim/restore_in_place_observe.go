@@ -14,7 +14,7 @@ func (s *State) observeRestore(o *state.Observation) {
 	if !ok {
 		return
 	}
-	o.Record.Epoch, o.StaleEpoch = int(r.epoch), !s.sts.absent && r.templateEpoch != r.epoch
+	o.Record.Epoch, o.StatefulSetEpochDiffers = int(r.epoch), !s.sts.absent && r.templateEpoch != r.epoch
 	if r.recordedID != 0 {
 		o.Record.Restore = &state.RestoreRecord{
 			Name: restoreName(r.recordedID), UID: restoreName(r.recordedID), Epoch: int(r.toEpoch), FormerEpoch: int(r.fromEpoch),
@@ -36,10 +36,10 @@ func (s *State) observeRestore(o *state.Observation) {
 		}
 	}
 	for i := range o.Members {
-		if c := o.Members[i].Claim; c != nil {
+		if c := o.Members[i].PVC; c != nil {
 			c.Name = pvcNames[r.epoch][i]
-			c.Unused, c.Superseded = r.isInProgress() && c.Formed == 0, int(r.volumes[r.epoch].superseded[i])
-			c.Inherited = r.reapplied && c.Formed == 0
+			c.Unused, c.SupersededByEpoch = r.isInProgress() && c.ClusterID == 0, int(r.volumes[r.epoch].superseded[i])
+			c.Inherited = r.reapplied && c.ClusterID == 0
 		}
 		if a := o.Members[i].Agent; a != nil && a.State == memberapi.StateWaiting && r.sent {
 			a.Snapshot = &memberapi.Snapshot{SHA256: snapshotSHA256, State: memberapi.SnapshotStaged}
@@ -61,12 +61,12 @@ func (r *inPlaceRestore) observeOtherEpochs(o *state.Observation) {
 			if e == int(r.epoch) || n.pvc == pvcAbsent {
 				continue
 			}
-			volume := state.Volume{
-				Claim: pvcNames[e][i], Epoch: e, Formed: clusterID(n.markedCluster),
-				Superseded: int(v.superseded[i]), Kept: v.retained, Due: v.expired, Bound: true,
+			volume := state.EpochPVC{
+				Name: pvcNames[e][i], Epoch: e, ClusterID: clusterID(n.markedCluster),
+				SupersededByEpoch: int(v.superseded[i]), HasExpiry: v.retained, Expired: v.expired, Bound: true,
 			}
-			if volume.Superseded != 0 {
-				volume.SupersededBy = restoreName(v.supersededBy)
+			if volume.SupersededByEpoch != 0 {
+				volume.SupersededByUID = restoreName(v.supersededBy)
 			}
 			o.OtherEpochPVCs = append(o.OtherEpochPVCs, volume)
 		}

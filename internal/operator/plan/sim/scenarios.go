@@ -8,7 +8,7 @@ type Scenario struct {
 
 // StandardScenarios returns the exhaustive explorations that every change of the rules must pass. Most have one or
 // three members. They take tens of seconds.
-func Standard /*=>StandardScenarios*/ () []Scenario {
+func StandardScenarios() []Scenario {
 	return []Scenario{
 		{"one member, and any four faults", Options{Members: 1, Faults: 4}},
 		{"one member, any size asked for, one fault", Options{Members: 1, MaxReplicas: 3, Faults: 1, Changes: 1}},

@@ -18,7 +18,7 @@ func TestEveryHistory(t *testing.T) {
 	start := time.Now()
 	actions := map[string]int{}
 	states := 0
-	for _, s := range Standard() {
+	for _, s := range StandardScenarios() {
 		r := Explore(s.Options)
 		if r.Counterexample != "" {
 			promise.Broken(t, "%s:\n%s", s.Name, r.Counterexample)

@@ -31,8 +31,8 @@ func NewStory(replicas int) *Story {
 	s.model.coreState = coreState{scope: scopeStory, outagesPersist: true, leader: noOrdinal, sts: statefulSet{absent: true}}
 	s.model.options = &Options{}
 	s.model.spec = spec{replicas: int8(replicas), config: configCount}
-	s.overlay.Self = operatorName
-	s.overlay.Certificates.LostAuthorities = []string{"demo-peer-ca", "demo-client-ca"}
+	s.overlay.ThisOperator = operatorName
+	s.overlay.Certificates.LostCAs = []string{"demo-peer-ca", "demo-client-ca"}
 	s.overlay.Certificates.SecretsToIssue = []string{"demo-member-tls", "demo-client-tls"}
 	for _, kind := range []string{"Service", "NetworkPolicy", "PodDisruptionBudget", "StatefulSet"} {
 		s.overlay.Objects = append(s.overlay.Objects, state.Object{Kind: kind, Name: "demo", State: state.ObjectMissing})
@@ -132,11 +132,11 @@ func (s *Story) isModeled(a action.Action) bool {
 func (s *Story) applyToObjects(a action.Action) {
 	switch o := &s.overlay; a := a.(type) {
 	case action.AcquireOwnership:
-		o.Record.Operator = o.Self
+		o.Record.Operator = o.ThisOperator
 	case action.IssueCertificates: // The operator cannot repair Secrets that the user provides.
-		o.Certificates = state.Certificates{Sources: o.Certificates.Sources, Incomplete: o.Certificates.Incomplete}
+		o.Certificates = state.Certificates{ExternalProblems: o.Certificates.ExternalProblems, Incomplete: o.Certificates.Incomplete}
 	case action.RotateAuthorities:
-		s.rotation.Lagging, o.Certificates.LostAuthorities = false, nil
+		s.rotation.StepInterrupted, o.Certificates.LostCAs = false, nil
 		o.Certificates.SecretsToIssue = []string{"demo-member-tls", "demo-operator-tls", "demo-client-tls"}
 	case action.ReplaceAuthorities:
 		o.Certificates, s.model.rotation = state.Certificates{}, caRotation{}
@@ -145,7 +145,7 @@ func (s *Story) applyToObjects(a action.Action) {
 	case action.Adopt:
 		s.markApplied(a.Objects)
 	case action.DeleteObjects:
-		o.Objects = slices.DeleteFunc(o.Objects, func(o state.Object) bool { return o.State == state.ObjectSurplus })
+		o.Objects = slices.DeleteFunc(o.Objects, func(o state.Object) bool { return o.State == state.ObjectUnneeded })
 	case action.Retain:
 		o.OwnerRefsToRemove = state.Retention{}
 	case action.OwnOldVolumes:
@@ -173,9 +173,9 @@ func (s *Story) validateSpec() {
 	switch t := &s.overlay.Template; {
 	case s.nextValidation == nil:
 	case s.nextValidation[0] == string(state.ValidationFailed):
-		t.Validation, t.Verdict = state.ValidationFailed, s.nextValidation[1]
+		t.Validation, t.ValidationError = state.ValidationFailed, s.nextValidation[1]
 	default:
-		t.Validation, t.Problem = state.ValidationRuns, parseProblem(s.nextValidation[0])
+		t.Validation, t.ValidationProblem = state.ValidationRunning, parseProblem(s.nextValidation[0])
 	}
 	s.nextValidation = nil
 }

@@ -21,7 +21,7 @@ type keyspace struct {
 	// hashes lists the comparisons that the members have stored, without the hash values.
 	hashes []memberapi.KeysHash
 	// comparing is nil if the agents do not hash their keys themselves.
-	comparing *memberapi.Comparing
+	comparing *memberapi.ComparisonStatus
 }
 
 // database describes a member's database. Sizes are in MiB.
@@ -49,8 +49,8 @@ func (d *database) defragment(compactRevision int64) {
 func (s *Story) setDefragmentation(value string) {
 	d := &s.desired.Defragmentation
 	*d = state.Defragmentation{}
-	if n, _ := fmt.Sscanf(value, "%d/%d/%f", &d.FreePercent, &d.MinFree, &d.MaxPause); n == 3 {
-		d.Now, d.MinFree = true, d.MinFree<<20
+	if n, _ := fmt.Sscanf(value, "%d/%d/%f", &d.MinFreePercent, &d.MinFreeBytes, &d.MaxPauseSeconds); n == 3 {
+		d.AllowedNow, d.MinFreeBytes = true, d.MinFreeBytes<<20
 	}
 }
 
@@ -67,9 +67,9 @@ func (k *keyspace) setCompactions(revisions []string) error {
 }
 
 func (s *Story) setComparisonAge(seconds string) error {
-	s.desired.CompareEvery = compareIntervalSeconds
+	s.desired.CompareIntervalSeconds = compareIntervalSeconds
 	if s.keys.comparing == nil {
-		s.keys.comparing = &memberapi.Comparing{}
+		s.keys.comparing = &memberapi.ComparisonStatus{}
 	}
 	return assignValue(&s.keys.comparing.Seconds, seconds)
 }
@@ -78,7 +78,7 @@ func (s *Story) applyToKeys(a action.Action) {
 	switch k := &s.keys; a := a.(type) {
 	case action.CompareKeys:
 		k.hashes = append(k.hashes, memberapi.KeysHash{Revision: a.Revision, Round: a.Round})
-		k.comparing = &memberapi.Comparing{Round: a.Round}
+		k.comparing = &memberapi.ComparisonStatus{Round: a.Round}
 	case action.Compact:
 		k.compacted = a.Revision
 		for i := range s.members {
@@ -114,7 +114,7 @@ func (k *keyspace) overlayStatus(i int, v *volumeOverlay, e *memberapi.Etcd) {
 		e.Hashes = append(e.Hashes, h)
 	}
 	if v.hashing {
-		e.Comparing = &memberapi.Comparing{Runs: true}
+		e.Comparing = &memberapi.ComparisonStatus{Running: true}
 	}
 	if v.duplicateHashes {
 		e.Hashes = slices.Repeat(e.Hashes, 2)

@@ -16,7 +16,7 @@ type memberOverlay struct {
 	volume            volumeOverlay
 	nodeName, version string
 	cordoned          bool
-	versionStep       *memberapi.Step
+	versionStep       *memberapi.UpgradePreparation
 	// pvcCreated is the PVC's creation time, in seconds after the creation of all pods.
 	pvcCreated int64
 	// idCount and volumeCount count the member IDs and volumes that the ordinal has had.
@@ -31,7 +31,7 @@ type podOverlay struct {
 	agentError, restartChanges, inPlaceChanges, pendingChanges string
 	outdated, diskStalled, foundEmpty, justStarted             bool
 	leaderless                                                 bool
-	trust                                                      state.Trust
+	trust                                                      state.TrustState
 	problem, nextPodProblem                                    *state.Problem
 	// status is the agent's explanation of why etcd does not run.
 	status agentStatus

@@ -17,16 +17,16 @@ import (
 func (s *Story) Desired() state.Desired {
 	d, modeled := s.desired, s.model.desired()
 	d.Replicas, d.Paused, d.Hibernated = modeled.Replicas, modeled.Paused, modeled.Hibernated
-	d.StorageClass, d.StorageSize, d.Restores = modeled.StorageClass, modeled.StorageSize, modeled.Restores || s.overlay.BackupSource != nil
+	d.StorageClass, d.StorageSize, d.FromBackup = modeled.StorageClass, modeled.StorageSize, modeled.FromBackup || s.overlay.BackupSource != nil
 	return d
 }
 
 // Observe returns the model's live observation with the story's overlays applied.
 func (s *Story) Observe() state.Observation {
 	o, overlay := s.model.observe(true), &s.overlay
-	o.Self, o.Record.Operator, o.OwnerRefsToRemove, o.Refused = overlay.Self, overlay.Record.Operator, overlay.OwnerRefsToRemove, overlay.Refused
-	o.Deleting, o.Waking, o.LostLong, o.OwnerRefsToAdd = overlay.Deleting, overlay.Waking, overlay.LostLong, overlay.OwnerRefsToAdd
-	o.Unlabelled, o.SkippedRestore = overlay.Unlabelled, overlay.SkippedRestore
+	o.ThisOperator, o.Record.Operator, o.OwnerRefsToRemove, o.RejectedActions = overlay.ThisOperator, overlay.Record.Operator, overlay.OwnerRefsToRemove, overlay.RejectedActions
+	o.Deleting, o.Waking, o.QuorumLossTimedOut, o.OwnerRefsToAdd = overlay.Deleting, overlay.Waking, overlay.QuorumLossTimedOut, overlay.OwnerRefsToAdd
+	o.UnlabeledPVCs, o.SkippedRestore = overlay.UnlabeledPVCs, overlay.SkippedRestore
 	o.ClaimTemplateDiff = overrideMessage(o.ClaimTemplateDiff, overlay.ClaimTemplateDiff)
 	o.Objects = slices.Clone(overlay.Objects)
 	i := slices.IndexFunc(o.Objects, func(o state.Object) bool { return o.Kind == "StatefulSet" && o.State == state.ObjectCurrent })
@@ -43,10 +43,10 @@ func (s *Story) Observe() state.Observation {
 
 	rotation := o.Certificates.Rotation
 	if rotation != nil {
-		rotation.Name, rotation.Lagging, rotation.Until = s.rotation.Name, s.rotation.Lagging, s.rotation.Until
+		rotation.Name, rotation.StepInterrupted, rotation.GracePeriodEnd = s.rotation.Name, s.rotation.StepInterrupted, s.rotation.GracePeriodEnd
 	}
 	o.Certificates = overlay.Certificates
-	o.Certificates.Rotation, o.Certificates.Trust = rotation, [...]string{"", "both", "new"}[trustBundle(s.model.rotation.issuedStage)]
+	o.Certificates.Rotation, o.Certificates.TrustDigest = rotation, [...]string{"", "both", "new"}[trustBundle(s.model.rotation.issuedStage)]
 
 	o.Etcd.Members = s.withUnknownMembers(o.Etcd.Members)
 	if a := s.etcd.response; a.QuorumReadOK || a.Error != "" {
@@ -57,8 +57,8 @@ func (s *Story) Observe() state.Observation {
 	}
 	s.overlayRestore(&o)
 	s.etcd.urls.applyTo(&o)
-	o.Record.Outvoted = overlay.Record.Outvoted
-	overlay.Record.Outvoted = o.Outvoted() // Each reconcile stores this in the status.
+	o.Record.OutvotedMembers = overlay.Record.OutvotedMembers
+	overlay.Record.OutvotedMembers = o.OutvotedMembers() // Each reconcile stores this in the status.
 	return o
 }
 
@@ -84,17 +84,17 @@ func (s *Story) overlayMember(i int, m *state.Member) {
 	if m.RestartChanges == specChanged {
 		m.RestartChanges = s.overlay.Template.Changes.String()
 	}
-	m.Node, m.Cordoned, m.InPlaceChanges, m.Adjusting = overlay.nodeName, overlay.cordoned, parseChanges(p.inPlaceChanges), p.pendingChanges
+	m.Node, m.Cordoned, m.InPlaceChanges, m.PendingResize = overlay.nodeName, overlay.cordoned, parseChanges(p.inPlaceChanges), p.pendingChanges
 	m.RestartChanges, m.Trust, m.Problem = cmp.Or(p.restartChanges, m.RestartChanges), cmp.Or(p.trust, m.Trust), cmp.Or(p.problem, m.Problem)
-	m.Outdated, m.Ready = m.Outdated || p.outdated, m.Ready && !p.diskStalled && !p.leaderless
+	m.PodOutdated, m.Ready = m.PodOutdated || p.outdated, m.Ready && !p.diskStalled && !p.leaderless
 	m.AgentFailure = classify.ConnectionError(overrideMessage(m.AgentFailure.Message, p.agentError))
 	m.VolumeLossEvidence = overrideMessage(m.VolumeLossEvidence, v.lossEvidence)
-	if c := m.Claim; c != nil {
-		c.ByHand, c.Growable, c.Growing = v.userCreated, !v.cannotGrow, cmp.Or(v.expansionStatus, c.Growing)
-		c.Size = cmp.Or(v.size, c.Size, gib)
-		c.Created, c.Joining, c.Inherited = overlay.pvcCreated, v.joining, c.Inherited || v.inherited
+	if c := m.PVC; c != nil {
+		c.UserCreated, c.Expandable, c.PendingExpansion = v.userCreated, !v.cannotGrow, cmp.Or(v.expansionStatus, c.PendingExpansion)
+		c.SizeBytes = cmp.Or(v.size, c.SizeBytes, gib)
+		c.Created, c.AssignedToLearner, c.Inherited = overlay.pvcCreated, v.joining, c.Inherited || v.inherited
 		if s.model.nodes[i].markedMember == foreignNumber {
-			c.Member = v.foreignID
+			c.MemberID = v.foreignID
 		}
 	}
 	if r := m.Agent; r != nil {
@@ -105,13 +105,13 @@ func (s *Story) overlayMember(i int, m *state.Member) {
 		if r.Etcd != nil {
 			s.overlayEtcd(i, r)
 		}
-		r.Listed = s.withUnknownMembers(r.Listed)
+		r.LocalMembers = s.withUnknownMembers(r.LocalMembers)
 	}
 }
 
 func (m *memberOverlay) overlayReport(n *node, r *memberapi.Report) {
 	p, v := &m.pod, &m.volume
-	r.Binary, r.Step, r.Volume.Kept = cmp.Or(m.version, r.Binary), m.versionStep, v.snapshotForVersion
+	r.Binary, r.Upgrade, r.Volume.UpgradeSnapshot = cmp.Or(m.version, r.Binary), m.versionStep, v.snapshotForVersion
 	switch {
 	case n.etcdBlocked:
 		r.State, r.Reason, r.Message = p.status.state, p.status.reason, p.status.message
@@ -121,7 +121,7 @@ func (m *memberOverlay) overlayReport(n *node, r *memberapi.Report) {
 	case n.corruptStarts > 0:
 		r.Message = v.corruption.message
 	case p.foundEmpty:
-		r.Volume.Starts, r.Volume.Again = 1, !p.justStarted
+		r.Volume.EmptyStarts, r.Volume.RestartWouldCount = 1, !p.justStarted
 	}
 	if n.authorizedID == foreignNumber {
 		r.Volume.Authorization.MemberID = v.foreignID
@@ -139,7 +139,7 @@ func (s *Story) overlayEtcd(i int, r *memberapi.Report) {
 	e.Version, e.Storage, e.Downgrade = s.versions.cluster, minorVersion(s.versions.cluster), s.versions.downgrade
 	s.keys.overlayStatus(i, &s.members[i].volume, e)
 	if p := s.members[i].pod; p.diskStalled || p.leaderless {
-		e.Stalled, e.Leader, e.Ready, r.Listed = p.diskStalled, 0, false, s.model.observeMemberList(true).Members
+		e.Stalled, e.Leader, e.Ready, r.LocalMembers = p.diskStalled, 0, false, s.model.observeMemberList(true).Members
 	}
 }
 
@@ -163,7 +163,7 @@ func (s *Story) Show() string {
 		fmt.Fprintf(&out, " bump=%d", r.Bootstrap.Restore.BumpRevisions)
 	}
 	for _, v := range o.OtherEpochPVCs {
-		fmt.Fprintf(&out, " former=%s(%s)", v.Claim, v.Formed)
+		fmt.Fprintf(&out, " former=%s(%s)", v.Name, v.ClusterID)
 	}
 	for i := range s.members {
 		if s.members[i].volumeCount > 0 {

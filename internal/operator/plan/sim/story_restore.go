@@ -32,7 +32,7 @@ func (s *Story) originKeywords() keywords {
 	source := s.overlay.BackupSource
 	return keywords{
 		"trouble": &source.PodProblem, "version": &source.Version, "missing": missingBackupSetter(source),
-		"exactly": &s.desired.Exactly, "receiving": &s.restore.receivingMember,
+		"exactly": &s.desired.KeepRevisions, "receiving": &s.restore.receivingMember,
 		"sending": func(jobState string) { source.State = state.JobState(jobState) },
 		"failure": &source.Failure,
 		// The restore was skipped because the volumes had data. "skipped" is the SHA-256 of the requested backup, and
@@ -45,8 +45,8 @@ func (s *Story) originKeywords() keywords {
 
 func missingBackupSetter(source *state.BackupSource) func(string) {
 	return func(message string) {
-		if source.Missing = nil; message != "" {
-			source.Missing = &state.Problem{Reason: reason.BackupMissing, Message: message}
+		if source.MissingInput = nil; message != "" {
+			source.MissingInput = &state.Problem{Reason: reason.BackupMissing, Message: message}
 		}
 	}
 }
@@ -54,9 +54,9 @@ func missingBackupSetter(source *state.BackupSource) func(string) {
 func (s *Story) restoreKeywords() keywords {
 	model, r := &s.model, &s.restore.request
 	return keywords{
-		"old": &r.Verification.Old, "version": &r.Verification.Version, "size": &r.Verification.Size, "revision": &r.Verification.Revision,
-		"missing": missingBackupSetter(&r.BackupSource), "shortage": &r.Shortage, "runningBackup": &r.RunningBackup,
-		"instead": &r.SupersededBy, "ephemeral": &s.desired.Ephemeral,
+		"old": &r.Verification.Expired, "version": &r.Verification.Version, "size": &r.Verification.SizeBytes, "revision": &r.Verification.Revision,
+		"missing": missingBackupSetter(&r.BackupSource), "shortage": &r.QuotaShortage, "runningBackup": &r.RunningBackup,
+		"instead": &r.ReplacedBy, "ephemeral": &s.desired.Ephemeral,
 
 		"name":     s.requestRestore,          // creates an EtcdRestore from a backup
 		"survivor": &model.recovery.requested, // creates an EtcdRestore from a survivor
@@ -69,7 +69,7 @@ func (s *Story) restoreKeywords() keywords {
 		"gone":     model.deleteRestore,
 		"kept":     func() { model.updateRestore((*inPlaceRestore).expireRetention) }, // kept=over ends the retention of the old volumes
 		"unlabelled": withParsed(func(epoch int) { // the PVC of demo-0 in the given epoch has no labels
-			s.overlay.Unlabelled = state.Unlabelled{Claims: []state.Volume{{Claim: pvcNames[epoch][0], Epoch: epoch}}, Labels: "LABELS"}
+			s.overlay.UnlabeledPVCs = state.UnlabeledPVCs{PVCs: []state.EpochPVC{{Name: pvcNames[epoch][0], Epoch: epoch}}, MissingLabels: "LABELS"}
 		}),
 		"proof": func(value string) { // the state of the verification Job: Done, or Failed:"why"
 			jobState, failure, _ := strings.Cut(value, ":")
@@ -100,13 +100,13 @@ func (s *Story) applyToRestore(a action.Action) {
 	case action.FailBootstrap:
 		s.restore.bootstrapSnapshot = nil
 	case action.VerifyBackup:
-		r.Verification.Old = false
+		r.Verification.Expired = false
 	case action.CreateRestore:
 		s.model.recovery.requested, r.Name = true, "demo-survivor-x"
 	case action.CancelRestore:
-		if r.SupersededBy != "" {
+		if r.ReplacedBy != "" {
 			s.model.deleteRestore()
-			s.requestRestore(r.SupersededBy)
+			s.requestRestore(r.ReplacedBy)
 		}
 	case action.SendSnapshot:
 		source.State, source.SHA256 = state.JobSucceeded, snapshotSHA256
@@ -125,7 +125,7 @@ func (s *Story) overlayRestore(o *state.Observation) {
 	overlay := s.restore.request
 	if r := o.RestoreRequest; r != nil {
 		overlay.Verification.State = cmp.Or(overlay.Verification.State, r.Verification.State)
-		r.Name, r.Verification, r.Shortage, r.SupersededBy = cmp.Or(overlay.Name, r.Name), overlay.Verification, overlay.Shortage, overlay.SupersededBy
+		r.Name, r.Verification, r.QuotaShortage, r.ReplacedBy = cmp.Or(overlay.Name, r.Name), overlay.Verification, overlay.QuotaShortage, overlay.ReplacedBy
 		r.BackupSource, r.RunningBackup = overlay.BackupSource, overlay.RunningBackup
 		r.BackupSource.Revision = overlay.Verification.Revision
 	}

@@ -23,7 +23,7 @@ import (
 //	unretained data-demo-0 demo-peer-ca      these PVCs and Secrets would be deleted with the EtcdCluster
 //	compacted 100 200                        etcd compacted at these revisions; see "odd" in volumeKeywords
 //	scaled 1                                 see simpleSubjects
-func (s *Story) Tell /*=>ApplyLine*/ (line string) error {
+func (s *Story) ApplyLine(line string) error {
 	parts := splitFields(line)
 	if len(parts) == 0 {
 		return nil
@@ -43,9 +43,9 @@ func (s *Story) Tell /*=>ApplyLine*/ (line string) error {
 	case "validation":
 		s.nextValidation = args
 	case "refused":
-		s.overlay.Refused = map[string]state.Failure{args[0]: classify.APIError(args[1])}
+		s.overlay.RejectedActions = map[string]state.Failure{args[0]: classify.APIError(args[1])}
 	case "unretained":
-		s.overlay.OwnerRefsToRemove = state.Retention{Claims: splitCommas(args[0]), Secrets: args[1:]}
+		s.overlay.OwnerRefsToRemove = state.Retention{PVCs: splitCommas(args[0]), Secrets: args[1:]}
 	case "unowned":
 		s.overlay.OwnerRefsToAdd = splitCommas(args[0])
 	case "compacted":
@@ -59,12 +59,12 @@ func (s *Story) Tell /*=>ApplyLine*/ (line string) error {
 // simpleSubjects returns the subjects that take at most one value.
 func (s *Story) simpleSubjects() keywords {
 	return keywords{
-		"self":      &s.overlay.Self,       // the name of the operator that reconciles
-		"scaled":    &s.model.sts.replicas, // a user scales the StatefulSet
-		"reapplied": s.reapply,             // the EtcdCluster was deleted and applied again
-		"spec":      s.changeSpec,          // the members' configuration changes; the value describes the change
-		"release":   s.setVersion,          // the etcd version of the members and the template
-		"hashed":    s.setComparisonAge,    // seconds since the last key comparison, which is due once a day
+		"self":      &s.overlay.ThisOperator, // the name of the operator that reconciles
+		"scaled":    &s.model.sts.replicas,   // a user scales the StatefulSet
+		"reapplied": s.reapply,               // the EtcdCluster was deleted and applied again
+		"spec":      s.changeSpec,            // the members' configuration changes; the value describes the change
+		"release":   s.setVersion,            // the etcd version of the members and the template
+		"hashed":    s.setComparisonAge,      // seconds since the last key comparison, which is due once a day
 	}
 }
 
@@ -74,7 +74,7 @@ func (s *Story) changeSpec(changes string) {
 		s.model.sts.config = s.model.spec.config
 	}
 	s.overlay.Template = state.Template{
-		Wanted: fmt.Sprint("h", s.model.spec.config-configCount), Version: s.overlay.Template.Version, Changes: parseChanges(changes),
+		DesiredHash: fmt.Sprint("h", s.model.spec.config-configCount), Version: s.overlay.Template.Version, Changes: parseChanges(changes),
 	}
 }
 
@@ -90,28 +90,28 @@ func (s *Story) clusterKeywords() keywords {
 	d, o, spec := &s.desired, &s.overlay, &s.model.spec
 	return keywords{
 		"replicas": &spec.replicas, "paused": &spec.paused, "hibernated": &spec.hibernated,
-		"version": &d.Version, "operator": &d.Operator, "supervised": &d.Supervised, "approve": &d.Approved,
+		"version": &d.Version, "operator": &d.AssignedOperator, "supervised": &d.Supervised, "approve": &d.ApprovedRestart,
 		"deleting": &o.Deleting, "waking": &o.Waking, "compact": &d.CompactOnNoSpace,
-		"podRefused": func(value string) { o.Template.PodRefused = parseProblem(value) },
-		"podInDoubt": func(value string) { o.Template.PodInDoubt = parseProblem(value) },
+		"podRefused": func(value string) { o.Template.PodRejection = parseProblem(value) },
+		"podInDoubt": func(value string) { o.Template.PossiblePodRejection = parseProblem(value) },
 		"dryRunFailed": func(message string) {
-			o.Template.PodInDoubt = &state.Problem{Reason: reason.CheckingAdmission, Message: message, Transient: true}
+			o.Template.PossiblePodRejection = &state.Problem{Reason: reason.CheckingAdmission, Message: message, Transient: true}
 		},
 
-		"wanted":     &d.SurvivorWanted,            // spec.quorumLoss is Survivor
-		"longLost":   &o.LostLong,                  // quorum has been lost for long enough
-		"etcd":       s.versions.pinClusterVersion, // pins the cluster version; an empty value unpins it
-		"schedule":   &d.Defragmentation.Malformed, // the parse error of the defragmentation schedule
-		"defragment": s.setDefragmentation,         // percent/MiB/seconds, or off
-		"quota":      withParsed(func(mib int64) { o.Template.Quota = mib << 20 }),
+		"wanted":     &d.AutoRecover,                   // spec.quorumLoss is Survivor
+		"longLost":   &o.QuorumLossTimedOut,            // quorum has been lost for long enough
+		"etcd":       s.versions.pinClusterVersion,     // pins the cluster version; an empty value unpins it
+		"schedule":   &d.Defragmentation.ScheduleError, // the parse error of the defragmentation schedule
+		"defragment": s.setDefragmentation,             // percent/MiB/seconds, or off
+		"quota":      withParsed(func(mib int64) { o.Template.QuotaBytes = mib << 20 }),
 		"newQuota":   withParsed(func(mib int64) { d.NewVolumeQuota = mib << 20 }),
 		"class":      oneOf(storageClasses[:], func(c uint8) { spec.class, o.ClaimTemplateDiff = c, "storageClassName is "+storageClasses[c] }),
 		"size": withParsed(func(bytes int64) { // in bytes, a multiple of 1 GiB
 			spec.size, o.ClaimTemplateDiff = uint8(bytes/gib), fmt.Sprint("storage.size is ", bytes)
 		}),
 		"replace": func(id string) {
-			if assignValue(&d.Replace, id) != nil {
-				d.NoMember = id
+			if assignValue(&d.MemberToReplace, id) != nil {
+				d.InvalidReplaceValue = id
 			}
 		},
 	}
@@ -122,7 +122,7 @@ func (s *Story) applyObjectLine(args []string) error {
 	if !ok || len(args) < 2 {
 		return errors.New("want Kind/name State [detail]")
 	}
-	object := state.Object{Kind: kind, Name: name, State: state.ObjectState(args[1]), Detail: strings.Join(args[2:], " "), ForClients: name == "demo-client"}
+	object := state.Object{Kind: kind, Name: name, State: state.ObjectState(args[1]), Detail: strings.Join(args[2:], " "), ClientsOnly: name == "demo-client"}
 	if kind == "StatefulSet" && object.State == state.ObjectMissing {
 		s.model.sts = statefulSet{absent: true}
 	}
@@ -137,17 +137,17 @@ func (s *Story) applyObjectLine(args []string) error {
 func (s *Story) certificateKeywords() keywords {
 	c := &s.overlay.Certificates
 	return keywords{
-		"wanted": &c.SecretsToIssue, "lost": &c.LostAuthorities,
+		"wanted": &c.SecretsToIssue, "lost": &c.LostCAs,
 		"foreign": func(secret string) {
-			c.Foreign, c.ForeignTo, c.ForeignInUse = strings.Fields(secret), "demo-client-ca", secret != "" && secret != "demo-client-tls"
-			c.ForeignToMembers = secret == "demo-member-tls"
+			c.MismatchedSecrets, c.MismatchedCA, c.MismatchInUse = strings.Fields(secret), "demo-client-ca", secret != "" && secret != "demo-client-tls"
+			c.MemberSecretMismatched = secret == "demo-member-tls"
 		},
-		"unsigned": &c.Unsigned, "blind": &c.OperatorLockedOut, "incomplete": &c.Incomplete,
-		"early": func(expiry string) { c.Early, c.Expiry = true, expiry },
+		"unsigned": &c.MemberCertsLost, "blind": &c.OperatorLockedOut, "incomplete": &c.Incomplete,
+		"early": func(expiry string) { c.StillValid, c.EarliestExpiry = true, expiry },
 		"source": func(value string) { // my-peer:SecretInvalid:"tls.key is missing"; an empty value clears the problem
-			c.Sources = nil
+			c.ExternalProblems = nil
 			if parts := strings.SplitN(value, ":", 3); len(parts) == 3 {
-				c.Sources = []state.Source{{Name: parts[0], Reason: reason.Reason(parts[1]), Message: parts[2]}}
+				c.ExternalProblems = []state.SecretProblem{{Name: parts[0], Reason: reason.Reason(parts[1]), Message: parts[2]}}
 			}
 		},
 	}
@@ -157,7 +157,7 @@ func (s *Story) certificateKeywords() keywords {
 func (s *Story) rotationKeywords() keywords {
 	s.rotation, s.model.rotation = state.Rotation{}, caRotation{requested: true}
 	return keywords{
-		"name": &s.rotation.Name, "lagging": &s.rotation.Lagging, "until": &s.rotation.Until,
+		"name": &s.rotation.Name, "lagging": &s.rotation.StepInterrupted, "until": &s.rotation.GracePeriodEnd,
 		"stage": oneOf(stageNames[:], func(stage uint8) { // all members have reached this stage
 			s.model.rotation.stage, s.model.rotation.issuedStage = stage, stage
 			for i := range s.model.nodes {

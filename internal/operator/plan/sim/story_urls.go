@@ -41,7 +41,7 @@ func (u *urlOverlay) applyTo(o *state.Observation) {
 		o.Etcd.Members[i].PeerURLs = []string{url}
 		ordinal := slices.IndexFunc(peerURLs[:], func(urls []string) bool { return urls[0] == url })
 		for n := len(o.Members); n <= ordinal; n++ {
-			o.Members = append(o.Members, state.Member{Name: memberNames[n], PeerURL: peerURLs[n][0], Pod: state.PodAbsent, Clients: state.ClientsGone})
+			o.Members = append(o.Members, state.Member{Name: memberNames[n], PeerURL: peerURLs[n][0], Pod: state.PodAbsent, ClientState: state.ClientsDrained})
 		}
 	}
 }
@@ -53,7 +53,7 @@ func (u *urlOverlay) overlaySchemes(o *state.Observation) {
 		m := &o.Members[i]
 		if m.Agent != nil && m.Agent.Volume.Authorization != nil {
 			m.Agent.Volume.Authorization.Members = []memberapi.Peer{{Name: m.Name, PeerURL: withScheme(u.dataScheme, m.PeerURL)}}
-			lists = append(lists, m.Agent.Listed)
+			lists = append(lists, m.Agent.LocalMembers)
 		}
 		m.PeerURL = withScheme(u.podScheme, m.PeerURL)
 	}

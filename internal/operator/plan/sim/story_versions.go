@@ -33,9 +33,9 @@ func (s *Story) applyToVersions(a action.Action) {
 		s.overlay.Template.Version = s.desired.Version
 	case action.PrepareMember:
 		if m := &s.members[ordinalOf(a.Name)]; m.volume.versionBlocker != "" {
-			m.versionStep = &memberapi.Step{To: a.To, State: memberapi.StepBlocked, Message: m.volume.versionBlocker}
+			m.versionStep = &memberapi.UpgradePreparation{To: a.To, State: memberapi.PreparationBlocked, Message: m.volume.versionBlocker}
 		} else {
-			m.versionStep, m.volume.snapshotForVersion = &memberapi.Step{To: a.To, State: memberapi.StepReady}, a.To
+			m.versionStep, m.volume.snapshotForVersion = &memberapi.UpgradePreparation{To: a.To, State: memberapi.PreparationReady}, a.To
 		}
 	case action.EndPreparation:
 		m := &s.members[ordinalOf(a.Name)]

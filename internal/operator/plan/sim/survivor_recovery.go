@@ -190,7 +190,7 @@ func (o operation) withRecoveryArgs(a action.Action) operation {
 		o.number = int8(a.Epoch)
 	case action.HaltEtcd:
 		o.members = maskOf(a.Members)
-		if a.Grant != "" {
+		if a.RestoreUID != "" {
 			o.token = 1
 		}
 	case action.MarkUniqueWrites:
@@ -207,17 +207,17 @@ func (o operation) withRecoveryArgs(a action.Action) operation {
 func (s *State) observeRecovery(o *state.Observation) {
 	r := s.recovery
 	if r.requested {
-		o.RestoreRequest = &state.RestoreRequest{Name: "back", UID: restoreUID, Survivor: true}
+		o.RestoreRequest = &state.RestoreRequest{Name: "back", UID: restoreUID, FromSurvivor: true}
 		for i := range s.nodes {
 			if s.nodes[i].declaredLost {
-				o.RestoreRequest.Lost = append(o.RestoreRequest.Lost, memberID(i, 1))
+				o.RestoreRequest.LostMembers = append(o.RestoreRequest.LostMembers, memberID(i, 1))
 			}
 		}
 	}
 	if r.started || r.completed {
-		o.Record.Restore = &state.RestoreRecord{Name: "back", UID: restoreUID, Survivor: true, Epoch: 1, FormerEpoch: 1, Completed: r.completed}
+		o.Record.Restore = &state.RestoreRecord{Name: "back", UID: restoreUID, FromSurvivor: true, Epoch: 1, FormerEpoch: 1, Completed: r.completed}
 		if r.survivor != 0 {
-			o.Record.Restore.Chosen = memberID(int(r.survivor)-1, 1)
+			o.Record.Restore.ChosenSurvivor = memberID(int(r.survivor)-1, 1)
 		}
 	}
 }
@@ -234,9 +234,9 @@ func (s *State) reportRecovery(n *node, r *memberapi.Report) {
 		return // The survivor's own member list is up to date.
 	}
 	if (s.scope == scopeSurvivor || n.halted && s.recovery.survivor != 0) && n.hasData() && (n.halted || n.id == 0 || !s.hasLeader()) {
-		r.Listed = nil
+		r.LocalMembers = nil
 		for i := range int(s.spec.replicas) {
-			r.Listed = append(r.Listed, etcd.Member{ID: memberID(i, 1), PeerURLs: peerURLs[i]})
+			r.LocalMembers = append(r.LocalMembers, etcd.Member{ID: memberID(i, 1), PeerURLs: peerURLs[i]})
 		}
 	}
 }

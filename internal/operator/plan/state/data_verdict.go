@@ -60,16 +60,16 @@ func (c *Cluster) verdictFromAgent(m Member) (Verdict, string) {
 // verdictFromKubernetes is DataVerdict for a member whose agent does not answer.
 func (c *Cluster) verdictFromKubernetes(m Member) (Verdict, string) {
 	switch evidence := m.VolumeLossMessage(); {
-	case m.Claim == nil && m.Pod == PodAbsent && len(c.KnownIDs(m)) == 0:
+	case m.PVC == nil && m.Pod == PodAbsent && len(c.KnownIDs(m)) == 0:
 		return VerdictEmpty, evidence
 	case c.Ephemeral && m.Pod == PodPending: // An ephemeral volume is created with its pod.
 		if FirstProblemReason([]Member{m}) == reason.Unschedulable {
 			return VerdictEmpty, evidence
 		}
 		return VerdictNew, evidence
-	case m.Claim != nil && m.Claim.Unused && (m.Pod == PodAbsent || m.Pod == PodPending):
+	case m.PVC != nil && m.PVC.Unused && (m.Pod == PodAbsent || m.Pod == PodPending):
 		return VerdictEmpty, evidence
-	case m.Claim != nil && m.Claim.Unused && m.Pod == PodRunning:
+	case m.PVC != nil && m.PVC.Unused && m.Pod == PodRunning:
 		return VerdictNew, evidence
 	case evidence != "":
 		return VerdictLost, evidence
@@ -81,7 +81,7 @@ func (c *Cluster) verdictFromKubernetes(m Member) (Verdict, string) {
 // VolumeLossMessage returns the evidence from Kubernetes that the volume of an unreachable member is lost, or "" if
 // there is none.
 func (m Member) VolumeLossMessage() string {
-	if m.VolumeLossEvidence == "" && m.Claim == nil && m.Pod != PodRunning {
+	if m.VolumeLossEvidence == "" && m.PVC == nil && m.Pod != PodRunning {
 		return "its PVC is gone"
 	}
 	return m.VolumeLossEvidence

@@ -9,10 +9,10 @@ type Desired struct {
 	// Version is spec.version. Only its pattern has been validated; see SupportedVersion.
 	Version string
 	// FromBackup is true if the cluster is bootstrapped from a backup.
-	Restores/*=>FromBackup*/ bool
+	FromBackup bool
 	// KeepRevisions is true if the backup is restored with its exact revisions and history, so that a drill can
 	// compare them. Clients that watched the original cluster must never be sent to such a cluster.
-	Exactly/*=>KeepRevisions*/ bool
+	KeepRevisions bool
 	// OriginUnchecked is true if anyone with write access to the store could have created the backup.
 	OriginUnchecked bool
 	// Ephemeral is true if the members have no persistent volumes.
@@ -21,7 +21,7 @@ type Desired struct {
 	Paused bool
 	// AssignedOperator is the operator that should manage the cluster, as "namespace/name". If it is empty, the first
 	// operator to reconcile the cluster takes it.
-	Operator/*=>AssignedOperator*/ string
+	AssignedOperator string
 	// TLSDisabled is spec.tls.disabled.
 	TLSDisabled bool
 	// Hibernated is spec.hibernated, which stops all pods and keeps the volumes.
@@ -29,11 +29,11 @@ type Desired struct {
 	// Supervised is true if the user must approve each restart of a serving member.
 	Supervised bool
 	// ApprovedRestart is the value of the annotation etcd.quorate.dev/approve. See plan.Approval.
-	Approved/*=>ApprovedRestart*/ string
+	ApprovedRestart string
 	// MemberToReplace is the member that the annotation etcd.quorate.dev/replace declares lost, or zero.
-	Replace/*=>MemberToReplace*/ etcd.MemberID
+	MemberToReplace etcd.MemberID
 	// InvalidReplaceValue is the value of the annotation etcd.quorate.dev/replace if that is not a member ID.
-	NoMember/*=>InvalidReplaceValue*/ string
+	InvalidReplaceValue string
 	// StorageClass is spec.storage.storageClassName. If it is empty, PVCs of any class are accepted.
 	StorageClass string
 	// StorageSize is spec.storage.size in bytes, or zero if it is not set.
@@ -44,9 +44,9 @@ type Desired struct {
 	Defragmentation Defragmentation
 	// CompareIntervalSeconds is the interval between comparisons of the members' key hashes. If it is zero, they are
 	// compared only when etcd compacts.
-	CompareEvery/*=>CompareIntervalSeconds*/ float64
+	CompareIntervalSeconds float64
 	// AutoRecover is true if spec.quorumLoss is Survivor.
-	SurvivorWanted/*=>AutoRecover*/ bool
+	AutoRecover bool
 	// CompactOnNoSpace allows the history of all keys to be discarded when a database reaches its quota.
 	CompactOnNoSpace bool
 }
@@ -60,11 +60,11 @@ func (d Desired) SupportedVersion() (etcd.Version, bool) {
 // Defragmentation is the policy for routine defragmentation.
 type Defragmentation struct {
 	// AllowedNow is false if defragmentation is disabled, or if the current time is outside its schedule.
-	Now/*=>AllowedNow*/ bool
+	AllowedNow bool
 	// ScheduleError explains why the schedule is invalid. It is empty for a valid schedule.
-	Malformed/*=>ScheduleError*/ string
+	ScheduleError string
 	// MinFreePercent and MinFreeBytes are thresholds for the free space in a database. Both must be reached.
-	FreePercent /*=>MinFreePercent*/, MinFree/*=>MinFreeBytes*/ int64
+	MinFreePercent, MinFreeBytes int64
 	// MaxPauseSeconds is the longest acceptable duration of one member's defragmentation.
-	MaxPause/*=>MaxPauseSeconds*/ float64
+	MaxPauseSeconds float64
 }

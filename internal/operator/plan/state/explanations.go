@@ -52,8 +52,8 @@ func (m Member) notReadyCause() string {
 	switch {
 	case m.Problem != nil:
 		return strings.TrimSuffix(m.Problem.Message, ".")
-	case m.Pod == PodAbsent && m.Claim != nil && m.Claim.Deleting:
-		return fmt.Sprintf("its old PVC %q must be deleted first", m.Claim.Name)
+	case m.Pod == PodAbsent && m.PVC != nil && m.PVC.Deleting:
+		return fmt.Sprintf("its old PVC %q must be deleted first", m.PVC.Name)
 	case m.Pod == PodAbsent:
 		return "its pod does not exist yet"
 	case m.Pod == PodTerminating:
@@ -76,10 +76,10 @@ func (m Member) notReadyCause() string {
 
 // pvcSuffix returns a message suffix that names the member's PVC, or "" if it has none.
 func (m Member) pvcSuffix() string {
-	if m.Claim == nil {
+	if m.PVC == nil {
 		return ""
 	}
-	return fmt.Sprintf(" (PVC %q)", m.Claim.Name)
+	return fmt.Sprintf(" (PVC %q)", m.PVC.Name)
 }
 
 // describeAgentState explains the state of an agent whose report has no message.

@@ -17,7 +17,7 @@ import (
 // Desired.AssignedOperator). The recorded operator keeps a cluster until the assigned one has taken over, so a
 // mistyped name leaves no cluster unmanaged.
 func (o *Observation) IsOwnedByOther(assigned string) bool {
-	return o.Record.Operator != o.Self && cmp.Or(assigned, o.Record.Operator, o.Self) != o.Self
+	return o.Record.Operator != o.ThisOperator && cmp.Or(assigned, o.Record.Operator, o.ThisOperator) != o.ThisOperator
 }
 
 // IsFormed reports whether the status records the cluster as formed. WasFormed also considers the volumes.
@@ -55,9 +55,9 @@ func (o *Observation) EntryOf(m Member) (etcd.Member, bool) {
 }
 
 // CountHealthyVoters returns the number of listed voters that are healthy.
-func (o *Observation) HealthyVoters /*=>CountHealthyVoters*/ () (count int) {
+func (o *Observation) CountHealthyVoters() (count int) {
 	for _, m := range o.Members {
-		if entry, listed := o.EntryOf(m); listed && !entry.IsLearner && m.Healthy() {
+		if entry, listed := o.EntryOf(m); listed && !entry.IsLearner && m.IsHealthy() {
 			count++
 		}
 	}
@@ -65,38 +65,38 @@ func (o *Observation) HealthyVoters /*=>CountHealthyVoters*/ () (count int) {
 }
 
 // HasLostCA reports whether a CA that members and clients trust is lost.
-func (o *Observation) LostAuthority /*=>HasLostCA*/ () bool {
-	return len(o.Certificates.LostAuthorities) > 0 && o.WasFormed()
+func (o *Observation) HasLostCA() bool {
+	return len(o.Certificates.LostCAs) > 0 && o.WasFormed()
 }
 
 // HasDataOnDeletedPVCs reports whether a member's data would be lost if all pods stopped.
-func (o *Observation) KeepsDeletedClaims /*=>HasDataOnDeletedPVCs*/ () bool {
+func (o *Observation) HasDataOnDeletedPVCs() bool {
 	return slices.ContainsFunc(o.Members, Member.hasDataOnDeletedPVC)
 }
 
 // JoinNamesOnDeletedPVCs formats the names of the members whose data would be lost with their pod. It returns "" if
 // there are none.
-func (o *Observation) OnDeletedClaims /*=>JoinNamesOnDeletedPVCs*/ () string {
+func (o *Observation) JoinNamesOnDeletedPVCs() string {
 	return list.Join(MemberNames(list.Filter(o.Members, Member.hasDataOnDeletedPVC)))
 }
 
 // HasLeaderlessMember reports whether any member reports that it finds no quorum.
-func (o *Observation) Leaderless /*=>HasLeaderlessMember*/ () bool {
+func (o *Observation) HasLeaderlessMember() bool {
 	return slices.ContainsFunc(o.Members, IsLeaderless)
 }
 
 // CountFormedPVCs returns the number of PVCs that are annotated with the ID of a formed cluster.
-func (o *Observation) FormedClaims /*=>CountFormedPVCs*/ () int {
-	return len(list.Filter(o.Members, func(m Member) bool { return m.Claim != nil && m.Claim.Formed != 0 }))
+func (o *Observation) CountFormedPVCs() int {
+	return len(list.Filter(o.Members, func(m Member) bool { return m.PVC != nil && m.PVC.ClusterID != 0 }))
 }
 
 // CountKnownVoters estimates the number of voters without a linearizable read. It also uses the agents' member lists,
 // because a voter whose PVC was recreated has no annotation, but is still listed by its peers.
-func (o *Observation) KnownVoters /*=>CountKnownVoters*/ () int {
-	count := o.FormedClaims()
+func (o *Observation) CountKnownVoters() int {
+	count := o.CountFormedPVCs()
 	for _, m := range o.Members {
 		if m.Agent != nil {
-			count = max(count, len(m.Agent.Listed.Voters()))
+			count = max(count, len(m.Agent.LocalMembers.Voters()))
 		}
 	}
 	return count
@@ -190,7 +190,7 @@ func (o *Observation) CorruptAlarms() []etcd.MemberID {
 }
 
 // NoSpaceAlarms returns the members for which a NOSPACE alarm is raised. etcd rejects writes while there is one.
-func (o *Observation) Full /*=>NoSpaceAlarms*/ () []etcd.MemberID {
+func (o *Observation) NoSpaceAlarms() []etcd.MemberID {
 	return o.majorityAlarms(func(e *memberapi.Etcd) []etcd.MemberID { return e.NoSpace })
 }
 

@@ -9,7 +9,7 @@ import (
 // IntactDatabase returns the position of the database of a member whose log is lost. It returns false if there is no
 // such database that could be restored.
 func (m Member) IntactDatabase() (memberapi.DatabasePosition, bool) {
-	if !m.IsDataLossConfirmed() || m.Claim == nil || m.Agent.Database == nil || m.Agent.Database.Index == 0 {
+	if !m.IsDataLossConfirmed() || m.PVC == nil || m.Agent.Database == nil || m.Agent.Database.Index == 0 {
 		return memberapi.DatabasePosition{}, false
 	}
 	return *m.Agent.Database, true
@@ -24,7 +24,7 @@ func (m Member) HasEntriesThrough(position memberapi.DatabasePosition) bool {
 }
 
 // HasUniqueWrites reports whether the member's database was found to have writes that every possible survivor lacks.
-func (m Member) HasUniqueWrites() bool { return m.Claim != nil && m.Claim.UniqueWrites }
+func (m Member) HasUniqueWrites() bool { return m.PVC != nil && m.PVC.UniqueWrites }
 
 // RestorableMessage explains why the member is not ready, and how to restore the cluster from its database.
 func (m Member) RestorableMessage() string {
@@ -37,5 +37,5 @@ func (m Member) DatabaseRestoreAdvice() string {
 	return fmt.Sprintf(
 		"Its database can be read, up to revision %d. To bring the cluster back with that data, apply an EtcdRestore with source: "+
 			"backup and backup: {store: {url: \"volume://%s\"}, file: data/member/snap/db}.",
-		m.Agent.Database.Revision, m.Claim.Name)
+		m.Agent.Database.Revision, m.PVC.Name)
 }

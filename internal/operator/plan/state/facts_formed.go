@@ -27,12 +27,12 @@ func (o *Observation) FormedEvidence() []FormedEvidence {
 	var evidence []FormedEvidence
 	for _, m := range o.Members {
 		switch recorded := o.Record.ClusterID != 0; {
-		case !recorded && m.Claim != nil && m.Claim.Deleting:
+		case !recorded && m.PVC != nil && m.PVC.Deleting:
 		case recorded && m.HasForeignVolume(): // etcd does not start on this volume, and the other members continue.
 		case m.HasFormedVolume():
 			evidence = append(evidence, FormedEvidence{"the volume of " + string(m.Name), m.Agent.Volume.Authorization.ClusterID})
-		case !recorded && m.Claim != nil && m.Claim.Formed != 0:
-			evidence = append(evidence, FormedEvidence{"PVC " + m.Claim.Name, m.Claim.Formed})
+		case !recorded && m.PVC != nil && m.PVC.ClusterID != 0:
+			evidence = append(evidence, FormedEvidence{"PVC " + m.PVC.Name, m.PVC.ClusterID})
 		}
 	}
 	return evidence

@@ -11,20 +11,20 @@ import (
 // This file derives the facts about a single member that do not depend on other members.
 
 // IsRunning reports whether the member's etcd has joined its cluster, according to the agent.
-func (m Member) Runs /*=>IsRunning*/ () bool {
+func (m Member) IsRunning() bool {
 	return m.Agent != nil && m.Agent.State == memberapi.StateRunning
 }
 
 // etcdStatus returns the local status of the member's etcd, or nil if it is not running.
 func (m Member) etcdStatus() *memberapi.Etcd {
-	if !m.Runs() {
+	if !m.IsRunning() {
 		return nil
 	}
 	return m.Agent.Etcd
 }
 
 // IsHealthy reports whether both etcd and its pod are ready.
-func (m Member) Healthy /*=>IsHealthy*/ () bool {
+func (m Member) IsHealthy() bool {
 	status := m.etcdStatus()
 	return status != nil && status.Ready && m.Ready
 }
@@ -46,7 +46,7 @@ func (m Member) IsDiskStalled() bool {
 
 // HasOutdatedCertificates reports whether a restart would give the member different certificates.
 func (m Member) HasOutdatedCertificates() bool {
-	return m.Trust == TrustAwaited || m.Trust == TrustOnDisk
+	return m.Trust == TrustPending || m.Trust == TrustOnDisk
 }
 
 // FailsTLSHandshake reports whether the pod answers, and it or the operator rejects the other's certificate.
@@ -65,7 +65,7 @@ func (m Member) IsLearner() bool { return m.Agent.Etcd != nil && m.Agent.Etcd.Is
 
 // IsVoter reports whether a member with data is a voter according to its local member list. Agent must not be nil.
 func (m Member) IsVoter() bool {
-	self, ok := m.Agent.Listed.ByID(AuthorizedMemberID(m))
+	self, ok := m.Agent.LocalMembers.ByID(AuthorizedMemberID(m))
 	return ok && !self.IsLearner
 }
 
@@ -82,21 +82,21 @@ func (m Member) waitsOnEmptyVolume() bool {
 
 // hasDataOnDeletedPVC reports whether only the running pod keeps the member's deleted PVC in existence.
 func (m Member) hasDataOnDeletedPVC() bool {
-	return m.Pod == PodRunning && m.Claim != nil && m.Claim.Deleting && m.Claim.Member != 0
+	return m.Pod == PodRunning && m.PVC != nil && m.PVC.Deleting && m.PVC.MemberID != 0
 }
 
 // LosesVolumeWithPod reports whether the agent answers, but its volume will be lost when the pod stops.
-func LosesVolumeWithPod(m Member) bool { return m.Agent != nil && (m.Claim == nil || m.Claim.Deleting) }
+func LosesVolumeWithPod(m Member) bool { return m.Agent != nil && (m.PVC == nil || m.PVC.Deleting) }
 
 // HasPVC reports whether the member has a PVC, even one that is being deleted.
-func HasPVC(m Member) bool { return m.Claim != nil }
+func HasPVC(m Member) bool { return m.PVC != nil }
 
 // PVCMemberID returns the member ID in the PVC's annotation, or zero if there is none.
 func PVCMemberID(m Member) etcd.MemberID {
-	if m.Claim == nil {
+	if m.PVC == nil {
 		return 0
 	}
-	return m.Claim.Member
+	return m.PVC.MemberID
 }
 
 // AuthorizedMemberID returns the member ID for which the volume is authorized, or zero if the agent reports none.
@@ -134,22 +134,22 @@ func (m *Member) CanAnswerClients() bool {
 // IsPinnedToNewVolume reports whether the pod cannot be scheduled on the node of its volume, which Quorate created and
 // no member has used.
 func (m Member) IsPinnedToNewVolume() bool {
-	pvc := m.Claim
-	return pvc != nil && pvc.Member == 0 && !pvc.ByHand && !pvc.Inherited && m.Problem.Has(CauseVolumeNodeAffinity)
+	pvc := m.PVC
+	return pvc != nil && pvc.MemberID == 0 && !pvc.UserCreated && !pvc.Inherited && m.Problem.Has(CauseVolumeNodeAffinity)
 }
 
 // CanJoin reports whether the member waits on an empty volume whose PVC is not being deleted.
-func (m Member) CanJoin() bool { return m.waitsOnEmptyVolume() && m.Claim != nil && !m.Claim.Deleting }
+func (m Member) CanJoin() bool { return m.waitsOnEmptyVolume() && m.PVC != nil && !m.PVC.Deleting }
 
 // WaitsOnNewVolume reports whether the pod runs on an empty volume whose PVC names no member. This includes a deleted
 // PVC, because the pod still holds the PVC and occupies its node.
 func (m Member) WaitsOnNewVolume() bool {
-	return m.Pod == PodRunning && m.waitsOnEmptyVolume() && m.Claim != nil && m.Claim.Member == 0
+	return m.Pod == PodRunning && m.waitsOnEmptyVolume() && m.PVC != nil && m.PVC.MemberID == 0
 }
 
 // IsBlockedByTopologySpread reports whether the scheduler keeps a member that may have data off a node because another member runs there.
 func (m Member) IsBlockedByTopologySpread() bool {
-	return m.Claim != nil && (m.Claim.Member != 0 || m.Claim.Inherited) && m.Problem.Has(CauseTopologySpread)
+	return m.PVC != nil && (m.PVC.MemberID != 0 || m.PVC.Inherited) && m.Problem.Has(CauseTopologySpread)
 }
 
 // IsLeaderless reports whether the member is up and reports that it has no leader. In that case, a failed quorum read
@@ -172,13 +172,13 @@ func (m Member) MayBeFixedByNewSpec() bool {
 // HasUnreadPVC reports whether the PVC is older than the EtcdCluster, and neither an annotation nor an agent has
 // identified its contents.
 func (m Member) HasUnreadPVC() bool {
-	return m.Claim != nil && m.Claim.Inherited && !m.Claim.Deleting && m.Agent == nil && m.VolumeLossEvidence == ""
+	return m.PVC != nil && m.PVC.Inherited && !m.PVC.Deleting && m.Agent == nil && m.VolumeLossEvidence == ""
 }
 
 // LacksMemberList reports whether the agent has yet to report its local member list. Agent must not be nil.
-func (m Member) LacksMemberList() bool { return len(m.Agent.Listed) == 0 && !m.IsLearner() }
+func (m Member) LacksMemberList() bool { return len(m.Agent.LocalMembers) == 0 && !m.IsLearner() }
 
 // IsOpeningDatabase reports whether etcd is starting and has not loaded its member list yet. Agent must not be nil.
 func (m Member) IsOpeningDatabase() bool {
-	return m.Agent.State == memberapi.StateStarting && len(m.Agent.Listed) == 0
+	return m.Agent.State == memberapi.StateStarting && len(m.Agent.LocalMembers) == 0
 }

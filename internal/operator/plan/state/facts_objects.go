@@ -11,7 +11,7 @@ const KindCertificate = "Certificate"
 // IsOptional reports whether all operations can continue while the object is not repaired. A missing NetworkPolicy
 // blocks no traffic, but a changed one may partition the members.
 func (o Object) IsOptional() bool {
-	return o.ForClients || o.Kind == KindCertificate || o.Kind == "NetworkPolicy" && o.State == ObjectMissing
+	return o.ClientsOnly || o.Kind == KindCertificate || o.Kind == "NetworkPolicy" && o.State == ObjectMissing
 }
 
 // DescribeDrift returns a message clause for an object that has drifted, is outdated or is missing.
@@ -29,12 +29,12 @@ func (o Object) DescribeDrift() string {
 // IsOutdatedPDB reports whether the object is a PodDisruptionBudget that may protect too many pods, for example
 // because it was raised for a removal.
 func (o Object) IsOutdatedPDB() bool {
-	return o.Kind == "PodDisruptionBudget" && (o.State.Differs() || o.State == ObjectSurplus)
+	return o.Kind == "PodDisruptionBudget" && (o.State.Differs() || o.State == ObjectUnneeded)
 }
 
 // LacksClientService reports whether the client Service is missing, is being deleted, or has another owner.
 func (o *Observation) LacksClientService() bool {
 	return slices.ContainsFunc(o.Objects, func(object Object) bool {
-		return object.ForClients && (object.State == ObjectMissing || object.State == ObjectLeaving || object.State == ObjectTaken)
+		return object.ClientsOnly && (object.State == ObjectMissing || object.State == ObjectTerminating || object.State == ObjectNameTaken)
 	})
 }

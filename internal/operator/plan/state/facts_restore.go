@@ -7,8 +7,8 @@ import (
 )
 
 // AllOtherEpochPVCs returns the PVCs of other epochs, including those without Quorate's labels.
-func (o *Observation) AllOtherEpochPVCs() []Volume {
-	return slices.Concat(o.OtherEpochPVCs, o.Unlabelled.Claims)
+func (o *Observation) AllOtherEpochPVCs() []EpochPVC {
+	return slices.Concat(o.OtherEpochPVCs, o.UnlabeledPVCs.PVCs)
 }
 
 // LatestEpoch returns the latest epoch that, according to the PVCs, was formed or was meant to replace another. If the
@@ -16,14 +16,14 @@ func (o *Observation) AllOtherEpochPVCs() []Volume {
 func (o *Observation) LatestEpoch() int {
 	latest, unknown := 0, o.isLatestEpochUnknown()
 	for _, pvc := range o.OtherEpochPVCs {
-		latest = max(latest, pvc.Superseded)
-		if pvc.Formed != 0 || pvc.Bound && unknown {
+		latest = max(latest, pvc.SupersededByEpoch)
+		if pvc.ClusterID != 0 || pvc.Bound && unknown {
 			latest = max(latest, pvc.Epoch)
 		}
 	}
 	for _, m := range o.Members {
-		if m.Claim != nil {
-			latest = max(latest, m.Claim.Superseded)
+		if m.PVC != nil {
+			latest = max(latest, m.PVC.SupersededByEpoch)
 		}
 	}
 	return latest
@@ -32,23 +32,23 @@ func (o *Observation) LatestEpoch() int {
 // isLatestEpochUnknown reports whether neither the status nor an annotation shows which volumes last served clients.
 func (o *Observation) isLatestEpochUnknown() bool {
 	return o.Record.ClusterID == 0 && !o.Record.Restore.InProgress() &&
-		!slices.ContainsFunc(o.OtherEpochPVCs, func(pvc Volume) bool { return pvc.Formed != 0 && pvc.Superseded == 0 }) &&
-		!slices.ContainsFunc(o.Members, func(m Member) bool { return m.Claim != nil && m.Claim.Formed != 0 && m.Claim.Superseded == 0 })
+		!slices.ContainsFunc(o.OtherEpochPVCs, func(pvc EpochPVC) bool { return pvc.ClusterID != 0 && pvc.SupersededByEpoch == 0 }) &&
+		!slices.ContainsFunc(o.Members, func(m Member) bool { return m.PVC != nil && m.PVC.ClusterID != 0 && m.PVC.SupersededByEpoch == 0 })
 }
 
 // SupersededPVCs returns the PVCs that a restore replaced with those of the current epoch.
-func (o *Observation) SupersededPVCs() []Volume {
-	return list.Filter(o.OtherEpochPVCs, func(pvc Volume) bool { return pvc.Superseded == o.Record.Epoch })
+func (o *Observation) SupersededPVCs() []EpochPVC {
+	return list.Filter(o.OtherEpochPVCs, func(pvc EpochPVC) bool { return pvc.SupersededByEpoch == o.Record.Epoch })
 }
 
 // SupersededPVCsWithData returns the SupersededPVCs on which a cluster was formed.
-func (o *Observation) SupersededPVCsWithData() []Volume {
-	return list.Filter(o.SupersededPVCs(), func(pvc Volume) bool { return pvc.Formed != 0 })
+func (o *Observation) SupersededPVCsWithData() []EpochPVC {
+	return list.Filter(o.SupersededPVCs(), func(pvc EpochPVC) bool { return pvc.ClusterID != 0 })
 }
 
 // StoppedByRestore returns the name of the EtcdRestore because of which no member serves, or "" if there is none.
-func (o *Observation) StoppedFor /*=>StoppedByRestore*/ () string {
-	if r := o.Record.Restore; r.InProgress() && !r.Survivor && !o.Etcd.QuorumReadOK {
+func (o *Observation) StoppedByRestore() string {
+	if r := o.Record.Restore; r.InProgress() && !r.FromSurvivor && !o.Etcd.QuorumReadOK {
 		return r.Name
 	}
 	return ""
@@ -57,7 +57,7 @@ func (o *Observation) StoppedFor /*=>StoppedByRestore*/ () string {
 // ServesPreexistingData reports whether a volume proves that the data did not come from the backup in
 // spec.bootstrap.restore. Only the initial members record how a cluster was bootstrapped, and the volumes of later
 // epochs come from an EtcdRestore.
-func (o *Observation) ServesOtherData /*=>ServesPreexistingData*/ () bool {
+func (o *Observation) ServesPreexistingData() bool {
 	skipped := o.SkippedRestore
 	return skipped != nil && o.Record.Epoch <= 1 && slices.ContainsFunc(o.Members, func(m Member) bool {
 		if !m.HasFormedVolume() || m.HasForeignVolume() {

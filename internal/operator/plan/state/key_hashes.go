@@ -205,9 +205,9 @@ func isHashedAfter(a, b memberapi.KeysHash) bool {
 
 // OutvotedMembers returns the voters whose key hash differed from that of a majority, and that no later comparison has
 // cleared. Without a quorum, it returns the recorded list.
-func (o *Observation) Outvoted /*=>OutvotedMembers*/ () (ids []etcd.MemberID) {
+func (o *Observation) OutvotedMembers() (ids []etcd.MemberID) {
 	if !o.HasQuorum() {
-		return o.Record.Outvoted
+		return o.Record.OutvotedMembers
 	}
 	cluster := &Cluster{Observation: *o}
 	voters := cluster.Voters()
@@ -219,7 +219,7 @@ func (o *Observation) Outvoted /*=>OutvotedMembers*/ () (ids []etcd.MemberID) {
 	}
 	for _, voter := range voters {
 		id := voter.Entry.ID
-		if outvoted, _ := cluster.IsOutvoted(id); outvoted || slices.Contains(o.Record.Outvoted, id) && !slices.Contains(cleared, id) {
+		if outvoted, _ := cluster.IsOutvoted(id); outvoted || slices.Contains(o.Record.OutvotedMembers, id) && !slices.Contains(cleared, id) {
 			ids = append(ids, id)
 		}
 	}

@@ -77,7 +77,7 @@ func (l ListedMember) IsStarted() bool {
 }
 
 // IsRunning reports whether etcd has started with this member's ID and has joined the cluster, according to the agent.
-func (l ListedMember) IsRunning() bool { return l.IsStarted() && l.Replica.Runs() }
+func (l ListedMember) IsRunning() bool { return l.IsStarted() && l.Replica.IsRunning() }
 
 // JoinListedNames formats the sorted names of members for a message: "demo-0 and demo-1".
 func JoinListedNames(members []ListedMember) string {
@@ -107,7 +107,7 @@ func (c *Cluster) MembersListedByAgents() etcd.Members {
 		if m.Agent == nil {
 			continue
 		}
-		for _, listed := range m.Agent.Listed {
+		for _, listed := range m.Agent.LocalMembers {
 			if _, known := union.ByID(listed.ID); !known {
 				union = append(union, listed)
 			}

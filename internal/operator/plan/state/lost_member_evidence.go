@@ -18,7 +18,7 @@ func (c *Cluster) LossEvidence(member ListedMember) string {
 		return "a CORRUPT alarm names it"
 	case replica.Agent != nil:
 		return c.lossEvidenceFromAgent(member, replica)
-	case c.Replace == member.Entry.ID:
+	case c.MemberToReplace == member.Entry.ID:
 		return "it does not answer, and the annotation etcd.quorate.dev/replace declares it lost"
 	default:
 		_, evidence := c.DataVerdict(*replica)
@@ -35,7 +35,7 @@ func (c *Cluster) HasCorruptAlarm(id etcd.MemberID) bool {
 func (c *Cluster) lossEvidenceFromAgent(member ListedMember, replica *Member) string {
 	auth := replica.Agent.Volume.Authorization
 	switch verdict, evidence := c.DataVerdict(*replica); {
-	case replica.HasForeignVolume() && c.Replace != member.Entry.ID:
+	case replica.HasForeignVolume() && c.MemberToReplace != member.Entry.ID:
 		return ""
 	case verdict == VerdictLost:
 		return evidence
@@ -47,7 +47,7 @@ func (c *Cluster) lossEvidenceFromAgent(member ListedMember, replica *Member) st
 		return evidence
 	case auth != nil && auth.MemberID != member.Entry.ID:
 		return fmt.Sprintf("its volume holds the data of another member, ID %s", auth.MemberID)
-	case !replica.Runs() && c.Replace == member.Entry.ID:
+	case !replica.IsRunning() && c.MemberToReplace == member.Entry.ID:
 		return "the annotation etcd.quorate.dev/replace declares it lost"
 	default:
 		return ""
@@ -68,7 +68,7 @@ func (c *Cluster) isExpectedToBeEmpty(member ListedMember, replica *Member) bool
 		return false
 	}
 	if member.Entry.IsLearner {
-		joining := c.Record.Joining
+		joining := c.Record.JoiningLearner
 		return joining == nil || joining.ID != member.Entry.ID || joining.VolumeID == replica.Agent.Volume.ID
 	}
 	bootstrap := c.Record.Bootstrap
@@ -101,14 +101,14 @@ func (m Member) reportsDataLoss() bool {
 
 // IsDataLossSuspected reports whether a single start of the pod found the data lost or corrupt, or the whole volume empty.
 func (m Member) IsDataLossSuspected() bool {
-	return m.RefusesToStart() && m.Agent.Reason == memberapi.ReasonSuspectedDataLoss || m.SeemsEmptied() && m.Agent.Volume.Again
+	return m.RefusesToStart() && m.Agent.Reason == memberapi.ReasonSuspectedDataLoss || m.SeemsEmptied() && m.Agent.Volume.RestartWouldCount
 }
 
 // SeemsEmptied reports whether a single start of the pod found an empty volume, although the PVC held a member before.
 // A disk that the node mounts late looks the same.
 func (m Member) SeemsEmptied() bool {
-	return m.Agent != nil && m.Agent.State == memberapi.StateWaiting && m.Agent.Volume.Starts == 1 &&
-		m.Claim != nil && m.Claim.Member != 0 && !m.Claim.Deleting
+	return m.Agent != nil && m.Agent.State == memberapi.StateWaiting && m.Agent.Volume.EmptyStarts == 1 &&
+		m.PVC != nil && m.PVC.MemberID != 0 && !m.PVC.Deleting
 }
 
 // HasForeignVolume reports whether the volume belongs to another pod. It may store the only copy of that pod's data,
@@ -120,5 +120,5 @@ func (m Member) HasForeignVolume() bool {
 // HasForeignPVC reports whether the PVC is bound to another pod's volume, according to a current or an earlier report
 // of the agent.
 func (m Member) HasForeignPVC() bool {
-	return m.Claim != nil && (m.HasForeignVolume() || m.Claim.Foreign)
+	return m.PVC != nil && (m.HasForeignVolume() || m.PVC.ForeignVolume)
 }

@@ -31,7 +31,7 @@ func (c *Cluster) MembersWithPods() []Member {
 func (c *Cluster) ExpectedMembers() []Member {
 	var expected []Member
 	for i, m := range c.Members {
-		if i < c.Pods || m.Pod != PodAbsent {
+		if i < c.StatefulSetReplicas || m.Pod != PodAbsent {
 			expected = append(expected, m)
 		}
 	}
@@ -50,5 +50,5 @@ func MemberNames(members []Member) []etcd.MemberName {
 
 // PVCNames returns the names of the members' PVCs, in order. Every member must have a PVC.
 func PVCNames(members []Member) []string {
-	return list.Map(members, func(m Member) string { return m.Claim.Name })
+	return list.Map(members, func(m Member) string { return m.PVC.Name })
 }

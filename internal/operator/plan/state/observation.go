@@ -7,7 +7,7 @@ type Observation struct {
 	// Deleting is true if the EtcdCluster has a deletion timestamp.
 	Deleting bool
 	// ThisOperator identifies the observing operator, as "namespace/name".
-	Self/*=>ThisOperator*/ string
+	ThisOperator string
 	// Record is the state that is persisted in the EtcdCluster's status.
 	Record Record
 	// Objects are the Kubernetes objects of the cluster, Secrets included.
@@ -22,7 +22,7 @@ type Observation struct {
 	// a pod, a PVC or the member list.
 	Members []Member
 	// StatefulSetReplicas is spec.replicas of the StatefulSet, or NoStatefulSet if it does not exist.
-	Pods/*=>StatefulSetReplicas*/ int
+	StatefulSetReplicas int
 	// ClaimTemplateDiff describes how the StatefulSet's volume claim template differs from the spec. It is empty if
 	// they match.
 	ClaimTemplateDiff string
@@ -38,19 +38,19 @@ type Observation struct {
 	// RestoreRequest is the EtcdRestore that is in progress, or else the next one. It is nil if there is none.
 	RestoreRequest *RestoreRequest
 	// QuorumLossTimedOut is true if quorum has been lost for at least spec.quorumLossAfter.
-	LostLong/*=>QuorumLossTimedOut*/ bool
+	QuorumLossTimedOut bool
 	// Waking is true if the cluster has just left hibernation, and has not had a quorum since.
 	Waking bool
 	// OtherEpochPVCs are the PVCs of all epochs except Record.Epoch.
-	OtherEpochPVCs []Volume
+	OtherEpochPVCs []EpochPVC
 	// UnlabeledPVCs is observed only before the cluster has a StatefulSet for its epoch, and before a restore switches
 	// to new volumes.
-	Unlabelled/*=>UnlabeledPVCs*/ Unlabelled
+	UnlabeledPVCs UnlabeledPVCs
 	// StatefulSetEpochDiffers is true if the StatefulSet creates PVCs for an epoch other than Record.Epoch.
-	StaleEpoch/*=>StatefulSetEpochDiffers*/ bool
+	StatefulSetEpochDiffers bool
 	// RejectedActions maps the name of a deferrable action to the permanent error with which the API server rejected
 	// it. See action.Description.
-	Refused/*=>RejectedActions*/ map[string]Failure
+	RejectedActions map[string]Failure
 }
 
 // NoStatefulSet is the value of Observation.StatefulSetReplicas while there is no StatefulSet.

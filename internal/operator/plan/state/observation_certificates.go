@@ -12,54 +12,54 @@ type Certificates struct {
 	// SecretsToIssue lists the Secrets to issue or renew, CAs first.
 	SecretsToIssue []string
 	// RenewalDue is true if one of SecretsToIssue is listed because of its age.
-	Due/*=>RenewalDue*/ bool
+	RenewalDue bool
 	// StillValid is true if SecretsToIssue lists only renewals of certificates that are still valid.
-	Early/*=>StillValid*/ bool
+	StillValid bool
 	// CAsWithWrongOwner lists the CA Secrets whose owner reference must be added or removed, because
 	// spec.storage.whenDeleted has changed.
-	Misowned/*=>CAsWithWrongOwner*/ []string
+	CAsWithWrongOwner []string
 	// LostCAs lists the CA Secrets without a usable key. They are recreated automatically only until the cluster is formed.
-	LostAuthorities/*=>LostCAs*/ []string
+	LostCAs []string
 	// OperatorLockedOut is true if the operator has no certificate to connect to the members, and none can be issued.
 	OperatorLockedOut bool
 	// MemberCertsLost is true if the members have no certificates to start with, and no CA can sign new ones.
-	Unsigned/*=>MemberCertsLost*/ bool
+	MemberCertsLost bool
 	// MismatchedSecrets lists the leaf Secrets that the current CA did not sign. Until the cluster is formed, they are
 	// reissued. After that, a mismatch suggests that the CA was replaced, and certificates from the new CA would
 	// partition the members.
-	Foreign/*=>MismatchedSecrets*/ []string
+	MismatchedSecrets []string
 	// MismatchedCA names the Secret of the CA that should have signed the first of MismatchedSecrets.
-	ForeignTo/*=>MismatchedCA*/ string
+	MismatchedCA string
 	// MismatchInUse is true if the members or the operator, and not only clients, use one of MismatchedSecrets.
-	ForeignInUse/*=>MismatchInUse*/ bool
+	MismatchInUse bool
 	// MemberSecretMismatched is true if MismatchedSecrets includes the members' own Secret.
-	ForeignToMembers/*=>MemberSecretMismatched*/ bool
+	MemberSecretMismatched bool
 	// Problems has a message for each existing Secret that has a problem.
 	Problems []string
 	// UsesSecretRefs is true if the client and peer certificates come from the Secrets in spec.tls.secretRefs.
-	Elsewhere/*=>UsesSecretRefs*/ bool
+	UsesSecretRefs bool
 	// ExternalProblems lists the problems with the Secrets that the user or cert-manager provides.
-	Sources/*=>ExternalProblems*/ []Source
+	ExternalProblems []SecretProblem
 	// IssuerSwitchTime is when the members start to present a certificate from a new issuer, in RFC 3339 format.
 	// Clients have until then to load its CA. It is empty if no switch is pending.
-	IssuerFrom/*=>IssuerSwitchTime*/ string
+	IssuerSwitchTime string
 	// Incomplete is true if a Secret that is mounted or read cannot be created because of ExternalProblems.
 	Incomplete bool
 	// EarliestExpiry is when the first certificate expires, in RFC 3339 format. It is empty if no certificate is readable.
-	Expiry/*=>EarliestExpiry*/ string
+	EarliestExpiry string
 	// TrustDigest identifies the CA bundles that the members should trust. See memberapi.TrustDigest.
-	Trust/*=>TrustDigest*/ string
+	TrustDigest string
 	// Rotation is the CA rotation that is due or in progress, or nil.
 	Rotation *Rotation
 }
 
 // ExternalProblemsMessage joins the messages of ExternalProblems into sentences.
-func (c Certificates) SourcesMessage /*=>ExternalProblemsMessage*/ () string {
-	return strings.Join(list.Map(c.Sources, func(p Source) string { return p.Message }), ". ") + "."
+func (c Certificates) ExternalProblemsMessage() string {
+	return strings.Join(list.Map(c.ExternalProblems, func(p SecretProblem) string { return p.Message }), ". ") + "."
 }
 
 // SecretProblem is a problem with a certificate Secret that the user or cert-manager provides.
-type Source /*=>SecretProblem*/ struct {
+type SecretProblem struct {
 	// Name is the name of the Secret. It is empty if the problem concerns all of these Secrets.
 	Name   string
 	Reason reason.Reason
@@ -75,10 +75,10 @@ type Rotation struct {
 	// Stage is the latest stage that all CAs have reached.
 	Stage RotationStage
 	// StepInterrupted is true if a step was interrupted, so that some CAs are ahead of Stage.
-	Lagging/*=>StepInterrupted*/ bool
+	StepInterrupted bool
 	// GracePeriodEnd is the time until which clients may load the changes of this stage, in RFC 3339 format. It is
 	// empty once that time has passed.
-	Until/*=>GracePeriodEnd*/ string
+	GracePeriodEnd string
 }
 
 // RotationStage is a stage of a CA rotation.
@@ -86,13 +86,13 @@ type RotationStage string
 
 const (
 	// RotationNotStarted means that only the old CAs exist.
-	RotationNotBegun/*=>RotationNotStarted*/ RotationStage = "NotBegun"
+	RotationNotStarted RotationStage = "NotBegun"
 	// RotationAnnounced means that the new CAs are trusted, but the old ones still sign.
 	RotationAnnounced RotationStage = "Announced"
 	// RotationRetiring means that the new CAs sign, but the old ones are still trusted.
 	RotationRetiring RotationStage = "Retiring"
 	// RotationComplete means that only the new CAs are trusted.
-	RotationOver/*=>RotationComplete*/ RotationStage = "Rotated"
+	RotationComplete RotationStage = "Rotated"
 )
 
 // InProgress reports whether the rotation has started and is not complete. It is false for nil.
@@ -101,13 +101,13 @@ func (r *Rotation) InProgress() bool {
 }
 
 // TrustState shows how far the current CA bundles have propagated to a member.
-type Trust /*=>TrustState*/ string
+type TrustState string
 
 const (
 	// TrustLoaded means that etcd uses the current bundles.
-	TrustLoaded Trust = "Loaded"
+	TrustLoaded TrustState = "Loaded"
 	// TrustOnDisk means that the bundles are in the pod, but etcd must restart to load them. See Member.RestartChanges.
-	TrustOnDisk Trust = "OnDisk"
+	TrustOnDisk TrustState = "OnDisk"
 	// TrustPending means that the kubelet has not updated the bundles in the pod yet.
-	TrustAwaited/*=>TrustPending*/ Trust = "Awaited"
+	TrustPending TrustState = "Awaited"
 )

@@ -17,31 +17,31 @@ type Member struct {
 	// PodCreated is the creation time of the pod, in Unix seconds.
 	PodCreated int64
 	// ClientState is the progress of draining the member's clients.
-	Clients/*=>ClientState*/ Clients
+	ClientState ClientState
 	// PodOutdated is true if the pod was created from an earlier pod template.
-	Outdated/*=>PodOutdated*/ bool
+	PodOutdated bool
 	// RestartChanges is a message clause that lists the changes for which the pod must restart. It is empty if there
 	// are none.
 	RestartChanges string
 	// InPlaceChanges lists the changes that can be applied to the running pod.
 	InPlaceChanges Changes
 	// PendingResize describes an in-place change that the node has not completed yet. It is empty if there is none.
-	Adjusting/*=>PendingResize*/ string
+	PendingResize string
 	// Trust shows whether the member has loaded the current CA bundles. It is empty if the agent does not report that.
-	Trust Trust
+	Trust TrustState
 	// Problem explains why the pod or its PVC does not come up. It is nil if no cause is known.
 	Problem *Problem
 	// VolumeLossEvidence is a message clause with the evidence from Kubernetes that the volume is permanently lost, or
 	// empty if there is none. A missing PVC is represented by a nil PVC instead.
 	VolumeLossEvidence string
 	// NodeDeleted is true if a live read has confirmed that the pod's Node no longer exists.
-	NodeGone/*=>NodeDeleted*/ bool
+	NodeDeleted bool
 	// Node is the name of the pod's node, or empty if it is unknown.
 	Node string
 	// Cordoned is true if the pod's node is unschedulable, so that a drain may follow.
 	Cordoned bool
 	// PVC is nil if the member has no PVC.
-	Claim/*=>PVC*/ *Claim
+	PVC *PVC
 	// Agent is the agent's report. It is nil if the agent was not reached, and AgentFailure then has the cause.
 	Agent        *memberapi.Report
 	AgentFailure Failure
@@ -59,29 +59,29 @@ const (
 )
 
 // ClientState shows whether the client Service routes clients to a member. A drain passes through the states in order.
-type Clients /*=>ClientState*/ string
+type ClientState string
 
 const (
 	// ClientsServed means that the pod has the label that the Service selects.
-	ClientsServed Clients = ""
+	ClientsServed ClientState = ""
 	// ClientsLeaving means that the label is removed, but the change has not reached all proxies yet.
-	ClientsLeaving Clients = "Leaving"
+	ClientsLeaving ClientState = "Leaving"
 	// ClientsConnected means that the member gets no new clients, but its existing clients have not been asked to
 	// reconnect yet.
-	ClientsConnected Clients = "Connected"
+	ClientsConnected ClientState = "Connected"
 	// ClientsDrained means that all clients were asked to reconnect, or that no agent can ask them.
-	ClientsGone/*=>ClientsDrained*/ Clients = "Gone"
+	ClientsDrained ClientState = "Gone"
 )
 
 // PVC is the observed state of a member's PersistentVolumeClaim.
-type Claim /*=>PVC*/ struct {
+type PVC struct {
 	Name string
 	// ClusterID is the formed cluster that the PVC's annotation names, or zero.
-	Formed/*=>ClusterID*/ etcd.ClusterID
+	ClusterID etcd.ClusterID
 	// MemberID is the member that the PVC's annotation names, or zero.
-	Member/*=>MemberID*/ etcd.MemberID
+	MemberID etcd.MemberID
 	// AssignedToLearner is true if the volume was given to a learner.
-	Joining/*=>AssignedToLearner*/ bool
+	AssignedToLearner bool
 	// Created is the creation time, in Unix seconds.
 	Created int64
 	// Marked is true if the annotations and the owner reference are correct for the formed cluster and, if the agent
@@ -90,26 +90,26 @@ type Claim /*=>PVC*/ struct {
 	Deleting bool
 	// ForeignVolume is true if the volume was found to belong to another pod when its member was removed. Only the
 	// user deletes such a PVC.
-	Foreign/*=>ForeignVolume*/ bool
+	ForeignVolume bool
 	// UniqueWrites is true if, while quorum was lost, the database on the volume had writes that every possible
 	// survivor lacked.
 	UniqueWrites bool
 	// UserCreated is true if the PVC has neither Quorate's labels nor its annotations, like one that a user created to
 	// bind a specific volume.
-	ByHand/*=>UserCreated*/ bool
+	UserCreated bool
 	// Inherited is true if the PVC has Quorate's labels, is bound, is older than the EtcdCluster, and names no
 	// cluster. Its annotations may have been removed, so only an agent can confirm that it has no data.
 	Inherited bool
 	// SupersededByEpoch is the epoch whose PVCs replace this one, or zero.
-	Superseded/*=>SupersededByEpoch*/ int
+	SupersededByEpoch int
 	// Unused is true if the volume cannot contain the data of an old member. Either the PVC is not bound yet, or it
 	// has no annotations and was created after the current restore started.
-	Unused bool
-	Class/*=>StorageClass*/ string
+	Unused       bool
+	StorageClass string
 	// SizeBytes is the storage request.
-	Size/*=>SizeBytes*/ int64
+	SizeBytes int64
 	// Expandable is true if the StorageClass allows volume expansion.
-	Growable/*=>Expandable*/ bool
+	Expandable bool
 	// PendingExpansion describes the incomplete part of a volume expansion. It is empty if there is none.
-	Growing/*=>PendingExpansion*/ string
+	PendingExpansion string
 }

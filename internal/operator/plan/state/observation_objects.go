@@ -13,7 +13,7 @@ type Object struct {
 	// Detail describes the drift, or the owner of a conflicting object.
 	Detail string
 	// ClientsOnly is true if only clients need the object.
-	ForClients/*=>ClientsOnly*/ bool
+	ClientsOnly bool
 }
 
 // ObjectState is the result of comparing a live object with its desired state.
@@ -29,15 +29,15 @@ const (
 	// ObjectOutdated means that the desired state has changed since the object was applied.
 	ObjectOutdated ObjectState = "Outdated"
 	// ObjectNameTaken means that an object with this name exists, but does not belong to the cluster.
-	ObjectTaken/*=>ObjectNameTaken*/ ObjectState = "Taken"
+	ObjectNameTaken ObjectState = "Taken"
 	// ObjectOrphaned means that Quorate created the object for a cluster of this name, but it no longer has an owner.
 	// The EtcdCluster was deleted without its dependents, or was restored from a backup.
 	ObjectOrphaned ObjectState = "Orphaned"
 	// ObjectUnneeded means that the object belongs to the cluster, but should not exist.
-	ObjectSurplus/*=>ObjectUnneeded*/ ObjectState = "Surplus"
+	ObjectUnneeded ObjectState = "Surplus"
 	// ObjectTerminating means that the object will soon be gone: it is being deleted, or it belongs to a deleted
 	// EtcdCluster of the same name.
-	ObjectLeaving/*=>ObjectTerminating*/ ObjectState = "Leaving"
+	ObjectTerminating ObjectState = "Leaving"
 )
 
 // Differs reports whether the object belongs to the cluster and must be applied again.
@@ -45,38 +45,38 @@ func (s ObjectState) Differs() bool { return s == ObjectDrifted || s == ObjectOu
 
 // Retention lists the PVCs and Secrets whose owner reference must be removed, so that they outlive the EtcdCluster.
 type Retention struct {
-	Claims /*=>PVCs*/, Secrets []string
+	PVCs, Secrets []string
 	// DeletableInStatus is true while the status reports that volumes may be deleted with the EtcdCluster. An
 	// admission policy rejects the deletion until that is cleared.
-	Recorded/*=>DeletableInStatus*/ bool
+	DeletableInStatus bool
 }
 
 // Names joins the names of the PVCs and Secrets for a message. It returns "Volumes" if there are none.
 func (r Retention) Names() string {
-	return cmp.Or(strings.Join(slices.Concat(r.Claims, r.Secrets), ", "), "Volumes")
+	return cmp.Or(strings.Join(slices.Concat(r.PVCs, r.Secrets), ", "), "Volumes")
 }
 
 // Template compares the StatefulSet's pod template with the spec. It covers only the fields whose change requires a
 // restart.
 type Template struct {
 	// DesiredHash is a short hash of the pod template that the spec asks for.
-	Wanted/*=>DesiredHash*/ string
+	DesiredHash string
 	// Version is the etcd version in the current template, or empty if it is unknown.
 	Version string
 	// Changes lists the fields in which the current template differs from the spec.
 	Changes Changes
 	// QuotaBytes is the backend quota that the spec asks for, or zero if it is unknown.
-	Quota/*=>QuotaBytes*/ int64
+	QuotaBytes int64
 	// PodRejection explains why a new pod would not start: all nodes are too small, or a ResourceQuota or a LimitRange
 	// forbids it. PossiblePodRejection explains why that is unknown: for example, a policy may reject only the
 	// operator's dry run. Both may be nil, and their messages are worded to follow "because".
-	PodRefused /*=>PodRejection*/, PodInDoubt/*=>PossiblePodRejection*/ *Problem
+	PodRejection, PossiblePodRejection *Problem
 	// Validation is the state of the check whether the new image accepts the new configuration.
 	Validation Validation
 	// ValidationError explains why the image rejects the configuration.
-	Verdict/*=>ValidationError*/ string
+	ValidationError string
 	// ValidationProblem explains why the validation pod does not start, or is nil.
-	Problem/*=>ValidationProblem*/ *Problem
+	ValidationProblem *Problem
 }
 
 // Validation is the state of the validation of a spec change. It is empty if the validation has not started.
@@ -84,7 +84,7 @@ type Validation string
 
 // The states of a validation that has started.
 const (
-	ValidationRuns/*=>ValidationRunning*/ Validation = "Runs"
-	ValidationPassed                                 Validation = "Passed"
-	ValidationFailed                                 Validation = "Failed"
+	ValidationRunning Validation = "Runs"
+	ValidationPassed  Validation = "Passed"
+	ValidationFailed  Validation = "Failed"
 )

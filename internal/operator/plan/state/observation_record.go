@@ -15,9 +15,9 @@ type Record struct {
 	// Bootstrap is the bootstrap that forms or has formed the cluster, or nil.
 	Bootstrap *Bootstrap
 	// JoiningLearner is the last volume that was authorized to start as a learner, or nil.
-	Joining/*=>JoiningLearner*/ *Joining
+	JoiningLearner *JoiningLearner
 	// OutvotedMembers is the result of Observation.OutvotedMembers in the previous reconcile.
-	Outvoted/*=>OutvotedMembers*/ []etcd.MemberID
+	OutvotedMembers []etcd.MemberID
 	// CompletedRotation is the value of the annotation etcd.quorate.dev/rotate-ca for which the CAs were last replaced.
 	CompletedRotation string
 	// Epoch numbers the set of volumes that the cluster uses, starting at 1.
@@ -28,7 +28,7 @@ type Record struct {
 
 // JoiningLearner binds a member ID to the only volume that may use it. A learner that has lost its volume may have
 // acknowledged entries, so its ID is never given to another volume.
-type Joining /*=>JoiningLearner*/ struct {
+type JoiningLearner struct {
 	ID       etcd.MemberID
 	Name     etcd.MemberName
 	VolumeID string
@@ -63,15 +63,15 @@ func (b *Bootstrap) GrantedVolumeID(name etcd.MemberName) (string, bool) {
 
 // RestoreRecord is the persisted state of the EtcdRestore that is in progress, or of the last one.
 type RestoreRecord struct {
-	Name, UID string
-	Survivor/*=>FromSurvivor*/ bool
+	Name, UID    string
+	FromSurvivor bool
 	// Epoch is the epoch of the new volumes, and FormerEpoch is the epoch of the old ones.
 	Epoch, FormerEpoch int
 	FormerClusterID    etcd.ClusterID
 	// LastRevision is the highest revision that was observed in the former cluster.
 	LastRevision int64
 	// ChosenSurvivor is the member that was asked to force a new cluster, or zero.
-	Chosen/*=>ChosenSurvivor*/ etcd.MemberID
+	ChosenSurvivor etcd.MemberID
 	// Completed is true once the cluster has been Ready again.
 	Completed bool
 }

@@ -6,23 +6,23 @@ import "github.com/quorate/quorate/internal/lib/etcd"
 type RestoreRequest struct {
 	Name, UID string
 	// FromSurvivor is true if the data comes from a surviving member, and false if it comes from BackupSource.
-	Survivor/*=>FromSurvivor*/ bool
+	FromSurvivor bool
 	// LostMembers is spec.lostMembers: the members that the user declares lost for a recovery from a survivor.
-	Lost/*=>LostMembers*/ []etcd.MemberID
+	LostMembers []etcd.MemberID
 	// ReplacedBy names a later EtcdRestore from a backup, or is empty. That restore replaces a recovery for which no
 	// member can be the survivor.
-	SupersededBy/*=>ReplacedBy*/ string
+	ReplacedBy string
 	// BackupSource is the backup, and the state of the Job that copies it to the members.
 	BackupSource BackupSource
 	// Verification is the state of the Job that verifies the backup first.
 	Verification Verification
 	// QuotaShortage is a message clause that names the ResourceQuota that has no room for the new volumes in addition
 	// to the old ones, or for the Job. It is empty if all quotas suffice.
-	Shortage/*=>QuotaShortage*/ string
+	QuotaShortage string
 	// PVCRejection names the LimitRange that rejects the old or the new PVCs, or is empty.
-	ClaimRefused/*=>PVCRejection*/ string
+	PVCRejection string
 	// StatefulSetRejection explains why the API server would reject the recreated StatefulSet, or is empty.
-	StatefulSetRejected/*=>StatefulSetRejection*/ string
+	StatefulSetRejection string
 	// RunningBackup names an EtcdBackup of the cluster that was applied before the EtcdRestore and is still running,
 	// or is empty.
 	RunningBackup string
@@ -33,7 +33,7 @@ type Verification struct {
 	State JobState
 	// Expired is true if the verification must be repeated: it is so old that the backup may have been deleted since,
 	// or its result is lost.
-	Old/*=>Expired*/ bool
+	Expired bool
 	// Job is the name of the Job. PodProblem explains why its pod does not start, and Failure why it failed.
 	Job, PodProblem, Failure string
 	// Revision is the revision of the backup, or zero if it is unknown.
@@ -41,32 +41,32 @@ type Verification struct {
 	// Version is the etcd version that created the backup.
 	Version string
 	// SizeBytes is the size of the database, or zero if it is unknown.
-	Size/*=>SizeBytes*/ int64
+	SizeBytes int64
 }
 
 // EpochPVC is a PVC of an epoch other than the cluster's current one.
-type Volume /*=>EpochPVC*/ struct {
-	Claim/*=>Name*/ string
+type EpochPVC struct {
+	Name  string
 	Epoch int
 	// ClusterID is the cluster that was formed on the volume, or zero.
-	Formed/*=>ClusterID*/ etcd.ClusterID
+	ClusterID etcd.ClusterID
 	// SupersededByEpoch is the epoch whose PVCs replaced this one, or zero.
-	Superseded/*=>SupersededByEpoch*/ int
+	SupersededByEpoch int
 	// SupersededByUID is the UID of the EtcdRestore that replaced the PVC.
-	SupersededBy/*=>SupersededByUID*/ string
+	SupersededByUID string
 	// HasExpiry is true if an annotation sets the end of the PVC's retention. Expired is true once that time has passed.
-	Kept /*=>HasExpiry*/, Due/*=>Expired*/ bool
-	Deleting bool
+	HasExpiry, Expired bool
+	Deleting           bool
 	// Bound is true if the PVC has a volume, and therefore may have data.
 	Bound bool
 }
 
 // UnlabeledPVCs lists PVCs that have the cluster's PVC names but lack its labels. It is empty unless one of them
 // belongs to a later epoch.
-type Unlabelled /*=>UnlabeledPVCs*/ struct {
-	Claims/*=>PVCs*/ []Volume
+type UnlabeledPVCs struct {
+	PVCs []EpochPVC
 	// MissingLabels is formatted as arguments for kubectl label.
-	Labels/*=>MissingLabels*/ string
+	MissingLabels string
 }
 
 // BackupSource is the backup from which a cluster is bootstrapped, and the state of the Job that copies it to the members.
@@ -74,9 +74,9 @@ type BackupSource struct {
 	// Location identifies the backup in messages. It is empty while it is unknown.
 	Location string
 	// OriginUnchecked is true if anyone with write access to the store could have created the backup.
-	Unchecked/*=>OriginUnchecked*/ bool
+	OriginUnchecked bool
 	// MissingInput is set if the backup or a required Secret is not available.
-	Missing/*=>MissingInput*/ *Problem
+	MissingInput *Problem
 	// State is the state of the Job.
 	State JobState
 	// Job is the name of the Job. PodProblem explains why its pod does not start, and Failure why it failed.

@@ -52,7 +52,7 @@ func copyAndFence(ctx context.Context, sess *session.Session, src *source, targe
 		return fmt.Errorf("%w. %s was not changed", err, src.statefulSet.Name)
 	}
 	finalCopyTimeout := time.Minute + 3*time.Since(start)
-	authRevision, err := src.etcd.UsersRevision(ctx)
+	authRevision, err := src.etcd.AuthRevision(ctx)
 	if err != nil {
 		return err
 	}
@@ -75,7 +75,7 @@ func copyAndFence(ctx context.Context, sess *session.Session, src *source, targe
 // checkAuthUnchanged returns an error if users or roles have changed since wantRevision. While it is fenced, etcd 3.5
 // allows any client to change them.
 func (s *source) checkAuthUnchanged(ctx context.Context, wantRevision uint64) error {
-	revision, err := s.etcd.UsersRevision(ctx)
+	revision, err := s.etcd.AuthRevision(ctx)
 	if err == nil && revision != wantRevision {
 		err = exit.Errorf(exit.Failed, "the users or roles of %s were changed during the copy. Check them, then import again", s.statefulSet.Name)
 	}

@@ -176,7 +176,7 @@ func TestCheckPodNotReplaced(t *testing.T) {
 
 // TestStillFenced verifies that an import detects that another client has removed its fence.
 func TestStillFenced(t *testing.T) {
-	etcd, err := keyspace.Open(t.Context(), keyspace.Target{Endpoints: []string{realetcd.Cluster(t, "etcd-0")[0].Client}})
+	etcd, err := keyspace.Open(t.Context(), keyspace.Target{Endpoints: []string{realetcd.StartCluster(t, "etcd-0")[0].ClientURL}})
 	plugintest.Must(t, err)
 	t.Cleanup(etcd.Close)
 	s := &source{

@@ -28,7 +28,7 @@ func checkQuotas(ctx context.Context, sess *session.Session, target *v1alpha1.Et
 	usage := estimateUsage(target)
 	switch err := sess.Get(ctx, client.ObjectKeyFromObject(copyPVC), &corev1.PersistentVolumeClaim{}); {
 	case apierrors.IsNotFound(err): // A PVC from an earlier attempt already counts as used.
-		usage.AddClaims(1, *copyPVC.Spec.Resources.Requests.Storage(), copyPVC.Spec.StorageClassName)
+		usage.AddPVCs(1, *copyPVC.Spec.Resources.Requests.Storage(), copyPVC.Spec.StorageClassName)
 	case err != nil:
 		return err
 	}
@@ -48,7 +48,7 @@ func estimateUsage(c *v1alpha1.EtcdCluster) admission.Usage {
 	u.AddObjects(2, "services", "count/services")
 	u.AddObjects(6, "secrets", "count/secrets") // three CAs and three certificates
 	u.AddObjects(1, "count/statefulsets.apps", "count/jobs.batch")
-	u.AddClaims(replicas, *c.Spec.Storage.Size, c.Spec.Storage.StorageClassName)
+	u.AddPVCs(replicas, *c.Spec.Storage.Size, c.Spec.Storage.StorageClassName)
 	for name, request := range c.Spec.PodTemplate.Resources.Requests {
 		u.Add(replicas+1, request, name, "requests."+name)
 	}

@@ -137,7 +137,7 @@ func queryEtcdStatus(ctx context.Context, sess *session.Session, c *v1alpha1.Etc
 		}
 		name, _, _ := strings.Cut(endpointURL.Hostname(), ".")
 		if i := slices.IndexFunc(s.Members, func(m MemberSummary) bool { return m.Name == name }); i >= 0 {
-			s.Members[i].Size, s.Members[i].InUse = member.Size, member.Use
+			s.Members[i].Size, s.Members[i].InUse = member.Size, member.SizeInUse
 		}
 	}
 	alarms, err := etcd.Alarms(ctx)

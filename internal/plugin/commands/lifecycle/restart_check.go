@@ -52,7 +52,7 @@ func checkNewPods(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCl
 	case admission.Accepted:
 		return "", nil
 	case admission.NotChecked:
-		return "Warning: cannot check whether Kubernetes accepts the new pods: " + verdict.Why + ".\n", nil
+		return "Warning: cannot check whether Kubernetes accepts the new pods: " + verdict.Message + ".\n", nil
 	case admission.NoAnswer:
 		return "", exit.Errorf(exit.Failed, "%s, because %s Try again", errPrefix, verdict.Explain())
 	default:
@@ -74,7 +74,7 @@ func predictAdmission(ctx context.Context, sess *session.Session, c *v1alpha1.Et
 	set := &appsv1.StatefulSet{}
 	switch err := sess.Get(ctx, client.ObjectKeyFromObject(c), set); {
 	case apierrors.IsForbidden(err), apierrors.IsNotFound(err): // The operator recreates a missing StatefulSet.
-		return admission.Verdict{Outcome: admission.NotChecked, Why: err.Error()}, nil
+		return admission.Verdict{Outcome: admission.NotChecked, Message: err.Error()}, nil
 	case err != nil:
 		return admission.Verdict{}, err
 	}
@@ -87,7 +87,7 @@ func predictAdmission(ctx context.Context, sess *session.Session, c *v1alpha1.Et
 			return admission.Verdict{}, err
 		}
 	}
-	forecast, err := admission.Checker{Live: sess.Client, DryRun: sess.Client}.Check(ctx, set, currentPods)
+	forecast, err := admission.Checker{APIReader: sess.Client, DryRun: sess.Client}.Check(ctx, set, currentPods)
 	if err != nil {
 		return admission.Verdict{}, err
 	}
@@ -106,7 +106,7 @@ func exceedsAllNodes(ctx context.Context, sess *session.Session, requests corev1
 			return false, nil
 		case err != nil:
 			return false, err
-		case slices.ContainsFunc(page.Items, func(node corev1.Node) bool { return admission.LargeEnough(&node, requests) }):
+		case slices.ContainsFunc(page.Items, func(node corev1.Node) bool { return admission.CanFitOnNode(&node, requests) }):
 			return false, nil
 		case page.Continue == "":
 			return len(page.Items) > 0, nil

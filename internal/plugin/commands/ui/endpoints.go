@@ -40,20 +40,20 @@ func (o *endpointOptions) hasCredentialFlags() bool {
 	return o.cacert != "" || o.cert != "" || o.key != "" || o.user != "" || o.passwordFile != ""
 }
 
-func resolveExternalTarget(ctx context.Context, sess *session.Session, options uiOptions) (explorer.Place, error) {
+func resolveExternalTarget(ctx context.Context, sess *session.Session, options uiOptions) (explorer.ResolvedTarget, error) {
 	external := options.external
 	var err error
 	if external.endpoints, err = external.parseURLs(); err != nil {
-		return explorer.Place{}, err
+		return explorer.ResolvedTarget{}, err
 	}
 	target := keyspace.Target{Endpoints: external.endpoints, Username: external.user}
 	if target.TLS, err = external.loadTLS(); err != nil {
-		return explorer.Place{}, err
+		return explorer.ResolvedTarget{}, err
 	}
 	if target.Password, err = readPassword(ctx, sess, external); err != nil {
-		return explorer.Place{}, err
+		return explorer.ResolvedTarget{}, err
 	}
-	return explorer.Place{
+	return explorer.ResolvedTarget{
 		Target: options.newTarget("etcd", strings.Join(external.endpoints, ", ")),
 		Connect: func(ctx context.Context) (*keyspace.Client, error) {
 			client, err := keyspace.Open(ctx, target)

@@ -73,14 +73,14 @@ func TestCertificates(t *testing.T) {
 	t.Parallel()
 	trustedDir, untrustedDir := writeCertificates(t, "demo"), writeCertificates(t, "other")
 	m := realetcd.New(t, "a")
-	m.Client = strings.Replace(m.Client, "http", "https", 1)
+	m.ClientURL = strings.Replace(m.ClientURL, "http", "https", 1)
 	m.TLS = transport.TLSInfo{CertFile: filepath.Join(trustedDir, "server.crt"), KeyFile: filepath.Join(trustedDir, "server.key"),
 		TrustedCAFile: filepath.Join(trustedDir, "client-ca.crt"), ClientCertAuth: true}
-	m.Start(t, t.TempDir(), "new", "a="+m.Peer)
+	m.Start(t, t.TempDir(), "new", "a="+m.PeerURL)
 
 	connect := func(certDir string) (*keyspace.Client, error) {
 		t.Helper()
-		options := endpointOptions{endpoints: []string{m.Client}, cacert: filepath.Join(trustedDir, "ca.crt")}
+		options := endpointOptions{endpoints: []string{m.ClientURL}, cacert: filepath.Join(trustedDir, "ca.crt")}
 		if certDir != "" {
 			options.cert, options.key = filepath.Join(certDir, "tls.crt"), filepath.Join(certDir, "tls.key")
 		}
@@ -102,7 +102,7 @@ func TestCertificates(t *testing.T) {
 	restrictCertUser(t, m, trustedDir)
 	for prefix, want := range map[string]string{"mine/": "", "": "permission denied"} {
 		rows := 0
-		_, err := c.Level(t.Context(), keyspace.Page{Prefix: prefix, Limit: 10}, func(keyspace.Row) { rows++ })
+		_, err := c.ListLevel(t.Context(), keyspace.Page{Prefix: prefix, Limit: 10}, func(keyspace.Row) { rows++ })
 		if want == "" && (err != nil || rows != 1) || want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
 			t.Errorf("below %q there are %d rows, %v", prefix, rows, err)
 		}
@@ -113,7 +113,7 @@ func TestCertificates(t *testing.T) {
 func restrictCertUser(t *testing.T, m *realetcd.Member, certDir string) {
 	t.Helper()
 	options := endpointOptions{
-		endpoints: []string{m.Client},
+		endpoints: []string{m.ClientURL},
 		cacert:    filepath.Join(certDir, "ca.crt"),
 		cert:      filepath.Join(certDir, "tls.crt"),
 		key:       filepath.Join(certDir, "tls.key"),
@@ -123,23 +123,23 @@ func restrictCertUser(t *testing.T, m *realetcd.Member, certDir string) {
 	etcd, err := clientv3.New(clientv3.Config{Endpoints: options.endpoints, TLS: config})
 	plugintest.Must(t, err)
 	defer func() { _ = etcd.Close() }()
-	realetcd.OnlyReads(t, etcd, config.Certificates[0].Leaf.Subject.CommonName, "mine/")
+	realetcd.EnableAuthWithReader(t, etcd, config.Certificates[0].Leaf.Subject.CommonName, "mine/")
 }
 
 // TestPassword verifies authentication with --password-file, and that a password prompt requires a terminal.
 func TestPassword(t *testing.T) {
 	t.Parallel()
-	m := realetcd.Cluster(t, "a")[0]
-	etcd, err := clientv3.New(clientv3.Config{Endpoints: []string{m.Client}})
+	m := realetcd.StartCluster(t, "a")[0]
+	etcd, err := clientv3.New(clientv3.Config{Endpoints: []string{m.ClientURL}})
 	plugintest.Must(t, err)
 	defer func() { _ = etcd.Close() }()
 	if _, err := etcd.Put(t.Context(), "mine/a", "1"); err != nil {
 		t.Fatal(err)
 	}
-	realetcd.OnlyReads(t, etcd, "reader", "mine/")
+	realetcd.EnableAuthWithReader(t, etcd, "reader", "mine/")
 
 	file := filepath.Join(t.TempDir(), "password")
-	options := endpointOptions{endpoints: []string{m.Client}, user: "reader", passwordFile: file}
+	options := endpointOptions{endpoints: []string{m.ClientURL}, user: "reader", passwordFile: file}
 	for password, want := range map[string]string{realetcd.Password + "\n": "", "guessed": "authentication failed"} {
 		plugintest.Must(t, os.WriteFile(file, []byte(password), 0o600))
 		target, err := resolveExternalTarget(t.Context(), &session.Session{}, uiOptions{external: options})

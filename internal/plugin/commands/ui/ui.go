@@ -90,14 +90,14 @@ func runUI(ctx context.Context, sess *session.Session, args []string, options ui
 
 // resolveClusterTargets returns the explorer target for the named cluster, or for every cluster in the namespace if
 // args is empty.
-func resolveClusterTargets(ctx context.Context, sess *session.Session, args []string, options uiOptions) ([]explorer.Place, error) {
-	newClusterTarget := func(c *v1alpha1.EtcdCluster) explorer.Place {
-		return explorer.Place{
+func resolveClusterTargets(ctx context.Context, sess *session.Session, args []string, options uiOptions) ([]explorer.ResolvedTarget, error) {
+	newClusterTarget := func(c *v1alpha1.EtcdCluster) explorer.ResolvedTarget {
+		return explorer.ResolvedTarget{
 			Target: options.newTarget(c.Name, fmt.Sprintf("%s (%s)", c.Name, c.Namespace)),
 			Connect: func(ctx context.Context) (*keyspace.Client, error) {
 				etcd, err := etcdconn.Open(ctx, sess, c)
 				if _, unavailable := errors.AsType[*etcdconn.UnavailableError](err); unavailable || exit.Code(err) == exit.Stalled {
-					err = explorer.Refuse(explorer.Unavailable, "%s", sess.TargetFlags().AddToCommands(output.FormatError(err)))
+					err = explorer.Errorf(explorer.CodeUnavailable, "%s", sess.TargetFlags().AddToCommands(output.FormatError(err)))
 				}
 				return etcd, err
 			},
@@ -110,10 +110,10 @@ func resolveClusterTargets(ctx context.Context, sess *session.Session, args []st
 		}
 		// Check the connection now, so that errors appear in the terminal instead of the browser.
 		_, err = etcdconn.ResolveTarget(ctx, sess, c)
-		return []explorer.Place{newClusterTarget(c)}, err
+		return []explorer.ResolvedTarget{newClusterTarget(c)}, err
 	}
 	clusters, err := sess.ListClusters(ctx)
-	var targets []explorer.Place
+	var targets []explorer.ResolvedTarget
 	for i := range clusters {
 		targets = append(targets, newClusterTarget(&clusters[i]))
 	}
@@ -121,7 +121,7 @@ func resolveClusterTargets(ctx context.Context, sess *session.Session, args []st
 }
 
 func (o uiOptions) newTarget(id, title string) explorer.Target {
-	t := explorer.Target{ID: id, Title: title, Reveals: true} // The user's own certificate can already read Secret values.
+	t := explorer.Target{ID: id, Title: title, CanReveal: true} // The user's own certificate can already read Secret values.
 	if o.readOnly {
 		t.ReadOnly = "The explorer was started with --read-only. To change keys, restart it without that flag."
 	}
@@ -129,12 +129,12 @@ func (o uiOptions) newTarget(id, title string) explorer.Target {
 }
 
 // serveExplorer serves the explorer on a local port until ctx is canceled.
-func serveExplorer(ctx context.Context, sess *session.Session, options uiOptions, targets ...explorer.Place) error {
+func serveExplorer(ctx context.Context, sess *session.Session, options uiOptions, targets ...explorer.ResolvedTarget) error {
 	listener, err := options.listen()
 	if err != nil {
 		return err
 	}
-	server := &explorer.Local{Listener: listener, Places: targets, AllowRegistryWrites: options.registryWrites,
+	server := &explorer.LocalServer{Listener: listener, Targets: targets, AllowRegistryWrites: options.registryWrites,
 		Log: slog.New(slog.NewTextHandler(sess.ErrOut, nil))} // The log records revealed and changed keys.
 	openInBrowser(sess, options, server.URL())
 	return server.Serve(ctx)

@@ -53,9 +53,9 @@ func main() {
 	case options.Members > 0:
 		e.exploreAll([]sim.Scenario{{Name: "the world that was asked for", Options: options}})
 	case *standard:
-		e.exploreAll(sim.Standard())
+		e.exploreAll(sim.StandardScenarios())
 	default:
-		e.exploreAll(sim.Standard())
+		e.exploreAll(sim.StandardScenarios())
 		e.exploreAll(sim.LongScenarios())
 		e.walkUntilDeadline(*seed)
 	}
