@@ -74,7 +74,8 @@ func (o *sharedOptions) serve(ctx context.Context, _ io.Writer, log *slog.Logger
 		return err
 	}
 	go func() {
-		_ = bounds.LimitServer(&http.Server{ReadHeaderTimeout: time.Second, Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}).Serve(healthListener)
+		alwaysOK := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})
+		_ = bounds.LimitServer(&http.Server{ReadHeaderTimeout: time.Second, Handler: alwaysOK}).Serve(healthListener)
 	}()
 	authenticator := shareddoor.NewAuthenticator(kubeClient)
 	server := &explorer.Server{Authenticate: authenticator.Authenticate, Unauthenticated: http.HandlerFunc(authenticator.SignIn),

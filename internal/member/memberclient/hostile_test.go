@@ -34,9 +34,9 @@ func TestHostileAgent(t *testing.T) {
 	t.Cleanup(redirectTarget.Close)
 	trusted := x509.NewCertPool()
 	trusted.AddCert(redirectTarget.Certificate())
-	for i, lie := range hostile.Attacks {
-		t.Run(string(lie), func(t *testing.T) {
-			slow := lie == hostile.SlowBody || lie == hostile.NoResponse
+	for i, attack := range hostile.Attacks {
+		t.Run(string(attack), func(t *testing.T) {
+			slow := attack == hostile.SlowBody || attack == hostile.NoResponse
 			if slow {
 				t.Parallel()
 			}
@@ -46,7 +46,8 @@ func TestHostileAgent(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer func() { _ = l.Close() }()
-			go hostile.Serve(l, &tls.Config{Certificates: redirectTarget.TLS.Certificates}, hostile.Agent{Attack: lie, RedirectURL: redirectTarget.URL, Member: "demo-0"})
+			go hostile.Serve(l, &tls.Config{Certificates: redirectTarget.TLS.Certificates},
+				hostile.Agent{Attack: attack, RedirectURL: redirectTarget.URL, Member: "demo-0"})
 			pool := NewPool()
 			agent := Agent{Cluster: "x", Address: address, ServerName: "example.com", TLS: &tls.Config{RootCAs: trusted}}
 			defer pool.Drop("x")
@@ -104,7 +105,8 @@ func TestLongestHonestReport(t *testing.T) {
 	}
 	for i := range 9 {
 		report.Volume.Authorization.Members = append(report.Volume.Authorization.Members, memberapi.Peer{Name: etcd.MemberName(name), PeerURL: url})
-		report.LocalMembers = append(report.LocalMembers, etcd.Member{ID: etcd.MemberID(i), Name: etcd.MemberName(name), PeerURLs: []string{url}, ClientURLs: []string{url}})
+		report.LocalMembers = append(report.LocalMembers,
+			etcd.Member{ID: etcd.MemberID(i), Name: etcd.MemberName(name), PeerURLs: []string{url}, ClientURLs: []string{url}})
 	}
 	encoded, err := json.Marshal(report)
 	if err != nil {

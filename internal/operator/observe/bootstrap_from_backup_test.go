@@ -138,7 +138,8 @@ func TestRestoreTakesOnlyWhatItVerified(t *testing.T) {
 			t.Errorf("before the restore begins: %+v", got.Verification)
 		}
 		got, from := mustObserveRestore(t, stopped, r, recreated)
-		if from != nil || got.BackupSource.MissingInput == nil || !strings.Contains(got.BackupSource.MissingInput.Message, "was deleted after the restore had begun") {
+		if from != nil || got.BackupSource.MissingInput == nil ||
+			!strings.Contains(got.BackupSource.MissingInput.Message, "was deleted after the restore had begun") {
 			t.Errorf("after it has begun: %+v from %+v", got.BackupSource, from)
 		}
 	}

@@ -96,7 +96,9 @@ func (o *Observer) observeDrillFailure(ctx context.Context, c *v1alpha1.EtcdClus
 
 // observeDrillData returns the key hashes of a serving drill cluster, and the values that its backup expects. If the
 // members cannot be queried, waitMessage gives the reason, and a later reconcile retries.
-func (o *Observer) observeDrillData(ctx context.Context, c *v1alpha1.EtcdCluster, backupName string) (restored *drill.Comparison, waitMessage string, err error) {
+func (o *Observer) observeDrillData(
+	ctx context.Context, c *v1alpha1.EtcdCluster, backupName string,
+) (restored *drill.Comparison, waitMessage string, err error) {
 	restored = &drill.Comparison{MemberHashes: map[string]drill.Hash{}}
 	if bootstrap := c.Status.Bootstrap; bootstrap != nil && bootstrap.Restore != nil {
 		restored.RestoredSHA256 = bootstrap.Restore.SHA256

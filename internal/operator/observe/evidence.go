@@ -34,7 +34,7 @@ func (o *Observer) observeLossEvidence(ctx context.Context, res *Result) error {
 	return nil
 }
 
-// observeMemberLoss sets m.NodeGone and m.VolumeLossEvidence for one unreachable member.
+// observeMemberLoss sets m.NodeDeleted and m.VolumeLossEvidence for one unreachable member.
 func (o *Observer) observeMemberLoss(ctx context.Context, res *Result, m *state.Member) error {
 	pod, pvc := res.Pods[m.Name], res.PVCs[m.Name]
 	if pod != nil && pod.DeletionTimestamp == nil && o.Now().Sub(pod.CreationTimestamp.Time) < diagnosisDelay {

@@ -101,7 +101,8 @@ func (o *Observer) observeSurplusCertificate(ctx context.Context, c *v1alpha1.Et
 		return err
 	}
 	if ownership, _ := checkOwnership(have, c); ownership == state.ObjectCurrent {
-		res.Observation.Objects = append(res.Observation.Objects, state.Object{Kind: resource.CertificateKind.Kind, Name: have.GetName(), State: state.ObjectUnneeded})
+		res.Observation.Objects = append(res.Observation.Objects,
+			state.Object{Kind: resource.CertificateKind.Kind, Name: have.GetName(), State: state.ObjectUnneeded})
 	}
 	return nil
 }

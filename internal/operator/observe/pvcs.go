@@ -58,7 +58,8 @@ func summarizePVC(c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim, m 
 	labelled := resource.HasLabels(pvc, resource.CacheLabels(c.Name))
 	summary.ForeignVolume = pvc.Annotations[v1alpha1.AnnotationForeign] != ""
 	summary.UniqueWrites = pvc.Annotations[v1alpha1.AnnotationUniqueWrites] != ""
-	summary.Inherited = summary.ClusterID == 0 && !summary.AssignedToLearner && labelled && pvc.Spec.VolumeName != "" && pvc.CreationTimestamp.Before(&c.CreationTimestamp)
+	summary.Inherited = summary.ClusterID == 0 && !summary.AssignedToLearner && labelled &&
+		pvc.Spec.VolumeName != "" && pvc.CreationTimestamp.Before(&c.CreationTimestamp)
 	summary.UserCreated = summary.ClusterID == 0 && summary.MemberID == 0 && !labelled
 	summary.SupersededByEpoch, _ = strconv.Atoi(pvc.Annotations[v1alpha1.AnnotationSuperseded])
 	summary.Marked = summary.ClusterID != 0 && resource.HasDesiredPVCOwner(c, pvc) && labelled

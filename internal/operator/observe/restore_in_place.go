@@ -40,7 +40,7 @@ func (o *Observer) observeRestores(ctx context.Context, c *v1alpha1.EtcdCluster,
 	}
 	r, from, err := o.ObserveRestore(ctx, c, res.Restore)
 	if superseding := findSupersedingRestore(candidates, res.Restore); r != nil && superseding != nil {
-		r.ReplacedBy = superseding.Name
+		r.SupersededBy = superseding.Name
 	}
 	res.Observation.RestoreRequest, res.RestoreFrom = r, from
 	return err

@@ -42,7 +42,7 @@ func TestBackupAfterSurvivor(t *testing.T) {
 			newRestore("backup", c.age, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromBackup, DryRun: c.dryRun}))
 		res := &Result{RestoredKeys: c.restoredKeys}
 		must(t, o.observeRestores(t.Context(), newCluster(setFormed, func(e *v1alpha1.EtcdCluster) { e.Status.Restore = c.record }), res))
-		if got := res.Observation.RestoreRequest; got == nil || got.Name != c.want || got.ReplacedBy != c.wantSupersededBy {
+		if got := res.Observation.RestoreRequest; got == nil || got.Name != c.want || got.SupersededBy != c.wantSupersededBy {
 			t.Errorf("%s: the request is %+v, want %q, superseded by %q", c.name, got, c.want, c.wantSupersededBy)
 		}
 	}

@@ -32,7 +32,8 @@ func (o *Observer) observeStoreCheck(ctx context.Context, s *v1alpha1.EtcdBackup
 	case backupplan.JobRunning:
 		return nil
 	case backupplan.JobFailed:
-		check.Failure = fmt.Sprintf("Job %q has failed (%s). See its Events, and the logs of its pods.", job.Name, cmp.Or(jobStatus.FailureReason, "no cause is known"))
+		check.Failure = fmt.Sprintf("Job %q has failed (%s). See its Events, and the logs of its pods.",
+			job.Name, cmp.Or(jobStatus.FailureReason, "no cause is known"))
 	}
 	check.Finished = true
 	r := jobStatus.Result

@@ -102,7 +102,8 @@ func (p *planner) reportMisplacedPVC(m state.Member) *Decision {
 		return nil // addMember reports a copied volume that the agent has recognized.
 	}
 	for _, member := range p.ListedMembers() {
-		if member.Entry.ID == id && member.Replica != nil && p.HasClusterData(*member.Replica) && member.Replica.Agent.Volume.Authorization.MemberID == id {
+		if member.Entry.ID == id && member.Replica != nil && member.Replica.PVC != nil &&
+			p.HasClusterData(*member.Replica) && member.Replica.Agent.Volume.Authorization.MemberID == id {
 			return blocked(reason.VolumeMismatch, fmt.Sprintf(
 				"PVC %q has the annotations of the member with ID %s, which runs on PVC %q. "+
 					"Either its volume is a copy of that one, or somebody copied the annotations. Delete it if nobody needs it.",

@@ -126,7 +126,7 @@ func (p *planner) continueRecovery(record *state.RestoreRecord) *Decision {
 // cancelForBackup cancels a recovery that would lose writes or keep corrupt data, once the user has asked to restore a
 // backup instead. Halted members then start again.
 func (p *planner) cancelForBackup(record *state.RestoreRecord, survey memberSurvey) *Decision {
-	if record.ChosenSurvivor != 0 || p.RestoreRequest.ReplacedBy == "" {
+	if record.ChosenSurvivor != 0 || p.RestoreRequest.SupersededBy == "" {
 		return nil
 	}
 	harm := "would lose acknowledged writes"
@@ -137,7 +137,7 @@ func (p *planner) cancelForBackup(record *state.RestoreRecord, survey memberSurv
 		harm = "might keep corrupt data"
 	}
 	return act(action.CancelRestore{Name: record.Name}, reason.RollingBackRestore,
-		fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q, which %s.", p.RestoreRequest.ReplacedBy, record.Name, harm))
+		fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q, which %s.", p.RestoreRequest.SupersededBy, record.Name, harm))
 }
 
 // hasNoCandidate reports whether no member can ever be the survivor: the state of all members is known, and none with
@@ -150,14 +150,14 @@ func (p *planner) hasNoCandidate(survey memberSurvey) bool {
 // isRecoveryAbandoned reports whether the user has deleted the EtcdRestore, or has applied another one that restores a
 // backup.
 func (p *planner) isRecoveryAbandoned(record *state.RestoreRecord) bool {
-	return p.isRestoreDeleted(record) || p.RestoreRequest.ReplacedBy != ""
+	return p.isRestoreDeleted(record) || p.RestoreRequest.SupersededBy != ""
 }
 
 // cancelImpossibleRecovery cancels a recovery that can no longer succeed.
 func (p *planner) cancelImpossibleRecovery(record *state.RestoreRecord) *Decision {
 	cause := fmt.Sprintf("EtcdRestore %q was deleted", record.Name)
 	if !p.isRestoreDeleted(record) {
-		cause = fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q", p.RestoreRequest.ReplacedBy, record.Name)
+		cause = fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q", p.RestoreRequest.SupersededBy, record.Name)
 	}
 	return p.cancelRecovery(record, cause, " Cancelling the recovery, which cannot be completed.")
 }

@@ -61,7 +61,8 @@ func TestInPlace(t *testing.T) {
 		p := resource.LiveState{StatefulSet: live, Formed: true, Pods: []*corev1.Pod{podFromTemplate(live)}}
 		tc.change(&c.Spec.PodTemplate)
 		got := renderer.Render(c, p).Pods[0]
-		if got.InPlaceChanges.String() != tc.wantInPlace || (got.RestartChanges == "") != (tc.wantRestart == "") || !strings.Contains(got.RestartChanges, tc.wantRestart) {
+		if got.InPlaceChanges.String() != tc.wantInPlace || (got.RestartChanges == "") != (tc.wantRestart == "") ||
+			!strings.Contains(got.RestartChanges, tc.wantRestart) {
 			t.Errorf("%s: %+v, want in-place changes %q and restart changes %q", tc.name, got, tc.wantInPlace, tc.wantRestart)
 		}
 		next := requireStatefulSet(t, renderer.Render(c, p))

@@ -24,7 +24,8 @@ func (s *Story) Desired() state.Desired {
 // Observe returns the model's live observation with the story's overlays applied.
 func (s *Story) Observe() state.Observation {
 	o, overlay := s.model.observe(true), &s.overlay
-	o.ThisOperator, o.Record.Operator, o.OwnerRefsToRemove, o.RejectedActions = overlay.ThisOperator, overlay.Record.Operator, overlay.OwnerRefsToRemove, overlay.RejectedActions
+	o.ThisOperator, o.Record.Operator = overlay.ThisOperator, overlay.Record.Operator
+	o.OwnerRefsToRemove, o.RejectedActions = overlay.OwnerRefsToRemove, overlay.RejectedActions
 	o.Deleting, o.Waking, o.QuorumLossTimedOut, o.OwnerRefsToAdd = overlay.Deleting, overlay.Waking, overlay.QuorumLossTimedOut, overlay.OwnerRefsToAdd
 	o.UnlabeledPVCs, o.SkippedRestore = overlay.UnlabeledPVCs, overlay.SkippedRestore
 	o.ClaimTemplateDiff = overrideMessage(o.ClaimTemplateDiff, overlay.ClaimTemplateDiff)

@@ -56,7 +56,7 @@ func (s *Story) restoreKeywords() keywords {
 	return keywords{
 		"old": &r.Verification.Expired, "version": &r.Verification.Version, "size": &r.Verification.SizeBytes, "revision": &r.Verification.Revision,
 		"missing": missingBackupSetter(&r.BackupSource), "shortage": &r.QuotaShortage, "runningBackup": &r.RunningBackup,
-		"instead": &r.ReplacedBy, "ephemeral": &s.desired.Ephemeral,
+		"instead": &r.SupersededBy, "ephemeral": &s.desired.Ephemeral,
 
 		"name":     s.requestRestore,          // creates an EtcdRestore from a backup
 		"survivor": &model.recovery.requested, // creates an EtcdRestore from a survivor
@@ -104,9 +104,9 @@ func (s *Story) applyToRestore(a action.Action) {
 	case action.CreateRestore:
 		s.model.recovery.requested, r.Name = true, "demo-survivor-x"
 	case action.CancelRestore:
-		if r.ReplacedBy != "" {
+		if r.SupersededBy != "" {
 			s.model.deleteRestore()
-			s.requestRestore(r.ReplacedBy)
+			s.requestRestore(r.SupersededBy)
 		}
 	case action.SendSnapshot:
 		source.State, source.SHA256 = state.JobSucceeded, snapshotSHA256
@@ -125,7 +125,7 @@ func (s *Story) overlayRestore(o *state.Observation) {
 	overlay := s.restore.request
 	if r := o.RestoreRequest; r != nil {
 		overlay.Verification.State = cmp.Or(overlay.Verification.State, r.Verification.State)
-		r.Name, r.Verification, r.QuotaShortage, r.ReplacedBy = cmp.Or(overlay.Name, r.Name), overlay.Verification, overlay.QuotaShortage, overlay.ReplacedBy
+		r.Name, r.Verification, r.QuotaShortage, r.SupersededBy = cmp.Or(overlay.Name, r.Name), overlay.Verification, overlay.QuotaShortage, overlay.SupersededBy
 		r.BackupSource, r.RunningBackup = overlay.BackupSource, overlay.RunningBackup
 		r.BackupSource.Revision = overlay.Verification.Revision
 	}

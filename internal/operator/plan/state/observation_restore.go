@@ -9,9 +9,9 @@ type RestoreRequest struct {
 	FromSurvivor bool
 	// LostMembers is spec.lostMembers: the members that the user declares lost for a recovery from a survivor.
 	LostMembers []etcd.MemberID
-	// ReplacedBy names a later EtcdRestore from a backup, or is empty. That restore replaces a recovery for which no
+	// SupersededBy names a later EtcdRestore from a backup, or is empty. That restore replaces a recovery for which no
 	// member can be the survivor.
-	ReplacedBy string
+	SupersededBy string
 	// BackupSource is the backup, and the state of the Job that copies it to the members.
 	BackupSource BackupSource
 	// Verification is the state of the Job that verifies the backup first.
