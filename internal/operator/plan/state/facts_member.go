@@ -170,9 +170,10 @@ func (m Member) MayBeFixedByNewSpec() bool {
 }
 
 // HasUnreadPVC reports whether the PVC is older than the EtcdCluster, and neither an annotation nor an agent has
-// identified its contents.
+// identified its contents. An agent reports no volume ID if it cannot read the volume, as in an unknown format.
 func (m Member) HasUnreadPVC() bool {
-	return m.PVC != nil && m.PVC.Inherited && !m.PVC.Deleting && m.Agent == nil && m.VolumeLossEvidence == ""
+	isUnread := m.Agent == nil || m.Agent.Volume.ID == ""
+	return m.PVC != nil && m.PVC.Inherited && !m.PVC.Deleting && isUnread && m.VolumeLossEvidence == ""
 }
 
 // LacksMemberList reports whether the agent has yet to report its local member list. Agent must not be nil.
