@@ -84,7 +84,7 @@ func evaluateDisk(d volume.Disk) Decision {
 	case d.IsCopy():
 		return Refusal(memberapi.ReasonCopiedVolume,
 			"This volume is a copy of the volume of another pod, %s. etcd would join the cluster of that pod, so it does not start. "+
-				"To use the data, make a new cluster of it (docs/restore.md, \"From a copied volume\").", d.Owner)
+				"To use the data, make a new cluster of it (https://github.com/quorate/quorate/blob/main/docs/restore.md#from-a-copied-volume).", d.Owner)
 	case d.Removed:
 		return Removed
 	}
@@ -92,7 +92,7 @@ func evaluateDisk(d volume.Disk) Decision {
 	case contents == memberapi.ContentsData && authorization == nil:
 		return Refusal(memberapi.ReasonNotAuthorized,
 			"The volume holds etcd data%s that was never authorized for it. "+
-				"To use it, make a new cluster of it under another name (docs/restore.md, \"From a copied volume\"). "+
+				"To use it, make a new cluster of it under another name (https://github.com/quorate/quorate/blob/main/docs/restore.md#from-a-copied-volume). "+
 				"Only if nobody needs it, delete the PVC and the pod: the member gets a new volume.", describeOwner(d.WAL))
 	case contents == memberapi.ContentsData:
 		return decideOnData(d, *authorization)
@@ -219,7 +219,8 @@ func RefuseUnusable(cause string) Decision {
 	}
 	if strings.HasSuffix(cause, syscall.EACCES.Error()) {
 		return Refusal(memberapi.ReasonVolumeUnusable, "User %d cannot use the volume: %s. Kubernetes does not apply the pod's fsGroup to hostPath "+
-			"and NFS volumes. Use another StorageClass, such as local-path on minikube with several nodes. The steps are in docs/volumes.md#permission-denied.",
+			"and NFS volumes. Use another StorageClass, such as local-path on minikube with several nodes. The steps are in "+
+			"https://github.com/quorate/quorate/blob/main/docs/volumes.md#permission-denied.",
 			syscall.Geteuid(), cause)
 	}
 	return Refusal(memberapi.ReasonVolumeUnusable, "The volume cannot be used: %s. Repair the volume.", cause)

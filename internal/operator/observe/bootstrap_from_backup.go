@@ -142,7 +142,8 @@ func (o *Observer) resolveBackup(ctx context.Context, req backupRequest, src *st
 		src.MissingInput = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
 			"EtcdBackup %q was deleted after the restore had begun, so the restore cannot continue. "+
 				"A new EtcdBackup of that name does not help: only the backup that was verified is restored. Roll back first. "+
-				"If the backup is still in its store, then apply a new EtcdRestore with spec.backup.store and spec.backup.at (docs/restore.md).", req.source.BackupName)}
+				"If the backup is still in its store, then apply a new EtcdRestore with spec.backup.store and spec.backup.at "+
+				"(https://github.com/quorate/quorate/blob/main/docs/restore.md).", req.source.BackupName)}
 		return nil, nil
 	case !found:
 		src.MissingInput = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(

@@ -90,7 +90,8 @@ func recordVerdict(t *state.Template, v admission.Verdict) {
 	}
 	switch v.Outcome {
 	case admission.ExceedsNodes:
-		setOnce(&t.PodRejection, reason.Unschedulable, " Quorate sees a new node within five minutes. If you use a node autoscaler, see docs/rollout.md#resources.")
+		setOnce(&t.PodRejection, reason.Unschedulable, " Quorate sees a new node within five minutes. If you use a node autoscaler, see "+
+			"https://github.com/quorate/quorate/blob/main/docs/rollout.md#resources.")
 	case admission.ExceedsQuota:
 		setOnce(&t.PodRejection, reason.QuotaExceeded, "")
 	case admission.BreaksLimitRange, admission.PVCBreaksLimitRange, admission.TooManyRules:

@@ -158,7 +158,8 @@ func lostCAMessage(lostCAs []string) string {
 		"The certificate authority in Secret %s is missing or unusable. Quorate does not replace it by itself, "+
 			"because members and clients trust the old one. Restore the Secret from a backup of the namespace, or replace all authorities: "+
 			"annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>. "+
-			"The members then restart one at a time, and clients must load their Secret again (docs/certificates.md#new-authorities). "+
+			"The members then restart one at a time, and clients must load their Secret again "+
+			"(https://github.com/quorate/quorate/blob/main/docs/certificates.md#new-authorities). "+
 			"Until you do one of these, certificates that it signed are not renewed.",
 		list.JoinQuoted(lostCAs))
 }

@@ -64,7 +64,7 @@ func tooManyCorruptAlarmsMessage(corrupt, voters []state.ListedMember) string {
 			"Run `etcdctl alarm disarm`, then compare the members: `etcdctl endpoint hashkv --cluster --rev=<revision>`, "+
 			"with the lowest revision that `etcdctl endpoint status --cluster -w json` shows. "+
 			"If they differ, annotate the EtcdCluster with etcd.quorate.dev/replace=<ID of the wrong member, from status.members>, "+
-			"or apply an EtcdRestore (docs/restore.md). Then set spec.paused to false.",
+			"or apply an EtcdRestore (https://github.com/quorate/quorate/blob/main/docs/restore.md). Then set spec.paused to false.",
 		len(corrupt), len(voters), strings.Join(list.Map(corrupt, state.ListedMember.String), ", "))
 }
 

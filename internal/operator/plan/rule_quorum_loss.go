@@ -94,7 +94,8 @@ func (p *planner) reportPermanentQuorumLoss(expected []state.Member) *Decision {
 	if len(lost) == 0 || len(mayReturn) > 0 || len(survey.possibleQuorum()) > 0 {
 		return nil // If the members with data are a quorum, they elect a leader by themselves.
 	}
-	advice, symptom := "apply an EtcdRestore with spec.source: survivor (docs/lost-quorum.md). Writes that only these members had are then lost", "have no data"
+	advice, symptom := "apply an EtcdRestore with spec.source: survivor "+
+		"(https://github.com/quorate/quorate/blob/main/docs/lost-quorum.md). Writes that only these members had are then lost", "have no data"
 	restorable, found := mostCompleteDatabase(lost)
 	switch {
 	case found && len(lost) == len(expected):
@@ -108,11 +109,12 @@ func (p *planner) reportPermanentQuorumLoss(expected []state.Member) *Decision {
 	case len(lost) == len(expected) && p.Ephemeral:
 		advice = "delete the EtcdCluster and apply it again, with a backup in spec.bootstrap.restore if there is one"
 	case len(lost) == len(expected):
-		advice = "restore a backup: apply an EtcdRestore with spec.source: backup (docs/restore.md)"
+		advice = "restore a backup: apply an EtcdRestore with spec.source: backup (https://github.com/quorate/quorate/blob/main/docs/restore.md)"
 	}
 	return blocked(reason.QuorumLost, fmt.Sprintf(
 		"Quorum is lost and does not come back by itself: %d of %d members %s. %s. If you still have the volumes with their data, "+
-			"bind them again (docs/volumes.md#bind-a-volume-again). If not, %s. Until then, Quorate changes nothing.%s",
+			"bind them again "+
+			"(https://github.com/quorate/quorate/blob/main/docs/volumes.md#bind-a-volume-again). If not, %s. Until then, Quorate changes nothing.%s",
 		len(lost), len(expected), symptom, state.NotReadyMessages(lost), advice, survey.corruptionNote()))
 }
 
@@ -140,7 +142,7 @@ func (p *planner) wrongClusterIDMessage() string {
 	return fmt.Sprintf(
 		"The members answer as cluster %s, but this EtcdCluster is cluster %s. Quorate changes nothing. "+
 			"Keep the other cluster's data: set the reclaim policy of its PersistentVolumes to Retain. "+
-			"Then bind the volumes of this cluster again (docs/volumes.md#bind-a-volume-again).",
+			"Then bind the volumes of this cluster again (https://github.com/quorate/quorate/blob/main/docs/volumes.md#bind-a-volume-again).",
 		p.Etcd.ClusterID, p.Record.ClusterID)
 }
 
@@ -148,6 +150,6 @@ func unknownVotersMessage(unknownVoters etcd.Members) string {
 	return fmt.Sprintf(
 		"Quorum is lost, because etcd counts voters that do not answer (%s). Bring them back if you can. "+
 			"If they will never run again, apply an EtcdRestore with spec.source: survivor that names them in spec.lostMembers "+
-			"(docs/lost-quorum.md). Until then, Quorate changes nothing.",
+			"(https://github.com/quorate/quorate/blob/main/docs/lost-quorum.md). Until then, Quorate changes nothing.",
 		strings.Join(list.Map(unknownVoters, state.DescribeUnknownMember), "; "))
 }

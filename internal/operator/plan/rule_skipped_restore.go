@@ -6,7 +6,8 @@ import (
 	"github.com/quorate/quorate/api/reason"
 )
 
-const restoreInPlaceAdvice = "To replace this data with the backup, apply an EtcdRestore (docs/restore.md)."
+const restoreInPlaceAdvice = "To replace this data with the backup, apply an EtcdRestore " +
+	"(https://github.com/quorate/quorate/blob/main/docs/restore.md)."
 
 // reportSkippedRestore asks the user to choose between the existing data on the volumes and the backup.
 func reportSkippedRestore(p *planner) *Decision {

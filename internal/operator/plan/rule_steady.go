@@ -15,7 +15,8 @@ func reportSteady(p *planner) Decision {
 		message = "The only voter is healthy. The cluster does not survive the loss of this voter."
 	} else if node, votersOnNode := p.busiestNode(); votersOnNode > etcd.FaultTolerance(voters) {
 		message = fmt.Sprintf("%d of %d voters are healthy. The cluster survives the loss of %d, but not of node %q, which runs %d of them. "+
-			"To spread them, add nodes and follow docs/volumes.md#spreading-members. Deleting a pod does not move a volume that is on its node.",
+			"To spread them, add nodes and follow "+
+			"https://github.com/quorate/quorate/blob/main/docs/volumes.md#spreading-members. Deleting a pod does not move a volume that is on its node.",
 			voters, voters, etcd.FaultTolerance(voters), node, votersOnNode)
 		if votersOnNode == voters {
 			message += " If this is to stay the only node, one member is as safe: set spec.replicas to 1."

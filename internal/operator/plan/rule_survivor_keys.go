@@ -37,7 +37,7 @@ func (s memberSurvey) corruptionNote() string {
 func (s memberSurvey) reportNoTrustedVoter() *Decision {
 	return blocked(reason.QuorumLost,
 		"Recovery is blocked, because no voter with trusted data is left."+s.corruptionNote()+
-			" Restore a backup: apply an EtcdRestore with spec.source: backup (docs/restore.md). "+
+			" Restore a backup: apply an EtcdRestore with spec.source: backup (https://github.com/quorate/quorate/blob/main/docs/restore.md). "+
 			"To recover with this data all the same, set spec.quorumLoss to Manual and apply an EtcdRestore with spec.source: survivor.")
 }
 

@@ -87,7 +87,8 @@ func (p *planner) splitTrustAdvice() string {
 	}
 	return fmt.Sprintf(
 		" %s has other certificate authorities than %s. "+
-			"If it does not join within a minute, they reject each other: see docs/certificates.md#an-authority-was-replaced-by-hand.",
+			"If it does not join within a minute, they reject each other: see "+
+			"https://github.com/quorate/quorate/blob/main/docs/certificates.md#an-authority-was-replaced-by-hand.",
 		list.Join(state.MemberNames(restarted)), list.Join(state.MemberNames(notRestarted)))
 }
 

@@ -191,7 +191,8 @@ func (v View) findProblemWhilePaused() (problem string, inDecision bool) {
 	case v.Observation.StoppedByRestore() != "":
 		return fmt.Sprintf("EtcdRestore %q has stopped the members", v.Observation.StoppedByRestore()), true
 	case v.Observation.HasLostCA():
-		return unusableCAMessage(v.Observation.Certificates) + ". Restore it from a backup of the namespace, or see docs/certificates.md for new authorities", false
+		return unusableCAMessage(v.Observation.Certificates) + ". Restore it from a backup of the namespace, or see " +
+			"https://github.com/quorate/quorate/blob/main/docs/certificates.md for new authorities", false
 	case len(v.Observation.Certificates.SecretsToIssue) > 0:
 		return v.describePendingCertificates(), false
 	case v.describeClusterIDMismatch() != "":
