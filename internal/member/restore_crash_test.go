@@ -89,9 +89,9 @@ func TestRestoreKilledAtEachChange(t *testing.T) {
 	// therefore also selected by name.
 	sweepByName(t, []string{
 		"create snapshot.tmp", "write snapshot.tmp", "sync snapshot.tmp", "rename snapshot.tmp", "rename volume.json.tmp",
-		"rename snapshot-", "size restoring-", "create birth/stub.db", "write birth/data/member/snap/db", "write restoring-", "sync restoring-",
-		"remove birth/stub.db", "remove birth/data/member/snap/db", "link birth/data/member/snap/db", "sync birth/data/member/snap/db",
-		"sync birth/data/member/wal", "rename birth/data", "remove birth", "remove restoring-", "rename starts.json.tmp",
+		"rename snapshot-", "size restoring-", "create bootstrap/stub.db", "write bootstrap/data/member/snap/db", "write restoring-", "sync restoring-",
+		"remove bootstrap/stub.db", "remove bootstrap/data/member/snap/db", "link bootstrap/data/member/snap/db", "sync bootstrap/data/member/snap/db",
+		"sync bootstrap/data/member/wal", "rename bootstrap/data", "remove bootstrap", "remove restoring-", "rename starts.json.tmp",
 	}, func(t *testing.T, i int, step string) {
 		killAndResumeRestore(t, s, file, killSpec{ChangePrefix: step}, 1+i)
 	})

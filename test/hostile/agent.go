@@ -33,9 +33,9 @@ func (a Agent) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case SlowBody:
 		writeForever(w, r, []byte(" "), time.Second)
 	case HugeList:
-		_, _ = w.Write([]byte(`{"listed":[` + strings.Repeat("{},", 1<<20) + `{}]}`))
+		_, _ = w.Write([]byte(`{"localMembers":[` + strings.Repeat("{},", 1<<20) + `{}]}`))
 	case DenseList:
-		_, _ = w.Write([]byte(`{"listed":[` + strings.Repeat("{},", 20<<10) + `{}]}`))
+		_, _ = w.Write([]byte(`{"localMembers":[` + strings.Repeat("{},", 20<<10) + `{}]}`))
 	case Redirect:
 		http.Redirect(w, r, a.RedirectURL, http.StatusTemporaryRedirect)
 	case HugeHeader:

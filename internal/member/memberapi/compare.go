@@ -19,7 +19,7 @@ type CompareRequest struct {
 // ComparisonStatus is the state of a member's key hashing.
 type ComparisonStatus struct {
 	// Running is true while the member is hashing its keys.
-	Running bool `json:"runs,omitempty"`
+	Running bool `json:"running,omitempty"`
 	// Round is the round of the last request, or zero if there was none.
 	Round int64 `json:"round,omitempty"`
 	// Seconds is the time since the last comparison finished or a compaction produced a hash. Without either, it

@@ -10,11 +10,11 @@ const OperatorCommonName = "quorate-operator"
 // Paths of the protocol. Every response is JSON. A rejected request gets a Refusal with status 409, and a malformed
 // request gets a Refusal with status 400.
 const (
-	PathReport    = "/v1/report"  // GET: Report
-	PathAuthorize = "/v1/admit"   // POST AuthorizeRequest: Report. Idempotent.
-	PathFormed    = "/v1/formed"  // POST FormedRequest: Report. Idempotent.
-	PathDiscard   = "/v1/discard" // POST DiscardRequest: Report. Idempotent.
-	PathJoin      = "/v1/join"    // POST JoinRequest: Report. Idempotent.
-	PathLeave     = "/v1/leave"   // POST LeaveRequest: Report. Idempotent.
-	PathDrain     = "/v1/drain"   // POST DrainRequest: Report. Idempotent.
+	PathReport    = "/v1/report"    // GET: Report
+	PathAuthorize = "/v1/authorize" // POST AuthorizeRequest: Report. Idempotent.
+	PathFormed    = "/v1/formed"    // POST FormedRequest: Report. Idempotent.
+	PathDiscard   = "/v1/discard"   // POST DiscardRequest: Report. Idempotent.
+	PathJoin      = "/v1/join"      // POST JoinRequest: Report. Idempotent.
+	PathLeave     = "/v1/leave"     // POST LeaveRequest: Report. Idempotent.
+	PathDrain     = "/v1/drain"     // POST DrainRequest: Report. Idempotent.
 )

@@ -4,8 +4,8 @@ import "github.com/quorate/quorate/internal/lib/etcd"
 
 // Paths for recovering a cluster from one surviving member.
 const (
-	PathHalt            = "/v1/halt"    // POST HaltRequest: Report. Idempotent.
-	PathForceNewCluster = "/v1/survive" // POST ForceNewClusterRequest: Report. Idempotent.
+	PathHalt            = "/v1/halt"              // POST HaltRequest: Report. Idempotent.
+	PathForceNewCluster = "/v1/force-new-cluster" // POST ForceNewClusterRequest: Report. Idempotent.
 )
 
 // StateHalted means that the operator has stopped etcd, and that it stays stopped across pod restarts. Report.Log

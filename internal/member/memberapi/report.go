@@ -78,7 +78,7 @@ const (
 	ContentsEmpty Contents = "Empty"
 	// ContentsNotBootstrapped means that the WAL holds only metadata, because the member was killed during its
 	// bootstrap. The volume counts as empty until the cluster is formed.
-	ContentsNotBootstrapped Contents = "Unborn"
+	ContentsNotBootstrapped Contents = "NotBootstrapped"
 	// ContentsData means that the WAL holds a hard state or an entry.
 	ContentsData Contents = "Data"
 )
@@ -91,13 +91,13 @@ type Volume struct {
 	Contents Contents `json:"contents"`
 	// EmptyStarts counts the pod starts, at least a minute apart, that found the volume empty and never authorized. It
 	// is zero if none was counted. RestartWouldCount is true if another start would increase the count.
-	EmptyStarts       int  `json:"starts,omitempty"`
-	RestartWouldCount bool `json:"again,omitempty"`
+	EmptyStarts       int  `json:"emptyStarts,omitempty"`
+	RestartWouldCount bool `json:"restartWouldCount,omitempty"`
 	// Authorization is the identity that the operator authorized for this volume, or nil if there is none.
-	Authorization *Authorization `json:"admission,omitempty"`
+	Authorization *Authorization `json:"authorization,omitempty"`
 	// UpgradeSnapshot is the target release line, such as "3.7", of the pre-upgrade snapshot on the volume. It is
 	// empty if there is no such snapshot.
-	UpgradeSnapshot string `json:"kept,omitempty"`
+	UpgradeSnapshot string `json:"upgradeSnapshot,omitempty"`
 	// Halted is the HaltRequest.Grant that keeps etcd from starting. It is empty if etcd is not halted.
 	Halted string `json:"halted,omitempty"`
 	// Survived is the Grant of the last ForceNewClusterRequest that this member completed.
@@ -150,7 +150,7 @@ type Report struct {
 	// Etcd is the status of the embedded server, or nil if etcd is not running.
 	Etcd *Etcd `json:"etcd,omitempty"`
 	// Upgrade is the preparation for another release line, or nil if none was requested since the agent started.
-	Upgrade *UpgradePreparation `json:"step,omitempty"`
+	Upgrade *UpgradePreparation `json:"upgrade,omitempty"`
 	// Trust holds the digests of the member's CA bundles and certificates. Nil means unknown.
 	Trust *Trust `json:"trust,omitempty"`
 	// Snapshot describes the snapshot that is staged on the volume or being received, or is nil if there is none.
@@ -162,7 +162,7 @@ type Report struct {
 	Database *DatabasePosition `json:"database,omitempty"`
 	// LocalMembers is the member list as this member has applied it, and may be stale. It is set only while the member
 	// knows no leader or is halted.
-	LocalMembers etcd.Members `json:"listed,omitempty"`
+	LocalMembers etcd.Members `json:"localMembers,omitempty"`
 }
 
 // Etcd is the status of an embedded server. All values are local; none is confirmed by a quorum.

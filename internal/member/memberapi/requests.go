@@ -59,7 +59,7 @@ type DrainRequest struct {
 	ClusterID etcd.ClusterID `json:"clusterID"`
 	MemberID  etcd.MemberID  `json:"memberID"`
 	// DrainID identifies this drain and is reported as Etcd.Drained. Repeating a request with the same ID has no effect.
-	DrainID string `json:"withdrawal"`
+	DrainID string `json:"drainID"`
 }
 
 // Refusal is the body of every unsuccessful response.

@@ -27,7 +27,7 @@ type Comparisons struct {
 	ClusterID etcd.ClusterID `json:"clusterID"`
 	MemberID  etcd.MemberID  `json:"memberID"`
 	// ReleaseLine is the etcd release line that computed the hashes.
-	ReleaseLine string `json:"line"`
+	ReleaseLine string `json:"releaseLine"`
 	// Database identifies the database file that was hashed. See DatabaseID.
 	Database uint64 `json:"database,omitempty"`
 	// Since and Round are reported in memberapi.ComparisonStatus.
@@ -36,7 +36,7 @@ type Comparisons struct {
 	// Compactions holds the hashes that compactions produced, and Requested the hashes that the operator requested.
 	// Both are ordered oldest first.
 	Compactions []memberapi.KeysHash `json:"compactions,omitempty"`
-	Requested   []memberapi.KeysHash `json:"asked,omitempty"`
+	Requested   []memberapi.KeysHash `json:"requested,omitempty"`
 }
 
 // ReadComparisons returns the stored hashes of a member. If the file is missing, is damaged or belongs to another

@@ -24,8 +24,8 @@ const MaxCrashes = 3
 const maxLastErrorBytes = 600
 
 type crashRecord struct {
-	FailedStarts int       `json:"unfinished"`
-	LastError    string    `json:"lastWords,omitempty"`
+	FailedStarts int       `json:"failedStarts"`
+	LastError    string    `json:"lastError,omitempty"`
 	At           time.Time `json:"at"`
 }
 

@@ -31,7 +31,7 @@ func (l Layout) EtcdDir() string { return filepath.Join(string(l), "data") }
 func (l Layout) DiscardedDir() string { return filepath.Join(string(l), "data.discarded") }
 
 // TempDir returns the directory in which a member's initial data is built.
-func (l Layout) TempDir() string { return filepath.Join(string(l), "birth") }
+func (l Layout) TempDir() string { return filepath.Join(string(l), "bootstrap") }
 
 // WALDir returns the directory of the WAL segments.
 func (l Layout) WALDir() string { return filepath.Join(l.EtcdDir(), "member", "wal") }

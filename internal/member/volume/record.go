@@ -18,23 +18,23 @@ type Record struct {
 	ID string `json:"id"`
 	// Owner is the peer address (host:port) of the member that owns the volume. A copy of the volume in another pod
 	// never starts.
-	Owner string `json:"host,omitempty"`
+	Owner string `json:"owner,omitempty"`
 	// EmptyStarts counts the pod starts that found the volume empty and never authorized. FirstSeenEmpty is the time
 	// of the first such start.
-	EmptyStarts    int                      `json:"starts,omitempty"`
-	FirstSeenEmpty Uptime                   `json:"empty,omitzero"`
-	Authorization  *memberapi.Authorization `json:"admission,omitempty"`
+	EmptyStarts    int                      `json:"emptyStarts,omitempty"`
+	FirstSeenEmpty Uptime                   `json:"firstSeenEmpty,omitzero"`
+	Authorization  *memberapi.Authorization `json:"authorization,omitempty"`
 	// HadData is true once data with a hard state was installed under this identity. From then on the member may have
 	// voted, so it must never start again without its data, even if the cluster is not formed.
-	HadData bool `json:"born,omitempty"`
+	HadData bool `json:"hadData,omitempty"`
 	// SuspectedLoss is set while the data appears to be lost.
-	SuspectedLoss *SuspectedLoss `json:"found,omitempty"`
+	SuspectedLoss *SuspectedLoss `json:"suspectedLoss,omitempty"`
 	// Removed is true if the cluster removed this member. It is persisted because a removed ID can never rejoin.
 	Removed bool `json:"removed,omitempty"`
 	// Halted is the HaltRequest.Grant that keeps etcd from starting. It is empty if etcd may start.
 	Halted string `json:"halted,omitempty"`
 	// Survivor is set while the member must become a single-member cluster before etcd starts.
-	Survivor *SurvivorGrant `json:"survival,omitempty"`
+	Survivor *SurvivorGrant `json:"survivor,omitempty"`
 	// Survived is the last completed SurvivorGrant.Grant, which must not run again.
 	Survived string `json:"survived,omitempty"`
 }
@@ -42,7 +42,7 @@ type Record struct {
 // SuspectedLoss records a data loss and the first of the consecutive pod starts that found one.
 type SuspectedLoss struct {
 	Reason  memberapi.Reason `json:"reason"`
-	StartID string           `json:"start"`
+	StartID string           `json:"startID"`
 }
 
 // SurvivorGrant is a memberapi.ForceNewClusterRequest that is accepted but not yet complete.

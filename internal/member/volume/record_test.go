@@ -41,16 +41,16 @@ func TestVolumeRecordIsChecked(t *testing.T) {
 func TestFilesKeepTheirFormat(t *testing.T) {
 	t.Parallel()
 	const written = `{
-  "format": 1,
+  "format": 2,
   "id": "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11",
-  "host": "demo-0.demo-peers.ns.svc:2380",
-  "starts": 2,
-  "empty": {
+  "owner": "demo-0.demo-peers.ns.svc:2380",
+  "emptyStarts": 2,
+  "firstSeenEmpty": {
     "boot": "b1",
     "seconds": 100,
     "clock": 1800000000
   },
-  "admission": {
+  "authorization": {
     "token": "t",
     "clusterID": "c1",
     "memberID": "a1",
@@ -62,14 +62,14 @@ func TestFilesKeepTheirFormat(t *testing.T) {
     ],
     "formed": true
   },
-  "born": true,
-  "found": {
+  "hadData": true,
+  "suspectedLoss": {
     "reason": "DataLost",
-    "start": "s1"
+    "startID": "s1"
   },
   "removed": true,
   "halted": "g2",
-  "survival": {
+  "survivor": {
     "grant": "g2",
     "log": {
       "term": 3,
@@ -87,7 +87,7 @@ func TestFilesKeepTheirFormat(t *testing.T) {
 	if rewritten, err := os.ReadFile(l.RecordFile()); err != nil || string(rewritten) != written {
 		t.Errorf("%v: %s", err, rewritten)
 	}
-	must(t, os.WriteFile(l.CrashesFile(), []byte(`{"unfinished":2,"lastWords":"no space","at":"2026-12-22T00:00:00Z"}`), 0o600))
+	must(t, os.WriteFile(l.CrashesFile(), []byte(`{"failedStarts":2,"lastError":"no space","at":"2026-12-22T00:00:00Z"}`), 0o600))
 	if crashes, lastError := readCrashes(l); crashes != 2 || lastError != "no space" {
 		t.Errorf("%d crashes, the last for %q", crashes, lastError)
 	}
