@@ -196,6 +196,8 @@ linters:
         # Its packages from the bottom up: etcdline, volume, boot, server, restore, control, and member itself.
         member-etcdline:
           files: ["**/internal/member/etcdline/*.go", "!$test"]
+          list-mode: lax
+          allow: [github.com/quorate/quorate/internal/member/memberapi]
           deny:
             - {pkg: github.com/quorate/quorate/internal/member$, desc: "imports point down"}
             - {pkg: github.com/quorate/quorate/internal/member/, desc: "imports point down"}
