@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,66 +14,77 @@ import (
 )
 
 func main() {
-	minutes := flag.Float64("minutes", 10, "how long to explore")
-	seed := flag.Uint64("seed", 0, "of the random walks; 0: by the clock")
-	only := flag.String("only", "", "explore only scenarios whose name contains this")
-	standard := flag.Bool("standard", false, "explore the standard scenarios and end")
+	minutes := flag.Float64("minutes", 10, "time limit in minutes")
+	seed := flag.Uint64("seed", 0, "seed of the random walks; 0 uses the current time")
+	only := flag.String("only", "", "explore only the scenarios whose name contains this text")
+	standard := flag.Bool("standard", false, "explore only the standard scenarios, then exit")
 	var options sim.Options
-	flag.IntVar(&options.Members, "members", 0, "explore one world of so many members, and end")
-	flag.IntVar(&options.MaxReplicas, "limit", 0, "of that world: the largest size that is asked for")
-	flag.IntVar(&options.Faults, "faults", 0, "of that world: how many faults may happen")
-	flag.IntVar(&options.Changes, "changes", 0, "of that world: how many changes of the spec")
-	flag.IntVar(&options.Depth, "depth", 0, "of that world: how many steps are followed; 0: all")
-	flag.BoolVar(&options.Idle, "idle", false, "of that world: a database that the leader has sent counts with the next entry")
-	flag.BoolVar(&options.Fragmentation, "bloats", false, "of that world: half of a database may become free")
-	flag.BoolVar(&options.CARotation, "rotates", false, "of that world: the certificate authorities may be replaced")
-	flag.BoolVar(&options.APIRejections, "refuses", false, "of that world: the API server refuses larger volumes for good")
-	flag.BoolVar(&options.ForeignVolumes, "copies", false, "of that world: a claim may get a volume that belongs to another pod")
-	flag.BoolVar(&options.FalseReports, "lies", false, "of that world: a member may say what is not so")
-	flag.BoolVar(&options.LogCorruption, "breaks", false, "of that world: with -survives, logs may become corrupt beside whole databases")
-	flag.BoolVar(&options.PVCDeletions, "deletes", false, "of that world: the claims of any number of members may be deleted")
-	flag.BoolVar(&options.ByteFlips, "flips", false, "of that world: a byte may flip in a value")
-	flag.BoolVar(&options.APIServerRestore, "rewinds", false, "of that world: the API server may be restored from a backup")
-	flag.BoolVar(&options.Unformed, "unformed", false, "of that world: the cluster was just applied")
-	flag.BoolVar(&options.BootstrapOnly, "forms", false, "of that world: nothing happens but that the cluster forms")
-	flag.BoolVar(&options.SurvivorOnly, "survives", false, "of that world: nothing happens but a restore from a survivor")
-	flag.BoolVar(&options.RestoreOnly, "restores", false, "of that world: nothing happens but restores of a backup in place")
-	flag.IntVar(&options.Configs, "configs", 0, "of that world: how many revisions of what members are started with; the third is bad")
-	flag.BoolVar(&options.QuorumLoss, "beyond", false, "of that world: faults may cost the quorum")
-	flag.BoolVar(&options.SkipLiveCheck, "no-second-look", false, "of that world: act on the cached view")
-	flag.BoolVar(&options.AddAsVoter, "adds-voters", false, "of that world: add voters in place of learners")
+	flag.IntVar(&options.Members, "members", 0, "explore one custom scenario with this number of members, then exit")
+	flag.IntVar(&options.MaxReplicas, "limit", 0, "with -members: largest spec.replicas that a user can set")
+	flag.IntVar(&options.Faults, "faults", 0, "with -members: maximum number of faults in a trace")
+	flag.IntVar(&options.Changes, "changes", 0, "with -members: maximum number of spec changes in a trace")
+	flag.IntVar(&options.Depth, "depth", 0, "with -members: maximum number of steps in a trace; 0 means no limit")
+	flag.BoolVar(&options.Idle, "idle", false, "with -members: no client writes, so a snapshot from the leader counts as applied only after the next entry")
+	flag.BoolVar(&options.Fragmentation, "bloats", false, "with -members: a database may become fragmented (half of it is free space)")
+	flag.BoolVar(&options.CARotation, "rotates", false, "with -members: a user may request a CA rotation")
+	flag.BoolVar(&options.APIRejections, "refuses", false, "with -members: the API server permanently rejects volume expansions and template updates")
+	flag.BoolVar(&options.ForeignVolumes, "copies", false, "with -members: a PVC may get the volume of another pod, or lose its annotations")
+	flag.BoolVar(&options.FalseReports, "lies", false, "with -members: a member may report a healthy peer as corrupt")
+	flag.BoolVar(&options.LogCorruption, "breaks", false, "with -members and -survives: a log may become corrupt while its database stays readable")
+	flag.BoolVar(&options.PVCDeletions, "deletes", false, "with -members: a user may delete the PVCs of any number of members")
+	flag.BoolVar(&options.ByteFlips, "flips", false, "with -members: a byte may flip in a stored value")
+	flag.BoolVar(&options.APIServerRestore, "rewinds", false, "with -members: the API server may be restored from a backup")
+	flag.BoolVar(&options.Unformed, "unformed", false, "with -members: start from a newly created cluster")
+	flag.BoolVar(&options.BootstrapOnly, "forms", false, "with -members: explore only the bootstrap")
+	flag.BoolVar(&options.SurvivorOnly, "survives", false, "with -members: explore only a restore from a survivor")
+	flag.BoolVar(&options.RestoreOnly, "restores", false, "with -members: explore only in-place restores from a backup")
+	flag.IntVar(&options.Configs, "configs", 0, "with -members: number of member configurations to choose from; etcd does not start with the third")
+	flag.BoolVar(&options.QuorumLoss, "beyond", false, "with -members: faults may cause a loss of quorum")
+	flag.BoolVar(&options.SkipLiveCheck, "no-second-look", false, "with -members: the operator acts on its cache without a live read")
+	flag.BoolVar(&options.AddAsVoter, "adds-voters", false, "with -members: the operator adds voters instead of learners")
 	flag.Parse()
 	start := time.Now() //nolint:forbidigo // a budget of time needs a clock
 	if *seed == 0 {
 		*seed = uint64(start.UnixNano())
 	}
-	e := explorer{nameFilter: *only, stop: func() bool {
+	exhaustive, walks := selectScenarios(options, *standard, *only)
+	if len(exhaustive)+len(walks) == 0 {
+		fmt.Fprintf(os.Stderr, "explore: -only %q matches no scenario\n", *only)
+		os.Exit(2)
+	}
+	e := explorer{stop: func() bool {
 		return time.Since(start).Minutes() > *minutes //nolint:forbidigo // as above
 	}}
-	switch {
-	case options.Members > 0:
-		e.exploreAll([]sim.Scenario{{Name: "the world that was asked for", Options: options}})
-	case *standard:
-		e.exploreAll(sim.StandardScenarios())
-	default:
-		e.exploreAll(sim.StandardScenarios())
-		e.exploreAll(sim.LongScenarios())
-		e.walkUntilDeadline(*seed)
-	}
+	e.exploreAll(exhaustive)
+	e.walkUntilDeadline(walks, *seed)
 	fmt.Printf("%d states, no promise broken\n", e.states)
 }
 
+// selectScenarios returns the scenarios to explore exhaustively and those for random walks. It omits scenarios whose
+// name does not contain nameFilter.
+func selectScenarios(custom sim.Options, standardOnly bool, nameFilter string) (exhaustive, walks []sim.Scenario) {
+	switch {
+	case custom.Members > 0:
+		exhaustive = []sim.Scenario{{Name: "custom scenario", Options: custom}}
+	case standardOnly:
+		exhaustive = sim.StandardScenarios()
+	default:
+		exhaustive, walks = slices.Concat(sim.StandardScenarios(), sim.LongScenarios()), sim.WalkScenarios()
+	}
+	isExcluded := func(s sim.Scenario) bool { return !strings.Contains(s.Name, nameFilter) }
+	return slices.DeleteFunc(exhaustive, isExcluded), slices.DeleteFunc(walks, isExcluded)
+}
+
 type explorer struct {
-	nameFilter string
-	stop       func() bool
-	states     int
+	stop   func() bool
+	states int
 }
 
 // exploreAll explores the scenarios exhaustively, until the time limit is reached.
 func (e *explorer) exploreAll(scenarios []sim.Scenario) {
 	for _, s := range scenarios {
-		if !strings.Contains(s.Name, e.nameFilter) || e.stop() {
-			continue
+		if e.stop() {
+			return
 		}
 		s.Stop = e.stop
 		e.printResult(s.Name, sim.Explore(s.Options))
@@ -81,13 +93,11 @@ func (e *explorer) exploreAll(scenarios []sim.Scenario) {
 
 // walkUntilDeadline runs random walks until the time limit is reached. Each round has its own seed, so a violation can
 // be reproduced without the earlier rounds.
-func (e *explorer) walkUntilDeadline(seed uint64) {
-	for ; !e.stop(); seed++ {
-		for _, s := range sim.WalkScenarios() {
-			if strings.Contains(s.Name, e.nameFilter) {
-				s.Stop = e.stop
-				e.printResult(fmt.Sprintf("%s, seed %d", s.Name, seed), sim.Walk(s.Options, seed, 100, 400))
-			}
+func (e *explorer) walkUntilDeadline(scenarios []sim.Scenario, seed uint64) {
+	for ; len(scenarios) > 0 && !e.stop(); seed++ {
+		for _, s := range scenarios {
+			s.Stop = e.stop
+			e.printResult(fmt.Sprintf("%s, seed %d", s.Name, seed), sim.Walk(s.Options, seed, 100, 400))
 		}
 	}
 }
@@ -101,7 +111,7 @@ func (e *explorer) printResult(name string, r sim.Result) {
 	}
 	suffix := ""
 	if r.Interrupted {
-		suffix = " (not to its end: the time is up)"
+		suffix = " (incomplete: the time limit was reached)"
 	}
 	fmt.Printf("%9d states, at most %3d steps away: %s%s\n", r.States, r.Depth, name, suffix)
 }
