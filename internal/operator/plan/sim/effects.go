@@ -216,7 +216,7 @@ func (s *State) disarmAlarm(o operation) {
 	}
 }
 
-// opDisconnectClients closes the client connections of a member that has left the client Service.
+// disconnectClients closes the client connections of a member that has left the client Service.
 func (s *State) disconnectClients(o operation) {
 	if n := &s.nodes[o.ordinal]; n.podUID == o.podUID && n.isUp() && !n.unreachable && n.clients == clientsConnected {
 		n.clients = clientsGone

@@ -37,10 +37,9 @@ func (s *State) addOperatorStep(out *transitions) {
 		}
 	}
 	next.pending = s.newOperation(d.Action, live)
-	if !action.Describe(d.Action).AllowCached {
-		next.violation = s.checkAction(d.Action)
-	} else if s.bootstrap.recordedCluster == 0 || s.isCoarse() {
-		next.violation = checkBootstrap(d.Action, s.observe(false))
+	next.violation = s.checkAction(d.Action)
+	if s.bootstrap.recordedCluster == 0 || s.isCoarse() {
+		next.violation = cmp.Or(next.violation, checkBootstrap(d.Action, s.observe(live)))
 	}
 	next.violation = cmp.Or(next.violation, s.checkDataLoss(next.pending))
 	next.recordViolationIf(s.spec.paused, "a paused cluster is acted on")
@@ -69,6 +68,8 @@ func (s *State) isOutOfScope(a action.Action) bool {
 	switch a.(type) {
 	case action.BeginRestore, action.CancelRestore, action.HaltEtcd, action.DeleteLostMember, action.MarkUniqueWrites, action.ForceNewCluster:
 		return false
+	case action.DiscardBootstrap, action.RecreatePods:
+		return false // These are needed to retry a bootstrap and to confirm a data loss.
 	case action.ScaleStatefulSet:
 		return (s.scope == scopeBootstrap || s.scope == scopeSurvivor && s.hasLeader()) && !action.Describe(a).AllowCached
 	default:

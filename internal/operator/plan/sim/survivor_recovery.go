@@ -131,7 +131,7 @@ func (s *State) applyRecoveryEffect(o operation) operation {
 	return operation{}
 }
 
-// opForceNewCluster models the agent, which rejects the request unless etcd is halted.
+// forceNewCluster models the agent, which rejects the request unless etcd is halted.
 func (s *State) forceNewCluster(i int) {
 	n := &s.nodes[i]
 	if !n.isAgentReachable() || !n.halted {
