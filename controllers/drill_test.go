@@ -264,7 +264,7 @@ func TestDrillKeepsUnownedClusters(t *testing.T) {
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Drill = nil })
 	s.settleSchedule()
 	if current := s.settleSchedule(); meta.FindStatusCondition(current.Status.Conditions, v1alpha1.ConditionDrillSucceeded) != nil ||
-		current.Status.Drill != nil || current.Status.DrillTerms != nil {
+		current.Status.Drill != nil || current.Status.ObservedDrillSchedule != nil {
 		t.Errorf("drills are disabled, but the status is %+v", current.Status)
 	}
 	if remaining := s.listDrillClusters(); len(clustersBefore) != 3 || len(remaining) != 2 {

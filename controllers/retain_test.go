@@ -64,7 +64,7 @@ func installPolicy(t *testing.T) {
 	}
 }
 
-// TestRetainWins verifies that PVCs cannot be deleted with their EtcdCluster if setWhenDeleted changes to Retain while
+// TestRetainWins verifies that PVCs cannot be deleted with their EtcdCluster if whenDeleted changes to Retain while
 // the operator is down. The user can still delete the EtcdCluster without the operator.
 func TestRetainWins(t *testing.T) {
 	t.Parallel()
@@ -121,7 +121,7 @@ func TestRetainAllowsNamespaceDeletion(t *testing.T) {
 	})
 }
 
-// TestOldVolumesFollowWhenDeleted verifies that setWhenDeleted also applies to the PVCs from before a restore, even if it
+// TestOldVolumesFollowWhenDeleted verifies that whenDeleted also applies to the PVCs from before a restore, even if it
 // is changed afterwards.
 func TestOldVolumesFollowWhenDeleted(t *testing.T) {
 	t.Parallel()

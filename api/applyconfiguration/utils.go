@@ -86,6 +86,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.MaintenanceApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("MemberStatus"):
 		return &apiv1alpha1.MemberStatusApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("ObservedSchedule"):
+		return &apiv1alpha1.ObservedScheduleApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("PendingApproval"):
 		return &apiv1alpha1.PendingApprovalApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("PodMetadata"):
@@ -98,8 +100,6 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.RestoreSourceApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ScheduledBackupTemplate"):
 		return &apiv1alpha1.ScheduledBackupTemplateApplyConfiguration{}
-	case v1alpha1.SchemeGroupVersion.WithKind("ScheduleTerms"):
-		return &apiv1alpha1.ScheduleTermsApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("SecretReferences"):
 		return &apiv1alpha1.SecretReferencesApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Storage"):

@@ -181,7 +181,7 @@ type EtcdBackupScheduleStatus struct {
 
 	// The schedule currently in effect. The operator uses it to detect changes.
 	// +optional
-	Terms *ScheduleTerms `json:"terms,omitempty"`
+	ObservedSchedule *ObservedSchedule `json:"observedSchedule,omitempty"`
 
 	// The drill in progress.
 	// +optional
@@ -197,7 +197,7 @@ type EtcdBackupScheduleStatus struct {
 
 	// The drill schedule currently in effect.
 	// +optional
-	DrillTerms *ScheduleTerms `json:"drillTerms,omitempty"`
+	ObservedDrillSchedule *ObservedSchedule `json:"observedDrillSchedule,omitempty"`
 
 	// The operator that manages this schedule, as namespace/name.
 	// +kubebuilder:validation:MaxLength=317
@@ -205,8 +205,8 @@ type EtcdBackupScheduleStatus struct {
 	Operator string `json:"operator,omitempty"`
 }
 
-// ScheduleTerms are the settings of a schedule as the operator last observed them.
-type ScheduleTerms struct {
+// ObservedSchedule holds the settings of a schedule as the operator last observed them.
+type ObservedSchedule struct {
 	// The schedule and its time zone.
 	// +kubebuilder:validation:MaxLength=256
 	// +optional

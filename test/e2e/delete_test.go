@@ -19,7 +19,7 @@ import (
 )
 
 // TestDelete verifies that volumes outlive the EtcdCluster by default, and that the same manifest finds its data
-// again. With withWhenDeleted: Delete, the volumes are deleted.
+// again. With whenDeleted: Delete, the volumes are deleted.
 func TestDelete(t *testing.T) {
 	t.Parallel()
 	t.Run("retain", testDeleteRetainsVolumes)

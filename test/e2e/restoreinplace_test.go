@@ -149,7 +149,7 @@ func (c *cluster) testDryRunAndDamagedRestore(lastRevision int64) {
 	kubectl(c.t, "-n", c.namespace.name, "delete", "etcdrestore", "bad", "dry")
 }
 
-// testSecondRestore restores the same backup again. No revision is reused, withKeepOldFor: 0 deletes the old volumes
+// testSecondRestore restores the same backup again. No revision is reused, keepOldFor: 0 deletes the old volumes
 // immediately, and an existing PVC with the next epoch's name is not touched.
 func (c *cluster) testSecondRestore(keys *keySet) {
 	c.t.Helper()

@@ -33,7 +33,7 @@ func TestCARotation(t *testing.T) {
 	l.startPhase("old and new trusted")
 	kubectl(t, "-n", ns.name, "annotate", "etcd/demo", v1alpha1.AnnotationRotateCA+"=once")
 
-	c.waitForCondition(v1alpha1.ConditionCertificatesValid, "True", "", "load ca.crt")
+	c.waitForCondition(v1alpha1.ConditionCertificatesValid, "True", "RotatingCertificateAuthorities", "load ca.crt")
 	c.waitForAllRestarted(before)
 	afterFirstRestart := c.identities()
 	if current := c.signingCAs(); !slices.Equal(current, oldCAs) {

@@ -41,7 +41,7 @@ func TestRecoverFromSurvivor(t *testing.T) {
 	load.stop()
 
 	dryRun := c.createSurvivorRestore("dry", func(r *v1alpha1.EtcdRestore) { r.Spec.DryRun = true })
-	c.waitForRestoreReason(dryRun, "DryRun", "could not begin", lostID)
+	c.waitForRestoreReason(dryRun, "DryRunBlocked", "could not begin", lostID)
 	recovery := c.createSurvivorRestore("back")
 	c.waitForRestoreReason(recovery, "QuorumLost", "lostMembers: ["+lostID+"]")
 	kubectl(t, "-n", c.namespace.name, "patch", "etcdrestore", "back", "--type=merge", "-p", `{"spec":{"lostMembers":["`+lostID+`"]}}`)

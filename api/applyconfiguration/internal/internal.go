@@ -342,9 +342,6 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: drill
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupDrillRun
-    - name: drillTerms
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.ScheduleTerms
     - name: lastBackup
       type:
         scalar: string
@@ -366,16 +363,19 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: nextScheduleTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: observedDrillSchedule
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.ObservedSchedule
     - name: observedGeneration
       type:
         scalar: numeric
       default: -1
+    - name: observedSchedule
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.ObservedSchedule
     - name: operator
       type:
         scalar: string
-    - name: terms
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.ScheduleTerms
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdBackupSpec
   map:
     fields:
@@ -840,6 +840,18 @@ var schemaYAML = typed.YAMLObject(`types:
         scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.NetworkPolicyMode
   scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.ObservedSchedule
+  map:
+    fields:
+    - name: since
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: slots
+      type:
+        scalar: string
+    - name: suspended
+      type:
+        scalar: boolean
 - name: com.github.quorate.quorate.api.v1alpha1.PendingApproval
   map:
     fields:
@@ -1015,18 +1027,6 @@ var schemaYAML = typed.YAMLObject(`types:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupStore
 - name: com.github.quorate.quorate.api.v1alpha1.RetentionPolicy
   scalar: string
-- name: com.github.quorate.quorate.api.v1alpha1.ScheduleTerms
-  map:
-    fields:
-    - name: since
-      type:
-        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
-    - name: slots
-      type:
-        scalar: string
-    - name: suspended
-      type:
-        scalar: boolean
 - name: com.github.quorate.quorate.api.v1alpha1.ScheduledBackupTemplate
   map:
     fields:

@@ -777,24 +777,6 @@ spec:
                 - name
                 - startedAt
                 type: object
-              drillTerms:
-                description: The drill schedule currently in effect.
-                properties:
-                  since:
-                    description: |-
-                      When these settings took effect. Runs missed before this time are skipped. Empty means
-                      when the schedule was created.
-                    maxLength: 35
-                    pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
-                    type: string
-                  slots:
-                    description: The schedule and its time zone.
-                    maxLength: 256
-                    type: string
-                  suspended:
-                    description: Whether the schedule was suspended.
-                    type: boolean
-                type: object
               lastBackup:
                 description: Name of the most recently created EtcdBackup.
                 maxLength: 63
@@ -880,6 +862,24 @@ spec:
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
+              observedDrillSchedule:
+                description: The drill schedule currently in effect.
+                properties:
+                  since:
+                    description: |-
+                      When these settings took effect. Runs missed before this time are skipped. Empty means
+                      when the schedule was created.
+                    maxLength: 35
+                    pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  slots:
+                    description: The schedule and its time zone.
+                    maxLength: 256
+                    type: string
+                  suspended:
+                    description: Whether the schedule was suspended.
+                    type: boolean
+                type: object
               observedGeneration:
                 default: -1
                 description: |-
@@ -892,11 +892,7 @@ spec:
                 x-kubernetes-validations:
                 - message: must be an integer
                   rule: type(self) == int
-              operator:
-                description: The operator that manages this schedule, as namespace/name.
-                maxLength: 317
-                type: string
-              terms:
+              observedSchedule:
                 description: The schedule currently in effect. The operator uses it
                   to detect changes.
                 properties:
@@ -915,6 +911,10 @@ spec:
                     description: Whether the schedule was suspended.
                     type: boolean
                 type: object
+              operator:
+                description: The operator that manages this schedule, as namespace/name.
+                maxLength: 317
+                type: string
             type: object
         required:
         - spec

@@ -29,7 +29,7 @@ func (p Plan) assessLeaf(l leafSpec, content, caContent Content, ca *signingCA, 
 	wantBundle := desiredBundle(ca, caContent, content[l.bundleKey], l.extraCAs)
 	switch {
 	case l.certKey == "server.crt" && p.serverCert.revertToOwnCA:
-		r.Finding, r.Message = Superseded, l.certKey+": is an issuer's, and is to be Quorate's own"
+		r.Finding, r.Message = Superseded, l.certKey+": was signed by an issuer that the spec no longer names"
 	case !isSignedByCurrentCA(pair.cert, caContent, trusted) && !isSignedByTrustedCA(pair.cert, caContent):
 		r.Finding, r.ExpectedCA = classifyUnknownSigner(pair.cert, trusted, ca != nil && bytes.Equal(content[l.bundleKey], wantBundle)), l.ca
 		r.Message = l.certKey + ": was not signed by the CA in " + l.ca.SecretName(p.Cluster)

@@ -209,7 +209,7 @@ var firstReleaseWithoutV2 = etcd.Version{Major: 3, Minor: 7}
 func RefuseUnknownFormat(cause string) Decision {
 	return Refusal(memberapi.ReasonUnknownVolumeFormat,
 		"Another version of Quorate wrote this volume: %s. The volume is left unchanged. "+
-			"Install the version of Quorate that wrote it, or restore a backup into a new EtcdCluster.", cause)
+			"Install the version of Quorate that wrote it, then delete this pod.", cause)
 }
 
 // RefuseUnusable returns the refusal for a volume that cannot be read or written, with advice that fits the cause.

@@ -54,7 +54,7 @@ func FromSnapshot(l volume.Layout, file string, name etcd.MemberName, authorizat
 	if err := volume.WithoutPanic(func() error { return rewriteFile(l, file, config, authorization, log) }); err != nil {
 		return fmt.Errorf("restore the snapshot: %w", err)
 	}
-	if err := linkOver(file, l.Database()); err != nil {
+	if err := replaceWithHardLink(file, l.Database()); err != nil {
 		return err
 	}
 	return syncFiles(l.EtcdDir())
@@ -81,9 +81,9 @@ func stripChecksum(file string) error {
 	return nil
 }
 
-// linkOver replaces name with a hard link to file. Without support for hard links it renames the file; if the restore
+// replaceWithHardLink replaces name with a hard link to file. Without support for hard links it renames the file; if the restore
 // is interrupted after that, the snapshot must be uploaded again.
-func linkOver(file, name string) error {
+func replaceWithHardLink(file, name string) error {
 	if err := os.Remove(name); err != nil {
 		return fmt.Errorf("remove the stub: %w", err)
 	}

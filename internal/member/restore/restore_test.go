@@ -20,7 +20,7 @@ func TestLinkOver(t *testing.T) {
 	}{{file, true}, {subdir, false}} {
 		must(t, os.RemoveAll(name))
 		must(t, os.WriteFile(name, []byte("stub"), 0o600))
-		must(t, linkOver(c.from, name))
+		must(t, replaceWithHardLink(c.from, name))
 		_, err := os.Stat(c.from)
 		if content, _ := os.ReadFile(name); string(content) == "stub" || (err == nil) != c.wantSourceKept {
 			t.Errorf("%s: %q, %v", c.from, content, err)

@@ -7,6 +7,7 @@ import (
 	"net"
 	"sync"
 	"syscall"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -42,6 +43,7 @@ func (o *Observer) observeAgents(ctx context.Context, c *v1alpha1.EtcdCluster, r
 	for i := range res.Observation.Members {
 		m := &res.Observation.Members[i]
 		pod := res.Pods[m.Name]
+		m.PodIsNew = pod != nil && o.Now().Sub(pod.CreationTimestamp.Time) < podStartupTime
 		if pod == nil || pod.Status.PodIP == "" || isPodFinished(pod) {
 			m.AgentFailure.Message = noAddressMessage
 			continue
@@ -144,3 +146,6 @@ func describeError(err error) string {
 		return err.Error()
 	}
 }
+
+// podStartupTime is how long a new pod normally needs at most until its agent answers.
+const podStartupTime = 30 * time.Second

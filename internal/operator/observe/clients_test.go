@@ -22,7 +22,7 @@ func newEndpointSlice(service string, conditions discoveryv1.EndpointConditions,
 	return slice
 }
 
-func withdrawnAgo(ago time.Duration) func(*corev1.Pod) {
+func withServiceLabelRemovedAgo(ago time.Duration) func(*corev1.Pod) {
 	return func(p *corev1.Pod) {
 		p.Labels[v1alpha1.LabelServing], p.Status.PodIP = "false", "10.0.0.1"
 		metav1.SetMetaDataAnnotation(&p.ObjectMeta, v1alpha1.AnnotationWithdrawn, now.Add(-ago).Format(time.RFC3339Nano))
@@ -33,7 +33,7 @@ func TestClients(t *testing.T) {
 	no, yes := new(false), new(true)
 	ready := discoveryv1.EndpointConditions{Ready: yes, Serving: yes}
 	podRef := func(uid types.UID) *corev1.ObjectReference { return &corev1.ObjectReference{Kind: "Pod", UID: uid} }
-	withdrawnLongAgo := withdrawnAgo(time.Minute)
+	withdrawnLongAgo := withServiceLabelRemovedAgo(time.Minute)
 	for _, tc := range []struct {
 		name    string
 		pod     *corev1.Pod
@@ -42,8 +42,8 @@ func TestClients(t *testing.T) {
 	}{
 		{"no pod", nil, nil, state.ClientsDrained},
 		{"in the Service", newPod("demo-0", "set"), nil, state.ClientsServed},
-		{"just withdrawn", newPod("demo-0", "set", withdrawnAgo(499*time.Millisecond)), nil, state.ClientsLeaving},
-		{"withdrawn", newPod("demo-0", "set", withdrawnAgo(501*time.Millisecond)), nil, state.ClientsDrained},
+		{"just withdrawn", newPod("demo-0", "set", withServiceLabelRemovedAgo(499*time.Millisecond)), nil, state.ClientsLeaving},
+		{"withdrawn", newPod("demo-0", "set", withServiceLabelRemovedAgo(501*time.Millisecond)), nil, state.ClientsDrained},
 		{"withdrawn by somebody else", newPod("demo-0", "set", func(p *corev1.Pod) { delete(p.Labels, v1alpha1.LabelServing) }), nil, state.ClientsDrained},
 		{
 			"still listed", newPod("demo-0", "set", withdrawnLongAgo),
@@ -102,7 +102,7 @@ func TestConnectedClients(t *testing.T) {
 		{"incomplete report", &memberapi.Report{State: memberapi.StateRunning, Etcd: &memberapi.Etcd{}}, state.ClientsDrained},
 		{"it is not reached", nil, state.ClientsDrained},
 	} {
-		res := newUnreachableResult(newPod("demo-0", "set", withdrawnAgo(time.Minute)), nil)
+		res := newUnreachableResult(newPod("demo-0", "set", withServiceLabelRemovedAgo(time.Minute)), nil)
 		res.Observation.Members[0].Agent = tc.agent
 		must(t, newTestObserver(nil).observeClientRouting(t.Context(), newCluster(), res))
 		if got := res.Observation.Members[0].ClientState; got != tc.want {

@@ -88,7 +88,7 @@ func observeDrillSpec(obs *drill.Observation, s *v1alpha1.EtcdBackupSchedule, no
 	}
 	obs.Drill.Slots = slots
 	observedSpec := schedule.ObservedSpec{Slots: slots.String(), Suspended: s.Spec.Suspend, Since: now.Truncate(time.Second)}
-	if recorded := s.Status.DrillTerms; recorded != nil {
+	if recorded := s.Status.ObservedDrillSchedule; recorded != nil {
 		observedSpec = observedSpecFromStatus(*recorded).Update(slots, s.Spec.Suspend, observedSpec.Since)
 	}
 	obs.EffectiveSince = observedSpec.Since
@@ -105,7 +105,7 @@ func parseDrillSlots(s *v1alpha1.EtcdBackupSchedule) (schedule.Slots, error) {
 
 // listDrillClusters returns the schedule's drill clusters, and the names of all other clusters in the namespace.
 func (o *Observer) listDrillClusters(ctx context.Context, s *v1alpha1.EtcdBackupSchedule) (owned []*v1alpha1.EtcdCluster, otherNames []string, err error) {
-	if s.Spec.Drill == nil && s.Status.DrillTerms == nil && s.Status.Drill == nil {
+	if s.Spec.Drill == nil && s.Status.ObservedDrillSchedule == nil && s.Status.Drill == nil {
 		return nil, nil, nil // The schedule has never run a drill.
 	}
 	list := &v1alpha1.EtcdClusterList{}

@@ -129,14 +129,14 @@ func parseBackupSlots(s *v1alpha1.EtcdBackupSchedule) (slots *schedule.Cron, par
 // currentObservedSpec returns the backup timing that is in effect. An invalid schedule is recorded too, so that its
 // correction applies only from the time of the correction.
 func currentObservedSpec(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron, now time.Time) schedule.ObservedSpec {
-	recorded := observedSpecFromStatus(ptr.Deref(s.Status.Terms, v1alpha1.ScheduleTerms{}))
+	recorded := observedSpecFromStatus(ptr.Deref(s.Status.ObservedSchedule, v1alpha1.ObservedSchedule{}))
 	if slots == nil {
 		return schedule.ObservedSpec{Slots: s.Spec.Schedule + " " + s.Spec.TimeZone, Suspended: s.Spec.Suspend, Since: recorded.Since}
 	}
 	return recorded.Update(slots, s.Spec.Suspend, now.Truncate(time.Second))
 }
 
-func observedSpecFromStatus(t v1alpha1.ScheduleTerms) schedule.ObservedSpec {
+func observedSpecFromStatus(t v1alpha1.ObservedSchedule) schedule.ObservedSpec {
 	spec := schedule.ObservedSpec{Slots: t.Slots, Suspended: t.Suspended}
 	if t.Since != nil {
 		spec.Since = t.Since.Time
@@ -226,7 +226,7 @@ func isBackupOfCluster(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) bool {
 func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) series.Source {
 	slots, parseError := parseBackupSlots(s)
 	summary := series.Source{Name: s.Name, EffectiveSince: s.CreationTimestamp.Time}
-	if t := s.Status.Terms; t != nil && t.Since != nil && t.Since.After(summary.EffectiveSince) {
+	if t := s.Status.ObservedSchedule; t != nil && t.Since != nil && t.Since.After(summary.EffectiveSince) {
 		summary.EffectiveSince = t.Since.Time
 	}
 	if c != nil && c.CreationTimestamp.After(summary.EffectiveSince) {

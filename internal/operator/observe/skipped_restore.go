@@ -29,7 +29,8 @@ func (o *Observer) observeSkippedRestore(ctx context.Context, c *v1alpha1.EtcdCl
 	}
 	b := &v1alpha1.EtcdBackup{}
 	_, err := getIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackup, c.Namespace, bootstrap.Restore.BackupName, b)
-	if completedAt := b.Status.CompletedAt; completedAt != nil && !c.CreationTimestamp.Before(completedAt) { // A later backup only shares the name.
+	// A backup that completed after the EtcdCluster was created cannot be the one that its spec refers to.
+	if completedAt := b.Status.CompletedAt; completedAt != nil && !c.CreationTimestamp.Before(completedAt) {
 		res.Observation.SkippedRestore.SHA256 = b.Status.SHA256
 	}
 	return err

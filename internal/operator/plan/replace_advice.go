@@ -23,7 +23,7 @@ func (p *planner) withReplaceAdvice(members []state.ListedMember, d *Decision) *
 		case member.Replica.IsDiskStalled(),
 			member.Replica.RefusesToStart() &&
 				(member.Replica.Agent.Reason == memberapi.ReasonVolumeUnusable || member.Replica.Agent.Reason == memberapi.ReasonForeignData):
-		case member.Replica.Agent != nil || member.Replica.Pod != state.PodRunning && member.Replica.Problem == nil:
+		case member.Replica.Agent != nil, member.Replica.IsRestartingNormally():
 			continue
 		}
 		d.Replaceable = append(d.Replaceable, member.Entry.ID)

@@ -118,7 +118,7 @@ func DryRun(desired state.Desired, observation state.Observation) RestoreStatus 
 		return p.survivorDryRun(request)
 	}
 	if problem := p.restoreBlocker(request); problem != nil {
-		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "It could not begin. " + problem.Message}
+		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "A real restore could not begin now, and would report: " + problem.Message}
 	}
 	lossWarning := "Writes since the backup would be lost"
 	if revision := p.highestRevision(); revision > 0 {

@@ -30,7 +30,7 @@ func (p *planner) survivorDryRun(request *state.RestoreRequest) RestoreStatus {
 	}
 	survey := p.surveyMembers(request.LostMembers)
 	if d := cmp.Or(reportTLSMismatch(p), p.checkRecoveryPreconditions(survey, request.Name)); d != nil {
-		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "It could not begin. " + d.Message}
+		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "A real restore could not begin now, and would report: " + d.Message}
 	}
 	voters := list.Filter(survey.membersWithData, state.Member.IsVoter)
 	candidates := list.Map(voters, func(m state.Member) string {

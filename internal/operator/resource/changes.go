@@ -35,7 +35,7 @@ func diffMaps(path string, have, want map[string]any) state.Changes {
 		if reflect.DeepEqual(a, b) {
 			continue
 		}
-		// Report each buildPodTemplate field as one change. The exact path within an affinity, for example, does not help users.
+		// Report each podTemplate field as one change. The exact path within an affinity, for example, does not help users.
 		if recurse := !strings.HasPrefix(fieldPath, "podTemplate."); recurse && (asMap(a) != nil || asMap(b) != nil) {
 			diff = append(diff, diffMaps(fieldPath, asMap(a), asMap(b))...)
 			continue

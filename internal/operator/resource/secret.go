@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 )
 
-// defaultCAGracePeriod is how long clients have to start trusting a new CA, if spec.tls.defaultCAGracePeriod is unset.
+// defaultCAGracePeriod is how long clients have to start trusting a new CA, if spec.tls.authorityGrace is unset.
 const defaultCAGracePeriod = 24 * time.Hour
 
 // PKIPlan returns the PKI that a cluster should have, valid under the given

@@ -61,7 +61,7 @@ func WithMemberResources(validator *corev1.Pod, c *v1alpha1.EtcdCluster) *corev1
 	return pod
 }
 
-// WithUserMetadata adds spec.buildPodTemplate.metadata to a Validator, for an admission policy that requires it. This is
+// WithUserMetadata adds spec.podTemplate.metadata to a Validator, for an admission policy that requires it. This is
 // only a fallback, because the members' anti-affinity may select these labels. A Service may select them too, so a
 // readiness gate keeps the pod unready.
 func WithUserMetadata(validator *corev1.Pod, c *v1alpha1.EtcdCluster) *corev1.Pod {

@@ -33,7 +33,7 @@ func certificatesValidCondition(v View) metav1.Condition {
 		reason, message := v.describeIssuance()
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason), message
 	case certs.Rotation != nil && certs.Rotation.GracePeriodEnd != "":
-		c.Message = validMessage + ". " + describeRotation(*certs.Rotation)
+		c.Reason, c.Message = string(reason.RotatingCertificateAuthorities), validMessage+". "+describeRotation(*certs.Rotation)
 	case certs.IssuerSwitchTime != "":
 		c.Message = validMessage + fmt.Sprintf(". From %s members use certificates of the issuer in spec.tls.issuerRef. "+
 			"Before that, clients must load ca.crt from their Secret again: it has the issuer's authority beside the old one.", certs.IssuerSwitchTime)

@@ -26,9 +26,11 @@ const maxDrillMessageLength = 2048
 // setDrillFields writes the drill fields of a schedule's status into out.
 func (v DrillView) setDrillFields(out *v1alpha1.EtcdBackupScheduleStatus, now metav1.Time) {
 	o := v.Observation
-	out.NextDrillTime, out.DrillTerms, out.Drill = timeOrNil(v.Decision.NextRun), nil, nil
+	out.NextDrillTime, out.ObservedDrillSchedule, out.Drill = timeOrNil(v.Decision.NextRun), nil, nil
 	if o.Enabled {
-		out.DrillTerms = &v1alpha1.ScheduleTerms{Slots: v.ObservedSpec.Slots, Suspended: v.ObservedSpec.Suspended, Since: timeOrNil(v.ObservedSpec.Since)}
+		out.ObservedDrillSchedule = &v1alpha1.ObservedSchedule{
+			Slots: v.ObservedSpec.Slots, Suspended: v.ObservedSpec.Suspended, Since: timeOrNil(v.ObservedSpec.Since),
+		}
 	}
 	switch {
 	case o.TempCluster != nil && o.TempCluster.Name != o.LastFinished:

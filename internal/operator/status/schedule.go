@@ -33,7 +33,7 @@ func ForSchedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time
 	out := *s.Status.DeepCopy()
 	set := func(c metav1.Condition) { setCondition(&out.Conditions, c, s.Generation, now) }
 	out.ObservedGeneration, out.Operator = s.Generation, v.Operator
-	out.Terms = &v1alpha1.ScheduleTerms{Slots: v.ObservedSpec.Slots, Suspended: v.ObservedSpec.Suspended, Since: timeOrNil(v.ObservedSpec.Since)}
+	out.ObservedSchedule = &v1alpha1.ObservedSchedule{Slots: v.ObservedSpec.Slots, Suspended: v.ObservedSpec.Suspended, Since: timeOrNil(v.ObservedSpec.Since)}
 	out.NextScheduleTime = timeOrNil(v.Decision.NextRun)
 	out.Active = v.Observation.RunningBackups()
 	slices.Sort(out.Active)

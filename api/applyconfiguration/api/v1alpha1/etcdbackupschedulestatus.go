@@ -32,7 +32,7 @@ type EtcdBackupScheduleStatusApplyConfiguration struct {
 	// When the next backup starts, including jitter. Empty if none is scheduled.
 	NextScheduleTime *metav1.Time `json:"nextScheduleTime,omitempty"`
 	// The schedule currently in effect. The operator uses it to detect changes.
-	Terms *ScheduleTermsApplyConfiguration `json:"terms,omitempty"`
+	ObservedSchedule *ObservedScheduleApplyConfiguration `json:"observedSchedule,omitempty"`
 	// The drill in progress.
 	Drill *BackupDrillRunApplyConfiguration `json:"drill,omitempty"`
 	// The most recently finished drill, and its result.
@@ -40,7 +40,7 @@ type EtcdBackupScheduleStatusApplyConfiguration struct {
 	// When the next drill starts, including jitter. Empty if none is scheduled.
 	NextDrillTime *metav1.Time `json:"nextDrillTime,omitempty"`
 	// The drill schedule currently in effect.
-	DrillTerms *ScheduleTermsApplyConfiguration `json:"drillTerms,omitempty"`
+	ObservedDrillSchedule *ObservedScheduleApplyConfiguration `json:"observedDrillSchedule,omitempty"`
 	// The operator that manages this schedule, as namespace/name.
 	Operator *string `json:"operator,omitempty"`
 }
@@ -122,11 +122,11 @@ func (b *EtcdBackupScheduleStatusApplyConfiguration) WithNextScheduleTime(value 
 	return b
 }
 
-// WithTerms sets the Terms field in the declarative configuration to the given value
+// WithObservedSchedule sets the ObservedSchedule field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Terms field is set to the value of the last call.
-func (b *EtcdBackupScheduleStatusApplyConfiguration) WithTerms(value *ScheduleTermsApplyConfiguration) *EtcdBackupScheduleStatusApplyConfiguration {
-	b.Terms = value
+// If called multiple times, the ObservedSchedule field is set to the value of the last call.
+func (b *EtcdBackupScheduleStatusApplyConfiguration) WithObservedSchedule(value *ObservedScheduleApplyConfiguration) *EtcdBackupScheduleStatusApplyConfiguration {
+	b.ObservedSchedule = value
 	return b
 }
 
@@ -154,11 +154,11 @@ func (b *EtcdBackupScheduleStatusApplyConfiguration) WithNextDrillTime(value met
 	return b
 }
 
-// WithDrillTerms sets the DrillTerms field in the declarative configuration to the given value
+// WithObservedDrillSchedule sets the ObservedDrillSchedule field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the DrillTerms field is set to the value of the last call.
-func (b *EtcdBackupScheduleStatusApplyConfiguration) WithDrillTerms(value *ScheduleTermsApplyConfiguration) *EtcdBackupScheduleStatusApplyConfiguration {
-	b.DrillTerms = value
+// If called multiple times, the ObservedDrillSchedule field is set to the value of the last call.
+func (b *EtcdBackupScheduleStatusApplyConfiguration) WithObservedDrillSchedule(value *ObservedScheduleApplyConfiguration) *EtcdBackupScheduleStatusApplyConfiguration {
+	b.ObservedDrillSchedule = value
 	return b
 }
 

@@ -29,7 +29,7 @@ type podOverlay struct {
 	holdPhase, holdTermination, holdClients, holdReplication, holdDefrag bool
 
 	agentError, restartChanges, inPlaceChanges, pendingChanges string
-	outdated, diskStalled, foundEmpty, justStarted             bool
+	isNew, outdated, diskStalled, foundEmpty, justStarted      bool
 	leaderless                                                 bool
 	trust                                                      state.TrustState
 	problem, nextPodProblem                                    *state.Problem
@@ -123,6 +123,7 @@ func (s *Story) podKeywords(i int) keywords {
 		"alone":     &p.leaderless,      // the member has no leader
 		"behind":    &p.holdReplication, // the member lags behind the leader until "caughtup"
 		"stays":     &p.holdTermination, // a deleted pod keeps terminating until "stopped"
+		"newpod":    &p.isNew,           // the pod was created a moment ago
 		"outdated":  &p.outdated,        // the pod was created from an older template
 		"adjust":    &p.inPlaceChanges,  // changes that can be applied to the running pod
 		"adjusting": &p.pendingChanges,  // in-place changes that the kubelet has not applied yet

@@ -88,6 +88,7 @@ func (s *Story) overlayMember(i int, m *state.Member) {
 	m.Node, m.Cordoned, m.InPlaceChanges, m.PendingResize = overlay.nodeName, overlay.cordoned, parseChanges(p.inPlaceChanges), p.pendingChanges
 	m.RestartChanges, m.Trust, m.Problem = cmp.Or(p.restartChanges, m.RestartChanges), cmp.Or(p.trust, m.Trust), cmp.Or(p.problem, m.Problem)
 	m.PodOutdated, m.Ready = m.PodOutdated || p.outdated, m.Ready && !p.diskStalled && !p.leaderless
+	m.PodIsNew, m.Ready = p.isNew, m.Ready && !p.isNew
 	m.AgentFailure = classify.ConnectionError(overrideMessage(m.AgentFailure.Message, p.agentError))
 	m.VolumeLossEvidence = overrideMessage(m.VolumeLossEvidence, v.lossEvidence)
 	if c := m.PVC; c != nil {

@@ -183,3 +183,8 @@ func (m Member) LacksMemberList() bool { return len(m.Agent.LocalMembers) == 0 &
 func (m Member) IsOpeningDatabase() bool {
 	return m.Agent.State == memberapi.StateStarting && len(m.Agent.LocalMembers) == 0
 }
+
+// IsRestartingNormally reports whether the pod is stopping or starting, and Kubernetes reports no problem with it.
+func (m Member) IsRestartingNormally() bool {
+	return m.Problem == nil && (m.Pod != PodRunning || m.PodIsNew && !m.Ready)
+}

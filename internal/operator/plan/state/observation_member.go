@@ -16,6 +16,8 @@ type Member struct {
 	Ready bool
 	// PodCreated is the creation time of the pod, in Unix seconds.
 	PodCreated int64
+	// PodIsNew is true for the first 30 seconds of a pod, during which it is normal that its agent does not answer.
+	PodIsNew bool
 	// ClientState is the progress of draining the member's clients.
 	ClientState ClientState
 	// PodOutdated is true if the pod was created from an earlier pod template.

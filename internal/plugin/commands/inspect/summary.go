@@ -111,6 +111,8 @@ func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
 			"If the members cannot be recovered, see " + output.DocsURL("lost-quorum.md")
 	case s.Stalled, current == reason.Unschedulable:
 		return "Follow the message above. " + output.DocsURL("conditions.md") + " explains " + s.Reason + "."
+	case s.Ready && etcdcluster.IsRotatingCAs(c):
+		return "The CAs are being replaced. Make sure that clients reload their Secret in time: see Certificates."
 	case s.Ready:
 		return "None."
 	default:

@@ -3,13 +3,11 @@ package lifecycle
 import (
 	"context"
 	"fmt"
-	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -46,6 +44,12 @@ func approve(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster
 	if err := etcdcluster.CheckActive(c); err != nil {
 		return err
 	}
+	// The spec may still be being validated, or a restart may be in progress.
+	if all && w.Wait && !dryRun && c.Spec.Update.Mode == v1alpha1.UpdateSupervised && c.Status.PendingApproval == nil {
+		if err := waitForNextApproval(ctx, sess, c, w, ""); err != nil {
+			return err
+		}
+	}
 	if c.Status.PendingApproval == nil {
 		if c.Spec.Update.Mode != v1alpha1.UpdateSupervised {
 			return fmt.Errorf("%s is not waiting for approval: spec.update.mode is not Supervised, so members restart automatically", c.Name)
@@ -76,12 +80,25 @@ func approveAndWait(ctx context.Context, sess *session.Session, c *v1alpha1.Etcd
 		return err
 	}
 	fmt.Fprintf(sess.Out, "Approved: %s.\n", value)
-	return sess.WaitForCluster(ctx, w, c, "The restart continues in the background.", func(c *v1alpha1.EtcdCluster) (bool, error) {
-		// An annotation does not change the generation, so only this field shows that the operator has observed it.
-		if pending := c.Status.PendingApproval; pending != nil {
-			return pending.Value != value, nil
+	return waitForNextApproval(ctx, sess, c, w, value)
+}
+
+// waitForNextApproval waits until the cluster is ready, or an approval other than the given one is pending.
+func waitForNextApproval(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, w session.WaitOptions, approved string) error {
+	start := time.Now()
+	return sess.WaitForObject(ctx, c, w, "The restart continues in the background.", func(context.Context) (string, bool, error) {
+		// An annotation does not change the generation, so only pendingApproval shows that the operator has observed it.
+		switch pending := c.Status.PendingApproval; {
+		case c.Status.ObservedGeneration < c.Generation, pending != nil && pending.Value == approved:
+			return session.UnobservedHint(start), false, nil
+		case pending != nil:
+			return "", true, nil
 		}
-		return etcdcluster.ReadyOrStalled(c)
+		done, err := etcdcluster.ReadyOrStalled(c)
+		if !done && err == nil {
+			err = etcdcluster.CheckNotPaused(c)
+		}
+		return etcdcluster.FormatCondition(c.Status.Conditions, v1alpha1.ConditionReady), done, err
 	})
 }
 
@@ -93,7 +110,7 @@ func describeRemainingApprovals(c *v1alpha1.EtcdCluster, approvedChange string, 
 	}
 	next, message := c.Status.PendingApproval, etcdcluster.ConditionMessage(c, v1alpha1.ConditionStalled)
 	switch {
-	case next == nil && isRotatingCAs(c):
+	case next == nil && etcdcluster.IsRotatingCAs(c):
 		return "No restart is waiting for approval now, but the CA rotation is not complete.\nIf its next stage waits for approval: " + command
 	case next == nil:
 		return "No restart is waiting for approval now."
@@ -102,15 +119,4 @@ func describeRemainingApprovals(c *v1alpha1.EtcdCluster, approvedChange string, 
 	default:
 		return fmt.Sprintf("%s\nTo approve the restart of %s: %s", message, next.Member, command)
 	}
-}
-
-// isRotatingCAs reports whether a CA rotation is known to be incomplete. The cluster is ready between the stages of a
-// rotation. An automatic rotation has no annotation, so it is not detected during its grace period.
-func isRotatingCAs(c *v1alpha1.EtcdCluster) bool {
-	// The operator clears completedCARotation when the annotation changes.
-	if strings.TrimSpace(c.Annotations[v1alpha1.AnnotationRotateCA]) != "" && c.Status.CompletedCARotation == "" {
-		return true
-	}
-	ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
-	return ready != nil && ready.Reason == string(reason.RotatingCertificateAuthorities)
 }

@@ -120,10 +120,28 @@ func TestApprove(t *testing.T) {
 				if want := test.queue[test.wantApprovals:]; !slices.Equal(rollout.queue, want) {
 					t.Errorf("the command returned with unfinished restarts %q, want %q", rollout.queue, want)
 				}
+				if _, afterApproval, _ := strings.Cut(fmt.Sprint(sess.Out), "Approved: "); strings.Contains(afterApproval, "approve="+test.queue[0]) {
+					t.Errorf("the output asks again for the approval that was given:\n%s", sess.Out)
+				}
 				if printed := fmt.Sprint(sess.Out); !strings.HasSuffix(printed, test.wantSuffix+"\n") {
 					t.Errorf("the output does not end with %q:\n%s", test.wantSuffix, printed)
 				}
 			})
 		}
+	}
+}
+
+// TestApproveAllDuringARestart verifies that --all waits for the next approval if none is pending yet.
+func TestApproveAllDuringARestart(t *testing.T) {
+	t.Parallel()
+	c := plugintest.NewCluster("")
+	c.Spec.Update.Mode, c.Annotations = v1alpha1.UpdateSupervised, map[string]string{v1alpha1.AnnotationApprove: "demo-1@eed986a3"}
+	sess := plugintest.NewSession(t, nil, c)
+	rollout := &fakeRollout{Client: sess.Client, queue: []string{"demo-1@eed986a3", "demo-0@eed986a3"}, finalReason: reason.Steady, readsSinceApproval: 2}
+	sess.Client = rollout
+	rollout.setStatus(c)
+	plugintest.RequireExitCode(t, approve(t.Context(), sess, c, session.WaitOptions{Wait: true, Timeout: 30 * time.Second}, true, false), exit.OK)
+	if len(rollout.queue) > 0 {
+		t.Errorf("%q was not approved", rollout.queue)
 	}
 }

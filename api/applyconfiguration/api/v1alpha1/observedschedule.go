@@ -6,11 +6,11 @@ import (
 	v1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// ScheduleTermsApplyConfiguration represents a declarative configuration of the ScheduleTerms type for use
+// ObservedScheduleApplyConfiguration represents a declarative configuration of the ObservedSchedule type for use
 // with apply.
 //
-// ScheduleTerms are the settings of a schedule as the operator last observed them.
-type ScheduleTermsApplyConfiguration struct {
+// ObservedSchedule holds the settings of a schedule as the operator last observed them.
+type ObservedScheduleApplyConfiguration struct {
 	// The schedule and its time zone.
 	Slots *string `json:"slots,omitempty"`
 	// Whether the schedule was suspended.
@@ -20,16 +20,16 @@ type ScheduleTermsApplyConfiguration struct {
 	Since *v1.Time `json:"since,omitempty"`
 }
 
-// ScheduleTermsApplyConfiguration constructs a declarative configuration of the ScheduleTerms type for use with
+// ObservedScheduleApplyConfiguration constructs a declarative configuration of the ObservedSchedule type for use with
 // apply.
-func ScheduleTerms() *ScheduleTermsApplyConfiguration {
-	return &ScheduleTermsApplyConfiguration{}
+func ObservedSchedule() *ObservedScheduleApplyConfiguration {
+	return &ObservedScheduleApplyConfiguration{}
 }
 
 // WithSlots sets the Slots field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Slots field is set to the value of the last call.
-func (b *ScheduleTermsApplyConfiguration) WithSlots(value string) *ScheduleTermsApplyConfiguration {
+func (b *ObservedScheduleApplyConfiguration) WithSlots(value string) *ObservedScheduleApplyConfiguration {
 	b.Slots = &value
 	return b
 }
@@ -37,7 +37,7 @@ func (b *ScheduleTermsApplyConfiguration) WithSlots(value string) *ScheduleTerms
 // WithSuspended sets the Suspended field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Suspended field is set to the value of the last call.
-func (b *ScheduleTermsApplyConfiguration) WithSuspended(value bool) *ScheduleTermsApplyConfiguration {
+func (b *ObservedScheduleApplyConfiguration) WithSuspended(value bool) *ObservedScheduleApplyConfiguration {
 	b.Suspended = &value
 	return b
 }
@@ -45,7 +45,7 @@ func (b *ScheduleTermsApplyConfiguration) WithSuspended(value bool) *ScheduleTer
 // WithSince sets the Since field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Since field is set to the value of the last call.
-func (b *ScheduleTermsApplyConfiguration) WithSince(value v1.Time) *ScheduleTermsApplyConfiguration {
+func (b *ObservedScheduleApplyConfiguration) WithSince(value v1.Time) *ObservedScheduleApplyConfiguration {
 	b.Since = &value
 	return b
 }

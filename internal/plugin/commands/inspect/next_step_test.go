@@ -1,0 +1,21 @@
+package inspect
+
+import (
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// TestNextStepDuringCARotation verifies that a ready cluster still has a next step while clients must load a new CA.
+func TestNextStepDuringCARotation(t *testing.T) {
+	c := &v1alpha1.EtcdCluster{}
+	c.Status.ObservedGeneration = 1
+	c.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionCertificatesValid, Reason: string(reason.RotatingCertificateAuthorities)}}
+	if got := suggestNextStep(c, Summary{Ready: true}); !strings.Contains(got, "reload") {
+		t.Errorf("the next step is %q", got)
+	}
+}
