@@ -3,6 +3,7 @@
 package controllers
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -203,11 +204,15 @@ func (f *clusterFixture) wantRejected(action action.Action, wantErr string) {
 func (f *clusterFixture) wantRejectedOn(c *v1alpha1.EtcdCluster, observed *observe.Result, action action.Action, wantErr string) {
 	f.t.Helper()
 	before := len(f.etcd.Calls())
-	if err := f.runActionOn(c, observed, action); err == nil || !strings.Contains(err.Error(), wantErr) {
-		f.t.Errorf("%s gave %v, want %q", action, err, wantErr)
+	err := f.runActionOn(c, observed, action)
+	if errors.Is(err, act.ErrNotYet) {
+		err = fmt.Errorf("not yet: %w", err) // lets callers ask for this kind of error
+	}
+	if err == nil || !strings.Contains(err.Error(), wantErr) {
+		f.t.Errorf("%#v gave %v, want %q", action, err, wantErr)
 	}
 	if calls := f.etcd.Calls(); len(calls) != before {
-		f.t.Errorf("%s was rejected only after the etcd calls %v", action, calls[before:])
+		f.t.Errorf("%#v was rejected only after the etcd calls %v", action, calls[before:])
 	}
 }
 

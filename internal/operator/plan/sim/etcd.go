@@ -57,7 +57,7 @@ func (s *State) upVoterMask() (mask uint8) {
 	return mask
 }
 
-// opWriteNoOp commits an entry that changes nothing.
+// writeNoOp commits an entry that changes nothing.
 func (s *State) writeNoOp() {
 	if s.canReachQuorum() {
 		s.commitEntry()
@@ -84,7 +84,7 @@ func (s *State) writeQuorums() (sets []uint8) {
 	return sets
 }
 
-// opAddLearner models MemberAddAsLearner under StrictReconfigCheck. With Options.AddAsVoter it adds a voter instead, so
+// addLearner models MemberAddAsLearner under StrictReconfigCheck. With Options.AddAsVoter it adds a voter instead, so
 // that a test can show that the violation is found.
 func (s *State) addLearner(i int) {
 	n := &s.nodes[i]
@@ -131,7 +131,7 @@ func (s *State) removeFromMemberList(i int, id uint8) {
 	n.id = 0
 }
 
-// opMoveLeader transfers leadership to a running voter, which catches up first.
+// moveLeader transfers leadership to a running voter, which catches up first.
 func (s *State) moveLeader(from, to memberRef) {
 	n := &s.nodes[to.ordinal]
 	if s.leader != from.ordinal || s.nodes[from.ordinal].id != from.id || n.id != to.id || !n.isVoter() || !n.isUp() || s.nodes[from.ordinal].unreachable {

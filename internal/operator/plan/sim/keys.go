@@ -55,7 +55,7 @@ func (s *State) addComparisonDue(out *transitions) {
 	}
 }
 
-// opCompareKeys makes each reachable voter hash its keys.
+// compareKeys makes each reachable voter hash its keys.
 func (s *State) compareKeys() {
 	if !s.options.ByteFlips {
 		return // A Story keeps its own hashes.

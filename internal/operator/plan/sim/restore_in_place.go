@@ -67,7 +67,7 @@ func (s *State) updateRestore(change func(*inPlaceRestore)) {
 	s.restore = r
 }
 
-// opSwitchEpoch gives the members the volumes of an epoch and clears the cluster from the record.
+// switchEpoch gives the members the volumes of an epoch and clears the cluster from the record.
 func (s *State) switchEpoch(r *inPlaceRestore, epoch uint8) {
 	old, next := &r.volumes[r.epoch], &r.volumes[epoch]
 	old.activeToken, old.joining = s.bootstrap.activeToken, s.joining
@@ -154,7 +154,7 @@ func (s *State) rollBackRestore(r *inPlaceRestore) {
 	s.bootstrap.recordedCluster, r.recordedID = r.formerCluster, 0
 }
 
-// opDeleteOldVolumes deletes PVCs of other epochs.
+// deleteOldVolumes deletes PVCs of other epochs.
 func (s *State) deleteOldVolumes(r *inPlaceRestore, o operation) {
 	for i := range 3 {
 		for e := range r.volumes {

@@ -41,7 +41,7 @@ func (s *State) scaleStatefulSet(o operation) {
 	}
 }
 
-// opRecreateStatefulSet has two effects: it deletes the StatefulSet without its pods, and creates it again.
+// recreateStatefulSet has two effects: it deletes the StatefulSet without its pods, and creates it again.
 func (s *State) recreateStatefulSet(o operation) operation {
 	if o.step == 0 {
 		if s.sts.absent || s.sts.replicas != o.number {
