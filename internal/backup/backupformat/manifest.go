@@ -2,6 +2,8 @@ package backupformat
 
 import (
 	"time"
+
+	"github.com/quorate/quorate/internal/lib/timeline"
 )
 
 // FormatVersion is the version of the manifest format that this build writes and reads. Any new field or enum value
@@ -71,6 +73,8 @@ type Manifest struct {
 	ToolVersion string `json:"toolVersion"`
 	// Signature is the Ed25519 signature that Sign sets, or empty if the manifest is unsigned.
 	Signature []byte `json:"signature,omitempty"`
+	// Timeline identifies the history of the data. The signature covers it.
+	Timeline timeline.Record `json:"timeline,omitzero"`
 }
 
 // Cluster identifies the cluster that was backed up.

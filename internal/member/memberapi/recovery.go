@@ -1,6 +1,9 @@
 package memberapi
 
-import "github.com/quorate/quorate/internal/lib/etcd"
+import (
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/timeline"
+)
 
 // Paths for recovering a cluster from one surviving member.
 const (
@@ -49,4 +52,6 @@ type ForceNewClusterRequest struct {
 	// Grant identifies the recovery attempt. The agent runs each attempt once and then reports it as Volume.Survived.
 	Grant string      `json:"grant"`
 	Log   LogPosition `json:"log"` // the value of Report.Log that the operator saw
+	// Origin describes the new timeline. The agent takes the parent from its own volume.
+	Origin timeline.Origin `json:"origin"`
 }

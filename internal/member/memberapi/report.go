@@ -1,6 +1,9 @@
 package memberapi
 
-import "github.com/quorate/quorate/internal/lib/etcd"
+import (
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/timeline"
+)
 
 // State is the lifecycle state of an agent.
 type State string
@@ -119,6 +122,8 @@ type Authorization struct {
 	// Restored is the snapshot from which the cluster was bootstrapped. It is nil if the cluster started empty or the
 	// member joined later.
 	Restored *Restored `json:"restored,omitempty"`
+	// Timeline identifies the history of the data.
+	Timeline timeline.Record `json:"timeline,omitzero"`
 }
 
 // Restored is a Restore that the agent has accepted.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/timeline"
 )
 
 // AuthorizeRequest authorizes an empty volume to take part in the bootstrap of a cluster. The agent rejects the
@@ -15,6 +16,8 @@ type AuthorizeRequest struct {
 	// Restore selects the snapshot from which the cluster starts. Nil means that it starts empty. The agent rejects
 	// the request if the snapshot is not staged or if its etcd release cannot read it.
 	Restore *Restore `json:"restore,omitempty"`
+	// Origin describes the new timeline. All members of the bootstrap get the same value.
+	Origin timeline.Origin `json:"origin"`
 }
 
 // FormedRequest confirms to an authorized member that its cluster is formed. The agent rejects the request if its
@@ -42,6 +45,8 @@ type JoinRequest struct {
 	// Members are the names and peer URLs of the cluster, the learner included.
 	// The names may be missing where a member has not started yet.
 	Members []Peer `json:"members"`
+	// Timeline is the record of the cluster, as its members report it.
+	Timeline timeline.Record `json:"timeline"`
 }
 
 // LeaveRequest notifies a member that the cluster has removed it. The agent stops etcd immediately and never starts it
