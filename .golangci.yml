@@ -92,6 +92,7 @@ linters:
             - github.com/quorate/quorate/internal/operator/plan/list
             - github.com/quorate/quorate/internal/operator/plan/state
             - github.com/quorate/quorate/internal/lib/etcd
+            - github.com/quorate/quorate/internal/lib/timeline
             - github.com/quorate/quorate/internal/member/memberapi
           deny:
             - {pkg: github.com/quorate/quorate/internal/member/memberclient, desc: "the planner is pure"}
@@ -145,7 +146,7 @@ linters:
         snapshot:
           list-mode: strict
           files: ["**/internal/backup/backupformat/*.go", "!$test"]
-          allow: [$gostd]
+          allow: [$gostd, github.com/quorate/quorate/internal/lib/etcd, github.com/quorate/quorate/internal/lib/timeline]
           deny:
             - {pkg: os, desc: "what a backup is stays pure"}
             - {pkg: net, desc: "what a backup is stays pure"}

@@ -87,7 +87,7 @@ func TestBootstrapFromBackup(t *testing.T) {
 		}
 	}
 	if bootstrap := getCluster(t, c).Status.Bootstrap; bootstrap == nil || bootstrap.Restore == nil ||
-		bootstrap.Restore.SHA256 != restoredSHA256 || bootstrap.Restore.BumpRevisions != 1_000_000_000 {
+		bootstrap.Restore.SHA256 != restoredSHA256 || bootstrap.Origin.MinRevision == 0 {
 		t.Errorf("status.bootstrap is %+v", bootstrap)
 	}
 }

@@ -108,6 +108,12 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.SecretReferencesApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Storage"):
 		return &apiv1alpha1.StorageApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("Timeline"):
+		return &apiv1alpha1.TimelineApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("TimelineOrigin"):
+		return &apiv1alpha1.TimelineOriginApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("TimelineRequest"):
+		return &apiv1alpha1.TimelineRequestApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("TLS"):
 		return &apiv1alpha1.TLSApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Update"):

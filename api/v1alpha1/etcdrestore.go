@@ -144,7 +144,7 @@ type EtcdRestoreStatus struct {
 	// +optional
 	FormerClusterID string `json:"formerClusterID,omitempty"`
 
-	// The cluster's ID after the restore. With source survivor, the ID does not change.
+	// The cluster's ID after the restore.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	ClusterID string `json:"clusterID,omitempty"`
@@ -209,10 +209,6 @@ type RestoreRecord struct {
 	// The highest revision observed before the restore.
 	// +optional
 	LastRevision int64 `json:"lastRevision,omitempty"`
-
-	// The highest revision observed once the cluster was Ready again.
-	// +optional
-	Revision int64 `json:"revision,omitempty"`
 
 	// When the restore started.
 	// +optional

@@ -16,6 +16,11 @@ type EtcdClusterStatus struct {
 	// +optional
 	ClusterID string `json:"clusterID,omitempty"`
 
+	// The history of the data, as the volumes record it. Its ID is `clusterID`. During an in-place
+	// restore, it is the timeline that is being replaced.
+	// +optional
+	Timeline *Timeline `json:"timeline,omitempty"`
+
 	// The etcd version that every member has reached.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
@@ -105,11 +110,6 @@ type EtcdClusterStatus struct {
 	// The current or most recent EtcdRestore.
 	// +optional
 	Restore *RestoreRecord `json:"restore,omitempty"`
-
-	// A revision that the cluster has reached, kept from a restore that was rolled back. A
-	// later restore starts above it, even if no member is reachable.
-	// +optional
-	RevisionFloor int64 `json:"revisionFloor,omitempty"`
 
 	// Whether the PVCs may have the EtcdCluster as their owner, so that they are deleted with
 	// it. After `spec.storage.whenDeleted` changes to Retain, it stays true until the operator
@@ -224,6 +224,10 @@ type BootstrapRecord struct {
 	// +optional
 	Restore *BootstrapRestore `json:"restore,omitempty"`
 
+	// The timeline that this attempt begins. All members get the same value.
+	// +optional
+	Origin TimelineOrigin `json:"origin,omitzero"`
+
 	// Whether this attempt failed before it reached a quorum. If so, its volumes are wiped for
 	// the next attempt.
 	// +optional
@@ -236,10 +240,6 @@ type BootstrapRestore struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +required
 	SHA256 string `json:"sha256"`
-
-	// Amount added to the snapshot's last revision to get the cluster's first revision.
-	// +optional
-	BumpRevisions int64 `json:"bumpRevisions,omitempty"`
 }
 
 // BootstrapMember is one member of a bootstrap.

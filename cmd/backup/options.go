@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
@@ -139,6 +140,12 @@ func (o *options) bindSaveFlags(flags *flag.FlagSet) {
 	flags.StringVar(&o.save.Cluster.Name, "cluster", "", "name of the EtcdCluster")
 	flags.StringVar(&o.save.Cluster.UID, "cluster-uid", "", "UID of the EtcdCluster")
 	flags.StringVar(&o.save.Cluster.ID, "cluster-id", "", "expected etcd cluster ID, in hexadecimal; a cluster with another ID is rejected")
+	flags.Func("timeline", "record of the cluster's timeline, as JSON, for the manifest", func(s string) error {
+		if err := json.Unmarshal([]byte(s), &o.save.Timeline); err != nil {
+			return err
+		}
+		return o.save.Timeline.Validate()
+	})
 	flags.Func("compression", "zstd or none", func(s string) error {
 		o.save.Stream.Compression = backupformat.Compression(s)
 		return validateOneOf(s, string(backupformat.CompressionZstd), string(backupformat.CompressionNone))

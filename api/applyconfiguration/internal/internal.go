@@ -203,6 +203,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - name
+    - name: origin
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.TimelineOrigin
     - name: restore
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BootstrapRestore
@@ -212,9 +215,6 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.BootstrapRestore
   map:
     fields:
-    - name: bumpRevisions
-      type:
-        scalar: numeric
     - name: sha256
       type:
         scalar: string
@@ -669,15 +669,15 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: atomic
-    - name: revisionFloor
-      type:
-        scalar: numeric
     - name: selector
       type:
         scalar: string
     - name: serviceName
       type:
         scalar: string
+    - name: timeline
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Timeline
     - name: version
       type:
         scalar: string
@@ -1035,9 +1035,6 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: name
       type:
         scalar: string
-    - name: revision
-      type:
-        scalar: numeric
     - name: sha256
       type:
         scalar: string
@@ -1176,6 +1173,69 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: validity
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Duration
+- name: com.github.quorate.quorate.api.v1alpha1.Timeline
+  map:
+    fields:
+    - name: ancestors
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: firstRevision
+      type:
+        scalar: numeric
+    - name: forkRevision
+      type:
+        scalar: numeric
+    - name: id
+      type:
+        scalar: string
+    - name: lineage
+      type:
+        scalar: string
+    - name: recoveries
+      type:
+        scalar: numeric
+    - name: replaced
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: request
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.TimelineRequest
+- name: com.github.quorate.quorate.api.v1alpha1.TimelineOrigin
+  map:
+    fields:
+    - name: minRevision
+      type:
+        scalar: numeric
+    - name: parent
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Timeline
+    - name: replaces
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: request
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.TimelineRequest
+- name: com.github.quorate.quorate.api.v1alpha1.TimelineRequest
+  map:
+    fields:
+    - name: kind
+      type:
+        scalar: string
+    - name: name
+      type:
+        scalar: string
+    - name: uid
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.Update
   map:
     fields:

@@ -3699,13 +3699,13 @@ spec:
                     x-kubernetes-list-map-keys:
                     - name
                     x-kubernetes-list-type: map
-                  restore:
-                    description: The snapshot that the cluster was restored from.
-                      Not set if the cluster started empty.
+                  origin:
+                    description: The timeline that this attempt begins. All members
+                      get the same value.
                     properties:
-                      bumpRevisions:
-                        description: Amount added to the snapshot's last revision
-                          to get the cluster's first revision.
+                      minRevision:
+                        description: Lowest allowed first revision. Not set for an
+                          empty cluster or a drill.
                         format: int64
                         maximum: 9007199254740991
                         minimum: -9007199254740991
@@ -3713,6 +3713,125 @@ spec:
                         x-kubernetes-validations:
                         - message: must be an integer
                           rule: type(self) == int
+                      parent:
+                        description: Timeline of the backup. Not set for an empty
+                          cluster, or for a snapshot file without a manifest.
+                        properties:
+                          ancestors:
+                            description: IDs of the timeline that the data came from,
+                              of its parent, and so on.
+                            items:
+                              maxLength: 32
+                              type: string
+                            maxItems: 32
+                            type: array
+                            x-kubernetes-list-type: atomic
+                          firstRevision:
+                            description: Revision at which the timeline began to serve.
+                            format: int64
+                            maximum: 9007199254740991
+                            minimum: -9007199254740991
+                            type: integer
+                            x-kubernetes-validations:
+                            - message: must be an integer
+                              rule: type(self) == int
+                          forkRevision:
+                            description: Last revision of the data with which the
+                              timeline began. Not set if it began empty.
+                            format: int64
+                            maximum: 9007199254740991
+                            minimum: -9007199254740991
+                            type: integer
+                            x-kubernetes-validations:
+                            - message: must be an integer
+                              rule: type(self) == int
+                          id:
+                            description: ID of the timeline. It is the etcd cluster
+                              ID, in hexadecimal.
+                            maxLength: 32
+                            type: string
+                          lineage:
+                            description: ID of the first timeline from which this
+                              one descends.
+                            maxLength: 32
+                            type: string
+                          recoveries:
+                            description: How many of the first `ancestors` ended with
+                              a recovery from a survivor.
+                            format: int32
+                            maximum: 2147483647
+                            minimum: -2147483647
+                            type: integer
+                            x-kubernetes-validations:
+                            - message: must be an integer
+                              rule: type(self) == int
+                          replaced:
+                            description: IDs of the timelines that in-place restores
+                              have ended, newest first.
+                            items:
+                              maxLength: 32
+                              type: string
+                            maxItems: 32
+                            type: array
+                            x-kubernetes-list-type: atomic
+                          request:
+                            description: The object that asked for the timeline.
+                            properties:
+                              kind:
+                                description: EtcdCluster or EtcdRestore.
+                                maxLength: 253
+                                type: string
+                              name:
+                                description: Name of the object.
+                                maxLength: 253
+                                type: string
+                              uid:
+                                description: UID of the object.
+                                maxLength: 253
+                                type: string
+                            required:
+                            - kind
+                            - name
+                            - uid
+                            type: object
+                        required:
+                        - id
+                        - lineage
+                        type: object
+                      replaces:
+                        description: IDs of the timeline that an in-place restore
+                          ends, and of those that it superseded.
+                        items:
+                          maxLength: 32
+                          type: string
+                        maxItems: 32
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      request:
+                        description: The object that asked for the timeline.
+                        properties:
+                          kind:
+                            description: EtcdCluster or EtcdRestore.
+                            maxLength: 253
+                            type: string
+                          name:
+                            description: Name of the object.
+                            maxLength: 253
+                            type: string
+                          uid:
+                            description: UID of the object.
+                            maxLength: 253
+                            type: string
+                        required:
+                        - kind
+                        - name
+                        - uid
+                        type: object
+                    type: object
+                  restore:
+                    description: The snapshot that the cluster was restored from.
+                      Not set if the cluster started empty.
+                    properties:
                       sha256:
                         description: SHA-256 of the snapshot, in hexadecimal digits.
                         maxLength: 64
@@ -4037,16 +4156,6 @@ spec:
                     description: Name of the EtcdRestore.
                     maxLength: 63
                     type: string
-                  revision:
-                    description: The highest revision observed once the cluster was
-                      Ready again.
-                    format: int64
-                    maximum: 9007199254740991
-                    minimum: -9007199254740991
-                    type: integer
-                    x-kubernetes-validations:
-                    - message: must be an integer
-                      rule: type(self) == int
                   sha256:
                     description: SHA-256 of the backup's database, in hexadecimal
                       digits.
@@ -4089,17 +4198,6 @@ spec:
                 maxItems: 32
                 type: array
                 x-kubernetes-list-type: atomic
-              revisionFloor:
-                description: |-
-                  A revision that the cluster has reached, kept from a restore that was rolled back. A
-                  later restore starts above it, even if no member is reachable.
-                format: int64
-                maximum: 9007199254740991
-                minimum: -9007199254740991
-                type: integer
-                x-kubernetes-validations:
-                - message: must be an integer
-                  rule: type(self) == int
               selector:
                 description: Label selector of the member pods, for `kubectl scale`
                   and autoscalers.
@@ -4109,6 +4207,91 @@ spec:
                 description: Name of the Service that clients use, on port 2379.
                 maxLength: 63
                 type: string
+              timeline:
+                description: |-
+                  The history of the data, as the volumes record it. Its ID is `clusterID`. During an in-place
+                  restore, it is the timeline that is being replaced.
+                properties:
+                  ancestors:
+                    description: IDs of the timeline that the data came from, of its
+                      parent, and so on.
+                    items:
+                      maxLength: 32
+                      type: string
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  firstRevision:
+                    description: Revision at which the timeline began to serve.
+                    format: int64
+                    maximum: 9007199254740991
+                    minimum: -9007199254740991
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  forkRevision:
+                    description: Last revision of the data with which the timeline
+                      began. Not set if it began empty.
+                    format: int64
+                    maximum: 9007199254740991
+                    minimum: -9007199254740991
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  id:
+                    description: ID of the timeline. It is the etcd cluster ID, in
+                      hexadecimal.
+                    maxLength: 32
+                    type: string
+                  lineage:
+                    description: ID of the first timeline from which this one descends.
+                    maxLength: 32
+                    type: string
+                  recoveries:
+                    description: How many of the first `ancestors` ended with a recovery
+                      from a survivor.
+                    format: int32
+                    maximum: 2147483647
+                    minimum: -2147483647
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  replaced:
+                    description: IDs of the timelines that in-place restores have
+                      ended, newest first.
+                    items:
+                      maxLength: 32
+                      type: string
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  request:
+                    description: The object that asked for the timeline.
+                    properties:
+                      kind:
+                        description: EtcdCluster or EtcdRestore.
+                        maxLength: 253
+                        type: string
+                      name:
+                        description: Name of the object.
+                        maxLength: 253
+                        type: string
+                      uid:
+                        description: UID of the object.
+                        maxLength: 253
+                        type: string
+                    required:
+                    - kind
+                    - name
+                    - uid
+                    type: object
+                required:
+                - id
+                - lineage
+                type: object
               version:
                 description: The etcd version that every member has reached.
                 maxLength: 32

@@ -1160,8 +1160,7 @@ spec:
             description: Progress and result of the restore.
             properties:
               clusterID:
-                description: The cluster's ID after the restore. With source survivor,
-                  the ID does not change.
+                description: The cluster's ID after the restore.
                 maxLength: 32
                 type: string
               completedAt:

@@ -2,10 +2,12 @@ package backupformat
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"strconv"
 	"strings"
 )
@@ -91,7 +93,7 @@ func (m Manifest) Validate() error {
 	if err := CheckName(m.Name); err != nil {
 		return err
 	}
-	if err := m.Encryption.validate(); err != nil {
+	if err := cmp.Or(m.Encryption.validate(), m.validateTimeline()); err != nil {
 		return err
 	}
 	if err := m.Plain.validate(); err != nil {
@@ -99,6 +101,17 @@ func (m Manifest) Validate() error {
 	}
 	if err := m.Stored.validate(); err != nil {
 		return fmt.Errorf("stored: %w", err)
+	}
+	return nil
+}
+
+// validateTimeline accepts a manifest without a timeline, which is that of an etcd that Quorate does not manage.
+func (m Manifest) validateTimeline() error {
+	if reflect.ValueOf(m.Timeline).IsZero() {
+		return nil
+	}
+	if err := m.Timeline.Validate(); err != nil {
+		return fmt.Errorf("timeline: %w", err)
 	}
 	return nil
 }

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// Sign sets the signature, which covers the backup's name, cluster, creation time, content and verification. An
+// Sign sets the signature, which covers the backup's name, cluster, timeline, creation time, content and verification. An
 // attacker who only has access to the store lacks the private key, and cannot forge it.
 func (m *Manifest) Sign(key ed25519.PrivateKey) { m.Signature = ed25519.Sign(key, m.signedPayload()) }
 
@@ -33,6 +33,9 @@ func (m Manifest) signedPayload() []byte {
 	c := m.Cluster
 	payload := fmt.Appendf(nil, "quorate backup 1\n%q\n%q %q %q %q\n%s\n%s %d\nrevision %d\n",
 		m.Name, c.Namespace, c.Name, c.UID, c.ID, m.CreatedAt.UTC().Format(time.RFC3339Nano), m.Plain.SHA256, m.Plain.Size, m.Revision)
+	t := m.Timeline
+	payload = fmt.Appendf(payload, "timeline %s %s %s %d %s %d %d %q\n",
+		t.ID, t.Lineage, t.Ancestors, t.Recoveries, t.Replaced, t.ForkRevision, t.FirstRevision, t.Request)
 	return fmt.Appendf(payload, "etcd %q\nverification %q\nconfirmed by %q\nhash %d %d %d\n",
 		m.EtcdVersion, m.Verification, m.ConfirmedBy, m.HashKV.Revision, m.HashKV.CompactRevision, m.HashKV.Hash)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/store"
 	"github.com/quorate/quorate/internal/backup/stream"
+	"github.com/quorate/quorate/internal/lib/timeline"
 )
 
 // SaveOptions configures Save.
@@ -21,7 +22,9 @@ type SaveOptions struct {
 	// Cluster identifies the cluster to back up. If its ID is set, a cluster with another ID is rejected. Otherwise
 	// the ID is taken from the source member.
 	Cluster backupformat.Cluster
-	Stream  stream.Options
+	// Timeline is written into the manifest. If it is set, its ID must be that of Cluster.
+	Timeline timeline.Record
+	Stream   stream.Options
 	// Identities, if set, are used to decrypt the backup when it is read back.
 	Identities stream.Identities
 	// Verification is Hash (the default) or None. With None, the data is not read back.
@@ -50,6 +53,9 @@ type SaveOptions struct {
 func (o *SaveOptions) validateAndDefault() error {
 	if err := backupformat.CheckName(o.Name); err != nil {
 		return backupformat.BadRequest.Errorf("save: %w", err)
+	}
+	if id := o.Timeline.ID; id != 0 && id.String() != o.Cluster.ID {
+		return backupformat.BadRequest.Errorf("save %s: timeline %s is not that of cluster %q", o.Name, id, o.Cluster.ID)
 	}
 	if o.SnapshotPath != "" && o.Stream.Encrypted() && o.Identities.Empty() {
 		return backupformat.BadRequest.Errorf("save %s: to prove an encrypted backup by restoring it, the Secret must have identities as well as recipients", o.Name)

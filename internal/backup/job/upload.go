@@ -21,7 +21,7 @@ func uploadSnapshot(ctx context.Context, source Source, st Store, o SaveOptions)
 	}
 	member, hash := selected.member, selected.hash
 	m := backupformat.Manifest{
-		FormatVersion: backupformat.FormatVersion, Name: o.Name, Cluster: o.Cluster, EtcdVersion: member.Version,
+		FormatVersion: backupformat.FormatVersion, Name: o.Name, Cluster: o.Cluster, Timeline: o.Timeline, EtcdVersion: member.Version,
 		Member:   backupformat.Member{Name: string(member.Name), ID: member.ID.String()},
 		Revision: hash.Revision, RaftIndex: member.Applied, RaftTerm: member.Term,
 		HashKV:      backupformat.HashKV{Revision: hash.Revision, CompactRevision: hash.CompactRevision, Hash: hash.Hash},

@@ -6,6 +6,9 @@
 package timeline
 
 import (
+	"errors"
+	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -24,6 +27,8 @@ type Record struct {
 	// Ancestors lists the parent, its parent, and so on, up to MaxAncestors. A timeline without a backup therefore
 	// leaves no gap in a store's history.
 	Ancestors []etcd.ClusterID `json:"ancestors,omitempty"`
+	// Recoveries counts the leading Ancestors that ended with a recovery from a survivor; see RecoveredFrom.
+	Recoveries int32 `json:"recoveries,omitempty"`
 	// Replaced lists the timelines that in-place restores of this timeline or of its ancestors have ended, newest first,
 	// up to MaxAncestors. They are no ancestors if an earlier or a foreign backup was restored.
 	Replaced []etcd.ClusterID `json:"replaced,omitempty"`
@@ -46,10 +51,56 @@ func (r Record) Supersedes(other etcd.ClusterID) bool {
 	return slices.Contains(r.Ancestors, other) || slices.Contains(r.Replaced, other)
 }
 
+// WithSuperseded returns the ID of this timeline and of those that it supersedes, for Origin.Replaces.
+func (r Record) WithSuperseded() []etcd.ClusterID {
+	return bounded([]etcd.ClusterID{r.ID}, r.Replaced, r.Ancestors)
+}
+
+// RecoveredFrom reports whether only recoveries from a survivor lead from the other timeline to this one. Volumes of
+// both can then be in the same set of PVCs.
+func (r Record) RecoveredFrom(other etcd.ClusterID) bool {
+	i := slices.Index(r.Ancestors, other)
+	return i >= 0 && i < int(r.Recoveries)
+}
+
+// maxNameLength is the length of the longest name of a Kubernetes object.
+const maxNameLength = 253
+
+// Validate returns an error for a record that is incomplete or too large. Records from stores and agents are untrusted.
+func (r Record) Validate() error {
+	switch {
+	case r.ID == 0 || r.Lineage == 0:
+		return errors.New("id or lineage is missing")
+	case len(r.Ancestors) > MaxAncestors || len(r.Replaced) > MaxAncestors:
+		return fmt.Errorf("more than %d earlier timelines are listed", MaxAncestors)
+	case r.Supersedes(r.ID):
+		return errors.New("the timeline supersedes itself")
+	case r.ForkRevision < 0 || r.FirstRevision < r.ForkRevision:
+		return fmt.Errorf("forkRevision %d is not between 0 and firstRevision %d", r.ForkRevision, r.FirstRevision)
+	case max(len(r.Request.Kind), len(r.Request.Name), len(r.Request.UID)) > maxNameLength:
+		return fmt.Errorf("a field of the request is longer than %d bytes", maxNameLength)
+	}
+	return nil
+}
+
+// Origin returns an origin from which Begin derives this record again. It resumes a bootstrap that only volumes remember.
+func (r Record) Origin() Origin {
+	o := Origin{Replaces: r.Replaced, FromSurvivor: r.Recoveries > 0, Request: r.Request}
+	if r.FirstRevision > max(1, r.ForkRevision) {
+		o.MinRevision = r.FirstRevision
+	}
+	if len(r.Ancestors) > 0 {
+		o.Parent = &Record{ID: r.Ancestors[0], Lineage: r.Lineage, Ancestors: r.Ancestors[1:], Recoveries: max(0, r.Recoveries-1), FirstRevision: 1}
+	}
+	return o
+}
+
 // Origin is what the operator knows of a timeline before it begins. The agent completes it to a Record.
 type Origin struct {
 	// Parent is the timeline of the data. It is nil for an empty cluster, and for a snapshot file without a manifest.
 	Parent *Record `json:"parent,omitempty"`
+	// FromSurvivor is true if the data comes from a volume of the parent, and not from a backup.
+	FromSurvivor bool `json:"fromSurvivor,omitempty"`
 	// Replaces lists the timeline that an in-place restore ends, followed by those that it superseded.
 	Replaces []etcd.ClusterID `json:"replaces,omitempty"`
 	// MinRevision is the lowest allowed first revision; see MinRevision. Zero keeps the revisions and their history,
@@ -66,6 +117,9 @@ func (o Origin) Begin(id etcd.ClusterID, forkRevision int64) Record {
 	}
 	if p := o.Parent; p != nil {
 		r.Lineage, r.Ancestors, r.Replaced = p.Lineage, bounded([]etcd.ClusterID{p.ID}, p.Ancestors), bounded(o.Replaces, p.Replaced)
+		if o.FromSurvivor {
+			r.Recoveries = min(p.Recoveries+1, MaxAncestors)
+		}
 	}
 	return r
 }
@@ -86,8 +140,12 @@ const RevisionsPerSecond = 100_000
 
 var epoch = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// MinRevision returns the lowest first revision of a fork at this time. It is above every revision of a lost history,
-// including unknown ones, if clocks are right and no cluster has sustained more than RevisionsPerSecond.
+// MinRevision returns the lowest first revision of a fork at this time. It is above every revision of a history that
+// has ended, including unknown ones, if clocks are right and no cluster has sustained more than RevisionsPerSecond.
 func MinRevision(now time.Time, highestKnown int64) int64 {
-	return max(highestKnown+1, (now.Unix()-epoch.Unix()+1)*RevisionsPerSecond)
+	if floor := now.Sub(epoch).Milliseconds() * (RevisionsPerSecond / 1000); floor-1 > highestKnown {
+		return floor
+	}
+	// A clock is or was wrong, or the data was imported. Leave room for writes that were not observed.
+	return min(highestKnown, math.MaxInt64/2) + 60*RevisionsPerSecond
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // addLearner adds a learner for a pod that waits on an empty volume. It allows only one learner at a time, and only
@@ -61,6 +62,7 @@ func (a *Actor) authorizeLearner(ctx context.Context, s *Scope, step action.Auth
 		return err
 	}
 	request := memberapi.JoinRequest{VolumeID: step.VolumeID, MemberID: step.ID, Members: buildPeerList(members, step)}
+	request.Timeline = resource.TimelineFromAPI(s.Cluster.Status.Timeline)
 	if err := request.ClusterID.UnmarshalText([]byte(s.Cluster.Status.ClusterID)); err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package act
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -33,12 +35,15 @@ func (a *Actor) beginBootstrap(ctx context.Context, s *Scope, step action.BeginB
 			return fmt.Errorf("the snapshot is no longer on the volume of %s", m.Name)
 		}
 	}
-	return a.recordBootstrap(ctx, s, step, newBootstrapRecord(uuid.NewString(), step.Members, step.Restore))
+	origin := step.Timeline.OriginAt(a.Now())
+	origin.Request = cmp.Or(origin.Request, timeline.Request{Kind: v1alpha1.KindEtcdCluster, Name: s.Cluster.Name, UID: string(s.Cluster.UID)})
+	return a.recordBootstrap(ctx, s, step, newBootstrapRecord(uuid.NewString(), step.Members, step.Restore, origin))
 }
 
 // resumeBootstrap records an existing bootstrap again, if all of its volumes still store its token.
 func (a *Actor) resumeBootstrap(ctx context.Context, s *Scope, step action.ResumeBootstrap) error {
 	var restore *memberapi.Restore
+	var origin timeline.Origin
 	for _, m := range step.Members {
 		report, err := a.fetchReport(ctx, s, m.Name)
 		if err != nil {
@@ -48,11 +53,12 @@ func (a *Actor) resumeBootstrap(ctx context.Context, s *Scope, step action.Resum
 		if v.ID != m.VolumeID || v.Authorization == nil || v.Authorization.Token != step.Token {
 			return fmt.Errorf("the volume of %s does not remember the bootstrap any more", m.Name)
 		}
+		origin = v.Authorization.Timeline.Origin()
 		if v.Authorization.Restored != nil {
 			restore = &v.Authorization.Restored.Restore
 		}
 	}
-	return a.recordBootstrap(ctx, s, step, newBootstrapRecord(step.Token, step.Members, restore))
+	return a.recordBootstrap(ctx, s, step, newBootstrapRecord(step.Token, step.Members, restore, origin))
 }
 
 // failBootstrap records that a bootstrap has failed.
@@ -60,7 +66,7 @@ func (a *Actor) failBootstrap(ctx context.Context, s *Scope, step action.FailBoo
 	if err := a.checkNeverFormed(ctx, s.Cluster); err != nil {
 		return err
 	}
-	bootstrap := newBootstrapRecord(step.Token, step.Members, nil)
+	bootstrap := newBootstrapRecord(step.Token, step.Members, nil, timeline.Origin{})
 	bootstrap.Discarding = true
 	return a.recordBootstrap(ctx, s, step, bootstrap)
 }
@@ -72,13 +78,13 @@ func (a *Actor) recordBootstrap(ctx context.Context, s *Scope, step action.Actio
 	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Bootstrap = bootstrap })
 }
 
-func newBootstrapRecord(token string, members []state.BootstrapMember, restore *memberapi.Restore) *v1alpha1.BootstrapRecord {
-	bootstrap := &v1alpha1.BootstrapRecord{Token: token}
+func newBootstrapRecord(token string, members []state.BootstrapMember, restore *memberapi.Restore, origin timeline.Origin) *v1alpha1.BootstrapRecord {
+	bootstrap := &v1alpha1.BootstrapRecord{Token: token, Origin: resource.OriginToAPI(origin)}
 	for _, m := range members {
 		bootstrap.Members = append(bootstrap.Members, v1alpha1.BootstrapMember{Name: string(m.Name), VolumeID: m.VolumeID})
 	}
 	if restore != nil {
-		bootstrap.Restore = &v1alpha1.BootstrapRestore{SHA256: restore.SHA256, BumpRevisions: restore.BumpRevisions}
+		bootstrap.Restore = &v1alpha1.BootstrapRestore{SHA256: restore.SHA256}
 	}
 	return bootstrap
 }
@@ -98,9 +104,9 @@ func (a *Actor) authorizeVolumes(ctx context.Context, s *Scope, step action.Auth
 	if bootstrap == nil || bootstrap.Discarding {
 		return errors.New("no bootstrap is granted")
 	}
-	request := memberapi.AuthorizeRequest{Token: bootstrap.Token}
+	request := memberapi.AuthorizeRequest{Token: bootstrap.Token, Origin: resource.OriginFromAPI(bootstrap.Origin)}
 	if r := bootstrap.Restore; r != nil {
-		request.Restore = &memberapi.Restore{SHA256: r.SHA256, BumpRevisions: r.BumpRevisions, MarkCompacted: r.BumpRevisions > 0}
+		request.Restore = &memberapi.Restore{SHA256: r.SHA256}
 	}
 	volumeIDs := map[etcd.MemberName]string{}
 	for _, m := range bootstrap.Members {
@@ -149,7 +155,12 @@ func (a *Actor) recordFormed(ctx context.Context, s *Scope, step action.RecordFo
 	if err := a.verifyClusterID(ctx, s, step.ClusterID); err != nil {
 		return err
 	}
-	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.ClusterID = step.ClusterID.String() })
+	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
+		status.ClusterID = step.ClusterID.String()
+		if step.Timeline.ID != 0 {
+			status.Timeline = resource.TimelineToAPI(step.Timeline)
+		}
+	})
 }
 
 // verifyClusterID returns an error unless a live source confirms the ID: a quorum, or a PVC or volume that was marked

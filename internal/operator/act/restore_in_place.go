@@ -40,7 +40,7 @@ func (a *Actor) beginRestore(ctx context.Context, s *Scope, step action.BeginRes
 	record := &v1alpha1.RestoreRecord{
 		Name: step.Name, UID: step.UID, Source: restore.Spec.Source, Epoch: int32(step.Epoch), //nolint:gosec // at most MaxEpoch
 		FormerEpoch: int32(resource.Epoch(s.Cluster)), FormerClusterID: current.ClusterID, //nolint:gosec // at most MaxEpoch
-		LastRevision: max(a.fetchHighestRevision(ctx, s), recordedRevision(current)), StartedAt: a.statusTime(),
+		LastRevision: a.fetchHighestRevision(ctx, s), StartedAt: a.statusTime(),
 	}
 	if s.RestoreFrom != nil && s.Restore != nil && s.Restore.UID == restore.UID {
 		record.Backup, record.SHA256 = s.RestoreFrom.Name, s.RestoreFrom.SHA256
@@ -52,6 +52,17 @@ func (a *Actor) beginRestore(ctx context.Context, s *Scope, step action.BeginRes
 		record.FormerClusterID = superseded.Annotations[v1alpha1.AnnotationFormed]
 	}
 	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restore = record })
+}
+
+// fetchHighestRevision returns the highest revision that a reachable agent reports, or zero.
+func (a *Actor) fetchHighestRevision(ctx context.Context, s *Scope) int64 {
+	highest := int64(0)
+	for name := range s.Agents {
+		if report, err := a.fetchReport(ctx, s, name); err == nil && report.Etcd != nil {
+			highest = max(highest, report.Etcd.Revision)
+		}
+	}
+	return highest
 }
 
 // findSupersededPVC returns a PVC that an unfinished restore to newEpoch has superseded, or nil. It ignores completed
@@ -103,9 +114,8 @@ func (a *Actor) completeRestore(ctx context.Context, s *Scope, step action.Compl
 			return err
 		}
 	}
-	revision := a.fetchHighestRevision(ctx, s)
 	err = a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
-		status.Restore.CompletedAt, status.Restore.Revision = a.statusTime(), revision
+		status.Restore.CompletedAt = a.statusTime()
 		status.Restored = keys
 	})
 	if err != nil {

@@ -52,7 +52,7 @@ func (a *Actor) rollBackRestore(ctx context.Context, s *Scope, step action.RollB
 			status.Bootstrap = nil
 		}
 		status.Epoch, status.ClusterID = r.FormerEpoch, r.FormerClusterID
-		clearRestoreRecord(status)
+		status.Restore = nil
 	})
 }
 
@@ -71,13 +71,6 @@ func (a *Actor) expireCurrentPVCs(ctx context.Context, s *Scope, pvcs []corev1.P
 		}
 	}
 	return nil
-}
-
-// clearRestoreRecord removes the record of an abandoned restore. It keeps the restore's starting revision in
-// RevisionFloor, because the earlier records of that revision have been overwritten.
-func clearRestoreRecord(status *v1alpha1.EtcdClusterStatus) {
-	status.RevisionFloor = max(status.RevisionFloor, status.Restore.LastRevision)
-	status.Restore = nil
 }
 
 // checkNeverServed returns an error if the current epoch has a pod or a formed cluster. Agents serve clients only

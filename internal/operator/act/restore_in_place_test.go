@@ -12,35 +12,6 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// TestRecordedRevision verifies that the status provides a revision. Even if no member is reachable, a restore must
-// start above the revisions that clients have seen.
-func TestRecordedRevision(t *testing.T) {
-	for name, c := range map[string]struct {
-		status v1alpha1.EtcdClusterStatus
-		want   int64
-	}{
-		"empty bootstrap":   {v1alpha1.EtcdClusterStatus{Bootstrap: &v1alpha1.BootstrapRecord{}}, 0},
-		"from a backup":     {v1alpha1.EtcdClusterStatus{Bootstrap: &v1alpha1.BootstrapRecord{Restore: &v1alpha1.BootstrapRestore{BumpRevisions: 1000}}}, 1000},
-		"restored in place": {v1alpha1.EtcdClusterStatus{Restore: &v1alpha1.RestoreRecord{LastRevision: 7, Revision: 1007}}, 1007},
-	} {
-		if got := recordedRevision(c.status); got != c.want {
-			t.Errorf("%s: the revision is %d, want %d", name, got, c.want)
-		}
-	}
-}
-
-// TestRevisionOutlivesRollback verifies that the recorded revision does not decrease when restores are rolled back.
-func TestRevisionOutlivesRollback(t *testing.T) {
-	status := v1alpha1.EtcdClusterStatus{Restore: &v1alpha1.RestoreRecord{LastRevision: 7, Revision: 1007}}
-	for _, c := range []struct{ observed, want int64 }{{0, 1007}, {2000, 2000}, {0, 2000}} {
-		status.Restore = &v1alpha1.RestoreRecord{LastRevision: max(c.observed, recordedRevision(status))}
-		clearRestoreRecord(&status)
-		if got := recordedRevision(status); got != c.want || status.Restore != nil {
-			t.Errorf("members were seen at %d: the revision is %d, want %d; the record is %v", c.observed, got, c.want, status.Restore)
-		}
-	}
-}
-
 // TestIsSupersededBy verifies that a restore sets an expiry time only on the PVCs that it supersedes. A user may have
 // removed the expiry time from the PVCs of earlier restores.
 func TestIsSupersededBy(t *testing.T) {

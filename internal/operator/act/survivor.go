@@ -126,7 +126,7 @@ func (a *Actor) forceNewCluster(ctx context.Context, s *Scope, step action.Force
 		return err
 	}
 	_, err = a.Agents.Client(s.Agents[step.Name]).ForceNewCluster(ctx, memberapi.ForceNewClusterRequest{
-		VolumeID: v.ID, ClusterID: v.Authorization.ClusterID, MemberID: step.ID, Grant: step.RestoreUID, Log: step.Log,
+		VolumeID: v.ID, ClusterID: v.Authorization.ClusterID, MemberID: step.ID, Grant: step.RestoreUID, Log: step.Log, Origin: step.Timeline.OriginAt(a.Now()),
 	})
 	return wrapAgentError(err)
 }
@@ -137,7 +137,7 @@ func (a *Actor) cancelRestore(ctx context.Context, s *Scope, step action.CancelR
 	if r == nil || r.Name != step.Name || r.Source != v1alpha1.RestoreFromSurvivor {
 		return errors.New("there is no restore from a survivor to forget")
 	}
-	return a.recordIntent(ctx, s, step, clearRestoreRecord)
+	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restore = nil })
 }
 
 // createRestore creates the EtcdRestore that spec.quorumLoss requests. The name is unique to one loss of quorum, so

@@ -87,6 +87,9 @@ func (o *Observer) observeBackupSource(ctx context.Context, c *v1alpha1.EtcdClus
 	src.Failure, src.SHA256 = failure, plain.SHA256
 	if manifest != nil {
 		src.Version, src.Revision = backupVersionAndRevision(from, manifest)
+		if manifest.Timeline.Validate() == nil {
+			src.Timeline = &manifest.Timeline
+		}
 	}
 	return src, from, nil
 }

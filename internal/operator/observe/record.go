@@ -14,13 +14,13 @@ func readRecord(c *v1alpha1.EtcdCluster) state.Record {
 	if b := c.Status.Bootstrap; b != nil {
 		r.Bootstrap = &state.Bootstrap{Token: b.Token, Discarding: b.Discarding}
 		if b.Restore != nil {
-			r.Bootstrap.Restore = &memberapi.Restore{SHA256: b.Restore.SHA256, BumpRevisions: b.Restore.BumpRevisions, MarkCompacted: b.Restore.BumpRevisions > 0}
+			r.Bootstrap.Restore = &memberapi.Restore{SHA256: b.Restore.SHA256}
 		}
 		for _, m := range b.Members {
 			r.Bootstrap.Members = append(r.Bootstrap.Members, state.BootstrapMember{Name: etcd.MemberName(m.Name), VolumeID: m.VolumeID})
 		}
 	}
-	r.Epoch = resource.Epoch(c)
+	r.Epoch, r.Timeline = resource.Epoch(c), resource.TimelineFromAPI(c.Status.Timeline)
 	if restore := c.Status.Restore; restore != nil {
 		r.Restore = &state.RestoreRecord{
 			Name: restore.Name, UID: restore.UID, FromSurvivor: restore.Source == v1alpha1.RestoreFromSurvivor,

@@ -167,7 +167,7 @@ func recordIfFormed(p *planner, candidates []state.Member) *Decision {
 			continue
 		}
 		if auth := m.Agent.Volume.Authorization; p.HasQuorumAs(auth.ClusterID) {
-			return act(action.RecordFormed{ClusterID: auth.ClusterID}, reason.Formed, fmt.Sprintf("Cluster %s has a quorum.", auth.ClusterID))
+			return act(p.recordFormed(auth.ClusterID), reason.Formed, fmt.Sprintf("Cluster %s has a quorum.", auth.ClusterID))
 		}
 	}
 	return nil

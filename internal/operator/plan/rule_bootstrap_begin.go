@@ -42,7 +42,7 @@ func beginBootstrap(p *planner) *Decision {
 		if d := copySnapshot(p, candidates); d != nil {
 			return d
 		}
-		return act(action.BeginBootstrap{Members: asBootstrapMembers(candidates), Restore: p.restoreOptions()}, reason.Restoring,
+		return act(p.beginFromBackup(candidates), reason.Restoring,
 			fmt.Sprintf("The backup %s is on the volume of each member. Forming a cluster from it.", p.BackupSource.Location))
 	}
 	return act(action.BeginBootstrap{Members: asBootstrapMembers(candidates), Restore: nil}, reason.Forming,

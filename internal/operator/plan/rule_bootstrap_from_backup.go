@@ -75,15 +75,11 @@ func copySnapshot(p *planner, candidates []state.Member) *Decision {
 		fmt.Sprintf("A Job copies the backup %s to the members before they start.", source.Location))
 }
 
-// restoreOptions returns the snapshot and the revision settings for the bootstrap, or nil if the cluster starts empty.
-func (p *planner) restoreOptions() *memberapi.Restore {
-	if !p.FromBackup {
-		return nil
+// beginFromBackup returns the action that records a bootstrap from the staged snapshot.
+func (p *planner) beginFromBackup(candidates []state.Member) action.BeginBootstrap {
+	return action.BeginBootstrap{
+		Members: asBootstrapMembers(candidates), Restore: &memberapi.Restore{SHA256: p.BackupSource.SHA256}, Timeline: p.forkTimeline(p.BackupSource.Timeline),
 	}
-	if p.KeepRevisions {
-		return &memberapi.Restore{SHA256: p.BackupSource.SHA256}
-	}
-	return &memberapi.Restore{SHA256: p.BackupSource.SHA256, BumpRevisions: p.revisionBump(), MarkCompacted: true}
 }
 
 // checkBackupVersion blocks the restore of a backup that spec.version cannot read. The agents enforce the same rule.

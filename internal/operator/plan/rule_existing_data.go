@@ -7,7 +7,6 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -43,7 +42,7 @@ func adoptExistingData(p *planner) *Decision {
 	if p.IsFormed() {
 		return nil
 	}
-	return act(action.RecordFormed{ClusterID: clusterID}, reason.Formed,
+	return act(p.recordFormed(clusterID), reason.Formed,
 		fmt.Sprintf("The cluster was formed before, and its data is used again: %s belongs to cluster %s.", evidence[0].Source, clusterID))
 }
 

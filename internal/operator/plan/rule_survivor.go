@@ -237,10 +237,12 @@ func (p *planner) forceNewCluster(record *state.RestoreRecord, survey memberSurv
 	if d := p.fenceLostMembers(record, survey, survivor); d != nil {
 		return d
 	}
-	return act(action.ForceNewCluster{Name: survivor.Name, ID: state.AuthorizedMemberID(survivor), RestoreUID: record.UID, Log: *survivor.Agent.Log},
-		reason.RecoveringFromSurvivor, fmt.Sprintf(
-			"Recovering the cluster from %s, whose log is the most complete (term %d, index %d). The other members start again on new volumes.%s",
-			survivor.Name, survivor.Agent.Log.Term, survivor.Agent.Log.Index, survey.corruptionNote()))
+	fork := p.forkTimeline(new(survivor.Timeline()))
+	return act(action.ForceNewCluster{
+		Name: survivor.Name, ID: state.AuthorizedMemberID(survivor), RestoreUID: record.UID, Log: *survivor.Agent.Log, Timeline: fork,
+	}, reason.RecoveringFromSurvivor, fmt.Sprintf(
+		"Recovering the cluster from %s, whose log is the most complete (term %d, index %d). The other members start again on new volumes.%s",
+		survivor.Name, survivor.Agent.Log.Term, survivor.Agent.Log.Index, survey.corruptionNote()))
 }
 
 // fenceLostMembers deletes the PVCs and pods of lost members one at a time, and waits for the pods to terminate. Old

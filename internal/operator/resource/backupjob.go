@@ -2,6 +2,7 @@ package resource
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -164,6 +165,10 @@ func saveArgs(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) []string {
 	}
 	if id := c.Status.ClusterID; id != "" { // A retry must not save the data of a cluster that was restored in the meantime.
 		args = append(args, "--cluster-id="+id)
+	}
+	if record, ok := CurrentTimeline(c); ok {
+		text, _ := json.Marshal(record) // A record has only numbers and text.
+		args = append(args, "--timeline="+string(text))
 	}
 	if !c.Spec.TLS.Disabled {
 		args = append(args, "--etcd-tls="+mountEtcd)

@@ -13,6 +13,8 @@ type BootstrapRecordApplyConfiguration struct {
 	Members []BootstrapMemberApplyConfiguration `json:"members,omitempty"`
 	// The snapshot that the cluster was restored from. Not set if the cluster started empty.
 	Restore *BootstrapRestoreApplyConfiguration `json:"restore,omitempty"`
+	// The timeline that this attempt begins. All members get the same value.
+	Origin *TimelineOriginApplyConfiguration `json:"origin,omitempty"`
 	// Whether this attempt failed before it reached a quorum. If so, its volumes are wiped for
 	// the next attempt.
 	Discarding *bool `json:"discarding,omitempty"`
@@ -50,6 +52,14 @@ func (b *BootstrapRecordApplyConfiguration) WithMembers(values ...*BootstrapMemb
 // If called multiple times, the Restore field is set to the value of the last call.
 func (b *BootstrapRecordApplyConfiguration) WithRestore(value *BootstrapRestoreApplyConfiguration) *BootstrapRecordApplyConfiguration {
 	b.Restore = value
+	return b
+}
+
+// WithOrigin sets the Origin field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Origin field is set to the value of the last call.
+func (b *BootstrapRecordApplyConfiguration) WithOrigin(value *TimelineOriginApplyConfiguration) *BootstrapRecordApplyConfiguration {
+	b.Origin = value
 	return b
 }
 

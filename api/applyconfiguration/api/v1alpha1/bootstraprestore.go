@@ -9,8 +9,6 @@ package v1alpha1
 type BootstrapRestoreApplyConfiguration struct {
 	// SHA-256 of the snapshot, in hexadecimal digits.
 	SHA256 *string `json:"sha256,omitempty"`
-	// Amount added to the snapshot's last revision to get the cluster's first revision.
-	BumpRevisions *int64 `json:"bumpRevisions,omitempty"`
 }
 
 // BootstrapRestoreApplyConfiguration constructs a declarative configuration of the BootstrapRestore type for use with
@@ -24,13 +22,5 @@ func BootstrapRestore() *BootstrapRestoreApplyConfiguration {
 // If called multiple times, the SHA256 field is set to the value of the last call.
 func (b *BootstrapRestoreApplyConfiguration) WithSHA256(value string) *BootstrapRestoreApplyConfiguration {
 	b.SHA256 = &value
-	return b
-}
-
-// WithBumpRevisions sets the BumpRevisions field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the BumpRevisions field is set to the value of the last call.
-func (b *BootstrapRestoreApplyConfiguration) WithBumpRevisions(value int64) *BootstrapRestoreApplyConfiguration {
-	b.BumpRevisions = &value
 	return b
 }

@@ -17,6 +17,9 @@ type EtcdClusterStatusApplyConfiguration struct {
 	// The cluster's ID as etcd prints it, in hexadecimal. Set once the cluster is formed. Only
 	// a restore changes it.
 	ClusterID *string `json:"clusterID,omitempty"`
+	// The history of the data, as the volumes record it. Its ID is `clusterID`. During an in-place
+	// restore, it is the timeline that is being replaced.
+	Timeline *TimelineApplyConfiguration `json:"timeline,omitempty"`
 	// The etcd version that every member has reached.
 	Version *string `json:"version,omitempty"`
 	// Name of the leader's pod. Empty while there is no leader.
@@ -56,9 +59,6 @@ type EtcdClusterStatusApplyConfiguration struct {
 	Epoch *int32 `json:"epoch,omitempty"`
 	// The current or most recent EtcdRestore.
 	Restore *RestoreRecordApplyConfiguration `json:"restore,omitempty"`
-	// A revision that the cluster has reached, kept from a restore that was rolled back. A
-	// later restore starts above it, even if no member is reachable.
-	RevisionFloor *int64 `json:"revisionFloor,omitempty"`
 	// Whether the PVCs may have the EtcdCluster as their owner, so that they are deleted with
 	// it. After `spec.storage.whenDeleted` changes to Retain, it stays true until the operator
 	// has applied that change.
@@ -92,6 +92,14 @@ func (b *EtcdClusterStatusApplyConfiguration) WithObservedGeneration(value int64
 // If called multiple times, the ClusterID field is set to the value of the last call.
 func (b *EtcdClusterStatusApplyConfiguration) WithClusterID(value string) *EtcdClusterStatusApplyConfiguration {
 	b.ClusterID = &value
+	return b
+}
+
+// WithTimeline sets the Timeline field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Timeline field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithTimeline(value *TimelineApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
+	b.Timeline = value
 	return b
 }
 
@@ -240,14 +248,6 @@ func (b *EtcdClusterStatusApplyConfiguration) WithEpoch(value int32) *EtcdCluste
 // If called multiple times, the Restore field is set to the value of the last call.
 func (b *EtcdClusterStatusApplyConfiguration) WithRestore(value *RestoreRecordApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
 	b.Restore = value
-	return b
-}
-
-// WithRevisionFloor sets the RevisionFloor field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the RevisionFloor field is set to the value of the last call.
-func (b *EtcdClusterStatusApplyConfiguration) WithRevisionFloor(value int64) *EtcdClusterStatusApplyConfiguration {
-	b.RevisionFloor = &value
 	return b
 }
 

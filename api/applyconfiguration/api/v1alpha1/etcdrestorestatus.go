@@ -23,7 +23,7 @@ type EtcdRestoreStatusApplyConfiguration struct {
 	CompletedAt *metav1.Time `json:"completedAt,omitempty"`
 	// The cluster's ID before the restore, as etcd prints it.
 	FormerClusterID *string `json:"formerClusterID,omitempty"`
-	// The cluster's ID after the restore. With source survivor, the ID does not change.
+	// The cluster's ID after the restore.
 	ClusterID *string `json:"clusterID,omitempty"`
 	// The highest known revision before the restore. 0 means unknown.
 	LastRevision *int64 `json:"lastRevision,omitempty"`

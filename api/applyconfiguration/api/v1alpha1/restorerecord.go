@@ -35,8 +35,6 @@ type RestoreRecordApplyConfiguration struct {
 	FormerClusterID *string `json:"formerClusterID,omitempty"`
 	// The highest revision observed before the restore.
 	LastRevision *int64 `json:"lastRevision,omitempty"`
-	// The highest revision observed once the cluster was Ready again.
-	Revision *int64 `json:"revision,omitempty"`
 	// When the restore started.
 	StartedAt *v1.Time `json:"startedAt,omitempty"`
 	// When the cluster was Ready again.
@@ -126,14 +124,6 @@ func (b *RestoreRecordApplyConfiguration) WithFormerClusterID(value string) *Res
 // If called multiple times, the LastRevision field is set to the value of the last call.
 func (b *RestoreRecordApplyConfiguration) WithLastRevision(value int64) *RestoreRecordApplyConfiguration {
 	b.LastRevision = &value
-	return b
-}
-
-// WithRevision sets the Revision field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Revision field is set to the value of the last call.
-func (b *RestoreRecordApplyConfiguration) WithRevision(value int64) *RestoreRecordApplyConfiguration {
-	b.Revision = &value
 	return b
 }
 

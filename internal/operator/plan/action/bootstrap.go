@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -13,14 +14,15 @@ import (
 type BeginBootstrap struct {
 	Members []state.BootstrapMember
 	// Restore names the snapshot that is staged on every volume. It is nil for an empty cluster.
-	Restore *memberapi.Restore
+	Restore  *memberapi.Restore
+	Timeline NewTimeline
 }
 
 func (a BeginBootstrap) describe() Description {
 	target := joinVolumes(a.Members)
 	switch {
 	case a.Restore == nil:
-	case a.Restore.BumpRevisions > 0:
+	case a.Timeline.RaiseRevision:
 		target += fmt.Sprintf(" with %.8s", a.Restore.SHA256)
 	default:
 		target += fmt.Sprintf(" with exactly %.8s", a.Restore.SHA256)
@@ -45,8 +47,12 @@ func (a AuthorizeVolumes) describe() Description {
 	return Description{Name: "AuthorizeVolumes", Target: list.Join(a.Members), Members: a.Members, AllowCached: true}
 }
 
-// RecordFormed records the cluster ID in the status. A formed cluster is never bootstrapped again on these volumes.
-type RecordFormed struct{ ClusterID etcd.ClusterID }
+// RecordFormed records the cluster ID and its timeline in the status. A formed cluster is never bootstrapped again on these volumes.
+type RecordFormed struct {
+	ClusterID etcd.ClusterID
+	// Timeline is zero if no agent reports it.
+	Timeline timeline.Record
+}
 
 func (a RecordFormed) describe() Description {
 	return Description{Name: "RecordFormed", Target: a.ClusterID.String(), AllowCached: true}

@@ -46,15 +46,15 @@ func (a MarkUniqueWrites) describe() Description {
 	return Description{Name: "MarkUniqueWrites", Target: list.Join(a.Members), Members: a.Members, AllowCached: true}
 }
 
-// ForceNewCluster records the survivor and asks it to become a cluster of one member, as etcd's --force-new-cluster
-// does.
+// ForceNewCluster records the survivor and asks it to fork the timeline, as a new cluster of one member.
 type ForceNewCluster struct {
 	Name etcd.MemberName
 	ID   etcd.MemberID
 	// RestoreUID is the UID of the EtcdRestore.
 	RestoreUID string
 	// Log is the last log entry of the survivor when it was chosen.
-	Log memberapi.LogPosition
+	Log      memberapi.LogPosition
+	Timeline NewTimeline
 }
 
 func (a ForceNewCluster) describe() Description {

@@ -165,9 +165,6 @@ func (s *Story) Show() string {
 	if r.Restore != nil {
 		fmt.Fprintf(&out, " restore=%s to epoch %d, completed=%t", r.Restore.Name, r.Restore.Epoch, r.Restore.Completed)
 	}
-	if r.Bootstrap != nil && r.Bootstrap.Restore != nil {
-		fmt.Fprintf(&out, " bump=%d", r.Bootstrap.Restore.BumpRevisions)
-	}
 	for _, v := range o.OtherEpochPVCs {
 		fmt.Fprintf(&out, " former=%s(%s)", v.Name, v.ClusterID)
 	}

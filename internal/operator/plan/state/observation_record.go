@@ -2,6 +2,7 @@ package state
 
 import (
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -12,6 +13,9 @@ type Record struct {
 	Operator string
 	// ClusterID is zero until the cluster is first observed with a quorum.
 	ClusterID etcd.ClusterID
+	// Timeline is the last record that was read from a volume. Its ID differs from ClusterID during an in-place
+	// restore, and while only the annotations of PVCs name the cluster.
+	Timeline timeline.Record
 	// Bootstrap is the bootstrap that forms or has formed the cluster, or nil.
 	Bootstrap *Bootstrap
 	// JoiningLearner is the last volume that was authorized to start as a learner, or nil.

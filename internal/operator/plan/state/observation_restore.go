@@ -1,6 +1,9 @@
 package state
 
-import "github.com/quorate/quorate/internal/lib/etcd"
+import (
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/timeline"
+)
 
 // RestoreRequest is an EtcdRestore that is pending or in progress.
 type RestoreRequest struct {
@@ -88,6 +91,8 @@ type BackupSource struct {
 	// etcd version that created it, and Revision is its last revision. Both are unset if they are unknown.
 	SHA256, Version string
 	Revision        int64
+	// Timeline is the record in the manifest of that snapshot, or nil if it has none.
+	Timeline *timeline.Record
 }
 
 // JobState is the state of a Job that verifies or copies a backup. It is empty if the Job does not exist.
