@@ -79,7 +79,7 @@ linters:
         control:
           list-mode: strict
           files: ["**/internal/member/memberapi/*.go", "!$test"]
-          allow: [$gostd, github.com/quorate/quorate/internal/lib/etcd]
+          allow: [$gostd, github.com/quorate/quorate/internal/lib/etcd, github.com/quorate/quorate/internal/lib/timeline]
           deny:
             - {pkg: net, desc: "the types of the protocol stay free of network code"}
         plan:

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/volume"
 )
@@ -140,6 +141,7 @@ func TestInterruptedBootstrapIsAuthorizedAgain(t *testing.T) {
 	p := newPod(t, newClusterCAs(t), "demo-0", withoutTLS)
 	authorization, err := volume.DeriveIdentity("demo-0", "token", []memberapi.Peer{p.peer()})
 	must(t, err)
+	authorization.Timeline = timeline.Origin{}.Begin(authorization.ClusterID, 0)
 	must(t, volume.Record{ID: testVolumeID, Owner: volume.HostOf(p.config.PeerURL), Authorization: &authorization}.Write(p.layout()))
 	writeMetadataOnlyWAL(t, p.layout(), authorization)
 	p.start()

@@ -19,7 +19,7 @@ import (
 // writeJoinRecord writes the record that remains if a member is killed after its authorization to join became durable.
 func (p *pod) writeJoinRecord(req memberapi.JoinRequest, hadData bool) memberapi.Authorization {
 	p.t.Helper()
-	authorization := memberapi.Authorization{ClusterID: req.ClusterID, MemberID: req.MemberID, Members: req.Members, Formed: true}
+	authorization := memberapi.Authorization{ClusterID: req.ClusterID, MemberID: req.MemberID, Members: req.Members, Formed: true, Timeline: req.Timeline}
 	must(p.t, volume.Record{ID: testVolumeID, Owner: volume.HostOf(p.config.PeerURL), Authorization: &authorization, HadData: hadData}.Write(p.layout()))
 	return authorization
 }

@@ -35,6 +35,8 @@ func TestJoinRefusals(t *testing.T) {
 		"does not name demo-1":     func(r *memberapi.JoinRequest) { r.Members = slices.Delete(r.Members, self, self+1) },
 		"does not name demo-1 at":  func(r *memberapi.JoinRequest) { r.Members[self].PeerURL = "http://elsewhere:2380" },
 		"does not name demo-1 at ": func(r *memberapi.JoinRequest) { r.Members[self].Name = "demo-7" },
+		"is not that of cluster":   func(r *memberapi.JoinRequest) { r.Timeline.ID++ },
+		"lineage is missing":       func(r *memberapi.JoinRequest) { r.Timeline.Lineage = 0 },
 		"does not":                 func(r *memberapi.JoinRequest) { r.Members = nil },
 	} {
 		requireRefusal(t, send(change), wantMessage)

@@ -36,7 +36,7 @@ func addLearner(t *testing.T, members []*pod, p *pod) memberapi.JoinRequest {
 	})
 	list, err := c.MemberList(t.Context())
 	must(t, err)
-	req := memberapi.JoinRequest{ClusterID: etcd.ClusterID(list.Header.ClusterId)}
+	req := memberapi.JoinRequest{ClusterID: etcd.ClusterID(list.Header.ClusterId), Timeline: members[0].authorization().Timeline}
 	for _, m := range list.Members {
 		req.Members = append(req.Members, memberapi.Peer{Name: etcd.MemberName(m.Name), PeerURL: m.PeerURLs[0]})
 		if m.PeerURLs[0] == peerURL {

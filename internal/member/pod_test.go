@@ -269,12 +269,12 @@ func (p *pod) report() memberapi.Report {
 
 // authorize authorizes p to bootstrap a cluster of the given members.
 func (p *pod) authorize(token string, members ...*pod) error {
-	return p.authorizeRestore(token, nil, members...)
+	return p.authorizeRestore(token, restoreOptions{}, members...)
 }
 
-func (p *pod) authorizeRestore(token string, restore *memberapi.Restore, members ...*pod) error {
+func (p *pod) authorizeRestore(token string, options restoreOptions, members ...*pod) error {
 	_, err := p.control().Authorize(p.t.Context(), memberapi.AuthorizeRequest{
-		VolumeID: p.report().Volume.ID, Token: token, Members: peersOf(members), Restore: restore,
+		VolumeID: p.report().Volume.ID, Token: token, Members: peersOf(members), Restore: options.Restore, Origin: options.Origin,
 	})
 	return err
 }

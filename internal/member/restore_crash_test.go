@@ -101,9 +101,10 @@ func TestRestoreKilledAtEachChange(t *testing.T) {
 func killAndResumeRestore(t *testing.T, s testSnapshot, file string, first killSpec, second int) (killedAt string) {
 	t.Helper()
 	p := newPod(t, newClusterCAs(t), "demo-0", withoutTLS)
+	options := s.restoreOptions()
 	variable := encodeEnv(t, restoreEnv, restoreSpec{
 		Config: p.config, File: file, Request: s.request(""),
-		Authorize: memberapi.AuthorizeRequest{Token: "token", Members: []memberapi.Peer{p.peer()}, Restore: s.restoreOptions()},
+		Authorize: memberapi.AuthorizeRequest{Token: "token", Members: []memberapi.Peer{p.peer()}, Restore: options.Restore, Origin: options.Origin},
 	})
 	if killedAt = p.runAndKill(variable, first); killedAt == "" {
 		t.Fatalf("it ended before change %d%s", first.ChangeNumber, first.ChangePrefix)
@@ -118,8 +119,11 @@ func killAndResumeRestore(t *testing.T, s testSnapshot, file string, first killS
 		t.Fatalf("killed at %s: the restore is not finished: %v\n%s", killedAt, err, finalRun.ErrOut)
 	}
 	facts, err := restore.ReadSnapshot(p.layout().Database())
-	if err != nil || facts.Revision != 51+revisionBump || facts.LastKeyRevision != 51+revisionBump || len(p.snapshotFiles()) != 0 {
+	if err != nil || facts.Revision != minRevision || facts.LastKeyRevision != minRevision || len(p.snapshotFiles()) != 0 {
 		t.Errorf("killed at %s: %+v, files %v: %v", killedAt, facts, p.snapshotFiles(), err)
+	}
+	if got := p.authorization().Timeline; got.ForkRevision != 51 || got.FirstRevision != minRevision {
+		t.Errorf("killed at %s: the timeline is %+v", killedAt, got)
 	}
 	for _, leftover := range []string{p.layout().TempDir(), p.layout().DiscardedDir()} {
 		if _, err := os.Stat(leftover); err == nil {

@@ -19,22 +19,30 @@ import (
 	"go.uber.org/zap/zaptest/observer"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/volume"
 	"github.com/quorate/quorate/test/promise"
 )
 
-const revisionBump = 1_000_000_000
+// minRevision is the first revision of the forks in tests.
+const minRevision = 1_000_000_000
 
-// restoreOptions returns the default options for restoring the snapshot, which bump the revision.
-func (s testSnapshot) restoreOptions() *memberapi.Restore {
-	return &memberapi.Restore{SHA256: s.sha256, BumpRevisions: revisionBump, MarkCompacted: true}
+// restoreOptions is the part of an authorization that selects the data and its timeline.
+type restoreOptions struct {
+	*memberapi.Restore
+	timeline.Origin
+}
+
+// restoreOptions returns the default options for restoring the snapshot, which raise the revision.
+func (s testSnapshot) restoreOptions() restoreOptions {
+	return restoreOptions{&memberapi.Restore{SHA256: s.sha256}, timeline.Origin{MinRevision: minRevision}}
 }
 
 // restoreInto stages a snapshot on targets, authorizes them to bootstrap a cluster of members, and waits until they
 // are ready.
-func restoreInto(t *testing.T, targets, members []*pod, s testSnapshot, restore *memberapi.Restore) {
+func restoreInto(t *testing.T, targets, members []*pod, s testSnapshot, restore restoreOptions) {
 	t.Helper()
 	for _, p := range targets {
 		must(t, p.stage(s))
@@ -121,14 +129,14 @@ func TestRestore(t *testing.T) {
 			t.Parallel()
 			pods := newCluster(t, n)
 			restoreInto(t, pods, pods, source.testSnapshot, source.restoreOptions())
-			checkRestored(t, pods, source, source.revision+revisionBump)
+			checkRestored(t, pods, source, minRevision)
 			checkRevisions(t, pods[0], source)
 			checkRestartWithoutOperator(t, pods)
 		})
 		t.Run(fmt.Sprintf("into %d, not bumped", n), func(t *testing.T) {
 			t.Parallel()
 			pods := newCluster(t, n)
-			restoreInto(t, pods, pods, source.testSnapshot, &memberapi.Restore{SHA256: source.sha256})
+			restoreInto(t, pods, pods, source.testSnapshot, restoreOptions{Restore: &memberapi.Restore{SHA256: source.sha256}})
 			checkRestored(t, pods, source, source.revision)
 			for _, p := range pods {
 				h, err := p.etcd().HashKV(t.Context(), p.config.ClientURL, source.revision)
@@ -148,8 +156,8 @@ func checkRestored(t *testing.T, pods []*pod, source sourceCluster, firstRevisio
 		if r.Snapshot != nil || len(p.snapshotFiles()) != 0 {
 			t.Errorf("the snapshot is still there: %+v, %v", r.Snapshot, p.snapshotFiles())
 		}
-		if r.Etcd.Revision != firstRevision || r.Volume.Authorization.Restored.Revision != firstRevision {
-			t.Errorf("revision %d, authorized with %d, want %d", r.Etcd.Revision, r.Volume.Authorization.Restored.Revision, firstRevision)
+		if r.Etcd.Revision != firstRevision || r.Volume.Authorization.Timeline.FirstRevision != firstRevision {
+			t.Errorf("revision %d, authorized with %d, want %d", r.Etcd.Revision, r.Volume.Authorization.Timeline.FirstRevision, firstRevision)
 		}
 		if len(r.Etcd.Alarms) != 0 || r.Etcd.Downgrade != "" || r.Etcd.ClusterID == source.cluster ||
 			r.Etcd.ClusterID != r.Volume.Authorization.ClusterID || r.Etcd.Voters != len(pods) {
@@ -187,13 +195,13 @@ func checkRevisions(t *testing.T, p *pod, source sourceCluster) {
 	t.Helper()
 	c := p.etcd()
 	watch := <-c.Watch(t.Context(), "", clientv3.WithPrefix(), clientv3.WithRev(source.revision-3))
-	if !errors.Is(watch.Err(), rpctypes.ErrCompacted) || watch.CompactRevision != source.revision+revisionBump {
+	if !errors.Is(watch.Err(), rpctypes.ErrCompacted) || watch.CompactRevision != minRevision {
 		t.Errorf("a watch from before: %v, compacted %d", watch.Err(), watch.CompactRevision)
 	}
 	if _, err := c.Get(t.Context(), "leased", clientv3.WithRev(source.revision)); !errors.Is(err, rpctypes.ErrCompacted) {
 		t.Errorf("a read of before: %v", err)
 	}
-	if next := putKey(t, c, "after", "v"); next != source.revision+revisionBump+1 {
+	if next := putKey(t, c, "after", "v"); next != minRevision+1 {
 		t.Errorf("the next write has revision %d", next)
 	}
 }
@@ -227,7 +235,7 @@ func TestRestoredClusterRejectsOldMember(t *testing.T) {
 	must(t, old[2].stop())
 	pods[2].start()
 	restoreInto(t, pods[2:], pods, s, s.restoreOptions())
-	waitFor(t, "the write to reach it", func() bool { return pods[2].report().Etcd.Revision == 11+revisionBump+1 })
+	waitFor(t, "the write to reach it", func() bool { return pods[2].report().Etcd.Revision == minRevision+1 })
 	requireSameKeys(t, pods)
 }
 
@@ -247,29 +255,29 @@ func TestRestoreRefused(t *testing.T) {
 	s := newSnapshot(t)
 	p := newCluster(t, 1, withoutTLS)[0]
 	pods := []*pod{p}
-	authorize := func(change func(*memberapi.Restore)) error {
+	authorize := func(change func(*restoreOptions)) error {
 		r := s.restoreOptions()
-		change(r)
+		change(&r)
 		return p.authorizeRestore("token", r, pods...)
 	}
-	requireRefusal(t, authorize(func(*memberapi.Restore) {}), "is not staged")
+	requireRefusal(t, authorize(func(*restoreOptions) {}), "is not staged")
 	must(t, p.stage(s))
-	requireRefusal(t, authorize(func(r *memberapi.Restore) { r.SHA256 = strings.Repeat("0", 64) }), "is not staged")
-	for _, change := range []func(*memberapi.Restore){
-		func(r *memberapi.Restore) { r.BumpRevisions = 0 },
-		func(r *memberapi.Restore) { r.MarkCompacted = false },
-		func(r *memberapi.Restore) { r.BumpRevisions = -1 },
-		func(r *memberapi.Restore) { r.BumpRevisions = math.MaxInt64 },
+	requireRefusal(t, authorize(func(r *restoreOptions) { r.SHA256 = strings.Repeat("0", 64) }), "is not staged")
+	for wantMessage, change := range map[string]func(*restoreOptions){
+		"begin at revision -1": func(r *restoreOptions) { r.MinRevision = -1 },
+		"close to an overflow": func(r *restoreOptions) { r.MinRevision = math.MaxInt64 },
+		"lineage is missing":   func(r *restoreOptions) { r.Parent = &timeline.Record{} },
+		"names no snapshot":    func(r *restoreOptions) { r.Restore = nil },
 	} {
-		requireRefusal(t, authorize(change), "one only with the other")
+		requireRefusal(t, authorize(change), wantMessage)
 	}
 	if r := p.report(); r.State != memberapi.StateWaiting || r.Volume.Authorization != nil || r.Snapshot == nil {
 		t.Fatalf("a refused authorization changed the volume: %+v", r)
 	}
-	must(t, authorize(func(*memberapi.Restore) {}))
-	must(t, authorize(func(*memberapi.Restore) {}))
-	requireRefusal(t, authorize(func(r *memberapi.Restore) { r.BumpRevisions++ }), "other data")
-	requireRefusal(t, p.authorizeRestore("token", nil, pods...), "other data")
+	must(t, authorize(func(*restoreOptions) {}))
+	must(t, authorize(func(*restoreOptions) {}))
+	requireRefusal(t, authorize(func(r *restoreOptions) { r.MinRevision++ }), "another timeline")
+	requireRefusal(t, p.authorize("token", pods...), "other data")
 	p.awaitState(memberapi.StateRunning)
 	requireRefusal(t, p.stage(s), "in use")
 }

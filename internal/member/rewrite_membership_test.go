@@ -15,6 +15,7 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/restore"
 	"github.com/quorate/quorate/internal/member/volume"
@@ -40,10 +41,10 @@ func TestRewrittenMembershipIsEtcdsRestore(t *testing.T) {
 		"the same members": setInitialMembers,
 	} {
 		for _, n := range []int{1, 3} {
-			for _, bump := range []int64{0, revisionBump} {
-				authorization := newRestoreAuthorization(t, n, memberapi.Restore{BumpRevisions: bump, MarkCompacted: bump > 0})
+			for _, first := range []int64{0, minRevision} {
+				authorization := newRestoreAuthorization(t, n, first)
 				s := source.withEdit(t, func(tx *bbolt.Tx) error { return edit(tx, authorization) })
-				t.Run(fmt.Sprintf("%s, into %d, bumped by %d", name, n, bump), func(t *testing.T) {
+				t.Run(fmt.Sprintf("%s, into %d, raised to %d", name, n, first), func(t *testing.T) {
 					t.Parallel()
 					checkRewritten(t, s, authorization)
 				})
@@ -71,7 +72,7 @@ func setInitialMembers(tx *bbolt.Tx, authorization memberapi.Authorization) erro
 	return err
 }
 
-func newRestoreAuthorization(t *testing.T, n int, options memberapi.Restore) memberapi.Authorization {
+func newRestoreAuthorization(t *testing.T, n int, firstRevision int64) memberapi.Authorization {
 	t.Helper()
 	var members []memberapi.Peer
 	for i := range n {
@@ -79,7 +80,7 @@ func newRestoreAuthorization(t *testing.T, n int, options memberapi.Restore) mem
 	}
 	authorization, err := volume.DeriveIdentity(members[0].Name, "token", members)
 	must(t, err)
-	authorization.Restored = &memberapi.Restored{Restore: options}
+	authorization.Timeline = timeline.Record{FirstRevision: firstRevision}
 	return authorization
 }
 
@@ -90,10 +91,13 @@ func checkRewritten(t *testing.T, s testSnapshot, authorization memberapi.Author
 	urls, err := volume.PeerURLs(authorization.Members)
 	must(t, err)
 	name := string(authorization.Members[0].Name)
+	facts, err := restore.ReadSnapshot(file)
+	must(t, err)
+	bump := max(0, authorization.Timeline.FirstRevision-facts.LastKeyRevision)
 	must(t, snapshot.NewV3(log).Restore(snapshot.RestoreConfig{
 		SnapshotPath: file, Name: name, OutputDataDir: reference.EtcdDir(), PeerURLs: urls[name].StringSlice(),
 		InitialCluster: urls.String(), InitialClusterToken: authorization.Token,
-		RevisionBump: uint64(authorization.Restored.BumpRevisions), MarkCompacted: authorization.Restored.MarkCompacted,
+		RevisionBump: uint64(bump), MarkCompacted: bump > 0,
 	}))
 	members, err := volume.InitialMemberIDs(authorization)
 	must(t, err)

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
 	"time"
 
 	"go.uber.org/zap"
 
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/boot"
 	"github.com/quorate/quorate/internal/member/control"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -31,6 +33,9 @@ func (m *Member) Boot() error {
 	case errors.Is(err, volume.ErrUnknownFormat):
 		return m.ApplyDecision(boot.RefuseUnknownFormat(err.Error()))
 	case err != nil:
+		return m.ApplyDecision(boot.RefuseUnusable(err.Error()))
+	}
+	if err := m.Layout.RollBackFork(); err != nil {
 		return m.ApplyDecision(boot.RefuseUnusable(err.Error()))
 	}
 	startTime := time.Now()
@@ -126,7 +131,8 @@ func (m *Member) startEtcd() error {
 	m.UpdateView(func(v *control.View) { v.Server, v.Contents = s, memberapi.ContentsData })
 	go m.superviseEtcd(s, startTime)
 	authorization := m.View().Record.Authorization
-	if authorization != nil && s.Self() == nil {
+	go m.removeOldDataWhenServing(s, authorization.Timeline.Ancestors)
+	if s.Self() == nil {
 		go func() {
 			if s.PollForRemoval(*authorization, m.Log) {
 				m.removed.Store(true)
@@ -135,29 +141,45 @@ func (m *Member) startEtcd() error {
 		}()
 	}
 	if s.ShouldCampaign(authorization) {
-		go s.Campaign(context.Background(), m.Log, authorization != nil && !authorization.Formed)
+		go s.Campaign(context.Background(), m.Log, !authorization.Formed)
 	}
 	return nil
 }
 
-// becomeSurvivor carries out or resumes the recorded SurvivorGrant, and then starts etcd normally.
+// becomeSurvivor carries out the recorded SurvivorGrant, and then starts etcd normally.
 func (m *Member) becomeSurvivor() error {
 	if err := m.Crashes.RecordStart(); err != nil {
 		return err
 	}
-	record := m.View().Record
-	if err := restore.BecomeSurvivor(m.Config, record.Survivor.Log, m.Log.Named("log"), m.EtcdLog); err != nil {
+	record, startTime := m.View().Record, time.Now()
+	authorization, err := restore.FromSurvivor(m.Config, record, m.Log.Named("restore"), m.EtcdLog)
+	if err != nil {
 		m.Crashes.RecordCrash(err.Error())
 		return fmt.Errorf("become a cluster of its own: %w", err)
 	}
-	record.Survived, record.Survivor, record.Halted = record.Survivor.Grant, nil, ""
-	if err := m.WriteRecord(record); err != nil {
+	record.Authorization, record.Survived, record.Survivor, record.Halted = authorization, record.Survivor.Grant, nil, ""
+	if err := record.Write(m.Layout); err != nil {
 		return fmt.Errorf("record that the member is a cluster of its own: %w", err)
 	}
-	m.UpdateView(func(v *control.View) { v.LogEnd, v.Database, v.Members = nil, nil, nil })
+	m.UpdateView(func(v *control.View) { v.Record, v.LogEnd, v.Database, v.Members = record, nil, nil, nil })
 	m.ResetCrashes()
-	m.Log.Info("the member is a cluster of its own", zap.String("grant", record.Survived))
+	m.Log.Info("the member is a cluster of its own", zap.String("grant", record.Survived),
+		zap.Any("timeline", authorization.Timeline), zap.Duration("took", time.Since(startTime)))
 	return m.startEtcd()
+}
+
+// removeOldDataWhenServing deletes the data from which a survivor was forked, once etcd serves the new data.
+func (m *Member) removeOldDataWhenServing(s *server.Server, ancestors []etcd.ClusterID) {
+	select {
+	case <-s.Server.ReadyNotify():
+	case <-s.Server.StopNotify():
+		return
+	}
+	for _, id := range ancestors {
+		if err := os.RemoveAll(m.Layout.OldDataDir(id)); err != nil {
+			m.Log.Warn("failed to delete the data from before the recovery; the next start tries again", zap.Error(err))
+		}
+	}
 }
 
 const (

@@ -2,14 +2,18 @@ package member
 
 import (
 	"fmt"
+	"maps"
+	"math"
 	"math/rand/v2"
 	"os"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/volume"
 )
@@ -28,6 +32,7 @@ func (p *pod) forceNewClusterRequest(grant string) memberapi.ForceNewClusterRequ
 	r := p.report()
 	return memberapi.ForceNewClusterRequest{
 		VolumeID: r.Volume.ID, ClusterID: r.Volume.Authorization.ClusterID, MemberID: r.Volume.Authorization.MemberID, Grant: grant, Log: *r.Log,
+		Origin: timeline.Origin{MinRevision: minRevision},
 	}
 }
 
@@ -86,8 +91,8 @@ func TestSurvive(t *testing.T) {
 			must(t, p.halt("lost"))
 			p.forceNewCluster("lost")
 			load.requireNoLostWrites(t, p)
-			if r := p.report(); r.Etcd.ClusterID != identity.ClusterID || r.Etcd.MemberID != identity.MemberID {
-				t.Errorf("the IDs have changed: %+v", r.Etcd)
+			if r := p.report(); r.Etcd.ClusterID == identity.ClusterID || r.Etcd.MemberID == identity.MemberID {
+				t.Errorf("the IDs have not changed: %+v", r.Etcd)
 			}
 		})
 	}
@@ -127,6 +132,9 @@ func TestSurviveOnce(t *testing.T) {
 	if len(list.Members) != 2 || p.report().Volume.Survived != "lost" {
 		t.Errorf("members %v", list.Members)
 	}
+	if got, want := joined.report().Volume.Authorization.Timeline, p.authorization().Timeline; !reflect.DeepEqual(got, want) {
+		t.Errorf("the new member has the timeline %+v, want %+v", got, want)
+	}
 	putKey(t, p.etcd(), "k", "v")
 	requireSameKeys(t, []*pod{p, joined})
 }
@@ -163,6 +171,8 @@ func TestHalt(t *testing.T) {
 		"This volume is":    func(r *memberapi.ForceNewClusterRequest) { r.VolumeID = "other" },
 		"This is member":    func(r *memberapi.ForceNewClusterRequest) { r.MemberID++ },
 		"Halt it first":     func(r *memberapi.ForceNewClusterRequest) { r.Grant = "another" },
+		"no minimum":        func(r *memberapi.ForceNewClusterRequest) { r.Origin.MinRevision = 0 },
+		"cannot be used":    func(r *memberapi.ForceNewClusterRequest) { r.Origin.MinRevision = math.MaxInt64 },
 		"ends elsewhere":    func(r *memberapi.ForceNewClusterRequest) { r.Log.Index-- },
 		" is not halted on": func(r *memberapi.ForceNewClusterRequest) { r.Grant = "" },
 	} {
@@ -216,15 +226,16 @@ func TestLearnerCannotBeSurvivor(t *testing.T) {
 	}
 }
 
-// TestSurviveKilledAtEachChange kills a forced start before each of its file changes, and kills the retry at another
+// TestSurviveKilledAtEachChange kills a fork before each of its file changes, and kills the retry at another
 // change. The next start must complete the recovery without losing a write.
 func TestSurviveKilledAtEachChange(t *testing.T) {
 	t.Parallel()
 	pods, load := newCrashedCluster(t)
-	survivor := &crashedMember{pods[0], pods[0].authorization(), volume.ScanWAL(pods[0].layout().WALDir()), load}
-	sweepByNumber(t, 12, func(t *testing.T, n int) bool { return survivor.killAndResume(t, killSpec{ChangeNumber: n}, 1+n%23) })
+	survivor := &crashedMember{pods[0], pods[0].authorization(), volume.ScanWAL(pods[0].layout().WALDir()), load, hashData(t, pods[0].layout().EtcdDir())}
+	sweepByNumber(t, 24, func(t *testing.T, n int) bool { return survivor.killAndResume(t, killSpec{ChangeNumber: n}, 1+n%23) })
 	sweepByName(t, []string{
-		"create starts.json.tmp", "write data/member/wal", "sync data/member/wal", "write data/member/snap/db",
+		"create starts.json.tmp", "write bootstrap/replay/data/member/snap/db", "write bootstrap/replay/data/member/wal", "link bootstrap/data/member/snap/db",
+		"rename bootstrap/data", "rename data",
 		"create volume.json.tmp", "rename volume.json.tmp", "remove starts.json",
 	}, func(t *testing.T, i int, step string) {
 		if !survivor.killAndResume(t, killSpec{ChangePrefix: step}, 1+i) {
@@ -239,6 +250,7 @@ type crashedMember struct {
 	authorization memberapi.Authorization
 	log           volume.WAL
 	load          *writers
+	checksums     map[string]string
 }
 
 // killAndResume forces a new cluster on a copy of the volume, kills that twice, and then completes it. It returns
@@ -249,14 +261,21 @@ func (c *crashedMember) killAndResume(t *testing.T, first killSpec, second int) 
 	must(t, os.CopyFS(p.config.Dir, os.DirFS(c.config.Dir)))
 	record := volume.Record{ID: testVolumeID, Owner: volume.HostOf(p.config.PeerURL),
 		Authorization: &c.authorization, HadData: true, Halted: "lost",
-		Survivor: &volume.SurvivorGrant{Grant: "lost", Log: memberapi.LogPosition{Term: c.log.LastTerm, Index: c.log.Last}}}
+		Survivor: &volume.SurvivorGrant{Grant: "lost", Log: *c.log.LastPosition(), Origin: timeline.Origin{MinRevision: minRevision}}}
 	must(t, record.Write(p.layout()))
 	variable := encodeEnv(t, restoreEnv, restoreSpec{Config: p.config})
 	killedAt := p.runAndKill(variable, first)
 	afterKill, err := volume.ReadRecord(p.layout())
 	must(t, err)
-	if killedAt == "" || afterKill.Survived == "lost" && strings.Contains(killedAt, " data/") {
+	if killedAt == "" || afterKill.Survived == "lost" && strings.Contains(killedAt, " data") {
 		return false
+	}
+	oldData := p.layout().OldDataDir(c.authorization.ClusterID)
+	if _, err := os.Stat(oldData); err != nil {
+		oldData = p.layout().EtcdDir()
+	}
+	if !maps.Equal(hashData(t, oldData), c.checksums) {
+		t.Errorf("killed at %s: the old data has changed before the new cluster serves", killedAt)
 	}
 	must(t, volume.RemoveDurable(p.layout().CrashesFile())) // other tests cover the crash limit
 	if secondKill := p.runAndKill(variable, killSpec{ChangeNumber: second}); secondKill != "" {
@@ -269,6 +288,10 @@ func (c *crashedMember) killAndResume(t *testing.T, first killSpec, second int) 
 	if r := p.report(); r.Volume.Survived != "lost" || r.Volume.Halted != "" || r.Etcd.Voters != 1 {
 		t.Errorf("killed at %s: %+v", killedAt, r)
 	}
+	if got := p.authorization().Timeline; len(got.Ancestors) != 1 || got.FirstRevision != minRevision || p.report().Etcd.Revision != minRevision {
+		t.Errorf("killed at %s: the timeline is %+v", killedAt, got)
+	}
+	p.awaitNoLeftovers()
 	must(t, p.stop())
 	return true
 }

@@ -77,16 +77,21 @@ func (r Record) Validate() error {
 		return errors.New("the timeline supersedes itself")
 	case r.ForkRevision < 0 || r.FirstRevision < r.ForkRevision:
 		return fmt.Errorf("forkRevision %d is not between 0 and firstRevision %d", r.ForkRevision, r.FirstRevision)
+	case r.FirstRevision > math.MaxInt64/4*3:
+		return fmt.Errorf("firstRevision %d is too close to an overflow", r.FirstRevision)
 	case max(len(r.Request.Kind), len(r.Request.Name), len(r.Request.UID)) > maxNameLength:
 		return fmt.Errorf("a field of the request is longer than %d bytes", maxNameLength)
 	}
 	return nil
 }
 
+// RaisesRevision reports whether the timeline began above the revision of its data, with a compacted history.
+func (r Record) RaisesRevision() bool { return r.FirstRevision > max(1, r.ForkRevision) }
+
 // Origin returns an origin from which Begin derives this record again. It resumes a bootstrap that only volumes remember.
 func (r Record) Origin() Origin {
 	o := Origin{Replaces: r.Replaced, FromSurvivor: r.Recoveries > 0, Request: r.Request}
-	if r.FirstRevision > max(1, r.ForkRevision) {
+	if r.RaisesRevision() {
 		o.MinRevision = r.FirstRevision
 	}
 	if len(r.Ancestors) > 0 {
@@ -109,11 +114,15 @@ type Origin struct {
 	Request     Request `json:"request"`
 }
 
+// minRaise is the least distance from the revision of a fork's data to its first revision. A watch resumes at the
+// revision after the last one that it saw, and etcd rejects it only if that is below the compaction revision.
+const minRaise = 2
+
 // Begin returns the record of the new timeline. forkRevision is the last revision of its data, or zero without data.
 func (o Origin) Begin(id etcd.ClusterID, forkRevision int64) Record {
 	r := Record{ID: id, Lineage: id, Replaced: bounded(o.Replaces), ForkRevision: forkRevision, FirstRevision: max(1, forkRevision), Request: o.Request}
 	if o.MinRevision > 0 {
-		r.FirstRevision = max(o.MinRevision, forkRevision+1)
+		r.FirstRevision = max(o.MinRevision, forkRevision+minRaise)
 	}
 	if p := o.Parent; p != nil {
 		r.Lineage, r.Ancestors, r.Replaced = p.Lineage, bounded([]etcd.ClusterID{p.ID}, p.Ancestors), bounded(o.Replaces, p.Replaced)

@@ -35,7 +35,7 @@ const (
 	Refuse
 	// StayHalted does not start etcd, because the operator has halted it.
 	StayHalted
-	// BecomeSurvivor forces a single-member cluster and then starts etcd.
+	// BecomeSurvivor forks the data into a single-member cluster and then starts etcd.
 	BecomeSurvivor
 )
 
@@ -174,6 +174,8 @@ func decideOnIntactData(d volume.Disk) Decision {
 		return Refusal(memberapi.ReasonCrashed,
 			"etcd crashed %d times in a row while starting; last: %s. It is started again every %s. Once the cause is fixed, delete the pod to start it at once.",
 			d.Crashes, crashCause(d.LastError), CrashRetryInterval)
+	case d.Survivor != nil && d.ForkShortfall > 0:
+		return RefuseFork(d.ForkShortfall)
 	case d.Survivor != nil:
 		return Survivor
 	default:
@@ -226,6 +228,12 @@ func RefuseUnusable(cause string) Decision {
 			syscall.Geteuid(), cause)
 	}
 	return Refusal(memberapi.ReasonVolumeUnusable, "The volume cannot be used: %s. Repair the volume.", cause)
+}
+
+// RefuseFork returns the refusal for a survivor whose volume lacks this many bytes for a copy of its data.
+func RefuseFork(shortfall int64) Decision {
+	return Refusal(memberapi.ReasonVolumeUnusable, "The volume needs %d MiB more free space, because the recovery copies the database. "+
+		"The data is unchanged. Raise spec.storage.size. If the volume is a directory on the node's disk, free space there instead.", shortfall>>20+1)
 }
 
 func refuseFull(cause string) Decision {

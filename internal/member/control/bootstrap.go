@@ -3,6 +3,7 @@ package control
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
 
@@ -10,7 +11,6 @@ import (
 
 	"github.com/quorate/quorate/internal/member/boot"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/member/restore"
 	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/member/volume"
 )
@@ -26,14 +26,17 @@ func (h *Handler) Bootstrap(req memberapi.AuthorizeRequest) (followUp func() err
 	if v.State != memberapi.StateWaiting { // a repeated request
 		return nil, nil
 	}
-	restored, refusal := h.Snapshot.CheckRestore(req.Restore, v.Record.Authorization)
+	revision, refusal := h.Snapshot.CheckRestore(req.Restore)
 	if refusal != nil {
 		return nil, refusal
 	}
-	if restored == nil {
+	if earlier := v.Record.Authorization; earlier != nil { // an interrupted restore may already have raised the snapshot's revision
+		revision = earlier.Timeline.ForkRevision
+	}
+	identity.Restored, identity.Timeline = req.Restore, req.Origin.Begin(identity.ClusterID, revision)
+	if req.Restore == nil {
 		return h.authorizeAndStart(identity, h.Layout.WriteBootstrapData)
 	}
-	identity.Restored = restored
 	return h.authorizeAndStart(identity, func(authorization memberapi.Authorization, _ *zap.Logger) error {
 		// The restore does not use EtcdLog, because its errors must not be recorded as etcd crashes.
 		return h.Snapshot.Restore(h.Config.Name, authorization, h.Log.Named("restore"))
@@ -45,6 +48,9 @@ func (h *Handler) Bootstrap(req memberapi.AuthorizeRequest) (followUp func() err
 func (h *Handler) authorizeAndStart(
 	authorization memberapi.Authorization, writeData func(memberapi.Authorization, *zap.Logger) error,
 ) (followUp func() error, err error) {
+	if err := volume.CheckTimeline(authorization); err != nil {
+		return nil, memberapi.Refuse("", "The authorization cannot be used: %v.", err)
+	}
 	record := h.View().Record.Blank()
 	record.Authorization = &authorization
 	err = h.Layout.Wipe() // remove the leftovers of an interrupted bootstrap
@@ -60,7 +66,8 @@ func (h *Handler) authorizeAndStart(
 		h.SetState(memberapi.StateStarting, "", "The snapshot is being restored.")
 	}
 	h.Log.Info("authorized", zap.Stringer("clusterID", authorization.ClusterID), zap.Stringer("memberID", authorization.MemberID),
-		zap.Int("members", len(authorization.Members)), zap.Bool("learner", volume.IsJoin(authorization)), zap.Any("restored", authorization.Restored))
+		zap.Int("members", len(authorization.Members)), zap.Bool("learner", volume.IsJoin(authorization)), zap.Any("restored", authorization.Restored),
+		zap.Any("timeline", authorization.Timeline))
 	return func() error {
 		startTime := time.Now()
 		if err := writeData(authorization, h.EtcdLog); errors.Is(err, volume.ErrSnapshotChanged) {
@@ -77,7 +84,6 @@ func (h *Handler) authorizeAndStart(
 // checkBootstrap returns nil if the request may authorize the volume or already has, and a refusal otherwise. identity
 // and identityErr are the result of deriving the IDs from the request.
 func checkBootstrap(v View, c server.Config, req memberapi.AuthorizeRequest, identity memberapi.Authorization, identityErr error) *memberapi.Refusal {
-	authorization := v.Record.Authorization
 	if refusal := checkVolume(v, req.VolumeID); refusal != nil {
 		return refusal
 	}
@@ -88,12 +94,28 @@ func checkBootstrap(v View, c server.Config, req memberapi.AuthorizeRequest, ide
 		return memberapi.Refuse("", "The authorization cannot be used: %v.", identityErr)
 	case !slices.Contains(req.Members, memberapi.Peer{Name: c.Name, PeerURL: c.PeerURL}):
 		return memberapi.Refuse("", "The authorization gives %s another peer URL than %s.", c.Name, c.PeerURL)
-	case authorization != nil && authorization.Formed:
+	case req.Origin.MinRevision < 0:
+		return memberapi.Refuse("", "A timeline cannot begin at revision %d.", req.Origin.MinRevision)
+	case req.Restore == nil && (req.Origin.MinRevision > 0 || req.Origin.Parent != nil):
+		return memberapi.Refuse("", "The authorization asks for a fork, and names no snapshot.")
+	default:
+		return checkSameBootstrap(v.Record.Authorization, req, identity)
+	}
+}
+
+// checkSameBootstrap returns a refusal if the volume already has an authorization that the request does not repeat.
+func checkSameBootstrap(authorization *memberapi.Authorization, req memberapi.AuthorizeRequest, identity memberapi.Authorization) *memberapi.Refusal {
+	switch {
+	case authorization == nil:
+		return nil
+	case authorization.Formed:
 		return memberapi.Refuse("", "The volume belongs to the formed cluster %s.", authorization.ClusterID)
-	case authorization != nil && (authorization.ClusterID != identity.ClusterID || authorization.MemberID != identity.MemberID):
+	case authorization.ClusterID != identity.ClusterID || authorization.MemberID != identity.MemberID:
 		return memberapi.Refuse("", "The volume was authorized under another token or with other members. Discard that bootstrap first.")
-	case authorization != nil && !restore.IsSameRestore(authorization.Restored, req.Restore):
+	case !reflect.DeepEqual(authorization.Restored, req.Restore):
 		return memberapi.Refuse("", "The volume was authorized with other data to restore. Discard that bootstrap first.")
+	case !reflect.DeepEqual(authorization.Timeline, req.Origin.Begin(identity.ClusterID, authorization.Timeline.ForkRevision)):
+		return memberapi.Refuse("", "The volume was authorized with another timeline. Discard that bootstrap first.")
 	default:
 		return nil
 	}
@@ -173,17 +195,9 @@ func checkDiscard(v View, req memberapi.DiscardRequest) *memberapi.Refusal {
 		return memberapi.Refuse("", "The volume was authorized under another token.")
 	case v.Server == nil && v.Contents == memberapi.ContentsData:
 		return memberapi.Refuse(v.Reason, "etcd does not run, so it cannot be seen whether a key was ever written. %s", v.Message)
-	case v.Server != nil && v.Server.Server.KV().Rev() > firstRevision(authorization):
+	case v.Server != nil && v.Server.Server.KV().Rev() > authorization.Timeline.FirstRevision: // etcd runs only with an authorization
 		return memberapi.Refuse("", "Keys were written to the cluster: its revision is %d.", v.Server.Server.KV().Rev())
 	default:
 		return nil
 	}
-}
-
-// firstRevision returns the revision of a cluster that has had no write since its bootstrap.
-func firstRevision(authorization *memberapi.Authorization) int64 {
-	if authorization == nil || authorization.Restored == nil {
-		return 1
-	}
-	return authorization.Restored.Revision
 }

@@ -72,20 +72,24 @@ func checkFormedMember(v View, volume string, cluster etcd.ClusterID, member etc
 	return nil
 }
 
-// forceNewCluster turns a halted member into a single-member cluster.
+// forceNewCluster persists the request to fork a halted member. Its follow-up carries the request out.
 func (h *Handler) forceNewCluster(req memberapi.ForceNewClusterRequest) (followUp func() error, err error) {
 	v := h.View()
+	if req.VolumeID == v.Record.ID && req.Grant != "" && req.Grant == v.Record.Survived { // a repeated request, with the old IDs
+		return nil, nil
+	}
 	if refusal := checkFormedMember(v, req.VolumeID, req.ClusterID, req.MemberID); refusal != nil {
 		return nil, refusal
 	}
-	if v.Record.Survived == req.Grant && req.Grant != "" {
-		return nil, nil
-	}
+	req.Origin.Parent = nil // the volume's own timeline is the parent
 	if refusal := checkForceNewCluster(v, req); refusal != nil {
 		return nil, refusal
 	}
+	if shortfall := h.Layout.ForkShortfall(); shortfall > 0 {
+		return nil, memberapi.Refuse(memberapi.ReasonNoRoom, "%s", boot.RefuseFork(shortfall).Message)
+	}
 	record := v.Record
-	record.Survivor = &volume.SurvivorGrant{Grant: req.Grant, Log: req.Log}
+	record.Survivor = &volume.SurvivorGrant{Grant: req.Grant, Log: req.Log, Origin: req.Origin}
 	if err := h.WriteRecord(record); err != nil {
 		return nil, memberapi.Refuse(memberapi.ReasonVolumeUnusable, "The grant cannot be recorded: %v. Repair the volume.", err)
 	}
@@ -100,6 +104,11 @@ func checkForceNewCluster(v View, req memberapi.ForceNewClusterRequest) *membera
 		return memberapi.Refuse(v.Reason, "etcd is not halted on this occasion. Halt it first. %s", v.Message)
 	case v.LogEnd == nil || *v.LogEnd != req.Log:
 		return memberapi.Refuse("", "The log ends elsewhere: %+v. Read the report again.", v.LogEnd)
+	case req.Origin.MinRevision <= 0:
+		return memberapi.Refuse("", "The request has no minimum revision, so the revisions of lost writes would be used again.")
+	}
+	if err := req.Origin.Begin(1, 0).Validate(); err != nil { // the ID and the revision are not known yet
+		return memberapi.Refuse("", "The request cannot be used: %v.", err)
 	}
 	// A member that is missing from its own member list has never caught up.
 	if self, listed := v.Members.ByID(req.MemberID); !listed || self.IsLearner {

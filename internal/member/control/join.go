@@ -19,10 +19,10 @@ func (h *Handler) join(req memberapi.JoinRequest) (followUp func() error, err er
 	if v.State != memberapi.StateWaiting { // a repeated request
 		return nil, nil
 	}
-	if _, refusal := h.Snapshot.CheckRestore(nil, nil); refusal != nil {
+	if _, refusal := h.Snapshot.CheckRestore(nil); refusal != nil {
 		return nil, refusal
 	}
-	authorization := memberapi.Authorization{ClusterID: req.ClusterID, MemberID: req.MemberID, Members: req.Members, Formed: true}
+	authorization := memberapi.Authorization{ClusterID: req.ClusterID, MemberID: req.MemberID, Members: req.Members, Formed: true, Timeline: req.Timeline}
 	return h.authorizeAndStart(authorization, h.Layout.WriteLearnerData)
 }
 

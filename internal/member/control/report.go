@@ -27,6 +27,9 @@ func (h *Handler) Report() memberapi.Report {
 		Binary: etcdline.BinaryVersion().String(), Trust: h.Config.Trust(v.Server), Snapshot: snapshot,
 	}
 	r.Upgrade, r.Volume.UpgradeSnapshot = h.Upgrade.Status()
+	if v.State == memberapi.StateHalted {
+		r.Volume.ForkShortfall = h.Layout.ForkShortfall()
+	}
 	if v.Server == nil {
 		r.Log, r.Database, r.LocalMembers = v.LogEnd, v.Database, v.Members
 		return r

@@ -41,17 +41,25 @@ type DatabasePosition struct {
 	Revision int64  `json:"revision"` // revision of the last key that was written
 }
 
-// ForceNewClusterRequest turns a halted voter into a single-member cluster with the same IDs. All entries in its log
-// become committed, and the other members are removed. Those members must never start again, because they have the
-// same cluster ID. The agent rejects the request if the member is not halted with this grant, if its log does not end
-// at Log, or if it is a learner.
+// ForceNewClusterRequest forks the timeline on the volume of a halted voter. The agent applies every entry of the log
+// to a copy of the database, and restores that copy as a single-member cluster. The cluster ID and the member ID are
+// new and cannot be predicted. Keys, leases and users are kept; alarms are not. The old data is deleted once the new
+// cluster serves.
+//
+// The agent responds when the request is durable, and completes it without the operator, also after a restart. Until
+// then it reports StateStarting, Volume.Halted and the old authorization. One atomic change then clears Volume.Halted,
+// sets Volume.Survived, and replaces the authorization. The new one is already Formed, and the first ancestor of its
+// timeline is the old cluster ID. Volume.ID does not change.
+//
+// The agent rejects the request, and changes nothing, if the member is not halted with this grant, if its log does not
+// end at Log, if it is a learner, or with ReasonNoRoom if Volume.ForkShortfall is positive.
 type ForceNewClusterRequest struct {
 	VolumeID  string         `json:"volumeID"`
-	ClusterID etcd.ClusterID `json:"clusterID"`
-	MemberID  etcd.MemberID  `json:"memberID"`
+	ClusterID etcd.ClusterID `json:"clusterID"` // before the fork
+	MemberID  etcd.MemberID  `json:"memberID"`  // before the fork
 	// Grant identifies the recovery attempt. The agent runs each attempt once and then reports it as Volume.Survived.
 	Grant string      `json:"grant"`
 	Log   LogPosition `json:"log"` // the value of Report.Log that the operator saw
-	// Origin describes the new timeline. The agent takes the parent from its own volume.
+	// Origin describes the new timeline. MinRevision must be positive. The agent sets Parent and FromSurvivor itself.
 	Origin timeline.Origin `json:"origin"`
 }

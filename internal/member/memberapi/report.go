@@ -105,12 +105,15 @@ type Volume struct {
 	Halted string `json:"halted,omitempty"`
 	// Survived is the Grant of the last ForceNewClusterRequest that this member completed.
 	Survived string `json:"survived,omitempty"`
+	// ForkShortfall is the number of free bytes that the volume lacks for a ForceNewClusterRequest, which copies the
+	// database. It is zero if there is enough space, or if the member is not halted.
+	ForkShortfall int64 `json:"forkShortfall,omitempty"`
 }
 
 // Authorization is the identity under which the agent may start etcd on a volume without the operator. The agent syncs
 // it to the volume, next to the data, before the first start.
 type Authorization struct {
-	// Token is the initial cluster token of the bootstrap. It is empty for a member that joined later.
+	// Token is the initial cluster token of the bootstrap or the survivor. It is empty for a member that joined later.
 	Token     string         `json:"token"`
 	ClusterID etcd.ClusterID `json:"clusterID"`
 	MemberID  etcd.MemberID  `json:"memberID"`
@@ -119,19 +122,12 @@ type Authorization struct {
 	// Formed is set once the operator has seen the cluster with a quorum and has recorded that. Until then the member
 	// is not ready for clients.
 	Formed bool `json:"formed"`
-	// Restored is the snapshot from which the cluster was bootstrapped. It is nil if the cluster started empty or the
-	// member joined later.
-	Restored *Restored `json:"restored,omitempty"`
-	// Timeline identifies the history of the data.
+	// Restored is the snapshot from which the cluster was bootstrapped. It is nil if the cluster started empty or from a
+	// survivor, or if the member joined later.
+	Restored *Restore `json:"restored,omitempty"`
+	// Timeline identifies the history of the data. Its ID is ClusterID, and all members have the same record. While
+	// Etcd.Revision equals its FirstRevision, no key has been written.
 	Timeline timeline.Record `json:"timeline,omitzero"`
-}
-
-// Restored is a Restore that the agent has accepted.
-type Restored struct {
-	Restore
-	// Revision is the first revision of the restored cluster. While it is also the current revision, no key has been
-	// written since the restore.
-	Revision int64 `json:"revision"`
 }
 
 // Peer is one member of a bootstrap.

@@ -16,7 +16,9 @@ type AuthorizeRequest struct {
 	// Restore selects the snapshot from which the cluster starts. Nil means that it starts empty. The agent rejects
 	// the request if the snapshot is not staged or if its etcd release cannot read it.
 	Restore *Restore `json:"restore,omitempty"`
-	// Origin describes the new timeline. All members of the bootstrap get the same value.
+	// Origin describes the new timeline. All members of the bootstrap must get the same value, and a repeated request
+	// is rejected if it leads to another record. A positive MinRevision raises the snapshot's revision and marks its
+	// history as compacted. Without Restore, Parent and MinRevision must be unset.
 	Origin timeline.Origin `json:"origin"`
 }
 
@@ -45,7 +47,7 @@ type JoinRequest struct {
 	// Members are the names and peer URLs of the cluster, the learner included.
 	// The names may be missing where a member has not started yet.
 	Members []Peer `json:"members"`
-	// Timeline is the record of the cluster, as its members report it.
+	// Timeline is the record of the cluster, as its members report it. It must be valid, and its ID must be ClusterID.
 	Timeline timeline.Record `json:"timeline"`
 }
 

@@ -55,10 +55,4 @@ const (
 type Restore struct {
 	// SHA256 is the checksum of the snapshot that is staged on every volume.
 	SHA256 string `json:"sha256"`
-	// BumpRevisions is added to the snapshot's last revision, so that clients never see the revision decrease. It must
-	// be positive exactly when MarkCompacted is set, because etcd supports the two only together.
-	BumpRevisions int64 `json:"bumpRevisions,omitempty"`
-	// MarkCompacted marks the snapshot's entire history as compacted. A watch from one of its revisions then fails
-	// with a compaction error.
-	MarkCompacted bool `json:"markCompacted,omitempty"`
 }

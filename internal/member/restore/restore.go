@@ -35,7 +35,8 @@ func restoreStaged(l volume.Layout, name etcd.MemberName, authorization memberap
 }
 
 // FromSnapshot builds a member's data from a snapshot and syncs it. The snapshot file is modified and becomes the
-// database. It also keeps its original path if the file system supports hard links.
+// database. It also keeps its original path if the file system supports hard links. The data begins at the first
+// revision of the authorization's timeline.
 func FromSnapshot(l volume.Layout, file string, name etcd.MemberName, authorization memberapi.Authorization, log *zap.Logger) error {
 	urls, err := volume.PeerURLs(authorization.Members)
 	if err != nil {
@@ -44,9 +45,6 @@ func FromSnapshot(l volume.Layout, file string, name etcd.MemberName, authorizat
 	config := snapshot.RestoreConfig{
 		Name: string(name), OutputDataDir: l.EtcdDir(),
 		PeerURLs: urls[string(name)].StringSlice(), InitialCluster: urls.String(), InitialClusterToken: authorization.Token,
-	}
-	if r := authorization.Restored; r != nil {
-		config.RevisionBump, config.MarkCompacted = uint64(r.BumpRevisions), r.MarkCompacted
 	}
 	if err := stripChecksum(file); err != nil {
 		return err

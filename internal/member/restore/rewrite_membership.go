@@ -32,6 +32,14 @@ func rewriteMembership(l volume.Layout, db *bbolt.DB, config snapshot.RestoreCon
 	if err := db.View(func(tx *bbolt.Tx) error { return writeStub(tx, stub) }); err != nil {
 		return fmt.Errorf("make a stub of the database: %w", err)
 	}
+	var current volume.Database
+	if err := db.View(current.ReadMeta); err != nil {
+		return err
+	}
+	// etcd adds the bump to the revision of the last key, which a compaction can leave below the database's revision.
+	if t := authorization.Timeline; t.RaisesRevision() {
+		config.RevisionBump, config.MarkCompacted = uint64(t.FirstRevision-current.Revision), true
+	}
 	config.SnapshotPath, config.SkipHashCheck = stub, true // the stub has no checksum, and the backup's is already verified
 	if err := snapshot.NewV3(log).Restore(config); err != nil {
 		return fmt.Errorf("restore a stub of the database: %w", err)

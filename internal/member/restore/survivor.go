@@ -2,14 +2,15 @@ package restore
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"net/url"
+	"os"
+	"path/filepath"
 	"time"
 
-	"go.etcd.io/bbolt"
+	"github.com/google/uuid"
 	"go.etcd.io/etcd/client/pkg/v3/transport"
 	"go.uber.org/zap"
 
@@ -19,28 +20,73 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-// etcd's force-new-cluster drops the entries after the commit index in the WAL's last hard state, and that index lags
-// behind the acknowledged writes. Any entry in the WAL may have been acknowledged, so the commit index is raised
-// first. Only a crashed follower can have acknowledged entries that are not in its WAL, because it applies committed
-// entries before it has written them.
-//
-// The forced start accepts no clients and no peers. It completes, and is recorded, before a member can be added; a
-// later forced start would remove that member. If the process is killed earlier, the forced start is repeated, which
-// is idempotent.
-
 // forcedStartTimeout is how long etcd may take to start with force-new-cluster.
 const forcedStartTimeout = 2 * time.Minute
 
-// BecomeSurvivor turns a stopped member into a single-member cluster. It can be repeated after an interruption at any
-// point. It returns an error if the WAL ends before minEnd, the position in the operator's request.
-func BecomeSurvivor(config server.Config, minEnd memberapi.LogPosition, log, etcdLog *zap.Logger) error {
-	if err := RaiseCommit(volume.Layout(config.Dir), minEnd, log); err != nil {
+// FromSurvivor replaces the data of a stopped member with a fork of it, and returns the authorization of the new
+// single-member cluster. The caller commits the fork by persisting that authorization. After an error or an
+// interruption, Layout.RollBackFork brings back the old data, which is never modified.
+func FromSurvivor(config server.Config, record volume.Record, log, etcdLog *zap.Logger) (*memberapi.Authorization, error) {
+	l := volume.Layout(config.Dir)
+	temp, err := l.NewTempLayout()
+	if err != nil {
+		return nil, err
+	}
+	replay := volume.Layout(filepath.Join(temp.Root(), "replay"))
+	if err := l.CopyData(replay); err != nil {
+		return nil, err
+	}
+	if err := applyLog(config, replay, record.Survivor.Log, log, etcdLog); err != nil {
+		return nil, err
+	}
+	if err := os.RemoveAll(replay.WALDir()); err != nil { // the new WAL needs the space
+		return nil, fmt.Errorf("remove the copy of the log: %w", err)
+	}
+	authorization, err := authorizeFork(config, record, replay.Database())
+	if err != nil {
+		return nil, err
+	}
+	if err := FromSnapshot(temp, replay.Database(), config.Name, authorization, log); err != nil {
+		return nil, err
+	}
+	if err := os.RemoveAll(replay.Root()); err != nil {
+		return nil, fmt.Errorf("remove the copy of the data: %w", err)
+	}
+	return &authorization, l.SwapData(record.Authorization.ClusterID, temp)
+}
+
+// authorizeFork returns the identity of a survivor's new cluster. The token is random, so that two forks never share a
+// cluster ID. The cluster is formed from the start, because its data must never be discarded like a failed bootstrap.
+func authorizeFork(config server.Config, record volume.Record, database string) (memberapi.Authorization, error) {
+	facts, err := ReadSnapshot(database)
+	if err != nil {
+		return memberapi.Authorization{}, err
+	}
+	authorization, err := volume.DeriveIdentity(config.Name, uuid.NewString(), []memberapi.Peer{{Name: config.Name, PeerURL: config.PeerURL}})
+	if err != nil {
+		return memberapi.Authorization{}, err
+	}
+	origin := record.Survivor.Origin
+	origin.Parent, origin.FromSurvivor = &record.Authorization.Timeline, true
+	authorization.Timeline, authorization.Formed = origin.Begin(authorization.ClusterID, facts.Revision), true
+	return authorization, volume.CheckTimeline(authorization)
+}
+
+// applyLog applies all entries up to the end of the log to the database, because any of them may have been acknowledged.
+// etcd's force-new-cluster alone would drop those after the WAL's commit index, which lags behind.
+func applyLog(config server.Config, l volume.Layout, end memberapi.LogPosition, log, etcdLog *zap.Logger) error {
+	// The database of a crashed follower can even be ahead, because it applies committed entries before it has written them.
+	if volume.ReadDatabase(l).Applied >= end.Index {
+		return nil
+	}
+	if err := RaiseCommit(l, end, log); err != nil {
 		return err
 	}
+	config.Dir = l.Root()
 	return forceNewCluster(config, etcdLog)
 }
 
-// forceNewCluster starts an unreachable etcd with force-new-cluster, and stops it once it is the leader.
+// forceNewCluster starts an unreachable etcd with force-new-cluster, and stops it once it has applied its log.
 func forceNewCluster(c server.Config, log *zap.Logger) error {
 	config, err := server.EmbedConfig(c)
 	if err != nil {
@@ -56,8 +102,7 @@ func forceNewCluster(c server.Config, log *zap.Logger) error {
 	return nil
 }
 
-// RaiseCommit marks all entries in the WAL as committed. A repeated call also commits the entries that were appended
-// in the meantime.
+// RaiseCommit marks all entries in the WAL as committed. It returns an error if the WAL ends before minEnd.
 func RaiseCommit(l volume.Layout, minEnd memberapi.LogPosition, log *zap.Logger) error {
 	w, state, end, err := etcdline.OpenWAL(log, l.WALDir())
 	if errors.Is(err, io.ErrUnexpectedEOF) && etcdline.RepairWAL(log, l.WALDir()) { // a crash left a torn write
@@ -76,29 +121,6 @@ func RaiseCommit(l volume.Layout, minEnd memberapi.LogPosition, log *zap.Logger)
 	}
 	if err := errors.Join(err, w.Close()); err != nil {
 		return fmt.Errorf("write log: %w", err)
-	}
-	return rewindAppliedIndex(l, end)
-}
-
-// rewindAppliedIndex lowers the applied index of a database that is ahead of its WAL. No leader will resend the
-// missing entries, so new entries reuse their indexes, and etcd would skip them as already applied. The keys are not
-// changed.
-func rewindAppliedIndex(l volume.Layout, end memberapi.LogPosition) error {
-	var current volume.Database
-	if err := volume.ViewFile(l.Database(), current.ReadMeta); err != nil || current.Applied <= end.Index {
-		return err
-	}
-	db, err := bbolt.Open(l.Database(), 0o600, &bbolt.Options{Timeout: volume.LockTimeout})
-	if err != nil {
-		return fmt.Errorf("open the database: %w", err)
-	}
-	err = db.Update(func(tx *bbolt.Tx) error {
-		meta := tx.Bucket(volume.MetaBucket)
-		return errors.Join(meta.Put(volume.AppliedKey, binary.BigEndian.AppendUint64(nil, end.Index)),
-			meta.Put(volume.AppliedTermKey, binary.BigEndian.AppendUint64(nil, end.Term)))
-	})
-	if err := errors.Join(err, db.Close()); err != nil {
-		return fmt.Errorf("rewind the database: %w", err)
 	}
 	return nil
 }

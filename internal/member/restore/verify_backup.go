@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -118,7 +117,7 @@ func (v Verifier) restore(l volume.Layout, log *zap.Logger) error {
 		return err
 	}
 	workingCopy := filepath.Join(l.Root(), "snapshot.db") // the restore modifies its input, so it needs a copy
-	if err := copyFile(v.Snapshot, workingCopy); err != nil {
+	if err := volume.CopyFile(v.Snapshot, workingCopy); err != nil {
 		return err
 	}
 	if err := FromSnapshot(l, workingCopy, verifyPeer.Name, authorization, log); err != nil {
@@ -126,23 +125,6 @@ func (v Verifier) restore(l volume.Layout, log *zap.Logger) error {
 			return err
 		}
 		return memberapi.Refuse(memberapi.ReasonCorruptSnapshot, "The snapshot cannot be restored: %v.", err)
-	}
-	return nil
-}
-
-func copyFile(from, to string) error {
-	in, err := os.Open(from)
-	if err != nil {
-		return fmt.Errorf("open snapshot: %w", err)
-	}
-	defer func() { _ = in.Close() }() // only read from
-	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
-		return fmt.Errorf("create a copy of the snapshot: %w", err)
-	}
-	_, err = io.Copy(out, in)
-	if err := errors.Join(err, out.Close()); err != nil {
-		return fmt.Errorf("copy the snapshot: %w", err)
 	}
 	return nil
 }

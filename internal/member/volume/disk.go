@@ -27,6 +27,8 @@ type Disk struct {
 	WAL      WAL
 	Database Database
 	Space    Space
+	// ForkShortfall is the result of Layout.ForkShortfall.
+	ForkShortfall int64
 
 	// Crashes is the number of consecutive etcd starts that crashed.
 	Crashes   int

@@ -8,12 +8,12 @@ import (
 )
 
 // Format is the version of all of Quorate's files on a volume: their names, their fields and their meaning. That
-// includes the types of package memberapi that the files contain. etcd versions its own files.
+// includes the types of packages memberapi and timeline that the files contain. etcd versions its own files.
 //
 // Increase Format with every change that an existing build would misread, because JSON decoding silently ignores
 // unknown fields. In every format, volume.json must remain a JSON object with the field "format", so that any build
 // can distinguish an unknown format from damage.
-const Format = 2
+const Format = 3
 
 // ErrUnknownFormat means that volume.json has no format version, or one other than Format.
 var ErrUnknownFormat = errors.New("its format is unknown")

@@ -42,6 +42,7 @@ func Inspect(dir string) Disk {
 		d.AccessError = cmp.Or(d.Database.Problem, d.WAL.Problem)
 	}
 	d.Space, _ = ReadSpace(dir) // unknown space prevents no start
+	d.ForkShortfall = l.ForkShortfall()
 	d.Crashes, d.LastError = readCrashes(l)
 	return d
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -47,8 +48,9 @@ type SuspectedLoss struct {
 
 // SurvivorGrant is a memberapi.ForceNewClusterRequest that is accepted but not yet complete.
 type SurvivorGrant struct {
-	Grant string                `json:"grant"`
-	Log   memberapi.LogPosition `json:"log"`
+	Grant  string                `json:"grant"`
+	Log    memberapi.LogPosition `json:"log"`
+	Origin timeline.Origin       `json:"origin"`
 }
 
 // errDamagedRecord means that volume.json exists but is invalid.
@@ -90,8 +92,16 @@ func (r Record) validate() error {
 	case a.Token == "" && !a.Formed: // a learner of a formed cluster has no token
 		return errors.New("the authorization to bootstrap lacks its token")
 	default:
-		return nil
+		return CheckTimeline(*a)
 	}
+}
+
+// CheckTimeline returns an error unless the authorization has a valid timeline record of its own cluster.
+func CheckTimeline(a memberapi.Authorization) error {
+	if a.Timeline.ID != a.ClusterID {
+		return fmt.Errorf("timeline %s is not that of cluster %s", a.Timeline.ID, a.ClusterID)
+	}
+	return a.Timeline.Validate()
 }
 
 // Blank returns a record for the same volume without a member.
@@ -137,5 +147,5 @@ func (l Layout) UpdateRecord(d Disk, loss memberapi.Reason) (Record, error) {
 	return next, next.Write(l)
 }
 
-// IsJoin reports whether an authorization is for a learner and not for a bootstrap. Only a bootstrap has a token.
+// IsJoin reports whether an authorization is for a learner. Only the initial members of a cluster have a token.
 func IsJoin(a memberapi.Authorization) bool { return a.Formed && a.Token == "" }

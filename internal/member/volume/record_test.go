@@ -5,6 +5,7 @@ import (
 	"os"
 	"testing"
 
+	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -21,11 +22,12 @@ func TestVolumeRecordIsChecked(t *testing.T) {
 		"no ID":                         {Record{}, false},
 		"bootstrap":                     {Record{ID: id, Authorization: bootstrapAuthorization(false)}, true},
 		"formed":                        {Record{ID: id, Authorization: bootstrapAuthorization(true), HadData: true}, true},
-		"bootstrap without a token":     {Record{ID: id, Authorization: &memberapi.Authorization{ClusterID: 1, MemberID: 2}}, false},
-		"learner":                       {Record{ID: id, Authorization: &memberapi.Authorization{ClusterID: 1, MemberID: 2, Formed: true}}, true},
+		"bootstrap without a token":     {Record{ID: id, Authorization: &memberapi.Authorization{ClusterID: 1, MemberID: 2, Timeline: line}}, false},
+		"learner":                       {Record{ID: id, Authorization: &memberapi.Authorization{ClusterID: 1, MemberID: 2, Formed: true, Timeline: line}}, true},
+		"no timeline":                   {Record{ID: id, Authorization: &memberapi.Authorization{ClusterID: 1, MemberID: 2, Formed: true}}, false},
 		"learner of no cluster":         {Record{ID: id, Authorization: &memberapi.Authorization{MemberID: 2, Formed: true}}, false},
-		"learner without an ID":         {Record{ID: id, Authorization: &memberapi.Authorization{ClusterID: 1, Formed: true}}, false},
-		"bootstrap without a member ID": {Record{ID: id, Authorization: &memberapi.Authorization{Token: "t", ClusterID: 1}}, false},
+		"learner without an ID":         {Record{ID: id, Authorization: &memberapi.Authorization{ClusterID: 1, Formed: true, Timeline: line}}, false},
+		"bootstrap without a member ID": {Record{ID: id, Authorization: &memberapi.Authorization{Token: "t", ClusterID: 1, Timeline: line}}, false},
 	} {
 		l := Layout(t.TempDir())
 		must(t, c.record.Write(l))
@@ -41,7 +43,7 @@ func TestVolumeRecordIsChecked(t *testing.T) {
 func TestFilesKeepTheirFormat(t *testing.T) {
 	t.Parallel()
 	const written = `{
-  "format": 2,
+  "format": 3,
   "id": "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11",
   "owner": "demo-0.demo-peers.ns.svc:2380",
   "emptyStarts": 2,
@@ -60,7 +62,28 @@ func TestFilesKeepTheirFormat(t *testing.T) {
         "peerURL": "https://demo-0.demo-peers.ns.svc:2380"
       }
     ],
-    "formed": true
+    "formed": true,
+    "restored": {
+      "sha256": "ab"
+    },
+    "timeline": {
+      "id": "c1",
+      "lineage": "b1",
+      "ancestors": [
+        "b1"
+      ],
+      "recoveries": 1,
+      "replaced": [
+        "b2"
+      ],
+      "forkRevision": 5,
+      "firstRevision": 100,
+      "request": {
+        "kind": "EtcdRestore",
+        "name": "first",
+        "uid": "g1"
+      }
+    }
   },
   "hadData": true,
   "suspectedLoss": {
@@ -74,6 +97,14 @@ func TestFilesKeepTheirFormat(t *testing.T) {
     "log": {
       "term": 3,
       "index": 4
+    },
+    "origin": {
+      "minRevision": 200,
+      "request": {
+        "kind": "EtcdRestore",
+        "name": "second",
+        "uid": "g2"
+      }
     }
   },
   "survived": "g1"
@@ -93,8 +124,11 @@ func TestFilesKeepTheirFormat(t *testing.T) {
 	}
 }
 
+// line is the timeline of cluster 1.
+var line = timeline.Origin{}.Begin(1, 0)
+
 func bootstrapAuthorization(formed bool) *memberapi.Authorization {
-	return &memberapi.Authorization{Token: "t", ClusterID: 1, MemberID: 2, Formed: formed}
+	return &memberapi.Authorization{Token: "t", ClusterID: 1, MemberID: 2, Formed: formed, Timeline: line}
 }
 
 func must(t *testing.T, err error) {

@@ -55,7 +55,7 @@ func (a *Actor) resumeBootstrap(ctx context.Context, s *Scope, step action.Resum
 		}
 		origin = v.Authorization.Timeline.Origin()
 		if v.Authorization.Restored != nil {
-			restore = &v.Authorization.Restored.Restore
+			restore = v.Authorization.Restored
 		}
 	}
 	return a.recordBootstrap(ctx, s, step, newBootstrapRecord(step.Token, step.Members, restore, origin))

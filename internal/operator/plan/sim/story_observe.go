@@ -103,7 +103,7 @@ func (s *Story) overlayMember(i int, m *state.Member) {
 	if r := m.Agent; r != nil {
 		overlay.overlayReport(&s.model.nodes[i], r)
 		if a := r.Volume.Authorization; a != nil && s.restore.restoredSHA256 != "" {
-			a.Restored = &memberapi.Restored{Restore: memberapi.Restore{SHA256: s.restore.restoredSHA256}}
+			a.Restored = &memberapi.Restore{SHA256: s.restore.restoredSHA256}
 		}
 		if r.Etcd != nil {
 			s.overlayEtcd(i, r)
