@@ -139,7 +139,15 @@ func (a *fakeAgent) halt(r memberapi.HaltRequest) {
 	a.report.Volume.Halted = r.Grant
 }
 
-func (a *fakeAgent) survive(r memberapi.ForceNewClusterRequest) { a.report.Volume.Survived = r.Grant }
+// survive forks the timeline, as member d0 of the cluster with the next ID.
+func (a *fakeAgent) survive(r memberapi.ForceNewClusterRequest) {
+	v, id := &a.report.Volume, r.ClusterID+1
+	r.Origin.Parent = &v.Authorization.Timeline
+	v.Authorization = &memberapi.Authorization{ClusterID: id, MemberID: 0xd0, Formed: true, Timeline: r.Origin.Begin(id, 5)}
+	v.Halted, v.Survived = "", r.Grant
+	a.report.State, a.report.Log, a.report.LocalMembers, a.report.Etcd = memberapi.StateRunning, nil, nil, runningReport("", 0xd0).Etcd
+	a.report.Etcd.ClusterID, a.report.Etcd.Leader = id, 0xd0
+}
 
 func (a *fakeAgent) serveJoin(w http.ResponseWriter, r *http.Request) {
 	var request memberapi.JoinRequest

@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/etcdclient/fake"
+	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -111,7 +112,7 @@ func runningReport(name etcd.MemberName, id etcd.MemberID) memberapi.Report {
 		Member: name, State: memberapi.StateRunning, Binary: "3.7.3",
 		Volume: memberapi.Volume{
 			ID: "volume-of-" + id.String(), Contents: memberapi.ContentsData,
-			Authorization: &memberapi.Authorization{ClusterID: clusterID, MemberID: id, Formed: true},
+			Authorization: &memberapi.Authorization{ClusterID: clusterID, MemberID: id, Formed: true, Timeline: timeline.Origin{}.Begin(clusterID, 0)},
 		},
 		Etcd: &memberapi.Etcd{ClusterID: clusterID, MemberID: id, Leader: 0xa0, Term: 2, Index: 10, AppliedIndex: 10, Revision: 5, Version: "3.7.0", Ready: true},
 	}

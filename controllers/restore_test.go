@@ -15,6 +15,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	builders "github.com/quorate/quorate/internal/operator/resource"
 )
@@ -61,6 +62,7 @@ func TestBootstrapFromBackup(t *testing.T) {
 	get(t, key, job)
 
 	result := backupformat.Result{Plain: &backupformat.Content{Size: 1, SHA256: restoredSHA256}, Manifest: &backupformat.Manifest{EtcdVersion: "3.7.3"}}
+	result.Manifest.Timeline = timeline.Origin{}.Begin(0xb1, 0)
 	for n, a := range f.agents {
 		if n > 0 {
 			a.updateReport(setSnapshotStaged)
@@ -87,7 +89,8 @@ func TestBootstrapFromBackup(t *testing.T) {
 		}
 	}
 	if bootstrap := getCluster(t, c).Status.Bootstrap; bootstrap == nil || bootstrap.Restore == nil ||
-		bootstrap.Restore.SHA256 != restoredSHA256 || bootstrap.Origin.MinRevision == 0 {
+		bootstrap.Restore.SHA256 != restoredSHA256 || bootstrap.Origin.MinRevision < timeline.MinRevision(c.CreationTimestamp.Time, 0) ||
+		bootstrap.Origin.Parent == nil || bootstrap.Origin.Parent.ID != "b1" || bootstrap.Origin.Request.UID != string(c.UID) {
 		t.Errorf("status.bootstrap is %+v", bootstrap)
 	}
 }

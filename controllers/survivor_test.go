@@ -5,6 +5,7 @@ package controllers
 import (
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -12,6 +13,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/etcdclient/fake"
+	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 )
@@ -116,6 +119,46 @@ func TestSurvivorSteps(t *testing.T) {
 	if _, observed := f.observeCluster(); observed.Observation.Record.Restore.ChosenSurvivor != 0xa0 {
 		t.Errorf("the observed restore record is %+v", observed.Observation.Record.Restore)
 	}
+}
+
+// TestSurvivorTimeline verifies that the status, the PVCs and a new member follow the survivor's timeline, although the
+// status is lost just after the fork.
+func TestSurvivorTimeline(t *testing.T) {
+	t.Parallel()
+	f, r := newSurvivorFixture(t)
+	f.loseQuorum()
+	for n := 1; n < 3; n++ {
+		f.agents[n].updateReport(func(r *memberapi.Report) { *r = waitingReport(r.Member, "emptied") })
+	}
+	floor := timeline.MinRevision(time.Now(), 0)
+	for range 3 { // BeginRestore, HaltEtcd, ForceNewCluster
+		f.reconcile(t, f.cluster)
+	}
+	f.etcd = fake.New(clusterID+1, etcd.Member{ID: 0xd0, Name: "demo-0", PeerURLs: []string{f.peerURL(0)}, ClientURLs: []string{"https://demo-0"}})
+	f.testOperator = f.newOperatorReplica()
+	c := getCluster(t, f.cluster)
+	c.Status = v1alpha1.EtcdClusterStatus{}
+	updateStatus(t, c)
+	for range 3 { // AcquireOwnership, RecordFormed, MarkVolumes
+		f.reconcile(t, f.cluster)
+	}
+	status := getCluster(t, c).Status
+	if got := status.Timeline; status.ClusterID != "c2" || got == nil || got.Lineage != "c1" || got.Request.UID != string(r.UID) || got.FirstRevision < floor {
+		t.Fatalf("the timeline is %+v in %+v", got, status)
+	}
+	if got := f.getPVC(0).Annotations; got[v1alpha1.AnnotationFormed] != "c2" || got[v1alpha1.AnnotationMember] != "d0" {
+		t.Errorf("the survivor's PVC has the annotations %v", got)
+	}
+	f.wantRejected(action.RecordFormed{ClusterID: 0xc9}, "is recorded as c2")
+
+	f.mustRunAction(action.AuthorizeLearner{Name: "demo-1", ID: f.addLearner(1), VolumeID: "emptied"})
+	if got := f.agents[1].joinRequests(); len(got) != 1 || !got[0].Timeline.RecoveredFrom(clusterID) {
+		t.Errorf("the learner got %+v", got)
+	}
+	f.agents[2].updateReport(func(r *memberapi.Report) {
+		r.State, r.Volume = memberapi.StateHalted, runningReport(r.Member, 0xa2).Volume
+	})
+	f.mustRunAction(action.DeleteStaleClaim{Name: "demo-2"})
 }
 
 // TestCreateRestore verifies that spec.quorumLoss: Survivor creates exactly one EtcdRestore for each loss of quorum.

@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// revisionBump is the revision bump that Quorate applies in a restore.
+// revisionBump makes etcdutl raise the revision, as Quorate does. The amount does not affect the time.
 const revisionBump = 1_000_000_000
 
 // measureRestore bootstraps a three-member cluster from the last backup. For comparison, it first restores the same

@@ -55,7 +55,7 @@ func TestRecoverFromSurvivor(t *testing.T) {
 	o := c.waitForReady()
 	t.Logf("all voters back %.1f s after the lost member was out of reach", time.Since(start).Seconds())
 	current := c.identities()
-	if o.Status.ClusterID != clusterID || current.memberIDs[c.memberName(0)] != before.memberIDs[c.memberName(0)] ||
+	if o.Status.ClusterID == clusterID || current.memberIDs[c.memberName(0)] == before.memberIDs[c.memberName(0)] ||
 		current.memberIDs[c.memberName(1)] == before.memberIDs[c.memberName(1)] || current.memberIDs[c.memberName(2)] == lostID {
 		promise.Broken(t, "cluster %s, members %v; before: %s, %v", o.Status.ClusterID, current.memberIDs, clusterID, before.memberIDs)
 	}

@@ -37,6 +37,12 @@ func TestSignature(t *testing.T) {
 		"confirmation": func(m *Manifest) { m.ConfirmedBy += "x" },
 		"hash of keys": func(m *Manifest) { m.HashKV.Hash++ },
 		"compaction":   func(m *Manifest) { m.HashKV.CompactRevision++ },
+
+		"timeline":  func(m *Manifest) { m.Timeline.ID++ },
+		"lineage":   func(m *Manifest) { m.Timeline.Lineage++ },
+		"ancestors": func(m *Manifest) { m.Timeline.Ancestors = append(m.Timeline.Ancestors, 7) },
+		"replaced":  func(m *Manifest) { m.Timeline.Replaced = append(m.Timeline.Replaced, 7) },
+		"request":   func(m *Manifest) { m.Timeline.Request.UID += "x" },
 	} {
 		forged := m
 		change(&forged)

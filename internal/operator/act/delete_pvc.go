@@ -61,7 +61,7 @@ func (a *Actor) checkPVCIsStale(ctx context.Context, s *Scope, name etcd.MemberN
 		if pvc.Annotations[v1alpha1.AnnotationForeign] != "" {
 			return fmt.Errorf("the volume of claim %s belongs to another pod", pvc.Name)
 		}
-		if formed := pvc.Annotations[v1alpha1.AnnotationFormed]; formed != "" && formed != s.Cluster.Status.ClusterID {
+		if formed := pvc.Annotations[v1alpha1.AnnotationFormed]; formed != "" && !isOwnTimeline(s.Cluster, formed) {
 			return fmt.Errorf("claim %s belongs to cluster %s", pvc.Name, formed)
 		}
 		if annotatedID := pvc.Annotations[v1alpha1.AnnotationMember]; annotatedID != "" {
@@ -83,7 +83,7 @@ func (a *Actor) checkPVCIsStale(ctx context.Context, s *Scope, name etcd.MemberN
 		return fmt.Errorf("the volume of %s holds %s, which the member list still shows", name, authorization.MemberID)
 	}
 	// The volumes of a bootstrap that never completed belong to no cluster, and may be deleted.
-	if recorded := s.Cluster.Status.ClusterID; authorization.Formed && authorization.ClusterID.String() != recorded {
+	if authorization.Formed && !isOwnTimeline(s.Cluster, authorization.ClusterID.String()) {
 		return fmt.Errorf("the volume of %s belongs to cluster %s", name, authorization.ClusterID)
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -88,7 +89,7 @@ func (a *Actor) deleteLostMember(ctx context.Context, s *Scope, step action.Dele
 // its agent is unreachable and the PVC is annotated as holding unique writes.
 func (a *Actor) checkMemberIsLost(ctx context.Context, s *Scope, name etcd.MemberName, pvc *corev1.PersistentVolumeClaim) error {
 	if pvc != nil {
-		if formed := pvc.Annotations[v1alpha1.AnnotationFormed]; formed != "" && formed != s.Cluster.Status.ClusterID {
+		if formed := pvc.Annotations[v1alpha1.AnnotationFormed]; formed != "" && !isOwnTimeline(s.Cluster, formed) {
 			return fmt.Errorf("claim %s belongs to cluster %s", pvc.Name, formed)
 		}
 	}
@@ -150,4 +151,16 @@ func (a *Actor) createRestore(ctx context.Context, s *Scope, _ action.CreateRest
 		return fmt.Errorf("create EtcdRestore: %w", err)
 	}
 	return nil
+}
+
+// isOwnTimeline reports whether id is the recorded cluster, or one from which it was recovered. The volumes of any
+// other cluster are never deleted.
+func isOwnTimeline(c *v1alpha1.EtcdCluster, id string) bool {
+	current, _ := resource.CurrentTimeline(c)
+	return id == c.Status.ClusterID || isRecoveredFrom(current, id)
+}
+
+func isRecoveredFrom(t timeline.Record, id string) bool {
+	var parsed etcd.ClusterID
+	return parsed.UnmarshalText([]byte(id)) == nil && t.RecoveredFrom(parsed)
 }

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,17 +13,18 @@ import (
 )
 
 // adoptExistingData records the cluster ID that the volumes have, and blocks if they disagree. One volume of a formed
-// cluster is enough to count the cluster as formed, even if the EtcdCluster object is new.
+// cluster is enough to count the cluster as formed, even if the EtcdCluster object is new. Volumes from before and after
+// a recovery from a survivor do not disagree: the later timeline counts.
 func adoptExistingData(p *planner) *Decision {
 	evidence := p.FormedEvidence()
 	if len(evidence) == 0 {
 		return nil
 	}
-	clusterID := p.Record.ClusterID
-	if clusterID == 0 {
-		clusterID = evidence[0].ClusterID
-	}
-	conflicting := list.Filter(evidence, func(e state.FormedEvidence) bool { return e.ClusterID != clusterID })
+	clusterID := cmp.Or(p.Record.ClusterID, evidence[0].ClusterID)
+	latest := p.FollowRecoveries(clusterID)
+	conflicting := list.Filter(evidence, func(e state.FormedEvidence) bool {
+		return e.ClusterID != latest.ID && !p.HasEndedBy(e.ClusterID, latest)
+	})
 	if !p.IsFormed() && (len(conflicting) > 0 || !p.hasAnyFormedVolume()) {
 		if p.Hibernated || p.StatefulSetReplicas == 0 {
 			return nil // The agents report their volumes when the cluster wakes.
@@ -39,11 +41,24 @@ func adoptExistingData(p *planner) *Decision {
 	if len(conflicting) > 0 {
 		return blocked(reason.VolumeMismatch, p.clusterIDConflictMessage(clusterID, evidence[0], conflicting))
 	}
-	if p.IsFormed() {
+	return p.recordTimeline(latest.ID, evidence)
+}
+
+// recordTimeline updates the status, which only caches the volumes' timeline. It returns nil if the status is current.
+func (p *planner) recordTimeline(id etcd.ClusterID, evidence []state.FormedEvidence) *Decision {
+	var format string
+	switch {
+	case !p.IsFormed():
+		format = "The cluster was formed before, and its data is used again: %s belongs to cluster %s."
+	case id != p.Record.ClusterID:
+		format = "The cluster was recovered from a survivor: %s has the new timeline and cluster ID %s."
+	case id != p.Record.Timeline.ID && p.ReportedTimeline(id).ID == id:
+		format = "Recording the history that %s reports for cluster %s."
+	default:
 		return nil
 	}
-	return act(p.recordFormed(clusterID), reason.Formed,
-		fmt.Sprintf("The cluster was formed before, and its data is used again: %s belongs to cluster %s.", evidence[0].Source, clusterID))
+	source, _ := list.First(evidence, func(e state.FormedEvidence) bool { return e.ClusterID == id })
+	return act(p.recordFormed(id), reason.Formed, fmt.Sprintf(format, cmp.Or(source.Source, "a volume"), id))
 }
 
 // hasAnyFormedVolume reports whether any agent confirms that its volume belongs to a formed cluster.

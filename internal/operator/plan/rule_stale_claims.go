@@ -51,7 +51,8 @@ func (p *planner) hasStalePVC(ordinal int, m state.Member) bool {
 // isAuthorizedForCluster reports whether the agent confirms that its volume stored a member of this cluster. If that
 // member is no longer listed, the PVC is not needed, even if the user created it.
 func (p *planner) isAuthorizedForCluster(m state.Member) bool {
-	return m.Agent != nil && !m.HasForeignVolume() && m.Agent.Volume.Authorization != nil && m.Agent.Volume.Authorization.ClusterID == p.Record.ClusterID
+	return p.PredatesRecovery(m) ||
+		m.Agent != nil && !m.HasForeignVolume() && m.Agent.Volume.Authorization != nil && m.Agent.Volume.Authorization.ClusterID == p.Record.ClusterID
 }
 
 // isDataNeededElsewhere reports whether a volume has the data of another cluster, or of a member that is listed at

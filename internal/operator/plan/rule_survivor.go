@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -15,8 +16,8 @@ import (
 // recoverFromSurvivor rebuilds a cluster that has lost its quorum from one of its members.
 //
 // The recovery starts only when every member is reachable, is proven lost, or is declared lost by the user. The
-// survivor forces a new cluster only after the lost members are fenced. The membership rules then grow the
-// single-member cluster back to its size.
+// survivor forces a new cluster only after the lost members are fenced. adoptExistingData records its new timeline, and
+// the membership rules grow the single-member cluster back to its size.
 func recoverFromSurvivor(p *planner) *Decision {
 	if !p.IsFormed() || p.Etcd.QuorumReadOK && !p.HasQuorum() {
 		return nil
@@ -41,10 +42,10 @@ func recoverFromSurvivor(p *planner) *Decision {
 }
 
 // haltedMembers returns the members whose etcd is halted, except those halted for the EtcdRestore with the given UID.
-// With a quorum, it omits members that are no longer listed, because their PVCs are deleted instead.
+// It omits members that predate a recovery or, with a quorum, are no longer listed, because their PVCs are deleted instead.
 func (p *planner) haltedMembers(exceptUID string) []state.Member {
 	return list.Filter(p.Members, func(m state.Member) bool {
-		if m.Agent == nil || m.Agent.State != memberapi.StateHalted || m.Agent.Volume.Halted == exceptUID {
+		if m.Agent == nil || m.Agent.State != memberapi.StateHalted || m.Agent.Volume.Halted == exceptUID || p.PredatesRecovery(m) {
 			return false
 		}
 		_, isListed := p.Etcd.Members.ByID(state.AuthorizedMemberID(m))
@@ -101,7 +102,7 @@ func (p *planner) continueRecovery(record *state.RestoreRecord) *Decision {
 	}
 	survey := p.surveyMembers(declaredLost)
 	if p.hasForcedNewCluster(record) {
-		return p.awaitRecoveredCluster(record, survey)
+		return cmp.Or(p.returnToHaltedMembers(record, survey), p.awaitRecoveredCluster(record, survey))
 	}
 	if record.ChosenSurvivor == 0 && (p.isRestoreDeleted(record) || len(survey.possibleQuorum()) > 0) {
 		return p.cancelUnneededRecovery(record)
@@ -170,9 +171,23 @@ func (p *planner) cancelRecovery(record *state.RestoreRecord, cause, note string
 	return act(action.CancelRestore{Name: record.Name}, reason.RollingBackRestore, cause+"."+note)
 }
 
-// hasForcedNewCluster reports whether a member has already become a new cluster for this recovery.
+// hasForcedNewCluster reports whether this recovery has begun the cluster's timeline.
 func (p *planner) hasForcedNewCluster(record *state.RestoreRecord) bool {
-	return len(p.MembersReporting(func(_ state.Member, r memberapi.Report) bool { return r.Volume.Survived == record.UID })) > 0
+	return p.Record.Timeline.Request.UID == record.UID
+}
+
+// returnToHaltedMembers handles the loss of all data of the new timeline while members of the old one are still halted.
+// It records the old timeline again, so that the next best member forks it.
+func (p *planner) returnToHaltedMembers(record *state.RestoreRecord, survey memberSurvey) *Decision {
+	halted, found := list.First(p.Members, func(m state.Member) bool { return p.PredatesRecovery(m) && m.Agent.Volume.Halted == record.UID })
+	if _, restorable := mostCompleteDatabase(p.Members); !found || restorable || len(survey.membersWithData)+len(survey.undetermined) > 0 {
+		return nil
+	}
+	if d := p.fenceLostMembers(record, survey, halted); d != nil || p.ReportedTimeline(p.Record.ClusterID).ID != 0 {
+		return d
+	}
+	return act(p.recordFormed(halted.Agent.Volume.Authorization.ClusterID), reason.RecoveringFromSurvivor, fmt.Sprintf(
+		"The survivor is lost, with all writes of timeline %s. Recovering again from the earlier data, which %s still has.", p.Record.ClusterID, halted.Name))
 }
 
 // awaitRecoveredCluster handles a recovered cluster that does not answer, because it is still starting or has lost its
@@ -180,7 +195,7 @@ func (p *planner) hasForcedNewCluster(record *state.RestoreRecord) bool {
 func (p *planner) awaitRecoveredCluster(record *state.RestoreRecord, survey memberSurvey) *Decision {
 	starting := survey.possibleQuorum()
 	if len(starting) == 0 {
-		starting = list.Filter(survey.membersWithData, func(m state.Member) bool { return m.Agent.Volume.Survived == record.UID && m.IsOpeningDatabase() })
+		starting = list.Filter(survey.membersWithData, state.Member.IsOpeningDatabase)
 	}
 	if len(starting) > 0 {
 		return wait(reason.RecoveringFromSurvivor, fmt.Sprintf("Waiting for %s to serve the recovered data.", list.Join(state.MemberNames(starting))))
@@ -190,6 +205,9 @@ func (p *planner) awaitRecoveredCluster(record *state.RestoreRecord, survey memb
 	}
 	if p.isRecoveryAbandoned(record) {
 		return p.cancelImpossibleRecovery(record)
+	}
+	if p.hasNoCandidate(survey) {
+		return p.reportNoSurvivor("No voter with data answers")
 	}
 	return p.awaitUndeterminedMembers(survey, fmt.Sprintf(
 		"Quorum was lost again after EtcdRestore %q. Bring the members back. "+
@@ -277,7 +295,7 @@ func (m absentMember) isTerminating() bool {
 // completeRecovery ends a recovery once there is a quorum. It cancels the recovery if the quorum returned before a
 // survivor was chosen. Otherwise, it completes the recovery when all members serve.
 func (p *planner) completeRecovery(record *state.RestoreRecord) *Decision {
-	if record.ChosenSurvivor == 0 {
+	if record.ChosenSurvivor == 0 && !p.hasForcedNewCluster(record) {
 		return p.cancelRecovery(record, fmt.Sprintf("EtcdRestore %q is not needed: the cluster has a quorum", record.Name), "")
 	}
 	halted := list.Filter(p.Members, func(m state.Member) bool { return m.Agent != nil && m.Agent.State == memberapi.StateHalted })

@@ -76,7 +76,7 @@ var workloadRules = []rule{
 
 // lifecycleRules form the cluster exactly once, and stop and start it as a whole.
 var lifecycleRules = []rule{
-	// Take the cluster ID from volumes that already have data, which prevents a second bootstrap.
+	// Take the timeline from volumes that already have data. That prevents a second bootstrap, and follows a survivor.
 	{"existingData", adoptExistingData},
 	// Scale to zero for spec.hibernated, and back to one pod for each PVC afterwards.
 	{"hibernation", hibernateOrWake},

@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"cmp"
+
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -29,7 +31,7 @@ var completedBootstrap = bootstrap{grantCount: 1, activeToken: 1, hasWrites: tru
 
 // resetToUnformed turns the state into a newly created cluster whose pods run on empty volumes.
 func (s *State) resetToUnformed() {
-	s.bootstrap = bootstrap{}
+	s.bootstrap, s.history = bootstrap{}, history{hours: 1} // An earlier cluster has served, and is lost.
 	for i := range s.nodes {
 		if n := &s.nodes[i]; n.pod == podRunning {
 			*n = node{pod: podRunning, podUID: 1, pvc: pvcBound, pvcUID: 1, class: 1, size: 1, volume: 1}
@@ -39,7 +41,7 @@ func (s *State) resetToUnformed() {
 
 // isRunningIn reports whether etcd runs as a member of the cluster with the given token.
 func (n *node) isRunningIn(token uint8) bool {
-	return n.token == token && n.isAgentUp() && n.contents == dataIntact && !n.isStartRefused()
+	return n.token == token && n.isAgentUp() && n.contents == dataIntact && !n.isStartRefused() && !n.halted
 }
 
 // formCluster lets the members of a grant form their first quorum, and reports whether they can. From then on the
@@ -90,13 +92,14 @@ func (s *State) recordBootstrap(o operation) {
 	switch o.kind {
 	case opBeginBootstrap:
 		b.grantCount++
+		s.history.forks[b.grantCount] = o.fork
 		b.token, b.volumes, b.failed = b.grantCount, o.volumes, false
 	case opResumeBootstrap, opFailBootstrap:
 		b.token, b.volumes, b.failed = o.token, o.volumes, o.kind == opFailBootstrap
 	case opForgetBootstrap:
 		b.clearGrant()
 	case opRecordFormed:
-		b.recordedCluster = o.token
+		b.recordedCluster, s.history.recorded = o.token, cmp.Or(o.config, s.history.recorded)
 		b.everRecorded |= 1 << o.token
 	}
 }
@@ -229,12 +232,15 @@ func (s *State) withBootstrapArgs(o operation, a action.Action) operation {
 	switch a := a.(type) {
 	case action.BeginBootstrap:
 		setGrant("", a.Members)
+		if a.Restore != nil {
+			o.fork = s.newFork(a.Timeline)
+		}
 	case action.ResumeBootstrap:
 		setGrant(a.Token, a.Members)
 	case action.FailBootstrap:
 		setGrant(a.Token, a.Members)
 	case action.RecordFormed:
-		o.token = tokenOf(a.ClusterID)
+		o.token, o.config = tokenOf(a.ClusterID), tokenOf(a.Timeline.ID)
 	case action.AuthorizeVolumes:
 		o.members, o.token, o.volumes = maskOf(a.Members), s.bootstrap.token, s.bootstrap.volumes
 	case action.ConfirmFormed:

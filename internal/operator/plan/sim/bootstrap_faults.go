@@ -25,12 +25,7 @@ func (s *State) addBootstrapFaults(out *transitions) {
 		})
 	}
 	if s.bootstrap.recordedCluster != 0 || s.bootstrap.token != 0 {
-		s.addTransition(out, reappliedKeepingPods, 0, func(s *State) {
-			s.bootstrap.clearRecord()
-			if s.pending.isRecordWrite() {
-				s.pending = operation{} // The write is for the UID of the deleted EtcdCluster.
-			}
-		})
+		s.addTransition(out, reappliedKeepingPods, 0, (*State).loseStatus)
 	}
 	s.addOperatorFaults(out)
 }

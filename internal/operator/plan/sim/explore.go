@@ -49,6 +49,11 @@ type Options struct {
 	SurvivorOnly bool
 	// RestoreOnly explores only in-place restores from a backup.
 	RestoreOnly bool
+	// FromBackup makes BootstrapOnly restore a backup of a cluster that only the store remembers.
+	FromBackup bool
+	// StatusLoss lets SurvivorOnly and RestoreOnly lose the status or the whole EtcdCluster at any step, as BootstrapOnly
+	// always does. A survivor can be lost too.
+	StatusLoss bool
 	// SkipLiveCheck and AddAsVoter each disable a safeguard outside the planner, so that a test can show that it is
 	// needed. With SkipLiveCheck, the operator changes the membership based on its cache. With AddAsVoter, AddLearner
 	// adds a voter.

@@ -8,6 +8,7 @@ func (s *State) addFaults(out *transitions) {
 	}
 	next := *s
 	next.faultsLeft--
+	next.addStatusLoss(out)
 	switch s.scope {
 	case scopeBootstrap:
 		next.addBootstrapFaults(out)

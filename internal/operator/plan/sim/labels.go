@@ -76,6 +76,7 @@ const (
 	memberDeclaredLost          label = "spec.lostMembers names demo-%d"
 	restoreDeleted              label = "the EtcdRestore is deleted"
 	restoreRequested            label = "an EtcdRestore from a backup is applied"
+	statusLost                  label = "the EtcdCluster loses its status"
 	clusterReapplied            label = "the EtcdCluster is deleted, and applied again"
 	reappliedWithoutAnnotations label = "the EtcdCluster is deleted, all PVCs lose their annotations, and it is applied again"
 	retentionExpired            label = "the time of the volumes that are kept is over"

@@ -29,6 +29,7 @@ func (s *State) normalize() {
 	if s.isCoarse() {
 		s.abstractLeadership()
 	}
+	s.checkRevisions()
 	s.normalizeBootstrap()
 	s.normalizeRotation()
 	s.checkTrust()
@@ -88,6 +89,9 @@ func (s *State) renumber(i int8, n *node) {
 	}
 	if s.joining.ordinal == i {
 		volumes = append(volumes, &s.joining.volume)
+	}
+	if s.scope == scopeSurvivor {
+		ids = nil // Old members have the number 1, and a survivor has 2.
 	}
 	for _, refs := range [4][]*uint8{ids, volumes, pvcs, pods} {
 		canonicalize(refs)

@@ -41,6 +41,7 @@ func (s *State) observe(live bool) state.Observation {
 		Objects:             []state.Object{{Kind: "StatefulSet", Name: "demo", State: state.ObjectCurrent}},
 		StatefulSetReplicas: int(s.sts.replicas),
 	}
+	o.Record.Timeline = s.timelineOf(s.history.recorded)
 	if s.joining.id != 0 {
 		i := int(s.joining.ordinal)
 		o.Record.JoiningLearner = &state.JoiningLearner{ID: s.joining.memberID(), Name: memberNames[i], VolumeID: volumeIDs[i][s.joining.volume]}
@@ -70,6 +71,7 @@ func (s *State) observe(live bool) state.Observation {
 		o.Members[i] = s.observeMember(i, s.observedNode(i, live))
 	}
 	s.observeRestore(&o)
+	s.observeStagedBackup(&o)
 	return o
 }
 

@@ -22,8 +22,9 @@ type operation struct {
 	fromReplicas   int8      // the observed replica count, for opScale
 	members        uint8     // bit mask of the ordinals that remain to be handled
 	step           int8      // index of the next effect, if the action has several
-	config         uint8     // the template's configuration revision, or the observed stage for opRotateCAs
+	config         uint8     // the template's configuration revision, the observed stage for opRotateCAs, or the timeline for opRecordFormed
 	token          uint8     // the bootstrap token
+	fork           fork      // for opBeginBootstrap and opForceNewCluster
 	volumes        [maxPods]uint8
 	epochsToDelete [3]uint8 // for opDeleteOldVolumes: a bit mask of epochs for each ordinal
 }
@@ -125,7 +126,7 @@ func (s *State) newOperation(a action.Action, live bool) operation {
 	case o.kind >= opVerifyBackup:
 		return o.withRestoreArgs(a)
 	case o.kind >= opBeginRestore:
-		return o.withRecoveryArgs(a)
+		return s.withRecoveryArgs(o, a)
 	case o.kind >= opBeginBootstrap || o.kind == opConfirmFormed:
 		return s.withBootstrapArgs(o, a)
 	default:

@@ -18,6 +18,7 @@ func (s *State) authorization(i int, n *node) *memberapi.Authorization {
 		return nil
 	}
 	a := &memberapi.Authorization{ClusterID: clusterID(n.token), MemberID: memberID(i, n.authorizedID), Formed: n.confirmed, Members: placeholderPeers}
+	a.Timeline = s.timelineOf(n.token)
 	if n.initialMember {
 		a.Token, a.Members = tokens[n.token], make([]memberapi.Peer, s.spec.replicas)
 	}

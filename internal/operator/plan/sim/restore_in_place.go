@@ -234,13 +234,13 @@ func (s *State) deleteRestore() {
 func (s *State) reapplyCluster() {
 	s.pending = operation{} // The operation is for the UID of the deleted EtcdCluster.
 	s.sts = statefulSet{absent: true}
-	s.bootstrap.clearRecord()
+	s.loseStatus()
 	for i := range s.nodes {
 		s.nodes[i].pod = podAbsent
 	}
 	if s.restore != nil {
 		s.updateRestore(func(r *inPlaceRestore) {
-			r.recordedID, r.completed, r.templateEpoch, r.reapplied = 0, false, 0, true
+			r.templateEpoch = 0
 			s.switchEpoch(r, 1)
 		})
 	}

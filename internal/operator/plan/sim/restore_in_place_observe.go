@@ -83,5 +83,5 @@ func (r *inPlaceRestore) hasLaterEpochServed() bool {
 // isBootstrapFromBackup reports whether the next bootstrap restores a backup.
 func (s *State) isBootstrapFromBackup() bool {
 	r, _ := s.restore.(inPlaceRestore)
-	return r.isInProgress() && s.bootstrap.recordedCluster == 0
+	return (r.isInProgress() || s.options.FromBackup) && s.bootstrap.recordedCluster == 0
 }

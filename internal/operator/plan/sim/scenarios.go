@@ -32,13 +32,17 @@ func StandardScenarios() []Scenario {
 		{"three members that were just applied, one fault", Options{Members: 3, Faults: 1, Unformed: true}},
 		{"three members that were just applied, one change of the spec", Options{Members: 3, Changes: 1, Unformed: true}},
 		{"three members whose data a backup replaces, and it is taken back", Options{Members: 3, Changes: 2, RestoreOnly: true}},
-		{"three members whose data a backup replaces, and any fault", Options{Members: 3, Faults: 1, Changes: 1, RestoreOnly: true}},
 		{"one member forms a cluster, and any four faults", Options{Members: 1, Faults: 4, BootstrapOnly: true}},
 		{"three members form a cluster, and any three faults", Options{Members: 3, Faults: 3, BootstrapOnly: true}},
 		{"three members, one of which is to survive, and any five faults", Options{Members: 3, Faults: 5, SurvivorOnly: true}},
 		{"three members, one of which is to survive, whose logs may become corrupt, and any five faults",
 			Options{Members: 3, Faults: 5, SurvivorOnly: true, LogCorruption: true}},
 		{"five members, two of which are lost, one is to survive, and any four faults", Options{Members: 5, Faults: 4, SurvivorOnly: true}},
+		{"forks: one member from a backup, and any four faults", Options{Members: 1, Faults: 4, BootstrapOnly: true, FromBackup: true}},
+		{"forks: three members from a backup, and any two faults", Options{Members: 3, Faults: 2, BootstrapOnly: true, FromBackup: true}},
+		{"forks: an in-place restore that loses its status", Options{Members: 3, Faults: 1, Changes: 1, RestoreOnly: true, StatusLoss: true}},
+		{"forks: a survivor of three that loses its status", Options{Members: 3, Faults: 4, SurvivorOnly: true, StatusLoss: true}},
+		{"forks: a survivor of five that loses its status", Options{Members: 5, Faults: 3, SurvivorOnly: true, StatusLoss: true}},
 	}
 }
 

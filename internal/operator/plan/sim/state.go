@@ -35,6 +35,7 @@ type coreState struct {
 	spec        spec
 	bootstrap   bootstrap
 	recovery    survivorRecovery
+	history     history
 	scope       scope
 	// joining is the record's entry for the last authorized learner.
 	joining    joinRecord
@@ -104,6 +105,7 @@ type cachedNode struct {
 func New(n int) State {
 	s := State{options: &Options{Members: n}}
 	s.bootstrap, s.sts, s.spec = completedBootstrap, statefulSet{replicas: int8(n), class: 1, size: 1}, spec{replicas: int8(n), size: 1}
+	s.history = history{hours: 1, latest: 1, recorded: 1}
 	for i := range n {
 		s.nodes[i] = node{
 			pod: podRunning, podUID: 1, pvc: pvcBound, pvcUID: 1, markedMember: 1, markedCluster: 1, class: 1, size: 1,

@@ -77,6 +77,9 @@ func (m *memberOverlay) assignNumbers(n *node) {
 			*id = m.idCount
 		}
 	}
+	if n.isSurvivor {
+		m.idCount = max(m.idCount, n.id)
+	}
 	if n.volume == freshID {
 		m.volumeCount++
 		n.volume = m.volumeCount

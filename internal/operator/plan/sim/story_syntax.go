@@ -66,6 +66,7 @@ func (s *Story) simpleSubjects() keywords {
 		"self":      &s.overlay.ThisOperator, // the name of the operator that reconciles
 		"scaled":    &s.model.sts.replicas,   // a user scales the StatefulSet
 		"reapplied": s.reapply,               // the EtcdCluster was deleted and applied again
+		"forgotten": s.model.loseStatus,      // the status is lost, and the pods keep running
 		"spec":      s.changeSpec,            // the members' configuration changes; the value describes the change
 		"release":   s.setVersion,            // the etcd version of the members and the template
 		"hashed":    s.setComparisonAge,      // seconds since the last key comparison, which is due once a day

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -126,13 +127,13 @@ func (s *State) applyRecoveryEffect(o operation) operation {
 			r.survivor, o.step = o.ordinal+1, 1
 			return o
 		}
-		s.forceNewCluster(int(o.ordinal))
+		s.forceNewCluster(int(o.ordinal), o.fork)
 	}
 	return operation{}
 }
 
-// forceNewCluster models the agent, which rejects the request unless etcd is halted.
-func (s *State) forceNewCluster(i int) {
+// forceNewCluster models the agent, which rejects the request unless etcd is halted. The cluster and the member get new IDs.
+func (s *State) forceNewCluster(i int, f fork) {
 	n := &s.nodes[i]
 	if !n.isAgentReachable() || !n.halted {
 		return
@@ -143,7 +144,11 @@ func (s *State) forceNewCluster(i int) {
 	s.recordViolationIf(membersAhead > 0, "one survives that has less than another member that is there")
 	s.recordViolationIf(s.anyNode(func(other *node) bool { return other.dbProgress > n.log+1 }), "one survives that has less than a database that is there")
 	s.recordViolationIf(s.hasSurvivor(), "two members survive, each as a cluster of its own")
-	n.halted, n.isSurvivor = false, true
+	b := &s.bootstrap
+	b.grantCount++
+	b.activeToken, s.history.forks[b.grantCount] = b.grantCount, f
+	n.authorizedID++
+	n.halted, n.isSurvivor, n.token, n.id, n.started, n.idUsed = false, true, b.activeToken, n.authorizedID, true, true
 	for k := range s.nodes {
 		if k != i {
 			s.nodes[k].id = 0
@@ -184,7 +189,7 @@ func (s *State) haltEtcd(o operation, n *node) {
 }
 
 // withRecoveryArgs returns o with the arguments of an action of a restore from a survivor.
-func (o operation) withRecoveryArgs(a action.Action) operation {
+func (s *State) withRecoveryArgs(o operation, a action.Action) operation {
 	switch a := a.(type) {
 	case action.BeginRestore:
 		o.number = int8(a.Epoch)
@@ -198,7 +203,7 @@ func (o operation) withRecoveryArgs(a action.Action) operation {
 	case action.DeleteLostMember:
 		o.ordinal = ordinalOf(a.Name)
 	case action.ForceNewCluster:
-		o.ordinal = ordinalOf(a.Name)
+		o.ordinal, o.fork = ordinalOf(a.Name), s.newFork(a.Timeline)
 	}
 	return o
 }
@@ -233,7 +238,7 @@ func (s *State) reportRecovery(n *node, r *memberapi.Report) {
 		r.Volume.Survived = restoreUID
 		return // The survivor's own member list is up to date.
 	}
-	if (s.scope == scopeSurvivor || n.halted && s.recovery.survivor != 0) && n.hasData() && (n.halted || n.id == 0 || !s.hasLeader()) {
+	if (s.scope == scopeSurvivor || n.halted && n.id == 0) && n.hasData() && (n.halted || n.id == 0 || !s.hasLeader()) {
 		r.LocalMembers = nil
 		for i := range int(s.spec.replicas) {
 			r.LocalMembers = append(r.LocalMembers, etcd.Member{ID: memberID(i, 1), PeerURLs: peerURLs[i]})
@@ -243,10 +248,14 @@ func (s *State) reportRecovery(n *node, r *memberapi.Report) {
 
 // checkRecoveryOutcome is checkQuiescent for a restore from a survivor.
 func (s *State) checkRecoveryOutcome(d plan.Decision) string {
-	halted := s.anyNode(func(n *node) bool { return n.halted && n.isAgentReachable() })
+	halted := s.anyNode(func(n *node) bool { return n.halted && n.isAgentReachable() && n.token == s.bootstrap.recordedCluster })
 	switch {
 	case !s.hasQuorum() && d.Outcome == plan.OutcomeSteady:
 		return "there is no quorum, and it says that all is well"
+	case s.hasLeader() && s.history.recorded != s.bootstrap.activeToken:
+		return "the status does not have the timeline that serves"
+	case s.hasSurvivor() && d.Reason == reason.VolumeMismatch:
+		return "the volumes from before the recovery block it"
 	case halted && !s.recovery.requested && !s.hasSurvivor():
 		return "a member stays halted although nobody shall survive"
 	default:

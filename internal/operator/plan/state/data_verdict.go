@@ -45,6 +45,8 @@ func (c *Cluster) verdictFromAgent(m Member) (Verdict, string) {
 		return VerdictLost, strings.TrimSuffix(m.Agent.Message, ".")
 	case m.Agent.State == memberapi.StateRemoved:
 		return VerdictEmpty, "the cluster has removed it"
+	case c.PredatesRecovery(m):
+		return VerdictEmpty, fmt.Sprintf("its volume holds timeline %s, which a recovery from a survivor has ended", auth.ClusterID)
 	case auth != nil && auth.ClusterID != c.Record.ClusterID:
 		return VerdictEmpty, fmt.Sprintf("its volume belongs to another bootstrap, %s", cmp.Or(auth.Token, auth.ClusterID.String()))
 	case volume.Contents != memberapi.ContentsData && m.Agent.State == memberapi.StateWaiting && !m.SeemsEmptied():
