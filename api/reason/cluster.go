@@ -71,14 +71,10 @@ const (
 	// Restoring: the data of a backup is being copied to the members.
 	// Next: Wait. The message shows the progress: docs/restore.md.
 	Restoring Reason = "Restoring"
-	// RestoreFailed: a backup cannot be restored: it is damaged, cannot be decrypted or read, or does not fit
-	// on the volumes. The current data was not changed.
-	// Next: Fix the cause that the message names, then delete the failed Job that it names: docs/restore.md.
+	// RestoreFailed: a backup cannot be restored: it is damaged, cannot be decrypted or read, competes with
+	// another timeline, or does not fit on the volumes. The current data was not changed.
+	// Next: Fix the cause that the message names, then delete the failed Job that it names, or correct spec.bootstrap: docs/restore.md.
 	RestoreFailed Reason = "RestoreFailed"
-	// RestoreSkipped: the backup in spec.bootstrap.restore was not restored. The members serve other data, from the
-	// PVCs of an earlier cluster with this name.
-	// Next: Apply an EtcdRestore, or keep this data as the message describes: docs/restore.md.
-	RestoreSkipped Reason = "RestoreSkipped"
 	// BackupMissing: the EtcdBackup to restore does not exist, or is not complete. On BackupHealthy: the last
 	// verified backup is missing in the store.
 	// Next: Create the EtcdBackup, or name another one.

@@ -62,7 +62,6 @@ type EtcdClusterList struct {
 //
 // +kubebuilder:validation:XValidation:rule=`(has(self.tls) && has(self.tls.disabled) && self.tls.disabled) == (has(oldSelf.tls) && has(oldSelf.tls.disabled) && oldSelf.tls.disabled)`,fieldPath=".tls",message="spec.tls.disabled cannot change while the cluster exists: that is not supported by this release of Quorate; set it back, or create a new cluster"
 // +kubebuilder:validation:XValidation:rule=`(has(self.tls) && has(self.tls.secretRefs)) == (has(oldSelf.tls) && has(oldSelf.tls.secretRefs)) && (!has(self.tls) || !has(self.tls.secretRefs) || self.tls.secretRefs == oldSelf.tls.secretRefs)`,fieldPath=".tls",message="spec.tls.secretRefs is immutable, because running members trust the CA that they started with: it cannot be added, changed or removed; set it back and renew the certificates in the Secrets, or create a new cluster and copy the data"
-// +kubebuilder:validation:XValidation:rule=`has(self.bootstrap) == has(oldSelf.bootstrap) && (!has(self.bootstrap) || has(self.bootstrap.restore) && (has(self.bootstrap.restore.backupName) ? has(oldSelf.bootstrap.restore.backupName) && self.bootstrap.restore.backupName == oldSelf.bootstrap.restore.backupName : !has(oldSelf.bootstrap.restore.backupName)) && (has(self.bootstrap.restore.store) ? has(oldSelf.bootstrap.restore.store) && self.bootstrap.restore.store == oldSelf.bootstrap.restore.store : !has(oldSelf.bootstrap.restore.store)) && (has(self.bootstrap.restore.clusterName) ? has(oldSelf.bootstrap.restore.clusterName) && self.bootstrap.restore.clusterName == oldSelf.bootstrap.restore.clusterName : !has(oldSelf.bootstrap.restore.clusterName)) && (has(self.bootstrap.restore.clusterNamespace) ? has(oldSelf.bootstrap.restore.clusterNamespace) && self.bootstrap.restore.clusterNamespace == oldSelf.bootstrap.restore.clusterNamespace : !has(oldSelf.bootstrap.restore.clusterNamespace)) && (has(self.bootstrap.restore.clusterUID) ? has(oldSelf.bootstrap.restore.clusterUID) && self.bootstrap.restore.clusterUID == oldSelf.bootstrap.restore.clusterUID : !has(oldSelf.bootstrap.restore.clusterUID)) && (has(self.bootstrap.restore.encryption) ? has(oldSelf.bootstrap.restore.encryption) && self.bootstrap.restore.encryption == oldSelf.bootstrap.restore.encryption : !has(oldSelf.bootstrap.restore.encryption)) && (has(self.bootstrap.restore.publicKey) ? has(oldSelf.bootstrap.restore.publicKey) && self.bootstrap.restore.publicKey == oldSelf.bootstrap.restore.publicKey : !has(oldSelf.bootstrap.restore.publicKey)) && (has(self.bootstrap.restore.file) ? has(oldSelf.bootstrap.restore.file) && self.bootstrap.restore.file == oldSelf.bootstrap.restore.file : !has(oldSelf.bootstrap.restore.file)) && (has(self.bootstrap.restore.at) ? has(oldSelf.bootstrap.restore.at) && self.bootstrap.restore.at == oldSelf.bootstrap.restore.at : !has(oldSelf.bootstrap.restore.at)))`,message="spec.bootstrap is immutable, because a cluster is bootstrapped once: it cannot be added, changed or removed; set it back to what it was"
 // +kubebuilder:validation:XValidation:rule=`!has(self.etcd) || !has(self.etcd.quotaBackend) || !has(self.storage.size) || ![string(self.etcd.quotaBackend), string(self.storage.size)].all(q, q.matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')) || quantity(string(self.etcd.quotaBackend)).add(quantity('512Mi')).compareTo(quantity(string(self.storage.size))) <= 0`,fieldPath=".etcd",message="spec.etcd.quotaBackend must be at least 512Mi below spec.storage.size, which also holds the write-ahead log and snapshots; lower the quota or raise the size"
 type EtcdClusterSpec struct {
 	// Number of voting members: 1, 3, 5, 7 or 9. Default: 3. A cluster works while more than
@@ -156,8 +155,8 @@ type EtcdClusterSpec struct {
 	// +optional
 	Jobs ClusterJobs `json:"jobs,omitzero"`
 
-	// Source of the initial data. Default: the cluster starts empty. Cannot be added, changed
-	// or removed after the cluster is created, except for `restore.job`.
+	// Source of the initial data. You can add, change and remove it at any time. It has no effect
+	// on a cluster that has formed. Default: the cluster starts empty.
 	// +optional
 	Bootstrap *Bootstrap `json:"bootstrap,omitempty"`
 
@@ -210,7 +209,8 @@ type Update struct {
 
 // Bootstrap specifies the source of a new cluster's initial data.
 //
-// +kubebuilder:validation:XValidation:rule=`has(self.restore)`,message="spec.bootstrap must have restore: without it the cluster starts empty, and you cannot add it later; to start empty, remove spec.bootstrap"
+// +kubebuilder:validation:XValidation:rule=`has(self.restore)`,message="spec.bootstrap must have restore; to start empty, remove spec.bootstrap"
+// +kubebuilder:validation:XValidation:rule=`!has(self.ifNoBackup) || self.ifNoBackup != 'StartEmpty' || !has(self.restore) || (has(self.restore.store) && !has(self.restore.file))`,message="ifNoBackup: StartEmpty requires restore.store without file, because a backup that is named must exist; remove ifNoBackup"
 type Bootstrap struct {
 	// Start the cluster from a backup. A Job delivers the data to the members before any of
 	// them starts. No member starts if the backup is corrupt, cannot be decrypted, or was
@@ -218,13 +218,30 @@ type Bootstrap struct {
 	// data is used and the backup is not restored. Default: start empty.
 	// +optional
 	Restore *RestoreSource `json:"restore,omitempty"`
+
+	// What to do if `restore.store` answers that it has no backup of the cluster. With StartEmpty,
+	// the same manifest serves the first day and a disaster. A store that is down, refuses access or
+	// does not exist never counts as empty. Default: Fail.
+	// +optional
+	IfNoBackup NoBackupPolicy `json:"ifNoBackup,omitempty"`
 }
+
+// NoBackupPolicy is what a new cluster does if its store has no backup of it.
+// +kubebuilder:validation:Enum=Fail;StartEmpty
+type NoBackupPolicy string
+
+const (
+	// NoBackupFail starts no member, and reports the cluster as Stalled.
+	NoBackupFail NoBackupPolicy = "Fail"
+	// NoBackupStartEmpty forms an empty cluster.
+	NoBackupStartEmpty NoBackupPolicy = "StartEmpty"
+)
 
 // RestoreSource specifies the backup to restore: an EtcdBackup by name, or a backup in a
 // store.
 //
 // +kubebuilder:validation:XValidation:rule=`has(self.backupName) != has(self.store)`,message="specify exactly one of backupName and store"
-// +kubebuilder:validation:XValidation:rule=`!has(self.backupName) || (!has(self.at) && !has(self.file) && !has(self.encryption) && !has(self.clusterName) && !has(self.clusterNamespace) && !has(self.clusterUID))`,message="the fields at, file, encryption, clusterName, clusterNamespace and clusterUID require store; remove them when you use backupName"
+// +kubebuilder:validation:XValidation:rule=`!has(self.backupName) || (!has(self.at) && !has(self.file) && !has(self.encryption) && !has(self.clusterName) && !has(self.clusterNamespace) && !has(self.exclude))`,message="the fields at, file, encryption, clusterName, clusterNamespace and exclude require store; remove them when you use backupName"
 // +kubebuilder:validation:XValidation:rule=`!has(self.file) || !has(self.at)`,message="the fields file and at are mutually exclusive: each selects a backup; remove one of them"
 // +kubebuilder:validation:XValidation:rule=`!has(self.publicKey) || (has(self.store) && !has(self.file))`,message="publicKey applies only to Quorate backups in store: an EtcdBackup has its own key, and a file has no signature; remove publicKey"
 // +kubebuilder:validation:XValidation:rule=`!has(self.file) || !has(self.encryption)`,message="file is a plain snapshot, and encryption applies only to Quorate backups; remove encryption"
@@ -251,13 +268,16 @@ type RestoreSource struct {
 	// +optional
 	ClusterNamespace string `json:"clusterNamespace,omitempty"`
 
-	// UID of the EtcdCluster that was backed up. Required if `store` has backups of several
-	// clusters with that name, for example from two Kubernetes clusters. Without it nothing is
-	// restored, and a message lists the UIDs. Default: the only such cluster.
-	// +kubebuilder:validation:Pattern=`^[-0-9a-f]{36}$`
-	// +kubebuilder:validation:MaxLength=36
+	// Backups in `store` that are never selected. Each entry is the ID of a timeline, or the name
+	// of a backup as NAME.UID. If timelines compete or the newest backup is unusable, nothing is
+	// restored, and a message shows what to list here. The list can stay: a restored cluster has a
+	// new timeline, so its backups are not affected. Default: none.
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:items:Pattern=`^[A-Za-z0-9._-]+$`
+	// +kubebuilder:validation:items:MaxLength=215
+	// +listType=atomic
 	// +optional
-	ClusterUID string `json:"clusterUID,omitempty"`
+	Exclude []string `json:"exclude,omitempty"`
 
 	// How to decrypt the backup in `store`: a Secret with the key `identities`. Default: the
 	// backup is not encrypted.
@@ -289,8 +309,8 @@ type RestoreSource struct {
 	At string `json:"at,omitempty"`
 
 	// Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup; with
-	// `store`, the settings inherited from the cluster. This is the only field here that
-	// you can change. To apply a change, delete the existing Job, and Quorate recreates it.
+	// `store`, the settings inherited from the cluster. In an EtcdRestore, this is the only field
+	// here that you can change; then delete the existing Job, and Quorate recreates it.
 	// +optional
 	Job *JobTemplate `json:"job,omitempty"`
 }

@@ -236,6 +236,10 @@ type BootstrapRecord struct {
 
 // BootstrapRestore is the snapshot that a new cluster is restored from.
 type BootstrapRestore struct {
+	// Whether anyone who can write to the store could have made the snapshot.
+	// +optional
+	OriginUnchecked bool `json:"originUnchecked,omitempty"`
+
 	// SHA-256 of the snapshot, in hexadecimal digits.
 	// +kubebuilder:validation:MaxLength=64
 	// +required

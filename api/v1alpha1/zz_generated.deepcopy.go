@@ -1315,6 +1315,11 @@ func (in *RestoreSource) DeepCopyInto(out *RestoreSource) {
 		*out = new(BackupStore)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.Exclude != nil {
+		in, out := &in.Exclude, &out.Exclude
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.Encryption != nil {
 		in, out := &in.Encryption, &out.Encryption
 		*out = new(BackupEncryption)

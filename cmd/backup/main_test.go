@@ -24,6 +24,7 @@ func TestResults(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(volume, "by-hand.db"), append(database, sum[:]...), 0o600))
 	must(t, os.WriteFile(filepath.Join(volume, "cut.db"), database, 0o600))
 	storeFlag := "--store=file://" + volume
+	toFlag := func() string { return "--to=" + filepath.Join(t.TempDir(), "db") }
 	for name, c := range map[string]struct {
 		args   []string
 		code   int
@@ -31,10 +32,10 @@ func TestResults(t *testing.T) {
 	}{
 		"an empty list":           {[]string{"list", storeFlag}, 0, ""},
 		"read a valid file":       {[]string{"read", storeFlag, "--key=by-hand.db"}, 0, ""},
-		"read a damaged file":     {[]string{"read", storeFlag, "--key=cut.db"}, 1, backupformat.Damaged},
-		"a plain file":            {[]string{"fetch", storeFlag, "--key=by-hand.db", "--to=" + filepath.Join(t.TempDir(), "db")}, 0, ""},
-		"a damaged file":          {[]string{"fetch", storeFlag, "--key=cut.db", "--to=" + filepath.Join(t.TempDir(), "db")}, 1, backupformat.Damaged},
-		"no such backup":          {[]string{"fetch", storeFlag, "--name=prod/demo/none", "--to=" + filepath.Join(t.TempDir(), "db")}, 1, backupformat.NoBackup},
+		"read a damaged file":     {[]string{"read", storeFlag, "--key=cut.db"}, backupformat.ExitRefused, backupformat.Damaged},
+		"a plain file":            {[]string{"fetch", storeFlag, "--key=by-hand.db", toFlag()}, 0, ""},
+		"a damaged file":          {[]string{"fetch", storeFlag, "--key=cut.db", toFlag()}, backupformat.ExitRefused, backupformat.Damaged},
+		"no such backup":          {[]string{"fetch", storeFlag, "--name=prod/demo/none", toFlag()}, backupformat.ExitRefused, backupformat.NoBackup},
 		"delete a missing backup": {[]string{"delete", storeFlag, "--name=prod/demo/none.u1", "--uid=u1"}, 0, ""},
 		"cleanup": {
 			[]string{"list", storeFlag, "--series=prod/demo/nightly-", "--expect=prod/demo/nightly-202611280300", "--clean-older-than=24h0m0s"}, 0, "",

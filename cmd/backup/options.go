@@ -32,6 +32,7 @@ type options struct {
 	draftPath        string
 	volumes          []memberVolume
 	controlTLSDir    string
+	allowEmpty       bool
 	outputPath       string
 	cleanOlderThan   time.Duration
 	orphansOlderThan time.Duration
@@ -62,11 +63,7 @@ func parseFlags(command string, args []string, usage io.Writer) (*options, error
 		flags.StringVar(&o.deleteOptions.UID, "uid", "", "UID of the EtcdBackup that must own the backup")
 	case "send":
 		o.bindFetchFlags(flags, &name)
-		flags.Func("volumes", "members to send the snapshot to, as comma-separated HOST:PORT=VOLUME", func(s string) (err error) {
-			o.volumes, err = parseVolumes(s)
-			return err
-		})
-		flags.StringVar(&o.controlTLSDir, "control-tls", "", "directory with restore.crt, restore.key and control-ca.crt for the members' control port")
+		o.bindSendFlags(flags)
 	case "list":
 		flags.Func("series", "list only the backups of one schedule, by name prefix, such as prod/demo/nightly-", func(s string) error {
 			o.series = backupformat.Series(s)
@@ -100,6 +97,9 @@ func (o *options) validate(command string) error {
 		if m.value == "" {
 			return fmt.Errorf("%s needs --%s", command, m.flag)
 		}
+	}
+	if c := o.selector.Cluster; c.Name != "" && c.Namespace == "" {
+		return fmt.Errorf("%s needs --namespace with --cluster", command)
 	}
 	if o.store.URL == "" {
 		return fmt.Errorf("%s needs --store", command)
@@ -175,8 +175,11 @@ func (o *options) bindFetchFlags(flags *flag.FlagSet, name *string) {
 	flags.StringVar(name, "name", "", "name of the backup in the store; if neither --name nor --key is set, the newest backup is used")
 	flags.StringVar(&o.selector.Key, "key", "", "key of an object that etcdctl snapshot save wrote, without a manifest: plain, gzip, zstd or a zip of one file")
 	flags.StringVar(&o.selector.Cluster.Namespace, "namespace", "", "use the newest backup of a cluster in this namespace")
-	flags.StringVar(&o.selector.Cluster.Name, "cluster", "", "use the newest backup of a cluster with this name")
-	flags.StringVar(&o.selector.Cluster.UID, "cluster-uid", "", "use the newest backup of the EtcdCluster with this UID, if several clusters match")
+	flags.StringVar(&o.selector.Cluster.Name, "cluster", "", "use the newest backup of a cluster with this name; needs --namespace")
+	flags.Func("exclude", "comma-separated timeline IDs and backup names (NAME.UID) that do not count as the newest", func(s string) error {
+		o.selector.Exclude = strings.Split(s, ",")
+		return nil
+	})
 	flags.Func("at", "use the newest backup that started at or before this time (RFC 3339)", func(s string) (err error) {
 		o.selector.NotAfter, err = time.Parse(time.RFC3339, s)
 		return err
@@ -188,6 +191,19 @@ func (o *options) bindFetchFlags(flags *flag.FlagSet, name *string) {
 		o.selector.SignedBy, err = backupformat.ParsePublicKey([]byte(s))
 		return err
 	})
+}
+
+func (o *options) bindSendFlags(flags *flag.FlagSet) {
+	flags.Func("volumes", "members to send the snapshot to, as comma-separated HOST:PORT=VOLUME", func(s string) (err error) {
+		o.volumes, err = parseVolumes(s)
+		return err
+	})
+	flags.StringVar(&o.controlTLSDir, "control-tls", "", "directory with restore.crt, restore.key and control-ca.crt for the members' control port")
+	flags.Func("new-cluster", "NAMESPACE/NAME of the cluster that is bootstrapped; fail if the selection bypasses a timeline of its own", func(s string) error {
+		o.selector.NewCluster.Namespace, o.selector.NewCluster.Name, _ = strings.Cut(s, "/")
+		return nil
+	})
+	flags.BoolVar(&o.allowEmpty, "allow-empty", false, "succeed without sending if the store has no backup of the cluster")
 }
 
 func validateOneOf(s string, allowed ...string) error {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -46,9 +47,13 @@ func runSend(ctx context.Context, o *options, result *backupformat.Result) error
 		defer t.client.Close()
 		targets = append(targets, t)
 	}
-	return o.readBackup(ctx, result, func(st *store.Store, identities stream.Identities) (job.FetchResult, error) {
+	err = o.readBackup(ctx, result, func(st *store.Store, identities stream.Identities) (job.FetchResult, error) {
 		return job.Send(ctx, st, o.selector, identities, targets)
 	})
+	if result.StoreEmpty = o.allowEmpty && errors.Is(err, job.ErrStoreEmpty); result.StoreEmpty {
+		return nil
+	}
+	return err
 }
 
 // parseVolumes parses a comma-separated list of HOST:PORT=VOLUME. PORT must be the agents' control port.

@@ -14,5 +14,6 @@ resources:
 - list-backups.yaml
 - restore.yaml
 - restore-in-place.yaml
+- disaster-recovery.yaml
 - explorer.yaml
 - outside.yaml

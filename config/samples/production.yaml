@@ -3,6 +3,9 @@
 # Use at least three nodes. The default spread then allows at most two members on a node,
 # even while other nodes are cordoned or down, and uses zones as evenly as possible.
 # A topologySpreadConstraint of your own on kubernetes.io/hostname would replace it.
+#
+# The same file serves the first day and a disaster: without volumes, the cluster continues from its
+# newest backup. docs/disaster-recovery.md shows how to create the two Secrets, and where to keep them.
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
@@ -13,6 +16,16 @@ spec:
   storage:
     size: 20Gi
     storageClassName: fast # replace with a StorageClass of your Kubernetes
+  bootstrap:
+    ifNoBackup: StartEmpty
+    restore:
+      store: {url: "s3://my-bucket/etcd", secretName: s3-credentials} # the store of the schedule below
+      encryption: {secretName: backup-keys}
+      # Add the output of `openssl pkey -in private-key -pubout`, so that only your own backups are restored:
+      # publicKey: |
+      #   -----BEGIN PUBLIC KEY-----
+      #   ...
+      #   -----END PUBLIC KEY-----
   etcd:
     quotaBackend: 8Gi
     autoCompaction:
@@ -35,3 +48,17 @@ spec:
         memory: 4Gi
       limits:
         memory: 8Gi
+---
+apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdBackupSchedule
+metadata:
+  name: production-hourly
+spec:
+  clusterName: production
+  schedule: "0 * * * *"
+  immediate: true
+  retention: {hourly: 24, daily: 7, weekly: 4}
+  template:
+    store: {url: "s3://my-bucket/etcd", secretName: s3-credentials}
+    encryption: {secretName: backup-keys}
+    signing: {secretName: backup-keys}

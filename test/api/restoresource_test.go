@@ -15,18 +15,17 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// TestOnlyTheJobOfARestoreChanges verifies that every field of RestoreSource except job is immutable. The CEL rules
-// list the fields one by one, so a new field is easy to miss.
+// TestOnlyTheJobOfARestoreChanges verifies that every field of spec.backup except job is immutable. The CEL rule
+// lists the fields one by one, so a new field is easy to miss.
 func TestOnlyTheJobOfARestoreChanges(t *testing.T) {
 	namespace := createNamespace(t, "restoresource")
 	values := map[string]string{
 		"store": `{"url":"s3://other"}`, "encryption": `{"secretName":"keys"}`, "job": `{"priorityClassName":"high"}`,
-		"clusterUID": `"0a1b2c3d-0000-4000-8000-000000000001"`,
+		"exclude": `["c01"]`,
 	}
-	patchFormats := map[string]string{"EtcdCluster": `{"spec":{"bootstrap":{"restore":{%q:%s}}}}`, "EtcdRestore": `{"spec":{"backup":{%q:%s}}}`}
+	const patchFormat = `{"spec":{"backup":{%q:%s}}}`
 	for _, k := range kinds {
-		patchFormat, ok := patchFormats[k.name]
-		if !ok {
+		if k.name != "EtcdRestore" {
 			continue
 		}
 		object, source := &unstructured.Unstructured{}, map[string]any{}

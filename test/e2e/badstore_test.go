@@ -68,7 +68,6 @@ func TestBackupBadStore(t *testing.T) {
 	st.reconfigure(withStoreDown(false), withStoreRate(0))
 	must(t, backupDir.Release())
 	s3Retry, pvcRetry := c.createBackup("after", st.backupStore()), c.createBackup("again", pvcStore)
-	kubectl(t, "-n", ns.name, "delete", "job", "restored-restore", "--ignore-not-found") // as the condition recommends
 	s3Retry.waitForComplete()
 	pvcRetry.waitForComplete()
 	clusterPrefix := "etcd/" + ns.name + "/demo/"

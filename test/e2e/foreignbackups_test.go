@@ -18,7 +18,7 @@ import (
 // TestForeignBackups verifies that clusters and schedules with equal names can share a store. Retention does not
 // delete the backups of another namespace, or of another Kubernetes cluster with the same manifests, which differ only
 // by UID. A cluster that is re-created under the same name is a different cluster: a restore by location lists both
-// UIDs and requires a choice.
+// timelines and requires a choice.
 func TestForeignBackups(t *testing.T) {
 	t.Parallel()
 	ns, otherNS := newNamespace(t), newNamespace(t)
@@ -61,16 +61,16 @@ func TestForeignBackups(t *testing.T) {
 
 	w.verify(c.client())
 
-	uid := foreign.object().UID
+	former := foreign.object().Status.ClusterID
 	foreign.delete()
 	foreign = otherNS.createReadyCluster("demo", 1)
 	foreign.createBackup("again", backupStore).waitForComplete()
 	source := v1alpha1.RestoreSource{Store: &backupStore, ClusterName: "demo"}
 	restored := otherNS.createCluster("restored", 1, withBootstrapFrom(source))
-	restored.waitForStalled(string(reason.RestoreFailed), "2 clusters", string(uid), string(foreign.object().UID))
-	restored.delete()
-	source.ClusterUID = string(uid)
-	restored = otherNS.createCluster("restored", 1, withBootstrapFrom(source))
+	empty := foreign.object().Status.ClusterID
+	restored.waitForStalled(string(reason.RestoreFailed), "2 timelines compete", former, empty)
+	source.Exclude = []string{empty}
+	restored.update(withBootstrapFrom(source))
 	restored.waitForReady()
 	restored.assertRestored(keys, lastRevision)
 }

@@ -48,7 +48,7 @@ func TestUninstallWithBackups(t *testing.T) {
 		ns.waitForDeletion(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: w.pod}})
 	}
 	store := pvcStore
-	other := ns.createReadyCluster("other", 1, withBootstrapFrom(v1alpha1.RestoreSource{Store: &store, ClusterName: "demo", ClusterUID: string(before.UID)}))
+	other := ns.createReadyCluster("other", 1, withBootstrapFrom(v1alpha1.RestoreSource{Store: &store, ClusterName: "demo"}))
 	other.assertRestored(keys, revision)
 }
 

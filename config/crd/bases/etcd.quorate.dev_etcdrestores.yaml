@@ -95,14 +95,6 @@ spec:
                     maxLength: 63
                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                     type: string
-                  clusterUID:
-                    description: |-
-                      UID of the EtcdCluster that was backed up. Required if `store` has backups of several
-                      clusters with that name, for example from two Kubernetes clusters. Without it nothing is
-                      restored, and a message lists the UIDs. Default: the only such cluster.
-                    maxLength: 36
-                    pattern: ^[-0-9a-f]{36}$
-                    type: string
                   encryption:
                     description: |-
                       How to decrypt the backup in `store`: a Secret with the key `identities`. Default: the
@@ -121,6 +113,19 @@ spec:
                     required:
                     - secretName
                     type: object
+                  exclude:
+                    description: |-
+                      Backups in `store` that are never selected. Each entry is the ID of a timeline, or the name
+                      of a backup as NAME.UID. If timelines compete or the newest backup is unusable, nothing is
+                      restored, and a message shows what to list here. The list can stay: a restored cluster has a
+                      new timeline, so its backups are not affected. Default: none.
+                    items:
+                      maxLength: 215
+                      pattern: ^[A-Za-z0-9._-]+$
+                      type: string
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: atomic
                   file:
                     description: |-
                       Name of a file in `store`: a snapshot from `etcdctl snapshot save` (plain, gzip, zstd or a zip of one file), or
@@ -132,8 +137,8 @@ spec:
                   job:
                     description: |-
                       Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup; with
-                      `store`, the settings inherited from the cluster. This is the only field here that
-                      you can change. To apply a change, delete the existing Job, and Quorate recreates it.
+                      `store`, the settings inherited from the cluster. In an EtcdRestore, this is the only field
+                      here that you can change; then delete the existing Job, and Quorate recreates it.
                     properties:
                       affinity:
                         description: |-
@@ -1052,10 +1057,10 @@ spec:
                 - message: specify exactly one of backupName and store
                   rule: has(self.backupName) != has(self.store)
                 - message: the fields at, file, encryption, clusterName, clusterNamespace
-                    and clusterUID require store; remove them when you use backupName
+                    and exclude require store; remove them when you use backupName
                   rule: '!has(self.backupName) || (!has(self.at) && !has(self.file)
                     && !has(self.encryption) && !has(self.clusterName) && !has(self.clusterNamespace)
-                    && !has(self.clusterUID))'
+                    && !has(self.exclude))'
                 - message: 'the fields file and at are mutually exclusive: each selects
                     a backup; remove one of them'
                   rule: '!has(self.file) || !has(self.at)'
@@ -1140,16 +1145,15 @@ spec:
                 : !has(oldSelf.backup.clusterName)) && (has(self.backup.clusterNamespace)
                 ? has(oldSelf.backup.clusterNamespace) && self.backup.clusterNamespace
                 == oldSelf.backup.clusterNamespace : !has(oldSelf.backup.clusterNamespace))
-                && (has(self.backup.clusterUID) ? has(oldSelf.backup.clusterUID) &&
-                self.backup.clusterUID == oldSelf.backup.clusterUID : !has(oldSelf.backup.clusterUID))
-                && (has(self.backup.encryption) ? has(oldSelf.backup.encryption) &&
-                self.backup.encryption == oldSelf.backup.encryption : !has(oldSelf.backup.encryption))
-                && (has(self.backup.publicKey) ? has(oldSelf.backup.publicKey) &&
-                self.backup.publicKey == oldSelf.backup.publicKey : !has(oldSelf.backup.publicKey))
-                && (has(self.backup.file) ? has(oldSelf.backup.file) && self.backup.file
-                == oldSelf.backup.file : !has(oldSelf.backup.file)) && (has(self.backup.at)
-                ? has(oldSelf.backup.at) && self.backup.at == oldSelf.backup.at :
-                !has(oldSelf.backup.at)))'
+                && (has(self.backup.exclude) ? has(oldSelf.backup.exclude) && self.backup.exclude
+                == oldSelf.backup.exclude : !has(oldSelf.backup.exclude)) && (has(self.backup.encryption)
+                ? has(oldSelf.backup.encryption) && self.backup.encryption == oldSelf.backup.encryption
+                : !has(oldSelf.backup.encryption)) && (has(self.backup.publicKey)
+                ? has(oldSelf.backup.publicKey) && self.backup.publicKey == oldSelf.backup.publicKey
+                : !has(oldSelf.backup.publicKey)) && (has(self.backup.file) ? has(oldSelf.backup.file)
+                && self.backup.file == oldSelf.backup.file : !has(oldSelf.backup.file))
+                && (has(self.backup.at) ? has(oldSelf.backup.at) && self.backup.at
+                == oldSelf.backup.at : !has(oldSelf.backup.at)))'
             - fieldPath: .dryRun
               message: spec.dryRun cannot be set later, because the restore may have
                 already started; to cancel it, delete the EtcdRestore

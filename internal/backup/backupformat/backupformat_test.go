@@ -165,26 +165,6 @@ func TestListing(t *testing.T) {
 	if diff := cmp.Diff([]string{"c", "d", "a", "b"}, order); diff != "" {
 		t.Error(diff)
 	}
-	for _, c := range []struct {
-		namespace, cluster string
-		hour               int
-		want               string
-	}{
-		{"", "", 0, "c d"}, {"prod", "demo", 0, "d"}, {"prod", "demo", 4, "a"}, {"prod", "demo", 5, "d"},
-		{"prod", "demo", 2, ""}, {"dev", "demo", 0, ""},
-	} {
-		var notAfter time.Time
-		if c.hour > 0 {
-			notAfter = time.Date(2026, 11, 28, c.hour, 0, 0, 0, time.UTC)
-		}
-		var names []string
-		for _, b := range l.Latest(Cluster{Namespace: c.namespace, Name: c.cluster}, notAfter) {
-			names = append(names, b.Name)
-		}
-		if got := strings.Join(names, " "); got != c.want {
-			t.Errorf("%+v: %q", c, got)
-		}
-	}
 }
 
 // TestMissingIndexesFitInResult verifies that the termination message has room for the indexes of as many backups as

@@ -2,10 +2,8 @@ package backupformat
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
-	"time"
 )
 
 // Listing describes the contents of a store.
@@ -29,24 +27,4 @@ func (l *Listing) Sort() {
 	slices.Sort(l.Orphans)
 	slices.Sort(l.Broken)
 	slices.Sort(l.UnknownFormat)
-}
-
-// Latest returns, for each cluster that matches filter, the newest backup that started at or before notAfter. The
-// result is sorted newest first. An empty field of filter matches every cluster, and a zero time means no limit.
-// Clusters with the same name are distinguished by their UIDs.
-func (l Listing) Latest(filter Cluster, notAfter time.Time) []Manifest {
-	latest := map[Cluster]Manifest{}
-	for _, b := range l.Backups {
-		c := b.Cluster
-		c.ID = "" // a restore changes the etcd cluster ID
-		switch {
-		case filter.Namespace != "" && c.Namespace != filter.Namespace, filter.Name != "" && c.Name != filter.Name, filter.UID != "" && c.UID != filter.UID:
-		case !notAfter.IsZero() && b.CreatedAt.After(notAfter):
-		case b.CreatedAt.After(latest[c].CreatedAt):
-			latest[c] = b
-		}
-	}
-	found := Listing{Backups: slices.Collect(maps.Values(latest))}
-	found.Sort()
-	return found.Backups
 }

@@ -59,16 +59,6 @@ func OwnerUID(name string) string {
 	return uid
 }
 
-// MayBelongTo reports whether the named backup can be one of the cluster, judging by the name alone. It is false only
-// for an OwnedName of another namespace or cluster. An empty field of cluster matches every name.
-func MayBelongTo(name string, cluster Cluster) bool {
-	segments := strings.Split(name, "/")
-	if len(segments) != 3 || OwnerUID(name) == "" {
-		return true
-	}
-	return (cluster.Namespace == "" || cluster.Namespace == segments[0]) && (cluster.Name == "" || cluster.Name == segments[1])
-}
-
 // Kind is the type of an object in a store.
 type Kind int
 

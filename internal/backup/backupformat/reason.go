@@ -11,10 +11,20 @@ const ExitRefused = 3
 func (r Reason) IsPermanent() bool {
 	switch r {
 	case AccessDenied, BadCredentials, UntrustedCertificate, WrongBucket, StoreFull, ReadOnly, BadLocation, Refused, ProxyDenied, DeletionRefused,
-		NotTrusted, SeveralClusters, UnknownFormat, TooLarge:
+		NotTrusted, CompetingTimelines, UnknownFormat, TooLarge:
 		return true
 	}
 	return false
+}
+
+// IsOutage reports whether the store, or the service that grants access to it, may only be down for the moment.
+func (r Reason) IsOutage() bool {
+	return r == Unreachable || r == Interrupted || r == NoIdentity || r == Unknown
+}
+
+// IsUnusableBackup reports whether a restore has failed because the backup is missing, damaged or cannot be decrypted.
+func (r Reason) IsUnusableBackup() bool {
+	return r == NoBackup || r == Damaged || r == BrokenManifest || r == WrongKey
 }
 
 // Errors from a store.
@@ -114,9 +124,9 @@ const (
 	// NoBackup: the store has no backup with this name, or none that is old enough.
 	// Next: Correct the name or the time.
 	NoBackup Reason = "NoBackup"
-	// SeveralClusters: the store has backups of several clusters with this name.
-	// Next: Set clusterUID to one of those that the message lists.
-	SeveralClusters Reason = "SeveralClusters"
+	// CompetingTimelines: the store has backups of several histories of the cluster, and none continues all others.
+	// Next: Choose one, and set exclude as the message shows: docs/disaster-recovery.md.
+	CompetingTimelines Reason = "CompetingTimelines"
 	// NotTrusted: the backup is not the one that was recorded, or is not signed or encrypted as asked.
 	// Next: Use another backup, and find out who wrote this one.
 	NotTrusted Reason = "NotTrusted"

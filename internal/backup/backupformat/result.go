@@ -22,6 +22,8 @@ type Result struct {
 	Message string `json:"message,omitempty"`
 	// Location is the URL of the backup's data, or of the store.
 	Location string `json:"location,omitempty"`
+	// StoreEmpty is true if send was allowed to find no backup of the cluster, and the store has none.
+	StoreEmpty bool `json:"storeEmpty,omitempty"`
 	// Existing is true if an earlier attempt had already completed the backup.
 	Existing bool `json:"existing,omitempty"`
 	// Manifest is the backup's manifest. Encode omits its recipients.

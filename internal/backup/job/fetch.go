@@ -1,13 +1,10 @@
 package job
 
 import (
-	"cmp"
 	"context"
 	"crypto/ed25519"
 	"fmt"
 	"io"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -21,10 +18,14 @@ import (
 type Selector struct {
 	Name string
 	Key  string
-	// Cluster restricts the search for the newest backup to one cluster. Its UID is optional, because all UIDs change
-	// when a Kubernetes cluster is lost and recreated. NotAfter, unless it is zero, excludes backups that started later.
-	Cluster  backupformat.Cluster
+	// Cluster has the namespace and name whose newest backup is selected.
+	Cluster backupformat.Cluster
+	// NotAfter, unless it is zero, excludes backups that started later.
 	NotAfter time.Time
+	// Exclude lists timeline IDs, and names of backups without their directory.
+	Exclude []string
+	// NewCluster has the namespace and name of the cluster that is bootstrapped. It is zero for an in-place restore.
+	NewCluster backupformat.Cluster
 	Trust
 }
 
@@ -51,7 +52,7 @@ func (t Trust) checkTrusted(st Store, m backupformat.Manifest) error {
 			"Restore another backup, or ask for one without encryption if you know that it is yours", st.URL(m.Name))
 	case t.SignedBy != nil && !m.SignedBy(t.SignedBy):
 		return backupformat.NotTrusted.Errorf("%s is not signed with the key that was given: somebody may have put it there. "+
-			"Restore another backup, or delete the object and apply it again with the right publicKey if you know that it is yours", st.URL(m.Name))
+			"Restore another backup, or correct publicKey if you know that it is yours", st.URL(m.Name))
 	}
 	return nil
 }
@@ -72,12 +73,16 @@ type FetchResult struct {
 
 // Fetch writes the plain snapshot of a backup to path. The file appears only after every byte has been verified.
 func Fetch(ctx context.Context, st Store, selector Selector, identities stream.Identities, path string) (FetchResult, error) {
-	return consumeSnapshot(ctx, st, selector, identities, "fetch", func(src io.Reader) error { return writeFileAtomic(path, src) })
+	return withSelected(ctx, st, selector, identities, func(s Selector) (FetchResult, error) {
+		return consumeSnapshot(ctx, st, s, identities, "fetch", func(src io.Reader) error { return writeFileAtomic(path, src) })
+	})
 }
 
 // Read reads a backup to the end and discards the data. It succeeds only if every byte was verified.
 func Read(ctx context.Context, st Store, selector Selector, identities stream.Identities) (FetchResult, error) {
-	return consumeSnapshot(ctx, st, selector, identities, "read", drain)
+	return withSelected(ctx, st, selector, identities, func(s Selector) (FetchResult, error) {
+		return consumeSnapshot(ctx, st, s, identities, "read", drain)
+	})
 }
 
 // consumeSnapshot passes the plain snapshot of a backup to read, which must read it to the end. verb is used in error
@@ -120,7 +125,7 @@ func (p *SnapshotReader) Close() error {
 	return p.src.Close()
 }
 
-// Open returns a reader for the plain snapshot of a backup. The caller must close it.
+// Open returns a reader for the plain snapshot that selector.Name or selector.Key selects. The caller must close it.
 func Open(ctx context.Context, st Store, selector Selector, identities stream.Identities) (*SnapshotReader, FetchResult, error) {
 	if selector.Key != "" {
 		return openFile(ctx, st, selector.Key)
@@ -162,65 +167,13 @@ func openFile(ctx context.Context, st Store, key string) (*SnapshotReader, Fetch
 	return &SnapshotReader{reader, src}, FetchResult{Key: key}, nil
 }
 
-// findManifest returns the manifest of the selected backup, which meets the trust requirements.
+// findManifest returns the manifest of the named backup, which meets the trust requirements.
 func (s Selector) findManifest(ctx context.Context, st Store) (backupformat.Manifest, error) {
-	if s.Name != "" {
-		m, err := ReadManifest(ctx, st, s.Name)
-		if err == nil {
-			err = s.checkTrusted(st, m)
-		} else if s.SHA256 != "" && ReasonOf(err) == backupformat.NoBackup { // the backup existed when its checksum was recorded
-			err = backupformat.NoBackup.Errorf("there is no backup %s: %s", st.URL(s.Name), deletedHint)
-		}
-		return m, err
+	m, err := ReadManifest(ctx, st, s.Name)
+	if err == nil {
+		err = s.checkTrusted(st, m)
+	} else if s.SHA256 != "" && ReasonOf(err) == backupformat.NoBackup { // the backup existed when its checksum was recorded
+		err = backupformat.NoBackup.Errorf("there is no backup %s: %s", st.URL(s.Name), deletedHint)
 	}
-	listing, err := List(ctx, st, "", time.Time{})
-	if err != nil {
-		return backupformat.Manifest{}, err
-	}
-	if err := s.rejectUnknownFormats(ctx, st, listing.UnknownFormat); err != nil {
-		return backupformat.Manifest{}, err
-	}
-	var firstTrustErr error
-	listing.Backups = slices.DeleteFunc(listing.Backups, func(m backupformat.Manifest) bool {
-		trustErr := s.checkTrusted(st, m)
-		firstTrustErr = cmp.Or(firstTrustErr, trustErr)
-		return trustErr != nil
-	})
-	switch latest := listing.Latest(s.Cluster, s.NotAfter); len(latest) {
-	case 0:
-		if firstTrustErr != nil {
-			return backupformat.Manifest{}, firstTrustErr
-		}
-		return backupformat.Manifest{}, backupformat.NoBackup.Errorf("none of the %d backups in %s is of the cluster and the time asked for",
-			len(listing.Backups), st.URL(""))
-	case 1:
-		return latest[0], nil
-	default:
-		var choices []string
-		for _, m := range latest {
-			choices = append(choices, fmt.Sprintf("clusterUID %s (%s/%s, newest %s of %s, revision %d)",
-				m.Cluster.UID, m.Cluster.Namespace, m.Cluster.Name, m.Name, m.CreatedAt.Format(time.RFC3339), m.Revision))
-		}
-		return backupformat.Manifest{}, backupformat.SeveralClusters.Errorf("%s has backups of %d clusters that match, so choose one: "+
-			"delete the object and apply it again with one of these beside store: %s", st.URL(""), len(latest), strings.Join(choices, "; "))
-	}
-}
-
-// rejectUnknownFormats returns an error if one of the named backups, whose format is unknown, may belong to the selected
-// cluster. Its creation time cannot be read, so it may be the newest. Skipping it would silently restore older data.
-func (s Selector) rejectUnknownFormats(ctx context.Context, st Store, names []string) error {
-	for _, name := range names {
-		if !backupformat.MayBelongTo(name, s.Cluster) {
-			continue
-		}
-		_, err := ReadManifest(ctx, st, name)
-		if ReasonOf(err) == backupformat.UnknownFormat {
-			return fmt.Errorf("the newest backup cannot be determined: %w. "+
-				"To restore a readable backup instead, move the manifests and data in that format out of %s", err, st.URL(""))
-		}
-		if err != nil && ReasonOf(err) != backupformat.NoBackup {
-			return err
-		}
-	}
-	return nil
+	return m, err
 }

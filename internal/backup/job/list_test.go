@@ -3,7 +3,6 @@ package job
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -183,43 +182,6 @@ func TestDeleteLeavesUnownedBackup(t *testing.T) {
 	if remaining := listObjectSizes(t, st); len(remaining) != 2 {
 		t.Errorf("remaining objects: %v", remaining)
 	}
-}
-
-func TestFetchLatest(t *testing.T) {
-	source, st := newThreeMemberCluster(), newStore(t)
-	var createdAt []time.Time
-	for i, uid := range []string{"u1", "u1", "u2"} { // the last backup belongs to another cluster with the same name
-		o := newSaveOptions(fmt.Sprintf("b%d", i))
-		o.Cluster.UID = uid
-		source.content = newSnapshot(int64(i), 512*10)
-		saved := mustSave(t, source, st, o)
-		createdAt = append(createdAt, saved.Manifest.CreatedAt)
-	}
-	demo := backupformat.Cluster{Namespace: "prod", Name: "demo"}
-	for _, c := range []struct {
-		selector Selector
-		want     string
-	}{
-		{Selector{Cluster: backupformat.Cluster{UID: "u1"}}, "b1"},
-		{Selector{Cluster: backupformat.Cluster{Namespace: "prod", Name: "demo", UID: "u2"}}, "b2"},
-		{Selector{Cluster: demo, NotAfter: createdAt[0]}, "b0"},
-		{Selector{NotAfter: createdAt[2].Add(-time.Nanosecond)}, "b1"},
-	} {
-		fetched, _, err := fetchToTempFile(t, st, c.selector, stream.Identities{})
-		if err != nil || fetched.Manifest.Name != c.want {
-			t.Errorf("%+v: %+v, %v", c.selector, fetched.Manifest, err)
-		}
-	}
-	_, _, err := fetchToTempFile(t, st, Selector{Cluster: demo}, stream.Identities{})
-	assertReason(t, err, backupformat.SeveralClusters)
-	if message := fmt.Sprint(err); !strings.Contains(message, "clusterUID u2 (prod/demo, newest b2 of") ||
-		!strings.Contains(message, "clusterUID u1 (prod/demo, newest b1 of") {
-		t.Errorf("the error does not list both clusters: %s", message)
-	}
-	_, _, err = fetchToTempFile(t, st, Selector{Cluster: demo, NotAfter: createdAt[0].Add(-time.Hour)}, stream.Identities{})
-	assertReason(t, err, backupformat.NoBackup)
-	_, _, err = fetchToTempFile(t, st, Selector{Name: "b9"}, stream.Identities{})
-	assertReason(t, err, backupformat.NoBackup)
 }
 
 // TestFetchPlainFile verifies that a file from etcdctl snapshot save, which has no manifest, is checked against its

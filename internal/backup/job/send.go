@@ -24,6 +24,10 @@ type Target interface {
 // has the snapshot once its Put has succeeded, and never keeps a partial one. A file without a manifest is first read
 // once more, to compute its size and checksum.
 func Send(ctx context.Context, st Store, selector Selector, identities stream.Identities, targets []Target) (FetchResult, error) {
+	return withSelected(ctx, st, selector, identities, func(s Selector) (FetchResult, error) { return sendSelected(ctx, st, s, identities, targets) })
+}
+
+func sendSelected(ctx context.Context, st Store, selector Selector, identities stream.Identities, targets []Target) (FetchResult, error) {
 	src, fetched, err := Open(ctx, st, selector, identities)
 	if err != nil {
 		return FetchResult{}, err

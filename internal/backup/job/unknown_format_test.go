@@ -75,7 +75,7 @@ func TestUnknownFormatMayBeNewest(t *testing.T) {
 	const readableBackup = "prod/demo/readable.u1"
 	st := newStore(t)
 	mustSave(t, newThreeMemberCluster(), st, newSaveOptions(readableBackup))
-	for name, wantRejected := range map[string]bool{futureBackup: true, "by-hand": true, "prod/other/future.u2": false, "dev/demo/future.u2": false} {
+	for name, wantRejected := range map[string]bool{futureBackup: true, "prod/demo/by-hand": true, "prod/other/future.u2": false, "dev/demo/future.u2": false} {
 		key := backupformat.ManifestName(name)
 		must(t, st.PutBytes(t.Context(), key, true, []byte(`{"formatVersion": 2}`)))
 		_, err := Read(t.Context(), st, demoSelector, stream.Identities{})
@@ -85,7 +85,7 @@ func TestUnknownFormatMayBeNewest(t *testing.T) {
 		_, err = Read(t.Context(), st, Selector{Name: readableBackup}, stream.Identities{})
 		must(t, err)
 
-		// Moving the backup away, as the message advises, unblocks the restore.
+		// Moving the backup away unblocks the restore.
 		must(t, st.Delete(t.Context(), key))
 		_, err = Read(t.Context(), st, demoSelector, stream.Identities{})
 		must(t, err)

@@ -40,7 +40,7 @@ func NewReader(src io.Reader, m backupformat.Manifest, ids Identities) (*Reader,
 	if m.Encryption != nil {
 		if ids.Empty() {
 			return nil, backupformat.WrongKey.Errorf("snapshot is encrypted, and there is no identity to open it: give that of one of its recipients, %s. "+
-				"Put it under identities in a Secret, and delete the object and apply it again with encryption.secretName",
+				"Put it under identities in a Secret, and name that in encryption.secretName",
 				strings.Join(m.Encryption.Recipients, ", "))
 		}
 		decrypted, err := age.Decrypt(r.source, ids.keys...)

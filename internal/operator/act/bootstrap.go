@@ -75,6 +75,9 @@ func (a *Actor) recordBootstrap(ctx context.Context, s *Scope, step action.Actio
 	if s.Cluster.Status.ClusterID != "" {
 		return errors.New("the cluster is formed")
 	}
+	if spec := s.Cluster.Spec.Bootstrap; spec != nil && bootstrap.Restore != nil && activeRestore(s.Cluster) == nil {
+		bootstrap.Restore.OriginUnchecked = resource.IsSourceUnauthenticated(spec.Restore) // recorded, because the spec may change
+	}
 	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Bootstrap = bootstrap })
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/backupplan/retention"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // pendingRestore is an unfinished restore, either in place or into a new cluster.
@@ -39,19 +40,11 @@ func (o *Observer) listPendingRestores(ctx context.Context, namespace string) ([
 		return nil, fmt.Errorf("list EtcdClusters: %w", err)
 	}
 	for i := range clusters.Items {
-		if c := &clusters.Items[i]; mayNeedBootstrapBackup(c) {
+		if c := &clusters.Items[i]; resource.AwaitsBootstrapBackup(c) {
 			pending = append(pending, pendingRestore{c, v1alpha1.KindEtcdCluster, c.Name, c.Spec.Bootstrap.Restore, false})
 		}
 	}
 	return pending, nil
-}
-
-// mayNeedBootstrapBackup reports whether the backup in spec.bootstrap.restore may still be restored. For a cluster on
-// existing volumes, only Ready=True shows that the restore was not skipped: any other reason can hide RestoreSkipped,
-// and stopped members give no evidence.
-func mayNeedBootstrapBackup(c *v1alpha1.EtcdCluster) bool {
-	return bootstrapsFromBackup(c) &&
-		(c.Status.ClusterID == "" || hasCreatedNoData(c) && !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionReady))
 }
 
 // listBackupsInUse returns the names of the EtcdBackups that pending restores are about to read. Retention keeps these

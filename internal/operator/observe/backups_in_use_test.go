@@ -55,8 +55,7 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 		"until just after a Job began": {newRestore(v1alpha1.RestoreSource{Store: &store, At: "2026-01-01T12:00:01Z"}), true},
 		"the newest, as it was":        {newRestore(v1alpha1.RestoreSource{Store: &store}), true},
 		"into a new cluster":           {newClone(v1alpha1.RestoreSource{Store: &store, ClusterName: "demo"}), true},
-		"onto old volumes":             {newFormedClone("False", "RestoreSkipped", nil), true},
-		"onto old volumes, restarting": {newFormedClone("False", "QuorumLost", nil), true},
+		"onto old volumes, restarting": {newFormedClone("False", "QuorumLost", nil), false},
 		"applied again":                {newFormedClone("True", "Steady", nil), false},
 		"restored already":             {newFormedClone("False", "QuorumLost", &v1alpha1.BootstrapRecord{}), false},
 		"until a later time":           {newRestore(v1alpha1.RestoreSource{Store: &store, At: "2026-01-01T12:01:00Z"}), false},
@@ -77,7 +76,7 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 		toDelete.Annotations = map[string]string{v1alpha1.AnnotationDeleteData: "true"}
 		backupResult, err := newTestObserver(nil, newCluster(setFormed), toDelete, newBackup(now), c.restore).ObserveBackup(t.Context(), toDelete)
 		must(t, err)
-		wantWait := c.wantKept || name == "until a later time" // The restore reads this backup if it has a clusterUID, or the later backup is gone.
+		wantWait := c.wantKept || name == "until a later time" // The restore reads this backup if the later one is excluded or gone.
 		if neededBy := backupResult.Observation.NeededBy; (neededBy != "") != wantWait {
 			t.Errorf("%s: delete-data waits for %q; want a wait: %v", name, neededBy, wantWait)
 		}

@@ -18,8 +18,9 @@ import (
 )
 
 // observeBootstrapSource stores in res the backup that the cluster bootstraps from, and the state of the Job that
-// sends it to the members. It does nothing once the cluster has formed.
+// sends it to the members. For a formed cluster, it only notes whether the restore was skipped.
 func (o *Observer) observeBootstrapSource(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
+	res.Observation.RestoreSkipped = isRestoreSkipped(c)
 	if !resource.UsesSendJob(c) || c.Status.ClusterID != "" {
 		return nil
 	}
@@ -30,10 +31,18 @@ func (o *Observer) observeBootstrapSource(ctx context.Context, c *v1alpha1.EtcdC
 		return nil
 	}
 	src, from, err := o.observeBackupSource(ctx, c, backupRequest{
-		c, c, *c.Spec.Bootstrap.Restore, "spec.bootstrap.restore", "The cluster begins", "Delete the EtcdCluster and apply it",
+		c, c, *c.Spec.Bootstrap.Restore, "spec.bootstrap.restore", "The cluster begins", "Apply the EtcdCluster",
 	})
 	res.Observation.BackupSource, res.RestoreFrom = src, from
 	return err
+}
+
+// isRestoreSkipped reports whether existing data took precedence over spec.bootstrap.restore: the cluster found it on
+// its volumes, or had already started empty although the spec now demands a backup.
+func isRestoreSkipped(c *v1alpha1.EtcdCluster) bool {
+	record := c.Status.Bootstrap
+	return c.Spec.Bootstrap != nil && c.Status.ClusterID != "" && c.Status.Restore == nil &&
+		(record == nil || record.Restore == nil && !resource.MayStartEmpty(c))
 }
 
 // backupRequest is a request to restore a backup, with the phrases that messages about it use.
@@ -78,12 +87,20 @@ func (o *Observer) observeBackupSource(ctx context.Context, c *v1alpha1.EtcdClus
 		src.Location = describeBackupLocation(*from)
 	}
 	src.Job = resource.SendJobName(req.requester)
-	_, job, err := o.observeJob(ctx, req.requester, src.Job)
+	liveJob, job, err := o.observeJob(ctx, req.requester, src.Job)
 	if err != nil {
 		return nil, nil, err
 	}
 	src.State, src.PodProblem = plannerJobStates[job.State], job.PodProblem
+	src.JobOutdated = liveJob != nil && resource.IsSendJobOutdated(c, liveJob)
+	if r := job.Result; r != nil {
+		src.StoreEmpty = r.StoreEmpty && job.State == backupplan.JobSucceeded && req.requester == client.Object(c) && resource.MayStartEmpty(c)
+		src.Retryable = r.Reason.IsOutage() && resource.DrillScheduleName(c) == "" // A drill reports the failure instead.
+	}
 	plain, manifest, failure := unpackJobResult(job)
+	if manifest != nil && from != nil && from.Name == "" {
+		src.Location = describeBackupLocation(resource.RestoreFrom{Store: from.Store, Name: manifest.Name})
+	}
 	src.Failure, src.SHA256 = failure, plain.SHA256
 	if manifest != nil {
 		src.Version, src.Revision = backupVersionAndRevision(from, manifest)

@@ -17,8 +17,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// TestOriginUnchecked verifies that the status keeps warning about a backup of unauthenticated origin, both for a new
-// cluster and for an in-place restore.
+// TestOriginUnchecked verifies that the status keeps warning about a backup of unauthenticated origin that was
+// restored in place. spec.bootstrap alone causes no warning.
 func TestOriginUnchecked(t *testing.T) {
 	store := &v1alpha1.BackupStore{URL: "volume://backups"}
 	for _, c := range []struct {
@@ -35,12 +35,8 @@ func TestOriginUnchecked(t *testing.T) {
 		restored := newCluster(setFormed, func(cl *v1alpha1.EtcdCluster) {
 			cl.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &c.from}
 		})
-		if got := buildDesired(restored, now).OriginUnchecked; got != c.unchecked {
-			t.Errorf("a cluster that began with %s: unchecked is %t", c.name, got)
-		}
-		restored.Status.Epoch = 2
 		if buildDesired(restored, now).OriginUnchecked {
-			t.Errorf("a cluster that began with %s still warns after its data was replaced", c.name)
+			t.Errorf("a formed cluster warns about %s, which it never restored", c.name)
 		}
 
 		request, _ := mustObserveRestore(t, newCluster(setFormed), newTestRestore(c.from))

@@ -32,7 +32,7 @@ func (o *Observer) observeDrillCluster(ctx context.Context, c *v1alpha1.EtcdClus
 		Run:      drill.Run{Name: c.Name, Started: c.CreationTimestamp.Time},
 		Deleting: c.DeletionTimestamp != nil,
 	}
-	if resource.UsesSendJob(c) {
+	if c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Restore != nil {
 		progress.Backup = c.Spec.Bootstrap.Restore.BackupName
 	}
 	if progress.Deleting || c.Name == finishedName {

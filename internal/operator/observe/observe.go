@@ -137,7 +137,7 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 	// Each step stores its findings in res, and may use those of earlier steps.
 	for _, step := range []func(context.Context, *v1alpha1.EtcdCluster, *Result) error{
 		o.observeBackupHealth, o.observeStatefulSet, o.observeMembers, o.observeCertificates, o.observeAgents, o.observeClientRouting, o.observePVCs,
-		o.observeObjects, o.observeIssuerCertificate, o.observeRestores, o.observeUnlabelledEpochs, o.observeBootstrapSource, o.observeSkippedRestore,
+		o.observeObjects, o.observeIssuerCertificate, o.observeRestores, o.observeUnlabelledEpochs, o.observeBootstrapSource,
 	} {
 		if err := step(ctx, cluster, res); err != nil {
 			return nil, err
@@ -187,8 +187,8 @@ func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 	if size := c.Spec.Storage.Size; size != nil {
 		d.StorageSize, d.NewVolumeQuota = size.Value(), resource.QuotaBackendBytes(c.Spec)
 	}
-	if b := c.Spec.Bootstrap; b != nil && resource.Epoch(c) == 1 { // The data of later epochs comes from an EtcdRestore.
-		d.OriginUnchecked = resource.IsSourceUnauthenticated(b.Restore)
+	if b := c.Status.Bootstrap; b != nil && b.Restore != nil {
+		d.OriginUnchecked = b.Restore.OriginUnchecked
 	}
 	return d
 }

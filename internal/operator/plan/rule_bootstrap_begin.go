@@ -42,6 +42,10 @@ func beginBootstrap(p *planner) *Decision {
 		if d := copySnapshot(p, candidates); d != nil {
 			return d
 		}
+		if p.BackupSource.StoreEmpty {
+			return act(action.BeginBootstrap{Members: asBootstrapMembers(candidates)}, reason.Forming,
+				"The store has no backup of this cluster, and spec.bootstrap.ifNoBackup is StartEmpty. Forming an empty cluster.")
+		}
 		return act(p.beginFromBackup(candidates), reason.Restoring,
 			fmt.Sprintf("The backup %s is on the volume of each member. Forming a cluster from it.", p.BackupSource.Location))
 	}

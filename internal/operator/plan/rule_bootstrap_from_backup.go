@@ -22,9 +22,18 @@ func (p *planner) rollbackAdvice() string {
 	return ""
 }
 
-// otherBackupAdvice explains how to correct a mistyped backup or store. The API server rejects changes to these fields.
+// otherBackupAdvice explains how to correct a mistyped backup or store.
 func (p *planner) otherBackupAdvice() string {
-	return cmp.Or(p.rollbackAdvice(), " To name another backup or store, delete the EtcdCluster and apply a corrected one.")
+	return cmp.Or(p.rollbackAdvice(), " If you correct spec.bootstrap, Quorate tries again by itself.")
+}
+
+// skippedRestoreNote says that existing data took precedence over the backup. It returns "" if it did not.
+func (p *planner) skippedRestoreNote() string {
+	if !p.RestoreSkipped {
+		return ""
+	}
+	return " It serves the data that its PVCs already had: spec.bootstrap.restore applies only to empty volumes. " +
+		"To replace this data with the backup, apply an EtcdRestore (https://github.com/quorate/quorate/blob/main/docs/restore.md)."
 }
 
 func (p *planner) jobFieldPath() string {
@@ -35,12 +44,26 @@ func (p *planner) jobFieldPath() string {
 }
 
 // copySnapshot stages the same snapshot on every volume before the bootstrap is recorded, so that no member can start
-// from other data. It returns nil once that is done.
+// from other data. It returns nil once that is done, or if the cluster may start empty.
 func copySnapshot(p *planner, candidates []state.Member) *Decision {
 	source := p.BackupSource
 	if source == nil {
 		return wait(reason.Restoring, "The backup to restore is not known yet.")
 	}
+	switch {
+	case source.JobOutdated:
+		return act(action.DeleteSendJob{}, reason.Restoring, fmt.Sprintf("The spec has changed. Replacing Job %q.", source.Job))
+	case source.State == state.JobFailed && source.Retryable: // The back-off between the Job's pods limits the rate.
+		return act(action.DeleteSendJob{}, reason.Restoring,
+			fmt.Sprintf("The store is not available: %s. Trying again.", strings.TrimSuffix(source.Failure, "."))+p.rollbackAdvice())
+	case source.StoreEmpty:
+		return nil
+	}
+	return runSendJob(p, source, candidates)
+}
+
+// runSendJob starts the Job that copies the snapshot, and follows it until the snapshot is on every volume.
+func runSendJob(p *planner, source *state.BackupSource, candidates []state.Member) *Decision {
 	staged := joinNamesWithoutSnapshot(candidates, source.SHA256) == ""
 	waitForCopy := wait(reason.Restoring, fmt.Sprintf("Copying the backup %s to the members%s.", source.Location, describeCopyProgress(candidates)))
 	switch {

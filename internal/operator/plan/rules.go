@@ -210,6 +210,4 @@ var followUpRules = []rule{
 	{"fullVolume", reportNearlyFullVolumes},
 	// Report PVCs of removed members that still exist.
 	{"staleClaimProgress", reportStalePVCs},
-	// Report that spec.bootstrap.restore was skipped because the PVCs already had data.
-	{"skippedRestore", reportSkippedRestore},
 }

@@ -78,7 +78,7 @@ func TestGoldenRestores(t *testing.T) {
 	in := defaultInputs()
 	store := v1alpha1.BackupStore{URL: "s3://bucket/prefix", SecretName: "s3"}
 	in.Cluster.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{
-		Store: &store, At: "2026-01-31T12:00:00Z", ClusterName: "old", ClusterUID: "0a1b2c3d-0000-4000-8000-000000000001",
+		Store: &store, At: "2026-01-31T12:00:00Z", ClusterName: "old", Exclude: []string{"c01", "nightly.u1"},
 		Encryption: &v1alpha1.BackupEncryption{SecretName: "age"},
 		PublicKey:  "-----BEGIN PUBLIC KEY-----\nMCow\n-----END PUBLIC KEY-----\n",
 	}}

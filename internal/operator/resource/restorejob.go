@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -19,6 +20,9 @@ import (
 const (
 	componentRestore = "restore"
 	restoreDeadline  = 24 * time.Hour
+
+	// annotationGeneration is the generation of the EtcdCluster for which the send Job of a bootstrap was created.
+	annotationGeneration = v1alpha1.GroupName + "/cluster-generation"
 
 	volumeControl = "control-tls"
 	mountControl  = "/etc/quorate/control"
@@ -46,12 +50,16 @@ func VerificationJobName(restore string) string { return restore + "-proof" }
 // after the first verification.
 func SecondVerificationJobName(restore string) string { return restore + "-proof2" }
 
-// UsesSendJob reports whether a cluster's spec bootstraps it from a backup, or an in-place restore from a backup is in
-// progress.
+// AwaitsBootstrapBackup reports whether spec.bootstrap.restore is in effect, which ends when the cluster has formed.
+func AwaitsBootstrapBackup(c *v1alpha1.EtcdCluster) bool {
+	return c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Restore != nil && c.Status.ClusterID == ""
+}
+
+// UsesSendJob reports whether a bootstrap or an in-place restore from a backup is in progress.
 func UsesSendJob(c *v1alpha1.EtcdCluster) bool {
 	r := c.Status.Restore
 	inPlace := r != nil && r.Source == v1alpha1.RestoreFromBackup && r.CompletedAt == nil
-	return inPlace || c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Restore != nil
+	return inPlace || AwaitsBootstrapBackup(c)
 }
 
 // IsSourceUnauthenticated reports whether any writer of the store could have forged the backup: the source names no
@@ -69,9 +77,9 @@ type RestoreFrom struct {
 	// Namespace and Cluster up to the time At is used.
 	Name               string
 	Namespace, Cluster string
-	// ClusterUID selects one cluster if several have had the same name.
-	ClusterUID string
-	At         string
+	// Exclude lists the timelines and backups that do not count as the newest.
+	Exclude []string
+	At      string
 	// File is the path of an etcdctl snapshot, relative to the store's URL.
 	File string
 	// SHA256 is the checksum of the database, as recorded by the EtcdBackup or verified by the restore.
@@ -94,7 +102,7 @@ func RestoreFromBackup(b *v1alpha1.EtcdBackup, s v1alpha1.RestoreSource) Restore
 // RestoreFromStore resolves a RestoreSource that names a store, with defaults from the cluster. s.Store must not be nil.
 func RestoreFromStore(c *v1alpha1.EtcdCluster, s v1alpha1.RestoreSource) RestoreFrom {
 	return RestoreFrom{
-		Store: *s.Store, Encryption: s.Encryption, At: s.At, File: s.File, ClusterUID: s.ClusterUID, PublicKey: s.PublicKey,
+		Store: *s.Store, Encryption: s.Encryption, At: s.At, File: s.File, Exclude: s.Exclude, PublicKey: s.PublicKey,
 		Namespace: cmp.Or(s.ClusterNamespace, c.Namespace), Cluster: cmp.Or(s.ClusterName, c.Name),
 		Job: ptr.Deref(s.Job, v1alpha1.JobTemplate{}),
 	}
@@ -119,8 +127,8 @@ func (f RestoreFrom) selectorArgs() []string {
 		return append([]string{"--name=" + f.Name}, verifyArgs...)
 	}
 	args := append([]string{"--namespace=" + f.Namespace, "--cluster=" + f.Cluster}, verifyArgs...)
-	if f.ClusterUID != "" {
-		args = append(args, "--cluster-uid="+f.ClusterUID)
+	if len(f.Exclude) > 0 {
+		args = append(args, "--exclude="+strings.Join(f.Exclude, ","))
 	}
 	if f.At != "" {
 		args = append(args, "--at="+f.At)
@@ -159,6 +167,13 @@ func newRestoreJob(owner Object, name string, labels map[string]string, pod core
 // reports. The Job's client certificate authorizes it only to send snapshots.
 func SendJob(c *v1alpha1.EtcdCluster, owner Object, from RestoreFrom, volumeIDs map[etcd.MemberName]string, in JobInputs) *batchv1.Job {
 	args := append([]string{"send", "--timeout=" + restoreDeadline.String()}, from.selectorArgs()...)
+	_, isBootstrap := owner.(*v1alpha1.EtcdCluster)
+	if isBootstrap && from.Name == "" && from.File == "" {
+		args = append(args, "--new-cluster="+c.Namespace+"/"+c.Name)
+		if MayStartEmpty(c) {
+			args = append(args, "--allow-empty")
+		}
+	}
 	var targets []string
 	for name, volume := range volumeIDs {
 		targets = append(targets, fmt.Sprintf("%s:%d=%s", PodHost(c, etcd.PodName(name)), PortControl, volume))
@@ -172,5 +187,20 @@ func SendJob(c *v1alpha1.EtcdCluster, owner Object, from RestoreFrom, volumeIDs 
 	pod.Volumes = slices.Concat(pod.Volumes, mountReadOnly(&send, mountControl, controlTLS), mountAgeKeys(from.Encryption, &send))
 	pod.Containers = []corev1.Container{send}
 	job := newRestoreJob(owner, SendJobName(owner), mergeMaps(ownedLabels(c.Name), restoreSelector(c.Name)), pod)
+	if isBootstrap {
+		job.Annotations[annotationGeneration] = strconv.FormatInt(c.Generation, 10)
+	}
 	return connectToMembers(in.shapeJob(job, from.Store, from.Job), c.Name)
+}
+
+// MayStartEmpty reports whether the cluster starts empty if its store has no backup of it.
+func MayStartEmpty(c *v1alpha1.EtcdCluster) bool {
+	return c.Spec.Bootstrap != nil && c.Spec.Bootstrap.IfNoBackup == v1alpha1.NoBackupStartEmpty
+}
+
+// IsSendJobOutdated reports whether the spec has changed since the send Job of a bootstrap was created. Any change
+// counts, because the Job's outcome also depends on fields outside spec.bootstrap, such as the size of the volumes.
+func IsSendJobOutdated(c *v1alpha1.EtcdCluster, job *batchv1.Job) bool {
+	generation, err := strconv.ParseInt(job.Annotations[annotationGeneration], 10, 64)
+	return err == nil && generation < c.Generation
 }

@@ -44,7 +44,7 @@ func (v View) IsReady() bool {
 	if o.Record.ClusterID == 0 || !o.HasQuorumAs(o.Record.ClusterID) || o.Deleting || v.Desired.Hibernated || o.LacksClientService() {
 		return false
 	}
-	if v.isChangingOrDegraded() || o.ServesPreexistingData() {
+	if v.isChangingOrDegraded() {
 		return false
 	}
 	listedMembers := 0

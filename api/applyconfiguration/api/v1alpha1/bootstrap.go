@@ -2,6 +2,10 @@
 
 package v1alpha1
 
+import (
+	apiv1alpha1 "github.com/quorate/quorate/api/v1alpha1"
+)
+
 // BootstrapApplyConfiguration represents a declarative configuration of the Bootstrap type for use
 // with apply.
 //
@@ -12,6 +16,10 @@ type BootstrapApplyConfiguration struct {
 	// written by a newer etcd. If the PVCs of an earlier cluster with this name still exist, their
 	// data is used and the backup is not restored. Default: start empty.
 	Restore *RestoreSourceApplyConfiguration `json:"restore,omitempty"`
+	// What to do if `restore.store` answers that it has no backup of the cluster. With StartEmpty,
+	// the same manifest serves the first day and a disaster. A store that is down, refuses access or
+	// does not exist never counts as empty. Default: Fail.
+	IfNoBackup *apiv1alpha1.NoBackupPolicy `json:"ifNoBackup,omitempty"`
 }
 
 // BootstrapApplyConfiguration constructs a declarative configuration of the Bootstrap type for use with
@@ -25,5 +33,13 @@ func Bootstrap() *BootstrapApplyConfiguration {
 // If called multiple times, the Restore field is set to the value of the last call.
 func (b *BootstrapApplyConfiguration) WithRestore(value *RestoreSourceApplyConfiguration) *BootstrapApplyConfiguration {
 	b.Restore = value
+	return b
+}
+
+// WithIfNoBackup sets the IfNoBackup field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the IfNoBackup field is set to the value of the last call.
+func (b *BootstrapApplyConfiguration) WithIfNoBackup(value apiv1alpha1.NoBackupPolicy) *BootstrapApplyConfiguration {
+	b.IfNoBackup = &value
 	return b
 }

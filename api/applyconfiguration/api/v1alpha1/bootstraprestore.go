@@ -7,6 +7,8 @@ package v1alpha1
 //
 // BootstrapRestore is the snapshot that a new cluster is restored from.
 type BootstrapRestoreApplyConfiguration struct {
+	// Whether anyone who can write to the store could have made the snapshot.
+	OriginUnchecked *bool `json:"originUnchecked,omitempty"`
 	// SHA-256 of the snapshot, in hexadecimal digits.
 	SHA256 *string `json:"sha256,omitempty"`
 }
@@ -15,6 +17,14 @@ type BootstrapRestoreApplyConfiguration struct {
 // apply.
 func BootstrapRestore() *BootstrapRestoreApplyConfiguration {
 	return &BootstrapRestoreApplyConfiguration{}
+}
+
+// WithOriginUnchecked sets the OriginUnchecked field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the OriginUnchecked field is set to the value of the last call.
+func (b *BootstrapRestoreApplyConfiguration) WithOriginUnchecked(value bool) *BootstrapRestoreApplyConfiguration {
+	b.OriginUnchecked = &value
+	return b
 }
 
 // WithSHA256 sets the SHA256 field in the declarative configuration to the given value

@@ -63,8 +63,8 @@ type EtcdClusterSpecApplyConfiguration struct {
 	// Identity, environment and metadata of the Jobs that back up and restore this cluster.
 	// Changes apply to new Jobs. Default: none.
 	Jobs *ClusterJobsApplyConfiguration `json:"jobs,omitempty"`
-	// Source of the initial data. Default: the cluster starts empty. Cannot be added, changed
-	// or removed after the cluster is created, except for `restore.job`.
+	// Source of the initial data. You can add, change and remove it at any time. It has no effect
+	// on a cluster that has formed. Default: the cluster starts empty.
 	Bootstrap *BootstrapApplyConfiguration `json:"bootstrap,omitempty"`
 	// Whether Quorate stops changing this cluster. Default: false. While true, etcd
 	// keeps running and its status is reported, but nothing is repaired, scaled or

@@ -17,10 +17,11 @@ type RestoreSourceApplyConfiguration struct {
 	ClusterName *string `json:"clusterName,omitempty"`
 	// Namespace of the cluster that was backed up. Default: this namespace.
 	ClusterNamespace *string `json:"clusterNamespace,omitempty"`
-	// UID of the EtcdCluster that was backed up. Required if `store` has backups of several
-	// clusters with that name, for example from two Kubernetes clusters. Without it nothing is
-	// restored, and a message lists the UIDs. Default: the only such cluster.
-	ClusterUID *string `json:"clusterUID,omitempty"`
+	// Backups in `store` that are never selected. Each entry is the ID of a timeline, or the name
+	// of a backup as NAME.UID. If timelines compete or the newest backup is unusable, nothing is
+	// restored, and a message shows what to list here. The list can stay: a restored cluster has a
+	// new timeline, so its backups are not affected. Default: none.
+	Exclude []string `json:"exclude,omitempty"`
 	// How to decrypt the backup in `store`: a Secret with the key `identities`. Default: the
 	// backup is not encrypted.
 	Encryption *BackupEncryptionApplyConfiguration `json:"encryption,omitempty"`
@@ -37,8 +38,8 @@ type RestoreSourceApplyConfiguration struct {
 	// started at or before this time. Default: the newest backup.
 	At *string `json:"at,omitempty"`
 	// Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup; with
-	// `store`, the settings inherited from the cluster. This is the only field here that
-	// you can change. To apply a change, delete the existing Job, and Quorate recreates it.
+	// `store`, the settings inherited from the cluster. In an EtcdRestore, this is the only field
+	// here that you can change; then delete the existing Job, and Quorate recreates it.
 	Job *JobTemplateApplyConfiguration `json:"job,omitempty"`
 }
 
@@ -80,11 +81,13 @@ func (b *RestoreSourceApplyConfiguration) WithClusterNamespace(value string) *Re
 	return b
 }
 
-// WithClusterUID sets the ClusterUID field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the ClusterUID field is set to the value of the last call.
-func (b *RestoreSourceApplyConfiguration) WithClusterUID(value string) *RestoreSourceApplyConfiguration {
-	b.ClusterUID = &value
+// WithExclude adds the given value to the Exclude field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Exclude field.
+func (b *RestoreSourceApplyConfiguration) WithExclude(values ...string) *RestoreSourceApplyConfiguration {
+	for i := range values {
+		b.Exclude = append(b.Exclude, values[i])
+	}
 	return b
 }
 

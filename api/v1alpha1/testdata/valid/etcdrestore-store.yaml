@@ -7,7 +7,7 @@ spec:
   source: backup
   backup:
     store: {url: s3://bucket/prefix, secretName: s3}
-    clusterUID: 0a1b2c3d-0000-4000-8000-000000000001
+    exclude: [c01, nightly.0a1b2c3d-0000-4000-8000-000000000001]
     at: "2026-01-31T12:00:00Z"
   keepOldFor: 72h
   dryRun: true

@@ -27,7 +27,7 @@ func (s *Story) Observe() state.Observation {
 	o.ThisOperator, o.Record.Operator = overlay.ThisOperator, overlay.Record.Operator
 	o.OwnerRefsToRemove, o.RejectedActions = overlay.OwnerRefsToRemove, overlay.RejectedActions
 	o.Deleting, o.Waking, o.QuorumLossTimedOut, o.OwnerRefsToAdd = overlay.Deleting, overlay.Waking, overlay.QuorumLossTimedOut, overlay.OwnerRefsToAdd
-	o.UnlabeledPVCs, o.SkippedRestore, o.PVCsToLabel = overlay.UnlabeledPVCs, overlay.SkippedRestore, overlay.PVCsToLabel
+	o.UnlabeledPVCs, o.RestoreSkipped, o.PVCsToLabel = overlay.UnlabeledPVCs, overlay.RestoreSkipped, overlay.PVCsToLabel
 	o.ClaimTemplateDiff = overrideMessage(o.ClaimTemplateDiff, overlay.ClaimTemplateDiff)
 	o.Objects = slices.Clone(overlay.Objects)
 	i := slices.IndexFunc(o.Objects, func(o state.Object) bool { return o.Kind == "StatefulSet" && o.State == state.ObjectCurrent })
@@ -102,9 +102,6 @@ func (s *Story) overlayMember(i int, m *state.Member) {
 	}
 	if r := m.Agent; r != nil {
 		overlay.overlayReport(&s.model.nodes[i], r)
-		if a := r.Volume.Authorization; a != nil && s.restore.restoredSHA256 != "" {
-			a.Restored = &memberapi.Restore{SHA256: s.restore.restoredSHA256}
-		}
 		if r.Etcd != nil {
 			s.overlayEtcd(i, r)
 		}

@@ -19,8 +19,6 @@ type restoreOverlay struct {
 	bootstrapSnapshot *memberapi.Restore
 	// receivingMember is the member that is still receiving the snapshot.
 	receivingMember string
-	// restoredSHA256 identifies the backup from which the volumes report that they were restored.
-	restoredSHA256 string
 	// hideOtherEpochs hides the PVCs of other epochs, as when a tool is still restoring the namespace.
 	hideOtherEpochs bool
 }
@@ -33,13 +31,10 @@ func (s *Story) originKeywords() keywords {
 	return keywords{
 		"trouble": &source.PodProblem, "version": &source.Version, "missing": missingBackupSetter(source),
 		"exactly": &s.desired.KeepRevisions, "receiving": &s.restore.receivingMember,
-		"sending": func(jobState string) { source.State = state.JobState(jobState) },
-		"failure": &source.Failure,
-		// The restore was skipped because the volumes had data. "skipped" is the SHA-256 of the requested backup, and
-		// "restoredSHA256" that of the backup from which the data was restored.
-		"skipped":   func(sha256 string) { s.overlay.SkippedRestore = &state.SkippedRestore{SHA256: sha256} },
-		"beganWith": &s.restore.restoredSHA256,
-		"lost":      oneOf(memberNames[:], func(i uint8) { s.members[i].volume.snapshotStaged = false }),
+		"sending":  func(jobState string) { source.State = state.JobState(jobState) },
+		"failure":  &source.Failure,
+		"outdated": &source.JobOutdated, "retryable": &source.Retryable, "empty": &source.StoreEmpty, "skipped": &s.overlay.RestoreSkipped,
+		"lost": oneOf(memberNames[:], func(i uint8) { s.members[i].volume.snapshotStaged = false }),
 	}
 }
 
@@ -114,7 +109,7 @@ func (s *Story) applyToRestore(a action.Action) {
 			s.members[ordinalOf(m.Name)].volume.snapshotStaged = true
 		}
 	case action.DeleteSendJob:
-		source.State, source.SHA256 = "", ""
+		source.State, source.SHA256, source.JobOutdated, source.StoreEmpty = "", "", false, false
 	}
 }
 

@@ -53,17 +53,3 @@ func (o *Observation) StoppedByRestore() string {
 	}
 	return ""
 }
-
-// ServesPreexistingData reports whether a volume proves that the data did not come from the backup in
-// spec.bootstrap.restore. Only the initial members record how a cluster was bootstrapped, and the volumes of later
-// epochs come from an EtcdRestore.
-func (o *Observation) ServesPreexistingData() bool {
-	skipped := o.SkippedRestore
-	return skipped != nil && o.Record.Epoch <= 1 && slices.ContainsFunc(o.Members, func(m Member) bool {
-		if !m.HasFormedVolume() || m.HasForeignVolume() {
-			return false
-		}
-		auth := m.Agent.Volume.Authorization
-		return auth.Token != "" && (auth.Restored == nil || skipped.SHA256 != "" && auth.Restored.SHA256 != skipped.SHA256)
-	})
-}

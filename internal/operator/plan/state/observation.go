@@ -34,9 +34,8 @@ type Observation struct {
 	Template Template
 	// BackupSource is the backup to bootstrap from. It is nil if there is none, or if the cluster is formed.
 	BackupSource *BackupSource
-	// SkippedRestore is set while the spec asks for a bootstrap from a backup that has not been restored. Any data on
-	// the volumes then existed before.
-	SkippedRestore *SkippedRestore
+	// RestoreSkipped is true if existing data took precedence over spec.bootstrap.restore.
+	RestoreSkipped bool
 	// RestoreRequest is the EtcdRestore that is in progress, or else the next one. It is nil if there is none.
 	RestoreRequest *RestoreRequest
 	// QuorumLossTimedOut is true if quorum has been lost for at least spec.quorumLossAfter.

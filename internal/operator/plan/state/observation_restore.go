@@ -83,6 +83,12 @@ type BackupSource struct {
 	OriginUnchecked bool
 	// MissingInput is set if the backup or a required Secret is not available.
 	MissingInput *Problem
+	// JobOutdated is true if the Job was created for an earlier spec. Its result does not count.
+	JobOutdated bool
+	// Retryable is true if the Job's failure is an outage of the store.
+	Retryable bool
+	// StoreEmpty is true if the store has answered that it has no backup, and the spec allows an empty cluster then.
+	StoreEmpty bool
 	// State is the state of the Job.
 	State JobState
 	// Job is the name of the Job. PodProblem explains why its pod does not start, and Failure why it failed.
@@ -104,10 +110,3 @@ const (
 	JobSucceeded JobState = "Done"
 	JobFailed    JobState = "Failed"
 )
-
-// SkippedRestore describes a backup in spec.bootstrap.restore that was not restored. A backup is never restored onto
-// volumes that have data. That is correct for a manifest that is applied again, but not for a user who wants the backup.
-type SkippedRestore struct {
-	// SHA256 is the checksum of the backup. It is empty if no EtcdBackup reports it.
-	SHA256 string
-}

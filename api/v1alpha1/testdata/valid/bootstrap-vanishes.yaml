@@ -1,4 +1,3 @@
-# want: spec.bootstrap is immutable
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

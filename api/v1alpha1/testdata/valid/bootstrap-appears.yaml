@@ -1,4 +1,3 @@
-# want: spec.bootstrap is immutable | cannot be added, changed or removed | set it back
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,0 +1,37 @@
+# The exercise of docs/disaster-recovery.md: a cluster that continues from its newest backup.
+# The PVC stands in for a bucket, and would not survive a real disaster. See production.yaml.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: shop-backups
+spec:
+  accessModes: [ReadWriteOnce]
+  resources:
+    requests:
+      storage: 1Gi
+---
+apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdCluster
+metadata:
+  name: shop
+spec:
+  replicas: 1
+  version: "3.7.3"
+  storage:
+    size: 1Gi
+    whenDeleted: Delete # only for the exercise
+  bootstrap:
+    ifNoBackup: StartEmpty
+    restore:
+      store: {url: "volume://shop-backups/etcd"}
+---
+apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdBackupSchedule
+metadata:
+  name: shop-nightly
+spec:
+  clusterName: shop
+  schedule: "30 2 * * *"
+  immediate: true
+  template:
+    store: {url: "volume://shop-backups/etcd"}

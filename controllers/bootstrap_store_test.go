@@ -1,0 +1,86 @@
+//go:build envtest
+
+package controllers
+
+import (
+	"slices"
+	"testing"
+
+	batchv1 "k8s.io/api/batch/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	builders "github.com/quorate/quorate/internal/operator/resource"
+)
+
+func setBootstrapStore(c *v1alpha1.EtcdCluster) {
+	c.Spec.Bootstrap = &v1alpha1.Bootstrap{
+		IfNoBackup: v1alpha1.NoBackupStartEmpty, Restore: &v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://backups"}},
+	}
+}
+
+// TestBootstrapFromStore verifies that the Job is replaced after an outage and for a corrected spec, and that only an
+// answer for the current spec decides how the cluster starts.
+func TestBootstrapFromStore(t *testing.T) {
+	t.Parallel()
+	for name, answer := range map[string]backupformat.Result{
+		"first day": {StoreEmpty: true},
+		"disaster":  {Plain: &backupformat.Content{Size: 1, SHA256: restoredSHA256}, Manifest: &backupformat.Manifest{EtcdVersion: "3.7.3"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := createCluster(t, func(c *v1alpha1.EtcdCluster) { c.Spec.Replicas = 1; setBootstrapStore(c) })
+			f := &clusterFixture{t: t, testOperator: newTestOperator("system/a"), cluster: c}
+			f.settle(t, c)
+			f.addPVC(0, nil)
+			f.addPod(0, waitingReport(f.memberName(0), "vol-demo-0"))
+			key, job := keyIn(c, builders.SendJobName(c)), &batchv1.Job{}
+			wantNewJob := func(arg string) {
+				t.Helper()
+				previous, record := job.UID, f.settle(t, c).Status.Bootstrap
+				job = getAs[batchv1.Job](t, key)
+				if args := job.Spec.Template.Spec.Containers[0].Args; record != nil || job.UID == previous || !slices.Contains(args, arg) {
+					t.Fatalf("want a new Job with %s; replaced: %t, arguments %q, bootstrap %+v", arg, job.UID != previous, args, record)
+				}
+			}
+			wantNewJob("--allow-empty")
+			finishJob(t, key, false, backupformat.Result{Reason: backupformat.Unreachable, Message: "no answer"})
+			wantNewJob("--new-cluster=" + c.Namespace + "/demo")
+
+			finishJob(t, key, false, backupformat.Result{Reason: backupformat.CompetingTimelines, Message: "2 timelines compete"})
+			f.wantStalled("RestoreFailed", "2 timelines compete")
+			f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap.Restore.Exclude = []string{"b1"} })
+			wantNewJob("--exclude=b1")
+
+			f.agents[0].updateReport(setSnapshotStaged)
+			finishJob(t, key, true, answer)
+			f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap.Restore.ClusterName = "old" })
+			wantNewJob("--cluster=old")
+
+			finishJob(t, key, true, answer)
+			f.reconcile(t, c)
+			if record := getCluster(t, c).Status.Bootstrap; record == nil || (record.Restore == nil) != answer.StoreEmpty ||
+				record.Restore != nil && !record.Restore.OriginUnchecked {
+				t.Errorf("status.bootstrap is %+v", record)
+			}
+		})
+	}
+}
+
+// TestBootstrapOfFormedCluster verifies that adding and removing spec.bootstrap writes nothing but the status.
+func TestBootstrapOfFormedCluster(t *testing.T) {
+	t.Parallel()
+	f := newClusterFixture(t, 3, nil)
+	f.settle(t, f.cluster)
+	apply := func(change func(*v1alpha1.EtcdCluster), message string) {
+		t.Helper()
+		before := f.writes.Load()
+		f.updateCluster(change)
+		wantCondition(t, f.settle(t, f.cluster).Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionTrue, "Steady", message)
+		if writes := f.writes.Load() - before; writes != 1 {
+			t.Errorf("%d writes, want one to the status", writes)
+		}
+	}
+	apply(setBootstrapStore, "the data that its PVCs already had")
+	apply(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap = nil }, "")
+}
