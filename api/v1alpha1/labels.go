@@ -4,6 +4,9 @@ package v1alpha1
 const (
 	// LabelCluster is set on every object of a cluster. Its value is the cluster's name.
 	LabelCluster = GroupName + "/cluster"
+	// LabelCA is "true" on the CA Secrets of a cluster. An admission policy rejects their deletion while the
+	// EtcdCluster exists. Remove the label to delete one anyway.
+	LabelCA = GroupName + "/ca"
 	// LabelServing is "true" on a member pod while the pod may receive client traffic.
 	LabelServing = GroupName + "/serving"
 	// LabelBackup is set on the Jobs and pods of a backup. Its value is the EtcdBackup's name.

@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	utilcache "k8s.io/apimachinery/pkg/util/cache"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -128,6 +129,7 @@ func newOperator(mgr manager.Manager, o *options, operatorID string) controllers
 			Secrets: secrets, Agents: agents, Etcd: etcdclient.NewPool(),
 			Certificates: observe.NewCertificateCache(o.secretInterval),
 			Nodes:        &observe.NodeCache{},
+			Volumes:      utilcache.NewExpiring(),
 			Renderer:     resource.Renderer{MemberImage: o.memberImage, Digests: o.memberDigests, OperatorNamespace: o.namespace},
 			Domains:      o.clusterDomains, Self: operatorID, Now: time.Now, KeyComparisonInterval: o.compareInterval,
 		},

@@ -37,7 +37,10 @@ func TestEachObjectOnce(t *testing.T) {
 // silently ignored.
 func TestPolicyIsBound(t *testing.T) {
 	text := dryRunChart(t, "template", "own", "")
-	for _, want := range []string{" name: quorate-retain-volumes-own\n", " policyName: quorate-retain-volumes-own\n"} {
+	for _, want := range []string{
+		" name: quorate-retain-volumes-own\n", " policyName: quorate-retain-volumes-own\n",
+		" name: quorate-protect-cas-own\n", " policyName: quorate-protect-cas-own\n", " selector: {}\n",
+	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the chart lacks %q", want)
 		}

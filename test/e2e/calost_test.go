@@ -22,6 +22,7 @@ func TestAuthoritiesLost(t *testing.T) {
 	op := ns.installOperator(withFlag("--secret-interval=1s"))
 	c := ns.createReadyCluster("demo", 3, withOperator(op.identity()))
 	keys := c.writeKeys("before", 20)
+	ns.unprotectCAs(caSecretNames...)
 	if err := testEnv.DeleteAllOf(callContext(t), &corev1.Secret{}, client.InNamespace(ns.name), client.MatchingLabels(resource.Selector(c.name))); err != nil {
 		t.Fatal(err)
 	}

@@ -128,6 +128,7 @@ func (c *cluster) assertCANotReplaced(name string) {
 	secret := &corev1.Secret{}
 	c.read(name, secret)
 	original := secret.DeepCopy()
+	c.unprotectCAs(name)
 	c.remove(secret)
 	c.waitForCondition(v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, string(reason.CertificateAuthorityLost), name, "See condition Ready")
 	c.waitForStalled(string(reason.CertificateAuthorityLost), name)

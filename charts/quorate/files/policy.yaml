@@ -6,6 +6,53 @@ metadata:
     app.kubernetes.io/managed-by: kustomize
     app.kubernetes.io/name: quorate
     app.kubernetes.io/part-of: quorate
+  name: quorate-protect-cas
+spec:
+  failurePolicy: Ignore
+  matchConditions:
+  - expression: '[''-peer-ca'', ''-client-ca'', ''-control-ca''].exists(suffix, oldObject.metadata.name
+      == params.metadata.name + suffix)'
+    name: ca-of-this-cluster
+  matchConstraints:
+    objectSelector:
+      matchLabels:
+        etcd.quorate.dev/ca: "true"
+    resourceRules:
+    - apiGroups:
+      - ""
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - secrets
+  paramKind:
+    apiVersion: etcd.quorate.dev/v1alpha1
+    kind: EtcdCluster
+  validations:
+  - expression: variables.terminating || variables.hasOtherOwner
+    messageExpression: '''EtcdCluster "'' + params.metadata.name + ''" needs this
+      certificate authority. '' + ''If you also deleted its PVCs by mistake, do not
+      delete its pods or the EtcdCluster: Quorate moves the data of running members
+      to new volumes. '' + ''To remove the cluster, delete the EtcdCluster first.
+      To delete only this Secret, first run: '' + ''kubectl label secret -n '' + request.namespace
+      + '' '' + oldObject.metadata.name + '' etcd.quorate.dev/ca-'''
+    reason: Forbidden
+  variables:
+  - expression: has(params.metadata.deletionTimestamp) || has(namespaceObject.metadata.deletionTimestamp)
+    name: terminating
+  - expression: oldObject.metadata.?ownerReferences.orValue([]).exists(owner, owner.?controller.orValue(false)
+      && owner.uid != params.metadata.uid)
+    name: hasOtherOwner
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/component: api
+    app.kubernetes.io/managed-by: kustomize
+    app.kubernetes.io/name: quorate
+    app.kubernetes.io/part-of: quorate
   name: quorate-retain-volumes
 spec:
   failurePolicy: Fail
@@ -35,6 +82,23 @@ spec:
     name: orphans
   - expression: has(oldObject.metadata.deletionTimestamp) || has(namespaceObject.metadata.deletionTimestamp)
     name: tooLate
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/component: api
+    app.kubernetes.io/managed-by: kustomize
+    app.kubernetes.io/name: quorate
+    app.kubernetes.io/part-of: quorate
+  name: quorate-protect-cas
+spec:
+  paramRef:
+    parameterNotFoundAction: Allow
+    selector: {}
+  policyName: quorate-protect-cas
+  validationActions:
+  - Deny
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

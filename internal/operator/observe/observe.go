@@ -12,6 +12,7 @@ import (
 	quantity "k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/cache"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -46,6 +47,8 @@ type Observer struct {
 	CordonedNodes client.Reader
 	// Nodes caches the node list. If it is nil, the number and size of nodes are treated as unknown.
 	Nodes *NodeCache
+	// Volumes caches the PersistentVolumes of single-member clusters. If it is nil, local volumes are not detected.
+	Volumes *cache.Expiring
 	// Self identifies this operator as "namespace/name".
 	Self string
 	Now  func() time.Time
@@ -143,6 +146,7 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 			return nil, err
 		}
 	}
+	o.observeLocalVolume(ctx, res)
 	res.observeTrust()
 	res.observeUnusedPVCs(cluster)
 	res.observeQuorumLossTimeout(cluster, o.Now())

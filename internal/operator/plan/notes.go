@@ -22,9 +22,7 @@ func (p *planner) addNotes(d Decision) Decision {
 	if mismatch := reportHashMismatch(p); mismatch != nil && d.Reason != reason.KeysDiffer {
 		d.Message += " " + mismatch.Message
 	}
-	if atRisk := p.JoinNamesOnDeletedPVCs(); (d.Phase == PhaseNoQuorum || d.Reason == reason.Paused) && atRisk != "" {
-		d.Message += fmt.Sprintf(" Do not delete the pods of %s: their PVCs are being deleted, and the data would be lost with the pods.", atRisk)
-	}
+	d = p.addDeletedPVCNote(d)
 	if d.Phase == PhaseBootstrap || d.Phase == PhaseNoQuorum || d.Phase == PhaseDegraded {
 		d = p.addCertificateNote(d)
 	}
@@ -32,7 +30,7 @@ func (p *planner) addNotes(d Decision) Decision {
 		d.Message += p.pendingRestoreNote()
 	}
 	d = p.addNetworkNote(d)
-	d.Message += p.ignoredReplaceNote()
+	d.Message += p.localVolumeNote(d) + p.ignoredReplaceNote()
 	if advice := p.displacementAdvice(); advice != "" { // Only the user can resolve this.
 		d.Outcome, d.Message = OutcomeBlocked, d.Message+advice
 	}

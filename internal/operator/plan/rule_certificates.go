@@ -25,7 +25,7 @@ func issueCertificates(p *planner) *Decision {
 		certs := p.Certificates
 		switch beingReplaced := certs.Rotation.InProgress() && !certs.OperatorLockedOut && !certs.MemberCertsLost; {
 		case beingReplaced, p.Etcd.QuorumReadOK:
-		case p.Hibernated && p.StatefulSetReplicas > 0:
+		case p.Hibernated && p.StatefulSetReplicas > 0 && !p.isHibernationDelayed():
 			return nil // Let the hibernation stop the pods first.
 		case certs.OperatorLockedOut:
 			return reportOperatorLockedOut(p)
@@ -60,6 +60,12 @@ func reportRejectedRenewal(p *planner) *Decision {
 func (p *planner) renewalAdvice(firstSteps string) string {
 	if !p.Certificates.Rotation.InProgress() {
 		firstSteps += "annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>, "
+	}
+	if p.HasDataOnDeletedPVCs() { // Hibernation does not stop these pods.
+		return "Restore the Secrets from a backup of the namespace, and Quorate moves the data to new volumes. " +
+			"If there is none, first set the reclaim policy of the members' PersistentVolumes to Retain. Only then " + firstSteps +
+			"set spec.hibernated to true, scale the StatefulSet to 0, bind the volumes again, and wake the cluster. " +
+			"The commands are in https://github.com/quorate/quorate/blob/main/docs/volumes.md#if-the-cas-were-deleted-too."
 	}
 	return "Restore the Secrets from a backup of the namespace. If there is none: " + firstSteps +
 		"set spec.hibernated to true, wait until no pod is left, and set it back to false. " +

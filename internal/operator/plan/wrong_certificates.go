@@ -16,7 +16,8 @@ func (p *planner) reportCAMismatch() *Decision {
 	message := fmt.Sprintf("The certificate authority in Secret %q did not sign the certificates in Secret %s. ", certs.MismatchedCA, leafSecrets)
 	restoreAdvice := fmt.Sprintf(
 		"Secret %[1]q from a backup of the namespace: running members trust the old one. Only if there is no such backup, "+
-			"delete Secret %[1]q, then annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>.",
+			"remove the label etcd.quorate.dev/ca from Secret %[1]q and delete the Secret, "+
+			"then annotate the EtcdCluster with etcd.quorate.dev/rotate-ca=<a value not used before>.",
 		certs.MismatchedCA)
 	switch {
 	case p.servesWithMismatchedCerts():

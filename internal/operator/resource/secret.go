@@ -47,6 +47,7 @@ func Secret(cluster *v1alpha1.EtcdCluster, kind pki.Kind, content pki.Content) *
 	}
 	if kind.IsCA() {
 		secret.OwnerReferences = VolumeOwnerRefs(cluster)
+		secret.Labels[v1alpha1.LabelCA] = "true"
 		delete(secret.Labels, labelInstance) // See ownedLabels.
 	}
 	SetCommonMetadata(secret, cluster)

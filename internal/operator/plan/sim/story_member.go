@@ -44,6 +44,7 @@ type podOverlay struct {
 
 // volumeOverlay is reset when the PVC is deleted.
 type volumeOverlay struct {
+	localNode                                                         string
 	holdDeletion, userCreated, inherited, cannotGrow, snapshotStaged  bool
 	neverBound                                                        bool
 	lossEvidence, expansionStatus, versionBlocker, snapshotForVersion string
@@ -236,6 +237,7 @@ func (s *Story) volumeKeywords(i int) keywords {
 		"hashing":    &v.hashing,                                                              // the member is still hashing its keys for a comparison
 		"nearlyfull": &v.nearlyFull,                                                           // the volume has no room for large writes
 		"cannotgrow": &v.cannotGrow,                                                           // the StorageClass does not allow expansion
+		"local":      &v.localNode,                                                            // the node on whose disk the volume is
 		"size":       &v.size,                                                                 // the PVC's storage request, in bytes
 		"growing":    &v.expansionStatus,                                                      // the status of an unfinished expansion
 		"blocks":     func(message string) { v.versionBlocker, m.versionStep = message, nil }, // why a change of the etcd minor version is blocked

@@ -94,7 +94,7 @@ func (s *Story) overlayMember(i int, m *state.Member) {
 	if c := m.PVC; c != nil {
 		c.UserCreated, c.Expandable, c.PendingExpansion = v.userCreated, !v.cannotGrow, cmp.Or(v.expansionStatus, c.PendingExpansion)
 		c.NeverBound, c.PredatesStatefulSet = v.neverBound, s.model.nodes[i].class != s.model.sts.class
-		c.SizeBytes = cmp.Or(v.size, c.SizeBytes, gib)
+		c.SizeBytes, c.LocalNode = cmp.Or(v.size, c.SizeBytes, gib), v.localNode
 		c.Created, c.AssignedToLearner, c.Inherited = overlay.pvcCreated, v.joining, c.Inherited || v.inherited
 		if s.model.nodes[i].markedMember == foreignNumber {
 			c.MemberID = v.foreignID

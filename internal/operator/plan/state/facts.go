@@ -80,6 +80,11 @@ func (o *Observation) JoinNamesOnDeletedPVCs() string {
 	return list.Join(MemberNames(list.Filter(o.Members, Member.hasDataOnDeletedPVC)))
 }
 
+// JoinDeletedPVCs formats the names of the deleted PVCs whose data would be lost with their pod.
+func (o *Observation) JoinDeletedPVCs() string {
+	return list.Join(list.Map(list.Filter(o.Members, Member.hasDataOnDeletedPVC), func(m Member) string { return m.PVC.Name }))
+}
+
 // HasLeaderlessMember reports whether any member reports that it finds no quorum.
 func (o *Observation) HasLeaderlessMember() bool {
 	return slices.ContainsFunc(o.Members, IsLeaderless)

@@ -114,6 +114,9 @@ type PVC struct {
 	// has no annotations and was created after the current restore started.
 	Unused       bool
 	StorageClass string
+	// LocalNode is the node on whose disk the volume is. It is observed only in a cluster of one member, and is empty
+	// for network storage.
+	LocalNode string
 	// SizeBytes is the storage request.
 	SizeBytes int64
 	// Expandable is true if the StorageClass allows volume expansion.

@@ -5,12 +5,13 @@ data:
 kind: Secret
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: f2516e0e4462420452929b04336e17cf
+    etcd.quorate.dev/applied-hash: 89317065675734d8a913ad41aa6c706d
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/managed-by: quorate
     app.kubernetes.io/name: etcd
     app.kubernetes.io/part-of: quorate
+    etcd.quorate.dev/ca: "true"
     etcd.quorate.dev/cluster: demo
   name: demo-peer-ca
   namespace: prod
@@ -22,12 +23,13 @@ data:
 kind: Secret
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: f2516e0e4462420452929b04336e17cf
+    etcd.quorate.dev/applied-hash: 89317065675734d8a913ad41aa6c706d
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/managed-by: quorate
     app.kubernetes.io/name: etcd
     app.kubernetes.io/part-of: quorate
+    etcd.quorate.dev/ca: "true"
     etcd.quorate.dev/cluster: demo
   name: demo-client-ca
   namespace: prod
@@ -39,12 +41,13 @@ data:
 kind: Secret
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: f2516e0e4462420452929b04336e17cf
+    etcd.quorate.dev/applied-hash: 89317065675734d8a913ad41aa6c706d
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/managed-by: quorate
     app.kubernetes.io/name: etcd
     app.kubernetes.io/part-of: quorate
+    etcd.quorate.dev/ca: "true"
     etcd.quorate.dev/cluster: demo
   name: demo-control-ca
   namespace: prod

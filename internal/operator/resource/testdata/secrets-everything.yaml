@@ -5,12 +5,13 @@ data:
 kind: Secret
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 8714908cf20f3a286bf45b93ce8fe480
+    etcd.quorate.dev/applied-hash: ed5ebe96e4ed0308795cccdba1706d0e
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/managed-by: quorate
     app.kubernetes.io/name: etcd
     app.kubernetes.io/part-of: quorate
+    etcd.quorate.dev/ca: "true"
     etcd.quorate.dev/cluster: demo
   name: demo-control-ca
   namespace: prod
