@@ -127,7 +127,7 @@ func (r *EtcdClusterReconciler) performAction(ctx context.Context, cluster *v1al
 	scope := &act.Scope{
 		Cluster: cluster, Agents: observed.Agents, Pods: observed.Pods, PVCs: observed.PVCs,
 		DesiredObjects: observed.DesiredObjects, NextStatefulSet: observed.NextStatefulSet, PKI: observed.PKI, Etcd: observed.Etcd,
-		RestoreFrom: observed.RestoreFrom, Restore: observed.Restore, RestoredKeys: observed.RestoredKeys, VolumeSize: observed.VolumeSize,
+		RestoreFrom: observed.RestoreFrom, Restore: observed.Restore, VolumeSize: observed.VolumeSize,
 	}
 	err := r.Actor.Do(ctx, scope, decision.Action)
 	r.lastWritten.store(cluster)

@@ -40,7 +40,7 @@ func (r *EtcdRestoreReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	if err := r.Client.Get(ctx, req.NamespacedName, restore); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
-	if restore.DeletionTimestamp != nil || meta.IsStatusConditionTrue(restore.Status.Conditions, v1alpha1.ConditionComplete) {
+	if restore.IsFinished() {
 		return ctrl.Result{}, nil
 	}
 	cluster := &v1alpha1.EtcdCluster{}
@@ -60,7 +60,25 @@ func (r *EtcdRestoreReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
+	if progress.Failed {
+		if confirmed, err := r.confirmFailure(ctx, restore, cluster); err != nil {
+			return ctrl.Result{}, err
+		} else if !confirmed {
+			return ctrl.Result{RequeueAfter: progressPollInterval}, nil
+		}
+	}
 	return ctrl.Result{RequeueAfter: delay}, r.updateStatus(ctx, restore, cluster, progress)
+}
+
+// confirmFailure checks a permanent failure against the live EtcdCluster. An automatic recovery fails only once the
+// status shows that its loss of quorum has ended. Until then, its successor would need the same name.
+func (r *EtcdRestoreReconciler) confirmFailure(ctx context.Context, restore *v1alpha1.EtcdRestore, cached *v1alpha1.EtcdCluster) (bool, error) {
+	live := &v1alpha1.EtcdCluster{}
+	if err := r.Observer.Live.Get(ctx, client.ObjectKeyFromObject(cached), live); err != nil {
+		return false, client.IgnoreNotFound(err)
+	}
+	return live.Status.ClusterID == cached.Status.ClusterID && equality.Semantic.DeepEqual(live.Status.Restore, cached.Status.Restore) &&
+		resource.SurvivorRestore(live).Name != restore.Name, nil
 }
 
 // observeProgress observes the cluster as EtcdClusterReconciler does. It returns the progress of the restore and the
@@ -82,8 +100,8 @@ func (r *EtcdRestoreReconciler) observeProgress(
 	if record := cluster.Status.Restore; record != nil && record.UID == string(restore.UID) && record.CompletedAt != nil {
 		return plan.RestoreComplete(resource.IsSourceUnauthenticated(restore.Spec.Backup)), 0, nil
 	}
-	if isRepeat, same := observed.IsRepeatedRestore(cluster, restore); isRepeat {
-		return plan.RestoreRepeated(same), 0, nil
+	if refusal := plan.RestoreRefusal(&observed.Observation, observe.NewRestoreRequest(restore)); refusal != nil {
+		return *refusal, steadyPollInterval, nil
 	}
 	if observed.Restore == nil || observed.Restore.UID != restore.UID {
 		return queuedRestoreProgress(observed, cluster), blockedPollInterval, nil
@@ -92,6 +110,7 @@ func (r *EtcdRestoreReconciler) observeProgress(
 	if stalled := findNoProgress(cluster); stalled != nil && observed.Observation.Record.Restore.InProgress() {
 		progress = plan.RestoreStatus{Blocked: true, Reason: reason.NoProgress, Message: stalled.Message}
 	}
+	progress.Progress = new(plan.RestoreProgressOf(observed.Desired, observed.Observation))
 	if progress.Blocked {
 		return progress, blockedPollInterval, nil
 	}
@@ -103,8 +122,8 @@ func activeRestoreProgress(observed *observe.Result) plan.RestoreStatus {
 }
 
 // queuedRestoreProgress returns the progress of an EtcdRestore that waits for an earlier one. If the earlier one is
-// blocked, the message advises deleting it. The operator never skips a blocked restore, because that could start later
-// and overwrite the data restored in the meantime.
+// blocked, the message advises deleting it. Of two restores that name the same timeline, the second fails once the first
+// has replaced it.
 func queuedRestoreProgress(observed *observe.Result, cluster *v1alpha1.EtcdCluster) plan.RestoreStatus {
 	predecessor := "Another EtcdRestore"
 	switch {
@@ -160,17 +179,15 @@ func (r *EtcdRestoreReconciler) SetupWithManager(mgr ctrl.Manager) error {
 // restoreProgressChanged accepts the EtcdCluster updates that affect the status of an EtcdRestore.
 func restoreProgressChanged() predicate.Predicate {
 	return updatePredicate(func(old, updated *v1alpha1.EtcdCluster) bool {
-		return old.Status.Operator != updated.Status.Operator ||
+		return old.Status.Operator != updated.Status.Operator || old.Status.ClusterID != updated.Status.ClusterID ||
 			!equality.Semantic.DeepEqual(old.Status.Restore, updated.Status.Restore) ||
 			!equality.Semantic.DeepEqual(old.Status.Conditions, updated.Status.Conditions)
 	})
 }
 
-// restoreRequestChanged accepts an EtcdRestore update that changes the spec, starts the deletion, or completes the restore.
+// restoreRequestChanged accepts an EtcdRestore update that changes the spec or finishes the restore.
 func restoreRequestChanged() predicate.Predicate {
 	return updatePredicate(func(old, updated *v1alpha1.EtcdRestore) bool {
-		return old.Generation != updated.Generation || old.DeletionTimestamp.IsZero() != updated.DeletionTimestamp.IsZero() ||
-			meta.IsStatusConditionTrue(old.Status.Conditions, v1alpha1.ConditionComplete) !=
-				meta.IsStatusConditionTrue(updated.Status.Conditions, v1alpha1.ConditionComplete)
+		return old.Generation != updated.Generation || old.IsFinished() != updated.IsFinished()
 	})
 }

@@ -37,6 +37,7 @@ func TestRestoreStatus(t *testing.T) {
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}}
 	r.Spec.ClusterName, r.Spec.Source = "nobody", v1alpha1.RestoreFromBackup
 	r.Spec.Backup = &v1alpha1.RestoreSource{BackupName: "first"}
+	r.Spec.ReplacesTimeline = clusterID.String()
 	withoutCluster := r.DeepCopy()
 	r.Spec.ClusterName, withoutCluster.Name = "demo", "other"
 	create(t, r)
@@ -59,10 +60,11 @@ func TestRestoreStatus(t *testing.T) {
 	c.Status.Restore = &v1alpha1.RestoreRecord{
 		Name: "back", UID: string(r.UID), Source: v1alpha1.RestoreFromBackup, Epoch: 2, FormerEpoch: 1, FormerClusterID: "c0", LastRevision: 7, StartedAt: &now,
 	}
-	// The PVCs record the restore shortly before the cluster's status marks it as complete.
-	c.Status.Restored = []string{builders.RestoreKey(r)}
 	updateStatus(t, c)
 	f.wantRestoreCondition(r, "StoppingForRestore", "")
+	if p := r.Status.Progress; p == nil || p.Step != v1alpha1.RestoreStepStopping {
+		t.Errorf("the progress is %+v", p)
+	}
 	f.settle(t, f.cluster)
 	f.advanceClock(6 * time.Minute) // No controller stops the pods.
 	f.settle(t, f.cluster)
@@ -109,6 +111,7 @@ func TestRestoreChecksCapacity(t *testing.T) {
 	updateStatus(t, b)
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}}
 	r.Spec.ClusterName, r.Spec.Source, r.Spec.Backup = "demo", v1alpha1.RestoreFromBackup, &v1alpha1.RestoreSource{BackupName: "first"}
+	r.Spec.ReplacesTimeline = clusterID.String()
 	create(t, r)
 	wantBlocked := func(reason, message string) {
 		t.Helper()

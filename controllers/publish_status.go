@@ -83,7 +83,7 @@ func withoutMessages(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 // withoutRecord returns the status without the fields in which the operator records its own state.
 func withoutRecord(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 	s.Operator, s.ClusterID, s.Bootstrap, s.Joining, s.Intent = "", "", nil, nil, nil
-	s.Epoch, s.Restore, s.Restored, s.Timeline, s.VolumesOwned, s.Admitted = 0, nil, nil, nil, false, nil
+	s.Epoch, s.Restore, s.Timeline, s.VolumesOwned, s.Admitted = 0, nil, nil, false, nil
 	return s
 }
 

@@ -98,6 +98,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.PendingApprovalApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("PodTemplate"):
 		return &apiv1alpha1.PodTemplateApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("RestoreProgress"):
+		return &apiv1alpha1.RestoreProgressApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RestoreRecord"):
 		return &apiv1alpha1.RestoreRecordApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RestoreSource"):

@@ -5,13 +5,19 @@ const (
 	// Complete: the cluster serves the restored data.
 	Complete Reason = "Complete"
 	// DryRun: spec.dryRun is true. The message describes the planned restore and the data that would be lost.
-	// Next: Set spec.dryRun to false to start the restore.
+	// Next: Add spec.replacesTimeline and set spec.dryRun to false to start the restore.
 	DryRun Reason = "DryRun"
 	// DryRunBlocked: spec.dryRun is true, and the restore could not start or would have no effect.
 	// Next: Fix the cause that the message names, or delete the EtcdRestore.
 	DryRunBlocked Reason = "DryRunBlocked"
-	// QuorumAvailable: the cluster has a quorum, so it needs no recovery from a survivor.
-	// Next: Delete the EtcdRestore.
+	// TimelineRequired: spec.replacesTimeline is not set, so nothing is changed.
+	// Next: If you want to replace the cluster's current data, add the line that the message shows.
+	TimelineRequired Reason = "TimelineRequired"
+	// TimelineMismatch: the cluster is not on the timeline in spec.replacesTimeline. The EtcdRestore never runs.
+	// Next: Delete the EtcdRestore, also from git. To replace the current data, apply a new one.
+	TimelineMismatch Reason = "TimelineMismatch"
+	// QuorumAvailable: the cluster had a quorum, so it needed no recovery from a survivor. The EtcdRestore never runs.
+	// Next: Delete the EtcdRestore, also from git.
 	QuorumAvailable Reason = "QuorumAvailable"
 	// WaitingForOtherRestore: another EtcdRestore of this cluster runs first.
 	// Next: Wait, or delete the other one.
@@ -22,7 +28,7 @@ const (
 	// ClusterNotFound: there is no EtcdCluster with this name.
 	// Next: Create it, or delete the EtcdRestore and apply one with the right name.
 	ClusterNotFound Reason = "ClusterNotFound"
-	// AlreadyRestored: an EtcdRestore with this name has already completed. This one changes nothing.
-	// Next: To restore again, use another name.
+	// AlreadyRestored: an EtcdRestore with this name has already replaced that timeline. This one never runs.
+	// Next: Delete the EtcdRestore, also from git. To restore again, apply a new one.
 	AlreadyRestored Reason = "AlreadyRestored"
 )

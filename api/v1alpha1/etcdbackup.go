@@ -291,7 +291,7 @@ const (
 	// ConditionComplete: True: the operation has finished. On an EtcdBackup: the backup is stored and verified. On an
 	// EtcdRestore: the cluster serves the restored data.
 	ConditionComplete = "Complete"
-	// ConditionFailed: True: the backup has failed permanently. The message gives the cause.
+	// ConditionFailed: True: the backup or restore has failed permanently. The message gives the cause.
 	ConditionFailed = "Failed"
 	// ConditionDataDeleted: False: the data is being deleted, or cannot be deleted. The message has the details.
 	ConditionDataDeleted = "DataDeleted"

@@ -1,6 +1,7 @@
 package v1alpha1
 
 import (
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -39,6 +40,13 @@ type EtcdRestore struct {
 	Status EtcdRestoreStatus `json:"status,omitzero"`
 }
 
+// IsFinished reports whether the restore is complete, has failed permanently, or is being deleted.
+func (r *EtcdRestore) IsFinished() bool {
+	return r.DeletionTimestamp != nil || slices.ContainsFunc(r.Status.Conditions, func(c metav1.Condition) bool {
+		return (c.Type == ConditionComplete || c.Type == ConditionFailed) && c.Status == metav1.ConditionTrue
+	})
+}
+
 // EtcdRestoreList is a list of EtcdRestore objects.
 //
 // +kubebuilder:object:root=true
@@ -69,13 +77,14 @@ const DefaultKeepOldFor = 168 * time.Hour
 
 // EtcdRestoreSpec specifies which cluster to restore, and from what. `clusterName`,
 // `source` and `backup` (except `backup.job`) are immutable. After creation, `dryRun` can
-// be turned off, but not on.
+// be turned off, but not on, and `replacesTimeline` can be added, but not changed.
 //
 // +kubebuilder:validation:XValidation:rule=`self.source == 'backup' ? has(self.backup) : !has(self.backup)`,fieldPath=".backup",message="spec.backup is required with source backup and not allowed otherwise; specify it, or remove it for source survivor"
 // +kubebuilder:validation:XValidation:rule=`self.source == 'survivor' || !has(self.lostMembers)`,fieldPath=".lostMembers",message="spec.lostMembers is only allowed with source survivor; remove it"
 // +kubebuilder:validation:XValidation:rule=`self.clusterName == oldSelf.clusterName && self.source == oldSelf.source`,message="spec.clusterName and spec.source are immutable; create another EtcdRestore"
 // +kubebuilder:validation:XValidation:rule=`has(self.backup) == has(oldSelf.backup) && (!has(self.backup) || (has(self.backup.backupName) ? has(oldSelf.backup.backupName) && self.backup.backupName == oldSelf.backup.backupName : !has(oldSelf.backup.backupName)) && (has(self.backup.store) ? has(oldSelf.backup.store) && self.backup.store == oldSelf.backup.store : !has(oldSelf.backup.store)) && (has(self.backup.clusterName) ? has(oldSelf.backup.clusterName) && self.backup.clusterName == oldSelf.backup.clusterName : !has(oldSelf.backup.clusterName)) && (has(self.backup.clusterNamespace) ? has(oldSelf.backup.clusterNamespace) && self.backup.clusterNamespace == oldSelf.backup.clusterNamespace : !has(oldSelf.backup.clusterNamespace)) && (has(self.backup.exclude) ? has(oldSelf.backup.exclude) && self.backup.exclude == oldSelf.backup.exclude : !has(oldSelf.backup.exclude)) && (has(self.backup.encryption) ? has(oldSelf.backup.encryption) && self.backup.encryption == oldSelf.backup.encryption : !has(oldSelf.backup.encryption)) && (has(self.backup.publicKey) ? has(oldSelf.backup.publicKey) && self.backup.publicKey == oldSelf.backup.publicKey : !has(oldSelf.backup.publicKey)) && (has(self.backup.file) ? has(oldSelf.backup.file) && self.backup.file == oldSelf.backup.file : !has(oldSelf.backup.file)) && (has(self.backup.at) ? has(oldSelf.backup.at) && self.backup.at == oldSelf.backup.at : !has(oldSelf.backup.at)))`,fieldPath=".backup",message="spec.backup is immutable, because the restore may have already started; create another EtcdRestore"
 // +kubebuilder:validation:XValidation:rule=`!(has(self.dryRun) && self.dryRun) || (has(oldSelf.dryRun) && oldSelf.dryRun)`,fieldPath=".dryRun",message="spec.dryRun cannot be set later, because the restore may have already started; to cancel it, delete the EtcdRestore"
+// +kubebuilder:validation:XValidation:rule=`!has(oldSelf.replacesTimeline) || has(self.replacesTimeline) && self.replacesTimeline == oldSelf.replacesTimeline`,fieldPath=".replacesTimeline",message="spec.replacesTimeline is immutable once it is set; create another EtcdRestore"
 type EtcdRestoreSpec struct {
 	// Name of the EtcdCluster whose data is replaced, in the same namespace. No
 	// default.
@@ -84,9 +93,18 @@ type EtcdRestoreSpec struct {
 	// +required
 	ClusterName string `json:"clusterName"`
 
+	// The timeline whose data is replaced: `status.clusterID` of the EtcdCluster. Every restore
+	// starts a new timeline, so an outdated EtcdRestore cannot replace newer data: it fails
+	// permanently. Without this field nothing is changed, and the condition Complete shows the
+	// line to add. A dry run does not need it. No default.
+	// +kubebuilder:validation:MaxLength=16
+	// +kubebuilder:validation:Pattern=`^[1-9a-f][0-9a-f]{0,15}$`
+	// +optional
+	ReplacesTimeline string `json:"replacesTimeline,omitempty"`
+
 	// Where the data comes from. backup: the backup specified in `backup`; all pods are
 	// stopped, and the cluster is formed again on new volumes. survivor: the remaining member
-	// with the most complete log; only possible when quorum is lost. No default.
+	// with the most complete log; fails permanently if the cluster has a quorum. No default.
 	// +required
 	Source RestoreFrom `json:"source"`
 
@@ -131,6 +149,10 @@ type EtcdRestoreStatus struct {
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
+	// The current step. Absent unless the restore is running or is the next to run.
+	// +optional
+	Progress *RestoreProgress `json:"progress,omitempty"`
+
 	// When the cluster was stopped for the restore.
 	// +optional
 	StartedAt *metav1.Time `json:"startedAt,omitempty"`
@@ -139,7 +161,8 @@ type EtcdRestoreStatus struct {
 	// +optional
 	CompletedAt *metav1.Time `json:"completedAt,omitempty"`
 
-	// The cluster's ID before the restore, as etcd prints it.
+	// The cluster's ID before the restore, as etcd prints it. For a dry run, the timeline that
+	// would be replaced.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	FormerClusterID string `json:"formerClusterID,omitempty"`
@@ -157,6 +180,33 @@ type EtcdRestoreStatus struct {
 	// annotation etcd.quorate.dev/kept-until on their PVCs.
 	// +optional
 	KeptUntil *metav1.Time `json:"keptUntil,omitempty"`
+}
+
+// RestoreStep is a step of an EtcdRestore.
+// +kubebuilder:validation:Enum=Checking;Stopping;Restoring;Starting
+type RestoreStep string
+
+// The steps of an EtcdRestore, in order.
+const (
+	// RestoreStepChecking verifies the backup, or determines which members are lost.
+	RestoreStepChecking RestoreStep = "Checking"
+	// RestoreStepStopping stops the members.
+	RestoreStepStopping RestoreStep = "Stopping"
+	// RestoreStepRestoring copies the backup to new volumes, or makes the survivor a new cluster.
+	RestoreStepRestoring RestoreStep = "Restoring"
+	// RestoreStepStarting waits until all members serve.
+	RestoreStepStarting RestoreStep = "Starting"
+)
+
+// RestoreProgress is the progress of an EtcdRestore.
+type RestoreProgress struct {
+	// Checking, Stopping, Restoring or Starting, in this order.
+	// +required
+	Step RestoreStep `json:"step"`
+
+	// How much of the step is done, from 0 to 100. 0 if that is unknown.
+	// +optional
+	Percent int32 `json:"percent,omitempty"`
 }
 
 // RestoreRecord is the record of an EtcdRestore in the status of an EtcdCluster.

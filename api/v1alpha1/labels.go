@@ -60,9 +60,6 @@ const (
 	// AnnotationUniqueWrites marks a PVC whose database, during a loss of quorum, held writes that every possible
 	// survivor lacked. Until quorum returns, only a user can delete the PVC.
 	AnnotationUniqueWrites = GroupName + "/unique-writes"
-	// AnnotationRestored on a PVC lists the completed EtcdRestores, each as its name and a hash of its spec. Applying
-	// one of them again has no effect.
-	AnnotationRestored = GroupName + "/restored"
 	// AnnotationWithdrawn on a member pod is the time at which it was removed from the client Service, in RFC 3339
 	// format with fractional seconds.
 	AnnotationWithdrawn = GroupName + "/withdrawn"

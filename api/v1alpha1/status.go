@@ -124,14 +124,6 @@ type EtcdClusterStatus struct {
 	// +optional
 	Admitted []AdmittedObject `json:"admitted,omitempty"`
 
-	// The completed EtcdRestores, each as its name and a hash of its spec. Applying one again
-	// has no effect. To restore again, use a different name.
-	// +kubebuilder:validation:MaxItems=32
-	// +kubebuilder:validation:items:MaxLength=128
-	// +listType=atomic
-	// +optional
-	Restored []string `json:"restored,omitempty"`
-
 	// The operator's most recent action, recorded before it was performed.
 	// +optional
 	Intent *Intent `json:"intent,omitempty"`

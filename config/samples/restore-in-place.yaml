@@ -7,6 +7,9 @@ metadata:
   name: demo-back
 spec:
   clusterName: demo
+  # Nothing happens until you name the timeline whose data you give up:
+  #   kubectl get etcd demo -o jsonpath='{.status.clusterID}'
+  # replacesTimeline: "cdf818194e3a8c32"
   source: backup
   backup:
     backupName: demo-first

@@ -32,6 +32,7 @@ func (c *cluster) createRestore(backupName, name string, options ...func(*v1alph
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	r.Spec.ClusterName, r.Spec.Source = c.name, v1alpha1.RestoreFromBackup
 	r.Spec.Backup = &v1alpha1.RestoreSource{BackupName: backupName}
+	r.Spec.ReplacesTimeline = c.object().Status.ClusterID
 	for _, option := range options {
 		option(r)
 	}
@@ -129,7 +130,7 @@ func TestRestoreInPlace(t *testing.T) {
 	// The first EtcdRestore does nothing when it is re-created, as a GitOps tool would do after its deletion.
 	newKeys := c.writeKeys("after", 10)
 	kubectl(t, "-n", ns.name, "delete", "etcdrestore", "back")
-	c.createRestore("first", "back", withKeepOldFor(time.Hour)).waitForReason(reason.AlreadyRestored, "give it another name")
+	c.createRestore("first", "back", func(r *v1alpha1.EtcdRestore) { r.Spec = result.Spec }).waitForReason(reason.TimelineMismatch, "already replaced")
 	newKeys.verify()
 
 	c.testAdoptsLatestEpoch()
@@ -141,7 +142,7 @@ func (c *cluster) testDryRunAndDamagedRestore(lastRevision int64) {
 	before := c.identities()
 	dryRun := c.createRestore("first", "dry", func(r *v1alpha1.EtcdRestore) { r.Spec.DryRun = true })
 	dryRun.waitForReason(reason.DryRun,
-		"all members would stop", "spec.replicas 3", "Writes since the backup would be lost", fmt.Sprintf("revision %d", lastRevision))
+		"all members would stop", "spec.replicas 3", "Writes since the backup would be lost: ", fmt.Sprintf("revision %d", lastRevision))
 	damagedRestore := c.createRestore("damaged", "bad")
 	damagedRestore.waitForReason(reason.RestoreFailed, "The cluster was not changed")
 	c.waitForReady()

@@ -1108,11 +1108,20 @@ spec:
                 maxItems: 16
                 type: array
                 x-kubernetes-list-type: set
+              replacesTimeline:
+                description: |-
+                  The timeline whose data is replaced: `status.clusterID` of the EtcdCluster. Every restore
+                  starts a new timeline, so an outdated EtcdRestore cannot replace newer data: it fails
+                  permanently. Without this field nothing is changed, and the condition Complete shows the
+                  line to add. A dry run does not need it. No default.
+                maxLength: 16
+                pattern: ^[1-9a-f][0-9a-f]{0,15}$
+                type: string
               source:
                 description: |-
                   Where the data comes from. backup: the backup specified in `backup`; all pods are
                   stopped, and the cluster is formed again on new volumes. survivor: the remaining member
-                  with the most complete log; only possible when quorum is lost. No default.
+                  with the most complete log; fails permanently if the cluster has a quorum. No default.
                 enum:
                 - backup
                 - survivor
@@ -1159,6 +1168,11 @@ spec:
                 already started; to cancel it, delete the EtcdRestore
               rule: '!(has(self.dryRun) && self.dryRun) || (has(oldSelf.dryRun) &&
                 oldSelf.dryRun)'
+            - fieldPath: .replacesTimeline
+              message: spec.replacesTimeline is immutable once it is set; create another
+                EtcdRestore
+              rule: '!has(oldSelf.replacesTimeline) || has(self.replacesTimeline)
+                && self.replacesTimeline == oldSelf.replacesTimeline'
           status:
             default: {}
             description: Progress and result of the restore.
@@ -1239,7 +1253,9 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               formerClusterID:
-                description: The cluster's ID before the restore, as etcd prints it.
+                description: |-
+                  The cluster's ID before the restore, as etcd prints it. For a dry run, the timeline that
+                  would be replaced.
                 maxLength: 32
                 type: string
               keptUntil:
@@ -1271,6 +1287,32 @@ spec:
                 x-kubernetes-validations:
                 - message: must be an integer
                   rule: type(self) == int
+              progress:
+                description: The current step. Absent unless the restore is running
+                  or is the next to run.
+                properties:
+                  percent:
+                    description: How much of the step is done, from 0 to 100. 0 if
+                      that is unknown.
+                    format: int32
+                    maximum: 2147483647
+                    minimum: -2147483647
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  step:
+                    description: Checking, Stopping, Restoring or Starting, in this
+                      order.
+                    enum:
+                    - Checking
+                    - Stopping
+                    - Restoring
+                    - Starting
+                    type: string
+                required:
+                - step
+                type: object
               startedAt:
                 description: When the cluster was stopped for the restore.
                 maxLength: 35

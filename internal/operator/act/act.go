@@ -58,8 +58,6 @@ type Scope struct {
 	RestoreFrom *resource.RestoreFrom
 	// Restore is the EtcdRestore behind Observation.RestoreRequest, or nil.
 	Restore *v1alpha1.EtcdRestore
-	// RestoredKeys holds the resource.RestoreKey of each EtcdRestore that was already performed.
-	RestoredKeys []string
 	// NextStatefulSet is the StatefulSet with the pending spec changes. It is nil if the live one matches the spec.
 	NextStatefulSet *appsv1.StatefulSet
 	// VolumeSize is the size for a new member's volume, or nil.

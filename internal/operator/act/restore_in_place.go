@@ -24,7 +24,7 @@ func (a *Actor) beginRestore(ctx context.Context, s *Scope, step action.BeginRes
 	if err != nil {
 		return err
 	}
-	if !found || string(restore.UID) != step.UID || restore.DeletionTimestamp != nil || restore.Spec.DryRun {
+	if !found || string(restore.UID) != step.UID || restore.IsFinished() || restore.Spec.DryRun {
 		return fmt.Errorf("EtcdRestore %q is not asked for any more", step.Name)
 	}
 	if step.Epoch > resource.MaxEpoch {
@@ -32,6 +32,9 @@ func (a *Actor) beginRestore(ctx context.Context, s *Scope, step action.BeginRes
 	}
 	if r := activeRestore(s.Cluster); r != nil {
 		return fmt.Errorf("EtcdRestore %q is under way", r.Name)
+	}
+	if id := s.Cluster.Status.ClusterID; id != "" && id != restore.Spec.ReplacesTimeline {
+		return fmt.Errorf("EtcdRestore %q does not name timeline %s", step.Name, id)
 	}
 	if err := a.checkRecreationForRestore(ctx, s, restore); err != nil {
 		return err
@@ -96,15 +99,9 @@ func (a *Actor) completeRestore(ctx context.Context, s *Scope, step action.Compl
 	if err != nil {
 		return err
 	}
-	keys := s.restoreKeys()
 	for i := range pvcs {
-		if resource.ParsePVCEpoch(s.Cluster.Name, pvcs[i].Name) == resource.Epoch(s.Cluster) {
-			if err := a.annotatePVC(ctx, &pvcs[i], func(annotations map[string]string) { resource.SetRestoreKeys(annotations, keys) }); err != nil {
-				return err
-			}
-			continue
-		}
-		if !isSupersededBy(r, &pvcs[i]) || pvcs[i].Annotations[v1alpha1.AnnotationKeptUntil] != "" {
+		isInUse := resource.ParsePVCEpoch(s.Cluster.Name, pvcs[i].Name) == resource.Epoch(s.Cluster)
+		if isInUse || !isSupersededBy(r, &pvcs[i]) || pvcs[i].Annotations[v1alpha1.AnnotationKeptUntil] != "" {
 			continue
 		}
 		err := a.annotatePVC(ctx, &pvcs[i], func(annotations map[string]string) {
@@ -114,10 +111,7 @@ func (a *Actor) completeRestore(ctx context.Context, s *Scope, step action.Compl
 			return err
 		}
 	}
-	err = a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
-		status.Restore.CompletedAt = a.statusTime()
-		status.Restored = keys
-	})
+	err = a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restore.CompletedAt = a.statusTime() })
 	if err != nil {
 		return err
 	}
@@ -128,24 +122,6 @@ func (a *Actor) completeRestore(ctx context.Context, s *Scope, step action.Compl
 // EtcdRestore to the same epoch whose record was lost.
 func isSupersededBy(r *v1alpha1.RestoreRecord, pvc *corev1.PersistentVolumeClaim) bool {
 	return r.Source == v1alpha1.RestoreFromBackup && pvc.Annotations[v1alpha1.AnnotationSuperseded] == strconv.Itoa(int(r.Epoch))
-}
-
-// restoreKeys returns the keys of the completed EtcdRestores, and of the active one once the cluster has switched to
-// its epoch.
-func (s *Scope) restoreKeys() []string {
-	r := activeRestore(s.Cluster)
-	if r != nil && r.Source == v1alpha1.RestoreFromBackup && int(r.Epoch) == resource.Epoch(s.Cluster) {
-		return resource.AppendRestoreKey(s.RestoredKeys, restoreKey(s, r))
-	}
-	return s.RestoredKeys
-}
-
-// restoreKey returns the key of a recorded restore. If the EtcdRestore was deleted, the key has only the name and no hash.
-func restoreKey(s *Scope, r *v1alpha1.RestoreRecord) string {
-	if s.Restore == nil || string(s.Restore.UID) != r.UID {
-		return r.Name + "/"
-	}
-	return resource.RestoreKey(s.Restore)
 }
 
 // verifyBackup creates the Job that reads and verifies the complete backup.

@@ -32,7 +32,7 @@ func (o *Observer) listPendingRestores(ctx context.Context, namespace string) ([
 		return nil, fmt.Errorf("list EtcdRestores: %w", err)
 	}
 	for i := range restores.Items {
-		if r := &restores.Items[i]; !isRestoreFinished(r) && r.Spec.Backup != nil {
+		if r := &restores.Items[i]; !r.IsFinished() && r.Spec.Backup != nil {
 			pending = append(pending, pendingRestore{r, v1alpha1.KindEtcdRestore, r.Spec.ClusterName, r.Spec.Backup, r.Spec.DryRun})
 		}
 	}

@@ -48,7 +48,6 @@ func (o *Observer) observeMembers(ctx context.Context, c *v1alpha1.EtcdCluster, 
 			res.leftoverPods[pod.Name] = pod
 		}
 	}
-	res.RestoredKeys = c.Status.Restored
 	res.Observation.OwnerRefsToRemove.DeletableInStatus = c.Status.VolumesOwned && len(resource.VolumeOwnerRefs(c)) == 0
 	for i := range pvcs.Items {
 		res.observePVCMetadata(c, &pvcs.Items[i])
@@ -75,14 +74,9 @@ func (o *Observer) observeMembers(ctx context.Context, c *v1alpha1.EtcdCluster, 
 	return nil
 }
 
-// observePVCMetadata adds to res the restores that are recorded in a PVC's annotations. It also lists the PVC in
-// OwnerRefsToRemove if the PVC must outlive the EtcdCluster but is owned by it, and in PVCsToLabel if needed.
+// observePVCMetadata lists a PVC in OwnerRefsToRemove if it must outlive the EtcdCluster but is owned by it, and in
+// PVCsToLabel if needed.
 func (res *Result) observePVCMetadata(c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim) {
-	for _, key := range resource.GetRestoreKeys(pvc.Annotations) {
-		if !slices.Contains(res.RestoredKeys, key) {
-			res.RestoredKeys = resource.AppendRestoreKey(res.RestoredKeys, key)
-		}
-	}
 	if resource.ParsePVCEpoch(c.Name, pvc.Name) != 0 && pvc.DeletionTimestamp == nil && !resource.HasCommonMetadata(pvc, c) {
 		res.Observation.PVCsToLabel = append(res.Observation.PVCsToLabel, pvc.Name)
 	}

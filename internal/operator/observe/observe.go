@@ -98,10 +98,6 @@ type Result struct {
 	RestoreFrom *resource.RestoreFrom
 	// Restore is the EtcdRestore behind Observation.RestoreRequest, or nil.
 	Restore *v1alpha1.EtcdRestore
-	// Restores are all EtcdRestores of the cluster, oldest first.
-	Restores []v1alpha1.EtcdRestore
-	// RestoredKeys identify the EtcdRestores that were already performed.
-	RestoredKeys []string
 	// Secrets is the content of the cluster's Secrets. PKI describes the certificates that they should contain.
 	Secrets map[pki.Kind]pki.Content
 	PKI     pki.Plan

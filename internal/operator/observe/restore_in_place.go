@@ -9,7 +9,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -17,8 +16,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// observeRestores lists the cluster's EtcdRestores into res.Restores. It stores the one in progress, or else the next
-// one, in res.Restore and res.Observation.RestoreRequest.
+// observeRestores stores the cluster's EtcdRestore that is in progress, or else the next one that is allowed, in
+// res.Restore and res.Observation.RestoreRequest.
 func (o *Observer) observeRestores(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
 	slices.SortFunc(res.Observation.OtherEpochPVCs, func(a, b state.EpochPVC) int { return cmp.Compare(a.Name, b.Name) })
 	slices.Sort(res.Observation.OwnerRefsToAdd)
@@ -26,13 +25,11 @@ func (o *Observer) observeRestores(ctx context.Context, c *v1alpha1.EtcdCluster,
 	if err := o.Cached.List(ctx, list, client.InNamespace(c.Namespace)); err != nil {
 		return fmt.Errorf("list EtcdRestores: %w", err)
 	}
-	res.Restores = slices.DeleteFunc(list.Items, func(r v1alpha1.EtcdRestore) bool { return r.Spec.ClusterName != c.Name })
-	slices.SortFunc(res.Restores, func(a, b v1alpha1.EtcdRestore) int {
-		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
+	candidates := slices.DeleteFunc(list.Items, func(r v1alpha1.EtcdRestore) bool {
+		return r.Spec.ClusterName != c.Name || r.Spec.DryRun || r.IsFinished() || res.Observation.JudgeRestore(NewRestoreRequest(&r)) != state.RestoreAllowed
 	})
-	candidates := slices.DeleteFunc(slices.Clone(res.Restores), func(r v1alpha1.EtcdRestore) bool {
-		repeated, _ := res.IsRepeatedRestore(c, &r)
-		return repeated
+	slices.SortFunc(candidates, func(a, b v1alpha1.EtcdRestore) int {
+		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 	})
 	res.Restore = selectRestore(candidates, c.Status.Restore)
 	if res.Restore == nil {
@@ -46,16 +43,7 @@ func (o *Observer) observeRestores(ctx context.Context, c *v1alpha1.EtcdCluster,
 	return err
 }
 
-// IsRepeatedRestore reports whether an EtcdRestore with the name of r was already performed, and whether it requested
-// the same restore. The restore in the cluster's status is not a repetition of itself.
-func (res *Result) IsRepeatedRestore(c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore) (repeated, sameRequest bool) {
-	if c.Status.Restore != nil && c.Status.Restore.UID == string(r.UID) {
-		return false, false
-	}
-	return resource.MatchRestoreKey(res.RestoredKeys, r)
-}
-
-// findSupersedingRestore returns an unfinished restore from a backup that was created after the given restore from a
+// findSupersedingRestore returns a restore from a backup that was created after the given restore from a
 // survivor, or nil.
 func findSupersedingRestore(restores []v1alpha1.EtcdRestore, survivor *v1alpha1.EtcdRestore) *v1alpha1.EtcdRestore {
 	if survivor.Spec.Source != v1alpha1.RestoreFromSurvivor {
@@ -63,38 +51,39 @@ func findSupersedingRestore(restores []v1alpha1.EtcdRestore, survivor *v1alpha1.
 	}
 	for i := range restores {
 		r := &restores[i]
-		if r.Spec.Source == v1alpha1.RestoreFromBackup && !r.Spec.DryRun && !isRestoreFinished(r) && !r.CreationTimestamp.Before(&survivor.CreationTimestamp) {
+		if r.Spec.Source == v1alpha1.RestoreFromBackup && !r.CreationTimestamp.Before(&survivor.CreationTimestamp) {
 			return r
 		}
 	}
 	return nil
 }
 
-func isRestoreFinished(r *v1alpha1.EtcdRestore) bool {
-	return r.DeletionTimestamp != nil || meta.IsStatusConditionTrue(r.Status.Conditions, v1alpha1.ConditionComplete)
-}
-
-// selectRestore returns the recorded EtcdRestore if it is not complete, or else the oldest pending one, or nil.
+// selectRestore returns the recorded EtcdRestore, or else the oldest one, or nil.
 //
-// No restore starts until the previous one has its Complete condition. Otherwise the previous one could be mistaken
-// for one that never started. A restore from a survivor that has not started yields to a later restore from a backup.
+// No restore starts until the recorded one has its Complete condition, which is derived from the record. A restore from
+// a survivor that has not started yields to a later restore from a backup.
 func selectRestore(restores []v1alpha1.EtcdRestore, record *v1alpha1.RestoreRecord) *v1alpha1.EtcdRestore {
-	active := record != nil && record.CompletedAt == nil
-	for i := range restores {
-		r := &restores[i]
-		recorded := record != nil && record.UID == string(r.UID)
-		switch {
-		case isRestoreFinished(r):
-		case recorded:
-			return r
-		case findSupersedingRestore(restores, r) != nil:
-		case !active && !r.Spec.DryRun && !slices.ContainsFunc(restores[i:], func(other v1alpha1.EtcdRestore) bool {
-			return record != nil && record.UID == string(other.UID) && !meta.IsStatusConditionTrue(other.Status.Conditions, v1alpha1.ConditionComplete)
-		}):
-			return r
-		}
+	i := slices.IndexFunc(restores, func(r v1alpha1.EtcdRestore) bool { return record != nil && record.UID == string(r.UID) })
+	if i < 0 && (record == nil || record.CompletedAt != nil) {
+		i = slices.IndexFunc(restores, func(r v1alpha1.EtcdRestore) bool { return findSupersedingRestore(restores, &r) == nil })
 	}
-	return nil
+	if i < 0 {
+		return nil
+	}
+	return &restores[i]
+}
+
+// NewRestoreRequest returns the parts of a request that the EtcdRestore itself determines.
+func NewRestoreRequest(r *v1alpha1.EtcdRestore) *state.RestoreRequest {
+	request := &state.RestoreRequest{
+		Name: r.Name, UID: string(r.UID), ReplacesTimeline: parseClusterID(r.Spec.ReplacesTimeline),
+		FromSurvivor: r.Spec.Source == v1alpha1.RestoreFromSurvivor, FromPlugin: r.Labels[v1alpha1.LabelCreatedBy] == v1alpha1.CreatedByPlugin,
+		BackupSource: state.BackupSource{OriginUnchecked: resource.IsSourceUnauthenticated(r.Spec.Backup)},
+	}
+	for _, id := range r.Spec.LostMembers {
+		request.LostMembers = append(request.LostMembers, parseMemberID(id))
+	}
+	return request
 }
 
 // ObserveDryRun updates res as if r, an EtcdRestore with spec.dryRun, were the next restore.
@@ -103,17 +92,20 @@ func (o *Observer) ObserveDryRun(ctx context.Context, c *v1alpha1.EtcdCluster, r
 	if res.Observation.RestoreRequest, res.RestoreFrom, err = o.ObserveRestore(ctx, c, r); err != nil {
 		return err
 	}
+	if source := r.Spec.Backup; source != nil && source.BackupName != "" {
+		b, request := &v1alpha1.EtcdBackup{}, res.Observation.RestoreRequest
+		if _, err := getIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackup, r.Namespace, source.BackupName, b); err != nil {
+			return err
+		}
+		request.BackupTimeline, request.BackupRevision = parseClusterID(b.Status.ClusterID), b.Status.Revision
+	}
 	return o.observeAdmission(ctx, c, res)
 }
 
 // ObserveRestore observes one EtcdRestore. The second result is the location of its backup, or nil if it has none or
 // the backup cannot be resolved.
 func (o *Observer) ObserveRestore(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore) (*state.RestoreRequest, *resource.RestoreFrom, error) {
-	out := &state.RestoreRequest{Name: r.Name, UID: string(r.UID), FromSurvivor: r.Spec.Source == v1alpha1.RestoreFromSurvivor}
-	out.FromPlugin = r.Labels[v1alpha1.LabelCreatedBy] == v1alpha1.CreatedByPlugin
-	for _, id := range r.Spec.LostMembers {
-		out.LostMembers = append(out.LostMembers, parseMemberID(id))
-	}
+	out := NewRestoreRequest(r)
 	if r.Spec.Backup == nil {
 		return out, nil, nil
 	}

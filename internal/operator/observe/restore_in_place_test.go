@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"testing"
 	"time"
 
@@ -16,7 +17,7 @@ import (
 // survivor. Users are advised to create one when a recovery cannot complete.
 func TestBackupAfterSurvivor(t *testing.T) {
 	newRestore := func(name string, age time.Duration, spec v1alpha1.EtcdRestoreSpec) *v1alpha1.EtcdRestore {
-		spec.ClusterName = "demo"
+		spec.ClusterName, spec.ReplacesTimeline = "demo", cmp.Or(spec.ReplacesTimeline, "abc")
 		return &v1alpha1.EtcdRestore{
 			ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name, UID: types.UID(name), CreationTimestamp: metav1.NewTime(now.Add(-age))},
 			Spec:       spec,
@@ -28,19 +29,19 @@ func TestBackupAfterSurvivor(t *testing.T) {
 		record                 *v1alpha1.RestoreRecord
 		age                    time.Duration // The age of the EtcdRestore from a backup.
 		dryRun                 bool
-		restoredKeys           []string
+		timeline               string
 		want, wantSupersededBy string
 	}{
 		{name: "the recovery is in progress", record: inProgress, want: "survivor", wantSupersededBy: "backup"},
 		{name: "the recovery is canceled, or never began", want: "backup"},
 		{name: "a dry run replaces nothing", record: inProgress, dryRun: true, want: "survivor"},
 		{name: "an older one replaces nothing", record: inProgress, age: 2 * time.Hour, want: "survivor"},
-		{name: "one whose name was used before replaces nothing", record: inProgress, restoredKeys: []string{"backup/0a"}, want: "survivor"},
+		{name: "one of another timeline replaces nothing", record: inProgress, timeline: "def", want: "survivor"},
 	} {
 		o := newTestObserver(nil,
 			newRestore("survivor", time.Hour, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromSurvivor}),
-			newRestore("backup", c.age, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromBackup, DryRun: c.dryRun}))
-		res := &Result{RestoredKeys: c.restoredKeys}
+			newRestore("backup", c.age, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromBackup, DryRun: c.dryRun, ReplacesTimeline: c.timeline}))
+		res := &Result{Observation: state.Observation{Record: state.Record{ClusterID: 0xabc}}}
 		must(t, o.observeRestores(t.Context(), newCluster(setFormed, func(e *v1alpha1.EtcdCluster) { e.Status.Restore = c.record }), res))
 		if got := res.Observation.RestoreRequest; got == nil || got.Name != c.want || got.SupersededBy != c.wantSupersededBy {
 			t.Errorf("%s: the request is %+v, want %q, superseded by %q", c.name, got, c.want, c.wantSupersededBy)

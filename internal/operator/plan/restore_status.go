@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -14,8 +15,14 @@ type RestoreStatus struct {
 	Complete bool
 	// Blocked is true if there is no progress until the user follows the advice in the message.
 	Blocked bool
+	// Failed is true if the EtcdRestore must never run, whatever happens to the cluster later.
+	Failed  bool
 	Reason  reason.Reason
 	Message string
+	// Progress is set while the restore is running or is the next to run.
+	Progress *RestoreProgress
+	// PreviewedTimeline is the timeline that a dry run would replace.
+	PreviewedTimeline etcd.ClusterID
 }
 
 // RestoreComplete returns the status of a completed EtcdRestore. originUnchecked adds a warning that the origin of the
@@ -26,23 +33,6 @@ func RestoreComplete(originUnchecked bool) RestoreStatus {
 		status.Message += " The origin of the backup was not checked: whoever can write to the store may have made it."
 	}
 	return status
-}
-
-// RestoreRepeated returns the status of an EtcdRestore that has the name of an earlier, completed one. sameSource is
-// true if both ask for the same data, as when a manifest is applied again.
-func RestoreRepeated(sameSource bool) RestoreStatus {
-	if sameSource {
-		return RestoreStatus{
-			Complete: true,
-			Reason:   reason.AlreadyRestored,
-			Message:  "This EtcdRestore was carried out before. Applied again, it changes nothing. To restore again, give it another name.",
-		}
-	}
-	return RestoreStatus{
-		Blocked: true,
-		Reason:  reason.AlreadyRestored,
-		Message: "An EtcdRestore of this name was carried out before, from another backup. This one changes nothing. Give it another name.",
-	}
 }
 
 // RestoreStatusOf returns the status of observation.RestoreRequest, which must not be nil. decision is the result of
@@ -58,7 +48,7 @@ func RestoreStatusOf(desired state.Desired, observation state.Observation, decis
 	case p.Paused || acquireOwnership(p) != nil || resolveNameConflicts(p) != nil:
 		return RestoreStatus{Blocked: p.Paused || decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
 	case request.FromSurvivor:
-		return p.survivorStatus(decision)
+		return RestoreStatus{Blocked: decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
 	}
 	if problem := p.restoreBlocker(request); problem != nil {
 		return RestoreStatus{Blocked: !problem.Transient, Reason: problem.Reason, Message: problem.Message}
@@ -120,30 +110,6 @@ func (p *planner) verificationStatus(request *state.RestoreRequest) RestoreStatu
 			Reason:  reason.VerifyingBackup,
 			Message: fmt.Sprintf("Verifying the backup %s. The cluster keeps serving.", request.BackupSource.Location),
 		}
-	}
-}
-
-// DryRun describes the steps that observation.RestoreRequest would take, and the data that would be lost. The request
-// must not be nil.
-func DryRun(desired state.Desired, observation state.Observation) RestoreStatus {
-	p := newPlanner(desired, observation)
-	request := p.RestoreRequest
-	if request.FromSurvivor {
-		return p.survivorDryRun(request)
-	}
-	if problem := p.restoreBlocker(request); problem != nil {
-		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "A real restore could not begin now, and would report: " + problem.Message}
-	}
-	lossWarning := "Writes since the backup would be lost"
-	if revision := p.highestRevision(); revision > 0 {
-		lossWarning += fmt.Sprintf(" (the members are at revision %d)", revision)
-	}
-	return RestoreStatus{
-		Reason: reason.DryRun,
-		Message: fmt.Sprintf(
-			"The backup %s would be verified. Then all members would stop, and the cluster would form again on new volumes, "+
-				"with spec.replicas %d. Name, Services and certificates stay. %s. The old volumes would be kept.",
-			request.BackupSource.Location, p.Replicas, lossWarning),
 	}
 }
 

@@ -10,19 +10,6 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// survivorStatus returns the status of a recovery from a survivor that has not started.
-func (p *planner) survivorStatus(d Decision) RestoreStatus {
-	if p.HasQuorum() {
-		return RestoreStatus{
-			Blocked: true,
-			Reason:  reason.QuorumAvailable,
-			Message: "The cluster has a quorum, so no recovery is needed, and nothing was changed. " +
-				"Delete the EtcdRestore: if it stays, it recovers the cluster unasked as soon as quorum is lost.",
-		}
-	}
-	return RestoreStatus{Blocked: d.Outcome == OutcomeBlocked, Reason: d.Reason, Message: d.Message}
-}
-
 // survivorDryRun describes the possible survivors, and the data that may be lost.
 func (p *planner) survivorDryRun(request *state.RestoreRequest) RestoreStatus {
 	if !p.IsFormed() || p.HasQuorum() {

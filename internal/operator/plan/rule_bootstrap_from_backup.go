@@ -145,14 +145,9 @@ func joinNamesWithoutSnapshot(candidates []state.Member, sha256 string) string {
 
 // describeCopyProgress returns a message suffix with the progress of the slowest member, or "" if it is unknown.
 func describeCopyProgress(candidates []state.Member) string {
-	minReceived, size := int64(-1), int64(0)
-	for _, m := range candidates {
-		if snapshot := m.Agent.Snapshot; snapshot != nil && snapshot.Size > 0 && (minReceived < 0 || snapshot.Received < minReceived) {
-			minReceived, size = snapshot.Received, snapshot.Size
-		}
-	}
+	percent, size := copyProgress(candidates)
 	if size == 0 {
 		return ""
 	}
-	return fmt.Sprintf(": %d%% of %d MiB", minReceived*100/size, size>>20)
+	return fmt.Sprintf(": %d%% of %d MiB", percent, size>>20)
 }

@@ -131,7 +131,7 @@ func (p *planner) outdatedStatusMessage() string {
 func latestVolumesLostMessage(oldPVCs []state.EpochPVC, rollbackSteps string) string {
 	return fmt.Sprintf(
 		"The volumes with this cluster's latest data are gone. Those from before its last restore are still there, "+
-			"with the older data of cluster %s. To restore a backup, apply an EtcdRestore with a new name. To return to the older data, %s",
+			"with the older data of cluster %s. To restore a backup, apply a new EtcdRestore that replaces this timeline. To return to the older data, %s",
 		oldPVCs[0].ClusterID, rollbackSteps)
 }
 

@@ -20,13 +20,8 @@ func (p *planner) restoreBlocker(request *state.RestoreRequest) *state.Problem {
 		}
 	case p.Hibernated:
 		return &state.Problem{Reason: reason.Hibernated, Message: "The cluster is hibernated. Set spec.hibernated to false: the restore then begins."}
-	case !p.IsFormed() && len(p.SupersededPVCsWithData()) == 0:
-		return &state.Problem{
-			Reason:    reason.Forming,
-			Transient: true,
-			Message: "The cluster was never formed, so it has no data to replace. The restore begins once it is formed. " +
-				"To start a new cluster from a backup, use spec.bootstrap.restore.",
-		}
+	case p.TimelineToReplace() == 0:
+		return &state.Problem{Reason: reason.Forming, Transient: true, Message: notFormedMessage}
 	case p.mayHaveUnreadData():
 		return &state.Problem{
 			Reason:    reason.PodsStarting,

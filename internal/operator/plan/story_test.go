@@ -2,6 +2,7 @@ package plan_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -26,6 +27,7 @@ import (
 //	                          operator that crashes halfway
 //	show                      print the record and the volumes
 //	progress                  print the condition of the EtcdRestore
+//	steps                     like run, but print only status.progress of the EtcdRestore
 //
 // The input lines of a command change the simulated cluster before the command runs. See sim.Story.ApplyLine.
 func TestStories(t *testing.T) {
@@ -60,6 +62,8 @@ func TestStories(t *testing.T) {
 				return s.Show()
 			case "progress":
 				return s.formatRestoreStatus()
+			case "steps":
+				return s.runRestoreSteps()
 			default:
 				d.Fatalf(t, "unknown command %q", d.Cmd)
 				return ""
@@ -102,11 +106,34 @@ func membersArg(t *testing.T, d *datadriven.TestData) []string {
 	return nil
 }
 
-func (s *story) decide() plan.Decision { return decideAndCheckPurity(s.t, s.Desired(), s.Observe()) }
+// decide hides an EtcdRestore that is not allowed, as package observe does.
+func (s *story) decide() plan.Decision {
+	o := s.Observe()
+	if o.RestoreRequest != nil && plan.RestoreRefusal(&o, o.RestoreRequest) != nil {
+		o.RestoreRequest = nil
+	}
+	return decideAndCheckPurity(s.t, s.Desired(), o)
+}
 
 func (s *story) formatRestoreStatus() string {
-	status := plan.RestoreStatusOf(s.Desired(), s.Observe(), s.decide())
+	o := s.Observe()
+	if refusal := plan.RestoreRefusal(&o, o.RestoreRequest); refusal != nil {
+		return fmt.Sprintf("blocked=%t failed=%t %s\n    %s\n", refusal.Blocked, refusal.Failed, refusal.Reason, refusal.Message)
+	}
+	status := plan.RestoreStatusOf(s.Desired(), o, s.decide())
 	return fmt.Sprintf("blocked=%t %s\n    %s\n", status.Blocked, status.Reason, status.Message)
+}
+
+// runRestoreSteps acts until the EtcdRestore is complete, and returns each change of its progress.
+func (s *story) runRestoreSteps() string {
+	var steps []string
+	for s.Observe().RestoreRequest != nil && s.decide().Outcome == plan.OutcomeAct && len(steps) < 40 {
+		progress := plan.RestoreProgressOf(s.Desired(), s.Observe())
+		steps = append(steps, fmt.Sprintf("%s %d%%", progress.Step, progress.Percent))
+		s.Do(s.decide().Action)
+		s.Settle()
+	}
+	return strings.Join(slices.Compact(steps), ", ")
 }
 
 // run decides and acts until no action is left, or until the named action is next. It returns the formatted decisions.

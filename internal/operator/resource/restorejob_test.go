@@ -34,17 +34,6 @@ func TestRestoreFromAPrivateRegistry(t *testing.T) {
 	}
 }
 
-// TestCorrectedJobIsTheSameRestore verifies that the Job template does not affect the restore key, so that a reapplied
-// EtcdRestore is recognized as completed.
-func TestCorrectedJobIsTheSameRestore(t *testing.T) {
-	r := &v1alpha1.EtcdRestore{Spec: v1alpha1.EtcdRestoreSpec{Backup: &v1alpha1.RestoreSource{BackupName: "nightly"}}}
-	before := RestoreKey(r)
-	r.Spec.Backup.Job = &v1alpha1.JobTemplate{PriorityClassName: "high"}
-	if after := RestoreKey(r); after != before || r.Spec.Backup.Job == nil {
-		t.Errorf("its key is %s, it was %s; its job is %v", after, before, r.Spec.Backup.Job)
-	}
-}
-
 // TestVerificationJobHasNoTTL verifies that the Job never expires. It would be recreated, and the restore could
 // replace the cluster's data a day after it reported failure.
 func TestVerificationJobHasNoTTL(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"github.com/quorate/quorate/internal/lib/shape"
 )
 
-// SurvivorRestore builds the EtcdRestore that spec.quorumLoss requests. Its name is derived from the time at which
-// quorum was lost.
+// SurvivorRestore builds the EtcdRestore that spec.quorumLoss requests. Its name is derived from the timeline and
+// the time at which quorum was lost.
 func SurvivorRestore(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdRestore {
 	lostAt := ""
 	if condition := apimeta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable); condition != nil {
@@ -18,10 +18,10 @@ func SurvivorRestore(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdRestore {
 	}
 	r := &v1alpha1.EtcdRestore{}
 	r.Namespace = c.Namespace
-	r.Name = fmt.Sprintf("%.34s-survivor-%.8s", c.Name, hashJSON([]string{c.Name, string(c.UID), lostAt}))
+	r.Name = fmt.Sprintf("%.34s-survivor-%.8s", c.Name, hashJSON([]string{c.Name, string(c.UID), c.Status.ClusterID, lostAt}))
 	r.Labels = Selector(c.Name)
 	shape.AddMetadata(r, c.Spec.CommonMetadata)
 	r.OwnerReferences = OwnerRefs(c)
-	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: c.Name, Source: v1alpha1.RestoreFromSurvivor}
+	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: c.Name, ReplacesTimeline: c.Status.ClusterID, Source: v1alpha1.RestoreFromSurvivor}
 	return r
 }

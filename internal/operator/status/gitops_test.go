@@ -198,8 +198,8 @@ func TestRestoreHealthInTools(t *testing.T) {
 		first, later toolHealth
 	}{
 		{plan.RestoreComplete(false), healthy, healthy},
-		{plan.RestoreRepeated(true), healthy, healthy},
-		{plan.RestoreRepeated(false), degraded, degraded},
+		{plan.RestoreStatus{Reason: reason.TimelineRequired, Blocked: true}, degraded, degraded},
+		{plan.RestoreStatus{Reason: reason.TimelineMismatch, Blocked: true, Failed: true}, degraded, degraded},
 		{plan.RestoreStatus{Reason: reason.VerifyingBackup}, progressing, progressing},
 		{plan.RestoreStatus{Reason: reason.SecretInvalid, Blocked: true}, degraded, degraded},
 		{plan.RestoreStatus{Reason: reason.ClusterNotFound}, progressing, degraded},

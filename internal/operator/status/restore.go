@@ -17,6 +17,17 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.R
 	out.ObservedGeneration = r.Generation
 	complete := metav1.Condition{Type: v1alpha1.ConditionComplete, Status: conditionStatus(s.Complete), Reason: string(s.Reason), Message: s.Message}
 	setCondition(&out.Conditions, complete, r.Generation, now)
+	if s.Failed {
+		failed := metav1.Condition{Type: v1alpha1.ConditionFailed, Status: metav1.ConditionTrue, Reason: string(s.Reason), Message: s.Message}
+		setCondition(&out.Conditions, failed, r.Generation, now)
+	}
+	out.Progress = nil
+	if p := s.Progress; p != nil {
+		out.Progress = &v1alpha1.RestoreProgress{Step: v1alpha1.RestoreStep(p.Step), Percent: int32(p.Percent)}
+	}
+	if s.PreviewedTimeline != 0 {
+		out.FormerClusterID = s.PreviewedTimeline.String()
+	}
 	kstatusType := v1alpha1.ConditionReconciling
 	switch {
 	case s.Complete, s.Reason == reason.DryRun, s.Reason == reason.DryRunBlocked: // A dry run is finished once it has a result.

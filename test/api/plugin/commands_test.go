@@ -190,6 +190,7 @@ func TestPluginBackup(t *testing.T) {
 func TestPluginRestore(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
+	c.updateStatus(func(o *v1alpha1.EtcdCluster) { o.Status.ClusterID = "c01" })
 	user := c.newUserFor("restore")
 	prototype := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}
 	startFakeController(t, prototype, &v1alpha1.EtcdRestoreList{}, func(r *v1alpha1.EtcdRestore) bool {
@@ -227,7 +228,7 @@ func TestPluginRestore(t *testing.T) {
 	if n := countRestores(); n != 0 {
 		t.Errorf("%d EtcdRestores remain without confirmation", n)
 	}
-	assertContains(t, user.run(0, "yes\n", "restore", "demo", "--backup", "first"), "The cluster has the backup's data.")
+	assertContains(t, user.run(0, "yes\n", "restore", "demo", "--backup", "first"), "timeline c01", "[4/4]", "The cluster has the backup's data.")
 	if n := countRestores(); n != 1 {
 		t.Errorf("there are %d EtcdRestores", n)
 	}

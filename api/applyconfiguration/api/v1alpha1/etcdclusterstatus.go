@@ -66,9 +66,6 @@ type EtcdClusterStatusApplyConfiguration struct {
 	// The objects that an admission policy or webhook changed when the operator last applied
 	// them. These changes are not repaired.
 	Admitted []AdmittedObjectApplyConfiguration `json:"admitted,omitempty"`
-	// The completed EtcdRestores, each as its name and a hash of its spec. Applying one again
-	// has no effect. To restore again, use a different name.
-	Restored []string `json:"restored,omitempty"`
 	// The operator's most recent action, recorded before it was performed.
 	Intent *IntentApplyConfiguration `json:"intent,omitempty"`
 }
@@ -268,16 +265,6 @@ func (b *EtcdClusterStatusApplyConfiguration) WithAdmitted(values ...*AdmittedOb
 			panic("nil value passed to WithAdmitted")
 		}
 		b.Admitted = append(b.Admitted, *values[i])
-	}
-	return b
-}
-
-// WithRestored adds the given value to the Restored field in the declarative configuration
-// and returns the receiver, so that objects can be build by chaining "With" function invocations.
-// If called multiple times, values provided by each call will be appended to the Restored field.
-func (b *EtcdClusterStatusApplyConfiguration) WithRestored(values ...string) *EtcdClusterStatusApplyConfiguration {
-	for i := range values {
-		b.Restored = append(b.Restored, values[i])
 	}
 	return b
 }

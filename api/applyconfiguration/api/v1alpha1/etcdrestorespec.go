@@ -11,14 +11,19 @@ import (
 //
 // EtcdRestoreSpec specifies which cluster to restore, and from what. `clusterName`,
 // `source` and `backup` (except `backup.job`) are immutable. After creation, `dryRun` can
-// be turned off, but not on.
+// be turned off, but not on, and `replacesTimeline` can be added, but not changed.
 type EtcdRestoreSpecApplyConfiguration struct {
 	// Name of the EtcdCluster whose data is replaced, in the same namespace. No
 	// default.
 	ClusterName *string `json:"clusterName,omitempty"`
+	// The timeline whose data is replaced: `status.clusterID` of the EtcdCluster. Every restore
+	// starts a new timeline, so an outdated EtcdRestore cannot replace newer data: it fails
+	// permanently. Without this field nothing is changed, and the condition Complete shows the
+	// line to add. A dry run does not need it. No default.
+	ReplacesTimeline *string `json:"replacesTimeline,omitempty"`
 	// Where the data comes from. backup: the backup specified in `backup`; all pods are
 	// stopped, and the cluster is formed again on new volumes. survivor: the remaining member
-	// with the most complete log; only possible when quorum is lost. No default.
+	// with the most complete log; fails permanently if the cluster has a quorum. No default.
 	Source *apiv1alpha1.RestoreFrom `json:"source,omitempty"`
 	// The backup to restore, for source backup. No default.
 	Backup *RestoreSourceApplyConfiguration `json:"backup,omitempty"`
@@ -45,6 +50,14 @@ func EtcdRestoreSpec() *EtcdRestoreSpecApplyConfiguration {
 // If called multiple times, the ClusterName field is set to the value of the last call.
 func (b *EtcdRestoreSpecApplyConfiguration) WithClusterName(value string) *EtcdRestoreSpecApplyConfiguration {
 	b.ClusterName = &value
+	return b
+}
+
+// WithReplacesTimeline sets the ReplacesTimeline field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ReplacesTimeline field is set to the value of the last call.
+func (b *EtcdRestoreSpecApplyConfiguration) WithReplacesTimeline(value string) *EtcdRestoreSpecApplyConfiguration {
+	b.ReplacesTimeline = &value
 	return b
 }
 

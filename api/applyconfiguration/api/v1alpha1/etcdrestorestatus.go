@@ -17,11 +17,14 @@ type EtcdRestoreStatusApplyConfiguration struct {
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 	// Whether the restore is complete, and its progress.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
+	// The current step. Absent unless the restore is running or is the next to run.
+	Progress *RestoreProgressApplyConfiguration `json:"progress,omitempty"`
 	// When the cluster was stopped for the restore.
 	StartedAt *metav1.Time `json:"startedAt,omitempty"`
 	// When the cluster was Ready again.
 	CompletedAt *metav1.Time `json:"completedAt,omitempty"`
-	// The cluster's ID before the restore, as etcd prints it.
+	// The cluster's ID before the restore, as etcd prints it. For a dry run, the timeline that
+	// would be replaced.
 	FormerClusterID *string `json:"formerClusterID,omitempty"`
 	// The cluster's ID after the restore.
 	ClusterID *string `json:"clusterID,omitempty"`
@@ -56,6 +59,14 @@ func (b *EtcdRestoreStatusApplyConfiguration) WithConditions(values ...*v1.Condi
 		}
 		b.Conditions = append(b.Conditions, *values[i])
 	}
+	return b
+}
+
+// WithProgress sets the Progress field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Progress field is set to the value of the last call.
+func (b *EtcdRestoreStatusApplyConfiguration) WithProgress(value *RestoreProgressApplyConfiguration) *EtcdRestoreStatusApplyConfiguration {
+	b.Progress = value
 	return b
 }
 

@@ -15,6 +15,8 @@ import (
 // restoreOverlay holds the details of backups and of the EtcdRestore that a story sets.
 type restoreOverlay struct {
 	request state.RestoreRequest
+	// replaces is spec.replacesTimeline, or nil until the story or the cluster determines it.
+	replaces *etcd.ClusterID
 	// bootstrapSnapshot is the snapshot that the recorded bootstrap restores.
 	bootstrapSnapshot *memberapi.Restore
 	// receivingMember is the member that is still receiving the snapshot.
@@ -53,8 +55,10 @@ func (s *Story) restoreKeywords() keywords {
 		"missing": missingBackupSetter(&r.BackupSource), "shortage": &r.QuotaShortage, "runningBackup": &r.RunningBackup,
 		"instead": &r.SupersededBy, "ephemeral": &s.desired.Ephemeral,
 
-		"name":     s.requestRestore,          // creates an EtcdRestore from a backup
-		"survivor": &model.recovery.requested, // creates an EtcdRestore from a survivor
+		"name":     s.requestRestore,  // creates an EtcdRestore from a backup
+		"survivor": s.requestRecovery, // creates an EtcdRestore from a survivor
+		// spec.replacesTimeline: 1 for c01, or 0 for none. The default is the first timeline that is observed.
+		"replaces": withParsed(func(number uint8) { s.restore.replaces = new(clusterID(number)) }),
 		"sending": func(value string) { // the state of the Job that copies the backup, such as Failed:"why"
 			jobState, failure, _ := strings.Cut(value, ":")
 			r.BackupSource.State, r.BackupSource.Job, r.BackupSource.Failure = state.JobState(jobState), "back-send", failure
@@ -84,7 +88,10 @@ func (s *Story) requestRestore(name string) {
 	}
 	s.model.updateRestore((*inPlaceRestore).createRequest)
 	s.restore.request = state.RestoreRequest{Name: name, BackupSource: state.BackupSource{Location: backupURL}}
+	s.restore.replaces = nil
 }
+
+func (s *Story) requestRecovery() { s.model.recovery.requested, s.restore.replaces = true, nil }
 
 // applyToRestore updates the restore overlay after the model has applied an action.
 func (s *Story) applyToRestore(a action.Action) {
@@ -97,7 +104,8 @@ func (s *Story) applyToRestore(a action.Action) {
 	case action.VerifyBackup:
 		r.Verification.Expired = false
 	case action.CreateRestore:
-		s.model.recovery.requested, r.Name = true, "demo-survivor-x"
+		r.Name = "demo-survivor-x"
+		s.requestRecovery()
 	case action.CancelRestore:
 		if r.SupersededBy != "" {
 			s.model.deleteRestore()
@@ -119,6 +127,12 @@ func (s *Story) overlayRestore(o *state.Observation) {
 	}
 	overlay := s.restore.request
 	if r := o.RestoreRequest; r != nil {
+		if current := o.TimelineToReplace(); s.restore.replaces == nil && current != 0 {
+			s.restore.replaces = &current
+		}
+		if s.restore.replaces != nil {
+			r.ReplacesTimeline = *s.restore.replaces
+		}
 		overlay.Verification.State = cmp.Or(overlay.Verification.State, r.Verification.State)
 		r.Name, r.Verification, r.QuotaShortage, r.SupersededBy = cmp.Or(overlay.Name, r.Name), overlay.Verification, overlay.QuotaShortage, overlay.SupersededBy
 		r.BackupSource, r.RunningBackup = overlay.BackupSource, overlay.RunningBackup

@@ -36,7 +36,7 @@ type Observation struct {
 	BackupSource *BackupSource
 	// RestoreSkipped is true if existing data took precedence over spec.bootstrap.restore.
 	RestoreSkipped bool
-	// RestoreRequest is the EtcdRestore that is in progress, or else the next one. It is nil if there is none.
+	// RestoreRequest is the EtcdRestore that is in progress, or else the next one that JudgeRestore allows. It is nil if there is none.
 	RestoreRequest *RestoreRequest
 	// QuorumLossTimedOut is true if quorum has been lost for at least spec.quorumLossAfter.
 	QuorumLossTimedOut bool

@@ -8,6 +8,8 @@ import (
 // RestoreRequest is an EtcdRestore that is pending or in progress.
 type RestoreRequest struct {
 	Name, UID string
+	// ReplacesTimeline is spec.replacesTimeline, or zero.
+	ReplacesTimeline etcd.ClusterID
 	// FromSurvivor is true if the data comes from a surviving member, and false if it comes from BackupSource.
 	FromSurvivor bool
 	// FromPlugin is true if `kubectl quorate restore` created the EtcdRestore. That command deletes it, and with it its
@@ -20,6 +22,9 @@ type RestoreRequest struct {
 	SupersededBy string
 	// BackupSource is the backup, and the state of the Job that copies it to the members.
 	BackupSource BackupSource
+	// BackupTimeline and BackupRevision come from the EtcdBackup. They are zero without one, and unless this is a dry run.
+	BackupTimeline etcd.ClusterID
+	BackupRevision int64
 	// Verification is the state of the Job that verifies the backup first.
 	Verification Verification
 	// QuotaShortage is a message clause that names the ResourceQuota that has no room for the new volumes in addition

@@ -24,6 +24,8 @@ type restoreOptions struct {
 	backup, into string
 	survivor     bool
 	lostMembers  []string
+	// backupSummary describes the backup in the confirmation.
+	backupSummary string
 }
 
 // NewRestoreCommand returns the command `kubectl quorate restore`.
@@ -55,7 +57,7 @@ quorum is permanently lost.`,
 			if options.backup, err = session.Backups.ParseName(options.backup); err != nil {
 				return err
 			}
-			if err := checkRestorable(ctx, sess, options.backup); err != nil {
+			if options.backupSummary, err = describeRestorable(ctx, sess, options.backup); err != nil {
 				return err
 			}
 			if options.into != "" {
@@ -95,26 +97,26 @@ func missingBackupFlagError(ctx context.Context, sess *session.Session, c *v1alp
 	return exit.UsageErrorf("specify a backup. Available backups, newest first:\n%s", strings.Join(names, "\n"))
 }
 
-// checkRestorable returns an error if the named backup is missing, incomplete or being deleted. An empty name is accepted.
-func checkRestorable(ctx context.Context, sess *session.Session, name string) error {
+// describeRestorable summarizes the named backup, or returns an error if it is missing, incomplete or being deleted. An empty name is accepted.
+func describeRestorable(ctx context.Context, sess *session.Session, name string) (string, error) {
 	if name == "" {
-		return nil
+		return "", nil
 	}
 	list := &v1alpha1.EtcdBackupList{}
 	if err := sess.List(ctx, list, client.InNamespace(sess.Namespace)); err != nil {
-		return err
+		return "", err
 	}
 	i := slices.IndexFunc(list.Items, func(b v1alpha1.EtcdBackup) bool { return b.Name == name })
 	switch {
 	case i < 0:
-		return exit.UsageErrorf("there is no EtcdBackup %s in the namespace %s, so nothing was done. Omit --backup to list the available backups",
+		return "", exit.UsageErrorf("there is no EtcdBackup %s in the namespace %s, so nothing was done. Omit --backup to list the available backups",
 			name, sess.Namespace)
 	case list.Items[i].DeletionTimestamp != nil, list.Items[i].Annotations[v1alpha1.AnnotationDeleteData] == "true":
-		return exit.UsageErrorf("EtcdBackup %s is being deleted, so nothing was done. Omit --backup to list the available backups", name)
+		return "", exit.UsageErrorf("EtcdBackup %s is being deleted, so nothing was done. Omit --backup to list the available backups", name)
 	case !isComplete(list.Items[i]):
-		return exit.UsageErrorf("EtcdBackup %s is not complete, so nothing was done. Omit --backup to list the available backups", name)
+		return "", exit.UsageErrorf("EtcdBackup %s is not complete, so nothing was done. Omit --backup to list the available backups", name)
 	}
-	return nil
+	return summarizeBackup(&list.Items[i], time.Now()), nil
 }
 
 // restoreIntoNewCluster creates a cluster with the spec of c that bootstraps from the backup.
@@ -129,7 +131,7 @@ func restoreIntoNewCluster(
 		return err
 	}
 	description := fmt.Sprintf("A new cluster %s will be created from EtcdBackup %s. It gets the size and settings of %s, which is not changed.",
-		target.Name, options.backup, c.Name)
+		target.Name, options.backupSummary, c.Name)
 	if proceed, err := sess.Confirm(ctx, confirmation, description); !proceed {
 		return err
 	}

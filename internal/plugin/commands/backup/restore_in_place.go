@@ -2,8 +2,6 @@ package backup
 
 import (
 	"context"
-	"fmt"
-	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -30,6 +28,7 @@ func restoreInPlace(
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Labels: session.CreatedByLabels},
 		Spec:       v1alpha1.EtcdRestoreSpec{ClusterName: c.Name, Source: v1alpha1.RestoreFromSurvivor, LostMembers: options.lostMembers, DryRun: true},
 	}
+	r.Spec.ReplacesTimeline = c.Status.ClusterID // It is not read again: the user confirms the loss of this timeline only.
 	shape.AddMetadata(r, c.Spec.CommonMetadata)
 	if !options.survivor {
 		r.Spec.Source, r.Spec.Backup = v1alpha1.RestoreFromBackup, &v1alpha1.RestoreSource{BackupName: options.backup}
@@ -40,16 +39,8 @@ func restoreInPlace(
 	if err := deleteStalePreviews(ctx, sess, c); err != nil {
 		return err
 	}
-	if confirmation.Yes && !confirmation.DryRun {
-		sess.PrintTarget()
-	} else {
-		description, err := previewRestore(ctx, sess, r.DeepCopy())
-		if err != nil {
-			return err
-		}
-		if proceed, err := sess.Confirm(ctx, confirmation, description); !proceed {
-			return err
-		}
+	if proceed, err := confirmRestore(ctx, sess, r, options.backupSummary, confirmation); !proceed {
+		return err
 	}
 	if err := sess.CreateTimestamped(ctx, r, c.Name); err != nil {
 		return err
@@ -75,19 +66,6 @@ func startRestore(ctx context.Context, sess *session.Session, r *v1alpha1.EtcdRe
 		return err
 	}
 	return checkNoEarlierRestore(ctx, sess, r)
-}
-
-func waitForRestore(ctx context.Context, sess *session.Session, w session.WaitOptions, r *v1alpha1.EtcdRestore) error {
-	detachMessage := fmt.Sprintf("The restore continues in the background: kubectl get etcdrestore %s. "+
-		"To roll it back before the cluster has formed: kubectl delete etcdrestore %s", r.Name, r.Name)
-	start := time.Now()
-	return sess.WaitForObject(ctx, r, w, detachMessage, func(context.Context) (string, bool, error) {
-		if r.Status.ObservedGeneration < r.Generation {
-			return session.UnobservedHint(start), false, nil
-		}
-		progress := etcdcluster.FormatCondition(r.Status.Conditions, v1alpha1.ConditionComplete)
-		return progress, meta.IsStatusConditionTrue(r.Status.Conditions, v1alpha1.ConditionComplete), checkRestoreNotStalled(r)
-	})
 }
 
 func checkRestoreNotStalled(r *v1alpha1.EtcdRestore) error {

@@ -3,17 +3,49 @@ package backup
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/duration"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
+
+// confirmRestore shows what r replaces, and reports whether to proceed. If the cluster's status has no timeline, as
+// after an interrupted restore, it sets the one that the operator previews.
+func confirmRestore(ctx context.Context, sess *session.Session, r *v1alpha1.EtcdRestore, backupSummary string, options session.ConfirmOptions) (bool, error) {
+	var effect string
+	if !options.Yes || options.DryRun || r.Spec.ReplacesTimeline == "" {
+		preview := r.DeepCopy()
+		var err error
+		if effect, err = previewRestore(ctx, sess, preview); err != nil {
+			return false, err
+		}
+		r.Spec.ReplacesTimeline = cmp.Or(r.Spec.ReplacesTimeline, preview.Status.FormerClusterID)
+	}
+	var description strings.Builder
+	output.PrintParagraph(&description, "Replaces", fmt.Sprintf("timeline %s of %s", r.Spec.ReplacesTimeline, r.Spec.ClusterName))
+	output.PrintParagraph(&description, "Backup", backupSummary)
+	output.PrintParagraph(&description, "Effect", effect)
+	return sess.Confirm(ctx, options, description.String())
+}
+
+// summarizeBackup returns the name, age and revision of a complete backup. The object may be younger than its data.
+func summarizeBackup(b *v1alpha1.EtcdBackup, now time.Time) string {
+	age := "age unknown"
+	if taken := cmp.Or(b.Status.StartedAt, b.Status.CompletedAt); taken != nil {
+		age = fmt.Sprintf("%s old, from %s", duration.HumanDuration(max(0, now.Sub(taken.Time))), taken.UTC().Format(time.RFC3339))
+	}
+	return fmt.Sprintf("%s (%s, revision %d)", b.Name, age, b.Status.Revision)
+}
 
 // previewRestore returns the operator's description of the effects of a restore, or an error if it could not start.
 // The dry-run EtcdRestore is deleted before the confirmation prompt, so killing the command there leaves nothing behind.

@@ -6,10 +6,8 @@ import (
 	"fmt"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
@@ -30,7 +28,7 @@ func checkNoEarlierRestore(ctx context.Context, sess *session.Session, r *v1alph
 		if progress := etcdcluster.FormatCondition(other.Status.Conditions, v1alpha1.ConditionComplete); progress != "" {
 			detail = fmt.Sprintf(" (%s)", strings.TrimSuffix(progress, "."))
 		}
-		return exit.Errorf(exit.Stalled, "EtcdRestore %s of %s has not finished%s, and a second restore would replace the data again. "+
+		return exit.Errorf(exit.Stalled, "EtcdRestore %s of %s has not finished%s, and only one restore can replace a timeline. "+
 			"Nothing was changed. Wait for it to finish, or cancel it with `kubectl delete etcdrestore %s`",
 			other.Name, r.Spec.ClusterName, detail, other.Name)
 	}
@@ -40,11 +38,10 @@ func checkNoEarlierRestore(ctx context.Context, sess *session.Session, r *v1alph
 // runsBefore reports whether the operator would run other before r. If both exist and neither is a dry run, the older
 // one runs first.
 func runsBefore(other, r *v1alpha1.EtcdRestore) bool {
-	complete := meta.FindStatusCondition(other.Status.Conditions, v1alpha1.ConditionComplete)
 	switch {
-	case other.Spec.ClusterName != r.Spec.ClusterName, other.Spec.DryRun, other.DeletionTimestamp != nil, r.UID != "" && other.UID == r.UID:
+	case other.Spec.ClusterName != r.Spec.ClusterName, other.Spec.DryRun, other.IsFinished(), r.UID != "" && other.UID == r.UID:
 		return false
-	case complete != nil && (complete.Status == "True" || complete.Reason == string(reason.AlreadyRestored)):
+	case other.Spec.ReplacesTimeline == "", other.Spec.ReplacesTimeline != r.Spec.ReplacesTimeline:
 		return false
 	case other.Spec.Source == v1alpha1.RestoreFromSurvivor && r.Spec.Source == v1alpha1.RestoreFromBackup:
 		return false // A restore from a backup supersedes a restore from a survivor.

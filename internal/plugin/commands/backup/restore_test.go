@@ -24,10 +24,16 @@ import (
 )
 
 func newRestore(name, reason string, complete metav1.ConditionStatus) *v1alpha1.EtcdRestore {
-	r := &v1alpha1.EtcdRestore{Spec: v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreFromBackup}}
+	r := &v1alpha1.EtcdRestore{Spec: v1alpha1.EtcdRestoreSpec{ClusterName: "demo", ReplacesTimeline: "c01", Source: v1alpha1.RestoreFromBackup}}
 	r.Name, r.UID = name, types.UID("uid-"+name)
 	r.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionComplete, complete, reason, "A message.")}
 	return r
+}
+
+func newFormedCluster() *v1alpha1.EtcdCluster {
+	c := plugintest.NewCluster("")
+	c.Status.ClusterID = "c01"
+	return c
 }
 
 var fromFirstBackup = restoreOptions{backup: "first"}
@@ -38,7 +44,7 @@ func TestRestoreBlockedByEarlierRestore(t *testing.T) {
 	for name, confirmation := range map[string]session.ConfirmOptions{"yes": {Yes: true}, "prompt": {}, "dry run": {DryRun: true}} {
 		t.Run(name, func(t *testing.T) {
 			sess := plugintest.NewSession(t, nil, newRestore("bad", "BackupMissing", metav1.ConditionFalse), newRestore("old", "Complete", metav1.ConditionTrue))
-			c := plugintest.NewCluster("")
+			c := newFormedCluster()
 			c.Namespace = "prod"
 			err := restoreInPlace(t.Context(), sess, c, fromFirstBackup, confirmation, session.WaitOptions{Wait: true})
 			plugintest.RequireExitCode(t, err, exit.Stalled, "EtcdRestore bad", "BackupMissing", "kubectl delete etcdrestore bad")
@@ -58,7 +64,7 @@ func TestRestoreWithdrawn(t *testing.T) {
 	}{"not started": {false, 0, "nothing was changed"}, "started": {true, 1, "has already started"}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := plugintest.NewCluster("")
+			c := newFormedCluster()
 			sess := plugintest.NewSession(t, func(api client.Client, o client.Object) {
 				r := o.(*v1alpha1.EtcdRestore)
 				r.Status.Conditions = []metav1.Condition{
@@ -88,7 +94,7 @@ func TestPreviewIsDeleted(t *testing.T) {
 		r.Spec.DryRun, r.Labels, r.CreationTimestamp = true, labels, metav1.NewTime(time.Now().Add(-age))
 		return r
 	}
-	c := plugintest.NewCluster("")
+	c := newFormedCluster()
 	sess := plugintest.NewSession(t, func(_ client.Client, o client.Object) {
 		r := o.(*v1alpha1.EtcdRestore)
 		r.Status.Conditions = []metav1.Condition{
@@ -110,6 +116,39 @@ func TestPreviewIsDeleted(t *testing.T) {
 	}
 }
 
+// TestRestoreNamesConfirmedTimeline verifies that a restore that completes during the prompt is not replaced unseen.
+func TestRestoreNamesConfirmedTimeline(t *testing.T) {
+	for _, inStatus := range []string{"c01", ""} {
+		c, b := newFormedCluster(), &v1alpha1.EtcdBackup{}
+		c.Status.ClusterID = inStatus
+		b.Name, b.Status.Revision, b.Status.StartedAt = "first", 40, new(metav1.Date(2026, 1, 31, 2, 30, 0, 0, time.UTC))
+		sess := plugintest.NewSession(t, func(_ client.Client, o client.Object) {
+			r := o.(*v1alpha1.EtcdRestore)
+			r.Status = newRestore("", string(reason.DryRun), metav1.ConditionFalse).Status
+			r.Status.FormerClusterID = "c01"
+		}, c)
+		sess.In = readerFunc(func(answer []byte) (int, error) {
+			c.Status.ClusterID = "c02"
+			return copy(answer, "y\n"), sess.Status().Update(t.Context(), c)
+		})
+		options := restoreOptions{backup: "first", backupSummary: summarizeBackup(b, b.Status.StartedAt.Add(9*time.Hour))}
+		plugintest.Must(t, restoreInPlace(t.Context(), sess, c, options, session.ConfirmOptions{}, session.WaitOptions{}))
+		list := &v1alpha1.EtcdRestoreList{}
+		if plugintest.CountObjects(t, sess, list) != 1 || list.Items[0].Spec.ReplacesTimeline != "c01" || list.Items[0].Spec.DryRun {
+			t.Errorf("the EtcdRestores are %+v", list.Items)
+		}
+		const want = `Replaces      timeline c01 of demo
+Backup        first (9h old, from 2026-01-31T02:30:00Z, revision 40)
+Effect        A message.
+
+Target: namespace prod.
+Continue? [y/N] `
+		if got := fmt.Sprint(sess.Out); !strings.HasPrefix(got, want) {
+			t.Errorf("got:\n%s\nwant:\n%s", got, want)
+		}
+	}
+}
+
 type readerFunc func([]byte) (int, error)
 
 func (f readerFunc) Read(buf []byte) (int, error) { return f(buf) }
@@ -121,6 +160,12 @@ func TestRunsBefore(t *testing.T) {
 	if !runsBefore(a, b) || runsBefore(b, a) || runsBefore(a, a) {
 		t.Error("the order is not that of the operator")
 	}
+	for _, replaces := range []string{"", "c00"} {
+		stale := a.DeepCopy()
+		if stale.Spec.ReplacesTimeline = replaces; runsBefore(stale, b) {
+			t.Errorf("an EtcdRestore of timeline %q blocks the command", replaces)
+		}
+	}
 	a.Spec.Source = v1alpha1.RestoreFromSurvivor
 	if runsBefore(a, b) {
 		t.Error("a restore from a survivor blocks a restore from a backup, which should supersede it")
@@ -131,11 +176,13 @@ func TestRunsBefore(t *testing.T) {
 func TestRestoreInto(t *testing.T) {
 	partial := &v1alpha1.EtcdBackup{}
 	partial.Name = "partial"
-	c := plugintest.NewCluster("")
+	c := newFormedCluster()
 	leftoverPVC := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-2-deleted-0", Labels: etcdcluster.MemberLabels("deleted")}}
 	sess := plugintest.NewSession(t, nil, c, partial, leftoverPVC)
-	plugintest.RequireExitCode(t, checkRestorable(t.Context(), sess, "nope"), exit.Usage, "no EtcdBackup nope")
-	plugintest.RequireExitCode(t, checkRestorable(t.Context(), sess, "partial"), exit.Usage, "not complete")
+	for name, want := range map[string]string{"nope": "no EtcdBackup nope", "partial": "not complete"} {
+		_, err := describeRestorable(t.Context(), sess, name)
+		plugintest.RequireExitCode(t, err, exit.Usage, want)
+	}
 	for _, confirmation := range []session.ConfirmOptions{{DryRun: true}, {Yes: true}} {
 		err := restoreIntoNewCluster(t.Context(), sess, c, restoreOptions{backup: "first", into: "demo"}, confirmation, session.WaitOptions{})
 		plugintest.RequireExitCode(t, err, exit.Usage, "EtcdCluster demo already exists")
@@ -150,7 +197,7 @@ func TestDryRunIgnoresMessages(t *testing.T) {
 	for result, wantCode := range map[reason.Reason]int{reason.DryRun: exit.OK, reason.DryRunBlocked: exit.Stalled} {
 		for _, message := range []string{"All data would be replaced.", "It could not begin. The backup is missing.", "x"} {
 			t.Run(string(result)+"/"+message, func(t *testing.T) {
-				c := plugintest.NewCluster("")
+				c := newFormedCluster()
 				sess := plugintest.NewSession(t, func(_ client.Client, o client.Object) {
 					r := o.(*v1alpha1.EtcdRestore)
 					if !r.Spec.DryRun {

@@ -32,6 +32,7 @@ func (s Summary) print(out io.Writer) {
 	}
 	output.PrintParagraph(out, "Quorum", s.formatQuorum())
 	output.PrintParagraph(out, "Version", s.formatVersion())
+	output.PrintParagraph(out, "Timeline", strings.TrimSuffix(s.Timeline+", "+s.TimelineOrigin, ", "))
 	if len(s.Alarms) > 0 {
 		output.PrintParagraph(out, "Alarms", fmt.Sprintf("%s. See %s for NOSPACE and %s for CORRUPT.",
 			strings.Join(s.Alarms, ", "), output.DocsURL("maintenance.md"), output.DocsURL("replace-member.md")))

@@ -35,6 +35,10 @@ type Summary struct {
 	Leader         string `json:"leader,omitempty"`
 	Version        string `json:"version,omitempty"`
 	DesiredVersion string `json:"wantedVersion"`
+	// Timeline is the value for spec.replacesTimeline of an EtcdRestore.
+	Timeline string `json:"timeline,omitempty"`
+	// TimelineOrigin says how the timeline began, if it has a parent.
+	TimelineOrigin string `json:"timelineOrigin,omitempty"`
 
 	Members []MemberSummary `json:"members"`
 	// Alarms lists etcd's active alarms. If etcd could not be queried for alarms and database sizes, QueryError has
@@ -69,8 +73,11 @@ type MemberSummary struct {
 func summarize(c *v1alpha1.EtcdCluster) Summary {
 	s := Summary{
 		Name: c.Name, Namespace: c.Namespace, Ready: etcdcluster.IsReady(c), Quorum: c.Status.Quorum, Leader: c.Status.Leader,
-		Version: c.Status.Version, DesiredVersion: c.Spec.Version, Alarms: []string{}, Members: []MemberSummary{},
+		Version: c.Status.Version, DesiredVersion: c.Spec.Version, Timeline: c.Status.ClusterID, Alarms: []string{}, Members: []MemberSummary{},
 		Certificates: etcdcluster.ConditionMessage(c, v1alpha1.ConditionCertificatesValid), Backups: etcdcluster.ConditionMessage(c, v1alpha1.ConditionBackupHealthy),
+	}
+	if t := c.Status.Timeline; t != nil && t.ID == s.Timeline && len(t.Ancestors) > 0 {
+		s.TimelineOrigin = fmt.Sprintf("restored from revision %d of %s by %s %s", t.ForkRevision, t.Ancestors[0], t.Request.Kind, t.Request.Name)
 	}
 	if !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionSecured) {
 		s.Security = etcdcluster.ConditionMessage(c, v1alpha1.ConditionSecured)

@@ -1,0 +1,17 @@
+# want: spec.replacesTimeline is immutable
+apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdRestore
+metadata:
+  name: etcdrestore-timeline-removed
+spec:
+  clusterName: demo
+  source: survivor
+  replacesTimeline: "cdf818194e3a8c32"
+---
+apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdRestore
+metadata:
+  name: etcdrestore-timeline-removed
+spec:
+  clusterName: demo
+  source: survivor

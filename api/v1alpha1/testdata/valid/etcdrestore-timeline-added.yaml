@@ -1,0 +1,16 @@
+apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdRestore
+metadata:
+  name: etcdrestore-timeline-added
+spec:
+  clusterName: demo
+  source: survivor
+---
+apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdRestore
+metadata:
+  name: etcdrestore-timeline-added
+spec:
+  clusterName: demo
+  source: survivor
+  replacesTimeline: "cdf818194e3a8c32"

@@ -1,0 +1,74 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+)
+
+// DryRun describes the steps that observation.RestoreRequest would take, and the data that would be lost. The request
+// must not be nil, and need not name a timeline.
+func DryRun(desired state.Desired, observation state.Observation) RestoreStatus {
+	p := newPlanner(desired, observation)
+	request, current := p.RestoreRequest, p.TimelineToReplace()
+	if request.ReplacesTimeline != 0 && current != 0 && request.ReplacesTimeline != current {
+		return RestoreStatus{Reason: reason.DryRunBlocked, Message: fmt.Sprintf(
+			"It would do nothing: spec.replacesTimeline is %s, but the cluster is on timeline %s.", request.ReplacesTimeline, current)}
+	}
+	describe := p.backupDryRun
+	if request.FromSurvivor {
+		describe = p.survivorDryRun
+	}
+	status := describe(request)
+	status.PreviewedTimeline = current
+	if status.Reason == reason.DryRun && request.ReplacesTimeline == 0 && !request.FromPlugin {
+		status.Message += " A real restore needs this line in spec: " + replacesTimelineLine(&observation)
+	}
+	return status
+}
+
+func (p *planner) backupDryRun(request *state.RestoreRequest) RestoreStatus {
+	if problem := p.restoreBlocker(request); problem != nil {
+		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "A real restore could not begin now, and would report: " + problem.Message}
+	}
+	return RestoreStatus{
+		Reason: reason.DryRun,
+		Message: fmt.Sprintf(
+			"%s The backup %s would be verified. Then all members would stop, and the cluster would form again on new volumes, "+
+				"with spec.replicas %d. Name, Services and certificates stay. The old volumes would be kept.",
+			p.describeLoss(request), request.BackupSource.Location, p.Replicas),
+	}
+}
+
+// describeLoss says how many revisions a restore would discard. Revisions jump at a fork, so they are only subtracted
+// within one timeline.
+func (p *planner) describeLoss(request *state.RestoreRequest) string {
+	const lost = "Writes since the backup would be lost"
+	revision, current := p.highestRevision(), p.KnownTimeline()
+	var count int64
+	switch {
+	case revision == 0:
+		return lost + ". No member reports its revision, so they cannot be counted."
+	case request.BackupTimeline == 0:
+		return fmt.Sprintf("%s (the members are at revision %d).", lost, revision)
+	case request.BackupTimeline == p.Record.ClusterID:
+		count = revision - request.BackupRevision
+	case current != nil && len(current.Ancestors) > 0 && current.Ancestors[0] == request.BackupTimeline:
+		count = revision - current.FirstRevision + max(0, current.ForkRevision-request.BackupRevision)
+	default:
+		return fmt.Sprintf("All writes that the backup lacks would be lost. They cannot be counted, because the backup is of another timeline (%s).",
+			request.BackupTimeline)
+	}
+	if count < 0 {
+		return fmt.Sprintf("All writes that the backup lacks would be lost. They cannot be counted, because the members are behind it, at revision %d.", revision)
+	}
+	amount := fmt.Sprintf("%d revisions", count)
+	if count == 1 {
+		amount = "1 revision"
+	}
+	if !p.HasQuorum() {
+		amount = "at least " + amount
+	}
+	return fmt.Sprintf("%s: %s so far (the members are at revision %d).", lost, amount, revision)
+}

@@ -1,0 +1,60 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+)
+
+const notFormedMessage = "The cluster has not formed, so it has no timeline to replace. To start a new cluster from a backup, use spec.bootstrap.restore."
+
+// RestoreRefusal returns the status of an EtcdRestore that state.Observation.JudgeRestore does not allow, and otherwise nil.
+func RestoreRefusal(o *state.Observation, request *state.RestoreRequest) *RestoreStatus {
+	switch o.JudgeRestore(request) {
+	case state.RestoreUndecided:
+		if o.TimelineToReplace() == 0 {
+			return &RestoreStatus{Reason: reason.Forming, Message: notFormedMessage}
+		}
+		return &RestoreStatus{Reason: reason.Forming, Message: fmt.Sprintf(
+			"The cluster has not formed, and no volume is known to have timeline %s. If those volumes are lost, apply a new EtcdRestore with %s",
+			request.ReplacesTimeline, replacesTimelineLine(o))}
+	case state.RestoreWithoutTimeline:
+		return &RestoreStatus{Blocked: true, Reason: reason.TimelineRequired, Message: "This EtcdRestore does not name the timeline that it replaces, " +
+			"so nothing was changed. To replace the data that the cluster has now, add this line to spec: " + replacesTimelineLine(o)}
+	case state.RestoreOfOtherTimeline:
+		return otherTimelineStatus(o, request)
+	case state.RestoreUnneeded:
+		return &RestoreStatus{Blocked: true, Failed: true, Reason: reason.QuorumAvailable, Message: "The cluster had a quorum, so no recovery was needed. " +
+			"This EtcdRestore will not run, even if quorum is lost later. Delete it, also from git."}
+	default:
+		return nil
+	}
+}
+
+// otherTimelineStatus tells an EtcdRestore that made the current timeline from one that is outdated. A copy of the
+// former is not complete, because it may name another backup than the original.
+func otherTimelineStatus(o *state.Observation, request *state.RestoreRequest) *RestoreStatus {
+	current := o.KnownTimeline()
+	status := &RestoreStatus{Blocked: true, Failed: true, Reason: reason.TimelineMismatch}
+	cause := fmt.Sprintf("spec.replacesTimeline is %s, but the cluster is on timeline %s.", request.ReplacesTimeline, o.Record.ClusterID)
+	switch {
+	case current == nil:
+		status.Failed = o.HasQuorum() // Members that are starting may still report that this restore made their timeline.
+	case current.Request.UID == request.UID:
+		return new(RestoreComplete(request.BackupSource.OriginUnchecked)) // The EtcdCluster has lost its record of the restore.
+	case !current.Supersedes(request.ReplacesTimeline):
+	case current.Request.Kind == "EtcdRestore" && current.Request.Name == request.Name:
+		status.Reason = reason.AlreadyRestored
+		cause = fmt.Sprintf("An EtcdRestore of this name has already replaced timeline %s with %s.", request.ReplacesTimeline, current.ID)
+	default:
+		cause = fmt.Sprintf("An earlier restore has already replaced timeline %s. The cluster is on timeline %s.", request.ReplacesTimeline, current.ID)
+	}
+	status.Message = cause + " This EtcdRestore changes nothing and will not run. Delete it, also from git. To replace the current data, apply a new one."
+	return status
+}
+
+// replacesTimelineLine returns the YAML line that allows a restore. The ID is quoted, because it may look like a number.
+func replacesTimelineLine(o *state.Observation) string {
+	return fmt.Sprintf("replacesTimeline: %q", o.TimelineToReplace().String())
+}

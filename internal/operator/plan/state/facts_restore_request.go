@@ -1,0 +1,63 @@
+package state
+
+import (
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/timeline"
+)
+
+// RestoreVerdict says whether an EtcdRestore applies to the cluster as it is now.
+type RestoreVerdict int
+
+// The verdicts of JudgeRestore.
+const (
+	// RestoreAllowed means that the restore has begun, or may begin.
+	RestoreAllowed RestoreVerdict = iota
+	// RestoreUndecided means that the cluster has not formed. Its volumes may still turn out to have the named timeline.
+	RestoreUndecided
+	// RestoreWithoutTimeline means that spec.replacesTimeline is not set.
+	RestoreWithoutTimeline
+	// RestoreOfOtherTimeline means that the cluster has formed on another timeline than the named one.
+	RestoreOfOtherTimeline
+	// RestoreUnneeded means that the source is a survivor, and the cluster has a quorum.
+	RestoreUnneeded
+)
+
+// JudgeRestore protects the cluster from an outdated EtcdRestore. One that is not allowed never reaches the rules, so
+// it changes nothing and delays neither another restore nor an automatic recovery.
+func (o *Observation) JudgeRestore(request *RestoreRequest) RestoreVerdict {
+	switch current := o.TimelineToReplace(); {
+	case o.Record.Restore != nil && o.Record.Restore.UID == request.UID:
+		return RestoreAllowed
+	case current == 0:
+		return RestoreUndecided
+	case request.ReplacesTimeline == 0:
+		return RestoreWithoutTimeline
+	case request.ReplacesTimeline != current && o.Record.ClusterID == 0:
+		return RestoreUndecided
+	case request.ReplacesTimeline != current:
+		return RestoreOfOtherTimeline
+	case request.FromSurvivor && o.HasQuorum():
+		return RestoreUnneeded
+	default:
+		return RestoreAllowed
+	}
+}
+
+// TimelineToReplace returns the timeline that an EtcdRestore must name, or zero if the cluster has none. Until a
+// restore has formed the cluster again, that is the timeline of the old volumes.
+func (o *Observation) TimelineToReplace() etcd.ClusterID {
+	if old := o.SupersededPVCsWithData(); o.Record.ClusterID == 0 && len(old) > 0 {
+		return old[0].ClusterID
+	}
+	return o.Record.ClusterID
+}
+
+// KnownTimeline returns the record of a formed cluster's timeline, or nil if neither the status nor an agent has it.
+func (o *Observation) KnownTimeline() *timeline.Record {
+	for _, t := range []timeline.Record{o.Record.Timeline, o.ReportedTimeline(o.Record.ClusterID)} {
+		if t.ID != 0 && t.ID == o.Record.ClusterID {
+			return &t
+		}
+	}
+	return nil
+}

@@ -1,0 +1,82 @@
+package backup
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"time"
+
+	"golang.org/x/term"
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/etcdcluster"
+	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+var (
+	restoreSteps = []v1alpha1.RestoreStep{v1alpha1.RestoreStepChecking, v1alpha1.RestoreStepStopping, v1alpha1.RestoreStepRestoring, v1alpha1.RestoreStepStarting}
+	stepTitles   = map[v1alpha1.RestoreFrom][]string{
+		v1alpha1.RestoreFromBackup:   {"Verifying the backup", "Stopping the members", "Copying the backup to new volumes", "Starting the members"},
+		v1alpha1.RestoreFromSurvivor: {"Checking which members are lost", "Stopping the members", "Starting the survivor", "Adding the other members"},
+	}
+)
+
+// slowStepDelay is how long a step may take before the operator's message explains it.
+const slowStepDelay = 15 * time.Second
+
+// waitForRestore prints one line for each step of the restore. A terminal also gets a progress bar.
+func waitForRestore(ctx context.Context, sess *session.Session, w session.WaitOptions, r *v1alpha1.EtcdRestore) error {
+	detachMessage := fmt.Sprintf("The restore continues in the background: kubectl get etcdrestore %s. "+
+		"To roll it back before the cluster has formed: kubectl delete etcdrestore %s", r.Name, r.Name)
+	bar := &output.Bar{Terminal: io.Discard}
+	if file, ok := sess.Out.(*os.File); ok && term.IsTerminal(int(file.Fd())) {
+		bar.Terminal, sess.Out = file, bar
+		defer func() { bar.Erase(); sess.Out = file }()
+	}
+	start := time.Now()
+	progress := &restoreProgress{out: sess.Out, bar: bar, stepStart: start}
+	return sess.WaitForObject(ctx, r, w, detachMessage, func(context.Context) (string, bool, error) {
+		if r.Status.ObservedGeneration < r.Generation {
+			return session.UnobservedHint(start), false, nil
+		}
+		return progress.update(r, time.Now()), meta.IsStatusConditionTrue(r.Status.Conditions, v1alpha1.ConditionComplete), checkRestoreNotStalled(r)
+	})
+}
+
+// restoreProgress shows the progress of one EtcdRestore.
+type restoreProgress struct {
+	out          io.Writer
+	bar          *output.Bar
+	printedSteps int
+	percent      int
+	stepStart    time.Time
+	// explanations counts the messages during the current step. Their interval doubles, so that a long step adds few lines.
+	explanations int
+}
+
+// update prints the steps that have begun since the last call. It returns the operator's message if the restore is
+// complete or the step is slow, and otherwise "".
+func (p *restoreProgress) update(r *v1alpha1.EtcdRestore, now time.Time) string {
+	complete := meta.IsStatusConditionTrue(r.Status.Conditions, v1alpha1.ConditionComplete)
+	step, stepPercent := -1, 0
+	if complete {
+		step, stepPercent = len(restoreSteps)-1, 100
+	} else if current := r.Status.Progress; current != nil {
+		step, stepPercent = slices.Index(restoreSteps, current.Step), int(current.Percent)
+	}
+	for ; p.printedSteps <= step; p.printedSteps++ {
+		fmt.Fprintf(p.out, "%s  [%d/%d] %s\n", now.Format(time.TimeOnly), p.printedSteps+1, len(restoreSteps), stepTitles[r.Spec.Source][p.printedSteps])
+		p.stepStart, p.explanations = now, 0
+	}
+	p.percent = max(p.percent, (100*step+stepPercent)/len(restoreSteps))
+	p.bar.Set(p.percent)
+	if !complete && now.Sub(p.stepStart) < slowStepDelay<<p.explanations {
+		return ""
+	}
+	p.explanations++
+	return etcdcluster.FormatCondition(r.Status.Conditions, v1alpha1.ConditionComplete)
+}

@@ -1,0 +1,62 @@
+package backup
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/output"
+)
+
+// TestRestoreProgress verifies that a restore prints a few lines, although the operator's message changes every second.
+func TestRestoreProgress(t *testing.T) {
+	const lines = `00:00:00  [1/4] Verifying the backup
+00:00:05  [2/4] Stopping the members
+00:00:05  [3/4] Copying the backup to new volumes
+Restoring: 30% copied.
+Restoring: 60% copied.
+`
+	var plain, terminal strings.Builder
+	bar := &output.Bar{Terminal: &terminal}
+	for _, p := range []*restoreProgress{{out: &plain, bar: &output.Bar{Terminal: io.Discard}}, {out: bar, bar: bar}} {
+		r := newRestore("back", "Restoring", metav1.ConditionFalse)
+		r.Status.Progress = &v1alpha1.RestoreProgress{Step: v1alpha1.RestoreStepChecking}
+		for second := range int32(46) {
+			if second >= 5 {
+				r.Status.Progress = &v1alpha1.RestoreProgress{Step: v1alpha1.RestoreStepRestoring, Percent: 2 * (second - 5)}
+			}
+			r.Status.Conditions[0].Message = fmt.Sprintf("%d%% copied.", r.Status.Progress.Percent)
+			if message := p.update(r, time.Unix(int64(second), 0).UTC()); message != "" {
+				fmt.Fprintln(p.out, message)
+			}
+		}
+	}
+	if plain.String() != lines {
+		t.Errorf("without a terminal:\n%s", &plain)
+	}
+	if got := renderScreen(terminal.String()); got != lines+"[#####################---------]  70%" {
+		t.Errorf("on a terminal:\n%s", got)
+	}
+	bar.Erase()
+	if got := renderScreen(terminal.String()); got != lines {
+		t.Errorf("after the command:\n%s", got)
+	}
+}
+
+// renderScreen applies carriage returns as a terminal does.
+func renderScreen(text string) string {
+	lines := strings.Split(text, "\n")
+	for i, line := range lines {
+		visible := ""
+		for part := range strings.SplitSeq(line, "\r") {
+			visible = part + visible[min(len(part), len(visible)):]
+		}
+		lines[i] = strings.TrimRight(visible, " ")
+	}
+	return strings.Join(lines, "\n")
+}

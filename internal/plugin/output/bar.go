@@ -1,0 +1,39 @@
+package output
+
+import (
+	"fmt"
+	"io"
+	"strings"
+)
+
+const (
+	barWidth = 30
+	// barLineWidth includes the brackets and the percentage.
+	barLineWidth = barWidth + len("[] 100%")
+)
+
+// Bar is a progress bar that stays below the lines that are written through it. It needs no escape sequences.
+type Bar struct {
+	Terminal io.Writer
+	line     string
+}
+
+// Set draws the bar.
+func (b *Bar) Set(percent int) {
+	percent = min(100, max(0, percent))
+	filled := percent * barWidth / 100
+	b.line = fmt.Sprintf("\r[%s%s] %3d%%", strings.Repeat("#", filled), strings.Repeat("-", barWidth-filled), percent)
+	fmt.Fprint(b.Terminal, b.line)
+}
+
+// Write prints complete lines above the bar.
+func (b *Bar) Write(lines []byte) (int, error) {
+	b.Erase()
+	defer fmt.Fprint(b.Terminal, b.line)
+	return b.Terminal.Write(lines)
+}
+
+// Erase removes the bar from the terminal.
+func (b *Bar) Erase() {
+	fmt.Fprintf(b.Terminal, "\r%*s\r", barLineWidth, "")
+}
