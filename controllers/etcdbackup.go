@@ -43,15 +43,13 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 	}
 	decision := backupplan.Next(observed.Observation)
 	actionErr := r.performAction(ctx, backup, observed, decision)
-	switch {
+	switch rejection := explainJobRejection(observed.Observation, decision.Action, actionErr); {
 	case apierrors.IsConflict(actionErr), errors.Is(actionErr, act.ErrNotYet):
 		return ctrl.Result{RequeueAfter: transientRetryDelay}, nil
 	case apierrors.HasStatusCause(actionErr, corev1.NamespaceTerminatingCause):
 		return ctrl.Result{}, nil // No Job can be created in a terminating namespace. The data stays in the store.
-	case decision.Action == backupplan.Start && (apierrors.IsInvalid(actionErr) || apierrors.IsForbidden(actionErr)):
-		decision = backupplan.SaveJobRejected(sanitizeError(actionErr), apierrors.IsInvalid(actionErr))
-	case decision.Action == backupplan.Erase && isRejection(actionErr):
-		decision = observed.Observation.EraseJobRejected(sanitizeError(actionErr))
+	case rejection.Reason != "":
+		decision = rejection
 	case actionErr != nil:
 		return ctrl.Result{}, fmt.Errorf("%s: %w", decision.Action, actionErr)
 	case decision.Action == backupplan.Remove:
@@ -61,6 +59,19 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 		return ctrl.Result{}, err
 	}
 	return ctrl.Result{RequeueAfter: r.requeueAfter(decision)}, nil
+}
+
+// explainJobRejection returns the status to report if the API server rejected the action's Job, and otherwise the zero value.
+func explainJobRejection(o backupplan.Observation, action backupplan.Action, err error) backupplan.Decision {
+	switch {
+	case action == backupplan.Start && (apierrors.IsInvalid(err) || apierrors.IsForbidden(err)):
+		return backupplan.SaveJobRejected(sanitizeError(err), apierrors.IsInvalid(err))
+	case action == backupplan.Find && isRejection(err):
+		return backupplan.FindJobRejected(sanitizeError(err))
+	case action == backupplan.Erase && isRejection(err):
+		return o.EraseJobRejected(sanitizeError(err))
+	}
+	return backupplan.Decision{}
 }
 
 // performAction performs the planned action, if any, and reports it in the log and as an Event.
@@ -82,6 +93,7 @@ func (r *EtcdBackupReconciler) performAction(ctx context.Context, b *v1alpha1.Et
 }
 
 // updateStatus applies the status if it has changed, and emits an Event when the backup completes or fails.
+// Otherwise it updates the annotation that is derived from the status.
 func (r *EtcdBackupReconciler) updateStatus(ctx context.Context, b *v1alpha1.EtcdBackup, s *observe.BackupResult, d backupplan.Decision) error {
 	var startTime metav1.Time
 	if s.SaveJob != nil {
@@ -95,14 +107,14 @@ func (r *EtcdBackupReconciler) updateStatus(ctx context.Context, b *v1alpha1.Etc
 		desired.JobDefaults = resource.JobDefaultsToRecord(s.Cluster)
 	}
 	if equality.Semantic.DeepEqual(b.Status, desired) {
-		return nil
+		return r.Actor.AnnotateStoredAs(ctx, b)
 	}
 	if _, err := r.applyStatus(ctx, v1alpha1.KindEtcdBackup, b, desired); client.IgnoreNotFound(err) != nil {
 		return err
 	}
 	if d.Outcome != "" && s.Observation.Outcome != d.Outcome {
 		log.FromContext(ctx).Info(d.Message, "reason", d.Reason, "outcome", d.Outcome)
-		r.recordEvent(b, nil, d.Outcome == backupplan.OutcomeFailed, string(d.Reason), string(d.Outcome), d.Message)
+		r.recordEvent(b, nil, d.Warn, string(d.Reason), string(d.Outcome), d.Message)
 	}
 	return nil
 }

@@ -186,6 +186,7 @@ func (r *EtcdBackupScheduleReconciler) updateStatus(
 	desired := status.ForSchedule(s, status.ScheduleView{
 		Observation: planned.observed.Observation, Health: health, ObservedSpec: planned.observed.ObservedSpec,
 		Decision: next, Performed: performed, Backups: planned.observed.Backups, Operator: r.Observer.Self, Drill: drillView,
+		StoreCheckScope: planned.observed.StoreCheckScope, StoredLineages: planned.observed.StoredLineages,
 	}, r.now())
 	setDrillMetrics(client.ObjectKeyFromObject(s), desired)
 	if equality.Semantic.DeepEqual(s.Status, desired) {

@@ -22,10 +22,17 @@ import (
 // containers, and count the exit codes of sidecars. See decision 0061.
 type JobReconciler struct{ Operator }
 
-// Reconcile completes the Job or stops one of its pods, if that is needed.
+// Reconcile completes the Job or stops one of its pods, if that is needed. It deletes a Job without an owner.
 func (r *JobReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	job := &batchv1.Job{}
 	if err := r.Client.Get(ctx, req.NamespacedName, job); err != nil {
+		return ctrl.Result{}, client.IgnoreNotFound(err)
+	}
+	if resource.IsOwnerless(job) { // It would repeat an old request, and occupy the name of a new Job.
+		err := r.Client.Delete(ctx, job, client.Preconditions{UID: &job.UID}, client.PropagationPolicy(metav1.DeletePropagationBackground))
+		if err == nil {
+			r.recordEvent(job, nil, false, "Stopping", "DeleteJob", "The Job has lost its owner, as in a restore of the namespace. Deleting it.")
+		}
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
 	pods, err := r.Observer.ListJobPods(ctx, job)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // scheduleFixture is a running cluster with one EtcdBackupSchedule, its reconciler and a fake clock. The test sets the
@@ -41,6 +42,8 @@ func newScheduleFixtureWithoutSecret(t *testing.T, change func(*v1alpha1.EtcdBac
 		change(s.schedule)
 	}
 	create(t, s.schedule)
+	s.schedule.Status.LastStoreCheckScope = resource.StoreCheckScope(s.schedule, getCluster(t, f.cluster)) // No store check is due at first.
+	updateStatus(t, s.schedule)
 	s.Observer.Now = func() time.Time { return s.now }
 	s.controller = &EtcdBackupScheduleReconciler{f.Operator}
 	return s

@@ -110,6 +110,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.SecretReferencesApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Storage"):
 		return &apiv1alpha1.StorageApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("StoredLineage"):
+		return &apiv1alpha1.StoredLineageApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Timeline"):
 		return &apiv1alpha1.TimelineApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("TimelineOrigin"):

@@ -279,6 +279,9 @@ const (
 	// old.
 	// Next: See the conditions of the EtcdBackupSchedule and of its newest EtcdBackup.
 	BackupOverdue Reason = "BackupOverdue"
+	// FormerBackupsFound: the store has backups of another cluster with this name, whose data this cluster does not have.
+	// Next: Restore one of them, or list their lineage in spec.acknowledgedLineages of the EtcdBackupSchedule.
+	FormerBackupsFound Reason = "FormerBackupsFound"
 	// BackupRecent: the last backup is verified and recent.
 	BackupRecent Reason = "BackupRecent"
 	// CertificatesValid: all certificates are valid. The message shows when the first one expires.

@@ -18,6 +18,8 @@ import (
 // +kubebuilder:printcolumn:name=Revision,type=integer,JSONPath=`.status.revision`,description="Every write up to this revision is in the backup."
 // +kubebuilder:printcolumn:name=Size,type=string,JSONPath=`.status.size`,description="Size of the database."
 // +kubebuilder:printcolumn:name=Verified,type=string,JSONPath=`.status.verified`,description="How the backup was verified."
+// +kubebuilder:printcolumn:name=Timeline,type=string,priority=1,JSONPath=`.status.clusterID`,description="The timeline of the data."
+// +kubebuilder:printcolumn:name=Started,type=date,priority=1,JSONPath=`.status.startedAt`,description="Age of the data."
 // +kubebuilder:printcolumn:name=Age,type=date,JSONPath=`.metadata.creationTimestamp`,description="Time since the object was created."
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 52",fieldPath=".metadata",reason=FieldValueInvalid,message="metadata.name must be at most 52 characters, because Jobs are named after it; choose a shorter name"
 // +kubebuilder:validation:XValidation:rule="!self.metadata.name.contains('.')",fieldPath=".metadata",reason=FieldValueInvalid,message="metadata.name must not contain dots, because pods are named after it; use dashes"
@@ -255,6 +257,10 @@ type EtcdBackupStatus struct {
 	// ID of the cluster, in hexadecimal digits.
 	// +optional
 	ClusterID string `json:"clusterID,omitempty"`
+
+	// The timeline of the data, as the manifest in the store records it.
+	// +optional
+	Timeline *Timeline `json:"timeline,omitempty"`
 
 	// Version of etcd that wrote the data.
 	// +optional

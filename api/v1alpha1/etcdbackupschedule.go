@@ -114,6 +114,16 @@ type EtcdBackupScheduleSpec struct {
 	// compared. Default: none.
 	// +optional
 	Drill *BackupDrill `json:"drill,omitempty"`
+
+	// IDs from status.storedLineages that you know about. If the store has backups under the
+	// cluster's name from a lineage that the cluster does not continue, BackupHealthy is False
+	// until you list it here. This deletes nothing. Default: none.
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:items:Pattern=`^[0-9a-f]{1,16}$`
+	// +kubebuilder:validation:items:MaxLength=16
+	// +listType=set
+	// +optional
+	AcknowledgedLineages []string `json:"acknowledgedLineages,omitempty"`
 }
 
 // ScheduledBackupTemplate holds the settings of each backup that a schedule creates.
@@ -163,6 +173,19 @@ type EtcdBackupScheduleStatus struct {
 	// +optional
 	LastStoreCheckTime *metav1.Time `json:"lastStoreCheckTime,omitempty"`
 
+	// Hash of the store and the timeline for which the last check ran. If one of them changes,
+	// the store is checked again at once.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	LastStoreCheckScope string `json:"lastStoreCheckScope,omitempty"`
+
+	// The lineages that have backups under the cluster's name in the store, as of the last
+	// successful check. At most 8, those with the newest backups.
+	// +kubebuilder:validation:MaxItems=8
+	// +listType=atomic
+	// +optional
+	StoredLineages []StoredLineage `json:"storedLineages,omitempty"`
+
 	// Names of the backups in progress.
 	// +kubebuilder:validation:MaxItems=16
 	// +listType=atomic
@@ -197,6 +220,23 @@ type EtcdBackupScheduleStatus struct {
 	// +kubebuilder:validation:MaxLength=317
 	// +optional
 	Operator string `json:"operator,omitempty"`
+}
+
+// StoredLineage describes the newest backup of one lineage in a store.
+type StoredLineage struct {
+	// ID of the lineage, in hexadecimal digits.
+	// +kubebuilder:validation:MaxLength=16
+	// +required
+	ID string `json:"id"`
+
+	// ID of the timeline of the newest backup.
+	// +kubebuilder:validation:MaxLength=16
+	// +required
+	Timeline string `json:"timeline"`
+
+	// When the newest backup started.
+	// +optional
+	LastBackupTime *metav1.Time `json:"lastBackupTime,omitempty"`
 }
 
 // ObservedSchedule holds the settings of a schedule as the operator last observed them.

@@ -42,6 +42,12 @@ const (
 	// AnnotationDeleteData is set to "true" on an EtcdBackup, by a user or by retention. The operator then deletes the
 	// data from the store, and the EtcdBackup afterwards.
 	AnnotationDeleteData = GroupName + "/delete-data"
+	// AnnotationStoredAs on an EtcdBackup is its name in the store, followed by @sha256:CHECKSUM once it is complete. An
+	// EtcdBackup that is created with this annotation inherits that backup, and never saves a new one.
+	AnnotationStoredAs = GroupName + "/stored-as"
+	// AnnotationAdoptedBy is set by a user on an inherited EtcdBackup to allow the deletion of its data. Its value is the
+	// UID of the EtcdCluster, so it has no effect in a copy of the namespace.
+	AnnotationAdoptedBy = GroupName + "/adopted-by"
 	// AnnotationFormed on a PVC is the ID of the cluster that the volume belongs to.
 	AnnotationFormed = GroupName + "/formed"
 	// AnnotationMember on a PVC is the ID of the member whose data the volume holds.

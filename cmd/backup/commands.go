@@ -51,6 +51,9 @@ func runSave(ctx context.Context, o *options, result *backupformat.Result) error
 			return err
 		}
 		result.Manifest, result.Existing, result.Location = &saved.Manifest, saved.Existing, st.URL(saved.Manifest.DataKey())
+		if result.NameReused, err = job.IsNameReused(ctx, st, o.save.Name); err != nil { // the backup is complete nevertheless
+			o.log.Warn("cannot look for earlier backups of this name", "error", err.Error())
+		}
 		return nil
 	})
 }
@@ -97,6 +100,10 @@ func runList(ctx context.Context, o *options, result *backupformat.Result) error
 			return err
 		}
 		result.AddListing(listing)
+		if listing, err = job.List(ctx, st, backupformat.Series(o.series.Dir()), time.Time{}); err != nil {
+			return err
+		}
+		result.Lineages = listing.Lineages()
 		if result.Missing, err = job.FindMissing(ctx, st, o.expectedBackups); err != nil {
 			return err
 		}

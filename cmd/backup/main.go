@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+	"time"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/job"
@@ -27,6 +28,7 @@ func main() {
 // commands maps the name of each subcommand to its implementation.
 var commands = map[string]func(context.Context, *options, *backupformat.Result) error{
 	"save": runSave, "fetch": runFetch, "delete": runDelete, "list": runList, "send": runSend, "read": runRead,
+	"find": runFind, "catalog": runCatalog,
 }
 
 // run executes one subcommand, and writes its result as the termination message and as one log line. It returns the
@@ -34,7 +36,7 @@ var commands = map[string]func(context.Context, *options, *backupformat.Result) 
 // for any other failure.
 func run(ctx context.Context, args []string, stderr io.Writer) int {
 	if len(args) == 0 || commands[args[0]] == nil {
-		fmt.Fprintln(stderr, "usage: backup save|read|fetch|send|delete|list [flags]")
+		fmt.Fprintln(stderr, "usage: backup save|read|fetch|send|delete|find|catalog|list [flags]")
 		return 2
 	}
 	o, err := parseFlags(args[0], args[1:], stderr)
@@ -51,7 +53,9 @@ func run(ctx context.Context, args []string, stderr io.Writer) int {
 	ctx, cancel := context.WithTimeout(ctx, o.timeout)
 	defer cancel()
 	result := backupformat.Result{Command: args[0]}
-	err = commands[args[0]](ctx, o, &result)
+	if err = backupformat.CheckFence(os.Getenv, time.Now()); err == nil {
+		err = commands[args[0]](ctx, o, &result)
+	}
 	result.PeakBytes = peakMemoryBytes()
 	if err != nil {
 		result.Reason, result.Message = job.ReasonOf(err), err.Error()

@@ -38,6 +38,7 @@ type options struct {
 	orphansOlderThan time.Duration
 	series           backupformat.Series
 	expectedBackups  []string
+	reference        string
 	timeout          time.Duration
 	resultPath       string
 	log              *slog.Logger
@@ -58,6 +59,10 @@ func parseFlags(command string, args []string, usage io.Writer) (*options, error
 	case "fetch":
 		o.bindFetchFlags(flags, &name)
 		flags.StringVar(&o.outputPath, "to", "", "file to write the plain snapshot to")
+	case "find":
+		flags.StringVar(&o.reference, "backup", "", "the backup to look for, as NAME@sha256:CHECKSUM")
+	case "catalog":
+		flags.StringVar((*string)(&o.series), "dir", "", "list only the backups in this directory, such as prod/demo/")
 	case "delete":
 		flags.StringVar(&name, "name", "", "name of the backup in the store")
 		flags.StringVar(&o.deleteOptions.UID, "uid", "", "UID of the EtcdBackup that must own the backup")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/version"
 	"github.com/quorate/quorate/internal/plugin/commands/backup"
+	"github.com/quorate/quorate/internal/plugin/commands/catalog"
 	"github.com/quorate/quorate/internal/plugin/commands/etcdctl"
 	"github.com/quorate/quorate/internal/plugin/commands/importer"
 	"github.com/quorate/quorate/internal/plugin/commands/inspect"
@@ -89,6 +90,7 @@ including those not listed here.
 		etcdctl.NewCommand(sess),
 		inspect.NewLogsCommand(sess),
 		inspect.NewReportCommand(sess),
+		catalog.NewCommand(sess),
 	)
 	addCommands("manage",
 		backup.NewBackupCommand(sess),

@@ -35,16 +35,17 @@ func TestForeignBackups(t *testing.T) {
 	asScheduled := func(b *v1alpha1.EtcdBackup) { // set the fields that the schedule would set
 		b.Labels, b.Spec.DeletionPolicy = map[string]string{v1alpha1.LabelSchedule: "yearly"}, v1alpha1.DeletionDelete
 	}
-	orphanedBackup := c.createBackup("yearly-202001010000", backupStore, asScheduled)
-	foreignBackup := foreign.createBackup("yearly-202001010000", backupStore, asScheduled)
+	names := recentRunNames("yearly", 2)
+	orphanedBackup := c.createBackup(names[0], backupStore, asScheduled)
+	foreignBackup := foreign.createBackup(names[0], backupStore, asScheduled)
 	orphanedBackup.waitForComplete()
 	foreignBackup.waitForComplete()
 	keptPrefixes := []string{orphanedBackup.objectPrefix(), foreignBackup.objectPrefix()}
 	// The data remains without an EtcdBackup, like that of another Kubernetes cluster.
 	kubectl(t, "-n", ns.name, "delete", "etcdbackup", orphanedBackup.name, "--timeout=10s")
 
-	c.createBackup("yearly-202001010000", backupStore, asScheduled).waitForComplete()
-	newestBackup := c.createBackup("yearly-202101010000", backupStore, asScheduled)
+	c.createBackup(names[0], backupStore, asScheduled).waitForComplete()
+	newestBackup := c.createBackup(names[1], backupStore, asScheduled)
 	newestBackup.waitForComplete()
 	c.createSchedule("yearly", "0 0 1 1 *", backupStore, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
 	var want []string

@@ -37,6 +37,7 @@ func TestReappliedBackup(t *testing.T) {
 	keys, revision := c.writeKeys("since", 20), c.revision()
 	b := c.createBackup("nightly", pvcStore, func(b *v1alpha1.EtcdBackup) { b.Spec.Signing = &v1alpha1.BackupSigning{SecretName: "signing"} })
 	second := b.waitForComplete()
+	b.waitForMessage("This is a new backup")
 	if second.Status.Revision < revision || second.Status.SHA256 == first.Status.SHA256 {
 		promise.Broken(t, "at revision %d the second backup is complete with %+v", revision, second.Status)
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -35,6 +36,15 @@ func (ns *namespace) listBackups(schedule string) (names []string) {
 	slices.SortFunc(list.Items, func(a, b v1alpha1.EtcdBackup) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
 	for _, b := range list.Items {
 		names = append(names, b.Name)
+	}
+	return names
+}
+
+// recentRunNames returns the names of a schedule's backups for the last n minutes. Much older names would be refused.
+func recentRunNames(schedule string, n int) (names []string) {
+	now := time.Now().UTC()
+	for i := range n {
+		names = append(names, schedule+now.Add(time.Duration(i-n)*time.Minute).Format("-200601021504"))
 	}
 	return names
 }
@@ -93,7 +103,8 @@ func TestRetention(t *testing.T) {
 		b.Spec.DeletionPolicy = v1alpha1.DeletionDelete
 	}
 	var newestPrefix string
-	for _, name := range []string{"yearly-202001010000", "yearly-202101010000", "yearly-202201010000"} {
+	names := recentRunNames("yearly", 3)
+	for _, name := range names {
 		c.writeKeys(name, 3)
 		b := c.createBackup(name, st.backupStore(), asScheduled)
 		b.waitForComplete()
@@ -108,7 +119,7 @@ func TestRetention(t *testing.T) {
 	want := []string{newestPrefix + ".db.zst", newestPrefix + ".json", manualBackup.objectPrefix() + ".db.zst", manualBackup.objectPrefix() + ".json"}
 	slices.Sort(want)
 	eventually(t, longTimeout, "one backup of the schedule is left, and the copy", func(context.Context) error {
-		if backups := ns.listBackups("yearly"); strings.Join(backups, " ") != "yearly-202201010000 precious" {
+		if backups := ns.listBackups("yearly"); strings.Join(backups, " ") != names[2]+" precious" {
 			return fmt.Errorf("there are %v", backups)
 		}
 		if got := st.listKeys(clusterPrefix); !slices.Equal(got, want) {

@@ -323,6 +323,12 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdBackupScheduleSpec
   map:
     fields:
+    - name: acknowledgedLineages
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
     - name: clusterName
       type:
         scalar: string
@@ -382,6 +388,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: lastScheduleTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: lastStoreCheckScope
+      type:
+        scalar: string
     - name: lastStoreCheckTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -407,6 +416,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: operator
       type:
         scalar: string
+    - name: storedLineages
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.StoredLineage
+          elementRelationship: atomic
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdBackupSpec
   map:
     fields:
@@ -512,6 +527,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: storedSize
       type:
         scalar: string
+    - name: timeline
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Timeline
     - name: verified
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupVerification
@@ -1146,6 +1164,18 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.RetentionPolicy
       default: Retain
+- name: com.github.quorate.quorate.api.v1alpha1.StoredLineage
+  map:
+    fields:
+    - name: id
+      type:
+        scalar: string
+    - name: lastBackupTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: timeline
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.TLS
   map:
     fields:

@@ -37,6 +37,16 @@ spec:
       jsonPath: .status.verified
       name: Verified
       type: string
+    - description: The timeline of the data.
+      jsonPath: .status.clusterID
+      name: Timeline
+      priority: 1
+      type: string
+    - description: Age of the data.
+      jsonPath: .status.startedAt
+      name: Started
+      priority: 1
+      type: date
     - description: Time since the object was created.
       jsonPath: .metadata.creationTimestamp
       name: Age
@@ -2255,6 +2265,90 @@ spec:
                 description: Human-readable size of the data in the store.
                 maxLength: 32
                 type: string
+              timeline:
+                description: The timeline of the data, as the manifest in the store
+                  records it.
+                properties:
+                  ancestors:
+                    description: IDs of the timeline that the data came from, of its
+                      parent, and so on.
+                    items:
+                      maxLength: 32
+                      type: string
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  firstRevision:
+                    description: Revision at which the timeline began to serve.
+                    format: int64
+                    maximum: 9007199254740991
+                    minimum: -9007199254740991
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  forkRevision:
+                    description: Last revision of the data with which the timeline
+                      began. Not set if it began empty.
+                    format: int64
+                    maximum: 9007199254740991
+                    minimum: -9007199254740991
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  id:
+                    description: ID of the timeline. It is the etcd cluster ID, in
+                      hexadecimal.
+                    maxLength: 32
+                    type: string
+                  lineage:
+                    description: ID of the first timeline from which this one descends.
+                    maxLength: 32
+                    type: string
+                  recoveries:
+                    description: How many of the first `ancestors` ended with a recovery
+                      from a survivor.
+                    format: int32
+                    maximum: 2147483647
+                    minimum: -2147483647
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  replaced:
+                    description: IDs of the timelines that in-place restores have
+                      ended, newest first.
+                    items:
+                      maxLength: 32
+                      type: string
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  request:
+                    description: The object that asked for the timeline.
+                    properties:
+                      kind:
+                        description: EtcdCluster or EtcdRestore.
+                        maxLength: 253
+                        type: string
+                      name:
+                        description: Name of the object.
+                        maxLength: 253
+                        type: string
+                      uid:
+                        description: UID of the object.
+                        maxLength: 253
+                        type: string
+                    required:
+                    - kind
+                    - name
+                    - uid
+                    type: object
+                required:
+                - id
+                - lineage
+                type: object
               verified:
                 description: 'How the backup was verified: Hash or Restore.'
                 enum:

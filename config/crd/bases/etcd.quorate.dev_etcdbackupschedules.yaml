@@ -77,6 +77,18 @@ spec:
             description: What to back up, when, where to store it, and how long to
               keep it.
             properties:
+              acknowledgedLineages:
+                description: |-
+                  IDs from status.storedLineages that you know about. If the store has backups under the
+                  cluster's name from a lineage that the cluster does not continue, BackupHealthy is False
+                  until you list it here. This deletes nothing. Default: none.
+                items:
+                  maxLength: 16
+                  pattern: ^[0-9a-f]{1,16}$
+                  type: string
+                maxItems: 64
+                type: array
+                x-kubernetes-list-type: set
               clusterName:
                 description: Name of the EtcdCluster to back up, in the same namespace.
                   No default.
@@ -1541,6 +1553,12 @@ spec:
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
+              lastStoreCheckScope:
+                description: |-
+                  Hash of the store and the timeline for which the last check ran. If one of them changes,
+                  the store is checked again at once.
+                maxLength: 64
+                type: string
               lastStoreCheckTime:
                 description: |-
                   When the store was last checked for missing backups, and for data that failed
@@ -1619,6 +1637,34 @@ spec:
                 description: The operator that manages this schedule, as namespace/name.
                 maxLength: 317
                 type: string
+              storedLineages:
+                description: |-
+                  The lineages that have backups under the cluster's name in the store, as of the last
+                  successful check. At most 8, those with the newest backups.
+                items:
+                  description: StoredLineage describes the newest backup of one lineage
+                    in a store.
+                  properties:
+                    id:
+                      description: ID of the lineage, in hexadecimal digits.
+                      maxLength: 16
+                      type: string
+                    lastBackupTime:
+                      description: When the newest backup started.
+                      maxLength: 35
+                      pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                      type: string
+                    timeline:
+                      description: ID of the timeline of the newest backup.
+                      maxLength: 16
+                      type: string
+                  required:
+                  - id
+                  - timeline
+                  type: object
+                maxItems: 8
+                type: array
+                x-kubernetes-list-type: atomic
             type: object
         required:
         - spec

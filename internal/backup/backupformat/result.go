@@ -15,7 +15,7 @@ const maxMessageBytes = 1500
 
 // Result is the outcome of a Job, which the Job writes as its termination message.
 type Result struct {
-	// Command is save, read, fetch, send, delete or list.
+	// Command is the subcommand of cmd/backup.
 	Command string `json:"command"`
 	// Reason is empty on success. Message then explains why list could not remove leftovers, or is empty.
 	Reason  Reason `json:"reason,omitempty"`
@@ -28,6 +28,12 @@ type Result struct {
 	Existing bool `json:"existing,omitempty"`
 	// Manifest is the backup's manifest. Encode omits its recipients.
 	Manifest *Manifest `json:"manifest,omitempty"`
+	// NameReused is true if save found a backup that another EtcdBackup of the same name has made.
+	NameReused bool `json:"nameReused,omitempty"`
+	// Lineages are those that list found in the directory of its series.
+	Lineages []Lineage `json:"lineages,omitempty"`
+	// Logged is the number of entries that catalog wrote to its log.
+	Logged int `json:"logged,omitempty"`
 	// PeakBytes is the peak resident set size of the Job's process, including the pages of its binary.
 	PeakBytes int64 `json:"peakBytes,omitempty"`
 	// Key and Plain describe the object that was fetched.

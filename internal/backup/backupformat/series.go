@@ -7,7 +7,8 @@ import (
 )
 
 // Series is the common name prefix of a schedule's backups, such as prod/demo/nightly-. The scheduled time
-// (yyyymmddhhmm) and the owner's UID follow it. The empty Series matches every name.
+// (yyyymmddhhmm) and the owner's UID follow it. The empty Series matches every name, and one that ends with a slash
+// matches every name in that directory.
 type Series string
 
 var seriesSuffixPattern = regexp.MustCompile(`^[0-9]{12}[.][-0-9a-f]{36}$`)
@@ -16,7 +17,7 @@ var seriesSuffixPattern = regexp.MustCompile(`^[0-9]{12}[.][-0-9a-f]{36}$`)
 // nightly-two-.
 func (s Series) Has(name string) bool {
 	rest, ok := strings.CutPrefix(name, string(s))
-	return ok && (s == "" || seriesSuffixPattern.MatchString(rest))
+	return ok && (s == "" || strings.HasSuffix(string(s), "/") || seriesSuffixPattern.MatchString(rest))
 }
 
 // Dir returns the directory of the series' backups with a trailing slash, or "" for the root of the store.

@@ -3,8 +3,10 @@ package act
 import (
 	"context"
 	"fmt"
+	"maps"
 
 	batchv1 "k8s.io/api/batch/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -37,7 +39,9 @@ func (a *Actor) DoBackupAction(ctx context.Context, s *BackupScope, action backu
 		if live.UID != s.Cluster.UID {
 			return notYetf("EtcdCluster %q is another one by now", live.Name)
 		}
-		return a.startBackup(ctx, b, resource.SaveJob(b, live, in))
+		return a.startBackup(ctx, b, resource.FenceJob(resource.SaveJob(b, live, in), a.Now()))
+	case backupplan.Find:
+		return a.createJob(ctx, resource.FindJob(b, in))
 	case backupplan.Stop:
 		if s.SaveJob == nil {
 			return nil
@@ -50,10 +54,11 @@ func (a *Actor) DoBackupAction(ctx context.Context, s *BackupScope, action backu
 		if err := a.APIReader.Get(ctx, client.ObjectKeyFromObject(b), live); err != nil {
 			return client.IgnoreNotFound(err)
 		}
-		if live.UID != b.UID || live.DeletionTimestamp != nil || live.Annotations[v1alpha1.AnnotationDeleteData] != backupplan.DeleteDataRequested {
+		if live.UID != b.UID || live.DeletionTimestamp != nil || live.Annotations[v1alpha1.AnnotationDeleteData] != backupplan.DeleteDataRequested ||
+			!maps.Equal(live.Annotations, b.Annotations) {
 			return notYetf("nobody asks any more for the data of EtcdBackup %q to be deleted", b.Name)
 		}
-		return a.createJob(ctx, resource.EraseJob(live, in))
+		return a.createJob(ctx, resource.FenceJob(resource.EraseJob(live, in), a.Now()))
 	case backupplan.Remove:
 		return client.IgnoreNotFound(a.Client.Delete(ctx, b, preconditionsFor(b)))
 	default:
@@ -78,4 +83,19 @@ func (a *Actor) startBackup(ctx context.Context, b *v1alpha1.EtcdBackup, job *ba
 	}
 	b.Status = started.Status
 	return a.createJob(ctx, job)
+}
+
+// AnnotateStoredAs copies the backup's name in the store and its checksum from the status to an annotation, unless it
+// has them. Tools that restore a namespace keep annotations, but neither status nor UID.
+func (a *Actor) AnnotateStoredAs(ctx context.Context, b *v1alpha1.EtcdBackup) error {
+	value := resource.StoredAs(b)
+	if b.Annotations[v1alpha1.AnnotationStoredAs] == value {
+		return nil
+	}
+	annotated := b.DeepCopy()
+	metav1.SetMetaDataAnnotation(&annotated.ObjectMeta, v1alpha1.AnnotationStoredAs, value)
+	if err := a.patch(ctx, b, annotated); client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) { // A change triggers the next reconcile.
+		return fmt.Errorf("annotate EtcdBackup %q: %w", b.Name, err)
+	}
+	return nil
 }

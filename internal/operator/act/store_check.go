@@ -30,7 +30,9 @@ func (a *Actor) checkStore(ctx context.Context, s *ScheduleScope) error {
 		return notYetf("Job %q of the last time goes first", old.Name)
 	}
 	request := resource.StoreCheckRequest{NamePrefix: schedule.NamePrefix(s.Schedule.Name), ExpectedBackups: expectedBackupNames(s)}
-	return a.createJob(ctx, resource.StoreCheckJob(s.Schedule, request, a.jobInputs(s.Cluster, slices.Collect(maps.Values(s.Backups))...)))
+	job := resource.StoreCheckJob(s.Schedule, request, a.jobInputs(s.Cluster, slices.Collect(maps.Values(s.Backups))...))
+	metav1.SetMetaDataAnnotation(&job.ObjectMeta, resource.AnnotationStoreCheckScope, resource.StoreCheckScope(s.Schedule, s.Cluster))
+	return a.createJob(ctx, job)
 }
 
 // expectedBackupNames returns the names, within the store, of the newest backups that should exist there.

@@ -14,6 +14,8 @@ const (
 	None Action = ""
 	// Start creates the Job that saves the backup.
 	Start Action = "Start"
+	// Find creates the Job that looks for an inherited backup in the store.
+	Find Action = "Find"
 	// Stop deletes the Job that saves the backup.
 	Stop Action = "Stop"
 	// Erase creates the Job that deletes the data.
@@ -30,6 +32,21 @@ type Reason string
 const (
 	// ReasonComplete: the backup is stored and verified.
 	ReasonComplete Reason = "Complete"
+	// ReasonNameReused: the backup is stored and verified, and is new. The store also has a backup from another EtcdBackup of this name.
+	// Next: None. To use the other backup, find it with kubectl quorate backups.
+	ReasonNameReused Reason = "NameReused"
+	// ReasonFinding: the EtcdBackup was restored or copied, and Quorate looks for its data in the store.
+	// Next: Wait. If the store cannot be read, follow the advice in the message.
+	ReasonFinding Reason = "FindingData"
+	// ReasonNotInherited: the EtcdBackup was restored or copied, but the backup that it stands for is incomplete, missing or changed.
+	// Next: Use another backup. kubectl quorate backups lists them.
+	ReasonNotInherited Reason = "DataNotFound"
+	// ReasonNotAdopted: deletion was requested, but the data is inherited, and the original EtcdBackup may still need it.
+	// Next: Delete only the object, or adopt the data: docs/backup.md#how-older-backups-expire.
+	ReasonNotAdopted Reason = "DataNotAdopted"
+	// ReasonTooLate: a scheduled backup could not start within an hour of the time in its name. Nothing was saved.
+	// Next: None. An active schedule makes the next backup under a new name.
+	ReasonTooLate Reason = "TooLate"
 	// ReasonStarting: the backup's Job is being created.
 	ReasonStarting Reason = "Starting"
 	// ReasonRunning: the backup's Job is running.
@@ -93,5 +110,6 @@ type Decision struct {
 
 // IsAboutDeletion reports whether the decision concerns the deletion of the data, and not the progress of the backup.
 func (d Decision) IsAboutDeletion() bool {
-	return d.Reason == ReasonDeletingData || d.Reason == ReasonInUse || d.Reason == ReasonErasing || d.Reason == ReasonBadAnnotation
+	return d.Reason == ReasonDeletingData || d.Reason == ReasonInUse || d.Reason == ReasonErasing ||
+		d.Reason == ReasonBadAnnotation || d.Reason == ReasonNotAdopted
 }

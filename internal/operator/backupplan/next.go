@@ -16,6 +16,8 @@ func Next(o Observation) Decision {
 	switch {
 	case o.Deleting:
 		return Decision{}
+	case o.Inherited != nil && o.Outcome == "":
+		return o.planFind()
 	case o.DeleteData == DeleteDataRequested || o.EraseJob.State != JobAbsent: // An existing Job may already have deleted part of the data.
 		return o.planDeletion()
 	case o.MaybePartlyDeleted:
@@ -70,6 +72,17 @@ func (o Observation) planSave() Decision {
 	case o.MissingPrerequisite != "":
 		return waitWithWarning(ReasonSecretInvalid, "%s. The backup is made once that is fixed.", o.MissingPrerequisite)
 	}
+	return o.planStart()
+}
+
+// planStart returns the decision for a backup that nothing blocks any more. Only now does it fail for being late, so
+// that its schedule repeats the run once, when that can succeed.
+func (o Observation) planStart() Decision {
+	if o.TooLate && !o.Started {
+		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonTooLate, Message: "Nothing was saved, because the time in the name " +
+			"of this backup is long past. An active schedule makes the next backup under a new name."}
+	}
+	c := o.Cluster
 	return Decision{Action: Start, Reason: ReasonStarting, Message: fmt.Sprintf("A Job backs up EtcdCluster %q to %s.", c.Name, o.Location)}
 }
 
@@ -94,9 +107,15 @@ func (o Observation) reportSucceededJob() Decision {
 			Message: fmt.Sprintf("The Job succeeded but reported no result, so it is not known whether %s is complete. "+
 				"Do not rely on it: make another EtcdBackup.", o.Location)}
 	}
-	return Decision{Outcome: OutcomeComplete, Manifest: r.Manifest, Reason: ReasonComplete,
+	d := Decision{Outcome: OutcomeComplete, Manifest: r.Manifest, Reason: ReasonComplete,
 		Message: fmt.Sprintf("%s has every write up to revision %d, verified by %s. %s The backup stays in the store when this object is deleted.",
 			o.Location, r.Manifest.Revision, describeVerification(string(r.Manifest.Verification)), describeConfirmation(r.Manifest.ConfirmedBy))}
+	if r.NameReused && !o.Scheduled {
+		d.Reason, d.Warn = ReasonNameReused, true
+		d.Message = fmt.Sprintf("This is a new backup, not the one that another EtcdBackup %q left in the store. %s To see both: kubectl quorate backups %s",
+			o.Name, d.Message, o.Cluster.Name)
+	}
+	return d
 }
 
 func describeVerification(verification string) string {
@@ -139,11 +158,18 @@ func (o Observation) planDeletion() Decision {
 	switch {
 	case !o.Started:
 		return Decision{Action: Remove, Reason: ReasonDeletingData, Message: "Nothing was written yet. Deleting the object."}
+	case o.Inherited != nil && !o.Inherited.Adopted && o.EraseJob.State == JobAbsent:
+		return o.reportNotAdopted()
 	case o.SaveJob.Terminating:
 		return Decision{Reason: ReasonDeletingData, Message: "Waiting for the backup's Job to stop. Then its data is deleted."}
 	case o.SaveJob.State == JobRunning:
 		return Decision{Action: Stop, Reason: ReasonDeletingData, Message: "Stopping the backup's Job. Then its data is deleted."}
 	}
+	return o.planErase()
+}
+
+// planErase returns the decision for data that may be deleted, and that no Job is writing.
+func (o Observation) planErase() Decision {
 	switch o.EraseJob.State {
 	case JobSucceeded:
 		return Decision{Action: Remove, Reason: ReasonErasing, Message: fmt.Sprintf("The data at %s is deleted. Deleting the object.", o.Location)}

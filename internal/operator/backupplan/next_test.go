@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/datadriven"
 
@@ -48,6 +49,23 @@ func (o *Observation) applyInput(key, value string) (err error) {
 		o.Deleting = true
 	case "delete-data":
 		o.DeleteData = value
+	case "inherited":
+		o.Inherited = &Inherited{Reference: backupformat.ParseReference(value)}
+	case "adopted":
+		o.Inherited.Adopted = true
+	case "awaits-cluster":
+		o.Inherited.AwaitsCluster = true
+	case "finding":
+		o.Inherited.FindJob = Job{Name: "nightly-find", State: JobState(value)}
+	case "finding-told":
+		reason, message, _ := strings.Cut(value, ": ")
+		o.Inherited.FindJob.Result = &backupformat.Result{Reason: backupformat.Reason(reason), Message: message}
+	case "found":
+		ensureResult(&o.Inherited.FindJob).Manifest = &backupformat.Manifest{Revision: 2, CreatedAt: time.Date(2026, 11, 28, 3, 0, 0, 0, time.UTC)}
+	case "name-reused":
+		ensureResult(&o.SaveJob).NameReused = true
+	case "too-late":
+		o.Scheduled, o.TooLate = true, true
 	case "touched":
 		o.MaybePartlyDeleted = true
 	case "begun":

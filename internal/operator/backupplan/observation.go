@@ -36,6 +36,20 @@ type Observation struct {
 	StoreVolumeOwner string
 	// SaveJob writes the backup to the store. EraseJob deletes it from the store.
 	SaveJob, EraseJob Job
+	// Scheduled is true if the name states the time of a scheduled run. TooLate is true if that time is long past.
+	Scheduled, TooLate bool
+	// Inherited is nil unless the EtcdBackup stands for a backup that another object has made.
+	Inherited *Inherited
+}
+
+// Inherited is the observed state of an EtcdBackup that was restored or copied.
+type Inherited struct {
+	backupformat.Reference
+	// Adopted is true if a user has allowed the deletion of the data.
+	Adopted bool
+	// AwaitsCluster is true for a short time if the EtcdCluster, whose settings the Job needs, is not restored yet.
+	AwaitsCluster bool
+	FindJob       Job
 }
 
 // Outcome is the final result of a backup.

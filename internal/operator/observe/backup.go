@@ -48,7 +48,9 @@ func (o *Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*
 	var keys []requiredKeys
 	var missingPVC, pvcCluster string
 	if deleteData != backupplan.DeleteDataRequested && saveJob == nil && recordedOutcome(b) == "" { // The save Job is yet to be created.
-		keys = keysForSaving(b.Spec.BackupTemplate)
+		if _, inherited := resource.InheritedBackup(b); !inherited {
+			keys = keysForSaving(b.Spec.BackupTemplate)
+		}
 		if missingPVC, pvcCluster, err = o.checkStoreVolume(ctx, b.Namespace, b.Spec.Store); err != nil {
 			return nil, err
 		}
@@ -68,6 +70,9 @@ func (o *Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*
 		Outcome: recordedOutcome(b), Location: resource.BackupLocation(b, manifest),
 		Cluster: summarizeCluster(b.Spec.ClusterName, res.Cluster), MissingStoreVolume: missingPVC,
 		ReplacedByRestore: findReplacingRestore(b, cluster), MissingPrerequisite: missing, StoreVolumeOwner: pvcCluster, SaveJob: saveStatus, EraseJob: eraseStatus,
+	}
+	if err := o.observeBackupOrigin(ctx, b, res); err != nil {
+		return nil, err
 	}
 	if deleteData == backupplan.DeleteDataRequested && eraseStatus.State == backupplan.JobAbsent {
 		res.Observation.NeededBy, err = o.findDependentRestore(ctx, b)

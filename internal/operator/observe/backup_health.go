@@ -40,7 +40,7 @@ func (o *Observer) observeBackupHealth(ctx context.Context, c *v1alpha1.EtcdClus
 	}
 	slices.SortFunc(sources, func(a, b series.Source) int { return strings.Compare(a.Name, b.Name) })
 	cluster := series.Cluster{
-		Formed: c.Status.ClusterID != "", Hibernated: c.Spec.Hibernated,
+		Name: c.Name, Formed: c.Status.ClusterID != "", Hibernated: c.Spec.Hibernated,
 		Restored: c.Status.Restore != nil,
 	}
 	res.Backups = o.checkStorePVC(ctx, series.HealthOf(clusterBackups, sources, cluster, o.Now()), backups.Items)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan"
+	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -33,9 +35,13 @@ func backupWaitReason(b *v1alpha1.EtcdBackup) string {
 }
 
 // isBackupOutdated reports whether a backup is blocked by its spec and has written no data, and the schedule's
-// template has changed since.
+// template has changed since. That is also true of a run of this schedule that was too late to start.
 func (o *Observer) isBackupOutdated(ctx context.Context, b *v1alpha1.EtcdBackup, s *v1alpha1.EtcdBackupSchedule) (bool, error) {
 	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
+	if c != nil && c.Reason == string(backupplan.ReasonTooLate) {
+		slot, _ := schedule.SlotOf(s.Name, b.Name)
+		return !slot.Before(s.CreationTimestamp.Truncate(time.Minute)), nil
+	}
 	if c == nil || c.ObservedGeneration != b.Generation || recordedOutcome(b) != "" {
 		return false, nil
 	}

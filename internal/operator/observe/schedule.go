@@ -33,6 +33,10 @@ type ScheduleResult struct {
 	// StoreCheck is the Job that checks the store, or nil.
 	StoreCheck *batchv1.Job
 
+	// StoreCheckScope and StoredLineages are the values for the status once that Job is recorded.
+	StoreCheckScope string
+	StoredLineages  []v1alpha1.StoredLineage
+
 	// clusterBackups are the schedule's backups and the verified manual backups in its store, without those of an
 	// earlier cluster with the same name.
 	clusterBackups []series.Backup
@@ -108,7 +112,7 @@ func (o *Observer) addScheduleBackups(ctx context.Context, s *v1alpha1.EtcdBacku
 			obs.StartedSlots = append(obs.StartedSlots, slot)
 		}
 		summary := summarizeBackup(b, o.Now())
-		if b.Spec.ClusterName == s.Spec.ClusterName && (summary.State == retention.Running || summary.IsDeletionActive(o.Now())) {
+		if b.Spec.ClusterName == s.Spec.ClusterName && (summary.IsSaving() || summary.IsDeletionActive(o.Now())) {
 			obs.StoreCheck.OtherActiveBackups = append(obs.StoreCheck.OtherActiveBackups, b.Name)
 		}
 		if summary.IsVerified() && isManualBackupInStore(b, s) && isBackupOfCluster(b, cluster) {
@@ -121,6 +125,7 @@ func (o *Observer) addScheduleBackups(ctx context.Context, s *v1alpha1.EtcdBacku
 		if summary.Outdated, err = o.isBackupOutdated(ctx, b, s); err != nil {
 			return err
 		}
+		summary.OtherLineage, summary.Adopted = mayBeOtherLineage(b, cluster), isAdopted(b, cluster)
 		res.Backups[b.Name] = b
 		obs.Backups = append(obs.Backups, summary)
 		if isBackupOfCluster(b, cluster) {
@@ -235,6 +240,7 @@ func summarizeBackup(b *v1alpha1.EtcdBackup, now time.Time) series.Backup {
 	if t := b.Status.StartedAt; t != nil {
 		summary.Created = t.Time
 	}
+	_, summary.Inherited = resource.InheritedBackup(b)
 	summary.DeletingSince = deletionStartTime(b, now)
 	switch recordedOutcome(b) {
 	case backupplan.OutcomeComplete:
@@ -263,6 +269,7 @@ func deletionStartTime(b *v1alpha1.EtcdBackup, now time.Time) time.Time {
 	switch {
 	case cond != nil && (cond.Reason == string(backupplan.ReasonDeletingData) || cond.Reason == string(backupplan.ReasonErasing) || isDeletionDeferred(b)):
 		return cond.LastTransitionTime.Time
+	case cond != nil && cond.Reason == string(backupplan.ReasonNotAdopted), isUnconfirmed(b) && recordedOutcome(b) == "": // No deletion can start.
 	case b.Annotations[v1alpha1.AnnotationDeleteData] == backupplan.DeleteDataRequested:
 		return now // The EtcdBackup controller has not seen the annotation yet.
 	}
@@ -273,6 +280,8 @@ func deletionStartTime(b *v1alpha1.EtcdBackup, now time.Time) time.Time {
 // An incomplete backup has no cluster ID yet, so its creation time decides.
 func isBackupOfCluster(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) bool {
 	switch {
+	case isUnconfirmed(b):
+		return false
 	case c == nil:
 		return true
 	case b.Status.ClusterID != "":
@@ -302,6 +311,7 @@ func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) 
 		summary.DrillFailure = last.Message
 	}
 	summary.Blocker = ScheduleBlocker(s)
+	summary.FormerLineages = findFormerLineages(s, c, s.Status.StoredLineages)
 	switch {
 	case parseError != "":
 		summary.IdleCause = "cannot be used: spec." + parseError

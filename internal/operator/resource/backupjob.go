@@ -13,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/storepod"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/pki"
 )
@@ -29,19 +30,15 @@ const (
 	// finishedJobTTL is how long a finished Job is kept, so that users can read its log.
 	finishedJobTTL = 24 * time.Hour
 
-	volumeStore     = "store"
-	volumeWork      = "work"
-	volumeEtcd      = "etcd-tls"
-	volumeAge       = "age"
-	volumeStoreKeys = "store-credentials"
-	volumeSigning   = "signing"
+	volumeWork    = "work"
+	volumeEtcd    = "etcd-tls"
+	volumeAge     = "age"
+	volumeSigning = "signing"
 
-	mountStore     = "/store"
-	mountWork      = "/work"
-	mountEtcd      = "/etc/quorate/etcd"
-	mountAge       = "/etc/quorate/age"
-	mountStoreKeys = "/etc/quorate/store"
-	mountSigning   = "/etc/quorate/signing"
+	mountWork    = "/work"
+	mountEtcd    = "/etc/quorate/etcd"
+	mountAge     = "/etc/quorate/age"
+	mountSigning = "/etc/quorate/signing"
 
 	workSnapshotPath = mountWork + "/snapshot.db"
 	workManifestPath = mountWork + "/manifest.json"
@@ -66,7 +63,10 @@ func BackupName(b *v1alpha1.EtcdBackup) string {
 	if name, ok := strings.CutPrefix(b.Status.Location, storeURL(b)); ok {
 		return name
 	}
-	return backupformat.OwnedName(b.Namespace, b.Spec.ClusterName, b.Name, string(b.UID))
+	if ref, ok := InheritedBackup(b); ok {
+		return ref.Name
+	}
+	return ownedName(b)
 }
 
 func storeURL(b *v1alpha1.EtcdBackup) string { return strings.TrimSuffix(b.Spec.Store.URL, "/") + "/" }
@@ -86,7 +86,7 @@ func backupLabels(label, name string) map[string]string {
 func SaveJob(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster, in JobInputs) *batchv1.Job {
 	save := newBackupContainer(b, ContainerSave, in.BackupImage, append(saveArgs(b, c), backupArgs(b)...)...)
 	etcdTLS := mountEtcdClientCert(c, &save)
-	pod := newStorePodSpec(b.Spec.Store)
+	pod := storepod.NewSpec(b.Spec.Store)
 	pod.Volumes = slices.Concat(pod.Volumes, mountAgeKeys(b.Spec.Encryption, &save), etcdTLS, configureSigning(b, &save))
 	if b.Spec.Verification != v1alpha1.VerificationRestore {
 		pod.Containers = []corev1.Container{save}
@@ -117,13 +117,17 @@ func configureSigning(b *v1alpha1.EtcdBackup, c *corev1.Container) []corev1.Volu
 		return nil
 	}
 	c.Args = append(c.Args, "--signing="+mountSigning)
-	return mountReadOnly(c, mountSigning, secretVolume(volumeSigning, b.Spec.Signing.SecretName, "private-key"))
+	return mountReadOnly(c, mountSigning, storepod.SecretVolume(volumeSigning, b.Spec.Signing.SecretName, "private-key"))
 }
 
-// EraseJob builds the Job that deletes the data of the EtcdBackup with this UID.
+// EraseJob builds the Job that deletes the data of an EtcdBackup. The caller must check that inherited data was adopted.
 func EraseJob(b *v1alpha1.EtcdBackup, in JobInputs) *batchv1.Job {
-	pod := newStorePodSpec(b.Spec.Store)
-	args := []string{"delete", "--uid=" + string(b.UID)}
+	pod := storepod.NewSpec(b.Spec.Store)
+	owner := string(b.UID)
+	if ref, ok := InheritedBackup(b); ok {
+		owner = backupformat.OwnerUID(ref.Name)
+	}
+	args := []string{"delete", "--uid=" + owner}
 	pod.Containers = []corev1.Container{newBackupContainer(b, ContainerDelete, in.BackupImage, append(args, backupArgs(b)...)...)}
 	return newBackupJob(b, EraseJobName(b.Name), pod, in)
 }
@@ -142,7 +146,7 @@ func newBackupJob(b *v1alpha1.EtcdBackup, name string, pod corev1.PodSpec, in Jo
 }
 
 func newBackupContainer(b *v1alpha1.EtcdBackup, name, image string, args ...string) corev1.Container {
-	return newStoreContainer(b.Spec.Store, b.Spec.Job, name, image, args...)
+	return storepod.NewContainer(b.Spec.Store, b.Spec.Job, name, image, args...)
 }
 
 // mountEtcdClientCert mounts the operator's etcd client certificate, but not its certificate for the agents. It
@@ -151,7 +155,8 @@ func mountEtcdClientCert(c *v1alpha1.EtcdCluster, container *corev1.Container) [
 	if c.Spec.TLS.Disabled {
 		return nil
 	}
-	return mountReadOnly(container, mountEtcd, secretVolume(volumeEtcd, pki.OperatorTLS.SecretName(c.Name), "client.crt", "client.key", "client-ca.crt"))
+	return mountReadOnly(container, mountEtcd,
+		storepod.SecretVolume(volumeEtcd, pki.OperatorTLS.SecretName(c.Name), "client.crt", "client.key", "client-ca.crt"))
 }
 
 func saveArgs(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) []string {
@@ -189,7 +194,7 @@ func bytesPerSecond(b *v1alpha1.EtcdBackup) int64 {
 
 // backupArgs returns the flags that locate a backup, and its timeout.
 func backupArgs(b *v1alpha1.EtcdBackup) []string {
-	return append([]string{"--name=" + BackupName(b), "--timeout=" + backupJobDeadline(b).String()}, storeAccessArgs(b.Spec.Store)...)
+	return append([]string{"--name=" + BackupName(b), "--timeout=" + backupJobDeadline(b).String()}, storepod.AccessArgs(b.Spec.Store)...)
 }
 
 // BackupLocation returns the URL of a backup as shown to users. It prefers the name in the manifest. m may be nil.

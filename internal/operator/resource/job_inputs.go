@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/storepod"
 	"github.com/quorate/quorate/internal/lib/shape"
 )
 
@@ -67,17 +68,12 @@ func ProxyEnv(getenv func(string) string) (env []corev1.EnvVar) {
 
 // shapeJob applies the settings of the operator, the cluster and the template to a complete Job, and returns the Job.
 func (in JobInputs) shapeJob(job *batchv1.Job, store v1alpha1.BackupStore, template v1alpha1.JobTemplate) *batchv1.Job {
-	settings, pod := shape.ForJob(in.Defaults, template), &job.Spec.Template
+	settings := shape.ForJob(in.Defaults, template)
 	for _, proxy := range in.ProxyEnv {
 		if !slices.ContainsFunc(settings.Env, func(e corev1.EnvVar) bool { return strings.EqualFold(e.Name, proxy.Name) }) {
 			settings.Env = append(settings.Env, proxy)
 		}
 	}
-	pod.Spec.AutomountServiceAccountToken = new(settings.ServiceAccountName != "" && store.SecretName == "" && StorePVCName(store) == "")
-	shape.AddMetadata(job, settings.Metadata)
-	shape.Apply(pod, settings)
-	if len(settings.Metadata.Labels) > 0 {
-		shape.KeepOutOfServices(&pod.Spec)
-	}
+	storepod.ApplySettings(job, store, settings)
 	return job
 }

@@ -61,3 +61,8 @@ func RecordedResult(job *batchv1.Job) (result *backupformat.Result, completed bo
 	}
 	return result, true
 }
+
+// IsOwnerless reports whether the operator built the Job, and it has lost its owner, as in a restore of the namespace.
+func IsOwnerless(job *batchv1.Job) bool {
+	return job.Annotations[annotationContainers] != "" && len(job.OwnerReferences) == 0 && job.DeletionTimestamp == nil
+}

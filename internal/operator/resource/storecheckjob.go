@@ -1,7 +1,6 @@
 package resource
 
 import (
-	"path"
 	"strings"
 	"time"
 
@@ -9,6 +8,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/storepod"
 )
 
 const (
@@ -21,11 +22,22 @@ const (
 	orphanMinAge = 11 * 24 * time.Hour
 
 	argExpect = "--expect="
+
+	// AnnotationStoreCheckScope holds the StoreCheckScope for which a Job was created.
+	AnnotationStoreCheckScope = v1alpha1.GroupName + "/check-scope"
 )
 
 // StoreCheckJobName returns the name of the Job that checks a schedule's store. It has at most 58 characters, because
 // a schedule's name has at most 52.
 func StoreCheckJobName(schedule string) string { return schedule + "-check" }
+
+// StoreCheckScope identifies a schedule's store and its cluster's timeline. c may be nil.
+func StoreCheckScope(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) string {
+	if c == nil {
+		return ""
+	}
+	return hashJSON([]any{s.Spec.Template.Store, c.Status.ClusterID})
+}
 
 // StoreCheckRequest selects the backups that a store check covers.
 type StoreCheckRequest struct {
@@ -47,8 +59,9 @@ func StoreCheckJob(s *v1alpha1.EtcdBackupSchedule, r StoreCheckRequest, in JobIn
 	if len(r.ExpectedBackups) > 0 {
 		args = append(args, argExpect+strings.Join(r.ExpectedBackups, ","))
 	}
-	pod := newStorePodSpec(t.Store)
-	pod.Containers = []corev1.Container{newStoreContainer(t.Store, t.Job, ContainerStoreCheck, in.BackupImage, append(args, storeAccessArgs(t.Store)...)...)}
+	args = append(args, storepod.AccessArgs(t.Store)...)
+	pod := storepod.NewSpec(t.Store)
+	pod.Containers = []corev1.Container{storepod.NewContainer(t.Store, t.Job, ContainerStoreCheck, in.BackupImage, args...)}
 	job := newStoreJob(s, v1alpha1.KindEtcdBackupSchedule, StoreCheckJobName(s.Name), backupLabels(v1alpha1.LabelSchedule, s.Name), storeCheckDeadline, pod)
 	return in.shapeJob(job, t.Store, t.Job)
 }
@@ -64,7 +77,7 @@ func ParseExpectedBackups(job *batchv1.Job) []string {
 			}
 			names := strings.Split(list, ",")
 			for i, name := range names {
-				names[i], _, _ = strings.Cut(path.Base(name), ".")
+				names[i] = backupformat.OwnerName(name)
 			}
 			return names
 		}

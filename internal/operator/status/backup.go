@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // ForBackup returns the status of an EtcdBackup after a decision. jobCreatedAt is zero if the backup has no Job.
@@ -60,7 +61,8 @@ func backupKstatusType(d backupplan.Decision, conds []metav1.Condition, now meta
 		return v1alpha1.ConditionStalled
 	case !d.Warn, d.Reason == backupplan.ReasonClusterNotReady, d.Reason == backupplan.ReasonInUse: // The awaited object reports its own problems.
 		return v1alpha1.ConditionReconciling
-	case d.Reason == backupplan.ReasonClusterNotFound, d.Reason == backupplan.ReasonQuorumLost, d.Reason == backupplan.ReasonPodTrouble:
+	case d.Reason == backupplan.ReasonClusterNotFound, d.Reason == backupplan.ReasonQuorumLost, d.Reason == backupplan.ReasonPodTrouble,
+		d.Reason == backupplan.ReasonFinding:
 		return stalledAfterGracePeriod(conds, v1alpha1.ConditionComplete, now)
 	default:
 		return v1alpha1.ConditionStalled
@@ -79,7 +81,9 @@ func finishedBackupConditions(conds []metav1.Condition, outcome backupplan.Outco
 		complete.Reason = meta.FindStatusCondition(conds, v1alpha1.ConditionAvailable).Reason
 		return withKstatusCondition(conds, v1alpha1.ConditionStalled, v1alpha1.ConditionAvailable, now)
 	default:
-		complete.Reason = string(backupplan.ReasonComplete)
+		if complete.Reason != string(backupplan.ReasonNameReused) {
+			complete.Reason = string(backupplan.ReasonComplete)
+		}
 		return withKstatusCondition(conds, "", v1alpha1.ConditionComplete, now)
 	}
 }
@@ -88,6 +92,12 @@ func finishedBackupConditions(conds []metav1.Condition, outcome backupplan.Outco
 func setBackupDetails(s *v1alpha1.EtcdBackupStatus, o backupplan.Observation, d backupplan.Decision, now metav1.Time) {
 	m := d.Manifest
 	s.CompletedAt, s.Duration = &now, m.Duration().Round(1e6).String()
+	if o.Inherited != nil {
+		s.StartedAt, s.CompletedAt = timeOrNil(m.CreatedAt), timeOrNil(m.CreatedAt.Add(m.Duration()))
+	}
+	if m.Timeline.ID != 0 {
+		s.Timeline = resource.TimelineToAPI(m.Timeline)
+	}
 	s.SavedIn, s.ReadBackIn = formatDuration(m.SaveDuration()), formatDuration(m.ReadBackDuration())
 	s.Location, s.Revision, s.SHA256 = o.Location, m.Revision, m.Plain.SHA256
 	s.Size, s.StoredSize = formatBytes(m.Plain.Size), formatBytes(m.Stored.Size)

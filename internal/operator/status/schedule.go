@@ -26,6 +26,9 @@ type ScheduleView struct {
 	Backups  map[string]*v1alpha1.EtcdBackup
 	Operator string
 	Drill    DrillView
+	// StoreCheckScope and StoredLineages are the results of the store check that Performed records.
+	StoreCheckScope string
+	StoredLineages  []v1alpha1.StoredLineage
 }
 
 // ForSchedule returns the status of an EtcdBackupSchedule. Recorded times are kept after the backups that they refer
@@ -45,6 +48,7 @@ func ForSchedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time
 	}
 	if v.Performed.Action == series.Record {
 		out.LastStoreCheckTime = timeOrNil(v.Observation.StoreCheck.StartedAt)
+		out.LastStoreCheckScope, out.StoredLineages = v.StoreCheckScope, v.StoredLineages
 		checked := conditionStatus(v.Performed.ActionReason == series.ReasonStoreChecked)
 		set(metav1.Condition{Type: v1alpha1.ConditionStoreChecked, Status: checked, Reason: string(v.Performed.ActionReason), Message: v.Performed.ActionMessage})
 	}
@@ -149,6 +153,8 @@ func backupHealthCondition(conditionType string, h series.Health) metav1.Conditi
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.BackupMissing)
 	case series.HealthDrillFailed:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.DrillFailed)
+	case series.HealthFormerBackups:
+		c.Status, c.Reason = metav1.ConditionFalse, string(reason.FormerBackupsFound)
 	case series.HealthOverdue:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.BackupOverdue)
 	default:

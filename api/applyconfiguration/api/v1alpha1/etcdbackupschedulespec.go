@@ -42,6 +42,10 @@ type EtcdBackupScheduleSpecApplyConfiguration struct {
 	// Regular drills: the newest backup is restored into a temporary cluster and
 	// compared. Default: none.
 	Drill *BackupDrillApplyConfiguration `json:"drill,omitempty"`
+	// IDs from status.storedLineages that you know about. If the store has backups under the
+	// cluster's name from a lineage that the cluster does not continue, BackupHealthy is False
+	// until you list it here. This deletes nothing. Default: none.
+	AcknowledgedLineages []string `json:"acknowledgedLineages,omitempty"`
 }
 
 // EtcdBackupScheduleSpecApplyConfiguration constructs a declarative configuration of the EtcdBackupScheduleSpec type for use with
@@ -127,5 +131,15 @@ func (b *EtcdBackupScheduleSpecApplyConfiguration) WithTemplate(value *Scheduled
 // If called multiple times, the Drill field is set to the value of the last call.
 func (b *EtcdBackupScheduleSpecApplyConfiguration) WithDrill(value *BackupDrillApplyConfiguration) *EtcdBackupScheduleSpecApplyConfiguration {
 	b.Drill = value
+	return b
+}
+
+// WithAcknowledgedLineages adds the given value to the AcknowledgedLineages field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the AcknowledgedLineages field.
+func (b *EtcdBackupScheduleSpecApplyConfiguration) WithAcknowledgedLineages(values ...string) *EtcdBackupScheduleSpecApplyConfiguration {
+	for i := range values {
+		b.AcknowledgedLineages = append(b.AcknowledgedLineages, values[i])
+	}
 	return b
 }

@@ -27,6 +27,12 @@ type EtcdBackupScheduleStatusApplyConfiguration struct {
 	// When the store was last checked for missing backups, and for data that failed
 	// attempts left behind.
 	LastStoreCheckTime *metav1.Time `json:"lastStoreCheckTime,omitempty"`
+	// Hash of the store and the timeline for which the last check ran. If one of them changes,
+	// the store is checked again at once.
+	LastStoreCheckScope *string `json:"lastStoreCheckScope,omitempty"`
+	// The lineages that have backups under the cluster's name in the store, as of the last
+	// successful check. At most 8, those with the newest backups.
+	StoredLineages []StoredLineageApplyConfiguration `json:"storedLineages,omitempty"`
 	// Names of the backups in progress.
 	Active []string `json:"active,omitempty"`
 	// When the next backup starts, including jitter. Empty if none is scheduled.
@@ -101,6 +107,27 @@ func (b *EtcdBackupScheduleStatusApplyConfiguration) WithLastBackup(value string
 // If called multiple times, the LastStoreCheckTime field is set to the value of the last call.
 func (b *EtcdBackupScheduleStatusApplyConfiguration) WithLastStoreCheckTime(value metav1.Time) *EtcdBackupScheduleStatusApplyConfiguration {
 	b.LastStoreCheckTime = &value
+	return b
+}
+
+// WithLastStoreCheckScope sets the LastStoreCheckScope field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LastStoreCheckScope field is set to the value of the last call.
+func (b *EtcdBackupScheduleStatusApplyConfiguration) WithLastStoreCheckScope(value string) *EtcdBackupScheduleStatusApplyConfiguration {
+	b.LastStoreCheckScope = &value
+	return b
+}
+
+// WithStoredLineages adds the given value to the StoredLineages field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the StoredLineages field.
+func (b *EtcdBackupScheduleStatusApplyConfiguration) WithStoredLineages(values ...*StoredLineageApplyConfiguration) *EtcdBackupScheduleStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithStoredLineages")
+		}
+		b.StoredLineages = append(b.StoredLineages, *values[i])
+	}
 	return b
 }
 

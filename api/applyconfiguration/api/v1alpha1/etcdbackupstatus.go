@@ -56,6 +56,8 @@ type EtcdBackupStatusApplyConfiguration struct {
 	Verified *apiv1alpha1.BackupVerification `json:"verified,omitempty"`
 	// ID of the cluster, in hexadecimal digits.
 	ClusterID *string `json:"clusterID,omitempty"`
+	// The timeline of the data, as the manifest in the store records it.
+	Timeline *TimelineApplyConfiguration `json:"timeline,omitempty"`
 	// Version of etcd that wrote the data.
 	EtcdVersion *string `json:"etcdVersion,omitempty"`
 	// The operator that manages this backup, as namespace/name.
@@ -209,6 +211,14 @@ func (b *EtcdBackupStatusApplyConfiguration) WithVerified(value apiv1alpha1.Back
 // If called multiple times, the ClusterID field is set to the value of the last call.
 func (b *EtcdBackupStatusApplyConfiguration) WithClusterID(value string) *EtcdBackupStatusApplyConfiguration {
 	b.ClusterID = &value
+	return b
+}
+
+// WithTimeline sets the Timeline field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Timeline field is set to the value of the last call.
+func (b *EtcdBackupStatusApplyConfiguration) WithTimeline(value *TimelineApplyConfiguration) *EtcdBackupStatusApplyConfiguration {
+	b.Timeline = value
 	return b
 }
 

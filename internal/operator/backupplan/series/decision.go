@@ -71,7 +71,7 @@ const (
 	ReasonCheckingStore Reason = "CheckingStore"
 	// ReasonStoreChecked: the store was checked, and all backups are present. Data of failed attempts was removed.
 	ReasonStoreChecked Reason = "StoreChecked"
-	// ReasonStoreCheckFailed: the store could not be checked. It is checked again in a week.
+	// ReasonStoreCheckFailed: the store could not be checked. It is checked again within an hour.
 	// Next: Fix the cause that the message names: docs/backup.md#when-it-does-not-work.
 	ReasonStoreCheckFailed Reason = "StoreCheckFailed"
 	// ReasonMissingInStore: the data of a backup is missing in the store. It no longer counts as a backup.

@@ -37,6 +37,8 @@ const (
 	HealthBlocked HealthState = "Blocked"
 	// HealthOverdue means that a newer verified backup should exist by now.
 	HealthOverdue HealthState = "Overdue"
+	// HealthFormerBackups means that the store has backups of another cluster with this name, and nothing else is wrong.
+	HealthFormerBackups HealthState = "FormerBackups"
 	// HealthDrillFailed means that a verified backup exists, but the last drill failed.
 	HealthDrillFailed HealthState = "DrillFailed"
 )
@@ -71,6 +73,8 @@ type Source struct {
 	// DrillFailure explains in full sentences why the last drill failed. It is empty if it did not fail, or if no
 	// drill has run.
 	DrillFailure string
+	// FormerLineages are the unacknowledged lineages in the store that the cluster does not continue, newest first.
+	FormerLineages []Lineage
 }
 
 // overdueAt returns the deadline for the schedule's next verified backup, and the message to report after it. Changing
@@ -145,7 +149,7 @@ func HealthOf(backups []Backup, sources []Source, cluster Cluster, now time.Time
 			h.Message = fmt.Sprintf("The last drill of EtcdBackupSchedule %q failed. %s %s", sources[i].Name, sources[i].DrillFailure, h.Message)
 		}
 	}
-	return h
+	return h.withFormerLineages(sources, cluster)
 }
 
 // describeBlocker explains why a schedule or a backup cannot proceed, or returns "". A stalled manual backup counts only

@@ -14,6 +14,9 @@ import (
 // continues with the next backup.
 const deletionGracePeriod = 10 * time.Minute
 
+// MaxStartDelay is how long after the time in its name, apart from jitter, a scheduled backup may start.
+const MaxStartDelay = time.Hour
+
 // Next returns the next action and the status of an EtcdBackupSchedule. It is a pure function. A due backup is created
 // before expired ones are deleted. Without a running cluster, nothing is created or deleted, because the backups may
 // be the only copy of its data.
@@ -67,6 +70,10 @@ func (o Observation) createIfDue(now time.Time) Decision {
 	}
 	if s.Outcome == schedule.Run {
 		d.Action, d.Backup, d.Slot, d.ActionMessage, d.ActionReason = Make, s.Name, s.Slot, s.Message, d.Reason
+		// The name of a late run states the current time. The jitter is subtracted so that no slot counts as started before it is due.
+		if current := now.Add(-schedule.Offset(o.Schedule.UID, o.Schedule.Jitter)).Truncate(time.Minute); current.Sub(s.Slot) > MaxStartDelay/2 {
+			d.Backup, d.Slot = schedule.Name(o.Schedule.Schedule, current), current
+		}
 	}
 	return d
 }
@@ -79,6 +86,9 @@ func (o Observation) dropOutdated(d *Decision) {
 		case !b.Outdated:
 		case b.Name == o.LastBackup:
 			d.RequeueAfter = time.Second
+		case b.State == retention.Failed:
+			d.Action, d.Backup, d.ActionReason = Delete, b.Name, ReasonRetention
+			d.ActionMessage = fmt.Sprintf("EtcdBackup %q is deleted: it could not begin near the time in its name. It has no data.", b.Name)
 		default:
 			d.Action, d.Backup, d.ActionReason = Delete, b.Name, ReasonTemplateChanged
 			d.ActionMessage = fmt.Sprintf("EtcdBackup %q is deleted: it could not begin, and spec.template has changed since. It has no data.", b.Name)
@@ -108,7 +118,7 @@ func (o Observation) pruneExpired(d *Decision, now time.Time) {
 	if len(stuck) > 1 {
 		d.Message += fmt.Sprintf(" %d deletions are stuck in all.", len(stuck))
 	}
-	backups := excludeDeleting(o.Backups)
+	backups := o.excludeExempt(d)
 	candidates := make([]retention.Backup, 0, len(backups))
 	retainData := map[string]bool{}
 	for _, b := range backups {
@@ -125,6 +135,18 @@ func (o Observation) pruneExpired(d *Decision, now time.Time) {
 			d.ActionMessage += " Its deletionPolicy is Retain: the data stays in the store."
 		}
 	}
+}
+
+// excludeExempt returns the backups to which retention applies, and mentions the exempt ones in the message.
+func (o Observation) excludeExempt(d *Decision) []Backup {
+	backups := excludeDeleting(o.Backups)
+	total := len(backups)
+	backups = slices.DeleteFunc(backups, Backup.isExempt)
+	if n := total - len(backups); n > 0 {
+		d.Message += fmt.Sprintf(" Retention skips backups that are inherited or of another lineage (%d): "+
+			"see https://github.com/quorate/quorate/blob/main/docs/backup.md#how-older-backups-expire", n)
+	}
+	return backups
 }
 
 func reportNotScheduled(reason Reason, format string, args ...any) Decision {

@@ -63,7 +63,7 @@ type Backup struct {
 	DeletingSince time.Time
 	// RetainData is true if retention deletes only the object and leaves the data in the store.
 	RetainData bool
-	// Outdated is true if the backup cannot start and the schedule's template has changed since its creation.
+	// Outdated is true if the backup was too late to start, or cannot start and the schedule's template has changed.
 	Outdated bool
 	// WaitReason is the reason why the backup cannot start. It is empty if the backup is running or finished.
 	WaitReason string
@@ -71,6 +71,20 @@ type Backup struct {
 	Blocker string
 	// Failure explains in full sentences why the backup failed.
 	Failure string
+	// Inherited is true if another EtcdBackup made the data, and Adopted if a user has allowed its deletion nevertheless.
+	Inherited, Adopted bool
+	// OtherLineage is true if the data may be that of another cluster with the same name.
+	OtherLineage bool
+}
+
+// IsSaving reports whether the backup is writing to the store, or will.
+func (b Backup) IsSaving() bool {
+	return !b.Inherited && b.State != retention.Complete && b.State != retention.Failed && b.State != retention.Missing
+}
+
+// isExempt reports whether retention must neither count nor delete the backup.
+func (b Backup) isExempt() bool {
+	return b.OtherLineage || b.Inherited && !b.Adopted && b.State == retention.Complete
 }
 
 // IsDeletionActive reports whether the backup's deletion has started and is not stuck. Under an object lock, a deletion
@@ -88,6 +102,7 @@ func excludeDeleting(backups []Backup) []Backup {
 func (o Observation) AfterAction(d Decision, now time.Time) Observation {
 	if d.Action == Record {
 		o.StoreCheck.LastRecordedStart = o.StoreCheck.StartedAt
+		o.StoreCheck.ScopeChanged, o.StoreCheck.LastFailed = false, false // The next reconcile observes both again.
 	}
 	if d.Action != Make {
 		return o
@@ -106,7 +121,7 @@ func (o Observation) IsOutdated(name string) bool {
 func (o Observation) RunningBackups() []string {
 	var names []string
 	for _, b := range excludeDeleting(o.Backups) {
-		if b.State != retention.Complete && b.State != retention.Failed && b.State != retention.Missing {
+		if b.IsSaving() {
 			names = append(names, b.Name)
 		}
 	}

@@ -11,10 +11,15 @@ import (
 // storeCheckInterval is the time between two store checks.
 const storeCheckInterval = 7 * 24 * time.Hour
 
+// storeCheckRetryInterval is the time after which a failed store check is repeated.
+const storeCheckRetryInterval = time.Hour
+
 // StoreCheck is the observed state of the Job that checks the store for missing backups and leftover data.
 type StoreCheck struct {
 	// LastRecordedStart is the start time of the check whose result the status has, or zero if there was none.
 	LastRecordedStart time.Time
+	// LastFailed is true if that check failed. ScopeChanged is true if it was not for the current store and timeline.
+	LastFailed, ScopeChanged bool
 	// StartedAt is the start time of the existing Job, or zero if there is no Job.
 	StartedAt time.Time
 	Finished  bool
@@ -52,7 +57,7 @@ func (o Observation) checkStore(d *Decision, now time.Time) {
 	case o.TemplateProblem != nil: // Without credentials, the Job would use the cloud identity of an unchecked ServiceAccount.
 	case len(check.OtherActiveBackups) > 0 || len(o.RunningBackups()) > 0:
 	case slices.ContainsFunc(o.Backups, func(b Backup) bool { return b.IsDeletionActive(now) }):
-	case now.Before(maxTime(o.Created, check.LastRecordedStart).Add(storeCheckInterval)):
+	case !o.isStoreCheckDue(now):
 	case check.CreateError != "":
 		d.Warn, d.RequeueAfter = true, min(d.RequeueAfter, time.Minute)
 		d.Message += fmt.Sprintf(" Kubernetes refuses the Job that checks the store: %s. Fix that; Quorate tries again.", check.CreateError)
@@ -60,6 +65,19 @@ func (o Observation) checkStore(d *Decision, now time.Time) {
 		d.Action, d.ActionReason = CheckStore, ReasonCheckingStore
 		d.ActionMessage = "Checking the store for missing backups, and for data that failed attempts left behind."
 	}
+}
+
+// isStoreCheckDue reports whether a check should start. A new cluster must learn of its predecessor's backups before
+// clients rely on its empty data. A backup that succeeds after a failed check shows that the store works again.
+func (o Observation) isStoreCheckDue(now time.Time) bool {
+	check, interval := o.StoreCheck, storeCheckInterval
+	if check.LastFailed {
+		if b, ok := findNewest(o.Backups, Backup.IsVerified); ok && b.Created.After(check.LastRecordedStart) && !b.Created.After(now) {
+			return true
+		}
+		interval = storeCheckRetryInterval
+	}
+	return check.ScopeChanged || !now.Before(maxTime(o.Created, check.LastRecordedStart).Add(interval))
 }
 
 // markAvailability decides to mark the first backup whose recorded state contradicts the store check. It reports
@@ -84,7 +102,7 @@ func (o Observation) markAvailability(d *Decision) bool {
 // Summary returns the result of the check as a reason and a message.
 func (c StoreCheck) Summary() (Reason, string) {
 	if c.Failure != "" {
-		return ReasonStoreCheckFailed, fmt.Sprintf("The store could not be checked: %s It is checked again in a week.", c.Failure)
+		return ReasonStoreCheckFailed, fmt.Sprintf("The store could not be checked: %s It is checked again within an hour.", c.Failure)
 	}
 	cleanupMessage := "Failed attempts left nothing behind in the store."
 	if c.RemovedCount > 0 {
@@ -96,6 +114,9 @@ func (c StoreCheck) Summary() (Reason, string) {
 	if n := len(c.Missing); n > 0 {
 		return ReasonMissingInStore, fmt.Sprintf("%s Of %d backups %d are missing. See the condition Available of EtcdBackup %q.",
 			cleanupMessage, n+len(c.Present), n, slices.Min(c.Missing))
+	}
+	if len(c.Present) == 0 {
+		return ReasonStoreChecked, "The store can be read. " + cleanupMessage
 	}
 	return ReasonStoreChecked, fmt.Sprintf("%s All %d backups are there.", cleanupMessage, len(c.Present))
 }

@@ -25,7 +25,10 @@ import (
 //	since 2026-11-28T10:00       the settings changed
 //	made 2026-11-28T03:00        the status records a slot
 //	last NAME                    the status names that backup
-//	backup NAME CREATED running|failed|missing|hash|restore [leaving=..] [retain] [outdated] [waiting=REASON] [stalled]
+//	backup NAME CREATED running|failed|missing|hash|restore [leaving=..] [retain] [outdated] [waiting=REASON] [stalled] [inherited] [adopted] [other-lineage]
+//	new-scope                    the last store check was for another store or timeline
+//	last-look-failed             the last store check failed
+//	former ID                    the store has backups of that unacknowledged lineage
 //	looked 2026-11-20T00:00      the status records a store check at that time
 //	look 2026-11-28T10:00 [running] [cleaned=2] [missing=NAME] [present=NAME]
 //	look-failed 2026-11-28T10:00 WHY
@@ -121,6 +124,13 @@ func (s *story) applyInput(key, value string) {
 	case "look-failed":
 		startedAt, failure, _ := strings.Cut(value, " ")
 		s.StoreCheck.StartedAt, s.StoreCheck.Finished, s.StoreCheck.Failure = mustParseTime(s.t, startedAt), true, failure
+	case "new-scope":
+		s.StoreCheck.ScopeChanged = true
+	case "last-look-failed":
+		s.StoreCheck.LastFailed = true
+	case "former":
+		former := []Lineage{{ID: value, LastBackup: s.Created.Add(-time.Hour)}}
+		s.sources = append(s.sources, Source{Name: "nightly", Slots: mustParseCron(s.t, s.slots, ""), EffectiveSince: s.Created, FormerLineages: former})
 	case "busy":
 		s.StoreCheck.OtherActiveBackups = append(s.StoreCheck.OtherActiveBackups, value)
 	case "source":
@@ -212,6 +222,8 @@ func (s *story) addBackup(words []string) {
 		if word == "stalled" {
 			b.Blocker = "The Job's pod does not run."
 		}
+		b.Inherited, b.Adopted = b.Inherited || word == "inherited", b.Adopted || word == "adopted"
+		b.OtherLineage = b.OtherLineage || word == "other-lineage"
 		b.RetainData = b.RetainData || word == "retain"
 		b.Outdated = b.Outdated || word == "outdated"
 	}

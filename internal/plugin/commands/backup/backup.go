@@ -197,7 +197,9 @@ func listBackups(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClu
 	}
 	backups := slices.DeleteFunc(list.Items, func(b v1alpha1.EtcdBackup) bool { return b.Spec.ClusterName != c.Name })
 	slices.SortFunc(backups, func(a, b v1alpha1.EtcdBackup) int {
-		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(b.Name, a.Name))
+		// After a restore of the namespace, all objects have the same age.
+		timeA, timeB := cmp.Or(a.Status.StartedAt, &a.CreationTimestamp), cmp.Or(b.Status.StartedAt, &b.CreationTimestamp)
+		return cmp.Or(timeB.Compare(timeA.Time), cmp.Compare(b.Name, a.Name))
 	})
 	return backups, nil
 }

@@ -1,0 +1,34 @@
+package main
+
+import (
+	"context"
+	"time"
+
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/job"
+	"github.com/quorate/quorate/internal/backup/store"
+)
+
+func runFind(ctx context.Context, o *options, result *backupformat.Result) error {
+	return o.withStore(ctx, result, func(st *store.Store) error {
+		m, err := job.Find(ctx, st, backupformat.ParseReference(o.reference))
+		if err == nil {
+			result.Manifest = &m
+		}
+		return err
+	})
+}
+
+func runCatalog(ctx context.Context, o *options, result *backupformat.Result) error {
+	return o.withStore(ctx, result, func(st *store.Store) error {
+		listing, err := job.List(ctx, st, o.series, time.Time{})
+		if err != nil {
+			return err
+		}
+		for _, entry := range listing.Catalog() {
+			o.log.Info("found", backupformat.CatalogLogKey, entry)
+			result.Logged++
+		}
+		return nil
+	})
+}

@@ -1,0 +1,91 @@
+package backupformat
+
+import (
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
+)
+
+// Reference identifies a backup in a store. SHA256 is the checksum of its database, or empty until it is complete.
+type Reference struct{ Name, SHA256 string }
+
+const checksumSeparator = "@sha256:"
+
+// ParseReference is the inverse of Reference.String. It does not validate the text.
+func ParseReference(text string) Reference {
+	name, sum, _ := strings.Cut(text, checksumSeparator)
+	return Reference{name, sum}
+}
+
+// String returns NAME@sha256:CHECKSUM, or only the name.
+func (r Reference) String() string {
+	if r.SHA256 == "" {
+		return r.Name
+	}
+	return r.Name + checksumSeparator + r.SHA256
+}
+
+// OwnerName returns the name of the EtcdBackup that made the named backup.
+func OwnerName(name string) string {
+	owner, _, _ := strings.Cut(path.Base(name), ".")
+	return owner
+}
+
+// CatalogLogKey is the key of the CatalogEntry in a JSON log line of the command catalog. A termination message would
+// hold only a few entries.
+const CatalogLogKey = "backup"
+
+// CatalogEntry describes one backup to a user. If Problem is set, only Name is known.
+type CatalogEntry struct {
+	Name      string         `json:"name"`
+	Problem   Reason         `json:"problem,omitempty"`
+	CreatedAt time.Time      `json:"createdAt,omitzero"`
+	Timeline  etcd.ClusterID `json:"timeline,omitzero"`
+	Lineage   etcd.ClusterID `json:"lineage,omitzero"`
+	Revision  int64          `json:"revision,omitempty"`
+	// Size, in bytes, and SHA256 describe the database.
+	Size      int64  `json:"size,omitempty"`
+	SHA256    string `json:"sha256,omitempty"`
+	Encrypted bool   `json:"encrypted,omitempty"`
+}
+
+// Catalog returns an entry for each backup, followed by one for each manifest that cannot be read.
+func (l Listing) Catalog() (entries []CatalogEntry) {
+	for _, m := range l.Backups {
+		entries = append(entries, CatalogEntry{
+			Name: m.Name, CreatedAt: m.CreatedAt, Timeline: m.Timeline.ID, Lineage: m.Timeline.Lineage,
+			Revision: m.Revision, Size: m.Plain.Size, SHA256: m.Plain.SHA256, Encrypted: m.Encryption != nil,
+		})
+	}
+	for _, name := range l.Broken {
+		entries = append(entries, CatalogEntry{Name: name, Problem: BrokenManifest})
+	}
+	for _, name := range l.UnknownFormat {
+		entries = append(entries, CatalogEntry{Name: name, Problem: UnknownFormat})
+	}
+	return entries
+}
+
+// MaxLineages limits the lineages in a Result.
+const MaxLineages = 8
+
+// Lineage describes the newest backup of a lineage.
+type Lineage struct {
+	ID        etcd.ClusterID `json:"id"`
+	Timeline  etcd.ClusterID `json:"timeline"`
+	CreatedAt time.Time      `json:"createdAt"`
+}
+
+// Lineages returns the lineages with the newest backups. The listing must be sorted.
+func (l Listing) Lineages() (found []Lineage) {
+	for _, m := range l.Backups {
+		id := m.Timeline.Lineage
+		if id != 0 && len(found) < MaxLineages && !slices.ContainsFunc(found, func(known Lineage) bool { return known.ID == id }) {
+			found = append(found, Lineage{id, m.Timeline.ID, m.CreatedAt})
+		}
+	}
+	return found
+}

@@ -1,0 +1,46 @@
+package job
+
+import (
+	"context"
+	"strings"
+
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/store"
+)
+
+// Find returns the manifest of a backup if it has the referenced checksum, and its data has the right size. It neither
+// reads the data nor writes. The reason is NoBackup only if the store answers.
+func Find(ctx context.Context, st Store, ref backupformat.Reference) (backupformat.Manifest, error) {
+	if err := st.Check(ctx); err != nil {
+		return backupformat.Manifest{}, err
+	}
+	m, err := ReadManifest(ctx, st, ref.Name)
+	if err != nil {
+		return m, err
+	}
+	if err := (Trust{SHA256: ref.SHA256}).checkTrusted(st, m); err != nil {
+		return m, err
+	}
+	data, err := st.Stat(ctx, m.DataKey())
+	if store.ReasonOf(err) == backupformat.NotFound {
+		return m, backupformat.NoBackup.Errorf("backup %s has a manifest and no data", st.URL(m.Name))
+	}
+	if err != nil {
+		return m, err
+	}
+	return m, checkStoredSize(st, m, data)
+}
+
+// IsNameReused reports whether the store has a backup whose name differs from name only by the UID of its EtcdBackup.
+func IsNameReused(ctx context.Context, st Store, name string) (reused bool, _ error) {
+	uid := backupformat.OwnerUID(name)
+	if uid == "" {
+		return false, nil
+	}
+	err := st.List(ctx, strings.TrimSuffix(name, uid), func(o store.Object) bool {
+		parsed := backupformat.ParseObject(o.Key)
+		reused = parsed.Kind == backupformat.KindManifest && parsed.Name != name
+		return !reused
+	})
+	return reused, err
+}

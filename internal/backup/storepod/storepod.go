@@ -1,0 +1,127 @@
+// Package storepod builds the parts of a pod that give cmd/backup access to a store, for the operator and the plugin.
+package storepod
+
+import (
+	"strconv"
+	"strings"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/shape"
+)
+
+const (
+	volumeStore     = "store"
+	volumeStoreKeys = "store-credentials"
+	mountStore      = "/store"
+	mountStoreKeys  = "/etc/quorate/store"
+	secretMode      = 0o440 // The process reads the files through fsGroup.
+)
+
+// ApplySettings applies the result of shape.ForJob to a complete Job.
+func ApplySettings(job *batchv1.Job, store v1alpha1.BackupStore, settings v1alpha1.PodTemplate) {
+	pod := &job.Spec.Template
+	pod.Spec.AutomountServiceAccountToken = new(settings.ServiceAccountName != "" && store.SecretName == "" && PVCName(store) == "")
+	shape.AddMetadata(job, settings.Metadata)
+	shape.Apply(pod, settings)
+	if len(settings.Metadata.Labels) > 0 {
+		shape.KeepOutOfServices(&pod.Spec)
+	}
+}
+
+// NewSpec returns a pod spec, without containers, that has the volumes needed to access a store.
+func NewSpec(store v1alpha1.BackupStore) corev1.PodSpec {
+	pod := corev1.PodSpec{RestartPolicy: corev1.RestartPolicyNever, TerminationGracePeriodSeconds: new(int64(10))}
+	if pvc, _, ok := parseVolumeStore(store); ok {
+		pod.Volumes = append(pod.Volumes, corev1.Volume{Name: volumeStore, VolumeSource: corev1.VolumeSource{
+			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: pvc},
+		}})
+	}
+	if store.SecretName != "" {
+		pod.Volumes = append(pod.Volumes, SecretVolume(volumeStoreKeys, store.SecretName))
+	}
+	return pod
+}
+
+// SecretVolume returns a volume with the given keys of a Secret, or with all of them.
+func SecretVolume(name, secret string, keys ...string) corev1.Volume {
+	source := &corev1.SecretVolumeSource{SecretName: secret, DefaultMode: new(int32(secretMode))}
+	for _, key := range keys {
+		source.Items = append(source.Items, corev1.KeyToPath{Key: key, Path: key})
+	}
+	return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{Secret: source}}
+}
+
+// NewContainer returns a container that mounts the volumes of NewSpec.
+func NewContainer(store v1alpha1.BackupStore, job v1alpha1.JobTemplate, name, image string, args ...string) corev1.Container {
+	c := corev1.Container{Name: name, Image: image, Resources: backupResources(job.Resources)}
+	for _, arg := range args {
+		c.Args = append(c.Args, strings.ReplaceAll(arg, "$", "$$")) // The kubelet would expand $(NAME).
+	}
+	if _, _, ok := parseVolumeStore(store); ok {
+		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volumeStore, MountPath: mountStore})
+	}
+	if store.SecretName != "" {
+		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volumeStoreKeys, MountPath: mountStoreKeys, ReadOnly: true})
+	}
+	return c
+}
+
+func backupResources(configured corev1.ResourceRequirements) corev1.ResourceRequirements {
+	if len(configured.Requests) == 0 && len(configured.Limits) == 0 {
+		configured.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("128Mi")}
+	}
+	return configured
+}
+
+// AccessArgs returns the flags for accessing a store. Credentials are passed as mounted files, never as flag values.
+func AccessArgs(store v1alpha1.BackupStore) []string {
+	url := store.URL
+	if _, path, ok := parseVolumeStore(store); ok {
+		url = "file://" + mountStore + path
+	}
+	args := []string{"--store=" + url, "--result=" + corev1.TerminationMessagePathDefault}
+	if store.SecretName != "" {
+		args = append(args, "--credentials="+mountStoreKeys)
+	}
+	if store.Region != "" {
+		args = append(args, "--region="+store.Region)
+	}
+	if store.PathStyle != nil {
+		args = append(args, "--path-style="+strconv.FormatBool(*store.PathStyle))
+	}
+	return args
+}
+
+// WithStoreURL replaces the mount path of a volume store in a Job's message with the URL that the user wrote. The Job
+// knows only the mount path.
+func WithStoreURL(job *batchv1.Job, message string) string {
+	for _, v := range job.Spec.Template.Spec.Volumes {
+		if v.Name == volumeStore && v.PersistentVolumeClaim != nil {
+			return strings.ReplaceAll(message, "file://"+mountStore, "volume://"+v.PersistentVolumeClaim.ClaimName)
+		}
+	}
+	return message
+}
+
+// PVCName returns the name of the PVC of a volume:// store, or "" for any other store.
+func PVCName(store v1alpha1.BackupStore) string {
+	pvc, _, _ := parseVolumeStore(store)
+	return pvc
+}
+
+// parseVolumeStore parses a store URL of the form volume://PVC/PREFIX. path is empty or starts with a slash.
+func parseVolumeStore(store v1alpha1.BackupStore) (pvcName, path string, ok bool) {
+	rest, ok := strings.CutPrefix(store.URL, "volume://")
+	if !ok {
+		return "", "", false
+	}
+	pvcName, path, _ = strings.Cut(strings.TrimSuffix(rest, "/"), "/")
+	if path != "" {
+		path = "/" + path
+	}
+	return pvcName, path, true
+}

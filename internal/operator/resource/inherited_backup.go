@@ -1,0 +1,56 @@
+package resource
+
+import (
+	"path"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/storepod"
+)
+
+// findInterval is both the deadline of a Job that looks for a backup, and the time until a failed one is repeated.
+const findInterval = 5 * time.Minute
+
+func ownedName(b *v1alpha1.EtcdBackup) string {
+	return backupformat.OwnedName(b.Namespace, b.Spec.ClusterName, b.Name, string(b.UID))
+}
+
+// InheritedBackup reports whether b stands for a backup that another object has made, as after a restore of the
+// namespace. The reference comes from an annotation, so it may be invalid. It does not count once b has run itself.
+func InheritedBackup(b *v1alpha1.EtcdBackup) (backupformat.Reference, bool) {
+	text := b.Annotations[v1alpha1.AnnotationStoredAs]
+	ref := backupformat.ParseReference(text)
+	hasOwnData := b.Status.JobUID != "" && (b.Status.Location == "" || b.Status.Location == storeURL(b)+ownedName(b))
+	return ref, text != "" && ref.Name != ownedName(b) && !hasOwnData
+}
+
+// IsAdoptable reports whether a backup is stored under the EtcdBackup's own namespace and cluster.
+func IsAdoptable(b *v1alpha1.EtcdBackup) bool {
+	return path.Dir(BackupName(b)) == path.Dir(ownedName(b))
+}
+
+// StoredAs returns the desired value of the annotation that preserves the meaning of b if its status and UID are lost.
+func StoredAs(b *v1alpha1.EtcdBackup) string {
+	if b.Status.StartedAt == nil {
+		return b.Annotations[v1alpha1.AnnotationStoredAs]
+	}
+	return backupformat.Reference{Name: BackupName(b), SHA256: b.Status.SHA256}.String()
+}
+
+// FindJobName returns the name of the Job that looks for an inherited backup.
+func FindJobName(backup string) string { return backup + "-find" }
+
+// FindJob builds the Job that reads the manifest of an inherited backup.
+func FindJob(b *v1alpha1.EtcdBackup, in JobInputs) *batchv1.Job {
+	ref, _ := InheritedBackup(b)
+	args := []string{"find", "--backup=" + ref.String(), "--timeout=" + findInterval.String()}
+	pod := storepod.NewSpec(b.Spec.Store)
+	pod.Containers = []corev1.Container{newBackupContainer(b, "find", in.BackupImage, append(args, storepod.AccessArgs(b.Spec.Store)...)...)}
+	job := newBackupJob(b, FindJobName(b.Name), pod, in)
+	job.Spec.ActiveDeadlineSeconds, job.Spec.TTLSecondsAfterFinished = new(int64(findInterval.Seconds())), new(int32(findInterval.Seconds()))
+	return job
+}

@@ -1,0 +1,80 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	batchv1 "k8s.io/api/batch/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/promise"
+)
+
+// TestNamespaceRestored verifies objects that come back without status, UID and owner, as with Velero. Backups mean
+// their old data, and the plugin lists them while no object exists. A later, empty cluster reports them. The store never changes.
+func TestNamespaceRestored(t *testing.T) {
+	t.Parallel()
+	ns := newNamespace(t)
+	st := ns.startStore("store")
+	backupStore := st.backupStore()
+	c := ns.createReadyCluster("demo", 1)
+	keys, lineage := c.writeKeys("good", 10), c.object().Status.ClusterID
+	var saved []*v1alpha1.EtcdBackup
+	for _, name := range append(recentRunNames("yearly", 2), "manual") {
+		b := c.createBackup(name, backupStore, func(b *v1alpha1.EtcdBackup) {
+			if name != "manual" {
+				b.Labels, b.Spec.DeletionPolicy = map[string]string{v1alpha1.LabelSchedule: "yearly"}, v1alpha1.DeletionDelete
+			}
+		}).waitForComplete()
+		eventually(t, mediumTimeout, "the annotation has the checksum", func(context.Context) error {
+			if ns.read(name, b); !strings.HasSuffix(b.Annotations[v1alpha1.AnnotationStoredAs], b.Status.SHA256) {
+				return fmt.Errorf("the annotations are %v", b.Annotations)
+			}
+			return nil
+		})
+		saved = append(saved, b)
+	}
+	c.writeKeys("damaged", 5)
+	stored, revision, job := st.listKeys("etcd/"), c.revision(), &batchv1.Job{}
+	ns.read("manual-save", job)
+	c.delete()
+	kubectl(t, "-n", ns.name, "delete", "etcdbackups", "--all")
+	ns.waitForDeletion(job)
+	assertContains(t, c.runPlugin("backups", "--store", backupStore.URL, "--secret", backupStore.SecretName), saved[0].Name, "manual", lineage)
+
+	job.ObjectMeta, job.Status = metav1.ObjectMeta{Name: job.Name, Labels: job.Labels, Annotations: job.Annotations}, batchv1.JobStatus{}
+	job.Spec.Selector, job.Spec.Template.Labels = nil, nil
+	ns.create(job)
+	for _, b := range saved {
+		ns.create(&v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: b.Name, Labels: b.Labels, Annotations: b.Annotations}, Spec: b.Spec})
+	}
+	c.createSchedule("yearly", "0 0 29 2 *", backupStore, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
+	c = ns.createReadyCluster("demo", 1)
+	ns.waitForDeletion(job)
+	for _, b := range saved {
+		if got := (&backup{ns, b.Name}).waitForComplete().Status; got.SHA256 != b.Status.SHA256 || got.Timeline == nil || got.Timeline.ID != lineage {
+			promise.Broken(t, "%s had the status %+v, and now has %+v", b.Name, b.Status, got)
+		}
+	}
+	c.createRestore(saved[0].Name, "back").waitForComplete()
+	c.waitForReady()
+	c.assertRestored(keys, revision)
+	(&keySet{c, "damaged", nil}).verify()
+
+	c.delete()
+	kubectl(t, "-n", ns.name, "delete", "pvc", "-l", v1alpha1.LabelCluster+"=demo")
+	c = ns.createReadyCluster("demo", 1)
+	c.waitForCondition(v1alpha1.ConditionBackupHealthy, metav1.ConditionFalse, string(reason.FormerBackupsFound), lineage)
+	updateObject(ns, "yearly", &v1alpha1.EtcdBackupSchedule{}, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.AcknowledgedLineages = []string{lineage} })
+	c.waitForCondition(v1alpha1.ConditionBackupHealthy, metav1.ConditionUnknown, string(reason.NoBackup))
+	if got := st.listKeys("etcd/"); !slices.Equal(got, stored) {
+		promise.Broken(t, "the store had %v, and now has %v", stored, got)
+	}
+}
