@@ -252,6 +252,11 @@ func (p *planner) forceNewCluster(record *state.RestoreRecord, survey memberSurv
 	if d := p.checkNoWritesLost(survey, survivor); d != nil {
 		return d
 	}
+	if shortfall := survivor.Agent.Volume.ForkShortfall; shortfall > 0 {
+		return blocked(reason.QuorumLost, fmt.Sprintf("Recovery is blocked: the volume of %s needs %d MiB more free space for a copy of its database. "+
+			"Raise spec.storage.size, or free space on the node's disk. If the volume cannot grow, delete EtcdRestore %q and restore a backup.",
+			survivor.Name, shortfall>>20+1, record.Name))
+	}
 	if d := p.fenceLostMembers(record, survey, survivor); d != nil {
 		return d
 	}

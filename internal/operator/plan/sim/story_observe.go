@@ -126,6 +126,9 @@ func (m *memberOverlay) overlayReport(n *node, r *memberapi.Report) {
 	if n.authorizedID == foreignNumber {
 		r.Volume.Authorization.MemberID = v.foreignID
 	}
+	if v.nearlyFull && r.State == memberapi.StateHalted {
+		r.Volume.ForkShortfall = 100_000_000
+	}
 	if v.databaseIndex > 0 {
 		r.Database = &memberapi.DatabasePosition{Term: 2, Index: v.databaseIndex, Revision: int64(v.databaseIndex) - 900}
 	}
