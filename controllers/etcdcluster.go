@@ -34,6 +34,8 @@ type EtcdClusterReconciler struct {
 	rejections rejectionTracker
 	// progress holds the progressTracker of each cluster, by namespace and name.
 	progress sync.Map
+	// histories holds the clusterHistory of each cluster, by namespace and name.
+	histories sync.Map
 	// reported holds the last Event for each cluster of another operator, by namespace and name.
 	reported sync.Map
 }
@@ -144,6 +146,7 @@ func (r *EtcdClusterReconciler) forgetCluster(name client.ObjectKey) {
 	r.lastWritten.forget(name)
 	r.rejections.forget(name)
 	r.progress.Delete(name)
+	r.histories.Delete(name)
 	r.reported.Delete(name)
 	r.Observer.Forget(name)
 	deleteClusterMetrics(name)

@@ -19,13 +19,14 @@ type clusterPlan struct {
 	decision plan.Decision
 }
 
-// observeAndPlan observes a cluster and decides the next step. It changes nothing.
+// observeAndPlan observes a cluster and decides the next step. It changes nothing in the cluster.
 func (r *EtcdClusterReconciler) observeAndPlan(ctx context.Context, observer *observe.Observer, cluster *v1alpha1.EtcdCluster) (*clusterPlan, error) {
 	observed, err := observer.Observe(ctx, cluster)
 	if err != nil {
 		return nil, fmt.Errorf("observe: %w", err)
 	}
 	observed.Observation.RejectedActions = r.rejections.activeRejections(cluster, observer.Now())
+	observed.Observation.Record.Rewind = r.trackHistory(cluster, &observed.Observation)
 	return &clusterPlan{cluster, observed, plan.Next(observed.Desired, observed.Observation)}, nil
 }
 

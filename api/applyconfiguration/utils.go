@@ -104,6 +104,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.RestoreRecordApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RestoreSource"):
 		return &apiv1alpha1.RestoreSourceApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("Rewind"):
+		return &apiv1alpha1.RewindApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ScheduledBackupTemplate"):
 		return &apiv1alpha1.ScheduledBackupTemplateApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("SecretReferences"):

@@ -214,6 +214,14 @@ const (
 	// seconds later, has the same result.
 	// Next: Act only if the message asks you to: compare the data of the members, and declare the corrupt one lost.
 	KeysDiffer Reason = "KeysDiffer"
+	// WentBackInTime: the cluster continued from older data than it had, probably because volumes were reverted to older
+	// copies. It still serves, and uses revisions a second time.
+	// Next: Start a new timeline with an in-place restore: docs/restore.md#after-a-volume-was-reverted.
+	WentBackInTime Reason = "WentBackInTime"
+	// MemberDiverged: one member reports committed writes that the others have overwritten. Either the cluster went back
+	// in time while the operator was not watching, or the report is false.
+	// Next: Save the member's data, and restore in place: docs/restore.md#after-a-volume-was-reverted.
+	MemberDiverged Reason = "MemberDiverged"
 	// ComparingKeys: the members hash their data to compare it, once a day. Clients are served meanwhile.
 	ComparingKeys Reason = "ComparingKeys"
 	// Defragmenting: free space in the database is being reclaimed, one member at a time.

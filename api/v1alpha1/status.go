@@ -77,6 +77,11 @@ type EtcdClusterStatus struct {
 	// +optional
 	OutvotedMembers []string `json:"outvotedMembers,omitempty"`
 
+	// Set if the cluster went back in time, for example because a volume was reverted to an older
+	// copy. It stays until a restore starts a new timeline.
+	// +optional
+	Rewind *Rewind `json:"rewind,omitempty"`
+
 	// The value of the annotation etcd.quorate.dev/rotate-ca for which the CAs were last
 	// rotated. If the CAs are lost later, set a different value to replace them.
 	// +kubebuilder:validation:MaxLength=253

@@ -687,6 +687,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: atomic
+    - name: rewind
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Rewind
     - name: selector
       type:
         scalar: string
@@ -1103,6 +1106,21 @@ var schemaYAML = typed.YAMLObject(`types:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupStore
 - name: com.github.quorate.quorate.api.v1alpha1.RetentionPolicy
   scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.Rewind
+  map:
+    fields:
+    - name: clusterID
+      type:
+        scalar: string
+    - name: holders
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: revision
+      type:
+        scalar: numeric
 - name: com.github.quorate.quorate.api.v1alpha1.ScheduledBackupTemplate
   map:
     fields:

@@ -4198,6 +4198,37 @@ spec:
                 maxItems: 32
                 type: array
                 x-kubernetes-list-type: atomic
+              rewind:
+                description: |-
+                  Set if the cluster went back in time, for example because a volume was reverted to an older
+                  copy. It stays until a restore starts a new timeline.
+                properties:
+                  clusterID:
+                    description: The ID of the timeline that went back.
+                    maxLength: 32
+                    type: string
+                  holders:
+                    description: IDs of the members that may still have the lost writes.
+                      They are not replaced automatically.
+                    items:
+                      maxLength: 32
+                      type: string
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  revision:
+                    description: The highest revision that was seen in the lost history.
+                    format: int64
+                    maximum: 9007199254740991
+                    minimum: -9007199254740991
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                required:
+                - clusterID
+                - revision
+                type: object
               selector:
                 description: Label selector of the member pods, for `kubectl scale`
                   and autoscalers.

@@ -77,12 +77,12 @@ func hasCorruptAlarm(s etcdclient.MemberStatus) bool {
 // sortByPreference sorts voters in place: first the followers that have caught up, then the leader, then the lagging
 // followers.
 func sortByPreference(voters []etcdclient.MemberStatus) []etcdclient.MemberStatus {
-	lastIndex := voterWithNewestLog(voters).Index
+	newest := voterWithNewestLog(voters)
 	rank := func(v etcdclient.MemberStatus) int {
 		switch {
 		case v.ID == v.Leader:
 			return 1
-		case v.Applied+maxFollowerLag >= lastIndex:
+		case v.Term == newest.Term && v.Applied+maxFollowerLag >= newest.Index: // After a rewind, an earlier term can have a higher index.
 			return 0
 		default:
 			return 2

@@ -224,6 +224,7 @@ func TestSelectCandidates(t *testing.T) {
 	}{
 		"a follower":                   {func(*fakeCluster) {}, false, "2", ""},
 		"none that is behind":          {func(c *fakeCluster) { c.statuses[1].Applied = 8000; c.statuses[0].Applied = 9500 }, false, "1", ""},
+		"none of a lost history":       {func(c *fakeCluster) { c.statuses[1].Term, c.statuses[1].Applied = 3, 20_000 }, false, "1", ""},
 		"only the leader":              {func(c *fakeCluster) { c.statuses = c.statuses[2:] }, false, "3", ""},
 		"the leader before one behind": {func(c *fakeCluster) { c.statuses = c.statuses[1:]; c.statuses[0].Applied = 10 }, false, "3", ""},
 		"no learner":                   {func(c *fakeCluster) { c.statuses[1].IsLearner = true }, false, "1", ""},

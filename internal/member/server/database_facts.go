@@ -26,6 +26,7 @@ type databaseFacts struct {
 	storage             string // storage version as a release line
 	hashes              []memberapi.KeysHash
 	size, inUse         int64
+	position            *memberapi.Position
 }
 
 // databaseReadTimeout is how long a report waits for the database.
@@ -131,6 +132,7 @@ func (s *Server) readFacts() databaseFacts {
 	return s.database.get(func() databaseFacts {
 		db, kv := s.Server.Backend(), s.Server.KV()
 		facts := databaseFacts{backend: db, revision: kv.Rev(), compacted: kv.FirstRev(), storage: etcdline.StorageVersion(s.Server), hashes: s.compactionHashes()}
+		facts.position = s.readPosition()
 		if s.Self() != nil { // until the member is listed, etcd may replace the database without locking
 			facts.size, facts.inUse = db.Size(), db.SizeInUse()
 		}

@@ -32,6 +32,7 @@ type Server struct {
 
 	disk        stallDetector
 	progress    progressTracker
+	termStart   termStart
 	samples     metricSamples
 	database    factsCache
 	hashing     hashState
@@ -71,6 +72,7 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 	s.hashes.load(volume.Layout(config.Dir), etcd.ClusterID(s.Server.Cluster().ID()), s.ID(), log)
 	go s.repeat(s.checkInterval(), s.checkProgress)
 	go s.repeat(checksPerSample*s.checkInterval(), s.samples.update)
+	go s.repeat(termSampleInterval, func() { s.sampleTerm() })
 	go port.serve(s)
 	return s, nil
 }

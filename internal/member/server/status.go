@@ -32,6 +32,7 @@ func (s *Server) Status(ready bool) *memberapi.Etcd {
 		Index:        e.CommittedIndex(),
 		AppliedIndex: e.AppliedIndex(),
 		Revision:     facts.revision,
+		Position:     facts.position,
 		Compacted:    facts.compacted,
 		Quota:        cmp.Or(e.Cfg.QuotaBackendBytes, etcdline.DefaultQuota),
 		Ready:        ready,

@@ -34,5 +34,11 @@ func readRecord(c *v1alpha1.EtcdCluster) state.Record {
 	for _, id := range c.Status.OutvotedMembers {
 		r.OutvotedMembers = append(r.OutvotedMembers, parseMemberID(id))
 	}
+	if rewind := c.Status.Rewind; rewind != nil {
+		r.Rewind = &state.Rewind{ClusterID: parseClusterID(rewind.ClusterID), Revision: rewind.Revision}
+		for _, id := range rewind.Holders {
+			r.Rewind.Holders = append(r.Rewind.Holders, parseMemberID(id))
+		}
+	}
 	return r
 }

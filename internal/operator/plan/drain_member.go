@@ -13,6 +13,9 @@ import (
 // drainAndRemove returns the next step in removing a member: move its clients, move leadership, then remove it from
 // the member list. No step is taken unless the healthy voters that remain are a quorum of the smaller cluster.
 func (p *planner) drainAndRemove(member state.ListedMember, reasonCode reason.Reason, cause string) *Decision {
+	if d := p.checkHoldsNoLostWrites(member); d != nil {
+		return d
+	}
 	if !p.CanRemove(member) {
 		return p.reportUnsafeRemoval(member, reasonCode, cause)
 	}

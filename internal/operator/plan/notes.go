@@ -29,7 +29,7 @@ func (p *planner) addNotes(d Decision) Decision {
 	if d.Reason == reason.CertificateAuthorityLost || d.Reason == reason.Hibernated { // These messages promise that the data is kept.
 		d.Message += p.pendingRestoreNote()
 	}
-	d = p.addNetworkNote(d)
+	d = p.addRewindNote(p.addNetworkNote(d))
 	d.Message += p.localVolumeNote(d) + p.ignoredReplaceNote()
 	if advice := p.displacementAdvice(); advice != "" { // Only the user can resolve this.
 		d.Outcome, d.Message = OutcomeBlocked, d.Message+advice

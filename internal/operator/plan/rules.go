@@ -76,6 +76,8 @@ var workloadRules = []rule{
 
 // lifecycleRules form the cluster exactly once, and stop and start it as a whole.
 var lifecycleRules = []rule{
+	// Stop here if all volumes were reverted to a timeline that a fork has ended.
+	{"formerTimeline", reportFormerTimeline},
 	// Take the timeline from volumes that already have data. That prevents a second bootstrap, and follows a survivor.
 	{"existingData", adoptExistingData},
 	// Scale to zero for spec.hibernated, and back to one pod for each PVC afterwards.
@@ -162,6 +164,8 @@ var disruptionRules = []rule{
 var healthRules = []rule{
 	// Report a full database that needs a larger quota or fewer keys.
 	{"noSpace", reportNoSpace},
+	// Report that the cluster went back in time, until a fork starts a new timeline.
+	{"rewind", reportRewind},
 	// Wait for unhealthy voters. An unreachable member never counts as lost.
 	{"membersNotReady", inPhase(PhaseDegraded, awaitUnhealthyMembers)},
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -49,6 +50,9 @@ func ForCluster(v View, previous []metav1.Condition, now metav1.Time) v1alpha1.E
 	}
 	for _, id := range v.Observation.OutvotedMembers() {
 		s.OutvotedMembers = append(s.OutvotedMembers, id.String())
+	}
+	if r := v.Observation.Record.Rewind; r != nil {
+		s.Rewind = &v1alpha1.Rewind{ClusterID: r.ClusterID.String(), Revision: r.Revision, Holders: list.Map(r.Holders, etcd.MemberID.String)}
 	}
 	if a := v.Decision.PendingApproval; a != nil {
 		s.PendingApproval = &v1alpha1.PendingApproval{Member: string(a.Member), Change: a.Change, Value: a.Value()}

@@ -42,6 +42,9 @@ type EtcdClusterStatusApplyConfiguration struct {
 	// IDs of the members whose data differed from that of a majority, until a later
 	// comparison clears them. After a loss of quorum, other members are preferred as the survivor.
 	OutvotedMembers []string `json:"outvotedMembers,omitempty"`
+	// Set if the cluster went back in time, for example because a volume was reverted to an older
+	// copy. It stays until a restore starts a new timeline.
+	Rewind *RewindApplyConfiguration `json:"rewind,omitempty"`
 	// The value of the annotation etcd.quorate.dev/rotate-ca for which the CAs were last
 	// rotated. If the CAs are lost later, set a different value to replace them.
 	CompletedCARotation *string `json:"completedCARotation,omitempty"`
@@ -189,6 +192,14 @@ func (b *EtcdClusterStatusApplyConfiguration) WithOutvotedMembers(values ...stri
 	for i := range values {
 		b.OutvotedMembers = append(b.OutvotedMembers, values[i])
 	}
+	return b
+}
+
+// WithRewind sets the Rewind field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Rewind field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithRewind(value *RewindApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
+	b.Rewind = value
 	return b
 }
 

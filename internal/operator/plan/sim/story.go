@@ -23,6 +23,7 @@ type Story struct {
 	keys           keyspace
 	restore        restoreOverlay
 	rotation       state.Rotation
+	history        state.History
 }
 
 // NewStory returns a story that starts with a newly created EtcdCluster.

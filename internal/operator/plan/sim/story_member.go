@@ -57,6 +57,9 @@ type volumeOverlay struct {
 	corruption agentStatus
 	// foreignID is the member ID that foreignNumber stands for.
 	foreignID etcd.MemberID
+	// position and revertedTo are explained in volumeKeywords.
+	position   *memberapi.Position
+	revertedTo etcd.ClusterID
 }
 
 type agentStatus struct {
@@ -229,6 +232,9 @@ func (s *Story) volumeKeywords(i int) keywords {
 	v := &m.volume
 	replaceVolume := func() { n.wipeVolume(); n.volume = freshID }
 	return keywords{
+		"at":       v.parsePosition, // how far the member has applied the log
+		"reverted": &v.revertedTo,   // the volume is a copy from this former timeline
+
 		"byhand":     &v.userCreated,                                                          // a user created the PVC
 		"unbound":    func() { s.model.ensurePVC(n); v.neverBound = true },                    // the PVC never had a volume
 		"inherited":  &v.inherited,                                                            // the PVC is older than the EtcdCluster and has no annotations

@@ -58,6 +58,7 @@ func (s *Story) Observe() state.Observation {
 	}
 	s.overlayRestore(&o)
 	s.etcd.urls.applyTo(&o)
+	s.overlayRewind(&o)
 	o.Record.OutvotedMembers = overlay.Record.OutvotedMembers
 	overlay.Record.OutvotedMembers = o.OutvotedMembers() // Each reconcile stores this in the status.
 	return o

@@ -65,6 +65,7 @@ func (s *Story) simpleSubjects() keywords {
 	return keywords{
 		"self":      &s.overlay.ThisOperator, // the name of the operator that reconciles
 		"scaled":    &s.model.sts.replicas,   // a user scales the StatefulSet
+		"restarted": s.restartOperator,       // the operator loses its memory
 		"reapplied": s.reapply,               // the EtcdCluster was deleted and applied again
 		"forgotten": s.model.loseStatus,      // the status is lost, and the pods keep running
 		"spec":      s.changeSpec,            // the members' configuration changes; the value describes the change

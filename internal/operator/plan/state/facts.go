@@ -156,12 +156,12 @@ const MaxLagEntries = 1000
 // IsCaughtUp reports whether a running member has applied nearly all committed entries. It may lag by at most
 // MaxLagEntries, and by at most a tenth of the log, beyond which etcd rejects a promotion.
 func (c *Cluster) IsCaughtUp(member ListedMember) bool {
-	if !member.IsRunning() {
+	if !member.IsRunning() || c.HasDiverged(member.Replica) {
 		return false
 	}
 	var committed uint64
 	for _, other := range c.ListedMembers() {
-		if other.IsRunning() {
+		if other.IsRunning() && !c.HasDiverged(other.Replica) {
 			committed = max(committed, other.Replica.Agent.Etcd.Index)
 		}
 	}

@@ -22,6 +22,8 @@ type Record struct {
 	JoiningLearner *JoiningLearner
 	// OutvotedMembers is the result of Observation.OutvotedMembers in the previous reconcile.
 	OutvotedMembers []etcd.MemberID
+	// Rewind is set if the cluster went back in time. The controller updates it with History before it plans.
+	Rewind *Rewind
 	// CompletedRotation is the value of the annotation etcd.quorate.dev/rotate-ca for which the CAs were last replaced.
 	CompletedRotation string
 	// Epoch numbers the set of volumes that the cluster uses, starting at 1.

@@ -1,0 +1,54 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"maps"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/promise"
+)
+
+// TestRevertedVolume reverts a follower's volume while the third member lags and the leader is away. It verifies that
+// the cluster reports the lost writes, keeps the volume that has them, and is repaired by the advised restore.
+func TestRevertedVolume(t *testing.T) {
+	t.Parallel()
+	ns := newNamespace(t)
+	ns.create(newBackupPVC())
+	c := ns.createReadyCluster("demo", 3)
+	c.moveLeader("demo-0")
+	volumes, olderCopy := c.volumeNames(), filepath.Join(t.TempDir(), "copy")
+	startReverted := c.stopMember(1)
+	must(t, exec.Command("cp", "-a", c.volumeDir(1), olderCopy).Run())
+	startReverted()
+	c.waitForPod("demo-1", "is ready", checkPodReady)
+
+	startLagging := c.stopMember(2)
+	c.writeKeysWith(c.dial("demo-1"), "lost", 100)
+	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Paused = true }) // The operator's response proves that it has polled since the writes.
+	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, "Paused")
+	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Paused = false })
+	resumeLeader := c.freezeMember("demo-0")
+	startReverted = c.stopMember(1)
+	must(t, wipeVolume(c.volumeDir(1)))
+	must(t, exec.Command("cp", "-a", olderCopy+"/.", c.volumeDir(1)).Run())
+	startReverted()
+	startLagging()
+	c.waitForStalled("WentBackInTime", "does not replace demo-0,")
+
+	keys := c.writeKeysWith(c.dial("demo-2"), "after", 160) // These pass the lost revisions.
+	resumeLeader()
+	c.createBackup("now", pvcStore).waitForComplete()
+	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, "WentBackInTime")
+	if current := c.volumeNames(); !maps.Equal(current, volumes) {
+		promise.Broken(t, "the volumes were %v and are %v", volumes, current)
+	}
+	c.createRestore("now", "fork").waitForComplete()
+	c.waitForReady()
+	keys.verify()
+}
