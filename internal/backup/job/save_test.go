@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -17,6 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/handoff"
 	"github.com/quorate/quorate/internal/backup/store"
 	"github.com/quorate/quorate/internal/backup/stream"
+	"github.com/quorate/quorate/internal/lib/timeline"
 )
 
 func TestSaveAndFetch(t *testing.T) {
@@ -94,6 +96,19 @@ func TestSaveIsRepeatable(t *testing.T) {
 	assertReason(t, err, backupformat.NotFound)
 	_, _, err = fetchToTempFile(t, st, Selector{Name: "b1"}, stream.Identities{})
 	assertReason(t, err, backupformat.NoBackup)
+}
+
+// TestSaveTimeline verifies that the stored manifest has the timeline, and never that of another cluster.
+func TestSaveTimeline(t *testing.T) {
+	source, st, o := newThreeMemberCluster(), newStore(t), newSaveOptions("b1")
+	o.Cluster.ID, o.Timeline = "c1", timeline.Origin{}.Begin(0xc2, 0)
+	_, err := Save(t.Context(), source, st, o)
+	assertReason(t, err, backupformat.BadRequest)
+	o.Timeline.ID = 0xc1
+	mustSave(t, source, st, o)
+	if stored, err := Save(t.Context(), source, st, o); err != nil || !stored.Existing || !reflect.DeepEqual(stored.Manifest.Timeline, o.Timeline) {
+		t.Errorf("%+v: %v", stored, err)
+	}
 }
 
 // TestSaveReplacesUncommittedData verifies that Save removes the data of an attempt that was killed after its upload,

@@ -124,18 +124,22 @@ func (p *planner) continueRecovery(record *state.RestoreRecord) *Decision {
 	return p.forceNewCluster(record, survey)
 }
 
-// cancelForBackup cancels a recovery that would lose writes or keep corrupt data, once the user has asked to restore a
-// backup instead. Halted members then start again.
+// cancelForBackup cancels a recovery that would lose writes, keep corrupt data or lack space, once the user has asked to
+// restore a backup instead. Halted members then start again.
 func (p *planner) cancelForBackup(record *state.RestoreRecord, survey memberSurvey) *Decision {
 	if record.ChosenSurvivor != 0 || p.RestoreRequest.SupersededBy == "" {
 		return nil
 	}
-	harm := "would lose acknowledged writes"
-	if !survey.wouldLoseWrites() {
-		if !slices.ContainsFunc(survey.membersWithData, survey.wasOutvoted) {
-			return nil
-		}
+	var harm string
+	switch {
+	case survey.wouldLoseWrites():
+		harm = "would lose acknowledged writes"
+	case slices.ContainsFunc(survey.membersWithData, survey.wasOutvoted):
 		harm = "might keep corrupt data"
+	case slices.ContainsFunc(survey.membersWithData, func(m state.Member) bool { return m.Agent.Volume.ForkShortfall > 0 }):
+		harm = "lacks disk space"
+	default:
+		return nil
 	}
 	return act(action.CancelRestore{Name: record.Name}, reason.RollingBackRestore,
 		fmt.Sprintf("EtcdRestore %q replaces EtcdRestore %q, which %s.", p.RestoreRequest.SupersededBy, record.Name, harm))
@@ -209,6 +213,9 @@ func (p *planner) awaitRecoveredCluster(record *state.RestoreRecord, survey memb
 	if p.hasNoCandidate(survey) {
 		return p.reportNoSurvivor("No voter with data answers")
 	}
+	if len(survey.membersWithData) == 0 {
+		return p.reportUndeterminedMembers(survey, record.Name)
+	}
 	return p.awaitUndeterminedMembers(survey, fmt.Sprintf(
 		"Quorum was lost again after EtcdRestore %q. Bring the members back. "+
 			"If one will never run again, delete the EtcdRestore and apply another one.",
@@ -252,10 +259,8 @@ func (p *planner) forceNewCluster(record *state.RestoreRecord, survey memberSurv
 	if d := p.checkNoWritesLost(survey, survivor); d != nil {
 		return d
 	}
-	if shortfall := survivor.Agent.Volume.ForkShortfall; shortfall > 0 {
-		return blocked(reason.QuorumLost, fmt.Sprintf("Recovery is blocked: the volume of %s needs %d MiB more free space for a copy of its database. "+
-			"Raise spec.storage.size, or free space on the node's disk. If the volume cannot grow, delete EtcdRestore %q and restore a backup.",
-			survivor.Name, shortfall>>20+1, record.Name))
+	if d := checkRoomForFork(survivor); d != nil {
+		return d
 	}
 	if d := p.fenceLostMembers(record, survey, survivor); d != nil {
 		return d

@@ -36,6 +36,20 @@ func (p *planner) checkRecoveryPreconditions(survey memberSurvey, restoreName st
 	}
 }
 
+// checkRoomForFork blocks the recovery while the survivor cannot copy its database.
+func checkRoomForFork(survivor state.Member) *Decision {
+	shortfall := survivor.Agent.Volume.ForkShortfall
+	if shortfall <= 0 {
+		return nil
+	}
+	message := fmt.Sprintf("Recovery is blocked: the volume of %s lacks %d MiB for a copy of its database. Raise spec.storage.size, or free space on its disk.",
+		survivor.Name, (shortfall-1)>>20+1)
+	if survivor.PVC != nil && survivor.Agent.Database != nil {
+		message += " Or move to new volumes, without the last entries of its log. " + survivor.DatabaseRestoreAdvice()
+	}
+	return blocked(reason.QuorumLost, message)
+}
+
 // awaitPossibleQuorum waits instead of recovering if the members with data have a leader, or are enough to elect one.
 func (p *planner) awaitPossibleQuorum(survey memberSurvey) *Decision {
 	withLeader := list.Filter(survey.membersWithData, func(m state.Member) bool { return m.Agent.Etcd != nil && m.Agent.Etcd.Leader != 0 && !m.IsLearner() })
