@@ -184,10 +184,9 @@ func TestRestoreActionPreconditions(t *testing.T) {
 	// A rollback removes all marks of this restore. It also removes those of an earlier EtcdRestore whose record was
 	// lost and whose work this restore continued.
 	f.annotatePVC(1, v1alpha1.AnnotationSuperseded, "2")
-	f.annotatePVC(1, v1alpha1.AnnotationSupersededBy, "u0")
 	f.mustRunAction(action.RollBackRestore{To: 1})
 	if c := getCluster(t, f.cluster); c.Status.Restore != nil || c.Status.ClusterID != clusterID.String() ||
-		f.getPVC(0).Annotations[v1alpha1.AnnotationSupersededBy] != "" {
+		f.getPVC(0).Annotations[v1alpha1.AnnotationSuperseded] != "" {
 		t.Errorf("after the rollback: %+v, %v", c.Status, f.getPVC(0).Annotations)
 	}
 	if epoch := f.getPVC(1).Annotations[v1alpha1.AnnotationSuperseded]; epoch != "" {

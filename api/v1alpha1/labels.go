@@ -56,8 +56,6 @@ const (
 	AnnotationJoining = GroupName + "/joining"
 	// AnnotationSuperseded on a PVC is the epoch of the volumes that replaced it in a restore.
 	AnnotationSuperseded = GroupName + "/superseded-by-epoch"
-	// AnnotationSupersededBy on a PVC is the UID of the EtcdRestore that replaced it. It accompanies AnnotationSuperseded.
-	AnnotationSupersededBy = GroupName + "/superseded-by"
 	// AnnotationKeptUntil is the time until which a PVC is kept, in RFC 3339 format. It is set if the volume was
 	// superseded or its restore was rolled back.
 	AnnotationKeptUntil = GroupName + "/kept-until"

@@ -35,7 +35,6 @@ func (a *Actor) supersedeVolumes(ctx context.Context, s *Scope, step action.Supe
 		}
 		err = a.annotatePVC(ctx, pvc, func(annotations map[string]string) {
 			annotations[v1alpha1.AnnotationSuperseded] = strconv.Itoa(step.Epoch)
-			annotations[v1alpha1.AnnotationSupersededBy] = step.RestoreUID
 			delete(annotations, v1alpha1.AnnotationKeptUntil) // An existing expiry time was not set by this restore.
 		})
 		if err != nil {

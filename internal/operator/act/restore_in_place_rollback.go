@@ -41,7 +41,6 @@ func (a *Actor) rollBackRestore(ctx context.Context, s *Scope, step action.RollB
 		}
 		err := a.annotatePVC(ctx, &pvcs[i], func(annotations map[string]string) {
 			delete(annotations, v1alpha1.AnnotationSuperseded)
-			delete(annotations, v1alpha1.AnnotationSupersededBy)
 		})
 		if err != nil {
 			return err

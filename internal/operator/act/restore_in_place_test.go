@@ -18,19 +18,18 @@ func TestIsSupersededBy(t *testing.T) {
 	backup := &v1alpha1.RestoreRecord{UID: "u", Source: v1alpha1.RestoreFromBackup, FormerEpoch: 2, Epoch: 4}
 	survivor := &v1alpha1.RestoreRecord{UID: "u", Source: v1alpha1.RestoreFromSurvivor, FormerEpoch: 4, Epoch: 4}
 	for name, c := range map[string]struct {
-		restore                *v1alpha1.RestoreRecord
-		pvc, epoch, restoreUID string
-		want                   bool
+		restore    *v1alpha1.RestoreRecord
+		pvc, epoch string
+		want       bool
 	}{
-		"superseded by this restore":       {backup, "data-2-demo-0", "4", "u", true},
-		"superseded by a resumed restore":  {backup, "data-2-demo-0", "4", "lost", true},
-		"without annotations, in between":  {backup, "data-3-demo-0", "", "", false},
-		"superseded by an earlier restore": {backup, "data-demo-0", "2", "earlier", false},
-		"of a later epoch":                 {backup, "data-5-demo-0", "", "", false},
-		"survivor restore":                 {survivor, "data-2-demo-0", "4", "earlier", false},
+		"superseded by this restore":       {backup, "data-2-demo-0", "4", true},
+		"without annotations, in between":  {backup, "data-3-demo-0", "", false},
+		"superseded by an earlier restore": {backup, "data-demo-0", "2", false},
+		"of a later epoch":                 {backup, "data-5-demo-0", "", false},
+		"survivor restore":                 {survivor, "data-2-demo-0", "4", false},
 	} {
 		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: c.pvc, Annotations: map[string]string{
-			v1alpha1.AnnotationSuperseded: c.epoch, v1alpha1.AnnotationSupersededBy: c.restoreUID,
+			v1alpha1.AnnotationSuperseded: c.epoch,
 		}}}
 		if got := isSupersededBy(c.restore, pvc); got != c.want {
 			t.Errorf("%s: isSupersededBy = %t", name, got)

@@ -154,7 +154,7 @@ func TestRestoreFromAStoreTakesNoOther(t *testing.T) {
 
 // TestRestoreByNameBelievesItsEtcdBackup verifies that the version and revision come from the EtcdBackup. A restore by
 // name checks no signature, so write access to the store is enough to forge the manifest. A forged version would pass
-// the check before members stop, and a higher revision would reduce the revision bump.
+// the check before members stop.
 func TestRestoreByNameBelievesItsEtcdBackup(t *testing.T) {
 	r := newTestRestore(v1alpha1.RestoreSource{BackupName: "nightly"})
 	b, m := newCompleteBackup("b1", "aaa")

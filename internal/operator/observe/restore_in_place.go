@@ -136,8 +136,8 @@ func (res *Result) observeOtherEpochPVC(c *v1alpha1.EtcdCluster, pvc *corev1.Per
 	}
 	v := state.EpochPVC{
 		Name: pvc.Name, Epoch: epoch, ClusterID: parseClusterID(pvc.Annotations[v1alpha1.AnnotationFormed]),
-		SupersededByUID: pvc.Annotations[v1alpha1.AnnotationSupersededBy], Deleting: pvc.DeletionTimestamp != nil,
-		Bound: pvc.Spec.VolumeName != "",
+		Deleting: pvc.DeletionTimestamp != nil,
+		Bound:    pvc.Spec.VolumeName != "",
 	}
 	v.SupersededByEpoch, _ = strconv.Atoi(pvc.Annotations[v1alpha1.AnnotationSuperseded])
 	if keptUntil, err := time.Parse(time.RFC3339, pvc.Annotations[v1alpha1.AnnotationKeptUntil]); err == nil {

@@ -55,7 +55,7 @@ func beginRestore(p *planner) *Decision {
 	if request.Verification.State != state.JobSucceeded || p.backupToAwait(request) != "" {
 		return nil
 	}
-	return act(action.BeginRestore{Name: request.Name, UID: request.UID, Epoch: p.nextEpoch(request)}, reason.Restoring,
+	return act(action.BeginRestore{Name: request.Name, UID: request.UID, Epoch: p.nextEpoch()}, reason.Restoring,
 		fmt.Sprintf("EtcdRestore %q: replacing the cluster's data by the backup %s.", request.Name, request.BackupSource.Location))
 }
 
@@ -76,11 +76,8 @@ func (p *planner) isRestoreCompleted(request *state.RestoreRequest) bool {
 
 // nextEpoch returns the epoch of the volumes to restore onto. A restore whose record was lost with its EtcdCluster
 // resumes in the same epoch.
-func (p *planner) nextEpoch(request *state.RestoreRequest) int {
-	isResuming := slices.ContainsFunc(p.OtherEpochPVCs, func(pvc state.EpochPVC) bool {
-		return pvc.SupersededByUID == request.UID && pvc.SupersededByEpoch == p.Record.Epoch
-	})
-	if isResuming || !p.IsFormed() {
+func (p *planner) nextEpoch() int {
+	if !p.IsFormed() {
 		return p.Record.Epoch
 	}
 	highest := p.Record.Epoch

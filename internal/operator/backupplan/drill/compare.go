@@ -15,7 +15,7 @@ type Hash struct {
 }
 
 // Comparison holds the expected and the observed hashes of a drill. The drill restores the backup exactly: with its
-// history, and without a revision bump.
+// history, and without raising the revision.
 type Comparison struct {
 	// ExpectedHash is the hash that the source cluster reported during the backup, or nil if it is unknown.
 	ExpectedHash *Hash

@@ -40,7 +40,6 @@ type epochVolumes struct {
 	activeToken       uint8
 	joining           joinRecord
 	superseded        [3]uint8 // the epoch that replaces each volume
-	supersededBy      uint8    // the restore that replaces the volumes
 	retained, expired bool
 }
 
@@ -96,7 +95,7 @@ func (s *State) applyRestoreEffect(r *inPlaceRestore, o operation) {
 		r.recordStart(epoch, s.bootstrap.recordedCluster)
 	case opSupersedeVolumes:
 		volumes := &r.volumes[r.epoch]
-		volumes.supersededBy, volumes.retained, volumes.expired = r.recordedID, false, false
+		volumes.retained, volumes.expired = false, false
 		for i := range volumes.superseded {
 			if o.members&(1<<i) != 0 {
 				volumes.superseded[i] = r.toEpoch
@@ -148,7 +147,7 @@ func (s *State) rollBackRestore(r *inPlaceRestore) {
 	}
 	for e := range r.volumes {
 		if v := &r.volumes[e]; slices.Contains(v.superseded[:], r.toEpoch) {
-			v.supersededBy, v.superseded = 0, [3]uint8{}
+			v.superseded = [3]uint8{}
 		}
 	}
 	s.bootstrap.recordedCluster, r.recordedID = r.formerCluster, 0
@@ -252,7 +251,7 @@ func (s *State) stripAnnotations(fromEpoch uint8) {
 		r.annotationsLost = true
 		for e := fromEpoch; e < epochSlots; e++ {
 			v := &r.volumes[e]
-			v.superseded, v.supersededBy, v.retained, v.expired = [3]uint8{}, 0, false, false
+			v.superseded, v.retained, v.expired = [3]uint8{}, false, false
 			for i := range v.nodes {
 				n := &v.nodes[i]
 				if e == r.epoch {

@@ -21,7 +21,9 @@ func (s *State) observeRestore(o *state.Observation) {
 			FormerClusterID: clusterID(r.formerCluster), Completed: r.completed,
 		}
 	}
-	if r.requestedID != 0 {
+	// Like package observe, omit an EtcdRestore that has replaced its timeline and is no longer recorded.
+	isOutdated := r.recordedID != r.requestedID && s.history.forks[s.bootstrap.recordedCluster].restoreID == r.requestedID
+	if r.requestedID != 0 && (!isOutdated || s.scope == scopeStory) {
 		o.RestoreRequest = &state.RestoreRequest{
 			Name: restoreName(r.requestedID), UID: restoreName(r.requestedID), BackupSource: state.BackupSource{Location: backupURL},
 		}
@@ -64,9 +66,6 @@ func (r *inPlaceRestore) observeOtherEpochs(o *state.Observation) {
 			volume := state.EpochPVC{
 				Name: pvcNames[e][i], Epoch: e, ClusterID: clusterID(n.markedCluster),
 				SupersededByEpoch: int(v.superseded[i]), HasExpiry: v.retained, Expired: v.expired, Bound: true,
-			}
-			if volume.SupersededByEpoch != 0 {
-				volume.SupersededByUID = restoreName(v.supersededBy)
 			}
 			o.OtherEpochPVCs = append(o.OtherEpochPVCs, volume)
 		}

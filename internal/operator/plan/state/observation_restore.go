@@ -63,8 +63,6 @@ type EpochPVC struct {
 	ClusterID etcd.ClusterID
 	// SupersededByEpoch is the epoch whose PVCs replaced this one, or zero.
 	SupersededByEpoch int
-	// SupersededByUID is the UID of the EtcdRestore that replaced the PVC.
-	SupersededByUID string
 	// HasExpiry is true if an annotation sets the end of the PVC's retention. Expired is true once that time has passed.
 	HasExpiry, Expired bool
 	Deleting           bool
