@@ -177,6 +177,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.Bootstrap
   map:
     fields:
+    - name: ifNoBackup
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.NoBackupPolicy
     - name: restore
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.RestoreSource
@@ -215,6 +218,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.BootstrapRestore
   map:
     fields:
+    - name: originUnchecked
+      type:
+        scalar: boolean
     - name: sha256
       type:
         scalar: string
@@ -681,12 +687,6 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: restore
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.RestoreRecord
-    - name: restored
-      type:
-        list:
-          elementType:
-            scalar: string
-          elementRelationship: atomic
     - name: rewind
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Rewind
@@ -771,6 +771,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: associative
+    - name: replacesTimeline
+      type:
+        scalar: string
     - name: source
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.RestoreFrom
@@ -804,6 +807,9 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: numeric
       default: -1
+    - name: progress
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.RestoreProgress
     - name: startedAt
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -935,6 +941,8 @@ var schemaYAML = typed.YAMLObject(`types:
             scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.NetworkPolicyMode
   scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.NoBackupPolicy
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.ObservedSchedule
   map:
     fields:
@@ -1032,6 +1040,15 @@ var schemaYAML = typed.YAMLObject(`types:
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.RestoreFrom
   scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.RestoreProgress
+  map:
+    fields:
+    - name: percent
+      type:
+        scalar: numeric
+    - name: step
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.RestoreStep
 - name: com.github.quorate.quorate.api.v1alpha1.RestoreRecord
   map:
     fields:
@@ -1086,12 +1103,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: clusterNamespace
       type:
         scalar: string
-    - name: clusterUID
-      type:
-        scalar: string
     - name: encryption
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupEncryption
+    - name: exclude
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
     - name: file
       type:
         scalar: string
@@ -1104,6 +1124,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: store
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupStore
+- name: com.github.quorate.quorate.api.v1alpha1.RestoreStep
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.RetentionPolicy
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.Rewind

@@ -46,6 +46,23 @@ spec:
     name: hasOtherOwner
 ---
 apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/component: api
+    app.kubernetes.io/managed-by: kustomize
+    app.kubernetes.io/name: quorate
+    app.kubernetes.io/part-of: quorate
+  name: quorate-protect-cas
+spec:
+  paramRef:
+    parameterNotFoundAction: Allow
+    selector: {}
+  policyName: quorate-protect-cas
+  validationActions:
+  - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
   labels:
@@ -82,23 +99,6 @@ spec:
     name: orphans
   - expression: has(oldObject.metadata.deletionTimestamp) || has(namespaceObject.metadata.deletionTimestamp)
     name: tooLate
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  labels:
-    app.kubernetes.io/component: api
-    app.kubernetes.io/managed-by: kustomize
-    app.kubernetes.io/name: quorate
-    app.kubernetes.io/part-of: quorate
-  name: quorate-protect-cas
-spec:
-  paramRef:
-    parameterNotFoundAction: Allow
-    selector: {}
-  policyName: quorate-protect-cas
-  validationActions:
-  - Deny
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -78,9 +78,18 @@ spec:
             properties:
               bootstrap:
                 description: |-
-                  Source of the initial data. Default: the cluster starts empty. Cannot be added, changed
-                  or removed after the cluster is created, except for `restore.job`.
+                  Source of the initial data. You can add, change and remove it at any time. It has no effect
+                  on a cluster that has formed. Default: the cluster starts empty.
                 properties:
+                  ifNoBackup:
+                    description: |-
+                      What to do if `restore.store` answers that it has no backup of the cluster. With StartEmpty,
+                      the same manifest serves the first day and a disaster. A store that is down, refuses access or
+                      does not exist never counts as empty. Default: Fail.
+                    enum:
+                    - Fail
+                    - StartEmpty
+                    type: string
                   restore:
                     description: |-
                       Start the cluster from a backup. A Job delivers the data to the members before any of
@@ -115,14 +124,6 @@ spec:
                         maxLength: 63
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         type: string
-                      clusterUID:
-                        description: |-
-                          UID of the EtcdCluster that was backed up. Required if `store` has backups of several
-                          clusters with that name, for example from two Kubernetes clusters. Without it nothing is
-                          restored, and a message lists the UIDs. Default: the only such cluster.
-                        maxLength: 36
-                        pattern: ^[-0-9a-f]{36}$
-                        type: string
                       encryption:
                         description: |-
                           How to decrypt the backup in `store`: a Secret with the key `identities`. Default: the
@@ -141,6 +142,19 @@ spec:
                         required:
                         - secretName
                         type: object
+                      exclude:
+                        description: |-
+                          Backups in `store` that are never selected. Each entry is the ID of a timeline, or the name
+                          of a backup as NAME.UID. If timelines compete or the newest backup is unusable, nothing is
+                          restored, and a message shows what to list here. The list can stay: a restored cluster has a
+                          new timeline, so its backups are not affected. Default: none.
+                        items:
+                          maxLength: 215
+                          pattern: ^[A-Za-z0-9._-]+$
+                          type: string
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-type: atomic
                       file:
                         description: |-
                           Name of a file in `store`: a snapshot from `etcdctl snapshot save` (plain, gzip, zstd or a zip of one file), or
@@ -152,8 +166,8 @@ spec:
                       job:
                         description: |-
                           Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup; with
-                          `store`, the settings inherited from the cluster. This is the only field here that
-                          you can change. To apply a change, delete the existing Job, and Quorate recreates it.
+                          `store`, the settings inherited from the cluster. In an EtcdRestore, this is the only field
+                          here that you can change; then delete the existing Job, and Quorate recreates it.
                         properties:
                           affinity:
                             description: |-
@@ -1082,10 +1096,10 @@ spec:
                     - message: specify exactly one of backupName and store
                       rule: has(self.backupName) != has(self.store)
                     - message: the fields at, file, encryption, clusterName, clusterNamespace
-                        and clusterUID require store; remove them when you use backupName
+                        and exclude require store; remove them when you use backupName
                       rule: '!has(self.backupName) || (!has(self.at) && !has(self.file)
                         && !has(self.encryption) && !has(self.clusterName) && !has(self.clusterNamespace)
-                        && !has(self.clusterUID))'
+                        && !has(self.exclude))'
                     - message: 'the fields file and at are mutually exclusive: each
                         selects a backup; remove one of them'
                       rule: '!has(self.file) || !has(self.at)'
@@ -1098,10 +1112,13 @@ spec:
                       rule: '!has(self.file) || !has(self.encryption)'
                 type: object
                 x-kubernetes-validations:
-                - message: 'spec.bootstrap must have restore: without it the cluster
-                    starts empty, and you cannot add it later; to start empty, remove
-                    spec.bootstrap'
+                - message: spec.bootstrap must have restore; to start empty, remove
+                    spec.bootstrap
                   rule: has(self.restore)
+                - message: 'ifNoBackup: StartEmpty requires restore.store without
+                    file, because a backup that is named must exist; remove ifNoBackup'
+                  rule: '!has(self.ifNoBackup) || self.ifNoBackup != ''StartEmpty''
+                    || !has(self.restore) || (has(self.restore.store) && !has(self.restore.file))'
               commonMetadata:
                 description: |-
                   Labels and annotations to add to every object that Quorate creates for this cluster,
@@ -3571,33 +3588,6 @@ spec:
               rule: (has(self.tls) && has(self.tls.secretRefs)) == (has(oldSelf.tls)
                 && has(oldSelf.tls.secretRefs)) && (!has(self.tls) || !has(self.tls.secretRefs)
                 || self.tls.secretRefs == oldSelf.tls.secretRefs)
-            - message: 'spec.bootstrap is immutable, because a cluster is bootstrapped
-                once: it cannot be added, changed or removed; set it back to what
-                it was'
-              rule: 'has(self.bootstrap) == has(oldSelf.bootstrap) && (!has(self.bootstrap)
-                || has(self.bootstrap.restore) && (has(self.bootstrap.restore.backupName)
-                ? has(oldSelf.bootstrap.restore.backupName) && self.bootstrap.restore.backupName
-                == oldSelf.bootstrap.restore.backupName : !has(oldSelf.bootstrap.restore.backupName))
-                && (has(self.bootstrap.restore.store) ? has(oldSelf.bootstrap.restore.store)
-                && self.bootstrap.restore.store == oldSelf.bootstrap.restore.store
-                : !has(oldSelf.bootstrap.restore.store)) && (has(self.bootstrap.restore.clusterName)
-                ? has(oldSelf.bootstrap.restore.clusterName) && self.bootstrap.restore.clusterName
-                == oldSelf.bootstrap.restore.clusterName : !has(oldSelf.bootstrap.restore.clusterName))
-                && (has(self.bootstrap.restore.clusterNamespace) ? has(oldSelf.bootstrap.restore.clusterNamespace)
-                && self.bootstrap.restore.clusterNamespace == oldSelf.bootstrap.restore.clusterNamespace
-                : !has(oldSelf.bootstrap.restore.clusterNamespace)) && (has(self.bootstrap.restore.clusterUID)
-                ? has(oldSelf.bootstrap.restore.clusterUID) && self.bootstrap.restore.clusterUID
-                == oldSelf.bootstrap.restore.clusterUID : !has(oldSelf.bootstrap.restore.clusterUID))
-                && (has(self.bootstrap.restore.encryption) ? has(oldSelf.bootstrap.restore.encryption)
-                && self.bootstrap.restore.encryption == oldSelf.bootstrap.restore.encryption
-                : !has(oldSelf.bootstrap.restore.encryption)) && (has(self.bootstrap.restore.publicKey)
-                ? has(oldSelf.bootstrap.restore.publicKey) && self.bootstrap.restore.publicKey
-                == oldSelf.bootstrap.restore.publicKey : !has(oldSelf.bootstrap.restore.publicKey))
-                && (has(self.bootstrap.restore.file) ? has(oldSelf.bootstrap.restore.file)
-                && self.bootstrap.restore.file == oldSelf.bootstrap.restore.file :
-                !has(oldSelf.bootstrap.restore.file)) && (has(self.bootstrap.restore.at)
-                ? has(oldSelf.bootstrap.restore.at) && self.bootstrap.restore.at ==
-                oldSelf.bootstrap.restore.at : !has(oldSelf.bootstrap.restore.at)))'
             - fieldPath: .etcd
               message: spec.etcd.quotaBackend must be at least 512Mi below spec.storage.size,
                 which also holds the write-ahead log and snapshots; lower the quota
@@ -3832,6 +3822,10 @@ spec:
                     description: The snapshot that the cluster was restored from.
                       Not set if the cluster started empty.
                     properties:
+                      originUnchecked:
+                        description: Whether anyone who can write to the store could
+                          have made the snapshot.
+                        type: boolean
                       sha256:
                         description: SHA-256 of the snapshot, in hexadecimal digits.
                         maxLength: 64
@@ -4188,16 +4182,6 @@ spec:
                 - source
                 - uid
                 type: object
-              restored:
-                description: |-
-                  The completed EtcdRestores, each as its name and a hash of its spec. Applying one again
-                  has no effect. To restore again, use a different name.
-                items:
-                  maxLength: 128
-                  type: string
-                maxItems: 32
-                type: array
-                x-kubernetes-list-type: atomic
               rewind:
                 description: |-
                   Set if the cluster went back in time, for example because a volume was reverted to an older

@@ -3,6 +3,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   annotations:
+    etcd.quorate.dev/cluster-generation: "0"
     etcd.quorate.dev/containers: send
   labels:
     app.kubernetes.io/component: restore

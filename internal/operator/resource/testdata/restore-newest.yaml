@@ -3,6 +3,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   annotations:
+    etcd.quorate.dev/cluster-generation: "0"
     etcd.quorate.dev/containers: send
   labels:
     app.kubernetes.io/component: restore
@@ -58,8 +59,9 @@ spec:
           --signed-by=-----BEGIN PUBLIC KEY-----
           MCow
           -----END PUBLIC KEY-----
-        - --cluster-uid=0a1b2c3d-0000-4000-8000-000000000001
+        - --exclude=c01,nightly.u1
         - --at=2026-01-31T12:00:00Z
+        - --new-cluster=prod/demo
         - --volumes=demo-0.demo-peers.prod.svc:2382=v0,demo-1.demo-peers.prod.svc:2382=v1,demo-2.demo-peers.prod.svc:2382=v2
         - --control-tls=/etc/quorate/control
         - --store=s3://bucket/prefix
