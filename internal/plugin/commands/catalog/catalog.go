@@ -2,7 +2,6 @@ package catalog
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"path"
@@ -21,11 +20,12 @@ import (
 
 // options holds the argument and the flags of the command.
 type options struct {
-	cluster, image, format string
-	store                  v1alpha1.BackupStore
-	files                  []string
-	all                    bool
-	timeout                time.Duration
+	cluster, image string
+	format         output.Format
+	store          v1alpha1.BackupStore
+	files          []string
+	all            bool
+	timeout        time.Duration
 }
 
 // NewCommand returns the command `kubectl quorate backups`.
@@ -58,15 +58,13 @@ The list shows what the store contains: only a restore checks signatures and dat
 	flags.StringArrayVarP(&o.files, "filename", "f", nil, "manifests to take the store and the Job's settings from, or - for stdin; they are not applied")
 	flags.BoolVarP(&o.all, "all-namespaces", "A", false, "list the whole store, with the backups of all namespaces and clusters")
 	flags.StringVar(&o.image, "image", "", "image of the Job; defaults to the operator's backup image")
-	flags.StringVarP(&o.format, "output", "o", "", "json for full names and checksums")
+	o.format.AddFlag(cmd)
 	flags.DurationVar(&o.timeout, "timeout", 5*time.Minute, "how long to wait for the Job")
 	return cmd
 }
 
 func run(ctx context.Context, sess *session.Session, o options) error {
 	switch {
-	case o.format != "" && o.format != "json":
-		return exit.UsageErrorf("unknown output format %q. Use -o json, or omit the flag", o.format)
 	case o.store.URL == "" && o.store != v1alpha1.BackupStore{}:
 		return exit.UsageErrorf("--secret and --region require --store")
 	case o.timeout < time.Second:
@@ -87,10 +85,8 @@ func run(ctx context.Context, sess *session.Session, o options) error {
 	switch {
 	case err != nil:
 		return err
-	case o.format == "json":
-		encoder := json.NewEncoder(sess.Out)
-		encoder.SetIndent("", "  ")
-		return encoder.Encode(entries)
+	case o.format.IsStructured():
+		return o.format.Print(sess.Out, entries)
 	case len(entries) > 0:
 		return printTable(sess.Out, entries, src.timeline, time.Now())
 	case o.all:

@@ -2,7 +2,6 @@ package inspect
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -21,7 +20,7 @@ import (
 // NewStatusCommand returns the command `kubectl quorate status`.
 func NewStatusCommand(sess *session.Session) *cobra.Command {
 	var allNamespaces, watch bool
-	var format string
+	var format output.Format
 	cmd := &cobra.Command{
 		Use:   "status [NAME]",
 		Short: "Show the status of etcd clusters and the next step",
@@ -35,25 +34,22 @@ The exit code is 3 if a cluster is stalled (action required) or has no quorum.`,
 		Args:              session.MaxArgs(1),
 		ValidArgsFunction: sess.CompleteWith(sess.ClusterNames),
 		RunE: sess.RunE(func(ctx context.Context, args []string) error {
-			if format != "" && format != "json" {
-				return exit.UsageErrorf("unsupported output format %q: -o supports only json", format)
-			}
 			if len(args) == 0 {
-				return showClusters(ctx, sess, allNamespaces, format == "json")
+				return showClusters(ctx, sess, allNamespaces, format)
 			}
 			if allNamespaces {
 				return exit.UsageErrorf("-A cannot be combined with NAME. Use -n to select the namespace of %s", args[0])
 			}
-			return showCluster(ctx, sess, args, format == "json", watch)
+			return showCluster(ctx, sess, args, format, watch)
 		}),
 	}
 	cmd.Flags().BoolVarP(&allNamespaces, "all-namespaces", "A", false, "list clusters in all namespaces")
 	cmd.Flags().BoolVarP(&watch, "watch", "w", false, "with NAME: show progress until the cluster is Ready")
-	cmd.Flags().StringVarP(&format, "output", "o", "", "output format: json")
+	format.AddFlag(cmd)
 	return cmd
 }
 
-func showCluster(ctx context.Context, sess *session.Session, args []string, asJSON, watch bool) error {
+func showCluster(ctx context.Context, sess *session.Session, args []string, format output.Format, watch bool) error {
 	c, err := sess.GetCluster(ctx, args)
 	if err != nil {
 		return err
@@ -64,8 +60,8 @@ func showCluster(ctx context.Context, sess *session.Session, args []string, asJS
 	}
 	s.NextBackup = findNextBackupTime(ctx, sess, c)
 	s.setTargetFlags(sess.TargetFlags())
-	if asJSON {
-		if err := printJSON(sess, s); err != nil {
+	if format.IsStructured() {
+		if err := format.Print(sess.Out, s); err != nil {
 			return err
 		}
 		return checkNoActionRequired(c)
@@ -86,7 +82,7 @@ func formatQueryError(err error) string {
 	return strings.TrimSuffix(err.Error(), ".") + "."
 }
 
-func showClusters(ctx context.Context, sess *session.Session, allNamespaces, asJSON bool) error {
+func showClusters(ctx context.Context, sess *session.Session, allNamespaces bool, format output.Format) error {
 	namespace := sess.Namespace
 	if allNamespaces {
 		namespace = ""
@@ -113,8 +109,8 @@ func showClusters(ctx context.Context, sess *session.Session, allNamespaces, asJ
 		}
 	}
 	switch {
-	case asJSON:
-		if err := printJSON(sess, summaries); err != nil {
+	case format.IsStructured():
+		if err := format.Print(sess.Out, summaries); err != nil {
 			return err
 		}
 	case len(summaries) == 0 && allNamespaces:
@@ -128,12 +124,6 @@ func showClusters(ctx context.Context, sess *session.Session, allNamespaces, asJ
 		return exit.Errorf(exit.Stalled, "%s", strings.Join(problems, "; "))
 	}
 	return nil
-}
-
-func printJSON(sess *session.Session, v any) error {
-	encoder := json.NewEncoder(sess.Out)
-	encoder.SetIndent("", "  ")
-	return encoder.Encode(v)
 }
 
 // checkNoActionRequired returns an exit.Stalled error if the cluster is stalled or has lost quorum. The error is brief,

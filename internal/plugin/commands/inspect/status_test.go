@@ -91,7 +91,7 @@ func assertIgnoresMessages(t *testing.T, c *v1alpha1.EtcdCluster) {
 	runStatus := func(c *v1alpha1.EtcdCluster) (nextStep string, code int) {
 		sess := plugintest.NewSession(t, nil, c)
 		writes := plugintest.RecordWrites(sess)
-		code = exit.Code(showCluster(t.Context(), sess, []string{c.Name}, true, false))
+		code = exit.Code(showCluster(t.Context(), sess, []string{c.Name}, output.JSON, false))
 		if len(*writes) > 0 {
 			t.Errorf("got writes %q, want none", *writes)
 		}

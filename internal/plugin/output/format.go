@@ -1,0 +1,59 @@
+package output
+
+import (
+	"encoding/json"
+	"errors"
+	"io"
+
+	"github.com/spf13/cobra"
+	"sigs.k8s.io/yaml"
+)
+
+// Format is the value of the -o flag. The zero value is Text.
+type Format string
+
+// The output formats.
+const (
+	Text Format = ""
+	JSON Format = "json"
+	YAML Format = "yaml"
+)
+
+// AddFlag registers -o and its shell completion. An unknown format is a usage error before the command runs.
+func (f *Format) AddFlag(cmd *cobra.Command) {
+	cmd.Flags().VarP(f, "output", "o", "output format: json or yaml")
+	_ = cmd.RegisterFlagCompletionFunc("output", cobra.FixedCompletions([]string{string(JSON), string(YAML)}, cobra.ShellCompDirectiveNoFileComp))
+}
+
+// Set implements pflag.Value.
+func (f *Format) Set(value string) error {
+	if Format(value) != JSON && Format(value) != YAML {
+		return errors.New("the formats are json and yaml")
+	}
+	*f = Format(value)
+	return nil
+}
+
+// String implements pflag.Value.
+func (f Format) String() string { return string(f) }
+
+// Type implements pflag.Value.
+func (Format) Type() string { return "string" }
+
+// IsStructured reports whether the output is for a program. The command must then write nothing else to stdout.
+func (f Format) IsStructured() bool { return f != Text }
+
+// Print writes v as one YAML or JSON document. Both use the JSON field names.
+func (f Format) Print(out io.Writer, v any) error {
+	if f == YAML {
+		text, err := yaml.Marshal(v)
+		if err == nil {
+			_, err = out.Write(text)
+		}
+		return err
+	}
+	encoder := json.NewEncoder(out)
+	encoder.SetEscapeHTML(false)
+	encoder.SetIndent("", "  ")
+	return encoder.Encode(v)
+}
