@@ -1,12 +1,12 @@
 // The screen that lists leases and their attached keys.
 
 import { useEffect, useState } from 'preact/hooks';
-import { type ApiError, type Lease, streamLines, targetPath, toApiError } from './api';
+import { type ApiError, type Lease, streamLines, type Target, targetPath, toApiError } from './api';
 import { ErrorPanel, formatCount, Loading } from './components';
 import { formatKey, fromBase64 } from './keys';
 import { href } from './route';
 
-export function LeasesScreen({ target }: { target: string }) {
+export function LeasesScreen({ target: { id: target } }: { target: Target }) {
   const [{ leases, isDone, failure }, setState] = useState<{ leases: Lease[]; isDone?: boolean; failure?: ApiError }>({
     leases: [],
   });

@@ -4,7 +4,6 @@ import { getJson, type Target, type TargetList } from './api';
 import { ErrorPanel, Loading } from './components';
 import { FolderScreen } from './folder';
 import { formatKey } from './keys';
-import { LeasesScreen } from './leases';
 import { NewKeyScreen } from './newkey';
 import { notification } from './notification';
 import { useRequest } from './request';
@@ -15,12 +14,14 @@ import { ThemeSwitch } from './theme';
 import { getTree } from './tree';
 import { TreeView } from './treeview';
 import { KeyScreen } from './value';
+import { findView, ViewLinks } from './views';
 import { activeMember, memberName, startWatching } from './watch';
 
 function App() {
   const route = currentRoute.value;
   const { result, failure, reload } = useRequest((signal) => getJson<TargetList>('targets', {}, signal), []);
   const target = result?.targets.find(({ id }) => id === route.target);
+  const Screen = (target && findView(target, route)?.Screen) ?? KeyBrowser;
   useEffect(() => {
     const onlyTarget = result?.targets.length === 1 ? result.targets[0] : undefined;
     if (onlyTarget && !location.hash) navigate({ target: onlyTarget.id, folder: onlyTarget.start ?? '' }, 'replace');
@@ -44,22 +45,7 @@ function App() {
         <a class="brand" href={href({ target: '' })}>
           Quorate <span>explorer</span>
         </a>
-        {target && (
-          <nav aria-label="Cluster">
-            <a
-              href={href({ target: target.id, folder: target.start ?? '' })}
-              aria-current={route.screen !== 'leases' ? 'page' : undefined}
-            >
-              {target.title}
-            </a>
-            <a
-              href={href({ target: target.id, screen: 'leases' })}
-              aria-current={route.screen === 'leases' ? 'page' : undefined}
-            >
-              Leases
-            </a>
-          </nav>
-        )}
+        {target && <ViewLinks target={target} route={route} />}
         <ThemeSwitch />
       </header>
       <main>
@@ -75,10 +61,8 @@ function App() {
           <p class="state">
             There is no cluster {route.target} here. <a href={href({ target: '' })}>Show all</a>
           </p>
-        ) : route.screen === 'leases' ? (
-          <LeasesScreen target={target.id} />
         ) : (
-          <KeyBrowser target={target} route={route} />
+          <Screen key={target.id} target={target} route={route} />
         )}
       </main>
       <p class={notification.value ? 'notification' : 'hidden'} role="status">

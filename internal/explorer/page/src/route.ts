@@ -6,7 +6,8 @@ import type { Key } from './keys';
 export type Route = {
   // target is empty on the screen that lists all targets.
   target: string;
-  screen?: 'leases' | 'new';
+  // screen is the name of a view (views.tsx), or 'new' for the form that creates a key.
+  screen?: string;
   // Either a folder, with its separator, or a key is shown.
   folder?: Key;
   key?: Key;

@@ -1,0 +1,50 @@
+// The views of a target, and the links between them. To add a view, add a line to the table, and import its style
+// sheet at the top of main.css.
+
+import type { FunctionComponent } from 'preact';
+import type { Target } from './api';
+import { LeasesScreen } from './leases';
+import { href, type Route } from './route';
+
+type View = {
+  // screen identifies the view in a Route. The key browser has neither screen nor Screen, because it is the default.
+  screen?: string;
+  label: string;
+  Screen?: FunctionComponent<{ target: Target; route: Route }>;
+  // isOffered restricts the view to some targets. By default, every target offers it.
+  isOffered?: (target: Target) => unknown;
+};
+
+const views: View[] = [
+  // The links have this order.
+  { label: 'Keys' },
+  { screen: 'leases', label: 'Leases', Screen: LeasesScreen },
+];
+
+const offeredViews = (target: Target) => views.filter(({ isOffered }) => !isOffered || isOffered(target));
+
+// findView returns the view that route selects, if the target offers it.
+export const findView = (target: Target, route: Route) =>
+  offeredViews(target).find(({ screen }) => screen === route.screen);
+
+export function ViewLinks({ target, route }: { target: Target; route: Route }) {
+  const current = findView(target, route)?.screen;
+  return (
+    <>
+      <span class="target-title" title={target.title}>
+        {target.title}
+      </span>
+      <nav aria-label="Views">
+        {offeredViews(target).map(({ screen, label }) => (
+          <a
+            key={label}
+            href={href({ target: target.id, screen, folder: screen ? undefined : (target.start ?? '') })}
+            aria-current={screen === current ? 'page' : undefined}
+          >
+            {label}
+          </a>
+        ))}
+      </nav>
+    </>
+  );
+}
