@@ -18,6 +18,9 @@ package explorer
 //	DELETE targets/{target}/value?key&modified            WriteResult
 //	POST   targets/{target}/copy                          Move -> WriteResult
 //	POST   targets/{target}/rename                        Move -> WriteResult
+//	POST   targets/{target}/writes/preview                lines of Write -> []WritePreview: nothing is changed
+//	POST   targets/{target}/writes/diff?reveal            Write -> WriteDiff: nothing is changed
+//	POST   targets/{target}/writes/apply                  lines of Write -> WriteResult: one transaction
 //
 // A failed request returns an Error. "Lines" are newline-delimited JSON. If a stream fails after it has started,
 // its last line has only the field "error", or its last event is named "failed" and contains an Error.

@@ -16,16 +16,25 @@ const (
 	maxOutlineBytes = 1 << 10
 )
 
-// decodeBody decodes the JSON request body into dst.
-func (c *call) decodeBody(dst any) error {
+// readBody returns the request body, up to maxBodyBytes.
+func (c *call) readBody() ([]byte, error) {
 	text, err := io.ReadAll(http.MaxBytesReader(c.w, c.r.Body, maxBodyBytes))
 	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
-		return Errorf(CodeRejected, "The request is too large: the explorer's limit is %d MiB.", maxBodyBytes>>20)
-	}
-	if err == nil {
-		err = unmarshalStrict(text, dst)
+		return nil, Errorf(CodeRejected, "The request is too large: the explorer's limit is %d MiB.", maxBodyBytes>>20)
 	}
 	if err != nil {
+		return nil, Errorf(CodeInvalid, "The request cannot be read: %v.", err)
+	}
+	return text, nil
+}
+
+// decodeBody decodes the JSON request body into dst.
+func (c *call) decodeBody(dst any) error {
+	text, err := c.readBody()
+	if err != nil {
+		return err
+	}
+	if err := unmarshalStrict(text, dst); err != nil {
 		return Errorf(CodeInvalid, "The request cannot be read: %v.", err)
 	}
 	return nil

@@ -46,6 +46,9 @@ func (s *Server) newAPIHandler() http.Handler {
 		{"DELETE", "/value", PermissionDelete, (*call).serveDelete},
 		{"POST", "/copy", PermissionUpdate, (*call).serveCopy},
 		{"POST", "/rename", PermissionUpdate, (*call).serveRename},
+		{"POST", "/writes/preview", PermissionUpdate, (*call).servePreviewWrites},
+		{"POST", "/writes/diff", PermissionRead, (*call).serveDiffWrite},
+		{"POST", "/writes/apply", PermissionUpdate, (*call).serveApplyWrites},
 	} {
 		mux.HandleFunc(route.method+" /api/v1/targets/{target}"+route.path, s.withTarget(route.permission, route.handler))
 	}

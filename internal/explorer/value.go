@@ -30,19 +30,26 @@ func (c *call) withValue(key string, revision int64, fn func(keyspace.KeyValue))
 	return c.limits.withDecodeSlot(ctx, c.resolved.ID, func() { fn(kv) })
 }
 
-// parseValueQuery parses the parameters common to all requests for one value. Secret data is revealed only if the user
-// requests it and has the permission.
+// parseValueQuery parses the parameters common to all requests for one value.
 func (c *call) parseValueQuery() (key string, revision int64, visibility kubevalue.SecretVisibility, err error) {
 	p := c.params()
-	key, revision = p.key(), p.number("revision")
-	if p.err != nil || p.query.Get("reveal") != "true" {
-		return key, revision, kubevalue.Masked, p.err
+	if key, revision = p.key(), p.number("revision"); p.err != nil {
+		return "", 0, kubevalue.Masked, p.err
+	}
+	visibility, err = c.parseVisibility(key)
+	return key, revision, visibility, err
+}
+
+// parseVisibility reveals the Secret data of key only if the user requests it and has the permission.
+func (c *call) parseVisibility(key string) (kubevalue.SecretVisibility, error) {
+	if c.r.URL.Query().Get("reveal") != "true" {
+		return kubevalue.Masked, nil
 	}
 	if err := c.authorize(PermissionReveal); err != nil {
-		return "", 0, kubevalue.Masked, err
+		return kubevalue.Masked, err
 	}
 	c.audit("reveal", key)
-	return key, revision, kubevalue.Revealed, nil
+	return kubevalue.Revealed, nil
 }
 
 func (c *call) serveValue() error {

@@ -113,6 +113,17 @@ export const sendJson = async <T>(method: string, path: string, body?: unknown, 
     })
   ).json();
 
+// postLines sends newline-delimited JSON.
+export const postLines = async <T>(path: string, lines: unknown[], signal?: AbortSignal): Promise<T> =>
+  (
+    await request(apiUrl(path), {
+      method: 'POST',
+      headers: { 'Content-Type': 'application/x-ndjson' },
+      body: lines.map((line) => JSON.stringify(line)).join('\n'),
+      signal,
+    })
+  ).json();
+
 // streamLines yields the lines of a newline-delimited JSON response as they arrive. Leaving the loop aborts the
 // request.
 export async function* streamLines<T extends { error?: ErrorBody }>(

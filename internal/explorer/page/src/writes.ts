@@ -1,0 +1,85 @@
+// Client for write sets (internal/explorer/write_set.go): preview many changes, then apply them by compare-and-swap.
+
+import { ApiError, postLines, targetPath, toApiError } from './api';
+import { formatKey, fromBase64 } from './keys';
+
+// Write sets a key to bytes, or to its value in the target source, or deletes it. key and bytes are base64url.
+export type Write = { key: string; bytes?: string; source?: string; revision?: number; delete?: boolean };
+export type Effect = 'create' | 'update' | 'delete' | 'unchanged' | 'refused';
+type WritePreview = { effect: Effect; reason?: string; modified: number; size: number };
+export type PreviewedWrite = WritePreview & { write: Write };
+
+// These limits fit etcd's defaults for --max-txn-ops and --max-request-bytes.
+const maxBatchWrites = 128;
+const maxBatchBytes = 1 << 20;
+
+// toBatches splits writes into transactions. A transaction contains each key three times.
+export function toBatches<T extends { write: Write; size: number }>(items: T[]): T[][] {
+  const batches: T[][] = [];
+  let batchBytes = Infinity;
+  for (const item of items) {
+    const bytes = 3 * item.write.key.length + item.size;
+    if (batchBytes + bytes > maxBatchBytes || batches.at(-1)!.length === maxBatchWrites) {
+      batches.push([]);
+      batchBytes = 0;
+    }
+    batches.at(-1)!.push(item);
+    batchBytes += bytes;
+  }
+  return batches;
+}
+
+export const toRequest = ({ write, modified }: PreviewedWrite) => ({ ...write, modified });
+
+type OnProgress = (count: number) => void;
+
+export async function previewWrites(target: string, writes: Write[], signal: AbortSignal, onProgress?: OnProgress) {
+  const previewed: PreviewedWrite[] = [];
+  for (const batch of toBatches(writes.map((write) => ({ write, size: write.bytes?.length ?? 0 })))) {
+    onProgress?.(previewed.length);
+    const lines = batch.map(({ write }) => write);
+    const previews = await postLines<WritePreview[]>(targetPath(target, 'writes/preview'), lines, signal);
+    previewed.push(...previews.map((preview, i) => ({ ...preview, write: lines[i] })));
+  }
+  return previewed;
+}
+
+async function checkUnchanged(target: string, changes: PreviewedWrite[], signal: AbortSignal) {
+  const writes = changes.map(({ write }) => write);
+  const stale = (await previewWrites(target, writes, signal)).find(
+    ({ modified }, i) => modified !== changes[i].modified,
+  );
+  if (stale)
+    throw new ApiError('conflict', `"${formatKey(fromBase64(stale.write.key))}" has changed since the preview.`);
+}
+
+// Outcome says that the first `applied` changes were made, and that the next `uncertain` ones may have been.
+export type Outcome = { applied: number; uncertain: number; failure?: ApiError };
+
+// applyWrites commits the changes in order, and stops at the first failure. The signal takes effect between
+// transactions, so that the outcome is known.
+export async function applyWrites(
+  target: string,
+  changes: PreviewedWrite[],
+  signal: AbortSignal,
+  onProgress: OnProgress,
+): Promise<Outcome> {
+  const batches = toBatches(changes);
+  let applied = 0;
+  let inFlight = 0;
+  try {
+    // Most conflicts arise while the user reads the preview. Find those before the first transaction.
+    if (batches.length > 1) await checkUnchanged(target, changes, signal);
+    for (const batch of batches) {
+      if (signal.aborted) break;
+      inFlight = batch.length;
+      await postLines(targetPath(target, 'writes/apply'), batch.map(toRequest));
+      applied += batch.length;
+      onProgress(applied);
+    }
+  } catch (reason) {
+    const failure = toApiError(reason);
+    if (reason !== signal.reason) return { applied, uncertain: failure.code === 'unavailable' ? inFlight : 0, failure };
+  }
+  return { applied, uncertain: 0 };
+}

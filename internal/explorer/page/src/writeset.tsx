@@ -1,0 +1,246 @@
+// The preview of a set of changes, and the button that applies it.
+
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { sendJson, type Target, targetPath, type Value } from './api';
+import { ErrorPanel, formatCount, Loading } from './components';
+import { DiffViewer } from './editor';
+import { formatKey, fromBase64 } from './keys';
+import { notify } from './notification';
+import { useRequest } from './request';
+import { detectLanguage, displayText } from './text';
+import {
+  applyWrites,
+  type Effect,
+  type Outcome,
+  type PreviewedWrite,
+  previewWrites,
+  toBatches,
+  toRequest,
+  type Write,
+} from './writes';
+
+type Props = {
+  target: Target;
+  // writes must keep its identity between renders: another array starts another preview.
+  writes: Write[];
+  // verb starts the label of the main button, as in "Import 3 keys".
+  verb: string;
+  onApplied: () => void;
+  onCancel: () => void;
+};
+
+// WriteSetReview shows what writes would do to target, and applies them unless a key has changed since.
+export function WriteSetReview(props: Props) {
+  const { target, writes, onCancel } = props;
+  const [attempt, setAttempt] = useState(0);
+  const [count, setCount] = useState(0);
+  const { result, failure } = useRequest(
+    (signal) => previewWrites(target.id, writes, signal, setCount),
+    [target.id, writes, attempt],
+  );
+  const onRetry = () => setAttempt(attempt + 1);
+  if (result) return <PreviewedSet {...props} previewed={result} onRetry={onRetry} />;
+  return (
+    <section class="write-set" aria-label="Preview">
+      {failure ? <ErrorPanel failure={failure} /> : <Progress label="Comparing" count={count} total={writes.length} />}
+      {failure && !attempt && <p>Nothing was changed.</p>}
+      <div class="buttons">
+        <button onClick={onCancel}>Cancel</button>
+        {failure && <button onClick={onRetry}>Try again</button>}
+      </div>
+    </section>
+  );
+}
+
+function Progress({ label, count, total }: { label: string; count: number; total: number }) {
+  return (
+    <label>
+      {label}: {count.toLocaleString('en')} of {formatCount(total, 'key')} <progress value={count} max={total} />
+    </label>
+  );
+}
+
+const keyName = ({ write }: PreviewedWrite) => formatKey(fromBase64(write.key));
+
+function describeOutcome({ applied, uncertain }: Outcome, changes: PreviewedWrite[]) {
+  if (applied === changes.length)
+    return `${formatCount(applied, 'key')} ${changes.every(({ write }) => write.delete) ? 'deleted' : 'written'}.`;
+  if (!applied && !uncertain) return 'Nothing was changed.';
+  return [
+    applied &&
+      `Changed ${applied.toLocaleString('en')} of ${formatCount(changes.length, 'key')}, up to ${keyName(changes[applied - 1])}.`,
+    uncertain && `${formatCount(uncertain, 'key')}, starting at ${keyName(changes[applied])}, may have been changed.`,
+    'A new preview shows what is left.',
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+const warnBeforeUnload = (event: Event) => event.preventDefault();
+
+function PreviewedSet({
+  target,
+  verb,
+  previewed,
+  onApplied,
+  onCancel,
+  onRetry,
+}: Props & { previewed: PreviewedWrite[]; onRetry: () => void }) {
+  const changes = useMemo(
+    () => previewed.filter(({ effect }) => effect !== 'unchanged' && effect !== 'refused'),
+    [previewed],
+  );
+  const transactions = useMemo(() => toBatches(changes).length, [changes]);
+  const [applied, setApplied] = useState<number>();
+  const [outcome, setOutcome] = useState<Outcome>();
+  const controller = useRef(new AbortController()).current;
+  const cancelButton = useRef<HTMLButtonElement>(null);
+  useEffect(() => () => controller.abort(), []);
+  const apply = async () => {
+    setApplied(0);
+    cancelButton.current?.focus();
+    addEventListener('beforeunload', warnBeforeUnload);
+    const result = await applyWrites(target.id, changes, controller.signal, setApplied);
+    removeEventListener('beforeunload', warnBeforeUnload);
+    const isMounted = !!cancelButton.current;
+    if (isMounted && result.applied < changes.length) return setOutcome(result);
+    notify(describeOutcome(result, changes));
+    if (isMounted) onApplied();
+  };
+  const isApplying = applied !== undefined && !outcome;
+  return (
+    <section class="write-set" aria-label="Preview">
+      {outcome?.failure && <ErrorPanel failure={outcome.failure} />}
+      {outcome ? (
+        <p role="alert">{describeOutcome(outcome, changes)}</p>
+      ) : isApplying ? (
+        <Progress label="Applying" count={applied} total={changes.length} />
+      ) : (
+        <>
+          <WriteList target={target} previewed={previewed} />
+          <AtomicityNote transactions={transactions} />
+        </>
+      )}
+      <div class="buttons">
+        <button ref={cancelButton} onClick={isApplying ? () => controller.abort() : onCancel}>
+          {isApplying ? 'Stop' : outcome ? 'Close' : 'Cancel'}
+        </button>
+        {outcome && (
+          <button class="main" onClick={onRetry}>
+            Preview again
+          </button>
+        )}
+        {applied === undefined && changes.length > 0 && (
+          <button
+            class={changes.some(({ write }) => write.delete) ? 'main danger' : 'main'}
+            onClick={() => void apply()}
+          >
+            {verb} {formatCount(changes.length, 'key')}
+          </button>
+        )}
+      </div>
+    </section>
+  );
+}
+
+function AtomicityNote({ transactions }: { transactions: number }) {
+  if (!transactions) return <p class="note">Nothing would change.</p>;
+  return transactions === 1 ? (
+    <p class="note">
+      <strong>Atomic:</strong> one transaction. If one of its keys changes before you confirm, nothing is applied.
+    </p>
+  ) : (
+    <p class="note warning">
+      <strong>Not atomic:</strong> this takes {formatCount(transactions, 'transaction')}, and other clients see the
+      steps. It stops if a key has changed since this preview. Earlier transactions are not undone.
+    </p>
+  );
+}
+
+// The effects that destroy data are listed first.
+const effectLabels: [Effect, string][] = [
+  ['delete', 'to delete'],
+  ['update', 'to overwrite'],
+  ['create', 'to create'],
+  ['refused', 'not allowed, and skipped'],
+  ['unchanged', 'unchanged'],
+];
+
+function WriteList({ target, previewed }: { target: Target; previewed: PreviewedWrite[] }) {
+  const groups = effectLabels
+    .map(([effect, label]) => ({ effect, label, rows: previewed.filter((row) => row.effect === effect) }))
+    .filter(({ rows }) => rows.length);
+  return (
+    <>
+      {groups.map(({ effect, label, rows }) => (
+        <details key={effect} class={`effect ${effect}`} open={effect !== 'unchanged'}>
+          <summary>
+            {formatCount(rows.length, 'key')} {label}
+          </summary>
+          <WriteRows target={target} rows={rows} />
+        </details>
+      ))}
+    </>
+  );
+}
+
+function WriteRows({ target, rows }: { target: Target; rows: PreviewedWrite[] }) {
+  const [limit, setLimit] = useState(200);
+  const [expanded, setExpanded] = useState<PreviewedWrite>();
+  return (
+    <ul>
+      {rows.slice(0, limit).map((row, i) => (
+        <li key={row.write.key}>
+          {row.reason !== rows[i - 1]?.reason && <p class="quiet">{row.reason}</p>}
+          <button
+            class="row"
+            aria-expanded={row === expanded}
+            onClick={() => setExpanded(row === expanded ? undefined : row)}
+          >
+            <bdi>{keyName(row)}</bdi>
+          </button>
+          {row === expanded && <WriteDiff target={target} write={toRequest(row)} />}
+        </li>
+      ))}
+      {rows.length > limit && (
+        <li>
+          <p>
+            <button onClick={() => setLimit(4 * limit)}>Show more</button>
+          </p>
+        </li>
+      )}
+    </ul>
+  );
+}
+
+// WriteDiff compares a key at the mod revision write.modified with the value that write would give it.
+export function WriteDiff({ target, write }: { target: Target; write: Write & { modified: number } }) {
+  const [reveal, setReveal] = useState(false);
+  const { result, failure } = useRequest(
+    () => sendJson<{ before?: Value; after?: Value }>('POST', targetPath(target.id, 'writes/diff'), write, { reveal }),
+    [target.id, write.key, write.modified, reveal],
+  );
+  if (failure) return <ErrorPanel failure={failure} />;
+  if (!result) return <Loading subject="the values" />;
+  const { before, after } = result;
+  const value = after ?? before;
+  if (!value) return <p class="quiet">The key does not exist.</p>;
+  const note = before?.note ?? after?.note;
+  return (
+    <>
+      {(before?.masked || after?.masked) && (
+        <p class="note">
+          Values of Secrets are masked here.{' '}
+          {target.reveals && <button onClick={() => setReveal(true)}>Show them</button>}
+        </p>
+      )}
+      {note && <p class="note">{note}</p>}
+      <DiffViewer
+        before={before ? displayText(before) : ''}
+        after={after ? displayText(after) : ''}
+        label="What would change"
+        language={detectLanguage(value)}
+      />
+    </>
+  );
+}
