@@ -6,7 +6,9 @@ package explorer
 //	GET    targets                                        TargetList
 //	GET    targets/{target}                               Target, with its members
 //	GET    targets/{target}/level?prefix&from&limit&revision   lines of LevelLine
-//	GET    targets/{target}/search?prefix&text            lines of SearchLine
+//	GET    targets/{target}/search?prefix&text&values&ignoreCase   lines of SearchLine
+//	GET    targets/{target}/keys?prefix                   lines of FolderLine, without values
+//	GET    targets/{target}/export?prefix                 lines of FolderLine
 //	GET    targets/{target}/value?key&revision&reveal     Value
 //	GET    targets/{target}/download?key&revision&reveal  the stored bytes, as a file
 //	GET    targets/{target}/history?key&revision&reveal   History
@@ -89,10 +91,11 @@ type LevelEnd struct {
 
 // SearchLine reports the progress of a search. The last line has Done set.
 type SearchLine struct {
-	Keys     []string `json:"keys,omitempty"` // Keys are the matches since the previous line, in base64url.
-	KeysSeen int      `json:"seen"`           // KeysSeen is the number of keys scanned so far.
+	Keys     []string `json:"keys,omitempty"`   // Keys are the matches since the previous line, in base64url.
+	KeysSeen int      `json:"seen"`             // KeysSeen is the number of keys scanned so far.
+	Masked   int      `json:"masked,omitempty"` // Masked counts the values whose Secret data was not searched.
 	Done     bool     `json:"done,omitempty"`
-	More     bool     `json:"more,omitempty"` // More is true if the search stopped at keyspace.MaxMatches.
+	More     bool     `json:"more,omitempty"` // More is true if the search stopped at maxMatches.
 	Error    *Error   `json:"error,omitempty"`
 }
 

@@ -64,43 +64,6 @@ func (c *call) serveLevel() error {
 	return c.sendLine(LevelLine{End: &LevelEnd{Next: encodeBase64(page.From), Revision: page.Revision}})
 }
 
-// serveSearch streams the keys under a prefix that contain a substring. It stops when the browser cancels the request.
-func (c *call) serveSearch() error {
-	p := c.params()
-	prefix, text := p.decoded("prefix"), p.decoded("text")
-	if p.err != nil {
-		return p.err
-	}
-	ctx, finishSearch := c.limits.startSearch(c.r.Context(), c.user.Name())
-	defer finishSearch()
-	release, err := c.limits.acquire("searches", c.resolved.ID, maxSearches)
-	if err != nil {
-		return err
-	}
-	defer release()
-	c.audit("search", prefix)
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	line, matchCount := SearchLine{}, 0
-	err = c.Search(ctx, prefix, text, func(progress keyspace.SearchProgress) {
-		line = SearchLine{KeysSeen: progress.Scanned}
-		for _, key := range progress.Keys {
-			line.Keys = append(line.Keys, encodeBase64(key))
-		}
-		matchCount += len(progress.Keys)
-		if err := c.sendLine(line); err != nil {
-			cancel(err)
-		}
-	})
-	if ctx.Err() != nil {
-		return context.Cause(ctx)
-	}
-	if err != nil {
-		return err
-	}
-	return c.sendLine(SearchLine{KeysSeen: line.KeysSeen, Done: true, More: matchCount == keyspace.MaxMatches})
-}
-
 // These limits truncate the list of leases, because etcd limits neither the leases nor their keys.
 const (
 	maxLeases    = 1000

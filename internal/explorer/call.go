@@ -35,6 +35,8 @@ func (s *Server) newAPIHandler() http.Handler {
 		{"GET", "", PermissionRead, (*call).serveTarget},
 		{"GET", "/level", PermissionRead, (*call).serveLevel},
 		{"GET", "/search", PermissionRead, (*call).serveSearch},
+		{"GET", "/keys", PermissionRead, (*call).serveKeys},
+		{"GET", "/export", PermissionRead, (*call).serveExport},
 		{"GET", "/value", PermissionRead, (*call).serveValue},
 		{"GET", "/download", PermissionRead, (*call).serveDownload},
 		{"GET", "/history", PermissionRead, (*call).serveHistory},

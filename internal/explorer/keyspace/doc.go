@@ -2,7 +2,7 @@
 // avoids delaying the cluster's writers.
 //
 // Before 3.7, etcd counts all keys in the range of a request, regardless of its limit, and blocks writers meanwhile.
-// So this package never requests a wide range: it streams from etcd 3.7, and requests small ranges from older members
+// So this package avoids wide ranges: it streams from etcd 3.7, and requests small ranges from older members
 // (walk.go). Each listing is read at one revision.
 //
 // Keys and values are strings that may contain arbitrary bytes.

@@ -3,6 +3,7 @@ package keyspace
 import (
 	"context"
 
+	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -18,6 +19,11 @@ type rangeSizer struct {
 	minDepth int
 	// lastWasSparse is true after a range with few keys.
 	lastWasSparse bool
+	// wideKeys is the number of keys that may still be read without narrowing the range. Finding the keys with narrow
+	// ranges takes dozens of round trips.
+	wideKeys int
+	// keyBytes is the mean size of a key and its value in the last page, or 0 before the first page.
+	keyBytes int
 }
 
 const (
@@ -25,14 +31,29 @@ const (
 	// pageSize limits the keys of one request, because a non-streaming member also reads their values. A caller that
 	// wants fewer keys is skipping from folder to folder.
 	pageSize = 100
+	// widePageSize replaces pageSize in a small scan of keys. It is the page size of Kubernetes clients.
+	widePageSize = 500
 	// maxRangeDepth limits the length of a range's end, because a request fits only one key of the maximum size.
 	maxRangeDepth = 1024
 )
 
+// pageLimit returns the largest number of keys for the next page.
+func (r *rangeSizer) pageLimit(withValues bool) int {
+	switch {
+	case withValues && r.keyBytes == 0:
+		return minBatchKeys
+	case withValues:
+		return min(pageSize, 1+maxBatchBytes/r.keyBytes)
+	case r.wideKeys > 0:
+		return widePageSize
+	}
+	return pageSize
+}
+
 func (r *rangeSizer) fetchPage(
-	ctx context.Context, m *member, from, end string, want int, opts []clientv3.OpOption,
-) (keys []string, cursor string, err error) {
-	rangeEnd, limit := r.nextEnd(from, end), min(want, pageSize)
+	ctx context.Context, m *member, from, end string, limit int, opts []clientv3.OpOption,
+) (kvs []*mvccpb.KeyValue, cursor string, err error) {
+	rangeEnd := r.nextEnd(from, end)
 	resp, err := m.Get(ctx, from, append(opts, clientv3.WithRange(rangeEnd), clientv3.WithLimit(int64(limit)))...)
 	if status.Code(err) == codes.ResourceExhausted && limit > 1 {
 		return r.fetchPage(ctx, m, from, end, max(1, limit/10), opts) // The keys are too large for one response.
@@ -40,17 +61,25 @@ func (r *rangeSizer) fetchPage(
 	if err != nil {
 		return nil, "", err
 	}
-	keys = appendKeys(keys, resp.Kvs)
+	keys, size := appendKeys(nil, resp.Kvs), 0
+	for i, kv := range resp.Kvs {
+		size += len(kv.Key) + len(kv.Value)
+		r.keyBytes = size / (i + 1)
+	}
+	if resp.Count > int64(r.wideKeys) {
+		r.wideKeys = 0 // The member would count all these keys again for each page.
+	}
 	cursor = rangeEnd
 	if resp.More {
 		cursor = nextKey(keys[len(keys)-1])
 	}
-	r.adjust(keys, limit, resp.Count > int64(4*limit), resp.Count < int64(limit/2))
-	return keys, cursor, nil
+	r.adjust(keys, limit, resp.Count > int64(4*limit), resp.Count < int64(max(1, limit/2)))
+	return resp.Kvs, cursor, nil
 }
 
 // adjust sizes the next range, from the first keys of the last range and whether it had too many or too few.
 func (r *rangeSizer) adjust(keys []string, want int, tooMany, tooFew bool) {
+	r.wideKeys -= len(keys)
 	sparseTwice := tooFew && r.lastWasSparse
 	r.lastWasSparse = tooFew && !sparseTwice
 	switch {
@@ -67,6 +96,9 @@ func (r *rangeSizer) adjust(keys []string, want int, tooMany, tooFew bool) {
 
 // nextEnd returns the end of the range that starts at from. It is never after end.
 func (r *rangeSizer) nextEnd(from, end string) string {
+	if r.wideKeys > 0 {
+		return end
+	}
 	r.depth = min(r.depth, len(from), max(r.minDepth, maxRangeDepth))
 	prefix, lastByte := from[:r.depth-1], int(from[r.depth-1])+r.width
 	rangeEnd := prefixEnd(prefix)

@@ -57,12 +57,12 @@ func TestRangeSizerLimitsCountedKeys(t *testing.T) {
 	}
 }
 
-// TestSearchInRanges verifies that a search in estimated ranges finds the same keys as a full scan.
-func TestSearchInRanges(t *testing.T) {
+// TestScanInRanges verifies that a scan in estimated ranges finds all keys.
+func TestScanInRanges(t *testing.T) {
 	t.Parallel()
 	c, etcd, _ := startCluster(t, "a")
 	r := rand.New(rand.NewPCG(1, 0))
-	keys := registryKeys(5000)
+	keys := registryKeys(smallScanKeys + 1000)
 	for range 50 {
 		for _, key := range randomKeys(r) {
 			keys = append(keys, "/registry/"+key, key)
@@ -81,7 +81,6 @@ func TestSearchInRanges(t *testing.T) {
 	}
 	for _, noStreaming := range []bool{false, true} {
 		c.members[0].noStreaming.Store(noStreaming)
-		checkSearch(t, c, "", "pod-07", keys)
-		checkSearch(t, c, "", "zz/10", keys)
+		checkScan(t, c, keys)
 	}
 }

@@ -108,7 +108,7 @@ func TestLevels(t *testing.T) {
 	checkRandomTrees(t, c, trees, false, true)
 }
 
-// checkRandomTrees checks each level of random trees, and a search, once for each given value of member.noStreaming.
+// checkRandomTrees checks each level of random trees, and a scan, once for each given value of member.noStreaming.
 func checkRandomTrees(t *testing.T, c *Client, trees uint64, noStreamingModes ...bool) {
 	t.Helper()
 	etcd := c.clusterClient
@@ -128,25 +128,31 @@ func checkRandomTrees(t *testing.T, c *Client, trees uint64, noStreamingModes ..
 					t.Fatalf("seed %d, noStreaming %t, %q:\n got %q\nwant %q\nkeys %q", seed, noStreaming, prefix, got, want, keys)
 				}
 			}
-			checkSearch(t, c, "", edgeCaseNames[r.IntN(len(edgeCaseNames))], keys)
+			checkScan(t, c, keys)
 		}
 	}
 }
 
-// checkSearch compares the result of Search with a full scan of keys.
-func checkSearch(t *testing.T, c *Client, prefix, text string, keys []string) {
+// checkScan verifies that Scan returns exactly keys, with and without values.
+func checkScan(t *testing.T, c *Client, keys []string) {
 	t.Helper()
-	var got, want []string
-	scanned := 0
-	must(t, c.Search(t.Context(), prefix, text, func(f SearchProgress) { got, scanned = append(got, f.Keys...), f.Scanned }))
-	for _, key := range keys {
-		if strings.Contains(key, text) {
-			want = append(want, key)
+	for _, withValues := range []bool{false, true} {
+		if got := scanKeys(t, c, ScanOptions{Values: withValues}); !slices.Equal(got, keys) {
+			t.Fatalf("values %t: got %d keys, want %d:\n%.2000s", withValues, len(got), len(keys), fmt.Sprintf("%q", got))
 		}
 	}
-	if !slices.Equal(got, want) || scanned != len(keys) {
-		t.Fatalf("search for %q:\n got %q, %d keys seen\nwant %q of %d", text, got, scanned, want, len(keys))
-	}
+}
+
+func scanKeys(t *testing.T, c *Client, options ScanOptions) (keys []string) {
+	t.Helper()
+	_, err := c.Scan(t.Context(), options, func(batch []KeyValue, _ int64) error {
+		for _, kv := range batch {
+			keys = append(keys, kv.Key)
+		}
+		return nil
+	})
+	must(t, err)
+	return keys
 }
 
 // TestPagesAreOfOneRevision verifies that later pages ignore concurrent writes until their revision is compacted.

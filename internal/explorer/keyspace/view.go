@@ -15,6 +15,8 @@ var ErrCompacted = errors.New("this revision was compacted: etcd has only later 
 type view struct {
 	*Client
 	revision int64
+	// withValues makes fetchBatch read values too.
+	withValues bool
 }
 
 // read runs request as a serializable read on one member. If the member has not reached the revision yet, it retries

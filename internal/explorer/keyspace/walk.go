@@ -41,12 +41,12 @@ func (v *view) walkOnce(ctx context.Context, prefix, from string, visit visitor)
 	if err != nil {
 		return from, err
 	}
-	keys, cursor, end := appendKeys(nil, resp.Kvs), nextKey(from), prefixEnd(prefix)
+	kvs, cursor, end := resp.Kvs, nextKey(from), prefixEnd(prefix)
 	r := rangeSizer{minDepth: len(prefix) + 1, depth: len(cursor), width: 1}
 	for want := minBatchKeys; ; want = min(2*want, maxBatchKeys) {
 		atEnd := cursor == end // isBefore cannot detect this if end is unbounded, which sorts before all keys.
-		if len(keys) > 0 {
-			resumeFrom := visit(keys)
+		if len(kvs) > 0 {
+			resumeFrom := visit(appendKeys(nil, kvs))
 			if resumeFrom == stopWalk {
 				return cursor, nil
 			}
@@ -58,40 +58,45 @@ func (v *view) walkOnce(ctx context.Context, prefix, from string, visit visitor)
 			return cursor, nil
 		}
 		from = cursor
-		if keys, cursor, err = v.fetchBatch(ctx, from, end, want, &r); err != nil {
+		if kvs, cursor, err = v.fetchBatch(ctx, from, end, want, &r); err != nil {
 			return from, err
 		}
 	}
 }
 
 // fetchBatch returns the first keys of the range [from, end), possibly none. They are all the keys in [from, cursor).
-func (v *view) fetchBatch(ctx context.Context, from, end string, want int, r *rangeSizer) (keys []string, cursor string, err error) {
+func (v *view) fetchBatch(ctx context.Context, from, end string, want int, r *rangeSizer) (kvs []*mvccpb.KeyValue, cursor string, err error) {
 	err = v.read(ctx, func(ctx context.Context, m *member, opts ...clientv3.OpOption) error {
-		opts = append(opts, clientv3.WithKeysOnly())
+		if !v.withValues {
+			opts = append(opts, clientv3.WithKeysOnly())
+		}
 		if !m.noStreaming.Load() {
 			rangeEnd := end
 			if want >= pageSize {
 				rangeEnd = r.nextEnd(from, end)
 			}
-			keys, cursor, err = streamKeys(ctx, m, from, rangeEnd, want, opts)
+			kvs, cursor, err = streamKeys(ctx, m, from, rangeEnd, want, opts)
 			if err == nil {
-				r.adjust(keys, want, cursor != rangeEnd, len(keys) < want/2)
+				r.adjust(appendKeys(nil, kvs), want, cursor != rangeEnd, len(kvs) < want/2)
 			}
-			if status.Code(err) != codes.Unimplemented {
+			switch code := status.Code(err); {
+			case code == codes.Unimplemented:
+				m.noStreaming.Store(true)
+			case code == codes.ResourceExhausted && v.withValues: // A chunk is too large, and only a page can be smaller.
+			default:
 				return err
 			}
-			m.noStreaming.Store(true)
 		}
-		keys, cursor, err = r.fetchPage(ctx, m, from, end, want, opts)
+		kvs, cursor, err = r.fetchPage(ctx, m, from, end, min(want, r.pageLimit(v.withValues)), opts)
 		return err
 	})
-	return keys, cursor, err
+	return kvs, cursor, err
 }
 
 // streamKeys reads the first keys of a range stream and cancels it. For a stream, etcd does not count the range, and
 // sends growing chunks that start at ten keys. By the time of cancellation it has read three times as many keys,
 // unless the range ends earlier. This read-ahead is the main cost of a search for writers.
-func streamKeys(ctx context.Context, m *member, from, end string, want int, opts []clientv3.OpOption) (keys []string, cursor string, err error) {
+func streamKeys(ctx context.Context, m *member, from, end string, want int, opts []clientv3.OpOption) (kvs []*mvccpb.KeyValue, cursor string, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	chunks, err := m.GetStream(ctx, from, append(opts, clientv3.WithRange(end))...)
 	if err != nil {
@@ -103,20 +108,20 @@ func streamKeys(ctx context.Context, m *member, from, end string, want int, opts
 		for range chunks { // Drain the channel so that the client's goroutine exits.
 		}
 	}()
-	for size := 0; len(keys) < want && size < maxBatchBytes; {
+	for size := 0; len(kvs) < want && size < maxBatchBytes; {
 		chunk, ok := <-chunks
 		if !ok {
-			return keys, end, nil
+			return kvs, end, nil
 		}
 		if err := chunk.Err(); err != nil {
 			return nil, "", err
 		}
-		keys = appendKeys(keys, chunk.Kvs)
+		kvs = append(kvs, chunk.Kvs...)
 		for _, kv := range chunk.Kvs {
-			size += len(kv.Key)
+			size += len(kv.Key) + len(kv.Value)
 		}
 	}
-	return keys, nextKey(keys[len(keys)-1]), nil
+	return kvs, nextKey(string(kvs[len(kvs)-1].Key)), nil
 }
 
 func appendKeys(keys []string, kvs []*mvccpb.KeyValue) []string {
