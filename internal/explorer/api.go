@@ -10,7 +10,7 @@ package explorer
 //	GET    targets/{target}/keys?prefix                   lines of FolderLine, without values
 //	GET    targets/{target}/export?prefix                 lines of FolderLine
 //	GET    targets/{target}/value?key&revision&reveal     Value
-//	GET    targets/{target}/download?key&revision&reveal  the stored bytes, as a file
+//	GET    targets/{target}/download?key&revision&reveal  the stored bytes as a file; with text=true, Value.Text
 //	GET    targets/{target}/history?key&revision&reveal   History
 //	GET    targets/{target}/watch?prefix&revision         server-sent events, each a Change, or an ActiveMember named "member"
 //	GET    targets/{target}/leases                        lines of Lease
@@ -114,12 +114,14 @@ type Value struct {
 	Kind       string `json:"kind,omitempty"`
 	// Text is the readable form: the YAML of a Kubernetes object, or the value itself. It is empty for binary values.
 	Text string `json:"text,omitempty"`
+	// RawFields is true if Text lists protobuf field numbers instead of YAML.
+	RawFields bool `json:"rawFields,omitempty"`
 	// Bytes is the stored value in base64url. It is empty if the value is masked or larger than 1 MiB.
 	Bytes string `json:"bytes,omitempty"`
 	// Masked is true if Secret data was omitted from Text. Revealed is true if Secret data is included.
 	Masked   bool `json:"masked,omitempty"`
 	Revealed bool `json:"revealed,omitempty"`
-	// Note explains why the value is not shown as a Kubernetes object, if the user might expect one.
+	// Note explains why the value is not shown as a complete Kubernetes object, if the user might expect one.
 	Note string `json:"note,omitempty"`
 	// ReadOnlyReason explains why the value cannot be edited, and names the alternative. It is empty if the value is
 	// editable.
@@ -149,9 +151,11 @@ type Change struct {
 	More int `json:"more,omitempty"`
 }
 
-// ActiveMember names the member that serves reads. It is sent when a watch starts, and whenever a field changes.
+// ActiveMember names the member that serves reads. It is sent when etcd has confirmed a watch, and whenever a field changes.
 type ActiveMember struct {
 	Member string `json:"member"`
+	// Revision is that member's revision. It also reflects changes outside the watched prefix.
+	Revision int64 `json:"revision"`
 	// Unavailable is the endpoint of the last member that failed to respond. It is cleared when that member recovers.
 	Unavailable string `json:"away,omitempty"`
 }

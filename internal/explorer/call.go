@@ -200,8 +200,12 @@ func sendError(w http.ResponseWriter, err error) {
 	sendJSON(w, httpStatusByCode[e.Code], e)
 }
 
-// sendError sends err as the response, or as the last line if streaming has started.
+// sendError sends err as the response, or as the last line or event if streaming has started.
 func (c *call) sendError(err error) {
+	if c.w.Header().Get("Content-Type") == eventStreamType {
+		_ = c.writeAndFlush(formatEvent("event: failed\n", toAPIError(err)))
+		return
+	}
 	if c.streaming {
 		_ = c.sendLine(struct {
 			Error *Error `json:"error"`

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -60,7 +61,6 @@ func toAPIError(err error) *Error {
 
 func classifyError(err error) *Error {
 	var apiErr *Error
-	var etcdErr interface{ Code() codes.Code } // clientv3 wraps the errors of members in a type with this method.
 	switch {
 	case errors.As(err, &apiErr):
 		return apiErr
@@ -80,12 +80,34 @@ func classifyError(err error) *Error {
 		return &Error{Code: CodeUnavailable, Message: "etcd did not answer in time, and the change may have been made. Read the key again."}
 	case errors.Is(err, context.DeadlineExceeded):
 		return &Error{Code: CodeUnavailable, Message: "etcd did not answer in time. Try again."}
+	}
+	return classifyEtcdError(err)
+}
+
+// transportNoise removes gRPC's wrapping from the cause of a connection error.
+var transportNoise = strings.NewReplacer(
+	"rpc error: code = Unavailable desc = ", "", "last connection error: ", "", "connection error: desc = ", "", "transport: ", "",
+	"Error while dialing: ", "", `\"`, `"`, `"`, "")
+
+const signInAdvice = "To sign in to etcd, run kubectl quorate ui with --user."
+
+// classifyEtcdError classifies an error from a member, or from the connection to it.
+func classifyEtcdError(err error) *Error {
+	var etcdErr interface{ Code() codes.Code } // clientv3 wraps the errors of members in a type with this method.
+	switch {
 	case status.Code(err) == codes.Unavailable:
-		return &Error{Code: CodeUnavailable, Message: "No member of etcd answers. " +
-			"Check that the cluster runs and is not hibernated, then try again. The cause: " + bounds.SanitizeText(status.Convert(err).Message())}
+		return &Error{Code: CodeUnavailable, Message: "No member of etcd answers: " + transportNoise.Replace(bounds.SanitizeText(err.Error())) +
+			". Check that the cluster runs and is not hibernated."}
+	case errors.Is(err, rpctypes.ErrNoLeader):
+		return &Error{Code: CodeUnavailable, Message: "etcd has no leader, so its keys may be out of date. " +
+			"If this lasts, check that a majority of the members run and reach each other."}
+	case errors.Is(err, rpctypes.ErrUserEmpty):
+		return &Error{Code: CodeDenied, Message: "etcd has authentication enabled. " + signInAdvice}
+	case errors.Is(err, rpctypes.ErrAuthFailed):
+		return &Error{Code: CodeDenied, Message: "etcd rejected the user name or password. " + signInAdvice}
 	case errors.As(err, &etcdErr) && etcdErr.Code() == codes.PermissionDenied:
-		return &Error{Code: CodeDenied, Message: "This etcd user has no permission to read or change these keys. " +
-			"Open a folder that the user can read: type its name, including the trailing slash."}
+		return &Error{Code: CodeDenied, Message: "etcd has authentication enabled, and this user has no permission to read or change these keys. " +
+			"Open a folder that the user can read: type its name, including the trailing slash. For another user, run kubectl quorate ui with --user."}
 	case errors.As(err, &etcdErr) && etcdErr.Code() == codes.OutOfRange:
 		return &Error{Code: CodeInvalid, Message: "etcd has not reached this revision yet."}
 	case errors.As(err, &etcdErr) && slices.Contains([]codes.Code{codes.InvalidArgument, codes.FailedPrecondition, codes.ResourceExhausted}, etcdErr.Code()):

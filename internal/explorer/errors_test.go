@@ -103,8 +103,8 @@ func TestMemberVersionIsBounded(t *testing.T) {
 }
 
 func TestNoMemberAnswers(t *testing.T) {
-	got := toAPIError(status.Error(codes.Unavailable, "connection refused")).Message
-	if !strings.Contains(got, "hibernated") || !strings.HasSuffix(got, "The cause: connection refused") {
+	got := toAPIError(status.Error(codes.Unavailable, `connection error: desc = "transport: Error while dialing: connection refused"`)).Message
+	if !strings.Contains(got, "hibernated") || !strings.HasPrefix(got, "No member of etcd answers: connection refused. ") {
 		t.Errorf("message = %q", got)
 	}
 }

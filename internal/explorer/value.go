@@ -79,7 +79,8 @@ func (c *call) explainMissingKey(key string, revision int64) error {
 	return &Error{Code: CodeNotFound, Message: fmt.Sprintf("This key was deleted at revision %d.", lastRevision+1), LastRevision: lastRevision}
 }
 
-// serveDownload responds with the stored bytes. A value with Secret data can be downloaded only when it is revealed.
+// serveDownload responds with the stored bytes, or on request with the readable form of a Kubernetes object. A value
+// with Secret data can be downloaded only when it is revealed.
 func (c *call) serveDownload() error {
 	key, revision, visibility, err := c.parseValueQuery()
 	if err != nil {
@@ -87,10 +88,18 @@ func (c *call) serveDownload() error {
 	}
 	c.audit("download", key)
 	var stored []byte
-	isMasked := false
+	isMasked, extension := false, ".value"
 	err = c.withValue(key, revision, func(kv keyspace.KeyValue) {
 		stored = []byte(kv.Value)
 		isMasked = visibility == kubevalue.Masked && kubevalue.HasSecrets(stored)
+		if c.r.URL.Query().Get("text") != "true" {
+			return
+		}
+		if v := renderValue(kv, visibility); v.RawFields {
+			stored, extension = []byte(v.Text), ".txt"
+		} else if v.Kind != "" && v.Text != "" {
+			stored, extension = []byte(v.Text), ".yaml"
+		}
 	})
 	if err != nil {
 		return err
@@ -100,13 +109,13 @@ func (c *call) serveDownload() error {
 	}
 	c.w.Header().Set("Content-Type", "application/octet-stream")
 	c.w.Header().Set("Content-Length", strconv.Itoa(len(stored)))
-	c.w.Header().Set("Content-Disposition", "attachment; filename="+strconv.Quote(downloadFileName(key)))
+	c.w.Header().Set("Content-Disposition", "attachment; filename="+strconv.Quote(downloadFileName(key)+extension))
 	_ = http.NewResponseController(c.w).SetWriteDeadline(time.Now().Add(4 * writeTimeout)) // The value may be large.
 	_, _ = c.w.Write(stored)
 	return nil
 }
 
-// downloadFileName derives a portable file name from the last segment of key.
+// downloadFileName derives a portable file name, without an extension, from the last segment of key.
 func downloadFileName(key string) string {
 	name := strings.Map(func(r rune) rune {
 		if r == '.' || r == '-' || r == '_' || r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' {
@@ -114,7 +123,7 @@ func downloadFileName(key string) string {
 		}
 		return '_'
 	}, key[strings.LastIndex(strings.TrimSuffix(key, "/"), "/")+1:])
-	return strings.Trim(name[:min(len(name), 100)], ".") + ".value"
+	return strings.Trim(name[:min(len(name), 100)], ".")
 }
 
 // These limits truncate the history of a key.
@@ -187,9 +196,9 @@ func renderValue(kv keyspace.KeyValue, visibility kubevalue.SecretVisibility) Va
 	v.setType(decoded, decoded.HasSecrets, visibility)
 	switch {
 	case decoded.YAML != "":
-		v.Text = decoded.YAML
+		v.Text, v.Note = decoded.YAML, decoded.Incomplete
 	case decoded.Fields != "":
-		v.Text, v.Note = decoded.Fields, decoded.ReadOnly
+		v.Text, v.Note, v.RawFields = decoded.Fields, decoded.ReadOnly, true
 	case isObject || isRegistryKey(kv.Key) || decoded.Format == kubevalue.Protobuf:
 		v.Note = decoded.ReadOnly
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/quorate/quorate/internal/explorer/keyspace"
@@ -25,18 +26,40 @@ func (c *call) serveWatch() error {
 	c.audit("watch", prefix)
 	ctx, cancel := context.WithCancel(c.r.Context())
 	defer cancel()
-	c.w.Header().Set("Content-Type", "text/event-stream")
+	c.w.Header().Set("Content-Type", eventStreamType)
 	if err := c.writeAndFlush([]byte(": it begins\n\n")); err != nil {
 		return nil
 	}
 	var buffer changeBuffer
-	watchErr := make(chan error, 1)
+	watchErr := make(chan error, 2)
 	go func() { watchErr <- c.Watch(ctx, prefix, revision, buffer.add) }()
-	return c.streamChanges(ctx, &buffer, watchErr)
+	go func() { watchErr <- c.pingLoop(ctx, prefix, &buffer.revision) }()
+	return c.streamChanges(&buffer, watchErr)
+}
+
+const (
+	eventStreamType = "text/event-stream"
+	pingInterval    = 2 * time.Second
+)
+
+// pingLoop tracks etcd's revision until no member answers. A watch alone cannot tell an idle etcd from a dead one.
+func (c *call) pingLoop(ctx context.Context, prefix string, revision *atomic.Int64) error {
+	for {
+		current, err := c.Ping(ctx, prefix)
+		if err != nil {
+			return err
+		}
+		revision.Store(current)
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(pingInterval):
+		}
+	}
 }
 
 // streamChanges flushes the buffered changes four times a second, which is fast enough for a human reader.
-func (c *call) streamChanges(ctx context.Context, buffer *changeBuffer, watchErr <-chan error) error {
+func (c *call) streamChanges(buffer *changeBuffer, watchErr <-chan error) error {
 	ticker := time.NewTicker(time.Second / flushesPerSecond)
 	defer ticker.Stop()
 	var lastSent ActiveMember
@@ -44,18 +67,13 @@ func (c *call) streamChanges(ctx context.Context, buffer *changeBuffer, watchErr
 		var out []byte
 		select {
 		case err := <-watchErr:
-			if cause := c.cancelCause(); cause != nil {
-				err = cause
-			} else if ctx.Err() != nil {
-				return nil // the page was closed
-			}
-			_ = c.writeAndFlush(append(buffer.drain(), formatEvent("event: failed\n", toAPIError(err))...))
-			return nil
+			_ = c.writeAndFlush(buffer.drain())
+			return err
 		case <-ticker.C:
 			out = buffer.drain()
 		}
-		var current ActiveMember
-		if current.Member, current.Unavailable = c.ActiveMember(); current != lastSent {
+		current := ActiveMember{Revision: buffer.revision.Load()}
+		if current.Member, current.Unavailable = c.ActiveMember(); current != lastSent && current.Revision > 0 && buffer.confirmed.Load() {
 			out, lastSent = append(out, formatEvent("event: member\n", current)...), current
 		}
 		if len(out) == 0 && idleTicks < 15*flushesPerSecond {
@@ -78,9 +96,13 @@ const flushesPerSecond = 4
 type changeBuffer struct {
 	mu      sync.Mutex
 	pending []Change
+
+	confirmed atomic.Bool  // confirmed is true once etcd has created the watch.
+	revision  atomic.Int64 // revision is the result of the last ping.
 }
 
 func (s *changeBuffer) add(events []keyspace.Event) {
+	s.confirmed.Store(true)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, e := range events {

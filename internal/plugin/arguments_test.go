@@ -52,6 +52,8 @@ contexts: [{name: test, context: {cluster: c, namespace: team}}, {name: prod, co
 		"etcdctl demo -- del k -n other":       "before the --",
 		"etcdctl demo -- --context=prod del k": "before the --",
 		"restart demo -- -n other":             "before the --",
+		"status demo -w -o json":               "cannot be combined",
+		"logs demo --level loud":               "unknown level",
 		"status demo -A":                       "Use -n",
 		"scale demo --replicas=0":              "hibernate",
 	} {

@@ -75,11 +75,7 @@ func Open(ctx context.Context, target Target) (*Client, error) {
 		return nil, err
 	}
 	target.meter, _ = ctx.Value(meterKey{}).(Meter)
-	clusterClient, err := newEtcdClient(target, clientv3.Config{Endpoints: target.Endpoints})
-	if err != nil {
-		return nil, cmp.Or(checkCertificateAccepted(ctx, target), err)
-	}
-	c := &Client{clusterClient: clusterClient}
+	c := &Client{}
 	var lastErr error
 	for _, endpoint := range target.Endpoints {
 		memberClient, err := newEtcdClient(target, clientv3.Config{Endpoints: []string{endpoint}, MaxUnaryRetries: 2, DialOptions: failFast})
@@ -92,6 +88,10 @@ func Open(ctx context.Context, target Target) (*Client, error) {
 		c.members = append(c.members, m)
 	}
 	if len(c.members) == 0 {
+		return nil, cmp.Or(checkCertificateAccepted(ctx, target), lastErr)
+	}
+	// This client comes last: with a password, it waits for unreachable members and reports only a timeout.
+	if c.clusterClient, lastErr = newEtcdClient(target, clientv3.Config{Endpoints: target.Endpoints}); lastErr != nil {
 		c.Close()
 		return nil, lastErr
 	}
@@ -146,7 +146,9 @@ func newEtcdClient(target Target, config clientv3.Config) (*clientv3.Client, err
 
 // Close closes all connections.
 func (c *Client) Close() {
-	_ = c.clusterClient.Close()
+	if c.clusterClient != nil {
+		_ = c.clusterClient.Close()
+	}
 	for _, m := range c.members {
 		_ = m.Close()
 	}

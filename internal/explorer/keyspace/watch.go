@@ -25,13 +25,15 @@ const maxWatchLagRevisions = 5000
 
 // Watch calls onEvents with the changes under prefix after revision; 0 means the current revision. It returns
 // ErrCompacted if revision is compacted or more than 5000 revisions old. It runs until ctx is done or an error occurs.
+// The first call of onEvents has no events, and confirms the watch. Watch waits for unreachable members: use Ping to
+// detect them.
 func (c *Client) Watch(ctx context.Context, prefix string, revision int64, onEvents func([]Event)) error {
 	if revision > 0 {
-		current := view{Client: c}
-		if _, err := current.get(ctx, cmp.Or(prefix, minKey), clientv3.WithKeysOnly()); err != nil {
+		current, err := c.Ping(ctx, prefix)
+		if err != nil {
 			return err
 		}
-		if current.revision-revision > maxWatchLagRevisions {
+		if current-revision > maxWatchLagRevisions {
 			return ErrCompacted
 		}
 		revision++
@@ -66,7 +68,7 @@ func (c *Client) watchOnce(ctx context.Context, request *pb.WatchCreateRequest, 
 		case resp.CompactRevision != 0:
 			return ErrCompacted
 		case resp.Canceled:
-			return fmt.Errorf("etcd ended the watch: %.200s", resp.CancelReason)
+			return parseCancelReason(resp.CancelReason)
 		case len(resp.Events) == 0 && (!resp.Created || request.StartRevision == 0):
 			request.StartRevision = resp.Header.GetRevision() + 1
 		}
@@ -79,4 +81,23 @@ func (c *Client) watchOnce(ctx context.Context, request *pb.WatchCreateRequest, 
 		}
 		onEvents(events)
 	}
+}
+
+// parseCancelReason restores the errors of etcd's authentication, which a watch reports only as text.
+func parseCancelReason(reason string) error {
+	for _, err := range []error{rpctypes.ErrGRPCPermissionDenied, rpctypes.ErrGRPCUserEmpty} {
+		if reason == err.Error() {
+			return err
+		}
+	}
+	return fmt.Errorf("etcd ended the watch: %.200s", reason)
+}
+
+// Ping returns the revision of the member that serves reads. It needs only the permission to read prefix.
+func (c *Client) Ping(ctx context.Context, prefix string) (revision int64, err error) {
+	ctx, cancel := context.WithTimeout(ctx, 2*requestTimeout) // One member may hang.
+	defer cancel()
+	current := view{Client: c}
+	_, err = current.get(ctx, cmp.Or(prefix, minKey), clientv3.WithCountOnly())
+	return current.revision, err
 }

@@ -3,7 +3,9 @@ package kubevalue
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -47,7 +49,23 @@ func readProtobuf(stored []byte, visibility SecretVisibility) Value {
 	if err != nil {
 		v.ReadOnly = toSentence(err)
 	}
+	if unknown, ok := errors.AsType[unknownFieldError](err); ok {
+		v.YAML = incompleteComment + v.YAML
+		v.Incomplete = fmt.Sprintf("The YAML lacks fields that this program does not know; the first is protobuf field %s. "+
+			"A different Kubernetes version stored the object. Read it with kubectl get -o yaml, or look at its bytes.",
+			strings.TrimPrefix(unknown.path, "/2/")) // Field 2 of the envelope is the object.
+	}
 	return v
+}
+
+// incompleteComment is part of the YAML, so that it also appears in diffs, copies and downloads.
+const incompleteComment = "# Incomplete: unknown fields are left out.\n"
+
+// unknownFieldError reports a stored field that decoding drops.
+type unknownFieldError struct{ path string }
+
+func (e unknownFieldError) Error() string {
+	return fmt.Sprintf("this program does not know field %s, and an edit would lose it: a different Kubernetes version stored the object", e.path)
 }
 
 // takeManagedFields removes and returns the object's managedFields. Users do not edit them, and a conversion to YAML
@@ -73,7 +91,7 @@ func checkProtobufRoundTrip(stored, jsonBytes []byte, managedFields []metav1.Man
 		return err
 	}
 	if field := findLostField(stored[len(protobufPrefix):], reencoded[len(protobufPrefix):]); field != "" {
-		return fmt.Errorf("this program does not know field %s, and an edit would lose it: a different Kubernetes version stored the object", field)
+		return unknownFieldError{field}
 	}
 	text, err := yaml.JSONToYAML(jsonBytes)
 	if err != nil {

@@ -40,6 +40,8 @@ type Value struct {
 	// YAML is the object without its managedFields. It is empty if the value is not a Kubernetes object, or is
 	// protobuf of an unknown kind.
 	YAML string
+	// Incomplete explains which stored fields YAML lacks. It is empty if this build knows all of them.
+	Incomplete string
 	// Fields lists an object of an unknown kind by its protobuf field numbers.
 	Fields string
 	// Provider names the encryption provider and key of an encrypted value, as in "aescbc:v1:key1".

@@ -57,3 +57,23 @@ func (f Format) Print(out io.Writer, v any) error {
 	encoder.SetIndent("", "  ")
 	return encoder.Encode(v)
 }
+
+// PrintItem writes v as one item of a stream: a line of JSON, or a YAML document with its separator.
+func (f Format) PrintItem(out io.Writer, v any) error {
+	if f == YAML {
+		_, err := io.WriteString(out, "---\n")
+		return errors.Join(err, f.Print(out, v))
+	}
+	return json.NewEncoder(out).Encode(v)
+}
+
+// AddFileFlag registers -o for a command that writes a file. It rejects json and yaml, which are meant as formats.
+func AddFileFlag(cmd *cobra.Command, file *string, usage string) {
+	cmd.Flags().FuncP("output", "o", usage, func(value string) error {
+		if new(Format).Set(value) == nil {
+			return errors.New("this command writes a file, and -o is its name. For a file of this name, use ./" + value)
+		}
+		*file = value
+		return nil
+	})
+}

@@ -39,6 +39,7 @@ export type Value = {
   kind?: string;
   text?: string;
   bytes?: string;
+  rawFields?: boolean;
   masked?: boolean;
   revealed?: boolean;
   note?: string;
@@ -50,7 +51,7 @@ export type Value = {
 };
 export type History = { values: Value[]; compacted?: boolean; more?: boolean };
 export type Change = { key: string; modified: number; created?: boolean; deleted?: boolean; more?: number };
-export type ActiveMember = { member: string; away?: string };
+export type ActiveMember = { member: string; revision: number; away?: string };
 export type Lease = { id: string; seconds: number; granted: number; keys: string[]; more?: number; error?: ErrorBody };
 export type Edit = { key: string; modified?: number; text?: string; bytes?: string; lease?: string; seconds?: number };
 export type Preview = { before: string; after: string };
@@ -131,6 +132,25 @@ export async function* streamLines<T extends { error?: ErrorBody }>(
   query: Query,
   signal: AbortSignal,
 ): AsyncGenerator<T> {
+  for await (const text of streamText(path, query, signal)) yield throwIfError(JSON.parse(text));
+}
+
+// streamEvents yields server-sent events until it throws an ApiError. EventSource would hide the cause of a failure.
+export async function* streamEvents(path: string, query: Query, signal: AbortSignal) {
+  let name = '';
+  for await (const text of streamText(path, query, signal)) {
+    if (text.startsWith('event: ')) name = text.slice('event: '.length);
+    if (!text.startsWith('data: ')) continue;
+    const data = JSON.parse(text.slice('data: '.length));
+    if (name === 'failed') throwIfError({ error: data });
+    yield { name, data };
+    name = '';
+  }
+  throw new ApiError('unavailable', unreachableMessage);
+}
+
+// streamText yields the lines of a response that are not empty.
+async function* streamText(path: string, query: Query, signal: AbortSignal) {
   const controller = new AbortController();
   const { body } = await request(apiUrl(path, query), { signal: AbortSignal.any([signal, controller.signal]) });
   let partialLine = '';
@@ -139,9 +159,9 @@ export async function* streamLines<T extends { error?: ErrorBody }>(
     for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
       const completeLines = (partialLine + chunk.value).split('\n');
       partialLine = completeLines.pop()!;
-      for (const text of completeLines) if (text) yield throwIfError(JSON.parse(text));
+      for (const text of completeLines) if (text) yield text;
     }
-    if (partialLine) yield throwIfError(JSON.parse(partialLine));
+    if (partialLine) yield partialLine;
   } finally {
     controller.abort();
   }

@@ -4,7 +4,7 @@ import type { Target } from './api';
 import { Breadcrumbs } from './components';
 import { formatKey } from './keys';
 import { href, navigate, type Route } from './route';
-import { recentChanges, restartWatch, watchState } from './watch';
+import { recentChanges, watchState } from './watch';
 
 export function FolderScreen({ target, route }: { target: Target; route: Route }) {
   const folder = route.folder ?? '';
@@ -42,7 +42,6 @@ function ChangeList({ route, folder }: { route: Route; folder: string }) {
         <span class={`live ${watchState.value}`} role="status">
           {watchStateLabels[watchState.value]}
         </span>
-        {watchState.value === 'stopped' && <button onClick={restartWatch}>Connect again</button>}
       </div>
       {!recentChanges.value.length && (
         <p class="state">

@@ -2,6 +2,7 @@ import { render } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { getJson, type Target, type TargetList } from './api';
 import { ErrorPanel, Loading } from './components';
+import { ConnectionProblem } from './connection';
 import { FolderScreen } from './folder';
 import { formatKey } from './keys';
 import { NewKeyScreen } from './newkey';
@@ -49,6 +50,7 @@ function App() {
         <ThemeSwitch />
       </header>
       <main>
+        {target && Screen === KeyBrowser && <ConnectionProblem route={route} />}
         {failure ? (
           <ErrorPanel failure={failure}>
             <button onClick={reload}>Try again</button>

@@ -1,5 +1,6 @@
 // The lazily loaded tree of a target's keys. A level may have a million rows, so it is read in pages and may start
-// at any key. Each page is read at the current revision, and the watch updates the pages that were read earlier.
+// at any key. Each page is read at the current revision. The watch updates the displayed folder at once. It misses
+// other folders and bursts, so the rows on the screen are also read again when the revision changes.
 
 import { signal } from '@preact/signals';
 import { type ApiError, type LevelLine, streamLines, targetPath, toApiError } from './api';
@@ -17,6 +18,9 @@ export type Level = {
   next?: string;
   // hasAssumedRows is true if the user may not list the level. It then has only the rows that the user navigated to.
   hasAssumedRows?: boolean;
+  // generation is that of the tree when the level was created. lastResync identifies the range last read again.
+  generation: number;
+  lastResync?: string;
   loading?: Promise<void>;
   failure?: ApiError;
 };
@@ -35,6 +39,10 @@ export class Tree {
   readonly highlightedPaths = new Set<Key>();
   private levels = new Map<Key, Level>();
   private openFolders = new Set<Key>(['']);
+  // generation increases whenever etcd may have changed.
+  private generation = 0;
+  private visibleLines: Line[] = [];
+  private isResyncing = false;
   private lineCache?: { version: number; lines: Line[] };
 
   constructor(private target: string) {
@@ -77,7 +85,7 @@ export class Tree {
   private getOrLoadLevel(prefix: Key, from = ''): Level {
     let level = this.levels.get(prefix);
     if (!level || from) {
-      level = { prefix, rows: [], from, next: toBase64(from) };
+      level = { prefix, rows: [], from, next: toBase64(from), generation: this.generation };
       this.levels.set(prefix, level);
       void this.load(level);
     }
@@ -92,7 +100,12 @@ export class Tree {
   load(level: Level): Promise<void> {
     level.failure = undefined;
     if (level.next === undefined) return Promise.resolve();
-    return (level.loading ??= this.fetchPage(level)
+    return level.loading ?? this.track(level, this.fetchPage(level));
+  }
+
+  // track makes read the only running request of a level, and records its failure.
+  private track(level: Level, read: Promise<void>) {
+    return (level.loading = read
       .catch((reason) => {
         level.failure = toApiError(reason);
       })
@@ -103,35 +116,84 @@ export class Tree {
   }
 
   private async fetchPage(level: Level) {
-    const query = { prefix: toBase64(level.prefix), from: level.next, limit: rowsPerPage };
-    for await (const { row, end } of streamLines<LevelLine>(
-      targetPath(this.target, 'level'),
-      query,
-      new AbortController().signal,
-    )) {
-      if (level.hasAssumedRows) [level.rows, level.hasAssumedRows] = [[], false]; // The user may now list this level.
-      if (row) {
-        level.rows.push({ path: level.prefix + fromBase64(row.name) + (row.folder ? '/' : ''), folder: !!row.folder });
-      }
-      if (end) level.next = end.next || undefined;
-    }
+    const { rows, next } = await this.fetchRows(level.prefix, level.next!, rowsPerPage);
+    // Assumed rows are replaced, because the user may now list this level.
+    level.rows = level.hasAssumedRows ? rows : level.rows.concat(rows);
+    [level.next, level.hasAssumedRows] = [next, false];
   }
 
-  // refresh reloads the open levels under a folder. The old rows stay visible until the new ones have arrived.
-  async refresh(folder: Key) {
-    for (const [prefix, oldLevel] of this.levels) {
-      if (!prefix.startsWith(folder)) continue;
-      await oldLevel.loading;
-      if (!this.openFolders.has(prefix)) {
-        this.levels.delete(prefix);
-        continue;
-      }
-      const level: Level = { prefix, rows: [], from: oldLevel.from, next: toBase64(oldLevel.from) };
-      do await this.load(level);
-      while (level.rows.length < oldLevel.rows.length && level.next !== undefined && !level.failure);
-      if (this.levels.get(prefix) === oldLevel && !level.failure) this.levels.set(prefix, level);
+  private async fetchRows(prefix: Key, from: string, limit: number) {
+    const rows: Row[] = [];
+    let next: string | undefined;
+    const query = { prefix: toBase64(prefix), from, limit };
+    const { signal } = new AbortController();
+    for await (const { row, end } of streamLines<LevelLine>(targetPath(this.target, 'level'), query, signal)) {
+      if (row) rows.push({ path: prefix + fromBase64(row.name) + (row.folder ? '/' : ''), folder: !!row.folder });
+      if (end) next = end.next || undefined;
     }
-    this.invalidate();
+    return { rows, next };
+  }
+
+  // firstFailure returns the error of an open folder that could not be read, unless the user may not read it.
+  firstFailure() {
+    return this.lines().find(({ level }) => level.failure && level.failure.code !== 'denied')?.level.failure;
+  }
+
+  // refresh marks all rows as stale. They are read again as soon as they are on the screen.
+  refresh() {
+    this.generation++;
+    void this.resync();
+  }
+
+  setVisibleLines(lines: Line[]) {
+    this.visibleLines = lines;
+    void this.resync();
+  }
+
+  // resync reads the stale rows on the screen again, one level at a time. It then pauses, to limit the load on etcd.
+  private async resync() {
+    if (this.isResyncing) return;
+    this.isResyncing = true;
+    const start = performance.now();
+    let hasRead = false;
+    for (const [level, { from, limit }] of this.visibleRanges()) {
+      const stamp = `${this.generation} ${limit} ${from}`;
+      const isCurrent = level.generation === this.generation || level.lastResync === stamp;
+      if (isCurrent || level.loading || level.failure?.code === 'denied') continue;
+      [level.lastResync, hasRead] = [stamp, true];
+      await this.track(level, this.replaceRows(level, from, limit));
+    }
+    if (hasRead) await new Promise((resolve) => setTimeout(resolve, 250 + 2 * (performance.now() - start)));
+    this.isResyncing = false;
+    if (hasRead) void this.resync();
+  }
+
+  // visibleRanges returns the part of each level that is on the screen, with a margin.
+  private visibleRanges() {
+    const ranges = new Map<Level, { from: Key; limit: number }>();
+    const add = (level: Level | undefined, index: number) => {
+      if (!level) return;
+      const { from, limit } = ranges.get(level) ?? { from: level.rows[index - 1]?.path ?? level.from, limit: 10 };
+      ranges.set(level, { from, limit: limit + 1 });
+    };
+    for (const line of this.visibleLines) {
+      add(line.level, line.kind === 'row' ? line.index : line.kind === 'earlier' ? 0 : line.level.rows.length);
+      if (line.kind !== 'row') continue;
+      // Folders that share this line have levels too.
+      for (let path = parentFolder(line.row.path); path.length > line.level.prefix.length; path = parentFolder(path))
+        add(this.levels.get(path), 0);
+    }
+    return ranges;
+  }
+
+  // replaceRows reads a range of a level again. If it has changed, the later rows are dropped, and load on demand.
+  private async replaceRows(level: Level, from: Key, limit: number) {
+    const { rows, next } = await this.fetchRows(level.prefix, toBase64(from), limit);
+    const current = level.rows.filter(({ path }) => path < from).concat(rows);
+    const isUnchanged = current.every(({ path }, i) => path === level.rows[i]?.path);
+    if (!isUnchanged || next === undefined || current.length === level.rows.length)
+      [level.rows, level.next] = [current, next];
+    level.failure = undefined;
   }
 
   reloadFromStart(level: Level) {

@@ -26,11 +26,11 @@ const renderKey = (line: Line) => Object.values(toLineId(line)).join(' ');
 
 const placeholderLabels = { earlier: 'Earlier keys', more: 'Reading…', empty: 'No keys', failure: '' };
 
-// failureLabel returns the text of a failure line. The line's tooltip has the complete error message.
+// failureLabel returns the text of a failure line. The cause does not fit: ConnectionProblem shows it.
 const failureLabel = ({ failure }: Level) =>
   failure!.code === 'denied'
     ? 'You may not read all of these keys. Find a folder by its name.'
-    : `${failure!.message} Press to try again.`;
+    : 'Could not read these keys. Press to try again.';
 
 export function TreeView({ tree, route }: { tree: Tree; route: Route }) {
   const lines = tree.lines();
@@ -75,12 +75,14 @@ export function TreeView({ tree, route }: { tree: Tree; route: Route }) {
   }, [active, index < 0]);
   useEffect(() => {
     for (const { kind, level } of visibleLines) if (kind === 'more' && !level.failure) void tree.load(level);
+    tree.setVisibleLines(visibleLines);
   });
+  useEffect(() => () => tree.setVisibleLines([]), [tree]);
 
   const openLine = (line: Line) => {
     setActive(toLineId(line));
     if (line.kind === 'earlier') tree.reloadFromStart(line.level);
-    if (line.kind === 'failure') void tree.load(line.level).then(() => tree.invalidate());
+    if (line.kind === 'failure') void tree.load(line.level).then(() => tree.refresh());
     if (line.kind !== 'row') return;
     const { path, folder } = line.row;
     if (folder) tree.toggle(line.row, !line.open || !selected || !matchesLine(line, selected));

@@ -111,7 +111,7 @@ export function KeyScreen({ target, route, keyName }: { target: Target; route: R
 
 // A kind that the server does not know is shown by the numbers of its fields.
 const textTabLabel = (value: Value) =>
-  detectLanguage(value) !== 'yaml' ? 'Text' : value.format === 'protobuf' && value.note ? 'Fields' : 'YAML';
+  detectLanguage(value) !== 'yaml' ? 'Text' : value.rawFields ? 'Fields' : 'YAML';
 
 function Tab({ to, isCurrent, children }: { to: Route; isCurrent: boolean; children: unknown }) {
   return (
@@ -153,6 +153,7 @@ function Metadata({ value, target }: { value: Value; target: string }) {
 
 function Actions({ target, route, keyName, value, reveal }: KeyProps) {
   const [action, setAction] = useState<KeyAction>();
+  const text = !!value.kind && !!value.text && route.tab !== 'hex';
   return (
     <div class="buttons">
       <CopyButton text={formatKey(keyName)} label="Copy key" />
@@ -160,9 +161,9 @@ function Actions({ target, route, keyName, value, reveal }: KeyProps) {
         <a
           class="button"
           download
-          href={apiUrl(targetPath(route.target, 'download'), { key: toBase64(keyName), reveal })}
+          href={apiUrl(targetPath(route.target, 'download'), { key: toBase64(keyName), reveal, text })}
         >
-          Download
+          {text && !value.rawFields ? 'Download YAML' : 'Download'}
         </a>
       )}
       {!target.readOnly &&

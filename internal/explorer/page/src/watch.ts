@@ -2,7 +2,7 @@
 // six connections per host between all tabs.
 
 import { effect, signal } from '@preact/signals';
-import { type ActiveMember, apiUrl, type Change, targetPath } from './api';
+import { type ActiveMember, type ApiError, type Change, streamEvents, targetPath, toApiError } from './api';
 import { fromBase64, type Key, parentFolder, toBase64 } from './keys';
 import { notify } from './notification';
 import { currentRoute } from './route';
@@ -20,6 +20,9 @@ export type ReceivedChange = {
 // recentChanges lists the latest changes in the watched folder, newest first.
 export const recentChanges = signal<ReceivedChange[]>([]);
 export const watchState = signal<'connecting' | 'live' | 'paused' | 'stopped'>('connecting');
+
+// watchFailure is the reason why the watch has stopped. It stays until a watch succeeds.
+export const watchFailure = signal<ApiError>();
 
 // watchGeneration increases whenever a watch opens. Data that was read earlier may be stale.
 export const watchGeneration = signal(0);
@@ -61,6 +64,7 @@ export function startWatching() {
     if (newScope === watchScope.peek()) return;
     lastRevision = 0;
     recentChanges.value = [];
+    watchFailure.value = undefined;
     if (newScope.split(' ')[0] !== watchScope.peek().split(' ')[0]) activeMember.value = undefined;
     watchScope.value = newScope;
   });
@@ -76,32 +80,49 @@ export function startWatching() {
   });
 }
 
+const reconnectMilliseconds = 2000;
+
 function openWatch(target: string, prefix: string) {
-  watchState.value = 'connecting';
-  const source = new EventSource(apiUrl(targetPath(target, 'watch'), { prefix, revision: lastRevision }));
-  source.onopen = () => {
-    watchState.value = 'live';
-    watchGeneration.value++;
-    void getTree(target).refresh(fromBase64(prefix));
-  };
-  source.onmessage = (event) => applyChange(target, JSON.parse(event.data));
-  source.addEventListener('member', (event) => {
-    const status: ActiveMember = JSON.parse(event.data);
-    const { away: unavailable } = status;
-    if (unavailable && unavailable !== activeMember.peek()?.away)
-      notify(`${memberName(unavailable)} does not answer. ${memberName(status.member)} answers instead.`);
-    activeMember.value = status;
+  watchState.value = watchFailure.peek() ? 'stopped' : 'connecting';
+  const controller = new AbortController();
+  let timer = 0;
+  readWatch(target, prefix, controller.signal).catch((reason) => {
+    if (controller.signal.aborted) return;
+    const failure = toApiError(reason);
+    if (failure.code === 'compacted') {
+      lastRevision = 0; // The missed changes are gone, so restart from the current revision.
+      return restartWatch();
+    }
+    watchState.value = 'stopped';
+    watchFailure.value = failure;
+    activeMember.value = undefined;
+    if (failure.code === 'unavailable') timer = window.setTimeout(restartWatch, reconnectMilliseconds);
   });
-  source.addEventListener('failed', (event) => {
-    source.close();
-    // The missed changes were compacted, so restart from the current revision.
-    if (JSON.parse(event.data).code === 'compacted') [lastRevision, restartCount.value] = [0, restartCount.peek() + 1];
-    else watchState.value = 'stopped';
-  });
-  source.onerror = () => {
-    watchState.value = source.readyState === EventSource.CLOSED ? 'stopped' : 'connecting';
+  return () => {
+    controller.abort();
+    clearTimeout(timer);
   };
-  return () => source.close();
+}
+
+async function readWatch(target: string, prefix: string, signal: AbortSignal) {
+  const query = { prefix, revision: lastRevision };
+  for await (const { name, data } of streamEvents(targetPath(target, 'watch'), query, signal)) {
+    if (name === 'member') applyStatus(target, data);
+    else applyChange(target, data);
+  }
+}
+
+// applyStatus handles the server's report that etcd answers. Only this report makes the page live.
+function applyStatus(target: string, status: ActiveMember) {
+  const previous = activeMember.peek();
+  if (status.away && status.away !== previous?.away)
+    notify(`${memberName(status.away)} does not answer. ${memberName(status.member)} answers instead.`);
+  activeMember.value = status;
+  if (status.revision !== previous?.revision) getTree(target).refresh();
+  if (watchState.peek() === 'live') return;
+  watchState.value = 'live';
+  watchFailure.value = undefined;
+  watchGeneration.value++;
 }
 
 // onDroppedChanges calls reload after the server's rate limit has dropped changes, because any key may be
@@ -122,7 +143,7 @@ export function onDroppedChanges(reload: () => void) {
 }
 
 function applyChange(target: string, { key, modified, created, deleted, more }: Change) {
-  // Skip duplicates: when EventSource reconnects automatically, it requests the same revisions again.
+  // Skip duplicates: after a failover, the server may send a part of a revision again.
   if (recentChanges.peek().some((existing) => existing.modified === modified && existing.key === fromBase64(key)))
     return;
   const change = {
@@ -136,7 +157,6 @@ function applyChange(target: string, { key, modified, created, deleted, more }: 
   lastRevision = Math.max(lastRevision, modified);
   const tree = getTree(target);
   tree.applyChange(change);
-  if (change.more) void tree.refresh(fromBase64(watchScope.peek().split(' ')[1]));
   tree.invalidate();
   recentChanges.value = [change, ...recentChanges.value].slice(0, maxRecentChanges);
 }

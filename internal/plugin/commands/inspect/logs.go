@@ -17,6 +17,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
@@ -25,6 +27,8 @@ type logOptions struct {
 	follow, previous bool
 	since            time.Duration
 	tail             int64
+	level            string
+	format           output.Format
 }
 
 // NewLogsCommand returns the command `kubectl quorate logs`.
@@ -34,7 +38,8 @@ func NewLogsCommand(sess *session.Session) *cobra.Command {
 		Use:   "logs [NAME]",
 		Short: "Show the logs of all members, sorted by time",
 		Example: `  kubectl quorate logs demo -f
-  kubectl quorate logs demo --since 10m | grep -v '"level":"info"'`,
+  kubectl quorate logs demo --since 10m --level warn
+  kubectl quorate logs demo -o json | jq -r .message`,
 		Args:              session.MaxArgs(1),
 		ValidArgsFunction: sess.CompleteWith(sess.ClusterNames),
 		RunE: sess.RunEWithCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
@@ -46,6 +51,8 @@ func NewLogsCommand(sess *session.Session) *cobra.Command {
 	flags.BoolVarP(&options.previous, "previous", "p", false, "show the logs of the previous containers, for example after a crash")
 	flags.DurationVar(&options.since, "since", 0, "only show lines newer than this duration, such as 10m")
 	flags.Int64Var(&options.tail, "tail", -1, "number of recent lines to show for each member")
+	flags.StringVar(&options.level, "level", "debug", "lowest level to show: debug, info, warn or error")
+	options.format.AddFlag(cmd)
 	return cmd
 }
 
@@ -55,9 +62,11 @@ type logLine struct {
 	member, text string
 }
 
-func (l logLine) print(out io.Writer) { fmt.Fprintf(out, "%s  %s\n", l.member, l.text) }
-
 func printLogs(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, options logOptions) error {
+	if !slices.Contains(logLevels, options.level) {
+		return exit.UsageErrorf("unknown level %q. Use debug, info, warn or error", options.level)
+	}
+	printer := newLogPrinter(sess.Out, options)
 	pods, err := sess.ListMemberPods(ctx, c)
 	if err != nil {
 		return err
@@ -79,13 +88,13 @@ func printLogs(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClust
 	}
 	mergeLogs(sources, func(l logLine) {
 		lastPrinted[l.member] = l.timestamp
-		l.print(sess.Out)
+		printer.print(l)
 	})
 	if openErrs != nil {
 		fmt.Fprintf(sess.ErrOut, "Could not read the logs of some members: %s.\n", strings.ReplaceAll(openErrs.Error(), "\n", "; "))
 	}
 	if options.follow {
-		return followLogs(ctx, sess, c, lastPrinted, start)
+		return followLogs(ctx, sess, c, printer, lastPrinted, start)
 	}
 	if len(sources) == 0 {
 		return errors.New("could not read the logs of any member")
@@ -147,7 +156,7 @@ func mergeLogs(sources []*logSource, emit func(logLine)) {
 const logFlushInterval = 300 * time.Millisecond
 
 // followLogs streams the lines after the last printed line of each member, until ctx is canceled.
-func followLogs(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, lastPrinted map[string]time.Time, start time.Time) error {
+func followLogs(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, printer logPrinter, lastPrinted map[string]time.Time, start time.Time) error {
 	lines := make(chan logLine)
 	followed := map[string]bool{}
 	followNewPods := func() {
@@ -171,7 +180,7 @@ func followLogs(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClus
 		case <-flushTicker.C:
 			slices.SortStableFunc(buffered, func(a, b logLine) int { return a.timestamp.Compare(b.timestamp) })
 			for _, l := range buffered {
-				l.print(sess.Out)
+				printer.print(l)
 			}
 			buffered = buffered[:0]
 		case <-listTicker.C:

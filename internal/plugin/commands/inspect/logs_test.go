@@ -27,7 +27,7 @@ func TestMerge(t *testing.T) {
 	mergeLogs([]*logSource{
 		newLogSource("a", "2026-12-22T20:00:01Z panic", "goroutine 1", "2026-12-22T20:00:04Z again"),
 		newLogSource("b"), newLogSource("c", "2026-12-22T20:00:02.5Z hello", ""),
-	}, func(l logLine) { l.print(&out) })
+	}, logPrinter{out: &out}.print)
 	if want := "a  panic\na  goroutine 1\nc  hello\na  again\n"; out.String() != want {
 		t.Errorf("got\n%swant\n%s", &out, want)
 	}

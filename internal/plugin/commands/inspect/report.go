@@ -21,6 +21,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
+	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
@@ -55,7 +56,7 @@ names, image names and addresses, so review it before you share it.`,
 			return nil
 		}),
 	}
-	cmd.Flags().StringVarP(&file, "output", "o", "", "file to write, or - for stdout")
+	output.AddFileFlag(cmd, &file, "`file` to write, or - for stdout")
 	return cmd
 }
 

@@ -34,6 +34,9 @@ The exit code is 3 if a cluster is stalled (action required) or has no quorum.`,
 		Args:              session.MaxArgs(1),
 		ValidArgsFunction: sess.CompleteWith(sess.ClusterNames),
 		RunE: sess.RunE(func(ctx context.Context, args []string) error {
+			if watch && format.IsStructured() {
+				return exit.UsageErrorf("--watch shows progress as text, and cannot be combined with -o. In a script, first run `kubectl wait --for=condition=Ready`")
+			}
 			if len(args) == 0 {
 				return showClusters(ctx, sess, allNamespaces, format)
 			}

@@ -1,0 +1,25 @@
+// The banner that says why the keys on the screen are missing or may be out of date.
+
+import { ErrorPanel } from './components';
+import type { Route } from './route';
+import { getTree } from './tree';
+import { restartWatch, watchFailure } from './watch';
+
+export function ConnectionProblem({ route }: { route: Route }) {
+  // A user who may read only some keys needs no banner while looking at one of them.
+  const isExpected = watchFailure.value?.code === 'denied' && route.key !== undefined;
+  const tree = getTree(route.target);
+  const failure = (isExpected ? undefined : watchFailure.value) ?? tree.firstFailure();
+  if (!failure) return null;
+  const retry = () => {
+    restartWatch();
+    tree.refresh();
+  };
+  return (
+    <div class="connection">
+      <ErrorPanel failure={failure}>
+        <button onClick={retry}>Connect again</button>
+      </ErrorPanel>
+    </div>
+  );
+}
