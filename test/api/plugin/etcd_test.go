@@ -15,6 +15,7 @@ import (
 	"net/http"
 	"net/http/cookiejar"
 	"net/url"
+	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -90,8 +91,8 @@ var errNotYet = errors.New("not yet")
 
 var explorerURLPattern = regexp.MustCompile(`http://127\.0\.0\.1:\d+/\?token=\S+`)
 
-// TestPluginUI verifies that the printed URL gives access to the page and the keys, and that the server stops with the
-// command.
+// TestPluginUI verifies that the printed URL gives access to the page and the keys, also with etcd's authentication,
+// and that the server stops with the command.
 func TestPluginUI(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
@@ -100,11 +101,33 @@ func TestPluginUI(t *testing.T) {
 	if out, err := c.newAdmin().newSubprocess("etcdctl", "--", "put", "greeting", "hello").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
+	greeting := base64.RawURLEncoding.EncodeToString([]byte("greeting"))
+	ui := user.withConnectionFlags([]string{"ui", "demo", "--no-browser"})
+	assertContains(t, fetchFromUI(t, ui, "targets/demo/level"), greeting)
+
+	for _, line := range []string{"user add root:secret", "auth enable"} {
+		if out, err := user.newSubprocess(strings.Fields("etcdctl demo -- " + line)...).CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+	}
+	file := filepath.Join(t.TempDir(), "password")
+	if err := os.WriteFile(file, []byte("secret\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	assertContains(t, fetchFromUI(t, ui, "targets"), "authentication enabled", "--user")
+	assertContains(t, fetchFromUI(t, append(ui, "--user", "root", "--password-file", file), "targets/demo/level"), greeting)
+	assertContains(t, user.run(1, "", "ui", "demo", "--user", "other", "--password-file", file), "no etcd user other with this password")
+	assertContains(t, user.run(2, "", "ui", "demo", "--user", "root:secret"), "takes no password")
+}
+
+// fetchFromUI runs the ui command for one API request. It returns the command's output, followed by the response.
+func fetchFromUI(t *testing.T, args []string, path string) string {
+	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
 	out, exitCodes := &syncBuffer{}, make(chan int, 1)
 	go func() {
 		streams := genericiooptions.IOStreams{In: strings.NewReader(""), Out: out, ErrOut: out}
-		exitCodes <- plugin.Run(ctx, user.withConnectionFlags([]string{"ui", "demo", "--no-browser"}), streams)
+		exitCodes <- plugin.Run(ctx, args, streams)
 	}()
 	eventually(t, "it prints the link", func(context.Context) error {
 		if !explorerURLPattern.MatchString(out.String()) {
@@ -117,8 +140,7 @@ func TestPluginUI(t *testing.T) {
 	browser := &http.Client{Jar: jar}
 	httpGet(t, browser, loginURL)
 	parsed, _ := url.Parse(loginURL)
-	listing := httpGet(t, browser, "http://"+parsed.Host+"/api/v1/targets/demo/level?prefix=")
-	assertContains(t, listing, base64.RawURLEncoding.EncodeToString([]byte("greeting")))
+	response := httpGet(t, browser, "http://"+parsed.Host+"/api/v1/"+path)
 	stop()
 	if code := <-exitCodes; code != 0 {
 		t.Errorf("got exit code %d:\n%s", code, out)
@@ -126,6 +148,7 @@ func TestPluginUI(t *testing.T) {
 	if _, err := browser.Get(loginURL); err == nil {
 		t.Error("the server is still running")
 	}
+	return out.String() + response
 }
 
 func httpGet(t *testing.T, browser *http.Client, url string) string {

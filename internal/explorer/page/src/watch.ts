@@ -89,14 +89,14 @@ function openWatch(target: string, prefix: string) {
   readWatch(target, prefix, controller.signal).catch((reason) => {
     if (controller.signal.aborted) return;
     const failure = toApiError(reason);
-    if (failure.code === 'compacted') {
+    if (failure.code === 'compacted' && lastRevision) {
       lastRevision = 0; // The missed changes are gone, so restart from the current revision.
       return restartWatch();
     }
     watchState.value = 'stopped';
     watchFailure.value = failure;
     activeMember.value = undefined;
-    if (failure.code === 'unavailable') timer = window.setTimeout(restartWatch, reconnectMilliseconds);
+    if (['unavailable', 'compacted'].includes(failure.code)) timer = window.setTimeout(restartWatch, reconnectMilliseconds);
   });
   return () => {
     controller.abort();

@@ -32,12 +32,12 @@ func (o *endpointOptions) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&o.cacert, "cacert", "", "with --endpoints: CA bundle file to verify the server certificates")
 	flags.StringVar(&o.cert, "cert", "", "with --endpoints: client certificate file")
 	flags.StringVar(&o.key, "key", "", "with --endpoints: client key file")
-	flags.StringVar(&o.user, "user", "", "with --endpoints: etcd user name; prompts for the password")
+	flags.StringVar(&o.user, "user", "", "etcd user name, if authentication is enabled; prompts for the password")
 	flags.StringVar(&o.passwordFile, "password-file", "", "with --user: file with the password")
 }
 
-func (o *endpointOptions) hasCredentialFlags() bool {
-	return o.cacert != "" || o.cert != "" || o.key != "" || o.user != "" || o.passwordFile != ""
+func (o *endpointOptions) hasCertificateFlags() bool {
+	return o.cacert != "" || o.cert != "" || o.key != ""
 }
 
 func resolveExternalTarget(ctx context.Context, sess *session.Session, options uiOptions) (explorer.ResolvedTarget, error) {
@@ -124,6 +124,8 @@ func readPassword(ctx context.Context, sess *session.Session, options endpointOp
 		return "", exit.UsageErrorf("--password-file requires --user")
 	case options.user == "":
 		return "", nil
+	case strings.Contains(options.user, ":") && options.passwordFile == "": // This is etcdctl's NAME:PASSWORD.
+		return "", exit.UsageErrorf("--user takes no password, because other users can read arguments. Pass only the name, or add --password-file")
 	case options.passwordFile != "":
 		text, err := os.ReadFile(options.passwordFile)
 		return string(bytes.TrimRight(text, "\r\n")), err

@@ -64,8 +64,10 @@ func runUI(ctx context.Context, sess *session.Session, args []string, options ui
 	switch {
 	case hasEndpoints && (len(args) > 0 || options.controlPlane):
 		return exit.UsageErrorf("--endpoints cannot be combined with NAME or --control-plane")
-	case !hasEndpoints && options.external.hasCredentialFlags():
-		return exit.UsageErrorf("--cacert, --cert, --key, --user and --password-file require --endpoints")
+	case !hasEndpoints && options.external.hasCertificateFlags():
+		return exit.UsageErrorf("--cacert, --cert and --key require --endpoints")
+	case options.controlPlane && (options.external.user != "" || options.external.passwordFile != ""):
+		return exit.UsageErrorf("--control-plane uses the certificate of the API server. Omit --user and --password-file")
 	case options.controlPlane && len(args) > 0:
 		return exit.UsageErrorf("--control-plane shows the etcd of Kubernetes itself, not %s: specify only one of them", args[0])
 	case hasEndpoints: // This mode works without a kubeconfig.
@@ -91,11 +93,16 @@ func runUI(ctx context.Context, sess *session.Session, args []string, options ui
 // resolveClusterTargets returns the explorer target for the named cluster, or for every cluster in the namespace if
 // args is empty.
 func resolveClusterTargets(ctx context.Context, sess *session.Session, args []string, options uiOptions) ([]explorer.ResolvedTarget, error) {
+	password, err := readPassword(ctx, sess, options.external)
+	if err != nil {
+		return nil, err
+	}
+	credentials := login{options.external.user, password}
 	newClusterTarget := func(c *v1alpha1.EtcdCluster) explorer.ResolvedTarget {
 		return explorer.ResolvedTarget{
 			Target: options.newTarget(c.Name, fmt.Sprintf("%s (%s)", c.Name, c.Namespace)),
 			Connect: func(ctx context.Context) (*keyspace.Client, error) {
-				etcd, err := etcdconn.Open(ctx, sess, c)
+				etcd, err := credentials.open(ctx, sess, c)
 				if _, unavailable := errors.AsType[*etcdconn.UnavailableError](err); unavailable || exit.Code(err) == exit.Stalled {
 					err = explorer.Errorf(explorer.CodeUnavailable, "%s", sess.TargetFlags().AddToCommands(output.FormatError(err)))
 				}
@@ -103,13 +110,13 @@ func resolveClusterTargets(ctx context.Context, sess *session.Session, args []st
 			},
 		}
 	}
-	if len(args) > 0 {
+	if len(args) > 0 || credentials.user != "" { // A password is sent to only one cluster.
 		c, err := sess.GetCluster(ctx, args)
 		if err != nil {
 			return nil, err
 		}
 		// Check the connection now, so that errors appear in the terminal instead of the browser.
-		_, err = etcdconn.ResolveTarget(ctx, sess, c)
+		err = credentials.check(ctx, sess, c)
 		return []explorer.ResolvedTarget{newClusterTarget(c)}, err
 	}
 	clusters, err := sess.ListClusters(ctx)
