@@ -198,12 +198,15 @@ func deleteFields(content map[string]any, parent string, fields ...string) {
 // and hashes.
 var volatilePattern = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|\d{4}-\d\d-\d\dT[\d:.]+Z|\b\d+\.\d+\.\d+\.\d+\b|\b[0-9a-f]{12,64}\b`)
 
+// nodePattern matches a node's name in a message, as JSON. A cluster of one member reports the node of its volume.
+var nodePattern = regexp.MustCompile(`node \\"[^"]+"`)
+
 // replaceVolatileValues replaces each volatile value by a placeholder that names its first location, so that equal
 // values get equal placeholders.
 func replaceVolatileValues(text string) string {
 	placeholders, countByLocation, name := map[string]string{}, map[string]int{}, ""
 	var out strings.Builder
-	for line := range strings.Lines(text) {
+	for line := range strings.Lines(nodePattern.ReplaceAllString(text, "NODE")) {
 		if after, ok := strings.CutPrefix(line, objectSeparator); ok {
 			name = strings.TrimSpace(after)
 		}

@@ -17,7 +17,7 @@ import (
 
 // TestForeignBackups verifies that clusters and schedules with equal names can share a store. Retention does not
 // delete the backups of another namespace, or of another Kubernetes cluster with the same manifests, which differ only
-// by UID. A cluster that is re-created under the same name is a different cluster: a restore by location lists both
+// by UID. A cluster that is re-created without its volumes is a different cluster: a restore by location lists both
 // timelines and requires a choice.
 func TestForeignBackups(t *testing.T) {
 	t.Parallel()
@@ -64,6 +64,7 @@ func TestForeignBackups(t *testing.T) {
 
 	former := foreign.object().Status.ClusterID
 	foreign.delete()
+	kubectl(t, "-n", otherNS.name, "delete", "pvc", "-l", v1alpha1.LabelCluster+"=demo") // On its old volumes, it would keep its timeline.
 	foreign = otherNS.createReadyCluster("demo", 1)
 	foreign.createBackup("again", backupStore).waitForComplete()
 	source := v1alpha1.RestoreSource{Store: &backupStore, ClusterName: "demo"}
