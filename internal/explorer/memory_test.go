@@ -96,6 +96,8 @@ func TestTenantCannotFillTheMemory(t *testing.T) {
 		"conflicts": {"DELETE", apiPath("value", "key", "large", "modified", "1"), "", 100},
 		"previews":  {"POST", apiPath("preview"), `{"key":"eA","text":"` + large + `"}`, 100},
 		"long keys": {"GET", apiPath("level", "prefix", "long/"), "", 60},
+		"diffs":     {"POST", apiPath("writes/diff"), `{"key":"eA","bytes":"` + encodeBase64(large) + `"}`, 100},
+		"exports":   {"GET", apiPath("export"), "", 30},
 		"leases":    {"GET", apiPath("leases"), "", 30},
 		"watches":   {"GET", apiPath("watch", "prefix", "long/", "revision", revision), "", maxWatches},
 	} {

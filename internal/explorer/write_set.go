@@ -228,7 +228,11 @@ func (c *call) serveApplyWrites() error {
 	for i, w := range batch {
 		c.audit(effects[i], w.Key)
 	}
-	return nameConflictingKey(c.sendWriteResult(c.Commit(c.r.Context(), batch)))
+	revision, err := c.Commit(c.r.Context(), batch)
+	if err != nil && classifyError(err).Code == CodeDenied {
+		return Errorf(CodeDenied, "This etcd user has no permission to write all of these keys. Grant its role readwrite on the folder, or use another user.")
+	}
+	return c.sendWriteResult(revision, nameConflictingKey(err))
 }
 
 // nameConflictingKey converts a *keyspace.Conflict to an *Error with the name of the key. It returns other errors unchanged.

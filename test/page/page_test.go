@@ -89,9 +89,9 @@ func testManySiblings(_ *fixture, b *browser) {
 	}
 	b.WaitUntil("it scrolled to the last ones", `[...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() >= '00299')`)
 	b.Find("shop/orders/02500")
-	b.WaitForText(`{"total": 2500}`, "Earlier keys", "02510")
+	b.WaitForText(`"total": 2500`, "Earlier keys", "02510")
 	b.Press(kb.ArrowDown, kb.Enter)
-	b.WaitForText(`{"total": 2501}`)
+	b.WaitForText(`"total": 2501`)
 }
 
 func testSearch(_ *fixture, b *browser) {

@@ -26,7 +26,19 @@ export type LevelLine = {
   end?: { next?: string; revision: number };
   error?: ErrorBody;
 };
-export type SearchLine = { keys?: string[]; seen: number; done?: boolean; more?: boolean; error?: ErrorBody };
+export type SearchLine = {
+  keys?: string[];
+  seen: number;
+  masked?: number;
+  done?: boolean;
+  more?: boolean;
+  error?: ErrorBody;
+};
+export type FolderLine = {
+  keys?: { key: string; bytes?: string; masked?: boolean; leased?: boolean }[];
+  revision?: number;
+  error?: ErrorBody;
+};
 export type Value = {
   key: string;
   created: number;

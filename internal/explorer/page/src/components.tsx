@@ -88,6 +88,7 @@ export function Dialog({
       ref={dialogRef}
       aria-labelledby="dialog-title"
       onCancel={(event) => {
+        if (event.target !== event.currentTarget) return; // A file input sends this event too.
         event.preventDefault();
         onClose();
       }}

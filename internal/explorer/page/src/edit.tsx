@@ -6,6 +6,7 @@ import { fetchValue, type Value } from './api';
 import { ErrorPanel, Loading } from './components';
 import { type Draft, getDraft, storeDraft } from './drafts';
 import { DiffViewer, Editor, TextViewer } from './editor';
+import { FormatButton } from './formatted';
 import type { Key } from './keys';
 import { useRequest } from './request';
 import { type PendingEdit, Review } from './review';
@@ -72,6 +73,7 @@ export function EditTab({ route, keyName, value, reload }: EditTabProps) {
           )}
         </p>
         <span class="buttons">
+          {!value.kind && <FormatButton text={draft.text} onChange={(text) => updateDraft({ ...draft, text })} />}
           <button onClick={closeEditor}>Discard</button>
           <button class="main" aria-keyshortcuts="Control+Enter" onClick={() => setStep(reviewStep(draft))}>
             Review
@@ -82,7 +84,7 @@ export function EditTab({ route, keyName, value, reload }: EditTabProps) {
         autoFocus
         text={draft.text}
         label="Text of the value"
-        language={detectLanguage(draft.original ?? value)}
+        language={detectLanguage({ ...(draft.original ?? value), text: draft.text })}
         onChange={(text) => updateDraft({ ...draft, text })}
         onSubmit={() => setStep(reviewStep(draft))}
       />

@@ -13,7 +13,7 @@ import {
 } from '@codemirror/language';
 import { unifiedMergeView } from '@codemirror/merge';
 import { highlightSelectionMatches, search, searchKeymap } from '@codemirror/search';
-import { EditorState, type Extension, Text as Lines } from '@codemirror/state';
+import { Compartment, EditorState, type Extension, Text as Lines } from '@codemirror/state';
 import {
   drawSelection,
   EditorView,
@@ -23,7 +23,7 @@ import {
   lineNumbers,
 } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 
 const nonce = document.querySelector<HTMLMetaElement>('meta[name=nonce]')!.content;
 
@@ -89,7 +89,9 @@ const languages: Record<Language, Extension> = {
   plain: [],
 };
 
-// useEditorView creates an editor, and recreates it when label, language or one of deps changes.
+const languageSlot = new Compartment();
+
+// useEditorView creates an editor, and recreates it when label or one of deps changes.
 function useEditorView(extensions: () => Extension, doc: string, label: string, language: Language, deps: unknown[]) {
   const container = useRef<HTMLDivElement>(null);
   const view = useRef<EditorView>(undefined);
@@ -98,10 +100,11 @@ function useEditorView(extensions: () => Extension, doc: string, label: string, 
     view.current = new EditorView({
       parent: container.current!,
       doc,
-      extensions: [baseExtensions, languages[language], ariaLabel, extensions()],
+      extensions: [baseExtensions, languageSlot.of(languages[language]), ariaLabel, extensions()],
     });
     return () => view.current!.destroy();
-  }, [label, language, ...deps]);
+  }, [label, ...deps]);
+  useEffect(() => view.current!.dispatch({ effects: languageSlot.reconfigure(languages[language]) }), [language]);
   return { box: container, view };
 }
 
@@ -186,6 +189,11 @@ export function Editor({
   useEffect(() => {
     if (autoFocus) view.current!.focus();
   }, []);
+  // Adopt a text that was not typed, such as a formatted one. A deferred effect could undo a later keystroke.
+  useLayoutEffect(() => {
+    const doc = view.current?.state.doc;
+    if (doc && doc.toString() !== text) view.current!.dispatch({ changes: { from: 0, to: doc.length, insert: text } });
+  }, [text]);
   return <div class="code" ref={container} />;
 }
 

@@ -2,6 +2,7 @@
 
 import type { Target } from './api';
 import { Breadcrumbs } from './components';
+import { FolderActions } from './folderactions';
 import { formatKey } from './keys';
 import { href, navigate, type Route } from './route';
 import { recentChanges, watchState } from './watch';
@@ -19,6 +20,7 @@ export function FolderScreen({ target, route }: { target: Target; route: Route }
             </a>
           )}
           {folder && <button onClick={() => searchBelow(route)}>Search below</button>}
+          <FolderActions key={`${target.id} ${folder}`} target={target} folder={folder} />
         </div>
       </header>
       {target.readOnly && <p class="note">{target.readOnly}</p>}

@@ -5,6 +5,8 @@ import { ApiError, type Lease, streamLines, targetPath, type Value } from './api
 import { ErrorPanel } from './components';
 import { getDraft, storeDraft } from './drafts';
 import { Editor } from './editor';
+import { guessLanguage } from './format';
+import { FormatButton } from './formatted';
 import { formatKey, type Key, parseKey } from './keys';
 import { useRequest } from './request';
 import { type PendingEdit, Review } from './review';
@@ -113,11 +115,18 @@ export function NewKeyScreen({ route }: { route: Route }) {
               />
             </label>
           )}
-          <Editor text={text} label="Text of the value" language="plain" onChange={setText} onSubmit={startReview} />
+          <Editor
+            text={text}
+            label="Text of the value"
+            language={guessLanguage(text)}
+            onChange={setText}
+            onSubmit={startReview}
+          />
           <div class="buttons">
             <button type="submit" class="main">
               Review
             </button>
+            <FormatButton text={text} onChange={setText} />
           </div>
         </form>
       )}

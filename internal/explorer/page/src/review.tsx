@@ -14,6 +14,7 @@ import {
 import { ErrorPanel, Loading } from './components';
 import type { Draft } from './drafts';
 import { DiffViewer } from './editor';
+import { findBrokenJson, guessLanguage } from './format';
 import { fromBase64, type Key, toBase64 } from './keys';
 import { notify } from './notification';
 import { useRequest } from './request';
@@ -49,7 +50,11 @@ export function Review({
   const [isSaving, setSaving] = useState(false);
   const problem = saveError ?? failure;
   const saveButton = useRef<HTMLButtonElement>(null);
-  useEffect(() => saveButton.current?.focus(), [preview]);
+  const backButton = useRef<HTMLButtonElement>(null);
+  // The server validates Kubernetes objects, which are edited as YAML.
+  const jsonError =
+    !draft.bytes && !draft.original?.kind && findBrokenJson(draft.text, draft.original?.format === 'json');
+  useEffect(() => (jsonError ? backButton : saveButton).current?.focus(), [preview]);
   useEffect(() => {
     if (problem?.code === 'conflict') onConflict(problem.present);
   }, [problem]);
@@ -93,19 +98,27 @@ export function Review({
           )}
         </p>
         <span class="buttons">
-          <button onClick={onBack}>Back to the text</button>
+          <button onClick={onBack} ref={backButton}>
+            Back to the text
+          </button>
           {!isUnchanged && (
             <button class="main" disabled={isSaving} onClick={() => void save()} ref={saveButton}>
               {draft.original ? 'Save' : 'Create'}
+              {jsonError && ' anyway'}
             </button>
           )}
         </span>
       </div>
+      {jsonError && (
+        <p class="note warning" role="alert">
+          <strong>This is not valid JSON.</strong> {jsonError}. Programs that read this key may fail.
+        </p>
+      )}
       <DiffViewer
         before={before}
         after={after}
         label="What would change"
-        language={draft.original ? detectLanguage(draft.original) : 'plain'}
+        language={draft.original ? detectLanguage(draft.original) : guessLanguage(after)}
       />
     </section>
   );

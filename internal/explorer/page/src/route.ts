@@ -18,6 +18,9 @@ export type Route = {
   // search is the substring to search for, and below is the folder to search in.
   search?: Key;
   below?: Key;
+  // in extends the search to values, and case makes it ignore case.
+  in?: 'values';
+  case?: 'any';
 };
 
 const percentEncode = (key: Key) =>
@@ -26,7 +29,7 @@ const percentEncode = (key: Key) =>
 const percentDecode = (text: string): Key =>
   text.replace(/%([0-9a-f]{2})/gi, (_, byte) => String.fromCharCode(parseInt(byte, 16)));
 
-const paramNames = ['screen', 'folder', 'key', 'tab', 'revision', 'before', 'search', 'below'] as const;
+const paramNames = ['screen', 'folder', 'key', 'tab', 'revision', 'before', 'search', 'below', 'in', 'case'] as const;
 
 export function href({ target, ...rest }: Route) {
   const query = paramNames

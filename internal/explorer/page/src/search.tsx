@@ -60,7 +60,7 @@ export function SearchBox({ route }: { route: Route }) {
   const jumpOrSearch = async () => {
     const key = parseKey(input.current!.value.trim());
     setFailure(undefined);
-    if (route.below) return search(key);
+    if (route.below || route.in) return search(key);
     try {
       const match = await findFirstMatch(route.target, key);
       if (!match) return search(key);
@@ -108,11 +108,29 @@ export function SearchBox({ route }: { route: Route }) {
       </button>
       <button
         type="button"
-        title="Search for this text in key names"
+        title="Search for keys that contain this text"
         onClick={() => search(parseKey(input.current!.value.trim()))}
       >
         Search
       </button>
+      <p class="options">
+        <label>
+          <input
+            type="checkbox"
+            checked={!!route.in}
+            onChange={() => navigate({ ...route, in: route.in ? undefined : 'values' }, 'replace')}
+          />{' '}
+          Also in values
+        </label>
+        <label>
+          <input
+            type="checkbox"
+            checked={!!route.case}
+            onChange={() => navigate({ ...route, case: route.case ? undefined : 'any' }, 'replace')}
+          />{' '}
+          Ignore case
+        </label>
+      </p>
       {below && (
         <p class="below">
           Searches below <bdi>{formatKey(below)}</bdi>
@@ -129,6 +147,7 @@ export function SearchBox({ route }: { route: Route }) {
 type SearchProgress = {
   keys: Key[];
   seen: number;
+  masked?: number;
   state: 'running' | 'done' | 'stopped';
   isTruncated?: boolean;
   failure?: ApiError;
@@ -139,10 +158,10 @@ export function SearchResults({ route, text }: { route: Route; text: Key }) {
   const controller = useRef(new AbortController());
   useEffect(() => {
     const searchController = (controller.current = new AbortController());
-    void runSearch(route.target, text, route.below ?? '', searchController.signal, setProgress);
+    void runSearch(route, text, searchController.signal, setProgress);
     return () => searchController.abort();
-  }, [route.target, text, route.below]);
-  const { keys, seen, state, failure, isTruncated } = progress;
+  }, [route.target, text, route.below, route.in, route.case]);
+  const { keys, seen, masked, state, failure, isTruncated } = progress;
   const scopeLabel = route.below ? `below ${formatKey(route.below)}` : 'in all keys';
   const deletedKeyLink = <a href={href({ target: route.target, key: text })}>Look for a deleted key of this name</a>;
   return (
@@ -154,6 +173,7 @@ export function SearchResults({ route, text }: { route: Route; text: Key }) {
           <small>
             {formatCount(seen, 'key')} read{state === 'running' ? '…' : state === 'stopped' ? ', then stopped' : ''}
           </small>
+          {!!masked && <small>Secret data in {formatCount(masked, 'value')} was not searched.</small>}
         </p>
         {state === 'running' && (
           <button
@@ -172,13 +192,15 @@ export function SearchResults({ route, text }: { route: Route; text: Key }) {
       {failure && <ErrorPanel failure={failure} />}
       {state === 'done' && !keys.length && !failure && (
         <p class="state">
-          No key has <code>{formatKey(text)}</code> in its name
+          No key has <code>{formatKey(text)}</code> in its name{route.in && ' or value'}
           {route.below ? (
             <>
               . <a href={href({ ...route, below: undefined })}>Search in all keys</a>
             </>
           ) : (
-            <>. The search is case-sensitive. {deletedKeyLink}</>
+            <>
+              . {!route.case && 'The search is case-sensitive.'} {deletedKeyLink}
+            </>
           )}
         </p>
       )}
@@ -189,10 +211,17 @@ export function SearchResults({ route, text }: { route: Route; text: Key }) {
         {keys.map((key) => (
           <li key={key}>
             <a
-              href={href({ target: route.target, key, search: text, below: route.below })}
+              href={href({
+                target: route.target,
+                key,
+                search: text,
+                below: route.below,
+                in: route.in,
+                case: route.case,
+              })}
               aria-current={key === route.key || undefined}
             >
-              <HighlightedMatch text={formatKey(key)} part={formatKey(text)} />
+              <HighlightedMatch text={formatKey(key)} part={formatKey(text)} route={route} />
             </a>
           </li>
         ))}
@@ -202,24 +231,29 @@ export function SearchResults({ route, text }: { route: Route; text: Key }) {
 }
 
 async function runSearch(
-  target: string,
+  route: Route,
   text: Key,
-  below: Key,
   signal: AbortSignal,
   setProgress: (progress: SearchProgress) => void,
 ) {
   let progress: SearchProgress = { keys: [], seen: 0, state: 'running' };
   setProgress(progress);
   try {
-    const query = { prefix: toBase64(below), text: toBase64(text) };
-    for await (const { keys = [], seen, done, more } of streamLines<SearchLine>(
-      targetPath(target, 'search'),
+    const query = {
+      prefix: toBase64(route.below ?? ''),
+      text: toBase64(text),
+      values: !!route.in,
+      ignoreCase: !!route.case,
+    };
+    for await (const { keys = [], seen, masked, done, more } of streamLines<SearchLine>(
+      targetPath(route.target, 'search'),
       query,
       signal,
     )) {
       progress = {
         keys: keys.length ? progress.keys.concat(keys.map(fromBase64)) : progress.keys,
         seen,
+        masked,
         state: done ? 'done' : 'running',
         isTruncated: more,
       };
@@ -241,14 +275,16 @@ function moveFocus(event: KeyboardEvent) {
   nextLink.focus();
 }
 
-function HighlightedMatch({ text, part }: { text: string; part: string }) {
-  const start = text.indexOf(part);
+function HighlightedMatch({ text, part, route }: { text: string; part: string; route: Route }) {
+  const start = route.case ? text.toLowerCase().indexOf(part.toLowerCase()) : text.indexOf(part);
   return start < 0 ? (
-    <bdi>{text}</bdi>
+    <>
+      <bdi>{text}</bdi> {route.in && <small>in the value</small>}
+    </>
   ) : (
     <bdi>
       {text.slice(0, start)}
-      <mark>{part}</mark>
+      <mark>{text.slice(start, start + part.length)}</mark>
       {text.slice(start + part.length)}
     </bdi>
   );

@@ -3,10 +3,15 @@
 import { diff } from '@codemirror/merge';
 import type { Value } from './api';
 import type { Language } from './editor';
+import { guessLanguage } from './format';
 import { fromBase64 } from './keys';
 
-export const detectLanguage = (value: Pick<Value, 'format' | 'kind'>): Language =>
-  value.kind && value.format !== 'encrypted' ? 'yaml' : value.format === 'json' ? 'json' : 'plain';
+export const detectLanguage = (value: Pick<Value, 'format' | 'kind' | 'text'>): Language =>
+  value.kind && value.format !== 'encrypted'
+    ? 'yaml'
+    : value.format === 'json'
+      ? 'json'
+      : guessLanguage(value.text ?? '');
 
 // hexDump formats bytes like `hexdump -C`, with half as many columns in a narrow window.
 export function hexDump(bytes: string) {

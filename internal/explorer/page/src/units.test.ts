@@ -1,6 +1,7 @@
 // Randomized unit tests for the logic that needs no browser. `make page-units` runs this file, which throws on the
 // first failure.
 
+import { testFolders } from './folders.test';
 import { formatKey, fromBase64, fromText, type Key, parentFolder, parseKey, toBase64 } from './keys';
 import { mergeThreeWay } from './text';
 import { Tree } from './tree';
@@ -13,6 +14,8 @@ function assertEqual(description: string, got: unknown, want: unknown) {
   if (JSON.stringify(got) !== JSON.stringify(want))
     throw new Error(`${description}: got ${JSON.stringify(got)}, want ${JSON.stringify(want)}`);
 }
+
+testFolders(assertEqual);
 
 // The fragments include almost valid UTF-8, and text that resembles an escape sequence.
 const keyFragments = [

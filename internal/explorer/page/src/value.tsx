@@ -6,13 +6,14 @@ import { Breadcrumbs, CopyButton, ErrorPanel, formatCount, formatSize, Loading }
 import { getDraft } from './drafts';
 import { EditTab } from './edit';
 import { TextViewer } from './editor';
+import { FormattedValue } from './formatted';
 import { HistoryTab } from './history';
 import { type KeyAction, KeyActionDialog } from './keyaction';
 import { formatKey, fromBase64, type Key, parentFolder, toBase64 } from './keys';
 import { useRequest } from './request';
 import { startRestore } from './restore';
 import { href, type Route } from './route';
-import { detectLanguage, hexDump } from './text';
+import { hexDump } from './text';
 import { onDroppedChanges, recentChanges, watchGeneration } from './watch';
 
 type KeyProps = { target: Target; route: Route; keyName: Key; value: Value; reveal: boolean };
@@ -47,7 +48,14 @@ export function KeyScreen({ target, route, keyName }: { target: Target; route: R
     if (generation !== loadedGeneration.current && !revision) reload();
     loadedGeneration.current = generation;
   }, [generation]);
-  const keyRoute = { target: route.target, key: keyName, search: route.search, below: route.below };
+  const keyRoute = {
+    target: route.target,
+    key: keyName,
+    search: route.search,
+    below: route.below,
+    in: route.in,
+    case: route.case,
+  };
   if (failure)
     return (
       <section class="pane" aria-label="Key">
@@ -110,8 +118,7 @@ export function KeyScreen({ target, route, keyName }: { target: Target; route: R
 }
 
 // A kind that the server does not know is shown by the numbers of its fields.
-const textTabLabel = (value: Value) =>
-  detectLanguage(value) !== 'yaml' ? 'Text' : value.rawFields ? 'Fields' : 'YAML';
+const textTabLabel = (value: Value) => (!value.kind ? 'Text' : value.rawFields ? 'Fields' : 'YAML');
 
 function Tab({ to, isCurrent, children }: { to: Route; isCurrent: boolean; children: unknown }) {
   return (
@@ -228,8 +235,7 @@ function Notes({ target, route, keyName, value, onReveal: reveal }: KeyProps & {
 
 function ValueTab({ route, value }: KeyProps) {
   if (!value.size) return <p class="state">The value is empty.</p>;
-  if (route.tab !== 'hex' && value.text !== undefined)
-    return <TextViewer text={value.text} label="Value" language={detectLanguage(value)} />;
+  if (route.tab !== 'hex' && value.text !== undefined) return <FormattedValue value={value} />;
   if (value.bytes === undefined) return null;
   return <TextViewer text={hexDump(fromBase64(value.bytes))} label="Value, as bytes" language="plain" />;
 }

@@ -96,7 +96,8 @@ function openWatch(target: string, prefix: string) {
     watchState.value = 'stopped';
     watchFailure.value = failure;
     activeMember.value = undefined;
-    if (['unavailable', 'compacted'].includes(failure.code)) timer = window.setTimeout(restartWatch, reconnectMilliseconds);
+    if (['unavailable', 'compacted'].includes(failure.code))
+      timer = window.setTimeout(restartWatch, reconnectMilliseconds);
   });
   return () => {
     controller.abort();
