@@ -144,7 +144,6 @@ function KeyList({ keys, label }: { keys: string[]; label: string }) {
       <summary>
         {formatCount(keys.length, 'key')} {label}
       </summary>
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll the list. */}
       <ul tabIndex={0}>
         {keys.slice(0, maxListedKeys).map((key) => (
           <li key={key}>
