@@ -118,13 +118,14 @@ func testExportAndImport(f *fixture, b *browser) {
 }
 
 func testBadImport(f *fixture, b *browser) {
-	const file = `{"keys": [{"key": "app/new", "value": "1"}, {"key": "app/mode", "value": "level: debug"}, {"key": "app/same", "value": "1"},
+	const file = `{"keys": [{"key": "app/new", "value": "{"}, {"key": "app/mode", "value": "level: debug"}, {"key": "app/same", "value": "1"},
 		{"key": "/registry/x", "value": ""}]}`
 	b.startImport("demo?folder=app/", file[:60])
 	b.WaitForText("The file is incomplete", "Nothing was written")
 	f.put("app/mode", "level: info")
 	f.put("app/same", "1")
 	b.startImport("demo?folder=", file)
+	b.WaitForText("Not valid JSON: 1 value, starting at app/new")
 	b.Click("Preview")
 	b.Click("app/mode")
 	b.WaitForText("1 key to overwrite", "1 key to create", "1 key not allowed", "1 key unchanged", "Atomic:", "level: info", "level: debug")
@@ -186,6 +187,7 @@ func testDeleteFolder(f *fixture, b *browser) {
 	requireKeys(siblingCount - 512)
 
 	b.Click("Preview again")
+	b.WaitForText("2,488 keys to delete")
 	f.put("shop/orders/unseen", "1")
 	b.Click("Delete")
 	b.WaitForText("2,488 keys deleted.")

@@ -4,6 +4,7 @@ import { useEffect, useMemo, useState } from 'preact/hooks';
 import { ApiError, type FolderLine, streamLines, type Target, targetPath } from './api';
 import { Dialog, ErrorPanel, formatCount, formatSize } from './components';
 import { encodeEntry, encodeExport, type ImportFile, maxFileBytes, maxFolderKeys, parseImport } from './exportfile';
+import { findBrokenJson } from './format';
 import { formatKey, fromBase64, type Key, parentFolder, parseKey, toBase64 } from './keys';
 import { type RequestState, useRequest } from './request';
 import { navigate } from './route';
@@ -204,6 +205,7 @@ function ImportFolder({ target, folder, onClose }: Props) {
       setProblem((reason as Error).message);
     }
   };
+  const broken = useMemo(() => file?.entries.filter(({ value }) => findBrokenJson(value, false)) ?? [], [file]);
   const prefix = parseKey(destination).replace(/[^/]$/, '$&/');
   const rename = (key: Key) => prefix + key.slice(file!.prefix.length);
   if (writes) {
@@ -255,6 +257,12 @@ function ImportFolder({ target, folder, onClose }: Props) {
               </>
             )}
           </p>
+          {broken.length > 0 && (
+            <p class="note warning">
+              <strong>Not valid JSON:</strong> {formatCount(broken.length, 'value')}, starting at{' '}
+              <code>{formatKey(broken[0].key)}</code>.
+            </p>
+          )}
           {file.masked > 0 && (
             <p class="note">Skipped: {formatCount(file.masked, 'key')} whose Secret data was not exported.</p>
           )}

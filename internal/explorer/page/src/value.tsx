@@ -79,7 +79,7 @@ export function KeyScreen({ target, route, keyName }: { target: Target; route: R
         <Breadcrumbs route={route} path={keyName} />
         <Metadata value={value} target={route.target} />
         <div class="bar">
-          <nav class="tabs" aria-label="Views">
+          <nav class="tabs" aria-label="Views of the value">
             {value.text !== undefined && (
               <Tab to={{ ...keyRoute, revision }} isCurrent={!route.tab}>
                 {textTabLabel(value)}

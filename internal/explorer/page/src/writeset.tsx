@@ -95,7 +95,10 @@ function PreviewedSet({
   const [outcome, setOutcome] = useState<Outcome>();
   const controller = useRef(new AbortController()).current;
   const cancelButton = useRef<HTMLButtonElement>(null);
-  useEffect(() => () => controller.abort(), []);
+  useEffect(() => {
+    cancelButton.current?.focus({ preventScroll: true }); // The keyboard skips the list, and Enter changes nothing.
+    return () => controller.abort();
+  }, []);
   const apply = async () => {
     setApplied(0);
     cancelButton.current?.focus();
