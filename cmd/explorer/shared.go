@@ -61,6 +61,7 @@ func (o *sharedOptions) serve(ctx context.Context, _ io.Writer, log *slog.Logger
 		return err
 	}
 	config.QPS = -1 // No client-side rate limit: users wait for these requests, and the API server has its own limits.
+	config.Wrap(bounds.WrapTransport)
 	kubeClient, err := newClient(config)
 	if err != nil {
 		return err

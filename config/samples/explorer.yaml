@@ -8,6 +8,13 @@ rules:
   resources: [secrets]
   resourceNames: [demo-client-tls]
   verbs: [get]
+# Optional: nodes and backups on the overview, for users who may list them too.
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [list]
+- apiGroups: [etcd.quorate.dev]
+  resources: [etcdbackups]
+  verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

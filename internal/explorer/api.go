@@ -5,6 +5,8 @@ package explorer
 //
 //	GET    targets                                        TargetList
 //	GET    targets/{target}                               Target, with its members
+//	GET    targets/{target}/health                        HealthSample
+//	GET    targets/{target}/cluster                       clusterstatus.Status, or null if the target is not an EtcdCluster
 //	GET    targets/{target}/level?prefix&from&limit&revision   lines of LevelLine
 //	GET    targets/{target}/search?prefix&text&values&ignoreCase   lines of SearchLine
 //	GET    targets/{target}/keys?prefix                   lines of FolderLine, without values

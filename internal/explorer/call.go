@@ -27,12 +27,14 @@ type call struct {
 func (s *Server) newAPIHandler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /api/v1/targets", s.serveTargets)
+	mux.HandleFunc("GET /api/v1/targets/{target}/cluster", s.serveClusterStatus)
 	for _, route := range []struct {
 		method, path string
 		permission   Permission
 		handler      func(*call) error
 	}{
 		{"GET", "", PermissionRead, (*call).serveTarget},
+		{"GET", "/health", PermissionRead, (*call).serveHealth},
 		{"GET", "/level", PermissionRead, (*call).serveLevel},
 		{"GET", "/search", PermissionRead, (*call).serveSearch},
 		{"GET", "/keys", PermissionRead, (*call).serveKeys},
@@ -92,16 +94,23 @@ func (s *Server) withTarget(permission Permission, handler func(*call) error) ht
 }
 
 func (c *call) authorizeAndConnect(permission Permission) (release func(reusable bool), err error) {
-	if c.user, err = c.Authenticate(c.r); err != nil {
-		return nil, err
-	}
-	if c.resolved, err = c.user.ResolveTarget(c.r.Context(), c.r.PathValue("target"), permission); err != nil {
-		c.Log.Info("explorer", "user", c.user.Name(), "target", fmt.Sprintf("%.300q", c.r.PathValue("target")),
-			"verb", c.r.Method, "path", fmt.Sprintf("%.300q", c.r.URL.Path), "refused", err)
+	if err := c.resolveTarget(permission); err != nil {
 		return nil, err
 	}
 	c.connection, release, err = c.connections.acquire(c.r.Context(), c.resolved)
 	return release, err
+}
+
+// resolveTarget authenticates the user, and checks the permission on the requested target.
+func (c *call) resolveTarget(permission Permission) (err error) {
+	if c.user, err = c.Authenticate(c.r); err != nil {
+		return err
+	}
+	if c.resolved, err = c.user.ResolveTarget(c.r.Context(), c.r.PathValue("target"), permission); err != nil {
+		c.Log.Info("explorer", "user", c.user.Name(), "target", fmt.Sprintf("%.300q", c.r.PathValue("target")),
+			"verb", c.r.Method, "path", fmt.Sprintf("%.300q", c.r.URL.Path), "refused", err)
+	}
+	return err
 }
 
 // runHandler runs handler and sends its error, if any. It reports whether the etcd connection can be reused.

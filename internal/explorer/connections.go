@@ -35,6 +35,7 @@ type connection struct {
 	dropped             bool
 	lastUsed            time.Time
 	traffic             trafficCounter
+	healthCache         healthCache
 	// lifetime is canceled when the connection is closed, or earlier by load shedding.
 	lifetime context.Context
 	cancel   context.CancelCauseFunc

@@ -84,11 +84,6 @@ func classifyError(err error) *Error {
 	return classifyEtcdError(err)
 }
 
-// transportNoise removes gRPC's wrapping from the cause of a connection error.
-var transportNoise = strings.NewReplacer(
-	"rpc error: code = Unavailable desc = ", "", "last connection error: ", "", "connection error: desc = ", "", "transport: ", "",
-	"Error while dialing: ", "", `\"`, `"`, `"`, "")
-
 const signInAdvice = "To sign in to etcd, run kubectl quorate ui with --user."
 
 // classifyEtcdError classifies an error from a member, or from the connection to it.
@@ -96,7 +91,7 @@ func classifyEtcdError(err error) *Error {
 	var etcdErr interface{ Code() codes.Code } // clientv3 wraps the errors of members in a type with this method.
 	switch {
 	case status.Code(err) == codes.Unavailable:
-		return &Error{Code: CodeUnavailable, Message: "No member of etcd answers: " + transportNoise.Replace(bounds.SanitizeText(err.Error())) +
+		return &Error{Code: CodeUnavailable, Message: "No member of etcd answers: " + keyspace.DescribeConnectionError(err) +
 			". Check that the cluster runs and is not hibernated."}
 	case errors.Is(err, rpctypes.ErrNoLeader):
 		return &Error{Code: CodeUnavailable, Message: "etcd has no leader, so its keys may be out of date. " +

@@ -3,6 +3,7 @@ package explorer
 import (
 	"context"
 
+	"github.com/quorate/quorate/internal/explorer/clusterstatus"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 )
 
@@ -13,6 +14,8 @@ type ResolvedTarget struct {
 	// ConfigKey identifies the endpoints and credentials that Connect uses. When it changes, later requests use a new
 	// connection.
 	ConfigKey string
+	// ReadClusterStatus is nil unless the target is an EtcdCluster.
+	ReadClusterStatus func(context.Context) clusterstatus.Status
 }
 
 // Permission is an operation that a user may perform on the keys of a target.

@@ -47,6 +47,8 @@ func TestExplorerShared(t *testing.T) {
 		mustKubectl(t, "", "create", "serviceaccount", name, "-n", namespace)
 		tokens[name] = strings.TrimSpace(mustKubectl(t, "", "create", "token", name, "-n", namespace))
 	}
+	mustKubectl(t, "", "create", "role", "overview", "-n", namespace, "--verb=get,list", "--resource=pods,etcdclusters,etcdbackups")
+	mustKubectl(t, "", "create", "rolebinding", "overview", "-n", namespace, "--role=overview", "--serviceaccount="+namespace+":editor")
 	mustKubectl(t, "", "create", "rolebinding", "reader", "-n", namespace, "--role=demo-keys", "--serviceaccount="+namespace+":reader")
 	mustKubectl(t, "", "create", "rolebinding", "editor", "-n", namespace, "--clusterrole=quorate-keys", "--serviceaccount="+namespace+":editor")
 	pod := startExplorerPod(t, realetcd.StartCluster(t, "a")[0], tokens)
@@ -71,6 +73,14 @@ func TestExplorerShared(t *testing.T) {
 		{"reader", "GET", strings.Replace(targetPath, "demo", "other", 1), nil, 403, "etcdclusters/keys"},
 		{"editor", "GET", strings.Replace(targetPath, "demo", "other", 1), nil, 404, "other-client-tls"},
 		{"editor", "GET", "/api/v1/targets", nil, 200, `"reveals":true`},
+		{"anonymous", "GET", targetPath + "/cluster", nil, 401, "Sign in"},
+		{"unauthorized", "GET", targetPath + "/cluster", nil, 403, "etcdclusters/keys"},
+		{"unauthorized", "GET", targetPath + "/health", nil, 403, "etcdclusters/keys"},
+		{"reader", "GET", targetPath + "/health", nil, 200, `"state":"healthy"`},
+		{"reader", "GET", targetPath + "/cluster", nil, 200, "you need the verb get on etcdclusters"},
+		{"reader", "GET", targetPath + "/cluster", nil, 200, "you need the verb list on pods"},
+		{"reader", "GET", targetPath + "/cluster", nil, 200, "you need the verb list on etcdbackups"},
+		{"editor", "GET", targetPath + "/cluster", nil, 200, `{"backups":[],"backupCount":0}`},
 		{"reader", "POST", targetPath + "/value", createRequest, 403, "verb update"},
 		{"editor", "POST", targetPath + "/value", createRequest, 200, "revision"},
 		{"editor", "POST", targetPath + "/value", createRequest, 409, `"present":{"key":"YQ"`},

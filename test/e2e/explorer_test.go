@@ -40,6 +40,8 @@ func TestExplorerControlPlane(t *testing.T) {
 		t.Errorf("%s is not among the %d keys", secretKey, len(keys))
 	}
 	b.assertDeploymentWatched(ns)
+	b.tab.Click("Overview")
+	b.tab.WaitForText("1 of 1 voter healthy", "Mean commit time")
 	b.stop()
 	eventually(t, mediumTimeout, "the explorer's pod is gone", func(ctx context.Context) error {
 		pods := &corev1.PodList{}

@@ -47,7 +47,9 @@ func TestExplorerPod(t *testing.T) {
 	signIn("nobody")
 	b.WaitForText("The token is invalid or has expired")
 	signIn(token)
-	b.WaitForText("demo ("+c.namespace.name+")", "Live") // the only cluster that this account may see
+	b.WaitForText("demo ("+c.namespace.name+")", "Mean fsync time") // the only cluster that this account may see
+	b.Click("Keys")
+	b.WaitForText("Live")
 	for _, browserError := range b.TakeConsoleErrors() {
 		t.Error("browser error: " + browserError)
 	}

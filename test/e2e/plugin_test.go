@@ -22,12 +22,15 @@ func TestPlugin(t *testing.T) {
 	keys := c.writeKeys("before", 20)
 	runPlugin := func(args ...string) string { t.Helper(); return c.runPlugin(args...) }
 
-	assertContains(t, runPlugin("status", "demo"), "is Ready", "in use", "Alarms        none")
+	assertContains(t, runPlugin("status", "demo"), "is Ready", "in use", "% of ", "Alarms        none")
 	runPlugin("etcdctl", "demo", "--", "put", "greeting", "hello")
 	assertContains(t, runPlugin("etcdctl", "demo", "--", "get", "greeting"), "greeting\nhello\n")
 	assertContains(t, runPlugin("etcdctl", "demo", "--", "endpoint", "health", "--cluster"), c.memberName(0), c.memberName(1), c.memberName(2))
 	b := c.startExplorer("ui", "demo")
 	assertContains(t, b.mustGet("demo", "level"), encodeKey("greeting"))
+	b.tab.WaitForText("3 of 3 voters healthy", "Mean fsync time", "Node", "QuorumAvailable")
+	b.tab.Click("Keys")
+	b.tab.WaitForText("Live")
 	b.tab.Find("greeting")
 	b.tab.WaitForText("hello", "Answered by")
 	b.tab.Click("Edit")

@@ -1,4 +1,4 @@
-// Package realetcd runs etcd servers on loopback, in the process of a test.
+// Package realetcd runs etcd servers on loopback, in the process of a test or as its child processes.
 package realetcd
 
 import (

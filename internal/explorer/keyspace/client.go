@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -46,6 +47,8 @@ type Client struct {
 	probing atomic.Bool
 	// clusterClient balances over all members. It serves writes, watches, leases and alarms.
 	clusterClient *clientv3.Client
+	// metricsTransport reads /metrics from the endpoints.
+	metricsTransport *http.Transport
 }
 
 type member struct {
@@ -53,6 +56,8 @@ type member struct {
 	*clientv3.Client
 	// noStreaming is true if range streams are not used: the member is older than etcd 3.7, or needs a password.
 	noStreaming atomic.Bool
+	// lastID is the member ID in the last response to Health. It identifies the member while it is down.
+	lastID atomic.Uint64
 }
 
 // requestTimeout limits each request to etcd.
@@ -75,7 +80,7 @@ func Open(ctx context.Context, target Target) (*Client, error) {
 		return nil, err
 	}
 	target.meter, _ = ctx.Value(meterKey{}).(Meter)
-	c := &Client{}
+	c := &Client{metricsTransport: newMetricsTransport(target)}
 	var lastErr error
 	for _, endpoint := range target.Endpoints {
 		memberClient, err := newEtcdClient(target, clientv3.Config{Endpoints: []string{endpoint}, MaxUnaryRetries: 2, DialOptions: failFast})
@@ -146,6 +151,7 @@ func newEtcdClient(target Target, config clientv3.Config) (*clientv3.Client, err
 
 // Close closes all connections.
 func (c *Client) Close() {
+	c.metricsTransport.CloseIdleConnections()
 	if c.clusterClient != nil {
 		_ = c.clusterClient.Close()
 	}

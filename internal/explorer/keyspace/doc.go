@@ -7,5 +7,5 @@
 //
 // Keys and values are strings that may contain arbitrary bytes.
 //
-// The package imports clientv3 and bounds.
+// The package imports clientv3, bounds, etcd and health.
 package keyspace

@@ -40,6 +40,7 @@ func TestLinesLevels(t *testing.T) {
 				t.Error("the client assumes that the member can stream")
 			}
 			checkFencing(t, c)
+			checkHealth(t, c)
 		})
 	}
 }

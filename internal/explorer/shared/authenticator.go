@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/explorer"
 	"github.com/quorate/quorate/internal/lib/access"
+	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
 // Authenticator delegates authentication and authorization to the Kubernetes API server.
@@ -28,9 +29,11 @@ type Authenticator struct {
 
 	kubeClient              client.Client
 	tokenCache, accessCache *cache.Expiring
+	readBudget              bounds.ReadBudget
 }
 
-// NewAuthenticator returns an Authenticator. kubeClient must read directly from the API server, without a cache.
+// NewAuthenticator returns an Authenticator. kubeClient must read directly from the API server, without a cache, and
+// through bounds.WrapTransport.
 func NewAuthenticator(kubeClient client.Client) *Authenticator {
 	return &Authenticator{kubeClient: kubeClient, tokenCache: cache.NewExpiring(), accessCache: cache.NewExpiring()}
 }
@@ -139,6 +142,7 @@ func (u kubeUser) resolveCluster(ctx context.Context, cluster *v1alpha1.EtcdClus
 	target := &explorer.ResolvedTarget{Connect: u.newConnectFunc(cluster), ConfigKey: configKey(cluster), Target: explorer.Target{
 		ID: cluster.Namespace + "." + cluster.Name, Title: cluster.Name + " (" + cluster.Namespace + ")", CanReveal: allowed[explorer.PermissionReveal],
 	}}
+	target.ReadClusterStatus = u.newClusterStatusFunc(client.ObjectKeyFromObject(cluster))
 	if !allowed[explorer.PermissionUpdate] {
 		target.ReadOnly = deniedMessage(cluster, explorer.PermissionUpdate)
 	}

@@ -53,16 +53,21 @@ func deniedMessage(cluster *v1alpha1.EtcdCluster, permission explorer.Permission
 // hasPermission reports whether the user has permission on the cluster's keys.
 func (u kubeUser) hasPermission(ctx context.Context, cluster *v1alpha1.EtcdCluster, permission explorer.Permission) (bool, error) {
 	subresource, verb := rbacAttributes(permission)
+	return u.isAllowed(ctx, &authorizationv1.ResourceAttributes{
+		Group: v1alpha1.GroupName, Version: "*", Resource: "etcdclusters", Subresource: subresource, Verb: verb,
+		Namespace: cluster.Namespace, Name: cluster.Name,
+	})
+}
+
+// isAllowed reports whether Kubernetes authorizes a request of the user.
+func (u kubeUser) isAllowed(ctx context.Context, attributes *authorizationv1.ResourceAttributes) (bool, error) {
 	extra := map[string]authorizationv1.ExtraValue{}
 	for name, value := range u.user.Extra {
 		extra[name] = authorizationv1.ExtraValue(value)
 	}
 	spec := authorizationv1.SubjectAccessReviewSpec{
 		User: u.user.Username, Groups: u.user.Groups, UID: u.user.UID, Extra: extra,
-		ResourceAttributes: &authorizationv1.ResourceAttributes{
-			Group: v1alpha1.GroupName, Version: "*", Resource: "etcdclusters", Subresource: subresource, Verb: verb,
-			Namespace: cluster.Namespace, Name: cluster.Name,
-		},
+		ResourceAttributes: attributes,
 	}
 	return u.cachedAccessReview(spec, func() (bool, error) {
 		review := &authorizationv1.SubjectAccessReview{Spec: spec}

@@ -37,12 +37,12 @@ func TestPluginStatus(t *testing.T) {
 	c.startEtcd()
 	user := c.newUserFor("status")
 	assertContains(t, user.run(0, "", "status"), "NAME", "demo", "Steady")
-	assertContains(t, user.run(0, "", "status", "demo"), "is Ready", "KiB in use", "Alarms        none")
+	assertContains(t, user.run(0, "", "status", "demo"), "is Ready", "KiB in use", "0% of 2.0 GiB", "Alarms        none")
 	s := inspect.Summary{}
 	if err := json.Unmarshal([]byte(user.run(0, "", "status", "demo", "-o", "json")), &s); err != nil {
 		t.Fatal(err)
 	}
-	if !s.Ready || len(s.Members) != 1 || s.Members[0].Size == 0 || s.QueryError != "" {
+	if !s.Ready || len(s.Members) != 1 || s.Members[0].Size == 0 || s.Members[0].Lag == nil || s.Members[0].Node != nodeName || s.QueryError != "" {
 		t.Errorf("got summary %+v", s)
 	}
 	// A user without access to etcd still gets the rest of the status.
@@ -163,6 +163,17 @@ func httpGet(t *testing.T, browser *http.Client, url string) string {
 		t.Fatalf("%s: %s, %v\n%s", url, response.Status, err, text)
 	}
 	return string(text)
+}
+
+// TestPluginOverview verifies that the overview gets etcd's metrics through a port-forward with TLS, and that the
+// documented permissions suffice.
+func TestPluginOverview(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1)
+	c.startEtcd()
+	args := c.newUserFor("ui").withConnectionFlags([]string{"ui", "demo", "--no-browser"})
+	assertContains(t, fetchFromUI(t, args, "targets/demo/health"), `"name":"demo-0","state":"healthy"`, `"commit":{`)
+	assertContains(t, fetchFromUI(t, args, "targets/demo/cluster"), "Steady", `"demo-0":"`+nodeName, `"backups":[]`)
 }
 
 // TestPluginLogs verifies that the logs of all members are merged by time, and that -f streams new lines.

@@ -15,7 +15,7 @@ import { ThemeSwitch } from './theme';
 import { getTree } from './tree';
 import { TreeView } from './treeview';
 import { KeyScreen } from './value';
-import { findView, ViewLinks } from './views';
+import { findView, startRoute, ViewLinks } from './views';
 import { activeMember, memberName, startWatching } from './watch';
 
 function App() {
@@ -25,7 +25,7 @@ function App() {
   const Screen = (target && findView(target, route)?.Screen) ?? KeyBrowser;
   useEffect(() => {
     const onlyTarget = result?.targets.length === 1 ? result.targets[0] : undefined;
-    if (onlyTarget && !location.hash) navigate({ target: onlyTarget.id, folder: onlyTarget.start ?? '' }, 'replace');
+    if (onlyTarget && !location.hash) navigate(startRoute(onlyTarget), 'replace');
   }, [result]);
   useEffect(() => {
     document.title = [formatKey(route.key ?? route.folder ?? ''), target?.title, 'Quorate explorer']

@@ -38,8 +38,8 @@ function ClusterCard({ target }: { target: Target }) {
             {healthyCount} of {members.length} members answer
           </span>
         )}
-        <a class="button" href={href({ target: target.id, screen: 'leases' })}>
-          Leases
+        <a class="button" href={href({ target: target.id, screen: 'overview' })}>
+          Overview
         </a>
       </div>
       {target.readOnly && <p class="quiet">{target.readOnly}</p>}

@@ -3,6 +3,7 @@
 
 import { testFolders } from './folders.test';
 import { formatKey, fromBase64, fromText, type Key, parentFolder, parseKey, toBase64 } from './keys';
+import { addSample, emptyRecording, type Health, maxSamples, meanMilliseconds, writeRate } from './samples';
 import { mergeThreeWay } from './text';
 import { Tree } from './tree';
 
@@ -16,6 +17,26 @@ function assertEqual(description: string, got: unknown, want: unknown) {
 }
 
 testFolders(assertEqual);
+
+// A long recording stays bounded, and keeps its start, its rates and its elections. A restore is not a burst of writes.
+{
+  const healthAt = (second: number): Health => ({
+    time: new Date(second * 1000).toISOString(),
+    id: second < 3001 ? 'original' : 'restored',
+    revision: 7 * second + (second < 3001 ? 0 : 1e9),
+    leader: second >= 100 && second < 110 ? undefined : 'a',
+    term: Math.min(Math.max(second, 99), 110),
+    members: [],
+  });
+  let recording = emptyRecording;
+  for (let second = 0; second < 5 * maxSamples; second++) recording = addSample(recording, healthAt(second));
+  const { samples } = recording;
+  assertEqual('bounded from the start', [samples.length <= maxSamples, samples[0].seconds], [true, 0]);
+  assertEqual('rates', [...new Set(samples.flatMap((s, i) => (s.afterGap ? [] : writeRate(s, samples[i - 1]))))], [7]);
+  assertEqual('leader changes', samples.at(-1)!.leaderChanges, 1);
+  assertEqual('mean time', meanMilliseconds({ count: 6, seconds: 2 }, { count: 2, seconds: 1 }), 250);
+  assertEqual('after a restart', meanMilliseconds({ count: 2, seconds: 1 }, { count: 6, seconds: 2 }), undefined);
+}
 
 // The fragments include almost valid UTF-8, and text that resembles an escape sequence.
 const keyFragments = [

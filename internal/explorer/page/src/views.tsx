@@ -4,6 +4,7 @@
 import type { FunctionComponent } from 'preact';
 import type { Target } from './api';
 import { LeasesScreen } from './leases';
+import { OverviewScreen } from './overview';
 import { href, type Route } from './route';
 
 type View = {
@@ -17,6 +18,7 @@ type View = {
 
 const views: View[] = [
   // The links have this order.
+  { screen: 'overview', label: 'Overview', Screen: OverviewScreen, isOffered: (target) => !('snapshot' in target) },
   { label: 'Keys' },
   { screen: 'leases', label: 'Leases', Screen: LeasesScreen },
 ];
@@ -26,6 +28,12 @@ const offeredViews = (target: Target) => views.filter(({ isOffered }) => !isOffe
 // findView returns the view that route selects, if the target offers it.
 export const findView = (target: Target, route: Route) =>
   offeredViews(target).find(({ screen }) => screen === route.screen);
+
+// startRoute returns the first screen of a target: its start folder if it has one, and otherwise its first view.
+export function startRoute(target: Target): Route {
+  const { screen } = offeredViews(target)[0];
+  return screen && !target.start ? { target: target.id, screen } : { target: target.id, folder: target.start ?? '' };
+}
 
 export function ViewLinks({ target, route }: { target: Target; route: Route }) {
   const current = findView(target, route)?.screen;

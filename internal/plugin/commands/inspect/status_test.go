@@ -30,6 +30,7 @@ func TestStatusOutput(t *testing.T) {
 			if d.HasArg("sizes") {
 				for i := range s.Members {
 					s.Members[i].Size, s.Members[i].InUse = 21<<20, 7<<20+1<<19
+					s.Members[i].Quota, s.Members[i].Lag, s.Members[i].Node = 2<<30, new(uint64(i/2*3)), "node-"+"abcdefghi"[i:i+1]
 				}
 			} else {
 				s.QueryError = "you may not read the Secret demo-client-tls."

@@ -40,7 +40,7 @@ func (s Summary) print(out io.Writer) {
 		output.PrintParagraph(out, "Alarms", "none")
 	}
 	if s.QueryError != "" {
-		output.PrintParagraph(out, "Not shown", "alarms and database sizes, because etcd could not be queried: "+s.QueryError)
+		output.PrintParagraph(out, "Not shown", "alarms, lag and database sizes, because etcd could not be queried: "+s.QueryError)
 	}
 	output.PrintParagraph(out, "Certificates", s.Certificates)
 	output.PrintParagraph(out, "Security", s.Security)
@@ -70,13 +70,20 @@ func (s Summary) formatVersion() string {
 
 func (s Summary) printMembers(out io.Writer) {
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
-	fmt.Fprintln(table, "MEMBER\tROLE\tVERSION\tDATABASE\tREADY\tID")
+	fmt.Fprintln(table, "MEMBER\tROLE\tREADY\tLAG\tVERSION\tDATABASE\tQUOTA\tNODE\tID")
 	for _, m := range s.Members {
-		database := "-"
+		lag, database, quota := "-", "-", "-"
+		if m.Lag != nil {
+			lag = fmt.Sprint(*m.Lag)
+		}
+		if m.Quota > 0 {
+			quota = fmt.Sprintf("%d%% of %s", 100*m.Size/m.Quota, output.FormatBytes(m.Quota))
+		}
 		if m.Size > 0 {
 			database = fmt.Sprintf("%s, %s in use", output.FormatBytes(m.Size), output.FormatBytes(m.InUse))
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", m.Name, cmp.Or(m.Role, "-"), cmp.Or(m.Version, "-"), database, yesNo(m.Ready), cmp.Or(m.ID, "-"))
+		cells := []string{m.Name, cmp.Or(m.Role, "-"), yesNo(m.Ready), lag, cmp.Or(m.Version, "-"), database, quota, cmp.Or(m.Node, "-"), cmp.Or(m.ID, "-")}
+		fmt.Fprintln(table, strings.Join(cells, "\t"))
 	}
 	_ = table.Flush()
 	for _, m := range s.Members {

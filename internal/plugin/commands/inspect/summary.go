@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -67,6 +65,11 @@ type MemberSummary struct {
 	// Size is the size of the database file, and InUse is the part that holds data. Both are in bytes, and zero if unknown.
 	Size  int64 `json:"size,omitempty"`
 	InUse int64 `json:"inUse,omitempty"`
+	// Quota is the Size above which etcd rejects writes. It is zero if unknown.
+	Quota int64 `json:"quota,omitempty"`
+	// Lag is the number of committed entries that the member has not applied. It is nil if unknown.
+	Lag  *uint64 `json:"lag,omitempty"`
+	Node string  `json:"node,omitempty"`
 }
 
 // summarize builds a Summary from the EtcdCluster alone, without querying etcd.
@@ -134,37 +137,45 @@ func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
 	}
 }
 
-// queryEtcdStatus adds the database sizes and alarms to s, which only etcd reports.
+// queryEtcdStatus adds the values that the EtcdCluster lacks to s: nodes, lag, database sizes, quotas and alarms.
 func queryEtcdStatus(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, s *Summary) error {
 	if c.Spec.Hibernated {
 		return errors.New("the cluster is hibernated")
 	}
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, 15*time.Second) // A hung member delays the dial, Open and Health by up to five seconds each.
 	defer cancel()
+	pods, err := sess.ListMemberPods(ctx, c)
+	if err != nil {
+		return err
+	}
+	for _, pod := range pods {
+		if m := s.findMember(pod.Name); m != nil {
+			m.Node = pod.Spec.NodeName
+		}
+	}
 	etcd, err := etcdconn.Open(ctx, sess, c)
 	if err != nil {
 		return err
 	}
 	defer etcd.Close()
-	for _, member := range etcd.Members(ctx) {
-		endpointURL, err := url.Parse(member.Endpoint)
-		if err != nil {
-			continue
-		}
-		name, _, _ := strings.Cut(endpointURL.Hostname(), ".")
-		if i := slices.IndexFunc(s.Members, func(m MemberSummary) bool { return m.Name == name }); i >= 0 {
-			s.Members[i].Size, s.Members[i].InUse = member.Size, member.SizeInUse
+	health, err := etcd.Health(ctx)
+	for _, member := range health.Members {
+		if m := s.findMember(member.Name); m != nil {
+			m.Size, m.InUse, m.Quota, m.Lag = member.Size, member.InUse, member.Quota, member.Lag
 		}
 	}
-	alarms, err := etcd.Alarms(ctx)
-	for _, a := range alarms {
-		i := slices.IndexFunc(s.Members, func(m MemberSummary) bool { return m.ID == a.Member })
-		if i >= 0 {
-			a.Member = s.Members[i].Name
-		}
+	for _, a := range health.Alarms {
 		s.Alarms = append(s.Alarms, fmt.Sprintf("%s on %s", a.Name, a.Member))
 	}
 	return err
+}
+
+// findMember returns the named member, or nil.
+func (s *Summary) findMember(name string) *MemberSummary {
+	if i := slices.IndexFunc(s.Members, func(m MemberSummary) bool { return m.Name == name }); i >= 0 {
+		return &s.Members[i]
+	}
+	return nil
 }
 
 // findNextBackupTime returns the earliest next run of the cluster's backup schedules, or nil if none is known.

@@ -11,9 +11,11 @@ import (
 
 	"github.com/pkg/browser"
 	"github.com/spf13/cobra"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/explorer"
+	"github.com/quorate/quorate/internal/explorer/clusterstatus"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/plugin/etcdconn"
 	"github.com/quorate/quorate/internal/plugin/exit"
@@ -107,6 +109,9 @@ func resolveClusterTargets(ctx context.Context, sess *session.Session, args []st
 					err = explorer.Errorf(explorer.CodeUnavailable, "%s", sess.TargetFlags().AddToCommands(output.FormatError(err)))
 				}
 				return etcd, err
+			},
+			ReadClusterStatus: func(ctx context.Context) clusterstatus.Status {
+				return clusterstatus.Read(ctx, sess, client.ObjectKeyFromObject(c))
 			},
 		}
 	}

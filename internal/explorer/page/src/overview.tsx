@@ -1,0 +1,198 @@
+// The overview: whether the cluster is healthy, its members, and their recent history.
+
+import type { Target } from './api';
+import { Charts, formatTime, memberColor } from './charts';
+import { Backups, Conditions, Operation, useClusterStatus } from './clusterstatus';
+import { ErrorPanel, formatCount, formatSize, Loading } from './components';
+import { healthFailure, recording } from './monitor';
+import { findLeader, type Health, type MemberHealth, type Recording, stateLabels } from './samples';
+
+export function OverviewScreen({ target }: { target: Target }) {
+  const status = useClusterStatus(target.id);
+  const { samples } = recording.value;
+  const failure = healthFailure.value;
+  const health = failure ? undefined : samples.at(-1);
+  return (
+    <section class="pane wide overview" aria-label="Overview">
+      <h1 class="hidden" tabIndex={-1}>
+        Overview
+      </h1>
+      {failure && <ErrorPanel failure={failure} />}
+      {!failure && !health && <Loading subject="the member status" />}
+      {health && <Summary health={health} isStalled={!!status.operation?.stalled} />}
+      {health && <Alarms health={health} isManaged={!!status.conditions} />}
+      <Operation status={status} />
+      {health && (
+        <ul class={health.leader ? 'members' : 'members leaderless'} aria-label="Members">
+          {health.members.map((member, i) => (
+            <MemberCard
+              key={member.id ?? member.name}
+              member={member}
+              isLeader={member === findLeader(health)}
+              node={status.nodes?.[member.name]}
+              color={memberColor(i)}
+            />
+          ))}
+        </ul>
+      )}
+      {samples.length > 0 && (
+        <div class="charts">
+          <Charts samples={samples} />
+          <Events {...recording.value} />
+        </div>
+      )}
+      <Conditions status={status} />
+      <Backups status={status} />
+      {status.omitted?.map((text) => (
+        <p key={text} class="note quiet">
+          {text}
+        </p>
+      ))}
+    </section>
+  );
+}
+
+const memberTone = ({ state }: MemberHealth) =>
+  state === 'healthy' || state === 'connected' ? 'good' : state === 'unknown' ? '' : 'bad';
+
+const isNearlyFull = ({ size = 0, quota = Infinity }: MemberHealth) => size > 0.8 * quota;
+
+// chooseHeadline returns the most serious fact about the cluster.
+function chooseHeadline(health: Health, isStalled: boolean): [text: string, tone: string] {
+  const { leader, voters, members, alarms } = health;
+  if (!leader && !voters) return ['No leader', 'bad'];
+  if (!leader && voters)
+    return voters.running < voters.quorum ? ['No quorum', 'bad'] : ['Electing a leader', 'warning'];
+  if (findLeader(health)?.state === 'unreachable') return ['The leader does not answer', 'bad'];
+  if (alarms) return ['Writes are rejected', 'bad'];
+  if (members.some((member) => memberTone(member) === 'bad')) return ['Degraded', 'warning'];
+  if (isStalled) return ['Stalled', 'warning'];
+  if (members.some(isNearlyFull)) return ['The database is nearly full', 'warning'];
+  return [voters ? 'Healthy' : 'The cluster has a leader', 'good'];
+}
+
+function describeVoters({ leader, voters }: Health) {
+  if (!voters) return 'The state of some members is unknown.';
+  const { total, quorum, running, healthy, mayFail } = voters;
+  if (!leader) return `${running} of ${formatCount(total, 'voter')} reachable. An election needs ${quorum}.`;
+  const count = `${healthy} of ${formatCount(total, 'voter')} healthy.`;
+  if (healthy < quorum) return `${count} Writes need ${quorum}.`;
+  return `${count} ${mayFail || 'None'} may fail without losing quorum.`;
+}
+
+function Facts({ facts }: { facts: Record<string, string | number | undefined> }) {
+  return (
+    <dl class="facts">
+      {Object.entries(facts)
+        .filter(([, value]) => value)
+        .map(([name, value]) => (
+          <div key={name}>
+            <dt>{name}</dt>
+            <dd>{value}</dd>
+          </div>
+        ))}
+    </dl>
+  );
+}
+
+function Summary({ health, isStalled }: { health: Health; isStalled: boolean }) {
+  const [headline, tone] = chooseHeadline(health, isStalled);
+  const leader = findLeader(health)?.name ?? health.leader ?? 'none';
+  return (
+    <div class="bar">
+      <div role="status">
+        <h2 class={`headline health ${tone}`}>{headline}</h2>
+        <p>{describeVoters(health)}</p>
+      </div>
+      <Facts
+        facts={{
+          Leader: leader,
+          Term: health.term,
+          Revision: health.revision,
+          Alarms: health.alarms?.length ?? 'none',
+        }}
+      />
+    </div>
+  );
+}
+
+const alarmAdvice: Record<string, string> = {
+  NOSPACE: 'The database reached its quota. Delete keys or raise the quota. Then compact, defragment and disarm.',
+  CORRUPT: "The members' data differs. Replace the member whose hash differs from the majority, then disarm.",
+};
+
+function Alarms({ health: { alarms = [] }, isManaged }: { health: Health; isManaged: boolean }) {
+  return (
+    <>
+      {[...new Set(alarms.map(({ name }) => name))].map((name) => (
+        <div key={name} class="problem">
+          <strong>
+            Alarm {name} on {alarms.flatMap((alarm) => (alarm.name === name ? alarm.member : [])).join(', ')}
+          </strong>
+          <p>{isManaged ? 'The condition Ready has the next step.' : alarmAdvice[name]}</p>
+        </div>
+      ))}
+    </>
+  );
+}
+
+type MemberCardProps = { member: MemberHealth; isLeader: boolean; node?: string; color: string };
+
+function MemberCard({ member, isLeader, node, color }: MemberCardProps) {
+  const { id, name, state, learner, error, version, term, lag } = member;
+  const tone = memberTone(member);
+  const role = isLeader ? 'Leader' : learner ? 'Learner' : tone === 'good' ? 'Follower' : 'Voter';
+  const entries = lag === undefined ? undefined : formatCount(lag, 'entry', 'entries');
+  return (
+    <li class={`member ${isLeader ? 'leader' : ''} ${tone === 'bad' ? 'failed' : ''}`}>
+      <div class="bar">
+        <h3 title={id && `Member ID ${id}`}>
+          <span class="swatch" style={{ background: color }} />
+          {name}
+        </h3>
+        <span class={`health ${tone}`}>{stateLabels[state].replace(/^is /, '')}</span>
+        {id && <span class="role">{role}</span>}
+      </div>
+      <Facts facts={{ Node: node, Version: version, Term: term, Lag: entries }} />
+      {error && <small>{error}</small>}
+      {id && !error && !entries && (
+        <small>The explorer has no endpoint for this member, and relies on its peers.</small>
+      )}
+      <Database member={member} />
+    </li>
+  );
+}
+
+function Database({ member }: { member: MemberHealth }) {
+  const { size, inUse = 0, quota } = member;
+  if (!size) return null;
+  return (
+    <div class="database">
+      {quota && (
+        <div class={isNearlyFull(member) ? 'quota bad' : 'quota'}>
+          <span style={{ width: `${(100 * size) / quota}%` }} />
+          <span style={{ width: `${(100 * inUse) / quota}%` }} />
+        </div>
+      )}
+      <small>
+        {formatSize(size)}
+        {quota && ` of ${formatSize(quota)} quota (${Math.floor((100 * size) / quota)}%)`}, {formatSize(inUse)} in use
+      </small>
+    </div>
+  );
+}
+
+function Events({ samples, events }: Recording) {
+  return (
+    <section class="chart">
+      <h2>Events</h2>
+      <div class="health-events scroll" role="log" aria-label="Events" tabIndex={0}>
+        {[...events, { time: samples[0].time, text: 'The overview was opened.' }].map(({ time, text }) => (
+          <p key={time + text}>
+            <time dateTime={time}>{formatTime(time)}</time> {text}
+          </p>
+        ))}
+      </div>
+    </section>
+  );
+}
