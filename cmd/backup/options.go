@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/job"
 	"github.com/quorate/quorate/internal/backup/store"
 	"github.com/quorate/quorate/internal/backup/stream"
+	"github.com/quorate/quorate/internal/backup/transfer"
 )
 
 // options holds the command-line flags. Secrets are passed as files, never as flag values.
@@ -33,6 +34,8 @@ type options struct {
 	volumes          []memberVolume
 	controlTLSDir    string
 	allowEmpty       bool
+	listenAddress    string
+	tokenHash        string
 	outputPath       string
 	cleanOlderThan   time.Duration
 	orphansOlderThan time.Duration
@@ -59,6 +62,10 @@ func parseFlags(command string, args []string, usage io.Writer) (*options, error
 	case "fetch":
 		o.bindFetchFlags(flags, &name)
 		flags.StringVar(&o.outputPath, "to", "", "file to write the plain snapshot to")
+	case "serve":
+		o.bindFetchFlags(flags, &name)
+		flags.StringVar(&o.listenAddress, "listen", "127.0.0.1:"+transfer.Port, "address to listen on; the connection is not encrypted")
+		flags.StringVar(&o.tokenHash, "token-hash", "", "SHA-256 of the token that the receiver must present")
 	case "find":
 		flags.StringVar(&o.reference, "backup", "", "the backup to look for, as NAME@sha256:CHECKSUM")
 	case "catalog":
@@ -96,6 +103,7 @@ func (o *options) validate(command string) error {
 		"save":   {{"name", o.save.Name}, {"endpoints", strings.Join(o.endpoints, "")}, {"namespace", o.save.Cluster.Namespace}, {"cluster", o.save.Cluster.Name}},
 		"fetch":  {{"to", o.outputPath}},
 		"send":   {{"control-tls", o.controlTLSDir}, {"volumes", strings.Repeat("x", len(o.volumes))}},
+		"serve":  {{"name", o.selector.Name}, {"token-hash", o.tokenHash}},
 		"delete": {{"name", o.deleteOptions.Name}, {"uid", o.deleteOptions.UID}},
 	}
 	for _, m := range requiredFlags[command] {

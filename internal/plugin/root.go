@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/version"
 	"github.com/quorate/quorate/internal/plugin/commands/backup"
 	"github.com/quorate/quorate/internal/plugin/commands/catalog"
+	"github.com/quorate/quorate/internal/plugin/commands/download"
 	"github.com/quorate/quorate/internal/plugin/commands/etcdctl"
 	"github.com/quorate/quorate/internal/plugin/commands/importer"
 	"github.com/quorate/quorate/internal/plugin/commands/inspect"
@@ -91,6 +92,7 @@ including those not listed here.
 		inspect.NewLogsCommand(sess),
 		inspect.NewReportCommand(sess),
 		catalog.NewCommand(sess),
+		download.NewCommand(sess),
 	)
 	addCommands("manage",
 		backup.NewBackupCommand(sess),

@@ -16,6 +16,8 @@ import (
 const (
 	volumeStore     = "store"
 	volumeStoreKeys = "store-credentials"
+	volumeAge       = "age"
+	mountAge        = "/etc/quorate/age"
 	mountStore      = "/store"
 	mountStoreKeys  = "/etc/quorate/store"
 	secretMode      = 0o440 // The process reads the files through fsGroup.
@@ -68,6 +70,17 @@ func NewContainer(store v1alpha1.BackupStore, job v1alpha1.JobTemplate, name, im
 		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volumeStoreKeys, MountPath: mountStoreKeys, ReadOnly: true})
 	}
 	return c
+}
+
+// MountAgeKeys mounts the age keys that encrypt and decrypt a backup, and returns the volume for the pod. It does
+// nothing if e is nil.
+func MountAgeKeys(e *v1alpha1.BackupEncryption, c *corev1.Container) []corev1.Volume {
+	if e == nil {
+		return nil
+	}
+	c.Args = append(c.Args, "--age="+mountAge)
+	c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volumeAge, MountPath: mountAge, ReadOnly: true})
+	return []corev1.Volume{SecretVolume(volumeAge, e.SecretName)}
 }
 
 func backupResources(configured corev1.ResourceRequirements) corev1.ResourceRequirements {

@@ -3,6 +3,7 @@ package stream
 import (
 	"bytes"
 	"encoding/binary"
+	"io"
 )
 
 // fileFormat is the format of a file, as messages name it.
@@ -14,6 +15,8 @@ const (
 	formatZstd     fileFormat = "zstd data"
 	formatZip      fileFormat = "a zip archive"
 	formatAge      fileFormat = "data encrypted with age"
+	formatPGP      fileFormat = "data encrypted with PGP"
+	formatOpenSSL  fileFormat = "data encrypted with OpenSSL"
 	formatUnknown  fileFormat = "data in an unknown format"
 )
 
@@ -47,8 +50,8 @@ var signatures = []struct {
 	{0, "7z\xbc\xaf\x27\x1c", "a 7z archive"},
 	{0, "age-encryption.org/", formatAge},
 	{0, "-----BEGIN AGE", formatAge},
-	{0, "-----BEGIN PGP", "data encrypted with PGP"},
-	{0, "Salted__", "data encrypted with OpenSSL"},
+	{0, "-----BEGIN PGP", formatPGP},
+	{0, "Salted__", formatOpenSSL},
 	{0, "SQLite format 3", "an SQLite database"},
 }
 
@@ -69,4 +72,26 @@ func isBareDatabase(header []byte, size int64) bool {
 	}
 	bytesPerPage := uint64(binary.LittleEndian.Uint32(header[boltPageSizeOffset:]))
 	return bytesPerPage >= pageSize && uint64(size)%bytesPerPage == 0 && uint64(size)/bytesPerPage >= binary.LittleEndian.Uint64(header[boltPageCountOffset:])
+}
+
+// Detection is the format of a file, as far as its header tells.
+type Detection struct {
+	// Name describes the format in a message, such as "a tar archive".
+	Name string
+	// IsPlain is true for an uncompressed database, and IsBare if that is complete but has no trailing SHA-256.
+	IsPlain, IsBare bool
+	// IsCompressed is true for the formats that NewFileReader unpacks.
+	IsCompressed bool
+	IsEncrypted  bool
+}
+
+// Detect reads the header of f.
+func Detect(f File) (Detection, error) {
+	header, err := io.ReadAll(io.NewSectionReader(f.Content, 0, headerSize))
+	format := detectFormat(header)
+	return Detection{
+		Name: string(format), IsPlain: format == formatDatabase, IsBare: format == formatDatabase && isBareDatabase(header, f.Size),
+		IsCompressed: format == formatGzip || format == formatZstd || format == formatZip,
+		IsEncrypted:  format == formatAge || format == formatPGP || format == formatOpenSSL,
+	}, err
 }

@@ -32,12 +32,10 @@ const (
 
 	volumeWork    = "work"
 	volumeEtcd    = "etcd-tls"
-	volumeAge     = "age"
 	volumeSigning = "signing"
 
 	mountWork    = "/work"
 	mountEtcd    = "/etc/quorate/etcd"
-	mountAge     = "/etc/quorate/age"
 	mountSigning = "/etc/quorate/signing"
 
 	workSnapshotPath = mountWork + "/snapshot.db"
@@ -87,7 +85,7 @@ func SaveJob(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster, in JobInputs) *bat
 	save := newBackupContainer(b, ContainerSave, in.BackupImage, append(saveArgs(b, c), backupArgs(b)...)...)
 	etcdTLS := mountEtcdClientCert(c, &save)
 	pod := storepod.NewSpec(b.Spec.Store)
-	pod.Volumes = slices.Concat(pod.Volumes, mountAgeKeys(b.Spec.Encryption, &save), etcdTLS, configureSigning(b, &save))
+	pod.Volumes = slices.Concat(pod.Volumes, storepod.MountAgeKeys(b.Spec.Encryption, &save), etcdTLS, configureSigning(b, &save))
 	if b.Spec.Verification != v1alpha1.VerificationRestore {
 		pod.Containers = []corev1.Container{save}
 		return connectToMembers(newBackupJob(b, SaveJobName(b.Name), pod, in), c.Name)

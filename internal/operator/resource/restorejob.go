@@ -148,7 +148,7 @@ func VerificationJob(r *v1alpha1.EtcdRestore, from RestoreFrom, in JobInputs) *b
 	args := append([]string{"read", "--timeout=" + restoreDeadline.String()}, from.selectorArgs()...)
 	pod := storepod.NewSpec(from.Store)
 	read := storepod.NewContainer(from.Store, from.Job, ContainerRead, in.BackupImage, append(args, storepod.AccessArgs(from.Store)...)...)
-	pod.Volumes = append(pod.Volumes, mountAgeKeys(from.Encryption, &read)...)
+	pod.Volumes = append(pod.Volumes, storepod.MountAgeKeys(from.Encryption, &read)...)
 	pod.Containers = []corev1.Container{read}
 	job := newRestoreJob(r, VerificationJobName(r.Name), mergeMaps(ownedLabels(r.Spec.ClusterName), map[string]string{labelComponent: "proof"}), pod)
 	job.Spec.TTLSecondsAfterFinished = nil
@@ -185,7 +185,7 @@ func SendJob(c *v1alpha1.EtcdCluster, owner Object, from RestoreFrom, volumeIDs 
 	pod := storepod.NewSpec(from.Store)
 	send := storepod.NewContainer(from.Store, from.Job, ContainerSend, in.BackupImage, args...)
 	controlTLS := storepod.SecretVolume(volumeControl, pki.OperatorTLS.SecretName(c.Name), "restore.crt", "restore.key", "control-ca.crt")
-	pod.Volumes = slices.Concat(pod.Volumes, mountReadOnly(&send, mountControl, controlTLS), mountAgeKeys(from.Encryption, &send))
+	pod.Volumes = slices.Concat(pod.Volumes, mountReadOnly(&send, mountControl, controlTLS), storepod.MountAgeKeys(from.Encryption, &send))
 	pod.Containers = []corev1.Container{send}
 	job := newRestoreJob(owner, SendJobName(owner), mergeMaps(ownedLabels(c.Name), restoreSelector(c.Name)), pod)
 	if isBootstrap {

@@ -47,16 +47,6 @@ func mountReadOnly(c *corev1.Container, path string, volume corev1.Volume) []cor
 	return []corev1.Volume{volume}
 }
 
-// mountAgeKeys mounts the age keys that encrypt and decrypt a backup, and returns the volume for the pod. It does
-// nothing if e is nil.
-func mountAgeKeys(e *v1alpha1.BackupEncryption, c *corev1.Container) []corev1.Volume {
-	if e == nil {
-		return nil
-	}
-	c.Args = append(c.Args, "--age="+mountAge)
-	return mountReadOnly(c, mountAge, storepod.SecretVolume(volumeAge, e.SecretName))
-}
-
 // StorePVCName returns the name of the PVC of a volume:// store, or "" for any other store.
 func StorePVCName(store v1alpha1.BackupStore) string { return storepod.PVCName(store) }
 

@@ -80,7 +80,7 @@ func run(ctx context.Context, sess *session.Session, o options) error {
 	}
 	progress := *sess
 	progress.Out = sess.ErrOut // Only the list goes to stdout.
-	fmt.Fprintf(sess.ErrOut, "Reading %s with a temporary Job.\n", src.store.URL)
+	fmt.Fprintf(sess.ErrOut, "Reading %s with a temporary Job.\n", src.Store.URL)
 	entries, err := runJob(ctx, &progress, buildJob(sess.Namespace, src, dir, o.timeout), o.timeout)
 	switch {
 	case err != nil:

@@ -20,7 +20,10 @@ import (
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/internal/plugin/session"
+	"github.com/quorate/quorate/internal/plugin/storejob"
 )
+
+const labelManagedBy = "app.kubernetes.io/managed-by"
 
 const jobLog = `
 {"backup":{"name":"prod/demo/nightly-202611280300.u2","createdAt":"2026-11-28T03:00:02.5Z","timeline":"c2","revision":2860000000042,"size":2048}}
@@ -37,7 +40,7 @@ func newSession(t *testing.T, result backupformat.Result, objects ...client.Obje
 		pod := &corev1.Pod{ObjectMeta: job.Spec.Template.ObjectMeta, Spec: job.Spec.Template.Spec}
 		pod.Namespace, pod.Name, pod.Labels[batchv1.JobNameLabel], pod.Status.Phase = job.Namespace, "pod", job.Name, corev1.PodRunning
 		end := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: string(result.Encode())}}
-		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "proxy"}, {Name: containerName, State: end}}
+		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "proxy"}, {Name: storejob.ContainerName, State: end}}
 		plugintest.Must(t, c.Create(t.Context(), pod))
 	}, objects...)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, jobLog) }))
@@ -89,7 +92,7 @@ func TestListFails(t *testing.T) {
 
 // TestJobFollowsOperator verifies that the Job uses the registry and the proxy of the operator's Jobs.
 func TestJobFollowsOperator(t *testing.T) {
-	earlier := buildJob("prod", source{image: "registry.example/backup:v1"}, "", time.Minute)
+	earlier := buildJob("prod", source{Settings: storejob.Settings{Image: "registry.example/backup:v1"}}, "", time.Minute)
 	earlier.Name, earlier.Labels[labelManagedBy] = "first-save", "quorate"
 	earlier.Spec.Template.Spec.Containers[0].Env = []corev1.EnvVar{{Name: "HTTPS_PROXY", Value: "proxy"}, {Name: backupformat.EnvJobExpires}}
 	sess, job := newSession(t, backupformat.Result{Logged: 3}, earlier)

@@ -12,9 +12,6 @@ import (
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/yaml"
@@ -22,20 +19,16 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/lib/podstatus"
 	"github.com/quorate/quorate/internal/lib/shape"
-	"github.com/quorate/quorate/internal/lib/version"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
+	"github.com/quorate/quorate/internal/plugin/storejob"
 )
 
 // source is a store with the settings of a Job that can read it.
 type source struct {
-	cluster  string
-	store    v1alpha1.BackupStore
-	job      v1alpha1.JobTemplate
-	defaults v1alpha1.PodTemplate
-	image    string
+	storejob.Settings
+	cluster string
 	// timeline is the ID of the cluster's timeline, or empty.
 	timeline string
 }
@@ -60,10 +53,9 @@ func findSource(ctx context.Context, sess *session.Session, o options) (source, 
 	operator := ""
 	if clusters := known.clusters.Items; len(clusters) > 0 { // If the cluster is gone, another one shows what the namespace allows.
 		c := clusters[max(0, slices.IndexFunc(clusters, func(c v1alpha1.EtcdCluster) bool { return c.Name == src.cluster }))]
-		src.defaults, src.timeline, operator = shape.JobDefaults(c.Spec), c.Status.ClusterID, c.Status.Operator
+		src.Defaults, src.timeline, operator = shape.JobDefaults(c.Spec), c.Status.ClusterID, c.Status.Operator
 	}
-	src.copyFromOperatorJob(ctx, sess)
-	src.image = cmp.Or(o.image, findOperatorImage(ctx, sess, operator), src.image, "ghcr.io/quorate/backup:"+version.Version)
+	src.FollowOperator(ctx, sess, operator, o.image)
 	return src, nil
 }
 
@@ -71,24 +63,24 @@ func findSource(ctx context.Context, sess *session.Session, o options) (source, 
 func (k *objects) chooseStore(notes io.Writer, o options) (source, error) {
 	urlOf := func(s v1alpha1.BackupStore) string { return strings.TrimSuffix(s.URL, "/") }
 	found := slices.DeleteFunc(k.listStores(), func(s source) bool {
-		return o.cluster != "" && s.cluster != o.cluster || o.store.URL != "" && urlOf(s.store) != urlOf(o.store)
+		return o.cluster != "" && s.cluster != o.cluster || o.store.URL != "" && urlOf(s.Store) != urlOf(o.store)
 	})
 	switch {
 	case len(found) > 0:
 	case o.store.URL != "":
-		return source{cluster: o.cluster, store: o.store}, nil
+		return source{cluster: o.cluster, Settings: storejob.Settings{Store: o.store}}, nil
 	default:
 		return source{}, exit.UsageErrorf("no matching EtcdCluster, EtcdBackupSchedule or EtcdBackup names a store. " +
 			"Specify one with --store s3://BUCKET/PREFIX --secret NAME, or pass your manifests with -f")
 	}
-	src, seen := found[0], map[string]bool{urlOf(found[0].store): true}
+	src, seen := found[0], map[string]bool{urlOf(found[0].Store): true}
 	for _, other := range found {
-		if url := urlOf(other.store); !seen[url] {
+		if url := urlOf(other.Store); !seen[url] {
 			seen[url] = true
 			fmt.Fprintf(notes, "%s also uses another store. To list it, add --store %s\n", other.cluster, url)
 		}
 	}
-	src.store.SecretName, src.store.Region = cmp.Or(o.store.SecretName, src.store.SecretName), cmp.Or(o.store.Region, src.store.Region)
+	src.Store.SecretName, src.Store.Region = cmp.Or(o.store.SecretName, src.Store.SecretName), cmp.Or(o.store.Region, src.Store.Region)
 	return src, nil
 }
 
@@ -99,7 +91,7 @@ func (k *objects) listStores() (found []source) {
 		recorded = ptr.Deref(b.Status.JobDefaults, recorded)
 	}
 	add := func(cluster string, store v1alpha1.BackupStore, job v1alpha1.JobTemplate) {
-		found = append(found, source{cluster: cluster, store: store, job: job, defaults: recorded})
+		found = append(found, source{cluster: cluster, Settings: storejob.Settings{Store: store, Job: job, Defaults: recorded}})
 	}
 	for _, s := range k.schedules.Items {
 		add(s.Spec.ClusterName, s.Spec.Template.Store, s.Spec.Template.Job)
@@ -170,38 +162,4 @@ func appendDecoded[T any](items *[]T, document []byte) error {
 	err := json.Unmarshal(document, &item)
 	*items = append(*items, item)
 	return err
-}
-
-// findOperatorImage returns the operator's backup image, or "" if the user cannot read its Deployment. It does not
-// search by label, because any tenant could offer an image that way, and receive the store's credentials.
-func findOperatorImage(ctx context.Context, sess *session.Session, operator string) (image string) {
-	namespace, name, _ := strings.Cut(cmp.Or(operator, "quorate-system/quorate-operator"), "/")
-	deployment := &appsv1.Deployment{}
-	if sess.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, deployment) != nil {
-		return ""
-	}
-	for _, c := range deployment.Spec.Template.Spec.Containers {
-		for _, arg := range c.Args {
-			if value, ok := strings.CutPrefix(arg, "--backup-image="); ok {
-				image = value
-			}
-		}
-	}
-	return image
-}
-
-// copyFromOperatorJob takes the image and the operator's proxy from the newest backup Job in the namespace, if any.
-func (s *source) copyFromOperatorJob(ctx context.Context, sess *session.Session) {
-	jobs := &batchv1.JobList{}
-	ofOperator := client.MatchingLabels{labelManagedBy: "quorate", labelComponent: componentBackup}
-	if sess.List(ctx, jobs, client.InNamespace(sess.Namespace), ofOperator) != nil || len(jobs.Items) == 0 {
-		return
-	}
-	pod := slices.MaxFunc(jobs.Items, func(a, b batchv1.Job) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) }).Spec.Template
-	for _, c := range pod.Spec.Containers {
-		if c.Name == pod.Annotations[podstatus.DefaultContainerAnnotation] {
-			proxy := slices.DeleteFunc(c.Env, func(e corev1.EnvVar) bool { return !strings.HasSuffix(e.Name, "_PROXY") })
-			s.image, s.defaults.Env = c.Image, append(s.defaults.Env, proxy...)
-		}
-	}
 }

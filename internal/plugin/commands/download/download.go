@@ -1,0 +1,63 @@
+package download
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/session"
+	"github.com/quorate/quorate/internal/plugin/storejob"
+)
+
+// NewCommand returns the command `kubectl quorate download`.
+func NewCommand(sess *session.Session) *cobra.Command {
+	var path, image string
+	cmd := &cobra.Command{
+		Use:   "download BACKUP",
+		Short: "Download a backup as a plain etcd snapshot",
+		Long: `Download an EtcdBackup as a plain etcd snapshot, for etcdutl or the explorer. A temporary Job reads and decrypts it.
+The file appears only if it has the SHA-256 that the EtcdBackup has recorded. The cluster does not have to exist.`,
+		Example: `  kubectl quorate download nightly-202611280300
+  kubectl quorate download nightly-202611280300 --to snapshot.db`,
+		Args:              session.MaxArgs(1),
+		ValidArgsFunction: sess.CompleteWith(func(ctx context.Context, _ []string) ([]string, error) { return storejob.BackupNames(ctx, sess) }),
+		RunE: sess.RunE(func(ctx context.Context, args []string) error {
+			if len(args) == 0 {
+				return exit.UsageErrorf("specify an EtcdBackup. Run `kubectl get etcdbackups` to list them")
+			}
+			d, err := storejob.PrepareDownload(ctx, sess, args[0], image)
+			if err != nil {
+				return err
+			}
+			return save(ctx, sess, d, cmp.Or(path, d.Backup.Name+".db"))
+		}),
+	}
+	cmd.Flags().StringVar(&path, "to", "", "file to create; defaults to BACKUP.db")
+	cmd.Flags().StringVar(&image, "image", "", "image of the Job; defaults to the operator's backup image")
+	return cmd
+}
+
+func save(ctx context.Context, sess *session.Session, d *storejob.Download, path string) error {
+	if _, err := os.Lstat(path); err == nil {
+		return fmt.Errorf("%s already exists, so nothing was downloaded. Name a new file with --to", path)
+	}
+	partial, err := d.SaveTemporary(ctx, filepath.Dir(path), filepath.Base(path)+".*.partial")
+	if err != nil {
+		return err
+	}
+	if _, err := os.Lstat(path); err == nil {
+		return fmt.Errorf("%s was created during the download, and is unchanged. The verified snapshot is %s", path, partial)
+	}
+	if err := os.Rename(partial, path); err != nil {
+		return fmt.Errorf("%w. The verified snapshot is %s", err, partial)
+	}
+	fmt.Fprintf(sess.Out, "Saved %s and verified its SHA-256. The file is not encrypted.\n", path)
+	fmt.Fprintf(sess.Out, "To browse it: kubectl quorate ui%s\n", output.FormatFlag("--snapshot", path))
+	return nil
+}

@@ -1,0 +1,195 @@
+package storejob
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net"
+	"os"
+	"strings"
+	"time"
+
+	"golang.org/x/term"
+	batchv1 "k8s.io/api/batch/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/transfer"
+	"github.com/quorate/quorate/internal/lib/shape"
+	"github.com/quorate/quorate/internal/plugin/etcdconn"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+const (
+	startTimeout    = 5 * time.Minute
+	downloadTimeout = 12 * time.Hour
+	// resultTimeout is how long the kubelet may take to report why a Job has closed the connection.
+	resultTimeout = 15 * time.Second
+
+	downloadFailed = "the backup cannot be downloaded"
+	downloadAdvice = "The Job has the settings of the backup's own Job. Change spec.jobs of the EtcdCluster, or the rule that refuses it"
+)
+
+// Download reads the plain snapshot of an EtcdBackup through a Job.
+type Download struct {
+	Backup *v1alpha1.EtcdBackup
+	// Cluster is the cluster of the backup. It is nil if there is none, or if the user cannot read it.
+	Cluster *v1alpha1.EtcdCluster
+	// Dial connects to POD:PORT.
+	Dial func(ctx context.Context, address string) (net.Conn, error)
+
+	sess  session.Session
+	job   *batchv1.Job
+	token transfer.Token
+}
+
+// BackupNames lists the EtcdBackups that can be downloaded, for shell completion.
+func BackupNames(ctx context.Context, sess *session.Session) (names []string, err error) {
+	list := &v1alpha1.EtcdBackupList{}
+	err = sess.List(ctx, list, client.InNamespace(sess.Namespace))
+	for _, b := range list.Items {
+		if isComplete(&b) {
+			names = append(names, b.Name)
+		}
+	}
+	return names, err
+}
+
+func isComplete(b *v1alpha1.EtcdBackup) bool {
+	return meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
+}
+
+// PrepareDownload reads the EtcdBackup that arg names, and creates nothing. An empty image means the operator's.
+func PrepareDownload(ctx context.Context, sess *session.Session, arg, image string) (*Download, error) {
+	name, err := session.Backups.ParseName(arg)
+	if err != nil {
+		return nil, err
+	}
+	b := &v1alpha1.EtcdBackup{}
+	switch err := sess.Get(ctx, client.ObjectKey{Namespace: sess.Namespace, Name: name}, b); {
+	case apierrors.IsNotFound(err):
+		return nil, fmt.Errorf("there is no EtcdBackup %s in the namespace %s. Run `kubectl get etcdbackups` to list them", name, sess.Namespace)
+	case err != nil:
+		return nil, err
+	case !isComplete(b):
+		return nil, fmt.Errorf("the backup %s is not complete. `kubectl describe etcdbackup %s` shows why", name, name)
+	}
+	d := &Download{Backup: b, Dial: etcdconn.NewPodDialer(sess, b.Namespace), sess: *sess, token: transfer.NewToken()}
+	d.sess.Out = sess.ErrOut // Progress is not the output of the command.
+	s := Settings{Store: b.Spec.Store, Encryption: b.Spec.Encryption, Job: b.Spec.Job, Defaults: ptr.Deref(b.Status.JobDefaults, v1alpha1.PodTemplate{})}
+	if c := (&v1alpha1.EtcdCluster{}); sess.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: b.Spec.ClusterName}, c) == nil {
+		d.Cluster, s.Defaults = c, shape.JobDefaults(c.Spec)
+	}
+	s.FollowOperator(ctx, sess, b.Status.Operator, image)
+	storedName := strings.TrimPrefix(b.Status.Location, strings.TrimSuffix(b.Spec.Store.URL, "/")+"/")
+	d.job = s.Build(b.Namespace, "download-backup-", downloadTimeout, "serve", "--name="+storedName, "--sha256="+b.Status.SHA256, "--token-hash="+d.token.Hash())
+	return d, nil
+}
+
+// SaveTemporary writes the snapshot to a new file that only the user can read, and returns its path. The arguments are
+// those of os.CreateTemp. The file remains only if it has the SHA-256 in the status of the EtcdBackup.
+func (d *Download) SaveTemporary(ctx context.Context, dir, pattern string) (string, error) {
+	file, err := os.CreateTemp(dir, pattern)
+	if err != nil {
+		return "", err
+	}
+	if err = d.copyTo(ctx, file); err == nil {
+		err = file.Sync()
+	}
+	if err = errors.Join(err, file.Close()); err != nil {
+		_ = os.Remove(file.Name())
+		return "", fmt.Errorf("%w. No file was written", err)
+	}
+	return file.Name(), nil
+}
+
+func (d *Download) copyTo(ctx context.Context, dst io.Writer) error {
+	fmt.Fprintf(d.sess.Out, "Downloading %s (%s) from %s with a temporary Job.\n", d.Backup.Name, d.Backup.Status.Size, d.Backup.Spec.Store.URL)
+	if err := d.sess.Create(ctx, d.job); err != nil {
+		return fmt.Errorf("create the Job: %w", err)
+	}
+	defer func() { _ = d.sess.DeleteByUID(ctx, d.job) }()
+	ctx, disconnect := context.WithCancel(ctx)
+	defer disconnect()
+	conn, size, err := d.connect(ctx)
+	if err != nil {
+		return err
+	}
+	bar := &output.Bar{Terminal: io.Discard}
+	if file, ok := d.sess.Out.(*os.File); ok && term.IsTerminal(int(file.Fd())) {
+		bar.Terminal = file
+	}
+	bar.Set(0)
+	err = transfer.Receive(io.MultiWriter(dst, &progress{bar: bar, size: size}), conn, backupformat.Content{Size: size, SHA256: d.Backup.Status.SHA256})
+	bar.Erase()
+	_ = conn.Close()
+	if _, isLocal := errors.AsType[*fs.PathError](err); err == nil || isLocal {
+		return err
+	}
+	return d.explainFailure(ctx, err)
+}
+
+// connect waits until the Job has opened the backup. The connection is closed when ctx is done.
+func (d *Download) connect(ctx context.Context) (conn net.Conn, size int64, err error) {
+	wait := session.WaitOptions{Wait: true, Timeout: startTimeout}
+	err = d.sess.WaitFor(ctx, wait, "The download has not started", func(pollCtx context.Context) (string, bool, error) {
+		state, err := Observe(pollCtx, &d.sess, d.job, downloadAdvice)
+		if state.Terminated != nil {
+			if _, err = ReadResult(d.job, state.Terminated, downloadFailed); err == nil {
+				err = errors.New("the connection to the Job was lost. Run the command again")
+			}
+			return "", false, exit.Errorf(exit.Failed, "%w", err)
+		}
+		if state.Running == nil {
+			return state.Delay, false, err
+		}
+		attempt, err := d.Dial(pollCtx, net.JoinHostPort(state.Pod.Name, transfer.Port))
+		if err != nil {
+			return "", false, exit.Errorf(exit.Stalled, "%w", err)
+		}
+		context.AfterFunc(ctx, func() { _ = attempt.Close() })
+		conn = attempt
+		size, err = transfer.Request(conn, d.token)
+		return "", err == nil, nil // After an error, the Job does not listen yet, or its result follows.
+	})
+	return conn, size, err
+}
+
+// explainFailure returns the Job's error if it has one, because the plugin sees only that the data has ended.
+func (d *Download) explainFailure(ctx context.Context, received error) error {
+	cause := fmt.Errorf("%w. Run the command again", received)
+	_ = d.sess.WaitFor(ctx, session.WaitOptions{Wait: true, Timeout: resultTimeout}, "", func(ctx context.Context) (string, bool, error) {
+		state, err := Observe(ctx, &d.sess, d.job, downloadAdvice)
+		if state.Terminated != nil {
+			if result, err := ReadResult(d.job, state.Terminated, downloadFailed); err != nil && result.Reason != backupformat.Interrupted {
+				cause = err
+			}
+		}
+		return "", state.Running == nil, err
+	})
+	return cause
+}
+
+// progress moves a bar as bytes are written.
+type progress struct {
+	bar           *output.Bar
+	written, size int64
+}
+
+// Write implements io.Writer.
+func (p *progress) Write(chunk []byte) (int, error) {
+	before := 100 * p.written / p.size
+	p.written += int64(len(chunk))
+	if percent := 100 * p.written / p.size; percent != before {
+		p.bar.Set(int(percent))
+	}
+	return len(chunk), nil
+}

@@ -1,0 +1,108 @@
+// Package storejob runs the temporary Jobs through which the plugin reads a backup store. The plugin itself has
+// neither the libraries of cloud providers nor the credentials, and cannot mount a volume.
+package storejob
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/storepod"
+	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/podstatus"
+	"github.com/quorate/quorate/internal/lib/shape"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+// ContainerName is the name of the container that runs cmd/backup.
+const ContainerName = "backup"
+
+const (
+	labelComponent  = "app.kubernetes.io/component"
+	labelManagedBy  = "app.kubernetes.io/managed-by"
+	componentBackup = "backup"
+)
+
+// Build returns a Job that runs cmd/backup with args. Kubernetes deletes it if the plugin is killed.
+func (s *Settings) Build(namespace, namePrefix string, timeout time.Duration, args ...string) *batchv1.Job {
+	labels := map[string]string{"app.kubernetes.io/name": "etcd", "app.kubernetes.io/part-of": "quorate", labelComponent: componentBackup}
+	maps.Copy(labels, session.CreatedByLabels)
+	args = slices.Concat(args, []string{"--timeout=" + timeout.String()}, storepod.AccessArgs(s.Store))
+	pod := corev1.PodTemplateSpec{Spec: storepod.NewSpec(s.Store)}
+	pod.Labels, pod.Annotations = maps.Clone(labels), map[string]string{podstatus.DefaultContainerAnnotation: ContainerName}
+	pod.Labels[labelManagedBy] = "quorate" // The NetworkPolicy that lets Jobs reach the store selects this label.
+	pod.Spec.Containers = []corev1.Container{storepod.NewContainer(s.Store, s.Job, ContainerName, s.Image, args...)}
+	pod.Spec.Volumes = append(pod.Spec.Volumes, storepod.MountAgeKeys(s.Encryption, &pod.Spec.Containers[0])...)
+	job := &batchv1.Job{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: namePrefix, Labels: labels},
+		Spec: batchv1.JobSpec{
+			BackoffLimit: new(int32(0)), ActiveDeadlineSeconds: new(int64(timeout.Seconds())), TTLSecondsAfterFinished: new(int32(60)), Template: pod,
+		},
+	}
+	storepod.ApplySettings(job, s.Store, shape.ForJob(s.Defaults, s.Job))
+	return job
+}
+
+// State is the state of a Job's container.
+type State struct {
+	corev1.ContainerState
+	// Pod is nil until the Job has one.
+	Pod *corev1.Pod
+	// Delay tells why the container has not started, if that is known.
+	Delay string
+}
+
+// Observe returns the state of a Job, or an error if its container cannot start. The error of a refused pod ends with advice.
+func Observe(ctx context.Context, sess *session.Session, job *batchv1.Job, advice string) (s State, err error) {
+	pods := &corev1.PodList{}
+	if err := sess.List(ctx, pods, client.InNamespace(job.Namespace), client.MatchingLabels{batchv1.JobNameLabel: job.Name}); err != nil {
+		return s, err
+	}
+	if len(pods.Items) == 0 {
+		if cause := findEvent(ctx, sess, job, "FailedCreate"); cause != "" {
+			return s, exit.Errorf(exit.Stalled, "the Job's pod is refused: %s. %s", cause, advice)
+		}
+		return s, nil
+	}
+	s.Pod = &pods.Items[0]
+	if s.ContainerState = podstatus.Container(s.Pod, ContainerName).State; s.Terminated != nil || s.Running != nil {
+		return s, nil
+	}
+	if s.Delay, err = sess.ExplainPodNotRunning(ctx, s.Pod); s.Delay == "" {
+		s.Delay = findEvent(ctx, sess, s.Pod, "FailedMount")
+	}
+	return s, err
+}
+
+// ReadResult returns the result of a terminated container. If that is a failure, it returns an error that begins with
+// the summary.
+func ReadResult(job *batchv1.Job, end *corev1.ContainerStateTerminated, summary string) (backupformat.Result, error) {
+	result, err := backupformat.DecodeResult([]byte(end.Message))
+	switch {
+	case err != nil:
+		return result, fmt.Errorf("the Job ended with code %d (%s) and no result. Check its memory limit, and that --image is of this release",
+			end.ExitCode, end.Reason)
+	case result.Reason != "":
+		return result, fmt.Errorf("%s (%s): %s", summary, result.Reason, bounds.SanitizeText(storepod.WithStoreURL(job, result.Message)))
+	}
+	return result, nil
+}
+
+// findEvent returns the message of an Event of the object with this reason, or "".
+func findEvent(ctx context.Context, sess *session.Session, o client.Object, reason string) string {
+	selector := fmt.Sprintf("involvedObject.uid=%s,reason=%s", o.GetUID(), reason)
+	events, err := sess.Clientset.CoreV1().Events(o.GetNamespace()).List(ctx, metav1.ListOptions{FieldSelector: selector})
+	if err != nil || len(events.Items) == 0 {
+		return ""
+	}
+	return bounds.SanitizeText(events.Items[len(events.Items)-1].Message)
+}

@@ -1,0 +1,69 @@
+package storejob
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/podstatus"
+	"github.com/quorate/quorate/internal/lib/version"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+// Settings holds a store and the settings of a Job that can read it.
+type Settings struct {
+	Store v1alpha1.BackupStore
+	// Encryption is nil unless the Job decrypts a backup.
+	Encryption *v1alpha1.BackupEncryption
+	Job        v1alpha1.JobTemplate
+	Defaults   v1alpha1.PodTemplate
+	Image      string
+}
+
+// FollowOperator sets the proxy and the image that an operator uses, given as NAMESPACE/NAME or empty for the default.
+// A non-empty image takes precedence.
+func (s *Settings) FollowOperator(ctx context.Context, sess *session.Session, operator, image string) {
+	s.copyFromOperatorJob(ctx, sess)
+	s.Image = cmp.Or(image, findOperatorImage(ctx, sess, operator), s.Image, "ghcr.io/quorate/backup:"+version.Version)
+}
+
+// findOperatorImage returns the operator's backup image, or "" if the user cannot read its Deployment. It does not
+// search by label, because any tenant could offer an image that way, and receive the store's credentials.
+func findOperatorImage(ctx context.Context, sess *session.Session, operator string) (image string) {
+	namespace, name, _ := strings.Cut(cmp.Or(operator, "quorate-system/quorate-operator"), "/")
+	deployment := &appsv1.Deployment{}
+	if sess.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, deployment) != nil {
+		return ""
+	}
+	for _, c := range deployment.Spec.Template.Spec.Containers {
+		for _, arg := range c.Args {
+			if value, ok := strings.CutPrefix(arg, "--backup-image="); ok {
+				image = value
+			}
+		}
+	}
+	return image
+}
+
+// copyFromOperatorJob takes the image and the operator's proxy from the newest backup Job in the namespace, if any.
+func (s *Settings) copyFromOperatorJob(ctx context.Context, sess *session.Session) {
+	jobs := &batchv1.JobList{}
+	ofOperator := client.MatchingLabels{labelManagedBy: "quorate", labelComponent: componentBackup}
+	if sess.List(ctx, jobs, client.InNamespace(sess.Namespace), ofOperator) != nil || len(jobs.Items) == 0 {
+		return
+	}
+	pod := slices.MaxFunc(jobs.Items, func(a, b batchv1.Job) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) }).Spec.Template
+	for _, c := range pod.Spec.Containers {
+		if c.Name == pod.Annotations[podstatus.DefaultContainerAnnotation] {
+			proxy := slices.DeleteFunc(c.Env, func(e corev1.EnvVar) bool { return !strings.HasSuffix(e.Name, "_PROXY") })
+			s.Image, s.Defaults.Env = c.Image, append(s.Defaults.Env, proxy...)
+		}
+	}
+}
