@@ -103,7 +103,7 @@ page-units: $(page_modules)
 
 # Writes a screenshot of each screen to dist/explorer. With PICTURES=1, it also updates the screenshots in docs.
 .PHONY: test-page
-test-page: $(gotestsum) $(page_modules) page-units chromium ## Test the explorer's page in Chromium, on a real etcd
+test-page: $(gotestsum) $(page_modules) page-units chromium kubernetes-programs ## Test the explorer's page in Chromium, on a real etcd
 	@PAGE_PICTURES="$(PICTURES)" $(GOTEST) -tags page -count=1 -timeout 15m ./test/page
 
 .PHONY: test-docs

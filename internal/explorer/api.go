@@ -16,6 +16,7 @@ package explorer
 //	GET    targets/{target}/history?key&revision&reveal   History
 //	GET    targets/{target}/watch?prefix&revision         server-sent events, each a Change, or an ActiveMember named "member"
 //	GET    targets/{target}/leases                        lines of Lease
+//	GET    targets/{target}/compare?snapshot&prefix       lines of CompareLine
 //	POST   targets/{target}/preview                       Edit -> Preview: nothing is changed
 //	POST   targets/{target}/value                         Edit -> WriteResult: creates a key
 //	PUT    targets/{target}/value                         Edit -> WriteResult
@@ -51,6 +52,8 @@ type TargetList struct {
 type Target struct {
 	ID    string `json:"id"`
 	Title string `json:"title"`
+	// Snapshot is nil unless the target is a snapshot file.
+	Snapshot *Snapshot `json:"snapshot,omitempty"`
 	// StartPrefix is the folder that the page opens first, such as "/registry/" for a control plane.
 	StartPrefix string `json:"start,omitempty"`
 	// ReadOnly is the reason why the target cannot be changed. It is empty if the target is writable.

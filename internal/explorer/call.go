@@ -41,6 +41,7 @@ func (s *Server) newAPIHandler() http.Handler {
 		{"GET", "/export", PermissionRead, (*call).serveExport},
 		{"GET", "/value", PermissionRead, (*call).serveValue},
 		{"GET", "/download", PermissionRead, (*call).serveDownload},
+		{"GET", "/compare", PermissionRead, (*call).serveCompare},
 		{"GET", "/history", PermissionRead, (*call).serveHistory},
 		{"GET", "/watch", PermissionRead, (*call).serveWatch},
 		{"GET", "/leases", PermissionRead, (*call).serveLeases},

@@ -53,6 +53,7 @@ func TestStrictPlatform(t *testing.T) {
 	proven.waitForComplete()
 	kubectl(t, "-n", ns.name, "wait", "job/hashed-save", "job/proven-save", "--for=condition=Complete", "--timeout=1m")
 	assertContains(t, c.runPlugin("backups", "demo"), "hashed", "proven", "(current)")
+	c.runPlugin("download", "hashed", "--to", t.TempDir()+"/hashed.db")
 
 	// Kubernetes counts a failed attempt, although the sidecar and the verifying container do not end by themselves.
 	// The keys do not match, which only the Job can find out.

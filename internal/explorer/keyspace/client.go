@@ -32,6 +32,8 @@ type Target struct {
 	Username, Password string
 	// Dial connects to an endpoint's address. If it is nil, a direct TCP connection is used.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
+	// NoRateLimit lets scans run at full speed, for a target without other clients.
+	NoRateLimit bool
 
 	meter Meter
 }
@@ -41,6 +43,7 @@ type Target struct {
 type Client struct {
 	members     []*member
 	activeIndex atomic.Int32
+	noRateLimit bool
 	// unavailable is the last member that failed to respond. It is cleared when that member recovers.
 	unavailable atomic.Pointer[member]
 	// probing is true during and shortly after a probe of the unavailable member.
@@ -80,7 +83,7 @@ func Open(ctx context.Context, target Target) (*Client, error) {
 		return nil, err
 	}
 	target.meter, _ = ctx.Value(meterKey{}).(Meter)
-	c := &Client{metricsTransport: newMetricsTransport(target)}
+	c := &Client{metricsTransport: newMetricsTransport(target), noRateLimit: target.NoRateLimit}
 	var lastErr error
 	for _, endpoint := range target.Endpoints {
 		memberClient, err := newEtcdClient(target, clientv3.Config{Endpoints: []string{endpoint}, MaxUnaryRetries: 2, DialOptions: failFast})

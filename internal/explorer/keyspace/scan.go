@@ -63,6 +63,9 @@ func (c *Client) Scan(ctx context.Context, options ScanOptions, visit func(batch
 		if from = cursor; err != nil || from == end || !isBefore(from, end) {
 			return v.revision, err
 		}
+		if c.noRateLimit {
+			continue
+		}
 		if err := pace.wait(ctx, max(len(batch), size/scanBytesPerKey), elapsed); err != nil {
 			return v.revision, err
 		}

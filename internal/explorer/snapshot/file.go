@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"sync"
 	"time"
 
 	bolt "go.etcd.io/bbolt"
@@ -27,6 +28,9 @@ type File struct {
 	Verified bool
 
 	db *bolt.DB
+	// tx is the only transaction. If the file were truncated, bbolt would fault in a new one while it holds its locks.
+	tx *bolt.Tx
+	mu sync.Mutex // mu guards tx.
 	index
 	server   *grpc.Server
 	listener *bufconn.Listener
@@ -58,7 +62,8 @@ func (f *File) Close() {
 	if f.server != nil {
 		f.server.Stop()
 	}
-	if f.db != nil {
+	if f.tx != nil {
+		_ = f.view((*bolt.Tx).Rollback)
 		_ = f.db.Close()
 	}
 	f.removeUnpacked()
@@ -132,6 +137,9 @@ func (f *File) load(ctx context.Context, path string) error {
 	}
 	err = catchDamage(func() (err error) {
 		f.db, err = bolt.Open(path, 0, &bolt.Options{ReadOnly: true, Timeout: 200 * time.Millisecond})
+		if err == nil {
+			f.tx, err = f.db.Begin(false)
+		}
 		return err
 	})
 	switch {

@@ -120,9 +120,11 @@ func (x *index) findRange(from, end string, revision int64) iter.Seq[*record] {
 	}
 }
 
-// view runs read in a transaction. All reads of the database go through it.
+// view runs read in the transaction. All reads of the database go through it.
 func (f *File) view(read func(*bolt.Tx) error) error {
-	return catchDamage(func() error { return f.db.View(read) })
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return catchDamage(func() error { return read(f.tx) })
 }
 
 // catchDamage converts a panic or a memory fault to an error. bbolt maps the file, and trusts its content.

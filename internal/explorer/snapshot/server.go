@@ -26,7 +26,7 @@ const memberID = 1
 // Connect returns a client that reads the snapshot. The caller must close it.
 func (f *File) Connect(ctx context.Context) (*keyspace.Client, error) {
 	dial := func(ctx context.Context, _ string) (net.Conn, error) { return f.listener.DialContext(ctx) }
-	return keyspace.Open(ctx, keyspace.Target{Endpoints: []string{"http://snapshot"}, Dial: dial})
+	return keyspace.Open(ctx, keyspace.Target{Endpoints: []string{"http://snapshot"}, Dial: dial, NoRateLimit: true})
 }
 
 // startServer opens no port, because other users of the machine could connect to it.

@@ -1,6 +1,7 @@
 // Client for the API defined in internal/explorer/api.go. Parameters of type Key are byte strings (see keys.ts).
 // In requests and responses, keys are base64url.
 
+import { signal } from '@preact/signals';
 import { type Key, toBase64 } from './keys';
 
 export type Member = {
@@ -12,9 +13,18 @@ export type Member = {
   inUse?: number;
   error?: string;
 };
+export type Snapshot = {
+  revision: number;
+  keys: number;
+  size: number;
+  verified: boolean;
+  takenAt?: string;
+  cluster?: string;
+};
 export type Target = {
   id: string;
   title: string;
+  snapshot?: Snapshot;
   start?: string;
   readOnly?: string;
   reveals: boolean;
@@ -183,6 +193,17 @@ function throwIfError<T extends { error?: ErrorBody }>(line: T): T {
   if (line.error) throw new ApiError(line.error.code, line.error.message, line.error.present);
   return line;
 }
+
+const knownTargets = signal<Target[]>([]);
+
+export async function fetchTargets(signal: AbortSignal) {
+  const list = await getJson<TargetList>('targets', {}, signal);
+  knownTargets.value = list.targets;
+  return list;
+}
+
+// findTarget returns one of the targets that fetchTargets has listed.
+export const findTarget = (id?: string) => knownTargets.value.find((target) => target.id === id);
 
 // targetPath returns the API path of a target, or of one of its endpoints.
 export const targetPath = (target: string, endpoint = '') =>

@@ -5,6 +5,7 @@ import { Breadcrumbs } from './components';
 import { FolderActions } from './folderactions';
 import { formatKey } from './keys';
 import { href, navigate, type Route } from './route';
+import { CompareLink, SnapshotFacts } from './snapshot';
 import { recentChanges, watchState } from './watch';
 
 export function FolderScreen({ target, route }: { target: Target; route: Route }) {
@@ -14,6 +15,7 @@ export function FolderScreen({ target, route }: { target: Target; route: Route }
       <header>
         <Breadcrumbs route={route} path={folder} />
         <div class="buttons">
+          <CompareLink target={target} prefix={folder} />
           {!target.readOnly && (
             <a class="button" href={href({ target: route.target, screen: 'new', folder })}>
               New key
@@ -24,7 +26,7 @@ export function FolderScreen({ target, route }: { target: Target; route: Route }
         </div>
       </header>
       {target.readOnly && <p class="note">{target.readOnly}</p>}
-      <ChangeList route={route} folder={folder} />
+      {target.snapshot ? <SnapshotFacts snapshot={target.snapshot} /> : <ChangeList route={route} folder={folder} />}
     </section>
   );
 }

@@ -6,7 +6,7 @@ import { ErrorPanel, formatCount, Loading } from './components';
 import { formatKey, fromBase64 } from './keys';
 import { href } from './route';
 
-export function LeasesScreen({ target: { id: target } }: { target: Target }) {
+export function LeasesScreen({ target: { id: target, snapshot } }: { target: Target }) {
   const [{ leases, isDone, failure }, setState] = useState<{ leases: Lease[]; isDone?: boolean; failure?: ApiError }>({
     leases: [],
   });
@@ -40,7 +40,7 @@ export function LeasesScreen({ target: { id: target } }: { target: Target }) {
             <thead>
               <tr>
                 <th>Lease</th>
-                <th class="number">Expires in</th>
+                {!snapshot && <th class="number">Expires in</th>}
                 <th class="number extra">Granted for</th>
                 <th>Keys</th>
               </tr>
@@ -51,7 +51,7 @@ export function LeasesScreen({ target: { id: target } }: { target: Target }) {
                   <th>
                     <code>{id}</code>
                   </th>
-                  <td class="number">{seconds} s</td>
+                  {!snapshot && <td class="number">{seconds} s</td>}
                   <td class="number extra">{granted} s</td>
                   <td>
                     {keys.length ? (

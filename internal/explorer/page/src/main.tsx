@@ -1,6 +1,6 @@
 import { render } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { getJson, type Target, type TargetList } from './api';
+import { fetchTargets, type Target } from './api';
 import { ErrorPanel, Loading } from './components';
 import { ConnectionProblem } from './connection';
 import { FolderScreen } from './folder';
@@ -20,12 +20,12 @@ import { activeMember, memberName, startWatching } from './watch';
 
 function App() {
   const route = currentRoute.value;
-  const { result, failure, reload } = useRequest((signal) => getJson<TargetList>('targets', {}, signal), []);
+  const { result, failure, reload } = useRequest(fetchTargets, []);
   const target = result?.targets.find(({ id }) => id === route.target);
   const Screen = (target && findView(target, route)?.Screen) ?? KeyBrowser;
   useEffect(() => {
-    const onlyTarget = result?.targets.length === 1 ? result.targets[0] : undefined;
-    if (onlyTarget && !location.hash) navigate(startRoute(onlyTarget), 'replace');
+    const first = result?.targets.length === 1 ? result.targets[0] : result?.targets.find(({ snapshot }) => snapshot);
+    if (first && !location.hash) navigate(startRoute(first), 'replace');
   }, [result]);
   useEffect(() => {
     document.title = [formatKey(route.key ?? route.folder ?? ''), target?.title, 'Quorate explorer']

@@ -4,6 +4,7 @@ import { getJson, type Member, type Target, targetPath } from './api';
 import { ErrorPanel, formatSize, Loading } from './components';
 import { useRequest } from './request';
 import { href } from './route';
+import { SnapshotCard } from './snapshot';
 
 export function TargetsScreen({ targets, user }: { targets: Target[]; user?: string }) {
   return (
@@ -13,9 +14,13 @@ export function TargetsScreen({ targets, user }: { targets: Target[]; user?: str
       {!targets.length && (
         <p class="state">There is no cluster whose keys you may read. Ask the explorer's administrator for access.</p>
       )}
-      {targets.map((target) => (
-        <ClusterCard key={target.id} target={target} />
-      ))}
+      {targets.map((target) =>
+        target.snapshot ? (
+          <SnapshotCard key={target.id} target={target} snapshot={target.snapshot} />
+        ) : (
+          <ClusterCard key={target.id} target={target} />
+        ),
+      )}
     </section>
   );
 }

@@ -13,6 +13,7 @@ import { formatKey, fromBase64, type Key, parentFolder, toBase64 } from './keys'
 import { useRequest } from './request';
 import { startRestore } from './restore';
 import { href, type Route } from './route';
+import { CompareLink } from './snapshot';
 import { hexDump } from './text';
 import { onDroppedChanges, recentChanges, watchGeneration } from './watch';
 
@@ -163,6 +164,7 @@ function Actions({ target, route, keyName, value, reveal }: KeyProps) {
   const text = !!value.kind && !!value.text && route.tab !== 'hex';
   return (
     <div class="buttons">
+      <CompareLink target={target} prefix={keyName} />
       <CopyButton text={formatKey(keyName)} label="Copy key" />
       {!value.masked && (
         <a

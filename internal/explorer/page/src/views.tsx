@@ -3,6 +3,7 @@
 
 import type { FunctionComponent } from 'preact';
 import type { Target } from './api';
+import { CompareScreen } from './compare';
 import { LeasesScreen } from './leases';
 import { OverviewScreen } from './overview';
 import { href, type Route } from './route';
@@ -18,8 +19,9 @@ type View = {
 
 const views: View[] = [
   // The links have this order.
-  { screen: 'overview', label: 'Overview', Screen: OverviewScreen, isOffered: (target) => !('snapshot' in target) },
+  { screen: 'overview', label: 'Overview', Screen: OverviewScreen, isOffered: (target) => !target.snapshot },
   { label: 'Keys' },
+  { screen: 'compare', label: 'Compare', Screen: CompareScreen, isOffered: (target) => target.snapshot },
   { screen: 'leases', label: 'Leases', Screen: LeasesScreen },
 ];
 

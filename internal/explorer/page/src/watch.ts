@@ -2,7 +2,7 @@
 // six connections per host between all tabs.
 
 import { effect, signal } from '@preact/signals';
-import { type ActiveMember, type ApiError, type Change, streamEvents, targetPath, toApiError } from './api';
+import { type ActiveMember, type ApiError, type Change, findTarget, streamEvents, targetPath, toApiError } from './api';
 import { fromBase64, type Key, parentFolder, toBase64 } from './keys';
 import { notify } from './notification';
 import { currentRoute } from './route';
@@ -52,7 +52,8 @@ export const restartWatch = () => {
 // watch.
 function scopeOfRoute() {
   const { target, screen, folder, key } = currentRoute.value;
-  return target && !screen ? `${target} ${toBase64(folder ?? parentFolder(key ?? ''))}` : '';
+  const known = findTarget(target);
+  return known && !known.snapshot && !screen ? `${target} ${toBase64(folder ?? parentFolder(key ?? ''))}` : '';
 }
 
 const watchScope = signal('');

@@ -28,6 +28,7 @@ type uiOptions struct {
 	noBrowser, controlPlane, readOnly, registryWrites bool
 	port                                              int
 	image, certDir                                    string
+	snapshot, backup                                  string
 	external                                          endpointOptions
 }
 
@@ -41,8 +42,13 @@ func NewCommand(sess *session.Session) *cobra.Command {
 command runs. Without NAME, it shows all clusters in the namespace.
 
 With --endpoints, it shows any etcd. With --control-plane, it shows the etcd of Kubernetes itself, read-only. This works
-on minikube, kind and kubeadm: a pod on a control-plane node serves the page, and is deleted when the command exits.`,
+on minikube, kind and kubeadm: a pod on a control-plane node serves the page, and is deleted when the command exits.
+
+With --snapshot or --backup, it shows a snapshot file or an EtcdBackup, read-only. You can compare that with a cluster,
+and bring keys back. A file needs no Kubernetes.`,
 		Example: `  kubectl quorate ui demo
+  kubectl quorate ui --backup nightly-202611280300
+  kubectl quorate ui --snapshot snapshot.db
   kubectl quorate ui --control-plane
   kubectl quorate ui --endpoints https://10.0.0.5:2379 --cacert ca.crt --cert client.crt --key client.key`,
 		Args:              session.MaxArgs(1),
@@ -55,9 +61,10 @@ on minikube, kind and kubeadm: a pod on a control-plane node serves the page, an
 	flags.BoolVar(&options.readOnly, "read-only", false, "do not allow changes")
 	flags.BoolVar(&options.registryWrites, "allow-registry-writes", false, "allow changes to keys owned by a Kubernetes API server; this bypasses its validation")
 	flags.BoolVar(&options.controlPlane, "control-plane", false, "show the etcd of the Kubernetes control plane, read-only")
-	flags.StringVar(&options.image, "image", "", "with --control-plane: image of the pod, such as one in your own registry")
+	flags.StringVar(&options.image, "image", "", "image of the temporary pod, such as one in your own registry")
 	flags.StringVar(&options.certDir, "certificates", "", "with --control-plane: directory of the kubeadm certificates on the node, if not /etc/kubernetes/pki")
 	options.external.addFlags(flags)
+	options.addSnapshotFlags(cmd, sess)
 	return cmd
 }
 
@@ -72,6 +79,8 @@ func runUI(ctx context.Context, sess *session.Session, args []string, options ui
 		return exit.UsageErrorf("--control-plane uses the certificate of the API server. Omit --user and --password-file")
 	case options.controlPlane && len(args) > 0:
 		return exit.UsageErrorf("--control-plane shows the etcd of Kubernetes itself, not %s: specify only one of them", args[0])
+	case options.snapshot != "" || options.backup != "":
+		return serveSnapshot(ctx, sess, args, options)
 	case hasEndpoints: // This mode works without a kubeconfig.
 		target, err := resolveExternalTarget(ctx, sess, options)
 		if err != nil {

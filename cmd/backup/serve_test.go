@@ -1,0 +1,50 @@
+package main
+
+import (
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"filippo.io/age"
+
+	"github.com/quorate/quorate/internal/backup/transfer"
+	"github.com/quorate/quorate/test/freeport"
+	"github.com/quorate/quorate/test/realetcd"
+)
+
+// TestServe verifies that an encrypted backup arrives as its plain snapshot, and only for the holder of the token.
+func TestServe(t *testing.T) {
+	key, err := age.GenerateX25519Identity()
+	must(t, err)
+	keys := t.TempDir()
+	must(t, os.WriteFile(filepath.Join(keys, "recipients"), []byte(key.Recipient().String()), 0o600))
+	must(t, os.WriteFile(filepath.Join(keys, "identities"), []byte(key.String()), 0o600))
+	backup := []string{"--store=file://" + t.TempDir(), "--name=prod/demo/first.u1", "--age=" + keys, "--timeout=30s"}
+	save := []string{"save", "--endpoints=" + realetcd.StartCluster(t, "demo-0")[0].ClientURL, "--namespace=prod", "--cluster=demo"}
+	plain := runCommand(t, 0, append(save, backup...)...).Manifest.Plain
+
+	token, address, exitCode := transfer.NewToken(), freeport.Address(t), make(chan int, 1)
+	serve := []string{"serve", "--listen=" + address, "--token-hash=" + token.Hash(), "--sha256=" + plain.SHA256, "--result="}
+	go func() { exitCode <- run(t.Context(), append(serve, backup...), io.Discard) }()
+	stranger, err := net.Dial("tcp", address)
+	for ; err != nil && len(exitCode) == 0; stranger, err = net.Dial("tcp", address) {
+		time.Sleep(10 * time.Millisecond)
+	}
+	must(t, err)
+	defer stranger.Close()
+	if _, err := transfer.Request(stranger, transfer.NewToken()); err == nil {
+		t.Fatal("a wrong token was accepted")
+	}
+	conn, err := net.Dial("tcp", address)
+	must(t, err)
+	plain.Size, err = transfer.Request(conn, token)
+	must(t, err)
+	must(t, transfer.Receive(io.Discard, conn, plain))
+	must(t, conn.Close())
+	if code := <-exitCode; code != 0 {
+		t.Errorf("exit code %d", code)
+	}
+}

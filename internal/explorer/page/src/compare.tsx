@@ -1,0 +1,274 @@
+// The screen that compares a prefix of a snapshot with a cluster, and brings keys back.
+
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import { type ApiError, findTarget, streamLines, type Target, targetPath, toApiError } from './api';
+import { Dialog, ErrorPanel, formatCount } from './components';
+import { formatKey, fromBase64, type Key, parseKey, toBase64 } from './keys';
+import { href, navigate, type Route } from './route';
+import { WriteDiff, WriteSetReview } from './writeset';
+
+type State = 'deleted' | 'changed' | 'created';
+type Difference = { key: string; state: State; modified: number; leased?: boolean };
+type Counts = Partial<Record<State | 'unchanged', number>>;
+type CompareLine = { differences?: Difference[]; counts: Counts; revision?: number; error?: ApiError };
+type Progress = {
+  differences: Difference[];
+  counts: Counts;
+  revision?: number;
+  hasEnded?: boolean;
+  failure?: ApiError;
+};
+type Sides = { snapshot: Target; cluster: Target };
+
+export function CompareScreen({ target: snapshot, route }: { target: Target; route: Route }) {
+  const cluster = findTarget(snapshot.snapshot?.cluster);
+  const prefix = route.folder ?? '';
+  const [text, setText] = useState(formatKey(prefix));
+  const [attempt, setAttempt] = useState(0);
+  useEffect(() => setText(formatKey(prefix)), [prefix]);
+  const compareAgain = () => setAttempt(attempt + 1);
+  if (!cluster)
+    return (
+      <section class="pane wide" aria-label="Compare">
+        <h1 tabIndex={-1}>Compare with a cluster</h1>
+        <p class="state">
+          The explorer was started without a cluster. To compare and bring keys back, add the name of an EtcdCluster or{' '}
+          <code>--endpoints</code> to the command: <code>kubectl quorate ui NAME --snapshot FILE</code>
+        </p>
+      </section>
+    );
+  return (
+    <section class="pane wide comparison" aria-label="Compare">
+      <h1 tabIndex={-1}>
+        Compare with <a href={href({ target: cluster.id, folder: '' })}>{cluster.title}</a>
+      </h1>
+      <form
+        class="bar"
+        onSubmit={(event) => {
+          event.preventDefault();
+          if (parseKey(text) === prefix) compareAgain();
+          else navigate({ ...route, folder: parseKey(text) });
+        }}
+      >
+        <label for="find">Prefix</label>
+        <input
+          id="find"
+          value={text}
+          placeholder="All keys"
+          spellcheck={false}
+          autocomplete="off"
+          onInput={(event) => setText(event.currentTarget.value)}
+        />
+        <button type="submit">Compare</button>
+      </form>
+      <Comparison key={`${attempt} ${prefix}`} {...{ snapshot, cluster, prefix }} onApplied={compareAgain} />
+    </section>
+  );
+}
+
+function useComparison({ snapshot, cluster }: Sides, prefix: Key) {
+  const [progress, setProgress] = useState<Progress>({ differences: [], counts: {} });
+  const [controller] = useState(() => new AbortController());
+  useEffect(() => {
+    const query = { snapshot: snapshot.id, prefix: toBase64(prefix) };
+    const read = async () => {
+      for await (const { differences = [], counts, revision } of streamLines<CompareLine>(
+        targetPath(cluster.id, 'compare'),
+        query,
+        controller.signal,
+      ))
+        setProgress((old) => ({ counts, revision, differences: old.differences.concat(differences) }));
+    };
+    const end = (failure?: ApiError) => setProgress((old) => ({ ...old, hasEnded: true, failure }));
+    read().then(
+      () => end(),
+      (reason) => end(controller.signal.aborted ? undefined : toApiError(reason)),
+    );
+    return () => controller.abort();
+  }, []);
+  return { ...progress, stop: () => controller.abort() };
+}
+
+function Comparison({ prefix, onApplied, ...sides }: Sides & { prefix: Key; onApplied: () => void }) {
+  const { differences, counts, revision, hasEnded, failure, stop } = useComparison(sides, prefix);
+  const [selected, setSelected] = useState(new Set<Difference>());
+  const [reviewed, setReviewed] = useState<Difference[]>();
+  const select = (rows: Difference[], isSelected: boolean) =>
+    setSelected((old) => {
+      const next = new Set(old);
+      for (const row of rows) next[isSelected ? 'add' : 'delete'](row);
+      return next;
+    });
+  const total = formatCount(
+    Object.values(counts).reduce((sum, count) => sum + count, 0),
+    'key',
+  );
+  return (
+    <>
+      {failure && <ErrorPanel failure={failure} />}
+      <div class="bar">
+        <p class="quiet" role="status">
+          {revision
+            ? `Compared ${total}: revision ${sides.snapshot.snapshot?.revision} of the snapshot with ${revision} of the cluster. ${(counts.unchanged ?? 0).toLocaleString('en')} unchanged.`
+            : hasEnded
+              ? `Incomplete: stopped after ${total}.`
+              : `Comparing: ${total} so far…`}
+        </p>
+        {!hasEnded && <button onClick={stop}>Stop</button>}
+      </div>
+      {revision && !differences.length && (
+        <p class="note">
+          {counts.unchanged ? 'There are no differences.' : 'Neither side has a key with this prefix.'}
+        </p>
+      )}
+      {(['deleted', 'changed', 'created'] as const).map(
+        (state) =>
+          counts[state] && (
+            <Group
+              key={state}
+              {...sides}
+              {...{ state, selected, select }}
+              count={counts[state]}
+              rows={differences.filter((row) => row.state === state)}
+            />
+          ),
+      )}
+      {(counts.deleted || counts.changed) && (
+        <div class="bar selection">
+          <p>
+            {sides.cluster.readOnly ??
+              (selected.size ? `${formatCount(selected.size, 'key')} selected` : 'Select the keys to bring back.')}
+          </p>
+          <button
+            class="main"
+            disabled={!selected.size}
+            onClick={() => setReviewed(differences.filter((row) => selected.has(row)))}
+          >
+            Preview…
+          </button>
+        </div>
+      )}
+      {reviewed && (
+        <RecoveryDialog {...sides} rows={reviewed} onApplied={onApplied} onCancel={() => setReviewed(undefined)} />
+      )}
+    </>
+  );
+}
+
+type GroupProps = Sides & {
+  state: State;
+  count: number;
+  rows: Difference[];
+  selected: Set<Difference>;
+  select: (rows: Difference[], isSelected: boolean) => void;
+};
+
+const effectClasses = { deleted: 'delete', changed: 'update', created: 'create' };
+
+function Group({ snapshot, cluster, state, count, rows, selected, select }: GroupProps) {
+  const [limit, setLimit] = useState(200);
+  const [expanded, setExpanded] = useState<Difference>();
+  const canSelect = state !== 'created' && !cluster.readOnly;
+  // A key with a lease is often a lock or a registration, so it has to be selected individually.
+  const permanent = rows.filter(({ leased }) => !leased);
+  return (
+    <details class={`effect ${effectClasses[state]}`} open>
+      <summary>
+        {formatCount(count, 'key')} {state} since the snapshot
+      </summary>
+      {canSelect && permanent.length > 1 && (
+        <label class="choice">
+          <input
+            type="checkbox"
+            checked={permanent.every((row) => selected.has(row))}
+            onChange={({ currentTarget: { checked } }) => select(checked ? permanent : rows, checked)}
+          />
+          Select {formatCount(permanent.length, 'key')}
+          {permanent.length < rows.length && ' without a lease'}
+        </label>
+      )}
+      <ul>
+        {rows.slice(0, limit).map((row) => {
+          const key = fromBase64(row.key);
+          if (state === 'created')
+            return (
+              <li key={key}>
+                <p>
+                  <a href={href({ target: cluster.id, key })}>
+                    <code>
+                      <bdi>{formatKey(key)}</bdi>
+                    </code>
+                  </a>
+                </p>
+              </li>
+            );
+          return (
+            <li key={key}>
+              <div class="choice">
+                {canSelect && (
+                  <input
+                    type="checkbox"
+                    aria-label={formatKey(key)}
+                    checked={selected.has(row)}
+                    onChange={(event) => select([row], event.currentTarget.checked)}
+                  />
+                )}
+                <button
+                  class="row"
+                  aria-expanded={row === expanded}
+                  onClick={() => setExpanded(row === expanded ? undefined : row)}
+                >
+                  <span>
+                    <bdi>{formatKey(key)}</bdi> {row.leased && <small>lease</small>}
+                  </span>
+                </button>
+              </div>
+              {row === expanded && (
+                <>
+                  <p>
+                    <small>From the cluster (removed lines) back to the snapshot (added lines):</small>
+                  </p>
+                  <WriteDiff target={cluster} write={{ key: row.key, source: snapshot.id, modified: row.modified }} />
+                </>
+              )}
+            </li>
+          );
+        })}
+        {rows.length > limit && (
+          <li>
+            <p>
+              <button onClick={() => setLimit(4 * limit)}>Show more</button>
+            </p>
+          </li>
+        )}
+      </ul>
+      {count > rows.length && (
+        <p class="note">
+          Only the first {formatCount(rows.length, 'key')} are listed. Compare a longer prefix to see the others.
+        </p>
+      )}
+    </details>
+  );
+}
+
+function RecoveryDialog({
+  snapshot,
+  cluster,
+  rows,
+  onApplied,
+  onCancel,
+}: Sides & { rows: Difference[]; onApplied: () => void; onCancel: () => void }) {
+  const writes = useMemo(() => rows.map(({ key }) => ({ key, source: snapshot.id })), [rows]);
+  const leased = rows.filter((row) => row.leased).length;
+  return (
+    <Dialog title={`Bring keys back to ${cluster.title}`} onClose={onCancel}>
+      {leased > 0 && (
+        <p class="note warning">
+          <strong>{formatCount(leased, 'key')} with a lease:</strong> a deleted key comes back without its lease, and
+          never expires. An existing key keeps its current lease.
+        </p>
+      )}
+      <WriteSetReview target={cluster} verb="Bring back" {...{ writes, onApplied, onCancel }} />
+    </Dialog>
+  );
+}
