@@ -226,7 +226,7 @@ func checkSettled(t *testing.T, c *v1alpha1.EtcdCluster) {
 	t.Helper()
 	wantCondition(t, c.Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionFalse, string(reason.PodsStarting))
 	secrets := &corev1.SecretList{}
-	if err := apiServer.List(t.Context(), secrets, client.InNamespace(c.Namespace)); err != nil || len(secrets.Items) != 6 {
+	if err := apiServer.List(t.Context(), secrets, client.InNamespace(c.Namespace)); err != nil || len(secrets.Items) != 7 {
 		t.Fatalf("there are %d Secrets, %v", len(secrets.Items), err)
 	}
 	get(t, client.ObjectKeyFromObject(c), &appsv1.StatefulSet{})

@@ -113,6 +113,7 @@ func TestIssuer(t *testing.T) {
 	createIssuer(t, c, "ours")
 	waitForCertificatesMessage(t, o, c, "All certificates are valid")
 	firstCert := o.getServerCert(t, c)
+	wantWALCertificate(t, c)
 
 	for range 3 {
 		o.wantWrites(t, 0, "a settled cluster", func() { o.reconcile(t, c) })

@@ -37,6 +37,7 @@ func TestOrphansAreAdopted(t *testing.T) {
 	recreated := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}, Spec: c.Spec}
 	create(t, recreated)
 	o.settle(t, recreated)
+	wantWALCertificate(t, recreated)
 	for i, name := range []string{"demo", "demo-client", "demo-member-tls"} {
 		get(t, keyIn(c, name), objects[i])
 		owner := metav1.GetControllerOf(objects[i])

@@ -57,6 +57,7 @@ func TestRotateCAs(t *testing.T) {
 		if got := f.rotationStage("leaked"); got != want {
 			t.Fatalf("the stage is %s, want %s; %+v", got, want, getCluster(t, c).Status.Conditions)
 		}
+		wantWALCertificate(t, c)
 		before := f.writes.Load()
 		f.settle(t, c) // The members have not loaded the Secret, and the grace period has not passed.
 		if n := f.writes.Load() - before; n != 0 || f.rotationStage("leaked") != want {

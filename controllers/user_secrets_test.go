@@ -91,6 +91,7 @@ func TestOwnSecrets(t *testing.T) {
 	member, operatorTLS, sts := &corev1.Secret{}, &corev1.Secret{}, &appsv1.StatefulSet{}
 	get(t, keyIn(c, "demo-member-tls"), member)
 	get(t, keyIn(c, "demo-operator-tls"), operatorTLS)
+	wantWALCertificate(t, c)
 	get(t, keyIn(c, "demo"), sts)
 	if !bytes.Equal(member.Data["server.crt"], contents["my-server"]["tls.crt"]) ||
 		!bytes.Equal(operatorTLS.Data["client.key"], contents["my-client"]["tls.key"]) {

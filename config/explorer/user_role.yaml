@@ -12,5 +12,5 @@ rules:
   resources: [etcdclusters/keys]
   verbs: [get, update, delete]
 - apiGroups: [etcd.quorate.dev]
-  resources: [etcdclusters/secretkeys]
+  resources: [etcdclusters/secretkeys, etcdclusters/wal]
   verbs: [get]

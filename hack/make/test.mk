@@ -84,7 +84,7 @@ test-stores: $(gotestsum) store-servers ## Run the stores' tests against real se
 
 # The last step takes one cluster through all etcd minor versions. Each member runs as a process of that version's test binary.
 .PHONY: test-lines
-test-lines: $(gotestsum) ## Run the member's tests on the other etcd minor versions, and test upgrades between them
+test-lines: $(gotestsum) chromium ## Run the member's tests on the other etcd minor versions, and test upgrades between them
 	@export GOWORK=off; for line in $(lines); do \
 		echo "etcd $$line"; \
 		$(GOTEST) $(lines_flags) $(lines_packages); \
@@ -92,6 +92,7 @@ test-lines: $(gotestsum) ## Run the member's tests on the other etcd minor versi
 		go build -o dist/lines/$$line.etcd $(lines_flags) ./test/realetcd/server; \
 	done
 	@KEYSPACE_TEST_LINES="$(CURDIR)/dist/lines" $(GOTEST) -count=1 -tags=lines -run '^TestLines' ./internal/explorer/keyspace
+	@$(GOTEST) -count=1 -tags=page,lines -run '^TestWALView$$/3.[56]' ./test/page
 	@echo "from line to line"
 	@MEMBER_TEST_LINES="$(CURDIR)/dist/lines" $(GOTEST) -count=1 -tags=lines -run '^TestLines' ./internal/member
 

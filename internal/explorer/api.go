@@ -60,6 +60,8 @@ type Target struct {
 	ReadOnly string `json:"readOnly,omitempty"`
 	// CanReveal is true if the user may request the masked values of Secrets.
 	CanReveal bool `json:"reveals"`
+	// HasWAL is true in a TargetList if the user may read the write-ahead log; see wal.go.
+	HasWAL bool `json:"wal,omitempty"`
 	// Members is set only in the response to targets/{target}.
 	Members []Member `json:"members,omitempty"`
 }

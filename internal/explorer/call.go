@@ -45,6 +45,8 @@ func (s *Server) newAPIHandler() http.Handler {
 		{"GET", "/history", PermissionRead, (*call).serveHistory},
 		{"GET", "/watch", PermissionRead, (*call).serveWatch},
 		{"GET", "/leases", PermissionRead, (*call).serveLeases},
+		{"GET", "/wal", PermissionWAL, (*call).serveWAL},
+		{"GET", "/wal/members", PermissionWAL, (*call).serveWALMembers},
 		{"POST", "/preview", PermissionRead, (*call).servePreview},
 		{"POST", "/value", PermissionUpdate, (*call).serveCreate},
 		{"PUT", "/value", PermissionUpdate, (*call).serveUpdate},
@@ -74,6 +76,7 @@ func (s *Server) serveTargets(w http.ResponseWriter, r *http.Request) {
 	}
 	list := TargetList{User: user.Name(), Targets: []Target{}}
 	for _, target := range targets {
+		target.HasWAL = target.WAL != nil
 		list.Targets = append(list.Targets, target.Target)
 	}
 	sendJSON(w, http.StatusOK, list)
@@ -98,7 +101,14 @@ func (c *call) authorizeAndConnect(permission Permission) (release func(reusable
 	if err := c.resolveTarget(permission); err != nil {
 		return nil, err
 	}
-	c.connection, release, err = c.connections.acquire(c.r.Context(), c.resolved)
+	target := c.resolved
+	if permission == PermissionWAL {
+		if target.WAL == nil {
+			return nil, Errorf(CodeNotFound, "The write-ahead log is not available here. Copy etcd's data directory, and use kubectl quorate wal --dir.")
+		}
+		target = target.withoutEtcd()
+	}
+	c.connection, release, err = c.connections.acquire(c.r.Context(), target)
 	return release, err
 }
 

@@ -11,6 +11,8 @@ import (
 type ResolvedTarget struct {
 	Target
 	Connect func(context.Context) (*keyspace.Client, error)
+	// WAL is nil if the target has no agents, or if the user lacks PermissionWAL.
+	WAL WALReader
 	// ConfigKey identifies the endpoints and credentials that Connect uses. When it changes, later requests use a new
 	// connection.
 	ConfigKey string
@@ -30,6 +32,8 @@ const (
 	PermissionDelete Permission = "delete"
 	// PermissionReveal allows reading Secret data.
 	PermissionReveal Permission = "reveal"
+	// PermissionWAL allows reading the write-ahead log, to which etcd's own roles do not apply.
+	PermissionWAL Permission = "wal"
 )
 
 // User is the authenticated sender of a request.

@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/commands/inspect"
 	"github.com/quorate/quorate/internal/plugin/commands/lifecycle"
 	"github.com/quorate/quorate/internal/plugin/commands/ui"
+	"github.com/quorate/quorate/internal/plugin/commands/wal"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -90,6 +91,7 @@ including those not listed here.
 		ui.NewCommand(sess),
 		etcdctl.NewCommand(sess),
 		inspect.NewLogsCommand(sess),
+		wal.NewCommand(sess),
 		inspect.NewReportCommand(sess),
 		catalog.NewCommand(sess),
 		download.NewCommand(sess),

@@ -42,6 +42,8 @@ func TestExplorerShared(t *testing.T) {
 		mustKubectl(t, "apiVersion: etcd.quorate.dev/v1alpha1\nkind: EtcdCluster\nmetadata: {name: "+name+"}\n"+
 			"spec: {replicas: 1, version: 3.7.3, storage: {size: 1Gi}, tls: {disabled: true}}\n", "apply", "-n", namespace, "-f", "-")
 	}
+	mustKubectl(t, "", "patch", "etcdcluster", "demo", "-n", namespace, "--subresource=status", "--type=merge",
+		"-p", `{"status": {"members": [{"name": "demo-0", "ready": true}]}}`)
 	tokens := map[string]string{"anonymous": "", "invalid-token": "x"}
 	for _, name := range []string{"unauthorized", "reader", "editor"} {
 		mustKubectl(t, "", "create", "serviceaccount", name, "-n", namespace)
@@ -87,6 +89,9 @@ func TestExplorerShared(t *testing.T) {
 		{"editor", "GET", "//localhost" + targetPath, nil, 421, "does not accept this host name"},
 		{"reader", "GET", targetPath + "/value?key=YQ", nil, 200, `"text":"1"`},
 		{"reader", "GET", targetPath + "/value?key=YQ&reveal=true", nil, 403, "secretkeys"},
+		{"reader", "GET", targetPath + "/wal?member=demo-0", nil, 403, "etcdclusters/wal"},
+		{"editor", "GET", "/api/v1/targets", nil, 200, `"wal":true`},
+		{"editor", "GET", targetPath + "/wal?member=demo-0", nil, 403, "Secret demo-wal-tls"},
 		{"reader", "DELETE", targetPath + "/value?key=YQ&modified=2", nil, 403, "verb delete"},
 	} {
 		if status, text := pod.doRequest(t, tc.user, tc.method, tc.path, tc.body); status != tc.wantStatus || !strings.Contains(text, tc.wantText) {

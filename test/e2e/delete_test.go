@@ -67,7 +67,7 @@ func testDeleteRetainsVolumes(t *testing.T) {
 			t.Errorf("PVC %s is bound to %s, was to %s, deletion %v", pvc, live.Spec.VolumeName, volume, live.DeletionTimestamp)
 		}
 	}
-	for _, name := range []string{"demo-member-tls", "demo-operator-tls", "demo-client-tls"} {
+	for _, name := range []string{"demo-member-tls", "demo-operator-tls", "demo-client-tls", "demo-wal-tls"} {
 		ns.waitForDeletion(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}})
 	}
 	after := ns.createReadyCluster("demo", 3).waitForReady()

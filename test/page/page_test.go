@@ -30,7 +30,7 @@ func TestExplorerCluster(t *testing.T) {
 		{"targets", testTargetList}, {"jump", testJumpToPrefix}, {"many siblings", testManySiblings}, {"search", testSearch}, {"names", testKeyEscaping},
 		{"live", testLiveUpdates}, {"history", testHistory}, {"edit", testEdit}, {"edit an empty value", testEditEmptyValue},
 		{"conflict", testConflict}, {"create, copy, rename, delete", testCreateCopyRenameDelete},
-		{"deleted", testDeletedKey}, {"secret", testRevealSecret}, {"registry", testRegistryIsReadOnly}, {"tour", testDocsTour}, {"compacted", testCompactedRevision},
+		{"deleted", testDeletedKey}, {"secret", testRevealSecret}, {"registry", testRegistryIsReadOnly}, {"compacted", testCompactedRevision},
 		{"leases", testLeases}, {"formats", testValueFormats}, {"one folder", testRestrictedUser}, {"policy", testContentSecurityPolicy},
 		{"theme", testTheme}, {"failover", testFailover}, {"server stopped", testServerStopped},
 	} {

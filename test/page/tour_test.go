@@ -3,42 +3,98 @@
 package page
 
 import (
+	"cmp"
+	"net/url"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
 
-	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
+
+	"github.com/quorate/quorate/internal/explorer"
+	"github.com/quorate/quorate/internal/plugin/plugintest"
+	"github.com/quorate/quorate/test/chromium"
 )
 
-// testDocsTour takes the screenshots for docs/how-kubernetes-stores-state.md. It writes the keys that Kubernetes
-// writes for a new Deployment.
-func testDocsTour(f *fixture, b *browser) {
-	b.EmulateDisplay("light", 1000, 560)
+// TestDocsTour follows docs/how-kubernetes-stores-state.md, and takes its screenshots. A real API server and
+// controller manager write the objects.
+func TestDocsTour(t *testing.T) {
+	const key = "/registry/deployments/default/hello"
+	a := startAgent(t, newestLine)
+	kubeconfig := startTourKubernetes(t, a.address)
+	b := browseTargets(t,
+		explorer.ResolvedTarget{Connect: a.connect, Target: explorer.Target{ID: "control-plane", Title: "Control plane", StartPrefix: "/registry/",
+			ReadOnly: "This is a control plane's etcd: it is shown, and never changed here."}},
+		explorer.ResolvedTarget{Connect: a.connect, Target: explorer.Target{ID: "demo", Title: "demo"}, WAL: a.logs})
+	b.EmulateDisplay("light", 1000, 640)
+	runKubectl := func(input string, args ...string) {
+		cmd := exec.CommandContext(t.Context(), tourProgram("kubectl"), append(args, "--kubeconfig", kubeconfig, "--cache-dir", t.TempDir())...)
+		cmd.Stdin = strings.NewReader(input)
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+	}
+	runKubectl("", "wait", "--for=create", "serviceaccount/default", "--timeout=2m")
 	b.Navigate("control-plane?folder=/registry/")
-	b.WaitForText("Live", "deployments/")
-	newEvent := func(name string) registryEntry {
-		return registryEntry{"/registry/events/default/" + name + ".18a3f2c41b7d", &corev1.Event{ObjectMeta: newObjectMeta(name, "default")}}
-	}
-	const rsName = "hello-6bd7c5f4b8"
-	writes := []registryEntry{
-		{"/registry/deployments/default/hello", newDeployment("hello", "registry.k8s.io/pause:3.10")},
-		{"/registry/replicasets/default/" + rsName, newReplicaSet(rsName, "registry.k8s.io/pause:3.10")}, newEvent("hello"),
-		{"/registry/pods/default/" + rsName + "-4xkzq", newPod(rsName+"-4xkzq", "registry.k8s.io/pause:3.10")}, newEvent(rsName),
-		{"/registry/pods/default/" + rsName + "-t8w2n", newPod(rsName+"-t8w2n", "registry.k8s.io/pause:3.10")},
-		newEvent(rsName + "-4xkzq"), newEvent(rsName + "-t8w2n"),
-	}
-	for _, o := range writes {
-		f.putObject(f.controlPlane, o)
-	}
-	b.WaitUntil("all changes are listed", `document.querySelectorAll('.changes li').length === 8`)
+	b.WaitForText("Live", "namespaces/")
+	tourPath := filepath.Join("..", "..", "docs", "how-kubernetes-stores-state.md")
+	tour, err := os.ReadFile(tourPath)
+	plugintest.Must(t, err)
+	runKubectl(strings.Split(string(tour), "EOF\n")[1], "apply", "-f", "-")
+	runKubectl("", "wait", "--for=jsonpath={.status.replicas}=2", "deployment/hello")
+	b.WaitForText("deployments/default/hello", "replicasets/default/hello-", "pods/default/hello-")
 	b.saveDocsScreenshot("explorer-changes")
 
-	b.Find("/registry/deployments/default/hello")
-	b.WaitForText("pause:3.10")
-	b.WaitUntil("the syntax is highlighted",
-		`[...document.querySelectorAll('.cm-line')].filter(l => l.innerText.includes(':')).at(-1).querySelector('span')`)
-	b.WaitUntil("nothing is marked", `!document.querySelector('.marked')`)
+	b.Navigate("control-plane?key=" + key)
+	b.WaitForText("last-applied-configuration")
+	b.WaitUntil("the syntax is highlighted", `document.querySelector('.cm-line span')`)
 	b.saveDocsScreenshot("explorer-key")
-	b.EmulateDisplay("light", viewportWidth, viewportHeight)
+	b.Click("History")
+	b.WaitUntil("the revisions are listed", `document.querySelectorAll('.revisions a').length > 2 && document.querySelector('.cm-line span')`)
+	b.saveDocsScreenshot("explorer-history")
+
+	b.Navigate("demo?screen=wal")
+	b.WaitForText("then put " + key)
+	b.saveDocsScreenshot("explorer-log")
+	b.Navigate("demo?screen=wal&below=" + key)
+	b.WaitForText("has mod_revision = 0")
+	index := chromium.Evaluate[string](b.Tab, `document.querySelector('tbody tr:last-child a').innerText`)
+	b.Click(index)
+	b.Click("Show bytes")
+	b.WaitForText("k8s.")
+	b.saveDocsScreenshot("explorer-log-entry")
+	printed := a.runWALCommand(t, "--prefix", key) + a.runWALCommand(t, "--index", index)
+	if os.Getenv("PAGE_PICTURES") != "" { // The numbers in the text must match the pictures.
+		table := regexp.MustCompile(`INDEX (.*\n){6}`)
+		plugintest.Must(t, os.WriteFile(tourPath, table.ReplaceAllLiteral(tour, table.Find([]byte(printed))), 0o644))
+	}
+	if !strings.Contains(printed, "status: {}") {
+		t.Error("the first entry does not hold the Deployment as it was applied")
+	}
+}
+
+func tourProgram(name string) string {
+	return filepath.Join(cmp.Or(os.Getenv("KUBEBUILDER_ASSETS"), filepath.Join("..", "..", ".embedded", "bin")), name)
+}
+
+// startTourKubernetes runs a control plane on the etcd at host, and returns the path of its kubeconfig.
+func startTourKubernetes(t *testing.T, host string) string {
+	server := &envtest.APIServer{Path: tourProgram("kube-apiserver"), EtcdURL: &url.URL{Scheme: "http", Host: host + ":2379"}, StartTimeout: 2 * time.Minute}
+	plugintest.Must(t, server.Start())
+	t.Cleanup(func() { _ = server.Stop() })
+	user, err := (&envtest.ControlPlane{APIServer: server}).AddUser(envtest.User{Name: "admin", Groups: []string{"system:masters"}}, nil)
+	plugintest.Must(t, err)
+	content, err := user.KubeConfig()
+	plugintest.Must(t, err)
+	kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
+	plugintest.Must(t, os.WriteFile(kubeconfig, content, 0o600))
+	runUntilCleanup(t, tourProgram("kube-controller-manager"), "--kubeconfig", kubeconfig, "--leader-elect=false", "--secure-port=0",
+		"--controllers=deployment,replicaset,serviceaccount")
+	return kubeconfig
 }
 
 // saveDocsScreenshot takes a screenshot, and copies it to docs if PAGE_PICTURES is set.

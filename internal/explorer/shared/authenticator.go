@@ -1,7 +1,7 @@
 // Package shared authenticates and authorizes the users of the shared explorer pod.
 //
 // It authenticates a bearer token with a TokenReview. It authorizes with a SubjectAccessReview on subresources that
-// exist only for this purpose: etcdclusters/keys (get, update, delete) and etcdclusters/secretkeys (get). An
+// exist only for this purpose: etcdclusters/keys (get, update, delete), etcdclusters/secretkeys and etcdclusters/wal (get). An
 // EtcdCluster is listed only if a RoleBinding lets the pod read its client certificate.
 package shared
 
@@ -18,6 +18,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/explorer"
+	"github.com/quorate/quorate/internal/explorer/walclient"
 	"github.com/quorate/quorate/internal/lib/access"
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
@@ -127,7 +128,7 @@ func (u kubeUser) ResolveTarget(ctx context.Context, target string, permission e
 // lacks read access.
 func (u kubeUser) resolveCluster(ctx context.Context, cluster *v1alpha1.EtcdCluster) (*explorer.ResolvedTarget, error) {
 	allowed := map[explorer.Permission]bool{}
-	for _, permission := range []explorer.Permission{explorer.PermissionRead, explorer.PermissionUpdate, explorer.PermissionReveal} {
+	for _, permission := range []explorer.Permission{explorer.PermissionRead, explorer.PermissionUpdate, explorer.PermissionReveal, explorer.PermissionWAL} {
 		var err error
 		if allowed[permission], err = u.hasPermission(ctx, cluster, permission); err != nil {
 			return nil, err
@@ -145,6 +146,9 @@ func (u kubeUser) resolveCluster(ctx context.Context, cluster *v1alpha1.EtcdClus
 	target.ReadClusterStatus = u.newClusterStatusFunc(client.ObjectKeyFromObject(cluster))
 	if !allowed[explorer.PermissionUpdate] {
 		target.ReadOnly = deniedMessage(cluster, explorer.PermissionUpdate)
+	}
+	if allowed[explorer.PermissionWAL] {
+		target.WAL = walclient.New(u.kubeClient, cluster, u.Dial)
 	}
 	return target, nil
 }

@@ -41,6 +41,9 @@ func rbacAttributes(permission explorer.Permission) (subresource, verb string) {
 	if permission == explorer.PermissionReveal {
 		return "secretkeys", "get"
 	}
+	if permission == explorer.PermissionWAL {
+		return "wal", "get"
+	}
 	return "keys", string(permission)
 }
 

@@ -115,6 +115,13 @@ func Assess(p Plan, secrets map[Kind]Content, now time.Time) Assessment {
 	return a
 }
 
+// IsWALCertificateDue reports whether the WALTLS Secret should be issued now, and can be. No process loads this
+// certificate, so it is safe to replace for any finding.
+func (p Plan) IsWALCertificateDue(content, controlCA Content, now time.Time) bool {
+	ca, err := parseCA(controlCA, now)
+	return err == nil && p.assessLeaf(p.leafSpecs(WALTLS)[0], content, controlCA, ca, now).Finding != Current
+}
+
 func assessCA(kind Kind, content Content, now time.Time) Report {
 	r := Report{Kind: kind, Finding: Current}
 	if content == nil {

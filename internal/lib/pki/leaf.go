@@ -36,6 +36,8 @@ func (p Plan) leafSpecs(kind Kind) []leafSpec {
 		if p.IssueRestoreCert {
 			specs = append(specs, clientLeaf(ControlCA, restoreCommonName, "control-ca.crt", "restore.crt", "restore.key"))
 		}
+	case WALTLS:
+		specs = []leafSpec{clientLeaf(ControlCA, walCommonName, KeyBundle, KeyCert, KeyPrivateKey)}
 	case ClientTLS:
 		specs = []leafSpec{clientLeaf(ClientCA, p.Cluster+"-client", KeyBundle, KeyCert, KeyPrivateKey)}
 	}

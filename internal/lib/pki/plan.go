@@ -16,6 +16,7 @@ const (
 	MemberTLS   Kind = "member-tls"   // mounted in every member
 	OperatorTLS Kind = "operator-tls" // the operator's client certificates
 	ClientTLS   Kind = "client-tls"   // the client certificate for users
+	WALTLS      Kind = "wal-tls"      // for readers of the write-ahead log; optional, and so not in Plan.Kinds
 )
 
 // SecretName returns the name of the cluster's Secret of this kind.
@@ -26,7 +27,7 @@ func (k Kind) IsCA() bool { return k == PeerCA || k == ClientCA || k == ControlC
 
 // IsKubernetesTLS reports whether the Secret has the type kubernetes.io/tls, with the keys tls.crt and tls.key. All
 // other Secrets are Opaque.
-func (k Kind) IsKubernetesTLS() bool { return k.IsCA() || k == ClientTLS }
+func (k Kind) IsKubernetesTLS() bool { return k.IsCA() || k == ClientTLS || k == WALTLS }
 
 // Content is the data of one Secret, as in Secret.data.
 type Content map[string][]byte
@@ -50,8 +51,9 @@ const (
 // These are common names of client certificates. With authentication enabled, etcd uses the common name as the user name.
 const (
 	rootCommonName     = "root"
-	operatorCommonName = "quorate-operator" // a test checks that this equals memberapi.OperatorCommonName
-	restoreCommonName  = "quorate-restore"  // a test checks that this equals memberapi.RestoreCommonName
+	operatorCommonName = "quorate-operator"   // a test checks that this equals memberapi.OperatorCommonName
+	restoreCommonName  = "quorate-restore"    // a test checks that this equals memberapi.RestoreCommonName
+	walCommonName      = "quorate-wal-reader" // a test checks that this equals memberapi.WALReaderCommonName
 )
 
 // Plan is the PKI that a cluster should have.
@@ -87,7 +89,7 @@ type Plan struct {
 	serverCert serverCertState
 }
 
-// Kinds returns the Secrets that the cluster should have, CAs first.
+// Kinds returns the Secrets that the cluster needs, CAs first.
 func (p Plan) Kinds() []Kind {
 	if p.Disabled || p.Sources[PeerSource] != "" {
 		return []Kind{ControlCA, MemberTLS, OperatorTLS}

@@ -54,22 +54,25 @@ func loadTLSConfig(c server.Config) (*tls.Config, error) {
 	}, nil
 }
 
-// verifyClientName accepts only the certificates of the operator and of a restore Job.
-func verifyClientName(state tls.ConnectionState) error {
-	switch name := state.PeerCertificates[0].Subject.CommonName; name {
-	case memberapi.OperatorCommonName, memberapi.RestoreCommonName:
-		return nil
-	default:
-		return fmt.Errorf("client %q is neither the operator nor a restore", name)
-	}
+// restrictedClients holds the only request that each client other than the operator may send.
+var restrictedClients = map[string]string{
+	memberapi.RestoreCommonName:   "PUT " + memberapi.PathSnapshot,
+	memberapi.WALReaderCommonName: "GET " + memberapi.PathWAL,
 }
 
-// authorizeClient allows the operator every request, and a restore Job only the snapshot upload.
+// verifyClientName accepts only the certificates of the operator and of restrictedClients.
+func verifyClientName(state tls.ConnectionState) error {
+	if name := state.PeerCertificates[0].Subject.CommonName; name != memberapi.OperatorCommonName && restrictedClients[name] == "" {
+		return fmt.Errorf("client %q may not use the control port", name)
+	}
+	return nil
+}
+
+// authorizeClient allows the operator every request, and each other client only its own.
 func authorizeClient(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		name := r.TLS.PeerCertificates[0].Subject.CommonName
-		isUpload := r.Method == http.MethodPut && r.URL.Path == memberapi.PathSnapshot
-		if name != memberapi.OperatorCommonName && (name != memberapi.RestoreCommonName || !isUpload) {
+		if name != memberapi.OperatorCommonName && restrictedClients[name] != r.Method+" "+r.URL.Path {
 			writeJSON(w, http.StatusForbidden, memberapi.Refuse("", "This is not for %s to ask.", name))
 			return
 		}

@@ -32,6 +32,7 @@ func (h *Handler) HTTPHandler() http.Handler {
 	mux.HandleFunc("POST "+memberapi.PathHalt, serveTask(h, h.halt))
 	mux.HandleFunc("POST "+memberapi.PathForceNewCluster, serveTask(h, h.forceNewCluster))
 	mux.HandleFunc("PUT "+memberapi.PathSnapshot, h.putSnapshot)
+	mux.HandleFunc("GET "+memberapi.PathWAL, h.newWALHandler())
 	return authorizeClient(mux)
 }
 

@@ -31,6 +31,7 @@ var handlers = []actionHandler{
 
 	// action/certificates.go
 	handler((*Actor).issueCertificates),
+	handler((*Actor).issueWALCertificate),
 	handler((*Actor).rotateAuthorities),
 	handler((*Actor).replaceAuthorities),
 

@@ -71,6 +71,7 @@ func (o *Observer) observeCertificates(ctx context.Context, c *v1alpha1.EtcdClus
 	res.Observation.Certificates = summarizeCertificates(assessment, res.PKI, o.Now())
 	o.observeSourceProblems(c, res, assessment)
 	res.Observation.Certificates.CAsWithWrongOwner = secretsToOwn
+	res.Observation.Certificates.WAL = o.observeWALCertificate(ctx, c, res)
 	o.observeCARotation(c, res, assessment)
 	return nil
 }

@@ -56,6 +56,8 @@ var certificateRules = []rule{
 	{"readmission", readmitObjects},
 	// Wait for the Secrets that the user or cert-manager must provide.
 	{"requiredSecrets", awaitRequiredSecrets},
+	// Issue the optional certificate for readers of the write-ahead log. It comes last, so that it takes no quota from the others.
+	{"walCertificate", issueWALCertificate},
 }
 
 // workloadRules keep the Kubernetes objects and pods up to date. They need no quorum, and may be what brings it back.

@@ -17,7 +17,7 @@ func OperatorPodLabels() map[string]string {
 }
 
 // NetworkPolicy builds the rules for the members. The peer port is open to members, and the control port to
-// the operator and the send Job. The client and metrics ports follow spec.networkPolicy.
+// the operator, the shared explorer beside it, and the send Job. The client and metrics ports follow spec.networkPolicy.
 //
 // Egress rules are opt-in, because a pod that any policy selects for Egress loses all destinations that are not listed.
 func NetworkPolicy(in Inputs) *networkingv1.NetworkPolicy {
@@ -28,7 +28,11 @@ func NetworkPolicy(in Inputs) *networkingv1.NetworkPolicy {
 		}},
 		PodSelector: &metav1.LabelSelector{MatchLabels: OperatorPodLabels()},
 	}
-	controlPeers := []networkingv1.NetworkPolicyPeer{operator}
+	explorer := networkingv1.NetworkPolicyPeer{ // It reads the write-ahead log, if it is granted the certificate.
+		NamespaceSelector: operator.NamespaceSelector,
+		PodSelector:       &metav1.LabelSelector{MatchLabels: map[string]string{labelName: appNameQuorate, labelComponent: "explorer"}},
+	}
+	controlPeers := []networkingv1.NetworkPolicyPeer{operator, explorer}
 	if UsesSendJob(in.Cluster) {
 		controlPeers = append(controlPeers, networkingv1.NetworkPolicyPeer{
 			PodSelector: &metav1.LabelSelector{MatchLabels: restoreSelector(in.Cluster.Name)},

@@ -28,6 +28,7 @@ export type Target = {
   start?: string;
   readOnly?: string;
   reveals: boolean;
+  wal?: boolean;
   members?: Member[];
 };
 export type TargetList = { user?: string; targets: Target[] };

@@ -21,6 +21,9 @@ export type Route = {
   // in extends the search to values, and case makes it ignore case.
   in?: 'values';
   case?: 'any';
+  // member selects a write-ahead log, and entry an index in it. That screen uses before and below as filters.
+  member?: string;
+  entry?: string;
 };
 
 const percentEncode = (key: Key) =>
@@ -29,7 +32,20 @@ const percentEncode = (key: Key) =>
 const percentDecode = (text: string): Key =>
   text.replace(/%([0-9a-f]{2})/gi, (_, byte) => String.fromCharCode(parseInt(byte, 16)));
 
-const paramNames = ['screen', 'folder', 'key', 'tab', 'revision', 'before', 'search', 'below', 'in', 'case'] as const;
+const paramNames = [
+  'screen',
+  'folder',
+  'key',
+  'tab',
+  'revision',
+  'before',
+  'search',
+  'below',
+  'in',
+  'case',
+  'member',
+  'entry',
+] as const;
 
 export function href({ target, ...rest }: Route) {
   const query = paramNames

@@ -7,6 +7,7 @@ import { CompareScreen } from './compare';
 import { LeasesScreen } from './leases';
 import { OverviewScreen } from './overview';
 import { href, type Route } from './route';
+import { WalScreen } from './wal';
 
 type View = {
   // screen identifies the view in a Route. The key browser has neither screen nor Screen, because it is the default.
@@ -23,6 +24,7 @@ const views: View[] = [
   { label: 'Keys' },
   { screen: 'compare', label: 'Compare', Screen: CompareScreen, isOffered: (target) => target.snapshot },
   { screen: 'leases', label: 'Leases', Screen: LeasesScreen },
+  { screen: 'wal', label: 'Log', Screen: WalScreen, isOffered: (target) => target.wal },
 ];
 
 const offeredViews = (target: Target) => views.filter(({ isOffered }) => !isOffered || isOffered(target));

@@ -18,6 +18,15 @@ func (a IssueCertificates) describe() Description {
 	return Description{Name: "IssueCertificates", Target: list.Join(a.Secrets), AllowCached: true, Deferrable: a.StillValid}
 }
 
+// IssueWALCertificate creates or renews the Secret for readers of the write-ahead log.
+type IssueWALCertificate struct {
+	Secret string
+}
+
+func (a IssueWALCertificate) describe() Description {
+	return Description{Name: "IssueWALCertificate", Target: a.Secret, AllowCached: true, Deferrable: true}
+}
+
 // RotateAuthorities advances a CA rotation by one stage.
 type RotateAuthorities struct {
 	// Name distinguishes the rotation from earlier ones.

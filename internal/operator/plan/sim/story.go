@@ -136,6 +136,8 @@ func (s *Story) applyToObjects(a action.Action) {
 		o.Record.Operator = o.ThisOperator
 	case action.IssueCertificates: // The operator cannot repair Secrets that the user provides.
 		o.Certificates = state.Certificates{ExternalProblems: o.Certificates.ExternalProblems, Incomplete: o.Certificates.Incomplete}
+	case action.IssueWALCertificate:
+		o.Certificates.WAL.Due = false
 	case action.RotateAuthorities:
 		s.rotation.StepInterrupted, o.Certificates.LostCAs = false, nil
 		o.Certificates.SecretsToIssue = []string{"demo-member-tls", "demo-operator-tls", "demo-client-tls"}

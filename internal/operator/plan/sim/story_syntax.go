@@ -151,6 +151,7 @@ func (s *Story) certificateKeywords() keywords {
 			c.MemberSecretMismatched = secret == "demo-member-tls"
 		},
 		"unsigned": &c.MemberCertsLost, "blind": &c.OperatorLockedOut, "incomplete": &c.Incomplete,
+		"wal":   func(secret string) { c.WAL = state.WALCertificate{Secret: secret, Due: true} },
 		"early": func(expiry string) { c.StillValid, c.EarliestExpiry = true, expiry },
 		"source": func(value string) { // my-peer:SecretInvalid:"tls.key is missing"; an empty value clears the problem
 			c.ExternalProblems = nil

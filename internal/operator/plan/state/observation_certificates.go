@@ -15,6 +15,8 @@ type Certificates struct {
 	RenewalDue bool
 	// StillValid is true if SecretsToIssue lists only renewals of certificates that are still valid.
 	StillValid bool
+	// WAL describes an optional Secret, which the other fields ignore.
+	WAL WALCertificate
 	// CAsWithWrongOwner lists the CA Secrets whose owner reference must be added or removed, because
 	// spec.storage.whenDeleted has changed.
 	CAsWithWrongOwner []string
@@ -111,3 +113,12 @@ const (
 	// TrustPending means that the kubelet has not updated the bundles in the pod yet.
 	TrustPending TrustState = "Awaited"
 )
+
+// WALCertificate is the state of the certificate for readers of the write-ahead log.
+type WALCertificate struct {
+	Secret string
+	// Due is true if the certificate is missing or outdated, and the control CA can sign.
+	Due bool
+	// Conflict says why a Secret of this name must not be overwritten, if there is one.
+	Conflict string
+}

@@ -88,7 +88,7 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 2364360589ae2ddd52af6bc158d6b38b
+    etcd.quorate.dev/applied-hash: 789f32829c67e12dda103d52a0b185d4
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -128,6 +128,13 @@ spec:
       podSelector:
         matchLabels:
           app.kubernetes.io/component: operator
+          app.kubernetes.io/name: quorate
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: quorate-system
+      podSelector:
+        matchLabels:
+          app.kubernetes.io/component: explorer
           app.kubernetes.io/name: quorate
     ports:
     - port: 2382

@@ -88,7 +88,7 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 5b7245b1b4e7f7138ed7ca30a38e83a7
+    etcd.quorate.dev/applied-hash: b448f67db895d84ab9c173a9973e73cd
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -150,6 +150,13 @@ spec:
       podSelector:
         matchLabels:
           app.kubernetes.io/component: operator
+          app.kubernetes.io/name: quorate
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: quorate-system
+      podSelector:
+        matchLabels:
+          app.kubernetes.io/component: explorer
           app.kubernetes.io/name: quorate
     ports:
     - port: 2382

@@ -129,7 +129,7 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 207eb8b3fbb29636463c5ebd767de5fc
+    etcd.quorate.dev/applied-hash: 7a07d555c7c49c2b3c0fe19662bc99d0
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -169,6 +169,13 @@ spec:
       podSelector:
         matchLabels:
           app.kubernetes.io/component: operator
+          app.kubernetes.io/name: quorate
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: quorate-system
+      podSelector:
+        matchLabels:
+          app.kubernetes.io/component: explorer
           app.kubernetes.io/name: quorate
     - podSelector:
         matchLabels:

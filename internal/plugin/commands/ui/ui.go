@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/explorer"
 	"github.com/quorate/quorate/internal/explorer/clusterstatus"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/explorer/walclient"
 	"github.com/quorate/quorate/internal/plugin/etcdconn"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
@@ -112,6 +113,7 @@ func resolveClusterTargets(ctx context.Context, sess *session.Session, args []st
 	newClusterTarget := func(c *v1alpha1.EtcdCluster) explorer.ResolvedTarget {
 		return explorer.ResolvedTarget{
 			Target: options.newTarget(c.Name, fmt.Sprintf("%s (%s)", c.Name, c.Namespace)),
+			WAL:    walclient.New(sess, c, etcdconn.NewPodDialer(sess, c.Namespace)),
 			Connect: func(ctx context.Context) (*keyspace.Client, error) {
 				etcd, err := credentials.open(ctx, sess, c)
 				if _, unavailable := errors.AsType[*etcdconn.UnavailableError](err); unavailable || exit.Code(err) == exit.Stalled {

@@ -101,7 +101,7 @@ status:
 ---
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 2364360589ae2ddd52af6bc158d6b38b
+    etcd.quorate.dev/applied-hash: 789f32829c67e12dda103d52a0b185d4
   creationTimestamp: "2026-12-31T16:06:33Z"
   generation: 1
   labels:
@@ -145,6 +145,13 @@ spec:
       podSelector:
         matchLabels:
           app.kubernetes.io/component: operator
+          app.kubernetes.io/name: quorate
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: quorate-system
+      podSelector:
+        matchLabels:
+          app.kubernetes.io/component: explorer
           app.kubernetes.io/name: quorate
     ports:
     - port: 2382

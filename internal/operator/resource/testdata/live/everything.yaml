@@ -101,7 +101,7 @@ status:
 ---
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 5b7245b1b4e7f7138ed7ca30a38e83a7
+    etcd.quorate.dev/applied-hash: b448f67db895d84ab9c173a9973e73cd
   creationTimestamp: "2026-12-31T16:09:55Z"
   generation: 1
   labels:
@@ -167,6 +167,13 @@ spec:
       podSelector:
         matchLabels:
           app.kubernetes.io/component: operator
+          app.kubernetes.io/name: quorate
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: quorate-system
+      podSelector:
+        matchLabels:
+          app.kubernetes.io/component: explorer
           app.kubernetes.io/name: quorate
     ports:
     - port: 2382

@@ -1,0 +1,5 @@
+//go:build page && lines
+
+package page
+
+func init() { walLines = append(walLines, "3.6", "3.5") }
