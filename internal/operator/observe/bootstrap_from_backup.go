@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -38,11 +39,16 @@ func (o *Observer) observeBootstrapSource(ctx context.Context, c *v1alpha1.EtcdC
 }
 
 // isRestoreSkipped reports whether existing data took precedence over spec.bootstrap.restore: the cluster found it on
-// its volumes, or had already started empty although the spec now demands a backup.
+// its volumes, or had already started empty although the spec now names other data than its own newest backup.
 func isRestoreSkipped(c *v1alpha1.EtcdCluster) bool {
-	record := c.Status.Bootstrap
-	return c.Spec.Bootstrap != nil && c.Status.ClusterID != "" && c.Status.Restore == nil &&
-		(record == nil || record.Restore == nil && !resource.MayStartEmpty(c))
+	spec, record := c.Spec.Bootstrap, c.Status.Bootstrap
+	return spec != nil && spec.Restore != nil && c.Status.ClusterID != "" && c.Status.Restore == nil &&
+		(record == nil || record.Restore == nil && !resource.MayStartEmpty(c) && !selectsOwnNewestBackup(c, *spec.Restore))
+}
+
+// selectsOwnNewestBackup reports whether the source only prepares the cluster for a disaster.
+func selectsOwnNewestBackup(c *v1alpha1.EtcdCluster, s v1alpha1.RestoreSource) bool {
+	return s.Store != nil && s.File == "" && s.At == "" && cmp.Or(s.ClusterNamespace, c.Namespace) == c.Namespace && cmp.Or(s.ClusterName, c.Name) == c.Name
 }
 
 // backupRequest is a request to restore a backup, with the phrases that messages about it use.

@@ -48,6 +48,24 @@ func TestOriginUnchecked(t *testing.T) {
 	}
 }
 
+// TestRestoreSkippedAfterEmptyStart verifies that a cluster that names its own store is not advised to replace its data.
+func TestRestoreSkippedAfterEmptyStart(t *testing.T) {
+	store := &v1alpha1.BackupStore{URL: "volume://backups"}
+	for source, want := range map[*v1alpha1.RestoreSource]bool{
+		{Store: store}:                      false,
+		{Store: store, ClusterName: "demo"}: false,
+		{Store: store, ClusterName: "old"}:  true,
+		{Store: store, File: "db"}:          true,
+		{BackupName: "nightly"}:             true,
+	} {
+		c := newCluster(setFormed)
+		c.Spec.Bootstrap, c.Status.Bootstrap = &v1alpha1.Bootstrap{Restore: source}, &v1alpha1.BootstrapRecord{}
+		if got := isRestoreSkipped(c); got != want {
+			t.Errorf("%+v: got %t, want %t", source, got, want)
+		}
+	}
+}
+
 // TestBackupGoneDuringRestore verifies that a started restore does not wait for a deleted or recreated EtcdBackup,
 // because a stopped cluster cannot be backed up.
 func TestBackupGoneDuringRestore(t *testing.T) {

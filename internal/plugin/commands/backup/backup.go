@@ -197,11 +197,14 @@ func listBackups(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClu
 	}
 	backups := slices.DeleteFunc(list.Items, func(b v1alpha1.EtcdBackup) bool { return b.Spec.ClusterName != c.Name })
 	slices.SortFunc(backups, func(a, b v1alpha1.EtcdBackup) int {
-		// After a restore of the namespace, all objects have the same age.
-		timeA, timeB := cmp.Or(a.Status.StartedAt, &a.CreationTimestamp), cmp.Or(b.Status.StartedAt, &b.CreationTimestamp)
-		return cmp.Or(timeB.Compare(timeA.Time), cmp.Compare(b.Name, a.Name))
+		return cmp.Or(backupTime(b).Compare(backupTime(a)), cmp.Compare(b.Name, a.Name))
 	})
 	return backups, nil
+}
+
+// backupTime returns the time of a backup's data. After a restore of the namespace, the object is younger than that.
+func backupTime(b v1alpha1.EtcdBackup) time.Time {
+	return cmp.Or(b.Status.StartedAt, &b.CreationTimestamp).Time
 }
 
 func isComplete(b v1alpha1.EtcdBackup) bool {

@@ -88,7 +88,7 @@ func missingBackupFlagError(ctx context.Context, sess *session.Session, c *v1alp
 	var names []string
 	for _, b := range backups {
 		if isComplete(b) {
-			names = append(names, fmt.Sprintf("  --backup %s   # %s, %s", b.Name, b.CreationTimestamp.UTC().Format(time.RFC3339), b.Status.Size))
+			names = append(names, fmt.Sprintf("  --backup %s   # %s, %s", b.Name, backupTime(b).UTC().Format(time.RFC3339), b.Status.Size))
 		}
 	}
 	if len(names) == 0 {

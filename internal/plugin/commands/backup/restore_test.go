@@ -55,6 +55,15 @@ func TestRestoreBlockedByEarlierRestore(t *testing.T) {
 	}
 }
 
+// TestRestoreListsTimeOfData verifies that an inherited backup is not offered under the time at which its object came back.
+func TestRestoreListsTimeOfData(t *testing.T) {
+	b, c := &v1alpha1.EtcdBackup{}, newFormedCluster()
+	b.Name, b.CreationTimestamp, b.Spec.ClusterName = "first", metav1.Now(), c.Name
+	b.Status.StartedAt = new(metav1.Date(2026, time.March, 1, 0, 0, 0, 0, time.UTC))
+	b.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "A message.")}
+	plugintest.RequireExitCode(t, missingBackupFlagError(t.Context(), plugintest.NewSession(t, nil, b, c), c), exit.Usage, "first   # 2026-03-01")
+}
+
 // TestRestoreWithdrawn verifies that a stalled EtcdRestore is deleted unless it has already started.
 func TestRestoreWithdrawn(t *testing.T) {
 	for name, test := range map[string]struct {
