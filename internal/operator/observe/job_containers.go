@@ -54,7 +54,7 @@ const storeCheckCommand = "list"
 func (p JobPod) decodeSuccess() *backupformat.Result {
 	if terminated := podstatus.Container(p.Pod, p.own[0]).State.Terminated; terminated != nil {
 		r, err := backupformat.DecodeResult([]byte(terminated.Message))
-		if err == nil && (r.Manifest != nil || r.Plain != nil || r.Command == storeCheckCommand) {
+		if err == nil && (r.Manifest != nil || r.Plain != nil || r.StoreEmpty || r.Command == storeCheckCommand) {
 			return &r
 		}
 	}
