@@ -13,7 +13,7 @@ import (
 // user can fix the cause: Kubernetes reports a permanent problem, an agent refuses to start etcd, or etcd is stuck.
 func awaitMembers(members []state.Member, reasonCode reason.Reason, message string) *Decision {
 	switch problemReason := state.FirstProblemReason(members); {
-	case problemReason != "" && slices.ContainsFunc(members, state.Member.IsStuck):
+	case problemReason != "" && slices.ContainsFunc(members, state.Member.HasLastingProblem):
 		return blocked(problemReason, message)
 	case problemReason != "":
 		return wait(problemReason, message)

@@ -71,7 +71,7 @@ func (p *planner) hasAnyFormedVolume() bool {
 func (p *planner) membersYetToReport() []state.Member {
 	return list.Filter(p.Members, func(m state.Member) bool {
 		marked := m.PVC != nil && m.PVC.ClusterID != 0 && !m.PVC.Deleting
-		return marked && m.Agent == nil && m.VolumeLossEvidence == "" && !m.IsStuck()
+		return marked && m.Agent == nil && m.VolumeLossEvidence == "" && !m.HasLastingProblem()
 	})
 }
 

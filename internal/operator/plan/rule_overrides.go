@@ -88,7 +88,7 @@ func (p *planner) withOverrides(d Decision) Decision {
 func readmitObjects(p *planner) *Decision {
 	names := objectNames(list.Filter(p.Objects, func(o state.Object) bool { return o.MayReadmit && !p.Override(o).Failed() }))
 	fails := func(m state.Member) bool {
-		return m.IsStuck() || m.Pod == state.PodRunning && !m.PodIsNew && !m.IsHealthy() || m.HasOverriddenVersion(p.Version)
+		return m.HasLastingProblem() || m.Pod == state.PodRunning && !m.PodIsNew && !m.IsHealthy() || m.HasOverriddenVersion(p.Version)
 	}
 	if len(names) == 0 || !slices.ContainsFunc(p.Members, fails) && len(p.Certificates.ExternalProblems) == 0 {
 		return nil

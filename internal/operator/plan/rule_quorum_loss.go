@@ -36,7 +36,7 @@ func reportQuorumLoss(p *planner) *Decision {
 		return d
 	}
 	unhealthy := list.Filter(expected, func(m state.Member) bool { return !m.IsHealthy() })
-	anyStuck := slices.ContainsFunc(unhealthy, func(m state.Member) bool { return m.RefusesToStart() || m.IsStuck() || m.IsEtcdStuck() })
+	anyStuck := slices.ContainsFunc(unhealthy, func(m state.Member) bool { return m.RefusesToStart() || m.HasLastingProblem() || m.IsEtcdStuck() })
 	if p.Waking && !anyStuck && len(unhealthy) > 0 {
 		return wait(reason.Waking,
 			fmt.Sprintf("The cluster was hibernated, and its members are starting. Waiting for %s.", state.NotReadyMessages(unhealthy)))

@@ -112,8 +112,8 @@ func (m Member) ClusterName() string {
 	return strings.TrimSuffix(strings.TrimRight(string(m.Name), "0123456789"), "-")
 }
 
-// IsStuck reports whether the member has a problem that will not resolve itself.
-func (m Member) IsStuck() bool { return m.Problem != nil && !m.Problem.Transient }
+// HasLastingProblem reports whether the member has a problem that will not resolve itself.
+func (m Member) HasLastingProblem() bool { return m.Problem != nil && !m.Problem.Transient }
 
 // FirstProblemReason returns the reason of the first member that has a problem, or "" if none has.
 func FirstProblemReason(members []Member) reason.Reason {
@@ -166,7 +166,7 @@ func IsLeaderless(m Member) bool {
 
 // MayBeFixedByNewSpec reports whether the member cannot run, and has pending spec changes that may fix that.
 func (m Member) MayBeFixedByNewSpec() bool {
-	return m.RestartChanges != "" && (m.RefusesToStart() || m.IsCrashLooping() || m.Pod == PodPending && m.IsStuck())
+	return m.RestartChanges != "" && (m.RefusesToStart() || m.IsCrashLooping() || m.Pod == PodPending && m.HasLastingProblem())
 }
 
 // HasUnreadPVC reports whether the PVC is older than the EtcdCluster, and neither an annotation nor an agent has
