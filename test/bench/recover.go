@@ -53,6 +53,6 @@ func (d *backupBench) measureRecovery(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%w; status: %s", err, cluster.describeStatus())
 	}
-	printResult("recover.survivor.seconds", elapsed.Seconds(), "seconds", goal{})
+	printResult("recover.survivor.seconds", elapsed.Seconds(), "seconds", atMost(45))
 	return d.b.checkVoters(ctx, cluster.name())
 }

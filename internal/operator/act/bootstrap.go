@@ -35,7 +35,7 @@ func (a *Actor) beginBootstrap(ctx context.Context, s *Scope, step action.BeginB
 			return fmt.Errorf("the snapshot is no longer on the volume of %s", m.Name)
 		}
 	}
-	origin := step.Timeline.OriginAt(a.Now())
+	origin := a.originOf(step.Timeline)
 	origin.Request = cmp.Or(origin.Request, timeline.Request{Kind: v1alpha1.KindEtcdCluster, Name: s.Cluster.Name, UID: string(s.Cluster.UID)})
 	return a.recordBootstrap(ctx, s, step, newBootstrapRecord(uuid.NewString(), step.Members, step.Restore, origin))
 }
@@ -211,4 +211,9 @@ func (a *Actor) checkNeverFormed(ctx context.Context, c *v1alpha1.EtcdCluster) e
 		}
 	}
 	return nil
+}
+
+// originOf returns the origin of a timeline that begins now. The members of the earlier timeline must have stopped.
+func (a *Actor) originOf(t action.NewTimeline) timeline.Origin {
+	return t.OriginFrom(timeline.MinRevision(a.Now(), t.KnownRevision))
 }

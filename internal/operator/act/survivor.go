@@ -127,7 +127,7 @@ func (a *Actor) forceNewCluster(ctx context.Context, s *Scope, step action.Force
 		return err
 	}
 	_, err = a.Agents.Client(s.Agents[step.Name]).ForceNewCluster(ctx, memberapi.ForceNewClusterRequest{
-		VolumeID: v.ID, ClusterID: v.Authorization.ClusterID, MemberID: step.ID, Grant: step.RestoreUID, Log: step.Log, Origin: step.Timeline.OriginAt(a.Now()),
+		VolumeID: v.ID, ClusterID: v.Authorization.ClusterID, MemberID: step.ID, Grant: step.RestoreUID, Log: step.Log, Origin: a.originOf(step.Timeline),
 	})
 	return wrapAgentError(err)
 }

@@ -1,10 +1,6 @@
 package action
 
-import (
-	"time"
-
-	"github.com/quorate/quorate/internal/lib/timeline"
-)
+import "github.com/quorate/quorate/internal/lib/timeline"
 
 // NewTimeline describes the timeline that a bootstrap or a survivor begins. It lacks the time, which must not be part
 // of an action.
@@ -17,10 +13,10 @@ type NewTimeline struct {
 	KnownRevision int64
 }
 
-// OriginAt returns the origin to send to the agents. The members of the earlier timeline must have stopped before now.
-func (t NewTimeline) OriginAt(now time.Time) timeline.Origin {
+// OriginFrom returns the origin to send to the agents. minRevision is [timeline.MinRevision] of KnownRevision.
+func (t NewTimeline) OriginFrom(minRevision int64) timeline.Origin {
 	if t.RaiseRevision {
-		t.Origin.MinRevision = timeline.MinRevision(now, t.KnownRevision)
+		t.Origin.MinRevision = minRevision
 	}
 	return t.Origin
 }

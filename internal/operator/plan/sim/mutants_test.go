@@ -218,7 +218,7 @@ var mutants = []mutant{
 		`return pvc.Expired &&`, `return (pvc.Expired || planted("drops-too-early")) &&`,
 		"-members 3 -changes 1 -restores", "before its time"},
 	{"fork-ignores-the-clock", "action/timeline.go",
-		`if t.RaiseRevision {`, `if planted("fork-ignores-the-clock") { now = time.Time{} }; if t.RaiseRevision {`,
+		`if t.RaiseRevision {`, `if planted("fork-ignores-the-clock") { minRevision = t.KnownRevision + 6_000_000 }; if t.RaiseRevision {`,
 		"-members 1 -faults 1 -forms -from-backup", "a revision has two meanings"},
 	{"fork-of-a-survivor-keeps-revisions", "fork.go",
 		`fork.KnownRevision = true,`, `fork.KnownRevision = !planted("fork-of-a-survivor-keeps-revisions"),`,

@@ -44,7 +44,7 @@ func (s *State) newFork(t action.NewTimeline) fork {
 	if s.isServing() {
 		now = now.Add(-time.Minute) // The hour of the active timeline is not over.
 	}
-	origin := t.OriginAt(now)
+	origin := t.OriginFrom(timeline.MinRevision(now, t.KnownRevision))
 	f := fork{floor: uint8(origin.MinRevision/revisionsPerHour) + 1}
 	if r, ok := s.restore.(inPlaceRestore); ok && origin.Request.UID != "" {
 		f.restoreID = r.recordedID
