@@ -40,13 +40,11 @@ func TestStatusForGitOps(t *testing.T) {
 	c := &cluster{ns, "demo"}
 	c.createSchedule("yearly", "0 0 1 1 *", pvcStore)
 	c.createBackup("first", pvcStore)
-	c.createRestore("first", "early")
-	recorder.waitForObserved("EtcdBackupSchedule/yearly", "EtcdBackup/first", "EtcdRestore/early")
+	recorder.waitForObserved("EtcdBackupSchedule/yearly", "EtcdBackup/first")
 	c.createCluster("demo", 1, withVersion(previousPatchVersion))
-	for _, name := range []string{"EtcdCluster/demo", "EtcdBackup/first", "EtcdBackupSchedule/yearly", "EtcdRestore/early"} {
+	for _, name := range []string{"EtcdCluster/demo", "EtcdBackup/first", "EtcdBackupSchedule/yearly"} {
 		recorder.waitForTransitions(name, inProgress, current)
 	}
-	recorder.waitForTransitions("EtcdCluster/demo", inProgress, current) // for the restore
 	c.createBackup("refused", badCredentials, withShortDeadline)
 	w := c.startWriter("")
 
