@@ -167,7 +167,7 @@ soak-forced:
 # Kills the member before each change that a restore, or a recovery from a survivor, makes to the volume.
 .PHONY: soak-restore
 soak-restore:
-	@QUORATE_MEMBER_SWEEP=all go test -count=1 -timeout 30m -run '^Test(Restore|Survive)KilledAtEachChange$$' ./internal/member
+	@QUORATE_MEMBER_SWEEP=all go test -count=1 -timeout 30m -run '^Test(Restore|Survive|SurviveInPlace)KilledAtEachChange$$' ./internal/member
 
 # Injects three faults at each write of each scenario: the write fails, its response is lost, or the operator crashes after it.
 .PHONY: soak-sweep

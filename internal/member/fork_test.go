@@ -187,7 +187,28 @@ func TestSurvivorRejectsOldMembers(t *testing.T) {
 	}
 }
 
-// TestSurvivorWithoutRoom verifies that a fork changes nothing unless the copy fits, and that the reported shortfall
+// TestSurvivorWithLargeDatabase forks a database that is larger than the free space, as it can be at the default quota.
+func TestSurvivorWithLargeDatabase(t *testing.T) {
+	if testing.Short() {
+		t.Skip("writes 200 MiB")
+	}
+	t.Parallel()
+	p := newPod(t, newClusterCAs(t), "demo-0", withoutTLS)
+	p.config.Dir = newBoundedVolume(t)
+	p.start()
+	formCluster(t, []*pod{p})
+	putKeys(t, p, 200, 1<<20)
+	seen := putKey(t, p.etcd(), "lock", "bob")
+	p.restartHalted("lost")
+	p.fillVolume(195 << 20)
+	p.forceNewCluster("lost")
+	p.awaitNoLeftovers()
+	p.restart()
+	requireKey(t, p, "filled-199")
+	requireOldRevisionRejected(t, p, seen)
+}
+
+// TestSurvivorWithoutRoom verifies that a fork changes nothing unless a new log fits, and that the reported shortfall
 // is all that it needs.
 func TestSurvivorWithoutRoom(t *testing.T) {
 	t.Parallel()

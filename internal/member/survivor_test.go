@@ -1,11 +1,13 @@
 package member
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"math"
 	"math/rand/v2"
 	"os"
+	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
@@ -244,13 +246,29 @@ func TestSurviveKilledAtEachChange(t *testing.T) {
 	})
 }
 
+// TestSurviveInPlaceKilledAtEachChange is TestSurviveKilledAtEachChange on a volume without room for a copy.
+func TestSurviveInPlaceKilledAtEachChange(t *testing.T) {
+	t.Parallel()
+	pods, load := newCrashedCluster(t)
+	survivor := &crashedMember{pod: pods[0], authorization: pods[0].authorization(), log: volume.ScanWAL(pods[0].layout().WALDir()), load: load}
+	sweepByNumber(t, 24, func(t *testing.T, n int) bool { return survivor.killAndResume(t, killSpec{ChangeNumber: n}, 1+n%23) })
+	sweepByName(t, []string{
+		"rename bootstrap/data", "write data/member/snap/db", "rename volume.json.tmp", "link bootstrap/replay/data/member/snap/db",
+		"sync bootstrap/replay/data/member/snap/db", "remove bootstrap/stub.db", "link bootstrap/data/member/snap/db",
+	}, func(t *testing.T, i int, step string) {
+		if !survivor.killAndResume(t, killSpec{ChangePrefix: step}, 1+i) {
+			t.Errorf("it was not killed at: %s", step)
+		}
+	})
+}
+
 // crashedMember is the survivor's state after its cluster was killed.
 type crashedMember struct {
 	*pod
 	authorization memberapi.Authorization
 	log           volume.WAL
 	load          *writers
-	checksums     map[string]string
+	checksums     map[string]string // of the data, which must not change; nil leaves no room for a copy
 }
 
 // killAndResume forces a new cluster on a copy of the volume, kills that twice, and then completes it. It returns
@@ -263,6 +281,11 @@ func (c *crashedMember) killAndResume(t *testing.T, first killSpec, second int) 
 		Authorization: &c.authorization, HadData: true, Halted: "lost",
 		Survivor: &volume.SurvivorGrant{Grant: "lost", Log: *c.log.LastPosition(), Origin: timeline.Origin{MinRevision: minRevision}}}
 	must(t, record.Write(p.layout()))
+	if c.checksums == nil {
+		space, err := volume.ReadSpace(p.config.Dir)
+		sparse := filepath.Join(p.layout().SnapDir(), "sparse.snap.broken")
+		must(t, errors.Join(err, os.WriteFile(sparse, nil, 0o600), os.Truncate(sparse, space.Size)))
+	}
 	variable := encodeEnv(t, restoreEnv, restoreSpec{Config: p.config})
 	killedAt := p.runAndKill(variable, first)
 	afterKill, err := volume.ReadRecord(p.layout())
@@ -274,7 +297,7 @@ func (c *crashedMember) killAndResume(t *testing.T, first killSpec, second int) 
 	if _, err := os.Stat(oldData); err != nil {
 		oldData = p.layout().EtcdDir()
 	}
-	if !maps.Equal(hashData(t, oldData), c.checksums) {
+	if c.checksums != nil && !maps.Equal(hashData(t, oldData), c.checksums) {
 		t.Errorf("killed at %s: the old data has changed before the new cluster serves", killedAt)
 	}
 	must(t, volume.RemoveDurable(p.layout().CrashesFile())) // other tests cover the crash limit
@@ -290,6 +313,10 @@ func (c *crashedMember) killAndResume(t *testing.T, first killSpec, second int) 
 	}
 	if got := p.authorization().Timeline; len(got.Ancestors) != 1 || got.FirstRevision != minRevision || p.report().Etcd.Revision != minRevision {
 		t.Errorf("killed at %s: the timeline is %+v", killedAt, got)
+	}
+	// Each key was written once, so a log that was applied twice shows in the revision.
+	if got, keys := p.authorization().Timeline.ForkRevision, len(getAllKeys(t, p)); got != int64(keys)+1 {
+		t.Errorf("killed at %s: %d keys were forked at revision %d", killedAt, keys, got)
 	}
 	p.awaitNoLeftovers()
 	must(t, p.stop())

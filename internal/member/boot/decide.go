@@ -140,6 +140,8 @@ func decideOnData(d volume.Disk, authorization memberapi.Authorization) Decision
 		return refuseAsLost(memberapi.ReasonCorruptDatabase, "The database file is gone.")
 	case db.Condition == volume.Corrupt:
 		return refuseAsLost(memberapi.ReasonCorruptDatabase, "The database cannot be read: %s.", db.Problem)
+	case d.Survivor != nil && d.Survivor.InPlace != nil: // the database may already have the index of the new log
+		return decideOnIntactData(d)
 	case db.Applied > wal.Last && !canRefetchLog(d):
 		return refuseAsLost(memberapi.ReasonCorruptWAL,
 			"The write-ahead log ends at index %d, before index %d that the database holds, and nobody has what is missing.",
@@ -230,10 +232,10 @@ func RefuseUnusable(cause string) Decision {
 	return Refusal(memberapi.ReasonVolumeUnusable, "The volume cannot be used: %s. Repair the volume.", cause)
 }
 
-// RefuseFork returns the refusal for a survivor whose volume lacks this many bytes for a copy of its data.
+// RefuseFork returns the refusal for a survivor whose volume lacks this many bytes for a new log.
 func RefuseFork(shortfall int64) Decision {
-	return Refusal(memberapi.ReasonVolumeUnusable, "The volume needs %d MiB more free space, because the recovery copies the database. "+
-		"The data is unchanged. Raise spec.storage.size. If the volume is a directory on the node's disk, free space there instead.", shortfall>>20+1)
+	return Refusal(memberapi.ReasonVolumeUnusable, "The volume needs %d MiB more free space, because the recovery writes a new log. "+
+		"Raise spec.storage.size. If the volume is a directory on the node's disk, free space there instead.", shortfall>>20+1)
 }
 
 func refuseFull(cause string) Decision {

@@ -235,6 +235,12 @@ func TestDecide(t *testing.T) {
 		"halted and emptied": {
 			disk: emptyDisk(func(d *volume.Disk) { d.Authorization, d.Halted = bootstrapAuthorization(true), "g" }), want: Refuse, reason: memberapi.ReasonDataLost},
 		"survivor": {disk: healthyDisk(func(d *volume.Disk) { d.Halted, d.Survivor = "g", survivorGrant }), want: BecomeSurvivor, wantMessage: "cluster of its own"},
+		"survivor whose database was converted in place": {
+			disk: healthyDisk(func(d *volume.Disk) {
+				d.Halted, d.Survivor = "g", &volume.SurvivorGrant{Grant: "g", InPlace: &memberapi.Authorization{}}
+				d.Database.Applied, d.WAL.Snapshot = 1, 2
+			}),
+			want: BecomeSurvivor, wantMessage: "cluster of its own"},
 		"survivor without room": {
 			disk: healthyDisk(func(d *volume.Disk) { d.Halted, d.Survivor, d.ForkShortfall = "g", survivorGrant, 1 }),
 			want: Refuse, reason: memberapi.ReasonVolumeUnusable, wantMessage: "1 MiB more"},

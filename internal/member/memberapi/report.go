@@ -105,8 +105,8 @@ type Volume struct {
 	Halted string `json:"halted,omitempty"`
 	// Survived is the Grant of the last ForceNewClusterRequest that this member completed.
 	Survived string `json:"survived,omitempty"`
-	// ForkShortfall is the number of free bytes that the volume lacks for a ForceNewClusterRequest, which copies the
-	// database. It is zero if there is enough space, or if the member is not halted.
+	// ForkShortfall is the number of free bytes that the volume lacks for a ForceNewClusterRequest, which writes a new
+	// WAL. It is zero if there is enough space, or if the member is not halted.
 	ForkShortfall int64 `json:"forkShortfall,omitempty"`
 }
 

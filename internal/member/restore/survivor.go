@@ -25,7 +25,7 @@ const forcedStartTimeout = 2 * time.Minute
 
 // FromSurvivor replaces the data of a stopped member with a fork of it, and returns the authorization of the new
 // single-member cluster. The caller commits the fork by persisting that authorization. After an error or an
-// interruption, Layout.RollBackFork brings back the old data, which is never modified.
+// interruption, it can be repeated after Layout.RollBackFork. The old data is modified only if no copy of it fits.
 func FromSurvivor(config server.Config, record volume.Record, log, etcdLog *zap.Logger) (*memberapi.Authorization, error) {
 	l := volume.Layout(config.Dir)
 	temp, err := l.NewTempLayout()
@@ -33,16 +33,11 @@ func FromSurvivor(config server.Config, record volume.Record, log, etcdLog *zap.
 		return nil, err
 	}
 	replay := volume.Layout(filepath.Join(temp.Root(), "replay"))
-	if err := l.CopyData(replay); err != nil {
-		return nil, err
+	prepare := prepareCopy
+	if record.Survivor.InPlace != nil || !l.HasRoomForCopy() {
+		prepare = prepareInPlace
 	}
-	if err := applyLog(config, replay, record.Survivor.Log, log, etcdLog); err != nil {
-		return nil, err
-	}
-	if err := os.RemoveAll(replay.WALDir()); err != nil { // the new WAL needs the space
-		return nil, fmt.Errorf("remove the copy of the log: %w", err)
-	}
-	authorization, err := authorizeFork(config, record, replay.Database())
+	authorization, err := prepare(config, record, replay, log, etcdLog)
 	if err != nil {
 		return nil, err
 	}
@@ -53,6 +48,41 @@ func FromSurvivor(config server.Config, record volume.Record, log, etcdLog *zap.
 		return nil, fmt.Errorf("remove the copy of the data: %w", err)
 	}
 	return &authorization, l.SwapData(record.Authorization.ClusterID, temp)
+}
+
+// prepareCopy puts a copy of the database into replay, applies the log to it, and returns the identity of its fork.
+func prepareCopy(config server.Config, record volume.Record, replay volume.Layout, log, etcdLog *zap.Logger) (memberapi.Authorization, error) {
+	if err := volume.Layout(config.Dir).CopyData(replay); err != nil {
+		return memberapi.Authorization{}, err
+	}
+	if err := applyLog(config, replay, record.Survivor.Log, log, etcdLog); err != nil {
+		return memberapi.Authorization{}, err
+	}
+	if err := os.RemoveAll(replay.WALDir()); err != nil { // the new WAL needs the space
+		return memberapi.Authorization{}, fmt.Errorf("remove the copy of the log: %w", err)
+	}
+	return authorizeFork(config, record, replay.Database())
+}
+
+// prepareInPlace is prepareCopy with the member's own database. It persists the identity, because the restore resets
+// the database's applied index: a later attempt must not apply the log again.
+func prepareInPlace(config server.Config, record volume.Record, replay volume.Layout, log, etcdLog *zap.Logger) (memberapi.Authorization, error) {
+	l, grant := volume.Layout(config.Dir), *record.Survivor
+	if grant.InPlace == nil {
+		log.Info("the volume has no room for a copy of the database; converting it in place")
+		if err := applyLog(config, l, grant.Log, log, etcdLog); err != nil {
+			return memberapi.Authorization{}, err
+		}
+		authorization, err := authorizeFork(config, record, l.Database())
+		if err != nil {
+			return memberapi.Authorization{}, err
+		}
+		grant.InPlace, record.Survivor = &authorization, &grant
+		if err := record.Write(l); err != nil {
+			return memberapi.Authorization{}, err
+		}
+	}
+	return *grant.InPlace, l.LinkDatabase(replay)
 }
 
 // authorizeFork returns the identity of a survivor's new cluster. The token is random, so that two forks never share a

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/writeback"
 )
 
-// A survivor builds its new data from a copy, and swaps the directories. The fork is committed when volume.json names
+// A survivor builds a new data directory, and swaps it with the old one. The fork is committed when volume.json names
 // the new cluster. Before that, the new data has served no client, and the next start rolls the swap back.
 
 // OldDataDir returns the path at which the data of a cluster is kept until its fork serves.
@@ -49,13 +49,21 @@ func (l Layout) RollBackFork() error {
 	return RenameDurable(old, l.EtcdDir())
 }
 
-// ForkShortfall returns how many free bytes the volume lacks for CopyData and a new WAL. Unknown sizes count as no
-// shortfall, because a copy that fails does not change the data.
+// ForkShortfall returns how many free bytes the volume lacks for the new WAL of a fork. Unknown space counts as enough.
 func (l Layout) ForkShortfall() int64 {
+	if space, _ := ReadSpace(l.Root()); space.IsNearlyFull() {
+		return nearlyFullBytes - space.Available
+	}
+	return 0
+}
+
+// HasRoomForCopy reports whether CopyData and a new WAL fit. Unknown sizes count as room, because a copy that fails
+// does not change the data.
+func (l Layout) HasRoomForCopy() bool {
 	space, spaceErr := ReadSpace(l.Root())
 	mutable, _, err := l.listData()
 	if spaceErr != nil || err != nil || space.Size == 0 {
-		return 0
+		return true
 	}
 	needed := int64(nearlyFullBytes)
 	for _, path := range mutable {
@@ -63,7 +71,7 @@ func (l Layout) ForkShortfall() int64 {
 			needed += stat.Size()
 		}
 	}
-	return max(0, needed-space.Available)
+	return needed <= space.Available
 }
 
 // listData returns the files that etcd needs to start. immutable lists the WAL segments before the last one.
@@ -105,6 +113,17 @@ func (l Layout) CopyData(to Layout) error {
 		}
 	}
 	return nil
+}
+
+// LinkDatabase gives the database a second path, or copies it if the file system has no hard links.
+func (l Layout) LinkDatabase(to Layout) error {
+	if err := os.MkdirAll(to.SnapDir(), 0o700); err != nil {
+		return fmt.Errorf("prepare a link to the database: %w", err)
+	}
+	if os.Link(l.Database(), to.Database()) == nil {
+		return nil
+	}
+	return CopyFile(l.Database(), to.Database())
 }
 
 // CopyFile copies a file to a new path, and syncs the copy.

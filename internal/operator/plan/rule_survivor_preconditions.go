@@ -36,13 +36,13 @@ func (p *planner) checkRecoveryPreconditions(survey memberSurvey, restoreName st
 	}
 }
 
-// checkRoomForFork blocks the recovery while the survivor cannot copy its database.
+// checkRoomForFork blocks the recovery while the survivor has no room for a new log.
 func checkRoomForFork(survivor state.Member) *Decision {
 	shortfall := survivor.Agent.Volume.ForkShortfall
 	if shortfall <= 0 {
 		return nil
 	}
-	message := fmt.Sprintf("Recovery is blocked: the volume of %s lacks %d MiB for a copy of its database. Raise spec.storage.size, or free space on its disk.",
+	message := fmt.Sprintf("Recovery is blocked: the volume of %s lacks %d MiB for a new write-ahead log. Raise spec.storage.size, or free space on its disk.",
 		survivor.Name, (shortfall-1)>>20+1)
 	if survivor.PVC != nil && survivor.Agent.Database != nil {
 		message += " Or move to new volumes, without the last entries of its log. " + survivor.DatabaseRestoreAdvice()
