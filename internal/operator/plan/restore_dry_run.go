@@ -48,6 +48,9 @@ func (p *planner) describeLoss(request *state.RestoreRequest) string {
 	revision, current := p.highestRevision(), p.KnownTimeline()
 	var count int64
 	switch {
+	case p.HasTwoHistories():
+		return "All writes that the backup lacks would be lost. They cannot be counted, because the cluster has two histories. " +
+			"First save the data of any member that its condition Stalled names."
 	case revision == 0:
 		return lost + ". No member reports its revision, so they cannot be counted."
 	case request.BackupTimeline == 0:

@@ -61,6 +61,11 @@ func TestRestoreWithoutRecord(t *testing.T) {
 
 // TestDescribeLoss verifies that the jump of revisions at a fork is never counted as lost writes.
 func TestDescribeLoss(t *testing.T) {
+	rewound, newest := observeThirdTimeline(), &state.RestoreRequest{BackupTimeline: 3, BackupRevision: 3_000_000_000_030}
+	rewound.Record.Rewind = &state.Rewind{ClusterID: 3}
+	if got := newPlanner(state.Desired{}, rewound).describeLoss(newest); !strings.Contains(got, "two histories") {
+		t.Errorf("after a rewind: %q", got)
+	}
 	for want, request := range map[string]state.RestoreRequest{
 		"lost: 20 revisions":   {BackupTimeline: 3, BackupRevision: 3_000_000_000_010},
 		"lost: 130 revisions":  {BackupTimeline: 2, BackupRevision: 400},
