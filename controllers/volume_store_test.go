@@ -75,9 +75,9 @@ func (s *storeFixture) runBinary(args ...string) (backupformat.Result, error) {
 			args[i] = flag + "=" + strings.Replace(value, "file:///store", "file://"+s.dir, 1)
 		case "--endpoints":
 			args[i] = flag + "=" + testEnv.ControlPlane.Etcd.URL.String()
-		case "--cluster-id":
+		case "--cluster-id", "--timeline":
 			if !s.checkClusterID {
-				args[i] = flag + "="
+				args[i] = "--cluster-id="
 			}
 		case "--result":
 			args[i] = flag + "=" + resultPath

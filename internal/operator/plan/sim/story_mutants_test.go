@@ -91,7 +91,7 @@ var storyMutants = []mutant{
 		"bootstrapped_once", "BeginBootstrap"},
 	{"restores-over-unread-volumes", "rule_restore_in_place_forgotten.go",
 		`!p.IsFormed() && p.mustReadPVCsFirst()`, `!p.IsFormed() && p.mustReadPVCsFirst() && !planted("restores-over-unread-volumes")`,
-		"restore_in_place_forgotten", "BeginRestore again with epoch 2"},
+		"restore_in_place_forgotten", "BeginRestore stale with epoch 2"},
 	{"restores-onto-unlabelled-claims", "state/facts_restore.go",
 		`return slices.Concat(o.OtherEpochPVCs,`,
 		`if planted("restores-onto-unlabelled-claims") { return o.OtherEpochPVCs }; return slices.Concat(o.OtherEpochPVCs,`,
