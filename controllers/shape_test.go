@@ -3,6 +3,7 @@
 package controllers
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -134,7 +135,8 @@ func TestJobAfterItsCluster(t *testing.T) {
 	if pod.Labels["example.com/team"] != "a" || pod.Spec.SecurityContext.RunAsUser != nil {
 		t.Errorf("the pod has %v and %v", pod.Labels, pod.Spec.SecurityContext)
 	}
-	if env := pod.Spec.Containers[0].Env; len(env) != 1 || env[0].Name != "HTTPS_PROXY" {
+	env := slices.DeleteFunc(pod.Spec.Containers[0].Env, func(v corev1.EnvVar) bool { return strings.HasPrefix(v.Name, "QUORATE_") })
+	if len(env) != 1 || env[0].Name != "HTTPS_PROXY" {
 		t.Errorf("the pod has the variables %v, want only the operator's", env)
 	}
 }

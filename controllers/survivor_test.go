@@ -139,7 +139,7 @@ func TestSurvivorTimeline(t *testing.T) {
 	c := getCluster(t, f.cluster)
 	c.Status = v1alpha1.EtcdClusterStatus{}
 	updateStatus(t, c)
-	for range 3 { // AcquireOwnership, RecordFormed, MarkVolumes
+	for range 4 { // AcquireOwnership, RecordFormed, Apply of the PodDisruptionBudget, MarkVolumes
 		f.reconcile(t, f.cluster)
 	}
 	status := getCluster(t, c).Status

@@ -268,10 +268,10 @@ type RestoreSource struct {
 	// +optional
 	ClusterNamespace string `json:"clusterNamespace,omitempty"`
 
-	// Backups in `store` that are never selected. Each entry is the ID of a timeline, or the name
-	// of a backup as NAME.UID. If timelines compete or the newest backup is unusable, nothing is
-	// restored, and a message shows what to list here. The list can stay: a restored cluster has a
-	// new timeline, so its backups are not affected. Default: none.
+	// Backups in `store` that are never selected. Each entry is the ID of a timeline, or the name of a backup as NAME.UID.
+	// If timelines compete or the newest backup is unusable, nothing is restored, and a message shows what to list here.
+	// The list can stay: a restored cluster has a new timeline, so its backups are not affected. Default: none.
+	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=64
 	// +kubebuilder:validation:items:Pattern=`^[A-Za-z0-9._-]+$`
 	// +kubebuilder:validation:items:MaxLength=215

@@ -144,15 +144,15 @@ spec:
                         type: object
                       exclude:
                         description: |-
-                          Backups in `store` that are never selected. Each entry is the ID of a timeline, or the name
-                          of a backup as NAME.UID. If timelines compete or the newest backup is unusable, nothing is
-                          restored, and a message shows what to list here. The list can stay: a restored cluster has a
-                          new timeline, so its backups are not affected. Default: none.
+                          Backups in `store` that are never selected. Each entry is the ID of a timeline, or the name of a backup as NAME.UID.
+                          If timelines compete or the newest backup is unusable, nothing is restored, and a message shows what to list here.
+                          The list can stay: a restored cluster has a new timeline, so its backups are not affected. Default: none.
                         items:
                           maxLength: 215
                           pattern: ^[A-Za-z0-9._-]+$
                           type: string
                         maxItems: 64
+                        minItems: 1
                         type: array
                         x-kubernetes-list-type: atomic
                       file:

@@ -17,10 +17,9 @@ type RestoreSourceApplyConfiguration struct {
 	ClusterName *string `json:"clusterName,omitempty"`
 	// Namespace of the cluster that was backed up. Default: this namespace.
 	ClusterNamespace *string `json:"clusterNamespace,omitempty"`
-	// Backups in `store` that are never selected. Each entry is the ID of a timeline, or the name
-	// of a backup as NAME.UID. If timelines compete or the newest backup is unusable, nothing is
-	// restored, and a message shows what to list here. The list can stay: a restored cluster has a
-	// new timeline, so its backups are not affected. Default: none.
+	// Backups in `store` that are never selected. Each entry is the ID of a timeline, or the name of a backup as NAME.UID.
+	// If timelines compete or the newest backup is unusable, nothing is restored, and a message shows what to list here.
+	// The list can stay: a restored cluster has a new timeline, so its backups are not affected. Default: none.
 	Exclude []string `json:"exclude,omitempty"`
 	// How to decrypt the backup in `store`: a Secret with the key `identities`. Default: the
 	// backup is not encrypted.

@@ -83,9 +83,13 @@ func (h History) findRewind(o *Observation) *Rewind {
 	for _, witness := range slices.Sorted(maps.Keys(h.furthest)) {
 		seen := h.furthest[witness]
 		for _, m := range o.Members {
-			if now := o.positionOf(&m); now != nil && (now.Overwrites(seen.Position) || m.Name == witness && now.Undoes(seen.Position)) {
+			switch now, before := o.positionOf(&m), h.furthest[m.Name]; {
+			case now == nil:
+			case now.Overwrites(seen.Position) || m.Name == witness && now.Undoes(seen.Position):
 				found = append(found, contradiction{m.Name, witness})
 				rewind.Revision, rewind.Holders = max(rewind.Revision, seen.Revision), slices.Compact(append(rewind.Holders, seen.id))
+			case now.Undoes(before.Position) && seen.Term == before.Term && seen.Index > now.Index: // The witness has what m has forgotten.
+				rewind.Holders = slices.Compact(append(rewind.Holders, seen.id))
 			}
 		}
 	}
