@@ -140,6 +140,7 @@ func TestRecoverKeys(t *testing.T) {
 	b.WaitForText(`"shop/settings" has changed since the preview`, "Nothing was changed")
 	expect(map[string]string{"shop/settings": "unseen", "shop/logo": ""})
 	b.Click("Preview again")
+	b.WaitForText("1 key changed since the comparison")
 	b.Click("Bring back 4 keys")
 	b.WaitForText("3,006 unchanged")
 	expect(map[string]string{

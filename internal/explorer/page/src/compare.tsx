@@ -258,7 +258,7 @@ function RecoveryDialog({
   onApplied,
   onCancel,
 }: Sides & { rows: Difference[]; onApplied: () => void; onCancel: () => void }) {
-  const writes = useMemo(() => rows.map(({ key }) => ({ key, source: snapshot.id })), [rows]);
+  const writes = useMemo(() => rows.map(({ key, modified }) => ({ key, modified, source: snapshot.id })), [rows]);
   const leased = rows.filter((row) => row.leased).length;
   return (
     <Dialog title={`Bring keys back to ${cluster.title}`} onClose={onCancel}>

@@ -4,7 +4,15 @@ import { ApiError, postLines, targetPath, toApiError } from './api';
 import { formatKey, fromBase64 } from './keys';
 
 // Write sets a key to bytes, or to its value in the target source, or deletes it. key and bytes are base64url.
-export type Write = { key: string; bytes?: string; source?: string; revision?: number; delete?: boolean };
+export type Write = {
+  key: string;
+  bytes?: string;
+  source?: string;
+  revision?: number;
+  delete?: boolean;
+  // modified is the mod revision that the user saw before the preview, if any.
+  modified?: number;
+};
 export type Effect = 'create' | 'update' | 'delete' | 'unchanged' | 'refused';
 type WritePreview = { effect: Effect; reason?: string; modified: number; size: number };
 export type PreviewedWrite = WritePreview & { write: Write };

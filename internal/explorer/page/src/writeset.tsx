@@ -120,6 +120,7 @@ function PreviewedSet({
         <Progress label="Applying" count={applied} total={changes.length} />
       ) : (
         <>
+          <StaleNote changes={changes} />
           <WriteList target={target} previewed={previewed} />
           <AtomicityNote transactions={transactions} />
         </>
@@ -143,6 +144,18 @@ function PreviewedSet({
         )}
       </div>
     </section>
+  );
+}
+
+function StaleNote({ changes }: { changes: PreviewedWrite[] }) {
+  const stale = changes.filter(({ write, modified }) => (write.modified ?? modified) !== modified);
+  if (!stale.length) return null;
+  return (
+    <p class="note warning">
+      <strong>{formatCount(stale.length, 'key')} changed since the comparison.</strong> Check the diff again:{' '}
+      <code>{stale.slice(0, 10).map(keyName).join(', ')}</code>
+      {stale.length > 10 && ', …'}
+    </p>
   );
 }
 
