@@ -210,8 +210,8 @@ ifeq ($(filter $(BENCH_ONLY),explorer gateway),)
 bench: bench-load
 endif
 
-bench: ## Measure creation, puts, steady-state writes, memory, scaling, backups, the explorer; BENCH_ONLY=scale,replace BENCH_RUNS=5
-	@mkdir -p bin && go build -o bin/bench ./test/bench
+bench: bin/kubectl-quorate ## Measure creation, puts, steady-state writes, memory, scaling, backups, the explorer; BENCH_ONLY=scale,replace BENCH_RUNS=5
+	@mkdir -p bin && go build -o bin/bench ./test/bench && go build -o bin/bench-etcdctl go.etcd.io/etcd/etcdctl/v3
 	@bin/bench --kubeconfig "$(CLUSTER_STATE)/kubeconfig" --runs $(BENCH_RUNS) --rounds $(BENCH_ROUNDS) --only "$(BENCH_ONLY)" \
 		--load-image "$(LOAD_IMAGE)" --client-image quorate.dev/e2e-client:e2e --crashsweep $(images_dir)/crashsweep.json --forcedelete $(images_dir)/forcedelete.jsonl \
 		--etcd-image "$(BENCH_ETCD_IMAGE)" --peer-image "$(BENCH_PEER_IMAGE)" --etcd-version "$(ETCD_VERSION)"

@@ -14,6 +14,7 @@ package explorer
 //	GET    targets/{target}/value?key&revision&reveal     Value
 //	GET    targets/{target}/download?key&revision&reveal  the stored bytes as a file; with text=true, Value.Text
 //	GET    targets/{target}/history?key&revision&reveal   History
+//	GET    targets/{target}/usage?prefix                  lines of UsageReport
 //	GET    targets/{target}/watch?prefix&revision         server-sent events, each a Change, or an ActiveMember named "member"
 //	GET    targets/{target}/leases                        lines of Lease
 //	GET    targets/{target}/compare?snapshot&prefix       lines of CompareLine

@@ -43,6 +43,7 @@ func (s *Server) newAPIHandler() http.Handler {
 		{"GET", "/download", PermissionRead, (*call).serveDownload},
 		{"GET", "/compare", PermissionRead, (*call).serveCompare},
 		{"GET", "/history", PermissionRead, (*call).serveHistory},
+		{"GET", "/usage", PermissionRead, (*call).serveUsage},
 		{"GET", "/watch", PermissionRead, (*call).serveWatch},
 		{"GET", "/leases", PermissionRead, (*call).serveLeases},
 		{"GET", "/wal", PermissionWAL, (*call).serveWAL},

@@ -99,6 +99,7 @@ func TestTenantCannotFillTheMemory(t *testing.T) {
 		"diffs":     {"POST", apiPath("writes/diff"), `{"key":"eA","bytes":"` + encodeBase64(large) + `"}`, 100},
 		"exports":   {"GET", apiPath("export"), "", 30},
 		"leases":    {"GET", apiPath("leases"), "", 30},
+		"usage":     {"GET", apiPath("usage"), "", 30},
 		"watches":   {"GET", apiPath("watch", "prefix", "long/", "revision", revision), "", maxWatches},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -2,17 +2,18 @@ package explorer
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
+
+	"github.com/quorate/quorate/internal/explorer/kubevalue"
 )
 
-// isRegistryKey reports whether a Kubernetes API server manages key. The last two prefixes are OpenShift's.
+// isRegistryKey reports whether a Kubernetes API server manages key.
 func isRegistryKey(key string) bool {
-	prefixes := []string{"/registry/", "/kubernetes.io/", "/openshift.io/"}
-	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(key, prefix) })
+	_, found := kubevalue.CutRegistryPrefix(key)
+	return found
 }
 
 // isProtected reports whether key is read-only because Kubernetes manages it.

@@ -89,6 +89,7 @@ including those not listed here.
 	addCommands("inspect",
 		inspect.NewStatusCommand(sess),
 		ui.NewCommand(sess),
+		ui.NewUsageCommand(sess),
 		etcdctl.NewCommand(sess),
 		inspect.NewLogsCommand(sess),
 		wal.NewCommand(sess),

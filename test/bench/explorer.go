@@ -15,9 +15,10 @@ import (
 	"net/url"
 	"os"
 	"os/exec"
+	"regexp"
 	"runtime/debug"
-	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -54,12 +55,12 @@ type explorerClient struct {
 	process *exec.Cmd
 }
 
-func startExplorer(ctx context.Context, endpoint string) (*explorerClient, error) {
-	executable, err := os.Executable()
-	if err != nil {
-		return nil, err
-	}
-	c := &explorerClient{process: exec.CommandContext(ctx, executable, serveExplorerCommand, endpoint)}
+var linkPattern = regexp.MustCompile(`(http://\S+)/\?token=\S+`)
+
+// startExplorer runs a program that prints an explorer's link, signs in, and selects the first target. The caller must
+// call stop.
+func startExplorer(ctx context.Context, program string, args ...string) (*explorerClient, error) {
+	c := &explorerClient{process: exec.CommandContext(ctx, program, args...)}
 	c.process.Stderr = os.Stderr
 	out, err := c.process.StdoutPipe()
 	if err != nil {
@@ -68,70 +69,106 @@ func startExplorer(ctx context.Context, endpoint string) (*explorerClient, error
 	if err := c.process.Start(); err != nil {
 		return nil, err
 	}
-	link, err := bufio.NewReader(out).ReadString('\n')
-	if err != nil {
-		return nil, fmt.Errorf("the explorer did not start: %w", err)
-	}
-	if c.Jar, err = cookiejar.New(nil); err != nil {
+	if err := c.signIn(out); err != nil {
+		c.stop()
 		return nil, err
 	}
-	c.baseURL, _, _ = strings.Cut(link, "/?")
-	resp, err := c.Get(strings.TrimSpace(link))
-	if err != nil {
-		return nil, err
-	}
-	return c, resp.Body.Close()
+	return c, nil
 }
 
-// timeFirstLine sends a request and returns the first line of the response and its latency. It discards the rest of
-// the response.
-func (c *explorerClient) timeFirstLine(path string, query map[string]string) (latency time.Duration, line string, err error) {
+func (c *explorerClient) signIn(out io.Reader) error {
+	var link []string
+	for lines := bufio.NewScanner(out); link == nil; link = linkPattern.FindStringSubmatch(lines.Text()) {
+		if !lines.Scan() {
+			return errors.New("the explorer did not start")
+		}
+	}
+	c.Jar, _ = cookiejar.New(nil)
+	resp, err := c.Get(link[0])
+	if err != nil {
+		return err
+	}
+	_ = resp.Body.Close()
+	if resp, err = c.Get(link[1] + "/api/v1/targets"); err != nil {
+		return err
+	}
+	defer func() { _ = resp.Body.Close() }()
+	var list explorer.TargetList
+	if err := json.NewDecoder(resp.Body).Decode(&list); err != nil || len(list.Targets) == 0 {
+		return cmp.Or(err, errors.New("the explorer has no target"))
+	}
+	c.baseURL = link[1] + "/api/v1/targets/" + url.PathEscape(list.Targets[0].ID) + "/"
+	return nil
+}
+
+func (c *explorerClient) stop() {
+	_ = c.process.Process.Signal(syscall.SIGTERM) // The plugin then deletes its temporary files.
+	_ = c.process.Wait()
+}
+
+// response holds the ends of a streamed response, and the latency of its first line.
+type response struct {
+	firstLine, lastLine string
+	latency             time.Duration
+}
+
+func (c *explorerClient) request(ctx context.Context, path string, query map[string]string) (r response, err error) {
 	values := url.Values{}
 	for name, value := range query {
 		values.Set(name, base64.RawURLEncoding.EncodeToString([]byte(value)))
 	}
-	start := time.Now()
-	resp, err := c.Get(c.baseURL + "/api/v1/targets/etcd/" + path + "?" + values.Encode())
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, c.baseURL+path+"?"+values.Encode(), nil)
 	if err != nil {
-		return 0, "", err
+		return r, err
+	}
+	start := time.Now()
+	resp, err := c.Do(request)
+	if err != nil {
+		return r, err
 	}
 	defer func() { _ = resp.Body.Close() }()
-	lines := bufio.NewReader(resp.Body)
-	line, err = lines.ReadString('\n')
-	latency = time.Since(start)
-	if err != nil && !errors.Is(err, io.EOF) || resp.StatusCode != http.StatusOK {
-		return latency, "", fmt.Errorf("%s: %d %s: %w", path, resp.StatusCode, line, cmp.Or(err, errors.New("it was refused")))
+	lines := bufio.NewScanner(resp.Body)
+	for lines.Buffer(nil, 32<<20); lines.Scan(); {
+		if r.lastLine = lines.Text(); r.firstLine == "" {
+			r.firstLine, r.latency = r.lastLine, time.Since(start)
+		}
 	}
-	_, err = io.Copy(io.Discard, lines)
-	return latency, line, err
+	if resp.StatusCode != http.StatusOK {
+		return r, fmt.Errorf("%s: %d %s", path, resp.StatusCode, r.firstLine)
+	}
+	return r, lines.Err()
 }
 
-// measureExplorer measures the explorer on a database with a million keys. It does not need Kubernetes.
+// measureExplorer measures the explorer on a database with a million keys, on its snapshot, and over a slow link. It
+// does not need Kubernetes.
 func (b *bench) measureExplorer(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	endpoint, stop, err := startEtcd(ctx)
+	snapshot, err := os.CreateTemp("", "quorate-bench-*.db")
 	if err != nil {
 		return err
 	}
-	defer stop()
-	etcd, err := clientv3.New(clientv3.Config{Endpoints: []string{endpoint}})
-	if err != nil {
-		return err
+	defer func() { _, _ = snapshot.Close(), os.Remove(snapshot.Name()) }()
+	remoteErr := withRegistry(ctx, remoteKeys, func(etcd *clientv3.Client) error { return measureRemoteSearch(ctx, etcd, b.options) })
+	err = withRegistry(ctx, b.options.explorerKeys, func(etcd *clientv3.Client) error {
+		if err := measureLiveExplorer(ctx, etcd, b.options); err != nil {
+			return err
+		}
+		return saveSnapshot(ctx, etcd, b.options.databaseMiB, snapshot)
+	})
+	if err == nil {
+		err = measureSnapshot(ctx, b.options.plugin, snapshot.Name())
 	}
-	defer func() { _ = etcd.Close() }()
-	if err := fillRegistry(ctx, etcd); err != nil {
-		return err
-	}
-	browser, err := startExplorer(ctx, endpoint)
-	if err != nil {
-		return err
-	}
-	defer func() { cancel(); _ = browser.process.Wait() }()
+	return errors.Join(remoteErr, err)
+}
 
+func measureLiveExplorer(ctx context.Context, etcd *clientv3.Client, o options) error {
+	browser, err := startExplorer(ctx, os.Args[0], serveExplorerCommand, etcd.Endpoints()[0])
+	if err != nil {
+		return err
+	}
+	defer browser.stop()
 	slowestMillis, slowestLevel := 0.0, ""
 	for _, level := range []string{"", "/registry/", "/registry/pods/", "/registry/pods/ns-1000/", "/registry/leases/all/"} {
-		millis, err := browser.medianFirstLineMillis("level", func(int) map[string]string { return map[string]string{"prefix": level} })
+		millis, err := browser.medianFirstRowMillis(ctx, func(int) map[string]string { return map[string]string{"prefix": level} })
 		if err != nil {
 			return err
 		}
@@ -141,69 +178,51 @@ func (b *bench) measureExplorer(ctx context.Context) error {
 	}
 	printNote("the slowest level is %q", slowestLevel)
 	printResult("explorer.first.ms", slowestMillis, "ms", atMost(200))
-	jumpMillis, err := browser.medianFirstLineMillis("level", func(i int) map[string]string {
+	jumpMillis, err := browser.medianFirstRowMillis(ctx, func(i int) map[string]string {
 		return map[string]string{"prefix": "/registry/leases/all/", "from": fmt.Sprintf("/registry/leases/all/lease-%06d", 9000*i)}
 	})
 	if err != nil {
 		return err
 	}
 	printResult("explorer.jump.ms", jumpMillis, "ms", atMost(50))
-	var ratios []float64
-	for range 3 {
-		ratio, err := browser.measureSearchImpact(ctx, etcd)
-		if err != nil {
-			return err
-		}
-		ratios = append(ratios, ratio)
+	if err := browser.measureScans(ctx, etcd, o); err != nil {
+		return err
 	}
-	printResult("explorer.search.writes.p99.ratio", median(ratios), "", atMost(2))
+	scanMiB, scanErr := readMemoryMiB(browser.process.Process.Pid, "VmHWM")
 	if err := browser.readLargeObject(ctx, etcd); err != nil {
 		return err
 	}
-	mib, err := readPeakMiB(browser.process.Process.Pid)
-	if err != nil {
+	mib, err := readMemoryMiB(browser.process.Process.Pid, "VmHWM")
+	if err := errors.Join(scanErr, err); err != nil {
 		return err
 	}
+	printNote("the peak memory was %.0f MiB after the scans, before a large object was decoded", scanMiB)
 	printResult("explorer.rss.mib", mib, "MiB", atMost(100))
 	return nil
 }
 
-func (c *explorerClient) medianFirstLineMillis(path string, query func(i int) map[string]string) (float64, error) {
+func (c *explorerClient) medianFirstRowMillis(ctx context.Context, query func(i int) map[string]string) (float64, error) {
 	var millis []float64
 	for i := range 11 {
-		latency, line, err := c.timeFirstLine(path, query(i))
+		latency, err := c.timeFirstRow(ctx, query(i))
 		if err != nil {
 			return 0, err
-		}
-		var decoded explorer.LevelLine
-		if err := json.Unmarshal([]byte(line), &decoded); err != nil || decoded.Row == nil {
-			return 0, fmt.Errorf("no row came first: %s", line)
 		}
 		millis = append(millis, latency.Seconds()*1000)
 	}
 	return median(millis), nil
 }
 
-// measureSearchImpact returns the p99 write latency during a search of all keys, divided by the p99 before the search.
-func (c *explorerClient) measureSearchImpact(ctx context.Context, etcd *clientv3.Client) (float64, error) {
-	baselineP99, err := measureWriteP99(ctx, etcd, func() bool { return true })
+func (c *explorerClient) timeFirstRow(ctx context.Context, query map[string]string) (time.Duration, error) {
+	r, err := c.request(ctx, "level", query)
 	if err != nil {
 		return 0, err
 	}
-	searchDone := make(chan error, 1)
-	go func() {
-		_, _, err := c.timeFirstLine("search", map[string]string{"text": "nowhere"})
-		searchDone <- err
-	}()
-	searchP99, err := measureWriteP99(ctx, etcd, func() bool { return len(searchDone) == 0 })
-	if err != nil {
-		return 0, err
+	var line explorer.LevelLine
+	if err := json.Unmarshal([]byte(r.firstLine), &line); err != nil || line.Row == nil {
+		return 0, fmt.Errorf("no row came first: %s", r.firstLine)
 	}
-	if err := <-searchDone; err != nil {
-		return 0, err
-	}
-	printNote("p99 of writes: %.1f ms, and %.1f ms while a million keys are searched", baselineP99, searchP99)
-	return searchP99 / baselineP99, nil
+	return r.latency, nil
 }
 
 // readLargeObject sends concurrent requests for an object of the largest size that the explorer renders. This is its
@@ -219,9 +238,9 @@ func (c *explorerClient) readLargeObject(ctx context.Context, etcd *clientv3.Cli
 	results := make(chan error, readers)
 	for range readers {
 		go func() {
-			_, line, err := c.timeFirstLine("value", map[string]string{"key": key})
-			if err == nil && !strings.Contains(line, "kind: Large") {
-				err = fmt.Errorf("the large object is not shown as YAML: %.300s", line)
+			r, err := c.request(ctx, "value", map[string]string{"key": key})
+			if err == nil && !strings.Contains(r.firstLine, "kind: Large") {
+				err = fmt.Errorf("the large object is not shown as YAML: %.300s", r.firstLine)
 			}
 			results <- err
 		}()
@@ -232,24 +251,4 @@ func (c *explorerClient) readLargeObject(ctx context.Context, etcd *clientv3.Cli
 		}
 	}
 	return nil
-}
-
-// measureWriteP99 writes every 5 ms while shouldContinue returns true, and returns the p99 latency in milliseconds. It
-// stops after 30 s, which is long enough to include a garbage collection in etcd.
-func measureWriteP99(ctx context.Context, etcd *clientv3.Client, shouldContinue func() bool) (float64, error) {
-	var millis []float64
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for deadline := time.Now().Add(30 * time.Second); shouldContinue() && time.Now().Before(deadline); <-tick.C {
-		start := time.Now()
-		if _, err := etcd.Put(ctx, "/registry/leases/all/lease-000001", "renewed"); err != nil {
-			return 0, err
-		}
-		millis = append(millis, time.Since(start).Seconds()*1000)
-	}
-	if len(millis) < 100 {
-		return 0, fmt.Errorf("only %d writes were measured", len(millis))
-	}
-	slices.Sort(millis)
-	return millis[len(millis)*99/100], nil
 }

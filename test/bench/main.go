@@ -16,8 +16,8 @@ import (
 // options holds the command-line flags.
 type options struct {
 	kubeconfig, loadImage, clientImage, etcdImage, peerImage, etcdVersion string
-	crashSweepFile, forceDeleteFile                                       string
-	runs, rounds, databaseMiB                                             int
+	crashSweepFile, forceDeleteFile, plugin, etcdctl                      string
+	runs, rounds, databaseMiB, explorerKeys                               int
 	idleDuration                                                          time.Duration
 	selectedNames                                                         []string
 }
@@ -43,9 +43,12 @@ func main() {
 	flag.StringVar(&o.etcdVersion, "etcd-version", "", "etcd release of both")
 	flag.StringVar(&o.crashSweepFile, "crashsweep", "", "file with the figures of the last crash sweep")
 	flag.StringVar(&o.forceDeleteFile, "forcedelete", "", "file with the results of force deletions")
+	flag.StringVar(&o.plugin, "plugin", "bin/kubectl-quorate", "the plugin's binary")
+	flag.StringVar(&o.etcdctl, "etcdctl", "bin/bench-etcdctl", "the binary of plain etcdctl")
+	flag.IntVar(&o.explorerKeys, "keys", 1_000_000, "keys that the explorer reads, from 10000 to 1000000; the figures are meant for a million")
 	flag.IntVar(&o.runs, "runs", 5, "measured cluster creations of each kind, after one warm-up")
-	flag.IntVar(&o.rounds, "rounds", 3, "times that the size goes from 1 to 5 and back, members are replaced, and a backup is made")
-	flag.IntVar(&o.databaseMiB, "database", 1024, "size of the database that is backed up, in MiB, at most 2048; the figures are meant for 1024")
+	flag.IntVar(&o.rounds, "rounds", 3, "times that the size goes from 1 to 5 and back, members are replaced, a backup is made, and keys are scanned")
+	flag.IntVar(&o.databaseMiB, "database", 1024, "size of the database that is backed up or opened, in MiB, at most 2048; the figures are meant for 1024")
 	flag.DurationVar(&o.idleDuration, "rest", 2*time.Minute, "how long writes are counted in steady state")
 	flag.StringVar(&onlyFlag, "only", "", "comma-separated: what to measure (puts, rest and memory need create); empty: everything")
 	flag.Parse()
@@ -80,7 +83,7 @@ func (b *bench) measurements() []measurement {
 func run(ctx context.Context, o options) error {
 	switch strings.Join(o.selectedNames, ",") {
 	case explorerMeasurement:
-		return (&bench{}).measureExplorer(ctx)
+		return (&bench{options: o}).measureExplorer(ctx)
 	case gatewayMeasurement:
 		return (&bench{}).measureGateway(ctx)
 	}

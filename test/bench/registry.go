@@ -11,6 +11,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/embed"
+	"go.uber.org/zap"
 )
 
 // startEtcd starts an embedded single-member etcd in a temporary directory.
@@ -59,8 +60,26 @@ func registryKey(i int) string {
 	return fmt.Sprintf("/registry/kind-%02d.example.com/ns-%04d/name-%06d", i%40, i%2000, i)
 }
 
-func fillRegistry(ctx context.Context, etcd *clientv3.Client) error {
-	const keyCount, batchSize = 1_000_000, 100
+// withRegistry calls measure with an etcd that has keyCount keys, evenly chosen from the million of registryKey.
+func withRegistry(ctx context.Context, keyCount int, measure func(*clientv3.Client) error) error {
+	endpoint, stop, err := startEtcd(ctx)
+	if err != nil {
+		return err
+	}
+	defer stop()
+	etcd, err := clientv3.New(clientv3.Config{Endpoints: []string{endpoint}, Logger: zap.NewNop()})
+	if err != nil {
+		return err
+	}
+	defer func() { _ = etcd.Close() }()
+	if err := fillRegistry(ctx, etcd, keyCount); err != nil {
+		return err
+	}
+	return measure(etcd)
+}
+
+func fillRegistry(ctx context.Context, etcd *clientv3.Client, keyCount int) error {
+	const batchSize = 100
 	value := strings.Repeat("x", 200)
 	batches, errs := make(chan int), make(chan error, 16)
 	ctx, cancel := context.WithCancel(ctx)
@@ -70,8 +89,8 @@ func fillRegistry(ctx context.Context, etcd *clientv3.Client) error {
 		writers.Go(func() {
 			for offset := range batches {
 				var puts []clientv3.Op
-				for i := offset; i < offset+batchSize; i++ {
-					puts = append(puts, clientv3.OpPut(registryKey(i), value))
+				for i := offset; i < min(offset+batchSize, keyCount); i++ {
+					puts = append(puts, clientv3.OpPut(registryKey(i*1_000_000/keyCount), value))
 				}
 				if _, err := etcd.Txn(ctx).Then(puts...).Commit(); err != nil {
 					errs <- err
@@ -91,19 +110,19 @@ func fillRegistry(ctx context.Context, etcd *clientv3.Client) error {
 	writers.Wait()
 	select {
 	case err := <-errs:
-		return fmt.Errorf("write a million keys: %w", err)
+		return fmt.Errorf("write %d keys: %w", keyCount, err)
 	default:
 		return ctx.Err()
 	}
 }
 
-// readPeakMiB returns the peak resident set size of a process.
-func readPeakMiB(pid int) (float64, error) {
+// readMemoryMiB returns a field of a process's status, such as VmHWM, the peak resident set size.
+func readMemoryMiB(pid int, field string) (float64, error) {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
 		return 0, err
 	}
-	_, after, found := strings.Cut(string(text), "VmHWM:")
+	_, after, found := strings.Cut(string(text), field+":")
 	var kib float64
 	if _, err := fmt.Sscan(after, &kib); err != nil || !found {
 		return 0, fmt.Errorf("read the memory of process %d: %w", pid, err)

@@ -39,6 +39,7 @@ func TestExplorerControlPlane(t *testing.T) {
 	if keys := b.readAllKeys("/registry/"); !slices.Contains(keys, secretKey) {
 		t.Errorf("%s is not among the %d keys", secretKey, len(keys))
 	}
+	assertContains(t, b.mustGet(controlPlaneTarget, "usage"), `"complete":true`, `"name":"nodes"`, `"name":"`+ns.name+`"`, `"reclaimable"`)
 	b.assertDeploymentWatched(ns)
 	b.tab.Click("Overview")
 	b.tab.WaitForText("1 of 1 voter healthy", "Mean commit time")

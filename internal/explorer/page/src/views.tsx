@@ -7,6 +7,7 @@ import { CompareScreen } from './compare';
 import { LeasesScreen } from './leases';
 import { OverviewScreen } from './overview';
 import { href, type Route } from './route';
+import { UsageScreen } from './usage';
 import { WalScreen } from './wal';
 
 type View = {
@@ -22,6 +23,7 @@ const views: View[] = [
   // The links have this order.
   { screen: 'overview', label: 'Overview', Screen: OverviewScreen, isOffered: (target) => !target.snapshot },
   { label: 'Keys' },
+  { screen: 'usage', label: 'Usage', Screen: UsageScreen },
   { screen: 'compare', label: 'Compare', Screen: CompareScreen, isOffered: (target) => target.snapshot },
   { screen: 'leases', label: 'Leases', Screen: LeasesScreen },
   { screen: 'wal', label: 'Log', Screen: WalScreen, isOffered: (target) => target.wal },

@@ -34,6 +34,14 @@ const controlPlaneLabel = "node-role.kubernetes.io/control-plane"
 // serveControlPlane runs the explorer in a pod on a control-plane node, and forwards a local port to it until the
 // command is interrupted or the pod exits.
 func serveControlPlane(ctx context.Context, sess *session.Session, options uiOptions) error {
+	return withControlPlanePod(ctx, sess, options, explorerPodName(), func(pod *corev1.Pod, link *url.URL) error {
+		openInBrowser(sess, options, link.String())
+		return waitForPodExit(ctx, sess, pod)
+	})
+}
+
+// withControlPlanePod starts the explorer's pod, calls use with its link on a local port, and deletes the pod.
+func withControlPlanePod(ctx context.Context, sess *session.Session, options uiOptions, name string, use func(*corev1.Pod, *url.URL) error) error {
 	nodes, err := sess.Clientset.CoreV1().Nodes().List(ctx, metav1.ListOptions{LabelSelector: controlPlaneLabel})
 	if err != nil {
 		return err
@@ -42,7 +50,7 @@ func serveControlPlane(ctx context.Context, sess *session.Session, options uiOpt
 		return fmt.Errorf("this Kubernetes cluster has no control-plane nodes. The etcd of a managed control plane is not accessible. " +
 			"--control-plane works on minikube, kind and kubeadm")
 	}
-	pod, err := newControlPlanePod(explorerPodName(), options.image, options.certificateDir(nodes.Items[0]))
+	pod, err := newControlPlanePod(name, options.image, options.certificateDir(nodes.Items[0]))
 	if err != nil {
 		return err
 	}
@@ -72,8 +80,7 @@ func serveControlPlane(ctx context.Context, sess *session.Session, options uiOpt
 	port := link.Port()
 	link.Host = listener.Addr().String()
 	go forwardConnections(ctx, sess, listener, pod, port)
-	openInBrowser(sess, options, link.String())
-	return waitForPodExit(ctx, sess, pod)
+	return use(pod, link)
 }
 
 // explorerPodName derives the name from the local user and host, so that a run replaces its own leftover pod but never

@@ -11,6 +11,7 @@ import (
 
 	"github.com/pkg/browser"
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -61,15 +62,20 @@ and bring keys back. A file needs no Kubernetes.`,
 	flags.IntVar(&options.port, "port", 0, "local port to listen on; defaults to a free port")
 	flags.BoolVar(&options.readOnly, "read-only", false, "do not allow changes")
 	flags.BoolVar(&options.registryWrites, "allow-registry-writes", false, "allow changes to keys owned by a Kubernetes API server; this bypasses its validation")
-	flags.BoolVar(&options.controlPlane, "control-plane", false, "show the etcd of the Kubernetes control plane, read-only")
-	flags.StringVar(&options.image, "image", "", "image of the temporary pod, such as one in your own registry")
-	flags.StringVar(&options.certDir, "certificates", "", "with --control-plane: directory of the kubeadm certificates on the node, if not /etc/kubernetes/pki")
-	options.external.addFlags(flags)
+	addTargetFlags(flags, &options)
 	options.addSnapshotFlags(cmd, sess)
 	return cmd
 }
 
-func runUI(ctx context.Context, sess *session.Session, args []string, options uiOptions) error {
+// addTargetFlags registers the flags that select a live etcd.
+func addTargetFlags(flags *pflag.FlagSet, options *uiOptions) {
+	flags.BoolVar(&options.controlPlane, "control-plane", false, "show the etcd of the Kubernetes control plane, read-only")
+	flags.StringVar(&options.image, "image", "", "image of the temporary pod, such as one in your own registry")
+	flags.StringVar(&options.certDir, "certificates", "", "with --control-plane: directory of the kubeadm certificates on the node, if not /etc/kubernetes/pki")
+	options.external.addFlags(flags)
+}
+
+func checkTargetFlags(args []string, options uiOptions) error {
 	hasEndpoints := len(options.external.endpoints) > 0
 	switch {
 	case hasEndpoints && (len(args) > 0 || options.controlPlane):
@@ -80,9 +86,17 @@ func runUI(ctx context.Context, sess *session.Session, args []string, options ui
 		return exit.UsageErrorf("--control-plane uses the certificate of the API server. Omit --user and --password-file")
 	case options.controlPlane && len(args) > 0:
 		return exit.UsageErrorf("--control-plane shows the etcd of Kubernetes itself, not %s: specify only one of them", args[0])
+	}
+	return nil
+}
+
+func runUI(ctx context.Context, sess *session.Session, args []string, options uiOptions) error {
+	switch err := checkTargetFlags(args, options); {
+	case err != nil:
+		return err
 	case options.snapshot != "" || options.backup != "":
 		return serveSnapshot(ctx, sess, args, options)
-	case hasEndpoints: // This mode works without a kubeconfig.
+	case len(options.external.endpoints) > 0: // This mode works without a kubeconfig.
 		target, err := resolveExternalTarget(ctx, sess, options)
 		if err != nil {
 			return err

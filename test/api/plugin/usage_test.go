@@ -1,0 +1,49 @@
+//go:build envtest
+
+package plugin
+
+import (
+	"encoding/json"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/cli-runtime/pkg/genericiooptions"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/explorer"
+	"github.com/quorate/quorate/internal/plugin"
+)
+
+// TestPluginUsage verifies that usage works with its documented permissions, and explains missing ones.
+func TestPluginUsage(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1)
+	c.startEtcd()
+	if out, err := c.newAdmin().newSubprocess("etcdctl", "--", "put", "greeting", "hello").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	assertContains(t, c.newUserFor("usage").run(0, "", "usage"), "13 B          1   greeting", "Defragmentation would free")
+	assertContains(t, c.newUserFor("wake").run(1, "", "usage", "demo"), "forbidden", "You do not have this permission")
+}
+
+// TestPluginUsageControlPlane is not parallel, because TestPluginControlPlane would take its pod.
+func TestPluginUsageControlPlane(t *testing.T) {
+	c := newCluster(t, 1)
+	createObjects(t, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: c.namespace, Labels: map[string]string{"node-role.kubernetes.io/control-plane": ""}}})
+	args := c.newAdmin().withConnectionFlags([]string{"usage", "--control-plane", "--prefix=/registry/", "-ojson"})
+	out, errOut, exitCodes := &syncBuffer{}, &syncBuffer{}, make(chan int, 1)
+	go func() {
+		exitCodes <- plugin.Run(t.Context(), args, genericiooptions.IOStreams{Out: out, ErrOut: errOut})
+	}()
+	pod := scheduleExplorerPod(t, nil)
+	defer func() { _ = server.Delete(t.Context(), pod, client.GracePeriodSeconds(0)) }()
+	defer serveExplorer(t, pod, c.startPlaintextEtcd())()
+	var report explorer.UsageReport
+	if <-exitCodes != 0 || json.Unmarshal([]byte(out.String()), &report) != nil || !report.Complete || report.Prefix != "/registry/" {
+		t.Errorf("got:\n%s\n%s", out, errOut)
+	}
+	if server.Get(t.Context(), client.ObjectKeyFromObject(pod), pod) == nil && pod.DeletionTimestamp == nil {
+		t.Error("the pod was not deleted")
+	}
+}
