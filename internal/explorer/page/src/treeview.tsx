@@ -29,7 +29,7 @@ const placeholderLabels = { earlier: 'Earlier keys', more: 'Reading…', empty: 
 // failureLabel returns the text of a failure line. The cause does not fit: ConnectionProblem shows it.
 const failureLabel = ({ failure }: Level) =>
   failure!.code === 'denied'
-    ? 'You may not read all of these keys. Find a folder by its name.'
+    ? 'Not allowed. Find a folder by its name.'
     : 'Could not read these keys. Press to try again.';
 
 export function TreeView({ tree, route }: { tree: Tree; route: Route }) {
