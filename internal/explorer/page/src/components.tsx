@@ -55,13 +55,13 @@ export function Breadcrumbs({ route, path }: { route: Route; path: Key }) {
   const baseName = formatKey(path.slice(parentFolder(path).length));
   return (
     <nav class="path" aria-label="Folders above">
-      <a href={href({ target: route.target, folder: '' })}>All keys</a>
+      {path && <a href={href({ target: route.target, folder: '' })}>All keys</a>}
       {folders.map((folder) => (
         <a key={folder} href={href({ target: route.target, folder })}>
           {formatKey(folder.slice(parentFolder(folder).length))}
         </a>
       ))}
-      <h1 tabIndex={-1}>{baseName || (path ? '(no name)' : '')}</h1>
+      <h1 tabIndex={-1}>{baseName || (path ? '(no name)' : 'All keys')}</h1>
     </nav>
   );
 }

@@ -98,18 +98,16 @@ export class Tree {
 
   // load reads the next page.
   load(level: Level): Promise<void> {
-    level.failure = undefined;
     if (level.next === undefined) return Promise.resolve();
     return level.loading ?? this.track(level, this.fetchPage(level));
   }
 
-  // track makes read the only running request of a level, and records its failure.
+  // track makes read the only running request of a level, and records whether it failed.
   private track(level: Level, read: Promise<void>) {
     return (level.loading = read
-      .catch((reason) => {
-        level.failure = toApiError(reason);
-      })
-      .finally(() => {
+      .then(() => undefined, toApiError)
+      .then((failure) => {
+        level.failure = failure;
         level.loading = undefined;
         this.invalidate();
       }));
@@ -193,7 +191,6 @@ export class Tree {
     const isUnchanged = current.every(({ path }, i) => path === level.rows[i]?.path);
     if (!isUnchanged || next === undefined || current.length === level.rows.length)
       [level.rows, level.next] = [current, next];
-    level.failure = undefined;
   }
 
   reloadFromStart(level: Level) {
