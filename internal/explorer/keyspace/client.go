@@ -113,18 +113,36 @@ func Open(ctx context.Context, target Target) (*Client, error) {
 }
 
 // failFast makes a call to an unreachable member fail immediately, so that Client can fail over. By default clientv3
-// would wait.
+// would wait. It also applies limitResponse.
 var failFast = []grpc.DialOption{
 	grpc.WithChainUnaryInterceptor(func(
 		ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker, opts ...grpc.CallOption,
 	) error {
-		return invoke(ctx, method, req, reply, cc, append(opts, grpc.WaitForReady(false))...)
+		return invoke(ctx, method, req, reply, cc, appendCallOptions(ctx, opts)...)
 	}),
 	grpc.WithChainStreamInterceptor(func(
 		ctx context.Context, desc *grpc.StreamDesc, cc *grpc.ClientConn, method string, stream grpc.Streamer, opts ...grpc.CallOption,
 	) (grpc.ClientStream, error) {
-		return stream(ctx, desc, cc, method, append(opts, grpc.WaitForReady(false))...)
+		return stream(ctx, desc, cc, method, appendCallOptions(ctx, opts)...)
 	}),
+}
+
+// maxBatchResponseBytes arrives within requestTimeout at about 7 Mbit/s.
+const maxBatchResponseBytes = 4 << 20
+
+type responseLimitKey struct{}
+
+// limitResponse makes a request for several keys fail with ResourceExhausted as soon as a member announces more than
+// maxBatchResponseBytes. The caller then asks for fewer keys. etcd itself can limit only their number.
+func limitResponse(ctx context.Context, keys int) context.Context {
+	return context.WithValue(ctx, responseLimitKey{}, keys > 1)
+}
+
+func appendCallOptions(ctx context.Context, opts []grpc.CallOption) []grpc.CallOption {
+	if isLimited, _ := ctx.Value(responseLimitKey{}).(bool); isLimited {
+		opts = append(opts, grpc.MaxCallRecvMsgSize(maxBatchResponseBytes))
+	}
+	return append(opts, grpc.WaitForReady(false))
 }
 
 // reconnectBackoff limits the delay before reconnecting to a recovered member. gRPC's default maximum is two minutes.

@@ -24,6 +24,8 @@ type rangeSizer struct {
 	wideKeys int
 	// keyBytes is the mean size of a key and its value in the last page, or 0 before the first page.
 	keyBytes int
+	// oversizedKeys is the number of unread keys of a response that was too large. They are read in small pages.
+	oversizedKeys int
 }
 
 const (
@@ -42,6 +44,8 @@ func (r *rangeSizer) pageLimit(withValues bool) int {
 	switch {
 	case withValues && r.keyBytes == 0:
 		return minBatchKeys
+	case withValues && r.oversizedKeys > 0:
+		return min(minBatchKeys, 1+maxBatchBytes/r.keyBytes)
 	case withValues:
 		return min(pageSize, 1+maxBatchBytes/r.keyBytes)
 	case r.wideKeys > 0:
@@ -54,8 +58,9 @@ func (r *rangeSizer) fetchPage(
 	ctx context.Context, m *member, from, end string, limit int, opts []clientv3.OpOption,
 ) (kvs []*mvccpb.KeyValue, cursor string, err error) {
 	rangeEnd := r.nextEnd(from, end)
-	resp, err := m.Get(ctx, from, append(opts, clientv3.WithRange(rangeEnd), clientv3.WithLimit(int64(limit)))...)
+	resp, err := m.Get(limitResponse(ctx, limit), from, append(opts, clientv3.WithRange(rangeEnd), clientv3.WithLimit(int64(limit)))...)
 	if status.Code(err) == codes.ResourceExhausted && limit > 1 {
+		r.oversizedKeys = max(r.oversizedKeys, limit)
 		return r.fetchPage(ctx, m, from, end, max(1, limit/10), opts) // The keys are too large for one response.
 	}
 	if err != nil {
@@ -80,6 +85,7 @@ func (r *rangeSizer) fetchPage(
 // adjust sizes the next range, from the first keys of the last range and whether it had too many or too few.
 func (r *rangeSizer) adjust(keys []string, want int, tooMany, tooFew bool) {
 	r.wideKeys -= len(keys)
+	r.oversizedKeys -= len(keys)
 	sparseTwice := tooFew && r.lastWasSparse
 	r.lastWasSparse = tooFew && !sparseTwice
 	switch {

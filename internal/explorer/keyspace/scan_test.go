@@ -112,6 +112,34 @@ func TestValuesExceedOneResponse(t *testing.T) {
 	}
 }
 
+// TestLargeValuesAfterSmallOnes verifies that no batch is too large for a slow link, as with Helm's Secrets after Roles.
+func TestLargeValuesAfterSmallOnes(t *testing.T) {
+	t.Parallel()
+	c, etcd, _ := startCluster(t, "a")
+	var keys []string
+	for i := range 30 {
+		keys = append(keys, fmt.Sprintf("%02d", i))
+		putKey(t, etcd, keys[i], strings.Repeat("v", min(1, i/minBatchKeys)*500_000))
+	}
+	for _, noStreaming := range []bool{false, true} {
+		c.members[0].noStreaming.Store(noStreaming)
+		var got []string
+		_, err := c.Scan(t.Context(), ScanOptions{Values: true}, func(batch []KeyValue, _ int64) error {
+			size := 0
+			for _, kv := range batch {
+				got, size = append(got, kv.Key), size+len(kv.Value)
+			}
+			if size > maxBatchResponseBytes {
+				return fmt.Errorf("a batch has %d bytes", size)
+			}
+			return nil
+		})
+		if err != nil || !slices.Equal(got, keys) {
+			t.Errorf("noStreaming=%v: got %q, %v", noStreaming, got, err)
+		}
+	}
+}
+
 func TestCommitIsAllOrNothing(t *testing.T) {
 	t.Parallel()
 	c, etcd, _ := startCluster(t, "a")

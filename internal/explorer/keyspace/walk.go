@@ -67,10 +67,12 @@ func (v *view) walkOnce(ctx context.Context, prefix, from string, visit visitor)
 // fetchBatch returns the first keys of the range [from, end), possibly none. They are all the keys in [from, cursor).
 func (v *view) fetchBatch(ctx context.Context, from, end string, want int, r *rangeSizer) (kvs []*mvccpb.KeyValue, cursor string, err error) {
 	err = v.read(ctx, func(ctx context.Context, m *member, opts ...clientv3.OpOption) error {
-		if !v.withValues {
+		if v.withValues {
+			ctx = limitResponse(ctx, want)
+		} else {
 			opts = append(opts, clientv3.WithKeysOnly())
 		}
-		if !m.noStreaming.Load() {
+		if !m.noStreaming.Load() && r.oversizedKeys <= 0 {
 			rangeEnd := end
 			if want >= pageSize {
 				rangeEnd = r.nextEnd(from, end)
@@ -83,6 +85,7 @@ func (v *view) fetchBatch(ctx context.Context, from, end string, want int, r *ra
 			case code == codes.Unimplemented:
 				m.noStreaming.Store(true)
 			case code == codes.ResourceExhausted && v.withValues: // A chunk is too large, and only a page can be smaller.
+				r.oversizedKeys = pageSize
 			default:
 				return err
 			}
@@ -113,7 +116,9 @@ func streamKeys(ctx context.Context, m *member, from, end string, want int, opts
 		if !ok {
 			return kvs, end, nil
 		}
-		if err := chunk.Err(); err != nil {
+		if err := chunk.Err(); status.Code(err) == codes.ResourceExhausted && len(kvs) > 0 {
+			break // The next stream starts with small chunks again.
+		} else if err != nil {
 			return nil, "", err
 		}
 		kvs = append(kvs, chunk.Kvs...)

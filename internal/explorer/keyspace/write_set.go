@@ -39,7 +39,7 @@ func (c *Client) Commit(ctx context.Context, writes []Write) (revision int64, er
 // linearizable, and take one round trip unless the values are too large for one response.
 func (c *Client) GetEach(ctx context.Context, keys []string, visit func(KeyValue) error) error {
 	for count := len(keys); len(keys) > 0; count = min(count, len(keys)) {
-		resp, err := c.getInOneRequest(ctx, keys[:count])
+		resp, err := c.getInOneRequest(limitResponse(ctx, count), keys[:count])
 		if status.Code(err) == codes.ResourceExhausted && count > 1 {
 			count = max(1, count/10)
 			continue
