@@ -36,7 +36,7 @@ type Operation struct {
 	Stalled bool   `json:"stalled,omitempty"`
 }
 
-// Backup summarizes an EtcdBackup. Reason and Message are those of its Ready condition.
+// Backup summarizes an EtcdBackup. It is Ready if it is complete and still has its data.
 type Backup struct {
 	Name    string      `json:"name"`
 	Time    metav1.Time `json:"time"`
@@ -102,16 +102,22 @@ func (s *Status) readBackups(ctx context.Context, reader client.Reader, cluster 
 	}
 	backups := []Backup{}
 	for _, b := range list.Items {
-		if b.Spec.ClusterName != cluster.Name {
-			continue
+		if b.Spec.ClusterName == cluster.Name {
+			backups = append(backups, summarizeBackup(&b))
 		}
-		ready := findCondition(b.Status.Conditions, v1alpha1.ConditionReady)
-		backups = append(backups, Backup{
-			Name: b.Name, Time: *cmp.Or(b.Status.StartedAt, &b.CreationTimestamp), Size: b.Status.Size, Reason: ready.Reason, Message: ready.Message,
-			Ready: ready.Status == metav1.ConditionTrue, Stalled: meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionStalled),
-		})
 	}
 	slices.SortStableFunc(backups, func(a, b Backup) int { return b.Time.Compare(a.Time.Time) })
 	s.Backups, s.BackupCount = backups[:min(len(backups), maxBackups)], len(backups)
 	return nil
+}
+
+func summarizeBackup(b *v1alpha1.EtcdBackup) Backup {
+	conditions := b.Status.Conditions
+	// Complete stays true if the data is missing or being deleted. Stalled and Reconciling exist only while they are true.
+	state := cmp.Or(meta.FindStatusCondition(conditions, v1alpha1.ConditionStalled), meta.FindStatusCondition(conditions, v1alpha1.ConditionReconciling),
+		findCondition(conditions, v1alpha1.ConditionComplete))
+	return Backup{
+		Name: b.Name, Time: *cmp.Or(b.Status.StartedAt, &b.CreationTimestamp), Size: b.Status.Size, Reason: state.Reason, Message: state.Message,
+		Ready: state.Type == v1alpha1.ConditionComplete && state.Status == metav1.ConditionTrue, Stalled: state.Type == v1alpha1.ConditionStalled,
+	}
 }
