@@ -150,7 +150,9 @@ func TestReappliedBackup(t *testing.T) {
 	reapplied := &v1alpha1.EtcdBackup{Spec: first.Spec}
 	reapplied.Namespace, reapplied.Name = first.Namespace, first.Name
 	create(t, reapplied) // This write also raises the revision of the etcd that is backed up.
-	second := s.takeBackup()
+	s.settleBackup()
+	s.runJob(builders.SaveJobName(reapplied.Name))
+	second := s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "NameReused", "This is a new backup")
 	if second.Status.Revision <= first.Status.Revision || second.Status.Location == first.Status.Location {
 		t.Errorf("revision %d at %s is reported again as revision %d at %s",
 			first.Status.Revision, first.Status.Location, second.Status.Revision, second.Status.Location)
