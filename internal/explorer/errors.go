@@ -24,6 +24,7 @@ const (
 	CodeNotFound        = "missing"     // The target, key or lease does not exist.
 	CodeRejected        = "refused"     // The request is not allowed, regardless of permissions.
 	CodeUnavailable     = "unavailable" // The etcd cluster does not respond.
+	CodeFull            = "full"        // The database is at its quota. etcd can apply a write, and still report this.
 	CodeInvalid         = "invalid"     // The request is malformed.
 	CodeBusy            = "busy"        // A concurrency or memory limit was reached.
 	CodeUnauthenticated = "unknown"     // The user is not authenticated.
@@ -32,7 +33,7 @@ const (
 var httpStatusByCode = map[string]int{
 	CodeConflict: http.StatusConflict, CodeCompacted: http.StatusGone, CodeDenied: http.StatusForbidden, CodeNotFound: http.StatusNotFound,
 	CodeRejected: http.StatusUnprocessableEntity, CodeUnavailable: http.StatusServiceUnavailable, CodeInvalid: http.StatusBadRequest,
-	CodeBusy: http.StatusTooManyRequests, CodeUnauthenticated: http.StatusUnauthorized,
+	CodeBusy: http.StatusTooManyRequests, CodeUnauthenticated: http.StatusUnauthorized, CodeFull: http.StatusInsufficientStorage,
 }
 
 func (e *Error) Error() string { return e.Message }
@@ -96,6 +97,9 @@ func classifyEtcdError(err error) *Error {
 	case errors.Is(err, rpctypes.ErrNoLeader):
 		return &Error{Code: CodeUnavailable, Message: "etcd has no leader, so its keys may be out of date. " +
 			"If this lasts, check that a majority of the members run and reach each other."}
+	case errors.Is(err, rpctypes.ErrNoSpace):
+		return &Error{Code: CodeFull, Message: "The database has reached its quota, so etcd accepts only reads and deletions. " +
+			"The write that filled it may have been applied. Open Usage to see what fills it, then free space or raise the quota."}
 	case errors.Is(err, rpctypes.ErrUserEmpty):
 		return &Error{Code: CodeDenied, Message: "etcd has authentication enabled. " + signInAdvice}
 	case errors.Is(err, rpctypes.ErrAuthFailed):

@@ -15,6 +15,7 @@ import (
 	cdpbrowser "github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"k8s.io/apimachinery/pkg/util/wait"
 
@@ -32,6 +33,7 @@ func TestFolders(t *testing.T) {
 	}{
 		{"export and import", testExportAndImport}, {"bad import", testBadImport}, {"delete", testDeleteFolder},
 		{"permissions", testFolderPermissions}, {"search", testSearchInValues}, {"formatting", testFormatting},
+		{"formatted diffs", testFormattedDiffs}, {"full database", testFullDatabase},
 	} {
 		t.Run(story.name, func(t *testing.T) {
 			f.TB, b.TB = t, t
@@ -122,6 +124,8 @@ func testBadImport(f *fixture, b *browser) {
 		{"key": "/registry/x", "value": ""}]}`
 	b.startImport("demo?folder=app/", file[:60])
 	b.WaitForText("The file is incomplete", "Nothing was written")
+	b.startImport("demo?folder=shop/", `{"kvs": [{"key": "YS9i"}], "more": true, "count": 2}`)
+	b.WaitForText("All values are empty", "Keys are missing")
 	f.put("app/mode", "level: info")
 	f.put("app/same", "1")
 	b.startImport("demo?folder=", file)
@@ -266,4 +270,39 @@ func testFormatting(f *fixture, b *browser) {
 	b.Click("Review")
 	b.Click("Create anyway")
 	b.WaitForText("Saved as revision", `{"a": 1`)
+}
+
+func testFormattedDiffs(f *fixture, b *browser) {
+	expectRemoved := func(line string) {
+		b.Helper()
+		b.WaitUntil("the diff removes only "+line, `document.querySelector('.cm-deletedChunk')?.innerText.trim() === `+chromium.Quote(line))
+	}
+	f.put("diff/json", `{"a":1,"b":1}`)
+	f.put("diff/json", `{"a":1,"b":2}`)
+	b.Navigate("demo?key=diff/json&tab=history")
+	expectRemoved(`"b": 1`)
+	for value, removed := range map[string]string{`{"a":1,"b":3}`: `"b": 2`, `{"a":1, "b":2}`: `{"a":1,"b":2}`} {
+		b.startImport("demo?folder=diff/", fmt.Sprintf(`{"keys": [{"key": "diff/json", "value": %q}]}`, value))
+		b.Click("Preview")
+		b.Click("diff/json")
+		expectRemoved(removed)
+		b.Click("Cancel")
+	}
+}
+
+// testFullDatabase runs last, because it leaves the alarm active.
+func testFullDatabase(f *fixture, b *browser) {
+	f.put("full/old", "1")
+	alarm := &pb.AlarmRequest{Action: pb.AlarmRequest_ACTIVATE, Alarm: pb.AlarmType_NOSPACE, MemberID: 1}
+	if _, err := pb.NewMaintenanceClient(f.ActiveConnection()).Alarm(f.Context(), alarm); err != nil {
+		f.Fatal(err)
+	}
+	b.startImport("demo?folder=full/", `{"keys": [{"key": "full/new", "value": "1"}]}`)
+	b.Click("Preview")
+	b.Click("Import 1 key")
+	b.WaitForText("The database is full", "raise the quota", "starting at full/new, may have been changed")
+	b.Click("Close")
+	b.Click("Delete folder…")
+	b.Click("Delete 1 key")
+	b.WaitForText("1 key deleted.")
 }

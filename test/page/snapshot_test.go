@@ -74,6 +74,8 @@ func TestOpenSnapshot(t *testing.T) {
 	b.WaitUntil("the Secret is masked", "!"+secretIsShown)
 	b.Click("Show them")
 	b.WaitUntil("the Secret is shown", secretIsShown)
+	b.Click("Usage")
+	b.WaitForText("Complete", "of the snapshot", "Kubernetes objects by kind")
 	b.Click("Leases")
 	b.WaitForText("/registry/events/default/database")
 	b.Click("Compare")

@@ -32,6 +32,7 @@ const errorTitles: Record<string, string> = {
   denied: 'Not allowed',
   missing: 'Not found',
   refused: 'Refused',
+  full: 'The database is full',
   unavailable: 'No answer',
   invalid: 'Invalid request',
   busy: 'Too many requests',

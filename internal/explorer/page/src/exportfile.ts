@@ -7,7 +7,7 @@ export const maxFolderKeys = 100_000;
 export const maxFileBytes = 128 << 20;
 
 export type Entry = { key: Key; value: Key };
-export type ImportFile = { prefix: Key; entries: Entry[]; masked: number };
+export type ImportFile = { prefix: Key; entries: Entry[]; masked: number; isPartial?: boolean };
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
@@ -84,5 +84,5 @@ export function parseImport(content: Uint8Array): ImportFile {
       : parentFolder(entries[0]?.key ?? '');
   prefix = prefix.slice(0, prefix.lastIndexOf('/') + 1);
   for (const { key } of entries) while (!key.startsWith(prefix)) prefix = parentFolder(prefix);
-  return { prefix, entries, masked: items.length - entries.length };
+  return { prefix, entries, masked: items.length - entries.length, ...(file.more === true && { isPartial: true }) };
 }

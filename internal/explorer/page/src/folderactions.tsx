@@ -257,6 +257,17 @@ function ImportFolder({ target, folder, onClose }: Props) {
               </>
             )}
           </p>
+          {file.entries.length > 0 && file.entries.every(({ value }) => !value) && (
+            <p class="note warning">
+              <strong>All values are empty,</strong> as with <code>etcdctl get --keys-only</code>. An import would erase
+              the values of existing keys.
+            </p>
+          )}
+          {file.isPartial && (
+            <p class="note warning">
+              <strong>Keys are missing:</strong> etcdctl stopped at its <code>--limit</code>.
+            </p>
+          )}
           {broken.length > 0 && (
             <p class="note warning">
               <strong>Not valid JSON:</strong> {formatCount(broken.length, 'value')}, starting at{' '}

@@ -7,7 +7,7 @@ import type { Key } from './keys';
 import { useRequest } from './request';
 import { startRestore } from './restore';
 import { href, navigate, type Route } from './route';
-import { detectLanguage, displayText } from './text';
+import { detectLanguage, toDiffTexts } from './text';
 
 type HistoryTabProps = { target: Target; route: Route; keyName: Key; value: Value; reveal: boolean };
 
@@ -94,8 +94,7 @@ export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTab
           )}
         </div>
         <DiffViewer
-          before={baseline ? displayText(baseline) : compacted || more ? displayText(selected) : ''}
-          after={displayText(selected)}
+          {...toDiffTexts(baseline ?? (compacted || more ? selected : undefined), selected)}
           label={`What revision ${selected.modified} changed`}
           language={detectLanguage(selected)}
         />

@@ -3,7 +3,7 @@
 import { diff } from '@codemirror/merge';
 import type { Value } from './api';
 import type { Language } from './editor';
-import { guessLanguage } from './format';
+import { formatText, guessLanguage } from './format';
 import { fromBase64 } from './keys';
 
 export const detectLanguage = (value: Pick<Value, 'format' | 'kind' | 'text'>): Language =>
@@ -29,6 +29,16 @@ export function hexDump(bytes: string) {
 
 // displayText returns the text that represents a value in a diff.
 export const displayText = (value: Value) => value.text ?? (value.bytes ? hexDump(fromBase64(value.bytes)) : '');
+
+// toDiffTexts returns both sides of a read-only diff. It indents JSON, which programs often store in one line, unless
+// that would hide the only difference.
+export function toDiffTexts(...values: [before?: Value, after?: Value]) {
+  const stored = values.map((value) => (value ? displayText(value) : ''));
+  const isJson = values.every((value) => !value || (value.format === 'json' && !value.kind));
+  const formatted = isJson ? stored.map((text) => formatText(text, 'json')) : stored;
+  const [before, after] = formatted[0] === formatted[1] ? stored : formatted;
+  return { before, after };
+}
 
 type Hunk = { from: number; to: number; lines: string[] };
 

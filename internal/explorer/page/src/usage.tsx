@@ -1,7 +1,7 @@
 // The screen that shows which keys fill the database.
 
 import { useEffect, useState } from 'preact/hooks';
-import type { Target } from './api';
+import { findTarget, type Target } from './api';
 import { ErrorPanel, formatCount, formatSize } from './components';
 import { formatKey, type Key, parentFolder, parseKey } from './keys';
 import { href, navigate, type Route } from './route';
@@ -78,7 +78,7 @@ function ScanForm({ target, path, isRunning }: { target: string; path: Key; isRu
   );
 }
 
-function ScanStatus({ scan: { report, isRunning, failure, prefix, time } }: { scan: Scan }) {
+function ScanStatus({ scan: { target, report, isRunning, failure, prefix, time } }: { scan: Scan }) {
   if (!report)
     return failure ? null : (
       <p class="quiet" role="status">
@@ -101,7 +101,8 @@ function ScanStatus({ scan: { report, isRunning, failure, prefix, time } }: { sc
           </>
         )}{' '}
         <span class="quiet">
-          at revision {revision}, {time.toLocaleTimeString('en-GB')}
+          at revision {revision}
+          {findTarget(target)?.snapshot ? ' of the snapshot' : `, ${time.toLocaleTimeString('en-GB')}`}
         </span>
       </p>
       {!complete && <progress aria-label="Keys read" value={keys} max={totalKeys} />}

@@ -87,7 +87,8 @@ export async function applyWrites(
     }
   } catch (reason) {
     const failure = toApiError(reason);
-    if (reason !== signal.reason) return { applied, uncertain: failure.code === 'unavailable' ? inFlight : 0, failure };
+    const uncertain = ['unavailable', 'full'].includes(failure.code) ? inFlight : 0;
+    if (reason !== signal.reason) return { applied, uncertain, failure };
   }
   return { applied, uncertain: 0 };
 }

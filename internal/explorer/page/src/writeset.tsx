@@ -7,7 +7,7 @@ import { DiffViewer } from './editor';
 import { formatKey, fromBase64 } from './keys';
 import { notify } from './notification';
 import { useRequest } from './request';
-import { detectLanguage, displayText } from './text';
+import { detectLanguage, toDiffTexts } from './text';
 import {
   applyWrites,
   type Effect,
@@ -251,12 +251,7 @@ export function WriteDiff({ target, write }: { target: Target; write: Write & { 
         </p>
       )}
       {note && <p class="note">{note}</p>}
-      <DiffViewer
-        before={before ? displayText(before) : ''}
-        after={after ? displayText(after) : ''}
-        label="What would change"
-        language={detectLanguage(value)}
-      />
+      <DiffViewer {...toDiffTexts(before, after)} label="What would change" language={detectLanguage(value)} />
     </>
   );
 }
