@@ -78,6 +78,11 @@ including those not listed here.
 		return exit.UsageErrorf("%w. Run `%s --help` for usage", err, cmd.CommandPath())
 	})
 	sess.AddConnectionFlags(root)
+	addSubcommands(root, sess)
+	return root
+}
+
+func addSubcommands(root *cobra.Command, sess *session.Session) {
 	root.AddGroup(&cobra.Group{ID: "inspect", Title: "Inspect a cluster:"}, &cobra.Group{ID: "manage", Title: "Manage a cluster:"})
 	root.SetHelpCommandGroupID("inspect")
 	addCommands := func(group string, commands ...*cobra.Command) {
@@ -108,7 +113,6 @@ including those not listed here.
 		lifecycle.NewWakeCommand(sess),
 	)
 	root.AddCommand(newScaleHint())
-	return root
 }
 
 // newScaleHint returns a hidden command that refers to kubectl's own scale command.

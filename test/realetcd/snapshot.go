@@ -12,7 +12,7 @@ import (
 // SaveSnapshot does what etcdctl snapshot save does. It returns the path and the content of the file.
 func SaveSnapshot(t testing.TB, etcd *clientv3.Client) (path string, content []byte) {
 	t.Helper()
-	stream, err := etcd.Snapshot(t.Context()) //nolint:staticcheck // The client of etcd 3.5 has no other method.
+	stream, err := etcd.Snapshot(t.Context()) // The client of etcd 3.5 has no other method.
 	if err != nil {
 		t.Fatal(err)
 	}

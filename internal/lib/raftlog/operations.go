@@ -40,13 +40,13 @@ func visitTxn(txn message, branch string, visit func(keyRequest)) {
 	const compare, success, failure = 1, 2, 3
 	for part := range txn.fields() {
 		inner := branch
-		switch {
-		case part.number == compare:
+		switch part.number {
+		case compare:
 			visit(keyRequest{part.content, branch, "if", 3, 64, 7})
 			continue
-		case part.number == failure:
+		case failure:
 			inner += "else "
-		case part.number == success:
+		case success:
 			inner += "then "
 		default:
 			continue

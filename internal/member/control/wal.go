@@ -37,7 +37,8 @@ func (h *Handler) newWALHandler() http.HandlerFunc {
 		}
 		start := time.Now()
 		page, err := h.readWAL(ctx, query)
-		defer time.AfterFunc(walPauseFactor*time.Since(start), func() { <-slot }) // The slot also limits the responses in memory.
+		pause := walPauseFactor * time.Since(start)
+		defer time.AfterFunc(pause, func() { <-slot }) // The slot also limits the responses in memory.
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(walTimeout))
 		h.writeResponse(w, r, page, err)
 	}

@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/storepod"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/podstatus"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/observe/classify"
@@ -50,7 +50,7 @@ func (o *Observer) observeJob(ctx context.Context, owner client.Object, name str
 		return nil, backupplan.Job{}, err
 	}
 	if out.Result != nil {
-		out.Result.Message = storepod.WithStoreURL(job, out.Result.Message)
+		out.Result.Message = backuppod.WithStoreURL(job, out.Result.Message)
 	}
 	return job, out, nil
 }

@@ -13,7 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/storepod"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/pki"
 )
@@ -84,8 +84,8 @@ func backupLabels(label, name string) map[string]string {
 func SaveJob(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster, in JobInputs) *batchv1.Job {
 	save := newBackupContainer(b, ContainerSave, in.BackupImage, append(saveArgs(b, c), backupArgs(b)...)...)
 	etcdTLS := mountEtcdClientCert(c, &save)
-	pod := storepod.NewSpec(b.Spec.Store)
-	pod.Volumes = slices.Concat(pod.Volumes, storepod.MountAgeKeys(b.Spec.Encryption, &save), etcdTLS, configureSigning(b, &save))
+	pod := backuppod.NewSpec(b.Spec.Store)
+	pod.Volumes = slices.Concat(pod.Volumes, backuppod.MountAgeKeys(b.Spec.Encryption, &save), etcdTLS, configureSigning(b, &save))
 	if b.Spec.Verification != v1alpha1.VerificationRestore {
 		pod.Containers = []corev1.Container{save}
 		return connectToMembers(newBackupJob(b, SaveJobName(b.Name), pod, in), c.Name)
@@ -115,12 +115,12 @@ func configureSigning(b *v1alpha1.EtcdBackup, c *corev1.Container) []corev1.Volu
 		return nil
 	}
 	c.Args = append(c.Args, "--signing="+mountSigning)
-	return mountReadOnly(c, mountSigning, storepod.SecretVolume(volumeSigning, b.Spec.Signing.SecretName, "private-key"))
+	return mountReadOnly(c, mountSigning, backuppod.SecretVolume(volumeSigning, b.Spec.Signing.SecretName, "private-key"))
 }
 
 // EraseJob builds the Job that deletes the data of an EtcdBackup. The caller must check that inherited data was adopted.
 func EraseJob(b *v1alpha1.EtcdBackup, in JobInputs) *batchv1.Job {
-	pod := storepod.NewSpec(b.Spec.Store)
+	pod := backuppod.NewSpec(b.Spec.Store)
 	owner := string(b.UID)
 	if ref, ok := InheritedBackup(b); ok {
 		owner = backupformat.OwnerUID(ref.Name)
@@ -144,7 +144,7 @@ func newBackupJob(b *v1alpha1.EtcdBackup, name string, pod corev1.PodSpec, in Jo
 }
 
 func newBackupContainer(b *v1alpha1.EtcdBackup, name, image string, args ...string) corev1.Container {
-	return storepod.NewContainer(b.Spec.Store, b.Spec.Job, name, image, args...)
+	return backuppod.NewContainer(b.Spec.Store, b.Spec.Job, name, image, args...)
 }
 
 // mountEtcdClientCert mounts the operator's etcd client certificate, but not its certificate for the agents. It
@@ -154,7 +154,7 @@ func mountEtcdClientCert(c *v1alpha1.EtcdCluster, container *corev1.Container) [
 		return nil
 	}
 	return mountReadOnly(container, mountEtcd,
-		storepod.SecretVolume(volumeEtcd, pki.OperatorTLS.SecretName(c.Name), "client.crt", "client.key", "client-ca.crt"))
+		backuppod.SecretVolume(volumeEtcd, pki.OperatorTLS.SecretName(c.Name), "client.crt", "client.key", "client-ca.crt"))
 }
 
 func saveArgs(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) []string {
@@ -192,7 +192,7 @@ func bytesPerSecond(b *v1alpha1.EtcdBackup) int64 {
 
 // backupArgs returns the flags that locate a backup, and its timeout.
 func backupArgs(b *v1alpha1.EtcdBackup) []string {
-	return append([]string{"--name=" + BackupName(b), "--timeout=" + backupJobDeadline(b).String()}, storepod.AccessArgs(b.Spec.Store)...)
+	return append([]string{"--name=" + BackupName(b), "--timeout=" + backupJobDeadline(b).String()}, backuppod.AccessArgs(b.Spec.Store)...)
 }
 
 // BackupLocation returns the URL of a backup as shown to users. It prefers the name in the manifest. m may be nil.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/storepod"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 )
 
 // findInterval is both the deadline of a Job that looks for a backup, and the time until a failed one is repeated.
@@ -48,8 +48,8 @@ func FindJobName(backup string) string { return backup + "-find" }
 func FindJob(b *v1alpha1.EtcdBackup, in JobInputs) *batchv1.Job {
 	ref, _ := InheritedBackup(b)
 	args := []string{"find", "--backup=" + ref.String(), "--timeout=" + findInterval.String()}
-	pod := storepod.NewSpec(b.Spec.Store)
-	pod.Containers = []corev1.Container{newBackupContainer(b, "find", in.BackupImage, append(args, storepod.AccessArgs(b.Spec.Store)...)...)}
+	pod := backuppod.NewSpec(b.Spec.Store)
+	pod.Containers = []corev1.Container{newBackupContainer(b, "find", in.BackupImage, append(args, backuppod.AccessArgs(b.Spec.Store)...)...)}
 	job := newBackupJob(b, FindJobName(b.Name), pod, in)
 	job.Spec.ActiveDeadlineSeconds, job.Spec.TTLSecondsAfterFinished = new(int64(findInterval.Seconds())), new(int32(findInterval.Seconds()))
 	return job

@@ -12,7 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup/storepod"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/shape"
 )
 
@@ -74,6 +74,6 @@ func (in JobInputs) shapeJob(job *batchv1.Job, store v1alpha1.BackupStore, templ
 			settings.Env = append(settings.Env, proxy)
 		}
 	}
-	storepod.ApplySettings(job, store, settings)
+	backuppod.ApplySettings(job, store, settings)
 	return job
 }

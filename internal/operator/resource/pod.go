@@ -8,7 +8,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup/storepod"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/lib/shape"
 )
@@ -132,7 +132,7 @@ func newHTTPProbe(path string, periodSeconds, timeoutSeconds, failureThreshold i
 
 // buildVolumes returns the volumes of the pod template. The StatefulSet controller adds the PVC's volume.
 func buildVolumes(in Inputs) []corev1.Volume {
-	podVolumes := []corev1.Volume{storepod.SecretVolume(volumeTLS, pki.MemberTLS.SecretName(in.Cluster.Name))}
+	podVolumes := []corev1.Volume{backuppod.SecretVolume(volumeTLS, pki.MemberTLS.SecretName(in.Cluster.Name))}
 	if in.Cluster.Spec.Storage.Ephemeral != nil {
 		podVolumes = append(podVolumes, corev1.Volume{
 			Name: ClaimTemplateName(Epoch(in.Cluster)), VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}},

@@ -13,7 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup/storepod"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/pki"
 )
@@ -146,9 +146,9 @@ func restoreSelector(cluster string) map[string]string {
 // operator would recreate an expired Job, and the new Job might select a newer backup.
 func VerificationJob(r *v1alpha1.EtcdRestore, from RestoreFrom, in JobInputs) *batchv1.Job {
 	args := append([]string{"read", "--timeout=" + restoreDeadline.String()}, from.selectorArgs()...)
-	pod := storepod.NewSpec(from.Store)
-	read := storepod.NewContainer(from.Store, from.Job, ContainerRead, in.BackupImage, append(args, storepod.AccessArgs(from.Store)...)...)
-	pod.Volumes = append(pod.Volumes, storepod.MountAgeKeys(from.Encryption, &read)...)
+	pod := backuppod.NewSpec(from.Store)
+	read := backuppod.NewContainer(from.Store, from.Job, ContainerRead, in.BackupImage, append(args, backuppod.AccessArgs(from.Store)...)...)
+	pod.Volumes = append(pod.Volumes, backuppod.MountAgeKeys(from.Encryption, &read)...)
 	pod.Containers = []corev1.Container{read}
 	job := newRestoreJob(r, VerificationJobName(r.Name), mergeMaps(ownedLabels(r.Spec.ClusterName), map[string]string{labelComponent: "proof"}), pod)
 	job.Spec.TTLSecondsAfterFinished = nil
@@ -181,11 +181,11 @@ func SendJob(c *v1alpha1.EtcdCluster, owner Object, from RestoreFrom, volumeIDs 
 	}
 	slices.Sort(targets)
 	args = append(args, "--volumes="+strings.Join(targets, ","), "--control-tls="+mountControl)
-	args = append(args, storepod.AccessArgs(from.Store)...)
-	pod := storepod.NewSpec(from.Store)
-	send := storepod.NewContainer(from.Store, from.Job, ContainerSend, in.BackupImage, args...)
-	controlTLS := storepod.SecretVolume(volumeControl, pki.OperatorTLS.SecretName(c.Name), "restore.crt", "restore.key", "control-ca.crt")
-	pod.Volumes = slices.Concat(pod.Volumes, mountReadOnly(&send, mountControl, controlTLS), storepod.MountAgeKeys(from.Encryption, &send))
+	args = append(args, backuppod.AccessArgs(from.Store)...)
+	pod := backuppod.NewSpec(from.Store)
+	send := backuppod.NewContainer(from.Store, from.Job, ContainerSend, in.BackupImage, args...)
+	controlTLS := backuppod.SecretVolume(volumeControl, pki.OperatorTLS.SecretName(c.Name), "restore.crt", "restore.key", "control-ca.crt")
+	pod.Volumes = slices.Concat(pod.Volumes, mountReadOnly(&send, mountControl, controlTLS), backuppod.MountAgeKeys(from.Encryption, &send))
 	pod.Containers = []corev1.Container{send}
 	job := newRestoreJob(owner, SendJobName(owner), mergeMaps(ownedLabels(c.Name), restoreSelector(c.Name)), pod)
 	if isBootstrap {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/storepod"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 )
 
 const (
@@ -59,9 +59,9 @@ func StoreCheckJob(s *v1alpha1.EtcdBackupSchedule, r StoreCheckRequest, in JobIn
 	if len(r.ExpectedBackups) > 0 {
 		args = append(args, argExpect+strings.Join(r.ExpectedBackups, ","))
 	}
-	args = append(args, storepod.AccessArgs(t.Store)...)
-	pod := storepod.NewSpec(t.Store)
-	pod.Containers = []corev1.Container{storepod.NewContainer(t.Store, t.Job, ContainerStoreCheck, in.BackupImage, args...)}
+	args = append(args, backuppod.AccessArgs(t.Store)...)
+	pod := backuppod.NewSpec(t.Store)
+	pod.Containers = []corev1.Container{backuppod.NewContainer(t.Store, t.Job, ContainerStoreCheck, in.BackupImage, args...)}
 	job := newStoreJob(s, v1alpha1.KindEtcdBackupSchedule, StoreCheckJobName(s.Name), backupLabels(v1alpha1.LabelSchedule, s.Name), storeCheckDeadline, pod)
 	return in.shapeJob(job, t.Store, t.Job)
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/storepod"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 )
 
 // newStoreJob builds a Job that accesses a store. The Job is controlled by owner, whose kind is given.
@@ -48,7 +48,7 @@ func mountReadOnly(c *corev1.Container, path string, volume corev1.Volume) []cor
 }
 
 // StorePVCName returns the name of the PVC of a volume:// store, or "" for any other store.
-func StorePVCName(store v1alpha1.BackupStore) string { return storepod.PVCName(store) }
+func StorePVCName(store v1alpha1.BackupStore) string { return backuppod.PVCName(store) }
 
 // fenceTolerance allows for clock skew between the operator and a node.
 const fenceTolerance = 10 * time.Minute

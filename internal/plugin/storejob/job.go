@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/storepod"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/podstatus"
 	"github.com/quorate/quorate/internal/lib/shape"
@@ -36,19 +36,19 @@ const (
 func (s *Settings) Build(namespace, namePrefix string, timeout time.Duration, args ...string) *batchv1.Job {
 	labels := map[string]string{"app.kubernetes.io/name": "etcd", "app.kubernetes.io/part-of": "quorate", labelComponent: componentBackup}
 	maps.Copy(labels, session.CreatedByLabels)
-	args = slices.Concat(args, []string{"--timeout=" + timeout.String()}, storepod.AccessArgs(s.Store))
-	pod := corev1.PodTemplateSpec{Spec: storepod.NewSpec(s.Store)}
+	args = slices.Concat(args, []string{"--timeout=" + timeout.String()}, backuppod.AccessArgs(s.Store))
+	pod := corev1.PodTemplateSpec{Spec: backuppod.NewSpec(s.Store)}
 	pod.Labels, pod.Annotations = maps.Clone(labels), map[string]string{podstatus.DefaultContainerAnnotation: ContainerName}
 	pod.Labels[labelManagedBy] = "quorate" // The NetworkPolicy that lets Jobs reach the store selects this label.
-	pod.Spec.Containers = []corev1.Container{storepod.NewContainer(s.Store, s.Job, ContainerName, s.Image, args...)}
-	pod.Spec.Volumes = append(pod.Spec.Volumes, storepod.MountAgeKeys(s.Encryption, &pod.Spec.Containers[0])...)
+	pod.Spec.Containers = []corev1.Container{backuppod.NewContainer(s.Store, s.Job, ContainerName, s.Image, args...)}
+	pod.Spec.Volumes = append(pod.Spec.Volumes, backuppod.MountAgeKeys(s.Encryption, &pod.Spec.Containers[0])...)
 	job := &batchv1.Job{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: namePrefix, Labels: labels},
 		Spec: batchv1.JobSpec{
 			BackoffLimit: new(int32(0)), ActiveDeadlineSeconds: new(int64(timeout.Seconds())), TTLSecondsAfterFinished: new(int32(60)), Template: pod,
 		},
 	}
-	storepod.ApplySettings(job, s.Store, shape.ForJob(s.Defaults, s.Job))
+	backuppod.ApplySettings(job, s.Store, shape.ForJob(s.Defaults, s.Job))
 	return job
 }
 
@@ -92,7 +92,7 @@ func ReadResult(job *batchv1.Job, end *corev1.ContainerStateTerminated, summary 
 		return result, fmt.Errorf("the Job ended with code %d (%s) and no result. Check its memory limit, and that --image is of this release",
 			end.ExitCode, end.Reason)
 	case result.Reason != "":
-		return result, fmt.Errorf("%s (%s): %s", summary, result.Reason, bounds.SanitizeText(storepod.WithStoreURL(job, result.Message)))
+		return result, fmt.Errorf("%s (%s): %s", summary, result.Reason, bounds.SanitizeText(backuppod.WithStoreURL(job, result.Message)))
 	}
 	return result, nil
 }

@@ -156,7 +156,9 @@ func mergeLogs(sources []*logSource, emit func(logLine)) {
 const logFlushInterval = 300 * time.Millisecond
 
 // followLogs streams the lines after the last printed line of each member, until ctx is canceled.
-func followLogs(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, printer logPrinter, lastPrinted map[string]time.Time, start time.Time) error {
+func followLogs(
+	ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, printer logPrinter, lastPrinted map[string]time.Time, start time.Time,
+) error {
 	lines := make(chan logLine)
 	followed := map[string]bool{}
 	followNewPods := func() {

@@ -1,5 +1,5 @@
-// Package storepod builds the parts of a pod that give cmd/backup access to a store, for the operator and the plugin.
-package storepod
+// Package backuppod builds the parts of a pod that give cmd/backup access to a store, for the operator and the plugin.
+package backuppod
 
 import (
 	"strconv"
