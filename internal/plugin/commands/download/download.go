@@ -58,6 +58,6 @@ func save(ctx context.Context, sess *session.Session, d *storejob.Download, path
 		return fmt.Errorf("%w. The verified snapshot is %s", err, partial)
 	}
 	fmt.Fprintf(sess.Out, "Saved %s and verified its SHA-256. The file is not encrypted.\n", path)
-	fmt.Fprintf(sess.Out, "To browse it: kubectl quorate ui%s\n", output.FormatFlag("--snapshot", path))
+	fmt.Fprintf(sess.Out, "To browse it: kubectl quorate ui %s\n", output.FormatFlag("--snapshot", path))
 	return nil
 }

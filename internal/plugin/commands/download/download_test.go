@@ -67,7 +67,11 @@ func runDownload(t *testing.T, path string, content io.Reader, reason backupform
 	d, err := storejob.PrepareDownload(t.Context(), sess, "etcdbackup/first", "")
 	plugintest.Must(t, err)
 	d.Dial = func(context.Context, string) (net.Conn, error) { return net.Dial("tcp", listener.Addr().String()) }
-	err = save(t.Context(), sess, d, path)
+	var out strings.Builder
+	sess.Out = &out
+	if err = save(t.Context(), sess, d, path); err == nil && !strings.Contains(out.String(), "kubectl quorate ui --snapshot "+path) {
+		t.Errorf("the output has no command that opens the file: %s", &out)
+	}
 	if plugintest.CountObjects(t, sess, &batchv1.JobList{}) != 0 {
 		t.Error("the Job remains")
 	}
