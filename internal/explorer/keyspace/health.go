@@ -49,9 +49,13 @@ func (c *Client) Health(ctx context.Context) (health.Cluster, error) {
 	return health.Assess(reports), nil
 }
 
+const connectionClosed = "the connection was closed before etcd answered"
+
 // transportNoise removes gRPC's wrapping from the cause of a connection error.
 var transportNoise = strings.NewReplacer(
 	"rpc error: code = Unavailable desc = ", "", "last connection error: ", "", "connection error: desc = ", "", "transport: ", "",
+	// A port-forward to a stopped member opens, and then closes. That is no problem of authentication.
+	"authentication handshake failed: io: read/write on closed pipe", connectionClosed, "authentication handshake failed: EOF", connectionClosed,
 	"Error while dialing: ", "", `\"`, `"`, `"`, "")
 
 // DescribeConnectionError returns the cause of err for display.

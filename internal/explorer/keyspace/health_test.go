@@ -2,6 +2,7 @@ package keyspace
 
 import (
 	"context"
+	"crypto/tls"
 	"net"
 	"sync/atomic"
 	"testing"
@@ -74,5 +75,19 @@ func checkHealth(t *testing.T, c *Client) {
 	must(t, err)
 	if m := h.Members[0]; m.Quota != 2<<30 || m.Commit.Count == 0 || len(h.Alarms) != 1 || h.Alarms[0].Name != "NOSPACE" || h.Alarms[0].Member != "a" {
 		t.Errorf("got %+v", h)
+	}
+}
+
+func TestClosedPortForwardIsNoAuthenticationError(t *testing.T) {
+	t.Parallel()
+	dial := func(context.Context, string) (net.Conn, error) {
+		local, remote := net.Pipe()
+		return local, remote.Close()
+	}
+	c, err := Open(t.Context(), Target{Endpoints: []string{"https://demo-0:2379"}, TLS: &tls.Config{MinVersion: tls.VersionTLS13}, Dial: dial})
+	must(t, err)
+	defer c.Close()
+	if _, err := c.Health(t.Context()); err == nil || DescribeConnectionError(err) != connectionClosed {
+		t.Errorf("got %v", err)
 	}
 }
