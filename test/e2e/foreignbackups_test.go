@@ -66,7 +66,7 @@ func TestForeignBackups(t *testing.T) {
 	foreign.delete()
 	kubectl(t, "-n", otherNS.name, "delete", "pvc", "-l", v1alpha1.LabelCluster+"=demo") // On its old volumes, it would keep its timeline.
 	foreign = otherNS.createReadyCluster("demo", 1)
-	foreign.createBackup("again", backupStore).waitForComplete()
+	foreign.createBackup("again", backupStore).waitFor(v1alpha1.ConditionComplete)
 	source := v1alpha1.RestoreSource{Store: &backupStore, ClusterName: "demo"}
 	restored := otherNS.createCluster("restored", 1, withBootstrapFrom(source))
 	empty := foreign.object().Status.ClusterID
