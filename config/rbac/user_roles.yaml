@@ -10,7 +10,8 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
 - apiGroups: [etcd.quorate.dev]
-  resources: [etcdclusters, etcdclusters/status, etcdclusters/scale, etcdbackups, etcdbackups/status, etcdbackupschedules, etcdbackupschedules/status, etcdrestores, etcdrestores/status]
+  resources: [etcdclusters, etcdclusters/status, etcdclusters/scale, etcdbackups, etcdbackups/status, etcdbackupschedules, etcdbackupschedules/status,
+    etcdrestores, etcdrestores/status, etcdusers, etcdusers/status]
   verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -22,7 +23,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
 - apiGroups: [etcd.quorate.dev]
-  resources: [etcdclusters, etcdbackups, etcdbackupschedules, etcdrestores]
+  resources: [etcdclusters, etcdbackups, etcdbackupschedules, etcdrestores, etcdusers]
   verbs: [create, update, patch, delete, deletecollection]
 - apiGroups: [etcd.quorate.dev]
   resources: [etcdclusters/scale]

@@ -32,6 +32,7 @@ rules:
   - etcdbackups.etcd.quorate.dev
   - etcdbackupschedules.etcd.quorate.dev
   - etcdrestores.etcd.quorate.dev
+  - etcdusers.etcd.quorate.dev
   verbs: [get, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
