@@ -146,9 +146,9 @@ const (
 	// BadConfig: etcd does not accept the new settings. Members keep running with the old ones.
 	// Next: Correct the field that the message names.
 	BadConfig Reason = "BadConfig"
-	// IncompatibleVersion: etcd cannot move from the running version to spec.version in one step, or cannot read the data
-	// of the backup. Nothing restarts.
-	// Next: Set spec.version as the message describes: docs/upgrade.md.
+	// IncompatibleVersion: a member cannot be prepared for the next etcd version, or etcd cannot read the data of the
+	// backup. Nothing restarts.
+	// Next: Do what the message says: docs/upgrade.md.
 	IncompatibleVersion Reason = "IncompatibleVersion"
 	// UpdatingPods: labels, annotations or resources of running pods are being updated without a restart.
 	// Next: Wait. If a node has too few resources, free some or request less. If a memory limit is below the member's

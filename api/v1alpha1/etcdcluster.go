@@ -80,7 +80,8 @@ type EtcdClusterSpec struct {
 	Replicas int32 `json:"replicas,omitempty"`
 
 	// Version of etcd to run, such as "3.7.3": three numbers without a leading
-	// "v". No default. An upgrade moves one minor release at a time.
+	// "v". No default. If etcd cannot change to it directly, the members go
+	// through the versions in status.versionPath.
 	// +kubebuilder:validation:XValidation:rule=`self.matches('^(0|[1-9][0-9]{0,2})[.](0|[1-9][0-9]{0,2})[.](0|[1-9][0-9]{0,3})$')`,message="spec.version must be three numbers such as 3.7.3, without a leading v"
 	// +kubebuilder:validation:MaxLength=16
 	// +required

@@ -26,6 +26,15 @@ type EtcdClusterStatus struct {
 	// +optional
 	Version string `json:"version,omitempty"`
 
+	// The etcd versions that the members have yet to reach, in order, such as
+	// ["3.6.16", "3.7.3"]. The last is spec.version. Empty unless the version is
+	// changing.
+	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:items:MaxLength=32
+	// +listType=atomic
+	// +optional
+	VersionPath []string `json:"versionPath,omitempty"`
+
 	// Name of the leader's pod. Empty while there is no leader.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
