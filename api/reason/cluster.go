@@ -294,6 +294,8 @@ const (
 	BackupRecent Reason = "BackupRecent"
 	// CertificatesValid: all certificates are valid. The message shows when the first one expires.
 	CertificatesValid Reason = "CertificatesValid"
+	// ClientCertificatesOptional: all connections use TLS. Clients authenticate with a certificate, or with a password alone.
+	ClientCertificatesOptional Reason = "ClientCertificatesOptional"
 	// DrillFailed: there is a recent verified backup, but the last drill failed to restore it.
 	// Next: Fix the cause that the message gives, or wait for the schedule's next backup: docs/backup.md#drills.
 	DrillFailed Reason = "DrillFailed"

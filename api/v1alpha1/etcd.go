@@ -10,15 +10,15 @@ import (
 //
 // +kubebuilder:validation:XValidation:rule=`![(has(self.heartbeatInterval) ? self.heartbeatInterval : '100ms'), (has(self.electionTimeout) ? self.electionTimeout : '1000ms')].all(d, d.matches('^([0-9]{1,5}ms|[0-9]{1,2}([.][0-9]{1,3})?s)$')) || duration((has(self.electionTimeout) ? self.electionTimeout : '1000ms')).getMilliseconds() >= 5 * duration((has(self.heartbeatInterval) ? self.heartbeatInterval : '100ms')).getMilliseconds()`,message="spec.etcd.electionTimeout (1000ms when not set) must be at least five times spec.etcd.heartbeatInterval (100ms when not set), or a late heartbeat can trigger an election; raise electionTimeout"
 type EtcdConfiguration struct {
-	// Maximum size of etcd's database, such as 4Gi, or in bytes; between 16Mi and 8Gi, and at
+	// Maximum size of etcd's database, such as 4Gi, or in bytes; between 16Mi and 128Gi, and at
 	// least 512Mi below `storage.size`. Default: (`storage.size` - 512Mi) / 2, at most 8Gi.
 	// When the database reaches it, etcd rejects writes until the database is compacted and
-	// defragmented.
+	// defragmented. etcd advises at most 8Gi; above that, the condition Ready has a warning.
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:Pattern=`^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$`
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule=`string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')`,message="spec.etcd.quotaBackend must be a whole number of bytes, with or without a suffix, such as 4Gi"
-	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$') || (quantity(string(self)).compareTo(quantity('16Mi')) >= 0 && quantity(string(self)).compareTo(quantity('8Gi')) <= 0)`,message="spec.etcd.quotaBackend must be between 16Mi and 8Gi, because larger databases take too long to copy and to open; store less data in one cluster"
+	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$') || (quantity(string(self)).compareTo(quantity('16Mi')) >= 0 && quantity(string(self)).compareTo(quantity('128Gi')) <= 0)`,message="spec.etcd.quotaBackend must be between 16Mi and 128Gi, because larger databases take too long to copy and to open; store less data in one cluster"
 	// +optional
 	QuotaBackend *resource.Quantity `json:"quotaBackend,omitempty"`
 
@@ -55,13 +55,14 @@ type EtcdConfiguration struct {
 	// +optional
 	ElectionTimeout *metav1.Duration `json:"electionTimeout,omitempty"`
 
-	// Largest request that etcd accepts, such as 1536Ki, or in bytes; between 64Ki and 10Mi.
-	// Default: 1536Ki. Large requests delay all other requests.
+	// Largest request that etcd accepts, such as 1536Ki, or in bytes; between 64Ki and 64Mi.
+	// Default: 1536Ki. Large requests delay all other requests. etcd advises at most 10Mi;
+	// above that, the condition Ready has a warning.
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:Pattern=`^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$`
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule=`string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')`,message="spec.etcd.maxRequestBytes must be a whole number of bytes, with or without a suffix, such as 1536Ki"
-	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$') || (quantity(string(self)).compareTo(quantity('64Ki')) >= 0 && quantity(string(self)).compareTo(quantity('10Mi')) <= 0)`,message="spec.etcd.maxRequestBytes must be between 64Ki and 10Mi, because larger requests delay all others"
+	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$') || (quantity(string(self)).compareTo(quantity('64Ki')) >= 0 && quantity(string(self)).compareTo(quantity('64Mi')) <= 0)`,message="spec.etcd.maxRequestBytes must be between 64Ki and 64Mi, because larger requests delay all others"
 	// +optional
 	MaxRequestBytes *resource.Quantity `json:"maxRequestBytes,omitempty"`
 

@@ -8,6 +8,9 @@ package v1alpha1
 // +kubebuilder:validation:XValidation:rule=`!has(self.disabled) || !self.disabled || (!has(self.validity) && !has(self.renewBefore))`,message="spec.tls.validity and spec.tls.renewBefore have no effect while spec.tls.disabled is true; remove them"
 // +kubebuilder:validation:XValidation:rule=`!has(self.renewBefore) || !isDuration(self.renewBefore) || (has(self.validity) ? !isDuration(self.validity) || seconds(self.renewBefore) < seconds(self.validity) : seconds(self.renewBefore) < seconds('2160h'))`,fieldPath=".renewBefore",message="spec.tls.renewBefore must be less than spec.tls.validity (2160h when that is not set); lower it"
 // +kubebuilder:validation:XValidation:rule=`!has(self.serverNames) || (!has(self.secretRefs) && (!has(self.disabled) || !self.disabled))`,message="spec.tls.serverNames has no effect with spec.tls.secretRefs, where you issue the certificates, or while spec.tls.disabled is true; remove it"
+// +kubebuilder:validation:XValidation:rule=`!has(self.disabled) || !self.disabled || (!has(self.minVersion) && !has(self.cipherSuites) && !has(self.clientCertificates))`,message="spec.tls.minVersion, spec.tls.cipherSuites and spec.tls.clientCertificates have no effect while spec.tls.disabled is true; remove them"
+// +kubebuilder:validation:XValidation:rule=`!has(self.cipherSuites) || !has(self.minVersion) || self.minVersion != 'TLS1.3'`,fieldPath=".cipherSuites",message="spec.tls.cipherSuites has no effect with minVersion TLS1.3, whose cipher suites are fixed; remove it"
+// +kubebuilder:validation:XValidation:rule=`!has(self.cipherSuites) || has(self.secretRefs) || self.cipherSuites.exists(s, s.startsWith('TLS_ECDHE_ECDSA_'))`,fieldPath=".cipherSuites",message="spec.tls.cipherSuites must have an ECDSA suite, because the members' certificates have ECDSA keys; add TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"
 type TLS struct {
 	// Serve clients and peers in plain text, without authentication. Anyone who can reach the
 	// ports can read, change and delete all data. Default: false. In this release, you cannot
@@ -59,7 +62,55 @@ type TLS struct {
 	// +kubebuilder:validation:XValidation:rule=`isDuration(self) && seconds(self) >= seconds('1s') && seconds(self) <= seconds('8760h')`,message="spec.tls.authorityGrace must be between 1s and 8760h, in days, hours, minutes and seconds such as 72h"
 	// +optional
 	AuthorityGrace *Duration `json:"authorityGrace,omitempty"`
+
+	// Lowest TLS version on the client and peer ports: TLS1.2 or TLS1.3. Default: TLS1.2.
+	// Changing it restarts the members one at a time.
+	// +optional
+	MinVersion TLSVersion `json:"minVersion,omitempty"`
+
+	// Cipher suites for TLS 1.2 on the client and peer ports. Default: the six AEAD suites
+	// (GCM and CHACHA20). gRPC and HTTP/2 need one of those. TLS 1.3 is always offered, and its
+	// suites are fixed. Changing the list restarts the members one at a time.
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=10
+	// +listType=set
+	// +optional
+	CipherSuites []CipherSuite `json:"cipherSuites,omitempty"`
+
+	// Required, or Optional: a client may then log in with a password alone. While etcd's
+	// authentication is off, members still refuse clients without a certificate. A certificate
+	// that a client presents is always verified. Default: Required. Changing it restarts the
+	// members one at a time.
+	// +optional
+	ClientCertificates ClientCertificatePolicy `json:"clientCertificates,omitempty"`
 }
+
+// TLSVersion is a version of the TLS protocol, named as in etcd's flags.
+// +kubebuilder:validation:Enum="TLS1.2";"TLS1.3"
+type TLSVersion string
+
+const (
+	// TLSVersion12 is TLS 1.2.
+	TLSVersion12 TLSVersion = "TLS1.2"
+	// TLSVersion13 is TLS 1.3.
+	TLSVersion13 TLSVersion = "TLS1.3"
+)
+
+// CipherSuite is the IANA name of a cipher suite for TLS 1.2.
+// +kubebuilder:validation:MaxLength=64
+// +kubebuilder:validation:Enum=TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256;TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384;TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256;TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA;TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA;TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256;TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384;TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256;TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA;TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA
+type CipherSuite string
+
+// ClientCertificatePolicy specifies whether clients must present a certificate.
+// +kubebuilder:validation:Enum=Required;Optional
+type ClientCertificatePolicy string
+
+const (
+	// ClientCertificatesRequired refuses the TLS handshake of a client without a certificate.
+	ClientCertificatesRequired ClientCertificatePolicy = "Required"
+	// ClientCertificatesOptional also serves clients that log in with a password alone.
+	ClientCertificatesOptional ClientCertificatePolicy = "Optional"
+)
 
 // IssuerReference names a cert-manager issuer.
 type IssuerReference struct {
