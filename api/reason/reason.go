@@ -1,4 +1,4 @@
-// Package reason declares the reasons in the conditions and Events of EtcdCluster and EtcdRestore, and some of EtcdBackup.
+// Package reason declares the reasons in the conditions and Events of EtcdCluster, EtcdRestore and EtcdUser, and some of EtcdBackup.
 // Programs compare these values. Messages are for people, and may change in any release.
 //
 // docs/conditions.md is generated from the comment of each constant. The text after "Next:" is the advice to the user.

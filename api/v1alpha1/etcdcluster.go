@@ -60,6 +60,7 @@ type EtcdClusterList struct {
 
 // EtcdClusterSpec is the desired state of a cluster.
 //
+// +kubebuilder:validation:XValidation:rule=`!has(self.auth) || !has(self.tls) || !has(self.tls.disabled) || !self.tls.disabled`,fieldPath=".auth",message="spec.auth requires TLS, because Quorate authenticates with a certificate; remove spec.auth, or create a cluster without spec.tls.disabled"
 // +kubebuilder:validation:XValidation:rule=`(has(self.tls) && has(self.tls.disabled) && self.tls.disabled) == (has(oldSelf.tls) && has(oldSelf.tls.disabled) && oldSelf.tls.disabled)`,fieldPath=".tls",message="spec.tls.disabled cannot change while the cluster exists: that is not supported by this release of Quorate; set it back, or create a new cluster"
 // +kubebuilder:validation:XValidation:rule=`(has(self.tls) && has(self.tls.secretRefs)) == (has(oldSelf.tls) && has(oldSelf.tls.secretRefs)) && (!has(self.tls) || !has(self.tls.secretRefs) || self.tls.secretRefs == oldSelf.tls.secretRefs)`,fieldPath=".tls",message="spec.tls.secretRefs is immutable, because running members trust the CA that they started with: it cannot be added, changed or removed; set it back and renew the certificates in the Secrets, or create a new cluster and copy the data"
 // +kubebuilder:validation:XValidation:rule=`!has(self.etcd) || !has(self.etcd.quotaBackend) || !has(self.storage.size) || ![string(self.etcd.quotaBackend), string(self.storage.size)].all(q, q.matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')) || quantity(string(self.etcd.quotaBackend)).add(quantity('512Mi')).compareTo(quantity(string(self.storage.size))) <= 0`,fieldPath=".etcd",message="spec.etcd.quotaBackend must be at least 512Mi below spec.storage.size, which also holds the write-ahead log and snapshots; lower the quota or raise the size"
@@ -96,6 +97,11 @@ type EtcdClusterSpec struct {
 	// the field.
 	// +optional
 	TLS TLS `json:"tls,omitzero"`
+
+	// etcd's own authentication, which EtcdUsers need. It requires TLS. Default: Quorate leaves
+	// authentication and all users as they are.
+	// +optional
+	Auth *Auth `json:"auth,omitempty"`
 
 	// Who can connect to the client and metrics ports, if the network enforces
 	// NetworkPolicies. Open: anyone, even in a namespace that denies by default. Restricted:

@@ -21,6 +21,9 @@ const KindEtcdBackupSchedule = "EtcdBackupSchedule"
 // KindEtcdRestore is the kind of EtcdRestore objects.
 const KindEtcdRestore = "EtcdRestore"
 
+// KindEtcdUser is the kind of EtcdUser objects.
+const KindEtcdUser = "EtcdUser"
+
 var (
 	// GroupVersion is the group and version of the types of this package.
 	GroupVersion = schema.GroupVersion{Group: GroupName, Version: "v1alpha1"}
@@ -37,7 +40,7 @@ var (
 
 func addKnownTypes(scheme *runtime.Scheme) error {
 	scheme.AddKnownTypes(GroupVersion, &EtcdCluster{}, &EtcdClusterList{}, &EtcdBackup{}, &EtcdBackupList{},
-		&EtcdBackupSchedule{}, &EtcdBackupScheduleList{}, &EtcdRestore{}, &EtcdRestoreList{})
+		&EtcdBackupSchedule{}, &EtcdBackupScheduleList{}, &EtcdRestore{}, &EtcdRestoreList{}, &EtcdUser{}, &EtcdUserList{})
 	metav1.AddToGroupVersion(scheme, GroupVersion)
 	return nil
 }

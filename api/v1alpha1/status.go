@@ -71,12 +71,16 @@ type EtcdClusterStatus struct {
 	Members []MemberStatus `json:"members,omitempty"`
 
 	// The cluster's conditions: Ready, QuorumAvailable, Progressing, Stalled, BackupHealthy,
-	// CertificatesValid and Secured.
+	// CertificatesValid, Secured, and AuthReady if `spec.auth.enabled` is set.
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=map
 	// +listMapKey=type
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
+
+	// The state of etcd's authentication. Not set without `spec.auth.enabled`.
+	// +optional
+	Auth *AuthStatus `json:"auth,omitempty"`
 
 	// IDs of the members whose data differed from that of a majority, until a later
 	// comparison clears them. After a loss of quorum, other members are preferred as the survivor.

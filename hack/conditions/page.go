@@ -36,6 +36,11 @@ var sections = []section{
 		"EtcdRestore", "An EtcdRestore has the condition `Complete`. While the restore runs, the condition also uses the reasons of the EtcdCluster.",
 		[]string{"api/reason/restore.go"}, allConstants,
 	},
+	{
+		"EtcdUser", "An EtcdUser has the conditions `Ready` and `Stalled`. They also use `ClusterNotFound`, `Paused`, `Hibernated` and `NameTaken`. " +
+			"`AuthReady` and `Ready` of an EtcdCluster use these reasons too.",
+		[]string{"api/reason/user.go"}, allConstants,
+	},
 	{"EtcdBackup", "", []string{backupConditionsFile}, []string{"Condition"}},
 	{"", "", []string{"api/reason/backup.go", "internal/operator/backupplan/decision.go"}, reasonPrefixes},
 	{"", "When the Job of a backup or a restore fails, it reports one of these reasons:", []string{"internal/backup/backupformat/reason.go"}, allConstants},

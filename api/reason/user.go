@@ -1,0 +1,36 @@
+package reason
+
+// Reasons of an EtcdUser, and of the condition AuthReady of an EtcdCluster.
+const (
+	// UserReady: etcd has the user with its permissions, and the Secret has its credentials.
+	UserReady Reason = "UserReady"
+	// AuthEnabled: authentication is on, and the users in etcd match the EtcdUsers.
+	AuthEnabled Reason = "AuthEnabled"
+	// AuthDisabled: spec.auth.enabled of the EtcdCluster is not true.
+	// Next: To use EtcdUsers, set it to true: docs/users.md.
+	AuthDisabled Reason = "AuthDisabled"
+	// ReconcilingUsers: Quorate is changing users in etcd, or their Secrets.
+	ReconcilingUsers Reason = "ReconcilingUsers"
+	// ClusterUnavailable: the EtcdCluster has not formed yet, has no quorum, or is being deleted.
+	// Next: If this lasts, read the conditions of the EtcdCluster.
+	ClusterUnavailable Reason = "ClusterUnavailable"
+	// UsersExist: spec.auth.enabled is false, but the cluster has EtcdUsers, whose certificates would get access to all keys.
+	// Next: Delete the EtcdUsers, or set spec.auth.enabled to true.
+	UsersExist Reason = "UsersExist"
+	// OperatorNotRoot: the certificate in spec.tls.secretRefs.client does not have the common name root, so authentication
+	// would lock Quorate out.
+	// Next: Reissue that certificate with the common name root.
+	OperatorNotRoot Reason = "OperatorNotRoot"
+	// TooManyUsers: the cluster has more than 500 EtcdUsers, or etcd's list of users or roles exceeds 64 KiB.
+	// Next: Delete unused users, or use another cluster.
+	TooManyUsers Reason = "TooManyUsers"
+	// NoClientCA: Quorate cannot issue a certificate, because the cluster uses spec.tls.secretRefs or has lost its client CA.
+	// Next: With secretRefs, use credentials: Password. Otherwise read the conditions of the EtcdCluster.
+	NoClientCA Reason = "NoClientCA"
+	// SecretRejected: the API server rejects the Secret of an EtcdUser, for example because of a quota or a policy.
+	// Next: Fix the cause that the message names. Quorate tries again.
+	SecretRejected Reason = "SecretRejected"
+	// AuthRequestFailed: a request to read or change the users in etcd failed.
+	// Next: Quorate tries again. If this lasts, fix the cause that the message names.
+	AuthRequestFailed Reason = "AuthRequestFailed"
+)

@@ -1,0 +1,176 @@
+package v1alpha1
+
+import (
+	"regexp"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// EtcdUser gives an application access to an EtcdCluster that has `spec.auth.enabled: true`. Quorate creates
+// a user and a role in etcd, and the Secret CLUSTER-user-NAME with the credentials. Deleting the EtcdUser
+// revokes them and ends their watches. The keys stay.
+//
+// +kubebuilder:object:root=true
+// +kubebuilder:resource:path=etcdusers,singular=etcduser,categories=quorate,scope=Namespaced
+// +kubebuilder:subresource:status
+// +kubebuilder:printcolumn:name=Cluster,type=string,JSONPath=`.spec.clusterName`,description="The EtcdCluster."
+// +kubebuilder:printcolumn:name=Ready,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`,description="Whether etcd has the user, and the Secret has its credentials."
+// +kubebuilder:printcolumn:name=Secret,type=string,JSONPath=`.status.secretName`,description="The Secret with the credentials."
+// +kubebuilder:printcolumn:name=Reason,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`,description="Why the user is ready or not."
+// +kubebuilder:printcolumn:name=Age,type=date,JSONPath=`.metadata.creationTimestamp`,description="Time since the object was created."
+// +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 63",fieldPath=".metadata",reason=FieldValueInvalid,message="metadata.name must be at most 63 characters, because it is part of the name of a Secret; choose a shorter name"
+type EtcdUser struct {
+	metav1.TypeMeta `json:",inline"`
+
+	// Standard object metadata. The name must have at most 63 characters.
+	// +optional
+	metav1.ObjectMeta `json:"metadata,omitempty"`
+
+	// The cluster, the kind of credentials, and the permissions.
+	// +required
+	Spec EtcdUserSpec `json:"spec"`
+
+	// Whether the user is ready, and where its credentials are.
+	// +kubebuilder:default={}
+	// +optional
+	Status EtcdUserStatus `json:"status,omitzero"`
+}
+
+// EtcdUserList is a list of EtcdUser objects.
+//
+// +kubebuilder:object:root=true
+type EtcdUserList struct {
+	metav1.TypeMeta `json:",inline"`
+
+	// Standard list metadata.
+	// +optional
+	metav1.ListMeta `json:"metadata,omitempty"`
+
+	// The users.
+	Items []EtcdUser `json:"items"`
+}
+
+// EtcdUserSpec is the desired state of a user.
+//
+// +kubebuilder:validation:XValidation:rule=`has(self.permissions) != (has(self.admin) && self.admin)`,message="specify exactly one of spec.permissions and spec.admin: true"
+type EtcdUserSpec struct {
+	// Name of the EtcdCluster in the same namespace. No default. Immutable.
+	// +kubebuilder:validation:XValidation:rule=`self == oldSelf`,message="spec.clusterName is immutable; create another EtcdUser for the other cluster"
+	// +kubebuilder:validation:Pattern=`^[a-z]([-a-z0-9]*[a-z0-9])?$`
+	// +kubebuilder:validation:MaxLength=52
+	// +required
+	ClusterName string `json:"clusterName"`
+
+	// How the application authenticates. Certificate: the Secret has ca.crt, tls.crt and tls.key, and
+	// the certificate names the user. Password: it also has username and password, and the certificate
+	// has no common name. JSON clients, such as Patroni and APISIX, need Password. Default: Certificate. Immutable.
+	// +kubebuilder:validation:XValidation:rule=`self == oldSelf`,message="spec.credentials is immutable, because an issued certificate stays valid; create another EtcdUser"
+	// +kubebuilder:default=Certificate
+	// +optional
+	Credentials Credentials `json:"credentials,omitempty"`
+
+	// The keys that the user may access, by prefix. At most 32. Changes apply at once, also to
+	// open watches. No default: set this or `admin`.
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=32
+	// +listType=map
+	// +listMapKey=prefix
+	// +optional
+	Permissions []Permission `json:"permissions,omitempty"`
+
+	// Whether the user has etcd's role root: all keys, compaction, snapshots, members and users.
+	// Default: false.
+	// +optional
+	Admin bool `json:"admin,omitempty"`
+}
+
+// Credentials specifies how a user authenticates.
+// +kubebuilder:validation:Enum=Certificate;Password
+type Credentials string
+
+const (
+	// CredentialsCertificate identifies the user by the common name of its certificate.
+	CredentialsCertificate Credentials = "Certificate"
+	// CredentialsPassword identifies the user by its name and a password.
+	CredentialsPassword Credentials = "Password"
+)
+
+// Permission grants access to all keys with a prefix.
+type Permission struct {
+	// The prefix, such as /orders/. End it with a separator: /orders also matches /orders-old.
+	// At most 200 characters. No default.
+	// +kubebuilder:validation:XValidation:rule=`self != ''`,message="prefix must not be empty, because that would match all keys; use a prefix such as /orders/, or spec.admin: true"
+	// +kubebuilder:validation:MaxLength=200
+	// +required
+	Prefix string `json:"prefix"`
+
+	// Read (get and watch), Write (put and delete) or ReadWrite. No default.
+	// +required
+	Access Access `json:"access"`
+}
+
+// Access is the kind of access to keys.
+// +kubebuilder:validation:Enum=Read;Write;ReadWrite
+type Access string
+
+const (
+	// AccessRead allows get and watch.
+	AccessRead Access = "Read"
+	// AccessWrite allows put and delete.
+	AccessWrite Access = "Write"
+	// AccessReadWrite allows both.
+	AccessReadWrite Access = "ReadWrite"
+)
+
+// EtcdUserStatus is the observed state of a user.
+type EtcdUserStatus struct {
+	// The generation that the operator last observed. It is -1 until the operator first sees
+	// the object, so that tools that wait for it do not report it as finished.
+	// +kubebuilder:default=-1
+	// +optional
+	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
+
+	// Name of the user and of its role in etcd. Set once the user has been ready.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	Username string `json:"username,omitempty"`
+
+	// Name of the Secret with the credentials. Set once the user has been ready.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	SecretName string `json:"secretName,omitempty"`
+
+	// The user's conditions: Ready, and Stalled while you have to act.
+	// +kubebuilder:validation:MaxItems=8
+	// +listType=map
+	// +listMapKey=type
+	// +optional
+	Conditions []metav1.Condition `json:"conditions,omitempty"`
+}
+
+// MaxUsers is the most EtcdUsers that one cluster can have. etcd returns all users in one response, whose size is limited.
+const MaxUsers = 500
+
+// Keys in the Secret of an EtcdUser with a password, in addition to ca.crt, tls.crt and tls.key.
+const (
+	SecretKeyUsername = "username"
+	SecretKeyPassword = "password"
+)
+
+// Username returns the name of the user and of its role in etcd: quorate-NAME-UID, with NAME shortened to fit a
+// common name of 64 characters. Because of the UID, the certificate of a deleted EtcdUser never names a user again.
+func (u *EtcdUser) Username() string {
+	const maxName = 19
+	return "quorate-" + u.Name[:min(len(u.Name), maxName)] + "-" + string(u.UID)
+}
+
+var managedUsername = regexp.MustCompile(`^quorate-[-.a-z0-9]{1,19}-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+
+// IsManagedUsername reports whether the name of a user or role in etcd has the form of EtcdUser.Username.
+func IsManagedUsername(name string) bool { return managedUsername.MatchString(name) }
+
+// SecretName returns the name of the Secret with the user's credentials.
+func (u *EtcdUser) SecretName() string { return UserSecretName(u.Spec.ClusterName, u.Name) }
+
+// UserSecretName returns the name of the Secret of an EtcdUser: CLUSTER-user-NAME.
+func UserSecretName(cluster, user string) string { return cluster + "-user-" + user }
