@@ -10,7 +10,8 @@ import (
 // the keys with the hash that the source cluster reported, then deletes the temporary
 // cluster. Only one drill runs at a time. It uses the source cluster's version, pod
 // template and settings, but not its compaction or its pod labels, which Services may
-// select.
+// select. For an external etcd, it uses the minor release of the backup, the pod settings in
+// `template.job`, and volumes of 8Gi in the default StorageClass.
 //
 // +kubebuilder:validation:XValidation:rule=`!has(self.interval) || !has(self.schedule)`,message="spec.drill.interval and spec.drill.schedule are mutually exclusive; specify only one"
 type BackupDrill struct {

@@ -14,6 +14,7 @@ import (
 // +kubebuilder:resource:path=etcdbackups,singular=etcdbackup,categories=quorate,scope=Namespaced
 // +kubebuilder:subresource:status
 // +kubebuilder:printcolumn:name=Cluster,type=string,JSONPath=`.spec.clusterName`,description="The EtcdCluster that is backed up."
+// +kubebuilder:printcolumn:name=External,type=string,priority=1,JSONPath=`.spec.external.secretName`,description="The Secret of the external etcd that is backed up."
 // +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Complete")].reason`,description="Complete, the current step, or why it failed."
 // +kubebuilder:printcolumn:name=Revision,type=integer,JSONPath=`.status.revision`,description="Every write up to this revision is in the backup."
 // +kubebuilder:printcolumn:name=Size,type=string,JSONPath=`.status.size`,description="Size of the database."
@@ -58,16 +59,24 @@ type EtcdBackupList struct {
 // EtcdBackupSpec specifies what to back up, and where to store it. Fields that determine
 // the stored data are immutable.
 //
-// +kubebuilder:validation:XValidation:rule=`self.clusterName == oldSelf.clusterName && self.store == oldSelf.store`,message="spec.clusterName and spec.store are immutable, because a backup cannot be moved; create another EtcdBackup"
+// +kubebuilder:validation:XValidation:rule=`(has(self.clusterName) ? self.clusterName : '') == (has(oldSelf.clusterName) ? oldSelf.clusterName : '') && self.store == oldSelf.store`,message="spec.clusterName and spec.store are immutable, because a backup cannot be moved; create another EtcdBackup"
 // +kubebuilder:validation:XValidation:rule=`has(self.encryption) == has(oldSelf.encryption) && (!has(self.encryption) || self.encryption == oldSelf.encryption)`,fieldPath=".encryption",message="spec.encryption is immutable, because the backup was written with it; create another EtcdBackup"
 // +kubebuilder:validation:XValidation:rule=`(has(self.compression) ? self.compression : 'Zstd') == (has(oldSelf.compression) ? oldSelf.compression : 'Zstd') && (has(self.verification) ? self.verification : 'Hash') == (has(oldSelf.verification) ? oldSelf.verification : 'Hash')`,message="spec.compression and spec.verification are immutable, because the backup was written with them; create another EtcdBackup"
 // +kubebuilder:validation:XValidation:rule=`has(self.signing) == has(oldSelf.signing) && (!has(self.signing) || self.signing == oldSelf.signing)`,fieldPath=".signing",message="spec.signing is immutable, because a backup's signature cannot be added, changed or removed; create another EtcdBackup"
+// +kubebuilder:validation:XValidation:rule=`has(self.clusterName) != has(self.external)`,message="set exactly one of spec.clusterName and spec.external"
+// +kubebuilder:validation:XValidation:rule=`!has(self.external) || !has(oldSelf.external) || self.external == oldSelf.external`,fieldPath=".external",message="spec.external is immutable, because it says where the data comes from; create another EtcdBackup"
+// +kubebuilder:validation:XValidation:rule=`!has(self.external) || has(self.external.verifyWith) || !has(self.verification) || self.verification != 'Restore'`,fieldPath=".external",message="verification Restore needs spec.external.verifyWith; set it to the minor release of that etcd, such as 3.6"
 type EtcdBackupSpec struct {
-	// Name of the EtcdCluster to back up, in the same namespace. No default.
+	// Name of the EtcdCluster to back up, in the same namespace. Set either this or `external`.
+	// +kubebuilder:validation:Pattern=`^[^.]*$`
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=52
-	// +required
-	ClusterName string `json:"clusterName"`
+	// +optional
+	ClusterName string `json:"clusterName,omitempty"`
+
+	// An etcd to back up that Quorate does not run. Set either this or `clusterName`.
+	// +optional
+	External *ExternalEtcd `json:"external,omitempty"`
 
 	// Whether to back up without a quorum, from the member with the most data. The backup then
 	// lacks writes that only other members have. You can set this later, on a backup that is

@@ -9,6 +9,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // +kubebuilder:resource:path=etcdbackupschedules,singular=etcdbackupschedule,categories=quorate,scope=Namespaced
 // +kubebuilder:subresource:status
 // +kubebuilder:printcolumn:name=Cluster,type=string,JSONPath=`.spec.clusterName`,description="The EtcdCluster that is backed up."
+// +kubebuilder:printcolumn:name=External,type=string,priority=1,JSONPath=`.spec.external.secretName`,description="The Secret of the external etcd that is backed up."
 // +kubebuilder:printcolumn:name=Schedule,type=string,JSONPath=`.spec.schedule`,description="The schedule, in cron format."
 // +kubebuilder:printcolumn:name=Suspend,type=boolean,JSONPath=`.spec.suspend`,description="Whether the schedule is suspended."
 // +kubebuilder:printcolumn:name=Last Success,type=date,JSONPath=`.status.lastSuccessfulTime`,description="Time since a backup of this schedule last completed and was verified."
@@ -56,13 +57,21 @@ type EtcdBackupScheduleList struct {
 // to keep it. Only one backup runs at a time. Runs that become due meanwhile are combined
 // into one backup, which starts afterwards. Missed runs are also combined into one.
 //
-// +kubebuilder:validation:XValidation:rule=`self.clusterName == oldSelf.clusterName`,message="spec.clusterName is immutable, because retention counts the backups of one cluster; create another EtcdBackupSchedule"
+// +kubebuilder:validation:XValidation:rule=`(has(self.clusterName) ? self.clusterName : '') == (has(oldSelf.clusterName) ? oldSelf.clusterName : '')`,message="spec.clusterName is immutable, because retention counts the backups of one cluster; create another EtcdBackupSchedule"
+// +kubebuilder:validation:XValidation:rule=`has(self.clusterName) != has(self.external)`,message="set exactly one of spec.clusterName and spec.external"
+// +kubebuilder:validation:XValidation:rule=`!has(self.external) || !has(oldSelf.external) || self.external.secretName == oldSelf.external.secretName`,fieldPath=".external.secretName",message="spec.external.secretName is immutable, because retention counts the backups under this name; create another EtcdBackupSchedule"
+// +kubebuilder:validation:XValidation:rule=`!has(self.external) || has(self.external.verifyWith) || !has(self.template.verification) || self.template.verification != 'Restore'`,fieldPath=".external",message="verification Restore needs spec.external.verifyWith; set it to the minor release of that etcd, such as 3.6"
 type EtcdBackupScheduleSpec struct {
-	// Name of the EtcdCluster to back up, in the same namespace. No default.
+	// Name of the EtcdCluster to back up, in the same namespace. Set either this or `external`.
+	// +kubebuilder:validation:Pattern=`^[^.]*$`
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=52
-	// +required
-	ClusterName string `json:"clusterName"`
+	// +optional
+	ClusterName string `json:"clusterName,omitempty"`
+
+	// An etcd to back up that Quorate does not run. Set either this or `clusterName`.
+	// +optional
+	External *ExternalEtcd `json:"external,omitempty"`
 
 	// When backups run, in five-field cron format (minute, hour, day of month, month, day of
 	// week), such as `30 2 * * *`, or one of @hourly, @daily, @weekly, @monthly and @yearly. A

@@ -262,9 +262,9 @@ type RestoreSource struct {
 	// +optional
 	Store *BackupStore `json:"store,omitempty"`
 
-	// Name of the cluster whose backups in `store` are used. Default: the name of this
-	// cluster.
-	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
+	// Name of the cluster whose backups in `store` are used, or external.SECRETNAME for an etcd
+	// that Quorate does not run. Default: the name of this cluster.
+	// +kubebuilder:validation:Pattern=`^(external[.])?[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
 	// +kubebuilder:validation:MaxLength=63
 	// +optional
 	ClusterName string `json:"clusterName,omitempty"`

@@ -46,7 +46,7 @@ const (
 	// EtcdBackup that is created with this annotation inherits that backup, and never saves a new one.
 	AnnotationStoredAs = GroupName + "/stored-as"
 	// AnnotationAdoptedBy is set by a user on an inherited EtcdBackup to allow the deletion of its data. Its value is the
-	// UID of the EtcdCluster, so it has no effect in a copy of the namespace.
+	// UID of the EtcdCluster, or of the Secret of an external etcd, so it has no effect in a copy of the namespace.
 	AnnotationAdoptedBy = GroupName + "/adopted-by"
 	// AnnotationFormed on a PVC is the ID of the cluster that the volume belongs to.
 	AnnotationFormed = GroupName + "/formed"

@@ -11,7 +11,7 @@ const ExitRefused = 3
 func (r Reason) IsPermanent() bool {
 	switch r {
 	case AccessDenied, BadCredentials, UntrustedCertificate, WrongBucket, StoreFull, ReadOnly, BadLocation, Refused, ProxyDenied, DeletionRefused,
-		NotTrusted, CompetingTimelines, UnknownFormat, TooLarge:
+		NotTrusted, CompetingTimelines, UnknownFormat, TooLarge, SourceRefused, DifferentClusters, UnsupportedEtcd:
 		return true
 	}
 	return false
@@ -112,6 +112,15 @@ const (
 	// WrongCluster: the members that answer belong to another cluster.
 	// Next: If a restore has replaced the data since the backup began, create another EtcdBackup. Otherwise check the volumes of the EtcdCluster.
 	WrongCluster Reason = "WrongCluster"
+	// DifferentClusters: the endpoints belong to more than one etcd cluster. Nothing was saved.
+	// Next: List only the members of one cluster in spec.external.endpoints.
+	DifferentClusters Reason = "DifferentClusters"
+	// UnsupportedEtcd: the etcd is older than 3.5, or the release in spec.external.verifyWith cannot read its data. Nothing was saved.
+	// Next: Upgrade that etcd, or correct spec.external.verifyWith.
+	UnsupportedEtcd Reason = "UnsupportedEtcd"
+	// SourceRefused: the Secret of an external etcd is invalid or does not allow the endpoints, or etcd rejects its user.
+	// Next: Correct the Secret of spec.external.secretName. With etcd's authentication, its user needs the role root.
+	SourceRefused Reason = "SourceRefused"
 	// NameTaken: the store already has another backup with this name.
 	// Next: Use another name.
 	NameTaken Reason = "NameTaken"

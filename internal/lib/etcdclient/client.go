@@ -69,6 +69,8 @@ type Target struct {
 	// ServerName is the DNS name in every member's certificate, or empty without TLS. It is needed because the
 	// endpoints are IP addresses, which the certificates do not contain.
 	ServerName string
+	// Username and Password are for etcd's authentication. Without them, the certificate names the user.
+	Username, Password string
 }
 
 // client has a separate connection to each member, because some requests must go to a specific member, and an
@@ -96,6 +98,8 @@ func dial(target Target, endpoint string, options ...grpc.DialOption) (*clientv3
 	c, err := clientv3.New(clientv3.Config{
 		Endpoints:            []string{endpoint},
 		TLS:                  target.TLS,
+		Username:             target.Username,
+		Password:             target.Password,
 		DialTimeout:          bounds.EtcdReadTimeout,
 		DialKeepAliveTime:    10 * time.Second,
 		DialKeepAliveTimeout: 5 * time.Second,

@@ -58,19 +58,23 @@ type Reader struct {
 }
 
 // NewReader creates a Reader for one cluster. It does not use a Pool's connections, because a snapshot can take
-// arbitrarily long. The caller must call Close.
+// arbitrarily long. The caller must call Close. With a password, it omits the members at which it cannot log in.
 func NewReader(target Target) (*Reader, error) {
 	if len(target.Endpoints) == 0 {
 		return nil, errors.New("create etcd client: no endpoint is given")
 	}
 	r := &Reader{members: map[string]*clientv3.Client{}}
+	var errs []error
 	for _, endpoint := range target.Endpoints {
 		member, err := dial(target, endpoint, grpc.WithStaticStreamWindowSize(flowControlWindowBytes), grpc.WithStaticConnWindowSize(flowControlWindowBytes))
 		if err != nil {
-			_ = r.Close()
-			return nil, err
+			errs = append(errs, err)
+			continue
 		}
 		r.members[endpoint] = member
+	}
+	if len(r.members) == 0 {
+		return nil, pickMostInformativeError(errs)
 	}
 	return r, nil
 }

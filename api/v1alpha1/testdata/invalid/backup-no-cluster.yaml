@@ -1,4 +1,4 @@
-# want: spec.clusterName: Required value
+# want: set exactly one of spec.clusterName and spec.external
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackup
 metadata:

@@ -1,0 +1,18 @@
+# want: spec.external.secretName is immutable
+apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdBackupSchedule
+metadata:
+  name: schedule-external-secret-changes
+spec:
+  external: {endpoints: ["https://10.0.0.1:2379"], secretName: kube}
+  schedule: 30 2 * * *
+  template: {store: {url: s3://bucket/prefix}}
+---
+apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdBackupSchedule
+metadata:
+  name: schedule-external-secret-changes
+spec:
+  external: {endpoints: ["https://10.0.0.1:2379"], secretName: other}
+  schedule: 30 2 * * *
+  template: {store: {url: s3://bucket/prefix}}
