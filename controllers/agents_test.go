@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"os"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -37,14 +36,27 @@ type fakeAgent struct {
 
 var addressCounter atomic.Int32
 
-// nextAddress returns a loopback address that no other agent uses, not even in the parent test process.
+// nextAddress returns a loopback address that no other agent uses, not even in another test process.
 func nextAddress() string {
-	network, n := "127.10", addressCounter.Add(1)
-	if os.Getenv(subprocessEnvVar) != "" {
-		network = "127.11"
-	}
-	return fmt.Sprintf("%s.%d.%d", network, n/250, n%250+1)
+	n := addressCounter.Add(1)
+	return fmt.Sprintf("%s.%d.%d", reservedNetwork().prefix, n/250, n%250+1)
 }
+
+// loopbackNetwork is a /16 network that belongs to the process that listens on its first address.
+type loopbackNetwork struct {
+	prefix      string
+	reservation net.Listener
+}
+
+var reservedNetwork = sync.OnceValue(func() loopbackNetwork {
+	for i := 20; i < 40; i++ {
+		prefix := fmt.Sprintf("127.%d", i)
+		if listener, err := net.Listen("tcp", net.JoinHostPort(prefix+".0.1", fmt.Sprint(memberapi.Port))); err == nil {
+			return loopbackNetwork{prefix: prefix, reservation: listener}
+		}
+	}
+	panic("other processes have reserved all loopback networks from 127.20 to 127.39")
+})
 
 // startFakeAgent serves the agent protocol with the cluster's member certificate.
 func startFakeAgent(t *testing.T, namespace string, report memberapi.Report) *fakeAgent {

@@ -69,6 +69,8 @@ var (
 	KeyBucket = buckets.Key
 	// MetaBucket holds the metadata of the key space.
 	MetaBucket = buckets.Meta
+	// AlarmBucket holds the active alarms, as its keys.
+	AlarmBucket = buckets.Alarm
 )
 
 var (

@@ -58,6 +58,8 @@ var (
 	KeyBucket = schema.Key
 	// MetaBucket holds the metadata of the key space.
 	MetaBucket = schema.Meta
+	// AlarmBucket holds the active alarms, as its keys.
+	AlarmBucket = schema.Alarm
 )
 
 var (

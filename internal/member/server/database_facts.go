@@ -6,6 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
+
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
@@ -27,6 +29,7 @@ type databaseFacts struct {
 	hashes              []memberapi.KeysHash
 	size, inUse         int64
 	position            *memberapi.Position
+	alarms              []*etcdserverpb.AlarmMember
 }
 
 // databaseReadTimeout is how long a report waits for the database.
@@ -135,6 +138,7 @@ func (s *Server) readFacts() databaseFacts {
 		facts.position = s.readPosition()
 		if s.Self() != nil { // until the member is listed, etcd may replace the database without locking
 			facts.size, facts.inUse = db.Size(), db.SizeInUse()
+			facts.alarms = s.readAlarms()
 		}
 		return facts
 	})

@@ -23,7 +23,7 @@ func (s *Server) NotReadyMessage() string {
 	case s.noProgress() != "":
 		return "this member is behind its cluster and applies no entries"
 	}
-	if corrupt := membersWithAlarm(s.Server.Alarms(), etcdserverpb.AlarmType_CORRUPT); len(corrupt) > 0 {
+	if corrupt := membersWithAlarm(s.readFacts().alarms, etcdserverpb.AlarmType_CORRUPT); len(corrupt) > 0 {
 		return fmt.Sprintf("member %s raised a CORRUPT alarm", corrupt[0])
 	}
 	return ""

@@ -2,7 +2,6 @@ package server
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -45,10 +44,9 @@ func (s *Server) Status(ready bool) *memberapi.Etcd {
 	if self != nil {
 		status.Storage, status.Downgrade = facts.storage, s.downgradeTarget()
 		status.DBSize, status.DBSizeInUse = facts.size, facts.inUse
-		activeAlarms := e.Alarms()
-		status.Alarms = alarmNames(activeAlarms)
-		status.Corrupt = membersWithAlarm(activeAlarms, etcdserverpb.AlarmType_CORRUPT)
-		status.NoSpace = membersWithAlarm(activeAlarms, etcdserverpb.AlarmType_NOSPACE)
+		status.Alarms = alarmNames(facts.alarms)
+		status.Corrupt = membersWithAlarm(facts.alarms, etcdserverpb.AlarmType_CORRUPT)
+		status.NoSpace = membersWithAlarm(facts.alarms, etcdserverpb.AlarmType_NOSPACE)
 	}
 	status.Isolated = s.isolation.observe(status.Leader == 0 && !status.Stalled, status.Index, time.Now())
 	if v := e.ClusterVersion(); v != nil {
@@ -68,27 +66,4 @@ func (s *Server) downgradeTarget() string {
 		return d.TargetVersion
 	}
 	return v.Line()
-}
-
-// alarmNames returns the distinct types of the alarms.
-func alarmNames(alarms []*etcdserverpb.AlarmMember) []string {
-	var names []string
-	for _, a := range alarms {
-		if name := a.GetAlarm().String(); !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	return names
-}
-
-// membersWithAlarm returns the sorted, distinct IDs of the members that have an alarm of the given kind.
-func membersWithAlarm(alarms []*etcdserverpb.AlarmMember, kind etcdserverpb.AlarmType) []etcd.MemberID {
-	var ids []etcd.MemberID
-	for _, a := range alarms {
-		if id := etcd.MemberID(a.GetMemberID()); a.GetAlarm() == kind && !slices.Contains(ids, id) {
-			ids = append(ids, id)
-		}
-	}
-	slices.Sort(ids) // etcd keeps them in a map
-	return ids
 }
