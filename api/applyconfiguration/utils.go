@@ -18,6 +18,10 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 	// Group=etcd.quorate.dev, Version=v1alpha1
 	case v1alpha1.SchemeGroupVersion.WithKind("AdmittedObject"):
 		return &apiv1alpha1.AdmittedObjectApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("Auth"):
+		return &apiv1alpha1.AuthApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("AuthStatus"):
+		return &apiv1alpha1.AuthStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("AutoCompaction"):
 		return &apiv1alpha1.AutoCompactionApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("BackupDrill"):
@@ -78,6 +82,14 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.EtcdRestoreSpecApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("EtcdRestoreStatus"):
 		return &apiv1alpha1.EtcdRestoreStatusApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("EtcdUser"):
+		return &apiv1alpha1.EtcdUserApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("EtcdUserSpec"):
+		return &apiv1alpha1.EtcdUserSpecApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("EtcdUserStatus"):
+		return &apiv1alpha1.EtcdUserStatusApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("ExternalEtcd"):
+		return &apiv1alpha1.ExternalEtcdApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Intent"):
 		return &apiv1alpha1.IntentApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("IssuerReference"):
@@ -96,6 +108,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.ObservedScheduleApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("PendingApproval"):
 		return &apiv1alpha1.PendingApprovalApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("Permission"):
+		return &apiv1alpha1.PermissionApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("PodTemplate"):
 		return &apiv1alpha1.PodTemplateApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RestoreProgress"):

@@ -23,6 +23,8 @@ func Parser() *typed.Parser {
 var parserOnce sync.Once
 var parser *typed.Parser
 var schemaYAML = typed.YAMLObject(`types:
+- name: com.github.quorate.quorate.api.v1alpha1.Access
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.AdmittedObject
   map:
     fields:
@@ -35,6 +37,35 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: object
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.Auth
+  map:
+    fields:
+    - name: enabled
+      type:
+        scalar: boolean
+    - name: sharedClient
+      type:
+        scalar: boolean
+    - name: token
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.AuthToken
+- name: com.github.quorate.quorate.api.v1alpha1.AuthStatus
+  map:
+    fields:
+    - name: caHash
+      type:
+        scalar: string
+    - name: clusterID
+      type:
+        scalar: string
+    - name: enabled
+      type:
+        scalar: boolean
+    - name: revision
+      type:
+        scalar: numeric
+- name: com.github.quorate.quorate.api.v1alpha1.AuthToken
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.AutoCompaction
   map:
     fields:
@@ -224,6 +255,10 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: sha256
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.CipherSuite
+  scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.ClientCertificatePolicy
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.ClusterJobs
   map:
     fields:
@@ -242,6 +277,8 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.CompactionMode
+  scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.Credentials
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.Defragmentation
   map:
@@ -341,6 +378,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: drill
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupDrill
+    - name: external
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.ExternalEtcd
     - name: immediate
       type:
         scalar: boolean
@@ -448,6 +488,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: encryption
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupEncryption
+    - name: external
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.ExternalEtcd
     - name: job
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.JobTemplate
@@ -561,6 +604,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdClusterSpec
   map:
     fields:
+    - name: auth
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Auth
     - name: bootstrap
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Bootstrap
@@ -622,6 +668,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: com.github.quorate.quorate.api.v1alpha1.AdmittedObject
           elementRelationship: atomic
+    - name: auth
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.AuthStatus
     - name: bootstrap
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BootstrapRecord
@@ -702,6 +751,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: version
       type:
         scalar: string
+    - name: versionPath
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
     - name: volumesOwned
       type:
         scalar: boolean
@@ -813,6 +868,82 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: startedAt
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+- name: com.github.quorate.quorate.api.v1alpha1.EtcdUser
+  map:
+    fields:
+    - name: apiVersion
+      type:
+        scalar: string
+    - name: kind
+      type:
+        scalar: string
+    - name: metadata
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta
+    - name: spec
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.EtcdUserSpec
+    - name: status
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.EtcdUserStatus
+      default: {}
+- name: com.github.quorate.quorate.api.v1alpha1.EtcdUserSpec
+  map:
+    fields:
+    - name: admin
+      type:
+        scalar: boolean
+    - name: clusterName
+      type:
+        scalar: string
+    - name: credentials
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Credentials
+      default: Certificate
+    - name: permissions
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.Permission
+          elementRelationship: associative
+          keys:
+          - prefix
+- name: com.github.quorate.quorate.api.v1alpha1.EtcdUserStatus
+  map:
+    fields:
+    - name: conditions
+      type:
+        list:
+          elementType:
+            namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Condition
+          elementRelationship: associative
+          keys:
+          - type
+    - name: observedGeneration
+      type:
+        scalar: numeric
+      default: -1
+    - name: secretName
+      type:
+        scalar: string
+    - name: username
+      type:
+        scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.ExternalEtcd
+  map:
+    fields:
+    - name: endpoints
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
+    - name: secretName
+      type:
+        scalar: string
+    - name: verifyWith
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.Intent
   map:
     fields:
@@ -965,6 +1096,15 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: string
     - name: value
+      type:
+        scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.Permission
+  map:
+    fields:
+    - name: access
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Access
+    - name: prefix
       type:
         scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.PodTemplate
@@ -1222,12 +1362,24 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: authorityGrace
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Duration
+    - name: cipherSuites
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.CipherSuite
+          elementRelationship: associative
+    - name: clientCertificates
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.ClientCertificatePolicy
     - name: disabled
       type:
         scalar: boolean
     - name: issuerRef
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.IssuerReference
+    - name: minVersion
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.TLSVersion
     - name: renewBefore
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Duration
@@ -1243,6 +1395,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: validity
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Duration
+- name: com.github.quorate.quorate.api.v1alpha1.TLSVersion
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.Timeline
   map:
     fields:

@@ -37,6 +37,7 @@ rules:
   resources:
   - etcdbackupschedules
   - etcdrestores
+  - etcdusers
   verbs:
   - get
   - list
@@ -54,6 +55,7 @@ rules:
   - etcdbackups/status
   - etcdbackupschedules/status
   - etcdrestores/status
+  - etcdusers/status
   verbs:
   - get
   - patch
@@ -65,6 +67,7 @@ rules:
   - etcdbackups/finalizers
   - etcdbackupschedules/finalizers
   - etcdrestores/finalizers
+  - etcdusers/finalizers
   verbs:
   - update
 - apiGroups:
@@ -248,6 +251,7 @@ rules:
   - etcdbackups.etcd.quorate.dev
   - etcdbackupschedules.etcd.quorate.dev
   - etcdrestores.etcd.quorate.dev
+  - etcdusers.etcd.quorate.dev
   resources:
   - customresourcedefinitions
   verbs:
@@ -373,6 +377,8 @@ rules:
   - etcdbackupschedules/status
   - etcdrestores
   - etcdrestores/status
+  - etcdusers
+  - etcdusers/status
   verbs:
   - get
   - list
@@ -397,6 +403,7 @@ rules:
   - etcdbackups
   - etcdbackupschedules
   - etcdrestores
+  - etcdusers
   verbs:
   - create
   - update

@@ -21,6 +21,11 @@ spec:
       jsonPath: .spec.clusterName
       name: Cluster
       type: string
+    - description: The Secret of the external etcd that is backed up.
+      jsonPath: .spec.external.secretName
+      name: External
+      priority: 1
+      type: string
     - description: Complete, the current step, or why it failed.
       jsonPath: .status.conditions[?(@.type=="Complete")].reason
       name: Status
@@ -82,9 +87,10 @@ spec:
             properties:
               clusterName:
                 description: Name of the EtcdCluster to back up, in the same namespace.
-                  No default.
+                  Set either this or `external`.
                 maxLength: 52
                 minLength: 1
+                pattern: ^[^.]*$
                 type: string
               compression:
                 default: Zstd
@@ -133,6 +139,44 @@ spec:
                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     type: string
                 required:
+                - secretName
+                type: object
+              external:
+                description: An etcd to back up that Quorate does not run. Set either
+                  this or `clusterName`.
+                properties:
+                  endpoints:
+                    description: |-
+                      Client URLs of the members of one etcd cluster, such as https://10.0.0.10:2379. List
+                      each member, not a load balancer. Pods must be able to reach them. No default.
+                    items:
+                      maxLength: 270
+                      pattern: ^https?://([A-Za-z0-9][-A-Za-z0-9.]*|\[[0-9A-Fa-f:.]+\]):[0-9]{1,5}$
+                      type: string
+                    maxItems: 9
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-type: set
+                  secretName:
+                    description: |-
+                      Secret in the same namespace. Its key `endpoints` lists the URLs for which it may be
+                      used, separated by commas or white space. Other keys, as far as etcd needs them: ca.crt,
+                      tls.crt and tls.key, username and password. In stores and metrics, this etcd has the
+                      name external.SECRETNAME. No default.
+                    maxLength: 43
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    type: string
+                  verifyWith:
+                    description: |-
+                      Minor release of the etcd that verifies a backup, such as "3.6": the release that this
+                      etcd runs, or the next one. Required with verification Restore, otherwise unused.
+                    enum:
+                    - "3.5"
+                    - "3.6"
+                    - "3.7"
+                    type: string
+                required:
+                - endpoints
                 - secretName
                 type: object
               job:
@@ -1088,13 +1132,13 @@ spec:
                   waiting. Default: false; the backup waits for a quorum.
                 type: boolean
             required:
-            - clusterName
             - store
             type: object
             x-kubernetes-validations:
             - message: spec.clusterName and spec.store are immutable, because a backup
                 cannot be moved; create another EtcdBackup
-              rule: self.clusterName == oldSelf.clusterName && self.store == oldSelf.store
+              rule: '(has(self.clusterName) ? self.clusterName : '''') == (has(oldSelf.clusterName)
+                ? oldSelf.clusterName : '''') && self.store == oldSelf.store'
             - fieldPath: .encryption
               message: spec.encryption is immutable, because the backup was written
                 with it; create another EtcdBackup
@@ -1111,6 +1155,18 @@ spec:
                 be added, changed or removed; create another EtcdBackup
               rule: has(self.signing) == has(oldSelf.signing) && (!has(self.signing)
                 || self.signing == oldSelf.signing)
+            - message: set exactly one of spec.clusterName and spec.external
+              rule: has(self.clusterName) != has(self.external)
+            - fieldPath: .external
+              message: spec.external is immutable, because it says where the data
+                comes from; create another EtcdBackup
+              rule: '!has(self.external) || !has(oldSelf.external) || self.external
+                == oldSelf.external'
+            - fieldPath: .external
+              message: verification Restore needs spec.external.verifyWith; set it
+                to the minor release of that etcd, such as 3.6
+              rule: '!has(self.external) || has(self.external.verifyWith) || !has(self.verification)
+                || self.verification != ''Restore'''
           status:
             default: {}
             description: Progress and result of the backup.

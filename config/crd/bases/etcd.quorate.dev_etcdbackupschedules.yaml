@@ -21,6 +21,11 @@ spec:
       jsonPath: .spec.clusterName
       name: Cluster
       type: string
+    - description: The Secret of the external etcd that is backed up.
+      jsonPath: .spec.external.secretName
+      name: External
+      priority: 1
+      type: string
     - description: The schedule, in cron format.
       jsonPath: .spec.schedule
       name: Schedule
@@ -91,9 +96,10 @@ spec:
                 x-kubernetes-list-type: set
               clusterName:
                 description: Name of the EtcdCluster to back up, in the same namespace.
-                  No default.
+                  Set either this or `external`.
                 maxLength: 52
                 minLength: 1
+                pattern: ^[^.]*$
                 type: string
               drill:
                 description: |-
@@ -198,6 +204,44 @@ spec:
                 - message: spec.drill.interval and spec.drill.schedule are mutually
                     exclusive; specify only one
                   rule: '!has(self.interval) || !has(self.schedule)'
+              external:
+                description: An etcd to back up that Quorate does not run. Set either
+                  this or `clusterName`.
+                properties:
+                  endpoints:
+                    description: |-
+                      Client URLs of the members of one etcd cluster, such as https://10.0.0.10:2379. List
+                      each member, not a load balancer. Pods must be able to reach them. No default.
+                    items:
+                      maxLength: 270
+                      pattern: ^https?://([A-Za-z0-9][-A-Za-z0-9.]*|\[[0-9A-Fa-f:.]+\]):[0-9]{1,5}$
+                      type: string
+                    maxItems: 9
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-type: set
+                  secretName:
+                    description: |-
+                      Secret in the same namespace. Its key `endpoints` lists the URLs for which it may be
+                      used, separated by commas or white space. Other keys, as far as etcd needs them: ca.crt,
+                      tls.crt and tls.key, username and password. In stores and metrics, this etcd has the
+                      name external.SECRETNAME. No default.
+                    maxLength: 43
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    type: string
+                  verifyWith:
+                    description: |-
+                      Minor release of the etcd that verifies a backup, such as "3.6": the release that this
+                      etcd runs, or the next one. Required with verification Restore, otherwise unused.
+                    enum:
+                    - "3.5"
+                    - "3.6"
+                    - "3.7"
+                    type: string
+                required:
+                - endpoints
+                - secretName
+                type: object
               immediate:
                 description: 'Whether to create the first backup as soon as the cluster
                   is formed. Default: false.'
@@ -1386,14 +1430,26 @@ spec:
                     correct it, or omit it for UTC
                   rule: self.matches('^[A-Za-z0-9+_/-]*$') && self != 'Local'
             required:
-            - clusterName
             - schedule
             - template
             type: object
             x-kubernetes-validations:
             - message: spec.clusterName is immutable, because retention counts the
                 backups of one cluster; create another EtcdBackupSchedule
-              rule: self.clusterName == oldSelf.clusterName
+              rule: '(has(self.clusterName) ? self.clusterName : '''') == (has(oldSelf.clusterName)
+                ? oldSelf.clusterName : '''')'
+            - message: set exactly one of spec.clusterName and spec.external
+              rule: has(self.clusterName) != has(self.external)
+            - fieldPath: .external.secretName
+              message: spec.external.secretName is immutable, because retention counts
+                the backups under this name; create another EtcdBackupSchedule
+              rule: '!has(self.external) || !has(oldSelf.external) || self.external.secretName
+                == oldSelf.external.secretName'
+            - fieldPath: .external
+              message: verification Restore needs spec.external.verifyWith; set it
+                to the minor release of that etcd, such as 3.6
+              rule: '!has(self.external) || has(self.external.verifyWith) || !has(self.template.verification)
+                || self.template.verification != ''Restore'''
           status:
             default: {}
             description: The last and the next runs.

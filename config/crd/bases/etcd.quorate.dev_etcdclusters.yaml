@@ -76,6 +76,37 @@ spec:
               Desired state of the cluster. `replicas`, `version` and `storage` are enough for a
               secure cluster.
             properties:
+              auth:
+                description: |-
+                  etcd's own authentication, which EtcdUsers need. It requires TLS. Default: Quorate leaves
+                  authentication and all users as they are.
+                properties:
+                  enabled:
+                    description: |-
+                      True turns authentication on, which EtcdUsers need. gRPC clients with the Secret NAME-client-tls
+                      keep working. JSON clients, such as Patroni and APISIX, fail until you restart them with the
+                      password of an EtcdUser. False turns it off when no EtcdUser is left. Changing it restarts
+                      nothing. Default: Quorate leaves authentication and all users as they are.
+                    type: boolean
+                  sharedClient:
+                    description: |-
+                      Whether the certificate in the Secret NAME-client-tls keeps full access while authentication
+                      is on. Set it to false when every application has an EtcdUser. Default: true.
+                    type: boolean
+                  token:
+                    description: |-
+                      The kind of token that a client gets for its password. A Simple token becomes invalid when
+                      its member restarts. A JWT, signed with a key that Quorate creates, becomes invalid when any
+                      user or role changes. Changing it restarts the members. Default: Simple.
+                    enum:
+                    - Simple
+                    - JWT
+                    type: string
+                type: object
+                x-kubernetes-validations:
+                - message: spec.auth.sharedClient has no effect without spec.auth.enabled;
+                    set enabled to true, or remove sharedClient
+                  rule: '!has(self.sharedClient) || has(self.enabled)'
               bootstrap:
                 description: |-
                   Source of the initial data. You can add, change and remove it at any time. It has no effect
@@ -113,10 +144,10 @@ spec:
                         type: string
                       clusterName:
                         description: |-
-                          Name of the cluster whose backups in `store` are used. Default: the name of this
-                          cluster.
+                          Name of the cluster whose backups in `store` are used, or external.SECRETNAME for an etcd
+                          that Quorate does not run. Default: the name of this cluster.
                         maxLength: 63
-                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        pattern: ^(external[.])?[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         type: string
                       clusterNamespace:
                         description: 'Namespace of the cluster that was backed up.
@@ -1565,8 +1596,9 @@ spec:
                     - type: integer
                     - type: string
                     description: |-
-                      Largest request that etcd accepts, such as 1536Ki, or in bytes; between 64Ki and 10Mi.
-                      Default: 1536Ki. Large requests delay all other requests.
+                      Largest request that etcd accepts, such as 1536Ki, or in bytes; between 64Ki and 64Mi.
+                      Default: 1536Ki. Large requests delay all other requests. etcd advises at most 10Mi;
+                      above that, the condition Ready has a warning.
                     maxLength: 20
                     maximum: 9007199254740991
                     minimum: 0
@@ -1577,20 +1609,20 @@ spec:
                         bytes, with or without a suffix, such as 1536Ki
                       rule: string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')
                     - message: spec.etcd.maxRequestBytes must be between 64Ki and
-                        10Mi, because larger requests delay all others
+                        64Mi, because larger requests delay all others
                       rule: '!string(self).matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')
                         || (quantity(string(self)).compareTo(quantity(''64Ki'')) >=
-                        0 && quantity(string(self)).compareTo(quantity(''10Mi''))
+                        0 && quantity(string(self)).compareTo(quantity(''64Mi''))
                         <= 0)'
                   quotaBackend:
                     anyOf:
                     - type: integer
                     - type: string
                     description: |-
-                      Maximum size of etcd's database, such as 4Gi, or in bytes; between 16Mi and 8Gi, and at
+                      Maximum size of etcd's database, such as 4Gi, or in bytes; between 16Mi and 128Gi, and at
                       least 512Mi below `storage.size`. Default: (`storage.size` - 512Mi) / 2, at most 8Gi.
                       When the database reaches it, etcd rejects writes until the database is compacted and
-                      defragmented.
+                      defragmented. etcd advises at most 8Gi; above that, the condition Ready has a warning.
                     maxLength: 20
                     maximum: 9007199254740991
                     minimum: 0
@@ -1600,13 +1632,13 @@ spec:
                     - message: spec.etcd.quotaBackend must be a whole number of bytes,
                         with or without a suffix, such as 4Gi
                       rule: string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')
-                    - message: spec.etcd.quotaBackend must be between 16Mi and 8Gi,
+                    - message: spec.etcd.quotaBackend must be between 16Mi and 128Gi,
                         because larger databases take too long to copy and to open;
                         store less data in one cluster
                       rule: '!string(self).matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')
                         || (quantity(string(self)).compareTo(quantity(''16Mi'')) >=
-                        0 && quantity(string(self)).compareTo(quantity(''8Gi'')) <=
-                        0)'
+                        0 && quantity(string(self)).compareTo(quantity(''128Gi''))
+                        <= 0)'
                   snapshotCount:
                     description: |-
                       Number of committed entries after which etcd writes a snapshot of its state to disk;
@@ -3390,6 +3422,41 @@ spec:
                         ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) >= duration(''1s'').getSeconds()
                         && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
                         ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) <= duration(''8760h'').getSeconds()'
+                  cipherSuites:
+                    description: |-
+                      Cipher suites for TLS 1.2 on the client and peer ports. Default: the six AEAD suites
+                      (GCM and CHACHA20). gRPC and HTTP/2 need one of those. TLS 1.3 is always offered, and its
+                      suites are fixed. Changing the list restarts the members one at a time.
+                    items:
+                      description: CipherSuite is the IANA name of a cipher suite
+                        for TLS 1.2.
+                      enum:
+                      - TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256
+                      - TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384
+                      - TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256
+                      - TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA
+                      - TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA
+                      - TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256
+                      - TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384
+                      - TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256
+                      - TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA
+                      - TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA
+                      maxLength: 64
+                      type: string
+                    maxItems: 10
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-type: set
+                  clientCertificates:
+                    description: |-
+                      Required, or Optional: a client may then log in with a password alone. While etcd's
+                      authentication is off, members still refuse clients without a certificate. A certificate
+                      that a client presents is always verified. Default: Required. Changing it restarts the
+                      members one at a time.
+                    enum:
+                    - Required
+                    - Optional
+                    type: string
                   disabled:
                     description: |-
                       Serve clients and peers in plain text, without authentication. Anyone who can reach the
@@ -3423,6 +3490,14 @@ spec:
                     required:
                     - name
                     type: object
+                  minVersion:
+                    description: |-
+                      Lowest TLS version on the client and peer ports: TLS1.2 or TLS1.3. Default: TLS1.2.
+                      Changing it restarts the members one at a time.
+                    enum:
+                    - TLS1.2
+                    - TLS1.3
+                    type: string
                   renewBefore:
                     description: |-
                       How long before expiry a certificate is renewed, such as 720h; at least 10m and less
@@ -3542,6 +3617,20 @@ spec:
                     true; remove it
                   rule: '!has(self.serverNames) || (!has(self.secretRefs) && (!has(self.disabled)
                     || !self.disabled))'
+                - message: spec.tls.minVersion, spec.tls.cipherSuites and spec.tls.clientCertificates
+                    have no effect while spec.tls.disabled is true; remove them
+                  rule: '!has(self.disabled) || !self.disabled || (!has(self.minVersion)
+                    && !has(self.cipherSuites) && !has(self.clientCertificates))'
+                - fieldPath: .cipherSuites
+                  message: spec.tls.cipherSuites has no effect with minVersion TLS1.3,
+                    whose cipher suites are fixed; remove it
+                  rule: '!has(self.cipherSuites) || !has(self.minVersion) || self.minVersion
+                    != ''TLS1.3'''
+                - fieldPath: .cipherSuites
+                  message: spec.tls.cipherSuites must have an ECDSA suite, because
+                    the members' certificates have ECDSA keys; add TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256
+                  rule: '!has(self.cipherSuites) || has(self.secretRefs) || self.cipherSuites.exists(s,
+                    s.startsWith(''TLS_ECDHE_ECDSA_''))'
               update:
                 description: |-
                   How changes to the version, configuration or pod template are rolled out. Default: one
@@ -3562,7 +3651,8 @@ spec:
               version:
                 description: |-
                   Version of etcd to run, such as "3.7.3": three numbers without a leading
-                  "v". No default. An upgrade moves one minor release at a time.
+                  "v". No default. If etcd cannot change to it directly, the members go
+                  through the versions in status.versionPath.
                 maxLength: 16
                 type: string
                 x-kubernetes-validations:
@@ -3574,6 +3664,11 @@ spec:
             - version
             type: object
             x-kubernetes-validations:
+            - fieldPath: .auth
+              message: spec.auth requires TLS, because Quorate authenticates with
+                a certificate; remove spec.auth, or create a cluster without spec.tls.disabled
+              rule: '!has(self.auth) || !has(self.tls) || !has(self.tls.disabled)
+                || !self.tls.disabled'
             - fieldPath: .tls
               message: 'spec.tls.disabled cannot change while the cluster exists:
                 that is not supported by this release of Quorate; set it back, or
@@ -3658,6 +3753,35 @@ spec:
                 maxItems: 16
                 type: array
                 x-kubernetes-list-type: atomic
+              auth:
+                description: The state of etcd's authentication. Not set without `spec.auth.enabled`.
+                properties:
+                  caHash:
+                    description: |-
+                      A hash of the CAs with which the Secrets of the EtcdUsers are up to date. Each stage of a
+                      CA rotation waits for it.
+                    maxLength: 64
+                    type: string
+                  clusterID:
+                    description: |-
+                      The cluster's ID at that time. A new or restored cluster serves clients only when this equals
+                      `status.clusterID`.
+                    maxLength: 32
+                    type: string
+                  enabled:
+                    description: Whether authentication is on.
+                    type: boolean
+                  revision:
+                    description: etcd's auth revision, which increases with each change
+                      of a user or role.
+                    format: int64
+                    maximum: 9007199254740991
+                    minimum: -9007199254740991
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                type: object
               bootstrap:
                 description: 'How the cluster was bootstrapped: with which token,
                   and on which volumes.'
@@ -3855,7 +3979,7 @@ spec:
               conditions:
                 description: |-
                   The cluster's conditions: Ready, QuorumAvailable, Progressing, Stalled, BackupHealthy,
-                  CertificatesValid and Secured.
+                  CertificatesValid, Secured, and AuthReady if `spec.auth.enabled` is set.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -4311,6 +4435,17 @@ spec:
                 description: The etcd version that every member has reached.
                 maxLength: 32
                 type: string
+              versionPath:
+                description: |-
+                  The etcd versions that the members have yet to reach, in order, such as
+                  ["3.6.16", "3.7.3"]. The last is spec.version. Empty unless the version is
+                  changing.
+                items:
+                  maxLength: 32
+                  type: string
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: atomic
               volumesOwned:
                 description: |-
                   Whether the PVCs may have the EtcdCluster as their owner, so that they are deleted with

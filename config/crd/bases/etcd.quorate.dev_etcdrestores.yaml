@@ -84,10 +84,10 @@ spec:
                     type: string
                   clusterName:
                     description: |-
-                      Name of the cluster whose backups in `store` are used. Default: the name of this
-                      cluster.
+                      Name of the cluster whose backups in `store` are used, or external.SECRETNAME for an etcd
+                      that Quorate does not run. Default: the name of this cluster.
                     maxLength: 63
-                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    pattern: ^(external[.])?[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                     type: string
                   clusterNamespace:
                     description: 'Namespace of the cluster that was backed up. Default:

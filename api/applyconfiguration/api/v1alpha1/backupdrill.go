@@ -14,7 +14,8 @@ import (
 // the keys with the hash that the source cluster reported, then deletes the temporary
 // cluster. Only one drill runs at a time. It uses the source cluster's version, pod
 // template and settings, but not its compaction or its pod labels, which Services may
-// select.
+// select. For an external etcd, it uses the minor release of the backup, the pod settings in
+// `template.job`, and volumes of 8Gi in the default StorageClass.
 type BackupDrillApplyConfiguration struct {
 	// Time between drills, in whole minutes, such as 7d or 24h; between 1m and 8760h. The first
 	// drill runs as soon as there is a verified backup. Default: 168h, unless `schedule` is

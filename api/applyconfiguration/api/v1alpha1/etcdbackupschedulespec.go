@@ -13,8 +13,10 @@ import (
 // to keep it. Only one backup runs at a time. Runs that become due meanwhile are combined
 // into one backup, which starts afterwards. Missed runs are also combined into one.
 type EtcdBackupScheduleSpecApplyConfiguration struct {
-	// Name of the EtcdCluster to back up, in the same namespace. No default.
+	// Name of the EtcdCluster to back up, in the same namespace. Set either this or `external`.
 	ClusterName *string `json:"clusterName,omitempty"`
+	// An etcd to back up that Quorate does not run. Set either this or `clusterName`.
+	External *ExternalEtcdApplyConfiguration `json:"external,omitempty"`
 	// When backups run, in five-field cron format (minute, hour, day of month, month, day of
 	// week), such as `30 2 * * *`, or one of @hourly, @daily, @weekly, @monthly and @yearly. A
 	// change applies only to future runs. No default.
@@ -59,6 +61,14 @@ func EtcdBackupScheduleSpec() *EtcdBackupScheduleSpecApplyConfiguration {
 // If called multiple times, the ClusterName field is set to the value of the last call.
 func (b *EtcdBackupScheduleSpecApplyConfiguration) WithClusterName(value string) *EtcdBackupScheduleSpecApplyConfiguration {
 	b.ClusterName = &value
+	return b
+}
+
+// WithExternal sets the External field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the External field is set to the value of the last call.
+func (b *EtcdBackupScheduleSpecApplyConfiguration) WithExternal(value *ExternalEtcdApplyConfiguration) *EtcdBackupScheduleSpecApplyConfiguration {
+	b.External = value
 	return b
 }
 

@@ -13,8 +13,10 @@ import (
 // EtcdBackupSpec specifies what to back up, and where to store it. Fields that determine
 // the stored data are immutable.
 type EtcdBackupSpecApplyConfiguration struct {
-	// Name of the EtcdCluster to back up, in the same namespace. No default.
+	// Name of the EtcdCluster to back up, in the same namespace. Set either this or `external`.
 	ClusterName *string `json:"clusterName,omitempty"`
+	// An etcd to back up that Quorate does not run. Set either this or `clusterName`.
+	External *ExternalEtcdApplyConfiguration `json:"external,omitempty"`
 	// Whether to back up without a quorum, from the member with the most data. The backup then
 	// lacks writes that only other members have. You can set this later, on a backup that is
 	// waiting. Default: false; the backup waits for a quorum.
@@ -37,6 +39,14 @@ func EtcdBackupSpec() *EtcdBackupSpecApplyConfiguration {
 // If called multiple times, the ClusterName field is set to the value of the last call.
 func (b *EtcdBackupSpecApplyConfiguration) WithClusterName(value string) *EtcdBackupSpecApplyConfiguration {
 	b.ClusterName = &value
+	return b
+}
+
+// WithExternal sets the External field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the External field is set to the value of the last call.
+func (b *EtcdBackupSpecApplyConfiguration) WithExternal(value *ExternalEtcdApplyConfiguration) *EtcdBackupSpecApplyConfiguration {
+	b.External = value
 	return b
 }
 

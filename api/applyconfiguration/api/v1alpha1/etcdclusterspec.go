@@ -18,7 +18,8 @@ type EtcdClusterSpecApplyConfiguration struct {
 	// To stop all members, set `hibernated`.
 	Replicas *int32 `json:"replicas,omitempty"`
 	// Version of etcd to run, such as "3.7.3": three numbers without a leading
-	// "v". No default. An upgrade moves one minor release at a time.
+	// "v". No default. If etcd cannot change to it directly, the members go
+	// through the versions in status.versionPath.
 	Version *string `json:"version,omitempty"`
 	// Where each member stores its data.
 	Storage *StorageApplyConfiguration `json:"storage,omitempty"`
@@ -26,6 +27,9 @@ type EtcdClusterSpecApplyConfiguration struct {
 	// with CAs that Quorate creates for this cluster only. `tls: {}` is the same as omitting
 	// the field.
 	TLS *TLSApplyConfiguration `json:"tls,omitempty"`
+	// etcd's own authentication, which EtcdUsers need. It requires TLS. Default: Quorate leaves
+	// authentication and all users as they are.
+	Auth *AuthApplyConfiguration `json:"auth,omitempty"`
 	// Who can connect to the client and metrics ports, if the network enforces
 	// NetworkPolicies. Open: anyone, even in a namespace that denies by default. Restricted:
 	// only Quorate's own pods; allow your clients and Prometheus with your own NetworkPolicy.
@@ -111,6 +115,14 @@ func (b *EtcdClusterSpecApplyConfiguration) WithStorage(value *StorageApplyConfi
 // If called multiple times, the TLS field is set to the value of the last call.
 func (b *EtcdClusterSpecApplyConfiguration) WithTLS(value *TLSApplyConfiguration) *EtcdClusterSpecApplyConfiguration {
 	b.TLS = value
+	return b
+}
+
+// WithAuth sets the Auth field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Auth field is set to the value of the last call.
+func (b *EtcdClusterSpecApplyConfiguration) WithAuth(value *AuthApplyConfiguration) *EtcdClusterSpecApplyConfiguration {
+	b.Auth = value
 	return b
 }
 

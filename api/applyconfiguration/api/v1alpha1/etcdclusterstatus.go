@@ -22,6 +22,10 @@ type EtcdClusterStatusApplyConfiguration struct {
 	Timeline *TimelineApplyConfiguration `json:"timeline,omitempty"`
 	// The etcd version that every member has reached.
 	Version *string `json:"version,omitempty"`
+	// The etcd versions that the members have yet to reach, in order, such as
+	// ["3.6.16", "3.7.3"]. The last is spec.version. Empty unless the version is
+	// changing.
+	VersionPath []string `json:"versionPath,omitempty"`
 	// Name of the leader's pod. Empty while there is no leader.
 	Leader *string `json:"leader,omitempty"`
 	// Healthy voters out of all voters, such as "3/3".
@@ -37,8 +41,10 @@ type EtcdClusterStatusApplyConfiguration struct {
 	// The members, by name.
 	Members []MemberStatusApplyConfiguration `json:"members,omitempty"`
 	// The cluster's conditions: Ready, QuorumAvailable, Progressing, Stalled, BackupHealthy,
-	// CertificatesValid and Secured.
+	// CertificatesValid, Secured, and AuthReady if `spec.auth.enabled` is set.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
+	// The state of etcd's authentication. Not set without `spec.auth.enabled`.
+	Auth *AuthStatusApplyConfiguration `json:"auth,omitempty"`
 	// IDs of the members whose data differed from that of a majority, until a later
 	// comparison clears them. After a loss of quorum, other members are preferred as the survivor.
 	OutvotedMembers []string `json:"outvotedMembers,omitempty"`
@@ -108,6 +114,16 @@ func (b *EtcdClusterStatusApplyConfiguration) WithTimeline(value *TimelineApplyC
 // If called multiple times, the Version field is set to the value of the last call.
 func (b *EtcdClusterStatusApplyConfiguration) WithVersion(value string) *EtcdClusterStatusApplyConfiguration {
 	b.Version = &value
+	return b
+}
+
+// WithVersionPath adds the given value to the VersionPath field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the VersionPath field.
+func (b *EtcdClusterStatusApplyConfiguration) WithVersionPath(values ...string) *EtcdClusterStatusApplyConfiguration {
+	for i := range values {
+		b.VersionPath = append(b.VersionPath, values[i])
+	}
 	return b
 }
 
@@ -182,6 +198,14 @@ func (b *EtcdClusterStatusApplyConfiguration) WithConditions(values ...*v1.Condi
 		}
 		b.Conditions = append(b.Conditions, *values[i])
 	}
+	return b
+}
+
+// WithAuth sets the Auth field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Auth field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithAuth(value *AuthStatusApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
+	b.Auth = value
 	return b
 }
 

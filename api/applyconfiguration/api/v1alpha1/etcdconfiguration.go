@@ -13,10 +13,10 @@ import (
 // EtcdConfiguration holds settings of the etcd server. Changing any of them restarts the
 // members one at a time.
 type EtcdConfigurationApplyConfiguration struct {
-	// Maximum size of etcd's database, such as 4Gi, or in bytes; between 16Mi and 8Gi, and at
+	// Maximum size of etcd's database, such as 4Gi, or in bytes; between 16Mi and 128Gi, and at
 	// least 512Mi below `storage.size`. Default: (`storage.size` - 512Mi) / 2, at most 8Gi.
 	// When the database reaches it, etcd rejects writes until the database is compacted and
-	// defragmented.
+	// defragmented. etcd advises at most 8Gi; above that, the condition Ready has a warning.
 	QuotaBackend *resource.Quantity `json:"quotaBackend,omitempty"`
 	// When etcd automatically compacts old revisions of keys. Default: never. A kube-apiserver
 	// compacts its own etcd and does not need this.
@@ -33,8 +33,9 @@ type EtcdConfigurationApplyConfiguration struct {
 	// Default: 1000ms. A longer timeout tolerates slower networks. A shorter one replaces a
 	// failed leader sooner.
 	ElectionTimeout *v1.Duration `json:"electionTimeout,omitempty"`
-	// Largest request that etcd accepts, such as 1536Ki, or in bytes; between 64Ki and 10Mi.
-	// Default: 1536Ki. Large requests delay all other requests.
+	// Largest request that etcd accepts, such as 1536Ki, or in bytes; between 64Ki and 64Mi.
+	// Default: 1536Ki. Large requests delay all other requests. etcd advises at most 10Mi;
+	// above that, the condition Ready has a warning.
 	MaxRequestBytes *resource.Quantity `json:"maxRequestBytes,omitempty"`
 	// Additional etcd options, named like its command-line flags without the leading dashes,
 	// such as `max-txn-ops: "256"`. Default: none. Options that Quorate sets itself, or that

@@ -12,8 +12,8 @@ type RestoreSourceApplyConfiguration struct {
 	BackupName *string `json:"backupName,omitempty"`
 	// The store that contains the backups, as specified in their `spec.store`. No default.
 	Store *BackupStoreApplyConfiguration `json:"store,omitempty"`
-	// Name of the cluster whose backups in `store` are used. Default: the name of this
-	// cluster.
+	// Name of the cluster whose backups in `store` are used, or external.SECRETNAME for an etcd
+	// that Quorate does not run. Default: the name of this cluster.
 	ClusterName *string `json:"clusterName,omitempty"`
 	// Namespace of the cluster that was backed up. Default: this namespace.
 	ClusterNamespace *string `json:"clusterNamespace,omitempty"`

@@ -38,6 +38,18 @@ type TLSApplyConfiguration struct {
 	// changes, such as 72h; between 1s and 8760h. The same period then passes again before the
 	// old CAs are removed. Default: 24h.
 	AuthorityGrace *apiv1alpha1.Duration `json:"authorityGrace,omitempty"`
+	// Lowest TLS version on the client and peer ports: TLS1.2 or TLS1.3. Default: TLS1.2.
+	// Changing it restarts the members one at a time.
+	MinVersion *apiv1alpha1.TLSVersion `json:"minVersion,omitempty"`
+	// Cipher suites for TLS 1.2 on the client and peer ports. Default: the six AEAD suites
+	// (GCM and CHACHA20). gRPC and HTTP/2 need one of those. TLS 1.3 is always offered, and its
+	// suites are fixed. Changing the list restarts the members one at a time.
+	CipherSuites []apiv1alpha1.CipherSuite `json:"cipherSuites,omitempty"`
+	// Required, or Optional: a client may then log in with a password alone. While etcd's
+	// authentication is off, members still refuse clients without a certificate. A certificate
+	// that a client presents is always verified. Default: Required. Changing it restarts the
+	// members one at a time.
+	ClientCertificates *apiv1alpha1.ClientCertificatePolicy `json:"clientCertificates,omitempty"`
 }
 
 // TLSApplyConfiguration constructs a declarative configuration of the TLS type for use with
@@ -101,5 +113,31 @@ func (b *TLSApplyConfiguration) WithRenewBefore(value apiv1alpha1.Duration) *TLS
 // If called multiple times, the AuthorityGrace field is set to the value of the last call.
 func (b *TLSApplyConfiguration) WithAuthorityGrace(value apiv1alpha1.Duration) *TLSApplyConfiguration {
 	b.AuthorityGrace = &value
+	return b
+}
+
+// WithMinVersion sets the MinVersion field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MinVersion field is set to the value of the last call.
+func (b *TLSApplyConfiguration) WithMinVersion(value apiv1alpha1.TLSVersion) *TLSApplyConfiguration {
+	b.MinVersion = &value
+	return b
+}
+
+// WithCipherSuites adds the given value to the CipherSuites field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the CipherSuites field.
+func (b *TLSApplyConfiguration) WithCipherSuites(values ...apiv1alpha1.CipherSuite) *TLSApplyConfiguration {
+	for i := range values {
+		b.CipherSuites = append(b.CipherSuites, values[i])
+	}
+	return b
+}
+
+// WithClientCertificates sets the ClientCertificates field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ClientCertificates field is set to the value of the last call.
+func (b *TLSApplyConfiguration) WithClientCertificates(value apiv1alpha1.ClientCertificatePolicy) *TLSApplyConfiguration {
+	b.ClientCertificates = &value
 	return b
 }

@@ -1,0 +1,245 @@
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    controller-gen.kubebuilder.io/version: v0.23.0
+  name: etcdusers.etcd.quorate.dev
+spec:
+  group: etcd.quorate.dev
+  names:
+    categories:
+    - quorate
+    kind: EtcdUser
+    listKind: EtcdUserList
+    plural: etcdusers
+    singular: etcduser
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - description: The EtcdCluster.
+      jsonPath: .spec.clusterName
+      name: Cluster
+      type: string
+    - description: Whether etcd has the user, and the Secret has its credentials.
+      jsonPath: .status.conditions[?(@.type=="Ready")].status
+      name: Ready
+      type: string
+    - description: The Secret with the credentials.
+      jsonPath: .status.secretName
+      name: Secret
+      type: string
+    - description: Why the user is ready or not.
+      jsonPath: .status.conditions[?(@.type=="Ready")].reason
+      name: Reason
+      type: string
+    - description: Time since the object was created.
+      jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: |-
+          EtcdUser gives an application access to an EtcdCluster that has `spec.auth.enabled: true`. Quorate creates
+          a user and a role in etcd, and the Secret CLUSTER-user-NAME with the credentials. Deleting the EtcdUser
+          revokes them and ends their watches. The keys stay.
+        properties:
+          apiVersion:
+            description: |-
+              APIVersion defines the versioned schema of this representation of an object.
+              Servers should convert recognized schemas to the latest internal value, and
+              may reject unrecognized values.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            type: string
+          kind:
+            description: |-
+              Kind is a string value representing the REST resource this object represents.
+              Servers may infer this from the endpoint the client submits requests to.
+              Cannot be updated.
+              In CamelCase.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            type: string
+          metadata:
+            type: object
+          spec:
+            description: The cluster, the kind of credentials, and the permissions.
+            properties:
+              admin:
+                description: |-
+                  Whether the user has etcd's role root: all keys, compaction, snapshots, members and users.
+                  Default: false.
+                type: boolean
+              clusterName:
+                description: Name of the EtcdCluster in the same namespace. No default.
+                  Immutable.
+                maxLength: 52
+                pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
+                type: string
+                x-kubernetes-validations:
+                - message: spec.clusterName is immutable; create another EtcdUser
+                    for the other cluster
+                  rule: self == oldSelf
+              credentials:
+                default: Certificate
+                description: |-
+                  How the application authenticates. Certificate: the Secret has ca.crt, tls.crt and tls.key, and
+                  the certificate names the user. Password: it also has username and password, and the certificate
+                  has no common name. JSON clients, such as Patroni and APISIX, need Password. Default: Certificate. Immutable.
+                enum:
+                - Certificate
+                - Password
+                type: string
+                x-kubernetes-validations:
+                - message: spec.credentials is immutable, because an issued certificate
+                    stays valid; create another EtcdUser
+                  rule: self == oldSelf
+              permissions:
+                description: |-
+                  The keys that the user may access, by prefix. At most 32. Changes apply at once, also to
+                  open watches. No default: set this or `admin`.
+                items:
+                  description: Permission grants access to all keys with a prefix.
+                  properties:
+                    access:
+                      description: Read (get and watch), Write (put and delete) or
+                        ReadWrite. No default.
+                      enum:
+                      - Read
+                      - Write
+                      - ReadWrite
+                      type: string
+                    prefix:
+                      description: |-
+                        The prefix, such as /orders/. End it with a separator: /orders also matches /orders-old.
+                        At most 200 characters. No default.
+                      maxLength: 200
+                      type: string
+                      x-kubernetes-validations:
+                      - message: 'prefix must not be empty, because that would match
+                          all keys; use a prefix such as /orders/, or spec.admin:
+                          true'
+                        rule: self != ''
+                  required:
+                  - access
+                  - prefix
+                  type: object
+                maxItems: 32
+                minItems: 1
+                type: array
+                x-kubernetes-list-map-keys:
+                - prefix
+                x-kubernetes-list-type: map
+            required:
+            - clusterName
+            type: object
+            x-kubernetes-validations:
+            - message: 'specify exactly one of spec.permissions and spec.admin: true'
+              rule: has(self.permissions) != (has(self.admin) && self.admin)
+          status:
+            default: {}
+            description: Whether the user is ready, and where its credentials are.
+            properties:
+              conditions:
+                description: 'The user''s conditions: Ready, and Stalled while you
+                  have to act.'
+                items:
+                  description: Condition contains details for one aspect of the current
+                    state of this API Resource.
+                  properties:
+                    lastTransitionTime:
+                      description: |-
+                        lastTransitionTime is the last time the condition transitioned from one status to another.
+                        This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
+                      maxLength: 35
+                      pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                      type: string
+                    message:
+                      description: |-
+                        message is a human readable message indicating details about the transition.
+                        This may be an empty string.
+                      maxLength: 32768
+                      type: string
+                    observedGeneration:
+                      description: |-
+                        observedGeneration represents the .metadata.generation that the condition was set based upon.
+                        For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
+                        with respect to the current state of the instance.
+                      format: int64
+                      maximum: 9007199254740991
+                      minimum: 0
+                      type: integer
+                      x-kubernetes-validations:
+                      - message: must be an integer
+                        rule: type(self) == int
+                    reason:
+                      description: |-
+                        reason contains a programmatic identifier indicating the reason for the condition's last transition.
+                        Producers of specific condition types may define expected values and meanings for this field,
+                        and whether the values are considered a guaranteed API.
+                        The value should be a CamelCase string.
+                        This field may not be empty.
+                      maxLength: 1024
+                      minLength: 1
+                      pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+                      type: string
+                    status:
+                      description: status of the condition, one of True, False, Unknown.
+                      enum:
+                      - "True"
+                      - "False"
+                      - Unknown
+                      type: string
+                    type:
+                      description: type of condition in CamelCase or in foo.example.com/CamelCase.
+                      maxLength: 316
+                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$
+                      type: string
+                  required:
+                  - lastTransitionTime
+                  - message
+                  - reason
+                  - status
+                  - type
+                  type: object
+                maxItems: 8
+                type: array
+                x-kubernetes-list-map-keys:
+                - type
+                x-kubernetes-list-type: map
+              observedGeneration:
+                default: -1
+                description: |-
+                  The generation that the operator last observed. It is -1 until the operator first sees
+                  the object, so that tools that wait for it do not report it as finished.
+                format: int64
+                maximum: 9007199254740991
+                minimum: -9007199254740991
+                type: integer
+                x-kubernetes-validations:
+                - message: must be an integer
+                  rule: type(self) == int
+              secretName:
+                description: Name of the Secret with the credentials. Set once the
+                  user has been ready.
+                maxLength: 253
+                type: string
+              username:
+                description: Name of the user and of its role in etcd. Set once the
+                  user has been ready.
+                maxLength: 64
+                type: string
+            type: object
+        required:
+        - spec
+        type: object
+        x-kubernetes-validations:
+        - fieldPath: .metadata
+          message: metadata.name must be at most 63 characters, because it is part
+            of the name of a Secret; choose a shorter name
+          reason: FieldValueInvalid
+          rule: size(self.metadata.name) <= 63
+    served: true
+    storage: true
+    subresources:
+      status: {}
