@@ -16,11 +16,15 @@ func constrainEtcdSettings(root schema) {
 	if !ok {
 		return
 	}
-	known := slices.Sorted(maps.Keys(etcdsettings.FieldByFlag))
+	fields := maps.Clone(etcdsettings.SecurityFieldByFlag)
+	for flag, field := range etcdsettings.FieldByFlag {
+		fields[flag] = "spec.etcd." + field
+	}
+	known := slices.Sorted(maps.Keys(fields))
 	for _, flag := range known {
 		addRule(config, schema{
 			"rule":    fmt.Sprintf("!('%s' in self)", flag),
-			"message": fmt.Sprintf("%s has its own field; use spec.etcd.%s instead", flag, etcdsettings.FieldByFlag[flag]),
+			"message": fmt.Sprintf("%s has its own field; use %s instead", flag, fields[flag]),
 		})
 	}
 	var since36 []string

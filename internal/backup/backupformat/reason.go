@@ -85,7 +85,7 @@ const (
 	// Next: Create another EtcdBackup, and find out what has changed the data.
 	Damaged Reason = "Damaged"
 	// TooLarge: a compressed snapshot file unpacks to more than 16 GiB.
-	// Next: Compact and defragment the etcd that it comes from, and take another snapshot.
+	// Next: Unpack it yourself, and use the plain snapshot.
 	TooLarge Reason = "TooLarge"
 	// WrongKey: none of the keys can decrypt the backup.
 	// Next: Put the right key into the Secret, under identities.

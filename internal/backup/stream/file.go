@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// defaultMaxUnpackedBytes is twice the largest quota of a cluster, because a database can have free pages beyond it.
+	// defaultMaxUnpackedBytes is twice the largest quota that etcd advises, because a database can have free pages beyond it.
 	defaultMaxUnpackedBytes = 16 << 30
 	// maxFileWindowBytes is the largest window that the zstd command decompresses by default.
 	maxFileWindowBytes = 128 << 20
@@ -144,8 +144,7 @@ func (r *fileReader) Read(p []byte) (int, error) {
 	r.size += int64(n)
 	switch limit := cmp.Or(r.file.MaxUnpackedBytes, defaultMaxUnpackedBytes); {
 	case r.format != formatDatabase && r.size > limit:
-		return 0, backupformat.TooLarge.Errorf("the file unpacks to more than %d MiB, which no cluster can hold: "+
-			"compact and defragment the etcd that it comes from, and take another snapshot", limit>>20)
+		return 0, backupformat.TooLarge.Errorf("the file unpacks to more than %d MiB: unpack it yourself, and use the plain snapshot", limit>>20)
 	case err != nil && !errors.Is(err, io.EOF):
 		return n, r.classifyError(err)
 	case err != nil && !r.file.IsDatabase && isBareDatabase(r.header, r.size):

@@ -35,7 +35,7 @@ const (
 	EtcdReadTimeout   = 2 * time.Second
 	EtcdWriteTimeout  = 5 * time.Second
 	// HashKeysTimeout covers all members of a drill's cluster, which hash their keys one member at a time. Hashing 8
-	// GiB takes about 20 s per member.
+	// GiB takes about 20 s per member. It is multiplied for a larger quota; see etcdsettings.ScaleTimeout.
 	HashKeysTimeout = 3 * time.Minute
 )
 

@@ -88,6 +88,14 @@ var FieldByFlag = map[string]string{
 	"snapshot-count":            "snapshotCount",
 }
 
+// SecurityFieldByFlag maps the reserved flags for which the spec has a field outside spec.etcd to that field.
+var SecurityFieldByFlag = map[string]string{
+	"auth-token":       "spec.auth.token",
+	"cipher-suites":    "spec.tls.cipherSuites",
+	"client-cert-auth": "spec.tls.clientCertificates",
+	"tls-min-version":  "spec.tls.minVersion",
+}
+
 // ReservedPrefixes start the names of the flags that Quorate sets itself, or whose defaults it relies on. They only
 // choose the message: every flag that is not listed above is rejected.
 var ReservedPrefixes = []string{

@@ -166,12 +166,24 @@ func (p Plan) assessLeaves(kind Kind, secrets map[Kind]Content, now time.Time) R
 		r.Usable = r.Usable || leafReport.Finding != Current && (caErr == nil || leafReport.Finding == StaleBundle)
 		blocked = blocked || (caErr != nil && content.requireKeys(l.certKey, l.privateKeyKey, l.bundleKey) != nil)
 	}
-	if kind == OperatorTLS && content != nil && !p.serverCert.isRecordedIn(content) {
-		r = r.merge(Report{Finding: StaleBundle, Message: keyIssuerCA + ": the issuer that clients trust has changed"})
+	if message := p.describeStaleEntry(kind, content); message != "" {
+		r = r.merge(Report{Finding: StaleBundle, Message: message})
 		r.Usable = true
 	}
 	r.Usable = r.Usable && !blocked // Issue would fail
 	return r
+}
+
+// describeStaleEntry checks the entries of a Secret that belong to no leaf. It returns "" if they are current.
+func (p Plan) describeStaleEntry(kind Kind, content Content) string {
+	switch {
+	case content == nil:
+	case kind == OperatorTLS && !p.serverCert.isRecordedIn(content):
+		return keyIssuerCA + ": the issuer that clients trust has changed"
+	case kind == MemberTLS && !IsTokenKey(content[KeyTokenKey]):
+		return KeyTokenKey + ": is missing or too short"
+	}
+	return ""
 }
 
 // merge adds the report of one more certificate. It keeps the more severe finding and the earlier times.

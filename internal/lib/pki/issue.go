@@ -29,6 +29,9 @@ func Issue(p Plan, kind Kind, secrets map[Kind]Content, now time.Time) (Content,
 	if kind == OperatorTLS {
 		maps.Copy(issued, p.serverCert.secretEntries())
 	}
+	if kind == MemberTLS {
+		issued[KeyTokenKey] = keepOrCreateTokenKey(secrets[kind][KeyTokenKey])
+	}
 	return issued, nil
 }
 

@@ -68,7 +68,7 @@ func TestKeysOfSecrets(t *testing.T) {
 	want := map[pki.Kind][]string{
 		pki.PeerCA: tlsKeys, pki.ClientCA: tlsKeys, pki.ControlCA: tlsKeys, pki.ClientTLS: tlsKeys,
 		pki.MemberTLS: slices.Concat([]string{"client-ca.crt"}, control,
-			[]string{"peer-ca.crt", "peer.crt", "peer.key", "server.crt", "server.key"}),
+			[]string{"peer-ca.crt", "peer.crt", "peer.key", "server.crt", "server.key", "token.key"}),
 		pki.OperatorTLS: slices.Concat([]string{"client-ca.crt", "client.crt", "client.key"}, control),
 	}
 	for kind, content := range newPKI(t, newPlan(), startTime) {
@@ -103,6 +103,7 @@ func TestDisabledKeepsOnlyControl(t *testing.T) {
 	}
 	for _, kind := range []pki.Kind{pki.MemberTLS, pki.OperatorTLS} {
 		keys := slices.Sorted(maps.Keys(secrets[kind]))
+		keys = slices.DeleteFunc(keys, func(key string) bool { return key == pki.KeyTokenKey })
 		if !slices.Equal(keys, []string{"control-ca.crt", "control.crt", "control.key"}) {
 			t.Errorf("%s: keys %v", kind, keys)
 		}

@@ -5,6 +5,15 @@ import (
 	"fmt"
 )
 
+// AEADCipherSuites returns the suites that Quorate's ports offer for TLS 1.2 by default. Go's default also has CBC suites.
+func AEADCipherSuites() []uint16 {
+	return []uint16{
+		tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, tls.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,
+		tls.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384, tls.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384,
+		tls.TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256, tls.TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256,
+	}
+}
+
 // EtcdTLS returns the operator's TLS configuration for etcd's client port, from the content of the cluster's
 // operator-tls Secret.
 func EtcdTLS(operator Content) (*tls.Config, error) {

@@ -19,8 +19,8 @@ const (
 const (
 	lengthBytes = 8   // the length field before each record
 	sectorBytes = 512 // a disk writes one sector atomically
-	// maxRecordBytes is the size of a segment. etcd recommends requests of at most 10 MiB.
-	maxRecordBytes = 64 << 20
+	// maxRecordBytes fits the largest request that an EtcdCluster accepts.
+	maxRecordBytes = 65 << 20
 )
 
 var (
