@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -15,22 +16,26 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestUpgrade35to36to37 verifies upgrades across etcd minor versions under load, with a linearizable history. A watch
-// can resume from before each upgrade, and no copy of the database is left on the volumes.
-func TestUpgrade35to36to37(t *testing.T) {
+// TestUpgradeTwoMinors verifies that one edit upgrades 3.5 to 3.7 under load, with a linearizable history and a feature
+// gate that 3.6 does not have. A watch can resume from before the upgrade, and no copy of the database is left.
+func TestUpgradeTwoMinors(t *testing.T) {
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, withVersion(version35))
 	l := c.startLoad(lightLoad)
-	for _, targetVersion := range []string{version36, etcdVersion} {
-		before, leader, startRevision := c.identities(), c.waitForReady().Status.Leader, c.revision()
-		l.startPhase("to " + targetVersion)
-		c.update(withVersion(targetVersion))
-		c.waitForVersion(targetVersion)
-		c.assertRolledOut(before, leader)
-		c.assertWatchResumes(startRevision)
-		c.waitForEvent("PrepareMember", "readable by "+targetVersion[:3]+", and a snapshot of its database is kept on the volume")
-		c.waitForSnapshotCleanup()
-	}
+	before, startRevision := c.identities(), c.revision()
+	l.startPhase("to " + etcdVersion)
+	c.update(withVersion(etcdVersion), func(o *v1alpha1.EtcdCluster) {
+		o.Spec.Etcd.ExtraConfig = map[string]string{"feature-gates": "FastLeaseKeepAlive=true"}
+	})
+	c.waitForVersionPath(version36, etcdVersion)
+	leader := c.waitForVersionPath(etcdVersion).Status.Leader
+	c.waitForVersion(etcdVersion)
+	c.waitForVersionPath()
+	c.assertRolledOut(before, leader)
+	c.assertWatchResumes(startRevision)
+	c.waitForEvent("PrepareMember", "readable by 3.6")
+	c.waitForEvent("PrepareMember", "readable by 3.7")
+	c.waitForSnapshotCleanup()
 	l.waitForWrites(20)
 	l.stopAndVerify()
 	c.assertHashesEqual()
@@ -97,6 +102,31 @@ func TestDowngrade37to36(t *testing.T) {
 	l.stopAndVerify()
 	c.assertHashesEqual()
 	c.assertConverged(c.waitForReady())
+}
+
+// TestDowngradeTwoMinors verifies that one edit downgrades 3.7 to 3.5, with a setting that has another name in 3.6.
+func TestDowngradeTwoMinors(t *testing.T) {
+	t.Parallel()
+	c := newNamespace(t).createReadyCluster("demo", 1)
+	keys := c.writeKeys("before", 10)
+	c.update(withVersion(version35), func(o *v1alpha1.EtcdCluster) {
+		o.Spec.Etcd.ExtraConfig = map[string]string{"experimental-compaction-batch-limit": "500"}
+	})
+	c.waitForVersionPath(version36, version35)
+	c.waitForVersion(version35)
+	c.waitForSnapshotCleanup()
+	keys.verify()
+}
+
+// waitForVersionPath waits until the status names these versions and a leader.
+func (c *cluster) waitForVersionPath(versions ...string) *v1alpha1.EtcdCluster {
+	c.t.Helper()
+	return c.waitFor(fmt.Sprint("has the version path ", versions), func(o *v1alpha1.EtcdCluster) error {
+		if !slices.Equal(o.Status.VersionPath, versions) || o.Status.Leader == "" {
+			return fmt.Errorf("status.versionPath is %v, and the leader is %q", o.Status.VersionPath, o.Status.Leader)
+		}
+		return nil
+	})
 }
 
 // revision returns etcd's current revision.

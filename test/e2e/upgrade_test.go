@@ -60,21 +60,6 @@ func TestOlderMinorVersions(t *testing.T) {
 	}
 }
 
-// TestUpgradeSkipRefused verifies that an upgrade that skips a minor version is rejected with advice, and restarts no
-// member.
-func TestUpgradeSkipRefused(t *testing.T) {
-	t.Parallel()
-	c := newNamespace(t).createReadyCluster("demo", 1, withVersion(version35))
-	keys := c.writeKeys("before", 10)
-	before := c.identities()
-	c.update(withVersion(etcdVersion))
-	c.waitForStalled("IncompatibleVersion", "members run "+version35, "Set spec.version to a release of 3.6 first")
-	c.update(withVersion(version35))
-	c.waitForReady()
-	c.assertUnchanged(before)
-	keys.verify()
-}
-
 // waitForVersion waits until every member reports the etcd version and the cluster is ready.
 func (c *cluster) waitForVersion(version string) {
 	c.t.Helper()

@@ -88,7 +88,7 @@ func (p *planner) withOverrides(d Decision) Decision {
 func readmitObjects(p *planner) *Decision {
 	names := objectNames(list.Filter(p.Objects, func(o state.Object) bool { return o.MayReadmit && !p.Override(o).Failed() }))
 	fails := func(m state.Member) bool {
-		return m.HasLastingProblem() || m.Pod == state.PodRunning && !m.PodIsNew && !m.IsHealthy() || m.HasOverriddenVersion(p.Version)
+		return m.HasLastingProblem() || m.Pod == state.PodRunning && !m.PodIsNew && !m.IsHealthy() || m.HasOverriddenVersion(p.NextVersion())
 	}
 	if len(names) == 0 || !slices.ContainsFunc(p.Members, fails) && len(p.Certificates.ExternalProblems) == 0 {
 		return nil
@@ -99,11 +99,11 @@ func readmitObjects(p *planner) *Decision {
 
 // reportOverriddenImage reports a member that does not run spec.version, for example because a policy pins an old digest.
 func reportOverriddenImage(p *planner) *Decision {
-	m, found := list.First(p.Members, func(m state.Member) bool { return m.HasOverriddenVersion(p.Version) })
+	m, found := list.First(p.Members, func(m state.Member) bool { return m.HasOverriddenVersion(p.NextVersion()) })
 	if !found {
 		return nil
 	}
 	return blocked(reason.Overridden, fmt.Sprintf(
 		"%s does not run etcd %s, because an admission policy changed its image to %s. Correct the policy, wait a minute, and run `kubectl quorate restart %s`.",
-		m.Name, p.Version, m.RewrittenImage, m.ClusterName()))
+		m.Name, p.NextVersion(), m.RewrittenImage, m.ClusterName()))
 }

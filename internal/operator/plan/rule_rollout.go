@@ -19,7 +19,7 @@ func updateTemplate(p *planner) *Decision {
 	switch p.Template.Validation {
 	case "":
 		return act(action.ValidateSpec{TemplateHash: p.Template.DesiredHash}, reason.RollingOut,
-			fmt.Sprintf("The spec has changed: %s. Checking whether etcd %s accepts it.", p.Template.Changes, p.Version))
+			fmt.Sprintf("The spec has changed: %s. Checking whether etcd %s accepts it.", p.Template.Changes, p.NextVersion()))
 	case state.ValidationRunning, state.ValidationFailed:
 		return nil // See checkValidation.
 	}
@@ -69,14 +69,14 @@ func (p *planner) checkValidation() *Decision {
 		}
 		return blocked(reason.BadConfig, fmt.Sprintf(
 			"etcd %s does not accept the new spec (%s): %s. Correct %s. %s",
-			p.Version, template.Changes, strings.TrimSuffix(template.ValidationError, "."), fields, membersKeepRunningNote))
+			p.NextVersion(), template.Changes, strings.TrimSuffix(template.ValidationError, "."), fields, membersKeepRunningNote))
 	case template.ValidationProblem != nil:
 		return blocked(template.ValidationProblem.Reason, fmt.Sprintf(
 			"No member restarts for the new spec (%s), because the pod that validates it does not start: %s. "+
 				"If the change is the cause, correct or revert it. %s",
 			template.Changes, strings.TrimSuffix(template.ValidationProblem.Message, "."), membersKeepRunningNote))
 	case template.Validation == state.ValidationRunning:
-		return wait(reason.RollingOut, fmt.Sprintf("Checking whether etcd %s accepts %s.", p.Version, template.Changes))
+		return wait(reason.RollingOut, fmt.Sprintf("Checking whether etcd %s accepts %s.", p.NextVersion(), template.Changes))
 	default:
 		return nil
 	}

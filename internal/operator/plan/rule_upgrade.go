@@ -14,12 +14,12 @@ import (
 
 // This file changes etcd's minor version. Every member is prepared first, and then the pod template gets the new
 // version. A downgrade runs etcd's own downgrade procedure in between, which lowers the cluster version and makes each
-// member convert its data to the older format.
+// member convert its data to the older format. Each step of a longer change is such a change; see state.Cluster.NextVersion.
 
 // pendingMinorChange returns the old and the new version of a minor version change that has not reached the pod
 // template yet.
 func (p *planner) pendingMinorChange() (from, to etcd.Version, ok bool) {
-	to, supported := p.SupportedVersion()
+	to, supported := p.nextSupportedVersion()
 	from, known := p.templateVersion()
 	return from, to, p.Template.Changes.Any() && supported && known && from.Line() != to.Line()
 }
@@ -57,19 +57,7 @@ func (p *planner) anyMemberRunsMinor(version etcd.Version) bool {
 // data from an incompatible version.
 func (p *planner) isPreparationImpossible(from, to etcd.Version) bool {
 	stuck := list.Filter(p.ExpectedMembers(), func(m state.Member) bool { return m.Pod == state.PodPending && m.Problem != nil })
-	return p.isDataVersionIncompatible() || p.isEtcdDownInAllPods() && isDowngrade(from, to) && len(stuck) == len(p.ExpectedMembers())
-}
-
-// isDataVersionIncompatible reports whether no member runs because the pods' etcd version cannot read the data. That
-// version then does not indicate the version of the data.
-func (p *planner) isDataVersionIncompatible() bool {
-	return p.isEtcdDownInAllPods() && len(p.MembersReporting(func(m state.Member, r memberapi.Report) bool {
-		return m.RefusesToStart() && (r.Reason == memberapi.ReasonNewerData || r.Reason == memberapi.ReasonOlderData)
-	})) > 0
-}
-
-func (p *planner) isEtcdDownInAllPods() bool {
-	return p.StatefulSetReplicas > 0 && len(p.MembersReporting(func(_ state.Member, r memberapi.Report) bool { return r.Etcd != nil })) == 0
+	return p.IsDataVersionIncompatible() || p.IsEtcdDownInAllPods() && isDowngrade(from, to) && len(stuck) == len(p.ExpectedMembers())
 }
 
 func isDowngrade(from, to etcd.Version) bool {
@@ -143,8 +131,8 @@ func (p *planner) prepareMembers(to etcd.Version, summary string) *Decision {
 				fmt.Sprintf("%s. Preparing %s: its data must be readable by %s, and a snapshot of its database is kept on the volume.", summary, voter, to.Line()))
 		case preparation.State == memberapi.PreparationBlocked:
 			return blocked(reason.IncompatibleVersion, fmt.Sprintf(
-				"%s, but %s cannot be prepared for it: %s %s To change anything else first, such as the StorageClass, set spec.version back.",
-				summary, voter, preparation.Message, membersKeepRunningNote))
+				"%s, but %s cannot be prepared for it: %s %s To change anything else first, such as the StorageClass, set spec.version to %s.",
+				summary, voter, preparation.Message, membersKeepRunningNote, voter.Replica.Agent.Binary))
 		case preparation.State != memberapi.PreparationReady:
 			return wait(reason.RollingOut, fmt.Sprintf("%s. Waiting until %s is prepared: it saves a snapshot of its database on the volume.", summary, voter))
 		}
@@ -178,12 +166,16 @@ func (p *planner) downgradeTarget() string {
 // finishUpgrade cancels a downgrade to a version that the spec no longer asks for. It also ends the members'
 // preparation after a minor version change is complete or abandoned.
 func finishUpgrade(p *planner) *Decision {
-	to, ok := p.SupportedVersion()
+	to, ok := p.nextSupportedVersion()
 	if !ok {
 		return nil
 	}
 	if target := p.downgradeTarget(); target != "" && target != to.Line() {
-		return act(action.CancelDowngrade{To: target}, reason.RollingOut, fmt.Sprintf("spec.version is %s: cancelling etcd's downgrade to %s.", to, target))
+		message := fmt.Sprintf("spec.version is %s: cancelling etcd's downgrade to %s.", p.Version, target)
+		if !slices.ContainsFunc(p.versionsInUse(), func(v etcd.Version) bool { return v.Line() != target }) {
+			message = fmt.Sprintf("The members run etcd %s. Ending that downgrade, so that they can change to %s.", target, to)
+		}
+		return act(action.CancelDowngrade{To: target}, reason.RollingOut, message)
 	}
 	if p.Template.Changes.Any() || !p.isUpgradeComplete(to) {
 		return nil

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
@@ -22,21 +21,45 @@ func rejectUnsupportedVersion(p *planner) *Decision {
 	return blocked(reason.VersionUnsupported, unsupportedVersionMessage(p.Version))
 }
 
-// checkVersionChange blocks if the running members must not change to spec.version.
+// nextSupportedVersion parses NextVersion. It returns false if the version is invalid or not supported.
+func (p *planner) nextSupportedVersion() (etcd.Version, bool) {
+	v, err := etcd.ParseVersion(p.NextVersion())
+	return v, err == nil && v.Supported()
+}
+
+// checkVersionChange blocks if the running members must not change to the next version. The path follows the versions
+// that the pods were created for, whereas this check asks the agents: an image may contain another etcd than its tag says.
 func (p *planner) checkVersionChange() *Decision {
-	to, ok := p.SupportedVersion()
+	to, ok := p.nextSupportedVersion()
 	if !ok {
 		return blocked(reason.VersionUnsupported, unsupportedVersionMessage(p.Version)+" "+membersKeepRunningNote)
 	}
 	for _, from := range p.versionsInUse() {
-		if err := etcd.ValidateVersionChange(from, to); err != nil && !p.isDataVersionIncompatible() {
-			return blocked(reason.IncompatibleVersion, fmt.Sprintf("spec.version is %s, and members run %s: %s. %s", to, from, err, membersKeepRunningNote))
+		if len(etcd.UpgradePath(from, to)) != 1 && !p.IsDataVersionIncompatible() {
+			return blocked(reason.IncompatibleVersion, fmt.Sprintf(
+				"Members run etcd %s, which cannot change directly to %s. Check that the member image for %s contains that version, "+
+					"and that no admission policy replaces it. Then delete their pods, one at a time. %s", from, to, p.Template.Version, membersKeepRunningNote))
 		}
 	}
 	return nil
 }
 
-// versionsInUse returns the distinct etcd versions of the pod template and of the agents.
+// withVersionPath adds the path to the messages of a rule while they are about another version than spec.version.
+func withVersionPath(decide decideFunc) decideFunc {
+	return func(p *planner) *Decision {
+		d := decide(p)
+		if d == nil || len(p.VersionPath) < 2 {
+			return d
+		}
+		d.Message += fmt.Sprintf(" The path to spec.version is %s.", strings.Join(p.VersionPath, ", then "))
+		if p.Template.ValidationProblem != nil {
+			d.Message += fmt.Sprintf(" To go through another release of %s, set spec.version to it first.", state.ReleaseLine(p.NextVersion()))
+		}
+		return d
+	}
+}
+
+// versionsInUse returns the etcd versions of the pod template and of the agents.
 func (p *planner) versionsInUse() []etcd.Version {
 	reported := []string{p.Template.Version}
 	for _, m := range p.Members {
@@ -44,13 +67,7 @@ func (p *planner) versionsInUse() []etcd.Version {
 			reported = append(reported, m.Agent.Binary)
 		}
 	}
-	var versions []etcd.Version
-	for _, text := range reported {
-		if v, err := etcd.ParseVersion(text); err == nil && !slices.Contains(versions, v) {
-			versions = append(versions, v)
-		}
-	}
-	return versions
+	return state.ParseVersions(reported)
 }
 
 func unsupportedVersionMessage(version string) string {

@@ -38,6 +38,7 @@ func ForCluster(v View, previous []metav1.Condition, now metav1.Time) v1alpha1.E
 		ServiceName:         v.ServiceName,
 		Members:             buildMemberStatuses(v),
 		Version:             lowestRunningVersion(v.Observation),
+		VersionPath:         v.Observation.VersionPath,
 		CompletedCARotation: v.Observation.Record.CompletedRotation,
 	}
 	for _, m := range v.Observation.Members {

@@ -56,6 +56,7 @@ func (s *Story) Settle() {
 		next := slices.IndexFunc(enabled, func(tr Transition) bool { return !s.isBlocked(tr) })
 		if next < 0 {
 			s.updateClusterVersion()
+			s.followVersionPath()
 			return
 		}
 		s.model = enabled[next].target

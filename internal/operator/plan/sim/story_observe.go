@@ -40,7 +40,7 @@ func (s *Story) Observe() state.Observation {
 		template.Changes = o.Template.Changes
 	}
 	template.Validation = cmp.Or(template.Validation, o.Template.Validation)
-	o.Template = template
+	o.Template, o.VersionPath = template, overlay.VersionPath
 
 	rotation := o.Certificates.Rotation
 	if rotation != nil {
@@ -83,6 +83,7 @@ func (s *Story) withUnknownMembers(list etcd.Members) etcd.Members {
 func (s *Story) overlayMember(i int, m *state.Member) {
 	overlay := &s.members[i]
 	p, v := &overlay.pod, &overlay.volume
+	s.overlayPodVersion(i, m)
 	if m.RestartChanges == specChanged {
 		m.RestartChanges = s.overlay.Template.Changes.String()
 	}

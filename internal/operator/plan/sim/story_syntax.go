@@ -67,9 +67,10 @@ func (s *Story) simpleSubjects() keywords {
 		"scaled":    &s.model.sts.replicas,   // a user scales the StatefulSet
 		"restarted": s.restartOperator,       // the operator loses its memory
 		"reapplied": s.reapply,               // the EtcdCluster was deleted and applied again
-		"forgotten": s.model.loseStatus,      // the status is lost, and the pods keep running
+		"forgotten": s.loseStatus,            // the status is lost, and the pods keep running
 		"spec":      s.changeSpec,            // the members' configuration changes; the value describes the change
 		"release":   s.setVersion,            // the etcd version of the members and the template
+		"version":   s.requestVersion,        // spec.version changes; needs an earlier "release"
 		"hashed":    s.setComparisonAge,      // seconds since the last key comparison, which is due once a day
 	}
 }
@@ -82,6 +83,11 @@ func (s *Story) changeSpec(changes string) {
 	s.overlay.Template = state.Template{
 		DesiredHash: fmt.Sprint("h", s.model.spec.config-configCount), Version: s.overlay.Template.Version, Changes: parseChanges(changes),
 	}
+}
+
+func (s *Story) loseStatus() {
+	s.model.loseStatus()
+	s.overlay.VersionPath = nil
 }
 
 func (s *Story) reapply() {

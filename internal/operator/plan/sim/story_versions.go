@@ -2,11 +2,13 @@ package sim
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // versionState is etcd's cluster version and downgrade state. In the model itself, all members run defaultVersion.
@@ -14,6 +16,8 @@ type versionState struct {
 	cluster   string // the cluster version
 	downgrade string // the minor version that a downgrade targets
 	pinned    bool   // etcd has not raised the cluster version yet
+	// configs has the model's configuration revision for each etcd version. It is nil before requestVersion.
+	configs map[string]uint8
 }
 
 func (v *versionState) pinClusterVersion(version string) {
@@ -30,7 +34,7 @@ func (s *Story) setVersion(version string) {
 func (s *Story) applyToVersions(a action.Action) {
 	switch a := a.(type) {
 	case action.UpdateTemplate:
-		s.overlay.Template.Version = s.desired.Version
+		s.overlay.Template.Version = s.nextVersion()
 	case action.PrepareMember:
 		if m := &s.members[ordinalOf(a.Name)]; m.volume.versionBlocker != "" {
 			m.versionStep = &memberapi.UpgradePreparation{To: a.To, State: memberapi.PreparationBlocked, Message: m.volume.versionBlocker}
@@ -52,7 +56,7 @@ func (s *Story) applyToVersions(a action.Action) {
 func (s *Story) updateClusterVersion() {
 	var versions []string
 	for i := range s.members {
-		if s.model.nodes[i].isUp() {
+		if n := &s.model.nodes[i]; n.isUp() || n.isVoter() && n.crashed {
 			versions = append(versions, cmp.Or(s.members[i].version, defaultVersion))
 		}
 	}
@@ -75,4 +79,53 @@ func minorVersion(version string) string {
 		return ""
 	}
 	return v.Line()
+}
+
+// requestVersion sets spec.version. From then on, the story derives the changes of the template and the pods itself.
+func (s *Story) requestVersion(version string) {
+	if s.versions.configs == nil {
+		s.versions.configs = map[string]uint8{s.overlay.Template.Version: s.model.spec.config}
+	}
+	s.desired.Version = version
+}
+
+// followVersionPath makes the next version the desired configuration of the model, as package observe does.
+func (s *Story) followVersionPath() {
+	configs, template := s.versions.configs, s.overlay.Template.Version
+	if configs == nil {
+		return
+	}
+	c := state.Cluster{Desired: s.Desired(), Observation: s.Observe()}
+	c.VersionPath = c.FindVersionPath(template, c.VersionPath)
+	s.overlay.VersionPath = c.VersionPath
+	next := c.NextVersion()
+	if configs[next] == 0 {
+		configs[next] = slices.Max(slices.Collect(maps.Values(configs))) + 1
+	}
+	if s.model.spec.config != configs[next] {
+		s.model.spec.config = configs[next]
+		s.overlay.Template = state.Template{DesiredHash: "h" + next, Version: template, Changes: versionChange(template, next)}
+	}
+}
+
+func (s *Story) nextVersion() string {
+	return (&state.Cluster{Desired: s.desired, Observation: s.overlay}).NextVersion()
+}
+
+func (s *Story) overlayPodVersion(i int, m *state.Member) {
+	if s.versions.configs == nil || m.Pod == state.PodAbsent {
+		return
+	}
+	for version, config := range s.versions.configs {
+		if config == s.model.nodes[i].config {
+			m.PodVersion = version
+		}
+	}
+	if m.RestartChanges == specChanged {
+		m.RestartChanges = versionChange(m.PodVersion, s.nextVersion()).String()
+	}
+}
+
+func versionChange(from, to string) state.Changes {
+	return state.Changes{{Field: "spec.version", Detail: from + " -> " + to}}
 }

@@ -32,6 +32,9 @@ type Observation struct {
 	Etcd EtcdView
 	// Template compares the StatefulSet's pod template with the spec.
 	Template Template
+	// VersionPath lists the etcd versions that the members have yet to reach, and ends with spec.version. It is empty
+	// if the version does not change. Template and Member.RestartChanges compare with its first entry.
+	VersionPath []string
 	// BackupSource is the backup to bootstrap from. It is nil if there is none, or if the cluster is formed.
 	BackupSource *BackupSource
 	// RestoreSkipped is true if existing data took precedence over spec.bootstrap.restore.

@@ -27,6 +27,8 @@ type Member struct {
 	// RestartChanges is a message clause that lists the changes for which the pod must restart. It is empty if there
 	// are none.
 	RestartChanges string
+	// PodVersion is the etcd version that the pod was created for, or "". It is known even if the agent does not answer.
+	PodVersion string
 	// InPlaceChanges lists the changes that can be applied to the running pod.
 	InPlaceChanges Changes
 	// PendingResize describes an in-place change that the node has not completed yet. It is empty if there is none.

@@ -21,3 +21,13 @@ func FirstRunningVersion(voters []ListedMember) string {
 	}
 	return ""
 }
+
+// ParseVersions returns the valid versions among the texts, in their order.
+func ParseVersions(texts []string) (versions []etcd.Version) {
+	for _, text := range texts {
+		if v, err := etcd.ParseVersion(text); err == nil {
+			versions = append(versions, v)
+		}
+	}
+	return versions
+}

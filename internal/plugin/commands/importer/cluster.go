@@ -11,21 +11,18 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
-// releaseByMinorVersion maps the minor version of the source to the release that the new cluster runs. An import never
-// changes the minor version.
-var releaseByMinorVersion = map[string]string{"3.5": "3.5.35", "3.6": "3.6.16", "3.7": "3.7.3"}
-
 // buildCluster returns an EtcdCluster that resembles the source and bootstraps from the copied snapshot.
 func (s *source) buildCluster(name string) (*v1alpha1.EtcdCluster, error) {
 	major, rest, _ := strings.Cut(s.version, ".")
 	minor, _, _ := strings.Cut(rest, ".")
-	release, ok := releaseByMinorVersion[major+"."+minor]
+	release, ok := etcd.DefaultRelease(major + "." + minor) // An import never changes the minor version.
 	if !ok {
 		return nil, exit.Errorf(exit.Stalled, "%s runs etcd %s, but Quorate supports 3.5 to 3.7. Upgrade it first, one minor version at a time",
 			s.statefulSet.Name, s.version)
@@ -42,7 +39,7 @@ func (s *source) buildCluster(name string) (*v1alpha1.EtcdCluster, error) {
 	return &v1alpha1.EtcdCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.statefulSet.Namespace, Name: name},
 		Spec: v1alpha1.EtcdClusterSpec{
-			Replicas: min(9, replicas|1), Version: release, Storage: storage, // Round up to an odd size: an even size adds no fault tolerance.
+			Replicas: min(9, replicas|1), Version: release.String(), Storage: storage, // Round up to an odd size: an even size adds no fault tolerance.
 			Bootstrap: &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{
 				Store: &v1alpha1.BackupStore{URL: "volume://" + copyPVCName(name)},
 				File:  snapshotFileName,

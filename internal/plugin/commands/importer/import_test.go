@@ -1,8 +1,6 @@
 package importer
 
 import (
-	"os"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -19,22 +17,6 @@ import (
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/test/realetcd"
 )
-
-// TestReleases verifies that an import chooses only etcd releases for which member images are built.
-func TestReleases(t *testing.T) {
-	versionPattern := regexp.MustCompile(`go\.etcd\.io/etcd/server/v3 v(\S+)`)
-	for minorVersion, file := range map[string]string{
-		"3.5": "../../../../hack/etcd/3.5/go.mod",
-		"3.6": "../../../../hack/etcd/3.6/go.mod",
-		"3.7": "../../../../go.mod",
-	} {
-		text, err := os.ReadFile(file)
-		plugintest.Must(t, err)
-		if match := versionPattern.FindSubmatch(text); match == nil || string(match[1]) != releaseByMinorVersion[minorVersion] {
-			t.Errorf("for etcd %s an import takes %s, and %s has %s", minorVersion, releaseByMinorVersion[minorVersion], file, match)
-		}
-	}
-}
 
 // TestBuildCluster verifies that the new cluster has the size, version and storage of the source, within Quorate's limits.
 func TestBuildCluster(t *testing.T) {

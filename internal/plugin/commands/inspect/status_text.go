@@ -62,6 +62,9 @@ func (s Summary) formatQuorum() string {
 }
 
 func (s Summary) formatVersion() string {
+	if len(s.VersionPath) > 1 {
+		return fmt.Sprintf("etcd %s, changing to %s", cmp.Or(s.Version, "not running"), strings.Join(s.VersionPath, ", then "))
+	}
 	if s.Version == s.DesiredVersion || s.Version == "" {
 		return "etcd " + s.DesiredVersion
 	}

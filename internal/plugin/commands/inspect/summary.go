@@ -33,6 +33,8 @@ type Summary struct {
 	Leader         string `json:"leader,omitempty"`
 	Version        string `json:"version,omitempty"`
 	DesiredVersion string `json:"wantedVersion"`
+	// VersionPath lists the versions that the members have yet to reach.
+	VersionPath []string `json:"versionPath,omitempty"`
 	// Timeline is the value for spec.replacesTimeline of an EtcdRestore.
 	Timeline string `json:"timeline,omitempty"`
 	// TimelineOrigin says how the timeline began, if it has a parent.
@@ -76,7 +78,8 @@ type MemberSummary struct {
 func summarize(c *v1alpha1.EtcdCluster) Summary {
 	s := Summary{
 		Name: c.Name, Namespace: c.Namespace, Ready: etcdcluster.IsReady(c), Quorum: c.Status.Quorum, Leader: c.Status.Leader,
-		Version: c.Status.Version, DesiredVersion: c.Spec.Version, Timeline: c.Status.ClusterID, Alarms: []string{}, Members: []MemberSummary{},
+		Version: c.Status.Version, DesiredVersion: c.Spec.Version, VersionPath: c.Status.VersionPath,
+		Timeline: c.Status.ClusterID, Alarms: []string{}, Members: []MemberSummary{},
 		Certificates: etcdcluster.ConditionMessage(c, v1alpha1.ConditionCertificatesValid), Backups: etcdcluster.ConditionMessage(c, v1alpha1.ConditionBackupHealthy),
 	}
 	if t := c.Status.Timeline; t != nil && t.ID == s.Timeline && len(t.Ancestors) > 0 {

@@ -1,0 +1,35 @@
+package resource
+
+import (
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcdsettings"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+)
+
+// WithVersion returns the cluster as it is rendered while its members go through a version on the way to spec.version.
+func WithVersion(c *v1alpha1.EtcdCluster, version string) *v1alpha1.EtcdCluster {
+	if version == c.Spec.Version {
+		return c
+	}
+	c = c.DeepCopy()
+	c.Spec.Version, c.Spec.Etcd.ExtraConfig = version, etcdsettings.Translate(c.Spec.Etcd.ExtraConfig, state.ReleaseLine(version))
+	return c
+}
+
+// TemplateVersion returns the etcd version that members are currently started with, or "" if it is unknown.
+func (p LiveState) TemplateVersion() string {
+	if in := p.currentRestartInputs(""); in != nil {
+		return in.Version
+	}
+	return ""
+}
+
+// PodVersion returns the etcd version that a member pod was created for, or "" if it is unknown.
+func PodVersion(pod *corev1.Pod) string {
+	if in := readRestartInputs(pod.Annotations); in != nil {
+		return in.Version
+	}
+	return ""
+}
