@@ -32,7 +32,7 @@ func ProgressOf(desired state.Desired, observation state.Observation, d Decision
 		return Progress{}
 	}
 	// Messages and the indexes of members that keep up are left out, because they change without any progress.
-	position := []any{d.Rule, d.Reason, action.Describe(d.Action)}
+	position := []any{d.Rule, d.Reason, action.Describe(d.Action), p.NextVersion()}
 	var size int64
 	for _, m := range p.Members {
 		position = append(position, m.Pod, m.IsHealthy(), m.RestartChanges != "", m.PVC != nil && m.PVC.PendingExpansion != "")
