@@ -17,6 +17,7 @@ package explorer
 //	GET    targets/{target}/usage?prefix                  lines of UsageReport
 //	GET    targets/{target}/watch?prefix&revision         server-sent events, each a Change, or an ActiveMember named "member"
 //	GET    targets/{target}/leases                        lines of Lease
+//	GET    targets/{target}/users                         lines of UsersLine
 //	GET    targets/{target}/compare?snapshot&prefix       lines of CompareLine
 //	POST   targets/{target}/preview                       Edit -> Preview: nothing is changed
 //	POST   targets/{target}/value                         Edit -> WriteResult: creates a key

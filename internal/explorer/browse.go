@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"strings"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
@@ -73,6 +75,9 @@ const (
 func (c *call) serveLeases() error {
 	c.audit("list", "leases")
 	ids, err := c.Leases(c.r.Context())
+	if errors.Is(err, rpctypes.ErrPermissionDenied) {
+		return Errorf(CodeDenied, "etcd lists the leases only for a user that may read all their keys. Open a key to see its lease.")
+	}
 	if err != nil {
 		return err
 	}

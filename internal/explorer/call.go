@@ -46,6 +46,7 @@ func (s *Server) newAPIHandler() http.Handler {
 		{"GET", "/usage", PermissionRead, (*call).serveUsage},
 		{"GET", "/watch", PermissionRead, (*call).serveWatch},
 		{"GET", "/leases", PermissionRead, (*call).serveLeases},
+		{"GET", "/users", PermissionRead, (*call).serveUsers},
 		{"GET", "/wal", PermissionWAL, (*call).serveWAL},
 		{"GET", "/wal/members", PermissionWAL, (*call).serveWALMembers},
 		{"POST", "/preview", PermissionRead, (*call).servePreview},
@@ -145,7 +146,7 @@ func (c *call) runHandler(handler func(*call) error) (reusable bool) {
 		err = cmp.Or(c.cancelCause(), err)
 	}
 	// A canceled request, such as from a closed tab, does not mean that etcd is unavailable.
-	reusable = ctx.Err() != nil || toAPIError(err).Code != CodeUnavailable
+	reusable = ctx.Err() != nil || toAPIError(err).Code != CodeUnavailable && !hasStaleCredentials(err)
 	c.sendError(err)
 	return reusable
 }

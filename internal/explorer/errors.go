@@ -85,7 +85,12 @@ func classifyError(err error) *Error {
 	return classifyEtcdError(err)
 }
 
-const signInAdvice = "To sign in to etcd, run kubectl quorate ui with --user."
+const signInAdvice = "To sign in to etcd, run kubectl quorate ui with --etcd-user or --user."
+
+// hasStaleCredentials reports whether a new connection may help, because it reads the Secret of an EtcdUser again.
+func hasStaleCredentials(err error) bool {
+	return errors.Is(err, keyspace.ErrUnknownUser) || errors.Is(err, rpctypes.ErrAuthFailed)
+}
 
 // classifyEtcdError classifies an error from a member, or from the connection to it.
 func classifyEtcdError(err error) *Error {
@@ -102,11 +107,13 @@ func classifyEtcdError(err error) *Error {
 			"The write that filled it may have been applied. Open Usage to see what fills it, then free space or raise the quota."}
 	case errors.Is(err, rpctypes.ErrUserEmpty):
 		return &Error{Code: CodeDenied, Message: "etcd has authentication enabled. " + signInAdvice}
+	case errors.Is(err, keyspace.ErrUnknownUser):
+		return &Error{Code: CodeDenied, Message: "etcd has authentication enabled, and no user for these credentials. " + signInAdvice}
 	case errors.Is(err, rpctypes.ErrAuthFailed):
 		return &Error{Code: CodeDenied, Message: "etcd rejected the user name or password. " + signInAdvice}
 	case errors.As(err, &etcdErr) && etcdErr.Code() == codes.PermissionDenied:
 		return &Error{Code: CodeDenied, Message: "etcd has authentication enabled, and this user has no permission to read or change these keys. " +
-			"Open a folder that the user can read: type its name, including the trailing slash. For another user, run kubectl quorate ui with --user."}
+			"Users lists its permissions. For another user, run kubectl quorate ui with --etcd-user or --user."}
 	case errors.As(err, &etcdErr) && etcdErr.Code() == codes.OutOfRange:
 		return &Error{Code: CodeInvalid, Message: "etcd has not reached this revision yet."}
 	case errors.As(err, &etcdErr) && slices.Contains([]codes.Code{codes.InvalidArgument, codes.FailedPrecondition, codes.ResourceExhausted}, etcdErr.Code()):

@@ -44,7 +44,7 @@ func (c *call) serveSearch() error {
 	}
 	defer release()
 	c.audit("search", prefix)
-	options := keyspace.ScanOptions{Prefix: prefix, Values: s.inValues, SurviveCompaction: true}
+	options := keyspace.ScanOptions{Prefix: prefix, Values: s.inValues, SurviveCompaction: true, SkipUnreadable: true}
 	_, err = c.Scan(ctx, options, func(batch []keyspace.KeyValue, _ int64) error { return s.searchBatch(ctx, batch) })
 	if ctx.Err() != nil {
 		return context.Cause(ctx)

@@ -52,6 +52,10 @@ type Client struct {
 	clusterClient *clientv3.Client
 	// metricsTransport reads /metrics from the endpoints.
 	metricsTransport *http.Transport
+
+	username string
+	// ownUser is nil until etcd denies a range.
+	ownUser atomic.Pointer[cachedUser]
 }
 
 type member struct {
@@ -83,7 +87,7 @@ func Open(ctx context.Context, target Target) (*Client, error) {
 		return nil, err
 	}
 	target.meter, _ = ctx.Value(meterKey{}).(Meter)
-	c := &Client{metricsTransport: newMetricsTransport(target), noRateLimit: target.NoRateLimit}
+	c := &Client{metricsTransport: newMetricsTransport(target), noRateLimit: target.NoRateLimit, username: target.resolveUsername()}
 	var lastErr error
 	for _, endpoint := range target.Endpoints {
 		memberClient, err := newEtcdClient(target, clientv3.Config{Endpoints: []string{endpoint}, MaxUnaryRetries: 2, DialOptions: failFast})

@@ -1,7 +1,6 @@
 package keyspace
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -18,6 +17,8 @@ type ScanOptions struct {
 	Values bool
 	// SurviveCompaction continues at the current revision if the scan's revision is compacted.
 	SurviveCompaction bool
+	// SkipUnreadable omits the keys that the etcd user may not read. Otherwise they fail the scan.
+	SkipUnreadable bool
 }
 
 const (
@@ -39,37 +40,63 @@ const (
 // Scan reads all keys under a prefix at one revision, at a rate that does not delay writers. It calls visit with each
 // sorted batch, and stops at the first error of visit. It returns the revision, and ErrCompacted if etcd compacts that.
 func (c *Client) Scan(ctx context.Context, options ScanOptions, visit func(batch []KeyValue, revision int64) error) (revision int64, err error) {
-	v := &view{Client: c, withValues: options.Values}
-	from, end := cmp.Or(options.Prefix, minKey), prefixEnd(options.Prefix)
-	r := rangeSizer{minDepth: len(options.Prefix) + 1, depth: len(from) + 1, width: 1, wideKeys: smallScanKeys}
-	pace := pacer{limiter: rate.NewLimiter(scanKeysPerSecond, scanBurstKeys), fastest: requestTimeout}
-	for {
+	s := scanner{view: view{Client: c, withValues: options.Values}, ScanOptions: options, visit: visit}
+	s.pace = pacer{limiter: rate.NewLimiter(scanKeysPerSecond, scanBurstKeys), fastest: requestTimeout}
+	if !options.SkipUnreadable {
+		err = s.scanRange(ctx, prefixRange(options.Prefix))
+		return s.revision, err
+	}
+	err = c.withReadableRanges(ctx, options.Prefix, func(ranges []keyRange) error {
+		for _, r := range ranges {
+			if err := s.scanRange(ctx, r); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return s.revision, err
+}
+
+// scanner holds the progress of Scan. The keys before cursor were visited.
+type scanner struct {
+	view
+	ScanOptions
+	visit  func(batch []KeyValue, revision int64) error
+	pace   pacer
+	cursor string
+}
+
+func (s *scanner) scanRange(ctx context.Context, keys keyRange) error {
+	from := max(s.cursor, keys.from)
+	r := rangeSizer{minDepth: len(s.Prefix) + 1, depth: len(from) + 1, width: 1, wideKeys: smallScanKeys}
+	for isBefore(from, keys.end) {
 		start := time.Now()
-		kvs, cursor, err := v.fetchScanBatch(ctx, from, end, &r)
-		if errors.Is(err, ErrCompacted) && options.SurviveCompaction && v.revision != 0 {
-			v.revision = 0
+		kvs, cursor, err := s.fetchScanBatch(ctx, from, keys.end, &r)
+		if errors.Is(err, ErrCompacted) && s.SurviveCompaction && s.revision != 0 {
+			s.revision = 0
 			continue
 		}
 		if err != nil {
-			return v.revision, err
+			return err
 		}
 		elapsed, batch, size := time.Since(start), make([]KeyValue, len(kvs)), 0
 		for i, kv := range kvs {
 			batch[i], size = toKeyValue(kv), size+len(kv.Key)+len(kv.Value)
 		}
 		if len(batch) > 0 {
-			err = visit(batch, v.revision)
+			err = s.visit(batch, s.revision)
 		}
-		if from = cursor; err != nil || from == end || !isBefore(from, end) {
-			return v.revision, err
+		if from, s.cursor = cursor, cursor; err != nil || from == keys.end {
+			return err
 		}
-		if c.noRateLimit {
+		if s.noRateLimit {
 			continue
 		}
-		if err := pace.wait(ctx, max(len(batch), size/scanBytesPerKey), elapsed); err != nil {
-			return v.revision, err
+		if err := s.pace.wait(ctx, max(len(batch), size/scanBytesPerKey), elapsed); err != nil {
+			return err
 		}
 	}
+	return nil
 }
 
 // fetchScanBatch is like fetchBatch, but first pins the revision by reading a single key, because a canceled stream

@@ -28,7 +28,7 @@ type Page struct {
 
 // ListLevel calls onRow for each row of page as soon as it is found, and returns the next page. The result's From is
 // empty at the end of the level; after an error, it resumes after the last reported row. The result's Revision is
-// later than the requested one if that was compacted.
+// later than the requested one if that was compacted. Keys that the etcd user may not read are omitted.
 func (c *Client) ListLevel(ctx context.Context, page Page, onRow func(Row)) (Page, error) {
 	l := levelLister{Page: page, onRow: onRow}
 	l.From = cmp.Or(page.From, page.Prefix, minKey)
@@ -36,9 +36,16 @@ func (c *Client) ListLevel(ctx context.Context, page Page, onRow func(Row)) (Pag
 		return Page{}, fmt.Errorf("%q is not below %q", l.From, l.Prefix)
 	}
 	v := &view{Client: c, revision: page.Revision}
-	err := v.walk(ctx, l.Prefix, l.From, l.visitKeys)
+	err := c.withReadableRanges(ctx, l.Prefix, func(ranges []keyRange) (err error) {
+		for _, r := range ranges {
+			if from := max(l.From, r.from); err == nil && !l.isFull() && isBefore(from, r.end) {
+				err = v.walk(ctx, l.Prefix, from, r.end, l.visitKeys)
+			}
+		}
+		return err
+	})
 	page.From, page.Revision = "", v.revision
-	if err != nil || l.Limit > 0 && l.rowCount == l.Limit {
+	if err != nil || l.isFull() {
 		page.From = l.From
 	}
 	return page, err
@@ -50,6 +57,8 @@ type levelLister struct {
 	onRow    func(Row)
 	rowCount int
 }
+
+func (l *levelLister) isFull() bool { return l.Limit > 0 && l.rowCount == l.Limit }
 
 func (l *levelLister) visitKeys(keys []string) string {
 	for _, key := range keys {

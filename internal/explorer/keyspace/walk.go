@@ -23,11 +23,11 @@ const (
 	maxBatchBytes = 1 << 20
 )
 
-// walk visits the keys under prefix, starting at from. If the view's revision is compacted meanwhile, it continues at
+// walk visits the keys in [from, end), which are under prefix. If the view's revision is compacted meanwhile, it continues at
 // the current revision.
-func (v *view) walk(ctx context.Context, prefix, from string, visit visitor) error {
+func (v *view) walk(ctx context.Context, prefix, from, end string, visit visitor) error {
 	for {
-		cursor, err := v.walkOnce(ctx, prefix, from, visit)
+		cursor, err := v.walkOnce(ctx, prefix, from, end, visit)
 		if !errors.Is(err, ErrCompacted) {
 			return err
 		}
@@ -36,12 +36,12 @@ func (v *view) walk(ctx context.Context, prefix, from string, visit visitor) err
 }
 
 // walkOnce walks at one revision, and returns the key to resume from.
-func (v *view) walkOnce(ctx context.Context, prefix, from string, visit visitor) (string, error) {
+func (v *view) walkOnce(ctx context.Context, prefix, from, end string, visit visitor) (string, error) {
 	resp, err := v.get(ctx, from, clientv3.WithKeysOnly()) // This also pins the revision.
 	if err != nil {
 		return from, err
 	}
-	kvs, cursor, end := resp.Kvs, nextKey(from), prefixEnd(prefix)
+	kvs, cursor := resp.Kvs, nextKey(from)
 	r := rangeSizer{minDepth: len(prefix) + 1, depth: len(cursor), width: 1}
 	for want := minBatchKeys; ; want = min(2*want, maxBatchKeys) {
 		atEnd := cursor == end // isBefore cannot detect this if end is unbounded, which sorts before all keys.

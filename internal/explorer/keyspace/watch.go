@@ -26,7 +26,7 @@ const maxWatchLagRevisions = 5000
 // Watch calls onEvents with the changes under prefix after revision; 0 means the current revision. It returns
 // ErrCompacted if revision is compacted or more than 5000 revisions old. It runs until ctx is done or an error occurs.
 // The first call of onEvents has no events, and confirms the watch. Watch waits for unreachable members: use Ping to
-// detect them.
+// detect them. It omits the keys that the etcd user may not read.
 func (c *Client) Watch(ctx context.Context, prefix string, revision int64, onEvents func([]Event)) error {
 	if revision > 0 {
 		current, err := c.Ping(ctx, prefix)
@@ -38,29 +38,38 @@ func (c *Client) Watch(ctx context.Context, prefix string, revision int64, onEve
 		}
 		revision++
 	}
-	// Progress notifications let a watch on idle keys resume from a recent revision when its member stops.
-	request := &pb.WatchCreateRequest{
-		Key: []byte(cmp.Or(prefix, minKey)), RangeEnd: []byte(prefixEnd(prefix)), StartRevision: revision, Fragment: true, ProgressNotify: true,
+	return c.withReadableRanges(ctx, prefix, func(ranges []keyRange) error { return c.watchRanges(ctx, ranges, revision, onEvents) })
+}
+
+func (c *Client) watchRanges(ctx context.Context, ranges []keyRange, revision int64, onEvents func([]Event)) error {
+	requests := make([]*pb.WatchCreateRequest, len(ranges))
+	for i, r := range ranges {
+		// Progress notifications let a watch on idle keys resume from a recent revision when its member stops.
+		requests[i] = &pb.WatchCreateRequest{
+			WatchId: int64(i), Key: []byte(r.from), RangeEnd: []byte(r.end), StartRevision: revision, Fragment: true, ProgressNotify: true,
+		}
 	}
 	for {
-		err := rpctypes.Error(c.watchOnce(ctx, request, onEvents))
+		err := rpctypes.Error(c.watchOnce(ctx, requests, onEvents))
 		if !isUnavailable(err) || errors.Is(err, rpctypes.ErrNoLeader) || !sleep(ctx, 100*time.Millisecond) {
 			return cmp.Or(ctx.Err(), err)
 		}
 	}
 }
 
-// watchOnce reads one watch stream and advances request.StartRevision. It does not use clientv3's Watcher, which keeps
+// watchOnce reads one watch stream and advances each StartRevision. It does not use clientv3's Watcher, which keeps
 // all fragments of a response in memory, and panics on forged responses.
-func (c *Client) watchOnce(ctx context.Context, request *pb.WatchCreateRequest, onEvents func([]Event)) error {
+func (c *Client) watchOnce(ctx context.Context, requests []*pb.WatchCreateRequest, onEvents func([]Event)) error {
 	ctx, cancel := context.WithCancel(clientv3.WithRequireLeader(ctx))
 	defer cancel()
 	watchStream, err := pb.NewWatchClient(c.clusterClient.ActiveConnection()).Watch(ctx, grpc.WaitForReady(true))
 	if err != nil {
 		return err
 	}
-	_ = watchStream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: request}}) // Recv returns the error.
-	for {
+	for _, request := range requests {
+		_ = watchStream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: request}}) // Recv returns the error.
+	}
+	for pending := len(requests); ; {
 		resp, err := watchStream.Recv()
 		switch {
 		case err != nil:
@@ -69,7 +78,13 @@ func (c *Client) watchOnce(ctx context.Context, request *pb.WatchCreateRequest, 
 			return ErrCompacted
 		case resp.Canceled:
 			return parseCancelReason(resp.CancelReason)
-		case len(resp.Events) == 0 && (!resp.Created || request.StartRevision == 0):
+		case resp.WatchId < 0 || resp.WatchId >= int64(len(requests)):
+			continue
+		case resp.Created:
+			pending--
+		}
+		request := requests[resp.WatchId]
+		if len(resp.Events) == 0 && (!resp.Created || request.StartRevision == 0) {
 			request.StartRevision = resp.Header.GetRevision() + 1
 		}
 		var events []Event
@@ -79,7 +94,9 @@ func (c *Client) watchOnce(ctx context.Context, request *pb.WatchCreateRequest, 
 				request.StartRevision++
 			}
 		}
-		onEvents(events)
+		if !resp.Created || pending == 0 {
+			onEvents(events)
+		}
 	}
 }
 
@@ -93,11 +110,14 @@ func parseCancelReason(reason string) error {
 	return fmt.Errorf("etcd ended the watch: %.200s", reason)
 }
 
-// Ping returns the revision of the member that serves reads. It needs only the permission to read prefix.
+// Ping returns the revision of the member that serves reads. It needs only the permission to read a key under prefix.
 func (c *Client) Ping(ctx context.Context, prefix string) (revision int64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*requestTimeout) // One member may hang.
 	defer cancel()
 	current := view{Client: c}
-	_, err = current.get(ctx, cmp.Or(prefix, minKey), clientv3.WithCountOnly())
+	err = c.withReadableRanges(ctx, prefix, func(ranges []keyRange) error {
+		_, err := current.get(ctx, ranges[0].from, clientv3.WithCountOnly())
+		return err
+	})
 	return current.revision, err
 }

@@ -33,6 +33,7 @@ func (f *File) Connect(ctx context.Context) (*keyspace.Client, error) {
 func (f *File) startServer() {
 	f.server, f.listener = grpc.NewServer(), bufconn.Listen(1<<20)
 	s := &service{File: f}
+	pb.RegisterAuthServer(f.server, s)
 	pb.RegisterKVServer(f.server, s)
 	pb.RegisterLeaseServer(f.server, s)
 	pb.RegisterMaintenanceServer(f.server, s)
@@ -42,6 +43,7 @@ func (f *File) startServer() {
 // service implements the requests with which package keyspace reads. All others fail as unimplemented.
 type service struct {
 	*File
+	pb.UnimplementedAuthServer
 	pb.UnimplementedKVServer
 	pb.UnimplementedLeaseServer
 	pb.UnimplementedMaintenanceServer

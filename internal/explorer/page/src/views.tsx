@@ -8,6 +8,7 @@ import { LeasesScreen } from './leases';
 import { OverviewScreen } from './overview';
 import { href, type Route } from './route';
 import { UsageScreen } from './usage';
+import { UsersScreen } from './users';
 import { WalScreen } from './wal';
 
 type View = {
@@ -26,6 +27,7 @@ const views: View[] = [
   { screen: 'usage', label: 'Usage', Screen: UsageScreen },
   { screen: 'compare', label: 'Compare', Screen: CompareScreen, isOffered: (target) => target.snapshot },
   { screen: 'leases', label: 'Leases', Screen: LeasesScreen },
+  { screen: 'users', label: 'Users', Screen: UsersScreen },
   { screen: 'wal', label: 'Log', Screen: WalScreen, isOffered: (target) => target.wal },
 ];
 

@@ -1,0 +1,134 @@
+package explorer
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/lib/bounds"
+)
+
+// UsersLine is one line in the list of etcd's users. The first line has Auth, and the others have Users.
+type UsersLine struct {
+	Auth  *AuthState  `json:"auth,omitempty"`
+	Users []*AuthUser `json:"users,omitempty"`
+}
+
+// AuthState describes etcd's authentication.
+type AuthState struct {
+	Enabled bool `json:"enabled"`
+	// OnlySelf is true if etcd shows the explorer only its own user.
+	OnlySelf bool `json:"onlySelf,omitempty"`
+	// More is the number of users that are not listed.
+	More int `json:"more,omitempty"`
+	// Note explains why no user is marked with its EtcdUser.
+	Note string `json:"note,omitempty"`
+}
+
+// AuthUser is a user of etcd; see keyspace.User. Name and Roles are base64url.
+type AuthUser struct {
+	Name string `json:"name"`
+	// EtcdUser is the name of the object that manages this user.
+	EtcdUser string `json:"etcdUser,omitempty"`
+	// Self is true for the user as which the explorer connects.
+	Self        bool            `json:"self,omitempty"`
+	Admin       bool            `json:"admin,omitempty"`
+	Roles       []string        `json:"roles,omitempty"`
+	Permissions []KeyPermission `json:"permissions,omitempty"`
+	Incomplete  bool            `json:"incomplete,omitempty"`
+}
+
+// KeyPermission is a keyspace.Permission. If IsPrefix is true, Key is a prefix, and End is empty.
+type KeyPermission struct {
+	Key      string `json:"key"`
+	End      string `json:"end,omitempty"`
+	IsPrefix bool   `json:"isPrefix,omitempty"`
+	Read     bool   `json:"read,omitempty"`
+	Write    bool   `json:"write,omitempty"`
+}
+
+const (
+	// maxUserLists limits the concurrent listings on one target. Each reads usersPerLine users at a time.
+	maxUserLists = 2
+	usersPerLine = 4
+	maxUsers     = 1000
+	maxNameBytes = 256
+)
+
+// serveUsers streams etcd's users with their permissions.
+func (c *call) serveUsers() error {
+	release, err := c.limits.acquire("user listings", c.resolved.ID, maxUserLists)
+	if err != nil {
+		return err
+	}
+	defer release()
+	c.audit("list", "users")
+	list, err := c.ListUsers(c.r.Context())
+	if err != nil {
+		return err
+	}
+	state := &AuthState{Enabled: list.Enabled, OnlySelf: list.OnlySelf, More: max(0, len(list.Names)-maxUsers)}
+	var owners map[string]string
+	if c.resolved.ReadEtcdUsers != nil && len(list.Names) > 0 {
+		ctx, cancel := context.WithTimeout(c.r.Context(), connectTimeout)
+		defer cancel()
+		if owners, err = c.resolved.ReadEtcdUsers(ctx); err != nil {
+			state.Note = "EtcdUsers are not marked: " + bounds.SanitizeText(err.Error())
+		}
+	}
+	if err := c.sendLine(UsersLine{Auth: state}); err != nil {
+		return err
+	}
+	for names := range slices.Chunk(list.Names[:len(list.Names)-state.More], usersPerLine) {
+		if err := c.sendUsers(names, owners); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *call) sendUsers(names []string, owners map[string]string) error {
+	users := make([]*AuthUser, len(names))
+	var group errgroup.Group
+	for i, name := range names {
+		group.Go(func() error {
+			user, err := c.GetUser(c.r.Context(), name)
+			if errors.Is(err, rpctypes.ErrUserNotFound) {
+				return nil // The user was deleted after it was listed.
+			}
+			users[i] = newAuthUser(name, user)
+			users[i].EtcdUser, users[i].Self = owners[name], name == c.Username()
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return err
+	}
+	return c.sendLine(UsersLine{Users: slices.DeleteFunc(users, func(u *AuthUser) bool { return u == nil })})
+}
+
+func newAuthUser(name string, user keyspace.User) *AuthUser {
+	result := &AuthUser{Name: encodeName(name), Admin: user.Admin, Incomplete: user.Incomplete}
+	for _, role := range user.Roles {
+		result.Roles = append(result.Roles, encodeName(role))
+	}
+	for _, p := range user.Permissions {
+		prefix, isPrefix := p.Prefix()
+		if isPrefix {
+			p.Key, p.End = prefix, ""
+		}
+		result.Permissions = append(result.Permissions, KeyPermission{encodeBase64(p.Key), encodeBase64(p.End), isPrefix, p.Read, p.Write})
+	}
+	return result
+}
+
+func encodeName(name string) string {
+	if len(name) > maxNameBytes {
+		name = name[:maxNameBytes] + "…"
+	}
+	return encodeBase64(name)
+}
