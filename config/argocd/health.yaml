@@ -2,7 +2,7 @@
 #
 #   kubectl -n argocd patch configmap argocd-cm --type merge --patch-file config/argocd/health.yaml
 #
-# One script serves all four kinds. It needs no Lua library, so useOpenLibs can stay off.
+# One script serves all kinds. It needs no Lua library, so useOpenLibs can stay off.
 data:
   resource.customizations.health.etcd.quorate.dev_EtcdCluster: &script |
     local status = obj.status or {}
@@ -20,7 +20,7 @@ data:
       {health = "Suspended",   type = "Stalled",           status = "True", reason = "AwaitingApproval"},
       {health = "Degraded",    type = "Stalled",           status = "True"},
       {health = "Progressing", type = "Reconciling",       status = "True"},
-      -- EtcdCluster
+      -- EtcdCluster and EtcdUser
       {health = "Degraded",    type = "Ready",             reason = "QuorumLost"},
       {health = "Degraded",    type = "Ready",             reason = "MembersUnreachable"},
       {health = "Degraded",    type = "QuorumAvailable",   reason = "QuorumLost"},
@@ -47,3 +47,4 @@ data:
   resource.customizations.health.etcd.quorate.dev_EtcdBackup: *script
   resource.customizations.health.etcd.quorate.dev_EtcdBackupSchedule: *script
   resource.customizations.health.etcd.quorate.dev_EtcdRestore: *script
+  resource.customizations.health.etcd.quorate.dev_EtcdUser: *script

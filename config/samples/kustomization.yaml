@@ -8,6 +8,7 @@ resources:
 - production.yaml
 - cert-manager.yaml
 - own-certificates.yaml
+- user.yaml
 - backup.yaml
 - backup-s3.yaml
 - backup-schedule.yaml

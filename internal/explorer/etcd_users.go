@@ -1,15 +1,14 @@
 package explorer
 
 import (
-	"context"
 	"errors"
 	"slices"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
-	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
 // UsersLine is one line in the list of etcd's users. The first line has Auth, and the others have Users.
@@ -25,14 +24,12 @@ type AuthState struct {
 	OnlySelf bool `json:"onlySelf,omitempty"`
 	// More is the number of users that are not listed.
 	More int `json:"more,omitempty"`
-	// Note explains why no user is marked with its EtcdUser.
-	Note string `json:"note,omitempty"`
 }
 
 // AuthUser is a user of etcd; see keyspace.User. Name and Roles are base64url.
 type AuthUser struct {
 	Name string `json:"name"`
-	// EtcdUser is the name of the object that manages this user.
+	// EtcdUser is the name of the object that manages this user, as far as Name includes it.
 	EtcdUser string `json:"etcdUser,omitempty"`
 	// Self is true for the user as which the explorer connects.
 	Self        bool            `json:"self,omitempty"`
@@ -72,26 +69,18 @@ func (c *call) serveUsers() error {
 		return err
 	}
 	state := &AuthState{Enabled: list.Enabled, OnlySelf: list.OnlySelf, More: max(0, len(list.Names)-maxUsers)}
-	var owners map[string]string
-	if c.resolved.ReadEtcdUsers != nil && len(list.Names) > 0 {
-		ctx, cancel := context.WithTimeout(c.r.Context(), connectTimeout)
-		defer cancel()
-		if owners, err = c.resolved.ReadEtcdUsers(ctx); err != nil {
-			state.Note = "EtcdUsers are not marked: " + bounds.SanitizeText(err.Error())
-		}
-	}
 	if err := c.sendLine(UsersLine{Auth: state}); err != nil {
 		return err
 	}
 	for names := range slices.Chunk(list.Names[:len(list.Names)-state.More], usersPerLine) {
-		if err := c.sendUsers(names, owners); err != nil {
+		if err := c.sendUsers(names); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (c *call) sendUsers(names []string, owners map[string]string) error {
+func (c *call) sendUsers(names []string) error {
 	users := make([]*AuthUser, len(names))
 	var group errgroup.Group
 	for i, name := range names {
@@ -101,7 +90,7 @@ func (c *call) sendUsers(names []string, owners map[string]string) error {
 				return nil // The user was deleted after it was listed.
 			}
 			users[i] = newAuthUser(name, user)
-			users[i].EtcdUser, users[i].Self = owners[name], name == c.Username()
+			users[i].Self = name == c.Username()
 			return err
 		})
 	}
@@ -113,6 +102,10 @@ func (c *call) sendUsers(names []string, owners map[string]string) error {
 
 func newAuthUser(name string, user keyspace.User) *AuthUser {
 	result := &AuthUser{Name: encodeName(name), Admin: user.Admin, Incomplete: user.Incomplete}
+	if v1alpha1.IsManagedUsername(name) { // The name needs no access to Kubernetes, and is also in a snapshot.
+		const uidLength = 36
+		result.EtcdUser = name[len("quorate-") : len(name)-uidLength-1]
+	}
 	for _, role := range user.Roles {
 		result.Roles = append(result.Roles, encodeName(role))
 	}

@@ -127,8 +127,8 @@ func TestRestrictedEtcdUser(t *testing.T) {
 	if rows := getLines[LevelLine](b, "level", "prefix", "mine/"); len(rows) != 2 {
 		t.Errorf("the folder has %v", rows)
 	}
-	for _, path := range []string{apiPath("level"), apiPath("value", "key", "other")} {
-		if e := b.requireError("GET", path, nil); e.Code != CodeDenied || !strings.Contains(e.Message, "Open a folder that the user can read") {
+	for _, path := range []string{apiPath("level", "prefix", "other/"), apiPath("value", "key", "other"), apiPath("export"), apiPath("keys")} {
+		if e := b.requireError("GET", path, nil); e.Code != CodeDenied || !strings.Contains(e.Message, "Users lists its permissions") {
 			t.Errorf("%s: %v", path, e)
 		}
 	}

@@ -18,8 +18,6 @@ type ResolvedTarget struct {
 	ConfigKey string
 	// ReadClusterStatus is nil unless the target is an EtcdCluster.
 	ReadClusterStatus func(context.Context) clusterstatus.Status
-	// ReadEtcdUsers maps the names of etcd's users to their EtcdUsers. It is nil unless the target is an EtcdCluster.
-	ReadEtcdUsers func(context.Context) (map[string]string, error)
 }
 
 // Permission is an operation that a user may perform on the keys of a target.

@@ -83,6 +83,8 @@ func TestExplorerShared(t *testing.T) {
 		{"reader", "GET", targetPath + "/cluster", nil, 200, "you need the verb list on pods"},
 		{"reader", "GET", targetPath + "/cluster", nil, 200, "you need the verb list on etcdbackups"},
 		{"editor", "GET", targetPath + "/cluster", nil, 200, `{"backups":[],"backupCount":0}`},
+		{"unauthorized", "GET", targetPath + "/users", nil, 403, "etcdclusters/keys"},
+		{"reader", "GET", targetPath + "/users", nil, 200, `"enabled":false`},
 		{"reader", "POST", targetPath + "/value", createRequest, 403, "verb update"},
 		{"editor", "POST", targetPath + "/value", createRequest, 200, "revision"},
 		{"editor", "POST", targetPath + "/value", createRequest, 409, `"present":{"key":"YQ"`},
@@ -100,6 +102,12 @@ func TestExplorerShared(t *testing.T) {
 	}
 
 	pod.checkSignIn(t, "editor", targetPath)
+
+	mustKubectl(t, "", "annotate", "etcd/demo", "-n", namespace, "etcd.quorate.dev/explorer-user=admin")
+	if _, text := pod.doRequest(t, "reader", "GET", targetPath, nil); !strings.Contains(text, "may not read the Secret demo-user-admin") {
+		t.Errorf("with an EtcdUser whose Secret the pod may not read: %s", text)
+	}
+	mustKubectl(t, "", "annotate", "etcd/demo", "-n", namespace, "etcd.quorate.dev/explorer-user-")
 
 	_, readWatch := pod.startRequest(t, "reader", "GET", targetPath+"/watch", nil)
 	mustKubectl(t, "", "delete", "rolebinding", "reader", "-n", namespace)

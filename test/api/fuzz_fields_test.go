@@ -47,6 +47,9 @@ var kinds = []apiKind{
 	{"EtcdRestore", `{"apiVersion":"etcd.quorate.dev/v1alpha1","kind":"EtcdRestore",
 "metadata":{"name":"odd"},"spec":{"clusterName":"demo","source":"backup","backup":{"store":{"url":"s3://odd"}}}}`,
 		func() client.Object { return &v1alpha1.EtcdRestore{} }, func() client.ObjectList { return &v1alpha1.EtcdRestoreList{} }},
+	{"EtcdUser", `{"apiVersion":"etcd.quorate.dev/v1alpha1","kind":"EtcdUser",
+"metadata":{"name":"odd"},"spec":{"clusterName":"demo","permissions":[{"prefix":"/odd/","access":"Read"}]}}`,
+		func() client.Object { return &v1alpha1.EtcdUser{} }, func() client.ObjectList { return &v1alpha1.EtcdUserList{} }},
 }
 
 // buildObject returns the minimal object with the given value in this field.

@@ -380,10 +380,10 @@ func testLeases(_ *fixture, b *browser) {
 	b.WaitForText("600 s", "shop/brief")
 }
 
-// testRestrictedUser verifies that a user who may read only one folder can open it by typing its name.
+// testRestrictedUser verifies that a user who may read only one folder finds it in the tree.
 func testRestrictedUser(_ *fixture, b *browser) {
 	b.Navigate("team?folder=")
-	b.WaitForText("Find a folder by its name.")
+	b.WaitForText("mine/", "Live")
 	b.Find("mine/")
 	b.WaitForText("first/", "second")
 	b.Click("second")

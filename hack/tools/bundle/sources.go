@@ -20,7 +20,7 @@ import (
 type sources struct{ manifests, chart, samples, icon, images string }
 
 // exampleFiles lists the simplest file of config/samples for each kind.
-var exampleFiles = []string{"etcdcluster.yaml", "backup.yaml", "backup-schedule.yaml", "restore-in-place.yaml"}
+var exampleFiles = []string{"etcdcluster.yaml", "backup.yaml", "backup-schedule.yaml", "restore-in-place.yaml", "user.yaml"}
 
 func (s sources) read() (*bundle, error) {
 	objects, err := readObjects(s.manifests)

@@ -2,7 +2,8 @@
 //
 // It authenticates a bearer token with a TokenReview. It authorizes with a SubjectAccessReview on subresources that
 // exist only for this purpose: etcdclusters/keys (get, update, delete), etcdclusters/secretkeys and etcdclusters/wal (get). An
-// EtcdCluster is listed only if a RoleBinding lets the pod read its client certificate.
+// EtcdCluster is listed only if a RoleBinding lets the pod read its client certificate, or the Secret of the EtcdUser
+// that access.AnnotationExplorerUser names.
 package shared
 
 import (
@@ -119,7 +120,7 @@ func (u kubeUser) ResolveTarget(ctx context.Context, target string, permission e
 	}
 	if resolved == nil {
 		return explorer.ResolvedTarget{}, explorer.Errorf(explorer.CodeNotFound,
-			"The explorer may not read the Secret %s in %s. A RoleBinding has to allow it.", access.SecretName(cluster), namespace)
+			"The explorer may not read the Secret %s in %s. A RoleBinding has to allow it.", credentialsSecretName(cluster), namespace)
 	}
 	return *resolved, nil
 }
@@ -143,6 +144,9 @@ func (u kubeUser) resolveCluster(ctx context.Context, cluster *v1alpha1.EtcdClus
 	target := &explorer.ResolvedTarget{Connect: u.newConnectFunc(cluster), ConfigKey: configKey(cluster), Target: explorer.Target{
 		ID: cluster.Namespace + "." + cluster.Name, Title: cluster.Name + " (" + cluster.Namespace + ")", CanReveal: allowed[explorer.PermissionReveal],
 	}}
+	if user := cluster.Annotations[access.AnnotationExplorerUser]; user != "" {
+		target.Title += " as " + bounds.SanitizeText(user)
+	}
 	target.ReadClusterStatus = u.newClusterStatusFunc(client.ObjectKeyFromObject(cluster))
 	if !allowed[explorer.PermissionUpdate] {
 		target.ReadOnly = deniedMessage(cluster, explorer.PermissionUpdate)

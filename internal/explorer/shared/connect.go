@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/explorer"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/lib/access"
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -28,17 +29,33 @@ func clientEndpoints(c *v1alpha1.EtcdCluster) []string {
 	return urls
 }
 
-// configKey returns a string that changes with the cluster's UID, client certificate Secret or endpoints.
+// credentialsSecretName returns the name of the Secret with which the pod connects.
+func credentialsSecretName(c *v1alpha1.EtcdCluster) string {
+	if user := c.Annotations[access.AnnotationExplorerUser]; user != "" {
+		return v1alpha1.UserSecretName(c.Name, user)
+	}
+	return access.SecretName(c)
+}
+
+// configKey returns a string that changes with the cluster's UID, credentials or endpoints.
 func configKey(c *v1alpha1.EtcdCluster) string {
-	return fmt.Sprint(c.UID, " ", access.SecretName(c), " ", strings.Join(clientEndpoints(c), " "))
+	return fmt.Sprint(c.UID, " ", credentialsSecretName(c), " ", access.IsSharedClientDenied(c), " ", strings.Join(clientEndpoints(c), " "))
 }
 
 func (a *Authenticator) newConnectFunc(c *v1alpha1.EtcdCluster) func(context.Context) (*keyspace.Client, error) {
 	return func(ctx context.Context) (*keyspace.Client, error) {
-		config, err := access.TLS(ctx, a.kubeClient, c)
+		user := c.Annotations[access.AnnotationExplorerUser]
+		if user == "" && access.IsSharedClientDenied(c) {
+			return nil, explorer.Errorf(explorer.CodeDenied, "%[1]s has spec.auth.sharedClient: false. Create an EtcdUser for the explorer, "+
+				"allow the explorer's ServiceAccount to get its Secret, and run: kubectl -n %[2]s annotate etcd %[1]s %[3]s=USER",
+				c.Name, c.Namespace, access.AnnotationExplorerUser)
+		}
+		credentials, err := access.ReadCredentials(ctx, a.kubeClient, c, user)
 		if err != nil {
 			return nil, err
 		}
-		return keyspace.Open(ctx, keyspace.Target{Endpoints: clientEndpoints(c), TLS: config, Dial: a.Dial})
+		return keyspace.Open(ctx, keyspace.Target{
+			Endpoints: clientEndpoints(c), Dial: a.Dial, TLS: credentials.TLS, Username: credentials.Username, Password: credentials.Password,
+		})
 	}
 }

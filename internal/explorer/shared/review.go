@@ -13,7 +13,6 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/explorer"
-	"github.com/quorate/quorate/internal/lib/access"
 )
 
 // reviewTTL is how long a review is cached. A revoked permission stops working within ten seconds.
@@ -79,10 +78,10 @@ func (u kubeUser) isAllowed(ctx context.Context, attributes *authorizationv1.Res
 	})
 }
 
-// canReadClientSecret reports whether this pod may read the cluster's client certificate.
+// canReadClientSecret reports whether this pod may read its credentials for the cluster.
 func (a *Authenticator) canReadClientSecret(ctx context.Context, cluster *v1alpha1.EtcdCluster) (bool, error) {
 	spec := authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: &authorizationv1.ResourceAttributes{
-		Version: "v1", Resource: "secrets", Verb: "get", Namespace: cluster.Namespace, Name: access.SecretName(cluster),
+		Version: "v1", Resource: "secrets", Verb: "get", Namespace: cluster.Namespace, Name: credentialsSecretName(cluster),
 	}}
 	return a.cachedAccessReview(spec, func() (bool, error) {
 		review := &authorizationv1.SelfSubjectAccessReview{Spec: spec}

@@ -108,6 +108,12 @@ func TestOpenWithAuthentication(t *testing.T) {
 	if _, err := client.Delete(t.Context(), kv); err == nil || kv.Value != "value" || f.Verified {
 		t.Errorf("read %+v, verified %v, deleted with error %v", kv, f.Verified, err)
 	}
+	if list, err := client.ListUsers(t.Context()); err != nil || !list.Enabled || len(list.Names) != 2 {
+		t.Errorf("got the users %+v, %v", list, err)
+	}
+	if user, err := client.GetUser(t.Context(), "reader"); err != nil || len(user.Permissions) != 1 || user.Permissions[0].Key != "other/" {
+		t.Errorf("got the user %+v, %v", user, err)
+	}
 	must(t, os.Truncate(path, 0))
 	if _, err := client.Get(t.Context(), "key", 0); err == nil || !strings.Contains(err.Error(), "damaged") {
 		t.Errorf("after the open file was truncated: %v", err)

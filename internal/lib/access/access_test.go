@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -34,6 +35,7 @@ func (s fakeSecretReader) Get(_ context.Context, key client.ObjectKey, obj clien
 		return apierrors.NewNotFound(resource, key.Name)
 	}
 	obj.(*corev1.Secret).Data = content
+	obj.SetOwnerReferences([]metav1.OwnerReference{{Kind: v1alpha1.KindEtcdUser, Name: "orders", Controller: new(true)}})
 	return nil
 }
 
@@ -94,6 +96,23 @@ func TestTLS(t *testing.T) {
 		want.AppendCertsFromPEM(test.wantCA[pki.KeyBundle])
 		if !config.RootCAs.Equal(want) || len(config.Certificates) != 1 {
 			t.Errorf("%s: wrong CAs or no client certificate", name)
+		}
+	}
+}
+
+// TestUserWithSecretRefs verifies that an EtcdUser gets the client certificate, which names root, only with a password.
+func TestUserWithSecretRefs(t *testing.T) {
+	certificate, err := pki.NewCA(pki.Plan{Cluster: "demo"}, pki.ClientCA, time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := &v1alpha1.EtcdCluster{}
+	c.Name, c.Spec.TLS.SecretRefs = "demo", &v1alpha1.SecretReferences{Server: "server", Client: "client"}
+	for _, password := range []string{"secret", ""} {
+		contents := map[string]pki.Content{"client": certificate, "demo-user-orders": {"username": []byte("name"), "password": []byte(password)}}
+		got, err := ReadCredentials(t.Context(), fakeSecretReader{contents: contents}, c, "orders")
+		if got.Password != password || (got.TLS != nil) != (password != "") {
+			t.Errorf("with the password %q: %+v, %v", password, got, err)
 		}
 	}
 }

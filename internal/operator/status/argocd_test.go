@@ -84,7 +84,9 @@ func toLua(vm *lua.LState, value any) lua.LValue {
 
 // TestArgoCheckBeforeTheOperator verifies that a new object is Progressing, with and without the default status of its CRD.
 func TestArgoCheckBeforeTheOperator(t *testing.T) {
-	for _, kind := range []string{v1alpha1.KindEtcdCluster, v1alpha1.KindEtcdBackup, v1alpha1.KindEtcdBackupSchedule, v1alpha1.KindEtcdRestore} {
+	for _, kind := range []string{
+		v1alpha1.KindEtcdCluster, v1alpha1.KindEtcdBackup, v1alpha1.KindEtcdBackupSchedule, v1alpha1.KindEtcdRestore, v1alpha1.KindEtcdUser,
+	} {
 		for _, status := range []any{nil, map[string]any{"observedGeneration": int64(-1)}} {
 			if got := runArgoCheck(t, kind, map[string]any{"metadata": map[string]any{"generation": int64(1)}, "status": status}); got != "Progressing" {
 				t.Errorf("%s with the status %v is %s", kind, status, got)

@@ -21,7 +21,7 @@ import (
 type UnavailableError struct {
 	// Cause describes the state.
 	Cause error
-	// advice refers the user to the status command.
+	// advice is the next step.
 	advice string
 }
 
@@ -29,10 +29,10 @@ func (e *UnavailableError) Error() string { return e.Cause.Error() + ". " + e.ad
 
 func (e *UnavailableError) Unwrap() error { return e.Cause }
 
-// ResolveTarget returns the endpoints, client certificate and dialer for a cluster. The endpoints are the members'
-// in-cluster URLs, which the dialer maps to port-forwards.
-func ResolveTarget(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) (keyspace.Target, error) {
-	config, err := access.TLS(ctx, sess, c)
+// ResolveTarget returns the endpoints, credentials and dialer for a cluster. The endpoints are the members'
+// in-cluster URLs, which the dialer maps to port-forwards. user names an EtcdUser, or is empty for the shared client.
+func ResolveTarget(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, user string) (keyspace.Target, error) {
+	credentials, err := access.ReadCredentials(ctx, sess, c, user)
 	if apierrors.IsNotFound(err) {
 		return keyspace.Target{}, &UnavailableError{
 			Cause:  fmt.Errorf("%s has no client certificate yet: %w", c.Name, err),
@@ -46,7 +46,9 @@ func ResolveTarget(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdC
 	if err != nil {
 		return keyspace.Target{}, err
 	}
-	return moveReachableFirst(ctx, keyspace.Target{Endpoints: endpoints, TLS: config, Dial: NewPodDialer(sess, c.Namespace)})
+	return moveReachableFirst(ctx, keyspace.Target{
+		Endpoints: endpoints, Dial: NewPodDialer(sess, c.Namespace), TLS: credentials.TLS, Username: credentials.Username, Password: credentials.Password,
+	})
 }
 
 // moveReachableFirst rotates the endpoints so that the first one accepts connections, because a pod still appears
@@ -99,9 +101,10 @@ func listEndpoints(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdC
 	}
 }
 
-// Open connects to the members of a cluster. The caller must close the client.
+// Open connects to the members of a cluster to read their status. etcd allows that even to a shared client without
+// access to keys. The caller must close the client.
 func Open(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) (*keyspace.Client, error) {
-	target, err := ResolveTarget(ctx, sess, c)
+	target, err := ResolveTarget(ctx, sess, c, sess.EtcdUser)
 	if err != nil {
 		return nil, err
 	}

@@ -51,7 +51,7 @@ func CheckNoTargetFlags(args []string) error {
 			break
 		}
 		name, _, _ := strings.Cut(arg, "=")
-		if strings.HasPrefix(name, "-n") || slices.Contains([]string{"--namespace", "--context", "--kubeconfig", "--server", "--as"}, name) {
+		if strings.HasPrefix(name, "-n") || slices.Contains([]string{"--namespace", "--context", "--kubeconfig", "--server", "--as", "--etcd-user"}, name) {
 			return misplacedFlagError(name)
 		}
 	}

@@ -40,6 +40,8 @@ type Session struct {
 	RESTConfig *rest.Config
 	Clientset  kubernetes.Interface
 	Namespace  string
+	// EtcdUser is the value of --etcd-user.
+	EtcdUser string
 }
 
 // New returns a Session that has not loaded its configuration yet.
@@ -79,7 +81,9 @@ func (s *Session) LoadConfig() error {
 // newRESTMapper returns a static mapper for all kinds that the plugin uses, which avoids API discovery.
 func newRESTMapper() meta.RESTMapper {
 	mapper := meta.NewDefaultRESTMapper([]schema.GroupVersion{v1alpha1.GroupVersion, corev1.SchemeGroupVersion})
-	for _, kind := range []string{v1alpha1.KindEtcdCluster, v1alpha1.KindEtcdBackup, v1alpha1.KindEtcdBackupSchedule, v1alpha1.KindEtcdRestore} {
+	for _, kind := range []string{
+		v1alpha1.KindEtcdCluster, v1alpha1.KindEtcdBackup, v1alpha1.KindEtcdBackupSchedule, v1alpha1.KindEtcdRestore, v1alpha1.KindEtcdUser,
+	} {
 		mapper.Add(v1alpha1.GroupVersion.WithKind(kind), meta.RESTScopeNamespace)
 	}
 	for _, kind := range []string{"LimitRange", "Pod", "PersistentVolumeClaim", "ResourceQuota", "Secret", "Service"} {

@@ -119,8 +119,8 @@ func setCondition(o *v1alpha1.EtcdCluster, conditionType string, status metav1.C
 	o.Status.Conditions = withCondition(o.Status.Conditions, conditionType, status, reason, message, o.Generation)
 }
 
-// startEtcd serves a real etcd on the client port of demo-0, with mutual TLS from the cluster's CAs.
-func (c *cluster) startEtcd() {
+// issueCertificates returns the content of all TLS Secrets, and creates that of the client.
+func (c *cluster) issueCertificates() (pki.Plan, map[pki.Kind]pki.Content) {
 	c.t.Helper()
 	plan := pki.Plan{Cluster: "demo", Namespace: c.namespace, PeersService: "demo-peers", ClientService: "demo-client", Members: 1}
 	secrets := map[pki.Kind]pki.Content{}
@@ -138,6 +138,13 @@ func (c *cluster) startEtcd() {
 		secrets[kind] = content
 	}
 	createObjects(c.t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo-client-tls"}, Data: secrets[pki.ClientTLS]})
+	return plan, secrets
+}
+
+// startEtcd serves a real etcd on the client port of demo-0, with mutual TLS from the cluster's CAs.
+func (c *cluster) startEtcd() {
+	c.t.Helper()
+	_, secrets := c.issueCertificates()
 	memberSecret := secrets[pki.MemberTLS]
 	serverCert, err := tls.X509KeyPair(memberSecret["server.crt"], memberSecret["server.key"])
 	if err != nil {

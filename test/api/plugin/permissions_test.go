@@ -21,6 +21,7 @@ import (
 // apiGroupByResource holds the API groups of the resources outside the core group.
 var apiGroupByResource = map[string]string{
 	"etcdclusters": "etcd.quorate.dev", "etcdbackups": "etcd.quorate.dev", "etcdbackupschedules": "etcd.quorate.dev", "etcdrestores": "etcd.quorate.dev",
+	"etcdusers":    "etcd.quorate.dev",
 	"statefulsets": "apps", "jobs": "batch", "poddisruptionbudgets": "policy", "networkpolicies": "networking.k8s.io", "endpointslices": "discovery.k8s.io",
 }
 

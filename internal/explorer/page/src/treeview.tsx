@@ -29,7 +29,7 @@ const placeholderLabels = { earlier: 'Earlier keys', more: 'Reading…', empty: 
 // failureLabel returns the text of a failure line. The cause does not fit: ConnectionProblem shows it.
 const failureLabel = ({ failure }: Level) =>
   failure!.code === 'denied'
-    ? 'Not allowed. Find a folder by its name.'
+    ? 'Not allowed. See Users for the permissions.'
     : 'Could not read these keys. Press to try again.';
 
 export function TreeView({ tree, route }: { tree: Tree; route: Route }) {

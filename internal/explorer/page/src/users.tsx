@@ -6,7 +6,7 @@ import { ErrorPanel, formatCount, Loading } from './components';
 import { formatKey, fromBase64, parentFolder } from './keys';
 import { href } from './route';
 
-type AuthState = { enabled: boolean; onlySelf?: boolean; more?: number; note?: string };
+type AuthState = { enabled: boolean; onlySelf?: boolean; more?: number };
 type KeyPermission = { key: string; end?: string; isPrefix?: boolean; read?: boolean; write?: boolean };
 type AuthUser = {
   name: string;
@@ -57,7 +57,6 @@ export function UsersScreen({ target }: { target: Target }) {
         </p>
       )}
       {auth?.onlySelf && <p class="note">Only the current user is shown. etcd lists the others only for an admin.</p>}
-      {auth?.note && <p class="note">{auth.note}</p>}
       {auth?.more && <p class="note">The list omits {formatCount(auth.more, 'user')}. Use etcdctl user list.</p>}
       {failure && <ErrorPanel failure={failure} />}
       {users.length > 0 && (

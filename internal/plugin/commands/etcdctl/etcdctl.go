@@ -16,6 +16,7 @@ import (
 	"golang.org/x/net/http/httpproxy"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/etcdconn"
 	"github.com/quorate/quorate/internal/plugin/exit"
@@ -24,7 +25,7 @@ import (
 
 // NewCommand returns the command `kubectl quorate etcdctl`.
 func NewCommand(sess *session.Session) *cobra.Command {
-	return &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "etcdctl [NAME] -- COMMAND",
 		Short: "Run the built-in etcdctl against a cluster",
 		Long: `Run etcdctl 3.7 against a cluster. It is built into this plugin, which sets the endpoints and the client certificate.
@@ -35,6 +36,7 @@ Requests go to one ready member. To choose another, pass --endpoints after the -
 The exit code is that of etcdctl.`,
 		Example: `  kubectl quorate etcdctl demo -- get --prefix --keys-only /
   kubectl quorate etcdctl demo -- endpoint status --cluster -w table
+  kubectl quorate etcdctl demo --etcd-user orders -- get --prefix /orders/
   kubectl quorate etcdctl demo -- snapshot save demo.db`,
 		ValidArgsFunction: sess.CompleteWith(sess.ClusterNames),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -50,13 +52,15 @@ The exit code is that of etcdctl.`,
 			})(cmd, args[:dashIndex])
 		},
 	}
+	sess.AddEtcdUserFlag(cmd)
+	return cmd
 }
 
 // runEtcdctl runs etcdctl in this process. etcdctl reads certificates only from files, and temporary files would be
 // left behind because it calls os.Exit on every error. It does honor HTTPS_PROXY, so a local proxy adds the client
 // certificate and tunnels through the API server.
 func runEtcdctl(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, args []string) error {
-	target, err := etcdconn.ResolveTarget(ctx, sess, c)
+	target, err := resolveTarget(ctx, sess, c, args)
 	if err != nil {
 		return err
 	}
@@ -72,6 +76,9 @@ func runEtcdctl(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClus
 		_ = os.Unsetenv("ETCDCTL_" + setting) // The user's value is meant for another cluster.
 	}
 	baseArgs := []string{"etcdctl"}
+	if target.Username != "" { // Other processes cannot see a change of os.Args.
+		baseArgs = append(baseArgs, "--user="+target.Username, "--password="+target.Password)
+	}
 	if target.TLS != nil {
 		// The proxy verifies the member's certificate. The unverified connection to the proxy stays within this process.
 		baseArgs = append(baseArgs, "--insecure-transport=false", "--insecure-skip-tls-verify")
@@ -91,6 +98,24 @@ func runEtcdctl(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClus
 	cobra.EnablePrefixMatching = true           // This is etcdctl's default.
 	ctlv3.MustStart()
 	return nil
+}
+
+// resolveTarget selects the credentials. For an EtcdUser, it removes etcdctl's own from the environment.
+func resolveTarget(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, args []string) (keyspace.Target, error) {
+	hasUserFlag := slices.ContainsFunc(args, func(arg string) bool { return arg == "--user" || strings.HasPrefix(arg, "--user=") })
+	if hasUserFlag && sess.EtcdUser != "" {
+		return keyspace.Target{}, exit.UsageErrorf("--etcd-user cannot be combined with etcdctl's --user")
+	}
+	user, err := etcdconn.SelectUser(sess, c, hasUserFlag || os.Getenv("ETCDCTL_USER") != "")
+	if err != nil {
+		return keyspace.Target{}, err
+	}
+	if user != "" {
+		for _, setting := range []string{"USER", "PASSWORD", "AUTH_JWT_TOKEN"} {
+			_ = os.Unsetenv("ETCDCTL_" + setting)
+		}
+	}
+	return etcdconn.ResolveTarget(ctx, sess, c, user)
 }
 
 // useProxy routes all gRPC connections of this process through the proxy. net/http reads the proxy variables only

@@ -57,6 +57,7 @@ names, image names and addresses, so review it before you share it.`,
 		}),
 	}
 	output.AddFileFlag(cmd, &file, "`file` to write, or - for stdout")
+	sess.AddEtcdUserFlag(cmd)
 	return cmd
 }
 
@@ -66,6 +67,7 @@ var reportedResources = []schema.GroupVersionResource{
 	v1alpha1.GroupVersion.WithResource("etcdbackups"),
 	v1alpha1.GroupVersion.WithResource("etcdbackupschedules"),
 	v1alpha1.GroupVersion.WithResource("etcdrestores"),
+	v1alpha1.GroupVersion.WithResource("etcdusers"),
 	{Version: "v1", Resource: "pods"},
 	{Version: "v1", Resource: "persistentvolumeclaims"},
 	{Version: "v1", Resource: "services"},
@@ -140,6 +142,7 @@ func collectStatus(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdC
 		a.recordMissing("etcd status", err)
 	}
 	s.NextBackup = findNextBackupTime(ctx, sess, c)
+	s.Users = summarizeUsers(ctx, sess, c)
 	var text bytes.Buffer
 	s.print(&text)
 	a.add("status.txt", text.Bytes())

@@ -25,7 +25,7 @@ func NewStatusCommand(sess *session.Session) *cobra.Command {
 		Use:   "status [NAME]",
 		Short: "Show the status of etcd clusters and the next step",
 		Long: `Show the status of a cluster: what Quorate is doing or waiting for, your next step, members, database sizes, alarms,
-certificates and backups. Without NAME, list all clusters in the namespace.
+certificates, authentication and backups. Without NAME, list all clusters in the namespace.
 
 The exit code is 3 if a cluster is stalled (action required) or has no quorum.`,
 		Example: `  kubectl quorate status -A
@@ -49,6 +49,7 @@ The exit code is 3 if a cluster is stalled (action required) or has no quorum.`,
 	cmd.Flags().BoolVarP(&allNamespaces, "all-namespaces", "A", false, "list clusters in all namespaces")
 	cmd.Flags().BoolVarP(&watch, "watch", "w", false, "with NAME: show progress until the cluster is Ready")
 	format.AddFlag(cmd)
+	sess.AddEtcdUserFlag(cmd)
 	return cmd
 }
 
@@ -62,6 +63,7 @@ func showCluster(ctx context.Context, sess *session.Session, args []string, form
 		s.QueryError = formatQueryError(err)
 	}
 	s.NextBackup = findNextBackupTime(ctx, sess, c)
+	s.Users = summarizeUsers(ctx, sess, c)
 	s.setTargetFlags(sess.TargetFlags())
 	if format.IsStructured() {
 		if err := format.Print(sess.Out, s); err != nil {

@@ -66,7 +66,7 @@ func TestFormatQueryError(t *testing.T) {
 	c := plugintest.NewCluster("")
 	c.Spec.TLS.Disabled = true
 	sess := plugintest.NewSession(t, nil)
-	_, err := etcdconn.ResolveTarget(t.Context(), sess, c)
+	_, err := etcdconn.ResolveTarget(t.Context(), sess, c, "")
 	if got := formatQueryError(err); got != "no member of demo is running." {
 		t.Errorf("got %q", got)
 	}

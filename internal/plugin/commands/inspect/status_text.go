@@ -44,6 +44,10 @@ func (s Summary) print(out io.Writer) {
 	}
 	output.PrintParagraph(out, "Certificates", s.Certificates)
 	output.PrintParagraph(out, "Security", s.Security)
+	if s.Auth != nil {
+		output.PrintParagraph(out, "Auth", s.targetFlags.AddToCommands(s.Auth.Message))
+	}
+	output.PrintParagraph(out, "EtcdUsers", s.formatUsers())
 	backups := cmp.Or(s.Backups, s.targetFlags.AddToCommands("None, and none is scheduled. To create one: kubectl quorate backup "+s.Name))
 	if s.NextBackup != nil {
 		backups += " The next one starts at " + s.NextBackup.UTC().Format(time.RFC3339) + "."

@@ -53,6 +53,10 @@ type Summary struct {
 	// BackupProblem is the reason of the BackupHealthy condition if that is False.
 	BackupProblem string `json:"backupProblem,omitempty"`
 
+	// Auth is nil without spec.auth.enabled.
+	Auth  *AuthSummary  `json:"auth,omitempty"`
+	Users []UserSummary `json:"users,omitempty"`
+
 	targetFlags output.TargetFlags
 }
 
@@ -81,6 +85,7 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 		Version: c.Status.Version, DesiredVersion: c.Spec.Version, VersionPath: c.Status.VersionPath,
 		Timeline: c.Status.ClusterID, Alarms: []string{}, Members: []MemberSummary{},
 		Certificates: etcdcluster.ConditionMessage(c, v1alpha1.ConditionCertificatesValid), Backups: etcdcluster.ConditionMessage(c, v1alpha1.ConditionBackupHealthy),
+		Auth: summarizeAuth(c),
 	}
 	if t := c.Status.Timeline; t != nil && t.ID == s.Timeline && len(t.Ancestors) > 0 {
 		s.TimelineOrigin = fmt.Sprintf("restored from revision %d of %s by %s %s", t.ForkRevision, t.Ancestors[0], t.Request.Kind, t.Request.Name)
@@ -129,6 +134,8 @@ func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
 			"If the members cannot be recovered, see " + output.DocsURL("lost-quorum.md")
 	case s.Stalled, current == reason.Unschedulable:
 		return "Follow the message above. " + output.DocsURL("conditions.md") + " explains " + s.Reason + "."
+	case s.Ready && meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionAuthReady):
+		return "Authentication does not match spec.auth yet: see Auth."
 	case s.Ready && etcdcluster.IsRotatingCAs(c):
 		return "The CAs are being replaced. Make sure that clients reload their Secret in time: see Certificates."
 	case s.Ready && s.BackupProblem != "":

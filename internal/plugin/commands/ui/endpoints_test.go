@@ -100,7 +100,7 @@ func TestCertificates(t *testing.T) {
 		t.Error(err)
 	}
 	restrictCertUser(t, m, trustedDir)
-	for prefix, want := range map[string]string{"mine/": "", "": "permission denied"} {
+	for prefix, want := range map[string]string{"mine/": "", "": "", "other/": "permission denied"} {
 		rows := 0
 		_, err := c.ListLevel(t.Context(), keyspace.Page{Prefix: prefix, Limit: 10}, func(keyspace.Row) { rows++ })
 		if want == "" && (err != nil || rows != 1) || want != "" && (err == nil || !strings.Contains(err.Error(), want)) {

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,23 +14,42 @@ import (
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
-// login holds the credentials for etcd's authentication. With the zero value, the client certificate names the user.
+// login holds --user and its password. With the zero value, the credentials come from a Secret.
 type login struct{ user, password string }
 
 // open connects to the members of a cluster. The caller must close the client.
 func (l login) open(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) (*keyspace.Client, error) {
-	target, err := etcdconn.ResolveTarget(ctx, sess, c)
+	etcdUser, err := etcdconn.SelectUser(sess, c, l.user != "")
 	if err != nil {
 		return nil, err
 	}
-	target.Username, target.Password = l.user, l.password
+	target, err := etcdconn.ResolveTarget(ctx, sess, c, etcdUser)
+	if err != nil {
+		return nil, err
+	}
+	if l.user != "" {
+		target.Username, target.Password = l.user, l.password
+	}
 	return keyspace.Open(ctx, target)
 }
 
+// formatTitle names the cluster, and the user whose keys the explorer shows.
+func (l login) formatTitle(sess *session.Session, c *v1alpha1.EtcdCluster) string {
+	title := fmt.Sprintf("%s (%s)", c.Name, c.Namespace)
+	etcdUser, _ := etcdconn.SelectUser(sess, c, l.user != "") // open reports the error.
+	if user := cmp.Or(l.user, etcdUser); user != "" {
+		title += " as " + user
+	}
+	return title
+}
+
 // check connects once, and reports a wrong password or a missing --user. The latter is only a warning, because the
-// certificate's user may have access to some keys.
+// overview and the log work without access to keys.
 func (l login) check(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) error {
 	etcd, err := l.open(ctx, sess, c)
+	if errors.Is(err, rpctypes.ErrAuthFailed) && l.user == "" {
+		return fmt.Errorf("%s rejects the password in the Secret of the EtcdUser. Check that it is Ready: kubectl get etcdusers", c.Name)
+	}
 	if errors.Is(err, rpctypes.ErrAuthFailed) {
 		return fmt.Errorf("%s has no etcd user %s with this password. Check --user and the password", c.Name, l.user)
 	}
@@ -38,7 +58,7 @@ func (l login) check(ctx context.Context, sess *session.Session, c *v1alpha1.Etc
 	}
 	defer etcd.Close()
 	if _, err := etcd.Ping(ctx, ""); l.user == "" && (errors.Is(err, rpctypes.ErrPermissionDenied) || errors.Is(err, rpctypes.ErrUserEmpty)) {
-		fmt.Fprintf(sess.ErrOut, "Warning: %s has etcd authentication enabled, and its client certificate may not read all keys. To sign in, add --user NAME.\n",
+		fmt.Fprintf(sess.ErrOut, "Warning: %s has etcd authentication enabled, and these credentials may read no keys. Choose others with --etcd-user or --user.\n",
 			c.Name)
 	}
 	return nil

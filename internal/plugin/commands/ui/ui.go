@@ -64,6 +64,7 @@ and bring keys back. A file needs no Kubernetes.`,
 	flags.BoolVar(&options.registryWrites, "allow-registry-writes", false, "allow changes to keys owned by a Kubernetes API server; this bypasses its validation")
 	addTargetFlags(flags, &options)
 	options.addSnapshotFlags(cmd, sess)
+	sess.AddEtcdUserFlag(cmd)
 	return cmd
 }
 
@@ -75,9 +76,11 @@ func addTargetFlags(flags *pflag.FlagSet, options *uiOptions) {
 	options.external.addFlags(flags)
 }
 
-func checkTargetFlags(args []string, options uiOptions) error {
+func checkTargetFlags(sess *session.Session, args []string, options uiOptions) error {
 	hasEndpoints := len(options.external.endpoints) > 0
 	switch {
+	case sess.EtcdUser != "" && (hasEndpoints || options.controlPlane || options.external.user != ""):
+		return exit.UsageErrorf("--etcd-user cannot be combined with --endpoints, --control-plane or --user")
 	case hasEndpoints && (len(args) > 0 || options.controlPlane):
 		return exit.UsageErrorf("--endpoints cannot be combined with NAME or --control-plane")
 	case !hasEndpoints && options.external.hasCertificateFlags():
@@ -91,7 +94,7 @@ func checkTargetFlags(args []string, options uiOptions) error {
 }
 
 func runUI(ctx context.Context, sess *session.Session, args []string, options uiOptions) error {
-	switch err := checkTargetFlags(args, options); {
+	switch err := checkTargetFlags(sess, args, options); {
 	case err != nil:
 		return err
 	case options.snapshot != "" || options.backup != "":
@@ -126,7 +129,7 @@ func resolveClusterTargets(ctx context.Context, sess *session.Session, args []st
 	credentials := login{options.external.user, password}
 	newClusterTarget := func(c *v1alpha1.EtcdCluster) explorer.ResolvedTarget {
 		return explorer.ResolvedTarget{
-			Target: options.newTarget(c.Name, fmt.Sprintf("%s (%s)", c.Name, c.Namespace)),
+			Target: options.newTarget(c.Name, credentials.formatTitle(sess, c)),
 			WAL:    walclient.New(sess, c, etcdconn.NewPodDialer(sess, c.Namespace)),
 			Connect: func(ctx context.Context) (*keyspace.Client, error) {
 				etcd, err := credentials.open(ctx, sess, c)
@@ -140,7 +143,7 @@ func resolveClusterTargets(ctx context.Context, sess *session.Session, args []st
 			},
 		}
 	}
-	if len(args) > 0 || credentials.user != "" { // A password is sent to only one cluster.
+	if len(args) > 0 || credentials.user != "" || sess.EtcdUser != "" { // A user belongs to only one cluster.
 		c, err := sess.GetCluster(ctx, args)
 		if err != nil {
 			return nil, err

@@ -53,6 +53,7 @@ of the keys that it has read.`,
 	cmd.Flags().IntVar(&options.top, "top", 10, "number of rows in each table; does not apply to -o")
 	options.format.AddFlag(cmd)
 	addTargetFlags(cmd.Flags(), &options.uiOptions)
+	sess.AddEtcdUserFlag(cmd)
 	return cmd
 }
 
@@ -60,7 +61,7 @@ func runUsage(ctx context.Context, sess *session.Session, args []string, options
 	if options.top < 1 {
 		return exit.UsageErrorf("--top must be at least 1")
 	}
-	if err := checkTargetFlags(args, options.uiOptions); err != nil {
+	if err := checkTargetFlags(sess, args, options.uiOptions); err != nil {
 		return err
 	}
 	out := sess.Out

@@ -1,0 +1,13 @@
+# An application that may read and write the keys below /orders/, and read those below /config/. Its credentials
+# appear in the Secret demo-user-orders. The cluster needs spec.auth.enabled: true.
+apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdUser
+metadata:
+  name: orders
+spec:
+  clusterName: demo
+  permissions:
+  - prefix: /orders/
+    access: ReadWrite
+  - prefix: /config/
+    access: Read

@@ -1,0 +1,31 @@
+package inspect
+
+import (
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/plugintest"
+)
+
+// TestAuthStatus verifies that the status claims only a state that the operator has confirmed for the current spec.
+func TestAuthStatus(t *testing.T) {
+	for want, change := range map[string]func(*v1alpha1.EtcdCluster){
+		"On. The Secret demo-client-tls gives full": func(*v1alpha1.EtcdCluster) {},
+		"On. The Secret demo-client-tls gives no":   func(c *v1alpha1.EtcdCluster) { c.Spec.Auth.SharedClient = new(false) },
+		"Off.":             func(c *v1alpha1.EtcdCluster) { c.Spec.Auth.Enabled, c.Status.Auth.Enabled = new(false), false },
+		"Not reported":     func(c *v1alpha1.EtcdCluster) { c.Generation++ },
+		"Reason: Message.": func(c *v1alpha1.EtcdCluster) { c.Status.Conditions[0].Status = metav1.ConditionFalse },
+	} {
+		c := plugintest.NewCluster("")
+		c.Spec.Auth, c.Status.Auth = &v1alpha1.Auth{Enabled: new(true)}, &v1alpha1.AuthStatus{Enabled: true}
+		c.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionAuthReady, metav1.ConditionTrue, "Reason", "Message.")}
+		change(c)
+		var out strings.Builder
+		if summarize(c).print(&out); !strings.Contains(out.String(), "Auth          "+want) {
+			t.Errorf("the output lacks %q:\n%s", want, &out)
+		}
+	}
+}
