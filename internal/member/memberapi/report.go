@@ -185,6 +185,8 @@ type Etcd struct {
 	Storage      string         `json:"storage,omitempty"`   // storage version as a release line; empty if not recorded
 	Downgrade    string         `json:"downgrade,omitempty"` // release line that the cluster is being downgraded to
 	Alarms       []string       `json:"alarms,omitempty"`
+	// Auth lets the operator notice changes of users without a request that etcd writes to its log.
+	Auth etcd.AuthVersion `json:"auth,omitzero"`
 	// Position shows whether the cluster went back in time. It is nil until etcd has applied an entry.
 	Position *Position `json:"position,omitempty"`
 	// Isolated is true if the member has known no leader for much longer than an election takes.

@@ -8,6 +8,7 @@ import (
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
@@ -29,6 +30,7 @@ type databaseFacts struct {
 	hashes              []memberapi.KeysHash
 	size, inUse         int64
 	position            *memberapi.Position
+	auth                etcd.AuthVersion
 	alarms              []*etcdserverpb.AlarmMember
 }
 
@@ -135,7 +137,7 @@ func (s *Server) readFacts() databaseFacts {
 	return s.database.get(func() databaseFacts {
 		db, kv := s.Server.Backend(), s.Server.KV()
 		facts := databaseFacts{backend: db, revision: kv.Rev(), compacted: kv.FirstRev(), storage: etcdline.StorageVersion(s.Server), hashes: s.compactionHashes()}
-		facts.position = s.readPosition()
+		facts.position, facts.auth = s.readPosition(), s.authVersion()
 		if s.Self() != nil { // until the member is listed, etcd may replace the database without locking
 			facts.size, facts.inUse = db.Size(), db.SizeInUse()
 			facts.alarms = s.readAlarms()

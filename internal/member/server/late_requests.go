@@ -25,11 +25,14 @@ func (s *Server) interceptRequest(ctx context.Context, request any, _ *grpc.Unar
 	return s.admitRequest(ctx, request, next)
 }
 
-func (s *Server) interceptStream(srv any, stream grpc.ServerStream, _ *grpc.StreamServerInfo, next grpc.StreamHandler) (err error) {
+func (s *Server) interceptStream(srv any, stream grpc.ServerStream, info *grpc.StreamServerInfo, next grpc.StreamHandler) (err error) {
 	if s.isRemovedOrStopping() {
 		return errStopping
 	}
 	defer s.recoverIfStopping(&err)
+	if info.FullMethod == watchMethod || info.FullMethod == observeMethod {
+		return s.serveWatches(srv, stream, next)
+	}
 	return next(srv, stream)
 }
 

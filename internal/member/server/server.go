@@ -38,6 +38,7 @@ type Server struct {
 	hashing     hashState
 	isolation   isolationDetector
 	hashes      hashHistory
+	watches     watchRegistry
 	loadedTrust string // digest of the CA bundles just before etcd started
 }
 
@@ -73,6 +74,7 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 	go s.repeat(s.checkInterval(), s.checkProgress)
 	go s.repeat(checksPerSample*s.checkInterval(), s.samples.update)
 	go s.repeat(termSampleInterval, func() { s.sampleTerm() })
+	go s.repeat(revocationInterval, s.endRevokedWatches)
 	go port.serve(s)
 	return s, nil
 }

@@ -32,6 +32,7 @@ func (s *Server) Status(ready bool) *memberapi.Etcd {
 		AppliedIndex: e.AppliedIndex(),
 		Revision:     facts.revision,
 		Position:     facts.position,
+		Auth:         facts.auth,
 		Compacted:    facts.compacted,
 		Quota:        cmp.Or(e.Cfg.QuotaBackendBytes, etcdline.DefaultQuota),
 		Ready:        ready,
