@@ -99,7 +99,7 @@ func (o *sharedOptions) newListener() (net.Listener, error) {
 	if err != nil || o.plainHTTP {
 		return listener, err
 	}
-	config := &tls.Config{MinVersion: tls.VersionTLS12}
+	config := &tls.Config{MinVersion: tls.VersionTLS12, CipherSuites: pki.AEADCipherSuites()}
 	if o.tlsDir != "" {
 		config.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 			return pki.ReadMounted(filepath.Join(o.tlsDir, "tls.crt"), filepath.Join(o.tlsDir, "tls.key"))

@@ -104,6 +104,13 @@ func parseRunFlags(args []string, usage io.Writer) (server.Config, error) {
 	flags.Var((*tlsModeFlag)(&config.PeerTLS), "peer-tls", "mtls or disabled")
 	flags.BoolVar(&config.SharedCA, "shared-authority", false,
 		"the peer CA also signs other certificates: accept only peers whose certificate is valid for this member's host name")
+	flags.StringVar(&config.TLSMinVersion, "tls-min-version", "", "TLS1.2 (default) or TLS1.3")
+	flags.Func("cipher-suite", "cipher suite for TLS 1.2; may be repeated (default: the AEAD suites)", func(s string) error {
+		config.CipherSuites = append(config.CipherSuites, s)
+		return nil
+	})
+	flags.BoolVar(&config.OptionalClientCerts, "optional-client-certs", false, "serve clients with only a password while authentication is on")
+	flags.BoolVar(&config.JWT, "jwt", false, "issue signed tokens instead of simple ones")
 	flags.Func("etcd", "etcd setting as KEY=VALUE; may be repeated", func(s string) error {
 		config.Options = append(config.Options, s)
 		return nil

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/pki"
 )
 
 // disabledAddress is the bind address that disables a server.
@@ -72,5 +73,5 @@ func newSelfSignedTLSConfig() (*tls.Config, error) {
 		return nil, err
 	}
 	pair, err := tls.X509KeyPair(crt, key)
-	return &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{pair}}, err
+	return &tls.Config{MinVersion: tls.VersionTLS12, CipherSuites: pki.AEADCipherSuites(), Certificates: []tls.Certificate{pair}}, err
 }

@@ -151,6 +151,16 @@ func TestLargeValuesOnFullVolume(t *testing.T) {
 	waitFor(t, "the end of the shortage", func() bool { return !full.report().Etcd.VolumeNearlyFull })
 }
 
+// TestHugeRequestNeedsMoreRoom verifies that a request beyond etcd's advice cannot use up the volume's reserve.
+func TestHugeRequestNeedsMoreRoom(t *testing.T) {
+	pods, _ := newBoundedCluster(t, 1, "max-request-bytes=67108864")
+	pods[0].fillVolume(210 << 20)
+	if err := putHugeValue(pods[0], 30<<20); err == nil || !strings.Contains(err.Error(), "nearly full") {
+		t.Errorf("got %v, want a refusal", err)
+	}
+	putKey(t, pods[0].etcd(), "k", largeValue)
+}
+
 // TestUpgradeSnapshotLeavesRoom verifies that the snapshot before an upgrade does not take the space that large writes need.
 func TestUpgradeSnapshotLeavesRoom(t *testing.T) {
 	pods, _ := newBoundedCluster(t, 1)

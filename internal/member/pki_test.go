@@ -95,6 +95,7 @@ func (cas clusterCAs) writeSecret(t *testing.T, host string) string {
 	write("peer-ca.crt", cas.peer.pem())
 	write("client-ca.crt", cas.client.pem())
 	write("control-ca.crt", cas.control.pem())
+	write("token.key", cas.control.pem()) // any bytes that the members share
 	return dir
 }
 

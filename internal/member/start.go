@@ -121,8 +121,8 @@ func (m *Member) startEtcd() error {
 	if err := m.Crashes.RecordStart(); err != nil {
 		return err
 	}
-	startTime := time.Now()
-	s, err := server.Start(m.Config, m.EtcdLog)
+	startTime, authorization := time.Now(), m.View().Record.Authorization
+	s, err := server.Start(m.Config, authorization.ClusterID, m.EtcdLog)
 	if err != nil {
 		m.Crashes.RecordCrash(err.Error())
 		return err
@@ -130,7 +130,6 @@ func (m *Member) startEtcd() error {
 	m.Log.Info("etcd is up", zap.Duration("took", time.Since(startTime)))
 	m.UpdateView(func(v *control.View) { v.Server, v.Contents = s, memberapi.ContentsData })
 	go m.superviseEtcd(s, startTime)
-	authorization := m.View().Record.Authorization
 	go m.removeOldDataWhenServing(s, authorization.Timeline.Ancestors)
 	if s.Self() == nil {
 		go func() {

@@ -27,7 +27,7 @@ func WithMeter(ctx context.Context, meter Meter) context.Context {
 }
 
 const (
-	// maxMeteredResponseBytes fits the largest value of an EtcdCluster. A response is copied twice after the Meter has
+	// maxMeteredResponseBytes fits the largest value that etcd advises. A response is copied twice after the Meter has
 	// counted it.
 	maxMeteredResponseBytes = 12 << 20
 	// maxElements limits the nested messages and strings of a response. An empty element takes two bytes on the wire,

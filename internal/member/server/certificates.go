@@ -5,6 +5,7 @@ import (
 	"os"
 	"time"
 
+	"go.etcd.io/etcd/client/pkg/v3/tlsutil"
 	"go.etcd.io/etcd/client/pkg/v3/transport"
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
@@ -36,9 +37,16 @@ func certificateForClients(info transport.TLSInfo, log *zap.Logger) func(*tls.Cl
 	}
 }
 
-// setTLS sets the paths of the certificates. Quorate's own peer CA signs only this cluster's peers, so checking a
+// setTLS sets the protocol and the paths of the certificates. Quorate's own peer CA signs only this cluster's peers, so checking a
 // peer's source address would add no security and would cost reverse DNS lookups.
 func setTLS(e *embed.Config, c Config) {
+	// There is no maximum version, so peers and the operator use TLS 1.3, and no list of suites can lock them out.
+	e.TlsMinVersion, e.CipherSuites = c.TLSMinVersion, c.CipherSuites
+	if len(c.CipherSuites) == 0 && c.TLSMinVersion != string(tlsutil.TLSVersion13) {
+		for _, id := range pki.AEADCipherSuites() {
+			e.CipherSuites = append(e.CipherSuites, tls.CipherSuiteName(id))
+		}
+	}
 	if c.PeerTLS {
 		e.PeerTLSInfo = transport.TLSInfo{
 			CertFile: c.TLSFile("peer.crt"), KeyFile: c.TLSFile("peer.key"),
@@ -67,7 +75,7 @@ func (c Config) Trust(s *Server) *memberapi.Trust {
 		OnDisk: c.trustOnDisk(), Control: c.digestFiles("control-ca.crt"), Leaves: c.digestFiles("peer.crt", "server.crt", "control.crt"),
 	}
 	if s != nil {
-		t.Loaded = s.loadedTrust
+		t.Loaded, t.TokenKeyChanged = s.loadedTrust, s.hasTokenKeyChanged()
 	}
 	return t
 }

@@ -22,6 +22,7 @@ type clientPort struct {
 	failed        chan error // receives the error that stopped the port
 	snapshotReads snapshotReads
 	handshaking   bounds.ConnLimiter // connections whose TLS handshake is not done
+	anonymous     bounds.ConnLimiter // connections without a certificate that have not logged in
 
 	ctx    context.Context // done once the port closes
 	cancel context.CancelFunc
@@ -42,6 +43,7 @@ func openClientPort(address string) (*clientPort, error) {
 		l = transport.LimitListener(l, int(min(fdLimit-reservedFDs, 1<<30)))
 	}
 	p := &clientPort{listener: l, failed: make(chan error, 1), handshaking: bounds.ConnLimiter{Max: maxHandshakes}, draining: map[*clientServers]bool{}}
+	p.anonymous.Max = maxAnonymousConns
 	p.ctx, p.cancel = context.WithCancel(context.Background())
 	return p, nil
 }
@@ -62,7 +64,7 @@ const (
 
 // serve accepts clients once etcd is ready.
 func (p *clientPort) serve(s *Server) {
-	detector, err := newProtocolDetector(s.Config().ClientTLSInfo, s.GetLogger())
+	detector, err := newProtocolDetector(s.Config().ClientTLSInfo, s.config.OptionalClientCerts, s.GetLogger())
 	if err != nil {
 		p.failed <- err
 		return
@@ -115,7 +117,9 @@ func (p *clientPort) dispatchConn(conn net.Conn, detector protocolDetector) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	listener := p.current.httpListener
-	if isGRPC {
+	if lacksCertificate(client) {
+		listener = p.current.passwordListener
+	} else if isGRPC {
 		listener = p.current.grpcListener
 	}
 	if !listener.deliver(client) {

@@ -29,7 +29,7 @@ type protocolDetector struct {
 	tlsConfig *tls.Config // nil without TLS
 }
 
-func newProtocolDetector(info transport.TLSInfo, log *zap.Logger) (protocolDetector, error) {
+func newProtocolDetector(info transport.TLSInfo, optionalClientCerts bool, log *zap.Logger) (protocolDetector, error) {
 	if info.Empty() {
 		return protocolDetector{}, nil
 	}
@@ -38,6 +38,9 @@ func newProtocolDetector(info transport.TLSInfo, log *zap.Logger) (protocolDetec
 		return protocolDetector{}, fmt.Errorf("configure TLS for clients: %w", err)
 	}
 	onlyGRPC.GetCertificate = certificateForClients(info, log)
+	if optionalClientCerts {
+		onlyGRPC.ClientAuth = tls.VerifyClientCertIfGiven
+	}
 	withHTTP1 := onlyGRPC.Clone()
 	withHTTP1.NextProtos = []string{http2, http1}
 	onlyGRPC.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {

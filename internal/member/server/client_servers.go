@@ -30,6 +30,9 @@ type clientServers struct {
 	gateway                                     *grpc.ClientConn // connects http to gatewayBackend
 	grpcListener, httpListener, backendListener *chanListener
 	endStreams                                  context.CancelFunc
+
+	password         *http.Server // serves both protocols to clients without a certificate
+	passwordListener *chanListener
 }
 
 // readHeaderTimeout is how long a client may take to send a request header. etcd uses the same value.
@@ -62,10 +65,12 @@ func (s *Server) newClientServers() (*clientServers, error) {
 		Handler: handler, ReadHeaderTimeout: readHeaderTimeout, ErrorLog: log.New(io.Discard, "", 0),
 		HTTP2: &http.HTTP2Config{MaxConcurrentStreams: int(min(s.Server.Cfg.MaxConcurrentStreams, math.MaxInt32))},
 	}
+	c.password, c.passwordListener = s.newPasswordServer(c.http), newChanListener()
 	// Serve returns only when the server is stopped, because a chanListener never fails.
 	go func() { _ = c.grpc.Serve(c.grpcListener) }()
 	go func() { _ = c.gatewayBackend.Serve(c.backendListener) }()
 	go func() { _ = c.http.Serve(c.httpListener) }()
+	go func() { _ = c.password.Serve(c.passwordListener) }()
 	return c, nil
 }
 
@@ -98,7 +103,10 @@ func (c *clientServers) gracefulStop(httpGrace time.Duration) {
 	wg.Go(c.grpc.GracefulStop)
 	wg.Go(func() {
 		<-time.After(httpGrace)
-		_ = c.http.Shutdown(context.Background())
+		var shutdowns sync.WaitGroup
+		shutdowns.Go(func() { _ = c.http.Shutdown(context.Background()) })
+		shutdowns.Go(func() { _ = c.password.Shutdown(context.Background()) })
+		shutdowns.Wait()
 		_ = c.gateway.Close()
 		c.gatewayBackend.Stop() // gRPC cannot gracefully stop requests that came through ServeHTTP
 	})
@@ -108,6 +116,7 @@ func (c *clientServers) gracefulStop(httpGrace time.Duration) {
 // stop closes all connections immediately.
 func (c *clientServers) stop() {
 	_ = c.http.Close()
+	_ = c.password.Close()
 	_ = c.gateway.Close()
 	c.gatewayBackend.Stop()
 	c.grpc.Stop()

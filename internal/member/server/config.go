@@ -29,6 +29,12 @@ type Config struct {
 	ClientTLS bool     // mutual TLS for clients
 	Options   []string // etcd's own settings, KEY=VALUE
 
+	TLSMinVersion string   // as in etcd's flag; empty means TLS1.2
+	CipherSuites  []string // for TLS 1.2; empty means the AEAD suites
+	// OptionalClientCerts admits clients that have only a password. See passwordGate.
+	OptionalClientCerts bool
+	JWT                 bool // signed tokens instead of simple ones
+
 	// DrainDelay is how long a stopping member keeps serving after it became unready, so that its endpoints are
 	// removed before its connections close.
 	DrainDelay time.Duration

@@ -77,7 +77,7 @@ func startSingleMember(t *testing.T) *Server {
 	identity, err := volume.DeriveIdentity(config.Name, "token", []memberapi.Peer{{Name: config.Name, PeerURL: url}})
 	must(t, err)
 	must(t, volume.Layout(config.Dir).WriteBootstrapData(identity, zap.NewNop()))
-	s, err := Start(config, zap.NewNop())
+	s, err := Start(config, 0, zap.NewNop())
 	must(t, err)
 	t.Cleanup(s.Stop)
 	<-s.Server.ReadyNotify()

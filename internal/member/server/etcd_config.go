@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/url"
 
+	"go.etcd.io/etcd/client/pkg/v3/tlsutil"
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
@@ -28,6 +29,9 @@ func EmbedConfig(c Config) (*embed.Config, error) {
 		return nil, err
 	}
 	setTLS(e, c)
+	if _, err := tlsutil.GetCipherSuites(e.CipherSuites); err != nil { // Validate does not check them.
+		return nil, err
+	}
 	e.InitialCluster = ""
 	e.ClusterState = embed.ClusterStateFlagExisting
 	if err := e.Validate(); err != nil {

@@ -50,12 +50,16 @@ func (s *Server) newHTTPHandler(streamCtx context.Context, grpcServer *grpc.Serv
 		if streamCtx.Err() != nil {
 			w.Header().Set("Connection", "close")
 		}
-		if r.ProtoMajor == 2 && strings.HasPrefix(r.Header.Get("Content-Type"), "application/grpc") {
+		if isGRPCRequest(r) {
 			grpcServer.ServeHTTP(w, r)
 			return
 		}
 		httpHandler.ServeHTTP(w, r)
 	}), nil
+}
+
+func isGRPCRequest(r *http.Request) bool {
+	return r.ProtoMajor == 2 && strings.HasPrefix(r.Header.Get("Content-Type"), "application/grpc")
 }
 
 // enforceHostWhitelist applies etcd's host-whitelist. Without TLS, a web page could otherwise reach etcd through DNS

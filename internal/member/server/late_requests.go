@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -18,6 +19,9 @@ func (s *Server) interceptRequest(ctx context.Context, request any, _ *grpc.Unar
 	if s.isRemovedOrStopping() {
 		return nil, errStopping
 	}
+	if hasGuessableToken(ctx) {
+		return nil, rpctypes.ErrGRPCInvalidAuthToken
+	}
 	defer s.recoverIfStopping(&err)
 	if r, ok := request.(*etcdserverpb.HashKVRequest); ok {
 		return s.serveHashKV(ctx, r, next)
@@ -28,6 +32,9 @@ func (s *Server) interceptRequest(ctx context.Context, request any, _ *grpc.Unar
 func (s *Server) interceptStream(srv any, stream grpc.ServerStream, info *grpc.StreamServerInfo, next grpc.StreamHandler) (err error) {
 	if s.isRemovedOrStopping() {
 		return errStopping
+	}
+	if hasGuessableToken(stream.Context()) {
+		return rpctypes.ErrGRPCInvalidAuthToken
 	}
 	defer s.recoverIfStopping(&err)
 	if info.FullMethod == watchMethod || info.FullMethod == observeMethod {

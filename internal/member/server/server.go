@@ -40,10 +40,11 @@ type Server struct {
 	hashes      hashHistory
 	watches     watchRegistry
 	loadedTrust string // digest of the CA bundles just before etcd started
+	tokenKey    []byte // as mounted when etcd started; nil with simple tokens
 }
 
-// Start starts etcd on the existing data, without querying any peer.
-func Start(config Config, log *zap.Logger) (*Server, error) {
+// Start starts etcd on the existing data of the given cluster, without querying any peer.
+func Start(config Config, cluster etcd.ClusterID, log *zap.Logger) (*Server, error) {
 	c, err := EmbedConfig(config)
 	if err != nil {
 		return nil, fmt.Errorf("configure etcd: %w", err)
@@ -64,7 +65,7 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 		config: config, Stopped: make(chan struct{}), Clients: port, databaseAtStart: membersAtStart(volume.Layout(config.Dir)),
 		loadedTrust: config.trustOnDisk(), peers: newPeerVolumes(), inFlight: semaphore.NewWeighted(maxInFlightBytes),
 	}
-	if s.Etcd, err = embed.StartEtcd(c); err != nil {
+	if err := s.startEmbedded(c, cluster); err != nil {
 		port.shutdown(0)
 		return nil, fmt.Errorf("start etcd: %w", err)
 	}
@@ -77,6 +78,21 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 	go s.repeat(revocationInterval, s.endRevokedWatches)
 	go port.serve(s)
 	return s, nil
+}
+
+func (s *Server) startEmbedded(c *embed.Config, cluster etcd.ClusterID) (err error) {
+	if s.config.JWT {
+		if s.tokenKey, err = s.config.readTokenKey(); err != nil {
+			return err
+		}
+		keyFile, err := setJWT(c, s.tokenKey, cluster)
+		if err != nil {
+			return fmt.Errorf("configure JWT: %w", err)
+		}
+		defer func() { _ = keyFile.Close() }()
+	}
+	s.Etcd, err = embed.StartEtcd(c)
+	return err
 }
 
 // HasJoined reports whether the member has published its attributes through a quorum. etcd serves clients only after that.

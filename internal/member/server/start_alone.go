@@ -4,14 +4,21 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"time"
 
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
+
+	"github.com/quorate/quorate/internal/lib/etcdsettings"
 )
 
-// StartAlone starts a single-member etcd without a client port, and waits until it is ready.
+// StartAlone starts a single-member etcd without a client port, and waits until it is ready. The timeout grows for a very large database.
 func StartAlone(ctx context.Context, config *embed.Config, timeout time.Duration, log *zap.Logger) (*embed.Etcd, error) {
+	if db, err := os.Stat(filepath.Join(config.Dir, "member", "snap", "db")); err == nil {
+		timeout = etcdsettings.ScaleTimeout(timeout, db.Size())
+	}
 	config.TickMs, config.ElectionMs = 10, 100 // short timeouts are safe without peers
 	config.ListenClientUrls = nil
 	config.ZapLoggerBuilder = embed.NewZapLoggerBuilder(log)

@@ -101,7 +101,11 @@ func (s *Server) admitLargeWrite(ctx context.Context, request any, bytes int64, 
 		}
 	}()
 	name, nearlyFull := s.peers.findNearlyFull()
-	if s.measureSpace().IsNearlyFull() {
+	space := s.measureSpace()
+	if excess := bytes - weight; excess > 0 { // The reserve covers maxInFlightBytes from each member, in the WAL and in the database.
+		space.Available -= 2 * excess * int64(len(s.Members()))
+	}
+	if space.IsNearlyFull() {
 		name, nearlyFull = s.config.Name, true
 	}
 	if nearlyFull {

@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/lib/etcdsettings"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/backupplan/drill"
@@ -139,7 +140,7 @@ func (o *Observer) observeDrillData(
 func (o *Observer) fetchKeyHashes(
 	ctx context.Context, c *v1alpha1.EtcdCluster, target etcdclient.Target, revision int64,
 ) (map[string]etcdclient.HashKV, error) {
-	ctx, cancel := context.WithTimeout(ctx, bounds.HashKeysTimeout)
+	ctx, cancel := context.WithTimeout(ctx, etcdsettings.ScaleTimeout(bounds.HashKeysTimeout, resource.QuotaBackendBytes(c.Spec)))
 	defer cancel()
 	poolKey := string(c.UID) + "/drill"
 	defer o.Etcd.Drop(poolKey)

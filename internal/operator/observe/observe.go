@@ -181,6 +181,8 @@ func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 		StorageClass:     ptr.Deref(c.Spec.Storage.StorageClassName, ""),
 		ClasslessVolumes: ptr.Equal(c.Spec.Storage.StorageClassName, new("")),
 	}
+	d.OptionalClientCerts = c.Spec.TLS.ClientCertificates == v1alpha1.ClientCertificatesOptional
+	d.SizeWarning = resource.DescribeOversizedSettings(c.Spec.Etcd)
 	if d.MemberToReplace == 0 {
 		d.InvalidReplaceValue = bounds.Truncate(c.Annotations[v1alpha1.AnnotationReplace], 40)
 	}

@@ -26,7 +26,7 @@ func reportSteady(p *planner) Decision {
 		Outcome: OutcomeSteady,
 		Rule:    "steady",
 		Reason:  reason.Steady,
-		Message: message + p.skippedRestoreNote() + p.unusedPVCsNote() + p.largerVolumesNote() + p.walCertificateNote(),
+		Message: message + p.SizeWarning + p.skippedRestoreNote() + p.unusedPVCsNote() + p.largerVolumesNote() + p.walCertificateNote(),
 	}
 }
 

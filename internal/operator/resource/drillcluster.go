@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
@@ -47,6 +48,10 @@ func DrillCluster(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, 
 	c.Spec.Replicas = max(s.Spec.Drill.Replicas, 1)
 	c.Spec.Version = cmp.Or(source.Status.Version, sourceSpec.Version)
 	c.Spec.Etcd, c.Spec.PodTemplate, c.Spec.TLS.Disabled = sourceSpec.Etcd, sourceSpec.PodTemplate, sourceSpec.TLS.Disabled
+	c.Spec.TLS.MinVersion = sourceSpec.TLS.MinVersion
+	if sourceSpec.TLS.SecretRefs == nil { // Otherwise the suites may not match the keys that Quorate creates for the drill.
+		c.Spec.TLS.CipherSuites = sourceSpec.TLS.CipherSuites
+	}
 	c.Spec.NetworkPolicy, c.Spec.NetworkPolicyEgress = sourceSpec.NetworkPolicy, sourceSpec.NetworkPolicyEgress
 	c.Spec.Etcd.AutoCompaction = nil         // A compacted revision cannot be compared.
 	c.Spec.PodTemplate.Metadata.Labels = nil // A user's Service may select these labels.
@@ -62,6 +67,9 @@ func DrillCluster(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, 
 		c.Spec.Storage.Size, c.Spec.Storage.Ephemeral = new(override.Size.DeepCopy()), nil
 		if quota := c.Spec.Etcd.QuotaBackend; quota != nil && quota.Value()+quotaReserveBytes > override.Size.Value() {
 			c.Spec.Etcd.QuotaBackend = nil // The API server would reject a quota that does not fit the volume.
+			if fitting := override.Size.Value() - quotaReserveBytes; fitting > maxDefaultQuotaBytes {
+				c.Spec.Etcd.QuotaBackend = resource.NewQuantity(fitting, resource.BinarySI)
+			}
 		}
 	}
 	if override.StorageClassName != nil {

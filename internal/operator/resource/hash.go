@@ -21,6 +21,7 @@ type restartInputs struct {
 	QuotaBytes  int64                      `json:"quotaBytes"`
 	Plaintext   bool                       `json:"plaintext,omitempty"`
 	PodTemplate v1alpha1.PodTemplate       `json:"podTemplate,omitzero"`
+	securityInputs
 }
 
 // RestartHash returns a hash of the settings whose change requires a pod restart. It covers only the user's inputs.
@@ -35,6 +36,7 @@ func newRestartInputs(spec v1alpha1.EtcdClusterSpec) restartInputs {
 		Plaintext:   spec.TLS.Disabled,
 		PodTemplate: spec.PodTemplate,
 	}
+	in.securityInputs = newSecurityInputs(spec)
 	// These fields are updated on running pods. See inPlaceInputs.
 	in.PodTemplate.Metadata, in.PodTemplate.Resources = v1alpha1.Metadata{}, corev1.ResourceRequirements{}
 	in.Etcd.QuotaBackend = nil // QuotaBytes holds the normalized value.

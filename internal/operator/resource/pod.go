@@ -92,6 +92,7 @@ func memberArgs(cluster *v1alpha1.EtcdCluster) []string {
 	if cluster.Spec.TLS.SecretRefs != nil {
 		args = append(args, "--shared-authority") // A user-provided CA may also sign certificates for other workloads.
 	}
+	args = append(args, newSecurityInputs(cluster.Spec).args()...)
 	return append(args, etcdArgs(EtcdSettings(cluster.Spec))...)
 }
 

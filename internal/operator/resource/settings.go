@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcdsettings"
 )
 
 const (
@@ -20,7 +21,7 @@ const (
 	// quotaReserveBytes is the volume space that is reserved for the write-ahead log and snapshots. The default quota
 	// is half of the rest, because a defragmentation writes a second copy of the database.
 	quotaReserveBytes    = 512 * mebibyte
-	maxDefaultQuotaBytes = 8 * gibibyte // etcd advises against larger databases.
+	maxDefaultQuotaBytes = etcdsettings.AdvisedQuotaBytes
 	ephemeralQuotaBytes  = 2 * gibibyte // This is etcd's own default.
 )
 
@@ -57,6 +58,17 @@ func QuotaBackendBytes(spec v1alpha1.EtcdClusterSpec) int64 {
 	default:
 		return defaultQuota(*size)
 	}
+}
+
+// DescribeOversizedSettings warns of sizes beyond etcd's advice. Each sentence starts with a space.
+func DescribeOversizedSettings(c v1alpha1.EtcdConfiguration) (warning string) {
+	if q := c.QuotaBackend; q != nil && q.Value() > etcdsettings.AdvisedQuotaBytes {
+		warning += " Warning: spec.etcd.quotaBackend is above the 8Gi that etcd advises. A larger database slows restarts, replacements and restores."
+	}
+	if q := c.MaxRequestBytes; q != nil && q.Value() > etcdsettings.AdvisedRequestBytes {
+		warning += " Warning: spec.etcd.maxRequestBytes is above the 10Mi that etcd advises. A larger request delays all others, and can cause an election."
+	}
+	return warning
 }
 
 // defaultQuota returns (size - 512Mi) / 2, at most 8Gi. Up to 1Gi it returns a quarter of the size. Both formulas

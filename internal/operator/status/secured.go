@@ -21,6 +21,9 @@ func securedCondition(v View) metav1.Condition {
 		}
 	case vulnerabilities != "":
 		c.Reason, c.Message = string(reason.KnownVulnerabilities), vulnerabilities
+	case v.Desired.OptionalClientCerts:
+		c.Status, c.Reason = metav1.ConditionTrue, string(reason.ClientCertificatesOptional)
+		c.Message = "Peers authenticate each other by certificates. Clients need a certificate or, only while etcd's authentication is on, a password."
 	default:
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, string(reason.MutualTLS), "Clients and peers authenticate each other by certificates."
 	}

@@ -1,4 +1,4 @@
-# want: client-cert-auth is set by Quorate | remove it
+# want: client-cert-auth has its own field | spec.tls.clientCertificates
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,4 +1,4 @@
-# want: spec.etcd.quotaBackend must be between 16Mi and 8Gi
+# want: spec.etcd.quotaBackend must be between 16Mi and 128Gi
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
@@ -6,6 +6,6 @@ metadata:
 spec:
   version: 3.7.3
   storage:
-    size: 100Gi
+    size: 300Gi
   etcd:
-    quotaBackend: 9Gi
+    quotaBackend: 129Gi

@@ -1,4 +1,4 @@
-# want: spec.etcd.quotaBackend must be between 16Mi and 8Gi
+# want: spec.etcd.quotaBackend must be between 16Mi and 128Gi
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,4 +1,4 @@
-# want: spec.etcd.maxRequestBytes must be between 64Ki and 10Mi
+# want: spec.etcd.maxRequestBytes must be between 64Ki and 64Mi
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
@@ -8,4 +8,4 @@ spec:
   storage:
     size: 8Gi
   etcd:
-    maxRequestBytes: 11Mi
+    maxRequestBytes: 65Mi

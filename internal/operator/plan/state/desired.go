@@ -24,6 +24,10 @@ type Desired struct {
 	AssignedOperator string
 	// TLSDisabled is spec.tls.disabled.
 	TLSDisabled bool
+	// OptionalClientCerts is true if spec.tls.clientCertificates is Optional.
+	OptionalClientCerts bool
+	// SizeWarning describes the settings that exceed etcd's advice. It is empty, or starts with a space.
+	SizeWarning string
 	// Hibernated is spec.hibernated, which stops all pods and keeps the volumes.
 	Hibernated bool
 	// Supervised is true if the user must approve each restart of a serving member.

@@ -12,11 +12,15 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/etcdsettings"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
+
+// maxQuotaBytes is the maximum of spec.etcd.quotaBackend.
+const maxQuotaBytes = 128 << 30
 
 // buildCluster returns an EtcdCluster that resembles the source and bootstraps from the copied snapshot.
 func (s *source) buildCluster(name string) (*v1alpha1.EtcdCluster, error) {
@@ -36,7 +40,7 @@ func (s *source) buildCluster(name string) (*v1alpha1.EtcdCluster, error) {
 		storage.Size = &minSize
 	}
 	replicas, settings := ptr.Deref(s.statefulSet.Spec.Replicas, 1), s.podSettings()
-	return &v1alpha1.EtcdCluster{
+	c := &v1alpha1.EtcdCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.statefulSet.Namespace, Name: name},
 		Spec: v1alpha1.EtcdClusterSpec{
 			Replicas: min(9, replicas|1), Version: release.String(), Storage: storage, // Round up to an odd size: an even size adds no fault tolerance.
@@ -47,7 +51,14 @@ func (s *source) buildCluster(name string) (*v1alpha1.EtcdCluster, error) {
 			}},
 			PodTemplate: settings,
 		},
-	}, nil
+	}
+	if 2*s.dbSizeBytes > etcdsettings.AdvisedQuotaBytes { // The default quota does not grow that far.
+		c.Spec.Etcd.QuotaBackend = new(roundUpToGiB(min(2*s.dbSizeBytes, maxQuotaBytes)))
+	}
+	if s.usesJWT() {
+		c.Spec.Auth = &v1alpha1.Auth{Token: v1alpha1.AuthTokenJWT}
+	}
+	return c, nil
 }
 
 // printManifest prints the EtcdCluster as YAML that the user can commit to Git.

@@ -198,3 +198,20 @@ func TestUserIsNotExpanded(t *testing.T) {
 		t.Errorf("the user is %q", got)
 	}
 }
+
+// TestImportKeepsJWTAndFitsQuota verifies the two settings that an import derives from the source.
+func TestImportKeepsJWTAndFitsQuota(t *testing.T) {
+	for container, wantJWT := range map[*corev1.Container]bool{
+		{Env: []corev1.EnvVar{{Name: "ETCD_AUTH_TOKEN", Value: "jwt,priv-key=/key"}}}: true,
+		{Args: []string{"--auth-token", "jwt,priv-key=/key"}}:                         true,
+		{Args: []string{"--auth-token=simple"}}:                                       false,
+	} {
+		s := newSource(corev1.PodSpec{Containers: []corev1.Container{*container}})
+		s.version, s.dbSizeBytes = "3.7.3", 10<<30
+		target, err := s.buildCluster("new")
+		plugintest.Must(t, err)
+		if got := target.Spec; (got.Auth != nil) != wantJWT || got.Auth.IsManaged() || got.Etcd.QuotaBackend.String() != "20Gi" {
+			t.Errorf("%v %v: got %+v and a quota of %s", container.Env, container.Args, got.Auth, got.Etcd.QuotaBackend)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package importer
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -45,23 +46,48 @@ func hasUserID(pod corev1.PodSpec) bool {
 	return pod.SecurityContext != nil && pod.SecurityContext.RunAsUser != nil || container != nil && container.RunAsUser != nil
 }
 
-// importantSettings lists the etcd flags that applications depend on, each with its field in spec.etcd.
+// importantSettings lists the etcd flags that applications depend on, each with its field in the spec.
 var importantSettings = []struct{ flag, field string }{
-	{"auto-compaction-retention", "autoCompaction"},
-	{"quota-backend-bytes", "quotaBackend"},
-	{"max-request-bytes", "maxRequestBytes"},
-	{"max-txn-ops", "extraConfig"},
+	{"auto-compaction-retention", "etcd.autoCompaction"},
+	{"quota-backend-bytes", "etcd.quotaBackend"},
+	{"max-request-bytes", "etcd.maxRequestBytes"},
+	{"max-txn-ops", "etcd.extraConfig"},
+	{"tls-min-version", "tls.minVersion"},
+	{"cipher-suites", "tls.cipherSuites"},
 }
 
-// describeUncopiedSettings warns about the settings of the source pod that the new cluster will not have. No etcd
-// setting is copied, because values may come from files or scripts.
+var jwtFlag = regexp.MustCompile(`(-auth-token|ETCD_AUTH_TOKEN)[= ]+["']?jwt`)
+
+// usesJWT reports whether the command or the variables of the source pod choose signed tokens.
+func (s *source) usesJWT() bool {
+	c := etcdContainer(s.pod.Spec)
+	words := slices.Concat(c.Command, c.Args)
+	for _, e := range c.Env {
+		words = append(words, e.Name+"="+e.Value)
+	}
+	return jwtFlag.MatchString(strings.Join(words, " "))
+}
+
+// describeTokens names the kind of token that the new cluster issues, if the source may have users.
+func (s *source) describeTokens() string {
+	switch {
+	case s.usesJWT():
+		return "\nThe old etcd issues JWTs. So does the new cluster, with a key of its own."
+	case s.credentials != nil && s.credentials.password != "":
+		return "\nThe new cluster issues simple tokens. If the old etcd issues JWTs, set spec.auth.token to JWT after the import."
+	}
+	return ""
+}
+
+// describeUncopiedSettings warns about the settings of the source pod that the new cluster will not have. They are
+// not copied, because values may come from files or scripts.
 func (s *source) describeUncopiedSettings() string {
 	c, text := etcdContainer(s.pod.Spec), "etcd's settings are not copied. Without spec.etcd.autoCompaction, the new cluster keeps all history."
 	command := strings.Join(slices.Concat(c.Command, c.Args), " ")
 	for _, setting := range importantSettings {
 		variable := "ETCD_" + strings.ToUpper(strings.ReplaceAll(setting.flag, "-", "_"))
 		if strings.Contains(command, "-"+setting.flag) || slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == variable }) {
-			text += fmt.Sprintf("\nThe old etcd sets %s: set it in spec.etcd.%s after the import.", setting.flag, setting.field)
+			text += fmt.Sprintf("\nThe old etcd sets %s: set it in spec.%s after the import.", setting.flag, setting.field)
 		}
 	}
 	if len(c.EnvFrom) > 0 {
@@ -70,5 +96,5 @@ func (s *source) describeUncopiedSettings() string {
 	if a := s.pod.Spec.Affinity; a != nil && a.NodeAffinity != nil {
 		text += "\nThe nodeAffinity of the old pods is not copied: new members may run on other nodes."
 	}
-	return text
+	return text + s.describeTokens()
 }
