@@ -118,16 +118,16 @@ func TestPasswordAlone(t *testing.T) {
 		Logger: zap.NewNop(), DialOptions: []grpc.DialOption{grpc.WithNoProxy()}})
 	must(t, err)
 	defer func() { _ = c.Close() }()
-	events := c.Watch(t.Context(), "k", clientv3.WithCreatedNotify())
+	events := c.Watch(t.Context(), "watched", clientv3.WithCreatedNotify())
 	<-events
 	for _, interrupt := range []func(){
 		func() { _, err = p.control().Drain(t.Context(), drainRequest(p, "drain")); must(t, err) },
 		func() { p.restart(); awaitReady(p) }, // The client must log in again.
 	} {
 		interrupt()
-		putKey(t, c, "k", strings.Repeat("v", 1<<20))
+		putKey(t, c, "watched", strings.Repeat("v", 1<<20))
 		if r := <-events; len(r.Events) != 1 {
-			t.Errorf("the watch did not resume: %v", r.Err())
+			t.Errorf("the watch did not resume: %d events, %v", len(r.Events), r.Err())
 		}
 	}
 
