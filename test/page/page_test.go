@@ -383,9 +383,7 @@ func testLeases(_ *fixture, b *browser) {
 // testRestrictedUser verifies that a user who may read only one folder finds it in the tree.
 func testRestrictedUser(_ *fixture, b *browser) {
 	b.Navigate("team?folder=")
-	b.WaitForText("mine/", "Live")
-	b.Find("mine/")
-	b.WaitForText("first/", "second")
+	b.WaitForText("Live", "mine/", "first/", "second")
 	b.Click("second")
 	b.WaitForText("of mine/second")
 	b.Navigate("team?key=mine/first/a")

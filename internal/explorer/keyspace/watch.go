@@ -38,7 +38,16 @@ func (c *Client) Watch(ctx context.Context, prefix string, revision int64, onEve
 		}
 		revision++
 	}
-	return c.withReadableRanges(ctx, prefix, func(ranges []keyRange) error { return c.watchRanges(ctx, ranges, revision, onEvents) })
+	started := false
+	return c.withReadableRanges(ctx, prefix, func(ranges []keyRange) error {
+		if started { // A permission was revoked, and revision is outdated by now. The caller starts again.
+			return ErrCompacted
+		}
+		return c.watchRanges(ctx, ranges, revision, func(events []Event) {
+			started = true
+			onEvents(events)
+		})
+	})
 }
 
 func (c *Client) watchRanges(ctx context.Context, ranges []keyRange, revision int64, onEvents func([]Event)) error {

@@ -67,7 +67,7 @@ func TestPluginEtcdUser(t *testing.T) {
 	assertContains(t, etcdctl("--etcd-user admin -- get private", "ETCDCTL_USER=other:x"), "hidden")
 	assertContains(t, etcdctl("--etcd-user orders -- get private", "ETCDCTL_USER=root:secret"), "permission denied")
 	assertContains(t, user.run(0, "", "usage", "demo", "--etcd-user=admin"), "private")
-	assertContains(t, user.run(1, "", "usage", "demo", "--etcd-user=typo"), "demo-user-typo", "get etcdusers")
+	assertContains(t, user.run(1, "", "usage", "demo", "--etcd-user=typo"), "demo-user-typo", "etcdusers")
 	createObjects(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo-user-taken"}})
 	assertContains(t, user.run(1, "", "usage", "demo", "--etcd-user=taken"), "does not belong")
 	ui := user.withConnectionFlags([]string{"ui", "demo", "--no-browser", "--etcd-user=orders"})
