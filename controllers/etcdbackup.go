@@ -1,7 +1,6 @@
 package controllers
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,7 +37,7 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 	if err != nil {
 		return ctrl.Result{}, fmt.Errorf("observe: %w", err)
 	}
-	if !r.isResponsible(observed.Cluster, backup.Status.Operator) {
+	if !r.isResponsible(observed.Cluster, assignedOperator(backup, backup.Status.Operator)) {
 		return ctrl.Result{}, nil
 	}
 	decision := backupplan.Next(observed.Observation)
@@ -80,8 +79,8 @@ func (r *EtcdBackupReconciler) performAction(ctx context.Context, b *v1alpha1.Et
 		return nil
 	}
 	scope := &act.BackupScope{Backup: b, Cluster: s.Cluster, SaveJob: s.SaveJob}
-	if s.Cluster != nil {
-		scope.MemberImage = r.Observer.Renderer.Image(cmp.Or(s.Cluster.Status.Version, s.Cluster.Spec.Version))
+	if d.Action == backupplan.Start {
+		scope.MemberImage = r.Observer.Renderer.Image(resource.SourceOf(b, s.Cluster).Version)
 	}
 	err := r.Actor.DoBackupAction(ctx, scope, d.Action)
 	if err != nil {

@@ -56,7 +56,7 @@ func (r *EtcdBackupScheduleReconciler) Reconcile(ctx context.Context, req ctrl.R
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	if schedule.DeletionTimestamp != nil || !r.isResponsible(planned.observed.Cluster, schedule.Status.Operator) {
+	if schedule.DeletionTimestamp != nil || !r.isResponsible(planned.observed.Cluster, assignedOperator(schedule, schedule.Status.Operator)) {
 		return ctrl.Result{}, nil // Backups outlive their schedule, so no cleanup is needed.
 	}
 	if planned.hasAction() {
@@ -123,7 +123,7 @@ func (r *EtcdBackupScheduleReconciler) confirmPlan(ctx context.Context, cached *
 		return nil, client.IgnoreNotFound(err)
 	}
 	live, err := r.observeAndPlan(ctx, liveObserver, s)
-	if err != nil || !r.isResponsible(live.observed.Cluster, s.Status.Operator) || s.UID != cached.schedule.UID ||
+	if err != nil || !r.isResponsible(live.observed.Cluster, assignedOperator(s, s.Status.Operator)) || s.UID != cached.schedule.UID ||
 		live.decision.Action != cached.decision.Action || live.decision.Backup != cached.decision.Backup ||
 		!isSameDrillStep(live.drillDecision, cached.drillDecision) {
 		return nil, err
@@ -235,6 +235,9 @@ func scheduleRequeueAfter(o series.Observation, next series.Decision) time.Durat
 
 // SetupWithManager registers the reconciler and its watches.
 func (r *EtcdBackupScheduleReconciler) SetupWithManager(mgr ctrl.Manager) error {
+	if err := (&externalEtcdReconciler{r.Operator}).setupWithManager(mgr); err != nil {
+		return err
+	}
 	return ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.EtcdBackupSchedule{}, builder.WithPredicates(specChanged())).
 		Owns(&batchv1.Job{}).

@@ -101,13 +101,13 @@ func setClusterMetrics(c *v1alpha1.EtcdCluster, observed *observe.Result, d plan
 	if expiry, err := time.Parse(time.RFC3339, observed.Observation.Certificates.EarliestExpiry); err == nil {
 		metricCertExpiry.WithLabelValues(c.Namespace, c.Name).Set(float64(expiry.Unix()))
 	}
-	setBackupMetrics(c, observed.Backups)
+	setBackupMetrics(types.NamespacedName{Namespace: c.Namespace, Name: c.Name}, observed.Backups)
 	if d.Outcome == plan.OutcomeAct {
 		metricActions.WithLabelValues(c.Namespace, c.Name, action.Describe(d.Action).Name).Inc()
 	}
 }
 
-func setBackupMetrics(c *v1alpha1.EtcdCluster, h series.Health) {
+func setBackupMetrics(c types.NamespacedName, h series.Health) {
 	if h.LastVerifiedTime.IsZero() {
 		metricLastVerifiedBackup.DeleteLabelValues(c.Namespace, c.Name)
 	} else {

@@ -8,7 +8,6 @@ import (
 	"github.com/quorate/quorate/internal/backup/job"
 	"github.com/quorate/quorate/internal/backup/store"
 	"github.com/quorate/quorate/internal/backup/stream"
-	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/version"
 )
 
@@ -33,15 +32,10 @@ func runSave(ctx context.Context, o *options, result *backupformat.Result) error
 	}
 	o.save.Stream.Recipients, o.save.Identities = recipients, identities
 	o.save.Log, o.save.ToolVersion = o.log, version.Version
-	target, err := o.etcdTarget()
-	if err != nil {
-		return err
-	}
-	source, err := etcdclient.NewReader(target)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = source.Close() }()
+	return o.withSource(ctx, func(source job.Source) error { return o.saveFrom(ctx, source, result) })
+}
+
+func (o *options) saveFrom(ctx context.Context, source job.Source, result *backupformat.Result) error {
 	return o.withStore(ctx, result, func(st *store.Store) error {
 		saved, err := job.Save(ctx, source, st, o.save)
 		if err == nil && o.save.SnapshotPath != "" {

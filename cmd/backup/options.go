@@ -27,6 +27,8 @@ type options struct {
 	deleteOptions    job.DeleteOptions
 	endpoints        []string
 	etcdTLSDir       string
+	externalDir      string
+	verifyWith       string
 	serverName       string
 	ageDir           string
 	signingDir       string
@@ -148,6 +150,8 @@ func (o *options) bindSaveFlags(flags *flag.FlagSet) {
 		return nil
 	})
 	flags.StringVar(&o.etcdTLSDir, "etcd-tls", "", "directory with client-ca.crt, client.crt and client.key for etcd; if unset, TLS is not used")
+	flags.StringVar(&o.externalDir, "external", "", "directory with the Secret of an etcd that Quorate does not run; it must allow the endpoints")
+	flags.StringVar(&o.verifyWith, "verify-with", "", "with --external: minor release of the etcd that must be able to read the snapshot")
 	flags.StringVar(&o.serverName, "server-name", "", "server name to verify in the members' certificates")
 	flags.StringVar(&o.save.Cluster.Namespace, "namespace", "", "namespace of the EtcdCluster")
 	flags.StringVar(&o.save.Cluster.Name, "cluster", "", "name of the EtcdCluster")

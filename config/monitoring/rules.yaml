@@ -87,7 +87,7 @@ spec:
       annotations:
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratebackupunhealthy
         summary: The backups of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} fail or are overdue.
-        description: Its condition BackupHealthy names the cause and the last verified backup. See `kubectl -n {{ $labels.namespace }} describe etcd {{ $labels.name }}`.
+        description: Its condition BackupHealthy names the cause and the last verified backup. See `kubectl -n {{ $labels.namespace }} describe etcd {{ $labels.name }}`. For an external etcd, describe its EtcdBackupSchedule.
     - alert: QuorateBackupOld
       expr: time() - quorate_cluster_last_verified_backup_timestamp_seconds > 8 * 24 * 3600
       for: 1h

@@ -1,6 +1,6 @@
 # The three tiers of tests: `make test`, .ci/run and `make test-all`. Each stage of a tier is a target that also runs alone.
 
-api_packages := ./controllers/... ./test/api/...
+api_packages := ./controllers/... ./test/api/... ./cmd/backup
 race_packages := ./internal/member/... ./cmd/member ./controllers/...
 envtest_assets = KUBEBUILDER_ASSETS="$(CURDIR)/.embedded/bin"
 

@@ -156,7 +156,7 @@ spec:
       annotations:
         description: Its condition BackupHealthy names the cause and the last verified
           backup. See `kubectl -n {{ $labels.namespace }} describe etcd {{ $labels.name
-          }}`.
+          }}`. For an external etcd, describe its EtcdBackupSchedule.
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratebackupunhealthy
         summary: The backups of etcd cluster {{ $labels.namespace }}/{{ $labels.name
           }} fail or are overdue.

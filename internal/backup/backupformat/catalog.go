@@ -56,7 +56,7 @@ type CatalogEntry struct {
 func (l Listing) Catalog() (entries []CatalogEntry) {
 	for _, m := range l.Backups {
 		entries = append(entries, CatalogEntry{
-			Name: m.Name, CreatedAt: m.CreatedAt, Timeline: m.Timeline.ID, Lineage: m.Timeline.Lineage,
+			Name: m.Name, CreatedAt: m.CreatedAt, Timeline: m.TimelineID(), Lineage: m.Timeline.Lineage,
 			Revision: m.Revision, Size: m.Plain.Size, SHA256: m.Plain.SHA256, Encrypted: m.Encryption != nil,
 		})
 	}

@@ -1,8 +1,11 @@
 package backupformat
 
 import (
+	"cmp"
+	"strconv"
 	"time"
 
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/timeline"
 )
 
@@ -81,7 +84,7 @@ type Manifest struct {
 type Cluster struct {
 	Namespace string `json:"namespace"`
 	Name      string `json:"name"`
-	// UID is the UID of the EtcdCluster.
+	// UID is the UID of the EtcdCluster. It is empty for an external etcd.
 	UID string `json:"uid"`
 	// ID is the etcd cluster ID, in hexadecimal.
 	ID string `json:"id"`
@@ -117,6 +120,12 @@ type Encryption struct {
 	Type string `json:"type"`
 	// Recipients are age public keys. Identities (private keys) are never stored.
 	Recipients []string `json:"recipients"`
+}
+
+// TimelineID returns the ID of the backup's timeline. An external etcd has no record of it, but has a cluster ID.
+func (m Manifest) TimelineID() etcd.ClusterID {
+	id, _ := strconv.ParseUint(m.Cluster.ID, 16, 64)
+	return cmp.Or(m.Timeline.ID, etcd.ClusterID(id))
 }
 
 // Duration returns DurationMillis as a time.Duration.

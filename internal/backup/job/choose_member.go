@@ -3,6 +3,7 @@ package job
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -21,6 +22,9 @@ const maxFollowerLag = 1000
 // allowNoQuorum is false.
 func selectCandidates(ctx context.Context, source Source, clusterID string, allowNoQuorum bool) ([]etcdclient.MemberStatus, error) {
 	statuses, err := source.Statuses(ctx)
+	if _, explained := errors.AsType[*backupformat.Error](err); explained {
+		return nil, err
+	}
 	if err != nil {
 		return nil, backupformat.NoMember.Errorf("no member can be read: %w. See the condition Ready of the EtcdCluster. "+
 			"If it is True, check the network from the Job's pod to the members: a namespace that denies egress needs spec.networkPolicyEgress", err)
@@ -33,7 +37,7 @@ func selectCandidates(ctx context.Context, source Source, clusterID string, allo
 	voters := eligibleVoters(statuses, list, quorumErr == nil)
 	if len(voters) == 0 {
 		return nil, backupformat.NoMember.Errorf("no member can be read: each of the %d that answer is a learner, has no leader, has a CORRUPT alarm, "+
-			"or is not in the member list. See the conditions of the EtcdCluster", len(statuses))
+			"or is not in the member list. See the conditions of the EtcdCluster, or etcdctl endpoint status", len(statuses))
 	}
 	for _, v := range voters {
 		if clusterID != "" && v.ClusterID.String() != clusterID {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/store"
+	"github.com/quorate/quorate/internal/lib/etcdclient"
 )
 
 // ReasonOf returns the reason of an error from this package, or Failed if the error has none.
@@ -24,6 +25,9 @@ func ReasonOf(err error) backupformat.Reason {
 
 // isTransient reports whether a retry may succeed after err.
 func isTransient(err error) bool {
+	if etcdclient.IsUnauthorized(err) {
+		return false
+	}
 	switch ReasonOf(err) {
 	case backupformat.NoQuorum, backupformat.NoMember, backupformat.SnapshotFailed, backupformat.Damaged, backupformat.Exists:
 		return true

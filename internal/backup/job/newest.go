@@ -157,7 +157,7 @@ func (t Trust) readDirectory(ctx context.Context, st Store, cluster backupformat
 		case reason != backupformat.BrokenManifest && reason != backupformat.UnknownFormat && reason != backupformat.NoBackup:
 			return nil, false, c.problem
 		}
-		c.Name = name
+		c.Name, c.Timeline.ID = name, c.TimelineID()
 		found = append(found, c)
 	}
 	slices.SortStableFunc(found, func(a, b candidate) int { return b.CreatedAt.Compare(a.CreatedAt) })

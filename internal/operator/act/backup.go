@@ -31,13 +31,9 @@ func (a *Actor) DoBackupAction(ctx context.Context, s *BackupScope, action backu
 	in.MemberImage = s.MemberImage
 	switch action {
 	case backupplan.Start:
-		// If the EtcdCluster was recreated under the same name, the Job would back up the wrong cluster.
-		live := &v1alpha1.EtcdCluster{}
-		if err := a.APIReader.Get(ctx, client.ObjectKeyFromObject(s.Cluster), live); err != nil {
-			return fmt.Errorf("read EtcdCluster %q: %w", s.Cluster.Name, err)
-		}
-		if live.UID != s.Cluster.UID {
-			return notYetf("EtcdCluster %q is another one by now", live.Name)
+		live, err := a.rereadSourceCluster(ctx, s.Cluster)
+		if err != nil {
+			return err
 		}
 		return a.startBackup(ctx, b, resource.FenceJob(resource.SaveJob(b, live, in), a.Now()))
 	case backupplan.Find:
@@ -64,6 +60,22 @@ func (a *Actor) DoBackupAction(ctx context.Context, s *BackupScope, action backu
 	default:
 		return fmt.Errorf("unsupported action")
 	}
+}
+
+// rereadSourceCluster returns the live state of an observed cluster, or nil if c is nil. It fails if the EtcdCluster was
+// recreated under the same name, because the Job would back up the wrong cluster.
+func (a *Actor) rereadSourceCluster(ctx context.Context, c *v1alpha1.EtcdCluster) (*v1alpha1.EtcdCluster, error) {
+	if c == nil {
+		return nil, nil
+	}
+	live := &v1alpha1.EtcdCluster{}
+	if err := a.APIReader.Get(ctx, client.ObjectKeyFromObject(c), live); err != nil {
+		return nil, fmt.Errorf("read EtcdCluster %q: %w", c.Name, err)
+	}
+	if live.UID != c.UID {
+		return nil, notYetf("EtcdCluster %q is another one by now", live.Name)
+	}
+	return live, nil
 }
 
 // startBackup records the start before it creates the first Job, because a Job may write data and be deleted before

@@ -26,10 +26,15 @@ type DrillScope struct {
 func (a *Actor) DoDrillAction(ctx context.Context, s *DrillScope, d drill.Decision) error {
 	switch d.Action {
 	case drill.Begin:
-		if s.SourceCluster == nil {
+		backup := &v1alpha1.EtcdBackup{}
+		if err := a.APIReader.Get(ctx, client.ObjectKey{Namespace: s.Schedule.Namespace, Name: d.Backup}, backup); err != nil {
+			return fmt.Errorf("read EtcdBackup %q: %w", d.Backup, err)
+		}
+		source := resource.DrillSource(s.Schedule, s.SourceCluster, backup)
+		if source == nil {
 			return notYetf("EtcdCluster %q was not observed", s.Schedule.Spec.ClusterName)
 		}
-		cluster := resource.DrillCluster(s.Schedule, s.SourceCluster, d.Name, d.Backup, a.Self)
+		cluster := resource.DrillCluster(s.Schedule, source, d.Name, d.Backup, a.Self)
 		err := a.Client.Create(ctx, cluster, client.FieldOwner(FieldManager))
 		if apierrors.IsAlreadyExists(err) {
 			return notYetf("there is an EtcdCluster %q already", d.Name) // The next observation shows its owner.

@@ -82,12 +82,19 @@ func (o Observation) planStart() Decision {
 		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonTooLate, Message: "Nothing was saved, because the time in the name " +
 			"of this backup is long past. An active schedule makes the next backup under a new name."}
 	}
-	c := o.Cluster
-	return Decision{Action: Start, Reason: ReasonStarting, Message: fmt.Sprintf("A Job backs up EtcdCluster %q to %s.", c.Name, o.Location)}
+	return Decision{Action: Start, Reason: ReasonStarting, Message: o.describeSave()}
+}
+
+func (o Observation) describeSave() string {
+	kind := "EtcdCluster"
+	if o.Cluster.External {
+		kind = "etcd"
+	}
+	return fmt.Sprintf("A Job backs up %s %q to %s.", kind, o.Cluster.Name, o.Location)
 }
 
 func (o Observation) reportRunningJob() Decision {
-	d := Decision{Reason: ReasonRunning, Message: fmt.Sprintf("A Job backs up EtcdCluster %q to %s.", o.Cluster.Name, o.Location)}
+	d := Decision{Reason: ReasonRunning, Message: o.describeSave()}
 	switch {
 	case o.SaveJob.PodProblem != "":
 		d.Reason, d.Warn = ReasonPodTrouble, true

@@ -64,6 +64,8 @@ const (
 // Cluster is the observed state of the cluster to back up.
 type Cluster struct {
 	Name string
+	// External is true for an etcd that Quorate does not run.
+	External bool
 	// Found is true if the EtcdCluster exists and is not being deleted.
 	Found bool
 	// Formed is true if the cluster has been bootstrapped.

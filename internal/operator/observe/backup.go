@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -18,8 +19,7 @@ import (
 // BackupResult is the observation of one EtcdBackup, with the objects needed to act on it.
 type BackupResult struct {
 	Observation backupplan.Observation
-	// Cluster is the cluster to back up. It is nil if the cluster does not exist.
-	Cluster *v1alpha1.EtcdCluster
+	source
 	// SaveJob is the Job that saves the backup. It is nil if the Job does not exist.
 	SaveJob *batchv1.Job
 }
@@ -27,12 +27,11 @@ type BackupResult struct {
 // ObserveBackup observes one EtcdBackup, its cluster, its Jobs and the Secrets that they need. An error means that
 // Kubernetes could not be read.
 func (o *Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*BackupResult, error) {
-	res := &BackupResult{}
-	cluster, err := o.getCluster(ctx, b.Namespace, b.Spec.ClusterName)
+	src, err := o.observeSource(ctx, b.Namespace, b.Spec.SourceName(), b.Spec.External)
 	if err != nil {
 		return nil, err
 	}
-	res.Cluster = cluster
+	res, cluster := &BackupResult{source: src}, src.Cluster
 	saveJob, saveStatus, err := o.observeJob(ctx, b, resource.SaveJobName(b.Name))
 	if err != nil {
 		return nil, err
@@ -46,10 +45,10 @@ func (o *Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*
 		eraseStatus = backupplan.Job{} // The Job of an earlier EtcdBackup with this name does not delete this backup's data.
 	}
 	var keys []requiredKeys
-	var missingPVC, pvcCluster string
+	var missingPVC, pvcCluster, sourceProblem string
 	if deleteData != backupplan.DeleteDataRequested && saveJob == nil && recordedOutcome(b) == "" { // The save Job is yet to be created.
 		if _, inherited := resource.InheritedBackup(b); !inherited {
-			keys = keysForSaving(b.Spec.BackupTemplate)
+			keys, sourceProblem = keysForSaving(b.Spec.BackupTemplate), src.secretProblem
 		}
 		if missingPVC, pvcCluster, err = o.checkStoreVolume(ctx, b.Namespace, b.Spec.Store); err != nil {
 			return nil, err
@@ -68,8 +67,8 @@ func (o *Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*
 		Name: b.Name, WithoutQuorum: b.Spec.WithoutQuorum, Deleting: b.DeletionTimestamp != nil, DeleteData: deleteData,
 		Started: b.Status.StartedAt != nil || saveJob != nil, MaybePartlyDeleted: hasEraseStarted(b),
 		Outcome: recordedOutcome(b), Location: resource.BackupLocation(b, manifest),
-		Cluster: summarizeCluster(b.Spec.ClusterName, res.Cluster), MissingStoreVolume: missingPVC,
-		ReplacedByRestore: findReplacingRestore(b, cluster), MissingPrerequisite: missing, StoreVolumeOwner: pvcCluster, SaveJob: saveStatus, EraseJob: eraseStatus,
+		Cluster: src.summary, MissingStoreVolume: missingPVC, MissingPrerequisite: cmp.Or(sourceProblem, missing),
+		ReplacedByRestore: findReplacingRestore(b, cluster), StoreVolumeOwner: pvcCluster, SaveJob: saveStatus, EraseJob: eraseStatus,
 	}
 	if err := o.observeBackupOrigin(ctx, b, res); err != nil {
 		return nil, err

@@ -18,33 +18,57 @@ import (
 // observeBackupHealth stores the health of the cluster's backups in res.Backups. No destructive action depends on it,
 // so even a confirming observer lists backups and schedules from the cache.
 func (o *Observer) observeBackupHealth(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
-	backups := &v1alpha1.EtcdBackupList{}
-	if err := o.cacheReader().List(ctx, backups, client.InNamespace(c.Namespace)); err != nil {
-		return fmt.Errorf("list EtcdBackups: %w", err)
+	schedules, err := o.listSchedulesOf(ctx, client.ObjectKeyFromObject(c))
+	if err != nil {
+		return err
 	}
-	schedules := &v1alpha1.EtcdBackupScheduleList{}
-	if err := o.cacheReader().List(ctx, schedules, client.InNamespace(c.Namespace)); err != nil {
-		return fmt.Errorf("list EtcdBackupSchedules: %w", err)
+	summary := series.Cluster{Name: c.Name, Formed: c.Status.ClusterID != "", Hibernated: c.Spec.Hibernated, Restored: c.Status.Restore != nil}
+	res.Backups, err = o.evaluateBackupHealth(ctx, c.Namespace, summary, c, schedules)
+	return err
+}
+
+// ObserveExternalHealth returns the health of the backups of an external etcd. It is unknown unless a schedule of this
+// operator names that etcd, because nothing else shows that the etcd still exists.
+func (o *Observer) ObserveExternalHealth(ctx context.Context, name client.ObjectKey) (h series.Health, scheduled bool, _ error) {
+	schedules, err := o.listSchedulesOf(ctx, name)
+	if !slices.ContainsFunc(schedules, func(s v1alpha1.EtcdBackupSchedule) bool { return s.Status.Operator == o.Self }) {
+		return h, false, err
+	}
+	h, err = o.evaluateBackupHealth(ctx, name.Namespace, series.Cluster{Name: name.Name, Formed: true}, nil, schedules)
+	return h, true, err
+}
+
+// listSchedulesOf returns the schedules that back up the named source.
+func (o *Observer) listSchedulesOf(ctx context.Context, name client.ObjectKey) ([]v1alpha1.EtcdBackupSchedule, error) {
+	list := &v1alpha1.EtcdBackupScheduleList{}
+	if err := o.cacheReader().List(ctx, list, client.InNamespace(name.Namespace)); err != nil {
+		return nil, fmt.Errorf("list EtcdBackupSchedules: %w", err)
+	}
+	return slices.DeleteFunc(list.Items, func(s v1alpha1.EtcdBackupSchedule) bool {
+		return s.Spec.SourceName() != name.Name || s.DeletionTimestamp != nil
+	}), nil
+}
+
+// evaluateBackupHealth returns the health of all backups of a source. c is nil for an external etcd.
+func (o *Observer) evaluateBackupHealth(
+	ctx context.Context, namespace string, summary series.Cluster, c *v1alpha1.EtcdCluster, schedules []v1alpha1.EtcdBackupSchedule,
+) (series.Health, error) {
+	backups := &v1alpha1.EtcdBackupList{}
+	if err := o.cacheReader().List(ctx, backups, client.InNamespace(namespace)); err != nil {
+		return series.Health{}, fmt.Errorf("list EtcdBackups: %w", err)
 	}
 	var clusterBackups []series.Backup
 	for i := range backups.Items {
-		if b := &backups.Items[i]; b.Spec.ClusterName == c.Name && isBackupOfCluster(b, c) {
+		if b := &backups.Items[i]; b.Spec.SourceName() == summary.Name && isBackupOfCluster(b, c) {
 			clusterBackups = append(clusterBackups, summarizeBackup(b, o.Now()))
 		}
 	}
 	var sources []series.Source
-	for i := range schedules.Items {
-		if schedule := &schedules.Items[i]; schedule.Spec.ClusterName == c.Name && schedule.DeletionTimestamp == nil {
-			sources = append(sources, summarizeSchedule(schedule, c))
-		}
+	for i := range schedules {
+		sources = append(sources, summarizeSchedule(&schedules[i], c))
 	}
 	slices.SortFunc(sources, func(a, b series.Source) int { return strings.Compare(a.Name, b.Name) })
-	cluster := series.Cluster{
-		Name: c.Name, Formed: c.Status.ClusterID != "", Hibernated: c.Spec.Hibernated,
-		Restored: c.Status.Restore != nil,
-	}
-	res.Backups = o.checkStorePVC(ctx, series.HealthOf(clusterBackups, sources, cluster, o.Now()), backups.Items)
-	return nil
+	return o.checkStorePVC(ctx, series.HealthOf(clusterBackups, sources, summary, o.Now()), backups.Items), nil
 }
 
 // checkStorePVC changes the health from recent or blocked to missing if the PVC with the last backup is deleted or terminating.

@@ -24,8 +24,8 @@ func (o *Observer) observeBackupOrigin(ctx context.Context, b *v1alpha1.EtcdBack
 	if ref, ok := resource.InheritedBackup(b); ok {
 		_, job, err := o.observeJob(ctx, b, resource.FindJobName(b.Name))
 		obs.Inherited = &backupplan.Inherited{
-			Reference: ref, FindJob: job, Adopted: isAdopted(b, res.Cluster),
-			AwaitsCluster: res.Cluster == nil && o.Now().Sub(b.CreationTimestamp.Time) < clusterRestoreDelay,
+			Reference: ref, FindJob: job, Adopted: res.hasAdopted(b),
+			AwaitsCluster: res.uid == "" && o.Now().Sub(b.CreationTimestamp.Time) < clusterRestoreDelay,
 		}
 		return err
 	}
@@ -39,10 +39,10 @@ func (o *Observer) observeBackupOrigin(ctx context.Context, b *v1alpha1.EtcdBack
 	return err
 }
 
-// isAdopted reports whether a user has allowed the deletion of an inherited backup's data. Quorate cannot decide that,
-// because a restored namespace looks the same whether or not the original still runs. c may be nil.
-func isAdopted(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) bool {
-	return c != nil && b.Annotations[v1alpha1.AnnotationAdoptedBy] == string(c.UID) && resource.IsAdoptable(b)
+// hasAdopted reports whether a user has allowed the deletion of an inherited backup's data. Quorate cannot decide that,
+// because a restored namespace looks the same whether or not the original still runs.
+func (s source) hasAdopted(b *v1alpha1.EtcdBackup) bool {
+	return s.uid != "" && b.Annotations[v1alpha1.AnnotationAdoptedBy] == string(s.uid) && resource.IsAdoptable(b)
 }
 
 // isOtherLineage reports whether a timeline is known to be unrelated to the cluster's: it has another lineage, and no

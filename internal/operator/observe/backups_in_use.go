@@ -85,7 +85,7 @@ func (r pendingRestore) mayRead(b *v1alpha1.EtcdBackup) bool {
 	case from.File != "":
 		return strings.Contains(from.File, b.Name)
 	default:
-		return cmp.Or(from.ClusterNamespace, b.Namespace) == b.Namespace && cmp.Or(from.ClusterName, r.cluster) == b.Spec.ClusterName
+		return cmp.Or(from.ClusterNamespace, b.Namespace) == b.Namespace && cmp.Or(from.ClusterName, r.cluster) == b.Spec.SourceName()
 	}
 }
 

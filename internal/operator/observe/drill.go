@@ -32,7 +32,7 @@ type DrillResult struct {
 // ObserveDrill observes the drills of a schedule. scheduleResult must be the result of ObserveSchedule for s.
 func (o *Observer) ObserveDrill(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, scheduleResult *ScheduleResult) (*DrillResult, error) {
 	res := &DrillResult{Observation: drill.Observation{
-		Created: s.CreationTimestamp.Time, Cluster: drill.Cluster{Name: s.Spec.ClusterName, Found: scheduleResult.Observation.Cluster.Found},
+		Created: s.CreationTimestamp.Time, Cluster: drill.Cluster{Name: s.Spec.SourceName(), Found: scheduleResult.Observation.Cluster.Found},
 	}}
 	obs := &res.Observation
 	if c := scheduleResult.Cluster; c != nil {

@@ -25,8 +25,7 @@ type ScheduleResult struct {
 	Observation series.Observation
 	// ObservedSpec is the backup timing that is in effect.
 	ObservedSpec schedule.ObservedSpec
-	// Cluster is the cluster to back up. It is nil if the cluster does not exist.
-	Cluster *v1alpha1.EtcdCluster
+	source
 	// Backups are the EtcdBackups that the schedule has created, by name.
 	Backups map[string]*v1alpha1.EtcdBackup
 
@@ -68,11 +67,12 @@ func (s *ScheduleResult) Health(d series.Decision, now time.Time) series.Health 
 // Kubernetes could not be read.
 func (o *Observer) ObserveSchedule(ctx context.Context, s *v1alpha1.EtcdBackupSchedule) (*ScheduleResult, error) {
 	res := &ScheduleResult{Backups: map[string]*v1alpha1.EtcdBackup{}}
-	cluster, err := o.getCluster(ctx, s.Namespace, s.Spec.ClusterName)
+	src, err := o.observeSource(ctx, s.Namespace, s.Spec.SourceName(), s.Spec.External)
 	if err != nil {
 		return nil, err
 	}
-	res.Cluster, res.healthSource = cluster, summarizeSchedule(s, cluster)
+	cluster, c := src.Cluster, src.summary
+	res.source, res.healthSource = src, summarizeSchedule(s, cluster)
 	backups := &v1alpha1.EtcdBackupList{}
 	if err := o.Cached.List(ctx, backups, client.InNamespace(s.Namespace)); err != nil {
 		return nil, fmt.Errorf("list EtcdBackups: %w", err)
@@ -80,10 +80,9 @@ func (o *Observer) ObserveSchedule(ctx context.Context, s *v1alpha1.EtcdBackupSc
 	obs := &res.Observation
 	slots, parseError := parseBackupSlots(s)
 	res.ObservedSpec = currentObservedSpec(s, slots, o.Now())
-	c := summarizeCluster(s.Spec.ClusterName, cluster)
 	*obs = series.Observation{
 		Deleting: s.DeletionTimestamp != nil, SpecError: parseError, Schedule: scheduleSpec(s, slots), Policy: retentionPolicy(s, slots),
-		Cluster: series.Cluster{Name: c.Name, Found: c.Found, Formed: c.Formed, Hibernated: c.Hibernated, Restored: c.Found && cluster.Status.Restore != nil},
+		Cluster: series.Cluster{Name: c.Name, Found: c.Found, Formed: c.Formed, Hibernated: c.Hibernated, Restored: cluster != nil && cluster.Status.Restore != nil},
 		Created: s.CreationTimestamp.Time, EffectiveSince: res.ObservedSpec.Since, LastBackup: s.Status.LastBackup,
 	}
 	if t := s.Status.LastScheduleTime; t != nil {
@@ -99,6 +98,9 @@ func (o *Observer) ObserveSchedule(ctx context.Context, s *v1alpha1.EtcdBackupSc
 	if obs.TemplateProblem, err = o.checkBackupTemplate(ctx, s.Namespace, s.Spec.Template.BackupTemplate, job); err != nil {
 		return nil, err
 	}
+	if src.secretProblem != "" {
+		obs.TemplateProblem = &series.Problem{Reason: series.ReasonSecretInvalid, Message: src.secretProblem}
+	}
 	return res, o.observeStoreCheck(ctx, s, res)
 }
 
@@ -112,20 +114,20 @@ func (o *Observer) addScheduleBackups(ctx context.Context, s *v1alpha1.EtcdBacku
 			obs.StartedSlots = append(obs.StartedSlots, slot)
 		}
 		summary := summarizeBackup(b, o.Now())
-		if b.Spec.ClusterName == s.Spec.ClusterName && (summary.IsSaving() || summary.IsDeletionActive(o.Now())) {
+		if b.Spec.SourceName() == s.Spec.SourceName() && (summary.IsSaving() || summary.IsDeletionActive(o.Now())) {
 			obs.StoreCheck.OtherActiveBackups = append(obs.StoreCheck.OtherActiveBackups, b.Name)
 		}
 		if summary.IsVerified() && isManualBackupInStore(b, s) && isBackupOfCluster(b, cluster) {
 			res.clusterBackups = append(res.clusterBackups, summary)
 		}
 		// The label alone is not enough, because users copy it along with the YAML of an EtcdBackup.
-		if !hasSlotName || b.Labels[v1alpha1.LabelSchedule] != s.Name || b.Spec.ClusterName != s.Spec.ClusterName {
+		if !hasSlotName || b.Labels[v1alpha1.LabelSchedule] != s.Name || b.Spec.SourceName() != s.Spec.SourceName() {
 			continue
 		}
 		if summary.Outdated, err = o.isBackupOutdated(ctx, b, s); err != nil {
 			return err
 		}
-		summary.OtherLineage, summary.Adopted = mayBeOtherLineage(b, cluster), isAdopted(b, cluster)
+		summary.OtherLineage, summary.Adopted = mayBeOtherLineage(b, cluster), res.hasAdopted(b)
 		res.Backups[b.Name] = b
 		obs.Backups = append(obs.Backups, summary)
 		if isBackupOfCluster(b, cluster) {
@@ -139,7 +141,7 @@ func (o *Observer) addScheduleBackups(ctx context.Context, s *v1alpha1.EtcdBacku
 // a backup shows, before the next run, that the cause of a failure is fixed.
 func isManualBackupInStore(b *v1alpha1.EtcdBackup, s *v1alpha1.EtcdBackupSchedule) bool {
 	store := s.Spec.Template.Store
-	return b.Labels[v1alpha1.LabelSchedule] == "" && b.Spec.ClusterName == s.Spec.ClusterName &&
+	return b.Labels[v1alpha1.LabelSchedule] == "" && b.Spec.SourceName() == s.Spec.SourceName() &&
 		b.Spec.Store.URL == store.URL && b.Spec.Store.SecretName == store.SecretName
 }
 

@@ -2,7 +2,6 @@ package resource
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,8 +13,6 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
-	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/lib/pki"
 )
 
 const (
@@ -82,13 +79,19 @@ func backupLabels(label, name string) map[string]string {
 // verification Restore a second one, which has no credentials, verifies the snapshot with the member image before the
 // first one writes the manifest. Neither is an init container, because those run before a mesh's sidecar carries traffic.
 func SaveJob(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster, in JobInputs) *batchv1.Job {
-	save := newBackupContainer(b, ContainerSave, in.BackupImage, append(saveArgs(b, c), backupArgs(b)...)...)
-	etcdTLS := mountEtcdClientCert(c, &save)
+	source := SourceOf(b, c)
+	build := func(pod corev1.PodSpec) *batchv1.Job {
+		job := newBackupJob(b, SaveJobName(b.Name), pod, in)
+		job.Spec.Template.Labels = mergeMaps(job.Spec.Template.Labels, source.podLabels)
+		return job
+	}
+	save := newBackupContainer(b, ContainerSave, in.BackupImage, append(saveArgs(b, source), backupArgs(b)...)...)
+	etcdTLS := source.mountCredentials(&save)
 	pod := backuppod.NewSpec(b.Spec.Store)
 	pod.Volumes = slices.Concat(pod.Volumes, backuppod.MountAgeKeys(b.Spec.Encryption, &save), etcdTLS, configureSigning(b, &save))
 	if b.Spec.Verification != v1alpha1.VerificationRestore {
 		pod.Containers = []corev1.Container{save}
-		return connectToMembers(newBackupJob(b, SaveJobName(b.Name), pod, in), c.Name)
+		return build(pod)
 	}
 	workMount := corev1.VolumeMount{Name: volumeWork, MountPath: mountWork}
 	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: volumeWork, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}})
@@ -98,7 +101,7 @@ func SaveJob(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster, in JobInputs) *bat
 		"prove", "--snapshot="+workSnapshotPath, "--draft="+workManifestPath, "--dir="+mountWork, "--result="+corev1.TerminationMessagePathDefault)
 	verify.VolumeMounts = []corev1.VolumeMount{workMount}
 	pod.Containers = []corev1.Container{save, verify}
-	job := connectToMembers(newBackupJob(b, SaveJobName(b.Name), pod, in), c.Name)
+	job := build(pod)
 	job.Spec.Template.Spec.Containers[1].Env = nil // Variables may hold credentials.
 	return job
 }
@@ -147,35 +150,9 @@ func newBackupContainer(b *v1alpha1.EtcdBackup, name, image string, args ...stri
 	return backuppod.NewContainer(b.Spec.Store, b.Spec.Job, name, image, args...)
 }
 
-// mountEtcdClientCert mounts the operator's etcd client certificate, but not its certificate for the agents. It
-// returns the volume for the pod.
-func mountEtcdClientCert(c *v1alpha1.EtcdCluster, container *corev1.Container) []corev1.Volume {
-	if c.Spec.TLS.Disabled {
-		return nil
-	}
-	return mountReadOnly(container, mountEtcd,
-		backuppod.SecretVolume(volumeEtcd, pki.OperatorTLS.SecretName(c.Name), "client.crt", "client.key", "client-ca.crt"))
-}
-
-func saveArgs(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) []string {
-	var endpoints []string
-	for _, m := range c.Status.Members {
-		endpoints = append(endpoints, ClientURL(c, etcd.PodName(m.Name)))
-	}
-	args := []string{
-		"save", "--namespace=" + c.Namespace, "--cluster=" + c.Name, "--cluster-uid=" + string(c.UID),
-		"--endpoints=" + strings.Join(endpoints, ","), "--compression=" + strings.ToLower(string(cmp.Or(b.Spec.Compression, v1alpha1.CompressionZstd))),
-	}
-	if id := c.Status.ClusterID; id != "" { // A retry must not save the data of a cluster that was restored in the meantime.
-		args = append(args, "--cluster-id="+id)
-	}
-	if record, ok := CurrentTimeline(c); ok {
-		text, _ := json.Marshal(record) // A record has only numbers and text.
-		args = append(args, "--timeline="+string(text))
-	}
-	if !c.Spec.TLS.Disabled {
-		args = append(args, "--etcd-tls="+mountEtcd)
-	}
+func saveArgs(b *v1alpha1.EtcdBackup, source BackupSource) []string {
+	args := append([]string{"save", "--namespace=" + b.Namespace, "--cluster=" + b.Spec.SourceName()}, source.args...)
+	args = append(args, "--compression="+strings.ToLower(string(cmp.Or(b.Spec.Compression, v1alpha1.CompressionZstd))))
 	args = append(args, fmt.Sprintf("--max-bytes-per-second=%d", bytesPerSecond(b)))
 	if b.Spec.WithoutQuorum {
 		args = append(args, "--survivor=true")

@@ -16,7 +16,7 @@ import (
 const findInterval = 5 * time.Minute
 
 func ownedName(b *v1alpha1.EtcdBackup) string {
-	return backupformat.OwnedName(b.Namespace, b.Spec.ClusterName, b.Name, string(b.UID))
+	return backupformat.OwnedName(b.Namespace, b.Spec.SourceName(), b.Name, string(b.UID))
 }
 
 // InheritedBackup reports whether b stands for a backup that another object has made, as after a restore of the

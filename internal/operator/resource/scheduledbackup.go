@@ -15,8 +15,11 @@ func ScheduledBackup(s *v1alpha1.EtcdBackupSchedule, name string) *v1alpha1.Etcd
 	b := &v1alpha1.EtcdBackup{}
 	b.Namespace, b.Name = s.Namespace, name
 	b.Labels = map[string]string{v1alpha1.LabelSchedule: s.Name}
-	b.Annotations = map[string]string{annotationTemplateHash: hashJSON(s.Spec.Template.BackupTemplate)}
-	b.Spec.ClusterName = s.Spec.ClusterName
+	b.Annotations = map[string]string{annotationTemplateHash: hashTemplate(s)}
+	if operator := s.Annotations[v1alpha1.AnnotationOperator]; operator != "" {
+		b.Annotations[v1alpha1.AnnotationOperator] = operator
+	}
+	b.Spec.ClusterName, b.Spec.External = s.Spec.ClusterName, s.Spec.External.DeepCopy()
 	b.Spec.BackupTemplate = *s.Spec.Template.BackupTemplate.DeepCopy()
 	b.Spec.DeletionPolicy = s.Spec.Template.DeletionPolicy
 	return b
@@ -25,6 +28,10 @@ func ScheduledBackup(s *v1alpha1.EtcdBackupSchedule, name string) *v1alpha1.Etcd
 // HasTemplateChanged reports whether the schedule's template has changed since the backup was created. Comparing the
 // specs is not enough, because a user or an admission policy may have modified the backup.
 func HasTemplateChanged(s *v1alpha1.EtcdBackupSchedule, b *v1alpha1.EtcdBackup) bool {
-	template := s.Spec.Template.BackupTemplate
-	return b.Annotations[annotationTemplateHash] != hashJSON(template) && !equality.Semantic.DeepEqual(b.Spec.BackupTemplate, template)
+	same := equality.Semantic.DeepEqual(b.Spec.BackupTemplate, s.Spec.Template.BackupTemplate) && equality.Semantic.DeepEqual(b.Spec.External, s.Spec.External)
+	return b.Annotations[annotationTemplateHash] != hashTemplate(s) && !same
+}
+
+func hashTemplate(s *v1alpha1.EtcdBackupSchedule) string {
+	return hashJSON([]any{s.Spec.Template.BackupTemplate, s.Spec.External})
 }

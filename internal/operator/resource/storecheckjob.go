@@ -33,10 +33,11 @@ func StoreCheckJobName(schedule string) string { return schedule + "-check" }
 
 // StoreCheckScope identifies a schedule's store and its cluster's timeline. c may be nil.
 func StoreCheckScope(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) string {
-	if c == nil {
-		return ""
+	var timeline string
+	if c != nil {
+		timeline = c.Status.ClusterID
 	}
-	return hashJSON([]any{s.Spec.Template.Store, c.Status.ClusterID})
+	return hashJSON([]any{s.Spec.Template.Store, timeline})
 }
 
 // StoreCheckRequest selects the backups that a store check covers.
@@ -52,7 +53,7 @@ type StoreCheckRequest struct {
 func StoreCheckJob(s *v1alpha1.EtcdBackupSchedule, r StoreCheckRequest, in JobInputs) *batchv1.Job {
 	t := s.Spec.Template
 	args := []string{
-		"list", "--series=" + s.Namespace + "/" + s.Spec.ClusterName + "/" + r.NamePrefix,
+		"list", "--series=" + s.Namespace + "/" + s.Spec.SourceName() + "/" + r.NamePrefix,
 		"--clean-older-than=" + orphanMinAge.String(), "--orphans-older-than=" + orphanMinAge.String(),
 		"--timeout=" + storeCheckDeadline.String(),
 	}

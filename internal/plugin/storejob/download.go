@@ -85,7 +85,7 @@ func PrepareDownload(ctx context.Context, sess *session.Session, arg, image stri
 	d := &Download{Backup: b, Dial: etcdconn.NewPodDialer(sess, b.Namespace), sess: *sess, token: transfer.NewToken()}
 	d.sess.Out = sess.ErrOut // Progress is not the output of the command.
 	s := Settings{Store: b.Spec.Store, Encryption: b.Spec.Encryption, Job: b.Spec.Job, Defaults: ptr.Deref(b.Status.JobDefaults, v1alpha1.PodTemplate{})}
-	if c := (&v1alpha1.EtcdCluster{}); sess.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: b.Spec.ClusterName}, c) == nil {
+	if c := (&v1alpha1.EtcdCluster{}); b.Spec.External == nil && sess.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: b.Spec.ClusterName}, c) == nil {
 		d.Cluster, s.Defaults = c, shape.JobDefaults(c.Spec)
 	}
 	s.FollowOperator(ctx, sess, b.Status.Operator, image)

@@ -52,8 +52,8 @@ spec:
         - --cluster=demo
         - --cluster-uid=0a1b2c3d-0000-4000-8000-000000000001
         - --endpoints=http://demo-0.demo-peers.prod.svc:2379,http://demo-1.demo-peers.prod.svc:2379,http://demo-2.demo-peers.prod.svc:2379
-        - --compression=zstd
         - --cluster-id=c1d
+        - --compression=zstd
         - --max-bytes-per-second=104857600
         - --name=prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009
         - --timeout=6h0m0s

@@ -52,9 +52,9 @@ spec:
         - --cluster=demo
         - --cluster-uid=0a1b2c3d-0000-4000-8000-000000000001
         - --endpoints=https://demo-0.demo-peers.prod.svc:2379,https://demo-1.demo-peers.prod.svc:2379,https://demo-2.demo-peers.prod.svc:2379
-        - --compression=zstd
         - --cluster-id=c1d
         - --etcd-tls=/etc/quorate/etcd
+        - --compression=zstd
         - --max-bytes-per-second=33554432
         - --name=prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009
         - --timeout=6h0m0s

@@ -52,9 +52,9 @@ spec:
         - --cluster=demo
         - --cluster-uid=0a1b2c3d-0000-4000-8000-000000000001
         - --endpoints=https://demo-0.demo-peers.prod.svc:2379,https://demo-1.demo-peers.prod.svc:2379,https://demo-2.demo-peers.prod.svc:2379
-        - --compression=none
         - --cluster-id=c1d
         - --etcd-tls=/etc/quorate/etcd
+        - --compression=none
         - --max-bytes-per-second=33554432
         - --survivor=true
         - --name=prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009

@@ -39,12 +39,16 @@ func NewBackupCommand(sess *session.Session) *cobra.Command {
 		Short: "Create a backup and wait until it is verified",
 		Long: `Create a backup of a cluster now, and wait until it has been read back from the store and verified. Without --store,
 the command uses the store, encryption and signing settings of the cluster's EtcdBackupSchedule or, if there is none,
-of the last complete EtcdBackup.`,
+of the last complete EtcdBackup. For an etcd that Quorate does not run, NAME is external.SECRETNAME.`,
 		Example: `  kubectl quorate backup demo
   kubectl quorate backup demo --store s3://my-bucket/etcd --secret s3-credentials`,
 		Args:              session.MaxArgs(1),
 		ValidArgsFunction: sess.CompleteWith(sess.ClusterNames),
-		RunE: sess.RunEWithCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
+		RunE: sess.RunE(func(ctx context.Context, args []string) error {
+			c, err := getSource(ctx, sess, args)
+			if err != nil {
+				return err
+			}
 			return runBackup(ctx, sess, c, options, w)
 		}),
 	}
@@ -55,6 +59,16 @@ of the last complete EtcdBackup.`,
 	flags.BoolVar(&options.dryRun, "dry-run", false, "only print where the backup would be stored")
 	w.AddFlags(flags)
 	return cmd
+}
+
+func isExternal(source string) bool { return strings.HasPrefix(source, v1alpha1.ExternalSourcePrefix) }
+
+// getSource returns the cluster to back up. For an external etcd, it returns one that has only the source name.
+func getSource(ctx context.Context, sess *session.Session, args []string) (*v1alpha1.EtcdCluster, error) {
+	if len(args) > 0 && isExternal(args[0]) {
+		return &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: sess.Namespace, Name: args[0]}}, nil
+	}
+	return sess.GetCluster(ctx, args)
 }
 
 func runBackup(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, options backupOptions, w session.WaitOptions) error {
@@ -71,7 +85,7 @@ func runBackup(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClust
 	description := fmt.Sprintf("of %s: destination %s%s.", c.Name, template.Store.URL, templateOrigin)
 	b := &v1alpha1.EtcdBackup{
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: options.name},
-		Spec:       v1alpha1.EtcdBackupSpec{ClusterName: c.Name, BackupTemplate: template},
+		Spec:       template,
 	}
 	shape.AddMetadata(b, c.Spec.CommonMetadata)
 	var createOptions []client.CreateOption
@@ -79,7 +93,7 @@ func runBackup(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClust
 		createOptions = append(createOptions, client.DryRunAll) // The API server validates the object without storing it.
 	}
 	if options.name == "" {
-		err = sess.CreateTimestamped(ctx, b, c.Name, createOptions...)
+		err = sess.CreateTimestamped(ctx, b, strings.TrimPrefix(c.Name, v1alpha1.ExternalSourcePrefix), createOptions...)
 	} else {
 		err = sess.Create(ctx, b, createOptions...)
 	}
@@ -95,6 +109,10 @@ func runBackup(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClust
 	fmt.Fprintf(sess.Out, "EtcdBackup %s %s\n", b.Name, description)
 	if err := waitForBackup(ctx, sess, w, b); err != nil || !w.Wait {
 		return err
+	}
+	if b.Spec.External != nil {
+		sess.PrintLinef(sess.Out, "To save it for etcdutl: kubectl quorate download %s", b.Name)
+		return nil
 	}
 	sess.PrintLinef(sess.Out, "To restore it: kubectl quorate restore %s --backup %s", c.Name, b.Name)
 	return nil
@@ -155,38 +173,51 @@ func checkNotRejected(b *v1alpha1.EtcdBackup) error {
 	return exit.Errorf(exit.Stalled, "the backup cannot start (%s): %s", c.Reason, c.Message)
 }
 
-// chooseTemplate returns the backup settings from the flags, else from a schedule of the cluster, else from its last
-// complete backup. The string names the origin of the settings, as a suffix for the output.
-func chooseTemplate(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, options backupOptions) (v1alpha1.BackupTemplate, string, error) {
-	if options.store != "" {
-		return v1alpha1.BackupTemplate{
-			Store: v1alpha1.BackupStore{URL: options.store, SecretName: options.secret},
-			Job:   v1alpha1.JobTemplate{ImagePullSecrets: c.Spec.PodTemplate.ImagePullSecrets},
-		}, "", nil
+// chooseTemplate returns the spec of a new backup. It has the settings from the flags, else those that findTemplate
+// returns. The string names the origin of the settings, as a suffix for the output.
+func chooseTemplate(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, options backupOptions) (v1alpha1.EtcdBackupSpec, string, error) {
+	spec := v1alpha1.EtcdBackupSpec{ClusterName: c.Name}
+	switch {
+	case options.store == "" && options.secret != "":
+		return spec, "", exit.UsageErrorf("--secret requires --store")
+	case options.store == "":
+		return findTemplate(ctx, sess, c)
 	}
-	if options.secret != "" {
-		return v1alpha1.BackupTemplate{}, "", exit.UsageErrorf("--secret requires --store")
+	spec.Job.ImagePullSecrets = c.Spec.PodTemplate.ImagePullSecrets
+	var err error
+	if isExternal(c.Name) { // Only an existing object has the endpoints.
+		spec, _, err = findTemplate(ctx, sess, c)
 	}
+	spec.Store = v1alpha1.BackupStore{URL: options.store, SecretName: options.secret}
+	return spec, "", err
+}
+
+// findTemplate returns the source and the settings of a schedule of the cluster, else of its last complete backup.
+func findTemplate(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) (spec v1alpha1.EtcdBackupSpec, origin string, _ error) {
 	schedules := &v1alpha1.EtcdBackupScheduleList{}
 	if err := sess.List(ctx, schedules, client.InNamespace(c.Namespace)); err != nil {
-		return v1alpha1.BackupTemplate{}, "", err
+		return spec, "", err
 	}
 	for _, s := range schedules.Items {
-		if s.Spec.ClusterName == c.Name {
-			return s.Spec.Template.BackupTemplate, " (from EtcdBackupSchedule " + s.Name + ")", nil
+		if s.Spec.SourceName() == c.Name {
+			spec.ClusterName, spec.External, spec.BackupTemplate = s.Spec.ClusterName, s.Spec.External, s.Spec.Template.BackupTemplate
+			return spec, " (from EtcdBackupSchedule " + s.Name + ")", nil
 		}
 	}
 	backups, err := listBackups(ctx, sess, c)
 	if err != nil {
-		return v1alpha1.BackupTemplate{}, "", err
+		return spec, "", err
 	}
-	// A rejected or failed backup may name an unusable store.
-	last := slices.IndexFunc(backups, isComplete)
-	if last < 0 {
-		return v1alpha1.BackupTemplate{}, "", exit.UsageErrorf("%s has no backup schedule and no complete backup. "+
-			"Specify a destination: --store s3://BUCKET/PREFIX --secret NAME. See %s for all store types", c.Name, output.DocsURL("backup.md"))
+	if last := slices.IndexFunc(backups, isComplete); last >= 0 { // A rejected or failed backup may name an unusable store.
+		b := backups[last]
+		spec.ClusterName, spec.External, spec.BackupTemplate = b.Spec.ClusterName, b.Spec.External, b.Spec.BackupTemplate
+		return spec, " (from EtcdBackup " + b.Name + ")", nil
 	}
-	return backups[last].Spec.BackupTemplate, " (from EtcdBackup " + backups[last].Name + ")", nil
+	advice := "Specify a destination: --store s3://BUCKET/PREFIX --secret NAME. See " + output.DocsURL("backup.md") + " for all store types"
+	if isExternal(c.Name) {
+		advice = "Apply one with its endpoints first: " + output.DocsURL("external-etcd.md")
+	}
+	return spec, "", exit.UsageErrorf("%s has no backup schedule and no complete backup. %s", c.Name, advice)
 }
 
 // listBackups returns the EtcdBackups of a cluster, newest first.
@@ -195,7 +226,7 @@ func listBackups(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClu
 	if err := sess.List(ctx, list, client.InNamespace(c.Namespace)); err != nil {
 		return nil, err
 	}
-	backups := slices.DeleteFunc(list.Items, func(b v1alpha1.EtcdBackup) bool { return b.Spec.ClusterName != c.Name })
+	backups := slices.DeleteFunc(list.Items, func(b v1alpha1.EtcdBackup) bool { return b.Spec.SourceName() != c.Name })
 	slices.SortFunc(backups, func(a, b v1alpha1.EtcdBackup) int {
 		return cmp.Or(backupTime(b).Compare(backupTime(a)), cmp.Compare(b.Name, a.Name))
 	})

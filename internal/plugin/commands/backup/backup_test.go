@@ -100,3 +100,21 @@ func TestBackupWrongStore(t *testing.T) {
 		}
 	}
 }
+
+// TestBackupExternal verifies that a backup of an external etcd takes its endpoints from the schedule, also with --store.
+func TestBackupExternal(t *testing.T) {
+	s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Name: "hourly"}}
+	s.Spec.External, s.Spec.Template.Store.URL = &v1alpha1.ExternalEtcd{SecretName: "kube"}, "s3://usual"
+	for flag, want := range map[string]string{"": "s3://usual", "s3://other": "s3://other"} {
+		sess, list := plugintest.NewSession(t, nil, s.DeepCopy()), &v1alpha1.EtcdBackupList{}
+		c, err := getSource(t.Context(), sess, []string{"external.kube"})
+		plugintest.Must(t, err)
+		plugintest.Must(t, runBackup(t.Context(), sess, c, backupOptions{store: flag}, session.WaitOptions{}))
+		plugintest.Must(t, sess.List(t.Context(), list))
+		if b := list.Items[0]; b.Spec.External == nil || b.Spec.ClusterName != "" || b.Spec.Store.URL != want || !strings.HasPrefix(b.Name, "kube-") {
+			t.Errorf("the backup is %+v", b)
+		}
+		c.Name = "external.unknown"
+		plugintest.RequireExitCode(t, runBackup(t.Context(), sess, c, backupOptions{store: flag}, session.WaitOptions{}), exit.Usage, "endpoints")
+	}
+}

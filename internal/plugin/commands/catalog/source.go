@@ -51,7 +51,8 @@ func findSource(ctx context.Context, sess *session.Session, o options) (source, 
 		return source{}, err
 	}
 	operator := ""
-	if clusters := known.clusters.Items; len(clusters) > 0 { // If the cluster is gone, another one shows what the namespace allows.
+	if clusters := known.clusters.Items; len(clusters) > 0 && !strings.HasPrefix(src.cluster, v1alpha1.ExternalSourcePrefix) {
+		// If the cluster is gone, another one shows what the namespace allows.
 		c := clusters[max(0, slices.IndexFunc(clusters, func(c v1alpha1.EtcdCluster) bool { return c.Name == src.cluster }))]
 		src.Defaults, src.timeline, operator = shape.JobDefaults(c.Spec), c.Status.ClusterID, c.Status.Operator
 	}
@@ -94,7 +95,7 @@ func (k *objects) listStores() (found []source) {
 		found = append(found, source{cluster: cluster, Settings: storejob.Settings{Store: store, Job: job, Defaults: recorded}})
 	}
 	for _, s := range k.schedules.Items {
-		add(s.Spec.ClusterName, s.Spec.Template.Store, s.Spec.Template.Job)
+		add(s.Spec.SourceName(), s.Spec.Template.Store, s.Spec.Template.Job)
 	}
 	for _, c := range k.clusters.Items {
 		if b := c.Spec.Bootstrap; b != nil && b.Restore != nil && b.Restore.Store != nil && b.Restore.File == "" {
@@ -103,7 +104,7 @@ func (k *objects) listStores() (found []source) {
 	}
 	for _, b := range k.backups.Items {
 		if !meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionFailed) {
-			add(b.Spec.ClusterName, b.Spec.Store, b.Spec.Job)
+			add(b.Spec.SourceName(), b.Spec.Store, b.Spec.Job)
 		}
 	}
 	return found

@@ -1,0 +1,98 @@
+//go:build envtest
+
+package main
+
+import (
+	"os"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"filippo.io/age"
+	"go.etcd.io/etcd/etcdutl/v3/etcdutl"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/realetcd"
+)
+
+// withAPIServer runs a kube-apiserver on the etcd while it calls fn.
+func withAPIServer(t *testing.T, m *realetcd.Member, fn func(typedcorev1.SecretInterface)) {
+	env := &envtest.Environment{ControlPlaneStartTimeout: 2 * time.Minute}
+	env.ControlPlane.GetAPIServer().Configure().Set("etcd-servers", m.ClientURL).
+		Set("etcd-cafile", m.TLS.TrustedCAFile).Set("etcd-certfile", m.TLS.CertFile).Set("etcd-keyfile", m.TLS.KeyFile)
+	config, err := env.Start()
+	must(t, err)
+	defer func() { _ = env.Stop() }()
+	fn(kubernetes.NewForConfigOrDie(config).CoreV1().Secrets("default"))
+}
+
+// restoreAsInGuide runs the guide's etcdutl command, and starts the member on the result.
+func restoreAsInGuide(t *testing.T, m *realetcd.Member, snapshot string) {
+	guide, err := os.ReadFile("../../docs/external-etcd.md")
+	must(t, err)
+	dir := t.TempDir()
+	values := strings.NewReplacer("\\\n", "", "snapshot.db", snapshot, "$DATA", dir, "$NAME", m.Name, "$PEER_URL", m.PeerURL,
+		"$MEMBERS", m.Name+"="+m.PeerURL, "$TOKEN", "restore-1")
+	command := etcdutl.NewSnapshotCommand()
+	command.SetArgs(strings.Fields(regexp.MustCompile(`etcdutl snapshot (.*)`).FindStringSubmatch(values.Replace(string(guide)))[1]))
+	must(t, command.Execute())
+	must(t, os.Rename(dir+"/restored", dir+"/"+m.Name))
+	m.Start(t, dir, "new", m.Name+"="+m.PeerURL)
+}
+
+// TestBackupControlPlane runs the operator's Job on the etcd of a kube-apiserver. After a restore with etcdutl, a new
+// kube-apiserver has the objects of the backup, and resource versions have not gone back.
+func TestBackupControlPlane(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts two API servers")
+	}
+	member, secret := startTLSEtcd(t)
+	key, err := age.GenerateX25519Identity()
+	must(t, err)
+	volume, keys := t.TempDir(), mountSecret(t, map[string]string{"recipients": key.Recipient().String(), "identities": key.String()})
+	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "first", UID: "u1"}}
+	b.Spec.External = &v1alpha1.ExternalEtcd{Endpoints: []string{member.ClientURL}, SecretName: "control-plane"}
+	b.Spec.Store.URL, b.Spec.Encryption = "volume://backups", &v1alpha1.BackupEncryption{SecretName: "keys"}
+	mounts := strings.NewReplacer("/store", volume, "/etc/quorate/age", keys, "/etc/quorate/etcd", mountSecret(t, secret))
+	args := resource.SaveJob(b, nil, resource.JobInputs{}).Spec.Template.Spec.Containers[0].Args
+
+	create := func(secrets typedcorev1.SecretInterface, name string) (version int) {
+		s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, StringData: map[string]string{"value": name}}
+		s, err := secrets.Create(t.Context(), s, metav1.CreateOptions{})
+		must(t, err)
+		version, err = strconv.Atoi(s.ResourceVersion)
+		must(t, err)
+		return version
+	}
+	var lastVersion int
+	withAPIServer(t, member, func(secrets typedcorev1.SecretInterface) {
+		create(secrets, "before")
+		runCommand(t, 0, strings.Fields(mounts.Replace(strings.Join(args, " ")))...)
+		lastVersion = create(secrets, "after")
+	})
+	member.Close()
+
+	snapshot := t.TempDir() + "/snapshot.db"
+	runCommand(t, 0, "fetch", "--store=file://"+volume, "--namespace=prod", "--cluster=external.control-plane", "--age="+keys, "--encrypted", "--to="+snapshot)
+	restoreAsInGuide(t, member, snapshot)
+	if first := member.Server.KV().FirstRev(); first <= int64(lastVersion) {
+		t.Errorf("the history begins at revision %d, so a watch from %d would continue", first, lastVersion)
+	}
+	withAPIServer(t, member, func(secrets typedcorev1.SecretInterface) {
+		list, err := secrets.List(t.Context(), metav1.ListOptions{})
+		if err != nil || len(list.Items) != 1 || string(list.Items[0].Data["value"]) != "before" {
+			t.Errorf("the Secrets are %v (%v)", list, err)
+		}
+		if version := create(secrets, "after"); version <= lastVersion {
+			t.Errorf("the resource version went from %d to %d", lastVersion, version)
+		}
+	})
+}

@@ -1,0 +1,113 @@
+package main
+
+import (
+	"crypto/x509"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"go.etcd.io/etcd/client/pkg/v3/transport"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
+
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/test/realetcd"
+)
+
+// mountSecret writes the keys of a Secret into a new directory.
+func mountSecret(t *testing.T, data map[string]string) string {
+	dir := t.TempDir()
+	for key, value := range data {
+		must(t, os.WriteFile(filepath.Join(dir, key), []byte(value), 0o600))
+	}
+	return dir
+}
+
+// startTLSEtcd starts an etcd that requires client certificates, and returns the data of its Secret.
+func startTLSEtcd(t *testing.T) (*realetcd.Member, map[string]string) {
+	info, err := transport.SelfCert(zap.NewNop(), t.TempDir(), []string{"127.0.0.1:0"}, 1, x509.ExtKeyUsageClientAuth)
+	must(t, err)
+	m := realetcd.New(t, "node")
+	m.ClientURL = strings.Replace(m.ClientURL, "http", "https", 1)
+	m.TLS = transport.TLSInfo{CertFile: info.CertFile, KeyFile: info.KeyFile, TrustedCAFile: info.CertFile, ClientCertAuth: true}
+	m.Start(t, t.TempDir(), "new", m.Name+"="+m.PeerURL)
+	cert, err := os.ReadFile(info.CertFile)
+	must(t, err)
+	key, err := os.ReadFile(info.KeyFile)
+	must(t, err)
+	return m, map[string]string{"endpoints": m.ClientURL, "ca.crt": string(cert), "tls.crt": string(cert), "tls.key": string(key)}
+}
+
+// TestExternalEtcd verifies that each refusal names its cause and stores nothing, and that a backup writes nothing to etcd.
+func TestExternalEtcd(t *testing.T) {
+	plain, guarded := realetcd.StartCluster(t, "plain")[0], realetcd.StartCluster(t, "guarded")[0].ClientURL
+	secure, certs := startTLSEtcd(t)
+	admin, err := clientv3.New(clientv3.Config{Endpoints: []string{guarded}})
+	must(t, err)
+	realetcd.EnableAuthWithReader(t, admin, "reader", "/")
+	must(t, admin.Close())
+	type data = map[string]string
+	login := func(user, password string) data {
+		return data{"endpoints": guarded, "username": user, "password": password}
+	}
+	byName := func(url string) string { return strings.Replace(url, "127.0.0.1", "localhost", 1) }
+	twice := plain.ClientURL + "," + byName(plain.ClientURL)
+	certs["endpoints"] += "\n" + plain.ClientURL + " " + byName(secure.ClientURL)
+	for name, c := range map[string]struct {
+		endpoints string
+		secret    data
+		reason    backupformat.Reason
+		message   string
+	}{
+		"certificate":       {secure.ClientURL, certs, "", ""},
+		"password":          {guarded, login("root", realetcd.Password+"\n"), "", ""},
+		"one member, twice": {twice, data{"endpoints": twice}, "", ""},
+		"not allowed":       {twice, certs, backupformat.SourceRefused, "does not list http://localhost"},
+		"prefix of allowed": {plain.ClientURL, data{"endpoints": plain.ClientURL + "0"}, backupformat.SourceRefused, "does not list"},
+		"unrelated Secret":  {guarded, data{"username": "root", "password": realetcd.Password}, backupformat.SourceRefused, "does not list"},
+		"two clusters":      {plain.ClientURL + "," + secure.ClientURL, certs, backupformat.DifferentClusters, secure.ClientURL},
+		"wrong password":    {guarded, login("root", "wrong"), backupformat.SourceRefused, "authentication failed"},
+		"no user":           {guarded, login("", ""), backupformat.SourceRefused, "role root"},
+		"not root":          {guarded, login("reader", realetcd.Password), backupformat.SourceRefused, "permission denied"},
+		"wrong host":        {byName(secure.ClientURL), certs, backupformat.NoMember, "x509"},
+		"no certificate":    {secure.ClientURL, data{"endpoints": secure.ClientURL, "ca.crt": certs["ca.crt"]}, backupformat.NoMember, "remote error: tls"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			code := 0
+			if c.reason.IsPermanent() {
+				code = backupformat.ExitRefused
+			} else if c.reason != "" {
+				code = 1
+				t.Parallel() // It waits for a timeout.
+			}
+			volume, index := t.TempDir(), secure.Server.AppliedIndex()
+			result := runCommand(t, code, "save", "--store=file://"+volume, "--name=first", "--namespace=prod", "--cluster=external.kube",
+				"--attempts=1", "--endpoints="+c.endpoints, "--external="+mountSecret(t, c.secret))
+			if stored, _ := os.ReadDir(volume); result.Reason != c.reason || !strings.Contains(result.Message, c.message) || (len(stored) > 0) != (code == 0) {
+				t.Fatalf("the result is %+v, and the store has %v", result, stored)
+			}
+			if code == 0 && result.Manifest.ConfirmedBy != "" {
+				t.Error("the member has confirmed its own keys")
+			}
+			if secure.Server.AppliedIndex() != index {
+				t.Error("the backup has written to etcd")
+			}
+		})
+	}
+}
+
+// TestExternalTwins verifies that a restore from a store does not choose between two etcd clusters with the same name.
+func TestExternalTwins(t *testing.T) {
+	common := []string{"--store=file://" + t.TempDir(), "--namespace=prod", "--cluster=external.kube"}
+	var id string
+	for _, name := range []string{"a", "b"} {
+		url := realetcd.StartCluster(t, name)[0].ClientURL
+		save := []string{"save", "--name=prod/external.kube/" + name, "--endpoints=" + url, "--external=" + mountSecret(t, map[string]string{"endpoints": url})}
+		id = runCommand(t, 0, append(save, common...)...).Manifest.Cluster.ID
+	}
+	if result := runCommand(t, backupformat.ExitRefused, append([]string{"read"}, common...)...); result.Reason != backupformat.CompetingTimelines {
+		t.Errorf("the result is %+v", result)
+	}
+	runCommand(t, 0, append([]string{"read", "--exclude=" + id}, common...)...)
+}

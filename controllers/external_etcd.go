@@ -1,0 +1,60 @@
+package controllers
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// externalEtcdReconciler exports the backup metrics of external etcds, as EtcdClusterReconciler does for a cluster. A
+// request has the source name, which no object has.
+type externalEtcdReconciler struct{ Operator }
+
+// Reconcile updates the metrics of one external etcd.
+func (r *externalEtcdReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+	health, scheduled, err := r.Observer.ObserveExternalHealth(ctx, req.NamespacedName)
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	setBackupMetrics(req.NamespacedName, health)
+	if !scheduled {
+		return ctrl.Result{}, nil
+	}
+	return ctrl.Result{RequeueAfter: schedulePollInterval}, nil
+}
+
+// assignedOperator returns the operator of a backup or schedule that has no EtcdCluster: the one in its annotation, or
+// else the one that its status records.
+func assignedOperator(o client.Object, recorded string) string {
+	return cmp.Or(o.GetAnnotations()[v1alpha1.AnnotationOperator], recorded)
+}
+
+// mapToExternalEtcd maps a backup or schedule to its source, if that is external.
+func mapToExternalEtcd(_ context.Context, o client.Object) []ctrl.Request {
+	var name string
+	switch o := o.(type) {
+	case *v1alpha1.EtcdBackup:
+		name = o.Spec.SourceName()
+	case *v1alpha1.EtcdBackupSchedule:
+		name = o.Spec.SourceName()
+	}
+	if !strings.HasPrefix(name, v1alpha1.ExternalSourcePrefix) {
+		return nil
+	}
+	return requestsForName(o, name)
+}
+
+func (r *externalEtcdReconciler) setupWithManager(mgr ctrl.Manager) error {
+	return ctrl.NewControllerManagedBy(mgr).
+		Named("externaletcd").
+		Watches(&v1alpha1.EtcdBackup{}, handler.EnqueueRequestsFromMapFunc(mapToExternalEtcd)).
+		Watches(&v1alpha1.EtcdBackupSchedule{}, handler.EnqueueRequestsFromMapFunc(mapToExternalEtcd)).
+		WithOptions(controllerOptions()).
+		Complete(newFairReconciler(r, r.CacheBudget, nil))
+}

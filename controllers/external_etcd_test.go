@@ -1,0 +1,75 @@
+//go:build envtest
+
+package controllers
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
+	builders "github.com/quorate/quorate/internal/operator/resource"
+)
+
+// TestExternalSchedule follows the schedule of an external etcd from an endpoint that its Secret does not allow, through
+// a backup and retention, to a drill. The metrics follow, and end with the schedule.
+func TestExternalSchedule(t *testing.T) {
+	t.Parallel()
+	const allowed = "https://10.0.0.1:2379"
+	s := newScheduleFixture(t, func(o *v1alpha1.EtcdBackupSchedule) {
+		o.Spec.ClusterName, o.Spec.Retention = "", &v1alpha1.BackupRetention{KeepLast: 1}
+		o.Spec.External = &v1alpha1.ExternalEtcd{Endpoints: []string{"https://evil.example:2379"}, SecretName: "kube", VerifyWith: "3.6"}
+		o.Spec.Template.Job.NodeSelector = map[string]string{"role": "backup"}
+	})
+	wantHealthy := func(want float64) {
+		t.Helper()
+		key := mapToExternalEtcd(t.Context(), s.schedule)[0]
+		source := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}
+		reconcileOnce(t, &externalEtcdReconciler{s.Operator}, source)
+		if got := readGauge(t, source, "quorate_cluster_backup_healthy"); got != want {
+			t.Errorf("backup_healthy is %v, want %v", got, want)
+		}
+	}
+	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "SecretInvalid", `no Secret "kube"`)
+	create(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "kube"}, StringData: map[string]string{"endpoints": allowed}})
+	first := schedule.Name("often", s.advanceToNextRun())
+	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "SecretInvalid", "does not list https://evil.example:2379")
+	s.backupFixtureFor(first).wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "SecretInvalid", "does not list")
+	wantHealthy(0)
+
+	s.updateSchedule(func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.External.Endpoints = []string{allowed} })
+	s.settleSchedule()
+	backup := s.backupFixtureFor(first)
+	backup.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "/external.kube/"+first)
+	pod := getAs[batchv1.Job](t, keyIn(s.cluster, builders.SaveJobName(first))).Spec.Template
+	if p := pod.Spec; p.HostNetwork || p.ServiceAccountName != "" || *p.AutomountServiceAccountToken || pod.Labels[v1alpha1.LabelConnectsTo] != "" ||
+		!slices.Contains(p.Containers[0].Args, "--endpoints="+allowed) || !strings.Contains(p.Containers[1].Image, "3.6.") || len(p.Containers[1].VolumeMounts) != 1 {
+		t.Errorf("the pod is %v", pod.String())
+	}
+	result := successfulResult()
+	result.Manifest.Cluster.ID = clusterID.String()
+	backup.finishJob(builders.SaveJobName(first), true, result)
+	backup.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "")
+
+	second := s.getBackup(s.runBackup(true))
+	s.wantBackups(second.Name)
+	s.wantSteadyState()
+	wantHealthy(1)
+
+	second.Status.EtcdVersion = "3.5.21" // No member image has this patch release.
+	updateStatus(t, second)
+	s.updateSchedule(func(o *v1alpha1.EtcdBackupSchedule) {
+		o.Spec.Drill = &v1alpha1.BackupDrill{Timeout: &v1alpha1.Duration{Duration: drillTimeout}}
+	})
+	spec := (&drillFixture{scheduleFixture: s}).wantDrillStarted().Spec
+	if !strings.HasPrefix(spec.Version, "3.5.") || spec.Version == "3.5.21" || spec.PodTemplate.NodeSelector["role"] != "backup" {
+		t.Errorf("the drill's cluster is %+v", spec)
+	}
+	remove(t, s.schedule)
+	wantHealthy(-1)
+}

@@ -1,0 +1,62 @@
+// Package external reads the Secret of an etcd that Quorate does not run. The operator checks it before it creates a
+// Job, and the Job checks it again before it connects.
+package external
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/internal/lib/etcdclient"
+)
+
+// Keys lists the keys that the Secret can have.
+var Keys = []string{"endpoints", "ca.crt", "tls.crt", "tls.key", "username", "password"}
+
+// Secret is the data of the Secret.
+type Secret map[string][]byte
+
+// Check returns an error if the Secret is incomplete, or does not allow one of the endpoints. It parses no
+// certificate, and quotes no value: the author of a backup may lack permission to read the Secret.
+func (s Secret) Check(endpoints []string) error {
+	allowed := strings.Fields(strings.ReplaceAll(string(s["endpoints"]), ",", " "))
+	for _, endpoint := range endpoints {
+		if !slices.Contains(allowed, endpoint) {
+			return fmt.Errorf("its key endpoints does not list %s. Add it there, or correct spec.external.endpoints", endpoint)
+		}
+	}
+	for _, pair := range [][2]string{{"tls.crt", "tls.key"}, {"username", "password"}} {
+		if s.has(pair[0]) != s.has(pair[1]) {
+			return fmt.Errorf("it has only one of the keys %s and %s. Add the other", pair[0], pair[1])
+		}
+	}
+	return nil
+}
+
+func (s Secret) has(key string) bool { return len(s[key]) > 0 }
+
+// Target returns the settings for a connection to the endpoints, if the Secret allows them.
+func (s Secret) Target(endpoints []string) (etcdclient.Target, error) {
+	if err := s.Check(endpoints); err != nil {
+		return etcdclient.Target{}, err
+	}
+	config := &tls.Config{MinVersion: tls.VersionTLS12} // etcd's client ignores it for an http:// endpoint.
+	if s.has("ca.crt") {
+		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(s["ca.crt"]) {
+			return etcdclient.Target{}, errors.New("ca.crt contains no certificate")
+		}
+	}
+	if s.has("tls.crt") {
+		pair, err := tls.X509KeyPair(s["tls.crt"], s["tls.key"])
+		if err != nil {
+			return etcdclient.Target{}, fmt.Errorf("tls.crt and tls.key: %w", err)
+		}
+		// By default, Go withholds a certificate of another CA, and etcd's error would say that there is none.
+		config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &pair, nil }
+	}
+	line := func(key string) string { return strings.TrimRight(string(s[key]), "\r\n") }
+	return etcdclient.Target{Endpoints: endpoints, TLS: config, Username: line("username"), Password: line("password")}, nil
+}

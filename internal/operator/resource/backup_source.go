@@ -1,0 +1,100 @@
+package resource
+
+import (
+	"cmp"
+	"encoding/json"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/lib/shape"
+)
+
+// BackupSource is how a Job reads the etcd of a backup.
+type BackupSource struct {
+	// Version is the etcd release that verifies the backup by restoring it.
+	Version string
+
+	args      []string
+	podLabels map[string]string
+	// credentials is mounted at mountEtcd. It may be nil.
+	credentials *corev1.Volume
+}
+
+// SourceOf returns the source of a backup. c is its EtcdCluster, or nil for an external etcd.
+func SourceOf(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) BackupSource {
+	if b.Spec.External != nil {
+		return externalSource(b)
+	}
+	return clusterSource(c)
+}
+
+// clusterSource has the operator's etcd client certificate, but not its certificate for the agents.
+func clusterSource(c *v1alpha1.EtcdCluster) BackupSource {
+	var endpoints []string
+	for _, m := range c.Status.Members {
+		endpoints = append(endpoints, ClientURL(c, etcd.PodName(m.Name)))
+	}
+	s := BackupSource{
+		Version: cmp.Or(c.Status.Version, c.Spec.Version), podLabels: map[string]string{v1alpha1.LabelConnectsTo: c.Name},
+		args: []string{"--cluster-uid=" + string(c.UID), "--endpoints=" + strings.Join(endpoints, ",")},
+	}
+	if id := c.Status.ClusterID; id != "" { // A retry must not save the data of a cluster that was restored in the meantime.
+		s.args = append(s.args, "--cluster-id="+id)
+	}
+	if record, ok := CurrentTimeline(c); ok {
+		text, _ := json.Marshal(record) // A record has only numbers and text.
+		s.args = append(s.args, "--timeline="+string(text))
+	}
+	if !c.Spec.TLS.Disabled {
+		s.args = append(s.args, "--etcd-tls="+mountEtcd)
+		s.credentials = new(backuppod.SecretVolume(volumeEtcd, pki.OperatorTLS.SecretName(c.Name), "client.crt", "client.key", "client-ca.crt"))
+	}
+	return s
+}
+
+func externalSource(b *v1alpha1.EtcdBackup) BackupSource {
+	e := b.Spec.External
+	s := BackupSource{
+		args:        []string{"--external=" + mountEtcd, "--endpoints=" + strings.Join(e.Endpoints, ",")},
+		credentials: new(backuppod.SecretVolume(volumeEtcd, e.SecretName)),
+	}
+	if b.Spec.Verification == v1alpha1.VerificationRestore {
+		s.Version, s.args = releaseOfLine(e.VerifyWith+".0"), append(s.args, "--verify-with="+e.VerifyWith)
+	}
+	return s
+}
+
+// mountCredentials mounts the credentials in a container, and returns the volume for the pod.
+func (s BackupSource) mountCredentials(c *corev1.Container) []corev1.Volume {
+	if s.credentials == nil {
+		return nil
+	}
+	return mountReadOnly(c, mountEtcd, *s.credentials)
+}
+
+// DrillSource returns the cluster whose settings a drill of the backup copies. That is c, unless the schedule backs up
+// an external etcd. The members then get the pod settings of the schedule's Jobs, which grant no identity.
+func DrillSource(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, b *v1alpha1.EtcdBackup) *v1alpha1.EtcdCluster {
+	if s.Spec.External == nil {
+		return c
+	}
+	pod := shape.ForJob(v1alpha1.PodTemplate{}, s.Spec.Template.Job)
+	return &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{
+		Version: releaseOfLine(b.Status.EtcdVersion), Storage: v1alpha1.Storage{Size: new(resource.MustParse("8Gi"))}, PodTemplate: pod,
+	}}
+}
+
+// releaseOfLine returns the release with a member image in the same line as version, or version if there is none.
+func releaseOfLine(version string) string {
+	v, _ := etcd.ParseVersion(version)
+	if release, ok := etcd.DefaultRelease(v.Line()); ok {
+		return release.String()
+	}
+	return version
+}
