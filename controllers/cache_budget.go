@@ -153,7 +153,8 @@ func (b *CacheBudget) describeStubs(namespace string) string {
 
 // releaseOnDelete registers informer handlers that free the reservations of deleted objects.
 func (b *CacheBudget) releaseOnDelete(ctx context.Context, caches cache.Cache) error {
-	for _, kind := range append(managedKinds(), &v1alpha1.EtcdCluster{}, &v1alpha1.EtcdBackup{}, &v1alpha1.EtcdBackupSchedule{}, &v1alpha1.EtcdRestore{}) {
+	ownKinds := []client.Object{&v1alpha1.EtcdCluster{}, &v1alpha1.EtcdBackup{}, &v1alpha1.EtcdBackupSchedule{}, &v1alpha1.EtcdRestore{}, &v1alpha1.EtcdUser{}}
+	for _, kind := range append(managedKinds(), ownKinds...) {
 		informer, err := caches.GetInformer(ctx, kind)
 		if err != nil {
 			return fmt.Errorf("watch %T: %w", kind, err)

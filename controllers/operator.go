@@ -43,6 +43,10 @@ func (o Operator) now() metav1.Time { return metav1.NewTime(o.Observer.Now().Tru
 // applyStatus writes a status with server-side apply and returns the updated object. The patch includes the UID, so it
 // cannot change a recreated object of the same name.
 func (o Operator) applyStatus(ctx context.Context, kind string, obj client.Object, status any) (*unstructured.Unstructured, error) {
+	return o.applyStatusAs(ctx, statusFieldManager, kind, obj, status)
+}
+
+func (o Operator) applyStatusAs(ctx context.Context, fieldManager, kind string, obj client.Object, status any) (*unstructured.Unstructured, error) {
 	encoded, err := json.Marshal(status)
 	if err != nil {
 		return nil, fmt.Errorf("encode status: %w", err)
@@ -56,7 +60,7 @@ func (o Operator) applyStatus(ctx context.Context, kind string, obj client.Objec
 	patch.SetNamespace(obj.GetNamespace())
 	patch.SetName(obj.GetName())
 	patch.SetUID(obj.GetUID())
-	err = o.Client.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(patch), client.FieldOwner(statusFieldManager), client.ForceOwnership)
+	err = o.Client.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(patch), client.FieldOwner(fieldManager), client.ForceOwnership)
 	if err != nil {
 		return nil, fmt.Errorf("apply status: %w", err)
 	}

@@ -40,10 +40,10 @@ func (r *EtcdClusterReconciler) updateStatus(
 		view.Failure = classifyActionError(actionErr)
 	}
 	view.NoProgress = r.progressTrackerOf(cluster).isStalled(cluster, plan.ProgressOf(observed.Desired, observed.Observation, decision), r.Observer.Now())
-	desired := status.ForCluster(view, cluster.Status.Conditions, r.now())
+	current := withoutAuth(withoutRecord(cluster.Status))
+	desired := status.ForCluster(view, current.Conditions, r.now())
 	setClusterMetrics(cluster, observed, decision, desired)
 
-	current := withoutRecord(cluster.Status)
 	if equality.Semantic.DeepEqual(current, desired) || decision.Outcome == plan.OutcomeAct && actionErr == nil && equalExceptMessages(current, desired) {
 		return nil
 	}
@@ -84,6 +84,13 @@ func withoutMessages(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 func withoutRecord(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 	s.Operator, s.ClusterID, s.Bootstrap, s.Joining, s.Intent = "", "", nil, nil, nil
 	s.Epoch, s.Restore, s.Timeline, s.VolumesOwned, s.Admitted = 0, nil, nil, false, nil
+	return s
+}
+
+// withoutAuth returns the status without the fields that usersFieldManager owns.
+func withoutAuth(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
+	s.Auth, s.Conditions = nil, slices.Clone(s.Conditions)
+	meta.RemoveStatusCondition(&s.Conditions, v1alpha1.ConditionAuthReady)
 	return s
 }
 

@@ -79,7 +79,7 @@ func (r *EtcdClusterReconciler) SetupWithManager(mgr ctrl.Manager) error {
 		controllerBuilder.Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.mapNodeToClusters))
 	}
 	return controllerBuilder.
-		For(&v1alpha1.EtcdCluster{}, builder.WithPredicates(clusterChangedExternally())).
+		For(&v1alpha1.EtcdCluster{}, builder.WithPredicates(predicate.Or(clusterChangedExternally(), authStatusChanged()))).
 		Owns(&appsv1.StatefulSet{}).
 		Owns(&corev1.Service{}).
 		Owns(&policyv1.PodDisruptionBudget{}).
@@ -118,12 +118,14 @@ func requestsForName(o client.Object, name string) []reconcile.Request {
 	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: o.GetNamespace(), Name: name}}}
 }
 
-// clusterName returns spec.clusterName of a backup, schedule or restore.
+// clusterName returns spec.clusterName of a backup, schedule, user or restore.
 func clusterName(o client.Object) string {
 	switch o := o.(type) {
 	case *v1alpha1.EtcdBackup:
 		return o.Spec.ClusterName
 	case *v1alpha1.EtcdBackupSchedule:
+		return o.Spec.ClusterName
+	case *v1alpha1.EtcdUser:
 		return o.Spec.ClusterName
 	case *v1alpha1.EtcdRestore:
 		return o.Spec.ClusterName
@@ -131,7 +133,7 @@ func clusterName(o client.Object) string {
 	return ""
 }
 
-// mapToCluster maps a backup, schedule or restore to its cluster. It returns nil for a stub, which has no spec (see
+// mapToCluster maps a backup, schedule, user or restore to its cluster. It returns nil for a stub, which has no spec (see
 // CacheBudget).
 func mapToCluster(_ context.Context, o client.Object) []reconcile.Request {
 	return requestsForName(o, clusterName(o))

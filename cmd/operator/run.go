@@ -69,6 +69,14 @@ func runManager(ctx context.Context, o *options) error {
 	} else {
 		ctrl.Log.Info("no permission to watch nodes: etcd leadership stays on a cordoned node until its pod is terminated")
 	}
+	if err := setUpControllers(mgr, operator); err != nil {
+		return err
+	}
+	ctrl.Log.Info("starting", "version", version.Version, "operator", operatorID, "namespaces", o.watchNamespaces, "clusterDomains", o.clusterDomains)
+	return mgr.Start(ctx)
+}
+
+func setUpControllers(mgr manager.Manager, operator controllers.Operator) error {
 	clusterReconciler := &controllers.EtcdClusterReconciler{Operator: operator}
 	if err := clusterReconciler.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the EtcdCluster controller: %w", err)
@@ -85,8 +93,10 @@ func runManager(ctx context.Context, o *options) error {
 	if err := (&controllers.JobReconciler{Operator: operator}).SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the Job controller: %w", err)
 	}
-	ctrl.Log.Info("starting", "version", version.Version, "operator", operatorID, "namespaces", o.watchNamespaces, "clusterDomains", o.clusterDomains)
-	return mgr.Start(ctx)
+	if err := operator.NewUserReconciler().SetupWithManager(mgr); err != nil {
+		return fmt.Errorf("set up the EtcdUser controller: %w", err)
+	}
+	return nil
 }
 
 func newManager(config *rest.Config, o *options, budget *controllers.CacheBudget) (manager.Manager, error) {

@@ -2,6 +2,7 @@ package observe
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -48,13 +49,7 @@ func (o *Observer) observeAgents(ctx context.Context, c *v1alpha1.EtcdCluster, r
 			m.AgentFailure.Message = noAddressMessage
 			continue
 		}
-		agent := memberclient.Agent{
-			Cluster:    client.ObjectKeyFromObject(c).String(),
-			Address:    pod.Status.PodIP,
-			ServerName: resource.PodHost(c, etcd.PodName(m.Name)),
-			TLS:        config,
-			Version:    string(pod.UID) + string(operatorSecret["control.crt"]),
-		}
+		agent := AgentOf(c, pod, operatorSecret, config)
 		res.Agents[m.Name] = agent
 		wg.Go(func() {
 			report, err := o.Agents.Report(ctx, agent)
@@ -66,13 +61,24 @@ func (o *Observer) observeAgents(ctx context.Context, c *v1alpha1.EtcdCluster, r
 				m.AgentFailure.Message = "its address answers as " + string(report.Member) // The address is stale and now belongs to another member.
 				return
 			}
-			m.Agent, m.AgentFailure = report, classify.ConnectionError(describeError(err))
+			m.Agent, m.AgentFailure = report, classify.ConnectionError(DescribeError(err))
 		})
 	}
 	wg.Wait()
 	res.Observation.Etcd = o.observeEtcd(ctx, c, res)
 	res.addListedMembers(c)
 	return nil
+}
+
+// AgentOf returns the agent in a member's pod. config is the result of pki.ControlTLS for operatorSecret.
+func AgentOf(c *v1alpha1.EtcdCluster, pod *corev1.Pod, operatorSecret pki.Content, config *tls.Config) memberclient.Agent {
+	return memberclient.Agent{
+		Cluster:    client.ObjectKeyFromObject(c).String(),
+		Address:    pod.Status.PodIP,
+		ServerName: resource.PodHost(c, etcd.PodName(pod.Name)),
+		TLS:        config,
+		Version:    string(pod.UID) + string(operatorSecret["control.crt"]),
+	}
 }
 
 // isPodFinished reports whether a pod has terminated. Its IP address may then already belong to another pod.
@@ -99,7 +105,7 @@ func (o *Observer) observeEtcd(ctx context.Context, c *v1alpha1.EtcdCluster, res
 	res.Etcd = etcdClient
 	list, err := etcdClient.MemberList(ctx)
 	if err != nil {
-		return state.EtcdView{Error: describeError(err), Unauthorized: etcdclient.IsUnauthorized(err)}
+		return state.EtcdView{Error: DescribeError(err), Unauthorized: etcdclient.IsUnauthorized(err)}
 	}
 	return state.EtcdView{QuorumReadOK: true, ClusterID: list.ClusterID, Members: list.Members}
 }
@@ -127,9 +133,9 @@ func (o *Observer) buildEtcdTarget(c *v1alpha1.EtcdCluster, res *Result) (etcdcl
 	return target, certVersion, nil
 }
 
-// describeError returns a stable description of a connection error, or "" for nil. The original text names ephemeral
+// DescribeError returns a stable description of a connection error, or "" for nil. The original text names ephemeral
 // ports, so it would change a condition on every reconcile.
-func describeError(err error) string {
+func DescribeError(err error) string {
 	var netErr net.Error
 	switch {
 	case err == nil:

@@ -125,7 +125,7 @@ func (o *Observer) observeDrillData(
 	case errors.Is(err, etcdclient.ErrCompacted):
 		restored.Compacted = true
 	case err != nil:
-		return nil, fmt.Sprintf("EtcdCluster %q serves, and its members cannot be asked for their hashes: %s.", c.Name, describeError(err)), nil
+		return nil, fmt.Sprintf("EtcdCluster %q serves, and its members cannot be asked for their hashes: %s.", c.Name, DescribeError(err)), nil
 	case len(hashes) < int(c.Spec.Replicas):
 		return nil, fmt.Sprintf("EtcdCluster %q serves, and only %d of its %d members can be asked for their hashes.", c.Name, len(hashes), c.Spec.Replicas), nil
 	}

@@ -144,6 +144,7 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 	}
 	o.observeLocalVolume(ctx, res)
 	res.observeTrust()
+	res.observeAuth(cluster)
 	res.observeUnusedPVCs(cluster)
 	res.observeQuorumLossTimeout(cluster, o.Now())
 	res.observeWaking(cluster, o.Now())

@@ -56,6 +56,9 @@ func rotateCAs(p *planner) *Decision {
 			}
 		}
 	}
+	if d := p.awaitUserSecrets(rotation); d != nil {
+		return d
+	}
 	if rotation.GracePeriodEnd != "" {
 		return nil // The conditions report the grace period.
 	}

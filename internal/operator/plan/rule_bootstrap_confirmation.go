@@ -48,6 +48,9 @@ func confirmFormed(p *planner) *Decision {
 			"The cluster has formed. Before it serves clients, Quorate writes its ID on the PVCs, as an annotation. Waiting for %s.",
 			state.NotReadyMessages(unmarked)))
 	}
+	if p.HasUncheckedUsers() && len(unconfirmed) == len(list.Filter(p.Members, p.HasClusterData)) {
+		return p.holdClientsForUsers()
+	}
 	names := state.MemberNames(unconfirmed)
 	return act(action.ConfirmFormed{ClusterID: p.Record.ClusterID, Members: names}, reason.Formed,
 		fmt.Sprintf("Telling %s that the cluster is formed and may serve clients.", list.Join(names)))

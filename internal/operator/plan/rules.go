@@ -216,4 +216,6 @@ var followUpRules = []rule{
 	{"fullVolume", reportNearlyFullVolumes},
 	// Report PVCs of removed members that still exist.
 	{"staleClaimProgress", reportStalePVCs},
+	// Report that authentication does not match spec.auth.
+	{"authentication", awaitAuthentication},
 }

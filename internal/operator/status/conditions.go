@@ -66,6 +66,7 @@ func (v View) isChangingOrDegraded() bool {
 	_, replacementPending := o.Etcd.Members.ByID(v.Desired.MemberToReplace)
 	return replacementPending || o.JoinNamesOnDeletedPVCs() != "" || o.Template.Changes.Any() || o.ClaimTemplateDiff != "" || len(o.VersionPath) > 1 ||
 		len(o.Etcd.Members.Learners()) > 0 || len(o.NoSpaceAlarms()) > 0 || len(o.NamesOnNearlyFullVolumes()) > 0 || o.KeysDiffer() || o.HasTwoHistories() ||
+		o.IsAuthPending() && !v.Desired.Paused ||
 		slices.ContainsFunc(o.Members, func(m state.Member) bool { return m.HasOverriddenVersion(v.Desired.Version) })
 }
 

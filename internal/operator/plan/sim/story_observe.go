@@ -25,7 +25,7 @@ func (s *Story) Desired() state.Desired {
 func (s *Story) Observe() state.Observation {
 	o, overlay := s.model.observe(true), &s.overlay
 	o.ThisOperator, o.Record.Operator = overlay.ThisOperator, overlay.Record.Operator
-	o.OwnerRefsToRemove, o.RejectedActions = overlay.OwnerRefsToRemove, overlay.RejectedActions
+	o.OwnerRefsToRemove, o.RejectedActions, o.Auth = overlay.OwnerRefsToRemove, overlay.RejectedActions, overlay.Auth
 	o.Deleting, o.Waking, o.QuorumLossTimedOut, o.OwnerRefsToAdd = overlay.Deleting, overlay.Waking, overlay.QuorumLossTimedOut, overlay.OwnerRefsToAdd
 	o.UnlabeledPVCs, o.RestoreSkipped, o.PVCsToLabel = overlay.UnlabeledPVCs, overlay.RestoreSkipped, overlay.PVCsToLabel
 	o.ClaimTemplateDiff = overrideMessage(o.ClaimTemplateDiff, overlay.ClaimTemplateDiff)

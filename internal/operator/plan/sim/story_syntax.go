@@ -16,7 +16,7 @@ import (
 // unknown keyword or an invalid value.
 //
 //	member demo-0 key=value ...              see podKeywords and volumeKeywords
-//	cluster key=value ...                    see clusterKeywords; likewise etcd, certificates, rotation, origin, restore
+//	cluster key=value ...                    see clusterKeywords; likewise etcd, certificates, rotation, origin, restore, auth
 //	object StatefulSet/demo Drifted "image"
 //	validation Failed "heartbeat must be positive" | Unschedulable:"no node"
 //	refused ExpandVolumes "exceeded quota"   the API server permanently rejects an action
@@ -32,7 +32,7 @@ func (s *Story) ApplyLine(line string) error {
 	subject, args := parts[0], parts[1:]
 	if subjectKeywords, ok := map[string]func() keywords{
 		"cluster": s.clusterKeywords, "etcd": s.etcdKeywords, "certificates": s.certificateKeywords,
-		"rotation": s.rotationKeywords, "origin": s.originKeywords, "restore": s.restoreKeywords,
+		"rotation": s.rotationKeywords, "origin": s.originKeywords, "restore": s.restoreKeywords, "auth": s.authKeywords,
 	}[subject]; ok {
 		return subjectKeywords().applyArgs(args)
 	}
@@ -127,6 +127,14 @@ func (s *Story) clusterKeywords() keywords {
 				d.InvalidReplaceValue = id
 			}
 		},
+	}
+}
+
+func (s *Story) authKeywords() keywords {
+	a := &s.overlay.Auth
+	return keywords{
+		"managed": &a.Managed, "cluster": &a.ClusterID, "pending": &a.Pending, "message": &a.Message, "outdated": &a.SecretsOutdated,
+		"reason": func(value string) { a.Reason = reason.Reason(value) },
 	}
 }
 

@@ -20,6 +20,8 @@ type Observation struct {
 	PVCsToLabel, SecretsToLabel []string
 	// Certificates is the assessment of the certificate Secrets.
 	Certificates Certificates
+	// Auth is the state of authentication and users.
+	Auth Auth
 	// Members is indexed by ordinal, without gaps. It covers every ordinal that appears in the StatefulSet, the spec,
 	// a pod, a PVC or the member list.
 	Members []Member

@@ -1,0 +1,257 @@
+//go:build envtest
+
+package controllers
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+	"sigs.k8s.io/controller-runtime/pkg/config"
+	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+)
+
+// TestUserLifecycle turns authentication on, removes the shared client and a user, and turns it off.
+func TestUserLifecycle(t *testing.T) {
+	f := newUsersFixture(t)
+	app, shared := f.addUser("app", v1alpha1.CredentialsCertificate), f.secret("demo-client-tls")
+	if delay := f.syncUsers(); delay != 0 {
+		t.Errorf("a cluster without spec.auth is polled after %s", delay)
+	}
+	f.wantUser("app", reason.AuthDisabled)
+	wantNotFound[corev1.Secret](t, keyIn(app, app.SecretName()))
+
+	f.setAuth(true)
+	f.wantClusterReady(metav1.ConditionFalse, reason.ReconcilingUsers)
+	writer, failure := f.dialWith(shared), make(chan error)
+	writing, stop := context.WithCancel(t.Context())
+	go func() {
+		var err error
+		for err == nil && writing.Err() == nil {
+			_, err = writer.Put(t.Context(), "/b/key", "")
+			if err != nil && strings.Contains(err.Error(), "revision of auth store is old") {
+				err = nil // A client has to retry this.
+			}
+		}
+		failure <- err
+	}()
+	f.syncUsers()
+	stop()
+	f.must(nil, <-failure)
+	f.must(writer.Compact(t.Context(), 2))
+	f.wantClusterReady(metav1.ConditionTrue, reason.Steady)
+	f.wantUser("app", reason.UserReady)
+	first := f.secret(app.SecretName())
+	f.wantAccess(first, "a")
+
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Auth.SharedClient = new(false) })
+	remove(t, app)
+	app = f.addUser("app", v1alpha1.CredentialsPassword)
+	f.syncUsers()
+	f.wantAccess(shared, "")
+	f.wantAccess(first, "")
+	f.wantAccess(f.secret(app.SecretName()), "a")
+
+	f.setAuth(false)
+	f.uncachedUser = "app"
+	f.syncUsers()
+	f.wantAccess(f.secret(app.SecretName()), "a")
+	f.uncachedUser = ""
+	f.syncUsers()
+	f.wantClusterReady(metav1.ConditionFalse, reason.UsersExist)
+	remove(t, app)
+	f.syncUsers()
+	f.wantAccess(first, "ab")
+	f.wantClusterReady(metav1.ConditionTrue, reason.Steady)
+
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Auth = nil })
+	f.syncUsers()
+	if s := getCluster(t, f.cluster).Status; s.Auth != nil || meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionAuthReady) != nil || s.ClusterID == "" {
+		t.Errorf("without spec.auth, the status is %+v", s)
+	}
+}
+
+// TestUserDrift verifies that manual changes and a new timeline are repaired, unless the cluster must be left alone.
+func TestUserDrift(t *testing.T) {
+	f, ctx := newUsersFixture(t), t.Context()
+	f.must(f.root.UserAdd(ctx, "root", "kept"))
+	f.setAuth(true)
+	one, two := f.addUser("one", v1alpha1.CredentialsPassword).Username(), f.addUser("two", v1alpha1.CredentialsPassword).Username()
+	f.syncUsers()
+	first, second := f.secret("demo-user-one"), f.secret("demo-user-two")
+	f.must(f.root.UserAdd(ctx, "quorate-manual", "kept"))
+	f.must(f.root.UserChangePassword(ctx, one, "other"))
+	f.must(f.root.RoleGrantPermission(ctx, one, "/a/", "/c", clientv3.PermissionType(clientv3.PermReadWrite)))
+	f.must(f.root.UserDelete(ctx, two))
+	f.must(f.root.UserAddWithOptions(ctx, two, "", &clientv3.UserAddOptions{NoPassword: true}))
+	f.must(f.root.RoleDelete(ctx, two))
+	f.must(f.root.AuthDisable(ctx))
+
+	for name, change := range map[string]func(*v1alpha1.EtcdCluster){
+		"paused":     func(c *v1alpha1.EtcdCluster) { c.Spec.Paused = true },
+		"hibernated": func(c *v1alpha1.EtcdCluster) { c.Spec.Hibernated = true },
+		"reassigned": func(c *v1alpha1.EtcdCluster) {
+			c.Annotations = map[string]string{v1alpha1.AnnotationOperator: "system/b"}
+		},
+	} {
+		f.updateCluster(change)
+		if f.syncUsers() != 0 || f.server.Server.AuthStore().IsAuthEnabled() {
+			t.Fatalf("a %s cluster is polled or changed", name)
+		}
+		f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Paused, c.Spec.Hibernated, c.Annotations = false, false, nil })
+	}
+	f.syncUsers()
+	f.wantAccess(first, "a")
+	f.must(f.root.UserGrantRole(ctx, two, "root"))
+	f.syncUsers()
+	f.wantAccess(second, "a")
+	f.must(f.root.Authenticate(ctx, "root", "kept"))
+	f.must(f.root.Authenticate(ctx, "quorate-manual", "kept"))
+
+	// A restore brings data without authentication, while the spec already waits to turn it off.
+	f.setAuth(false)
+	_ = f.root.Close()
+	f.server.Close()
+	c := getCluster(t, f.cluster)
+	c.Status.ClusterID = f.startEtcd().String()
+	updateStatus(t, c)
+	f.syncUsers()
+	f.wantAccess(first, "a")
+	if auth := getCluster(t, c).Status.Auth; auth.ClusterID != c.Status.ClusterID {
+		t.Errorf("the status is %+v", auth)
+	}
+
+	f.must(f.root.RoleAdd(ctx, strings.Repeat("x", 70<<10)))
+	f.syncUsers()
+	f.wantUser("one", reason.TooManyUsers, "64 KiB")
+}
+
+// TestUserSecretProblems verifies that a Secret with a problem affects only its user, and delays a CA rotation.
+func TestUserSecretProblems(t *testing.T) {
+	f := newUsersFixture(t)
+	f.setAuth(true)
+	foreign := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "demo-user-taken"}}
+	create(t, foreign)
+	taken, app := f.addUser("taken", v1alpha1.CredentialsCertificate), f.addUser("app", v1alpha1.CredentialsPassword)
+	f.syncUsers()
+	f.wantUser("taken", reason.NameTaken, foreign.Name)
+	f.wantClusterReady(metav1.ConditionTrue, reason.Steady)
+	if _, err := f.root.RoleGet(t.Context(), taken.Username()); err == nil || f.secret(foreign.Name).ResourceVersion != foreign.ResourceVersion {
+		t.Error("a refused user has changed etcd or the Secret")
+	}
+
+	deleted := f.secret(app.SecretName())
+	remove(t, foreign)
+	remove(t, deleted)
+	for range 2 {
+		f.clockOffset += 10 * time.Second
+		f.syncUsers()
+	}
+	f.wantUser("taken", reason.UserReady)
+	issued := f.secret(app.SecretName())
+	if _, err := f.root.Authenticate(t.Context(), app.Username(), string(deleted.Data["password"])); err == nil {
+		t.Error("the password of a deleted Secret still works")
+	}
+
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Annotations = map[string]string{v1alpha1.AnnotationRotateCA: "1"} })
+	f.mustRunAction(action.RotateAuthorities{Name: "1", From: state.RotationNotStarted})
+	f.settle(t, f.cluster)
+	get(t, client.ObjectKeyFromObject(app), app)
+	app.Spec.Permissions[0].Prefix = "/b/"
+	update(t, app)
+	f.beforeWrite = func(verb string, _ runtime.Object) error { return map[string]error{"update": errNoLimits}[verb] }
+	f.syncUsers()
+	f.wantUser("app", reason.SecretRejected, "limits are required")
+	f.wantAccess(issued, "b")
+	if _, observed := f.observeCluster(); !observed.Observation.Auth.SecretsOutdated {
+		t.Error("the rotation does not wait")
+	}
+	f.beforeWrite, f.clockOffset = nil, time.Minute
+	f.syncUsers()
+	_, observed := f.observeCluster()
+	if cas := bytes.Count(f.secret(issued.Name).Data["ca.crt"], []byte("BEGIN")); cas != 2 || observed.Observation.Auth.SecretsOutdated {
+		t.Errorf("the Secret has %d CAs, and the planner sees %+v", cas, observed.Observation.Auth)
+	}
+
+	f.clockOffset = 61 * 24 * time.Hour
+	f.syncUsers()
+	if renewed := f.secret(issued.Name).Data; bytes.Equal(renewed["tls.crt"], issued.Data["tls.crt"]) || !bytes.Equal(renewed["password"], issued.Data["password"]) {
+		t.Error("a renewal must replace the certificate and keep the password")
+	}
+
+	remove(t, f.cluster)
+	f.syncUsers()
+	f.wantUser("app", reason.ClusterNotFound, `"demo"`)
+}
+
+// TestHundredUsers runs the controller with its cache and watches, and then counts its requests at rest.
+func TestHundredUsers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it takes several seconds")
+	}
+	f, budget := newUsersFixture(t), NewCacheBudget()
+	mgr, err := ctrl.NewManager(testEnv.Config, ctrl.Options{
+		Scheme: apiServer.Scheme(), Cache: CacheOptions([]string{f.cluster.Namespace}, budget),
+		Metrics: metricsserver.Options{BindAddress: "0"}, Controller: config.Controller{SkipNameValidation: new(true)},
+	})
+	f.must(nil, err)
+	operator := f.Operator
+	operator.Client, operator.CacheBudget = mgr.GetClient(), budget
+	f.must(nil, operator.NewUserReconciler().SetupWithManager(mgr))
+	ctx, stop := context.WithCancel(t.Context())
+	stopped := make(chan error, 1)
+	go func() { stopped <- mgr.Start(ctx) }()
+
+	start := time.Now()
+	f.setAuth(true)
+	for i := range 100 {
+		f.addUser(fmt.Sprint("user-", i), v1alpha1.CredentialsCertificate)
+	}
+	eventually(t, time.Minute, func() error {
+		users := &v1alpha1.EtcdUserList{}
+		listInto(t, users, client.InNamespace(f.cluster.Namespace))
+		if i := slices.IndexFunc(users.Items, func(u v1alpha1.EtcdUser) bool { return u.Status.Username == "" }); i >= 0 {
+			return fmt.Errorf("%s has %+v", users.Items[i].Name, users.Items[i].Status)
+		}
+		return nil
+	})
+	t.Logf("ready after %s", time.Since(start))
+	stop()
+	f.must(nil, <-stopped)
+
+	f.syncUsers()
+	f.settle(t, f.cluster)
+	f.restartUserController()
+	f.wantWrites(t, 0, "a restart", func() { f.syncUsers(); f.settle(t, f.cluster) })
+	f.addUser("last", v1alpha1.CredentialsPassword) // The controller's own changes cause no verification.
+	f.syncUsers()
+	reads, index := 0, f.server.Server.CommittedIndex()
+	f.Observer.Live = interceptor.NewClient(apiServer, interceptor.Funcs{
+		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
+			reads++
+			return c.Get(ctx, key, o)
+		},
+	})
+	f.clockOffset += 10 * time.Second
+	f.wantWrites(t, 0, "a poll", func() { f.syncUsers() })
+	if entries := f.server.Server.CommittedIndex() - index; reads != 1 || entries != 0 {
+		t.Errorf("a poll caused %d reads from Kubernetes, and %d entries in etcd's log", reads, entries)
+	}
+}

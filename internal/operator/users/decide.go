@@ -1,0 +1,231 @@
+package users
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcd"
+)
+
+// Outcome is the state of an EtcdUser, or of the authentication of a cluster. The zero value means that it is not known yet.
+type Outcome struct {
+	Reason  reason.Reason
+	Message string
+	// Ready is true if the state matches the spec. Stalled is true if a person has to act.
+	Ready, Stalled bool
+}
+
+func ready(r reason.Reason, message string) Outcome {
+	return Outcome{Reason: r, Message: message, Ready: true}
+}
+
+func waiting(r reason.Reason, format string, args ...any) Outcome {
+	return Outcome{Reason: r, Message: fmt.Sprintf(format, args...)}
+}
+
+func stalled(r reason.Reason, format string, args ...any) Outcome {
+	return Outcome{Reason: r, Message: fmt.Sprintf(format, args...), Stalled: true}
+}
+
+// CheckCluster returns a result if the users of a cluster must not be changed now, and nil otherwise. c is nil if the
+// cluster does not exist.
+func CheckCluster(name string, c *v1alpha1.EtcdCluster) *Result {
+	switch {
+	case c == nil:
+		return resultForAll(waiting(reason.ClusterNotFound, "There is no EtcdCluster %q in this namespace. Create it, or apply an EtcdUser for another one.", name))
+	case c.DeletionTimestamp != nil:
+		return resultForAll(waiting(reason.ClusterUnavailable, "EtcdCluster %q is being deleted.", name))
+	case !c.Spec.Auth.IsManaged():
+		return resultForAll(authDisabled(name))
+	case c.Spec.Paused:
+		return temporaryResult(waiting(reason.Paused, "EtcdCluster %q is paused, so Quorate changes no user. Set its spec.paused to false.", name))
+	case c.Spec.Hibernated:
+		return resultForAll(waiting(reason.Hibernated, "EtcdCluster %q is hibernated. Set its spec.hibernated to false.", name))
+	case c.Status.ClusterID == "":
+		return resultForAll(waiting(reason.ClusterUnavailable, "Waiting for EtcdCluster %q to form.", name))
+	default:
+		return nil
+	}
+}
+
+func authDisabled(cluster string) Outcome {
+	return waiting(reason.AuthDisabled,
+		"EtcdCluster %q does not enable authentication, so Quorate manages neither this user nor its Secret. Set spec.auth.enabled to true.", cluster)
+}
+
+// clusterSpec is the desired state of everything except the individual users.
+type clusterSpec struct {
+	enabled bool
+	// wasEnabled is true if EtcdUsers may have certificates, even if a restore has turned authentication off since.
+	wasEnabled bool
+	// operator and shared are the common names of the operator and of NAME-client-tls. shared is empty without that Secret.
+	operator, shared string
+	sharedAllowed    bool
+	// usernames has the name in etcd of each EtcdUser.
+	usernames map[string]bool
+}
+
+// decideEnabled returns whether authentication should be on, given whether it is, and the outcome once that is so.
+func decideEnabled(spec clusterSpec, isOn bool) (bool, Outcome) {
+	neededByUsers := len(spec.usernames) > 0 && (isOn || spec.wasEnabled)
+	switch {
+	case !spec.enabled && !neededByUsers:
+		return false, ready(reason.AuthDisabled,
+			"Authentication is off. Every client certificate has full access, also that of a deleted EtcdUser until the CAs are rotated.")
+	case !isOn && spec.operator != etcd.Root:
+		return false, stalled(reason.OperatorNotRoot, "Authentication stays off, because it would lock Quorate out: the certificate in "+
+			"spec.tls.secretRefs.client has the common name %.64q. Reissue it with the common name root.", spec.operator)
+	case !spec.enabled:
+		return true, stalled(reason.UsersExist, "Authentication stays on while the cluster has EtcdUsers. Delete them, or set spec.auth.enabled to true. "+
+			"Once it is off, their old certificates work again, with full access, until the CAs are rotated.")
+	default:
+		return true, ready(reason.AuthEnabled, "Authentication is on.")
+	}
+}
+
+// authStore is the observed state that planCluster needs.
+type authStore struct {
+	enabled                bool
+	users, roles           []string
+	rootRoles, sharedRoles []string
+}
+
+// planCluster returns the changes that turn authentication on or off, and that remove the users without an EtcdUser. Clients
+// with access in the desired state keep it after each change. randomPassword is for a new user root. It is not stored, but
+// unlike a user without a password, root can get another one later.
+func planCluster(spec clusterSpec, have authStore, randomPassword string) (changes []etcd.AuthChange) {
+	on, outcome := decideEnabled(spec, have.enabled)
+	switch {
+	case on:
+		changes = planEnable(spec, have, randomPassword)
+	case outcome.Stalled:
+		return nil
+	}
+	isOrphan := func(name string) bool { return v1alpha1.IsManagedUsername(name) && !spec.usernames[name] }
+	for _, user := range have.users {
+		if isOrphan(user) || user == spec.shared && !spec.sharedAllowed {
+			changes = append(changes, etcd.AuthChange{Op: etcd.UserDelete, User: user})
+		}
+	}
+	for _, role := range have.roles {
+		if isOrphan(role) {
+			changes = append(changes, etcd.AuthChange{Op: etcd.RoleDelete, Role: role})
+		}
+	}
+	if !on && have.enabled {
+		changes = append(changes, etcd.AuthChange{Op: etcd.AuthDisable})
+	}
+	return changes
+}
+
+func planEnable(spec clusterSpec, have authStore, randomPassword string) (changes []etcd.AuthChange) {
+	addAdmin := func(user, password string) {
+		if !slices.Contains(have.users, user) {
+			changes = append(changes, etcd.AuthChange{Op: etcd.UserAdd, User: user, Password: password})
+		}
+		changes = append(changes, etcd.AuthChange{Op: etcd.UserGrantRole, User: user, Role: etcd.Root})
+	}
+	if !slices.Contains(have.roles, etcd.Root) {
+		changes = append(changes, etcd.AuthChange{Op: etcd.RoleAdd, Role: etcd.Root})
+	}
+	if !slices.Contains(have.rootRoles, etcd.Root) {
+		addAdmin(etcd.Root, randomPassword)
+	}
+	// Only the role root may compact, as a kube-apiserver does. A shared user with other roles was limited on purpose.
+	if spec.shared != "" && spec.sharedAllowed && len(have.sharedRoles) == 0 {
+		addAdmin(spec.shared, "")
+	}
+	if !have.enabled {
+		changes = append(changes, etcd.AuthChange{Op: etcd.AuthEnable})
+	}
+	return changes
+}
+
+// credentials is what the Secret of an EtcdUser means for etcd.
+type credentials struct {
+	issued   bool
+	password string
+}
+
+// account is the observed user and role of one EtcdUser.
+type account struct {
+	hasUser, hasRole, wrongPassword bool
+	roles                           []string
+	permissions                     []etcd.Permission
+}
+
+// planUser returns the changes for one EtcdUser. It creates no user without a Secret, but still updates an existing one.
+func planUser(u *v1alpha1.EtcdUser, secret credentials, have account) (changes []etcd.AuthChange) {
+	if !secret.issued && !have.hasUser {
+		return nil
+	}
+	name := u.Username()
+	if !have.hasRole {
+		changes = append(changes, etcd.AuthChange{Op: etcd.RoleAdd, Role: name})
+	}
+	if have.wrongPassword { // etcd would ignore a new password if the user was created without one.
+		changes = append(changes, etcd.AuthChange{Op: etcd.UserDelete, User: name})
+		have.hasUser, have.roles = false, nil
+	}
+	if !have.hasUser {
+		changes = append(changes, etcd.AuthChange{Op: etcd.UserAdd, User: name, Password: secret.password})
+	}
+	roles := []string{name}
+	if u.Spec.Admin {
+		roles = append(roles, etcd.Root)
+	}
+	for _, role := range roles {
+		if !slices.Contains(have.roles, role) {
+			changes = append(changes, etcd.AuthChange{Op: etcd.UserGrantRole, User: name, Role: role})
+		}
+	}
+	changes = append(changes, planPermissions(name, u.Spec.Permissions, have.permissions)...)
+	for _, role := range have.roles {
+		if !slices.Contains(roles, role) {
+			changes = append(changes, etcd.AuthChange{Op: etcd.UserRevokeRole, User: name, Role: role})
+		}
+	}
+	return changes
+}
+
+// planPermissions grants before it revokes, so that keys which are permitted before and after stay accessible.
+func planPermissions(role string, want []v1alpha1.Permission, have []etcd.Permission) (changes []etcd.AuthChange) {
+	byKey := map[string][]etcd.Permission{}
+	for _, p := range have {
+		byKey[p.Key] = append(byKey[p.Key], p)
+	}
+	revokeAll := func(key string) {
+		revoked := map[string]bool{}
+		for _, p := range byKey[key] {
+			if !revoked[p.RangeEnd] {
+				changes = append(changes, etcd.AuthChange{Op: etcd.RevokePermission, Role: role, Permission: p})
+			}
+			revoked[p.RangeEnd] = true
+		}
+		delete(byKey, key)
+	}
+	for _, w := range want {
+		p := toPermission(w)
+		if same := byKey[p.Key]; len(same) != 1 || same[0].RangeEnd != p.RangeEnd {
+			revokeAll(p.Key) // A grant updates only the first permission with its key, and may otherwise add a duplicate.
+		}
+		if !slices.Contains(byKey[p.Key], p) {
+			changes = append(changes, etcd.AuthChange{Op: etcd.GrantPermission, Role: role, Permission: p})
+		}
+		delete(byKey, p.Key)
+	}
+	for _, p := range have {
+		revokeAll(p.Key)
+	}
+	return changes
+}
+
+func toPermission(p v1alpha1.Permission) etcd.Permission {
+	end := []byte(p.Prefix)
+	if len(end) > 0 {
+		end[len(end)-1]++ // UTF-8 has no byte 0xff.
+	}
+	return etcd.Permission{Key: p.Prefix, RangeEnd: string(end), Read: p.Access != v1alpha1.AccessWrite, Write: p.Access != v1alpha1.AccessRead}
+}

@@ -1,0 +1,148 @@
+package users
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/plan/list"
+)
+
+func newUser(name string) *v1alpha1.EtcdUser {
+	return &v1alpha1.EtcdUser{ObjectMeta: metav1.ObjectMeta{Name: name, UID: "01234567-89ab-cdef-0123-456789abcdef"}}
+}
+
+// appName appears as APP in the expected changes.
+var appName = newUser("app").Username()
+
+func format(changes []etcd.AuthChange) string {
+	return strings.ReplaceAll(strings.Join(list.Map(changes, etcd.AuthChange.String), "; "), appName, "APP")
+}
+
+func TestPlanCluster(t *testing.T) {
+	names, app := []string{"root", "shared", "imported", appName}, map[string]bool{appName: true}
+	on := authStore{enabled: true, users: names, roles: names, rootRoles: []string{"root"}, sharedRoles: []string{"imported"}}
+	for name, c := range map[string]struct {
+		spec   clusterSpec
+		have   authStore
+		reason reason.Reason
+		want   string
+	}{
+		"enable": {clusterSpec{enabled: true, operator: "root", shared: "shared", sharedAllowed: true}, authStore{}, reason.AuthEnabled,
+			"role add root; user add root; user grant-role root root; user add shared; user grant-role shared root; auth enable"},
+		"operator would be locked out": {clusterSpec{enabled: true, operator: "admin"}, authStore{users: names}, reason.OperatorNotRoot, ""},
+		"limited shared user":          {clusterSpec{enabled: true, shared: "shared", sharedAllowed: true, usernames: app}, on, reason.AuthEnabled, ""},
+		"no shared client":             {clusterSpec{enabled: true, shared: "shared", usernames: app}, on, reason.AuthEnabled, "user delete shared"},
+		"disable with users":           {clusterSpec{usernames: app}, on, reason.UsersExist, ""},
+		"disable":                      {clusterSpec{}, on, reason.AuthDisabled, "user delete APP; role delete APP; auth disable"},
+		"user of a disabled cluster":   {clusterSpec{operator: "root", usernames: app}, authStore{}, reason.AuthDisabled, ""},
+	} {
+		_, outcome := decideEnabled(c.spec, c.have.enabled)
+		if got := format(planCluster(c.spec, c.have, "random")); got != c.want || outcome.Reason != c.reason {
+			t.Errorf("%s: got %s and %q", name, outcome.Reason, got)
+		}
+	}
+}
+
+func TestPlanUser(t *testing.T) {
+	const grant, revoke = "role grant-permission APP ", "role revoke-permission APP "
+	read := etcd.Permission{Key: "/a/", RangeEnd: "/a0", Read: true}
+	with := func(permissions ...etcd.Permission) account {
+		return account{hasUser: true, hasRole: true, roles: []string{appName}, permissions: permissions}
+	}
+	u := newUser("app")
+	u.Spec.Permissions = []v1alpha1.Permission{{Prefix: "/a/", Access: v1alpha1.AccessRead}}
+	for want, have := range map[string]account{
+		"": with(read),
+		"role add APP; user add APP; user grant-role APP APP; " + grant + "/a/": {},
+		grant + "/a/":                            with(etcd.Permission{Key: "/a/", RangeEnd: "/a0", Read: true, Write: true}),
+		grant + "/a/; " + revoke + "/":           with(etcd.Permission{Key: "/", RangeEnd: "0", Read: true}),
+		revoke + "/a/; " + grant + "/a/":         with(read, read),
+		grant + "/a/; user revoke-role APP root": {hasUser: true, hasRole: true, roles: []string{appName, "root"}},
+	} {
+		if got := format(planUser(u, credentials{issued: true}, have)); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+	u.Spec = v1alpha1.EtcdUserSpec{Admin: true}
+	if got := format(planUser(u, credentials{}, with(read))); got != "user grant-role APP root; "+revoke+"/a/" {
+		t.Errorf("an administrator gets %q", got)
+	}
+}
+
+func TestPlanSecret(t *testing.T) {
+	c, u, now := &v1alpha1.EtcdCluster{}, newUser(strings.Repeat("n", 63)), time.Now()
+	if len(u.Username()) != 64 || !v1alpha1.IsManagedUsername(u.Username()) {
+		t.Errorf("the name is %s", u.Username())
+	}
+	oldCA, _ := pki.NewCA(pki.Plan{}, pki.ClientCA, now)
+	newCA, _ := pki.NewCA(pki.Plan{}, pki.ClientCA, now)
+	both := append(bytes.Clone(oldCA[pki.KeyCert]), newCA[pki.KeyCert]...)
+	issued, _ := planSecret(c, u, nil, oldCA, "", now)
+	for name, stage := range map[string]struct {
+		signer         pki.Content
+		bundle         []byte
+		reissue, signs bool
+	}{
+		"new CA trusted": {oldCA, both, false, true}, "new CA signs": {newCA, both, true, true},
+		"CA lost": {nil, both, false, false}, "CA replaced by hand": {newCA, oldCA[pki.KeyBundle], false, false},
+	} {
+		ca := pki.UserCA(map[pki.Kind]pki.Content{pki.ClientCA: stage.signer, pki.OperatorTLS: {"client-ca.crt": stage.bundle}})
+		got, _ := planSecret(c, u, issued, ca, "", now)
+		if !bytes.Equal(got.Data[pki.KeyBundle], stage.bundle) || bytes.Equal(got.Data[pki.KeyCert], issued.Data[pki.KeyCert]) == stage.reissue {
+			t.Errorf("%s: wrong bundle or certificate", name)
+		}
+		if _, problem := planSecret(c, u, nil, ca, "", now); (problem.Reason == reason.NoClientCA) == stage.signs {
+			t.Errorf("%s: a new user has %+v", name, problem)
+		}
+	}
+
+	withPassword := newUser("app")
+	withPassword.Spec.Credentials = v1alpha1.CredentialsPassword
+	secret, _ := planSecret(c, withPassword, nil, oldCA, "random", now)
+	if config, err := pki.UserTLS(secret.Data); err != nil || config.Certificates[0].Leaf.Subject.CommonName != "" {
+		t.Errorf("the certificate for a password has a common name, or is unusable: %v", err)
+	}
+	c.Spec.TLS.SecretRefs = &v1alpha1.SecretReferences{}
+	secret, _ = planSecret(c, withPassword, nil, oldCA, "random", now)
+	if _, problem := planSecret(c, u, nil, oldCA, "", now); problem.Reason != reason.NoClientCA || len(secret.Data) != 3 {
+		t.Errorf("with secretRefs, a certificate has %+v, and the Secret of a password %d keys", problem, len(secret.Data))
+	}
+}
+
+func TestUserLimit(t *testing.T) {
+	users := []*v1alpha1.EtcdUser{newUser("a-newcomer")}
+	users[0].CreationTimestamp = metav1.Now()
+	for i := range v1alpha1.MaxUsers {
+		u := newUser(fmt.Sprint("user-", i))
+		u.CreationTimestamp, u.Status.Username = users[0].CreationTimestamp, u.Username()
+		users = append(users, u)
+	}
+	p := &pass{cluster: &v1alpha1.EtcdCluster{}, memory: &memory{users: map[string]*userMemory{}}, result: Result{Users: map[string]Outcome{}}}
+	if admitted := p.admitUsers(users); len(admitted) != v1alpha1.MaxUsers || p.result.Users["a-newcomer"].Reason != reason.TooManyUsers {
+		t.Errorf("%d users are admitted, and these are not: %v", len(admitted), p.result.Users)
+	}
+}
+
+// TestFailureGrace verifies that an election does not rewrite the status of all users, and that a lasting failure does.
+func TestFailureGrace(t *testing.T) {
+	now, u, m := time.Now(), newUser("app"), &memory{}
+	u.Status = resultForAll(ready(reason.UserReady, "")).ForUser(u, metav1.Now())
+	for _, want := range []reason.Reason{reason.UserReady, reason.ClusterUnavailable} {
+		p := &pass{Syncer: &Syncer{Observer: &observe.Observer{Now: func() time.Time { return now }}}, cluster: &v1alpha1.EtcdCluster{}, memory: m}
+		p.reportFailure(errNoMember)
+		if got := p.result.ForUser(u, metav1.Now()).Conditions[0].Reason; got != string(want) {
+			t.Errorf("got %s, want %s", got, want)
+		}
+		now = now.Add(failureGrace)
+	}
+}

@@ -1,0 +1,94 @@
+package users
+
+import (
+	"maps"
+	"time"
+	"unicode/utf8"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+const (
+	// annotationUser on a Secret names its EtcdUser. Unlike the owner reference, it survives a restore of the namespace.
+	annotationUser = v1alpha1.GroupName + "/user"
+	// maxPasswordBytes is the limit of bcrypt.
+	maxPasswordBytes = 72
+)
+
+// isLeftover reports whether Quorate issued a Secret for an earlier EtcdUser with the same name.
+func isLeftover(secret *corev1.Secret, u *v1alpha1.EtcdUser) bool {
+	owner := metav1.GetControllerOf(secret)
+	return secret.Annotations[annotationUser] == u.Name && (owner == nil || owner.Kind == v1alpha1.KindEtcdUser && owner.Name == u.Name)
+}
+
+// planSecret returns the Secret that an EtcdUser should have, or nil and the problem. live is nil if there is no Secret with
+// its name. The result has no UID if it is new, or replaces a leftover.
+func planSecret(
+	c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser, live *corev1.Secret, ca pki.Content, randomPassword string, now time.Time,
+) (*corev1.Secret, Outcome) {
+	secret := newSecret(c, u)
+	switch {
+	case live != nil && metav1.IsControlledBy(live, u):
+		secret = live.DeepCopy()
+	case live != nil && !isLeftover(live, u):
+		return nil, stalled(reason.NameTaken,
+			"Secret %q exists and does not belong to this EtcdUser. Delete it if it is not needed, or give the EtcdUser another name.", live.Name)
+	}
+	resource.SetCommonMetadata(secret, c)
+	data, commonName := map[string][]byte{}, u.Username()
+	maps.Copy(data, secret.Data)
+	secret.Data, data[pki.KeyBundle] = data, ca[pki.KeyBundle]
+	if u.Spec.Credentials == v1alpha1.CredentialsPassword {
+		commonName, data[v1alpha1.SecretKeyUsername] = "", []byte(u.Username())
+		if passwordOf(u, secret) == "" {
+			data[v1alpha1.SecretKeyPassword] = []byte(randomPassword)
+		}
+	}
+	switch {
+	case c.Spec.TLS.SecretRefs != nil && commonName != "":
+		return nil, stalled(reason.NoClientCA,
+			"EtcdCluster %q uses spec.tls.secretRefs, so Quorate cannot issue a certificate. Recreate the EtcdUser with credentials: Password.", c.Name)
+	case c.Spec.TLS.SecretRefs != nil:
+		return secret, Outcome{}
+	}
+	certificate, err := resource.PKIPlan(c, nil).IssueForUser(commonName, data, ca, now)
+	if err != nil {
+		return nil, stalled(reason.NoClientCA, "The certificate cannot be issued: %v. See the conditions of EtcdCluster %q.", err, c.Name)
+	}
+	maps.Copy(data, certificate)
+	return secret, Outcome{}
+}
+
+func newSecret(c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser) *corev1.Secret {
+	secret := &corev1.Secret{Type: corev1.SecretTypeTLS, ObjectMeta: metav1.ObjectMeta{
+		Namespace: u.Namespace, Name: u.SecretName(), Labels: resource.Labels(c.Name), Annotations: map[string]string{annotationUser: u.Name},
+		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(u, v1alpha1.GroupVersion.WithKind(v1alpha1.KindEtcdUser))},
+	}}
+	if c.Spec.TLS.SecretRefs != nil {
+		secret.Type = corev1.SecretTypeOpaque
+	}
+	return secret
+}
+
+// passwordOf returns the password in a user's Secret, or "" if the user needs none or etcd would reject it.
+func passwordOf(u *v1alpha1.EtcdUser, secret *corev1.Secret) string {
+	password := secret.Data[v1alpha1.SecretKeyPassword]
+	if u.Spec.Credentials != v1alpha1.CredentialsPassword || len(password) > maxPasswordBytes || !utf8.Valid(password) {
+		return ""
+	}
+	return string(password)
+}
+
+// credentialsIn returns the credentials that a Secret holds for a user. secret may be nil, or have another owner.
+func credentialsIn(u *v1alpha1.EtcdUser, secret *corev1.Secret) credentials {
+	if secret == nil || !metav1.IsControlledBy(secret, u) {
+		return credentials{}
+	}
+	return credentials{issued: true, password: passwordOf(u, secret)}
+}

@@ -1,0 +1,76 @@
+package users
+
+import (
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// ClusterStatus is the part of an EtcdCluster's status that describes authentication.
+type ClusterStatus struct {
+	Auth       *v1alpha1.AuthStatus `json:"auth,omitempty"`
+	Conditions []metav1.Condition   `json:"conditions,omitempty"`
+}
+
+// ClusterStatusOf returns the current status of a cluster.
+func ClusterStatusOf(c *v1alpha1.EtcdCluster) ClusterStatus {
+	status := ClusterStatus{Auth: c.Status.Auth}
+	if condition := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionAuthReady); condition != nil {
+		status.Conditions = []metav1.Condition{*condition}
+	}
+	return status
+}
+
+// ForCluster returns the status that a cluster should have.
+func (r *Result) ForCluster(c *v1alpha1.EtcdCluster, now metav1.Time) ClusterStatus {
+	if !c.Spec.Auth.IsManaged() {
+		return ClusterStatus{}
+	}
+	status := ClusterStatusOf(c)
+	if r.Status != nil {
+		status.Auth = r.Status
+	}
+	if r.Cluster.Reason != "" && (!r.Temporary || !isReady(status.Conditions, v1alpha1.ConditionAuthReady, c.Generation)) {
+		meta.SetStatusCondition(&status.Conditions, r.Cluster.toCondition(v1alpha1.ConditionAuthReady, r.Cluster.Ready, c.Generation, now))
+	}
+	return status
+}
+
+// ForUser returns the status that an EtcdUser should have.
+func (r *Result) ForUser(u *v1alpha1.EtcdUser, now metav1.Time) v1alpha1.EtcdUserStatus {
+	outcome, isOwn := r.Users[u.Name]
+	if !isOwn && (!r.Temporary || !isReady(u.Status.Conditions, v1alpha1.ConditionReady, u.Generation)) {
+		outcome = r.Default
+	}
+	status := *u.Status.DeepCopy()
+	if outcome.Reason == "" {
+		return status
+	}
+	status.ObservedGeneration = u.Generation
+	if outcome.Ready {
+		status.Username, status.SecretName = u.Username(), u.SecretName()
+	}
+	meta.SetStatusCondition(&status.Conditions, outcome.toCondition(v1alpha1.ConditionReady, outcome.Ready, u.Generation, now))
+	if outcome.Stalled {
+		meta.SetStatusCondition(&status.Conditions, outcome.toCondition(v1alpha1.ConditionStalled, true, u.Generation, now))
+	} else {
+		meta.RemoveStatusCondition(&status.Conditions, v1alpha1.ConditionStalled)
+	}
+	return status
+}
+
+func isReady(conditions []metav1.Condition, conditionType string, generation int64) bool {
+	c := meta.FindStatusCondition(conditions, conditionType)
+	return c != nil && c.Status == metav1.ConditionTrue && c.ObservedGeneration == generation
+}
+
+func (o Outcome) toCondition(conditionType string, isTrue bool, generation int64, now metav1.Time) metav1.Condition {
+	status := metav1.ConditionFalse
+	if isTrue {
+		status = metav1.ConditionTrue
+	}
+	return metav1.Condition{
+		Type: conditionType, Status: status, Reason: string(o.Reason), Message: o.Message, ObservedGeneration: generation, LastTransitionTime: now,
+	}
+}

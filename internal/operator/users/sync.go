@@ -1,0 +1,249 @@
+package users
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/operator/observe"
+)
+
+const (
+	// pollInterval is how often an agent is asked for the version of the users.
+	pollInterval = 10 * time.Second
+	// A failed pass is repeated after retryDelay, and changes no ready condition, until passes have failed for failureGrace.
+	retryDelay   = 500 * time.Millisecond
+	failureGrace = 30 * time.Second
+	// A pass starts on no further user after passDuration, so that statuses appear early and a deletion waits little.
+	passDuration = 2 * time.Second
+	// nextPassDelay applies if work is left.
+	nextPassDelay = time.Millisecond
+	// passTimeout bounds a pass whose member answers each request slowly.
+	passTimeout = 30 * time.Second
+)
+
+// Syncer reconciles the users of clusters. It is safe for concurrent use on different clusters.
+type Syncer struct {
+	Client   client.Writer
+	Observer *observe.Observer
+	// memories holds the *memory of each cluster, by namespace and name.
+	memories sync.Map
+}
+
+// memory holds what has been verified for one timeline of a cluster. Losing it causes only reads. It holds no response of etcd,
+// so its size depends on the number of EtcdUsers alone.
+type memory struct {
+	clusterUID types.UID
+	clusterID  string
+	// version is what etcd has if only this operator has changed it. Any other version begins a new round of verification.
+	version etcd.AuthVersion
+	round   int
+	// spec is the input of planCluster that was last carried out in this round, or nil.
+	spec         *clusterSpec
+	users        map[string]*userMemory // by name in etcd
+	spotCheckAt  time.Time
+	failingSince time.Time
+}
+
+type userMemory struct {
+	secret secretMemory
+	// applied is the input of planUser that was last carried out, in the given round.
+	applied userInput
+	round   int
+}
+
+type userInput struct {
+	generation int64
+	credentials
+}
+
+type trackedUser struct {
+	*v1alpha1.EtcdUser
+	*userMemory
+}
+
+// verifiedRound returns the last round in which etcd matched the user's current spec, or -1.
+func (u trackedUser) verifiedRound() int {
+	if u.applied.generation != u.Generation {
+		return -1
+	}
+	return u.round
+}
+
+// Result is the state of a cluster's authentication and users after one pass.
+type Result struct {
+	Cluster Outcome
+	// Users has outcomes by name. Default applies to the other EtcdUsers.
+	Users   map[string]Outcome
+	Default Outcome
+	// Temporary is true if Cluster and Default do not apply to objects that are ready with their current spec.
+	Temporary bool
+	// Status is nil unless all users were verified.
+	Status *v1alpha1.AuthStatus
+	// Changes are the changes that the pass made in etcd.
+	Changes []etcd.AuthChange
+	// RequeueAfter is zero if only a change of an object can change the result.
+	RequeueAfter time.Duration
+}
+
+func resultForAll(o Outcome) *Result    { return &Result{Cluster: o, Default: o} }
+func temporaryResult(o Outcome) *Result { return &Result{Cluster: o, Default: o, Temporary: true} }
+
+// Forget drops the memory of a cluster.
+func (s *Syncer) Forget(cluster types.NamespacedName) { s.memories.Delete(cluster) }
+
+func (s *Syncer) memoryOf(c *v1alpha1.EtcdCluster) *memory {
+	stored, _ := s.memories.Load(client.ObjectKeyFromObject(c))
+	m, _ := stored.(*memory)
+	if m == nil || m.clusterUID != c.UID || m.clusterID != c.Status.ClusterID {
+		m = &memory{clusterUID: c.UID, clusterID: c.Status.ClusterID, users: map[string]*userMemory{}}
+		s.memories.Store(client.ObjectKeyFromObject(c), m)
+	}
+	return m
+}
+
+// pass is one call of Sync.
+type pass struct {
+	*Syncer
+	cluster *v1alpha1.EtcdCluster
+	memory  *memory
+	secrets map[pki.Kind]pki.Content
+	caHash  string
+	target  etcdclient.Target
+	// etcd is nil, and store is empty, until a pass needs them.
+	etcd   *etcdclient.Auth
+	store  authStore
+	result Result
+}
+
+// Sync makes one pass over a cluster that CheckCluster accepts. It does not modify the cluster or the EtcdUsers.
+func (s *Syncer) Sync(ctx context.Context, c *v1alpha1.EtcdCluster, users []*v1alpha1.EtcdUser) *Result {
+	ctx, cancel := context.WithTimeout(ctx, passTimeout)
+	defer cancel()
+	p := &pass{Syncer: s, cluster: c, memory: s.memoryOf(c), result: Result{Users: map[string]Outcome{}, RequeueAfter: pollInterval}}
+	switch err := p.run(ctx, users); {
+	case errors.Is(err, errStaleCache):
+		p.result.RequeueAfter = retryDelay
+	case err != nil:
+		p.reportFailure(err)
+	default:
+		p.memory.failingSince = time.Time{}
+	}
+	if p.etcd != nil {
+		p.etcd.Close()
+	}
+	return &p.result
+}
+
+func (p *pass) run(ctx context.Context, users []*v1alpha1.EtcdUser) error {
+	if err := p.observeVersion(ctx); err != nil {
+		return err
+	}
+	spec := p.buildSpec(users)
+	if err := p.syncCluster(ctx, spec); err != nil {
+		return err
+	}
+	maps.DeleteFunc(p.memory.users, func(name string, _ *userMemory) bool { return !spec.usernames[name] })
+	switch on, outcome := decideEnabled(spec, p.memory.version.Enabled); {
+	case on:
+		admitted := p.admitUsers(users)
+		if err := p.syncUsers(ctx, admitted); err != nil {
+			return err
+		}
+		if p.memory.spec == nil || slices.ContainsFunc(admitted, func(u trackedUser) bool { return u.verifiedRound() != p.memory.round }) {
+			p.result.RequeueAfter = nextPassDelay
+			return nil
+		}
+		p.result.Cluster, p.result.Status = outcome, p.buildStatus(admitted)
+	case outcome.Stalled:
+		p.result.Cluster, p.result.Default = outcome, outcome
+	default:
+		p.result.Cluster, p.result.Default, p.result.Status = outcome, authDisabled(p.cluster.Name), p.buildStatus(nil)
+	}
+	return nil
+}
+
+// admitUsers returns at most v1alpha1.MaxUsers users, and rejects the others. A new EtcdUser never displaces one that was ready.
+func (p *pass) admitUsers(users []*v1alpha1.EtcdUser) (admitted []trackedUser) {
+	rank := func(u *v1alpha1.EtcdUser) int64 {
+		if u.Status.Username != "" {
+			return 0
+		}
+		return u.CreationTimestamp.Unix()
+	}
+	users = slices.SortedFunc(slices.Values(users), func(a, b *v1alpha1.EtcdUser) int {
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Name, b.Name))
+	})
+	for _, u := range users {
+		if len(admitted) == v1alpha1.MaxUsers {
+			p.result.Users[u.Name] = stalled(reason.TooManyUsers,
+				"EtcdCluster %q already has %d EtcdUsers. Delete one of them, or use another cluster.", p.cluster.Name, v1alpha1.MaxUsers)
+			continue
+		}
+		m := cmp.Or(p.memory.users[u.Username()], &userMemory{})
+		p.memory.users[u.Username()], admitted = m, append(admitted, trackedUser{u, m})
+	}
+	return admitted
+}
+
+// syncUsers handles new and changed users first, then those that were verified longest ago, until passDuration is over.
+func (p *pass) syncUsers(ctx context.Context, users []trackedUser) error {
+	p.scheduleSpotCheck()
+	slices.SortStableFunc(users, func(a, b trackedUser) int {
+		return cmp.Or(cmp.Compare(a.verifiedRound(), b.verifiedRound()), a.secret.dueAt.Compare(b.secret.dueAt))
+	})
+	deadline := p.Observer.Now().Add(passDuration)
+	for _, u := range users {
+		if p.Observer.Now().After(deadline) {
+			p.result.RequeueAfter = nextPassDelay
+			break
+		}
+		if err := p.syncSecret(ctx, u.EtcdUser, &u.secret); err != nil {
+			return err
+		}
+		if err := p.syncAccount(ctx, u.EtcdUser, u.userMemory); err != nil {
+			return err
+		}
+		p.result.Users[u.Name] = cmp.Or(u.secret.problem, ready(reason.UserReady, fmt.Sprintf("The credentials are in Secret %q.", u.SecretName())))
+	}
+	return nil
+}
+
+func (p *pass) buildStatus(users []trackedUser) *v1alpha1.AuthStatus {
+	status := &v1alpha1.AuthStatus{Enabled: p.memory.version.Enabled, ClusterID: p.memory.clusterID, Revision: int64(p.memory.version.Revision)}
+	if !slices.ContainsFunc(users, func(u trackedUser) bool { return u.secret.issued && u.secret.caHash != p.caHash }) {
+		status.CAHash = p.caHash
+	}
+	return status
+}
+
+func (p *pass) reportFailure(err error) {
+	outcome := waiting(reason.AuthRequestFailed, "The users cannot be reconciled: %s. Quorate tries again.", bounds.SanitizeText(observe.DescribeError(err)))
+	switch {
+	case errors.Is(err, errNoMember):
+		outcome = waiting(reason.ClusterUnavailable, "No member of EtcdCluster %q answers and has a leader. See its conditions.", p.cluster.Name)
+	case errors.Is(err, etcdclient.ErrListTooLong):
+		outcome = stalled(reason.TooManyUsers, "etcd's list of users or roles exceeds %d KiB or %d names, so Quorate changes no user. "+
+			"Remove unused ones with etcdctl user delete and etcdctl role delete.", bounds.MaxResponseBytes>>10, bounds.MaxValues)
+	}
+	now := p.Observer.Now()
+	p.memory.failingSince = cmp.Or(p.memory.failingSince, now)
+	p.result.Cluster, p.result.Default, p.result.RequeueAfter = outcome, outcome, pollInterval
+	if !outcome.Stalled && now.Sub(p.memory.failingSince) < failureGrace {
+		p.result.Temporary, p.result.RequeueAfter = true, retryDelay
+	}
+}

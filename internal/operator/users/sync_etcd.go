@@ -1,0 +1,250 @@
+package users
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"net"
+	"reflect"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+var (
+	errNoMember   = errors.New("no member answers and has a leader")
+	errStaleCache = errors.New("the observation is outdated")
+)
+
+// observeVersion asks an agent for the version of the users. It connects to etcd only if that is not the expected one.
+func (p *pass) observeVersion(ctx context.Context) error {
+	p.secrets = map[pki.Kind]pki.Content{}
+	for _, kind := range resource.PKIPlan(p.cluster, nil).Kinds() {
+		if kind != pki.OperatorTLS && kind != pki.ClientCA {
+			continue
+		}
+		secret, err := p.Observer.Secrets.Get(ctx, client.ObjectKey{Namespace: p.cluster.Namespace, Name: kind.SecretName(p.cluster.Name)})
+		if err != nil {
+			return err
+		}
+		if secret != nil {
+			p.secrets[kind] = secret.Data
+		}
+	}
+	p.caHash = pki.UserCAHash(p.secrets)
+	config, err := pki.EtcdTLS(p.secrets[pki.OperatorTLS])
+	if err != nil {
+		return err
+	}
+	address, version, err := p.findVoter(ctx)
+	if err != nil {
+		return err
+	}
+	p.target = etcdclient.Target{Endpoints: []string{"https://" + net.JoinHostPort(address, "2379")}, TLS: config, ServerName: resource.ClientHost(p.cluster)}
+	if version == p.memory.version {
+		return nil
+	}
+	return p.connect(ctx)
+}
+
+// findVoter returns the address of a voter that has a leader, and the version that it reports. It tries the leader first.
+func (p *pass) findVoter(ctx context.Context) (string, etcd.AuthVersion, error) {
+	config, err := pki.ControlTLS(p.secrets[pki.OperatorTLS])
+	if err != nil {
+		return "", etcd.AuthVersion{}, err
+	}
+	var names []string
+	for _, m := range p.cluster.Status.Members {
+		if names = append(names, m.Name); m.Name == p.cluster.Status.Leader {
+			slices.Reverse(names)
+		}
+	}
+	for _, name := range names {
+		pod := &corev1.Pod{}
+		if p.Observer.Cached.Get(ctx, client.ObjectKey{Namespace: p.cluster.Namespace, Name: name}, pod) != nil || pod.Status.PodIP == "" {
+			continue
+		}
+		report, err := p.Observer.Agents.Report(ctx, observe.AgentOf(p.cluster, pod, p.secrets[pki.OperatorTLS], config))
+		if err != nil || report.Etcd == nil {
+			continue
+		}
+		if e := report.Etcd; e.ClusterID.String() == p.memory.clusterID && e.Leader != 0 && !e.IsLearner && !e.Defragmenting && e.NoProgress == "" {
+			return pod.Status.PodIP, e.Auth, nil
+		}
+	}
+	return "", etcd.AuthVersion{}, errNoMember
+}
+
+// connect prepares the first request of a pass to etcd. It confirms the EtcdCluster with the API server, and reads the version
+// and the names of all users and roles.
+func (p *pass) connect(ctx context.Context) (err error) {
+	if p.etcd != nil {
+		return nil
+	}
+	live := &v1alpha1.EtcdCluster{}
+	if err := p.Observer.Live.Get(ctx, client.ObjectKeyFromObject(p.cluster), live); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("read EtcdCluster: %w", err)
+	}
+	if live.UID != p.cluster.UID || live.Generation != p.cluster.Generation || live.Status.Operator != p.Observer.Self {
+		return errStaleCache
+	}
+	if p.etcd, err = etcdclient.NewAuth(p.target); err != nil {
+		return err
+	}
+	if err := p.readVersion(ctx); err != nil {
+		return err
+	}
+	p.store.users, p.store.roles, err = p.etcd.List(ctx)
+	return err
+}
+
+// readVersion begins a new round if anything but this operator has changed authentication.
+func (p *pass) readVersion(ctx context.Context) error {
+	id, version, err := p.etcd.Version(ctx)
+	switch {
+	case err != nil:
+		return err
+	case id.String() != p.memory.clusterID:
+		return errNoMember
+	case version != p.memory.version:
+		p.memory.version, p.memory.spec = version, nil
+		p.memory.round++
+	}
+	return nil
+}
+
+func (p *pass) buildSpec(users []*v1alpha1.EtcdUser) clusterSpec {
+	c := p.cluster
+	spec := clusterSpec{
+		enabled: c.Spec.Auth.IsEnabled(), sharedAllowed: c.Spec.Auth.HasSharedClient(), usernames: map[string]bool{},
+		operator: p.target.TLS.Certificates[0].Leaf.Subject.CommonName, shared: resource.PKIPlan(c, nil).SharedCommonName(),
+	}
+	spec.wasEnabled = spec.enabled || c.Status.Auth != nil && c.Status.Auth.Enabled
+	for _, u := range users {
+		spec.usernames[u.Username()] = true
+	}
+	return spec
+}
+
+// syncCluster carries out planCluster, unless that was done in this round.
+func (p *pass) syncCluster(ctx context.Context, spec clusterSpec) (err error) {
+	if reflect.DeepEqual(p.memory.spec, &spec) {
+		return nil
+	}
+	p.memory.spec = nil
+	if err := p.connect(ctx); err != nil {
+		return err
+	}
+	p.store.enabled = p.memory.version.Enabled
+	if p.store.rootRoles, err = p.readRoles(ctx, etcd.Root); err != nil {
+		return err
+	}
+	if p.store.sharedRoles, err = p.readRoles(ctx, spec.shared); err != nil {
+		return err
+	}
+	changes := planCluster(spec, p.store, rand.Text())
+	if err := p.confirmRemovals(ctx, changes); err != nil {
+		return err
+	}
+	if err := p.apply(ctx, changes); err != nil {
+		return err
+	}
+	p.memory.spec = &spec
+	if p.store.enabled == p.memory.version.Enabled {
+		return nil
+	}
+	_, err = p.etcd.RolesOf(ctx, etcd.Root) // The operator must still have access before it issues Secrets.
+	return err
+}
+
+// confirmRemovals returns errStaleCache if the API server has an EtcdUser that forbids one of the changes.
+func (p *pass) confirmRemovals(ctx context.Context, changes []etcd.AuthChange) error {
+	removed, disables := map[string]bool{}, false
+	for _, c := range changes {
+		disables = disables || c.Op == etcd.AuthDisable
+		if c.Op == etcd.UserDelete || c.Op == etcd.RoleDelete {
+			removed[c.User], removed[c.Role] = true, true
+		}
+	}
+	if len(removed) == 0 && !disables {
+		return nil
+	}
+	live := &v1alpha1.EtcdUserList{}
+	if err := p.Observer.Live.List(ctx, live, client.InNamespace(p.cluster.Namespace)); err != nil {
+		return fmt.Errorf("list EtcdUsers: %w", err)
+	}
+	if slices.ContainsFunc(Select(live, p.cluster.Name), func(u *v1alpha1.EtcdUser) bool { return disables || removed[u.Username()] }) {
+		return errStaleCache
+	}
+	return nil
+}
+
+// Select returns the EtcdUsers of a cluster that are not being deleted.
+func Select(list *v1alpha1.EtcdUserList, cluster string) (users []*v1alpha1.EtcdUser) {
+	for i := range list.Items {
+		if u := &list.Items[i]; u.Spec.ClusterName == cluster && u.DeletionTimestamp == nil {
+			users = append(users, u)
+		}
+	}
+	return users
+}
+
+// syncAccount carries out planUser, unless that was done in this round.
+func (p *pass) syncAccount(ctx context.Context, u *v1alpha1.EtcdUser, m *userMemory) (err error) {
+	input, name := userInput{u.Generation, m.secret.credentials}, u.Username()
+	if m.applied == input && m.round == p.memory.round {
+		return nil
+	}
+	if err := p.connect(ctx); err != nil {
+		return err
+	}
+	have := account{hasUser: slices.Contains(p.store.users, name), hasRole: slices.Contains(p.store.roles, name)}
+	if have.roles, err = p.readRoles(ctx, name); err != nil {
+		return err
+	}
+	if have.hasRole {
+		if have.permissions, err = p.etcd.PermissionsOf(ctx, name); err != nil {
+			return err
+		}
+	}
+	if have.hasUser && input.password != "" {
+		accepted, err := p.etcd.HasPassword(ctx, name, input.password)
+		if err != nil {
+			return err
+		}
+		have.wrongPassword = !accepted
+	}
+	m.applied = userInput{}
+	if err := p.apply(ctx, planUser(u, input.credentials, have)); err != nil {
+		return err
+	}
+	m.applied, m.round = input, p.memory.round
+	return nil
+}
+
+func (p *pass) readRoles(ctx context.Context, user string) ([]string, error) {
+	if !slices.Contains(p.store.users, user) {
+		return nil, nil
+	}
+	return p.etcd.RolesOf(ctx, user)
+}
+
+// apply makes changes in order. If a failed one took effect anyway, the next pass finds an unexpected version.
+func (p *pass) apply(ctx context.Context, changes []etcd.AuthChange) error {
+	for _, change := range changes {
+		if err := p.etcd.Apply(ctx, change); err != nil {
+			return err
+		}
+		p.memory.version, p.result.Changes = p.memory.version.After(change), append(p.result.Changes, change)
+	}
+	return nil
+}

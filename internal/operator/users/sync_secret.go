@@ -1,0 +1,102 @@
+package users
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/pki"
+)
+
+// The operator may not watch Secrets. It reads each one again after these times.
+const (
+	// secretInterval, plus one poll, is half of the shortest spec.tls.renewBefore.
+	secretInterval = 5*time.Minute - pollInterval
+	// secretRetryInterval applies to a Secret with a problem.
+	secretRetryInterval = 15 * time.Second
+)
+
+// secretMemory is the result of the last check of a Secret.
+type secretMemory struct {
+	credentials
+	problem Outcome
+	// caHash identifies the CAs that the Secret has. It is empty if a write failed.
+	caHash string
+	// inputs is a hash of the objects that the Secret depends on.
+	inputs [sha256.Size]byte
+	dueAt  time.Time
+}
+
+// scheduleSpotCheck makes one Secret due in each poll, so that a cluster with few users notices a deleted Secret soon.
+func (p *pass) scheduleSpotCheck() {
+	now := p.Observer.Now()
+	if now.Before(p.memory.spotCheckAt) {
+		return
+	}
+	var next *secretMemory
+	for _, m := range p.memory.users {
+		if next == nil || m.secret.dueAt.Before(next.dueAt) {
+			next = &m.secret
+		}
+	}
+	if next != nil {
+		next.dueAt, p.memory.spotCheckAt = time.Time{}, now.Add(pollInterval)
+	}
+}
+
+// syncSecret carries out planSecret, if the Secret is due or one of its inputs has changed.
+func (p *pass) syncSecret(ctx context.Context, u *v1alpha1.EtcdUser, m *secretMemory) error {
+	now, inputs := p.Observer.Now(), sha256.Sum256(fmt.Appendln(nil, p.caHash, p.cluster.Generation, u.Generation, u.Annotations))
+	if m.inputs == inputs && now.Before(m.dueAt) {
+		return nil
+	}
+	live := &corev1.Secret{}
+	if err := p.Observer.Live.Get(ctx, client.ObjectKey{Namespace: u.Namespace, Name: u.SecretName()}, live); apierrors.IsNotFound(err) {
+		live = nil
+	} else if err != nil {
+		return fmt.Errorf("read Secret %q: %w", u.SecretName(), err)
+	}
+	want, problem := planSecret(p.cluster, u, live, pki.UserCA(p.secrets), rand.Text(), now)
+	if want != nil && !equality.Semantic.DeepEqual(want, live) {
+		switch err := p.writeSecret(ctx, want, live); {
+		case err == nil:
+			live = want
+		case apierrors.IsConflict(err):
+			return errStaleCache
+		default:
+			problem = stalled(reason.SecretRejected,
+				"Secret %q cannot be written: %s. Quorate tries again.", u.SecretName(), bounds.SanitizeText(err.Error()))
+		}
+	}
+	*m = secretMemory{credentials: credentialsIn(u, live), problem: problem, inputs: inputs, dueAt: now.Add(secretInterval)}
+	if problem.Reason != reason.SecretRejected { // A rotation is what repairs a lost CA, so NoClientCA must not delay it.
+		m.caHash = p.caHash
+	}
+	if problem.Stalled {
+		m.dueAt = now.Add(secretRetryInterval)
+	}
+	return nil
+}
+
+// writeSecret deletes a leftover instead of updating it, because the garbage collector may be about to delete it too.
+func (p *pass) writeSecret(ctx context.Context, want, live *corev1.Secret) error {
+	if want.UID != "" {
+		return p.Client.Update(ctx, want)
+	}
+	if live != nil {
+		if err := p.Client.Delete(ctx, live, client.Preconditions{UID: &live.UID, ResourceVersion: &live.ResourceVersion}); client.IgnoreNotFound(err) != nil {
+			return err
+		}
+	}
+	return p.Client.Create(ctx, want)
+}
