@@ -138,7 +138,9 @@ func TestUserDrift(t *testing.T) {
 		t.Errorf("the status is %+v", auth)
 	}
 
-	f.must(f.root.RoleAdd(ctx, strings.Repeat("x", 70<<10)))
+	for _, letter := range []string{"x", "y", "z"} {
+		f.must(f.root.RoleAdd(ctx, strings.Repeat(letter, 25<<10)))
+	}
 	f.syncUsers()
 	f.wantUser("one", reason.TooManyUsers, "64 KiB")
 }
@@ -192,7 +194,8 @@ func TestUserSecretProblems(t *testing.T) {
 
 	f.clockOffset = 61 * 24 * time.Hour
 	f.syncUsers()
-	if renewed := f.secret(issued.Name).Data; bytes.Equal(renewed["tls.crt"], issued.Data["tls.crt"]) || !bytes.Equal(renewed["password"], issued.Data["password"]) {
+	renewed := f.secret(issued.Name).Data
+	if bytes.Equal(renewed["tls.crt"], issued.Data["tls.crt"]) || !bytes.Equal(renewed["password"], issued.Data["password"]) {
 		t.Error("a renewal must replace the certificate and keep the password")
 	}
 
