@@ -90,6 +90,10 @@ func (s *Server) newGRPCServer(streamCtx context.Context) *grpc.Server {
 	}
 	server := v3rpc.Server(s.Server, nil, nil, options...)
 	local := v3client.New(s.Server)
+	context.AfterFunc(s.Clients.ctx, func() { // Elections and locks start goroutines in this client, which would outlive etcd.
+		<-s.Server.StopNotify()
+		_ = local.Close()
+	})
 	v3electionpb.RegisterElectionServer(server, v3election.NewElectionServer(local))
 	v3lockpb.RegisterLockServer(server, v3lock.NewLockServer(local))
 	return server
