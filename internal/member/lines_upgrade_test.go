@@ -187,6 +187,18 @@ func TestLinesBack(t *testing.T) {
 	}
 }
 
+// TestLinesBackTwice verifies that a downgrade can follow another at once, before etcd itself has ended the first.
+func TestLinesBackTwice(t *testing.T) {
+	t.Parallel()
+	c := newFormedProcessCluster(t, "3.7")
+	for _, line := range []string{"3.6", "3.5"} {
+		c.prepare(line)
+		c.downgrade(line)
+		c.rollingRestart(line)
+		_, _ = etcdClient(t, c.pods...).Downgrade(t.Context(), clientv3.DowngradeCancel, "") // It fails if etcd was faster.
+	}
+}
+
 // newProcessCluster starts three members of a release line that wait for an authorization.
 func newProcessCluster(t *testing.T, line string) *processCluster {
 	t.Helper()

@@ -42,11 +42,11 @@ func DrillCluster(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, 
 	owner.BlockOwnerDeletion = new(false)
 	c.OwnerReferences = []metav1.OwnerReference{*owner}
 
-	sourceSpec := source.DeepCopy().Spec
+	sourceSpec := WithVersion(source, cmp.Or(source.Status.Version, source.Spec.Version)).DeepCopy().Spec
 	shape.AddMetadata(c, sourceSpec.CommonMetadata)
 	c.Spec.CommonMetadata, c.Spec.Jobs = sourceSpec.CommonMetadata, sourceSpec.Jobs
 	c.Spec.Replicas = max(s.Spec.Drill.Replicas, 1)
-	c.Spec.Version = cmp.Or(source.Status.Version, sourceSpec.Version)
+	c.Spec.Version = sourceSpec.Version
 	c.Spec.Etcd, c.Spec.PodTemplate, c.Spec.TLS.Disabled = sourceSpec.Etcd, sourceSpec.PodTemplate, sourceSpec.TLS.Disabled
 	c.Spec.TLS.MinVersion = sourceSpec.TLS.MinVersion
 	if sourceSpec.TLS.SecretRefs == nil { // Otherwise the suites may not match the keys that Quorate creates for the drill.

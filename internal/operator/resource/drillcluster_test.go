@@ -11,6 +11,17 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
+// TestDrillDuringUpgrade verifies that a drill has the version of the members, with settings that this version accepts.
+func TestDrillDuringUpgrade(t *testing.T) {
+	source := defaultInputs().Cluster
+	source.Status.Version, source.Spec.Etcd.ExtraConfig = "3.5.35", map[string]string{"corrupt-check-time": "4h"}
+	s := &v1alpha1.EtcdBackupSchedule{Spec: v1alpha1.EtcdBackupScheduleSpec{Drill: &v1alpha1.BackupDrill{}}}
+	got := resource.DrillCluster(s, source, "drill", "backup", "system/a").Spec
+	if got.Version != "3.5.35" || got.Etcd.ExtraConfig["experimental-corrupt-check-time"] != "4h" {
+		t.Errorf("etcd %s with %v", got.Version, got.Etcd.ExtraConfig)
+	}
+}
+
 // TestDrillMayRunBesideMembers verifies that only anti-affinity to the members becomes a preference. With a member on
 // every node, the drill could not be scheduled otherwise.
 func TestDrillMayRunBesideMembers(t *testing.T) {
