@@ -25,6 +25,11 @@ func (b *bench) measureIdleWrites(ctx context.Context) error {
 	if err := sleep(ctx, 20*time.Second); err != nil { // Wait for the writes caused by the removal to finish.
 		return err
 	}
+	return b.printIdleWrites(ctx, "operator.idle.writes", b.options.idleDuration)
+}
+
+// printIdleWrites counts the API server's write requests for the duration, and prints the result under the name.
+func (b *bench) printIdleWrites(ctx context.Context, name string, duration time.Duration) error {
 	before, err := b.countAPIWrites(ctx)
 	if err != nil {
 		return err
@@ -32,7 +37,7 @@ func (b *bench) measureIdleWrites(ctx context.Context) error {
 	if err := b.Create(ctx, newCanary()); err != nil {
 		return fmt.Errorf("create the canary: %w", err)
 	}
-	if err := sleep(ctx, b.options.idleDuration); err != nil {
+	if err := sleep(ctx, duration); err != nil {
 		return err
 	}
 	after, err := b.countAPIWrites(ctx)
@@ -46,18 +51,18 @@ func (b *bench) measureIdleWrites(ctx context.Context) error {
 	total := 0.0
 	for _, request := range slices.Sorted(maps.Keys(after)) {
 		if increase := after[request] - before[request]; increase > 0 {
-			printNote("at rest: %s %.0f times in %v", request, increase, b.options.idleDuration)
+			printNote("at rest: %s %.0f times in %v", request, increase, duration)
 			total += increase
 		}
 	}
-	printResult("operator.idle.writes", total, "requests", atMost(0))
+	printResult(name, total, "requests", atMost(0))
 	return nil
 }
 
 // newCanary returns an object whose creation proves that the metrics count writes. That write is subtracted from the
 // result.
 func newCanary() *corev1.ConfigMap {
-	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "canary", Namespace: namespace}}
+	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{GenerateName: "canary-", Namespace: namespace}}
 }
 
 const canaryWrite = "POST configmaps"

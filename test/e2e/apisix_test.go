@@ -18,20 +18,21 @@ import (
 	"testing"
 )
 
-// TestAPISIX verifies the requests that APISIX sends, with etcd authentication enabled as in docs/clients.md. One
+// TestAPISIX verifies the requests that APISIX sends, with the EtcdUser of docs/clients.md. One
 // watch reports all changes. After the member restarts, a new watch resumes at the last revision.
 func TestAPISIX(t *testing.T) {
 	t.Parallel()
-	c := newNamespace(t).createReadyCluster("demo", 1)
-	pod := c.newFakePod(listLocalNodes(t)[0])
-	pod.mountSecret(c.clientSecret())
-	pod.runShell(clientExample(t, "passwords", pod.secretDir()), "ROOT_PASSWORD=root-secret", "APISIX_PASSWORD=secret")
-	a := c.newAPISIXClient()
+	c := newNamespace(t).createReadyCluster("demo", 1, withAuthEnabled(true))
+	c.applyText(readCodeBlock(t, clientsPage, "apisix-user"))
+	user := c.waitForUser("apisix")
+	a := user.newAPISIXClient()
 	if _, err := a.post("/kv/range", newRangeRequest("/apisix/routes")); err == nil || !strings.Contains(err.Error(), "user name is empty") {
 		t.Fatalf("a certificate alone lets JSON clients in: %v", err)
 	}
 	a.authenticate()
 	a.assertVersion()
+	must(t, checkDenied(errorOf(a.post("/kv/range", newRangeRequest("/service/")))))
+	a.mustPost("/kv/range", newRangeRequest("/apisix"))
 
 	revision := a.mustPost("/kv/range", newRangeRequest("/apisix/routes")).Header.Revision
 	watch := a.watch("/apisix/", revision)
@@ -58,7 +59,7 @@ func TestAPISIX(t *testing.T) {
 	watch.expectClose()
 	c.waitForReady()
 	oldToken := a.token
-	a = c.newAPISIXClient()
+	a = user.newAPISIXClient()
 	a.token = oldToken
 	if _, err := a.post("/kv/range", newRangeRequest("/apisix/routes")); err == nil || !strings.Contains(err.Error(), "invalid auth token") {
 		t.Errorf("docs/clients.md says that a member forgets its tokens when it restarts: %v", err)
@@ -110,21 +111,25 @@ type apisixClient struct {
 	t     testing.TB
 	host  string
 	http  *http.Client
+	user  *issuedUser
 	token string
 }
 
-func (c *cluster) newAPISIXClient() *apisixClient {
+func (u *issuedUser) newAPISIXClient() *apisixClient {
+	c := u.c
 	c.t.Helper()
+	config, err := tlsConfigFromSecret(u.secret)
+	must(c.t, err)
 	address := c.portForward(c.memberName(0), clientPort)
 	transport := &http.Transport{
-		TLSClientConfig: c.clientTLS(),
+		TLSClientConfig: config,
 		TLSNextProto:    map[string]func(string, *tls.Conn) http.RoundTripper{}, // no HTTP/2
 		DialContext: func(ctx context.Context, network, _ string) (net.Conn, error) {
 			return (&net.Dialer{}).DialContext(ctx, network, address)
 		},
 	}
 	c.t.Cleanup(transport.CloseIdleConnections)
-	return &apisixClient{t: c.t, host: "https://" + c.serviceHost() + ":2379", http: &http.Client{Transport: transport}}
+	return &apisixClient{t: c.t, user: u, host: "https://" + c.serviceHost() + ":2379", http: &http.Client{Transport: transport}}
 }
 
 func (a *apisixClient) send(ctx context.Context, method, path string, body jsonObject) (io.ReadCloser, error) {
@@ -184,8 +189,9 @@ func (a *apisixClient) mustPost(path string, body jsonObject) gatewayResponse {
 
 func (a *apisixClient) authenticate() {
 	a.t.Helper()
+	username, password := a.user.login()
 	eventually(a.t, mediumTimeout, "the password is accepted", func(context.Context) error {
-		got, err := a.post("/auth/authenticate", jsonObject{"name": "apisix", "password": "secret"})
+		got, err := a.post("/auth/authenticate", jsonObject{"name": username, "password": password})
 		a.token = got.Token
 		return err
 	})

@@ -73,13 +73,17 @@ func (c *cluster) dialWith(address string, config *tls.Config) *clientv3.Client 
 }
 
 func newClient(address string, config *tls.Config) (*clientv3.Client, error) {
+	return clientv3.New(newClientConfig(address, config))
+}
+
+func newClientConfig(address string, config *tls.Config) clientv3.Config {
 	c := clientv3.Config{Endpoints: []string{"http://" + address}, TLS: config, DialTimeout: callTimeout, Logger: zap.NewNop()}
 	if config != nil {
 		c.Endpoints = []string{"https://" + address}
 		// clientv3 verifies the certificate against the endpoint's host and ignores TLS.ServerName.
 		c.DialOptions = []grpc.DialOption{grpc.WithAuthority(config.ServerName)}
 	}
-	return clientv3.New(c)
+	return c
 }
 
 // client returns an etcd client connected to any ready member.

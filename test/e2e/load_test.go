@@ -156,6 +156,20 @@ type history struct {
 func (l *load) stopAndVerify() (gap time.Duration) {
 	l.c.t.Helper()
 	h := l.stop()
+	attempts := l.assertNoWriteFailed(h)
+	gap = l.logPhases(attempts)
+	h.Events = l.c.readAllEvents()
+	l.attempts, l.events = attempts, h.Events
+	if l.lostWrites = countLostWrites(attempts, h.Events); l.lostWrites > 0 {
+		promise.Broken(l.c.t, "%d writes were acknowledged and are not there", l.lostWrites)
+	}
+	l.assertLinearizable(h)
+	return gap
+}
+
+// assertNoWriteFailed checks that every write succeeded in one of its attempts, and returns the attempts.
+func (l *load) assertNoWriteFailed(h history) []attempt {
+	l.c.t.Helper()
 	attempts := make([]attempt, len(h.Operations))
 	for i, raw := range h.Operations {
 		if err := json.Unmarshal(raw, &attempts[i]); err != nil {
@@ -165,14 +179,7 @@ func (l *load) stopAndVerify() (gap time.Duration) {
 	if failures := failedWrites(attempts); len(failures) > 0 || h.Skipped > 0 {
 		l.c.t.Errorf("%d writes failed and %d were skipped: %v", len(failures), h.Skipped, failures)
 	}
-	gap = l.logPhases(attempts)
-	h.Events = l.c.readAllEvents()
-	l.attempts, l.events = attempts, h.Events
-	if l.lostWrites = countLostWrites(attempts, h.Events); l.lostWrites > 0 {
-		promise.Broken(l.c.t, "%d writes were acknowledged and are not there", l.lostWrites)
-	}
-	l.assertLinearizable(h)
-	return gap
+	return attempts
 }
 
 func (l *load) stop() history {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"net"
 	"os"
 	"path/filepath"
@@ -13,11 +14,15 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/api/v1alpha1"
 )
 
 // patroniTTL is how long a failed Patroni leader keeps its lock.
@@ -31,7 +36,7 @@ func TestPatroni(t *testing.T) {
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	nodes := map[string]*postgres{}
 	for i, node := range listLocalNodes(t)[:2] {
-		p := c.startPostgres(fmt.Sprintf("pg-%d", i), node)
+		p := c.startPostgres(fmt.Sprintf("pg-%d", i), node, c.clientSecret())
 		nodes[p.name] = p
 	}
 	leader := nodes[c.waitForSyncStandby()]
@@ -74,28 +79,65 @@ func TestPatroni(t *testing.T) {
 	c.waitForAllRestarted(before)
 }
 
+// TestPatroniUser verifies that Patroni takes and renews its lock with the EtcdUser of docs/clients.md, also while another
+// user is added. No member restarts, because Debian's Patroni cannot renew a lease after etcd has forgotten its token.
+func TestPatroniUser(t *testing.T) {
+	t.Parallel()
+	c := newNamespace(t).createReadyCluster("demo", 1, withAuthEnabled(true))
+	c.applyText(readCodeBlock(t, clientsPage, "patroni-user"))
+	leader := c.startPostgres("pg-0", listLocalNodes(t)[0], c.waitForUser("patroni").secret.Data)
+	lock := c.readLeaderLock()
+	w := leader.startRowWriter()
+	c.create(c.newEtcdUser("other", v1alpha1.CredentialsCertificate, "/other/"))
+	c.waitForUser("other")
+
+	etcd, lease, lastTTL := c.client(), clientv3.LeaseID(c.waitForPatroniKey("leader", "pg-").Lease), int64(math.MaxInt64)
+	eventually(t, mediumTimeout, "Patroni renews its lease", func(ctx context.Context) error {
+		got, err := etcd.TimeToLive(ctx, lease)
+		if err != nil || got.TTL > lastTTL {
+			return err
+		}
+		lastTTL = got.TTL
+		return fmt.Errorf("%d s are left", got.TTL)
+	})
+	w.waitForWrites(10)
+	if current := c.readLeaderLock(); current != lock {
+		t.Errorf("the leader's lock was %+v and is %+v", lock, current)
+	}
+}
+
 // postgres is one PostgreSQL instance that Patroni manages.
 type postgres struct {
 	*fakePod
 	psql    string
 	name    string
+	port    string
 	patroni *os.Process
 }
 
+// postgresPorts counts the ports in use, because parallel tests share the nodes.
+var postgresPorts atomic.Int32
+
 // startPostgres starts an instance on a node, configured as in docs/clients.md.
-func (c *cluster) startPostgres(name string, node localNode) *postgres {
+func (c *cluster) startPostgres(name string, node localNode, secret map[string][]byte) *postgres {
 	c.t.Helper()
 	p := &postgres{fakePod: c.newFakePod(node), name: name}
-	p.mountSecret(c.clientSecret())
+	p.mountSecret(secret)
 	binDirs, err := filepath.Glob("/usr/lib/postgresql/*/bin")
 	if err != nil || len(binDirs) == 0 {
 		c.t.Fatalf("there is no PostgreSQL below /usr/lib/postgresql: %v; make patroni installs it", err)
 	}
 	p.psql = filepath.Join(binDirs[len(binDirs)-1], "psql") // the psql in PATH is a Perl wrapper
-	address := func(port int) string { return net.JoinHostPort(node.address, strconv.Itoa(port)) }
-	config := p.writeFile("patroni.yml", clientExample(c.t, "patroni.yml", p.secretDir())+strings.NewReplacer(
+	address := func() string { return net.JoinHostPort(node.address, strconv.Itoa(15432+int(postgresPorts.Add(1)))) }
+	apiAddress, sqlAddress := address(), address()
+	_, p.port, _ = net.SplitHostPort(sqlAddress)
+	login := ""
+	if password := secret["password"]; password != nil {
+		login = fmt.Sprintf("  username: %q\n  password: %q\n", secret["username"], password)
+	}
+	config := p.writeFile("patroni.yml", clientExample(c.t, "patroni.yml", p.secretDir())+login+strings.NewReplacer(
 		"NAME", name, "FOLDER", p.dir, "PROGRAMS", binDirs[len(binDirs)-1], "TTL", fmt.Sprint(patroniTTL.Seconds()),
-		"API", address(8008), "SQL", address(5432)).Replace(`
+		"API", apiAddress, "SQL", sqlAddress).Replace(`
 scope: orders
 name: NAME
 restapi: {listen: "API", connect_address: "API"}
@@ -133,7 +175,7 @@ func (p *postgres) kill() {
 }
 
 func (p *postgres) query(sql string) (string, error) {
-	out, err := tryCommand(p.psql, "-h", p.dir, "-U", "postgres", "-qAtXc", sql)
+	out, err := tryCommand(p.psql, "-h", p.dir, "-p", p.port, "-U", "postgres", "-qAtXc", sql)
 	return strings.TrimSpace(out), err
 }
 
@@ -152,7 +194,8 @@ func (p *postgres) startRowWriter() *rowWriter {
 		}
 		return nil
 	})
-	p.start("writer", "psql", "-h", p.dir, "-U", "postgres", "-qAtXf", p.writeFile("rows.sql", "insert into rows default values returning n \\watch 0.05\n"))
+	p.start("writer", "psql", "-h", p.dir, "-p", p.port, "-U", "postgres", "-qAtXf",
+		p.writeFile("rows.sql", "insert into rows default values returning n \\watch 0.05\n"))
 	return &rowWriter{p.t, filepath.Join(p.dir, "writer.log")}
 }
 

@@ -120,9 +120,14 @@ func (c *cluster) newAPIServerPod() *corev1.Pod {
 // waitForAPIServer waits until /readyz of the second API server succeeds, and returns a client configuration for it.
 func (ns *namespace) waitForAPIServer() *rest.Config {
 	ns.t.Helper()
-	ns.waitForPod(apiserverPod, "listens", checkPodReady)
+	return ns.waitForAPIServerPod(apiserverPod)
+}
+
+func (ns *namespace) waitForAPIServerPod(name string) *rest.Config {
+	ns.t.Helper()
+	ns.waitForPod(name, "listens", checkPodReady)
 	config := &rest.Config{
-		Host:            "https://" + ns.portForward(apiserverPod, apiserverPort),
+		Host:            "https://" + ns.portForward(name, apiserverPort),
 		BearerToken:     apiserverToken,
 		TLSClientConfig: rest.TLSClientConfig{Insecure: true}, // the certificate is self-signed
 	}

@@ -10,10 +10,8 @@ import (
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/informers"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
@@ -54,10 +52,7 @@ func testRevisionsAcrossSurvivor(t *testing.T) {
 	informer := startInformer(t, informers.NewSharedInformerFactory(clientset, 0).Core().V1().ConfigMaps().Informer())
 	createAndExpect := func(name string, want map[string]string) {
 		t.Helper()
-		eventually(t, longTimeout, "create "+name, func(ctx context.Context) error {
-			_, err := clientset.CoreV1().ConfigMaps("default").Create(ctx, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{})
-			return client.IgnoreAlreadyExists(err)
-		})
+		createConfigMapIn(t, clientset, name)
 		eventually(t, longTimeout, "the informer is current after "+name, func(context.Context) error { return informer.checkConfigMaps(want) })
 	}
 	createAndExpect("kept", map[string]string{"kept": ""})
