@@ -91,9 +91,13 @@ func TestPatroniUser(t *testing.T) {
 	c.create(c.newEtcdUser("other", v1alpha1.CredentialsCertificate, "/other/"))
 	c.waitForUser("other")
 
-	etcd, lease, lastTTL := c.client(), clientv3.LeaseID(c.waitForPatroniKey("leader", "pg-").Lease), int64(math.MaxInt64)
+	etcd, lastTTL := c.client(), int64(math.MaxInt64)
 	eventually(t, mediumTimeout, "Patroni renews its lease", func(ctx context.Context) error {
-		got, err := etcd.TimeToLive(ctx, lease)
+		key, err := etcd.Get(ctx, "/service/orders/leader")
+		if err != nil || len(key.Kvs) == 0 {
+			return errors.Join(errors.New("the lock cannot be read"), err)
+		}
+		got, err := etcd.TimeToLive(ctx, clientv3.LeaseID(key.Kvs[0].Lease))
 		if err != nil || got.TTL > lastTTL {
 			return err
 		}
