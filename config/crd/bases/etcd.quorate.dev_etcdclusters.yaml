@@ -1334,12 +1334,20 @@ spec:
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
+                    - message: auth-token has its own field; use spec.auth.token instead
+                      rule: '!(''auth-token'' in self)'
                     - message: auto-compaction-mode has its own field; use spec.etcd.autoCompaction
                         instead
                       rule: '!(''auto-compaction-mode'' in self)'
                     - message: auto-compaction-retention has its own field; use spec.etcd.autoCompaction
                         instead
                       rule: '!(''auto-compaction-retention'' in self)'
+                    - message: cipher-suites has its own field; use spec.tls.cipherSuites
+                        instead
+                      rule: '!(''cipher-suites'' in self)'
+                    - message: client-cert-auth has its own field; use spec.tls.clientCertificates
+                        instead
+                      rule: '!(''client-cert-auth'' in self)'
                     - message: election-timeout has its own field; use spec.etcd.electionTimeout
                         instead
                       rule: '!(''election-timeout'' in self)'
@@ -1355,6 +1363,9 @@ spec:
                     - message: snapshot-count has its own field; use spec.etcd.snapshotCount
                         instead
                       rule: '!(''snapshot-count'' in self)'
+                    - message: tls-min-version has its own field; use spec.tls.minVersion
+                        instead
+                      rule: '!(''tls-min-version'' in self)'
                     - message: auth-token-ttl must be a whole number between 0 and
                         2147483647
                       rule: '[''auth-token-ttl''].all(k, !(k in self) || self[k].matches(''^(0|[1-9][0-9]{0,9})$'')
@@ -1513,9 +1524,10 @@ spec:
                         && (duration(self[k]) >= duration(''100ms'') || duration(self[k])
                         == duration(''0s'')))'
                     - message: must have only etcd settings that Quorate allows
-                      messageExpression: 'self.map(k, !(k in [''auto-compaction-mode'',
-                        ''auto-compaction-retention'', ''election-timeout'', ''heartbeat-interval'',
-                        ''max-request-bytes'', ''quota-backend-bytes'', ''snapshot-count'',
+                      messageExpression: 'self.map(k, !(k in [''auth-token'', ''auto-compaction-mode'',
+                        ''auto-compaction-retention'', ''cipher-suites'', ''client-cert-auth'',
+                        ''election-timeout'', ''heartbeat-interval'', ''max-request-bytes'',
+                        ''quota-backend-bytes'', ''snapshot-count'', ''tls-min-version'',
                         ''auth-token-ttl'', ''backend-batch-interval'', ''backend-batch-limit'',
                         ''backend-bbolt-freelist-type'', ''bcrypt-cost'', ''experimental-bootstrap-defrag-threshold-megabytes'',
                         ''bootstrap-defrag-threshold-megabytes'', ''experimental-compact-hash-check-enabled'',
@@ -1552,11 +1564,12 @@ spec:
                         ? ''%s is set by Quorate and cannot be changed; remove it''.format([k])
                         : ''etcd has no setting %s; use the name of a flag, without
                         the leading dashes''.format([k]))[0]'
-                      rule: self.all(k, k in ['auto-compaction-mode', 'auto-compaction-retention',
+                      rule: self.all(k, k in ['auth-token', 'auto-compaction-mode',
+                        'auto-compaction-retention', 'cipher-suites', 'client-cert-auth',
                         'election-timeout', 'heartbeat-interval', 'max-request-bytes',
-                        'quota-backend-bytes', 'snapshot-count', 'auth-token-ttl',
-                        'backend-batch-interval', 'backend-batch-limit', 'backend-bbolt-freelist-type',
-                        'bcrypt-cost', 'experimental-bootstrap-defrag-threshold-megabytes',
+                        'quota-backend-bytes', 'snapshot-count', 'tls-min-version',
+                        'auth-token-ttl', 'backend-batch-interval', 'backend-batch-limit',
+                        'backend-bbolt-freelist-type', 'bcrypt-cost', 'experimental-bootstrap-defrag-threshold-megabytes',
                         'bootstrap-defrag-threshold-megabytes', 'experimental-compact-hash-check-enabled',
                         'experimental-compact-hash-check-time', 'compact-hash-check-time',
                         'experimental-compaction-batch-limit', 'compaction-batch-limit',
