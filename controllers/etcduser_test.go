@@ -90,6 +90,9 @@ func TestUserLifecycle(t *testing.T) {
 
 // TestUserDrift verifies that manual changes and a new timeline are repaired, unless the cluster must be left alone.
 func TestUserDrift(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it takes several seconds")
+	}
 	f, ctx := newUsersFixture(t), t.Context()
 	f.must(f.root.UserAdd(ctx, "root", "kept"))
 	f.setAuth(true)
