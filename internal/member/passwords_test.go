@@ -104,6 +104,7 @@ func TestPasswordAlone(t *testing.T) {
 	p.enablePasswords()
 	p.requireAllRefused("", "user name is empty")
 	p.requireAllRefused("forged.1", "invalid auth token")
+	p.requireAllRefused("forged.1000000", "invalid auth token")
 	for _, c := range p.httpClientsWithoutCert() {
 		c.requireOK("/version", "", "etcdserver")
 		c.requireRefusal("/v3/auth/authenticate", `{"name":"root","password":"wrong"}`, "authentication failed")

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
-	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -19,8 +18,10 @@ func (s *Server) interceptRequest(ctx context.Context, request any, _ *grpc.Unar
 	if s.isRemovedOrStopping() {
 		return nil, errStopping
 	}
-	if hasGuessableToken(ctx) {
-		return nil, rpctypes.ErrGRPCInvalidAuthToken
+	if _, isLogin := request.(*etcdserverpb.AuthenticateRequest); !isLogin { // A login may carry the token that it replaces.
+		if err := s.screenToken(ctx); err != nil {
+			return nil, err
+		}
 	}
 	defer s.recoverIfStopping(&err)
 	if r, ok := request.(*etcdserverpb.HashKVRequest); ok {
@@ -33,8 +34,8 @@ func (s *Server) interceptStream(srv any, stream grpc.ServerStream, info *grpc.S
 	if s.isRemovedOrStopping() {
 		return errStopping
 	}
-	if hasGuessableToken(stream.Context()) {
-		return rpctypes.ErrGRPCInvalidAuthToken
+	if err := s.screenToken(stream.Context()); err != nil {
+		return err
 	}
 	defer s.recoverIfStopping(&err)
 	if info.FullMethod == watchMethod || info.FullMethod == observeMethod {

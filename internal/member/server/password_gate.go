@@ -29,8 +29,6 @@ const (
 	maxLoginBytes = 4 << 10
 	// maxLoginTime is how long a login counts as running. Its client may never read the response.
 	maxLoginTime = time.Second
-	// tokenTimeout limits etcd's wait for the raft index in a simple token, which may be forged or older than a restore.
-	tokenTimeout = time.Second
 )
 
 var (
@@ -45,6 +43,7 @@ var (
 // between releases. See docs/decisions/0072-tls-settings-and-tokens.md.
 type passwordGate struct {
 	users  auth.AuthStore
+	screen func(context.Context) error
 	logins *semaphore.Weighted // bcrypt must leave CPU time for raft
 	next   http.Handler
 }
@@ -106,10 +105,12 @@ func (g passwordGate) checkToken(r *http.Request) error {
 	if token == "" {
 		return rpctypes.ErrGRPCUserEmpty
 	}
-	ctx, cancel := context.WithTimeout(metadata.NewIncomingContext(r.Context(), metadata.Pairs(rpctypes.TokenFieldNameGRPC, token)), tokenTimeout)
-	defer cancel()
+	ctx := metadata.NewIncomingContext(r.Context(), metadata.Pairs(rpctypes.TokenFieldNameGRPC, token))
+	if err := g.screen(ctx); err != nil {
+		return err
+	}
 	user, err := g.users.AuthInfoFromCtx(ctx)
-	if err != nil || user == nil || hasGuessableToken(ctx) {
+	if err != nil || user == nil {
 		return rpctypes.ErrGRPCInvalidAuthToken
 	}
 	if user.Revision < g.users.Revision() { // A JWT outlives its user.
@@ -130,11 +131,8 @@ func writeRefusal(w http.ResponseWriter, r *http.Request, err error) {
 		w.Header().Set(http.TrailerPrefix+"Grpc-Message", s.Message())
 		return
 	}
-	code := http.StatusBadRequest
-	if s.Code() == codes.Unauthenticated {
-		code = http.StatusUnauthorized
-	}
+	httpCodes := map[codes.Code]int{codes.Unauthenticated: http.StatusUnauthorized, codes.Unavailable: http.StatusServiceUnavailable}
 	w.Header().Set("Content-Type", "application/json")
-	w.WriteHeader(code)
+	w.WriteHeader(cmp.Or(httpCodes[s.Code()], http.StatusBadRequest))
 	_ = json.NewEncoder(w).Encode(map[string]any{"code": int(s.Code()), "error": s.Message(), "message": s.Message()})
 }

@@ -26,8 +26,9 @@ func lacksCertificate(conn net.Conn) bool {
 // newPasswordServer returns the server for clients without a certificate: base, with a passwordGate and small buffers.
 func (s *Server) newPasswordServer(base *http.Server) *http.Server {
 	users, limiter := s.Server.AuthStore(), &s.Clients.anonymous
+	logins := semaphore.NewWeighted(int64(max(2, runtime.GOMAXPROCS(0)/2)))
 	return &http.Server{
-		Handler:           passwordGate{users: users, logins: semaphore.NewWeighted(int64(max(2, runtime.GOMAXPROCS(0)/2))), next: base.Handler},
+		Handler:           passwordGate{users: users, screen: s.screenToken, logins: logins, next: base.Handler},
 		ReadHeaderTimeout: base.ReadHeaderTimeout, ErrorLog: base.ErrorLog, MaxHeaderBytes: bounds.MaxHeaderBytes, DisableGeneralOptionsHandler: true,
 		HTTP2: &http.HTTP2Config{
 			MaxConcurrentStreams: base.HTTP2.MaxConcurrentStreams, MaxReadFrameSize: 16 << 10, MaxReceiveBufferPerConnection: 256 << 10,

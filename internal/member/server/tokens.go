@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strconv"
 	"strings"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
@@ -60,15 +61,37 @@ func setJWT(e *embed.Config, mountedKey []byte, cluster etcd.ClusterID) (io.Clos
 	return reader, nil
 }
 
-// hasGuessableToken detects a simple token without its random part. During a rollout between the two kinds of token, a
-// login at a member with JWT makes the other members accept ".INDEX", where INDEX is the login's raft index.
-func hasGuessableToken(ctx context.Context) bool {
-	for _, field := range []string{rpctypes.TokenFieldNameGRPC, rpctypes.TokenFieldNameSwagger} {
-		for _, token := range metadata.ValueFromIncomingContext(ctx, field) {
-			if strings.HasPrefix(strings.TrimPrefix(token, "Bearer "), ".") {
-				return true
-			}
+// screenToken rejects the simple tokens, of the form RANDOM.INDEX, that etcd mishandles:
+//
+//   - One without its random part. During a rollout between the two kinds of token, a login at a member with JWT makes
+//     the other members accept ".INDEX".
+//   - One with a raft index that the cluster has not reached, because it is forged or older than a restore. etcd would wait
+//     for that index, so the client would never log in again. It would also keep the index in a map that each write scans.
+func (s *Server) screenToken(ctx context.Context) error {
+	random, suffix, hasDot := strings.Cut(tokenOf(ctx), ".")
+	if !hasDot {
+		return nil
+	}
+	if random == "" {
+		return rpctypes.ErrGRPCInvalidAuthToken
+	}
+	if index, err := strconv.ParseUint(suffix, 10, 64); err == nil && index > s.Server.AppliedIndex() && s.Server.AuthStore().IsAuthEnabled() {
+		if s.Server.LinearizableReadNotify(ctx) != nil { // This member may only be behind.
+			return rpctypes.ErrGRPCTimeout
+		}
+		if index > s.Server.AppliedIndex() {
+			return rpctypes.ErrGRPCInvalidAuthToken
 		}
 	}
-	return false
+	return nil
+}
+
+// tokenOf returns the token that etcd uses for a request, or "".
+func tokenOf(ctx context.Context) string {
+	for _, field := range []string{rpctypes.TokenFieldNameGRPC, rpctypes.TokenFieldNameSwagger} {
+		if tokens := metadata.ValueFromIncomingContext(ctx, field); len(tokens) > 0 {
+			return strings.TrimPrefix(tokens[0], "Bearer ")
+		}
+	}
+	return ""
 }

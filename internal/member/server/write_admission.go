@@ -6,6 +6,7 @@ import (
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 	"google.golang.org/grpc"
@@ -24,6 +25,8 @@ const (
 	maxSmallPutBytes = 4 << 10
 	// maxSmallRequestBytes applies to requests that store no key. It admits a transaction that deletes many keys.
 	maxSmallRequestBytes = 64 << 10
+	// maxAuthNameBytes is the longest key of etcd's database. Each member exits when it applies a user or role with a longer name.
+	maxAuthNameBytes = 32 << 10
 
 	// maxInFlightBytes limits the large writes that have passed the check and are not on the disk yet. Others wait.
 	maxInFlightBytes = 8 << 20
@@ -66,6 +69,18 @@ func isPut(op *pb.RequestOp) bool {
 	return op.GetRequestPut() != nil || hasOperation(op.GetRequestTxn(), isPut)
 }
 
+// newAuthName returns the name of the user or role that a request creates, or "".
+func newAuthName(request any) string {
+	switch r := request.(type) {
+	case *pb.AuthUserAddRequest:
+		return r.GetName()
+	case *pb.AuthRoleAddRequest:
+		return r.GetName()
+	default:
+		return ""
+	}
+}
+
 func encodedSize(request any) int {
 	switch r := request.(type) {
 	case proto.Message:
@@ -80,6 +95,8 @@ func encodedSize(request any) int {
 // admitRequest serves a request if the volumes have room for it. Reads and small writes take no lock and no system call.
 func (s *Server) admitRequest(ctx context.Context, request any, next grpc.UnaryHandler) (any, error) {
 	switch p := describeProposal(request); {
+	case len(newAuthName(request)) > maxAuthNameBytes:
+		return nil, rpctypes.ErrGRPCRequestTooLarge
 	case p.storesKey && s.Space().IsFull():
 		return nil, newVolumeError(s.config.Name, "all puts")
 	case p.isLarge():

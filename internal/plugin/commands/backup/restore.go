@@ -132,6 +132,9 @@ func restoreIntoNewCluster(
 	}
 	description := fmt.Sprintf("A new cluster %s will be created from EtcdBackup %s. It gets the size and settings of %s, which is not changed.",
 		target.Name, options.backupSummary, c.Name)
+	if c.Spec.Auth.IsEnabled() {
+		description += fmt.Sprintf(" EtcdUsers are not copied: create new ones with clusterName: %s.", target.Name)
+	}
 	if proceed, err := sess.Confirm(ctx, confirmation, description); !proceed {
 		return err
 	}
