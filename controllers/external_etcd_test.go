@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -72,4 +73,43 @@ func TestExternalSchedule(t *testing.T) {
 	}
 	remove(t, s.schedule)
 	wantHealthy(-1)
+}
+
+// TestRestoredControlPlaneKeepsItsBackup resumes a backup whose Job was running two days ago. It completes with its
+// original time. If such a backup fails nevertheless, retention leaves its data in the store.
+func TestRestoredControlPlaneKeepsItsBackup(t *testing.T) {
+	t.Parallel()
+	const endpoint = "https://10.0.0.1:2379"
+	s := newScheduleFixture(t, func(o *v1alpha1.EtcdBackupSchedule) {
+		o.Spec.ClusterName, o.Spec.Retention = "", &v1alpha1.BackupRetention{KeepLast: 1, KeepFailed: 1}
+		o.Spec.Template.DeletionPolicy = v1alpha1.DeletionDelete
+		o.Spec.External = &v1alpha1.ExternalEtcd{Endpoints: []string{endpoint}, SecretName: "kube", VerifyWith: "3.6"}
+	})
+	create(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "kube"}, StringData: map[string]string{"endpoints": endpoint}})
+	s.settleSchedule()
+	name := schedule.Name("often", s.advanceToNextRun())
+	s.settleSchedule()
+	backup := s.backupFixtureFor(name)
+	storedAs := builders.BackupName(backup.settleBackup())
+	job := getAs[batchv1.Job](t, keyIn(s.cluster, builders.SaveJobName(name)))
+	job.Status.StartTime = new(metav1.NewTime(time.Now().Add(-48 * time.Hour)))
+	for _, c := range []batchv1.JobConditionType{batchv1.JobFailureTarget, batchv1.JobFailed} {
+		job.Status.Conditions = append(job.Status.Conditions, batchv1.JobCondition{Type: c, Status: corev1.ConditionTrue, Reason: batchv1.JobReasonDeadlineExceeded})
+	}
+	updateStatus(t, job)
+
+	backup.wantBackupCondition(v1alpha1.ConditionFailed, metav1.ConditionFalse, "FindingData", storedAs)
+	find := backup.wantJobArg(builders.FindJobName(name), "--backup="+storedAs)
+	if !slices.Contains(find.Env, corev1.EnvVar{Name: "JOB_UID", Value: string(job.UID)}) {
+		t.Errorf("the Job cannot check the signature: %v", find.Env)
+	}
+	result := successfulResult()
+	result.Manifest.CreatedAt = job.Status.StartTime.Time
+	backup.finishJob(builders.FindJobName(name), true, result)
+	if at := backup.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "").Status.CompletedAt; time.Since(at.Time) < time.Hour {
+		t.Errorf("the old backup counts as completed at %s", at)
+	}
+
+	s.runBackup(false)
+	s.wantBackups(name, s.runBackup(false))
 }

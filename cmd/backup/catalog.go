@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/ed25519"
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -10,8 +11,17 @@ import (
 )
 
 func runFind(ctx context.Context, o *options, result *backupformat.Result) error {
+	ref := backupformat.ParseReference(o.reference)
+	trust := job.Trust{SHA256: ref.SHA256, Encrypted: o.selector.Encrypted}
+	signer, err := o.loadSigningKey()
+	if err != nil {
+		return err
+	}
+	if signer != nil {
+		trust.SignedBy = signer.Public().(ed25519.PublicKey)
+	}
 	return o.withStore(ctx, result, func(st *store.Store) error {
-		m, err := job.Find(ctx, st, backupformat.ParseReference(o.reference))
+		m, err := job.Find(ctx, st, ref.Name, trust)
 		if err == nil {
 			result.Manifest = &m
 		}

@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/test/realetcd"
 )
@@ -72,6 +73,7 @@ func TestBackupControlPlane(t *testing.T) {
 		must(t, err)
 		return version
 	}
+	t.Setenv("JOB_UID", "save-job")
 	var lastVersion int
 	withAPIServer(t, member, func(secrets typedcorev1.SecretInterface) {
 		create(secrets, "before")
@@ -79,6 +81,14 @@ func TestBackupControlPlane(t *testing.T) {
 		lastVersion = create(secrets, "after")
 	})
 	member.Close()
+
+	// The restored EtcdBackup accepts the manifest of its own Job, and no other.
+	find := strings.Fields(mounts.Replace(strings.Join(resource.FindJob(b, resource.JobInputs{}).Spec.Template.Spec.Containers[0].Args, " ")))
+	runCommand(t, 0, find...)
+	t.Setenv("JOB_UID", "another-job")
+	if r := runCommand(t, backupformat.ExitRefused, find...); r.Reason != backupformat.NotTrusted {
+		t.Errorf("the result is %+v", r)
+	}
 
 	snapshot := t.TempDir() + "/snapshot.db"
 	runCommand(t, 0, "fetch", "--store=file://"+volume, "--namespace=prod", "--cluster=external.control-plane", "--age="+keys, "--encrypted", "--to="+snapshot)

@@ -69,7 +69,9 @@ func parseFlags(command string, args []string, usage io.Writer) (*options, error
 		flags.StringVar(&o.listenAddress, "listen", "127.0.0.1:"+transfer.Port, "address to listen on; the connection is not encrypted")
 		flags.StringVar(&o.tokenHash, "token-hash", "", "SHA-256 of the token that the receiver must present")
 	case "find":
-		flags.StringVar(&o.reference, "backup", "", "the backup to look for, as NAME@sha256:CHECKSUM")
+		flags.StringVar(&o.reference, "backup", "", "the backup to look for, as NAME or NAME@sha256:CHECKSUM")
+		flags.StringVar(&o.signingDir, "signing", "", "directory with private-key, the key that must have signed the manifest")
+		flags.BoolVar(&o.selector.Encrypted, "encrypted", false, "refuse a backup that is not encrypted")
 	case "catalog":
 		flags.StringVar((*string)(&o.series), "dir", "", "list only the backups in this directory, such as prod/demo/")
 	case "delete":

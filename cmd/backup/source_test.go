@@ -54,6 +54,10 @@ func TestExternalEtcd(t *testing.T) {
 	byName := func(url string) string { return strings.Replace(url, "127.0.0.1", "localhost", 1) }
 	twice := plain.ClientURL + "," + byName(plain.ClientURL)
 	certs["endpoints"] += "\n" + plain.ClientURL + " " + byName(secure.ClientURL)
+	fromTerminal := data{}
+	for key, value := range certs {
+		fromTerminal[key] = strings.TrimSuffix(strings.ReplaceAll(value, "\n", "\r\n"), "\n")
+	}
 	for name, c := range map[string]struct {
 		endpoints string
 		secret    data
@@ -61,6 +65,7 @@ func TestExternalEtcd(t *testing.T) {
 		message   string
 	}{
 		"certificate":       {secure.ClientURL, certs, "", ""},
+		"from a terminal":   {secure.ClientURL, fromTerminal, "", ""},
 		"password":          {guarded, login("root", realetcd.Password+"\n"), "", ""},
 		"one member, twice": {twice, data{"endpoints": twice}, "", ""},
 		"not allowed":       {twice, certs, backupformat.SourceRefused, "does not list http://localhost"},

@@ -3,6 +3,7 @@
 package external
 
 import (
+	"bytes"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -38,6 +39,9 @@ func (s Secret) Check(endpoints []string) error {
 
 func (s Secret) has(key string) bool { return len(s[key]) > 0 }
 
+// value drops final line ends. A shell's $(...) around a terminal's output leaves a lone CR, which is invalid in PEM.
+func (s Secret) value(key string) []byte { return bytes.TrimRight(s[key], "\r\n") }
+
 // Target returns the settings for a connection to the endpoints, if the Secret allows them.
 func (s Secret) Target(endpoints []string) (etcdclient.Target, error) {
 	if err := s.Check(endpoints); err != nil {
@@ -45,18 +49,17 @@ func (s Secret) Target(endpoints []string) (etcdclient.Target, error) {
 	}
 	config := &tls.Config{MinVersion: tls.VersionTLS12} // etcd's client ignores it for an http:// endpoint.
 	if s.has("ca.crt") {
-		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(s["ca.crt"]) {
+		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(s.value("ca.crt")) {
 			return etcdclient.Target{}, errors.New("ca.crt contains no certificate")
 		}
 	}
 	if s.has("tls.crt") {
-		pair, err := tls.X509KeyPair(s["tls.crt"], s["tls.key"])
+		pair, err := tls.X509KeyPair(s.value("tls.crt"), s.value("tls.key"))
 		if err != nil {
 			return etcdclient.Target{}, fmt.Errorf("tls.crt and tls.key: %w", err)
 		}
 		// By default, Go withholds a certificate of another CA, and etcd's error would say that there is none.
 		config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &pair, nil }
 	}
-	line := func(key string) string { return strings.TrimRight(string(s[key]), "\r\n") }
-	return etcdclient.Target{Endpoints: endpoints, TLS: config, Username: line("username"), Password: line("password")}, nil
+	return etcdclient.Target{Endpoints: endpoints, TLS: config, Username: string(s.value("username")), Password: string(s.value("password"))}, nil
 }

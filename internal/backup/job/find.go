@@ -8,17 +8,17 @@ import (
 	"github.com/quorate/quorate/internal/backup/store"
 )
 
-// Find returns the manifest of a backup if it has the referenced checksum, and its data has the right size. It neither
+// Find returns the manifest of a backup if it is trusted, and its data has the right size. It neither
 // reads the data nor writes. The reason is NoBackup only if the store answers.
-func Find(ctx context.Context, st Store, ref backupformat.Reference) (backupformat.Manifest, error) {
+func Find(ctx context.Context, st Store, name string, trust Trust) (backupformat.Manifest, error) {
 	if err := st.Check(ctx); err != nil {
 		return backupformat.Manifest{}, err
 	}
-	m, err := ReadManifest(ctx, st, ref.Name)
+	m, err := ReadManifest(ctx, st, name)
 	if err != nil {
 		return m, err
 	}
-	if err := (Trust{SHA256: ref.SHA256}).checkTrusted(st, m); err != nil {
+	if err := trust.checkTrusted(st, m); err != nil {
 		return m, err
 	}
 	data, err := st.Stat(ctx, m.DataKey())

@@ -10,7 +10,7 @@ func TestFindReferencedBackup(t *testing.T) {
 	st := newStore(t)
 	m := mustSave(t, newThreeMemberCluster(), st, newSaveOptions("prod/demo/first.u1")).Manifest
 	find := func(name, sum string) error {
-		_, err := Find(t.Context(), st, backupformat.Reference{Name: name, SHA256: sum})
+		_, err := Find(t.Context(), st, name, Trust{SHA256: sum})
 		return err
 	}
 	must(t, find(m.Name, m.Plain.SHA256))

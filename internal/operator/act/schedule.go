@@ -63,7 +63,7 @@ func (a *Actor) DoScheduleAction(ctx context.Context, s *ScheduleScope, d series
 // the object if the data is retained or if the template is outdated. Such a backup has no data, and its delete Job
 // would not start either.
 func (a *Actor) deleteBackup(ctx context.Context, b *v1alpha1.EtcdBackup, reason series.Reason) error {
-	if b.Spec.DeletionPolicy != v1alpha1.DeletionDelete || reason == series.ReasonTemplateChanged {
+	if resource.RetainsData(b) || reason == series.ReasonTemplateChanged {
 		return a.Client.Delete(ctx, b, preconditionsFor(b))
 	}
 	annotated := b.DeepCopy()

@@ -14,7 +14,7 @@ const (
 	None Action = ""
 	// Start creates the Job that saves the backup.
 	Start Action = "Start"
-	// Find creates the Job that looks for an inherited backup in the store.
+	// Find creates the Job that looks for the backup in the store.
 	Find Action = "Find"
 	// Stop deletes the Job that saves the backup.
 	Stop Action = "Stop"
@@ -35,7 +35,7 @@ const (
 	// ReasonNameReused: the backup is stored and verified, and is new. The store also has a backup from another EtcdBackup of this name.
 	// Next: None. To use the other backup, find it with kubectl quorate backups.
 	ReasonNameReused Reason = "NameReused"
-	// ReasonFinding: the EtcdBackup was restored or copied, and Quorate looks for its data in the store.
+	// ReasonFinding: the EtcdBackup was restored or copied, or the result of its Job is unknown. Quorate looks for its data in the store.
 	// Next: Wait. If the store cannot be read, follow the advice in the message.
 	ReasonFinding Reason = "FindingData"
 	// ReasonNotInherited: the EtcdBackup was restored or copied, but the backup that it stands for is incomplete, missing or changed.

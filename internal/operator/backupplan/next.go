@@ -37,8 +37,11 @@ func Next(o Observation) Decision {
 func (o Observation) planSave() Decision {
 	switch o.SaveJob.State {
 	case JobSucceeded:
-		return o.reportSucceededJob()
+		return o.reportSucceededJob(o.SaveJob.Result)
 	case JobFailed:
+		if o.LateFindJob != nil {
+			return o.planLateFind(*o.LateFindJob)
+		}
 		return o.reportFailedJob()
 	case JobRunning:
 		return o.reportRunningJob()
@@ -107,8 +110,24 @@ func (o Observation) reportRunningJob() Decision {
 	return d
 }
 
-func (o Observation) reportSucceededJob() Decision {
-	r := o.SaveJob.Result
+// planLateFind lets the store decide the outcome. After a restore of the control plane, Kubernetes fails a Job for its
+// deadline although it had succeeded. Every backup of the control plane contains its own Job in that state.
+func (o Observation) planLateFind(job Job) Decision {
+	d := Decision{Reason: ReasonFinding, Message: fmt.Sprintf("The result of the backup's Job is unknown. A Job looks for the backup at %s.", o.Location)}
+	switch job.State {
+	case JobSucceeded:
+		return o.reportSucceededJob(job.Result)
+	case JobFailed:
+		return o.reportFailedJob()
+	case JobRunning:
+		d.Warn, d.Message = job.PodProblem != "", d.Message+describePodProblem(job)
+	default:
+		d.Action = Find
+	}
+	return d
+}
+
+func (o Observation) reportSucceededJob(r *backupformat.Result) Decision {
 	if r == nil || r.Manifest == nil {
 		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonFailed,
 			Message: fmt.Sprintf("The Job succeeded but reported no result, so it is not known whether %s is complete. "+

@@ -62,6 +62,10 @@ func (o *Observation) applyInput(key, value string) (err error) {
 		o.Inherited.FindJob.Result = &backupformat.Result{Reason: backupformat.Reason(reason), Message: message}
 	case "found":
 		ensureResult(&o.Inherited.FindJob).Manifest = &backupformat.Manifest{Revision: 2, CreatedAt: time.Date(2026, 11, 28, 3, 0, 0, 0, time.UTC)}
+	case "late-find":
+		o.LateFindJob = &Job{State: JobState(value)}
+	case "late-found":
+		o.LateFindJob = &Job{State: JobSucceeded, Result: &backupformat.Result{Manifest: &backupformat.Manifest{Revision: 42}}}
 	case "name-reused":
 		ensureResult(&o.SaveJob).NameReused = true
 	case "too-late":

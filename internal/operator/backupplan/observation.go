@@ -36,6 +36,8 @@ type Observation struct {
 	StoreVolumeOwner string
 	// SaveJob writes the backup to the store. EraseJob deletes it from the store.
 	SaveJob, EraseJob Job
+	// LateFindJob looks for the backup in the store. It is nil unless the deadline of SaveJob passed unobserved.
+	LateFindJob *Job
 	// Scheduled is true if the name states the time of a scheduled run. TooLate is true if that time is long past.
 	Scheduled, TooLate bool
 	// Inherited is nil unless the EtcdBackup stands for a backup that another object has made.

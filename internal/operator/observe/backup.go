@@ -73,10 +73,22 @@ func (o *Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*
 	if err := o.observeBackupOrigin(ctx, b, res); err != nil {
 		return nil, err
 	}
+	if res.Observation.LateFindJob, err = o.observeLateFindJob(ctx, b, res); err != nil {
+		return nil, err
+	}
 	if deleteData == backupplan.DeleteDataRequested && eraseStatus.State == backupplan.JobAbsent {
 		res.Observation.NeededBy, err = o.findDependentRestore(ctx, b)
 	}
 	return res, err
+}
+
+// observeLateFindJob returns nil unless the backup is still unfinished well after the deadline that failed its Job.
+func (o *Observer) observeLateFindJob(ctx context.Context, b *v1alpha1.EtcdBackup, res *BackupResult) (*backupplan.Job, error) {
+	if obs := res.Observation; obs.Outcome != "" || obs.SaveJob.FailureReason != batchv1.JobReasonDeadlineExceeded || !isPastDeadline(res.SaveJob, o.Now()) {
+		return nil, nil
+	}
+	_, job, err := o.observeJob(ctx, b, resource.FindJobName(b.Name))
+	return &job, err
 }
 
 // findReplacingRestore returns the name of a restore that started after b was created and has replaced the cluster's

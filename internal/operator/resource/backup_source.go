@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -76,6 +77,13 @@ func (s BackupSource) mountCredentials(c *corev1.Container) []corev1.Volume {
 		return nil
 	}
 	return mountReadOnly(c, mountEtcd, *s.credentials)
+}
+
+// RetainsData reports whether retention deletes only the EtcdBackup. A failed backup of an external etcd may be complete
+// in the store, and be the one from which this control plane was restored. The store check removes incomplete data.
+func RetainsData(b *v1alpha1.EtcdBackup) bool {
+	failed := meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionFailed)
+	return b.Spec.DeletionPolicy != v1alpha1.DeletionDelete || failed && b.Spec.External != nil
 }
 
 // DrillSource returns the cluster whose settings a drill of the backup copies. That is c, unless the schedule backs up

@@ -2,6 +2,7 @@ package resource
 
 import (
 	"path"
+	"strconv"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -41,15 +42,23 @@ func StoredAs(b *v1alpha1.EtcdBackup) string {
 	return backupformat.Reference{Name: BackupName(b), SHA256: b.Status.SHA256}.String()
 }
 
-// FindJobName returns the name of the Job that looks for an inherited backup.
+// FindJobName returns the name of the Job that looks for a backup in the store.
 func FindJobName(backup string) string { return backup + "-find" }
 
-// FindJob builds the Job that reads the manifest of an inherited backup.
+// FindJob builds the Job that reads the manifest of a backup. An inherited one must have the recorded checksum. The
+// EtcdBackup's own has none yet, so it must have the signature of the save Job.
 func FindJob(b *v1alpha1.EtcdBackup, in JobInputs) *batchv1.Job {
-	ref, _ := InheritedBackup(b)
+	ref, inherited := InheritedBackup(b)
+	if !inherited {
+		ref = backupformat.Reference{Name: BackupName(b)}
+	}
 	args := []string{"find", "--backup=" + ref.String(), "--timeout=" + findInterval.String()}
 	pod := backuppod.NewSpec(b.Spec.Store)
 	pod.Containers = []corev1.Container{newBackupContainer(b, "find", in.BackupImage, append(args, backuppod.AccessArgs(b.Spec.Store)...)...)}
+	if find := &pod.Containers[0]; !inherited {
+		find.Args = append(find.Args, "--encrypted="+strconv.FormatBool(b.Spec.Encryption != nil))
+		pod.Volumes = append(pod.Volumes, configureSigning(b, find)...)
+	}
 	job := newBackupJob(b, FindJobName(b.Name), pod, in)
 	job.Spec.ActiveDeadlineSeconds, job.Spec.TTLSecondsAfterFinished = new(int64(findInterval.Seconds())), new(int32(findInterval.Seconds()))
 	return job

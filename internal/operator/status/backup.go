@@ -92,7 +92,7 @@ func finishedBackupConditions(conds []metav1.Condition, outcome backupplan.Outco
 func setBackupDetails(s *v1alpha1.EtcdBackupStatus, o backupplan.Observation, d backupplan.Decision, now metav1.Time) {
 	m := d.Manifest
 	s.CompletedAt, s.Duration = &now, m.Duration().Round(1e6).String()
-	if o.Inherited != nil {
+	if o.Inherited != nil || o.LateFindJob != nil {
 		s.StartedAt, s.CompletedAt = timeOrNil(m.CreatedAt), timeOrNil(m.CreatedAt.Add(m.Duration()))
 	}
 	if m.Timeline.ID != 0 {
