@@ -116,3 +116,21 @@ func TestExternalTwins(t *testing.T) {
 	}
 	runCommand(t, 0, append([]string{"read", "--exclude=" + id}, common...)...)
 }
+
+// TestExternalIdleAndCompacted verifies that the manifest has the hash of the history in the snapshot, also if nothing
+// was written since the last compaction. Otherwise every verification by a restore would fail.
+func TestExternalIdleAndCompacted(t *testing.T) {
+	url := realetcd.StartCluster(t, "idle")[0].ClientURL
+	client, err := clientv3.New(clientv3.Config{Endpoints: []string{url}})
+	must(t, err)
+	defer func() { _ = client.Close() }()
+	put, err := client.Put(t.Context(), "key", "value")
+	must(t, err)
+	_, err = client.Compact(t.Context(), put.Header.Revision, clientv3.WithCompactPhysical())
+	must(t, err)
+	result := runCommand(t, 0, "save", "--store=file://"+t.TempDir(), "--name=first", "--namespace=prod", "--cluster=external.idle",
+		"--endpoints="+url, "--external="+mountSecret(t, map[string]string{"endpoints": url}))
+	if hash := result.Manifest.HashKV; hash.CompactRevision != put.Header.Revision {
+		t.Errorf("the hash is %+v, and the history begins at %d", hash, put.Header.Revision)
+	}
+}

@@ -155,6 +155,13 @@ func (r *Reader) HashKV(ctx context.Context, endpoint string, revision int64) (H
 
 func hashKV(ctx context.Context, member *clientv3.Client, endpoint string, revision int64) (HashKV, error) {
 	resp, err := member.HashKV(ctx, endpoint, revision)
+	// For the revision of a compaction, a plain etcd returns a cached hash of the history that it has since deleted. An
+	// idle etcd stays at that revision. Revision 0 means the latest, and bypasses the cache.
+	if err == nil && resp.Header.GetRevision() == revision && resp.CompactRevision < revision && isCompacted(ctx, member, revision-1) {
+		if latest, err := member.HashKV(ctx, endpoint, 0); err == nil && latest.Header.GetRevision() == revision {
+			resp = latest
+		}
+	}
 	switch {
 	case errors.Is(err, rpctypes.ErrFutureRev):
 		err = ErrFutureRevision
@@ -165,6 +172,13 @@ func hashKV(ctx context.Context, member *clientv3.Client, endpoint string, revis
 		return HashKV{}, fmt.Errorf("hash the keys up to revision %d on %s: %w", revision, endpoint, err)
 	}
 	return HashKV{Revision: revision, CompactRevision: resp.CompactRevision, Hash: resp.Hash}, nil
+}
+
+func isCompacted(ctx context.Context, member *clientv3.Client, revision int64) bool {
+	ctx, cancel := context.WithTimeout(ctx, bounds.EtcdReadTimeout)
+	defer cancel()
+	_, err := member.Get(ctx, "any", clientv3.WithRev(revision), clientv3.WithSerializable(), clientv3.WithCountOnly())
+	return errors.Is(err, rpctypes.ErrCompacted)
 }
 
 // Snapshot streams the database of the member at endpoint, followed by its SHA-256. Closing the stream cancels the
