@@ -59,7 +59,7 @@ type EtcdBackupList struct {
 // EtcdBackupSpec specifies what to back up, and where to store it. Fields that determine
 // the stored data are immutable.
 //
-// +kubebuilder:validation:XValidation:rule=`(has(self.clusterName) ? self.clusterName : '') == (has(oldSelf.clusterName) ? oldSelf.clusterName : '') && self.store == oldSelf.store`,message="spec.clusterName and spec.store are immutable, because a backup cannot be moved; create another EtcdBackup"
+// +kubebuilder:validation:XValidation:rule=`(has(self.clusterName) ? self.clusterName : "") == (has(oldSelf.clusterName) ? oldSelf.clusterName : "") && self.store == oldSelf.store`,message="spec.clusterName and spec.store are immutable, because a backup cannot be moved; create another EtcdBackup"
 // +kubebuilder:validation:XValidation:rule=`has(self.encryption) == has(oldSelf.encryption) && (!has(self.encryption) || self.encryption == oldSelf.encryption)`,fieldPath=".encryption",message="spec.encryption is immutable, because the backup was written with it; create another EtcdBackup"
 // +kubebuilder:validation:XValidation:rule=`(has(self.compression) ? self.compression : 'Zstd') == (has(oldSelf.compression) ? oldSelf.compression : 'Zstd') && (has(self.verification) ? self.verification : 'Hash') == (has(oldSelf.verification) ? oldSelf.verification : 'Hash')`,message="spec.compression and spec.verification are immutable, because the backup was written with them; create another EtcdBackup"
 // +kubebuilder:validation:XValidation:rule=`has(self.signing) == has(oldSelf.signing) && (!has(self.signing) || self.signing == oldSelf.signing)`,fieldPath=".signing",message="spec.signing is immutable, because a backup's signature cannot be added, changed or removed; create another EtcdBackup"

@@ -57,7 +57,7 @@ type EtcdBackupScheduleList struct {
 // to keep it. Only one backup runs at a time. Runs that become due meanwhile are combined
 // into one backup, which starts afterwards. Missed runs are also combined into one.
 //
-// +kubebuilder:validation:XValidation:rule=`(has(self.clusterName) ? self.clusterName : '') == (has(oldSelf.clusterName) ? oldSelf.clusterName : '')`,message="spec.clusterName is immutable, because retention counts the backups of one cluster; create another EtcdBackupSchedule"
+// +kubebuilder:validation:XValidation:rule=`(has(self.clusterName) ? self.clusterName : "") == (has(oldSelf.clusterName) ? oldSelf.clusterName : "")`,message="spec.clusterName is immutable, because retention counts the backups of one cluster; create another EtcdBackupSchedule"
 // +kubebuilder:validation:XValidation:rule=`has(self.clusterName) != has(self.external)`,message="set exactly one of spec.clusterName and spec.external"
 // +kubebuilder:validation:XValidation:rule=`!has(self.external) || !has(oldSelf.external) || self.external.secretName == oldSelf.external.secretName`,fieldPath=".external.secretName",message="spec.external.secretName is immutable, because retention counts the backups under this name; create another EtcdBackupSchedule"
 // +kubebuilder:validation:XValidation:rule=`!has(self.external) || has(self.external.verifyWith) || !has(self.template.verification) || self.template.verification != 'Restore'`,fieldPath=".external",message="verification Restore needs spec.external.verifyWith; set it to the minor release of that etcd, such as 3.6"

@@ -1137,8 +1137,8 @@ spec:
             x-kubernetes-validations:
             - message: spec.clusterName and spec.store are immutable, because a backup
                 cannot be moved; create another EtcdBackup
-              rule: '(has(self.clusterName) ? self.clusterName : '''') == (has(oldSelf.clusterName)
-                ? oldSelf.clusterName : '''') && self.store == oldSelf.store'
+              rule: '(has(self.clusterName) ? self.clusterName : "") == (has(oldSelf.clusterName)
+                ? oldSelf.clusterName : "") && self.store == oldSelf.store'
             - fieldPath: .encryption
               message: spec.encryption is immutable, because the backup was written
                 with it; create another EtcdBackup

@@ -1436,8 +1436,8 @@ spec:
             x-kubernetes-validations:
             - message: spec.clusterName is immutable, because retention counts the
                 backups of one cluster; create another EtcdBackupSchedule
-              rule: '(has(self.clusterName) ? self.clusterName : '''') == (has(oldSelf.clusterName)
-                ? oldSelf.clusterName : '''')'
+              rule: '(has(self.clusterName) ? self.clusterName : "") == (has(oldSelf.clusterName)
+                ? oldSelf.clusterName : "")'
             - message: set exactly one of spec.clusterName and spec.external
               rule: has(self.clusterName) != has(self.external)
             - fieldPath: .external.secretName
