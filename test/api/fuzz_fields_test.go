@@ -66,6 +66,9 @@ func (f fuzzField) buildObject(namespace string, rawValue json.RawMessage) (*uns
 		store := map[string]any{"url": "s3://odd"} // The other fields of restore require a store.
 		object["spec"].(map[string]any)["bootstrap"] = map[string]any{"restore": map[string]any{"store": store}}
 	}
+	if strings.HasPrefix(f.path, ".spec.external.") {
+		delete(object["spec"].(map[string]any), "clusterName") // The two exclude each other.
+	}
 	mergeMaps(object, f.wrap(value).(map[string]any))
 	raw, err := json.Marshal(object)
 	if err != nil {
@@ -165,6 +168,9 @@ func typicalValuesFor(s apiextensionsv1.JSONSchemaProps) []json.RawMessage {
 		return rawJSON(`1`, `3`, `10`, `100`, `65535`)
 	case s.Type == "boolean":
 		return rawJSON(`true`, `false`)
+	case s.MinItems != nil:
+		oneItem, _ := json.Marshal([]any{placeholderValue(*s.Items.Schema)}) // Placeholders are always valid JSON.
+		return rawJSON(string(oneItem), `["https://odd:2379"]`)
 	}
 	return rawJSON(`[]`)
 }
