@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -28,16 +27,7 @@ import (
 type EtcdClusterReconciler struct {
 	Operator
 
-	// lastWritten holds the result of the last write to each cluster, which the cache may not have yet.
-	lastWritten writeCache
-	// rejections holds the actions that the API server has recently rejected.
-	rejections rejectionTracker
-	// progress holds the progressTracker of each cluster, by namespace and name.
-	progress sync.Map
-	// histories holds the clusterHistory of each cluster, by namespace and name.
-	histories sync.Map
-	// reported holds the last Event for each cluster of another operator, by namespace and name.
-	reported sync.Map
+	clusters clusterStates
 }
 
 // Reconcile observes one EtcdCluster, performs at most one action, and updates the status. A longer operation, such as
@@ -51,7 +41,7 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 		}
 		return ctrl.Result{}, fmt.Errorf("read EtcdCluster: %w", err)
 	}
-	cluster = r.lastWritten.newestVersion(cluster)
+	cluster = r.clusters.of(cluster).lastWritten.newestVersion(cluster)
 
 	planned, err := r.observeAndPlan(ctx, r.Observer, cluster)
 	if err != nil {
@@ -59,10 +49,7 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	}
 	switch planned.decision.Reason {
 	case reason.OtherOperator:
-		r.Observer.Forget(req.NamespacedName)
-		r.progress.Delete(req.NamespacedName)
-		deleteClusterMetrics(req.NamespacedName)
-		r.reportOtherOperator(cluster, planned.decision)
+		r.leaveToOtherOperator(cluster, planned.decision)
 		return ctrl.Result{}, nil
 	case reason.Deleting:
 		return ctrl.Result{}, nil
@@ -95,7 +82,7 @@ func (r *EtcdClusterReconciler) executePlan(ctx context.Context, planned *cluste
 		}
 		actionErr = progress.checkEffect(planned.decision, r.Observer.Now())
 	}
-	if r.rejections.recordIfDeferrable(planned.cluster, planned.decision.Action, actionErr, r.Observer.Now()) {
+	if r.clusters.of(planned.cluster).rejections.recordIfDeferrable(planned.cluster, planned.decision.Action, actionErr, r.Observer.Now()) {
 		return ctrl.Result{RequeueAfter: nextActionDelay}, nil // The next plan skips this action, and a condition reports the rejection.
 	}
 	delay := requeueAfter(planned.decision, planned.observed, r.Observer.Now())
@@ -132,7 +119,7 @@ func (r *EtcdClusterReconciler) performAction(ctx context.Context, cluster *v1al
 		RestoreFrom: observed.RestoreFrom, Restore: observed.Restore, VolumeSize: observed.VolumeSize,
 	}
 	err := r.Actor.Do(ctx, scope, decision.Action)
-	r.lastWritten.store(cluster)
+	r.clusters.of(cluster).lastWritten.store(cluster)
 	if err != nil {
 		return err
 	}
@@ -141,13 +128,9 @@ func (r *EtcdClusterReconciler) performAction(ctx context.Context, cluster *v1al
 	return nil
 }
 
-// forgetCluster drops the in-memory state, the connections and the metrics of a deleted cluster.
+// forgetCluster drops the in-memory state, the connections and the metrics of a cluster.
 func (r *EtcdClusterReconciler) forgetCluster(name client.ObjectKey) {
-	r.lastWritten.forget(name)
-	r.rejections.forget(name)
-	r.progress.Delete(name)
-	r.histories.Delete(name)
-	r.reported.Delete(name)
+	r.clusters.forget(name)
 	r.Observer.Forget(name)
 	deleteClusterMetrics(name)
 }

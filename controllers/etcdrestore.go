@@ -26,12 +26,12 @@ import (
 // cluster is changed by one action at a time.
 type EtcdRestoreReconciler struct {
 	Operator
-	rejections *rejectionTracker
+	clusters *clusterStates
 }
 
 // NewRestoreReconciler returns the reconciler that reports the progress of the restores that r performs.
 func (r *EtcdClusterReconciler) NewRestoreReconciler() *EtcdRestoreReconciler {
-	return &EtcdRestoreReconciler{Operator: r.Operator, rejections: &r.rejections}
+	return &EtcdRestoreReconciler{Operator: r.Operator, clusters: &r.clusters}
 }
 
 // Reconcile updates the status of one EtcdRestore.
@@ -90,7 +90,9 @@ func (r *EtcdRestoreReconciler) observeProgress(
 	if err != nil {
 		return plan.RestoreStatus{}, 0, fmt.Errorf("observe: %w", err)
 	}
-	observed.Observation.RejectedActions = r.rejections.activeRejections(cluster, r.Observer.Now())
+	if kept := r.clusters.find(client.ObjectKeyFromObject(cluster)); kept != nil {
+		observed.Observation.RejectedActions = kept.rejections.activeRejections(cluster, r.Observer.Now())
+	}
 	if restore.Spec.DryRun {
 		if err := r.Observer.ObserveDryRun(ctx, cluster, restore, observed); err != nil {
 			return plan.RestoreStatus{}, 0, err

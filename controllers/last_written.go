@@ -1,25 +1,17 @@
 package controllers
 
 import (
-	"sync"
 	"time"
 
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// writeCache holds the last written version of each EtcdCluster, so that a reconcile does not use stale data while the
+// writeCache holds the last written version of an EtcdCluster, so that a reconcile does not use stale data while the
 // informer cache catches up. It only avoids conflicts. Safety does not depend on it.
 type writeCache struct {
-	mu      sync.Mutex
-	objects map[types.NamespacedName]writeCacheEntry
-}
-
-type writeCacheEntry struct {
-	*v1alpha1.EtcdCluster
+	written   *v1alpha1.EtcdCluster
 	writtenAt time.Time
 }
 
@@ -29,31 +21,16 @@ const maxCacheLag = 10 * time.Second
 
 // newestVersion returns the cached object or the last written one, whichever is newer.
 func (w *writeCache) newestVersion(cached *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	entry, ok := w.objects[client.ObjectKeyFromObject(cached)]
-	if !ok || entry.UID != cached.UID || time.Since(entry.writtenAt) >= maxCacheLag {
-		return cached
+	if w.written != nil && time.Since(w.writtenAt) < maxCacheLag {
+		if order, err := resourceversion.CompareResourceVersion(w.written.ResourceVersion, cached.ResourceVersion); err == nil && order > 0 {
+			return w.written.DeepCopy()
+		}
 	}
-	if order, err := resourceversion.CompareResourceVersion(entry.ResourceVersion, cached.ResourceVersion); err == nil && order > 0 {
-		return entry.DeepCopy()
-	}
+	w.written = nil // The copy is no longer needed.
 	return cached
 }
 
 // store saves a copy of the object that a write returned.
 func (w *writeCache) store(written *v1alpha1.EtcdCluster) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.objects == nil {
-		w.objects = map[types.NamespacedName]writeCacheEntry{}
-	}
-	w.objects[client.ObjectKeyFromObject(written)] = writeCacheEntry{written.DeepCopy(), time.Now()}
-}
-
-// forget drops the entry of a cluster.
-func (w *writeCache) forget(name types.NamespacedName) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	delete(w.objects, name)
+	w.written, w.writtenAt = written.DeepCopy(), time.Now()
 }

@@ -25,8 +25,10 @@ func (r *EtcdClusterReconciler) observeAndPlan(ctx context.Context, observer *ob
 	if err != nil {
 		return nil, fmt.Errorf("observe: %w", err)
 	}
-	observed.Observation.RejectedActions = r.rejections.activeRejections(cluster, observer.Now())
-	observed.Observation.Record.Rewind = r.trackHistory(cluster, &observed.Observation)
+	kept := r.clusters.of(cluster)
+	observed.Observation.RejectedActions = kept.rejections.activeRejections(cluster, observer.Now())
+	kept.history = kept.history.With(&observed.Observation)
+	observed.Observation.Record.Rewind = kept.history.Rewind
 	return &clusterPlan{cluster, observed, plan.Next(observed.Desired, observed.Observation)}, nil
 }
 

@@ -8,8 +8,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -29,7 +27,6 @@ const (
 
 // progressTracker notices that a cluster does not advance. Only the reconcile of that cluster uses it.
 type progressTracker struct {
-	uid        types.UID
 	generation int64
 	// positions are the hashes of the latest distinct values of plan.Progress.Position. Returning to one of them is no
 	// progress, so that a flapping member or a cycle of actions counts as stalled.
@@ -44,11 +41,9 @@ type progressTracker struct {
 
 // progressTrackerOf returns the tracker for the current spec of a cluster.
 func (r *EtcdClusterReconciler) progressTrackerOf(c *v1alpha1.EtcdCluster) *progressTracker {
-	stored, _ := r.progress.Load(client.ObjectKeyFromObject(c))
-	t, ok := stored.(*progressTracker)
-	if !ok || t.uid != c.UID || t.generation != c.Generation {
-		t = &progressTracker{uid: c.UID, generation: c.Generation}
-		r.progress.Store(client.ObjectKeyFromObject(c), t)
+	t := &r.clusters.of(c).progress
+	if t.generation != c.Generation {
+		*t = progressTracker{generation: c.Generation}
 	}
 	return t
 }

@@ -59,7 +59,7 @@ func (r *EtcdClusterReconciler) updateStatus(
 		return fmt.Errorf("read the status that was applied: %w", err)
 	}
 	*cluster = *updated
-	r.lastWritten.store(cluster)
+	r.clusters.of(cluster).lastWritten.store(cluster)
 	return nil
 }
 
@@ -129,14 +129,16 @@ func (r *EtcdClusterReconciler) reportCondition(cluster *v1alpha1.EtcdCluster, r
 	r.recordEvent(cluster, related, warn, c.Reason, action, c.Message)
 }
 
-// reportOtherOperator emits an Event, once for each cause, stating that another operator manages the cluster. It does
-// not write to the EtcdCluster.
-func (r *EtcdClusterReconciler) reportOtherOperator(cluster *v1alpha1.EtcdCluster, decision plan.Decision) {
-	eventKey := string(cluster.UID) + decision.Message
-	if previous, ok := r.reported.Swap(client.ObjectKeyFromObject(cluster), eventKey); ok && previous == eventKey {
-		return
+// leaveToOtherOperator forgets a cluster that another operator manages, and states that in an Event, once for each
+// cause. It does not write to the EtcdCluster.
+func (r *EtcdClusterReconciler) leaveToOtherOperator(cluster *v1alpha1.EtcdCluster, decision plan.Decision) {
+	previous := r.clusters.of(cluster)
+	r.forgetCluster(client.ObjectKeyFromObject(cluster))
+	kept := r.clusters.of(cluster)
+	kept.otherOperatorMessage, kept.lastWritten = decision.Message, previous.lastWritten // The cache may not show the handover yet.
+	if previous.otherOperatorMessage != decision.Message {
+		r.recordEvent(cluster, nil, false, string(decision.Reason), "StandBack", decision.Message)
 	}
-	r.recordEvent(cluster, nil, false, string(decision.Reason), "StandBack", decision.Message)
 }
 
 // actionTargetPod returns the pod of the action's member. It returns nil unless the action targets exactly one member

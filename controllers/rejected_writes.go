@@ -8,8 +8,6 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/bounds"
@@ -22,8 +20,8 @@ import (
 // rejectionTracker records actions that the API server has rejected for a lasting reason, such as a PVC that exceeds a
 // ResourceQuota. The planner skips these actions, so that they do not block other work.
 type rejectionTracker struct {
-	mu        sync.Mutex
-	byCluster map[types.NamespacedName]map[string]rejectedAction
+	mu    sync.Mutex
+	byKey map[string]rejectedAction
 }
 
 type rejectedAction struct {
@@ -75,18 +73,14 @@ func (r *rejectionTracker) recordIfDeferrable(c *v1alpha1.EtcdCluster, attempted
 	if len(keys) == 0 {
 		return false
 	}
-	cluster := client.ObjectKeyFromObject(c)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.byCluster == nil {
-		r.byCluster = map[types.NamespacedName]map[string]rejectedAction{}
-	}
-	if r.byCluster[cluster] == nil {
-		r.byCluster[cluster] = map[string]rejectedAction{}
+	if r.byKey == nil {
+		r.byKey = map[string]rejectedAction{}
 	}
 	for _, key := range keys {
-		if _, known := r.byCluster[cluster][key]; !known {
-			r.byCluster[cluster][key], isNew = rejectedAction{classifyActionError(err), now.Add(rejectionRetryDelay), c.Generation}, true
+		if _, known := r.byKey[key]; !known {
+			r.byKey[key], isNew = rejectedAction{classifyActionError(err), now.Add(rejectionRetryDelay), c.Generation}, true
 		}
 	}
 	return isNew
@@ -95,26 +89,17 @@ func (r *rejectionTracker) recordIfDeferrable(c *v1alpha1.EtcdCluster, attempted
 // activeRejections returns a cluster's rejections by action name, or nil. It drops those that have expired or belong
 // to an older spec.
 func (r *rejectionTracker) activeRejections(c *v1alpha1.EtcdCluster, now time.Time) map[string]state.Failure {
-	cluster := client.ObjectKeyFromObject(c)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	maps.DeleteFunc(r.byCluster[cluster], func(_ string, entry rejectedAction) bool {
+	maps.DeleteFunc(r.byKey, func(_ string, entry rejectedAction) bool {
 		return !now.Before(entry.retryAt) || entry.generation < c.Generation
 	})
-	if len(r.byCluster[cluster]) == 0 {
-		delete(r.byCluster, cluster)
+	if len(r.byKey) == 0 {
 		return nil
 	}
 	failures := map[string]state.Failure{}
-	for name, entry := range r.byCluster[cluster] {
+	for name, entry := range r.byKey {
 		failures[name] = entry.failure
 	}
 	return failures
-}
-
-// forget drops the rejections of a cluster.
-func (r *rejectionTracker) forget(cluster types.NamespacedName) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	delete(r.byCluster, cluster)
 }

@@ -1,0 +1,71 @@
+package controllers
+
+import (
+	"iter"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+)
+
+// clusterState is everything that the controller keeps in memory for one EtcdCluster. The zero value of each field is
+// valid, and is what a restarted operator has.
+//
+// The work queue never runs two reconciles of one cluster at once, so the reconcile needs no lock. A field that another
+// goroutine uses must be safe for concurrent use.
+type clusterState struct {
+	uid types.UID
+
+	// lastWritten holds the result of the last write, which the cache may not have yet.
+	lastWritten writeCache
+
+	// rejections holds the actions that the API server has recently rejected. It is safe for concurrent use.
+	rejections rejectionTracker
+
+	// progress notices that the cluster does not advance.
+	progress progressTracker
+
+	// history holds how far the members have come. A rewind stays in it, so neither a failed status write nor a stale
+	// cache loses it.
+	history state.History
+
+	// otherOperatorMessage is the last Event about the cluster while another operator manages it.
+	otherOperatorMessage string
+}
+
+// clusterStates holds the clusterState of each EtcdCluster. It is safe for concurrent use.
+type clusterStates struct {
+	byName sync.Map
+}
+
+// of returns the state of a cluster. It is empty at first, and for a recreated cluster of the same name. Only the
+// reconcile of that cluster may call it, because only that reconcile forgets the state again.
+func (s *clusterStates) of(c *v1alpha1.EtcdCluster) *clusterState {
+	name := client.ObjectKeyFromObject(c)
+	kept := s.find(name)
+	if kept == nil || kept.uid != c.UID {
+		kept = &clusterState{uid: c.UID}
+		s.byName.Store(name, kept)
+	}
+	return kept
+}
+
+// find returns the state of a cluster, or nil if there is none.
+func (s *clusterStates) find(name types.NamespacedName) *clusterState {
+	stored, _ := s.byName.Load(name)
+	kept, _ := stored.(*clusterState)
+	return kept
+}
+
+// all iterates over the states in no particular order.
+func (s *clusterStates) all() iter.Seq2[types.NamespacedName, *clusterState] {
+	return func(yield func(types.NamespacedName, *clusterState) bool) {
+		s.byName.Range(func(name, kept any) bool { return yield(name.(types.NamespacedName), kept.(*clusterState)) })
+	}
+}
+
+// forget drops the state of a cluster.
+func (s *clusterStates) forget(name types.NamespacedName) { s.byName.Delete(name) }
