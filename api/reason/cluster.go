@@ -143,6 +143,9 @@ const (
 	// RollingOut: the spec has changed, and the members restart one by one, the leader last.
 	// Next: Wait. The message shows what the rollout waits for: docs/rollout.md.
 	RollingOut Reason = "RollingOut"
+	// RolloutQueued: the members must restart, and the operator already runs as many rollouts as its limit allows.
+	// Next: Wait, or raise the operator's flag --max-concurrent-rollouts: docs/fleet.md.
+	RolloutQueued Reason = "RolloutQueued"
 	// BadConfig: etcd does not accept the new settings. Members keep running with the old ones.
 	// Next: Correct the field that the message names.
 	BadConfig Reason = "BadConfig"
