@@ -309,8 +309,8 @@ const (
 	MutualTLS Reason = "MutualTLS"
 	// NamespaceTooLarge: the objects in the namespace use more than its share of the operator's memory, so Quorate
 	// reconciles nothing in it.
-	// Next: Delete unneeded objects, or reduce their size: docs/security.md. While the message still names an object,
-	// add any annotation to that object, so that Quorate reads it again.
+	// Next: Raise the operator's memory limit, or delete unneeded objects: docs/fleet.md. While the message still names
+	// an object, add any annotation to that object, so that Quorate reads it again.
 	NamespaceTooLarge Reason = "NamespaceTooLarge"
 	// NoBackup: this cluster has no verified backup.
 	// Next: Apply an EtcdBackupSchedule, or wait for the run that the message names.

@@ -8,6 +8,8 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // +kubebuilder:object:root=true
 // +kubebuilder:resource:path=etcdbackupschedules,singular=etcdbackupschedule,categories=quorate,scope=Namespaced
 // +kubebuilder:subresource:status
+// +kubebuilder:selectablefield:JSONPath=`.spec.clusterName`
+// +kubebuilder:selectablefield:JSONPath=`.spec.external.secretName`
 // +kubebuilder:printcolumn:name=Cluster,type=string,JSONPath=`.spec.clusterName`,description="The EtcdCluster that is backed up."
 // +kubebuilder:printcolumn:name=External,type=string,priority=1,JSONPath=`.spec.external.secretName`,description="The Secret of the external etcd that is backed up."
 // +kubebuilder:printcolumn:name=Schedule,type=string,JSONPath=`.spec.schedule`,description="The schedule, in cron format."

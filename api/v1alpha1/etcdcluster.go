@@ -12,6 +12,7 @@ import (
 // +kubebuilder:object:root=true
 // +kubebuilder:resource:path=etcdclusters,singular=etcdcluster,shortName=etcd,categories=quorate,scope=Namespaced
 // +kubebuilder:subresource:status
+// +kubebuilder:selectablefield:JSONPath=`.status.clusterID`
 // +kubebuilder:subresource:scale:specpath=.spec.replicas,statuspath=.status.replicas,selectorpath=.status.selector
 // +kubebuilder:printcolumn:name=Ready,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`,description="Whether a healthy quorum serves this generation."
 // +kubebuilder:printcolumn:name=Quorum,type=string,JSONPath=`.status.quorum`,description="Healthy voters out of all voters."

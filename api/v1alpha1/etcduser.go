@@ -13,6 +13,7 @@ import (
 // +kubebuilder:object:root=true
 // +kubebuilder:resource:path=etcdusers,singular=etcduser,categories=quorate,scope=Namespaced
 // +kubebuilder:subresource:status
+// +kubebuilder:selectablefield:JSONPath=`.spec.clusterName`
 // +kubebuilder:printcolumn:name=Cluster,type=string,JSONPath=`.spec.clusterName`,description="The EtcdCluster."
 // +kubebuilder:printcolumn:name=Ready,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`,description="Whether etcd has the user, and the Secret has its credentials."
 // +kubebuilder:printcolumn:name=Secret,type=string,JSONPath=`.status.secretName`,description="The Secret with the credentials."

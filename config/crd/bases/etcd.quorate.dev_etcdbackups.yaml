@@ -2426,6 +2426,9 @@ spec:
             it; use dashes
           reason: FieldValueInvalid
           rule: '!self.metadata.name.contains(''.'')'
+    selectableFields:
+    - jsonPath: .spec.clusterName
+    - jsonPath: .spec.external.secretName
     served: true
     storage: true
     subresources:

@@ -1736,6 +1736,9 @@ spec:
             after it; use dashes
           reason: FieldValueInvalid
           rule: '!self.metadata.name.contains(''.'')'
+    selectableFields:
+    - jsonPath: .spec.clusterName
+    - jsonPath: .spec.external.secretName
     served: true
     storage: true
     subresources:

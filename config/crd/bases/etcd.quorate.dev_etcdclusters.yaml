@@ -4492,6 +4492,8 @@ spec:
             to
           rule: '!has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(oldSelf.spec.storage.storageClassName)
             || has(self.spec.storage.storageClassName)'
+    selectableFields:
+    - jsonPath: .status.clusterID
     served: true
     storage: true
     subresources:

@@ -1333,6 +1333,9 @@ spec:
             it; use dashes
           reason: FieldValueInvalid
           rule: '!self.metadata.name.contains(''.'')'
+    selectableFields:
+    - jsonPath: .spec.clusterName
+    - jsonPath: .status.completedAt
     served: true
     storage: true
     subresources:

@@ -239,6 +239,8 @@ spec:
             of the name of a Secret; choose a shorter name
           reason: FieldValueInvalid
           rule: size(self.metadata.name) <= 63
+    selectableFields:
+    - jsonPath: .spec.clusterName
     served: true
     storage: true
     subresources:
