@@ -14,6 +14,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -32,6 +33,9 @@ type fakeAgent struct {
 	// onJoin, if set, decides the result of a join request.
 	onJoin func(memberapi.JoinRequest) error
 	server *http.Server
+	// delay is the time.Duration that a request for the report takes.
+	delay                 atomic.Int64
+	requests, connections atomic.Int32
 }
 
 var addressCounter atomic.Int32
@@ -70,7 +74,7 @@ func startFakeAgent(t *testing.T, namespace string, report memberapi.Report) *fa
 		t.Fatal(err)
 	}
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET "+memberapi.PathReport, func(w http.ResponseWriter, _ *http.Request) { a.writeReport(w) })
+	mux.HandleFunc("GET "+memberapi.PathReport, a.serveReport)
 	mux.HandleFunc("POST "+memberapi.PathFormed, func(w http.ResponseWriter, _ *http.Request) { a.writeReport(w) })
 	mux.HandleFunc("POST "+memberapi.PathJoin, a.serveJoin)
 	mux.HandleFunc("POST "+memberapi.PathDrain, commandHandler(a, a.drain))
@@ -78,7 +82,7 @@ func startFakeAgent(t *testing.T, namespace string, report memberapi.Report) *fa
 	mux.HandleFunc("POST "+memberapi.PathDefragment, commandHandler(a, a.defragment))
 	mux.HandleFunc("POST "+memberapi.PathHalt, commandHandler(a, a.halt))
 	mux.HandleFunc("POST "+memberapi.PathForceNewCluster, commandHandler(a, a.survive))
-	a.server = &http.Server{Handler: mux} //nolint:gosec // a test
+	a.server = &http.Server{Handler: mux, ConnState: a.countConnection} //nolint:gosec // a test
 	go func() { _ = a.server.Serve(listener) }()
 	t.Cleanup(func() { _ = a.server.Close() })
 	return a
@@ -105,6 +109,19 @@ func (a *fakeAgent) stop() memberapi.Report {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.report
+}
+
+func (a *fakeAgent) countConnection(_ net.Conn, state http.ConnState) {
+	a.connections.Add(map[http.ConnState]int32{http.StateNew: 1, http.StateClosed: -1}[state])
+}
+
+func (a *fakeAgent) serveReport(w http.ResponseWriter, r *http.Request) {
+	a.requests.Add(1)
+	select {
+	case <-time.After(time.Duration(a.delay.Load())):
+		a.writeReport(w)
+	case <-r.Context().Done():
+	}
 }
 
 func (a *fakeAgent) writeReport(w http.ResponseWriter) {

@@ -3,11 +3,13 @@ package controllers
 import (
 	"iter"
 	"sync"
+	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -25,6 +27,16 @@ type clusterState struct {
 	// rejections holds the actions that the API server has recently rejected. It is safe for concurrent use.
 	rejections rejectionTracker
 
+	// certificates holds the last assessment of the certificates.
+	certificates observe.AssessmentCache
+
+	// secrets names the cluster's entries in the Observer's cache. isConnected is true if its pools may have connections.
+	secrets     []types.NamespacedName
+	isConnected bool
+
+	// idle is nil unless the cluster is left to pollIdleCluster.
+	idle atomic.Pointer[idleCluster]
+
 	// progress notices that the cluster does not advance.
 	progress progressTracker
 
@@ -39,6 +51,8 @@ type clusterState struct {
 // clusterStates holds the clusterState of each EtcdCluster. It is safe for concurrent use.
 type clusterStates struct {
 	byName sync.Map
+	// count is the number of states, and connected the number of those with isConnected.
+	count, connected atomic.Int32
 }
 
 // of returns the state of a cluster. It is empty at first, and for a recreated cluster of the same name. Only the
@@ -47,6 +61,8 @@ func (s *clusterStates) of(c *v1alpha1.EtcdCluster) *clusterState {
 	name := client.ObjectKeyFromObject(c)
 	kept := s.find(name)
 	if kept == nil || kept.uid != c.UID {
+		s.forget(name)
+		s.count.Add(1)
 		kept = &clusterState{uid: c.UID}
 		s.byName.Store(name, kept)
 	}
@@ -60,6 +76,14 @@ func (s *clusterStates) find(name types.NamespacedName) *clusterState {
 	return kept
 }
 
+// findIdle is like find. Its second result is nil unless the cluster is idle.
+func (s *clusterStates) findIdle(name types.NamespacedName) (*clusterState, *idleCluster) {
+	if kept := s.find(name); kept != nil {
+		return kept, kept.idle.Load()
+	}
+	return nil, nil
+}
+
 // all iterates over the states in no particular order.
 func (s *clusterStates) all() iter.Seq2[types.NamespacedName, *clusterState] {
 	return func(yield func(types.NamespacedName, *clusterState) bool) {
@@ -68,4 +92,20 @@ func (s *clusterStates) all() iter.Seq2[types.NamespacedName, *clusterState] {
 }
 
 // forget drops the state of a cluster.
-func (s *clusterStates) forget(name types.NamespacedName) { s.byName.Delete(name) }
+func (s *clusterStates) forget(name types.NamespacedName) {
+	if kept, found := s.byName.LoadAndDelete(name); found {
+		s.count.Add(-1)
+		s.setConnected(kept.(*clusterState), false)
+	}
+}
+
+// setConnected sets kept.isConnected, and returns the number of connected clusters.
+func (s *clusterStates) setConnected(kept *clusterState, isConnected bool) int32 {
+	if kept.isConnected == isConnected {
+		return s.connected.Load()
+	}
+	if kept.isConnected = isConnected; isConnected {
+		return s.connected.Add(1)
+	}
+	return s.connected.Add(-1)
+}

@@ -28,6 +28,8 @@ type EtcdClusterReconciler struct {
 	Operator
 
 	clusters clusterStates
+	// clusterTrigger and usersTrigger start a reconcile of a cluster and of its users.
+	clusterTrigger, usersTrigger trigger
 }
 
 // Reconcile observes one EtcdCluster, performs at most one action, and updates the status. A longer operation, such as
@@ -41,9 +43,13 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 		}
 		return ctrl.Result{}, fmt.Errorf("read EtcdCluster: %w", err)
 	}
+	if kept := r.clusters.find(req.NamespacedName); kept != nil && kept.uid != cluster.UID {
+		r.forgetCluster(req.NamespacedName) // It was deleted and created again.
+	}
 	cluster = r.clusters.of(cluster).lastWritten.newestVersion(cluster)
+	defer r.beginReconcile(cluster)()
 
-	planned, err := r.observeAndPlan(ctx, r.Observer, cluster)
+	planned, err := r.observeAndConfirmTimeouts(ctx, r.Observer, cluster)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
@@ -52,6 +58,7 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 		r.leaveToOtherOperator(cluster, planned.decision)
 		return ctrl.Result{}, nil
 	case reason.Deleting:
+		r.Observer.Disconnect(req.NamespacedName)
 		return ctrl.Result{}, nil
 	}
 	// The cache may be stale, so by default an action is confirmed against the API server first.
@@ -100,6 +107,9 @@ func (r *EtcdClusterReconciler) executePlan(ctx context.Context, planned *cluste
 	if actionErr != nil {
 		return ctrl.Result{}, fmt.Errorf("%s: %w", action.Describe(planned.decision.Action).Name, actionErr)
 	}
+	if idleDelay, isIdle := r.enterIdle(planned); isIdle {
+		delay = idleDelay
+	}
 	return ctrl.Result{RequeueAfter: delay}, nil
 }
 
@@ -130,8 +140,11 @@ func (r *EtcdClusterReconciler) performAction(ctx context.Context, cluster *v1al
 
 // forgetCluster drops the in-memory state, the connections and the metrics of a cluster.
 func (r *EtcdClusterReconciler) forgetCluster(name client.ObjectKey) {
+	if kept := r.clusters.find(name); kept != nil {
+		r.Observer.Secrets.ForgetAll(kept.secrets)
+	}
 	r.clusters.forget(name)
-	r.Observer.Forget(name)
+	r.Observer.Disconnect(name)
 	deleteClusterMetrics(name)
 }
 

@@ -86,7 +86,9 @@ func (r *EtcdRestoreReconciler) confirmFailure(ctx context.Context, restore *v1a
 func (r *EtcdRestoreReconciler) observeProgress(
 	ctx context.Context, restore *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster,
 ) (plan.RestoreStatus, time.Duration, error) {
-	observed, err := r.Observer.Observe(ctx, cluster)
+	observer := r.Observer.WithOwnConnections()
+	defer observer.Disconnect(client.ObjectKeyFromObject(cluster))
+	observed, err := observer.Observe(ctx, cluster)
 	if err != nil {
 		return plan.RestoreStatus{}, 0, fmt.Errorf("observe: %w", err)
 	}

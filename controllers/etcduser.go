@@ -35,12 +35,16 @@ const (
 // behind. A request names the EtcdCluster, which need not exist.
 type EtcdUserReconciler struct {
 	Operator
-	syncer *users.Syncer
+	syncer   *users.Syncer
+	clusters *clusterStates
+	trigger  *trigger
 }
 
-// NewUserReconciler returns the reconciler for EtcdUsers.
-func (o Operator) NewUserReconciler() *EtcdUserReconciler {
-	return &EtcdUserReconciler{Operator: o, syncer: &users.Syncer{Client: o.Client, Observer: o.Observer}}
+// NewUserReconciler returns the reconciler for the EtcdUsers of the clusters that r manages.
+func (r *EtcdClusterReconciler) NewUserReconciler() *EtcdUserReconciler {
+	return &EtcdUserReconciler{
+		Operator: r.Operator, syncer: &users.Syncer{Client: r.Client, Observer: r.Observer}, clusters: &r.clusters, trigger: &r.usersTrigger,
+	}
 }
 
 // SetupWithManager registers the reconciler and its watches.
@@ -51,6 +55,7 @@ func (r *EtcdUserReconciler) SetupWithManager(mgr ctrl.Manager) error {
 	}
 	return ctrl.NewControllerManagedBy(mgr).Named("etcduser").
 		For(&v1alpha1.EtcdCluster{}, builder.WithPredicates(predicate.Or(clusterChangedExternally(), clusterAvailabilityChanged(), authStatusChanged()))).
+		WatchesRawSource(r.trigger).
 		Watches(&v1alpha1.EtcdUser{}, handler.EnqueueRequestsFromMapFunc(mapToCluster)).
 		WithOptions(controllerOptions()).
 		Complete(newFairReconciler(r, r.CacheBudget, nil))
@@ -69,7 +74,6 @@ func (r *EtcdUserReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 	switch err := r.Client.Get(ctx, req.NamespacedName, cluster); {
 	case apierrors.IsNotFound(err):
 		cluster = nil
-		r.Observer.Agents.Drop(req.String()) // The last pass may have reconnected after the cluster was forgotten.
 	case err != nil:
 		return ctrl.Result{}, fmt.Errorf("read EtcdCluster: %w", err)
 	case !r.isResponsible(cluster, "") || !slices.Contains([]string{"", r.Observer.Self}, cluster.Annotations[v1alpha1.AnnotationOperator]):
@@ -83,10 +87,13 @@ func (r *EtcdUserReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 	}
 	etcdUsers := users.Select(cached, req.Name)
 	result := users.CheckCluster(req.Name, cluster)
-	if result == nil {
-		result = r.syncer.Sync(ctx, cluster, etcdUsers)
-	} else {
+	switch _, idle := r.clusters.findIdle(req.NamespacedName); {
+	case result != nil:
 		r.syncer.Forget(req.NamespacedName)
+	case idle != nil:
+		result = r.syncer.SyncIdle(ctx, cluster, etcdUsers)
+	default:
+		result = r.syncer.Sync(ctx, cluster, etcdUsers)
 	}
 	var errs []error
 	if cluster != nil && cluster.DeletionTimestamp == nil {

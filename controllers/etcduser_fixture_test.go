@@ -58,8 +58,8 @@ func newUsersFixture(t *testing.T) *usersFixture {
 
 // restartUserController creates a reconciler without memory. Its client ignores the index, which only a cache has.
 func (f *usersFixture) restartUserController() {
-	operator := f.Operator
-	operator.Client = interceptor.NewClient(f.Client.(client.WithWatch), interceptor.Funcs{
+	f.users = f.NewUserReconciler()
+	f.users.Client = interceptor.NewClient(f.Client.(client.WithWatch), interceptor.Funcs{
 		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, _ ...client.ListOption) error {
 			err := c.List(ctx, list, client.InNamespace(f.cluster.Namespace))
 			users := list.(*v1alpha1.EtcdUserList)
@@ -67,7 +67,6 @@ func (f *usersFixture) restartUserController() {
 			return err
 		},
 	})
-	f.users = operator.NewUserReconciler()
 }
 
 // startEtcd starts an empty etcd with a new cluster ID at the address of the member's pod.

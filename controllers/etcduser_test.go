@@ -218,7 +218,7 @@ func TestHundredUsers(t *testing.T) {
 		Metrics: metricsserver.Options{BindAddress: "0"}, Controller: config.Controller{SkipNameValidation: new(true)},
 	})
 	f.must(nil, err)
-	operator := f.Operator
+	operator := &EtcdClusterReconciler{Operator: f.Operator}
 	operator.Client, operator.CacheBudget = mgr.GetClient(), budget
 	f.must(nil, operator.NewUserReconciler().SetupWithManager(mgr))
 	ctx, stop := context.WithCancel(t.Context())

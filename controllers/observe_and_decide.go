@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -21,15 +22,29 @@ type clusterPlan struct {
 
 // observeAndPlan observes a cluster and decides the next step. It changes nothing in the cluster.
 func (r *EtcdClusterReconciler) observeAndPlan(ctx context.Context, observer *observe.Observer, cluster *v1alpha1.EtcdCluster) (*clusterPlan, error) {
-	observed, err := observer.Observe(ctx, cluster)
+	kept := r.clusters.of(cluster)
+	observed, err := observer.WithAssessmentCache(&kept.certificates).Observe(ctx, cluster)
 	if err != nil {
 		return nil, fmt.Errorf("observe: %w", err)
 	}
-	kept := r.clusters.of(cluster)
 	observed.Observation.RejectedActions = kept.rejections.activeRejections(cluster, observer.Now())
 	kept.history = kept.history.With(&observed.Observation)
 	observed.Observation.Record.Rewind = kept.history.Rewind
 	return &clusterPlan{cluster, observed, plan.Next(observed.Desired, observed.Observation)}, nil
+}
+
+// observeAndConfirmTimeouts is like observeAndPlan. If nothing but a timeout contradicts a status that says Ready, it
+// observes everything again with more time, because the cause may be the load on the operator or on a node. The rule
+// needs no memory, so it also holds right after a restart.
+func (r *EtcdClusterReconciler) observeAndConfirmTimeouts(ctx context.Context, observer *observe.Observer, c *v1alpha1.EtcdCluster) (*clusterPlan, error) {
+	planned, err := r.observeAndPlan(ctx, observer, c)
+	if err != nil || !planned.observed.HasOnlyTimeouts() || !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionReady) {
+		return planned, err
+	}
+	if !planned.observed.Observation.Etcd.QuorumReadOK {
+		observer.Disconnect(client.ObjectKeyFromObject(c)) // The connections may be dead, and new ones get more time for the handshake.
+	}
+	return r.observeAndPlan(ctx, observer.WithExtendedTimeout(), c)
 }
 
 // confirmPlan observes and plans again, reading from the API server instead of the cache, so that no deletion or
@@ -41,7 +56,11 @@ func (r *EtcdClusterReconciler) confirmPlan(ctx context.Context, cached *cluster
 	if err := liveObserver.Live.Get(ctx, client.ObjectKeyFromObject(cached.cluster), cluster); err != nil {
 		return nil, client.IgnoreNotFound(err)
 	}
-	live, err := r.observeAndPlan(ctx, liveObserver, cluster)
+	observeAgain := r.observeAndConfirmTimeouts
+	if cached.observed.HasOnlyTimeouts() {
+		observeAgain = r.observeAndPlan // Waiting once more would only age the answers of the other members.
+	}
+	live, err := observeAgain(ctx, liveObserver, cluster)
 	if err != nil || !reflect.DeepEqual(live.decision.Action, cached.decision.Action) {
 		return nil, err
 	}

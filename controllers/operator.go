@@ -26,6 +26,8 @@ type Operator struct {
 	Actor       *act.Actor
 	Recorder    events.EventRecorder
 	CacheBudget *CacheBudget
+	// IdlePollingAbove is the number of clusters above which steady ones become idle. Nil means never.
+	IdlePollingAbove *int
 }
 
 // isResponsible reports whether this operator manages a backup or schedule. The operator of the cluster does. If

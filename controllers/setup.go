@@ -73,6 +73,9 @@ func (r *EtcdClusterReconciler) SetupWithManager(mgr ctrl.Manager) error {
 	if err := r.CacheBudget.releaseOnDelete(context.Background(), mgr.GetCache()); err != nil {
 		return err
 	}
+	if err := r.setUpIdlePolling(mgr); err != nil {
+		return err
+	}
 	enqueueCluster := enqueueByLabel(v1alpha1.LabelCluster)
 	controllerBuilder := ctrl.NewControllerManagedBy(mgr)
 	if r.Observer.CordonedNodes != nil {
@@ -80,6 +83,7 @@ func (r *EtcdClusterReconciler) SetupWithManager(mgr ctrl.Manager) error {
 	}
 	return controllerBuilder.
 		For(&v1alpha1.EtcdCluster{}, builder.WithPredicates(predicate.Or(clusterChangedExternally(), authStatusChanged()))).
+		WatchesRawSource(&r.clusterTrigger).
 		Owns(&appsv1.StatefulSet{}).
 		Owns(&corev1.Service{}).
 		Owns(&policyv1.PodDisruptionBudget{}).

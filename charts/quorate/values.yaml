@@ -54,5 +54,8 @@ podAnnotations: {}
 # Without runAsUser, pods run as the image's user 65532, or as the one that the platform assigns.
 podSecurityContext: {}
 
+# Above this number of EtcdClusters, steady ones are polled once a minute. 0 means always, and null the default of 50.
+idlePollingAbove: null
+
 # More flags of the operator, such as --compare-interval=12h or --zap-log-level=debug; `operator --help` lists them.
 extraArgs: []

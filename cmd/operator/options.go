@@ -22,6 +22,7 @@ type options struct {
 	memberDigests   map[string]string
 	backupImage     string
 	clusterDomains  []string
+	idleAbove       uint32
 	leaderElect     bool
 	secretInterval  time.Duration
 	compareInterval time.Duration
@@ -38,6 +39,7 @@ func defaultOptions() *options {
 		memberImage:     "ghcr.io/quorate/member:" + version.Version + "-etcd{version}",
 		backupImage:     "ghcr.io/quorate/backup:" + version.Version,
 		clusterDomains:  readClusterDomains("/etc/resolv.conf"),
+		idleAbove:       50,
 		secretInterval:  4*time.Minute + 45*time.Second, // plus the poll interval of 10 s: a change is detected within five minutes
 		compareInterval: 24 * time.Hour,
 		metricsAddress:  ":8443",
@@ -58,6 +60,8 @@ func (o *options) bindFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.backupImage, "backup-image", o.backupImage, "Container image for backup and restore Jobs.")
 	f.StringSliceVar(&o.clusterDomains, "cluster-domain", o.clusterDomains,
 		"Cluster domains to include in certificates, in addition to the short DNS names. Read from /etc/resolv.conf if unset.")
+	f.Uint32Var(&o.idleAbove, "idle-polling-above", o.idleAbove,
+		"Number of EtcdClusters above which steady ones keep no connections, and are polled once a minute. 0 means always.")
 	f.BoolVar(&o.leaderElect, "leader-elect", false, "Enable leader election, so that only one replica is active.")
 	f.DurationVar(&o.secretInterval, "secret-interval", o.secretInterval, "How often to re-read Secrets. The operator does not watch Secrets.")
 	f.DurationVar(&o.compareInterval, "compare-interval", o.compareInterval,

@@ -61,6 +61,7 @@ func runManager(ctx context.Context, o *options) error {
 	}
 	operator := newOperator(mgr, o, operatorID)
 	operator.CacheBudget = budget
+	operator.IdlePollingAbove = new(int(o.idleAbove))
 	operator.Observer.Renderer.CanResizePods = canResize
 	if allowed, err := canListNodes(ctx, config); err != nil {
 		return err
@@ -93,7 +94,7 @@ func setUpControllers(mgr manager.Manager, operator controllers.Operator) error 
 	if err := (&controllers.JobReconciler{Operator: operator}).SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the Job controller: %w", err)
 	}
-	if err := operator.NewUserReconciler().SetupWithManager(mgr); err != nil {
+	if err := clusterReconciler.NewUserReconciler().SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the EtcdUser controller: %w", err)
 	}
 	return nil

@@ -15,6 +15,9 @@
 {{- $args = append $args (printf "--member-digest=%s=%s" $version $digest) }}
 {{- end }}
 {{- $args = append $args (printf "--backup-image=%s" (include "quorate.image" (list $ "backup"))) }}
+{{- if not (kindIs "invalid" $.Values.idlePollingAbove) }}
+{{- $args = append $args (printf "--idle-polling-above=%d" (int $.Values.idlePollingAbove)) }}
+{{- end }}
 {{- with $.Values.watchNamespaces }}
 {{- $args = append $args (printf "--watch-namespaces=%s" (join "," .)) }}
 {{- end }}

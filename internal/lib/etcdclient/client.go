@@ -71,7 +71,11 @@ type Target struct {
 	ServerName string
 	// Username and Password are for etcd's authentication. Without them, the certificate names the user.
 	Username, Password string
+	// ReadTimeout limits connecting, and the reads of a client from a Pool. Zero means bounds.EtcdReadTimeout.
+	ReadTimeout time.Duration
 }
+
+func (t Target) readTimeout() time.Duration { return cmp.Or(t.ReadTimeout, bounds.EtcdReadTimeout) }
 
 // client has a separate connection to each member, because some requests must go to a specific member, and an
 // unresponsive member must not block requests to the rest.
@@ -88,7 +92,7 @@ var reconnectBackoff = backoff.Config{BaseDelay: 100 * time.Millisecond, Multipl
 // dial creates the client for one member. The first request establishes the connection.
 func dial(target Target, endpoint string, options ...grpc.DialOption) (*clientv3.Client, error) {
 	options = append(options,
-		grpc.WithConnectParams(grpc.ConnectParams{Backoff: reconnectBackoff, MinConnectTimeout: bounds.EtcdReadTimeout}),
+		grpc.WithConnectParams(grpc.ConnectParams{Backoff: reconnectBackoff, MinConnectTimeout: target.readTimeout()}),
 		grpc.WithNoProxy(), // A proxy in the environment is meant for stores.
 		fault.EtcdDialOption())
 	if target.ServerName != "" {

@@ -46,7 +46,7 @@ func (p *Pool) Get(cluster string, target Target, credentialsVersion string) (Ch
 	defer p.mu.Unlock()
 	cached := p.clusters[cluster]
 	if cached == nil || cached.credentialsVersion != credentialsVersion {
-		p.dropLocked(cluster)
+		cached.closeAll()
 		cached = &connections{credentialsVersion: credentialsVersion, members: map[string]*clientv3.Client{}}
 		p.clusters[cluster] = cached
 	}
@@ -66,25 +66,26 @@ func (p *Pool) Get(cluster string, target Target, credentialsVersion string) (Ch
 		}
 		cached.members[endpoint] = member
 	}
-	c := &client{readTimeout: bounds.EtcdReadTimeout}
+	c := &client{readTimeout: target.readTimeout()}
 	for _, endpoint := range slices.Sorted(maps.Keys(cached.members)) {
 		c.members = append(c.members, cached.members[endpoint])
 	}
 	return c, nil
 }
 
-// Drop closes the connections to a cluster. Call it when the cluster is deleted.
+// Drop closes the connections to a cluster.
 func (p *Pool) Drop(cluster string) {
 	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.dropLocked(cluster)
+	cached := p.clusters[cluster]
+	delete(p.clusters, cluster)
+	p.mu.Unlock() // Closing waits for the connection, and must not delay other clusters.
+	cached.closeAll()
 }
 
-func (p *Pool) dropLocked(cluster string) {
-	if cached := p.clusters[cluster]; cached != nil {
-		for _, member := range cached.members {
+func (c *connections) closeAll() {
+	if c != nil {
+		for _, member := range c.members {
 			_ = member.Close()
 		}
 	}
-	delete(p.clusters, cluster)
 }

@@ -1,9 +1,11 @@
 package memberclient
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"sync"
+	"time"
 
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -18,6 +20,19 @@ type Agent struct {
 	TLS                 *tls.Config
 	// Version identifies the credentials. The pool replaces a client when it changes.
 	Version string
+	// ReadTimeout limits Pool.Report. Zero means bounds.AgentReadTimeout.
+	ReadTimeout time.Duration
+}
+
+// ReportOnce fetches the agent's report on a new connection, and closes it.
+func (a Agent) ReportOnce(ctx context.Context, timeout time.Duration) (*memberapi.Report, error) {
+	client := New(a.Address, a.ServerName, a.TLS, timeout)
+	defer client.Close()
+	report, err := client.Report(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return &report, nil
 }
 
 // Pool keeps a client for each agent, so that a poll costs no handshake.
@@ -56,19 +71,20 @@ func (p *Pool) Client(agent Agent) *Client {
 	return client
 }
 
-// Drop closes the connections to a deleted cluster.
+// Drop closes the connections to a cluster.
 func (p *Pool) Drop(cluster string) {
 	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, agent := range p.clusters[cluster] {
+	agents := p.clusters[cluster]
+	delete(p.clusters, cluster)
+	p.mu.Unlock() // Closing writes to the connection, and must not delay other clusters.
+	for _, agent := range agents {
 		agent.Close()
 	}
-	delete(p.clusters, cluster)
 }
 
 // Report fetches the report of one agent, with a timeout.
 func (p *Pool) Report(ctx context.Context, agent Agent) (*memberapi.Report, error) {
-	ctx, cancel := context.WithTimeout(ctx, bounds.AgentReadTimeout)
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(agent.ReadTimeout, bounds.AgentReadTimeout))
 	defer cancel()
 	report, err := p.Client(agent).Report(ctx)
 	if err != nil {

@@ -40,6 +40,7 @@ func (o *Observer) observeAgents(ctx context.Context, c *v1alpha1.EtcdCluster, r
 		res.Observation.Etcd.Error = "the operator's own certificate is missing or unusable"
 		return nil
 	}
+	res.agentTimedOut = make([]bool, len(res.Observation.Members))
 	var wg sync.WaitGroup
 	for i := range res.Observation.Members {
 		m := &res.Observation.Members[i]
@@ -50,9 +51,11 @@ func (o *Observer) observeAgents(ctx context.Context, c *v1alpha1.EtcdCluster, r
 			continue
 		}
 		agent := AgentOf(c, pod, operatorSecret, config)
+		agent.Cluster, agent.ReadTimeout = o.poolKey(client.ObjectKeyFromObject(c)), o.readTimeout
 		res.Agents[m.Name] = agent
 		wg.Go(func() {
 			report, err := o.Agents.Report(ctx, agent)
+			res.agentTimedOut[i] = isTimeout(err)
 			if err == nil && report.State == memberapi.StateStarting && report.Volume.ID == "" {
 				m.AgentFailure.Message = "it is reading its volume" // The volume fields of the report are not valid yet.
 				return
@@ -73,7 +76,6 @@ func (o *Observer) observeAgents(ctx context.Context, c *v1alpha1.EtcdCluster, r
 // AgentOf returns the agent in a member's pod. config is the result of pki.ControlTLS for operatorSecret.
 func AgentOf(c *v1alpha1.EtcdCluster, pod *corev1.Pod, operatorSecret pki.Content, config *tls.Config) memberclient.Agent {
 	return memberclient.Agent{
-		Cluster:    client.ObjectKeyFromObject(c).String(),
 		Address:    pod.Status.PodIP,
 		ServerName: resource.PodHost(c, etcd.PodName(pod.Name)),
 		TLS:        config,
@@ -93,7 +95,7 @@ func (o *Observer) observeEtcd(ctx context.Context, c *v1alpha1.EtcdCluster, res
 	if err != nil {
 		return state.EtcdView{Error: err.Error()}
 	}
-	cluster := client.ObjectKeyFromObject(c).String()
+	cluster := o.poolKey(client.ObjectKeyFromObject(c))
 	if len(target.Endpoints) == 0 {
 		o.Etcd.Drop(cluster)
 		return state.EtcdView{Error: "no member reports a running etcd"}
@@ -105,6 +107,7 @@ func (o *Observer) observeEtcd(ctx context.Context, c *v1alpha1.EtcdCluster, res
 	res.Etcd = etcdClient
 	list, err := etcdClient.MemberList(ctx)
 	if err != nil {
+		res.etcdTimedOut = etcdclient.IsRetryable(err) // The client, gRPC and etcd each have their own errors for a timeout.
 		return state.EtcdView{Error: DescribeError(err), Unauthorized: etcdclient.IsUnauthorized(err)}
 	}
 	return state.EtcdView{QuorumReadOK: true, ClusterID: list.ClusterID, Members: list.Members}
@@ -114,7 +117,7 @@ func (o *Observer) observeEtcd(ctx context.Context, c *v1alpha1.EtcdCluster, res
 // operator's client certificate does.
 func (o *Observer) buildEtcdTarget(c *v1alpha1.EtcdCluster, res *Result) (etcdclient.Target, string, error) {
 	scheme, certVersion := "https", string(res.Secrets[pki.OperatorTLS]["client.crt"])
-	var target etcdclient.Target
+	target := etcdclient.Target{ReadTimeout: o.readTimeout}
 	if c.Spec.TLS.Disabled {
 		scheme, certVersion = "http", ""
 	} else {
@@ -136,7 +139,6 @@ func (o *Observer) buildEtcdTarget(c *v1alpha1.EtcdCluster, res *Result) (etcdcl
 // DescribeError returns a stable description of a connection error, or "" for nil. The original text names ephemeral
 // ports, so it would change a condition on every reconcile.
 func DescribeError(err error) string {
-	var netErr net.Error
 	switch {
 	case err == nil:
 		return ""
@@ -144,13 +146,18 @@ func DescribeError(err error) string {
 		return "connection refused"
 	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH):
 		return "no route to it"
-	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &netErr) && netErr.Timeout():
+	case isTimeout(err):
 		return "no answer in time"
 	case errors.Is(err, syscall.ECONNRESET):
 		return "connection reset"
 	default:
 		return err.Error()
 	}
+}
+
+func isTimeout(err error) bool {
+	var netErr net.Error
+	return errors.Is(err, context.DeadlineExceeded) || errors.As(err, &netErr) && netErr.Timeout()
 }
 
 // podStartupTime is how long a new pod normally needs at most until its agent answers.

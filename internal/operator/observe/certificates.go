@@ -66,7 +66,7 @@ func (o *Observer) observeCertificates(ctx context.Context, c *v1alpha1.EtcdClus
 	if err := o.observeSourceSecrets(ctx, c, res); err != nil {
 		return err
 	}
-	assessment := pki.Assess(res.PKI, res.Secrets, o.Now())
+	assessment := o.assessments.assess(res.PKI, res.Secrets, o.Now())
 	res.NextCheck = assessment.NextCheck
 	res.Observation.Certificates = summarizeCertificates(assessment, res.PKI, o.Now())
 	o.observeSourceProblems(c, res, assessment)
@@ -74,6 +74,18 @@ func (o *Observer) observeCertificates(ctx context.Context, c *v1alpha1.EtcdClus
 	res.Observation.Certificates.WAL = o.observeWALCertificate(ctx, c, res)
 	o.observeCARotation(c, res, assessment)
 	return nil
+}
+
+// SecretsOf returns the names of the Secrets that hold a cluster's certificates.
+func SecretsOf(c *v1alpha1.EtcdCluster) (names []types.NamespacedName) {
+	plan := resource.PKIPlan(c, nil)
+	for _, kind := range append(plan.Kinds(), pki.WALTLS) {
+		names = append(names, secretName(c, kind))
+	}
+	for _, name := range plan.Sources {
+		names = append(names, types.NamespacedName{Namespace: c.Namespace, Name: name})
+	}
+	return names
 }
 
 func secretName(c *v1alpha1.EtcdCluster, kind pki.Kind) types.NamespacedName {

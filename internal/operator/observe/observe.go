@@ -11,7 +11,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	quantity "k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/cache"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -58,6 +57,12 @@ type Observer struct {
 	// originalCache is the informer cache of a confirming observer, whose Cached field reads from the API server. It
 	// is nil in other observers.
 	originalCache client.Reader
+	// assessments belongs to the one cluster that this observer reads, or is nil.
+	assessments *AssessmentCache
+	// readTimeout replaces the timeouts for reads from agents and etcd, unless it is zero.
+	readTimeout time.Duration
+	// poolSuffix separates the connections of this observer from those of others.
+	poolSuffix string
 }
 
 // WithLiveReads returns a confirming observer: a copy that bypasses the cache for all inputs of a membership decision.
@@ -72,14 +77,6 @@ func (o *Observer) WithLiveReads() *Observer {
 }
 
 func (o *Observer) isConfirming() bool { return o.originalCache != nil }
-
-// Forget closes the connections to a cluster's members and evicts the cached Secrets of its namespace. Call it when
-// the cluster was deleted or belongs to another operator.
-func (o *Observer) Forget(cluster types.NamespacedName) {
-	o.Agents.Drop(cluster.String())
-	o.Etcd.Drop(cluster.String())
-	o.Secrets.forgetNamespace(cluster.Namespace)
-}
 
 // Result is the observation of one cluster, with the objects and clients needed to act on it.
 type Result struct {
@@ -116,6 +113,9 @@ type Result struct {
 	NextPVCExpiry time.Time
 	// NextCheck is when the certificates must be assessed again. Zero means never.
 	NextCheck time.Time
+	// agentTimedOut is indexed by ordinal. etcdTimedOut is about the read of the member list.
+	agentTimedOut []bool
+	etcdTimedOut  bool
 }
 
 // Observe reads one cluster. An error means that Kubernetes could not be read;

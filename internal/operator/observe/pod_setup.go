@@ -7,8 +7,10 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -38,7 +40,9 @@ func (o *Observer) diagnosePodSetup(ctx context.Context, pod *corev1.Pod) (*stat
 		return nil, err
 	}
 	if strings.Contains(message, "secret") {
-		o.Secrets.forgetNamespace(pod.Namespace) // The Secret may have been deleted since it was cached.
+		// A Secret of the pod's cluster may have been deleted since it was cached.
+		cluster := metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Labels[v1alpha1.LabelCluster]}
+		o.Secrets.ForgetAll(SecretsOf(&v1alpha1.EtcdCluster{ObjectMeta: cluster}))
 	}
 	return &state.Problem{
 		Reason: reason.MountFailed, Message: "its pod cannot start: " + strings.TrimSuffix(message, ".") + ". If this lasts, fix what it names",

@@ -3,7 +3,6 @@ package observe
 import (
 	"context"
 	"fmt"
-	"maps"
 	"sync"
 	"time"
 
@@ -21,16 +20,23 @@ import (
 type SecretCache struct {
 	live client.Reader
 	ttl  time.Duration
-	now  func() time.Time
 
-	mu      sync.Mutex
-	entries map[types.NamespacedName]cachedSecret
+	mu         sync.Mutex
+	namespaces map[string]namespaceSecrets
+}
+
+// namespaceSecrets holds the cached Secrets of one namespace.
+type namespaceSecrets struct {
+	byName      map[string]cachedSecret
+	memoryBytes int
 }
 
 type cachedSecret struct {
-	secret            *corev1.Secret
-	readAt, checkedAt time.Time // checkedAt is when the Secret was last found unchanged.
-	memoryBytes       int
+	secret               *corev1.Secret
+	expiresAt, checkedAt time.Time // checkedAt is when the Secret was last found unchanged.
+	memoryBytes          int
+	// eviction removes the Secret from memory when it expires, even if the cache is never used again.
+	eviction *time.Timer
 }
 
 // minRevalidateInterval is the minimum time between two checks of the same cached Secret.
@@ -38,16 +44,13 @@ const minRevalidateInterval = 8 * time.Second
 
 // NewSecretCache returns a cache whose entries expire after ttl.
 func NewSecretCache(live client.Reader, ttl time.Duration) *SecretCache {
-	return &SecretCache{live: live, ttl: ttl, now: time.Now, entries: map[types.NamespacedName]cachedSecret{}}
+	return &SecretCache{live: live, ttl: ttl, namespaces: map[string]namespaceSecrets{}}
 }
 
 // Get returns the Secret, or nil if it does not exist. A Secret with more than bounds.MaxSecretBytes of data is
 // returned without its data.
 func (s *SecretCache) Get(ctx context.Context, name types.NamespacedName) (*corev1.Secret, error) {
-	s.mu.Lock()
-	entry, ok := s.entries[name]
-	s.mu.Unlock()
-	if ok && s.now().Sub(entry.readAt) < s.ttl {
+	if entry := s.find(name); time.Now().Before(entry.expiresAt) {
 		return entry.secret, nil
 	}
 	secret := &corev1.Secret{}
@@ -57,8 +60,7 @@ func (s *SecretCache) Get(ctx context.Context, name types.NamespacedName) (*core
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.entries, name)
-	maps.DeleteFunc(s.entries, func(_ types.NamespacedName, r cachedSecret) bool { return s.now().Sub(r.readAt) >= s.ttl })
+	s.evictLocked(name)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
@@ -66,20 +68,30 @@ func (s *SecretCache) Get(ctx context.Context, name types.NamespacedName) (*core
 	if secretDataBytes(secret) > bounds.MaxSecretBytes {
 		secret.Data = nil
 	}
-	if bytes := estimateMemory(secret); s.namespaceBytes(name.Namespace)+bytes <= bounds.MaxSecretCacheBytes {
-		s.entries[name] = cachedSecret{secret, s.now(), s.now(), bytes}
+	if cached, bytes := s.namespaces[name.Namespace], estimateMemory(secret); cached.memoryBytes+bytes <= bounds.MaxSecretCacheBytes {
+		if cached.byName == nil {
+			cached.byName = map[string]cachedSecret{}
+		}
+		cached.byName[name.Name] = cachedSecret{secret, time.Now().Add(s.ttl), time.Now(), bytes, time.AfterFunc(s.ttl, func() { s.Forget(name) })}
+		cached.memoryBytes += bytes
+		s.namespaces[name.Namespace] = cached
 	}
 	return secret, nil
 }
 
-// namespaceBytes returns the memory used by the cached Secrets of a namespace. The caller must hold s.mu.
-func (s *SecretCache) namespaceBytes(namespace string) (n int) {
-	for name, r := range s.entries {
-		if name.Namespace == namespace {
-			n += r.memoryBytes
-		}
+// find returns the entry of a Secret, which is zero if it is not cached.
+func (s *SecretCache) find(name types.NamespacedName) cachedSecret {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.namespaces[name.Namespace].byName[name.Name]
+}
+
+// nextExpiry returns when the first of the named Secrets expires, or zero if none is cached.
+func (s *SecretCache) nextExpiry(names []types.NamespacedName) (next time.Time) {
+	for _, name := range names {
+		next = earliest(next, s.find(name).expiresAt)
 	}
-	return n
+	return next
 }
 
 // estimateMemory estimates the size of a Secret in memory, in bytes. Even an empty map entry has an overhead.
@@ -93,7 +105,7 @@ func estimateMemory(s *corev1.Secret) int {
 // for each observation, which the API server answers from its watch cache.
 func (s *SecretCache) RevalidateOldest(ctx context.Context, names []types.NamespacedName) error {
 	name, entry := s.findOldestEntry(names)
-	if entry.secret == nil || s.now().Sub(entry.checkedAt) < minRevalidateInterval {
+	if entry.secret == nil || time.Since(entry.checkedAt) < minRevalidateInterval {
 		return nil
 	}
 	latest := &corev1.Secret{}
@@ -108,18 +120,18 @@ func (s *SecretCache) RevalidateOldest(ctx context.Context, names []types.Namesp
 	default:
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		entry.checkedAt = s.now()
-		s.entries[name] = entry
+		if cached := s.namespaces[name.Namespace].byName; cached[name.Name].secret == entry.secret { // It may have been evicted meanwhile.
+			entry.checkedAt = time.Now()
+			cached[name.Name] = entry
+		}
 	}
 	return nil
 }
 
 // findOldestEntry returns the least recently checked of the named Secrets. entry.secret is nil if none is cached.
 func (s *SecretCache) findOldestEntry(names []types.NamespacedName) (oldest types.NamespacedName, entry cachedSecret) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	for _, name := range names {
-		if r, ok := s.entries[name]; ok && (entry.secret == nil || r.checkedAt.Before(entry.checkedAt)) {
+		if r := s.find(name); r.secret != nil && (entry.secret == nil || r.checkedAt.Before(entry.checkedAt)) {
 			oldest, entry = name, r
 		}
 	}
@@ -137,12 +149,35 @@ func secretDataBytes(s *corev1.Secret) (n int) {
 func (s *SecretCache) Forget(name types.NamespacedName) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.entries, name)
+	s.evictLocked(name)
+}
+
+// ForgetAll evicts the named Secrets.
+func (s *SecretCache) ForgetAll(names []types.NamespacedName) {
+	for _, name := range names {
+		s.Forget(name)
+	}
 }
 
 // forgetNamespace evicts all Secrets of a namespace.
 func (s *SecretCache) forgetNamespace(namespace string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	maps.DeleteFunc(s.entries, func(name types.NamespacedName, _ cachedSecret) bool { return name.Namespace == namespace })
+	for name := range s.namespaces[namespace].byName {
+		s.evictLocked(types.NamespacedName{Namespace: namespace, Name: name})
+	}
+}
+
+func (s *SecretCache) evictLocked(name types.NamespacedName) {
+	cached := s.namespaces[name.Namespace]
+	entry, ok := cached.byName[name.Name]
+	if !ok {
+		return
+	}
+	entry.eviction.Stop()
+	delete(cached.byName, name.Name)
+	cached.memoryBytes -= entry.memoryBytes
+	if s.namespaces[name.Namespace] = cached; len(cached.byName) == 0 {
+		delete(s.namespaces, name.Namespace)
+	}
 }

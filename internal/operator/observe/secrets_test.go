@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -45,14 +46,16 @@ func (s *countingSecretReader) Get(_ context.Context, name client.ObjectKey, o c
 
 // TestDeletedSecretsAreDetected verifies that one request for each observation is enough to detect at once that all
 // Secrets were deleted. A changed Secret is detected when its turn for revalidation comes.
-func TestDeletedSecretsAreDetected(t *testing.T) {
-	now, server := time.Now(), &countingSecretReader{versions: map[string]string{"a": "1", "b": "1"}}
+func TestDeletedSecretsAreDetected(t *testing.T) { synctest.Test(t, testDeletedSecretsAreDetected) }
+
+func testDeletedSecretsAreDetected(t *testing.T) {
+	server := &countingSecretReader{versions: map[string]string{"a": "1", "b": "1"}}
 	s := NewSecretCache(server, time.Hour)
-	s.now = func() time.Time { return now }
 	names := []types.NamespacedName{{Namespace: "prod", Name: "a"}, {Namespace: "prod", Name: "b"}}
 	observeSecrets := func() (found []string) {
 		t.Helper()
-		now, server.requests = now.Add(10*time.Second), 0
+		time.Sleep(10 * time.Second)
+		server.requests = 0
 		must(t, s.RevalidateOldest(t.Context(), names))
 		for _, name := range names {
 			secret, err := s.Get(t.Context(), name)
@@ -79,10 +82,10 @@ func TestDeletedSecretsAreDetected(t *testing.T) {
 
 // TestSecretsAreForgotten verifies that the cache drops expired Secrets, the Secrets of a forgotten namespace, and the
 // data of oversized Secrets.
-func TestSecretsAreForgotten(t *testing.T) {
-	now := time.Now()
+func TestSecretsAreForgotten(t *testing.T) { synctest.Test(t, testSecretsAreForgotten) }
+
+func testSecretsAreForgotten(t *testing.T) {
 	s := NewSecretCache(largeSecretReader{bytes: bounds.MaxSecretBytes}, time.Minute)
-	s.now = func() time.Time { return now }
 	getSecret := func(namespace string, i int) *corev1.Secret {
 		secret, err := s.Get(t.Context(), types.NamespacedName{Namespace: namespace, Name: fmt.Sprint(i)})
 		must(t, err)
@@ -91,14 +94,15 @@ func TestSecretsAreForgotten(t *testing.T) {
 	for i := range 100 {
 		getSecret("tenant", i)
 	}
-	now = now.Add(time.Minute)
-	if secret := getSecret("other", 0); len(secret.Data) != 1 || len(s.entries) != 1 {
-		t.Errorf("a minute later %d Secrets are kept; the one that was read has %d keys", len(s.entries), len(secret.Data))
+	time.Sleep(time.Minute)
+	synctest.Wait()
+	if secret := getSecret("other", 0); len(secret.Data) != 1 || len(s.namespaces) != 1 {
+		t.Errorf("a minute later %d namespaces are kept; the one that was read has %d keys", len(s.namespaces), len(secret.Data))
 	}
 	getSecret("tenant", 0)
 	s.forgetNamespace("other")
-	if len(s.entries) != 1 {
-		t.Errorf("of two namespaces one is gone, and %d Secrets are kept", len(s.entries))
+	if len(s.namespaces) != 1 {
+		t.Errorf("of two namespaces one is gone, and %d namespaces are kept", len(s.namespaces))
 	}
 	s.live = largeSecretReader{bytes: bounds.MaxSecretBytes + 1}
 	if secret := getSecret("tenant", 1); len(secret.Data) != 0 {
@@ -124,11 +128,16 @@ func TestSecretsOfOneNamespaceAreBounded(t *testing.T) {
 				t.Fatalf("%s: Secret %d is not returned: %v", name, i, err)
 			}
 		}
-		if cachedMiB := len(s.entries) / 4; cachedMiB > 16 {
+		if cachedMiB := len(s.namespaces["tenant"].byName) / 4; cachedMiB > 16 {
 			t.Errorf("%s: %d MiB of one namespace are kept", name, cachedMiB)
 		}
+		last := types.NamespacedName{Namespace: "tenant", Name: "299"}
+		s.Forget(types.NamespacedName{Namespace: "tenant", Name: "0"})
+		if _, err := s.Get(t.Context(), last); err != nil || s.find(last).secret == nil {
+			t.Errorf("%s: an eviction makes no room: %v", name, err)
+		}
 		other := types.NamespacedName{Namespace: "other", Name: "a"}
-		if _, err := s.Get(t.Context(), other); err != nil || s.entries[other].secret == nil {
+		if _, err := s.Get(t.Context(), other); err != nil || s.find(other).secret == nil {
 			t.Errorf("%s: the Secret of another namespace is not kept: %v", name, err)
 		}
 	}

@@ -3,6 +3,7 @@ package observe
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -48,11 +49,16 @@ func TestIdentityIsAllowed(t *testing.T) {
 
 // TestScheduleNoticesDeletedSecret verifies that a schedule does not wait until the cached Secret expires.
 func TestScheduleNoticesDeletedSecret(t *testing.T) {
+	synctest.Test(t, testScheduleNoticesDeletedSecret)
+}
+
+func testScheduleNoticesDeletedSecret(t *testing.T) {
 	o := newTestObserver(nil, newSecret("s3", "access-key-id", "secret-access-key"))
 	template := v1alpha1.BackupTemplate{Store: v1alpha1.BackupStore{URL: "s3://bucket", SecretName: "s3"}}
 	for _, deleted := range []bool{false, true} {
 		if deleted {
-			o.Secrets.live, o.Secrets.now = newTestObserver(nil).Live, func() time.Time { return time.Now().Add(time.Minute) }
+			o.Secrets.live = newTestObserver(nil).Live
+			time.Sleep(time.Minute)
 		}
 		if problem, err := o.checkBackupTemplate(t.Context(), "prod", template, v1alpha1.PodTemplate{}); err != nil || (problem != nil) != deleted {
 			t.Errorf("deleted=%v: got %v, %v", deleted, problem, err)

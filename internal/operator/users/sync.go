@@ -149,6 +149,29 @@ func (s *Syncer) Sync(ctx context.Context, c *v1alpha1.EtcdCluster, users []*v1a
 	return &p.result
 }
 
+// SyncIdle is Sync for a cluster whose agents the caller polls. It asks for the next pass only when a Secret is due, and
+// leaves no Secret in the cache.
+func (s *Syncer) SyncIdle(ctx context.Context, c *v1alpha1.EtcdCluster, users []*v1alpha1.EtcdUser) *Result {
+	defer s.Observer.Secrets.ForgetAll(observe.SecretsOf(c))
+	m := s.memoryOf(c)
+	for _, u := range m.users {
+		if u.secret.dueAt.Sub(s.Observer.Now()) < secretInterval/2 {
+			u.secret.dueAt = time.Time{} // Reading it early saves a pass of its own.
+		}
+	}
+	result := s.Sync(ctx, c, users)
+	if result.Status == nil || result.RequeueAfter != pollInterval {
+		return result
+	}
+	result.RequeueAfter = secretInterval
+	if result.Status.Enabled {
+		for _, u := range m.users {
+			result.RequeueAfter = min(result.RequeueAfter, max(u.secret.dueAt.Sub(s.Observer.Now()), pollInterval))
+		}
+	}
+	return result
+}
+
 func (p *pass) run(ctx context.Context, users []*v1alpha1.EtcdUser) error {
 	if err := p.observeVersion(ctx); err != nil {
 		return err

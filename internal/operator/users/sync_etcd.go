@@ -8,11 +8,14 @@ import (
 	"net"
 	"reflect"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/pki"
@@ -45,7 +48,10 @@ func (p *pass) observeVersion(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	address, version, err := p.findVoter(ctx)
+	address, version, err := p.findVoter(ctx, bounds.AgentReadTimeout)
+	if errors.Is(err, errNoMember) && meta.IsStatusConditionTrue(p.cluster.Status.Conditions, v1alpha1.ConditionReady) {
+		address, version, err = p.findVoter(ctx, observe.ExtendedTimeout) // The agents may only be slow.
+	}
 	if err != nil {
 		return err
 	}
@@ -57,7 +63,7 @@ func (p *pass) observeVersion(ctx context.Context) error {
 }
 
 // findVoter returns the address of a voter that has a leader, and the version that it reports. It tries the leader first.
-func (p *pass) findVoter(ctx context.Context) (string, etcd.AuthVersion, error) {
+func (p *pass) findVoter(ctx context.Context, timeout time.Duration) (string, etcd.AuthVersion, error) {
 	config, err := pki.ControlTLS(p.secrets[pki.OperatorTLS])
 	if err != nil {
 		return "", etcd.AuthVersion{}, err
@@ -73,7 +79,7 @@ func (p *pass) findVoter(ctx context.Context) (string, etcd.AuthVersion, error) 
 		if p.Observer.Cached.Get(ctx, client.ObjectKey{Namespace: p.cluster.Namespace, Name: name}, pod) != nil || pod.Status.PodIP == "" {
 			continue
 		}
-		report, err := p.Observer.Agents.Report(ctx, observe.AgentOf(p.cluster, pod, p.secrets[pki.OperatorTLS], config))
+		report, err := observe.AgentOf(p.cluster, pod, p.secrets[pki.OperatorTLS], config).ReportOnce(ctx, timeout)
 		if err != nil || report.Etcd == nil {
 			continue
 		}

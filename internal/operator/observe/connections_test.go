@@ -45,9 +45,9 @@ func (c *countedConn) Close() error {
 	return c.Conn.Close()
 }
 
-// TestForgetClosesConnections verifies that Forget closes all connections to a cluster, even if its members try to
+// TestDisconnectClosesConnections verifies that Disconnect closes all connections to a cluster, even if its members try to
 // keep them open.
-func TestForgetClosesConnections(t *testing.T) {
+func TestDisconnectClosesConnections(t *testing.T) {
 	certServer := httptest.NewTLSServer(nil)
 	certServer.Close()
 	rootCAs := x509.NewCertPool()
@@ -79,7 +79,7 @@ func TestForgetClosesConnections(t *testing.T) {
 	if agent.openConns.Load() != 1 || member.openConns.Load() != 1 {
 		t.Fatalf("%d connections to the agent and %d to etcd", agent.openConns.Load(), member.openConns.Load())
 	}
-	o.Forget(name)
+	o.Disconnect(name)
 	for deadline := time.Now().Add(5 * time.Second); agent.openConns.Load()+member.openConns.Load() > 0; <-time.After(10 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatalf("%d connections to the agent and %d to etcd are still open", agent.openConns.Load(), member.openConns.Load())

@@ -1,0 +1,144 @@
+package controllers
+
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/util/workqueue"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/idle"
+	"github.com/quorate/quorate/internal/operator/observe"
+)
+
+const (
+	// idlePollInterval and idleReconcileInterval apply to an idle cluster. Each is extended at random by up to
+	// idleJitter of its length, which spreads the clusters after a restart.
+	idlePollInterval      = 50 * time.Second
+	idleReconcileInterval = 4 * time.Minute
+	idleJitter            = 0.18
+	// maxConnectedClusters is how many clusters keep their connections between reconciles while idle polling is on.
+	maxConnectedClusters = maxWorkers
+)
+
+// idleCluster is the state of a steady cluster between two reconciles. It is immutable.
+type idleCluster struct {
+	*idle.Baseline
+	nextPoll time.Time
+}
+
+func (r *EtcdClusterReconciler) newIdleCluster(b *idle.Baseline) *idleCluster {
+	return &idleCluster{b, r.Observer.Now().Add(wait.Jitter(idlePollInterval, idleJitter))}
+}
+
+func (r *EtcdClusterReconciler) isIdlePollingOn() bool {
+	return r.IdlePollingAbove != nil && int(r.clusters.count.Load()) > *r.IdlePollingAbove
+}
+
+// enterIdle leaves a steady cluster to pollIdleCluster, and returns the delay until its next reconcile. It returns false
+// if the cluster is not steady, or idle polling is off.
+func (r *EtcdClusterReconciler) enterIdle(planned *clusterPlan) (time.Duration, bool) {
+	if !r.isIdlePollingOn() {
+		return 0, false
+	}
+	kept := r.clusters.of(planned.cluster)
+	baseline := idle.NewBaseline(planned.observed, planned.decision, kept.history)
+	if baseline == nil {
+		return 0, false
+	}
+	delay := wait.Jitter(idleReconcileInterval, idleJitter)
+	if deadline := r.Observer.NextDeadline(planned.cluster, planned.observed); !deadline.IsZero() {
+		delay = min(delay, max(deadline.Sub(r.Observer.Now()), progressPollInterval))
+	}
+	r.Observer.Secrets.ForgetAll(kept.secrets)
+	kept.idle.Store(r.newIdleCluster(baseline))
+	return delay, true
+}
+
+// beginReconcile ends the idle period of a cluster, if any. The caller must call end after the reconcile.
+func (r *EtcdClusterReconciler) beginReconcile(cluster *v1alpha1.EtcdCluster) (end func()) {
+	name, kept := client.ObjectKeyFromObject(cluster), r.clusters.of(cluster)
+	kept.secrets = observe.SecretsOf(cluster)
+	wasIdle := kept.idle.Swap(nil)
+	if wasIdle != nil {
+		kept.history = wasIdle.History
+	}
+	return func() {
+		r.releaseConnections(name, kept)
+		if wasIdle != nil {
+			r.usersTrigger.enqueue(name) // The users of an idle cluster are not polled.
+		}
+	}
+}
+
+// releaseConnections closes the connections of an idle cluster. While idle polling is on, it also closes those of all
+// but maxConnectedClusters others, so that memory stays bounded when the whole fleet changes or fails at once.
+func (r *EtcdClusterReconciler) releaseConnections(name types.NamespacedName, kept *clusterState) {
+	isActive := kept.idle.Load() == nil && r.clusters.find(name) == kept
+	if r.clusters.setConnected(kept, isActive) > maxConnectedClusters && r.isIdlePollingOn() || !isActive {
+		r.clusters.setConnected(kept, false)
+		r.Observer.Disconnect(name)
+	}
+}
+
+// setUpIdlePolling registers pollIdleCluster as a controller of its own. Every request to the EtcdCluster controller
+// thus means a full reconcile, and agents that hang in a poll take none of its workers.
+func (r *EtcdClusterReconciler) setUpIdlePolling(mgr ctrl.Manager) error {
+	err := ctrl.NewControllerManagedBy(mgr).Named("idlepoll").
+		For(&v1alpha1.EtcdCluster{}).WithEventFilter(specChanged()).
+		WithOptions(controllerOptions()).
+		Complete(newFairReconciler(reconcile.Func(r.pollIdleCluster), r.CacheBudget, nil))
+	if err != nil {
+		return fmt.Errorf("set up idle polling: %w", err)
+	}
+	return nil
+}
+
+// pollIdleCluster polls the agents of a cluster if it is idle, and requests a reconcile if anything has changed. It
+// sends no request to the API server.
+func (r *EtcdClusterReconciler) pollIdleCluster(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+	if err := r.Client.Get(ctx, req.NamespacedName, &v1alpha1.EtcdCluster{}, client.UnsafeDisableDeepCopy); err != nil {
+		return ctrl.Result{}, client.IgnoreNotFound(err)
+	}
+	kept, current := r.clusters.findIdle(req.NamespacedName)
+	if current == nil {
+		return ctrl.Result{RequeueAfter: idlePollInterval}, nil
+	}
+	if remaining := current.nextPoll.Sub(r.Observer.Now()); remaining > 0 {
+		return ctrl.Result{RequeueAfter: remaining}, nil
+	}
+	baseline, changed := current.Poll(ctx)
+	kept.idle.CompareAndSwap(current, r.newIdleCluster(baseline)) // A reconcile may have ended the idle period meanwhile.
+	if changed || !r.isIdlePollingOn() {
+		r.clusterTrigger.enqueue(req.NamespacedName)
+	}
+	return ctrl.Result{RequeueAfter: idlePollInterval}, nil
+}
+
+// trigger is a source through which one controller adds requests to the queue of another. It never blocks.
+type trigger struct {
+	queue atomic.Pointer[workqueue.TypedRateLimitingInterface[reconcile.Request]]
+}
+
+// Start implements source.Source.
+func (t *trigger) Start(_ context.Context, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
+	t.queue.Store(&queue)
+	return nil
+}
+
+// String names the source in the log.
+func (*trigger) String() string { return "requests of another controller" }
+
+// enqueue does nothing before the controller starts, because it then reconciles every cluster anyway.
+func (t *trigger) enqueue(name types.NamespacedName) {
+	if queue := t.queue.Load(); queue != nil {
+		(*queue).Add(reconcile.Request{NamespacedName: name})
+	}
+}

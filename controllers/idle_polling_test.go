@@ -1,0 +1,221 @@
+//go:build envtest
+
+package controllers
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/etcdclient/fake"
+	"github.com/quorate/quorate/internal/member/memberapi"
+)
+
+// countingQueue counts the requests of a trigger.
+type countingQueue struct {
+	workqueue.TypedRateLimitingInterface[reconcile.Request]
+	added int
+}
+
+func (q *countingQueue) Add(reconcile.Request) { q.added++ }
+
+// isTriggered reports whether fn adds a request through the trigger.
+func (f *clusterFixture) isTriggered(source *trigger, fn func()) bool {
+	queue := &countingQueue{}
+	_ = source.Start(f.t.Context(), queue)
+	fn()
+	return queue.added > 0
+}
+
+// pollNextMinute runs the poll of the next minute, and reports whether it requests a reconcile.
+func (f *clusterFixture) pollNextMinute() bool {
+	now := f.Observer.Now
+	defer func() { f.Observer.Now = now }()
+	f.Observer.Now = func() time.Time { return now().Add(time.Minute) }
+	return f.isTriggered(&f.clusterTrigger, func() { reconcileOnce(f.t, reconcile.Func(f.pollIdleCluster), f.cluster) })
+}
+
+func (f *clusterFixture) wantNextReconcile(earliest, latest time.Duration) {
+	f.t.Helper()
+	if result, err := f.Reconcile(f.t.Context(), requestFor(f.cluster)); err != nil || result.RequeueAfter < earliest || result.RequeueAfter > latest {
+		f.t.Fatalf("the next reconcile is in %s (%v), want %s to %s", result.RequeueAfter, err, earliest, latest)
+	}
+}
+
+func (f *clusterFixture) wantConnections(toEachAgent int32) {
+	f.t.Helper()
+	eventually(f.t, 10*time.Second, func() error {
+		for n, a := range f.agents {
+			if got := a.connections.Load(); got != toEachAgent {
+				return fmt.Errorf("agent %d has %d connections, want %d", n, got, toEachAgent)
+			}
+		}
+		return nil
+	})
+}
+
+// TestIdleClusterKeepsNothing verifies when a cluster keeps its connections and Secrets.
+func TestIdleClusterKeepsNothing(t *testing.T) {
+	t.Parallel()
+	f := newClusterFixture(t, 3, nil)
+	f.IdlePollingAbove = new(1)
+	f.wantNextReconcile(steadyPollInterval, steadyPollInterval)
+	f.wantConnections(1)
+
+	f.clusters.of(&v1alpha1.EtcdCluster{}) // a second cluster
+	f.wantWrites(t, 0, "an idle cluster", func() { f.wantNextReconcile(4*time.Minute, 5*time.Minute); f.pollNextMinute() })
+	f.wantConnections(0)
+	remove(t, getAs[corev1.Secret](t, keyIn(f.cluster, "demo-client-tls")))
+	f.settle(t, f.cluster)
+	getAs[corev1.Secret](t, keyIn(f.cluster, "demo-client-tls"))
+
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Paused = true })
+	f.reconcile(t, f.cluster)
+	f.wantConnections(1)
+	f.clusters.connected.Add(maxConnectedClusters)
+	f.reconcile(t, f.cluster)
+	f.wantConnections(0)
+	f.clusters.connected.Add(-maxConnectedClusters)
+	f.reconcile(t, f.cluster)
+	f.wantConnections(1)
+
+	neighbor := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "neighbor-client-tls"}}
+	create(t, neighbor)
+	readSecret := func(name string) *corev1.Secret {
+		secret, _ := f.Observer.Secrets.Get(t.Context(), keyIn(f.cluster, name))
+		return secret
+	}
+	own, other := readSecret("demo-client-tls"), readSecret(neighbor.Name)
+	remove(t, f.cluster)
+	f.reconcile(t, f.cluster)
+	f.wantConnections(0)
+	if readSecret(own.Name) == own || readSecret(other.Name) != other {
+		t.Error("a deletion must evict the cluster's Secrets, and no others")
+	}
+	result, err := f.pollIdleCluster(t.Context(), requestFor(f.cluster))
+	if count, connected := f.clusters.count.Load(), f.clusters.connected.Load(); err != nil || result.RequeueAfter != 0 || count != 1 || connected != 0 {
+		t.Errorf("after the deletion: next poll in %s (%v), %d states, %d connected", result.RequeueAfter, err, count, connected)
+	}
+}
+
+// TestIdlePoll verifies which reports end the idle period.
+func TestIdlePoll(t *testing.T) {
+	t.Parallel()
+	f := newClusterFixture(t, 3, nil)
+	f.IdlePollingAbove, f.Observer.KeyComparisonInterval = new(0), time.Hour
+	report := func(change func(*memberapi.Etcd)) {
+		for _, a := range f.agents {
+			a.updateReport(func(r *memberapi.Report) {
+				r.Etcd = runningReport(r.Member, r.Etcd.MemberID).Etcd
+				r.Etcd.Quota, r.Etcd.Comparing = 1<<30, &memberapi.ComparisonStatus{}
+				r.Etcd.Position = &memberapi.Position{Term: 2, TermStart: 4, Index: 10, Revision: 5, Joined: true}
+				change(r.Etcd)
+			})
+		}
+	}
+	report(func(*memberapi.Etcd) {})
+	f.wantNextReconcile(4*time.Minute, 5*time.Minute)
+	kept, baseline := f.clusters.findIdle(keyIn(f.cluster, "demo"))
+	for _, c := range []struct {
+		name   string
+		want   bool
+		change func(*memberapi.Etcd)
+	}{
+		{"writes", false, func(e *memberapi.Etcd) { e.Index, e.AppliedIndex, e.Revision = 900+uint64(e.MemberID), 900, 800 }},
+		{"growth", false, func(e *memberapi.Etcd) { e.DBSize, e.DBSizeInUse = 400<<20, 390<<20 }},
+		{"defragmentation is due", true, func(e *memberapi.Etcd) { e.DBSize, e.DBSizeInUse = 400<<20, 10<<20 }},
+		{"equal hashes", false, func(e *memberapi.Etcd) { e.Compacted, e.Hashes = 5, []memberapi.KeysHash{{Revision: 5, Hash: 7}} }},
+		{"different hashes", true, func(e *memberapi.Etcd) { e.Hashes = []memberapi.KeysHash{{Revision: 5, Hash: uint32(e.MemberID % 2)}} }},
+		{"time passes", false, func(e *memberapi.Etcd) { e.Comparing.Seconds = 3599 }},
+		{"a comparison is due", true, func(e *memberapi.Etcd) { e.Comparing.Seconds = 3600 }},
+		{"a new leader", true, func(e *memberapi.Etcd) { e.Leader = 0xa1 }},
+		{"NOSPACE", true, func(e *memberapi.Etcd) { e.NoSpace = []etcd.MemberID{0xa1} }},
+		{"changed users", true, func(e *memberapi.Etcd) { e.Auth.Revision++ }},
+		{"a rewind", true, func(e *memberapi.Etcd) { e.Position.Index = 6 }},
+		{"a later position", false, func(e *memberapi.Etcd) { e.Position.Index, e.Position.Revision = 300, 300 }},
+	} {
+		kept.idle.Store(baseline)
+		if report(c.change); f.pollNextMinute() != c.want {
+			t.Errorf("%s: want a reconcile: %v", c.name, c.want)
+		}
+	}
+	report(func(*memberapi.Etcd) {})
+	f.wantStalled("WentBackInTime", "revision 300") // Only the last poll has seen that revision.
+
+	kept.idle.Store(baseline)
+	if f.agents[1].stop(); !f.pollNextMinute() {
+		t.Error("a stopped agent causes no reconcile")
+	}
+}
+
+// TestUsersOfIdleCluster verifies that users are not polled while their cluster is idle, and are still repaired.
+func TestUsersOfIdleCluster(t *testing.T) {
+	t.Parallel()
+	f := newUsersFixture(t)
+	f.IdlePollingAbove = new(0)
+	f.setAuth(true)
+	user := f.addUser("app", v1alpha1.CredentialsCertificate)
+	f.syncUsers()
+	f.settle(t, f.cluster)
+	if delay := f.syncUsers(); delay < 4*time.Minute || delay > 5*time.Minute {
+		t.Errorf("the next pass is in %s", delay)
+	}
+	f.wantConnections(0)
+
+	remove(t, f.secret(user.SecretName()))
+	f.clockOffset += idleReconcileInterval
+	if !f.isTriggered(f.users.trigger, func() { f.reconcile(t, f.cluster) }) {
+		t.Error("the end of the idle period starts no pass over the users")
+	}
+	f.agents[0].delay.Store(int64(1200 * time.Millisecond)) // A slow agent is no failure.
+	f.syncUsers()
+	f.wantAccess(f.secret(user.SecretName()), "a")
+}
+
+// TestTimeoutIsConfirmed verifies that slow members stay Ready after a restart of the operator, and that silent ones do not.
+func TestTimeoutIsConfirmed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it waits for timeouts")
+	}
+	t.Parallel()
+	f := newClusterFixture(t, 3, nil)
+	setDelay := func(delay time.Duration, agents ...*fakeAgent) {
+		for _, a := range agents {
+			a.delay.Store(int64(delay))
+		}
+	}
+	wantReported := func(description string, wantRequests int32) {
+		t.Helper()
+		f.agents[0].requests.Store(0)
+		f.reconcile(t, f.cluster)
+		if quorum, requests := getCluster(t, f.cluster).Status.Quorum, f.agents[0].requests.Load(); quorum != "2/3" || requests != wantRequests {
+			t.Errorf("%s: quorum %s after %d observations, want 2/3 after %d", description, quorum, requests, wantRequests)
+		}
+	}
+	f.etcd.Fail("MemberList", fake.Before, context.DeadlineExceeded)
+	f.wantWrites(t, 0, "a slow etcd", func() { f.reconcile(t, f.cluster) })
+	setDelay(3*time.Second, f.agents...)
+	f.testOperator = f.newOperatorReplica()
+	f.wantWrites(t, 0, "slow agents", func() { f.reconcile(t, f.cluster) })
+
+	setDelay(0, f.agents...)
+	setDelay(time.Hour, f.agents[2])
+	wantReported("a silent agent", 2)
+	wantReported("a silent agent that is already reported", 1)
+
+	setDelay(0, f.agents[2])
+	f.settle(t, f.cluster)
+	setDelay(time.Hour, f.agents[2])
+	pod := f.getPod(2)
+	pod.Status.Conditions[0].Status = corev1.ConditionFalse
+	updateStatus(t, pod)
+	wantReported("a silent agent whose pod is not Ready", 1)
+}

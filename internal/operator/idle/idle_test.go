@@ -1,0 +1,55 @@
+package idle
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/internal/member/memberapi"
+)
+
+// TestReportFieldsAreClassified fails for a new field of the report. If the field changes while clients use a healthy
+// cluster, clear it in withoutMeasurements, because every poll would otherwise cause a reconcile. Then add it to a list here.
+func TestReportFieldsAreClassified(t *testing.T) {
+	measurements := strings.Fields(`Etcd.Index Etcd.AppliedIndex Etcd.Revision Etcd.Position Etcd.DBSize Etcd.DBSizeInUse Etcd.VolumeSize
+		Etcd.VolumeAvailable Etcd.SyncLatency Etcd.Compacted Etcd.Hashes Etcd.Comparing`)
+	compared := strings.Fields(`Member State Reason Message Confirmed Binary Upgrade Snapshot Log Database LocalMembers
+		Volume.ID Volume.Contents Volume.EmptyStarts Volume.RestartWouldCount Volume.Authorization Volume.UpgradeSnapshot Volume.Halted
+		Volume.Survived Volume.ForkShortfall Trust.OnDisk Trust.Loaded Trust.Control Trust.Leaves Trust.TokenKeyChanged
+		Etcd.ClusterID Etcd.MemberID Etcd.Leader Etcd.Stalled Etcd.IsLearner Etcd.Voters Etcd.Term Etcd.Quota Etcd.Version Etcd.Storage
+		Etcd.Downgrade Etcd.Alarms Etcd.Auth.Enabled Etcd.Auth.Revision Etcd.Isolated Etcd.Corrupt Etcd.NoSpace Etcd.NoProgress
+		Etcd.VolumeNearlyFull Etcd.Defragmenting Etcd.Defragmented Etcd.Ready Etcd.Drained`)
+	newReport := func() *memberapi.Report { return &memberapi.Report{Etcd: &memberapi.Etcd{}, Trust: &memberapi.Trust{}} }
+	report := newReport()
+	var visit func(prefix string, parent reflect.Value)
+	visit = func(prefix string, parent reflect.Value) {
+		for i := range parent.NumField() {
+			name, field := prefix+parent.Type().Field(i).Name, parent.Field(i)
+			if nested := reflect.Indirect(field); nested.Kind() == reflect.Struct {
+				visit(name+".", nested)
+				continue
+			}
+			setNonZero(field)
+			isIgnored := reflect.DeepEqual(withoutMeasurements(report), newReport())
+			if isIgnored != slices.Contains(measurements, name) || isIgnored == slices.Contains(compared, name) {
+				t.Errorf("%s is not in the right list; withoutMeasurements clears it: %v", name, isIgnored)
+			}
+			field.SetZero()
+		}
+	}
+	visit("", reflect.ValueOf(report).Elem())
+}
+
+func setNonZero(v reflect.Value) {
+	switch v.Kind() {
+	case reflect.Bool:
+		v.SetBool(true)
+	case reflect.Pointer:
+		v.Set(reflect.New(v.Type().Elem()))
+	case reflect.Slice:
+		v.Set(reflect.MakeSlice(v.Type(), 1, 1))
+	default:
+		v.Set(reflect.ValueOf(1).Convert(v.Type()))
+	}
+}
