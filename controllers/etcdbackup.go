@@ -31,6 +31,7 @@ type EtcdBackupReconciler struct{ Operator }
 func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	backup := &v1alpha1.EtcdBackup{}
 	if err := r.Client.Get(ctx, req.NamespacedName, backup); err != nil {
+		r.BackupSlots.Release(req.NamespacedName)
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
 	observed, err := r.Observer.ObserveBackup(ctx, backup)
@@ -38,9 +39,13 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 		return ctrl.Result{}, fmt.Errorf("observe: %w", err)
 	}
 	if !r.isResponsible(observed.Cluster, assignedOperator(backup, backup.Status.Operator)) {
+		r.BackupSlots.Release(req.NamespacedName)
 		return ctrl.Result{}, nil
 	}
-	decision := backupplan.Next(observed.Observation)
+	decision, err := r.planWithinLimit(ctx, backup, observed)
+	if err != nil {
+		return ctrl.Result{}, err
+	}
 	actionErr := r.performAction(ctx, backup, observed, decision)
 	switch rejection := explainJobRejection(observed.Observation, decision.Action, actionErr); {
 	case apierrors.IsConflict(actionErr), errors.Is(actionErr, act.ErrNotYet):
@@ -48,6 +53,7 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 	case apierrors.HasStatusCause(actionErr, corev1.NamespaceTerminatingCause):
 		return ctrl.Result{}, nil // No Job can be created in a terminating namespace. The data stays in the store.
 	case rejection.Reason != "":
+		r.BackupSlots.Vacate(req.NamespacedName)
 		decision = rejection
 	case actionErr != nil:
 		return ctrl.Result{}, fmt.Errorf("%s: %w", decision.Action, actionErr)
@@ -77,6 +83,9 @@ func explainJobRejection(o backupplan.Observation, action backupplan.Action, err
 func (r *EtcdBackupReconciler) performAction(ctx context.Context, b *v1alpha1.EtcdBackup, s *observe.BackupResult, d backupplan.Decision) error {
 	if d.Action == backupplan.None {
 		return nil
+	}
+	if err := r.confirmResponsibility(ctx, s.Cluster, b, &b.Status.Operator); err != nil {
+		return err
 	}
 	scope := &act.BackupScope{Backup: b, Cluster: s.Cluster, SaveJob: s.SaveJob}
 	if d.Action == backupplan.Start {
@@ -144,6 +153,7 @@ func (r *EtcdBackupReconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Watches(&corev1.Pod{}, enqueueByLabel(v1alpha1.LabelBackup)).
 		Watches(&v1alpha1.EtcdCluster{}, r.enqueueDependents(&v1alpha1.EtcdBackupList{}, "backups", hasPendingWork),
 			builder.WithPredicates(clusterAvailabilityChanged())).
+		WatchesRawSource(slotSource(r.BackupSlots, r.adoptBackups)).
 		WithOptions(controllerOptions()).
 		Complete(newFairReconciler(r, r.CacheBudget, nil))
 }

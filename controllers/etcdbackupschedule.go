@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/act"
@@ -57,6 +58,7 @@ func (r *EtcdBackupScheduleReconciler) Reconcile(ctx context.Context, req ctrl.R
 		return ctrl.Result{}, err
 	}
 	if schedule.DeletionTimestamp != nil || !r.isResponsible(planned.observed.Cluster, assignedOperator(schedule, schedule.Status.Operator)) {
+		deleteDrillMetrics(req.NamespacedName)
 		return ctrl.Result{}, nil // Backups outlive their schedule, so no cleanup is needed.
 	}
 	if planned.hasAction() {
@@ -128,7 +130,10 @@ func (r *EtcdBackupScheduleReconciler) confirmPlan(ctx context.Context, cached *
 		!isSameDrillStep(live.drillDecision, cached.drillDecision) {
 		return nil, err
 	}
-	return live, nil
+	if err = r.confirmResponsibility(ctx, live.observed.Cluster, s, &s.Status.Operator); apierrors.IsConflict(err) || errors.Is(err, act.ErrNotYet) {
+		return nil, nil
+	}
+	return live, err
 }
 
 // performOrReplan performs the planned action. If the API server rejects a new EtcdBackup or the Job of a store check,
@@ -239,7 +244,7 @@ func (r *EtcdBackupScheduleReconciler) SetupWithManager(mgr ctrl.Manager) error 
 		return err
 	}
 	return ctrl.NewControllerManagedBy(mgr).
-		For(&v1alpha1.EtcdBackupSchedule{}, builder.WithPredicates(specChanged())).
+		For(&v1alpha1.EtcdBackupSchedule{}, builder.WithPredicates(predicate.Or(specChanged(), predicate.AnnotationChangedPredicate{}))).
 		Owns(&batchv1.Job{}).
 		Watches(&corev1.Pod{}, enqueueByLabel(v1alpha1.LabelSchedule)).
 		Watches(&v1alpha1.EtcdBackup{}, enqueueByLabel(v1alpha1.LabelSchedule)).

@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/fair"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -28,6 +29,8 @@ type EtcdClusterReconciler struct {
 	Operator
 
 	clusters clusterStates
+	// queue is nil until the controller starts.
+	queue *fair.Queue
 	// clusterTrigger and usersTrigger start a reconcile of a cluster and of its users.
 	clusterTrigger, usersTrigger trigger
 }
@@ -70,7 +73,8 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 			return ctrl.Result{RequeueAfter: conflictRetryDelay}, nil
 		}
 	}
-	return r.executePlan(ctx, planned)
+	result, err := r.executePlan(ctx, planned)
+	return r.prioritize(planned, result), err
 }
 
 // executePlan performs the planned action, if any, updates the status, and schedules the next reconcile.
@@ -143,6 +147,7 @@ func (r *EtcdClusterReconciler) forgetCluster(name client.ObjectKey) {
 	if kept := r.clusters.find(name); kept != nil {
 		r.Observer.Secrets.ForgetAll(kept.secrets)
 	}
+	r.RolloutSlots.Release(name)
 	r.clusters.forget(name)
 	r.Observer.Disconnect(name)
 	deleteClusterMetrics(name)
@@ -179,6 +184,9 @@ func requeueAfter(decision plan.Decision, observed *observe.Result, now time.Tim
 	case plan.OutcomeBlocked:
 		delay = blockedPollInterval
 	case plan.OutcomeWait:
+		if decision.Reason == reason.RolloutQueued {
+			break // A free slot triggers a reconcile.
+		}
 		delay = progressPollInterval
 		if decision.Reason != reason.Paused && (hasStartingMember(observed) || hasDrainingMember(observed)) {
 			delay = membershipPollInterval

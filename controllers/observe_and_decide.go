@@ -6,8 +6,10 @@ import (
 	"reflect"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -30,7 +32,7 @@ func (r *EtcdClusterReconciler) observeAndPlan(ctx context.Context, observer *ob
 	observed.Observation.RejectedActions = kept.rejections.activeRejections(cluster, observer.Now())
 	kept.history = kept.history.With(&observed.Observation)
 	observed.Observation.Record.Rewind = kept.history.Rewind
-	return &clusterPlan{cluster, observed, plan.Next(observed.Desired, observed.Observation)}, nil
+	return &clusterPlan{cluster, observed, r.planWithinLimit(cluster, observed)}, nil
 }
 
 // observeAndConfirmTimeouts is like observeAndPlan. If nothing but a timeout contradicts a status that says Ready, it
@@ -38,13 +40,19 @@ func (r *EtcdClusterReconciler) observeAndPlan(ctx context.Context, observer *ob
 // needs no memory, so it also holds right after a restart.
 func (r *EtcdClusterReconciler) observeAndConfirmTimeouts(ctx context.Context, observer *observe.Observer, c *v1alpha1.EtcdCluster) (*clusterPlan, error) {
 	planned, err := r.observeAndPlan(ctx, observer, c)
-	if err != nil || !planned.observed.HasOnlyTimeouts() || !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionReady) {
+	if err != nil || !planned.observed.HasOnlyTimeouts() || !isReportedHealthy(c) {
 		return planned, err
 	}
 	if !planned.observed.Observation.Etcd.QuorumReadOK {
 		observer.Disconnect(client.ObjectKeyFromObject(c)) // The connections may be dead, and new ones get more time for the handshake.
 	}
 	return r.observeAndPlan(ctx, observer.WithExtendedTimeout(), c)
+}
+
+// isReportedHealthy reports whether a cluster is Ready, or would be without its queued rollout.
+func isReportedHealthy(c *v1alpha1.EtcdCluster) bool {
+	ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
+	return ready != nil && (ready.Status == metav1.ConditionTrue || ready.Reason == string(reason.RolloutQueued))
 }
 
 // confirmPlan observes and plans again, reading from the API server instead of the cache, so that no deletion or

@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/fair"
 	"github.com/quorate/quorate/internal/operator/observe"
 )
 
@@ -26,6 +27,8 @@ type Operator struct {
 	Actor       *act.Actor
 	Recorder    events.EventRecorder
 	CacheBudget *CacheBudget
+	// BackupSlots and RolloutSlots limit the concurrent backups and rollouts. They are nil if there is no limit.
+	BackupSlots, RolloutSlots *fair.Slots
 	// IdlePollingAbove is the number of clusters above which steady ones become idle. Nil means never.
 	IdlePollingAbove *int
 }
@@ -62,6 +65,9 @@ func (o Operator) applyStatusAs(ctx context.Context, fieldManager, kind string, 
 	patch.SetNamespace(obj.GetNamespace())
 	patch.SetName(obj.GetName())
 	patch.SetUID(obj.GetUID())
+	if o.isContested(obj) {
+		patch.SetResourceVersion(obj.GetResourceVersion())
+	}
 	err = o.Client.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(patch), client.FieldOwner(fieldManager), client.ForceOwnership)
 	if err != nil {
 		return nil, fmt.Errorf("apply status: %w", err)

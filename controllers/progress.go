@@ -65,6 +65,14 @@ func (t *progressTracker) isStalled(c *v1alpha1.EtcdCluster, progress plan.Progr
 	return now.Sub(t.advancedAt) >= time.Duration(progress.PatienceSeconds)*time.Second
 }
 
+// sinceProgress returns the time since the cluster last advanced. It returns zero and false if no progress is expected.
+func (t *progressTracker) sinceProgress(now time.Time) (_ time.Duration, expected bool) {
+	if t.positions == nil {
+		return 0, false
+	}
+	return now.Sub(t.advancedAt), true
+}
+
 // findNoProgress returns the Stalled condition if it reports that the current spec makes no progress, and nil otherwise.
 func findNoProgress(c *v1alpha1.EtcdCluster) *metav1.Condition {
 	stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)

@@ -95,15 +95,17 @@ func (r *EtcdClusterReconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Watches(&v1alpha1.EtcdRestore{}, handler.EnqueueRequestsFromMapFunc(mapToCluster), builder.WithPredicates(restoreRequestChanged())).
 		Watches(&v1alpha1.EtcdBackup{}, handler.EnqueueRequestsFromMapFunc(mapToCluster), builder.WithPredicates(backupHealthChanged())).
 		Watches(&v1alpha1.EtcdBackupSchedule{}, handler.EnqueueRequestsFromMapFunc(mapToCluster), builder.WithPredicates(backupHealthChanged())).
-		WithOptions(controllerOptions()).
+		WatchesRawSource(slotSource(r.RolloutSlots, r.adoptRollouts)).
+		WithOptions(r.prioritizedOptions()).
 		Complete(newFairReconciler(r, r.CacheBudget, r.reportOverBudget))
 }
 
-// controllerOptions returns the concurrency and the error backoff that all controllers use.
+// controllerOptions returns the concurrency, the queue and the error backoff that all controllers use.
 func controllerOptions() controller.Options {
 	return controller.Options{
 		MaxConcurrentReconciles: maxWorkers,
 		RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](conflictRetryDelay, steadyPollInterval),
+		NewQueue:                func(name string, backoff errorBackoff) requestQueue { return newQueue(name, backoff, nil) },
 	}
 }
 

@@ -20,6 +20,13 @@ replicas: 1
 # The namespaces to act in; all if empty. The operator has rights to Secrets only there.
 watchNamespaces: []
 
+# How many backups, and how many rollouts of healthy clusters, run at once. 0 means no limit.
+maxConcurrentBackups: 0
+maxConcurrentRollouts: 0
+
+# Create a FlowSchema that keeps a busy API server from queueing the operator's Lease behind its other requests.
+leaseFlowSchema: false
+
 crds:
   # Install and upgrade the CustomResourceDefinitions. They stay when the chart is uninstalled, and so do all
   # clusters. Definitions of a newer release are never replaced.

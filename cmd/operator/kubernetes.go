@@ -1,10 +1,8 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -13,7 +11,6 @@ import (
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
-	"k8s.io/client-go/tools/leaderelection/resourcelock"
 
 	"github.com/quorate/quorate/controllers"
 )
@@ -44,22 +41,6 @@ func requireMinimumVersion(gitVersion string) error {
 		return fmt.Errorf("this is Kubernetes %s, and Quorate needs %s or later: upgrade the control plane first", gitVersion, minimumKubernetes)
 	}
 	return nil
-}
-
-// newLeaderElectionLock creates the Lease lock, with the host name as this replica's identity. In a pod the host name
-// is the pod name, so a restarted container need not wait for its own Lease to expire. $HOSTNAME takes precedence, for
-// replicas that share a host.
-func newLeaderElectionLock(config *rest.Config, o *options) (resourcelock.Interface, error) {
-	hostname, err := os.Hostname()
-	if err != nil {
-		return nil, fmt.Errorf("read the host name: %w", err)
-	}
-	client, err := kubernetes.NewForConfig(rest.AddUserAgent(rest.CopyConfig(config), "leader-election"))
-	if err != nil {
-		return nil, fmt.Errorf("create the leader election client: %w", err)
-	}
-	return resourcelock.New(resourcelock.LeasesResourceLock, o.namespace, o.name, client.CoreV1(), client.CoordinationV1(),
-		resourcelock.ResourceLockConfig{Identity: cmp.Or(os.Getenv("HOSTNAME"), hostname)})
 }
 
 // supportsPodResize reports whether the API server supports in-place resizing of running pods.

@@ -23,6 +23,8 @@ type options struct {
 	backupImage     string
 	clusterDomains  []string
 	idleAbove       uint32
+	maxBackups      uint
+	maxRollouts     uint
 	leaderElect     bool
 	secretInterval  time.Duration
 	compareInterval time.Duration
@@ -62,6 +64,8 @@ func (o *options) bindFlags(f *pflag.FlagSet) {
 		"Cluster domains to include in certificates, in addition to the short DNS names. Read from /etc/resolv.conf if unset.")
 	f.Uint32Var(&o.idleAbove, "idle-polling-above", o.idleAbove,
 		"Number of EtcdClusters above which steady ones keep no connections, and are polled once a minute. 0 means always.")
+	f.UintVar(&o.maxBackups, "max-concurrent-backups", 0, "Maximum number of backups that are saved at once. If 0, there is no limit.")
+	f.UintVar(&o.maxRollouts, "max-concurrent-rollouts", 0, "Maximum number of healthy clusters that restart their members at once. If 0, there is no limit.")
 	f.BoolVar(&o.leaderElect, "leader-elect", false, "Enable leader election, so that only one replica is active.")
 	f.DurationVar(&o.secretInterval, "secret-interval", o.secretInterval, "How often to re-read Secrets. The operator does not watch Secrets.")
 	f.DurationVar(&o.compareInterval, "compare-interval", o.compareInterval,

@@ -11,6 +11,7 @@ import (
 	utilcache "k8s.io/apimachinery/pkg/util/cache"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
@@ -24,6 +25,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/version"
 	"github.com/quorate/quorate/internal/member/memberclient"
 	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/fair"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -114,16 +116,14 @@ func newManager(config *rest.Config, o *options, budget *controllers.CacheBudget
 		Client:  client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
 		Metrics: metricsserver.Options{BindAddress: disabledAddress}, // see addHTTPServers
 	}
+	var lock resourcelock.Interface
 	if o.leaderElect {
-		lock, err := newLeaderElectionLock(config, o)
-		if err != nil {
+		var err error
+		if lock, err = newLeaderElectionLock(config, o); err != nil {
 			return nil, err
 		}
-		options.LeaderElection = true
-		options.LeaderElectionReleaseOnCancel = true
-		options.LeaderElectionResourceLockInterface = lock
 	}
-	mgr, err := ctrl.NewManager(config, options)
+	mgr, err := newElectedManager(config, options, lock)
 	if err != nil {
 		return nil, fmt.Errorf("create the manager: %w", err)
 	}
@@ -149,5 +149,7 @@ func newOperator(mgr manager.Manager, o *options, operatorID string) controllers
 			InvalidateSecret: secrets.Forget, BackupImage: o.backupImage, ProxyEnv: resource.ProxyEnv(os.Getenv), Self: operatorID, Now: time.Now,
 		},
 		Recorder: mgr.GetEventRecorder("quorate"),
+
+		BackupSlots: fair.NewSlots(int(o.maxBackups)), RolloutSlots: fair.NewSlots(int(o.maxRollouts)),
 	}
 }

@@ -16,7 +16,7 @@ import (
 )
 
 // configDirs are the directories of config that the chart installs.
-var configDirs = []string{"operator", "rbac", "monitoring", "crd/policy"}
+var configDirs = []string{"operator", "rbac", "monitoring", "flowcontrol", "crd/policy"}
 
 func main() {
 	out := flag.String("out", "charts/quorate/files", "folder to write to")

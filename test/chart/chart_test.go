@@ -144,6 +144,16 @@ func TestNamespaceOfDigits(t *testing.T) {
 	}
 }
 
+// TestStormValues verifies the limits on backups and rollouts, and that the FlowSchema follows the namespace.
+func TestStormValues(t *testing.T) {
+	text := dryRunChart(t, "template", "elsewhere", "{maxConcurrentBackups: 20, maxConcurrentRollouts: 5, leaseFlowSchema: true}")
+	for _, want := range []string{"--max-concurrent-backups=20\n", "--max-concurrent-rollouts=5\n", "kind: FlowSchema", "- elsewhere\n"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("the chart lacks %q", want)
+		}
+	}
+}
+
 // TestOneLimit verifies that setting only a CPU limit keeps the other default resources. Without them, the operator
 // would request a full CPU and have no memory limit.
 func TestOneLimit(t *testing.T) {

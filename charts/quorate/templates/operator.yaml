@@ -18,6 +18,12 @@
 {{- if not (kindIs "invalid" $.Values.idlePollingAbove) }}
 {{- $args = append $args (printf "--idle-polling-above=%d" (int $.Values.idlePollingAbove)) }}
 {{- end }}
+{{- with $.Values.maxConcurrentBackups }}
+{{- $args = append $args (printf "--max-concurrent-backups=%d" (int .)) }}
+{{- end }}
+{{- with $.Values.maxConcurrentRollouts }}
+{{- $args = append $args (printf "--max-concurrent-rollouts=%d" (int .)) }}
+{{- end }}
 {{- with $.Values.watchNamespaces }}
 {{- $args = append $args (printf "--watch-namespaces=%s" (join "," .)) }}
 {{- end }}

@@ -47,6 +47,9 @@ const (
 	// ReasonTooLate: a scheduled backup could not start within an hour of the time in its name. Nothing was saved.
 	// Next: None. An active schedule makes the next backup under a new name.
 	ReasonTooLate Reason = "TooLate"
+	// ReasonQueued: the operator already runs as many backups as its limit allows.
+	// Next: Wait, or raise the operator's flag --max-concurrent-backups: docs/fleet.md.
+	ReasonQueued Reason = "Queued"
 	// ReasonStarting: the backup's Job is being created.
 	ReasonStarting Reason = "Starting"
 	// ReasonRunning: the backup's Job is running.

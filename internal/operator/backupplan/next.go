@@ -88,6 +88,12 @@ func (o Observation) planStart() Decision {
 	return Decision{Action: Start, Reason: ReasonStarting, Message: o.describeSave()}
 }
 
+// Queued returns the status to report in place of the action Start while the operator has no free backup slot.
+func Queued() Decision {
+	return Decision{Reason: ReasonQueued, Message: "The operator has reached its limit of concurrent backups. " +
+		"Wait for this backup's turn, or raise the operator's flag --max-concurrent-backups."}
+}
+
 func (o Observation) describeSave() string {
 	kind := "EtcdCluster"
 	if o.Cluster.External {

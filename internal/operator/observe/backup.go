@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	batchv1 "k8s.io/api/batch/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -149,10 +150,18 @@ func (o *Observer) findRunningBackup(ctx context.Context, r *v1alpha1.EtcdRestor
 	}
 	for _, b := range backups.Items {
 		c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
-		running := c != nil && (c.Reason == string(backupplan.ReasonStarting) || c.Reason == string(backupplan.ReasonRunning))
-		if running && b.Spec.ClusterName == r.Spec.ClusterName && !r.CreationTimestamp.Before(&b.CreationTimestamp) {
+		running := c != nil && slices.Contains(activeBackupReasons, backupplan.Reason(c.Reason))
+		if running && IsBackupBeforeRestore(&b, r) {
 			name = max(name, b.Name) // The name is written to a status, so the choice must be deterministic.
 		}
 	}
 	return name, nil
+}
+
+// activeBackupReasons are the reasons of a backup that a restore waits for. A queued backup then starts without a slot.
+var activeBackupReasons = []backupplan.Reason{backupplan.ReasonQueued, backupplan.ReasonStarting, backupplan.ReasonRunning}
+
+// IsBackupBeforeRestore reports whether a backup of the restore's cluster was created no later than the restore.
+func IsBackupBeforeRestore(b *v1alpha1.EtcdBackup, r *v1alpha1.EtcdRestore) bool {
+	return b.Spec.ClusterName == r.Spec.ClusterName && !r.CreationTimestamp.Before(&b.CreationTimestamp)
 }

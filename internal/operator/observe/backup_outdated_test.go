@@ -99,6 +99,7 @@ func TestRunningBackup(t *testing.T) {
 		want         string
 	}{
 		{"demo", backupplan.ReasonRunning, 0, "safety"},
+		{"demo", backupplan.ReasonQueued, 0, "safety"},
 		{"demo", backupplan.ReasonStarting, -time.Minute, "safety"},
 		{"demo", backupplan.ReasonRunning, time.Minute, ""},
 		{"demo", backupplan.ReasonPodTrouble, 0, ""},

@@ -35,6 +35,9 @@ type Decision struct {
 	PendingApproval *Approval
 	// Replaceable lists the unavailable members that the message offers to declare lost.
 	Replaceable []etcd.MemberID
+	// NeedsRolloutSlot is true for a step that counts against the limit on concurrent rollouts. If no slot is free, the
+	// controller decides again with Observation.RolloutLimitReached.
+	NeedsRolloutSlot bool
 }
 
 // Phase classifies the availability of a cluster independently of the Reason, which names the nearest cause.

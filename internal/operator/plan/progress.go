@@ -17,7 +17,7 @@ const (
 	maxPatienceSeconds = 60 * 60
 )
 
-// Progress describes how far the current operation has come. It affects only the status, and never a decision.
+// Progress describes how far the current operation has come. It affects only the status and the polling, and never a decision.
 type Progress struct {
 	// Position takes a new value whenever the operation advances. It is empty if no progress is expected.
 	Position string
@@ -51,9 +51,9 @@ func ProgressOf(desired state.Desired, observation state.Observation, d Decision
 	return Progress{Position: fmt.Sprintln(position...), PatienceSeconds: min(minPatienceSeconds+size/slowBytesPerSecond, maxPatienceSeconds)}
 }
 
-// isRequestedWait reports whether the user asked for the wait, with spec.paused or spec.quorumLossAfter.
+// isRequestedWait reports whether the user asked for the wait, with spec.paused, spec.quorumLossAfter or a limit on rollouts.
 func (p *planner) isRequestedWait(d Decision) bool {
-	return d.Reason == reason.Paused || d.Reason == reason.QuorumLost && p.AutoRecover && !p.QuorumLossTimedOut
+	return d.Reason == reason.Paused || d.Reason == reason.RolloutQueued || d.Reason == reason.QuorumLost && p.AutoRecover && !p.QuorumLossTimedOut
 }
 
 // catchUpIndexes returns the applied indexes of the members that lag. While a voter is unhealthy, it omits the healthy

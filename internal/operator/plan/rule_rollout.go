@@ -132,9 +132,9 @@ func (p *planner) awaitApproval(voter state.ListedMember, change string) *Decisi
 	return d
 }
 
-// nextToRestart returns the voter to restart next. It returns false until the pod template matches the spec.
+// nextToRestart returns the voter to restart next. It returns false until the pod template matches the spec, and while the rollout is queued.
 func (p *planner) nextToRestart() (state.ListedMember, bool) {
-	if p.Template.Changes.Any() {
+	if p.Template.Changes.Any() || p.isRolloutQueued() {
 		return state.ListedMember{}, false
 	}
 	return p.nextOutdatedVoter()

@@ -65,7 +65,7 @@ var workloadRules = []rule{
 	// Create missing objects, repair drift, and delete objects that are no longer needed.
 	{"objects", applyObjects},
 	// Validate a changed spec, then write it to the StatefulSet's pod template.
-	{"templateUpdate", withVersionPath(updateTemplate)},
+	{"templateUpdate", withRolloutSlot(withVersionPath(updateTemplate))},
 	// Recreate pods that have an outdated spec and run no voter.
 	{"outdatedPods", recreateOutdatedPods},
 	// Restart a pod that found its data missing or corrupt. Only a second start confirms the loss.
@@ -153,7 +153,7 @@ var disruptionRules = []rule{
 	// Clean up after a completed or abandoned change of etcd's minor version.
 	{"finishUpgrade", finishUpgrade},
 	// Restart members that run an outdated spec, the leader last.
-	{"rollout", withVersionPath(restartOutdatedMembers)},
+	{"rollout", withRolloutSlot(withVersionPath(restartOutdatedMembers))},
 	// Report an in-place pod update that may be why a member is unhealthy.
 	{"podUpdateNotReady", reportUnhealthyPodUpdate},
 	// Move leadership off a cordoned node before it is drained.
@@ -216,6 +216,8 @@ var followUpRules = []rule{
 	{"fullVolume", reportNearlyFullVolumes},
 	// Report PVCs of removed members that still exist.
 	{"staleClaimProgress", reportStalePVCs},
+	// Report a rollout that waits for the operator's limit on concurrent rollouts.
+	{"rolloutQueue", reportQueuedRollout},
 	// Report that authentication does not match spec.auth.
 	{"authentication", awaitAuthentication},
 }

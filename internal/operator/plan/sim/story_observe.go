@@ -40,7 +40,7 @@ func (s *Story) Observe() state.Observation {
 		template.Changes = o.Template.Changes
 	}
 	template.Validation = cmp.Or(template.Validation, o.Template.Validation)
-	o.Template, o.VersionPath = template, overlay.VersionPath
+	o.Template, o.VersionPath, o.RolloutLimitReached = template, overlay.VersionPath, overlay.RolloutLimitReached
 
 	rotation := o.Certificates.Rotation
 	if rotation != nil {

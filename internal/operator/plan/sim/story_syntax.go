@@ -103,6 +103,7 @@ func (s *Story) clusterKeywords() keywords {
 	return keywords{
 		"replicas": &spec.replicas, "paused": &spec.paused, "hibernated": &spec.hibernated,
 		"version": &d.Version, "operator": &d.AssignedOperator, "supervised": &d.Supervised, "approve": &d.ApprovedRestart,
+		"queued":   &s.overlay.RolloutLimitReached,
 		"deleting": &o.Deleting, "waking": &o.Waking, "compact": &d.CompactOnNoSpace,
 		"podRefused": func(value string) { o.Template.PodRejection = parseProblem(value) },
 		"podInDoubt": func(value string) { o.Template.PossiblePodRejection = parseProblem(value) },

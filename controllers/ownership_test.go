@@ -1,0 +1,95 @@
+//go:build envtest
+
+package controllers
+
+import (
+	"context"
+	"testing"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
+	builders "github.com/quorate/quorate/internal/operator/resource"
+)
+
+// TestFormerOperatorChangesNothing verifies that after a handover the former operator does none of the pending work, even if its
+// cache does not show the handover yet.
+func TestFormerOperatorChangesNothing(t *testing.T) {
+	t.Parallel()
+	s := newScheduleFixture(t, nil)
+	s.settleSchedule()
+	s.advanceToNextRun()
+	backup := builders.ScheduledBackup(s.schedule, "manual")
+	backup.Labels = nil
+	create(t, backup)
+	s.updateCluster(func(c *v1alpha1.EtcdCluster) {
+		c.Annotations = map[string]string{v1alpha1.AnnotationOperator: "other/b"}
+	})
+	stale, next := getCluster(t, s.cluster), newTestOperator("other/b")
+	next.Observer.Etcd = s.newEtcdPool()
+	next.settle(t, s.cluster)
+
+	if _, err := s.applyStatus(t.Context(), v1alpha1.KindEtcdCluster, stale, withoutRecord(stale.Status)); !apierrors.IsConflict(err) {
+		t.Errorf("a reconcile that began before the handover wrote the status: %v", err)
+	}
+	cached := s.Observer.Cached
+	s.Observer.Cached = interceptor.NewClient(apiServer, interceptor.Funcs{
+		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
+			if cluster, ok := obj.(*v1alpha1.EtcdCluster); ok && key.Name == stale.Name {
+				stale.DeepCopyInto(cluster)
+				return nil
+			}
+			return c.Get(ctx, key, obj, opts...)
+		},
+	})
+	s.wantWrites(t, 0, "the former operator with a stale cache", func() {
+		reconcileOnce(t, &EtcdBackupReconciler{s.Operator}, backup)
+		reconcileOnce(t, s.controller, s.schedule)
+	})
+	s.Observer.Cached = cached
+
+	restore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: backup.Namespace, Name: "dry"}}
+	restore.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreFromSurvivor, DryRun: true}
+	create(t, restore)
+	s.wantWrites(t, 0, "the former operator", func() {
+		s.reconcile(t, s.cluster)
+		reconcileOnce(t, s.NewRestoreReconciler(), restore)
+	})
+	reconcileOnce(t, &EtcdBackupReconciler{next.Operator}, backup)
+	getAs[batchv1.Job](t, keyIn(backup, builders.SaveJobName(backup.Name)))
+}
+
+// TestOneOperatorGetsAnExternalEtcd verifies that only one of two operators acts if both see a new schedule or backup at once.
+func TestOneOperatorGetsAnExternalEtcd(t *testing.T) {
+	t.Parallel()
+	const endpoint = "https://10.0.0.1:2379"
+	s := newScheduleFixture(t, func(o *v1alpha1.EtcdBackupSchedule) {
+		o.Spec.ClusterName, o.Spec.External = "", &v1alpha1.ExternalEtcd{Endpoints: []string{endpoint}, SecretName: "kube", VerifyWith: "3.6"}
+	})
+	create(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "kube"}, StringData: map[string]string{"endpoints": endpoint}})
+	name := schedule.Name("often", s.advanceToNextRun())
+	slower := newTestOperator("other/b")
+	slower.Observer.Now = s.Observer.Now
+	race := func(obj client.Object, loser reconcile.Reconciler, win func()) {
+		slower.beforeWrite = func(string, runtime.Object) error { win(); return nil }
+		slower.afterWrite = func(verb string, o runtime.Object) error {
+			t.Errorf("the slower operator succeeded with %s %T", verb, o)
+			return nil
+		}
+		slower.wantWrites(t, 1, "the slower operator", func() {
+			reconcileOnce(t, loser, obj)
+			reconcileOnce(t, loser, obj)
+		})
+	}
+	race(s.schedule, &EtcdBackupScheduleReconciler{slower.Operator}, func() { s.settleSchedule() })
+	backup := s.backupFixtureFor(name)
+	race(backup.backup, &EtcdBackupReconciler{slower.Operator}, func() { backup.settleBackup() })
+}
