@@ -31,11 +31,13 @@ const (
 // idleCluster is the state of a steady cluster between two reconciles. It is immutable.
 type idleCluster struct {
 	*idle.Baseline
-	nextPoll time.Time
+	// resourceVersion is that of the EtcdCluster. A change of its status alone causes no reconcile.
+	resourceVersion string
+	nextPoll        time.Time
 }
 
-func (r *EtcdClusterReconciler) newIdleCluster(b *idle.Baseline) *idleCluster {
-	return &idleCluster{b, r.Observer.Now().Add(wait.Jitter(idlePollInterval, idleJitter))}
+func (r *EtcdClusterReconciler) newIdleCluster(b *idle.Baseline, resourceVersion string) *idleCluster {
+	return &idleCluster{b, resourceVersion, r.Observer.Now().Add(wait.Jitter(idlePollInterval, idleJitter))}
 }
 
 func (r *EtcdClusterReconciler) isIdlePollingOn() bool {
@@ -58,7 +60,7 @@ func (r *EtcdClusterReconciler) enterIdle(planned *clusterPlan) (time.Duration, 
 		delay = min(delay, max(deadline.Sub(r.Observer.Now()), progressPollInterval))
 	}
 	r.Observer.Secrets.ForgetAll(kept.secrets)
-	kept.idle.Store(r.newIdleCluster(baseline))
+	kept.idle.Store(r.newIdleCluster(baseline, planned.cluster.ResourceVersion))
 	return delay, true
 }
 
@@ -104,7 +106,8 @@ func (r *EtcdClusterReconciler) setUpIdlePolling(mgr ctrl.Manager) error {
 // pollIdleCluster polls the agents of a cluster if it is idle, and requests a reconcile if anything has changed. It
 // sends no request to the API server.
 func (r *EtcdClusterReconciler) pollIdleCluster(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	if err := r.Client.Get(ctx, req.NamespacedName, &v1alpha1.EtcdCluster{}, client.UnsafeDisableDeepCopy); err != nil {
+	cluster := &v1alpha1.EtcdCluster{}
+	if err := r.Client.Get(ctx, req.NamespacedName, cluster, client.UnsafeDisableDeepCopy); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
 	kept, current := r.clusters.findIdle(req.NamespacedName)
@@ -115,8 +118,8 @@ func (r *EtcdClusterReconciler) pollIdleCluster(ctx context.Context, req ctrl.Re
 		return ctrl.Result{RequeueAfter: remaining}, nil
 	}
 	baseline, changed := current.Poll(ctx)
-	kept.idle.CompareAndSwap(current, r.newIdleCluster(baseline)) // A reconcile may have ended the idle period meanwhile.
-	if changed || !r.isIdlePollingOn() {
+	kept.idle.CompareAndSwap(current, r.newIdleCluster(baseline, current.resourceVersion)) // A reconcile may have ended the idle period meanwhile.
+	if changed || cluster.ResourceVersion != current.resourceVersion || !r.isIdlePollingOn() {
 		r.clusterTrigger.enqueue(req.NamespacedName)
 	}
 	return ctrl.Result{RequeueAfter: idlePollInterval}, nil

@@ -150,6 +150,10 @@ func TestIdlePoll(t *testing.T) {
 	report(func(*memberapi.Etcd) {})
 	f.wantStalled("WentBackInTime", "revision 300") // Only the last poll has seen that revision.
 
+	if kept.idle.Store(baseline); !f.pollNextMinute() {
+		t.Error("a changed status causes no reconcile")
+	}
+	baseline.resourceVersion = getCluster(t, f.cluster).ResourceVersion
 	kept.idle.Store(baseline)
 	if f.agents[1].stop(); !f.pollNextMinute() {
 		t.Error("a stopped agent causes no reconcile")

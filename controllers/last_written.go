@@ -33,4 +33,5 @@ func (w *writeCache) newestVersion(cached *v1alpha1.EtcdCluster) *v1alpha1.EtcdC
 // store saves a copy of the object that a write returned.
 func (w *writeCache) store(written *v1alpha1.EtcdCluster) {
 	w.written, w.writtenAt = written.DeepCopy(), time.Now()
+	w.written.ManagedFields = nil // as in the informer cache
 }
