@@ -11,7 +11,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
-	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -32,9 +31,9 @@ func TestBackupHealthy(t *testing.T) {
 	s := newScheduleFixture(t, nil)
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Schedule = "0 */6 * * *" })
 	lastVerifiedGauge := func() float64 {
-		return readGauge(t, s.cluster, "quorate_cluster_last_verified_backup_timestamp_seconds")
+		return s.readGauge(t, s.cluster, "quorate_cluster_last_verified_backup_timestamp_seconds")
 	}
-	healthyGauge := func() float64 { return readGauge(t, s.cluster, "quorate_cluster_backup_healthy") }
+	healthyGauge := func() float64 { return s.readGauge(t, s.cluster, "quorate_cluster_backup_healthy") }
 	s.settleSchedule()
 	s.wantBackupHealth(metav1.ConditionUnknown, string(reason.NoBackup), `EtcdBackupSchedule "often" makes one at`)
 	if n := lastVerifiedGauge(); n != -1 {
@@ -71,7 +70,7 @@ func TestBackupHealthy(t *testing.T) {
 		updateStatus(t, b)
 	}
 	s.wantBackupHealth(metav1.ConditionUnknown, string(reason.NoBackup), "This cluster has no backups")
-	deleteClusterMetrics(client.ObjectKeyFromObject(s.cluster))
+	s.forgetCluster(client.ObjectKeyFromObject(s.cluster))
 	if lastVerifiedGauge() != -1 || healthyGauge() != -1 {
 		t.Error("the metrics of the deleted cluster still exist")
 	}
@@ -97,27 +96,6 @@ func TestStorePVCDeleted(t *testing.T) {
 	pvc.Finalizers = nil
 	update(t, pvc)
 	s.wantBackupHealth(metav1.ConditionFalse, string(reason.BackupMissing), "does not exist any more")
-}
-
-// readGauge returns the value of an object's gauge, or -1 if the series does not exist.
-func readGauge(t *testing.T, o client.Object, name string) float64 {
-	t.Helper()
-	families, err := metrics.Registry.Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, f := range families {
-		for _, m := range f.GetMetric() {
-			labels := map[string]string{}
-			for _, label := range m.GetLabel() {
-				labels[label.GetName()] = label.GetValue()
-			}
-			if f.GetName() == name && labels["namespace"] == o.GetNamespace() && labels["name"] == o.GetName() {
-				return m.GetGauge().GetValue()
-			}
-		}
-	}
-	return -1
 }
 
 // TestBackupEnqueuesItsCluster verifies that an update of a backup or schedule enqueues the cluster only if it affects

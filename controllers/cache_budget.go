@@ -1,15 +1,20 @@
 package controllers
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"sync"
+	"time"
 
+	"golang.org/x/time/rate"
 	"k8s.io/apimachinery/pkg/types"
 	toolscache "k8s.io/client-go/tools/cache"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -23,13 +28,15 @@ const (
 	// maxObjectBytes exceeds the size of any object that Quorate creates. A pod cannot have 64 environment variables
 	// of 32 KiB, because its annotations repeat them and are limited to 256 KiB.
 	maxObjectBytes = 640 << 10
-	// maxCacheBytes is the budget that all namespaces share.
-	maxCacheBytes = 96 << 20
-	// Objects of up to smallObjectBytes are cached regardless of other namespaces, until their own namespace uses
-	// smallObjectAllowance bytes. A normal cluster has few larger objects.
-	smallObjectBytes     = 16 << 10
-	smallObjectAllowance = maxCacheBytes / 8
+	// smallObjectBytes exceeds the size of most objects of a normal cluster.
+	smallObjectBytes = 16 << 10
 )
+
+// DefaultMemoryLimit is the limit in the operator's manifest, in bytes. It is assumed if there is no limit.
+const DefaultMemoryLimit = 512 << 20
+
+// raiseMemoryAdvice names the setting that determines the budget.
+const raiseMemoryAdvice = "Raise resources.limits.memory of the operator's Deployment, and GOMEMLIMIT if it is set."
 
 // CacheBudget divides the operator's cache memory among namespaces, because a tenant can create any number of objects
 // of a megabyte with Quorate's labels. A namespace may use only as much as remains free, which leaves memory for the
@@ -38,12 +45,19 @@ const (
 // An object over the budget is cached as a stub that only identifies it. A namespace with a stub is not reconciled,
 // because decisions would be based on incomplete data. A CacheBudget is safe for concurrent use.
 type CacheBudget struct {
+	// maxBytes is the budget that all namespaces share.
+	maxBytes int
+	// warnings limits the log lines about an exceeded budget.
+	warnings rate.Sometimes
+
 	mu             sync.Mutex
 	objectBytes    map[objectID]int
 	namespaceBytes map[string]int
 	totalBytes     int
 	// stubs holds the objects that are cached as stubs, by namespace.
 	stubs map[string]map[objectID]bool
+	// namedStubs holds the stub that messages name, by namespace, so that not every reconcile searches for it.
+	namedStubs map[string]objectID
 	// forbidden tracks the namespaces whose caches are incomplete because of missing permissions.
 	forbidden forbiddenNamespaces
 	// reads limits the bytes that reconciles read directly from the API server.
@@ -56,10 +70,19 @@ type objectID struct {
 	uid types.UID // A new object of the same name may arrive before the old one is released.
 }
 
-// NewCacheBudget returns an unused budget. Use the same budget for CacheOptions and Operator.
-func NewCacheBudget() *CacheBudget {
-	return &CacheBudget{objectBytes: map[objectID]int{}, namespaceBytes: map[string]int{}, stubs: map[string]map[objectID]bool{}}
+// NewCacheBudget returns an unused budget for DefaultMemoryLimit.
+func NewCacheBudget() *CacheBudget { return NewCacheBudgetFor(DefaultMemoryLimit) }
+
+// NewCacheBudgetFor returns an unused budget for an operator that may use memoryLimit bytes. Use the same budget for
+// CacheOptions and Operator.
+func NewCacheBudgetFor(memoryLimit int64) *CacheBudget {
+	return &CacheBudget{
+		maxBytes: int(memoryLimit / 4), warnings: rate.Sometimes{Interval: time.Minute},
+		objectBytes: map[objectID]int{}, namespaceBytes: map[string]int{}, stubs: map[string]map[objectID]bool{}, namedStubs: map[string]objectID{},
+	}
 }
+
+func (id objectID) String() string { return fmt.Sprintf("%s %q", id.kind.Elem().Name(), id.Name) }
 
 func objectIDOf(o client.Object) objectID {
 	return objectID{reflect.TypeOf(o), client.ObjectKeyFromObject(o), o.GetUID()}
@@ -103,10 +126,16 @@ func serializedSize(o client.Object) int {
 func (b *CacheBudget) tryReserve(id objectID, size int) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	previous := b.objectBytes[id]
 	b.release(id)
-	free := maxCacheBytes - b.totalBytes - size
-	isSmall := size <= smallObjectBytes && b.namespaceBytes[id.Namespace] < smallObjectAllowance
-	if !isSmall && (size > maxObjectBytes || b.namespaceBytes[id.Namespace]+size > free) {
+	fits := size <= previous || b.hasRoom(id.Namespace, size)
+	if !fits || b.totalBytes > b.maxBytes {
+		b.warnings.Do(func() {
+			ctrl.Log.Error(nil, "The memory budget for cached objects, or a namespace's share of it, is used up. "+raiseMemoryAdvice,
+				"namespace", id.Namespace, "object", id.String(), "cached", fits, "usedBytes", b.totalBytes, "budgetBytes", b.maxBytes)
+		})
+	}
+	if !fits {
 		if b.stubs[id.Namespace] == nil {
 			b.stubs[id.Namespace] = map[objectID]bool{}
 		}
@@ -119,6 +148,34 @@ func (b *CacheBudget) tryReserve(id objectID, size int) bool {
 	return true
 }
 
+// hasRoom reports whether a namespace may cache size more bytes. The caller must hold b.mu.
+//
+// Small objects of a small namespace may overdraw the budget, so that a few large namespaces cannot exclude it. New
+// namespaces are refused first, which leaves room for the existing clusters to be repaired.
+func (b *CacheBudget) hasRoom(namespace string, size int) bool {
+	used, free := b.namespaceBytes[namespace], b.maxBytes-b.totalBytes-size
+	switch {
+	case size > smallObjectBytes || used >= b.maxBytes/16:
+		return size <= maxObjectBytes && used+size <= free
+	case used == 0:
+		return free >= -b.maxBytes/8
+	default:
+		return free >= -b.maxBytes/4
+	}
+}
+
+// usage returns the used part of the budget, where 1 means all. A namespace may use only as much as remains free, so the
+// largest one counts twice.
+func (b *CacheBudget) usage() float64 {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	largest := 0
+	for _, used := range b.namespaceBytes {
+		largest = max(largest, used)
+	}
+	return float64(b.totalBytes+largest) / float64(b.maxBytes)
+}
+
 // release frees an object's reservation. The caller must hold b.mu.
 func (b *CacheBudget) release(id objectID) {
 	size := b.objectBytes[id]
@@ -129,6 +186,7 @@ func (b *CacheBudget) release(id objectID) {
 	}
 	if delete(b.stubs[id.Namespace], id); len(b.stubs[id.Namespace]) == 0 {
 		delete(b.stubs, id.Namespace)
+		delete(b.namedStubs, id.Namespace)
 	}
 }
 
@@ -137,18 +195,17 @@ func (b *CacheBudget) release(id objectID) {
 func (b *CacheBudget) describeStubs(namespace string) string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	var names []string
-	for o := range b.stubs[namespace] {
-		names = append(names, fmt.Sprintf("%s %q", o.kind.Elem().Name(), o.Name))
-	}
-	switch len(names) {
-	case 0:
+	stubs := b.stubs[namespace]
+	if len(stubs) == 0 {
 		return ""
-	case 1:
-		return names[0]
-	default:
-		return fmt.Sprintf("%s and %d more objects", slices.Min(names), len(names)-1)
 	}
+	if !stubs[b.namedStubs[namespace]] {
+		b.namedStubs[namespace] = slices.MinFunc(slices.Collect(maps.Keys(stubs)), func(x, y objectID) int { return cmp.Compare(x.Name, y.Name) })
+	}
+	if len(stubs) == 1 {
+		return b.namedStubs[namespace].String()
+	}
+	return fmt.Sprintf("%s and %d more objects", b.namedStubs[namespace], len(stubs)-1)
 }
 
 // releaseOnDelete registers informer handlers that free the reservations of deleted objects.

@@ -26,9 +26,9 @@ func (r *EtcdClusterReconciler) reportOverBudget(ctx context.Context, name types
 	}
 	condition := metav1.Condition{
 		Reason: string(reason.NamespaceTooLarge), ObservedGeneration: cluster.Generation,
-		Message: fmt.Sprintf("Quorate does nothing in namespace %q: its objects take too much of the operator's memory, and there is no room for %s. "+
-			"Delete what is not needed, or make it smaller. If this message then still names an object, add any annotation to that object, "+
-			"so that Quorate reads it again. Repeat that for each object that it names next.", name.Namespace, omitted),
+		Message: fmt.Sprintf("Quorate does nothing in namespace %q: its share of the operator's memory has no room for %s. %s "+
+			"Or delete what is not needed, and make unusually large objects smaller. If this message then still names an object, "+
+			"restart the operator, or add any annotation to each object that it names, so that Quorate reads it again.", name.Namespace, omitted, raiseMemoryAdvice),
 	}
 	var desired v1alpha1.EtcdClusterStatus
 	for _, conditionType := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionStalled} {

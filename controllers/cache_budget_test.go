@@ -32,15 +32,15 @@ func TestCacheBudgetIsShared(t *testing.T) {
 		return cached.(*v1alpha1.EtcdBackup)
 	}
 	for _, hostile := range []string{"a", "b", "c"} {
-		for i := range maxCacheBytes / maxObjectBytes {
+		for i := range budget.maxBytes / maxObjectBytes {
 			addBackup(hostile, i, maxObjectBytes-1000)
 		}
 		if budget.describeStubs(hostile) == "" {
 			t.Errorf("namespace %s could take %d of %d bytes", hostile, budget.namespaceBytes[hostile], budget.totalBytes)
 		}
 	}
-	if free := maxCacheBytes - budget.totalBytes; free < maxCacheBytes/10 {
-		t.Errorf("three namespaces left %d bytes of %d", free, maxCacheBytes)
+	if free := budget.maxBytes - budget.totalBytes; free < budget.maxBytes/10 {
+		t.Errorf("three namespaces left %d bytes of %d", free, budget.maxBytes)
 	}
 	if cached := addBackup("honest", 0, maxObjectBytes/2); cached.Spec.ClusterName == "" || budget.describeStubs("honest") != "" {
 		t.Errorf("an object of a well-behaved namespace was not cached: %q", budget.describeStubs("honest"))
@@ -71,12 +71,12 @@ func TestCacheBudgetForSmallObjects(t *testing.T) {
 		return objectIDOf(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: fmt.Sprint(i)}})
 	}
 	for _, hostile := range []string{"a", "b", "c", "d", "e", "f"} {
-		for i := range maxCacheBytes / smallObjectBytes {
+		for i := range budget.maxBytes / smallObjectBytes {
 			budget.tryReserve(podID(hostile, i), smallObjectBytes)
 		}
 	}
-	if budget.totalBytes > maxCacheBytes+maxCacheBytes/4 {
-		t.Errorf("six namespaces take %d bytes of %d", budget.totalBytes, maxCacheBytes)
+	if budget.totalBytes > budget.maxBytes+budget.maxBytes/4 {
+		t.Errorf("six namespaces take %d bytes of %d", budget.totalBytes, budget.maxBytes)
 	}
 	for i := range 100 {
 		if !budget.tryReserve(podID("honest", i), smallObjectBytes) {
@@ -95,5 +95,37 @@ func TestCacheTransformIsIdempotent(t *testing.T) {
 	secondResult, _ := transform(firstResult)
 	if firstResult != secondResult || budget.describeStubs("a") != `Pod "p"` {
 		t.Errorf("the stubs are %q", budget.describeStubs("a"))
+	}
+}
+
+// TestCacheBudgetOfManyNamespaces verifies that normal clusters cannot exhaust the memory either, that the existing ones
+// stay managed, and that a higher limit admits more.
+func TestCacheBudgetOfManyNamespaces(t *testing.T) {
+	countAdmitted := func(memoryLimit int64) (admitted int) {
+		budget := NewCacheBudgetFor(memoryLimit)
+		addPod := func(namespace, name int) bool {
+			return budget.tryReserve(objectIDOf(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: fmt.Sprint(namespace), Name: fmt.Sprint(name)}}), 2000)
+		}
+		for namespace := range 1000 {
+			for name := range 15 {
+				addPod(namespace, name)
+			}
+			if budget.describeStubs(fmt.Sprint(namespace)) == "" {
+				admitted++
+			}
+		}
+		if !addPod(0, 15) || budget.usage() < 1 {
+			t.Errorf("at a usage of %.2f, the first namespace has the stubs %q", budget.usage(), budget.describeStubs("0"))
+		}
+		for i := range 100 * admitted {
+			addPod(i%admitted, 16+i)
+		}
+		if int64(budget.totalBytes) > memoryLimit/3 {
+			t.Errorf("%d bytes are cached with a limit of %d", budget.totalBytes, memoryLimit)
+		}
+		return admitted
+	}
+	if small, large := countAdmitted(16<<20), countAdmitted(32<<20); small < 100 || large < 2*small-2 {
+		t.Errorf("%d namespaces were admitted, and %d with twice the memory", small, large)
 	}
 }

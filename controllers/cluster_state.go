@@ -44,6 +44,9 @@ type clusterState struct {
 	// cache loses it.
 	history state.History
 
+	// metrics holds the values for the next scrape. It is safe for concurrent use.
+	metrics clusterMetrics
+
 	// otherOperatorMessage is the last Event about the cluster while another operator manages it.
 	otherOperatorMessage string
 }

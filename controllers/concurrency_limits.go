@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/fair"
+	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -112,7 +113,7 @@ func (r *EtcdBackupReconciler) isPartOfRecovery(ctx context.Context, b *v1alpha1
 		return true, nil
 	}
 	restores := &v1alpha1.EtcdRestoreList{}
-	if err := r.Client.List(ctx, restores, client.InNamespace(b.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+	if err := r.Client.List(ctx, restores, client.InNamespace(b.Namespace), objectcache.OfCluster(b.Spec.ClusterName), client.UnsafeDisableDeepCopy); err != nil {
 		return false, fmt.Errorf("list EtcdRestores: %w", err)
 	}
 	return slices.ContainsFunc(restores.Items, func(restore v1alpha1.EtcdRestore) bool {

@@ -169,7 +169,7 @@ func TestDrillCycle(t *testing.T) {
 }
 
 func (s *drillFixture) drillGauge(name string) float64 {
-	return readGauge(s.t, s.schedule, "quorate_schedule_"+name)
+	return s.readGauge(s.t, s.schedule, "quorate_schedule_"+name)
 }
 
 // TestDrillFails verifies that a failed drill reports its cause: at once for a damaged backup, and otherwise after the

@@ -150,7 +150,6 @@ func (r *EtcdClusterReconciler) forgetCluster(name client.ObjectKey) {
 	r.RolloutSlots.Release(name)
 	r.clusters.forget(name)
 	r.Observer.Disconnect(name)
-	deleteClusterMetrics(name)
 }
 
 // Delays until the next reconcile. Agents and etcd are not watched, so they are polled.

@@ -21,15 +21,13 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/users"
 )
 
-const (
-	// usersFieldManager owns status.auth and the condition AuthReady of an EtcdCluster.
-	usersFieldManager = "quorate-users"
-	clusterNameIndex  = "spec.clusterName"
-)
+// usersFieldManager owns status.auth and the condition AuthReady of an EtcdCluster.
+const usersFieldManager = "quorate-users"
 
 // EtcdUserReconciler reconciles spec.auth and all EtcdUsers of a cluster together, because a deleted EtcdUser leaves no object
 // behind. A request names the EtcdCluster, which need not exist.
@@ -49,10 +47,6 @@ func (r *EtcdClusterReconciler) NewUserReconciler() *EtcdUserReconciler {
 
 // SetupWithManager registers the reconciler and its watches.
 func (r *EtcdUserReconciler) SetupWithManager(mgr ctrl.Manager) error {
-	index := func(o client.Object) []string { return []string{clusterName(o)} }
-	if err := mgr.GetFieldIndexer().IndexField(context.Background(), &v1alpha1.EtcdUser{}, clusterNameIndex, index); err != nil {
-		return fmt.Errorf("index EtcdUsers: %w", err)
-	}
 	return ctrl.NewControllerManagedBy(mgr).Named("etcduser").
 		For(&v1alpha1.EtcdCluster{}, builder.WithPredicates(predicate.Or(clusterChangedExternally(), clusterAvailabilityChanged(), authStatusChanged()))).
 		WatchesRawSource(r.trigger).
@@ -81,7 +75,7 @@ func (r *EtcdUserReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 		return ctrl.Result{}, nil
 	}
 	cached := &v1alpha1.EtcdUserList{}
-	err := r.Client.List(ctx, cached, client.InNamespace(req.Namespace), client.MatchingFields{clusterNameIndex: req.Name}, client.UnsafeDisableDeepCopy)
+	err := r.Client.List(ctx, cached, client.InNamespace(req.Namespace), objectcache.OfCluster(req.Name), client.UnsafeDisableDeepCopy)
 	if err != nil {
 		return ctrl.Result{}, fmt.Errorf("list EtcdUsers: %w", err)
 	}

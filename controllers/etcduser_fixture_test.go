@@ -56,12 +56,12 @@ func newUsersFixture(t *testing.T) *usersFixture {
 	return f
 }
 
-// restartUserController creates a reconciler without memory. Its client ignores the index, which only a cache has.
+// restartUserController creates a reconciler without memory. Its client does not list f.uncachedUser.
 func (f *usersFixture) restartUserController() {
 	f.users = f.NewUserReconciler()
 	f.users.Client = interceptor.NewClient(f.Client.(client.WithWatch), interceptor.Funcs{
-		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, _ ...client.ListOption) error {
-			err := c.List(ctx, list, client.InNamespace(f.cluster.Namespace))
+		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
+			err := c.List(ctx, list, options...)
 			users := list.(*v1alpha1.EtcdUserList)
 			users.Items = slices.DeleteFunc(users.Items, func(u v1alpha1.EtcdUser) bool { return u.Name == f.uncachedUser })
 			return err

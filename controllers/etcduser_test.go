@@ -24,6 +24,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -214,7 +215,7 @@ func TestHundredUsers(t *testing.T) {
 	}
 	f, budget := newUsersFixture(t), NewCacheBudget()
 	mgr, err := ctrl.NewManager(testEnv.Config, ctrl.Options{
-		Scheme: apiServer.Scheme(), Cache: CacheOptions([]string{f.cluster.Namespace}, budget),
+		Scheme: apiServer.Scheme(), Cache: CacheOptions([]string{f.cluster.Namespace}, budget), NewCache: objectcache.New,
 		Metrics: metricsserver.Options{BindAddress: "0"}, Controller: config.Controller{SkipNameValidation: new(true)},
 	})
 	f.must(nil, err)

@@ -22,10 +22,11 @@ func (r *externalEtcdReconciler) Reconcile(ctx context.Context, req ctrl.Request
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	setBackupMetrics(req.NamespacedName, health)
 	if !scheduled {
+		externalGauges.Delete(req.NamespacedName)
 		return ctrl.Result{}, nil
 	}
+	externalGauges.Store(req.NamespacedName, backupGauges(health))
 	return ctrl.Result{RequeueAfter: schedulePollInterval}, nil
 }
 

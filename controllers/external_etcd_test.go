@@ -32,7 +32,7 @@ func TestExternalSchedule(t *testing.T) {
 		key := mapToExternalEtcd(t.Context(), s.schedule)[0]
 		source := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}
 		reconcileOnce(t, &externalEtcdReconciler{s.Operator}, source)
-		if got := readGauge(t, source, "quorate_cluster_backup_healthy"); got != want {
+		if got := s.readGauge(t, source, "quorate_cluster_backup_healthy"); got != want {
 			t.Errorf("backup_healthy is %v, want %v", got, want)
 		}
 	}

@@ -42,7 +42,9 @@ func (r *EtcdClusterReconciler) updateStatus(
 	view.NoProgress = r.progressTrackerOf(cluster).isStalled(cluster, plan.ProgressOf(observed.Desired, observed.Observation, decision), r.Observer.Now())
 	current := withoutAuth(withoutRecord(cluster.Status))
 	desired := status.ForCluster(view, current.Conditions, r.now())
-	setClusterMetrics(cluster, observed, decision, desired)
+	metrics := &r.clusters.of(cluster).metrics
+	metrics.update(observed, decision, desired)
+	metrics.markObserved(r.Observer.Now())
 
 	if equality.Semantic.DeepEqual(current, desired) || decision.Outcome == plan.OutcomeAct && actionErr == nil && equalExceptMessages(current, desired) {
 		return nil

@@ -28,6 +28,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -49,11 +50,11 @@ func managedKinds() []client.Object {
 }
 
 // CacheOptions restricts the manager's caches to the objects that Quorate needs, and to the budget. An empty list of
-// namespaces means all namespaces. Secrets are never cached.
+// namespaces means all namespaces. Secrets are never cached. The controllers need a cache from objectcache.New.
 func CacheOptions(namespaces []string, budget *CacheBudget) cache.Options {
 	options := cache.Options{
-		DefaultTransform: budget.wrapTransform(cache.TransformStripManagedFields()),
-		ByObject:         map[client.Object]cache.ByObject{&corev1.Node{}: {Field: CordonedNodeSelector}},
+		DefaultTransform: budget.wrapTransform(objectcache.Shrink),
+		ByObject:         map[client.Object]cache.ByObject{&corev1.Node{}: {Field: CordonedNodeSelector, Transform: objectcache.Shrink}},
 	}
 	for _, kind := range managedKinds() {
 		options.ByObject[kind] = cache.ByObject{Label: labels.SelectorFromSet(labels.Set{resource.ManagedByLabel: resource.ManagedByValue})}
@@ -150,13 +151,14 @@ func mapToCluster(_ context.Context, o client.Object) []reconcile.Request {
 func (o Operator) enqueueDependents(emptyList client.ObjectList, pluralName string, filter func(client.Object) bool) handler.EventHandler {
 	return handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, cluster client.Object) (requests []reconcile.Request) {
 		list := emptyList.DeepCopyObject().(client.ObjectList)
-		if err := o.Client.List(ctx, list, client.InNamespace(cluster.GetNamespace()), client.UnsafeDisableDeepCopy); err != nil {
+		err := o.Client.List(ctx, list, client.InNamespace(cluster.GetNamespace()), objectcache.OfCluster(cluster.GetName()), client.UnsafeDisableDeepCopy)
+		if err != nil {
 			log.FromContext(ctx).Error(err, "list the "+pluralName+" of a cluster", "cluster", cluster.GetName())
 			return nil
 		}
 		items, _ := meta.ExtractList(list) // ExtractList fails only if its argument is not a list.
 		for _, item := range items {
-			if dependent := item.(client.Object); clusterName(dependent) == cluster.GetName() && (filter == nil || filter(dependent)) {
+			if dependent := item.(client.Object); filter == nil || filter(dependent) {
 				requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(dependent)})
 			}
 		}
@@ -191,15 +193,14 @@ func backupHealthChanged() predicate.Predicate {
 // mapNodeToClusters returns requests for the clusters that have a member on the node.
 func (r *EtcdClusterReconciler) mapNodeToClusters(ctx context.Context, node client.Object) []reconcile.Request {
 	pods := &corev1.PodList{}
-	if err := r.Client.List(ctx, pods); err != nil {
+	if err := r.Client.List(ctx, pods, objectcache.OnNode(node.GetName()), client.UnsafeDisableDeepCopy); err != nil {
 		log.FromContext(ctx).Error(err, "list the pods on a node", "node", node.GetName())
 		return nil
 	}
 	var requests []reconcile.Request
 	for i := range pods.Items {
-		if p := &pods.Items[i]; p.Spec.NodeName == node.GetName() {
-			requests = append(requests, requestsForName(p, p.Labels[v1alpha1.LabelCluster])...)
-		}
+		pod := &pods.Items[i]
+		requests = append(requests, requestsForName(pod, pod.Labels[v1alpha1.LabelCluster])...)
 	}
 	return requests
 }

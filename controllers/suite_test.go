@@ -84,13 +84,13 @@ type testOperator struct {
 
 func newTestOperator(operatorID string) *testOperator {
 	o := &testOperator{}
-	countingClient := interceptor.NewClient(apiServer, o.interceptorFuncs())
+	countingClient := interceptor.NewClient(shrinkingClient{apiServer}, o.interceptorFuncs())
 	secrets := observe.NewSecretCache(apiServer, time.Hour)
 	agents := memberclient.NewPool()
 	o.EtcdClusterReconciler = &EtcdClusterReconciler{Operator: Operator{
 		Client: countingClient,
 		Observer: &observe.Observer{
-			Cached: apiServer, Live: apiServer, DryRun: apiServer, Secrets: secrets, Agents: agents, Etcd: etcdclient.NewPool(),
+			Cached: shrinkingClient{apiServer}, Live: apiServer, DryRun: apiServer, Secrets: secrets, Agents: agents, Etcd: etcdclient.NewPool(),
 			Renderer: builders.Renderer{MemberImage: "member:{version}", OperatorNamespace: "quorate-system"},
 			Domains:  []string{"cluster.local"}, Self: operatorID, Now: time.Now,
 		},
@@ -98,7 +98,7 @@ func newTestOperator(operatorID string) *testOperator {
 			Client: countingClient, APIReader: apiServer, DryRun: apiServer, Agents: agents, InvalidateSecret: secrets.Forget,
 			BackupImage: "backup:test", Self: operatorID, Now: time.Now,
 		},
-		Recorder: events.NewFakeRecorder(1000),
+		Recorder: events.NewFakeRecorder(1000), CacheBudget: NewCacheBudget(),
 	}}
 	return o
 }

@@ -20,12 +20,14 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/cgroup"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/fault"
 	"github.com/quorate/quorate/internal/lib/version"
 	"github.com/quorate/quorate/internal/member/memberclient"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/fair"
+	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -42,7 +44,7 @@ func runManager(ctx context.Context, o *options) error {
 	if err := checkKubernetesVersion(config); err != nil {
 		return err
 	}
-	budget := controllers.NewCacheBudget()
+	budget := controllers.NewCacheBudgetFor(applyMemoryLimit(cgroup.MemoryLimit()))
 	mgr, err := newManager(config, o, budget)
 	if err != nil {
 		return err
@@ -84,6 +86,9 @@ func setUpControllers(mgr manager.Manager, operator controllers.Operator) error 
 	if err := clusterReconciler.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the EtcdCluster controller: %w", err)
 	}
+	if err := mgr.Add(manager.RunnableFunc(clusterReconciler.ExportMetrics)); err != nil {
+		return fmt.Errorf("export the metrics of clusters: %w", err)
+	}
 	if err := (&controllers.EtcdBackupReconciler{Operator: operator}).SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the EtcdBackup controller: %w", err)
 	}
@@ -111,10 +116,11 @@ func newManager(config *rest.Config, o *options, budget *controllers.CacheBudget
 		return nil, fmt.Errorf("register Quorate's types: %w", err)
 	}
 	options := ctrl.Options{
-		Scheme:  scheme,
-		Cache:   controllers.CacheOptions(o.watchNamespaces, budget),
-		Client:  client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
-		Metrics: metricsserver.Options{BindAddress: disabledAddress}, // see addHTTPServers
+		Scheme:   scheme,
+		Cache:    controllers.CacheOptions(o.watchNamespaces, budget),
+		NewCache: objectcache.New,
+		Client:   client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
+		Metrics:  metricsserver.Options{BindAddress: disabledAddress}, // see addHTTPServers
 	}
 	var lock resourcelock.Interface
 	if o.leaderElect {

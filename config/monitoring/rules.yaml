@@ -16,6 +16,24 @@ spec:
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quorateoperatorabsent
         summary: The Quorate operator is not running.
         description: etcd keeps serving, but nothing is repaired, renewed or scaled. See `kubectl -n quorate-system get pods`.
+    - alert: QuorateObservationsOld
+      expr: quorate_oldest_observation_age_seconds > 600
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quorateobservationsold
+        summary: The Quorate operator has not checked a cluster for more than ten minutes.
+        description: That cluster is not repaired, and its status and metrics are stale. The metric quorate_cluster_observation_age_seconds names it.
+    - alert: QuorateMemoryBudgetNearlyUsed
+      expr: quorate_operator_memory_budget_used_ratio > 0.85
+      for: 15m
+      labels:
+        severity: warning
+      annotations:
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratememorybudgetnearlyused
+        summary: The Quorate operator has used more than 85% of its memory budget.
+        description: Namespaces that do not fit are not managed. Raise resources.limits.memory of the operator's Deployment.
     - alert: QuorateNamespaceForbidden
       expr: increase(quorate_operator_forbidden_lists_total[4m]) > 0
       for: 5m

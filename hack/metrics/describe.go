@@ -21,12 +21,13 @@ func describeMetrics(collectors []prometheus.Collector) ([]metric, error) {
 		descriptions := make(chan *prometheus.Desc, 100)
 		c.Describe(descriptions)
 		close(descriptions)
+		count := len(descriptions)
 		for d := range descriptions {
 			m, err := parseDesc(d)
 			if err != nil {
 				return nil, err
 			}
-			if m.kind, err = metricType(c); err != nil {
+			if m.kind, err = metricType(c, m.name, count); err != nil {
 				return nil, fmt.Errorf("%s: %w", m.name, err)
 			}
 			metrics = append(metrics, m)
@@ -49,7 +50,15 @@ func parseDesc(d *prometheus.Desc) (m metric, err error) {
 	return m, nil
 }
 
-func metricType(c prometheus.Collector) (string, error) {
+// metricType returns the type of one of the count metrics of a collector. A collector of several metrics declares no
+// types, so the naming convention decides.
+func metricType(c prometheus.Collector, name string, count int) (string, error) {
+	switch {
+	case count > 1 && strings.HasSuffix(name, "_total"):
+		return "counter", nil
+	case count > 1:
+		return "gauge", nil
+	}
 	switch c.(type) {
 	case *prometheus.GaugeVec:
 		return "gauge", nil

@@ -28,8 +28,8 @@ const operatorSection = "<!-- Written by `make generate`. Change the code that d
 The operator serves these metrics over TLS on port 8443, at ` + "`/metrics`" + `.
 Clients need the ClusterRole ` + "`quorate-metrics-reader`" + `.
 
-Metrics with the prefix ` + "`quorate_cluster`" + ` describe an EtcdCluster.
-Metrics with the prefix ` + "`quorate_schedule`" + ` describe an EtcdBackupSchedule.
+Metrics with the prefix ` + "`quorate_cluster_`" + ` describe an EtcdCluster.
+Metrics with the prefix ` + "`quorate_schedule_`" + ` describe an EtcdBackupSchedule.
 The two backup metrics of a cluster also exist for an [external etcd](external-etcd.md) with a schedule, under the name external.SECRETNAME.
 The labels ` + "`namespace`" + ` and ` + "`name`" + ` identify that object.
 The operator also serves the [metrics of controller-runtime](https://book.kubebuilder.io/reference/metrics-reference).

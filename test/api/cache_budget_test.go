@@ -26,12 +26,20 @@ import (
 // TestTenantFillsMemory verifies that a tenant cannot exhaust the operator's memory with EtcdBackups of maximum size.
 // The operator keeps serving other namespaces, reports why it skips this one, and resumes once the backups are deleted.
 func TestTenantFillsMemory(t *testing.T) {
+	testFullBudget(t, 60, 1300<<10)
+}
+
+// TestSmallMemoryBudget verifies the same for objects that would fit the default limit, but not this operator's.
+func TestSmallMemoryBudget(t *testing.T) {
+	testFullBudget(t, 20, 500<<10, "GOMEMLIMIT=64MiB")
+}
+
+func testFullBudget(t *testing.T, backupCount, backupBytes int, env ...string) {
 	if testing.Short() {
 		t.Skip("fills the memory of an operator")
 	}
-	const backupCount, backupBytes = 60, 1300 << 10
 	hostileNamespace, otherNamespace := createNamespace(t, "hostile-"), createNamespace(t, "honest-")
-	operatorPID := startOperator(t)
+	operatorPID := startOperator(t, env...)
 	for i := range backupCount {
 		if err := server.client.Create(t.Context(), newLargeBackup(hostileNamespace, i, backupBytes)); err != nil {
 			t.Fatal(err)
@@ -57,6 +65,9 @@ func TestTenantFillsMemory(t *testing.T) {
 		}
 		return nil
 	})
+	if message := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled).Message; !strings.Contains(message, "resources.limits.memory") {
+		t.Errorf("the message does not name the setting: %s", message)
+	}
 	if mib := peakMemoryMiB(t, operatorPID); mib > 150 {
 		t.Errorf("the operator used %d MiB, want at most 150 of its limit of 512", mib)
 	} else {
@@ -81,7 +92,7 @@ func newLargeBackup(namespace string, i, size int) *v1alpha1.EtcdBackup {
 }
 
 // startOperator runs the operator as a separate process against the shared kube-apiserver.
-func startOperator(t *testing.T) (pid int) {
+func startOperator(t *testing.T, env ...string) (pid int) {
 	t.Helper()
 	binary := filepath.Join(t.TempDir(), "operator")
 	build := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "./cmd/operator")
@@ -92,6 +103,7 @@ func startOperator(t *testing.T) (pid int) {
 	log := &strings.Builder{}
 	operator := exec.Command(binary, "--metrics-bind-address=0", "--health-probe-bind-address=0")
 	operator.Env = append(os.Environ(), "KUBECONFIG="+server.kubeconfig, "GOGC=", "GOMEMLIMIT=") // as in the operator's pod
+	operator.Env = append(operator.Env, env...)
 	operator.Stdout, operator.Stderr = log, log
 	if err := operator.Start(); err != nil {
 		t.Fatal(err)

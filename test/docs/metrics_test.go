@@ -12,7 +12,7 @@ import (
 func TestMetricsExist(t *testing.T) {
 	metricsPage := readRepoFile(t, "docs/metrics.md")
 	for _, file := range []string{"config/monitoring/rules.yaml", "config/monitoring/dashboard/quorate.json"} {
-		metrics := regexp.MustCompile(`\b(?:quorate|etcd)_(?:cluster|schedule|disk|network|server|mvcc)_\w+`).FindAllString(readRepoFile(t, file), -1)
+		metrics := regexp.MustCompile(`\b(?:quorate|etcd_(?:cluster|disk|network|server|mvcc))_\w+`).FindAllString(readRepoFile(t, file), -1)
 		if len(metrics) < 10 {
 			t.Fatalf("only %d metrics were found in %s", len(metrics), file)
 		}

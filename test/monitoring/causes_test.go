@@ -23,6 +23,8 @@ var healthySeries = []series{
 	{name: operatorUp, start: 1},
 	{name: `up{job="quorate-operator-metrics", namespace="second-installation"}`, start: 1},
 	{name: `quorate_operator_forbidden_lists_total{namespace="apps"}`, start: 1},
+	{name: "quorate_oldest_observation_age_seconds", start: 5 * minute},
+	{name: "quorate_operator_memory_budget_used_ratio"},
 	{name: "quorate_cluster_ready" + clusterLabels, start: 1},
 	{name: "quorate_cluster_stalled" + clusterLabels},
 	{name: "quorate_cluster_quorum_margin" + clusterLabels, start: 1},
@@ -64,6 +66,9 @@ var alertCauses = map[string][]series{
 	"QuorateDiskSlow":      {{name: bucketName("etcd_disk_wal_fsync_duration_seconds", "0.128"), step: 50}},
 	"QuorateNetworkSlow":   {{name: bucketName("etcd_network_peer_round_trip_time_seconds", "0.0512"), step: 50}},
 	"QuorateLeaderChanges": {{name: "etcd_server_leader_changes_seen_total" + memberLabels, step: 1}},
+
+	"QuorateObservationsOld":        {{name: "quorate_oldest_observation_age_seconds", start: 11 * minute}},
+	"QuorateMemoryBudgetNearlyUsed": {{name: "quorate_operator_memory_budget_used_ratio", start: 1}},
 }
 
 func bucketName(metric, le string) string {

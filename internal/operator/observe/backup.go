@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/backupplan"
+	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -145,7 +146,7 @@ func summarizeCluster(name string, c *v1alpha1.EtcdCluster) backupplan.Cluster {
 // restore are ignored, because a frequent schedule would otherwise block the restore forever.
 func (o *Observer) findRunningBackup(ctx context.Context, r *v1alpha1.EtcdRestore) (name string, _ error) {
 	backups := &v1alpha1.EtcdBackupList{}
-	if err := o.Cached.List(ctx, backups, client.InNamespace(r.Namespace)); err != nil {
+	if err := o.Cached.List(ctx, backups, client.InNamespace(r.Namespace), objectcache.OfCluster(r.Spec.ClusterName)); err != nil {
 		return "", fmt.Errorf("list EtcdBackups: %w", err)
 	}
 	for _, b := range backups.Items {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
+	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -41,12 +42,10 @@ func (o *Observer) ObserveExternalHealth(ctx context.Context, name client.Object
 // listSchedulesOf returns the schedules that back up the named source.
 func (o *Observer) listSchedulesOf(ctx context.Context, name client.ObjectKey) ([]v1alpha1.EtcdBackupSchedule, error) {
 	list := &v1alpha1.EtcdBackupScheduleList{}
-	if err := o.cacheReader().List(ctx, list, client.InNamespace(name.Namespace)); err != nil {
+	if err := o.cacheReader().List(ctx, list, client.InNamespace(name.Namespace), objectcache.OfSource(name.Name)); err != nil {
 		return nil, fmt.Errorf("list EtcdBackupSchedules: %w", err)
 	}
-	return slices.DeleteFunc(list.Items, func(s v1alpha1.EtcdBackupSchedule) bool {
-		return s.Spec.SourceName() != name.Name || s.DeletionTimestamp != nil
-	}), nil
+	return slices.DeleteFunc(list.Items, func(s v1alpha1.EtcdBackupSchedule) bool { return s.DeletionTimestamp != nil }), nil
 }
 
 // evaluateBackupHealth returns the health of all backups of a source. c is nil for an external etcd.
@@ -54,12 +53,12 @@ func (o *Observer) evaluateBackupHealth(
 	ctx context.Context, namespace string, summary series.Cluster, c *v1alpha1.EtcdCluster, schedules []v1alpha1.EtcdBackupSchedule,
 ) (series.Health, error) {
 	backups := &v1alpha1.EtcdBackupList{}
-	if err := o.cacheReader().List(ctx, backups, client.InNamespace(namespace)); err != nil {
+	if err := o.cacheReader().List(ctx, backups, client.InNamespace(namespace), objectcache.OfSource(summary.Name), client.UnsafeDisableDeepCopy); err != nil {
 		return series.Health{}, fmt.Errorf("list EtcdBackups: %w", err)
 	}
 	var clusterBackups []series.Backup
 	for i := range backups.Items {
-		if b := &backups.Items[i]; b.Spec.SourceName() == summary.Name && isBackupOfCluster(b, c) {
+		if b := &backups.Items[i]; isBackupOfCluster(b, c) {
 			clusterBackups = append(clusterBackups, summarizeBackup(b, o.Now()))
 		}
 	}

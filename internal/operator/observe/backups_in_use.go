@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/backupplan/retention"
+	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -28,7 +29,7 @@ type pendingRestore struct {
 func (o *Observer) listPendingRestores(ctx context.Context, namespace string) ([]pendingRestore, error) {
 	var pending []pendingRestore
 	restores, clusters := &v1alpha1.EtcdRestoreList{}, &v1alpha1.EtcdClusterList{}
-	if err := o.Cached.List(ctx, restores, client.InNamespace(namespace)); err != nil {
+	if err := o.Cached.List(ctx, restores, client.InNamespace(namespace), objectcache.NotCompleted(), client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list EtcdRestores: %w", err)
 	}
 	for i := range restores.Items {
@@ -36,7 +37,7 @@ func (o *Observer) listPendingRestores(ctx context.Context, namespace string) ([
 			pending = append(pending, pendingRestore{r, v1alpha1.KindEtcdRestore, r.Spec.ClusterName, r.Spec.Backup, r.Spec.DryRun})
 		}
 	}
-	if err := o.Cached.List(ctx, clusters, client.InNamespace(namespace)); err != nil {
+	if err := o.Cached.List(ctx, clusters, client.InNamespace(namespace), objectcache.NotFormed(), client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list EtcdClusters: %w", err)
 	}
 	for i := range clusters.Items {

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan/drill"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
+	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -103,19 +104,26 @@ func parseDrillSlots(s *v1alpha1.EtcdBackupSchedule) (schedule.Slots, error) {
 	return schedule.NewInterval(durationOrDefault(s.Spec.Drill.Interval, defaultDrillInterval), s.CreationTimestamp.Time)
 }
 
-// listDrillClusters returns the schedule's drill clusters, and the names of all other clusters in the namespace.
+// listDrillClusters returns the schedule's drill clusters, and the other clusters that may occupy its names.
 func (o *Observer) listDrillClusters(ctx context.Context, s *v1alpha1.EtcdBackupSchedule) (owned []*v1alpha1.EtcdCluster, otherNames []string, err error) {
 	if s.Spec.Drill == nil && s.Status.ObservedDrillSchedule == nil && s.Status.Drill == nil {
 		return nil, nil, nil // The schedule has never run a drill.
 	}
 	list := &v1alpha1.EtcdClusterList{}
-	if err := o.Cached.List(ctx, list, client.InNamespace(s.Namespace)); err != nil {
+	if err := o.Cached.List(ctx, list, client.InNamespace(s.Namespace), client.MatchingLabels{v1alpha1.LabelDrill: s.Name}); err != nil {
 		return nil, nil, fmt.Errorf("list EtcdClusters: %w", err)
 	}
 	for i := range list.Items {
 		if c := &list.Items[i]; resource.IsDrillClusterOf(s, c) {
 			owned = append(owned, c)
-		} else {
+		}
+	}
+	named := &v1alpha1.EtcdClusterList{}
+	if err := o.cacheReader().List(ctx, named, client.InNamespace(s.Namespace), objectcache.NamedLike(schedule.DrillName(s.Name, o.Now()))); err != nil {
+		return nil, nil, fmt.Errorf("list EtcdClusters: %w", err)
+	}
+	for i := range named.Items {
+		if c := &named.Items[i]; !resource.IsDrillClusterOf(s, c) {
 			otherNames = append(otherNames, c.Name)
 		}
 	}

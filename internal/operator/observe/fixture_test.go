@@ -24,6 +24,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
+	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -48,7 +49,11 @@ func newTestObserver(forbiddenKinds []string, objects ...client.Object) *Observe
 	index := func(field func(*corev1.Event) string) client.IndexerFunc {
 		return func(o client.Object) []string { return []string{field(o.(*corev1.Event))} }
 	}
-	server := fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).
+	builder := fake.NewClientBuilder().WithScheme(scheme)
+	for _, index := range objectcache.Indexes {
+		builder.WithIndex(index.Kind, index.Name, index.Extract)
+	}
+	server := builder.WithObjects(objects...).
 		WithIndex(&corev1.Event{}, "involvedObject.kind", index(func(e *corev1.Event) string { return e.InvolvedObject.Kind })).
 		WithIndex(&corev1.Event{}, "involvedObject.name", index(func(e *corev1.Event) string { return e.InvolvedObject.Name })).
 		WithInterceptorFuncs(interceptor.Funcs{
@@ -62,7 +67,7 @@ func newTestObserver(forbiddenKinds []string, objects ...client.Object) *Observe
 				if err := checkPermission(list); err != nil {
 					return err
 				}
-				return c.List(ctx, list, opts...)
+				return c.List(ctx, list, objectcache.WithIndex(list, opts)...)
 			},
 		}).Build()
 	return &Observer{

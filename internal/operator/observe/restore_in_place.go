@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -22,11 +23,11 @@ func (o *Observer) observeRestores(ctx context.Context, c *v1alpha1.EtcdCluster,
 	slices.SortFunc(res.Observation.OtherEpochPVCs, func(a, b state.EpochPVC) int { return cmp.Compare(a.Name, b.Name) })
 	slices.Sort(res.Observation.OwnerRefsToAdd)
 	list := &v1alpha1.EtcdRestoreList{}
-	if err := o.Cached.List(ctx, list, client.InNamespace(c.Namespace)); err != nil {
+	if err := o.Cached.List(ctx, list, client.InNamespace(c.Namespace), objectcache.OfCluster(c.Name)); err != nil {
 		return fmt.Errorf("list EtcdRestores: %w", err)
 	}
 	candidates := slices.DeleteFunc(list.Items, func(r v1alpha1.EtcdRestore) bool {
-		return r.Spec.ClusterName != c.Name || r.Spec.DryRun || r.IsFinished() || res.Observation.JudgeRestore(NewRestoreRequest(&r)) != state.RestoreAllowed
+		return r.Spec.DryRun || r.IsFinished() || res.Observation.JudgeRestore(NewRestoreRequest(&r)) != state.RestoreAllowed
 	})
 	slices.SortFunc(candidates, func(a, b v1alpha1.EtcdRestore) int {
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))

@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/backupplan/retention"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
+	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -73,9 +74,9 @@ func (o *Observer) ObserveSchedule(ctx context.Context, s *v1alpha1.EtcdBackupSc
 	}
 	cluster, c := src.Cluster, src.summary
 	res.source, res.healthSource = src, summarizeSchedule(s, cluster)
-	backups := &v1alpha1.EtcdBackupList{}
-	if err := o.Cached.List(ctx, backups, client.InNamespace(s.Namespace)); err != nil {
-		return nil, fmt.Errorf("list EtcdBackups: %w", err)
+	backups, err := o.listScheduleBackups(ctx, s)
+	if err != nil {
+		return nil, err
 	}
 	obs := &res.Observation
 	slots, parseError := parseBackupSlots(s)
@@ -88,7 +89,7 @@ func (o *Observer) ObserveSchedule(ctx context.Context, s *v1alpha1.EtcdBackupSc
 	if t := s.Status.LastScheduleTime; t != nil {
 		obs.StartedSlots = append(obs.StartedSlots, t.Time)
 	}
-	if err := o.addScheduleBackups(ctx, s, backups.Items, res); err != nil {
+	if err := o.addScheduleBackups(ctx, s, backups, res); err != nil {
 		return nil, err
 	}
 	if obs.BackupsInUse, err = o.listBackupsInUse(ctx, s.Namespace, res.Backups); err != nil {
@@ -104,7 +105,22 @@ func (o *Observer) ObserveSchedule(ctx context.Context, s *v1alpha1.EtcdBackupSc
 	return res, o.observeStoreCheck(ctx, s, res)
 }
 
-// addScheduleBackups adds to res those backups of the namespace that concern the schedule.
+// listScheduleBackups returns the backups of the schedule's source, and the backups of other sources that may occupy
+// its names. The latter always come from the cache, because the API server rejects a duplicate name anyway.
+func (o *Observer) listScheduleBackups(ctx context.Context, s *v1alpha1.EtcdBackupSchedule) ([]v1alpha1.EtcdBackup, error) {
+	ofSource, named := &v1alpha1.EtcdBackupList{}, &v1alpha1.EtcdBackupList{}
+	if err := o.Cached.List(ctx, ofSource, client.InNamespace(s.Namespace), objectcache.OfSource(s.Spec.SourceName())); err != nil {
+		return nil, fmt.Errorf("list EtcdBackups: %w", err)
+	}
+	byName := objectcache.NamedLike(schedule.Name(s.Name, o.Now()))
+	if err := o.cacheReader().List(ctx, named, client.InNamespace(s.Namespace), byName, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list EtcdBackups: %w", err)
+	}
+	others := slices.DeleteFunc(named.Items, func(b v1alpha1.EtcdBackup) bool { return b.Spec.SourceName() == s.Spec.SourceName() })
+	return append(ofSource.Items, others...), nil
+}
+
+// addScheduleBackups adds to res those backups that concern the schedule.
 func (o *Observer) addScheduleBackups(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, backups []v1alpha1.EtcdBackup, res *ScheduleResult) (err error) {
 	obs, cluster := &res.Observation, res.Cluster
 	for i := range backups {

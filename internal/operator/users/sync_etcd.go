@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -185,7 +186,7 @@ func (p *pass) confirmRemovals(ctx context.Context, changes []etcd.AuthChange) e
 		return nil
 	}
 	live := &v1alpha1.EtcdUserList{}
-	if err := p.Observer.Live.List(ctx, live, client.InNamespace(p.cluster.Namespace)); err != nil {
+	if err := p.Observer.Live.List(ctx, live, client.InNamespace(p.cluster.Namespace), objectcache.OfCluster(p.cluster.Name)); err != nil {
 		return fmt.Errorf("list EtcdUsers: %w", err)
 	}
 	if slices.ContainsFunc(Select(live, p.cluster.Name), func(u *v1alpha1.EtcdUser) bool { return disables || removed[u.Username()] }) {

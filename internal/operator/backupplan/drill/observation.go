@@ -30,7 +30,7 @@ type Observation struct {
 	ActiveRun *Run
 	// LastFinished is the name of the drill that the status last recorded as finished.
 	LastFinished string
-	// OtherClusters names the EtcdClusters in the namespace that do not belong to a drill of this schedule.
+	// OtherClusters names the EtcdClusters that may have the name of a drill, but do not belong to this schedule.
 	OtherClusters []string
 	// CreateError is the message with which the API server just rejected the temporary cluster, or empty.
 	CreateError string

@@ -47,6 +47,14 @@ func DrillSlotOf(schedule, name string) (slot time.Time, ok bool) {
 	return slot, ok && name == DrillName(schedule, slot)
 }
 
+// PrefixOf returns the part of a name that precedes its slot, or "" if the name does not end with a slot.
+func PrefixOf(name string) string {
+	if _, ok := parseSlotSuffix(name); !ok {
+		return ""
+	}
+	return name[:len(name)-len(slotLayout)]
+}
+
 func parseSlotSuffix(name string) (time.Time, bool) {
 	if len(name) < len(slotLayout) {
 		return time.Time{}, false

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
@@ -19,13 +18,14 @@ import (
 
 // NewStatusCommand returns the command `kubectl quorate status`.
 func NewStatusCommand(sess *session.Session) *cobra.Command {
-	var allNamespaces, watch bool
+	var list listOptions
+	var watch bool
 	var format output.Format
 	cmd := &cobra.Command{
 		Use:   "status [NAME]",
 		Short: "Show the status of etcd clusters and the next step",
 		Long: `Show the status of a cluster: what Quorate is doing or waiting for, your next step, members, database sizes, alarms,
-certificates, authentication and backups. Without NAME, list all clusters in the namespace.
+certificates, authentication and backups. Without NAME, list all clusters in the namespace, the most urgent first.
 
 The exit code is 3 if a cluster is stalled (action required) or has no quorum.`,
 		Example: `  kubectl quorate status -A
@@ -38,15 +38,19 @@ The exit code is 3 if a cluster is stalled (action required) or has no quorum.`,
 				return exit.UsageErrorf("--watch shows progress as text, and cannot be combined with -o. In a script, first run `kubectl wait --for=condition=Ready`")
 			}
 			if len(args) == 0 {
-				return showClusters(ctx, sess, allNamespaces, format)
+				return showClusters(ctx, sess, list, format)
 			}
-			if allNamespaces {
+			if list.onlyProblems {
+				return exit.UsageErrorf("--problems filters a list, and cannot be combined with NAME")
+			}
+			if list.allNamespaces {
 				return exit.UsageErrorf("-A cannot be combined with NAME. Use -n to select the namespace of %s", args[0])
 			}
 			return showCluster(ctx, sess, args, format, watch)
 		}),
 	}
-	cmd.Flags().BoolVarP(&allNamespaces, "all-namespaces", "A", false, "list clusters in all namespaces")
+	cmd.Flags().BoolVarP(&list.allNamespaces, "all-namespaces", "A", false, "list clusters in all namespaces")
+	cmd.Flags().BoolVar(&list.onlyProblems, "problems", false, "without NAME: hide the healthy clusters")
 	cmd.Flags().BoolVarP(&watch, "watch", "w", false, "with NAME: show progress until the cluster is Ready")
 	format.AddFlag(cmd)
 	sess.AddEtcdUserFlag(cmd)
@@ -85,50 +89,6 @@ func formatQueryError(err error) string {
 		err = unavailable.Cause
 	}
 	return strings.TrimSuffix(err.Error(), ".") + "."
-}
-
-func showClusters(ctx context.Context, sess *session.Session, allNamespaces bool, format output.Format) error {
-	namespace := sess.Namespace
-	if allNamespaces {
-		namespace = ""
-	}
-	list := &v1alpha1.EtcdClusterList{}
-	if err := sess.List(ctx, list, client.InNamespace(namespace)); err != nil {
-		return err
-	}
-	summaries := make([]Summary, len(list.Items))
-	var problems []string
-	for i := range list.Items {
-		summaries[i] = summarize(&list.Items[i])
-		flags := sess.TargetFlags()
-		if allNamespaces {
-			flags.Namespace = summaries[i].Namespace
-		}
-		summaries[i].setTargetFlags(flags)
-		if err := checkNoActionRequired(&list.Items[i]); err != nil {
-			text := err.Error()
-			if allNamespaces {
-				text = list.Items[i].Namespace + "/" + text
-			}
-			problems = append(problems, text)
-		}
-	}
-	switch {
-	case format.IsStructured():
-		if err := format.Print(sess.Out, summaries); err != nil {
-			return err
-		}
-	case len(summaries) == 0 && allNamespaces:
-		fmt.Fprintln(sess.Out, "No EtcdClusters found in any namespace. To create one, see", output.DocsURL("first-cluster.md"))
-	case len(summaries) == 0:
-		fmt.Fprintf(sess.Out, "No EtcdClusters found in namespace %s. Use -A to list all namespaces.\n", namespace)
-	default:
-		printClusterTable(sess.Out, summaries, allNamespaces)
-	}
-	if len(problems) > 0 {
-		return exit.Errorf(exit.Stalled, "%s", strings.Join(problems, "; "))
-	}
-	return nil
 }
 
 // checkNoActionRequired returns an exit.Stalled error if the cluster is stalled or has lost quorum. The error is brief,

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -100,7 +101,7 @@ func (s Summary) printMembers(out io.Writer) {
 	}
 }
 
-// printClusterTable prints one row for each cluster, followed by the details of the stalled clusters.
+// printClusterTable prints one row for each cluster, followed by the details of the first stalled clusters.
 func printClusterTable(out io.Writer, summaries []Summary, showNamespace bool) {
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	printRow := func(namespace string, cells ...string) {
@@ -109,7 +110,7 @@ func printClusterTable(out io.Writer, summaries []Summary, showNamespace bool) {
 		}
 		fmt.Fprintln(table, strings.Join(cells, "\t"))
 	}
-	printRow("NAMESPACE", "NAME", "READY", "QUORUM", "LEADER", "VERSION", "REASON")
+	printRow("NAMESPACE", "NAME", "STATE", "QUORUM", "LEADER", "VERSION", "REASON")
 	for _, s := range summaries {
 		reasonCell := s.Reason
 		if s.Stalled {
@@ -118,12 +119,14 @@ func printClusterTable(out io.Writer, summaries []Summary, showNamespace bool) {
 		if s.BackupProblem != "" {
 			reasonCell += ", " + s.BackupProblem
 		}
-		printRow(s.Namespace, s.Name, yesNo(s.Ready), cmp.Or(s.Quorum, "-"), cmp.Or(s.Leader, "-"), cmp.Or(s.Version, "-"), reasonCell)
+		printRow(s.Namespace, s.Name, string(s.State), cmp.Or(s.Quorum, "-"), cmp.Or(s.Leader, "-"), cmp.Or(s.Version, "-"), reasonCell)
 	}
 	_ = table.Flush()
-	for _, s := range summaries {
-		if !s.Stalled {
-			continue
+	stalled := slices.DeleteFunc(slices.Clone(summaries), func(s Summary) bool { return !s.Stalled })
+	for i, s := range stalled {
+		if i == maxExplained {
+			fmt.Fprintf(out, "\nMore clusters are stalled. To see the next one: %s\n", s.targetFlags.AddToCommands("kubectl quorate status "+s.Name))
+			break
 		}
 		name := s.Name
 		if showNamespace {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/fleet"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/etcdconn"
 	"github.com/quorate/quorate/internal/plugin/output"
@@ -23,6 +24,8 @@ type Summary struct {
 	Name      string `json:"name"`
 	Namespace string `json:"namespace"`
 	Ready     bool   `json:"ready"`
+	// State is the state under which the metric quorate_clusters counts the cluster.
+	State fleet.State `json:"state"`
 	// Stalled is true if the operator cannot continue without the user.
 	Stalled bool `json:"stalled"`
 	// Reason and Message describe the operator's current activity. NextStep is the advice to the user.
@@ -58,6 +61,8 @@ type Summary struct {
 	Users []UserSummary `json:"users,omitempty"`
 
 	targetFlags output.TargetFlags
+	// requiredAction is the result of checkNoActionRequired. Only a list sets it.
+	requiredAction error
 }
 
 // MemberSummary is the status of one member in a Summary.
@@ -85,7 +90,7 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 		Version: c.Status.Version, DesiredVersion: c.Spec.Version, VersionPath: c.Status.VersionPath,
 		Timeline: c.Status.ClusterID, Alarms: []string{}, Members: []MemberSummary{},
 		Certificates: etcdcluster.ConditionMessage(c, v1alpha1.ConditionCertificatesValid), Backups: etcdcluster.ConditionMessage(c, v1alpha1.ConditionBackupHealthy),
-		Auth: summarizeAuth(c),
+		Auth: summarizeAuth(c), State: fleet.StateOf(c),
 	}
 	if t := c.Status.Timeline; t != nil && t.ID == s.Timeline && len(t.Ancestors) > 0 {
 		s.TimelineOrigin = fmt.Sprintf("restored from revision %d of %s by %s %s", t.ForkRevision, t.Ancestors[0], t.Request.Kind, t.Request.Name)

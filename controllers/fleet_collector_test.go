@@ -1,0 +1,84 @@
+//go:build envtest
+
+package controllers
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// scrape returns the value of each series. The key is the name and the label values, in the order of the label names.
+func (o *testOperator) scrape(t *testing.T, startedAt time.Time) map[string]float64 {
+	t.Helper()
+	registry := prometheus.NewPedanticRegistry()
+	registry.MustRegister(append(globalMetrics(), fleetCollector{o.EtcdClusterReconciler, startedAt})...)
+	families, err := registry.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	values := map[string]float64{}
+	for _, f := range families {
+		for _, m := range f.GetMetric() {
+			key := f.GetName()
+			for _, label := range m.GetLabel() {
+				key += " " + label.GetValue()
+			}
+			values[key] = m.GetGauge().GetValue() + m.GetCounter().GetValue()
+		}
+	}
+	return values
+}
+
+// readGauge returns the value of an object's gauge, or -1 if the series does not exist.
+func (o *testOperator) readGauge(t *testing.T, object client.Object, name string) float64 {
+	t.Helper()
+	if value, found := o.scrape(t, time.Now())[name+" "+object.GetName()+" "+object.GetNamespace()]; found {
+		return value
+	}
+	return -1
+}
+
+// TestFleetMetrics follows the metrics of a Ready cluster, one that is never reconciled, and one of another operator.
+func TestFleetMetrics(t *testing.T) {
+	t.Parallel()
+	f := newClusterFixture(t, 3, nil)
+	namespace, startedAt := f.cluster.Namespace, time.Now().Add(time.Minute)
+	now := startedAt.Add(time.Minute)
+	f.Client, f.Observer.Now = client.NewNamespacedClient(f.Client, namespace), func() time.Time { return now }
+	for name, annotations := range map[string]map[string]string{"waiting": nil, "foreign": {v1alpha1.AnnotationOperator: "system/b"}} {
+		create(t, &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Annotations: annotations}, Spec: f.cluster.Spec})
+	}
+	f.reconcile(t, f.cluster)
+	now = now.Add(7 * time.Second)
+	got, demo := f.scrape(t, startedAt), " demo "+namespace
+	for key, want := range map[string]float64{
+		"quorate_clusters Ready":                                1,
+		"quorate_clusters Unknown":                              1,
+		"quorate_clusters NoQuorum":                             0,
+		"quorate_oldest_observation_age_seconds":                67,
+		"quorate_cluster_observation_age_seconds" + demo:        7,
+		"quorate_cluster_ready" + demo:                          1,
+		"quorate_cluster_quorum_margin" + demo:                  1,
+		"quorate_cluster_members true" + demo + " Voter":        2,
+		"quorate_cluster_database_size_bytes demo-2" + demo:     0,
+		"quorate_cluster_actions_total AcquireOwnership" + demo: 1,
+	} {
+		if value, found := got[key]; !found || value != want {
+			t.Errorf("%s is %v (found: %t), want %v", key, value, found, want)
+		}
+	}
+	remove(t, f.cluster)
+	f.reconcile(t, f.cluster)
+	for key := range f.scrape(t, startedAt) {
+		if strings.Contains(key, demo) {
+			t.Errorf("%s outlives its cluster", key)
+		}
+	}
+}

@@ -1,0 +1,134 @@
+package inspect
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/fleet"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+const (
+	// listPageSize is kubectl's default.
+	listPageSize = 500
+	// maxExplained is the number of clusters that are explained below the table, and named in the error.
+	maxExplained = 5
+	// longListRows is the number of clusters above which the table is followed by totals.
+	longListRows = 10
+)
+
+type listOptions struct{ allNamespaces, onlyProblems bool }
+
+// showClusters lists clusters, the most urgent first. It reads only EtcdClusters, and connects to no member.
+func showClusters(ctx context.Context, sess *session.Session, o listOptions, format output.Format) error {
+	all, err := listSummaries(ctx, sess, o.allNamespaces)
+	if err != nil {
+		return err
+	}
+	slices.SortFunc(all, func(a, b Summary) int {
+		return cmp.Or(slices.Compare(a.urgency(), b.urgency()), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	})
+	shown := slices.DeleteFunc(slices.Clone(all), func(s Summary) bool { return o.onlyProblems && !s.hasProblem() })
+	switch {
+	case format.IsStructured():
+		if err := format.Print(sess.Out, shown); err != nil {
+			return err
+		}
+	case len(all) == 0 && o.allNamespaces:
+		fmt.Fprintln(sess.Out, "No EtcdClusters found in any namespace. To create one, see", output.DocsURL("first-cluster.md"))
+	case len(all) == 0:
+		fmt.Fprintf(sess.Out, "No EtcdClusters found in namespace %s. Use -A to list all namespaces.\n", sess.Namespace)
+	case len(shown) == 0:
+		fmt.Fprintln(sess.Out, "No cluster has a problem.")
+		printTotals(sess.Out, all, o)
+	default:
+		printClusterTable(sess.Out, shown, o.allNamespaces)
+		printTotals(sess.Out, all, o)
+	}
+	return joinRequiredActions(all, o.allNamespaces)
+}
+
+func listSummaries(ctx context.Context, sess *session.Session, allNamespaces bool) ([]Summary, error) {
+	summaries, namespace, flags := []Summary{}, sess.Namespace, sess.TargetFlags()
+	if allNamespaces {
+		namespace = ""
+	}
+	for continueToken := ""; ; {
+		page := &v1alpha1.EtcdClusterList{}
+		if err := sess.List(ctx, page, client.InNamespace(namespace), client.Limit(listPageSize), client.Continue(continueToken)); err != nil {
+			return nil, err
+		}
+		for i := range page.Items {
+			s := summarize(&page.Items[i])
+			if allNamespaces {
+				flags.Namespace = s.Namespace
+			}
+			s.setTargetFlags(flags)
+			s.requiredAction = checkNoActionRequired(&page.Items[i])
+			summaries = append(summaries, s)
+		}
+		if continueToken = page.Continue; continueToken == "" {
+			return summaries, nil
+		}
+	}
+}
+
+// urgency returns a sort key. Within a state, stalled clusters come first, and then those with unhealthy backups.
+func (s Summary) urgency() []int {
+	return []int{slices.Index(fleet.States, s.State), slices.Index([]bool{s.Stalled, s.BackupProblem != "", true}, true)}
+}
+
+func (s Summary) hasProblem() bool {
+	return s.State != fleet.Ready && s.State != fleet.Hibernated || s.BackupProblem != ""
+}
+
+// printTotals counts the clusters by state, unless the table shows all of them at a glance.
+func printTotals(out io.Writer, all []Summary, o listOptions) {
+	if len(all) <= longListRows && !o.onlyProblems {
+		return
+	}
+	counts := map[fleet.State]int{}
+	for _, s := range all {
+		counts[s.State]++
+	}
+	var totals []string
+	for _, state := range fleet.States {
+		if counts[state] > 0 {
+			totals = append(totals, fmt.Sprintf("%d %s", counts[state], state))
+		}
+	}
+	fmt.Fprintf(out, "\nTotal %d: %s.\n", len(all), strings.Join(totals, ", "))
+	if !o.onlyProblems && slices.ContainsFunc(all, Summary.hasProblem) {
+		fmt.Fprintln(out, "The most urgent clusters are at the top. Add --problems to hide the healthy ones.")
+	}
+}
+
+// joinRequiredActions returns an exit.Stalled error that names the first clusters that need the user, or nil.
+func joinRequiredActions(summaries []Summary, showNamespace bool) error {
+	var problems []string
+	for _, s := range summaries {
+		switch {
+		case s.requiredAction == nil:
+		case showNamespace:
+			problems = append(problems, s.Namespace+"/"+s.requiredAction.Error())
+		default:
+			problems = append(problems, s.requiredAction.Error())
+		}
+	}
+	if len(problems) == 0 {
+		return nil
+	}
+	if more := len(problems) - maxExplained; more > 0 {
+		problems = append(problems[:maxExplained], fmt.Sprintf("and %d more", more))
+	}
+	return exit.Errorf(exit.Stalled, "%s", strings.Join(problems, "; "))
+}
