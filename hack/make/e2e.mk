@@ -204,8 +204,26 @@ BENCH_ONLY ?=
 # The result files of end-to-end tests that the selected benchmarks need.
 bench_told := $(foreach test,crashsweep.json forcedelete.jsonl,$(if $(BENCH_ONLY),$(if $(findstring $(basename $(test)),$(BENCH_ONLY)),$(test)),$(test)))
 
-# The benchmarks of the explorer and the gateway use an etcd on the host, and need no images.
-ifeq ($(filter $(BENCH_ONLY),explorer gateway),)
+# The fleet grows through the sizes in CLUSTERS. FLEET_BASELINE is another operator binary to measure on the same fleet.
+CLUSTERS ?= 1000
+FLEET_REST ?= 10m
+FLEET_SHORT_REST ?= 1m
+FLEET_BACKUPS ?= 10
+FLEET_BASELINE ?=
+fleet_flags = --fleet-operator $(images_dir)/bin/operator --fleet-baseline "$(FLEET_BASELINE)" --fleet-clusters "$(CLUSTERS)" \
+	--fleet-rest $(FLEET_REST) --fleet-short-rest $(FLEET_SHORT_REST) --fleet-backups $(FLEET_BACKUPS)
+
+.PHONY: fleet fleet-programs
+fleet: fleet-programs ## Measure the operator with many simulated clusters; needs no root: CLUSTERS=10,100,1000 FLEET_REST=10m
+	@mkdir -p bin && go build -o bin/bench ./test/bench
+	@bin/bench --only fleet $(fleet_flags)
+
+fleet-programs: kubernetes-programs $(images_dir)/bin/operator
+
+bench: $(if $(findstring fleet,$(or $(BENCH_ONLY),fleet)),fleet-programs)
+
+# The benchmarks of the explorer, the gateway and the fleet run their servers on the host, and need no images.
+ifeq ($(filter $(BENCH_ONLY),explorer gateway fleet),)
 .PHONY: bench
 bench: bench-load
 endif
@@ -214,7 +232,7 @@ bench: bin/kubectl-quorate ## Measure creation, puts, steady-state writes, memor
 	@mkdir -p bin && go build -o bin/bench ./test/bench && go build -o bin/bench-etcdctl go.etcd.io/etcd/etcdctl/v3
 	@bin/bench --kubeconfig "$(CLUSTER_STATE)/kubeconfig" --runs $(BENCH_RUNS) --rounds $(BENCH_ROUNDS) --only "$(BENCH_ONLY)" \
 		--load-image "$(LOAD_IMAGE)" --client-image quorate.dev/e2e-client:e2e --crashsweep $(images_dir)/crashsweep.json --forcedelete $(images_dir)/forcedelete.jsonl \
-		--etcd-image "$(BENCH_ETCD_IMAGE)" --peer-image "$(BENCH_PEER_IMAGE)" --etcd-version "$(ETCD_VERSION)"
+		--etcd-image "$(BENCH_ETCD_IMAGE)" --peer-image "$(BENCH_PEER_IMAGE)" --etcd-version "$(ETCD_VERSION)" $(fleet_flags)
 
 .PHONY: bench-load
 bench-load: bin/helm e2e-install load-image-load $(images_dir)/bench-etcd.tar $(images_dir)/bench-peer.tar $(bench_told:%=$(images_dir)/%)

@@ -23,12 +23,12 @@ test: linux-check ## Run the short unit and API tests, and end-to-end tests on t
 
 .PHONY: test-ci
 test-ci: ## Run CI's additional stages: linters, simulator, the page in a browser, the promises on real kubelets; needs root
-	@$(call run_stages,lint test-simulator-short test-page test-embedded-nodes e2e-promises)
+	@$(call run_stages,lint test-simulator-short test-fleet-short test-page test-embedded-nodes e2e-promises)
 
 # The stages on the left of the | mostly wait for Kubernetes, so those on the right run at the same time.
 .PHONY: test-all
 test-all: ## Run every stage at full length; needs root
-	@$(call run_stages,test-programs lint test-simulator test-race test-unit test-page test-embedded test-embedded-nodes \
+	@$(call run_stages,test-programs lint test-simulator test-race test-unit test-fleet test-page test-embedded test-embedded-nodes \
 		"test-docs e2e-serial | test-api test-api-oldest test-manifests test-stores test-lines test-release" e2e-parallel)
 
 # Binaries that concurrent stages would otherwise build or install twice.
@@ -57,6 +57,14 @@ test-api: $(gotestsum) kubernetes-programs ## Run the API tests, against a real 
 .PHONY: test-api-oldest
 test-api-oldest: $(gotestsum) kubernetes-oldest ## Run the API tests on the oldest supported release of Kubernetes
 	@$(throughput) KUBEBUILDER_ASSETS="$(CURDIR)/bin/kubernetes-oldest" $(GOTEST) -tags envtest -timeout 25m $(api_packages)
+
+.PHONY: test-fleet
+test-fleet: $(gotestsum) kubernetes-programs ## Test operator processes with many simulated clusters; QUORATE_STORM_CLUSTERS=300 enlarges the storms
+	@$(throughput) $(envtest_assets) $(GOTEST) -tags envtest -count=1 -timeout 45m ./test/fleet
+
+.PHONY: test-fleet-short
+test-fleet-short: $(gotestsum) kubernetes-programs
+	@$(throughput) $(envtest_assets) $(GOTEST) -tags envtest -count=1 -timeout 15m -run '^(TestFleet|TestHandover)$$' ./test/fleet
 
 # Only the race detector needs cgo. With -exec, the binaries that tests build reuse the packages that were compiled without it.
 # etcd's package embed is not instrumented: its AddFlags resets two global timeouts, which the other members of a test process read.

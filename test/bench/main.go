@@ -20,6 +20,7 @@ type options struct {
 	runs, rounds, databaseMiB, explorerKeys                               int
 	idleDuration                                                          time.Duration
 	selectedNames                                                         []string
+	fleet                                                                 fleetOptions
 }
 
 // explorerMeasurement is the name of a measurement that can run without Kubernetes.
@@ -51,6 +52,7 @@ func main() {
 	flag.IntVar(&o.databaseMiB, "database", 1024, "size of the database that is backed up or opened, in MiB, at most 2048; the figures are meant for 1024")
 	flag.DurationVar(&o.idleDuration, "rest", 2*time.Minute, "how long writes are counted in steady state")
 	flag.StringVar(&onlyFlag, "only", "", "comma-separated: what to measure (puts, rest and memory need create); empty: everything")
+	o.fleet.bindFlags()
 	flag.Parse()
 	o.selectedNames = strings.FieldsFunc(onlyFlag, func(r rune) bool { return r == ',' })
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
@@ -75,7 +77,7 @@ func (b *bench) measurements() []measurement {
 		{"create", b.measureCreate}, {"puts", b.measurePuts}, {"rest", b.measureIdleWrites}, {"memory", b.measureMemory}, {"install", b.measureInstall},
 		{"scale", b.measureScale}, {"replace", b.measureReplace}, {"rollout", b.measureRollout}, {"backup", b.measureBackup}, {"users", b.measureUsers},
 		{"simulator", b.measureSimulator}, {"crashsweep", b.measureSweep}, {"forcedelete", b.measureForceDelete},
-		{gatewayMeasurement, b.measureGateway}, {explorerMeasurement, b.measureExplorer},
+		{gatewayMeasurement, b.measureGateway}, {explorerMeasurement, b.measureExplorer}, {fleetMeasurement, b.options.fleet.measure},
 	}
 }
 
@@ -84,6 +86,8 @@ func run(ctx context.Context, o options) error {
 	switch strings.Join(o.selectedNames, ",") {
 	case explorerMeasurement:
 		return (&bench{options: o}).measureExplorer(ctx)
+	case fleetMeasurement:
+		return o.fleet.measure(ctx)
 	case gatewayMeasurement:
 		return (&bench{}).measureGateway(ctx)
 	}

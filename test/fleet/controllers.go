@@ -1,0 +1,172 @@
+package fleet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	toolscache "k8s.io/client-go/tools/cache"
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+// workload holds the latest known objects of a cluster. Only the simulation creates and finally removes them, so it
+// need not wait for its cache.
+type workload struct {
+	pods                   [Replicas]*corev1.Pod
+	pvcs                   [Replicas]*corev1.PersistentVolumeClaim
+	clientSlice, peerSlice discoveryv1.EndpointSlice
+	secret                 pki.Content
+}
+
+// startControllers starts the watches and the workers that play Kubernetes' controllers and the kubelet.
+func (f *Fleet) startControllers(ctx context.Context) (err error) {
+	f.queue = workqueue.NewTypedRateLimitingQueue(workqueue.NewTypedItemExponentialFailureRateLimiter[*Cluster](20*time.Millisecond, time.Second))
+	context.AfterFunc(ctx, f.queue.ShutDown)
+	if f.cache, err = cache.New(f.env.Config, cache.Options{Scheme: f.Client.Scheme(), DefaultTransform: cache.TransformStripManagedFields()}); err != nil {
+		return err
+	}
+	handler := toolscache.ResourceEventHandlerFuncs{AddFunc: f.dispatchEvent, UpdateFunc: func(_, object any) { f.dispatchEvent(object) }}
+	for _, kind := range []client.Object{
+		&v1alpha1.EtcdCluster{}, &appsv1.StatefulSet{}, &corev1.Pod{}, &corev1.PersistentVolumeClaim{}, &policyv1.PodDisruptionBudget{},
+	} {
+		informer, err := f.cache.GetInformer(ctx, kind)
+		if err != nil {
+			return err
+		}
+		if _, err := informer.AddEventHandler(handler); err != nil {
+			return err
+		}
+	}
+	f.workers.Go(func() { _ = f.cache.Start(ctx) })
+	for range parallelRequests {
+		f.workers.Go(func() { f.runWorker(ctx) })
+	}
+	f.cache.WaitForCacheSync(ctx)
+	return ctx.Err()
+}
+
+func (f *Fleet) dispatchEvent(event any) {
+	object := event.(client.Object)
+	key := client.ObjectKeyFromObject(object)
+	if owner := metav1.GetControllerOf(object); owner != nil {
+		key.Name = owner.Name
+	} else if name := object.GetLabels()[v1alpha1.LabelCluster]; name != "" {
+		key.Name = name
+	}
+	f.mu.Lock()
+	c := f.clusters[key]
+	f.mu.Unlock()
+	if c == nil {
+		return
+	}
+	if etcdCluster, ok := object.(*v1alpha1.EtcdCluster); ok {
+		c.recordObject(etcdCluster)
+	} else {
+		f.queue.Add(c)
+	}
+}
+
+func (f *Fleet) runWorker(ctx context.Context) {
+	for {
+		c, shutDown := f.queue.Get()
+		if shutDown {
+			return
+		}
+		err := c.syncWorkload(ctx)
+		c.mu.Lock()
+		c.syncError = err
+		c.mu.Unlock()
+		if err != nil {
+			f.queue.AddRateLimited(c)
+		} else {
+			f.queue.Forget(c)
+		}
+		f.queue.Done(c)
+	}
+}
+
+func (c *Cluster) syncWorkload(ctx context.Context) error {
+	sts := &appsv1.StatefulSet{}
+	if err := c.fleet.cache.Get(ctx, c.Key, sts); err != nil {
+		return client.IgnoreNotFound(err)
+	}
+	// Each step is done for all members, because the readiness of one depends on the processes of the others.
+	for _, step := range []func(context.Context, *appsv1.StatefulSet, int) error{c.finishDeletions, c.createPVC, c.createPod, c.syncProcess, c.syncPodStatus} {
+		for n := range Replicas {
+			if err := step(ctx, sts, n); err != nil {
+				return err
+			}
+		}
+	}
+	err := errors.Join(
+		c.syncEndpoints(ctx, &c.workload.clientSlice, resource.ClientService(c.Key.Name), resource.IsServing),
+		c.syncEndpoints(ctx, &c.workload.peerSlice, resource.PeersService(c.Key.Name), func(resource.Object) bool { return true }),
+		c.syncBudget(ctx), c.completeValidators(ctx),
+	)
+	c.hasWorkload.CompareAndSwap(false, err == nil)
+	return err
+}
+
+// syncEndpoints writes the EndpointSlice of a Service if it differs from last, and then updates last.
+func (c *Cluster) syncEndpoints(ctx context.Context, last *discoveryv1.EndpointSlice, service string, selects func(resource.Object) bool) (err error) {
+	slice := &discoveryv1.EndpointSlice{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: c.Key.Namespace, Name: service, Labels: labels.Merge(resource.Labels(c.Key.Name), labels.Set{discoveryv1.LabelServiceName: service}),
+		},
+		AddressType: discoveryv1.AddressTypeIPv4, Ports: []discoveryv1.EndpointPort{{Name: new("client"), Port: new(int32(etcdPort))}},
+	}
+	for n, pod := range c.workload.pods {
+		if ready := resource.IsPodAvailable(pod); selects(pod) {
+			slice.Endpoints = append(slice.Endpoints, discoveryv1.Endpoint{
+				Addresses:  []string{fmt.Sprintf("192.0.2.%d", n+1)}, // The API server rejects loopback addresses.
+				Conditions: discoveryv1.EndpointConditions{Ready: &ready, Serving: &ready, Terminating: new(false)},
+				TargetRef:  &corev1.ObjectReference{Kind: "Pod", Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID}, NodeName: new(pod.Spec.NodeName),
+			})
+		}
+	}
+	if last.UID == "" {
+		err = c.fleet.Client.Create(ctx, slice)
+	} else if equality.Semantic.DeepEqual(last.Endpoints, slice.Endpoints) {
+		return nil
+	} else {
+		err = c.fleet.Client.Update(ctx, slice)
+	}
+	if err == nil {
+		*last = *slice
+	}
+	return err
+}
+
+// syncBudget updates the status of the PodDisruptionBudget, without which the API server allows no eviction.
+func (c *Cluster) syncBudget(ctx context.Context) error {
+	budget := &policyv1.PodDisruptionBudget{}
+	if err := c.fleet.cache.Get(ctx, c.Key, budget); err != nil {
+		return client.IgnoreNotFound(err)
+	}
+	status := policyv1.PodDisruptionBudgetStatus{ObservedGeneration: budget.Generation, ExpectedPods: Replicas, DesiredHealthy: budget.Spec.MinAvailable.IntVal}
+	for _, pod := range c.workload.pods {
+		if resource.IsPodAvailable(pod) {
+			status.CurrentHealthy++
+		}
+	}
+	status.DisruptionsAllowed = max(0, status.CurrentHealthy-status.DesiredHealthy)
+	if equality.Semantic.DeepEqual(budget.Status, status) {
+		return nil
+	}
+	budget.Status = status
+	return c.fleet.Client.Status().Update(ctx, budget)
+}
