@@ -58,6 +58,8 @@ func TestPriorities(t *testing.T) {
 	wantRequeue(fair.PriorityUrgent, progressPollInterval)
 	wantAtStartup(fair.PriorityUrgent)
 	now = now.Add(4 * time.Minute)
+	f.settle(t, f.cluster) // The pods are deleted, because their Nodes do not exist. That is the last progress.
+	now = now.Add(4 * time.Minute)
 	wantRequeue(fair.PriorityChange, 4*time.Second)
 
 	f.queue = newQueue("", nil, nil)
