@@ -64,8 +64,7 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 		r.Observer.Disconnect(req.NamespacedName)
 		return ctrl.Result{}, nil
 	}
-	// The cache may be stale, so by default an action is confirmed against the API server first.
-	if !action.Describe(planned.decision.Action).AllowCached {
+	if r.needsConfirmation(planned.decision) {
 		if planned, err = r.confirmPlan(ctx, planned); err != nil {
 			return ctrl.Result{}, err
 		}

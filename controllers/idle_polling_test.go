@@ -213,6 +213,7 @@ func TestTimeoutIsConfirmed(t *testing.T) {
 	f.testOperator = f.newOperatorReplica()
 	f.wantWrites(t, 0, "slow agents", func() { f.reconcile(t, f.cluster) })
 
+	f.IdlePollingAbove = new(0) // A reconcile without an action then observes only once.
 	setDelay(0, f.agents...)
 	setDelay(time.Hour, f.agents[2])
 	wantReported("a silent agent", 2)

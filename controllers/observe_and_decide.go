@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
 // clusterPlan holds one observation of a cluster and the decision that is based on it.
@@ -53,6 +54,15 @@ func (r *EtcdClusterReconciler) observeAndConfirmTimeouts(ctx context.Context, o
 func isReportedHealthy(c *v1alpha1.EtcdCluster) bool {
 	ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
 	return ready != nil && (ready.Status == metav1.ConditionTrue || ready.Reason == string(reason.RolloutQueued))
+}
+
+// needsConfirmation reports whether a decision must be confirmed against the API server, because the cache may be stale.
+// Without an action, that only makes the status fresher, which a large fleet cannot afford.
+func (r *EtcdClusterReconciler) needsConfirmation(d plan.Decision) bool {
+	if d.Action == nil {
+		return !r.isIdlePollingOn()
+	}
+	return !action.Describe(d.Action).AllowCached
 }
 
 // confirmPlan observes and plans again, reading from the API server instead of the cache, so that no deletion or
