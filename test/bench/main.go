@@ -36,6 +36,7 @@ func main() {
 	}
 	var o options
 	var onlyFlag string
+	flag.CommandLine = flag.NewFlagSet(os.Args[0], flag.ExitOnError) // controller-runtime registers its own --kubeconfig.
 	flag.StringVar(&o.kubeconfig, "kubeconfig", ".cluster/kubeconfig", "the local Kubernetes")
 	flag.StringVar(&o.loadImage, "load-image", "", "image of test/load")
 	flag.StringVar(&o.clientImage, "client-image", "", "image of test/e2e/client, the steady writer")
