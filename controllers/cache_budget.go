@@ -23,13 +23,15 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// Cache limits, in serialized bytes. In memory, objects take two to three times as much.
+// Cache limits, in the bytes of chargedSize. In memory, normal objects take up to three times as much.
 const (
 	// maxObjectBytes exceeds the size of any object that Quorate creates. A pod cannot have 64 environment variables
 	// of 32 KiB, because its annotations repeat them and are limited to 256 KiB.
 	maxObjectBytes = 640 << 10
 	// smallObjectBytes exceeds the size of most objects of a normal cluster.
 	smallObjectBytes = 16 << 10
+	// builtInOverheadBytes accounts for the many empty fields of built-in kinds, which take memory but are not serialized.
+	builtInOverheadBytes = 1 << 10
 )
 
 // DefaultMemoryLimit is the limit in the operator's manifest, in bytes. It is assumed if there is no limit.
@@ -93,7 +95,7 @@ func (b *CacheBudget) wrapTransform(next toolscache.TransformFunc) toolscache.Tr
 	return func(in any) (any, error) {
 		out, err := next(in)
 		o, ok := out.(client.Object)
-		if err != nil || !ok || isStub(o) || b.tryReserve(objectIDOf(o), serializedSize(o)) {
+		if err != nil || !ok || isStub(o) || b.tryReserve(objectIDOf(o), chargedSize(o)) {
 			return out, err
 		}
 		stub := resource.EmptyLike(o)
@@ -112,10 +114,11 @@ func isStub(o client.Object) bool {
 	return created.IsZero()
 }
 
-// serializedSize returns the size of an object in bytes: as protobuf for built-in kinds, and as JSON for custom resources.
-func serializedSize(o client.Object) int {
+// chargedSize returns the bytes that an object takes from the budget. It measures built-in kinds as protobuf, and
+// custom resources as JSON.
+func chargedSize(o client.Object) int {
 	if sized, ok := o.(interface{ Size() int }); ok {
-		return sized.Size()
+		return sized.Size() + builtInOverheadBytes
 	}
 	encoded, _ := json.Marshal(o)
 	return len(encoded)
