@@ -75,6 +75,27 @@ spec:
       for: 10m
       labels:
         severity: warning
+    - alert: QuorateObservationsOld
+      annotations:
+        description: That cluster is not repaired, and its status and metrics are
+          stale. The metric quorate_cluster_observation_age_seconds names it.
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quorateobservationsold
+        summary: The Quorate operator has not checked a cluster for more than ten
+          minutes.
+      expr: quorate_oldest_observation_age_seconds > 600
+      for: 5m
+      labels:
+        severity: warning
+    - alert: QuorateMemoryBudgetNearlyUsed
+      annotations:
+        description: Namespaces that do not fit are not managed. Raise resources.limits.memory
+          of the operator's Deployment.
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratememorybudgetnearlyused
+        summary: The Quorate operator has used more than 85% of its memory budget.
+      expr: quorate_operator_memory_budget_used_ratio > 0.85
+      for: 15m
+      labels:
+        severity: warning
     - alert: QuorateNamespaceForbidden
       annotations:
         description: etcd keeps serving there, but nothing is repaired, and conditions
@@ -256,68 +277,82 @@ data:
           "refresh": 2, "sort": 1, "multi": true, "includeAll": true, "allValue": ".+", "current": {"text": "All", "value": "$__all"}}
       ]},
       "panels": [
-        {"id": 1, "type": "row", "title": "Is every cluster healthy?", "gridPos": {"x": 0, "y": 0, "w": 24, "h": 1}},
-        {"id": 2, "type": "stat", "title": "Clusters that are not ready", "gridPos": {"x": 0, "y": 1, "w": 4, "h": 7},
+        {"id": 21, "type": "row", "title": "How is the whole fleet?", "gridPos": {"x": 0, "y": 0, "w": 24, "h": 1}},
+        {"id": 22, "type": "stat", "title": "Clusters by state", "description": "All clusters, regardless of the selection above.", "gridPos": {"x": 0, "y": 1, "w": 12, "h": 7},
+          "datasource": {"type": "prometheus", "uid": "${datasource}"},
+          "targets": [{"refId": "A", "legendFormat": "{{state}}", "expr": "sum by (state) (quorate_clusters)"}],
+          "fieldConfig": {"defaults": {"decimals": 0, "min": 0}, "overrides": []}},
+        {"id": 23, "type": "timeseries", "title": "Age of the oldest observation", "description": "It grows when an operator does not keep up.", "gridPos": {"x": 12, "y": 1, "w": 6, "h": 7},
+          "datasource": {"type": "prometheus", "uid": "${datasource}"},
+          "targets": [{"refId": "A", "legendFormat": "{{namespace}}", "expr": "max by (namespace) (quorate_oldest_observation_age_seconds)"}],
+          "fieldConfig": {"defaults": {"unit": "s", "min": 0}, "overrides": []}},
+        {"id": 24, "type": "timeseries", "title": "Memory budget in use", "description": "Raise the operator's memory limit before it reaches 100%.", "gridPos": {"x": 18, "y": 1, "w": 6, "h": 7},
+          "datasource": {"type": "prometheus", "uid": "${datasource}"},
+          "targets": [{"refId": "A", "legendFormat": "{{namespace}}", "expr": "max by (namespace) (quorate_operator_memory_budget_used_ratio)"}],
+          "fieldConfig": {"defaults": {"unit": "percentunit", "min": 0}, "overrides": []}},
+
+        {"id": 1, "type": "row", "title": "Is every cluster healthy?", "gridPos": {"x": 0, "y": 8, "w": 24, "h": 1}},
+        {"id": 2, "type": "stat", "title": "Clusters that are not ready", "gridPos": {"x": 0, "y": 9, "w": 4, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "expr": "count(quorate_cluster_ready{namespace=~\"$namespace\", name=~\"$name\"}) - sum(quorate_cluster_ready{namespace=~\"$namespace\", name=~\"$name\"})"}],
           "fieldConfig": {"defaults": {"thresholds": {"mode": "absolute", "steps": [{"value": null, "color": "green"}, {"value": 1, "color": "red"}]}}, "overrides": []}},
-        {"id": 3, "type": "stat", "title": "Clusters that wait for a person", "gridPos": {"x": 4, "y": 1, "w": 4, "h": 7},
+        {"id": 3, "type": "stat", "title": "Clusters that wait for a person", "gridPos": {"x": 4, "y": 9, "w": 4, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "expr": "sum(quorate_cluster_stalled{namespace=~\"$namespace\", name=~\"$name\"})"}],
           "fieldConfig": {"defaults": {"thresholds": {"mode": "absolute", "steps": [{"value": null, "color": "green"}, {"value": 1, "color": "red"}]}}, "overrides": []}},
-        {"id": 4, "type": "timeseries", "title": "How many more voters may fail", "description": "Below zero there is no quorum.", "gridPos": {"x": 8, "y": 1, "w": 16, "h": 7},
+        {"id": 4, "type": "timeseries", "title": "How many more voters may fail", "description": "Below zero there is no quorum.", "gridPos": {"x": 8, "y": 9, "w": 16, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{name}}", "expr": "quorate_cluster_quorum_margin{namespace=~\"$namespace\", name=~\"$name\"}"}],
           "fieldConfig": {"defaults": {"decimals": 0}, "overrides": []}},
 
-        {"id": 5, "type": "row", "title": "Who leads?", "gridPos": {"x": 0, "y": 8, "w": 24, "h": 1}},
-        {"id": 6, "type": "state-timeline", "title": "Leader", "gridPos": {"x": 0, "y": 9, "w": 12, "h": 7},
+        {"id": 5, "type": "row", "title": "Who leads?", "gridPos": {"x": 0, "y": 16, "w": 24, "h": 1}},
+        {"id": 6, "type": "state-timeline", "title": "Leader", "gridPos": {"x": 0, "y": 17, "w": 12, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{member}}", "expr": "etcd_server_is_leader{namespace=~\"$namespace\", name=~\"$name\", member!=\"\"}"}],
           "fieldConfig": {"defaults": {"mappings": [{"type": "value", "options": {"0": {"text": "follows", "color": "text"}, "1": {"text": "leads", "color": "green"}}}]}, "overrides": []}},
-        {"id": 7, "type": "timeseries", "title": "Changes of the leader in an hour", "gridPos": {"x": 12, "y": 9, "w": 12, "h": 7},
+        {"id": 7, "type": "timeseries", "title": "Changes of the leader in an hour", "gridPos": {"x": 12, "y": 17, "w": 12, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{name}}", "expr": "max by (namespace, name) (increase(etcd_server_leader_changes_seen_total{namespace=~\"$namespace\", name=~\"$name\", member!=\"\"}[1h]))"}]},
 
-        {"id": 8, "type": "row", "title": "How full?", "gridPos": {"x": 0, "y": 16, "w": 24, "h": 1}},
-        {"id": 9, "type": "timeseries", "title": "Database, as part of its quota", "description": "At the quota etcd refuses writes.", "gridPos": {"x": 0, "y": 17, "w": 12, "h": 7},
+        {"id": 8, "type": "row", "title": "How full?", "gridPos": {"x": 0, "y": 24, "w": 24, "h": 1}},
+        {"id": 9, "type": "timeseries", "title": "Database, as part of its quota", "description": "At the quota etcd refuses writes.", "gridPos": {"x": 0, "y": 25, "w": 12, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{member}}", "expr": "quorate_cluster_database_size_bytes{namespace=~\"$namespace\", name=~\"$name\"} / quorate_cluster_database_quota_bytes"}],
           "fieldConfig": {"defaults": {"unit": "percentunit", "min": 0, "max": 1}, "overrides": []}},
-        {"id": 10, "type": "timeseries", "title": "In use", "description": "The rest of the database is free pages, which defragmentation gives back.", "gridPos": {"x": 12, "y": 17, "w": 12, "h": 7},
+        {"id": 10, "type": "timeseries", "title": "In use", "description": "The rest of the database is free pages, which defragmentation gives back.", "gridPos": {"x": 12, "y": 25, "w": 12, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{member}}", "expr": "quorate_cluster_database_in_use_bytes{namespace=~\"$namespace\", name=~\"$name\"}"}],
           "fieldConfig": {"defaults": {"unit": "bytes"}, "overrides": []}},
 
-        {"id": 11, "type": "row", "title": "How slow are disk and network?", "gridPos": {"x": 0, "y": 24, "w": 24, "h": 1}},
-        {"id": 12, "type": "timeseries", "title": "Write to the log, 99th percentile", "gridPos": {"x": 0, "y": 25, "w": 8, "h": 7},
+        {"id": 11, "type": "row", "title": "How slow are disk and network?", "gridPos": {"x": 0, "y": 32, "w": 24, "h": 1}},
+        {"id": 12, "type": "timeseries", "title": "Write to the log, 99th percentile", "gridPos": {"x": 0, "y": 33, "w": 8, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{member}}", "expr": "histogram_quantile(0.99, sum by (namespace, member, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket{namespace=~\"$namespace\", name=~\"$name\", member!=\"\"}[$__rate_interval])))"}],
           "fieldConfig": {"defaults": {"unit": "s"}, "overrides": []}},
-        {"id": 13, "type": "timeseries", "title": "Write to the database, 99th percentile", "gridPos": {"x": 8, "y": 25, "w": 8, "h": 7},
+        {"id": 13, "type": "timeseries", "title": "Write to the database, 99th percentile", "gridPos": {"x": 8, "y": 33, "w": 8, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{member}}", "expr": "histogram_quantile(0.99, sum by (namespace, member, le) (rate(etcd_disk_backend_commit_duration_seconds_bucket{namespace=~\"$namespace\", name=~\"$name\", member!=\"\"}[$__rate_interval])))"}],
           "fieldConfig": {"defaults": {"unit": "s"}, "overrides": []}},
-        {"id": 14, "type": "timeseries", "title": "Round trip to a peer, 99th percentile", "gridPos": {"x": 16, "y": 25, "w": 8, "h": 7},
+        {"id": 14, "type": "timeseries", "title": "Round trip to a peer, 99th percentile", "gridPos": {"x": 16, "y": 33, "w": 8, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{member}}", "expr": "histogram_quantile(0.99, sum by (namespace, member, le) (rate(etcd_network_peer_round_trip_time_seconds_bucket{namespace=~\"$namespace\", name=~\"$name\", member!=\"\"}[$__rate_interval])))"}],
           "fieldConfig": {"defaults": {"unit": "s"}, "overrides": []}},
 
-        {"id": 15, "type": "row", "title": "When was the last verified backup?", "gridPos": {"x": 0, "y": 32, "w": 24, "h": 1}},
-        {"id": 16, "type": "timeseries", "title": "Age of the last verified backup", "description": "What was written since would be lost with all volumes.", "gridPos": {"x": 0, "y": 33, "w": 12, "h": 7},
+        {"id": 15, "type": "row", "title": "When was the last verified backup?", "gridPos": {"x": 0, "y": 40, "w": 24, "h": 1}},
+        {"id": 16, "type": "timeseries", "title": "Age of the last verified backup", "description": "What was written since would be lost with all volumes.", "gridPos": {"x": 0, "y": 41, "w": 12, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{name}}", "expr": "time() - quorate_cluster_last_verified_backup_timestamp_seconds{namespace=~\"$namespace\", name=~\"$name\"}"}],
           "fieldConfig": {"defaults": {"unit": "s"}, "overrides": []}},
-        {"id": 17, "type": "timeseries", "title": "How long the last drill took to restore one", "description": "By schedule.", "gridPos": {"x": 12, "y": 33, "w": 12, "h": 7},
+        {"id": 17, "type": "timeseries", "title": "How long the last drill took to restore one", "description": "By schedule.", "gridPos": {"x": 12, "y": 41, "w": 12, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{name}}", "expr": "quorate_schedule_last_drill_seconds{namespace=~\"$namespace\"}"}],
           "fieldConfig": {"defaults": {"unit": "s"}, "overrides": []}},
 
-        {"id": 18, "type": "row", "title": "What does the operator do?", "gridPos": {"x": 0, "y": 40, "w": 24, "h": 1}},
-        {"id": 19, "type": "timeseries", "title": "Steps", "gridPos": {"x": 0, "y": 41, "w": 12, "h": 7},
+        {"id": 18, "type": "row", "title": "What does the operator do?", "gridPos": {"x": 0, "y": 48, "w": 24, "h": 1}},
+        {"id": 19, "type": "timeseries", "title": "Steps", "gridPos": {"x": 0, "y": 49, "w": 12, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{namespace}}/{{name}} {{action}}", "expr": "increase(quorate_cluster_actions_total{namespace=~\"$namespace\", name=~\"$name\"}[$__rate_interval])"}]},
-        {"id": 20, "type": "timeseries", "title": "Errors", "description": "Each is tried again. The operator's log has their words.", "gridPos": {"x": 12, "y": 41, "w": 12, "h": 7},
+        {"id": 20, "type": "timeseries", "title": "Errors", "description": "Each is tried again. The operator's log has their words.", "gridPos": {"x": 12, "y": 49, "w": 12, "h": 7},
           "datasource": {"type": "prometheus", "uid": "${datasource}"},
           "targets": [{"refId": "A", "legendFormat": "{{controller}}", "expr": "sum by (controller) (increase(controller_runtime_reconcile_errors_total{job=\"quorate-operator-metrics\"}[$__rate_interval]))"}]}
       ]
