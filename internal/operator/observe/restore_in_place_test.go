@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/plan/state"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // TestBackupAfterSurvivor verifies that the planner sees a restore from a backup that follows a restore from a
@@ -82,6 +83,19 @@ func TestUnlabelledEpochs(t *testing.T) {
 		must(t, o.observeUnlabelledEpochs(t.Context(), etcdCluster, res))
 		if got := res.Observation.UnlabeledPVCs.PVCs; len(got) != c.want {
 			t.Errorf("%s: found %v, want %d", name, got, c.want)
+		}
+	}
+}
+
+// TestMislabelledEpochs verifies that a PVC of a later epoch is found if any one of its labels is wrong.
+func TestMislabelledEpochs(t *testing.T) {
+	for label := range resource.CacheLabels("demo") {
+		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data-2-demo-0", Labels: resource.CacheLabels("demo")}}
+		pvc.Labels[label] = "other"
+		res := &Result{}
+		must(t, newTestObserver(nil, pvc).observeUnlabelledEpochs(t.Context(), newCluster(), res))
+		if got := res.Observation.UnlabeledPVCs.PVCs; len(got) != 1 {
+			t.Errorf("with a wrong label %s: found %v", label, got)
 		}
 	}
 }
