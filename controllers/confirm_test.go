@@ -95,6 +95,22 @@ func TestClusterDeletedBeforeConfirmation(t *testing.T) {
 	f.wantWrites(t, 0, "a deleted cluster", func() { f.reconcile(t, f.cluster) })
 }
 
+// TestHandoverBeforeConfirmation verifies that the former operator writes no status if only its second observation
+// shows the handover.
+func TestHandoverBeforeConfirmation(t *testing.T) {
+	t.Parallel()
+	f := newClusterFixture(t, 1, nil)
+	c := getCluster(t, f.cluster)
+	c.Status.Operator = "system/b"
+	updateStatus(t, c)
+	f.Client = staleClient{f.Client, func(o any) {
+		if c, ok := o.(*v1alpha1.EtcdCluster); ok {
+			c.Status.Operator = f.Observer.Self
+		}
+	}}
+	f.wantWrites(t, 0, "a cluster of another operator", func() { f.reconcile(t, f.cluster) })
+}
+
 // clusterNotFoundReader returns NotFound for every EtcdCluster.
 type clusterNotFoundReader struct{ client.Reader }
 

@@ -56,14 +56,6 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	switch planned.decision.Reason {
-	case reason.OtherOperator:
-		r.leaveToOtherOperator(cluster, planned.decision)
-		return ctrl.Result{}, nil
-	case reason.Deleting:
-		r.Observer.Disconnect(req.NamespacedName)
-		return ctrl.Result{}, nil
-	}
 	if r.needsConfirmation(planned.decision) {
 		if planned, err = r.confirmPlan(ctx, planned); err != nil {
 			return ctrl.Result{}, err
@@ -71,6 +63,14 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 		if planned == nil {
 			return ctrl.Result{RequeueAfter: conflictRetryDelay}, nil
 		}
+	}
+	switch planned.decision.Reason {
+	case reason.OtherOperator:
+		r.leaveToOtherOperator(cluster, planned.decision)
+		return ctrl.Result{}, nil
+	case reason.Deleting:
+		r.Observer.Disconnect(req.NamespacedName)
+		return ctrl.Result{}, nil
 	}
 	result, err := r.executePlan(ctx, planned)
 	return r.prioritize(planned, result), err

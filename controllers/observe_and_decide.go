@@ -60,7 +60,7 @@ func isReportedHealthy(c *v1alpha1.EtcdCluster) bool {
 // Without an action, that only makes the status fresher, which a large fleet cannot afford.
 func (r *EtcdClusterReconciler) needsConfirmation(d plan.Decision) bool {
 	if d.Action == nil {
-		return !r.isIdlePollingOn()
+		return !r.isIdlePollingOn() && d.Reason != reason.OtherOperator && d.Reason != reason.Deleting
 	}
 	return !action.Describe(d.Action).AllowCached
 }

@@ -3,6 +3,7 @@ package fleet
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -112,7 +113,7 @@ func (c *Cluster) bootstrap(object *v1alpha1.EtcdCluster) error {
 
 func issueSecrets(object *v1alpha1.EtcdCluster) (secrets []resource.Object, err error) {
 	plan, contents := resource.PKIPlan(object, []string{clusterDomain}), map[pki.Kind]pki.Content{}
-	for _, kind := range plan.Kinds() {
+	for _, kind := range slices.Concat(plan.Kinds(), []pki.Kind{pki.WALTLS}) {
 		if kind.IsCA() {
 			contents[kind], err = pki.NewCA(plan, kind, time.Now())
 		} else {
