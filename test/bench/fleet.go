@@ -151,7 +151,8 @@ func (b *fleetBench) measureLargestFleet(ctx context.Context) error {
 	}
 	if b.baseline != "" {
 		options := b.optionsFor("baseline")
-		options.Binary, options.Env = b.baseline, nil // A limit below its need would turn memory into CPU time.
+		// The baseline may overload the machine. A memory limit would then add CPU time, and a lost Lease would end the run.
+		options.Binary, options.Env, options.Args = b.baseline, nil, []string{"--leader-elect=false"}
 		baselineCores, err := b.measureOperator(ctx, options, "baseline.", b.shortRest)
 		if err != nil {
 			printNote("the baseline failed: %v", err)

@@ -15,7 +15,7 @@ type fleetRun struct {
 	operator *fleet.Operator
 	// prefix begins the names of the baseline's figures, which have no goals.
 	prefix string
-	// startup is the time from acquiring the Lease until all clusters were observed.
+	// startup is the time from acquiring the Lease, or else from the start, until all clusters were observed.
 	startup time.Duration
 }
 
@@ -49,6 +49,7 @@ func (b *fleetBench) restart(ctx context.Context, options fleet.OperatorOptions,
 	for i := 9; i < len(b.clusters); i += 10 {
 		b.clusters[i].SetAgentDelay(2500 * time.Millisecond)
 	}
+	start := time.Now()
 	r = &fleetRun{fleetBench: b, prefix: prefix}
 	if r.operator, err = b.StartOperator(options); err != nil {
 		return nil, err
@@ -64,7 +65,10 @@ func (b *fleetBench) restart(ctx context.Context, options fleet.OperatorOptions,
 		r.operator.Stop()
 		return nil, err
 	}
-	r.startup = time.Since(r.operator.Traffic().LeaseRenewals[0])
+	if renewals := r.operator.Traffic().LeaseRenewals; len(renewals) > 0 {
+		start = renewals[0]
+	}
+	r.startup = time.Since(start)
 	return r, nil
 }
 
