@@ -119,7 +119,7 @@ func (r *EtcdClusterReconciler) pollIdleCluster(ctx context.Context, req ctrl.Re
 	}
 	baseline, changed := current.Poll(ctx)
 	kept.idle.CompareAndSwap(current, r.newIdleCluster(baseline, current.resourceVersion)) // A reconcile may have ended the idle period meanwhile.
-	if !changed { // Otherwise the status is stale until the reconcile.
+	if !changed {                                                                          // Otherwise the status is stale until the reconcile.
 		kept.metrics.markObserved(r.Observer.Now())
 	}
 	if changed || cluster.ResourceVersion != current.resourceVersion || !r.isIdlePollingOn() {
