@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -17,6 +16,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/fair"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -28,16 +28,11 @@ import (
 type EtcdClusterReconciler struct {
 	Operator
 
-	// lastWritten holds the result of the last write to each cluster, which the cache may not have yet.
-	lastWritten writeCache
-	// rejections holds the actions that the API server has recently rejected.
-	rejections rejectionTracker
-	// progress holds the progressTracker of each cluster, by namespace and name.
-	progress sync.Map
-	// histories holds the clusterHistory of each cluster, by namespace and name.
-	histories sync.Map
-	// reported holds the last Event for each cluster of another operator, by namespace and name.
-	reported sync.Map
+	clusters clusterStates
+	// queue is nil until the controller starts.
+	queue *fair.Queue
+	// clusterTrigger and usersTrigger start a reconcile of a cluster and of its users.
+	clusterTrigger, usersTrigger trigger
 }
 
 // Reconcile observes one EtcdCluster, performs at most one action, and updates the status. A longer operation, such as
@@ -51,24 +46,17 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 		}
 		return ctrl.Result{}, fmt.Errorf("read EtcdCluster: %w", err)
 	}
-	cluster = r.lastWritten.newestVersion(cluster)
+	if kept := r.clusters.find(req.NamespacedName); kept != nil && kept.uid != cluster.UID {
+		r.forgetCluster(req.NamespacedName) // It was deleted and created again.
+	}
+	cluster = r.clusters.of(cluster).lastWritten.newestVersion(cluster)
+	defer r.beginReconcile(cluster)()
 
-	planned, err := r.observeAndPlan(ctx, r.Observer, cluster)
+	planned, err := r.observeAndConfirmTimeouts(ctx, r.Observer, cluster)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	switch planned.decision.Reason {
-	case reason.OtherOperator:
-		r.Observer.Forget(req.NamespacedName)
-		r.progress.Delete(req.NamespacedName)
-		deleteClusterMetrics(req.NamespacedName)
-		r.reportOtherOperator(cluster, planned.decision)
-		return ctrl.Result{}, nil
-	case reason.Deleting:
-		return ctrl.Result{}, nil
-	}
-	// The cache may be stale, so by default an action is confirmed against the API server first.
-	if !action.Describe(planned.decision.Action).AllowCached {
+	if r.needsConfirmation(planned.decision) {
 		if planned, err = r.confirmPlan(ctx, planned); err != nil {
 			return ctrl.Result{}, err
 		}
@@ -76,7 +64,16 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 			return ctrl.Result{RequeueAfter: conflictRetryDelay}, nil
 		}
 	}
-	return r.executePlan(ctx, planned)
+	switch planned.decision.Reason {
+	case reason.OtherOperator:
+		r.leaveToOtherOperator(cluster, planned.decision)
+		return ctrl.Result{}, nil
+	case reason.Deleting:
+		r.Observer.Disconnect(req.NamespacedName)
+		return ctrl.Result{}, nil
+	}
+	result, err := r.executePlan(ctx, planned)
+	return r.prioritize(planned, result), err
 }
 
 // executePlan performs the planned action, if any, updates the status, and schedules the next reconcile.
@@ -95,7 +92,7 @@ func (r *EtcdClusterReconciler) executePlan(ctx context.Context, planned *cluste
 		}
 		actionErr = progress.checkEffect(planned.decision, r.Observer.Now())
 	}
-	if r.rejections.recordIfDeferrable(planned.cluster, planned.decision.Action, actionErr, r.Observer.Now()) {
+	if r.clusters.of(planned.cluster).rejections.recordIfDeferrable(planned.cluster, planned.decision.Action, actionErr, r.Observer.Now()) {
 		return ctrl.Result{RequeueAfter: nextActionDelay}, nil // The next plan skips this action, and a condition reports the rejection.
 	}
 	delay := requeueAfter(planned.decision, planned.observed, r.Observer.Now())
@@ -112,6 +109,9 @@ func (r *EtcdClusterReconciler) executePlan(ctx context.Context, planned *cluste
 	}
 	if actionErr != nil {
 		return ctrl.Result{}, fmt.Errorf("%s: %w", action.Describe(planned.decision.Action).Name, actionErr)
+	}
+	if idleDelay, isIdle := r.enterIdle(planned); isIdle {
+		delay = idleDelay
 	}
 	return ctrl.Result{RequeueAfter: delay}, nil
 }
@@ -132,7 +132,7 @@ func (r *EtcdClusterReconciler) performAction(ctx context.Context, cluster *v1al
 		RestoreFrom: observed.RestoreFrom, Restore: observed.Restore, VolumeSize: observed.VolumeSize,
 	}
 	err := r.Actor.Do(ctx, scope, decision.Action)
-	r.lastWritten.store(cluster)
+	r.clusters.of(cluster).lastWritten.store(cluster)
 	if err != nil {
 		return err
 	}
@@ -141,15 +141,14 @@ func (r *EtcdClusterReconciler) performAction(ctx context.Context, cluster *v1al
 	return nil
 }
 
-// forgetCluster drops the in-memory state, the connections and the metrics of a deleted cluster.
+// forgetCluster drops the in-memory state, the connections and the metrics of a cluster.
 func (r *EtcdClusterReconciler) forgetCluster(name client.ObjectKey) {
-	r.lastWritten.forget(name)
-	r.rejections.forget(name)
-	r.progress.Delete(name)
-	r.histories.Delete(name)
-	r.reported.Delete(name)
-	r.Observer.Forget(name)
-	deleteClusterMetrics(name)
+	if kept := r.clusters.find(name); kept != nil {
+		r.Observer.Secrets.ForgetAll(kept.secrets)
+	}
+	r.RolloutSlots.Release(name)
+	r.clusters.forget(name)
+	r.Observer.Disconnect(name)
 }
 
 // Delays until the next reconcile. Agents and etcd are not watched, so they are polled.
@@ -183,6 +182,9 @@ func requeueAfter(decision plan.Decision, observed *observe.Result, now time.Tim
 	case plan.OutcomeBlocked:
 		delay = blockedPollInterval
 	case plan.OutcomeWait:
+		if decision.Reason == reason.RolloutQueued {
+			break // A free slot triggers a reconcile.
+		}
 		delay = progressPollInterval
 		if decision.Reason != reason.Paused && (hasStartingMember(observed) || hasDrainingMember(observed)) {
 			delay = membershipPollInterval

@@ -26,12 +26,12 @@ import (
 // cluster is changed by one action at a time.
 type EtcdRestoreReconciler struct {
 	Operator
-	rejections *rejectionTracker
+	clusters *clusterStates
 }
 
 // NewRestoreReconciler returns the reconciler that reports the progress of the restores that r performs.
 func (r *EtcdClusterReconciler) NewRestoreReconciler() *EtcdRestoreReconciler {
-	return &EtcdRestoreReconciler{Operator: r.Operator, rejections: &r.rejections}
+	return &EtcdRestoreReconciler{Operator: r.Operator, clusters: &r.clusters}
 }
 
 // Reconcile updates the status of one EtcdRestore.
@@ -86,11 +86,15 @@ func (r *EtcdRestoreReconciler) confirmFailure(ctx context.Context, restore *v1a
 func (r *EtcdRestoreReconciler) observeProgress(
 	ctx context.Context, restore *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster,
 ) (plan.RestoreStatus, time.Duration, error) {
-	observed, err := r.Observer.Observe(ctx, cluster)
+	observer := r.Observer.WithOwnConnections()
+	defer observer.Disconnect(client.ObjectKeyFromObject(cluster))
+	observed, err := observer.Observe(ctx, cluster)
 	if err != nil {
 		return plan.RestoreStatus{}, 0, fmt.Errorf("observe: %w", err)
 	}
-	observed.Observation.RejectedActions = r.rejections.activeRejections(cluster, r.Observer.Now())
+	if kept := r.clusters.find(client.ObjectKeyFromObject(cluster)); kept != nil {
+		observed.Observation.RejectedActions = kept.rejections.activeRejections(cluster, r.Observer.Now())
+	}
 	if restore.Spec.DryRun {
 		if err := r.Observer.ObserveDryRun(ctx, cluster, restore, observed); err != nil {
 			return plan.RestoreStatus{}, 0, err

@@ -21,36 +21,35 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/users"
 )
 
-const (
-	// usersFieldManager owns status.auth and the condition AuthReady of an EtcdCluster.
-	usersFieldManager = "quorate-users"
-	clusterNameIndex  = "spec.clusterName"
-)
+// usersFieldManager owns status.auth and the condition AuthReady of an EtcdCluster.
+const usersFieldManager = "quorate-users"
 
 // EtcdUserReconciler reconciles spec.auth and all EtcdUsers of a cluster together, because a deleted EtcdUser leaves no object
 // behind. A request names the EtcdCluster, which need not exist.
 type EtcdUserReconciler struct {
 	Operator
-	syncer *users.Syncer
+	syncer   *users.Syncer
+	clusters *clusterStates
+	trigger  *trigger
 }
 
-// NewUserReconciler returns the reconciler for EtcdUsers.
-func (o Operator) NewUserReconciler() *EtcdUserReconciler {
-	return &EtcdUserReconciler{Operator: o, syncer: &users.Syncer{Client: o.Client, Observer: o.Observer}}
+// NewUserReconciler returns the reconciler for the EtcdUsers of the clusters that r manages.
+func (r *EtcdClusterReconciler) NewUserReconciler() *EtcdUserReconciler {
+	return &EtcdUserReconciler{
+		Operator: r.Operator, syncer: &users.Syncer{Client: r.Client, Observer: r.Observer}, clusters: &r.clusters, trigger: &r.usersTrigger,
+	}
 }
 
 // SetupWithManager registers the reconciler and its watches.
 func (r *EtcdUserReconciler) SetupWithManager(mgr ctrl.Manager) error {
-	index := func(o client.Object) []string { return []string{clusterName(o)} }
-	if err := mgr.GetFieldIndexer().IndexField(context.Background(), &v1alpha1.EtcdUser{}, clusterNameIndex, index); err != nil {
-		return fmt.Errorf("index EtcdUsers: %w", err)
-	}
 	return ctrl.NewControllerManagedBy(mgr).Named("etcduser").
 		For(&v1alpha1.EtcdCluster{}, builder.WithPredicates(predicate.Or(clusterChangedExternally(), clusterAvailabilityChanged(), authStatusChanged()))).
+		WatchesRawSource(r.trigger).
 		Watches(&v1alpha1.EtcdUser{}, handler.EnqueueRequestsFromMapFunc(mapToCluster)).
 		WithOptions(controllerOptions()).
 		Complete(newFairReconciler(r, r.CacheBudget, nil))
@@ -69,7 +68,6 @@ func (r *EtcdUserReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 	switch err := r.Client.Get(ctx, req.NamespacedName, cluster); {
 	case apierrors.IsNotFound(err):
 		cluster = nil
-		r.Observer.Agents.Drop(req.String()) // The last pass may have reconnected after the cluster was forgotten.
 	case err != nil:
 		return ctrl.Result{}, fmt.Errorf("read EtcdCluster: %w", err)
 	case !r.isResponsible(cluster, "") || !slices.Contains([]string{"", r.Observer.Self}, cluster.Annotations[v1alpha1.AnnotationOperator]):
@@ -77,16 +75,19 @@ func (r *EtcdUserReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 		return ctrl.Result{}, nil
 	}
 	cached := &v1alpha1.EtcdUserList{}
-	err := r.Client.List(ctx, cached, client.InNamespace(req.Namespace), client.MatchingFields{clusterNameIndex: req.Name}, client.UnsafeDisableDeepCopy)
+	err := r.Client.List(ctx, cached, client.InNamespace(req.Namespace), objectcache.OfCluster(req.Name), client.UnsafeDisableDeepCopy)
 	if err != nil {
 		return ctrl.Result{}, fmt.Errorf("list EtcdUsers: %w", err)
 	}
 	etcdUsers := users.Select(cached, req.Name)
 	result := users.CheckCluster(req.Name, cluster)
-	if result == nil {
-		result = r.syncer.Sync(ctx, cluster, etcdUsers)
-	} else {
+	switch _, idle := r.clusters.findIdle(req.NamespacedName); {
+	case result != nil:
 		r.syncer.Forget(req.NamespacedName)
+	case idle != nil:
+		result = r.syncer.SyncIdle(ctx, cluster, etcdUsers)
+	default:
+		result = r.syncer.Sync(ctx, cluster, etcdUsers)
 	}
 	var errs []error
 	if cluster != nil && cluster.DeletionTimestamp == nil {

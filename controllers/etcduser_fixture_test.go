@@ -56,18 +56,17 @@ func newUsersFixture(t *testing.T) *usersFixture {
 	return f
 }
 
-// restartUserController creates a reconciler without memory. Its client ignores the index, which only a cache has.
+// restartUserController creates a reconciler without memory. Its client does not list f.uncachedUser.
 func (f *usersFixture) restartUserController() {
-	operator := f.Operator
-	operator.Client = interceptor.NewClient(f.Client.(client.WithWatch), interceptor.Funcs{
-		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, _ ...client.ListOption) error {
-			err := c.List(ctx, list, client.InNamespace(f.cluster.Namespace))
+	f.users = f.NewUserReconciler()
+	f.users.Client = interceptor.NewClient(f.Client.(client.WithWatch), interceptor.Funcs{
+		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
+			err := c.List(ctx, list, options...)
 			users := list.(*v1alpha1.EtcdUserList)
 			users.Items = slices.DeleteFunc(users.Items, func(u v1alpha1.EtcdUser) bool { return u.Name == f.uncachedUser })
 			return err
 		},
 	})
-	f.users = operator.NewUserReconciler()
 }
 
 // startEtcd starts an empty etcd with a new cluster ID at the address of the member's pod.

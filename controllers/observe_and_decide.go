@@ -5,11 +5,15 @@ import (
 	"fmt"
 	"reflect"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/action"
 )
 
 // clusterPlan holds one observation of a cluster and the decision that is based on it.
@@ -21,13 +25,44 @@ type clusterPlan struct {
 
 // observeAndPlan observes a cluster and decides the next step. It changes nothing in the cluster.
 func (r *EtcdClusterReconciler) observeAndPlan(ctx context.Context, observer *observe.Observer, cluster *v1alpha1.EtcdCluster) (*clusterPlan, error) {
-	observed, err := observer.Observe(ctx, cluster)
+	kept := r.clusters.of(cluster)
+	observed, err := observer.WithAssessmentCache(&kept.certificates).Observe(ctx, cluster)
 	if err != nil {
 		return nil, fmt.Errorf("observe: %w", err)
 	}
-	observed.Observation.RejectedActions = r.rejections.activeRejections(cluster, observer.Now())
-	observed.Observation.Record.Rewind = r.trackHistory(cluster, &observed.Observation)
-	return &clusterPlan{cluster, observed, plan.Next(observed.Desired, observed.Observation)}, nil
+	observed.Observation.RejectedActions = kept.rejections.activeRejections(cluster, observer.Now())
+	kept.history = kept.history.With(&observed.Observation)
+	observed.Observation.Record.Rewind = kept.history.Rewind
+	return &clusterPlan{cluster, observed, r.planWithinLimit(cluster, observed)}, nil
+}
+
+// observeAndConfirmTimeouts is like observeAndPlan. If nothing but a timeout contradicts a status that says Ready, it
+// observes everything again with more time, because the cause may be the load on the operator or on a node. The rule
+// needs no memory, so it also holds right after a restart.
+func (r *EtcdClusterReconciler) observeAndConfirmTimeouts(ctx context.Context, observer *observe.Observer, c *v1alpha1.EtcdCluster) (*clusterPlan, error) {
+	planned, err := r.observeAndPlan(ctx, observer, c)
+	if err != nil || !planned.observed.HasOnlyTimeouts() || !isReportedHealthy(c) {
+		return planned, err
+	}
+	if !planned.observed.Observation.Etcd.QuorumReadOK {
+		observer.Disconnect(client.ObjectKeyFromObject(c)) // The connections may be dead, and new ones get more time for the handshake.
+	}
+	return r.observeAndPlan(ctx, observer.WithExtendedTimeout(), c)
+}
+
+// isReportedHealthy reports whether a cluster is Ready, or would be without its queued rollout.
+func isReportedHealthy(c *v1alpha1.EtcdCluster) bool {
+	ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
+	return ready != nil && (ready.Status == metav1.ConditionTrue || ready.Reason == string(reason.RolloutQueued))
+}
+
+// needsConfirmation reports whether a decision must be confirmed against the API server, because the cache may be stale.
+// Without an action, that only makes the status fresher, which a large fleet cannot afford.
+func (r *EtcdClusterReconciler) needsConfirmation(d plan.Decision) bool {
+	if d.Action == nil {
+		return !r.isIdlePollingOn() && d.Reason != reason.OtherOperator && d.Reason != reason.Deleting
+	}
+	return !action.Describe(d.Action).AllowCached
 }
 
 // confirmPlan observes and plans again, reading from the API server instead of the cache, so that no deletion or
@@ -39,7 +74,11 @@ func (r *EtcdClusterReconciler) confirmPlan(ctx context.Context, cached *cluster
 	if err := liveObserver.Live.Get(ctx, client.ObjectKeyFromObject(cached.cluster), cluster); err != nil {
 		return nil, client.IgnoreNotFound(err)
 	}
-	live, err := r.observeAndPlan(ctx, liveObserver, cluster)
+	observeAgain := r.observeAndConfirmTimeouts
+	if cached.observed.HasOnlyTimeouts() {
+		observeAgain = r.observeAndPlan // Waiting once more would only age the answers of the other members.
+	}
+	live, err := observeAgain(ctx, liveObserver, cluster)
 	if err != nil || !reflect.DeepEqual(live.decision.Action, cached.decision.Action) {
 		return nil, err
 	}

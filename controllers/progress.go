@@ -8,8 +8,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -29,7 +27,6 @@ const (
 
 // progressTracker notices that a cluster does not advance. Only the reconcile of that cluster uses it.
 type progressTracker struct {
-	uid        types.UID
 	generation int64
 	// positions are the hashes of the latest distinct values of plan.Progress.Position. Returning to one of them is no
 	// progress, so that a flapping member or a cycle of actions counts as stalled.
@@ -44,11 +41,9 @@ type progressTracker struct {
 
 // progressTrackerOf returns the tracker for the current spec of a cluster.
 func (r *EtcdClusterReconciler) progressTrackerOf(c *v1alpha1.EtcdCluster) *progressTracker {
-	stored, _ := r.progress.Load(client.ObjectKeyFromObject(c))
-	t, ok := stored.(*progressTracker)
-	if !ok || t.uid != c.UID || t.generation != c.Generation {
-		t = &progressTracker{uid: c.UID, generation: c.Generation}
-		r.progress.Store(client.ObjectKeyFromObject(c), t)
+	t := &r.clusters.of(c).progress
+	if t.generation != c.Generation {
+		*t = progressTracker{generation: c.Generation}
 	}
 	return t
 }
@@ -68,6 +63,14 @@ func (t *progressTracker) isStalled(c *v1alpha1.EtcdCluster, progress plan.Progr
 		t.positions = append(t.positions[max(0, len(t.positions)-maxPositions+1):], position)
 	}
 	return now.Sub(t.advancedAt) >= time.Duration(progress.PatienceSeconds)*time.Second
+}
+
+// sinceProgress returns the time since the cluster last advanced. It returns zero and false if no progress is expected.
+func (t *progressTracker) sinceProgress(now time.Time) (_ time.Duration, expected bool) {
+	if t.positions == nil {
+		return 0, false
+	}
+	return now.Sub(t.advancedAt), true
 }
 
 // findNoProgress returns the Stalled condition if it reports that the current spec makes no progress, and nil otherwise.

@@ -143,6 +143,9 @@ const (
 	// RollingOut: the spec has changed, and the members restart one by one, the leader last.
 	// Next: Wait. The message shows what the rollout waits for: docs/rollout.md.
 	RollingOut Reason = "RollingOut"
+	// RolloutQueued: the members must restart, and the operator already runs as many rollouts as its limit allows.
+	// Next: Wait, or raise the operator's flag --max-concurrent-rollouts: docs/fleet.md.
+	RolloutQueued Reason = "RolloutQueued"
 	// BadConfig: etcd does not accept the new settings. Members keep running with the old ones.
 	// Next: Correct the field that the message names.
 	BadConfig Reason = "BadConfig"
@@ -306,8 +309,8 @@ const (
 	MutualTLS Reason = "MutualTLS"
 	// NamespaceTooLarge: the objects in the namespace use more than its share of the operator's memory, so Quorate
 	// reconciles nothing in it.
-	// Next: Delete unneeded objects, or reduce their size: docs/security.md. While the message still names an object,
-	// add any annotation to that object, so that Quorate reads it again.
+	// Next: Raise the operator's memory limit, or delete unneeded objects: docs/fleet.md. While the message still names
+	// an object, add any annotation to that object, so that Quorate reads it again.
 	NamespaceTooLarge Reason = "NamespaceTooLarge"
 	// NoBackup: this cluster has no verified backup.
 	// Next: Apply an EtcdBackupSchedule, or wait for the run that the message names.

@@ -11,6 +11,7 @@ import (
 	utilcache "k8s.io/apimachinery/pkg/util/cache"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
@@ -19,11 +20,14 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/cgroup"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/fault"
 	"github.com/quorate/quorate/internal/lib/version"
 	"github.com/quorate/quorate/internal/member/memberclient"
 	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/fair"
+	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -40,7 +44,7 @@ func runManager(ctx context.Context, o *options) error {
 	if err := checkKubernetesVersion(config); err != nil {
 		return err
 	}
-	budget := controllers.NewCacheBudget()
+	budget := controllers.NewCacheBudgetFor(applyMemoryLimit(cgroup.MemoryLimit()))
 	mgr, err := newManager(config, o, budget)
 	if err != nil {
 		return err
@@ -61,6 +65,7 @@ func runManager(ctx context.Context, o *options) error {
 	}
 	operator := newOperator(mgr, o, operatorID)
 	operator.CacheBudget = budget
+	operator.IdlePollingAbove = new(int(o.idleAbove))
 	operator.Observer.Renderer.CanResizePods = canResize
 	if allowed, err := canListNodes(ctx, config); err != nil {
 		return err
@@ -81,6 +86,9 @@ func setUpControllers(mgr manager.Manager, operator controllers.Operator) error 
 	if err := clusterReconciler.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the EtcdCluster controller: %w", err)
 	}
+	if err := mgr.Add(manager.RunnableFunc(clusterReconciler.ExportMetrics)); err != nil {
+		return fmt.Errorf("export the metrics of clusters: %w", err)
+	}
 	if err := (&controllers.EtcdBackupReconciler{Operator: operator}).SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the EtcdBackup controller: %w", err)
 	}
@@ -93,7 +101,7 @@ func setUpControllers(mgr manager.Manager, operator controllers.Operator) error 
 	if err := (&controllers.JobReconciler{Operator: operator}).SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the Job controller: %w", err)
 	}
-	if err := operator.NewUserReconciler().SetupWithManager(mgr); err != nil {
+	if err := clusterReconciler.NewUserReconciler().SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the EtcdUser controller: %w", err)
 	}
 	return nil
@@ -108,21 +116,20 @@ func newManager(config *rest.Config, o *options, budget *controllers.CacheBudget
 		return nil, fmt.Errorf("register Quorate's types: %w", err)
 	}
 	options := ctrl.Options{
-		Scheme:  scheme,
-		Cache:   controllers.CacheOptions(o.watchNamespaces, budget),
-		Client:  client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
-		Metrics: metricsserver.Options{BindAddress: disabledAddress}, // see addHTTPServers
+		Scheme:   scheme,
+		Cache:    controllers.CacheOptions(o.watchNamespaces, budget),
+		NewCache: objectcache.New,
+		Client:   client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
+		Metrics:  metricsserver.Options{BindAddress: disabledAddress}, // see addHTTPServers
 	}
+	var lock resourcelock.Interface
 	if o.leaderElect {
-		lock, err := newLeaderElectionLock(config, o)
-		if err != nil {
+		var err error
+		if lock, err = newLeaderElectionLock(config, o); err != nil {
 			return nil, err
 		}
-		options.LeaderElection = true
-		options.LeaderElectionReleaseOnCancel = true
-		options.LeaderElectionResourceLockInterface = lock
 	}
-	mgr, err := ctrl.NewManager(config, options)
+	mgr, err := newElectedManager(config, options, lock)
 	if err != nil {
 		return nil, fmt.Errorf("create the manager: %w", err)
 	}
@@ -148,5 +155,7 @@ func newOperator(mgr manager.Manager, o *options, operatorID string) controllers
 			InvalidateSecret: secrets.Forget, BackupImage: o.backupImage, ProxyEnv: resource.ProxyEnv(os.Getenv), Self: operatorID, Now: time.Now,
 		},
 		Recorder: mgr.GetEventRecorder("quorate"),
+
+		BackupSlots: fair.NewSlots(int(o.maxBackups)), RolloutSlots: fair.NewSlots(int(o.maxRollouts)),
 	}
 }

@@ -8,14 +8,18 @@ import (
 	"net"
 	"reflect"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -45,7 +49,10 @@ func (p *pass) observeVersion(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	address, version, err := p.findVoter(ctx)
+	address, version, err := p.findVoter(ctx, bounds.AgentReadTimeout)
+	if errors.Is(err, errNoMember) && meta.IsStatusConditionTrue(p.cluster.Status.Conditions, v1alpha1.ConditionReady) {
+		address, version, err = p.findVoter(ctx, observe.ExtendedTimeout) // The agents may only be slow.
+	}
 	if err != nil {
 		return err
 	}
@@ -57,7 +64,7 @@ func (p *pass) observeVersion(ctx context.Context) error {
 }
 
 // findVoter returns the address of a voter that has a leader, and the version that it reports. It tries the leader first.
-func (p *pass) findVoter(ctx context.Context) (string, etcd.AuthVersion, error) {
+func (p *pass) findVoter(ctx context.Context, timeout time.Duration) (string, etcd.AuthVersion, error) {
 	config, err := pki.ControlTLS(p.secrets[pki.OperatorTLS])
 	if err != nil {
 		return "", etcd.AuthVersion{}, err
@@ -73,7 +80,7 @@ func (p *pass) findVoter(ctx context.Context) (string, etcd.AuthVersion, error) 
 		if p.Observer.Cached.Get(ctx, client.ObjectKey{Namespace: p.cluster.Namespace, Name: name}, pod) != nil || pod.Status.PodIP == "" {
 			continue
 		}
-		report, err := p.Observer.Agents.Report(ctx, observe.AgentOf(p.cluster, pod, p.secrets[pki.OperatorTLS], config))
+		report, err := observe.AgentOf(p.cluster, pod, p.secrets[pki.OperatorTLS], config).ReportOnce(ctx, timeout)
 		if err != nil || report.Etcd == nil {
 			continue
 		}
@@ -179,7 +186,7 @@ func (p *pass) confirmRemovals(ctx context.Context, changes []etcd.AuthChange) e
 		return nil
 	}
 	live := &v1alpha1.EtcdUserList{}
-	if err := p.Observer.Live.List(ctx, live, client.InNamespace(p.cluster.Namespace)); err != nil {
+	if err := p.Observer.Live.List(ctx, live, client.InNamespace(p.cluster.Namespace), objectcache.OfCluster(p.cluster.Name)); err != nil {
 		return fmt.Errorf("list EtcdUsers: %w", err)
 	}
 	if slices.ContainsFunc(Select(live, p.cluster.Name), func(u *v1alpha1.EtcdUser) bool { return disables || removed[u.Username()] }) {
