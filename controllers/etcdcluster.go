@@ -56,7 +56,7 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	if r.needsConfirmation(planned.decision) {
+	if needsConfirmation(planned.decision) {
 		if planned, err = r.confirmPlan(ctx, planned); err != nil {
 			return ctrl.Result{}, err
 		}

@@ -57,12 +57,9 @@ func isReportedHealthy(c *v1alpha1.EtcdCluster) bool {
 }
 
 // needsConfirmation reports whether a decision must be confirmed against the API server, because the cache may be stale.
-// Without an action, that only makes the status fresher, which a large fleet cannot afford.
-func (r *EtcdClusterReconciler) needsConfirmation(d plan.Decision) bool {
-	if d.Action == nil {
-		return !r.isIdlePollingOn() && d.Reason != reason.OtherOperator && d.Reason != reason.Deleting
-	}
-	return !action.Describe(d.Action).AllowCached
+// A decision without an action needs none: it only changes the status, and the cache's next event corrects that.
+func needsConfirmation(d plan.Decision) bool {
+	return d.Action != nil && !action.Describe(d.Action).AllowCached
 }
 
 // confirmPlan observes and plans again, reading from the API server instead of the cache, so that no deletion or
