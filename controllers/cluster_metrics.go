@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
@@ -33,6 +34,7 @@ type clusterMetrics struct {
 // update replaces the gauges by those of the latest observation and status, and counts the action.
 func (m *clusterMetrics) update(observed *observe.Result, d plan.Decision, s v1alpha1.EtcdClusterStatus) {
 	gauges := slices.Concat(healthGauges(observed, s), storageGauges(observed.Observation.Members), backupGauges(observed.Backups))
+	gauges.add(metricRolloutQueued, oneIf(d.Reason == reason.RolloutQueued))
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.gauges = gauges

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -37,6 +39,9 @@ func TestRolloutLimit(t *testing.T) {
 		wantCondition(t, f.settle(t, f.cluster).Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionFalse, reason)
 		if n := len(f.listValidatorPods()); n != validators {
 			t.Fatalf("%d validator pods, want %d", n, validators)
+		}
+		if queued := f.readGauge(t, f.cluster, "quorate_cluster_rollout_queued"); queued != oneIf(reason == "RolloutQueued") {
+			t.Errorf("quorate_cluster_rollout_queued is %v with the reason %s", queued, reason)
 		}
 	}
 	restart()
@@ -100,4 +105,64 @@ func TestBackupLimit(t *testing.T) {
 		ClusterName: "demo", Source: v1alpha1.RestoreFromBackup, Backup: &v1alpha1.RestoreSource{BackupName: "nightly"},
 	}})
 	want(third, "Running")
+}
+
+// isSlotFree reports whether another tenant would get a slot.
+func isSlotFree(slots *fair.Slots) bool {
+	other := client.ObjectKey{Namespace: "other", Name: "other"}
+	defer slots.Release(other)
+	return slots.Acquire(other)
+}
+
+// TestStalledRolloutFreesItsSlot uses a validator pod that never ends.
+func TestStalledRolloutFreesItsSlot(t *testing.T) {
+	t.Parallel()
+	f := newClusterFixture(t, 1, nil)
+	f.RolloutSlots = fair.NewSlots(1)
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Etcd.SnapshotCount = new(int64(5000)) })
+	if f.settle(t, f.cluster); isSlotFree(f.RolloutSlots) {
+		t.Fatal("the rollout has no slot")
+	}
+	validator := f.listValidatorPods()[0].DeepCopy()
+	validator.Status.Phase = corev1.PodRunning
+	updateStatus(t, validator)
+	f.Observer.Now = func() time.Time { return time.Now().Add(6 * time.Minute) }
+	if f.wantStalled("NoProgress"); !isSlotFree(f.RolloutSlots) {
+		t.Error("the stalled rollout keeps its slot")
+	}
+}
+
+// TestUnschedulableBackupFreesItsSlot verifies that the slot is free after podStartGrace, and not before.
+func TestUnschedulableBackupFreesItsSlot(t *testing.T) {
+	t.Parallel()
+	f := newBackupFixture(t, nil)
+	f.createStoreSecret()
+	f.controller.BackupSlots = fair.NewSlots(1)
+	f.settleBackup()
+	job, pod := createJobPod(t, keyIn(f.backup, builders.SaveJobName(f.backup.Name)), corev1.PodPending, successfulResult())
+	pod.Status.ContainerStatuses, pod.Status.Conditions = nil, []corev1.PodCondition{
+		{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: "0/3 nodes are available"},
+	}
+	updateStatus(t, pod)
+	for _, age := range []time.Duration{podStartGrace - time.Second, podStartGrace} {
+		f.Observer.Now = func() time.Time { return job.CreationTimestamp.Add(age) }
+		f.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "PodNotStarting", "")
+		if free := isSlotFree(f.controller.BackupSlots); free != (age == podStartGrace) {
+			t.Errorf("after %s, the slot is free: %t", age, free)
+		}
+	}
+}
+
+// TestBackupWithoutQuorumIsNotQueued verifies that spec.withoutQuorum skips the queue only if the quorum is lost.
+func TestBackupWithoutQuorumIsNotQueued(t *testing.T) {
+	t.Parallel()
+	f := newBackupFixture(t, func(b *v1alpha1.EtcdBackup) { b.Spec.WithoutQuorum = true })
+	f.createStoreSecret()
+	f.controller.BackupSlots = fair.NewSlots(1)
+	f.controller.BackupSlots.Acquire(keyIn(f.backup, "another"))
+	f.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Queued", "")
+	c := getCluster(t, f.cluster)
+	meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable).Status = metav1.ConditionFalse
+	updateStatus(t, c)
+	f.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
 }

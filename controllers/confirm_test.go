@@ -99,7 +99,8 @@ func TestClusterDeletedBeforeConfirmation(t *testing.T) {
 // shows the handover.
 func TestHandoverBeforeConfirmation(t *testing.T) {
 	t.Parallel()
-	f := newClusterFixture(t, 1, nil)
+	f := newClusterFixture(t, 3, nil)
+	f.scale(1) // Only an action is confirmed.
 	c := getCluster(t, f.cluster)
 	c.Status.Operator = "system/b"
 	updateStatus(t, c)

@@ -38,7 +38,7 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 	if err != nil {
 		return ctrl.Result{}, fmt.Errorf("observe: %w", err)
 	}
-	if !r.isResponsible(observed.Cluster, assignedOperator(backup, backup.Status.Operator)) {
+	if !r.isResponsible(observed.Cluster, backup) {
 		r.BackupSlots.Release(req.NamespacedName)
 		return ctrl.Result{}, nil
 	}
@@ -108,6 +108,9 @@ func (r *EtcdBackupReconciler) updateStatus(ctx context.Context, b *v1alpha1.Etc
 		startTime = s.SaveJob.CreationTimestamp
 	}
 	desired := status.ForBackup(b, s.Observation, d, r.Observer.Self, startTime, r.now())
+	if desired.Operator != "" {
+		desired.Operator = r.Observer.Self // A finished backup is handed over too, so that only one operator deletes its data.
+	}
 	if s.SaveJob != nil && desired.JobUID == "" {
 		desired.JobUID = string(s.SaveJob.UID)
 	}

@@ -57,7 +57,7 @@ func (r *EtcdBackupScheduleReconciler) Reconcile(ctx context.Context, req ctrl.R
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	if schedule.DeletionTimestamp != nil || !r.isResponsible(planned.observed.Cluster, assignedOperator(schedule, schedule.Status.Operator)) {
+	if schedule.DeletionTimestamp != nil || !r.isResponsible(planned.observed.Cluster, schedule) {
 		deleteDrillMetrics(req.NamespacedName)
 		return ctrl.Result{}, nil // Backups outlive their schedule, so no cleanup is needed.
 	}
@@ -125,7 +125,7 @@ func (r *EtcdBackupScheduleReconciler) confirmPlan(ctx context.Context, cached *
 		return nil, client.IgnoreNotFound(err)
 	}
 	live, err := r.observeAndPlan(ctx, liveObserver, s)
-	if err != nil || !r.isResponsible(live.observed.Cluster, assignedOperator(s, s.Status.Operator)) || s.UID != cached.schedule.UID ||
+	if err != nil || !r.isResponsible(live.observed.Cluster, s) || s.UID != cached.schedule.UID ||
 		live.decision.Action != cached.decision.Action || live.decision.Backup != cached.decision.Backup ||
 		!isSameDrillStep(live.drillDecision, cached.drillDecision) {
 		return nil, err

@@ -91,6 +91,9 @@ func (r *EtcdClusterReconciler) executePlan(ctx context.Context, planned *cluste
 			return ctrl.Result{RequeueAfter: nextActionDelay}, nil // The status keeps reporting the failure that caused this check.
 		}
 		actionErr = progress.checkEffect(planned.decision, r.Observer.Now())
+		if actionErr == nil && planned.isGainingAccess() && !progress.isRepeating() {
+			return ctrl.Result{RequeueAfter: transientRetryDelay}, nil
+		}
 	}
 	if r.clusters.of(planned.cluster).rejections.recordIfDeferrable(planned.cluster, planned.decision.Action, actionErr, r.Observer.Now()) {
 		return ctrl.Result{RequeueAfter: nextActionDelay}, nil // The next plan skips this action, and a condition reports the rejection.

@@ -53,7 +53,7 @@ func (r *EtcdRestoreReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 			"If spec.clusterName is wrong, delete this EtcdRestore and apply a corrected one. "+
 			"To create a cluster from a backup, use its spec.bootstrap.restore.", restore.Spec.ClusterName)}
 		return ctrl.Result{RequeueAfter: steadyPollInterval}, r.updateStatus(ctx, restore, nil, progress) // The wait becomes Stalled after a grace period.
-	case cluster.Status.Operator != r.Observer.Self || cluster.DeletionTimestamp != nil:
+	case !r.isResponsible(cluster, restore) || cluster.DeletionTimestamp != nil:
 		return ctrl.Result{}, nil
 	}
 	progress, delay, err := r.observeProgress(ctx, restore, cluster)

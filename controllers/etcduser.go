@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -70,7 +69,7 @@ func (r *EtcdUserReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 		cluster = nil
 	case err != nil:
 		return ctrl.Result{}, fmt.Errorf("read EtcdCluster: %w", err)
-	case !r.isResponsible(cluster, "") || !slices.Contains([]string{"", r.Observer.Self}, cluster.Annotations[v1alpha1.AnnotationOperator]):
+	case !r.isResponsible(cluster, nil):
 		r.syncer.Forget(req.NamespacedName)
 		return ctrl.Result{}, nil
 	}

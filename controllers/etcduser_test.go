@@ -111,16 +111,19 @@ func TestUserDrift(t *testing.T) {
 	for name, change := range map[string]func(*v1alpha1.EtcdCluster){
 		"paused":     func(c *v1alpha1.EtcdCluster) { c.Spec.Paused = true },
 		"hibernated": func(c *v1alpha1.EtcdCluster) { c.Spec.Hibernated = true },
-		"reassigned": func(c *v1alpha1.EtcdCluster) {
-			c.Annotations = map[string]string{v1alpha1.AnnotationOperator: "system/b"}
-		},
 	} {
 		f.updateCluster(change)
 		if f.syncUsers() != 0 || f.server.Server.AuthStore().IsAuthEnabled() {
 			t.Fatalf("a %s cluster is polled or changed", name)
 		}
-		f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Paused, c.Spec.Hibernated, c.Annotations = false, false, nil })
+		f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Paused, c.Spec.Hibernated = false, false })
 	}
+	f.users.Observer.Self = "system/b"
+	if f.syncUsers() != 0 || f.server.Server.AuthStore().IsAuthEnabled() {
+		t.Fatal("a cluster of another operator is polled or changed")
+	}
+	f.users.Observer.Self = f.cluster.Status.Operator
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { assignTo(c, "system/mistyped") }) // That must not stop the repairs.
 	f.syncUsers()
 	f.wantAccess(first, "a")
 	f.must(f.root.UserGrantRole(ctx, two, "root"))

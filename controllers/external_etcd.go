@@ -1,7 +1,6 @@
 package controllers
 
 import (
-	"cmp"
 	"context"
 	"strings"
 
@@ -28,12 +27,6 @@ func (r *externalEtcdReconciler) Reconcile(ctx context.Context, req ctrl.Request
 	}
 	externalGauges.Store(req.NamespacedName, backupGauges(health))
 	return ctrl.Result{RequeueAfter: schedulePollInterval}, nil
-}
-
-// assignedOperator returns the operator of a backup or schedule that has no EtcdCluster: the one in its annotation, or
-// else the one that its status records.
-func assignedOperator(o client.Object, recorded string) string {
-	return cmp.Or(o.GetAnnotations()[v1alpha1.AnnotationOperator], recorded)
 }
 
 // mapToExternalEtcd maps a backup or schedule to its source, if that is external.

@@ -72,7 +72,7 @@ func (f fleetCollector) collectTotals(out chan<- prometheus.Metric) {
 	counts, oldest := map[fleet.State]int{}, 0.0
 	for i := range list.Items {
 		c := &list.Items[i]
-		if c.DeletionTimestamp != nil || !r.isResponsible(nil, assignedOperator(c, c.Status.Operator)) && !r.isResponsible(c, "") {
+		if c.DeletionTimestamp != nil || !r.isResponsible(nil, c) {
 			continue
 		}
 		age := f.observationAge(c).Seconds()

@@ -19,6 +19,8 @@ var (
 	metricMembers      = newClusterDesc("members", "Number of members by role and health.", "role", "healthy")
 	metricQuorumMargin = newClusterDesc("quorum_margin",
 		"Number of healthy voters that can fail without loss of quorum. Negative if quorum is lost, absent if unknown.")
+	metricRolloutQueued = newClusterDesc("rollout_queued",
+		"1 if the cluster is healthy, and its rollout waits because of --max-concurrent-rollouts, otherwise 0.")
 	metricDBSize = newClusterDesc("database_size_bytes", "Size of a member's database.", "member")
 	metricDBUsed = newClusterDesc("database_in_use_bytes",
 		"Bytes in use in a member's database. Defragmentation reclaims the rest.", "member")
@@ -48,7 +50,7 @@ var (
 // collectedMetrics lists the metrics of fleetCollector.
 var collectedMetrics = []*prometheus.Desc{
 	metricReady, metricStalled, metricMembers, metricQuorumMargin, metricDBSize, metricDBUsed, metricQuota, metricVolumeSize, metricVolumeAvailable,
-	metricCertExpiry, metricLastVerifiedBackup, metricBackupHealthy, metricActions, metricObservationAge,
+	metricCertExpiry, metricLastVerifiedBackup, metricBackupHealthy, metricActions, metricObservationAge, metricRolloutQueued,
 	metricClusters, metricOldestObservation, metricBudgetUsage,
 }
 

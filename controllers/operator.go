@@ -33,15 +33,6 @@ type Operator struct {
 	IdlePollingAbove *int
 }
 
-// isResponsible reports whether this operator manages a backup or schedule. The operator of the cluster does. If
-// cluster is nil, the operator recorded in the object's status does, or any operator if none is recorded.
-func (o Operator) isResponsible(cluster *v1alpha1.EtcdCluster, recordedOperator string) bool {
-	if cluster != nil {
-		return cluster.Status.Operator == o.Observer.Self
-	}
-	return recordedOperator == o.Observer.Self || recordedOperator == ""
-}
-
 // now returns the current time in whole seconds, which is the precision of a status.
 func (o Operator) now() metav1.Time { return metav1.NewTime(o.Observer.Now().Truncate(time.Second)) }
 

@@ -4,10 +4,13 @@ package controllers
 
 import (
 	"context"
+	"maps"
 	"testing"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -70,11 +73,7 @@ func TestFormerOperatorChangesNothing(t *testing.T) {
 // TestOneOperatorGetsAnExternalEtcd verifies that only one of two operators acts if both see a new schedule or backup at once.
 func TestOneOperatorGetsAnExternalEtcd(t *testing.T) {
 	t.Parallel()
-	const endpoint = "https://10.0.0.1:2379"
-	s := newScheduleFixture(t, func(o *v1alpha1.EtcdBackupSchedule) {
-		o.Spec.ClusterName, o.Spec.External = "", &v1alpha1.ExternalEtcd{Endpoints: []string{endpoint}, SecretName: "kube", VerifyWith: "3.6"}
-	})
-	create(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "kube"}, StringData: map[string]string{"endpoints": endpoint}})
+	s := newExternalScheduleFixture(t)
 	name := schedule.Name("often", s.advanceToNextRun())
 	slower := newTestOperator("other/b")
 	slower.Observer.Now = s.Observer.Now
@@ -92,4 +91,76 @@ func TestOneOperatorGetsAnExternalEtcd(t *testing.T) {
 	race(s.schedule, &EtcdBackupScheduleReconciler{slower.Operator}, func() { s.settleSchedule() })
 	backup := s.backupFixtureFor(name)
 	race(backup.backup, &EtcdBackupReconciler{slower.Operator}, func() { backup.settleBackup() })
+}
+
+func newExternalScheduleFixture(t *testing.T) *scheduleFixture {
+	t.Helper()
+	const endpoint = "https://10.0.0.1:2379"
+	s := newScheduleFixture(t, func(o *v1alpha1.EtcdBackupSchedule) {
+		o.Spec.ClusterName, o.Spec.External = "", &v1alpha1.ExternalEtcd{Endpoints: []string{endpoint}, SecretName: "kube", VerifyWith: "3.6"}
+	})
+	create(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "kube"}, StringData: map[string]string{"endpoints": endpoint}})
+	return s
+}
+
+func assignTo(obj client.Object, operator string) {
+	annotations := map[string]string{}
+	maps.Copy(annotations, obj.GetAnnotations())
+	annotations[v1alpha1.AnnotationOperator] = operator
+	obj.SetAnnotations(annotations)
+}
+
+// TestHandoverOfExternalEtcd verifies that backups continue until the assigned operator takes over, which it never does if its
+// name is mistyped.
+func TestHandoverOfExternalEtcd(t *testing.T) {
+	t.Parallel()
+	s := newExternalScheduleFixture(t)
+	s.settleSchedule()
+	s.updateSchedule(func(o *v1alpha1.EtcdBackupSchedule) { assignTo(o, "other/b") })
+	name := schedule.Name("often", s.advanceToNextRun())
+	s.settleSchedule()
+	run := s.backupFixtureFor(name)
+	run.settleBackup()
+	run.finishJob(builders.SaveJobName(name), true, successfulResult())
+	backup := run.settleBackup()
+
+	next := newTestOperator("other/b")
+	next.Observer.Now = s.Observer.Now
+	assignTo(backup, "other/b")
+	update(t, backup)
+	reconcileOnce(t, &EtcdBackupReconciler{next.Operator}, backup)
+	reconcileOnce(t, &EtcdBackupScheduleReconciler{next.Operator}, s.schedule)
+
+	backup = s.getBackup(backup.Name)
+	backup.Annotations[v1alpha1.AnnotationDeleteData] = "true"
+	update(t, backup)
+	s.advanceToNextRun()
+	s.wantWrites(t, 0, "the former operator", func() {
+		reconcileOnce(t, &EtcdBackupReconciler{s.Operator}, backup)
+		reconcileOnce(t, s.controller, s.schedule)
+	})
+}
+
+// TestHandoverBehindNetworkPolicy verifies that a cluster stays Ready although its new operator cannot reach the agents at first.
+func TestHandoverBehindNetworkPolicy(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it waits for timeouts")
+	}
+	t.Parallel()
+	f, next := newClusterFixture(t, 1, nil), newTestOperator("other/b")
+	next.Observer.Etcd, next.Observer.Renderer.OperatorNamespace = f.newEtcdPool(), "other"
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { assignTo(c, "other/b") })
+	f.agents[0].delay.Store(int64(time.Hour))
+	next.afterWrite = func(string, runtime.Object) error {
+		if getAs[networkingv1.NetworkPolicy](t, client.ObjectKeyFromObject(f.cluster)).Generation > 1 {
+			f.agents[0].delay.Store(0)
+		}
+		if c := getCluster(t, f.cluster); !isReportedHealthy(c) {
+			t.Fatalf("the cluster is not Ready: %+v", c.Status)
+		}
+		return nil
+	}
+	if c := next.settle(t, f.cluster); c.Status.Operator != "other/b" {
+		t.Errorf("the operator is %q", c.Status.Operator)
+	}
 }

@@ -44,7 +44,7 @@ spec:
         summary: The Quorate operator lacks its rights in namespace {{ $labels.namespace }}.
         description: etcd keeps serving there, but nothing is repaired, and conditions are out of date. See `kubectl -n {{ $labels.namespace }} get rolebindings`.
     - alert: QuorateClusterNotReady
-      expr: quorate_cluster_ready == 0
+      expr: quorate_cluster_ready == 0 unless quorate_cluster_rollout_queued == 1
       for: 5m
       labels:
         severity: warning

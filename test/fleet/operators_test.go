@@ -72,6 +72,26 @@ func TestHandover(t *testing.T) {
 	handOver(second, first)
 	f.wantNoWrites(first.Traffic().Writes, west[0])
 	f.wantNoWrites(second.Traffic().Writes, east[0])
+	f.handOverSchedule("moving", first, second)
+}
+
+// handOverSchedule moves a schedule without a cluster. No operator polls the schedules of another, so the annotation must wake it.
+func (f fixture) handOverSchedule(namespace string, from, to *Operator) {
+	ctx, s := f.t.Context(), &v1alpha1.EtcdBackupSchedule{}
+	s.Namespace, s.Name, s.Annotations = namespace, "daily", map[string]string{v1alpha1.AnnotationOperator: from.ID}
+	s.Spec.ClusterName, s.Spec.Schedule, s.Spec.Template.Store.URL = "deleted", "0 3 * * *", "s3://backups/etcd"
+	f.must(f.Client.Create(ctx, s))
+	for _, o := range []*Operator{from, to} {
+		patch := client.MergeFrom(s.DeepCopy())
+		s.Annotations[v1alpha1.AnnotationOperator] = o.ID
+		f.must(f.Client.Patch(ctx, s, patch))
+		f.must(f.Await(ctx, "the schedule's handover to "+o.ID, 30*time.Second, func() error {
+			if f.must(f.Client.Get(ctx, client.ObjectKeyFromObject(s), s)); s.Status.Operator != o.ID {
+				return fmt.Errorf("its operator is %q", s.Status.Operator)
+			}
+			return nil
+		}))
+	}
 }
 
 // TestTwoOperatorsInOneNamespace lets two operators race for new clusters. Only the winner ever writes to a cluster.

@@ -113,7 +113,7 @@ spec:
           }} describe etcd {{ $labels.name }}`.
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quorateclusternotready
         summary: etcd cluster {{ $labels.namespace }}/{{ $labels.name }} is not ready.
-      expr: quorate_cluster_ready == 0
+      expr: quorate_cluster_ready == 0 unless quorate_cluster_rollout_queued == 1
       for: 5m
       labels:
         severity: warning

@@ -166,3 +166,32 @@ func TestHangingObjectsAreSlowedDown(t *testing.T) {
 		}
 	})
 }
+
+// TestFlappingObjectIsSlowedDown verifies that endless events lose their priority and their rate, even if each looks like an emergency.
+func TestFlappingObjectIsSlowedDown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q := NewQueue(priorityqueue.New[reconcile.Request](""), testWorkers, func(reconcile.Request) int { return PriorityFirst })
+		defer q.ShutDown()
+		flap := func(duration, interval time.Duration) (reconciles, highest int) {
+			highest = PriorityRoutine
+			for start := time.Now(); time.Since(start) < duration; time.Sleep(interval) {
+				q.Add(reconcile.Request{NamespacedName: object("tenant", 1)})
+				request, priority, _ := q.GetWithPriority()
+				q.Done(request)
+				reconciles, highest = reconciles+1, max(highest, priority)
+			}
+			return reconciles, highest
+		}
+		flap(3*time.Minute, 100*time.Millisecond)
+		if n, _ := flap(time.Minute, 100*time.Millisecond); n > 60*bounds.ReconcilesPerSecond+1 {
+			t.Errorf("%d reconciles in the fourth minute", n)
+		}
+		if _, priority := flap(time.Minute, time.Second/bounds.ReconcilesPerSecond); priority != PriorityRoutine {
+			t.Errorf("events at the allowed rate have regained priority %d", priority)
+		}
+		time.Sleep(time.Minute)
+		if _, priority := flap(time.Second, time.Second); priority != PriorityFirst {
+			t.Errorf("an event after a quiet minute has priority %d", priority)
+		}
+	})
+}

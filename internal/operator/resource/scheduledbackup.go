@@ -1,6 +1,8 @@
 package resource
 
 import (
+	"cmp"
+
 	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -17,7 +19,7 @@ func ScheduledBackup(s *v1alpha1.EtcdBackupSchedule, name string) *v1alpha1.Etcd
 	b.Labels = map[string]string{v1alpha1.LabelSchedule: s.Name}
 	b.Annotations = map[string]string{annotationTemplateHash: hashTemplate(s)}
 	if operator := s.Annotations[v1alpha1.AnnotationOperator]; operator != "" {
-		b.Annotations[v1alpha1.AnnotationOperator] = operator
+		b.Annotations[v1alpha1.AnnotationOperator] = cmp.Or(s.Status.Operator, operator) // The assigned operator may not exist.
 	}
 	b.Spec.ClusterName, b.Spec.External = s.Spec.ClusterName, s.Spec.External.DeepCopy()
 	b.Spec.BackupTemplate = *s.Spec.Template.BackupTemplate.DeepCopy()
