@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -14,16 +15,24 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// reportOverBudget reports in a cluster's conditions that its namespace exceeds the CacheBudget and is not reconciled.
+// reportOverBudget reports in a cluster's conditions and metrics that its namespace exceeds the CacheBudget and is not reconciled.
 // It drops the member status, which may be stale.
 func (r *EtcdClusterReconciler) reportOverBudget(ctx context.Context, name types.NamespacedName, omitted string) error {
 	cluster := &v1alpha1.EtcdCluster{}
 	if err := r.Observer.Live.Get(ctx, name, cluster); err != nil {
+		if apierrors.IsNotFound(err) {
+			r.forgetCluster(name)
+		}
 		return client.IgnoreNotFound(err)
 	}
 	if owner := cluster.Status.Operator; owner != "" && owner != r.Observer.Self {
+		r.forgetCluster(name)
 		return nil
 	}
+	kept := r.clusters.of(cluster)
+	kept.metrics.markUnmanaged()
+	r.clusters.setConnected(kept, false)
+	r.Observer.Disconnect(name)
 	condition := metav1.Condition{
 		Reason: string(reason.NamespaceTooLarge), ObservedGeneration: cluster.Generation,
 		Message: fmt.Sprintf("Quorate does nothing in namespace %q: its share of the operator's memory has no room for %s. %s "+

@@ -49,6 +49,13 @@ func (m *clusterMetrics) update(observed *observe.Result, d plan.Decision, s v1a
 	}
 }
 
+// markUnmanaged reports the cluster as stalled and not ready, and drops the gauges that would become stale.
+func (m *clusterMetrics) markUnmanaged() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.gauges = gaugeValues{{desc: metricReady, value: 0}, {desc: metricStalled, value: 1}}
+}
+
 // markObserved records that a reconcile or an idle poll has checked the members.
 func (m *clusterMetrics) markObserved(now time.Time) {
 	m.mu.Lock()

@@ -85,6 +85,19 @@ func TestConfirmedActionIsPerformed(t *testing.T) {
 	}
 }
 
+// TestNoActionIsNotConfirmed verifies that a reconcile without an action asks each agent once, and reads from the cache.
+func TestNoActionIsNotConfirmed(t *testing.T) {
+	t.Parallel()
+	f := newClusterFixture(t, 3, nil)
+	f.Observer = f.Observer.WithExtendedTimeout() // A timeout would cause a second observation.
+	f.Observer.Live = failingReader{apiServer}
+	f.agents[0].requests.Store(0)
+	f.reconcile(t, f.cluster)
+	if n := f.agents[0].requests.Load(); n != 1 {
+		t.Errorf("got %d observations, want 1", n)
+	}
+}
+
 // TestClusterDeletedBeforeConfirmation verifies that nothing is written if the cluster is deleted between the two
 // observations.
 func TestClusterDeletedBeforeConfirmation(t *testing.T) {
@@ -95,7 +108,7 @@ func TestClusterDeletedBeforeConfirmation(t *testing.T) {
 	f.wantWrites(t, 0, "a deleted cluster", func() { f.reconcile(t, f.cluster) })
 }
 
-// TestHandoverBeforeConfirmation verifies that the former operator writes no status if only its second observation
+// TestHandoverBeforeConfirmation verifies that the former operator writes nothing if only its second observation
 // shows the handover.
 func TestHandoverBeforeConfirmation(t *testing.T) {
 	t.Parallel()

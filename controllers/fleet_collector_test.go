@@ -82,3 +82,23 @@ func TestFleetMetrics(t *testing.T) {
 		}
 	}
 }
+
+// TestMetricsOverBudget verifies that a cluster that is no longer managed is not exported as ready, and that its
+// deletion leaves nothing behind.
+func TestMetricsOverBudget(t *testing.T) {
+	t.Parallel()
+	f := newClusterFixture(t, 1, nil)
+	f.CacheBudget.tryReserve(objectIDOf(f.getPod(0)), maxObjectBytes+1)
+	want := func(wantReady, wantStalled float64) {
+		t.Helper()
+		reconcileOnce(t, newFairReconciler(f, f.CacheBudget, f.reportOverBudget), f.cluster)
+		ready, stalled := f.readGauge(t, f.cluster, "quorate_cluster_ready"), f.readGauge(t, f.cluster, "quorate_cluster_stalled")
+		if ready != wantReady || stalled != wantStalled {
+			t.Fatalf("ready is %v and stalled is %v, want %v and %v", ready, stalled, wantReady, wantStalled)
+		}
+		f.wantConnections(0)
+	}
+	want(0, 1)
+	remove(t, f.cluster)
+	want(-1, -1)
+}

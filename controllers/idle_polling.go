@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/idle"
 	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 const (
@@ -45,13 +46,13 @@ func (r *EtcdClusterReconciler) isIdlePollingOn() bool {
 }
 
 // enterIdle leaves a steady cluster to pollIdleCluster, and returns the delay until its next reconcile. It returns false
-// if the cluster is not steady, or idle polling is off.
+// if idle polling is off, or the cluster is neither steady nor on hold. The status must be up to date.
 func (r *EtcdClusterReconciler) enterIdle(planned *clusterPlan) (time.Duration, bool) {
-	if !r.isIdlePollingOn() {
+	if !r.isIdlePollingOn() || planned.decision.Outcome != plan.OutcomeSteady && !isHealthyOnHold(planned.cluster) {
 		return 0, false
 	}
 	kept := r.clusters.of(planned.cluster)
-	baseline := idle.NewBaseline(planned.observed, planned.decision, kept.history)
+	baseline := idle.NewBaseline(planned.observed, kept.history)
 	if baseline == nil {
 		return 0, false
 	}
@@ -118,8 +119,9 @@ func (r *EtcdClusterReconciler) pollIdleCluster(ctx context.Context, req ctrl.Re
 		return ctrl.Result{RequeueAfter: remaining}, nil
 	}
 	baseline, changed := current.Poll(ctx)
-	kept.idle.CompareAndSwap(current, r.newIdleCluster(baseline, current.resourceVersion)) // A reconcile may have ended the idle period meanwhile.
-	if !changed {                                                                          // Otherwise the status is stale until the reconcile.
+	// A reconcile may have ended the idle period meanwhile.
+	kept.idle.CompareAndSwap(current, r.newIdleCluster(baseline, current.resourceVersion))
+	if !changed { // Otherwise the status is stale until the reconcile.
 		kept.metrics.markObserved(r.Observer.Now())
 	}
 	if changed || cluster.ResourceVersion != current.resourceVersion || !r.isIdlePollingOn() {

@@ -5,12 +5,18 @@ package controllers
 import (
 	"context"
 	"fmt"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/workqueue"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+	"sigs.k8s.io/controller-runtime/pkg/config"
+	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -78,6 +84,7 @@ func TestIdleClusterKeepsNothing(t *testing.T) {
 	getAs[corev1.Secret](t, keyIn(f.cluster, "demo-client-tls"))
 
 	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Paused = true })
+	f.agents[2].updateReport(func(r *memberapi.Report) { r.Etcd.Ready = false })
 	f.reconcile(t, f.cluster)
 	f.wantConnections(1)
 	f.clusters.connected.Add(maxConnectedClusters)
@@ -143,8 +150,12 @@ func TestIdlePoll(t *testing.T) {
 		{"a later position", false, func(e *memberapi.Etcd) { e.Position.Index, e.Position.Revision = 300, 300 }},
 	} {
 		kept.idle.Store(baseline)
+		kept.metrics.markObserved(time.Time{})
 		if report(c.change); f.pollNextMinute() != c.want {
 			t.Errorf("%s: want a reconcile: %v", c.name, c.want)
+		}
+		if kept.metrics.lastObservation().IsZero() != c.want {
+			t.Errorf("%s: want the poll to reset the observation age: %v", c.name, !c.want)
 		}
 	}
 	report(func(*memberapi.Etcd) {})
@@ -158,6 +169,87 @@ func TestIdlePoll(t *testing.T) {
 	if f.agents[1].stop(); !f.pollNextMinute() {
 		t.Error("a stopped agent causes no reconcile")
 	}
+}
+
+// TestClusterOnHoldIsIdle verifies that a healthy cluster that waits for its user is idle, and that its timeouts are confirmed.
+func TestClusterOnHoldIsIdle(t *testing.T) {
+	t.Parallel()
+	for reason, hold := range map[string]func(*v1alpha1.EtcdCluster){
+		"Paused": func(c *v1alpha1.EtcdCluster) { c.Spec.Paused = true },
+		"AwaitingApproval": func(c *v1alpha1.EtcdCluster) {
+			c.Spec.Update.Mode, c.Spec.Etcd.SnapshotCount = v1alpha1.UpdateSupervised, new(int64(5000))
+		},
+	} {
+		t.Run(reason, func(t *testing.T) {
+			t.Parallel()
+			f := newClusterFixture(t, 3, nil)
+			f.IdlePollingAbove = new(0)
+			f.updateCluster(hold)
+			f.settle(t, f.cluster)
+			for _, validator := range f.listValidatorPods() {
+				exited := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}
+				validator.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: validator.Spec.Containers[0].Name, State: exited}}
+				updateStatus(t, &validator)
+			}
+			wantCondition(t, f.settle(t, f.cluster).Status.Conditions, v1alpha1.ConditionProgressing, metav1.ConditionFalse, reason)
+			f.wantNextReconcile(4*time.Minute, 5*time.Minute)
+			f.etcd.Fail("MemberList", fake.Before, context.DeadlineExceeded)
+			f.wantWrites(t, 0, "a slow etcd", func() { f.reconcile(t, f.cluster) })
+			if f.pollNextMinute() {
+				t.Error("a poll without a change causes a reconcile")
+			}
+			f.agents[2].updateReport(func(r *memberapi.Report) { r.Etcd.Ready = false })
+			f.wantNextReconcile(nextActionDelay, steadyPollInterval)
+		})
+	}
+}
+
+// TestIdlePollsShareWorkers verifies that polls that hang in one namespace leave workers for another.
+func TestIdlePollsShareWorkers(t *testing.T) {
+	t.Parallel()
+	tenant, other := createCluster(t, nil), createCluster(t, nil)
+	addCluster := func(namespace, name string) {
+		create(t, &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Spec: tenant.Spec})
+	}
+	for i := range maxWorkers {
+		addCluster(tenant.Namespace, fmt.Sprint("hanging", i))
+	}
+	var hanging, served atomic.Int32
+	r := newTestOperator("system/a")
+	r.Client = interceptor.NewClient(apiServer, interceptor.Funcs{
+		Get: func(ctx context.Context, _ client.WithWatch, key client.ObjectKey, _ client.Object, _ ...client.GetOption) error {
+			if key.Namespace == tenant.Namespace {
+				hanging.Add(1)
+				<-ctx.Done()
+			} else if key.Name == "late" {
+				served.Add(1)
+			}
+			return nil
+		},
+	})
+	mgr, err := ctrl.NewManager(testEnv.Config, ctrl.Options{
+		Scheme: apiServer.Scheme(), Cache: CacheOptions([]string{tenant.Namespace, other.Namespace}, r.CacheBudget),
+		Metrics: metricsserver.Options{BindAddress: "0"}, Controller: config.Controller{SkipNameValidation: new(true)},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := r.setUpIdlePolling(mgr); err != nil {
+		t.Fatal(err)
+	}
+	go func() { _ = mgr.Start(t.Context()) }()
+	awaitServed := func(want int32) {
+		t.Helper()
+		eventually(t, 30*time.Second, func() error {
+			if hanging.Load() != maxWorkers/2 || served.Load() != want {
+				return fmt.Errorf("%d polls hang and %d were served, want %d and %d", hanging.Load(), served.Load(), maxWorkers/2, want)
+			}
+			return nil
+		})
+	}
+	awaitServed(0)
+	addCluster(other.Namespace, "late")
+	awaitServed(1)
 }
 
 // TestUsersOfIdleCluster verifies that users are not polled while their cluster is idle, and are still repaired.
@@ -213,7 +305,6 @@ func TestTimeoutIsConfirmed(t *testing.T) {
 	f.testOperator = f.newOperatorReplica()
 	f.wantWrites(t, 0, "slow agents", func() { f.reconcile(t, f.cluster) })
 
-	f.IdlePollingAbove = new(0) // A reconcile without an action then observes only once.
 	setDelay(0, f.agents...)
 	setDelay(time.Hour, f.agents[2])
 	wantReported("a silent agent", 2)

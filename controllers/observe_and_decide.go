@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 	"reflect"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
@@ -50,10 +50,20 @@ func (r *EtcdClusterReconciler) observeAndConfirmTimeouts(ctx context.Context, o
 	return r.observeAndPlan(ctx, observer.WithExtendedTimeout(), c)
 }
 
-// isReportedHealthy reports whether a cluster is Ready, or would be without its queued rollout.
+// isReportedHealthy reports whether a cluster is Ready, or healthy and on hold.
 func isReportedHealthy(c *v1alpha1.EtcdCluster) bool {
+	return meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionReady) || isHealthyOnHold(c)
+}
+
+// holdReasons are the reasons for which a whole fleet may wait for days. The end of such a wait triggers a reconcile.
+var holdReasons = []reason.Reason{reason.RolloutQueued, reason.AwaitingApproval, reason.Paused}
+
+// isHealthyOnHold reports whether the status shows one of holdReasons, a quorum, and only healthy voters.
+func isHealthyOnHold(c *v1alpha1.EtcdCluster) bool {
 	ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
-	return ready != nil && (ready.Status == metav1.ConditionTrue || ready.Reason == string(reason.RolloutQueued))
+	healthy, voters := countVoters(c, isReportedReady)
+	return ready != nil && slices.Contains(holdReasons, reason.Reason(ready.Reason)) && healthy == voters &&
+		meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
 }
 
 // needsConfirmation reports whether a decision must be confirmed against the API server, because the cache may be stale.

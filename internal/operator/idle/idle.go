@@ -10,7 +10,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
@@ -31,9 +30,9 @@ type Baseline struct {
 	credentials pki.Content
 }
 
-// NewBaseline returns nil if the cluster is not steady. A queued rollout counts as steady, because a free slot triggers a reconcile.
-func NewBaseline(observed *observe.Result, decision plan.Decision, history state.History) *Baseline {
-	if decision.Outcome != plan.OutcomeSteady && decision.Reason != reason.RolloutQueued || observed.Restore != nil || observed.Observation.KeysDiffer() {
+// NewBaseline returns nil if polls are not enough: during a restore, if the keys of the members differ, or if an agent is silent.
+func NewBaseline(observed *observe.Result, history state.History) *Baseline {
+	if observed.Restore != nil || observed.Observation.KeysDiffer() {
 		return nil
 	}
 	b := &Baseline{Observation: observed.Observation, History: history, desired: observed.Desired, credentials: pki.Content{}}
