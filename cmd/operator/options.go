@@ -31,6 +31,7 @@ type options struct {
 	metricsAddress  string
 	metricsSecure   bool
 	probeAddress    string
+	pprofAddress    string
 	log             zap.Options
 }
 
@@ -73,6 +74,7 @@ func (o *options) bindFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.metricsAddress, "metrics-bind-address", o.metricsAddress, "Address to serve metrics on. Set to 0 to disable metrics.")
 	f.BoolVar(&o.metricsSecure, "metrics-secure", o.metricsSecure, "Serve metrics over TLS, only to clients that the API server authenticates and authorizes.")
 	f.StringVar(&o.probeAddress, "health-probe-bind-address", o.probeAddress, "Address to serve /healthz and /readyz on.")
+	f.StringVar(&o.pprofAddress, "pprof-bind-address", "", "Address to serve Go profiles on, without authentication, such as localhost:6060. Off if empty.")
 	logFlags := flag.NewFlagSet("logs", flag.ContinueOnError)
 	o.log.BindFlags(logFlags)
 	f.AddGoFlagSet(logFlags)

@@ -121,6 +121,8 @@ func newManager(config *rest.Config, o *options, budget *controllers.CacheBudget
 		NewCache: objectcache.New,
 		Client:   client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
 		Metrics:  metricsserver.Options{BindAddress: disabledAddress}, // see addHTTPServers
+
+		PprofBindAddress: o.pprofAddress,
 	}
 	var lock resourcelock.Interface
 	if o.leaderElect {
