@@ -2,12 +2,13 @@ package controllers
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/binary"
 	"fmt"
 	"sync/atomic"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -20,11 +21,10 @@ import (
 )
 
 const (
-	// idlePollInterval and idleReconcileInterval apply to an idle cluster. Each is extended at random by up to
-	// idleJitter of its length, which spreads the clusters after a restart.
-	idlePollInterval      = 50 * time.Second
-	idleReconcileInterval = 4 * time.Minute
-	idleJitter            = 0.18
+	// idlePollInterval and idleReconcileInterval apply to an idle cluster. They leave some time for the queue, so that the
+	// cluster is polled within a minute and reconciled within five.
+	idlePollInterval      = 57 * time.Second
+	idleReconcileInterval = 280 * time.Second
 	// maxConnectedClusters is how many clusters keep their connections between reconciles while idle polling is on.
 	maxConnectedClusters = maxWorkers
 )
@@ -34,11 +34,14 @@ type idleCluster struct {
 	*idle.Baseline
 	// resourceVersion is that of the EtcdCluster. A change of its status alone causes no reconcile.
 	resourceVersion string
-	nextPoll        time.Time
 }
 
-func (r *EtcdClusterReconciler) newIdleCluster(b *idle.Baseline, resourceVersion string) *idleCluster {
-	return &idleCluster{b, resourceVersion, r.Observer.Now().Add(wait.Jitter(idlePollInterval, idleJitter))}
+// untilTurn returns the time until a cluster's next turn, which is at most interval. The UID gives each cluster a fixed
+// place in the interval. With jitter instead, the clusters would come in waves for hours after a restart.
+func untilTurn(uid types.UID, interval time.Duration, now time.Time) time.Duration {
+	hash := sha256.Sum256([]byte(uid))
+	offset := time.Duration(binary.BigEndian.Uint64(hash[:]) % uint64(interval))
+	return now.Add(-offset).Truncate(interval).Add(offset + interval).Sub(now)
 }
 
 func (r *EtcdClusterReconciler) isIdlePollingOn() bool {
@@ -56,12 +59,12 @@ func (r *EtcdClusterReconciler) enterIdle(planned *clusterPlan) (time.Duration, 
 	if baseline == nil {
 		return 0, false
 	}
-	delay := wait.Jitter(idleReconcileInterval, idleJitter)
+	delay := steadyPollInterval + untilTurn(planned.cluster.UID, idleReconcileInterval, r.Observer.Now().Add(steadyPollInterval))
 	if deadline := r.Observer.NextDeadline(planned.cluster, planned.observed); !deadline.IsZero() {
 		delay = min(delay, max(deadline.Sub(r.Observer.Now()), progressPollInterval))
 	}
 	r.Observer.Secrets.ForgetAll(kept.secrets)
-	kept.idle.Store(r.newIdleCluster(baseline, planned.cluster.ResourceVersion))
+	kept.idle.Store(&idleCluster{baseline, planned.cluster.ResourceVersion})
 	return delay, true
 }
 
@@ -111,23 +114,18 @@ func (r *EtcdClusterReconciler) pollIdleCluster(ctx context.Context, req ctrl.Re
 	if err := r.Client.Get(ctx, req.NamespacedName, cluster, client.UnsafeDisableDeepCopy); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
-	kept, current := r.clusters.findIdle(req.NamespacedName)
-	if current == nil {
-		return ctrl.Result{RequeueAfter: idlePollInterval}, nil
+	if kept, current := r.clusters.findIdle(req.NamespacedName); current != nil {
+		baseline, changed := current.Poll(ctx)
+		// A reconcile may have ended the idle period meanwhile.
+		kept.idle.CompareAndSwap(current, &idleCluster{baseline, current.resourceVersion})
+		if !changed { // Otherwise the status is stale until the reconcile.
+			kept.metrics.markObserved(r.Observer.Now())
+		}
+		if changed || cluster.ResourceVersion != current.resourceVersion || !r.isIdlePollingOn() {
+			r.clusterTrigger.enqueue(req.NamespacedName)
+		}
 	}
-	if remaining := current.nextPoll.Sub(r.Observer.Now()); remaining > 0 {
-		return ctrl.Result{RequeueAfter: remaining}, nil
-	}
-	baseline, changed := current.Poll(ctx)
-	// A reconcile may have ended the idle period meanwhile.
-	kept.idle.CompareAndSwap(current, r.newIdleCluster(baseline, current.resourceVersion))
-	if !changed { // Otherwise the status is stale until the reconcile.
-		kept.metrics.markObserved(r.Observer.Now())
-	}
-	if changed || cluster.ResourceVersion != current.resourceVersion || !r.isIdlePollingOn() {
-		r.clusterTrigger.enqueue(req.NamespacedName)
-	}
-	return ctrl.Result{RequeueAfter: idlePollInterval}, nil
+	return ctrl.Result{RequeueAfter: untilTurn(cluster.UID, idlePollInterval, r.Observer.Now())}, nil
 }
 
 // trigger is a source through which one controller adds requests to the queue of another. It never blocks.

@@ -11,6 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -77,7 +78,7 @@ func TestIdleClusterKeepsNothing(t *testing.T) {
 	f.wantConnections(1)
 
 	f.clusters.of(&v1alpha1.EtcdCluster{}) // a second cluster
-	f.wantWrites(t, 0, "an idle cluster", func() { f.wantNextReconcile(4*time.Minute, 5*time.Minute); f.pollNextMinute() })
+	f.wantWrites(t, 0, "an idle cluster", func() { f.wantNextReconcile(steadyPollInterval+1, 5*time.Minute); f.pollNextMinute() })
 	f.wantConnections(0)
 	remove(t, getAs[corev1.Secret](t, keyIn(f.cluster, "demo-client-tls")))
 	f.settle(t, f.cluster)
@@ -113,6 +114,26 @@ func TestIdleClusterKeepsNothing(t *testing.T) {
 	}
 }
 
+// TestTurnsAreSpread verifies that clusters that become idle at the same moment cause an even load, and keep their turns.
+func TestTurnsAreSpread(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
+	var perTenth [10]int
+	for i := range 1000 {
+		uid := types.UID(fmt.Sprint("uid-", i))
+		first := untilTurn(uid, time.Minute, now)
+		perTenth[(first-1)/(6*time.Second)]++
+		if second := untilTurn(uid, time.Minute, now.Add(first+time.Second)); second != 59*time.Second {
+			t.Fatalf("a second after the turn of %s, the next is in %s", uid, second)
+		}
+	}
+	for i, count := range perTenth {
+		if count > 130 {
+			t.Errorf("%d of 1000 turns are in tenth %d of the interval", count, i)
+		}
+	}
+}
+
 // TestIdlePoll verifies which reports end the idle period.
 func TestIdlePoll(t *testing.T) {
 	t.Parallel()
@@ -129,7 +150,7 @@ func TestIdlePoll(t *testing.T) {
 		}
 	}
 	report(func(*memberapi.Etcd) {})
-	f.wantNextReconcile(4*time.Minute, 5*time.Minute)
+	f.wantNextReconcile(steadyPollInterval+1, 5*time.Minute)
 	kept, baseline := f.clusters.findIdle(keyIn(f.cluster, "demo"))
 	for _, c := range []struct {
 		name   string
@@ -192,7 +213,7 @@ func TestClusterOnHoldIsIdle(t *testing.T) {
 				updateStatus(t, &validator)
 			}
 			wantCondition(t, f.settle(t, f.cluster).Status.Conditions, v1alpha1.ConditionProgressing, metav1.ConditionFalse, reason)
-			f.wantNextReconcile(4*time.Minute, 5*time.Minute)
+			f.wantNextReconcile(steadyPollInterval+1, 5*time.Minute)
 			f.etcd.Fail("MemberList", fake.Before, context.DeadlineExceeded)
 			f.wantWrites(t, 0, "a slow etcd", func() { f.reconcile(t, f.cluster) })
 			if f.pollNextMinute() {

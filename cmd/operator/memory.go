@@ -22,3 +22,11 @@ func applyMemoryLimit(containerLimit int64) int64 {
 	}
 	return containerLimit
 }
+
+// applyGCPercent lets the heap grow by half between collections, unless GOGC is set. Most of the heap is the cache, which
+// rarely changes, so Go's default of doubling it would save little CPU time.
+func applyGCPercent() {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(50)
+	}
+}

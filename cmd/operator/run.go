@@ -44,6 +44,7 @@ func runManager(ctx context.Context, o *options) error {
 	if err := checkKubernetesVersion(config); err != nil {
 		return err
 	}
+	applyGCPercent()
 	budget := controllers.NewCacheBudgetFor(applyMemoryLimit(cgroup.MemoryLimit()))
 	mgr, err := newManager(config, o, budget)
 	if err != nil {
