@@ -285,7 +285,7 @@ linters:
       - path-except: ^(controllers|internal/(operator|lib/pki))/
         linters: [forbidigo]
       # Reading the clock is only forbidden where everything must be repeatable.
-      - path: ^(controllers|internal/operator/(act|observe))/
+      - path: ^(controllers|internal/operator/(act|fair|observe))/
         linters: [forbidigo]
         text: time is an input here
       - path: _test\.go

@@ -23,7 +23,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// Cache limits, in the bytes of chargedSize. In memory, normal objects take up to three times as much.
+// Cache limits, in the bytes of chargedSize. The live heap of a normal fleet is up to 3.4 times as large.
 const (
 	// maxObjectBytes exceeds the size of any object that Quorate creates. A pod cannot have 64 environment variables
 	// of 32 KiB, because its annotations repeat them and are limited to 256 KiB.
@@ -79,7 +79,7 @@ func NewCacheBudget() *CacheBudget { return NewCacheBudgetFor(DefaultMemoryLimit
 // CacheOptions and Operator.
 func NewCacheBudgetFor(memoryLimit int64) *CacheBudget {
 	return &CacheBudget{
-		maxBytes: int(memoryLimit / 4), warnings: rate.Sometimes{Interval: time.Minute},
+		maxBytes: int(memoryLimit / 5), warnings: rate.Sometimes{Interval: time.Minute},
 		objectBytes: map[objectID]int{}, namespaceBytes: map[string]int{}, stubs: map[string]map[objectID]bool{}, namedStubs: map[string]objectID{},
 	}
 }

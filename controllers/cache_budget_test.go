@@ -120,7 +120,7 @@ func TestCacheBudgetOfManyNamespaces(t *testing.T) {
 		for i := range 100 * admitted {
 			addPod(i%admitted, 16+i)
 		}
-		if int64(budget.totalBytes) > memoryLimit/3 {
+		if liveHeap := 3.4 * float64(budget.totalBytes); liveHeap > float64(memoryLimit)*7/8 { // the measured factor, and Go's soft limit
 			t.Errorf("%d bytes are cached with a limit of %d", budget.totalBytes, memoryLimit)
 		}
 		return admitted
