@@ -11,9 +11,10 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan/state"
+	"github.com/quorate/quorate/internal/operator/users"
 )
 
-// clusterState is everything that the controller keeps in memory for one EtcdCluster. The zero value of each field is
+// clusterState is everything that the operator keeps in memory for one EtcdCluster. The zero value of each field is
 // valid, and is what a restarted operator has.
 //
 // The work queue never runs two reconciles of one cluster at once, so the reconcile needs no lock. A field that another
@@ -43,6 +44,9 @@ type clusterState struct {
 	// history holds how far the members have come. A rewind stays in it, so neither a failed status write nor a stale
 	// cache loses it.
 	history state.History
+
+	// users holds what has been verified of etcd's users. Only EtcdUserReconciler accesses it.
+	users users.Memory
 
 	// metrics holds the values for the next scrape. It is safe for concurrent use.
 	metrics clusterMetrics

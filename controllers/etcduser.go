@@ -70,7 +70,6 @@ func (r *EtcdUserReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 	case err != nil:
 		return ctrl.Result{}, fmt.Errorf("read EtcdCluster: %w", err)
 	case !r.isResponsible(cluster, nil):
-		r.syncer.Forget(req.NamespacedName)
 		return ctrl.Result{}, nil
 	}
 	cached := &v1alpha1.EtcdUserList{}
@@ -80,13 +79,17 @@ func (r *EtcdUserReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 	}
 	etcdUsers := users.Select(cached, req.Name)
 	result := users.CheckCluster(req.Name, cluster)
-	switch _, idle := r.clusters.findIdle(req.NamespacedName); {
+	switch kept, idle := r.clusters.findIdle(req.NamespacedName); {
 	case result != nil:
-		r.syncer.Forget(req.NamespacedName)
+		if kept != nil {
+			kept.users = users.Memory{}
+		}
+	case kept == nil || kept.uid != cluster.UID:
+		return ctrl.Result{RequeueAfter: progressPollInterval}, nil // The first reconcile of the cluster creates its state.
 	case idle != nil:
-		result = r.syncer.SyncIdle(ctx, cluster, etcdUsers)
+		result = r.syncer.SyncIdle(ctx, cluster, etcdUsers, &kept.users)
 	default:
-		result = r.syncer.Sync(ctx, cluster, etcdUsers)
+		result = r.syncer.Sync(ctx, cluster, etcdUsers, &kept.users)
 	}
 	var errs []error
 	if cluster != nil && cluster.DeletionTimestamp == nil {

@@ -28,6 +28,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/users"
 	"github.com/quorate/quorate/test/realetcd"
 )
 
@@ -58,7 +59,7 @@ func newUsersFixture(t *testing.T) *usersFixture {
 
 // restartUserController creates a reconciler without memory. Its client does not list f.uncachedUser.
 func (f *usersFixture) restartUserController() {
-	f.users = f.NewUserReconciler()
+	f.users, f.clusters.of(f.cluster).users = f.NewUserReconciler(), users.Memory{}
 	f.users.Client = interceptor.NewClient(f.Client.(client.WithWatch), interceptor.Funcs{
 		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
 			err := c.List(ctx, list, options...)

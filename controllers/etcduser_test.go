@@ -224,6 +224,7 @@ func TestHundredUsers(t *testing.T) {
 	f.must(nil, err)
 	operator := &EtcdClusterReconciler{Operator: f.Operator}
 	operator.Client, operator.CacheBudget = mgr.GetClient(), budget
+	operator.clusters.of(f.cluster)
 	f.must(nil, operator.NewUserReconciler().SetupWithManager(mgr))
 	ctx, stop := context.WithCancel(t.Context())
 	stopped := make(chan error, 1)

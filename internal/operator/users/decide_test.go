@@ -127,7 +127,7 @@ func TestUserLimit(t *testing.T) {
 		u.CreationTimestamp, u.Status.Username = users[0].CreationTimestamp, u.Username()
 		users = append(users, u)
 	}
-	p := &pass{cluster: &v1alpha1.EtcdCluster{}, memory: &memory{users: map[string]*userMemory{}}, result: Result{Users: map[string]Outcome{}}}
+	p := &pass{cluster: &v1alpha1.EtcdCluster{}, memory: &Memory{users: map[string]*userMemory{}}, result: Result{Users: map[string]Outcome{}}}
 	if admitted := p.admitUsers(users); len(admitted) != v1alpha1.MaxUsers || p.result.Users["a-newcomer"].Reason != reason.TooManyUsers {
 		t.Errorf("%d users are admitted, and these are not: %v", len(admitted), p.result.Users)
 	}
@@ -135,7 +135,7 @@ func TestUserLimit(t *testing.T) {
 
 // TestFailureGrace verifies that an election does not rewrite the status of all users, and that a lasting failure does.
 func TestFailureGrace(t *testing.T) {
-	now, u, m := time.Now(), newUser("app"), &memory{}
+	now, u, m := time.Now(), newUser("app"), &Memory{}
 	u.Status = resultForAll(ready(reason.UserReady, "")).ForUser(u, metav1.Now())
 	for _, want := range []reason.Reason{reason.UserReady, reason.ClusterUnavailable} {
 		p := &pass{Syncer: &Syncer{Observer: &observe.Observer{Now: func() time.Time { return now }}}, cluster: &v1alpha1.EtcdCluster{}, memory: m}

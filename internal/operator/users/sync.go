@@ -7,10 +7,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
@@ -40,15 +38,12 @@ const (
 type Syncer struct {
 	Client   client.Writer
 	Observer *observe.Observer
-	// memories holds the *memory of each cluster, by namespace and name.
-	memories sync.Map
 }
 
-// memory holds what has been verified for one timeline of a cluster. Losing it causes only reads. It holds no response of etcd,
-// so its size depends on the number of EtcdUsers alone.
-type memory struct {
-	clusterUID types.UID
-	clusterID  string
+// Memory holds what has been verified for one timeline of a cluster. Losing it causes only reads. It holds no response of etcd,
+// so its size depends on the number of EtcdUsers alone. The zero value has verified nothing.
+type Memory struct {
+	clusterID string
 	// version is what etcd has if only this operator has changed it. Any other version begins a new round of verification.
 	version etcd.AuthVersion
 	round   int
@@ -103,24 +98,11 @@ type Result struct {
 func resultForAll(o Outcome) *Result    { return &Result{Cluster: o, Default: o} }
 func temporaryResult(o Outcome) *Result { return &Result{Cluster: o, Default: o, Temporary: true} }
 
-// Forget drops the memory of a cluster.
-func (s *Syncer) Forget(cluster types.NamespacedName) { s.memories.Delete(cluster) }
-
-func (s *Syncer) memoryOf(c *v1alpha1.EtcdCluster) *memory {
-	stored, _ := s.memories.Load(client.ObjectKeyFromObject(c))
-	m, _ := stored.(*memory)
-	if m == nil || m.clusterUID != c.UID || m.clusterID != c.Status.ClusterID {
-		m = &memory{clusterUID: c.UID, clusterID: c.Status.ClusterID, users: map[string]*userMemory{}}
-		s.memories.Store(client.ObjectKeyFromObject(c), m)
-	}
-	return m
-}
-
 // pass is one call of Sync.
 type pass struct {
 	*Syncer
 	cluster *v1alpha1.EtcdCluster
-	memory  *memory
+	memory  *Memory
 	secrets map[pki.Kind]pki.Content
 	caHash  string
 	target  etcdclient.Target
@@ -130,11 +112,14 @@ type pass struct {
 	result Result
 }
 
-// Sync makes one pass over a cluster that CheckCluster accepts. It does not modify the cluster or the EtcdUsers.
-func (s *Syncer) Sync(ctx context.Context, c *v1alpha1.EtcdCluster, users []*v1alpha1.EtcdUser) *Result {
+// Sync makes one pass over a cluster that CheckCluster accepts, and updates m. It does not modify the cluster or the EtcdUsers.
+func (s *Syncer) Sync(ctx context.Context, c *v1alpha1.EtcdCluster, users []*v1alpha1.EtcdUser, m *Memory) *Result {
 	ctx, cancel := context.WithTimeout(ctx, passTimeout)
 	defer cancel()
-	p := &pass{Syncer: s, cluster: c, memory: s.memoryOf(c), result: Result{Users: map[string]Outcome{}, RequeueAfter: pollInterval}}
+	if m.users == nil || m.clusterID != c.Status.ClusterID {
+		*m = Memory{clusterID: c.Status.ClusterID, users: map[string]*userMemory{}}
+	}
+	p := &pass{Syncer: s, cluster: c, memory: m, result: Result{Users: map[string]Outcome{}, RequeueAfter: pollInterval}}
 	switch err := p.run(ctx, users); {
 	case errors.Is(err, errStaleCache):
 		p.result.RequeueAfter = retryDelay
@@ -151,15 +136,14 @@ func (s *Syncer) Sync(ctx context.Context, c *v1alpha1.EtcdCluster, users []*v1a
 
 // SyncIdle is Sync for a cluster whose agents the caller polls. It asks for the next pass only when a Secret is due, and
 // leaves no Secret in the cache.
-func (s *Syncer) SyncIdle(ctx context.Context, c *v1alpha1.EtcdCluster, users []*v1alpha1.EtcdUser) *Result {
+func (s *Syncer) SyncIdle(ctx context.Context, c *v1alpha1.EtcdCluster, users []*v1alpha1.EtcdUser, m *Memory) *Result {
 	defer s.Observer.Secrets.ForgetAll(observe.SecretsOf(c))
-	m := s.memoryOf(c)
 	for _, u := range m.users {
 		if u.secret.dueAt.Sub(s.Observer.Now()) < secretInterval/2 {
 			u.secret.dueAt = time.Time{} // Reading it early saves a pass of its own.
 		}
 	}
-	result := s.Sync(ctx, c, users)
+	result := s.Sync(ctx, c, users, m)
 	if result.Status == nil || result.RequeueAfter != pollInterval {
 		return result
 	}
