@@ -47,7 +47,7 @@ func TestForbiddenNamespace(t *testing.T) {
 	isReconciled := func(namespace string) wait.ConditionWithContextFunc {
 		return func(ctx context.Context) (bool, error) {
 			result, err := f.Reconcile(ctx, newRequest(namespace, 0))
-			return result.IsZero(), err
+			return result.RequeueAfter == 0, err
 		}
 	}
 	if err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, time.Minute, true, isReconciled(otherNamespace)); err != nil {
