@@ -16,6 +16,8 @@ const (
 	clusterLabels = `{namespace="apps", name="demo"}`
 	memberLabels  = `{namespace="apps", name="demo", member="demo-0"}`
 	operatorUp    = `up{job="quorate-operator-metrics", namespace="quorate-system"}`
+	// operatorLabels lets TestAlertsFire keep the series of its cases apart.
+	operatorLabels = `{namespace="apps"}`
 )
 
 // healthySeries describe a healthy operator and cluster, for which no alert fires.
@@ -23,8 +25,8 @@ var healthySeries = []series{
 	{name: operatorUp, start: 1},
 	{name: `up{job="quorate-operator-metrics", namespace="second-installation"}`, start: 1},
 	{name: `quorate_operator_forbidden_lists_total{namespace="apps"}`, start: 1},
-	{name: "quorate_oldest_observation_age_seconds", start: 5 * minute},
-	{name: "quorate_operator_memory_budget_used_ratio"},
+	{name: "quorate_oldest_observation_age_seconds" + operatorLabels, start: 5 * minute},
+	{name: "quorate_operator_memory_budget_used_ratio" + operatorLabels},
 	{name: "quorate_cluster_ready" + clusterLabels, start: 1},
 	{name: "quorate_cluster_rollout_queued" + clusterLabels},
 	{name: `quorate_cluster_ready{namespace="apps", name="queued"}`},
@@ -70,8 +72,8 @@ var alertCauses = map[string][]series{
 	"QuorateNetworkSlow":   {{name: bucketName("etcd_network_peer_round_trip_time_seconds", "0.0512"), step: 50}},
 	"QuorateLeaderChanges": {{name: "etcd_server_leader_changes_seen_total" + memberLabels, step: 1}},
 
-	"QuorateObservationsOld":        {{name: "quorate_oldest_observation_age_seconds", start: 11 * minute}},
-	"QuorateMemoryBudgetNearlyUsed": {{name: "quorate_operator_memory_budget_used_ratio", start: 1}},
+	"QuorateObservationsOld":        {{name: "quorate_oldest_observation_age_seconds" + operatorLabels, start: 11 * minute}},
+	"QuorateMemoryBudgetNearlyUsed": {{name: "quorate_operator_memory_budget_used_ratio" + operatorLabels, start: 1}},
 }
 
 func bucketName(metric, le string) string {
