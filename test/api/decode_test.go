@@ -97,6 +97,9 @@ func tryCreate(t *testing.T, object *unstructured.Unstructured) bool {
 	if apierrors.IsAlreadyExists(err) {
 		t.Fatal(err)
 	}
+	if err != nil && !apierrors.IsInvalid(err) && !apierrors.IsBadRequest(err) {
+		err = server.client.Get(t.Context(), client.ObjectKeyFromObject(object), object) // After a timeout, the object may exist.
+	}
 	return err == nil
 }
 
