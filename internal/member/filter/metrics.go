@@ -1,0 +1,28 @@
+package filter
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+var (
+	requestsTotal = prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "quorate_member_user_requests_total", Help: "Requests of a user, including refused ones. Each message on a stream is a request.",
+	}, []string{"user"})
+	writtenBytesTotal = prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "quorate_member_user_written_bytes_total", Help: "Size of a user's writes that this member has passed to etcd.",
+	}, []string{"user"})
+	openWatches = prometheus.NewGaugeVec(prometheus.GaugeOpts{
+		Name: "quorate_member_user_watches", Help: "Open watches of a user.",
+	}, []string{"user"})
+	refusalsTotal = prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "quorate_member_user_refusals_total", Help: "Requests of a user that a check of the request filter has refused.",
+	}, []string{"user", "check"})
+	requestDuration = prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		Name: "quorate_member_request_duration_seconds", Help: "Time that etcd took for a read or a write of keys. It excludes waits for a limit.",
+		Buckets: prometheus.ExponentialBuckets(0.00025, 2, 16),
+	}, []string{"kind"})
+)
+
+func init() {
+	prometheus.MustRegister(requestsTotal, writtenBytesTotal, openWatches, refusalsTotal, requestDuration)
+}
