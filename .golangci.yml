@@ -194,7 +194,7 @@ linters:
             - {pkg: github.com/quorate/quorate/api, desc: "the member knows neither operator nor Kubernetes"}
             - {pkg: k8s.io, desc: "the member knows neither operator nor Kubernetes"}
             - {pkg: sigs.k8s.io, desc: "the member knows neither operator nor Kubernetes"}
-        # Its packages from the bottom up: etcdline, volume, boot, server, restore, control, and member itself.
+        # Its packages from the bottom up: etcdline, volume, boot, filter, server, restore, control, and member itself.
         member-etcdline:
           files: ["**/internal/member/etcdline/*.go", "!$test"]
           list-mode: lax
@@ -221,6 +221,13 @@ linters:
             - {pkg: context, desc: "the decision is pure"}
             - {pkg: net, desc: "the decision is pure"}
             - {pkg: os, desc: "the decision is pure"}
+        member-filter:
+          files: ["**/internal/member/filter/*.go", "!$test"]
+          list-mode: lax
+          allow: [github.com/quorate/quorate/internal/member/etcdline]
+          deny:
+            - {pkg: github.com/quorate/quorate/internal/member$, desc: "imports point down"}
+            - {pkg: github.com/quorate/quorate/internal/member/, desc: "imports point down"}
         member-server:
           files: ["**/internal/member/server/*.go", "!$test"]
           deny:
@@ -263,7 +270,7 @@ linters:
           deny:
             - {pkg: github.com/robfig/cron, desc: "only schedule reads cron expressions: the library is wrong where clocks are put forward and back"}
         clientv3:
-          files: ["**/*.go", "!**/internal/lib/etcdclient/*.go", "!**/internal/lib/etcdclient/**/*.go", "!**/internal/explorer/keyspace/*.go", "!**/hack/**/*.go", "!**/test/**/*.go", "!$test"]
+          files: ["**/*.go", "!**/internal/lib/etcdclient/*.go", "!**/internal/lib/etcdclient/**/*.go", "!**/internal/explorer/keyspace/*.go", "!**/internal/member/filter/locks.go", "!**/hack/**/*.go", "!**/test/**/*.go", "!$test"]
           deny:
             - {pkg: go.etcd.io/etcd/client/v3, desc: "only etcdclient speaks to etcd, and keyspace, which is not part of the operator"}
   exclusions:

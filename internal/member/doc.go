@@ -7,6 +7,7 @@
 //   - etcdline: the differences between etcd 3.5, 3.6 and 3.7
 //   - volume: the contents and the identity of the volume
 //   - boot: the pure function that decides how to start
+//   - filter: the checks that every request of a client passes
 //   - server: the embedded etcd, with its certificates, settings, leadership and maintenance
 //   - restore: restoring a backup, and recovering a cluster from one survivor
 //   - control: the report and the handlers of the operator's requests

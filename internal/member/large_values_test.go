@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -80,13 +81,9 @@ func TestLargeValues(t *testing.T) {
 	}
 	must(t, repeatOp(t, c, logOnly(largeValue[:100e3]), 10000, 100))
 
-	_, metrics := p.probe("/metrics")
-	_, value, _ := strings.Cut(metrics, "\ngo_memstats_heap_sys_bytes ") // the largest size that the heap has had
-	var heap float64
-	_, err := fmt.Sscan(value, &heap)
-	must(t, err)
+	heap := p.readMetric("go_memstats_heap_sys_bytes") // the largest size that the heap has had
 	t.Logf("the heap reached %.0f MiB", heap/(1<<20))
-	if heap > 512<<20 {
+	if heap < 0 || heap > 512<<20 {
 		t.Error("the log in memory is not limited")
 	}
 
@@ -98,6 +95,30 @@ func TestLargeValues(t *testing.T) {
 	p.spawnUntil(memberapi.StateRunning)
 	requireKey(t, p, "last")
 	putKey(t, p.etcd(), "k", largeValue)
+}
+
+// TestLogMemory verifies that large writes through a follower cannot fill the leader's memory while it keeps its whole log
+// for a member that has received a snapshot, and that they resume by themselves.
+func TestLogMemory(t *testing.T) {
+	pods, processes := newBoundedCluster(t, 3)
+	leader, followers := waitForLeader(t, pods)
+	absent, c := followers[0], followers[1].etcd()
+	processes[slices.Index(pods, absent)].kill(t)
+	must(t, repeatOp(t, c, logOnly(largeValue), 200, 4))
+	absent.spawnUntil(memberapi.StateRunning)
+
+	err := repeatOp(t, c, logOnly(largeValue), 400, 4)
+	if status.Code(err) != codes.ResourceExhausted || !strings.Contains(err.Error(), "raft log of member "+string(leader.config.Name)) {
+		t.Errorf("got %v, want a rejection that names the leader", err)
+	}
+	heap := leader.readMetric("go_memstats_heap_sys_bytes")
+	t.Logf("the leader's heap reached %.0f MiB", heap/(1<<20))
+	if heap > 300<<20 {
+		t.Error("the log in memory is not limited")
+	}
+	putKey(t, c, "small", "v")
+	waitFor(t, "large writes", func() bool { return tryOp(t.Context(), c, logOnly(largeValue)) == nil })
+	must(t, repeatOp(t, c, logOnly(largeValue), 20, 1))
 }
 
 // TestLargeValuesOnFullVolume verifies which requests pass as the volume of one member fills up.

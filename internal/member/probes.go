@@ -38,12 +38,12 @@ func (m *Member) probeHandler() http.Handler {
 		}
 	})
 	mux.Handle("GET /readyz", readinessHandler(func() string { return m.View().NotReadyMessage() }))
-	mux.HandleFunc("GET "+server.VolumePath, func(w http.ResponseWriter, _ *http.Request) {
-		if s := m.View().Server; s != nil && s.Space().IsNearlyFull() {
-			writeProbeResponse(w, http.StatusInsufficientStorage, "the volume is nearly full")
-			return
+	mux.HandleFunc("GET "+server.ShortagePath, func(w http.ResponseWriter, _ *http.Request) {
+		status, text := http.StatusOK, "ok"
+		if s := m.View().Server; s != nil {
+			status, text = s.Shortage()
 		}
-		writeProbeResponse(w, http.StatusOK, "ok")
+		writeProbeResponse(w, status, text)
 	})
 	metrics := http.NewServeMux()
 	etcdhttp.HandleMetrics(metrics) // the process's registry, with the metrics of etcd, Go and the agent

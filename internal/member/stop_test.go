@@ -116,9 +116,14 @@ func TestSecondSignalEndsTheDrain(t *testing.T) {
 func TestWithoutQuorum(t *testing.T) {
 	t.Parallel()
 	pods := newFormedCluster(t, 3, withoutTLS)
-	must(t, stopPods(pods[1:]...))
 	p := pods[0]
+	watch := p.etcd().Watch(clientv3.WithRequireLeader(t.Context()), "k", clientv3.WithCreatedNotify())
+	<-watch
+	must(t, stopPods(pods[1:]...))
 	waitFor(t, "unreadiness", func() bool { return !p.isReady() })
+	if response := <-watch; !errors.Is(response.Err(), rpctypes.ErrNoLeader) {
+		t.Errorf("a watch that requires a leader ends with %v", response.Err())
+	}
 	if status, body := p.probe("/livez"); status != http.StatusOK {
 		t.Errorf("livez: %d %s", status, body)
 	}

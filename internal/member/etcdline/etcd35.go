@@ -39,6 +39,7 @@ type (
 	// Backend is etcd's open database.
 	Backend = backend.Backend
 
+	memoryStorage = raft.MemoryStorage
 	rangeOptions  = mvcc.RangeOptions
 	raftChange    = raftpb.ConfChange
 	raftEntry     = raftpb.Entry
@@ -71,6 +72,10 @@ var (
 	MetaBucket = buckets.Meta
 	// AlarmBucket holds the active alarms, as its keys.
 	AlarmBucket = buckets.Alarm
+	// AuthBucket holds the auth revision.
+	AuthBucket = buckets.Auth
+	// UsersBucket holds the users, by name.
+	UsersBucket = buckets.AuthUsers
 )
 
 var (

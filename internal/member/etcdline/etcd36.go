@@ -9,7 +9,6 @@ import (
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/server/v3/etcdserver"
-	"go.etcd.io/etcd/server/v3/storage/mvcc"
 	"go.etcd.io/etcd/server/v3/storage/wal/walpb"
 	"go.etcd.io/raft/v3/raftpb"
 )
@@ -17,7 +16,6 @@ import (
 // This file adapts etcd 3.6.
 
 type (
-	rangeOptions  = mvcc.RangeOptions
 	raftChange    = raftpb.ConfChange
 	raftEntry     = raftpb.Entry
 	raftHardState = raftpb.HardState

@@ -39,6 +39,9 @@ type (
 	ReadTx = backend.ReadTx
 	// Backend is etcd's open database.
 	Backend = backend.Backend
+
+	memoryStorage = raft.MemoryStorage
+	rangeOptions  = mvcc.RangeOptions
 )
 
 const (
@@ -60,6 +63,10 @@ var (
 	MetaBucket = schema.Meta
 	// AlarmBucket holds the active alarms, as its keys.
 	AlarmBucket = schema.Alarm
+	// AuthBucket holds the auth revision.
+	AuthBucket = schema.Auth
+	// UsersBucket holds the users, by name.
+	UsersBucket = schema.AuthUsers
 )
 
 var (

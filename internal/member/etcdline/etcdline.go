@@ -7,6 +7,7 @@ import (
 
 	"go.etcd.io/etcd/api/v3/version"
 	"go.etcd.io/etcd/server/v3/embed"
+	"go.etcd.io/etcd/server/v3/etcdserver"
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -96,6 +97,15 @@ func CountKeys(ctx context.Context, e *embed.Etcd, revision int64) (int, error) 
 		return 0, err
 	}
 	return r.Count, nil
+}
+
+// ValueSize returns the size in bytes of a key's current value, or 0 if the key does not exist.
+func ValueSize(ctx context.Context, s *etcdserver.EtcdServer, key []byte) int64 {
+	r, err := s.KV().Range(ctx, key, nil, rangeOptions{})
+	if err != nil || len(r.KVs) == 0 {
+		return 0
+	}
+	return int64(len(r.KVs[0].Value))
 }
 
 // V2Entries holds the index of the last v2 API entry in a WAL, and the snapshot index from which etcd replays the WAL.

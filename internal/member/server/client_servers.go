@@ -11,15 +11,12 @@ import (
 	"sync"
 	"time"
 
-	"go.etcd.io/etcd/server/v3/etcdserver/api/v3client"
-	"go.etcd.io/etcd/server/v3/etcdserver/api/v3election"
-	"go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb"
-	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock"
-	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3rpc"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
+
+	"github.com/quorate/quorate/internal/member/filter"
 )
 
 // clientServers serves the clients that have connected since the last drain. HTTP requests are forwarded to a separate
@@ -62,7 +59,7 @@ func (s *Server) newClientServers() (*clientServers, error) {
 		return nil, err
 	}
 	c.http = &http.Server{
-		Handler: handler, ReadHeaderTimeout: readHeaderTimeout, ErrorLog: log.New(io.Discard, "", 0),
+		Handler: handler, ReadHeaderTimeout: readHeaderTimeout, MaxHeaderBytes: filter.MaxHeaderBytes, ErrorLog: log.New(io.Discard, "", 0),
 		HTTP2: &http.HTTP2Config{MaxConcurrentStreams: int(min(s.Server.Cfg.MaxConcurrentStreams, math.MaxInt32))},
 	}
 	c.password, c.passwordListener = s.newPasswordServer(c.http), newChanListener()
@@ -80,7 +77,7 @@ func (s *Server) newGRPCServer(streamCtx context.Context) *grpc.Server {
 	options := []grpc.ServerOption{
 		grpc.Creds(establishedTLS{}), grpc.ConnectionTimeout(prefaceTimeout),
 		grpc.ChainUnaryInterceptor(s.interceptRequest),
-		endStreams(streamCtx), grpc.ChainStreamInterceptor(s.interceptStream), s.Clients.snapshotReads.interceptor(),
+		endStreams(streamCtx), grpc.ChainStreamInterceptor(s.filter.ServeStream), s.Clients.snapshotReads.interceptor(),
 	}
 	if c.GRPCKeepAliveMinTime > 0 {
 		options = append(options, grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: c.GRPCKeepAliveMinTime}))
@@ -88,14 +85,8 @@ func (s *Server) newGRPCServer(streamCtx context.Context) *grpc.Server {
 	if c.GRPCKeepAliveInterval > 0 && c.GRPCKeepAliveTimeout > 0 {
 		options = append(options, grpc.KeepaliveParams(keepalive.ServerParameters{Time: c.GRPCKeepAliveInterval, Timeout: c.GRPCKeepAliveTimeout}))
 	}
-	server := v3rpc.Server(s.Server, nil, nil, options...)
-	local := v3client.New(s.Server)
-	context.AfterFunc(s.Clients.ctx, func() { // Elections and locks start goroutines in this client, which would outlive etcd.
-		<-s.Server.StopNotify()
-		_ = local.Close()
-	})
-	v3electionpb.RegisterElectionServer(server, v3election.NewElectionServer(local))
-	v3lockpb.RegisterLockServer(server, v3lock.NewLockServer(local))
+	server := v3rpc.Server(s.Server, nil, nil, append(options, s.filter.ServerOptions()...)...)
+	s.filter.RegisterLockServices(server)
 	return server
 }
 

@@ -137,7 +137,7 @@ func (s *Server) readFacts() databaseFacts {
 	return s.database.get(func() databaseFacts {
 		db, kv := s.Server.Backend(), s.Server.KV()
 		facts := databaseFacts{backend: db, revision: kv.Rev(), compacted: kv.FirstRev(), storage: etcdline.StorageVersion(s.Server), hashes: s.compactionHashes()}
-		facts.position, facts.auth = s.readPosition(), s.authVersion()
+		facts.position, facts.auth = s.readPosition(), s.filter.AuthVersion()
 		if s.Self() != nil { // until the member is listed, etcd may replace the database without locking
 			facts.size, facts.inUse = db.Size(), db.SizeInUse()
 			facts.alarms = s.readAlarms()

@@ -2,9 +2,13 @@ package server
 
 import (
 	"context"
+	"errors"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/peer"
+
+	"github.com/quorate/quorate/internal/member/filter"
 )
 
 // endStreams returns an option that ends all client streams once streamCtx is done. A watch never ends by itself, and
@@ -15,7 +19,8 @@ func endStreams(streamCtx context.Context) grpc.ServerOption {
 		if info.FullMethod == keepAliveMethod && isFromGateway(stream.Context()) {
 			return next(srv, stream)
 		}
-		ctx, cancel := context.WithCancel(stream.Context())
+		original := stream.Context()
+		ctx, cancel := context.WithCancel(original)
 		defer cancel()
 		defer context.AfterFunc(streamCtx, cancel)()
 		stream = contextStream{ServerStream: stream, ctx: ctx}
@@ -24,7 +29,10 @@ func endStreams(streamCtx context.Context) grpc.ServerOption {
 		}
 		err := next(srv, stream)
 		if err != nil && streamCtx.Err() != nil { // a stream that completed normally keeps its result
-			return errStopping
+			return filter.ErrStopping
+		}
+		if err != nil && errors.Is(original.Err(), rpctypes.ErrGRPCNoLeader) { // A derived context reports only that it is canceled.
+			return rpctypes.ErrGRPCNoLeader
 		}
 		return err
 	})

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/filter"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -40,11 +41,8 @@ var (
 	errCompacting = errors.New("the history is being compacted")
 )
 
-// serveHashKV answers a HashKV request with the chunked hash instead of etcd's implementation.
+// serveHashKV answers a HashKV request with the chunked hash instead of etcd's implementation. The request filter admits only root.
 func (s *Server) serveHashKV(ctx context.Context, request *etcdserverpb.HashKVRequest, etcdHandler grpc.UnaryHandler) (any, error) {
-	if !s.isHashPermitted(ctx) {
-		return etcdHandler(ctx, request)
-	}
 	revision := request.Revision
 	if revision == 0 {
 		revision = s.Server.KV().Rev()
@@ -54,7 +52,7 @@ func (s *Server) serveHashKV(ctx context.Context, request *etcdserverpb.HashKVRe
 	case ctx.Err() != nil:
 		return nil, status.FromContextError(ctx.Err()).Err()
 	case errors.Is(err, errClosing):
-		return nil, errStopping
+		return nil, filter.ErrStopping
 	case err != nil:
 		return etcdHandler(ctx, request) // etcd returns its own error, or computes the hash
 	}
@@ -70,12 +68,6 @@ func (s *Server) newHashKVResponse(h memberapi.KeysHash) *etcdserverpb.HashKVRes
 	}
 	etcdline.SetHashRevision(response, h.Revision)
 	return response
-}
-
-// isHashPermitted reports whether etcd's authorization allows the caller to use HashKV.
-func (s *Server) isHashPermitted(ctx context.Context) bool {
-	authInfo, err := s.Server.AuthInfoFromCtx(ctx)
-	return err == nil && s.Server.AuthStore().IsAdminPermitted(authInfo) == nil
 }
 
 // HashKV returns the hash of all keys up to a revision. It returns an error if the revision is not in the history, or

@@ -3,11 +3,9 @@ package server
 import (
 	"context"
 	"fmt"
-	"math"
 	"net/http"
 	"strings"
 
-	"github.com/tmc/grpc-websocket-proxy/wsproxy"
 	"go.etcd.io/etcd/pkg/v3/debugutil"
 	"go.etcd.io/etcd/pkg/v3/httputil"
 	"go.etcd.io/etcd/server/v3/embed"
@@ -15,6 +13,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/filter"
 )
 
 // newHTTPHandler serves the HTTP endpoints of etcd's client URL: the JSON API, /version, /health and /metrics. It also
@@ -26,40 +25,33 @@ func (s *Server) newHTTPHandler(streamCtx context.Context, grpcServer *grpc.Serv
 		return nil, fmt.Errorf("serve etcd's API in JSON: %w", err)
 	}
 	log, config := s.GetLogger(), s.Config()
-	api = wsproxy.WebsocketProxy(api, wsproxy.WithLogger(log.Sugar()), wsproxy.WithMaxRespBodyBufferSize(math.MaxInt32),
-		wsproxy.WithRequestMutator(func(_, inner *http.Request) *http.Request {
-			inner.Method = http.MethodPost // a WebSocket starts with GET, which the API does not accept
-			return inner
-		}))
-	mux := http.NewServeMux()
+	api = serveWebSockets(s.filter.WrapJSON(api))
+	mux, endpoints := http.NewServeMux(), http.NewServeMux()
+	mux.Handle("/", s.filter.WrapEndpoints(endpoints))
 	mux.Handle("/v3/", api)
 	mux.HandleFunc("/v3beta/", func(w http.ResponseWriter, r *http.Request) {
 		r.URL.Path = "/v3/" + strings.TrimPrefix(r.URL.Path, "/v3beta/")
 		api.ServeHTTP(w, r)
 	})
-	etcdline.HandleVersion(log, mux, s.Server)
-	etcdhttp.HandleHealth(log, mux, s.Server)
-	etcdhttp.HandleMetrics(mux)
+	etcdline.HandleVersion(log, endpoints, s.Server)
+	etcdhttp.HandleHealth(log, endpoints, s.Server)
+	etcdhttp.HandleMetrics(endpoints)
 	if config.EnablePprof {
 		for path, handler := range debugutil.PProfHandlers() {
-			mux.Handle(path, handler)
+			endpoints.Handle(path, handler)
 		}
 	}
-	httpHandler := s.enforceHostWhitelist(embed.WrapCORS(config.CORS, mux))
+	grpcHandler, httpHandler := filter.WrapGRPC(grpcServer), s.enforceHostWhitelist(embed.WrapCORS(config.CORS, mux))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if streamCtx.Err() != nil {
 			w.Header().Set("Connection", "close")
 		}
-		if isGRPCRequest(r) {
-			grpcServer.ServeHTTP(w, r)
+		if filter.IsGRPC(r) {
+			grpcHandler.ServeHTTP(w, r)
 			return
 		}
 		httpHandler.ServeHTTP(w, r)
 	}), nil
-}
-
-func isGRPCRequest(r *http.Request) bool {
-	return r.ProtoMajor == 2 && strings.HasPrefix(r.Header.Get("Content-Type"), "application/grpc")
 }
 
 // enforceHostWhitelist applies etcd's host-whitelist. Without TLS, a web page could otherwise reach etcd through DNS

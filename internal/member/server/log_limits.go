@@ -22,6 +22,8 @@ const (
 	minSegments = 2
 )
 
+func catchUpBytes(memoryLimit int64) int64 { return min(maxCatchUpBytes, memoryLimit/8) }
+
 // logLimits holds etcd's settings snapshot-count and snapshot-catchup-entries.
 type logLimits struct{ snapshotEntries, catchUpEntries uint64 }
 
@@ -30,7 +32,7 @@ func (l logLimits) lowerFor(entryBytes, memoryLimit int64) logLimits {
 	toEntries := func(bytes int64) uint64 { return uint64(max(1, bytes/max(1, entryBytes))) }
 	return logLimits{
 		snapshotEntries: min(l.snapshotEntries, toEntries(snapshotBytes)),
-		catchUpEntries:  min(l.catchUpEntries, toEntries(min(maxCatchUpBytes, memoryLimit/8))),
+		catchUpEntries:  min(l.catchUpEntries, toEntries(catchUpBytes(memoryLimit))),
 	}
 }
 
@@ -48,6 +50,8 @@ func (l logLimits) applyTo(e *etcdserver.EtcdServer) {
 
 // limitLog adapts etcd's limits to the size of recent entries, and deletes the segments that a snapshot has released.
 func (s *Server) limitLog(configured logLimits, maxWALs uint) error {
+	limits := configured
+	defer func() { limits.applyTo(s.Server) }()
 	layout := volume.Layout(s.config.Dir)
 	segments, err := volume.ListSegments(layout.WALDir())
 	if err != nil || len(segments) < minSegments {
@@ -60,7 +64,7 @@ func (s *Server) limitLog(configured logLimits, maxWALs uint) error {
 	}
 	// Once the current segment has more entries than the complete one, entries have become smaller, and the limits rise.
 	entries := max(1, int64(current.FirstIndex)-int64(complete.FirstIndex), int64(s.Server.CommittedIndex())-int64(current.FirstIndex))
-	configured.lowerFor(file.Size()/entries, debug.SetMemoryLimit(-1)).applyTo(s.Server)
+	limits = configured.lowerFor(file.Size()/entries, debug.SetMemoryLimit(-1))
 	if maxWALs == 0 { // unlimited, as in etcd
 		return nil
 	}

@@ -2,31 +2,25 @@ package server
 
 import (
 	"bytes"
-	"cmp"
 	"context"
-	"encoding/json"
 	"io"
 	"net/http"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
-	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/server/v3/auth"
 	"golang.org/x/sync/semaphore"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
+
+	"github.com/quorate/quorate/internal/member/filter"
 )
 
 const (
 	// maxAnonymousRequests limits the concurrent requests of a connection that has not shown a valid token yet.
 	maxAnonymousRequests = 16
-	// maxLoginBytes fits a user name and a password.
-	maxLoginBytes = 4 << 10
 	// maxLoginTime is how long a login counts as running. Its client may never read the response.
 	maxLoginTime = time.Second
 )
@@ -43,8 +37,8 @@ var (
 // between releases. See docs/decisions/0072-tls-settings-and-tokens.md.
 type passwordGate struct {
 	users  auth.AuthStore
-	screen func(context.Context) error
-	logins *semaphore.Weighted // bcrypt must leave CPU time for raft
+	filter *filter.Filter
+	logins *semaphore.Weighted // keeps these logins from filling the filter's queue, which all clients share
 	next   http.Handler
 }
 
@@ -63,27 +57,27 @@ func (g passwordGate) admit(w http.ResponseWriter, r *http.Request) bool {
 	}
 	switch {
 	case !g.users.IsAuthEnabled():
-		writeRefusal(w, r, errAuthOff)
+		filter.WriteRefusal(w, r, errAuthOff)
 	case r.Method == http.MethodGet && r.URL.Path == "/version": // JSON clients choose their API by it.
 		g.next.ServeHTTP(w, r)
 	case r.Method == http.MethodPost && slices.Contains(loginPaths, r.URL.Path):
 		g.serveLogin(w, r)
 	default:
-		err := g.checkToken(r)
+		err := g.filter.CheckToken(r)
 		if err == nil {
 			conn.markLoggedIn()
 			return true
 		}
-		writeRefusal(w, r, err)
+		filter.WriteRefusal(w, r, err)
 	}
 	_ = http.NewResponseController(w).Flush() // The request counts until the client has taken its response.
 	return false
 }
 
 func (g passwordGate) serveLogin(w http.ResponseWriter, r *http.Request) {
-	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxLoginBytes))
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, filter.MaxAnonymousBytes))
 	if err != nil {
-		writeRefusal(w, r, rpctypes.ErrGRPCRequestTooLarge)
+		filter.WriteRefusal(w, r, rpctypes.ErrGRPCRequestTooLarge)
 		return
 	}
 	if g.logins.Acquire(r.Context(), 1) != nil {
@@ -96,43 +90,4 @@ func (g passwordGate) serveLogin(w http.ResponseWriter, r *http.Request) {
 	login.Header.Del("Grpc-Timeout")
 	login.Body = io.NopCloser(bytes.NewReader(body))
 	g.next.ServeHTTP(w, login)
-}
-
-// checkToken returns etcd's own errors, because they make clients log in again.
-func (g passwordGate) checkToken(r *http.Request) error {
-	_, webSocketToken, _ := strings.Cut(r.Header.Get("Sec-WebSocket-Protocol"), "Bearer,")
-	token := cmp.Or(r.Header.Get("Token"), r.Header.Get("Grpc-Metadata-Token"), r.Header.Get("Authorization"), strings.TrimSpace(webSocketToken))
-	if token == "" {
-		return rpctypes.ErrGRPCUserEmpty
-	}
-	ctx := metadata.NewIncomingContext(r.Context(), metadata.Pairs(rpctypes.TokenFieldNameGRPC, token))
-	if err := g.screen(ctx); err != nil {
-		return err
-	}
-	user, err := g.users.AuthInfoFromCtx(ctx)
-	if err != nil || user == nil {
-		return rpctypes.ErrGRPCInvalidAuthToken
-	}
-	if user.Revision < g.users.Revision() { // A JWT outlives its user.
-		if _, err := g.users.UserGet(&etcdserverpb.AuthUserGetRequest{Name: user.Username}); err != nil {
-			return rpctypes.ErrGRPCInvalidAuthToken
-		}
-	}
-	return nil
-}
-
-// writeRefusal responds with a gRPC status, in the protocol of the request.
-func writeRefusal(w http.ResponseWriter, r *http.Request, err error) {
-	s := status.Convert(err)
-	if isGRPCRequest(r) {
-		w.Header().Set("Content-Type", "application/grpc")
-		w.WriteHeader(http.StatusOK)
-		w.Header().Set(http.TrailerPrefix+"Grpc-Status", strconv.Itoa(int(s.Code())))
-		w.Header().Set(http.TrailerPrefix+"Grpc-Message", s.Message())
-		return
-	}
-	httpCodes := map[codes.Code]int{codes.Unauthenticated: http.StatusUnauthorized, codes.Unavailable: http.StatusServiceUnavailable}
-	w.Header().Set("Content-Type", "application/json")
-	w.WriteHeader(cmp.Or(httpCodes[s.Code()], http.StatusBadRequest))
-	_ = json.NewEncoder(w).Encode(map[string]any{"code": int(s.Code()), "error": s.Message(), "message": s.Message()})
 }

@@ -28,7 +28,7 @@ func (s *Server) newPasswordServer(base *http.Server) *http.Server {
 	users, limiter := s.Server.AuthStore(), &s.Clients.anonymous
 	logins := semaphore.NewWeighted(int64(max(2, runtime.GOMAXPROCS(0)/2)))
 	return &http.Server{
-		Handler:           passwordGate{users: users, screen: s.screenToken, logins: logins, next: base.Handler},
+		Handler:           passwordGate{users: users, filter: s.filter, logins: logins, next: base.Handler},
 		ReadHeaderTimeout: base.ReadHeaderTimeout, ErrorLog: base.ErrorLog, MaxHeaderBytes: bounds.MaxHeaderBytes, DisableGeneralOptionsHandler: true,
 		HTTP2: &http.HTTP2Config{
 			MaxConcurrentStreams: base.HTTP2.MaxConcurrentStreams, MaxReadFrameSize: 16 << 10, MaxReceiveBufferPerConnection: 256 << 10,

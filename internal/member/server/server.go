@@ -8,10 +8,10 @@ import (
 
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
-	"golang.org/x/sync/semaphore"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/filter"
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
@@ -26,9 +26,9 @@ type Server struct {
 	startTime time.Time
 	loadTime  time.Duration // how long a joining member took to load the leader's data
 
-	monitor  volumeMonitor
-	peers    *peerVolumes
-	inFlight *semaphore.Weighted // bytes of large writes
+	monitor volumeMonitor
+	peers   *peerShortages
+	filter  *filter.Filter
 
 	disk        stallDetector
 	progress    progressTracker
@@ -38,7 +38,6 @@ type Server struct {
 	hashing     hashState
 	isolation   isolationDetector
 	hashes      hashHistory
-	watches     watchRegistry
 	loadedTrust string // digest of the CA bundles just before etcd started
 	tokenKey    []byte // as mounted when etcd started; nil with simple tokens
 }
@@ -63,19 +62,19 @@ func Start(config Config, cluster etcd.ClusterID, log *zap.Logger) (*Server, err
 	defer etcdFlagsMu.RUnlock()
 	s := &Server{
 		config: config, Stopped: make(chan struct{}), Clients: port, databaseAtStart: membersAtStart(volume.Layout(config.Dir)),
-		loadedTrust: config.trustOnDisk(), peers: newPeerVolumes(), inFlight: semaphore.NewWeighted(maxInFlightBytes),
+		loadedTrust: config.trustOnDisk(), peers: newPeerShortages(),
 	}
 	if err := s.startEmbedded(c, cluster); err != nil {
 		port.shutdown(0)
 		return nil, fmt.Errorf("start etcd: %w", err)
 	}
-	s.startTime = time.Now()
+	s.startTime, s.filter = time.Now(), filter.New(s.Server, s)
 	s.startVolumeMonitor(maxWALs, log)
 	s.hashes.load(volume.Layout(config.Dir), etcd.ClusterID(s.Server.Cluster().ID()), s.ID(), log)
 	go s.repeat(s.checkInterval(), s.checkProgress)
 	go s.repeat(checksPerSample*s.checkInterval(), s.samples.update)
 	go s.repeat(termSampleInterval, func() { s.sampleTerm() })
-	go s.repeat(revocationInterval, s.endRevokedWatches)
+	go s.repeat(filter.SweepInterval, s.filter.Sweep)
 	go port.serve(s)
 	return s, nil
 }

@@ -23,7 +23,10 @@ const (
 type volumeMonitor struct {
 	space           atomic.Pointer[volume.Space]
 	lastingShortage atomic.Bool
+	logFull         atomic.Bool // the raft log takes too much memory
 	done            chan struct{}
+
+	lastLogCompaction time.Time // used only by checkLogMemory
 }
 
 // Space returns the last measurement of the volume.
@@ -50,13 +53,16 @@ func (s *Server) startVolumeMonitor(maxWALs uint, log *zap.Logger) {
 			if err := s.limitLog(configured, maxWALs); err != nil {
 				log.Warn("failed to limit the write-ahead log", zap.Error(err))
 			}
+			if s.checkLogMemory(ctx, configured) {
+				log.Warn("the raft log takes too much memory; holding back large writes")
+			}
 			if space := s.measureSpace(); space.IsNearlyFull() {
 				log.Warn("the volume is nearly full; rejecting large writes", zap.Int64("available", space.Available))
 			} else {
 				lastHadRoom = time.Now()
 			}
 			s.monitor.lastingShortage.Store(time.Since(lastHadRoom) > shortageDelay)
-			s.pollPeerVolumes(ctx)
+			s.pollPeerShortages(ctx)
 		}
 	}()
 }

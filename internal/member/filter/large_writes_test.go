@@ -1,8 +1,7 @@
-package server
+package filter
 
 import (
 	"context"
-	"math"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -10,7 +9,6 @@ import (
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb"
-	"golang.org/x/sync/semaphore"
 )
 
 func TestDescribeProposal(t *testing.T) {
@@ -41,26 +39,20 @@ func TestDescribeProposal(t *testing.T) {
 	}
 }
 
-func newAdmittingServer(t testing.TB) *Server {
-	s := &Server{config: Config{Dir: t.TempDir()}, peers: newPeerVolumes(), inFlight: semaphore.NewWeighted(maxInFlightBytes)}
-	s.measureSpace()
-	return s
-}
-
 // TestLargeWritesInFlight verifies that clients cannot escape the limit by giving up, and do not exhaust it for good.
 func TestLargeWritesInFlight(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, request := newAdmittingServer(t), &pb.PutRequest{Value: make([]byte, 1e6)}
+		f := New(nil, healthyMember{})
 		var proposed atomic.Int32
 		for range 20 {
 			go func() {
 				ctx, giveUp := context.WithCancel(t.Context())
+				r := &request{ctx: ctx, proposal: proposal{bytes: 1e6}}
+				defer r.finish()
 				defer giveUp()
-				_, _ = s.admitRequest(ctx, request, func(context.Context, any) (any, error) {
+				if f.awaitLogMemory(r) == nil {
 					proposed.Add(1)
-					giveUp()
-					return nil, ctx.Err()
-				})
+				}
 			}()
 		}
 		for _, want := range []int32{8, 16, 20} {
@@ -71,29 +63,4 @@ func TestLargeWritesInFlight(t *testing.T) {
 			time.Sleep(maxInFlightTime)
 		}
 	})
-}
-
-func TestLogLimits(t *testing.T) {
-	configured := logLimits{10000, 5000}
-	for _, c := range []struct {
-		entryBytes, memoryLimit int64
-		want                    logLimits
-	}{
-		{1 << 10, 256 << 20, configured},
-		{1 << 20, 256 << 20, logLimits{32, 32}},
-		{1 << 20, math.MaxInt64, logLimits{32, 256}},
-		{64 << 20, 256 << 20, logLimits{1, 1}},
-	} {
-		if got := configured.lowerFor(c.entryBytes, c.memoryLimit); got != c.want {
-			t.Errorf("%+v: got %+v", c, got)
-		}
-	}
-}
-
-func BenchmarkAdmitSmallPut(b *testing.B) {
-	s, request := newAdmittingServer(b), &pb.PutRequest{Key: []byte("key"), Value: make([]byte, 256)}
-	b.ReportAllocs()
-	for b.Loop() {
-		_, _ = s.admitRequest(b.Context(), request, func(context.Context, any) (any, error) { return nil, nil })
-	}
 }

@@ -3,18 +3,13 @@ package server
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"crypto/hkdf"
 	"crypto/sha256"
 	"fmt"
 	"io"
 	"os"
-	"strconv"
-	"strings"
 
-	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/server/v3/embed"
-	"google.golang.org/grpc/metadata"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/pki"
@@ -59,39 +54,4 @@ func setJWT(e *embed.Config, mountedKey []byte, cluster etcd.ClusterID) (io.Clos
 	}
 	e.AuthToken = fmt.Sprintf("jwt,sign-method=HS256,priv-key=/dev/fd/%d,ttl=%ds", reader.Fd(), cmp.Or(e.AuthTokenTTL, defaultTokenSeconds))
 	return reader, nil
-}
-
-// screenToken rejects the simple tokens, of the form RANDOM.INDEX, that etcd mishandles:
-//
-//   - One without its random part. During a rollout between the two kinds of token, a login at a member with JWT makes
-//     the other members accept ".INDEX".
-//   - One with a raft index that the cluster has not reached, because it is forged or older than a restore. etcd would wait
-//     for that index, so the client would never log in again. It would also keep the index in a map that each write scans.
-func (s *Server) screenToken(ctx context.Context) error {
-	random, suffix, hasDot := strings.Cut(tokenOf(ctx), ".")
-	if !hasDot {
-		return nil
-	}
-	if random == "" {
-		return rpctypes.ErrGRPCInvalidAuthToken
-	}
-	if index, err := strconv.ParseUint(suffix, 10, 64); err == nil && index > s.Server.AppliedIndex() && s.Server.AuthStore().IsAuthEnabled() {
-		if s.Server.LinearizableReadNotify(ctx) != nil { // This member may only be behind.
-			return rpctypes.ErrGRPCTimeout
-		}
-		if index > s.Server.AppliedIndex() {
-			return rpctypes.ErrGRPCInvalidAuthToken
-		}
-	}
-	return nil
-}
-
-// tokenOf returns the token that etcd uses for a request, or "".
-func tokenOf(ctx context.Context) string {
-	for _, field := range []string{rpctypes.TokenFieldNameGRPC, rpctypes.TokenFieldNameSwagger} {
-		if tokens := metadata.ValueFromIncomingContext(ctx, field); len(tokens) > 0 {
-			return strings.TrimPrefix(tokens[0], "Bearer ")
-		}
-	}
-	return ""
 }

@@ -1,0 +1,46 @@
+package filter
+
+// check is one reason to refuse a request.
+type check struct {
+	// name is the label "check" of quorate_member_user_refusals_total.
+	name string
+	// run returns the gRPC status for the client, or nil. It may wait, and may rely on the checks before it.
+	run func(*Filter, *request) error
+}
+
+// checks lists all checks in order. The comment of a check that works around a defect of etcd has a line "Affects:" with
+// the releases. Delete the check when no supported release is among them.
+var checks = []check{
+	// Who is served.
+	{"member-stopping", (*Filter).checkStopping},
+	{"users-not-reconciled", (*Filter).checkGate},
+	{"credentials", (*Filter).checkCredentials},
+	{"request-rate", (*Filter).limitRequestRate},
+
+	// What one request may cost.
+	{sizeCheck, (*Filter).checkSize},
+	{"login", (*Filter).limitLogins},
+	{"transaction-operations", (*Filter).checkOperationCount},
+	{"transaction-range-reads", (*Filter).checkProposedRangeReads},
+	{"transaction-repeated-reads", (*Filter).checkRepeatedReads},
+
+	// What etcd accepts but mishandles.
+	{"empty-range-end", (*Filter).clearEmptyRangeEnds},
+	{"unknown-enum", (*Filter).checkEnums},
+	{"put-and-delete", (*Filter).checkPutsAgainstDeletes},
+	{"past-read-with-write", (*Filter).checkPastReads},
+	{"auth-name", (*Filter).checkAuthNames},
+	{"downgrade", (*Filter).checkDowngrade},
+
+	// What separates users.
+	{"permission", (*Filter).checkPermissions},
+	{"lease-id", (*Filter).assignLeaseID},
+	{"write-rate", (*Filter).limitWriteRate},
+
+	// What the members have room for.
+	{"log-memory", (*Filter).awaitLogMemory},
+	{"volume-space", (*Filter).checkVolumeSpace},
+}
+
+// sizeCheck also counts the refusals of WrapJSON.
+const sizeCheck = "message-size"

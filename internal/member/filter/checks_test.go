@@ -1,0 +1,149 @@
+package filter
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+	"testing/iotest"
+	"testing/synctest"
+	"time"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+)
+
+// listExecutions returns each sequence of operations that a transaction can perform.
+func listExecutions(txn *pb.TxnRequest) (all [][]*pb.RequestOp) {
+	for _, branch := range branchesOf(txn) {
+		executions := [][]*pb.RequestOp{nil}
+		for _, op := range branch {
+			tails, heads := [][]*pb.RequestOp{{op}}, executions
+			if op.GetRequestTxn() != nil {
+				tails = listExecutions(op.GetRequestTxn())
+			}
+			executions = nil
+			for _, head := range heads {
+				for _, tail := range tails {
+					executions = append(executions, slices.Concat(head, tail))
+				}
+			}
+		}
+		all = append(all, executions...)
+	}
+	return all
+}
+
+// TestPutsAgainstDeletes compares the check with its definition, so that it refuses neither too little nor too much.
+func TestPutsAgainstDeletes(t *testing.T) {
+	g, refused := newGenerator(nil), 0
+	for range 20000 {
+		txn, want := g.txn(3), false
+		for _, execution := range listExecutions(txn) {
+			for _, a := range execution {
+				for _, b := range execution {
+					if put, d := a.GetRequestPut(), b.GetRequestDeleteRange(); put != nil && d != nil {
+						order := bytes.Compare(put.Key, d.Key)
+						want = want || len(d.RangeEnd) == 0 && order == 0 || order >= 0 && (string(d.RangeEnd) == "\x00" || bytes.Compare(put.Key, d.RangeEnd) < 0)
+					}
+				}
+			}
+		}
+		if err := new(Filter).checkPutsAgainstDeletes(&request{message: txn}); (err != nil) != want {
+			t.Fatalf("got %v for %v", err, txn)
+		} else if want {
+			refused++
+		}
+	}
+	if refused < 1000 {
+		t.Errorf("only %d transactions overlap", refused)
+	}
+}
+
+func TestBucket(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var b bucket
+		for i, step := range []struct {
+			pause      time.Duration
+			rate, cost int64
+			wait       time.Duration
+			refused    bool
+		}{
+			{rate: 10, cost: 10}, // the burst
+			{rate: 10, cost: 5, wait: time.Second / 2},
+			{rate: 10, cost: 6, refused: true},
+			{rate: 10, cost: 5, wait: time.Second},                     // A refusal costs nothing.
+			{pause: time.Hour, rate: 10, cost: 100},                    // More than the burst passes once,
+			{pause: 8 * time.Second, rate: 10, cost: 1, refused: true}, // and is paid off.
+			{rate: 20, cost: 20},                                       // A new limit forgives the debt.
+		} {
+			time.Sleep(step.pause)
+			if wait, ok := b.reserve(step.rate, step.cost, time.Second); ok == step.refused || wait != step.wait {
+				t.Errorf("step %d: got %v and %t, want %+v", i, wait, ok, step)
+			}
+		}
+	})
+}
+
+func TestLimitedJSON(t *testing.T) {
+	for name, c := range map[string]struct {
+		body     string
+		isStream bool
+		want     error
+	}{
+		"many messages on a stream":  {strings.Repeat(`{"a":["\\","}"]}`+"\n", 100), true, nil},
+		"many messages in a request": {strings.Repeat(`{"key":"value"}`, 100), false, rpctypes.ErrGRPCRequestTooLarge},
+		"braces in a string":         {`{"a":"\"` + strings.Repeat("}{", 200), true, rpctypes.ErrGRPCRequestTooLarge},
+		"line breaks":                {"{" + strings.Repeat("\n", 300), true, rpctypes.ErrGRPCRequestTooLarge},
+		"depth":                      {strings.Repeat("[", maxJSONDepth+1), true, rpctypes.ErrGRPCTooManyOps},
+		"values":                     {"[" + strings.Repeat("0,", 70), true, rpctypes.ErrGRPCTooManyOps},
+	} {
+		body := io.NopCloser(iotest.HalfReader(strings.NewReader(c.body)))
+		_, err := io.ReadAll(&limitedJSON{ReadCloser: body, refuse: func(error) {}, maxBytes: 200, maxValues: 60, isStream: c.isStream})
+		if !errors.Is(err, c.want) {
+			t.Errorf("%s: got %v, want %v", name, err, c.want)
+		}
+	}
+}
+
+func TestLabelsAreBounded(t *testing.T) {
+	var table loadTable
+	labels := map[string]bool{table.find(caller{name: "\xff"}).label: true}
+	for i := range 2 * maxUserLabels {
+		labels[table.find(caller{name: fmt.Sprint("certificate-", i)}).label] = true
+	}
+	if len(labels) > maxUserLabels+1 || len(table.byName) > maxUserLabels+1 {
+		t.Errorf("%d labels for %d names", len(labels), len(table.byName))
+	}
+	if table.find(caller{name: "a", authenticated: true}) == table.find(caller{name: "b", authenticated: true}) {
+		t.Error("two users share their rate limits")
+	}
+	table.retain(&accounts{})
+	if requestsTotal.DeleteLabelValues("certificate-0") || table.find(caller{name: "new"}).label != "new" {
+		t.Error("names that are not users keep their labels")
+	}
+}
+
+// TestWatchIDReuse plays the responses that a slow client gets if it cancels a compacted watch and reuses its ID.
+func TestWatchIDReuse(t *testing.T) {
+	runEtcd(t, t.TempDir(), func(e filteredEtcd) {
+		f, event := New(e.Server, healthyMember{}), []*mvccpb.Event{{}}
+		s := &stream{filter: f, opening: f.newRequest(t.Context(), watchMethod, nil, caller{}), reads: map[int64]access{}}
+		s.pending = []access{{key: []byte("first")}, {key: []byte("second")}}
+		for _, response := range []*pb.WatchResponse{{Created: true}, {Canceled: true}, {Created: true}, {Canceled: true, CompactRevision: 5}, {Events: event}} {
+			if response.WatchId = 7; !s.trackWatch(response) {
+				t.Fatalf("%v ends the stream", response)
+			}
+		}
+		if string(s.reads[7].key) != "second" {
+			t.Errorf("the open watches are %v", s.reads)
+		}
+		if s.trackWatch(&pb.WatchResponse{WatchId: 8, Events: event}) {
+			t.Error("the event of an unknown watch is sent")
+		}
+	})
+}

@@ -1,0 +1,11 @@
+// Package filter decides which requests of clients reach the embedded etcd. gRPC, JSON, WebSocket, Lock and Election all
+// pass the ordered list in checks.go. A refused request is never proposed, and etcd applies the others as it always does.
+//
+// Two kinds of protection cannot be entries of that list:
+//
+//   - grpc.go and http.go bound a message before it is decoded.
+//   - stream.go ends an open stream once its user has lost access.
+//
+// "Root" is a user with etcd's role root, and every caller while authentication is off.
+// See docs/decisions/0076-request-filter.md.
+package filter

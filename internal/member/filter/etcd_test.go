@@ -1,0 +1,74 @@
+package filter
+
+import (
+	"context"
+	"net"
+	"testing"
+	"time"
+
+	"go.etcd.io/etcd/server/v3/embed"
+	"go.etcd.io/etcd/server/v3/etcdserver/api/v3rpc"
+	"go.uber.org/zap"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/test/bufconn"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
+)
+
+// healthyMember is a Member that serves everybody and has room for everything.
+type healthyMember struct{}
+
+func (healthyMember) IsRemovedOrStopping() bool                          { return false }
+func (healthyMember) IsGated(string) bool                                { return false }
+func (healthyMember) FindFullVolume() (etcd.MemberName, bool)            { return "", false }
+func (healthyMember) FindNearlyFullVolume(int64) (etcd.MemberName, bool) { return "", false }
+func (healthyMember) FindFullLog() (etcd.MemberName, bool)               { return "", false }
+func (healthyMember) RecordLargeWrite(int64)                             {}
+
+// filteredEtcd is a real etcd with one member behind the filter. It has no ports and does not sync, so it starts in milliseconds.
+type filteredEtcd struct {
+	*embed.Etcd
+	conn *grpc.ClientConn
+}
+
+// runEtcd starts etcd on dir, calls use, and stops etcd.
+func runEtcd(t *testing.T, dir string, use func(filteredEtcd)) {
+	t.Helper()
+	config := embed.NewConfig()
+	config.Dir, config.ListenPeerUrls, config.ListenClientUrls = dir, nil, nil
+	config.TickMs, config.ElectionMs, config.UnsafeNoFsync, config.BcryptCost = 5, 25, true, 4
+	config.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewExample(zap.IncreaseLevel(zap.DPanicLevel)))
+	e, err := embed.StartEtcd(config)
+	must(t, err)
+	defer e.Close()
+	select {
+	case <-e.Server.ReadyNotify():
+	case <-time.After(time.Minute):
+		t.Fatal("etcd does not become ready")
+	}
+	for e.Server.ClusterVersion() == nil {
+		time.Sleep(time.Millisecond)
+	}
+
+	f := New(e.Server, healthyMember{})
+	server := v3rpc.Server(e.Server, nil, func(ctx context.Context, message any, info *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
+		return f.ServeUnary(ctx, info.FullMethod, message, next)
+	}, append(f.ServerOptions(), grpc.ChainStreamInterceptor(f.ServeStream), grpc.WaitForHandlers(true))...)
+	f.RegisterLockServices(server)
+	listener := bufconn.Listen(64 << 10)
+	go func() { _ = server.Serve(listener) }()
+	defer server.Stop()
+	conn, err := grpc.NewClient("passthrough:///etcd", grpc.WithTransportCredentials(insecure.NewCredentials()),
+		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return listener.DialContext(ctx) }))
+	must(t, err)
+	defer func() { _ = conn.Close() }()
+	use(filteredEtcd{e, conn})
+}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

@@ -1,0 +1,174 @@
+package filter
+
+import (
+	"context"
+	"runtime"
+	"sync"
+	"time"
+
+	"go.etcd.io/etcd/server/v3/etcdserver"
+	"golang.org/x/sync/semaphore"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
+)
+
+// Member provides the facts that only the agent has. Its methods are called concurrently, for each request.
+type Member interface {
+	// IsRemovedOrStopping reports whether etcd can no longer serve requests.
+	IsRemovedOrStopping() bool
+	// IsGated reports whether a client with this common name must wait until the users of a fork are reconciled.
+	IsGated(commonName string) bool
+	// FindFullVolume returns this member if its volume has no room even for small puts.
+	FindFullVolume() (etcd.MemberName, bool)
+	// FindNearlyFullVolume returns a member whose volume has no room for large writes. excessBytes is the amount by which
+	// the write exceeds the limit on writes in flight.
+	FindNearlyFullVolume(excessBytes int64) (etcd.MemberName, bool)
+	// FindFullLog returns this member or the leader, if its raft log takes too much of its memory.
+	FindFullLog() (etcd.MemberName, bool)
+	// RecordLargeWrite notes that a large write is about to be proposed.
+	RecordLargeWrite(bytes int64)
+}
+
+// Filter checks the requests to one running etcd. It is safe for concurrent use.
+type Filter struct {
+	etcd   *etcdserver.EtcdServer
+	member Member
+
+	accounts accountCache
+	loads    loadTable
+	streams  sync.Map            // set of *stream
+	inFlight *semaphore.Weighted // bytes of large writes
+	logins   *semaphore.Weighted
+
+	sweptVersion etcd.AuthVersion // used only by Sweep
+}
+
+// New returns the filter for an etcd. The caller must call Sweep every SweepInterval.
+func New(server *etcdserver.EtcdServer, member Member) *Filter {
+	return &Filter{
+		etcd: server, member: member,
+		inFlight: semaphore.NewWeighted(maxInFlightBytes), logins: semaphore.NewWeighted(int64(max(2, runtime.GOMAXPROCS(0)/2))),
+	}
+}
+
+// request is a unary call, the opening of a stream, a message on a stream, or an HTTP request outside the JSON API.
+type request struct {
+	ctx      context.Context
+	method   string // the full gRPC method, or an HTTP path
+	message  any    // nil for the opening of a stream, and for HTTP
+	proposal proposal
+	caller   caller
+	load     *userLoad
+	// opensStream is true for the opening of a stream. Only its messages count as load.
+	opensStream bool
+	// release frees what a check holds until etcd has responded. It may be nil.
+	release func()
+}
+
+// ServeUnary passes a call to next unless a check refuses it. method is the full gRPC method.
+func (f *Filter) ServeUnary(ctx context.Context, method string, message any, next grpc.UnaryHandler) (_ any, err error) {
+	defer f.recoverIfStopping(&err)
+	r := f.newRequest(ctx, method, message, f.identify(ctx, method))
+	defer r.finish()
+	if err := f.admit(r); err != nil {
+		return nil, err
+	}
+	defer observeDuration(r, time.Now())
+	return next(ctx, message)
+}
+
+func (f *Filter) newRequest(ctx context.Context, method string, message any, c caller) *request {
+	return &request{ctx: ctx, method: method, message: message, proposal: describeProposal(message), caller: c, load: f.loads.find(c)}
+}
+
+func (r *request) finish() {
+	if r.release != nil {
+		r.release()
+	}
+}
+
+// admit counts a request and checks it.
+func (f *Filter) admit(r *request) error {
+	r.load.requests.Inc()
+	if err := f.runChecks(r); err != nil {
+		return err
+	}
+	r.load.writtenBytes.Add(float64(r.proposal.bytes))
+	return nil
+}
+
+func (f *Filter) runChecks(r *request) error {
+	for _, c := range checks {
+		if err := c.run(f, r); err != nil {
+			r.load.countRefusal(c.name)
+			return err
+		}
+	}
+	return nil
+}
+
+// SweepInterval is how soon a revoked stream ends if it carries no message.
+const SweepInterval = time.Second
+
+// Sweep ends the streams whose users have lost access, and drops the metrics of deleted users. It must not run concurrently.
+func (f *Filter) Sweep() {
+	version := f.AuthVersion()
+	if version == f.sweptVersion {
+		return
+	}
+	for s := range f.streams.Range {
+		s.(*stream).reverify()
+	}
+	if version.Enabled {
+		accounts, err := f.currentAccounts()
+		if err != nil {
+			return
+		}
+		f.loads.retain(accounts)
+	}
+	f.sweptVersion = version
+}
+
+// ErrStopping makes a client retry on another member.
+var ErrStopping = status.Error(codes.Unavailable, "etcdserver: member is stopping")
+
+// checkStopping refuses the requests on which etcd would panic: first because the member is missing from its own member
+// list, and later because the database is closed.
+//
+// Affects: 3.5, 3.6 and 3.7.
+func (f *Filter) checkStopping(*request) error {
+	if f.member.IsRemovedOrStopping() {
+		return ErrStopping
+	}
+	return nil
+}
+
+// recoverIfStopping turns a panic of a removed or stopping member into ErrStopping. It must be deferred. Any other panic
+// still exits the process, because etcd may hold a lock that it would never release.
+func (f *Filter) recoverIfStopping(err *error) {
+	if f.member.IsRemovedOrStopping() && recover() != nil {
+		*err = ErrStopping
+	}
+}
+
+// sleep waits for d. It returns a gRPC status if the client gives up first.
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return status.FromContextError(ctx.Err()).Err()
+	}
+}
+
+// waitBudget returns how long a request may wait for a limit. It leaves half of the time until the deadline, so that the
+// client receives the refusal with its cause instead of a timeout.
+func waitBudget(ctx context.Context, longest time.Duration) time.Duration {
+	if deadline, ok := ctx.Deadline(); ok {
+		return max(0, min(longest, time.Until(deadline)/2))
+	}
+	return longest
+}

@@ -1,0 +1,100 @@
+package filter
+
+import (
+	"sync"
+	"time"
+	"unicode/utf8"
+
+	"github.com/prometheus/client_golang/prometheus"
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+)
+
+const (
+	// maxUserLabels exceeds the number of EtcdUsers that a cluster can have.
+	maxUserLabels = 600
+	maxLabelBytes = 128
+
+	anonymousLabel = "(anonymous)"
+	otherLabel     = "(other)"
+)
+
+// userLoad holds the metrics and the rate limiters of one user.
+type userLoad struct {
+	label                  string
+	requests, writtenBytes prometheus.Counter
+	watches                prometheus.Gauge
+	requestRate, writeRate bucket
+}
+
+func (l *userLoad) countRefusal(check string) { refusalsTotal.WithLabelValues(l.label, check).Inc() }
+
+// loadTable holds a userLoad for each user that has sent a request. Names that are no users cannot make it grow without bound.
+type loadTable struct {
+	mu     sync.RWMutex
+	byName map[string]*userLoad
+}
+
+func (t *loadTable) find(c caller) *userLoad {
+	name := c.name
+	if name == "" || c.refusal != nil {
+		name = anonymousLabel
+	}
+	t.mu.RLock()
+	load := t.byName[name]
+	t.mu.RUnlock()
+	if load != nil {
+		return load
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	label := name
+	if name != anonymousLabel && (len(t.byName) >= maxUserLabels || len(name) > maxLabelBytes || !utf8.ValidString(name)) {
+		if label = otherLabel; !c.authenticated { // A user still needs its own rate limiters.
+			name = otherLabel
+		}
+	}
+	if t.byName == nil {
+		t.byName = map[string]*userLoad{}
+	}
+	if t.byName[name] == nil {
+		t.byName[name] = &userLoad{
+			label: label, requests: requestsTotal.WithLabelValues(label), writtenBytes: writtenBytesTotal.WithLabelValues(label),
+			watches: openWatches.WithLabelValues(label),
+		}
+	}
+	return t.byName[name]
+}
+
+// retain drops the names that are not users, with their metrics.
+func (t *loadTable) retain(users *accounts) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for name, load := range t.byName {
+		if _, exists := users.byName[name]; exists || name == anonymousLabel {
+			continue
+		}
+		if delete(t.byName, name); load.label == otherLabel {
+			continue
+		}
+		requestsTotal.DeleteLabelValues(name)
+		writtenBytesTotal.DeleteLabelValues(name)
+		openWatches.DeleteLabelValues(name)
+		for _, c := range checks {
+			refusalsTotal.DeleteLabelValues(name, c.name)
+		}
+	}
+}
+
+var readDuration, writeDuration = requestDuration.WithLabelValues("read"), requestDuration.WithLabelValues("write")
+
+// observeDuration ignores the calls that are slow by design, such as waiting for a lock.
+func observeDuration(r *request, start time.Time) {
+	switch r.message.(type) {
+	case *pb.RangeRequest, *pb.PutRequest, *pb.DeleteRangeRequest, *pb.TxnRequest:
+		if r.proposal.bytes > 0 {
+			writeDuration.Observe(time.Since(start).Seconds())
+		} else {
+			readDuration.Observe(time.Since(start).Seconds())
+		}
+	}
+}

@@ -1,0 +1,55 @@
+package server
+
+import (
+	"context"
+
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
+	"google.golang.org/grpc"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
+)
+
+// interceptRequest runs the request filter, and serves HashKV behind it. It is one interceptor, because a second one made
+// each get 10% slower (make bench BENCH_ONLY=gateway).
+func (s *Server) interceptRequest(ctx context.Context, request any, info *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
+	if r, ok := request.(*etcdserverpb.HashKVRequest); ok {
+		return s.filter.ServeUnary(ctx, info.FullMethod, r, func(ctx context.Context, _ any) (any, error) { return s.serveHashKV(ctx, r, next) })
+	}
+	return s.filter.ServeUnary(ctx, info.FullMethod, request, next)
+}
+
+// IsRemovedOrStopping implements filter.Member.
+func (s *Server) IsRemovedOrStopping() bool {
+	select {
+	case <-s.Server.StoppingNotify():
+		return true
+	default:
+		return s.Server.IsIDRemoved(uint64(s.ID()))
+	}
+}
+
+// FindFullVolume implements filter.Member.
+func (s *Server) FindFullVolume() (etcd.MemberName, bool) { return s.config.Name, s.Space().IsFull() }
+
+// FindNearlyFullVolume implements filter.Member.
+func (s *Server) FindNearlyFullVolume(excessBytes int64) (etcd.MemberName, bool) {
+	space := s.measureSpace()
+	if excessBytes > 0 { // The reserve covers the writes in flight from each member, in the WAL and in the database.
+		space.Available -= 2 * excessBytes * int64(len(s.Members()))
+	}
+	if space.IsNearlyFull() {
+		return s.config.Name, true
+	}
+	return s.peers.find(volumeNearlyFull)
+}
+
+// FindFullLog implements filter.Member.
+func (s *Server) FindFullLog() (etcd.MemberName, bool) {
+	if s.monitor.logFull.Load() {
+		return s.config.Name, true
+	}
+	return s.peers.find(leaderLogFull)
+}
+
+// RecordLargeWrite implements filter.Member.
+func (s *Server) RecordLargeWrite(bytes int64) { s.peers.unpolledBytes.Add(bytes) }
