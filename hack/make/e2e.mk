@@ -181,10 +181,14 @@ soak-sweep: ## Inject faults at every write of the operator (crash sweep); takes
 soak-explore:
 	@go run ./internal/operator/plan/sim/explore -minutes 20 -only together
 
-# Fuzzes the explorer's decoder with malformed Kubernetes values.
+# Fuzzes the explorer's decoder with malformed Kubernetes values, and each release line of etcd through the request filter.
 .PHONY: soak-fuzz
 soak-fuzz:
 	@go test ./internal/explorer/kubevalue -run '^$$' -fuzz '^FuzzRead$$' -fuzztime 10m
+	@go test ./internal/member/filter -run '^$$' -fuzz '^FuzzRequests$$' -fuzztime 10m -fuzzminimizetime 0
+	@export GOWORK=off; for line in $(lines); do \
+		go test $(lines_flags) ./internal/member/filter -run '^$$' -fuzz '^FuzzRequests$$' -fuzztime 10m -fuzzminimizetime 0; \
+	done
 
 # Runs the demo as a test on a second, IPv6-only Kubernetes with its own state directory.
 .PHONY: soak-ipv6

@@ -203,7 +203,9 @@ func testLargeMessages(t *testing.T, m *sharedMember) {
 		for _, path := range []string{"/v3/kv/put", "/v3beta/watch", "/v3/lease/keepalive"} {
 			request, err := http.NewRequestWithContext(m.ctx, http.MethodPost, user.url+path, endless())
 			must(t, err)
-			request.Header.Set("Authorization", token)
+			if token != "" {
+				request.Header.Set("Authorization", token)
+			}
 			response, err := user.http.Do(request)
 			must(t, err)
 			if text, _ := io.ReadAll(response.Body); !strings.Contains(string(text), want) {

@@ -31,8 +31,9 @@ func serveWebSockets(api http.Handler) http.Handler {
 		body, messages := io.Pipe()
 		defer func() { _ = body.Close() }()
 		go func() {
-			defer cancel()
-			_ = messages.CloseWithError(copyMessages(messages, conn))
+			copyMessages(messages, conn)
+			cancel()
+			_ = messages.Close()
 		}()
 		inner := r.WithContext(ctx)
 		inner.Method, inner.Body, inner.ContentLength, inner.Header = http.MethodPost, body, -1, http.Header{}
@@ -47,14 +48,15 @@ func serveWebSockets(api http.Handler) http.Handler {
 	})
 }
 
-func copyMessages(w io.Writer, conn *websocket.Conn) error {
+// copyMessages returns once either side is closed.
+func copyMessages(w io.Writer, conn *websocket.Conn) {
 	for {
 		_, message, err := conn.NextReader()
 		if err != nil {
-			return err
+			return
 		}
 		if _, err := io.Copy(w, io.MultiReader(message, strings.NewReader("\n"))); err != nil {
-			return err
+			return
 		}
 	}
 }
