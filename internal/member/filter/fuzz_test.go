@@ -43,15 +43,23 @@ func FuzzRequests(f *testing.F) {
 			must(t, err)
 			must(t, snapshot.Close())
 			e.sendRequests(t, g)
-			revision = e.Server.KV().Rev()
-			want = e.listKeys(t, revision)
-			_, _ = e.Server.Compact(t.Context(), &pb.CompactionRequest{Revision: revision, Physical: true}) // may be compacted already
-			requireSameKeys("after a compaction")(e)
+			revision, want = e.compact(t)
 		})
 		runEtcd(t, dir, requireSameKeys("after a restart"))
 		must(t, os.WriteFile(filepath.Join(dir, "member", "snap", "db"), firstDatabase.Bytes(), 0o600))
 		runEtcd(t, dir, requireSameKeys("after replaying the log"))
 	})
+}
+
+// compact checks that a compaction of the whole history changes no key. It returns the revision and its keys.
+func (e filteredEtcd) compact(t *testing.T) (revision int64, keys string) {
+	revision = e.Server.KV().Rev()
+	keys = e.listKeys(t, revision)
+	_, _ = e.Server.Compact(t.Context(), &pb.CompactionRequest{Revision: revision, Physical: true}) // may be compacted already
+	if got := e.listKeys(t, revision); got != keys {
+		t.Fatalf("after a compaction, the keys are\n%s\ninstead of\n%s", got, keys)
+	}
+	return revision, keys
 }
 
 // listKeys describes all keys at a revision, and whether their leases exist.
@@ -79,6 +87,9 @@ func (e filteredEtcd) sendRequests(t *testing.T, g *generator) {
 	}
 	watches := map[context.Context]pb.Watch_WatchClient{}
 	for range requestsPerInput {
+		if g.revision != e.Server.KV().Rev() && g.oneIn(4) {
+			e.compact(t)
+		}
 		g.revision = e.Server.KV().Rev()
 		ctx, c := pick(g, root, user), g.call()
 		if c.method != watchMethod {

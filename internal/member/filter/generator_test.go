@@ -18,10 +18,12 @@ type generator struct {
 	script   []byte
 	random   *rand.Rand
 	revision int64 // etcd's current revision
+	// rarity makes edge cases less frequent. With many of them, etcd refuses nearly every large transaction.
+	rarity int
 }
 
 func newGenerator(input []byte) *generator {
-	return &generator{script: input, random: rand.New(rand.NewChaCha8(sha256.Sum256(input)))}
+	return &generator{script: input, rarity: 1, random: rand.New(rand.NewChaCha8(sha256.Sum256(input)))}
 }
 
 func (g *generator) choose(n int) int {
@@ -39,18 +41,20 @@ func pick[T any](g *generator, values ...T) T { return values[g.choose(len(value
 
 // rarely returns usual, or one of the edge cases once in n times.
 func rarely[T any](g *generator, n int, usual T, edges ...T) T {
-	if g.oneIn(n) {
+	if g.oneIn(n * g.rarity) {
 		return pick(g, edges...)
 	}
 	return usual
 }
 
+var usualKeys = []string{"a/1", "a/2", "a/3", "a/4", "a/5", "a/1/1"}
+
 func (g *generator) key() []byte {
-	return []byte(rarely(g, 8, pick(g, "a/1", "a/2", "a/3", "a/4", "a/5", "a/1/1"), "", "\x00", "a/", "a0", "b/1", "b/2", "\xff", "a/1\x00"))
+	return []byte(rarely(g, 8, pick(g, usualKeys...), "", "\x00", "a/", "a0", "b/1", "b/2", "\xff", "a/1\x00"))
 }
 
 func (g *generator) rangeEnd() []byte {
-	return []byte(rarely(g, 2, "", "\x00", "\x00", "a0", "a/3", "a/", "\xff", "\x00\x00"))
+	return []byte(rarely(g, 5, pick(g, "", "", "\x00", "\x00", "a0", "a/3"), "a/", "\xff", "\x00\x00"))
 }
 
 func (g *generator) leaseID() int64 { return pick[int64](g, 0, 1, 2, -1, math.MaxInt64, math.MinInt64) }
@@ -62,7 +66,7 @@ func (g *generator) pastRevision() int64 {
 func (g *generator) enum(values int) int32 { return rarely(g, 30, int32(g.choose(values)), -1, 99) }
 
 func (g *generator) name() string {
-	return rarely(g, 5, pick(g, "x", "y"), "", "\x00", "\xff", strings.Repeat("n", 40<<10))
+	return pick(g, "x", "x", "y", "", "\x00", "\xff", strings.Repeat("n", 40<<10))
 }
 
 func (g *generator) read() *pb.RangeRequest {
@@ -74,7 +78,7 @@ func (g *generator) read() *pb.RangeRequest {
 }
 
 func (g *generator) put() *pb.PutRequest {
-	put := &pb.PutRequest{Key: g.key(), PrevKv: g.oneIn(3), IgnoreValue: g.oneIn(8), IgnoreLease: g.oneIn(8), Lease: rarely(g, 4, 0, g.leaseID())}
+	put := &pb.PutRequest{Key: g.key(), PrevKv: g.oneIn(3), IgnoreValue: g.oneIn(6), IgnoreLease: g.oneIn(6), Lease: rarely(g, 4, 0, g.leaseID())}
 	if !put.IgnoreValue {
 		put.Value = []byte{byte(g.choose(256))}
 	}
@@ -86,8 +90,8 @@ func (g *generator) deleteRange() *pb.DeleteRangeRequest {
 }
 
 func (g *generator) txn(levels int) *pb.TxnRequest {
-	txn := &pb.TxnRequest{Success: g.operations(levels, 4), Failure: g.operations(levels, 3)}
-	for range g.choose(2) {
+	txn := &pb.TxnRequest{Success: g.operations(levels, pick(g, 2, 2, 3, 3, 1)), Failure: g.operations(levels, pick(g, 0, 0, 1, 2))}
+	for range pick(g, 0, 0, 1, 2) {
 		txn.Compare = append(txn.Compare, &pb.Compare{
 			Key: g.key(), RangeEnd: g.rangeEnd(), Result: pb.Compare_CompareResult(g.enum(4)), Target: pb.Compare_CompareTarget(g.enum(5)),
 		})
@@ -95,16 +99,16 @@ func (g *generator) txn(levels int) *pb.TxnRequest {
 	return txn
 }
 
-func (g *generator) operations(levels, limit int) (operations []*pb.RequestOp) {
-	for range g.choose(limit) {
-		switch kind := g.choose(5); {
+func (g *generator) operations(levels, count int) (operations []*pb.RequestOp) {
+	for range count {
+		switch kind := g.choose(7); {
 		case g.oneIn(100):
 			operations = append(operations, &pb.RequestOp{})
 		case kind == 0:
 			operations = append(operations, asOperation(g.read()))
-		case kind == 1:
+		case kind <= 2:
 			operations = append(operations, asOperation(g.deleteRange()))
-		case kind == 2 && levels > 1:
+		case kind == 3 && levels > 1:
 			operations = append(operations, asOperation(g.txn(levels-1)))
 		default:
 			operations = append(operations, asOperation(g.put()))
@@ -146,8 +150,15 @@ type call struct {
 }
 
 func (g *generator) call() call {
+	g.rarity = pick(g, 1, 5)
 	switch g.choose(16) {
-	case 0, 1, 2:
+	case 0, 1: // Without this, deletes would leave few keys for the other requests.
+		refill := &pb.TxnRequest{}
+		for _, key := range usualKeys {
+			refill.Success = append(refill.Success, asOperation(&pb.PutRequest{Key: []byte(key), Value: []byte{byte(g.choose(256))}}))
+		}
+		return call{"/etcdserverpb.KV/Txn", refill}
+	case 2:
 		return call{"/etcdserverpb.KV/Put", g.put()}
 	case 3:
 		return call{pick(g, "/etcdserverpb.KV/Range", "/etcdserverpb.KV/RangeStream"), g.read()}
@@ -164,7 +175,7 @@ func (g *generator) call() call {
 	case 7, 8:
 		return g.rareCall()
 	default:
-		return call{"/etcdserverpb.KV/Txn", g.txn(3)}
+		return call{"/etcdserverpb.KV/Txn", g.txn(pick(g, 1, 1, 2, 3))}
 	}
 }
 
