@@ -12,8 +12,13 @@ func (c *call) serveDelete() error {
 	if modified == 0 {
 		return Errorf(CodeInvalid, "To delete a key, specify the revision at which it was read.")
 	}
-	if c.isProtected(key) {
-		return Errorf(CodeRejected, "Kubernetes manages this key. Deleting it here would bypass finalizers and owners. Use kubectl delete.")
+	if err := c.withOriginal(key, modified, func(kv keyspace.KeyValue) error {
+		if c.isProtected(key, kv.Value) {
+			return Errorf(CodeRejected, "Kubernetes manages this key. Deleting it here would bypass finalizers and owners. Use kubectl delete.")
+		}
+		return nil
+	}); err != nil {
+		return err
 	}
 	c.audit("delete", key)
 	return c.sendWriteResult(c.Delete(c.r.Context(), keyspace.KeyValue{Key: key, Modified: modified}))

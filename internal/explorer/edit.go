@@ -50,6 +50,9 @@ func (c *call) parseEdit() (validatedEdit, error) {
 		return validatedEdit{}, Errorf(CodeInvalid, "Specify either text or bytes, not both.")
 	}
 	if edit.Modified == 0 {
+		if err := c.checkCreation(key, edit.Text+edit.Bytes); err != nil {
+			return validatedEdit{}, err
+		}
 		return c.validateCreate(key, edit)
 	}
 	var validated validatedEdit
@@ -67,9 +70,6 @@ func (c *call) parseEdit() (validatedEdit, error) {
 }
 
 func (c *call) validateCreate(key string, edit Edit) (validated validatedEdit, err error) {
-	if c.isProtected(key) {
-		return validatedEdit{}, Errorf(CodeRejected, "Kubernetes manages the keys under this prefix. Use kubectl apply.")
-	}
 	if edit.Lease != "" {
 		lease := bounds.Truncate(edit.Lease, maxLeaseIDLength) // strconv's error copies its input
 		if validated.lease, err = strconv.ParseInt(lease, 16, 64); err != nil {
@@ -125,6 +125,9 @@ func (c *call) validateUpdate(kv keyspace.KeyValue, edit Edit) (validatedEdit, e
 		validated.value = string(value)
 	case (before.Format == "binary" || before.Format == "protobuf") && edit.Bytes == "":
 		return validatedEdit{}, Errorf(CodeRejected, "This value is binary: saving it as text would corrupt it.")
+	}
+	if c.isProtected(kv.Key, validated.value) {
+		return validatedEdit{}, Errorf(CodeRejected, managedKeyReason)
 	}
 	validated.after = displayText(validated.value)
 	return validated, nil

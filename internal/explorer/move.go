@@ -23,7 +23,11 @@ func (c *call) serveRename() error {
 	if err != nil {
 		return err
 	}
-	if c.isProtected(source.Key) {
+	protected, err := c.checkProtected(source.Key, source.Value)
+	if err != nil {
+		return err
+	}
+	if protected {
 		return Errorf(CodeRejected, "Kubernetes manages this key and would not find it under another name.")
 	}
 	c.audit("rename", source.Key)
@@ -49,8 +53,6 @@ func (c *call) parseMove() (source keyspace.KeyValue, name string, err error) {
 		return source, "", Errorf(CodeInvalid, "Specify the key, the revision at which it was read, and the new name.")
 	case key == name:
 		return source, "", Errorf(CodeRejected, "The key already has this name. Choose another one.")
-	case c.isProtected(name):
-		return source, "", Errorf(CodeRejected, "The new name is under a prefix that Kubernetes manages. Use kubectl apply.")
 	}
 	revealErr := c.authorize(PermissionReveal)
 	err = c.withOriginal(key, move.Modified, func(kv keyspace.KeyValue) error {
@@ -60,7 +62,10 @@ func (c *call) parseMove() (source keyspace.KeyValue, name string, err error) {
 		}
 		return nil
 	})
-	return source, name, err
+	if err != nil {
+		return source, "", err
+	}
+	return source, name, c.checkCreation(name, source.Value)
 }
 
 // newConflictError returns an *Error that includes the current value of the key.

@@ -1,23 +1,92 @@
 package explorer
 
 import (
+	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
+	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/explorer/kubevalue"
 )
 
-// isRegistryKey reports whether a Kubernetes API server manages key.
+// isRegistryKey reports whether key is under a default prefix of Kubernetes API servers.
 func isRegistryKey(key string) bool {
 	_, found := kubevalue.CutRegistryPrefix(key)
 	return found
 }
 
-// isProtected reports whether key is read-only because Kubernetes manages it.
-func (s *Server) isProtected(key string) bool { return isRegistryKey(key) && !s.AllowRegistryWrites }
+// isProtected reports whether key is read-only because Kubernetes manages it. A hosted API server has a prefix of
+// its own, so the values before and after a write count too. The caller must hold the decode slot.
+func (s *Server) isProtected(key string, values ...string) bool {
+	isObject := func(value string) bool { return kubevalue.IsStoredObject(key, []byte(value)) }
+	return !s.AllowRegistryWrites && (isRegistryKey(key) || slices.ContainsFunc(values, isObject))
+}
+
+// checkProtected calls isProtected while it holds the decode slot.
+func (c *call) checkProtected(key string, values ...string) (protected bool, err error) {
+	err = c.limits.withDecodeSlot(c.r.Context(), c.resolved.ID, func() { protected = c.isProtected(key, values...) })
+	return protected, err
+}
+
+// hostedPrefixes holds the kubevalue.MarkerKeys that an API server has written. No key may be created under their
+// prefixes, whatever its value: one value that the API server cannot decode fails every list of that resource.
+type hostedPrefixes map[string]bool
+
+func (h hostedPrefixes) contains(key string) bool {
+	return slices.ContainsFunc(kubevalue.MarkerKeys(key), func(marker string) bool { return h[marker] })
+}
+
+// findHostedPrefixes looks for the prefixes of API servers above keys. The caller must hold a read slot.
+func (c *call) findHostedPrefixes(keys ...string) (hostedPrefixes, error) {
+	var markers []string
+	for _, key := range keys {
+		markers = append(markers, kubevalue.MarkerKeys(key)...)
+	}
+	slices.Sort(markers)
+	found := hostedPrefixes{}
+	for batch := range slices.Chunk(slices.Compact(markers), len(keys)) { // no more operations than the write has, for --max-txn-ops
+		if err := c.readMarkers(batch, found); err != nil {
+			return nil, err
+		}
+	}
+	return found, nil
+}
+
+// readMarkers skips the markers that the etcd user may not read.
+func (c *call) readMarkers(markers []string, found hostedPrefixes) error {
+	err := c.GetEach(c.r.Context(), markers, func(kv keyspace.KeyValue) (err error) {
+		found[kv.Key], err = c.checkProtected(kv.Key, kv.Value)
+		return err
+	})
+	if err == nil || classifyError(err).Code != CodeDenied {
+		return err
+	}
+	if half := len(markers) / 2; half > 0 {
+		return cmp.Or(c.readMarkers(markers[:half], found), c.readMarkers(markers[half:], found))
+	}
+	return nil
+}
+
+// checkCreation returns an error if Kubernetes would manage a new key.
+func (c *call) checkCreation(key, value string) error {
+	if err := c.readSlots.Acquire(c.r.Context(), 1); err != nil {
+		return err
+	}
+	defer c.readSlots.Release(1)
+	hosted, err := c.findHostedPrefixes(key)
+	if err != nil {
+		return err
+	}
+	protected, err := c.checkProtected(key, value)
+	if protected || hosted.contains(key) {
+		return Errorf(CodeRejected, "Kubernetes manages the keys under this prefix, or values of this kind. Use kubectl apply.")
+	}
+	return err
+}
 
 const managedKeyReason = "Kubernetes manages this key. A change here would bypass its admission and validation. Use kubectl."
 

@@ -169,7 +169,7 @@ func (c *call) describeValue(kv keyspace.KeyValue, visibility kubevalue.SecretVi
 	switch {
 	case c.resolved.ReadOnly != "":
 		v.ReadOnlyReason = c.resolved.ReadOnly
-	case c.isProtected(kv.Key):
+	case c.isProtected(kv.Key, kv.Value):
 		v.ReadOnlyReason, v.EditCommand = managedKeyReason, kubectlEditCommand(v)
 	case v.Masked:
 		v.ReadOnlyReason, v.RevealToEdit = "Secret data in this value is masked. Reveal it to edit the value.", true
@@ -199,7 +199,7 @@ func renderValue(kv keyspace.KeyValue, visibility kubevalue.SecretVisibility) Va
 		v.Text, v.Note = decoded.YAML, decoded.Incomplete
 	case decoded.Fields != "":
 		v.Text, v.Note, v.RawFields = decoded.Fields, decoded.ReadOnly, true
-	case isObject || isRegistryKey(kv.Key) || decoded.Format == kubevalue.Protobuf:
+	case isObject || isRegistryKey(kv.Key) || decoded.Format == kubevalue.Protobuf || decoded.Format == kubevalue.Encrypted:
 		v.Note = decoded.ReadOnly
 	}
 	if !isObject && !v.Masked && (decoded.Format == kubevalue.Text || decoded.Format == kubevalue.JSON) {

@@ -155,13 +155,17 @@ func (c *call) previewWrites(visit func(Write, WritePreview) error) error {
 		return err
 	}
 	defer c.readSlots.Release(1)
+	hosted, err := c.findHostedPrefixes(keys...)
+	if err != nil {
+		return err
+	}
 	return c.GetEach(c.r.Context(), keys, func(current keyspace.KeyValue) error {
 		w := writes[0]
 		writes = writes[1:]
 		if err := c.loadSource(&w); err != nil {
 			return err
 		}
-		preview, err := c.previewWrite(w, current)
+		preview, err := c.previewWrite(w, current, hosted)
 		if err != nil {
 			return err
 		}
@@ -169,14 +173,18 @@ func (c *call) previewWrites(visit func(Write, WritePreview) error) error {
 	})
 }
 
-func (c *call) previewWrite(w Write, current keyspace.KeyValue) (p WritePreview, err error) {
+func (c *call) previewWrite(w Write, current keyspace.KeyValue, hosted hostedPrefixes) (p WritePreview, err error) {
+	protected, err := c.checkProtected(w.Key, current.Value, w.Bytes)
+	if err != nil {
+		return p, err
+	}
 	exists, isMasked := current.Modified != 0, false
 	if !w.Delete && !c.resolved.CanReveal {
 		isMasked, err = c.hasSecrets(current.Value)
 	}
 	p = WritePreview{Modified: current.Modified, Size: len(w.Bytes)}
 	switch {
-	case c.isProtected(w.Key):
+	case protected, !exists && hosted.contains(w.Key):
 		p.Effect, p.Reason = EffectRefused, managedKeyReason
 	case isMasked: // This precedes the comparison, which would confirm a guess of the value.
 		p.Effect, p.Reason = EffectRefused, "The current value contains Secret data that you may not see, so you cannot overwrite it."
