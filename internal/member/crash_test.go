@@ -96,6 +96,7 @@ func runMember(encoded string) int {
 	if err != nil {
 		return 3
 	}
+	proposeCrashOnSignal(agent)
 	ctx, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer cancel()
 	if err := agent.Run(ctx); err != nil {

@@ -34,13 +34,47 @@ func (m *Member) superviseEtcd(s *server.Server, startTime time.Time) {
 	}
 }
 
-// resetCrashesWhenStable clears the crash count once etcd has run for minStableUptime.
+// resetCrashesWhenStable clears the crash count once etcd has run for minStableUptime. After a panic on an entry,
+// that time begins when etcd has joined: without a quorum, it may not know that the entry is committed.
 func (m *Member) resetCrashesWhenStable(s *server.Server) {
+	if m.Crashes.ApplyCrashes() > 0 && !awaitServing(s) {
+		return
+	}
 	select {
 	case <-time.After(minStableUptime):
 		m.ResetCrashes()
 	case <-s.Server.StopNotify():
 	case <-s.Stopped:
+	}
+}
+
+// awaitServing waits until etcd has applied all entries from before its start. It returns false if etcd stops first.
+func awaitServing(s *server.Server) bool {
+	select {
+	case <-s.Server.ReadyNotify():
+		return true
+	case <-s.Server.StopNotify():
+		return false
+	}
+}
+
+// resumeBatchingWhenJoined restarts an etcd that runs with CommitEachEntry, if it gets past the entry on which it crashed.
+func (m *Member) resumeBatchingWhenJoined(s *server.Server) {
+	if !awaitServing(s) {
+		return
+	}
+	restart := func() error {
+		if v := m.View(); v.Server != s || v.Stopping {
+			return nil
+		}
+		m.Log.Info("etcd has applied its log without a crash, and starts again with its usual settings")
+		m.CloseEtcd(s)
+		return m.startEtcd()
+	}
+	select {
+	case m.tasks <- restart:
+	case <-s.Stopped:
+	case <-m.quit:
 	}
 }
 

@@ -122,7 +122,10 @@ func (m *Member) startEtcd() error {
 		return err
 	}
 	startTime, authorization := time.Now(), m.View().Record.Authorization
-	s, err := server.Start(m.Config, authorization.ClusterID, m.EtcdLog)
+	// The last attempt at a log that crashes etcd saves all earlier entries, so that a restore of the database loses none.
+	config := m.Config
+	config.CommitEachEntry = m.Crashes.ApplyCrashes() >= volume.MaxCrashes-1
+	s, err := server.Start(config, authorization.ClusterID, m.EtcdLog)
 	if err != nil {
 		m.Crashes.RecordCrash(err.Error())
 		return err
@@ -130,6 +133,9 @@ func (m *Member) startEtcd() error {
 	m.Log.Info("etcd is up", zap.Duration("took", time.Since(startTime)))
 	m.UpdateView(func(v *control.View) { v.Server, v.Contents = s, memberapi.ContentsData })
 	go m.superviseEtcd(s, startTime)
+	if config.CommitEachEntry {
+		go m.resumeBatchingWhenJoined(s)
+	}
 	go m.removeOldDataWhenServing(s, authorization.Timeline.Ancestors)
 	if s.Self() == nil {
 		go func() {
@@ -169,9 +175,7 @@ func (m *Member) becomeSurvivor() error {
 
 // removeOldDataWhenServing deletes the data from which a survivor was forked, once etcd serves the new data.
 func (m *Member) removeOldDataWhenServing(s *server.Server, ancestors []etcd.ClusterID) {
-	select {
-	case <-s.Server.ReadyNotify():
-	case <-s.Server.StopNotify():
+	if !awaitServing(s) {
 		return
 	}
 	for _, id := range ancestors {

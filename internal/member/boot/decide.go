@@ -172,7 +172,11 @@ func decideOnIntactData(d volume.Disk) Decision {
 			d.WAL.Last, d.Crashes)
 	case d.Crashes >= volume.MaxCrashes-1 && d.Space.IsFull(): // saves the last attempt until there is space
 		return refuseFull("etcd crashed, last: " + crashCause(d.LastError))
-	case d.Crashes >= volume.MaxCrashes:
+	case d.ApplyCrashes >= volume.MaxCrashes: // not retried, because a restore may be reading the database
+		return Refusal(memberapi.ReasonApplyCrashed,
+			"etcd crashed %d times in a row while applying its log after index %d; last: %s. To try again, delete the pod.",
+			d.ApplyCrashes, d.Database.Applied, d.ApplyPanic)
+	case d.Crashes >= volume.MaxCrashes && d.ApplyCrashes == 0:
 		return Refusal(memberapi.ReasonCrashed,
 			"etcd crashed %d times in a row while starting; last: %s. It is started again every %s. Once the cause is fixed, delete the pod to start it at once.",
 			d.Crashes, crashCause(d.LastError), CrashRetryInterval)

@@ -211,7 +211,11 @@ func TestDecide(t *testing.T) {
 			disk: healthyDisk(func(d *volume.Disk) { d.WAL.Snapshot, d.Database.Applied, d.Database.Received = 15, 10, []uint64{15} }),
 			want: StartExisting},
 
-		"died twice": {disk: healthyDisk(func(d *volume.Disk) { d.Crashes = 2 }), want: StartExisting},
+		"panics on its log": {
+			disk: healthyDisk(func(d *volume.Disk) { d.Crashes, d.ApplyCrashes, d.ApplyPanic = 3, 3, "panic: index" }),
+			want: Refuse, reason: memberapi.ReasonApplyCrashed, wantMessage: "panic: index"},
+		"killed, then panicked twice on its log": {disk: healthyDisk(func(d *volume.Disk) { d.Crashes, d.ApplyCrashes = 3, 2 }), want: StartExisting},
+		"died twice":                             {disk: healthyDisk(func(d *volume.Disk) { d.Crashes = 2 }), want: StartExisting},
 		"died three times": {
 			disk: healthyDisk(func(d *volume.Disk) { d.Crashes, d.LastError = 3, "panic: no space" }),
 			want: Refuse, reason: memberapi.ReasonCrashed, wantMessage: "panic: no space"},

@@ -69,6 +69,9 @@ const (
 	// ReasonCrashed: etcd crashed several times while it started.
 	// Next: Read the pod's log.
 	ReasonCrashed Reason = "Crashed"
+	// ReasonApplyCrashed: etcd panicked several times while it applied its log. The database ends before that entry.
+	// Next: If the other members have a quorum, replace the member. Otherwise: docs/lost-quorum.md#a-log-entry-crashes-etcd.
+	ReasonApplyCrashed Reason = "ApplyCrashed"
 )
 
 // Contents classifies the etcd data on a volume.

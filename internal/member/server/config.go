@@ -39,6 +39,9 @@ type Config struct {
 	// removed before its connections close.
 	DrainDelay time.Duration
 
+	// CommitEachEntry overrides backend-batch-limit, so that a crash leaves every earlier entry in the database. It is slow.
+	CommitEachEntry bool
+
 	// CheckInterval overrides the time between two checks of the member's progress. Only tests set it.
 	CheckInterval time.Duration
 

@@ -20,6 +20,9 @@ func EmbedConfig(c Config) (*embed.Config, error) {
 	if err := applySettings(e, c.Options); err != nil {
 		return nil, err
 	}
+	if c.CommitEachEntry {
+		e.BackendBatchLimit = 1
+	}
 	e.Name = string(c.Name)
 	e.Dir = volume.Layout(c.Dir).EtcdDir()
 	e.StrictReconfigCheck = true

@@ -27,6 +27,8 @@ type crashRecord struct {
 	FailedStarts int       `json:"failedStarts"`
 	LastError    string    `json:"lastError,omitempty"`
 	At           time.Time `json:"at"`
+	// ApplyCrashes counts the consecutive panics in the apply loop before the last start.
+	ApplyCrashes int `json:"applyCrashes,omitempty"`
 }
 
 // CrashCounter records the failed starts of etcd on one volume.
@@ -41,9 +43,24 @@ type CrashCounter struct {
 func readCrashes(l Layout) (failures int, lastError string) {
 	record := readCrashRecord(l)
 	if record.LastError == "" && record.FailedStarts > 0 {
-		record.LastError = readCrashOutput(l)
+		record.LastError, _ = readCrashOutput(l)
 	}
 	return record.FailedStarts, record.LastError
+}
+
+// readApplyCrashes returns the number of consecutive runs that panicked while etcd applied its log, and the last panic.
+func readApplyCrashes(l Layout) (count int, lastPanic string) {
+	if cause, inApply := readCrashOutput(l); inApply {
+		return readCrashRecord(l).ApplyCrashes + 1, cause
+	}
+	return 0, ""
+}
+
+// ApplyCrashes returns Disk.ApplyCrashes as of the last RecordStart, or zero after a Reset.
+func (c *CrashCounter) ApplyCrashes() int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.record.ApplyCrashes
 }
 
 func readCrashRecord(l Layout) crashRecord {
@@ -60,9 +77,8 @@ func (c *CrashCounter) RecordStart() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.record = crashRecord{FailedStarts: readCrashRecord(c.Layout).FailedStarts + 1, At: time.Now().UTC()}
-	if err := c.write(); err != nil {
-		return err
-	}
+	c.record.ApplyCrashes, _ = readApplyCrashes(c.Layout)
+	// The output is truncated before the count is written, so that a kill between the two cannot count one panic twice.
 	f, err := os.OpenFile(c.Layout.crashOutputFile(), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return fmt.Errorf("create crash file: %w", err)
@@ -71,7 +87,7 @@ func (c *CrashCounter) RecordStart() error {
 	if err := debug.SetCrashOutput(f, debug.CrashOptions{}); err != nil {
 		return fmt.Errorf("set crash output: %w", err)
 	}
-	return nil
+	return c.write()
 }
 
 // RecordCrash stores the error with which etcd is about to exit the process.
@@ -108,21 +124,29 @@ func (c *CrashCounter) write() error {
 	return writeDurable(c.Layout.CrashesFile(), append(content, '\n'))
 }
 
-// readCrashOutput returns the first "panic:" or "fatal error:" line that the Go runtime wrote at the last crash.
-func readCrashOutput(l Layout) string {
+// applyFrame is the function that applies committed entries in every release line, as a stack trace names it.
+const applyFrame = "/etcdserver.(*EtcdServer).apply("
+
+// readCrashOutput returns the first "panic:" or "fatal error:" line that the Go runtime wrote at the last crash, and
+// whether etcd panicked while it applied an entry. A fatal error never counts as that: it comes from memory or the disk.
+func readCrashOutput(l Layout) (cause string, inApply bool) {
 	f, err := os.Open(l.crashOutputFile())
 	if err != nil {
-		return ""
+		return "", false
 	}
 	defer func() { _ = f.Close() }()
 	scanner := bufio.NewScanner(io.LimitReader(f, 64<<10))
-	for scanner.Scan() {
-		line := strings.TrimSpace(scanner.Text())
-		if strings.HasPrefix(line, "panic:") || strings.HasPrefix(line, "fatal error:") {
-			return TruncateMessage(line)
+	for goroutines := 0; goroutines < 2 && scanner.Scan(); { // the first goroutine is the one that crashed
+		switch line := strings.TrimSpace(scanner.Text()); {
+		case cause == "" && (strings.HasPrefix(line, "panic:") || strings.HasPrefix(line, "fatal error:")):
+			cause = TruncateMessage(strings.TrimSuffix(line, " [recovered]"))
+		case strings.HasPrefix(line, "goroutine "):
+			goroutines++
+		case strings.Contains(line, applyFrame):
+			return cause, strings.HasPrefix(cause, "panic:")
 		}
 	}
-	return ""
+	return cause, false
 }
 
 // TruncateMessage cuts a message to maxLastErrorBytes and marks the cut with "...".

@@ -49,3 +49,24 @@ func TestCrashOutputIsRead(t *testing.T) {
 		t.Errorf("got %d %q", got, lastError)
 	}
 }
+
+// TestApplyCrashesAreCounted verifies that only consecutive panics of the goroutine that applies the log are counted.
+func TestApplyCrashesAreCounted(t *testing.T) {
+	t.Parallel()
+	const stack = "\n\ngoroutine 7 [running]:\ngo.etcd.io/etcd/server/v3" + applyFrame + "0x1)\n"
+	l := Layout(t.TempDir())
+	for _, run := range []struct {
+		output string
+		want   int
+	}{
+		{"panic: a" + stack, 1}, {"panic: a" + stack, 2}, {"", 0}, {"panic: a" + stack, 1}, {"fatal error: fault" + stack, 0},
+		{"panic: a\n\ngoroutine 1 [running]:\nmain.main()" + stack, 0},
+	} {
+		s := CrashCounter{Layout: l}
+		must(t, s.RecordStart())
+		must(t, os.WriteFile(l.crashOutputFile(), []byte(run.output), 0o600))
+		if got, _ := readApplyCrashes(l); got != run.want {
+			t.Errorf("after %q: got %d, want %d", run.output, got, run.want)
+		}
+	}
+}

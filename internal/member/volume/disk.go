@@ -33,6 +33,9 @@ type Disk struct {
 	// Crashes is the number of consecutive etcd starts that crashed.
 	Crashes   int
 	LastError string // error of the latest crash
+	// ApplyCrashes is the number of consecutive runs in which etcd panicked while it applied its log.
+	ApplyCrashes int
+	ApplyPanic   string // first line of the latest such panic
 
 	// Binary is the embedded etcd release.
 	Binary etcd.Version

@@ -44,6 +44,7 @@ func Inspect(dir string) Disk {
 	d.Space, _ = ReadSpace(dir) // unknown space prevents no start
 	d.ForkShortfall = l.ForkShortfall()
 	d.Crashes, d.LastError = readCrashes(l)
+	d.ApplyCrashes, d.ApplyPanic = readApplyCrashes(l)
 	return d
 }
 
