@@ -117,6 +117,9 @@ const (
 	// QuorumLost: too few members run to elect a leader. Reads and writes fail.
 	// Next: Bring back the members that the message names. If they cannot come back: docs/lost-quorum.md.
 	QuorumLost Reason = "QuorumLost"
+	// LogCrashesEtcd: the cluster has no quorum, because etcd panics whenever it applies an entry of its log.
+	// Next: Restore the database that the message names, or a backup: docs/lost-quorum.md#a-log-entry-crashes-etcd.
+	LogCrashesEtcd Reason = "LogCrashesEtcd"
 	// MembersUnreachable: the operator cannot reach enough members to see a quorum. Clients may still be served.
 	// Next: If the pods restart, find the cause. Otherwise check the network between the operator and the pods (ports 2379 and 2382).
 	MembersUnreachable Reason = "MembersUnreachable"

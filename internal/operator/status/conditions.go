@@ -112,7 +112,8 @@ func quorumAvailableCondition(v View) metav1.Condition {
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.TLSMismatch), "The members do not reach each other. See condition Ready."
 	case o.Etcd.Unauthorized:
 		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, string(reason.EtcdRefusesOperator), "etcd refuses the operator: "+o.Etcd.Error+"."
-	case v.Decision.Reason == reason.QuorumLost || v.Decision.Phase == plan.PhaseRecovery && v.Decision.Reason != reason.MembersUnreachable:
+	case v.Decision.Reason == reason.QuorumLost, v.Decision.Reason == reason.LogCrashesEtcd,
+		v.Decision.Phase == plan.PhaseRecovery && v.Decision.Reason != reason.MembersUnreachable:
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.QuorumLost), "etcd answers no linearizable read: "+o.Etcd.Error+"."
 	default:
 		c.Status, c.Reason, c.Message = v.explainFailedQuorumRead()
