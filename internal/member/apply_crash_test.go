@@ -50,6 +50,9 @@ func TestEntryCrashesMembers(t *testing.T) {
 				processes[i] = pods[i].spawnUntil(memberapi.StateWaiting)
 			}
 			formCluster(t, pods)
+			for _, p := range pods {
+				takeSnapshot(t, p) // commits the database, which would otherwise show a member that has yet to join
+			}
 			client, revision := pods[0].etcd(), int64(0)
 			for i := range 20 {
 				revision = putKey(t, client, fmt.Sprint("key-", i), "acknowledged")
