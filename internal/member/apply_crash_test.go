@@ -18,12 +18,16 @@ import (
 )
 
 // proposeCrashOnSignal makes the process of a test member propose, on SIGUSR1, a transaction that deletes all keys and
-// then panics. It calls etcd directly, because the client port validates requests.
+// then panics. On SIGUSR2 it proposes a role on which etcd logs a fatal error. It calls etcd directly,
+// because the client port validates requests.
 func proposeCrashOnSignal(agent *Member) {
 	signals := make(chan os.Signal, 1)
-	signal.Notify(signals, syscall.SIGUSR1)
+	signal.Notify(signals, syscall.SIGUSR1, syscall.SIGUSR2)
 	go func() {
-		<-signals
+		if <-signals == syscall.SIGUSR2 {
+			_, _ = agent.View().Server.Server.RoleAdd(context.Background(), &etcdserverpb.AuthRoleAddRequest{Name: strings.Repeat("n", 70<<10)})
+			return
+		}
 		for {
 			_, _ = agent.View().Server.Server.Txn(context.Background(), &etcdserverpb.TxnRequest{Success: []*etcdserverpb.RequestOp{
 				{Request: &etcdserverpb.RequestOp_RequestDeleteRange{RequestDeleteRange: &etcdserverpb.DeleteRangeRequest{Key: []byte("a"), RangeEnd: []byte("z")}}},
@@ -37,14 +41,17 @@ func proposeCrashOnSignal(agent *Member) {
 // have every acknowledged write and no part of that entry.
 func TestEntryCrashesMembers(t *testing.T) {
 	t.Parallel()
-	for _, size := range []int{1, 3} {
-		t.Run(fmt.Sprint(size), func(t *testing.T) {
+	for name, c := range map[string]struct {
+		size   int
+		signal syscall.Signal
+	}{"panic": {1, syscall.SIGUSR1}, "fatal log entry": {1, syscall.SIGUSR2}, "three members": {3, syscall.SIGUSR1}} {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if size > 1 && testing.Short() {
+			if c.size > 1 && testing.Short() {
 				t.Skip("needs an election for each crash")
 			}
 			cas := newClusterCAs(t)
-			pods, processes := make([]*pod, size), make([]*process, size)
+			pods, processes := make([]*pod, c.size), make([]*process, c.size)
 			for i := range pods { // With this interval, the acknowledged writes are only in the log.
 				pods[i] = newPod(t, cas, fmt.Sprintf("demo-%d", i), withoutTLS, withSettings("backend-batch-interval=10m"))
 				processes[i] = pods[i].spawnUntil(memberapi.StateWaiting)
@@ -58,7 +65,7 @@ func TestEntryCrashesMembers(t *testing.T) {
 				revision = putKey(t, client, fmt.Sprint("key-", i), "acknowledged")
 			}
 			want := getAllKeys(t, pods[0])
-			must(t, processes[0].Signal(syscall.SIGUSR1))
+			must(t, processes[0].Signal(c.signal))
 
 			refusing := restartUntilMajorityRefuses(t, pods, processes)
 			for _, p := range refusing {

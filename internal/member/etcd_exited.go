@@ -123,6 +123,9 @@ func (m *Member) inspectEtcdLog(e zapcore.Entry, fields []zapcore.Field) {
 	if e.Level >= zapcore.DPanicLevel {
 		m.Crashes.RecordCrash(formatEntry(e, fields))
 	}
+	if e.Level == zapcore.FatalLevel {
+		m.Crashes.RecordFatalLog(formatEntry(e, fields))
+	}
 	if isRemovalLogEntry(e, fields) {
 		m.removed.Store(true)
 	}

@@ -127,6 +127,17 @@ func (c *CrashCounter) write() error {
 // applyFrame is the function that applies committed entries in every release line, as a stack trace names it.
 const applyFrame = "/etcdserver.(*EtcdServer).apply("
 
+// commitFrame writes to the disk, so its failure says nothing about the entry.
+const commitFrame = "/backend.(*batchTx).commit("
+
+// RecordFatalLog stores a fatal entry of etcd's log like a panic, because etcd exits on some requests in that way. It must be
+// called from the goroutine that logs the entry.
+func (c *CrashCounter) RecordFatalLog(message string) {
+	if stack := string(debug.Stack()); !strings.Contains(stack, commitFrame) {
+		_ = os.WriteFile(c.Layout.crashOutputFile(), fmt.Appendf(nil, "panic: %s\n\n%s", TruncateMessage(message), stack), 0o600) // the process is exiting
+	}
+}
+
 // readCrashOutput returns the first "panic:" or "fatal error:" line that the Go runtime wrote at the last crash, and
 // whether etcd panicked while it applied an entry. A fatal error never counts as that: it comes from memory or the disk.
 func readCrashOutput(l Layout) (cause string, inApply bool) {
