@@ -140,7 +140,6 @@ type event struct {
 	Key      string `json:"key"`
 	Value    string `json:"value"`
 	Revision int64  `json:"revision"`
-	Version  int64  `json:"version"`
 }
 
 // history holds the operations that the load pod recorded and the watch events of one member.
@@ -296,7 +295,7 @@ func (c *cluster) readAllEvents() []event {
 				return err
 			}
 			for _, e := range resp.Events {
-				events = append(events, event{string(e.Kv.Key), string(e.Kv.Value), e.Kv.ModRevision, e.Kv.Version})
+				events = append(events, event{string(e.Kv.Key), string(e.Kv.Value), e.Kv.ModRevision})
 			}
 			if len(events) > 0 && events[len(events)-1].Revision >= head.Header.Revision {
 				return nil

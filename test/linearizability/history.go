@@ -37,7 +37,6 @@ type Event struct {
 	Key      string `json:"key"`
 	Value    string `json:"value"`
 	Revision int64  `json:"revision"`
-	Version  int64  `json:"version"`
 }
 
 const (

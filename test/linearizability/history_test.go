@@ -26,7 +26,7 @@ func newValidHistory(writes int) History {
 		if applied {
 			revision++
 			versions[key]++
-			h.Events = append(h.Events, Event{Key: key, Value: value, Revision: revision, Version: versions[key]})
+			h.Events = append(h.Events, Event{Key: key, Value: value, Revision: revision})
 			if o.Error == "" {
 				o.Revision = revision
 			}

@@ -36,7 +36,7 @@ func (h History) buildClientReports() ([]report.ClientReport, error) {
 			delete(lastReturn, id)
 		}
 	}
-	return append(clients, report.ClientReport{ClientID: len(clients) + 1, Watch: h.buildWatchOperations()}), nil
+	return clients, nil
 }
 
 func (o Operation) toPorcupine() (porcupine.Operation, error) {
@@ -81,20 +81,4 @@ func (h History) persistedRequests() []model.EtcdRequest {
 		requests[i] = newPutRequest(e.Key, e.Value)
 	}
 	return requests
-}
-
-func (h History) buildWatchOperations() []model.WatchOperation {
-	if len(h.Events) == 0 {
-		return nil
-	}
-	operation := model.WatchOperation{Request: model.WatchRequest{Revision: 1, WithPrefix: true}}
-	for _, e := range h.Events {
-		operation.Responses = append(operation.Responses, model.WatchResponse{Revision: e.Revision, Events: []model.WatchEvent{{
-			PersistedEvent: model.PersistedEvent{
-				Event:    model.Event{Type: model.PutOperation, Key: e.Key, Value: model.ToValueOrHash(e.Value)},
-				Revision: e.Revision, IsCreate: e.Version == 1,
-			},
-		}}})
-	}
-	return []model.WatchOperation{operation}
 }
