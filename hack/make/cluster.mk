@@ -115,7 +115,11 @@ test-embedded: $(gotestsum) embedded-binaries embedded-images $(if $(RUN),bin/ku
 	@$(embedded_test_down); trap '$(embedded_test_down)' EXIT; echo "running make demo; its output is in dist/demo.log"; \
 		$(MAKE) demo CLUSTER=embedded EMBEDDED_STATE=$(embedded_test_state) &>dist/demo.log || { cat dist/demo.log; exit 1; }; \
 		E2E_KUBECONFIG="$(CURDIR)/$(embedded_test_state)/kubeconfig" GOTESTSUM_FORMAT=testname \
-		$(GOTEST) -tags e2e ./test/e2e -short -count=1 -parallel $(E2E_PARALLEL) -run '$(or $(RUN),^Test($(embedded_tests))$$)'
+		$(GOTEST) -tags e2e ./test/e2e -short -count=1 -timeout 20m -parallel $(E2E_PARALLEL) -run '$(or $(RUN),^Test($(embedded_tests))$$)'
+
+.PHONY: test-robustness
+test-robustness: ## Run etcd's robustness suite while the operator changes the cluster, on an embedded Kubernetes
+	@$(MAKE) test-embedded RUN=TestRobustness
 
 .PHONY: test-embedded-nodes
 test-embedded-nodes: $(gotestsum) embedded-binaries embedded-images ## Test the embedded Kubernetes itself: authentication, restarts, clean-up
