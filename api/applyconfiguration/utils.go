@@ -138,6 +138,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.TLSApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Update"):
 		return &apiv1alpha1.UpdateApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("UserLimits"):
+		return &apiv1alpha1.UserLimitsApplyConfiguration{}
 
 	}
 	return nil

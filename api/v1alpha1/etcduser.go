@@ -3,6 +3,7 @@ package v1alpha1
 import (
 	"regexp"
 
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -83,6 +84,31 @@ type EtcdUserSpec struct {
 	// Default: false.
 	// +optional
 	Admin bool `json:"admin,omitempty"`
+
+	// Limits on the load that the user puts on each member. A request over a limit waits for up to
+	// one second, or fails with ResourceExhausted. Changes apply without a restart. Default: no limits.
+	// +optional
+	Limits UserLimits `json:"limits,omitzero"`
+}
+
+// UserLimits bounds the load of one user. Each member counts separately, and allows a burst of one second's amount.
+type UserLimits struct {
+	// Requests per second on each member; between 1 and 1000000. Lease renewals are never limited.
+	// Default: no limit.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=1000000
+	// +optional
+	RequestsPerSecond *int32 `json:"requestsPerSecond,omitempty"`
+
+	// Bytes of write requests per second on each member, such as 1Mi; between 1Ki and 1Gi. A single
+	// larger write passes, and counts against the following seconds. Default: no limit.
+	// +kubebuilder:validation:XIntOrString
+	// +kubebuilder:validation:Pattern=`^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$`
+	// +kubebuilder:validation:MaxLength=20
+	// +kubebuilder:validation:XValidation:rule=`string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')`,message="spec.limits.writtenBytesPerSecond must be a whole number of bytes, with or without a suffix, such as 1Mi"
+	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$') || (quantity(string(self)).compareTo(quantity('1Ki')) >= 0 && quantity(string(self)).compareTo(quantity('1Gi')) <= 0)`,message="spec.limits.writtenBytesPerSecond must be between 1Ki and 1Gi; omit it for no limit"
+	// +optional
+	WrittenBytesPerSecond *resource.Quantity `json:"writtenBytesPerSecond,omitempty"`
 }
 
 // Credentials specifies how a user authenticates.

@@ -11,3 +11,6 @@ spec:
     access: ReadWrite
   - prefix: /config/
     access: Read
+  limits: # optional; for each member
+    requestsPerSecond: 500
+    writtenBytesPerSecond: 1Mi

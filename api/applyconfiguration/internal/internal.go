@@ -900,6 +900,9 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Credentials
       default: Certificate
+    - name: limits
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.UserLimits
     - name: permissions
       type:
         list:
@@ -1469,6 +1472,15 @@ var schemaYAML = typed.YAMLObject(`types:
       default: Automatic
 - name: com.github.quorate.quorate.api.v1alpha1.UpdateMode
   scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.UserLimits
+  map:
+    fields:
+    - name: requestsPerSecond
+      type:
+        scalar: numeric
+    - name: writtenBytesPerSecond
+      type:
+        namedType: io.k8s.apimachinery.pkg.api.resource.Quantity
 - name: io.k8s.api.core.v1.Affinity
   map:
     fields:

@@ -94,6 +94,58 @@ spec:
                 - message: spec.credentials is immutable, because an issued certificate
                     stays valid; create another EtcdUser
                   rule: self == oldSelf
+              limits:
+                description: |-
+                  Limits on the load that the user puts on each member. A request over a limit waits for up to
+                  one second, or fails with ResourceExhausted. Changes apply without a restart. Default: no limits.
+                properties:
+                  requestsPerSecond:
+                    description: |-
+                      Requests per second on each member; between 1 and 1000000. Lease renewals are never limited.
+                      Default: no limit.
+                    format: int32
+                    maximum: 1000000
+                    minimum: 1
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  writtenBytesPerSecond:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: |-
+                      Bytes of write requests per second on each member, such as 1Mi; between 1Ki and 1Gi. A single
+                      larger write passes, and counts against the following seconds. Default: no limit.
+                    maxLength: 20
+                    maximum: 9007199254740991
+                    minimum: 0
+                    pattern: ^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: spec.limits.writtenBytesPerSecond must be a whole number
+                        of bytes, with or without a suffix, such as 1Mi
+                      rule: string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')
+                    - message: spec.limits.writtenBytesPerSecond must be between 1Ki
+                        and 1Gi; omit it for no limit
+                      rule: '!string(self).matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')
+                        || (quantity(string(self)).compareTo(quantity(''1Ki'')) >=
+                        0 && quantity(string(self)).compareTo(quantity(''1Gi'')) <=
+                        0)'
+                type: object
+                x-kubernetes-validations:
+                - message: 'memory must be at least 16Mi: 512 means bytes, and 512m
+                    thousandths of a byte; use Mi or Gi, such as 512Mi'
+                  rule: '!(''memory'' in self) || !string(self[''memory'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                    || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
+                    q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''16Mi''))
+                    >= 0)'
+                - message: 'ephemeral-storage must be at least 1Mi: 512 means bytes,
+                    and 512m thousandths of a byte; use Mi or Gi, such as 512Mi'
+                  rule: '!(''ephemeral-storage'' in self) || !string(self[''ephemeral-storage'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
+                    || !isQuantity(string(self[''ephemeral-storage''])) || [quantity(string(self[''ephemeral-storage'']))].all(q,
+                    q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
+                    >= 0)'
               permissions:
                 description: |-
                   The keys that the user may access, by prefix. At most 32. Changes apply at once, also to

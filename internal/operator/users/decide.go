@@ -154,6 +154,9 @@ type account struct {
 	hasUser, hasRole, wrongPassword bool
 	roles                           []string
 	permissions                     []etcd.Permission
+	// hasLimitsRole and limitsPermissions describe the role for the limits in the spec, whether or not the user has it.
+	hasLimitsRole     bool
+	limitsPermissions []etcd.Permission
 }
 
 // planUser returns the changes for one EtcdUser. It creates no user without a Secret, but still updates an existing one.
@@ -173,6 +176,10 @@ func planUser(u *v1alpha1.EtcdUser, secret credentials, have account) (changes [
 		changes = append(changes, etcd.AuthChange{Op: etcd.UserAdd, User: name, Password: secret.password})
 	}
 	roles := []string{name}
+	if role := limitsRoleOf(u); role != "" {
+		changes = append(changes, planLimitsRole(role, have)...)
+		roles = []string{role, name} // A new user is limited before it has access.
+	}
 	if u.Spec.Admin {
 		roles = append(roles, etcd.Root)
 	}

@@ -52,6 +52,8 @@ type Memory struct {
 	users        map[string]*userMemory // by name in etcd
 	spotCheckAt  time.Time
 	failingSince time.Time
+	// limitsRoles has the limits role in etcd, or "", of each managed user for which this round has found it out.
+	limitsRoles map[string]string
 }
 
 type userMemory struct {
@@ -117,7 +119,7 @@ func (s *Syncer) Sync(ctx context.Context, c *v1alpha1.EtcdCluster, users []*v1a
 	ctx, cancel := context.WithTimeout(ctx, passTimeout)
 	defer cancel()
 	if m.users == nil || m.clusterID != c.Status.ClusterID {
-		*m = Memory{clusterID: c.Status.ClusterID, users: map[string]*userMemory{}}
+		*m = Memory{clusterID: c.Status.ClusterID, users: map[string]*userMemory{}, limitsRoles: map[string]string{}}
 	}
 	p := &pass{Syncer: s, cluster: c, memory: m, result: Result{Users: map[string]Outcome{}, RequeueAfter: pollInterval}}
 	switch err := p.run(ctx, users); {

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"reflect"
 	"slices"
@@ -125,6 +126,7 @@ func (p *pass) readVersion(ctx context.Context) error {
 	case version != p.memory.version:
 		p.memory.version, p.memory.spec = version, nil
 		p.memory.round++
+		clear(p.memory.limitsRoles)
 	}
 	return nil
 }
@@ -163,6 +165,10 @@ func (p *pass) syncCluster(ctx context.Context, spec clusterSpec) (err error) {
 		return err
 	}
 	if err := p.apply(ctx, changes); err != nil {
+		return err
+	}
+	maps.DeleteFunc(p.memory.limitsRoles, func(user, _ string) bool { return !spec.usernames[user] })
+	if err := p.deleteUnusedLimitsRoles(ctx); err != nil {
 		return err
 	}
 	p.memory.spec = &spec
@@ -223,6 +229,12 @@ func (p *pass) syncAccount(ctx context.Context, u *v1alpha1.EtcdUser, m *userMem
 			return err
 		}
 	}
+	limitsRole := limitsRoleOf(u)
+	if have.hasLimitsRole = slices.Contains(p.store.roles, limitsRole); have.hasLimitsRole {
+		if have.limitsPermissions, err = p.etcd.PermissionsOf(ctx, limitsRole); err != nil {
+			return err
+		}
+	}
 	if have.hasUser && input.password != "" {
 		accepted, err := p.etcd.HasPassword(ctx, name, input.password)
 		if err != nil {
@@ -231,7 +243,12 @@ func (p *pass) syncAccount(ctx context.Context, u *v1alpha1.EtcdUser, m *userMem
 		have.wrongPassword = !accepted
 	}
 	m.applied = userInput{}
+	delete(p.memory.limitsRoles, name)
 	if err := p.apply(ctx, planUser(u, input.credentials, have)); err != nil {
+		return err
+	}
+	p.memory.limitsRoles[name] = limitsRole
+	if err := p.deleteUnusedLimitsRoles(ctx); err != nil {
 		return err
 	}
 	m.applied, m.round = input, p.memory.round
@@ -252,6 +269,21 @@ func (p *pass) apply(ctx context.Context, changes []etcd.AuthChange) error {
 			return err
 		}
 		p.memory.version, p.result.Changes = p.memory.version.After(change), append(p.result.Changes, change)
+		p.store.updateNames(change)
 	}
 	return nil
+}
+
+// updateNames keeps the lists of users and roles current after a change.
+func (s *authStore) updateNames(change etcd.AuthChange) {
+	switch change.Op {
+	case etcd.UserAdd:
+		s.users = append(s.users, change.User)
+	case etcd.UserDelete:
+		s.users = slices.DeleteFunc(s.users, func(user string) bool { return user == change.User })
+	case etcd.RoleAdd:
+		s.roles = append(s.roles, change.Role)
+	case etcd.RoleDelete:
+		s.roles = slices.DeleteFunc(s.roles, func(role string) bool { return role == change.Role })
+	}
 }

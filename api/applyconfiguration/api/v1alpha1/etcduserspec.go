@@ -23,6 +23,9 @@ type EtcdUserSpecApplyConfiguration struct {
 	// Whether the user has etcd's role root: all keys, compaction, snapshots, members and users.
 	// Default: false.
 	Admin *bool `json:"admin,omitempty"`
+	// Limits on the load that the user puts on each member. A request over a limit waits for up to
+	// one second, or fails with ResourceExhausted. Changes apply without a restart. Default: no limits.
+	Limits *UserLimitsApplyConfiguration `json:"limits,omitempty"`
 }
 
 // EtcdUserSpecApplyConfiguration constructs a declarative configuration of the EtcdUserSpec type for use with
@@ -65,5 +68,13 @@ func (b *EtcdUserSpecApplyConfiguration) WithPermissions(values ...*PermissionAp
 // If called multiple times, the Admin field is set to the value of the last call.
 func (b *EtcdUserSpecApplyConfiguration) WithAdmin(value bool) *EtcdUserSpecApplyConfiguration {
 	b.Admin = &value
+	return b
+}
+
+// WithLimits sets the Limits field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Limits field is set to the value of the last call.
+func (b *EtcdUserSpecApplyConfiguration) WithLimits(value *UserLimitsApplyConfiguration) *EtcdUserSpecApplyConfiguration {
+	b.Limits = value
 	return b
 }

@@ -1,0 +1,34 @@
+apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdUser
+metadata:
+  name: user-limits-change
+spec:
+  clusterName: demo
+  admin: true
+  limits: {requestsPerSecond: 1, writtenBytesPerSecond: 1024}
+---
+apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdUser
+metadata:
+  name: user-limits-change
+spec:
+  clusterName: demo
+  admin: true
+  limits: {requestsPerSecond: 1000000, writtenBytesPerSecond: 1Gi}
+---
+apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdUser
+metadata:
+  name: user-limits-change
+spec:
+  clusterName: demo
+  admin: true
+  limits: {}
+---
+apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdUser
+metadata:
+  name: user-limits-change
+spec:
+  clusterName: demo
+  admin: true
