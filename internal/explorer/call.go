@@ -47,6 +47,7 @@ func (s *Server) newAPIHandler() http.Handler {
 		{"GET", "/watch", PermissionRead, (*call).serveWatch},
 		{"GET", "/leases", PermissionRead, (*call).serveLeases},
 		{"GET", "/users", PermissionRead, (*call).serveUsers},
+		{"GET", "/users/load", PermissionRead, (*call).serveUserLoad},
 		{"GET", "/wal", PermissionWAL, (*call).serveWAL},
 		{"GET", "/wal/members", PermissionWAL, (*call).serveWALMembers},
 		{"POST", "/preview", PermissionRead, (*call).servePreview},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // UsersLine is one line in the list of etcd's users. The first line has Auth, and the others have Users.
@@ -37,6 +38,14 @@ type AuthUser struct {
 	Roles       []string        `json:"roles,omitempty"`
 	Permissions []KeyPermission `json:"permissions,omitempty"`
 	Incomplete  bool            `json:"incomplete,omitempty"`
+	// Limits stands for the roles that carry limits, which Roles omits.
+	Limits UserLimits `json:"limits,omitzero"`
+}
+
+// UserLimits is an etcd.UserLimits.
+type UserLimits struct {
+	RequestsPerSecond     int64 `json:"requestsPerSecond,omitempty"`
+	WrittenBytesPerSecond int64 `json:"writtenBytesPerSecond,omitempty"`
 }
 
 // KeyPermission is a keyspace.Permission. If IsPrefix is true, Key is a prefix, and End is empty.
@@ -101,13 +110,15 @@ func (c *call) sendUsers(names []string) error {
 }
 
 func newAuthUser(name string, user keyspace.User) *AuthUser {
-	result := &AuthUser{Name: encodeName(name), Admin: user.Admin, Incomplete: user.Incomplete}
+	result := &AuthUser{Name: encodeName(name), Admin: user.Admin, Incomplete: user.Incomplete, Limits: UserLimits(etcd.LimitsOf(user.Roles))}
 	if v1alpha1.IsManagedUsername(name) { // The name needs no access to Kubernetes, and is also in a snapshot.
 		const uidLength = 36
 		result.EtcdUser = name[len("quorate-") : len(name)-uidLength-1]
 	}
 	for _, role := range user.Roles {
-		result.Roles = append(result.Roles, encodeName(role))
+		if !etcd.IsLimitsRole(role) {
+			result.Roles = append(result.Roles, encodeName(role))
+		}
 	}
 	for _, p := range user.Permissions {
 		prefix, isPrefix := p.Prefix()

@@ -84,6 +84,7 @@ func TestExplorerShared(t *testing.T) {
 		{"reader", "GET", targetPath + "/cluster", nil, 200, "you need the verb list on etcdbackups"},
 		{"editor", "GET", targetPath + "/cluster", nil, 200, `{"backups":[],"backupCount":0}`},
 		{"unauthorized", "GET", targetPath + "/users", nil, 403, "etcdclusters/keys"},
+		{"unauthorized", "GET", targetPath + "/users/load", nil, 403, "etcdclusters/keys"},
 		{"reader", "GET", targetPath + "/users", nil, 200, `"enabled":false`},
 		{"reader", "POST", targetPath + "/value", createRequest, 403, "verb update"},
 		{"editor", "POST", targetPath + "/value", createRequest, 200, "revision"},

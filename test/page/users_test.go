@@ -44,6 +44,7 @@ func TestUsersScreen(t *testing.T) {
 
 	b := openUsers("root")
 	b.WaitForText("Authentication is on", "orders EtcdUser", "prefix /orders/", `<b>legacy\u{202e}`, "from a, before c", "key lock", "root current user", "None")
+	b.WaitForText("No member reports the load")
 	b.checkScreen("users")
 
 	b = openUsers("reader")

@@ -96,6 +96,7 @@ func (a *assessment) assessMember(r Report) Member {
 	m := Member{
 		ID: r.ID, Name: r.Endpoint, Learner: r.Learner, State: Healthy, Version: r.Version, Term: r.Term, Lag: &lag,
 		Size: r.Size, InUse: r.InUse, Quota: max(0, cmp.Or(r.Quota, r.Metrics.Quota)), Fsync: r.Metrics.Fsync, Commit: r.Metrics.Commit,
+		Users: r.Metrics.Users,
 	}
 	switch {
 	case r.Leader == 0 || r.Leader != a.Leader:

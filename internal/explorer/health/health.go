@@ -107,4 +107,6 @@ type Member struct {
 	Quota  int64  `json:"quota,omitempty"`
 	Fsync  Timing `json:"fsync,omitzero"`
 	Commit Timing `json:"commit,omitzero"`
+	// Users is omitted from JSON, because the overview keeps many samples.
+	Users map[string]UserLoad `json:"-"`
 }

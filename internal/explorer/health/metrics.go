@@ -19,6 +19,8 @@ type Metrics struct {
 	Quota int64
 	// ActivePeers is true for the members to which this member has a Raft connection.
 	ActivePeers map[etcd.MemberID]bool
+	// Users is the load by user name. Only Quorate's members report it.
+	Users map[string]UserLoad
 }
 
 // Timing is the number and the total duration of an operation since the member started.
@@ -40,6 +42,9 @@ func ParseMetrics(text io.Reader) Metrics {
 	limited := &io.LimitedReader{R: text, N: maxMetricsBytes}
 	lines := bufio.NewScanner(limited)
 	for lines.Scan() {
+		if bytes.HasPrefix(lines.Bytes(), []byte(userMetricPrefix)) {
+			m.addUserSample(lines.Bytes())
+		}
 		if !bytes.HasPrefix(lines.Bytes(), []byte("etcd_")) {
 			continue
 		}

@@ -18,7 +18,7 @@ type Metric = {
   isKnown?: (sample: Sample) => boolean;
 };
 
-const formatNumber = (value: number) => value.toLocaleString('en', { maximumSignificantDigits: 3 });
+export const formatNumber = (value: number) => value.toLocaleString('en', { maximumSignificantDigits: 3 });
 export const formatTime = (time: string | number) => new Date(time).toLocaleTimeString('en-GB');
 const powersOfTwo = Array.from({ length: 44 }, (_, exponent) => 2 ** exponent);
 

@@ -6,6 +6,7 @@ import { formatKey, fromBase64, fromText, type Key, parentFolder, parseKey, toBa
 import { addSample, emptyRecording, type Health, maxSamples, meanMilliseconds, writeRate } from './samples';
 import { mergeThreeWay } from './text';
 import { Tree } from './tree';
+import { sumLoad } from './userload';
 
 const randomInt = (limit: number) => Math.floor(Math.random() * limit);
 const randomItem = <T>(items: T[]) => items[randomInt(items.length)];
@@ -17,6 +18,23 @@ function assertEqual(description: string, got: unknown, want: unknown) {
 }
 
 testFolders(assertEqual);
+
+// A restart gives no negative rate, and a member that returns does not add its whole counter.
+{
+  const sampleAt = (second: number, counts: Record<string, number>) => ({
+    time: new Date(second * 1000).toISOString(),
+    members: Object.entries(counts).map(([name, count]) => ({
+      name,
+      users: count ? { app: { requests: count, writtenBytes: 10 * count, watches: 1, refusals: 2 } } : undefined,
+    })),
+  });
+  const { users, missing } = sumLoad([
+    sampleAt(0, { steady: 100, restarted: 500, stopped: 7, returned: 0 }),
+    sampleAt(2, { steady: 120, restarted: 4, stopped: 0, returned: 9000 }),
+  ]);
+  assertEqual('the load', users.get('app'), { requests: 12, writtenBytes: 120, watches: 2, refusals: 4 });
+  assertEqual('the missing members', missing, ['stopped', 'returned']);
+}
 
 // A long recording stays bounded, and keeps its start, its rates and its elections. A restore is not a burst of writes.
 {

@@ -1,13 +1,17 @@
-// The screen that lists etcd's users and their permissions. Its types are those of etcd_users.go.
+// The screen that lists etcd's users with their permissions, limits and load. Its types are those of etcd_users.go.
 
 import { useEffect, useState } from 'preact/hooks';
 import { type ApiError, streamLines, type Target, targetPath, toApiError } from './api';
-import { ErrorPanel, formatCount, Loading } from './components';
+import { formatNumber } from './charts';
+import { ErrorPanel, formatCount, formatSize, Loading } from './components';
 import { formatKey, fromBase64, parentFolder } from './keys';
+import { poll } from './monitor';
 import { href } from './route';
+import { type LoadSample, noLoad, sumLoad, type UserLoad } from './userload';
 
 type AuthState = { enabled: boolean; onlySelf?: boolean; more?: number };
 type KeyPermission = { key: string; end?: string; isPrefix?: boolean; read?: boolean; write?: boolean };
+type UserLimits = { requestsPerSecond?: number; writtenBytesPerSecond?: number };
 type AuthUser = {
   name: string;
   etcdUser?: string;
@@ -16,7 +20,10 @@ type AuthUser = {
   roles?: string[];
   permissions?: KeyPermission[];
   incomplete?: boolean;
+  limits?: UserLimits;
 };
+// An unlisted row is a name that causes load, but is not in the list of users.
+type Row = AuthUser & { isUnlisted?: boolean };
 type UsersLine = { auth?: AuthState; users?: AuthUser[]; error?: never };
 type Listing = { auth?: AuthState; users: AuthUser[]; isDone?: boolean; failure?: ApiError };
 
@@ -40,9 +47,67 @@ function useUsers(target: string, reloadCount: number) {
   return listing;
 }
 
+const loadPauseMs = 2000;
+const rateWindowMs = 10_000;
+
+const loadColumns: { field: keyof UserLoad; title: string; format: (value: number) => string }[] = [
+  { field: 'requests', title: 'Requests', format: (value) => `${formatNumber(value)}/s` },
+  { field: 'writtenBytes', title: 'Written', format: (value) => `${formatSize(value)}/s` },
+  { field: 'watches', title: 'Watches', format: (value) => value.toLocaleString('en') },
+  { field: 'refusals', title: 'Refusals', format: (value) => value.toLocaleString('en') },
+];
+
+function useLoad(target: Target) {
+  const [{ samples, failure }, setState] = useState<{ samples: LoadSample[]; failure?: ApiError }>({ samples: [] });
+  useEffect(() => {
+    setState({ samples: [] });
+    if (target.snapshot) return;
+    return poll<LoadSample>(targetPath(target.id, 'users/load'), loadPauseMs, (sample, failure) =>
+      setState(({ samples }) => {
+        if (!sample) return { samples: [], failure };
+        const recent = samples.filter(({ time }) => Date.parse(sample.time) - Date.parse(time) <= rateWindowMs);
+        return { samples: [...(recent.length ? recent : samples.slice(-1)), sample] };
+      }),
+    );
+  }, [target.id]);
+  const isReported = samples.at(-1)?.members.some((member) => member.users);
+  return { ...sumLoad(samples), isReported, failure };
+}
+
+function LoadNote({ load }: { load: ReturnType<typeof useLoad> }) {
+  if (load.failure) return <p class="note">The load cannot be read. {load.failure.message}</p>;
+  if (load.isReported === false)
+    return <p class="quiet">No member reports the load of each user. That needs the metrics of an EtcdCluster.</p>;
+  if (!load.users.size) return null;
+  return (
+    <>
+      <p class="quiet">The load is the sum over the members. Refusals count since each member started.</p>
+      {load.missing.length > 0 && (
+        <p class="note">The load is incomplete: there are no figures from {load.missing.join(', ')}.</p>
+      )}
+    </>
+  );
+}
+
+function describeLimits({ requestsPerSecond: requests, writtenBytesPerSecond: bytes }: UserLimits) {
+  const limits = [requests && formatCount(requests, 'request'), bytes && `${formatSize(bytes)} of writes`];
+  return `${limits.filter(Boolean).join(' and ')} per second on each member`;
+}
+
 export function UsersScreen({ target }: { target: Target }) {
   const [reloadCount, setReloadCount] = useState(0);
   const { auth, users, isDone, failure } = useUsers(target.id, reloadCount);
+  const load = useLoad(target);
+  const [sortField, setSortField] = useState<keyof UserLoad>();
+  const findLoad = ({ name }: Row) => load.users.get(name) ?? noLoad;
+  const rows: Row[] = [...users];
+  if (isDone && !auth?.onlySelf) {
+    const listed = new Set(users.map(({ name }) => name));
+    for (const [name, { requests, watches }] of load.users)
+      if (!listed.has(name) && (requests || watches)) rows.push({ name, isUnlisted: true });
+  }
+  if (sortField) rows.sort((a, b) => findLoad(b)[sortField] - findLoad(a)[sortField]);
+  const columns = load.isReported ? loadColumns : [];
   return (
     <section class="pane wide users" aria-label="Users">
       <div class="bar">
@@ -59,33 +124,51 @@ export function UsersScreen({ target }: { target: Target }) {
       {auth?.onlySelf && <p class="note">Only the current user is shown. etcd lists the others only for an admin.</p>}
       {auth?.more && <p class="note">The list omits {formatCount(auth.more, 'user')}. Use etcdctl user list.</p>}
       {failure && <ErrorPanel failure={failure} />}
-      {users.length > 0 && (
+      {rows.length > 0 && <LoadNote load={load} />}
+      {rows.length > 0 && (
         <div class="scroll" tabIndex={0} role="region" aria-label="Table of users">
           <table>
             <thead>
               <tr>
                 <th>User</th>
                 <th>Permissions</th>
+                {columns.map(({ field, title }) => (
+                  <th key={field} class="number" aria-sort={field === sortField ? 'descending' : undefined}>
+                    <button
+                      title="Sort by this column"
+                      onClick={() => setSortField(field === sortField ? undefined : field)}
+                    >
+                      {title}
+                    </button>
+                  </th>
+                ))}
               </tr>
             </thead>
             <tbody>
-              {users.map((user) => (
-                <UserRow key={user.name} target={target.id} user={user} />
+              {rows.map((user) => (
+                <tr key={user.name}>
+                  <UserCells target={target.id} user={user} />
+                  {columns.map(({ field, title, format }) => (
+                    <td key={field} class="number" data-title={title}>
+                      {load.users.size ? format(findLoad(user)[field]) : '…'}
+                    </td>
+                  ))}
+                </tr>
               ))}
             </tbody>
           </table>
         </div>
       )}
       {!isDone && !failure && <Loading subject="the users" />}
-      {isDone && !users.length && <p class="state">There are no users.</p>}
+      {isDone && !rows.length && <p class="state">There are no users.</p>}
     </section>
   );
 }
 
-function UserRow({ target, user }: { target: string; user: AuthUser }) {
+function UserCells({ target, user }: { target: string; user: Row }) {
   const { name, etcdUser, roles = [], permissions = [] } = user;
   return (
-    <tr>
+    <>
       <th>
         <bdi>{etcdUser ?? formatName(name)}</bdi> {etcdUser && <span class="badge">EtcdUser</span>}{' '}
         {user.self && <span class="badge">current user</span>}
@@ -106,10 +189,17 @@ function UserRow({ target, user }: { target: string; user: AuthUser }) {
             </li>
           ))}
           {user.incomplete && <li>The list is incomplete. Use etcdctl user get --detail.</li>}
-          {!user.admin && !user.incomplete && !permissions.length && <li>None</li>}
+          {!user.admin && !user.incomplete && !permissions.length && (
+            <li>{user.isUnlisted ? 'Not in the list of users' : 'None'}</li>
+          )}
+          {user.limits && (
+            <li>
+              <span class="access">Limit</span> <span>{describeLimits(user.limits)}</span>
+            </li>
+          )}
         </ul>
       </td>
-    </tr>
+    </>
   );
 }
 
