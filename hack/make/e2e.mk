@@ -222,8 +222,8 @@ fleet-programs: kubernetes-programs $(images_dir)/bin/operator
 
 bench: $(if $(findstring fleet,$(or $(BENCH_ONLY),fleet)),fleet-programs)
 
-# The benchmarks of the explorer, the gateway and the fleet run their servers on the host, and need no images.
-ifeq ($(filter $(BENCH_ONLY),explorer gateway fleet),)
+# The benchmarks of the explorer, the gateway, the neighbour and the fleet run their servers on the host, and need no images.
+ifeq ($(filter $(BENCH_ONLY),explorer gateway neighbour fleet),)
 .PHONY: bench
 bench: bench-load
 endif

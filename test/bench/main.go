@@ -27,8 +27,9 @@ type options struct {
 const explorerMeasurement = "explorer"
 
 func main() {
-	if len(os.Args) == 3 && os.Args[1] == serveExplorerCommand {
-		if err := serveExplorer(context.Background(), os.Args[2]); err != nil {
+	commands := map[string]func(ctx context.Context, endpoint string) error{serveExplorerCommand: serveExplorer, floodCommand: runFlood}
+	if len(os.Args) == 3 && commands[os.Args[1]] != nil {
+		if err := commands[os.Args[1]](context.Background(), os.Args[2]); err != nil {
 			fmt.Fprintln(os.Stderr, "bench:", err)
 			os.Exit(1)
 		}
@@ -49,7 +50,7 @@ func main() {
 	flag.StringVar(&o.etcdctl, "etcdctl", "bin/bench-etcdctl", "the binary of plain etcdctl")
 	flag.IntVar(&o.explorerKeys, "keys", 1_000_000, "keys that the explorer reads, from 10000 to 1000000; the figures are meant for a million")
 	flag.IntVar(&o.runs, "runs", 5, "measured cluster creations of each kind, after one warm-up")
-	flag.IntVar(&o.rounds, "rounds", 3, "times that the size goes from 1 to 5 and back, members are replaced, a backup is made, and keys are scanned")
+	flag.IntVar(&o.rounds, "rounds", 3, "times that the size goes from 1 to 5 and back, members are replaced, a backup is made, keys are scanned, and a user floods")
 	flag.IntVar(&o.databaseMiB, "database", 1024, "size of the database that is backed up or opened, in MiB, at most 2048; the figures are meant for 1024")
 	flag.DurationVar(&o.idleDuration, "rest", 2*time.Minute, "how long writes are counted in steady state")
 	flag.StringVar(&onlyFlag, "only", "", "comma-separated: what to measure (puts, rest and memory need create); empty: everything")
@@ -78,7 +79,8 @@ func (b *bench) measurements() []measurement {
 		{"create", b.measureCreate}, {"puts", b.measurePuts}, {"rest", b.measureIdleWrites}, {"memory", b.measureMemory}, {"install", b.measureInstall},
 		{"scale", b.measureScale}, {"replace", b.measureReplace}, {"rollout", b.measureRollout}, {"backup", b.measureBackup}, {"users", b.measureUsers},
 		{"simulator", b.measureSimulator}, {"crashsweep", b.measureSweep}, {"forcedelete", b.measureForceDelete},
-		{gatewayMeasurement, b.measureGateway}, {explorerMeasurement, b.measureExplorer}, {fleetMeasurement, b.options.fleet.measure},
+		{gatewayMeasurement, b.measureGateway}, {neighbourMeasurement, b.measureNeighbour},
+		{explorerMeasurement, b.measureExplorer}, {fleetMeasurement, b.options.fleet.measure},
 	}
 }
 
@@ -91,6 +93,8 @@ func run(ctx context.Context, o options) error {
 		return o.fleet.measure(ctx)
 	case gatewayMeasurement:
 		return (&bench{}).measureGateway(ctx)
+	case neighbourMeasurement:
+		return (&bench{options: o}).measureNeighbour(ctx)
 	}
 	b, err := newBench(o)
 	if err != nil {
