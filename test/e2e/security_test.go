@@ -145,16 +145,22 @@ func TestTLSDisabled(t *testing.T) {
 // checkProbe returns an error unless the path on a member's plaintext probe port responds with 200.
 func checkProbe(ns *namespace, pod, path string) error {
 	ns.t.Helper()
+	return errorOf(readProbe(ns, pod, path))
+}
+
+// readProbe is checkProbe that also returns the response's body.
+func readProbe(ns *namespace, pod, path string) (string, error) {
+	ns.t.Helper()
 	client := &http.Client{Timeout: callTimeout}
 	defer client.CloseIdleConnections()
 	resp, err := client.Get("http://" + ns.portForward(pod, probePort) + path)
 	if err != nil {
-		return err
+		return "", err
 	}
 	defer resp.Body.Close()
 	body, err := io.ReadAll(resp.Body)
 	if resp.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s of %s answers %d: %s", path, pod, resp.StatusCode, body)
+		return "", fmt.Errorf("%s of %s answers %d: %s", path, pod, resp.StatusCode, body)
 	}
-	return errors.Join(err)
+	return string(body), err
 }
