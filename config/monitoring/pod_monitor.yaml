@@ -1,4 +1,4 @@
-# The members' own metrics, which are etcd's.
+# The members' metrics: etcd's own, and the load of each user.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:

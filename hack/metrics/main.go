@@ -1,10 +1,9 @@
-// Command metrics writes docs/metrics.md from the code that declares the metrics: the operator's, and etcd's, which members serve.
+// Command metrics writes docs/metrics.md from the code that declares the metrics: the operator's, the members' and etcd's.
 //
 //	metrics [-out FILE]
 package main
 
 import (
-	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/controllers"
 	"github.com/quorate/quorate/hack/metrics/recorder"
+	_ "github.com/quorate/quorate/internal/member/filter" // registers the members' metrics
 )
 
 const operatorSection = "<!-- Written by `make generate`. Change the code that declares the metrics. -->\n" + `# Metrics
@@ -39,7 +39,18 @@ The operator also serves the [metrics of controller-runtime](https://book.kubebu
 const membersSection = `
 ## Members
 
-Each member serves etcd's own metrics over HTTP on port 2381, at ` + "`/metrics`" + `, without authentication.
+Each member serves its metrics over HTTP on port 2381, at ` + "`/metrics`" + `, without authentication.
+They include the standard metrics of a Go process, such as ` + "`process_resident_memory_bytes`" + `.
+
+The label ` + "`user`" + ` is the [user's name in etcd](users.md#see-the-load-of-each-user), or the certificate's common name while authentication is off.
+It is ` + "`(anonymous)`" + ` for a client without a user, and ` + "`(other)`" + ` once a member has seen 600 names.
+
+`
+
+const etcdSection = `
+## etcd
+
+Members serve etcd's own metrics at the same address.
 The table lists the metrics of etcd %s. Earlier minor versions lack some of them.
 It omits the debugging metrics (` + "`etcd_debugging_...`" + `), because etcd may change them in any release.
 
@@ -59,22 +70,28 @@ func run(out string) error {
 	if err != nil {
 		return err
 	}
-	etcdMetrics, err := describeMetrics(slices.DeleteFunc(recorder.Collectors, isExcluded))
-	if err != nil {
-		return err
+	page := operatorSection + renderTable(operatorMetrics)
+	for _, section := range []struct{ prefix, text string }{{"quorate_member_", membersSection}, {"etcd_", fmt.Sprintf(etcdSection, version.Version)}} {
+		metrics, err := describeMetrics(selectCollectors(section.prefix))
+		if err != nil {
+			return err
+		}
+		if len(metrics) == 0 {
+			return fmt.Errorf("hack/metrics/recorder has seen no metric with the prefix %s", section.prefix)
+		}
+		page += section.text + renderTable(metrics)
 	}
-	if len(etcdMetrics) == 0 {
-		return errors.New("etcd has registered no metrics where hack/metrics/recorder sees it")
-	}
-	return os.WriteFile(out, []byte(operatorSection+renderTable(operatorMetrics)+fmt.Sprintf(membersSection, version.Version)+renderTable(etcdMetrics)), 0o644)
+	return os.WriteFile(out, []byte(page), 0o644)
 }
 
-// isExcluded reports whether a collector is not one of etcd's stable metrics.
-func isExcluded(c prometheus.Collector) bool {
-	descriptions := make(chan *prometheus.Desc, 100)
-	c.Describe(descriptions)
-	m, err := parseDesc(<-descriptions)
-	return err == nil && (!strings.HasPrefix(m.name, "etcd_") || strings.HasPrefix(m.name, "etcd_debugging_"))
+// selectCollectors returns the registered collectors of the stable metrics with a prefix.
+func selectCollectors(prefix string) []prometheus.Collector {
+	return slices.DeleteFunc(slices.Clone(recorder.Collectors), func(c prometheus.Collector) bool {
+		descriptions := make(chan *prometheus.Desc, 100)
+		c.Describe(descriptions)
+		m, err := parseDesc(<-descriptions)
+		return err == nil && (!strings.HasPrefix(m.name, prefix) || strings.HasPrefix(m.name, "etcd_debugging_"))
+	})
 }
 
 func renderTable(metrics []metric) string {
