@@ -47,7 +47,7 @@ func constrainByteResources(s schema) {
 	const rule = `!('%[1]s' in self) || !%[2]s.matches('^[0-9.]+[kmnuKMG]?i?$') || !isQuantity(%[2]s) || ` +
 		`[quantity(%[2]s)].all(q, q.compareTo(quantity('0')) == 0 || q.compareTo(quantity('%[3]s')) >= 0)`
 	for _, r := range byteResourceMinimums {
-		if list, ok := lookupPath(s, "properties", r.list).(schema); ok {
+		if list, ok := lookupPath(s, "properties", r.list).(schema); ok && list["additionalProperties"] != nil { // A ResourceList is a map.
 			addRule(list, schema{
 				"rule":    fmt.Sprintf(rule, r.name, fmt.Sprintf("string(self['%s'])", r.name), r.minimum),
 				"message": fmt.Sprintf("%s must be at least %s: 512 means bytes, and 512m thousandths of a byte; use Mi or Gi, such as 512Mi", r.name, r.minimum),

@@ -133,19 +133,6 @@ spec:
                         0 && quantity(string(self)).compareTo(quantity(''1Gi'')) <=
                         0)'
                 type: object
-                x-kubernetes-validations:
-                - message: 'memory must be at least 16Mi: 512 means bytes, and 512m
-                    thousandths of a byte; use Mi or Gi, such as 512Mi'
-                  rule: '!(''memory'' in self) || !string(self[''memory'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
-                    || !isQuantity(string(self[''memory''])) || [quantity(string(self[''memory'']))].all(q,
-                    q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''16Mi''))
-                    >= 0)'
-                - message: 'ephemeral-storage must be at least 1Mi: 512 means bytes,
-                    and 512m thousandths of a byte; use Mi or Gi, such as 512Mi'
-                  rule: '!(''ephemeral-storage'' in self) || !string(self[''ephemeral-storage'']).matches(''^[0-9.]+[kmnuKMG]?i?$'')
-                    || !isQuantity(string(self[''ephemeral-storage''])) || [quantity(string(self[''ephemeral-storage'']))].all(q,
-                    q.compareTo(quantity(''0'')) == 0 || q.compareTo(quantity(''1Mi''))
-                    >= 0)'
               permissions:
                 description: |-
                   The keys that the user may access, by prefix. At most 32. Changes apply at once, also to
