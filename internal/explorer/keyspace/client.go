@@ -65,6 +65,8 @@ type member struct {
 	noStreaming atomic.Bool
 	// lastID is the member ID in the last response to Health. It identifies the member while it is down.
 	lastID atomic.Uint64
+	// metricsLogin is nil until the member refuses to serve its metrics without a token.
+	metricsLogin atomic.Pointer[login]
 }
 
 // requestTimeout limits each request to etcd.

@@ -1,6 +1,7 @@
 package keyspace
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -20,8 +21,8 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
-// Health queries all endpoints, and fails only if none answers. No request goes through Raft, so Health works without
-// quorum and adds nothing to the log. It never connects to a URL from the member list, which is untrusted.
+// Health queries all endpoints, and fails only if none answers. Only a login goes through Raft, so Health works without
+// quorum and may be polled. It never connects to a URL from the member list, which is untrusted.
 func (c *Client) Health(ctx context.Context) (health.Cluster, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
@@ -33,7 +34,7 @@ func (c *Client) Health(ctx context.Context) (health.Cluster, error) {
 			switch *r, errs[i] = m.readStatus(ctx); {
 			case errs[i] == nil:
 				wg.Go(func() { r.Membership = m.listMembers(ctx) })
-				r.Metrics = c.scrapeMetrics(ctx, m.endpoint)
+				r.Metrics = c.scrapeMetrics(ctx, m)
 			case errors.Is(errs[i], context.DeadlineExceeded):
 				r.Error = "The request timed out."
 			default:
@@ -106,16 +107,44 @@ func newMetricsTransport(target Target) *http.Transport {
 	}
 }
 
-// scrapeMetrics returns zero if the endpoint serves no metrics, as with etcd's --listen-client-http-urls.
-func (c *Client) scrapeMetrics(ctx context.Context, endpoint string) health.Metrics {
+// login is the result of an attempt to get a token. clientv3 does not expose the token that it uses itself.
+type login struct {
+	token       string
+	attemptedAt time.Time
+}
+
+// minLoginInterval limits the password checks that a member makes for its metrics.
+const minLoginInterval = 10 * time.Second
+
+// scrapeMetrics returns zero if the member serves no metrics, as with etcd's --listen-client-http-urls. Quorate's members
+// serve them only to users, so a client with a password logs in when it is refused.
+func (c *Client) scrapeMetrics(ctx context.Context, m *member) health.Metrics {
+	last := cmp.Or(m.metricsLogin.Load(), &login{})
+	metrics, isRefused := c.requestMetrics(ctx, m.endpoint, last.token)
+	if !isRefused || m.Username == "" || time.Since(last.attemptedAt) < minLoginInterval {
+		return metrics
+	}
+	next := &login{attemptedAt: time.Now()}
+	if response, err := m.Authenticate(ctx, m.Username, m.Password); err == nil {
+		next.token = response.Token
+		metrics, _ = c.requestMetrics(ctx, m.endpoint, next.token)
+	}
+	m.metricsLogin.Store(next)
+	return metrics
+}
+
+func (c *Client) requestMetrics(ctx context.Context, endpoint, token string) (metrics health.Metrics, isRefused bool) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, strings.TrimSuffix(endpoint, "/")+"/metrics", nil)
 	if err != nil {
-		return health.Metrics{}
+		return health.Metrics{}, false
+	}
+	if token != "" {
+		request.Header.Set("Authorization", token)
 	}
 	response, err := c.metricsTransport.RoundTrip(request)
 	if err != nil {
-		return health.Metrics{}
+		return health.Metrics{}, false
 	}
 	defer func() { _ = response.Body.Close() }()
-	return health.ParseMetrics(response.Body)
+	return health.ParseMetrics(response.Body), response.StatusCode == http.StatusUnauthorized || response.StatusCode == http.StatusForbidden
 }

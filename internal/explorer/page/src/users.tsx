@@ -74,19 +74,10 @@ function useLoad(target: Target) {
   return { ...sumLoad(samples), isReported, failure };
 }
 
-function LoadNote({ load }: { load: ReturnType<typeof useLoad> }) {
+function LoadWarning({ load }: { load: ReturnType<typeof useLoad> }) {
   if (load.failure) return <p class="note">The load cannot be read. {load.failure.message}</p>;
-  if (load.isReported === false)
-    return <p class="quiet">No member reports the load of each user. That needs the metrics of an EtcdCluster.</p>;
-  if (!load.users.size) return null;
-  return (
-    <>
-      <p class="quiet">The load is the sum over the members. Refusals count since each member started.</p>
-      {load.missing.length > 0 && (
-        <p class="note">The load is incomplete: there are no figures from {load.missing.join(', ')}.</p>
-      )}
-    </>
-  );
+  if (!load.users.size || !load.missing.length) return null;
+  return <p class="note">The load is incomplete: there are no figures from {load.missing.join(', ')}.</p>;
 }
 
 function describeLimits({ requestsPerSecond: requests, writtenBytesPerSecond: bytes }: UserLimits) {
@@ -124,7 +115,7 @@ export function UsersScreen({ target }: { target: Target }) {
       {auth?.onlySelf && <p class="note">Only the current user is shown. etcd lists the others only for an admin.</p>}
       {auth?.more && <p class="note">The list omits {formatCount(auth.more, 'user')}. Use etcdctl user list.</p>}
       {failure && <ErrorPanel failure={failure} />}
-      {rows.length > 0 && <LoadNote load={load} />}
+      {rows.length > 0 && <LoadWarning load={load} />}
       {rows.length > 0 && (
         <div class="scroll" tabIndex={0} role="region" aria-label="Table of users">
           <table>
@@ -158,6 +149,13 @@ export function UsersScreen({ target }: { target: Target }) {
             </tbody>
           </table>
         </div>
+      )}
+      {rows.length > 0 && load.isReported !== undefined && (
+        <p class="quiet">
+          {load.isReported
+            ? 'The load is the sum over the members. Refusals count since each member started.'
+            : 'No member reports the load of each user. That needs the metrics of an EtcdCluster.'}
+        </p>
       )}
       {!isDone && !failure && <Loading subject="the users" />}
       {isDone && !rows.length && <p class="state">There are no users.</p>}
