@@ -116,6 +116,9 @@ type login struct {
 // minLoginInterval limits the password checks that a member makes for its metrics.
 const minLoginInterval = 10 * time.Second
 
+// loginStatuses are the responses to a missing token, to an expired one, and to the certificate of an unknown user.
+var loginStatuses = []int{http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden}
+
 // scrapeMetrics returns zero if the member serves no metrics, as with etcd's --listen-client-http-urls. Quorate's members
 // serve them only to users, so a client with a password logs in when it is refused.
 func (c *Client) scrapeMetrics(ctx context.Context, m *member) health.Metrics {
@@ -146,5 +149,5 @@ func (c *Client) requestMetrics(ctx context.Context, endpoint, token string) (me
 		return health.Metrics{}, false
 	}
 	defer func() { _ = response.Body.Close() }()
-	return health.ParseMetrics(response.Body), response.StatusCode == http.StatusUnauthorized || response.StatusCode == http.StatusForbidden
+	return health.ParseMetrics(response.Body), slices.Contains(loginStatuses, response.StatusCode)
 }
