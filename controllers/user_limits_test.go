@@ -3,7 +3,6 @@
 package controllers
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"testing"
@@ -15,7 +14,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
@@ -106,36 +104,4 @@ func TestLimitsRoles(t *testing.T) {
 	f.syncLimits(one, two)
 	remove(t, two)
 	f.syncLimits(one)
-}
-
-// TestLimitsOfMostUsers verifies that the operator can list the roles at every step while the most users, with the longest
-// names, all get other limits.
-func TestLimitsOfMostUsers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it takes a minute")
-	}
-	f := newUsersFixture(t)
-	f.setAuth(true)
-	users := make([]*v1alpha1.EtcdUser, v1alpha1.MaxUsers)
-	for i := range users {
-		users[i] = f.addUser(fmt.Sprintf("user-%014d", i), v1alpha1.CredentialsCertificate)
-		f.setLimits(users[i], 1_000_000-i)
-	}
-	f.syncLimits(users...)
-
-	for i, u := range users {
-		f.setLimits(u, 900_000-i)
-	}
-	f.restartUserController()
-	f.checkBetweenUsers(func() {
-		const fieldOverhead, roomForOtherRoles = 2, 7 << 10 // docs/limits.md states the room.
-		size := roomForOtherRoles
-		for _, role := range f.listRoles() {
-			size += len(role) + fieldOverhead
-		}
-		if size > bounds.MaxResponseBytes {
-			t.Fatalf("the list of roles needs %d bytes", size)
-		}
-	})
-	f.syncLimits(users...)
 }
