@@ -95,7 +95,9 @@ func measureFloodRatio(ctx context.Context, endpoint string, rounds int) (float6
 }
 
 func connectAs(endpoint, user string) (*clientv3.Client, error) {
-	return clientv3.New(clientv3.Config{Endpoints: []string{endpoint}, Username: user, Password: neighbourPassword, DialTimeout: waitTimeout, Logger: zap.NewNop()})
+	return clientv3.New(clientv3.Config{
+		Endpoints: []string{endpoint}, Username: user, Password: neighbourPassword, DialTimeout: waitTimeout, Logger: zap.NewNop(),
+	})
 }
 
 // createNeighbours creates the users and roles as the operator would, and turns authentication on.
