@@ -94,6 +94,45 @@ spec:
                 - message: spec.credentials is immutable, because an issued certificate
                     stays valid; create another EtcdUser
                   rule: self == oldSelf
+              limits:
+                description: |-
+                  Limits on the load that the user puts on each member. A request over a limit waits for up to
+                  one second, or fails with ResourceExhausted. Changes apply without a restart. Default: no limits.
+                properties:
+                  requestsPerSecond:
+                    description: |-
+                      Requests per second on each member; between 1 and 1000000. Lease renewals are never limited.
+                      Default: no limit.
+                    format: int32
+                    maximum: 1000000
+                    minimum: 1
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  writtenBytesPerSecond:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: |-
+                      Bytes of write requests per second on each member, such as 1Mi; between 1Ki and 1Gi. A single
+                      larger write passes, and counts against the following seconds. Default: no limit.
+                    maxLength: 20
+                    maximum: 9007199254740991
+                    minimum: 0
+                    pattern: ^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: spec.limits.writtenBytesPerSecond must be a whole number
+                        of bytes, with or without a suffix, such as 1Mi
+                      rule: string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')
+                    - message: spec.limits.writtenBytesPerSecond must be between 1Ki
+                        and 1Gi; omit it for no limit
+                      rule: '!string(self).matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')
+                        || (quantity(string(self)).compareTo(quantity(''1Ki'')) >=
+                        0 && quantity(string(self)).compareTo(quantity(''1Gi'')) <=
+                        0)'
+                type: object
               permissions:
                 description: |-
                   The keys that the user may access, by prefix. At most 32. Changes apply at once, also to
