@@ -66,4 +66,16 @@ type AuthStatus struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	CAHash string `json:"caHash,omitempty"`
+
+	// The first ten users that have the role root, other than root, NAME-client and those of
+	// EtcdUsers. Long names are shortened. Empty while authentication is off.
+	// +kubebuilder:validation:MaxItems=10
+	// +kubebuilder:validation:items:MaxLength=64
+	// +listType=atomic
+	// +optional
+	UnmanagedRootUsers []string `json:"unmanagedRootUsers,omitempty"`
+
+	// The number of unmanaged users with the role root, including those that are not listed.
+	// +optional
+	UnmanagedRootUserCount int32 `json:"unmanagedRootUserCount,omitempty"`
 }

@@ -64,6 +64,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: revision
       type:
         scalar: numeric
+    - name: unmanagedRootUserCount
+      type:
+        scalar: numeric
+    - name: unmanagedRootUsers
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
 - name: com.github.quorate.quorate.api.v1alpha1.AuthToken
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.AutoCompaction

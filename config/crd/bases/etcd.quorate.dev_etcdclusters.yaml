@@ -3794,6 +3794,26 @@ spec:
                     x-kubernetes-validations:
                     - message: must be an integer
                       rule: type(self) == int
+                  unmanagedRootUserCount:
+                    description: The number of unmanaged users with the role root,
+                      including those that are not listed.
+                    format: int32
+                    maximum: 2147483647
+                    minimum: -2147483647
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  unmanagedRootUsers:
+                    description: |-
+                      The first ten users that have the role root, other than root, NAME-client and those of
+                      EtcdUsers. Long names are shortened. Empty while authentication is off.
+                    items:
+                      maxLength: 64
+                      type: string
+                    maxItems: 10
+                    type: array
+                    x-kubernetes-list-type: atomic
                 type: object
               bootstrap:
                 description: 'How the cluster was bootstrapped: with which token,

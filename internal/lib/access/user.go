@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -28,6 +29,15 @@ type Credentials struct {
 // certificate is also the operator's, and keeps its access.
 func IsSharedClientDenied(c *v1alpha1.EtcdCluster) bool {
 	return c.Spec.Auth.IsEnabled() && !c.Spec.Auth.HasSharedClient() && c.Spec.TLS.SecretRefs == nil
+}
+
+// DescribeUnmanagedRootUsers returns the warning for a status that has such users.
+func DescribeUnmanagedRootUsers(status *v1alpha1.AuthStatus) string {
+	names := `"` + strings.Join(status.UnmanagedRootUsers, `", "`) + `"`
+	if more := int(status.UnmanagedRootUserCount) - len(status.UnmanagedRootUsers); more > 0 {
+		names += fmt.Sprintf(" and %d more", more)
+	}
+	return "Users that Quorate does not manage have the role root: " + names + ". If one is not needed, remove it with etcdctl user delete."
 }
 
 // ReadCredentials returns the credentials of the named EtcdUser, or those of the shared client if user is empty. It

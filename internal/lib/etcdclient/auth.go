@@ -72,11 +72,11 @@ func classifyListError(err error) error {
 	return err
 }
 
-// RolesOf returns the roles of a user.
+// RolesOf returns the roles of a user. The error may wrap ErrListTooLong.
 func (a *Auth) RolesOf(ctx context.Context, user string) ([]string, error) {
 	resp, err := a.member.UserGet(ctx, user)
 	if err != nil {
-		return nil, fmt.Errorf("user get %s: %w", user, err)
+		return nil, fmt.Errorf("user get %s: %w", user, classifyListError(err))
 	}
 	return resp.Roles, nil
 }

@@ -40,8 +40,8 @@ type Syncer struct {
 	Observer *observe.Observer
 }
 
-// Memory holds what has been verified for one timeline of a cluster. Losing it causes only reads. It holds no response of etcd,
-// so its size depends on the number of EtcdUsers alone. The zero value has verified nothing.
+// Memory holds what has been verified for one timeline of a cluster. Losing it causes only reads. Of etcd's responses it holds only
+// a few names, so its size depends on the number of EtcdUsers alone. The zero value has verified nothing.
 type Memory struct {
 	clusterID string
 	// version is what etcd has if only this operator has changed it. Any other version begins a new round of verification.
@@ -52,6 +52,7 @@ type Memory struct {
 	users        map[string]*userMemory // by name in etcd
 	spotCheckAt  time.Time
 	failingSince time.Time
+	rootScan     rootScan
 }
 
 type userMemory struct {
@@ -171,11 +172,16 @@ func (p *pass) run(ctx context.Context, users []*v1alpha1.EtcdUser) error {
 		if err := p.syncUsers(ctx, admitted); err != nil {
 			return err
 		}
-		if p.memory.spec == nil || slices.ContainsFunc(admitted, func(u trackedUser) bool { return u.verifiedRound() != p.memory.round }) {
+		if err := p.scanRootUsers(ctx, spec); err != nil {
+			return err
+		}
+		isUnverified := func(u trackedUser) bool { return u.verifiedRound() != p.memory.round }
+		if p.memory.spec == nil || !p.memory.rootScan.done || slices.ContainsFunc(admitted, isUnverified) {
 			p.result.RequeueAfter = nextPassDelay
 			return nil
 		}
 		p.result.Cluster, p.result.Status = outcome, p.buildStatus(admitted)
+		p.memory.rootScan.addToResult(&p.result)
 	case outcome.Stalled:
 		p.result.Cluster, p.result.Default = outcome, outcome
 	default:

@@ -17,6 +17,11 @@ type AuthStatusApplyConfiguration struct {
 	// A hash of the CAs with which the Secrets of the EtcdUsers are up to date. Each stage of a
 	// CA rotation waits for it.
 	CAHash *string `json:"caHash,omitempty"`
+	// The first ten users that have the role root, other than root, NAME-client and those of
+	// EtcdUsers. Long names are shortened. Empty while authentication is off.
+	UnmanagedRootUsers []string `json:"unmanagedRootUsers,omitempty"`
+	// The number of unmanaged users with the role root, including those that are not listed.
+	UnmanagedRootUserCount *int32 `json:"unmanagedRootUserCount,omitempty"`
 }
 
 // AuthStatusApplyConfiguration constructs a declarative configuration of the AuthStatus type for use with
@@ -54,5 +59,23 @@ func (b *AuthStatusApplyConfiguration) WithRevision(value int64) *AuthStatusAppl
 // If called multiple times, the CAHash field is set to the value of the last call.
 func (b *AuthStatusApplyConfiguration) WithCAHash(value string) *AuthStatusApplyConfiguration {
 	b.CAHash = &value
+	return b
+}
+
+// WithUnmanagedRootUsers adds the given value to the UnmanagedRootUsers field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the UnmanagedRootUsers field.
+func (b *AuthStatusApplyConfiguration) WithUnmanagedRootUsers(values ...string) *AuthStatusApplyConfiguration {
+	for i := range values {
+		b.UnmanagedRootUsers = append(b.UnmanagedRootUsers, values[i])
+	}
+	return b
+}
+
+// WithUnmanagedRootUserCount sets the UnmanagedRootUserCount field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the UnmanagedRootUserCount field is set to the value of the last call.
+func (b *AuthStatusApplyConfiguration) WithUnmanagedRootUserCount(value int32) *AuthStatusApplyConfiguration {
+	b.UnmanagedRootUserCount = &value
 	return b
 }

@@ -20,6 +20,8 @@ type AuthSummary struct {
 	// Ready is true if etcd matches spec.auth.
 	Ready   bool   `json:"ready"`
 	Message string `json:"message"`
+	// UnmanagedRootUsers is status.auth.unmanagedRootUsers.
+	UnmanagedRootUsers []string `json:"unmanagedRootUsers,omitempty"`
 }
 
 // UserSummary is the status of one EtcdUser in a Summary.
@@ -46,6 +48,10 @@ func summarizeAuth(c *v1alpha1.EtcdCluster) *AuthSummary {
 		s.Ready, s.Message = true, fmt.Sprintf("On. The Secret %s gives no access to keys: use --etcd-user.", access.SecretName(c))
 	default:
 		s.Ready, s.Message = true, fmt.Sprintf("On. The Secret %s gives full access.", access.SecretName(c))
+	}
+	if status := c.Status.Auth; status != nil && status.UnmanagedRootUserCount > 0 {
+		s.UnmanagedRootUsers = status.UnmanagedRootUsers
+		s.Message += " " + access.DescribeUnmanagedRootUsers(status)
 	}
 	return s
 }

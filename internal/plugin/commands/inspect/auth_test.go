@@ -29,3 +29,15 @@ func TestAuthStatus(t *testing.T) {
 		}
 	}
 }
+
+// TestUnmanagedRootUsersStatus verifies that the status names unmanaged users with the role root.
+func TestUnmanagedRootUsersStatus(t *testing.T) {
+	c := plugintest.NewCluster("")
+	c.Spec.Auth = &v1alpha1.Auth{Enabled: new(true)}
+	c.Status.Auth = &v1alpha1.AuthStatus{Enabled: true, UnmanagedRootUsers: []string{"old", "spare"}, UnmanagedRootUserCount: 3}
+	var out strings.Builder
+	summarize(c).print(&out)
+	if want := `the role root: "old", "spare" and 1 more.`; !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
+		t.Errorf("the output lacks %q:\n%s", want, &out)
+	}
+}
