@@ -122,7 +122,9 @@ func (m *Member) startEtcd() error {
 		return err
 	}
 	startTime, authorization := time.Now(), m.View().Record.Authorization
-	s, err := server.Start(m.Config, authorization.ClusterID, m.EtcdLog)
+	config := m.Config
+	config.Gate = authorization.Gate
+	s, err := server.Start(config, authorization.ClusterID, m.EtcdLog)
 	if err != nil {
 		m.Crashes.RecordCrash(err.Error())
 		return err

@@ -33,7 +33,7 @@ func (h *Handler) Bootstrap(req memberapi.AuthorizeRequest) (followUp func() err
 	if earlier := v.Record.Authorization; earlier != nil { // an interrupted restore may already have raised the snapshot's revision
 		revision = earlier.Timeline.ForkRevision
 	}
-	identity.Restored, identity.Timeline = req.Restore, req.Origin.Begin(identity.ClusterID, revision)
+	identity.Restored, identity.Gate, identity.Timeline = req.Restore, req.Gate, req.Origin.Begin(identity.ClusterID, revision)
 	if req.Restore == nil {
 		return h.authorizeAndStart(identity, h.Layout.WriteBootstrapData)
 	}
@@ -121,8 +121,8 @@ func checkSameBootstrap(authorization *memberapi.Authorization, req memberapi.Au
 	}
 }
 
-// markFormed records that the cluster is formed. From then on the volume never counts as empty. A member without data
-// must be authorized again first.
+// markFormed records that the cluster is formed, and opens the user gate. From then on the volume never counts as empty.
+// A member without data must be authorized again first.
 func (h *Handler) markFormed(req memberapi.FormedRequest) (followUp func() error, err error) {
 	v := h.View()
 	authorization := v.Record.Authorization
@@ -137,16 +137,19 @@ func (h *Handler) markFormed(req memberapi.FormedRequest) (followUp func() error
 		return nil, memberapi.Refuse(v.Reason, "%s", v.Message)
 	case v.Contents != memberapi.ContentsData:
 		return nil, memberapi.Refuse("", "The member has no data yet. Repeat its authorization first.")
-	case authorization.Formed:
+	case authorization.Formed && authorization.Gate == nil:
 		return nil, nil
 	}
 	record, confirmed := v.Record, *authorization
-	confirmed.Formed = true
+	confirmed.Formed, confirmed.Gate = true, nil
 	record.Authorization = &confirmed
 	if err := h.WriteRecord(record); err != nil {
 		return nil, memberapi.Refuse(memberapi.ReasonVolumeUnusable, "That the cluster is formed cannot be recorded: %v. Repair the volume.", err)
 	}
 	h.Log.Info("formed", zap.Stringer("clusterID", confirmed.ClusterID))
+	if v.Server != nil {
+		go v.Server.OpenGate()
+	}
 	return nil, nil
 }
 

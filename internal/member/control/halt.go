@@ -89,7 +89,7 @@ func (h *Handler) forceNewCluster(req memberapi.ForceNewClusterRequest) (followU
 		return nil, memberapi.Refuse(memberapi.ReasonNoRoom, "%s", boot.RefuseFork(shortfall).Message)
 	}
 	record := v.Record
-	record.Survivor = &volume.SurvivorGrant{Grant: req.Grant, Log: req.Log, Origin: req.Origin}
+	record.Survivor = &volume.SurvivorGrant{Grant: req.Grant, Log: req.Log, Origin: req.Origin, Gate: req.Gate}
 	if err := h.WriteRecord(record); err != nil {
 		return nil, memberapi.Refuse(memberapi.ReasonVolumeUnusable, "The grant cannot be recorded: %v. Repair the volume.", err)
 	}

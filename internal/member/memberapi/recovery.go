@@ -62,4 +62,6 @@ type ForceNewClusterRequest struct {
 	Log   LogPosition `json:"log"` // the value of Report.Log that the operator saw
 	// Origin describes the new timeline. MinRevision must be positive. The agent sets Parent and FromSurvivor itself.
 	Origin timeline.Origin `json:"origin"`
+	// Gate becomes Authorization.Gate. It is nil unless Quorate manages the cluster's users.
+	Gate *UserGate `json:"gate,omitempty"`
 }

@@ -122,6 +122,8 @@ type Authorization struct {
 	// Formed is set once the operator has seen the cluster with a quorum and has recorded that. Until then the member
 	// is not ready for clients.
 	Formed bool `json:"formed"`
+	// Gate is set while the member serves only Quorate. It is not ready for as long.
+	Gate *UserGate `json:"gate,omitempty"`
 	// Restored is the snapshot from which the cluster was bootstrapped. It is nil if the cluster started empty or from a
 	// survivor, or if the member joined later.
 	Restored *Restore `json:"restored,omitempty"`

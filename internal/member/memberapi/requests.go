@@ -20,10 +20,12 @@ type AuthorizeRequest struct {
 	// is rejected if it leads to another record. A positive MinRevision raises the snapshot's revision and marks its
 	// history as compacted. Without Restore, Parent and MinRevision must be unset.
 	Origin timeline.Origin `json:"origin"`
+	// Gate becomes Authorization.Gate. It is nil unless Quorate manages the cluster's users.
+	Gate *UserGate `json:"gate,omitempty"`
 }
 
-// FormedRequest confirms to an authorized member that its cluster is formed. The agent rejects the request if its
-// authorization names another cluster.
+// FormedRequest confirms to an authorized member that its cluster is formed, and opens its UserGate. The agent rejects
+// the request if its authorization names another cluster.
 type FormedRequest struct {
 	VolumeID  string         `json:"volumeID"`
 	ClusterID etcd.ClusterID `json:"clusterID"`

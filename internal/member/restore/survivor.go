@@ -99,6 +99,7 @@ func authorizeFork(config server.Config, record volume.Record, database string) 
 	origin := record.Survivor.Origin
 	origin.Parent, origin.FromSurvivor = &record.Authorization.Timeline, true
 	authorization.Timeline, authorization.Formed = origin.Begin(authorization.ClusterID, facts.Revision), true
+	authorization.Gate = record.Survivor.Gate
 	return authorization, volume.CheckTimeline(authorization)
 }
 

@@ -35,6 +35,9 @@ type Config struct {
 	OptionalClientCerts bool
 	JWT                 bool // signed tokens instead of simple ones
 
+	// Gate is the user gate with which etcd starts, or nil. It comes from the volume, and not from a flag.
+	Gate *memberapi.UserGate
+
 	// DrainDelay is how long a stopping member keeps serving after it became unready, so that its endpoints are
 	// removed before its connections close.
 	DrainDelay time.Duration

@@ -22,6 +22,8 @@ func (s *Server) NotReadyMessage() string {
 		return "no leader is known"
 	case s.noProgress() != "":
 		return "this member is behind its cluster and applies no entries"
+	case s.isGateClosed():
+		return "the users of this member are not reconciled yet"
 	}
 	if corrupt := membersWithAlarm(s.readFacts().alarms, etcdserverpb.AlarmType_CORRUPT); len(corrupt) > 0 {
 		return fmt.Sprintf("member %s raised a CORRUPT alarm", corrupt[0])

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"go.etcd.io/etcd/server/v3/embed"
@@ -25,6 +26,8 @@ type Server struct {
 
 	startTime time.Time
 	loadTime  time.Duration // how long a joining member took to load the leader's data
+
+	gateOpened atomic.Bool // see OpenGate
 
 	monitor  volumeMonitor
 	peers    *peerVolumes

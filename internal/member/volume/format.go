@@ -13,7 +13,7 @@ import (
 // Increase Format with every change that an existing build would misread, because JSON decoding silently ignores
 // unknown fields. In every format, volume.json must remain a JSON object with the field "format", so that any build
 // can distinguish an unknown format from damage.
-const Format = 3
+const Format = 4
 
 // ErrUnknownFormat means that volume.json has no format version, or one other than Format.
 var ErrUnknownFormat = errors.New("its format is unknown")

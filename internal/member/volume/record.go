@@ -51,6 +51,7 @@ type SurvivorGrant struct {
 	Grant  string                `json:"grant"`
 	Log    memberapi.LogPosition `json:"log"`
 	Origin timeline.Origin       `json:"origin"`
+	Gate   *memberapi.UserGate   `json:"gate,omitempty"`
 	// InPlace is the new identity of a survivor that has no room for a copy. Once it is set, the database has all
 	// entries of the log, and may already have this identity.
 	InPlace *memberapi.Authorization `json:"inPlace,omitempty"`

@@ -43,7 +43,7 @@ func TestVolumeRecordIsChecked(t *testing.T) {
 func TestFilesKeepTheirFormat(t *testing.T) {
 	t.Parallel()
 	const written = `{
-  "format": 3,
+  "format": 4,
   "id": "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11",
   "owner": "demo-0.demo-peers.ns.svc:2380",
   "emptyStarts": 2,
@@ -63,6 +63,9 @@ func TestFilesKeepTheirFormat(t *testing.T) {
       }
     ],
     "formed": true,
+    "gate": {
+      "operator": "root"
+    },
     "restored": {
       "sha256": "ab"
     },
@@ -105,6 +108,9 @@ func TestFilesKeepTheirFormat(t *testing.T) {
         "name": "second",
         "uid": "g2"
       }
+    },
+    "gate": {
+      "operator": "root"
     }
   },
   "survived": "g1"
