@@ -6,6 +6,8 @@ import (
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 )
 
@@ -15,7 +17,7 @@ var errStopping = status.Error(codes.Unavailable, "etcdserver: member is stoppin
 // interceptRequest rejects requests to a removed or stopping member, serves HashKV, and admits writes. It is one interceptor,
 // because a second one made each get 10% slower (make bench BENCH_ONLY=gateway).
 func (s *Server) interceptRequest(ctx context.Context, request any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (_ any, err error) {
-	if s.isRemovedOrStopping() {
+	if s.isRemovedOrStopping() || s.isCallerGated(ctx) {
 		return nil, errStopping
 	}
 	if _, isLogin := request.(*etcdserverpb.AuthenticateRequest); !isLogin { // A login may carry the token that it replaces.
@@ -31,7 +33,7 @@ func (s *Server) interceptRequest(ctx context.Context, request any, _ *grpc.Unar
 }
 
 func (s *Server) interceptStream(srv any, stream grpc.ServerStream, info *grpc.StreamServerInfo, next grpc.StreamHandler) (err error) {
-	if s.isRemovedOrStopping() {
+	if s.isRemovedOrStopping() || s.isCallerGated(stream.Context()) {
 		return errStopping
 	}
 	if err := s.screenToken(stream.Context()); err != nil {
@@ -61,4 +63,13 @@ func (s *Server) isRemovedOrStopping() bool {
 	default:
 		return s.Server.IsIDRemoved(uint64(s.ID()))
 	}
+}
+
+func (s *Server) isCallerGated(ctx context.Context) bool {
+	if caller, ok := peer.FromContext(ctx); ok {
+		if info, ok := caller.AuthInfo.(credentials.TLSInfo); ok && len(info.State.VerifiedChains) > 0 {
+			return s.IsGated(info.State.VerifiedChains[0][0].Subject.CommonName)
+		}
+	}
+	return s.IsGated("")
 }
