@@ -172,7 +172,7 @@ func (a *fakeAgent) halt(r memberapi.HaltRequest) {
 func (a *fakeAgent) survive(r memberapi.ForceNewClusterRequest) {
 	v, id := &a.report.Volume, r.ClusterID+1
 	r.Origin.Parent = &v.Authorization.Timeline
-	v.Authorization = &memberapi.Authorization{ClusterID: id, MemberID: 0xd0, Formed: true, Timeline: r.Origin.Begin(id, 5)}
+	v.Authorization = &memberapi.Authorization{ClusterID: id, MemberID: 0xd0, Formed: true, Gate: r.Gate, Timeline: r.Origin.Begin(id, 5)}
 	v.Halted, v.Survived = "", r.Grant
 	a.report.State, a.report.Log, a.report.LocalMembers, a.report.Etcd = memberapi.StateRunning, nil, nil, runningReport("", 0xd0).Etcd
 	a.report.Etcd.ClusterID, a.report.Etcd.Leader = id, 0xd0

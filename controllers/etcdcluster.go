@@ -15,6 +15,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/fair"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -132,7 +133,7 @@ func (r *EtcdClusterReconciler) performAction(ctx context.Context, cluster *v1al
 	scope := &act.Scope{
 		Cluster: cluster, Agents: observed.Agents, Pods: observed.Pods, PVCs: observed.PVCs,
 		DesiredObjects: observed.DesiredObjects, NextStatefulSet: observed.NextStatefulSet, PKI: observed.PKI, Etcd: observed.Etcd,
-		RestoreFrom: observed.RestoreFrom, Restore: observed.Restore, VolumeSize: observed.VolumeSize,
+		RestoreFrom: observed.RestoreFrom, Restore: observed.Restore, VolumeSize: observed.VolumeSize, OperatorSecret: observed.Secrets[pki.OperatorTLS],
 	}
 	err := r.Actor.Do(ctx, scope, decision.Action)
 	r.clusters.of(cluster).lastWritten.store(cluster)

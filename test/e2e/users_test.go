@@ -219,7 +219,8 @@ func (c *cluster) waitForManagedUsers(users ...*issuedUser) {
 }
 
 // TestUsersAfterRestore verifies that users match the EtcdUsers after the restore of a backup that has other users, and
-// of one without authentication. A deleted user that keeps trying never gets a write through the client Service.
+// of one without authentication. A deleted user that keeps trying never gets a write through the client Service,
+// and cannot add a user through the pod. The status names an unmanaged root user that a backup brings back.
 func TestUsersAfterRestore(t *testing.T) {
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 1)
@@ -234,7 +235,11 @@ func TestUsersAfterRestore(t *testing.T) {
 	pod.Spec.Volumes[0].Secret.SecretName = "copied"
 	c.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "copied"}, Data: deleted.secret.Data}, pod)
 	intruder.waitForWrites(1)
+	admin := c.client()
+	must(t, errorOf(admin.UserAdd(callContext(t), "former-admin", "password")))
+	must(t, errorOf(admin.UserGrantRole(callContext(t), "former-admin", "root")))
 	c.createBackup("old-users", pvcStore).waitForComplete()
+	must(t, errorOf(admin.UserDelete(callContext(t), "former-admin")))
 
 	c.remove(deleted.object)
 	narrowed.keepFirstPermission()
@@ -242,6 +247,7 @@ func TestUsersAfterRestore(t *testing.T) {
 	added := c.waitForUser("added")
 	c.waitForManagedUsers(narrowed, added)
 	ackedBefore := intruder.waitForDenial()
+	defer deleted.keepTryingPod(0)()
 
 	for _, backupName := range []string{"old-users", "no-auth"} {
 		c.createRestore(backupName, backupName).waitForComplete()
@@ -249,6 +255,9 @@ func TestUsersAfterRestore(t *testing.T) {
 		c.waitForManagedUsers(narrowed, added)
 		waitForAccess(t, narrowed.dial(0), "/a/1", "/b/1")
 		keys.verifyWith(added.dial(0))
+		if got := c.object().Status.Auth.UnmanagedRootUsers; !slices.Equal(got, map[string][]string{"old-users": {"former-admin"}}[backupName]) {
+			t.Errorf("the unmanaged root users are %q after the restore of %s", got, backupName)
+		}
 		if acked := intruder.waitForDenial(); acked != ackedBefore {
 			t.Fatalf("a deleted user wrote %d keys after the restore of %s", acked-ackedBefore, backupName)
 		}

@@ -63,6 +63,8 @@ type Scope struct {
 	// VolumeSize is the size for a new member's volume, or nil.
 	VolumeSize *quantity.Quantity
 	PKI        pki.Plan
+	// OperatorSecret holds the operator's client certificates.
+	OperatorSecret pki.Content
 	// Etcd is a client for the cluster. It is nil if no member was available during the observation.
 	Etcd etcdclient.Changer
 }

@@ -107,7 +107,11 @@ func (a *Actor) authorizeVolumes(ctx context.Context, s *Scope, step action.Auth
 	if bootstrap == nil || bootstrap.Discarding {
 		return errors.New("no bootstrap is granted")
 	}
-	request := memberapi.AuthorizeRequest{Token: bootstrap.Token, Origin: resource.OriginFromAPI(bootstrap.Origin)}
+	gate, err := s.buildUserGate()
+	if err != nil {
+		return err
+	}
+	request := memberapi.AuthorizeRequest{Token: bootstrap.Token, Origin: resource.OriginFromAPI(bootstrap.Origin), Gate: gate}
 	if r := bootstrap.Restore; r != nil {
 		request.Restore = &memberapi.Restore{SHA256: r.SHA256}
 	}

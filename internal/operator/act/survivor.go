@@ -123,11 +123,16 @@ func (a *Actor) forceNewCluster(ctx context.Context, s *Scope, step action.Force
 	case report.State != memberapi.StateHalted || v.Halted != step.RestoreUID || report.Log == nil || *report.Log != step.Log:
 		return fmt.Errorf("%s is not halted where it was seen", step.Name)
 	}
+	gate, err := s.buildUserGate()
+	if err != nil {
+		return err
+	}
 	if err := a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restore.Survivor = step.ID.String() }); err != nil {
 		return err
 	}
 	_, err = a.Agents.Client(s.Agents[step.Name]).ForceNewCluster(ctx, memberapi.ForceNewClusterRequest{
 		VolumeID: v.ID, ClusterID: v.Authorization.ClusterID, MemberID: step.ID, Grant: step.RestoreUID, Log: step.Log, Origin: a.originOf(step.Timeline),
+		Gate: gate,
 	})
 	return wrapAgentError(err)
 }

@@ -265,9 +265,6 @@ func (p *planner) forceNewCluster(record *state.RestoreRecord, survey memberSurv
 	if d := p.fenceLostMembers(record, survey, survivor); d != nil {
 		return d
 	}
-	if d := p.withdrawSurvivor(survivor); d != nil {
-		return d
-	}
 	fork := p.forkTimeline(new(survivor.Timeline()))
 	return act(action.ForceNewCluster{
 		Name: survivor.Name, ID: state.AuthorizedMemberID(survivor), RestoreUID: record.UID, Log: *survivor.Agent.Log, Timeline: fork,
@@ -310,9 +307,6 @@ func (m absentMember) isTerminating() bool {
 func (p *planner) completeRecovery(record *state.RestoreRecord) *Decision {
 	if record.ChosenSurvivor == 0 && !p.hasForcedNewCluster(record) {
 		return p.cancelRecovery(record, fmt.Sprintf("EtcdRestore %q is not needed: the cluster has a quorum", record.Name), "")
-	}
-	if d := p.admitClientsToSurvivor(); d != nil {
-		return d
 	}
 	halted := list.Filter(p.Members, func(m state.Member) bool { return m.Agent != nil && m.Agent.State == memberapi.StateHalted })
 	if len(halted) > 0 || !p.areAllMembersServing() {

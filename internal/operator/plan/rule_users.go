@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/reason"
-	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -21,7 +21,11 @@ func awaitAuthentication(p *planner) *Decision {
 
 // holdClientsForUsers is the decision for a new timeline whose users are unchecked.
 func (p *planner) holdClientsForUsers() *Decision {
-	return p.awaitUsers(" Until then, the cluster serves no clients.")
+	note := " Until then, the cluster serves no clients."
+	if p.Auth.Reason == reason.TooManyUsers {
+		note += " To admit etcdctl and all other clients, remove spec.auth."
+	}
+	return p.awaitUsers(note)
 }
 
 func (p *planner) awaitUsers(note string) *Decision {
@@ -35,25 +39,21 @@ func (p *planner) awaitUsers(note string) *Decision {
 	}
 }
 
-// withdrawSurvivor takes a survivor out of the client Service, because it becomes ready without the operator, and may have
-// missed the deletion of a user.
-func (p *planner) withdrawSurvivor(survivor state.Member) *Decision {
-	if !p.Auth.Managed || survivor.ClientState != state.ClientsServed {
-		return nil
-	}
-	return act(action.LeaveService{Members: []etcd.MemberName{survivor.Name}}, reason.RecoveringFromSurvivor,
-		fmt.Sprintf("Removing %s from the client Service until its users are reconciled.", survivor.Name))
-}
-
-// admitClientsToSurvivor reverts withdrawSurvivor once the users are reconciled.
-func (p *planner) admitClientsToSurvivor() *Decision {
+// openSurvivorGate lets a survivor serve clients once its users are reconciled: it may have missed the deletion of one.
+// Until then no member is added, because a learner has no gate. The rule does not depend on the record of the recovery,
+// which can be lost. confirmFormed does the same for a bootstrap.
+func openSurvivorGate(p *planner) *Decision {
+	gated := state.MemberNames(list.Filter(p.Members, func(m state.Member) bool {
+		return p.HasClusterData(m) && m.HasFormedVolume() && m.Agent.Volume.Authorization.Gate != nil
+	}))
 	switch {
-	case !p.Auth.Managed:
+	case len(gated) == 0 || !p.HasQuorum():
 		return nil
 	case p.HasUncheckedUsers():
 		return p.holdClientsForUsers()
 	default:
-		return p.rejoinService(p.nextVoterToDrain())
+		return act(action.ConfirmFormed{ClusterID: p.Record.ClusterID, Members: gated}, reason.RecoveringFromSurvivor,
+			fmt.Sprintf("Telling %s that it may serve clients.", list.Join(gated)))
 	}
 }
 

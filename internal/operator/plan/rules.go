@@ -104,6 +104,8 @@ var quorumRules = []rule{
 	{"tlsMismatch", reportTLSMismatch},
 	// Delete a new, empty PVC whose pod occupies the only node on which a member with data can run.
 	{"displacement", freeNodeForMember},
+	// Let a survivor serve clients, or stop here until its users are reconciled.
+	{"survivorGate", inPhase(PhaseRecovery, openSurvivorGate)},
 	// Rebuild the cluster from the member with the most complete log, on request.
 	{"survivor", inPhase(PhaseRecovery, recoverFromSurvivor)},
 	// Stop here without a quorum, and explain how to get it back.

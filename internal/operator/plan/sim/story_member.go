@@ -53,6 +53,8 @@ type volumeOverlay struct {
 	wrongHashes, missingHashes                                        []string
 	duplicateHashes, joining, hashing, nearlyFull                     bool
 	db                                                                database
+	// gated is true while a survivor has a user gate. After a bootstrap, node.confirmed stands for the gate too.
+	gated bool
 	// corruption is the reason and message to report when the model's data is corrupt.
 	corruption agentStatus
 	// foreignID is the member ID that foreignNumber stands for.

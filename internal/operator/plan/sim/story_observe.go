@@ -90,7 +90,7 @@ func (s *Story) overlayMember(i int, m *state.Member) {
 	m.Node, m.Cordoned, m.InPlaceChanges, m.PendingResize = overlay.nodeName, overlay.cordoned, parseChanges(p.inPlaceChanges), p.pendingChanges
 	m.RestartChanges, m.Trust, m.Problem = cmp.Or(p.restartChanges, m.RestartChanges), cmp.Or(p.trust, m.Trust), cmp.Or(p.problem, m.Problem)
 	m.PodOutdated, m.Ready = m.PodOutdated || p.outdated, m.Ready && !p.diskStalled && !p.leaderless
-	m.PodIsNew, m.Ready = p.isNew, m.Ready && !p.isNew
+	m.PodIsNew, m.Ready = p.isNew, m.Ready && !p.isNew && !v.gated
 	m.AgentFailure = classify.ConnectionError(overrideMessage(m.AgentFailure.Message, p.agentError))
 	m.VolumeLossEvidence = overrideMessage(m.VolumeLossEvidence, v.lossEvidence)
 	if c := m.PVC; c != nil {
@@ -128,6 +128,9 @@ func (m *memberOverlay) overlayReport(n *node, r *memberapi.Report) {
 	if n.authorizedID == foreignNumber {
 		r.Volume.Authorization.MemberID = v.foreignID
 	}
+	if v.gated && r.Volume.Authorization != nil {
+		r.Volume.Authorization.Gate = &memberapi.UserGate{Operator: etcd.Root}
+	}
 	if v.nearlyFull && r.State == memberapi.StateHalted {
 		r.Volume.ForkShortfall = 100_000_000
 	}
@@ -144,7 +147,7 @@ func (s *Story) overlayEtcd(i int, r *memberapi.Report) {
 	e.Version, e.Storage, e.Downgrade = s.versions.cluster, minorVersion(s.versions.cluster), s.versions.downgrade
 	s.keys.overlayStatus(i, &s.members[i].volume, e)
 	p := s.members[i].pod
-	e.NoProgress, e.SyncLatency, e.Ready = p.noProgress, p.syncLatency, e.Ready && p.noProgress == ""
+	e.NoProgress, e.SyncLatency, e.Ready = p.noProgress, p.syncLatency, e.Ready && p.noProgress == "" && !s.members[i].volume.gated
 	if p.diskStalled || p.leaderless {
 		e.Stalled, e.Leader, e.Ready, r.LocalMembers = p.diskStalled, 0, false, s.model.observeMemberList(true).Members
 		e.Isolated = p.isolated

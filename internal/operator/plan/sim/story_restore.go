@@ -101,6 +101,12 @@ func (s *Story) applyToRestore(a action.Action) {
 		s.restore.bootstrapSnapshot = a.Restore
 	case action.FailBootstrap:
 		s.restore.bootstrapSnapshot = nil
+	case action.ForceNewCluster:
+		s.members[ordinalOf(a.Name)].volume.gated = s.overlay.Auth.Managed
+	case action.ConfirmFormed:
+		for _, name := range a.Members {
+			s.members[ordinalOf(name)].volume.gated = false
+		}
 	case action.VerifyBackup:
 		r.Verification.Expired = false
 	case action.CreateRestore:
