@@ -53,6 +53,7 @@ func TestUserGate(t *testing.T) {
 				roles[i] = fmt.Sprintf("%01000d", i)
 				must(t, errorOf(admin.RoleAdd(callContext(t), roles[i])))
 			}
+			keys := c.writeKeys("/a/kept", 3)
 			tc.fork(c)
 			c.waitForStalled(string(reason.TooManyUsers), "serves no clients", "remove spec.auth")
 			app.assertGated(0)
@@ -60,7 +61,7 @@ func TestUserGate(t *testing.T) {
 			app.assertGated(0)
 
 			c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Auth = nil })
-			(&restore{c.namespace, "back"}).waitForComplete()
+			(&restore{c.namespace, "back"}).waitForReason(reason.Complete)
 			admin = c.client()
 			for _, role := range roles {
 				must(t, errorOf(admin.RoleDelete(callContext(t), role)))
@@ -68,6 +69,7 @@ func TestUserGate(t *testing.T) {
 			c.update(withAuthEnabled(true))
 			c.waitForReady()
 			waitForAccess(t, app.dial(0), "/a/1", "/b/1")
+			keys.verifyWith(app.dial(0))
 		})
 	}
 }
