@@ -122,9 +122,10 @@ func (m *Member) startEtcd() error {
 		return err
 	}
 	startTime, authorization := time.Now(), m.View().Record.Authorization
-	// The last attempt at a log that crashes etcd saves all earlier entries, so that a restore of the database loses none.
 	config := m.Config
+	// The last attempt at a log that crashes etcd saves all earlier entries, so that a restore of the database loses none.
 	config.CommitEachEntry = m.Crashes.ApplyCrashes() >= volume.MaxCrashes-1
+	config.Gate = authorization.Gate
 	s, err := server.Start(config, authorization.ClusterID, m.EtcdLog)
 	if err != nil {
 		m.Crashes.RecordCrash(err.Error())

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"go.etcd.io/etcd/server/v3/embed"
@@ -29,6 +30,8 @@ type Server struct {
 	monitor volumeMonitor
 	peers   *peerShortages
 	filter  *filter.Filter
+
+	gateOpened atomic.Bool // see OpenGate
 
 	disk        stallDetector
 	progress    progressTracker

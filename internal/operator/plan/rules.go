@@ -106,6 +106,8 @@ var quorumRules = []rule{
 	{"displacement", freeNodeForMember},
 	// Stop here if an entry of the log crashes etcd. A survivor would crash on it too.
 	{"applyCrash", inPhase(PhaseNoQuorum, reportApplyCrash)},
+	// Let a survivor serve clients, or stop here until its users are reconciled.
+	{"survivorGate", inPhase(PhaseRecovery, openSurvivorGate)},
 	// Rebuild the cluster from the member with the most complete log, on request.
 	{"survivor", inPhase(PhaseRecovery, recoverFromSurvivor)},
 	// Stop here without a quorum, and explain how to get it back.
