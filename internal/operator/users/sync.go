@@ -54,7 +54,7 @@ type Memory struct {
 	failingSince time.Time
 	// limitsRoles has the limits role in etcd, or "", of each managed user for which this round has found it out.
 	limitsRoles map[string]string
-	rootScan     rootScan
+	rootScan    rootScan
 }
 
 type userMemory struct {
