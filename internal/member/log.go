@@ -24,7 +24,8 @@ func NewLogger(out io.Writer, level zap.AtomicLevel) *zap.Logger {
 // withTap returns a logger that also passes each entry of level warn or higher to tap, before zap exits on a fatal
 // entry. etcd reports the cause of a crash and its own removal only in its log.
 func withTap(base *zap.Logger, tap func(zapcore.Entry, []zapcore.Field)) *zap.Logger {
-	return base.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core { return tapCore{core, tap} }))
+	slowRequests := rate.NewLimiter(1, 20)
+	return base.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core { return tapCore{core, tap, slowRequests} }))
 }
 
 // newHTTPErrorLog returns a rate-limited logger for client errors. Any client can connect, and must not be able to
@@ -49,10 +50,14 @@ func (r rateLimitedWriter) Write(line []byte) (int, error) {
 // and runs a server for each protocol.
 const singlePortWarning = "Running http and grpc server on single port. This is not recommended for production."
 
-// tapCore passes entries to tap regardless of the configured log level, and suppresses singlePortWarning.
+// slowRequestWarning is logged for each request above 300 ms, and so for most requests of a user that waits for its rate limit.
+const slowRequestWarning = "request stats"
+
+// tapCore passes entries to tap regardless of the configured log level. It suppresses singlePortWarning, and limits slowRequestWarning.
 type tapCore struct {
 	zapcore.Core
-	tap func(zapcore.Entry, []zapcore.Field)
+	tap          func(zapcore.Entry, []zapcore.Field)
+	slowRequests *rate.Limiter
 }
 
 func (c tapCore) Enabled(level zapcore.Level) bool {
@@ -60,14 +65,14 @@ func (c tapCore) Enabled(level zapcore.Level) bool {
 }
 
 func (c tapCore) With(fields []zapcore.Field) zapcore.Core {
-	return tapCore{c.Core.With(fields), c.tap}
+	return tapCore{c.Core.With(fields), c.tap, c.slowRequests}
 }
 
 func (c tapCore) Check(e zapcore.Entry, ce *zapcore.CheckedEntry) *zapcore.CheckedEntry {
 	if e.Level >= zapcore.WarnLevel {
 		ce = ce.AddCore(e, c)
 	}
-	if e.Message == singlePortWarning {
+	if e.Message == singlePortWarning || e.Message == slowRequestWarning && e.Level == zapcore.WarnLevel && !c.slowRequests.Allow() {
 		return ce
 	}
 	return c.Core.Check(e, ce)

@@ -2,6 +2,7 @@ package filter
 
 import (
 	"math"
+	"math/rand/v2"
 	"sync"
 	"time"
 
@@ -18,7 +19,7 @@ const (
 	burst = time.Second
 	// maxRateWait is how long a request waits for its turn.
 	maxRateWait = time.Second
-	// refusalDelay keeps a client that retries at once from using the member's CPU. etcd logs each request above 300 ms.
+	// refusalDelay keeps a client that retries at once from using the member's CPU. It is an average.
 	refusalDelay = 250 * time.Millisecond
 )
 
@@ -80,7 +81,7 @@ func awaitRate(r *request, b *bucket, rate, cost int64, field string) error {
 	}
 	switch wait, reserved := b.reserve(rate, cost, longestWait); {
 	case !reserved:
-		_ = sleep(r.ctx, waitBudget(r.ctx, refusalDelay))
+		_ = sleep(r.ctx, waitBudget(r.ctx, refusalDelay/2+rand.N(refusalDelay))) // Without jitter, the retries would arrive in waves.
 		return status.Errorf(codes.ResourceExhausted, "etcdserver: user %s exceeds its limit %s=%d; retry later, or raise spec.limits of its EtcdUser",
 			r.caller.name, field, rate)
 	case wait > 0:
