@@ -76,7 +76,7 @@ func (c *call) serveLeases() error {
 	c.audit("list", "leases")
 	ids, err := c.Leases(c.r.Context())
 	if errors.Is(err, rpctypes.ErrPermissionDenied) {
-		return Errorf(CodeDenied, "etcd lists the leases only for a user that may read all their keys. Open a key to see its lease.")
+		return Errorf(CodeDenied, "This user may not list the leases: that needs the role root. Open a key to see its lease.")
 	}
 	if err != nil {
 		return err

@@ -139,7 +139,7 @@ func TestGateway(t *testing.T) {
 	})
 }
 
-// TestGatewayWebSocket verifies that a watch works over a WebSocket.
+// TestGatewayWebSocket verifies that a watch and a read work over a WebSocket.
 func TestGatewayWebSocket(t *testing.T) {
 	t.Parallel()
 	runWithAndWithoutTLS(t, func(t *testing.T, p *pod) {
@@ -157,6 +157,14 @@ func TestGatewayWebSocket(t *testing.T) {
 				t.Errorf("got %s %v, want %s", line, err, want)
 			}
 			putKey(t, p.etcd(), "k", "v1")
+		}
+		single, _, err := dialer.DialContext(t.Context(), "ws"+strings.TrimPrefix(p.config.ClientURL, "http")+"/v3/kv/range", nil)
+		must(t, err)
+		defer func() { _ = single.Close() }()
+		must(t, single.SetReadDeadline(time.Now().Add(time.Minute)))
+		must(t, single.WriteMessage(websocket.TextMessage, []byte(`{"key":"aw=="}`)))
+		if _, line, err := single.ReadMessage(); !strings.Contains(string(line), `"value":"djE="`) {
+			t.Errorf("a read has %s, %v", line, err)
 		}
 	})
 }

@@ -28,6 +28,7 @@ func TestHostileClient(t *testing.T) {
 	for name, test := range map[string]func(*testing.T, *sharedMember){
 		"requests that etcd mishandles": testMishandledRequests,
 		"expensive transactions":        testExpensiveTransactions,
+		"cost of stored data":           testCostOfStoredData,
 		"large messages":                testLargeMessages,
 		"other prefixes":                testOtherPrefixes,
 		"deleted user":                  testDeletedUser,
@@ -177,6 +178,30 @@ func testExpensiveTransactions(t *testing.T, m *sharedMember) {
 	m.requireRefused("too many operations", m.do(m.root, txnOf(deep)))
 	wide := txnOf(repeated(30, txnOf(repeated(30, txnOf(repeated(30, txnOf(repeated(5, txnOf())...))...))...))...)
 	m.requireRefused("too many operations", m.do(m.root, wide))
+}
+
+func testCostOfStoredData(t *testing.T, m *sharedMember) {
+	lease := clientv3.WithLease(clientv3.LeaseID(m.grantLease(m.blue)))
+	leasedPuts := func(batch int) (puts []clientv3.Op) {
+		for i := range 128 {
+			puts = append(puts, clientv3.OpPut(fmt.Sprintf("/blue/%d/%d", batch, i), "v", lease))
+		}
+		return puts
+	}
+	must(t, m.do(m.blue, txnOf(leasedPuts(0)...))())
+	for batch := range 8 {
+		must(t, m.do(m.root, txnOf(leasedPuts(batch)...))())
+	}
+	m.requireRefused("use smaller transactions", m.do(m.blue, txnOf(leasedPuts(8)...)))
+	must(t, m.do(m.blue, txnOf(leasedPuts(8)[:16]...))())
+
+	var rewrites []clientv3.Op
+	for _, key := range []string{"/blue/a", "/blue/b"} {
+		putKey(t, m.blue, key, largeValue)
+		rewrites = append(rewrites, clientv3.OpPut(key, "", clientv3.WithIgnoreValue()))
+	}
+	m.requireRefused("request is too large", m.do(m.blue, txnOf(rewrites...)))
+	must(t, m.do(m.blue, txnOf(rewrites[0]))())
 }
 
 // endlessValue is the content of a JSON string. It ends only long after the member should have refused it.

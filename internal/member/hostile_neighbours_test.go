@@ -134,7 +134,8 @@ func testLocksOfNeighbours(t *testing.T, m *sharedMember) {
 		} {
 			holder, waited := m.grantLease(c), make(chan error, 1)
 			m.succeed(acquire(m.ctx, holder))
-			go func() { _, err := acquire(m.ctx, 0); waited <- err }()
+			token := m.logIn(strings.Trim(user, "/"))
+			go func() { _, err := acquire(token, 0); waited <- err }()
 			awaitCandidates(name, 2)
 			impatient, giveUp := context.WithCancel(m.ctx)
 			go func() { _, _ = acquire(impatient, m.grantLease(c)) }()
@@ -145,6 +146,7 @@ func testLocksOfNeighbours(t *testing.T, m *sharedMember) {
 			releases = append(releases, func() { m.succeed(c.Revoke(m.ctx, clientv3.LeaseID(holder))); must(t, <-waited) })
 		}
 	}
+	m.addUser("red") // outdates the tokens of the waiting calls
 	for _, release := range slices.Backward(releases) {
 		release()
 	}

@@ -92,8 +92,13 @@ func TestUserLimits(t *testing.T) {
 	putKey(t, c, "/limited/large", largeValue)
 	m.requireRefused("writtenBytesPerSecond=1000", m.do(c, put))
 	must(t, m.do(c, clientv3.OpGet("/limited/k"))())
+	m.succeed(c.Delete(m.ctx, "/limited/k"))
+	m.succeed(c.Revoke(m.ctx, lease))
 	m.restart()
 	m.succeed(c.Put(m.ctx, "/limited/large", "", clientv3.WithIgnoreValue()))
+	if got := m.readMetric(`quorate_member_user_written_bytes_total{user="limited"}`); got < 2e6 {
+		t.Errorf("%v written bytes do not include the rewritten value", got)
+	}
 	web := m.webClient("limited")
 	web.logIn("limited")
 	web.requireRefusal("/v3/kv/put", `{"key": "L2xpbWl0ZWQv"}`, "writtenBytesPerSecond=1000")

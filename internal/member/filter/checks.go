@@ -23,6 +23,7 @@ var checks = []check{
 	{"transaction-operations", (*Filter).checkOperationCount},
 	{"transaction-range-reads", (*Filter).checkProposedRangeReads},
 	{"transaction-repeated-reads", (*Filter).checkRepeatedReads},
+	{"watch-filters", (*Filter).deduplicateWatchFilters},
 
 	// What etcd accepts but mishandles.
 	{"empty-range-end", (*Filter).clearEmptyRangeEnds},
@@ -35,6 +36,11 @@ var checks = []check{
 	// What separates users.
 	{"permission", (*Filter).checkPermissions},
 	{"lease-id", (*Filter).assignLeaseID},
+	{"lock-identity", (*Filter).replaceLockToken},
+
+	// What a permitted write costs, given the stored data.
+	{"transaction-lease-keys", (*Filter).checkLeasedPuts},
+	{"rewritten-values", (*Filter).countRewrittenValues},
 	{"write-rate", (*Filter).limitWriteRate},
 
 	// What the members have room for.

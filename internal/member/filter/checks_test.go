@@ -147,3 +147,14 @@ func TestWatchIDReuse(t *testing.T) {
 		}
 	})
 }
+
+func TestWatchFiltersAreDeduplicated(t *testing.T) {
+	runEtcd(t, t.TempDir(), func(e filteredEtcd) {
+		f, create := New(e.Server, healthyMember{}), &pb.WatchCreateRequest{Filters: slices.Repeat([]pb.WatchCreateRequest_FilterType{1, 99, 0}, 1000)}
+		message := &pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: create}}
+		must(t, f.admit(f.newRequest(t.Context(), watchMethod, message, caller{})))
+		if !slices.Equal(create.Filters, []pb.WatchCreateRequest_FilterType{0, 1}) {
+			t.Errorf("etcd gets %d filters", len(create.Filters))
+		}
+	})
+}

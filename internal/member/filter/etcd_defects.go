@@ -32,6 +32,20 @@ func (f *Filter) clearEmptyRangeEnds(r *request) error {
 	return nil
 }
 
+// deduplicateWatchFilters keeps one filter of each kind. etcd runs the whole list for each event, while all writes wait.
+//
+// Affects: 3.5, 3.6 and 3.7.
+func (f *Filter) deduplicateWatchFilters(r *request) error {
+	watch, _ := r.message.(*pb.WatchRequest)
+	if create := watch.GetCreateRequest(); len(create.GetFilters()) > 1 {
+		slices.Sort(create.Filters)
+		create.Filters = slices.DeleteFunc(slices.Compact(create.Filters), func(kind pb.WatchCreateRequest_FilterType) bool {
+			return pb.WatchCreateRequest_FilterType_name[int32(kind)] == ""
+		})
+	}
+	return nil
+}
+
 var (
 	// errInvalidSort is the error of etcd 3.6 and later.
 	errInvalidSort = status.Error(codes.InvalidArgument, "etcdserver: invalid sort option")

@@ -77,7 +77,7 @@ func (f *Filter) ServeUnary(ctx context.Context, method string, message any, nex
 		return nil, err
 	}
 	defer observeDuration(r, time.Now())
-	return next(ctx, message)
+	return next(r.ctx, message)
 }
 
 func (f *Filter) newRequest(ctx context.Context, method string, message any, c caller) *request {

@@ -24,6 +24,11 @@ func IsGRPC(r *http.Request) bool {
 	return r.ProtoMajor == 2 && strings.HasPrefix(r.Header.Get("Content-Type"), "application/grpc")
 }
 
+// IsJSONStream reports whether the body of a request to the JSON API may have more than one message.
+func IsJSONStream(r *http.Request) bool {
+	return r.URL.Path == "/v3/watch" || r.URL.Path == "/v3/lease/keepalive"
+}
+
 // WrapGRPC is for a gRPC server behind an HTTP server, which ignores the ServerOptions for headers.
 func WrapGRPC(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -86,7 +91,7 @@ func (f *Filter) WrapJSON(gateway http.Handler) http.Handler {
 		defer cancel(nil)
 		body := &limitedJSON{
 			ReadCloser: r.Body, refuse: func(err error) { cancel(refusedBody{err}) },
-			isStream: r.URL.Path == "/v3/watch" || r.URL.Path == "/v3/lease/keepalive",
+			isStream: IsJSONStream(r),
 			// Base64 adds a third, and the names of fields add more.
 			maxBytes: 2*int(f.etcd.Cfg.MaxRequestBytes) + MaxHeaderBytes, maxValues: 4 * f.maxElements(),
 		}

@@ -6,12 +6,10 @@ import (
 	"sync"
 	"time"
 
-	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
 const (
@@ -57,18 +55,13 @@ func (f *Filter) limitRequestRate(r *request) error {
 	return awaitRate(r, &r.load.requestRate, r.caller.limits.RequestsPerSecond, 1, "requestsPerSecond")
 }
 
+// limitWriteRate exempts small requests that store no key, so that a user in debt can still release its locks and leases.
 func (f *Filter) limitWriteRate(r *request) error {
-	rate := r.caller.limits.WrittenBytesPerSecond
-	if rate == 0 || r.proposal.bytes == 0 {
+	const maxReleaseBytes = 1 << 10
+	if !r.proposal.storesKey && r.proposal.bytes <= maxReleaseBytes {
 		return nil
 	}
-	cost := r.proposal.bytes
-	walk(r.message, func(part any) {
-		if put, ok := part.(*pb.PutRequest); ok && put.IgnoreValue { // etcd stores the current value again.
-			cost += etcdline.ValueSize(r.ctx, f.etcd, put.Key)
-		}
-	})
-	return awaitRate(r, &r.load.writeRate, rate, cost, "writtenBytesPerSecond")
+	return awaitRate(r, &r.load.writeRate, r.caller.limits.WrittenBytesPerSecond, r.proposal.bytes, "writtenBytesPerSecond")
 }
 
 func awaitRate(r *request, b *bucket, rate, cost int64, field string) error {

@@ -9,6 +9,8 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
 const (
@@ -16,6 +18,8 @@ const (
 	maxProposedRangeReads = 4
 	// maxReadsOfOneKey keeps the cost of a transaction within a small multiple of one read of all the user's keys.
 	maxReadsOfOneKey = 8
+	// maxLeaseKeyChecks limits the permission checks for the leases of one transaction. Each takes a few microseconds.
+	maxLeaseKeyChecks = 100_000
 )
 
 var (
@@ -23,6 +27,8 @@ var (
 		"key ranges, unless the user has the role root; read the ranges in a separate request", maxProposedRangeReads)
 	errRepeatedReads = status.Errorf(codes.InvalidArgument, "etcdserver: a transaction may read the same key at most %d times, "+
 		"unless the user has the role root; remove the overlapping operations", maxReadsOfOneKey)
+	errTooManyLeasedPuts = status.Errorf(codes.InvalidArgument, "etcdserver: the puts of a transaction times the keys of their lease may be at most %d, "+
+		"unless the user has the role root; use smaller transactions, or more leases", maxLeaseKeyChecks)
 )
 
 // limitedTransaction returns the transaction of a user other than root, or nil.
@@ -104,6 +110,50 @@ func (f *Filter) checkRepeatedReads(r *request) error {
 			return errRepeatedReads
 		}
 	}
+	return nil
+}
+
+// checkLeasedPuts limits the work in etcd's apply loop, which checks the permission for every key of a lease again for
+// each put with that lease, in all branches.
+//
+// Affects: 3.5, 3.6 and 3.7.
+func (f *Filter) checkLeasedPuts(r *request) error {
+	txn := r.limitedTransaction()
+	if txn == nil {
+		return nil
+	}
+	putsByLease, keyChecks := map[int64]int{}, 0
+	walk(txn, func(part any) {
+		if put, ok := part.(*pb.PutRequest); ok && put.Lease != 0 {
+			putsByLease[put.Lease]++
+		}
+	})
+	for id, puts := range putsByLease {
+		if puts <= maxReadsOfOneKey { // Counting the keys takes a request to the leader.
+			continue
+		}
+		// If this fails, so does the transaction: the lease does not exist, or there is no leader.
+		lease, _ := f.etcd.LeaseTimeToLive(f.etcd.AuthStore().WithRoot(r.ctx), &pb.LeaseTimeToLiveRequest{ID: id, Keys: true})
+		if keyChecks += puts * len(lease.GetKeys()); keyChecks > maxLeaseKeyChecks {
+			return errTooManyLeasedPuts
+		}
+	}
+	return nil
+}
+
+// countRewrittenValues adds the values that etcd stores again for ignore_value to the size of a write, as if the client had sent them.
+func (f *Filter) countRewrittenValues(r *request) error {
+	var rewritten int64
+	isTooLarge := func() bool { return r.limitedTransaction() != nil && rewritten > int64(f.etcd.Cfg.MaxRequestBytes) }
+	walk(r.message, func(part any) {
+		if put, ok := part.(*pb.PutRequest); ok && put.IgnoreValue && !isTooLarge() {
+			rewritten += etcdline.ValueSize(r.ctx, f.etcd, put.Key)
+		}
+	})
+	if isTooLarge() {
+		return rpctypes.ErrGRPCRequestTooLarge
+	}
+	r.proposal.bytes += rewritten
 	return nil
 }
 

@@ -31,7 +31,7 @@ func serveWebSockets(api http.Handler) http.Handler {
 		body, messages := io.Pipe()
 		defer func() { _ = body.Close() }()
 		go func() {
-			copyMessages(messages, conn)
+			copyMessages(messages, conn, filter.IsJSONStream(r))
 			cancel()
 			_ = messages.Close()
 		}()
@@ -49,7 +49,7 @@ func serveWebSockets(api http.Handler) http.Handler {
 }
 
 // copyMessages returns once either side is closed.
-func copyMessages(w io.Writer, conn *websocket.Conn) {
+func copyMessages(w io.WriteCloser, conn *websocket.Conn, isStream bool) {
 	for {
 		_, message, err := conn.NextReader()
 		if err != nil {
@@ -57,6 +57,9 @@ func copyMessages(w io.Writer, conn *websocket.Conn) {
 		}
 		if _, err := io.Copy(w, io.MultiReader(message, strings.NewReader("\n"))); err != nil {
 			return
+		}
+		if !isStream {
+			_ = w.Close() // The gateway responds only at the end of the body.
 		}
 	}
 }
