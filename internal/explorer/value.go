@@ -199,7 +199,7 @@ func renderValue(kv keyspace.KeyValue, visibility kubevalue.SecretVisibility) Va
 		v.Text, v.Note = decoded.YAML, decoded.Incomplete
 	case decoded.Fields != "":
 		v.Text, v.Note, v.RawFields = decoded.Fields, decoded.ReadOnly, true
-	case isObject || isRegistryKey(kv.Key) || decoded.Format == kubevalue.Protobuf || decoded.Format == kubevalue.Encrypted:
+	case isObject || isRegistryKey(kv.Key) || decoded.Format.IsOnlyKubernetes():
 		v.Note = decoded.ReadOnly
 	}
 	if !isObject && !v.Masked && (decoded.Format == kubevalue.Text || decoded.Format == kubevalue.JSON) {

@@ -13,12 +13,15 @@ func IsStoredObject(key string, stored []byte) bool {
 		return false
 	}
 	v := TypeOf(stored)
-	if v.Format == Protobuf || v.Format == Encrypted {
+	if v.Format.IsOnlyKubernetes() {
 		return true
 	}
 	folder := path.Dir(key)
 	return v.APIVersion != "" && v.Kind != "" && (isFolderOfKind(folder, v) || isFolderOfKind(path.Dir(folder), v))
 }
+
+// IsOnlyKubernetes reports whether only an API server writes values of this format.
+func (f Format) IsOnlyKubernetes() bool { return f == Protobuf || f == Encrypted }
 
 // isFolderOfKind reports whether folder ends with GROUP/RESOURCE, as for a custom resource, or with the resource of a built-in kind.
 func isFolderOfKind(folder string, v Value) bool {
