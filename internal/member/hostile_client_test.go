@@ -53,7 +53,8 @@ type sharedMember struct {
 }
 
 func newSharedMember(t *testing.T) *sharedMember {
-	p := newSingleMember(t, withJWT, withSettings("bcrypt-cost=4"))
+	// With larger batches, etcd 3.5 can read a stale user from its buffer shortly after several changes.
+	p := newSingleMember(t, withJWT, withSettings("bcrypt-cost=4", "backend-batch-limit=1"))
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	t.Cleanup(cancel)
 	m := &sharedMember{pod: p, ctx: ctx, root: p.etcd()}

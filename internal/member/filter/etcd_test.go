@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
 // healthyMember is a Member that serves everybody and has room for everything.
@@ -39,6 +40,9 @@ func runEtcd(t *testing.T, dir string, use func(filteredEtcd)) {
 	config.Dir, config.ListenPeerUrls, config.ListenClientUrls = dir, nil, nil
 	config.TickMs, config.ElectionMs, config.UnsafeNoFsync, config.BcryptCost = 5, 25, true, 4
 	config.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewExample(zap.IncreaseLevel(zap.DPanicLevel)))
+	if etcdline.BinaryVersion().Minor == 5 {
+		config.BackendBatchLimit = 1 // Otherwise it can read a stale user from its buffer shortly after several changes.
+	}
 	e, err := embed.StartEtcd(config)
 	must(t, err)
 	defer e.Close()
