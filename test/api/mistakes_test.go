@@ -42,7 +42,11 @@ func TestByteUnits(t *testing.T) {
 
 func requireUnitChecked(t *testing.T, namespace string, field fuzzField, want string) {
 	t.Run(field.kind.name+field.path, func(t *testing.T) {
-		for _, value := range rawJSON(`"512m"`, `"512"`, `512`, `"0.5"`, `"4k"`) {
+		mistakes := []string{`"512m"`, `"512"`, `512`, `"0.5"`}
+		if !strings.HasSuffix(field.path, "PerSecond") { // A rate of a few kilobytes is plausible, but no size is.
+			mistakes = append(mistakes, `"4k"`)
+		}
+		for _, value := range rawJSON(mistakes...) {
 			object, err := field.buildObject(namespace, value)
 			if err != nil {
 				t.Fatal(err)
