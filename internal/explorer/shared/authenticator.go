@@ -80,6 +80,9 @@ func (u kubeUser) ListTargets(ctx context.Context) ([]explorer.ResolvedTarget, e
 	group.SetLimit(maxConcurrentReviews)
 	for i := range clusters.Items {
 		group.Go(func() (err error) {
+			if allowed, err := u.hasPermission(ctx, &clusters.Items[i], explorer.PermissionRead); err != nil || !allowed {
+				return err
+			}
 			results[i], err = u.resolveCluster(ctx, &clusters.Items[i])
 			return err
 		})
@@ -125,17 +128,14 @@ func (u kubeUser) ResolveTarget(ctx context.Context, target string, permission e
 	return *resolved, nil
 }
 
-// resolveCluster returns the target for cluster with the user's permissions. It returns nil if the user or the pod
-// lacks read access.
+// resolveCluster returns the target for cluster with the user's permissions. The caller must have checked that the user
+// may read it. It returns nil if the pod may not read the cluster's Secret.
 func (u kubeUser) resolveCluster(ctx context.Context, cluster *v1alpha1.EtcdCluster) (*explorer.ResolvedTarget, error) {
 	allowed := map[explorer.Permission]bool{}
-	for _, permission := range []explorer.Permission{explorer.PermissionRead, explorer.PermissionUpdate, explorer.PermissionReveal, explorer.PermissionWAL} {
+	for _, permission := range []explorer.Permission{explorer.PermissionUpdate, explorer.PermissionReveal, explorer.PermissionWAL} {
 		var err error
 		if allowed[permission], err = u.hasPermission(ctx, cluster, permission); err != nil {
 			return nil, err
-		}
-		if !allowed[explorer.PermissionRead] {
-			return nil, nil
 		}
 	}
 	if podAllowed, err := u.canReadClientSecret(ctx, cluster); err != nil || !podAllowed {
