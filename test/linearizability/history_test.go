@@ -55,6 +55,25 @@ func TestGoodHistory(t *testing.T) {
 	}
 }
 
+// TestOutage verifies that the search ends if many puts time out together, and are applied later in another order.
+func TestOutage(t *testing.T) {
+	h := newValidHistory(0)
+	for i, n := range rand.New(rand.NewPCG(1, 2)).Perm(100) {
+		key := fmt.Sprint("k", n)
+		h.Operations = append(h.Operations, Operation{Kind: kindPut, Key: key, Value: "v", Call: int64(10 + n), Return: 200, Error: "deadline exceeded"})
+		h.Events = append(h.Events, Event{Key: key, Value: "v", Revision: int64(2 + i)})
+	}
+	for _, e := range h.Events {
+		h.Operations = append(h.Operations, Operation{
+			Kind: kindGet, Key: e.Key, Value: "v", Call: 200 * e.Revision, Return: 200*e.Revision + 1, Revision: 101, ModRevision: e.Revision, Version: 1,
+		})
+	}
+	slices.SortStableFunc(h.Operations, func(a, b Operation) int { return cmp.Compare(a.Call, b.Call) })
+	if err := checkHistory(h); err != nil {
+		t.Fatal(err)
+	}
+}
+
 // TestBadHistories verifies that each kind of consistency violation is detected.
 func TestBadHistories(t *testing.T) {
 	findRead := func(h *History) *Operation {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/anishathalye/porcupine"
 	"go.etcd.io/etcd/tests/v3/robustness/model"
@@ -13,7 +14,7 @@ import (
 func (h History) buildClientReports() ([]report.ClientReport, error) {
 	var clients []report.ClientReport
 	lastReturn := map[int]int64{} // by client, for clients that can take another operation
-	for _, o := range h.Operations {
+	for _, o := range h.completeAppliedPuts() {
 		operation, err := o.toPorcupine()
 		if err != nil {
 			return nil, err
@@ -37,6 +38,37 @@ func (h History) buildClientReports() ([]report.ClientReport, error) {
 		}
 	}
 	return clients, nil
+}
+
+// completeAppliedPuts returns the operations, with a response for each put that failed for its client but was applied. The
+// response has the revision of the event, and the time at which any client first saw that revision or a later one. Without
+// it, the search would try each order of these puts, and not end after an outage.
+func (h History) completeAppliedPuts() []Operation {
+	type write struct{ key, value string }
+	revisions, attempts, end := map[write]int64{}, map[write]int{}, int64(0)
+	for _, e := range h.Events {
+		revisions[write{e.Key, e.Value}] = e.Revision
+	}
+	for _, o := range h.Operations {
+		if end = max(end, o.Return); o.Kind == kindPut {
+			attempts[write{o.Key, o.Value}]++
+		}
+	}
+	operations := slices.Clone(h.Operations)
+	for i, o := range operations {
+		w := write{o.Key, o.Value}
+		if o.Kind != kindPut || o.Error == "" || revisions[w] == 0 || attempts[w] > 1 {
+			continue
+		}
+		o.Error, o.Revision, o.Return = "", revisions[w], end
+		for _, later := range h.Operations {
+			if later.Error == "" && later.Revision >= o.Revision {
+				o.Return = min(o.Return, later.Return)
+			}
+		}
+		operations[i] = o
+	}
+	return operations
 }
 
 func (o Operation) toPorcupine() (porcupine.Operation, error) {
