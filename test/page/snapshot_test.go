@@ -56,7 +56,7 @@ func TestOpenSnapshot(t *testing.T) {
 		}
 	})
 	b := browsePlugin(t, "--snapshot", path)
-	b.WaitForText("nightly.db", "verified")
+	b.WaitForText("nightly.db", "verified", "registry") // Until the keys are listed, the page may still reset the search box.
 	b.Find("/registry/dep")
 	b.WaitForText("deployments/")
 	b.WaitUntil("nothing offers a change or looks live", `!/New key|Import|Live|Overview|Answered by/.test(document.body.innerText)`)
