@@ -213,7 +213,9 @@ func (b *CacheBudget) describeStubs(namespace string) string {
 
 // releaseOnDelete registers informer handlers that free the reservations of deleted objects.
 func (b *CacheBudget) releaseOnDelete(ctx context.Context, caches cache.Cache) error {
-	ownKinds := []client.Object{&v1alpha1.EtcdCluster{}, &v1alpha1.EtcdBackup{}, &v1alpha1.EtcdBackupSchedule{}, &v1alpha1.EtcdRestore{}, &v1alpha1.EtcdUser{}}
+	ownKinds := []client.Object{
+		&v1alpha1.EtcdCluster{}, &v1alpha1.EtcdBackup{}, &v1alpha1.EtcdBackupStore{}, &v1alpha1.EtcdBackupSchedule{}, &v1alpha1.EtcdRestore{}, &v1alpha1.EtcdUser{},
+	}
 	for _, kind := range append(managedKinds(), ownKinds...) {
 		informer, err := caches.GetInformer(ctx, kind)
 		if err != nil {

@@ -1,4 +1,4 @@
-// Package controllers contains the reconcilers for EtcdCluster, EtcdBackup, EtcdBackupSchedule and EtcdRestore, one
+// Package controllers contains the reconcilers for EtcdCluster, EtcdBackupStore, EtcdBackup, EtcdBackupSchedule and EtcdRestore, one
 // file for each kind. Start with etcdcluster.go. The reconciler in job.go ends the Jobs of all of them.
 //
 // A reconcile gets the object, observes, plans, performs at most one action, and updates the status. The packages

@@ -26,7 +26,9 @@ func (r *EtcdBackupScheduleReconciler) performDrillAction(ctx context.Context, p
 	if d.Action == drill.None {
 		return r.Actor.EnsureDrillPVCOwners(ctx, planned.schedule, planned.observedDrill.Cluster)
 	}
-	scope := &act.DrillScope{Schedule: planned.schedule, SourceCluster: planned.observed.Cluster, DrillCluster: planned.observedDrill.Cluster}
+	scope := &act.DrillScope{
+		Schedule: planned.schedule, Store: planned.observed.Store, SourceCluster: planned.observed.Cluster, DrillCluster: planned.observedDrill.Cluster,
+	}
 	err := r.Actor.DoDrillAction(ctx, scope, d)
 	if rejection := rejectionMessage(err); rejection != "" && d.Action == drill.Begin {
 		planned.observedDrill.Observation.CreateError, planned.drillDecision = rejection, drill.Decision{}

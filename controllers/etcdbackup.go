@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -87,7 +88,7 @@ func (r *EtcdBackupReconciler) performAction(ctx context.Context, b *v1alpha1.Et
 	if err := r.confirmResponsibility(ctx, s.Cluster, b, &b.Status.Operator); err != nil {
 		return err
 	}
-	scope := &act.BackupScope{Backup: b, Cluster: s.Cluster, SaveJob: s.SaveJob}
+	scope := &act.BackupScope{Backup: b, Cluster: s.Cluster, SaveJob: s.SaveJob, Store: s.Store}
 	if d.Action == backupplan.Start {
 		scope.MemberImage = r.Observer.Renderer.Image(resource.SourceOf(b, s.Cluster).Version)
 	}
@@ -114,6 +115,9 @@ func (r *EtcdBackupReconciler) updateStatus(ctx context.Context, b *v1alpha1.Etc
 	if s.SaveJob != nil && desired.JobUID == "" {
 		desired.JobUID = string(s.SaveJob.UID)
 	}
+	if s.Store != nil && desired.StoreURL == "" && desired.StartedAt != nil { // An inherited backup was found.
+		desired.StoreName, desired.StoreURL = s.Store.Name, storeref.URL(s.Store)
+	}
 	if s.Cluster != nil && d.Reason != "" {
 		desired.JobDefaults = resource.JobDefaultsToRecord(s.Cluster)
 	}
@@ -131,7 +135,7 @@ func (r *EtcdBackupReconciler) updateStatus(ctx context.Context, b *v1alpha1.Etc
 }
 
 // requeueAfter returns the delay until the next reconcile, or zero for none. Jobs and clusters are watched, but
-// Secrets and the causes that keep a pod from starting must be polled.
+// stores, Secrets and the causes that keep a pod from starting must be polled.
 func (r *EtcdBackupReconciler) requeueAfter(d backupplan.Decision) time.Duration {
 	switch {
 	case d.Reason == "" || d.Outcome != "":

@@ -16,13 +16,16 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/backupplan/drill"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
+	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/status"
 )
@@ -93,6 +96,9 @@ func (r *EtcdBackupScheduleReconciler) Reconcile(ctx context.Context, req ctrl.R
 	drillView := r.buildDrillView(planned, performedDrill, now)
 	if err := r.updateStatus(ctx, planned, performed, next, health, drillView); err != nil {
 		return ctrl.Result{}, err
+	}
+	if performed.Action == series.Record && planned.observed.Checked.LastStoreCheckScope != planned.observed.CheckScope {
+		return ctrl.Result{RequeueAfter: transientRetryDelay}, nil // The inputs have changed during the check.
 	}
 	return ctrl.Result{RequeueAfter: minNonZero(scheduleRequeueAfter(planned.observed.Observation, next), drillRequeueAfter(drillView))}, nil
 }
@@ -169,7 +175,10 @@ func (r *EtcdBackupScheduleReconciler) performAction(ctx context.Context, planne
 		return nil
 	}
 	observed := planned.observed
-	scope := &act.ScheduleScope{Schedule: planned.schedule, Cluster: observed.Cluster, Backups: observed.Backups, StoreCheck: observed.StoreCheck}
+	scope := &act.ScheduleScope{
+		Schedule: planned.schedule, Cluster: observed.Cluster, Backups: observed.Backups, StoreCheck: observed.StoreCheck,
+		Store: observed.Store, CheckScope: observed.CheckScope, RecoveryScope: observed.RecoveryScope,
+	}
 	if err := r.Actor.DoScheduleAction(ctx, scope, d); err != nil {
 		return fmt.Errorf("%s: %w", d.Action, err)
 	}
@@ -191,7 +200,7 @@ func (r *EtcdBackupScheduleReconciler) updateStatus(
 	desired := status.ForSchedule(s, status.ScheduleView{
 		Observation: planned.observed.Observation, Health: health, ObservedSpec: planned.observed.ObservedSpec,
 		Decision: next, Performed: performed, Backups: planned.observed.Backups, Operator: r.Observer.Self, Drill: drillView,
-		StoreCheckScope: planned.observed.StoreCheckScope, StoredLineages: planned.observed.StoredLineages,
+		Checked: planned.observed.Checked, BackupScope: planned.observed.BackupScope,
 	}, r.now())
 	setDrillMetrics(client.ObjectKeyFromObject(s), desired)
 	if equality.Semantic.DeepEqual(s.Status, desired) {
@@ -227,7 +236,7 @@ func (r *EtcdBackupScheduleReconciler) reportConditionChanges(
 }
 
 // schedulePollInterval is the longest time between two reconciles of a schedule. The Secrets, the ServiceAccount and
-// the PVC of its template are not watched.
+// the PVC of its store are not watched.
 const schedulePollInterval = time.Minute
 
 // scheduleRequeueAfter returns the delay until the next reconcile.
@@ -236,6 +245,21 @@ func scheduleRequeueAfter(o series.Observation, next series.Decision) time.Durat
 		return minNonZero(next.RequeueAfter, steadyPollInterval)
 	}
 	return minNonZero(next.RequeueAfter, schedulePollInterval)
+}
+
+// mapToSchedules maps a complete backup to all schedules of its source, because each checks the recovery after every backup.
+func (r *EtcdBackupScheduleReconciler) mapToSchedules(ctx context.Context, o client.Object) (requests []reconcile.Request) {
+	b, list := o.(*v1alpha1.EtcdBackup), &v1alpha1.EtcdBackupScheduleList{}
+	if b.Status.CompletedAt == nil {
+		return nil
+	}
+	if err := r.Client.List(ctx, list, client.InNamespace(b.Namespace), objectcache.OfSource(b.Spec.SourceName()), client.UnsafeDisableDeepCopy); err != nil {
+		log.FromContext(ctx).Error(err, "list the schedules of a backup's source", "backup", b.Name)
+	}
+	for i := range list.Items {
+		requests = append(requests, requestsForName(b, list.Items[i].Name)...)
+	}
+	return requests
 }
 
 // SetupWithManager registers the reconciler and its watches.
@@ -248,6 +272,8 @@ func (r *EtcdBackupScheduleReconciler) SetupWithManager(mgr ctrl.Manager) error 
 		Owns(&batchv1.Job{}).
 		Watches(&corev1.Pod{}, enqueueByLabel(v1alpha1.LabelSchedule)).
 		Watches(&v1alpha1.EtcdBackup{}, enqueueByLabel(v1alpha1.LabelSchedule)).
+		Watches(&v1alpha1.EtcdBackup{}, handler.EnqueueRequestsFromMapFunc(r.mapToSchedules), builder.WithPredicates(backupHealthChanged())).
+		Watches(&v1alpha1.EtcdBackupStore{}, r.enqueueStoreUsers(v1alpha1.KindEtcdBackupSchedule)).
 		Watches(&v1alpha1.EtcdCluster{}, enqueueByLabel(v1alpha1.LabelDrill), builder.WithPredicates(drillProgressChanged())).
 		Watches(&v1alpha1.EtcdCluster{}, r.enqueueDependents(&v1alpha1.EtcdBackupScheduleList{}, "schedules", nil),
 			builder.WithPredicates(clusterAvailabilityChanged())).

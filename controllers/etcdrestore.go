@@ -102,7 +102,7 @@ func (r *EtcdRestoreReconciler) observeProgress(
 		return plan.DryRun(observed.Desired, observed.Observation), steadyPollInterval, nil
 	}
 	if record := cluster.Status.Restore; record != nil && record.UID == string(restore.UID) && record.CompletedAt != nil {
-		return plan.RestoreComplete(resource.IsSourceUnauthenticated(restore.Spec.Backup)), 0, nil
+		return plan.RestoreComplete(record.OriginUnchecked), 0, nil
 	}
 	if refusal := plan.RestoreRefusal(&observed.Observation, observe.NewRestoreRequest(restore)); refusal != nil {
 		return *refusal, steadyPollInterval, nil

@@ -92,6 +92,10 @@ func (r *JobReconciler) findOperator(ctx context.Context, job *batchv1.Job) (str
 		schedule := &v1alpha1.EtcdBackupSchedule{}
 		err := r.Client.Get(ctx, key, schedule)
 		return schedule.Status.Operator, err
+	case v1alpha1.KindEtcdBackupStore:
+		store := &v1alpha1.EtcdBackupStore{}
+		err := r.Client.Get(ctx, key, store)
+		return store.Status.Operator, err
 	case v1alpha1.KindEtcdCluster, v1alpha1.KindEtcdRestore:
 		cluster := &v1alpha1.EtcdCluster{}
 		key.Name = job.Labels[v1alpha1.LabelCluster]

@@ -32,12 +32,14 @@ func recordedOperator(obj client.Object) string {
 		return obj.Status.Operator
 	case *v1alpha1.EtcdBackupSchedule:
 		return obj.Status.Operator
+	case *v1alpha1.EtcdBackupStore:
+		return obj.Status.Operator
 	}
 	return ""
 }
 
 // confirmResponsibility checks with the API server what isResponsible has concluded from the cache, before an action on a
-// backup or schedule. cluster may be nil. The object itself then decides, and of two operators that have read the same
+// backup, schedule or store. cluster may be nil. The object itself then decides, and of two operators that have read the same
 // version only one succeeds. recorded points to status.operator of obj, which is updated in place.
 //
 // It returns a conflict or act.ErrNotYet if the caller must observe again.
@@ -76,6 +78,8 @@ func (o Operator) isContested(obj client.Object) bool {
 		return obj.Spec.External != nil && obj.Status.Operator != o.Observer.Self
 	case *v1alpha1.EtcdBackupSchedule:
 		return obj.Spec.External != nil && obj.Status.Operator != o.Observer.Self
+	case *v1alpha1.EtcdBackupStore:
+		return obj.Status.Operator != o.Observer.Self
 	}
 	return false
 }

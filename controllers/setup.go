@@ -96,6 +96,7 @@ func (r *EtcdClusterReconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Watches(&v1alpha1.EtcdRestore{}, handler.EnqueueRequestsFromMapFunc(mapToCluster), builder.WithPredicates(restoreRequestChanged())).
 		Watches(&v1alpha1.EtcdBackup{}, handler.EnqueueRequestsFromMapFunc(mapToCluster), builder.WithPredicates(backupHealthChanged())).
 		Watches(&v1alpha1.EtcdBackupSchedule{}, handler.EnqueueRequestsFromMapFunc(mapToCluster), builder.WithPredicates(backupHealthChanged())).
+		Watches(&v1alpha1.EtcdBackupStore{}, r.enqueueStoreUsers(v1alpha1.KindEtcdCluster), builder.WithPredicates(specChanged())).
 		WatchesRawSource(slotSource(r.RolloutSlots, r.adoptRollouts)).
 		WithOptions(r.prioritizedOptions()).
 		Complete(newFairReconciler(r, r.CacheBudget, r.reportOverBudget))
@@ -185,6 +186,7 @@ func backupHealthChanged() predicate.Predicate {
 		}),
 		updatePredicate(func(old, updated *v1alpha1.EtcdBackupSchedule) bool {
 			return old.Generation != updated.Generation || !old.Status.NextScheduleTime.Equal(updated.Status.NextScheduleTime) ||
+				!old.Status.LastStoreCheckTime.Equal(updated.Status.LastStoreCheckTime) ||
 				!equality.Semantic.DeepEqual(old.Status.LastDrill, updated.Status.LastDrill) || observe.ScheduleBlocker(old) != observe.ScheduleBlocker(updated)
 		}),
 	)

@@ -38,8 +38,6 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.BackupRetentionApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("BackupSigning"):
 		return &apiv1alpha1.BackupSigningApplyConfiguration{}
-	case v1alpha1.SchemeGroupVersion.WithKind("BackupStore"):
-		return &apiv1alpha1.BackupStoreApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("BackupTemplate"):
 		return &apiv1alpha1.BackupTemplateApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Bootstrap"):
@@ -68,6 +66,12 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.EtcdBackupSpecApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("EtcdBackupStatus"):
 		return &apiv1alpha1.EtcdBackupStatusApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("EtcdBackupStore"):
+		return &apiv1alpha1.EtcdBackupStoreApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("EtcdBackupStoreSpec"):
+		return &apiv1alpha1.EtcdBackupStoreSpecApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("EtcdBackupStoreStatus"):
+		return &apiv1alpha1.EtcdBackupStoreStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("EtcdCluster"):
 		return &apiv1alpha1.EtcdClusterApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("EtcdClusterSpec"):
@@ -112,6 +116,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.PermissionApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("PodTemplate"):
 		return &apiv1alpha1.PodTemplateApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("RecoveryCheck"):
+		return &apiv1alpha1.RecoveryCheckApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RestoreProgress"):
 		return &apiv1alpha1.RestoreProgressApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RestoreRecord"):

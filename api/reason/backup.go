@@ -3,9 +3,9 @@ package reason
 // Reasons of an EtcdBackup that clients act on. An EtcdBackup also uses SecretInvalid. docs/conditions.md lists all its reasons.
 const (
 	// MembersVolume: the backup would be written to a volume of the cluster itself.
-	// Next: Create another EtcdBackup, with another PVC in spec.store.url.
+	// Next: Use an EtcdBackupStore with another PVC.
 	MembersVolume Reason = "MembersVolume"
-	// StoreVolumeMissing: the PVC that store.url names does not exist, or is being deleted.
+	// StoreVolumeMissing: the PVC in the store's URL does not exist, or is being deleted.
 	// Next: Create the PVC, or name another one.
 	StoreVolumeMissing Reason = "StoreVolumeMissing"
 )

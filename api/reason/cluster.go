@@ -296,6 +296,15 @@ const (
 	// FormerBackupsFound: the store has backups of another cluster with this name, whose data this cluster does not have.
 	// Next: Restore one of them, or list their lineage in spec.acknowledgedLineages of the EtcdBackupSchedule.
 	FormerBackupsFound Reason = "FormerBackupsFound"
+	// RecoveryBroken: after a disaster, spec.bootstrap would not restore the newest backup of this cluster.
+	// Next: Follow the advice in the message: docs/disaster-recovery.md.
+	RecoveryBroken Reason = "RecoveryBroken"
+	// CheckingRecovery: there is a verified backup, and it is not known yet whether spec.bootstrap would restore it.
+	// Next: Wait for the Job that checks the store.
+	CheckingRecovery Reason = "CheckingRecovery"
+	// DescendantFound: another cluster was restored from this one, and writes backups to the same store under the same name.
+	// Next: Give the copy its own store, and list its timeline in spec.bootstrap.restore.exclude.
+	DescendantFound Reason = "DescendantFound"
 	// BackupRecent: the last backup is verified and recent.
 	BackupRecent Reason = "BackupRecent"
 	// CertificatesValid: all certificates are valid. The message shows when the first one expires.

@@ -21,6 +21,7 @@ import (
 // +kubebuilder:printcolumn:name=Revision,type=integer,JSONPath=`.status.revision`,description="Every write up to this revision is in the backup."
 // +kubebuilder:printcolumn:name=Size,type=string,JSONPath=`.status.size`,description="Size of the database."
 // +kubebuilder:printcolumn:name=Verified,type=string,JSONPath=`.status.verified`,description="How the backup was verified."
+// +kubebuilder:printcolumn:name=Store,type=string,priority=1,JSONPath=`.status.storeName`,description="The EtcdBackupStore with the data."
 // +kubebuilder:printcolumn:name=Timeline,type=string,priority=1,JSONPath=`.status.clusterID`,description="The timeline of the data."
 // +kubebuilder:printcolumn:name=Started,type=date,priority=1,JSONPath=`.status.startedAt`,description="Age of the data."
 // +kubebuilder:printcolumn:name=Age,type=date,JSONPath=`.metadata.creationTimestamp`,description="Time since the object was created."
@@ -61,13 +62,12 @@ type EtcdBackupList struct {
 // EtcdBackupSpec specifies what to back up, and where to store it. Fields that determine
 // the stored data are immutable.
 //
-// +kubebuilder:validation:XValidation:rule=`(has(self.clusterName) ? self.clusterName : "") == (has(oldSelf.clusterName) ? oldSelf.clusterName : "") && self.store == oldSelf.store`,message="spec.clusterName and spec.store are immutable, because a backup cannot be moved; create another EtcdBackup"
-// +kubebuilder:validation:XValidation:rule=`has(self.encryption) == has(oldSelf.encryption) && (!has(self.encryption) || self.encryption == oldSelf.encryption)`,fieldPath=".encryption",message="spec.encryption is immutable, because the backup was written with it; create another EtcdBackup"
+// +kubebuilder:validation:XValidation:rule=`(has(self.clusterName) ? self.clusterName : "") == (has(oldSelf.clusterName) ? oldSelf.clusterName : "") && (has(self.storeName) ? self.storeName : "") == (has(oldSelf.storeName) ? oldSelf.storeName : "")`,message="spec.clusterName and spec.storeName are immutable, because a backup cannot be moved; create another EtcdBackup"
 // +kubebuilder:validation:XValidation:rule=`(has(self.compression) ? self.compression : 'Zstd') == (has(oldSelf.compression) ? oldSelf.compression : 'Zstd') && (has(self.verification) ? self.verification : 'Hash') == (has(oldSelf.verification) ? oldSelf.verification : 'Hash')`,message="spec.compression and spec.verification are immutable, because the backup was written with them; create another EtcdBackup"
-// +kubebuilder:validation:XValidation:rule=`has(self.signing) == has(oldSelf.signing) && (!has(self.signing) || self.signing == oldSelf.signing)`,fieldPath=".signing",message="spec.signing is immutable, because a backup's signature cannot be added, changed or removed; create another EtcdBackup"
 // +kubebuilder:validation:XValidation:rule=`has(self.clusterName) != has(self.external)`,message="set exactly one of spec.clusterName and spec.external"
 // +kubebuilder:validation:XValidation:rule=`!has(self.external) || !has(oldSelf.external) || self.external == oldSelf.external`,fieldPath=".external",message="spec.external is immutable, because it says where the data comes from; create another EtcdBackup"
 // +kubebuilder:validation:XValidation:rule=`!has(self.external) || has(self.external.verifyWith) || !has(self.verification) || self.verification != 'Restore'`,fieldPath=".external",message="verification Restore needs spec.external.verifyWith; set it to the minor release of that etcd, such as 3.6"
+// +kubebuilder:validation:XValidation:rule=`!has(self.external) || has(self.storeName)`,fieldPath=".storeName",message="spec.storeName is required with spec.external, because there is no EtcdCluster to name the store; set it to an EtcdBackupStore"
 type EtcdBackupSpec struct {
 	// Name of the EtcdCluster to back up, in the same namespace. Set either this or `external`.
 	// +kubebuilder:validation:Pattern=`^[^.]*$`
@@ -79,6 +79,13 @@ type EtcdBackupSpec struct {
 	// An etcd to back up that Quorate does not run. Set either this or `clusterName`.
 	// +optional
 	External *ExternalEtcd `json:"external,omitempty"`
+
+	// Name of the EtcdBackupStore to write to, in the same namespace. The backup is encrypted and
+	// signed as that store says. Default: `spec.storeName` of the EtcdCluster.
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
+	// +kubebuilder:validation:MaxLength=52
+	// +optional
+	StoreName string `json:"storeName,omitempty"`
 
 	// Whether to back up without a quorum, from the member with the most data. The backup then
 	// lacks writes that only other members have. You can set this later, on a backup that is
@@ -99,23 +106,10 @@ type EtcdBackupSpec struct {
 // BackupTemplate holds the settings that an EtcdBackup and a schedule's template have in
 // common, apart from deletionPolicy.
 type BackupTemplate struct {
-	// Where the backup is stored. No default.
-	// +required
-	Store BackupStore `json:"store"`
-
 	// How the backup is compressed: Zstd or None. Default: Zstd.
 	// +kubebuilder:default=Zstd
 	// +optional
 	Compression BackupCompression `json:"compression,omitempty"`
-
-	// How the backup is encrypted. Default: not encrypted.
-	// +optional
-	Encryption *BackupEncryption `json:"encryption,omitempty"`
-
-	// How the backup is signed. A signature lets a restore reject backups that someone else
-	// added to the store. Default: not signed.
-	// +optional
-	Signing *BackupSigning `json:"signing,omitempty"`
 
 	// How the backup is verified. Hash: Quorate reads it back from the store and compares it.
 	// Restore: Quorate restores it from the store, starts etcd on it, and compares the hash of
@@ -227,6 +221,19 @@ type EtcdBackupStatus struct {
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	ReadBackIn string `json:"readBackIn,omitempty"`
+
+	// Name of the EtcdBackupStore with which the backup started.
+	// +optional
+	StoreName string `json:"storeName,omitempty"`
+
+	// URL of that store. The data is read and deleted only through a store with this URL.
+	// +optional
+	StoreURL string `json:"storeURL,omitempty"`
+
+	// Name of the EtcdBackupSchedule that made this backup. Unlike a label, the author of an
+	// EtcdBackup cannot set it.
+	// +optional
+	ScheduleName string `json:"scheduleName,omitempty"`
 
 	// URL of the data in the store.
 	// +optional

@@ -63,6 +63,7 @@ type EtcdBackupScheduleList struct {
 // +kubebuilder:validation:XValidation:rule=`has(self.clusterName) != has(self.external)`,message="set exactly one of spec.clusterName and spec.external"
 // +kubebuilder:validation:XValidation:rule=`!has(self.external) || !has(oldSelf.external) || self.external.secretName == oldSelf.external.secretName`,fieldPath=".external.secretName",message="spec.external.secretName is immutable, because retention counts the backups under this name; create another EtcdBackupSchedule"
 // +kubebuilder:validation:XValidation:rule=`!has(self.external) || has(self.external.verifyWith) || !has(self.template.verification) || self.template.verification != 'Restore'`,fieldPath=".external",message="verification Restore needs spec.external.verifyWith; set it to the minor release of that etcd, such as 3.6"
+// +kubebuilder:validation:XValidation:rule=`!has(self.external) || has(self.storeName)`,fieldPath=".storeName",message="spec.storeName is required with spec.external, because there is no EtcdCluster to name the store; set it to an EtcdBackupStore"
 type EtcdBackupScheduleSpec struct {
 	// Name of the EtcdCluster to back up, in the same namespace. Set either this or `external`.
 	// +kubebuilder:validation:Pattern=`^[^.]*$`
@@ -74,6 +75,13 @@ type EtcdBackupScheduleSpec struct {
 	// An etcd to back up that Quorate does not run. Set either this or `clusterName`.
 	// +optional
 	External *ExternalEtcd `json:"external,omitempty"`
+
+	// Name of the EtcdBackupStore to write to, in the same namespace. After a change of the store,
+	// the schedule makes a backup at once. Default: `spec.storeName` of the EtcdCluster.
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
+	// +kubebuilder:validation:MaxLength=52
+	// +optional
+	StoreName string `json:"storeName,omitempty"`
 
 	// When backups run, in five-field cron format (minute, hour, day of month, month, day of
 	// week), such as `30 2 * * *`, or one of @hourly, @daily, @weekly, @monthly and @yearly. A
@@ -117,9 +125,10 @@ type EtcdBackupScheduleSpec struct {
 	// +optional
 	Retention *BackupRetention `json:"retention,omitempty"`
 
-	// Settings of each backup. A change applies to new backups. No default.
-	// +required
-	Template ScheduledBackupTemplate `json:"template"`
+	// Settings of each backup. A change applies to new backups. Default: the default of each field.
+	// +kubebuilder:default={}
+	// +optional
+	Template ScheduledBackupTemplate `json:"template,omitzero"`
 
 	// Regular drills: the newest backup is restored into a temporary cluster and
 	// compared. Default: none.
@@ -184,14 +193,29 @@ type EtcdBackupScheduleStatus struct {
 	// +optional
 	LastStoreCheckTime *metav1.Time `json:"lastStoreCheckTime,omitempty"`
 
-	// Hash of the store and the timeline for which the last check ran. If one of them changes,
+	// Hash of the inputs of the last check, such as the store and the timeline. If one of them changes,
 	// the store is checked again at once.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	LastStoreCheckScope string `json:"lastStoreCheckScope,omitempty"`
 
+	// Hash of the store, its keys and the timeline as of the last backup. If one of them changes,
+	// the schedule makes a backup at once.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	LastBackupScope string `json:"lastBackupScope,omitempty"`
+
+	// What `spec.bootstrap` of the cluster would restore from this store, as of the last check.
+	// Not set if the bootstrap does not continue from this store.
+	// +optional
+	Recovery *RecoveryCheck `json:"recovery,omitempty"`
+
+	// Number of the cluster's backups in the store whose private key is not in the store's Secret, as of the last check.
+	// +optional
+	UnreadableBackups int32 `json:"unreadableBackups,omitempty"`
+
 	// The lineages that have backups under the cluster's name in the store, as of the last
-	// successful check. At most 8, those with the newest backups.
+	// successful check. At most 8: first the timelines with a `relation`, then the newest.
 	// +kubebuilder:validation:MaxItems=8
 	// +listType=atomic
 	// +optional
@@ -233,6 +257,25 @@ type EtcdBackupScheduleStatus struct {
 	Operator string `json:"operator,omitempty"`
 }
 
+// RecoveryCheck is the result of selecting a backup as a disaster recovery would.
+type RecoveryCheck struct {
+	// Hash of the bootstrap, the store and the timeline for which the result holds.
+	// +kubebuilder:validation:MaxLength=64
+	// +required
+	Scope string `json:"scope"`
+
+	// Name in the store of the backup that a recovery would take, as NAME.UID.
+	// +kubebuilder:validation:MaxLength=512
+	// +optional
+	Backup string `json:"backup,omitempty"`
+
+	// Why a recovery would not restore the cluster's newest backup. Empty if it would, or if the
+	// cluster has no backup here yet.
+	// +kubebuilder:validation:MaxLength=2048
+	// +optional
+	Problem string `json:"problem,omitempty"`
+}
+
 // StoredLineage describes the newest backup of one lineage in a store.
 type StoredLineage struct {
 	// ID of the lineage, in hexadecimal digits.
@@ -244,6 +287,13 @@ type StoredLineage struct {
 	// +kubebuilder:validation:MaxLength=16
 	// +required
 	Timeline string `json:"timeline"`
+
+	// Set for a timeline of the cluster's own lineage, whose ID is then in `id` too. Descendant: another
+	// cluster was restored from this one, and writes under its name. Skipped: this cluster
+	// began with older data of that timeline than this store has.
+	// +kubebuilder:validation:MaxLength=16
+	// +optional
+	Relation string `json:"relation,omitempty"`
 
 	// When the newest backup started.
 	// +optional

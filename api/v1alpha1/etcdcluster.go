@@ -65,6 +65,7 @@ type EtcdClusterList struct {
 // +kubebuilder:validation:XValidation:rule=`(has(self.tls) && has(self.tls.disabled) && self.tls.disabled) == (has(oldSelf.tls) && has(oldSelf.tls.disabled) && oldSelf.tls.disabled)`,fieldPath=".tls",message="spec.tls.disabled cannot change while the cluster exists: that is not supported by this release of Quorate; set it back, or create a new cluster"
 // +kubebuilder:validation:XValidation:rule=`(has(self.tls) && has(self.tls.secretRefs)) == (has(oldSelf.tls) && has(oldSelf.tls.secretRefs)) && (!has(self.tls) || !has(self.tls.secretRefs) || self.tls.secretRefs == oldSelf.tls.secretRefs)`,fieldPath=".tls",message="spec.tls.secretRefs is immutable, because running members trust the CA that they started with: it cannot be added, changed or removed; set it back and renew the certificates in the Secrets, or create a new cluster and copy the data"
 // +kubebuilder:validation:XValidation:rule=`!has(self.etcd) || !has(self.etcd.quotaBackend) || !has(self.storage.size) || ![string(self.etcd.quotaBackend), string(self.storage.size)].all(q, q.matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')) || quantity(string(self.etcd.quotaBackend)).add(quantity('512Mi')).compareTo(quantity(string(self.storage.size))) <= 0`,fieldPath=".etcd",message="spec.etcd.quotaBackend must be at least 512Mi below spec.storage.size, which also holds the write-ahead log and snapshots; lower the quota or raise the size"
+// +kubebuilder:validation:XValidation:rule=`has(self.storeName) || !has(self.bootstrap) || !has(self.bootstrap.restore) || has(self.bootstrap.restore.storeName) || has(self.bootstrap.restore.backupName) || has(self.bootstrap.restore.claimName)`,fieldPath=".storeName",message="spec.bootstrap.restore needs a store to read; set spec.storeName to an EtcdBackupStore"
 type EtcdClusterSpec struct {
 	// Number of voting members: 1, 3, 5, 7 or 9. Default: 3. A cluster works while more than
 	// half of its members do: 3 members tolerate 1 failure, and 5 tolerate 2. Even numbers are
@@ -163,6 +164,13 @@ type EtcdClusterSpec struct {
 	// +optional
 	Jobs ClusterJobs `json:"jobs,omitzero"`
 
+	// Name of the EtcdBackupStore of this cluster, in the same namespace. Backups, schedules, restores
+	// and `bootstrap` use it unless they name another. Changing it restarts nothing. Default: none.
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
+	// +kubebuilder:validation:MaxLength=52
+	// +optional
+	StoreName string `json:"storeName,omitempty"`
+
 	// Source of the initial data. You can add, change and remove it at any time. It has no effect
 	// on a cluster that has formed. Default: the cluster starts empty.
 	// +optional
@@ -218,20 +226,27 @@ type Update struct {
 // Bootstrap specifies the source of a new cluster's initial data.
 //
 // +kubebuilder:validation:XValidation:rule=`has(self.restore)`,message="spec.bootstrap must have restore; to start empty, remove spec.bootstrap"
-// +kubebuilder:validation:XValidation:rule=`!has(self.ifNoBackup) || self.ifNoBackup != 'StartEmpty' || !has(self.restore) || (has(self.restore.store) && !has(self.restore.file))`,message="ifNoBackup: StartEmpty requires restore.store without file, because a backup that is named must exist; remove ifNoBackup"
+// +kubebuilder:validation:XValidation:rule=`!has(self.ifNoBackup) || self.ifNoBackup != 'StartEmpty' || !has(self.restore) || !(has(self.restore.backupName) || has(self.restore.storedName) || has(self.restore.file))`,message="ifNoBackup: StartEmpty cannot be combined with backupName, storedName or file, because a backup that is named must exist; remove ifNoBackup"
 type Bootstrap struct {
-	// Start the cluster from a backup. A Job delivers the data to the members before any of
+	// Start the cluster from a backup; `{}` is its newest one in `spec.storeName`.
+	// A Job delivers the data to the members before any of
 	// them starts. No member starts if the backup is corrupt, cannot be decrypted, or was
 	// written by a newer etcd. If the PVCs of an earlier cluster with this name still exist, their
 	// data is used and the backup is not restored. Default: start empty.
 	// +optional
 	Restore *RestoreSource `json:"restore,omitempty"`
 
-	// What to do if `restore.store` answers that it has no backup of the cluster. With StartEmpty,
+	// What to do if the store answers that it has no backup of the cluster. With StartEmpty,
 	// the same manifest serves the first day and a disaster. A store that is down, refuses access or
 	// does not exist never counts as empty. Default: Fail.
 	// +optional
 	IfNoBackup NoBackupPolicy `json:"ifNoBackup,omitempty"`
+
+	// Whether this cluster is a copy, such as staging: whenever it is created again, it starts from
+	// `restore`, and not from its own newest backup. BackupHealthy then does not cover the bootstrap.
+	// A copy never writes to the backups that it starts from. Default: false.
+	// +optional
+	Copy bool `json:"copy,omitempty"`
 }
 
 // NoBackupPolicy is what a new cluster does if its store has no backup of it.
@@ -245,25 +260,34 @@ const (
 	NoBackupStartEmpty NoBackupPolicy = "StartEmpty"
 )
 
-// RestoreSource specifies the backup to restore: an EtcdBackup by name, or a backup in a
-// store.
+// RestoreSource specifies the backup to restore. Without any field, that is the newest backup
+// of this cluster in its store.
 //
-// +kubebuilder:validation:XValidation:rule=`has(self.backupName) != has(self.store)`,message="specify exactly one of backupName and store"
-// +kubebuilder:validation:XValidation:rule=`!has(self.backupName) || (!has(self.at) && !has(self.file) && !has(self.encryption) && !has(self.clusterName) && !has(self.clusterNamespace) && !has(self.exclude))`,message="the fields at, file, encryption, clusterName, clusterNamespace and exclude require store; remove them when you use backupName"
-// +kubebuilder:validation:XValidation:rule=`!has(self.file) || !has(self.at)`,message="the fields file and at are mutually exclusive: each selects a backup; remove one of them"
-// +kubebuilder:validation:XValidation:rule=`!has(self.publicKey) || (has(self.store) && !has(self.file))`,message="publicKey applies only to Quorate backups in store: an EtcdBackup has its own key, and a file has no signature; remove publicKey"
-// +kubebuilder:validation:XValidation:rule=`!has(self.file) || !has(self.encryption)`,message="file is a plain snapshot, and encryption applies only to Quorate backups; remove encryption"
+// +kubebuilder:validation:XValidation:rule=`[has(self.backupName), has(self.storedName), has(self.file), has(self.at)].filter(isSet, isSet).size() <= 1`,message="the fields backupName, storedName, file and at are mutually exclusive: each selects a backup; keep one of them"
+// +kubebuilder:validation:XValidation:rule=`!has(self.backupName) || (!has(self.storeName) && !has(self.clusterName) && !has(self.clusterNamespace) && !has(self.exclude))`,message="the fields storeName, clusterName, clusterNamespace and exclude select a backup in a store; remove them when you use backupName"
+// +kubebuilder:validation:XValidation:rule=`!has(self.claimName) || (has(self.file) && !has(self.storeName))`,message="claimName is the PVC that contains file; add file and remove storeName, or name an EtcdBackupStore in storeName instead"
+// +kubebuilder:validation:XValidation:rule=`!has(self.allowUnprotected) || !self.allowUnprotected || has(self.backupName) || has(self.storedName) || has(self.file)`,message="allowUnprotected applies only to a backup that you name, because anyone who can write to the store can add a newer one; add backupName, storedName or file"
 type RestoreSource struct {
 	// Name of an EtcdBackup in the same namespace. No default.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	BackupName string `json:"backupName,omitempty"`
 
-	// The store that contains the backups, as specified in their `spec.store`. No default.
+	// Name of the EtcdBackupStore to read, in the same namespace. Default: `spec.storeName` of
+	// the EtcdCluster.
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
+	// +kubebuilder:validation:MaxLength=52
 	// +optional
-	Store *BackupStore `json:"store,omitempty"`
+	StoreName string `json:"storeName,omitempty"`
 
-	// Name of the cluster whose backups in `store` are used, or external.SECRETNAME for an etcd
+	// Name of a backup in the store, as NAME.UID. It needs no EtcdBackup. `kubectl quorate
+	// backups -o wide` lists these names. Default: the newest backup.
+	// +kubebuilder:validation:Pattern=`^[A-Za-z0-9][A-Za-z0-9._-]*$`
+	// +kubebuilder:validation:MaxLength=215
+	// +optional
+	StoredName string `json:"storedName,omitempty"`
+
+	// Name of the cluster whose backups in the store are used, or external.SECRETNAME for an etcd
 	// that Quorate does not run. Default: the name of this cluster.
 	// +kubebuilder:validation:Pattern=`^(external[.])?[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
 	// +kubebuilder:validation:MaxLength=63
@@ -276,7 +300,7 @@ type RestoreSource struct {
 	// +optional
 	ClusterNamespace string `json:"clusterNamespace,omitempty"`
 
-	// Backups in `store` that are never selected. Each entry is the ID of a timeline, or the name of a backup as NAME.UID.
+	// Backups in the store that are never selected. Each entry is the ID of a timeline, or the name of a backup as NAME.UID.
 	// If timelines compete or the newest backup is unusable, nothing is restored, and a message shows what to list here.
 	// The list can stay: a restored cluster has a new timeline, so its backups are not affected. Default: none.
 	// +kubebuilder:validation:MinItems=1
@@ -287,21 +311,19 @@ type RestoreSource struct {
 	// +optional
 	Exclude []string `json:"exclude,omitempty"`
 
-	// How to decrypt the backup in `store`: a Secret with the key `identities`. Default: the
-	// backup is not encrypted.
+	// Whether to restore the named backup even if it lacks the encryption or the signature that
+	// its store requires, as one from before they were turned on does. Default: false.
 	// +optional
-	Encryption *BackupEncryption `json:"encryption,omitempty"`
+	AllowUnprotected bool `json:"allowUnprotected,omitempty"`
 
-	// Ed25519 public key in PEM format, as written by `openssl pkey -pubout`. Only backups in
-	// `store` that are signed with the matching private key are restored. Default: none;
-	// anyone who can write to the store can add a backup, and a condition reports that its
-	// origin was not checked.
-	// +kubebuilder:validation:XValidation:rule=`self.matches('^-----BEGIN PUBLIC KEY-----\nMCowBQYDK2VwAyEA[A-Za-z0-9+/]{43}=\n-----END PUBLIC KEY-----\n?$')`,message="publicKey must be an Ed25519 public key in PEM format, as written by openssl pkey -pubout"
-	// +kubebuilder:validation:MaxLength=256
+	// Name of a PersistentVolumeClaim that contains `file`, such as the volume of a member.
+	// Default: the file is in the store.
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
+	// +kubebuilder:validation:MaxLength=253
 	// +optional
-	PublicKey string `json:"publicKey,omitempty"`
+	ClaimName string `json:"claimName,omitempty"`
 
-	// Name of a file in `store`: a snapshot from `etcdctl snapshot save` (plain, gzip, zstd or a zip of one file), or
+	// Name of a file in the store or on `claimName`: a snapshot from `etcdctl snapshot save` (plain, gzip, zstd or a zip of one file), or
 	// data/member/snap/db on a copy of a member's volume. Default: none; the newest backup is
 	// used, or the one that `at` selects.
 	// +kubebuilder:validation:Pattern=`^[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+)*$`
@@ -309,15 +331,15 @@ type RestoreSource struct {
 	// +optional
 	File string `json:"file,omitempty"`
 
-	// A time in UTC, such as 2026-01-31T12:00:00Z. Selects the newest backup in `store` that
+	// A time in UTC, such as 2026-01-31T12:00:00Z. Selects the newest backup in the store that
 	// started at or before this time. Default: the newest backup.
 	// +kubebuilder:validation:XValidation:rule=`self.matches('^[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]Z$')`,message="at must be a time in UTC such as 2026-01-31T12:00:00Z"
 	// +kubebuilder:validation:MaxLength=20
 	// +optional
 	At string `json:"at,omitempty"`
 
-	// Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup; with
-	// `store`, the settings inherited from the cluster. In an EtcdRestore, this is the only field
+	// Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup, then
+	// that of the store, then the cluster's settings. In an EtcdRestore, this is the only field
 	// here that you can change; then delete the existing Job, and Quorate recreates it.
 	// +optional
 	Job *JobTemplate `json:"job,omitempty"`

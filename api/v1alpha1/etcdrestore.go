@@ -84,7 +84,7 @@ const DefaultKeepOldFor = 168 * time.Hour
 // +kubebuilder:validation:XValidation:rule=`self.source == 'backup' ? has(self.backup) : !has(self.backup)`,fieldPath=".backup",message="spec.backup is required with source backup and not allowed otherwise; specify it, or remove it for source survivor"
 // +kubebuilder:validation:XValidation:rule=`self.source == 'survivor' || !has(self.lostMembers)`,fieldPath=".lostMembers",message="spec.lostMembers is only allowed with source survivor; remove it"
 // +kubebuilder:validation:XValidation:rule=`self.clusterName == oldSelf.clusterName && self.source == oldSelf.source`,message="spec.clusterName and spec.source are immutable; create another EtcdRestore"
-// +kubebuilder:validation:XValidation:rule=`has(self.backup) == has(oldSelf.backup) && (!has(self.backup) || (has(self.backup.backupName) ? has(oldSelf.backup.backupName) && self.backup.backupName == oldSelf.backup.backupName : !has(oldSelf.backup.backupName)) && (has(self.backup.store) ? has(oldSelf.backup.store) && self.backup.store == oldSelf.backup.store : !has(oldSelf.backup.store)) && (has(self.backup.clusterName) ? has(oldSelf.backup.clusterName) && self.backup.clusterName == oldSelf.backup.clusterName : !has(oldSelf.backup.clusterName)) && (has(self.backup.clusterNamespace) ? has(oldSelf.backup.clusterNamespace) && self.backup.clusterNamespace == oldSelf.backup.clusterNamespace : !has(oldSelf.backup.clusterNamespace)) && (has(self.backup.exclude) ? has(oldSelf.backup.exclude) && self.backup.exclude == oldSelf.backup.exclude : !has(oldSelf.backup.exclude)) && (has(self.backup.encryption) ? has(oldSelf.backup.encryption) && self.backup.encryption == oldSelf.backup.encryption : !has(oldSelf.backup.encryption)) && (has(self.backup.publicKey) ? has(oldSelf.backup.publicKey) && self.backup.publicKey == oldSelf.backup.publicKey : !has(oldSelf.backup.publicKey)) && (has(self.backup.file) ? has(oldSelf.backup.file) && self.backup.file == oldSelf.backup.file : !has(oldSelf.backup.file)) && (has(self.backup.at) ? has(oldSelf.backup.at) && self.backup.at == oldSelf.backup.at : !has(oldSelf.backup.at)))`,fieldPath=".backup",message="spec.backup is immutable, because the restore may have already started; create another EtcdRestore"
+// +kubebuilder:validation:XValidation:rule=`has(self.backup) == has(oldSelf.backup) && (!has(self.backup) || (has(self.backup.backupName) ? has(oldSelf.backup.backupName) && self.backup.backupName == oldSelf.backup.backupName : !has(oldSelf.backup.backupName)) && (has(self.backup.storeName) ? has(oldSelf.backup.storeName) && self.backup.storeName == oldSelf.backup.storeName : !has(oldSelf.backup.storeName)) && (has(self.backup.clusterName) ? has(oldSelf.backup.clusterName) && self.backup.clusterName == oldSelf.backup.clusterName : !has(oldSelf.backup.clusterName)) && (has(self.backup.clusterNamespace) ? has(oldSelf.backup.clusterNamespace) && self.backup.clusterNamespace == oldSelf.backup.clusterNamespace : !has(oldSelf.backup.clusterNamespace)) && (has(self.backup.exclude) ? has(oldSelf.backup.exclude) && self.backup.exclude == oldSelf.backup.exclude : !has(oldSelf.backup.exclude)) && (has(self.backup.storedName) ? has(oldSelf.backup.storedName) && self.backup.storedName == oldSelf.backup.storedName : !has(oldSelf.backup.storedName)) && (has(self.backup.claimName) ? has(oldSelf.backup.claimName) && self.backup.claimName == oldSelf.backup.claimName : !has(oldSelf.backup.claimName)) && (has(self.backup.file) ? has(oldSelf.backup.file) && self.backup.file == oldSelf.backup.file : !has(oldSelf.backup.file)) && (has(self.backup.at) ? has(oldSelf.backup.at) && self.backup.at == oldSelf.backup.at : !has(oldSelf.backup.at)) && (has(self.backup.allowUnprotected) && self.backup.allowUnprotected) == (has(oldSelf.backup.allowUnprotected) && oldSelf.backup.allowUnprotected))`,fieldPath=".backup",message="spec.backup is immutable, because the restore may have already started; create another EtcdRestore"
 // +kubebuilder:validation:XValidation:rule=`!(has(self.dryRun) && self.dryRun) || (has(oldSelf.dryRun) && oldSelf.dryRun)`,fieldPath=".dryRun",message="spec.dryRun cannot be set later, because the restore may have already started; to cancel it, delete the EtcdRestore"
 // +kubebuilder:validation:XValidation:rule=`!has(oldSelf.replacesTimeline) || has(self.replacesTimeline) && self.replacesTimeline == oldSelf.replacesTimeline`,fieldPath=".replacesTimeline",message="spec.replacesTimeline is immutable once it is set; create another EtcdRestore"
 type EtcdRestoreSpec struct {
@@ -110,7 +110,7 @@ type EtcdRestoreSpec struct {
 	// +required
 	Source RestoreFrom `json:"source"`
 
-	// The backup to restore, for source backup. No default.
+	// The backup to restore, for source backup; `{}` is the newest one in the cluster's store. No default.
 	// +optional
 	Backup *RestoreSource `json:"backup,omitempty"`
 
@@ -237,6 +237,10 @@ type RestoreRecord struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	SHA256 string `json:"sha256,omitempty"`
+
+	// Whether anyone who can write to the store could have made the backup.
+	// +optional
+	OriginUnchecked bool `json:"originUnchecked,omitempty"`
 
 	// ID of the member that the cluster is recovered from, for source survivor. Once it is
 	// set, the restore cannot be rolled back.

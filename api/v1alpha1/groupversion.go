@@ -18,6 +18,9 @@ const KindEtcdBackup = "EtcdBackup"
 // KindEtcdBackupSchedule is the kind of EtcdBackupSchedule objects.
 const KindEtcdBackupSchedule = "EtcdBackupSchedule"
 
+// KindEtcdBackupStore is the kind of EtcdBackupStore objects.
+const KindEtcdBackupStore = "EtcdBackupStore"
+
 // KindEtcdRestore is the kind of EtcdRestore objects.
 const KindEtcdRestore = "EtcdRestore"
 
@@ -39,7 +42,7 @@ var (
 )
 
 func addKnownTypes(scheme *runtime.Scheme) error {
-	scheme.AddKnownTypes(GroupVersion, &EtcdCluster{}, &EtcdClusterList{}, &EtcdBackup{}, &EtcdBackupList{},
+	scheme.AddKnownTypes(GroupVersion, &EtcdCluster{}, &EtcdClusterList{}, &EtcdBackup{}, &EtcdBackupList{}, &EtcdBackupStore{}, &EtcdBackupStoreList{},
 		&EtcdBackupSchedule{}, &EtcdBackupScheduleList{}, &EtcdRestore{}, &EtcdRestoreList{}, &EtcdUser{}, &EtcdUserList{})
 	metav1.AddToGroupVersion(scheme, GroupVersion)
 	return nil

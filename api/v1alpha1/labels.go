@@ -11,10 +11,12 @@ const (
 	LabelServing = GroupName + "/serving"
 	// LabelBackup is set on the Jobs and pods of a backup. Its value is the EtcdBackup's name.
 	LabelBackup = GroupName + "/backup"
+	// LabelStore is set on the Job and the pod that check an EtcdBackupStore. Its value is the store's name.
+	LabelStore = GroupName + "/store"
 	// LabelConnectsTo on the pod of a Job names the cluster whose members it connects to. NetworkPolicies select it.
 	LabelConnectsTo = GroupName + "/connects-to"
 	// LabelSchedule on an EtcdBackup names the EtcdBackupSchedule that created it. That schedule's retention applies
-	// to the backup.
+	// to the backup if status.scheduleName agrees, or if it is adopted.
 	LabelSchedule = GroupName + "/schedule"
 	// LabelDrill on the temporary EtcdCluster of a drill names the EtcdBackupSchedule that owns it.
 	LabelDrill = GroupName + "/drill"
@@ -45,9 +47,10 @@ const (
 	// AnnotationStoredAs on an EtcdBackup is its name in the store, followed by @sha256:CHECKSUM once it is complete. An
 	// EtcdBackup that is created with this annotation inherits that backup, and never saves a new one.
 	AnnotationStoredAs = GroupName + "/stored-as"
-	// AnnotationAdoptedBy is set by a user on an inherited EtcdBackup to allow the deletion of its data. Its value is the
-	// UID of the EtcdCluster, or of the Secret of an external etcd, so it has no effect in a copy of the namespace.
-	AnnotationAdoptedBy = GroupName + "/adopted-by"
+	// AnnotationAdopted is set by a user on an inherited EtcdBackup to allow the deletion of its data. Its value is the UID of
+	// the EtcdBackup itself, so it needs permission to update that object, and has no effect in a copy of the namespace.
+	AnnotationAdopted = GroupName + "/adopted"
+
 	// AnnotationFormed on a PVC is the ID of the cluster that the volume belongs to.
 	AnnotationFormed = GroupName + "/formed"
 	// AnnotationMember on a PVC is the ID of the member whose data the volume holds.

@@ -12,13 +12,13 @@ import (
 
 func runFind(ctx context.Context, o *options, result *backupformat.Result) error {
 	ref := backupformat.ParseReference(o.reference)
-	trust := job.Trust{SHA256: ref.SHA256, Encrypted: o.selector.Encrypted}
+	trust := job.Trust{SHA256: ref.SHA256, Encrypted: o.ageDir != ""}
 	signer, err := o.loadSigningKey()
 	if err != nil {
 		return err
 	}
 	if signer != nil {
-		trust.SignedBy = signer.Public().(ed25519.PublicKey)
+		trust.SignedBy = []ed25519.PublicKey{signer.Public().(ed25519.PublicKey)}
 	}
 	return o.withStore(ctx, result, func(st *store.Store) error {
 		m, err := job.Find(ctx, st, ref.Name, trust)
@@ -35,10 +35,12 @@ func runCatalog(ctx context.Context, o *options, result *backupformat.Result) er
 		if err != nil {
 			return err
 		}
-		for _, entry := range listing.Catalog() {
+		trusted, _ := o.loadTrustedKeys() // Without a key, the backups are still listed, and none as signed.
+		for _, entry := range listing.Catalog(trusted) {
 			o.log.Info("found", backupformat.CatalogLogKey, entry)
 			result.Logged++
 		}
-		return nil
+		result.Recovery, err = o.checkRecovery(ctx, st, listing)
+		return err
 	})
 }

@@ -30,8 +30,11 @@ func runSave(ctx context.Context, o *options, result *backupformat.Result) error
 	if o.save.Signer, err = o.loadSigningKey(); err != nil {
 		return err
 	}
+	if o.offlineIdentities && !identities.Match(recipients.PublicKeys()) { // The Secret has only the identities of older backups.
+		identities = stream.Identities{}
+	}
 	o.save.Stream.Recipients, o.save.Identities = recipients, identities
-	o.save.Log, o.save.ToolVersion = o.log, version.Version
+	o.save.Log, o.save.ToolVersion, o.save.Timeline = o.log, version.Version, o.timeline
 	return o.withSource(ctx, func(source job.Source) error { return o.saveFrom(ctx, source, result) })
 }
 
@@ -66,7 +69,7 @@ func runFetch(ctx context.Context, o *options, result *backupformat.Result) erro
 
 // readBackup calls readFn with the store and the age identities, and records the backup that was read in result.
 func (o *options) readBackup(ctx context.Context, result *backupformat.Result, readFn func(*store.Store, stream.Identities) (job.FetchResult, error)) error {
-	_, identities, err := o.loadAgeKeys(false)
+	identities, err := o.loadReadKeys()
 	if err != nil {
 		return err
 	}
@@ -97,7 +100,10 @@ func runList(ctx context.Context, o *options, result *backupformat.Result) error
 		if listing, err = job.List(ctx, st, backupformat.Series(o.series.Dir()), time.Time{}); err != nil {
 			return err
 		}
-		result.Lineages = listing.Lineages()
+		result.Lineages, result.Unreadable = listing.Lineages(o.timeline), o.countUnreadable(listing)
+		if result.Recovery, err = o.checkRecovery(ctx, st, listing); err != nil {
+			return err
+		}
 		if result.Missing, err = job.FindMissing(ctx, st, o.expectedBackups); err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"crypto/ed25519"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -17,36 +18,42 @@ import (
 	"github.com/quorate/quorate/internal/backup/store"
 	"github.com/quorate/quorate/internal/backup/stream"
 	"github.com/quorate/quorate/internal/backup/transfer"
+	"github.com/quorate/quorate/internal/lib/timeline"
 )
 
 // options holds the command-line flags. Secrets are passed as files, never as flag values.
 type options struct {
-	store            store.Options
-	save             job.SaveOptions
-	selector         job.Selector
-	deleteOptions    job.DeleteOptions
-	endpoints        []string
-	etcdTLSDir       string
-	externalDir      string
-	verifyWith       string
-	serverName       string
-	ageDir           string
-	signingDir       string
-	draftPath        string
-	volumes          []memberVolume
-	controlTLSDir    string
-	allowEmpty       bool
-	listenAddress    string
-	tokenHash        string
-	outputPath       string
-	cleanOlderThan   time.Duration
-	orphansOlderThan time.Duration
-	series           backupformat.Series
-	expectedBackups  []string
-	reference        string
-	timeout          time.Duration
-	resultPath       string
-	log              *slog.Logger
+	store             store.Options
+	save              job.SaveOptions
+	selector          job.Selector
+	deleteOptions     job.DeleteOptions
+	endpoints         []string
+	etcdTLSDir        string
+	externalDir       string
+	verifyWith        string
+	serverName        string
+	ageDir            string
+	signingDir        string
+	trustedKeys       []ed25519.PublicKey
+	offlineIdentities bool
+	allowUnprotected  bool
+	timeline          timeline.Record
+	probeDir          string
+	draftPath         string
+	volumes           []memberVolume
+	controlTLSDir     string
+	allowEmpty        bool
+	listenAddress     string
+	tokenHash         string
+	outputPath        string
+	cleanOlderThan    time.Duration
+	orphansOlderThan  time.Duration
+	series            backupformat.Series
+	expectedBackups   []string
+	reference         string
+	timeout           time.Duration
+	resultPath        string
+	log               *slog.Logger
 }
 
 func parseFlags(command string, args []string, usage io.Writer) (*options, error) {
@@ -54,6 +61,7 @@ func parseFlags(command string, args []string, usage io.Writer) (*options, error
 	flags := flag.NewFlagSet("backup "+command, flag.ContinueOnError)
 	flags.SetOutput(usage)
 	o.bindStoreFlags(flags)
+	o.bindKeyFlags(flags)
 	var name string
 	switch command {
 	case "save":
@@ -70,9 +78,8 @@ func parseFlags(command string, args []string, usage io.Writer) (*options, error
 		flags.StringVar(&o.tokenHash, "token-hash", "", "SHA-256 of the token that the receiver must present")
 	case "find":
 		flags.StringVar(&o.reference, "backup", "", "the backup to look for, as NAME or NAME@sha256:CHECKSUM")
-		flags.StringVar(&o.signingDir, "signing", "", "directory with private-key, the key that must have signed the manifest")
-		flags.BoolVar(&o.selector.Encrypted, "encrypted", false, "refuse a backup that is not encrypted")
 	case "catalog":
+		o.bindFetchFlags(flags, &name)
 		flags.StringVar((*string)(&o.series), "dir", "", "list only the backups in this directory, such as prod/demo/")
 	case "delete":
 		flags.StringVar(&name, "name", "", "name of the backup in the store")
@@ -81,16 +88,10 @@ func parseFlags(command string, args []string, usage io.Writer) (*options, error
 		o.bindFetchFlags(flags, &name)
 		o.bindSendFlags(flags)
 	case "list":
-		flags.Func("series", "list only the backups of one schedule, by name prefix, such as prod/demo/nightly-", func(s string) error {
-			o.series = backupformat.Series(s)
-			return nil
-		})
-		flags.Func("expect", "comma-separated names of backups that should exist; the result lists the indexes of the missing ones", func(s string) error {
-			o.expectedBackups = strings.Split(s, ",")
-			return nil
-		})
-		flags.DurationVar(&o.orphansOlderThan, "orphans-older-than", 24*time.Hour, "age after which data without a manifest counts as an orphan")
-		flags.DurationVar(&o.cleanOlderThan, "clean-older-than", 0, "remove orphans and unfinished uploads older than this; 0 removes nothing")
+		o.bindFetchFlags(flags, &name)
+		o.bindListFlags(flags)
+	case "check":
+		flags.StringVar(&o.probeDir, "write-in", "", "directory in which to write, read and delete an object; if unset, the store is only listed")
 	}
 	if err := flags.Parse(args); err != nil {
 		return nil, err
@@ -117,6 +118,9 @@ func (o *options) validate(command string) error {
 	}
 	if c := o.selector.Cluster; c.Name != "" && c.Namespace == "" {
 		return fmt.Errorf("%s needs --namespace with --cluster", command)
+	}
+	if o.allowUnprotected && o.selector.Name == "" && o.selector.Key == "" {
+		return fmt.Errorf("%s needs --name or --key with --allow-unprotected", command)
 	}
 	if o.store.URL == "" {
 		return fmt.Errorf("%s needs --store", command)
@@ -145,6 +149,40 @@ func (o *options) bindStoreFlags(flags *flag.FlagSet) {
 	flags.StringVar(&o.resultPath, "result", "/dev/termination-log", "file to write the result to; if empty, no file is written")
 }
 
+func (o *options) bindKeyFlags(flags *flag.FlagSet) {
+	flags.StringVar(&o.ageDir, "age", "", "directory with the files recipients and identities; if set, backups must be encrypted")
+	flags.BoolVar(&o.offlineIdentities, "offline-identities", false, "a missing identity is a fault only for a command that must decrypt")
+	flags.StringVar(&o.signingDir, "signing", "", "directory with the files private-key and public-keys; if set, backups must be signed")
+	flags.Func("signed-by", "another trusted Ed25519 public key in PEM; if set, backups must be signed; can be repeated", func(s string) error {
+		keys, err := backupformat.ParsePublicKeys([]byte(s))
+		o.trustedKeys = append(o.trustedKeys, keys...)
+		return err
+	})
+}
+
+func (o *options) bindTimelineFlag(flags *flag.FlagSet) {
+	flags.Func("timeline", "record of the cluster's timeline, as JSON", func(s string) error {
+		if err := json.Unmarshal([]byte(s), &o.timeline); err != nil {
+			return err
+		}
+		return o.timeline.Validate()
+	})
+}
+
+func (o *options) bindListFlags(flags *flag.FlagSet) {
+	o.bindTimelineFlag(flags)
+	flags.Func("series", "list only the backups of one schedule, by name prefix, such as prod/demo/nightly-", func(s string) error {
+		o.series = backupformat.Series(s)
+		return nil
+	})
+	flags.Func("expect", "comma-separated names of backups that should exist; the result lists the indexes of the missing ones", func(s string) error {
+		o.expectedBackups = strings.Split(s, ",")
+		return nil
+	})
+	flags.DurationVar(&o.orphansOlderThan, "orphans-older-than", 24*time.Hour, "age after which data without a manifest counts as an orphan")
+	flags.DurationVar(&o.cleanOlderThan, "clean-older-than", 0, "remove orphans and unfinished uploads older than this; 0 removes nothing")
+}
+
 func (o *options) bindSaveFlags(flags *flag.FlagSet) {
 	o.save.Stream.Compression, o.save.Verification = backupformat.CompressionZstd, backupformat.VerificationHash
 	flags.Func("endpoints", "comma-separated client URLs of the members", func(s string) error {
@@ -159,12 +197,7 @@ func (o *options) bindSaveFlags(flags *flag.FlagSet) {
 	flags.StringVar(&o.save.Cluster.Name, "cluster", "", "name of the EtcdCluster")
 	flags.StringVar(&o.save.Cluster.UID, "cluster-uid", "", "UID of the EtcdCluster")
 	flags.StringVar(&o.save.Cluster.ID, "cluster-id", "", "expected etcd cluster ID, in hexadecimal; a cluster with another ID is rejected")
-	flags.Func("timeline", "record of the cluster's timeline, as JSON, for the manifest", func(s string) error {
-		if err := json.Unmarshal([]byte(s), &o.save.Timeline); err != nil {
-			return err
-		}
-		return o.save.Timeline.Validate()
-	})
+	o.bindTimelineFlag(flags)
 	flags.Func("compression", "zstd or none", func(s string) error {
 		o.save.Stream.Compression = backupformat.Compression(s)
 		return validateOneOf(s, string(backupformat.CompressionZstd), string(backupformat.CompressionNone))
@@ -173,8 +206,6 @@ func (o *options) bindSaveFlags(flags *flag.FlagSet) {
 		o.save.Verification = backupformat.Verification(s)
 		return validateOneOf(s, string(backupformat.VerificationHash), string(backupformat.VerificationNone))
 	})
-	flags.StringVar(&o.ageDir, "age", "",
-		"directory with the files recipients (age public keys to encrypt the backup for) and identities (private keys to decrypt it for verification)")
 	flags.StringVar(&o.save.SnapshotPath, "keep", "",
 		"file to write the plain snapshot to during verification; the manifest is then stored only after member prove has approved it")
 	flags.StringVar(&o.draftPath, "keep-manifest", "", "file to write the draft manifest to, for member prove; required with --keep")
@@ -186,8 +217,6 @@ func (o *options) bindSaveFlags(flags *flag.FlagSet) {
 	})
 	flags.BoolVar(&o.save.AllowNoQuorum, "survivor", false, "allow a snapshot from a member of a cluster without quorum")
 	flags.IntVar(&o.save.Attempts, "attempts", 5, "maximum number of attempts")
-	flags.StringVar(&o.signingDir, "signing", "",
-		"directory with private-key, an Ed25519 key in PEM that signs the manifest; if unset, the manifest is not signed")
 }
 
 func (o *options) bindFetchFlags(flags *flag.FlagSet, name *string) {
@@ -203,12 +232,11 @@ func (o *options) bindFetchFlags(flags *flag.FlagSet, name *string) {
 		o.selector.NotAfter, err = time.Parse(time.RFC3339, s)
 		return err
 	})
-	flags.StringVar(&o.ageDir, "age", "", "directory with the file identities (age private keys)")
 	flags.StringVar(&o.selector.SHA256, "sha256", "", "SHA-256 that the database must have")
-	flags.BoolVar(&o.selector.Encrypted, "encrypted", false, "refuse a backup that is not encrypted")
-	flags.Func("signed-by", "Ed25519 public key in PEM to verify the backup's signature with", func(s string) (err error) {
-		o.selector.SignedBy, err = backupformat.ParsePublicKey([]byte(s))
-		return err
+	flags.BoolVar(&o.allowUnprotected, "allow-unprotected", false, "with --name or --key: require neither encryption nor a signature")
+	flags.Func("new-cluster", "NAMESPACE/NAME of the cluster that is bootstrapped; fail if the selection bypasses a timeline of its own", func(s string) error {
+		o.selector.NewCluster.Namespace, o.selector.NewCluster.Name, _ = strings.Cut(s, "/")
+		return nil
 	})
 }
 
@@ -218,10 +246,6 @@ func (o *options) bindSendFlags(flags *flag.FlagSet) {
 		return err
 	})
 	flags.StringVar(&o.controlTLSDir, "control-tls", "", "directory with restore.crt, restore.key and control-ca.crt for the members' control port")
-	flags.Func("new-cluster", "NAMESPACE/NAME of the cluster that is bootstrapped; fail if the selection bypasses a timeline of its own", func(s string) error {
-		o.selector.NewCluster.Namespace, o.selector.NewCluster.Name, _ = strings.Cut(s, "/")
-		return nil
-	})
 	flags.BoolVar(&o.allowEmpty, "allow-empty", false, "succeed without sending if the store has no backup of the cluster")
 }
 

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/stream"
@@ -25,7 +26,7 @@ func (o *options) loadSigningKey() (ed25519.PrivateKey, error) {
 		}
 		return nil, nil
 	}
-	text, err := os.ReadFile(filepath.Join(o.signingDir, "private-key"))
+	text, err := os.ReadFile(filepath.Join(o.signingDir, backupformat.KeyPrivateKey))
 	if err != nil {
 		return nil, backupformat.BadKey.Errorf("read the signing key: %w: fix the Secret that signing.secretName names", err)
 	}
@@ -36,13 +37,46 @@ func (o *options) loadSigningKey() (ed25519.PrivateKey, error) {
 	return key, nil
 }
 
+// loadTrustedKeys returns the keys of --signed-by and --signing. With --signing, it is an error if there is none, because
+// every backup would then be accepted.
+func (o *options) loadTrustedKeys() ([]ed25519.PublicKey, error) {
+	keys := slices.Clone(o.trustedKeys)
+	if o.signingDir == "" {
+		return keys, nil
+	}
+	if text, err := os.ReadFile(filepath.Join(o.signingDir, backupformat.KeyPublicKeys)); err == nil && len(text) > 0 {
+		former, err := backupformat.ParsePublicKeys(text)
+		if err != nil {
+			return nil, backupformat.BadKey.Errorf("%w. Fix the key public-keys in the Secret that signing.secretName names", err)
+		}
+		keys = append(keys, former...)
+	}
+	switch signer, err := o.loadSigningKey(); {
+	case err == nil:
+		return append(keys, signer.Public().(ed25519.PublicKey)), nil
+	case len(keys) == 0:
+		return nil, err
+	}
+	return keys, nil
+}
+
+// loadReadKeys returns the age identities, and makes o.selector require the protection of the store.
+func (o *options) loadReadKeys() (stream.Identities, error) {
+	_, identities, err := o.loadAgeKeys(false)
+	if err == nil && !o.allowUnprotected {
+		o.selector.Encrypted = o.ageDir != ""
+		o.selector.SignedBy, err = o.loadTrustedKeys()
+	}
+	return identities, err
+}
+
 // loadAgeKeys reads the age keys if --age is set. If encrypt is true, recipients are required, because the backup
 // would otherwise be stored unencrypted.
 func (o *options) loadAgeKeys(encrypt bool) (recipients stream.Recipients, identities stream.Identities, err error) {
 	if o.ageDir == "" {
 		return recipients, identities, nil
 	}
-	text, err := os.ReadFile(filepath.Join(o.ageDir, "recipients"))
+	text, err := os.ReadFile(filepath.Join(o.ageDir, backupformat.KeyRecipients))
 	switch {
 	case encrypt && err != nil:
 		return recipients, identities, invalidAgeKeyError("recipients", err)
@@ -51,7 +85,7 @@ func (o *options) loadAgeKeys(encrypt bool) (recipients stream.Recipients, ident
 			return recipients, identities, invalidAgeKeyError("recipients", err)
 		}
 	}
-	text, err = os.ReadFile(filepath.Join(o.ageDir, "identities"))
+	text, err = os.ReadFile(filepath.Join(o.ageDir, backupformat.KeyIdentities))
 	if errors.Is(err, fs.ErrNotExist) {
 		return recipients, identities, nil
 	}

@@ -93,6 +93,9 @@ func setUpControllers(mgr manager.Manager, operator controllers.Operator) error 
 	if err := (&controllers.EtcdBackupReconciler{Operator: operator}).SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the EtcdBackup controller: %w", err)
 	}
+	if err := (&controllers.EtcdBackupStoreReconciler{Operator: operator}).SetupWithManager(mgr); err != nil {
+		return fmt.Errorf("set up the EtcdBackupStore controller: %w", err)
+	}
 	if err := (&controllers.EtcdBackupScheduleReconciler{Operator: operator}).SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the EtcdBackupSchedule controller: %w", err)
 	}

@@ -46,5 +46,6 @@ data:
     return {status = "Progressing", message = "See the conditions of this object."}
   resource.customizations.health.etcd.quorate.dev_EtcdBackup: *script
   resource.customizations.health.etcd.quorate.dev_EtcdBackupSchedule: *script
+  resource.customizations.health.etcd.quorate.dev_EtcdBackupStore: *script
   resource.customizations.health.etcd.quorate.dev_EtcdRestore: *script
   resource.customizations.health.etcd.quorate.dev_EtcdUser: *script

@@ -6,6 +6,7 @@ resources:
 - bases/etcd.quorate.dev_etcdclusters.yaml
 - bases/etcd.quorate.dev_etcdbackups.yaml
 - bases/etcd.quorate.dev_etcdbackupschedules.yaml
+- bases/etcd.quorate.dev_etcdbackupstores.yaml
 - bases/etcd.quorate.dev_etcdrestores.yaml
 - bases/etcd.quorate.dev_etcdusers.yaml
 - policy

@@ -11,6 +11,7 @@ metadata:
 rules:
 - apiGroups: [etcd.quorate.dev]
   resources: [etcdclusters, etcdclusters/status, etcdclusters/scale, etcdbackups, etcdbackups/status, etcdbackupschedules, etcdbackupschedules/status,
+    etcdbackupstores, etcdbackupstores/status,
     etcdrestores, etcdrestores/status, etcdusers, etcdusers/status]
   verbs: [get, list, watch]
 ---
@@ -23,7 +24,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
 - apiGroups: [etcd.quorate.dev]
-  resources: [etcdclusters, etcdbackups, etcdbackupschedules, etcdrestores, etcdusers]
+  resources: [etcdclusters, etcdbackups, etcdbackupschedules, etcdbackupstores, etcdrestores, etcdusers]
   verbs: [create, update, patch, delete, deletecollection]
 - apiGroups: [etcd.quorate.dev]
   resources: [etcdclusters/scale]

@@ -41,6 +41,11 @@ var sections = []section{
 			"`AuthReady` and `Ready` of an EtcdCluster use these reasons too.",
 		[]string{"api/reason/user.go"}, allConstants,
 	},
+	{
+		"EtcdBackupStore", "An EtcdBackupStore has the condition `Ready`. It also uses `SecretInvalid`, `StoreVolumeMissing`, `MembersVolume`, " +
+			"and the reasons of a failed [Job](#etcdbackup).",
+		[]string{"api/reason/store.go"}, allConstants,
+	},
 	{"EtcdBackup", "", []string{backupConditionsFile}, []string{"Condition"}},
 	{"", "", []string{"api/reason/backup.go", "internal/operator/backupplan/decision.go"}, reasonPrefixes},
 	{"", "When the Job of a backup or a restore fails, it reports one of these reasons:", []string{"internal/backup/backupformat/reason.go"}, allConstants},

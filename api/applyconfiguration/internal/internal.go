@@ -145,6 +145,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.BackupEncryption
   map:
     fields:
+    - name: offlineIdentities
+      type:
+        scalar: boolean
     - name: secretName
       type:
         scalar: string
@@ -197,26 +200,14 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: secretName
       type:
         scalar: string
-- name: com.github.quorate.quorate.api.v1alpha1.BackupStore
-  map:
-    fields:
-    - name: pathStyle
-      type:
-        scalar: boolean
-    - name: region
-      type:
-        scalar: string
-    - name: secretName
-      type:
-        scalar: string
-    - name: url
-      type:
-        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.BackupVerification
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.Bootstrap
   map:
     fields:
+    - name: copy
+      type:
+        scalar: boolean
     - name: ifNoBackup
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.NoBackupPolicy
@@ -405,12 +396,16 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: startingDeadline
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Duration
+    - name: storeName
+      type:
+        scalar: string
     - name: suspend
       type:
         scalar: boolean
     - name: template
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.ScheduledBackupTemplate
+      default: {}
     - name: timeZone
       type:
         scalar: string
@@ -435,6 +430,9 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupDrillRun
     - name: lastBackup
+      type:
+        scalar: string
+    - name: lastBackupScope
       type:
         scalar: string
     - name: lastDrill
@@ -471,12 +469,18 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: operator
       type:
         scalar: string
+    - name: recovery
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.RecoveryCheck
     - name: storedLineages
       type:
         list:
           elementType:
             namedType: com.github.quorate.quorate.api.v1alpha1.StoredLineage
           elementRelationship: atomic
+    - name: unreadableBackups
+      type:
+        scalar: numeric
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdBackupSpec
   map:
     fields:
@@ -494,9 +498,6 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.DeletionPolicy
       default: Retain
-    - name: encryption
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.BackupEncryption
     - name: external
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.ExternalEtcd
@@ -506,12 +507,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: maxBytesPerSecond
       type:
         namedType: io.k8s.apimachinery.pkg.api.resource.Quantity
-    - name: signing
+    - name: storeName
       type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.BackupSigning
-    - name: store
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.BackupStore
+        scalar: string
     - name: verification
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupVerification
@@ -573,6 +571,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: savedIn
       type:
         scalar: string
+    - name: scheduleName
+      type:
+        scalar: string
     - name: sha256
       type:
         scalar: string
@@ -582,6 +583,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: startedAt
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: storeName
+      type:
+        scalar: string
+    - name: storeURL
+      type:
+        scalar: string
     - name: storedSize
       type:
         scalar: string
@@ -591,6 +598,85 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: verified
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupVerification
+- name: com.github.quorate.quorate.api.v1alpha1.EtcdBackupStore
+  map:
+    fields:
+    - name: apiVersion
+      type:
+        scalar: string
+    - name: kind
+      type:
+        scalar: string
+    - name: metadata
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta
+    - name: spec
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.EtcdBackupStoreSpec
+    - name: status
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.EtcdBackupStoreStatus
+      default: {}
+- name: com.github.quorate.quorate.api.v1alpha1.EtcdBackupStoreSpec
+  map:
+    fields:
+    - name: encryption
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.BackupEncryption
+    - name: job
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.JobTemplate
+    - name: pathStyle
+      type:
+        scalar: boolean
+    - name: readOnly
+      type:
+        scalar: boolean
+    - name: region
+      type:
+        scalar: string
+    - name: secretName
+      type:
+        scalar: string
+    - name: signing
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.BackupSigning
+    - name: trustedPublicKeys
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: url
+      type:
+        scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.EtcdBackupStoreStatus
+  map:
+    fields:
+    - name: conditions
+      type:
+        list:
+          elementType:
+            namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Condition
+          elementRelationship: associative
+          keys:
+          - type
+    - name: lastCheckScope
+      type:
+        scalar: string
+    - name: lastCheckTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: observedGeneration
+      type:
+        scalar: numeric
+      default: -1
+    - name: operator
+      type:
+        scalar: string
+    - name: publicKey
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdCluster
   map:
     fields:
@@ -659,6 +745,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: storage
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Storage
+    - name: storeName
+      type:
+        scalar: string
     - name: tls
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.TLS
@@ -1190,6 +1279,18 @@ var schemaYAML = typed.YAMLObject(`types:
           - whenUnsatisfiable
 - name: com.github.quorate.quorate.api.v1alpha1.QuorumLoss
   scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.RecoveryCheck
+  map:
+    fields:
+    - name: backup
+      type:
+        scalar: string
+    - name: problem
+      type:
+        scalar: string
+    - name: scope
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.RestoreFrom
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.RestoreProgress
@@ -1225,6 +1326,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: name
       type:
         scalar: string
+    - name: originUnchecked
+      type:
+        scalar: boolean
     - name: sha256
       type:
         scalar: string
@@ -1243,10 +1347,16 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.RestoreSource
   map:
     fields:
+    - name: allowUnprotected
+      type:
+        scalar: boolean
     - name: at
       type:
         scalar: string
     - name: backupName
+      type:
+        scalar: string
+    - name: claimName
       type:
         scalar: string
     - name: clusterName
@@ -1255,9 +1365,6 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: clusterNamespace
       type:
         scalar: string
-    - name: encryption
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.BackupEncryption
     - name: exclude
       type:
         list:
@@ -1270,12 +1377,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: job
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.JobTemplate
-    - name: publicKey
+    - name: storeName
       type:
         scalar: string
-    - name: store
+    - name: storedName
       type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.BackupStore
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.RestoreStep
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.RetentionPolicy
@@ -1309,21 +1416,12 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.DeletionPolicy
       default: Delete
-    - name: encryption
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.BackupEncryption
     - name: job
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.JobTemplate
     - name: maxBytesPerSecond
       type:
         namedType: io.k8s.apimachinery.pkg.api.resource.Quantity
-    - name: signing
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.BackupSigning
-    - name: store
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.BackupStore
     - name: verification
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupVerification
@@ -1365,6 +1463,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: lastBackupTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: relation
+      type:
+        scalar: string
     - name: timeline
       type:
         scalar: string

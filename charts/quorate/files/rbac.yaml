@@ -36,6 +36,7 @@ rules:
   - etcd.quorate.dev
   resources:
   - etcdbackupschedules
+  - etcdbackupstores
   - etcdrestores
   - etcdusers
   verbs:
@@ -54,6 +55,7 @@ rules:
   - etcdclusters/status
   - etcdbackups/status
   - etcdbackupschedules/status
+  - etcdbackupstores/status
   - etcdrestores/status
   - etcdusers/status
   verbs:
@@ -66,6 +68,7 @@ rules:
   - etcdclusters/finalizers
   - etcdbackups/finalizers
   - etcdbackupschedules/finalizers
+  - etcdbackupstores/finalizers
   - etcdrestores/finalizers
   - etcdusers/finalizers
   verbs:
@@ -251,6 +254,7 @@ rules:
   - etcdbackups.etcd.quorate.dev
   - etcdbackupschedules.etcd.quorate.dev
   - etcdrestores.etcd.quorate.dev
+  - etcdbackupstores.etcd.quorate.dev
   - etcdusers.etcd.quorate.dev
   resources:
   - customresourcedefinitions
@@ -375,6 +379,8 @@ rules:
   - etcdbackups/status
   - etcdbackupschedules
   - etcdbackupschedules/status
+  - etcdbackupstores
+  - etcdbackupstores/status
   - etcdrestores
   - etcdrestores/status
   - etcdusers
@@ -402,6 +408,7 @@ rules:
   - etcdclusters
   - etcdbackups
   - etcdbackupschedules
+  - etcdbackupstores
   - etcdrestores
   - etcdusers
   verbs:

@@ -42,6 +42,11 @@ spec:
       jsonPath: .status.verified
       name: Verified
       type: string
+    - description: The EtcdBackupStore with the data.
+      jsonPath: .status.storeName
+      name: Store
+      priority: 1
+      type: string
     - description: The timeline of the data.
       jsonPath: .status.clusterID
       name: Timeline
@@ -125,22 +130,6 @@ spec:
                 - Retain
                 - Delete
                 type: string
-              encryption:
-                description: 'How the backup is encrypted. Default: not encrypted.'
-                properties:
-                  secretName:
-                    description: |-
-                      Secret in the same namespace with two keys. `recipients` holds age public keys
-                      (age1...), one per line; the private key of any of them can decrypt the backup.
-                      `identities` holds at least one of those private keys (AGE-SECRET-KEY-1...), which
-                      Quorate uses to verify and restore the backup.
-                    maxLength: 253
-                    minLength: 1
-                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                    type: string
-                required:
-                - secretName
-                type: object
               external:
                 description: An etcd to back up that Quorate does not run. Set either
                   this or `clusterName`.
@@ -160,7 +149,8 @@ spec:
                   secretName:
                     description: |-
                       Secret in the same namespace. Its key `endpoints` lists the URLs for which it may be
-                      used, separated by commas or white space. Other keys, as far as etcd needs them: ca.crt,
+                      used, and its key `stores` the EtcdBackupStores that may receive its data, separated by
+                      commas or white space. Other keys, as far as etcd needs them: ca.crt,
                       tls.crt and tls.key, username and password. In stores and metrics, this etcd has the
                       name external.SECRETNAME. No default.
                     maxLength: 43
@@ -1046,74 +1036,13 @@ spec:
                   rule: '!string(self).matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')
                     || (quantity(string(self)).compareTo(quantity(''1Mi'')) >= 0 &&
                     quantity(string(self)).compareTo(quantity(''1Ti'')) <= 0)'
-              signing:
+              storeName:
                 description: |-
-                  How the backup is signed. A signature lets a restore reject backups that someone else
-                  added to the store. Default: not signed.
-                properties:
-                  secretName:
-                    description: |-
-                      Secret in the same namespace with the key `private-key`: an Ed25519 key in PEM format,
-                      as written by `openssl genpkey -algorithm ed25519`. It is never sent to the store. Keep
-                      the public key for the `publicKey` of a restore.
-                    maxLength: 253
-                    minLength: 1
-                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                    type: string
-                required:
-                - secretName
-                type: object
-              store:
-                description: Where the backup is stored. No default.
-                properties:
-                  pathStyle:
-                    description: |-
-                      Whether to use path-style S3 URLs, with the bucket in the path instead of the host name.
-                      Most stores other than Amazon S3 need this. Default: true if the Secret has an endpoint,
-                      otherwise false.
-                    type: boolean
-                  region:
-                    description: 'Region of an S3 bucket, such as eu-central-1. Default:
-                      us-east-1.'
-                    maxLength: 64
-                    pattern: ^[a-z0-9-]+$
-                    type: string
-                  secretName:
-                    description: |-
-                      Secret in the same namespace with the credentials. Keys for s3://: access-key-id,
-                      secret-access-key and, if needed, session-token. For gs://: service-account.json. For
-                      azblob://: account-name, and account-key or sas-token. For any store, the optional key
-                      endpoint sets a custom API URL, such as https://minio.example:9000. The credentials are
-                      sent only to that endpoint. The key ca.crt holds the CAs that signed its certificate. Other optional keys: https-proxy,
-                      http-proxy, no-proxy, and for s3:// server-side-encryption and kms-key-id. Default: the cloud identity of the Jobs' ServiceAccount.
-                    maxLength: 253
-                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                    type: string
-                  url:
-                    description: |-
-                      Where backups are stored: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
-                      azblob://CONTAINER/PREFIX, or volume://CLAIM/PREFIX for a PersistentVolumeClaim in the
-                      same namespace. The prefix is optional. Each backup is stored under
-                      NAMESPACE/CLUSTER/NAME.UID, with the UID of its EtcdBackup, so several Kubernetes
-                      clusters can share a store. Put credentials in a Secret, not in the URL.
-                    maxLength: 512
-                    type: string
-                    x-kubernetes-validations:
-                    - message: store.url must be s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
-                        azblob://CONTAINER/PREFIX or volume://CLAIM/PREFIX, using
-                        only letters, digits, dots, dashes and underscores
-                      rule: self.matches('^(s3|gs|azblob|volume)://[a-z0-9][a-z0-9._-]*(/[A-Za-z0-9._-]+)*/?$')
-                        && !self.contains('/../') && !self.endsWith('/..') && !self.contains('/./')
-                required:
-                - url
-                type: object
-                x-kubernetes-validations:
-                - message: store.region and store.pathStyle apply only to s3://; remove
-                    them
-                  rule: self.url.startsWith('s3://') || (!has(self.region) && !has(self.pathStyle))
-                - message: store.secretName has no effect on volume://, which needs
-                    no credentials; remove it
-                  rule: '!self.url.startsWith(''volume://'') || !has(self.secretName)'
+                  Name of the EtcdBackupStore to write to, in the same namespace. The backup is encrypted and
+                  signed as that store says. Default: `spec.storeName` of the EtcdCluster.
+                maxLength: 52
+                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                type: string
               verification:
                 default: Hash
                 description: |-
@@ -1131,30 +1060,19 @@ spec:
                   lacks writes that only other members have. You can set this later, on a backup that is
                   waiting. Default: false; the backup waits for a quorum.
                 type: boolean
-            required:
-            - store
             type: object
             x-kubernetes-validations:
-            - message: spec.clusterName and spec.store are immutable, because a backup
-                cannot be moved; create another EtcdBackup
+            - message: spec.clusterName and spec.storeName are immutable, because
+                a backup cannot be moved; create another EtcdBackup
               rule: '(has(self.clusterName) ? self.clusterName : "") == (has(oldSelf.clusterName)
-                ? oldSelf.clusterName : "") && self.store == oldSelf.store'
-            - fieldPath: .encryption
-              message: spec.encryption is immutable, because the backup was written
-                with it; create another EtcdBackup
-              rule: has(self.encryption) == has(oldSelf.encryption) && (!has(self.encryption)
-                || self.encryption == oldSelf.encryption)
+                ? oldSelf.clusterName : "") && (has(self.storeName) ? self.storeName
+                : "") == (has(oldSelf.storeName) ? oldSelf.storeName : "")'
             - message: spec.compression and spec.verification are immutable, because
                 the backup was written with them; create another EtcdBackup
               rule: '(has(self.compression) ? self.compression : ''Zstd'') == (has(oldSelf.compression)
                 ? oldSelf.compression : ''Zstd'') && (has(self.verification) ? self.verification
                 : ''Hash'') == (has(oldSelf.verification) ? oldSelf.verification :
                 ''Hash'')'
-            - fieldPath: .signing
-              message: spec.signing is immutable, because a backup's signature cannot
-                be added, changed or removed; create another EtcdBackup
-              rule: has(self.signing) == has(oldSelf.signing) && (!has(self.signing)
-                || self.signing == oldSelf.signing)
             - message: set exactly one of spec.clusterName and spec.external
               rule: has(self.clusterName) != has(self.external)
             - fieldPath: .external
@@ -1167,6 +1085,10 @@ spec:
                 to the minor release of that etcd, such as 3.6
               rule: '!has(self.external) || has(self.external.verifyWith) || !has(self.verification)
                 || self.verification != ''Restore'''
+            - fieldPath: .storeName
+              message: spec.storeName is required with spec.external, because there
+                is no EtcdCluster to name the store; set it to an EtcdBackupStore
+              rule: '!has(self.external) || has(self.storeName)'
           status:
             default: {}
             description: Progress and result of the backup.
@@ -2303,6 +2225,11 @@ spec:
                   1m.
                 maxLength: 32
                 type: string
+              scheduleName:
+                description: |-
+                  Name of the EtcdBackupSchedule that made this backup. Unlike a label, the author of an
+                  EtcdBackup cannot set it.
+                type: string
               sha256:
                 description: SHA-256 of the database, in hexadecimal digits.
                 type: string
@@ -2316,6 +2243,13 @@ spec:
                 description: When the backup started.
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                type: string
+              storeName:
+                description: Name of the EtcdBackupStore with which the backup started.
+                type: string
+              storeURL:
+                description: URL of that store. The data is read and deleted only
+                  through a store with this URL.
                 type: string
               storedSize:
                 description: Human-readable size of the data in the store.

@@ -223,7 +223,8 @@ spec:
                   secretName:
                     description: |-
                       Secret in the same namespace. Its key `endpoints` lists the URLs for which it may be
-                      used, separated by commas or white space. Other keys, as far as etcd needs them: ca.crt,
+                      used, and its key `stores` the EtcdBackupStores that may receive its data, separated by
+                      commas or white space. Other keys, as far as etcd needs them: ca.crt,
                       tls.crt and tls.key, username and password. In stores and metrics, this etcd has the
                       name external.SECRETNAME. No default.
                     maxLength: 43
@@ -402,14 +403,22 @@ spec:
                     ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) >= duration(''1m'').getSeconds()
                     && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
                     ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) <= duration(''8760h'').getSeconds()'
+              storeName:
+                description: |-
+                  Name of the EtcdBackupStore to write to, in the same namespace. After a change of the store,
+                  the schedule makes a backup at once. Default: `spec.storeName` of the EtcdCluster.
+                maxLength: 52
+                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                type: string
               suspend:
                 description: |-
                   Whether the schedule is suspended: no backup is created or deleted. When you set it back
                   to false, it continues with the next run and skips the missed runs. Default: false.
                 type: boolean
               template:
-                description: Settings of each backup. A change applies to new backups.
-                  No default.
+                default: {}
+                description: 'Settings of each backup. A change applies to new backups.
+                  Default: the default of each field.'
                 properties:
                   compression:
                     default: Zstd
@@ -445,22 +454,6 @@ spec:
                     - Retain
                     - Delete
                     type: string
-                  encryption:
-                    description: 'How the backup is encrypted. Default: not encrypted.'
-                    properties:
-                      secretName:
-                        description: |-
-                          Secret in the same namespace with two keys. `recipients` holds age public keys
-                          (age1...), one per line; the private key of any of them can decrypt the backup.
-                          `identities` holds at least one of those private keys (AGE-SECRET-KEY-1...), which
-                          Quorate uses to verify and restore the backup.
-                        maxLength: 253
-                        minLength: 1
-                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                        type: string
-                    required:
-                    - secretName
-                    type: object
                   job:
                     description: Metadata, scheduling, resources and user of the pods
                       of the backup's Jobs.
@@ -1334,76 +1327,6 @@ spec:
                         || (quantity(string(self)).compareTo(quantity(''1Mi'')) >=
                         0 && quantity(string(self)).compareTo(quantity(''1Ti'')) <=
                         0)'
-                  signing:
-                    description: |-
-                      How the backup is signed. A signature lets a restore reject backups that someone else
-                      added to the store. Default: not signed.
-                    properties:
-                      secretName:
-                        description: |-
-                          Secret in the same namespace with the key `private-key`: an Ed25519 key in PEM format,
-                          as written by `openssl genpkey -algorithm ed25519`. It is never sent to the store. Keep
-                          the public key for the `publicKey` of a restore.
-                        maxLength: 253
-                        minLength: 1
-                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                        type: string
-                    required:
-                    - secretName
-                    type: object
-                  store:
-                    description: Where the backup is stored. No default.
-                    properties:
-                      pathStyle:
-                        description: |-
-                          Whether to use path-style S3 URLs, with the bucket in the path instead of the host name.
-                          Most stores other than Amazon S3 need this. Default: true if the Secret has an endpoint,
-                          otherwise false.
-                        type: boolean
-                      region:
-                        description: 'Region of an S3 bucket, such as eu-central-1.
-                          Default: us-east-1.'
-                        maxLength: 64
-                        pattern: ^[a-z0-9-]+$
-                        type: string
-                      secretName:
-                        description: |-
-                          Secret in the same namespace with the credentials. Keys for s3://: access-key-id,
-                          secret-access-key and, if needed, session-token. For gs://: service-account.json. For
-                          azblob://: account-name, and account-key or sas-token. For any store, the optional key
-                          endpoint sets a custom API URL, such as https://minio.example:9000. The credentials are
-                          sent only to that endpoint. The key ca.crt holds the CAs that signed its certificate. Other optional keys: https-proxy,
-                          http-proxy, no-proxy, and for s3:// server-side-encryption and kms-key-id. Default: the cloud identity of the Jobs' ServiceAccount.
-                        maxLength: 253
-                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                        type: string
-                      url:
-                        description: |-
-                          Where backups are stored: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
-                          azblob://CONTAINER/PREFIX, or volume://CLAIM/PREFIX for a PersistentVolumeClaim in the
-                          same namespace. The prefix is optional. Each backup is stored under
-                          NAMESPACE/CLUSTER/NAME.UID, with the UID of its EtcdBackup, so several Kubernetes
-                          clusters can share a store. Put credentials in a Secret, not in the URL.
-                        maxLength: 512
-                        type: string
-                        x-kubernetes-validations:
-                        - message: store.url must be s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
-                            azblob://CONTAINER/PREFIX or volume://CLAIM/PREFIX, using
-                            only letters, digits, dots, dashes and underscores
-                          rule: self.matches('^(s3|gs|azblob|volume)://[a-z0-9][a-z0-9._-]*(/[A-Za-z0-9._-]+)*/?$')
-                            && !self.contains('/../') && !self.endsWith('/..') &&
-                            !self.contains('/./')
-                    required:
-                    - url
-                    type: object
-                    x-kubernetes-validations:
-                    - message: store.region and store.pathStyle apply only to s3://;
-                        remove them
-                      rule: self.url.startsWith('s3://') || (!has(self.region) &&
-                        !has(self.pathStyle))
-                    - message: store.secretName has no effect on volume://, which
-                        needs no credentials; remove it
-                      rule: '!self.url.startsWith(''volume://'') || !has(self.secretName)'
                   verification:
                     default: Hash
                     description: |-
@@ -1415,8 +1338,6 @@ spec:
                     - Hash
                     - Restore
                     type: string
-                required:
-                - store
                 type: object
               timeZone:
                 description: |-
@@ -1431,7 +1352,6 @@ spec:
                   rule: self.matches('^[A-Za-z0-9+_/-]*$') && self != 'Local'
             required:
             - schedule
-            - template
             type: object
             x-kubernetes-validations:
             - message: spec.clusterName is immutable, because retention counts the
@@ -1450,6 +1370,10 @@ spec:
                 to the minor release of that etcd, such as 3.6
               rule: '!has(self.external) || has(self.external.verifyWith) || !has(self.template.verification)
                 || self.template.verification != ''Restore'''
+            - fieldPath: .storeName
+              message: spec.storeName is required with spec.external, because there
+                is no EtcdCluster to name the store; set it to an EtcdBackupStore
+              rule: '!has(self.external) || has(self.storeName)'
           status:
             default: {}
             description: The last and the next runs.
@@ -1553,6 +1477,12 @@ spec:
                 description: Name of the most recently created EtcdBackup.
                 maxLength: 63
                 type: string
+              lastBackupScope:
+                description: |-
+                  Hash of the store, its keys and the timeline as of the last backup. If one of them changes,
+                  the schedule makes a backup at once.
+                maxLength: 64
+                type: string
               lastDrill:
                 description: The most recently finished drill, and its result.
                 properties:
@@ -1611,7 +1541,7 @@ spec:
                 type: string
               lastStoreCheckScope:
                 description: |-
-                  Hash of the store and the timeline for which the last check ran. If one of them changes,
+                  Hash of the inputs of the last check, such as the store and the timeline. If one of them changes,
                   the store is checked again at once.
                 maxLength: 64
                 type: string
@@ -1693,10 +1623,34 @@ spec:
                 description: The operator that manages this schedule, as namespace/name.
                 maxLength: 317
                 type: string
+              recovery:
+                description: |-
+                  What `spec.bootstrap` of the cluster would restore from this store, as of the last check.
+                  Not set if the bootstrap does not continue from this store.
+                properties:
+                  backup:
+                    description: Name in the store of the backup that a recovery would
+                      take, as NAME.UID.
+                    maxLength: 512
+                    type: string
+                  problem:
+                    description: |-
+                      Why a recovery would not restore the cluster's newest backup. Empty if it would, or if the
+                      cluster has no backup here yet.
+                    maxLength: 2048
+                    type: string
+                  scope:
+                    description: Hash of the bootstrap, the store and the timeline
+                      for which the result holds.
+                    maxLength: 64
+                    type: string
+                required:
+                - scope
+                type: object
               storedLineages:
                 description: |-
                   The lineages that have backups under the cluster's name in the store, as of the last
-                  successful check. At most 8, those with the newest backups.
+                  successful check. At most 8: first the timelines with a `relation`, then the newest.
                 items:
                   description: StoredLineage describes the newest backup of one lineage
                     in a store.
@@ -1710,6 +1664,13 @@ spec:
                       maxLength: 35
                       pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                       type: string
+                    relation:
+                      description: |-
+                        Set for a timeline of the cluster's own lineage, whose ID is then in `id` too. Descendant: another
+                        cluster was restored from this one, and writes under its name. Skipped: this cluster
+                        began with older data of that timeline than this store has.
+                      maxLength: 16
+                      type: string
                     timeline:
                       description: ID of the timeline of the newest backup.
                       maxLength: 16
@@ -1721,6 +1682,16 @@ spec:
                 maxItems: 8
                 type: array
                 x-kubernetes-list-type: atomic
+              unreadableBackups:
+                description: Number of the cluster's backups in the store whose private
+                  key is not in the store's Secret, as of the last check.
+                format: int32
+                maximum: 2147483647
+                minimum: -2147483647
+                type: integer
+                x-kubernetes-validations:
+                - message: must be an integer
+                  rule: type(self) == int
             type: object
         required:
         - spec

@@ -112,9 +112,15 @@ spec:
                   Source of the initial data. You can add, change and remove it at any time. It has no effect
                   on a cluster that has formed. Default: the cluster starts empty.
                 properties:
+                  copy:
+                    description: |-
+                      Whether this cluster is a copy, such as staging: whenever it is created again, it starts from
+                      `restore`, and not from its own newest backup. BackupHealthy then does not cover the bootstrap.
+                      A copy never writes to the backups that it starts from. Default: false.
+                    type: boolean
                   ifNoBackup:
                     description: |-
-                      What to do if `restore.store` answers that it has no backup of the cluster. With StartEmpty,
+                      What to do if the store answers that it has no backup of the cluster. With StartEmpty,
                       the same manifest serves the first day and a disaster. A store that is down, refuses access or
                       does not exist never counts as empty. Default: Fail.
                     enum:
@@ -123,14 +129,20 @@ spec:
                     type: string
                   restore:
                     description: |-
-                      Start the cluster from a backup. A Job delivers the data to the members before any of
+                      Start the cluster from a backup; `{}` is its newest one in `spec.storeName`.
+                      A Job delivers the data to the members before any of
                       them starts. No member starts if the backup is corrupt, cannot be decrypted, or was
                       written by a newer etcd. If the PVCs of an earlier cluster with this name still exist, their
                       data is used and the backup is not restored. Default: start empty.
                     properties:
+                      allowUnprotected:
+                        description: |-
+                          Whether to restore the named backup even if it lacks the encryption or the signature that
+                          its store requires, as one from before they were turned on does. Default: false.
+                        type: boolean
                       at:
                         description: |-
-                          A time in UTC, such as 2026-01-31T12:00:00Z. Selects the newest backup in `store` that
+                          A time in UTC, such as 2026-01-31T12:00:00Z. Selects the newest backup in the store that
                           started at or before this time. Default: the newest backup.
                         maxLength: 20
                         type: string
@@ -142,9 +154,16 @@ spec:
                           No default.
                         maxLength: 253
                         type: string
+                      claimName:
+                        description: |-
+                          Name of a PersistentVolumeClaim that contains `file`, such as the volume of a member.
+                          Default: the file is in the store.
+                        maxLength: 253
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
                       clusterName:
                         description: |-
-                          Name of the cluster whose backups in `store` are used, or external.SECRETNAME for an etcd
+                          Name of the cluster whose backups in the store are used, or external.SECRETNAME for an etcd
                           that Quorate does not run. Default: the name of this cluster.
                         maxLength: 63
                         pattern: ^(external[.])?[a-z0-9]([-a-z0-9]*[a-z0-9])?$
@@ -155,27 +174,9 @@ spec:
                         maxLength: 63
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         type: string
-                      encryption:
-                        description: |-
-                          How to decrypt the backup in `store`: a Secret with the key `identities`. Default: the
-                          backup is not encrypted.
-                        properties:
-                          secretName:
-                            description: |-
-                              Secret in the same namespace with two keys. `recipients` holds age public keys
-                              (age1...), one per line; the private key of any of them can decrypt the backup.
-                              `identities` holds at least one of those private keys (AGE-SECRET-KEY-1...), which
-                              Quorate uses to verify and restore the backup.
-                            maxLength: 253
-                            minLength: 1
-                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                            type: string
-                        required:
-                        - secretName
-                        type: object
                       exclude:
                         description: |-
-                          Backups in `store` that are never selected. Each entry is the ID of a timeline, or the name of a backup as NAME.UID.
+                          Backups in the store that are never selected. Each entry is the ID of a timeline, or the name of a backup as NAME.UID.
                           If timelines compete or the newest backup is unusable, nothing is restored, and a message shows what to list here.
                           The list can stay: a restored cluster has a new timeline, so its backups are not affected. Default: none.
                         items:
@@ -188,7 +189,7 @@ spec:
                         x-kubernetes-list-type: atomic
                       file:
                         description: |-
-                          Name of a file in `store`: a snapshot from `etcdctl snapshot save` (plain, gzip, zstd or a zip of one file), or
+                          Name of a file in the store or on `claimName`: a snapshot from `etcdctl snapshot save` (plain, gzip, zstd or a zip of one file), or
                           data/member/snap/db on a copy of a member's volume. Default: none; the newest backup is
                           used, or the one that `at` selects.
                         maxLength: 255
@@ -196,8 +197,8 @@ spec:
                         type: string
                       job:
                         description: |-
-                          Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup; with
-                          `store`, the settings inherited from the cluster. In an EtcdRestore, this is the only field
+                          Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup, then
+                          that of the store, then the cluster's settings. In an EtcdRestore, this is the only field
                           here that you can change; then delete the existing Job, and Quorate recreates it.
                         properties:
                           affinity:
@@ -1055,101 +1056,51 @@ spec:
                             type: array
                             x-kubernetes-list-type: atomic
                         type: object
-                      publicKey:
+                      storeName:
                         description: |-
-                          Ed25519 public key in PEM format, as written by `openssl pkey -pubout`. Only backups in
-                          `store` that are signed with the matching private key are restored. Default: none;
-                          anyone who can write to the store can add a backup, and a condition reports that its
-                          origin was not checked.
-                        maxLength: 256
+                          Name of the EtcdBackupStore to read, in the same namespace. Default: `spec.storeName` of
+                          the EtcdCluster.
+                        maxLength: 52
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         type: string
-                        x-kubernetes-validations:
-                        - message: publicKey must be an Ed25519 public key in PEM
-                            format, as written by openssl pkey -pubout
-                          rule: self.matches('^-----BEGIN PUBLIC KEY-----\nMCowBQYDK2VwAyEA[A-Za-z0-9+/]{43}=\n-----END
-                            PUBLIC KEY-----\n?$')
-                      store:
-                        description: The store that contains the backups, as specified
-                          in their `spec.store`. No default.
-                        properties:
-                          pathStyle:
-                            description: |-
-                              Whether to use path-style S3 URLs, with the bucket in the path instead of the host name.
-                              Most stores other than Amazon S3 need this. Default: true if the Secret has an endpoint,
-                              otherwise false.
-                            type: boolean
-                          region:
-                            description: 'Region of an S3 bucket, such as eu-central-1.
-                              Default: us-east-1.'
-                            maxLength: 64
-                            pattern: ^[a-z0-9-]+$
-                            type: string
-                          secretName:
-                            description: |-
-                              Secret in the same namespace with the credentials. Keys for s3://: access-key-id,
-                              secret-access-key and, if needed, session-token. For gs://: service-account.json. For
-                              azblob://: account-name, and account-key or sas-token. For any store, the optional key
-                              endpoint sets a custom API URL, such as https://minio.example:9000. The credentials are
-                              sent only to that endpoint. The key ca.crt holds the CAs that signed its certificate. Other optional keys: https-proxy,
-                              http-proxy, no-proxy, and for s3:// server-side-encryption and kms-key-id. Default: the cloud identity of the Jobs' ServiceAccount.
-                            maxLength: 253
-                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                            type: string
-                          url:
-                            description: |-
-                              Where backups are stored: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
-                              azblob://CONTAINER/PREFIX, or volume://CLAIM/PREFIX for a PersistentVolumeClaim in the
-                              same namespace. The prefix is optional. Each backup is stored under
-                              NAMESPACE/CLUSTER/NAME.UID, with the UID of its EtcdBackup, so several Kubernetes
-                              clusters can share a store. Put credentials in a Secret, not in the URL.
-                            maxLength: 512
-                            type: string
-                            x-kubernetes-validations:
-                            - message: store.url must be s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
-                                azblob://CONTAINER/PREFIX or volume://CLAIM/PREFIX,
-                                using only letters, digits, dots, dashes and underscores
-                              rule: self.matches('^(s3|gs|azblob|volume)://[a-z0-9][a-z0-9._-]*(/[A-Za-z0-9._-]+)*/?$')
-                                && !self.contains('/../') && !self.endsWith('/..')
-                                && !self.contains('/./')
-                        required:
-                        - url
-                        type: object
-                        x-kubernetes-validations:
-                        - message: store.region and store.pathStyle apply only to
-                            s3://; remove them
-                          rule: self.url.startsWith('s3://') || (!has(self.region)
-                            && !has(self.pathStyle))
-                        - message: store.secretName has no effect on volume://, which
-                            needs no credentials; remove it
-                          rule: '!self.url.startsWith(''volume://'') || !has(self.secretName)'
+                      storedName:
+                        description: |-
+                          Name of a backup in the store, as NAME.UID. It needs no EtcdBackup. `kubectl quorate
+                          backups -o wide` lists these names. Default: the newest backup.
+                        maxLength: 215
+                        pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+                        type: string
                     type: object
                     x-kubernetes-validations:
-                    - message: specify exactly one of backupName and store
-                      rule: has(self.backupName) != has(self.store)
-                    - message: the fields at, file, encryption, clusterName, clusterNamespace
-                        and exclude require store; remove them when you use backupName
-                      rule: '!has(self.backupName) || (!has(self.at) && !has(self.file)
-                        && !has(self.encryption) && !has(self.clusterName) && !has(self.clusterNamespace)
-                        && !has(self.exclude))'
-                    - message: 'the fields file and at are mutually exclusive: each
-                        selects a backup; remove one of them'
-                      rule: '!has(self.file) || !has(self.at)'
-                    - message: 'publicKey applies only to Quorate backups in store:
-                        an EtcdBackup has its own key, and a file has no signature;
-                        remove publicKey'
-                      rule: '!has(self.publicKey) || (has(self.store) && !has(self.file))'
-                    - message: file is a plain snapshot, and encryption applies only
-                        to Quorate backups; remove encryption
-                      rule: '!has(self.file) || !has(self.encryption)'
+                    - message: 'the fields backupName, storedName, file and at are
+                        mutually exclusive: each selects a backup; keep one of them'
+                      rule: '[has(self.backupName), has(self.storedName), has(self.file),
+                        has(self.at)].filter(isSet, isSet).size() <= 1'
+                    - message: the fields storeName, clusterName, clusterNamespace
+                        and exclude select a backup in a store; remove them when you
+                        use backupName
+                      rule: '!has(self.backupName) || (!has(self.storeName) && !has(self.clusterName)
+                        && !has(self.clusterNamespace) && !has(self.exclude))'
+                    - message: claimName is the PVC that contains file; add file and
+                        remove storeName, or name an EtcdBackupStore in storeName
+                        instead
+                      rule: '!has(self.claimName) || (has(self.file) && !has(self.storeName))'
+                    - message: allowUnprotected applies only to a backup that you
+                        name, because anyone who can write to the store can add a
+                        newer one; add backupName, storedName or file
+                      rule: '!has(self.allowUnprotected) || !self.allowUnprotected
+                        || has(self.backupName) || has(self.storedName) || has(self.file)'
                 type: object
                 x-kubernetes-validations:
                 - message: spec.bootstrap must have restore; to start empty, remove
                     spec.bootstrap
                   rule: has(self.restore)
-                - message: 'ifNoBackup: StartEmpty requires restore.store without
-                    file, because a backup that is named must exist; remove ifNoBackup'
+                - message: 'ifNoBackup: StartEmpty cannot be combined with backupName,
+                    storedName or file, because a backup that is named must exist;
+                    remove ifNoBackup'
                   rule: '!has(self.ifNoBackup) || self.ifNoBackup != ''StartEmpty''
-                    || !has(self.restore) || (has(self.restore.store) && !has(self.restore.file))'
+                    || !has(self.restore) || !(has(self.restore.backupName) || has(self.restore.storedName)
+                    || has(self.restore.file))'
               commonMetadata:
                 description: |-
                   Labels and annotations to add to every object that Quorate creates for this cluster,
@@ -3413,6 +3364,13 @@ spec:
                     the cluster exists; set it back to what it was
                   rule: has(self.size) == has(oldSelf.size) && has(self.ephemeral)
                     == has(oldSelf.ephemeral)
+              storeName:
+                description: |-
+                  Name of the EtcdBackupStore of this cluster, in the same namespace. Backups, schedules, restores
+                  and `bootstrap` use it unless they name another. Changing it restarts nothing. Default: none.
+                maxLength: 52
+                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                type: string
               tls:
                 description: |-
                   How clients and members authenticate. Default: mutual TLS on the client and peer ports,
@@ -3704,6 +3662,12 @@ spec:
                 || ![string(self.etcd.quotaBackend), string(self.storage.size)].all(q,
                 q.matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')) || quantity(string(self.etcd.quotaBackend)).add(quantity(''512Mi'')).compareTo(quantity(string(self.storage.size)))
                 <= 0'
+            - fieldPath: .storeName
+              message: spec.bootstrap.restore needs a store to read; set spec.storeName
+                to an EtcdBackupStore
+              rule: has(self.storeName) || !has(self.bootstrap) || !has(self.bootstrap.restore)
+                || has(self.bootstrap.restore.storeName) || has(self.bootstrap.restore.backupName)
+                || has(self.bootstrap.restore.claimName)
             - fieldPath: .etcd.extraConfig
               message: must have only settings that spec.version has
               messageExpression: '''etcd 3.5 has no setting %s; use its name in 3.5,
@@ -4307,6 +4271,10 @@ spec:
                     description: Name of the EtcdRestore.
                     maxLength: 63
                     type: string
+                  originUnchecked:
+                    description: Whether anyone who can write to the store could have
+                      made the backup.
+                    type: boolean
                   sha256:
                     description: SHA-256 of the backup's database, in hexadecimal
                       digits.

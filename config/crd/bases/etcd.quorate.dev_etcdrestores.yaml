@@ -67,11 +67,17 @@ spec:
             description: Which cluster to restore, and from what.
             properties:
               backup:
-                description: The backup to restore, for source backup. No default.
+                description: The backup to restore, for source backup; `{}` is the
+                  newest one in the cluster's store. No default.
                 properties:
+                  allowUnprotected:
+                    description: |-
+                      Whether to restore the named backup even if it lacks the encryption or the signature that
+                      its store requires, as one from before they were turned on does. Default: false.
+                    type: boolean
                   at:
                     description: |-
-                      A time in UTC, such as 2026-01-31T12:00:00Z. Selects the newest backup in `store` that
+                      A time in UTC, such as 2026-01-31T12:00:00Z. Selects the newest backup in the store that
                       started at or before this time. Default: the newest backup.
                     maxLength: 20
                     type: string
@@ -82,9 +88,16 @@ spec:
                     description: Name of an EtcdBackup in the same namespace. No default.
                     maxLength: 253
                     type: string
+                  claimName:
+                    description: |-
+                      Name of a PersistentVolumeClaim that contains `file`, such as the volume of a member.
+                      Default: the file is in the store.
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
                   clusterName:
                     description: |-
-                      Name of the cluster whose backups in `store` are used, or external.SECRETNAME for an etcd
+                      Name of the cluster whose backups in the store are used, or external.SECRETNAME for an etcd
                       that Quorate does not run. Default: the name of this cluster.
                     maxLength: 63
                     pattern: ^(external[.])?[a-z0-9]([-a-z0-9]*[a-z0-9])?$
@@ -95,27 +108,9 @@ spec:
                     maxLength: 63
                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                     type: string
-                  encryption:
-                    description: |-
-                      How to decrypt the backup in `store`: a Secret with the key `identities`. Default: the
-                      backup is not encrypted.
-                    properties:
-                      secretName:
-                        description: |-
-                          Secret in the same namespace with two keys. `recipients` holds age public keys
-                          (age1...), one per line; the private key of any of them can decrypt the backup.
-                          `identities` holds at least one of those private keys (AGE-SECRET-KEY-1...), which
-                          Quorate uses to verify and restore the backup.
-                        maxLength: 253
-                        minLength: 1
-                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                        type: string
-                    required:
-                    - secretName
-                    type: object
                   exclude:
                     description: |-
-                      Backups in `store` that are never selected. Each entry is the ID of a timeline, or the name of a backup as NAME.UID.
+                      Backups in the store that are never selected. Each entry is the ID of a timeline, or the name of a backup as NAME.UID.
                       If timelines compete or the newest backup is unusable, nothing is restored, and a message shows what to list here.
                       The list can stay: a restored cluster has a new timeline, so its backups are not affected. Default: none.
                     items:
@@ -128,7 +123,7 @@ spec:
                     x-kubernetes-list-type: atomic
                   file:
                     description: |-
-                      Name of a file in `store`: a snapshot from `etcdctl snapshot save` (plain, gzip, zstd or a zip of one file), or
+                      Name of a file in the store or on `claimName`: a snapshot from `etcdctl snapshot save` (plain, gzip, zstd or a zip of one file), or
                       data/member/snap/db on a copy of a member's volume. Default: none; the newest backup is
                       used, or the one that `at` selects.
                     maxLength: 255
@@ -136,8 +131,8 @@ spec:
                     type: string
                   job:
                     description: |-
-                      Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup; with
-                      `store`, the settings inherited from the cluster. In an EtcdRestore, this is the only field
+                      Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup, then
+                      that of the store, then the cluster's settings. In an EtcdRestore, this is the only field
                       here that you can change; then delete the existing Job, and Quorate recreates it.
                     properties:
                       affinity:
@@ -985,92 +980,38 @@ spec:
                         type: array
                         x-kubernetes-list-type: atomic
                     type: object
-                  publicKey:
+                  storeName:
                     description: |-
-                      Ed25519 public key in PEM format, as written by `openssl pkey -pubout`. Only backups in
-                      `store` that are signed with the matching private key are restored. Default: none;
-                      anyone who can write to the store can add a backup, and a condition reports that its
-                      origin was not checked.
-                    maxLength: 256
+                      Name of the EtcdBackupStore to read, in the same namespace. Default: `spec.storeName` of
+                      the EtcdCluster.
+                    maxLength: 52
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                     type: string
-                    x-kubernetes-validations:
-                    - message: publicKey must be an Ed25519 public key in PEM format,
-                        as written by openssl pkey -pubout
-                      rule: self.matches('^-----BEGIN PUBLIC KEY-----\nMCowBQYDK2VwAyEA[A-Za-z0-9+/]{43}=\n-----END
-                        PUBLIC KEY-----\n?$')
-                  store:
-                    description: The store that contains the backups, as specified
-                      in their `spec.store`. No default.
-                    properties:
-                      pathStyle:
-                        description: |-
-                          Whether to use path-style S3 URLs, with the bucket in the path instead of the host name.
-                          Most stores other than Amazon S3 need this. Default: true if the Secret has an endpoint,
-                          otherwise false.
-                        type: boolean
-                      region:
-                        description: 'Region of an S3 bucket, such as eu-central-1.
-                          Default: us-east-1.'
-                        maxLength: 64
-                        pattern: ^[a-z0-9-]+$
-                        type: string
-                      secretName:
-                        description: |-
-                          Secret in the same namespace with the credentials. Keys for s3://: access-key-id,
-                          secret-access-key and, if needed, session-token. For gs://: service-account.json. For
-                          azblob://: account-name, and account-key or sas-token. For any store, the optional key
-                          endpoint sets a custom API URL, such as https://minio.example:9000. The credentials are
-                          sent only to that endpoint. The key ca.crt holds the CAs that signed its certificate. Other optional keys: https-proxy,
-                          http-proxy, no-proxy, and for s3:// server-side-encryption and kms-key-id. Default: the cloud identity of the Jobs' ServiceAccount.
-                        maxLength: 253
-                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                        type: string
-                      url:
-                        description: |-
-                          Where backups are stored: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
-                          azblob://CONTAINER/PREFIX, or volume://CLAIM/PREFIX for a PersistentVolumeClaim in the
-                          same namespace. The prefix is optional. Each backup is stored under
-                          NAMESPACE/CLUSTER/NAME.UID, with the UID of its EtcdBackup, so several Kubernetes
-                          clusters can share a store. Put credentials in a Secret, not in the URL.
-                        maxLength: 512
-                        type: string
-                        x-kubernetes-validations:
-                        - message: store.url must be s3://BUCKET/PREFIX, gs://BUCKET/PREFIX,
-                            azblob://CONTAINER/PREFIX or volume://CLAIM/PREFIX, using
-                            only letters, digits, dots, dashes and underscores
-                          rule: self.matches('^(s3|gs|azblob|volume)://[a-z0-9][a-z0-9._-]*(/[A-Za-z0-9._-]+)*/?$')
-                            && !self.contains('/../') && !self.endsWith('/..') &&
-                            !self.contains('/./')
-                    required:
-                    - url
-                    type: object
-                    x-kubernetes-validations:
-                    - message: store.region and store.pathStyle apply only to s3://;
-                        remove them
-                      rule: self.url.startsWith('s3://') || (!has(self.region) &&
-                        !has(self.pathStyle))
-                    - message: store.secretName has no effect on volume://, which
-                        needs no credentials; remove it
-                      rule: '!self.url.startsWith(''volume://'') || !has(self.secretName)'
+                  storedName:
+                    description: |-
+                      Name of a backup in the store, as NAME.UID. It needs no EtcdBackup. `kubectl quorate
+                      backups -o wide` lists these names. Default: the newest backup.
+                    maxLength: 215
+                    pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+                    type: string
                 type: object
                 x-kubernetes-validations:
-                - message: specify exactly one of backupName and store
-                  rule: has(self.backupName) != has(self.store)
-                - message: the fields at, file, encryption, clusterName, clusterNamespace
-                    and exclude require store; remove them when you use backupName
-                  rule: '!has(self.backupName) || (!has(self.at) && !has(self.file)
-                    && !has(self.encryption) && !has(self.clusterName) && !has(self.clusterNamespace)
-                    && !has(self.exclude))'
-                - message: 'the fields file and at are mutually exclusive: each selects
-                    a backup; remove one of them'
-                  rule: '!has(self.file) || !has(self.at)'
-                - message: 'publicKey applies only to Quorate backups in store: an
-                    EtcdBackup has its own key, and a file has no signature; remove
-                    publicKey'
-                  rule: '!has(self.publicKey) || (has(self.store) && !has(self.file))'
-                - message: file is a plain snapshot, and encryption applies only to
-                    Quorate backups; remove encryption
-                  rule: '!has(self.file) || !has(self.encryption)'
+                - message: 'the fields backupName, storedName, file and at are mutually
+                    exclusive: each selects a backup; keep one of them'
+                  rule: '[has(self.backupName), has(self.storedName), has(self.file),
+                    has(self.at)].filter(isSet, isSet).size() <= 1'
+                - message: the fields storeName, clusterName, clusterNamespace and
+                    exclude select a backup in a store; remove them when you use backupName
+                  rule: '!has(self.backupName) || (!has(self.storeName) && !has(self.clusterName)
+                    && !has(self.clusterNamespace) && !has(self.exclude))'
+                - message: claimName is the PVC that contains file; add file and remove
+                    storeName, or name an EtcdBackupStore in storeName instead
+                  rule: '!has(self.claimName) || (has(self.file) && !has(self.storeName))'
+                - message: allowUnprotected applies only to a backup that you name,
+                    because anyone who can write to the store can add a newer one;
+                    add backupName, storedName or file
+                  rule: '!has(self.allowUnprotected) || !self.allowUnprotected ||
+                    has(self.backupName) || has(self.storedName) || has(self.file)'
               clusterName:
                 description: |-
                   Name of the EtcdCluster whose data is replaced, in the same namespace. No
@@ -1148,21 +1089,24 @@ spec:
               rule: 'has(self.backup) == has(oldSelf.backup) && (!has(self.backup)
                 || (has(self.backup.backupName) ? has(oldSelf.backup.backupName) &&
                 self.backup.backupName == oldSelf.backup.backupName : !has(oldSelf.backup.backupName))
-                && (has(self.backup.store) ? has(oldSelf.backup.store) && self.backup.store
-                == oldSelf.backup.store : !has(oldSelf.backup.store)) && (has(self.backup.clusterName)
-                ? has(oldSelf.backup.clusterName) && self.backup.clusterName == oldSelf.backup.clusterName
-                : !has(oldSelf.backup.clusterName)) && (has(self.backup.clusterNamespace)
-                ? has(oldSelf.backup.clusterNamespace) && self.backup.clusterNamespace
-                == oldSelf.backup.clusterNamespace : !has(oldSelf.backup.clusterNamespace))
-                && (has(self.backup.exclude) ? has(oldSelf.backup.exclude) && self.backup.exclude
-                == oldSelf.backup.exclude : !has(oldSelf.backup.exclude)) && (has(self.backup.encryption)
-                ? has(oldSelf.backup.encryption) && self.backup.encryption == oldSelf.backup.encryption
-                : !has(oldSelf.backup.encryption)) && (has(self.backup.publicKey)
-                ? has(oldSelf.backup.publicKey) && self.backup.publicKey == oldSelf.backup.publicKey
-                : !has(oldSelf.backup.publicKey)) && (has(self.backup.file) ? has(oldSelf.backup.file)
+                && (has(self.backup.storeName) ? has(oldSelf.backup.storeName) &&
+                self.backup.storeName == oldSelf.backup.storeName : !has(oldSelf.backup.storeName))
+                && (has(self.backup.clusterName) ? has(oldSelf.backup.clusterName)
+                && self.backup.clusterName == oldSelf.backup.clusterName : !has(oldSelf.backup.clusterName))
+                && (has(self.backup.clusterNamespace) ? has(oldSelf.backup.clusterNamespace)
+                && self.backup.clusterNamespace == oldSelf.backup.clusterNamespace
+                : !has(oldSelf.backup.clusterNamespace)) && (has(self.backup.exclude)
+                ? has(oldSelf.backup.exclude) && self.backup.exclude == oldSelf.backup.exclude
+                : !has(oldSelf.backup.exclude)) && (has(self.backup.storedName) ?
+                has(oldSelf.backup.storedName) && self.backup.storedName == oldSelf.backup.storedName
+                : !has(oldSelf.backup.storedName)) && (has(self.backup.claimName)
+                ? has(oldSelf.backup.claimName) && self.backup.claimName == oldSelf.backup.claimName
+                : !has(oldSelf.backup.claimName)) && (has(self.backup.file) ? has(oldSelf.backup.file)
                 && self.backup.file == oldSelf.backup.file : !has(oldSelf.backup.file))
                 && (has(self.backup.at) ? has(oldSelf.backup.at) && self.backup.at
-                == oldSelf.backup.at : !has(oldSelf.backup.at)))'
+                == oldSelf.backup.at : !has(oldSelf.backup.at)) && (has(self.backup.allowUnprotected)
+                && self.backup.allowUnprotected) == (has(oldSelf.backup.allowUnprotected)
+                && oldSelf.backup.allowUnprotected))'
             - fieldPath: .dryRun
               message: spec.dryRun cannot be set later, because the restore may have
                 already started; to cancel it, delete the EtcdRestore

@@ -19,7 +19,7 @@ rules:
 - apiGroups: [apiextensions.k8s.io]
   resources: [customresourcedefinitions]
   resourceNames: [etcdclusters.etcd.quorate.dev, etcdbackups.etcd.quorate.dev, etcdbackupschedules.etcd.quorate.dev, etcdrestores.etcd.quorate.dev,
-    etcdusers.etcd.quorate.dev]
+    etcdbackupstores.etcd.quorate.dev, etcdusers.etcd.quorate.dev]
   verbs: [get]
 # Whoever asks for metrics is authenticated and authorized by the API server.
 - apiGroups: [authentication.k8s.io]

@@ -18,18 +18,19 @@ rules:
   resources: [etcdclusters]
   verbs: [create, delete]
 - apiGroups: [etcd.quorate.dev]
-  resources: [etcdbackupschedules, etcdrestores, etcdusers]
+  resources: [etcdbackupschedules, etcdbackupstores, etcdrestores, etcdusers]
   verbs: [get, list, watch]
 # spec.quorumLoss: Survivor makes one.
 - apiGroups: [etcd.quorate.dev]
   resources: [etcdrestores]
   verbs: [create]
 - apiGroups: [etcd.quorate.dev]
-  resources: [etcdclusters/status, etcdbackups/status, etcdbackupschedules/status, etcdrestores/status, etcdusers/status]
+  resources: [etcdclusters/status, etcdbackups/status, etcdbackupschedules/status, etcdbackupstores/status, etcdrestores/status, etcdusers/status]
   verbs: [get, patch, update]
 # Where the API server enforces it, an owner reference needs this right.
 - apiGroups: [etcd.quorate.dev]
-  resources: [etcdclusters/finalizers, etcdbackups/finalizers, etcdbackupschedules/finalizers, etcdrestores/finalizers, etcdusers/finalizers]
+  resources: [etcdclusters/finalizers, etcdbackups/finalizers, etcdbackupschedules/finalizers, etcdbackupstores/finalizers,
+    etcdrestores/finalizers, etcdusers/finalizers]
   verbs: [update]
 # Backups are made, and their data deleted, by Jobs. A patch completes a Job whose sidecar does not end.
 - apiGroups: [batch]

@@ -1,6 +1,7 @@
 package backupformat
 
 import (
+	"crypto/ed25519"
 	"path"
 	"slices"
 	"strings"
@@ -50,14 +51,19 @@ type CatalogEntry struct {
 	Size      int64  `json:"size,omitempty"`
 	SHA256    string `json:"sha256,omitempty"`
 	Encrypted bool   `json:"encrypted,omitempty"`
+	// Signed is true if a key that the store trusts has signed the manifest.
+	Signed       bool         `json:"signed,omitempty"`
+	Verification Verification `json:"verification,omitempty"`
+	EtcdVersion  string       `json:"etcdVersion,omitempty"`
 }
 
 // Catalog returns an entry for each backup, followed by one for each manifest that cannot be read.
-func (l Listing) Catalog() (entries []CatalogEntry) {
+func (l Listing) Catalog(trusted []ed25519.PublicKey) (entries []CatalogEntry) {
 	for _, m := range l.Backups {
 		entries = append(entries, CatalogEntry{
 			Name: m.Name, CreatedAt: m.CreatedAt, Timeline: m.TimelineID(), Lineage: m.Timeline.Lineage,
 			Revision: m.Revision, Size: m.Plain.Size, SHA256: m.Plain.SHA256, Encrypted: m.Encryption != nil,
+			Signed: slices.ContainsFunc(trusted, m.SignedBy), Verification: m.Verification, EtcdVersion: m.EtcdVersion,
 		})
 	}
 	for _, name := range l.Broken {
@@ -67,25 +73,4 @@ func (l Listing) Catalog() (entries []CatalogEntry) {
 		entries = append(entries, CatalogEntry{Name: name, Problem: UnknownFormat})
 	}
 	return entries
-}
-
-// MaxLineages limits the lineages in a Result.
-const MaxLineages = 8
-
-// Lineage describes the newest backup of a lineage.
-type Lineage struct {
-	ID        etcd.ClusterID `json:"id"`
-	Timeline  etcd.ClusterID `json:"timeline"`
-	CreatedAt time.Time      `json:"createdAt"`
-}
-
-// Lineages returns the lineages with the newest backups. The listing must be sorted.
-func (l Listing) Lineages() (found []Lineage) {
-	for _, m := range l.Backups {
-		id := m.Timeline.Lineage
-		if id != 0 && len(found) < MaxLineages && !slices.ContainsFunc(found, func(known Lineage) bool { return known.ID == id }) {
-			found = append(found, Lineage{id, m.Timeline.ID, m.CreatedAt})
-		}
-	}
-	return found
 }

@@ -30,7 +30,7 @@ func (r Reason) IsUnusableBackup() bool {
 // Errors from a store.
 const (
 	// NotFound: the store has no such object.
-	// Next: Check spec.store and the name.
+	// Next: Check the EtcdBackupStore and the name.
 	NotFound Reason = "NotFound"
 	// Exists: the store already has an object with this name.
 	// Next: Create another EtcdBackup.
@@ -39,7 +39,7 @@ const (
 	// Next: Grant them permission to read, write, list and delete below the prefix. If the bucket requires encryption, set server-side-encryption in the Secret.
 	AccessDenied Reason = "AccessDenied"
 	// BadCredentials: the store does not accept the credentials.
-	// Next: Correct the Secret of spec.store.secretName.
+	// Next: Correct the Secret of the EtcdBackupStore.
 	BadCredentials Reason = "BadCredentials"
 	// NoIdentity: the Secret has no credentials, and the Job's pod got no cloud identity.
 	// Next: Add credentials to the Secret, or give the Job's ServiceAccount a cloud identity.
@@ -48,7 +48,7 @@ const (
 	// Next: Put its CA certificate into the key ca.crt of the Secret.
 	UntrustedCertificate Reason = "UntrustedCertificate"
 	// WrongBucket: there is no such bucket, container or PVC, or it is in another region.
-	// Next: Correct spec.store.url or spec.store.region.
+	// Next: Correct spec.url or spec.region of the EtcdBackupStore.
 	WrongBucket Reason = "WrongBucket"
 	// StoreFull: the store has no space or quota left.
 	// Next: Free space, or raise the quota.
@@ -62,7 +62,7 @@ const (
 	// Interrupted: the store stopped answering, or was too slow.
 	// Next: Create another EtcdBackup. If it repeats, check the network.
 	Interrupted Reason = "Interrupted"
-	// BadLocation: spec.store does not name a store, or a setting in its Secret is invalid.
+	// BadLocation: the URL does not name a store, or a setting in its Secret is invalid.
 	// Next: Correct the field or key that the message names.
 	BadLocation Reason = "BadLocation"
 	// Refused: the store considers the request invalid, or does not implement it.

@@ -17,7 +17,7 @@ const maxMessageBytes = 1500
 type Result struct {
 	// Command is the subcommand of cmd/backup.
 	Command string `json:"command"`
-	// Reason is empty on success. Message then explains why list could not remove leftovers, or is empty.
+	// Reason is empty on success. Message then explains why list or check could not remove leftovers, or is empty.
 	Reason  Reason `json:"reason,omitempty"`
 	Message string `json:"message,omitempty"`
 	// Location is the URL of the backup's data, or of the store.
@@ -32,6 +32,10 @@ type Result struct {
 	NameReused bool `json:"nameReused,omitempty"`
 	// Lineages are those that list found in the directory of its series.
 	Lineages []Lineage `json:"lineages,omitempty"`
+	// Recovery is set if list or catalog was given a selection.
+	Recovery *Recovery `json:"recovery,omitempty"`
+	// Unreadable counts the backups of the cluster that list found, and for which the store has no identity.
+	Unreadable int `json:"unreadable,omitempty"`
 	// Logged is the number of entries that catalog wrote to its log.
 	Logged int `json:"logged,omitempty"`
 	// PeakBytes is the peak resident set size of the Job's process, including the pages of its binary.
@@ -51,6 +55,14 @@ type Result struct {
 	UnknownFormat int `json:"unknownFormat,omitempty"`
 	// Missing holds the indexes, in the list of expected backups, of those that are not in the store.
 	Missing []int `json:"missing,omitempty"`
+}
+
+// Recovery is the outcome of selecting a backup without restoring it. Both fields are empty if there is no backup to select.
+type Recovery struct {
+	// Backup is the name of the backup that a recovery would take.
+	Backup string `json:"backup,omitempty"`
+	// Problem explains why a recovery would stop, or would not take the newest backup of the running cluster.
+	Problem string `json:"problem,omitempty"`
 }
 
 // Item summarizes one backup in the result of list.
@@ -84,12 +96,9 @@ func DecodeResult(text []byte) (Result, error) {
 
 // Encode returns JSON of at most MaxResultSize bytes. To fit, it truncates a long message and omits the oldest backups.
 func (r Result) Encode() []byte {
-	if len(r.Message) > maxMessageBytes {
-		end := maxMessageBytes
-		for !utf8.RuneStart(r.Message[end]) {
-			end--
-		}
-		r.Message = r.Message[:end] + " ..."
+	r.Message = truncateMessage(r.Message)
+	if r.Recovery != nil {
+		r.Recovery = &Recovery{r.Recovery.Backup, truncateMessage(r.Recovery.Problem)}
 	}
 	if r.Manifest != nil && r.Manifest.Encryption != nil {
 		m := *r.Manifest
@@ -114,4 +123,15 @@ func (r Result) Encode() []byte {
 			return []byte(`{"reason":"Failed","message":"the result is too long"}`)
 		}
 	}
+}
+
+func truncateMessage(message string) string {
+	if len(message) <= maxMessageBytes {
+		return message
+	}
+	end := maxMessageBytes
+	for !utf8.RuneStart(message[end]) {
+		end--
+	}
+	return message[:end] + " ..."
 }

@@ -54,16 +54,24 @@ func ParsePrivateKey(text []byte) (ed25519.PrivateKey, error) {
 	return key, nil
 }
 
-// ParsePublicKey parses an Ed25519 key in PKIX PEM, as written by `openssl pkey -pubout`.
-func ParsePublicKey(text []byte) (ed25519.PublicKey, error) {
-	block, _ := pem.Decode(text)
-	if block == nil {
+// ParsePublicKeys parses one or more Ed25519 keys in PKIX PEM, as written by `openssl pkey -pubout`.
+func ParsePublicKeys(text []byte) (keys []ed25519.PublicKey, _ error) {
+	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+		parsed, err := x509.ParsePKIXPublicKey(block.Bytes)
+		key, ok := parsed.(ed25519.PublicKey)
+		if err != nil || !ok {
+			return nil, errors.New("the public key is no Ed25519 key: get it with openssl pkey -pubout")
+		}
+		keys = append(keys, key)
+	}
+	if len(keys) == 0 {
 		return nil, errors.New("the public key is not PEM: get it with openssl pkey -pubout")
 	}
-	parsed, err := x509.ParsePKIXPublicKey(block.Bytes)
-	key, ok := parsed.(ed25519.PublicKey)
-	if err != nil || !ok {
-		return nil, errors.New("the public key is no Ed25519 key: get it with openssl pkey -pubout")
-	}
-	return key, nil
+	return keys, nil
+}
+
+// EncodePublicKey returns the public half of a key in the format of ParsePublicKeys.
+func EncodePublicKey(key ed25519.PrivateKey) []byte {
+	der, _ := x509.MarshalPKIXPublicKey(key.Public()) // It fails only for an unsupported type of key.
+	return pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: der})
 }

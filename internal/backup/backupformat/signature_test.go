@@ -65,7 +65,7 @@ func TestKeysOfOpenSSL(t *testing.T) {
 	if got, err := ParsePrivateKey(privateText); err != nil || !got.Equal(private) {
 		t.Errorf("private key: %v", err)
 	}
-	if got, err := ParsePublicKey(publicText); err != nil || !got.Equal(public) {
+	if got, err := ParsePublicKeys(publicText); err != nil || len(got) != 1 || !got[0].Equal(public) {
 		t.Errorf("public key: %v", err)
 	}
 	for _, bad := range [][]byte{nil, []byte("AGE-SECRET-KEY-1"), publicText} {
@@ -73,7 +73,7 @@ func TestKeysOfOpenSSL(t *testing.T) {
 			t.Errorf("%q is a private key", bad)
 		}
 	}
-	if _, err := ParsePublicKey(privateText); err == nil {
+	if _, err := ParsePublicKeys(privateText); err == nil {
 		t.Error("a private key is a public one")
 	}
 }

@@ -2,6 +2,7 @@
 package backuppod
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -16,15 +17,19 @@ import (
 const (
 	volumeStore     = "store"
 	volumeStoreKeys = "store-credentials"
-	volumeAge       = "age"
-	mountAge        = "/etc/quorate/age"
 	mountStore      = "/store"
 	mountStoreKeys  = "/etc/quorate/store"
 	secretMode      = 0o440 // The process reads the files through fsGroup.
 )
 
-// ApplySettings applies the result of shape.ForJob to a complete Job.
-func ApplySettings(job *batchv1.Job, store v1alpha1.BackupStore, settings v1alpha1.PodTemplate) {
+// Settings returns the pod settings of a Job: those of the cluster, overridden by those of the store and then of the Job's owner.
+func Settings(cluster v1alpha1.PodTemplate, store v1alpha1.EtcdBackupStoreSpec, own v1alpha1.JobTemplate) v1alpha1.PodTemplate {
+	own.PriorityClassName = cmp.Or(own.PriorityClassName, store.Job.PriorityClassName)
+	return shape.ForJob(shape.ForJob(cluster, store.Job), own)
+}
+
+// ApplySettings applies the result of Settings to a complete Job.
+func ApplySettings(job *batchv1.Job, store v1alpha1.EtcdBackupStoreSpec, settings v1alpha1.PodTemplate) {
 	pod := &job.Spec.Template
 	pod.Spec.AutomountServiceAccountToken = new(settings.ServiceAccountName != "" && store.SecretName == "" && PVCName(store) == "")
 	shape.AddMetadata(job, settings.Metadata)
@@ -35,7 +40,7 @@ func ApplySettings(job *batchv1.Job, store v1alpha1.BackupStore, settings v1alph
 }
 
 // NewSpec returns a pod spec, without containers, that has the volumes needed to access a store.
-func NewSpec(store v1alpha1.BackupStore) corev1.PodSpec {
+func NewSpec(store v1alpha1.EtcdBackupStoreSpec) corev1.PodSpec {
 	pod := corev1.PodSpec{RestartPolicy: corev1.RestartPolicyNever, TerminationGracePeriodSeconds: new(int64(10))}
 	if pvc, _, ok := parseVolumeStore(store); ok {
 		pod.Volumes = append(pod.Volumes, corev1.Volume{Name: volumeStore, VolumeSource: corev1.VolumeSource{
@@ -58,8 +63,8 @@ func SecretVolume(name, secret string, keys ...string) corev1.Volume {
 }
 
 // NewContainer returns a container that mounts the volumes of NewSpec.
-func NewContainer(store v1alpha1.BackupStore, job v1alpha1.JobTemplate, name, image string, args ...string) corev1.Container {
-	c := corev1.Container{Name: name, Image: image, Resources: backupResources(job.Resources)}
+func NewContainer(store v1alpha1.EtcdBackupStoreSpec, job v1alpha1.JobTemplate, name, image string, args ...string) corev1.Container {
+	c := corev1.Container{Name: name, Image: image, Resources: firstResources(job.Resources, store.Job.Resources)}
 	for _, arg := range args {
 		c.Args = append(c.Args, strings.ReplaceAll(arg, "$", "$$")) // The kubelet would expand $(NAME).
 	}
@@ -72,26 +77,20 @@ func NewContainer(store v1alpha1.BackupStore, job v1alpha1.JobTemplate, name, im
 	return c
 }
 
-// MountAgeKeys mounts the age keys that encrypt and decrypt a backup, and returns the volume for the pod. It does
-// nothing if e is nil.
-func MountAgeKeys(e *v1alpha1.BackupEncryption, c *corev1.Container) []corev1.Volume {
-	if e == nil {
-		return nil
+// firstResources returns the first of the settings that is not empty, or the default.
+func firstResources(settings ...corev1.ResourceRequirements) corev1.ResourceRequirements {
+	for _, r := range settings {
+		if len(r.Requests) > 0 || len(r.Limits) > 0 {
+			return r
+		}
 	}
-	c.Args = append(c.Args, "--age="+mountAge)
-	c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volumeAge, MountPath: mountAge, ReadOnly: true})
-	return []corev1.Volume{SecretVolume(volumeAge, e.SecretName)}
-}
-
-func backupResources(configured corev1.ResourceRequirements) corev1.ResourceRequirements {
-	if len(configured.Requests) == 0 && len(configured.Limits) == 0 {
-		configured.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("128Mi")}
+	return corev1.ResourceRequirements{
+		Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("128Mi")},
 	}
-	return configured
 }
 
 // AccessArgs returns the flags for accessing a store. Credentials are passed as mounted files, never as flag values.
-func AccessArgs(store v1alpha1.BackupStore) []string {
+func AccessArgs(store v1alpha1.EtcdBackupStoreSpec) []string {
 	url := store.URL
 	if _, path, ok := parseVolumeStore(store); ok {
 		url = "file://" + mountStore + path
@@ -121,13 +120,13 @@ func WithStoreURL(job *batchv1.Job, message string) string {
 }
 
 // PVCName returns the name of the PVC of a volume:// store, or "" for any other store.
-func PVCName(store v1alpha1.BackupStore) string {
+func PVCName(store v1alpha1.EtcdBackupStoreSpec) string {
 	pvc, _, _ := parseVolumeStore(store)
 	return pvc
 }
 
 // parseVolumeStore parses a store URL of the form volume://PVC/PREFIX. path is empty or starts with a slash.
-func parseVolumeStore(store v1alpha1.BackupStore) (pvcName, path string, ok bool) {
+func parseVolumeStore(store v1alpha1.EtcdBackupStoreSpec) (pvcName, path string, ok bool) {
 	rest, ok := strings.CutPrefix(store.URL, "volume://")
 	if !ok {
 		return "", "", false

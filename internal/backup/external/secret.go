@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 )
 
-// Keys lists the keys that the Secret can have.
+// Keys lists the keys of the Secret that the Job reads.
 var Keys = []string{"endpoints", "ca.crt", "tls.crt", "tls.key", "username", "password"}
 
 // Secret is the data of the Secret.
@@ -23,7 +23,7 @@ type Secret map[string][]byte
 // Check returns an error if the Secret is incomplete, or does not allow one of the endpoints. It parses no
 // certificate, and quotes no value: the author of a backup may lack permission to read the Secret.
 func (s Secret) Check(endpoints []string) error {
-	allowed := strings.Fields(strings.ReplaceAll(string(s["endpoints"]), ",", " "))
+	allowed := s.list("endpoints")
 	for _, endpoint := range endpoints {
 		if !slices.Contains(allowed, endpoint) {
 			return fmt.Errorf("its key endpoints does not list %s. Add it there, or correct spec.external.endpoints", endpoint)
@@ -35,6 +35,18 @@ func (s Secret) Check(endpoints []string) error {
 		}
 	}
 	return nil
+}
+
+// CheckStore returns an error unless the Secret allows backups into the named EtcdBackupStore.
+func (s Secret) CheckStore(name string) error {
+	if !slices.Contains(s.list("stores"), name) {
+		return fmt.Errorf("its key stores does not list EtcdBackupStore %q. Add the name there, or correct spec.storeName", name)
+	}
+	return nil
+}
+
+func (s Secret) list(key string) []string {
+	return strings.Fields(strings.ReplaceAll(string(s[key]), ",", " "))
 }
 
 func (s Secret) has(key string) bool { return len(s[key]) > 0 }

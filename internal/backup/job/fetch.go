@@ -5,6 +5,7 @@ import (
 	"crypto/ed25519"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -37,8 +38,8 @@ type Trust struct {
 	// Encrypted rejects unencrypted backups. It does not authenticate a backup, because the public keys are enough to
 	// encrypt one.
 	Encrypted bool
-	// SignedBy is the public key that must verify the manifest's signature.
-	SignedBy ed25519.PublicKey
+	// SignedBy lists public keys, one of which must verify the manifest's signature.
+	SignedBy []ed25519.PublicKey
 }
 
 // checkTrusted returns a NotTrusted error if m does not meet the requirements.
@@ -48,14 +49,16 @@ func (t Trust) checkTrusted(st Store, m backupformat.Manifest) error {
 		return backupformat.NotTrusted.Errorf("%s is not the backup that was made: its database has SHA-256 %s, and %s was recorded: "+
 			"somebody has replaced it. Restore another backup, and find out who can write to the store", st.URL(m.Name), m.Plain.SHA256, t.SHA256)
 	case t.Encrypted && m.Encryption == nil:
-		return backupformat.NotTrusted.Errorf("%s is not encrypted, and an encrypted backup was asked for: somebody may have put it there. "+
-			"Restore another backup, or ask for one without encryption if you know that it is yours", st.URL(m.Name))
-	case t.SignedBy != nil && !m.SignedBy(t.SignedBy):
-		return backupformat.NotTrusted.Errorf("%s is not signed with the key that was given: somebody may have put it there. "+
-			"Restore another backup, or correct publicKey if you know that it is yours", st.URL(m.Name))
+		return backupformat.NotTrusted.Errorf("%s is not encrypted, and its EtcdBackupStore requires that: it is older than the encryption, "+
+			"or somebody has put it there. %s", st.URL(m.Name), consentAdvice)
+	case len(t.SignedBy) > 0 && !slices.ContainsFunc(t.SignedBy, m.SignedBy):
+		return backupformat.NotTrusted.Errorf("%s is not signed with a key that its EtcdBackupStore trusts: it is older than the key, "+
+			"or somebody has put it there. Add a former key to spec.trustedPublicKeys. %s", st.URL(m.Name), consentAdvice)
 	}
 	return nil
 }
+
+const consentAdvice = "If you know that it is yours, restore it by name with allowUnprotected: true"
 
 // deletedHint ends the error message for a backup that no longer exists.
 const deletedHint = "retention, or somebody else, has deleted it. Restore another backup"
@@ -128,6 +131,10 @@ func (p *SnapshotReader) Close() error {
 // Open returns a reader for the plain snapshot that selector.Name or selector.Key selects. The caller must close it.
 func Open(ctx context.Context, st Store, selector Selector, identities stream.Identities) (*SnapshotReader, FetchResult, error) {
 	if selector.Key != "" {
+		if selector.Encrypted || len(selector.SignedBy) > 0 {
+			return nil, FetchResult{}, backupformat.NotTrusted.Errorf(
+				"%s is a plain file, and its EtcdBackupStore requires encryption or a signature. %s", st.URL(selector.Key), consentAdvice)
+		}
 		return openFile(ctx, st, selector.Key)
 	}
 	m, err := selector.findManifest(ctx, st)

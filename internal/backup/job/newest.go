@@ -25,11 +25,7 @@ func withSelected(ctx context.Context, st Store, s Selector, ids stream.Identiti
 	if s.Name != "" || s.Key != "" {
 		return use(s)
 	}
-	backups, err := s.listCandidates(ctx, st)
-	if err != nil {
-		return FetchResult{}, err
-	}
-	newest, err := backups.selectNewest()
+	newest, backups, err := s.selectNewest(ctx, st)
 	if err != nil {
 		return FetchResult{}, err
 	}
@@ -40,6 +36,16 @@ func withSelected(ctx context.Context, st Store, s Selector, ids stream.Identiti
 		}
 	}
 	return FetchResult{}, fmt.Errorf("%w. %s", err, s.describeFallback(ctx, st, ids, backups, newest))
+}
+
+// selectNewest returns the backup that a selector without a name selects, which may have a problem, and all that it allows.
+func (s Selector) selectNewest(ctx context.Context, st Store) (candidate, candidates, error) {
+	backups, err := s.listCandidates(ctx, st)
+	if err != nil {
+		return candidate{}, nil, err
+	}
+	newest, err := backups.selectNewest()
+	return newest, backups, err
 }
 
 // describeFallback reads older backups until one is intact, and explains how to select that one.
@@ -64,7 +70,7 @@ func (s Selector) describeFallback(ctx context.Context, st Store, ids stream.Ide
 }
 
 func excludeAdvice(entries []string) string {
-	return `add exclude: ["` + strings.Join(entries, `", "`) + `"] beside store`
+	return `add exclude: ["` + strings.Join(entries, `", "`) + `"] to the restore`
 }
 
 // listCandidates returns the backups that the selector allows. There is at least one.
@@ -108,7 +114,7 @@ func confirmEmpty(ctx context.Context, st Store, directory string) error {
 	case ReasonOf(err) != backupformat.NotFound:
 		return err
 	}
-	return backupformat.NoBackup.Errorf("%s %w. Check store.url, clusterNamespace and clusterName. "+
+	return backupformat.NoBackup.Errorf("%s %w. Check the EtcdBackupStore, clusterNamespace and clusterName. "+
 		"To let a new cluster start without a backup, set spec.bootstrap.ifNoBackup to StartEmpty", st.URL(directory), ErrStoreEmpty)
 }
 

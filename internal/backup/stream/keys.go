@@ -3,6 +3,7 @@ package stream
 import (
 	"bufio"
 	"bytes"
+	"slices"
 	"strings"
 
 	"filippo.io/age"
@@ -60,6 +61,19 @@ func ParseIdentities(text []byte) (Identities, error) {
 
 // Empty reports whether there are no keys.
 func (i Identities) Empty() bool { return len(i.keys) == 0 }
+
+// Match reports whether one of the identities belongs to one of the recipients, which are given in their text form.
+func (i Identities) Match(recipients []string) bool {
+	return slices.ContainsFunc(i.keys, func(key age.Identity) bool {
+		switch key := key.(type) {
+		case *age.X25519Identity:
+			return slices.Contains(recipients, key.Recipient().String())
+		case *age.HybridIdentity:
+			return slices.Contains(recipients, key.Recipient().String())
+		}
+		return false
+	})
+}
 
 func forEachKeyLine(text []byte, fn func(n int, line string) error) error {
 	lines := bufio.NewScanner(bytes.NewReader(text))

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -20,6 +21,8 @@ type BackupScope struct {
 	Backup  *v1alpha1.EtcdBackup
 	Cluster *v1alpha1.EtcdCluster
 	SaveJob *batchv1.Job
+	// Store may be nil for an action that creates no Job.
+	Store *v1alpha1.EtcdBackupStore
 	// MemberImage is the member image for the cluster's etcd version.
 	MemberImage string
 }
@@ -27,15 +30,25 @@ type BackupScope struct {
 // DoBackupAction performs one action on an EtcdBackup. All actions are idempotent: Jobs have fixed names, and the
 // EtcdBackup is written only if it is unchanged since the observation.
 func (a *Actor) DoBackupAction(ctx context.Context, s *BackupScope, action backupplan.Action) error {
-	b, in := s.Backup, a.jobInputs(s.Cluster, s.Backup)
+	in := a.jobInputs(s.Cluster, s.Backup)
 	in.MemberImage = s.MemberImage
-	switch action {
+	if action == backupplan.Start || action == backupplan.Find || action == backupplan.Erase {
+		if err := a.confirmStore(ctx, s.Store); err != nil {
+			return err
+		}
+		in.Store = s.Store.Spec
+	}
+	return a.doBackupAction(ctx, s, in, action)
+}
+
+func (a *Actor) doBackupAction(ctx context.Context, s *BackupScope, in resource.JobInputs, action backupplan.Action) error {
+	switch b := s.Backup; action {
 	case backupplan.Start:
 		live, err := a.rereadSourceCluster(ctx, s.Cluster)
 		if err != nil {
 			return err
 		}
-		return a.startBackup(ctx, b, resource.FenceJob(resource.SaveJob(b, live, in), a.Now()))
+		return a.startBackup(ctx, b, s.Store, resource.FenceJob(resource.SaveJob(b, live, in), a.Now()))
 	case backupplan.Find:
 		return a.createJob(ctx, resource.FindJob(b, in))
 	case backupplan.Stop:
@@ -62,6 +75,19 @@ func (a *Actor) DoBackupAction(ctx context.Context, s *BackupScope, action backu
 	}
 }
 
+// confirmStore returns ErrNotYet if the observed store has changed, so that no Job writes without keys that were just added, or to a
+// store that just became read-only.
+func (a *Actor) confirmStore(ctx context.Context, observed *v1alpha1.EtcdBackupStore) error {
+	live := &v1alpha1.EtcdBackupStore{}
+	if err := a.APIReader.Get(ctx, client.ObjectKeyFromObject(observed), live); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("read EtcdBackupStore %q: %w", observed.Name, err)
+	}
+	if live.UID != observed.UID || live.Generation != observed.Generation {
+		return notYetf("EtcdBackupStore %q has changed", observed.Name)
+	}
+	return nil
+}
+
 // rereadSourceCluster returns the live state of an observed cluster, or nil if c is nil. It fails if the EtcdCluster was
 // recreated under the same name, because the Job would back up the wrong cluster.
 func (a *Actor) rereadSourceCluster(ctx context.Context, c *v1alpha1.EtcdCluster) (*v1alpha1.EtcdCluster, error) {
@@ -80,7 +106,7 @@ func (a *Actor) rereadSourceCluster(ctx context.Context, c *v1alpha1.EtcdCluster
 
 // startBackup records the start before it creates the first Job, because a Job may write data and be deleted before
 // the operator observes it. The dry run prevents a backup from counting as started if its Job is rejected.
-func (a *Actor) startBackup(ctx context.Context, b *v1alpha1.EtcdBackup, job *batchv1.Job) error {
+func (a *Actor) startBackup(ctx context.Context, b *v1alpha1.EtcdBackup, store *v1alpha1.EtcdBackupStore, job *batchv1.Job) error {
 	if b.Status.StartedAt != nil {
 		metav1.SetMetaDataAnnotation(&job.ObjectMeta, resource.AnnotationRepeated, "true")
 		return a.createJob(ctx, job)
@@ -90,6 +116,7 @@ func (a *Actor) startBackup(ctx context.Context, b *v1alpha1.EtcdBackup, job *ba
 	}
 	started := b.DeepCopy()
 	started.Status.StartedAt = new(metav1.NewTime(a.Now()))
+	started.Status.StoreName, started.Status.StoreURL = store.Name, storeref.URL(store)
 	if err := a.patchStatus(ctx, b, started); err != nil {
 		return fmt.Errorf("record the start: %w", err)
 	}

@@ -75,8 +75,8 @@ func (a *Actor) recordBootstrap(ctx context.Context, s *Scope, step action.Actio
 	if s.Cluster.Status.ClusterID != "" {
 		return errors.New("the cluster is formed")
 	}
-	if spec := s.Cluster.Spec.Bootstrap; spec != nil && bootstrap.Restore != nil && activeRestore(s.Cluster) == nil {
-		bootstrap.Restore.OriginUnchecked = resource.IsSourceUnauthenticated(spec.Restore) // recorded, because the spec may change
+	if s.Cluster.Spec.Bootstrap != nil && bootstrap.Restore != nil && activeRestore(s.Cluster) == nil {
+		bootstrap.Restore.OriginUnchecked = s.RestoreFrom == nil || s.RestoreFrom.OriginUnchecked // recorded, because the spec may change
 	}
 	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Bootstrap = bootstrap })
 }

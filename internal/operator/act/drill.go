@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -15,6 +16,8 @@ import (
 // DrillScope holds the objects of a schedule's drill, as read from the API server.
 type DrillScope struct {
 	Schedule *v1alpha1.EtcdBackupSchedule
+	// Store is the store of the schedule, or nil.
+	Store *v1alpha1.EtcdBackupStore
 	// SourceCluster is the cluster that is backed up. DrillCluster is the temporary cluster of the drill; it is nil
 	// until one is created.
 	SourceCluster, DrillCluster *v1alpha1.EtcdCluster
@@ -30,7 +33,7 @@ func (a *Actor) DoDrillAction(ctx context.Context, s *DrillScope, d drill.Decisi
 		if err := a.APIReader.Get(ctx, client.ObjectKey{Namespace: s.Schedule.Namespace, Name: d.Backup}, backup); err != nil {
 			return fmt.Errorf("read EtcdBackup %q: %w", d.Backup, err)
 		}
-		source := resource.DrillSource(s.Schedule, s.SourceCluster, backup)
+		source := resource.DrillSource(s.Schedule, s.SourceCluster, ptr.Deref(s.Store, v1alpha1.EtcdBackupStore{}).Spec, backup)
 		if source == nil {
 			return notYetf("EtcdCluster %q was not observed", s.Schedule.Spec.ClusterName)
 		}

@@ -46,7 +46,7 @@ func (a *Actor) beginRestore(ctx context.Context, s *Scope, step action.BeginRes
 		LastRevision: a.fetchHighestRevision(ctx, s), StartedAt: a.statusTime(),
 	}
 	if s.RestoreFrom != nil && s.Restore != nil && s.Restore.UID == restore.UID {
-		record.Backup, record.SHA256 = s.RestoreFrom.Name, s.RestoreFrom.SHA256
+		record.Backup, record.SHA256, record.OriginUnchecked = s.RestoreFrom.Name, s.RestoreFrom.SHA256, s.RestoreFrom.OriginUnchecked
 	}
 	if superseded, err := a.findSupersededPVC(ctx, s, step.Epoch); err != nil {
 		return err

@@ -5,7 +5,9 @@ import (
 	"fmt"
 
 	batchv1 "k8s.io/api/batch/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -24,21 +26,17 @@ type ScheduleScope struct {
 	Backups map[string]*v1alpha1.EtcdBackup
 	// StoreCheck is the Job of the previous store check, or nil.
 	StoreCheck *batchv1.Job
+	Store      *v1alpha1.EtcdBackupStore
+	// CheckScope and RecoveryScope are the values for resource.StoreCheckRequest.
+	CheckScope, RecoveryScope string
 }
 
-// DoScheduleAction creates, deletes or marks an EtcdBackup, or starts a store check. Each action is one idempotent
-// write: a backup is named after its time slot, and is deleted only if it is unchanged since the observation.
+// DoScheduleAction creates, deletes or marks an EtcdBackup, or starts a store check. Each action is
+// idempotent: a backup is named after its time slot, and is deleted only if it is unchanged since the observation.
 func (a *Actor) DoScheduleAction(ctx context.Context, s *ScheduleScope, d series.Decision) error {
 	switch d.Action {
 	case series.Make:
-		b := resource.ScheduledBackup(s.Schedule, d.Backup)
-		if s.Cluster != nil {
-			shape.AddMetadata(b, s.Cluster.Spec.CommonMetadata)
-		}
-		if err := a.createIfMissing(ctx, b); err != nil {
-			return fmt.Errorf("create EtcdBackup %q: %w", d.Backup, err)
-		}
-		return nil
+		return a.createScheduledBackup(ctx, s, d.Backup)
 	case series.Delete:
 		b := s.Backups[d.Backup]
 		if b == nil {
@@ -57,6 +55,30 @@ func (a *Actor) DoScheduleAction(ctx context.Context, s *ScheduleScope, d series
 	default:
 		return fmt.Errorf("unsupported action %s", d.Action)
 	}
+}
+
+// createScheduledBackup creates an EtcdBackup, and marks it as the schedule's own in its status, which no author of an EtcdBackup can write.
+func (a *Actor) createScheduledBackup(ctx context.Context, s *ScheduleScope, name string) error {
+	b := resource.ScheduledBackup(s.Schedule, s.Store, name)
+	if s.Cluster != nil {
+		shape.AddMetadata(b, s.Cluster.Spec.CommonMetadata)
+	}
+	err := a.Client.Create(ctx, b, client.FieldOwner(FieldManager))
+	if apierrors.IsAlreadyExists(err) {
+		b = &v1alpha1.EtcdBackup{}
+		if err = a.APIReader.Get(ctx, client.ObjectKey{Namespace: s.Schedule.Namespace, Name: name}, b); err == nil && !resource.IsAsScheduled(s.Schedule, s.Store, b) {
+			return notYetf("another EtcdBackup has the name %q", name)
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("create EtcdBackup %q: %w", name, err)
+	}
+	// The patch has the UID instead of the version, because the EtcdBackup controller writes the status at the same time.
+	mark := fmt.Appendf(nil, `{"metadata":{"uid":%q},"status":{"scheduleName":%q}}`, b.UID, s.Schedule.Name)
+	if err := a.Client.Status().Patch(ctx, b, client.RawPatch(types.MergePatchType, mark), client.FieldOwner(FieldManager)); err != nil {
+		return fmt.Errorf("mark EtcdBackup %q: %w", name, err)
+	}
+	return nil
 }
 
 // deleteBackup requests the deletion of a backup's data, after which the EtcdBackup is deleted too. It deletes only

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -29,10 +30,13 @@ func (a *Actor) checkStore(ctx context.Context, s *ScheduleScope) error {
 		}
 		return notYetf("Job %q of the last time goes first", old.Name)
 	}
-	request := resource.StoreCheckRequest{NamePrefix: schedule.NamePrefix(s.Schedule.Name), ExpectedBackups: expectedBackupNames(s)}
-	job := resource.StoreCheckJob(s.Schedule, request, a.jobInputs(s.Cluster, slices.Collect(maps.Values(s.Backups))...))
-	metav1.SetMetaDataAnnotation(&job.ObjectMeta, resource.AnnotationStoreCheckScope, resource.StoreCheckScope(s.Schedule, s.Cluster))
-	return a.createJob(ctx, job)
+	request := resource.StoreCheckRequest{
+		NamePrefix: schedule.NamePrefix(s.Schedule.Name), ExpectedBackups: expectedBackupNames(s),
+		Cluster: s.Cluster, Scope: s.CheckScope, RecoveryScope: s.RecoveryScope,
+	}
+	in := a.jobInputs(s.Cluster, slices.Collect(maps.Values(s.Backups))...)
+	in.Store = s.Store.Spec
+	return a.createJob(ctx, resource.StoreCheckJob(s.Schedule, request, in))
 }
 
 // expectedBackupNames returns the names, within the store, of the newest backups that should exist there.
@@ -40,7 +44,7 @@ func expectedBackupNames(s *ScheduleScope) []string {
 	var backups []*v1alpha1.EtcdBackup
 	for _, b := range s.Backups {
 		complete := meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
-		if complete && b.DeletionTimestamp == nil && resource.IsSameStore(b.Spec.Store, s.Schedule.Spec.Template.Store) {
+		if complete && b.DeletionTimestamp == nil && b.Status.StoreURL == storeref.URL(s.Store) {
 			backups = append(backups, b)
 		}
 	}

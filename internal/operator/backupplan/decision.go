@@ -69,6 +69,10 @@ const (
 	// ReasonSecretInvalid: a Secret or ServiceAccount that the backup needs is missing or invalid.
 	// Next: Correct the object that the message names.
 	ReasonSecretInvalid Reason = "SecretInvalid"
+	// ReasonStoreNotFound is declared in api/reason, because the plugin uses it too.
+	ReasonStoreNotFound = Reason(reason.StoreNotFound)
+	// ReasonStoreReadOnly is declared in api/reason, because the plugin uses it too.
+	ReasonStoreReadOnly = Reason(reason.StoreReadOnly)
 	// ReasonMembersVolume is declared in api/reason, because the plugin uses it too.
 	ReasonMembersVolume = Reason(reason.MembersVolume)
 	// ReasonStoreVolumeMissing is declared in api/reason, because the plugin uses it too.

@@ -12,7 +12,7 @@ import (
 func (o Observation) planFind() Decision {
 	in, job := o.Inherited, o.Inherited.FindJob
 	d := Decision{Reason: ReasonFinding, Message: fmt.Sprintf("This EtcdBackup stands for an earlier backup. A Job looks for it at %s.", o.Location)}
-	switch missing := cmp.Or(o.MissingStoreVolume, o.MissingPrerequisite); {
+	switch missing := cmp.Or(o.StoreProblem, o.MissingStoreVolume, o.MissingPrerequisite); {
 	case backupformat.CheckName(in.Name) != nil || backupformat.OwnerName(in.Name) != o.Name:
 		return o.reportNotInherited(fmt.Sprintf("The annotation etcd.quorate.dev/stored-as does not name a backup of an EtcdBackup %q.", o.Name))
 	case in.SHA256 == "":

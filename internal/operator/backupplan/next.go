@@ -67,9 +67,18 @@ func (o Observation) planSave() Decision {
 		return waitWithWarning(ReasonQuorumLost, "EtcdCluster %q has no quorum (%s), so a backup could lack acknowledged writes. "+
 			"The backup is made once there is a quorum. To save the data of one member now, set spec.withoutQuorum to true.",
 			c.Name, strings.TrimSuffix(c.QuorumMessage, "."))
+	}
+	return o.planStoreAccess()
+}
+
+// planStoreAccess returns the decision for a backup whose cluster can be read.
+func (o Observation) planStoreAccess() Decision {
+	switch {
+	case o.StoreProblem != "":
+		return waitWithWarning(o.StoreReason, "%s. The backup is made once that is fixed.", o.StoreProblem)
 	case o.StoreVolumeOwner != "":
 		return waitWithWarning(ReasonMembersVolume, "%s is on a volume of EtcdCluster %q, and would be lost together with it. Nothing was written. "+
-			"Delete this EtcdBackup, and make one with another PVC in spec.store.url.", o.Location, o.StoreVolumeOwner)
+			"Delete this EtcdBackup, and make one with an EtcdBackupStore on another PVC.", o.Location, o.StoreVolumeOwner)
 	case o.MissingStoreVolume != "":
 		return waitWithWarning(ReasonStoreVolumeMissing, "%s. The backup is made once that is fixed.", o.MissingStoreVolume)
 	case o.MissingPrerequisite != "":
@@ -128,6 +137,9 @@ func (o Observation) planLateFind(job Job) Decision {
 	case JobRunning:
 		d.Warn, d.Message = job.PodProblem != "", d.Message+describePodProblem(job)
 	default:
+		if o.StoreProblem != "" {
+			return waitWithWarning(ReasonFinding, "%s. Quorate looks for the backup at %s once that is fixed.", o.StoreProblem, o.Location)
+		}
 		d.Action = Find
 	}
 	return d
@@ -225,8 +237,8 @@ func (o Observation) planErase() Decision {
 		return waitWithWarning(ReasonInUse, "The data at %s is not deleted yet, because %s may need it for a restore. "+
 			"It is deleted when that restore is complete or cancelled. To keep the backup, remove the annotation etcd.quorate.dev/delete-data.", o.Location, o.NeededBy)
 	}
-	if o.MissingPrerequisite != "" {
-		return o.reportBlockedDeletion(o.MissingPrerequisite)
+	if missing := cmp.Or(o.StoreProblem, o.MissingPrerequisite); missing != "" {
+		return o.reportBlockedDeletion(missing)
 	}
 	return Decision{Action: Erase, Reason: ReasonErasing, Message: fmt.Sprintf("A Job deletes the data at %s.", o.Location)}
 }

@@ -28,6 +28,9 @@ type Observation struct {
 	// ReplacedByRestore names the EtcdRestore that replaced the cluster's data after a user created this backup, or is
 	// empty.
 	ReplacedByRestore string
+	// StoreProblem explains why the EtcdBackupStore cannot be used for the next Job, and StoreReason classifies it. Both may be empty.
+	StoreProblem string
+	StoreReason  Reason
 	// MissingPrerequisite describes a missing input of the Job, such as a key of a Secret. It is empty if all inputs exist.
 	MissingPrerequisite string
 	// MissingStoreVolume is a message if the PVC of the store does not exist or is being deleted. Otherwise it is empty.

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -33,6 +34,7 @@ const (
 const (
 	indexSlotPrefix  = "slotPrefix"
 	indexMislabelled = "mislabelled"
+	indexStoreName   = "storeName"
 )
 
 // OfCluster selects the backups, schedules, restores or users of an EtcdCluster.
@@ -66,6 +68,24 @@ func NamedLike(name string) Hint { return Hint{indexSlotPrefix, schedule.PrefixO
 
 // Mislabelled narrows a list to the PVCs that lack the labels of the cluster in their name.
 func Mislabelled() Hint { return Hint{indexMislabelled, "true"} }
+
+// NamingStore selects, in the cache only, the clusters, schedules, backups or restores whose own spec names an EtcdBackupStore.
+func NamingStore(name string) client.ListOption { return client.MatchingFields{indexStoreName: name} }
+
+// StoreNames returns the EtcdBackupStores that the spec of an object names.
+func StoreNames(o client.Object) (names []string) {
+	switch o := o.(type) {
+	case *v1alpha1.EtcdCluster:
+		names = []string{o.Spec.StoreName, storeref.OfBootstrap(o)}
+	case *v1alpha1.EtcdBackupSchedule:
+		names = []string{o.Spec.StoreName}
+	case *v1alpha1.EtcdBackup:
+		names = []string{o.Spec.StoreName}
+	case *v1alpha1.EtcdRestore:
+		names = []string{storeref.OfSource(o.Spec.Backup, nil)}
+	}
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "" })
+}
 
 // Index is one index of the cache.
 type Index struct {
@@ -101,6 +121,10 @@ var Indexes = []Index{
 	byPredicate(&v1alpha1.EtcdRestore{}, fieldCompletedAt, "", func(r *v1alpha1.EtcdRestore) bool { return r.Status.CompletedAt == nil }),
 
 	byValue(&v1alpha1.EtcdUser{}, fieldClusterName, func(u *v1alpha1.EtcdUser) string { return u.Spec.ClusterName }),
+	{&v1alpha1.EtcdCluster{}, indexStoreName, StoreNames},
+	{&v1alpha1.EtcdBackupSchedule{}, indexStoreName, StoreNames},
+	{&v1alpha1.EtcdBackup{}, indexStoreName, StoreNames},
+	{&v1alpha1.EtcdRestore{}, indexStoreName, StoreNames},
 }
 
 // byValue indexes the objects whose value is not empty.

@@ -1,7 +1,6 @@
 package observe
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -15,6 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/objectcache"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -22,6 +22,8 @@ import (
 type BackupResult struct {
 	Observation backupplan.Observation
 	source
+	// Store is nil if the store of the backup does not exist.
+	Store *v1alpha1.EtcdBackupStore
 	// SaveJob is the Job that saves the backup. It is nil if the Job does not exist.
 	SaveJob *batchv1.Job
 }
@@ -29,16 +31,16 @@ type BackupResult struct {
 // ObserveBackup observes one EtcdBackup, its cluster, its Jobs and the Secrets that they need. An error means that
 // Kubernetes could not be read.
 func (o *Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*BackupResult, error) {
-	src, err := o.observeSource(ctx, b.Namespace, b.Spec.SourceName(), b.Spec.External)
+	src, err := o.observeSource(ctx, b.Namespace, b.Spec.SourceName(), b.Spec.StoreName, b.Spec.External)
 	if err != nil {
 		return nil, err
 	}
 	res, cluster := &BackupResult{source: src}, src.Cluster
-	saveJob, saveStatus, err := o.observeJob(ctx, b, resource.SaveJobName(b.Name))
+	saveJob, saveStatus, err := o.ObserveJob(ctx, b, resource.SaveJobName(b.Name))
 	if err != nil {
 		return nil, err
 	}
-	eraseJob, eraseStatus, err := o.observeJob(ctx, b, resource.EraseJobName(b.Name))
+	eraseJob, eraseStatus, err := o.ObserveJob(ctx, b, resource.EraseJobName(b.Name))
 	if err != nil {
 		return nil, err
 	}
@@ -46,21 +48,11 @@ func (o *Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*
 	if deleteData != backupplan.DeleteDataRequested && eraseJob == nil {
 		eraseStatus = backupplan.Job{} // The Job of an earlier EtcdBackup with this name does not delete this backup's data.
 	}
-	var keys []requiredKeys
-	var missingPVC, pvcCluster, sourceProblem string
-	if deleteData != backupplan.DeleteDataRequested && saveJob == nil && recordedOutcome(b) == "" { // The save Job is yet to be created.
-		if _, inherited := resource.InheritedBackup(b); !inherited {
-			keys, sourceProblem = keysForSaving(b.Spec.BackupTemplate), src.secretProblem
-		}
-		if missingPVC, pvcCluster, err = o.checkStoreVolume(ctx, b.Namespace, b.Spec.Store); err != nil {
-			return nil, err
-		}
-	}
-	missing, err := o.checkJobPrerequisites(ctx, b.Namespace, b.Spec.Store, resource.JobDefaults(cluster, b), keys...)
+	store, storeProblem, err := o.getStoreOfBackup(ctx, b, cluster)
 	if err != nil {
 		return nil, err
 	}
-	res.SaveJob = saveJob
+	res.SaveJob, res.Store = saveJob, store
 	var manifest *backupformat.Manifest
 	if saveStatus.Result != nil {
 		manifest = saveStatus.Result.Manifest
@@ -68,11 +60,13 @@ func (o *Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*
 	res.Observation = backupplan.Observation{
 		Name: b.Name, WithoutQuorum: b.Spec.WithoutQuorum, Deleting: b.DeletionTimestamp != nil, DeleteData: deleteData,
 		Started: b.Status.StartedAt != nil || saveJob != nil, MaybePartlyDeleted: hasEraseStarted(b),
-		Outcome: recordedOutcome(b), Location: resource.BackupLocation(b, manifest),
-		Cluster: src.summary, MissingStoreVolume: missingPVC, MissingPrerequisite: cmp.Or(sourceProblem, missing),
-		ReplacedByRestore: findReplacingRestore(b, cluster), StoreVolumeOwner: pvcCluster, SaveJob: saveStatus, EraseJob: eraseStatus,
+		Outcome: recordedOutcome(b), Location: resource.BackupLocation(b, store, manifest),
+		Cluster: src.summary, ReplacedByRestore: findReplacingRestore(b, cluster), SaveJob: saveStatus, EraseJob: eraseStatus,
 	}
 	if err := o.observeBackupOrigin(ctx, b, res); err != nil {
+		return nil, err
+	}
+	if err := o.observeBackupInputs(ctx, b, res, storeProblem); err != nil {
 		return nil, err
 	}
 	if res.Observation.LateFindJob, err = o.observeLateFindJob(ctx, b, res); err != nil {
@@ -84,12 +78,45 @@ func (o *Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*
 	return res, err
 }
 
+// observeBackupInputs records in res what the backup's next Job lacks. problem is why res.Store is nil.
+func (o *Observer) observeBackupInputs(ctx context.Context, b *v1alpha1.EtcdBackup, res *BackupResult, problem *state.Problem) (err error) {
+	obs := &res.Observation
+	finds := obs.Inherited != nil && obs.Outcome == ""
+	erases := obs.DeleteData == backupplan.DeleteDataRequested && !finds
+	saves := obs.Outcome == "" && res.SaveJob == nil && !finds && !erases
+	if problem == nil && (saves || erases) {
+		problem, err = o.checkWritable(ctx, res.Store, res.Cluster)
+	}
+	if problem != nil {
+		obs.StoreReason, obs.StoreProblem = backupplan.Reason(problem.Reason), problem.Message
+	}
+	if problem != nil || err != nil || !finds && !erases && !saves {
+		return err
+	}
+	return o.observeJobInputs(ctx, b, res, saves)
+}
+
+// observeJobInputs records in res whether the PVC, the Secrets and the ServiceAccount of the backup's next Job are usable.
+func (o *Observer) observeJobInputs(ctx context.Context, b *v1alpha1.EtcdBackup, res *BackupResult, saves bool) (err error) {
+	obs, store := &res.Observation, res.Store.Spec
+	if obs.MissingStoreVolume, obs.StoreVolumeOwner, err = o.checkStoreVolume(ctx, b.Namespace, store); err != nil {
+		return err
+	}
+	if saves && res.secretProblem != "" {
+		obs.MissingPrerequisite = res.secretProblem
+		return nil
+	}
+	needs := keyNeeds{write: saves, decrypt: saves && (!hasOfflineIdentities(store) || b.Spec.Verification == v1alpha1.VerificationRestore)}
+	_, obs.MissingPrerequisite, err = o.checkJobPrerequisites(ctx, b.Namespace, store, new(resource.JobDefaults(res.Cluster, b)), needs)
+	return err
+}
+
 // observeLateFindJob returns nil unless the backup is still unfinished well after the deadline that failed its Job.
 func (o *Observer) observeLateFindJob(ctx context.Context, b *v1alpha1.EtcdBackup, res *BackupResult) (*backupplan.Job, error) {
 	if obs := res.Observation; obs.Outcome != "" || obs.SaveJob.FailureReason != batchv1.JobReasonDeadlineExceeded || !isPastDeadline(res.SaveJob, o.Now()) {
 		return nil, nil
 	}
-	_, job, err := o.observeJob(ctx, b, resource.FindJobName(b.Name))
+	_, job, err := o.ObserveJob(ctx, b, resource.FindJobName(b.Name))
 	return &job, err
 }
 

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -39,12 +40,13 @@ func (o *Observer) ObserveExternalHealth(ctx context.Context, name client.Object
 	return h, true, err
 }
 
-// listSchedulesOf returns the schedules that back up the named source.
+// listSchedulesOf returns the schedules that back up the named source, sorted by name.
 func (o *Observer) listSchedulesOf(ctx context.Context, name client.ObjectKey) ([]v1alpha1.EtcdBackupSchedule, error) {
 	list := &v1alpha1.EtcdBackupScheduleList{}
 	if err := o.cacheReader().List(ctx, list, client.InNamespace(name.Namespace), objectcache.OfSource(name.Name)); err != nil {
 		return nil, fmt.Errorf("list EtcdBackupSchedules: %w", err)
 	}
+	slices.SortFunc(list.Items, func(a, b v1alpha1.EtcdBackupSchedule) int { return strings.Compare(a.Name, b.Name) })
 	return slices.DeleteFunc(list.Items, func(s v1alpha1.EtcdBackupSchedule) bool { return s.DeletionTimestamp != nil }), nil
 }
 
@@ -64,10 +66,18 @@ func (o *Observer) evaluateBackupHealth(
 	}
 	var sources []series.Source
 	for i := range schedules {
-		sources = append(sources, summarizeSchedule(&schedules[i], c))
+		store, _, err := o.getStore(ctx, namespace, storeref.Name(schedules[i].Spec.StoreName, c))
+		if err != nil {
+			return series.Health{}, err
+		}
+		sources = append(sources, summarizeSchedule(&schedules[i], c, store))
 	}
-	slices.SortFunc(sources, func(a, b series.Source) int { return strings.Compare(a.Name, b.Name) })
-	return o.checkStorePVC(ctx, series.HealthOf(clusterBackups, sources, summary, o.Now()), backups.Items), nil
+	health := o.checkStorePVC(ctx, series.HealthOf(clusterBackups, sources, summary, o.Now()), backups.Items)
+	if storeref.OfRecovery(c) == "" {
+		return health, nil
+	}
+	recovery, err := o.observeRecovery(ctx, c, schedules, backups.Items)
+	return health.WithRecovery(recovery, summary), err
 }
 
 // checkStorePVC changes the health from recent or blocked to missing if the PVC with the last backup is deleted or terminating.
@@ -79,7 +89,7 @@ func (o *Observer) checkStorePVC(ctx context.Context, h series.Health, backups [
 	}
 	for i := range backups {
 		b := &backups[i]
-		name := resource.StorePVCName(b.Spec.Store)
+		name := resource.StorePVCName(v1alpha1.EtcdBackupStoreSpec{URL: b.Status.StoreURL})
 		if b.Name != h.LastVerifiedName || name == "" {
 			continue
 		}

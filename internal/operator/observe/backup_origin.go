@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
@@ -22,9 +23,9 @@ const clusterRestoreDelay = 30 * time.Second
 func (o *Observer) observeBackupOrigin(ctx context.Context, b *v1alpha1.EtcdBackup, res *BackupResult) error {
 	obs := &res.Observation
 	if ref, ok := resource.InheritedBackup(b); ok {
-		_, job, err := o.observeJob(ctx, b, resource.FindJobName(b.Name))
+		_, job, err := o.ObserveJob(ctx, b, resource.FindJobName(b.Name))
 		obs.Inherited = &backupplan.Inherited{
-			Reference: ref, FindJob: job, Adopted: res.hasAdopted(b),
+			Reference: ref, FindJob: job, Adopted: isAdopted(b),
 			AwaitsCluster: res.uid == "" && o.Now().Sub(b.CreationTimestamp.Time) < clusterRestoreDelay,
 		}
 		return err
@@ -39,10 +40,10 @@ func (o *Observer) observeBackupOrigin(ctx context.Context, b *v1alpha1.EtcdBack
 	return err
 }
 
-// hasAdopted reports whether a user has allowed the deletion of an inherited backup's data. Quorate cannot decide that,
+// isAdopted reports whether a user has allowed the deletion of an inherited backup's data. Quorate cannot decide that,
 // because a restored namespace looks the same whether or not the original still runs.
-func (s source) hasAdopted(b *v1alpha1.EtcdBackup) bool {
-	return s.uid != "" && b.Annotations[v1alpha1.AnnotationAdoptedBy] == string(s.uid) && resource.IsAdoptable(b)
+func isAdopted(b *v1alpha1.EtcdBackup) bool {
+	return b.UID != "" && b.Annotations[v1alpha1.AnnotationAdopted] == string(b.UID) && resource.IsAdoptable(b)
 }
 
 // isOtherLineage reports whether a timeline is known to be unrelated to the cluster's: it has another lineage, and no
@@ -74,8 +75,12 @@ func findFormerLineages(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster,
 		excluded = c.Spec.Bootstrap.Restore.Exclude
 	}
 	for _, l := range stored {
-		if isOtherLineage(c, l.ID, l.Timeline) && !slices.Contains(s.Spec.AcknowledgedLineages, l.ID) && !slices.Contains(excluded, l.Timeline) {
-			former = append(former, series.Lineage{ID: l.ID, LastBackup: ptr.Deref(l.LastBackupTime, metav1.Time{}).Time})
+		isForeign := l.Relation != "" || isOtherLineage(c, l.ID, l.Timeline)
+		if isForeign && !slices.Contains(s.Spec.AcknowledgedLineages, l.ID) && !slices.Contains(excluded, l.Timeline) {
+			former = append(former, series.Lineage{
+				ID: l.ID, LastBackup: ptr.Deref(l.LastBackupTime, metav1.Time{}).Time,
+				Descendant: l.Relation == string(backupformat.Descendant), Skipped: l.Relation == string(backupformat.Skipped),
+			})
 		}
 	}
 	return former

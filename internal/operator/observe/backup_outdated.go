@@ -20,6 +20,7 @@ import (
 // specWaitReasons are the reasons for a waiting backup that its own spec can cause.
 var specWaitReasons = []backupplan.Reason{
 	backupplan.ReasonSecretInvalid, backupplan.ReasonMembersVolume, backupplan.ReasonStoreVolumeMissing, backupplan.ReasonPodTrouble,
+	backupplan.ReasonStoreNotFound, backupplan.ReasonStoreReadOnly,
 }
 
 // clusterWaitReasons are the reasons for a waiting backup that the cluster causes.
@@ -35,8 +36,8 @@ func backupWaitReason(b *v1alpha1.EtcdBackup) string {
 }
 
 // isBackupOutdated reports whether a backup is blocked by its spec and has written no data, and the schedule's
-// template has changed since. That is also true of a run of this schedule that was too late to start.
-func (o *Observer) isBackupOutdated(ctx context.Context, b *v1alpha1.EtcdBackup, s *v1alpha1.EtcdBackupSchedule) (bool, error) {
+// template or store has changed since. That is also true of a run of this schedule that was too late to start.
+func (o *Observer) isBackupOutdated(ctx context.Context, b *v1alpha1.EtcdBackup, s *v1alpha1.EtcdBackupSchedule, store *v1alpha1.EtcdBackupStore) (bool, error) {
 	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
 	if c != nil && c.Reason == string(backupplan.ReasonTooLate) {
 		slot, _ := schedule.SlotOf(s.Name, b.Name)
@@ -45,7 +46,7 @@ func (o *Observer) isBackupOutdated(ctx context.Context, b *v1alpha1.EtcdBackup,
 	if c == nil || c.ObservedGeneration != b.Generation || recordedOutcome(b) != "" {
 		return false, nil
 	}
-	if !slices.Contains(specWaitReasons, backupplan.Reason(c.Reason)) || !resource.HasTemplateChanged(s, b) {
+	if !slices.Contains(specWaitReasons, backupplan.Reason(c.Reason)) || !resource.HasTemplateChanged(s, store, b) {
 		return false, nil
 	}
 	return o.hasNeverRun(ctx, b)

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -25,7 +26,7 @@ type source struct {
 
 // observeSource reads the object that stands for a source. The operator never connects to an external etcd, so that
 // counts as available, and the Job finds out.
-func (o *Observer) observeSource(ctx context.Context, namespace, name string, e *v1alpha1.ExternalEtcd) (source, error) {
+func (o *Observer) observeSource(ctx context.Context, namespace, name, storeName string, e *v1alpha1.ExternalEtcd) (source, error) {
 	if e == nil {
 		c, err := o.getCluster(ctx, namespace, name)
 		s := source{Cluster: c, summary: summarizeCluster(name, c)}
@@ -45,7 +46,7 @@ func (o *Observer) observeSource(ctx context.Context, namespace, name string, e 
 		return s, err
 	}
 	s.uid = secret.UID
-	if err := external.Secret(secret.Data).Check(e.Endpoints); err != nil {
+	if err := cmp.Or(external.Secret(secret.Data).Check(e.Endpoints), external.Secret(secret.Data).CheckStore(storeName)); err != nil {
 		o.Secrets.Forget(key)
 		s.secretProblem = fmt.Sprintf("Secret %q cannot be used: %v", key.Name, err)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"path"
 	"strings"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/backupplan/retention"
 	"github.com/quorate/quorate/internal/operator/objectcache"
@@ -24,6 +26,8 @@ type pendingRestore struct {
 	kind, cluster string
 	source        *v1alpha1.RestoreSource
 	dryRun        bool
+	// storeURL is the URL of the store that source names or inherits. It is empty if that store does not exist.
+	storeURL string
 }
 
 func (o *Observer) listPendingRestores(ctx context.Context, namespace string) ([]pendingRestore, error) {
@@ -34,7 +38,7 @@ func (o *Observer) listPendingRestores(ctx context.Context, namespace string) ([
 	}
 	for i := range restores.Items {
 		if r := &restores.Items[i]; !r.IsFinished() && r.Spec.Backup != nil {
-			pending = append(pending, pendingRestore{r, v1alpha1.KindEtcdRestore, r.Spec.ClusterName, r.Spec.Backup, r.Spec.DryRun})
+			pending = append(pending, pendingRestore{r, v1alpha1.KindEtcdRestore, r.Spec.ClusterName, r.Spec.Backup, r.Spec.DryRun, ""})
 		}
 	}
 	if err := o.Cached.List(ctx, clusters, client.InNamespace(namespace), objectcache.NotFormed(), client.UnsafeDisableDeepCopy); err != nil {
@@ -42,8 +46,19 @@ func (o *Observer) listPendingRestores(ctx context.Context, namespace string) ([
 	}
 	for i := range clusters.Items {
 		if c := &clusters.Items[i]; resource.AwaitsBootstrapBackup(c) {
-			pending = append(pending, pendingRestore{c, v1alpha1.KindEtcdCluster, c.Name, c.Spec.Bootstrap.Restore, false})
+			pending = append(pending, pendingRestore{c, v1alpha1.KindEtcdCluster, c.Name, c.Spec.Bootstrap.Restore, false, ""})
 		}
+	}
+	for i, r := range pending {
+		c, err := o.getCluster(ctx, namespace, r.cluster)
+		if err != nil {
+			return nil, err
+		}
+		store, _, err := o.getStore(ctx, namespace, storeref.OfSource(r.source, c))
+		if err != nil {
+			return nil, err
+		}
+		pending[i].storeURL = storeref.URL(store)
 	}
 	return pending, nil
 }
@@ -79,10 +94,12 @@ func isDeletionDeferred(b *v1alpha1.EtcdBackup) bool {
 // until the Job selects it.
 func (r pendingRestore) mayRead(b *v1alpha1.EtcdBackup) bool {
 	switch from := r.source; {
-	case from.Store == nil:
+	case from.BackupName != "":
 		return from.BackupName == b.Name
-	case strings.TrimSuffix(b.Spec.Store.URL, "/") != strings.TrimSuffix(from.Store.URL, "/"):
+	case from.ClaimName == "" && r.storeURL != b.Status.StoreURL:
 		return false
+	case from.StoredName != "":
+		return from.StoredName == path.Base(resource.BackupName(b))
 	case from.File != "":
 		return strings.Contains(from.File, b.Name)
 	default:
@@ -94,7 +111,7 @@ func (r pendingRestore) mayRead(b *v1alpha1.EtcdBackup) bool {
 // backup up to the requested time, or else up to its own creation. Only the manifest has the exact snapshot time, so
 // there are two candidates: the last backup that had started by then, and the last that had completed.
 func (r pendingRestore) likelyBackups(backups map[string]*v1alpha1.EtcdBackup) []string {
-	if r.source.Store == nil {
+	if r.source.BackupName != "" {
 		return []string{r.source.BackupName}
 	}
 	cutoff, err := time.Parse(time.RFC3339, r.source.At)

@@ -13,6 +13,8 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -48,7 +50,8 @@ func isRestoreSkipped(c *v1alpha1.EtcdCluster) bool {
 
 // selectsOwnNewestBackup reports whether the source only prepares the cluster for a disaster.
 func selectsOwnNewestBackup(c *v1alpha1.EtcdCluster, s v1alpha1.RestoreSource) bool {
-	return s.Store != nil && s.File == "" && s.At == "" && cmp.Or(s.ClusterNamespace, c.Namespace) == c.Namespace && cmp.Or(s.ClusterName, c.Name) == c.Name
+	return s.BackupName == "" && s.StoredName == "" && s.File == "" && s.At == "" &&
+		cmp.Or(s.ClusterNamespace, c.Namespace) == c.Namespace && cmp.Or(s.ClusterName, c.Name) == c.Name
 }
 
 // backupRequest is a request to restore a backup, with the phrases that messages about it use.
@@ -77,35 +80,42 @@ func (req backupRequest) hasVerifiedOtherBackup(b *v1alpha1.EtcdBackup) bool {
 // observeBackupSource returns the state of the requested backup and of the Job that sends it to the members. The
 // second result is the location of the backup, or nil if it cannot be resolved.
 func (o *Observer) observeBackupSource(ctx context.Context, c *v1alpha1.EtcdCluster, req backupRequest) (*state.BackupSource, *resource.RestoreFrom, error) {
-	src := &state.BackupSource{OriginUnchecked: resource.IsSourceUnauthenticated(&req.source)}
+	src := &state.BackupSource{}
 	from, err := o.resolveBackup(ctx, req, src)
 	if err != nil {
 		return nil, nil, err
 	}
 	if from != nil {
-		missing, err := o.checkJobPrerequisites(ctx, c.Namespace, from.Store, resource.JobDefaults(c), encryptionKeys(from.Encryption, "identities"))
+		needs := keyNeeds{decrypt: !from.AllowUnprotected, verify: !from.AllowUnprotected}
+		secrets, missing, err := o.checkJobPrerequisites(ctx, c.Namespace, from.Store, new(resource.JobDefaults(c)), needs)
 		if err != nil {
 			return nil, nil, err
 		}
 		if missing != "" {
 			src.MissingInput = &state.Problem{Reason: reason.SecretInvalid, Message: missing + ". The backup is restored once that is fixed."}
 		}
-		src.Location = describeBackupLocation(*from)
+		src.Location, src.OriginUnchecked, from.SecretsVersion = describeBackupLocation(*from), from.OriginUnchecked, secrets.Version
 	}
+	return src, from, o.observeSendJob(ctx, req, from, src)
+}
+
+// observeSendJob stores the state and the result of the Job that sends the backup in src. from may be nil.
+func (o *Observer) observeSendJob(ctx context.Context, req backupRequest, from *resource.RestoreFrom, src *state.BackupSource) error {
+	c := req.cluster
 	src.Job = resource.SendJobName(req.requester)
-	liveJob, job, err := o.observeJob(ctx, req.requester, src.Job)
+	liveJob, job, err := o.ObserveJob(ctx, req.requester, src.Job)
 	if err != nil {
-		return nil, nil, err
+		return err
 	}
 	src.State, src.PodProblem = plannerJobStates[job.State], job.PodProblem
-	src.JobOutdated = liveJob != nil && resource.IsSendJobOutdated(c, liveJob)
+	src.JobOutdated = liveJob != nil && resource.IsSendJobOutdated(c, from, liveJob, job.State == backupplan.JobFailed)
 	if r := job.Result; r != nil {
-		src.StoreEmpty = r.StoreEmpty && job.State == backupplan.JobSucceeded && req.requester == client.Object(c) && resource.MayStartEmpty(c)
+		src.StoreEmpty = r.StoreEmpty && from != nil && job.State == backupplan.JobSucceeded && req.requester == client.Object(c) && resource.MayStartEmpty(c)
 		src.Retryable = r.Reason.IsOutage() && resource.DrillScheduleName(c) == "" // A drill reports the failure instead.
 	}
 	plain, manifest, failure := unpackJobResult(job)
 	if manifest != nil && from != nil && from.Name == "" {
-		src.Location = describeBackupLocation(resource.RestoreFrom{Store: from.Store, Name: manifest.Name})
+		src.Location = describeBackupLocation(resource.RestoreFrom{Store: from.Store, Selection: backuppod.Selection{Name: manifest.Name}})
 	}
 	src.Failure, src.SHA256 = failure, plain.SHA256
 	if manifest != nil {
@@ -114,7 +124,7 @@ func (o *Observer) observeBackupSource(ctx context.Context, c *v1alpha1.EtcdClus
 			src.Timeline = &manifest.Timeline
 		}
 	}
-	return src, from, nil
+	return nil
 }
 
 // backupVersionAndRevision returns the etcd version and the revision of a backup. The EtcdBackup takes precedence over
@@ -149,14 +159,8 @@ var plannerJobStates = map[backupplan.JobState]state.JobState{
 // resolveBackup returns the location of the requested backup, or nil if the request cannot be resolved. If the backup
 // cannot be restored now, it stores the problem in src.Missing.
 func (o *Observer) resolveBackup(ctx context.Context, req backupRequest, src *state.BackupSource) (*resource.RestoreFrom, error) {
-	if req.source.Store != nil {
-		if _, err := time.Parse(time.RFC3339, req.source.At); req.source.At != "" && err != nil {
-			src.MissingInput = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
-				"%s.at is %s, which is no valid date. %s again with a valid one.", req.fieldPath, req.source.At, req.recreateAdvice)}
-			return nil, nil
-		}
-		from := resource.RestoreFromStore(req.cluster, req.source)
-		return &from, nil
+	if req.source.BackupName == "" {
+		return o.resolveInStore(ctx, req, src)
 	}
 	b := &v1alpha1.EtcdBackup{}
 	found, err := getIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackup, req.cluster.Namespace, req.source.BackupName, b)
@@ -168,7 +172,7 @@ func (o *Observer) resolveBackup(ctx context.Context, req backupRequest, src *st
 		src.MissingInput = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
 			"EtcdBackup %q was deleted after the restore had begun, so the restore cannot continue. "+
 				"A new EtcdBackup of that name does not help: only the backup that was verified is restored. Roll back first. "+
-				"If the backup is still in its store, then apply a new EtcdRestore with spec.backup.store and spec.backup.at "+
+				"If the backup is still in its store, then apply a new EtcdRestore with spec.backup.storedName "+
 				"(https://github.com/quorate/quorate/blob/main/docs/restore.md).", req.source.BackupName)}
 		return nil, nil
 	case !found:
@@ -184,9 +188,41 @@ func (o *Observer) resolveBackup(ctx context.Context, req backupRequest, src *st
 			Reason: reason.BackupMissing, Transient: !meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionFailed),
 			Message: fmt.Sprintf("EtcdBackup %q is not complete. %s once it is. A failed backup cannot be restored.", b.Name, req.startPhrase),
 		}
+		return nil, nil
 	}
-	from := resource.RestoreFromBackup(b, req.source)
-	return &from, nil
+	store, problem, err := o.getStoreOfBackup(ctx, b, nil)
+	if store == nil {
+		src.MissingInput = req.waitForStore(problem)
+		return nil, err
+	}
+	return new(resource.RestoreFromBackup(b, store.Spec, req.source)), nil
+}
+
+// resolveInStore is resolveBackup for a request that names no EtcdBackup. It ignores the status of the store, because a pending or
+// failed check must not delay a restore.
+func (o *Observer) resolveInStore(ctx context.Context, req backupRequest, src *state.BackupSource) (*resource.RestoreFrom, error) {
+	if _, err := time.Parse(time.RFC3339, req.source.At); req.source.At != "" && err != nil {
+		src.MissingInput = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
+			"%s.at is %s, which is no valid date. %s again with a valid one.", req.fieldPath, req.source.At, req.recreateAdvice)}
+		return nil, nil
+	}
+	if pvc := req.source.ClaimName; pvc != "" {
+		return new(resource.RestoreFromStore(req.cluster, v1alpha1.EtcdBackupStoreSpec{URL: "volume://" + pvc}, req.source)), nil
+	}
+	store, problem, err := o.getStore(ctx, req.cluster.Namespace, storeref.OfSource(&req.source, req.cluster))
+	if store == nil {
+		src.MissingInput = req.waitForStore(problem)
+		return nil, err
+	}
+	return new(resource.RestoreFromStore(req.cluster, store.Spec, req.source)), nil
+}
+
+// waitForStore completes the message of a problem from getStore, which may be nil.
+func (req backupRequest) waitForStore(problem *state.Problem) *state.Problem {
+	if problem == nil {
+		return nil
+	}
+	return &state.Problem{Reason: problem.Reason, Message: fmt.Sprintf("%s. %s once that is fixed.", problem.Message, req.startPhrase)}
 }
 
 // describeBackupLocation formats the location of a backup for messages.
@@ -202,8 +238,8 @@ func describeBackupLocation(from resource.RestoreFrom) string {
 	if from.At != "" {
 		text += " until " + from.At
 	}
-	if from.PublicKey == "" {
-		text += " (whoever can write there may have made it: no publicKey was given)"
+	if from.OriginUnchecked {
+		text += " (whoever can write there may have made it: the store requires no signature)"
 	}
 	return text
 }

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/backupplan/drill"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 	"github.com/quorate/quorate/internal/operator/objectcache"
@@ -40,8 +41,11 @@ func (o *Observer) ObserveDrill(ctx context.Context, s *v1alpha1.EtcdBackupSched
 		obs.Cluster.NotReady = !c.Spec.Hibernated && !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionReady)
 	}
 	res.ObservedSpec = observeDrillSpec(obs, s, o.Now())
+	if store := scheduleResult.Store; obs.Enabled && store != nil && hasOfflineIdentities(store.Spec) {
+		obs.SpecError = fmt.Sprintf("drill needs a private key, and EtcdBackupStore %q has encryption.offlineIdentities", store.Name)
+	}
 	for _, b := range scheduleResult.clusterBackups {
-		if b.DeletingSince.IsZero() {
+		if b.DeletingSince.IsZero() && b.Store == storeref.URL(scheduleResult.Store) {
 			obs.Backups = append(obs.Backups, schedule.Backup{Name: b.Name, Created: b.Created, Verified: b.IsVerified()})
 		}
 	}

@@ -17,12 +17,14 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/etcdsettings"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/backupplan/drill"
+	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -30,11 +32,8 @@ import (
 // its drill has finished.
 func (o *Observer) observeDrillCluster(ctx context.Context, c *v1alpha1.EtcdCluster, finishedName string) (*drill.TempCluster, error) {
 	progress := &drill.TempCluster{
-		Run:      drill.Run{Name: c.Name, Started: c.CreationTimestamp.Time},
+		Run:      drill.Run{Name: c.Name, Backup: c.Annotations[resource.AnnotationDrillBackup], Started: c.CreationTimestamp.Time},
 		Deleting: c.DeletionTimestamp != nil,
-	}
-	if c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Restore != nil {
-		progress.Backup = c.Spec.Bootstrap.Restore.BackupName
 	}
 	if progress.Deleting || c.Name == finishedName {
 		return progress, nil
@@ -76,7 +75,7 @@ var permanentFailureReasons = []backupformat.Reason{
 // observeDrillFailure returns a message if the drill cluster can never form: its Job has failed permanently, or its
 // backup is missing or unreadable. It returns "" for all other problems, which may still resolve.
 func (o *Observer) observeDrillFailure(ctx context.Context, c *v1alpha1.EtcdCluster) (string, error) {
-	_, job, err := o.observeJob(ctx, c, resource.SendJobName(c))
+	_, job, err := o.ObserveJob(ctx, c, resource.SendJobName(c))
 	if err != nil {
 		return "", err
 	}
@@ -108,6 +107,11 @@ func (o *Observer) observeDrillData(
 	if _, err := getIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackup, c.Namespace, backupName, b); err != nil {
 		return nil, "", err
 	}
+	if restored.Selected = storeref.OfBootstrap(c) != ""; restored.Selected && b.Status.SHA256 != restored.RestoredSHA256 {
+		if b, err = o.findLaterBackup(ctx, b, restored.RestoredSHA256); err != nil {
+			return nil, "", err
+		}
+	}
 	restored.BackupSHA256 = b.Status.SHA256
 	expectedHash := b.Status.HashKV
 	if expectedHash == nil { // This includes a deleted EtcdBackup.
@@ -133,6 +137,24 @@ func (o *Observer) observeDrillData(
 		restored.MemberHashes[endpoint] = drill.Hash{Revision: h.Revision, CompactRevision: h.CompactRevision, Hash: h.Hash}
 	}
 	return restored, "", nil
+}
+
+// findLaterBackup returns the backup with this checksum if it follows b on the same timeline, and otherwise b. A drill
+// selects such a backup if it is completed just after the drill has begun.
+func (o *Observer) findLaterBackup(ctx context.Context, b *v1alpha1.EtcdBackup, sha256 string) (*v1alpha1.EtcdBackup, error) {
+	if b.Name == "" {
+		return b, nil
+	}
+	list := &v1alpha1.EtcdBackupList{}
+	if err := o.Cached.List(ctx, list, client.InNamespace(b.Namespace), objectcache.OfSource(b.Spec.SourceName()), client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list EtcdBackups: %w", err)
+	}
+	for i := range list.Items {
+		if s := &list.Items[i].Status; s.SHA256 == sha256 && s.ClusterID == b.Status.ClusterID && s.Revision >= b.Status.Revision {
+			return &list.Items[i], nil
+		}
+	}
+	return b, nil
 }
 
 // fetchKeyHashes returns each member's key hash at the revision. It opens and closes its own connections, because a

@@ -23,9 +23,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// observeJob returns the owner's Job, or nil, and the state derived from the Job and its pods. A Job with this name
+// ObserveJob returns the owner's Job, or nil, and the state derived from the Job and its pods. A Job with this name
 // and a different owner is reported as running, so that no second Job is started.
-func (o *Observer) observeJob(ctx context.Context, owner client.Object, name string) (*batchv1.Job, backupplan.Job, error) {
+func (o *Observer) ObserveJob(ctx context.Context, owner client.Object, name string) (*batchv1.Job, backupplan.Job, error) {
 	job := &batchv1.Job{}
 	if found, err := getIfExists(ctx, o.Cached, "Job", owner.GetNamespace(), name, job); !found {
 		return nil, backupplan.Job{}, err

@@ -129,7 +129,7 @@ func newSaveJob() *batchv1.Job {
 // observeSaveJob observes the Job "save" on a fake API server with the objects.
 func observeSaveJob(t *testing.T, objects ...client.Object) backupplan.Job {
 	t.Helper()
-	_, job, err := newTestObserver(nil, objects...).observeJob(t.Context(), newCluster(), "save")
+	_, job, err := newTestObserver(nil, objects...).ObserveJob(t.Context(), newCluster(), "save")
 	must(t, err)
 	return job
 }

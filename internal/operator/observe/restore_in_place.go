@@ -79,7 +79,7 @@ func NewRestoreRequest(r *v1alpha1.EtcdRestore) *state.RestoreRequest {
 	request := &state.RestoreRequest{
 		Name: r.Name, UID: string(r.UID), ReplacesTimeline: parseClusterID(r.Spec.ReplacesTimeline),
 		FromSurvivor: r.Spec.Source == v1alpha1.RestoreFromSurvivor, FromPlugin: r.Labels[v1alpha1.LabelCreatedBy] == v1alpha1.CreatedByPlugin,
-		BackupSource: state.BackupSource{OriginUnchecked: resource.IsSourceUnauthenticated(r.Spec.Backup)},
+		BackupSource: state.BackupSource{OriginUnchecked: r.Spec.Backup != nil && r.Spec.Backup.BackupName == ""}, // until its store is observed
 	}
 	for _, id := range r.Spec.LostMembers {
 		request.LostMembers = append(request.LostMembers, parseMemberID(id))

@@ -17,10 +17,10 @@ func (o *Observer) observeVerification(
 	ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, out *state.RestoreRequest, from *resource.RestoreFrom,
 ) error {
 	verification := &out.Verification
-	liveJob, job, err := o.observeJob(ctx, r, resource.SecondVerificationJobName(r.Name))
+	liveJob, job, err := o.ObserveJob(ctx, r, resource.SecondVerificationJobName(r.Name))
 	isSecondJob := liveJob != nil
 	if err == nil && !isSecondJob {
-		liveJob, job, err = o.observeJob(ctx, r, resource.VerificationJobName(r.Name))
+		liveJob, job, err = o.ObserveJob(ctx, r, resource.VerificationJobName(r.Name))
 		verification.Expired = liveJob != nil && liveJob.Status.CompletionTime != nil && o.Now().Sub(liveJob.Status.CompletionTime.Time) > verificationMaxAge
 	}
 	if err != nil {

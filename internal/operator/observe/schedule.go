@@ -2,22 +2,24 @@ package observe
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/backupplan/retention"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
-	"github.com/quorate/quorate/internal/operator/objectcache"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -33,10 +35,14 @@ type ScheduleResult struct {
 	// StoreCheck is the Job that checks the store, or nil.
 	StoreCheck *batchv1.Job
 
-	// StoreCheckScope and StoredLineages are the values for the status once that Job is recorded.
-	StoreCheckScope string
-	StoredLineages  []v1alpha1.StoredLineage
-
+	// Store is the store that the schedule writes to. It is nil if it does not exist.
+	Store *v1alpha1.EtcdBackupStore
+	// BackupScope identifies the store, its keys and the timeline. It is empty while no backup can start.
+	BackupScope string
+	// CheckScope and RecoveryScope identify the inputs of a check that would start now; see resource.StoreCheckRequest.
+	CheckScope, RecoveryScope string
+	// Checked has the fields of the status that change once the Job in StoreCheck is recorded.
+	Checked v1alpha1.EtcdBackupScheduleStatus
 	// clusterBackups are the schedule's backups and the verified manual backups in its store, without those of an
 	// earlier cluster with the same name.
 	clusterBackups []series.Backup
@@ -68,12 +74,16 @@ func (s *ScheduleResult) Health(d series.Decision, now time.Time) series.Health 
 // Kubernetes could not be read.
 func (o *Observer) ObserveSchedule(ctx context.Context, s *v1alpha1.EtcdBackupSchedule) (*ScheduleResult, error) {
 	res := &ScheduleResult{Backups: map[string]*v1alpha1.EtcdBackup{}}
-	src, err := o.observeSource(ctx, s.Namespace, s.Spec.SourceName(), s.Spec.External)
+	src, err := o.observeSource(ctx, s.Namespace, s.Spec.SourceName(), s.Spec.StoreName, s.Spec.External)
 	if err != nil {
 		return nil, err
 	}
 	cluster, c := src.Cluster, src.summary
-	res.source, res.healthSource = src, summarizeSchedule(s, cluster)
+	store, storeProblem, err := o.getStore(ctx, s.Namespace, storeref.Name(s.Spec.StoreName, cluster))
+	if err != nil {
+		return nil, err
+	}
+	res.source, res.Store, res.healthSource = src, store, summarizeSchedule(s, cluster, store)
 	backups, err := o.listScheduleBackups(ctx, s)
 	if err != nil {
 		return nil, err
@@ -95,96 +105,54 @@ func (o *Observer) ObserveSchedule(ctx context.Context, s *v1alpha1.EtcdBackupSc
 	if obs.BackupsInUse, err = o.listBackupsInUse(ctx, s.Namespace, res.Backups); err != nil {
 		return nil, err
 	}
-	job := resource.JobDefaults(cluster, slices.Collect(maps.Values(res.Backups))...)
-	if obs.TemplateProblem, err = o.checkBackupTemplate(ctx, s.Namespace, s.Spec.Template.BackupTemplate, job); err != nil {
+	if storeProblem == nil {
+		storeProblem, err = o.observeScheduleStore(ctx, s, backups, res)
+	}
+	if err != nil {
 		return nil, err
 	}
-	if src.secretProblem != "" {
-		obs.TemplateProblem = &series.Problem{Reason: series.ReasonSecretInvalid, Message: src.secretProblem}
-	}
+	obs.StoreProblem = toSeriesProblem(storeProblem)
 	return res, o.observeStoreCheck(ctx, s, res)
 }
 
-// listScheduleBackups returns the backups of the schedule's source, and the backups of other sources that may occupy
-// its names. The latter always come from the cache, because the API server rejects a duplicate name anyway.
-func (o *Observer) listScheduleBackups(ctx context.Context, s *v1alpha1.EtcdBackupSchedule) ([]v1alpha1.EtcdBackup, error) {
-	ofSource, named := &v1alpha1.EtcdBackupList{}, &v1alpha1.EtcdBackupList{}
-	if err := o.Cached.List(ctx, ofSource, client.InNamespace(s.Namespace), objectcache.OfSource(s.Spec.SourceName())); err != nil {
-		return nil, fmt.Errorf("list EtcdBackups: %w", err)
+// observeScheduleStore records in res whether a backup could start in res.Store, and what has changed since the last backup and the last
+// check. It returns a problem if the schedule may not write there.
+func (o *Observer) observeScheduleStore(
+	ctx context.Context, s *v1alpha1.EtcdBackupSchedule, backups []v1alpha1.EtcdBackup, res *ScheduleResult,
+) (*state.Problem, error) {
+	obs, cluster, store := &res.Observation, res.Cluster, res.Store
+	if problem, err := o.checkWritable(ctx, store, cluster); problem != nil || err != nil {
+		return problem, err
 	}
-	byName := objectcache.NamedLike(schedule.Name(s.Name, o.Now()))
-	if err := o.cacheReader().List(ctx, named, client.InNamespace(s.Namespace), byName, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("list EtcdBackups: %w", err)
+	job := resource.JobDefaults(cluster, slices.Collect(maps.Values(res.Backups))...)
+	secrets, problem, err := o.CheckStoreInputs(ctx, store, &job)
+	if res.secretProblem != "" {
+		problem = &state.Problem{Reason: reason.SecretInvalid, Message: res.secretProblem}
 	}
-	others := slices.DeleteFunc(named.Items, func(b v1alpha1.EtcdBackup) bool { return b.Spec.SourceName() == s.Spec.SourceName() })
-	return append(ofSource.Items, others...), nil
-}
-
-// addScheduleBackups adds to res those backups that concern the schedule.
-func (o *Observer) addScheduleBackups(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, backups []v1alpha1.EtcdBackup, res *ScheduleResult) (err error) {
-	obs, cluster := &res.Observation, res.Cluster
-	for i := range backups {
-		b := &backups[i]
-		slot, hasSlotName := schedule.SlotOf(s.Name, b.Name)
-		if hasSlotName {
-			obs.StartedSlots = append(obs.StartedSlots, slot)
-		}
-		summary := summarizeBackup(b, o.Now())
-		if b.Spec.SourceName() == s.Spec.SourceName() && (summary.IsSaving() || summary.IsDeletionActive(o.Now())) {
-			obs.StoreCheck.OtherActiveBackups = append(obs.StoreCheck.OtherActiveBackups, b.Name)
-		}
-		if summary.IsVerified() && isManualBackupInStore(b, s) && isBackupOfCluster(b, cluster) {
-			res.clusterBackups = append(res.clusterBackups, summary)
-		}
-		// The label alone is not enough, because users copy it along with the YAML of an EtcdBackup.
-		if !hasSlotName || b.Labels[v1alpha1.LabelSchedule] != s.Name || b.Spec.SourceName() != s.Spec.SourceName() {
-			continue
-		}
-		if summary.Outdated, err = o.isBackupOutdated(ctx, b, s); err != nil {
-			return err
-		}
-		summary.OtherLineage, summary.Adopted = mayBeOtherLineage(b, cluster), res.hasAdopted(b)
-		res.Backups[b.Name] = b
-		obs.Backups = append(obs.Backups, summary)
-		if isBackupOfCluster(b, cluster) {
-			res.clusterBackups = append(res.clusterBackups, summary)
-		}
-	}
-	return nil
-}
-
-// isManualBackupInStore reports whether a user made the backup of the schedule's cluster in the schedule's store. Such
-// a backup shows, before the next run, that the cause of a failure is fixed.
-func isManualBackupInStore(b *v1alpha1.EtcdBackup, s *v1alpha1.EtcdBackupSchedule) bool {
-	store := s.Spec.Template.Store
-	return b.Labels[v1alpha1.LabelSchedule] == "" && b.Spec.SourceName() == s.Spec.SourceName() &&
-		b.Spec.Store.URL == store.URL && b.Spec.Store.SecretName == store.SecretName
-}
-
-// checkBackupTemplate runs the checks that precede the Job of a backup, and returns the first problem or nil.
-func (o *Observer) checkBackupTemplate(ctx context.Context, namespace string, t v1alpha1.BackupTemplate, job v1alpha1.PodTemplate) (*series.Problem, error) {
-	switch missing, owner, err := o.checkStoreVolume(ctx, namespace, t.Store); {
-	case err != nil:
-		return nil, err
-	case missing != "":
-		return &series.Problem{Reason: series.ReasonStoreVolumeMissing, Message: missing}, nil
-	case owner != "":
-		return &series.Problem{
-			Reason: series.ReasonMembersVolume, Message: fmt.Sprintf("%s is on a volume of EtcdCluster %q, and would be lost together with it", t.Store.URL, owner),
-		}, nil
-	}
-	keys, secrets := keysForSaving(t), []client.ObjectKey{{Namespace: namespace, Name: t.Store.SecretName}}
-	for _, required := range keys {
-		secrets = append(secrets, client.ObjectKey{Namespace: namespace, Name: required.secret})
-	}
-	if err := o.Secrets.RevalidateOldest(ctx, secrets); err != nil {
+	if obs.TemplateProblem = toSeriesProblem(problem); problem != nil || err != nil || !obs.Cluster.Formed {
 		return nil, err
 	}
-	missing, err := o.checkJobPrerequisites(ctx, namespace, t.Store, job, keys...)
-	if missing == "" {
-		return nil, err
+	timeline, newest := ptr.Deref(currentTimeline(cluster), v1alpha1.Timeline{}), ""
+	if obs.StoreCheck.ChecksRecovery = resource.ChecksRecovery(s, cluster); obs.StoreCheck.ChecksRecovery {
+		newest = findNewestInStore(backups, cluster, store)
+		res.RecoveryScope = recoveryScope(cluster, store, newest != "")
 	}
-	return &series.Problem{Reason: series.ReasonSecretInvalid, Message: missing}, nil
+	clusterID := ptr.Deref(cluster, v1alpha1.EtcdCluster{}).Status.ClusterID
+	res.CheckScope = resource.Scope(store.Spec, secrets.Version, clusterID, backuppod.Settings(job, store.Spec, s.Spec.Template.Job), res.RecoveryScope, newest)
+	res.BackupScope = resource.Scope(store.Spec, secrets.Destination, clusterID)
+	if recorded := s.Status.LastBackupScope; recorded != "" {
+		obs.ScopeChanged = recorded != res.BackupScope
+	} else { // A schedule that is applied after a disaster has no record of the former timeline.
+		obs.ScopeChanged = timeline.ForkRevision > 0 && len(res.clusterBackups) == 0
+	}
+	return nil, nil
+}
+
+func toSeriesProblem(p *state.Problem) *series.Problem {
+	if p == nil {
+		return nil
+	}
+	return &series.Problem{Reason: series.Reason(p.Reason), Message: p.Message}
 }
 
 // getCluster returns the named EtcdCluster, or nil if it does not exist.
@@ -253,12 +221,13 @@ func durationOrDefault(d *v1alpha1.Duration, defaultValue time.Duration) time.Du
 
 // summarizeBackup returns the facts about a backup that scheduling, retention and backup health need.
 func summarizeBackup(b *v1alpha1.EtcdBackup, now time.Time) series.Backup {
-	summary := series.Backup{RetainData: b.Spec.DeletionPolicy != v1alpha1.DeletionDelete}
+	summary := series.Backup{RetainData: b.Spec.DeletionPolicy != v1alpha1.DeletionDelete, Store: b.Status.StoreURL}
 	summary.Name, summary.Created, summary.State = b.Name, b.CreationTimestamp.Time, retention.Running
 	if t := b.Status.StartedAt; t != nil {
 		summary.Created = t.Time
 	}
 	_, summary.Inherited = resource.InheritedBackup(b)
+	summary.Manual = b.Status.ScheduleName == "" && !summary.Inherited
 	summary.DeletingSince = deletionStartTime(b, now)
 	switch recordedOutcome(b) {
 	case backupplan.OutcomeComplete:
@@ -309,10 +278,10 @@ func isBackupOfCluster(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) bool {
 	}
 }
 
-// summarizeSchedule returns the facts about a schedule that backup health depends on. c may be nil.
-func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) series.Source {
+// summarizeSchedule returns the facts about a schedule that backup health depends on. c and store may be nil.
+func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, store *v1alpha1.EtcdBackupStore) series.Source {
 	slots, parseError := parseBackupSlots(s)
-	summary := series.Source{Name: s.Name, EffectiveSince: s.CreationTimestamp.Time}
+	summary := series.Source{Name: s.Name, EffectiveSince: s.CreationTimestamp.Time, Store: storeref.URL(store), ChecksRecovery: resource.ChecksRecovery(s, c)}
 	if t := s.Status.ObservedSchedule; t != nil && t.Since != nil && t.Since.After(summary.EffectiveSince) {
 		summary.EffectiveSince = t.Since.Time
 	}
@@ -328,7 +297,8 @@ func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) 
 	if last := s.Status.LastDrill; s.Spec.Drill != nil && last != nil && meta.IsStatusConditionFalse(s.Status.Conditions, v1alpha1.ConditionDrillSucceeded) {
 		summary.DrillFailure = last.Message
 	}
-	summary.Blocker = ScheduleBlocker(s)
+	summary.Blocker, summary.UnreadableCount = ScheduleBlocker(s), int(s.Status.UnreadableBackups)
+	summary.CheckFailure, summary.CheckedAt = findCheckFailure(s), ptr.Deref(s.Status.LastStoreCheckTime, metav1.Time{}).Time
 	summary.FormerLineages = findFormerLineages(s, c, s.Status.StoredLineages)
 	switch {
 	case parseError != "":

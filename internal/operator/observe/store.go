@@ -3,36 +3,103 @@ package observe
 import (
 	"context"
 	"fmt"
-	"maps"
-	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/stream"
+	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/backup/storeref"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // defaultServiceAccount is the ServiceAccount of pods that do not name one.
 const defaultServiceAccount = "default"
 
-// checkJobPrerequisites returns a message if a Job that accesses the store lacks a Secret or may not use its
-// ServiceAccount, and "" otherwise.
-func (o *Observer) checkJobPrerequisites(
-	ctx context.Context, namespace string, store v1alpha1.BackupStore, job v1alpha1.PodTemplate, keys ...requiredKeys,
-) (string, error) {
-	missing, err := o.checkStoreSecrets(ctx, namespace, store, keys...)
-	if missing != "" || err != nil {
-		return missing, err
+// getStore returns the named EtcdBackupStore, or else a problem whose message has no final period.
+func (o *Observer) getStore(ctx context.Context, namespace, name string) (*v1alpha1.EtcdBackupStore, *state.Problem, error) {
+	if name == "" {
+		return nil, &state.Problem{Reason: reason.StoreNotFound, Message: "No EtcdBackupStore is named: set spec.storeName of the EtcdCluster"}, nil
 	}
-	return o.checkServiceAccount(ctx, namespace, store, job)
+	store := &v1alpha1.EtcdBackupStore{}
+	if found, err := getIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackupStore, namespace, name, store); !found || store.Spec.URL == "" { // A stub has no spec.
+		return nil, &state.Problem{Reason: reason.StoreNotFound, Message: fmt.Sprintf("There is no EtcdBackupStore %q in this namespace", name)}, err
+	}
+	return store, nil, nil
+}
+
+// getStoreOfBackup is getStore for a backup. Once that has started, the result never has another URL. c may be nil.
+func (o *Observer) getStoreOfBackup(ctx context.Context, b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) (*v1alpha1.EtcdBackupStore, *state.Problem, error) {
+	store, problem, err := o.getStore(ctx, b.Namespace, storeref.OfBackup(b, c))
+	if err != nil || b.Status.StoreURL == "" || b.Status.StoreURL == storeref.URL(store) {
+		return store, problem, err
+	}
+	if recordedOutcome(b) != "" { // An unfinished backup must not continue with the keys of another store.
+		list := &v1alpha1.EtcdBackupStoreList{}
+		if err := o.Cached.List(ctx, list, client.InNamespace(b.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+			return nil, nil, fmt.Errorf("list EtcdBackupStores: %w", err)
+		}
+		if store = storeref.Holding(b, list.Items); store != nil {
+			return store.DeepCopy(), nil, nil
+		}
+	}
+	return nil, &state.Problem{Reason: reason.StoreNotFound, Message: fmt.Sprintf(
+		"EtcdBackupStore %q was deleted, or has another URL now: create an EtcdBackupStore with the URL %s", b.Status.StoreName, b.Status.StoreURL)}, nil
+}
+
+// checkWritable returns why the backups of a cluster may not be written to or deleted from a store, or nil. c may be nil.
+func (o *Observer) checkWritable(ctx context.Context, store *v1alpha1.EtcdBackupStore, c *v1alpha1.EtcdCluster) (*state.Problem, error) {
+	if store.Spec.ReadOnly {
+		return &state.Problem{Reason: reason.StoreReadOnly, Message: fmt.Sprintf("EtcdBackupStore %q has spec.readOnly", store.Name)}, nil
+	}
+	if storeref.OfBootstrap(c) == "" || !c.Spec.Bootstrap.Copy {
+		return nil, nil
+	}
+	original, _, err := o.getStore(ctx, c.Namespace, storeref.OfBootstrap(c))
+	if s := backuppod.SelectForBootstrap(c); storeref.URL(original) != storeref.URL(store) || s.Namespace != c.Namespace || s.Cluster != c.Name || s.File != "" {
+		return nil, err
+	}
+	return &state.Problem{Reason: reason.StoreReadOnly, Message: fmt.Sprintf("EtcdCluster %q is a copy, and EtcdBackupStore %q has the backups of "+
+		"its original under the same name: give the copy a store with another URL", c.Name, store.Name)}, nil
+}
+
+// CheckStoreInputs checks the objects that a Job needs to use a store: its PVC, its Secrets and the ServiceAccount in job, which
+// may be nil. The problem's message has no final period. An error means that Kubernetes could not be read.
+func (o *Observer) CheckStoreInputs(ctx context.Context, store *v1alpha1.EtcdBackupStore, job *v1alpha1.PodTemplate) (StoreSecrets, *state.Problem, error) {
+	switch missing, owner, err := o.checkStoreVolume(ctx, store.Namespace, store.Spec); {
+	case err != nil:
+		return StoreSecrets{}, nil, err
+	case missing != "":
+		return StoreSecrets{}, &state.Problem{Reason: reason.StoreVolumeMissing, Message: missing}, nil
+	case owner != "":
+		return StoreSecrets{}, &state.Problem{
+			Reason: reason.MembersVolume, Message: fmt.Sprintf("%s is on a volume of EtcdCluster %q, and would be lost together with it", store.Spec.URL, owner),
+		}, nil
+	}
+	needs := keyNeeds{write: !store.Spec.ReadOnly, verify: true, decrypt: !hasOfflineIdentities(store.Spec)}
+	secrets, missing, err := o.checkJobPrerequisites(ctx, store.Namespace, store.Spec, job, needs)
+	if missing == "" {
+		return secrets, nil, err
+	}
+	return secrets, &state.Problem{Reason: reason.SecretInvalid, Message: missing}, nil
+}
+
+// checkJobPrerequisites returns a message if a Job that accesses the store lacks a Secret or may not use its
+// ServiceAccount, and "" otherwise. If job is nil, only the Secrets are checked.
+func (o *Observer) checkJobPrerequisites(
+	ctx context.Context, namespace string, store v1alpha1.EtcdBackupStoreSpec, job *v1alpha1.PodTemplate, needs keyNeeds,
+) (secrets StoreSecrets, missing string, err error) {
+	if secrets, missing, err = o.checkStoreSecrets(ctx, namespace, store, needs); missing == "" && err == nil && job != nil {
+		missing, err = o.checkServiceAccount(ctx, namespace, store, *job)
+	}
+	return secrets, missing, err
 }
 
 // checkServiceAccount returns why a Job may not use its ServiceAccount, or "" if it may.
-func (o *Observer) checkServiceAccount(ctx context.Context, namespace string, store v1alpha1.BackupStore, job v1alpha1.PodTemplate) (string, error) {
+func (o *Observer) checkServiceAccount(ctx context.Context, namespace string, store v1alpha1.EtcdBackupStoreSpec, job v1alpha1.PodTemplate) (string, error) {
 	name, detail := job.ServiceAccountName, ""
 	if name == "" {
 		if needsIdentity, err := o.usesWorkloadIdentity(ctx, namespace, store); !needsIdentity || err != nil {
@@ -54,7 +121,7 @@ func (o *Observer) checkServiceAccount(ctx context.Context, namespace string, st
 }
 
 // usesWorkloadIdentity reports whether a Job authenticates to the store with the cloud identity of its ServiceAccount.
-func (o *Observer) usesWorkloadIdentity(ctx context.Context, namespace string, store v1alpha1.BackupStore) (bool, error) {
+func (o *Observer) usesWorkloadIdentity(ctx context.Context, namespace string, store v1alpha1.EtcdBackupStoreSpec) (bool, error) {
 	if store.SecretName == "" {
 		return resource.StorePVCName(store) == "", nil // A store on a PVC needs no identity.
 	}
@@ -64,7 +131,7 @@ func (o *Observer) usesWorkloadIdentity(ctx context.Context, namespace string, s
 
 // checkStoreVolume reads the PVC of a volume store. missing is a message if no new pod can mount the PVC. owner is the
 // cluster that uses it as the volume of a member. Both are empty for a usable PVC, and for other stores.
-func (o *Observer) checkStoreVolume(ctx context.Context, namespace string, store v1alpha1.BackupStore) (missing, owner string, _ error) {
+func (o *Observer) checkStoreVolume(ctx context.Context, namespace string, store v1alpha1.EtcdBackupStoreSpec) (missing, owner string, _ error) {
 	name := resource.StorePVCName(store)
 	if name == "" {
 		return "", "", nil
@@ -81,108 +148,4 @@ func (o *Observer) checkStoreVolume(ctx context.Context, namespace string, store
 		return "", "", nil
 	}
 	return "", pvc.Labels[v1alpha1.LabelCluster], nil
-}
-
-// maxValidatedKeyBytes bounds the CPU time that a tenant's Secret costs the operator. Only the Job parses larger values.
-const maxValidatedKeyBytes = 8 << 10
-
-// keyValidators parse the values of required keys as the Job does. Their errors never quote the value.
-var keyValidators = map[string]func([]byte) error{
-	"recipients":  func(text []byte) error { _, err := stream.ParseRecipients(text); return err },
-	"identities":  func(text []byte) error { _, err := stream.ParseIdentities(text); return err },
-	"private-key": func(text []byte) error { _, err := backupformat.ParsePrivateKey(text); return err },
-}
-
-// checkSecretKey returns a message unless the Secret has a valid value for one of the keys.
-func checkSecretKey(secret *corev1.Secret, anyOf []string) string {
-	i := slices.IndexFunc(anyOf, func(key string) bool { return len(secret.Data[key]) > 0 })
-	if i < 0 {
-		return fmt.Sprintf("Secret %q lacks the key %s", secret.Name, strings.Join(anyOf, " or "))
-	}
-	if validate := keyValidators[anyOf[i]]; validate != nil && len(secret.Data[anyOf[i]]) <= maxValidatedKeyBytes {
-		if err := validate(secret.Data[anyOf[i]]); err != nil {
-			return fmt.Sprintf("Secret %q is invalid: %v", secret.Name, err)
-		}
-	}
-	return ""
-}
-
-// keysForSaving returns the signing and encryption keys that a new backup needs.
-func keysForSaving(t v1alpha1.BackupTemplate) []requiredKeys {
-	return []requiredKeys{signingKeys(t.Signing), encryptionKeys(t.Encryption, "recipients", "identities")}
-}
-
-// requiredKeys lists the keys that a Secret must have.
-type requiredKeys struct {
-	secret string
-	keys   []string
-}
-
-func encryptionKeys(e *v1alpha1.BackupEncryption, keys ...string) requiredKeys {
-	if e == nil {
-		return requiredKeys{}
-	}
-	return requiredKeys{e.SecretName, keys}
-}
-
-func signingKeys(s *v1alpha1.BackupSigning) requiredKeys {
-	if s == nil {
-		return requiredKeys{}
-	}
-	return requiredKeys{s.SecretName, []string{"private-key"}}
-}
-
-// checkStoreSecrets returns a message about the first Secret that is missing or invalid, or "" if there is none.
-func (o *Observer) checkStoreSecrets(ctx context.Context, namespace string, store v1alpha1.BackupStore, extraKeys ...requiredKeys) (string, error) {
-	keyGroupsBySecret := map[string][][]string{}
-	if name := store.SecretName; name != "" {
-		keyGroupsBySecret[name] = nil
-	}
-	for _, required := range extraKeys {
-		for _, key := range required.keys {
-			keyGroupsBySecret[required.secret] = append(keyGroupsBySecret[required.secret], []string{key})
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(keyGroupsBySecret)) {
-		secret, err := o.Secrets.Get(ctx, types.NamespacedName{Namespace: namespace, Name: name})
-		if err != nil {
-			return "", err
-		}
-		if secret == nil {
-			return fmt.Sprintf("There is no Secret %q in this namespace", name), nil
-		}
-		groups := keyGroupsBySecret[name]
-		if name == store.SecretName && !hasOnlyLocation(secret.Data) {
-			groups = append(groups, credentialKeyGroups(store.URL)...)
-		}
-		for _, anyOf := range groups {
-			if problem := checkSecretKey(secret, anyOf); problem != "" {
-				o.Secrets.Forget(types.NamespacedName{Namespace: namespace, Name: name})
-				return problem, nil
-			}
-		}
-	}
-	return "", nil
-}
-
-// hasOnlyLocation reports whether a store's Secret has settings, such as an endpoint, but no credentials. The Job then
-// uses workload identity.
-func hasOnlyLocation(data map[string][]byte) bool {
-	credentials := []string{"access-key-id", "secret-access-key", "service-account.json", "account-key", "sas-token"}
-	settings := []string{"endpoint", "account-name", "server-side-encryption", "kms-key-id", "https-proxy", "http-proxy", "no-proxy"}
-	hasKey := func(key string) bool { return len(data[key]) > 0 }
-	return !slices.ContainsFunc(credentials, hasKey) && slices.ContainsFunc(settings, hasKey)
-}
-
-// credentialKeyGroups returns the keys that a store's Secret must have. One key of each group is required.
-func credentialKeyGroups(url string) [][]string {
-	switch scheme, _, _ := strings.Cut(url, "://"); scheme {
-	case "s3":
-		return [][]string{{"access-key-id"}, {"secret-access-key"}}
-	case "gs":
-		return [][]string{{"service-account.json"}}
-	case "azblob":
-		return [][]string{{"account-name"}, {"account-key", "sas-token"}}
-	}
-	return nil
 }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
+	"path"
 	"slices"
 	"time"
 
@@ -12,6 +14,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -19,7 +23,7 @@ import (
 
 // observeStoreCheck reads the Job that checks a schedule's store, and stores the Job and its result in res.
 func (o *Observer) observeStoreCheck(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, res *ScheduleResult) error {
-	job, jobStatus, err := o.observeJob(ctx, s, resource.StoreCheckJobName(s.Name))
+	job, jobStatus, err := o.ObserveJob(ctx, s, resource.StoreCheckJobName(s.Name))
 	if err != nil {
 		return err
 	}
@@ -27,9 +31,8 @@ func (o *Observer) observeStoreCheck(ctx context.Context, s *v1alpha1.EtcdBackup
 	if t := s.Status.LastStoreCheckTime; t != nil {
 		check.LastRecordedStart = t.Time
 	}
-	check.ScopeChanged = s.Status.LastStoreCheckScope != resource.StoreCheckScope(s, res.Cluster)
-	last := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionStoreChecked)
-	check.LastFailed = last != nil && last.Reason == string(series.ReasonStoreCheckFailed)
+	check.ScopeChanged = s.Status.LastStoreCheckScope != res.CheckScope
+	check.LastFailed = findCheckFailure(s) != ""
 	if jobStatus.State != "" && job == nil {
 		check.OtherActiveBackups = append(check.OtherActiveBackups, resource.StoreCheckJobName(s.Name)) // A Job with a different owner has this name.
 	}
@@ -37,9 +40,26 @@ func (o *Observer) observeStoreCheck(ctx context.Context, s *v1alpha1.EtcdBackup
 		return nil
 	}
 	res.StoreCheck, check.StartedAt = job, job.CreationTimestamp.Time
-	res.StoreCheckScope, res.StoredLineages = job.Annotations[resource.AnnotationStoreCheckScope], s.Status.StoredLineages
+	res.Checked = v1alpha1.EtcdBackupScheduleStatus{
+		LastStoreCheckScope: job.Annotations[resource.AnnotationStoreCheckScope], StoredLineages: s.Status.StoredLineages,
+	}
 	observeStoreCheckResult(s, jobStatus, res)
+	check.Outdated = !check.Finished && jobStatus.PodProblem != "" && res.CheckScope != "" && res.CheckScope != res.Checked.LastStoreCheckScope
+	if check.Finished && check.StartedAt.After(check.LastRecordedStart) {
+		res.healthSource.CheckFailure, res.healthSource.CheckedAt, res.healthSource.UnreadableCount = "", check.StartedAt, check.UnreadableCount
+		if check.Failure != "" {
+			_, res.healthSource.CheckFailure = check.Summary()
+		}
+	}
 	return nil
+}
+
+// findCheckFailure returns the message of the schedule's last store check if that failed, or "".
+func findCheckFailure(s *v1alpha1.EtcdBackupSchedule) string {
+	if c := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionStoreChecked); c != nil && c.Reason == string(series.ReasonStoreCheckFailed) {
+		return c.Message
+	}
+	return ""
 }
 
 func observeStoreCheckResult(s *v1alpha1.EtcdBackupSchedule, jobStatus backupplan.Job, res *ScheduleResult) {
@@ -59,19 +79,44 @@ func observeStoreCheckResult(s *v1alpha1.EtcdBackupSchedule, jobStatus backuppla
 	case r != nil && (r.Reason != "" || check.Failure != ""):
 		check.Failure = fmt.Sprintf("%s: %s.", cmp.Or(string(r.Reason), jobStatus.FailureReason), r.Message)
 	}
-	if check.Failure != "" {
-		return
+	if check.Failure == "" {
+		res.addCheckFindings(s, r)
 	}
-	res.StoredLineages = toStoredLineages(r.Lineages)
-	res.healthSource.FormerLineages = findFormerLineages(s, res.Cluster, res.StoredLineages)
-	check.RemovedCount, check.CleanupRefusal = r.Cleaned, r.Message
-	for i, name := range resource.ParseExpectedBackups(job) {
-		if slices.Contains(r.Missing, i) {
-			check.Missing = append(check.Missing, name)
-		} else {
-			check.Present = append(check.Present, name)
+}
+
+// addCheckFindings stores the result of a successful store check.
+func (s *ScheduleResult) addCheckFindings(owner *v1alpha1.EtcdBackupSchedule, r *backupformat.Result) {
+	check, job := &s.Observation.StoreCheck, s.StoreCheck
+	s.Checked.StoredLineages = dropExpiredBase(toStoredLineages(r.Lineages), owner.Status.StoredLineages, s.Cluster)
+	s.Checked.UnreadableBackups = int32(min(max(r.Unreadable, 0), math.MaxInt32))
+	if scope := job.Annotations[resource.AnnotationRecoveryScope]; scope != "" && r.Recovery != nil {
+		const maxNameBytes, maxProblemBytes = 512, 2048 // the limits of the schema
+		_, name := path.Split(r.Recovery.Backup)
+		s.Checked.Recovery = &v1alpha1.RecoveryCheck{
+			Scope: scope, Backup: bounds.Truncate(name, maxNameBytes), Problem: bounds.Truncate(backuppod.WithStoreURL(job, r.Recovery.Problem), maxProblemBytes),
 		}
 	}
+	s.healthSource.FormerLineages = findFormerLineages(owner, s.Cluster, s.Checked.StoredLineages)
+	check.RemovedCount, check.CleanupRefusal, check.UnreadableCount = r.Cleaned, r.Message, r.Unreadable
+	for i, name := range resource.ParseExpectedBackups(job) {
+		switch b := s.Backups[name]; {
+		case !slices.Contains(r.Missing, i):
+			check.Present = append(check.Present, name)
+		case b != nil && b.Annotations[v1alpha1.AnnotationDeleteData] == "": // Retention may delete a backup during the check.
+			check.Missing = append(check.Missing, name)
+		}
+	}
+}
+
+// dropExpiredBase removes a skipped parent that an earlier check of this timeline did not find: the backup from which the
+// cluster began was here, and has expired since. c may be nil.
+func dropExpiredBase(found, recorded []v1alpha1.StoredLineage, c *v1alpha1.EtcdCluster) []v1alpha1.StoredLineage {
+	isSkipped := func(l v1alpha1.StoredLineage) bool { return l.Relation == string(backupformat.Skipped) }
+	isOwn := func(l v1alpha1.StoredLineage) bool { return c != nil && l.Timeline == c.Status.ClusterID }
+	if slices.ContainsFunc(recorded, isOwn) && !slices.ContainsFunc(recorded, isSkipped) {
+		return slices.DeleteFunc(found, isSkipped)
+	}
+	return found
 }
 
 func toStoredLineages(found []backupformat.Lineage) (stored []v1alpha1.StoredLineage) {
@@ -79,7 +124,9 @@ func toStoredLineages(found []backupformat.Lineage) (stored []v1alpha1.StoredLin
 		if year := l.CreatedAt.UTC().Year(); year < 1970 || year > 9999 { // The API server would reject the whole status.
 			l.CreatedAt = time.Unix(0, 0)
 		}
-		stored = append(stored, v1alpha1.StoredLineage{ID: l.ID.String(), Timeline: l.Timeline.String(), LastBackupTime: new(metav1.NewTime(l.CreatedAt))})
+		stored = append(stored, v1alpha1.StoredLineage{
+			ID: l.ID.String(), Timeline: l.Timeline.String(), LastBackupTime: new(metav1.NewTime(l.CreatedAt)), Relation: bounds.Truncate(string(l.Relation), 16),
+		})
 	}
 	return stored
 }

@@ -2,7 +2,6 @@ package resource
 
 import (
 	"cmp"
-	"encoding/json"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -13,7 +12,6 @@ import (
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/lib/shape"
 )
 
 // BackupSource is how a Job reads the etcd of a backup.
@@ -48,15 +46,20 @@ func clusterSource(c *v1alpha1.EtcdCluster) BackupSource {
 	if id := c.Status.ClusterID; id != "" { // A retry must not save the data of a cluster that was restored in the meantime.
 		s.args = append(s.args, "--cluster-id="+id)
 	}
-	if record, ok := CurrentTimeline(c); ok {
-		text, _ := json.Marshal(record) // A record has only numbers and text.
-		s.args = append(s.args, "--timeline="+string(text))
-	}
+	s.args = append(s.args, timelineArgs(c)...)
 	if !c.Spec.TLS.Disabled {
 		s.args = append(s.args, "--etcd-tls="+mountEtcd)
 		s.credentials = new(backuppod.SecretVolume(volumeEtcd, pki.OperatorTLS.SecretName(c.Name), "client.crt", "client.key", "client-ca.crt"))
 	}
 	return s
+}
+
+// timelineArgs returns the flag with the record of the cluster's timeline, if that is known.
+func timelineArgs(c *v1alpha1.EtcdCluster) []string {
+	if record, ok := CurrentTimeline(c); ok {
+		return []string{"--timeline=" + string(mustMarshal(record))}
+	}
+	return nil
 }
 
 func externalSource(b *v1alpha1.EtcdBackup) BackupSource {
@@ -88,11 +91,11 @@ func RetainsData(b *v1alpha1.EtcdBackup) bool {
 
 // DrillSource returns the cluster whose settings a drill of the backup copies. That is c, unless the schedule backs up
 // an external etcd. The members then get the pod settings of the schedule's Jobs, which grant no identity.
-func DrillSource(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, b *v1alpha1.EtcdBackup) *v1alpha1.EtcdCluster {
+func DrillSource(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, store v1alpha1.EtcdBackupStoreSpec, b *v1alpha1.EtcdBackup) *v1alpha1.EtcdCluster {
 	if s.Spec.External == nil {
 		return c
 	}
-	pod := shape.ForJob(v1alpha1.PodTemplate{}, s.Spec.Template.Job)
+	pod := backuppod.Settings(v1alpha1.PodTemplate{}, store, s.Spec.Template.Job)
 	return &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{
 		Version: releaseOfLine(b.Status.EtcdVersion), Storage: v1alpha1.Storage{Size: new(resource.MustParse("8Gi"))}, PodTemplate: pod,
 	}}

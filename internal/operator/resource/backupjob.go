@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/backup/storeref"
 )
 
 const (
@@ -27,13 +28,11 @@ const (
 	// finishedJobTTL is how long a finished Job is kept, so that users can read its log.
 	finishedJobTTL = 24 * time.Hour
 
-	volumeWork    = "work"
-	volumeEtcd    = "etcd-tls"
-	volumeSigning = "signing"
+	volumeWork = "work"
+	volumeEtcd = "etcd-tls"
 
-	mountWork    = "/work"
-	mountEtcd    = "/etc/quorate/etcd"
-	mountSigning = "/etc/quorate/signing"
+	mountWork = "/work"
+	mountEtcd = "/etc/quorate/etcd"
 
 	workSnapshotPath = mountWork + "/snapshot.db"
 	workManifestPath = mountWork + "/manifest.json"
@@ -64,7 +63,7 @@ func BackupName(b *v1alpha1.EtcdBackup) string {
 	return ownedName(b)
 }
 
-func storeURL(b *v1alpha1.EtcdBackup) string { return strings.TrimSuffix(b.Spec.Store.URL, "/") + "/" }
+func storeURL(b *v1alpha1.EtcdBackup) string { return b.Status.StoreURL + "/" }
 
 // backupLabels returns the labels for the Jobs and pods of a backup or a schedule. It omits the cluster label, because
 // these objects do not belong to the cluster and outlive it.
@@ -85,10 +84,10 @@ func SaveJob(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster, in JobInputs) *bat
 		job.Spec.Template.Labels = mergeMaps(job.Spec.Template.Labels, source.podLabels)
 		return job
 	}
-	save := newBackupContainer(b, ContainerSave, in.BackupImage, append(saveArgs(b, source), backupArgs(b)...)...)
+	save := in.newBackupContainer(b, ContainerSave, in.BackupImage, append(saveArgs(b, source), in.backupArgs(b)...)...)
 	etcdTLS := source.mountCredentials(&save)
-	pod := backuppod.NewSpec(b.Spec.Store)
-	pod.Volumes = slices.Concat(pod.Volumes, backuppod.MountAgeKeys(b.Spec.Encryption, &save), etcdTLS, configureSigning(b, &save))
+	pod := backuppod.NewSpec(in.Store)
+	pod.Volumes = slices.Concat(pod.Volumes, etcdTLS, mountOwnKeys(b, in.Store, &save))
 	if b.Spec.Verification != v1alpha1.VerificationRestore {
 		pod.Containers = []corev1.Container{save}
 		return build(pod)
@@ -97,7 +96,7 @@ func SaveJob(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster, in JobInputs) *bat
 	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: volumeWork, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}})
 	save.Args = append(save.Args, "--keep="+workSnapshotPath, "--keep-manifest="+workManifestPath)
 	save.VolumeMounts = append(save.VolumeMounts, workMount)
-	verify := newBackupContainer(b, ContainerVerify, in.MemberImage,
+	verify := in.newBackupContainer(b, ContainerVerify, in.MemberImage,
 		"prove", "--snapshot="+workSnapshotPath, "--draft="+workManifestPath, "--dir="+mountWork, "--result="+corev1.TerminationMessagePathDefault)
 	verify.VolumeMounts = []corev1.VolumeMount{workMount}
 	pod.Containers = []corev1.Container{save, verify}
@@ -106,30 +105,28 @@ func SaveJob(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster, in JobInputs) *bat
 	return job
 }
 
-// configureSigning mounts the signing key in a container that writes the manifest or must authenticate an existing
-// one, and returns the volume for the pod. Without a key, the Job's UID is used to recognize an existing manifest.
-func configureSigning(b *v1alpha1.EtcdBackup, c *corev1.Container) []corev1.Volume {
-	if b.Spec.Signing == nil {
+// mountOwnKeys mounts the store's keys in a container that writes the manifest or must authenticate an existing one, and
+// returns the volumes for the pod. Without a signing key, the Job's UID is used to recognize an existing manifest.
+func mountOwnKeys(b *v1alpha1.EtcdBackup, store v1alpha1.EtcdBackupStoreSpec, c *corev1.Container) []corev1.Volume {
+	if store.Signing == nil {
 		uid := corev1.EnvVar{Name: "JOB_UID", Value: b.Status.JobUID}
 		if uid.Value == "" {
 			uid = fieldEnv("JOB_UID", "metadata.labels['"+batchv1.ControllerUidLabel+"']")
 		}
 		c.Env = append(c.Env, uid)
-		return nil
 	}
-	c.Args = append(c.Args, "--signing="+mountSigning)
-	return mountReadOnly(c, mountSigning, backuppod.SecretVolume(volumeSigning, b.Spec.Signing.SecretName, "private-key"))
+	return backuppod.MountKeys(store, c)
 }
 
 // EraseJob builds the Job that deletes the data of an EtcdBackup. The caller must check that inherited data was adopted.
 func EraseJob(b *v1alpha1.EtcdBackup, in JobInputs) *batchv1.Job {
-	pod := backuppod.NewSpec(b.Spec.Store)
+	pod := backuppod.NewSpec(in.Store)
 	owner := string(b.UID)
 	if ref, ok := InheritedBackup(b); ok {
 		owner = backupformat.OwnerUID(ref.Name)
 	}
 	args := []string{"delete", "--uid=" + owner}
-	pod.Containers = []corev1.Container{newBackupContainer(b, ContainerDelete, in.BackupImage, append(args, backupArgs(b)...)...)}
+	pod.Containers = []corev1.Container{in.newBackupContainer(b, ContainerDelete, in.BackupImage, append(args, in.backupArgs(b)...)...)}
 	return newBackupJob(b, EraseJobName(b.Name), pod, in)
 }
 
@@ -143,11 +140,11 @@ func backupJobDeadline(b *v1alpha1.EtcdBackup) time.Duration {
 
 func newBackupJob(b *v1alpha1.EtcdBackup, name string, pod corev1.PodSpec, in JobInputs) *batchv1.Job {
 	job := newStoreJob(b, v1alpha1.KindEtcdBackup, name, backupLabels(v1alpha1.LabelBackup, b.Name), backupJobDeadline(b), pod)
-	return in.shapeJob(job, b.Spec.Store, b.Spec.Job)
+	return in.shapeJob(job, in.Store, b.Spec.Job)
 }
 
-func newBackupContainer(b *v1alpha1.EtcdBackup, name, image string, args ...string) corev1.Container {
-	return backuppod.NewContainer(b.Spec.Store, b.Spec.Job, name, image, args...)
+func (in JobInputs) newBackupContainer(b *v1alpha1.EtcdBackup, name, image string, args ...string) corev1.Container {
+	return backuppod.NewContainer(in.Store, b.Spec.Job, name, image, args...)
 }
 
 func saveArgs(b *v1alpha1.EtcdBackup, source BackupSource) []string {
@@ -168,14 +165,16 @@ func bytesPerSecond(b *v1alpha1.EtcdBackup) int64 {
 }
 
 // backupArgs returns the flags that locate a backup, and its timeout.
-func backupArgs(b *v1alpha1.EtcdBackup) []string {
-	return append([]string{"--name=" + BackupName(b), "--timeout=" + backupJobDeadline(b).String()}, backuppod.AccessArgs(b.Spec.Store)...)
+func (in JobInputs) backupArgs(b *v1alpha1.EtcdBackup) []string {
+	return append([]string{"--name=" + BackupName(b), "--timeout=" + backupJobDeadline(b).String()}, backuppod.AccessArgs(in.Store)...)
 }
 
-// BackupLocation returns the URL of a backup as shown to users. It prefers the name in the manifest. m may be nil.
-func BackupLocation(b *v1alpha1.EtcdBackup, m *backupformat.Manifest) string {
+// BackupLocation returns the URL of a backup as shown to users. It prefers the recorded store, and the name in the manifest.
+// store and m may be nil.
+func BackupLocation(b *v1alpha1.EtcdBackup, store *v1alpha1.EtcdBackupStore, m *backupformat.Manifest) string {
+	name := BackupName(b)
 	if m != nil && m.Name != "" {
-		return storeURL(b) + m.Name
+		name = m.Name
 	}
-	return storeURL(b) + BackupName(b)
+	return strings.TrimPrefix(cmp.Or(b.Status.StoreURL, storeref.URL(store))+"/"+name, "/")
 }

@@ -9,8 +9,13 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/shape"
 )
+
+// AnnotationDrillBackup on the cluster of a drill names the EtcdBackup that was the newest when the drill began.
+const AnnotationDrillBackup = v1alpha1.GroupName + "/drill-backup"
 
 // DrillScheduleName returns the name of the schedule whose drill created the cluster, or "" for any other cluster. Any
 // user can set the label, so the controller reference must match it.
@@ -36,7 +41,7 @@ func DrillCluster(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, 
 	c := &v1alpha1.EtcdCluster{}
 	c.Namespace, c.Name = s.Namespace, name
 	c.Labels = map[string]string{v1alpha1.LabelDrill: s.Name}
-	c.Annotations = map[string]string{v1alpha1.AnnotationOperator: operator}
+	c.Annotations = map[string]string{v1alpha1.AnnotationOperator: operator, AnnotationDrillBackup: backup}
 	// The drill must not delay the deletion of the schedule.
 	owner := metav1.NewControllerRef(s, v1alpha1.GroupVersion.WithKind(v1alpha1.KindEtcdBackupSchedule))
 	owner.BlockOwnerDeletion = new(false)
@@ -75,8 +80,25 @@ func DrillCluster(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, 
 	if override.StorageClassName != nil {
 		c.Spec.Storage.StorageClassName = new(*override.StorageClassName)
 	}
-	c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{BackupName: backup}}
+	c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: drillRestoreSource(s, source, backup), Copy: true}
 	return c
+}
+
+// drillRestoreSource returns the bootstrap of the source cluster if that continues from the schedule's store, so that the drill
+// rehearses the real recovery. Otherwise it names the EtcdBackup, whose checksum protects it even if it is older than the store's keys.
+func drillRestoreSource(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, backup string) *v1alpha1.RestoreSource {
+	if !ChecksRecovery(s, source) {
+		return &v1alpha1.RestoreSource{BackupName: backup, AllowUnprotected: true}
+	}
+	restore := source.Spec.Bootstrap.Restore.DeepCopy()
+	restore.StoreName, restore.ClusterName = storeref.OfRecovery(source), cmp.Or(restore.ClusterName, source.Name)
+	return restore
+}
+
+// ChecksRecovery reports whether the cluster would select a backup in the schedule's store after a disaster. c may be nil.
+func ChecksRecovery(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) bool {
+	name := storeref.OfRecovery(c)
+	return name != "" && name == storeref.Name(s.Spec.StoreName, c) && !backuppod.SelectForBootstrap(c).IsNamed()
 }
 
 // relaxAntiAffinity turns required anti-affinity terms that match the source cluster's members into preferred terms.

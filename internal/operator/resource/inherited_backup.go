@@ -2,7 +2,6 @@ package resource
 
 import (
 	"path"
-	"strconv"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -53,11 +52,10 @@ func FindJob(b *v1alpha1.EtcdBackup, in JobInputs) *batchv1.Job {
 		ref = backupformat.Reference{Name: BackupName(b)}
 	}
 	args := []string{"find", "--backup=" + ref.String(), "--timeout=" + findInterval.String()}
-	pod := backuppod.NewSpec(b.Spec.Store)
-	pod.Containers = []corev1.Container{newBackupContainer(b, "find", in.BackupImage, append(args, backuppod.AccessArgs(b.Spec.Store)...)...)}
+	pod := backuppod.NewSpec(in.Store)
+	pod.Containers = []corev1.Container{in.newBackupContainer(b, "find", in.BackupImage, append(args, backuppod.AccessArgs(in.Store)...)...)}
 	if find := &pod.Containers[0]; !inherited {
-		find.Args = append(find.Args, "--encrypted="+strconv.FormatBool(b.Spec.Encryption != nil))
-		pod.Volumes = append(pod.Volumes, configureSigning(b, find)...)
+		pod.Volumes = append(pod.Volumes, mountOwnKeys(b, in.Store, find)...)
 	}
 	job := newBackupJob(b, FindJobName(b.Name), pod, in)
 	job.Spec.ActiveDeadlineSeconds, job.Spec.TTLSecondsAfterFinished = new(int64(findInterval.Seconds())), new(int32(findInterval.Seconds()))

@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/shape"
 )
 
-// JobInputs holds the values that a Job gets from the operator and from the cluster.
+// JobInputs holds the values that a Job gets from the operator, the cluster and the store.
 type JobInputs struct {
 	// BackupImage is the image with cmd/backup. MemberImage is the member image for the cluster's etcd version.
 	BackupImage, MemberImage string
@@ -24,6 +24,8 @@ type JobInputs struct {
 	ProxyEnv []corev1.EnvVar
 	// Defaults is the result of JobDefaults.
 	Defaults v1alpha1.PodTemplate
+	// Store is the store that the Job accesses. The Jobs of a restore take theirs from RestoreFrom.
+	Store v1alpha1.EtcdBackupStoreSpec
 }
 
 // JobDefaults returns the pod settings that Jobs inherit from a cluster. If c is nil, it returns those that the newest
@@ -66,9 +68,9 @@ func ProxyEnv(getenv func(string) string) (env []corev1.EnvVar) {
 	return env
 }
 
-// shapeJob applies the settings of the operator, the cluster and the template to a complete Job, and returns the Job.
-func (in JobInputs) shapeJob(job *batchv1.Job, store v1alpha1.BackupStore, template v1alpha1.JobTemplate) *batchv1.Job {
-	settings := shape.ForJob(in.Defaults, template)
+// shapeJob applies the settings of the operator, the cluster, the store and the template to a complete Job, and returns the Job.
+func (in JobInputs) shapeJob(job *batchv1.Job, store v1alpha1.EtcdBackupStoreSpec, template v1alpha1.JobTemplate) *batchv1.Job {
+	settings := backuppod.Settings(in.Defaults, store, template)
 	for _, proxy := range in.ProxyEnv {
 		if !slices.ContainsFunc(settings.Env, func(e corev1.EnvVar) bool { return strings.EqualFold(e.Name, proxy.Name) }) {
 			settings.Env = append(settings.Env, proxy)

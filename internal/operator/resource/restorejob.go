@@ -1,7 +1,6 @@
 package resource
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -24,6 +23,8 @@ const (
 
 	// annotationGeneration is the generation of the EtcdCluster for which the send Job of a bootstrap was created.
 	annotationGeneration = v1alpha1.GroupName + "/cluster-generation"
+	// annotationSecrets is RestoreFrom.SecretsVersion at that time.
+	annotationSecrets = v1alpha1.GroupName + "/secrets-version"
 
 	volumeControl = "control-tls"
 	mountControl  = "/etc/quorate/control"
@@ -63,78 +64,35 @@ func UsesSendJob(c *v1alpha1.EtcdCluster) bool {
 	return inPlace || AwaitsBootstrapBackup(c)
 }
 
-// IsSourceUnauthenticated reports whether any writer of the store could have forged the backup: the source names no
-// EtcdBackup and requires no signature.
-func IsSourceUnauthenticated(s *v1alpha1.RestoreSource) bool {
-	return s != nil && s.Store != nil && s.PublicKey == ""
-}
-
 // RestoreFrom is a resolved RestoreSource. It locates the backup and holds the values that it is verified against.
 type RestoreFrom struct {
-	Store      v1alpha1.BackupStore
-	Encryption *v1alpha1.BackupEncryption
-	Job        v1alpha1.JobTemplate
-	// Name is the path of the backup in the store, as returned by BackupName. If it is empty, the newest backup of
-	// Namespace and Cluster up to the time At is used.
-	Name               string
-	Namespace, Cluster string
-	// Exclude lists the timelines and backups that do not count as the newest.
-	Exclude []string
-	At      string
-	// File is the path of an etcdctl snapshot, relative to the store's URL.
-	File string
-	// SHA256 is the checksum of the database, as recorded by the EtcdBackup or verified by the restore.
-	SHA256 string
+	backuppod.Selection
+	Store v1alpha1.EtcdBackupStoreSpec
+	Job   v1alpha1.JobTemplate
+	// SecretsVersion changes whenever a Secret of the store does.
+	SecretsVersion string
 	// Version and Revision come from the EtcdBackup's status. They are zero without an EtcdBackup.
 	Version  string
 	Revision int64
-	// PublicKey is the PEM key that must verify the backup's signature. If it is empty, no signature is required.
-	PublicKey string
+	// OriginUnchecked is true if any writer of the store could have forged the backup: no EtcdBackup has recorded its
+	// checksum, and no signature is required.
+	OriginUnchecked bool
 }
 
 // RestoreFromBackup resolves a RestoreSource that names the EtcdBackup b.
-func RestoreFromBackup(b *v1alpha1.EtcdBackup, s v1alpha1.RestoreSource) RestoreFrom {
+func RestoreFromBackup(b *v1alpha1.EtcdBackup, store v1alpha1.EtcdBackupStoreSpec, s v1alpha1.RestoreSource) RestoreFrom {
 	return RestoreFrom{
-		Store: b.Spec.Store, Encryption: b.Spec.Encryption, Job: ptr.Deref(s.Job, b.Spec.Job),
-		Name: BackupName(b), SHA256: b.Status.SHA256, Version: b.Status.EtcdVersion, Revision: b.Status.Revision,
+		Selection: backuppod.Selection{Name: BackupName(b), SHA256: b.Status.SHA256, AllowUnprotected: s.AllowUnprotected},
+		Store:     store, Job: ptr.Deref(s.Job, b.Spec.Job), Version: b.Status.EtcdVersion, Revision: b.Status.Revision,
 	}
 }
 
-// RestoreFromStore resolves a RestoreSource that names a store, with defaults from the cluster. s.Store must not be nil.
-func RestoreFromStore(c *v1alpha1.EtcdCluster, s v1alpha1.RestoreSource) RestoreFrom {
+// RestoreFromStore resolves a RestoreSource that names no EtcdBackup, with defaults from the cluster.
+func RestoreFromStore(c *v1alpha1.EtcdCluster, store v1alpha1.EtcdBackupStoreSpec, s v1alpha1.RestoreSource) RestoreFrom {
 	return RestoreFrom{
-		Store: *s.Store, Encryption: s.Encryption, At: s.At, File: s.File, Exclude: s.Exclude, PublicKey: s.PublicKey,
-		Namespace: cmp.Or(s.ClusterNamespace, c.Namespace), Cluster: cmp.Or(s.ClusterName, c.Name),
-		Job: ptr.Deref(s.Job, v1alpha1.JobTemplate{}),
+		Selection: backuppod.Select(c, s), Store: store, Job: ptr.Deref(s.Job, v1alpha1.JobTemplate{}),
+		OriginUnchecked: s.AllowUnprotected || !store.RequiresSignature(),
 	}
-}
-
-// selectorArgs returns the flags that select and authenticate the backup.
-func (f RestoreFrom) selectorArgs() []string {
-	var verifyArgs []string
-	if f.Encryption != nil && f.File == "" {
-		verifyArgs = append(verifyArgs, "--encrypted")
-	}
-	if f.SHA256 != "" {
-		verifyArgs = append(verifyArgs, "--sha256="+f.SHA256)
-	}
-	if f.File != "" {
-		return append([]string{"--key=" + f.File}, verifyArgs...)
-	}
-	if f.PublicKey != "" {
-		verifyArgs = append(verifyArgs, "--signed-by="+f.PublicKey)
-	}
-	if f.Name != "" {
-		return append([]string{"--name=" + f.Name}, verifyArgs...)
-	}
-	args := append([]string{"--namespace=" + f.Namespace, "--cluster=" + f.Cluster}, verifyArgs...)
-	if len(f.Exclude) > 0 {
-		args = append(args, "--exclude="+strings.Join(f.Exclude, ","))
-	}
-	if f.At != "" {
-		args = append(args, "--at="+f.At)
-	}
-	return args
 }
 
 // restoreSelector selects the pods that may send snapshots to members.
@@ -145,10 +103,10 @@ func restoreSelector(cluster string) map[string]string {
 // VerificationJob builds the Job that reads and verifies the backup of an EtcdRestore. It has no TTL, because the
 // operator would recreate an expired Job, and the new Job might select a newer backup.
 func VerificationJob(r *v1alpha1.EtcdRestore, from RestoreFrom, in JobInputs) *batchv1.Job {
-	args := append([]string{"read", "--timeout=" + restoreDeadline.String()}, from.selectorArgs()...)
+	args := append([]string{"read", "--timeout=" + restoreDeadline.String()}, from.Args()...)
 	pod := backuppod.NewSpec(from.Store)
 	read := backuppod.NewContainer(from.Store, from.Job, ContainerRead, in.BackupImage, append(args, backuppod.AccessArgs(from.Store)...)...)
-	pod.Volumes = append(pod.Volumes, backuppod.MountAgeKeys(from.Encryption, &read)...)
+	pod.Volumes = append(pod.Volumes, backuppod.MountKeys(from.Store, &read)...)
 	pod.Containers = []corev1.Container{read}
 	job := newRestoreJob(r, VerificationJobName(r.Name), mergeMaps(ownedLabels(r.Spec.ClusterName), map[string]string{labelComponent: "proof"}), pod)
 	job.Spec.TTLSecondsAfterFinished = nil
@@ -167,14 +125,15 @@ func newRestoreJob(owner Object, name string, labels map[string]string, pod core
 // SendJob builds the Job that sends a snapshot to the members' volumes. volumeIDs holds the volume ID that each agent
 // reports. The Job's client certificate authorizes it only to send snapshots.
 func SendJob(c *v1alpha1.EtcdCluster, owner Object, from RestoreFrom, volumeIDs map[etcd.MemberName]string, in JobInputs) *batchv1.Job {
-	args := append([]string{"send", "--timeout=" + restoreDeadline.String()}, from.selectorArgs()...)
+	args := []string{"send", "--timeout=" + restoreDeadline.String()}
 	_, isBootstrap := owner.(*v1alpha1.EtcdCluster)
-	if isBootstrap && from.Name == "" && from.File == "" {
-		args = append(args, "--new-cluster="+c.Namespace+"/"+c.Name)
+	if isBootstrap && !from.IsNamed() {
+		from.Selection = backuppod.SelectForBootstrap(c)
 		if MayStartEmpty(c) {
 			args = append(args, "--allow-empty")
 		}
 	}
+	args = append(args, from.Args()...)
 	var targets []string
 	for name, volume := range volumeIDs {
 		targets = append(targets, fmt.Sprintf("%s:%d=%s", PodHost(c, etcd.PodName(name)), PortControl, volume))
@@ -185,11 +144,12 @@ func SendJob(c *v1alpha1.EtcdCluster, owner Object, from RestoreFrom, volumeIDs 
 	pod := backuppod.NewSpec(from.Store)
 	send := backuppod.NewContainer(from.Store, from.Job, ContainerSend, in.BackupImage, args...)
 	controlTLS := backuppod.SecretVolume(volumeControl, pki.OperatorTLS.SecretName(c.Name), "restore.crt", "restore.key", "control-ca.crt")
-	pod.Volumes = slices.Concat(pod.Volumes, mountReadOnly(&send, mountControl, controlTLS), backuppod.MountAgeKeys(from.Encryption, &send))
+	pod.Volumes = slices.Concat(pod.Volumes, mountReadOnly(&send, mountControl, controlTLS), backuppod.MountKeys(from.Store, &send))
 	pod.Containers = []corev1.Container{send}
 	job := newRestoreJob(owner, SendJobName(owner), mergeMaps(ownedLabels(c.Name), restoreSelector(c.Name)), pod)
 	if isBootstrap {
 		job.Annotations[annotationGeneration] = strconv.FormatInt(c.Generation, 10)
+		job.Annotations[annotationStoreHash], job.Annotations[annotationSecrets] = hashJSON(from.Store), from.SecretsVersion
 	}
 	return connectToMembers(in.shapeJob(job, from.Store, from.Job), c.Name)
 }
@@ -199,9 +159,13 @@ func MayStartEmpty(c *v1alpha1.EtcdCluster) bool {
 	return c.Spec.Bootstrap != nil && c.Spec.Bootstrap.IfNoBackup == v1alpha1.NoBackupStartEmpty
 }
 
-// IsSendJobOutdated reports whether the spec has changed since the send Job of a bootstrap was created. Any change
-// counts, because the Job's outcome also depends on fields outside spec.bootstrap, such as the size of the volumes.
-func IsSendJobOutdated(c *v1alpha1.EtcdCluster, job *batchv1.Job) bool {
+// IsSendJobOutdated reports whether the spec or the store has changed since the send Job of a bootstrap was created. Any change
+// counts, because the Job's outcome also depends on fields outside spec.bootstrap, such as the size of the volumes. A change of
+// a Secret counts only if the Job has failed. from is nil if the backup cannot be resolved.
+func IsSendJobOutdated(c *v1alpha1.EtcdCluster, from *RestoreFrom, job *batchv1.Job, failed bool) bool {
 	generation, err := strconv.ParseInt(job.Annotations[annotationGeneration], 10, 64)
-	return err == nil && generation < c.Generation
+	if err != nil || generation < c.Generation {
+		return err == nil
+	}
+	return from != nil && (job.Annotations[annotationStoreHash] != hashJSON(from.Store) || failed && job.Annotations[annotationSecrets] != from.SecretsVersion)
 }

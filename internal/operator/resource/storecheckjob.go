@@ -23,22 +23,17 @@ const (
 
 	argExpect = "--expect="
 
-	// AnnotationStoreCheckScope holds the StoreCheckScope for which a Job was created.
+	// AnnotationStoreCheckScope and AnnotationRecoveryScope hold the values of Scope for which a Job was created.
 	AnnotationStoreCheckScope = v1alpha1.GroupName + "/check-scope"
+	AnnotationRecoveryScope   = v1alpha1.GroupName + "/recovery-scope"
 )
 
 // StoreCheckJobName returns the name of the Job that checks a schedule's store. It has at most 58 characters, because
 // a schedule's name has at most 52.
 func StoreCheckJobName(schedule string) string { return schedule + "-check" }
 
-// StoreCheckScope identifies a schedule's store and its cluster's timeline. c may be nil.
-func StoreCheckScope(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) string {
-	var timeline string
-	if c != nil {
-		timeline = c.Status.ClusterID
-	}
-	return hashJSON([]any{s.Spec.Template.Store, timeline})
-}
+// Scope returns a hash of the inputs of a check or a backup, with 32 characters. They must be encodable as JSON.
+func Scope(inputs ...any) string { return hashJSON(inputs) }
 
 // StoreCheckRequest selects the backups that a store check covers.
 type StoreCheckRequest struct {
@@ -46,6 +41,10 @@ type StoreCheckRequest struct {
 	NamePrefix string
 	// ExpectedBackups lists the backups that should be in the store, as named by BackupName.
 	ExpectedBackups []string
+	// Cluster is nil for an external etcd.
+	Cluster *v1alpha1.EtcdCluster
+	// Scope identifies the inputs of the check. If RecoveryScope is not empty, the Job also selects a backup as the bootstrap of Cluster would.
+	Scope, RecoveryScope string
 }
 
 // StoreCheckJob builds the Job that deletes the leftovers of a schedule's failed backups from its store, and reports
@@ -60,11 +59,19 @@ func StoreCheckJob(s *v1alpha1.EtcdBackupSchedule, r StoreCheckRequest, in JobIn
 	if len(r.ExpectedBackups) > 0 {
 		args = append(args, argExpect+strings.Join(r.ExpectedBackups, ","))
 	}
-	args = append(args, backuppod.AccessArgs(t.Store)...)
-	pod := backuppod.NewSpec(t.Store)
-	pod.Containers = []corev1.Container{backuppod.NewContainer(t.Store, t.Job, ContainerStoreCheck, in.BackupImage, args...)}
+	if r.Cluster != nil {
+		args = append(args, timelineArgs(r.Cluster)...)
+	}
+	if r.RecoveryScope != "" {
+		args = append(args, backuppod.SelectForBootstrap(r.Cluster).Args()...)
+	}
+	args = append(args, backuppod.AccessArgs(in.Store)...)
+	pod := backuppod.NewSpec(in.Store)
+	pod.Containers = []corev1.Container{backuppod.NewContainer(in.Store, t.Job, ContainerStoreCheck, in.BackupImage, args...)}
+	pod.Volumes = append(pod.Volumes, backuppod.MountKeys(in.Store, &pod.Containers[0])...)
 	job := newStoreJob(s, v1alpha1.KindEtcdBackupSchedule, StoreCheckJobName(s.Name), backupLabels(v1alpha1.LabelSchedule, s.Name), storeCheckDeadline, pod)
-	return in.shapeJob(job, t.Store, t.Job)
+	job.Annotations[AnnotationStoreCheckScope], job.Annotations[AnnotationRecoveryScope] = r.Scope, r.RecoveryScope
+	return in.shapeJob(job, in.Store, t.Job)
 }
 
 // ParseExpectedBackups returns the names of the EtcdBackups that a store check Job expects, in the order of its
@@ -84,9 +91,4 @@ func ParseExpectedBackups(job *batchv1.Job) []string {
 		}
 	}
 	return nil
-}
-
-// IsSameStore reports whether two stores have the same URL, credentials and region, and therefore hold the same backups.
-func IsSameStore(a, b v1alpha1.BackupStore) bool {
-	return strings.TrimSuffix(a.URL, "/") == strings.TrimSuffix(b.URL, "/") && a.SecretName == b.SecretName && a.Region == b.Region
 }

@@ -48,7 +48,7 @@ func mountReadOnly(c *corev1.Container, path string, volume corev1.Volume) []cor
 }
 
 // StorePVCName returns the name of the PVC of a volume:// store, or "" for any other store.
-func StorePVCName(store v1alpha1.BackupStore) string { return backuppod.PVCName(store) }
+func StorePVCName(store v1alpha1.EtcdBackupStoreSpec) string { return backuppod.PVCName(store) }
 
 // fenceTolerance allows for clock skew between the operator and a node.
 const fenceTolerance = 10 * time.Minute

@@ -62,7 +62,7 @@ func backupKstatusType(d backupplan.Decision, conds []metav1.Condition, now meta
 	case !d.Warn, d.Reason == backupplan.ReasonClusterNotReady, d.Reason == backupplan.ReasonInUse: // The awaited object reports its own problems.
 		return v1alpha1.ConditionReconciling
 	case d.Reason == backupplan.ReasonClusterNotFound, d.Reason == backupplan.ReasonQuorumLost, d.Reason == backupplan.ReasonPodTrouble,
-		d.Reason == backupplan.ReasonFinding:
+		d.Reason == backupplan.ReasonFinding, d.Reason == backupplan.ReasonStoreNotFound:
 		return stalledAfterGracePeriod(conds, v1alpha1.ConditionComplete, now)
 	default:
 		return v1alpha1.ConditionStalled

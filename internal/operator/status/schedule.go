@@ -26,9 +26,10 @@ type ScheduleView struct {
 	Backups  map[string]*v1alpha1.EtcdBackup
 	Operator string
 	Drill    DrillView
-	// StoreCheckScope and StoredLineages are the results of the store check that Performed records.
-	StoreCheckScope string
-	StoredLineages  []v1alpha1.StoredLineage
+	// Checked has the results of the store check that Performed records.
+	Checked v1alpha1.EtcdBackupScheduleStatus
+	// BackupScope identifies the store, its keys and the timeline. It is empty while no backup can start.
+	BackupScope string
 }
 
 // ForSchedule returns the status of an EtcdBackupSchedule. Recorded times are kept after the backups that they refer
@@ -46,9 +47,13 @@ func ForSchedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time
 	if v.Performed.Action == series.Make {
 		out.LastScheduleTime, out.LastBackup = timeOrNil(v.Performed.Slot), v.Performed.Backup
 	}
+	if v.Performed.Action == series.Make || out.LastBackupScope == "" && !v.Observation.ScopeChanged {
+		out.LastBackupScope = v.BackupScope
+	}
 	if v.Performed.Action == series.Record {
 		out.LastStoreCheckTime = timeOrNil(v.Observation.StoreCheck.StartedAt)
-		out.LastStoreCheckScope, out.StoredLineages = v.StoreCheckScope, v.StoredLineages
+		out.LastStoreCheckScope, out.StoredLineages = v.Checked.LastStoreCheckScope, v.Checked.StoredLineages
+		out.Recovery, out.UnreadableBackups = v.Checked.Recovery, v.Checked.UnreadableBackups
 		checked := conditionStatus(v.Performed.ActionReason == series.ReasonStoreChecked)
 		set(metav1.Condition{Type: v1alpha1.ConditionStoreChecked, Status: checked, Reason: string(v.Performed.ActionReason), Message: v.Performed.ActionMessage})
 	}
@@ -101,7 +106,7 @@ func (v ScheduleView) kstatusType(conds []metav1.Condition, now metav1.Time) str
 		return ""
 	case d.Reason == series.ReasonClusterNotReady:
 		return v1alpha1.ConditionReconciling
-	case d.Reason == series.ReasonClusterNotFound:
+	case d.Reason == series.ReasonClusterNotFound, d.Reason == series.ReasonStoreNotFound:
 		return stalledAfterGracePeriod(conds, v1alpha1.ConditionScheduled, now)
 	case v.Health.State == series.HealthOverdue && len(v.Observation.RunningBackups()) > 0: // The schedule catches up, as after a hibernation.
 		return stalledAfterGracePeriod(conds, v1alpha1.ConditionHealthy, now)
@@ -119,7 +124,7 @@ func (v ScheduleView) syncLastBackup(s *v1alpha1.EtcdBackupSchedule, out *v1alph
 	}
 	for _, b := range v.Backups {
 		slot, ok := schedule.SlotOf(s.Name, b.Name)
-		if !ok || b.CreationTimestamp.Before(&s.CreationTimestamp) || v.Observation.IsOutdated(b.Name) {
+		if !ok || b.Status.ScheduleName == "" || b.CreationTimestamp.Before(&s.CreationTimestamp) || v.Observation.IsOutdated(b.Name) {
 			continue
 		}
 		if out.LastScheduleTime == nil || slot.After(out.LastScheduleTime.Time) {
@@ -155,6 +160,12 @@ func backupHealthCondition(conditionType string, h series.Health) metav1.Conditi
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.DrillFailed)
 	case series.HealthFormerBackups:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.FormerBackupsFound)
+	case series.HealthDescendant:
+		c.Status, c.Reason = metav1.ConditionFalse, string(reason.DescendantFound)
+	case series.HealthRecoveryBroken:
+		c.Status, c.Reason = metav1.ConditionFalse, string(reason.RecoveryBroken)
+	case series.HealthCheckingRecovery:
+		c.Status, c.Reason = metav1.ConditionUnknown, string(reason.CheckingRecovery)
 	case series.HealthOverdue:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.BackupOverdue)
 	default:

@@ -11,8 +11,12 @@ type BackupEncryptionApplyConfiguration struct {
 	// Secret in the same namespace with two keys. `recipients` holds age public keys
 	// (age1...), one per line; the private key of any of them can decrypt the backup.
 	// `identities` holds at least one of those private keys (AGE-SECRET-KEY-1...), which
-	// Quorate uses to verify and restore the backup.
+	// Quorate uses to verify and restore the backup. After a rotation, keep the former identities.
 	SecretName *string `json:"secretName,omitempty"`
+	// Whether the private keys are kept outside Kubernetes on purpose. The Secret then needs
+	// `identities` only for a restore, a drill or verification Restore, and Quorate cannot tell
+	// whether your keys fit. Default: false.
+	OfflineIdentities *bool `json:"offlineIdentities,omitempty"`
 }
 
 // BackupEncryptionApplyConfiguration constructs a declarative configuration of the BackupEncryption type for use with
@@ -26,5 +30,13 @@ func BackupEncryption() *BackupEncryptionApplyConfiguration {
 // If called multiple times, the SecretName field is set to the value of the last call.
 func (b *BackupEncryptionApplyConfiguration) WithSecretName(value string) *BackupEncryptionApplyConfiguration {
 	b.SecretName = &value
+	return b
+}
+
+// WithOfflineIdentities sets the OfflineIdentities field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the OfflineIdentities field is set to the value of the last call.
+func (b *BackupEncryptionApplyConfiguration) WithOfflineIdentities(value bool) *BackupEncryptionApplyConfiguration {
+	b.OfflineIdentities = &value
 	return b
 }

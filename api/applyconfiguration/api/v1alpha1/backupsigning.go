@@ -8,8 +8,8 @@ package v1alpha1
 // BackupSigning specifies the key that signs backups.
 type BackupSigningApplyConfiguration struct {
 	// Secret in the same namespace with the key `private-key`: an Ed25519 key in PEM format,
-	// as written by `openssl genpkey -algorithm ed25519`. It is never sent to the store. Keep
-	// the public key for the `publicKey` of a restore.
+	// as written by `openssl genpkey -algorithm ed25519`. It is never sent to the store. The
+	// optional key `public-keys` holds the public halves of former keys, which stay trusted.
 	SecretName *string `json:"secretName,omitempty"`
 }
 

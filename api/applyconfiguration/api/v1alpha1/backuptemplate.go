@@ -13,15 +13,8 @@ import (
 // BackupTemplate holds the settings that an EtcdBackup and a schedule's template have in
 // common, apart from deletionPolicy.
 type BackupTemplateApplyConfiguration struct {
-	// Where the backup is stored. No default.
-	Store *BackupStoreApplyConfiguration `json:"store,omitempty"`
 	// How the backup is compressed: Zstd or None. Default: Zstd.
 	Compression *apiv1alpha1.BackupCompression `json:"compression,omitempty"`
-	// How the backup is encrypted. Default: not encrypted.
-	Encryption *BackupEncryptionApplyConfiguration `json:"encryption,omitempty"`
-	// How the backup is signed. A signature lets a restore reject backups that someone else
-	// added to the store. Default: not signed.
-	Signing *BackupSigningApplyConfiguration `json:"signing,omitempty"`
 	// How the backup is verified. Hash: Quorate reads it back from the store and compares it.
 	// Restore: Quorate restores it from the store, starts etcd on it, and compares the hash of
 	// its keys with the cluster's. Restore needs space on the node for twice the size of the
@@ -44,35 +37,11 @@ func BackupTemplate() *BackupTemplateApplyConfiguration {
 	return &BackupTemplateApplyConfiguration{}
 }
 
-// WithStore sets the Store field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Store field is set to the value of the last call.
-func (b *BackupTemplateApplyConfiguration) WithStore(value *BackupStoreApplyConfiguration) *BackupTemplateApplyConfiguration {
-	b.Store = value
-	return b
-}
-
 // WithCompression sets the Compression field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Compression field is set to the value of the last call.
 func (b *BackupTemplateApplyConfiguration) WithCompression(value apiv1alpha1.BackupCompression) *BackupTemplateApplyConfiguration {
 	b.Compression = &value
-	return b
-}
-
-// WithEncryption sets the Encryption field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Encryption field is set to the value of the last call.
-func (b *BackupTemplateApplyConfiguration) WithEncryption(value *BackupEncryptionApplyConfiguration) *BackupTemplateApplyConfiguration {
-	b.Encryption = value
-	return b
-}
-
-// WithSigning sets the Signing field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Signing field is set to the value of the last call.
-func (b *BackupTemplateApplyConfiguration) WithSigning(value *BackupSigningApplyConfiguration) *BackupTemplateApplyConfiguration {
-	b.Signing = value
 	return b
 }
 

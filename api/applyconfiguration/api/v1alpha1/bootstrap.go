@@ -11,15 +11,20 @@ import (
 //
 // Bootstrap specifies the source of a new cluster's initial data.
 type BootstrapApplyConfiguration struct {
-	// Start the cluster from a backup. A Job delivers the data to the members before any of
+	// Start the cluster from a backup; `{}` is its newest one in `spec.storeName`.
+	// A Job delivers the data to the members before any of
 	// them starts. No member starts if the backup is corrupt, cannot be decrypted, or was
 	// written by a newer etcd. If the PVCs of an earlier cluster with this name still exist, their
 	// data is used and the backup is not restored. Default: start empty.
 	Restore *RestoreSourceApplyConfiguration `json:"restore,omitempty"`
-	// What to do if `restore.store` answers that it has no backup of the cluster. With StartEmpty,
+	// What to do if the store answers that it has no backup of the cluster. With StartEmpty,
 	// the same manifest serves the first day and a disaster. A store that is down, refuses access or
 	// does not exist never counts as empty. Default: Fail.
 	IfNoBackup *apiv1alpha1.NoBackupPolicy `json:"ifNoBackup,omitempty"`
+	// Whether this cluster is a copy, such as staging: whenever it is created again, it starts from
+	// `restore`, and not from its own newest backup. BackupHealthy then does not cover the bootstrap.
+	// A copy never writes to the backups that it starts from. Default: false.
+	Copy *bool `json:"copy,omitempty"`
 }
 
 // BootstrapApplyConfiguration constructs a declarative configuration of the Bootstrap type for use with
@@ -41,5 +46,13 @@ func (b *BootstrapApplyConfiguration) WithRestore(value *RestoreSourceApplyConfi
 // If called multiple times, the IfNoBackup field is set to the value of the last call.
 func (b *BootstrapApplyConfiguration) WithIfNoBackup(value apiv1alpha1.NoBackupPolicy) *BootstrapApplyConfiguration {
 	b.IfNoBackup = &value
+	return b
+}
+
+// WithCopy sets the Copy field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Copy field is set to the value of the last call.
+func (b *BootstrapApplyConfiguration) WithCopy(value bool) *BootstrapApplyConfiguration {
+	b.Copy = &value
 	return b
 }

@@ -17,6 +17,9 @@ type EtcdBackupScheduleSpecApplyConfiguration struct {
 	ClusterName *string `json:"clusterName,omitempty"`
 	// An etcd to back up that Quorate does not run. Set either this or `clusterName`.
 	External *ExternalEtcdApplyConfiguration `json:"external,omitempty"`
+	// Name of the EtcdBackupStore to write to, in the same namespace. After a change of the store,
+	// the schedule makes a backup at once. Default: `spec.storeName` of the EtcdCluster.
+	StoreName *string `json:"storeName,omitempty"`
 	// When backups run, in five-field cron format (minute, hour, day of month, month, day of
 	// week), such as `30 2 * * *`, or one of @hourly, @daily, @weekly, @monthly and @yearly. A
 	// change applies only to future runs. No default.
@@ -39,7 +42,7 @@ type EtcdBackupScheduleSpecApplyConfiguration struct {
 	StartingDeadline *apiv1alpha1.Duration `json:"startingDeadline,omitempty"`
 	// Which backups are kept. Default: all.
 	Retention *BackupRetentionApplyConfiguration `json:"retention,omitempty"`
-	// Settings of each backup. A change applies to new backups. No default.
+	// Settings of each backup. A change applies to new backups. Default: the default of each field.
 	Template *ScheduledBackupTemplateApplyConfiguration `json:"template,omitempty"`
 	// Regular drills: the newest backup is restored into a temporary cluster and
 	// compared. Default: none.
@@ -69,6 +72,14 @@ func (b *EtcdBackupScheduleSpecApplyConfiguration) WithClusterName(value string)
 // If called multiple times, the External field is set to the value of the last call.
 func (b *EtcdBackupScheduleSpecApplyConfiguration) WithExternal(value *ExternalEtcdApplyConfiguration) *EtcdBackupScheduleSpecApplyConfiguration {
 	b.External = value
+	return b
+}
+
+// WithStoreName sets the StoreName field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the StoreName field is set to the value of the last call.
+func (b *EtcdBackupScheduleSpecApplyConfiguration) WithStoreName(value string) *EtcdBackupScheduleSpecApplyConfiguration {
+	b.StoreName = &value
 	return b
 }
 

@@ -27,11 +27,19 @@ type EtcdBackupScheduleStatusApplyConfiguration struct {
 	// When the store was last checked for missing backups, and for data that failed
 	// attempts left behind.
 	LastStoreCheckTime *metav1.Time `json:"lastStoreCheckTime,omitempty"`
-	// Hash of the store and the timeline for which the last check ran. If one of them changes,
+	// Hash of the inputs of the last check, such as the store and the timeline. If one of them changes,
 	// the store is checked again at once.
 	LastStoreCheckScope *string `json:"lastStoreCheckScope,omitempty"`
+	// Hash of the store, its keys and the timeline as of the last backup. If one of them changes,
+	// the schedule makes a backup at once.
+	LastBackupScope *string `json:"lastBackupScope,omitempty"`
+	// What `spec.bootstrap` of the cluster would restore from this store, as of the last check.
+	// Not set if the bootstrap does not continue from this store.
+	Recovery *RecoveryCheckApplyConfiguration `json:"recovery,omitempty"`
+	// Number of the cluster's backups in the store whose private key is not in the store's Secret, as of the last check.
+	UnreadableBackups *int32 `json:"unreadableBackups,omitempty"`
 	// The lineages that have backups under the cluster's name in the store, as of the last
-	// successful check. At most 8, those with the newest backups.
+	// successful check. At most 8: first the timelines with a `relation`, then the newest.
 	StoredLineages []StoredLineageApplyConfiguration `json:"storedLineages,omitempty"`
 	// Names of the backups in progress.
 	Active []string `json:"active,omitempty"`
@@ -115,6 +123,30 @@ func (b *EtcdBackupScheduleStatusApplyConfiguration) WithLastStoreCheckTime(valu
 // If called multiple times, the LastStoreCheckScope field is set to the value of the last call.
 func (b *EtcdBackupScheduleStatusApplyConfiguration) WithLastStoreCheckScope(value string) *EtcdBackupScheduleStatusApplyConfiguration {
 	b.LastStoreCheckScope = &value
+	return b
+}
+
+// WithLastBackupScope sets the LastBackupScope field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LastBackupScope field is set to the value of the last call.
+func (b *EtcdBackupScheduleStatusApplyConfiguration) WithLastBackupScope(value string) *EtcdBackupScheduleStatusApplyConfiguration {
+	b.LastBackupScope = &value
+	return b
+}
+
+// WithRecovery sets the Recovery field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Recovery field is set to the value of the last call.
+func (b *EtcdBackupScheduleStatusApplyConfiguration) WithRecovery(value *RecoveryCheckApplyConfiguration) *EtcdBackupScheduleStatusApplyConfiguration {
+	b.Recovery = value
+	return b
+}
+
+// WithUnreadableBackups sets the UnreadableBackups field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the UnreadableBackups field is set to the value of the last call.
+func (b *EtcdBackupScheduleStatusApplyConfiguration) WithUnreadableBackups(value int32) *EtcdBackupScheduleStatusApplyConfiguration {
+	b.UnreadableBackups = &value
 	return b
 }
 

@@ -17,6 +17,9 @@ type EtcdBackupSpecApplyConfiguration struct {
 	ClusterName *string `json:"clusterName,omitempty"`
 	// An etcd to back up that Quorate does not run. Set either this or `clusterName`.
 	External *ExternalEtcdApplyConfiguration `json:"external,omitempty"`
+	// Name of the EtcdBackupStore to write to, in the same namespace. The backup is encrypted and
+	// signed as that store says. Default: `spec.storeName` of the EtcdCluster.
+	StoreName *string `json:"storeName,omitempty"`
 	// Whether to back up without a quorum, from the member with the most data. The backup then
 	// lacks writes that only other members have. You can set this later, on a backup that is
 	// waiting. Default: false; the backup waits for a quorum.
@@ -50,6 +53,14 @@ func (b *EtcdBackupSpecApplyConfiguration) WithExternal(value *ExternalEtcdApply
 	return b
 }
 
+// WithStoreName sets the StoreName field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the StoreName field is set to the value of the last call.
+func (b *EtcdBackupSpecApplyConfiguration) WithStoreName(value string) *EtcdBackupSpecApplyConfiguration {
+	b.StoreName = &value
+	return b
+}
+
 // WithWithoutQuorum sets the WithoutQuorum field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the WithoutQuorum field is set to the value of the last call.
@@ -58,35 +69,11 @@ func (b *EtcdBackupSpecApplyConfiguration) WithWithoutQuorum(value bool) *EtcdBa
 	return b
 }
 
-// WithStore sets the Store field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Store field is set to the value of the last call.
-func (b *EtcdBackupSpecApplyConfiguration) WithStore(value *BackupStoreApplyConfiguration) *EtcdBackupSpecApplyConfiguration {
-	b.BackupTemplateApplyConfiguration.Store = value
-	return b
-}
-
 // WithCompression sets the Compression field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Compression field is set to the value of the last call.
 func (b *EtcdBackupSpecApplyConfiguration) WithCompression(value apiv1alpha1.BackupCompression) *EtcdBackupSpecApplyConfiguration {
 	b.BackupTemplateApplyConfiguration.Compression = &value
-	return b
-}
-
-// WithEncryption sets the Encryption field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Encryption field is set to the value of the last call.
-func (b *EtcdBackupSpecApplyConfiguration) WithEncryption(value *BackupEncryptionApplyConfiguration) *EtcdBackupSpecApplyConfiguration {
-	b.BackupTemplateApplyConfiguration.Encryption = value
-	return b
-}
-
-// WithSigning sets the Signing field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Signing field is set to the value of the last call.
-func (b *EtcdBackupSpecApplyConfiguration) WithSigning(value *BackupSigningApplyConfiguration) *EtcdBackupSpecApplyConfiguration {
-	b.BackupTemplateApplyConfiguration.Signing = value
 	return b
 }
 

@@ -35,6 +35,13 @@ type EtcdBackupStatusApplyConfiguration struct {
 	// The remaining time goes to hashing the cluster's keys and, with verification Restore, to
 	// the restore.
 	ReadBackIn *string `json:"readBackIn,omitempty"`
+	// Name of the EtcdBackupStore with which the backup started.
+	StoreName *string `json:"storeName,omitempty"`
+	// URL of that store. The data is read and deleted only through a store with this URL.
+	StoreURL *string `json:"storeURL,omitempty"`
+	// Name of the EtcdBackupSchedule that made this backup. Unlike a label, the author of an
+	// EtcdBackup cannot set it.
+	ScheduleName *string `json:"scheduleName,omitempty"`
 	// URL of the data in the store.
 	Location *string `json:"location,omitempty"`
 	// Every write up to this revision is in the backup.
@@ -139,6 +146,30 @@ func (b *EtcdBackupStatusApplyConfiguration) WithSavedIn(value string) *EtcdBack
 // If called multiple times, the ReadBackIn field is set to the value of the last call.
 func (b *EtcdBackupStatusApplyConfiguration) WithReadBackIn(value string) *EtcdBackupStatusApplyConfiguration {
 	b.ReadBackIn = &value
+	return b
+}
+
+// WithStoreName sets the StoreName field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the StoreName field is set to the value of the last call.
+func (b *EtcdBackupStatusApplyConfiguration) WithStoreName(value string) *EtcdBackupStatusApplyConfiguration {
+	b.StoreName = &value
+	return b
+}
+
+// WithStoreURL sets the StoreURL field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the StoreURL field is set to the value of the last call.
+func (b *EtcdBackupStatusApplyConfiguration) WithStoreURL(value string) *EtcdBackupStatusApplyConfiguration {
+	b.StoreURL = &value
+	return b
+}
+
+// WithScheduleName sets the ScheduleName field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ScheduleName field is set to the value of the last call.
+func (b *EtcdBackupStatusApplyConfiguration) WithScheduleName(value string) *EtcdBackupStatusApplyConfiguration {
+	b.ScheduleName = &value
 	return b
 }
 

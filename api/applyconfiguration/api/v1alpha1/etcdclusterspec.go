@@ -67,6 +67,9 @@ type EtcdClusterSpecApplyConfiguration struct {
 	// Identity, environment and metadata of the Jobs that back up and restore this cluster.
 	// Changes apply to new Jobs. Default: none.
 	Jobs *ClusterJobsApplyConfiguration `json:"jobs,omitempty"`
+	// Name of the EtcdBackupStore of this cluster, in the same namespace. Backups, schedules, restores
+	// and `bootstrap` use it unless they name another. Changing it restarts nothing. Default: none.
+	StoreName *string `json:"storeName,omitempty"`
 	// Source of the initial data. You can add, change and remove it at any time. It has no effect
 	// on a cluster that has formed. Default: the cluster starts empty.
 	Bootstrap *BootstrapApplyConfiguration `json:"bootstrap,omitempty"`
@@ -203,6 +206,14 @@ func (b *EtcdClusterSpecApplyConfiguration) WithCommonMetadata(value *MetadataAp
 // If called multiple times, the Jobs field is set to the value of the last call.
 func (b *EtcdClusterSpecApplyConfiguration) WithJobs(value *ClusterJobsApplyConfiguration) *EtcdClusterSpecApplyConfiguration {
 	b.Jobs = value
+	return b
+}
+
+// WithStoreName sets the StoreName field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the StoreName field is set to the value of the last call.
+func (b *EtcdClusterSpecApplyConfiguration) WithStoreName(value string) *EtcdClusterSpecApplyConfiguration {
+	b.StoreName = &value
 	return b
 }
 

@@ -25,7 +25,7 @@ type EtcdRestoreSpecApplyConfiguration struct {
 	// stopped, and the cluster is formed again on new volumes. survivor: the remaining member
 	// with the most complete log; fails permanently if the cluster has a quorum. No default.
 	Source *apiv1alpha1.RestoreFrom `json:"source,omitempty"`
-	// The backup to restore, for source backup. No default.
+	// The backup to restore, for source backup; `{}` is the newest one in the cluster's store. No default.
 	Backup *RestoreSourceApplyConfiguration `json:"backup,omitempty"`
 	// IDs of permanently lost members, as etcd prints them, for source survivor. Only needed
 	// for members that Quorate cannot prove to be lost. They must never run again.

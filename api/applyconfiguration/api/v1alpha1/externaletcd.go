@@ -12,7 +12,8 @@ type ExternalEtcdApplyConfiguration struct {
 	// each member, not a load balancer. Pods must be able to reach them. No default.
 	Endpoints []string `json:"endpoints,omitempty"`
 	// Secret in the same namespace. Its key `endpoints` lists the URLs for which it may be
-	// used, separated by commas or white space. Other keys, as far as etcd needs them: ca.crt,
+	// used, and its key `stores` the EtcdBackupStores that may receive its data, separated by
+	// commas or white space. Other keys, as far as etcd needs them: ca.crt,
 	// tls.crt and tls.key, username and password. In stores and metrics, this etcd has the
 	// name external.SECRETNAME. No default.
 	SecretName *string `json:"secretName,omitempty"`

@@ -23,6 +23,8 @@ type RestoreRecordApplyConfiguration struct {
 	Backup *string `json:"backup,omitempty"`
 	// SHA-256 of the backup's database, in hexadecimal digits.
 	SHA256 *string `json:"sha256,omitempty"`
+	// Whether anyone who can write to the store could have made the backup.
+	OriginUnchecked *bool `json:"originUnchecked,omitempty"`
 	// ID of the member that the cluster is recovered from, for source survivor. Once it is
 	// set, the restore cannot be rolled back.
 	Survivor *string `json:"survivor,omitempty"`
@@ -84,6 +86,14 @@ func (b *RestoreRecordApplyConfiguration) WithBackup(value string) *RestoreRecor
 // If called multiple times, the SHA256 field is set to the value of the last call.
 func (b *RestoreRecordApplyConfiguration) WithSHA256(value string) *RestoreRecordApplyConfiguration {
 	b.SHA256 = &value
+	return b
+}
+
+// WithOriginUnchecked sets the OriginUnchecked field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the OriginUnchecked field is set to the value of the last call.
+func (b *RestoreRecordApplyConfiguration) WithOriginUnchecked(value bool) *RestoreRecordApplyConfiguration {
+	b.OriginUnchecked = &value
 	return b
 }
 

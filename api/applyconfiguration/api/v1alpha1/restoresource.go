@@ -5,39 +5,41 @@ package v1alpha1
 // RestoreSourceApplyConfiguration represents a declarative configuration of the RestoreSource type for use
 // with apply.
 //
-// RestoreSource specifies the backup to restore: an EtcdBackup by name, or a backup in a
-// store.
+// RestoreSource specifies the backup to restore. Without any field, that is the newest backup
+// of this cluster in its store.
 type RestoreSourceApplyConfiguration struct {
 	// Name of an EtcdBackup in the same namespace. No default.
 	BackupName *string `json:"backupName,omitempty"`
-	// The store that contains the backups, as specified in their `spec.store`. No default.
-	Store *BackupStoreApplyConfiguration `json:"store,omitempty"`
-	// Name of the cluster whose backups in `store` are used, or external.SECRETNAME for an etcd
+	// Name of the EtcdBackupStore to read, in the same namespace. Default: `spec.storeName` of
+	// the EtcdCluster.
+	StoreName *string `json:"storeName,omitempty"`
+	// Name of a backup in the store, as NAME.UID. It needs no EtcdBackup. `kubectl quorate
+	// backups -o wide` lists these names. Default: the newest backup.
+	StoredName *string `json:"storedName,omitempty"`
+	// Name of the cluster whose backups in the store are used, or external.SECRETNAME for an etcd
 	// that Quorate does not run. Default: the name of this cluster.
 	ClusterName *string `json:"clusterName,omitempty"`
 	// Namespace of the cluster that was backed up. Default: this namespace.
 	ClusterNamespace *string `json:"clusterNamespace,omitempty"`
-	// Backups in `store` that are never selected. Each entry is the ID of a timeline, or the name of a backup as NAME.UID.
+	// Backups in the store that are never selected. Each entry is the ID of a timeline, or the name of a backup as NAME.UID.
 	// If timelines compete or the newest backup is unusable, nothing is restored, and a message shows what to list here.
 	// The list can stay: a restored cluster has a new timeline, so its backups are not affected. Default: none.
 	Exclude []string `json:"exclude,omitempty"`
-	// How to decrypt the backup in `store`: a Secret with the key `identities`. Default: the
-	// backup is not encrypted.
-	Encryption *BackupEncryptionApplyConfiguration `json:"encryption,omitempty"`
-	// Ed25519 public key in PEM format, as written by `openssl pkey -pubout`. Only backups in
-	// `store` that are signed with the matching private key are restored. Default: none;
-	// anyone who can write to the store can add a backup, and a condition reports that its
-	// origin was not checked.
-	PublicKey *string `json:"publicKey,omitempty"`
-	// Name of a file in `store`: a snapshot from `etcdctl snapshot save` (plain, gzip, zstd or a zip of one file), or
+	// Whether to restore the named backup even if it lacks the encryption or the signature that
+	// its store requires, as one from before they were turned on does. Default: false.
+	AllowUnprotected *bool `json:"allowUnprotected,omitempty"`
+	// Name of a PersistentVolumeClaim that contains `file`, such as the volume of a member.
+	// Default: the file is in the store.
+	ClaimName *string `json:"claimName,omitempty"`
+	// Name of a file in the store or on `claimName`: a snapshot from `etcdctl snapshot save` (plain, gzip, zstd or a zip of one file), or
 	// data/member/snap/db on a copy of a member's volume. Default: none; the newest backup is
 	// used, or the one that `at` selects.
 	File *string `json:"file,omitempty"`
-	// A time in UTC, such as 2026-01-31T12:00:00Z. Selects the newest backup in `store` that
+	// A time in UTC, such as 2026-01-31T12:00:00Z. Selects the newest backup in the store that
 	// started at or before this time. Default: the newest backup.
 	At *string `json:"at,omitempty"`
-	// Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup; with
-	// `store`, the settings inherited from the cluster. In an EtcdRestore, this is the only field
+	// Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup, then
+	// that of the store, then the cluster's settings. In an EtcdRestore, this is the only field
 	// here that you can change; then delete the existing Job, and Quorate recreates it.
 	Job *JobTemplateApplyConfiguration `json:"job,omitempty"`
 }
@@ -56,11 +58,19 @@ func (b *RestoreSourceApplyConfiguration) WithBackupName(value string) *RestoreS
 	return b
 }
 
-// WithStore sets the Store field in the declarative configuration to the given value
+// WithStoreName sets the StoreName field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Store field is set to the value of the last call.
-func (b *RestoreSourceApplyConfiguration) WithStore(value *BackupStoreApplyConfiguration) *RestoreSourceApplyConfiguration {
-	b.Store = value
+// If called multiple times, the StoreName field is set to the value of the last call.
+func (b *RestoreSourceApplyConfiguration) WithStoreName(value string) *RestoreSourceApplyConfiguration {
+	b.StoreName = &value
+	return b
+}
+
+// WithStoredName sets the StoredName field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the StoredName field is set to the value of the last call.
+func (b *RestoreSourceApplyConfiguration) WithStoredName(value string) *RestoreSourceApplyConfiguration {
+	b.StoredName = &value
 	return b
 }
 
@@ -90,19 +100,19 @@ func (b *RestoreSourceApplyConfiguration) WithExclude(values ...string) *Restore
 	return b
 }
 
-// WithEncryption sets the Encryption field in the declarative configuration to the given value
+// WithAllowUnprotected sets the AllowUnprotected field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Encryption field is set to the value of the last call.
-func (b *RestoreSourceApplyConfiguration) WithEncryption(value *BackupEncryptionApplyConfiguration) *RestoreSourceApplyConfiguration {
-	b.Encryption = value
+// If called multiple times, the AllowUnprotected field is set to the value of the last call.
+func (b *RestoreSourceApplyConfiguration) WithAllowUnprotected(value bool) *RestoreSourceApplyConfiguration {
+	b.AllowUnprotected = &value
 	return b
 }
 
-// WithPublicKey sets the PublicKey field in the declarative configuration to the given value
+// WithClaimName sets the ClaimName field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the PublicKey field is set to the value of the last call.
-func (b *RestoreSourceApplyConfiguration) WithPublicKey(value string) *RestoreSourceApplyConfiguration {
-	b.PublicKey = &value
+// If called multiple times, the ClaimName field is set to the value of the last call.
+func (b *RestoreSourceApplyConfiguration) WithClaimName(value string) *RestoreSourceApplyConfiguration {
+	b.ClaimName = &value
 	return b
 }
 

@@ -26,35 +26,11 @@ func ScheduledBackupTemplate() *ScheduledBackupTemplateApplyConfiguration {
 	return &ScheduledBackupTemplateApplyConfiguration{}
 }
 
-// WithStore sets the Store field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Store field is set to the value of the last call.
-func (b *ScheduledBackupTemplateApplyConfiguration) WithStore(value *BackupStoreApplyConfiguration) *ScheduledBackupTemplateApplyConfiguration {
-	b.BackupTemplateApplyConfiguration.Store = value
-	return b
-}
-
 // WithCompression sets the Compression field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Compression field is set to the value of the last call.
 func (b *ScheduledBackupTemplateApplyConfiguration) WithCompression(value apiv1alpha1.BackupCompression) *ScheduledBackupTemplateApplyConfiguration {
 	b.BackupTemplateApplyConfiguration.Compression = &value
-	return b
-}
-
-// WithEncryption sets the Encryption field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Encryption field is set to the value of the last call.
-func (b *ScheduledBackupTemplateApplyConfiguration) WithEncryption(value *BackupEncryptionApplyConfiguration) *ScheduledBackupTemplateApplyConfiguration {
-	b.BackupTemplateApplyConfiguration.Encryption = value
-	return b
-}
-
-// WithSigning sets the Signing field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Signing field is set to the value of the last call.
-func (b *ScheduledBackupTemplateApplyConfiguration) WithSigning(value *BackupSigningApplyConfiguration) *ScheduledBackupTemplateApplyConfiguration {
-	b.BackupTemplateApplyConfiguration.Signing = value
 	return b
 }
 

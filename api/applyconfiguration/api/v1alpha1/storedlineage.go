@@ -15,6 +15,10 @@ type StoredLineageApplyConfiguration struct {
 	ID *string `json:"id,omitempty"`
 	// ID of the timeline of the newest backup.
 	Timeline *string `json:"timeline,omitempty"`
+	// Set for a timeline of the cluster's own lineage, whose ID is then in `id` too. Descendant: another
+	// cluster was restored from this one, and writes under its name. Skipped: this cluster
+	// began with older data of that timeline than this store has.
+	Relation *string `json:"relation,omitempty"`
 	// When the newest backup started.
 	LastBackupTime *v1.Time `json:"lastBackupTime,omitempty"`
 }
@@ -38,6 +42,14 @@ func (b *StoredLineageApplyConfiguration) WithID(value string) *StoredLineageApp
 // If called multiple times, the Timeline field is set to the value of the last call.
 func (b *StoredLineageApplyConfiguration) WithTimeline(value string) *StoredLineageApplyConfiguration {
 	b.Timeline = &value
+	return b
+}
+
+// WithRelation sets the Relation field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Relation field is set to the value of the last call.
+func (b *StoredLineageApplyConfiguration) WithRelation(value string) *StoredLineageApplyConfiguration {
+	b.Relation = &value
 	return b
 }
 

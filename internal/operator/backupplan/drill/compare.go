@@ -22,6 +22,8 @@ type Comparison struct {
 	// BackupSHA256 is the checksum of the snapshot that was backed up, and RestoredSHA256 that of the snapshot from
 	// which the members started. Each is empty if unknown.
 	BackupSHA256, RestoredSHA256 string
+	// Selected is true if the drill selected its backup in the store, as the source cluster's spec.bootstrap would.
+	Selected bool
 	// MemberHashes has the hash of each member at the expected revision, by name. It is empty if ExpectedHash is nil.
 	MemberHashes map[string]Hash
 	// Behind is true if a member's last revision is below the expected revision, so that data is missing.
@@ -36,6 +38,9 @@ func (c Comparison) evaluate(backup string, duration time.Duration) (Result, str
 	summary := fmt.Sprintf("EtcdBackup %q was restored into a cluster that served after %s", backup, duration)
 	advice := fmt.Sprintf("Do not rely on EtcdBackup %q: make another, and find out who wrote into the store.", backup)
 	switch {
+	case c.Selected && c.BackupSHA256 != "" && c.BackupSHA256 != c.RestoredSHA256:
+		return Different, fmt.Sprintf("spec.bootstrap of the cluster restored another backup than EtcdBackup %q, the newest. "+
+			"`kubectl quorate backups` marks the one that it takes. Correct spec.bootstrap.restore.", backup)
 	case c.BackupSHA256 != "" && c.RestoredSHA256 != "" && c.BackupSHA256 != c.RestoredSHA256:
 		return Different, fmt.Sprintf("%s, but from another snapshot: its SHA-256 is %s, and %s was backed up. %s", summary, c.RestoredSHA256, c.BackupSHA256, advice)
 	case c.ExpectedHash == nil:

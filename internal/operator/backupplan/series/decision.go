@@ -42,26 +42,35 @@ const (
 	// ReasonBackupRefused: Kubernetes rejects the EtcdBackup that is due, for example because of a ResourceQuota.
 	// Next: Fix the cause that the message names. For a quota: raise it, or let spec.retention keep fewer backups.
 	ReasonBackupRefused Reason = "BackupRefused"
-	// ReasonSecretInvalid: a Secret or ServiceAccount that spec.template needs is missing or invalid.
-	// Next: Correct the object that the message names, or spec.template.
+	// ReasonSecretInvalid: a Secret or ServiceAccount that the store needs is missing or invalid.
+	// Next: Correct the object that the message names.
 	ReasonSecretInvalid Reason = "SecretInvalid"
-	// ReasonStoreVolumeMissing: the PVC in spec.template.store.url does not exist, or is being deleted.
+	// ReasonStoreVolumeMissing: the PVC of the store does not exist, or is being deleted.
 	// Next: Create the PVC, or name another one.
 	ReasonStoreVolumeMissing Reason = "StoreVolumeMissing"
-	// ReasonMembersVolume: the PVC in spec.template.store.url is the volume of a member.
+	// ReasonMembersVolume: the PVC of the store is the volume of a member.
 	// Next: Name another PVC.
 	ReasonMembersVolume Reason = "MembersVolume"
+	// ReasonStoreNotFound: no EtcdBackupStore is named, or it does not exist. No backup is created or deleted.
+	// Next: Create the EtcdBackupStore, or correct storeName.
+	ReasonStoreNotFound Reason = "StoreNotFound"
+	// ReasonStoreReadOnly: the EtcdBackupStore does not allow this cluster to write. No backup is created or deleted.
+	// Next: Name another EtcdBackupStore.
+	ReasonStoreReadOnly Reason = "StoreReadOnly"
 )
 
 // BlocksBackups reports whether a schedule with this reason makes no backup until the user fixes the cause.
 func (r Reason) BlocksBackups() bool {
-	return r == ReasonBadSchedule || r == ReasonBackupRefused || r == ReasonSecretInvalid || r == ReasonStoreVolumeMissing || r == ReasonMembersVolume
+	return r == ReasonBadSchedule || r == ReasonBackupRefused || r == ReasonSecretInvalid || r == ReasonStoreVolumeMissing || r == ReasonMembersVolume ||
+		r == ReasonStoreNotFound || r == ReasonStoreReadOnly
 }
 
 const (
+	// ReasonScopeChanged: (Event only) A backup starts at once, because the cluster has a new timeline or its store has changed.
+	ReasonScopeChanged Reason = "StoreOrTimelineChanged"
 	// ReasonRetention: (Event only) A backup is deleted because spec.retention does not keep it.
 	ReasonRetention Reason = "Retention"
-	// ReasonTemplateChanged: (Event only) A backup that could not start is deleted, because spec.template has changed.
+	// ReasonTemplateChanged: (Event only) A backup that could not start is deleted, because spec.template or the store has changed.
 	ReasonTemplateChanged Reason = "TemplateChanged"
 )
 
@@ -71,7 +80,7 @@ const (
 	ReasonCheckingStore Reason = "CheckingStore"
 	// ReasonStoreChecked: the store was checked, and all backups are present. Data of failed attempts was removed.
 	ReasonStoreChecked Reason = "StoreChecked"
-	// ReasonStoreCheckFailed: the store could not be checked. It is checked again within an hour.
+	// ReasonStoreCheckFailed: the store could not be checked. It is checked again within ten minutes.
 	// Next: Fix the cause that the message names: docs/backup.md#when-it-does-not-work.
 	ReasonStoreCheckFailed Reason = "StoreCheckFailed"
 	// ReasonMissingInStore: the data of a backup is missing in the store. It no longer counts as a backup.

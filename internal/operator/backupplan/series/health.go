@@ -39,6 +39,12 @@ const (
 	HealthOverdue HealthState = "Overdue"
 	// HealthFormerBackups means that the store has backups of another cluster with this name, and nothing else is wrong.
 	HealthFormerBackups HealthState = "FormerBackups"
+	// HealthDescendant means that a cluster that was restored from this one writes backups under the same name.
+	HealthDescendant HealthState = "Descendant"
+	// HealthRecoveryBroken means that a disaster recovery would not restore the newest backup.
+	HealthRecoveryBroken HealthState = "RecoveryBroken"
+	// HealthCheckingRecovery means that the last backup is verified and recent, and that its recovery is not checked yet.
+	HealthCheckingRecovery HealthState = "CheckingRecovery"
 	// HealthDrillFailed means that a verified backup exists, but the last drill failed.
 	HealthDrillFailed HealthState = "DrillFailed"
 )
@@ -75,6 +81,20 @@ type Source struct {
 	DrillFailure string
 	// FormerLineages are the unacknowledged lineages in the store that the cluster does not continue, newest first.
 	FormerLineages []Lineage
+	// Store is the URL of the schedule's store, or empty if there is none.
+	Store string
+	// ChecksRecovery is true if the cluster would select a backup in that store after a disaster.
+	ChecksRecovery bool
+	// CheckFailure explains in full sentences why the store check that started at CheckedAt failed. It is empty if it did not fail.
+	CheckFailure string
+	CheckedAt    time.Time
+	// UnreadableCount is the number of backups for which that check found no identity.
+	UnreadableCount int
+}
+
+// isProvenBy reports whether b shows that the schedule works: it is verified, and is its own or a manual one in its store.
+func (s Source) isProvenBy(b Backup, scheduleOf map[string]string) bool {
+	return b.IsVerified() && (scheduleOf[b.Name] == s.Name || scheduleOf[b.Name] == "" && b.Store == s.Store)
 }
 
 // overdueAt returns the deadline for the schedule's next verified backup, and the message to report after it. Changing
@@ -149,6 +169,9 @@ func HealthOf(backups []Backup, sources []Source, cluster Cluster, now time.Time
 			h.Message = fmt.Sprintf("The last drill of EtcdBackupSchedule %q failed. %s %s", sources[i].Name, sources[i].DrillFailure, h.Message)
 		}
 	}
+	if i := slices.IndexFunc(sources, func(s Source) bool { return s.UnreadableCount > 0 }); i >= 0 {
+		h.Message += " " + describeUnreadable(sources[i].UnreadableCount)
+	}
 	return h.withFormerLineages(sources, cluster)
 }
 
@@ -158,6 +181,10 @@ func describeBlocker(backups []Backup, sources []Source, scheduleOf map[string]s
 	for _, s := range sources {
 		if s.Blocker != "" {
 			return fmt.Sprintf("EtcdBackupSchedule %q cannot make backups: %s", s.Name, s.Blocker)
+		}
+		hasWorkedSince := func(b Backup) bool { return s.isProvenBy(b, scheduleOf) && b.Created.After(s.CheckedAt) }
+		if s.CheckFailure != "" && s.IdleCause == "" && !slices.ContainsFunc(backups, hasWorkedSince) {
+			return fmt.Sprintf("EtcdBackupSchedule %q cannot use its store. %s", s.Name, s.CheckFailure)
 		}
 	}
 	b, ok := findNewest(backups, func(b Backup) bool {
@@ -179,7 +206,7 @@ func findLastFinished(backups []Backup, sources []Source, scheduleOf map[string]
 	last, _ := findNewest(backups, isFinished)
 	for _, s := range sources {
 		lastOfSchedule, ok := findNewest(backups, func(b Backup) bool {
-			return isFinished(b) && scheduleOf[b.Name] == s.Name || b.IsVerified() && scheduleOf[b.Name] == ""
+			return isFinished(b) && scheduleOf[b.Name] == s.Name || s.isProvenBy(b, scheduleOf)
 		})
 		if ok && s.IdleCause == "" && !lastOfSchedule.IsVerified() && last.IsVerified() {
 			return lastOfSchedule
@@ -198,7 +225,7 @@ func earliestDeadline(sources []Source, backups []Backup, scheduleOf map[string]
 			continue
 		}
 		anyActive = true
-		lastOfSchedule, _ := findNewest(backups, func(b Backup) bool { return b.IsVerified() && cmp.Or(scheduleOf[b.Name], s.Name) == s.Name })
+		lastOfSchedule, _ := findNewest(backups, func(b Backup) bool { return s.isProvenBy(b, scheduleOf) })
 		if deadline, message := s.overdueAt(lastOfSchedule.Created); earliest.IsZero() || deadline.Before(earliest) {
 			earliest, overdueMessage = deadline, message
 		}
@@ -219,7 +246,7 @@ func mapBackupsToSchedules(backups []Backup, sources []Source) map[string]string
 	for _, s := range sources {
 		prefix := schedule.NamePrefix(s.Name)
 		for _, b := range backups {
-			if !strings.HasPrefix(b.Name, prefix) {
+			if b.Manual || !strings.HasPrefix(b.Name, prefix) {
 				continue
 			}
 			if _, ok := schedule.SlotOf(s.Name, b.Name); ok {

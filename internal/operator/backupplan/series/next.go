@@ -17,6 +17,9 @@ const deletionGracePeriod = 10 * time.Minute
 // MaxStartDelay is how long after the time in its name, apart from jitter, a scheduled backup may start.
 const MaxStartDelay = time.Hour
 
+// MaxNameLead is how far in the future the time in the name of a scheduled backup may be, if earlier names are taken.
+const MaxNameLead = 5 * time.Minute
+
 // Next returns the next action and the status of an EtcdBackupSchedule. It is a pure function. A due backup is created
 // before expired ones are deleted. Without a running cluster, nothing is created or deleted, because the backups may
 // be the only copy of its data.
@@ -38,6 +41,8 @@ func Next(o Observation, now time.Time) Decision {
 		return reportNotScheduled(ReasonClusterNotReady, "EtcdCluster %q is not formed yet. Backups are made once it is.", c.Name)
 	case c.Hibernated:
 		return reportNotScheduled(ReasonClusterNotReady, "EtcdCluster %q is hibernated. Backups are made once its spec.hibernated is false.", c.Name)
+	case o.StoreProblem != nil:
+		return reportNotScheduled(o.StoreProblem.Reason, "%s. Backups are made once that is fixed.", o.StoreProblem.Message)
 	}
 	d := o.createIfDue(now)
 	if d.Action == Make && o.CreateError != "" { // Retention continues, because it may free the exhausted quota.
@@ -46,7 +51,7 @@ func Next(o Observation, now time.Time) Decision {
 		d.RequeueAfter = time.Minute
 	}
 	if p := o.TemplateProblem; p != nil { // A due backup is still created. It starts as soon as the problem is fixed.
-		d.Scheduled, d.Warn, d.Reason, d.Message = false, true, p.Reason, p.Message+". Backups are made once that is fixed, or spec.template is corrected."
+		d.Scheduled, d.Warn, d.Reason, d.Message = false, true, p.Reason, p.Message+". Backups are made once that is fixed."
 	}
 	if d.Action == None {
 		o.dropOutdated(&d)
@@ -60,7 +65,7 @@ func Next(o Observation, now time.Time) Decision {
 	return d
 }
 
-// createIfDue decides to create a backup if a slot is due.
+// createIfDue decides to create a backup if a slot is due, or if earlier backups no longer cover the cluster.
 func (o Observation) createIfDue(now time.Time) Decision {
 	state := schedule.State{Created: o.Created, EffectiveSince: o.EffectiveSince, StartedSlots: o.StartedSlots, Running: o.RunningBackups()}
 	s := schedule.Next(o.Schedule, state, now)
@@ -68,13 +73,31 @@ func (o Observation) createIfDue(now time.Time) Decision {
 		Scheduled: true, Reason: Reason(s.Reason), Message: s.Message, NextRun: s.NextRun, RequeueAfter: s.RequeueAfter,
 		Warn: s.Reason == schedule.ReasonMissed,
 	}
-	if s.Outcome == schedule.Run {
-		d.Action, d.Backup, d.Slot, d.ActionMessage, d.ActionReason = Make, s.Name, s.Slot, s.Message, d.Reason
-		// The name of a late run states the current time. The jitter is subtracted so that no slot counts as started before it is due.
-		if current := now.Add(-schedule.Offset(o.Schedule.UID, o.Schedule.Jitter)).Truncate(time.Minute); current.Sub(s.Slot) > MaxStartDelay/2 {
-			d.Backup, d.Slot = schedule.Name(o.Schedule.Schedule, current), current
+	// The jitter is subtracted so that no slot counts as started before it is due.
+	current := now.Add(-schedule.Offset(o.Schedule.UID, o.Schedule.Jitter)).Truncate(time.Minute)
+	var slots []time.Time
+	switch {
+	case s.Outcome == schedule.Run:
+		d.ActionReason, d.ActionMessage = d.Reason, s.Message
+		if current.Sub(s.Slot) <= MaxStartDelay/2 { // The name of a late run states the current time.
+			slots = append(slots, s.Slot)
+		}
+	case o.ScopeChanged && len(state.Running) == 0:
+		d.ActionReason, d.ActionMessage = ReasonScopeChanged, "A backup is made at once, because the cluster has a new timeline or its store has changed."
+	default:
+		return d
+	}
+	for lead := time.Duration(0); lead <= MaxNameLead; lead += time.Minute {
+		slots = append(slots, current.Add(lead))
+	}
+	for _, slot := range slots {
+		if !slices.ContainsFunc(o.StartedSlots, slot.Equal) && !slices.ContainsFunc(o.TakenSlots, slot.Equal) {
+			d.Action, d.Backup, d.Slot = Make, schedule.Name(o.Schedule.Schedule, slot), slot
+			return d
 		}
 	}
+	d.Warn, d.RequeueAfter, d.ActionReason, d.ActionMessage = true, time.Minute, "", ""
+	d.Message = "A backup is due, but other EtcdBackups have its name and those of the next minutes. It is made once a name is free."
 	return d
 }
 
@@ -91,7 +114,7 @@ func (o Observation) dropOutdated(d *Decision) {
 			d.ActionMessage = fmt.Sprintf("EtcdBackup %q is deleted: it could not begin near the time in its name. It has no data.", b.Name)
 		default:
 			d.Action, d.Backup, d.ActionReason = Delete, b.Name, ReasonTemplateChanged
-			d.ActionMessage = fmt.Sprintf("EtcdBackup %q is deleted: it could not begin, and spec.template has changed since. It has no data.", b.Name)
+			d.ActionMessage = fmt.Sprintf("EtcdBackup %q is deleted: it could not begin, and spec.template or the store has changed since. It has no data.", b.Name)
 		}
 	}
 }

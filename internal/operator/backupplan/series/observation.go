@@ -22,6 +22,10 @@ type Observation struct {
 	Created, EffectiveSince time.Time
 	// StartedSlots lists the slots for which a backup was started.
 	StartedSlots []time.Time
+	// TakenSlots lists the slots whose names belong to EtcdBackups that the schedule has not made.
+	TakenSlots []time.Time
+	// ScopeChanged is true if the last backup was made for another timeline, another store or other keys.
+	ScopeChanged bool
 	// LastBackup is the backup that the status names as the newest.
 	LastBackup string
 	// Backups lists the backups that belong to the schedule.
@@ -33,6 +37,8 @@ type Observation struct {
 	CreateError string
 	// TemplateProblem is why no backup from spec.template could start now, or nil.
 	TemplateProblem *Problem
+	// StoreProblem is why there is no EtcdBackupStore to write to, or nil.
+	StoreProblem *Problem
 }
 
 // Problem is a reason with a message that has no final period.
@@ -75,6 +81,10 @@ type Backup struct {
 	Inherited, Adopted bool
 	// OtherLineage is true if the data may be that of another cluster with the same name.
 	OtherLineage bool
+	// Manual is true if no schedule has made the backup, whatever its name says.
+	Manual bool
+	// Store is the URL of the backup's store, or empty until it has started.
+	Store string
 }
 
 // IsSaving reports whether the backup is writing to the store, or will.
@@ -107,7 +117,7 @@ func (o Observation) AfterAction(d Decision, now time.Time) Observation {
 	if d.Action != Make {
 		return o
 	}
-	o.StartedSlots = append(slices.Clone(o.StartedSlots), d.Slot)
+	o.StartedSlots, o.ScopeChanged = append(slices.Clone(o.StartedSlots), d.Slot), false
 	o.Backups = append(slices.Clone(o.Backups), Backup{Backup: retention.Backup{Name: d.Backup, Created: now, State: retention.Running}})
 	return o
 }

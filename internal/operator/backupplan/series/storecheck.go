@@ -12,17 +12,26 @@ import (
 const storeCheckInterval = 7 * 24 * time.Hour
 
 // storeCheckRetryInterval is the time after which a failed store check is repeated.
-const storeCheckRetryInterval = time.Hour
+const storeCheckRetryInterval = 10 * time.Minute
+
+// maxRecoveryCheckDelay is shorter than the shortest period of a schedule, so that consecutive backups cannot prevent a check.
+const maxRecoveryCheckDelay = 30 * time.Second
 
 // StoreCheck is the observed state of the Job that checks the store for missing backups and leftover data.
 type StoreCheck struct {
 	// LastRecordedStart is the start time of the check whose result the status has, or zero if there was none.
 	LastRecordedStart time.Time
-	// LastFailed is true if that check failed. ScopeChanged is true if it was not for the current store and timeline.
+	// LastFailed is true if that check failed. ScopeChanged is true if its inputs have changed, such as the store or the timeline.
 	LastFailed, ScopeChanged bool
+	// ChecksRecovery is true if the check also finds out what a disaster recovery would restore.
+	ChecksRecovery bool
+	// UnreadableCount is the number of the cluster's backups for which the store has no identity.
+	UnreadableCount int
 	// StartedAt is the start time of the existing Job, or zero if there is no Job.
 	StartedAt time.Time
 	Finished  bool
+	// Outdated is true if the pod of the Job does not run, and the inputs have changed since.
+	Outdated bool
 	// Failure explains in full sentences why the check has no result.
 	Failure string
 	// RemovedCount is the number of leftover objects and uploads that the Job removed.
@@ -39,11 +48,10 @@ type StoreCheck struct {
 
 // hasUnrecordedJob reports whether a Job exists whose result is not in the status yet.
 func (c StoreCheck) hasUnrecordedJob() bool {
-	return !c.StartedAt.IsZero() && c.StartedAt.After(c.LastRecordedStart)
+	return !c.StartedAt.IsZero() && !c.Outdated && c.StartedAt.After(c.LastRecordedStart)
 }
 
-// checkStore decides the next step of the store check. A check never starts during a backup, whose data has no
-// manifest yet and would be mistaken for leftover data.
+// checkStore decides the next step of the store check.
 func (o Observation) checkStore(d *Decision, now time.Time) {
 	check := o.StoreCheck
 	switch {
@@ -55,9 +63,10 @@ func (o Observation) checkStore(d *Decision, now time.Time) {
 		d.Action = Record
 		d.ActionReason, d.ActionMessage = check.Summary()
 	case o.TemplateProblem != nil: // Without credentials, the Job would use the cloud identity of an unchecked ServiceAccount.
-	case len(check.OtherActiveBackups) > 0 || len(o.RunningBackups()) > 0:
-	case slices.ContainsFunc(o.Backups, func(b Backup) bool { return b.IsDeletionActive(now) }):
+	case o.isStoreBusy(now):
 	case !o.isStoreCheckDue(now):
+	case now.Sub(check.LastRecordedStart).Abs() < 2*time.Second: // Jobs are told apart by their creation time, in whole seconds.
+		d.RequeueAfter = time.Second
 	case check.CreateError != "":
 		d.Warn, d.RequeueAfter = true, min(d.RequeueAfter, time.Minute)
 		d.Message += fmt.Sprintf(" Kubernetes refuses the Job that checks the store: %s. Fix that; Quorate tries again.", check.CreateError)
@@ -65,6 +74,16 @@ func (o Observation) checkStore(d *Decision, now time.Time) {
 		d.Action, d.ActionReason = CheckStore, ReasonCheckingStore
 		d.ActionMessage = "Checking the store for missing backups, and for data that failed attempts left behind."
 	}
+}
+
+// isStoreBusy reports whether a check should wait for backups that are being written or deleted, which would change its result.
+// BackupHealthy depends on the check of a recovery, so that waits only for a short time, and only for the schedule's own backup.
+func (o Observation) isStoreBusy(now time.Time) bool {
+	if o.StoreCheck.ChecksRecovery {
+		return slices.ContainsFunc(o.Backups, func(b Backup) bool { return b.IsSaving() && now.Sub(b.Created) < maxRecoveryCheckDelay })
+	}
+	return len(o.StoreCheck.OtherActiveBackups) > 0 || len(o.RunningBackups()) > 0 ||
+		slices.ContainsFunc(o.Backups, func(b Backup) bool { return b.IsDeletionActive(now) })
 }
 
 // isStoreCheckDue reports whether a check should start. A new cluster must learn of its predecessor's backups before
@@ -77,7 +96,7 @@ func (o Observation) isStoreCheckDue(now time.Time) bool {
 		}
 		interval = storeCheckRetryInterval
 	}
-	return check.ScopeChanged || !now.Before(maxTime(o.Created, check.LastRecordedStart).Add(interval))
+	return check.ScopeChanged || check.Outdated || !now.Before(maxTime(o.Created, check.LastRecordedStart).Add(interval))
 }
 
 // markAvailability decides to mark the first backup whose recorded state contradicts the store check. It reports
@@ -102,7 +121,7 @@ func (o Observation) markAvailability(d *Decision) bool {
 // Summary returns the result of the check as a reason and a message.
 func (c StoreCheck) Summary() (Reason, string) {
 	if c.Failure != "" {
-		return ReasonStoreCheckFailed, fmt.Sprintf("The store could not be checked: %s It is checked again within an hour.", c.Failure)
+		return ReasonStoreCheckFailed, fmt.Sprintf("The store could not be checked: %s It is checked again within ten minutes.", c.Failure)
 	}
 	cleanupMessage := "Failed attempts left nothing behind in the store."
 	if c.RemovedCount > 0 {
@@ -110,6 +129,9 @@ func (c StoreCheck) Summary() (Reason, string) {
 	}
 	if c.CleanupRefusal != "" {
 		cleanupMessage = fmt.Sprintf("Leftovers of failed attempts may remain: %s.", c.CleanupRefusal)
+	}
+	if c.UnreadableCount > 0 {
+		cleanupMessage += " " + describeUnreadable(c.UnreadableCount)
 	}
 	if n := len(c.Missing); n > 0 {
 		return ReasonMissingInStore, fmt.Sprintf("%s Of %d backups %d are missing. See the condition Available of EtcdBackup %q.",
@@ -119,4 +141,9 @@ func (c StoreCheck) Summary() (Reason, string) {
 		return ReasonStoreChecked, "The store can be read. " + cleanupMessage
 	}
 	return ReasonStoreChecked, fmt.Sprintf("%s All %d backups are there.", cleanupMessage, len(c.Present))
+}
+
+// describeUnreadable returns the warning about backups whose private key is not in the store's Secret.
+func describeUnreadable(count int) string {
+	return fmt.Sprintf("The store's Secret lacks the private key of %d of the backups: add the former keys to its identities.", count)
 }

@@ -1,0 +1,31 @@
+package job
+
+import (
+	"context"
+	"crypto/rand"
+	"path"
+
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/store"
+)
+
+// Probe writes a small object into a directory of the store, reads it back and deletes it. A store may forbid deletions on
+// purpose, so that refusal is returned as a note, and not as an error.
+func Probe(ctx context.Context, st Store, directory string) (note string, _ error) {
+	content := rand.Text()
+	key := path.Join(directory, "probe-"+content) // A locked object could not be overwritten.
+	if err := st.PutBytes(ctx, key, false, []byte(content)); err != nil {
+		return "", err
+	}
+	stored, err := st.GetBytes(ctx, key, backupformat.MaxManifestSize)
+	deleteErr := st.Delete(ctx, key)
+	switch {
+	case err != nil:
+		return "", err
+	case string(stored) != content:
+		return "", backupformat.Damaged.Errorf("%s returns other data than was written: check the endpoint, and any proxy before it", st.URL(""))
+	case store.IsRefusal(deleteErr):
+		return deleteErr.Error(), nil
+	}
+	return "", deleteErr
+}

@@ -1,0 +1,189 @@
+package observe
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/stream"
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+// StoreSecrets summarizes the Secrets of a store. It holds nothing secret.
+type StoreSecrets struct {
+	// Version changes whenever the data of a Secret does. Destination changes only if new backups go to another server, or
+	// get other keys, and not when credentials are renewed.
+	Version, Destination string
+	// PublicKey is the public half of the signing key as PEM, or empty.
+	PublicKey string
+	// HasCredentials is true if a Job needs neither a cloud identity nor a volume.
+	HasCredentials bool
+}
+
+// keyNeeds says what a Job does with the keys of a store. The zero value needs only credentials.
+type keyNeeds struct{ write, decrypt, verify bool }
+
+func hasOfflineIdentities(store v1alpha1.EtcdBackupStoreSpec) bool {
+	return store.Encryption != nil && store.Encryption.OfflineIdentities
+}
+
+var (
+	// protectionKeys are allowed in every Secret of a store, so that one Secret can serve all purposes.
+	protectionKeys = []string{backupformat.KeyRecipients, backupformat.KeyIdentities, backupformat.KeyPrivateKey, backupformat.KeyPublicKeys}
+	connectionKeys = []string{"endpoint", "ca.crt", "https-proxy", "http-proxy", "no-proxy"}
+	// providerKeys has the keys for each scheme of a URL. With credentials, one key of each required group must be present.
+	providerKeys = map[string]struct {
+		required [][]string
+		optional []string
+	}{
+		"s3":     {[][]string{{"access-key-id"}, {"secret-access-key"}}, []string{"session-token", "server-side-encryption", "kms-key-id"}},
+		"gs":     {[][]string{{"service-account.json"}}, nil},
+		"azblob": {[][]string{{"account-name"}, {"account-key", "sas-token"}}, nil},
+	}
+)
+
+// requiredKeys returns, by the name of each Secret that the Job needs, the groups of keys of which one must be present.
+func (n keyNeeds) requiredKeys(store v1alpha1.EtcdBackupStoreSpec) map[string][][]string {
+	groups := map[string][][]string{}
+	require := func(isNeeded bool, secret string, anyOf ...string) {
+		if isNeeded {
+			groups[secret] = append(groups[secret], anyOf)
+		}
+	}
+	if store.SecretName != "" {
+		groups[store.SecretName] = nil
+	}
+	if e := store.Encryption; e != nil {
+		require(n.write, e.SecretName, backupformat.KeyRecipients)
+		require(n.decrypt, e.SecretName, backupformat.KeyIdentities)
+	}
+	if s := store.Signing; s != nil {
+		require(n.write, s.SecretName, backupformat.KeyPrivateKey)
+		require(n.verify && len(store.TrustedPublicKeys) == 0, s.SecretName, backupformat.KeyPublicKeys, backupformat.KeyPrivateKey)
+	}
+	return groups
+}
+
+// checkStoreSecrets returns a summary of the Secrets that a Job needs, or a message about the first one that is missing or invalid.
+func (o *Observer) checkStoreSecrets(ctx context.Context, namespace string, store v1alpha1.EtcdBackupStoreSpec, needs keyNeeds) (StoreSecrets, string, error) {
+	required, secrets := needs.requiredKeys(store), map[string]corev1.Secret{}
+	for _, name := range slices.Sorted(maps.Keys(required)) {
+		key := types.NamespacedName{Namespace: namespace, Name: name}
+		if err := o.Secrets.RevalidateOldest(ctx, []types.NamespacedName{key}); err != nil {
+			return StoreSecrets{}, "", err
+		}
+		secret, err := o.Secrets.Get(ctx, key)
+		if err != nil {
+			return StoreSecrets{}, "", err
+		}
+		if secret == nil {
+			return StoreSecrets{}, fmt.Sprintf("There is no Secret %q in this namespace", name), nil
+		}
+		problem := checkSecretKeys(secret, store, required[name])
+		if problem == "" && needs.write && needs.decrypt && store.Encryption != nil && store.Encryption.SecretName == name {
+			problem = checkKeyPair(secret)
+		}
+		if problem != "" {
+			o.Secrets.Forget(key)
+			return StoreSecrets{}, problem, nil
+		}
+		secrets[name] = *secret
+	}
+	return summarizeSecrets(store, secrets), "", nil
+}
+
+func summarizeSecrets(store v1alpha1.EtcdBackupStoreSpec, secrets map[string]corev1.Secret) (s StoreSecrets) {
+	credentials := secrets[store.SecretName].Data
+	signing := secrets[ptr.Deref(store.Signing, v1alpha1.BackupSigning{}).SecretName].Data[backupformat.KeyPrivateKey]
+	if key, err := backupformat.ParsePrivateKey(signing[:min(len(signing), maxValidatedKeyBytes)]); err == nil {
+		s.PublicKey = string(backupformat.EncodePublicKey(key))
+	}
+	salted := map[string]any{} // The hash is published. The UID keeps its readers from testing guesses of a password.
+	for name, secret := range secrets {
+		salted[name] = []any{secret.UID, secret.Data}
+	}
+	recipients := secrets[ptr.Deref(store.Encryption, v1alpha1.BackupEncryption{}).SecretName].Data[backupformat.KeyRecipients]
+	s.Version, s.Destination = resource.Scope(salted), resource.Scope(credentials["endpoint"], credentials["account-name"], recipients, s.PublicKey)
+	s.HasCredentials = store.SecretName != "" && !hasOnlyLocation(credentials)
+	return s
+}
+
+// checkSecretKeys returns a message if a Secret has an unknown key, or lacks a required one. A misspelled endpoint would
+// otherwise send the credentials to the cloud provider.
+func checkSecretKeys(secret *corev1.Secret, store v1alpha1.EtcdBackupStoreSpec, required [][]string) string {
+	scheme, _, _ := strings.Cut(store.URL, "://")
+	provider := providerKeys[scheme]
+	accessKeys := slices.Concat(slices.Concat(provider.required...), provider.optional, connectionKeys)
+	expected := protectionKeys
+	if secret.Name == store.SecretName {
+		if expected = accessKeys; !hasOnlyLocation(secret.Data) {
+			required = slices.Concat(required, provider.required)
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(secret.Data)) {
+		if !slices.Contains(accessKeys, key) && !slices.Contains(protectionKeys, key) {
+			return fmt.Sprintf("Secret %q has the unknown key %s: rename or remove it. The known keys are %s", secret.Name, key, strings.Join(expected, ", "))
+		}
+	}
+	for _, anyOf := range required {
+		if problem := checkSecretKey(secret, anyOf); problem != "" {
+			return problem
+		}
+	}
+	return ""
+}
+
+// maxValidatedKeyBytes bounds the CPU time that a tenant's Secret costs the operator. Only the Job parses larger values.
+const maxValidatedKeyBytes = 8 << 10
+
+// keyValidators parse the values of required keys as the Job does. Their errors never quote the value.
+var keyValidators = map[string]func([]byte) error{
+	backupformat.KeyRecipients: func(text []byte) error { _, err := stream.ParseRecipients(text); return err },
+	backupformat.KeyIdentities: func(text []byte) error { _, err := stream.ParseIdentities(text); return err },
+	backupformat.KeyPrivateKey: func(text []byte) error { _, err := backupformat.ParsePrivateKey(text); return err },
+	backupformat.KeyPublicKeys: func(text []byte) error { _, err := backupformat.ParsePublicKeys(text); return err },
+}
+
+// checkSecretKey returns a message unless the Secret has a valid value for one of the keys.
+func checkSecretKey(secret *corev1.Secret, anyOf []string) string {
+	i := slices.IndexFunc(anyOf, func(key string) bool { return len(secret.Data[key]) > 0 })
+	if i < 0 {
+		return fmt.Sprintf("Secret %q lacks the key %s", secret.Name, strings.Join(anyOf, " or "))
+	}
+	if validate := keyValidators[anyOf[i]]; validate != nil && len(secret.Data[anyOf[i]]) <= maxValidatedKeyBytes {
+		if err := validate(secret.Data[anyOf[i]]); err != nil {
+			return fmt.Sprintf("Secret %q is invalid: %v", secret.Name, err)
+		}
+	}
+	return ""
+}
+
+// checkKeyPair returns a message if the valid identities of a Secret cannot decrypt what its valid recipients encrypt.
+func checkKeyPair(secret *corev1.Secret) string {
+	public, private := secret.Data[backupformat.KeyRecipients], secret.Data[backupformat.KeyIdentities]
+	if max(len(public), len(private)) > maxValidatedKeyBytes {
+		return ""
+	}
+	recipients, _ := stream.ParseRecipients(public)
+	if identities, _ := stream.ParseIdentities(private); !identities.Match(recipients.PublicKeys()) {
+		return fmt.Sprintf("Secret %q is invalid: none of its identities belongs to one of its recipients", secret.Name)
+	}
+	return ""
+}
+
+// hasOnlyLocation reports whether a store's Secret has settings, such as an endpoint, but no credentials. The Job then
+// uses workload identity.
+func hasOnlyLocation(data map[string][]byte) bool {
+	credentials := []string{"access-key-id", "secret-access-key", "service-account.json", "account-key", "sas-token"}
+	settings := []string{"endpoint", "account-name", "server-side-encryption", "kms-key-id", "https-proxy", "http-proxy", "no-proxy"}
+	hasKey := func(key string) bool { return len(data[key]) > 0 }
+	return !slices.ContainsFunc(credentials, hasKey) && slices.ContainsFunc(settings, hasKey)
+}

@@ -1,0 +1,24 @@
+package status
+
+import (
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// StoreConditions returns the conditions of an EtcdBackupStore with the given Ready condition. A store that is not ready is
+// stalled only after a grace period, because its Secret or PVC may be applied a moment later.
+func StoreConditions(s *v1alpha1.EtcdBackupStore, ready metav1.Condition, now metav1.Time) []metav1.Condition {
+	conds, activeType := slices.Clone(s.Status.Conditions), ""
+	setCondition(&conds, ready, s.Generation, now)
+	switch {
+	case ready.Status == metav1.ConditionFalse:
+		activeType = stalledAfterGracePeriod(conds, v1alpha1.ConditionReady, now)
+	case ready.Reason == string(reason.Checking):
+		activeType = v1alpha1.ConditionReconciling
+	}
+	return withKstatusCondition(conds, activeType, v1alpha1.ConditionReady, now)
+}

@@ -1,0 +1,132 @@
+package stores
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/backupplan"
+	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/internal/operator/status"
+)
+
+const (
+	// A failed check is repeated after as long as the store has been failing, within these limits.
+	minRetryDelay, maxRetryDelay = time.Minute, 9 * time.Minute
+	// podGracePeriod is how long the pod of a check may wait, as for a volume or a new node, before the store is not ready.
+	podGracePeriod = time.Minute
+)
+
+// Action is the change that the controller makes for an EtcdBackupStore.
+type Action string
+
+// A Decision has at most one of these actions.
+const (
+	None      Action = ""
+	CreateJob Action = "CreateJob"
+	// DeleteJob deletes a Job that is outdated or recorded. Even a finished pod would keep the store's PVC from being deleted.
+	DeleteJob Action = "DeleteJob"
+)
+
+// Decision is the next action for an EtcdBackupStore, and its status.
+type Decision struct {
+	Action Action
+	Status v1alpha1.EtcdBackupStoreStatus
+}
+
+// Next returns the next action and the status of an EtcdBackupStore. It is a pure function.
+func Next(o Observation, now metav1.Time) Decision {
+	d := Decision{Status: *o.Store.Status.DeepCopy()}
+	ready := o.decide(&d, now.Time)
+	d.Status.ObservedGeneration, d.Status.PublicKey = o.Store.Generation, o.Secrets.PublicKey
+	d.Status.Conditions = status.StoreConditions(o.Store, ready, now)
+	return d
+}
+
+// decide sets the action and the record of the last check, and returns the Ready condition.
+func (o Observation) decide(d *Decision, now time.Time) metav1.Condition {
+	recorded := meta.FindStatusCondition(o.Store.Status.Conditions, v1alpha1.ConditionReady)
+	// A result stays valid when the last user is deleted, and with it the end of the scope.
+	isCurrent := o.Problem == nil && recorded != nil && d.Status.LastCheckTime != nil && strings.HasPrefix(d.Status.LastCheckScope, o.Scope)
+	ready := newReady(metav1.ConditionUnknown, reason.Checking, "A Job checks the store%s.", o.describeUser())
+	if isCurrent {
+		ready = *recorded
+	} else {
+		d.Status.LastCheckScope = ""
+	}
+	switch {
+	case o.Problem != nil:
+		if o.Job != nil {
+			d.Action = DeleteJob
+		}
+		return newReady(metav1.ConditionFalse, o.Problem.Reason, "%s.", o.Problem.Message)
+	case o.Job != nil:
+		return o.followJob(d, ready, now)
+	case isCurrent && !isRetryDue(ready, d.Status.LastCheckTime.Time, now):
+	case o.User.Description == "" && !o.Secrets.HasCredentials: // The pod would bind a volume on any node, or use any cloud identity.
+		d.Status.LastCheckScope = ""
+		return newReady(metav1.ConditionUnknown, reason.NotUsed, "The store is checked once an EtcdCluster, a schedule or a backup names it.")
+	case o.CreateError != "" || o.JobState.PodProblem != "":
+		return newReady(metav1.ConditionFalse, reason.CheckFailed,
+			"The Job that checks the store cannot be created: %s. Fix that; Quorate tries again.", cmp.Or(o.CreateError, o.JobState.PodProblem))
+	default:
+		d.Action = CreateJob
+	}
+	return ready
+}
+
+func isRetryDue(ready metav1.Condition, lastCheck, now time.Time) bool {
+	delay := min(max(lastCheck.Sub(ready.LastTransitionTime.Time), minRetryDelay), maxRetryDelay)
+	return ready.Status != metav1.ConditionTrue && !now.Before(lastCheck.Add(delay))
+}
+
+// followJob records the result of the Job, and deletes the Job afterwards. pending is the condition until there is a result.
+func (o Observation) followJob(d *Decision, pending metav1.Condition, now time.Time) metav1.Condition {
+	scope, started := o.Job.Annotations[resource.AnnotationStoreCheckScope], o.Job.CreationTimestamp
+	isStuck := o.JobState.PodProblem != "" && now.Sub(started.Time) >= podGracePeriod
+	switch {
+	case o.JobState.Terminating:
+	case scope != o.Scope, d.Status.LastCheckScope == scope && d.Status.LastCheckTime.Equal(&started):
+		d.Action = DeleteJob
+	case o.JobState.State != backupplan.JobRunning || isStuck:
+		d.Status.LastCheckScope, d.Status.LastCheckTime = scope, &started
+		return o.evaluateJob()
+	}
+	return pending
+}
+
+func (o Observation) evaluateJob() metav1.Condition {
+	job := o.JobState
+	switch r := job.Result; {
+	case r != nil && r.Reason != "":
+		return newReady(metav1.ConditionFalse, reason.Reason(r.Reason), "The check%s has failed: %s. "+
+			"It is repeated when the store or a Secret changes, and within ten minutes.", o.describeUser(), strings.TrimSuffix(r.Message, "."))
+	case r == nil || job.State != backupplan.JobSucceeded:
+		return newReady(metav1.ConditionFalse, reason.CheckFailed, "The pod that checks the store%s has no result: %s. "+
+			"If its settings are the cause, correct spec.job. The check is repeated within ten minutes.",
+			o.describeUser(), strings.TrimSuffix(cmp.Or(job.PodProblem, job.FailureReason, "it was deleted"), "."))
+	case o.Store.Spec.ReadOnly:
+		return newReady(metav1.ConditionTrue, reason.Readable, "The store can be read%s.", o.describeUser())
+	case r.Message != "":
+		return newReady(metav1.ConditionTrue, reason.Writable, "The store can be written and read%s, but retention may be unable to delete: %s.",
+			o.describeUser(), strings.TrimSuffix(r.Message, "."))
+	}
+	return newReady(metav1.ConditionTrue, reason.Writable, "The store can be written and read%s.", o.describeUser())
+}
+
+func (o Observation) describeUser() string {
+	if o.User.Description == "" {
+		return ""
+	}
+	return " with the settings of " + o.User.Description
+}
+
+func newReady(s metav1.ConditionStatus, r reason.Reason, format string, args ...any) metav1.Condition {
+	return metav1.Condition{Type: v1alpha1.ConditionReady, Status: s, Reason: string(r), Message: fmt.Sprintf(format, args...)}
+}

@@ -1,0 +1,53 @@
+package stores
+
+import (
+	"context"
+
+	batchv1 "k8s.io/api/batch/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/operator/backupplan"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+// Observation is the observed state of an EtcdBackupStore.
+type Observation struct {
+	Store *v1alpha1.EtcdBackupStore
+	// User is zero if nothing uses the store.
+	User    User
+	Secrets observe.StoreSecrets
+	// Problem is why no Job could use the store, or nil. Its message has no final period.
+	Problem *state.Problem
+	// Scope identifies the inputs of a check: the spec and the Secrets, followed by the settings of the user, if there is one.
+	Scope string
+	// Job is the Job of the check, or nil. JobState is its state.
+	Job      *batchv1.Job
+	JobState backupplan.Job
+	// CreateError is the message with which the API server just rejected the Job, or empty.
+	CreateError string
+}
+
+// Observe reads what a store depends on. An error means that Kubernetes could not be read.
+func Observe(ctx context.Context, observer *observe.Observer, store *v1alpha1.EtcdBackupStore) (Observation, error) {
+	o := Observation{Store: store}
+	user, err := findUser(ctx, observer.Cached, client.ObjectKeyFromObject(store))
+	if err != nil {
+		return o, err
+	}
+	var settings *v1alpha1.PodTemplate
+	if user != nil {
+		o.User, settings = *user, new(backuppod.Settings(resource.JobDefaults(user.Cluster), store.Spec, user.Job))
+	}
+	if o.Secrets, o.Problem, err = observer.CheckStoreInputs(ctx, store, settings); err != nil {
+		return o, err
+	}
+	if o.Scope = resource.Scope(store.Spec, o.Secrets.Version); user != nil {
+		o.Scope += resource.Scope(settings, user.Job.Resources)
+	}
+	o.Job, o.JobState, err = observer.ObserveJob(ctx, store, resource.StoreProbeJobName(store.Name))
+	return o, err
+}
