@@ -11,11 +11,19 @@ spec:
       storage: 2Gi
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdBackupStore
+metadata:
+  name: nightly
+spec:
+  url: volume://nightly-backups/etcd
+---
+apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackupSchedule
 metadata:
   name: demo-nightly
 spec:
   clusterName: demo
+  storeName: nightly # default: spec.storeName of the cluster
   schedule: "30 2 * * *"
   timeZone: Europe/Berlin
   immediate: true # the first one now
@@ -28,6 +36,4 @@ spec:
   # That cluster needs as much room as a member of demo.
   # drill: {interval: 168h}
   template:
-    store:
-      url: volume://nightly-backups/etcd
     verification: Restore

@@ -10,11 +10,17 @@ spec:
       storage: 2Gi
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdBackupStore
+metadata:
+  name: local
+spec:
+  url: volume://backups/etcd
+---
+apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackup
 metadata:
   name: demo-first
 spec:
   clusterName: demo
-  store:
-    url: volume://backups/etcd
+  storeName: local
   verification: Restore

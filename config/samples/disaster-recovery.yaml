@@ -11,6 +11,13 @@ spec:
       storage: 1Gi
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdBackupStore
+metadata:
+  name: shop
+spec:
+  url: volume://shop-backups/etcd
+---
+apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
   name: shop
@@ -20,10 +27,10 @@ spec:
   storage:
     size: 1Gi
     whenDeleted: Delete # only for the exercise
+  storeName: shop
   bootstrap:
     ifNoBackup: StartEmpty
-    restore:
-      store: {url: "volume://shop-backups/etcd"}
+    restore: {}
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackupSchedule
@@ -33,5 +40,3 @@ spec:
   clusterName: shop
   schedule: "30 2 * * *"
   immediate: true
-  template:
-    store: {url: "volume://shop-backups/etcd"}

@@ -7,6 +7,16 @@
 # The same file serves the first day and a disaster: without volumes, the cluster continues from its
 # newest backup. docs/disaster-recovery.md shows how to create the two Secrets, and where to keep them.
 apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdBackupStore
+metadata:
+  name: production
+spec:
+  url: s3://my-bucket/etcd
+  secretName: s3-credentials
+  encryption: {secretName: backup-keys}
+  signing: {secretName: backup-keys}
+---
+apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
   name: production
@@ -16,16 +26,10 @@ spec:
   storage:
     size: 20Gi
     storageClassName: fast # replace with a StorageClass of your Kubernetes
+  storeName: production
   bootstrap:
     ifNoBackup: StartEmpty
-    restore:
-      store: {url: "s3://my-bucket/etcd", secretName: s3-credentials} # the store of the schedule below
-      encryption: {secretName: backup-keys}
-      # Add the output of `openssl pkey -in private-key -pubout`, so that only your own backups are restored:
-      # publicKey: |
-      #   -----BEGIN PUBLIC KEY-----
-      #   ...
-      #   -----END PUBLIC KEY-----
+    restore: {} # the newest backup in that store
   etcd:
     quotaBackend: 8Gi
     autoCompaction:
@@ -58,7 +62,3 @@ spec:
   schedule: "0 * * * *"
   immediate: true
   retention: {hourly: 24, daily: 7, weekly: 4}
-  template:
-    store: {url: "s3://my-bucket/etcd", secretName: s3-credentials}
-    encryption: {secretName: backup-keys}
-    signing: {secretName: backup-keys}
