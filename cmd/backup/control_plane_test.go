@@ -91,7 +91,7 @@ func TestBackupControlPlane(t *testing.T) {
 	}
 
 	snapshot := t.TempDir() + "/snapshot.db"
-	runCommand(t, 0, "fetch", "--store=file://"+volume, "--namespace=prod", "--cluster=external.control-plane", "--age="+keys, "--encrypted", "--to="+snapshot)
+	runCommand(t, 0, "fetch", "--store=file://"+volume, "--namespace=prod", "--cluster=external.control-plane", "--age="+keys, "--to="+snapshot)
 	restoreAsInGuide(t, member, snapshot)
 	if first := member.Server.KV().FirstRev(); first <= int64(lastVersion) {
 		t.Errorf("the history begins at revision %d, so a watch from %d would continue", first, lastVersion)

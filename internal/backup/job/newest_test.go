@@ -40,7 +40,7 @@ type history struct {
 func newHistory(t *testing.T) *history {
 	h := &history{t: t, st: newStore(t), selector: demoSelector, signer: backupformat.JobKey("genuine")}
 	h.recipients, h.ids = newAgeKeyPair(t)
-	h.selector.NewCluster, h.selector.SignedBy = h.selector.Cluster, h.signer.Public().(ed25519.PublicKey)
+	h.selector.NewCluster, h.selector.SignedBy = h.selector.Cluster, []ed25519.PublicKey{h.signer.Public().(ed25519.PublicKey)}
 	return h
 }
 

@@ -18,7 +18,7 @@ import (
 // that was corrected since.
 func TestOutdatedBackup(t *testing.T) {
 	for _, c := range []struct {
-		name, secret  string // secret is the Secret that the schedule names now.
+		name, secret  string // secret is the Secret that the store names now.
 		reason        backupplan.Reason
 		started, want bool
 	}{
@@ -28,14 +28,14 @@ func TestOutdatedBackup(t *testing.T) {
 		{name: "it has begun, and its Job is gone", secret: "right", reason: backupplan.ReasonPodTrouble, started: true},
 	} {
 		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly"}}
-		s.Spec.ClusterName, s.Spec.Schedule, s.Spec.Template.Store.SecretName = "demo", "0 3 * * *", "wrong"
-		b := resource.ScheduledBackup(s, "nightly-202601010300")
+		s.Spec.ClusterName, s.Spec.Schedule, s.Spec.StoreName = "demo", "0 3 * * *", "backups"
+		b := resource.ScheduledBackup(s, newStore("s3://b", "wrong"), "nightly-202601010300")
 		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(c.reason)}}
 		if c.started {
 			b.Status.StartedAt = new(metav1.NewTime(now))
 		}
-		s.Spec.Template.Store.SecretName = c.secret
-		res, err := newTestObserver(nil, b).ObserveSchedule(t.Context(), s)
+		b.Status.ScheduleName = s.Name
+		res, err := newTestObserver(nil, b, newStore("s3://b", c.secret)).ObserveSchedule(t.Context(), s)
 		must(t, err)
 		if got := res.Observation.Backups; len(got) != 1 || got[0].Outdated != c.want {
 			t.Errorf("%s: the backups are %+v, want one with Outdated %t", c.name, got, c.want)
@@ -72,15 +72,15 @@ func TestOutdatedBackupWithAJob(t *testing.T) {
 		"it is the second Job": {change: func(j *batchv1.Job, _ *corev1.Pod) { j.UID = "second" }},
 	} {
 		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly"}}
-		s.Spec.ClusterName, s.Spec.Schedule, s.Spec.Template.Store.URL = "demo", "0 3 * * *", "volume://bakcups"
-		b := resource.ScheduledBackup(s, "nightly-202601010300")
+		s.Spec.ClusterName, s.Spec.Schedule, s.Spec.StoreName = "demo", "0 3 * * *", "backups"
+		b := resource.ScheduledBackup(s, newStore("volume://bakcups", ""), "nightly-202601010300")
 		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(backupplan.ReasonPodTrouble)}}
 		b.Status.StartedAt, b.Status.JobUID = new(metav1.NewTime(now)), "first"
 		job := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: resource.SaveJobName(b.Name), UID: "first"}}
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "a", Labels: map[string]string{batchv1.JobNameLabel: job.Name}}}
 		c.change(job, pod)
-		s.Spec.Template.Store.URL = "volume://backups"
-		res, err := newTestObserver(nil, b, job, pod).ObserveSchedule(t.Context(), s)
+		b.Status.ScheduleName = s.Name
+		res, err := newTestObserver(nil, b, job, pod, newStore("volume://backups", "")).ObserveSchedule(t.Context(), s)
 		must(t, err)
 		if got := res.Observation.Backups[0].Outdated; got != c.want {
 			t.Errorf("%s: Outdated is %t", name, got)

@@ -20,17 +20,20 @@ import (
 // TestOriginUnchecked verifies that the status keeps warning about a backup of unauthenticated origin that was
 // restored in place. spec.bootstrap alone causes no warning.
 func TestOriginUnchecked(t *testing.T) {
-	store := &v1alpha1.BackupStore{URL: "volume://backups"}
+	encrypted, signed := newStore("volume://backups", ""), newStore("volume://backups", "")
+	encrypted.Name, encrypted.Spec.Encryption = "encrypted", &v1alpha1.BackupEncryption{SecretName: "keys"}
+	signed.Name, signed.Spec.Signing = "signed", &v1alpha1.BackupSigning{SecretName: "keys"}
 	for _, c := range []struct {
 		name      string
 		from      v1alpha1.RestoreSource
 		unchecked bool
 	}{
 		{"an EtcdBackup, which knows the SHA-256", v1alpha1.RestoreSource{BackupName: "nightly"}, false},
-		{"the newest in a store", v1alpha1.RestoreSource{Store: store}, true},
-		{"an encrypted one: anybody can encrypt", v1alpha1.RestoreSource{Store: store, Encryption: &v1alpha1.BackupEncryption{SecretName: "keys"}}, true},
-		{"a file", v1alpha1.RestoreSource{Store: store, File: "db"}, true},
-		{"a signed one", v1alpha1.RestoreSource{Store: store, PublicKey: "key"}, false},
+		{"the newest in a store", v1alpha1.RestoreSource{}, true},
+		{"an encrypted one: anybody can encrypt", v1alpha1.RestoreSource{StoreName: "encrypted"}, true},
+		{"a file", v1alpha1.RestoreSource{File: "db"}, true},
+		{"a signed one", v1alpha1.RestoreSource{StoreName: "signed"}, false},
+		{"one with consent", v1alpha1.RestoreSource{StoreName: "signed", StoredName: "a.b", AllowUnprotected: true}, true},
 	} {
 		restored := newCluster(setFormed, func(cl *v1alpha1.EtcdCluster) {
 			cl.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &c.from}
@@ -39,7 +42,7 @@ func TestOriginUnchecked(t *testing.T) {
 			t.Errorf("a formed cluster warns about %s, which it never restored", c.name)
 		}
 
-		request, _ := mustObserveRestore(t, newCluster(setFormed), newTestRestore(c.from))
+		request, _ := mustObserveRestore(t, newCluster(setFormed), newTestRestore(c.from), encrypted, signed)
 		obs := state.Observation{RestoreRequest: request, Record: state.Record{Restore: &state.RestoreRecord{UID: "u1", Completed: true}}}
 		status := plan.RestoreStatusOf(state.Desired{}, obs, plan.Decision{})
 		if !status.Complete || strings.Contains(status.Message, "was not checked") != c.unchecked {
@@ -50,13 +53,12 @@ func TestOriginUnchecked(t *testing.T) {
 
 // TestRestoreSkippedAfterEmptyStart verifies that a cluster that names its own store is not advised to replace its data.
 func TestRestoreSkippedAfterEmptyStart(t *testing.T) {
-	store := &v1alpha1.BackupStore{URL: "volume://backups"}
 	for source, want := range map[*v1alpha1.RestoreSource]bool{
-		{Store: store}:                      false,
-		{Store: store, ClusterName: "demo"}: false,
-		{Store: store, ClusterName: "old"}:  true,
-		{Store: store, File: "db"}:          true,
-		{BackupName: "nightly"}:             true,
+		{}:                      false,
+		{ClusterName: "demo"}:   false,
+		{ClusterName: "old"}:    true,
+		{File: "db"}:            true,
+		{BackupName: "nightly"}: true,
 	} {
 		c := newCluster(setFormed)
 		c.Spec.Bootstrap, c.Status.Bootstrap = &v1alpha1.Bootstrap{Restore: source}, &v1alpha1.BootstrapRecord{}
@@ -75,7 +77,6 @@ func TestBackupGoneDuringRestore(t *testing.T) {
 	account := &corev1.ServiceAccount{}
 	account.Namespace, account.Name = "prod", "default"
 	account.Annotations = map[string]string{"etcd.quorate.dev/backups": "true"}
-	recreated.Spec.Store.URL = "s3://b"
 	stopped := newCluster(func(c *v1alpha1.EtcdCluster) { c.Status.Restore = &v1alpha1.RestoreRecord{UID: "u1"} })
 	for name, c := range map[string]struct {
 		objects       []client.Object
@@ -103,7 +104,7 @@ func newTestRestore(from v1alpha1.RestoreSource) *v1alpha1.EtcdRestore {
 // newCompleteBackup returns a complete EtcdBackup named nightly, and its manifest.
 func newCompleteBackup(uid types.UID, sha256 string) (*v1alpha1.EtcdBackup, backupformat.Manifest) {
 	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: uid}}
-	b.Spec.ClusterName, b.Spec.Store.URL = "demo", "volume://backups"
+	b.Spec.ClusterName, b.Status.StoreURL = "demo", "volume://backups"
 	b.Status.SHA256, b.Status.EtcdVersion, b.Status.Revision = sha256, "3.7.3", 42
 	b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionTrue}}
 	return b, backupformat.Manifest{Name: resource.BackupName(b), EtcdVersion: "3.7.3", Revision: 42, Plain: backupformat.Content{Size: 1, SHA256: sha256}}
@@ -125,7 +126,7 @@ func mustObserveRestore(
 	t *testing.T, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, objects ...client.Object,
 ) (*state.RestoreRequest, *resource.RestoreFrom) {
 	t.Helper()
-	request, from, err := newTestObserver(nil, objects...).ObserveRestore(t.Context(), c, r)
+	request, from, err := newTestObserver(nil, append(objects, newStore("volume://backups", ""))...).ObserveRestore(t.Context(), c, r)
 	must(t, err)
 	return request, from
 }
@@ -161,7 +162,7 @@ func TestRestoreTakesOnlyWhatItVerified(t *testing.T) {
 
 // TestRestoreFromAStoreTakesNoOther verifies that a started restore always requests the verified backup from the store.
 func TestRestoreFromAStoreTakesNoOther(t *testing.T) {
-	r := newTestRestore(v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://backups"}, ClusterNamespace: "other"})
+	r := newTestRestore(v1alpha1.RestoreSource{ClusterNamespace: "other"})
 	stopped := newCluster(func(c *v1alpha1.EtcdCluster) {
 		c.Status.Restore = &v1alpha1.RestoreRecord{UID: "u1", Backup: "other/demo/nightly", SHA256: "aaa"}
 	})
@@ -171,7 +172,7 @@ func TestRestoreFromAStoreTakesNoOther(t *testing.T) {
 }
 
 // TestRestoreByNameBelievesItsEtcdBackup verifies that the version and revision come from the EtcdBackup. A restore by
-// name checks no signature, so write access to the store is enough to forge the manifest. A forged version would pass
+// name may check no signature, so write access to the store is enough to forge the manifest. A forged version would pass
 // the check before members stop.
 func TestRestoreByNameBelievesItsEtcdBackup(t *testing.T) {
 	r := newTestRestore(v1alpha1.RestoreSource{BackupName: "nightly"})

@@ -96,7 +96,7 @@ func newCluster(options ...func(*v1alpha1.EtcdCluster)) *v1alpha1.EtcdCluster {
 	c := &v1alpha1.EtcdCluster{
 		ObjectMeta: metav1.ObjectMeta{Name: "demo", Namespace: "prod", UID: "cluster"},
 		Spec: v1alpha1.EtcdClusterSpec{
-			Replicas: 3, Version: "3.7.3",
+			Replicas: 3, Version: "3.7.3", StoreName: "backups",
 			Storage: v1alpha1.Storage{Size: new(quantity.MustParse("2Gi"))},
 		},
 	}
@@ -179,4 +179,11 @@ func mustObserve(t *testing.T, o *Observer, c *v1alpha1.EtcdCluster) *Result {
 	res, err := o.Observe(t.Context(), c)
 	must(t, err)
 	return res
+}
+
+// newStore returns the EtcdBackupStore that newCluster names.
+func newStore(url, secret string) *v1alpha1.EtcdBackupStore {
+	return &v1alpha1.EtcdBackupStore{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "backups"}, Spec: v1alpha1.EtcdBackupStoreSpec{URL: url, SecretName: secret},
+	}
 }

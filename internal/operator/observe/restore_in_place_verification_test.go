@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -36,7 +37,7 @@ func TestVerificationWithoutItsPod(t *testing.T) {
 // TestFileIsPinned verifies that a file is pinned by its SHA-256, so that it is not restored if it is overwritten
 // after verification.
 func TestFileIsPinned(t *testing.T) {
-	from := resource.RestoreFrom{File: "nightly.db"}
+	from := resource.RestoreFrom{Selection: backuppod.Selection{File: "nightly.db"}}
 	if pinVerifiedBackup(&from, nil, "back", nil, "verified"); from.SHA256 != "verified" {
 		t.Errorf("by the Job: %+v", from)
 	}

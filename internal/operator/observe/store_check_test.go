@@ -22,8 +22,7 @@ func TestStoreCheckNeedsCredentials(t *testing.T) {
 	} {
 		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "yearly", CreationTimestamp: metav1.NewTime(now.AddDate(0, 0, -8))}}
 		s.Spec.ClusterName, s.Spec.Schedule = "demo", "0 0 1 6 *"
-		s.Spec.Template.Store = v1alpha1.BackupStore{URL: "s3://bucket", SecretName: "any"}
-		res, err := newTestObserver(nil, newCluster(setFormed), newSecret("any", c.keys...)).ObserveSchedule(t.Context(), s)
+		res, err := newTestObserver(nil, newCluster(setFormed), newStore("s3://bucket", "any"), newSecret("any", c.keys...)).ObserveSchedule(t.Context(), s)
 		must(t, err)
 		if started := series.Next(res.Observation, now).Action == series.CheckStore; started != c.wantStart {
 			t.Errorf("%s: the Job starts: %v, want %v", name, started, c.wantStart)

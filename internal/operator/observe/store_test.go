@@ -39,8 +39,8 @@ func TestIdentityIsAllowed(t *testing.T) {
 	} {
 		o := newTestObserver(nil, newServiceAccount("default", c.annotation), credentials, endpointOnly,
 			newSecret("proxy", "https-proxy"), newSecret("encryption", "server-side-encryption"))
-		missing, err := o.checkJobPrerequisites(t.Context(), "prod",
-			v1alpha1.BackupStore{URL: c.url, SecretName: c.secret}, v1alpha1.PodTemplate{ServiceAccountName: c.account})
+		_, missing, err := o.checkJobPrerequisites(t.Context(), "prod",
+			newStore(c.url, c.secret).Spec, &v1alpha1.PodTemplate{ServiceAccountName: c.account}, keyNeeds{})
 		if err != nil || (c.want == "") != (missing == "") || !strings.Contains(missing, c.want) {
 			t.Errorf("%s: got %q (%v), want %q", c.name, missing, err, c.want)
 		}
@@ -54,13 +54,12 @@ func TestScheduleNoticesDeletedSecret(t *testing.T) {
 
 func testScheduleNoticesDeletedSecret(t *testing.T) {
 	o := newTestObserver(nil, newSecret("s3", "access-key-id", "secret-access-key"))
-	template := v1alpha1.BackupTemplate{Store: v1alpha1.BackupStore{URL: "s3://bucket", SecretName: "s3"}}
 	for _, deleted := range []bool{false, true} {
 		if deleted {
 			o.Secrets.live = newTestObserver(nil).Live
 			time.Sleep(time.Minute)
 		}
-		if problem, err := o.checkBackupTemplate(t.Context(), "prod", template, v1alpha1.PodTemplate{}); err != nil || (problem != nil) != deleted {
+		if _, problem, err := o.CheckStoreInputs(t.Context(), newStore("s3://bucket", "s3"), nil); err != nil || (problem != nil) != deleted {
 			t.Errorf("deleted=%v: got %v, %v", deleted, problem, err)
 		}
 	}

@@ -28,13 +28,14 @@ func TestGoldenBackups(t *testing.T) {
 
 	minimal := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: "0a1b2c3d-0000-4000-8000-000000000009"}}
 	minimal.Spec.ClusterName = "demo"
-	minimal.Spec.Store = v1alpha1.BackupStore{URL: "volume://backups/etcd/"}
+	images.Store = v1alpha1.EtcdBackupStoreSpec{URL: "volume://backups/etcd/"}
 
 	full := minimal.DeepCopy()
-	full.Spec.Store = v1alpha1.BackupStore{URL: "s3://bucket/prefix", SecretName: "s3", Region: "eu"}
+	protected := images
+	protected.Store = v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket/prefix", SecretName: "s3", Region: "eu"}
 	full.Spec.Compression, full.Spec.Verification = v1alpha1.CompressionNone, v1alpha1.VerificationRestore
-	full.Spec.Encryption = &v1alpha1.BackupEncryption{SecretName: "age"}
-	full.Spec.Signing = &v1alpha1.BackupSigning{SecretName: "signing"}
+	protected.Store.Encryption = &v1alpha1.BackupEncryption{SecretName: "age"}
+	protected.Store.Signing = &v1alpha1.BackupSigning{SecretName: "signing"}
 	full.Spec.WithoutQuorum = true
 	full.Spec.Deadline = &v1alpha1.Duration{Duration: 90 * time.Minute}
 	full.Spec.Job = v1alpha1.JobTemplate{
@@ -43,27 +44,28 @@ func TestGoldenBackups(t *testing.T) {
 		ImagePullSecrets: []corev1.LocalObjectReference{{Name: "registry"}},
 	}
 	cloudIdentity := minimal.DeepCopy()
-	cloudIdentity.Spec.Store = v1alpha1.BackupStore{URL: "gs://bucket"}
 	cloudIdentity.Spec.Verification = v1alpha1.VerificationRestore
 	cloudIdentity.Spec.MaxBytesPerSecond = new(apiresource.MustParse("100Mi"))
 
 	checkGolden(t, "backup-least", []client.Object{resource.SaveJob(minimal, cluster, images), resource.EraseJob(minimal, images)})
-	checkGolden(t, "backup-most", []client.Object{resource.SaveJob(full, cluster, images), resource.EraseJob(full, images)})
-	images.Defaults.ServiceAccountName = "backups"
+	checkGolden(t, "backup-most", []client.Object{resource.SaveJob(full, cluster, protected), resource.EraseJob(full, protected)})
+	images.Defaults.ServiceAccountName, images.Store.URL = "backups", "gs://bucket"
 	checkGolden(t, "backup-cloud-identity", []client.Object{resource.SaveJob(cloudIdentity, plaintextCluster, images)})
 }
 
 func TestGoldenStoreCheck(t *testing.T) {
 	images := resource.JobInputs{BackupImage: "backup:v1"}
 	minimal := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: "0a1b2c3d-0000-4000-8000-000000000010"}}
-	minimal.Spec.ClusterName, minimal.Spec.Template.Store.URL = "demo", "volume://backups/etcd/"
+	minimal.Spec.ClusterName, images.Store.URL = "demo", "volume://backups/etcd/"
 	full := minimal.DeepCopy()
-	full.Spec.Template.Store = v1alpha1.BackupStore{URL: "s3://bucket/prefix", SecretName: "s3", Region: "eu"}
+	s3, cluster := images, defaultInputs().Cluster
+	cluster.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{Exclude: []string{"c01"}}}
+	s3.Store = v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket/prefix", SecretName: "s3", Region: "eu"}
 	full.Spec.Template.Deadline = &v1alpha1.Duration{Duration: 20 * time.Hour}
 	names := []string{"nightly-202611280300", "nightly-202611270300"}
 	job := resource.StoreCheckJob(full, resource.StoreCheckRequest{NamePrefix: "nightly-", ExpectedBackups: []string{
 		"prod/demo/nightly-202611280300.0a1b2c3d-0000-4000-8000-000000000009", "prod/demo/nightly-202611270300", // The second name has no UID.
-	}}, images)
+	}, Cluster: cluster, Scope: "s", RecoveryScope: "r"}, s3)
 	checkGolden(t, "check", []client.Object{resource.StoreCheckJob(minimal, resource.StoreCheckRequest{NamePrefix: "nightly-"}, images), job})
 	if got := resource.ParseExpectedBackups(job); !slices.Equal(got, names) {
 		t.Errorf("the Job expects %v, but %v was parsed", names, got)
@@ -76,20 +78,20 @@ func TestGoldenStoreCheck(t *testing.T) {
 func TestGoldenRestores(t *testing.T) {
 	images := resource.JobInputs{BackupImage: "backup:v1"}
 	in := defaultInputs()
-	store := v1alpha1.BackupStore{URL: "s3://bucket/prefix", SecretName: "s3"}
+	store := v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket/prefix", SecretName: "s3"}
 	in.Cluster.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{
-		Store: &store, At: "2026-01-31T12:00:00Z", ClusterName: "old", Exclude: []string{"c01", "nightly.u1"},
-		Encryption: &v1alpha1.BackupEncryption{SecretName: "age"},
-		PublicKey:  "-----BEGIN PUBLIC KEY-----\nMCow\n-----END PUBLIC KEY-----\n",
+		At: "2026-01-31T12:00:00Z", ClusterName: "old", Exclude: []string{"c01", "nightly.u1"},
 	}}
+	store.Encryption = &v1alpha1.BackupEncryption{SecretName: "age"}
+	store.TrustedPublicKeys = []string{"-----BEGIN PUBLIC KEY-----\nMCow\n-----END PUBLIC KEY-----\n"}
 	volumes := map[etcd.MemberName]string{"demo-0": "v0", "demo-1": "v1", "demo-2": "v2"}
 	backup := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: "0a1b2c3d-0000-4000-8000-000000000009"}}
-	backup.Spec.ClusterName, backup.Spec.Store = "other", v1alpha1.BackupStore{URL: "volume://backups"}
-	backup.Spec.Encryption, backup.Status.SHA256 = &v1alpha1.BackupEncryption{SecretName: "age"}, strings.Repeat("5e", 32)
-	fromBackup := resource.RestoreFromBackup(backup, v1alpha1.RestoreSource{})
-	file := v1alpha1.RestoreSource{Store: &store, File: "by-hand/snapshot.db"}
+	volumeStore := v1alpha1.EtcdBackupStoreSpec{URL: "volume://backups", Encryption: store.Encryption}
+	backup.Spec.ClusterName, backup.Status.SHA256 = "other", strings.Repeat("5e", 32)
+	fromBackup := resource.RestoreFromBackup(backup, volumeStore, v1alpha1.RestoreSource{})
+	file := v1alpha1.RestoreSource{File: "by-hand/snapshot.db", AllowUnprotected: true}
 	checkGolden(t, "restore-newest", []client.Object{
-		resource.SendJob(in.Cluster, in.Cluster, resource.RestoreFromStore(in.Cluster, *in.Cluster.Spec.Bootstrap.Restore), volumes, images),
+		resource.SendJob(in.Cluster, in.Cluster, resource.RestoreFromStore(in.Cluster, store, *in.Cluster.Spec.Bootstrap.Restore), volumes, images),
 		resource.NetworkPolicy(in),
 	})
 	checkGolden(t, "restore-backup", []client.Object{resource.SendJob(in.Cluster, in.Cluster, fromBackup, volumes, images)})
@@ -98,13 +100,13 @@ func TestGoldenRestores(t *testing.T) {
 	checkGolden(t, "restore-in-place", []client.Object{
 		resource.VerificationJob(restore, fromBackup, images), resource.SendJob(in.Cluster, restore, fromBackup, volumes, images),
 	})
-	checkGolden(t, "restore-file", []client.Object{resource.SendJob(in.Cluster, in.Cluster, resource.RestoreFromStore(in.Cluster, file), volumes, images)})
+	checkGolden(t, "restore-file", []client.Object{resource.SendJob(in.Cluster, in.Cluster, resource.RestoreFromStore(in.Cluster, store, file), volumes, images)})
 }
 
 // TestBackupName verifies that status.location takes precedence over the derived name, if it is in the backup's store.
 func TestBackupName(t *testing.T) {
 	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: "u1"}}
-	b.Spec.ClusterName, b.Spec.Store.URL = "demo", "s3://bucket/etcd/"
+	b.Spec.ClusterName, b.Status.StoreURL = "demo", "s3://bucket/etcd"
 	for location, want := range map[string]string{
 		"": "prod/demo/nightly.u1", "s3://bucket/etcd/prod/demo/nightly": "prod/demo/nightly", "s3://other/prod/demo/nightly": "prod/demo/nightly.u1",
 	} {

@@ -16,15 +16,15 @@ func TestRestoreFromAPrivateRegistry(t *testing.T) {
 	c, b, r := &v1alpha1.EtcdCluster{}, &v1alpha1.EtcdBackup{}, &v1alpha1.EtcdRestore{}
 	c.Spec.PodTemplate.ImagePullSecrets, b.Spec.Job.ImagePullSecrets = secrets("members"), secrets("backup")
 	in := JobInputs{Defaults: JobDefaults(c)}
-	store, jobOverride := &v1alpha1.BackupStore{URL: "s3://bucket"}, &v1alpha1.JobTemplate{ImagePullSecrets: secrets("own")}
+	store, jobOverride := v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket"}, &v1alpha1.JobTemplate{ImagePullSecrets: secrets("own")}
 	for _, test := range []struct {
 		name, want string
 		from       RestoreFrom
 	}{
-		{"by name", "backup", RestoreFromBackup(b, v1alpha1.RestoreSource{})},
-		{"by name, with job", "own", RestoreFromBackup(b, v1alpha1.RestoreSource{Job: jobOverride})},
-		{"from a store", "members", RestoreFromStore(c, v1alpha1.RestoreSource{Store: store})},
-		{"from a store, with job", "own", RestoreFromStore(c, v1alpha1.RestoreSource{Store: store, Job: jobOverride})},
+		{"by name", "backup", RestoreFromBackup(b, store, v1alpha1.RestoreSource{})},
+		{"by name, with job", "own", RestoreFromBackup(b, store, v1alpha1.RestoreSource{Job: jobOverride})},
+		{"from a store", "members", RestoreFromStore(c, store, v1alpha1.RestoreSource{})},
+		{"from a store, with job", "own", RestoreFromStore(c, store, v1alpha1.RestoreSource{Job: jobOverride})},
 	} {
 		for _, job := range []*batchv1.Job{VerificationJob(r, test.from, in), SendJob(c, r, test.from, nil, in)} {
 			if got := job.Spec.Template.Spec.ImagePullSecrets; !slices.Equal(got, secrets(test.want)) {
@@ -45,7 +45,7 @@ func TestVerificationJobHasNoTTL(t *testing.T) {
 // TestJobArgumentsAreNotExpanded verifies that a $ in an argument is escaped for the kubelet, as a second defense
 // after the CRDs' validation patterns.
 func TestJobArgumentsAreNotExpanded(t *testing.T) {
-	from := RestoreFromStore(&v1alpha1.EtcdCluster{}, v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "s3://bucket"}, File: "$(X)"})
+	from := RestoreFromStore(&v1alpha1.EtcdCluster{}, v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket"}, v1alpha1.RestoreSource{File: "$(X)"})
 	if args := VerificationJob(&v1alpha1.EtcdRestore{}, from, JobInputs{}).Spec.Template.Spec.Containers[0].Args; !slices.Contains(args, "--key=$$(X)") {
 		t.Errorf("the arguments are %q", args)
 	}

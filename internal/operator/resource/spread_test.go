@@ -1,6 +1,7 @@
 package resource
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -150,7 +151,7 @@ func TestSamplesKeepStrictSpread(t *testing.T) {
 			t.Fatal(err)
 		}
 		c := &v1alpha1.EtcdCluster{}
-		if err := yaml.UnmarshalStrict(text, c); err != nil {
+		if err := yaml.UnmarshalStrict(text[bytes.Index(text, []byte("kind: EtcdCluster")):], c); err != nil {
 			t.Fatal(err)
 		}
 		got := buildSpreadConstraints(Inputs{Cluster: c, StrictSpread: LiveState{Nodes: 3}.shouldSpreadStrictly(c.Spec.Replicas)})

@@ -38,6 +38,10 @@ import (
 //	drill NAME WORDS             a schedule whose last drill failed with that message
 //	blocked NAME WORDS           a schedule that cannot make backups
 //	bad-secret WORDS             a Secret of the template is unusable
+//	changed                      the last backup was for another timeline, store or key
+//	taken 2026-11-28T03:00       a stranger's EtcdBackup has the name of that slot
+//	no-store WORDS               the EtcdBackupStore does not exist
+//	recovery [no-store] [unscheduled] [empty] [unchecked] [named] [failed: PROBLEM]
 //	wanted NAME                  a restore or a drill needs that backup
 //
 // `health` prints the backup health of that schedule, or of the given sources.
@@ -79,6 +83,7 @@ type story struct {
 	t           *testing.T
 	slots, zone string
 	sources     []Source
+	recovery    *Recovery
 }
 
 func (s *story) applyInput(key, value string) {
@@ -124,6 +129,19 @@ func (s *story) applyInput(key, value string) {
 	case "look-failed":
 		startedAt, failure, _ := strings.Cut(value, " ")
 		s.StoreCheck.StartedAt, s.StoreCheck.Finished, s.StoreCheck.Failure = mustParseTime(s.t, startedAt), true, failure
+	case "changed":
+		s.ScopeChanged = true
+	case "taken":
+		s.TakenSlots = append(s.TakenSlots, mustParseTime(s.t, value))
+	case "no-store":
+		s.StoreProblem = &Problem{ReasonStoreNotFound, value}
+	case "recovery":
+		flags, problem, _ := strings.Cut(value, ": ")
+		has := func(flag string) bool { return strings.Contains(flags, flag) }
+		s.recovery = &Recovery{
+			Store: "backups", StoreFound: !has("no-store"), Scheduled: !has("unscheduled"), HasBackup: !has("empty"), Checked: !has("unchecked"),
+			NamesOneBackup: has("named"), NamesOtherData: has("named"), Problem: problem,
+		}
 	case "new-scope":
 		s.StoreCheck.ScopeChanged = true
 	case "last-look-failed":
@@ -265,6 +283,9 @@ func (s *story) evaluateHealth(now time.Time) Health {
 		if atDeadline := HealthOf(s.Backups, sources, s.Cluster, h.OverdueAt); atDeadline.State != HealthOverdue {
 			s.t.Fatalf("at %s the health is %+v, want overdue", h.OverdueAt, atDeadline)
 		}
+	}
+	if s.recovery != nil {
+		return h.WithRecovery(*s.recovery, s.Cluster)
 	}
 	return h
 }

@@ -137,10 +137,6 @@ spec:
         secret:
           defaultMode: 288
           secretName: s3
-      - name: age
-        secret:
-          defaultMode: 288
-          secretName: age
       - name: etcd-tls
         secret:
           defaultMode: 288
@@ -152,12 +148,25 @@ spec:
           - key: client-ca.crt
             path: client-ca.crt
           secretName: demo-operator-tls
+      - name: age
+        secret:
+          defaultMode: 288
+          items:
+          - key: recipients
+            path: recipients
+          - key: identities
+            path: identities
+          optional: true
+          secretName: age
       - name: signing
         secret:
           defaultMode: 288
           items:
           - key: private-key
             path: private-key
+          - key: public-keys
+            path: public-keys
+          optional: true
           secretName: signing
       - emptyDir: {}
         name: work

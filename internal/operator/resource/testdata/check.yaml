@@ -3,7 +3,9 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   annotations:
+    etcd.quorate.dev/check-scope: ""
     etcd.quorate.dev/containers: check
+    etcd.quorate.dev/recovery-scope: ""
   labels:
     app.kubernetes.io/component: backup
     app.kubernetes.io/managed-by: quorate
@@ -91,7 +93,9 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   annotations:
+    etcd.quorate.dev/check-scope: s
     etcd.quorate.dev/containers: check
+    etcd.quorate.dev/recovery-scope: r
   labels:
     app.kubernetes.io/component: backup
     app.kubernetes.io/managed-by: quorate
@@ -140,6 +144,10 @@ spec:
         - --orphans-older-than=264h0m0s
         - --timeout=1h0m0s
         - --expect=prod/demo/nightly-202611280300.0a1b2c3d-0000-4000-8000-000000000009,prod/demo/nightly-202611270300
+        - --namespace=prod
+        - --cluster=demo
+        - --exclude=c01
+        - --new-cluster=prod/demo
         - --store=s3://bucket/prefix
         - --result=/dev/termination-log
         - --credentials=/etc/quorate/store

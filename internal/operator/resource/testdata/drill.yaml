@@ -1,6 +1,7 @@
 ---
 metadata:
   annotations:
+    etcd.quorate.dev/drill-backup: nightly-202611270230
     etcd.quorate.dev/operator: system/a
   labels:
     etcd.quorate.dev/drill: nightly
@@ -15,7 +16,9 @@ metadata:
     uid: 0a1b2c3d-0000-4000-8000-000000000002
 spec:
   bootstrap:
+    copy: true
     restore:
+      allowUnprotected: true
       backupName: nightly-202611270230
   replicas: 1
   storage:
@@ -25,6 +28,7 @@ spec:
 ---
 metadata:
   annotations:
+    etcd.quorate.dev/drill-backup: nightly-202611280230
     etcd.quorate.dev/operator: system/a
   labels:
     etcd.quorate.dev/drill: nightly
@@ -39,7 +43,9 @@ metadata:
     uid: 0a1b2c3d-0000-4000-8000-000000000002
 spec:
   bootstrap:
+    copy: true
     restore:
+      allowUnprotected: true
       backupName: nightly-202611280230
   etcd:
     electionTimeout: 2.5s

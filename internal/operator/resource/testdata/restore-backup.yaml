@@ -5,6 +5,8 @@ metadata:
   annotations:
     etcd.quorate.dev/cluster-generation: "0"
     etcd.quorate.dev/containers: send
+    etcd.quorate.dev/secrets-version: ""
+    etcd.quorate.dev/store-hash: ebbf9a26a067fda35ed86ac2aa22c952
   labels:
     app.kubernetes.io/component: restore
     app.kubernetes.io/instance: demo
@@ -53,7 +55,6 @@ spec:
         - send
         - --timeout=24h0m0s
         - --name=prod/other/nightly.0a1b2c3d-0000-4000-8000-000000000009
-        - --encrypted
         - --sha256=5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e
         - --volumes=demo-0.demo-peers.prod.svc:2382=v0,demo-1.demo-peers.prod.svc:2382=v1,demo-2.demo-peers.prod.svc:2382=v2
         - --control-tls=/etc/quorate/control
@@ -111,6 +112,12 @@ spec:
       - name: age
         secret:
           defaultMode: 288
+          items:
+          - key: recipients
+            path: recipients
+          - key: identities
+            path: identities
+          optional: true
           secretName: age
   ttlSecondsAfterFinished: 86400
 status: {}

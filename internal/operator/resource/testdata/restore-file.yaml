@@ -5,6 +5,8 @@ metadata:
   annotations:
     etcd.quorate.dev/cluster-generation: "0"
     etcd.quorate.dev/containers: send
+    etcd.quorate.dev/secrets-version: ""
+    etcd.quorate.dev/store-hash: 12aeaf1e4d3382b5bde939295e39565e
   labels:
     app.kubernetes.io/component: restore
     app.kubernetes.io/instance: demo
@@ -53,11 +55,17 @@ spec:
         - send
         - --timeout=24h0m0s
         - --key=by-hand/snapshot.db
+        - --allow-unprotected
         - --volumes=demo-0.demo-peers.prod.svc:2382=v0,demo-1.demo-peers.prod.svc:2382=v1,demo-2.demo-peers.prod.svc:2382=v2
         - --control-tls=/etc/quorate/control
         - --store=s3://bucket/prefix
         - --result=/dev/termination-log
         - --credentials=/etc/quorate/store
+        - --age=/etc/quorate/age
+        - |
+          --signed-by=-----BEGIN PUBLIC KEY-----
+          MCow
+          -----END PUBLIC KEY-----
         image: backup:v1
         imagePullPolicy: IfNotPresent
         name: send
@@ -77,6 +85,9 @@ spec:
           readOnly: true
         - mountPath: /etc/quorate/control
           name: control-tls
+          readOnly: true
+        - mountPath: /etc/quorate/age
+          name: age
           readOnly: true
       enableServiceLinks: false
       restartPolicy: Never
@@ -105,5 +116,15 @@ spec:
           - key: control-ca.crt
             path: control-ca.crt
           secretName: demo-operator-tls
+      - name: age
+        secret:
+          defaultMode: 288
+          items:
+          - key: recipients
+            path: recipients
+          - key: identities
+            path: identities
+          optional: true
+          secretName: age
   ttlSecondsAfterFinished: 86400
 status: {}

@@ -51,7 +51,6 @@ spec:
         - read
         - --timeout=24h0m0s
         - --name=prod/other/nightly.0a1b2c3d-0000-4000-8000-000000000009
-        - --encrypted
         - --sha256=5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e
         - --store=file:///store
         - --result=/dev/termination-log
@@ -93,6 +92,12 @@ spec:
       - name: age
         secret:
           defaultMode: 288
+          items:
+          - key: recipients
+            path: recipients
+          - key: identities
+            path: identities
+          optional: true
           secretName: age
 status: {}
 ---
@@ -149,7 +154,6 @@ spec:
         - send
         - --timeout=24h0m0s
         - --name=prod/other/nightly.0a1b2c3d-0000-4000-8000-000000000009
-        - --encrypted
         - --sha256=5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e
         - --volumes=demo-0.demo-peers.prod.svc:2382=v0,demo-1.demo-peers.prod.svc:2382=v1,demo-2.demo-peers.prod.svc:2382=v2
         - --control-tls=/etc/quorate/control
@@ -207,6 +211,12 @@ spec:
       - name: age
         secret:
           defaultMode: 288
+          items:
+          - key: recipients
+            path: recipients
+          - key: identities
+            path: identities
+          optional: true
           secretName: age
   ttlSecondsAfterFinished: 86400
 status: {}

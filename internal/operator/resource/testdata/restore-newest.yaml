@@ -5,6 +5,8 @@ metadata:
   annotations:
     etcd.quorate.dev/cluster-generation: "0"
     etcd.quorate.dev/containers: send
+    etcd.quorate.dev/secrets-version: ""
+    etcd.quorate.dev/store-hash: 12aeaf1e4d3382b5bde939295e39565e
   labels:
     app.kubernetes.io/component: restore
     app.kubernetes.io/instance: demo
@@ -54,11 +56,6 @@ spec:
         - --timeout=24h0m0s
         - --namespace=prod
         - --cluster=old
-        - --encrypted
-        - |
-          --signed-by=-----BEGIN PUBLIC KEY-----
-          MCow
-          -----END PUBLIC KEY-----
         - --exclude=c01,nightly.u1
         - --at=2026-01-31T12:00:00Z
         - --new-cluster=prod/demo
@@ -68,6 +65,10 @@ spec:
         - --result=/dev/termination-log
         - --credentials=/etc/quorate/store
         - --age=/etc/quorate/age
+        - |
+          --signed-by=-----BEGIN PUBLIC KEY-----
+          MCow
+          -----END PUBLIC KEY-----
         image: backup:v1
         imagePullPolicy: IfNotPresent
         name: send
@@ -121,6 +122,12 @@ spec:
       - name: age
         secret:
           defaultMode: 288
+          items:
+          - key: recipients
+            path: recipients
+          - key: identities
+            path: identities
+          optional: true
           secretName: age
   ttlSecondsAfterFinished: 86400
 status: {}

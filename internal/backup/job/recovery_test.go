@@ -1,0 +1,106 @@
+package job
+
+import (
+	"path"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/store"
+	"github.com/quorate/quorate/internal/lib/timeline"
+)
+
+// TestCheckRecovery verifies that the check finds no problem exactly if a real recovery restores the cluster's newest backup.
+func TestCheckRecovery(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*history)
+		want   string
+	}{
+		"nothing is wrong":         {func(*history) {}, ""},
+		"a forgotten at":           {func(h *history) { h.selector.NotAfter = atHour(1) }, "Remove at"},
+		"the newest is excluded":   {func(h *history) { h.selector.Exclude = []string{"h4"} }, "from exclude"},
+		"another name":             {func(h *history) { h.selector.Cluster.Name = "other" }, "clusterName"},
+		"a key that does not fit":  {func(h *history) { _, h.ids = newAgeKeyPair(h.t) }, "identit"},
+		"a forged backup":          {func(h *history) { h.signer = backupformat.JobKey("forged"); h.save(5, firstTimeline) }, `exclude: ["h5"]`},
+		"a copy since then":        {func(h *history) { h.save(6, forkAt(5, 0xa2, firstTimeline)) }, `exclude: ["a2"]`},
+		"a copy before":            {func(h *history) { h.save(3, forkAt(2, 0xa2, firstTimeline)) }, "timelines compete"},
+		"an excluded copy":         {func(h *history) { h.save(6, forkAt(5, 0xa2, firstTimeline)); h.selector.Exclude = []string{"a2"} }, ""},
+		"an older unsigned backup": {func(h *history) { h.signer = backupformat.JobKey("job"); h.save(0, firstTimeline) }, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newHistory(t)
+			h.save(1, firstTimeline)
+			newest := h.save(4, firstTimeline)
+			c.change(h)
+			got, err := CheckRecovery(t.Context(), h.st, RecoveryOptions{Selector: h.selector, Identities: h.ids, Newest: &newest})
+			must(t, err)
+			restored, _ := h.send(h.selector.Exclude...)
+			if _, selected := path.Split(got.Backup); selected != restored || (got.Problem == "") != (restored == "h4") || !strings.Contains(got.Problem, c.want) {
+				t.Errorf("a recovery restores %q, and the check says %+v; want the problem %q", restored, got, c.want)
+			}
+		})
+	}
+}
+
+// TestCheckRecoveryWithoutFault covers the cases in which a recovery would not restore the expected backup now, and nothing is wrong.
+func TestCheckRecoveryWithoutFault(t *testing.T) {
+	h := newHistory(t)
+	check := func(name, want string, o RecoveryOptions) {
+		o.Selector = h.selector
+		if got, err := CheckRecovery(t.Context(), h.st, o); err != nil || got != (backupformat.Recovery{Backup: want}) {
+			t.Errorf("%s: got %+v, %v", name, got, err)
+		}
+	}
+	check("the first day", "", RecoveryOptions{})
+	first := h.save(1, firstTimeline)
+	check("the private key is offline", first.Name, RecoveryOptions{Newest: &first, OfflineIdentities: true})
+	check("a backup during the check", h.save(2, firstTimeline).Name, RecoveryOptions{Newest: &first, Identities: h.ids})
+}
+
+// TestRelatedTimelines verifies which timelines of its own lineage a running cluster is warned about.
+func TestRelatedTimelines(t *testing.T) {
+	h := newHistory(t)
+	revision, child := h.save(1, firstTimeline).Revision, forkAt(2, 0xa2, firstTimeline)
+	h.save(3, child)
+	listing, err := List(t.Context(), h.st, "", time.Time{})
+	must(t, err)
+	began := func(kind string, revision int64) timeline.Record {
+		child.Request.Kind, child.ForkRevision = kind, revision
+		return child
+	}
+	for name, c := range map[string]struct {
+		running timeline.Record
+		want    backupformat.Relation
+	}{
+		"the original still runs":     {firstTimeline, backupformat.Descendant},
+		"recovered from this store":   {began("EtcdCluster", revision), ""},
+		"recovered from older data":   {began("EtcdCluster", revision-1), backupformat.Skipped},
+		"restored in place, as asked": {began("EtcdRestore", revision-1), ""},
+		"an unknown timeline":         {timeline.Record{}, ""},
+	} {
+		if got := listing.Lineages(c.running); got[0].Relation != c.want {
+			t.Errorf("%s: got %+v", name, got)
+		}
+	}
+}
+
+func TestProbe(t *testing.T) {
+	denied := &store.Error{Reason: store.AccessDenied, Message: "denied"}
+	for _, c := range []struct {
+		deniedWrite, wantLeft int
+		wantNote, wantErr     bool
+	}{{}, {deniedWrite: 1, wantErr: true}, {deniedWrite: 2, wantLeft: 1, wantNote: true}} {
+		st, writes, left := newStore(t), 0, 0
+		note, err := Probe(t.Context(), &faultyStore{Store: st, beforeWrite: func(string, string) error {
+			if writes++; writes == c.deniedWrite {
+				return denied
+			}
+			return nil
+		}}, "prod")
+		must(t, st.List(t.Context(), "", func(store.Object) bool { left++; return true }))
+		if (note != "") != c.wantNote || (err != nil) != c.wantErr || left != c.wantLeft {
+			t.Errorf("%+v: got %q, %v and %d objects", c, note, err, left)
+		}
+	}
+}
