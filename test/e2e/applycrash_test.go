@@ -25,7 +25,7 @@ import (
 func TestLogCrashesEtcd(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
-	ns.create(newBackupPVC())
+	ns.create(newBackupPVC(), newPVCStore())
 	c, single := ns.createReadyCluster("demo", 3), ns.createReadyCluster("one", 1)
 	keys, singleKeys, before := c.writeKeys("load", 20), single.writeKeys("load", 20), c.volumeNames()
 	single.createBackup("nightly", pvcStore).waitForComplete()

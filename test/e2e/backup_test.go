@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -24,10 +25,10 @@ type backup struct {
 }
 
 // createBackup creates an EtcdBackup of the cluster and does not wait for it.
-func (c *cluster) createBackup(name string, backupStore v1alpha1.BackupStore, options ...func(*v1alpha1.EtcdBackup)) *backup {
+func (c *cluster) createBackup(name, storeName string, options ...func(*v1alpha1.EtcdBackup)) *backup {
 	c.t.Helper()
 	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: name}}
-	b.Spec.ClusterName, b.Spec.Store = c.name, backupStore
+	b.Spec.ClusterName, b.Spec.StoreName = c.name, storeName
 	for _, option := range options {
 		option(b)
 	}
@@ -36,11 +37,6 @@ func (c *cluster) createBackup(name string, backupStore v1alpha1.BackupStore, op
 }
 
 func verifyByRestore(b *v1alpha1.EtcdBackup) { b.Spec.Verification = v1alpha1.VerificationRestore }
-
-// backupStore returns the BackupStore that points to this S3 server.
-func (st *store) backupStore() v1alpha1.BackupStore {
-	return v1alpha1.BackupStore{URL: st.url("etcd"), SecretName: st.secretName()}
-}
 
 // waitFor waits until the condition is True, and returns the backup. It fails at once if the backup reaches another
 // terminal condition.
@@ -128,8 +124,8 @@ func TestBackupS3(t *testing.T) {
 	st := ns.startStore("store")
 	c := ns.createReadyCluster("demo", 3)
 	c.writeKeys("before", 50)
-	b := c.createBackup("nightly", st.backupStore(), func(b *v1alpha1.EtcdBackup) { b.Spec.DeletionPolicy = v1alpha1.DeletionDelete })
-	other := c.createBackup("other", st.backupStore())
+	b := c.createBackup("nightly", st.name, func(b *v1alpha1.EtcdBackup) { b.Spec.DeletionPolicy = v1alpha1.DeletionDelete })
+	other := c.createBackup("other", st.name)
 	other.waitForComplete()
 	otherPrefix := other.objectPrefix()
 	kubectl(t, "-n", ns.name, "delete", "etcdbackup", "other", "--timeout=10s")
@@ -169,7 +165,7 @@ func (st *store) listKeys(prefix string) (names []string) {
 func TestBackupVolume(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
-	ns.create(newBackupPVC())
+	ns.create(newBackupPVC(), newPVCStore())
 	c := ns.createReadyCluster("demo", 1)
 	c.writeKeys("before", 20)
 	b := c.createBackup("first", pvcStore, verifyByRestore)
@@ -181,9 +177,6 @@ func TestBackupVolume(t *testing.T) {
 		t.Errorf("unexpected message for a single-member cluster: %s", c.Message)
 	}
 }
-
-// pvcStore is the BackupStore on the PVC that newBackupPVC returns.
-var pvcStore = v1alpha1.BackupStore{URL: "volume://backups/etcd"}
 
 func newBackupPVC() *corev1.PersistentVolumeClaim {
 	return &corev1.PersistentVolumeClaim{
@@ -200,21 +193,15 @@ func newBackupPVC() *corev1.PersistentVolumeClaim {
 func TestBackupEncrypted(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
-	st := ns.startStore("store")
+	st := ns.startStoreServer("store")
 	c := ns.createReadyCluster("demo", 1)
 	keys := c.writeKeys("plain-words-to-look-for", 20)
 	key, err := age.GenerateX25519Identity()
 	must(t, err)
-	otherKey, err := age.GenerateX25519Identity()
-	must(t, err)
-	ns.create(newAgeSecret("age", key.Recipient().String(), key.String()), newAgeSecret("mixed", key.Recipient().String(), otherKey.String()))
-	withEncryption := func(secret string) func(*v1alpha1.EtcdBackup) {
-		return func(b *v1alpha1.EtcdBackup) {
-			b.Spec.Encryption, b.Spec.Compression = &v1alpha1.BackupEncryption{SecretName: secret}, v1alpha1.CompressionNone
-		}
-	}
-	good := c.createBackup("good", st.backupStore(), withEncryption("age"), verifyByRestore)
-	bad := c.createBackup("bad", st.backupStore(), withEncryption("mixed"))
+	ns.create(newAgeSecret("age", key.Recipient().String(), key.String()), newMismatchedAgeSecret(t, "mixed"))
+	uncompressed := func(b *v1alpha1.EtcdBackup) { b.Spec.Compression = v1alpha1.CompressionNone }
+	good := c.createBackup("good", st.createBackupStore("good", withEncryption("age")), uncompressed, verifyByRestore)
+	bad := c.createBackup("bad", st.createBackupStore("bad", withEncryption("mixed")), uncompressed)
 	good.waitForComplete()
 	good.assertNoSecretLeak("age")
 	clusterPrefix := "etcd/" + ns.name + "/demo/"
@@ -239,37 +226,42 @@ func newAgeSecret(name, recipient, identity string) *corev1.Secret {
 	}
 }
 
-// TestBackupRefused verifies that each kind of rejection by the store fails the backup with a specific reason.
+// newMismatchedAgeSecret returns keys that do not match. Only a Job can find that out, because the operator parses no large values.
+func newMismatchedAgeSecret(t *testing.T, name string) *corev1.Secret {
+	t.Helper()
+	recipient, err := age.GenerateX25519Identity()
+	must(t, err)
+	identity, err := age.GenerateX25519Identity()
+	must(t, err)
+	return newAgeSecret(name, recipient.Recipient().String(), strings.Repeat("# padding\n", 1000)+identity.String())
+}
+
+// TestBackupRefused verifies that each kind of rejection by the store fails the backup, and the store's check, with a specific reason.
 func TestBackupRefused(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
 	st := ns.startStore("store")
 	c := ns.createReadyCluster("demo", 1)
-	validStore := st.backupStore()
-	badCredentials, badBucket, untrustedCA, badEndpoint := validStore, validStore, validStore, validStore
-	badCredentials.SecretName = st.createModifiedSecret("wrong", func(d map[string][]byte) { d[secretAccessKey] = []byte("wrong") })
-	badBucket.URL = "s3://no-such-bucket"
-	untrustedCA.SecretName = st.createModifiedSecret("untrusted", func(d map[string][]byte) { delete(d, secretCA) })
-	badEndpoint.SecretName = st.createModifiedSecret("nobody", func(d map[string][]byte) {
-		d["endpoint"] = []byte(strings.Replace(st.endpoint(), "store.", "nobody.", 1))
-	})
 	for name, tc := range map[string]struct {
-		backupStore v1alpha1.BackupStore
-		reason      string
+		option backupStoreOption
+		reason string
 	}{
-		"credentials": {badCredentials, "BadCredentials"}, "bucket": {badBucket, "WrongBucket"},
-		"certificate": {untrustedCA, "UntrustedCertificate"}, "address": {badEndpoint, "Unreachable"},
+		"credentials": {st.withWrongCredentials(), "BadCredentials"},
+		"bucket":      {withURL("s3://no-such-bucket"), "WrongBucket"},
+		"certificate": {withCredentials(st.createModifiedSecret("untrusted", func(d map[string][]byte) { delete(d, secretCA) })), "UntrustedCertificate"},
+		"address": {withCredentials(st.createModifiedSecret("nobody", func(d map[string][]byte) {
+			d["endpoint"] = []byte(strings.Replace(st.endpoint(), "store.", "nobody.", 1))
+		})), "Unreachable"},
 	} {
-		failingBackup := c.createBackup(name, tc.backupStore, withShortDeadline)
+		failingBackup := c.createBackup(name, st.createBackupStore(name, tc.option), withShortDeadline)
+		defer ns.waitForStoreCheck(name, reason.Reason(tc.reason))
 		defer failingBackup.waitForFailure(tc.reason)
 	}
-	missingSecret := validStore
-	missingSecret.SecretName = "not-there"
-	c.createBackup("secret", missingSecret).waitForMessage(`no Secret "not-there"`)
+	c.createBackup("secret", st.createBackupStore("secret", withCredentials("not-there"))).waitForMessage(`no Secret "not-there"`)
 	// A ServiceAccount must opt in, because it may have more permissions than the user who creates the backup.
 	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Jobs.ServiceAccountName = "default" })
 	c.waitForReady()
-	accountBackup := c.createBackup("account", validStore)
+	accountBackup := c.createBackup("account", st.name)
 	accountBackup.waitForMessage("annotate serviceaccount default etcd.quorate.dev/backups=true")
 	kubectl(t, "-n", ns.name, "annotate", "serviceaccount", "default", "etcd.quorate.dev/backups=true")
 	accountBackup.waitFor(v1alpha1.ConditionComplete)

@@ -23,7 +23,7 @@ import (
 func TestBackupBadStore(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
-	ns.create(newBackupPVC())
+	ns.create(newBackupPVC(), newPVCStore())
 	c := ns.createCluster("demo", 1)
 	smallCluster := ns.createCluster("small", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "first"}))
 	st, slowStore, readOnlyStore := ns.startStore("store"), ns.startStore("slow"), ns.startStore("frozen")
@@ -33,7 +33,7 @@ func TestBackupBadStore(t *testing.T) {
 	revision := c.revision()
 	smallCluster.waitForStalled(string(reason.BackupMissing), "first")
 	must(t, storeserver.DataDir(smallCluster.volumeDir(0)).Fill(4<<20))
-	s3Backup, pvcBackup := c.createBackup("good", st.backupStore()), c.createBackup("first", pvcStore)
+	s3Backup, pvcBackup := c.createBackup("good", st.name), c.createBackup("first", pvcStore)
 	readOnlyStore.reconfigure(withStoreReadOnly(true))
 	slowStore.reconfigure(withStoreRate(32 << 10))
 	s3Backup.waitForComplete()
@@ -44,9 +44,9 @@ func TestBackupBadStore(t *testing.T) {
 	st.reconfigure(withStoreRate(256 << 10)) // transfers that start now are still in progress when the store goes down
 	failingBackups := map[string]*backup{
 		"StoreFull":    c.createBackup("full", pvcStore, withShortDeadline),
-		"AccessDenied": c.createBackup("read-only", readOnlyStore.backupStore(), withShortDeadline),
-		"slow":         c.createBackup("slow", slowStore.backupStore(), withShortDeadline),
-		"gone":         c.createBackup("gone", st.backupStore(), withShortDeadline),
+		"AccessDenied": c.createBackup("read-only", readOnlyStore.name, withShortDeadline),
+		"slow":         c.createBackup("slow", slowStore.name, withShortDeadline),
+		"gone":         c.createBackup("gone", st.name, withShortDeadline),
 	}
 	restored := ns.createCluster("restored", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "good"}))
 	restored.waitForMessage(" to the members: ")
@@ -67,7 +67,7 @@ func TestBackupBadStore(t *testing.T) {
 
 	st.reconfigure(withStoreDown(false), withStoreRate(0))
 	must(t, backupDir.Release())
-	s3Retry, pvcRetry := c.createBackup("after", st.backupStore()), c.createBackup("again", pvcStore)
+	s3Retry, pvcRetry := c.createBackup("after", st.name), c.createBackup("again", pvcStore)
 	s3Retry.waitForComplete()
 	pvcRetry.waitForComplete()
 	clusterPrefix := "etcd/" + ns.name + "/demo/"

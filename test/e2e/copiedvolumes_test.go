@@ -42,8 +42,7 @@ func TestCopiedVolumes(t *testing.T) {
 	l.waitForWrites(100)
 
 	copiedCluster.delete()
-	backupStore := v1alpha1.BackupStore{URL: "volume://data-demo-0"}
-	newCluster := staging.createCluster("own", 3, withBootstrapFrom(v1alpha1.RestoreSource{Store: &backupStore, File: "data/member/snap/db"}))
+	newCluster := staging.createCluster("own", 3, withBootstrapFrom(v1alpha1.RestoreSource{ClaimName: "data-demo-0", File: "data/member/snap/db"}))
 	newCluster.waitForReady()
 	got, err := newCluster.client().Get(callContext(t), "", clientv3.WithPrefix())
 	must(t, err)

@@ -22,7 +22,7 @@ func TestSilentCorruption(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator(withFlag("--compare-interval=5s"))
-	ns.create(newBackupPVC())
+	ns.create(newBackupPVC(), newPVCStore())
 	single := ns.createCluster("single", 1)
 	c := ns.createReadyCluster("demo", 3, withOperator(op.identity()))
 	single.waitForReady()

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/utils/ptr"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
 )
@@ -96,20 +97,22 @@ func downgradeMinorVersion(c *cluster) {
 
 // backUpAndDelete creates a backup on a volume, and deletes it with its data.
 func backUpAndDelete(c *cluster) {
-	c.create(newBackupPVC())
+	c.create(newBackupPVC(), newPVCStore())
 	c.writeKeys("before", 10)
 	b := c.createBackup("nightly", pvcStore)
 	b.waitForComplete()
+	c.waitForStoreCheck(pvcStore, reason.Writable)
 	b.deleteData()
 }
 
 // setUpSourceBackup creates a separate single-member cluster and backs it up.
 func setUpSourceBackup(c *cluster) {
 	source := &cluster{c.namespace, "source"}
-	c.create(newBackupPVC(), newEtcdCluster(source.name, 1, withOperator(c.sweepOperatorID())))
+	c.create(newBackupPVC(), newPVCStore(), newEtcdCluster(source.name, 1, withOperator(c.sweepOperatorID())))
 	source.waitForReady()
 	source.writeKeys("before", 10)
 	source.createBackup("nightly", pvcStore).waitForComplete()
+	c.waitForStoreCheck(pvcStore, reason.Writable)
 }
 
 // bootstrapFromBackup creates a three-member cluster from the backup of setUpSourceBackup.
@@ -118,10 +121,11 @@ func bootstrapFromBackup(c *cluster) {
 }
 
 func setUpClusterWithBackup(c *cluster) {
-	c.create(newBackupPVC())
+	c.create(newBackupPVC(), newPVCStore())
 	setUpCluster(c)
 	c.writeKeys("before", 10)
 	c.createBackup("nightly", pvcStore).waitForComplete()
+	c.waitForStoreCheck(pvcStore, reason.Writable)
 	c.writeKeys("later", 5)
 }
 

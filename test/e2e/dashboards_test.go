@@ -41,7 +41,7 @@ func TestDashboards(t *testing.T) {
 	c := ns.createReadyCluster("demo", 3)
 	etcd := c.client()
 	openWatch(t, etcd, "watched")
-	c.createSchedule("nightly", "0 0 29 2 *", st.backupStore(), func(o *v1alpha1.EtcdBackupSchedule) {
+	c.createSchedule("nightly", "0 0 29 2 *", st.name, func(o *v1alpha1.EtcdBackupSchedule) {
 		o.Spec.Immediate, o.Spec.Drill = true, &v1alpha1.BackupDrill{}
 	})
 

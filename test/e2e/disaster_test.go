@@ -5,75 +5,84 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 
-	"filippo.io/age"
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/promise"
 )
 
-// TestDisasterTwice verifies that the same manifests and two Secrets start an empty cluster on the first day, and bring
-// back the newest encrypted and signed backup each time that the namespace is lost. The second time, the store is down
-// at first.
+// TestDisasterTwice verifies that the same manifests and two Secrets, in any order, start an empty cluster on the first day, and
+// bring back the newest encrypted and signed backup each time that the namespace is lost. A store whose object is missing, or whose
+// server is down, does not count as empty. The backups from before the disasters stay usable without their EtcdBackups.
 func TestDisasterTwice(t *testing.T) {
 	t.Parallel()
-	outside, ns := newNamespace(t), newNamespace(t)
-	st, publicKey := outside.startStore("store"), outside.createSigningKey("signing")
-	credentials, signing := &corev1.Secret{}, &corev1.Secret{}
-	outside.read(st.secretName(), credentials)
-	outside.read("signing", signing)
-	identity, err := age.GenerateX25519Identity()
-	must(t, err)
-	keys := newAgeSecret("keys", identity.Recipient().String(), identity.String())
-	keys.Data["private-key"] = signing.Data["private-key"]
+	s := newSite(t)
+	const retention = "retention: {keepLast: 1}"
+	backupStore, etcdCluster := s.storeManifest("main", protectedByKeys), clusterManifest("storeName: main", continueFromStore)
+	schedule := scheduleManifest(retention)
+	s.apply(backupStore, etcdCluster, schedule)
+	s.waitForHealthy()
+	s.waitForEvent("BeginBootstrap", "The store has no backup")
+	firstScheduled := s.waitForBackupAfter("rare", "").waitFor(v1alpha1.ConditionComplete)
 
-	template := v1alpha1.BackupTemplate{
-		Store: st.backupStore(), Encryption: &v1alpha1.BackupEncryption{SecretName: "keys"}, Signing: &v1alpha1.BackupSigning{SecretName: "keys"},
-	}
-	etcdCluster := newEtcdCluster("demo", 3, withBootstrapFrom(v1alpha1.RestoreSource{
-		Store: &template.Store, Encryption: template.Encryption, PublicKey: publicKey,
-	}))
-	etcdCluster.Spec.Bootstrap.IfNoBackup = v1alpha1.NoBackupStartEmpty
-	schedule := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Name: "yearly"}}
-	schedule.Spec.ClusterName, schedule.Spec.Schedule, schedule.Spec.Immediate, schedule.Spec.Template.BackupTemplate = "demo", "0 0 1 1 *", true, template
-	manifests := []client.Object{&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: credentials.Name}, Data: credentials.Data}, keys, schedule, etcdCluster}
-	apply := func() {
-		for _, o := range manifests {
-			ns.create(o.DeepCopyObject().(client.Object))
-		}
-	}
-	c := &cluster{ns, "demo"}
-	awaitScheduledBackup := func() {
-		kubectl(t, "-n", ns.name, "wait", "etcd/demo", "--for=condition=BackupHealthy", "--timeout=2m")
+	first, firstData := s.surviveDisaster("first", func() {
+		s.apply(etcdCluster, schedule)
+		s.waitForMessage(`There is no EtcdBackupStore "main"`)
+		s.assertNotBootstrapped()
+		s.apply(backupStore)
+	})
+	s.surviveDisaster("second", func() {
+		assertContains(t, s.runPlugin("backups", "demo", "-f", s.writeManifests(schedule, backupStore, etcdCluster)), "first", "second")
+		s.server.reconfigure(withStoreDown(true))
+		s.apply(schedule, backupStore, etcdCluster)
+		s.waitForMessage("An attempt failed")
+		s.assertNotBootstrapped()
+		s.server.reconfigure(withStoreDown(false))
+	})
+
+	// Only a drill that selects like the bootstrap takes a backup that is not the schedule's.
+	s.writeKeys("third", 3)
+	s.backUp("third")
+	s.apply(scheduleManifest(retention, "drill: {}"))
+	if drill := s.waitForDrill("rare", v1alpha1.DrillEqual, metav1.ConditionTrue); !strings.Contains(drill.Message, "third") {
+		t.Errorf("the drill ended as %+v", drill)
 	}
 
-	apply()
-	c.waitForReady()
-	c.waitForEvent("BeginBootstrap", "The store has no backup")
-	for disaster, storeDown := range []bool{false, true} {
-		awaitScheduledBackup()
-		saved := c.writeKeys(fmt.Sprint("saved-", disaster), 10)
-		c.createBackup("newest", template.Store, func(b *v1alpha1.EtcdBackup) { b.Spec.BackupTemplate = template }).waitForComplete()
-		c.writeKeys("lost", 5)
-		revision := c.revision()
+	assertContains(t, s.runPlugin("backups", "demo"), first.Name, firstScheduled.Name)
+	s.assertDownload(first)
+	s.runPlugin("restore", "demo", "--backup", first.Name, "--yes")
+	s.assertData(firstData, "second")
+	s.waitForHealthy()
 
-		deleteNamespace(t, ns.name)
-		if storeDown {
-			st.reconfigure(withStoreDown(true))
-		}
-		eventually(t, longTimeout, "the namespace is created again", func(ctx context.Context) error { return createNamespace(ctx, ns.name) })
-		apply()
-		if storeDown {
-			c.waitForMessage("An attempt failed")
-			c.assertNotBootstrapped()
-			st.reconfigure(withStoreDown(false))
-		}
-		c.waitForReady()
-		c.assertRestored(saved, revision)
-		(&keySet{c, "lost", nil}).verify()
+	isStored := func(b *v1alpha1.EtcdBackup) bool {
+		return strings.Contains(strings.Join(s.listStored("main"), " "), string(b.UID))
 	}
-	awaitScheduledBackup()
+	if !isStored(firstScheduled) {
+		promise.Broken(t, "retention has deleted %s before it was adopted", firstScheduled.Name)
+	}
+	assertContains(t, s.runPlugin("adopt-backups", "demo", "--yes"), firstScheduled.Name)
+	eventually(t, longTimeout, "retention deletes the adopted backup", func(context.Context) error {
+		if isStored(firstScheduled) {
+			return fmt.Errorf("the store has %v", s.listStored("main"))
+		}
+		return nil
+	})
+	s.assertDownload(first) // Retention does not apply to a manual backup.
+}
+
+// surviveDisaster backs up new keys under the name, loses the namespace, and checks that reapply brings exactly that data back.
+func (s *site) surviveDisaster(name string, reapply func()) (*v1alpha1.EtcdBackup, *keySet) {
+	saved := s.writeKeys(name, 10)
+	b := s.backUp(name)
+	s.writeKeys("lost", 5)
+	revision := s.revision()
+	s.loseNamespace()
+	reapply()
+	s.assertData(saved, "lost")
+	s.assertRestored(saved, revision)
+	s.waitForHealthy("spec.bootstrap would restore the newest backup")
+	return b, saved
 }

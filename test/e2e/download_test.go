@@ -10,8 +10,6 @@ import (
 	"testing"
 
 	"filippo.io/age"
-
-	"github.com/quorate/quorate/api/v1alpha1"
 )
 
 // TestDownloadBackup verifies that an encrypted backup can be compared with its cluster, and downloaded after the
@@ -21,10 +19,10 @@ func TestDownloadBackup(t *testing.T) {
 	ns := newNamespace(t)
 	key, err := age.GenerateX25519Identity()
 	must(t, err)
-	ns.create(newBackupPVC(), newAgeSecret("age", key.Recipient().String(), key.String()))
+	ns.create(newBackupPVC(), newPVCStore(withEncryption("age")), newAgeSecret("age", key.Recipient().String(), key.String()))
 	c := ns.createReadyCluster("demo", 1)
 	c.writeKeys("before", 20)
-	b := c.createBackup("first", pvcStore, func(b *v1alpha1.EtcdBackup) { b.Spec.Encryption = &v1alpha1.BackupEncryption{SecretName: "age"} })
+	b := c.createBackup("first", pvcStore)
 	wantSum := b.waitForComplete().Status.SHA256
 	c.writeKeys("after", 3)
 

@@ -35,7 +35,7 @@ func TestDrill(t *testing.T) {
 	names := map[string]string{}
 	for _, name := range []string{"sound", "damaged", "swapped"} {
 		c.writeKeys(name, 3)
-		c.createSchedule(name, "0 0 29 2 *", st.backupStore(), func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Immediate = true })
+		c.createSchedule(name, "0 0 29 2 *", st.name, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Immediate = true })
 		names[name] = ns.waitForFirstBackup(name)
 	}
 	for _, name := range names {

@@ -44,7 +44,7 @@ func buildCommit(t *testing.T, commit string) string {
 // assertSurvivesUpgrade checks that the upgrade restarts no member, and that the new operator works with the members,
 // volumes and backups of the old one.
 func (ns *namespace) assertSurvivesUpgrade(upgrade func()) {
-	ns.create(newBackupPVC())
+	ns.create(newBackupPVC(), newPVCStore())
 	c, restored, hibernatedCluster := ns.createCluster("demo", 3), ns.createCluster("restored", 1), ns.createCluster("sleeping", 1)
 	plaintext := ns.createReadyCluster("plain", 1, func(c *v1alpha1.EtcdCluster) { c.Spec.TLS.Disabled = true })
 	plainClient := func() *clientv3.Client {

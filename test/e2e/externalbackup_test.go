@@ -24,8 +24,8 @@ func TestExternalBackup(t *testing.T) {
 	ns.read("demo", source)
 	version, err := etcd.ParseVersion(source.Spec.Version)
 	must(t, err)
-	certs.Data["endpoints"] = []byte(endpoint)
-	ns.create(newBackupPVC(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "kube"}, Data: certs.Data})
+	certs.Data["endpoints"], certs.Data["stores"] = []byte(endpoint), []byte(pvcStore)
+	ns.create(newBackupPVC(), newPVCStore(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "kube"}, Data: certs.Data})
 	c.createSchedule("rare", "0 0 29 2 *", pvcStore, func(o *v1alpha1.EtcdBackupSchedule) {
 		o.Spec.ClusterName, o.Spec.External = "", &v1alpha1.ExternalEtcd{Endpoints: []string{endpoint}, SecretName: "kube", VerifyWith: version.Line()}
 		o.Spec.Immediate, o.Spec.Template.Verification = true, v1alpha1.VerificationRestore
@@ -37,5 +37,5 @@ func TestExternalBackup(t *testing.T) {
 	c.runPlugin("backup", "external.kube", "--name", "manual")
 	assertContains(t, c.runPlugin("backups", "external.kube"), "manual", "rare-")
 	c.runPlugin("download", "manual", "--to", t.TempDir()+"/snapshot.db")
-	ns.createReadyCluster("copy", 1, withBootstrapFrom(v1alpha1.RestoreSource{Store: &pvcStore, ClusterName: "external.kube"})).assertRestored(keys, revision)
+	ns.createReadyCluster("copy", 1, withBootstrapFrom(v1alpha1.RestoreSource{StoreName: pvcStore, ClusterName: "external.kube"})).assertRestored(keys, revision)
 }

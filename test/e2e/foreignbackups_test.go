@@ -8,9 +8,6 @@ import (
 	"slices"
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -23,31 +20,22 @@ func TestForeignBackups(t *testing.T) {
 	t.Parallel()
 	ns, otherNS := newNamespace(t), newNamespace(t)
 	st := ns.startStore("store")
-	credentials := &corev1.Secret{}
-	ns.read(st.secretName(), credentials)
-	otherNS.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: credentials.Name}, Data: credentials.Data})
-	backupStore := st.backupStore()
+	otherNS.create(ns.copySecret(st.secretName()), st.newBackupStore(st.name))
 	c, foreign := ns.createCluster("demo", 1), otherNS.createCluster("demo", 1)
 	c.waitForReady()
 	foreign.waitForReady()
 	w := c.startWriter("")
 	keys, lastRevision := foreign.writeKeys("before", 20), foreign.revision()
-	asScheduled := func(b *v1alpha1.EtcdBackup) { // set the fields that the schedule would set
-		b.Labels, b.Spec.DeletionPolicy = map[string]string{v1alpha1.LabelSchedule: "yearly"}, v1alpha1.DeletionDelete
-	}
 	names := recentRunNames("yearly", 2)
-	orphanedBackup := c.createBackup(names[0], backupStore, asScheduled)
-	foreignBackup := foreign.createBackup(names[0], backupStore, asScheduled)
-	orphanedBackup.waitForComplete()
-	foreignBackup.waitForComplete()
+	orphanedBackup := c.createPastRun("yearly", names[0], st.name)
+	foreignBackup := foreign.createPastRun("yearly", names[0], st.name)
 	keptPrefixes := []string{orphanedBackup.objectPrefix(), foreignBackup.objectPrefix()}
 	// The data remains without an EtcdBackup, like that of another Kubernetes cluster.
 	kubectl(t, "-n", ns.name, "delete", "etcdbackup", orphanedBackup.name, "--timeout=10s")
 
-	c.createBackup(names[0], backupStore, asScheduled).waitForComplete()
-	newestBackup := c.createBackup(names[1], backupStore, asScheduled)
-	newestBackup.waitForComplete()
-	c.createSchedule("yearly", "0 0 1 1 *", backupStore, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
+	c.createPastRun("yearly", names[0], st.name)
+	newestBackup := c.createPastRun("yearly", names[1], st.name)
+	c.createSchedule("yearly", "0 0 1 1 *", st.name, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
 	var want []string
 	for _, name := range append(keptPrefixes, newestBackup.objectPrefix()) {
 		want = append(want, name+".db.zst", name+".json")
@@ -66,8 +54,8 @@ func TestForeignBackups(t *testing.T) {
 	foreign.delete()
 	kubectl(t, "-n", otherNS.name, "delete", "pvc", "-l", v1alpha1.LabelCluster+"=demo") // On its old volumes, it would keep its timeline.
 	foreign = otherNS.createReadyCluster("demo", 1)
-	foreign.createBackup("again", backupStore).waitFor(v1alpha1.ConditionComplete)
-	source := v1alpha1.RestoreSource{Store: &backupStore, ClusterName: "demo"}
+	foreign.createBackup("again", st.name).waitFor(v1alpha1.ConditionComplete)
+	source := v1alpha1.RestoreSource{StoreName: st.name, ClusterName: "demo"}
 	restored := otherNS.createCluster("restored", 1, withBootstrapFrom(source))
 	empty := foreign.object().Status.ClusterID
 	restored.waitForStalled(string(reason.RestoreFailed), "2 timelines compete", former, empty)

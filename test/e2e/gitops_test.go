@@ -31,10 +31,9 @@ func TestStatusForGitOps(t *testing.T) {
 	ns := newNamespace(t)
 	recorder := ns.startKstatusRecorder()
 	const inProgress, current, failed = status.InProgressStatus, status.CurrentStatus, status.FailedStatus
-	ns.create(newBackupPVC())
-	st := ns.startStore("store")
-	badCredentials := st.backupStore()
-	badCredentials.SecretName = st.createModifiedSecret("wrong", func(d map[string][]byte) { d[secretAccessKey] = []byte("wrong") })
+	ns.create(newBackupPVC(), newPVCStore())
+	st := ns.startStoreServer("store")
+	badCredentials := st.createBackupStore("wrong", st.withWrongCredentials())
 
 	// Apply all objects at once, and the cluster last. The other objects wait for it.
 	c := &cluster{ns, "demo"}
@@ -65,6 +64,7 @@ func TestStatusForGitOps(t *testing.T) {
 	ns.remove(&v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: "impossible"}})
 	c.createRestore("first", "back")
 	recorder.waitForTransitions("EtcdRestore/back", inProgress, current)
+	recorder.waitForTransitions("EtcdBackup/"+ns.waitForFirstBackup("yearly"), inProgress, current) // of the new timeline
 	recorder.waitForTransitions("EtcdCluster/demo", inProgress, current)
 
 	c.update(withHibernated(true))

@@ -26,7 +26,7 @@ func TestHelm(t *testing.T) {
 	assertContains(t, first.runHelm("test", first.name, "--logs"), "is managing clusters")
 	c := ns.createReadyCluster("demo", 1, withOperator(ns.name+"/"+operatorName))
 	keys, before := c.writeKeys("before", 20), c.identities()
-	ns.create(newBackupPVC())
+	ns.create(newBackupPVC(), newPVCStore())
 	b := c.createBackup("nightly", pvcStore)
 	b.waitForComplete()
 	files := backupFiles{ns.pvcDir("backups"), b.objectPrefix()}

@@ -18,19 +18,19 @@ import (
 )
 
 // TestNamespaceRestored verifies objects that come back without status, UID and owner, as with Velero. Backups mean
-// their old data, and the plugin lists them while no object exists. A later, empty cluster reports them. The store never changes.
+// their old data, and the plugin lists them while no object exists. A later, empty cluster reports them. No stored backup is deleted
+// or made again.
 func TestNamespaceRestored(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
 	st := ns.startStore("store")
-	backupStore := st.backupStore()
 	c := ns.createReadyCluster("demo", 1)
 	keys, lineage := c.writeKeys("good", 10), c.object().Status.ClusterID
 	var saved []*v1alpha1.EtcdBackup
 	for _, name := range append(recentRunNames("yearly", 2), "manual") {
-		b := c.createBackup(name, backupStore, func(b *v1alpha1.EtcdBackup) {
+		b := c.createBackup(name, st.name, func(b *v1alpha1.EtcdBackup) {
 			if name != "manual" {
-				b.Labels, b.Spec.DeletionPolicy = map[string]string{v1alpha1.LabelSchedule: "yearly"}, v1alpha1.DeletionDelete
+				withScheduleLabel("yearly")(b)
 			}
 		}).waitForComplete()
 		eventually(t, mediumTimeout, "the annotation has the checksum", func(context.Context) error {
@@ -42,12 +42,12 @@ func TestNamespaceRestored(t *testing.T) {
 		saved = append(saved, b)
 	}
 	c.writeKeys("damaged", 5)
-	stored, revision, job := st.listKeys("etcd/"), c.revision(), &batchv1.Job{}
+	stored, revision, job := st.listKeys("etcd/"+ns.name+"/demo/"), c.revision(), &batchv1.Job{}
 	ns.read("manual-save", job)
 	c.delete()
 	kubectl(t, "-n", ns.name, "delete", "etcdbackups", "--all")
 	ns.waitForDeletion(job)
-	assertContains(t, c.runPlugin("backups", "--store", backupStore.URL, "--secret", backupStore.SecretName), saved[0].Name, "manual", lineage)
+	assertContains(t, c.runPlugin("backups", "--store", st.name), saved[0].Name, "manual", lineage)
 
 	job.ObjectMeta, job.Status = metav1.ObjectMeta{Name: job.Name, Labels: job.Labels, Annotations: job.Annotations}, batchv1.JobStatus{}
 	job.Spec.Selector, job.Spec.Template.Labels = nil, nil
@@ -55,7 +55,7 @@ func TestNamespaceRestored(t *testing.T) {
 	for _, b := range saved {
 		ns.create(&v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: b.Name, Labels: b.Labels, Annotations: b.Annotations}, Spec: b.Spec})
 	}
-	c.createSchedule("yearly", "0 0 29 2 *", backupStore, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
+	c.createSchedule("yearly", "0 0 29 2 *", st.name, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
 	c = ns.createReadyCluster("demo", 1)
 	ns.waitForDeletion(job)
 	for _, b := range saved {
@@ -67,14 +67,18 @@ func TestNamespaceRestored(t *testing.T) {
 	c.waitForReady()
 	c.assertRestored(keys, revision)
 	(&keySet{c, "damaged", nil}).verify()
+	afterRestore := c.waitForBackupAfter("yearly", "")
 
 	c.delete()
 	kubectl(t, "-n", ns.name, "delete", "pvc", "-l", v1alpha1.LabelCluster+"=demo")
 	c = ns.createReadyCluster("demo", 1)
 	c.waitForCondition(v1alpha1.ConditionBackupHealthy, metav1.ConditionFalse, string(reason.FormerBackupsFound), lineage)
 	updateObject(ns, "yearly", &v1alpha1.EtcdBackupSchedule{}, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.AcknowledgedLineages = []string{lineage} })
-	c.waitForCondition(v1alpha1.ConditionBackupHealthy, metav1.ConditionUnknown, string(reason.NoBackup))
-	if got := st.listKeys("etcd/"); !slices.Equal(got, stored) {
-		promise.Broken(t, "the store had %v, and now has %v", stored, got)
+	c.waitForCondition(v1alpha1.ConditionBackupHealthy, metav1.ConditionTrue, string(reason.BackupRecent))
+	for _, b := range []*backup{afterRestore, c.waitForBackupAfter("yearly", afterRestore.name)} { // one for each new timeline
+		stored = append(stored, b.objectPrefix()+".db.zst", b.objectPrefix()+".json")
+	}
+	if got := st.listKeys("etcd/" + ns.name + "/demo/"); !slices.Equal(got, slices.Sorted(slices.Values(stored))) {
+		promise.Broken(t, "the store has %v, want %v", got, stored)
 	}
 }

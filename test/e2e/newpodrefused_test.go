@@ -28,7 +28,7 @@ func TestNewPodRefused(t *testing.T) {
 
 	dryRun := c.createRestore("", "dry", func(r *v1alpha1.EtcdRestore) {
 		r.Spec.DryRun = true
-		r.Spec.Backup = &v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://data-demo-0"}, File: "data/member/snap/db"}
+		r.Spec.Backup = &v1alpha1.RestoreSource{ClaimName: "data-demo-0", File: "data/member/snap/db"}
 	})
 	ns.remove(dryRun.waitForReason(reason.DryRunBlocked, "could not begin", "allows limits.memory=512Mi"))
 	out, _ := c.pluginCommand(longContext(t), "restart", "demo", "--timeout=1m").CombinedOutput()
@@ -74,10 +74,11 @@ func TestReplacementWouldBeRefused(t *testing.T) {
 func TestRestoreWouldBeRefused(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
-	ns.create(newBackupPVC())
+	ns.create(newBackupPVC(), newPVCStore())
 	c := ns.createReadyCluster("demo", 1, withSmallRequests)
 	before, keys := c.identities(), c.writeKeys("before", 10)
-	c.runPlugin("backup", "demo", "--store", pvcStore.URL, "--name", "first")
+	c.runPlugin("backup", "demo", "--store", pvcStore, "--name", "first")
+	ns.waitForStoreCheck(pvcStore, reason.Writable)
 	pvcLimits := fromYAML[corev1.LimitRange](t, "{metadata: {name: claims}, spec: {limits: [{type: PersistentVolumeClaim, min: {storage: 1Ti}}]}}")
 	diskLimits := fromYAML[corev1.LimitRange](t, "{metadata: {name: disk}, spec: {limits: [{type: Container, default: {ephemeral-storage: 900Ti}}]}}")
 	ns.create(pvcLimits, diskLimits)

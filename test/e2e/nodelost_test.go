@@ -145,7 +145,7 @@ func TestQuorumLost(t *testing.T) {
 // backUpWithoutQuorum checks that a backup waits for quorum, and saves one member's data once spec.withoutQuorum is set.
 func (c *cluster) backUpWithoutQuorum() {
 	c.t.Helper()
-	c.create(newBackupPVC())
+	c.create(newBackupPVC(), newPVCStore())
 	b := c.createBackup("survivor", pvcStore)
 	eventually(c.t, mediumTimeout, "the backup waits for a quorum", func(context.Context) error {
 		got := &v1alpha1.EtcdBackup{}

@@ -17,7 +17,7 @@ import (
 func TestPlugin(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
-	ns.create(newBackupPVC())
+	ns.create(newBackupPVC(), newPVCStore())
 	c := ns.createReadyCluster("demo", 3, withSupervisedUpdates)
 	keys := c.writeKeys("before", 20)
 	runPlugin := func(args ...string) string { t.Helper(); return c.runPlugin(args...) }
@@ -63,7 +63,7 @@ func TestPlugin(t *testing.T) {
 	runPlugin("replace", "demo", c.memberName(2), "--yes")
 	c.waitForReplacement(2, before)
 
-	runPlugin("backup", "demo", "--store", pvcStore.URL, "--name", "first")
+	runPlugin("backup", "demo", "--store", pvcStore, "--name", "first")
 	runPlugin("etcdctl", "demo", "--", "put", "greeting", "too late")
 	runPlugin("restore", "demo", "--backup", "first", "--yes")
 	c.waitForReady()

@@ -3,17 +3,11 @@
 package e2e
 
 import (
-	"crypto/ed25519"
-	"crypto/x509"
-	"encoding/pem"
 	"os"
 	"path"
 	"path/filepath"
 	"strings"
 	"testing"
-
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -22,12 +16,11 @@ import (
 
 // TestReappliedBackup verifies that an EtcdBackup that is deleted and re-created under the same name is a new backup.
 // If an attacker with write access to the store substitutes the old backup, a restore by name rejects it, and so does
-// a restore by location with the public key. Deleting the new backup's data keeps the old backup's data.
+// a restore by location from a store that signs. Deleting the new backup's data keeps the old backup's data.
 func TestReappliedBackup(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
-	ns.create(newBackupPVC())
-	publicKey := ns.createSigningKey("signing")
+	ns.create(newBackupPVC(), newPVCStore())
 	c := ns.createReadyCluster("demo", 1)
 	w := c.startWriter("")
 	oldBackup := c.createBackup("nightly", pvcStore)
@@ -35,7 +28,9 @@ func TestReappliedBackup(t *testing.T) {
 	oldFiles := backupFiles{ns.pvcDir("backups"), oldBackup.objectPrefix()}
 	kubectl(t, "-n", ns.name, "delete", "etcdbackup", "nightly", "--timeout=10s")
 	keys, revision := c.writeKeys("since", 20), c.revision()
-	b := c.createBackup("nightly", pvcStore, func(b *v1alpha1.EtcdBackup) { b.Spec.Signing = &v1alpha1.BackupSigning{SecretName: "signing"} })
+	c.runPlugin("backup-keys", "signing")
+	ns.create(newBackupStore("signed", pvcStoreURL, func(s *v1alpha1.EtcdBackupStoreSpec) { s.Signing = &v1alpha1.BackupSigning{SecretName: "signing"} }))
+	b := c.createBackup("nightly", "signed")
 	second := b.waitForComplete()
 	b.waitForMessage("This is a new backup")
 	if second.Status.Revision < revision || second.Status.SHA256 == first.Status.SHA256 {
@@ -47,11 +42,10 @@ func TestReappliedBackup(t *testing.T) {
 	genuine, forged := newFiles.read(t), oldFiles.read(t)
 	forged.manifest = strings.ReplaceAll(forged.manifest, path.Base(oldFiles.name), path.Base(newFiles.name))
 	newFiles.write(t, forged)
-	store := pvcStore
 	byName := ns.createCluster("by-name", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "nightly"}))
-	byLocation := ns.createCluster("by-place", 1, withBootstrapFrom(v1alpha1.RestoreSource{Store: &store, ClusterName: "demo", PublicKey: publicKey}))
+	byLocation := ns.createCluster("by-place", 1, withBootstrapFrom(v1alpha1.RestoreSource{StoreName: "signed", ClusterName: "demo"}))
 	byName.waitForStalled(string(reason.RestoreFailed), "somebody has replaced it", "Restore another backup")
-	byLocation.waitForStalled(string(reason.RestoreFailed), "is not signed with the key", "Restore another backup")
+	byLocation.waitForStalled(string(reason.RestoreFailed), "is not signed with a key", "exclude")
 	newFiles.write(t, genuine)
 	kubectl(t, "-n", ns.name, "delete", "job", "by-name-restore", "by-place-restore")
 	for _, restored := range []*cluster{byName, byLocation} {
@@ -86,19 +80,4 @@ func (s backupFiles) write(t *testing.T, c backupContent) {
 	t.Helper()
 	must(t, os.WriteFile(s.file(".db.zst"), []byte(c.data), 0o600))
 	must(t, os.WriteFile(s.file(".json"), []byte(c.manifest), 0o600))
-}
-
-// createSigningKey creates a Secret with a key for signing backups, and returns the public key as PEM.
-func (ns *namespace) createSigningKey(name string) string {
-	ns.t.Helper()
-	public, private, err := ed25519.GenerateKey(nil)
-	must(ns.t, err)
-	privateDER, err := x509.MarshalPKCS8PrivateKey(private)
-	must(ns.t, err)
-	publicDER, err := x509.MarshalPKIXPublicKey(public)
-	must(ns.t, err)
-	ns.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, StringData: map[string]string{
-		"private-key": string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: privateDER})),
-	}})
-	return string(pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: publicDER}))
 }

@@ -41,7 +41,7 @@ func TestRelease(t *testing.T) {
 	assertContains(t, r.runHelm("test", r.name, "--logs"), "is managing clusters")
 	assertCRDRelease(t, version)
 
-	ns.create(newBackupPVC())
+	ns.create(newBackupPVC(), newPVCStore())
 	for _, etcdRelease := range []string{"3.5.35", "3.6.16", etcdVersion} {
 		c := ns.createReadyCluster("etcd-"+strings.ReplaceAll(etcdRelease, ".", "-"), 1, func(c *v1alpha1.EtcdCluster) { c.Spec.Version = etcdRelease })
 		c.writeKeys("before", 20).verify()

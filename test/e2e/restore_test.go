@@ -51,18 +51,17 @@ func TestRestoreNewCluster(t *testing.T) {
 	st := ns.startStore("store")
 	source := ns.createReadyCluster("old", 3)
 	keys, revision := source.writeKeys("before", 100), source.revision()
-	firstBackup := source.createBackup("first", st.backupStore(), verifyByRestore).waitForComplete()
-	backupStore := st.backupStore()
+	firstBackup := source.createBackup("first", st.name, verifyByRestore).waitForComplete()
 
 	byName := ns.createCluster("one", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "first"}))
-	byNewest := ns.createCluster("three", 3, withBootstrapFrom(v1alpha1.RestoreSource{Store: &backupStore, ClusterName: "old"}))
+	byNewest := ns.createCluster("three", 3, withBootstrapFrom(v1alpha1.RestoreSource{StoreName: st.name, ClusterName: "old"}))
 	byName.waitForReady()
 	byNewest.waitForReady()
 	// A restore up to the time of the first backup must not contain these later writes.
 	source.writeKeys("later", 5)
-	source.createBackup("second", st.backupStore()).waitForComplete()
+	source.createBackup("second", st.name).waitForComplete()
 	byTime := ns.createCluster("five", 5, withBootstrapFrom(v1alpha1.RestoreSource{
-		Store: &backupStore, ClusterName: "old", At: firstBackup.Status.CompletedAt.UTC().Format(time.RFC3339),
+		StoreName: st.name, ClusterName: "old", At: firstBackup.Status.CompletedAt.UTC().Format(time.RFC3339),
 	}))
 	byTime.waitForReady()
 
@@ -97,11 +96,10 @@ func TestRestoreForeignSnapshot(t *testing.T) {
 	damagedSnapshot := bytes.Clone(snapshot)
 	damagedSnapshot[len(damagedSnapshot)/2] ^= 4
 	must(t, st.client().Write(callContext(t), "by-hand/damaged.db", damagedSnapshot))
-	backupStore := st.backupStore()
-	backupStore.URL = st.url("")
+	bucket := st.createBackupStore("bucket", withURL(st.url("")))
 
-	good := ns.createCluster("good", 3, withBootstrapFrom(v1alpha1.RestoreSource{Store: &backupStore, File: "by-hand/snapshot.db"}))
-	bad := ns.createCluster("bad", 1, withBootstrapFrom(v1alpha1.RestoreSource{Store: &backupStore, File: "by-hand/damaged.db"}))
+	good := ns.createCluster("good", 3, withBootstrapFrom(v1alpha1.RestoreSource{StoreName: bucket, File: "by-hand/snapshot.db"}))
+	bad := ns.createCluster("bad", 1, withBootstrapFrom(v1alpha1.RestoreSource{StoreName: bucket, File: "by-hand/damaged.db"}))
 	good.waitForReady()
 	good.assertRestored(keys, revision)
 	bad.waitForStalled(string(reason.RestoreFailed), "No volume was changed", "then delete Job")
@@ -114,7 +112,7 @@ func TestRestoreForeignSnapshot(t *testing.T) {
 	// In an in-place restore, the members receive exactly the file that was verified.
 	revision = bad.revision()
 	bad.createRestore("", "again", func(r *v1alpha1.EtcdRestore) {
-		r.Spec.Backup = &v1alpha1.RestoreSource{Store: &backupStore, File: "by-hand/snapshot.db"}
+		r.Spec.Backup = &v1alpha1.RestoreSource{StoreName: bucket, File: "by-hand/snapshot.db"}
 	}).waitForComplete()
 	bad.assertRestored(keys, revision)
 	if got, want := bad.object().Status.Restore.SHA256, fmt.Sprintf("%x", sha256.Sum256(snapshot)); got != want {
@@ -138,7 +136,7 @@ func TestRestoreMissing(t *testing.T) {
 func TestRestoreFromVolume(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
-	ns.create(newBackupPVC())
+	ns.create(newBackupPVC(), newPVCStore())
 	c := ns.createReadyCluster("demo", 3)
 	keys, revision := c.writeKeys("before", 20), c.revision()
 	c.createBackup("first", pvcStore, verifyByRestore).waitForComplete()

@@ -20,7 +20,7 @@ func TestRestoredAPIServer(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createReadyCluster("store", 3)
-	ns.create(newBackupPVC(), ns.newAPIServerSecret(), c.newAPIServerPod())
+	ns.create(newBackupPVC(), newPVCStore(), ns.newAPIServerSecret(), c.newAPIServerPod())
 	config := ns.waitForAPIServer()
 	clientset := clientsetFor(t, config)
 	configMaps := clientset.CoreV1().ConfigMaps("default")

@@ -25,7 +25,7 @@ import (
 func TestRestoreBeforeNamesResolve(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
-	ns.create(newBackupPVC())
+	ns.create(newBackupPVC(), newPVCStore())
 	source := ns.createReadyCluster("source", 1)
 	keys, revision := source.writeKeys("before", 10), source.revision()
 	source.createBackup("nightly", pvcStore).waitForComplete()

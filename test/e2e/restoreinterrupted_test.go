@@ -80,7 +80,7 @@ func TestRestoreInterrupted(t *testing.T) {
 // in the backup.
 func (ns *namespace) createBackedUpCluster(op *operator) (c *cluster, keys *keySet, lastRevision int64) {
 	ns.t.Helper()
-	ns.create(newBackupPVC())
+	ns.create(newBackupPVC(), newPVCStore())
 	c = ns.createReadyCluster("demo", 1, withOperator(op.identity()))
 	keys = c.writeKeys("before", 10)
 	c.createBackup("first", pvcStore).waitForComplete()

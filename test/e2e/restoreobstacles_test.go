@@ -19,7 +19,7 @@ import (
 func TestRestoreOntoOldVolumes(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
-	ns.create(newBackupPVC())
+	ns.create(newBackupPVC(), newPVCStore())
 	source, oldCluster := ns.createReadyCluster("source", 1), ns.createReadyCluster("copy", 1, withWhenDeleted("Retain"))
 	sourceKeys, oldKeys := source.writeKeys("wanted", 10), oldCluster.writeKeys("old", 10)
 	source.createBackup("first", pvcStore).waitForComplete()
@@ -45,7 +45,7 @@ func TestRestoreOntoOldVolumes(t *testing.T) {
 func TestRestoreWithForeignCertificates(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
-	ns.create(newBackupPVC())
+	ns.create(newBackupPVC(), newPVCStore())
 	c := ns.createReadyCluster("demo", 3)
 	keys := c.writeKeys("before", 10)
 	b := c.createBackup("first", pvcStore)

@@ -24,7 +24,7 @@ func TestRevisionsNeverRepeat(t *testing.T) {
 	t.Run("backup", func(t *testing.T) {
 		t.Parallel()
 		ns := newNamespace(t)
-		ns.create(newBackupPVC())
+		ns.create(newBackupPVC(), newPVCStore())
 		c := ns.createReadyCluster("demo", 1)
 		c.writeKeys("before", 5)
 		original := c.object().Status.ClusterID

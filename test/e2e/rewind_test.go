@@ -19,7 +19,7 @@ import (
 func TestRevertedVolume(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
-	ns.create(newBackupPVC())
+	ns.create(newBackupPVC(), newPVCStore())
 	c := ns.createReadyCluster("demo", 3)
 	c.moveLeader("demo-0")
 	volumes, olderCopy := c.volumeNames(), filepath.Join(t.TempDir(), "copy")

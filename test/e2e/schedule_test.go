@@ -17,10 +17,10 @@ import (
 )
 
 // createSchedule creates an EtcdBackupSchedule for the cluster.
-func (c *cluster) createSchedule(name, cron string, store v1alpha1.BackupStore, options ...func(*v1alpha1.EtcdBackupSchedule)) *v1alpha1.EtcdBackupSchedule {
+func (c *cluster) createSchedule(name, cron, storeName string, options ...func(*v1alpha1.EtcdBackupSchedule)) *v1alpha1.EtcdBackupSchedule {
 	c.t.Helper()
 	s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Name: name}}
-	s.Spec.ClusterName, s.Spec.Schedule, s.Spec.Template.Store = c.name, cron, store
+	s.Spec.ClusterName, s.Spec.Schedule, s.Spec.StoreName = c.name, cron, storeName
 	for _, option := range options {
 		option(s)
 	}
@@ -49,6 +49,22 @@ func recentRunNames(schedule string, n int) (names []string) {
 	return names
 }
 
+// withScheduleLabel sets the fields of a scheduled backup that any author can set.
+func withScheduleLabel(schedule string) func(*v1alpha1.EtcdBackup) {
+	return func(b *v1alpha1.EtcdBackup) {
+		b.Labels, b.Spec.DeletionPolicy = map[string]string{v1alpha1.LabelSchedule: schedule}, v1alpha1.DeletionDelete
+	}
+}
+
+// createPastRun completes a backup and marks it as a schedule does, which saves waiting a minute for each run.
+func (c *cluster) createPastRun(schedule, name, storeName string) *backup {
+	c.t.Helper()
+	b := c.createBackup(name, storeName, withScheduleLabel(schedule))
+	b.waitForComplete()
+	kubectl(c.t, "-n", c.namespace.name, "patch", "etcdbackup", name, "--subresource=status", "--type=merge", "-p", "status: {scheduleName: "+schedule+"}")
+	return b
+}
+
 // TestSchedule verifies that spec.immediate creates the first backup at once, that the next follows on schedule, and
 // that the cluster reports BackupHealthy. A suspended schedule creates no backup, a schedule that can never fire
 // reports that, and backups outlive their schedule.
@@ -58,9 +74,9 @@ func TestSchedule(t *testing.T) {
 	st := ns.startStore("store")
 	c := ns.createReadyCluster("demo", 1)
 	c.writeKeys("before", 5)
-	c.createSchedule("minutely", "* * * * *", st.backupStore(), func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Immediate = true })
-	impossibleSchedule := c.createSchedule("never", "0 0 30 2 *", st.backupStore())
-	c.createSchedule("resting", "* * * * *", st.backupStore(), func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Suspend = true })
+	c.createSchedule("minutely", "* * * * *", st.name, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Immediate = true })
+	impossibleSchedule := c.createSchedule("never", "0 0 30 2 *", st.name)
+	c.createSchedule("resting", "* * * * *", st.name, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Suspend = true })
 
 	var names []string
 	eventually(t, 2*longTimeout, "two backups are created", func(context.Context) error {
@@ -98,21 +114,15 @@ func TestRetention(t *testing.T) {
 	ns := newNamespace(t)
 	st := ns.startStore("store")
 	c := ns.createReadyCluster("demo", 1)
-	asScheduled := func(b *v1alpha1.EtcdBackup) {
-		b.Labels = map[string]string{v1alpha1.LabelSchedule: "yearly"}
-		b.Spec.DeletionPolicy = v1alpha1.DeletionDelete
-	}
 	var newestPrefix string
 	names := recentRunNames("yearly", 3)
 	for _, name := range names {
 		c.writeKeys(name, 3)
-		b := c.createBackup(name, st.backupStore(), asScheduled)
-		b.waitForComplete()
-		newestPrefix = b.objectPrefix()
+		newestPrefix = c.createPastRun("yearly", name, st.name).objectPrefix()
 	}
-	manualBackup := c.createBackup("precious", st.backupStore(), asScheduled)
+	manualBackup := c.createBackup("precious", st.name, withScheduleLabel("yearly"))
 	manualBackup.waitForComplete()
-	c.createSchedule("yearly", "0 0 1 1 *", st.backupStore(), func(o *v1alpha1.EtcdBackupSchedule) {
+	c.createSchedule("yearly", "0 0 1 1 *", st.name, func(o *v1alpha1.EtcdBackupSchedule) {
 		o.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1}
 	})
 	clusterPrefix := "etcd/" + ns.name + "/demo/"

@@ -58,8 +58,16 @@ func withStoreRate(bytesPerSecond int) storeOption {
 // withStoreDown sets whether the store is scaled to zero.
 func withStoreDown(down bool) storeOption { return func(c *storeConfig) { c.down = down } }
 
-// startStore starts an S3 server and creates its bucket.
+// startStore starts an S3 server, and creates an EtcdBackupStore of the same name for it.
 func (ns *namespace) startStore(name string) *store {
+	ns.t.Helper()
+	st := ns.startStoreServer(name)
+	st.createBackupStore(name)
+	return st
+}
+
+// startStoreServer starts an S3 server and creates its bucket.
+func (ns *namespace) startStoreServer(name string) *store {
 	ns.t.Helper()
 	st := &store{namespace: ns, name: name}
 	cert, err := storeserver.NewCertificate(st.host())

@@ -19,7 +19,7 @@ import (
 func TestStoreServer(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
-	st := ns.startStore("store")
+	st := ns.startStoreServer("store")
 	directClient, podClient := st.client(), st.inClusterClient()
 	content := bytes.Repeat([]byte("quorate "), 32<<10) // 256 KiB
 

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"filippo.io/age"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -17,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -32,9 +32,11 @@ func TestStrictPlatform(t *testing.T) {
 	onPlatform := func(o *v1alpha1.EtcdCluster) {
 		o.Spec.CommonMetadata.Labels, o.Spec.PodTemplate.SecurityContext = labels, &corev1.PodSecurityContext{}
 	}
-	pvc := newBackupPVC()
-	pvc.Labels = labels
-	ns.create(pvc)
+	invalidKeys, invalidStore := newMismatchedAgeSecret(t, "invalid"), newBackupStore("invalid", pvcStoreURL+"-invalid", withEncryption("invalid"))
+	for _, o := range []client.Object{newBackupPVC(), newPVCStore(), invalidKeys, invalidStore} {
+		o.SetLabels(labels)
+		ns.create(o)
+	}
 	c := ns.createReadyCluster("demo", 3, onPlatform)
 	keys := c.writeKeys("before", 20)
 
@@ -51,20 +53,13 @@ func TestStrictPlatform(t *testing.T) {
 	hashed, proven := c.createBackup("hashed", pvcStore), c.createBackup("proven", pvcStore, verifyByRestore)
 	hashed.waitForComplete()
 	proven.waitForComplete()
+	ns.waitForStoreCheck(pvcStore, reason.Writable)
 	kubectl(t, "-n", ns.name, "wait", "job/hashed-save", "job/proven-save", "--for=condition=Complete", "--timeout=1m")
 	assertContains(t, c.runPlugin("backups", "demo"), "hashed", "proven", "(current)")
 	c.runPlugin("download", "hashed", "--to", t.TempDir()+"/hashed.db")
 
 	// Kubernetes counts a failed attempt, although the sidecar and the verifying container do not end by themselves.
-	// The keys do not match, which only the Job can find out.
-	recipient, err := age.GenerateX25519Identity()
-	must(t, err)
-	identity, err := age.GenerateX25519Identity()
-	must(t, err)
-	invalidKeys := newAgeSecret("invalid", recipient.Recipient().String(), identity.String())
-	invalidKeys.Labels = labels
-	ns.create(invalidKeys)
-	c.createBackup("failing", pvcStore, verifyByRestore, func(b *v1alpha1.EtcdBackup) { b.Spec.Encryption = &v1alpha1.BackupEncryption{SecretName: "invalid"} })
+	c.createBackup("failing", invalidStore.Name, verifyByRestore)
 	eventually(t, longTimeout, "an attempt has failed", func(ctx context.Context) error {
 		job := &batchv1.Job{}
 		if err := testEnv.Get(ctx, ns.key("failing-save"), job); err != nil || job.Status.Failed > 0 {

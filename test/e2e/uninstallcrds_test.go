@@ -22,7 +22,7 @@ import (
 // It is not parallel, because deleting the CRDs deletes the clusters of all tests.
 func TestUninstallWithBackups(t *testing.T) {
 	ns := newNamespace(t)
-	ns.create(newBackupPVC())
+	ns.create(newBackupPVC(), newPVCStore())
 	c := ns.createReadyCluster("demo", 1)
 	before, keys, revision := c.waitForReady(), c.writeKeys("before", 20), c.revision()
 	c.waitForPVCsMarked(before)
@@ -38,6 +38,7 @@ func TestUninstallWithBackups(t *testing.T) {
 		}
 		ns.waitForDeletion(&appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Name: "demo"}})
 		reinstall()
+		ns.create(newPVCStore())
 
 		after := ns.createReadyCluster("demo", 1).waitForReady()
 		if after.Status.ClusterID != before.Status.ClusterID {
@@ -47,8 +48,7 @@ func TestUninstallWithBackups(t *testing.T) {
 		w.verify(c.client())
 		ns.waitForDeletion(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: w.pod}})
 	}
-	store := pvcStore
-	other := ns.createReadyCluster("other", 1, withBootstrapFrom(v1alpha1.RestoreSource{Store: &store, ClusterName: "demo"}))
+	other := ns.createReadyCluster("other", 1, withBootstrapFrom(v1alpha1.RestoreSource{StoreName: pvcStore, ClusterName: "demo"}))
 	other.assertRestored(keys, revision)
 }
 

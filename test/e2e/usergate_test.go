@@ -31,7 +31,7 @@ func TestUserGate(t *testing.T) {
 		fork     func(*cluster)
 	}{
 		"backup": {1, func(c *cluster) {
-			c.create(newBackupPVC())
+			c.create(newBackupPVC(), newPVCStore())
 			c.createBackup("many-roles", pvcStore).waitForComplete()
 			c.createRestore("many-roles", "back")
 		}},

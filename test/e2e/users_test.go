@@ -224,7 +224,7 @@ func (c *cluster) waitForManagedUsers(users ...*issuedUser) {
 func TestUsersAfterRestore(t *testing.T) {
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 1)
-	c.create(newBackupPVC())
+	c.create(newBackupPVC(), newPVCStore())
 	keys := c.writeKeys("/a/kept", 3)
 	c.createBackup("no-auth", pvcStore).waitForComplete()
 	c.update(withAuthEnabled(true))
