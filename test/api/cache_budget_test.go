@@ -86,7 +86,7 @@ func testFullBudget(t *testing.T, backupCount, backupBytes int, env ...string) {
 // newLargeBackup returns an EtcdBackup object of about size bytes.
 func newLargeBackup(namespace string, i, size int) *v1alpha1.EtcdBackup {
 	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: fmt.Sprintf("b%d", i)}}
-	b.Spec.ClusterName, b.Spec.Store.URL = "demo", "s3://backups/demo"
+	b.Spec.ClusterName = "demo"
 	b.Spec.Job.Tolerations = []corev1.Toleration{{Key: "a", Value: strings.Repeat("x", size)}}
 	return b
 }

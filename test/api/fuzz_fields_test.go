@@ -39,13 +39,16 @@ var kinds = []apiKind{
 "metadata":{"name":"odd"},"spec":{"version":"3.7.3","storage":{"size":"8Gi"}}}`,
 		func() client.Object { return &v1alpha1.EtcdCluster{} }, func() client.ObjectList { return &v1alpha1.EtcdClusterList{} }},
 	{"EtcdBackup", `{"apiVersion":"etcd.quorate.dev/v1alpha1","kind":"EtcdBackup",
-"metadata":{"name":"odd"},"spec":{"clusterName":"demo","store":{"url":"s3://odd"}}}`,
+"metadata":{"name":"odd"},"spec":{"clusterName":"demo","storeName":"odd"}}`,
 		func() client.Object { return &v1alpha1.EtcdBackup{} }, func() client.ObjectList { return &v1alpha1.EtcdBackupList{} }},
 	{"EtcdBackupSchedule", `{"apiVersion":"etcd.quorate.dev/v1alpha1","kind":"EtcdBackupSchedule",
-"metadata":{"name":"odd"},"spec":{"clusterName":"demo","schedule":"30 2 * * *","template":{"store":{"url":"s3://odd"}}}}`,
+"metadata":{"name":"odd"},"spec":{"clusterName":"demo","schedule":"30 2 * * *","storeName":"odd"}}`,
 		func() client.Object { return &v1alpha1.EtcdBackupSchedule{} }, func() client.ObjectList { return &v1alpha1.EtcdBackupScheduleList{} }},
+	{"EtcdBackupStore", `{"apiVersion":"etcd.quorate.dev/v1alpha1","kind":"EtcdBackupStore",
+"metadata":{"name":"odd"},"spec":{"url":"s3://odd"}}`,
+		func() client.Object { return &v1alpha1.EtcdBackupStore{} }, func() client.ObjectList { return &v1alpha1.EtcdBackupStoreList{} }},
 	{"EtcdRestore", `{"apiVersion":"etcd.quorate.dev/v1alpha1","kind":"EtcdRestore",
-"metadata":{"name":"odd"},"spec":{"clusterName":"demo","source":"backup","backup":{"store":{"url":"s3://odd"}}}}`,
+"metadata":{"name":"odd"},"spec":{"clusterName":"demo","source":"backup","backup":{"storeName":"odd"}}}`,
 		func() client.Object { return &v1alpha1.EtcdRestore{} }, func() client.ObjectList { return &v1alpha1.EtcdRestoreList{} }},
 	{"EtcdUser", `{"apiVersion":"etcd.quorate.dev/v1alpha1","kind":"EtcdUser",
 "metadata":{"name":"odd"},"spec":{"clusterName":"demo","permissions":[{"prefix":"/odd/","access":"Read"}]}}`,
@@ -62,9 +65,8 @@ func (f fuzzField) buildObject(namespace string, rawValue json.RawMessage) (*uns
 	if err := json.Unmarshal([]byte(f.kind.minimalJSON), &object); err != nil {
 		return nil, err
 	}
-	if strings.HasPrefix(f.path, ".spec.bootstrap.restore.") {
-		store := map[string]any{"url": "s3://odd"} // The other fields of restore require a store.
-		object["spec"].(map[string]any)["bootstrap"] = map[string]any{"restore": map[string]any{"store": store}}
+	if strings.HasPrefix(f.path, ".spec.bootstrap.") { // The other fields require a restore with a store.
+		object["spec"].(map[string]any)["bootstrap"] = map[string]any{"restore": map[string]any{"storeName": "odd"}}
 	}
 	if strings.HasPrefix(f.path, ".spec.external.") {
 		delete(object["spec"].(map[string]any), "clusterName") // The two exclude each other.
@@ -123,7 +125,7 @@ func collectFuzzFields(path string, s apiextensionsv1.JSONSchemaProps, wrap func
 			inStatus: strings.HasPrefix(path, ".status"), typicalValues: typicalValuesFor(s), wrap: wrap,
 		})
 	}
-	if path == "" || path == ".spec" || path == ".spec.store" || path == ".spec.template" || path == ".spec.template.store" {
+	if path == "" || path == ".spec" {
 		s.Required = nil // minimalJSON already has the required fields.
 	}
 	for name, field := range s.Properties {
@@ -187,9 +189,6 @@ func placeholderObject(s apiextensionsv1.JSONSchemaProps) map[string]any {
 	object := map[string]any{}
 	for _, required := range s.Required {
 		object[required] = placeholderValue(s.Properties[required])
-		if required == "url" {
-			object[required] = "s3://odd"
-		}
 	}
 	return object
 }

@@ -4,8 +4,6 @@ package api
 
 import (
 	"cmp"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -19,21 +17,16 @@ import (
 // lists the fields one by one, so a new field is easy to miss.
 func TestOnlyTheJobOfARestoreChanges(t *testing.T) {
 	namespace := createNamespace(t, "restoresource")
-	values := map[string]string{
-		"store": `{"url":"s3://other"}`, "encryption": `{"secretName":"keys"}`, "job": `{"priorityClassName":"high"}`,
-		"exclude": `["c01"]`,
-	}
+	values := map[string]string{"allowUnprotected": "true", "job": `{"priorityClassName":"high"}`, "exclude": `["c01"]`}
 	const patchFormat = `{"spec":{"backup":{%q:%s}}}`
 	for _, k := range kinds {
 		if k.name != "EtcdRestore" {
 			continue
 		}
-		object, source := &unstructured.Unstructured{}, map[string]any{}
-		sourceJSON := fmt.Appendf(nil, patchFormat, "store", `{"url":"s3://odd"}`)
-		if err := errors.Join(object.UnmarshalJSON([]byte(k.minimalJSON)), json.Unmarshal(sourceJSON, &source)); err != nil {
+		object := &unstructured.Unstructured{}
+		if err := object.UnmarshalJSON([]byte(k.minimalJSON)); err != nil {
 			t.Fatal(err)
 		}
-		mergeMaps(object.Object, source)
 		object.SetNamespace(namespace)
 		if err := server.client.Create(t.Context(), object); err != nil {
 			t.Fatal(err)

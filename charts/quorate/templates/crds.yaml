@@ -31,6 +31,7 @@ rules:
   - etcdclusters.etcd.quorate.dev
   - etcdbackups.etcd.quorate.dev
   - etcdbackupschedules.etcd.quorate.dev
+  - etcdbackupstores.etcd.quorate.dev
   - etcdrestores.etcd.quorate.dev
   - etcdusers.etcd.quorate.dev
   verbs: [get, patch]

@@ -5,5 +5,5 @@ metadata:
   name: backup-deadline-days
 spec:
   clusterName: demo
-  store: {url: s3://bucket/prefix}
+  storeName: main
   deadline: 3 days

@@ -5,7 +5,7 @@ metadata:
   name: backup-external-changes
 spec:
   external: {endpoints: ["https://10.0.0.1:2379"], secretName: kube}
-  store: {url: s3://bucket/prefix}
+  storeName: main
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackup
@@ -13,4 +13,4 @@ metadata:
   name: backup-external-changes
 spec:
   external: {endpoints: ["https://10.0.0.2:2379"], secretName: kube}
-  store: {url: s3://bucket/prefix}
+  storeName: main

@@ -5,4 +5,4 @@ metadata:
   name: backup-external-socket
 spec:
   external: {endpoints: ["unix://10.0.0.1:2379"], secretName: kube}
-  store: {url: s3://bucket/prefix}
+  storeName: main

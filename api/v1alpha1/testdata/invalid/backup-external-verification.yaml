@@ -6,4 +6,4 @@ metadata:
 spec:
   external: {endpoints: ["https://10.0.0.1:2379"], secretName: kube}
   verification: Restore
-  store: {url: s3://bucket/prefix}
+  storeName: main

@@ -5,5 +5,5 @@ metadata:
   name: backup-job-env
 spec:
   clusterName: demo
-  store: {url: "s3://bucket"}
+  storeName: main
   job: {env: [{name: HTTPS_PROXY, value: a}], serviceAccountName: admin}

@@ -5,5 +5,5 @@ metadata:
   name: backup-job-label-identity
 spec:
   clusterName: demo
-  store: {url: "s3://bucket"}
+  storeName: main
   job: {metadata: {labels: {azure.workload.identity/use: "true"}}}

@@ -5,5 +5,5 @@ metadata:
   name: backup-job-label-own
 spec:
   clusterName: demo
-  store: {url: "s3://bucket"}
+  storeName: main
   job: {metadata: {labels: {job-name: a}}}

@@ -5,5 +5,5 @@ metadata:
   name: backup-job-label-sidecar
 spec:
   clusterName: demo
-  store: {url: "s3://bucket"}
+  storeName: main
   job: {metadata: {labels: {sidecar.istio.io/inject: "true"}}}

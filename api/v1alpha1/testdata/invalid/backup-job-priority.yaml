@@ -5,5 +5,5 @@ metadata:
   name: backup-job-priority
 spec:
   clusterName: demo
-  store: {url: "s3://bucket"}
+  storeName: main
   job: {priorityClassName: system-node-critical}

@@ -5,5 +5,5 @@ metadata:
   name: backup-job-root
 spec:
   clusterName: demo
-  store: {url: "s3://bucket"}
+  storeName: main
   job: {securityContext: {runAsUser: 0}}

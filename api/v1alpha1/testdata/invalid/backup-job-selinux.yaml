@@ -5,5 +5,5 @@ metadata:
   name: backup-job-selinux
 spec:
   clusterName: demo
-  store: {url: "s3://bucket"}
+  storeName: main
   job: {securityContext: {seLinuxOptions: {type: spc_t}}}

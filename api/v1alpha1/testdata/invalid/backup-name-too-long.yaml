@@ -5,4 +5,4 @@ metadata:
   name: bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb
 spec:
   clusterName: demo
-  store: {url: s3://bucket/prefix}
+  storeName: main

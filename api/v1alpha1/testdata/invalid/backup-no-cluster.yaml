@@ -4,4 +4,4 @@ kind: EtcdBackup
 metadata:
   name: backup-no-cluster
 spec:
-  store: {url: s3://b}
+  storeName: main

@@ -5,5 +5,5 @@ metadata:
   name: backup-pace-fraction
 spec:
   clusterName: demo
-  store: {url: s3://bucket/prefix}
+  storeName: main
   maxBytesPerSecond: 1.5Mi

@@ -5,5 +5,5 @@ metadata:
   name: backup-pace-slow
 spec:
   clusterName: demo
-  store: {url: s3://bucket/prefix}
+  storeName: main
   maxBytesPerSecond: 100Ki

@@ -1,11 +1,11 @@
-# want: spec.clusterName and spec.store are immutable
+# want: spec.clusterName and spec.storeName are immutable
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackup
 metadata:
   name: backup-store-changes
 spec:
   clusterName: demo
-  store: {url: s3://bucket/prefix}
+  storeName: main
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackup
@@ -13,4 +13,4 @@ metadata:
   name: backup-store-changes
 spec:
   clusterName: demo
-  store: {url: s3://bucket/other}
+  storeName: other

@@ -5,7 +5,7 @@ metadata:
   name: backup-verification-changes
 spec:
   clusterName: demo
-  store: {url: s3://bucket/prefix}
+  storeName: main
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackup
@@ -13,5 +13,5 @@ metadata:
   name: backup-verification-changes
 spec:
   clusterName: demo
-  store: {url: s3://bucket/prefix}
+  storeName: main
   verification: Restore

@@ -5,5 +5,5 @@ metadata:
   name: backup-verification-unknown
 spec:
   clusterName: demo
-  store: {url: s3://bucket/prefix}
+  storeName: main
   verification: Checksum

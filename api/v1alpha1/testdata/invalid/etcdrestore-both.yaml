@@ -1,4 +1,4 @@
-# want: specify exactly one of backupName and store
+# want: remove them when you use backupName
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdRestore
 metadata:
@@ -6,4 +6,4 @@ metadata:
 spec:
   clusterName: demo
   source: backup
-  backup: {backupName: first, store: {url: s3://b/p}}
+  backup: {backupName: first, storeName: main}

@@ -1,4 +1,4 @@
-# want: require store
+# want: are mutually exclusive
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

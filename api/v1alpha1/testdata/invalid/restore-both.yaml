@@ -1,4 +1,4 @@
-# want: specify exactly one of backupName and store
+# want: remove them when you use backupName
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
@@ -8,4 +8,4 @@ spec:
   storage:
     size: 8Gi
   bootstrap:
-    restore: {backupName: nightly, store: {url: "s3://bucket"}}
+    restore: {backupName: nightly, storeName: main}

@@ -1,4 +1,4 @@
-# want: require store
+# want: remove them when you use backupName
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

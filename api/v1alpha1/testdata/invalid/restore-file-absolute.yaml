@@ -8,4 +8,4 @@ spec:
   storage:
     size: 8Gi
   bootstrap:
-    restore: {store: {url: "s3://bucket"}, file: /etc/passwd}
+    restore: {storeName: main, file: /etc/passwd}

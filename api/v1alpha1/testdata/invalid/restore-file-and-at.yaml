@@ -8,4 +8,4 @@ spec:
   storage:
     size: 8Gi
   bootstrap:
-    restore: {store: {url: "s3://bucket"}, file: a, at: "2026-01-31T12:00:00Z"}
+    restore: {storeName: main, file: a, at: "2026-01-31T12:00:00Z"}

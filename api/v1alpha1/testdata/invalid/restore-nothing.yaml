@@ -1,4 +1,4 @@
-# want: specify exactly one of backupName and store
+# want: needs a store to read
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

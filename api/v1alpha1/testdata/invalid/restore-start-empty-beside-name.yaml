@@ -1,4 +1,4 @@
-# want: StartEmpty requires restore.store
+# want: StartEmpty cannot be combined with backupName
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

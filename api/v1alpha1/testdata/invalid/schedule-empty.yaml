@@ -6,4 +6,3 @@ metadata:
 spec:
   clusterName: demo
   schedule: ""
-  template: {store: {url: s3://bucket/prefix}}

@@ -6,4 +6,3 @@ metadata:
 spec:
   clusterName: demo
   schedule: "@every 1h"
-  template: {store: {url: s3://bucket/prefix}}

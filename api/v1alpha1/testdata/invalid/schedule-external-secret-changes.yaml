@@ -6,7 +6,7 @@ metadata:
 spec:
   external: {endpoints: ["https://10.0.0.1:2379"], secretName: kube}
   schedule: 30 2 * * *
-  template: {store: {url: s3://bucket/prefix}}
+  storeName: main
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackupSchedule
@@ -15,4 +15,4 @@ metadata:
 spec:
   external: {endpoints: ["https://10.0.0.1:2379"], secretName: other}
   schedule: 30 2 * * *
-  template: {store: {url: s3://bucket/prefix}}
+  storeName: main

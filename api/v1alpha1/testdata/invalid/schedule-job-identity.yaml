@@ -6,4 +6,4 @@ metadata:
 spec:
   clusterName: demo
   schedule: "@daily"
-  template: {store: {url: "s3://bucket"}, job: {metadata: {annotations: {iam.amazonaws.com/role: admin}}}}
+  template: {job: {metadata: {annotations: {iam.amazonaws.com/role: admin}}}}

@@ -6,5 +6,4 @@ metadata:
 spec:
   clusterName: demo
   schedule: 30 2 * * *
-  template: {store: {url: s3://bucket/prefix}}
   retention: {keepLast: 0}

@@ -6,4 +6,3 @@ metadata:
 spec:
   clusterName: demo
   schedule: 30 2 * * *
-  template: {store: {url: s3://bucket/prefix}}

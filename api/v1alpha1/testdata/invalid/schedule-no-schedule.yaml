@@ -5,4 +5,3 @@ metadata:
   name: schedule-no-schedule
 spec:
   clusterName: demo
-  template: {store: {url: s3://bucket/prefix}}

@@ -6,4 +6,4 @@ metadata:
 spec:
   clusterName: demo
   schedule: 30 2 * * *
-  template: {store: {url: s3://bucket/prefix}, deadline: 10s}
+  template: {deadline: 10s}

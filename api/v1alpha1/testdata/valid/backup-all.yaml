@@ -4,13 +4,8 @@ metadata:
   name: backup-all
 spec:
   clusterName: demo
-  store:
-    url: s3://bucket/some/prefix
-    secretName: s3-credentials
-    region: eu-central-1
-    pathStyle: true
+  storeName: main
   compression: None
-  encryption: {secretName: age-keys}
   verification: Restore
   deletionPolicy: Delete
   deadline: 2h30m

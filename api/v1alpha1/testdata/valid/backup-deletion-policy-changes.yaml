@@ -4,7 +4,7 @@ metadata:
   name: backup-deletion-policy-changes
 spec:
   clusterName: demo
-  store: {url: s3://bucket/prefix}
+  storeName: main
   deletionPolicy: Delete
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
@@ -13,4 +13,4 @@ metadata:
   name: backup-deletion-policy-changes
 spec:
   clusterName: demo
-  store: {url: s3://bucket/prefix}
+  storeName: main

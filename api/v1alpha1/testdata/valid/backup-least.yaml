@@ -4,4 +4,3 @@ metadata:
   name: backup-least
 spec:
   clusterName: demo
-  store: {url: s3://bucket/prefix}

@@ -4,7 +4,7 @@ metadata:
   name: backup-without-quorum
 spec:
   clusterName: demo
-  store: {url: s3://bucket/prefix}
+  storeName: main
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackup
@@ -12,5 +12,5 @@ metadata:
   name: backup-without-quorum
 spec:
   clusterName: demo
-  store: {url: s3://bucket/prefix}
+  storeName: main
   withoutQuorum: true

@@ -6,7 +6,7 @@ spec:
   clusterName: demo
   source: backup
   backup:
-    store: {url: s3://bucket/prefix, secretName: s3}
+    storeName: main
     exclude: [c01, nightly.0a1b2c3d-0000-4000-8000-000000000001]
     at: "2026-01-31T12:00:00Z"
   keepOldFor: 72h

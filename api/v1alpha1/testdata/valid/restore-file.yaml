@@ -7,4 +7,4 @@ spec:
   storage:
     size: 8Gi
   bootstrap:
-    restore: {store: {url: "volume://claim"}, file: by-hand/snapshot.db}
+    restore: {storeName: main, file: by-hand/snapshot.db}

@@ -7,4 +7,4 @@ spec:
   storage:
     size: 8Gi
   bootstrap:
-    restore: {store: {url: "s3://bucket", secretName: s3}, at: "2026-01-31T12:00:00Z", clusterName: old, clusterNamespace: prod, encryption: {secretName: age}}
+    restore: {storeName: main, at: "2026-01-31T12:00:00Z", clusterName: old, clusterNamespace: prod}

@@ -20,10 +20,9 @@ spec:
     yearly: 10
     keepFailed: 1
     keepFailedWithin: 168h
+  storeName: main
   template:
-    store: {url: s3://bucket/some/prefix, secretName: s3-credentials}
     compression: None
-    encryption: {secretName: age-keys}
     verification: Restore
     deletionPolicy: Retain
     deadline: 2h

@@ -5,7 +5,7 @@ metadata:
 spec:
   clusterName: demo
   schedule: 30 2 * * *
-  template: {store: {url: s3://bucket/prefix}}
+  storeName: main
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackupSchedule
@@ -14,5 +14,6 @@ metadata:
 spec:
   clusterName: demo
   schedule: 0 3 * * 0
-  template: {store: {url: "gs://other/prefix"}, deletionPolicy: Retain}
+  storeName: other
+  template: {deletionPolicy: Retain}
   suspend: true

@@ -5,4 +5,3 @@ metadata:
 spec:
   clusterName: demo
   schedule: "@daily"
-  template: {store: {url: s3://bucket/prefix}}

@@ -5,5 +5,4 @@ metadata:
 spec:
   clusterName: demo
   schedule: 30 2 * * *
-  template: {store: {url: s3://bucket/prefix}}
   drill: {schedule: 0 4 * * 0, replicas: 3, storage: {size: 8Gi, storageClassName: fast}, timeout: 30m}

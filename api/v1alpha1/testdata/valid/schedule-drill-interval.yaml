@@ -5,5 +5,4 @@ metadata:
 spec:
   clusterName: demo
   schedule: 30 2 * * *
-  template: {store: {url: s3://bucket/prefix}}
   drill: {interval: 24h30m}

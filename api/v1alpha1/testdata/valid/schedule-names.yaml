@@ -5,5 +5,4 @@ metadata:
 spec:
   clusterName: demo
   schedule: 0,30 */6 1-15 JAN-JUN mon-fri
-  template: {store: {url: s3://bucket/prefix}}
   timeZone: America/Argentina/Buenos_Aires

@@ -1,17 +1,15 @@
-# want: spec.signing is immutable
+# want: spec.storeName are immutable
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackup
 metadata:
-  name: signing-appears
+  name: backup-store-appears
 spec:
   clusterName: demo
-  store: {url: "s3://bucket"}
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackup
 metadata:
-  name: signing-appears
+  name: backup-store-appears
 spec:
   clusterName: demo
-  store: {url: "s3://bucket"}
-  signing: {secretName: keys}
+  storeName: main

@@ -1,0 +1,7 @@
+# want: spec.storeName is required with spec.external
+apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdBackup
+metadata:
+  name: backup-external-no-store
+spec:
+  external: {endpoints: ["https://10.0.0.1:2379"], secretName: kube}

@@ -1,0 +1,12 @@
+# want: StartEmpty cannot be combined
+apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdCluster
+metadata:
+  name: restore-start-empty-beside-stored-name
+spec:
+  version: 3.7.3
+  storage: {size: 8Gi}
+  storeName: main
+  bootstrap:
+    restore: {storedName: nightly.1234}
+    ifNoBackup: StartEmpty
