@@ -48,13 +48,13 @@ func (p JobPod) HidesFailure() bool {
 		slices.ContainsFunc(p.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return c.State.Terminated == nil })
 }
 
-// storeCheckCommand is the command name in the result of a store check Job.
-const storeCheckCommand = "list"
+// The results of these commands have no snapshot: the check of a schedule, and that of an EtcdBackupStore.
+const storeCheckCommand, storeProbeCommand = "list", "check"
 
 func (p JobPod) decodeSuccess() *backupformat.Result {
 	if terminated := podstatus.Container(p.Pod, p.own[0]).State.Terminated; terminated != nil {
 		r, err := backupformat.DecodeResult([]byte(terminated.Message))
-		if err == nil && (r.Manifest != nil || r.Plain != nil || r.StoreEmpty || r.Command == storeCheckCommand) {
+		if err == nil && (r.Manifest != nil || r.Plain != nil || r.StoreEmpty || r.Command == storeCheckCommand || r.Command == storeProbeCommand) {
 			return &r
 		}
 	}

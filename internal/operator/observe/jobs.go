@@ -23,6 +23,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
+// jobReasonPattern matches no reason that would make the API server reject a condition, and with it the whole status.
+var jobReasonPattern = regexp.MustCompile(`^([A-Za-z][A-Za-z0-9]{0,63})?$`)
+
 // ObserveJob returns the owner's Job, or nil, and the state derived from the Job and its pods. A Job with this name
 // and a different owner is reported as running, so that no second Job is started.
 func (o *Observer) ObserveJob(ctx context.Context, owner client.Object, name string) (*batchv1.Job, backupplan.Job, error) {
@@ -51,6 +54,9 @@ func (o *Observer) ObserveJob(ctx context.Context, owner client.Object, name str
 	}
 	if out.Result != nil {
 		out.Result.Message = backuppod.WithStoreURL(job, out.Result.Message)
+		if !jobReasonPattern.MatchString(string(out.Result.Reason)) {
+			out.Result.Reason = backupformat.Reason(backupplan.ReasonFailed)
+		}
 	}
 	return job, out, nil
 }

@@ -104,8 +104,8 @@ func (o Observation) followJob(d *Decision, pending metav1.Condition, now time.T
 func (o Observation) evaluateJob() metav1.Condition {
 	job := o.JobState
 	switch r := job.Result; {
-	case r != nil && r.Reason != "":
-		return newReady(metav1.ConditionFalse, reason.Reason(r.Reason), "The check%s has failed: %s. "+
+	case r != nil && (r.Reason != "" || r.Message != "" && job.State == backupplan.JobFailed):
+		return newReady(metav1.ConditionFalse, cmp.Or(reason.Reason(r.Reason), reason.CheckFailed), "The check%s has failed: %s. "+
 			"It is repeated when the store or a Secret changes, and within ten minutes.", o.describeUser(), strings.TrimSuffix(r.Message, "."))
 	case r == nil || job.State != backupplan.JobSucceeded:
 		return newReady(metav1.ConditionFalse, reason.CheckFailed, "The pod that checks the store%s has no result: %s. "+
