@@ -116,8 +116,8 @@ linters:
             - {pkg: github.com/quorate/quorate/internal, desc: "a shared package imports none of the programs"}
         retention:
           list-mode: strict
-          files: ["**/internal/operator/backupplan/retention/*.go", "!$test"]
-          allow: [$gostd]
+          files: ["**/internal/backup/retention/*.go", "!$test"]
+          allow: [$gostd, github.com/quorate/quorate/api/v1alpha1]
           deny: &pure
             - {pkg: context, desc: "a pure function"}
             - {pkg: log, desc: "a pure function"}
@@ -128,7 +128,7 @@ linters:
           files: ["**/internal/operator/backupplan/series/*.go", "!$test"]
           allow:
             - $gostd
-            - github.com/quorate/quorate/internal/operator/backupplan/retention
+            - github.com/quorate/quorate/internal/backup/retention
             - github.com/quorate/quorate/internal/operator/backupplan/schedule
           deny: *pure
         drill:
@@ -141,7 +141,7 @@ linters:
         schedule:
           list-mode: strict
           files: ["**/internal/operator/backupplan/schedule/*.go", "!$test"]
-          allow: [$gostd, github.com/robfig/cron/v3]
+          allow: [$gostd, github.com/robfig/cron/v3, github.com/quorate/quorate/internal/backup/schedulename]
           deny: *pure
         snapshot:
           list-mode: strict

@@ -14,9 +14,9 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/backup/retention"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/backupplan"
-	"github.com/quorate/quorate/internal/operator/backupplan/retention"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -204,15 +204,10 @@ func scheduleSpec(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron) schedule
 }
 
 func retentionPolicy(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron) retention.Policy {
-	r := s.Spec.Retention
-	if r == nil || slots == nil {
+	if slots == nil {
 		return retention.Policy{}
 	}
-	return retention.Policy{
-		KeepLast: int(r.KeepLast), Hourly: int(r.Hourly), Daily: int(r.Daily), Weekly: int(r.Weekly),
-		Monthly: int(r.Monthly), Yearly: int(r.Yearly), KeepFailed: int(r.KeepFailed), Zone: slots.Zone(),
-		KeepWithin: durationOrDefault(r.KeepWithin, 0), KeepFailedWithin: durationOrDefault(r.KeepFailedWithin, 0),
-	}
+	return retention.PolicyOf(s.Spec.Retention, slots.Zone())
 }
 
 func durationOrDefault(d *v1alpha1.Duration, defaultValue time.Duration) time.Duration {

@@ -1,19 +1,18 @@
 package schedule
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
-	"strings"
 	"time"
+
+	"github.com/quorate/quorate/internal/backup/schedulename"
 )
 
 // Maximum name lengths of an EtcdBackup, after which Jobs and pods are named, and of a drill's EtcdCluster.
 const (
-	MaxNameLength      = 52
+	MaxNameLength      = schedulename.MaxLength
 	MaxDrillNameLength = 52
 )
 
-const slotLayout = "200601021504"
+const slotLayout = schedulename.SlotLayout
 
 // Name returns the name of a schedule's backup for a slot: <schedule>-<yyyymmddhhmm>, in UTC. Each slot has its own,
 // stable name. The name is a DNS label of at most MaxNameLength characters: a schedule name that is too long or has
@@ -24,14 +23,14 @@ func Name(schedule string, slot time.Time) string {
 
 // NamePrefix returns the part of a schedule's backup names that precedes the slot.
 func NamePrefix(schedule string) string {
-	return shortenName(schedule, MaxNameLength-1-len(slotLayout)) + "-"
+	return schedulename.Prefix(schedule)
 }
 
 // DrillName returns the name of a drill's cluster: drill-<schedule>-<slot>, with at most MaxDrillNameLength
 // characters. It starts with a letter, as the name of a Service must.
 func DrillName(schedule string, slot time.Time) string {
 	const prefix = "drill-"
-	return prefix + shortenName(schedule, MaxDrillNameLength-len(prefix)-1-len(slotLayout)) + "-" + slot.UTC().Format(slotLayout)
+	return prefix + schedulename.Shorten(schedule, MaxDrillNameLength-len(prefix)-1-len(slotLayout)) + "-" + slot.UTC().Format(slotLayout)
 }
 
 // SlotOf is the inverse of Name. ok is false if Name never returns this name for the schedule. Callers use it to
@@ -61,15 +60,4 @@ func parseSlotSuffix(name string) (time.Time, bool) {
 	}
 	slot, err := time.ParseInLocation(slotLayout, name[len(name)-len(slotLayout):], time.UTC)
 	return slot, err == nil
-}
-
-func shortenName(schedule string, maxLength int) string {
-	if len(schedule) <= maxLength && !strings.Contains(schedule, ".") {
-		return schedule
-	}
-	const hashDigits = 8
-	hash := sha256.Sum256([]byte(schedule))
-	shortened := strings.ReplaceAll(schedule, ".", "-")
-	shortened = strings.TrimRight(shortened[:min(len(shortened), maxLength-1-hashDigits)], "-")
-	return shortened + "-" + hex.EncodeToString(hash[:])[:hashDigits]
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/operator/backupplan/retention"
+	"github.com/quorate/quorate/internal/backup/retention"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 )
 

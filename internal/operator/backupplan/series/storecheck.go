@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/quorate/quorate/internal/operator/backupplan/retention"
+	"github.com/quorate/quorate/internal/backup/retention"
 )
 
 // storeCheckInterval is the time between two store checks.

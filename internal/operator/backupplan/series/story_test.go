@@ -9,7 +9,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"github.com/quorate/quorate/internal/operator/backupplan/retention"
+	"github.com/quorate/quorate/internal/backup/retention"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 )
 
