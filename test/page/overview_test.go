@@ -140,6 +140,26 @@ func TestOverview(t *testing.T) {
 	}
 }
 
+// TestHeadlineCoversBackups verifies that a cluster is not called healthy while BackupHealthy is false.
+func TestHeadlineCoversBackups(t *testing.T) {
+	member := realetcd.StartProcesses(t, "", "demo-0")[0]
+	kube, cluster := newOverviewObjects(t)
+	b := launchOverview(t, []string{member.ClientURL}, func(ctx context.Context) clusterstatus.Status {
+		return clusterstatus.Read(ctx, kube, client.ObjectKeyFromObject(cluster))
+	})
+	check := func(status metav1.ConditionStatus, cause, headline string) {
+		cluster.Status.Conditions = []metav1.Condition{{Type: "BackupHealthy", Status: status, Reason: cause, Message: "The bootstrap reads another store."}}
+		if err := kube.Update(t.Context(), cluster); err != nil {
+			t.Fatal(err)
+		}
+		b.WaitForText(cause)
+		b.WaitUntil("the headline is "+headline, `document.querySelector('.headline')?.innerText === `+chromium.Quote(headline))
+	}
+	check(metav1.ConditionUnknown, "CheckingRecovery", "Healthy")
+	check(metav1.ConditionFalse, "RecoveryBroken", "Backups are broken")
+	b.checkScreen("overview-backups-broken")
+}
+
 // launchOverview opens an explorer with one target, which starts on its overview.
 func launchOverview(t *testing.T, endpoints []string, readStatus func(context.Context) clusterstatus.Status) *browser {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")

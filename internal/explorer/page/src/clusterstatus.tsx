@@ -14,7 +14,7 @@ type Backup = {
   reason?: string;
   message?: string;
 };
-type ClusterStatus = {
+export type ClusterStatus = {
   conditions?: Condition[];
   operation?: { reason: string; message: string; stalled?: boolean };
   nodes?: Record<string, string>;

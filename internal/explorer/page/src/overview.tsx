@@ -2,7 +2,7 @@
 
 import type { Target } from './api';
 import { Charts, formatTime, memberColor } from './charts';
-import { Backups, Conditions, Operation, useClusterStatus } from './clusterstatus';
+import { Backups, type ClusterStatus, Conditions, Operation, useClusterStatus } from './clusterstatus';
 import { ErrorPanel, formatCount, formatSize, Loading } from './components';
 import { healthFailure, recording } from './monitor';
 import { findLeader, type Health, type MemberHealth, type Recording, stateLabels } from './samples';
@@ -19,7 +19,7 @@ export function OverviewScreen({ target }: { target: Target }) {
       </h1>
       {failure && <ErrorPanel failure={failure} />}
       {!failure && !health && <Loading subject="the member status" />}
-      {health && <Summary health={health} isStalled={!!status.operation?.stalled} />}
+      {health && <Summary health={health} status={status} />}
       {health && <Alarms health={health} isManaged={!!status.conditions} />}
       <Operation status={status} />
       {health && (
@@ -57,8 +57,11 @@ const memberTone = ({ state }: MemberHealth) =>
 
 const isNearlyFull = ({ size = 0, quota = Infinity }: MemberHealth) => size > 0.8 * quota;
 
+const findBackupProblem = ({ conditions }: ClusterStatus) =>
+  conditions?.find(({ type, status }) => type === 'BackupHealthy' && status === 'False');
+
 // chooseHeadline returns the most serious fact about the cluster.
-function chooseHeadline(health: Health, isStalled: boolean): [text: string, tone: string] {
+function chooseHeadline(health: Health, status: ClusterStatus): [text: string, tone: string] {
   const { leader, voters, members, alarms } = health;
   if (!leader && !voters) return ['No leader', 'bad'];
   if (!leader && voters)
@@ -66,8 +69,9 @@ function chooseHeadline(health: Health, isStalled: boolean): [text: string, tone
   if (findLeader(health)?.state === 'unreachable') return ['The leader does not answer', 'bad'];
   if (alarms) return ['Writes are rejected', 'bad'];
   if (members.some((member) => memberTone(member) === 'bad')) return ['Degraded', 'warning'];
-  if (isStalled) return ['Stalled', 'warning'];
+  if (status.operation?.stalled) return ['Stalled', 'warning'];
   if (members.some(isNearlyFull)) return ['The database is nearly full', 'warning'];
+  if (findBackupProblem(status)) return ['Backups are broken', 'warning'];
   return [voters ? 'Healthy' : 'The cluster has a leader', 'good'];
 }
 
@@ -95,14 +99,16 @@ function Facts({ facts }: { facts: Record<string, string | number | undefined> }
   );
 }
 
-function Summary({ health, isStalled }: { health: Health; isStalled: boolean }) {
-  const [headline, tone] = chooseHeadline(health, isStalled);
+function Summary({ health, status }: { health: Health; status: ClusterStatus }) {
+  const [headline, tone] = chooseHeadline(health, status);
+  const backupProblem = findBackupProblem(status);
   const leader = findLeader(health)?.name ?? health.leader ?? 'none';
   return (
     <div class="bar">
       <div role="status">
         <h2 class={`headline health ${tone}`}>{headline}</h2>
         <p>{describeVoters(health)}</p>
+        {backupProblem && <p>Backups: {backupProblem.reason}. The condition BackupHealthy below has the cause.</p>}
       </div>
       <Facts
         facts={{
