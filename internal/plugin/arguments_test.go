@@ -41,7 +41,7 @@ contexts: [{name: test, context: {cluster: c, namespace: team}}, {name: prod, co
 	for _, line := range []string{
 		"status X", "ui X", "etcdctl X -- del k", "logs X", "report X", "backup X", "restore X --backup b", "restore demo --backup X", "import X --into new",
 		"approve X", "replace X demo-0", "replace demo X", "restart X", "restart demo X", "hibernate X --yes", "wake X",
-		"download X", "ui --backup X", "ui X --snapshot file", "usage X", "wal X", "wal demo X",
+		"download X", "ui --backup X", "ui X --snapshot file", "usage X", "wal X", "wal demo X", "adopt-backups X", "backup-keys X",
 	} {
 		check(strings.ReplaceAll(line, "X", "other/demo"), exit.Usage, "demo -n other")
 	}

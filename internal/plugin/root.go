@@ -11,12 +11,14 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/quorate/quorate/internal/lib/version"
+	"github.com/quorate/quorate/internal/plugin/commands/adopt"
 	"github.com/quorate/quorate/internal/plugin/commands/backup"
 	"github.com/quorate/quorate/internal/plugin/commands/catalog"
 	"github.com/quorate/quorate/internal/plugin/commands/download"
 	"github.com/quorate/quorate/internal/plugin/commands/etcdctl"
 	"github.com/quorate/quorate/internal/plugin/commands/importer"
 	"github.com/quorate/quorate/internal/plugin/commands/inspect"
+	"github.com/quorate/quorate/internal/plugin/commands/keys"
 	"github.com/quorate/quorate/internal/plugin/commands/lifecycle"
 	"github.com/quorate/quorate/internal/plugin/commands/ui"
 	"github.com/quorate/quorate/internal/plugin/commands/wal"
@@ -105,6 +107,8 @@ func addSubcommands(root *cobra.Command, sess *session.Session) {
 	addCommands("manage",
 		backup.NewBackupCommand(sess),
 		backup.NewRestoreCommand(sess),
+		keys.NewCommand(sess),
+		adopt.NewCommand(sess),
 		importer.NewCommand(sess),
 		lifecycle.NewApproveCommand(sess),
 		lifecycle.NewReplaceCommand(sess),

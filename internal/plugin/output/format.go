@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/yaml"
@@ -15,6 +16,7 @@ type Format string
 // The output formats.
 const (
 	Text Format = ""
+	Wide Format = "wide"
 	JSON Format = "json"
 	YAML Format = "yaml"
 )
@@ -23,6 +25,18 @@ const (
 func (f *Format) AddFlag(cmd *cobra.Command) {
 	cmd.Flags().VarP(f, "output", "o", "output format: json or yaml")
 	_ = cmd.RegisterFlagCompletionFunc("output", cobra.FixedCompletions([]string{string(JSON), string(YAML)}, cobra.ShellCompDirectiveNoFileComp))
+}
+
+// AddWideFlag is AddFlag for a command that also has the format Wide.
+func (f *Format) AddWideFlag(cmd *cobra.Command) {
+	formats := []string{string(Wide), string(JSON), string(YAML)}
+	cmd.Flags().FuncP("output", "o", "output `format`: wide, json or yaml", func(value string) error {
+		if *f = Format(value); !slices.Contains(formats, value) {
+			return errors.New("the formats are wide, json and yaml")
+		}
+		return nil
+	})
+	_ = cmd.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(formats, cobra.ShellCompDirectiveNoFileComp))
 }
 
 // Set implements pflag.Value.
@@ -41,7 +55,7 @@ func (f Format) String() string { return string(f) }
 func (Format) Type() string { return "string" }
 
 // IsStructured reports whether the output is for a program. The command must then write nothing else to stdout.
-func (f Format) IsStructured() bool { return f != Text }
+func (f Format) IsStructured() bool { return f == JSON || f == YAML }
 
 // Print writes v as one YAML or JSON document. Both use the JSON field names.
 func (f Format) Print(out io.Writer, v any) error {

@@ -16,6 +16,7 @@ var (
 	Clusters     = ResourceType{"etcdcluster", "etcd", v1alpha1.GroupVersion.Version, v1alpha1.GroupName}
 	Backups      = ResourceType{"etcdbackup", "", v1alpha1.GroupVersion.Version, v1alpha1.GroupName}
 	Pods         = ResourceType{"pod", "po", "v1", ""}
+	Secrets      = ResourceType{"secret", "", "v1", ""}
 	StatefulSets = ResourceType{"statefulset", "sts", "v1", "apps"}
 )
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -73,4 +74,15 @@ func (s *Session) PatchCluster(ctx context.Context, c *v1alpha1.EtcdCluster, mut
 	before := c.DeepCopy()
 	mutate()
 	return s.Patch(ctx, c, client.MergeFrom(before), client.FieldOwner("kubectl-quorate"))
+}
+
+// IsExternal reports whether a name has the form external.SECRETNAME, for an etcd that Quorate only backs up.
+func IsExternal(name string) bool { return strings.HasPrefix(name, v1alpha1.ExternalSourcePrefix) }
+
+// GetSource is GetCluster for a command that also accepts an external etcd. For that, the result has only a name and a namespace.
+func (s *Session) GetSource(ctx context.Context, args []string) (*v1alpha1.EtcdCluster, error) {
+	if len(args) > 0 && IsExternal(args[0]) {
+		return &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: s.Namespace, Name: args[0]}}, nil
+	}
+	return s.GetCluster(ctx, args)
 }

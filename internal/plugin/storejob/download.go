@@ -8,20 +8,16 @@ import (
 	"io/fs"
 	"net"
 	"os"
-	"strings"
 	"time"
 
 	"golang.org/x/term"
 	batchv1 "k8s.io/api/batch/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/transfer"
-	"github.com/quorate/quorate/internal/lib/shape"
 	"github.com/quorate/quorate/internal/plugin/etcdconn"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
@@ -38,11 +34,9 @@ const (
 	downloadAdvice = "The Job has the settings of the backup's own Job. Change spec.jobs of the EtcdCluster, or the rule that refuses it"
 )
 
-// Download reads the plain snapshot of an EtcdBackup through a Job.
+// Download reads the plain snapshot of a backup through a Job.
 type Download struct {
-	Backup *v1alpha1.EtcdBackup
-	// Cluster is the cluster of the backup. It is nil if there is none, or if the user cannot read it.
-	Cluster *v1alpha1.EtcdCluster
+	Backup *Selected
 	// Dial connects to POD:PORT.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
 
@@ -56,46 +50,25 @@ func BackupNames(ctx context.Context, sess *session.Session) (names []string, er
 	list := &v1alpha1.EtcdBackupList{}
 	err = sess.List(ctx, list, client.InNamespace(sess.Namespace))
 	for _, b := range list.Items {
-		if isComplete(&b) {
+		if IsComplete(&b) {
 			names = append(names, b.Name)
 		}
 	}
 	return names, err
 }
 
-func isComplete(b *v1alpha1.EtcdBackup) bool {
-	return meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
-}
-
-// PrepareDownload reads the EtcdBackup that arg names, and creates nothing. An empty image means the operator's.
-func PrepareDownload(ctx context.Context, sess *session.Session, arg, image string) (*Download, error) {
-	name, err := session.Backups.ParseName(arg)
-	if err != nil {
-		return nil, err
-	}
-	b := &v1alpha1.EtcdBackup{}
-	switch err := sess.Get(ctx, client.ObjectKey{Namespace: sess.Namespace, Name: name}, b); {
-	case apierrors.IsNotFound(err):
-		return nil, fmt.Errorf("there is no EtcdBackup %s in the namespace %s. Run `kubectl get etcdbackups` to list them", name, sess.Namespace)
-	case err != nil:
-		return nil, err
-	case !isComplete(b):
-		return nil, fmt.Errorf("the backup %s is not complete. `kubectl describe etcdbackup %s` shows why", name, name)
-	}
-	d := &Download{Backup: b, Dial: etcdconn.NewPodDialer(sess, b.Namespace), sess: *sess, token: transfer.NewToken()}
+// PrepareDownload returns the download of a backup, and creates nothing.
+func PrepareDownload(sess *session.Session, b *Selected) *Download {
+	d := &Download{Backup: b, Dial: etcdconn.NewPodDialer(sess, sess.Namespace), sess: *sess, token: transfer.NewToken()}
 	d.sess.Out = sess.ErrOut // Progress is not the output of the command.
-	s := Settings{Store: b.Spec.Store, Encryption: b.Spec.Encryption, Job: b.Spec.Job, Defaults: ptr.Deref(b.Status.JobDefaults, v1alpha1.PodTemplate{})}
-	if c := (&v1alpha1.EtcdCluster{}); b.Spec.External == nil && sess.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: b.Spec.ClusterName}, c) == nil {
-		d.Cluster, s.Defaults = c, shape.JobDefaults(c.Spec)
-	}
-	s.FollowOperator(ctx, sess, b.Status.Operator, image)
-	storedName := strings.TrimPrefix(b.Status.Location, strings.TrimSuffix(b.Spec.Store.URL, "/")+"/")
-	d.job = s.Build(b.Namespace, "download-backup-", downloadTimeout, "serve", "--name="+storedName, "--sha256="+b.Status.SHA256, "--token-hash="+d.token.Hash())
-	return d, nil
+	selection := backuppod.Selection{Name: b.Name, SHA256: b.SHA256, AllowUnprotected: b.allowUnprotected}
+	args := append([]string{"serve", "--token-hash=" + d.token.Hash()}, selection.Args()...)
+	d.job = b.Settings.Build(sess.Namespace, "download-backup-", downloadTimeout, args...)
+	return d
 }
 
 // SaveTemporary writes the snapshot to a new file that only the user can read, and returns its path. The arguments are
-// those of os.CreateTemp. The file remains only if it has the SHA-256 in the status of the EtcdBackup.
+// those of os.CreateTemp. The file remains only if it has the SHA-256 of the selected backup.
 func (d *Download) SaveTemporary(ctx context.Context, dir, pattern string) (string, error) {
 	file, err := os.CreateTemp(dir, pattern)
 	if err != nil {
@@ -112,7 +85,7 @@ func (d *Download) SaveTemporary(ctx context.Context, dir, pattern string) (stri
 }
 
 func (d *Download) copyTo(ctx context.Context, dst io.Writer) error {
-	fmt.Fprintf(d.sess.Out, "Downloading %s (%s) from %s with a temporary Job.\n", d.Backup.Name, d.Backup.Status.Size, d.Backup.Spec.Store.URL)
+	fmt.Fprintf(d.sess.Out, "Downloading %s.\n", d.Backup.Describe(time.Now()))
 	if err := d.sess.Create(ctx, d.job); err != nil {
 		return fmt.Errorf("create the Job: %w", err)
 	}
@@ -128,7 +101,7 @@ func (d *Download) copyTo(ctx context.Context, dst io.Writer) error {
 		bar.Terminal = file
 	}
 	bar.Set(0)
-	err = transfer.Receive(io.MultiWriter(dst, &progress{bar: bar, size: size}), conn, backupformat.Content{Size: size, SHA256: d.Backup.Status.SHA256})
+	err = transfer.Receive(io.MultiWriter(dst, &progress{bar: bar, size: size}), conn, backupformat.Content{Size: size, SHA256: d.Backup.SHA256})
 	bar.Erase()
 	_ = conn.Close()
 	if _, isLocal := errors.AsType[*fs.PathError](err); err == nil || isLocal {

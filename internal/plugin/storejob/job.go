@@ -1,4 +1,4 @@
-// Package storejob runs the temporary Jobs through which the plugin reads a backup store. The plugin itself has
+// Package storejob finds stores and backups, and runs the temporary Jobs through which the plugin reads them. The plugin itself has
 // neither the libraries of cloud providers nor the credentials, and cannot mount a volume.
 package storejob
 
@@ -18,7 +18,6 @@ import (
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/podstatus"
-	"github.com/quorate/quorate/internal/lib/shape"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
@@ -36,19 +35,19 @@ const (
 func (s *Settings) Build(namespace, namePrefix string, timeout time.Duration, args ...string) *batchv1.Job {
 	labels := map[string]string{"app.kubernetes.io/name": "etcd", "app.kubernetes.io/part-of": "quorate", labelComponent: componentBackup}
 	maps.Copy(labels, session.CreatedByLabels)
-	args = slices.Concat(args, []string{"--timeout=" + timeout.String()}, backuppod.AccessArgs(s.Store))
-	pod := corev1.PodTemplateSpec{Spec: backuppod.NewSpec(s.Store)}
+	args = slices.Concat(args, []string{"--timeout=" + timeout.String()}, backuppod.AccessArgs(s.Store.Spec))
+	pod := corev1.PodTemplateSpec{Spec: backuppod.NewSpec(s.Store.Spec)}
 	pod.Labels, pod.Annotations = maps.Clone(labels), map[string]string{podstatus.DefaultContainerAnnotation: ContainerName}
 	pod.Labels[labelManagedBy] = "quorate" // The NetworkPolicy that lets Jobs reach the store selects this label.
-	pod.Spec.Containers = []corev1.Container{backuppod.NewContainer(s.Store, s.Job, ContainerName, s.Image, args...)}
-	pod.Spec.Volumes = append(pod.Spec.Volumes, backuppod.MountAgeKeys(s.Encryption, &pod.Spec.Containers[0])...)
+	pod.Spec.Containers = []corev1.Container{backuppod.NewContainer(s.Store.Spec, s.Job, ContainerName, s.Image, args...)}
+	pod.Spec.Volumes = append(pod.Spec.Volumes, backuppod.MountKeys(s.Store.Spec, &pod.Spec.Containers[0])...)
 	job := &batchv1.Job{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: namePrefix, Labels: labels},
 		Spec: batchv1.JobSpec{
 			BackoffLimit: new(int32(0)), ActiveDeadlineSeconds: new(int64(timeout.Seconds())), TTLSecondsAfterFinished: new(int32(60)), Template: pod,
 		},
 	}
-	backuppod.ApplySettings(job, s.Store, shape.ForJob(s.Defaults, s.Job))
+	backuppod.ApplySettings(job, s.Store.Spec, backuppod.Settings(s.Defaults, s.Store.Spec, s.Job))
 	return job
 }
 

@@ -9,29 +9,63 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/podstatus"
+	"github.com/quorate/quorate/internal/lib/shape"
 	"github.com/quorate/quorate/internal/lib/version"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
 // Settings holds a store and the settings of a Job that can read it.
 type Settings struct {
-	Store v1alpha1.BackupStore
-	// Encryption is nil unless the Job decrypts a backup.
-	Encryption *v1alpha1.BackupEncryption
-	Job        v1alpha1.JobTemplate
-	Defaults   v1alpha1.PodTemplate
-	Image      string
+	Store    *v1alpha1.EtcdBackupStore
+	Job      v1alpha1.JobTemplate
+	Defaults v1alpha1.PodTemplate
+	Image    string
 }
 
-// FollowOperator sets the proxy and the image that an operator uses, given as NAMESPACE/NAME or empty for the default.
-// A non-empty image takes precedence.
-func (s *Settings) FollowOperator(ctx context.Context, sess *session.Session, operator, image string) {
+// Settings returns the settings with which the operator's Jobs for a source access a store. The source may be empty. An empty
+// image means the operator's.
+func (inv *Inventory) Settings(ctx context.Context, sess *session.Session, source string, store *v1alpha1.EtcdBackupStore, image string) Settings {
+	source = inv.chooseModel(source, store)
+	s, operator, c := Settings{Store: store}, store.Status.Operator, inv.Cluster(source)
+	if b := inv.LastBackup(source); b != nil {
+		s.Job, s.Defaults, operator = b.Spec.Job, ptr.Deref(b.Status.JobDefaults, s.Defaults), cmp.Or(b.Status.Operator, operator)
+	}
+	if schedule := inv.Schedule(source, store.Name); schedule != nil {
+		s.Job = schedule.Spec.Template.Job
+	}
+	if inv.BootstrapReads(source, store) {
+		s.Job = ptr.Deref(c.Spec.Bootstrap.Restore.Job, s.Job)
+	}
+	if c != nil {
+		s.Defaults, operator = shape.JobDefaults(c.Spec), cmp.Or(c.Status.Operator, operator)
+	}
 	s.copyFromOperatorJob(ctx, sess)
 	s.Image = cmp.Or(image, findOperatorImage(ctx, sess, operator), s.Image, "ghcr.io/quorate/backup:"+version.Version)
+	return s
+}
+
+// chooseModel returns the source whose settings a Job gets. If the given one has left no object, another one shows the rules of
+// the namespace, preferably a user of the store.
+func (inv *Inventory) chooseModel(source string, store *v1alpha1.EtcdBackupStore) string {
+	var sources []string
+	for _, c := range inv.Clusters {
+		sources = appendNew(sources, c.Name)
+	}
+	for _, s := range inv.Schedules {
+		sources = appendNew(sources, s.Spec.SourceName())
+	}
+	for _, b := range inv.Backups {
+		sources = appendNew(sources, b.Spec.SourceName())
+	}
+	if slices.Contains(sources, source) {
+		return source
+	}
+	return ptr.Deref(findFirst(sources, func(s string) bool { return slices.Contains(inv.StoresToRead(s), store.Name) }), cmp.Or(sources...))
 }
 
 // findOperatorImage returns the operator's backup image, or "" if the user cannot read its Deployment. It does not

@@ -160,7 +160,8 @@ func TestPluginBackup(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
 	user := c.newUserFor("backup")
-	assertContains(t, user.run(2, "", "backup", "demo"), "--store")
+	assertContains(t, user.run(2, "", "backup", "demo"), "kind: EtcdBackupStore")
+	createStore(t, c.namespace)
 	prototype := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}
 	startFakeController(t, prototype, &v1alpha1.EtcdBackupList{}, func(b *v1alpha1.EtcdBackup) bool {
 		if len(b.Status.Conditions) > 0 {
@@ -178,10 +179,10 @@ func TestPluginBackup(t *testing.T) {
 		b.Status.Conditions = withCondition(b.Status.Conditions, conditionType, status, conditionReason, message, b.Generation)
 		return true
 	})
-	assertContains(t, user.run(0, "", "backup", "demo", "--store", "s3://bucket/etcd", "--secret", "keys", "--name", "first"), "read back", "--backup first")
-	assertContains(t, user.run(0, "", "backup", "demo"), "s3://bucket/etcd (from EtcdBackup first)")
+	assertContains(t, user.run(0, "", "backup", "demo", "--name", "first"), "read back", "--backup first")
+	assertContains(t, user.run(0, "", "backup", "demo"), "main (s3://main), settings from EtcdBackup first")
 	assertContains(t, user.run(1, "", "backup", "demo", "--name", "bad"), "The store refuses the key.")
-	assertContains(t, user.run(3, "", "backup", "demo", "--name", "refused", "--store", "s3://b", "--secret", "nope"),
+	assertContains(t, user.run(3, "", "backup", "demo", "--name", "refused", "--store", "main"),
 		"There is no Secret nope", "EtcdBackup refused was deleted")
 }
 
@@ -216,9 +217,11 @@ func TestPluginRestore(t *testing.T) {
 	assertContains(t, user.run(2, "", "restore", "demo", "--backup", "first", "--dry-run"), "no EtcdBackup first")
 	backup := &v1alpha1.EtcdBackup{
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "first"},
-		Spec:       v1alpha1.EtcdBackupSpec{ClusterName: "demo", BackupTemplate: v1alpha1.BackupTemplate{Store: v1alpha1.BackupStore{URL: "s3://bucket"}}},
+		Spec:       v1alpha1.EtcdBackupSpec{ClusterName: "demo", StoreName: "main"},
 	}
 	createObjects(t, backup)
+	createStore(t, c.namespace)
+	backup.Status.StoreURL, backup.Status.Location = "s3://main", "s3://main/"+c.namespace+"/demo/first.u1"
 	backup.Status.Conditions = withCondition(nil, v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "It was read back.", backup.Generation)
 	if err := server.Status().Update(t.Context(), backup); err != nil {
 		t.Fatal(err)
@@ -250,11 +253,13 @@ func TestPluginCompletes(t *testing.T) {
 	c := newCluster(t, 3)
 	createObjects(t, &v1alpha1.EtcdBackup{
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "nightly"},
-		Spec:       v1alpha1.EtcdBackupSpec{ClusterName: "demo", BackupTemplate: v1alpha1.BackupTemplate{Store: v1alpha1.BackupStore{URL: "volume://backups"}}},
+		Spec:       v1alpha1.EtcdBackupSpec{ClusterName: "demo", StoreName: "main"},
 	})
 	user := c.newUserFor("restore")
+	createStore(t, c.namespace)
 	for input, want := range map[string]string{
 		"stat": "status", "status d": "demo", "restart demo demo-": "demo-0\ndemo-1\ndemo-2\n", "restore demo --backup n": "nightly",
+		"restore demo --store m": "main", "download x --from d": "demo",
 	} {
 		assertContains(t, user.run(0, "", append([]string{"__complete"}, strings.Fields(input)...)...), want)
 	}

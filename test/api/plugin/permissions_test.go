@@ -21,11 +21,11 @@ import (
 // apiGroupByResource holds the API groups of the resources outside the core group.
 var apiGroupByResource = map[string]string{
 	"etcdclusters": "etcd.quorate.dev", "etcdbackups": "etcd.quorate.dev", "etcdbackupschedules": "etcd.quorate.dev", "etcdrestores": "etcd.quorate.dev",
-	"etcdusers":    "etcd.quorate.dev",
+	"etcdusers": "etcd.quorate.dev", "etcdbackupstores": "etcd.quorate.dev",
 	"statefulsets": "apps", "jobs": "batch", "poddisruptionbudgets": "policy", "networkpolicies": "networking.k8s.io", "endpointslices": "discovery.k8s.io",
 }
 
-var permissionsRowPattern = regexp.MustCompile("(?m)^\\| `([a-z]+)` \\| ([a-z]+,? .*) \\|$")
+var permissionsRowPattern = regexp.MustCompile("(?m)^\\| `([a-z-]+)` \\| ([a-z]+,? .*) \\|$")
 
 // readDocumentedPermissions returns the minimal RBAC rules of each command. It parses the table in the documentation,
 // whose cells have the form "get, list etcdclusters; get secrets".

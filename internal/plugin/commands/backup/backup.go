@@ -17,17 +17,19 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/shape"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
+	"github.com/quorate/quorate/internal/plugin/storejob"
 )
 
 // backupOptions holds the flags of the backup command.
 type backupOptions struct {
-	name, store, secret string
-	dryRun              bool
+	name, store string
+	dryRun      bool
 }
 
 // NewBackupCommand returns the command `kubectl quorate backup`.
@@ -38,14 +40,14 @@ func NewBackupCommand(sess *session.Session) *cobra.Command {
 		Use:   "backup [NAME]",
 		Short: "Create a backup and wait until it is verified",
 		Long: `Create a backup of a cluster now, and wait until it has been read back from the store and verified. Without --store,
-the command uses the store, encryption and signing settings of the cluster's EtcdBackupSchedule or, if there is none,
-of the last complete EtcdBackup. For an etcd that Quorate does not run, NAME is external.SECRETNAME.`,
+it goes to the store of the cluster, else of its schedule, else of its last backup, else to the only writable store in
+the namespace. The store's keys protect it. For an etcd that Quorate does not run, NAME is external.SECRETNAME.`,
 		Example: `  kubectl quorate backup demo
-  kubectl quorate backup demo --store s3://my-bucket/etcd --secret s3-credentials`,
+  kubectl quorate backup demo --store offsite`,
 		Args:              session.MaxArgs(1),
 		ValidArgsFunction: sess.CompleteWith(sess.ClusterNames),
 		RunE: sess.RunE(func(ctx context.Context, args []string) error {
-			c, err := getSource(ctx, sess, args)
+			c, err := sess.GetSource(ctx, args)
 			if err != nil {
 				return err
 			}
@@ -54,35 +56,32 @@ of the last complete EtcdBackup. For an etcd that Quorate does not run, NAME is 
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&options.name, "name", "", "name of the EtcdBackup; defaults to the cluster name plus a timestamp")
-	flags.StringVar(&options.store, "store", "", "destination: s3://BUCKET/PREFIX, gs://..., azblob://... or volume://CLAIM/PREFIX")
-	flags.StringVar(&options.secret, "secret", "", "Secret with the credentials for --store")
+	storejob.AddStoreFlag(cmd, sess, &options.store)
 	flags.BoolVar(&options.dryRun, "dry-run", false, "only print where the backup would be stored")
 	w.AddFlags(flags)
 	return cmd
-}
-
-func isExternal(source string) bool { return strings.HasPrefix(source, v1alpha1.ExternalSourcePrefix) }
-
-// getSource returns the cluster to back up. For an external etcd, it returns one that has only the source name.
-func getSource(ctx context.Context, sess *session.Session, args []string) (*v1alpha1.EtcdCluster, error) {
-	if len(args) > 0 && isExternal(args[0]) {
-		return &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: sess.Namespace, Name: args[0]}}, nil
-	}
-	return sess.GetCluster(ctx, args)
 }
 
 func runBackup(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, options backupOptions, w session.WaitOptions) error {
 	if c.Spec.Hibernated {
 		return etcdcluster.CheckActive(c) // The backup would stay pending until the cluster is woken.
 	}
-	template, templateOrigin, err := chooseTemplate(ctx, sess, c, options)
+	inv, err := storejob.LoadInventory(ctx, sess)
 	if err != nil {
 		return err
 	}
-	if err := checkStorePVC(ctx, sess, c, template.Store.URL); err != nil {
+	store, err := inv.StoreToWrite(c.Name, options.store)
+	if err != nil {
 		return err
 	}
-	description := fmt.Sprintf("of %s: destination %s%s.", c.Name, template.Store.URL, templateOrigin)
+	template, templateOrigin, err := chooseTemplate(inv, c.Name, store.Name)
+	if err != nil {
+		return err
+	}
+	if err := checkStorePVC(ctx, sess, c, store); err != nil {
+		return err
+	}
+	description := fmt.Sprintf("of %s: destination EtcdBackupStore %s (%s)%s.", c.Name, store.Name, store.Spec.URL, templateOrigin)
 	b := &v1alpha1.EtcdBackup{
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: options.name},
 		Spec:       template,
@@ -120,16 +119,15 @@ func runBackup(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClust
 
 // checkStorePVC returns an error if a volume:// store names a PVC that does not exist. The backup would otherwise stay
 // pending and start unexpectedly when the PVC is created. The check is skipped if the user may not read PVCs.
-func checkStorePVC(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, storeURL string) error {
-	path, isPVC := strings.CutPrefix(storeURL, "volume://")
-	if !isPVC {
+func checkStorePVC(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, store *v1alpha1.EtcdBackupStore) error {
+	name := backuppod.PVCName(store.Spec)
+	if name == "" {
 		return nil
 	}
-	name, _, _ := strings.Cut(path, "/")
 	err := sess.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, &corev1.PersistentVolumeClaim{})
 	if apierrors.IsNotFound(err) {
 		return exit.Errorf(exit.Stalled, "there is no PersistentVolumeClaim %s in the namespace %s, so nothing was done. "+
-			"Create it, or specify another one with --store", name, c.Namespace)
+			"Create it, or specify another store with --store", name, c.Namespace)
 	}
 	if apierrors.IsForbidden(err) {
 		return nil
@@ -149,7 +147,7 @@ func waitForBackup(ctx context.Context, sess *session.Session, w session.WaitOpt
 			return "", true, nil
 		}
 		progress := etcdcluster.FormatCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
-		return cmp.Or(progress, session.UnobservedHint(start)), isComplete(*b), nil
+		return cmp.Or(progress, session.UnobservedHint(start)), storejob.IsComplete(b), nil
 	})
 	if rejection == nil {
 		return err
@@ -166,78 +164,27 @@ func waitForBackup(ctx context.Context, sess *session.Session, w session.WaitOpt
 // checkNotRejected returns an error if the backup cannot start until the user corrects its store or Secret.
 func checkNotRejected(b *v1alpha1.EtcdBackup) error {
 	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
-	rejections := []reason.Reason{reason.MembersVolume, reason.StoreVolumeMissing, reason.SecretInvalid}
+	rejections := []reason.Reason{reason.MembersVolume, reason.StoreVolumeMissing, reason.SecretInvalid, reason.StoreNotFound, reason.StoreReadOnly}
 	if c == nil || c.Status == metav1.ConditionTrue || !slices.Contains(rejections, reason.Reason(c.Reason)) {
 		return nil
 	}
 	return exit.Errorf(exit.Stalled, "the backup cannot start (%s): %s", c.Reason, c.Message)
 }
 
-// chooseTemplate returns the spec of a new backup. It has the settings from the flags, else those that findTemplate
-// returns. The string names the origin of the settings, as a suffix for the output.
-func chooseTemplate(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, options backupOptions) (v1alpha1.EtcdBackupSpec, string, error) {
-	spec := v1alpha1.EtcdBackupSpec{ClusterName: c.Name}
-	switch {
-	case options.store == "" && options.secret != "":
-		return spec, "", exit.UsageErrorf("--secret requires --store")
-	case options.store == "":
-		return findTemplate(ctx, sess, c)
-	}
-	spec.Job.ImagePullSecrets = c.Spec.PodTemplate.ImagePullSecrets
-	var err error
-	if isExternal(c.Name) { // Only an existing object has the endpoints.
-		spec, _, err = findTemplate(ctx, sess, c)
-	}
-	spec.Store = v1alpha1.BackupStore{URL: options.store, SecretName: options.secret}
-	return spec, "", err
-}
-
-// findTemplate returns the source and the settings of a schedule of the cluster, else of its last complete backup.
-func findTemplate(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) (spec v1alpha1.EtcdBackupSpec, origin string, _ error) {
-	schedules := &v1alpha1.EtcdBackupScheduleList{}
-	if err := sess.List(ctx, schedules, client.InNamespace(c.Namespace)); err != nil {
-		return spec, "", err
-	}
-	for _, s := range schedules.Items {
-		if s.Spec.SourceName() == c.Name {
-			spec.ClusterName, spec.External, spec.BackupTemplate = s.Spec.ClusterName, s.Spec.External, s.Spec.Template.BackupTemplate
-			return spec, " (from EtcdBackupSchedule " + s.Name + ")", nil
-		}
-	}
-	backups, err := listBackups(ctx, sess, c)
-	if err != nil {
-		return spec, "", err
-	}
-	if last := slices.IndexFunc(backups, isComplete); last >= 0 { // A rejected or failed backup may name an unusable store.
-		b := backups[last]
+// chooseTemplate returns the spec of a new backup, with the settings of a schedule of the source, else of its last complete
+// backup. origin names that object, as a suffix for the output.
+func chooseTemplate(inv *storejob.Inventory, source, store string) (spec v1alpha1.EtcdBackupSpec, origin string, _ error) {
+	spec.ClusterName, spec.StoreName = source, store
+	switch s, b := inv.Schedule(source, store), inv.LastBackup(source); {
+	case s != nil:
+		spec.ClusterName, spec.External, spec.BackupTemplate = s.Spec.ClusterName, s.Spec.External, s.Spec.Template.BackupTemplate
+		origin = ", settings from EtcdBackupSchedule " + s.Name
+	case b != nil:
 		spec.ClusterName, spec.External, spec.BackupTemplate = b.Spec.ClusterName, b.Spec.External, b.Spec.BackupTemplate
-		return spec, " (from EtcdBackup " + b.Name + ")", nil
+		origin = ", settings from EtcdBackup " + b.Name
+	case session.IsExternal(source):
+		return spec, "", exit.UsageErrorf("%s has no backup schedule and no complete backup. Apply one with its endpoints first: %s",
+			source, output.DocsURL("external-etcd.md"))
 	}
-	advice := "Specify a destination: --store s3://BUCKET/PREFIX --secret NAME. See " + output.DocsURL("backup.md") + " for all store types"
-	if isExternal(c.Name) {
-		advice = "Apply one with its endpoints first: " + output.DocsURL("external-etcd.md")
-	}
-	return spec, "", exit.UsageErrorf("%s has no backup schedule and no complete backup. %s", c.Name, advice)
-}
-
-// listBackups returns the EtcdBackups of a cluster, newest first.
-func listBackups(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) ([]v1alpha1.EtcdBackup, error) {
-	list := &v1alpha1.EtcdBackupList{}
-	if err := sess.List(ctx, list, client.InNamespace(c.Namespace)); err != nil {
-		return nil, err
-	}
-	backups := slices.DeleteFunc(list.Items, func(b v1alpha1.EtcdBackup) bool { return b.Spec.SourceName() != c.Name })
-	slices.SortFunc(backups, func(a, b v1alpha1.EtcdBackup) int {
-		return cmp.Or(backupTime(b).Compare(backupTime(a)), cmp.Compare(b.Name, a.Name))
-	})
-	return backups, nil
-}
-
-// backupTime returns the time of a backup's data. After a restore of the namespace, the object is younger than that.
-func backupTime(b v1alpha1.EtcdBackup) time.Time {
-	return cmp.Or(b.Status.StartedAt, &b.CreationTimestamp).Time
-}
-
-func isComplete(b v1alpha1.EtcdBackup) bool {
-	return meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
+	return spec, origin, nil
 }

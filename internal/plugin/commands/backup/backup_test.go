@@ -1,17 +1,13 @@
 package backup
 
 import (
-	"context"
 	"strings"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/validation/field"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -20,29 +16,23 @@ import (
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
-func newBackup(name, store string, age time.Duration, complete metav1.ConditionStatus) *v1alpha1.EtcdBackup {
-	b := &v1alpha1.EtcdBackup{Spec: v1alpha1.EtcdBackupSpec{ClusterName: "demo"}}
-	b.Name, b.CreationTimestamp, b.Spec.Store.URL = name, metav1.NewTime(time.Now().Add(-age)), store
-	b.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionComplete, complete, "A", "A message.")}
-	return b
-}
-
-// TestBackupTemplate verifies that the default store is that of the last complete backup, never that of a rejected one.
+// TestBackupTemplate verifies that a backup without flags has the cluster's store, and the settings of the schedule that writes there.
 func TestBackupTemplate(t *testing.T) {
-	c := plugintest.NewCluster("")
-	rejected := newBackup("refused", "volume://data-demo-0", time.Minute, metav1.ConditionFalse)
-	sess := plugintest.NewSession(t, nil, c, newBackup("good", "s3://good", time.Hour, metav1.ConditionTrue), rejected)
-	if template, _, err := chooseTemplate(t.Context(), sess, c, backupOptions{}); err != nil || template.Store.URL != "s3://good" {
-		t.Errorf("got store %s and error %v, want s3://good", template.Store.URL, err)
+	c, other, s := plugintest.NewCluster(""), &v1alpha1.EtcdBackupSchedule{}, &v1alpha1.EtcdBackupSchedule{}
+	other.Name, other.Spec.ClusterName, other.Spec.StoreName, c.Spec.StoreName = "archive", "demo", "offsite", "main"
+	s.Name, s.Spec.ClusterName, s.Spec.Template.Job.PriorityClassName = "nightly", "demo", "low"
+	sess, list := plugintest.NewSession(t, nil, c, other, s, plugintest.NewStore("main"), plugintest.NewStore("offsite")), &v1alpha1.EtcdBackupList{}
+	plugintest.Must(t, runBackup(t.Context(), sess, c, backupOptions{}, session.WaitOptions{}))
+	if plugintest.CountObjects(t, sess, list) != 1 || list.Items[0].Spec.StoreName != "main" || list.Items[0].Spec.Job.PriorityClassName != "low" {
+		t.Errorf("the backups are %+v", list.Items)
 	}
-	_, _, err := chooseTemplate(t.Context(), plugintest.NewSession(t, nil, c, rejected), c, backupOptions{})
-	plugintest.RequireExitCode(t, err, exit.Usage, "--store")
+	plugintest.RequireOutput(t, sess, "EtcdBackupStore main (s3://main), settings from EtcdBackupSchedule nightly")
 }
 
 // TestBackupCommandRefused verifies that the command stops waiting for a rejected backup, and deletes it unless it has
 // started.
 func TestBackupCommandRefused(t *testing.T) {
-	for _, reason := range []string{string(reason.MembersVolume), string(reason.SecretInvalid)} {
+	for _, reason := range []string{string(reason.MembersVolume), string(reason.SecretInvalid), string(reason.StoreReadOnly)} {
 		for _, started := range []bool{false, true} {
 			c := plugintest.NewCluster("")
 			sess := plugintest.NewSession(t, func(_ client.Client, o client.Object) {
@@ -51,8 +41,8 @@ func TestBackupCommandRefused(t *testing.T) {
 				if started {
 					b.Status.StartedAt = &metav1.Time{Time: time.Now()}
 				}
-			}, c)
-			err := runBackup(t.Context(), sess, c, backupOptions{store: "s3://x"}, session.WaitOptions{Wait: true})
+			}, c, plugintest.NewStore("main"))
+			err := runBackup(t.Context(), sess, c, backupOptions{}, session.WaitOptions{Wait: true})
 			plugintest.RequireExitCode(t, err, exit.Stalled, reason, "It is refused")
 			if exists := plugintest.CountObjects(t, sess, &v1alpha1.EtcdBackupList{}) > 0; exists != started {
 				t.Errorf("%s, started %v: the EtcdBackup exists: %v", reason, started, exists)
@@ -61,33 +51,26 @@ func TestBackupCommandRefused(t *testing.T) {
 	}
 }
 
-// TestBackupWrongStore verifies that no backup is created for an invalid store URL or a missing PVC, and that a dry
+// TestBackupWrongStore verifies that no backup is created for a URL in --store or a missing PVC, and that a dry
 // run reports the same errors.
 func TestBackupWrongStore(t *testing.T) {
 	pvc := &corev1.PersistentVolumeClaim{}
 	pvc.Name = "backups"
 	for name, test := range map[string]struct {
-		store   string
-		code    int
-		wantErr string
+		store, url string
+		code       int
+		wantErr    string
 	}{
-		"invalid URL":  {"ftp://x", exit.Usage, "spec.store.url"},
-		"missing PVC":  {"volume://nope/etcd", exit.Stalled, "no PersistentVolumeClaim nope"},
-		"existing PVC": {"volume://backups/etcd", exit.OK, ""},
-		"a bucket":     {"s3://backups/etcd", exit.OK, ""},
+		"URL as name":  {"s3://x", "s3://x", exit.Usage, "--store main"},
+		"missing PVC":  {"main", "volume://nope/etcd", exit.Stalled, "no PersistentVolumeClaim nope"},
+		"existing PVC": {"main", "volume://backups/etcd", exit.OK, ""},
+		"a bucket":     {"main", "s3://backups/etcd", exit.OK, ""},
 	} {
 		for _, dryRun := range []bool{true, false} {
 			c := plugintest.NewCluster("")
-			sess := plugintest.NewSession(t, nil, c, pvc.DeepCopy())
-			sess.Client = interceptor.NewClient(sess.Client.(client.WithWatch), interceptor.Funcs{
-				Create: func(ctx context.Context, api client.WithWatch, o client.Object, options ...client.CreateOption) error {
-					if url := o.(*v1alpha1.EtcdBackup).Spec.Store.URL; strings.HasPrefix(url, "ftp:") { // Imitate the API server's validation.
-						return apierrors.NewInvalid(v1alpha1.GroupVersion.WithKind(v1alpha1.KindEtcdBackup).GroupKind(), o.GetName(),
-							field.ErrorList{field.Invalid(field.NewPath("spec", "store", "url"), url, "it must be one of those")})
-					}
-					return api.Create(ctx, o, options...)
-				},
-			})
+			store := plugintest.NewStore("main")
+			store.Spec.URL = test.url
+			sess := plugintest.NewSession(t, nil, c, pvc.DeepCopy(), store)
 			err := runBackup(t.Context(), sess, c, backupOptions{store: test.store, dryRun: dryRun}, session.WaitOptions{})
 			if test.code != exit.OK {
 				plugintest.RequireExitCode(t, err, test.code, test.wantErr)
@@ -104,17 +87,17 @@ func TestBackupWrongStore(t *testing.T) {
 // TestBackupExternal verifies that a backup of an external etcd takes its endpoints from the schedule, also with --store.
 func TestBackupExternal(t *testing.T) {
 	s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Name: "hourly"}}
-	s.Spec.External, s.Spec.Template.Store.URL = &v1alpha1.ExternalEtcd{SecretName: "kube"}, "s3://usual"
-	for flag, want := range map[string]string{"": "s3://usual", "s3://other": "s3://other"} {
-		sess, list := plugintest.NewSession(t, nil, s.DeepCopy()), &v1alpha1.EtcdBackupList{}
-		c, err := getSource(t.Context(), sess, []string{"external.kube"})
+	s.Spec.External, s.Spec.StoreName = &v1alpha1.ExternalEtcd{SecretName: "kube"}, "usual"
+	for flag, want := range map[string]string{"": "usual", "other": "other"} {
+		sess, list := plugintest.NewSession(t, nil, s.DeepCopy(), plugintest.NewStore("usual"), plugintest.NewStore("other")), &v1alpha1.EtcdBackupList{}
+		c, err := sess.GetSource(t.Context(), []string{"external.kube"})
 		plugintest.Must(t, err)
 		plugintest.Must(t, runBackup(t.Context(), sess, c, backupOptions{store: flag}, session.WaitOptions{}))
 		plugintest.Must(t, sess.List(t.Context(), list))
-		if b := list.Items[0]; b.Spec.External == nil || b.Spec.ClusterName != "" || b.Spec.Store.URL != want || !strings.HasPrefix(b.Name, "kube-") {
+		if b := list.Items[0]; b.Spec.External == nil || b.Spec.ClusterName != "" || b.Spec.StoreName != want || !strings.HasPrefix(b.Name, "kube-") {
 			t.Errorf("the backup is %+v", b)
 		}
 		c.Name = "external.unknown"
-		plugintest.RequireExitCode(t, runBackup(t.Context(), sess, c, backupOptions{store: flag}, session.WaitOptions{}), exit.Usage, "endpoints")
+		plugintest.RequireExitCode(t, runBackup(t.Context(), sess, c, backupOptions{store: want}, session.WaitOptions{}), exit.Usage, "endpoints")
 	}
 }

@@ -9,22 +9,23 @@ import (
 
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/shape"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
-	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
+	"github.com/quorate/quorate/internal/plugin/storejob"
 )
 
 // restoreOptions holds the flags of the restore command.
 type restoreOptions struct {
-	backup, into string
-	survivor     bool
-	lostMembers  []string
-	// backupSummary describes the backup in the confirmation.
+	request     storejob.Request
+	into        string
+	survivor    bool
+	lostMembers []string
+	// source is the backup that request stands for, and backupSummary describes it in the confirmation.
+	source        *v1alpha1.RestoreSource
 	backupSummary string
 }
 
@@ -39,25 +40,18 @@ func NewRestoreCommand(sess *session.Session) *cobra.Command {
 		Long: `Replace the data of a cluster with a backup. Before you confirm, the operator reports what would be lost. The old
 volumes are kept for a week. With --into, a new cluster is created and this one is not changed.
 
+The backup needs no EtcdBackup. With --store and without --backup, the newest backup in that store is restored.
+
 With --survivor, the data comes from the most up-to-date member instead of a backup. This is the last resort when
 quorum is permanently lost.`,
 		Example: `  kubectl quorate restore demo --backup demo-first --dry-run
   kubectl quorate restore demo --backup demo-first
-  kubectl quorate restore demo --backup demo-first --into demo-copy`,
+  kubectl quorate restore demo --backup demo-first --into demo-copy
+  kubectl quorate restore staging --store production`,
 		Args:              session.MaxArgs(1),
 		ValidArgsFunction: sess.CompleteWith(sess.ClusterNames),
 		RunE: sess.RunEWithCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
-			switch {
-			case options.survivor && (options.backup != "" || options.into != ""):
-				return exit.UsageErrorf("--survivor restores from a member's data and cannot be combined with --backup or --into")
-			case !options.survivor && options.backup == "":
-				return missingBackupFlagError(ctx, sess, c)
-			}
-			var err error
-			if options.backup, err = session.Backups.ParseName(options.backup); err != nil {
-				return err
-			}
-			if options.backupSummary, err = describeRestorable(ctx, sess, options.backup); err != nil {
+			if err := options.resolve(ctx, sess, c); err != nil {
 				return err
 			}
 			if options.into != "" {
@@ -67,7 +61,9 @@ quorum is permanently lost.`,
 		}),
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&options.backup, "backup", "", "name of the EtcdBackup")
+	flags.StringVar(&options.request.Backup, "backup", "", "name of the backup, as the backups command lists it")
+	flags.StringVar(&options.request.Image, "image", "", "image of the Job that lists the store; defaults to the operator's backup image")
+	options.request.AddFlags(cmd, sess)
 	flags.StringVar(&options.into, "into", "", "restore into a new cluster with this name and the same spec")
 	flags.BoolVar(&options.survivor, "survivor", false, "restore from the most up-to-date member; only when quorum is lost")
 	flags.StringSliceVar(&options.lostMembers, "lost-member", nil, "with --survivor: ID of a member that will never run again, anywhere")
@@ -87,50 +83,47 @@ func missingBackupFlagError(ctx context.Context, sess *session.Session, c *v1alp
 	}
 	var names []string
 	for _, b := range backups {
-		if isComplete(b) {
-			names = append(names, fmt.Sprintf("  --backup %s   # %s, %s", b.Name, backupTime(b).UTC().Format(time.RFC3339), b.Status.Size))
+		if storejob.IsComplete(&b) {
+			names = append(names, fmt.Sprintf("  --backup %s   # %s, %s", b.Name, storejob.EntryOf(&b).CreatedAt.UTC().Format(time.RFC3339), b.Status.Size))
 		}
 	}
 	if len(names) == 0 {
-		return exit.UsageErrorf("no EtcdBackup of %s is complete. See %s to restore directly from a store", c.Name, output.DocsURL("restore.md#from-a-store"))
+		return exit.UsageErrorf("no EtcdBackup of %s is complete. --backup also takes the names in its store: kubectl quorate backups %[1]s", c.Name)
 	}
-	return exit.UsageErrorf("specify a backup. Available backups, newest first:\n%s", strings.Join(names, "\n"))
+	return exit.UsageErrorf("specify a backup. Available backups, newest first:\n%s\nThe store may have more: kubectl quorate backups %s",
+		strings.Join(names, "\n"), c.Name)
 }
 
-// describeRestorable summarizes the named backup, or returns an error if it is missing, incomplete or being deleted. An empty name is accepted.
-func describeRestorable(ctx context.Context, sess *session.Session, name string) (string, error) {
-	if name == "" {
-		return "", nil
-	}
-	list := &v1alpha1.EtcdBackupList{}
-	if err := sess.List(ctx, list, client.InNamespace(sess.Namespace)); err != nil {
-		return "", err
-	}
-	i := slices.IndexFunc(list.Items, func(b v1alpha1.EtcdBackup) bool { return b.Name == name })
+// resolve checks the flags, and sets source and backupSummary.
+func (o *restoreOptions) resolve(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) error {
 	switch {
-	case i < 0:
-		return "", exit.UsageErrorf("there is no EtcdBackup %s in the namespace %s, so nothing was done. Omit --backup to list the available backups",
-			name, sess.Namespace)
-	case list.Items[i].DeletionTimestamp != nil, list.Items[i].Annotations[v1alpha1.AnnotationDeleteData] == "true":
-		return "", exit.UsageErrorf("EtcdBackup %s is being deleted, so nothing was done. Omit --backup to list the available backups", name)
-	case !isComplete(list.Items[i]):
-		return "", exit.UsageErrorf("EtcdBackup %s is not complete, so nothing was done. Omit --backup to list the available backups", name)
+	case o.survivor && (o.request != storejob.Request{} || o.into != ""):
+		return exit.UsageErrorf("--survivor restores from a member's data and cannot be combined with --backup or --into, nor with the flags for a store")
+	case o.survivor:
+		return nil
+	case o.request.Backup == "" && o.request.Store == "":
+		return missingBackupFlagError(ctx, sess, c)
 	}
-	return summarizeBackup(&list.Items[i], time.Now()), nil
+	selected, err := o.request.Resolve(ctx, sess, c.Name)
+	if err == nil {
+		o.source, o.backupSummary = selected.RestoreSource(), selected.Describe(time.Now())
+	}
+	return err
 }
 
-// restoreIntoNewCluster creates a cluster with the spec of c that bootstraps from the backup.
+// restoreIntoNewCluster creates a cluster with the spec of c that bootstraps from the backup. It is declared a copy,
+// because that bootstrap never takes its own newest backup. Its backups are stored under its own name.
 func restoreIntoNewCluster(
 	ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, options restoreOptions, confirmation session.ConfirmOptions, w session.WaitOptions,
 ) error {
 	target := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: options.into}, Spec: *c.Spec.DeepCopy()}
 	shape.AddMetadata(target, c.Spec.CommonMetadata)
-	target.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{BackupName: options.backup}}
+	target.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: options.source, Copy: true}
 	target.Spec.Hibernated, target.Spec.Paused = false, false
 	if err := sess.CheckNameAvailable(ctx, target); err != nil {
 		return err
 	}
-	description := fmt.Sprintf("A new cluster %s will be created from EtcdBackup %s. It gets the size and settings of %s, which is not changed.",
+	description := fmt.Sprintf("A new cluster %s will be created from the backup %s. It gets the size and settings of %s, which is not changed.",
 		target.Name, options.backupSummary, c.Name)
 	if c.Spec.Auth.IsEnabled() {
 		description += fmt.Sprintf(" EtcdUsers are not copied: create new ones with clusterName: %s.", target.Name)
@@ -155,4 +148,13 @@ func backupNames(ctx context.Context, sess *session.Session, args []string) ([]s
 		names[i] = b.Name
 	}
 	return names, err
+}
+
+// listBackups returns the EtcdBackups of a cluster, newest first.
+func listBackups(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) ([]v1alpha1.EtcdBackup, error) {
+	inv, err := storejob.LoadInventory(ctx, sess)
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(inv.Backups, func(b v1alpha1.EtcdBackup) bool { return b.Spec.SourceName() != c.Name }), nil
 }

@@ -31,7 +31,7 @@ func restoreInPlace(
 	r.Spec.ReplacesTimeline = c.Status.ClusterID // It is not read again: the user confirms the loss of this timeline only.
 	shape.AddMetadata(r, c.Spec.CommonMetadata)
 	if !options.survivor {
-		r.Spec.Source, r.Spec.Backup = v1alpha1.RestoreFromBackup, &v1alpha1.RestoreSource{BackupName: options.backup}
+		r.Spec.Source, r.Spec.Backup = v1alpha1.RestoreFromBackup, options.source
 	}
 	if err := checkNoEarlierRestore(ctx, sess, r); err != nil {
 		return err

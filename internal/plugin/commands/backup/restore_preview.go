@@ -9,7 +9,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/duration"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
@@ -36,15 +35,6 @@ func confirmRestore(ctx context.Context, sess *session.Session, r *v1alpha1.Etcd
 	output.PrintParagraph(&description, "Backup", backupSummary)
 	output.PrintParagraph(&description, "Effect", effect)
 	return sess.Confirm(ctx, options, description.String())
-}
-
-// summarizeBackup returns the name, age and revision of a complete backup. The object may be younger than its data.
-func summarizeBackup(b *v1alpha1.EtcdBackup, now time.Time) string {
-	age := "age unknown"
-	if taken := cmp.Or(b.Status.StartedAt, b.Status.CompletedAt); taken != nil {
-		age = fmt.Sprintf("%s old, from %s", duration.HumanDuration(max(0, now.Sub(taken.Time))), taken.UTC().Format(time.RFC3339))
-	}
-	return fmt.Sprintf("%s (%s, revision %d)", b.Name, age, b.Status.Revision)
 }
 
 // previewRestore returns the operator's description of the effects of a restore, or an error if it could not start.

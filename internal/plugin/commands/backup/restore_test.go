@@ -17,10 +17,14 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/internal/plugin/session"
+	"github.com/quorate/quorate/internal/plugin/storejob"
 )
 
 func newRestore(name, reason string, complete metav1.ConditionStatus) *v1alpha1.EtcdRestore {
@@ -36,7 +40,7 @@ func newFormedCluster() *v1alpha1.EtcdCluster {
 	return c
 }
 
-var fromFirstBackup = restoreOptions{backup: "first"}
+var fromFirstBackup = restoreOptions{source: &v1alpha1.RestoreSource{BackupName: "first"}}
 
 // TestRestoreBlockedByEarlierRestore verifies that no EtcdRestore is created while another one is unfinished. It would
 // run later and overwrite newer data.
@@ -128,9 +132,9 @@ func TestPreviewIsDeleted(t *testing.T) {
 // TestRestoreNamesConfirmedTimeline verifies that a restore that completes during the prompt is not replaced unseen.
 func TestRestoreNamesConfirmedTimeline(t *testing.T) {
 	for _, inStatus := range []string{"c01", ""} {
-		c, b := newFormedCluster(), &v1alpha1.EtcdBackup{}
+		c, b := newFormedCluster(), &storejob.Selected{Settings: storejob.Settings{Store: plugintest.NewStore("main")}}
 		c.Status.ClusterID = inStatus
-		b.Name, b.Status.Revision, b.Status.StartedAt = "first", 40, new(metav1.Date(2026, 1, 31, 2, 30, 0, 0, time.UTC))
+		b.Name, b.Revision, b.CreatedAt = "prod/demo/first.u1", 40, time.Date(2026, 1, 31, 2, 30, 0, 0, time.UTC)
 		sess := plugintest.NewSession(t, func(_ client.Client, o client.Object) {
 			r := o.(*v1alpha1.EtcdRestore)
 			r.Status = newRestore("", string(reason.DryRun), metav1.ConditionFalse).Status
@@ -140,14 +144,15 @@ func TestRestoreNamesConfirmedTimeline(t *testing.T) {
 			c.Status.ClusterID = "c02"
 			return copy(answer, "y\n"), sess.Status().Update(t.Context(), c)
 		})
-		options := restoreOptions{backup: "first", backupSummary: summarizeBackup(b, b.Status.StartedAt.Add(9*time.Hour))}
+		options := restoreOptions{source: fromFirstBackup.source, backupSummary: b.Describe(b.CreatedAt.Add(9 * time.Hour))}
 		plugintest.Must(t, restoreInPlace(t.Context(), sess, c, options, session.ConfirmOptions{}, session.WaitOptions{}))
 		list := &v1alpha1.EtcdRestoreList{}
 		if plugintest.CountObjects(t, sess, list) != 1 || list.Items[0].Spec.ReplacesTimeline != "c01" || list.Items[0].Spec.DryRun {
 			t.Errorf("the EtcdRestores are %+v", list.Items)
 		}
 		const want = `Replaces      timeline c01 of demo
-Backup        first (9h old, from 2026-01-31T02:30:00Z, revision 40)
+Backup        first (9h old, from 2026-01-31T02:30:00Z, revision 40) of prod/demo in EtcdBackupStore
+              main
 Effect        A message.
 
 Target: namespace prod.
@@ -189,13 +194,13 @@ func TestRestoreInto(t *testing.T) {
 	leftoverPVC := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-2-deleted-0", Labels: etcdcluster.MemberLabels("deleted")}}
 	sess := plugintest.NewSession(t, nil, c, partial, leftoverPVC)
 	for name, want := range map[string]string{"nope": "no EtcdBackup nope", "partial": "not complete"} {
-		_, err := describeRestorable(t.Context(), sess, name)
+		err := (&restoreOptions{request: storejob.Request{Backup: name}}).resolve(t.Context(), sess, c)
 		plugintest.RequireExitCode(t, err, exit.Usage, want)
 	}
 	for _, confirmation := range []session.ConfirmOptions{{DryRun: true}, {Yes: true}} {
-		err := restoreIntoNewCluster(t.Context(), sess, c, restoreOptions{backup: "first", into: "demo"}, confirmation, session.WaitOptions{})
+		err := restoreIntoNewCluster(t.Context(), sess, c, restoreOptions{source: fromFirstBackup.source, into: "demo"}, confirmation, session.WaitOptions{})
 		plugintest.RequireExitCode(t, err, exit.Usage, "EtcdCluster demo already exists")
-		err = restoreIntoNewCluster(t.Context(), sess, c, restoreOptions{backup: "first", into: "deleted"}, confirmation, session.WaitOptions{})
+		err = restoreIntoNewCluster(t.Context(), sess, c, restoreOptions{source: fromFirstBackup.source, into: "deleted"}, confirmation, session.WaitOptions{})
 		plugintest.RequireExitCode(t, err, exit.Usage, "PVCs of an earlier EtcdCluster deleted")
 	}
 }
@@ -228,4 +233,27 @@ func TestDryRunIgnoresMessages(t *testing.T) {
 			})
 		}
 	}
+}
+
+// TestRestoreNewestInStore verifies that both kinds of restore name the confirmed backup and its cluster, and that --into makes a copy.
+func TestRestoreNewestInStore(t *testing.T) {
+	const name = "prod/demo/nightly.u1"
+	c, yes := newFormedCluster(), session.ConfirmOptions{Yes: true}
+	sess := plugintest.NewSession(t, nil, c, plugintest.NewStore("main"))
+	catalogs := plugintest.Catalogs{Entries: map[string][]backupformat.CatalogEntry{"main": {{Name: name, CreatedAt: time.Now()}}}}
+	catalogs.Result.Recovery = &backupformat.Recovery{Backup: name}
+	catalogs.Serve(t, sess)
+	options := restoreOptions{request: storejob.Request{Store: "main"}, into: "copy"}
+	plugintest.Must(t, options.resolve(t.Context(), sess, c))
+	plugintest.Must(t, restoreInPlace(t.Context(), sess, c, options, yes, session.WaitOptions{}))
+	if list := (&v1alpha1.EtcdRestoreList{}); plugintest.CountObjects(t, sess, list) != 1 || backuppod.Select(c, *list.Items[0].Spec.Backup).Name != name {
+		t.Errorf("the EtcdRestores are %+v", list.Items)
+	}
+	plugintest.Must(t, restoreIntoNewCluster(t.Context(), sess, c, options, yes, session.WaitOptions{}))
+	created, err := sess.GetCluster(t.Context(), []string{"copy"})
+	plugintest.Must(t, err)
+	if backuppod.SelectForBootstrap(created).Name != name || storeref.OfBootstrap(created) != "main" || storeref.OfRecovery(created) != "" {
+		t.Errorf("the bootstrap is %+v", created.Spec.Bootstrap)
+	}
+	plugintest.RequireOutput(t, sess, "of prod/demo in EtcdBackupStore main")
 }

@@ -2,8 +2,6 @@ package catalog
 
 import (
 	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"slices"
 	"strings"
 	"testing"
@@ -11,13 +9,12 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/internal/plugin/session"
 	"github.com/quorate/quorate/internal/plugin/storejob"
@@ -25,33 +22,25 @@ import (
 
 const labelManagedBy = "app.kubernetes.io/managed-by"
 
-const jobLog = `
-{"backup":{"name":"prod/demo/nightly-202611280300.u2","createdAt":"2026-11-28T03:00:02.5Z","timeline":"c2","revision":2860000000042,"size":2048}}
-{"backup":{"name":"prod/demo/first.u1","createdAt":"2026-11-20T10:00:00Z","timeline":"c1","revision":129,"size":22020096}}
-{"backup":{"name":"prod/demo/cut.u0","problem":"BrokenManifest"}}
-{"msg":"catalog is done"}
-`
+var entries = []backupformat.CatalogEntry{
+	{
+		Name: "prod/demo/nightly-202611280300.u2", CreatedAt: time.Date(2026, 11, 28, 3, 0, 2, 5e8, time.UTC), Timeline: 0xc2,
+		Revision: 2860000000042, Size: 2048, Encrypted: true, Signed: true,
+	},
+	{Name: "prod/demo/first.u1", CreatedAt: time.Date(2026, 11, 20, 10, 0, 0, 0, time.UTC), Timeline: 0xc1, Revision: 129, Size: 22020096},
+	{Name: "prod/demo/first.u0", Problem: backupformat.BrokenManifest},
+}
 
-// newSession returns a session in which a Job ends with the result while its sidecar still runs, and that Job.
-func newSession(t *testing.T, result backupformat.Result, objects ...client.Object) (*session.Session, *batchv1.Job) {
-	job := &batchv1.Job{}
-	sess := plugintest.NewSession(t, func(c client.Client, o client.Object) {
-		o.(*batchv1.Job).DeepCopyInto(job)
-		pod := &corev1.Pod{ObjectMeta: job.Spec.Template.ObjectMeta, Spec: job.Spec.Template.Spec}
-		pod.Namespace, pod.Name, pod.Labels[batchv1.JobNameLabel], pod.Status.Phase = job.Namespace, "pod", job.Name, corev1.PodRunning
-		end := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: string(result.Encode())}}
-		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "proxy"}, {Name: storejob.ContainerName, State: end}}
-		plugintest.Must(t, c.Create(t.Context(), pod))
-	}, objects...)
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, jobLog) }))
-	t.Cleanup(server.Close)
-	sess.Clientset = kubernetes.NewForConfigOrDie(&rest.Config{Host: server.URL})
-	return sess, job
+func newSession(t *testing.T, result backupformat.Result, objects ...client.Object) (*session.Session, *plugintest.Catalogs) {
+	sess := plugintest.NewSession(t, nil, objects...)
+	catalogs := &plugintest.Catalogs{Result: result, Entries: map[string][]backupformat.CatalogEntry{"main": entries}}
+	catalogs.Serve(t, sess)
+	return sess, catalogs
 }
 
 // TestListFromManifests verifies that an empty namespace with strict rules needs only the manifests from git.
 func TestListFromManifests(t *testing.T) {
-	sess, job := newSession(t, backupformat.Result{Logged: 3})
+	sess, catalogs := newSession(t, backupformat.Result{})
 	sess.In = strings.NewReader(`# A comment.
 ---
 kind: EtcdCluster
@@ -59,16 +48,24 @@ metadata: {name: demo}
 spec: {commonMetadata: {labels: {team: storage}}, podTemplate: {securityContext: {}}, jobs: {serviceAccountName: backups}}
 ---
 kind: EtcdBackupSchedule
-spec: {clusterName: demo, template: {store: {url: "s3://bucket/etcd"}, job: {resources: {limits: {memory: 1Gi}}}}}
+spec: {clusterName: demo, storeName: main, template: {job: {resources: {limits: {memory: 1Gi}}}}}
+---
+kind: EtcdBackupStore
+metadata: {name: main}
+spec: {url: "s3://main", signing: {secretName: keys}}
 `)
 	plugintest.Must(t, run(t.Context(), sess, options{cluster: "demo", files: []string{"-"}, timeout: time.Minute}))
+	job := catalogs.LastJob
+	if catalogs.Flag("signing") == "" || catalogs.Flag("namespace") != "prod" {
+		t.Error("the Job lacks the keys or the selection")
+	}
 	pod := job.Spec.Template
 	c := pod.Spec.Containers[0]
 	if pod.Labels[labelManagedBy] != "quorate" {
 		t.Error("the documented NetworkPolicy does not let the pod reach the store")
 	}
 	if job.Labels["team"] == "" || pod.Labels["team"] == "" || pod.Spec.SecurityContext.RunAsUser != nil || pod.Spec.ServiceAccountName != "backups" ||
-		c.Resources.Limits.Memory().IsZero() || !slices.Contains(c.Args, "--store=s3://bucket/etcd") || !slices.Contains(c.Args, "--dir=prod/demo/") {
+		c.Resources.Limits.Memory().IsZero() || !slices.Contains(c.Args, "--store=s3://main") || !slices.Contains(c.Args, "--dir=prod/demo/") {
 		t.Errorf("the Job is %v", job)
 	}
 	if out := fmt.Sprint(sess.Out); strings.Count(out, "\nprod/demo ") != 3 || plugintest.CountObjects(t, sess, &batchv1.JobList{}) != 0 {
@@ -84,33 +81,59 @@ func TestListFails(t *testing.T) {
 	} {
 		sess, _ := newSession(t, result)
 		o := options{timeout: time.Minute}
-		plugintest.RequireExitCode(t, run(t.Context(), sess, o), exit.Usage, "--store")
-		o.store = v1alpha1.BackupStore{URL: "volume://backups/etcd"}
+		plugintest.RequireExitCode(t, run(t.Context(), sess, o), exit.Usage, "kind: EtcdBackupStore")
+		store := plugintest.NewStore("main")
+		store.Namespace, store.Spec.URL = "prod", "volume://backups/etcd"
+		plugintest.Must(t, sess.Create(t.Context(), store))
 		plugintest.RequireExitCode(t, run(t.Context(), sess, o), exit.Failed, want)
 	}
 }
 
 // TestJobFollowsOperator verifies that the Job uses the registry and the proxy of the operator's Jobs.
 func TestJobFollowsOperator(t *testing.T) {
-	earlier := buildJob("prod", source{Settings: storejob.Settings{Image: "registry.example/backup:v1"}}, "", time.Minute)
+	settings := storejob.Settings{Store: plugintest.NewStore("main"), Image: "registry.example/backup:v1"}
+	earlier := settings.Build("prod", "", time.Minute)
 	earlier.Name, earlier.Labels[labelManagedBy] = "first-save", "quorate"
 	earlier.Spec.Template.Spec.Containers[0].Env = []corev1.EnvVar{{Name: "HTTPS_PROXY", Value: "proxy"}, {Name: backupformat.EnvJobExpires}}
-	sess, job := newSession(t, backupformat.Result{Logged: 3}, earlier)
-	plugintest.Must(t, run(t.Context(), sess, options{store: v1alpha1.BackupStore{URL: "gs://bucket"}, timeout: time.Minute}))
-	if c := job.Spec.Template.Spec.Containers[0]; c.Image != "registry.example/backup:v1" || len(c.Env) != 1 {
+	sess, catalogs := newSession(t, backupformat.Result{}, earlier, settings.Store)
+	plugintest.Must(t, run(t.Context(), sess, options{timeout: time.Minute}))
+	if c := catalogs.LastJob.Spec.Template.Spec.Containers[0]; c.Image != "registry.example/backup:v1" || len(c.Env) != 1 {
 		t.Errorf("the container is %+v", c)
 	}
 }
 
+// TestListShowsRecovery verifies that the bootstrap's own selection runs in the bootstrap's store, and that its outcome is shown.
+func TestListShowsRecovery(t *testing.T) {
+	for _, test := range []struct {
+		format   output.Format
+		recovery backupformat.Recovery
+		want     string
+	}{
+		{output.Text, backupformat.Recovery{Backup: entries[0].Name}, "A recovery of demo would take nightly-202611280300."},
+		{output.Text, backupformat.Recovery{Problem: "2 timelines\x1bcompete"}, "would stop: 2 timelines compete."},
+		{output.YAML, backupformat.Recovery{Backup: entries[0].Name}, "0300.u2 recovery: true"},
+		{output.Wide, backupformat.Recovery{}, "nightly-202611280300.u2"},
+	} {
+		c := plugintest.NewCluster("")
+		c.Spec.StoreName, c.Spec.Bootstrap = "moved", &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{StoreName: "main", At: "2026-12-01T00:00:00Z"}}
+		sess, catalogs := newSession(t, backupformat.Result{Recovery: &test.recovery}, c, plugintest.NewStore("main"), plugintest.NewStore("moved"))
+		plugintest.Must(t, run(t.Context(), sess, options{format: test.format, timeout: time.Minute}))
+		plugintest.RequireOutput(t, sess, test.want, "add --store moved")
+		if catalogs.Flag("at") == "" || catalogs.Flag("new-cluster") != "prod/demo" {
+			t.Errorf("the Job is %v", catalogs.LastJob)
+		}
+	}
+}
+
 func TestTable(t *testing.T) {
-	entries, err := parseLog([]byte(jobLog), 3)
-	plugintest.Must(t, err)
+	l := listing{store: plugintest.NewStore("main"), timeline: "c2"}
+	l.Entries, l.Recovery.Backup, l.store.Spec.Signing = entries, entries[0].Name, &v1alpha1.BackupSigning{}
 	var out strings.Builder
-	plugintest.Must(t, printTable(&out, entries, "c2", time.Date(2026, 11, 28, 12, 1, 0, 0, time.UTC)))
-	const want = `CLUSTER     BACKUP                 TIME                   AGE   REVISION        SIZE      TIMELINE
-prod/demo   nightly-202611280300   2026-11-28T03:00:03Z   9h    2860000000042   2.0 KiB   c2 (current)
-prod/demo   first                  2026-11-20T10:00:00Z   8d    129             21 MiB    c1
-prod/demo   cut                    -                      -     -               -         unreadable: BrokenManifest
+	plugintest.Must(t, l.printTable(&out, false, time.Date(2026, 11, 28, 12, 1, 0, 0, time.UTC)))
+	const want = `CLUSTER     BACKUP                 TIME                   AGE   REVISION        SIZE      TIMELINE       ENCRYPTED   SIGNED   NOTE
+prod/demo   nightly-202611280300   2026-11-28T03:00:03Z   9h    2860000000042   2.0 KiB   c2 (current)   yes         yes      recovery
+prod/demo   first.u1               2026-11-20T10:00:00Z   8d    129             21 MiB    c1             no          no       unprotected
+prod/demo   first.u0               -                      -     -               -         -              -           -        unreadable: BrokenManifest
 `
 	if out.String() != want {
 		t.Errorf("the table is:\n%s", &out)

@@ -17,29 +17,33 @@ import (
 
 // NewCommand returns the command `kubectl quorate download`.
 func NewCommand(sess *session.Session) *cobra.Command {
-	var path, image string
+	var path string
+	var request storejob.Request
 	cmd := &cobra.Command{
 		Use:   "download BACKUP",
 		Short: "Download a backup as a plain etcd snapshot",
-		Long: `Download an EtcdBackup as a plain etcd snapshot, for etcdutl or the explorer. A temporary Job reads and decrypts it.
-The file appears only if it has the SHA-256 that the EtcdBackup has recorded. The cluster does not have to exist.`,
+		Long: `Download a backup as a plain etcd snapshot, for etcdutl or the explorer. BACKUP is any name that the backups command
+lists: neither its EtcdBackup nor its cluster has to exist. A temporary Job reads and decrypts it. The file appears
+only if it has the recorded SHA-256.`,
 		Example: `  kubectl quorate download nightly-202611280300
-  kubectl quorate download nightly-202611280300 --to snapshot.db`,
+  kubectl quorate download nightly-202611280300 --store production --from prod/demo --to snapshot.db`,
 		Args:              session.MaxArgs(1),
 		ValidArgsFunction: sess.CompleteWith(func(ctx context.Context, _ []string) ([]string, error) { return storejob.BackupNames(ctx, sess) }),
 		RunE: sess.RunE(func(ctx context.Context, args []string) error {
-			if len(args) == 0 {
-				return exit.UsageErrorf("specify an EtcdBackup. Run `kubectl get etcdbackups` to list them")
+			if len(args) == 0 || args[0] == "" {
+				return exit.UsageErrorf("specify a backup. Run `kubectl quorate backups` to list them")
 			}
-			d, err := storejob.PrepareDownload(ctx, sess, args[0], image)
+			request.Backup = args[0]
+			b, err := request.Resolve(ctx, sess, "")
 			if err != nil {
 				return err
 			}
-			return save(ctx, sess, d, cmp.Or(path, d.Backup.Name+".db"))
+			return save(ctx, sess, storejob.PrepareDownload(sess, b), cmp.Or(path, b.ShortName()+".db"))
 		}),
 	}
 	cmd.Flags().StringVar(&path, "to", "", "file to create; defaults to BACKUP.db")
-	cmd.Flags().StringVar(&image, "image", "", "image of the Job; defaults to the operator's backup image")
+	cmd.Flags().StringVar(&request.Image, "image", "", "image of the Job; defaults to the operator's backup image")
+	request.AddFlags(cmd, sess)
 	return cmd
 }
 

@@ -16,7 +16,6 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -31,12 +30,9 @@ var snapshot = bytes.Repeat([]byte("etcd"), 1<<18)
 
 // runDownload downloads a backup whose cluster does not exist. The Job sends content, unless that is nil, and ends with the reason.
 func runDownload(t *testing.T, path string, content io.Reader, reason backupformat.Reason) error {
-	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: "first"}, Status: v1alpha1.EtcdBackupStatus{
-		Location: "s3://bucket/etcd/prod/gone/first.u1", SHA256: fmt.Sprintf("%x", sha256.Sum256(snapshot)),
-		JobDefaults: &v1alpha1.PodTemplate{ServiceAccountName: "backups"},
-		Conditions:  []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionTrue}},
-	}}
-	b.Spec.Store.URL, b.Spec.Encryption = "s3://bucket/etcd/", &v1alpha1.BackupEncryption{SecretName: "keys"}
+	b, store := plugintest.NewBackup("main", "prod/gone/first.u1"), plugintest.NewStore("main")
+	b.Status.SHA256, b.Status.JobDefaults = fmt.Sprintf("%x", sha256.Sum256(snapshot)), &v1alpha1.PodTemplate{ServiceAccountName: "backups"}
+	store.Spec.Encryption = &v1alpha1.BackupEncryption{SecretName: "keys"}
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	plugintest.Must(t, err)
 	defer listener.Close()
@@ -47,11 +43,12 @@ func runDownload(t *testing.T, path string, content io.Reader, reason backupform
 		pod.Status.ContainerStatuses[0].State.Running = &corev1.ContainerStateRunning{}
 		plugintest.Must(t, c.Create(t.Context(), pod))
 		args := pod.Spec.Containers[0].Args
-		if !slices.Contains(args, "--name=prod/gone/first.u1") || pod.Spec.ServiceAccountName != "backups" || pod.Spec.Volumes[0].Secret.SecretName != "keys" {
+		if !slices.Contains(args, "--name=prod/gone/first.u1") || !slices.Contains(args, "--allow-unprotected") ||
+			pod.Spec.ServiceAccountName != "backups" || pod.Spec.Volumes[0].Secret.SecretName != "keys" {
 			t.Errorf("the pod is %v", pod)
 		}
 		go func() {
-			conn, err := transfer.Accept(t.Context(), listener, strings.TrimPrefix(args[3], "--token-hash="))
+			conn, err := transfer.Accept(t.Context(), listener, strings.TrimPrefix(args[1], "--token-hash="))
 			if err != nil {
 				return
 			}
@@ -63,9 +60,10 @@ func runDownload(t *testing.T, path string, content io.Reader, reason backupform
 			pod.Status.ContainerStatuses[0].State = corev1.ContainerState{Terminated: end}
 			_ = c.Status().Update(t.Context(), pod)
 		}()
-	}, b)
-	d, err := storejob.PrepareDownload(t.Context(), sess, "etcdbackup/first", "")
+	}, b, store)
+	selected, err := (&storejob.Request{Backup: "etcdbackup/first", AllowUnprotected: true}).Resolve(t.Context(), sess, "")
 	plugintest.Must(t, err)
+	d := storejob.PrepareDownload(sess, selected)
 	d.Dial = func(context.Context, string) (net.Conn, error) { return net.Dial("tcp", listener.Addr().String()) }
 	var out strings.Builder
 	sess.Out = &out
@@ -108,13 +106,5 @@ func TestDownloadFails(t *testing.T) {
 		if left, _ := os.ReadDir(dir); len(left) > 0 {
 			t.Errorf("%s leaves %v", want, left)
 		}
-	}
-}
-
-func TestDownloadNeedsCompleteBackup(t *testing.T) {
-	sess := plugintest.NewSession(t, nil, &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: "running"}})
-	for name, want := range map[string]string{"running": "not complete", "other": "there is no EtcdBackup other"} {
-		_, err := storejob.PrepareDownload(t.Context(), sess, name, "")
-		plugintest.RequireExitCode(t, err, exit.Failed, want)
 	}
 }

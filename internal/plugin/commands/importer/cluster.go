@@ -45,9 +45,9 @@ func (s *source) buildCluster(name string) (*v1alpha1.EtcdCluster, error) {
 		Spec: v1alpha1.EtcdClusterSpec{
 			Replicas: min(9, replicas|1), Version: release.String(), Storage: storage, // Round up to an odd size: an even size adds no fault tolerance.
 			Bootstrap: &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{
-				Store: &v1alpha1.BackupStore{URL: "volume://" + copyPVCName(name)},
-				File:  snapshotFileName,
-				Job:   &v1alpha1.JobTemplate{Resources: settings.Resources},
+				ClaimName: copyPVCName(name),
+				File:      snapshotFileName,
+				Job:       &v1alpha1.JobTemplate{Resources: settings.Resources},
 			}},
 			PodTemplate: settings,
 		},

@@ -33,11 +33,15 @@ func NewReportCommand(sess *session.Session) *cobra.Command {
 		Short: "Collect diagnostics for troubleshooting into one archive",
 		Long: `Collect diagnostics for troubleshooting into one archive: the cluster's objects and their conditions, Events, logs and
 member status. The archive contains no Secrets, no environment variable values and no etcd keys. It does contain node
-names, image names and addresses, so review it before you share it.`,
+names, image names and addresses, so review it before you share it. For an external etcd, NAME is external.SECRETNAME.`,
 		Example:           `  kubectl quorate report demo`,
 		Args:              session.MaxArgs(1),
 		ValidArgsFunction: sess.CompleteWith(sess.ClusterNames),
-		RunE: sess.RunEWithCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
+		RunE: sess.RunE(func(ctx context.Context, args []string) error {
+			c, err := sess.GetSource(ctx, args)
+			if err != nil {
+				return err
+			}
 			name := "quorate-" + session.TimestampedName(c.Name, time.Now(), 1)
 			if file == "-" {
 				return writeReport(ctx, sess, c, name, sess.Out)
@@ -61,18 +65,19 @@ names, image names and addresses, so review it before you share it.`,
 	return cmd
 }
 
-// reportedResources lists the resources that are searched for objects related to the cluster.
+// reportedResources lists the resources that are searched for objects related to the cluster. Owners precede their dependents.
 var reportedResources = []schema.GroupVersionResource{
 	v1alpha1.GroupVersion.WithResource("etcdclusters"),
 	v1alpha1.GroupVersion.WithResource("etcdbackups"),
 	v1alpha1.GroupVersion.WithResource("etcdbackupschedules"),
+	v1alpha1.GroupVersion.WithResource("etcdbackupstores"),
 	v1alpha1.GroupVersion.WithResource("etcdrestores"),
 	v1alpha1.GroupVersion.WithResource("etcdusers"),
+	{Group: "batch", Version: "v1", Resource: "jobs"},
 	{Version: "v1", Resource: "pods"},
 	{Version: "v1", Resource: "persistentvolumeclaims"},
 	{Version: "v1", Resource: "services"},
 	{Group: "apps", Version: "v1", Resource: "statefulsets"},
-	{Group: "batch", Version: "v1", Resource: "jobs"},
 	{Group: "policy", Version: "v1", Resource: "poddisruptionbudgets"},
 	{Group: "networking.k8s.io", Version: "v1", Resource: "networkpolicies"},
 	{Group: "discovery.k8s.io", Version: "v1", Resource: "endpointslices"},
@@ -88,13 +93,14 @@ func writeReport(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClu
 	}
 	a := newArchive(name, out)
 	var pods []corev1.Pod
+	reported := reportedUIDs{}
 	for _, gvr := range reportedResources {
 		list, err := dynamicClient.Resource(gvr).Namespace(c.Namespace).List(ctx, metav1.ListOptions{})
 		if err != nil {
 			a.recordMissing(gvr.Resource, err)
 			continue
 		}
-		list.Items = slices.DeleteFunc(list.Items, func(o unstructured.Unstructured) bool { return !isRelatedToCluster(c.Name, gvr.Resource, o) })
+		list.Items = slices.DeleteFunc(list.Items, func(o unstructured.Unstructured) bool { return !reported.addIfRelated(c.Name, gvr.Resource, o) })
 		for i, o := range list.Items {
 			list.Items[i].Object = redact(o.Object).(map[string]any)
 			if gvr.Resource == "pods" {
@@ -119,6 +125,20 @@ func writeReport(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClu
 	return a.close()
 }
 
+// reportedUIDs holds the UIDs of the objects in a report.
+type reportedUIDs map[string]bool
+
+// addIfRelated adds an object that is related to the cluster or belongs to a reported object, and reports whether it did. Every
+// store counts, because a cluster may name the wrong one.
+func (r reportedUIDs) addIfRelated(cluster, resource string, o unstructured.Unstructured) bool {
+	involved, _, _ := unstructured.NestedString(o.Object, "involvedObject", "uid")
+	secret, _, _ := unstructured.NestedString(o.Object, "spec", "external", "secretName")
+	related := isRelatedToCluster(cluster, resource, o) || resource == "etcdbackupstores" || v1alpha1.ExternalSourcePrefix+secret == cluster ||
+		r[involved] || slices.ContainsFunc(o.GetOwnerReferences(), func(owner metav1.OwnerReference) bool { return r[string(owner.UID)] })
+	r[string(o.GetUID())] = related
+	return related
+}
+
 // isRelatedToCluster reports whether an object in the namespace is relevant to the cluster, by its label or by name.
 func isRelatedToCluster(cluster, resource string, o unstructured.Unstructured) bool {
 	if o.GetLabels()[v1alpha1.LabelCluster] == cluster || resource == "resourcequotas" {
@@ -136,14 +156,20 @@ func isRelatedToCluster(cluster, resource string, o unstructured.Unstructured) b
 
 // collectStatus adds the output of the status command to the archive.
 func collectStatus(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, a *archive) {
+	var text bytes.Buffer
+	if session.IsExternal(c.Name) {
+		if err := showExternal(ctx, sess, &text, c.Name, output.Text); err != nil {
+			a.recordMissing("the status", err)
+		}
+		a.add("status.txt", text.Bytes())
+		return
+	}
 	s := summarize(c)
 	if err := queryEtcdStatus(ctx, sess, c, &s); err != nil {
 		s.QueryError = err.Error()
 		a.recordMissing("etcd status", err)
 	}
-	s.NextBackup = findNextBackupTime(ctx, sess, c)
-	s.Users = summarizeUsers(ctx, sess, c)
-	var text bytes.Buffer
+	s.addRelatedObjects(ctx, sess, c)
 	s.print(&text)
 	a.add("status.txt", text.Bytes())
 }

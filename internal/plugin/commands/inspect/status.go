@@ -25,7 +25,8 @@ func NewStatusCommand(sess *session.Session) *cobra.Command {
 		Use:   "status [NAME]",
 		Short: "Show the status of etcd clusters and the next step",
 		Long: `Show the status of a cluster: what Quorate is doing or waiting for, your next step, members, database sizes, alarms,
-certificates, authentication and backups. Without NAME, list all clusters in the namespace, the most urgent first.
+certificates, authentication and backups. Without NAME, list all clusters in the namespace, the most urgent first,
+and then the backup stores and the backups of each external etcd. For one of those, NAME is external.SECRETNAME.
 
 The exit code is 3 if a cluster is stalled (action required) or has no quorum.`,
 		Example: `  kubectl quorate status -A
@@ -46,11 +47,14 @@ The exit code is 3 if a cluster is stalled (action required) or has no quorum.`,
 			if list.allNamespaces {
 				return exit.UsageErrorf("-A cannot be combined with NAME. Use -n to select the namespace of %s", args[0])
 			}
+			if session.IsExternal(args[0]) {
+				return showExternal(ctx, sess, sess.Out, args[0], format)
+			}
 			return showCluster(ctx, sess, args, format, watch)
 		}),
 	}
 	cmd.Flags().BoolVarP(&list.allNamespaces, "all-namespaces", "A", false, "list clusters in all namespaces")
-	cmd.Flags().BoolVar(&list.onlyProblems, "problems", false, "without NAME: hide the healthy clusters")
+	cmd.Flags().BoolVar(&list.onlyProblems, "problems", false, "without NAME: hide the healthy clusters, stores and backups")
 	cmd.Flags().BoolVarP(&watch, "watch", "w", false, "with NAME: show progress until the cluster is Ready")
 	format.AddFlag(cmd)
 	sess.AddEtcdUserFlag(cmd)
@@ -66,8 +70,7 @@ func showCluster(ctx context.Context, sess *session.Session, args []string, form
 	if err := queryEtcdStatus(ctx, sess, c, &s); err != nil {
 		s.QueryError = formatQueryError(err)
 	}
-	s.NextBackup = findNextBackupTime(ctx, sess, c)
-	s.Users = summarizeUsers(ctx, sess, c)
+	s.addRelatedObjects(ctx, sess, c)
 	s.setTargetFlags(sess.TargetFlags())
 	if format.IsStructured() {
 		if err := format.Print(sess.Out, s); err != nil {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -28,9 +29,13 @@ const (
 
 type listOptions struct{ allNamespaces, onlyProblems bool }
 
-// showClusters lists clusters, the most urgent first. It reads only EtcdClusters, and connects to no member.
+// showClusters lists clusters, the most urgent first, and then stores and external backups. It connects to no member.
 func showClusters(ctx context.Context, sess *session.Session, o listOptions, format output.Format) error {
-	all, err := listSummaries(ctx, sess, o.allNamespaces)
+	namespace := sess.Namespace
+	if o.allNamespaces {
+		namespace = ""
+	}
+	all, err := listSummaries(ctx, sess, namespace)
 	if err != nil {
 		return err
 	}
@@ -38,11 +43,14 @@ func showClusters(ctx context.Context, sess *session.Session, o listOptions, for
 		return cmp.Or(slices.Compare(a.urgency(), b.urgency()), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
 	})
 	shown := slices.DeleteFunc(slices.Clone(all), func(s Summary) bool { return o.onlyProblems && !s.hasProblem() })
+	backups, err := listBackupSummaries(ctx, sess, namespace)
+	if err != nil {
+		fmt.Fprintf(sess.ErrOut, "Warning: stores and backups of an external etcd may be missing: %v.\n", err)
+	}
+	backups = slices.DeleteFunc(backups, func(s BackupSummary) bool { return o.onlyProblems && !s.Problem })
 	switch {
 	case format.IsStructured():
-		if err := format.Print(sess.Out, shown); err != nil {
-			return err
-		}
+		return cmp.Or(format.Print(sess.Out, appendItems(appendItems([]any{}, shown), backups)), joinRequiredActions(all, o.allNamespaces))
 	case len(all) == 0 && o.allNamespaces:
 		fmt.Fprintln(sess.Out, "No EtcdClusters found in any namespace. To create one, see", output.DocsURL("first-cluster.md"))
 	case len(all) == 0:
@@ -54,32 +62,32 @@ func showClusters(ctx context.Context, sess *session.Session, o listOptions, for
 		printClusterTable(sess.Out, shown, o.allNamespaces)
 		printTotals(sess.Out, all, o)
 	}
+	printBackupTable(sess.Out, backups, sess.TargetFlags(), o.allNamespaces)
 	return joinRequiredActions(all, o.allNamespaces)
 }
 
-func listSummaries(ctx context.Context, sess *session.Session, allNamespaces bool) ([]Summary, error) {
-	summaries, namespace, flags := []Summary{}, sess.Namespace, sess.TargetFlags()
-	if allNamespaces {
-		namespace = ""
+// listSummaries returns the clusters in a namespace, or in all if that is empty.
+func listSummaries(ctx context.Context, sess *session.Session, namespace string) (summaries []Summary, err error) {
+	flags := sess.TargetFlags()
+	err = visitPages(ctx, sess, &v1alpha1.EtcdClusterList{}, func(o runtime.Object) error {
+		c := o.(*v1alpha1.EtcdCluster)
+		s := summarize(c)
+		if namespace == "" {
+			flags.Namespace = s.Namespace
+		}
+		s.setTargetFlags(flags)
+		s.requiredAction = checkNoActionRequired(c)
+		summaries = append(summaries, s)
+		return nil
+	}, client.InNamespace(namespace))
+	return summaries, err
+}
+
+func appendItems[T any](list []any, items []T) []any {
+	for _, item := range items {
+		list = append(list, item)
 	}
-	for continueToken := ""; ; {
-		page := &v1alpha1.EtcdClusterList{}
-		if err := sess.List(ctx, page, client.InNamespace(namespace), client.Limit(listPageSize), client.Continue(continueToken)); err != nil {
-			return nil, err
-		}
-		for i := range page.Items {
-			s := summarize(&page.Items[i])
-			if allNamespaces {
-				flags.Namespace = s.Namespace
-			}
-			s.setTargetFlags(flags)
-			s.requiredAction = checkNoActionRequired(&page.Items[i])
-			summaries = append(summaries, s)
-		}
-		if continueToken = page.Continue; continueToken == "" {
-			return summaries, nil
-		}
-	}
+	return list
 }
 
 // urgency returns a sort key. Within a state, stalled clusters come first, and then those with unhealthy backups.

@@ -38,6 +38,9 @@ func TestStatusOfThousandClusters(t *testing.T) {
 		}
 	}
 	listPage := func(_ context.Context, _ client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
+		if _, ok := list.(*v1alpha1.EtcdClusterList); !ok {
+			return nil
+		}
 		o := (&client.ListOptions{}).ApplyOptions(options)
 		start, _ := strconv.Atoi(o.Continue)
 		end := min(start+int(o.Limit), len(clusters))

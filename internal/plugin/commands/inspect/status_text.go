@@ -54,6 +54,9 @@ func (s Summary) print(out io.Writer) {
 		backups += " The next one starts at " + s.NextBackup.UTC().Format(time.RFC3339) + "."
 	}
 	output.PrintParagraph(out, "Backups", backups)
+	for _, store := range s.Stores {
+		store.print(out, s.targetFlags)
+	}
 }
 
 func (s Summary) formatQuorum() string {
@@ -104,12 +107,7 @@ func (s Summary) printMembers(out io.Writer) {
 // printClusterTable prints one row for each cluster, followed by the details of the first stalled clusters.
 func printClusterTable(out io.Writer, summaries []Summary, showNamespace bool) {
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
-	printRow := func(namespace string, cells ...string) {
-		if showNamespace {
-			cells = append([]string{namespace}, cells...)
-		}
-		fmt.Fprintln(table, strings.Join(cells, "\t"))
-	}
+	printRow := newRowPrinter(table, showNamespace)
 	printRow("NAMESPACE", "NAME", "STATE", "QUORUM", "LEADER", "VERSION", "REASON")
 	for _, s := range summaries {
 		reasonCell := s.Reason
@@ -143,4 +141,14 @@ func yesNo(value bool) string {
 		return "yes"
 	}
 	return "no"
+}
+
+// newRowPrinter returns a function that writes a row of a table whose first column is optional.
+func newRowPrinter(table io.Writer, showNamespace bool) func(namespace string, cells ...string) {
+	return func(namespace string, cells ...string) {
+		if showNamespace {
+			cells = append([]string{namespace}, cells...)
+		}
+		fmt.Fprintln(table, strings.Join(cells, "\t"))
+	}
 }

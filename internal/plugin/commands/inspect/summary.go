@@ -21,6 +21,8 @@ import (
 
 // Summary is the output of `status NAME -o json`. Scripts depend on it, so JSON fields may be added but never changed.
 type Summary struct {
+	// Kind tells a cluster from a BackupSummary in a list.
+	Kind      string `json:"kind"`
 	Name      string `json:"name"`
 	Namespace string `json:"namespace"`
 	Ready     bool   `json:"ready"`
@@ -55,6 +57,8 @@ type Summary struct {
 	NextBackup   *time.Time `json:"nextBackup,omitempty"`
 	// BackupProblem is the reason of the BackupHealthy condition if that is False.
 	BackupProblem string `json:"backupProblem,omitempty"`
+	// Stores lists the stores that the cluster uses. A list of clusters omits it.
+	Stores []BackupSummary `json:"stores,omitempty"`
 
 	// Auth is nil without spec.auth.enabled.
 	Auth  *AuthSummary  `json:"auth,omitempty"`
@@ -90,7 +94,7 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 		Version: c.Status.Version, DesiredVersion: c.Spec.Version, VersionPath: c.Status.VersionPath,
 		Timeline: c.Status.ClusterID, Alarms: []string{}, Members: []MemberSummary{},
 		Certificates: etcdcluster.ConditionMessage(c, v1alpha1.ConditionCertificatesValid), Backups: etcdcluster.ConditionMessage(c, v1alpha1.ConditionBackupHealthy),
-		Auth: summarizeAuth(c), State: fleet.StateOf(c),
+		Auth: summarizeAuth(c), State: fleet.StateOf(c), Kind: v1alpha1.KindEtcdCluster,
 	}
 	if t := c.Status.Timeline; t != nil && t.ID == s.Timeline && len(t.Ancestors) > 0 {
 		s.TimelineOrigin = fmt.Sprintf("restored from revision %d of %s by %s %s", t.ForkRevision, t.Ancestors[0], t.Request.Kind, t.Request.Name)
@@ -119,6 +123,20 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 	return s
 }
 
+const noNextStep = "None."
+
+// addRelatedObjects adds the facts from the cluster's schedules, EtcdUsers and stores.
+func (s *Summary) addRelatedObjects(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) {
+	s.NextBackup, s.Users, s.Stores = findNextBackupTime(ctx, sess, c), summarizeUsers(ctx, sess, c), summarizeStoresOf(ctx, sess, c.Name)
+	switch health := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionBackupHealthy); {
+	case s.NextStep != noNextStep:
+	case slices.ContainsFunc(s.Stores, func(store BackupSummary) bool { return store.Problem }):
+		s.NextStep = "Fix the cause that Store names."
+	case health != nil && health.Reason == string(reason.CheckingRecovery):
+		s.NextStep = "Wait: a Job checks whether spec.bootstrap would restore the newest backup."
+	}
+}
+
 // suggestNextStep returns the advice to the user, with a command if one applies.
 func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
 	replaceable := slices.IndexFunc(c.Status.Members, func(m v1alpha1.MemberStatus) bool { return m.Replaceable })
@@ -144,9 +162,9 @@ func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
 	case s.Ready && etcdcluster.IsRotatingCAs(c):
 		return "The CAs are being replaced. Make sure that clients reload their Secret in time: see Certificates."
 	case s.Ready && s.BackupProblem != "":
-		return "Fix the cause that Backups names. " + output.DocsURL("conditions.md") + " explains " + s.BackupProblem + "."
+		return suggestBackupStep(c.Name, s.BackupProblem)
 	case s.Ready:
-		return "None."
+		return noNextStep
 	default:
 		return "Wait: Quorate is working on it. To follow the progress: kubectl quorate status " + c.Name + " --watch"
 	}

@@ -21,7 +21,8 @@ const snapshotTargetID = "_snapshot"
 
 func (o *uiOptions) addSnapshotFlags(cmd *cobra.Command, sess *session.Session) {
 	cmd.Flags().StringVar(&o.snapshot, "snapshot", "", "etcd snapshot file to browse; add NAME or --endpoints to compare it with a cluster")
-	cmd.Flags().StringVar(&o.backup, "backup", "", "EtcdBackup to browse, and to compare with its cluster")
+	cmd.Flags().StringVar(&o.backup.Backup, "backup", "", "backup to browse, and to compare with its cluster")
+	o.backup.AddFlags(cmd, sess)
 	_ = cmd.RegisterFlagCompletionFunc("backup", sess.CompleteWith(func(ctx context.Context, _ []string) ([]string, error) {
 		return storejob.BackupNames(ctx, sess)
 	}))
@@ -29,10 +30,10 @@ func (o *uiOptions) addSnapshotFlags(cmd *cobra.Command, sess *session.Session) 
 
 // serveSnapshot serves --snapshot or --backup, together with the cluster to compare it with, if any.
 func serveSnapshot(ctx context.Context, sess *session.Session, args []string, options uiOptions) error {
-	if options.controlPlane || options.snapshot != "" && options.backup != "" {
+	if options.controlPlane || options.snapshot != "" && options.backup.Backup != "" {
 		return exit.UsageErrorf("specify only one of --snapshot, --backup and --control-plane")
 	}
-	if len(args) > 0 || options.backup != "" {
+	if len(args) > 0 || options.backup.Backup != "" {
 		if err := sess.LoadConfig(); err != nil {
 			return err
 		}
@@ -41,7 +42,7 @@ func serveSnapshot(ctx context.Context, sess *session.Session, args []string, op
 	if err != nil {
 		return err
 	}
-	if options.backup != "" {
+	if options.backup.Backup != "" {
 		return serveBackup(ctx, sess, options, clusters)
 	}
 	fmt.Fprintf(sess.ErrOut, "Reading %s.\n", options.snapshot)
@@ -66,16 +67,17 @@ func resolveComparedCluster(ctx context.Context, sess *session.Session, args []s
 }
 
 func serveBackup(ctx context.Context, sess *session.Session, options uiOptions, clusters []explorer.ResolvedTarget) error {
-	download, err := storejob.PrepareDownload(ctx, sess, options.backup, options.image)
+	options.backup.Image = options.image
+	backup, err := options.backup.Resolve(ctx, sess, "") // NAME is only the cluster to compare with.
 	if err != nil {
 		return err
 	}
-	if c := download.Cluster; c != nil && len(clusters) == 0 {
+	if c := backup.Cluster; c != nil && len(clusters) == 0 {
 		if clusters, err = resolveClusterTargets(ctx, sess, []string{c.Name}, options); err != nil { // The cluster may be the reason to open a backup.
 			sess.PrintLinef(sess.ErrOut, "Warning: the backup cannot be compared with %s now: %s", c.Name, output.FormatError(err))
 		}
 	}
-	path, err := download.SaveTemporary(ctx, "", "quorate-backup-")
+	path, err := storejob.PrepareDownload(sess, backup).SaveTemporary(ctx, "", "quorate-backup-")
 	if err != nil {
 		return err
 	}
@@ -86,10 +88,8 @@ func serveBackup(ctx context.Context, sess *session.Session, options uiOptions, 
 	}
 	defer file.Close()
 	_ = os.Remove(path) // Except on Windows, this succeeds, and a killed process leaves no copy.
-	targets := prependSnapshot(file, download.Backup.Name, clusters)
-	if at := download.Backup.Status.StartedAt; at != nil {
-		targets[0].Snapshot.TakenAt = at.Time
-	}
+	targets := prependSnapshot(file, backup.ShortName(), clusters)
+	targets[0].Snapshot.TakenAt = backup.CreatedAt
 	return serveExplorer(ctx, sess, options, targets...)
 }
 

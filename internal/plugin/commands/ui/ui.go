@@ -23,6 +23,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
+	"github.com/quorate/quorate/internal/plugin/storejob"
 )
 
 // uiOptions holds the flags of the ui command.
@@ -30,7 +31,8 @@ type uiOptions struct {
 	noBrowser, controlPlane, readOnly, registryWrites bool
 	port                                              int
 	image, certDir                                    string
-	snapshot, backup                                  string
+	snapshot                                          string
+	backup                                            storejob.Request
 	external                                          endpointOptions
 }
 
@@ -46,7 +48,7 @@ command runs. Without NAME, it shows all clusters in the namespace.
 With --endpoints, it shows any etcd. With --control-plane, it shows the etcd of Kubernetes itself, read-only. This works
 on minikube, kind and kubeadm: a pod on a control-plane node serves the page, and is deleted when the command exits.
 
-With --snapshot or --backup, it shows a snapshot file or an EtcdBackup, read-only. You can compare that with a cluster,
+With --snapshot or --backup, it shows a snapshot file or a backup, read-only. You can compare that with a cluster,
 and bring keys back. A file needs no Kubernetes.`,
 		Example: `  kubectl quorate ui demo
   kubectl quorate ui --backup nightly-202611280300
@@ -97,7 +99,9 @@ func runUI(ctx context.Context, sess *session.Session, args []string, options ui
 	switch err := checkTargetFlags(sess, args, options); {
 	case err != nil:
 		return err
-	case options.snapshot != "" || options.backup != "":
+	case options.backup.Backup == "" && options.backup != storejob.Request{}:
+		return exit.UsageErrorf("--store, --from and --allow-unprotected require --backup")
+	case options.snapshot != "" || options.backup.Backup != "":
 		return serveSnapshot(ctx, sess, args, options)
 	case len(options.external.endpoints) > 0: // This mode works without a kubeconfig.
 		target, err := resolveExternalTarget(ctx, sess, options)

@@ -1,0 +1,213 @@
+package inspect
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/etcdcluster"
+	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/session"
+	"github.com/quorate/quorate/internal/plugin/storejob"
+)
+
+// BackupSummary is the status of an object that no EtcdCluster reports on: a store, or a schedule or backup of an external etcd.
+type BackupSummary struct {
+	Kind      string `json:"kind"`
+	Name      string `json:"name"`
+	Namespace string `json:"namespace"`
+	// Subject is the URL of a store, or external.SECRETNAME.
+	Subject string `json:"subject,omitempty"`
+	// Problem is true if the user must act.
+	Problem bool   `json:"problem"`
+	Reason  string `json:"reason"`
+	Message string `json:"message"`
+}
+
+// newBackupSummary describes an object by a condition, which may be nil. The status bad is a problem.
+func newBackupSummary(kind string, o client.Object, subject string, c *metav1.Condition, bad metav1.ConditionStatus) BackupSummary {
+	c = cmp.Or(c, &metav1.Condition{Reason: "NotSeen", Message: "The operator has not reconciled it yet."})
+	return BackupSummary{kind, o.GetName(), o.GetNamespace(), subject, c.Status == bad, c.Reason, c.Message}
+}
+
+func summarizeStore(s *v1alpha1.EtcdBackupStore) BackupSummary {
+	ready := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionReady)
+	summary := newBackupSummary(v1alpha1.KindEtcdBackupStore, s, s.Spec.URL, ready, metav1.ConditionFalse)
+	summary.Problem = summary.Problem && summary.Reason != string(reason.Checking) && summary.Reason != string(reason.NotUsed)
+	return summary
+}
+
+func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule) BackupSummary {
+	c := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionHealthy)
+	if meta.IsStatusConditionFalse(s.Status.Conditions, v1alpha1.ConditionDrillSucceeded) && (c == nil || c.Status != metav1.ConditionFalse) {
+		c = meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionDrillSucceeded)
+	}
+	return newBackupSummary(v1alpha1.KindEtcdBackupSchedule, s, s.Spec.SourceName(), c, metav1.ConditionFalse)
+}
+
+func summarizeBackup(b *v1alpha1.EtcdBackup) BackupSummary {
+	for _, conditionType := range []string{v1alpha1.ConditionFailed, v1alpha1.ConditionStalled} {
+		if c := etcdcluster.FindTrueCondition(b.Status.Conditions, conditionType); c != nil {
+			return newBackupSummary(v1alpha1.KindEtcdBackup, b, b.Spec.SourceName(), c, metav1.ConditionTrue)
+		}
+	}
+	complete := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
+	summary := newBackupSummary(v1alpha1.KindEtcdBackup, b, b.Spec.SourceName(), complete, metav1.ConditionFalse)
+	summary.Problem = false // It is complete or still runs.
+	return summary
+}
+
+// listBackupSummaries returns the stores, the schedules of each external etcd, and its newest manual backup unless a scheduled one
+// has succeeded since. Problems come first. An empty namespace means all. With an error, it returns the part that it could read.
+func listBackupSummaries(ctx context.Context, sess *session.Session, namespace string) (summaries []BackupSummary, err error) {
+	newest, lastSuccess := map[string]*v1alpha1.EtcdBackup{}, map[string]time.Time{}
+	visit := func(o runtime.Object) error {
+		switch o := o.(type) {
+		case *v1alpha1.EtcdBackupStore:
+			summaries = append(summaries, summarizeStore(o))
+		case *v1alpha1.EtcdBackupSchedule:
+			if o.Spec.External != nil {
+				summaries = append(summaries, summarizeSchedule(o))
+			}
+			if key, at := o.Namespace+"/"+o.Spec.SourceName(), o.Status.LastSuccessfulTime; at != nil && at.After(lastSuccess[key]) {
+				lastSuccess[key] = at.Time
+			}
+		case *v1alpha1.EtcdBackup:
+			key := o.Namespace + "/" + o.Spec.SourceName()
+			if o.Spec.External != nil && (newest[key] == nil || newest[key].CreationTimestamp.Before(&o.CreationTimestamp)) {
+				newest[key] = o
+			}
+		}
+		return nil
+	}
+	in := client.InNamespace(namespace)
+	manual, _ := labels.Parse("!" + v1alpha1.LabelSchedule) // The text is constant.
+	err = cmp.Or(visitPages(ctx, sess, &v1alpha1.EtcdBackupStoreList{}, visit, in), visitPages(ctx, sess, &v1alpha1.EtcdBackupScheduleList{}, visit, in),
+		visitPages(ctx, sess, &v1alpha1.EtcdBackupList{}, visit, in, client.MatchingLabelsSelector{Selector: manual}))
+	for key, b := range newest {
+		if !lastSuccess[key].After(b.CreationTimestamp.Time) {
+			summaries = append(summaries, summarizeBackup(b))
+		}
+	}
+	slices.SortFunc(summaries, func(a, b BackupSummary) int { return slices.Compare(a.sortKey(), b.sortKey()) })
+	return summaries, err
+}
+
+func (s BackupSummary) sortKey() []string {
+	return []string{strconv.FormatBool(!s.Problem), s.Namespace, s.Kind, s.Name}
+}
+
+// visitPages calls visit for each object of the empty list's kind.
+func visitPages(ctx context.Context, sess *session.Session, empty client.ObjectList, visit func(runtime.Object) error, options ...client.ListOption) error {
+	for continueToken := ""; ; {
+		page := empty.DeepCopyObject().(client.ObjectList)
+		if err := sess.List(ctx, page, append(options, client.Limit(listPageSize), client.Continue(continueToken))...); err != nil {
+			return err
+		}
+		continueToken = page.GetContinue()
+		if err := meta.EachListItem(page, visit); err != nil || continueToken == "" {
+			return err
+		}
+	}
+}
+
+// summarizeStoresOf returns the stores that a cluster or an external etcd uses, including those that do not exist.
+func summarizeStoresOf(ctx context.Context, sess *session.Session, source string) (summaries []BackupSummary) {
+	inv, err := storejob.LoadInventory(ctx, sess)
+	if err != nil {
+		return nil // A user who may not list these objects still gets the rest of the status.
+	}
+	for _, name := range inv.StoresToRead(source) {
+		s := BackupSummary{v1alpha1.KindEtcdBackupStore, name, inv.Namespace, "", true, string(reason.StoreNotFound), "Create it, or correct storeName."}
+		if store, err := inv.Store(name); err == nil {
+			s = summarizeStore(store)
+		}
+		summaries = append(summaries, s)
+	}
+	return summaries
+}
+
+// showExternal prints the status of the backups of an external etcd.
+func showExternal(ctx context.Context, sess *session.Session, out io.Writer, source string, format output.Format) error {
+	summaries, err := listBackupSummaries(ctx, sess, sess.Namespace)
+	if err != nil {
+		return err
+	}
+	summaries = slices.DeleteFunc(summaries, func(s BackupSummary) bool { return s.Subject != source })
+	if summaries = append(summaries, summarizeStoresOf(ctx, sess, source)...); len(summaries) == 0 {
+		return fmt.Errorf("%s has no schedule and no backup in the namespace %s. Run `kubectl quorate status -A` to list all", source, sess.Namespace)
+	}
+	if format.IsStructured() {
+		return format.Print(out, summaries)
+	}
+	fmt.Fprintf(out, "%s in namespace %s is an etcd that Quorate only backs up.\n\n", source, sess.Namespace)
+	for _, s := range summaries {
+		s.print(out, sess.TargetFlags())
+	}
+	return nil
+}
+
+func (s BackupSummary) print(out io.Writer, flags output.TargetFlags) {
+	name := s.Name
+	if s.Subject != "" {
+		name += " (" + s.Subject + ")"
+	}
+	label := cmp.Or(strings.TrimPrefix(s.Kind, v1alpha1.KindEtcdBackup), "Backup")
+	output.PrintParagraph(out, label, flags.AddToCommands(fmt.Sprintf("%s: %s. %s", name, s.Reason, s.Message)))
+}
+
+// printBackupTable prints one row for each object, and explains the first problems. A long table omits the healthy objects, so
+// that it does not push the clusters off the screen. Problems must come first.
+func printBackupTable(out io.Writer, summaries []BackupSummary, flags output.TargetFlags, showNamespace bool) {
+	if len(summaries) == 0 {
+		return
+	}
+	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
+	printRow := newRowPrinter(table, showNamespace)
+	fmt.Fprintln(out)
+	printRow("NAMESPACE", "NAME", "FOR", "PROBLEM", "REASON")
+	for i, s := range summaries {
+		if i >= longListRows && !s.Problem {
+			fmt.Fprintf(table, "And %d more without a problem.\n", len(summaries)-i)
+			break
+		}
+		printRow(s.Namespace, strings.ToLower(s.Kind)+"/"+s.Name, s.Subject, yesNo(s.Problem), s.Reason)
+	}
+	_ = table.Flush()
+	for _, s := range summaries[:min(len(summaries), maxExplained)] {
+		if showNamespace {
+			s.Name, flags.Namespace = s.Namespace+"/"+s.Name, s.Namespace
+		}
+		if s.Problem {
+			fmt.Fprintln(out)
+			s.print(out, flags)
+		}
+	}
+}
+
+// suggestBackupStep returns the next step for a reason of the condition BackupHealthy.
+func suggestBackupStep(cluster, problem string) string {
+	switch reason.Reason(problem) {
+	case reason.RecoveryBroken:
+		return "After a disaster, spec.bootstrap would not restore the newest backup. Fix the cause that Backups names. " +
+			"To see what it would restore: kubectl quorate backups " + cluster
+	case reason.DescendantFound:
+		return "A cluster that was restored from this one writes among its backups. Follow the advice in Backups. " +
+			"To see both timelines: kubectl quorate backups " + cluster
+	}
+	return "Fix the cause that Backups names. " + output.DocsURL("conditions.md") + " explains " + problem + "."
+}

@@ -1,0 +1,97 @@
+package inspect
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/yaml"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/plugintest"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+func newBackupSession(t *testing.T, objects ...client.Object) *session.Session {
+	good, bad, s, b := plugintest.NewStore("good"), plugintest.NewStore("bad"), &v1alpha1.EtcdBackupSchedule{}, &v1alpha1.EtcdBackup{}
+	good.Status.Conditions = []metav1.Condition{plugintest.NewCondition("Ready", "True", "Writable", "The store works.")}
+	bad.Status.Conditions = []metav1.Condition{plugintest.NewCondition("Ready", "False", "SecretInvalid", "There is no Secret s3.")}
+	s.Name, s.Spec.External, s.Spec.StoreName = "hourly", &v1alpha1.ExternalEtcd{SecretName: "kube"}, "bad"
+	s.Status.Conditions = []metav1.Condition{plugintest.NewCondition("Healthy", "False", "BackupBlocked", "No backup can start.")}
+	s.Status.LastSuccessfulTime = new(metav1.Now())
+	b.Name, b.Spec.External = "manual", &v1alpha1.ExternalEtcd{SecretName: "legacy"}
+	b.Status.Conditions = []metav1.Condition{plugintest.NewCondition("Failed", "True", "Unreachable", "etcd does not answer.")}
+	superseded := b.DeepCopy()
+	superseded.Name, superseded.Spec.External = "superseded", s.Spec.External
+	return plugintest.NewSession(t, nil, append(objects, good, bad, s, b, superseded)...)
+}
+
+func TestProblemsCoverStoresAndExternalBackups(t *testing.T) {
+	for format, want := range map[output.Format][]string{
+		output.Text: {"etcdbackupstore/bad", "There is no Secret s3.", "hourly external.kube yes BackupBlocked", "manual external.legacy yes"},
+		output.JSON: {`"kind": "EtcdBackupStore"`, `"name": "hourly"`},
+	} {
+		sess := newBackupSession(t)
+		plugintest.Must(t, showClusters(t.Context(), sess, listOptions{allNamespaces: true, onlyProblems: true}, format))
+		plugintest.RequireOutput(t, sess, want...)
+		if printed := fmt.Sprint(sess.Out); strings.Contains(printed, "good") || strings.Contains(printed, "superseded") {
+			t.Error("an object without a problem is listed")
+		}
+	}
+}
+
+func TestStatusOfExternalEtcd(t *testing.T) {
+	sess := newBackupSession(t)
+	plugintest.Must(t, showExternal(t.Context(), sess, sess.Out, "external.kube", output.Text))
+	plugintest.RequireOutput(t, sess, "No backup can start.", "Store bad (s3://bad): SecretInvalid")
+	plugintest.RequireExitCode(t, showExternal(t.Context(), sess, sess.Out, "external.nope", output.Text), exit.Failed, "no schedule")
+}
+
+func TestStatusExplainsRecoveryAndStores(t *testing.T) {
+	for _, test := range []struct{ store, status, reason, want string }{
+		{"good", "False", "RecoveryBroken", "To see what it would restore: kubectl quorate backups demo"},
+		{"good", "False", "DescendantFound", "restored from this one"},
+		{"good", "Unknown", "CheckingRecovery", "Wait: a Job checks"},
+		{"bad", "True", "BackupRecent", "Fix the cause that Store names"},
+		{"gone", "True", "BackupRecent", "Store gone: StoreNotFound"},
+	} {
+		c := plugintest.NewCluster("")
+		c.Spec.StoreName, c.Status.ObservedGeneration = test.store, 1
+		c.Status.Conditions = []metav1.Condition{
+			plugintest.NewCondition("Ready", "True", "Steady", ""),
+			plugintest.NewCondition("BackupHealthy", metav1.ConditionStatus(test.status), test.reason, "A message."),
+		}
+		sess := newBackupSession(t, c)
+		s := summarize(c)
+		s.addRelatedObjects(t.Context(), sess, c)
+		s.print(sess.Out)
+		plugintest.RequireOutput(t, sess, test.want)
+	}
+}
+
+// TestReportOfExternalEtcd verifies that a report has the stores and the backups, with their Jobs and Events.
+func TestReportOfExternalEtcd(t *testing.T) {
+	reported := reportedUIDs{}
+	for _, test := range []struct {
+		resource, object string
+		want             bool
+	}{
+		{"etcdbackups", "{metadata: {uid: a}, spec: {external: {secretName: kube}}}", true},
+		{"etcdbackups", "{metadata: {uid: b}, spec: {clusterName: demo}}", false},
+		{"etcdbackupstores", "{metadata: {uid: c}}", true},
+		{"jobs", "{metadata: {uid: d, ownerReferences: [{uid: c}]}}", true},
+		{"jobs", "{metadata: {uid: e, ownerReferences: [{uid: b}]}}", false},
+		{"events", "{metadata: {uid: f}, involvedObject: {uid: d}}", true},
+	} {
+		var o unstructured.Unstructured
+		plugintest.Must(t, yaml.Unmarshal([]byte(test.object), &o.Object))
+		if got := reported.addIfRelated("external.kube", test.resource, o); got != test.want {
+			t.Errorf("%s: got %v", test.object, got)
+		}
+	}
+}

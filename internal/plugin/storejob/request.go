@@ -1,0 +1,106 @@
+package storejob
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/util/duration"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/storeref"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+// Request holds the flags with which restore, download and ui select a past state.
+type Request struct {
+	// Backup is NAME or NAME.UID in a store, or etcdbackup/NAME. If it is empty, the newest backup is selected.
+	Backup string
+	Store  string
+	// From is [NAMESPACE/]CLUSTER, a directory of the store.
+	From             string
+	AllowUnprotected bool
+	// Image is that of the Jobs, or empty for the operator's.
+	Image string
+}
+
+// AddFlags registers --store, --from and --allow-unprotected.
+func (r *Request) AddFlags(cmd *cobra.Command, sess *session.Session) {
+	AddStoreFlag(cmd, sess, &r.Store)
+	cmd.Flags().StringVar(&r.From, "from", "", "`[NAMESPACE/]CLUSTER` that was backed up, as the backups command lists it")
+	cmd.Flags().BoolVar(&r.AllowUnprotected, "allow-unprotected", false, "accept the named backup without the encryption or signature that its store requires")
+	_ = cmd.RegisterFlagCompletionFunc("from", sess.CompleteWith(func(ctx context.Context, _ []string) ([]string, error) { return sess.ClusterNames(ctx, nil) }))
+}
+
+// parseFrom returns the directory of --from with a final slash, or "".
+func (r *Request) parseFrom(namespace string) (string, error) {
+	switch slashes := strings.Count(r.From, "/"); {
+	case r.From == "":
+		return "", nil
+	case slashes > 1 || backupformat.CheckName(r.From) != nil:
+		return "", exit.UsageErrorf("--from %q is neither CLUSTER nor NAMESPACE/CLUSTER", r.From)
+	case slashes == 0:
+		return namespace + "/" + r.From + "/", nil
+	}
+	return r.From + "/", nil
+}
+
+// Selected is the backup that a Request stands for.
+type Selected struct {
+	backupformat.CatalogEntry
+	Settings Settings
+	// Object is the EtcdBackup of the data, or nil.
+	Object *v1alpha1.EtcdBackup
+	// Cluster is the cluster that was backed up. It is nil unless that exists in the namespace.
+	Cluster *v1alpha1.EtcdCluster
+
+	allowUnprotected bool
+	// listed is false if only the EtcdBackup describes the data. Its protection is then unknown until a Job reads it.
+	listed bool
+}
+
+// ShortName returns the name of the backup without directory and UID.
+func (s *Selected) ShortName() string { return backupformat.OwnerName(s.Name) }
+
+// Describe returns the name, age, revision and origin of the backup.
+func (s *Selected) Describe(now time.Time) string {
+	return fmt.Sprintf("%s (%s old, from %s, revision %d) of %s in EtcdBackupStore %s", s.ShortName(),
+		duration.HumanDuration(max(0, now.Sub(s.CreatedAt))), s.CreatedAt.UTC().Format(time.RFC3339), s.Revision, path.Dir(s.Name), s.Settings.Store.Name)
+}
+
+// RestoreSource returns a source that selects exactly this backup, for any cluster in the namespace.
+func (s *Selected) RestoreSource() *v1alpha1.RestoreSource {
+	source := &v1alpha1.RestoreSource{AllowUnprotected: s.allowUnprotected}
+	if s.Object != nil {
+		source.BackupName = s.Object.Name
+		return source
+	}
+	source.StoreName, source.StoredName = s.Settings.Store.Name, path.Base(s.Name)
+	source.ClusterNamespace, source.ClusterName, _ = strings.Cut(path.Dir(s.Name), "/")
+	if !equality.Semantic.DeepEqual(s.Settings.Job, v1alpha1.JobTemplate{}) {
+		source.Job = &s.Settings.Job
+	}
+	return source
+}
+
+func (s *Selected) location() string { return storeref.URL(s.Settings.Store) + "/" + s.Name }
+
+// checkUsable refuses early, and in the words of the command line, a backup that the Job would refuse.
+func (s *Selected) checkUsable() error {
+	switch missing := DescribeMissingProtection(s.Settings.Store, s.CatalogEntry); {
+	case s.Object != nil && IsDeleting(s.Object):
+		return exit.UsageErrorf("EtcdBackup %s is being deleted, so nothing was done. Choose another backup", s.Object.Name)
+	case s.Problem != "":
+		return fmt.Errorf("%s cannot be read (%s), so nothing was done. Choose another backup", s.location(), s.Problem)
+	case s.listed && missing != "" && !s.allowUnprotected:
+		return exit.Errorf(exit.Stalled, "the backup %s is %s, which EtcdBackupStore %s requires. It is older than the keys, or someone else has "+
+			"put it there. Nothing was done. If you know that it is yours, add --allow-unprotected", s.ShortName(), missing, s.Settings.Store.Name)
+	}
+	return nil
+}

@@ -1,0 +1,246 @@
+package storejob
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/backup/storeref"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+const (
+	// crossCheckTimeout limits a listing that only confirms an EtcdBackup.
+	crossCheckTimeout = time.Minute
+	// reasonNameReused duplicates the operator's value, which the plugin must not import.
+	reasonNameReused = "NameReused"
+	maxChoices       = 10
+)
+
+// resolver holds the inputs of Resolve.
+type resolver struct {
+	Request
+	sess *session.Session
+	inv  *Inventory
+	// source may be empty. dir is the directory of --from, or empty.
+	source, dir string
+}
+
+// Resolve returns the one backup that the request stands for. source is the cluster that the command names, or empty.
+func (r *Request) Resolve(ctx context.Context, sess *session.Session, source string) (selected *Selected, err error) {
+	res := &resolver{Request: *r, sess: sess, source: source}
+	if res.Backup, err = session.Backups.ParseName(r.Backup); err != nil {
+		return nil, err
+	}
+	if res.dir, err = r.parseFrom(sess.Namespace); err != nil {
+		return nil, err
+	}
+	if res.inv, err = LoadInventory(ctx, sess); err != nil {
+		return nil, err
+	}
+	if _, err := res.inv.Store(r.Store); r.Store != "" && err != nil {
+		return nil, err
+	}
+	switch {
+	case r.Backup == "":
+		selected, err = res.selectNewest(ctx)
+	case r.Backup != res.Backup: // The argument is etcdbackup/NAME.
+		selected, err = res.selectObject(ctx)
+	default:
+		selected, err = res.selectByName(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if namespace, cluster, _ := strings.Cut(path.Dir(selected.Name), "/"); selected.Object != nil {
+		selected.Cluster = res.inv.Cluster(selected.Object.Spec.ClusterName)
+	} else if namespace == sess.Namespace {
+		selected.Cluster = res.inv.Cluster(cluster)
+	}
+	selected.allowUnprotected = r.AllowUnprotected
+	return selected, selected.checkUsable()
+}
+
+func (r *resolver) directories(store *v1alpha1.EtcdBackupStore) []string {
+	if r.dir != "" {
+		return []string{r.dir}
+	}
+	return r.inv.Directories(r.source, store)
+}
+
+// selectNewest lets the code of a real recovery choose. The result names that backup, so that the user gets the one they confirm.
+func (r *resolver) selectNewest(ctx context.Context) (*Selected, error) {
+	if r.AllowUnprotected {
+		return nil, exit.UsageErrorf("--allow-unprotected requires the name of a backup, because anyone who can write to the store can add a newer one")
+	}
+	store, err := r.inv.StoreToRead(r.source, r.Store)
+	if err != nil {
+		return nil, err
+	}
+	dir := r.directories(store)[0]
+	var selection backuppod.Selection
+	selection.Namespace, selection.Cluster, _ = strings.Cut(path.Clean(dir), "/")
+	if r.inv.BootstrapReads(r.source, store) {
+		selection.Exclude = r.inv.Cluster(r.source).Spec.Bootstrap.Restore.Exclude
+	}
+	settings := r.inv.Settings(ctx, r.sess, r.source, store, r.Image)
+	catalog, err := settings.List(ctx, r.sess, []string{dir}, selection, ListTimeout)
+	entry := findFirst(catalog.Entries, func(e backupformat.CatalogEntry) bool { return e.Name == catalog.Recovery.Backup })
+	switch {
+	case err != nil:
+		return nil, err
+	case catalog.Recovery.Problem != "":
+		return nil, exit.Errorf(exit.Stalled, "the newest backup cannot be selected: %s. Nothing was done. You can also name one with --backup",
+			catalog.Recovery.Problem)
+	case entry == nil && catalog.Recovery.Backup != "":
+		return nil, errors.New("a backup was added while the store was read, so nothing was done. Run the command again")
+	case entry == nil:
+		return nil, exit.UsageErrorf("EtcdBackupStore %s has no backup of %s. Name another cluster with --from. "+
+			"To list them: kubectl quorate backups -A --store %[1]s", store.Name, path.Clean(dir))
+	}
+	return &Selected{CatalogEntry: *entry, Settings: settings, listed: true}, nil
+}
+
+// selectObject returns the backup of an EtcdBackup, without reading the store.
+func (r *resolver) selectObject(ctx context.Context) (*Selected, error) {
+	b := r.inv.Backup(backupformat.OwnerName(r.Backup))
+	switch {
+	case b == nil || r.Backup != b.Name && r.Backup != path.Base(b.Status.Location):
+		return nil, exit.UsageErrorf("there is no EtcdBackup %s in the namespace %s", r.Backup, r.inv.Namespace)
+	case !IsComplete(b):
+		return nil, exit.UsageErrorf("EtcdBackup %s is not complete", b.Name)
+	}
+	store, entry := storeref.Holding(b, r.inv.Stores), EntryOf(b)
+	switch {
+	case store == nil:
+		return nil, exit.Errorf(exit.Stalled, "EtcdBackup %s needs an EtcdBackupStore with the URL %s, which does not exist", b.Name, b.Status.StoreURL)
+	case r.Store != "" && r.Store != store.Name, !strings.HasPrefix(entry.Name, r.dir):
+		return nil, exit.UsageErrorf("EtcdBackup %s is a backup of %s in EtcdBackupStore %s", b.Name, path.Dir(entry.Name), store.Name)
+	}
+	s := &Selected{CatalogEntry: entry, Object: b, Settings: r.inv.Settings(ctx, r.sess, b.Spec.SourceName(), store, r.Image)}
+	s.Settings.Job = b.Spec.Job
+	return s, nil
+}
+
+// selectByName reads the store even if an EtcdBackup has the name. After a disaster, that object may have been applied again,
+// and then stands for other data than the user has seen in the list.
+func (r *resolver) selectByName(ctx context.Context) (*Selected, error) {
+	object, objectErr := r.selectObject(ctx)
+	matches, err := r.searchStores(ctx, object)
+	switch {
+	case len(matches) > 1:
+		return nil, r.explainAmbiguity(matches)
+	case err == nil && len(matches) == 1:
+		return matches[0], nil
+	case err == nil:
+		return nil, exit.UsageErrorf("%w, and no other backup of that name was found. If it is in another store or of another cluster, add --store or --from. "+
+			"To list the backups: kubectl quorate backups %s%s", objectErr, output.FormatFlag("--store", r.Store), strings.TrimSpace(r.source+" -A"))
+	case ctx.Err() != nil:
+		return nil, err
+	case object == nil:
+		return nil, exit.Errorf(exit.Code(err), "%w, and no store could be searched for it: %w", objectErr, err)
+	case r.Backup == object.Object.Name && meta.FindStatusCondition(object.Object.Status.Conditions, v1alpha1.ConditionComplete).Reason == reasonNameReused:
+		return nil, fmt.Errorf("several backups are named %s, and they cannot be listed: %w. For that of the EtcdBackup, write etcdbackup/%[1]s", r.Backup, err)
+	case apierrors.IsForbidden(err):
+		err = errors.New("the Job is forbidden")
+	}
+	fmt.Fprintf(r.sess.ErrOut, "Using EtcdBackup %s. The store was not searched for other backups of that name: %v.\n", object.Object.Name, err)
+	return object, nil
+}
+
+// listSearchedStores returns the store that the backups command lists, and that of the object, which may be nil. Without a
+// cluster, it returns all stores.
+func (r *resolver) listSearchedStores(object *Selected) (stores []*v1alpha1.EtcdBackupStore, err error) {
+	if object != nil {
+		stores = append(stores, object.Settings.Store)
+	}
+	if r.source == "" && r.Store == "" && len(r.inv.Stores) > 0 {
+		for i := range r.inv.Stores {
+			if s := &r.inv.Stores[i]; !slices.Contains(stores, s) {
+				stores = append(stores, s)
+			}
+		}
+		return stores, nil
+	}
+	store, err := r.inv.StoreToRead(r.source, r.Store)
+	if err != nil && object == nil {
+		return nil, err
+	}
+	if err == nil && !slices.Contains(stores, store) {
+		stores = append(stores, store)
+	}
+	return stores, nil
+}
+
+// searchStores returns the distinct backups with the requested name, even together with an error. They include the object, unless that is nil.
+func (r *resolver) searchStores(ctx context.Context, object *Selected) (matches []*Selected, _ error) {
+	timeout := ListTimeout
+	if object != nil {
+		matches, timeout = append(matches, object), crossCheckTimeout
+	}
+	stores, err := r.listSearchedStores(object)
+	for _, store := range stores {
+		settings, dirs := r.inv.Settings(ctx, r.sess, cmp.Or(r.source, path.Base(r.dir)), store, r.Image), r.directories(store)
+		if object != nil && store == object.Settings.Store {
+			settings = object.Settings
+			if !slices.ContainsFunc(dirs, func(dir string) bool { return strings.HasPrefix(object.Name, dir) }) {
+				dirs = append(dirs, path.Dir(object.Name)+"/")
+			}
+		}
+		catalog, err := settings.List(ctx, r.sess, dirs, backuppod.Selection{}, timeout)
+		if err != nil {
+			if len(stores) > 1 {
+				err = fmt.Errorf("%w. To search only one store, add --store", err)
+			}
+			return matches, err
+		}
+		for _, e := range catalog.Entries {
+			if r.Backup == path.Base(e.Name) || r.Backup == backupformat.OwnerName(e.Name) {
+				matches = addMatch(matches, &Selected{CatalogEntry: e, Settings: settings, listed: true})
+			}
+		}
+	}
+	return matches, err
+}
+
+// addMatch adds a listed backup, or completes the match for its EtcdBackup. The recorded checksum stays, because it exposes replaced data.
+func addMatch(matches []*Selected, listed *Selected) []*Selected {
+	for _, m := range matches {
+		if m.location() != listed.location() {
+			continue
+		}
+		if m.Settings.Store == listed.Settings.Store {
+			m.listed, m.Encrypted, m.Signed, m.Problem = true, listed.Encrypted, listed.Signed, listed.Problem
+			return matches
+		}
+		if m.Object != nil { // Otherwise the user chooses, because two stores with one URL may require different protection.
+			return matches
+		}
+	}
+	return append(matches, listed)
+}
+
+func (r *resolver) explainAmbiguity(matches []*Selected) error {
+	var choices strings.Builder
+	for _, m := range matches[:min(len(matches), maxChoices)] {
+		note := cmp.Or(string(m.Problem), fmt.Sprintf("%s, revision %d", m.CreatedAt.UTC().Format(time.RFC3339), m.Revision))
+		if m.Object != nil {
+			note += ", the EtcdBackup"
+		}
+		fmt.Fprintf(&choices, "  %s --store %s --from %s   # %s\n", path.Base(m.Name), m.Settings.Store.Name, path.Dir(m.Name), note)
+	}
+	return exit.UsageErrorf("%d backups are named %s. Replace that name with one of:\n%sNothing was done", len(matches), r.Backup, &choices)
+}
