@@ -45,7 +45,7 @@ func TestPluginImport(t *testing.T) {
 		return true
 	})
 	user := c.newUserFor("import")
-	assertContains(t, user.run(0, "", "import", "old", "--into", "fresh", "--dry-run"), "volume://fresh-import", "Nothing was done")
+	assertContains(t, user.run(0, "", "import", "old", "--into", "fresh", "--dry-run"), "claimName: fresh-import", "Nothing was done")
 	assertContains(t, user.run(2, "", "import", "old", "--into", "with.dot", "--dry-run"), "is invalid", "Nothing was done")
 	assertContains(t, user.run(4, "no\n", "import", "old", "--into", "fresh"), "refuses writes", "nothing was done")
 	assertContains(t, user.run(1, "", "import", "old", "--into", "fresh", "--yes", "--timeout=1s"), "No operator has responded", "nothing was done")
