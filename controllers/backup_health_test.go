@@ -80,9 +80,8 @@ func TestBackupHealthy(t *testing.T) {
 // The pods of finished Jobs keep the PVC in that state for a while.
 func TestStorePVCDeleted(t *testing.T) {
 	t.Parallel()
-	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) {
-		s.Spec.Template.Store = v1alpha1.BackupStore{URL: "volume://backups/etcd"}
-	})
+	s := newScheduleFixture(t, nil)
+	s.recreateStore("volume://backups/etcd")
 	pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "backups"}, Spec: s.getPVC(0).Spec}
 	pvc.Spec.VolumeName, pvc.Finalizers = "disk", []string{"kubernetes.io/pvc-protection"}
 	create(t, pvc)

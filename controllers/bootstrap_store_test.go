@@ -15,8 +15,48 @@ import (
 )
 
 func setBootstrapStore(c *v1alpha1.EtcdCluster) {
-	c.Spec.Bootstrap = &v1alpha1.Bootstrap{
-		IfNoBackup: v1alpha1.NoBackupStartEmpty, Restore: &v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://backups"}},
+	setStore(c)
+	c.Spec.Bootstrap = &v1alpha1.Bootstrap{IfNoBackup: v1alpha1.NoBackupStartEmpty, Restore: &v1alpha1.RestoreSource{}}
+}
+
+// newBootstrapFixture returns a cluster whose member waits for the newest backup in a store that does not exist yet.
+func newBootstrapFixture(t *testing.T) *clusterFixture {
+	t.Helper()
+	c := createCluster(t, func(c *v1alpha1.EtcdCluster) { c.Spec.Replicas = 1; setBootstrapStore(c) })
+	f := &clusterFixture{t: t, testOperator: newTestOperator("system/a"), cluster: c}
+	f.settle(t, c)
+	f.addPVC(0, nil)
+	f.addPod(0, waitingReport(f.memberName(0), "vol-demo-0"))
+	return f
+}
+
+// TestBootstrapWithCorrectedStore verifies that a missing store never counts as empty, and that a corrected store or Secret replaces a failed Job.
+func TestBootstrapWithCorrectedStore(t *testing.T) {
+	t.Parallel()
+	f := newBootstrapFixture(t)
+	key := keyIn(f.cluster, builders.SendJobName(f.cluster))
+	f.wantStalled("StoreNotFound", `no EtcdBackupStore "main"`)
+	wantNotFound[batchv1.Job](t, key)
+	f.createStore(mainStore, bucketURL)
+	f.createStoreSecret()
+	f.settle(t, f.cluster)
+	for name, correct := range map[string]func(){
+		"store":  func() { f.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.Region = "eu-central-1" }) },
+		"Secret": func() { f.setSecretKey("s3", "secret-access-key", "corrected") },
+	} {
+		failed := getAs[batchv1.Job](t, key)
+		finishJob(t, key, false, badCredentials)
+		f.wantStalled("RestoreFailed", badCredentials.Message)
+		correct()
+		if f.settle(t, f.cluster); getAs[batchv1.Job](t, key).UID == failed.UID {
+			t.Fatalf("the corrected %s has not replaced the Job", name)
+		}
+	}
+	finishJob(t, key, true, backupformat.Result{StoreEmpty: true})
+	remove(t, f.getStore())
+	f.wantStalled("StoreNotFound")
+	if record := getCluster(t, f.cluster).Status.Bootstrap; record != nil {
+		t.Errorf("the cluster starts without its store: %+v", record)
 	}
 }
 
@@ -29,11 +69,9 @@ func TestBootstrapFromStore(t *testing.T) {
 		"disaster":  {Plain: &backupformat.Content{Size: 1, SHA256: restoredSHA256}, Manifest: &backupformat.Manifest{EtcdVersion: "3.7.3"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := createCluster(t, func(c *v1alpha1.EtcdCluster) { c.Spec.Replicas = 1; setBootstrapStore(c) })
-			f := &clusterFixture{t: t, testOperator: newTestOperator("system/a"), cluster: c}
-			f.settle(t, c)
-			f.addPVC(0, nil)
-			f.addPod(0, waitingReport(f.memberName(0), "vol-demo-0"))
+			f := newBootstrapFixture(t)
+			f.createStore(mainStore, "volume://backups")
+			c := f.cluster
 			key, job := keyIn(c, builders.SendJobName(c)), &batchv1.Job{}
 			wantNewJob := func(arg string) {
 				t.Helper()

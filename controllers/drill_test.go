@@ -178,7 +178,7 @@ func TestDrillFails(t *testing.T) {
 	t.Parallel()
 	s := newDrillFixture(t)
 	c := s.wantDrillStarted()
-	job := builders.SendJob(c, c, builders.RestoreFrom{Store: s.schedule.Spec.Template.Store, Name: "a"}, nil, builders.JobInputs{BackupImage: "backup:test"})
+	job := builders.SendJob(c, c, builders.RestoreFrom{Store: s.getStore().Spec}, nil, builders.JobInputs{BackupImage: "backup:test"})
 	create(t, job)
 	pvc := &corev1.PersistentVolumeClaim{Spec: corev1.PersistentVolumeClaimSpec{
 		AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},

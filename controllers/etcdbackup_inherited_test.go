@@ -50,10 +50,10 @@ func (s *backupFixture) wantJobArg(job, arg string) corev1.Container {
 	return c
 }
 
-func (s *backupFixture) adopt(clusterUID string) {
+func (s *backupFixture) adopt(uid string) {
 	s.t.Helper()
 	b := s.settleBackup()
-	b.Annotations[v1alpha1.AnnotationAdoptedBy] = clusterUID
+	b.Annotations[v1alpha1.AnnotationAdopted] = uid
 	update(s.t, b)
 }
 
@@ -71,14 +71,14 @@ func TestInheritedBackup(t *testing.T) {
 	update(t, job)
 	b := s.restoreBackup(original)
 	reconcileOnce(t, &JobReconciler{s.Operator}, job)
-	b.adopt("the cluster of the original")
+	b.adopt(string(original.UID))
 	s.runBackup(true)
 	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "Retention skips")
 	b.settleBackup()
 	b.wantNoEraseJob()
 	wantNotFound[batchv1.Job](t, client.ObjectKeyFromObject(job))
 
-	b.adopt(string(s.cluster.UID))
+	b.adopt(string(b.backup.UID))
 	s.settleSchedule()
 	b.settleBackup()
 	c := b.wantJobArg(resource.EraseJobName(original.Name), "--uid="+string(original.UID))
@@ -92,10 +92,10 @@ func TestInheritedBackup(t *testing.T) {
 // TestInheritedBackupInOtherNamespace verifies that such a copy cannot delete the original's data, even on request.
 func TestInheritedBackupInOtherNamespace(t *testing.T) {
 	t.Parallel()
-	other := newClusterFixture(t, 1, nil)
+	other := newClusterWithStore(t, 1)
 	other.createStoreSecret()
 	b := other.restoreBackup(newBackupFixture(t, nil).completeBackup())
-	b.adopt(string(other.cluster.UID))
+	b.adopt(string(b.backup.UID))
 	b.annotateDeleteData("true")
 	b.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DataNotAdopted", "the original may still need")
 	b.wantNoEraseJob()

@@ -29,11 +29,10 @@ type backupFixture struct {
 
 func newBackupFixture(t *testing.T, change func(*v1alpha1.EtcdBackup)) *backupFixture {
 	t.Helper()
-	f := newClusterFixture(t, 3, nil)
+	f := newClusterWithStore(t, 3)
 	b := &v1alpha1.EtcdBackup{}
 	b.Namespace, b.Name = f.cluster.Namespace, "nightly"
 	b.Spec.ClusterName = f.cluster.Name
-	b.Spec.Store = v1alpha1.BackupStore{URL: "s3://bucket/prefix", SecretName: "s3"}
 	if change != nil {
 		change(b)
 	}
@@ -201,7 +200,8 @@ func TestBackupFails(t *testing.T) {
 // TestBackupOnMembersVolume verifies that a member's PVC is rejected as a backup store.
 func TestBackupOnMembersVolume(t *testing.T) {
 	t.Parallel()
-	s := newBackupFixture(t, func(b *v1alpha1.EtcdBackup) { b.Spec.Store = v1alpha1.BackupStore{URL: "volume://data-demo-1/backups"} })
+	s := newBackupFixture(t, nil)
+	s.recreateStore("volume://data-demo-1/backups")
 	s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "MembersVolume", "Nothing was written")
 	s.wantBackupCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "MembersVolume", "another PVC")
 	wantNotFound[batchv1.Job](t, keyIn(s.cluster, builders.SaveJobName("nightly")))

@@ -33,7 +33,7 @@ func TestScheduleRuns(t *testing.T) {
 
 	slot := s.advanceToNextRun()
 	first := schedule.Name("often", slot)
-	s.wantWrites(t, 2, "a run, with its backup and the status,", func() { current = s.settleSchedule() })
+	s.wantWrites(t, 3, "a run, with its backup, its mark and the status,", func() { current = s.settleSchedule() })
 	s.wantBackups(first)
 	if st := current.Status; st.LastBackup != first || !st.LastScheduleTime.Time.Equal(slot) || !slices.Equal(st.Active, []string{first}) ||
 		!st.NextScheduleTime.Time.Equal(slot.Add(time.Hour)) || st.Operator != s.Observer.Self {
@@ -41,7 +41,7 @@ func TestScheduleRuns(t *testing.T) {
 	}
 	b := s.getBackup(first)
 	if b.Labels[v1alpha1.LabelSchedule] != "often" || len(b.OwnerReferences) != 0 || b.Spec.ClusterName != s.cluster.Name ||
-		b.Spec.Store != s.schedule.Spec.Template.Store || b.Spec.Verification != v1alpha1.VerificationRestore || b.Spec.DeletionPolicy != v1alpha1.DeletionRetain {
+		b.Spec.StoreName != mainStore || b.Spec.Verification != v1alpha1.VerificationRestore || b.Spec.DeletionPolicy != v1alpha1.DeletionRetain {
 		t.Errorf("the created backup is %+v", b)
 	}
 
@@ -139,7 +139,7 @@ func TestScheduleRetention(t *testing.T) {
 	}
 	manualBackup := &v1alpha1.EtcdBackup{}
 	manualBackup.Namespace, manualBackup.Name = s.cluster.Namespace, "by-hand"
-	manualBackup.Spec.ClusterName, manualBackup.Spec.Store = s.cluster.Name, s.schedule.Spec.Template.Store
+	manualBackup.Spec.ClusterName = s.cluster.Name
 	create(t, manualBackup)
 	s.wantBackups(append([]string{"by-hand"}, names...)...)
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) {

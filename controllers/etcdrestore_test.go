@@ -84,10 +84,10 @@ func TestRestoreStatus(t *testing.T) {
 
 	fromStore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "from-store"}}
 	fromStore.Spec.ClusterName, fromStore.Spec.Source = "demo", v1alpha1.RestoreFromBackup
-	fromStore.Spec.Backup = &v1alpha1.RestoreSource{Store: &v1alpha1.BackupStore{URL: "volume://backups"}}
+	fromStore.Spec.Backup = &v1alpha1.RestoreSource{}
 	create(t, fromStore)
 	c = getCluster(t, f.cluster)
-	c.Status.Restore.Name, c.Status.Restore.UID = fromStore.Name, string(fromStore.UID)
+	c.Status.Restore.Name, c.Status.Restore.UID, c.Status.Restore.OriginUnchecked = fromStore.Name, string(fromStore.UID), true
 	updateStatus(t, c)
 	f.wantRestoreCondition(fromStore, "Complete", "origin of the backup was not checked")
 }
@@ -103,7 +103,7 @@ func TestRestoreChecksCapacity(t *testing.T) {
 	quota.Status = corev1.ResourceQuotaStatus{Hard: quota.Spec.Hard, Used: corev1.ResourceList{corev1.ResourcePersistentVolumeClaims: resource.MustParse("3")}}
 	updateStatus(t, quota)
 	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "first"}}
-	b.Spec.ClusterName, b.Spec.Store.URL = "demo", "volume://backups"
+	b.Spec.ClusterName, b.Spec.StoreName = "demo", f.createStore(mainStore, "volume://backups").Name
 	create(t, b)
 	b.Status.Conditions = []metav1.Condition{
 		{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionTrue, Reason: "Complete", LastTransitionTime: metav1.Now()},

@@ -17,6 +17,26 @@ import (
 	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
+// createExternalSecret creates the Secret of an external etcd, which allows one endpoint and the main store.
+func (f *clusterFixture) createExternalSecret(endpoint string) {
+	f.t.Helper()
+	create(f.t, &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "kube"}, StringData: map[string]string{"endpoints": endpoint, "stores": mainStore},
+	})
+}
+
+// TestExternalSecretListsStores verifies that the data of an external etcd goes only to a store that its Secret names.
+func TestExternalSecretListsStores(t *testing.T) {
+	t.Parallel()
+	s := newExternalScheduleFixture(t)
+	s.setSecretKey("kube", "stores", "other")
+	b := s.createBlockedBackup(s.advanceToNextRun())
+	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "SecretInvalid", `does not list EtcdBackupStore "main"`)
+	wantNotFound[batchv1.Job](t, keyIn(s.cluster, builders.SaveJobName(b.backup.Name)))
+	s.setSecretKey("kube", "stores", "other, main")
+	b.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
+}
+
 // TestExternalSchedule follows the schedule of an external etcd from an endpoint that its Secret does not allow, through
 // a backup and retention, to a drill. The metrics follow, and end with the schedule.
 func TestExternalSchedule(t *testing.T) {
@@ -37,7 +57,7 @@ func TestExternalSchedule(t *testing.T) {
 		}
 	}
 	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "SecretInvalid", `no Secret "kube"`)
-	create(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "kube"}, StringData: map[string]string{"endpoints": allowed}})
+	s.createExternalSecret(allowed)
 	first := schedule.Name("often", s.advanceToNextRun())
 	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "SecretInvalid", "does not list https://evil.example:2379")
 	s.backupFixtureFor(first).wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "SecretInvalid", "does not list")
@@ -85,7 +105,7 @@ func TestRestoredControlPlaneKeepsItsBackup(t *testing.T) {
 		o.Spec.Template.DeletionPolicy = v1alpha1.DeletionDelete
 		o.Spec.External = &v1alpha1.ExternalEtcd{Endpoints: []string{endpoint}, SecretName: "kube", VerifyWith: "3.6"}
 	})
-	create(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "kube"}, StringData: map[string]string{"endpoints": endpoint}})
+	s.createExternalSecret(endpoint)
 	s.settleSchedule()
 	name := schedule.Name("often", s.advanceToNextRun())
 	s.settleSchedule()

@@ -31,7 +31,8 @@ var (
 	metricLastVerifiedBackup = newClusterDesc("last_verified_backup_timestamp_seconds",
 		"Snapshot time of the newest verified backup. Later writes are lost if all volumes are lost. Absent if there is no verified backup.")
 	metricBackupHealthy = newClusterDesc("backup_healthy",
-		"1 if the last backup is verified and recent, 0 if backups fail, cannot start or are overdue. Absent if unknown.")
+		"1 if the last backup is verified and recent, 0 if backups fail, cannot start or are overdue, "+
+			"or if recovery is broken or unchecked. Absent if unknown.")
 	metricActions        = newClusterDesc("actions_total", "Number of actions that the operator has performed, by action.", "action")
 	metricObservationAge = newClusterDesc("observation_age_seconds",
 		"Time since the operator last checked the cluster, or since it became the leader if it has not done so yet.")

@@ -43,7 +43,7 @@ func (c shrinkingClient) Get(ctx context.Context, key client.ObjectKey, o client
 }
 
 func (c shrinkingClient) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
-	if err := c.WithWatch.List(ctx, list, options...); err != nil {
+	if err := listWithStoreIndex(ctx, c.WithWatch, list, options); err != nil {
 		return err
 	}
 	return meta.EachListItem(list, shrink)

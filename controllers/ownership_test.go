@@ -9,7 +9,6 @@ import (
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
-	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -30,7 +29,7 @@ func TestFormerOperatorChangesNothing(t *testing.T) {
 	s := newScheduleFixture(t, nil)
 	s.settleSchedule()
 	s.advanceToNextRun()
-	backup := builders.ScheduledBackup(s.schedule, "manual")
+	backup := builders.ScheduledBackup(s.schedule, s.getStore(), "manual")
 	backup.Labels = nil
 	create(t, backup)
 	s.updateCluster(func(c *v1alpha1.EtcdCluster) {
@@ -99,7 +98,7 @@ func newExternalScheduleFixture(t *testing.T) *scheduleFixture {
 	s := newScheduleFixture(t, func(o *v1alpha1.EtcdBackupSchedule) {
 		o.Spec.ClusterName, o.Spec.External = "", &v1alpha1.ExternalEtcd{Endpoints: []string{endpoint}, SecretName: "kube", VerifyWith: "3.6"}
 	})
-	create(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "kube"}, StringData: map[string]string{"endpoints": endpoint}})
+	s.createExternalSecret(endpoint)
 	return s
 }
 

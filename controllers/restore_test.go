@@ -39,7 +39,7 @@ func TestBootstrapFromBackup(t *testing.T) {
 	f.wantStalled("BackupMissing", `no EtcdBackup "nightly"`)
 
 	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "nightly"}}
-	b.Spec.ClusterName, b.Spec.Store = "old", v1alpha1.BackupStore{URL: "volume://backups"}
+	b.Spec.ClusterName, b.Spec.StoreName = "old", f.createStore(mainStore, "volume://backups").Name
 	create(t, b)
 	conditions := f.settle(t, c).Status.Conditions
 	wantCondition(t, conditions, v1alpha1.ConditionReady, metav1.ConditionFalse, "BackupMissing", "not complete")
@@ -101,9 +101,7 @@ func TestRestoreFromAStoreWithAnIdentity(t *testing.T) {
 	t.Parallel()
 	c := createCluster(t, func(c *v1alpha1.EtcdCluster) {
 		c.Spec.Replicas = 1
-		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{
-			Store: &v1alpha1.BackupStore{URL: "s3://bucket/etcd"},
-		}}
+		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{StoreName: mainStore}}
 		c.Spec.Jobs.ServiceAccountName = "cloud"
 	})
 	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "cloud"}}
@@ -112,6 +110,8 @@ func TestRestoreFromAStoreWithAnIdentity(t *testing.T) {
 	f.settle(t, c)
 	f.addPVC(0, nil)
 	f.addPod(0, waitingReport(f.memberName(0), "vol-demo-0"))
+	f.createStore(mainStore, bucketURL)
+	f.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.SecretName = "" })
 	f.wantStalled("SecretInvalid", "annotate serviceaccount cloud")
 	key := keyIn(c, builders.SendJobName(c))
 	wantNotFound[batchv1.Job](t, key)

@@ -56,9 +56,18 @@ func TestScheduleInterrupted(t *testing.T) {
 		s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 2}
 	})
 	s.settleSchedule()
+	// An unmarked backup counts only if it was created near its slot, so the API server must follow the test's clock.
+	reader := staleClient{apiServer, func(o any) {
+		if list, ok := o.(*v1alpha1.EtcdBackupList); ok {
+			for i := range list.Items {
+				list.Items[i].CreationTimestamp.Time, _ = schedule.SlotOf("often", list.Items[i].Name)
+			}
+		}
+	}}
+	s.Observer.Cached, s.Observer.Live = reader, reader
 	var wantNames []string
 	for n := range 6 {
-		s.failNthWrite(n/2+1, n%2 == 1) // The writes are: backup, status. From the third run on, a deletion comes first.
+		s.failNthWrite(n/2+1, n%2 == 1) // The writes are: backup, mark, status. From the third run on, a deletion comes first.
 		name := schedule.Name("often", s.advanceToNextRun())
 		s.reconcileWithRetries()
 		s.finishBackup(name, true)
@@ -107,7 +116,7 @@ func TestScheduleActionPreconditions(t *testing.T) {
 	t.Parallel()
 	s := newScheduleFixture(t, nil)
 	createDecision := series.Decision{Action: series.Make, Backup: "often-202611280300"}
-	scope := &act.ScheduleScope{Schedule: s.getSchedule()}
+	scope := &act.ScheduleScope{Schedule: s.getSchedule(), Store: s.getStore()}
 	for range 2 {
 		if err := s.Actor.DoScheduleAction(t.Context(), scope, createDecision); err != nil {
 			t.Fatal(err)
@@ -138,7 +147,7 @@ func TestScheduleActionPreconditions(t *testing.T) {
 // that created it was interrupted.
 func TestScheduleRecordsInterruptedRun(t *testing.T) {
 	t.Parallel()
-	for name, failingWrite := range map[string]int{"the create response is lost": 1, "the status is not written": 2} {
+	for name, failingWrite := range map[string]int{"the create response is lost": 1, "the mark is not written": 2, "the status is not written": 3} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Immediate = true })
@@ -148,6 +157,9 @@ func TestScheduleRecordsInterruptedRun(t *testing.T) {
 			slot := s.getSchedule().CreationTimestamp.UTC().Truncate(60e9)
 			first := schedule.Name("often", slot)
 			s.wantBackups(first)
+			if s.getBackup(first).Status.ScheduleName != "often" {
+				t.Error("the backup is not marked")
+			}
 			if st := s.settleSchedule().Status; st.LastBackup != first || st.LastScheduleTime == nil || !st.LastScheduleTime.Time.Equal(slot) {
 				t.Errorf("the status is %+v, want %s as the last backup", st, first)
 			}

@@ -14,7 +14,6 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
-	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // scheduleFixture is a running cluster with one EtcdBackupSchedule, its reconciler and a fake clock. The test sets the
@@ -31,19 +30,26 @@ func newScheduleFixture(t *testing.T, change func(*v1alpha1.EtcdBackupSchedule))
 	t.Helper()
 	s := newScheduleFixtureWithoutSecret(t, change)
 	s.createStoreSecret()
+	observed, err := s.Observer.ObserveSchedule(t.Context(), s.schedule)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.schedule.Status.LastStoreCheckScope = observed.CheckScope // No store check is due at first.
+	updateStatus(t, s.schedule)
 	return s
 }
 
 func newScheduleFixtureWithoutSecret(t *testing.T, change func(*v1alpha1.EtcdBackupSchedule)) *scheduleFixture {
 	t.Helper()
-	f := newClusterFixture(t, 1, nil)
+	f := newClusterWithStore(t, 1)
 	s := &scheduleFixture{clusterFixture: f, schedule: newHourlySchedule(f.cluster), now: time.Now()}
 	if change != nil {
 		change(s.schedule)
 	}
+	if s.schedule.Spec.External != nil {
+		s.schedule.Spec.StoreName = mainStore
+	}
 	create(t, s.schedule)
-	s.schedule.Status.LastStoreCheckScope = resource.StoreCheckScope(s.schedule, getCluster(t, f.cluster)) // No store check is due at first.
-	updateStatus(t, s.schedule)
 	s.Observer.Now = func() time.Time { return s.now }
 	s.controller = &EtcdBackupScheduleReconciler{f.Operator}
 	return s
@@ -53,7 +59,6 @@ func newHourlySchedule(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdBackupSchedule {
 	s := &v1alpha1.EtcdBackupSchedule{}
 	s.Namespace, s.Name = c.Namespace, "often"
 	s.Spec.ClusterName, s.Spec.Schedule = c.Name, "0 * * * *"
-	s.Spec.Template.Store = v1alpha1.BackupStore{URL: "s3://bucket/prefix", SecretName: "s3"}
 	s.Spec.Template.Verification = v1alpha1.VerificationRestore
 	s.Spec.Template.DeletionPolicy = v1alpha1.DeletionRetain // No deletion Jobs run in these tests.
 	return s
@@ -134,7 +139,8 @@ func (s *scheduleFixture) finishBackup(name string, succeeded bool) {
 	s.t.Helper()
 	b := s.getBackup(name)
 	now := metav1.NewTime(s.now)
-	b.Status.StartedAt = &now
+	store := getAs[v1alpha1.EtcdBackupStore](s.t, keyIn(b, b.Spec.StoreName))
+	b.Status.StartedAt, b.Status.StoreName, b.Status.StoreURL = &now, store.Name, store.Spec.URL
 	reason, complete := "Full", metav1.ConditionFalse
 	if succeeded {
 		reason, complete = "Complete", metav1.ConditionTrue

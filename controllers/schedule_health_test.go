@@ -75,9 +75,10 @@ func TestScheduleChecksItsTemplate(t *testing.T) {
 	s.wantBlocked("SecretInvalid", `no Secret "s3"`)
 	s.createStoreSecret()
 	s.wantWorking()
+	s.wantBackups()
 
-	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) {
-		s.Spec.Template.Encryption, s.Spec.Template.Signing = &v1alpha1.BackupEncryption{SecretName: "keys"}, &v1alpha1.BackupSigning{SecretName: "keys"}
+	s.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) {
+		s.Encryption, s.Signing = &v1alpha1.BackupEncryption{SecretName: "keys"}, &v1alpha1.BackupSigning{SecretName: "keys"}
 	})
 	s.wantBlocked("SecretInvalid", `no Secret "keys"`)
 	identity, err := age.GenerateX25519Identity()
@@ -91,9 +92,9 @@ func TestScheduleChecksItsTemplate(t *testing.T) {
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "keys"}}
 	create(t, secret)
 	for _, key := range []struct{ name, value string }{
-		{"private-key", string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: signingKey}))},
 		{"recipients", identity.Recipient().String()},
 		{"identities", identity.String()},
+		{"private-key", string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: signingKey}))},
 	} {
 		s.wantBlocked("SecretInvalid", "lacks the key "+key.name)
 		secret.StringData = map[string]string{key.name: "CANARY"}
@@ -104,11 +105,9 @@ func TestScheduleChecksItsTemplate(t *testing.T) {
 	}
 	s.wantWorking()
 
-	s.updateSchedule(func(o *v1alpha1.EtcdBackupSchedule) {
-		o.Spec.Template.Store = v1alpha1.BackupStore{URL: "volume://" + s.getPVC(0).Name}
-	})
+	s.recreateStore("volume://" + s.getPVC(0).Name)
 	s.wantBlocked("MembersVolume", "would be lost together")
-	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.Store.URL = "volume://backups" })
+	s.recreateStore("volume://backups")
 	s.wantBlocked("StoreVolumeMissing", `no PVC "backups"`)
 	s.createBackupPVC()
 	s.wantWorking()
@@ -116,7 +115,6 @@ func TestScheduleChecksItsTemplate(t *testing.T) {
 	remove(t, secret)
 	s.Observer.Secrets = observe.NewSecretCache(s.Observer.Live, time.Hour) // The cached Secret expires.
 	s.wantBlocked("SecretInvalid", `no Secret "keys"`)
-	s.wantBackups()
 }
 
 func (f *clusterFixture) createBackupPVC() {
@@ -127,7 +125,8 @@ func (f *clusterFixture) createBackupPVC() {
 // TestBackupWaitsForItsPVC verifies that a backup without its PVC is stalled, and starts once the PVC exists.
 func TestBackupWaitsForItsPVC(t *testing.T) {
 	t.Parallel()
-	b := newBackupFixture(t, func(b *v1alpha1.EtcdBackup) { b.Spec.Store = v1alpha1.BackupStore{URL: "volume://backups"} })
+	b := newBackupFixture(t, nil)
+	b.recreateStore("volume://backups")
 	b.wantBackupCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "StoreVolumeMissing", `no PVC "backups"`)
 	b.createBackupPVC()
 	wantNotStalled(t, b.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "").Status.Conditions)
@@ -166,10 +165,10 @@ func TestScheduleAfterFailedBackup(t *testing.T) {
 	s.wantWorking()
 
 	s.runBackup(false)
-	for i, store := range []v1alpha1.BackupStore{{URL: "s3://another"}, s.schedule.Spec.Template.Store} {
+	for i, store := range []string{s.createStore("another", "s3://another").Name, mainStore} {
 		s.wantScheduleCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "BackupFailed", "The next backup begins at")
 		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: fmt.Sprint("manual-", i)}}
-		b.Spec.ClusterName, b.Spec.Store = s.cluster.Name, store
+		b.Spec.ClusterName, b.Spec.StoreName = s.cluster.Name, store
 		create(t, b)
 		s.now = s.now.Add(time.Minute)
 		s.finishBackup(b.Name, true)

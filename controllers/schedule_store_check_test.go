@@ -103,8 +103,10 @@ func (s *scheduleFixture) storeCheckJobKey() client.ObjectKey {
 func (s *scheduleFixture) addBackup(age time.Duration) string {
 	s.t.Helper()
 	name := schedule.Name(s.schedule.Name, time.Now().AddDate(-1, 0, 0).Add(-age))
-	b := resource.ScheduledBackup(s.schedule, name)
+	b := resource.ScheduledBackup(s.schedule, s.getStore(), name)
 	create(s.t, b)
+	b.Status.ScheduleName = s.schedule.Name
+	updateStatus(s.t, b)
 	if age > 0 {
 		s.now = time.Now().Add(-age)
 		s.finishBackup(name, true)

@@ -20,13 +20,12 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// TestScheduleWithCorrectedPVC verifies that a backup with a mistyped PVC is dropped once the template is corrected.
+// TestScheduleWithCorrectedPVC verifies that a backup with a mistyped PVC is dropped once the store is corrected.
 // The schedule must not wait for a deletion Job, which could not start either.
 func TestScheduleWithCorrectedPVC(t *testing.T) {
 	t.Parallel()
-	s := newScheduleFixtureWithoutSecret(t, func(s *v1alpha1.EtcdBackupSchedule) {
-		s.Spec.Template.Store, s.Spec.Template.DeletionPolicy = v1alpha1.BackupStore{URL: "volume://bakcups"}, v1alpha1.DeletionDelete
-	})
+	s := newScheduleFixtureWithoutSecret(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.DeletionPolicy = v1alpha1.DeletionDelete })
+	s.recreateStore("volume://bakcups")
 	s.settleSchedule()
 	stuckName := schedule.Name("often", s.advanceToNextRun())
 	s.settleSchedule()
@@ -41,7 +40,7 @@ func TestScheduleWithCorrectedPVC(t *testing.T) {
 	s.settleSchedule()
 	s.wantBackups(stuckName)
 
-	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.Store.URL = "volume://backups" })
+	s.recreateStore("volume://backups")
 	next := schedule.Name("often", s.advanceToNextRun())
 	s.settleSchedule()
 	s.wantBackups(next)
@@ -56,9 +55,9 @@ func (s *scheduleFixture) createBlockedBackup(slot time.Time) *backupFixture {
 	return b
 }
 
-func (s *scheduleFixture) correctTemplate() {
+func (s *scheduleFixture) correctStore() {
 	s.t.Helper()
-	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.Store.SecretName += "-corrected" })
+	s.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.SecretName += "-corrected" })
 	s.settleSchedule()
 }
 
@@ -93,7 +92,7 @@ func TestScheduleKeepsBackupOfUnseenJob(t *testing.T) {
 				updateStatus(t, pod)
 				b.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "PodNotStarting", "")
 			}
-			s.correctTemplate()
+			s.correctStore()
 			if s.getBackup(b.backup.Name).UID != b.backup.UID {
 				t.Error("the backup was deleted and recreated")
 			}
@@ -110,20 +109,20 @@ func TestScheduleDropsBackupOfRefusedJob(t *testing.T) {
 	b.createStoreSecret()
 	failCreation[*batchv1.Job](s.testOperator, errNoLimits)
 	b.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "PodNotStarting", "limits are required")
-	s.correctTemplate()
+	s.correctStore()
 	s.wantRecreated(b.backup)
 }
 
 // TestScheduleRepeatsImmediateBackup verifies that the immediate backup is recreated after each correction of the
-// template, even if any one write fails.
+// store, even if any one write fails.
 func TestScheduleRepeatsImmediateBackup(t *testing.T) {
 	t.Parallel()
 	s := newScheduleFixtureWithoutSecret(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Immediate = true })
 	s.now = s.getSchedule().CreationTimestamp.Time
-	for n := range 6 {
+	for n := range 8 {
 		stuck := s.createBlockedBackup(s.now).backup
-		s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.Store.SecretName += "-corrected" })
-		s.failNthWrite(n/2+1, n%2 == 1) // The writes are: status, deletion, new backup.
+		s.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.SecretName += "-corrected" })
+		s.failNthWrite(n/2+1, n%2 == 1) // The writes are: status, deletion, new backup, its mark.
 		s.reconcileWithRetries()
 		s.beforeWrite, s.afterWrite = nil, nil
 		s.settleSchedule()

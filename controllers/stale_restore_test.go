@@ -48,7 +48,7 @@ func TestDryRunNeedsNoTimeline(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 1, nil)
 	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "first"}}
-	b.Spec.ClusterName, b.Spec.Store.URL = "demo", "volume://backups"
+	b.Spec.ClusterName, b.Spec.StoreName = "demo", f.createStore(mainStore, "volume://backups").Name
 	create(t, b)
 	b.Status.ClusterID, b.Status.Revision = clusterID.String(), 40
 	b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: "True", Reason: "Complete", LastTransitionTime: metav1.Now()}}

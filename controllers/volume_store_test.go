@@ -42,12 +42,8 @@ func buildBackupBinary(t *testing.T) string {
 func newStoreFixture(t *testing.T, binary string, change func(*v1alpha1.EtcdBackup)) *storeFixture {
 	t.Helper()
 	s := &storeFixture{binary: binary, dir: t.TempDir()}
-	s.backupFixture = newBackupFixture(t, func(b *v1alpha1.EtcdBackup) {
-		b.Spec.Store = v1alpha1.BackupStore{URL: "volume://backups/etcd"}
-		if change != nil {
-			change(b)
-		}
-	})
+	s.backupFixture = newBackupFixture(t, change)
+	s.recreateStore("volume://backups/etcd")
 	s.createBackupPVC()
 	return s
 }

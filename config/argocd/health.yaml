@@ -20,7 +20,7 @@ data:
       {health = "Suspended",   type = "Stalled",           status = "True", reason = "AwaitingApproval"},
       {health = "Degraded",    type = "Stalled",           status = "True"},
       {health = "Progressing", type = "Reconciling",       status = "True"},
-      -- EtcdCluster and EtcdUser
+      -- EtcdCluster, EtcdUser and EtcdBackupStore
       {health = "Degraded",    type = "Ready",             reason = "QuorumLost"},
       {health = "Degraded",    type = "Ready",             reason = "MembersUnreachable"},
       {health = "Degraded",    type = "QuorumAvailable",   reason = "QuorumLost"},
@@ -29,6 +29,8 @@ data:
       {health = "Progressing", type = "Ready",             status = "False"},
       {health = "Progressing", type = "CertificatesValid", status = "False"},
       {health = "Healthy",     type = "Ready",             status = "True"},
+      -- EtcdBackupStore. Its first user may be in a later sync wave.
+      {health = "Healthy",     type = "Ready",             reason = "NotUsed"},
       -- EtcdBackupSchedule
       {health = "Suspended",   type = "Scheduled",         status = "False"},
       {health = "Healthy",     type = "Scheduled",         status = "True"},

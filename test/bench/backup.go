@@ -66,7 +66,12 @@ func (b *bench) newBackupBench(ctx context.Context) (*backupBench, error) {
 	if err := b.Create(ctx, d.store); err != nil {
 		return nil, err
 	}
-	var err error
+	store := &v1alpha1.EtcdBackupStore{ObjectMeta: metav1.ObjectMeta{Name: storeName, Namespace: namespace}}
+	store.Spec.URL = "volume://" + d.store.Name
+	err := b.Create(ctx, store)
+	if err != nil {
+		return nil, err
+	}
 	d.cluster, err = b.createCluster(ctx, "large", replicas, withLargeDatabase)
 	return d, err
 }
@@ -103,6 +108,9 @@ func (d *backupBench) removeCluster(ctx context.Context) {
 func (d *backupBench) remove(ctx context.Context) {
 	d.removeCluster(ctx)
 	err := d.b.DeleteAllOf(ctx, &v1alpha1.EtcdBackup{}, client.InNamespace(namespace))
+	if err == nil {
+		err = d.b.DeleteAllOf(ctx, &v1alpha1.EtcdBackupStore{}, client.InNamespace(namespace))
+	}
 	if err == nil {
 		err = d.b.Delete(ctx, d.store)
 	}

@@ -51,7 +51,7 @@ const unlimitedRate = "1Ti"
 func (d *backupBench) runBackup(ctx context.Context, name, maxBytesPerSecond string) (backupResult, error) {
 	backup := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: namespace}}
 	backup.Spec.ClusterName = d.cluster.name()
-	backup.Spec.Store.URL, backup.Spec.Compression = "volume://"+d.store.Name, v1alpha1.CompressionNone
+	backup.Spec.StoreName, backup.Spec.Compression = storeName, v1alpha1.CompressionNone
 	if maxBytesPerSecond != "" {
 		backup.Spec.MaxBytesPerSecond = ptr.To(resource.MustParse(maxBytesPerSecond))
 	}

@@ -79,7 +79,7 @@ func TestHandover(t *testing.T) {
 func (f fixture) handOverSchedule(namespace string, from, to *Operator) {
 	ctx, s := f.t.Context(), &v1alpha1.EtcdBackupSchedule{}
 	s.Namespace, s.Name, s.Annotations = namespace, "daily", map[string]string{v1alpha1.AnnotationOperator: from.ID}
-	s.Spec.ClusterName, s.Spec.Schedule, s.Spec.Template.Store.URL = "deleted", "0 3 * * *", "s3://backups/etcd"
+	s.Spec.ClusterName, s.Spec.Schedule = "deleted", "0 3 * * *"
 	f.must(f.Client.Create(ctx, s))
 	for _, o := range []*Operator{from, to} {
 		patch := client.MergeFrom(s.DeepCopy())
@@ -156,7 +156,7 @@ func TestSmallMemoryBudget(t *testing.T) {
 	small, large := f.seed(1, "small"), f.seed(1, "large")
 	for i := range 60 {
 		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "large", Name: fmt.Sprint("backup", i)}}
-		b.Spec.ClusterName, b.Spec.Store.URL = "absent", "s3://backups/etcd"
+		b.Spec.ClusterName = "absent"
 		b.Spec.Job.Tolerations = []corev1.Toleration{{Key: "padding", Value: strings.Repeat("x", 200<<10)}}
 		f.must(f.Client.Create(t.Context(), b))
 	}

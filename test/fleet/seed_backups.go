@@ -3,17 +3,23 @@ package fleet
 import (
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/google/uuid"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
+	"github.com/quorate/quorate/internal/operator/objectcache"
+	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/internal/operator/stores"
 )
 
 // SeedBackups gives the cluster a daily schedule with count complete backups. The next one is due in about 12 hours.
@@ -27,34 +33,59 @@ func (c *Cluster) SeedBackups(ctx context.Context, count int) error {
 	if err := api.Create(ctx, secret); err != nil {
 		return err
 	}
+	store := &v1alpha1.EtcdBackupStore{ObjectMeta: metav1.ObjectMeta{Namespace: c.Key.Namespace, Name: secret.Name}}
+	store.Spec.URL, store.Spec.SecretName = "s3://backups/etcd", secret.Name
+	if err := api.Create(ctx, store); err != nil {
+		return err
+	}
 	s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: c.Key.Namespace, Name: c.Key.Name + "-daily"}}
 	s.Spec.ClusterName, s.Spec.Schedule = c.Key.Name, fmt.Sprintf("0 %d * * *", lastSlot.Hour())
 	s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: int32(count)}
-	s.Spec.Template.Store = v1alpha1.BackupStore{URL: "s3://backups/etcd", SecretName: secret.Name}
+	s.Spec.StoreName = store.Name
 	if err := api.Create(ctx, s); err != nil {
 		return err
 	}
 	for day := range count {
-		if err := c.seedBackup(ctx, s, lastSlot.AddDate(0, 0, -day)); err != nil {
+		if err := c.seedBackup(ctx, s, store, lastSlot.AddDate(0, 0, -day)); err != nil {
 			return err
 		}
 	}
-	s.Status.LastStoreCheckScope, s.Status.LastStoreCheckTime = resource.StoreCheckScope(s, c.Object()), new(metav1.Now())
-	return api.Status().Update(ctx, s)
+	return c.seedChecks(ctx, s, store)
 }
 
-func (c *Cluster) seedBackup(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, slot time.Time) error {
+// seedChecks records successful checks of the schedule and its store, because the fleet runs no Jobs.
+func (c *Cluster) seedChecks(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, store *v1alpha1.EtcdBackupStore) error {
+	api, now := c.fleet.Client, metav1.Now()
+	objects := fake.NewClientBuilder().WithScheme(api.Scheme()).WithObjects(c.Object().DeepCopy(), s.DeepCopy())
+	for _, index := range objectcache.Indexes {
+		objects.WithIndex(index.Kind, index.Name, index.Extract)
+	}
+	observer := &observe.Observer{Cached: objects.WithObjects(store.DeepCopy()).Build(), Live: api, Secrets: observe.NewSecretCache(api, time.Hour), Now: time.Now}
+	ofSchedule, scheduleErr := observer.ObserveSchedule(ctx, s)
+	ofStore, storeErr := stores.Observe(ctx, observer, store)
+	if err := errors.Join(scheduleErr, storeErr); err != nil {
+		return err
+	}
+	s.Status.LastStoreCheckScope, s.Status.LastStoreCheckTime, s.Status.LastBackupScope = ofSchedule.CheckScope, &now, ofSchedule.BackupScope
+	store.Status.LastCheckScope, store.Status.LastCheckTime = ofStore.Scope, &now
+	store.Status.Conditions = []metav1.Condition{
+		{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: string(reason.Writable), LastTransitionTime: now},
+	}
+	return errors.Join(api.Status().Update(ctx, s), api.Status().Update(ctx, store))
+}
+
+func (c *Cluster) seedBackup(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, store *v1alpha1.EtcdBackupStore, slot time.Time) error {
 	api, cluster, at := c.fleet.Client, c.Object(), metav1.NewTime(slot)
-	b := resource.ScheduledBackup(s, schedule.Name(s.Name, slot))
+	b := resource.ScheduledBackup(s, store, schedule.Name(s.Name, slot))
 	if err := api.Create(ctx, b); err != nil {
 		return err
 	}
 	b.Status = v1alpha1.EtcdBackupStatus{
 		ObservedGeneration: b.Generation, StartedAt: &at, CompletedAt: &at, JobUID: uuid.NewString(), Duration: "2.5s", SavedIn: "1.5s", ReadBackIn: "1s",
-		Location: resource.BackupLocation(b, nil), Size: "24.0MiB", StoredSize: "6.0MiB", SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(b.UID))),
+		Location: resource.BackupLocation(b, store, nil), Size: "24.0MiB", StoredSize: "6.0MiB", SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(b.UID))),
 		Revision: 1, HashKV: &v1alpha1.BackupHashKV{Revision: 1, Hash: 1}, ConfirmedBy: cluster.Status.Leader, Verified: b.Spec.Verification,
 		ClusterID: cluster.Status.ClusterID, Timeline: cluster.Status.Timeline, EtcdVersion: Version, Operator: cluster.Status.Operator,
-		JobDefaults: resource.JobDefaultsToRecord(cluster),
+		JobDefaults: resource.JobDefaultsToRecord(cluster), ScheduleName: s.Name, StoreName: store.Name, StoreURL: store.Spec.URL,
 	}
 	complete := metav1.Condition{
 		Type: v1alpha1.ConditionComplete, Status: metav1.ConditionTrue, Reason: string(backupplan.ReasonComplete), ObservedGeneration: b.Generation,

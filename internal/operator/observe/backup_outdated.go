@@ -37,7 +37,9 @@ func backupWaitReason(b *v1alpha1.EtcdBackup) string {
 
 // isBackupOutdated reports whether a backup is blocked by its spec and has written no data, and the schedule's
 // template or store has changed since. That is also true of a run of this schedule that was too late to start.
-func (o *Observer) isBackupOutdated(ctx context.Context, b *v1alpha1.EtcdBackup, s *v1alpha1.EtcdBackupSchedule, store *v1alpha1.EtcdBackupStore) (bool, error) {
+func (o *Observer) isBackupOutdated(
+	ctx context.Context, b *v1alpha1.EtcdBackup, s *v1alpha1.EtcdBackupSchedule, store *v1alpha1.EtcdBackupStore,
+) (bool, error) {
 	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
 	if c != nil && c.Reason == string(backupplan.ReasonTooLate) {
 		slot, _ := schedule.SlotOf(s.Name, b.Name)

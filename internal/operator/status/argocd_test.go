@@ -4,8 +4,10 @@ import (
 	"os"
 	"reflect"
 	"testing"
+	"time"
 
 	lua "github.com/yuin/gopher-lua"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	kstatus "sigs.k8s.io/cli-utils/pkg/kstatus/status"
@@ -86,11 +88,30 @@ func toLua(vm *lua.LState, value any) lua.LValue {
 func TestArgoCheckBeforeTheOperator(t *testing.T) {
 	for _, kind := range []string{
 		v1alpha1.KindEtcdCluster, v1alpha1.KindEtcdBackup, v1alpha1.KindEtcdBackupSchedule, v1alpha1.KindEtcdRestore, v1alpha1.KindEtcdUser,
+		v1alpha1.KindEtcdBackupStore,
 	} {
 		for _, status := range []any{nil, map[string]any{"observedGeneration": int64(-1)}} {
 			if got := runArgoCheck(t, kind, map[string]any{"metadata": map[string]any{"generation": int64(1)}, "status": status}); got != "Progressing" {
 				t.Errorf("%s with the status %v is %s", kind, status, got)
 			}
+		}
+	}
+}
+
+// TestArgoCheckOfStore verifies the health of a store an hour after each result. An unused store must not block a sync wave.
+func TestArgoCheckOfStore(t *testing.T) {
+	for ready, want := range map[metav1.Condition]string{
+		{Status: metav1.ConditionUnknown, Reason: "NotUsed"}:      "Healthy",
+		{Status: metav1.ConditionUnknown, Reason: "Checking"}:     "Progressing",
+		{Status: metav1.ConditionTrue, Reason: "Writable"}:        "Healthy",
+		{Status: metav1.ConditionFalse, Reason: "BadCredentials"}: "Degraded",
+	} {
+		s := &v1alpha1.EtcdBackupStore{}
+		s.Generation, s.Status.ObservedGeneration, ready.Type = 1, 1, v1alpha1.ConditionReady
+		s.Status.Conditions = StoreConditions(s, ready, metav1.Now())
+		s.Status.Conditions = StoreConditions(s, ready, metav1.NewTime(time.Now().Add(time.Hour)))
+		if got := assessHealth(t, s); got.argo != want {
+			t.Errorf("%s is %v, want %s", ready.Reason, got, want)
 		}
 	}
 }

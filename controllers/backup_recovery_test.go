@@ -1,0 +1,149 @@
+//go:build envtest
+
+package controllers
+
+import (
+	"testing"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+// newRecoveryFixture returns a schedule with one backup, whose cluster continues from the schedule's store after a disaster.
+func newRecoveryFixture(t *testing.T) *scheduleFixture {
+	t.Helper()
+	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) {
+		s.Spec.Schedule, s.Spec.Template.Verification = "@daily", v1alpha1.VerificationHash
+	})
+	s.runBackup(true)
+	s.updateCluster(setBootstrapStore)
+	return s
+}
+
+// runRecoveryCheck finishes the check that must be due. It then backdates the check, because the next may start in the same second.
+func (s *scheduleFixture) runRecoveryCheck(problem string, lineages ...backupformat.Lineage) {
+	s.t.Helper()
+	s.settleSchedule()
+	s.finishStoreCheck(backupformat.Result{Command: "list", Lineages: lineages, Recovery: &backupformat.Recovery{Backup: "prod/demo/a.1", Problem: problem}})
+	current := s.settleSchedule()
+	removeJob(s.t, getAs[batchv1.Job](s.t, s.storeCheckJobKey()))
+	current.Status.LastStoreCheckTime = new(metav1.NewTime(time.Now().Add(-time.Hour)))
+	updateStatus(s.t, current)
+}
+
+// wantRecoveryHealth checks BackupHealthy and the metric behind its alert. A check that never ends must raise the alert too.
+func (s *scheduleFixture) wantRecoveryHealth(status metav1.ConditionStatus, reason, substring string) {
+	s.t.Helper()
+	s.wantBackupHealth(status, reason, substring)
+	if got := s.readGauge(s.t, s.cluster, "quorate_cluster_backup_healthy"); got != oneIf(status == metav1.ConditionTrue) {
+		s.t.Errorf("backup_healthy is %v for %s", got, reason)
+	}
+}
+
+// TestRecoveryCheck verifies that BackupHealthy follows the check after each backup.
+func TestRecoveryCheck(t *testing.T) {
+	t.Parallel()
+	s := newRecoveryFixture(t)
+	s.wantRecoveryHealth(metav1.ConditionUnknown, "CheckingRecovery", "not checked yet")
+	s.runRecoveryCheck("")
+	s.wantRecoveryHealth(metav1.ConditionTrue, "BackupRecent", "would restore the newest")
+	s.wantRecoveryHealth(metav1.ConditionTrue, "BackupRecent", s.runBackup(true))
+	s.runRecoveryCheck("2 timelines compete")
+	s.wantRecoveryHealth(metav1.ConditionFalse, "RecoveryBroken", "2 timelines compete")
+
+	s.rotateRecipient()
+	s.finishBackup(s.settleSchedule().Status.LastBackup, true)
+	s.wantRecoveryHealth(metav1.ConditionUnknown, "CheckingRecovery", "")
+	s.runRecoveryCheck("")
+	s.wantRecoveryHealth(metav1.ConditionTrue, "BackupRecent", "")
+	s.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.Encryption.OfflineIdentities = false })
+	s.settleSchedule()
+	s.wantRecoveryHealth(metav1.ConditionFalse, "BackupBlocked", "lacks the key identities")
+}
+
+// TestRecoveryBrokenBySpec verifies each manifest that would not bring the cluster back, and that a declared copy is exempt.
+func TestRecoveryBrokenBySpec(t *testing.T) {
+	t.Parallel()
+	s := newRecoveryFixture(t)
+	original := s.createStore("original", "s3://original")
+	original.Spec.ReadOnly = true
+	update(t, original)
+	for message, source := range map[string]v1alpha1.RestoreSource{
+		"no active EtcdBackupSchedule": {StoreName: s.createStore("other", "s3://other").Name},
+		"which does not exist":         {StoreName: "missing"},
+		"set spec.bootstrap.copy":      {StoreName: original.Name},
+		"always restores the same":     {StoredName: "a.1", ClusterName: "old"},
+	} {
+		s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &source} })
+		s.wantRecoveryHealth(metav1.ConditionFalse, "RecoveryBroken", message)
+		s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap.Copy = true })
+		s.wantRecoveryHealth(metav1.ConditionTrue, "BackupRecent", "")
+	}
+	s.updateCluster(setBootstrapStore)
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Suspend = true })
+	s.wantRecoveryHealth(metav1.ConditionFalse, "RecoveryBroken", "Apply or resume one")
+}
+
+// TestRecoveryWithRelatedTimelines verifies that a descendant and skipped backups are reported until the user follows the advice.
+func TestRecoveryWithRelatedTimelines(t *testing.T) {
+	t.Parallel()
+	s := newRecoveryFixture(t)
+	descendant := backupformat.Lineage{ID: 0xd1, Timeline: 0xd1, CreatedAt: time.Now(), Relation: backupformat.Descendant}
+	skipped := backupformat.Lineage{ID: 0xb1, Timeline: 0xb1, CreatedAt: time.Now(), Relation: backupformat.Skipped}
+	s.runRecoveryCheck("", descendant, skipped)
+	s.wantRecoveryHealth(metav1.ConditionFalse, "DescendantFound", `add "d1" to spec.bootstrap.restore.exclude`)
+	s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap.Restore.Exclude = []string{"d1"} })
+	s.runRecoveryCheck("", descendant, skipped)
+	s.wantRecoveryHealth(metav1.ConditionFalse, "FormerBackupsFound", "later backups than")
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.AcknowledgedLineages = []string{"b1"} })
+	s.wantRecoveryHealth(metav1.ConditionTrue, "BackupRecent", "")
+}
+
+// TestScheduleBacksUpAtOnce verifies which changes cause exactly one backup before the next run.
+func TestScheduleBacksUpAtOnce(t *testing.T) {
+	t.Parallel()
+	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.Verification = v1alpha1.VerificationHash })
+	names := []string{s.runBackup(true)}
+	s.setSecretKey("s3", "secret-access-key", "renewed")
+	s.settleSchedule()
+	s.wantBackups(names...)
+	moveStore := func() {
+		s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.StoreName = s.createStore("new", "s3://new").Name })
+	}
+	fork := func() {
+		c := getCluster(t, s.cluster)
+		c.Status.ClusterID = "c2"
+		updateStatus(t, c)
+	}
+	for _, change := range []func(){s.rotateRecipient, s.rotateRecipient, moveStore, fork} {
+		s.now = s.now.Add(time.Minute)
+		change()
+		names = append(names, schedule.Name("often", s.now))
+		s.finishBackup(s.settleSchedule().Status.LastBackup, true)
+		s.settleSchedule()
+		s.wantBackups(names...)
+	}
+}
+
+// TestDrillUsesTheBootstrap verifies that a drill selects its backup as the real recovery would, but never starts empty.
+func TestDrillUsesTheBootstrap(t *testing.T) {
+	t.Parallel()
+	s := newDrillFixture(t)
+	s.updateCluster(func(c *v1alpha1.EtcdCluster) {
+		setBootstrapStore(c)
+		c.Spec.Bootstrap.Restore.Exclude = []string{"b1"}
+	})
+	c := s.wantDrillStarted()
+	if r := c.Spec.Bootstrap.Restore; r.StoreName != mainStore || r.ClusterName != "demo" || len(r.Exclude) != 1 || resource.MayStartEmpty(c) {
+		t.Errorf("the drill has the bootstrap %+v with %+v", c.Spec.Bootstrap, r)
+	}
+	s.etcd.SetHash(expectedHash)
+	s.makeClusterReady(c)
+	s.wantDrillFinished(v1alpha1.DrillEqual, metav1.ConditionTrue, "DrillEqual", s.backupName)
+}

@@ -1,0 +1,161 @@
+//go:build envtest
+
+package controllers
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+// TestStoreProbe follows a store from a missing Secret, through wrong credentials and their correction, to its deletion.
+func TestStoreProbe(t *testing.T) {
+	t.Parallel()
+	f := newClusterWithStore(t, 1)
+	other := newTestOperator("system/b")
+	other.wantWrites(t, 0, "the other operator", func() { reconcileOnce(t, &EtcdBackupStoreReconciler{other.Operator}, f.getStore()) })
+	f.wantStoreReady(metav1.ConditionFalse, "SecretInvalid", `no Secret "s3"`)
+	f.createStoreSecret()
+	f.wantStoreReady(metav1.ConditionUnknown, "Checking", `EtcdCluster "demo"`)
+	finishJob(t, f.probeJobKey(), false, badCredentials)
+	f.wantStoreReady(metav1.ConditionFalse, "BadCredentials", badCredentials.Message)
+
+	f.setSecretKey("s3", "secret-access-key", "corrected")
+	f.wantStoreReady(metav1.ConditionUnknown, "Checking")
+	finishJob(t, f.probeJobKey(), true, backupformat.Result{Command: "check"})
+	f.wantStoreReady(metav1.ConditionTrue, "Writable")
+	f.advanceClock(24 * time.Hour)
+	f.wantWrites(t, 0, "a day without changes", func() { f.wantStoreReady(metav1.ConditionTrue, "Writable") })
+	wantNotFound[batchv1.Job](t, f.probeJobKey())
+
+	f.setSecretKey("s3", "endpiont", "https://minio.example")
+	f.wantStoreReady(metav1.ConditionFalse, "SecretInvalid", "unknown key endpiont")
+	store := f.getStore()
+	remove(t, store)
+	wantNotFound[v1alpha1.EtcdBackupStore](t, client.ObjectKeyFromObject(store))
+	f.wantWrites(t, 0, "a deleted store", func() { reconcileOnce(t, &EtcdBackupStoreReconciler{f.Operator}, store) })
+}
+
+// TestStoreProbeRunsAsItsUser verifies that a store without credentials waits for a user, and takes its identity and placement.
+func TestStoreProbeRunsAsItsUser(t *testing.T) {
+	t.Parallel()
+	f := newClusterFixture(t, 1, func(c *v1alpha1.EtcdCluster) {
+		c.Spec.Jobs.ServiceAccountName, c.Spec.PodTemplate.NodeSelector = "cloud", map[string]string{"role": "etcd"}
+	})
+	f.createStore(mainStore, bucketURL)
+	f.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.SecretName, s.Job.PriorityClassName = "", "backups" })
+	f.wantStoreReady(metav1.ConditionUnknown, "NotUsed")
+	f.updateCluster(setStore)
+	f.wantStoreReady(metav1.ConditionFalse, "SecretInvalid", `no ServiceAccount "cloud"`)
+	wantNotFound[batchv1.Job](t, f.probeJobKey())
+	create(t, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{
+		Namespace: f.cluster.Namespace, Name: "cloud", Annotations: map[string]string{v1alpha1.AnnotationBackups: "true"},
+	}})
+	wantPod := func(user, role string) {
+		t.Helper()
+		f.wantStoreReady(metav1.ConditionUnknown, "Checking", user)
+		pod := getAs[batchv1.Job](t, f.probeJobKey()).Spec.Template.Spec
+		if pod.ServiceAccountName != "cloud" || pod.NodeSelector["role"] != role || pod.PriorityClassName != "backups" {
+			t.Errorf("the pod for %s is %s", user, pod.String())
+		}
+	}
+	wantPod(`EtcdCluster "demo"`, "etcd")
+	s := newHourlySchedule(f.cluster)
+	s.Spec.Template.Job.NodeSelector = map[string]string{"role": "backup"}
+	create(t, s)
+	wantPod(`EtcdBackupSchedule "often"`, "backup")
+}
+
+// TestStoreProbeWithMalformedResult verifies that the status reports a result whose reason is invalid or missing.
+func TestStoreProbeWithMalformedResult(t *testing.T) {
+	t.Parallel()
+	f := newClusterWithStore(t, 1)
+	f.createStoreSecret()
+	for reason, want := range map[string]string{"not a reason!": "Failed", strings.Repeat("A", 2000): "Failed", "": "CheckFailed"} {
+		f.setSecretKey("s3", "session-token", reason)
+		f.wantStoreReady(metav1.ConditionUnknown, "Checking")
+		finishJob(t, f.probeJobKey(), false, backupformat.Result{Reason: backupformat.Reason(reason), Message: "out of memory %s"})
+		f.wantStoreReady(metav1.ConditionFalse, want, "out of memory %s")
+	}
+}
+
+// TestUsersWaitForTheirStore verifies that backups, schedules and restores wait for a missing store, but not for its check.
+func TestUsersWaitForTheirStore(t *testing.T) {
+	t.Parallel()
+	const message = `no EtcdBackupStore "main"`
+	s := newScheduleFixture(t, nil)
+	manual := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "manual"}}
+	manual.Spec.ClusterName = s.cluster.Name
+	create(t, manual)
+	b := s.backupFixtureFor(manual.Name)
+	remove(t, s.getStore())
+	b.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "StoreNotFound", message)
+	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "StoreNotFound", message)
+	wantCondition(t, s.settle(t, s.cluster).Status.Conditions, v1alpha1.ConditionBackupHealthy, metav1.ConditionFalse, "BackupBlocked", message)
+	r := s.newRestore("back", v1alpha1.RestoreFromBackup, clusterID.String())
+	r.Spec.Backup = &v1alpha1.RestoreSource{}
+	create(t, r)
+	s.wantRestoreCondition(r, "StoreNotFound", message)
+
+	wantVerification := func() {
+		t.Helper()
+		s.settle(t, s.cluster)
+		removeJob(t, getAs[batchv1.Job](t, keyIn(r, resource.VerificationJobName(r.Name))))
+	}
+	s.createStore(mainStore, bucketURL)
+	s.wantStoreReady(metav1.ConditionUnknown, "Checking")
+	wantVerification()
+	finishJob(t, s.probeJobKey(), false, badCredentials)
+	s.wantStoreReady(metav1.ConditionFalse, "BadCredentials")
+	wantVerification()
+	b.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
+	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionTrue, "Scheduled", "")
+}
+
+// TestDeletionNeedsTheOriginalStore verifies that data is deleted only through a writable store with the backup's URL.
+func TestDeletionNeedsTheOriginalStore(t *testing.T) {
+	t.Parallel()
+	s := newBackupFixture(t, nil)
+	s.completeBackup()
+	s.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.ReadOnly = true })
+	s.annotateDeleteData("true")
+	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletingData", "spec.readOnly")
+	s.recreateStore("s3://another")
+	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletingData", "with the URL "+bucketURL)
+	s.wantNoEraseJob()
+	s.createStore("former", bucketURL)
+	s.settleBackup()
+	s.wantJobArg(resource.EraseJobName(s.backup.Name), "--store="+bucketURL)
+}
+
+// TestStoreRefusesWrites verifies that nothing is written to a read-only store, or by a copy to its original under any name.
+func TestStoreRefusesWrites(t *testing.T) {
+	t.Parallel()
+	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Immediate = true })
+	b := s.backupFixtureFor(s.settleSchedule().Status.LastBackup)
+	wantRefused := func(message string) {
+		t.Helper()
+		b.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "StoreReadOnly", message)
+		s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "StoreReadOnly", message)
+		wantNotFound[batchv1.Job](t, keyIn(s.cluster, resource.SaveJobName(b.backup.Name)))
+		wantNotFound[batchv1.Job](t, s.storeCheckJobKey())
+	}
+	s.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.ReadOnly = true })
+	wantRefused("spec.readOnly")
+	s.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.ReadOnly = false })
+	s.updateCluster(func(c *v1alpha1.EtcdCluster) {
+		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Copy: true, Restore: &v1alpha1.RestoreSource{StoreName: s.createStore("original", bucketURL+"/").Name}}
+	})
+	wantRefused("is a copy")
+	s.recreateStore("s3://bucket/staging")
+	b.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "s3://bucket/staging")
+}
