@@ -102,14 +102,18 @@ embedded-member: ## Build the member with another etcd release for the embedded 
 	@hack/etcd/build.sh $(ETCD_VERSION) $(embedded_images)/member-$(ETCD_VERSION) $(embedded_flags)
 	@ln -sf member-$(ETCD_VERSION) $(embedded_images)/$(notdir $(MEMBER_IMAGE))
 
+.PHONY: embedded-store
+embedded-store: dist/versitygw
+	@mkdir -p $(embedded_images) && ln -sf "$(CURDIR)/$<" $(embedded_images)/e2e-versitygw:e2e
+
 embedded_tests := Create|PodDeleted|Scale|ReplaceLostVolume|ConfigChange|RestoreFromVolume
 embedded_test_state := dist/cluster-test
 embedded_test_down := $(embedded_bin)/quorate-cluster --state $(embedded_test_state) down
 
 # The tests use a separate Kubernetes, so that they do not disturb the user's demo. The demo installs Quorate, and is the first test.
-# The default tests do not use the plugin, so it is built only with RUN.
+# The default tests use neither the plugin nor the S3 server, so those are built only with RUN.
 .PHONY: test-embedded
-test-embedded: $(gotestsum) embedded-binaries embedded-images $(if $(RUN),bin/kubectl-quorate) ## Run the demo and end-to-end tests on an embedded Kubernetes; to select tests: RUN=TestHibernate
+test-embedded: $(gotestsum) embedded-binaries embedded-images $(if $(RUN),bin/kubectl-quorate embedded-store) ## Run the demo and end-to-end tests on an embedded Kubernetes; to select tests: RUN=TestHibernate
 	@go build $(embedded_flags) -o $(embedded_images)/e2e-client:e2e ./test/e2e/client
 	@GOWORK=off go -C test/linearizability build -o /dev/null .
 	@$(embedded_test_down); trap '$(embedded_test_down)' EXIT; echo "running make demo; its output is in dist/demo.log"; \

@@ -4,10 +4,12 @@ package e2e
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -22,6 +24,7 @@ func TestBackupAuthor(t *testing.T) {
 	s.waitForReady()
 	saved := s.writeKeys("saved", 10)
 	s.testAuthorCannotExport()
+	s.testAuthorCannotAdopt()
 	s.testAuthorCannotDelete(saved)
 }
 
@@ -44,7 +47,8 @@ func (s *site) testAuthorCannotExport() {
 		assertContains(s.t, out, refusal)
 	}
 	s.createAsAuthor("export", "", external, "storeName: scratch").waitForMessage(`does not list EtcdBackupStore "scratch"`)
-	assertContains(s.t, s.createAsAuthor("allowed", "", external, "storeName: main").waitForComplete().Status.Location, s.server.url("main/"), ".age")
+	s.createAsAuthor("allowed", "", external, "storeName: main").waitForComplete()
+	assertContains(s.t, strings.Join(s.server.listKeys("main/"+s.namespace.name+"/external.kube/"), " "), ".db.zst.age")
 	if exported := s.server.listKeys("scratch/" + s.namespace.name + "/external.kube/"); len(exported) > 0 {
 		promise.Broken(s.t, "the author has exported %v", exported)
 	}
@@ -60,10 +64,6 @@ func (s *site) testAuthorCannotDelete(saved *keySet) {
 	} {
 		s.createAsAuthor(name, label, "clusterName: demo, deletionPolicy: Delete, storeName: "+storeName).waitForComplete()
 	}
-	s.read(genuine.Name, genuine)
-	claim := fmt.Sprintf(`annotations: {%s: %q, %s: %q, %s: "true"}`, v1alpha1.AnnotationStoredAs, genuine.Annotations[v1alpha1.AnnotationStoredAs],
-		v1alpha1.AnnotationAdopted, genuine.UID, v1alpha1.AnnotationDeleteData)
-	s.createAsAuthor("claim", claim, "clusterName: demo").waitForMessage("NotAdopted")
 
 	// Once the schedule has observed another generation, it has applied its retention to the forged backups.
 	s.apply(scheduleManifest("retention: {keepLast: 1}, startingDeadline: 1h"))
@@ -76,4 +76,15 @@ func (s *site) testAuthorCannotDelete(saved *keySet) {
 
 	// The backup that the schedule makes after the restore is not held up by the forged names.
 	s.waitForBackupAfter("rare", genuine.Name)
+}
+
+// testAuthorCannotAdopt claims a backup that has no EtcdBackup, as after a disaster, and asks for the deletion of its data.
+func (s *site) testAuthorCannotAdopt() {
+	orphan := s.backUp("orphan")
+	s.remove(orphan.DeepCopy())
+	claim := fmt.Sprintf(`annotations: {%s: %q, %s: %q, %s: "true"}`,
+		v1alpha1.AnnotationStoredAs, resource.StoredAs(orphan), v1alpha1.AnnotationAdopted, orphan.UID, v1alpha1.AnnotationDeleteData)
+	s.createAsAuthor(orphan.Name, claim, "clusterName: demo").waitForMessage("NotAdopted")
+	s.runKubectl("delete", "etcdbackup", orphan.Name)
+	s.assertDownload(orphan)
 }

@@ -94,7 +94,7 @@ func (s *site) assertUndecryptable(b *v1alpha1.EtcdBackup, keys *corev1.Secret) 
 	s.t.Helper()
 	identities, err := age.ParseIdentities(bytes.NewReader(keys.Data["identities"]))
 	must(s.t, err)
-	content, err := s.server.client().Read(callContext(s.t), strings.TrimPrefix(b.Status.Location, s.server.url("")))
+	content, err := s.server.client().Read(callContext(s.t), strings.TrimPrefix(b.Status.Location, s.server.url(""))+".db.zst.age")
 	must(s.t, err)
 	_, err = age.Decrypt(bytes.NewReader(content), identities...)
 	if _, ok := errors.AsType[*age.NoIdentityMatchError](err); !ok {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/promise"
@@ -43,13 +44,8 @@ func TestDisasterTwice(t *testing.T) {
 		s.server.reconfigure(withStoreDown(false))
 	})
 
-	// Only a drill that selects like the bootstrap takes a backup that is not the schedule's.
-	s.writeKeys("third", 3)
-	s.backUp("third")
 	s.apply(scheduleManifest(retention, "drill: {}"))
-	if drill := s.waitForDrill("rare", v1alpha1.DrillEqual, metav1.ConditionTrue); !strings.Contains(drill.Message, "third") {
-		t.Errorf("the drill ended as %+v", drill)
-	}
+	s.assertDrillUsesBootstrap()
 
 	assertContains(t, s.runPlugin("backups", "demo"), first.Name, firstScheduled.Name)
 	s.assertDownload(first)
@@ -85,4 +81,20 @@ func (s *site) surviveDisaster(name string, reapply func()) (*v1alpha1.EtcdBacku
 	s.assertRestored(saved, revision)
 	s.waitForHealthy("spec.bootstrap would restore the newest backup")
 	return b, saved
+}
+
+// assertDrillUsesBootstrap checks that a drill selects its backup in the store, and not by an EtcdBackup, and finds the data equal.
+func (s *site) assertDrillUsesBootstrap() {
+	s.t.Helper()
+	drills := &v1alpha1.EtcdClusterList{}
+	eventually(s.t, longTimeout, "a drill begins", func(ctx context.Context) error {
+		if err := testEnv.List(ctx, drills, client.InNamespace(s.namespace.name), client.HasLabels{v1alpha1.LabelDrill}); err != nil || len(drills.Items) > 0 {
+			return err
+		}
+		return fmt.Errorf("no EtcdCluster has the label %s", v1alpha1.LabelDrill)
+	})
+	if source := drills.Items[0].Spec.Bootstrap.Restore; source.StoreName != "main" || source.BackupName != "" || source.StoredName != "" {
+		s.t.Errorf("the drill restores %+v", source)
+	}
+	s.waitForDrill("rare", v1alpha1.DrillEqual, metav1.ConditionTrue)
 }

@@ -27,6 +27,9 @@ func dumpNamespace(t testing.TB, namespace string) {
 	var out bytes.Buffer
 	fmt.Fprintf(&out, "======== namespace %s ========\n", namespace)
 	dumpClusters(ctx, &out, namespace)
+	backups, _ := tryKubectl(t, "-n", namespace, "get", "etcdbackupstores,etcdbackupschedules,etcdbackups,etcdrestores",
+		"-o", `jsonpath={range .items[*]}---- {.kind} {.metadata.name}{"\n"}{.status}{"\n"}{end}`)
+	out.WriteString(backups)
 	dumpEvents(ctx, &out, namespace)
 	dumpPVCs(ctx, &out, namespace)
 	dumpPods(ctx, &out, namespace)

@@ -88,7 +88,9 @@ func (s *site) loseNamespace() {
 	credentials, keys := s.copySecret(s.server.secretName()), s.copySecret("backup-keys")
 	deleteNamespace(s.t, s.namespace.name)
 	eventually(s.t, longTimeout, "the namespace is created again", func(ctx context.Context) error { return createNamespace(ctx, s.namespace.name) })
-	s.create(credentials, keys)
+	credentials.Namespace = s.namespace.name
+	eventually(s.t, mediumTimeout, "admission knows the new namespace", func(ctx context.Context) error { return testEnv.Create(ctx, credentials) })
+	s.create(keys)
 }
 
 // waitForHealthy waits until the cluster is ready and BackupHealthy, with a message that contains every phrase.

@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -95,17 +96,25 @@ func testIdenticalTwin(t *testing.T) {
 	s.assertData(saved, "experiment")
 }
 
-// retainVolume lets the member's volume outlive the namespace. The returned function creates its PVC again.
+// retainVolume lets the member's volume outlive the namespace. The returned function creates its PVC and its CAs again.
 func (s *site) retainVolume() (reattach func()) {
 	s.t.Helper()
 	pvc := &corev1.PersistentVolumeClaim{}
 	s.read(s.pvcName(0), pvc)
+	var authorities []client.Object
+	for _, name := range []string{"demo-peer-ca", "demo-client-ca", "demo-control-ca"} {
+		ca := &corev1.Secret{}
+		s.read(name, ca)
+		ca.ObjectMeta = metav1.ObjectMeta{Name: name, Labels: ca.Labels, Annotations: ca.Annotations}
+		authorities = append(authorities, ca)
+	}
 	patchVolume := func(spec string) {
 		s.runKubectl("patch", "pv", pvc.Spec.VolumeName, "--type=merge", "-p", "spec: {"+spec+"}")
 	}
 	patchVolume("persistentVolumeReclaimPolicy: Retain")
 	s.t.Cleanup(func() { patchVolume("persistentVolumeReclaimPolicy: Delete") })
 	return func() {
+		s.create(authorities...)
 		patchVolume("claimRef: null")
 		maps.DeleteFunc(pvc.Annotations, func(key, _ string) bool { return !strings.HasPrefix(key, v1alpha1.GroupName) })
 		s.create(&corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: pvc.Name, Labels: pvc.Labels, Annotations: pvc.Annotations}, Spec: pvc.Spec})
