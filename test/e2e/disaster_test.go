@@ -21,13 +21,14 @@ import (
 func TestDisasterTwice(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
-	const retention = "retention: {keepLast: 1}"
 	backupStore, etcdCluster := s.storeManifest("main", protectedByKeys), clusterManifest("storeName: main", continueFromStore)
-	schedule := scheduleManifest(retention)
+	schedule := scheduleManifest()
 	s.apply(backupStore, etcdCluster, schedule)
 	s.waitForHealthy()
 	s.waitForEvent("BeginBootstrap", "The store has no backup")
 	firstScheduled := s.waitForBackupAfter("rare", "").waitFor(v1alpha1.ConditionComplete)
+	s.writeKeys("early", 1)
+	s.createPastRun("rare", recentRunNames("rare", 30)[0], "main") // Retention keeps the newest backup of each timeline.
 
 	first, firstData := s.surviveDisaster("first", func() {
 		s.apply(etcdCluster, schedule)
@@ -44,7 +45,7 @@ func TestDisasterTwice(t *testing.T) {
 		s.server.reconfigure(withStoreDown(false))
 	})
 
-	s.apply(scheduleManifest(retention, "drill: {}"))
+	s.apply(scheduleManifest("retention: {keepLast: 1}, drill: {}"))
 	s.assertDrillUsesBootstrap()
 
 	assertContains(t, s.runPlugin("backups", "demo"), first.Name, firstScheduled.Name)

@@ -45,7 +45,7 @@ func TestReappliedBackup(t *testing.T) {
 	byName := ns.createCluster("by-name", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "nightly"}))
 	byLocation := ns.createCluster("by-place", 1, withBootstrapFrom(v1alpha1.RestoreSource{StoreName: "signed", ClusterName: "demo"}))
 	byName.waitForStalled(string(reason.RestoreFailed), "somebody has replaced it", "Restore another backup")
-	byLocation.waitForStalled(string(reason.RestoreFailed), "is not signed with a key", "exclude")
+	byLocation.waitForStalled(string(reason.RestoreFailed), "is not signed with a key", "No other backup can be restored")
 	newFiles.write(t, genuine)
 	kubectl(t, "-n", ns.name, "delete", "job", "by-name-restore", "by-place-restore")
 	for _, restored := range []*cluster{byName, byLocation} {
