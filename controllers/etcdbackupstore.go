@@ -90,7 +90,8 @@ func (r *EtcdBackupStoreReconciler) updateStatus(ctx context.Context, store *v1a
 		return client.IgnoreNotFound(err)
 	}
 	ready := meta.FindStatusCondition(desired.Conditions, v1alpha1.ConditionReady)
-	if previous := meta.FindStatusCondition(store.Status.Conditions, ready.Type); previous == nil || previous.Reason != ready.Reason {
+	previous := meta.FindStatusCondition(store.Status.Conditions, v1alpha1.ConditionReady)
+	if ready != nil && (previous == nil || previous.Reason != ready.Reason) {
 		log.FromContext(ctx).Info(ready.Message, "reason", ready.Reason)
 		r.recordEvent(store, nil, ready.Status == metav1.ConditionFalse, ready.Reason, "CheckStore", ready.Message)
 	}

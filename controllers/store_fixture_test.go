@@ -99,7 +99,11 @@ func (f *clusterFixture) wantStoreReady(status metav1.ConditionStatus, reason st
 	for range 3 {
 		reconcileOnce(f.t, controller, store)
 	}
-	wantCondition(f.t, f.getStore().Status.Conditions, v1alpha1.ConditionReady, status, reason, substrings...)
+	conditionType := v1alpha1.ConditionReady
+	if reason == "NotUsed" {
+		conditionType = v1alpha1.ConditionStoreChecked
+	}
+	wantCondition(f.t, f.getStore().Status.Conditions, conditionType, status, reason, substrings...)
 	f.wantWrites(f.t, 0, "a store in the steady state", func() { reconcileOnce(f.t, controller, store) })
 }
 

@@ -9,6 +9,7 @@ const (
 	// Checking: a Job checks the store. Backups and restores do not wait for it.
 	Checking Reason = "Checking"
 	// NotUsed: the store is not checked, because the Job needs the identity and placement of a user, and there is none.
+	// Such a store has the condition StoreChecked instead of Ready, so that no tool waits for it.
 	// Next: Name the store in an EtcdCluster, a schedule or a backup.
 	NotUsed Reason = "NotUsed"
 	// CheckFailed: the Job that checks the store was refused, did not run, or left no result.

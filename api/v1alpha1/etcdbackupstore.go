@@ -11,7 +11,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // +kubebuilder:subresource:status
 // +kubebuilder:printcolumn:name=URL,type=string,JSONPath=`.spec.url`,description="Where the backups are."
 // +kubebuilder:printcolumn:name=Ready,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`,description="Whether the last check succeeded."
-// +kubebuilder:printcolumn:name=Reason,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`,description="Writable, Readable, or what is wrong."
+// +kubebuilder:printcolumn:name=Reason,type=string,JSONPath=`.status.conditions[0].reason`,description="Writable, Readable, or what is wrong."
 // +kubebuilder:printcolumn:name=Encryption,type=string,JSONPath=`.spec.encryption.secretName`,description="The Secret with the encryption keys."
 // +kubebuilder:printcolumn:name=Signing,type=string,JSONPath=`.spec.signing.secretName`,description="The Secret with the signing key."
 // +kubebuilder:printcolumn:name=Checked,type=date,priority=1,JSONPath=`.status.lastCheckTime`,description="Time since the last check."

@@ -30,7 +30,7 @@ data:
       {health = "Progressing", type = "CertificatesValid", status = "False"},
       {health = "Healthy",     type = "Ready",             status = "True"},
       -- EtcdBackupStore. Its first user may be in a later sync wave.
-      {health = "Healthy",     type = "Ready",             reason = "NotUsed"},
+      {health = "Healthy",     type = "StoreChecked",      reason = "NotUsed"},
       -- EtcdBackupSchedule
       {health = "Suspended",   type = "Scheduled",         status = "False"},
       {health = "Healthy",     type = "Scheduled",         status = "True"},

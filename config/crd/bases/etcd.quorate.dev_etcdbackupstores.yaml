@@ -26,7 +26,7 @@ spec:
       name: Ready
       type: string
     - description: Writable, Readable, or what is wrong.
-      jsonPath: .status.conditions[?(@.type=="Ready")].reason
+      jsonPath: .status.conditions[0].reason
       name: Reason
       type: string
     - description: The Secret with the encryption keys.

@@ -110,7 +110,7 @@ func TestArgoCheckOfStore(t *testing.T) {
 		s.Generation, s.Status.ObservedGeneration, ready.Type = 1, 1, v1alpha1.ConditionReady
 		s.Status.Conditions = StoreConditions(s, ready, metav1.Now())
 		s.Status.Conditions = StoreConditions(s, ready, metav1.NewTime(time.Now().Add(time.Hour)))
-		if got := assessHealth(t, s); got.argo != want {
+		if got := assessHealth(t, s); got.argo != want || (got.kstatus == kstatus.CurrentStatus) != (want == "Healthy") {
 			t.Errorf("%s is %v, want %s", ready.Reason, got, want)
 		}
 	}

@@ -45,7 +45,8 @@ func newBackupSummary(kind string, o client.Object, subject string, c *metav1.Co
 }
 
 func summarizeStore(s *v1alpha1.EtcdBackupStore) BackupSummary {
-	ready := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionReady)
+	conds := s.Status.Conditions
+	ready := cmp.Or(meta.FindStatusCondition(conds, v1alpha1.ConditionReady), meta.FindStatusCondition(conds, v1alpha1.ConditionStoreChecked))
 	summary := newBackupSummary(v1alpha1.KindEtcdBackupStore, s, s.Spec.URL, ready, metav1.ConditionFalse)
 	summary.Problem = summary.Problem && summary.Reason != string(reason.Checking) && summary.Reason != string(reason.NotUsed)
 	return summary
