@@ -118,7 +118,7 @@ func TestScheduleBacksUpAtOnce(t *testing.T) {
 	}
 	fork := func() {
 		c := getCluster(t, s.cluster)
-		c.Status.ClusterID = "c2"
+		c.Status.ClusterID, c.Status.Timeline = "c2", &v1alpha1.Timeline{ID: "c2", Lineage: "c1", ForkRevision: 5, FirstRevision: 9}
 		updateStatus(t, c)
 	}
 	for _, change := range []func(){s.rotateRecipient, s.rotateRecipient, moveStore, fork} {

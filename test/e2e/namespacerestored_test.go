@@ -74,10 +74,8 @@ func TestNamespaceRestored(t *testing.T) {
 	c = ns.createReadyCluster("demo", 1)
 	c.waitForCondition(v1alpha1.ConditionBackupHealthy, metav1.ConditionFalse, string(reason.FormerBackupsFound), lineage)
 	updateObject(ns, "yearly", &v1alpha1.EtcdBackupSchedule{}, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.AcknowledgedLineages = []string{lineage} })
-	c.waitForCondition(v1alpha1.ConditionBackupHealthy, metav1.ConditionTrue, string(reason.BackupRecent))
-	for _, b := range []*backup{afterRestore, c.waitForBackupAfter("yearly", afterRestore.name)} { // one for each new timeline
-		stored = append(stored, b.objectPrefix()+".db.zst", b.objectPrefix()+".json")
-	}
+	c.waitForCondition(v1alpha1.ConditionBackupHealthy, metav1.ConditionUnknown, string(reason.NoBackup))
+	stored = append(stored, afterRestore.objectPrefix()+".db.zst", afterRestore.objectPrefix()+".json")
 	if got := st.listKeys("etcd/" + ns.name + "/demo/"); !slices.Equal(got, slices.Sorted(slices.Values(stored))) {
 		promise.Broken(t, "the store has %v, want %v", got, stored)
 	}

@@ -72,7 +72,7 @@ func (o RecoveryOptions) compareWithNewest(selected backupformat.Manifest) strin
 	problem := fmt.Sprintf("it selects %s instead of %s", candidate{Manifest: selected}.describe(), path.Base(newest.Name))
 	switch {
 	case !s.NotAfter.IsZero() && newest.CreatedAt.After(s.NotAfter):
-		return problem + ". Remove at"
+		return problem + ". Remove at from spec.bootstrap.restore"
 	case len(candidates{{Manifest: *newest}}.without(s.Exclude)) == 0:
 		return problem + ". Remove the latter, or its timeline, from exclude"
 	}

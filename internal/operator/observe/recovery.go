@@ -20,14 +20,14 @@ func (o *Observer) observeRecovery(
 ) (series.Recovery, error) {
 	r := series.Recovery{Store: storeref.OfRecovery(c), NamesOneBackup: backuppod.SelectForBootstrap(c).IsNamed()}
 	store, _, err := o.getStore(ctx, c.Namespace, r.Store)
-	r.NamesOtherData = !selectsOwnNewestBackup(c, *c.Spec.Bootstrap.Restore) || store != nil && store.Spec.ReadOnly
+	r.NamesOtherData = !selectsOwnNewestBackup(c, *c.Spec.Bootstrap.Restore)
 	if store == nil {
 		return r, err
 	}
-	r.StoreFound, r.HasBackup = true, findNewestInStore(backups, c, store) != ""
+	r.StoreFound, r.ReadOnly, r.HasBackup = true, store.Spec.ReadOnly, findNewestInStore(backups, c, store) != ""
 	for i := range schedules {
 		s := &schedules[i]
-		if s.Spec.Suspend || store.Spec.ReadOnly || !resource.ChecksRecovery(s, c) {
+		if s.Spec.Suspend || !resource.ChecksRecovery(s, c) {
 			continue
 		}
 		r.Scheduled = true

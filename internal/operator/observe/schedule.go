@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -139,11 +140,13 @@ func (o *Observer) observeScheduleStore(
 	}
 	clusterID := ptr.Deref(cluster, v1alpha1.EtcdCluster{}).Status.ClusterID
 	res.CheckScope = resource.Scope(store.Spec, secrets.Version, clusterID, backuppod.Settings(job, store.Spec, s.Spec.Template.Job), res.RecoveryScope, newest)
-	res.BackupScope = resource.Scope(store.Spec, secrets.Destination, clusterID)
+	// A cluster that has started empty is no fork. Its backup would compete with those of its predecessor, so that is not hurried.
+	storeScope, isFork := resource.Scope(store.Spec, secrets.Destination), timeline.ForkRevision > 0
+	res.BackupScope = storeScope + resource.Scope(clusterID)
 	if recorded := s.Status.LastBackupScope; recorded != "" {
-		obs.ScopeChanged = recorded != res.BackupScope
+		obs.ScopeChanged = !strings.HasPrefix(recorded, storeScope) || isFork && recorded != res.BackupScope
 	} else { // A schedule that is applied after a disaster has no record of the former timeline.
-		obs.ScopeChanged = timeline.ForkRevision > 0 && len(res.clusterBackups) == 0
+		obs.ScopeChanged = isFork && len(res.clusterBackups) == 0
 	}
 	return nil, nil
 }

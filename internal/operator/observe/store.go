@@ -53,7 +53,8 @@ func (o *Observer) getStoreOfBackup(ctx context.Context, b *v1alpha1.EtcdBackup,
 // checkWritable returns why the backups of a cluster may not be written to or deleted from a store, or nil. c may be nil.
 func (o *Observer) checkWritable(ctx context.Context, store *v1alpha1.EtcdBackupStore, c *v1alpha1.EtcdCluster) (*state.Problem, error) {
 	if store.Spec.ReadOnly {
-		return &state.Problem{Reason: reason.StoreReadOnly, Message: fmt.Sprintf("EtcdBackupStore %q has spec.readOnly", store.Name)}, nil
+		return &state.Problem{Reason: reason.StoreReadOnly, Message: fmt.Sprintf(
+			"EtcdBackupStore %q has spec.readOnly, so new backups need another store in storeName", store.Name)}, nil
 	}
 	if storeref.OfBootstrap(c) == "" || !c.Spec.Bootstrap.Copy {
 		return nil, nil

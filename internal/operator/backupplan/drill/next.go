@@ -76,7 +76,7 @@ func (o Observation) checkProgress(c *TempCluster, now time.Time) Decision {
 	case c.FailureMessage != "":
 		outcome.Result = Failed
 		outcome.Message = fmt.Sprintf("EtcdBackup %q cannot be restored: %s Fix that, or wait for the schedule's next backup: "+
-			"drills try only the newest backup of their own schedule.", c.Backup, c.FailureMessage)
+			"drills try only the newest backup in their schedule's store.", c.Backup, c.FailureMessage)
 	case c.Comparison != nil:
 		outcome.Result, outcome.Message = c.Comparison.evaluate(c.Backup, outcome.Duration)
 	case remaining <= 0:

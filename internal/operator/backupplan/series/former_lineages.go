@@ -36,7 +36,8 @@ func (h Health) withFormerLineages(sources []Source, cluster Cluster) Health {
 			field = "spec.bootstrap.restore.exclude"
 		}
 		return h.withProblem(HealthDescendant, fmt.Sprintf("Another cluster was restored from this one, and has written backups under the same name, "+
-			"the newest of %s. If it is a copy, give it its own store, and add %s to %s. If it has replaced this cluster, stop this one.",
+			"the newest of %s. A recovery would take its data, or stop. If it is a copy, give it its own store, and add %s to %s. "+
+			"If it has replaced this cluster, stop this one.",
 			formatTime(first.LastBackup), strings.Join(ids, ", "), field))
 	}
 	found := "backups of another cluster with this name"

@@ -9,8 +9,8 @@ import (
 // Recovery is what is known about the disaster recovery of a cluster whose bootstrap continues from a store.
 type Recovery struct {
 	// Store is the name of the EtcdBackupStore that the bootstrap reads.
-	Store      string
-	StoreFound bool
+	Store                string
+	StoreFound, ReadOnly bool
 	// NamesOneBackup is true if the bootstrap always restores the same backup or file. NamesOtherData is true if it sets any
 	// field that points away from the cluster's own newest backup.
 	NamesOneBackup, NamesOtherData bool
@@ -33,10 +33,13 @@ func (h Health) WithRecovery(r Recovery, cluster Cluster) Health {
 		cause = "it always restores the same storedName or file. Set spec.bootstrap.restore to {}"
 	case !r.StoreFound:
 		cause = fmt.Sprintf("it reads EtcdBackupStore %q, which does not exist. Create it", r.Store)
+	case r.ReadOnly:
+		cause = fmt.Sprintf("it reads EtcdBackupStore %q, which is read-only. "+
+			"Set spec.bootstrap.restore to {}, and spec.storeName to the cluster's own store", r.Store)
 	case !r.Scheduled:
 		cause = fmt.Sprintf("it reads EtcdBackupStore %q, and no active EtcdBackupSchedule of this cluster writes there. "+
 			"Apply or resume one, and name the store only in spec.storeName of the cluster", r.Store)
-	case r.Problem != "":
+	case r.Problem != "" && h.State != HealthDescendant: // That message already has the cause and the advice.
 		cause = strings.TrimSuffix(r.Problem, ".")
 	case h.State != HealthRecent:
 		return h
@@ -49,7 +52,7 @@ func (h Health) WithRecovery(r Recovery, cluster Cluster) Health {
 		h.Message += " spec.bootstrap would restore the newest backup in EtcdBackupStore " + strconv.Quote(r.Store) + "."
 		return h
 	}
-	if r.NamesOtherData {
+	if r.NamesOtherData || r.ReadOnly {
 		cause += ". If this cluster is meant to be a copy, set spec.bootstrap.copy instead"
 	}
 	return h.withProblem(HealthRecoveryBroken, "After a disaster, spec.bootstrap would not restore the newest backup: "+cause+".")

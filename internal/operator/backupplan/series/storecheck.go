@@ -140,7 +140,7 @@ func (c StoreCheck) Summary() (Reason, string) {
 	if len(c.Present) == 0 {
 		return ReasonStoreChecked, "The store can be read. " + cleanupMessage
 	}
-	return ReasonStoreChecked, fmt.Sprintf("%s All %d backups are there.", cleanupMessage, len(c.Present))
+	return ReasonStoreChecked, fmt.Sprintf("%s All backups are there (%d).", cleanupMessage, len(c.Present))
 }
 
 // describeUnreadable returns the warning about backups whose private key is not in the store's Secret.
