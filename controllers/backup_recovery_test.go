@@ -111,6 +111,7 @@ func TestScheduleBacksUpAtOnce(t *testing.T) {
 	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.Verification = v1alpha1.VerificationHash })
 	names := []string{s.runBackup(true)}
 	s.setSecretKey("s3", "secret-access-key", "renewed")
+	s.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.Job.PriorityClassName = "backups" })
 	s.settleSchedule()
 	s.wantBackups(names...)
 	moveStore := func() {
@@ -129,6 +130,40 @@ func TestScheduleBacksUpAtOnce(t *testing.T) {
 		s.settleSchedule()
 		s.wantBackups(names...)
 	}
+}
+
+// TestStaleScheduleRepeatsNoBackup verifies that a status from a stale cache does not undo the record of a backup that was made at once.
+func TestStaleScheduleRepeatsNoBackup(t *testing.T) {
+	t.Parallel()
+	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.Verification = v1alpha1.VerificationHash })
+	first := s.runBackup(true)
+	before, stale := s.getSchedule(), *s.controller
+	s.now = s.now.Add(time.Minute)
+	s.rotateRecipient()
+	second := s.settleSchedule().Status.LastBackup
+	stale.Client = staleClient{stale.Client, func(o any) {
+		if cached, ok := o.(*v1alpha1.EtcdBackupSchedule); ok {
+			before.DeepCopyInto(cached)
+		}
+	}}
+	reconcileOnce(t, &stale, s.schedule)
+	s.finishBackup(second, true)
+	s.settleSchedule()
+	s.wantBackups(first, second)
+}
+
+// TestRecoveryOfHibernatedCluster verifies that a cluster without new backups does not stay green when its keys are replaced or lost.
+func TestRecoveryOfHibernatedCluster(t *testing.T) {
+	t.Parallel()
+	s := newRecoveryFixture(t)
+	s.runRecoveryCheck("")
+	s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Hibernated = true })
+	s.rotateRecipient()
+	s.runRecoveryCheck("no identity fits")
+	s.wantBackupHealth(metav1.ConditionFalse, "RecoveryBroken", "no identity fits")
+	s.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.Encryption.SecretName = "lost" })
+	s.settleSchedule()
+	s.wantBackupHealth(metav1.ConditionFalse, "BackupBlocked", `no Secret "lost"`)
 }
 
 // TestDrillUsesTheBootstrap verifies that a drill selects its backup as the real recovery would, but never starts empty.

@@ -88,13 +88,22 @@ func (r *EtcdBackupScheduleReconciler) Reconcile(ctx context.Context, req ctrl.R
 	case actionErr != nil:
 		return ctrl.Result{}, actionErr
 	}
-	// Add the effect of the action to the observation, so that a scheduled run needs only one status write.
+	return r.publish(ctx, planned, performed, performedDrill)
+}
+
+// publish updates the status and returns the delay until the next reconcile. It first adds the effect of the action to the
+// observation, so that a scheduled run needs only one status write.
+func (r *EtcdBackupScheduleReconciler) publish(
+	ctx context.Context, planned *schedulePlan, performed series.Decision, performedDrill drill.Decision,
+) (ctrl.Result, error) {
 	now := r.Observer.Now()
 	planned.observed.ApplyDecision(performed, now)
 	next := series.Next(planned.observed.Observation, now)
 	health := planned.observed.Health(next, now)
 	drillView := r.buildDrillView(planned, performedDrill, now)
-	if err := r.updateStatus(ctx, planned, performed, next, health, drillView); err != nil {
+	if err := r.updateStatus(ctx, planned, performed, next, health, drillView); apierrors.IsConflict(err) {
+		return ctrl.Result{RequeueAfter: conflictRetryDelay}, nil
+	} else if err != nil {
 		return ctrl.Result{}, err
 	}
 	if performed.Action == series.Record && planned.observed.Checked.LastStoreCheckScope != planned.observed.CheckScope {

@@ -56,7 +56,8 @@ func (o Operator) applyStatusAs(ctx context.Context, fieldManager, kind string, 
 	patch.SetNamespace(obj.GetNamespace())
 	patch.SetName(obj.GetName())
 	patch.SetUID(obj.GetUID())
-	if o.isContested(obj) {
+	// The status of a schedule or a store records what was done. If one from a stale cache replaced it, that would be done again.
+	if o.isContested(obj) || kind == v1alpha1.KindEtcdBackupSchedule || kind == v1alpha1.KindEtcdBackupStore {
 		patch.SetResourceVersion(obj.GetResourceVersion())
 	}
 	err = o.Client.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(patch), client.FieldOwner(fieldManager), client.ForceOwnership)

@@ -73,15 +73,8 @@ func (o Operator) isContested(obj client.Object) bool {
 	if assigned := obj.GetAnnotations()[v1alpha1.AnnotationOperator]; assigned != "" && assigned != o.Observer.Self {
 		return true
 	}
-	switch obj := obj.(type) {
-	case *v1alpha1.EtcdBackup:
-		return obj.Spec.External != nil && obj.Status.Operator != o.Observer.Self
-	case *v1alpha1.EtcdBackupSchedule:
-		return obj.Spec.External != nil && obj.Status.Operator != o.Observer.Self
-	case *v1alpha1.EtcdBackupStore:
-		return obj.Status.Operator != o.Observer.Self
-	}
-	return false
+	b, isBackup := obj.(*v1alpha1.EtcdBackup)
+	return isBackup && b.Spec.External != nil && b.Status.Operator != o.Observer.Self
 }
 
 // isGainingAccess reports whether no agent has answered, and the action may be what lets this operator reach them. After a

@@ -300,7 +300,7 @@ const (
 	// Next: Follow the advice in the message: docs/disaster-recovery.md.
 	RecoveryBroken Reason = "RecoveryBroken"
 	// CheckingRecovery: there is a verified backup, and it is not known yet whether spec.bootstrap would restore it.
-	// Next: Wait for the Job that checks the store.
+	// Next: Wait for the Job that checks the store. If this persists, see the conditions of the EtcdBackupSchedule.
 	CheckingRecovery Reason = "CheckingRecovery"
 	// DescendantFound: another cluster was restored from this one, and writes backups to the same store under the same name.
 	// Next: Give the copy its own store, and list its timeline in spec.bootstrap.restore.exclude.

@@ -100,7 +100,7 @@ func runList(ctx context.Context, o *options, result *backupformat.Result) error
 		if listing, err = job.List(ctx, st, backupformat.Series(o.series.Dir()), time.Time{}); err != nil {
 			return err
 		}
-		result.Lineages, result.Unreadable = listing.Lineages(o.timeline), o.countUnreadable(listing)
+		result.Lineages, result.Unreadable = listing.Lineages(o.timeline, o.selector.Cluster.Name != ""), o.countUnreadable(listing)
 		if result.Recovery, err = o.checkRecovery(ctx, st, listing); err != nil {
 			return err
 		}

@@ -61,9 +61,9 @@ func TestBackupControlPlane(t *testing.T) {
 	volume, keys := t.TempDir(), mountSecret(t, map[string]string{"recipients": key.Recipient().String(), "identities": key.String()})
 	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "first", UID: "u1"}}
 	b.Spec.External = &v1alpha1.ExternalEtcd{Endpoints: []string{member.ClientURL}, SecretName: "control-plane"}
-	b.Spec.Store.URL, b.Spec.Encryption = "volume://backups", &v1alpha1.BackupEncryption{SecretName: "keys"}
+	in := resource.JobInputs{Store: v1alpha1.EtcdBackupStoreSpec{URL: "volume://backups", Encryption: &v1alpha1.BackupEncryption{SecretName: "keys"}}}
 	mounts := strings.NewReplacer("/store", volume, "/etc/quorate/age", keys, "/etc/quorate/etcd", mountSecret(t, secret))
-	args := resource.SaveJob(b, nil, resource.JobInputs{}).Spec.Template.Spec.Containers[0].Args
+	args := resource.SaveJob(b, nil, in).Spec.Template.Spec.Containers[0].Args
 
 	create := func(secrets typedcorev1.SecretInterface, name string) (version int) {
 		s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, StringData: map[string]string{"value": name}}
@@ -83,7 +83,7 @@ func TestBackupControlPlane(t *testing.T) {
 	member.Close()
 
 	// The restored EtcdBackup accepts the manifest of its own Job, and no other.
-	find := strings.Fields(mounts.Replace(strings.Join(resource.FindJob(b, resource.JobInputs{}).Spec.Template.Spec.Containers[0].Args, " ")))
+	find := strings.Fields(mounts.Replace(strings.Join(resource.FindJob(b, in).Spec.Template.Spec.Containers[0].Args, " ")))
 	runCommand(t, 0, find...)
 	t.Setenv("JOB_UID", "another-job")
 	if r := runCommand(t, backupformat.ExitRefused, find...); r.Reason != backupformat.NotTrusted {

@@ -95,7 +95,7 @@ func requiredAction(r *http.Request) string {
 // documentedActions returns the actions of the IAM policy in the guide.
 func documentedActions(t *testing.T) []string {
 	t.Helper()
-	guide, err := os.ReadFile("../../docs/backup.md")
+	guide, err := os.ReadFile("../../docs/backup-stores.md")
 	must(t, err)
 	var actions []string
 	for _, match := range regexp.MustCompile(`"(s3:\w+)"`).FindAllSubmatch(guide, -1) {

@@ -17,7 +17,7 @@ type Relation string
 const (
 	// Descendant is a timeline that continues the running one, so another cluster writes under its name.
 	Descendant Relation = "Descendant"
-	// Skipped is the parent of a cluster that was bootstrapped from elsewhere, with older data than every backup of it here.
+	// Skipped is the parent of a cluster that was bootstrapped from elsewhere, with older data than the parent's newest backup here.
 	Skipped Relation = "Skipped"
 )
 
@@ -30,19 +30,19 @@ type Lineage struct {
 }
 
 // Lineages returns the timelines with a Relation to the running one, which may be zero, and then the lineages with the newest
-// backups. The listing must be sorted.
-func (l Listing) Lineages(running timeline.Record) (found []Lineage) {
+// backups. The listing must be sorted. isBootstrapStore is true if the cluster's bootstrap reads this store.
+func (l Listing) Lineages(running timeline.Record, isBootstrapStore bool) (found []Lineage) {
 	add := func(id etcd.ClusterID, m Manifest, relation Relation) {
 		if id != 0 && len(found) < MaxLineages && !slices.ContainsFunc(found, func(known Lineage) bool { return known.ID == id && known.Relation == relation }) {
 			found = append(found, Lineage{id, m.Timeline.ID, m.CreatedAt, relation})
 		}
 	}
-	skipped := l.findSkippedParent(running)
+	skipped := l.findSkippedParent(running, isBootstrapStore)
 	for _, m := range l.Backups {
 		switch {
 		case m.Timeline.Supersedes(running.ID):
 			add(m.Timeline.ID, m, Descendant)
-		case m.Timeline.ID == skipped:
+		case m.Timeline.ID == skipped && m.Revision > running.ForkRevision:
 			add(m.Timeline.ID, m, Skipped)
 		}
 	}
@@ -52,9 +52,10 @@ func (l Listing) Lineages(running timeline.Record) (found []Lineage) {
 	return found
 }
 
-// findSkippedParent returns the parent of a bootstrapped timeline unless its data can have come from this listing, and otherwise zero.
-func (l Listing) findSkippedParent(t timeline.Record) etcd.ClusterID {
-	if len(t.Ancestors) == 0 || t.Request.Kind != "EtcdCluster" ||
+// findSkippedParent returns the parent of a bootstrapped timeline, or zero. It is also zero if the data came from this listing,
+// because only a user can choose an older backup there.
+func (l Listing) findSkippedParent(t timeline.Record, isBootstrapStore bool) etcd.ClusterID {
+	if len(t.Ancestors) == 0 || t.Request.Kind != "EtcdCluster" || isBootstrapStore &&
 		slices.ContainsFunc(l.Backups, func(m Manifest) bool { return m.Timeline.ID == t.Ancestors[0] && m.Revision <= t.ForkRevision }) {
 		return 0
 	}

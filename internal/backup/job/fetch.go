@@ -52,8 +52,9 @@ func (t Trust) checkTrusted(st Store, m backupformat.Manifest) error {
 		return backupformat.NotTrusted.Errorf("%s is not encrypted, and its EtcdBackupStore requires that: it is older than the encryption, "+
 			"or somebody has put it there. %s", st.URL(m.Name), consentAdvice)
 	case len(t.SignedBy) > 0 && !slices.ContainsFunc(t.SignedBy, m.SignedBy):
-		return backupformat.NotTrusted.Errorf("%s is not signed with a key that its EtcdBackupStore trusts: it is older than the key, "+
-			"or somebody has put it there. Add a former key to spec.trustedPublicKeys. %s", st.URL(m.Name), consentAdvice)
+		return backupformat.NotTrusted.Errorf("%s is not signed with a key that its EtcdBackupStore trusts. If the keys were rotated, "+
+			"apply the latest copy of their Secret, or update spec.trustedPublicKeys. Otherwise it is older than the signing, or somebody has put it there. %s",
+			st.URL(m.Name), consentAdvice)
 	}
 	return nil
 }

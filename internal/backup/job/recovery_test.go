@@ -2,6 +2,7 @@ package job
 
 import (
 	"path"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -17,16 +18,17 @@ func TestCheckRecovery(t *testing.T) {
 		change func(*history)
 		want   string
 	}{
-		"nothing is wrong":         {func(*history) {}, ""},
-		"a forgotten at":           {func(h *history) { h.selector.NotAfter = atHour(1) }, "Remove at"},
-		"the newest is excluded":   {func(h *history) { h.selector.Exclude = []string{"h4"} }, "from exclude"},
-		"another name":             {func(h *history) { h.selector.Cluster.Name = "other" }, "clusterName"},
-		"a key that does not fit":  {func(h *history) { _, h.ids = newAgeKeyPair(h.t) }, "identit"},
-		"a forged backup":          {func(h *history) { h.signer = backupformat.JobKey("forged"); h.save(5, firstTimeline) }, `exclude: ["h5"]`},
-		"a copy since then":        {func(h *history) { h.save(6, forkAt(5, 0xa2, firstTimeline)) }, `exclude: ["a2"]`},
-		"a copy before":            {func(h *history) { h.save(3, forkAt(2, 0xa2, firstTimeline)) }, "timelines compete"},
-		"an excluded copy":         {func(h *history) { h.save(6, forkAt(5, 0xa2, firstTimeline)); h.selector.Exclude = []string{"a2"} }, ""},
-		"an older unsigned backup": {func(h *history) { h.signer = backupformat.JobKey("job"); h.save(0, firstTimeline) }, ""},
+		"nothing is wrong":             {func(*history) {}, ""},
+		"a forgotten at":               {func(h *history) { h.selector.NotAfter = atHour(1) }, "Remove at"},
+		"the newest is excluded":       {func(h *history) { h.selector.Exclude = []string{"h4"} }, "from exclude"},
+		"another name":                 {func(h *history) { h.selector.Cluster.Name = "other" }, "clusterName"},
+		"a key that does not fit":      {func(h *history) { _, h.ids = newAgeKeyPair(h.t) }, "identit"},
+		"a forged backup":              {func(h *history) { h.signer = backupformat.JobKey("forged"); h.save(5, firstTimeline) }, `exclude: ["h5"]`},
+		"an outdated copy of the keys": {func(h *history) { h.selector.SignedBy[0] = make([]byte, 32) }, "apply the latest copy"},
+		"a copy since then":            {func(h *history) { h.save(6, forkAt(5, 0xa2, firstTimeline)) }, `exclude: ["a2"]`},
+		"a copy before":                {func(h *history) { h.save(3, forkAt(2, 0xa2, firstTimeline)) }, "timelines compete"},
+		"an excluded copy":             {func(h *history) { h.save(6, forkAt(5, 0xa2, firstTimeline)); h.selector.Exclude = []string{"a2"} }, ""},
+		"an older unsigned backup":     {func(h *history) { h.signer = backupformat.JobKey("job"); h.save(0, firstTimeline) }, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newHistory(t)
@@ -79,9 +81,16 @@ func TestRelatedTimelines(t *testing.T) {
 		"restored in place, as asked": {began("EtcdRestore", revision-1), ""},
 		"an unknown timeline":         {timeline.Record{}, ""},
 	} {
-		if got := listing.Lineages(c.running); got[0].Relation != c.want {
+		if got := listing.Lineages(c.running, true); got[0].Relation != c.want {
 			t.Errorf("%s: got %+v", name, got)
 		}
+	}
+	if got := listing.Lineages(began("EtcdCluster", revision), false); got[0].Relation != "" {
+		t.Errorf("a second store with the same data: got %+v", got)
+	}
+	listing.Backups = slices.Insert(listing.Backups, 1, backupformat.Manifest{Timeline: firstTimeline, Revision: revision + 1})
+	if got := listing.Lineages(began("EtcdCluster", revision), false); got[0].Relation != backupformat.Skipped {
+		t.Errorf("a second store with later data: got %+v", got)
 	}
 }
 

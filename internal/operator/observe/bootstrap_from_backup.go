@@ -87,6 +87,9 @@ func (o *Observer) observeBackupSource(ctx context.Context, c *v1alpha1.EtcdClus
 	}
 	if from != nil {
 		needs := keyNeeds{decrypt: !from.AllowUnprotected, verify: !from.AllowUnprotected}
+		if hasOfflineIdentities(from.Store) && req.requester == client.Object(c) && resource.MayStartEmpty(c) {
+			needs.decrypt, needs.mayDecrypt = false, true
+		}
 		secrets, missing, err := o.checkJobPrerequisites(ctx, c.Namespace, from.Store, new(resource.JobDefaults(c)), needs)
 		if err != nil {
 			return nil, nil, err

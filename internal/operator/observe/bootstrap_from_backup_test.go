@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"filippo.io/age"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -182,5 +183,27 @@ func TestRestoreByNameBelievesItsEtcdBackup(t *testing.T) {
 	got, _ := mustObserveRestore(t, newCluster(setFormed), r, append(objects, b)...)
 	if p, o := got.Verification, got.BackupSource; p.Version != "3.7.3" || p.Revision != 42 || o.Version != "3.7.3" || o.Revision != 42 {
 		t.Errorf("got verification %+v and source %+v", p, o)
+	}
+}
+
+// TestFirstDayWithOfflineIdentities verifies that a cluster that may start empty does not wait for a key that is kept outside on purpose.
+func TestFirstDayWithOfflineIdentities(t *testing.T) {
+	key, err := age.GenerateX25519Identity()
+	must(t, err)
+	c, store, secret := newCluster(), newStore("volume://backups", ""), newSecret("keys")
+	c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{}, IfNoBackup: v1alpha1.NoBackupStartEmpty}
+	secret.Data["recipients"] = []byte(key.Recipient().String())
+	observe := func(offline bool) *Result {
+		res := &Result{}
+		store.Spec.Encryption = &v1alpha1.BackupEncryption{SecretName: "keys", OfflineIdentities: offline}
+		must(t, newTestObserver(nil, store, secret).observeBootstrapSource(t.Context(), c, res))
+		return res
+	}
+	without := observe(true)
+	if missing := without.Observation.BackupSource.MissingInput; missing != nil || observe(false).Observation.BackupSource.MissingInput == nil {
+		t.Errorf("only a store without offlineIdentities must wait; with them: %+v", missing)
+	}
+	if secret.Data["identities"] = []byte(key.String()); observe(true).RestoreFrom.SecretsVersion == without.RestoreFrom.SecretsVersion {
+		t.Error("adding the identities would not replace a failed Job")
 	}
 }

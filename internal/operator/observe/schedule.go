@@ -140,8 +140,10 @@ func (o *Observer) observeScheduleStore(
 	}
 	clusterID := ptr.Deref(cluster, v1alpha1.EtcdCluster{}).Status.ClusterID
 	res.CheckScope = resource.Scope(store.Spec, secrets.Version, clusterID, backuppod.Settings(job, store.Spec, s.Spec.Template.Job), res.RecoveryScope, newest)
+	destination := store.Spec
+	destination.Job, destination.TrustedPublicKeys = v1alpha1.JobTemplate{}, nil // A needless backup would displace an older one.
 	// A cluster that has started empty is no fork. Its backup would compete with those of its predecessor, so that is not hurried.
-	storeScope, isFork := resource.Scope(store.Spec, secrets.Destination), timeline.ForkRevision > 0
+	storeScope, isFork := resource.Scope(destination, secrets.Destination), timeline.ForkRevision > 0
 	res.BackupScope = storeScope + resource.Scope(clusterID)
 	if recorded := s.Status.LastBackupScope; recorded != "" {
 		obs.ScopeChanged = !strings.HasPrefix(recorded, storeScope) || isFork && recorded != res.BackupScope

@@ -7,6 +7,7 @@ import (
 	"math"
 	"path"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -15,6 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
@@ -87,7 +89,7 @@ func observeStoreCheckResult(s *v1alpha1.EtcdBackupSchedule, jobStatus backuppla
 // addCheckFindings stores the result of a successful store check.
 func (s *ScheduleResult) addCheckFindings(owner *v1alpha1.EtcdBackupSchedule, r *backupformat.Result) {
 	check, job := &s.Observation.StoreCheck, s.StoreCheck
-	s.Checked.StoredLineages = dropExpiredBase(toStoredLineages(r.Lineages), owner.Status.StoredLineages, s.Cluster)
+	s.Checked.StoredLineages = dropChosenSkips(toStoredLineages(r.Lineages), owner.Status.StoredLineages, s.Cluster)
 	s.Checked.UnreadableBackups = int32(min(max(r.Unreadable, 0), math.MaxInt32))
 	if scope := job.Annotations[resource.AnnotationRecoveryScope]; scope != "" && r.Recovery != nil {
 		const maxNameBytes, maxProblemBytes = 512, 2048 // the limits of the schema
@@ -108,12 +110,15 @@ func (s *ScheduleResult) addCheckFindings(owner *v1alpha1.EtcdBackupSchedule, r 
 	}
 }
 
-// dropExpiredBase removes a skipped parent that an earlier check of this timeline did not find: the backup from which the
-// cluster began was here, and has expired since. c may be nil.
-func dropExpiredBase(found, recorded []v1alpha1.StoredLineage, c *v1alpha1.EtcdCluster) []v1alpha1.StoredLineage {
+// dropChosenSkips removes a skipped parent if the spec asks for older data. It also does so if an earlier check of this timeline
+// reported none: that choice, or the backup from which the cluster began, was removed since. c may be nil.
+func dropChosenSkips(found, recorded []v1alpha1.StoredLineage, c *v1alpha1.EtcdCluster) []v1alpha1.StoredLineage {
 	isSkipped := func(l v1alpha1.StoredLineage) bool { return l.Relation == string(backupformat.Skipped) }
 	isOwn := func(l v1alpha1.StoredLineage) bool { return c != nil && l.Timeline == c.Status.ClusterID }
-	if slices.ContainsFunc(recorded, isOwn) && !slices.ContainsFunc(recorded, isSkipped) {
+	namesBackup := func(entry string) bool { return strings.Contains(entry, ".") }
+	wantsNewest := storeref.OfRecovery(c) != "" && selectsOwnNewestBackup(c, *c.Spec.Bootstrap.Restore) &&
+		!slices.ContainsFunc(c.Spec.Bootstrap.Restore.Exclude, namesBackup)
+	if !wantsNewest || slices.ContainsFunc(recorded, isOwn) && !slices.ContainsFunc(recorded, isSkipped) {
 		return slices.DeleteFunc(found, isSkipped)
 	}
 	return found

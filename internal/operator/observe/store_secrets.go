@@ -28,8 +28,9 @@ type StoreSecrets struct {
 	HasCredentials bool
 }
 
-// keyNeeds says what a Job does with the keys of a store. The zero value needs only credentials.
-type keyNeeds struct{ write, decrypt, verify bool }
+// keyNeeds says what a Job does with the keys of a store. The zero value needs only credentials. With mayDecrypt,
+// the Job finds out whether there is a backup to decrypt.
+type keyNeeds struct{ write, decrypt, mayDecrypt, verify bool }
 
 func hasOfflineIdentities(store v1alpha1.EtcdBackupStoreSpec) bool {
 	return store.Encryption != nil && store.Encryption.OfflineIdentities
@@ -64,6 +65,7 @@ func (n keyNeeds) requiredKeys(store v1alpha1.EtcdBackupStoreSpec) map[string][]
 	if e := store.Encryption; e != nil {
 		require(n.write, e.SecretName, backupformat.KeyRecipients)
 		require(n.decrypt, e.SecretName, backupformat.KeyIdentities)
+		require(n.mayDecrypt, e.SecretName, backupformat.KeyIdentities, backupformat.KeyRecipients)
 	}
 	if s := store.Signing; s != nil {
 		require(n.write, s.SecretName, backupformat.KeyPrivateKey)

@@ -57,6 +57,9 @@ func ForSchedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time
 		checked := conditionStatus(v.Performed.ActionReason == series.ReasonStoreChecked)
 		set(metav1.Condition{Type: v1alpha1.ConditionStoreChecked, Status: checked, Reason: string(v.Performed.ActionReason), Message: v.Performed.ActionMessage})
 	}
+	if v.Observation.StoreCheck.CreateError != "" { // The last result is outdated, and no other is on its way.
+		out.Recovery = nil
+	}
 	for _, b := range v.Backups {
 		if completedAt := b.Status.CompletedAt; completedAt != nil && (out.LastSuccessfulTime == nil || completedAt.After(out.LastSuccessfulTime.Time)) {
 			out.LastSuccessfulTime = completedAt.DeepCopy()

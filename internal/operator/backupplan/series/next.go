@@ -40,7 +40,7 @@ func Next(o Observation, now time.Time) Decision {
 	case !c.Formed:
 		return reportNotScheduled(ReasonClusterNotReady, "EtcdCluster %q is not formed yet. Backups are made once it is.", c.Name)
 	case c.Hibernated:
-		return reportNotScheduled(ReasonClusterNotReady, "EtcdCluster %q is hibernated. Backups are made once its spec.hibernated is false.", c.Name)
+		return o.planHibernated(now)
 	case o.StoreProblem != nil:
 		return reportNotScheduled(o.StoreProblem.Reason, "%s. Backups are made once that is fixed.", o.StoreProblem.Message)
 	}
@@ -60,6 +60,18 @@ func Next(o Observation, now time.Time) Decision {
 		o.pruneExpired(&d, now)
 	}
 	if d.Action == None {
+		o.checkStore(&d, now)
+	}
+	return d
+}
+
+// planHibernated makes and deletes no backup. It still checks the store and its keys, because a disaster would need them.
+func (o Observation) planHibernated(now time.Time) Decision {
+	if p := o.TemplateProblem; p != nil {
+		return reportNotScheduled(p.Reason, "%s. Until that is fixed, the backups may be unusable.", p.Message)
+	}
+	d := reportNotScheduled(ReasonClusterNotReady, "EtcdCluster %q is hibernated. Backups are made once its spec.hibernated is false.", o.Cluster.Name)
+	if o.StoreCheck.ChecksRecovery {
 		o.checkStore(&d, now)
 	}
 	return d
