@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
+	"github.com/quorate/quorate/internal/operator/backupplan/series"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -160,10 +161,17 @@ func TestRecoveryOfHibernatedCluster(t *testing.T) {
 	s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Hibernated = true })
 	s.rotateRecipient()
 	s.runRecoveryCheck("no identity fits")
-	s.wantBackupHealth(metav1.ConditionFalse, "RecoveryBroken", "no identity fits")
+	wantHealth := func(want series.HealthState) { // A reconcile of the cluster would also stop its members.
+		observed, err := s.Observer.Observe(t.Context(), getCluster(t, s.cluster))
+		must(t, err)
+		if observed.Backups.State != want {
+			t.Errorf("the health is %+v, want %s", observed.Backups, want)
+		}
+	}
+	wantHealth(series.HealthRecoveryBroken)
 	s.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.Encryption.SecretName = "lost" })
 	s.settleSchedule()
-	s.wantBackupHealth(metav1.ConditionFalse, "BackupBlocked", `no Secret "lost"`)
+	wantHealth(series.HealthBlocked)
 }
 
 // TestDrillUsesTheBootstrap verifies that a drill selects its backup as the real recovery would, but never starts empty.

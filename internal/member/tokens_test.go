@@ -35,7 +35,7 @@ func TestSimpleTokenAfterRestore(t *testing.T) {
 	restoreInto(t, restored, restored, snapshot, snapshot.restoreOptions())
 	must(t, p.stop())
 	c.SetEndpoints(restored[0].config.ClientURL)
-	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute) // With the race detector, each login takes seconds.
 	defer cancel()
 	_, err = c.Get(ctx, "k")
 	must(t, err)
