@@ -163,7 +163,9 @@ func TestRecoveryOfHibernatedCluster(t *testing.T) {
 	s.runRecoveryCheck("no identity fits")
 	wantHealth := func(want series.HealthState) { // A reconcile of the cluster would also stop its members.
 		observed, err := s.Observer.Observe(t.Context(), getCluster(t, s.cluster))
-		must(t, err)
+		if err != nil {
+			t.Fatal(err)
+		}
 		if observed.Backups.State != want {
 			t.Errorf("the health is %+v, want %s", observed.Backups, want)
 		}

@@ -32,9 +32,8 @@ type Reason string
 const (
 	// ReasonComplete: the backup is stored and verified.
 	ReasonComplete Reason = "Complete"
-	// ReasonNameReused: the backup is stored and verified, and is new. The store also has a backup from another EtcdBackup of this name.
-	// Next: None. To use the other backup, find it with kubectl quorate backups.
-	ReasonNameReused Reason = "NameReused"
+	// ReasonNameReused is declared in api/reason, because the plugin uses it too.
+	ReasonNameReused = Reason(reason.NameReused)
 	// ReasonFinding: the EtcdBackup was restored or copied, or the result of its Job is unknown. Quorate looks for its data in the store.
 	// Next: Wait. If the store cannot be read, follow the advice in the message.
 	ReasonFinding Reason = "FindingData"

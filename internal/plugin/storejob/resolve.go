@@ -13,6 +13,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
@@ -25,9 +26,7 @@ import (
 const (
 	// crossCheckTimeout limits a listing that only confirms an EtcdBackup.
 	crossCheckTimeout = time.Minute
-	// reasonNameReused duplicates the operator's value, which the plugin must not import.
-	reasonNameReused = "NameReused"
-	maxChoices       = 10
+	maxChoices        = 10
 )
 
 // resolver holds the inputs of Resolve.
@@ -152,7 +151,8 @@ func (r *resolver) selectByName(ctx context.Context) (*Selected, error) {
 		return nil, err
 	case object == nil:
 		return nil, exit.Errorf(exit.Code(err), "%w, and no store could be searched for it: %w", objectErr, err)
-	case r.Backup == object.Object.Name && meta.FindStatusCondition(object.Object.Status.Conditions, v1alpha1.ConditionComplete).Reason == reasonNameReused:
+	case r.Backup == object.Object.Name &&
+		meta.FindStatusCondition(object.Object.Status.Conditions, v1alpha1.ConditionComplete).Reason == string(reason.NameReused):
 		return nil, fmt.Errorf("several backups are named %s, and they cannot be listed: %w. For that of the EtcdBackup, write etcdbackup/%[1]s", r.Backup, err)
 	case apierrors.IsForbidden(err):
 		err = errors.New("the Job is forbidden")
