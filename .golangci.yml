@@ -159,9 +159,9 @@ linters:
             - {pkg: cloud.google.com/go, desc: "only snapshot/store speaks to stores"}
             - {pkg: google.golang.org/api, desc: "only snapshot/store speaks to stores"}
         operator-without-clouds:
-          files: ["**/controllers/*.go", "**/internal/operator/act/*.go", "**/internal/operator/observe/*.go", "**/internal/operator/resource/*.go", "**/cmd/operator/*.go", "**/cmd/member/*.go", "**/internal/member/*.go", "**/internal/member/**/*.go", "!$test"]
+          files: ["**/controllers/*.go", "**/internal/operator/act/*.go", "**/internal/operator/observe/*.go", "**/internal/operator/resource/*.go", "**/internal/operator/stores/*.go", "**/cmd/operator/*.go", "**/cmd/member/*.go", "**/internal/member/*.go", "**/internal/member/**/*.go", "!$test"]
           deny:
-            - {pkg: github.com/quorate/quorate/internal/backup/store, desc: "cloud SDKs are for cmd/backup only"}
+            - {pkg: github.com/quorate/quorate/internal/backup/store$, desc: "cloud SDKs are for cmd/backup only"}
             - {pkg: github.com/quorate/quorate/internal/backup/job, desc: "cloud SDKs are for cmd/backup only"}
         status:
           files: ["**/internal/operator/status/*.go", "!$test"]

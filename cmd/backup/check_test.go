@@ -48,7 +48,8 @@ func TestKeysDecideWhatIsAccepted(t *testing.T) {
 			t.Errorf("%q: got %+v, want the problem %q", c.flags, got, c.want)
 		}
 	}
-	if r := runCommand(t, backupformat.ExitRefused, "read", "--store=file://"+volume, "--key="+m.DataKey(), "--age="+missing); r.Reason != backupformat.NotTrusted {
+	r := runCommand(t, backupformat.ExitRefused, "read", "--store=file://"+volume, "--key="+m.DataKey(), "--age="+missing)
+	if r.Reason != backupformat.NotTrusted {
 		t.Errorf("a plain file in an encrypted store: %+v", r)
 	}
 	if code := run(t.Context(), []string{"read", "--store=file://" + volume, "--allow-unprotected"}, io.Discard); code != 2 {

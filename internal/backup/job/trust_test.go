@@ -28,14 +28,16 @@ func TestTrust(t *testing.T) {
 		selector Selector
 		want     string // name of the selected backup; empty if it is rejected
 	}{
-		"by name, as recorded":              {Selector{Name: "good", Trust: Trust{SHA256: genuine.Manifest.Plain.SHA256}}, "good"},
-		"by name, replaced":                 {Selector{Name: "newer", Trust: Trust{SHA256: genuine.Manifest.Plain.SHA256}}, ""},
-		"the newest":                        {Selector{}, "newer"},
-		"the newest is not signed":          {Selector{Trust: Trust{SignedBy: []ed25519.PublicKey{public}}}, ""},
-		"the newest is not encrypted":       {Selector{Trust: Trust{Encrypted: true}}, ""},
-		"by name, and not signed":           {Selector{Name: "newer", Trust: Trust{SignedBy: []ed25519.PublicKey{public}}}, ""},
-		"by name, and not encrypted":        {Selector{Name: "newer", Trust: Trust{Encrypted: true}}, ""},
-		"none that is old enough is signed": {Selector{NotAfter: forgedBackup.Manifest.CreatedAt.Add(-time.Hour), Trust: Trust{SignedBy: []ed25519.PublicKey{public}}}, ""},
+		"by name, as recorded":        {Selector{Name: "good", Trust: Trust{SHA256: genuine.Manifest.Plain.SHA256}}, "good"},
+		"by name, replaced":           {Selector{Name: "newer", Trust: Trust{SHA256: genuine.Manifest.Plain.SHA256}}, ""},
+		"the newest":                  {Selector{}, "newer"},
+		"the newest is not signed":    {Selector{Trust: Trust{SignedBy: []ed25519.PublicKey{public}}}, ""},
+		"the newest is not encrypted": {Selector{Trust: Trust{Encrypted: true}}, ""},
+		"by name, and not signed":     {Selector{Name: "newer", Trust: Trust{SignedBy: []ed25519.PublicKey{public}}}, ""},
+		"by name, and not encrypted":  {Selector{Name: "newer", Trust: Trust{Encrypted: true}}, ""},
+		"none that is old enough is signed": {
+			Selector{NotAfter: forgedBackup.Manifest.CreatedAt.Add(-time.Hour), Trust: Trust{SignedBy: []ed25519.PublicKey{public}}}, "",
+		},
 	} {
 		fetched, err := Read(t.Context(), st, c.selector, ids)
 		if (err == nil) != (c.want != "") || err == nil && fetched.Manifest.Name != c.want {

@@ -66,7 +66,8 @@ func (a *Actor) createScheduledBackup(ctx context.Context, s *ScheduleScope, nam
 	err := a.Client.Create(ctx, b, client.FieldOwner(FieldManager))
 	if apierrors.IsAlreadyExists(err) {
 		b = &v1alpha1.EtcdBackup{}
-		if err = a.APIReader.Get(ctx, client.ObjectKey{Namespace: s.Schedule.Namespace, Name: name}, b); err == nil && !resource.IsAsScheduled(s.Schedule, s.Store, b) {
+		err = a.APIReader.Get(ctx, client.ObjectKey{Namespace: s.Schedule.Namespace, Name: name}, b)
+		if err == nil && !resource.IsAsScheduled(s.Schedule, s.Store, b) {
 			return notYetf("another EtcdBackup has the name %q", name)
 		}
 	}
