@@ -213,6 +213,7 @@ func testFolderPermissions(_ *fixture, b *browser) {
 	b.Click("Delete 2 keys")
 	b.WaitForText("has no permission to write", "Nothing was changed")
 	b.Navigate("team?folder=other/")
+	b.WaitForText("Not allowed", "Connect again") // This panel moves the button.
 	b.Click("Export…")
 	b.WaitForText("Not allowed", "Nothing was saved")
 }
