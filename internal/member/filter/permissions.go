@@ -11,6 +11,8 @@ import (
 	"go.etcd.io/etcd/server/v3/auth"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
+
+	"github.com/quorate/quorate/internal/lib/history"
 )
 
 const (
@@ -47,6 +49,7 @@ var audiences = map[string]audience{
 	"/etcdserverpb.KV/DeleteRange":        anyUser,
 	"/etcdserverpb.KV/Txn":                anyUser,
 	watchMethod:                           anyUser,
+	history.Method:                        anyUser,
 	"/etcdserverpb.Lease/LeaseGrant":      anyUser,
 	"/etcdserverpb.Lease/LeaseRevoke":     anyUser,
 	keepAliveMethod:                       anyUser,
@@ -74,7 +77,7 @@ func (f *Filter) checkPermissions(r *request) error {
 		return nil
 	case audiences[r.method] == onlyRoot:
 		return f.confirmDenial(r.ctx, func() error { return f.requireRoot(r.caller.name) })
-	case r.proposal.bytes > 0:
+	case r.proposal.bytes > 0, r.method == history.Method: // etcd does not see the latter.
 		return f.confirmDenial(r.ctx, func() error { return f.requireAccess(r.caller.name, listAccesses(r.message)...) })
 	default:
 		return nil

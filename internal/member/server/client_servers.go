@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
 
+	"github.com/quorate/quorate/internal/lib/history"
 	"github.com/quorate/quorate/internal/member/filter"
 )
 
@@ -87,6 +88,7 @@ func (s *Server) newGRPCServer(streamCtx context.Context) *grpc.Server {
 	}
 	server := v3rpc.Server(s.Server, nil, nil, append(options, s.filter.ServerOptions()...)...)
 	s.filter.RegisterLockServices(server)
+	history.Register(server, s.listChanges)
 	return server
 }
 

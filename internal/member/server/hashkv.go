@@ -126,14 +126,14 @@ func (s *Server) hashRecords(ctx context.Context, revision, compacted int64, isD
 		_, _ = sum.Write(r.key)
 		_, _ = sum.Write(r.value)
 	}
-	err := s.walkRecords(ctx, 0, min(compacted, revision), func(r record) {
+	err := s.walkRecords(ctx, 0, min(compacted, revision), s.preloadIfCold, func(r record) {
 		if !isDropped(r) && !r.isTombstone() { // isDropped must be called for every record, in order
 			anyKept = true
 			hash(r)
 		}
 	})
 	if err == nil {
-		err = s.walkRecords(ctx, max(compacted+1, 0), revision, hash)
+		err = s.walkRecords(ctx, max(compacted+1, 0), revision, s.preloadIfCold, hash)
 	}
 	return sum.Sum32(), anyKept, err
 }

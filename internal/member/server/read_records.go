@@ -14,6 +14,8 @@ import (
 // record is one revision of a key, as etcd stores it. key is the encoded revision.
 type record struct{ key, value []byte }
 
+func (r record) revision() int64 { return int64(binary.BigEndian.Uint64(r.key)) }
+
 // isTombstone reports whether the record deletes its key.
 func (r record) isTombstone() bool { return len(r.key) == 18 && r.key[17] == 't' }
 
@@ -37,12 +39,14 @@ const (
 	lookAheadRecords = 32
 )
 
-// walkRecords visits the records of the revisions from first to last, inclusive, in chunks.
-func (s *Server) walkRecords(ctx context.Context, first, last int64, visit func(record)) error {
+// walkRecords visits the records of the revisions from first to last, inclusive, in chunks. beforeChunk may be nil.
+func (s *Server) walkRecords(ctx context.Context, first, last int64, beforeChunk func(context.Context), visit func(record)) error {
 	var limiter throttle
 	end := revisionKey(last + 1)
 	for from := revisionKey(first); bytes.Compare(from, end) < 0; {
-		s.preloadIfCold(ctx)
+		if beforeChunk != nil {
+			beforeChunk(ctx)
+		}
 		startTime := time.Now()
 		next, err := s.prefetchChunk(from, end)
 		if err != nil {

@@ -36,7 +36,7 @@ func TestWritesWaitForSmallChunks(t *testing.T) {
 	stop := simulateWrites(t, s, &writes)
 	defer stop()
 	records, size, maxSize, lastWrite := 0, 0, 0, int64(-1)
-	must(t, s.walkRecords(t.Context(), 0, s.Server.KV().Rev(), func(r record) {
+	must(t, s.walkRecords(t.Context(), 0, s.Server.KV().Rev(), nil, func(r record) {
 		for s.hashing.closeMu.TryRLock() { // spin until the writer is waiting; a busy machine may not have scheduled it yet
 			s.hashing.closeMu.RUnlock()
 			runtime.Gosched()

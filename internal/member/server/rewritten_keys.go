@@ -37,7 +37,7 @@ func (s *Server) scanPartitions(
 	for part := range parts {
 		partition := keyPartition{seed, uint64(parts), uint64(part), map[uint64]bool{}}
 		records = 0
-		err := s.walkRecords(ctx, compacted+1, revision, func(r record) {
+		err := s.walkRecords(ctx, compacted+1, revision, s.preloadIfCold, func(r record) {
 			records++
 			if hash, inPartition := partition.hashKey(r); inPartition && len(partition.deleted) <= maxKeys {
 				partition.deleted[hash] = r.isTombstone()
@@ -51,7 +51,7 @@ func (s *Server) scanPartitions(
 			return partition.has, anyLive, records, nil
 		}
 		index := 0
-		err = s.walkRecords(ctx, 0, min(compacted, revision), func(r record) {
+		err = s.walkRecords(ctx, 0, min(compacted, revision), s.preloadIfCold, func(r record) {
 			if partition.has(r) {
 				marked.set(index)
 			}

@@ -9,6 +9,7 @@ import (
 
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/etcdline"
@@ -39,6 +40,7 @@ type Server struct {
 	samples     metricSamples
 	database    factsCache
 	hashing     hashState
+	historySlot *semaphore.Weighted // admits one search of the history at a time, in the order of arrival
 	isolation   isolationDetector
 	hashes      hashHistory
 	loadedTrust string // digest of the CA bundles just before etcd started
@@ -65,6 +67,7 @@ func Start(config Config, cluster etcd.ClusterID, log *zap.Logger) (*Server, err
 	defer etcdFlagsMu.RUnlock()
 	s := &Server{
 		config: config, Stopped: make(chan struct{}), Clients: port, databaseAtStart: membersAtStart(volume.Layout(config.Dir)),
+		historySlot: semaphore.NewWeighted(1),
 		loadedTrust: config.trustOnDisk(), peers: newPeerShortages(),
 	}
 	if err := s.startEmbedded(c, cluster); err != nil {
