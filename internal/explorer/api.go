@@ -14,6 +14,7 @@ package explorer
 //	GET    targets/{target}/value?key&revision&reveal     Value
 //	GET    targets/{target}/download?key&revision&reveal  the stored bytes as a file; with text=true, Value.Text
 //	GET    targets/{target}/history?key&revision&reveal   History
+//	GET    targets/{target}/changes?prefix&revision       lines of ChangesLine
 //	GET    targets/{target}/usage?prefix                  lines of UsageReport
 //	GET    targets/{target}/watch?prefix&revision         server-sent events, each a Change, or an ActiveMember named "member"
 //	GET    targets/{target}/leases                        lines of Lease
@@ -29,6 +30,8 @@ package explorer
 //	POST   targets/{target}/writes/diff?reveal            Write -> WriteDiff: nothing is changed
 //	POST   targets/{target}/writes/apply                  lines of Write -> WriteResult: one transaction
 //
+// The target ID@REVISION, also as a snapshot or a source, has the keys of the target ID as of that revision, read-only.
+//
 // A failed request returns an Error. "Lines" are newline-delimited JSON. If a stream fails after it has started,
 // its last line has only the field "error", or its last event is named "failed" and contains an Error.
 
@@ -41,6 +44,8 @@ type Error struct {
 	Present *Value `json:"present,omitempty"`
 	// LastRevision is the last revision at which a deleted key existed, or 0 if it is not known.
 	LastRevision int64 `json:"last,omitempty"`
+	// ContinueAt is the revision at which the search for a deleted key can continue, or 0.
+	ContinueAt int64 `json:"continueAt,omitempty"`
 }
 
 // TargetList lists the targets that the user may read.

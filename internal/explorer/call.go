@@ -17,6 +17,8 @@ import (
 type call struct {
 	*Server
 	*connection
+	// Client is that of the connection. For a past revision, it is pinned.
+	*keyspace.Client
 	w         http.ResponseWriter
 	r         *http.Request
 	user      User
@@ -43,6 +45,7 @@ func (s *Server) newAPIHandler() http.Handler {
 		{"GET", "/download", PermissionRead, (*call).serveDownload},
 		{"GET", "/compare", PermissionRead, (*call).serveCompare},
 		{"GET", "/history", PermissionRead, (*call).serveHistory},
+		{"GET", "/changes", PermissionRead, (*call).serveChanges},
 		{"GET", "/usage", PermissionRead, (*call).serveUsage},
 		{"GET", "/watch", PermissionRead, (*call).serveWatch},
 		{"GET", "/leases", PermissionRead, (*call).serveLeases},
@@ -111,7 +114,9 @@ func (c *call) authorizeAndConnect(permission Permission) (release func(reusable
 		}
 		target = target.withoutEtcd()
 	}
-	c.connection, release, err = c.connections.acquire(c.r.Context(), target)
+	if c.connection, release, err = c.connections.acquire(c.r.Context(), target); err == nil {
+		c.Client = c.connection.At(target.pastRevision)
+	}
 	return release, err
 }
 
@@ -120,7 +125,7 @@ func (c *call) resolveTarget(permission Permission) (err error) {
 	if c.user, err = c.Authenticate(c.r); err != nil {
 		return err
 	}
-	if c.resolved, err = c.user.ResolveTarget(c.r.Context(), c.r.PathValue("target"), permission); err != nil {
+	if c.resolved, err = c.resolvePastOrPresent(c.r.PathValue("target"), permission); err != nil {
 		c.Log.Info("explorer", "user", c.user.Name(), "target", fmt.Sprintf("%.300q", c.r.PathValue("target")),
 			"verb", c.r.Method, "path", fmt.Sprintf("%.300q", c.r.URL.Path), "refused", err)
 	}

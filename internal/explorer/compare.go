@@ -17,6 +17,8 @@ type Snapshot struct {
 	Verified bool `json:"verified"`
 	// TakenAt is known only for an EtcdBackup.
 	TakenAt time.Time `json:"takenAt,omitzero"`
+	// NewerBackup is the name of the newest EtcdBackup of the same cluster, if that is newer than this one.
+	NewerBackup string `json:"newerBackup,omitempty"`
 	// Cluster is the ID of the target to compare with. It is empty if there is none.
 	Cluster string `json:"cluster,omitempty"`
 }
@@ -49,6 +51,9 @@ type CompareLine struct {
 	Counts      map[KeyState]int `json:"counts"`
 	// Revision is the revision of the cluster. Only the last line of a complete comparison has it.
 	Revision int64 `json:"revision,omitempty"`
+	// HistoryFrom is the oldest revision that the cluster has. It is set with Revision, if the cluster's history has states that are
+	// newer than the snapshot file.
+	HistoryFrom int64 `json:"historyFrom,omitempty"`
 }
 
 const (
@@ -58,15 +63,16 @@ const (
 	compareReportInterval = 250 * time.Millisecond
 )
 
-// serveCompare streams the keys under a prefix that differ from a snapshot. It sends no values.
+// serveCompare streams the keys under a prefix that differ from a snapshot, or from a past revision. It sends no values.
 func (c *call) serveCompare() error {
 	ctx, p := c.r.Context(), c.params()
 	prefix := p.decoded("prefix")
-	snapshot, err := c.user.ResolveTarget(ctx, p.query.Get("snapshot"), PermissionRead)
+	snapshot, err := c.resolvePastOrPresent(p.query.Get("snapshot"), PermissionRead)
 	if err = cmp.Or(p.err, err); err != nil {
 		return err
 	}
-	if snapshot.Snapshot == nil { // A comparison with a writable cluster could confirm a guess of a masked value.
+	isOwnPast := snapshot.pastRevision != 0 && snapshot.ID == c.resolved.ID
+	if snapshot.Snapshot == nil && !isOwnPast { // A comparison with a writable cluster could confirm a guess of a masked value.
 		return Errorf(CodeInvalid, "%q is not a snapshot.", snapshot.ID)
 	}
 	finish, err := c.limits.acquire("comparisons", c.resolved.ID, maxComparisons)
@@ -80,33 +86,52 @@ func (c *call) serveCompare() error {
 	}
 	defer release(true)
 	c.audit("list", prefix)
-	line, sentAt := CompareLine{Counts: map[KeyState]int{}}, time.Now()
-	line.Revision, err = keyspace.Compare(ctx, source.Client, c.Client, prefix, func(before, after keyspace.KeyValue) error {
-		if line.add(before, after); time.Since(sentAt) < compareReportInterval {
-			return nil
-		}
-		err := c.sendLine(line)
-		line.Differences, sentAt = nil, time.Now()
-		return err
-	})
-	if errors.Is(err, keyspace.ErrCompacted) {
+	revisions, _ := c.FindRevisions(ctx, prefix) // Without a quorum, the comparison uses the revision of one member.
+	line, err := c.streamDifferences(source.At(snapshot.pastRevision), c.At(revisions.Current), prefix)
+	switch {
+	case errors.Is(err, keyspace.ErrCompacted) && isOwnPast:
+		return Errorf(CodeCompacted, "etcd has compacted revision %d. Open History to see the revisions that it has, or open a backup.", snapshot.pastRevision)
+	case errors.Is(err, keyspace.ErrCompacted):
 		return Errorf(CodeCompacted, "etcd compacted revision %d during the comparison. Nothing was written. Compare again, or choose a longer prefix.",
 			line.Revision)
-	}
-	if err != nil {
+	case err != nil:
 		return err
+	case !isOwnPast && max(revisions.Oldest, snapshot.Snapshot.Revision+1) < revisions.Current:
+		line.HistoryFrom = revisions.Oldest
 	}
 	return c.sendLine(line)
 }
 
-func (l *CompareLine) add(before, after keyspace.KeyValue) {
+// streamDifferences sends all lines of a comparison except the last, which it returns.
+func (c *call) streamDifferences(before, after *keyspace.Client, prefix string) (line CompareLine, err error) {
+	line.Counts = map[KeyState]int{}
+	sentAt := time.Now()
+	line.Revision, err = keyspace.Compare(c.r.Context(), before, after, prefix, func(before, after keyspace.KeyValue) (err error) {
+		// A user who may not reveal a value could replace it with a guess, and learn from the comparison whether that is right.
+		isMasked := false
+		if !c.resolved.CanReveal && before.Modified != after.Modified {
+			if isMasked, err = c.hasSecrets(before.Value); err != nil {
+				return err
+			}
+		}
+		if line.add(before, after, isMasked); time.Since(sentAt) < compareReportInterval {
+			return nil
+		}
+		err = c.sendLine(line)
+		line.Differences, sentAt = nil, time.Now()
+		return err
+	})
+	return line, err
+}
+
+func (l *CompareLine) add(before, after keyspace.KeyValue, assumeChanged bool) {
 	state := KeyUnchanged
 	switch {
 	case after.Key == "":
 		state = KeyDeleted
 	case before.Key == "":
 		state = KeyCreated
-	case before.Value != after.Value:
+	case assumeChanged || before.Value != after.Value:
 		state = KeyChanged
 	}
 	if l.Counts[state]++; state != KeyUnchanged && l.Counts[state] <= maxDifferences {

@@ -71,6 +71,8 @@ func classifyError(err error) *Error {
 		return &Error{Code: CodeNotFound, Message: "This lease has expired or was revoked."}
 	case errors.Is(err, keyspace.ErrCompacted):
 		return &Error{Code: CodeCompacted, Message: "This revision was compacted: etcd has only later ones. Read the current value."}
+	case errors.Is(err, keyspace.ErrHistoryOutOfReach):
+		return &Error{Code: CodeRejected, Message: "Older changes are not listed: " + keyspace.ErrHistoryOutOfReach.Error() + "."}
 	case errors.Is(err, keyspace.ErrTooLarge):
 		return &Error{Code: CodeRejected, Message: "The request is too large. " +
 			"etcd accepts at most 1.5 MiB, unless its members run with a larger --max-request-bytes."}

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"crypto/subtle"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net"
 	"net/http"
@@ -20,6 +21,8 @@ type LocalServer struct {
 	Targets  []ResolvedTarget
 	// AllowRegistryWrites allows changes to keys that a Kubernetes API server manages.
 	AllowRegistryWrites bool
+	// StartRevision makes the link open the first target as of that revision. Zero opens the start page.
+	StartRevision int64
 	// IdleTimeout is the time without requests after which Serve returns. Zero means no timeout.
 	IdleTimeout time.Duration
 	// Log receives the audit log, which never contains values. Nil disables logging.
@@ -97,6 +100,10 @@ func (l *LocalServer) redeemToken(w http.ResponseWriter, r *http.Request) {
 	http.SetCookie(w, &http.Cookie{Name: l.cookieName, Value: l.cookie, Path: "/", HttpOnly: true, SameSite: http.SameSiteStrictMode})
 	// Use a refresh instead of a redirect: if the link came from another site, browsers would follow a redirect
 	// without the cookie.
-	w.Header().Set("Refresh", "0; url=/")
+	start := "/"
+	if l.StartRevision != 0 {
+		start = fmt.Sprintf("/#%s@%d?folder=", l.Targets[0].ID, l.StartRevision)
+	}
+	w.Header().Set("Refresh", "0; url="+start)
 	sendPlainPage(w, http.StatusOK, "Quorate explorer", "Opening the explorer.")
 }

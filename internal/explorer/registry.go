@@ -2,6 +2,7 @@ package explorer
 
 import (
 	"cmp"
+	"context"
 	"regexp"
 	"slices"
 	"strings"
@@ -22,9 +23,15 @@ func isRegistryKey(key string) bool {
 // isProtected reports whether key is read-only because Kubernetes manages it. A hosted API server has a prefix of
 // its own, so the values before and after a write count too. The caller must hold the decode slot.
 func (s *Server) isProtected(key string, values ...string) bool {
-	isObject := func(value string) bool { return kubevalue.IsStoredObject(key, []byte(value)) }
-	return !s.AllowRegistryWrites && (isRegistryKey(key) || slices.ContainsFunc(values, isObject))
+	return !s.AllowRegistryWrites && isManaged(key, values...)
 }
+
+func isManaged(key string, values ...string) bool {
+	return isRegistryKey(key) || slices.ContainsFunc(values, func(value string) bool { return kubevalue.IsStoredObject(key, []byte(value)) })
+}
+
+// protectionCheck reports whether a key with one of these values must not be written.
+type protectionCheck func(key string, values ...string) (bool, error)
 
 // checkProtected calls isProtected while it holds the decode slot.
 func (c *call) checkProtected(key string, values ...string) (protected bool, err error) {
@@ -40,8 +47,8 @@ func (h hostedPrefixes) contains(key string) bool {
 	return slices.ContainsFunc(kubevalue.MarkerKeys(key), func(marker string) bool { return h[marker] })
 }
 
-// findHostedPrefixes looks for the prefixes of API servers above keys. The caller must hold a read slot.
-func (c *call) findHostedPrefixes(keys ...string) (hostedPrefixes, error) {
+// findHostedPrefixes looks for the prefixes of API servers above keys. A call must hold a read slot.
+func findHostedPrefixes(ctx context.Context, etcd *keyspace.Client, isProtected protectionCheck, keys ...string) (hostedPrefixes, error) {
 	var markers []string
 	for _, key := range keys {
 		markers = append(markers, kubevalue.MarkerKeys(key)...)
@@ -49,7 +56,7 @@ func (c *call) findHostedPrefixes(keys ...string) (hostedPrefixes, error) {
 	slices.Sort(markers)
 	found := hostedPrefixes{}
 	for batch := range slices.Chunk(slices.Compact(markers), len(keys)) { // no more operations than the write has, for --max-txn-ops
-		if err := c.readMarkers(batch, found); err != nil {
+		if err := found.readMarkers(ctx, etcd, isProtected, batch); err != nil {
 			return nil, err
 		}
 	}
@@ -57,16 +64,16 @@ func (c *call) findHostedPrefixes(keys ...string) (hostedPrefixes, error) {
 }
 
 // readMarkers skips the markers that the etcd user may not read.
-func (c *call) readMarkers(markers []string, found hostedPrefixes) error {
-	err := c.GetEach(c.r.Context(), markers, func(kv keyspace.KeyValue) (err error) {
-		found[kv.Key], err = c.checkProtected(kv.Key, kv.Value)
+func (h hostedPrefixes) readMarkers(ctx context.Context, etcd *keyspace.Client, isProtected protectionCheck, markers []string) error {
+	err := etcd.GetEach(ctx, markers, func(kv keyspace.KeyValue) (err error) {
+		h[kv.Key], err = isProtected(kv.Key, kv.Value)
 		return err
 	})
 	if err == nil || classifyError(err).Code != CodeDenied {
 		return err
 	}
 	if half := len(markers) / 2; half > 0 {
-		return cmp.Or(c.readMarkers(markers[:half], found), c.readMarkers(markers[half:], found))
+		return cmp.Or(h.readMarkers(ctx, etcd, isProtected, markers[:half]), h.readMarkers(ctx, etcd, isProtected, markers[half:]))
 	}
 	return nil
 }
@@ -77,7 +84,7 @@ func (c *call) checkCreation(key, value string) error {
 		return err
 	}
 	defer c.readSlots.Release(1)
-	hosted, err := c.findHostedPrefixes(key)
+	hosted, err := findHostedPrefixes(c.r.Context(), c.Client, c.checkProtected, key)
 	if err != nil {
 		return err
 	}

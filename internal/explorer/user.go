@@ -18,6 +18,9 @@ type ResolvedTarget struct {
 	ConfigKey string
 	// ReadClusterStatus is nil unless the target is an EtcdCluster.
 	ReadClusterStatus func(context.Context) clusterstatus.Status
+
+	// pastRevision is the revision at which a request reads the target, or 0 for the current one.
+	pastRevision int64
 }
 
 // Permission is an operation that a user may perform on the keys of a target.

@@ -72,7 +72,12 @@ func (c *call) serveValue() error {
 
 // explainMissingKey returns an error that includes the revision at which key was deleted, if etcd still has that revision.
 func (c *call) explainMissingKey(key string, revision int64) error {
-	lastRevision, err := c.FindLastRevision(c.r.Context(), key, revision)
+	const budget = 2 * time.Second
+	lastRevision, err := c.FindLastRevision(c.r.Context(), key, revision, budget)
+	if search, ok := errors.AsType[*keyspace.SearchIncomplete](err); ok {
+		return &Error{Code: CodeNotFound, ContinueAt: search.First - 1,
+			Message: fmt.Sprintf("The key did not exist in the revisions %d to %d. Older revisions were not searched yet.", search.First-1, search.Last)}
+	}
 	if err != nil {
 		return err
 	}

@@ -108,11 +108,11 @@ func (c *call) loadSource(w *Write) error {
 		return nil
 	}
 	ctx := c.r.Context()
-	source, err := c.user.ResolveTarget(ctx, w.Source, PermissionRead)
+	source, err := c.resolvePastOrPresent(w.Source, PermissionRead)
 	if err != nil {
 		return err
 	}
-	if c.Shared { // Its audit log and its memory budget attribute a request to one cluster.
+	if c.Shared && source.ID != c.resolved.ID { // Its audit log and its memory budget attribute a request to one cluster.
 		return Errorf(CodeRejected, "The shared explorer does not copy keys between clusters. Export and import them.")
 	}
 	conn, release, err := c.connections.acquire(ctx, source)
@@ -120,7 +120,7 @@ func (c *call) loadSource(w *Write) error {
 		return err
 	}
 	defer release(true)
-	kv, err := conn.Get(ctx, w.Key, w.Revision)
+	kv, err := conn.At(source.pastRevision).Get(ctx, w.Key, w.Revision)
 	if w.Bytes = kv.Value; err != nil || source.CanReveal {
 		return err
 	}
@@ -155,7 +155,7 @@ func (c *call) previewWrites(visit func(Write, WritePreview) error) error {
 		return err
 	}
 	defer c.readSlots.Release(1)
-	hosted, err := c.findHostedPrefixes(keys...)
+	hosted, err := findHostedPrefixes(c.r.Context(), c.Client, c.checkProtected, keys...)
 	if err != nil {
 		return err
 	}

@@ -167,7 +167,7 @@ func testLiveUpdates(f *fixture, b *browser) {
 
 func testHistory(f *fixture, b *browser) {
 	b.Navigate("demo?key=shop/settings")
-	b.Click("History")
+	b.Click("Revisions")
 	b.WaitForText("compared with", "created")
 	b.WaitUntil("the diff shows both", `document.querySelector('.cm-deletedChunk')?.innerText.includes('10s')`)
 	b.checkScreen("history")
@@ -303,7 +303,7 @@ func testDeletedKey(f *fixture, b *browser) {
 	b.Do(chromedp.Reload())
 	b.WaitForText("This key was deleted. It was last written at revision " + lastRevision)
 	b.checkScreen("deleted")
-	b.Click("History")
+	b.Click("Revisions")
 	b.WaitForText("deleted since", "created", "Bring "+lastRevision+" back…")
 	b.Navigate("demo?key=shop/lost&tab=edit")
 	b.Click("Bring it back…")
@@ -358,7 +358,7 @@ func testCompactedRevision(f *fixture, b *browser) {
 	b.checkScreen("compacted")
 	b.Click("Show the current value")
 	b.WaitUntil("it is shown", `document.querySelector('.cm-content')?.innerText === 'c'`)
-	b.Click("History")
+	b.Click("Revisions")
 	b.WaitForText("etcd has compacted earlier revisions")
 }
 

@@ -64,7 +64,7 @@ func TestOpenSnapshot(t *testing.T) {
 
 	b.Find("/registry/deployments/default/web")
 	b.WaitForText("kind: Deployment", "nginx:1.29")
-	b.Click("History")
+	b.Click("Revisions")
 	b.WaitForText("nginx:1.28")
 	b.Find("database")
 	b.WaitForText("2 found")

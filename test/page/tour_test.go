@@ -53,7 +53,7 @@ func TestDocsTour(t *testing.T) {
 	b.WaitForText("last-applied-configuration")
 	b.WaitUntil("the syntax is highlighted", `document.querySelector('.cm-line span')`)
 	b.saveDocsScreenshot("explorer-key")
-	b.Click("History")
+	b.Click("Revisions")
 	b.WaitUntil("the revisions are listed", `document.querySelectorAll('.revisions a').length > 2 && document.querySelector('.cm-line span')`)
 	b.saveDocsScreenshot("explorer-history")
 

@@ -41,6 +41,12 @@ type Target struct {
 // Client is a client of one cluster. It sends all reads to one member, preferably a follower, and fails over to the
 // next member when that one is unavailable.
 type Client struct {
+	*connections
+	// pinnedRevision is 0 unless the Client is a result of At.
+	pinnedRevision int64
+}
+
+type connections struct {
 	members     []*member
 	activeIndex atomic.Int32
 	noRateLimit bool
@@ -89,7 +95,7 @@ func Open(ctx context.Context, target Target) (*Client, error) {
 		return nil, err
 	}
 	target.meter, _ = ctx.Value(meterKey{}).(Meter)
-	c := &Client{metricsTransport: newMetricsTransport(target), noRateLimit: target.NoRateLimit, username: target.resolveUsername()}
+	c := &Client{connections: &connections{metricsTransport: newMetricsTransport(target), noRateLimit: target.NoRateLimit, username: target.resolveUsername()}}
 	var lastErr error
 	for _, endpoint := range target.Endpoints {
 		memberClient, err := newEtcdClient(target, clientv3.Config{Endpoints: []string{endpoint}, MaxUnaryRetries: 2, DialOptions: failFast})

@@ -3,27 +3,59 @@ package keyspace
 import (
 	"context"
 	"errors"
+	"fmt"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// maxLookbackRevisions limits the search for a deleted key, and with it the number of etcd requests to about 40.
-const maxLookbackRevisions = 1 << 20
+// SearchIncomplete is the error of a search for a deleted key that has not reached the oldest revision.
+type SearchIncomplete struct {
+	// First and Last are the revisions that were searched, inclusive. The search can continue at First-1.
+	First, Last int64
+}
 
-// FindLastRevision returns the last revision at which key existed. The key must be missing at the given revision; 0
-// means the current one. It returns ErrNoKey if it finds none. Because etcd cannot list a key's revisions, it probes
-// some of them, and may miss a key that existed briefly long ago.
-func (c *Client) FindLastRevision(ctx context.Context, key string, revision int64) (int64, error) {
+func (s *SearchIncomplete) Error() string {
+	return fmt.Sprintf("the key was not deleted in the revisions %d to %d", s.First, s.Last)
+}
+
+// FindLastRevision returns the last revision at which key existed. The key must be missing at the given revision; 0 means the
+// current one. It returns ErrNoKey if etcd has no deletion of the key, and a *SearchIncomplete if it found none within budget.
+func (c *Client) FindLastRevision(ctx context.Context, key string, revision int64, budget time.Duration) (int64, error) {
 	start := &view{Client: c, revision: revision}
 	if _, err := start.get(ctx, key, clientv3.WithCountOnly()); err != nil {
 		return 0, err
 	}
-	s := revisionSearch{Client: c, key: key, high: start.revision}
-	for distance := int64(1); s.low == 0 && distance < start.revision; distance *= 2 {
+	for last, deadline := start.revision, time.Now().Add(budget); ; {
+		page, err := c.listChanges(ctx, keyRange{from: key}, last)
+		switch {
+		case errors.Is(err, ErrHistoryOutOfReach):
+			return c.probeLastRevision(ctx, key, last)
+		case err != nil:
+			return 0, err
+		case len(page.Changes) > 0:
+			return page.Changes[0].Revision - 1, nil
+		case page.IsComplete():
+			return 0, ErrNoKey
+		case time.Now().After(deadline):
+			return 0, &SearchIncomplete{First: page.First, Last: start.revision}
+		}
+		last = page.First - 1
+	}
+}
+
+// maxLookbackRevisions limits probeLastRevision to about 40 requests.
+const maxLookbackRevisions = 1 << 20
+
+// probeLastRevision is FindLastRevision for the old revisions of plain etcd. It probes only some of them, and may miss a key
+// that existed briefly.
+func (c *Client) probeLastRevision(ctx context.Context, key string, revision int64) (int64, error) {
+	s := revisionSearch{Client: c, key: key, high: revision}
+	for distance := int64(1); s.low == 0 && distance < revision; distance *= 2 {
 		if distance > maxLookbackRevisions {
 			return 0, ErrNoKey
 		}
-		if err := s.probe(ctx, start.revision-distance); err != nil {
+		if err := s.probe(ctx, revision-distance); err != nil {
 			return 0, err
 		}
 	}

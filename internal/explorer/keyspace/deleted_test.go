@@ -3,6 +3,7 @@ package keyspace
 import (
 	"errors"
 	"testing"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
@@ -23,7 +24,7 @@ func TestFindLastRevision(t *testing.T) {
 	}
 	checkLastRevision := func(revision, want int64) {
 		t.Helper()
-		got, err := c.FindLastRevision(ctx, "a", revision)
+		got, err := c.FindLastRevision(ctx, "a", revision, time.Minute)
 		if got != want || (want == 0) != errors.Is(err, ErrNoKey) {
 			t.Errorf("FindLastRevision(%d) = %d, want %d: %v", revision, got, want, err)
 		}
@@ -37,11 +38,19 @@ func TestFindLastRevision(t *testing.T) {
 		applyOp(clientv3.OpPut("b", ""))
 	}
 	secondDeletion := applyOp(clientv3.OpDelete("a"))
-	for range 20 {
+	for range 5 {
 		applyOp(clientv3.OpPut("b", ""))
 		checkLastRevision(0, secondDeletion-1)
 	}
 	checkLastRevision(firstDeletion, firstDeletion-1)
+	briefRevision := applyOp(clientv3.OpPut("brief", ""))
+	applyOp(clientv3.OpDelete("brief"))
+	for range 5 {
+		applyOp(clientv3.OpPut("b", ""))
+		if got, err := c.FindLastRevision(ctx, "brief", 0, time.Minute); got != briefRevision {
+			t.Fatalf("a key that existed for one revision: got %d, want %d: %v", got, briefRevision, err)
+		}
+	}
 	// Compaction keeps a value that was not yet deleted at the compacted revision.
 	if _, err := etcd.Compact(ctx, secondDeletion-1); err != nil {
 		t.Fatal(err)

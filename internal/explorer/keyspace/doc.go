@@ -7,5 +7,5 @@
 //
 // Keys and values are strings that may contain arbitrary bytes.
 //
-// The package imports clientv3, bounds, etcd and health.
+// The package imports clientv3, bounds, etcd, health and history.
 package keyspace

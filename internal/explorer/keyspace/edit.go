@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -92,8 +93,7 @@ func (c *Client) commitIfUnchanged(ctx context.Context, expected []KeyValue, ope
 }
 
 // isTooLarge reports whether err comes from the member's request size limit, or from the slightly higher limit of the
-// etcd client.
+// etcd client. gRPC has the same code for a member's rate limits and for its lack of space.
 func isTooLarge(err error) bool {
-	var etcdErr rpctypes.EtcdError
-	return errors.Is(err, rpctypes.ErrRequestTooLarge) || !errors.As(err, &etcdErr) && status.Code(err) == codes.ResourceExhausted
+	return errors.Is(err, rpctypes.ErrRequestTooLarge) || status.Code(err) == codes.ResourceExhausted && strings.Contains(err.Error(), "larger than max")
 }

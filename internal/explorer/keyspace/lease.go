@@ -50,11 +50,24 @@ func (c *Client) Leases(ctx context.Context) ([]int64, error) {
 	return ids, nil
 }
 
+// HasLease reports whether a lease exists. Unlike Lease, it needs no permission for the lease's keys.
+func (c *Client) HasLease(ctx context.Context, id int64) (bool, error) {
+	_, err := c.readLease(ctx, id)
+	if errors.Is(err, ErrNoLease) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
 // Lease returns the TTL and the attached keys of a lease, or ErrNoLease.
 func (c *Client) Lease(ctx context.Context, id int64) (Lease, error) {
+	return c.readLease(ctx, id, clientv3.WithAttachedKeys())
+}
+
+func (c *Client) readLease(ctx context.Context, id int64, options ...clientv3.LeaseOption) (Lease, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	resp, err := c.clusterClient.TimeToLive(ctx, clientv3.LeaseID(id), clientv3.WithAttachedKeys())
+	resp, err := c.clusterClient.TimeToLive(ctx, clientv3.LeaseID(id), options...)
 	if errors.Is(err, rpctypes.ErrLeaseNotFound) || err == nil && resp.TTL < 0 {
 		return Lease{}, ErrNoLease
 	}

@@ -41,6 +41,7 @@ func TestLinesLevels(t *testing.T) {
 			}
 			checkFencing(t, c)
 			checkHealth(t, c)
+			checkListChanges(t, c)
 			checkRestrictedUser(t, startEtcd(t, binary))
 		})
 	}

@@ -72,7 +72,7 @@ func (s *scanner) scanRange(ctx context.Context, keys keyRange) error {
 	for isBefore(from, keys.end) {
 		start := time.Now()
 		kvs, cursor, err := s.fetchScanBatch(ctx, from, keys.end, &r)
-		if errors.Is(err, ErrCompacted) && s.SurviveCompaction && s.revision != 0 {
+		if errors.Is(err, ErrCompacted) && s.SurviveCompaction && s.revision != 0 && s.pinnedRevision == 0 {
 			s.revision = 0
 			continue
 		}

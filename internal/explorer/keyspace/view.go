@@ -1,6 +1,7 @@
 package keyspace
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -11,7 +12,7 @@ import (
 // ErrCompacted is returned for a revision whose keys etcd no longer has.
 var ErrCompacted = errors.New("this revision was compacted: etcd has only later ones")
 
-// view reads keys at one revision. If revision is 0, the first response pins it.
+// view reads keys at one revision. If revision is 0, that of the Client or of the first response is used.
 type view struct {
 	*Client
 	revision int64
@@ -22,6 +23,7 @@ type view struct {
 // read runs request as a serializable read on one member. If the member has not reached the revision yet, it retries
 // with a linearizable read, which waits for the member to catch up.
 func (v *view) read(ctx context.Context, request func(context.Context, *member, ...clientv3.OpOption) error) error {
+	v.revision = cmp.Or(v.revision, v.pinnedRevision)
 	err := v.withFailover(ctx, func(ctx context.Context, m *member) error {
 		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 		defer cancel()

@@ -24,11 +24,11 @@ const (
 )
 
 // walk visits the keys in [from, end), which are under prefix. If the view's revision is compacted meanwhile, it continues at
-// the current revision.
+// the current revision, unless the Client is pinned.
 func (v *view) walk(ctx context.Context, prefix, from, end string, visit visitor) error {
 	for {
 		cursor, err := v.walkOnce(ctx, prefix, from, end, visit)
-		if !errors.Is(err, ErrCompacted) {
+		if !errors.Is(err, ErrCompacted) || v.pinnedRevision != 0 {
 			return err
 		}
 		v.revision, from = 0, cursor

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -15,10 +16,12 @@ type Write struct {
 	// Modified is 0 for a key that must not exist.
 	Modified int64
 	Delete   bool
+	// Lease is the lease that the key gets, or 0 for none. If it is nil, an existing key keeps its lease, and a new key has none.
+	Lease *int64
 }
 
-// Commit applies all writes in one transaction, or none. Existing keys keep their leases, and new keys have none. It
-// returns a *Conflict if a key has changed.
+// Commit applies all writes in one transaction, or none. It returns a *Conflict if a key has changed, and ErrNoLease if
+// a lease has ended.
 func (c *Client) Commit(ctx context.Context, writes []Write) (revision int64, err error) {
 	expected, operations := make([]KeyValue, len(writes)), make([]clientv3.Op, len(writes))
 	for i, w := range writes {
@@ -26,6 +29,8 @@ func (c *Client) Commit(ctx context.Context, writes []Write) (revision int64, er
 		switch {
 		case w.Delete:
 			operations[i] = clientv3.OpDelete(w.Key)
+		case w.Lease != nil:
+			operations[i] = clientv3.OpPut(w.Key, w.Value, clientv3.WithLease(clientv3.LeaseID(*w.Lease)))
 		case w.Modified == 0:
 			operations[i] = clientv3.OpPut(w.Key, w.Value)
 		default:
@@ -36,11 +41,11 @@ func (c *Client) Commit(ctx context.Context, writes []Write) (revision int64, er
 }
 
 // GetEach calls visit with the current state of each key, in order. A missing key has the mod revision 0. The reads are
-// linearizable, and take one round trip unless the values are too large for one response.
+// linearizable, and take one round trip unless the keys are too many for one request, or their values for one response.
 func (c *Client) GetEach(ctx context.Context, keys []string, visit func(KeyValue) error) error {
 	for count := len(keys); len(keys) > 0; count = min(count, len(keys)) {
 		resp, err := c.getInOneRequest(limitResponse(ctx, count), keys[:count])
-		if status.Code(err) == codes.ResourceExhausted && count > 1 {
+		if (status.Code(err) == codes.ResourceExhausted || errors.Is(err, rpctypes.ErrTooManyOps)) && count > 1 {
 			count = max(1, count/10)
 			continue
 		}

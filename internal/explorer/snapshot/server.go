@@ -3,6 +3,7 @@ package snapshot
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
 	"maps"
 	"net"
 	"slices"
@@ -18,6 +19,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/lib/history"
 )
 
 // memberID is the ID of the only member, which is also the leader.
@@ -37,6 +39,9 @@ func (f *File) startServer() {
 	pb.RegisterKVServer(f.server, s)
 	pb.RegisterLeaseServer(f.server, s)
 	pb.RegisterMaintenanceServer(f.server, s)
+	history.Register(f.server, func(ctx context.Context, request *pb.RangeRequest) (history.Page, error) {
+		return history.Search(ctx, s, request)
+	})
 	go func() { _ = f.server.Serve(f.listener) }()
 }
 
@@ -83,6 +88,28 @@ func (s *service) Range(_ context.Context, req *pb.RangeRequest) (*pb.RangeRespo
 			resp.Kvs = append(resp.Kvs, kv)
 		}
 		return nil
+	})
+}
+
+// Bounds implements history.Database.
+func (s *service) Bounds() (compacted, current int64) { return s.compacted, s.Revision }
+
+// VisitRecords implements history.Database.
+func (s *service) VisitRecords(ctx context.Context, first, last int64, visit func(history.Record)) error {
+	return s.view(func(tx *bolt.Tx) error {
+		var kv mvccpb.KeyValue
+		cursor := tx.Bucket([]byte(bucketKeys)).Cursor()
+		for id, value := cursor.Seek(binary.BigEndian.AppendUint64(nil, uint64(first))); id != nil; id, value = cursor.Next() {
+			revision := int64(binary.BigEndian.Uint64(id))
+			if revision > last {
+				break
+			}
+			if proto.Unmarshal(value, &kv) != nil {
+				return newDamageError("it has changed since it was opened")
+			}
+			visit(history.Record{Revision: revision, Key: kv.Key, Deleted: len(id) > revisionLength, Size: len(value)})
+		}
+		return ctx.Err()
 	})
 }
 

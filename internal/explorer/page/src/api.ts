@@ -19,12 +19,15 @@ export type Snapshot = {
   size: number;
   verified: boolean;
   takenAt?: string;
+  newerBackup?: string;
   cluster?: string;
 };
 export type Target = {
   id: string;
   title: string;
   snapshot?: Snapshot;
+  // past is set by findTarget for the keys of the target `of` at an earlier revision.
+  past?: { of: Target; revision: number };
   start?: string;
   readOnly?: string;
   reveals: boolean;
@@ -81,7 +84,7 @@ export type Preview = { before: string; after: string };
 export type Move = { key: string; modified: number; name: string };
 export type WriteResult = { revision: number };
 
-type ErrorBody = { code: string; message: string; present?: Value; last?: number };
+type ErrorBody = { code: string; message: string; present?: Value; last?: number; continueAt?: number };
 
 // ApiError is a failed request. Its message describes the problem and the remedy to the user.
 export class ApiError extends Error {
@@ -90,6 +93,7 @@ export class ApiError extends Error {
     message: string,
     readonly present?: Value,
     readonly last?: number,
+    readonly continueAt?: number,
   ) {
     super(message);
   }
@@ -123,7 +127,13 @@ async function request(url: string, options?: RequestInit) {
     body = {};
   }
   const code = body.code ?? (response.status === 401 ? 'denied' : 'unavailable');
-  throw new ApiError(code, body.message ?? (text.trim().slice(0, 500) || unreachableMessage), body.present, body.last);
+  throw new ApiError(
+    code,
+    body.message ?? (text.trim().slice(0, 500) || unreachableMessage),
+    body.present,
+    body.last,
+    body.continueAt,
+  );
 }
 
 export const getJson = async <T>(path: string, query?: Query, signal?: AbortSignal): Promise<T> =>
@@ -203,8 +213,29 @@ export async function fetchTargets(signal: AbortSignal) {
   return list;
 }
 
-// findTarget returns one of the targets that fetchTargets has listed.
-export const findTarget = (id?: string) => knownTargets.value.find((target) => target.id === id);
+// findTarget returns one of the targets that fetchTargets has listed, or a past revision of one.
+export function findTarget(id = ''): Target | undefined {
+  const [, presentID, revision] = id.match(/^(.*?)(?:@([1-9]\d*))?$/s)!;
+  const of = knownTargets.value.find((target) => target.id === presentID);
+  if (!of || !revision) return of;
+  return {
+    id,
+    title: `${of.title} at revision ${revision}`,
+    start: of.start,
+    reveals: of.reveals,
+    readOnly: `These are the keys as of revision ${revision}. They cannot be changed.`,
+    past: { of, revision: Number(revision) },
+  };
+}
+
+// pastID returns the ID of a target's keys at a revision.
+export const pastID = (target: Target, revision: number) => `${(target.past?.of ?? target).id}@${revision}`;
+
+// findComparedCluster returns the cluster to which the keys of a snapshot or of a past revision can be brought back.
+export function findComparedCluster({ snapshot, past }: Target): Target | undefined {
+  if (past) return past.of.snapshot ? undefined : past.of;
+  return findTarget(snapshot?.cluster);
+}
 
 // targetPath returns the API path of a target, or of one of its endpoints.
 export const targetPath = (target: string, endpoint = '') =>

@@ -1,31 +1,36 @@
-// The screen that compares a prefix of a snapshot with a cluster, and brings keys back.
+// The screen that compares a prefix of a snapshot, or of a past revision, with a cluster, and brings keys back.
 
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { type ApiError, findTarget, streamLines, type Target, targetPath, toApiError } from './api';
-import { Dialog, ErrorPanel, formatCount } from './components';
-import { formatKey, fromBase64, type Key, parseKey, toBase64 } from './keys';
-import { href, navigate, type Route } from './route';
+import { type ApiError, findComparedCluster, streamLines, type Target, targetPath, toApiError } from './api';
+import { Dialog, ErrorPanel, formatCount, PrefixForm } from './components';
+import { formatKey, fromBase64, type Key, toBase64 } from './keys';
+import { href, type Route } from './route';
 import { WriteDiff, WriteSetReview } from './writeset';
 
 type State = 'deleted' | 'changed' | 'created';
 type Difference = { key: string; state: State; modified: number; leased?: boolean };
 type Counts = Partial<Record<State | 'unchanged', number>>;
-type CompareLine = { differences?: Difference[]; counts: Counts; revision?: number; error?: ApiError };
+type CompareLine = {
+  differences?: Difference[];
+  counts: Counts;
+  revision?: number;
+  historyFrom?: number;
+  error?: ApiError;
+};
 type Progress = {
   differences: Difference[];
   counts: Counts;
   revision?: number;
+  historyFrom?: number;
   hasEnded?: boolean;
   failure?: ApiError;
 };
 type Sides = { snapshot: Target; cluster: Target };
 
 export function CompareScreen({ target: snapshot, route }: { target: Target; route: Route }) {
-  const cluster = findTarget(snapshot.snapshot?.cluster);
+  const cluster = findComparedCluster(snapshot);
   const prefix = route.folder ?? '';
-  const [text, setText] = useState(formatKey(prefix));
   const [attempt, setAttempt] = useState(0);
-  useEffect(() => setText(formatKey(prefix)), [prefix]);
   const compareAgain = () => setAttempt(attempt + 1);
   if (!cluster)
     return (
@@ -42,25 +47,7 @@ export function CompareScreen({ target: snapshot, route }: { target: Target; rou
       <h1 tabIndex={-1}>
         Compare with <a href={href({ target: cluster.id, folder: '' })}>{cluster.title}</a>
       </h1>
-      <form
-        class="bar"
-        onSubmit={(event) => {
-          event.preventDefault();
-          if (parseKey(text) === prefix) compareAgain();
-          else navigate({ ...route, folder: parseKey(text) });
-        }}
-      >
-        <label for="find">Prefix</label>
-        <input
-          id="find"
-          value={text}
-          placeholder="All keys"
-          spellcheck={false}
-          autocomplete="off"
-          onInput={(event) => setText(event.currentTarget.value)}
-        />
-        <button type="submit">Compare</button>
-      </form>
+      <PrefixForm route={route} label="Compare" onRepeat={compareAgain} />
       <Comparison key={`${attempt} ${prefix}`} {...{ snapshot, cluster, prefix }} onApplied={compareAgain} />
     </section>
   );
@@ -72,12 +59,12 @@ function useComparison({ snapshot, cluster }: Sides, prefix: Key) {
   useEffect(() => {
     const query = { snapshot: snapshot.id, prefix: toBase64(prefix) };
     const read = async () => {
-      for await (const { differences = [], counts, revision } of streamLines<CompareLine>(
+      for await (const { differences = [], counts, revision, historyFrom } of streamLines<CompareLine>(
         targetPath(cluster.id, 'compare'),
         query,
         controller.signal,
       ))
-        setProgress((old) => ({ counts, revision, differences: old.differences.concat(differences) }));
+        setProgress((old) => ({ counts, revision, historyFrom, differences: old.differences.concat(differences) }));
     };
     const end = (failure?: ApiError) => setProgress((old) => ({ ...old, hasEnded: true, failure }));
     read().then(
@@ -90,7 +77,7 @@ function useComparison({ snapshot, cluster }: Sides, prefix: Key) {
 }
 
 function Comparison({ prefix, onApplied, ...sides }: Sides & { prefix: Key; onApplied: () => void }) {
-  const { differences, counts, revision, hasEnded, failure, stop } = useComparison(sides, prefix);
+  const { differences, counts, revision, historyFrom, hasEnded, failure, stop } = useComparison(sides, prefix);
   const [selected, setSelected] = useState(new Set<Difference>());
   const [reviewed, setReviewed] = useState<Difference[]>();
   const select = (rows: Difference[], isSelected: boolean) =>
@@ -109,16 +96,19 @@ function Comparison({ prefix, onApplied, ...sides }: Sides & { prefix: Key; onAp
       <div class="bar">
         <p class="quiet" role="status">
           {revision
-            ? `Compared ${total}: revision ${sides.snapshot.snapshot?.revision} of the snapshot with ${revision} of the cluster. ${(counts.unchanged ?? 0).toLocaleString('en')} unchanged.`
+            ? `Compared ${total}: revision ${sides.snapshot.past?.revision ?? `${sides.snapshot.snapshot?.revision} of the snapshot`} with ${revision} of the cluster. ${(counts.unchanged ?? 0).toLocaleString('en')} unchanged.`
             : hasEnded
               ? `Incomplete: stopped after ${total}.`
               : `Comparing: ${total} so far…`}
         </p>
         {!hasEnded && <button onClick={stop}>Stop</button>}
       </div>
+      {revision && <NewerSources {...sides} {...{ prefix, historyFrom }} />}
       {revision && !differences.length && (
         <p class="note">
-          {counts.unchanged ? 'There are no differences.' : 'Neither side has a key with this prefix.'}
+          {counts.unchanged
+            ? `There are no differences from ${nameSource(sides.snapshot)}.`
+            : 'Neither side has a key with this prefix.'}
         </p>
       )}
       {(['deleted', 'changed', 'created'] as const).map(
@@ -155,6 +145,32 @@ function Comparison({ prefix, onApplied, ...sides }: Sides & { prefix: Key; onAp
   );
 }
 
+const nameSource = ({ past }: Target) => (past ? `revision ${past.revision}` : 'the snapshot');
+
+// NewerSources keeps a user from taking the last backup for the state just before a mistake.
+function NewerSources({ snapshot, cluster, prefix, historyFrom }: Sides & { prefix: Key; historyFrom?: number }) {
+  const backup = snapshot.snapshot?.newerBackup;
+  if (!historyFrom && !backup) return null;
+  return (
+    <p class="note warning">
+      <strong>A newer source exists.</strong> This snapshot cannot bring back what was written after it.{' '}
+      {historyFrom && (
+        <>
+          etcd still has every state from revision {historyFrom} on.{' '}
+          <a class="button" href={href({ target: cluster.id, screen: 'history', folder: prefix })}>
+            Open its history
+          </a>{' '}
+        </>
+      )}
+      {backup && (
+        <>
+          The newest backup is <code>{backup}</code>.
+        </>
+      )}
+    </p>
+  );
+}
+
 type GroupProps = Sides & {
   state: State;
   count: number;
@@ -174,7 +190,7 @@ function Group({ snapshot, cluster, state, count, rows, selected, select }: Grou
   return (
     <details class={`effect ${effectClasses[state]}`} open>
       <summary>
-        {formatCount(count, 'key')} {state} since the snapshot
+        {formatCount(count, 'key')} {state} since {nameSource(snapshot)}
       </summary>
       {canSelect && permanent.length > 1 && (
         <label class="choice">
@@ -226,7 +242,7 @@ function Group({ snapshot, cluster, state, count, rows, selected, select }: Grou
               {row === expanded && (
                 <>
                   <p>
-                    <small>From the cluster (removed lines) back to the snapshot (added lines):</small>
+                    <small>From the cluster (removed lines) back to {nameSource(snapshot)} (added lines):</small>
                   </p>
                   <WriteDiff target={cluster} write={{ key: row.key, source: snapshot.id, modified: row.modified }} />
                 </>

@@ -1,11 +1,11 @@
 // Components and formatters that several screens share.
 
 import type { ComponentChildren } from 'preact';
-import { useLayoutEffect, useRef } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { ApiError } from './api';
-import { formatKey, type Key, parentFolder } from './keys';
+import { formatKey, type Key, parentFolder, parseKey } from './keys';
 import { notify } from './notification';
-import { href, type Route } from './route';
+import { href, navigate, type Route } from './route';
 
 const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
 
@@ -64,6 +64,34 @@ export function Breadcrumbs({ route, path }: { route: Route; path: Key }) {
       ))}
       <h1 tabIndex={-1}>{baseName || (path ? '(no name)' : 'All keys')}</h1>
     </nav>
+  );
+}
+
+// PrefixForm changes the folder of the route. If the prefix is the same, it calls onRepeat.
+export function PrefixForm({ route, label, onRepeat }: { route: Route; label: string; onRepeat: () => void }) {
+  const prefix = route.folder ?? '';
+  const [text, setText] = useState(formatKey(prefix));
+  useEffect(() => setText(formatKey(prefix)), [prefix]);
+  return (
+    <form
+      class="bar prefix"
+      onSubmit={(event) => {
+        event.preventDefault();
+        if (parseKey(text) === prefix) onRepeat();
+        else navigate({ ...route, folder: parseKey(text) });
+      }}
+    >
+      <label for="find">Prefix</label>
+      <input
+        id="find"
+        value={text}
+        placeholder="All keys"
+        spellcheck={false}
+        autocomplete="off"
+        onInput={(event) => setText(event.currentTarget.value)}
+      />
+      <button type="submit">{label}</button>
+    </form>
   );
 }
 

@@ -25,8 +25,21 @@ export function FolderScreen({ target, route }: { target: Target; route: Route }
           <FolderActions key={`${target.id} ${folder}`} target={target} folder={folder} />
         </div>
       </header>
-      {target.readOnly && <p class="note">{target.readOnly}</p>}
-      {target.snapshot ? <SnapshotFacts snapshot={target.snapshot} /> : <ChangeList route={route} folder={folder} />}
+      {target.readOnly && (
+        <p class="note">
+          {target.readOnly}{' '}
+          {target.past && (
+            <a class="button" href={href({ target: target.past.of.id, folder })}>
+              Show the current keys
+            </a>
+          )}
+        </p>
+      )}
+      {target.snapshot ? (
+        <SnapshotFacts snapshot={target.snapshot} />
+      ) : (
+        !target.past && <ChangeList route={route} folder={folder} />
+      )}
     </section>
   );
 }

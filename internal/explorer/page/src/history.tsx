@@ -1,4 +1,4 @@
-// The History tab: the past values of a key, and the diff of each write.
+// The Revisions tab of a key: the past values of a key, and the diff of each write.
 
 import { fetchHistory, type Target, type Value } from './api';
 import { ErrorPanel, formatSize, Loading } from './components';
@@ -36,7 +36,7 @@ export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTab
     before,
   });
   return (
-    <section class="history" aria-label="History">
+    <section class="history" aria-label="Revisions">
       <div class="revisions">
         <ol aria-label="Revisions, the newest first">
           {values.map((version, i) => (

@@ -1,6 +1,6 @@
 import { render } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { fetchTargets, type Target } from './api';
+import { fetchTargets, findTarget, type Target } from './api';
 import { ErrorPanel, Loading } from './components';
 import { ConnectionProblem } from './connection';
 import { FolderScreen } from './folder';
@@ -21,7 +21,7 @@ import { activeMember, memberName, startWatching } from './watch';
 function App() {
   const route = currentRoute.value;
   const { result, failure, reload } = useRequest(fetchTargets, []);
-  const target = result?.targets.find(({ id }) => id === route.target);
+  const target = result && findTarget(route.target);
   const Screen = (target && findView(target, route)?.Screen) ?? KeyBrowser;
   useEffect(() => {
     const first = result?.targets.length === 1 ? result.targets[0] : result?.targets.find(({ snapshot }) => snapshot);
@@ -31,7 +31,7 @@ function App() {
     document.title = [formatKey(route.key ?? route.folder ?? ''), target?.title, 'Quorate explorer']
       .filter(Boolean)
       .join(' – ');
-  }, [target, route]);
+  }, [target?.title, route]);
   // Restore the focus if the navigation removed the focused element.
   useEffect(() => {
     if (document.activeElement !== document.body) return;

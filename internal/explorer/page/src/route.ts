@@ -12,7 +12,7 @@ export type Route = {
   folder?: Key;
   key?: Key;
   tab?: 'hex' | 'history' | 'edit';
-  // revision selects an old value. The History tab compares it with the revision `before`.
+  // revision selects an old value. The Revisions tab compares it with the revision `before`.
   revision?: number;
   before?: number;
   // search is the substring to search for, and below is the folder to search in.
@@ -51,7 +51,7 @@ export function href({ target, ...rest }: Route) {
   const query = paramNames
     .filter((name) => rest[name] !== undefined)
     .map((name) => `${name}=${percentEncode(String(rest[name]))}`);
-  return `#${encodeURIComponent(target)}${query.length ? '?' : ''}${query.join('&')}`;
+  return `#${encodeURIComponent(target).replace('%40', '@')}${query.length ? '?' : ''}${query.join('&')}`;
 }
 
 function parseRoute(fragment: string): Route {

@@ -1,6 +1,6 @@
 // The parts of the key browser that differ for a snapshot.
 
-import { findTarget, type Snapshot, type Target } from './api';
+import { findComparedCluster, type Snapshot, type Target } from './api';
 import { formatSize } from './components';
 import type { Key } from './keys';
 import { href } from './route';
@@ -43,7 +43,7 @@ export function SnapshotCard({ target, snapshot }: { target: Target; snapshot: S
 }
 
 export function CompareLink({ target, prefix }: { target: Target; prefix: Key }) {
-  if (!findTarget(target.snapshot?.cluster)) return null;
+  if (!findComparedCluster(target)) return null;
   return (
     <a class="button" href={href({ target: target.id, screen: 'compare', folder: prefix })}>
       Compare with the cluster

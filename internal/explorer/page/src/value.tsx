@@ -1,7 +1,16 @@
 // The screen of a key: its value, tabs and actions.
 
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { type ApiError, apiUrl, fetchLatestValue, fetchValue, type Target, targetPath, type Value } from './api';
+import {
+  type ApiError,
+  apiUrl,
+  fetchLatestValue,
+  fetchValue,
+  findTarget,
+  type Target,
+  targetPath,
+  type Value,
+} from './api';
 import { Breadcrumbs, CopyButton, ErrorPanel, formatCount, formatSize, Loading } from './components';
 import { getDraft } from './drafts';
 import { EditTab } from './edit';
@@ -95,7 +104,7 @@ export function KeyScreen({ target, route, keyName }: { target: Target; route: R
               </Tab>
             )}
             <Tab to={{ ...keyRoute, tab: 'history' }} isCurrent={route.tab === 'history'}>
-              History
+              Revisions
             </Tab>
             {canEdit && value.text !== undefined && !revision && (
               <Tab to={{ ...keyRoute, tab: 'edit' }} isCurrent={route.tab === 'edit'}>
@@ -258,13 +267,18 @@ function KeyError({
   return (
     <ErrorPanel failure={failure}>
       {failure.code === 'compacted' && (
-        <a class="button" href={href({ target: route.target, key: keyName })}>
+        <a class="button" href={href({ target: findTarget(route.target)?.past?.of.id ?? route.target, key: keyName })}>
           Show the current value
         </a>
       )}
       {failure.code === 'missing' && lastRevision && (
         <a class="button" href={href({ target: route.target, key: keyName, revision: lastRevision })}>
           Show it as it was
+        </a>
+      )}
+      {failure.continueAt && (
+        <a class="button" href={href({ target: route.target, key: keyName, revision: failure.continueAt })}>
+          Search older revisions
         </a>
       )}
       {failure.code === 'missing' && (

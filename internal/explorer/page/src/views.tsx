@@ -2,7 +2,8 @@
 // sheet at the top of main.css.
 
 import type { FunctionComponent } from 'preact';
-import type { Target } from './api';
+import { findComparedCluster, type Target } from './api';
+import { ChangesScreen } from './changes';
 import { CompareScreen } from './compare';
 import { LeasesScreen } from './leases';
 import { OverviewScreen } from './overview';
@@ -22,12 +23,23 @@ type View = {
 
 const views: View[] = [
   // The links have this order.
-  { screen: 'overview', label: 'Overview', Screen: OverviewScreen, isOffered: (target) => !target.snapshot },
+  {
+    screen: 'overview',
+    label: 'Overview',
+    Screen: OverviewScreen,
+    isOffered: ({ snapshot, past }) => !snapshot && !past,
+  },
   { label: 'Keys' },
-  { screen: 'usage', label: 'Usage', Screen: UsageScreen },
-  { screen: 'compare', label: 'Compare', Screen: CompareScreen, isOffered: (target) => target.snapshot },
-  { screen: 'leases', label: 'Leases', Screen: LeasesScreen },
-  { screen: 'users', label: 'Users', Screen: UsersScreen },
+  { screen: 'history', label: 'History', Screen: ChangesScreen },
+  { screen: 'usage', label: 'Usage', Screen: UsageScreen, isOffered: ({ past }) => !past },
+  {
+    screen: 'compare',
+    label: 'Compare',
+    Screen: CompareScreen,
+    isOffered: (target) => target.snapshot || findComparedCluster(target),
+  },
+  { screen: 'leases', label: 'Leases', Screen: LeasesScreen, isOffered: ({ past }) => !past },
+  { screen: 'users', label: 'Users', Screen: UsersScreen, isOffered: ({ past }) => !past },
   { screen: 'wal', label: 'Log', Screen: WalScreen, isOffered: (target) => target.wal },
 ];
 
@@ -43,6 +55,12 @@ export function startRoute(target: Target): Route {
   return screen && !target.start ? { target: target.id, screen } : { target: target.id, folder: target.start ?? '' };
 }
 
+// viewRoute returns the destination of a view's link. History keeps the folder, and always starts at the present.
+function viewRoute(target: Target, screen: string | undefined, { folder }: Route): Route {
+  if (screen === 'history') return { target: (target.past?.of ?? target).id, screen, folder };
+  return { target: target.id, screen, folder: screen ? undefined : (target.start ?? '') };
+}
+
 export function ViewLinks({ target, route }: { target: Target; route: Route }) {
   const current = findView(target, route)?.screen;
   return (
@@ -54,7 +72,7 @@ export function ViewLinks({ target, route }: { target: Target; route: Route }) {
         {offeredViews(target).map(({ screen, label }) => (
           <a
             key={label}
-            href={href({ target: target.id, screen, folder: screen ? undefined : (target.start ?? '') })}
+            href={href(viewRoute(target, screen, route))}
             aria-current={screen === current ? 'page' : undefined}
           >
             {label}

@@ -53,7 +53,9 @@ export const restartWatch = () => {
 function scopeOfRoute() {
   const { target, screen, folder, key } = currentRoute.value;
   const known = findTarget(target);
-  return known && !known.snapshot && !screen ? `${target} ${toBase64(folder ?? parentFolder(key ?? ''))}` : '';
+  return known && !known.snapshot && !known.past && !screen
+    ? `${target} ${toBase64(folder ?? parentFolder(key ?? ''))}`
+    : '';
 }
 
 const watchScope = signal('');
