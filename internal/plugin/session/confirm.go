@@ -51,8 +51,11 @@ func (s *Session) Confirm(ctx context.Context, options ConfirmOptions, descripti
 }
 
 // PrintTarget prints the namespace and the kubeconfig context in which a command acts. It adds the API server if that
-// does not come from the context.
+// does not come from the context. It prints nothing for a command that does not use Kubernetes.
 func (s *Session) PrintTarget() {
+	if s.Client == nil {
+		return
+	}
 	target := "namespace " + s.Namespace
 	if f := s.flags; f != nil {
 		config, _ := f.ToRawKubeConfigLoader().RawConfig() // LoadConfig has already reported any error.

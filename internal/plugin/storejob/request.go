@@ -59,6 +59,8 @@ type Selected struct {
 	Object *v1alpha1.EtcdBackup
 	// Cluster is the cluster that was backed up. It is nil unless that exists in the namespace.
 	Cluster *v1alpha1.EtcdCluster
+	// Newer is the name of the cluster's newest complete EtcdBackup, or empty if that is not newer than this backup.
+	Newer string
 
 	allowUnprotected bool
 	// listed is false if only the EtcdBackup describes the data. Its protection is then unknown until a Job reads it.

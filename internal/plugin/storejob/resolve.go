@@ -69,7 +69,7 @@ func (r *Request) Resolve(ctx context.Context, sess *session.Session, source str
 	} else if namespace == sess.Namespace {
 		selected.Cluster = res.inv.Cluster(cluster)
 	}
-	selected.allowUnprotected = r.AllowUnprotected
+	selected.allowUnprotected, selected.Newer = r.AllowUnprotected, res.findNewer(selected)
 	return selected, selected.checkUsable()
 }
 
@@ -243,4 +243,16 @@ func (r *resolver) explainAmbiguity(matches []*Selected) error {
 		fmt.Fprintf(&choices, "  %s --store %s --from %s   # %s\n", path.Base(m.Name), m.Settings.Store.Name, path.Dir(m.Name), note)
 	}
 	return exit.UsageErrorf("%d backups are named %s. Replace that name with one of:\n%sNothing was done", len(matches), r.Backup, &choices)
+}
+
+// findNewer returns Selected.Newer.
+func (r *resolver) findNewer(selected *Selected) string {
+	for i := range r.inv.Backups {
+		b := &r.inv.Backups[i]
+		if entry := EntryOf(b); IsComplete(b) && path.Dir(entry.Name) == path.Dir(selected.Name) && entry.CreatedAt.After(selected.CreatedAt) &&
+			entry.Name != selected.Name {
+			return b.Name
+		}
+	}
+	return ""
 }

@@ -5,6 +5,9 @@ import (
 	"path"
 	"strings"
 	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -49,6 +52,22 @@ func checkResolve(t *testing.T, sess *session.Session, cluster string, r Request
 	}
 	if t.Log(got); !strings.Contains(got, want) {
 		t.Errorf("%+v: want %s", r, want)
+	}
+}
+
+// TestNewerBackup verifies that only a complete backup of the same cluster counts as a newer source.
+func TestNewerBackup(t *testing.T) {
+	r := resolver{inv: &Inventory{}}
+	for i, name := range []string{"prod/other/foreign.u1", "prod/demo/pending.u1", "prod/demo/newest.u1", "prod/demo/older.u1"} {
+		b := plugintest.NewBackup("main", name)
+		b.Status.StartedAt = &metav1.Time{Time: time.Unix(int64(100-i), 0)}
+		r.inv.Backups = append(r.inv.Backups, *b)
+	}
+	r.inv.Backups[1].Status.Conditions = nil
+	for i, want := range map[int]string{2: "", 3: "newest"} {
+		if got := r.findNewer(&Selected{CatalogEntry: EntryOf(&r.inv.Backups[i])}); got != want {
+			t.Errorf("newer than %s: got %q, want %q", r.inv.Backups[i].Name, got, want)
+		}
 	}
 }
 

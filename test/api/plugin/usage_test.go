@@ -27,6 +27,22 @@ func TestPluginUsage(t *testing.T) {
 	assertContains(t, c.newUserFor("wake").run(1, "", "usage", "demo"), "forbidden", "You do not have this permission")
 }
 
+// TestPluginRevert verifies that history and revert work with their documented permissions.
+func TestPluginRevert(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1)
+	c.startEtcd()
+	for _, command := range [][]string{{"put", "greeting", "hello"}, {"del", "greeting"}} {
+		if out, err := c.newAdmin().newSubprocess(append([]string{"etcdctl", "--"}, command...)...).CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+	}
+	assertContains(t, c.newUserFor("history").run(0, "", "history"), "demo --prefix '' --revision 2 --until 3")
+	user := c.newUserFor("revert")
+	assertContains(t, user.run(4, "n\n", "revert", "--prefix=", "--revision=2"), "Create 1 key", "Target: namespace "+c.namespace, "nothing was done")
+	assertContains(t, user.run(0, "y\n", "revert", "--prefix=", "--revision=2"), "Wrote 1 key")
+}
+
 // TestPluginUsageControlPlane is not parallel, because TestPluginControlPlane would take its pod.
 func TestPluginUsageControlPlane(t *testing.T) {
 	c := newCluster(t, 1)

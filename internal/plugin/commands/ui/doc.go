@@ -1,3 +1,3 @@
-// Package ui implements the ui command, which serves the explorer for an EtcdCluster, for any etcd endpoints, or for
-// the etcd of the Kubernetes control plane.
+// Package ui implements the commands that use the explorer's code: ui, usage, history and revert. They work on an EtcdCluster or on
+// any etcd endpoints, and the first two also on the etcd of the Kubernetes control plane.
 package ui

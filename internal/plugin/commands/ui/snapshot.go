@@ -89,7 +89,7 @@ func serveBackup(ctx context.Context, sess *session.Session, options uiOptions, 
 	defer file.Close()
 	_ = os.Remove(path) // Except on Windows, this succeeds, and a killed process leaves no copy.
 	targets := prependSnapshot(file, backup.ShortName(), clusters)
-	targets[0].Snapshot.TakenAt = backup.CreatedAt
+	targets[0].Snapshot.TakenAt, targets[0].Snapshot.NewerBackup = backup.CreatedAt, backup.Newer
 	return serveExplorer(ctx, sess, options, targets...)
 }
 

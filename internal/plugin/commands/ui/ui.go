@@ -30,6 +30,7 @@ import (
 type uiOptions struct {
 	noBrowser, controlPlane, readOnly, registryWrites bool
 	port                                              int
+	revision                                          int64
 	image, certDir                                    string
 	snapshot                                          string
 	backup                                            storejob.Request
@@ -51,6 +52,7 @@ on minikube, kind and kubeadm: a pod on a control-plane node serves the page, an
 With --snapshot or --backup, it shows a snapshot file or a backup, read-only. You can compare that with a cluster,
 and bring keys back. A file needs no Kubernetes.`,
 		Example: `  kubectl quorate ui demo
+  kubectl quorate ui demo --revision 1041
   kubectl quorate ui --backup nightly-202611280300
   kubectl quorate ui --snapshot snapshot.db
   kubectl quorate ui --control-plane
@@ -63,11 +65,16 @@ and bring keys back. A file needs no Kubernetes.`,
 	flags.BoolVar(&options.noBrowser, "no-browser", false, "print the link without opening a browser")
 	flags.IntVar(&options.port, "port", 0, "local port to listen on; defaults to a free port")
 	flags.BoolVar(&options.readOnly, "read-only", false, "do not allow changes")
-	flags.BoolVar(&options.registryWrites, "allow-registry-writes", false, "allow changes to keys owned by a Kubernetes API server; this bypasses its validation")
+	flags.Int64Var(&options.revision, "revision", 0, "open the keys as of this revision of etcd's history")
+	options.addRegistryFlag(flags)
 	addTargetFlags(flags, &options)
 	options.addSnapshotFlags(cmd, sess)
 	sess.AddEtcdUserFlag(cmd)
 	return cmd
+}
+
+func (o *uiOptions) addRegistryFlag(flags *pflag.FlagSet) {
+	flags.BoolVar(&o.registryWrites, "allow-registry-writes", false, "allow changes to keys owned by a Kubernetes API server; this bypasses its validation")
 }
 
 // addTargetFlags registers the flags that select a live etcd.
@@ -101,6 +108,8 @@ func runUI(ctx context.Context, sess *session.Session, args []string, options ui
 		return err
 	case options.backup.Backup == "" && options.backup != storejob.Request{}:
 		return exit.UsageErrorf("--store, --from and --allow-unprotected require --backup")
+	case options.revision != 0:
+		return servePastRevision(ctx, sess, args, options)
 	case options.snapshot != "" || options.backup.Backup != "":
 		return serveSnapshot(ctx, sess, args, options)
 	case len(options.external.endpoints) > 0: // This mode works without a kubeconfig.
@@ -178,7 +187,7 @@ func serveExplorer(ctx context.Context, sess *session.Session, options uiOptions
 	if err != nil {
 		return err
 	}
-	server := &explorer.LocalServer{Listener: listener, Targets: targets, AllowRegistryWrites: options.registryWrites,
+	server := &explorer.LocalServer{Listener: listener, Targets: targets, AllowRegistryWrites: options.registryWrites, StartRevision: options.revision,
 		Log: slog.New(slog.NewTextHandler(sess.ErrOut, nil))} // The log records revealed and changed keys.
 	openInBrowser(sess, options, server.URL())
 	return server.Serve(ctx)

@@ -66,10 +66,7 @@ func runUsage(ctx context.Context, sess *session.Session, args []string, options
 	}
 	out := sess.Out
 	sess.Out = sess.ErrOut // Only the report goes to stdout.
-	bar := &output.Bar{Terminal: io.Discard}
-	if file, ok := sess.ErrOut.(*os.File); ok && term.IsTerminal(int(file.Fd())) {
-		bar.Terminal = file
-	}
+	bar := newProgressBar(sess)
 	var latest *explorer.UsageReport
 	err := scanUsage(ctx, sess, args, options, func(report explorer.UsageReport) error {
 		latest = &report
@@ -88,6 +85,14 @@ func runUsage(ctx context.Context, sess *session.Session, args []string, options
 		printUsage(out, *latest, options.top)
 	}
 	return err
+}
+
+// newProgressBar returns a bar that is drawn only on a terminal.
+func newProgressBar(sess *session.Session) *output.Bar {
+	if file, ok := sess.ErrOut.(*os.File); ok && term.IsTerminal(int(file.Fd())) {
+		return &output.Bar{Terminal: file}
+	}
+	return &output.Bar{Terminal: io.Discard}
 }
 
 func scanUsage(ctx context.Context, sess *session.Session, args []string, options usageOptions, onReport func(explorer.UsageReport) error) error {

@@ -1,0 +1,176 @@
+package ui
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/quorate/quorate/internal/explorer"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+// revertOptions holds the flags of the revert command.
+type revertOptions struct {
+	pastOptions
+	session.ConfirmOptions
+	until                          int64
+	prune, includeExpired, listAll bool
+}
+
+// NewRevertCommand returns the command `kubectl quorate revert`.
+func NewRevertCommand(sess *session.Session) *cobra.Command {
+	var options revertOptions
+	cmd := &cobra.Command{
+		Use:   "revert [NAME] --prefix PREFIX --revision N",
+		Short: "Bring deleted or overwritten keys back from etcd's history",
+		Long: `Give the keys under a prefix the values that they had at a revision, while the cluster keeps serving. The history
+command finds the revision: it is the one before the mistake. With --until, later writes stay.
+
+The command shows what it will write, and asks. It never overwrites a key that has changed since then. Many keys take
+several transactions. If the command is interrupted, run it again.`,
+		Example: `  kubectl quorate revert demo --prefix /orders/ --revision 1041
+  kubectl quorate revert demo --prefix /orders/ --revision 1041 --until 1042`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			switch {
+			case !cmd.Flags().Changed("prefix"):
+				return exit.UsageErrorf("--prefix is required. For all keys, use --prefix ''")
+			case options.revision < 1:
+				return exit.UsageErrorf("--revision is required. To find the revision before the mistake: kubectl quorate history --prefix PREFIX")
+			case options.until != 0 && options.until <= options.revision:
+				return exit.UsageErrorf("--until must be greater than --revision")
+			}
+			return runRevert(cmd.Context(), sess, args, options)
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&options.prefix, "prefix", "", "prefix of the keys to revert")
+	flags.Int64Var(&options.revision, "revision", 0, "revision to return to")
+	flags.Int64Var(&options.until, "until", 0, "last revision to undo; defaults to the current one")
+	flags.BoolVar(&options.prune, "prune", false, "also delete the keys that were created since")
+	flags.BoolVar(&options.includeExpired, "include-expired", false, "also write the keys whose lease has ended; a deleted one then never expires")
+	flags.BoolVar(&options.listAll, "list-all", false, "list all keys in the preview, not only the first ten of each kind")
+	options.addRegistryFlag(flags)
+	options.AddFlags(flags)
+	options.addFlags(cmd, sess)
+	return cmd
+}
+
+func runRevert(ctx context.Context, sess *session.Session, args []string, options revertOptions) error {
+	source, err := options.connect(ctx, sess, args, options.revision, options.until)
+	if err != nil {
+		return err
+	}
+	defer source.Close()
+	until, reportedAt := cmp.Or(options.until, source.Current), time.Now()
+	plan, err := explorer.PlanRevert(ctx, source.At(options.revision), source.At(until), explorer.RevertOptions{
+		Prefix: options.prefix, Prune: options.prune, IncludeExpired: options.includeExpired, AllowRegistryWrites: options.registryWrites,
+	}, func(keys int) {
+		if time.Since(reportedAt) > 5*time.Second {
+			reportedAt = time.Now()
+			fmt.Fprintf(sess.ErrOut, "Compared %d keys so far.\n", keys)
+		}
+	})
+	if err != nil {
+		return explainEtcdError(err)
+	}
+	preview := fmt.Sprintf("Reverting %s in %s from revision %d to revision %d of etcd's history.\n%s",
+		cmp.Or(formatKey(options.prefix), "all keys"), source.target.Title, until, options.revision, describePlan(plan, options.listAll))
+	if len(plan.Writes) == 0 {
+		return reportNothingToWrite(sess, plan, preview)
+	}
+	if proceed, err := sess.Confirm(ctx, options.ConfirmOptions, preview); !proceed {
+		return err
+	}
+	bar := newProgressBar(sess)
+	outcome, err := plan.Apply(ctx, source.Client, func(written int) { bar.Set(100 * written / len(plan.Writes)) })
+	bar.Erase()
+	printOutcome(sess, outcome, len(plan.Writes), options.listAll)
+	if len(outcome.Written) > 0 {
+		createdKeys := slices.ContainsFunc(outcome.Written, func(w keyspace.Write) bool { return w.Modified == 0 })
+		sess.PrintLinef(sess.Out, "To undo this, until etcd compacts it: kubectl quorate revert %s%s%s--revision %d --until %d", source.arguments,
+			formatSwitch("--prune", createdKeys), formatSwitch("--allow-registry-writes", options.registryWrites), outcome.First-1, outcome.Last)
+	}
+	switch {
+	case err != nil:
+		fmt.Fprintln(sess.Out, "To write the remaining keys, run the same command again.")
+		return explainEtcdError(err)
+	case len(outcome.Conflicts) > 0:
+		return fmt.Errorf("%s changed after the preview. To see what still differs, run the same command again", formatKeyCount(len(outcome.Conflicts)))
+	}
+	return nil
+}
+
+// effectTitles is in the order of the preview.
+var effectTitles = []struct {
+	effect explorer.RevertEffect
+	title  string
+}{
+	{explorer.RevertCreate, "Create %s:"},
+	{explorer.RevertUpdate, "Overwrite %s with the old value:"},
+	{explorer.RevertDelete, "Delete %s:"},
+	{explorer.RevertKeepNewer, "Keep %s created since (--prune deletes them):"},
+	{explorer.RevertKeepRewritten, "Keep %s written again later:"},
+	{explorer.RevertSkipExpired, "Skip %s whose lease has ended (--include-expired writes them):"},
+	{explorer.RevertSkipManaged, "Skip %s that Kubernetes manages (--allow-registry-writes writes them, past its validation):"},
+}
+
+func describePlan(plan *explorer.RevertPlan, listAll bool) string {
+	var text strings.Builder
+	for _, e := range effectTitles {
+		text.WriteString(formatKeyList(e.title, plan.Keys[e.effect], listAll))
+	}
+	fmt.Fprintf(&text, "\nUnchanged: %s.", formatKeyCount(plan.Unchanged))
+	return text.String()
+}
+
+// formatKeyList returns a paragraph with the title, in which %s stands for the count. It returns "" for no keys.
+func formatKeyList(title string, keys []string, listAll bool) string {
+	const maxListedKeys = 10
+	if len(keys) == 0 {
+		return ""
+	}
+	var text strings.Builder
+	fmt.Fprintf(&text, "\n"+title+"\n", formatKeyCount(len(keys)))
+	for i, key := range keys {
+		if i == maxListedKeys && !listAll {
+			fmt.Fprintf(&text, "  and %d more (--list-all shows them)\n", len(keys)-i)
+			break
+		}
+		fmt.Fprintf(&text, "  %s\n", formatKey(key))
+	}
+	return text.String()
+}
+
+// reportNothingToWrite fails if keys were skipped, so that a script does not take them for reverted.
+func reportNothingToWrite(sess *session.Session, plan *explorer.RevertPlan, preview string) error {
+	fmt.Fprintln(sess.Out, preview)
+	if len(plan.Keys[explorer.RevertSkipExpired])+len(plan.Keys[explorer.RevertSkipManaged]) > 0 {
+		return exit.Errorf(exit.Stalled, "nothing was written, because the keys above are skipped. Add the flag that their list names")
+	}
+	fmt.Fprintln(sess.Out, "There is nothing to write. If keys are still missing, check the prefix, and that --revision is before the mistake.")
+	return nil
+}
+
+func printOutcome(sess *session.Session, outcome explorer.RevertOutcome, planned int, listAll bool) {
+	switch written := len(outcome.Written); written {
+	case 0:
+		fmt.Fprintln(sess.Out, "Wrote no key.")
+	case planned:
+		fmt.Fprintf(sess.Out, "Wrote %s.\n", formatKeyCount(written))
+	default:
+		fmt.Fprintf(sess.Out, "Wrote %d of %s, in order, up to %s.\n", written, formatKeyCount(planned), formatKey(outcome.Written[written-1].Key))
+	}
+	var uncertain []string
+	for _, w := range outcome.Uncertain {
+		uncertain = append(uncertain, w.Key)
+	}
+	fmt.Fprint(sess.Out, formatKeyList("Left %s that changed, or whose lease ended, after the preview:", outcome.Conflicts, listAll),
+		formatKeyList("May have written %s more:", uncertain, listAll))
+}
