@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
@@ -22,6 +24,7 @@ import (
 // NewCommand returns the command `kubectl quorate backup-keys`.
 func NewCommand(sess *session.Session) *cobra.Command {
 	var rotate, export bool
+	var file string
 	cmd := &cobra.Command{
 		Use:   "backup-keys SECRET",
 		Short: "Create or rotate the keys that encrypt and sign backups",
@@ -30,7 +33,7 @@ overwritten. Keep a copy outside Kubernetes: without it, no backup can be restor
 
 With --rotate, new backups get new keys. Older backups stay readable and trusted.`,
 		Example: `  kubectl quorate backup-keys backup-keys
-  kubectl quorate backup-keys backup-keys --export > backup-keys.yaml
+  kubectl quorate backup-keys backup-keys --export --to backup-keys.yaml
   kubectl quorate backup-keys backup-keys --rotate`,
 		Args:              session.MaxArgs(1),
 		ValidArgsFunction: sess.CompleteWith(func(ctx context.Context, _ []string) ([]string, error) { return listSecretNames(ctx, sess) }),
@@ -38,13 +41,16 @@ With --rotate, new backups get new keys. Older backups stay readable and trusted
 			if len(args) == 0 || rotate && export {
 				return exit.UsageErrorf("specify the name of the Secret, and at most one of --rotate and --export")
 			}
+			if file != "" && !export {
+				return exit.UsageErrorf("--to requires --export")
+			}
 			switch name, err := session.Secrets.ParseName(args[0]); {
 			case err != nil:
 				return err
 			case rotate:
 				return rotateSecret(ctx, sess, name)
 			case export:
-				return exportSecret(ctx, sess, name)
+				return exportSecret(ctx, sess, name, file)
 			default:
 				return createSecret(ctx, sess, name)
 			}
@@ -52,6 +58,7 @@ With --rotate, new backups get new keys. Older backups stay readable and trusted
 	}
 	cmd.Flags().BoolVar(&rotate, "rotate", false, "add new keys to an existing Secret, and keep the former ones for older backups")
 	cmd.Flags().BoolVar(&export, "export", false, "print the existing Secret, with its private keys, as a manifest for kubectl apply")
+	cmd.Flags().StringVar(&file, "to", "", "with --export: new `file` to write, which only you can read")
 	return cmd
 }
 
@@ -91,20 +98,36 @@ func rotateSecret(ctx context.Context, sess *session.Session, name string) error
 	return nil
 }
 
+// adviseCopy suggests no redirection, which would overwrite the only copy of former keys.
 func adviseCopy(sess *session.Session, name string) {
 	sess.PrintLinef(sess.Out, "Keep a copy outside Kubernetes, such as in a password manager. Without it, a disaster makes the backups unreadable:\n"+
-		"  kubectl quorate backup-keys %s --export > %[1]s.yaml", name)
+		"  kubectl quorate backup-keys %s --export --to %[1]s-%s.yaml", name, time.Now().Format("20060102-150405"))
 }
 
 // exportSecret omits the metadata that ties the Secret to this Kubernetes cluster and namespace.
-func exportSecret(ctx context.Context, sess *session.Session, name string) error {
+func exportSecret(ctx context.Context, sess *session.Session, name, file string) error {
 	secret, err := getSecret(ctx, sess, name)
 	if err != nil {
 		return err
 	}
-	return output.YAML.Print(sess.Out, corev1.Secret{
+	manifest := corev1.Secret{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}, ObjectMeta: metav1.ObjectMeta{Name: name, Labels: secret.Labels}, Data: secret.Data,
-	})
+	}
+	if file == "" {
+		return output.YAML.Print(sess.Out, manifest)
+	}
+	out, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if errors.Is(err, os.ErrExist) {
+		return fmt.Errorf("%s exists and is unchanged, because older backups may need its keys. Choose another name", file)
+	}
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(output.YAML.Print(out, manifest), out.Close()); err != nil {
+		return err
+	}
+	fmt.Fprintf(sess.Out, "Wrote %s. It contains the private keys.\n", file)
+	return nil
 }
 
 func getSecret(ctx context.Context, sess *session.Session, name string) (*corev1.Secret, error) {

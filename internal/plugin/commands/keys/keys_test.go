@@ -3,8 +3,11 @@ package keys
 import (
 	"bytes"
 	"crypto/ed25519"
+	"errors"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -48,6 +51,18 @@ func TestCreateAndRotate(t *testing.T) {
 		plugintest.Must(t, rotateSecret(t.Context(), sess, "keys"))
 	}
 	plugintest.RequireOutput(t, sess, "Keep a copy outside Kubernetes", "backup-keys keys --export")
+}
+
+// TestExportKeepsFormerCopy verifies that new keys never replace the file with those of older backups.
+func TestExportKeepsFormerCopy(t *testing.T) {
+	sess, file := plugintest.NewSession(t, nil), filepath.Join(t.TempDir(), "keys.yaml")
+	plugintest.Must(t, errors.Join(createSecret(t.Context(), sess, "old"), createSecret(t.Context(), sess, "new")))
+	plugintest.Must(t, exportSecret(t.Context(), sess, "old", file))
+	plugintest.RequireExitCode(t, exportSecret(t.Context(), sess, "new", file), exit.Failed, "exists and is unchanged")
+	content, _ := os.ReadFile(file)
+	if stat, err := os.Stat(file); err != nil || stat.Mode() != 0o600 || !bytes.Contains(content, []byte("name: old")) {
+		t.Errorf("got the file %v with %d bytes: %v", stat, len(content), err)
+	}
 }
 
 func TestRotateKeepsForeignRecipients(t *testing.T) {
