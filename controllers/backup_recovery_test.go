@@ -3,11 +3,14 @@
 package controllers
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -84,8 +87,12 @@ func TestRecoveryBrokenBySpec(t *testing.T) {
 		s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &source} })
 		s.wantRecoveryHealth(metav1.ConditionFalse, "RecoveryBroken", message)
 		s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap.Copy = true })
-		s.wantRecoveryHealth(metav1.ConditionTrue, "BackupRecent", "")
+		s.wantRecoveryHealth(metav1.ConditionTrue, "BackupRecent", "is a copy")
 	}
+	s.updateCluster(func(c *v1alpha1.EtcdCluster) {
+		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{BackupName: "first"}}
+	})
+	s.wantRecoveryHealth(metav1.ConditionTrue, "BackupRecent", "set its restore to {}")
 	s.updateCluster(setBootstrapStore)
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Suspend = true })
 	s.wantRecoveryHealth(metav1.ConditionFalse, "RecoveryBroken", "Apply or resume one")
@@ -191,4 +198,49 @@ func TestDrillUsesTheBootstrap(t *testing.T) {
 	s.etcd.SetHash(expectedHash)
 	s.makeClusterReady(c)
 	s.wantDrillFinished(v1alpha1.DrillEqual, metav1.ConditionTrue, "DrillEqual", s.backupName)
+}
+
+// TestCorrectedCredentialsRepeatFailedBackup verifies that a user who corrects the Secret need not wait for the next run.
+func TestCorrectedCredentialsRepeatFailedBackup(t *testing.T) {
+	t.Parallel()
+	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.Verification = v1alpha1.VerificationHash })
+	names := []string{s.runBackup(false)}
+	for _, isCorrect := range []bool{false, true} {
+		s.now = s.now.Add(time.Minute)
+		s.settleSchedule()
+		s.wantBackups(names...)
+		s.setSecretKey("s3", "secret-access-key", fmt.Sprint(isCorrect))
+		names = append(names, schedule.Name("often", s.now))
+		s.finishBackup(s.settleSchedule().Status.LastBackup, isCorrect)
+	}
+	s.settleSchedule()
+	s.wantBackups(names...)
+	s.wantBackupHealth(metav1.ConditionTrue, "BackupRecent", names[2])
+}
+
+// TestRetentionKeepsRecoveryBackup verifies that a schedule that has moved to another store leaves a backup for the bootstrap.
+func TestRetentionKeepsRecoveryBackup(t *testing.T) {
+	t.Parallel()
+	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) {
+		s.Spec.Template.Verification, s.Spec.Retention = v1alpha1.VerificationHash, &v1alpha1.BackupRetention{KeepLast: 1}
+	})
+	old := s.runBackup(true)
+	s.updateCluster(setBootstrapStore)
+	moved := s.createStore("new", "s3://new").Name
+	s.now = s.now.Add(time.Minute)
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.StoreName = moved })
+	s.finishBackup(s.settleSchedule().Status.LastBackup, true)
+	isExpired := func() bool {
+		s.settleSchedule()
+		b := &v1alpha1.EtcdBackup{}
+		err := s.controller.Client.Get(t.Context(), client.ObjectKey{Namespace: s.cluster.Namespace, Name: old}, b)
+		return apierrors.IsNotFound(err) || b.Annotations[v1alpha1.AnnotationDeleteData] != ""
+	}
+	if isExpired() {
+		t.Fatal("retention deletes the only backup that a recovery would find")
+	}
+	s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.StoreName, c.Spec.Bootstrap.Restore.StoreName = moved, "" })
+	if !isExpired() {
+		t.Error("retention keeps the backup although the bootstrap has moved too")
+	}
 }

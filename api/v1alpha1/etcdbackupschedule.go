@@ -200,8 +200,8 @@ type EtcdBackupScheduleStatus struct {
 	LastStoreCheckScope string `json:"lastStoreCheckScope,omitempty"`
 
 	// Hash of the store, its keys and the timeline as of the last backup. If one of them changes,
-	// the schedule makes a backup at once.
-	// +kubebuilder:validation:MaxLength=64
+	// the schedule makes a backup at once. After a failed backup, so does a change of the credentials.
+	// +kubebuilder:validation:MaxLength=96
 	// +optional
 	LastBackupScope string `json:"lastBackupScope,omitempty"`
 

@@ -1480,8 +1480,8 @@ spec:
               lastBackupScope:
                 description: |-
                   Hash of the store, its keys and the timeline as of the last backup. If one of them changes,
-                  the schedule makes a backup at once.
-                maxLength: 64
+                  the schedule makes a backup at once. After a failed backup, so does a change of the credentials.
+                maxLength: 96
                 type: string
               lastDrill:
                 description: The most recently finished drill, and its result.

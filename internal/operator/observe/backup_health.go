@@ -74,6 +74,9 @@ func (o *Observer) evaluateBackupHealth(
 	}
 	health := o.checkStorePVC(ctx, series.HealthOf(clusterBackups, sources, summary, o.Now()), backups.Items)
 	if storeref.OfRecovery(c) == "" {
+		if c != nil && c.Spec.Bootstrap != nil {
+			health = health.WithoutRecovery(c.Spec.Bootstrap.Copy)
+		}
 		return health, nil
 	}
 	recovery, err := o.observeRecovery(ctx, c, schedules, backups.Items)

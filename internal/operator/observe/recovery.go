@@ -56,3 +56,22 @@ func findNewestInStore(backups []v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster, s
 	}
 	return newest.name
 }
+
+// protectRecoveryBackup keeps retention from emptying the store that the bootstrap reads, after the schedule has moved to another.
+func (o *Observer) protectRecoveryBackup(ctx context.Context, backups []v1alpha1.EtcdBackup, res *ScheduleResult) error {
+	name := storeref.OfRecovery(res.Cluster)
+	if name == "" {
+		return nil
+	}
+	store, _, err := o.getStore(ctx, res.Cluster.Namespace, name)
+	if store == nil || storeref.URL(store) == storeref.URL(res.Store) {
+		return err
+	}
+	newest := findNewestInStore(backups, res.Cluster, store)
+	for _, b := range res.Backups {
+		if string(b.UID) == newest {
+			res.Observation.BackupsInUse = append(res.Observation.BackupsInUse, b.Name)
+		}
+	}
+	return nil
+}

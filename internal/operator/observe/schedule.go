@@ -38,7 +38,7 @@ type ScheduleResult struct {
 
 	// Store is the store that the schedule writes to. It is nil if it does not exist.
 	Store *v1alpha1.EtcdBackupStore
-	// BackupScope identifies the store, its keys and the timeline. It is empty while no backup can start.
+	// BackupScope identifies the store, its Secrets and the timeline. It is empty while no backup can start.
 	BackupScope string
 	// CheckScope and RecoveryScope identify the inputs of a check that would start now; see resource.StoreCheckRequest.
 	CheckScope, RecoveryScope string
@@ -106,6 +106,9 @@ func (o *Observer) ObserveSchedule(ctx context.Context, s *v1alpha1.EtcdBackupSc
 	if obs.BackupsInUse, err = o.listBackupsInUse(ctx, s.Namespace, res.Backups); err != nil {
 		return nil, err
 	}
+	if err := o.protectRecoveryBackup(ctx, backups, res); err != nil {
+		return nil, err
+	}
 	if storeProblem == nil {
 		storeProblem, err = o.observeScheduleStore(ctx, s, backups, res)
 	}
@@ -144,9 +147,11 @@ func (o *Observer) observeScheduleStore(
 	destination.Job, destination.TrustedPublicKeys = v1alpha1.JobTemplate{}, nil // A needless backup would displace an older one.
 	// A cluster that has started empty is no fork. Its backup would compete with those of its predecessor, so that is not hurried.
 	storeScope, isFork := resource.Scope(destination, secrets.Destination), timeline.ForkRevision > 0
-	res.BackupScope = storeScope + resource.Scope(clusterID)
+	timelineScope := storeScope + resource.Scope(clusterID)
+	res.BackupScope = timelineScope + resource.Scope(secrets.Version)
 	if recorded := s.Status.LastBackupScope; recorded != "" {
-		obs.ScopeChanged = !strings.HasPrefix(recorded, storeScope) || isFork && recorded != res.BackupScope
+		obs.ScopeChanged = !strings.HasPrefix(recorded, storeScope) || isFork && !strings.HasPrefix(recorded, timelineScope) ||
+			recorded != res.BackupScope && series.HasLastFailed(res.clusterBackups) // Corrected credentials may cure the failure.
 	} else { // A schedule that is applied after a disaster has no record of the former timeline.
 		obs.ScopeChanged = isFork && len(res.clusterBackups) == 0
 	}
@@ -282,6 +287,9 @@ func isBackupOfCluster(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) bool {
 func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, store *v1alpha1.EtcdBackupStore) series.Source {
 	slots, parseError := parseBackupSlots(s)
 	summary := series.Source{Name: s.Name, EffectiveSince: s.CreationTimestamp.Time, Store: storeref.URL(store), ChecksRecovery: resource.ChecksRecovery(s, c)}
+	if store != nil {
+		summary.StoreName = store.Name
+	}
 	if t := s.Status.ObservedSchedule; t != nil && t.Since != nil && t.Since.After(summary.EffectiveSince) {
 		summary.EffectiveSince = t.Since.Time
 	}

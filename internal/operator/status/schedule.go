@@ -28,7 +28,7 @@ type ScheduleView struct {
 	Drill    DrillView
 	// Checked has the results of the store check that Performed records.
 	Checked v1alpha1.EtcdBackupScheduleStatus
-	// BackupScope identifies the store, its keys and the timeline. It is empty while no backup can start.
+	// BackupScope identifies the store, its Secrets and the timeline. It is empty while no backup can start.
 	BackupScope string
 }
 

@@ -31,7 +31,7 @@ type EtcdBackupScheduleStatusApplyConfiguration struct {
 	// the store is checked again at once.
 	LastStoreCheckScope *string `json:"lastStoreCheckScope,omitempty"`
 	// Hash of the store, its keys and the timeline as of the last backup. If one of them changes,
-	// the schedule makes a backup at once.
+	// the schedule makes a backup at once. After a failed backup, so does a change of the credentials.
 	LastBackupScope *string `json:"lastBackupScope,omitempty"`
 	// What `spec.bootstrap` of the cluster would restore from this store, as of the last check.
 	// Not set if the bootstrap does not continue from this store.

@@ -44,9 +44,13 @@ func (h Health) withFormerLineages(sources []Source, cluster Cluster) Health {
 	if first.Skipped {
 		found = "later backups than the one from which this cluster was created"
 	}
+	arguments := cluster.Name
+	if s.StoreName != "" { // Without the flag, the command lists the store of the bootstrap.
+		arguments += " --store " + s.StoreName
+	}
 	return h.withProblem(HealthFormerBackups, fmt.Sprintf("The store has %s, the newest of %s. This cluster does not have their data. "+
 		"They are never deleted. To get that data, list them with `kubectl quorate backups %s` and restore one. Otherwise add %s to %s.",
-		found, formatTime(first.LastBackup), cluster.Name, strings.Join(ids, ", "), field))
+		found, formatTime(first.LastBackup), arguments, strings.Join(ids, ", "), field))
 }
 
 // withProblem adds a problem to the health. An earlier problem keeps its state, so that neither hides the other.

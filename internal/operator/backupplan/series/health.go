@@ -81,8 +81,8 @@ type Source struct {
 	DrillFailure string
 	// FormerLineages are the unacknowledged lineages in the store that the cluster does not continue, newest first.
 	FormerLineages []Lineage
-	// Store is the URL of the schedule's store, or empty if there is none.
-	Store string
+	// Store is the URL of the schedule's EtcdBackupStore, and StoreName its name. Both are empty if there is none.
+	Store, StoreName string
 	// ChecksRecovery is true if the cluster would select a backup in that store after a disaster.
 	ChecksRecovery bool
 	// CheckFailure explains in full sentences why the store check that started at CheckedAt failed. It is empty if it did not fail.
@@ -173,6 +173,12 @@ func HealthOf(backups []Backup, sources []Source, cluster Cluster, now time.Time
 		h.Message += " " + describeUnreadable(sources[i].UnreadableCount)
 	}
 	return h.withFormerLineages(sources, cluster)
+}
+
+// HasLastFailed reports whether the newest of the backups has failed.
+func HasLastFailed(backups []Backup) bool {
+	last, found := findNewest(backups, func(Backup) bool { return true })
+	return found && last.State == retention.Failed
 }
 
 // describeBlocker explains why a schedule or a backup cannot proceed, or returns "". A stalled manual backup counts only

@@ -24,14 +24,14 @@ type Observation struct {
 	StartedSlots []time.Time
 	// TakenSlots lists the slots whose names belong to EtcdBackups that the schedule has not made.
 	TakenSlots []time.Time
-	// ScopeChanged is true if the last backup was made for another timeline, another store or other keys.
+	// ScopeChanged is true if the last backup was made for another timeline, another store or other keys, or has failed with other Secrets.
 	ScopeChanged bool
 	// LastBackup is the backup that the status names as the newest.
 	LastBackup string
 	// Backups lists the backups that belong to the schedule.
 	Backups    []Backup
 	StoreCheck StoreCheck
-	// BackupsInUse names the backups that a restore or a drill needs. Retention does not delete them.
+	// BackupsInUse names the backups that a restore, a drill or a disaster recovery needs. Retention does not delete them.
 	BackupsInUse []string
 	// CreateError is the message with which the API server just rejected the due EtcdBackup, or empty.
 	CreateError string

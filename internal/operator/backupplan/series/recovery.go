@@ -57,3 +57,16 @@ func (h Health) WithRecovery(r Recovery, cluster Cluster) Health {
 	}
 	return h.withProblem(HealthRecoveryBroken, "After a disaster, spec.bootstrap would not restore the newest backup: "+cause+".")
 }
+
+// WithoutRecovery returns the health of a cluster whose bootstrap is a copy's, or names an EtcdBackup or a PVC. That is no fault, but the
+// message must not suggest a way back.
+func (h Health) WithoutRecovery(isCopy bool) Health {
+	switch {
+	case h.State != HealthRecent:
+	case isCopy:
+		h.Message += " This cluster is a copy: after a disaster, spec.bootstrap would not restore its own backups."
+	default:
+		h.Message += " To let spec.bootstrap restore the newest backup after a disaster, set its restore to {}, and name the store in spec.storeName."
+	}
+	return h
+}

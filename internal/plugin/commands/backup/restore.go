@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/shape"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
@@ -111,20 +112,23 @@ func (o *restoreOptions) resolve(ctx context.Context, sess *session.Session, c *
 	return err
 }
 
-// restoreIntoNewCluster creates a cluster with the spec of c that bootstraps from the backup. It is declared a copy,
-// because that bootstrap never takes its own newest backup. Its backups are stored under its own name.
+// restoreIntoNewCluster creates a cluster with the spec of c that bootstraps from the backup. It is a copy only if c is
+// one, because the new cluster often replaces c, and BackupHealthy does not cover the disaster recovery of a copy.
 func restoreIntoNewCluster(
 	ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, options restoreOptions, confirmation session.ConfirmOptions, w session.WaitOptions,
 ) error {
 	target := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: options.into}, Spec: *c.Spec.DeepCopy()}
 	shape.AddMetadata(target, c.Spec.CommonMetadata)
-	target.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: options.source, Copy: true}
+	target.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: options.source, Copy: c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Copy}
 	target.Spec.Hibernated, target.Spec.Paused = false, false
 	if err := sess.CheckNameAvailable(ctx, target); err != nil {
 		return err
 	}
 	description := fmt.Sprintf("A new cluster %s will be created from the backup %s. It gets the size and settings of %s, which is not changed.",
 		target.Name, options.backupSummary, c.Name)
+	if storeref.OfRecovery(c) != "" {
+		description += fmt.Sprintf(" To prepare %s for a disaster too, give it a schedule, and set its spec.bootstrap.restore to {} once it is Ready.", target.Name)
+	}
 	if c.Spec.Auth.IsEnabled() {
 		description += fmt.Sprintf(" EtcdUsers are not copied: create new ones with clusterName: %s.", target.Name)
 	}

@@ -235,7 +235,8 @@ func TestDryRunIgnoresMessages(t *testing.T) {
 	}
 }
 
-// TestRestoreNewestInStore verifies that both kinds of restore name the confirmed backup and its cluster, and that --into makes a copy.
+// TestRestoreNewestInStore verifies that both kinds of restore name the confirmed backup and its cluster, and that --into declares no copy,
+// which would exempt a successor from the check of its disaster recovery.
 func TestRestoreNewestInStore(t *testing.T) {
 	const name = "prod/demo/nightly.u1"
 	c, yes := newFormedCluster(), session.ConfirmOptions{Yes: true}
@@ -252,7 +253,7 @@ func TestRestoreNewestInStore(t *testing.T) {
 	plugintest.Must(t, restoreIntoNewCluster(t.Context(), sess, c, options, yes, session.WaitOptions{}))
 	created, err := sess.GetCluster(t.Context(), []string{"copy"})
 	plugintest.Must(t, err)
-	if backuppod.SelectForBootstrap(created).Name != name || storeref.OfBootstrap(created) != "main" || storeref.OfRecovery(created) != "" {
+	if backuppod.SelectForBootstrap(created).Name != name || storeref.OfRecovery(created) != "main" {
 		t.Errorf("the bootstrap is %+v", created.Spec.Bootstrap)
 	}
 	plugintest.RequireOutput(t, sess, "of prod/demo in EtcdBackupStore main")
