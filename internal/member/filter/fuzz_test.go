@@ -65,7 +65,8 @@ func (e filteredEtcd) compact(t *testing.T) (revision int64, keys string) {
 // listKeys describes all keys at a revision, and whether their leases exist.
 func (e filteredEtcd) listKeys(t *testing.T, revision int64) string {
 	ctx := e.Server.AuthStore().WithRoot(t.Context())
-	all, err := e.Server.Range(ctx, &pb.RangeRequest{Key: []byte{0}, RangeEnd: []byte{0}, Revision: revision})
+	// The only member has all keys. A linearizable read would fail if it overlaps with the election after a restart.
+	all, err := e.Server.Range(ctx, &pb.RangeRequest{Key: []byte{0}, RangeEnd: []byte{0}, Revision: revision, Serializable: true})
 	must(t, err)
 	var text strings.Builder
 	for _, kv := range all.Kvs {
