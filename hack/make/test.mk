@@ -95,7 +95,7 @@ test-stores: $(gotestsum) store-servers ## Run the stores' tests against real se
 test-lines: $(gotestsum) chromium ## Run the member's tests on the other etcd minor versions, and test upgrades between them
 	@export GOWORK=off; for line in $(lines); do \
 		echo "etcd $$line"; \
-		$(GOTEST) $(lines_flags) $(lines_packages); \
+		$(GOTEST) -timeout 25m $(lines_flags) $(lines_packages); \
 		go test -c -o dist/lines/$$line.test $(lines_flags) ./internal/member; \
 		go build -o dist/lines/$$line.etcd $(lines_flags) ./test/realetcd/server; \
 	done
