@@ -41,8 +41,11 @@ func TestRevert(t *testing.T) {
 	if command == nil {
 		t.Fatalf("history suggests no revert:\n%s", printed)
 	}
-	start := time.Now()
-	t.Log(printed, c.runPlugin(append(strings.Fields(command[1]), "--yes")...), time.Since(start))
+	revert, start := c.pluginCommand(longContext(t), "revert"), time.Now()
+	revert.Args = strings.Fields("kubectl quorate " + command[1] + " --yes") // The suggestion has its own --kubeconfig and -n.
+	out, err := revert.CombinedOutput()
+	t.Logf("%s%sThe revert took %s.", printed, out, time.Since(start))
+	must(t, err)
 
 	resp, err := etcd.Get(callContext(t), "/orders/", clientv3.WithPrefix())
 	if must(t, err); len(resp.Kvs) != keys {
