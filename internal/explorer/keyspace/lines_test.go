@@ -35,13 +35,13 @@ func TestLinesLevels(t *testing.T) {
 					t.Fatal(m.Err)
 				}
 			}
+			checkListChanges(t, c)
 			checkRandomTrees(t, c, 15, false) // The Client must detect that the member cannot stream.
 			if !c.members[0].noStreaming.Load() {
 				t.Error("the client assumes that the member can stream")
 			}
 			checkFencing(t, c)
 			checkHealth(t, c)
-			checkListChanges(t, c)
 			checkRestrictedUser(t, startEtcd(t, binary))
 		})
 	}
