@@ -54,9 +54,10 @@ test-unit: $(gotestsum) ## Run the unit tests at full length
 test-api: $(gotestsum) kubernetes-programs ## Run the API tests, against a real kube-apiserver, at full length
 	@$(throughput) $(envtest_assets) $(GOTEST) -tags envtest -timeout 25m $(api_packages)
 
+# Go's test cache does not see the variables that TestMain reads, and would reuse the results of test-api.
 .PHONY: test-api-oldest
 test-api-oldest: $(gotestsum) kubernetes-oldest ## Run the API tests on the oldest supported release of Kubernetes
-	@$(throughput) KUBEBUILDER_ASSETS="$(CURDIR)/bin/kubernetes-oldest" $(GOTEST) -tags envtest -timeout 25m $(api_packages)
+	@$(throughput) KUBEBUILDER_ASSETS="$(CURDIR)/bin/kubernetes-oldest" $(GOTEST) -tags envtest -count=1 -timeout 25m $(api_packages)
 
 .PHONY: test-fleet
 test-fleet: $(gotestsum) kubernetes-programs ## Test operator processes with many simulated clusters; QUORATE_STORM_CLUSTERS=300 enlarges the storms
