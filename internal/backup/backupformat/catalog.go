@@ -55,6 +55,8 @@ type CatalogEntry struct {
 	Signed       bool         `json:"signed,omitempty"`
 	Verification Verification `json:"verification,omitempty"`
 	EtcdVersion  string       `json:"etcdVersion,omitempty"`
+	// Period is set for a backup with which a period of the archive begins. Later backups within that period have none.
+	Period *Period `json:"period,omitempty"`
 }
 
 // Catalog returns an entry for each backup, followed by one for each manifest that cannot be read.

@@ -11,7 +11,7 @@ const ExitRefused = 3
 func (r Reason) IsPermanent() bool {
 	switch r {
 	case AccessDenied, BadCredentials, UntrustedCertificate, WrongBucket, StoreFull, ReadOnly, BadLocation, Refused, ProxyDenied, DeletionRefused,
-		NotTrusted, CompetingTimelines, UnknownFormat, TooLarge, SourceRefused, DifferentClusters, UnsupportedEtcd:
+		NotTrusted, NotArchived, CompetingTimelines, UnknownFormat, TooLarge, SourceRefused, DifferentClusters, UnsupportedEtcd:
 		return true
 	}
 	return false
@@ -136,6 +136,9 @@ const (
 	// CompetingTimelines: the store has backups of several histories of the cluster, and none continues all others.
 	// Next: Choose one, and set exclude as the message shows: docs/disaster-recovery.md.
 	CompetingTimelines Reason = "CompetingTimelines"
+	// NotArchived: the requested time or revision is outside the archive, or the archive has a gap before its end.
+	// Next: Choose one of the moments that the message names, or set exclude as it shows.
+	NotArchived Reason = "NotArchived"
 	// NotTrusted: the backup is not the one that was recorded, or is not signed or encrypted as asked.
 	// Next: Use another backup, and find out who wrote this one.
 	NotTrusted Reason = "NotTrusted"

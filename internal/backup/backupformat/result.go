@@ -43,6 +43,13 @@ type Result struct {
 	// Key and Plain describe the object that was fetched.
 	Key   string   `json:"key,omitempty"`
 	Plain *Content `json:"plain,omitempty"`
+	// Point is set if the archive was used. Manifest then describes only the base, and Plain the merged snapshot.
+	Point *Point `json:"point,omitempty"`
+	// MergeMillis is the time that it took to download and merge the base and the segments.
+	MergeMillis int64 `json:"mergeMillis,omitempty"`
+	// VerifiedSegments counts the segments that --verify-archive has merged, and ExpiredSegments those that list has deleted.
+	VerifiedSegments int `json:"verifiedSegments,omitempty"`
+	ExpiredSegments  int `json:"expiredSegments,omitempty"`
 	// Backups holds the newest backups that list found. Omitted counts the backups that did not fit into the result.
 	Backups []Item `json:"backups,omitempty"`
 	Omitted int    `json:"more,omitempty"`
@@ -57,12 +64,14 @@ type Result struct {
 	Missing []int `json:"missing,omitempty"`
 }
 
-// Recovery is the outcome of selecting a backup without restoring it. Both fields are empty if there is no backup to select.
+// Recovery is the outcome of selecting a backup without restoring it. All fields are empty if there is no backup to select.
 type Recovery struct {
 	// Backup is the name of the backup that a recovery would take.
 	Backup string `json:"backup,omitempty"`
 	// Problem explains why a recovery would stop, or would not take the newest backup of the running cluster.
 	Problem string `json:"problem,omitempty"`
+	// Point is the state that the archive after Backup would reach, or nil if only Backup would be restored.
+	Point *Point `json:"point,omitempty"`
 }
 
 // Item summarizes one backup in the result of list.
@@ -98,7 +107,7 @@ func DecodeResult(text []byte) (Result, error) {
 func (r Result) Encode() []byte {
 	r.Message = truncateMessage(r.Message)
 	if r.Recovery != nil {
-		r.Recovery = &Recovery{r.Recovery.Backup, truncateMessage(r.Recovery.Problem)}
+		r.Recovery = &Recovery{r.Recovery.Backup, truncateMessage(r.Recovery.Problem), r.Recovery.Point}
 	}
 	if r.Manifest != nil && r.Manifest.Encryption != nil {
 		m := *r.Manifest

@@ -3,9 +3,11 @@ package backuppod
 import (
 	"cmp"
 	"path"
+	"strconv"
 	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 )
 
 // Selection selects one backup in a store. A restore, the check of a recovery, a drill and the plugin's listing all pass
@@ -16,7 +18,11 @@ type Selection struct {
 	Name               string
 	Namespace, Cluster string
 	At                 string
-	// Exclude lists the timelines and backups that do not count as the newest.
+	// Revision, unless it is 0, selects exactly that revision instead of a time.
+	Revision int64
+	// Point, together with Name, repeats the merge of an earlier Job. Without it, Name selects only that backup.
+	Point *backupformat.Point
+	// Exclude lists the timelines, backups and segments that do not count as the newest.
 	Exclude []string
 	// File is the path of an etcdctl snapshot, relative to the store's URL.
 	File string
@@ -64,11 +70,19 @@ func (s Selection) Args() (args []string) {
 		add("key", s.File)
 	case s.Name != "":
 		add("name", s.Name)
+		if p := s.Point; p != nil {
+			add("revision", strconv.FormatInt(p.Revision, 10))
+			add("at", backupformat.FormatMoment(p.Time))
+			add("last-segment", p.LastSegment)
+		}
 	default:
 		add("namespace", s.Namespace)
 		add("cluster", s.Cluster)
 		add("exclude", strings.Join(s.Exclude, ","))
 		add("at", s.At)
+		if s.Revision != 0 {
+			add("revision", strconv.FormatInt(s.Revision, 10))
+		}
 		add("new-cluster", s.NewCluster)
 	}
 	add("sha256", s.SHA256)

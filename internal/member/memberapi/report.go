@@ -169,6 +169,8 @@ type Report struct {
 	// LocalMembers is the member list as this member has applied it, and may be stale. It is set only while the member
 	// knows no leader or is halted.
 	LocalMembers etcd.Members `json:"localMembers,omitempty"`
+	// Archive is the latest status that an archiver has sent to this agent, or nil.
+	Archive *ArchiveStatus `json:"archive,omitempty"`
 }
 
 // Etcd is the status of an embedded server. All values are local; none is confirmed by a quorum.

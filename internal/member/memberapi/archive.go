@@ -1,0 +1,19 @@
+package memberapi
+
+// ArchiveStatus is the state of the archiver. It has no access to Kubernetes, so it tells the agents, which repeat the
+// latest status in their reports. Times are milliseconds since 1970, or 0 if there is none yet.
+type ArchiveStatus struct {
+	// Archiver is the value of the archiver's flag --id, of at most 64 characters.
+	Archiver string `json:"archiver"`
+	// Revision and UnixMilli are the end of the last segment that this archiver has stored and read back, or 0.
+	Revision  int64 `json:"revision,omitempty"`
+	UnixMilli int64 `json:"unixMilli,omitempty"`
+	// CompleteAfter is the revision after which the archive has no gap. A base needs at least this revision.
+	CompleteAfter int64 `json:"completeAfter,omitempty"`
+	// GapUnixMilli is when this archiver last found that a compaction had passed it.
+	GapUnixMilli int64 `json:"gapUnixMilli,omitempty"`
+	// Reason is a backupformat.Reason while no segment can be stored, and otherwise empty.
+	Reason string `json:"reason,omitempty"`
+	// AgeMillis is the time since the agent has received the status. The agent sets it.
+	AgeMillis int64 `json:"ageMillis,omitempty"`
+}
