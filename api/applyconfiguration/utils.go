@@ -18,6 +18,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 	// Group=etcd.quorate.dev, Version=v1alpha1
 	case v1alpha1.SchemeGroupVersion.WithKind("AdmittedObject"):
 		return &apiv1alpha1.AdmittedObjectApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("Archive"):
+		return &apiv1alpha1.ArchiveApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Auth"):
 		return &apiv1alpha1.AuthApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("AuthStatus"):

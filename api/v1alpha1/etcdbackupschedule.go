@@ -64,6 +64,7 @@ type EtcdBackupScheduleList struct {
 // +kubebuilder:validation:XValidation:rule=`!has(self.external) || !has(oldSelf.external) || self.external.secretName == oldSelf.external.secretName`,fieldPath=".external.secretName",message="spec.external.secretName is immutable, because retention counts the backups under this name; create another EtcdBackupSchedule"
 // +kubebuilder:validation:XValidation:rule=`!has(self.external) || has(self.external.verifyWith) || !has(self.template.verification) || self.template.verification != 'Restore'`,fieldPath=".external",message="verification Restore needs spec.external.verifyWith; set it to the minor release of that etcd, such as 3.6"
 // +kubebuilder:validation:XValidation:rule=`!has(self.external) || has(self.storeName)`,fieldPath=".storeName",message="spec.storeName is required with spec.external, because there is no EtcdCluster to name the store; set it to an EtcdBackupStore"
+// +kubebuilder:validation:XValidation:rule=`!has(self.external) || !has(self.archive)`,fieldPath=".archive",message="spec.archive cannot be used with spec.external, because only members that Quorate runs serve their writes; remove spec.archive"
 type EtcdBackupScheduleSpec struct {
 	// Name of the EtcdCluster to back up, in the same namespace. Set either this or `external`.
 	// +kubebuilder:validation:Pattern=`^[^.]*$`
@@ -129,6 +130,12 @@ type EtcdBackupScheduleSpec struct {
 	// +kubebuilder:default={}
 	// +optional
 	Template ScheduledBackupTemplate `json:"template,omitzero"`
+
+	// Also stores every write between the backups, so that the cluster can be restored to any
+	// moment. `{}` turns it on. It runs one more pod, with the settings of `template`. If several
+	// schedules of a cluster set this, only the oldest archives. Default: no archive.
+	// +optional
+	Archive *Archive `json:"archive,omitempty"`
 
 	// Regular drills: the newest backup is restored into a temporary cluster and
 	// compared. Default: none.
@@ -329,4 +336,6 @@ const (
 	// ConditionDrillSucceeded: True: the last drill restored a cluster with the data that was backed up. Only with
 	// spec.drill.
 	ConditionDrillSucceeded = "DrillSucceeded"
+	// ConditionArchiving: True: new writes reach the store, and there is a backup to apply them to. Only with spec.archive.
+	ConditionArchiving = "Archiving"
 )

@@ -37,6 +37,17 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: object
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.Archive
+  map:
+    fields:
+    - name: interval
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Duration
+      default: 5s
+    - name: keepFor
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Duration
+      default: 7d
 - name: com.github.quorate.quorate.api.v1alpha1.Auth
   map:
     fields:
@@ -372,6 +383,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: associative
+    - name: archive
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Archive
     - name: clusterName
       type:
         scalar: string

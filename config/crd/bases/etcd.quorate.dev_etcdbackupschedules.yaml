@@ -94,6 +94,45 @@ spec:
                 maxItems: 64
                 type: array
                 x-kubernetes-list-type: set
+              archive:
+                description: |-
+                  Also stores every write between the backups, so that the cluster can be restored to any
+                  moment. `{}` turns it on. It runs one more pod, with the settings of `template`. If several
+                  schedules of a cluster set this, only the oldest archives. Default: no archive.
+                properties:
+                  interval:
+                    default: 5s
+                    description: |-
+                      How often new writes are stored, such as 30s; between 1s and 1m. A disaster loses about this
+                      much. Each interval with a write creates one object in the store. Default: 5s.
+                    maxLength: 22
+                    pattern: ^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
+                    type: string
+                    x-kubernetes-validations:
+                    - message: spec.archive.interval must be between 1s and 1m, such
+                        as 5s
+                      rule: '(self != '''' && self.matches(''^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$''))
+                        && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
+                        ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) >= duration(''1s'').getSeconds()
+                        && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
+                        ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) <= duration(''1m'').getSeconds()'
+                  keepFor:
+                    default: 7d
+                    description: |-
+                      How far back every moment can be restored, such as 30d; between 1m and 365d. The backups
+                      that this needs are kept in addition to those of `spec.retention`. Default: 7d.
+                    maxLength: 22
+                    pattern: ^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
+                    type: string
+                    x-kubernetes-validations:
+                    - message: spec.archive.keepFor must be between 1m and 365d, in
+                        days, hours, minutes and seconds such as 7d
+                      rule: '(self != '''' && self.matches(''^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$''))
+                        && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
+                        ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) >= duration(''1m'').getSeconds()
+                        && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
+                        ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) <= duration(''8760h'').getSeconds()'
+                type: object
               clusterName:
                 description: Name of the EtcdCluster to back up, in the same namespace.
                   Set either this or `external`.
@@ -1374,6 +1413,10 @@ spec:
               message: spec.storeName is required with spec.external, because there
                 is no EtcdCluster to name the store; set it to an EtcdBackupStore
               rule: '!has(self.external) || has(self.storeName)'
+            - fieldPath: .archive
+              message: spec.archive cannot be used with spec.external, because only
+                members that Quorate runs serve their writes; remove spec.archive
+              rule: '!has(self.external) || !has(self.archive)'
           status:
             default: {}
             description: The last and the next runs.

@@ -44,6 +44,10 @@ type EtcdBackupScheduleSpecApplyConfiguration struct {
 	Retention *BackupRetentionApplyConfiguration `json:"retention,omitempty"`
 	// Settings of each backup. A change applies to new backups. Default: the default of each field.
 	Template *ScheduledBackupTemplateApplyConfiguration `json:"template,omitempty"`
+	// Also stores every write between the backups, so that the cluster can be restored to any
+	// moment. `{}` turns it on. It runs one more pod, with the settings of `template`. If several
+	// schedules of a cluster set this, only the oldest archives. Default: no archive.
+	Archive *ArchiveApplyConfiguration `json:"archive,omitempty"`
 	// Regular drills: the newest backup is restored into a temporary cluster and
 	// compared. Default: none.
 	Drill *BackupDrillApplyConfiguration `json:"drill,omitempty"`
@@ -144,6 +148,14 @@ func (b *EtcdBackupScheduleSpecApplyConfiguration) WithRetention(value *BackupRe
 // If called multiple times, the Template field is set to the value of the last call.
 func (b *EtcdBackupScheduleSpecApplyConfiguration) WithTemplate(value *ScheduledBackupTemplateApplyConfiguration) *EtcdBackupScheduleSpecApplyConfiguration {
 	b.Template = value
+	return b
+}
+
+// WithArchive sets the Archive field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Archive field is set to the value of the last call.
+func (b *EtcdBackupScheduleSpecApplyConfiguration) WithArchive(value *ArchiveApplyConfiguration) *EtcdBackupScheduleSpecApplyConfiguration {
+	b.Archive = value
 	return b
 }
 
