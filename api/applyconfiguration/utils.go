@@ -120,6 +120,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.PodTemplateApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RecoveryCheck"):
 		return &apiv1alpha1.RecoveryCheckApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("RestorePoint"):
+		return &apiv1alpha1.RestorePointApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RestoreProgress"):
 		return &apiv1alpha1.RestoreProgressApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RestoreRecord"):

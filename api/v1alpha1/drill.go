@@ -119,6 +119,10 @@ type BackupDrillEnd struct {
 	// +required
 	Result DrillResult `json:"result"`
 
+	// Number of segments of the archive that the drill has verified and merged.
+	// +optional
+	VerifiedSegments int64 `json:"verifiedSegments,omitempty"`
+
 	// Details of the comparison, or the problem and how to fix it.
 	// +kubebuilder:validation:MaxLength=2048
 	// +optional

@@ -261,9 +261,9 @@ const (
 )
 
 // RestoreSource specifies the backup to restore. Without any field, that is the newest backup
-// of this cluster in its store.
+// of this cluster in its store, and all later writes in its archive.
 //
-// +kubebuilder:validation:XValidation:rule=`[has(self.backupName), has(self.storedName), has(self.file), has(self.at)].filter(isSet, isSet).size() <= 1`,message="the fields backupName, storedName, file and at are mutually exclusive: each selects a backup; keep one of them"
+// +kubebuilder:validation:XValidation:rule=`[has(self.backupName), has(self.storedName), has(self.file), has(self.at), has(self.revision)].filter(isSet, isSet).size() <= 1`,message="the fields backupName, storedName, file, at and revision are mutually exclusive: each selects a backup; keep one of them"
 // +kubebuilder:validation:XValidation:rule=`!has(self.backupName) || (!has(self.storeName) && !has(self.clusterName) && !has(self.clusterNamespace) && !has(self.exclude))`,message="the fields storeName, clusterName, clusterNamespace and exclude select a backup in a store; remove them when you use backupName"
 // +kubebuilder:validation:XValidation:rule=`!has(self.claimName) || (has(self.file) && !has(self.storeName))`,message="claimName is the PVC that contains file; add file and remove storeName, or name an EtcdBackupStore in storeName instead"
 // +kubebuilder:validation:XValidation:rule=`!has(self.allowUnprotected) || !self.allowUnprotected || has(self.backupName) || has(self.storedName) || has(self.file)`,message="allowUnprotected applies only to a backup that you name, because anyone who can write to the store can add a newer one; add backupName, storedName or file"
@@ -300,7 +300,8 @@ type RestoreSource struct {
 	// +optional
 	ClusterNamespace string `json:"clusterNamespace,omitempty"`
 
-	// Backups in the store that are never selected. Each entry is the ID of a timeline, or the name of a backup as NAME.UID.
+	// Backups in the store that are never selected. Each entry is the ID of a timeline, the name of a backup as NAME.UID,
+	// or the name of a segment, before which the archive then ends.
 	// If timelines compete or the newest backup is unusable, nothing is restored, and a message shows what to list here.
 	// The list can stay: a restored cluster has a new timeline, so its backups are not affected. Default: none.
 	// +kubebuilder:validation:MinItems=1
@@ -331,12 +332,17 @@ type RestoreSource struct {
 	// +optional
 	File string `json:"file,omitempty"`
 
-	// A time in UTC, such as 2026-01-31T12:00:00Z. Selects the newest backup in the store that
-	// started at or before this time. Default: the newest backup.
-	// +kubebuilder:validation:XValidation:rule=`self.matches('^[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]Z$')`,message="at must be a time in UTC such as 2026-01-31T12:00:00Z"
-	// +kubebuilder:validation:MaxLength=20
+	// A time in UTC, such as 2026-01-31T12:00:00Z. Restores all writes until then from the archive. Without
+	// an archive, selects the newest backup that started at or before this time. Default: the newest state.
+	// +kubebuilder:validation:XValidation:rule=`self.matches('^[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]([.][0-9]{1,9})?Z$')`,message="at must be a time in UTC such as 2026-01-31T12:00:00Z"
+	// +kubebuilder:validation:MaxLength=30
 	// +optional
 	At string `json:"at,omitempty"`
+
+	// Restores exactly this revision from the archive. Default: the newest state.
+	// +kubebuilder:validation:Minimum=1
+	// +optional
+	Revision int64 `json:"revision,omitempty"`
 
 	// Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup, then
 	// that of the store, then the cluster's settings. In an EtcdRestore, this is the only field

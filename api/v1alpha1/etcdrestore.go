@@ -84,7 +84,7 @@ const DefaultKeepOldFor = 168 * time.Hour
 // +kubebuilder:validation:XValidation:rule=`self.source == 'backup' ? has(self.backup) : !has(self.backup)`,fieldPath=".backup",message="spec.backup is required with source backup and not allowed otherwise; specify it, or remove it for source survivor"
 // +kubebuilder:validation:XValidation:rule=`self.source == 'survivor' || !has(self.lostMembers)`,fieldPath=".lostMembers",message="spec.lostMembers is only allowed with source survivor; remove it"
 // +kubebuilder:validation:XValidation:rule=`self.clusterName == oldSelf.clusterName && self.source == oldSelf.source`,message="spec.clusterName and spec.source are immutable; create another EtcdRestore"
-// +kubebuilder:validation:XValidation:rule=`has(self.backup) == has(oldSelf.backup) && (!has(self.backup) || (has(self.backup.backupName) ? has(oldSelf.backup.backupName) && self.backup.backupName == oldSelf.backup.backupName : !has(oldSelf.backup.backupName)) && (has(self.backup.storeName) ? has(oldSelf.backup.storeName) && self.backup.storeName == oldSelf.backup.storeName : !has(oldSelf.backup.storeName)) && (has(self.backup.clusterName) ? has(oldSelf.backup.clusterName) && self.backup.clusterName == oldSelf.backup.clusterName : !has(oldSelf.backup.clusterName)) && (has(self.backup.clusterNamespace) ? has(oldSelf.backup.clusterNamespace) && self.backup.clusterNamespace == oldSelf.backup.clusterNamespace : !has(oldSelf.backup.clusterNamespace)) && (has(self.backup.exclude) ? has(oldSelf.backup.exclude) && self.backup.exclude == oldSelf.backup.exclude : !has(oldSelf.backup.exclude)) && (has(self.backup.storedName) ? has(oldSelf.backup.storedName) && self.backup.storedName == oldSelf.backup.storedName : !has(oldSelf.backup.storedName)) && (has(self.backup.claimName) ? has(oldSelf.backup.claimName) && self.backup.claimName == oldSelf.backup.claimName : !has(oldSelf.backup.claimName)) && (has(self.backup.file) ? has(oldSelf.backup.file) && self.backup.file == oldSelf.backup.file : !has(oldSelf.backup.file)) && (has(self.backup.at) ? has(oldSelf.backup.at) && self.backup.at == oldSelf.backup.at : !has(oldSelf.backup.at)) && (has(self.backup.allowUnprotected) && self.backup.allowUnprotected) == (has(oldSelf.backup.allowUnprotected) && oldSelf.backup.allowUnprotected))`,fieldPath=".backup",message="spec.backup is immutable, because the restore may have already started; create another EtcdRestore"
+// +kubebuilder:validation:XValidation:rule=`has(self.backup) == has(oldSelf.backup) && (!has(self.backup) || (has(self.backup.backupName) ? has(oldSelf.backup.backupName) && self.backup.backupName == oldSelf.backup.backupName : !has(oldSelf.backup.backupName)) && (has(self.backup.storeName) ? has(oldSelf.backup.storeName) && self.backup.storeName == oldSelf.backup.storeName : !has(oldSelf.backup.storeName)) && (has(self.backup.clusterName) ? has(oldSelf.backup.clusterName) && self.backup.clusterName == oldSelf.backup.clusterName : !has(oldSelf.backup.clusterName)) && (has(self.backup.clusterNamespace) ? has(oldSelf.backup.clusterNamespace) && self.backup.clusterNamespace == oldSelf.backup.clusterNamespace : !has(oldSelf.backup.clusterNamespace)) && (has(self.backup.exclude) ? has(oldSelf.backup.exclude) && self.backup.exclude == oldSelf.backup.exclude : !has(oldSelf.backup.exclude)) && (has(self.backup.storedName) ? has(oldSelf.backup.storedName) && self.backup.storedName == oldSelf.backup.storedName : !has(oldSelf.backup.storedName)) && (has(self.backup.claimName) ? has(oldSelf.backup.claimName) && self.backup.claimName == oldSelf.backup.claimName : !has(oldSelf.backup.claimName)) && (has(self.backup.file) ? has(oldSelf.backup.file) && self.backup.file == oldSelf.backup.file : !has(oldSelf.backup.file)) && (has(self.backup.at) ? has(oldSelf.backup.at) && self.backup.at == oldSelf.backup.at : !has(oldSelf.backup.at)) && (has(self.backup.revision) ? has(oldSelf.backup.revision) && self.backup.revision == oldSelf.backup.revision : !has(oldSelf.backup.revision)) && (has(self.backup.allowUnprotected) && self.backup.allowUnprotected) == (has(oldSelf.backup.allowUnprotected) && oldSelf.backup.allowUnprotected))`,fieldPath=".backup",message="spec.backup is immutable, because the restore may have already started; create another EtcdRestore"
 // +kubebuilder:validation:XValidation:rule=`!(has(self.dryRun) && self.dryRun) || (has(oldSelf.dryRun) && oldSelf.dryRun)`,fieldPath=".dryRun",message="spec.dryRun cannot be set later, because the restore may have already started; to cancel it, delete the EtcdRestore"
 // +kubebuilder:validation:XValidation:rule=`!has(oldSelf.replacesTimeline) || has(self.replacesTimeline) && self.replacesTimeline == oldSelf.replacesTimeline`,fieldPath=".replacesTimeline",message="spec.replacesTimeline is immutable once it is set; create another EtcdRestore"
 type EtcdRestoreSpec struct {
@@ -178,6 +178,11 @@ type EtcdRestoreStatus struct {
 	// +optional
 	LastRevision int64 `json:"lastRevision,omitempty"`
 
+	// The time and revision of the restored data, or of the data that a dry run has verified.
+	// Absent if a backup or file was named.
+	// +optional
+	Reached *RestorePoint `json:"reached,omitempty"`
+
 	// Time until which the volumes with the old data are kept. To change it, edit the
 	// annotation etcd.quorate.dev/kept-until on their PVCs.
 	// +optional
@@ -211,6 +216,27 @@ type RestoreProgress struct {
 	Percent int32 `json:"percent,omitempty"`
 }
 
+// RestorePoint is the past state of a cluster that a restore has reached.
+type RestorePoint struct {
+	// When the cluster had this state, in UTC. Without the archive, when the backup started.
+	// +kubebuilder:validation:MaxLength=40
+	// +required
+	Time string `json:"time"`
+
+	// The last revision that is restored. Without the archive, a lower bound.
+	// +required
+	Revision int64 `json:"revision"`
+
+	// Whether the archive was used. Otherwise only a backup is restored, which can be older than `at`.
+	// +optional
+	FromArchive bool `json:"fromArchive,omitempty"`
+
+	// Name of the last segment of the archive that was merged into the backup.
+	// +kubebuilder:validation:MaxLength=215
+	// +optional
+	LastSegment string `json:"lastSegment,omitempty"`
+}
+
 // RestoreRecord is the record of an EtcdRestore in the status of an EtcdCluster.
 type RestoreRecord struct {
 	// Name of the EtcdRestore.
@@ -233,10 +259,14 @@ type RestoreRecord struct {
 	// +optional
 	Backup string `json:"backup,omitempty"`
 
-	// SHA-256 of the backup's database, in hexadecimal digits.
+	// SHA-256 of the verified database, in hexadecimal digits.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	SHA256 string `json:"sha256,omitempty"`
+
+	// The time and revision of the restored data. Absent if a backup or file was named.
+	// +optional
+	Reached *RestorePoint `json:"reached,omitempty"`
 
 	// Whether anyone who can write to the store could have made the backup.
 	// +optional

@@ -246,6 +246,14 @@ type BootstrapRecord struct {
 
 // BootstrapRestore is the snapshot that a new cluster is restored from.
 type BootstrapRestore struct {
+	// For the cluster of a drill, the number of segments of the archive that were verified.
+	// +optional
+	VerifiedSegments int64 `json:"verifiedSegments,omitempty"`
+
+	// The time and revision of the restored data. Absent if a backup or file was named.
+	// +optional
+	Reached *RestorePoint `json:"reached,omitempty"`
+
 	// Whether anyone who can write to the store could have made the snapshot.
 	// +optional
 	OriginUnchecked bool `json:"originUnchecked,omitempty"`

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/transfer"
 )
 
-// runServe sends the plain snapshot of one backup to kubectl quorate, once.
+// runServe sends the plain snapshot of one backup or past moment to kubectl quorate, once.
 func runServe(ctx context.Context, o *options, result *backupformat.Result) error {
 	listener, err := net.Listen("tcp", o.listenAddress)
 	if err != nil {
@@ -22,13 +22,17 @@ func runServe(ctx context.Context, o *options, result *backupformat.Result) erro
 		return err
 	}
 	defer conn.Close()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	return o.readBackup(ctx, result, func(st *store.Store, identities stream.Identities) (job.FetchResult, error) {
+		stopKeepAlive := transfer.KeepAlive(conn, cancel)
 		src, fetched, err := job.Open(ctx, st, o.selector, identities)
+		stopKeepAlive()
 		if err != nil {
 			return fetched, err
 		}
 		defer src.Close()
-		return fetched, transfer.Send(conn, fetched.Plain.Size, src)
+		return fetched, transfer.Send(conn, fetched.Plain, src)
 	})
 }

@@ -35,13 +35,15 @@ func TestServe(t *testing.T) {
 	}
 	must(t, err)
 	defer stranger.Close()
-	if _, err := transfer.Request(stranger, transfer.NewToken()); err == nil {
+	if err := transfer.Request(stranger, transfer.NewToken()); err == nil {
 		t.Fatal("a wrong token was accepted")
 	}
 	conn, err := net.Dial("tcp", address)
 	must(t, err)
-	plain.Size, err = transfer.Request(conn, token)
-	must(t, err)
+	must(t, transfer.Request(conn, token))
+	if announced, err := transfer.AwaitSnapshot(conn, func() {}); err != nil || announced != plain {
+		t.Fatalf("the Job announces %v, %v, want %v", announced, err, plain)
+	}
 	must(t, transfer.Receive(io.Discard, conn, plain))
 	must(t, conn.Close())
 	if code := <-exitCode; code != 0 {

@@ -17,7 +17,7 @@ import (
 // lists the fields one by one, so a new field is easy to miss.
 func TestOnlyTheJobOfARestoreChanges(t *testing.T) {
 	namespace := createNamespace(t, "restoresource")
-	values := map[string]string{"allowUnprotected": "true", "job": `{"priorityClassName":"high"}`, "exclude": `["c01"]`}
+	values := map[string]string{"allowUnprotected": "true", "job": `{"priorityClassName":"high"}`, "exclude": `["c01"]`, "revision": "7"}
 	const patchFormat = `{"spec":{"backup":{%q:%s}}}`
 	for _, k := range kinds {
 		if k.name != "EtcdRestore" {

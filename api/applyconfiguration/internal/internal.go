@@ -141,6 +141,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: startedAt
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: verifiedSegments
+      type:
+        scalar: numeric
 - name: com.github.quorate.quorate.api.v1alpha1.BackupDrillRun
   map:
     fields:
@@ -263,9 +266,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: originUnchecked
       type:
         scalar: boolean
+    - name: reached
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.RestorePoint
     - name: sha256
       type:
         scalar: string
+    - name: verifiedSegments
+      type:
+        scalar: numeric
 - name: com.github.quorate.quorate.api.v1alpha1.CipherSuite
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.ClientCertificatePolicy
@@ -977,6 +986,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: progress
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.RestoreProgress
+    - name: reached
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.RestorePoint
     - name: startedAt
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -1307,6 +1319,21 @@ var schemaYAML = typed.YAMLObject(`types:
         scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.RestoreFrom
   scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.RestorePoint
+  map:
+    fields:
+    - name: fromArchive
+      type:
+        scalar: boolean
+    - name: lastSegment
+      type:
+        scalar: string
+    - name: revision
+      type:
+        scalar: numeric
+    - name: time
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.RestoreProgress
   map:
     fields:
@@ -1343,6 +1370,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: originUnchecked
       type:
         scalar: boolean
+    - name: reached
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.RestorePoint
     - name: sha256
       type:
         scalar: string
@@ -1391,6 +1421,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: job
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.JobTemplate
+    - name: revision
+      type:
+        scalar: numeric
     - name: storeName
       type:
         scalar: string

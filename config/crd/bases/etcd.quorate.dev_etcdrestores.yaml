@@ -77,13 +77,13 @@ spec:
                     type: boolean
                   at:
                     description: |-
-                      A time in UTC, such as 2026-01-31T12:00:00Z. Selects the newest backup in the store that
-                      started at or before this time. Default: the newest backup.
-                    maxLength: 20
+                      A time in UTC, such as 2026-01-31T12:00:00Z. Restores all writes until then from the archive. Without
+                      an archive, selects the newest backup that started at or before this time. Default: the newest state.
+                    maxLength: 30
                     type: string
                     x-kubernetes-validations:
                     - message: at must be a time in UTC such as 2026-01-31T12:00:00Z
-                      rule: self.matches('^[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]Z$')
+                      rule: self.matches('^[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]([.][0-9]{1,9})?Z$')
                   backupName:
                     description: Name of an EtcdBackup in the same namespace. No default.
                     maxLength: 253
@@ -110,7 +110,8 @@ spec:
                     type: string
                   exclude:
                     description: |-
-                      Backups in the store that are never selected. Each entry is the ID of a timeline, or the name of a backup as NAME.UID.
+                      Backups in the store that are never selected. Each entry is the ID of a timeline, the name of a backup as NAME.UID,
+                      or the name of a segment, before which the archive then ends.
                       If timelines compete or the newest backup is unusable, nothing is restored, and a message shows what to list here.
                       The list can stay: a restored cluster has a new timeline, so its backups are not affected. Default: none.
                     items:
@@ -980,6 +981,16 @@ spec:
                         type: array
                         x-kubernetes-list-type: atomic
                     type: object
+                  revision:
+                    description: 'Restores exactly this revision from the archive.
+                      Default: the newest state.'
+                    format: int64
+                    maximum: 9007199254740991
+                    minimum: 1
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                   storeName:
                     description: |-
                       Name of the EtcdBackupStore to read, in the same namespace. Default: `spec.storeName` of
@@ -996,10 +1007,11 @@ spec:
                     type: string
                 type: object
                 x-kubernetes-validations:
-                - message: 'the fields backupName, storedName, file and at are mutually
-                    exclusive: each selects a backup; keep one of them'
+                - message: 'the fields backupName, storedName, file, at and revision
+                    are mutually exclusive: each selects a backup; keep one of them'
                   rule: '[has(self.backupName), has(self.storedName), has(self.file),
-                    has(self.at)].filter(isSet, isSet).size() <= 1'
+                    has(self.at), has(self.revision)].filter(isSet, isSet).size()
+                    <= 1'
                 - message: the fields storeName, clusterName, clusterNamespace and
                     exclude select a backup in a store; remove them when you use backupName
                   rule: '!has(self.backupName) || (!has(self.storeName) && !has(self.clusterName)
@@ -1104,7 +1116,9 @@ spec:
                 : !has(oldSelf.backup.claimName)) && (has(self.backup.file) ? has(oldSelf.backup.file)
                 && self.backup.file == oldSelf.backup.file : !has(oldSelf.backup.file))
                 && (has(self.backup.at) ? has(oldSelf.backup.at) && self.backup.at
-                == oldSelf.backup.at : !has(oldSelf.backup.at)) && (has(self.backup.allowUnprotected)
+                == oldSelf.backup.at : !has(oldSelf.backup.at)) && (has(self.backup.revision)
+                ? has(oldSelf.backup.revision) && self.backup.revision == oldSelf.backup.revision
+                : !has(oldSelf.backup.revision)) && (has(self.backup.allowUnprotected)
                 && self.backup.allowUnprotected) == (has(oldSelf.backup.allowUnprotected)
                 && oldSelf.backup.allowUnprotected))'
             - fieldPath: .dryRun
@@ -1256,6 +1270,39 @@ spec:
                     type: string
                 required:
                 - step
+                type: object
+              reached:
+                description: |-
+                  The time and revision of the restored data, or of the data that a dry run has verified.
+                  Absent if a backup or file was named.
+                properties:
+                  fromArchive:
+                    description: Whether the archive was used. Otherwise only a backup
+                      is restored, which can be older than `at`.
+                    type: boolean
+                  lastSegment:
+                    description: Name of the last segment of the archive that was
+                      merged into the backup.
+                    maxLength: 215
+                    type: string
+                  revision:
+                    description: The last revision that is restored. Without the archive,
+                      a lower bound.
+                    format: int64
+                    maximum: 9007199254740991
+                    minimum: -9007199254740991
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  time:
+                    description: When the cluster had this state, in UTC. Without
+                      the archive, when the backup started.
+                    maxLength: 40
+                    type: string
+                required:
+                - revision
+                - time
                 type: object
               startedAt:
                 description: When the cluster was stopped for the restore.

@@ -1,7 +1,8 @@
 // Package transfer sends a plain snapshot from a Job to the plugin, through a port-forward.
 //
-// The plugin sends a random token, of which the Job knows only the hash. The Job answers with the size of the snapshot
-// in 8 bytes, and with the snapshot in zstd. It reports a failure by its termination message, like every Job.
+// The plugin sends a random token, of which the Job knows only the hash. The Job answers with empty headers while it prepares
+// the snapshot, then with a header that has its size and checksum, and with the snapshot in zstd.
+// It reports a failure by its termination message, like every Job.
 package transfer
 
 import (
@@ -10,9 +11,12 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/binary"
+	"encoding/hex"
+	"errors"
 	"fmt"
 	"io"
 	"net"
+	"sync"
 	"time"
 
 	"github.com/klauspost/compress/zstd"
@@ -27,8 +31,17 @@ const (
 	tokenTimeout = 10 * time.Second
 	// idleTimeout is how long each side waits for the other. It ends the Job of a plugin that was killed.
 	idleTimeout = 2 * time.Minute
-	windowBytes = 4 << 20
+	// keepAliveInterval is also shorter than the idle timeout of usual load balancers in front of the API server.
+	keepAliveInterval = 10 * time.Second
+	windowBytes       = 4 << 20
 )
+
+// header announces a snapshot. It is zero while the Job prepares that.
+type header struct {
+	Size int64
+	// SHA256 is in hexadecimal digits.
+	SHA256 [2 * sha256.Size]byte
+}
 
 // Token authenticates the plugin. Without it, the permission to forward ports would be enough to read the backup.
 type Token [32]byte
@@ -62,11 +75,30 @@ func Accept(ctx context.Context, listener net.Listener, tokenHash string) (net.C
 	}
 }
 
-// Send writes a snapshot of size bytes. It then waits until the receiver closes the connection, because the end of the
+// KeepAlive tells the receiver to wait until stop is called, because a merge can take far longer than idleTimeout. It must precede
+// Send. It calls onLost if the connection fails.
+func KeepAlive(conn net.Conn, onLost func()) (stop func()) {
+	done := make(chan struct{})
+	var wg sync.WaitGroup
+	wg.Go(func() {
+		for binary.Write(idleConn{conn}, binary.BigEndian, header{}) == nil {
+			select {
+			case <-done:
+				return
+			case <-time.After(keepAliveInterval):
+			}
+		}
+		onLost()
+	})
+	return func() { close(done); wg.Wait() }
+}
+
+// Send writes a snapshot. It then waits until the receiver closes the connection, because the end of the
 // pod would discard the data in transit. Errors of the connection have the reason Interrupted.
-func Send(conn net.Conn, size int64, snapshot io.Reader) error {
-	link := idleConn{conn}
-	if err := binary.Write(link, binary.BigEndian, size); err != nil {
+func Send(conn net.Conn, plain backupformat.Content, snapshot io.Reader) error {
+	link, h := idleConn{conn}, header{Size: plain.Size}
+	copy(h.SHA256[:], plain.SHA256)
+	if err := binary.Write(link, binary.BigEndian, h); err != nil {
 		return err
 	}
 	encoder, err := zstd.NewWriter(link, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(windowBytes))
@@ -83,12 +115,30 @@ func Send(conn net.Conn, size int64, snapshot io.Reader) error {
 	return nil
 }
 
-// Request presents the token, and returns the size of the snapshot in bytes.
-func Request(conn net.Conn, token Token) (size int64, err error) {
+// Request presents the token, and returns once the Job has accepted it.
+func Request(conn net.Conn, token Token) (err error) {
 	if _, err = (idleConn{conn}).Write(token[:]); err == nil {
-		err = binary.Read(idleConn{conn}, binary.BigEndian, &size)
+		err = binary.Read(idleConn{conn}, binary.BigEndian, &header{})
 	}
-	return size, err
+	return err
+}
+
+// AwaitSnapshot returns the size and the checksum that the Job announces. Until then, it calls onAlive at each sign of life.
+func AwaitSnapshot(conn net.Conn, onAlive func()) (backupformat.Content, error) {
+	for {
+		var h header
+		if err := binary.Read(idleConn{conn}, binary.BigEndian, &h); err != nil {
+			return backupformat.Content{}, fmt.Errorf("the connection ended before the download began: %w", err)
+		}
+		if h == (header{}) {
+			onAlive()
+			continue
+		}
+		if _, err := hex.DecodeString(string(h.SHA256[:])); err != nil || h.Size <= 0 {
+			return backupformat.Content{}, errors.New("the Job's answer is invalid. Check that --image is of this release")
+		}
+		return backupformat.Content{Size: h.Size, SHA256: string(h.SHA256[:])}, nil
+	}
 }
 
 // Receive copies the requested snapshot to dst. It fails unless the snapshot has the wanted size and checksum.
@@ -103,7 +153,7 @@ func Receive(dst io.Writer, conn net.Conn, want backupformat.Content) error {
 		return fmt.Errorf("the download ended after %d of %d bytes: %w", n, want.Size, err)
 	}
 	if got := fmt.Sprintf("%x", hash.Sum(nil)); got != want.SHA256 {
-		return fmt.Errorf("the download has SHA-256 %s, but the EtcdBackup has recorded %s", got, want.SHA256)
+		return fmt.Errorf("the download has SHA-256 %s, but %s was recorded", got, want.SHA256)
 	}
 	return nil
 }

@@ -61,14 +61,22 @@ func BackupNames(ctx context.Context, sess *session.Session) (names []string, er
 func PrepareDownload(sess *session.Session, b *Selected) *Download {
 	d := &Download{Backup: b, Dial: etcdconn.NewPodDialer(sess, sess.Namespace), sess: *sess, token: transfer.NewToken()}
 	d.sess.Out = sess.ErrOut // Progress is not the output of the command.
-	selection := backuppod.Selection{Name: b.Name, SHA256: b.SHA256, AllowUnprotected: b.allowUnprotected}
-	args := append([]string{"serve", "--token-hash=" + d.token.Hash()}, selection.Args()...)
-	d.job = b.Settings.Build(sess.Namespace, "download-backup-", downloadTimeout, args...)
+	selection := backuppod.Selection{Name: b.Name, Point: b.Point, AllowUnprotected: b.allowUnprotected}
+	args := []string{"serve", "--token-hash=" + d.token.Hash()}
+	if b.Point == nil {
+		selection.SHA256 = b.SHA256
+	} else if b.keepHistory > 0 {
+		args = append(args, fmt.Sprintf("--keep-history=%d", b.keepHistory))
+	}
+	d.job = b.Settings.Build(sess.Namespace, "download-backup-", downloadTimeout, append(args, selection.Args()...)...)
+	if pod := &d.job.Spec.Template.Spec; b.Point != nil {
+		pod.Volumes = append(pod.Volumes, backuppod.MountScratch(&pod.Containers[0])...)
+	}
 	return d
 }
 
 // SaveTemporary writes the snapshot to a new file that only the user can read, and returns its path. The arguments are
-// those of os.CreateTemp. The file remains only if it has the SHA-256 of the selected backup.
+// those of os.CreateTemp. The file remains only if it has the SHA-256 of the selected backup, or of the Job's merge.
 func (d *Download) SaveTemporary(ctx context.Context, dir, pattern string) (string, error) {
 	file, err := os.CreateTemp(dir, pattern)
 	if err != nil {
@@ -90,18 +98,23 @@ func (d *Download) copyTo(ctx context.Context, dst io.Writer) error {
 		return fmt.Errorf("create the Job: %w", err)
 	}
 	defer func() { _ = d.sess.DeleteByUID(ctx, d.job) }()
-	ctx, disconnect := context.WithCancel(ctx)
+	ctx, disconnect := context.WithTimeout(ctx, downloadTimeout)
 	defer disconnect()
-	conn, size, err := d.connect(ctx)
+	conn, err := d.connect(ctx)
 	if err != nil {
 		return err
+	}
+	want, err := d.awaitSnapshot(conn)
+	if err != nil {
+		_ = conn.Close()
+		return d.explainFailure(ctx, err)
 	}
 	bar := &output.Bar{Terminal: io.Discard}
 	if file, ok := d.sess.Out.(*os.File); ok && term.IsTerminal(int(file.Fd())) {
 		bar.Terminal = file
 	}
 	bar.Set(0)
-	err = transfer.Receive(io.MultiWriter(dst, &progress{bar: bar, size: size}), conn, backupformat.Content{Size: size, SHA256: d.Backup.SHA256})
+	err = transfer.Receive(io.MultiWriter(dst, &progress{bar: bar, size: want.Size}), conn, want)
 	bar.Erase()
 	_ = conn.Close()
 	if _, isLocal := errors.AsType[*fs.PathError](err); err == nil || isLocal {
@@ -110,8 +123,22 @@ func (d *Download) copyTo(ctx context.Context, dst io.Writer) error {
 	return d.explainFailure(ctx, err)
 }
 
-// connect waits until the Job has opened the backup. The connection is closed when ctx is done.
-func (d *Download) connect(ctx context.Context) (conn net.Conn, size int64, err error) {
+// awaitSnapshot waits until the Job can send, and returns the size and the checksum that the snapshot must have. Only the Job knows
+// the checksum of a merge.
+func (d *Download) awaitSnapshot(conn net.Conn) (backupformat.Content, error) {
+	if d.Backup.Point == nil {
+		announced, err := transfer.AwaitSnapshot(conn, func() {})
+		return backupformat.Content{Size: announced.Size, SHA256: d.Backup.SHA256}, err
+	}
+	start := time.Now()
+	return transfer.AwaitSnapshot(conn, func() {
+		fmt.Fprintf(d.sess.Out, "The Job is merging the backup and %d segments of the archive (%s so far).\n",
+			d.Backup.Point.Segments, time.Since(start).Round(time.Second))
+	})
+}
+
+// connect waits until the Job has accepted the token. The connection is closed when ctx is done.
+func (d *Download) connect(ctx context.Context) (conn net.Conn, err error) {
 	wait := session.WaitOptions{Wait: true, Timeout: startTimeout}
 	err = d.sess.WaitFor(ctx, wait, "The download has not started", func(pollCtx context.Context) (string, bool, error) {
 		state, err := Observe(pollCtx, &d.sess, d.job, downloadAdvice)
@@ -130,10 +157,9 @@ func (d *Download) connect(ctx context.Context) (conn net.Conn, size int64, err 
 		}
 		context.AfterFunc(ctx, func() { _ = attempt.Close() })
 		conn = attempt
-		size, err = transfer.Request(conn, d.token)
-		return "", err == nil, nil // After an error, the Job does not listen yet, or its result follows.
+		return "", transfer.Request(conn, d.token) == nil, nil // After an error, the Job does not listen yet, or its result follows.
 	})
-	return conn, size, err
+	return conn, err
 }
 
 // explainFailure returns the Job's error if it has one, because the plugin sees only that the data has ended.

@@ -76,7 +76,7 @@ func (c *Catalog) addFromJob(ctx context.Context, sess *session.Session, job *ba
 	if r := result.Recovery; r != nil {
 		// The problem is not truncated, because it ends with the choices. The size of a result limits it.
 		words := strings.FieldsFunc(backuppod.WithStoreURL(job, r.Problem), func(r rune) bool { return !strconv.IsPrint(r) })
-		c.Recovery = backupformat.Recovery{Backup: bounds.SanitizeText(r.Backup), Problem: strings.Join(words, " ")}
+		c.Recovery = backupformat.Recovery{Backup: bounds.SanitizeText(r.Backup), Problem: strings.Join(words, " "), Point: r.Point}
 	}
 	entries, err := parseLog(log, result.Logged)
 	c.Entries = append(c.Entries, entries...)

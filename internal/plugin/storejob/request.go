@@ -20,9 +20,13 @@ import (
 
 // Request holds the flags with which restore, download and ui select a past state.
 type Request struct {
-	// Backup is NAME or NAME.UID in a store, or etcdbackup/NAME. If it is empty, the newest backup is selected.
+	// Backup is NAME or NAME.UID in a store, or etcdbackup/NAME. If it is empty, Moment selects the state.
 	Backup string
-	Store  string
+	// Moment is zero for the newest state: the newest backup, and the archive to its end. AddFlags does not register its flags.
+	Moment Moment
+	// KeepHistory is the number of earlier revisions that a download from the archive keeps.
+	KeepHistory int64
+	Store       string
 	// From is [NAMESPACE/]CLUSTER, a directory of the store.
 	From             string
 	AllowUnprotected bool
@@ -38,6 +42,13 @@ func (r *Request) AddFlags(cmd *cobra.Command, sess *session.Session) {
 	_ = cmd.RegisterFlagCompletionFunc("from", sess.CompleteWith(func(ctx context.Context, _ []string) ([]string, error) { return sess.ClusterNames(ctx, nil) }))
 }
 
+func (r *Request) validate() error {
+	if r.Backup != "" && !r.Moment.IsZero() {
+		return exit.UsageErrorf("--at and --revision choose the backup themselves. Name either a backup or a moment")
+	}
+	return r.Moment.Validate()
+}
+
 // parseFrom returns the directory of --from with a final slash, or "".
 func (r *Request) parseFrom(namespace string) (string, error) {
 	switch slashes := strings.Count(r.From, "/"); {
@@ -51,9 +62,11 @@ func (r *Request) parseFrom(namespace string) (string, error) {
 	return r.From + "/", nil
 }
 
-// Selected is the backup that a Request stands for.
+// Selected is the past state that a Request stands for.
 type Selected struct {
 	backupformat.CatalogEntry
+	// Point is the state that the archive reaches, and CatalogEntry is then only its base. Nil means only that backup.
+	Point    *backupformat.Point
 	Settings Settings
 	// Object is the EtcdBackup of the data, or nil.
 	Object *v1alpha1.EtcdBackup
@@ -61,7 +74,12 @@ type Selected struct {
 	Cluster *v1alpha1.EtcdCluster
 	// Newer is the name of the cluster's newest complete EtcdBackup, or empty if that is not newer than this backup.
 	Newer string
+	// HasArchive is true if a schedule archives Cluster.
+	HasArchive bool
 
+	moment           Moment
+	exclude          []string
+	keepHistory      int64
 	allowUnprotected bool
 	// listed is false if only the EtcdBackup describes the data. Its protection is then unknown until a Job reads it.
 	listed bool
@@ -70,20 +88,39 @@ type Selected struct {
 // ShortName returns the name of the backup without directory and UID.
 func (s *Selected) ShortName() string { return backupformat.OwnerName(s.Name) }
 
-// Describe returns the name, age, revision and origin of the backup.
+// Describe returns the age, revision and origin of the state as a noun phrase. It says so if the state is older than the requested moment.
 func (s *Selected) Describe(now time.Time) string {
+	switch p := s.Point; {
+	case p != nil:
+		return fmt.Sprintf("the state of %s at %s (%s ago, revision %d), from the backup %s and the archive in EtcdBackupStore %s", path.Dir(s.Name),
+			backupformat.FormatMoment(p.Time), duration.HumanDuration(max(0, now.Sub(p.Time))), p.Revision, s.ShortName(), s.Settings.Store.Name)
+	case !s.moment.At.IsZero():
+		return fmt.Sprintf("%s. There is no archive, so this is only the newest backup until %s, and lacks the writes of the last %s before then",
+			s.describeBackup(now), s.moment, duration.HumanDuration(max(0, s.moment.At.Sub(s.CreatedAt))))
+	}
+	return s.describeBackup(now)
+}
+
+func (s *Selected) describeBackup(now time.Time) string {
 	return fmt.Sprintf("%s (%s old, from %s, revision %d) of %s in EtcdBackupStore %s", s.ShortName(),
 		duration.HumanDuration(max(0, now.Sub(s.CreatedAt))), s.CreatedAt.UTC().Format(time.RFC3339), s.Revision, path.Dir(s.Name), s.Settings.Store.Name)
 }
 
-// RestoreSource returns a source that selects exactly this backup, for any cluster in the namespace.
+// RestoreSource returns a source that selects exactly this state, for any cluster in the namespace, however the archive grows.
 func (s *Selected) RestoreSource() *v1alpha1.RestoreSource {
 	source := &v1alpha1.RestoreSource{AllowUnprotected: s.allowUnprotected}
 	if s.Object != nil {
 		source.BackupName = s.Object.Name
 		return source
 	}
-	source.StoreName, source.StoredName = s.Settings.Store.Name, path.Base(s.Name)
+	switch source.StoreName = s.Settings.Store.Name; {
+	case s.Point == nil:
+		source.StoredName = path.Base(s.Name)
+	case s.moment.At.IsZero():
+		source.Revision, source.Exclude = s.Point.Revision, s.exclude
+	default: // The archive has passed this time. It is more exact than the revision, which users and roles do not change.
+		source.At, source.Exclude = s.moment.formatAt(), s.exclude
+	}
 	source.ClusterNamespace, source.ClusterName, _ = strings.Cut(path.Dir(s.Name), "/")
 	if !equality.Semantic.DeepEqual(s.Settings.Job, v1alpha1.JobTemplate{}) {
 		source.Job = &s.Settings.Job

@@ -38,8 +38,11 @@ type resolver struct {
 	source, dir string
 }
 
-// Resolve returns the one backup that the request stands for. source is the cluster that the command names, or empty.
+// Resolve returns the one state that the request stands for. source is the cluster that the command names, or empty.
 func (r *Request) Resolve(ctx context.Context, sess *session.Session, source string) (selected *Selected, err error) {
+	if err := r.validate(); err != nil {
+		return nil, err
+	}
 	res := &resolver{Request: *r, sess: sess, source: source}
 	if res.Backup, err = session.Backups.ParseName(r.Backup); err != nil {
 		return nil, err
@@ -70,6 +73,7 @@ func (r *Request) Resolve(ctx context.Context, sess *session.Session, source str
 		selected.Cluster = res.inv.Cluster(cluster)
 	}
 	selected.allowUnprotected, selected.Newer = r.AllowUnprotected, res.findNewer(selected)
+	selected.HasArchive = selected.Cluster != nil && res.inv.ArchiveStore(selected.Cluster.Name) != ""
 	return selected, selected.checkUsable()
 }
 
@@ -80,17 +84,31 @@ func (r *resolver) directories(store *v1alpha1.EtcdBackupStore) []string {
 	return r.inv.Directories(r.source, store)
 }
 
-// selectNewest lets the code of a real recovery choose. The result names that backup, so that the user gets the one they confirm.
+// locateHistory returns the store and the directory in which a moment is selected. A cluster's own past takes precedence over
+// the backups that it was bootstrapped from, unless --store asks for those.
+func (r *resolver) locateHistory() (*v1alpha1.EtcdBackupStore, string, error) {
+	name, archive := r.Store, r.inv.ArchiveStore(r.source)
+	if name == "" && r.dir == "" && (r.inv.Schedule(r.source, "") != nil || r.inv.LastBackup(r.source) != nil) {
+		store, err := r.inv.StoreToRead(r.source, cmp.Or(archive, cmp.Or(r.inv.listOwnStores(r.source)...)))
+		return store, path.Join(r.inv.Namespace, r.source) + "/", err
+	}
+	store, err := r.inv.StoreToRead(r.source, cmp.Or(name, archive))
+	if err != nil {
+		return nil, "", err
+	}
+	return store, r.directories(store)[0], nil
+}
+
+// selectNewest lets the code of a real recovery choose. The result names that state, so that the user gets the one they confirm.
 func (r *resolver) selectNewest(ctx context.Context) (*Selected, error) {
 	if r.AllowUnprotected {
 		return nil, exit.UsageErrorf("--allow-unprotected requires the name of a backup, because anyone who can write to the store can add a newer one")
 	}
-	store, err := r.inv.StoreToRead(r.source, r.Store)
+	store, dir, err := r.locateHistory()
 	if err != nil {
 		return nil, err
 	}
-	dir := r.directories(store)[0]
-	var selection backuppod.Selection
+	selection := backuppod.Selection{At: r.Moment.formatAt(), Revision: r.Moment.Revision}
 	selection.Namespace, selection.Cluster, _ = strings.Cut(path.Clean(dir), "/")
 	if r.inv.BootstrapReads(r.source, store) {
 		selection.Exclude = r.inv.Cluster(r.source).Spec.Bootstrap.Restore.Exclude
@@ -102,15 +120,21 @@ func (r *resolver) selectNewest(ctx context.Context) (*Selected, error) {
 	case err != nil:
 		return nil, err
 	case catalog.Recovery.Problem != "":
-		return nil, exit.Errorf(exit.Stalled, "the newest backup cannot be selected: %s. Nothing was done. You can also name one with --backup",
-			catalog.Recovery.Problem)
+		return nil, exit.Errorf(exit.Stalled, "%s cannot be selected: %s. Nothing was done. You can also name a backup",
+			cmp.Or(r.Moment.String(), "the newest backup"), catalog.Recovery.Problem)
 	case entry == nil && catalog.Recovery.Backup != "":
 		return nil, errors.New("a backup was added while the store was read, so nothing was done. Run the command again")
 	case entry == nil:
 		return nil, exit.UsageErrorf("EtcdBackupStore %s has no backup of %s. Name another cluster with --from. "+
 			"To list them: kubectl quorate backups -A --store %[1]s", store.Name, path.Clean(dir))
+	case r.Moment.Revision != 0 && catalog.Recovery.Point == nil:
+		return nil, exit.Errorf(exit.Stalled, "%s has no archive in EtcdBackupStore %s, which --revision needs. Nothing was done. Name a backup, or use --at",
+			path.Clean(dir), store.Name)
 	}
-	return &Selected{CatalogEntry: *entry, Settings: settings, listed: true}, nil
+	return &Selected{
+		CatalogEntry: *entry, Point: catalog.Recovery.Point, Settings: settings,
+		listed: true, moment: r.Moment, exclude: selection.Exclude, keepHistory: r.KeepHistory,
+	}, nil
 }
 
 // selectObject returns the backup of an EtcdBackup, without reading the store.
@@ -247,9 +271,13 @@ func (r *resolver) explainAmbiguity(matches []*Selected) error {
 
 // findNewer returns Selected.Newer.
 func (r *resolver) findNewer(selected *Selected) string {
+	takenAt := selected.CreatedAt
+	if selected.Point != nil {
+		takenAt = selected.Point.Time
+	}
 	for i := range r.inv.Backups {
 		b := &r.inv.Backups[i]
-		if entry := EntryOf(b); IsComplete(b) && path.Dir(entry.Name) == path.Dir(selected.Name) && entry.CreatedAt.After(selected.CreatedAt) &&
+		if entry := EntryOf(b); IsComplete(b) && path.Dir(entry.Name) == path.Dir(selected.Name) && entry.CreatedAt.After(takenAt) &&
 			entry.Name != selected.Name {
 			return b.Name
 		}

@@ -79,6 +79,20 @@ func (inv *Inventory) listOwnStores(source string) []string {
 	return names
 }
 
+// ArchiveStore returns the name of the store in which a source is archived, or "". Of several schedules, the oldest archives.
+func (inv *Inventory) ArchiveStore(source string) string {
+	schedules := slices.DeleteFunc(slices.Clone(inv.Schedules), func(s v1alpha1.EtcdBackupSchedule) bool {
+		return s.Spec.Archive == nil || s.Spec.SourceName() != source
+	})
+	if len(schedules) == 0 {
+		return ""
+	}
+	oldest := slices.MinFunc(schedules, func(a, b v1alpha1.EtcdBackupSchedule) int {
+		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
+	})
+	return storeref.Name(oldest.Spec.StoreName, inv.Cluster(source))
+}
+
 // StoreToWrite returns the store for a new backup of a source. The value of --store takes precedence.
 func (inv *Inventory) StoreToWrite(source, flag string) (*v1alpha1.EtcdBackupStore, error) {
 	writable := slices.DeleteFunc(slices.Clone(inv.Stores), func(s v1alpha1.EtcdBackupStore) bool { return s.Spec.ReadOnly })

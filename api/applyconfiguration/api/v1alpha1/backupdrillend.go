@@ -22,6 +22,8 @@ type BackupDrillEndApplyConfiguration struct {
 	// history as the source cluster had. Different: the hashes differ. NotComparable: there is
 	// nothing to compare with. Failed or TimedOut: the temporary cluster never served.
 	Result *apiv1alpha1.DrillResult `json:"result,omitempty"`
+	// Number of segments of the archive that the drill has verified and merged.
+	VerifiedSegments *int64 `json:"verifiedSegments,omitempty"`
 	// Details of the comparison, or the problem and how to fix it.
 	Message *string `json:"message,omitempty"`
 }
@@ -77,6 +79,14 @@ func (b *BackupDrillEndApplyConfiguration) WithDuration(value string) *BackupDri
 // If called multiple times, the Result field is set to the value of the last call.
 func (b *BackupDrillEndApplyConfiguration) WithResult(value apiv1alpha1.DrillResult) *BackupDrillEndApplyConfiguration {
 	b.Result = &value
+	return b
+}
+
+// WithVerifiedSegments sets the VerifiedSegments field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the VerifiedSegments field is set to the value of the last call.
+func (b *BackupDrillEndApplyConfiguration) WithVerifiedSegments(value int64) *BackupDrillEndApplyConfiguration {
+	b.VerifiedSegments = &value
 	return b
 }
 

@@ -7,6 +7,10 @@ package v1alpha1
 //
 // BootstrapRestore is the snapshot that a new cluster is restored from.
 type BootstrapRestoreApplyConfiguration struct {
+	// For the cluster of a drill, the number of segments of the archive that were verified.
+	VerifiedSegments *int64 `json:"verifiedSegments,omitempty"`
+	// The time and revision of the restored data. Absent if a backup or file was named.
+	Reached *RestorePointApplyConfiguration `json:"reached,omitempty"`
 	// Whether anyone who can write to the store could have made the snapshot.
 	OriginUnchecked *bool `json:"originUnchecked,omitempty"`
 	// SHA-256 of the snapshot, in hexadecimal digits.
@@ -17,6 +21,22 @@ type BootstrapRestoreApplyConfiguration struct {
 // apply.
 func BootstrapRestore() *BootstrapRestoreApplyConfiguration {
 	return &BootstrapRestoreApplyConfiguration{}
+}
+
+// WithVerifiedSegments sets the VerifiedSegments field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the VerifiedSegments field is set to the value of the last call.
+func (b *BootstrapRestoreApplyConfiguration) WithVerifiedSegments(value int64) *BootstrapRestoreApplyConfiguration {
+	b.VerifiedSegments = &value
+	return b
+}
+
+// WithReached sets the Reached field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Reached field is set to the value of the last call.
+func (b *BootstrapRestoreApplyConfiguration) WithReached(value *RestorePointApplyConfiguration) *BootstrapRestoreApplyConfiguration {
+	b.Reached = value
+	return b
 }
 
 // WithOriginUnchecked sets the OriginUnchecked field in the declarative configuration to the given value

@@ -30,6 +30,9 @@ type EtcdRestoreStatusApplyConfiguration struct {
 	ClusterID *string `json:"clusterID,omitempty"`
 	// The highest known revision before the restore. 0 means unknown.
 	LastRevision *int64 `json:"lastRevision,omitempty"`
+	// The time and revision of the restored data, or of the data that a dry run has verified.
+	// Absent if a backup or file was named.
+	Reached *RestorePointApplyConfiguration `json:"reached,omitempty"`
 	// Time until which the volumes with the old data are kept. To change it, edit the
 	// annotation etcd.quorate.dev/kept-until on their PVCs.
 	KeptUntil *metav1.Time `json:"keptUntil,omitempty"`
@@ -107,6 +110,14 @@ func (b *EtcdRestoreStatusApplyConfiguration) WithClusterID(value string) *EtcdR
 // If called multiple times, the LastRevision field is set to the value of the last call.
 func (b *EtcdRestoreStatusApplyConfiguration) WithLastRevision(value int64) *EtcdRestoreStatusApplyConfiguration {
 	b.LastRevision = &value
+	return b
+}
+
+// WithReached sets the Reached field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Reached field is set to the value of the last call.
+func (b *EtcdRestoreStatusApplyConfiguration) WithReached(value *RestorePointApplyConfiguration) *EtcdRestoreStatusApplyConfiguration {
+	b.Reached = value
 	return b
 }
 

@@ -21,8 +21,10 @@ type RestoreRecordApplyConfiguration struct {
 	// Name in the store of the backup that was verified for this restore. The restore uses
 	// this backup even if a newer one appears.
 	Backup *string `json:"backup,omitempty"`
-	// SHA-256 of the backup's database, in hexadecimal digits.
+	// SHA-256 of the verified database, in hexadecimal digits.
 	SHA256 *string `json:"sha256,omitempty"`
+	// The time and revision of the restored data. Absent if a backup or file was named.
+	Reached *RestorePointApplyConfiguration `json:"reached,omitempty"`
 	// Whether anyone who can write to the store could have made the backup.
 	OriginUnchecked *bool `json:"originUnchecked,omitempty"`
 	// ID of the member that the cluster is recovered from, for source survivor. Once it is
@@ -86,6 +88,14 @@ func (b *RestoreRecordApplyConfiguration) WithBackup(value string) *RestoreRecor
 // If called multiple times, the SHA256 field is set to the value of the last call.
 func (b *RestoreRecordApplyConfiguration) WithSHA256(value string) *RestoreRecordApplyConfiguration {
 	b.SHA256 = &value
+	return b
+}
+
+// WithReached sets the Reached field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Reached field is set to the value of the last call.
+func (b *RestoreRecordApplyConfiguration) WithReached(value *RestorePointApplyConfiguration) *RestoreRecordApplyConfiguration {
+	b.Reached = value
 	return b
 }
 

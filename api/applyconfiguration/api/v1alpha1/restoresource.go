@@ -6,7 +6,7 @@ package v1alpha1
 // with apply.
 //
 // RestoreSource specifies the backup to restore. Without any field, that is the newest backup
-// of this cluster in its store.
+// of this cluster in its store, and all later writes in its archive.
 type RestoreSourceApplyConfiguration struct {
 	// Name of an EtcdBackup in the same namespace. No default.
 	BackupName *string `json:"backupName,omitempty"`
@@ -21,7 +21,8 @@ type RestoreSourceApplyConfiguration struct {
 	ClusterName *string `json:"clusterName,omitempty"`
 	// Namespace of the cluster that was backed up. Default: this namespace.
 	ClusterNamespace *string `json:"clusterNamespace,omitempty"`
-	// Backups in the store that are never selected. Each entry is the ID of a timeline, or the name of a backup as NAME.UID.
+	// Backups in the store that are never selected. Each entry is the ID of a timeline, the name of a backup as NAME.UID,
+	// or the name of a segment, before which the archive then ends.
 	// If timelines compete or the newest backup is unusable, nothing is restored, and a message shows what to list here.
 	// The list can stay: a restored cluster has a new timeline, so its backups are not affected. Default: none.
 	Exclude []string `json:"exclude,omitempty"`
@@ -35,9 +36,11 @@ type RestoreSourceApplyConfiguration struct {
 	// data/member/snap/db on a copy of a member's volume. Default: none; the newest backup is
 	// used, or the one that `at` selects.
 	File *string `json:"file,omitempty"`
-	// A time in UTC, such as 2026-01-31T12:00:00Z. Selects the newest backup in the store that
-	// started at or before this time. Default: the newest backup.
+	// A time in UTC, such as 2026-01-31T12:00:00Z. Restores all writes until then from the archive. Without
+	// an archive, selects the newest backup that started at or before this time. Default: the newest state.
 	At *string `json:"at,omitempty"`
+	// Restores exactly this revision from the archive. Default: the newest state.
+	Revision *int64 `json:"revision,omitempty"`
 	// Settings of the pods that read the backup. Default: `spec.job` of the EtcdBackup, then
 	// that of the store, then the cluster's settings. In an EtcdRestore, this is the only field
 	// here that you can change; then delete the existing Job, and Quorate recreates it.
@@ -129,6 +132,14 @@ func (b *RestoreSourceApplyConfiguration) WithFile(value string) *RestoreSourceA
 // If called multiple times, the At field is set to the value of the last call.
 func (b *RestoreSourceApplyConfiguration) WithAt(value string) *RestoreSourceApplyConfiguration {
 	b.At = &value
+	return b
+}
+
+// WithRevision sets the Revision field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Revision field is set to the value of the last call.
+func (b *RestoreSourceApplyConfiguration) WithRevision(value int64) *RestoreSourceApplyConfiguration {
+	b.Revision = &value
 	return b
 }
 

@@ -1,4 +1,4 @@
-# want: file and at are mutually exclusive
+# want: file, at and revision are mutually exclusive
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

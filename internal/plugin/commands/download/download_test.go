@@ -53,8 +53,10 @@ func runDownload(t *testing.T, path string, content io.Reader, reason backupform
 				return
 			}
 			defer conn.Close()
+			transfer.KeepAlive(conn, func() {})()
 			if content != nil {
-				_ = transfer.Send(conn, int64(len(snapshot)), content)
+				// The announced checksum is wrong: that of the EtcdBackup counts.
+				_ = transfer.Send(conn, backupformat.Content{Size: int64(len(snapshot)), SHA256: fmt.Sprintf("%x", sha256.Sum256(bytes.ToUpper(snapshot)))}, content)
 			}
 			end := &corev1.ContainerStateTerminated{Message: string(backupformat.Result{Reason: reason}.Encode())}
 			pod.Status.ContainerStatuses[0].State = corev1.ContainerState{Terminated: end}
@@ -96,10 +98,10 @@ func TestDownloadFails(t *testing.T) {
 		content io.Reader
 		reason  backupformat.Reason
 	}{
-		"(WrongKey)":                  {nil, backupformat.WrongKey},
-		"(Damaged)":                   {cut(), backupformat.Damaged},
-		"of 1048576 bytes":            {cut(), backupformat.Interrupted},
-		"the EtcdBackup has recorded": {bytes.NewReader(bytes.ToUpper(snapshot)), ""},
+		"(WrongKey)":       {nil, backupformat.WrongKey},
+		"(Damaged)":        {cut(), backupformat.Damaged},
+		"of 1048576 bytes": {cut(), backupformat.Interrupted},
+		"was recorded":     {bytes.NewReader(bytes.ToUpper(snapshot)), ""},
 	} {
 		dir := t.TempDir()
 		plugintest.RequireExitCode(t, runDownload(t, filepath.Join(dir, "first.db"), c.content, c.reason), exit.Failed, want, "No file was written")
