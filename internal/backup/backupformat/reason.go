@@ -158,3 +158,16 @@ const (
 	// Next: Fix the cause that the message names.
 	Failed Reason = "Failed"
 )
+
+// Failures of the archiver.
+const (
+	// ArchiveRefused: the members refuse the archiver's certificate. Their agent is older than the archive, or the certificate is not valid.
+	// Next: Update the members to the image of this release of Quorate. If they have it, check the certificates of the EtcdCluster.
+	ArchiveRefused Reason = "ArchiveRefused"
+	// ArchiveDiverged: the archive has writes that the cluster lacks, so the volumes were reverted or copied. Nothing more is archived.
+	// Next: Begin a new timeline with an EtcdRestore: from the store to get those writes back, or from a new backup to keep the current data.
+	ArchiveDiverged Reason = "ArchiveDiverged"
+	// ClockSkew: the archiver's clock is more than 5 s from those of the members, or behind the archive. Writes are archived without their times.
+	// Next: Synchronize the clocks of the nodes. To restore a moment of this period, name its revision.
+	ClockSkew Reason = "ClockSkew"
+)

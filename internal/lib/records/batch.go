@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
 )
@@ -75,14 +76,26 @@ func (b *Batch) fields() ([]*int64, []*Rows) {
 
 // AppendTo appends the encoded batch to dst. Encoded batches can be concatenated.
 func (b Batch) AppendTo(dst []byte) []byte {
-	numbers, lists := b.fields()
-	for _, number := range numbers {
-		dst = binary.BigEndian.AppendUint64(dst, uint64(*number))
-	}
-	for _, rows := range lists {
-		dst = protowire.AppendBytes(dst, *rows)
+	parts, size := b.Parts()
+	dst = slices.Grow(dst, size)
+	for _, part := range parts {
+		dst = append(dst, part...)
 	}
 	return dst
+}
+
+// Parts returns the encoded batch in pieces that share the memory of its rows, and their total size.
+func (b Batch) Parts() (parts [][]byte, size int) {
+	numbers, lists := b.fields()
+	var prefix []byte
+	for _, number := range numbers {
+		prefix = binary.BigEndian.AppendUint64(prefix, uint64(*number))
+	}
+	for _, rows := range lists {
+		prefix = protowire.AppendVarint(prefix, uint64(len(*rows)))
+		parts, size, prefix = append(parts, prefix, *rows), size+len(prefix)+len(*rows), nil
+	}
+	return parts, size
 }
 
 var errMalformed = errors.New("a batch of records is truncated or malformed")

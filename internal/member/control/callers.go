@@ -58,6 +58,7 @@ func loadTLSConfig(c server.Config) (*tls.Config, error) {
 var restrictedClients = map[string]string{
 	memberapi.RestoreCommonName:   "PUT " + memberapi.PathSnapshot,
 	memberapi.WALReaderCommonName: "GET " + memberapi.PathWAL,
+	memberapi.ArchiveCommonName:   "GET " + memberapi.PathRecords,
 }
 
 // verifyClientName accepts only the certificates of the operator and of restrictedClients.

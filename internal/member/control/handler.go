@@ -3,6 +3,7 @@ package control
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 
 	"go.uber.org/zap"
 
@@ -26,6 +27,7 @@ type Handler struct {
 	Upgrade          server.Preparation
 	Snapshot         restore.Staging
 	defragmentations server.Defragmenter
+	archive          atomic.Pointer[receivedStatus]
 
 	mu   sync.RWMutex
 	view View

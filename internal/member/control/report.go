@@ -24,7 +24,7 @@ func (h *Handler) Report() memberapi.Report {
 			ID: record.ID, Contents: v.Contents, EmptyStarts: record.EmptyStarts, RestartWouldCount: record.RestartWouldCount(volume.CurrentUptime()),
 			Authorization: record.Authorization, Halted: record.Halted, Survived: record.Survived,
 		},
-		Binary: etcdline.BinaryVersion().String(), Trust: h.Config.Trust(v.Server), Snapshot: snapshot,
+		Binary: etcdline.BinaryVersion().String(), Trust: h.Config.Trust(v.Server), Snapshot: snapshot, Archive: h.archiveStatus(),
 	}
 	r.Upgrade, r.Volume.UpgradeSnapshot = h.Upgrade.Status()
 	if v.State == memberapi.StateHalted {

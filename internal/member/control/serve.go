@@ -33,6 +33,7 @@ func (h *Handler) HTTPHandler() http.Handler {
 	mux.HandleFunc("POST "+memberapi.PathForceNewCluster, serveTask(h, h.forceNewCluster))
 	mux.HandleFunc("PUT "+memberapi.PathSnapshot, h.putSnapshot)
 	mux.HandleFunc("GET "+memberapi.PathWAL, h.newWALHandler())
+	mux.HandleFunc("GET "+memberapi.PathRecords, h.newRecordsHandler())
 	return authorizeClient(mux)
 }
 

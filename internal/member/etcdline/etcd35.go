@@ -38,6 +38,8 @@ type (
 	ReadTx = backend.ReadTx
 	// Backend is etcd's open database.
 	Backend = backend.Backend
+	// Bucket names a bucket of that database.
+	Bucket = backend.Bucket
 
 	memoryStorage = raft.MemoryStorage
 	rangeOptions  = mvcc.RangeOptions
@@ -76,6 +78,10 @@ var (
 	AuthBucket = buckets.Auth
 	// UsersBucket holds the users, by name.
 	UsersBucket = buckets.AuthUsers
+	// RolesBucket holds the roles, by name.
+	RolesBucket = buckets.AuthRoles
+	// LeaseBucket holds the leases, by ID.
+	LeaseBucket = buckets.Lease
 )
 
 var (

@@ -39,6 +39,8 @@ type (
 	ReadTx = backend.ReadTx
 	// Backend is etcd's open database.
 	Backend = backend.Backend
+	// Bucket names a bucket of that database.
+	Bucket = backend.Bucket
 
 	memoryStorage = raft.MemoryStorage
 	rangeOptions  = mvcc.RangeOptions
@@ -67,6 +69,10 @@ var (
 	AuthBucket = schema.Auth
 	// UsersBucket holds the users, by name.
 	UsersBucket = schema.AuthUsers
+	// RolesBucket holds the roles, by name.
+	RolesBucket = schema.AuthRoles
+	// LeaseBucket holds the leases, by ID.
+	LeaseBucket = schema.Lease
 )
 
 var (

@@ -10,9 +10,9 @@ type ArchiveStatus struct {
 	UnixMilli int64 `json:"unixMilli,omitempty"`
 	// CompleteAfter is the revision after which the archive has no gap. A base needs at least this revision.
 	CompleteAfter int64 `json:"completeAfter,omitempty"`
-	// GapUnixMilli is when this archiver last found that a compaction had passed it.
+	// GapUnixMilli is when this archiver last found that a compaction had passed it, or that a revision was too large.
 	GapUnixMilli int64 `json:"gapUnixMilli,omitempty"`
-	// Reason is a backupformat.Reason while no segment can be stored, and otherwise empty.
+	// Reason is a backupformat.Reason while no segment can be stored or segments get no times, and otherwise empty.
 	Reason string `json:"reason,omitempty"`
 	// AgeMillis is the time since the agent has received the status. The agent sets it.
 	AgeMillis int64 `json:"ageMillis,omitempty"`

@@ -4,7 +4,7 @@ package memberapi
 const Port = 2382
 
 // OperatorCommonName is the common name of the operator's client certificate, signed by the cluster's control CA. The
-// agent accepts all requests from this client. The other clients are RestoreCommonName and WALReaderCommonName.
+// agent accepts all requests from this client. The other clients are RestoreCommonName, WALReaderCommonName and ArchiveCommonName.
 const OperatorCommonName = "quorate-operator"
 
 // Paths of the protocol. Every response is JSON. A rejected request gets a Refusal with status 409, and a malformed

@@ -22,9 +22,10 @@ import (
 
 // Client sends requests to one agent. If the agent rejects a request, the error is a *memberapi.Refusal.
 type Client struct {
-	baseURL string
-	http    *http.Client
-	upload  *http.Client // has no timeout; only the call's context limits it
+	baseURL  string
+	http     *http.Client
+	upload   *http.Client // has no timeout; only the call's context limits it
+	download *http.Client // has neither a timeout nor a rate limit
 }
 
 // New returns a client for the agent at address (host or IP, without
@@ -48,10 +49,14 @@ func New(address, serverName string, tlsConfig *tls.Config, timeout time.Duratio
 	}
 	dialOnce := func(ctx context.Context) (net.Conn, error) { return bounds.Dial(ctx, hostPort) }
 	dialWithRetry := func(ctx context.Context) (net.Conn, error) { return awaitConnection(ctx, hostPort, connectTimeout) }
+	dialUnlimited := func(ctx context.Context) (net.Conn, error) {
+		return (&net.Dialer{Timeout: timeout}).DialContext(ctx, "tcp", hostPort)
+	}
 	return &Client{
-		baseURL: "https://" + hostPort,
-		http:    &http.Client{Timeout: timeout, Transport: newTransport(dialOnce), CheckRedirect: ignoreRedirect},
-		upload:  &http.Client{Transport: newTransport(dialWithRetry), CheckRedirect: ignoreRedirect},
+		baseURL:  "https://" + hostPort,
+		http:     &http.Client{Timeout: timeout, Transport: newTransport(dialOnce), CheckRedirect: ignoreRedirect},
+		upload:   &http.Client{Transport: newTransport(dialWithRetry), CheckRedirect: ignoreRedirect},
+		download: &http.Client{Transport: newTransport(dialUnlimited), CheckRedirect: ignoreRedirect},
 	}
 }
 
@@ -62,6 +67,7 @@ func ignoreRedirect(*http.Request, []*http.Request) error { return http.ErrUseLa
 func (c *Client) Close() {
 	c.http.CloseIdleConnections()
 	c.upload.CloseIdleConnections()
+	c.download.CloseIdleConnections()
 }
 
 // Report returns the agent's current report.
@@ -161,20 +167,30 @@ func (c *Client) call(ctx context.Context, method, path string, body any) (membe
 // are limited.
 func send[T any](client *http.Client, req *http.Request) (T, error) {
 	var result, zero T
-	resp, err := client.Do(req)
+	resp, err := sendForBody(client, req)
 	if err != nil {
-		return zero, fmt.Errorf("call agent: %w", bounds.SanitizeError(err))
+		return zero, err
 	}
 	defer func() { _ = resp.Body.Close() }()
-	if resp.StatusCode != http.StatusOK {
-		refusal := &memberapi.Refusal{}
-		if err := bounds.Decode(resp.Body, refusal); err != nil {
-			return zero, fmt.Errorf("agent answered %s: %s", req.URL.Path, bounds.SanitizeText(resp.Status))
-		}
-		return zero, refusal
-	}
 	if err := bounds.Decode(resp.Body, &result); err != nil {
 		return zero, fmt.Errorf("answer to %s: %w", req.URL.Path, bounds.SanitizeError(err))
 	}
 	return result, nil
+}
+
+// sendForBody returns a response with status 200, whose body the caller must bound and close.
+func sendForBody(client *http.Client, req *http.Request) (*http.Response, error) {
+	resp, err := client.Do(req)
+	if err != nil {
+		return nil, fmt.Errorf("call agent: %w", bounds.SanitizeError(err))
+	}
+	if resp.StatusCode == http.StatusOK {
+		return resp, nil
+	}
+	defer func() { _ = resp.Body.Close() }()
+	refusal := &memberapi.Refusal{}
+	if err := bounds.Decode(resp.Body, refusal); err != nil {
+		return nil, fmt.Errorf("agent answered %s: %s", req.URL.Path, bounds.SanitizeText(resp.Status))
+	}
+	return nil, refusal
 }

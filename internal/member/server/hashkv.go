@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/status"
 
+	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/filter"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -112,22 +113,22 @@ func (s *Server) hashAt(ctx context.Context, revision, compacted int64) (uint32,
 	sum, anyKept, err := s.hashRecords(ctx, revision, compacted, isRewritten)
 	if err == nil && !anyKept && !anyLive && compacted >= 0 {
 		// If a compaction would leave no key at all, etcd skips no record.
-		sum, _, err = s.hashRecords(ctx, revision, compacted, func(record) bool { return false })
+		sum, _, err = s.hashRecords(ctx, revision, compacted, func(records.Record) bool { return false })
 	}
 	return sum, err
 }
 
 // hashRecords hashes all records, except tombstones and dropped records up to the compacted revision. anyKept reports
 // whether it hashed any record up to that revision.
-func (s *Server) hashRecords(ctx context.Context, revision, compacted int64, isDropped func(record) bool) (_ uint32, anyKept bool, _ error) {
+func (s *Server) hashRecords(ctx context.Context, revision, compacted int64, isDropped func(records.Record) bool) (_ uint32, anyKept bool, _ error) {
 	sum := crc32.New(crc32.MakeTable(crc32.Castagnoli))
 	_, _ = sum.Write([]byte("key"))
-	hash := func(r record) {
-		_, _ = sum.Write(r.key)
-		_, _ = sum.Write(r.value)
+	hash := func(r records.Record) {
+		_, _ = sum.Write(r.Key)
+		_, _ = sum.Write(r.Value)
 	}
-	err := s.walkRecords(ctx, 0, min(compacted, revision), s.preloadIfCold, func(r record) {
-		if !isDropped(r) && !r.isTombstone() { // isDropped must be called for every record, in order
+	err := s.walkRecords(ctx, 0, min(compacted, revision), s.preloadIfCold, func(r records.Record) {
+		if !isDropped(r) && !r.IsTombstone() { // isDropped must be called for every record, in order
 			anyKept = true
 			hash(r)
 		}

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/lib/history"
+	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/internal/member/filter"
 )
 
@@ -45,7 +46,7 @@ func (db historyDatabase) Bounds() (compacted, current int64) {
 }
 
 func (db historyDatabase) VisitRecords(ctx context.Context, first, last int64, visit func(history.Record)) error {
-	return db.walkRecords(ctx, first, last, nil, func(r record) {
-		visit(history.Record{Revision: r.revision(), Key: r.userKey(), Deleted: r.isTombstone(), Size: len(r.key) + len(r.value)})
+	return db.walkRecords(ctx, first, last, nil, func(r records.Record) {
+		visit(history.Record{Revision: r.Revision(), Key: r.UserKey(), Deleted: r.IsTombstone(), Size: len(r.Key) + len(r.Value)})
 	})
 }

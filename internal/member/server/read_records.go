@@ -6,31 +6,9 @@ import (
 	"encoding/binary"
 	"time"
 
-	"google.golang.org/protobuf/encoding/protowire"
-
+	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
-
-// record is one revision of a key, as etcd stores it. key is the encoded revision.
-type record struct{ key, value []byte }
-
-func (r record) revision() int64 { return int64(binary.BigEndian.Uint64(r.key)) }
-
-// isTombstone reports whether the record deletes its key.
-func (r record) isTombstone() bool { return len(r.key) == 18 && r.key[17] == 't' }
-
-// userKey returns the key as clients see it, which is the first protobuf field of the value.
-func (r record) userKey() []byte {
-	_, _, tag := protowire.ConsumeTag(r.value)
-	if tag < 0 {
-		return nil
-	}
-	name, size := protowire.ConsumeBytes(r.value[tag:])
-	if size < 0 {
-		return nil
-	}
-	return name
-}
 
 const (
 	// chunkBytes is the approximate size of one read. Writes are blocked during each read.
@@ -40,10 +18,10 @@ const (
 )
 
 // walkRecords visits the records of the revisions from first to last, inclusive, in chunks. beforeChunk may be nil.
-func (s *Server) walkRecords(ctx context.Context, first, last int64, beforeChunk func(context.Context), visit func(record)) error {
+func (s *Server) walkRecords(ctx context.Context, first, last int64, beforeChunk func(context.Context), visit func(records.Record)) error {
 	var limiter throttle
-	end := revisionKey(last + 1)
-	for from := revisionKey(first); bytes.Compare(from, end) < 0; {
+	end := records.RevisionKey(last + 1)
+	for from := records.RevisionKey(first); bytes.Compare(from, end) < 0; {
 		if beforeChunk != nil {
 			beforeChunk(ctx)
 		}
@@ -108,14 +86,14 @@ func findBufferStart(tx etcdline.ReadTx, from, end []byte) []byte {
 }
 
 // readChunk visits the records in [from, end). It blocks writes while it runs.
-func (s *Server) readChunk(from, end []byte, visit func(record)) error {
+func (s *Server) readChunk(from, end []byte, visit func(records.Record)) error {
 	return s.withBackend(func(db etcdline.Backend) {
 		tx := db.ReadTx()
 		tx.RLock()
 		defer tx.RUnlock()
 		keys, values := tx.UnsafeRange(etcdline.KeyBucket, from, end, 0)
 		for i := range keys {
-			visit(record{keys[i], values[i]})
+			visit(records.Record{Key: keys[i], Value: values[i]})
 		}
 	})
 }
@@ -152,12 +130,4 @@ func (s *Server) withBackend(read func(etcdline.Backend)) (err error) {
 	}()
 	read(s.Server.Backend())
 	return nil
-}
-
-// revisionKey returns the key of the first record of a revision.
-func revisionKey(revision int64) []byte {
-	key := make([]byte, 17)
-	binary.BigEndian.PutUint64(key, uint64(revision))
-	key[8] = '_'
-	return key
 }

@@ -10,6 +10,8 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3client"
+
+	"github.com/quorate/quorate/internal/lib/records"
 )
 
 // TestWritesWaitForSmallChunks verifies that reading the records never blocks a write for more than a few large
@@ -35,8 +37,8 @@ func TestWritesWaitForSmallChunks(t *testing.T) {
 	var writes atomic.Int64
 	stop := simulateWrites(t, s, &writes)
 	defer stop()
-	records, size, maxSize, lastWrite := 0, 0, 0, int64(-1)
-	must(t, s.walkRecords(t.Context(), 0, s.Server.KV().Rev(), nil, func(r record) {
+	count, size, maxSize, lastWrite := 0, 0, 0, int64(-1)
+	must(t, s.walkRecords(t.Context(), 0, s.Server.KV().Rev(), nil, func(r records.Record) {
 		for s.hashing.closeMu.TryRLock() { // spin until the writer is waiting; a busy machine may not have scheduled it yet
 			s.hashing.closeMu.RUnlock()
 			runtime.Gosched()
@@ -44,11 +46,11 @@ func TestWritesWaitForSmallChunks(t *testing.T) {
 		if now := writes.Load(); now != lastWrite {
 			size, lastWrite = 0, now
 		}
-		records, size = records+1, size+len(r.value)
+		count, size = count+1, size+len(r.Value)
 		maxSize = max(maxSize, size)
 	}))
-	if want := 40 + len(smallPuts); records != want {
-		t.Errorf("%d records were read, want %d", records, want)
+	if want := 40 + len(smallPuts); count != want {
+		t.Errorf("%d records were read, want %d", count, want)
 	}
 	if maxSize > 10<<20 {
 		t.Errorf("a write has waited for %d MiB", maxSize>>20)
