@@ -36,7 +36,14 @@ func runCatalog(ctx context.Context, o *options, result *backupformat.Result) er
 			return err
 		}
 		trusted, _ := o.loadTrustedKeys() // Without a key, the backups are still listed, and none as signed.
+		periods, err := job.ListPeriods(ctx, st, o.series.Dir(), listing, job.Trust{Encrypted: o.ageDir != "", SignedBy: trusted})
+		if err != nil {
+			return err
+		}
 		for _, entry := range listing.Catalog(trusted) {
+			if period, ok := periods[entry.Name]; ok {
+				entry.Period = &period
+			}
 			o.log.Info("found", backupformat.CatalogLogKey, entry)
 			result.Logged++
 		}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -79,6 +80,7 @@ func (o *options) readBackup(ctx context.Context, result *backupformat.Result, r
 			return err
 		}
 		result.Manifest, result.Key, result.Plain, result.Location = fetched.Manifest, fetched.Key, &fetched.Plain, st.URL(fetched.Key)
+		result.Point, result.MergeMillis, result.VerifiedSegments = fetched.Point, fetched.MergeDuration.Milliseconds(), fetched.VerifiedSegments
 		return nil
 	})
 }
@@ -109,6 +111,12 @@ func runList(ctx context.Context, o *options, result *backupformat.Result) error
 		}
 		if o.cleanOlderThan > 0 {
 			result.Cleaned, err = job.Clean(ctx, st, o.series, time.Now().Add(-o.cleanOlderThan))
+		}
+		if o.retention.ScheduleUID != "" {
+			var expiryErr error
+			o.retention.Series, o.retention.Timeline = o.series, o.timeline
+			result.ExpiredSegments, expiryErr = job.ExpireSegments(ctx, st, o.retention, listing)
+			err = cmp.Or(expiryErr, err)
 		}
 		if store.IsRefusal(err) { // leftovers only cost space, and the result of the check is valid
 			result.Message = err.Error()

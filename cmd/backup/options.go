@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/job"
 	"github.com/quorate/quorate/internal/backup/store"
@@ -49,6 +50,7 @@ type options struct {
 	cleanOlderThan    time.Duration
 	orphansOlderThan  time.Duration
 	series            backupformat.Series
+	retention         archive.Retention
 	expectedBackups   []string
 	reference         string
 	timeout           time.Duration
@@ -179,6 +181,8 @@ func (o *options) bindListFlags(flags *flag.FlagSet) {
 		o.expectedBackups = strings.Split(s, ",")
 		return nil
 	})
+	flags.StringVar(&o.retention.ScheduleUID, "expire-archive", "", "UID of the schedule whose expired segments are deleted; needs --series and --timeline")
+	flags.DurationVar(&o.retention.KeepFor, "keep-archive-for", 0, "how far back every moment stays restorable; if unset, as far as backups exist")
 	flags.DurationVar(&o.orphansOlderThan, "orphans-older-than", 24*time.Hour, "age after which data without a manifest counts as an orphan")
 	flags.DurationVar(&o.cleanOlderThan, "clean-older-than", 0, "remove orphans and unfinished uploads older than this; 0 removes nothing")
 }
@@ -224,14 +228,19 @@ func (o *options) bindFetchFlags(flags *flag.FlagSet, name *string) {
 	flags.StringVar(&o.selector.Key, "key", "", "key of an object that etcdctl snapshot save wrote, without a manifest: plain, gzip, zstd or a zip of one file")
 	flags.StringVar(&o.selector.Cluster.Namespace, "namespace", "", "use the newest backup of a cluster in this namespace")
 	flags.StringVar(&o.selector.Cluster.Name, "cluster", "", "use the newest backup of a cluster with this name; needs --namespace")
-	flags.Func("exclude", "comma-separated timeline IDs and backup names (NAME.UID) that do not count as the newest", func(s string) error {
+	flags.Func("exclude", "comma-separated timeline IDs, backups (NAME.UID) and segments that do not count as the newest", func(s string) error {
 		o.selector.Exclude = strings.Split(s, ",")
 		return nil
 	})
-	flags.Func("at", "use the newest backup that started at or before this time (RFC 3339)", func(s string) (err error) {
+	flags.Func("at", "use the newest backup that started at or before this time (RFC 3339), and its archive until then", func(s string) (err error) {
 		o.selector.NotAfter, err = time.Parse(time.RFC3339, s)
 		return err
 	})
+	flags.Int64Var(&o.selector.Revision, "revision", 0, "merge the archive up to exactly this revision")
+	flags.StringVar(&o.selector.LastSegment, "last-segment", "", "with --name, --revision and --at: repeat the merge of an earlier Job, which ended with this segment")
+	flags.StringVar(&o.selector.ScratchDir, "scratch", "", "directory for the files of a merge; if unset, the temporary directory")
+	flags.Int64Var(&o.selector.KeepHistory, "keep-history", 0, "number of earlier revisions that stay readable after a merge")
+	flags.BoolVar(&o.selector.VerifyArchive, "verify-archive", false, "merge the archive only to verify it, and use the backup as it is")
 	flags.StringVar(&o.selector.SHA256, "sha256", "", "SHA-256 that the database must have")
 	flags.BoolVar(&o.allowUnprotected, "allow-unprotected", false, "with --name or --key: require neither encryption nor a signature")
 	flags.Func("new-cluster", "NAMESPACE/NAME of the cluster that is bootstrapped; fail if the selection bypasses a timeline of its own", func(s string) error {

@@ -1,6 +1,7 @@
 package job
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -21,10 +22,19 @@ type candidate struct {
 	storedAt time.Time
 	// problem is set if the manifest is unreadable or not trusted.
 	problem error
+	// archivedUntil is the end of its timeline's archive, or zero if that is not after the backup.
+	archivedUntil time.Time
 }
 
+// lastSeen returns the last time at which the backup's cluster is known to have run, even if it was idle.
+func (c candidate) lastSeen() time.Time { return cmp.Or(c.archivedUntil, c.CreatedAt) }
+
 func (c candidate) describe() string {
-	return fmt.Sprintf("%s (%s, revision %d, timeline %s)", path.Base(c.Name), c.CreatedAt.UTC().Format(time.RFC3339), c.Revision, c.Timeline.ID)
+	archived := ""
+	if !c.archivedUntil.IsZero() {
+		archived = ", archived until " + c.archivedUntil.Format(time.RFC3339)
+	}
+	return fmt.Sprintf("%s (%s, revision %d, timeline %s%s)", path.Base(c.Name), c.CreatedAt.UTC().Format(time.RFC3339), c.Revision, c.Timeline.ID, archived)
 }
 
 // mayBeNewerThan reports whether a backup with a problem may be newer than a good one. Its own time may be forged or
@@ -33,11 +43,11 @@ func (c candidate) mayBeNewerThan(good candidate) bool {
 	return c.CreatedAt.After(good.CreatedAt) || !c.storedAt.Before(good.storedAt) || ReasonOf(c.problem) == backupformat.UnknownFormat
 }
 
-// precedes reports whether the backup was made before the timeline of a later backup began. The first revision of a
+// precedes reports whether the backup and its archive end before the timeline of a later backup began. The first revision of a
 // fork is derived from its time. A timeline that was replaced in place cannot have outlived its successor's start.
 func (c candidate) precedes(later candidate) bool {
-	return c.CreatedAt.Before(later.CreatedAt) &&
-		(timeline.MinRevision(c.CreatedAt, 0) <= later.Timeline.FirstRevision || slices.Contains(later.Timeline.Replaced, c.Timeline.ID))
+	return c.lastSeen().Before(later.CreatedAt) &&
+		(timeline.MinRevision(c.lastSeen(), 0) <= later.Timeline.FirstRevision || slices.Contains(later.Timeline.Replaced, c.Timeline.ID))
 }
 
 // candidates is sorted newest first.
@@ -59,7 +69,7 @@ func (cs candidates) timelines() (ids []string) {
 	return slices.Compact(ids)
 }
 
-// heads returns the newest good backup of each timeline that no other one continues. A parent that was still backed up
+// heads returns the newest good backup of each timeline that no other one continues. A parent that was still backed up or archived
 // after a fork is a head too: both clusters were running, and either may have had the clients.
 func (cs candidates) heads() candidates {
 	var newest candidates

@@ -15,19 +15,26 @@ import (
 
 // Selector selects the backup to read. Name selects a backup by name. Key selects a file without a manifest: the
 // output of etcdctl snapshot save, or the database in a copy of a member's volume. If both are empty, the newest
-// backup is selected.
+// backup is selected, and its archive is merged into it.
 type Selector struct {
 	Name string
 	Key  string
 	// Cluster has the namespace and name whose newest backup is selected.
 	Cluster backupformat.Cluster
-	// NotAfter, unless it is zero, excludes backups that started later.
+	// NotAfter, unless it is zero, excludes later backups and writes. Revision, unless it is 0, selects exactly that revision.
 	NotAfter time.Time
-	// Exclude lists timeline IDs, and names of backups without their directory.
+	Revision int64
+	// LastSegment, with Name, NotAfter and Revision, is the backupformat.Point of an earlier Job.
+	LastSegment string
+	// Exclude lists timeline IDs, and names of backups and segments without their directory.
 	Exclude []string
 	// NewCluster has the namespace and name of the cluster that is bootstrapped. It is zero for an in-place restore.
 	NewCluster backupformat.Cluster
 	Trust
+	MergeOptions
+
+	// plan is set together with Name when the newest backup was selected.
+	plan mergePlan
 }
 
 // Trust holds the requirements that protect a restore from an attacker with write access to the store. Zero fields are
@@ -73,6 +80,11 @@ type FetchResult struct {
 	// Plain is the size and checksum of the snapshot. For a file without a manifest, it is set only after the file has
 	// been read to the end.
 	Plain backupformat.Content
+	// Point and MergeDuration are set if the archive was used. Manifest and Key then describe only the base.
+	Point         *backupformat.Point
+	MergeDuration time.Duration
+	// VerifiedSegments is the result of MergeOptions.VerifyArchive.
+	VerifiedSegments int
 }
 
 // Fetch writes the plain snapshot of a backup to path. The file appears only after every byte has been verified.
@@ -129,8 +141,16 @@ func (p *SnapshotReader) Close() error {
 	return p.src.Close()
 }
 
-// Open returns a reader for the plain snapshot that selector.Name or selector.Key selects. The caller must close it.
-func Open(ctx context.Context, st Store, selector Selector, identities stream.Identities) (*SnapshotReader, FetchResult, error) {
+// Open returns a reader for the selected plain snapshot, which the caller must close. If that needs the archive, Open merges it first.
+func Open(ctx context.Context, st Store, selector Selector, identities stream.Identities) (src *SnapshotReader, _ FetchResult, _ error) {
+	fetched, err := withSelected(ctx, st, selector, identities, func(s Selector) (fetched FetchResult, err error) {
+		src, fetched, err = openNamed(ctx, st, s, identities)
+		return fetched, err
+	})
+	return src, fetched, err
+}
+
+func openNamed(ctx context.Context, st Store, selector Selector, identities stream.Identities) (*SnapshotReader, FetchResult, error) {
 	if selector.Key != "" {
 		if selector.Encrypted || len(selector.SignedBy) > 0 {
 			return nil, FetchResult{}, backupformat.NotTrusted.Errorf(
@@ -138,27 +158,35 @@ func Open(ctx context.Context, st Store, selector Selector, identities stream.Id
 		}
 		return openFile(ctx, st, selector.Key)
 	}
+	if !selector.VerifyArchive && (selector.Revision != 0 || selector.plan.point() != nil) {
+		return selector.openMerged(ctx, st, identities)
+	}
 	m, err := selector.findManifest(ctx, st)
+	fetched := FetchResult{Manifest: &m, Key: m.DataKey(), Plain: m.Plain}
+	if err == nil && selector.VerifyArchive {
+		fetched.VerifiedSegments, err = selector.verifyArchive(ctx, st, identities, m)
+	}
 	if err != nil {
 		return nil, FetchResult{}, err
 	}
+	src, err := openBackup(ctx, st, m, identities)
+	return src, fetched, err
+}
+
+// openBackup returns a reader for the plain snapshot of a trusted manifest.
+func openBackup(ctx context.Context, st Store, m backupformat.Manifest, identities stream.Identities) (*SnapshotReader, error) {
 	src, object, err := st.Get(ctx, m.DataKey())
 	if store.ReasonOf(err) == backupformat.NotFound {
-		return nil, FetchResult{}, backupformat.NoBackup.Errorf("backup %s has a manifest and no data: %s", st.URL(m.Name), deletedHint)
+		return nil, backupformat.NoBackup.Errorf("backup %s has a manifest and no data: %s", st.URL(m.Name), deletedHint)
 	}
 	if err != nil {
-		return nil, FetchResult{}, err
+		return nil, err
 	}
-	fetched := FetchResult{Manifest: &m, Key: m.DataKey(), Plain: m.Plain}
-	err = checkStoredSize(st, m, object)
-	if err == nil {
-		var reader *stream.Reader
-		if reader, err = stream.NewReader(src, m, identities); err == nil {
-			return &SnapshotReader{reader, src}, fetched, nil
-		}
+	if err := checkStoredSize(st, m, object); err != nil {
+		_ = src.Close()
+		return nil, fmt.Errorf("open %s: %w", m.Name, err)
 	}
-	_ = src.Close()
-	return nil, FetchResult{}, fmt.Errorf("open %s: %w", m.Name, err)
+	return newSnapshotReader(src, m, identities)
 }
 
 // openFile returns a reader for the plain snapshot in a file without a manifest.

@@ -1,19 +1,22 @@
 package job
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"path"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/store"
 	"github.com/quorate/quorate/internal/backup/stream"
 )
 
-// ErrStoreEmpty means that the store has answered, and has neither a manifest nor data of the cluster.
+// ErrStoreEmpty means that the store has answered, and has no manifest, data or segment of the cluster.
 var ErrStoreEmpty = errors.New("has no backup of the cluster")
 
 // maxUnusable limits the search for a backup that works, and the length of the message that reports it.
@@ -25,31 +28,52 @@ func withSelected(ctx context.Context, st Store, s Selector, ids stream.Identiti
 	if s.Name != "" || s.Key != "" {
 		return use(s)
 	}
-	newest, backups, err := s.selectNewest(ctx, st)
+	newest, found, err := s.selectNewest(ctx, st)
 	if err != nil {
 		return FetchResult{}, err
 	}
 	if err = newest.problem; err == nil {
+		named := Selector{Name: newest.Name, Exclude: s.Exclude, Trust: s.Trust, MergeOptions: s.MergeOptions}
+		if named.plan, err = s.planMerge(ctx, st, found, newest.Manifest); err != nil {
+			return FetchResult{}, err
+		}
 		var fetched FetchResult
-		if fetched, err = use(Selector{Name: newest.Name, Trust: s.Trust}); err == nil || !ReasonOf(err).IsUnusableBackup() {
+		if fetched, err = use(named); !isUnusableBase(err) {
 			return fetched, err
 		}
 	}
-	return FetchResult{}, fmt.Errorf("%w. %s", err, s.describeFallback(ctx, st, ids, backups, newest))
+	return FetchResult{}, fmt.Errorf("%w. %s", err, s.describeFallback(ctx, st, ids, found, newest))
 }
 
-// selectNewest returns the backup that a selector without a name selects, which may have a problem, and all that it allows.
-func (s Selector) selectNewest(ctx context.Context, st Store) (candidate, candidates, error) {
-	backups, err := s.listCandidates(ctx, st)
+// isUnusableBase reports whether an older backup may work where this error occurred.
+func isUnusableBase(err error) bool {
+	_, isSegment := errors.AsType[*archive.SegmentError](err)
+	_, isVerification := errors.AsType[*archiveError](err)
+	return ReasonOf(err).IsUnusableBackup() && !isSegment && !isVerification
+}
+
+// selectNewest returns the backup that a selector without a name selects, which may have a problem.
+func (s Selector) selectNewest(ctx context.Context, st Store) (candidate, inventory, error) {
+	found, err := s.listCandidates(ctx, st)
 	if err != nil {
-		return candidate{}, nil, err
+		return candidate{}, found, err
 	}
-	newest, err := backups.selectNewest()
-	return newest, backups, err
+	newest, err := s.filterByTarget(found.backups).selectNewest()
+	return newest, found, err
+}
+
+// filterByTarget returns the backups that are not after the selector's time or revision.
+func (s Selector) filterByTarget(backups candidates) candidates {
+	return slices.DeleteFunc(slices.Clone(backups), func(c candidate) bool { return s.endsBefore(c.Manifest) })
+}
+
+func (s Selector) endsBefore(m backupformat.Manifest) bool {
+	return !s.NotAfter.IsZero() && m.CreatedAt.After(s.NotAfter) || s.Revision != 0 && m.Revision > s.Revision
 }
 
 // describeFallback reads older backups until one is intact, and explains how to select that one.
-func (s Selector) describeFallback(ctx context.Context, st Store, ids stream.Identities, backups candidates, unusable candidate) string {
+func (s Selector) describeFallback(ctx context.Context, st Store, ids stream.Identities, found inventory, unusable candidate) string {
+	backups := s.filterByTarget(found.backups)
 	for exclude := []string{path.Base(unusable.Name)}; len(exclude) <= maxUnusable; {
 		remaining := backups.without(exclude)
 		if len(remaining) == 0 {
@@ -58,7 +82,11 @@ func (s Selector) describeFallback(ctx context.Context, st Store, ids stream.Ide
 		next, err := remaining.selectNewest()
 		if err == nil && next.problem == nil {
 			if _, err = Read(ctx, st, Selector{Name: next.Name, Trust: s.Trust}, ids); err == nil {
-				return fmt.Sprintf("The newest backup that works is %s. To restore it and lose all later writes, %s", next.describe(), excludeAdvice(exclude))
+				outcome := "and lose all later writes"
+				if connected, _ := found.segments.Continue(next.Manifest, s.Exclude); len(connected) > 0 {
+					outcome = "with its archive, which reaches " + describeMoment(connected.End(), connected.LastRevision())
+				}
+				return fmt.Sprintf("The newest backup that works is %s. To restore it %s, %s", next.describe(), outcome, excludeAdvice(exclude))
 			}
 		}
 		if err != nil && !ReasonOf(err).IsUnusableBackup() {
@@ -73,36 +101,43 @@ func excludeAdvice(entries []string) string {
 	return `add exclude: ["` + strings.Join(entries, `", "`) + `"] to the restore`
 }
 
-// listCandidates returns the backups that the selector allows. There is at least one.
-func (s Selector) listCandidates(ctx context.Context, st Store) (candidates, error) {
-	all, hasData, err := s.readDirectory(ctx, st, s.Cluster)
+// maxClockSkew is how far the time of a selector may be ahead of the Job's clock.
+const maxClockSkew = time.Minute
+
+// listCandidates returns the inventory of the selected cluster, if the selector allows at least one of its backups.
+func (s Selector) listCandidates(ctx context.Context, st Store) (inventory, error) {
+	found, err := s.readInventory(ctx, st, s.Cluster)
 	if err != nil {
-		return nil, err
+		return found, err
 	}
-	allowed := slices.DeleteFunc(all.without(s.Exclude), func(c candidate) bool { return !s.NotAfter.IsZero() && c.CreatedAt.After(s.NotAfter) })
+	allowed, own := s.filterByTarget(found.backups), found
 	if s.NewCluster.Name != "" {
-		own := all
 		if s.NewCluster != s.Cluster {
-			if own, _, err = s.readDirectory(ctx, st, s.NewCluster); err != nil {
-				return nil, err
+			if own, err = s.readInventory(ctx, st, s.NewCluster); err != nil {
+				return found, err
 			}
 		}
-		if err := checkNotBypassed(own.without(s.Exclude), allowed); err != nil {
-			return nil, err
+		if err := checkNotBypassed(own.backups, allowed); err != nil {
+			return found, err
 		}
-		hasData = hasData || len(own) > 0
 	}
 	switch url := st.URL(directoryOf(s.Cluster)); {
-	case len(allowed) > 0:
-		return allowed, nil
-	case len(all) > 0:
-		return nil, backupformat.NoBackup.Errorf("at and exclude allow none of the %d backups in %s", len(all), url)
-	case hasData:
-		return nil, backupformat.NoBackup.Errorf("%s has no manifest, although the store has data of the cluster. "+
+	case len(allowed) > 0 && time.Until(s.NotAfter) < maxClockSkew:
+		return found, nil
+	case len(found.backups) > 0 && len(found.segments) == 0:
+		return found, backupformat.NoBackup.Errorf("%w", s.newNotArchivedError(found.periods(s.Exclude)))
+	case len(found.backups) > 0:
+		return found, s.newNotArchivedError(found.periods(s.Exclude))
+	case found.manifests > 0:
+		return found, backupformat.NoBackup.Errorf("exclude allows none of the %d backups in %s", found.manifests, url)
+	case found.hasData || own.manifests > 0:
+		return found, backupformat.NoBackup.Errorf("%s has no manifest, although the store has data of the cluster. "+
 			"Check clusterNamespace and clusterName, bring the manifests back, or move that data away", url)
-	default:
-		return nil, confirmEmpty(ctx, st, directoryOf(s.Cluster))
 	}
+	if err := cmp.Or(found.checkNoTimelineWithoutBase(backupformat.Manifest{}), own.checkNoTimelineWithoutBase(backupformat.Manifest{})); err != nil {
+		return found, err
+	}
+	return found, confirmEmpty(ctx, st, directoryOf(s.Cluster))
 }
 
 // confirmEmpty returns ErrStoreEmpty if the store also denies having an object that never exists. An empty listing is
@@ -119,13 +154,13 @@ func confirmEmpty(ctx context.Context, st Store, directory string) error {
 }
 
 // checkNotBypassed returns an error if a whole timeline of a new cluster's own backups is not among the allowed ones.
-// That happens when at or clusterName is left in a manifest after a restore, and would restore the same old data again.
+// That happens when at, revision or clusterName is left in a manifest after a restore, and would restore the same old data again.
 func checkNotBypassed(own, allowed candidates) error {
 	bypassed := slices.DeleteFunc(own.without(allowed.timelines()), func(c candidate) bool { return c.CreatedAt.IsZero() })
 	if len(allowed) == 0 || len(bypassed) == 0 {
 		return nil
 	}
-	return backupformat.CompetingTimelines.Errorf("at, clusterName or clusterNamespace bypasses this cluster's own backup %s. "+
+	return backupformat.CompetingTimelines.Errorf("at, revision, clusterName or clusterNamespace bypasses this cluster's own backup %s. "+
 		"To continue from that backup, remove these fields. To give it up, %s", bypassed[0].describe(), excludeAdvice(bypassed.timelines()))
 }
 

@@ -7,6 +7,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/stream"
 )
@@ -22,15 +23,15 @@ type RecoveryOptions struct {
 }
 
 // recoveryRefusals are the reasons that come from the contents of a store, and not from the access to it.
-var recoveryRefusals = []backupformat.Reason{backupformat.NotTrusted, backupformat.CompetingTimelines, backupformat.UnknownFormat}
+var recoveryRefusals = []backupformat.Reason{backupformat.NotTrusted, backupformat.CompetingTimelines, backupformat.UnknownFormat, backupformat.NotArchived}
 
 // CheckRecovery selects a backup as Send does, and decrypts its header. It does not read the data, which the backup's own Job
-// has verified. An error means that the store could not be read.
+// has verified, and reads only a sample of the archive. An error means that the store could not be read.
 func CheckRecovery(ctx context.Context, st Store, o RecoveryOptions) (backupformat.Recovery, error) {
-	m, err := o.selectAndOpen(ctx, st)
+	m, plan, err := o.selectAndOpen(ctx, st)
 	switch reason := ReasonOf(err); {
 	case err == nil:
-		return backupformat.Recovery{Backup: m.Name, Problem: o.compareWithNewest(m)}, nil
+		return backupformat.Recovery{Backup: m.Name, Problem: o.compareWithNewest(m), Point: plan.point()}, nil
 	case errors.Is(err, ErrStoreEmpty) && o.Newest == nil:
 		return backupformat.Recovery{}, nil
 	case reason.IsUnusableBackup() || slices.Contains(recoveryRefusals, reason):
@@ -39,18 +40,45 @@ func CheckRecovery(ctx context.Context, st Store, o RecoveryOptions) (backupform
 	return backupformat.Recovery{}, err
 }
 
-func (o RecoveryOptions) selectAndOpen(ctx context.Context, st Store) (backupformat.Manifest, error) {
+func (o RecoveryOptions) selectAndOpen(ctx context.Context, st Store) (m backupformat.Manifest, plan mergePlan, err error) {
 	s := o.Selector
 	if s.Name == "" {
-		newest, _, err := s.selectNewest(ctx, st)
+		newest, found, err := s.selectNewest(ctx, st)
 		if err != nil {
-			return backupformat.Manifest{}, err
+			return m, plan, err
 		}
 		if newest.problem != nil {
-			return backupformat.Manifest{}, fmt.Errorf("%w. To skip it, %s", newest.problem, excludeAdvice([]string{path.Base(newest.Name)}))
+			return m, plan, fmt.Errorf("%w. To skip it, %s", newest.problem, excludeAdvice([]string{path.Base(newest.Name)}))
+		}
+		if plan, err = s.planMerge(ctx, st, found, newest.Manifest); err != nil {
+			return m, plan, err
 		}
 		s.Name = newest.Name
 	}
+	if m, err = o.checkBackup(ctx, st, Selector{Name: s.Name, Trust: s.Trust}); err == nil {
+		err = addSegmentAdvice(o.checkSegments(ctx, st, plan.segments), m, plan.segments, s.hasTarget())
+	}
+	return m, plan, err
+}
+
+// sampledSegments is the number of segments that are checked at each end of a merge. A change of keys shows in one of the two.
+const sampledSegments = 2
+
+func (o RecoveryOptions) checkSegments(ctx context.Context, st Store, segments archive.Index) (err error) {
+	reader := SegmentReader{st, o.Selector.Trust, o.Identities}
+	for i, name := range segments {
+		switch {
+		case err != nil || i >= sampledSegments && i < len(segments)-sampledSegments:
+		case o.OfflineIdentities:
+			_, err = reader.readStored(ctx, name, archive.MaxStoredBytes)
+		default:
+			_, err = reader.read(ctx, name, archive.MaxStoredBytes)
+		}
+	}
+	return err
+}
+
+func (o RecoveryOptions) checkBackup(ctx context.Context, st Store, s Selector) (backupformat.Manifest, error) {
 	if o.OfflineIdentities {
 		return Find(ctx, st, s.Name, s.Trust)
 	}
@@ -71,7 +99,9 @@ func (o RecoveryOptions) compareWithNewest(selected backupformat.Manifest) strin
 	}
 	problem := fmt.Sprintf("it selects %s instead of %s", candidate{Manifest: selected}.describe(), path.Base(newest.Name))
 	switch {
-	case !s.NotAfter.IsZero() && newest.CreatedAt.After(s.NotAfter):
+	case s.endsBefore(*newest) && s.Revision != 0:
+		return problem + ". Remove revision from spec.bootstrap.restore"
+	case s.endsBefore(*newest):
 		return problem + ". Remove at from spec.bootstrap.restore"
 	case len(candidates{{Manifest: *newest}}.without(s.Exclude)) == 0:
 		return problem + ". Remove the latter, or its timeline, from exclude"
