@@ -27,7 +27,7 @@ func main() {
 
 // commands maps the name of each subcommand to its implementation.
 var commands = map[string]func(context.Context, *options, *backupformat.Result) error{
-	"save": runSave, "fetch": runFetch, "delete": runDelete, "list": runList, "send": runSend, "read": runRead,
+	"save": runSave, "fetch": runFetch, "delete": runDelete, "list": runList, "send": runSend, "read": runRead, "archive": runArchive,
 	"find": runFind, "catalog": runCatalog, "serve": runServe, "check": runCheck,
 }
 
@@ -36,7 +36,7 @@ var commands = map[string]func(context.Context, *options, *backupformat.Result) 
 // for any other failure.
 func run(ctx context.Context, args []string, stderr io.Writer) int {
 	if len(args) == 0 || commands[args[0]] == nil {
-		fmt.Fprintln(stderr, "usage: backup save|read|fetch|send|serve|delete|find|catalog|list|check [flags]")
+		fmt.Fprintln(stderr, "usage: backup save|archive|read|fetch|send|serve|delete|find|catalog|list|check [flags]")
 		return 2
 	}
 	o, err := parseFlags(args[0], args[1:], stderr)
@@ -50,8 +50,11 @@ func run(ctx context.Context, args []string, stderr io.Writer) int {
 	// The S3 SDK copies server responses verbatim to the standard logger.
 	log.SetOutput(io.Discard)
 	o.log = slog.New(slog.NewJSONHandler(stderr, nil))
-	ctx, cancel := context.WithTimeout(ctx, o.timeout)
-	defer cancel()
+	if o.timeout != 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, o.timeout)
+		defer cancel()
+	}
 	result := backupformat.Result{Command: args[0]}
 	if err = backupformat.CheckFence(os.Getenv, time.Now()); err == nil {
 		err = commands[args[0]](ctx, o, &result)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/archive"
+	"github.com/quorate/quorate/internal/backup/archiver"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/job"
 	"github.com/quorate/quorate/internal/backup/store"
@@ -26,6 +27,7 @@ import (
 type options struct {
 	store             store.Options
 	save              job.SaveOptions
+	archiver          archiver.Options
 	selector          job.Selector
 	deleteOptions     job.DeleteOptions
 	endpoints         []string
@@ -69,6 +71,8 @@ func parseFlags(command string, args []string, usage io.Writer) (*options, error
 	case "save":
 		flags.StringVar(&name, "name", "", "name of the backup in the store")
 		o.bindSaveFlags(flags)
+	case "archive":
+		o.bindArchiveFlags(flags)
 	case "read":
 		o.bindFetchFlags(flags, &name)
 	case "fetch":
@@ -130,6 +134,9 @@ func (o *options) validate(command string) error {
 	if o.save.SnapshotPath != "" && o.draftPath == "" {
 		return errors.New("save needs --keep-manifest with --keep: member prove reads it")
 	}
+	if command == "archive" {
+		return o.validateArchive()
+	}
 	return nil
 }
 
@@ -147,7 +154,7 @@ func (o *options) bindStoreFlags(flags *flag.FlagSet) {
 	flags.StringVar(&o.store.Credentials, "credentials", "", "directory with the store's credentials; if unset, the Pod's cloud identity is used")
 	flags.StringVar(&o.store.CABundle, "ca-bundle", "", "file with CA certificates to trust in addition to the system's")
 	flags.DurationVar(&o.store.StallTimeout, "stall", 30*time.Second, "how long to wait for a store that makes no progress")
-	flags.DurationVar(&o.timeout, "timeout", time.Hour, "timeout for the whole command")
+	flags.DurationVar(&o.timeout, "timeout", time.Hour, "timeout for the whole command; archive has none by default")
 	flags.StringVar(&o.resultPath, "result", "/dev/termination-log", "file to write the result to; if empty, no file is written")
 }
 
@@ -187,8 +194,16 @@ func (o *options) bindListFlags(flags *flag.FlagSet) {
 	flags.DurationVar(&o.cleanOlderThan, "clean-older-than", 0, "remove orphans and unfinished uploads older than this; 0 removes nothing")
 }
 
+func (o *options) bindCompressionFlag(flags *flag.FlagSet) {
+	o.save.Stream.Compression = backupformat.CompressionZstd
+	flags.Func("compression", "zstd or none", func(s string) error {
+		o.save.Stream.Compression = backupformat.Compression(s)
+		return validateOneOf(s, string(backupformat.CompressionZstd), string(backupformat.CompressionNone))
+	})
+}
+
 func (o *options) bindSaveFlags(flags *flag.FlagSet) {
-	o.save.Stream.Compression, o.save.Verification = backupformat.CompressionZstd, backupformat.VerificationHash
+	o.save.Verification = backupformat.VerificationHash
 	flags.Func("endpoints", "comma-separated client URLs of the members", func(s string) error {
 		o.endpoints = strings.Split(s, ",")
 		return nil
@@ -202,10 +217,7 @@ func (o *options) bindSaveFlags(flags *flag.FlagSet) {
 	flags.StringVar(&o.save.Cluster.UID, "cluster-uid", "", "UID of the EtcdCluster")
 	flags.StringVar(&o.save.Cluster.ID, "cluster-id", "", "expected etcd cluster ID, in hexadecimal; a cluster with another ID is rejected")
 	o.bindTimelineFlag(flags)
-	flags.Func("compression", "zstd or none", func(s string) error {
-		o.save.Stream.Compression = backupformat.Compression(s)
-		return validateOneOf(s, string(backupformat.CompressionZstd), string(backupformat.CompressionNone))
-	})
+	o.bindCompressionFlag(flags)
 	flags.Func("verification", "Hash or None", func(s string) error {
 		o.save.Verification = backupformat.Verification(s)
 		return validateOneOf(s, string(backupformat.VerificationHash), string(backupformat.VerificationNone))

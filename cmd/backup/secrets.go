@@ -127,8 +127,8 @@ func (o *options) etcdTarget() (etcdclient.Target, error) {
 }
 
 // loadControlTLS reads the client certificate and the CA for the agents' control port from dir.
-func loadControlTLS(dir string) (*tls.Config, error) {
-	pair, err := pki.ReadMounted(filepath.Join(dir, "restore.crt"), filepath.Join(dir, "restore.key"))
+func loadControlTLS(dir, client string) (*tls.Config, error) {
+	pair, err := pki.ReadMounted(filepath.Join(dir, client+".crt"), filepath.Join(dir, client+".key"))
 	if err != nil {
 		return nil, fmt.Errorf("read the certificate for the control port: %w", err)
 	}

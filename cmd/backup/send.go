@@ -37,7 +37,7 @@ func (v memberVolume) Put(ctx context.Context, plain backupformat.Content, body 
 }
 
 func runSend(ctx context.Context, o *options, result *backupformat.Result) error {
-	config, err := loadControlTLS(o.controlTLSDir)
+	config, err := loadControlTLS(o.controlTLSDir, "restore")
 	if err != nil {
 		return backupformat.BadRequest.Errorf("%w", err)
 	}

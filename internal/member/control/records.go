@@ -15,11 +15,8 @@ import (
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-const (
-	// recordsTimeout limits the wait for another reader together with the read, and again the response.
-	recordsTimeout     = 30 * time.Second
-	maxArchiverIDBytes = 64
-)
+// recordsTimeout limits the wait for another reader together with the read, and again the response.
+const recordsTimeout = 30 * time.Second
 
 // archiveReasonPattern admits only what can be the reason of a condition.
 var archiveReasonPattern = regexp.MustCompile(`^[A-Za-z]{0,64}$`)
@@ -93,7 +90,7 @@ type receivedStatus struct {
 // receiveArchiveStatus bounds the status, so that an archiver cannot make the operator reject the whole report.
 func (h *Handler) receiveArchiveStatus(w http.ResponseWriter, text string) {
 	var s memberapi.ArchiveStatus
-	if json.Unmarshal([]byte(text), &s) != nil || len(s.Archiver) > maxArchiverIDBytes || s.Archiver != bounds.SanitizeText(s.Archiver) ||
+	if json.Unmarshal([]byte(text), &s) != nil || len(s.Archiver) > memberapi.MaxArchiverIDBytes || s.Archiver != bounds.SanitizeText(s.Archiver) ||
 		!archiveReasonPattern.MatchString(s.Reason) || min(s.Revision, s.UnixMilli, s.CompleteAfter, s.GapUnixMilli) < 0 {
 		writeJSON(w, http.StatusBadRequest, memberapi.Refuse("", "The status of the archiver is malformed."))
 		return

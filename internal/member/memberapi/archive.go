@@ -1,5 +1,8 @@
 package memberapi
 
+// MaxArchiverIDBytes limits ArchiveStatus.Archiver.
+const MaxArchiverIDBytes = 64
+
 // ArchiveStatus is the state of the archiver. It has no access to Kubernetes, so it tells the agents, which repeat the
 // latest status in their reports. Times are milliseconds since 1970, or 0 if there is none yet.
 type ArchiveStatus struct {

@@ -1,0 +1,167 @@
+package archiver
+
+import (
+	"context"
+	"crypto/sha256"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/backup/archive"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/job"
+)
+
+const (
+	// reopenInterval is the time after which renewed credentials are used although the old ones still work.
+	reopenInterval = 5 * time.Minute
+	maxRetryDelay  = 4 * time.Second
+	// hangingAfter is how long a segment may take until the status says so. The store's own timeouts end the attempt later.
+	hangingAfter = 20 * time.Second
+)
+
+// storeHealth judges whether the store works.
+type storeHealth struct {
+	// writingSince is zero unless a segment is being stored.
+	writingSince time.Time
+	// failures counts the attempts that have failed in a row. The first one does not count, because the second has fresh credentials.
+	failures int
+	failure  backupformat.Reason
+}
+
+func (h storeHealth) reason(now time.Time) backupformat.Reason {
+	switch {
+	case h.failures > 1:
+		return h.failure
+	case !h.writingSince.IsZero() && now.Sub(h.writingSince) > hangingAfter:
+		return backupformat.Interrupted
+	}
+	return ""
+}
+
+// writer empties the buffer into the store. It never deletes.
+type writer struct {
+	*archiver
+	opened   Store
+	openedAt time.Time
+	log      failureLog
+}
+
+// run returns once polled is closed and the buffer is stored, or ctx is done.
+func (w *writer) run(ctx context.Context) {
+	defer w.closeStore()
+	w.retry(ctx, func(keys Keys) error { return w.resume(ctx, keys) })
+	for isPolling := true; isPolling && ctx.Err() == nil; {
+		select {
+		case _, isPolling = <-w.polled:
+		case <-time.After(2 * pollInterval): // A hanging poll must not delay the writes that were read before it.
+		}
+		var segment cutSegment
+		var ok bool
+		w.withLock(func() {
+			if now := time.Now(); !isPolling || w.buffer.isDue(w.Interval, now) {
+				segment, ok = w.buffer.cut(now)
+			}
+		})
+		if ok {
+			w.write(ctx, segment)
+		}
+	}
+}
+
+func (w *writer) write(ctx context.Context, s cutSegment) {
+	s.Name.Namespace, s.Name.Cluster, s.Name.ScheduleUID = w.Namespace, w.Cluster, w.ScheduleUID
+	s.Name.Timeline, s.Timeline = w.Timeline.ID, w.Timeline
+	w.withLock(func() { w.store.writingSince = time.Now() })
+	u := upload{segment: s.Segment}
+	if w.retry(ctx, func(keys Keys) error { return u.attempt(ctx, w.opened, keys) }) {
+		w.withLock(func() {
+			w.status.Revision, w.status.UnixMilli, w.status.CompleteAfter = s.Name.Last, s.Name.Time.UnixMilli(), s.completeAfter
+		})
+	}
+}
+
+// retry calls use with an open store until it succeeds. It returns false if ctx is done first.
+func (w *writer) retry(ctx context.Context, use func(Keys) error) bool {
+	for delay := pollInterval; ctx.Err() == nil; delay = min(2*delay, maxRetryDelay) {
+		err := w.withStore(ctx, use)
+		if err == nil {
+			if delay > pollInterval {
+				w.Log.Info("the store works again")
+			}
+			w.withLock(func() { w.store = storeHealth{} })
+			return true
+		}
+		w.closeStore()
+		w.log.warn(w.Log, "the store cannot be used", err)
+		w.withLock(func() { w.store.failures, w.store.failure = w.store.failures+1, job.ReasonOf(err) })
+		sleep(ctx, delay)
+	}
+	return false
+}
+
+func (w *writer) withStore(ctx context.Context, use func(Keys) error) error {
+	keys, err := w.LoadKeys()
+	if err != nil {
+		return err
+	}
+	if w.opened == nil || time.Since(w.openedAt) > reopenInterval {
+		w.closeStore()
+		opened, err := w.OpenStore(ctx)
+		if err != nil {
+			return err
+		}
+		w.opened, w.openedAt = opened, time.Now()
+	}
+	return use(keys)
+}
+
+func (w *writer) closeStore() {
+	if w.opened != nil {
+		_ = w.opened.Close() // Every write was read back.
+		w.opened = nil
+	}
+}
+
+// upload stores one segment.
+type upload struct {
+	segment archive.Segment
+	// sent has the checksum of each attempt. Encryption makes them differ.
+	sent [][sha256.Size]byte
+}
+
+func (u *upload) attempt(ctx context.Context, st Store, keys Keys) error {
+	if len(u.sent) > 0 { // An earlier attempt may have arrived, and a locked bucket refuses to replace it.
+		if err := u.readBack(ctx, st); err == nil || job.ReasonOf(err).IsOutage() {
+			return err
+		}
+	}
+	object, err := u.segment.Encode(keys.Stream, keys.Signer)
+	if err != nil {
+		return err
+	}
+	u.sent = append(u.sent, sha256.Sum256(object))
+	if err := st.Put(ctx, u.segment.Name.Key(), false, func(w io.Writer) error {
+		_, err := w.Write(object)
+		return err
+	}); err != nil {
+		return err
+	}
+	return u.readBack(ctx, st)
+}
+
+func (u *upload) readBack(ctx context.Context, st Store) error {
+	src, _, err := st.Get(ctx, u.segment.Name.Key())
+	if err != nil {
+		return err
+	}
+	defer src.Close()
+	sum := sha256.New()
+	if _, err := io.Copy(sum, io.LimitReader(src, archive.MaxStoredBytes+1)); err != nil {
+		return err
+	}
+	if !slices.Contains(u.sent, [sha256.Size]byte(sum.Sum(nil))) {
+		return backupformat.Damaged.Errorf("%s differs from what was written. Find out what changes the data in the store", st.URL(u.segment.Name.Key()))
+	}
+	return nil
+}
