@@ -22,8 +22,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/status"
 )
 
-// EtcdRestoreReconciler only updates the status of EtcdRestores. EtcdClusterReconciler performs the restore, so that a
-// cluster is changed by one action at a time.
+// EtcdRestoreReconciler updates the status of EtcdRestores, and creates the Job of a dry run. EtcdClusterReconciler performs the
+// restore, so that a cluster is changed by one action at a time.
 type EtcdRestoreReconciler struct {
 	Operator
 	clusters *clusterStates
@@ -96,13 +96,10 @@ func (r *EtcdRestoreReconciler) observeProgress(
 		observed.Observation.RejectedActions = kept.rejections.activeRejections(cluster, r.Observer.Now())
 	}
 	if restore.Spec.DryRun {
-		if err := r.Observer.ObserveDryRun(ctx, cluster, restore, observed); err != nil {
-			return plan.RestoreStatus{}, 0, err
-		}
-		return plan.DryRun(observed.Desired, observed.Observation), steadyPollInterval, nil
+		return r.previewRestore(ctx, restore, cluster, observed)
 	}
 	if record := cluster.Status.Restore; record != nil && record.UID == string(restore.UID) && record.CompletedAt != nil {
-		return plan.RestoreComplete(record.OriginUnchecked), 0, nil
+		return status.CompletedRestore(record), 0, nil
 	}
 	if refusal := plan.RestoreRefusal(&observed.Observation, observe.NewRestoreRequest(restore)); refusal != nil {
 		return *refusal, steadyPollInterval, nil
@@ -119,6 +116,29 @@ func (r *EtcdRestoreReconciler) observeProgress(
 		return progress, blockedPollInterval, nil
 	}
 	return progress, progressPollInterval, nil
+}
+
+// previewRestore is observeProgress for a dry run.
+func (r *EtcdRestoreReconciler) previewRestore(
+	ctx context.Context, restore *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, observed *observe.Result,
+) (plan.RestoreStatus, time.Duration, error) {
+	if err := r.Observer.ObserveDryRun(ctx, cluster, restore, observed); err != nil {
+		return plan.RestoreStatus{}, 0, err
+	}
+	preview := plan.DryRun(observed.Desired, observed.Observation)
+	if preview.NeedsPreviewJob {
+		if err := r.Actor.CreatePreviewJob(ctx, cluster, restore, *observed.RestoreFrom); err != nil {
+			preview.Blocked, preview.Reason = true, reason.RestoreFailed
+			preview.Message = fmt.Sprintf("The dry run cannot read the store: %s. It continues once that is fixed.", observe.DescribeError(err))
+		}
+	}
+	switch {
+	case preview.Blocked:
+		return preview, blockedPollInterval, nil
+	case preview.Reason == reason.VerifyingBackup:
+		return preview, progressPollInterval, nil
+	}
+	return preview, steadyPollInterval, nil
 }
 
 func activeRestoreProgress(observed *observe.Result) plan.RestoreStatus {

@@ -38,7 +38,7 @@ type Selection struct {
 func Select(c *v1alpha1.EtcdCluster, s v1alpha1.RestoreSource) Selection {
 	selection := Selection{
 		Namespace: cmp.Or(s.ClusterNamespace, c.Namespace), Cluster: cmp.Or(s.ClusterName, c.Name),
-		At: s.At, Exclude: s.Exclude, File: s.File, AllowUnprotected: s.AllowUnprotected,
+		At: s.At, Revision: s.Revision, Exclude: s.Exclude, File: s.File, AllowUnprotected: s.AllowUnprotected,
 	}
 	if s.StoredName != "" {
 		selection.Name = path.Join(selection.Namespace, selection.Cluster, s.StoredName)
@@ -57,6 +57,9 @@ func SelectForBootstrap(c *v1alpha1.EtcdCluster) Selection {
 
 // IsNamed reports whether the selection is the same whatever else the store contains.
 func (s Selection) IsNamed() bool { return s.Name != "" || s.File != "" }
+
+// MayMerge reports whether the Job may use the archive, and therefore needs MountScratch.
+func (s Selection) MayMerge() bool { return !s.IsNamed() || s.Point != nil }
 
 // Args returns the flags of cmd/backup for the selection.
 func (s Selection) Args() (args []string) {

@@ -77,6 +77,9 @@ func (a *Actor) recordBootstrap(ctx context.Context, s *Scope, step action.Actio
 	}
 	if s.Cluster.Spec.Bootstrap != nil && bootstrap.Restore != nil && activeRestore(s.Cluster) == nil {
 		bootstrap.Restore.OriginUnchecked = s.RestoreFrom == nil || s.RestoreFrom.OriginUnchecked // recorded, because the spec may change
+		if _, isNew := step.(action.BeginBootstrap); isNew && s.RestoreFrom != nil {              // A resumed bootstrap has the snapshot of an earlier Job.
+			bootstrap.Restore.Reached, bootstrap.Restore.VerifiedSegments = s.RestoreFrom.Reached, s.RestoreFrom.VerifiedSegments
+		}
 	}
 	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Bootstrap = bootstrap })
 }

@@ -47,6 +47,7 @@ func (a *Actor) beginRestore(ctx context.Context, s *Scope, step action.BeginRes
 	}
 	if s.RestoreFrom != nil && s.Restore != nil && s.Restore.UID == restore.UID {
 		record.Backup, record.SHA256, record.OriginUnchecked = s.RestoreFrom.Name, s.RestoreFrom.SHA256, s.RestoreFrom.OriginUnchecked
+		record.Reached = s.RestoreFrom.Reached
 	}
 	if superseded, err := a.findSupersededPVC(ctx, s, step.Epoch); err != nil {
 		return err
@@ -138,13 +139,21 @@ func (a *Actor) verifyBackup(ctx context.Context, s *Scope, _ action.VerifyBacku
 	return a.createJob(ctx, job)
 }
 
+// CreatePreviewJob creates the Job that verifies the source of a dry run. It only reads the store, so it needs no turn among the
+// actions on the cluster.
+func (a *Actor) CreatePreviewJob(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, from resource.RestoreFrom) error {
+	job := resource.VerificationJob(r, from, a.jobInputs(c))
+	job.Name = resource.PreviewJobName(r.Name)
+	return a.createJob(ctx, job)
+}
+
 // deleteVerificationJobs deletes the Jobs that verified the backup, because their pods would block the deletion of a
 // store's PVC.
 func (a *Actor) deleteVerificationJobs(ctx context.Context, r *v1alpha1.EtcdRestore) error {
 	if r == nil || r.Spec.Source != v1alpha1.RestoreFromBackup {
 		return nil
 	}
-	for _, name := range []string{resource.VerificationJobName(r.Name), resource.SecondVerificationJobName(r.Name)} {
+	for _, name := range []string{resource.VerificationJobName(r.Name), resource.SecondVerificationJobName(r.Name), resource.PreviewJobName(r.Name)} {
 		job := &batchv1.Job{}
 		found, err := a.getLive(ctx, client.ObjectKey{Namespace: r.Namespace, Name: name}, job)
 		if found && metav1.IsControlledBy(job, r) {

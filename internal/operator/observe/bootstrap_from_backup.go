@@ -13,7 +13,6 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -50,7 +49,7 @@ func isRestoreSkipped(c *v1alpha1.EtcdCluster) bool {
 
 // selectsOwnNewestBackup reports whether the source only prepares the cluster for a disaster.
 func selectsOwnNewestBackup(c *v1alpha1.EtcdCluster, s v1alpha1.RestoreSource) bool {
-	return s.BackupName == "" && s.StoredName == "" && s.File == "" && s.At == "" &&
+	return s.BackupName == "" && s.StoredName == "" && s.File == "" && s.At == "" && s.Revision == 0 &&
 		cmp.Or(s.ClusterNamespace, c.Namespace) == c.Namespace && cmp.Or(s.ClusterName, c.Name) == c.Name
 }
 
@@ -117,24 +116,38 @@ func (o *Observer) observeSendJob(ctx context.Context, req backupRequest, from *
 		src.Retryable = r.Reason.IsOutage() && resource.DrillScheduleName(c) == "" // A drill reports the failure instead.
 	}
 	plain, manifest, failure := unpackJobResult(job)
-	if manifest != nil && from != nil && from.Name == "" {
-		src.Location = describeBackupLocation(resource.RestoreFrom{Store: from.Store, Selection: backuppod.Selection{Name: manifest.Name}})
-	}
 	src.Failure, src.SHA256 = failure, plain.SHA256
 	if manifest != nil {
-		src.Version, src.Revision = backupVersionAndRevision(from, manifest)
-		if manifest.Timeline.Validate() == nil {
-			src.Timeline = &manifest.Timeline
-		}
+		observeSentBackup(job.Result, from, src)
 	}
 	return nil
 }
 
+// observeSentBackup stores a successful result with a manifest in src and in from, which may be nil.
+func observeSentBackup(r *backupformat.Result, from *resource.RestoreFrom, src *state.BackupSource) {
+	src.Version, src.Revision = backupVersionAndRevision(from, r)
+	if r.Manifest.Timeline.Validate() == nil {
+		src.Timeline = &r.Manifest.Timeline
+	}
+	if from == nil {
+		return
+	}
+	from.VerifiedSegments = int64(r.VerifiedSegments)
+	if !from.IsNamed() {
+		from.Reached = newRestorePoint(r)
+		src.Location = describeSelectedBackup(*from, r.Manifest.Name)
+	}
+}
+
 // backupVersionAndRevision returns the etcd version and the revision of a backup. The EtcdBackup takes precedence over
 // the manifest, which can be changed with write access to the store.
-func backupVersionAndRevision(from *resource.RestoreFrom, m *backupformat.Manifest) (string, int64) {
+func backupVersionAndRevision(from *resource.RestoreFrom, r *backupformat.Result) (string, int64) {
+	m := r.Manifest
+	if r.Point != nil { // The manifest describes only the base.
+		return m.EtcdVersion, r.Point.Revision
+	}
 	if from != nil && from.Version != "" && from.SHA256 == m.Plain.SHA256 {
-		return from.Version, from.Revision
+		return from.Version, from.BackupRevision
 	}
 	return m.EtcdVersion, m.Revision
 }
@@ -241,8 +254,15 @@ func describeBackupLocation(from resource.RestoreFrom) string {
 	if from.At != "" {
 		text += " until " + from.At
 	}
-	if from.OriginUnchecked {
-		text += " (whoever can write there may have made it: the store requires no signature)"
+	if from.Revision != 0 {
+		text += fmt.Sprintf(" until revision %d", from.Revision)
 	}
-	return text
+	return text + describeUncheckedOrigin(from)
+}
+
+func describeUncheckedOrigin(from resource.RestoreFrom) string {
+	if !from.OriginUnchecked {
+		return ""
+	}
+	return " (whoever can write there may have made it: the store requires no signature)"
 }

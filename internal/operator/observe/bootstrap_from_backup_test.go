@@ -58,6 +58,7 @@ func TestRestoreSkippedAfterEmptyStart(t *testing.T) {
 		{}:                      false,
 		{ClusterName: "demo"}:   false,
 		{ClusterName: "old"}:    true,
+		{Revision: 7}:           true,
 		{File: "db"}:            true,
 		{BackupName: "nightly"}: true,
 	} {

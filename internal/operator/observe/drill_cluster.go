@@ -101,7 +101,7 @@ func (o *Observer) observeDrillData(
 ) (restored *drill.Comparison, waitMessage string, err error) {
 	restored = &drill.Comparison{MemberHashes: map[string]drill.Hash{}}
 	if bootstrap := c.Status.Bootstrap; bootstrap != nil && bootstrap.Restore != nil {
-		restored.RestoredSHA256 = bootstrap.Restore.SHA256
+		restored.RestoredSHA256, restored.VerifiedSegments = bootstrap.Restore.SHA256, bootstrap.Restore.VerifiedSegments
 	}
 	b := &v1alpha1.EtcdBackup{}
 	if _, err := getIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackup, c.Namespace, backupName, b); err != nil {

@@ -93,8 +93,10 @@ func (o *Observer) ObserveDryRun(ctx context.Context, c *v1alpha1.EtcdCluster, r
 	if res.Observation.RestoreRequest, res.RestoreFrom, err = o.ObserveRestore(ctx, c, r); err != nil {
 		return err
 	}
+	request := res.Observation.RestoreRequest
+	request.BackupTimeline, request.BackupRevision = request.Verification.Timeline, request.Verification.Revision
 	if source := r.Spec.Backup; source != nil && source.BackupName != "" {
-		b, request := &v1alpha1.EtcdBackup{}, res.Observation.RestoreRequest
+		b := &v1alpha1.EtcdBackup{}
 		if _, err := getIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackup, r.Namespace, source.BackupName, b); err != nil {
 			return err
 		}
@@ -116,9 +118,13 @@ func (o *Observer) ObserveRestore(ctx context.Context, c *v1alpha1.EtcdCluster, 
 	if err != nil {
 		return nil, nil, err
 	}
-	out.BackupSource = *src
+	out.BackupSource, out.SelectedByJob = *src, from != nil && !from.IsNamed()
 	if err := o.observeVerification(ctx, c, r, out, from); err != nil {
 		return nil, nil, err
+	}
+	if from != nil && from.Reached != nil && from.Name != "" {
+		out.Reached = (*state.RestorePoint)(from.Reached)
+		out.BackupSource.Location = describeSelectedBackup(*from, from.Name) + describeUncheckedOrigin(*from)
 	}
 	if record := c.Status.Restore; record == nil || record.UID != out.UID {
 		if out.RunningBackup, err = o.findRunningBackup(ctx, r); err != nil {

@@ -34,7 +34,7 @@ func (o *Observer) observeRestoreAdmission(ctx context.Context, c *v1alpha1.Etcd
 		}
 	}
 	// Until the backup is verified, the verification pod counts against the quota too.
-	if res.RestoreFrom != nil && (verified || res.Restore.Spec.DryRun) {
+	if res.RestoreFrom != nil && (verified || res.Restore.Spec.DryRun && !r.SelectedByJob) {
 		job := resource.SendJob(c, res.Restore, *res.RestoreFrom, nil, resource.JobInputs{Defaults: resource.JobDefaults(c)})
 		r.QuotaShortage = cmp.Or(r.QuotaShortage, forecast.CheckRestorePodQuotas(res.Desired.Replicas, job.Spec.Template.Spec))
 	}

@@ -17,9 +17,13 @@ func (o *Observer) observeVerification(
 	ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, out *state.RestoreRequest, from *resource.RestoreFrom,
 ) error {
 	verification := &out.Verification
-	liveJob, job, err := o.ObserveJob(ctx, r, resource.SecondVerificationJobName(r.Name))
-	isSecondJob := liveJob != nil
-	if err == nil && !isSecondJob {
+	lastJob := resource.SecondVerificationJobName(r.Name)
+	if r.Spec.DryRun {
+		lastJob = resource.PreviewJobName(r.Name)
+	}
+	liveJob, job, err := o.ObserveJob(ctx, r, lastJob)
+	isLastJob := liveJob != nil || r.Spec.DryRun
+	if err == nil && !isLastJob {
 		liveJob, job, err = o.ObserveJob(ctx, r, resource.VerificationJobName(r.Name))
 		verification.Expired = liveJob != nil && liveJob.Status.CompletionTime != nil && o.Now().Sub(liveJob.Status.CompletionTime.Time) > verificationMaxAge
 	}
@@ -31,8 +35,11 @@ func (o *Observer) observeVerification(
 	}
 	plain, manifest, failure := unpackJobResult(job)
 	verification.State, verification.PodProblem, verification.Failure, verification.SizeBytes = plannerJobStates[job.State], job.PodProblem, failure, plain.Size
+	var verified *backupformat.Result
 	if manifest != nil {
-		verification.Version, verification.Revision = backupVersionAndRevision(from, manifest)
+		verified = job.Result
+		verification.Version, verification.Revision = backupVersionAndRevision(from, verified)
+		verification.Timeline, verification.MergeMillis = manifest.TimelineID(), verified.MergeMillis
 	}
 	switch {
 	// The new backup is not verified automatically, because it may contain the changes that the restore should undo.
@@ -40,13 +47,13 @@ func (o *Observer) observeVerification(
 		verification.State, verification.Failure = state.JobFailed, "its EtcdBackup was deleted and applied again after the old one was verified. "+
 			"Make sure that the new one has the data that you want"
 	case verification.State != state.JobSucceeded || job.Result != nil:
-	case isSecondJob:
+	case isLastJob:
 		verification.State, verification.Failure = state.JobFailed, "the pod that verified it was deleted, and its result with it"
 	default:
 		verification.Expired = true
 		excludeBackupsAfter(from, liveJob.CreationTimestamp.Time)
 	}
-	pinVerifiedBackup(from, c.Status.Restore, out.UID, manifest, plain.SHA256)
+	pinVerifiedBackup(from, c.Status.Restore, out.UID, verified, plain.SHA256)
 	return nil
 }
 
@@ -55,10 +62,10 @@ func isDifferentBackup(from *resource.RestoreFrom, verified *backupformat.Manife
 	return from != nil && from.Name != "" && verified != nil && verified.Name != from.Name
 }
 
-// excludeBackupsAfter sets from.At to t unless it is already set. Later backups may contain the changes that the
+// excludeBackupsAfter sets from.At to t unless a moment is already named. Later backups may contain the changes that the
 // restore should undo.
 func excludeBackupsAfter(from *resource.RestoreFrom, t time.Time) {
-	if from != nil && from.At == "" {
+	if from != nil && from.At == "" && from.Revision == 0 {
 		from.At = t.UTC().Format(time.RFC3339)
 	}
 }
@@ -68,14 +75,16 @@ func excludeBackupsAfter(from *resource.RestoreFrom, t time.Time) {
 const verificationMaxAge = 10 * time.Minute
 
 // pinVerifiedBackup updates from to select exactly the backup that the record or the Job's result names as verified.
-// Otherwise the restore could read a newer backup or an overwritten file.
-func pinVerifiedBackup(from *resource.RestoreFrom, record *v1alpha1.RestoreRecord, uid string, verified *backupformat.Manifest, sha256 string) {
+// Otherwise the restore could read a newer backup, a longer archive or an overwritten file.
+func pinVerifiedBackup(from *resource.RestoreFrom, record *v1alpha1.RestoreRecord, uid string, verified *backupformat.Result, sha256 string) {
 	switch {
 	case from == nil || from.Name != "":
 	case record != nil && record.UID == uid && (record.Backup != "" || record.SHA256 != ""):
 		from.Name, from.SHA256 = record.Backup, record.SHA256
+		from.Reached, from.Point = record.Reached, toMergePoint(record.Reached)
 	case verified != nil:
-		from.Name, from.SHA256 = verified.Name, sha256
+		from.Name, from.SHA256 = verified.Manifest.Name, sha256
+		from.Reached, from.Point = newRestorePoint(verified), verified.Point
 	case from.File != "":
 		from.SHA256 = sha256
 	}

@@ -32,19 +32,39 @@ func (p *planner) backupDryRun(request *state.RestoreRequest) RestoreStatus {
 	if problem := p.restoreBlocker(request); problem != nil {
 		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "A real restore could not begin now, and would report: " + problem.Message}
 	}
+	if job := request.Verification.State; request.SelectedByJob && job != state.JobSucceeded {
+		status := p.verificationStatus(request)
+		if job == state.JobFailed {
+			return RestoreStatus{Reason: reason.DryRunBlocked, Message: status.Message}
+		}
+		status.NeedsPreviewJob = job == ""
+		return status
+	}
 	return RestoreStatus{
-		Reason: reason.DryRun,
+		Reason: reason.DryRun, PreviewedPoint: request.Reached,
 		Message: fmt.Sprintf(
 			"%s The backup %s would be verified. Then all members would stop, and the cluster would form again on new volumes, "+
-				"with spec.replicas %d. Name, Services and certificates stay. The old volumes would be kept.",
-			p.describeLoss(request), request.BackupSource.Location, p.Replicas),
+				"with spec.replicas %d. Name, Services and certificates stay. The old volumes would be kept.%s",
+			p.describeLoss(request), request.BackupSource.Location, p.Replicas, describeMergeDowntime(request)),
 	}
+}
+
+// describeMergeDowntime estimates the second merge from the first one. It returns "" if the archive is not used.
+func describeMergeDowntime(request *state.RestoreRequest) string {
+	if request.Reached == nil || !request.Reached.FromArchive {
+		return ""
+	}
+	return fmt.Sprintf(" The archive is merged again while the cluster is down, which adds about %d s to the outage.",
+		max(1, (request.Verification.MergeMillis+999)/1000))
 }
 
 // describeLoss says how many revisions a restore would discard. Revisions jump at a fork, so they are only subtracted
 // within one timeline.
 func (p *planner) describeLoss(request *state.RestoreRequest) string {
-	const lost = "Writes since the backup would be lost"
+	lost := "Writes since the backup would be lost"
+	if point := request.Reached; point != nil && point.FromArchive {
+		lost = fmt.Sprintf("Writes after revision %d would be lost", point.Revision)
+	}
 	revision, current := p.highestRevision(), p.KnownTimeline()
 	var count int64
 	switch {

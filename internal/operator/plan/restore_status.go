@@ -23,6 +23,10 @@ type RestoreStatus struct {
 	Progress *RestoreProgress
 	// PreviewedTimeline is the timeline that a dry run would replace.
 	PreviewedTimeline etcd.ClusterID
+	// PreviewedPoint is the state that a dry run has verified, or nil.
+	PreviewedPoint *state.RestorePoint
+	// NeedsPreviewJob is true if a dry run has no result until a Job is created to verify its source.
+	NeedsPreviewJob bool
 }
 
 // RestoreComplete returns the status of a completed EtcdRestore. originUnchecked adds a warning that the origin of the
@@ -62,7 +66,7 @@ const correctRestoreAdvice = "To name another backup or store, delete the EtcdRe
 func verificationAdvice(request *state.RestoreRequest) string {
 	switch job, failed := request.Verification.Job, request.Verification.State == state.JobFailed; {
 	case request.FromPlugin && failed:
-		return "Repeat the restore command when that is fixed, or with another --backup."
+		return "Repeat the restore command when that is fixed, or with another --backup or --at."
 	case request.FromPlugin:
 		return "If the pod's settings are wrong, correct spec.job of the EtcdBackup and repeat the restore command."
 	case failed:

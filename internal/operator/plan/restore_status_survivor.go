@@ -38,5 +38,27 @@ func (p *planner) survivorDryRun(request *state.RestoreRequest) RestoreStatus {
 		message += fmt.Sprintf(" If the database of %s (revision %d) goes further than that log, the recovery stops there and deletes nothing.",
 			m.Name, m.Agent.Database.Revision)
 	}
-	return RestoreStatus{Reason: reason.DryRun, Message: message + survey.corruptionNote() + " Writes that only other members have would be lost."}
+	message += survey.corruptionNote() + " Writes that only other members have would be lost."
+	return RestoreStatus{Reason: reason.DryRun, Message: message + p.describeNewerArchive(voters)}
+}
+
+// describeNewerArchive says that the archive goes further than every candidate, or returns "". A candidate's log may have entries
+// that it has not applied, so the loss is not certain.
+func (p *planner) describeNewerArchive(candidates []state.Member) string {
+	var archived, applied int64
+	for _, m := range p.Members {
+		if m.Agent != nil && m.Agent.Archive != nil {
+			archived = max(archived, m.Agent.Archive.Revision)
+		}
+	}
+	for _, m := range candidates {
+		if m.Agent.Etcd != nil {
+			applied = max(applied, m.Agent.Etcd.Revision)
+		}
+	}
+	if archived <= applied {
+		return ""
+	}
+	return fmt.Sprintf(" The archive reaches revision %d, which no remaining voter reports, so it may have writes that the survivor lacks. "+
+		"To keep them, restore the archive instead: run `kubectl quorate restore` without --survivor.", archived)
 }

@@ -79,3 +79,15 @@ func TestDescribeLoss(t *testing.T) {
 		}
 	}
 }
+
+// TestArchiveAheadOfSurvivor verifies that the archive is offered only if it has more than the survivor.
+func TestArchiveAheadOfSurvivor(t *testing.T) {
+	for lead, want := range map[int64]bool{-1: false, 0: false, 1: true} {
+		o := observeThirdTimeline()
+		report := o.Members[0].Agent
+		report.Archive = &memberapi.ArchiveStatus{Revision: report.Etcd.Revision + lead}
+		if got := newPlanner(state.Desired{}, o).describeNewerArchive(o.Members); strings.Contains(got, "survivor lacks") != want {
+			t.Errorf("%d revisions ahead: %q", lead, got)
+		}
+	}
+}

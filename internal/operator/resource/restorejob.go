@@ -52,6 +52,10 @@ func VerificationJobName(restore string) string { return restore + "-proof" }
 // after the first verification.
 func SecondVerificationJobName(restore string) string { return restore + "-proof2" }
 
+// PreviewJobName returns the name of the Job that verifies the source of a dry run. A real restore never uses its result, which
+// may be long outdated when spec.dryRun is turned off.
+func PreviewJobName(restore string) string { return restore + "-dry" }
+
 // AwaitsBootstrapBackup reports whether spec.bootstrap.restore is in effect, which ends when the cluster has formed.
 func AwaitsBootstrapBackup(c *v1alpha1.EtcdCluster) bool {
 	return c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Restore != nil && c.Status.ClusterID == ""
@@ -71,9 +75,13 @@ type RestoreFrom struct {
 	Job   v1alpha1.JobTemplate
 	// SecretsVersion changes whenever a Secret of the store does.
 	SecretsVersion string
-	// Version and Revision come from the EtcdBackup's status. They are zero without an EtcdBackup.
-	Version  string
-	Revision int64
+	// Version and BackupRevision come from the EtcdBackup's status. They are zero without an EtcdBackup.
+	Version        string
+	BackupRevision int64
+	// Reached is the state that a Job has selected. It is nil until then, and for a backup that is named.
+	Reached *v1alpha1.RestorePoint
+	// VerifiedSegments comes from the send Job of a drill.
+	VerifiedSegments int64
 	// OriginUnchecked is true if any writer of the store could have forged the backup: no EtcdBackup has recorded its
 	// checksum, and no signature is required.
 	OriginUnchecked bool
@@ -83,7 +91,7 @@ type RestoreFrom struct {
 func RestoreFromBackup(b *v1alpha1.EtcdBackup, store v1alpha1.EtcdBackupStoreSpec, s v1alpha1.RestoreSource) RestoreFrom {
 	return RestoreFrom{
 		Selection: backuppod.Selection{Name: BackupName(b), SHA256: b.Status.SHA256, AllowUnprotected: s.AllowUnprotected},
-		Store:     store, Job: ptr.Deref(s.Job, b.Spec.Job), Version: b.Status.EtcdVersion, Revision: b.Status.Revision,
+		Store:     store, Job: ptr.Deref(s.Job, b.Spec.Job), Version: b.Status.EtcdVersion, BackupRevision: b.Status.Revision,
 	}
 }
 
@@ -107,6 +115,9 @@ func VerificationJob(r *v1alpha1.EtcdRestore, from RestoreFrom, in JobInputs) *b
 	pod := backuppod.NewSpec(from.Store)
 	read := backuppod.NewContainer(from.Store, from.Job, ContainerRead, in.BackupImage, append(args, backuppod.AccessArgs(from.Store)...)...)
 	pod.Volumes = append(pod.Volumes, backuppod.MountKeys(from.Store, &read)...)
+	if from.MayMerge() {
+		pod.Volumes = append(pod.Volumes, backuppod.MountScratch(&read)...)
+	}
 	pod.Containers = []corev1.Container{read}
 	job := newRestoreJob(r, VerificationJobName(r.Name), mergeMaps(ownedLabels(r.Spec.ClusterName), map[string]string{labelComponent: "proof"}), pod)
 	job.Spec.TTLSecondsAfterFinished = nil
@@ -133,6 +144,10 @@ func SendJob(c *v1alpha1.EtcdCluster, owner Object, from RestoreFrom, volumeIDs 
 			args = append(args, "--allow-empty")
 		}
 	}
+	isDrill := isBootstrap && DrillScheduleName(c) != ""
+	if isDrill {
+		args = append(args, "--verify-archive")
+	}
 	args = append(args, from.Args()...)
 	var targets []string
 	for name, volume := range volumeIDs {
@@ -145,6 +160,9 @@ func SendJob(c *v1alpha1.EtcdCluster, owner Object, from RestoreFrom, volumeIDs 
 	send := backuppod.NewContainer(from.Store, from.Job, ContainerSend, in.BackupImage, args...)
 	controlTLS := backuppod.SecretVolume(volumeControl, pki.OperatorTLS.SecretName(c.Name), "restore.crt", "restore.key", "control-ca.crt")
 	pod.Volumes = slices.Concat(pod.Volumes, mountReadOnly(&send, mountControl, controlTLS), backuppod.MountKeys(from.Store, &send))
+	if from.MayMerge() || isDrill {
+		pod.Volumes = append(pod.Volumes, backuppod.MountScratch(&send)...)
+	}
 	pod.Containers = []corev1.Container{send}
 	job := newRestoreJob(owner, SendJobName(owner), mergeMaps(ownedLabels(c.Name), restoreSelector(c.Name)), pod)
 	if isBootstrap {

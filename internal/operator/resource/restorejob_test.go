@@ -50,3 +50,15 @@ func TestJobArgumentsAreNotExpanded(t *testing.T) {
 		t.Errorf("the arguments are %q", args)
 	}
 }
+
+// TestDrillVerifiesArchive verifies that only a drill reads the archive after a backup that is named.
+func TestDrillVerifiesArchive(t *testing.T) {
+	source, schedule, from := &v1alpha1.EtcdCluster{}, &v1alpha1.EtcdBackupSchedule{}, RestoreFrom{}
+	schedule.Name, schedule.Spec.Drill, from.Name = "nightly", &v1alpha1.BackupDrill{}, "prod/demo/first.u1"
+	for c, want := range map[*v1alpha1.EtcdCluster]bool{source: false, DrillCluster(schedule, source, "drill", "first", ""): true} {
+		args := SendJob(c, c, from, nil, JobInputs{}).Spec.Template.Spec.Containers[0].Args
+		if slices.Contains(args, "--verify-archive") != want || slices.Contains(args, "--scratch=/scratch") != want {
+			t.Errorf("%q has the arguments %v", c.Name, args)
+		}
+	}
+}

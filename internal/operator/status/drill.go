@@ -43,7 +43,7 @@ func (v DrillView) setDrillFields(out *v1alpha1.EtcdBackupScheduleStatus, now me
 	}
 	outcome := v.Performed.Outcome
 	out.LastDrill = &v1alpha1.BackupDrillEnd{
-		BackupDrillRun: *newDrillRun(outcome.Run), CompletedAt: now,
+		BackupDrillRun: *newDrillRun(outcome.Run), CompletedAt: now, VerifiedSegments: outcome.VerifiedSegments,
 		Result: v1alpha1.DrillResult(outcome.Result), Message: bounds.Truncate(outcome.Message, maxDrillMessageLength),
 	}
 	if outcome.Duration > 0 {

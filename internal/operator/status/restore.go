@@ -1,6 +1,7 @@
 package status
 
 import (
+	"fmt"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -21,7 +22,7 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.R
 		failed := metav1.Condition{Type: v1alpha1.ConditionFailed, Status: metav1.ConditionTrue, Reason: string(s.Reason), Message: s.Message}
 		setCondition(&out.Conditions, failed, r.Generation, now)
 	}
-	out.Progress = nil
+	out.Progress, out.Reached = nil, (*v1alpha1.RestorePoint)(s.PreviewedPoint)
 	if p := s.Progress; p != nil {
 		out.Progress = &v1alpha1.RestoreProgress{Step: v1alpha1.RestoreStep(p.Step), Percent: int32(p.Percent)}
 	}
@@ -43,7 +44,7 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.R
 	}
 	record := cluster.Status.Restore
 	out.StartedAt, out.CompletedAt = record.StartedAt, record.CompletedAt
-	out.FormerClusterID, out.LastRevision = record.FormerClusterID, record.LastRevision
+	out.FormerClusterID, out.LastRevision, out.Reached = record.FormerClusterID, record.LastRevision, record.Reached
 	if s.Complete {
 		out.ClusterID = cluster.Status.ClusterID
 		if record.CompletedAt != nil && record.Source == v1alpha1.RestoreFromBackup {
@@ -51,6 +52,19 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.R
 		}
 	}
 	return out
+}
+
+// CompletedRestore returns the result of the EtcdRestore whose record is complete.
+func CompletedRestore(record *v1alpha1.RestoreRecord) plan.RestoreStatus {
+	s := plan.RestoreComplete(record.OriginUnchecked)
+	switch p := record.Reached; {
+	case p == nil:
+	case p.FromArchive:
+		s.Message += fmt.Sprintf(" The archive was restored up to %s, revision %d.", p.Time, p.Revision)
+	default:
+		s.Message += fmt.Sprintf(" No archive was used: the data is that of the backup from %s, revision %d, without later writes.", p.Time, p.Revision)
+	}
+	return s
 }
 
 func oldPVCRetention(r *v1alpha1.EtcdRestore) time.Duration {

@@ -88,6 +88,9 @@ func (r *resolver) directories(store *v1alpha1.EtcdBackupStore) []string {
 // the backups that it was bootstrapped from, unless --store asks for those.
 func (r *resolver) locateHistory() (*v1alpha1.EtcdBackupStore, string, error) {
 	name, archive := r.Store, r.inv.ArchiveStore(r.source)
+	if c := r.inv.Cluster(r.source); name == archive && storeref.OfRecovery(c) == archive { // Only a copy is refreshed from its origin.
+		name = ""
+	}
 	if name == "" && r.dir == "" && (r.inv.Schedule(r.source, "") != nil || r.inv.LastBackup(r.source) != nil) {
 		store, err := r.inv.StoreToRead(r.source, cmp.Or(archive, cmp.Or(r.inv.listOwnStores(r.source)...)))
 		return store, path.Join(r.inv.Namespace, r.source) + "/", err

@@ -30,6 +30,8 @@ type Comparison struct {
 	Behind bool
 	// Compacted is true if a member's history starts after the expected revision.
 	Compacted bool
+	// VerifiedSegments counts the segments of the archive that the Job has verified and merged.
+	VerifiedSegments int64
 }
 
 // evaluate returns the result of the drill and its message. The result is NotComparable if no member reported a hash,

@@ -74,6 +74,8 @@ type Outcome struct {
 	// Duration is the time until the temporary cluster was serving, or zero if it never served.
 	Duration time.Duration
 	Message  string
+	// VerifiedSegments counts the segments of the archive that the Job has verified and merged.
+	VerifiedSegments int64
 }
 
 // Decision is the next action for a schedule's drills and the status to report.

@@ -28,7 +28,7 @@ func Next(o Observation, now time.Time) Decision {
 	case c != nil:
 		return o.checkProgress(c, now)
 	case o.ActiveRun != nil:
-		return recordOutcome(Outcome{*o.ActiveRun, Failed, 0, fmt.Sprintf(
+		return recordOutcome(Outcome{Run: *o.ActiveRun, Result: Failed, Message: fmt.Sprintf(
 			"EtcdCluster %q of the drill was deleted, or lost its label or owner, before its data was compared. "+
 				"The next drill tries again.", o.ActiveRun.Name)})
 	}
@@ -79,6 +79,9 @@ func (o Observation) checkProgress(c *TempCluster, now time.Time) Decision {
 			"drills try only the newest backup in their schedule's store.", c.Backup, c.FailureMessage)
 	case c.Comparison != nil:
 		outcome.Result, outcome.Message = c.Comparison.evaluate(c.Backup, outcome.Duration)
+		if outcome.VerifiedSegments = c.Comparison.VerifiedSegments; outcome.VerifiedSegments > 0 {
+			outcome.Message += fmt.Sprintf(" Verified segments of the archive: %d.", outcome.VerifiedSegments)
+		}
 	case remaining <= 0:
 		outcome.Result = TimedOut
 		outcome.Message = fmt.Sprintf("EtcdBackup %q was not restored and compared within spec.drill.timeout, %s. Last status: %s Fix that, or raise the timeout.",

@@ -24,7 +24,7 @@ import (
 //	cluster NAME BACKUP STARTED [leaving] [serving=..]
 //	failed WORDS                      waiting WORDS
 //	promised REVISION COMPACT HASH    member NAME REVISION COMPACT HASH
-//	sha BACKEDUP RESTORED             behind              compacted
+//	sha BACKEDUP RESTORED             behind              compacted           archived
 func TestStories(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
@@ -107,6 +107,8 @@ func (s *story) applyClusterInput(words []string, value string) {
 		s.TempCluster.WaitMessage = value
 	case "sha":
 		s.ensureComparison().BackupSHA256, s.ensureComparison().RestoredSHA256 = words[1], words[2]
+	case "archived":
+		s.ensureComparison().VerifiedSegments = 12
 	case "behind":
 		s.ensureComparison().Behind = true
 	case "compacted":

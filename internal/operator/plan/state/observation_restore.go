@@ -22,9 +22,13 @@ type RestoreRequest struct {
 	SupersededBy string
 	// BackupSource is the backup, and the state of the Job that copies it to the members.
 	BackupSource BackupSource
-	// BackupTimeline and BackupRevision come from the EtcdBackup. They are zero without one, and unless this is a dry run.
+	// BackupTimeline and BackupRevision come from the EtcdBackup or from Verification. They are zero without either, and unless this is a dry run.
 	BackupTimeline etcd.ClusterID
 	BackupRevision int64
+	// SelectedByJob is true if the source names no backup, so that only a Job can tell which state it stands for.
+	SelectedByJob bool
+	// Reached is that state, or nil until it is verified.
+	Reached *RestorePoint
 	// Verification is the state of the Job that verifies the backup first.
 	Verification Verification
 	// QuotaShortage is a message clause that names the ResourceQuota that has no room for the new volumes in addition
@@ -39,6 +43,14 @@ type RestoreRequest struct {
 	RunningBackup string
 }
 
+// RestorePoint mirrors v1alpha1.RestorePoint.
+type RestorePoint struct {
+	Time        string
+	Revision    int64
+	FromArchive bool
+	LastSegment string
+}
+
 // Verification is the state of the Job that reads a whole backup before the cluster is stopped to restore it.
 type Verification struct {
 	State JobState
@@ -47,7 +59,10 @@ type Verification struct {
 	Expired bool
 	// Job is the name of the Job. PodProblem explains why its pod does not start, and Failure why it failed.
 	Job, PodProblem, Failure string
-	// Revision is the revision of the backup, or zero if it is unknown.
+	// MergeMillis is the time that it took to download and merge the archive.
+	MergeMillis int64
+	// Timeline and Revision are those of the verified data, or zero if they are unknown.
+	Timeline etcd.ClusterID
 	Revision int64
 	// Version is the etcd version that created the backup.
 	Version string

@@ -69,6 +69,7 @@ spec:
           --signed-by=-----BEGIN PUBLIC KEY-----
           MCow
           -----END PUBLIC KEY-----
+        - --scratch=/scratch
         image: backup:v1
         imagePullPolicy: IfNotPresent
         name: send
@@ -92,6 +93,8 @@ spec:
         - mountPath: /etc/quorate/age
           name: age
           readOnly: true
+        - mountPath: /scratch
+          name: scratch
       enableServiceLinks: false
       restartPolicy: Never
       securityContext:
@@ -129,6 +132,8 @@ spec:
             path: identities
           optional: true
           secretName: age
+      - emptyDir: {}
+        name: scratch
   ttlSecondsAfterFinished: 86400
 status: {}
 ---

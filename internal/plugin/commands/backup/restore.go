@@ -36,16 +36,17 @@ func NewRestoreCommand(sess *session.Session) *cobra.Command {
 	var confirmation session.ConfirmOptions
 	var w session.WaitOptions
 	cmd := &cobra.Command{
-		Use:   "restore [NAME] --backup BACKUP",
-		Short: "Restore a backup in place or into a new cluster",
+		Use:   "restore [NAME]",
+		Short: "Restore a backup or a moment in place or into a new cluster",
 		Long: `Replace the data of a cluster with a backup. Before you confirm, the operator reports what would be lost. The old
 volumes are kept for a week. With --into, a new cluster is created and this one is not changed.
 
-The backup needs no EtcdBackup. With --store and without --backup, the newest backup in that store is restored.
+With an archive, --at and --revision restore exactly that moment, and the default is the archive's end. Without one,
+--at selects the newest backup until then, and --store alone the newest of all. A backup needs no EtcdBackup.
 
 With --survivor, the data comes from the most up-to-date member instead of a backup. This is the last resort when
 quorum is permanently lost.`,
-		Example: `  kubectl quorate restore demo --backup demo-first --dry-run
+		Example: `  kubectl quorate restore demo --at 10m --dry-run
   kubectl quorate restore demo --backup demo-first
   kubectl quorate restore demo --backup demo-first --into demo-copy
   kubectl quorate restore staging --store production`,
@@ -65,6 +66,7 @@ quorum is permanently lost.`,
 	flags.StringVar(&options.request.Backup, "backup", "", "name of the backup, as the backups command lists it")
 	flags.StringVar(&options.request.Image, "image", "", "image of the Job that lists the store; defaults to the operator's backup image")
 	options.request.AddFlags(cmd, sess)
+	options.request.Moment.AddFlags(cmd)
 	flags.StringVar(&options.into, "into", "", "restore into a new cluster with this name and the same spec")
 	flags.BoolVar(&options.survivor, "survivor", false, "restore from the most up-to-date member; only when quorum is lost")
 	flags.StringSliceVar(&options.lostMembers, "lost-member", nil, "with --survivor: ID of a member that will never run again, anywhere")
@@ -99,17 +101,54 @@ func missingBackupFlagError(ctx context.Context, sess *session.Session, c *v1alp
 func (o *restoreOptions) resolve(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) error {
 	switch {
 	case o.survivor && (o.request != storejob.Request{} || o.into != ""):
-		return exit.UsageErrorf("--survivor restores from a member's data and cannot be combined with --backup or --into, nor with the flags for a store")
+		return exit.UsageErrorf("--survivor restores from a member's data and cannot be combined with --backup or --into, nor with a moment or a store")
 	case o.survivor:
 		return nil
-	case o.request.Backup == "" && o.request.Store == "":
-		return missingBackupFlagError(ctx, sess, c)
+	case o.request.Backup == "" && o.request.Store == "" && o.request.Moment.IsZero():
+		inv, err := storejob.LoadInventory(ctx, sess)
+		if err != nil {
+			return err
+		}
+		if inv.ArchiveStore(c.Name) == "" {
+			return missingBackupFlagError(ctx, sess, c)
+		}
 	}
 	selected, err := o.request.Resolve(ctx, sess, c.Name)
-	if err == nil {
-		o.source, o.backupSummary = selected.RestoreSource(), selected.Describe(time.Now())
+	if err != nil {
+		return err
 	}
-	return err
+	if selected.Point != nil && o.request.Moment.IsZero() {
+		selected = selectEndByTime(ctx, sess, o.request, c.Name, selected)
+	}
+	o.source, o.backupSummary = selected.RestoreSource(), selected.Describe(time.Now())+adviseOnArchive(o.request, selected)
+	return nil
+}
+
+// selectEndByTime names the archive's end by its time, because its revision omits later changes of users and roles. It returns end
+// if the time does not select the same revision, as while the archiver catches up.
+func selectEndByTime(ctx context.Context, sess *session.Session, request storejob.Request, cluster string, end *storejob.Selected) *storejob.Selected {
+	request.Moment.At = end.Point.Time
+	if s, err := request.Resolve(ctx, sess, cluster); err == nil && s.Point != nil && s.Timeline == end.Timeline && s.Point.Revision == end.Point.Revision {
+		return s
+	}
+	return end
+}
+
+// adviseOnArchive continues the description of a state that may be newer or older than the user expects, or returns "".
+func adviseOnArchive(request storejob.Request, selected *storejob.Selected) string {
+	switch {
+	case !request.Moment.IsZero():
+		return ""
+	case selected.Point != nil:
+		return ". This is the end of the archive, so it includes any mistake made until then. " +
+			"To undo one, find it with `kubectl quorate history`, and add --at or --revision"
+	case !selected.HasArchive:
+		return ""
+	case request.Backup == "":
+		return ". No archive continues this backup in that store, so later writes are not restored"
+	}
+	return fmt.Sprintf(". Only this backup is restored, although %s archives its later writes. For those, replace --backup with --at or --revision",
+		selected.Cluster.Name)
 }
 
 // restoreIntoNewCluster creates a cluster with the spec of c that bootstraps from the backup. It is a copy only if c is
@@ -124,8 +163,12 @@ func restoreIntoNewCluster(
 	if err := sess.CheckNameAvailable(ctx, target); err != nil {
 		return err
 	}
-	description := fmt.Sprintf("A new cluster %s will be created from the backup %s. It gets the size and settings of %s, which is not changed.",
-		target.Name, options.backupSummary, c.Name)
+	origin := options.backupSummary
+	if !namesMoment(options.source) {
+		origin = "the backup " + origin
+	}
+	description := fmt.Sprintf("A new cluster %s will be created from %s. It gets the size and settings of %s, which is not changed.",
+		target.Name, origin, c.Name)
 	if storeref.OfRecovery(c) != "" {
 		description += fmt.Sprintf(" To prepare %s for a disaster too, give it a schedule, and set its spec.bootstrap.restore to {} once it is Ready.", target.Name)
 	}
@@ -140,6 +183,9 @@ func restoreIntoNewCluster(
 	}
 	return sess.WaitForCluster(ctx, w, target, "Creation of the new cluster continues in the background.", etcdcluster.ReadyOrStalled)
 }
+
+// namesMoment reports whether a source, which may be nil, selects a time or a revision.
+func namesMoment(s *v1alpha1.RestoreSource) bool { return s != nil && (s.At != "" || s.Revision != 0) }
 
 func backupNames(ctx context.Context, sess *session.Session, args []string) ([]string, error) {
 	c, err := sess.GetCluster(ctx, args)

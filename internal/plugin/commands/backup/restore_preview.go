@@ -32,7 +32,11 @@ func confirmRestore(ctx context.Context, sess *session.Session, r *v1alpha1.Etcd
 	}
 	var description strings.Builder
 	output.PrintParagraph(&description, "Replaces", fmt.Sprintf("timeline %s of %s", r.Spec.ReplacesTimeline, r.Spec.ClusterName))
-	output.PrintParagraph(&description, "Backup", backupSummary)
+	label := "Backup"
+	if namesMoment(r.Spec.Backup) {
+		label = "Restores"
+	}
+	output.PrintParagraph(&description, label, backupSummary)
 	output.PrintParagraph(&description, "Effect", effect)
 	return sess.Confirm(ctx, options, description.String())
 }

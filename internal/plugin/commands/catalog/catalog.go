@@ -37,7 +37,8 @@ func NewCommand(sess *session.Session) *cobra.Command {
 of the cluster's backup Jobs. If the cluster no longer exists, name the store with --store, or pass your manifests with -f.
 
 The default store is the one that the cluster's bootstrap reads or, for a copy, its own. The list marks the backup
-that a recovery would take. With -o wide, it shows each name as NAME.UID.`,
+that a recovery would take. With -o wide, it shows each name as NAME.UID. With an archive, a second table shows the
+periods in which --at and --revision can name any moment.`,
 		Example: `  kubectl quorate backups demo
   kubectl quorate backups -f production.yaml
   kubectl quorate backups --store production -A -o wide`,

@@ -139,3 +139,14 @@ prod/demo   first.u0               -                      -     -               
 		t.Errorf("the table is:\n%s", &out)
 	}
 }
+
+// TestListShowsPeriods verifies that the printed ends of a period are within it.
+func TestListShowsPeriods(t *testing.T) {
+	base := entries[0]
+	base.Period = &backupformat.Period{From: base.CreatedAt, To: base.CreatedAt.Add(time.Hour), FirstRevision: 42, LastRevision: 90}
+	recovery := &backupformat.Recovery{Backup: base.Name, Point: &backupformat.Point{Revision: 90, Time: base.Period.To}}
+	sess, catalogs := newSession(t, backupformat.Result{Recovery: recovery}, plugintest.NewStore("main"))
+	catalogs.Entries["main"] = []backupformat.CatalogEntry{base, entries[1]}
+	plugintest.Must(t, run(t.Context(), sess, options{cluster: "demo", timeout: time.Minute}))
+	plugintest.RequireOutput(t, sess, "prod/demo c2 2026-11-28T03:00:03Z 2026-11-28T04:00:02Z 42-90", "the archive up to 2026-11-28T04:00:02.5Z")
+}

@@ -1,9 +1,11 @@
 package catalog
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"path"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -33,6 +35,8 @@ type item struct {
 	backupformat.CatalogEntry
 	// Recovery is true if a recovery would take this backup.
 	Recovery bool `json:"recovery,omitempty"`
+	// RecoveryPoint is the state up to which that recovery would add the archive.
+	RecoveryPoint *backupformat.Point `json:"recoveryPoint,omitempty"`
 }
 
 // print writes the list to stdout, and remarks to stderr.
@@ -41,11 +45,15 @@ func (l listing) print(sess *session.Session, format output.Format, now time.Tim
 	case format.IsStructured():
 		items := []item{}
 		for _, e := range l.Entries {
-			items = append(items, item{e, e.Name == l.Recovery.Backup})
+			next := item{CatalogEntry: e}
+			if e.Name == l.Recovery.Backup {
+				next.Recovery, next.RecoveryPoint = true, l.Recovery.Point
+			}
+			items = append(items, next)
 		}
 		err = format.Print(sess.Out, items)
 	case len(l.Entries) > 0:
-		err = l.printTable(sess.Out, format == output.Wide, now)
+		err = errors.Join(l.printTable(sess.Out, format == output.Wide, now), l.printPeriods(sess.Out))
 	case l.dirs[0] == "":
 		fmt.Fprintln(sess.ErrOut, "The store has no backups.")
 	default:
@@ -54,6 +62,9 @@ func (l listing) print(sess *session.Session, format output.Format, now time.Tim
 	switch r := l.Recovery; {
 	case r.Problem != "":
 		fmt.Fprintf(sess.ErrOut, "%s would stop: %s.\n", l.selector, strings.TrimSuffix(r.Problem, "."))
+	case r.Point != nil:
+		fmt.Fprintf(sess.ErrOut, "%s would take %s, and the archive up to %s (%s ago, revision %d).\n", l.selector, backupformat.OwnerName(r.Backup),
+			backupformat.FormatMoment(r.Point.Time), duration.HumanDuration(max(0, now.Sub(r.Point.Time))), r.Point.Revision)
 	case r.Backup != "":
 		fmt.Fprintf(sess.ErrOut, "%s would take %s.\n", l.selector, backupformat.OwnerName(r.Backup))
 	case l.selector != "" && len(l.Entries) > 0:
@@ -72,7 +83,7 @@ func (l listing) printTable(out io.Writer, wide bool, now time.Time) error {
 	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprintln(w, "CLUSTER\tBACKUP\tTIME\tAGE\tREVISION\tSIZE\tTIMELINE\tENCRYPTED\tSIGNED\tNOTE")
 	for _, e := range l.Entries {
-		name, timeline, signed, note := backupformat.OwnerName(e.Name), e.Timeline.String(), "-", "-"
+		name, timeline, signed, note := backupformat.OwnerName(e.Name), l.formatTimeline(e), "-", "-"
 		if wide || uses[name] > 1 {
 			name = path.Base(e.Name)
 		}
@@ -86,9 +97,6 @@ func (l listing) printTable(out io.Writer, wide bool, now time.Time) error {
 		case storejob.DescribeMissingProtection(l.store, e) != "":
 			note = "unprotected"
 		}
-		if timeline == l.timeline {
-			timeline += " (current)"
-		}
 		if l.store.Spec.RequiresSignature() { // Without a key, a signature cannot be checked.
 			signed = yesNo[e.Signed]
 		}
@@ -97,4 +105,32 @@ func (l listing) printTable(out io.Writer, wide bool, now time.Time) error {
 			at, duration.HumanDuration(now.Sub(e.CreatedAt)), e.Revision, output.FormatBytes(e.Size), timeline, yesNo[e.Encrypted], signed, note)
 	}
 	return w.Flush()
+}
+
+// printPeriods prints one line for each period of the archive, if there are any. Its times are rounded inward, so that --at accepts them.
+func (l listing) printPeriods(out io.Writer) error {
+	bases := slices.DeleteFunc(slices.Clone(l.Entries), func(e backupformat.CatalogEntry) bool { return e.Period == nil })
+	if len(bases) == 0 {
+		return nil
+	}
+	fmt.Fprintln(out, "\nThe archive can restore these periods, with --at or --revision:")
+	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
+	fmt.Fprintln(w, "CLUSTER\tTIMELINE\tFROM\tTO\tREVISIONS")
+	for _, e := range bases {
+		p := e.Period
+		from, to := p.From.Add(time.Second-1).Truncate(time.Second), p.To.Truncate(time.Second)
+		if from.After(to) {
+			from, to = p.From, p.To
+		}
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d-%d\n",
+			path.Dir(e.Name), l.formatTimeline(e), backupformat.FormatMoment(from), backupformat.FormatMoment(to), p.FirstRevision, p.LastRevision)
+	}
+	return w.Flush()
+}
+
+func (l listing) formatTimeline(e backupformat.CatalogEntry) string {
+	if e.Timeline.String() == l.timeline {
+		return l.timeline + " (current)"
+	}
+	return e.Timeline.String()
 }

@@ -20,31 +20,59 @@ func NewCommand(sess *session.Session) *cobra.Command {
 	var path string
 	var request storejob.Request
 	cmd := &cobra.Command{
-		Use:   "download BACKUP",
-		Short: "Download a backup as a plain etcd snapshot",
+		Use:   "download BACKUP|NAME",
+		Short: "Download a backup or a past moment as a plain etcd snapshot",
 		Long: `Download a backup as a plain etcd snapshot, for etcdutl or the explorer. BACKUP is any name that the backups command
 lists: neither its EtcdBackup nor its cluster has to exist. A temporary Job reads and decrypts it. The file appears
-only if it has the recorded SHA-256.`,
+only if it has the recorded SHA-256.
+
+With --at or --revision, the argument is the NAME of a cluster, and the Job merges its archive up to that moment.`,
 		Example: `  kubectl quorate download nightly-202611280300
+  kubectl quorate download demo --at 10m
   kubectl quorate download nightly-202611280300 --store production --from prod/demo --to snapshot.db`,
-		Args:              session.MaxArgs(1),
-		ValidArgsFunction: sess.CompleteWith(func(ctx context.Context, _ []string) ([]string, error) { return storejob.BackupNames(ctx, sess) }),
-		RunE: sess.RunE(func(ctx context.Context, args []string) error {
-			if len(args) == 0 || args[0] == "" {
-				return exit.UsageErrorf("specify a backup. Run `kubectl quorate backups` to list them")
+		Args: session.MaxArgs(1),
+		ValidArgsFunction: sess.CompleteWith(func(ctx context.Context, args []string) ([]string, error) {
+			if !request.Moment.IsZero() {
+				return sess.ClusterNames(ctx, args)
 			}
-			request.Backup = args[0]
-			b, err := request.Resolve(ctx, sess, "")
+			return storejob.BackupNames(ctx, sess)
+		}),
+		RunE: sess.RunE(func(ctx context.Context, args []string) error {
+			b, err := resolve(ctx, sess, request, cmp.Or(args...))
 			if err != nil {
 				return err
 			}
-			return save(ctx, sess, storejob.PrepareDownload(sess, b), cmp.Or(path, b.ShortName()+".db"))
+			return save(ctx, sess, storejob.PrepareDownload(sess, b), cmp.Or(path, defaultFileName(b)))
 		}),
 	}
-	cmd.Flags().StringVar(&path, "to", "", "file to create; defaults to BACKUP.db")
+	cmd.Flags().StringVar(&path, "to", "", "file to create; defaults to BACKUP.db, or NAME-REVISION.db")
 	cmd.Flags().StringVar(&request.Image, "image", "", "image of the Job; defaults to the operator's backup image")
 	request.AddFlags(cmd, sess)
+	request.Moment.AddFlags(cmd)
 	return cmd
+}
+
+// resolve takes the argument for a cluster, which need not exist, if the request names a moment, and otherwise for a backup.
+func resolve(ctx context.Context, sess *session.Session, request storejob.Request, argument string) (*storejob.Selected, error) {
+	if argument == "" {
+		return nil, exit.UsageErrorf("specify a backup, or a cluster with --at or --revision. Run `kubectl quorate backups` to list them")
+	}
+	if request.Moment.IsZero() {
+		request.Backup = argument
+		return request.Resolve(ctx, sess, "")
+	}
+	cluster, err := session.Clusters.ParseName(argument)
+	if err != nil {
+		return nil, err
+	}
+	return request.Resolve(ctx, sess, cluster)
+}
+
+func defaultFileName(b *storejob.Selected) string {
+	if b.Point == nil {
+		return b.ShortName() + ".db"
+	}
+	return fmt.Sprintf("%s-%d.db", filepath.Base(filepath.Dir(b.Name)), b.Point.Revision)
 }
 
 func save(ctx context.Context, sess *session.Session, d *storejob.Download, path string) error {

@@ -1,0 +1,145 @@
+//go:build envtest
+
+package controllers
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/timeline"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	builders "github.com/quorate/quorate/internal/operator/resource"
+)
+
+const reachedTime = "2026-01-31T12:00:00.25Z"
+
+// mergedResult returns the result of a Job that has merged the archive up to a revision.
+func mergedResult(revision int64, sha256 string) backupformat.Result {
+	result := successfulResult()
+	result.Manifest.Name, result.Manifest.Timeline = "prod/demo/base.u1", timeline.Origin{}.Begin(clusterID, 0)
+	result.Plain, result.MergeMillis = &backupformat.Content{Size: 1, SHA256: sha256}, 41_500
+	result.Point = &backupformat.Point{Revision: revision, Time: time.Date(2026, 1, 31, 12, 0, 0, 25e7, time.UTC), LastSegment: "last.seg"}
+	return result
+}
+
+func wantJobArgs(t *testing.T, job *batchv1.Job, want ...string) {
+	t.Helper()
+	for _, arg := range want {
+		if args := job.Spec.Template.Spec.Containers[0].Args; !slices.Contains(args, arg) {
+			t.Errorf("Job %s has the arguments %v, which lack %s", job.Name, args, arg)
+		}
+	}
+}
+
+// TestRestoreFromArchive verifies that a dry run reports its own merge, that the real restore selects again, and that every later
+// Job repeats that merge, even without the first one's result.
+func TestRestoreFromArchive(t *testing.T) {
+	t.Parallel()
+	f := newClusterFixture(t, 3, nil)
+	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}, Spec: v1alpha1.EtcdRestoreSpec{
+		ClusterName: "demo", Source: v1alpha1.RestoreFromBackup, ReplacesTimeline: clusterID.String(), DryRun: true,
+		Backup: &v1alpha1.RestoreSource{StoreName: f.createStore(mainStore, "volume://backups").Name},
+	}}
+	for _, a := range f.agents {
+		a.updateReport(func(r *memberapi.Report) { r.Etcd.Revision = 100 })
+	}
+	create(t, r)
+	f.wantRestoreCondition(r, "VerifyingBackup", "keeps serving")
+	finishJob(t, keyIn(f.cluster, builders.PreviewJobName(r.Name)), true, mergedResult(70, "earlier"))
+	for _, want := range []string{"archive up to " + reachedTime + " (revision 70)", "lost: 30 revisions", "about 42 s"} {
+		f.wantRestoreCondition(r, "DryRun", want)
+	}
+	if c := f.settle(t, f.cluster); c.Status.Restore != nil || r.Status.Reached == nil || r.Status.Reached.Revision != 70 {
+		t.Fatalf("after the dry run: %+v and %+v", c.Status.Restore, r.Status)
+	}
+
+	r.Spec.DryRun = false
+	update(t, r)
+	f.settle(t, f.cluster)
+	key := keyIn(f.cluster, builders.VerificationJobName(r.Name))
+	finishJob(t, key, true, mergedResult(90, restoredSHA256))
+	pinned := []string{
+		"--name=prod/demo/base.u1", "--revision=90", "--at=" + reachedTime, "--last-segment=last.seg", "--sha256=" + restoredSHA256, "--scratch=/scratch",
+	}
+	_, from, err := f.Observer.ObserveRestore(t.Context(), getCluster(t, f.cluster), r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantJobArgs(t, builders.VerificationJob(r, *from, builders.JobInputs{}), pinned...)
+	c := f.settle(t, f.cluster)
+	removeJob(t, getAs[batchv1.Job](t, key))
+	_, from, err = f.Observer.ObserveRestore(t.Context(), c, r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantJobArgs(t, builders.SendJob(c, r, *from, nil, builders.JobInputs{}), pinned...)
+
+	c.Status.Restore.CompletedAt = new(metav1.Now())
+	updateStatus(t, c)
+	if f.wantRestoreCondition(r, "Complete", "up to "+reachedTime+", revision 90"); r.Status.Reached == nil || r.Status.Reached.Revision != 90 {
+		t.Errorf("the status is %+v", r.Status)
+	}
+}
+
+// TestDryRunMissesTarget verifies that a dry run shows if it cannot reach the requested moment.
+func TestDryRunMissesTarget(t *testing.T) {
+	t.Parallel()
+	f := newClusterFixture(t, 3, nil)
+	preview := func(name string, source v1alpha1.RestoreSource, arg string, result backupformat.Result) *v1alpha1.EtcdRestore {
+		r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: name}}
+		source.StoreName = f.createStore(name, "volume://backups").Name
+		r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreFromBackup, DryRun: true, Backup: &source}
+		create(t, r)
+		f.wantRestoreCondition(r, "VerifyingBackup", "")
+		key := keyIn(f.cluster, builders.PreviewJobName(name))
+		wantJobArgs(t, getAs[batchv1.Job](t, key), arg, "--scratch=/scratch")
+		finishJob(t, key, result.Reason == "", result)
+		return r
+	}
+	refusal, onlyBackup := backupformat.Result{Reason: backupformat.NotArchived, Message: "the nearest is 90"}, mergedResult(0, "abc")
+	onlyBackup.Point = nil
+	f.wantRestoreCondition(preview("gap", v1alpha1.RestoreSource{Revision: 95}, "--revision=95", refusal), "DryRunBlocked", refusal.Message)
+	f.wantRestoreCondition(preview("old", v1alpha1.RestoreSource{At: reachedTime}, "--at="+reachedTime, onlyBackup), "DryRun", "revision 42; no archive has")
+}
+
+// TestBootstrapFromGrowingArchive verifies that no cluster forms while its volumes have different merges, and that the status
+// names the merge that all of them finally have.
+func TestBootstrapFromGrowingArchive(t *testing.T) {
+	t.Parallel()
+	c := createCluster(t, func(c *v1alpha1.EtcdCluster) {
+		c.Spec.Replicas, c.Spec.Bootstrap = 3, &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{StoreName: mainStore}}
+	})
+	f := &clusterFixture{t: t, testOperator: newTestOperator("system/a"), cluster: c}
+	f.createStore(mainStore, "volume://backups")
+	f.settle(t, c)
+	for n := range 3 {
+		f.addPVC(n, nil)
+		f.addPod(n, waitingReport(f.memberName(n), "vol-"+string(f.memberName(n))))
+		f.agents[n].updateReport(setSnapshotStaged)
+	}
+	f.settle(t, c)
+	key, earlier := keyIn(c, builders.SendJobName(c)), strings.Repeat("e", 64)
+	job := getAs[batchv1.Job](t, key)
+	f.agents[0].updateReport(func(r *memberapi.Report) { r.Snapshot.SHA256 = earlier })
+	finishJob(t, key, true, mergedResult(70, earlier))
+	if b := f.settle(t, c).Status.Bootstrap; b != nil {
+		t.Fatalf("a bootstrap from different snapshots was authorized: %+v", b)
+	}
+	removeJob(t, job)
+	f.settle(t, c)
+	f.agents[0].updateReport(setSnapshotStaged)
+	finishJob(t, key, true, mergedResult(90, restoredSHA256))
+	for i := 0; i < 3 && getCluster(t, c).Status.Bootstrap == nil; i++ {
+		f.reconcile(t, c)
+	}
+	if b := getCluster(t, c).Status.Bootstrap; b == nil || b.Restore.SHA256 != restoredSHA256 || b.Restore.Reached == nil || b.Restore.Reached.Revision != 90 {
+		t.Errorf("status.bootstrap is %+v", b)
+	}
+}

@@ -1,0 +1,53 @@
+package backup
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/plugin/plugintest"
+	"github.com/quorate/quorate/internal/plugin/storejob"
+)
+
+// TestRestoreMoment verifies what the user confirms, and that the source stands for that state even after the archive has grown.
+func TestRestoreMoment(t *testing.T) {
+	noon := time.Date(2026, 1, 31, 12, 0, 0, 0, time.UTC)
+	base := backupformat.CatalogEntry{Name: "prod/demo/base.u1", CreatedAt: noon.Add(-9 * time.Hour)}
+	archived := backupformat.Recovery{Backup: base.Name, Point: &backupformat.Point{Revision: 70, Time: noon}}
+	clockAhead := backupformat.Recovery{Backup: base.Name, Point: &backupformat.Point{Revision: 70, Time: time.Now().Add(time.Hour)}}
+	at, revision := storejob.Request{Moment: storejob.Moment{At: noon}}, storejob.Request{Moment: storejob.Moment{Revision: 70}}
+	for _, test := range []struct {
+		request         storejob.Request
+		recovery        backupformat.Recovery
+		source, message string
+	}{
+		{at, archived, "|2026-01-31T12:00:00Z|0", "the state of prod/demo at 2026-01-31T12:00:00Z"},
+		{revision, archived, "||70", "revision 70"},
+		{storejob.Request{}, archived, "|2026-01-31T12:00:00Z|0", "includes any mistake"},
+		{storejob.Request{}, clockAhead, "||70", "includes any mistake"},
+		{storejob.Request{Backup: "base"}, backupformat.Recovery{}, "base.u1||0", "Only this backup is restored"},
+		{at, backupformat.Recovery{Backup: base.Name}, "base.u1||0", "lacks the writes of the last 9h"},
+		{revision, backupformat.Recovery{Backup: base.Name}, "", "has no archive"},
+		{revision, backupformat.Recovery{Problem: "the nearest is 60"}, "", "revision 70 cannot be selected: the nearest is 60"},
+	} {
+		c, schedule := newFormedCluster(), &v1alpha1.EtcdBackupSchedule{}
+		schedule.Name, schedule.Spec = "nightly", v1alpha1.EtcdBackupScheduleSpec{ClusterName: "demo", StoreName: "main", Archive: &v1alpha1.Archive{}}
+		sess := plugintest.NewSession(t, nil, c, schedule, plugintest.NewStore("main"))
+		catalogs := &plugintest.Catalogs{Entries: map[string][]backupformat.CatalogEntry{"main": {base}}, Result: backupformat.Result{Recovery: &test.recovery}}
+		catalogs.Serve(t, sess)
+		o := restoreOptions{request: test.request}
+		source, message := "", fmt.Sprint(o.resolve(t.Context(), sess, c))
+		if s := o.source; s != nil {
+			source, message = fmt.Sprintf("%s|%s|%d", s.StoredName, s.At, s.Revision), o.backupSummary
+		}
+		if t.Log(message); source != test.source || !strings.Contains(message, test.message) {
+			t.Errorf("got the source %s, want %s and %q", source, test.source, test.message)
+		}
+		if asked := catalogs.Flag("at") + catalogs.Flag("revision"); !strings.HasPrefix(asked, strings.TrimPrefix(test.request.Moment.String(), "revision ")) {
+			t.Errorf("the Job was asked for %q instead of %s", asked, test.request.Moment)
+		}
+	}
+}
