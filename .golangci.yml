@@ -131,6 +131,16 @@ linters:
             - github.com/quorate/quorate/internal/backup/retention
             - github.com/quorate/quorate/internal/operator/backupplan/schedule
           deny: *pure
+        archiving:
+          list-mode: strict
+          files: ["**/internal/operator/backupplan/archiving/*.go", "!$test"]
+          allow:
+            - $gostd
+            - k8s.io/apimachinery/pkg/apis/meta/v1
+            - github.com/quorate/quorate/api/v1alpha1
+            - github.com/quorate/quorate/internal/backup/backupformat
+            - github.com/quorate/quorate/internal/operator/backupplan/series
+          deny: *pure
         drill:
           list-mode: strict
           files: ["**/internal/operator/backupplan/drill/*.go", "!$test"]

@@ -23,36 +23,40 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/backupplan/archiving"
 	"github.com/quorate/quorate/internal/operator/backupplan/drill"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/internal/operator/status"
 )
 
 // EtcdBackupScheduleReconciler reconciles EtcdBackupSchedules.
 type EtcdBackupScheduleReconciler struct{ Operator }
 
-// schedulePlan holds the observations of a schedule and of its drill, and the decision for each.
+// schedulePlan holds the observations of a schedule, its drill and its archive, and the decision for each.
 type schedulePlan struct {
-	schedule      *v1alpha1.EtcdBackupSchedule
-	observed      *observe.ScheduleResult
-	decision      series.Decision
-	observedDrill *observe.DrillResult
-	drillDecision drill.Decision
+	schedule        *v1alpha1.EtcdBackupSchedule
+	observed        *observe.ScheduleResult
+	decision        series.Decision
+	observedDrill   *observe.DrillResult
+	drillDecision   drill.Decision
+	observedArchive *observe.ArchiveResult
+	archiveDecision archiving.Decision
 }
 
-// hasAction reports whether either decision has an action.
+// hasAction reports whether any decision has an action.
 func (p *schedulePlan) hasAction() bool {
-	return p.decision.Action != series.None || p.drillDecision.Action != drill.None
+	return p.decision.Action != series.None || p.drillDecision.Action != drill.None || p.archiveDecision.Action != archiving.None
 }
 
-// Reconcile observes one EtcdBackupSchedule, performs at most one action, and updates the status.
+// Reconcile observes one EtcdBackupSchedule, starts or stops its archiver, performs at most one other action, and updates the status.
 func (r *EtcdBackupScheduleReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	schedule := &v1alpha1.EtcdBackupSchedule{}
 	if err := r.Client.Get(ctx, req.NamespacedName, schedule); err != nil {
 		if apierrors.IsNotFound(err) {
-			deleteDrillMetrics(req.NamespacedName)
+			deleteScheduleMetrics(req.NamespacedName)
 		}
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
@@ -61,7 +65,7 @@ func (r *EtcdBackupScheduleReconciler) Reconcile(ctx context.Context, req ctrl.R
 		return ctrl.Result{}, err
 	}
 	if schedule.DeletionTimestamp != nil || !r.isResponsible(planned.observed.Cluster, schedule) {
-		deleteDrillMetrics(req.NamespacedName)
+		deleteScheduleMetrics(req.NamespacedName)
 		return ctrl.Result{}, nil // Backups outlive their schedule, so no cleanup is needed.
 	}
 	if planned.hasAction() {
@@ -72,6 +76,7 @@ func (r *EtcdBackupScheduleReconciler) Reconcile(ctx context.Context, req ctrl.R
 			return ctrl.Result{RequeueAfter: conflictRetryDelay}, nil
 		}
 	}
+	r.performArchiverAction(ctx, planned)
 	actionErr := r.performOrReplan(ctx, planned)
 	performed, performedDrill := planned.decision, planned.drillDecision
 	if performed.Action != series.None {
@@ -98,6 +103,9 @@ func (r *EtcdBackupScheduleReconciler) publish(
 ) (ctrl.Result, error) {
 	now := r.Observer.Now()
 	planned.observed.ApplyDecision(performed, now)
+	if performed.Action == series.Make {
+		planned.archiveDecision.RecordBackup(now)
+	}
 	next := series.Next(planned.observed.Observation, now)
 	health := planned.observed.Health(next, now)
 	drillView := r.buildDrillView(planned, performedDrill, now)
@@ -109,10 +117,14 @@ func (r *EtcdBackupScheduleReconciler) publish(
 	if performed.Action == series.Record && planned.observed.Checked.LastStoreCheckScope != planned.observed.CheckScope {
 		return ctrl.Result{RequeueAfter: transientRetryDelay}, nil // The inputs have changed during the check.
 	}
-	return ctrl.Result{RequeueAfter: minNonZero(scheduleRequeueAfter(planned.observed.Observation, next), drillRequeueAfter(drillView))}, nil
+	delay := minNonZero(scheduleRequeueAfter(planned.observed.Observation, next), drillRequeueAfter(drillView))
+	if performed.Action == series.Record && planned.observedArchive.Observation.StartedEmpty {
+		delay = conflictRetryDelay // The archiver has waited for this check.
+	}
+	return ctrl.Result{RequeueAfter: minNonZero(delay, planned.archiveDecision.RequeueAfter)}, nil
 }
 
-// observeAndPlan observes a schedule and its drill, and decides the next step for each.
+// observeAndPlan observes a schedule, its drill and its archive, and decides the next step for each.
 func (r *EtcdBackupScheduleReconciler) observeAndPlan(
 	ctx context.Context, observer *observe.Observer, s *v1alpha1.EtcdBackupSchedule,
 ) (*schedulePlan, error) {
@@ -127,8 +139,15 @@ func (r *EtcdBackupScheduleReconciler) observeAndPlan(
 	if run := observedDrill.Observation.TempCluster; run != nil {
 		observed.Observation.BackupsInUse = append(observed.Observation.BackupsInUse, run.Backup)
 	}
+	observedArchive, err := observer.ObserveArchive(ctx, s, observed, resource.JobInputs{BackupImage: r.Actor.BackupImage, ProxyEnv: r.Actor.ProxyEnv})
+	if err != nil {
+		return nil, fmt.Errorf("observe the archive: %w", err)
+	}
 	now := observer.Now()
-	return &schedulePlan{s, observed, series.Next(observed.Observation, now), observedDrill, drill.Next(observedDrill.Observation, now)}, nil
+	planned := &schedulePlan{schedule: s, observed: observed, observedDrill: observedDrill, observedArchive: observedArchive}
+	planned.drillDecision = drill.Next(observedDrill.Observation, now)
+	planned.decideBackups(now)
+	return planned, nil
 }
 
 // confirmPlan observes and plans again, reading from the API server instead of the cache, so that no backup is created
@@ -186,7 +205,13 @@ func (r *EtcdBackupScheduleReconciler) performAction(ctx context.Context, planne
 	observed := planned.observed
 	scope := &act.ScheduleScope{
 		Schedule: planned.schedule, Cluster: observed.Cluster, Backups: observed.Backups, StoreCheck: observed.StoreCheck,
-		Store: observed.Store, CheckScope: observed.CheckScope, RecoveryScope: observed.RecoveryScope,
+		Store: observed.Store, CheckScope: observed.CheckScope, RecoveryScope: observed.RecoveryScope, ArchivePeriod: observed.Observation.Archive.Period,
+	}
+	if d.Action == series.CheckStore {
+		var err error
+		if scope.ExpireArchive, err = r.Observer.WithLiveReads().MayExpireArchive(ctx, planned.schedule, observed); err != nil {
+			return err
+		}
 	}
 	if err := r.Actor.DoScheduleAction(ctx, scope, d); err != nil {
 		return fmt.Errorf("%s: %w", d.Action, err)
@@ -201,7 +226,7 @@ func (r *EtcdBackupScheduleReconciler) performAction(ctx context.Context, planne
 	return nil
 }
 
-// updateStatus updates the drill metrics, and applies the status if it has changed.
+// updateStatus updates the metrics, and applies the status if it has changed.
 func (r *EtcdBackupScheduleReconciler) updateStatus(
 	ctx context.Context, planned *schedulePlan, performed, next series.Decision, health series.Health, drillView status.DrillView,
 ) error {
@@ -209,9 +234,10 @@ func (r *EtcdBackupScheduleReconciler) updateStatus(
 	desired := status.ForSchedule(s, status.ScheduleView{
 		Observation: planned.observed.Observation, Health: health, ObservedSpec: planned.observed.ObservedSpec,
 		Decision: next, Performed: performed, Backups: planned.observed.Backups, Operator: r.Observer.Self, Drill: drillView,
-		Checked: planned.observed.Checked, BackupScope: planned.observed.BackupScope,
+		Checked: planned.observed.Checked, BackupScope: planned.observed.BackupScope, Archive: planned.archiveDecision,
 	}, r.now())
 	setDrillMetrics(client.ObjectKeyFromObject(s), desired)
+	setArchiveMetrics(client.ObjectKeyFromObject(s), planned.archiveDecision, r.Observer.Now())
 	if equality.Semantic.DeepEqual(s.Status, desired) {
 		return nil
 	}
@@ -232,13 +258,14 @@ func (r *EtcdBackupScheduleReconciler) reportConditionChanges(
 			continue // A store check is reported when it is recorded. Reconciling and Stalled are derived from other conditions.
 		}
 		if c.Type == v1alpha1.ConditionScheduled && c.Reason != string(d.Reason) {
-			continue // Scheduled repeats a problem that Healthy or DrillSucceeded reports.
+			continue // Scheduled repeats a problem that another condition reports.
 		}
 		previous := meta.FindStatusCondition(s.Status.Conditions, c.Type)
 		if previous != nil && previous.Status == c.Status && previous.Reason == c.Reason {
 			continue
 		}
 		isWarning := c.Type == v1alpha1.ConditionScheduled && d.Warn || c.Type != v1alpha1.ConditionScheduled && c.Status == metav1.ConditionFalse
+		isWarning = isWarning && c.Reason != string(archiving.ReasonPaused)
 		log.FromContext(ctx).Info(c.Message, "condition", c.Type, "status", c.Status, "reason", c.Reason)
 		r.recordEvent(s, nil, isWarning, c.Reason, c.Type, c.Message)
 	}
@@ -285,7 +312,7 @@ func (r *EtcdBackupScheduleReconciler) SetupWithManager(mgr ctrl.Manager) error 
 		Watches(&v1alpha1.EtcdBackupStore{}, r.enqueueStoreUsers(v1alpha1.KindEtcdBackupSchedule)).
 		Watches(&v1alpha1.EtcdCluster{}, enqueueByLabel(v1alpha1.LabelDrill), builder.WithPredicates(drillProgressChanged())).
 		Watches(&v1alpha1.EtcdCluster{}, r.enqueueDependents(&v1alpha1.EtcdBackupScheduleList{}, "schedules", nil),
-			builder.WithPredicates(clusterAvailabilityChanged())).
+			builder.WithPredicates(predicate.Or(clusterAvailabilityChanged(), archiveInputsChanged()))).
 		WithOptions(controllerOptions()).
 		Complete(newFairReconciler(r, r.CacheBudget, nil))
 }

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/backupplan/archiving"
 )
 
 // Per-cluster metrics. Every series has the labels namespace and name.
@@ -32,7 +33,7 @@ var (
 		"Snapshot time of the newest verified backup. Later writes are lost if all volumes are lost. Absent if there is no verified backup.")
 	metricBackupHealthy = newClusterDesc("backup_healthy",
 		"1 if the last backup is verified and recent, 0 if backups fail, cannot start or are overdue, "+
-			"or if recovery is broken or unchecked. Absent if unknown.")
+			"or if recovery or the archive is broken or unchecked. Absent if unknown.")
 	metricActions        = newClusterDesc("actions_total", "Number of actions that the operator has performed, by action.", "action")
 	metricObservationAge = newClusterDesc("observation_age_seconds",
 		"Time since the operator last checked the cluster, or since it became the leader if it has not done so yet.")
@@ -72,7 +73,7 @@ func init() { metrics.Registry.MustRegister(globalMetrics()...) }
 
 // globalMetrics returns the collectors that every replica registers.
 func globalMetrics() []prometheus.Collector {
-	return []prometheus.Collector{metricForbiddenLists, metricDrillTimestamp, metricDrillDuration, metricDrillSuccess}
+	return []prometheus.Collector{metricForbiddenLists, metricDrillTimestamp, metricDrillDuration, metricDrillSuccess, metricArchiveLag, metricArchiveGaps}
 }
 
 // Metrics returns collectors that describe all metrics of this package, but must not be scraped. docs/metrics.md is
@@ -109,9 +110,36 @@ func setDrillMetrics(schedule types.NamespacedName, s v1alpha1.EtcdBackupSchedul
 	}
 }
 
-// deleteDrillMetrics deletes all series of a schedule.
+// deleteDrillMetrics deletes the drill series of a schedule.
 func deleteDrillMetrics(schedule types.NamespacedName) {
 	for _, g := range drillGauges {
 		g.DeleteLabelValues(schedule.Namespace, schedule.Name)
 	}
+}
+
+// Per-schedule archive metrics. Every series has the labels namespace and name.
+var (
+	metricArchiveLag = newScheduleGauge("archive_lag_seconds",
+		"Age of the archive's end at the operator's last check. Up to a minute for a cluster without writes. Absent if no archiver should run.")
+	metricArchiveGaps = newScheduleGauge("archive_gaps", "Number of times that etcd has compacted writes before they were archived.")
+)
+
+func setArchiveMetrics(schedule types.NamespacedName, d archiving.Decision, now time.Time) {
+	if d.StoredUntil.IsZero() {
+		deleteArchiveMetrics(schedule)
+		return
+	}
+	metricArchiveLag.WithLabelValues(schedule.Namespace, schedule.Name).Set(max(now.Sub(d.StoredUntil).Seconds(), 0))
+	metricArchiveGaps.WithLabelValues(schedule.Namespace, schedule.Name).Set(float64(d.Status.Gaps))
+}
+
+func deleteArchiveMetrics(schedule types.NamespacedName) {
+	metricArchiveLag.DeleteLabelValues(schedule.Namespace, schedule.Name)
+	metricArchiveGaps.DeleteLabelValues(schedule.Namespace, schedule.Name)
+}
+
+// deleteScheduleMetrics deletes all series of a schedule.
+func deleteScheduleMetrics(schedule types.NamespacedName) {
+	deleteDrillMetrics(schedule)
+	deleteArchiveMetrics(schedule)
 }

@@ -186,6 +186,7 @@ func backupHealthChanged() predicate.Predicate {
 		}),
 		updatePredicate(func(old, updated *v1alpha1.EtcdBackupSchedule) bool {
 			return old.Generation != updated.Generation || !old.Status.NextScheduleTime.Equal(updated.Status.NextScheduleTime) ||
+				observe.ArchivingCondition(old) != observe.ArchivingCondition(updated) ||
 				!old.Status.LastStoreCheckTime.Equal(updated.Status.LastStoreCheckTime) || (old.Status.Recovery == nil) != (updated.Status.Recovery == nil) ||
 				!equality.Semantic.DeepEqual(old.Status.LastDrill, updated.Status.LastDrill) || observe.ScheduleBlocker(old) != observe.ScheduleBlocker(updated)
 		}),

@@ -311,6 +311,12 @@ const (
 	CertificatesValid Reason = "CertificatesValid"
 	// ClientCertificatesOptional: all connections use TLS. Clients authenticate with a certificate, or with a password alone.
 	ClientCertificatesOptional Reason = "ClientCertificatesOptional"
+	// ArchiveStarting: there is a verified backup, and the archive is starting or waits for its base.
+	// Next: Wait. The condition Archiving of the EtcdBackupSchedule has the details.
+	ArchiveStarting Reason = "ArchiveStarting"
+	// ArchiveBroken: the writes since the last backup are not archived, or cannot be restored.
+	// Next: Fix the cause that the message gives: docs/troubleshooting.md#quoratearchivebehind.
+	ArchiveBroken Reason = "ArchiveBroken"
 	// DrillFailed: there is a recent verified backup, but the last drill failed to restore it.
 	// Next: Fix the cause that the message gives, or wait for the schedule's next backup: docs/backup.md#drills.
 	DrillFailed Reason = "DrillFailed"

@@ -1,5 +1,7 @@
 package v1alpha1
 
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 // Archive specifies how the writes between two backups are stored.
 type Archive struct {
 	// How often new writes are stored, such as 30s; between 1s and 1m. A disaster loses about this
@@ -15,4 +17,49 @@ type Archive struct {
 	// +kubebuilder:validation:XValidation:rule=`isDuration(self) && seconds(self) >= seconds('1m') && seconds(self) <= seconds('8760h')`,message="spec.archive.keepFor must be between 1m and 365d, in days, hours, minutes and seconds such as 7d"
 	// +optional
 	KeepFor *Duration `json:"keepFor,omitempty"`
+}
+
+// ArchiveStatus is what the operator remembers about an archive. It does not change with each write.
+type ArchiveStatus struct {
+	// Hash of the store, its keys, the timeline and the outvoted members. Empty until the archiver
+	// has stored a segment after a change of them.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	Scope string `json:"scope,omitempty"`
+
+	// The minor version of etcd, such as 3.6.
+	// +kubebuilder:validation:MaxLength=32
+	// +optional
+	EtcdVersion string `json:"etcdVersion,omitempty"`
+
+	// ID of the current period of the archive. Each period needs a backup as its base. A new one
+	// begins after a gap, and when `scope` or `etcdVersion` changes.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	Period string `json:"period,omitempty"`
+
+	// Number of gaps: how often etcd has compacted writes before they were archived.
+	// +optional
+	Gaps int64 `json:"gaps,omitempty"`
+
+	// The revision after which the archive has no gap.
+	// +optional
+	CompleteAfter int64 `json:"completeAfter,omitempty"`
+
+	// Whether the period began with a gap.
+	// +optional
+	AfterGap bool `json:"afterGap,omitempty"`
+
+	// Number of backups that were started as the base of this period.
+	// +optional
+	BaseAttempts int32 `json:"baseAttempts,omitempty"`
+
+	// When a backup was last started as a base. The next one waits at least ten minutes, unless
+	// `scope` or `etcdVersion` changes.
+	// +optional
+	LastBaseTime *metav1.Time `json:"lastBaseTime,omitempty"`
+
+	// Since when the archiver is not known to work. Empty while it works, or is not meant to run.
+	// +optional
+	WaitingSince *metav1.Time `json:"waitingSince,omitempty"`
 }

@@ -100,7 +100,7 @@ type EtcdBackupScheduleSpec struct {
 	// +optional
 	TimeZone string `json:"timeZone,omitempty"`
 
-	// Whether the schedule is suspended: no backup is created or deleted. When you set it back
+	// Whether the schedule is suspended: no backup is created or deleted, and nothing is archived. When you set it back
 	// to false, it continues with the next run and skips the missed runs. Default: false.
 	// +optional
 	Suspend bool `json:"suspend,omitempty"`
@@ -241,6 +241,10 @@ type EtcdBackupScheduleStatus struct {
 	// The schedule currently in effect. The operator uses it to detect changes.
 	// +optional
 	ObservedSchedule *ObservedSchedule `json:"observedSchedule,omitempty"`
+
+	// The state of the archive. The condition Archiving says whether it works.
+	// +optional
+	Archive ArchiveStatus `json:"archive,omitzero"`
 
 	// The drill in progress.
 	// +optional

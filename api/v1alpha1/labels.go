@@ -15,6 +15,10 @@ const (
 	LabelStore = GroupName + "/store"
 	// LabelConnectsTo on the pod of a Job names the cluster whose members it connects to. NetworkPolicies select it.
 	LabelConnectsTo = GroupName + "/connects-to"
+	// LabelArchives on the archiver's pod names its cluster. The NetworkPolicy of the members selects it.
+	LabelArchives = GroupName + "/archives"
+	// LabelStoreVolume on a pod identifies the PVC of the store that it mounts. Pods with the same value run on one node.
+	LabelStoreVolume = GroupName + "/store-volume"
 	// LabelSchedule on an EtcdBackup names the EtcdBackupSchedule that created it. That schedule's retention applies
 	// to the backup if status.scheduleName agrees, or if it is adopted.
 	LabelSchedule = GroupName + "/schedule"
@@ -50,6 +54,8 @@ const (
 	// AnnotationAdopted is set by a user on an inherited EtcdBackup to allow the deletion of its data. Its value is the UID of
 	// the EtcdBackup itself, so it needs permission to update that object, and has no effect in a copy of the namespace.
 	AnnotationAdopted = GroupName + "/adopted"
+	// AnnotationArchivePeriod on an EtcdBackup is status.archive.period of its schedule at the time of its creation.
+	AnnotationArchivePeriod = GroupName + "/archive-period"
 
 	// AnnotationFormed on a PVC is the ID of the cluster that the volume belongs to.
 	AnnotationFormed = GroupName + "/formed"

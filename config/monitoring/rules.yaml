@@ -124,6 +124,24 @@ spec:
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratedrillfailed
         summary: The last drill of the backup schedule {{ $labels.namespace }}/{{ $labels.name }} failed.
         description: A backup of it may not bring a cluster back. Its condition DrillSucceeded says why. See `kubectl -n {{ $labels.namespace }} describe etcdbackupschedule {{ $labels.name }}`.
+    - alert: QuorateArchiveBehind
+      expr: quorate_schedule_archive_lag_seconds > 180
+      for: 2m
+      labels:
+        severity: warning
+      annotations:
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratearchivebehind
+        summary: The archive of the backup schedule {{ $labels.namespace }}/{{ $labels.name }} is minutes behind.
+        description: A disaster would lose the writes since then. Its condition Archiving says why. See `kubectl -n {{ $labels.namespace }} describe etcdbackupschedule {{ $labels.name }}`.
+    - alert: QuorateArchiveGaps
+      expr: changes(quorate_schedule_archive_gaps[1h]) > 1
+      for: 1m
+      labels:
+        severity: warning
+      annotations:
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratearchivegaps
+        summary: Compaction repeatedly removes writes before the backup schedule {{ $labels.namespace }}/{{ $labels.name }} has archived them.
+        description: The moments in these gaps cannot be restored. Let compaction keep more history. See `kubectl -n {{ $labels.namespace }} describe etcdbackupschedule {{ $labels.name }}`.
     - alert: QuorateCertificateExpires
       expr: quorate_cluster_certificate_expiry_timestamp_seconds - time() < 7 * 24 * 3600
       for: 1h

@@ -40,3 +40,4 @@ spec:
   clusterName: shop
   schedule: "30 2 * * *"
   immediate: true
+  archive: {} # Also store every write, so that a disaster loses only seconds.

@@ -62,3 +62,4 @@ spec:
   schedule: "0 * * * *"
   immediate: true
   retention: {hourly: 24, daily: 7, weekly: 4}
+  archive: {keepFor: 7d} # Also store every write, so that any moment of the last week can be restored.

@@ -51,10 +51,11 @@ var sections = []section{
 	{"", "When the Job of a backup or a restore fails, it reports one of these reasons:", []string{"internal/backup/backupformat/reason.go"}, allConstants},
 	{"EtcdBackupSchedule", "", []string{"api/v1alpha1/etcdbackupschedule.go"}, []string{"Condition"}},
 	{"", "`Healthy` has the reasons of the EtcdCluster's `BackupHealthy`. " +
-		"`Scheduled` repeats the reason of a failure from `Healthy` or `DrillSucceeded`.", []string{
+		"`Scheduled` repeats the reason of a failure from `Healthy`, `DrillSucceeded` or `Archiving`.", []string{
 		"internal/operator/backupplan/series/decision.go",
 		"internal/operator/backupplan/schedule/decision.go",
 		"internal/operator/backupplan/drill/decision.go",
+		"internal/operator/backupplan/archiving/decision.go",
 	}, reasonPrefixes},
 }
 

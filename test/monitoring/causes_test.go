@@ -41,6 +41,8 @@ var healthySeries = []series{
 	{name: "quorate_cluster_backup_healthy" + clusterLabels, start: 1},
 	{name: "quorate_cluster_last_verified_backup_timestamp_seconds" + clusterLabels, start: -day, isTimestamp: true},
 	{name: "quorate_schedule_last_drill_success" + clusterLabels, start: 1},
+	{name: "quorate_schedule_archive_lag_seconds" + clusterLabels, start: 65},
+	{name: "quorate_schedule_archive_gaps" + clusterLabels, start: 3},
 	{name: "quorate_cluster_certificate_expiry_timestamp_seconds" + clusterLabels, start: 60 * day, isTimestamp: true},
 	{name: bucketName("etcd_disk_wal_fsync_duration_seconds", "0.128"), step: 100},
 	{name: bucketName("etcd_disk_wal_fsync_duration_seconds", "1.024"), step: 100},
@@ -65,6 +67,8 @@ var alertCauses = map[string][]series{
 	"QuorateBackupUnhealthy":    {{name: "quorate_cluster_backup_healthy" + clusterLabels}},
 	"QuorateBackupOld":          {{name: "quorate_cluster_last_verified_backup_timestamp_seconds" + clusterLabels, start: -9 * day, isTimestamp: true}},
 	"QuorateDrillFailed":        {{name: "quorate_schedule_last_drill_success" + clusterLabels}},
+	"QuorateArchiveBehind":      {{name: "quorate_schedule_archive_lag_seconds" + clusterLabels, start: 4 * minute}},
+	"QuorateArchiveGaps":        {{name: "quorate_schedule_archive_gaps" + clusterLabels, step: 1}},
 	"QuorateCertificateExpires": {
 		{name: "quorate_cluster_certificate_expiry_timestamp_seconds" + clusterLabels, start: 6 * day, isTimestamp: true},
 	},

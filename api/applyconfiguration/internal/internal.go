@@ -48,6 +48,36 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Duration
       default: 7d
+- name: com.github.quorate.quorate.api.v1alpha1.ArchiveStatus
+  map:
+    fields:
+    - name: afterGap
+      type:
+        scalar: boolean
+    - name: baseAttempts
+      type:
+        scalar: numeric
+    - name: completeAfter
+      type:
+        scalar: numeric
+    - name: etcdVersion
+      type:
+        scalar: string
+    - name: gaps
+      type:
+        scalar: numeric
+    - name: lastBaseTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: period
+      type:
+        scalar: string
+    - name: scope
+      type:
+        scalar: string
+    - name: waitingSince
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.quorate.quorate.api.v1alpha1.Auth
   map:
     fields:
@@ -441,6 +471,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: atomic
+    - name: archive
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.ArchiveStatus
     - name: conditions
       type:
         list:

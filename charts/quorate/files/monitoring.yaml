@@ -209,6 +209,30 @@ spec:
       for: 15m
       labels:
         severity: warning
+    - alert: QuorateArchiveBehind
+      annotations:
+        description: A disaster would lose the writes since then. Its condition Archiving
+          says why. See `kubectl -n {{ $labels.namespace }} describe etcdbackupschedule
+          {{ $labels.name }}`.
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratearchivebehind
+        summary: The archive of the backup schedule {{ $labels.namespace }}/{{ $labels.name
+          }} is minutes behind.
+      expr: quorate_schedule_archive_lag_seconds > 180
+      for: 2m
+      labels:
+        severity: warning
+    - alert: QuorateArchiveGaps
+      annotations:
+        description: The moments in these gaps cannot be restored. Let compaction
+          keep more history. See `kubectl -n {{ $labels.namespace }} describe etcdbackupschedule
+          {{ $labels.name }}`.
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratearchivegaps
+        summary: Compaction repeatedly removes writes before the backup schedule {{
+          $labels.namespace }}/{{ $labels.name }} has archived them.
+      expr: changes(quorate_schedule_archive_gaps[1h]) > 1
+      for: 1m
+      labels:
+        severity: warning
     - alert: QuorateCertificateExpires
       annotations:
         description: Quorate renews certificates much earlier. See its condition CertificatesValid.

@@ -451,7 +451,7 @@ spec:
                 type: string
               suspend:
                 description: |-
-                  Whether the schedule is suspended: no backup is created or deleted. When you set it back
+                  Whether the schedule is suspended: no backup is created or deleted, and nothing is archived. When you set it back
                   to false, it continues with the next run and skips the missed runs. Default: false.
                 type: boolean
               template:
@@ -1428,6 +1428,72 @@ spec:
                 maxItems: 16
                 type: array
                 x-kubernetes-list-type: atomic
+              archive:
+                description: The state of the archive. The condition Archiving says
+                  whether it works.
+                properties:
+                  afterGap:
+                    description: Whether the period began with a gap.
+                    type: boolean
+                  baseAttempts:
+                    description: Number of backups that were started as the base of
+                      this period.
+                    format: int32
+                    maximum: 2147483647
+                    minimum: -2147483647
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  completeAfter:
+                    description: The revision after which the archive has no gap.
+                    format: int64
+                    maximum: 9007199254740991
+                    minimum: -9007199254740991
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  etcdVersion:
+                    description: The minor version of etcd, such as 3.6.
+                    maxLength: 32
+                    type: string
+                  gaps:
+                    description: 'Number of gaps: how often etcd has compacted writes
+                      before they were archived.'
+                    format: int64
+                    maximum: 9007199254740991
+                    minimum: -9007199254740991
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  lastBaseTime:
+                    description: |-
+                      When a backup was last started as a base. The next one waits at least ten minutes, unless
+                      `scope` or `etcdVersion` changes.
+                    maxLength: 35
+                    pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  period:
+                    description: |-
+                      ID of the current period of the archive. Each period needs a backup as its base. A new one
+                      begins after a gap, and when `scope` or `etcdVersion` changes.
+                    maxLength: 64
+                    type: string
+                  scope:
+                    description: |-
+                      Hash of the store, its keys, the timeline and the outvoted members. Empty until the archiver
+                      has stored a segment after a change of them.
+                    maxLength: 64
+                    type: string
+                  waitingSince:
+                    description: Since when the archiver is not known to work. Empty
+                      while it works, or is not meant to run.
+                    maxLength: 35
+                    pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                type: object
               conditions:
                 description: Whether backups are being created, and whether they are
                   healthy.

@@ -9,8 +9,12 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/schedulename"
 	"github.com/quorate/quorate/internal/lib/shape"
 )
 
@@ -34,9 +38,26 @@ func ApplySettings(job *batchv1.Job, store v1alpha1.EtcdBackupStoreSpec, setting
 	pod.Spec.AutomountServiceAccountToken = new(settings.ServiceAccountName != "" && store.SecretName == "" && PVCName(store) == "")
 	shape.AddMetadata(job, settings.Metadata)
 	shape.Apply(pod, settings)
+	if pvc := PVCName(store); pvc != "" {
+		shareNode(pod, pvc)
+	}
 	if len(settings.Metadata.Labels) > 0 {
 		shape.KeepOutOfServices(&pod.Spec)
 	}
+}
+
+// shareNode puts all pods that mount a PVC on one node, because the archiver never releases a ReadWriteOnce volume. The first
+// pod is free to choose: the scheduler ignores a term that only the pod itself matches.
+func shareNode(pod *corev1.PodTemplateSpec, pvc string) {
+	label := map[string]string{v1alpha1.LabelStoreVolume: schedulename.Shorten(pvc, validation.DNS1123LabelMaxLength)}
+	pod.Labels = labels.Merge(pod.Labels, label)
+	affinity := cmp.Or(pod.Spec.Affinity.DeepCopy(), &corev1.Affinity{})
+	affinity.PodAffinity = cmp.Or(affinity.PodAffinity, &corev1.PodAffinity{})
+	// Next to a term of the user, that exception would not apply, and no pod could be the first.
+	if required := &affinity.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution; len(*required) == 0 {
+		*required = []corev1.PodAffinityTerm{{LabelSelector: &metav1.LabelSelector{MatchLabels: label}, TopologyKey: corev1.LabelHostname}}
+	}
+	pod.Spec.Affinity = affinity
 }
 
 // NewSpec returns a pod spec, without containers, that has the volumes needed to access a store.

@@ -38,6 +38,8 @@ type Backup struct {
 	Verified Verification
 	// Cluster is the etcd cluster ID of the source cluster.
 	Cluster string
+	// Period identifies the part of the archive, without a gap, in which the backup was made. It is empty if that is unknown.
+	Period string
 	// Size is the stored size in bytes.
 	Size int64
 }

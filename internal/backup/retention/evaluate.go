@@ -24,6 +24,7 @@ func Evaluate(backups []Backup, policy Policy, now time.Time) []Verdict {
 	verified := filter(past, Backup.IsVerified)
 	keep := keepReasons{}
 	keep.addProtected(verified)
+	keep.addBases(verified, policy.ArchiveFor)
 	// Apply the rules to the verified backups alone first, so that unverified backups cannot displace them.
 	keep.applyRules(policy, verified, verified)
 	keep.applyRules(policy, complete, verified)
@@ -60,6 +61,24 @@ func (r keepReasons) addProtected(verified []Backup) {
 			r.add(b, fmt.Sprintf("it is the newest verified backup of cluster %s, in whose place another one has come: delete it by hand", b.Cluster))
 		}
 		seen[b.Cluster] = true
+	}
+}
+
+// addBases keeps the newest backup that is older than keepFor, and after it the first one of each period and of each day. The daily
+// ones take over from the oldest in turn: without them, no segment would ever expire. verified must be sorted newest first.
+func (r keepReasons) addBases(verified []Backup, keepFor time.Duration) {
+	if keepFor <= 0 {
+		return
+	}
+	step := min(keepFor, 24*time.Hour)
+	for i, b := range verified {
+		if i == len(verified)-1 || b.Created.Before(verified[0].Created.Add(-keepFor)) {
+			r.add(b, fmt.Sprintf("the archive begins with it (archive.keepFor %s)", formatDuration(keepFor)))
+			return
+		}
+		if older := verified[i+1]; b.Period == "" || b.Period != older.Period || older.Created.Before(b.Created.Truncate(step)) {
+			r.add(b, fmt.Sprintf("it is a base of the archive (archive.keepFor %s)", formatDuration(keepFor)))
+		}
 	}
 }
 

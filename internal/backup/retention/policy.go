@@ -16,6 +16,8 @@ type Policy struct {
 	// Hourly to Yearly keep the last backup of each hour, day, ISO week, month and year in Zone, for this many of the
 	// most recent periods. Periods without a backup do not count.
 	Hourly, Daily, Weekly, Monthly, Yearly int
+	// ArchiveFor keeps the backups that the archive needs to restore every moment of this time. It is no rule: alone, it deletes nothing.
+	ArchiveFor time.Duration
 	// Zone defines the boundaries of the periods. Nil means UTC.
 	Zone *time.Location
 	// KeepFailed keeps this many of the newest failed backups, and KeepFailedWithin keeps those that are at most this

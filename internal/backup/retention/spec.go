@@ -7,15 +7,13 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// PolicyOf returns the policy for spec.retention of a schedule, which may be nil.
-func PolicyOf(r *v1alpha1.BackupRetention, zone *time.Location) Policy {
-	if r == nil {
-		return Policy{}
-	}
+// PolicyOf returns the policy for spec.retention and spec.archive of a schedule.
+func PolicyOf(spec v1alpha1.EtcdBackupScheduleSpec, zone *time.Location) Policy {
+	r, archive := cmp.Or(spec.Retention, &v1alpha1.BackupRetention{}), cmp.Or(spec.Archive, &v1alpha1.Archive{})
 	unset := &v1alpha1.Duration{}
 	return Policy{
 		KeepLast: int(r.KeepLast), Hourly: int(r.Hourly), Daily: int(r.Daily), Weekly: int(r.Weekly),
-		Monthly: int(r.Monthly), Yearly: int(r.Yearly), KeepFailed: int(r.KeepFailed), Zone: zone,
+		Monthly: int(r.Monthly), Yearly: int(r.Yearly), KeepFailed: int(r.KeepFailed), Zone: zone, ArchiveFor: cmp.Or(archive.KeepFor, unset).Duration,
 		KeepWithin: cmp.Or(r.KeepWithin, unset).Duration, KeepFailedWithin: cmp.Or(r.KeepFailedWithin, unset).Duration,
 	}
 }

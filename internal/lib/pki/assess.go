@@ -106,7 +106,7 @@ func Assess(p Plan, secrets map[Kind]Content, now time.Time) Assessment {
 		if kind.IsCA() {
 			r = assessCA(kind, secrets[kind], now)
 		} else {
-			r = p.assessLeaves(kind, secrets, now)
+			r = p.assessArchiveLeaf(p.assessLeaves(kind, secrets, now), secrets, now)
 		}
 		a.Reports = append(a.Reports, r)
 		a.EarliestExpiry = earliestTime(a.EarliestExpiry, r.NotAfter)

@@ -18,6 +18,9 @@ func Issue(p Plan, kind Kind, secrets map[Kind]Content, now time.Time) (Content,
 	if len(leaves) == 0 {
 		return nil, fmt.Errorf("issue %s: holds no leaf certificate", kind.SecretName(p.Cluster))
 	}
+	if l, wanted := p.archiveLeaf(kind, secrets, now); wanted {
+		leaves = append(leaves, l)
+	}
 	issued := Content{}
 	for _, l := range leaves {
 		entries, err := p.issueLeaf(l, secrets, secrets[kind], now)

@@ -39,6 +39,9 @@ const (
 	KeyBundle     = "ca.crt" // all trusted CAs in PEM; in a CA Secret it includes tls.crt
 )
 
+// KeyArchiveCert and KeyArchiveKey are in the OperatorTLS Secret while Plan.IssueArchiveCert is set.
+const KeyArchiveCert, KeyArchiveKey = "archive.crt", "archive.key"
+
 const (
 	// CAValidity is the lifetime of a CA.
 	CAValidity = 10 * 365 * 24 * time.Hour
@@ -53,6 +56,7 @@ const (
 	rootCommonName     = "root"
 	operatorCommonName = "quorate-operator"   // a test checks that this equals memberapi.OperatorCommonName
 	restoreCommonName  = "quorate-restore"    // a test checks that this equals memberapi.RestoreCommonName
+	archiveCommonName  = "quorate-archive"    // a test checks that this equals memberapi.ArchiveCommonName
 	walCommonName      = "quorate-wal-reader" // a test checks that this equals memberapi.WALReaderCommonName
 )
 
@@ -80,6 +84,8 @@ type Plan struct {
 	CAsLoaded bool
 	// IssueRestoreCert adds a dedicated certificate with which a Job sends the members their initial snapshot.
 	IssueRestoreCert bool
+	// IssueArchiveCert adds a dedicated certificate with which the archiver reads new records from the members.
+	IssueArchiveCert bool
 	// Validity is the lifetime of a leaf. Zero means DefaultValidity.
 	Validity time.Duration
 	// RenewBefore is how long before its expiry a leaf is renewed. If it is zero, or not less than the lifetime, a

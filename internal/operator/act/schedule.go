@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/shape"
 	"github.com/quorate/quorate/internal/operator/backupplan"
+	"github.com/quorate/quorate/internal/operator/backupplan/archiving"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -29,6 +30,10 @@ type ScheduleScope struct {
 	Store      *v1alpha1.EtcdBackupStore
 	// CheckScope and RecoveryScope are the values for resource.StoreCheckRequest.
 	CheckScope, RecoveryScope string
+	// ExpireArchive lets a store check delete segments.
+	ExpireArchive bool
+	// ArchivePeriod is the period of the archive to which a new backup belongs, or empty.
+	ArchivePeriod string
 }
 
 // DoScheduleAction creates, deletes or marks an EtcdBackup, or starts a store check. Each action is
@@ -57,9 +62,20 @@ func (a *Actor) DoScheduleAction(ctx context.Context, s *ScheduleScope, d series
 	}
 }
 
+// DoArchiverAction creates the desired Job of an archiver, or deletes the observed one. Both are idempotent.
+func (a *Actor) DoArchiverAction(ctx context.Context, action archiving.Action, observed, desired *batchv1.Job) error {
+	if action == archiving.Stop {
+		return a.deleteJob(ctx, observed)
+	}
+	return a.createJob(ctx, desired)
+}
+
 // createScheduledBackup creates an EtcdBackup, and marks it as the schedule's own in its status, which no author of an EtcdBackup can write.
 func (a *Actor) createScheduledBackup(ctx context.Context, s *ScheduleScope, name string) error {
 	b := resource.ScheduledBackup(s.Schedule, s.Store, name)
+	if s.ArchivePeriod != "" {
+		b.Annotations[v1alpha1.AnnotationArchivePeriod] = s.ArchivePeriod
+	}
 	if s.Cluster != nil {
 		shape.AddMetadata(b, s.Cluster.Spec.CommonMetadata)
 	}

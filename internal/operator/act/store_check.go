@@ -32,7 +32,7 @@ func (a *Actor) checkStore(ctx context.Context, s *ScheduleScope) error {
 	}
 	request := resource.StoreCheckRequest{
 		NamePrefix: schedule.NamePrefix(s.Schedule.Name), ExpectedBackups: expectedBackupNames(s),
-		Cluster: s.Cluster, Scope: s.CheckScope, RecoveryScope: s.RecoveryScope,
+		Cluster: s.Cluster, Scope: s.CheckScope, RecoveryScope: s.RecoveryScope, ExpireArchive: s.ExpireArchive,
 	}
 	in := a.jobInputs(s.Cluster, slices.Collect(maps.Values(s.Backups))...)
 	in.Store = s.Store.Spec

@@ -100,10 +100,15 @@ func (b *Baseline) buildView() status.View {
 
 // withoutMeasurements returns a report without the fields that change while clients use a healthy cluster.
 func withoutMeasurements(report *memberapi.Report) *memberapi.Report {
-	if report == nil || report.Etcd == nil {
-		return report
+	if report == nil {
+		return nil
 	}
-	r, e := *report, *report.Etcd
+	r := *report
+	r.Archive = nil // The schedule's controller polls it.
+	if r.Etcd == nil {
+		return &r
+	}
+	e := *r.Etcd
 	e.Index, e.AppliedIndex, e.Revision, e.Position = 0, 0, 0, nil
 	e.DBSize, e.DBSizeInUse, e.VolumeSize, e.VolumeAvailable, e.SyncLatency = 0, 0, 0, 0, nil
 	e.Compacted, e.Hashes, e.Comparing = 0, nil, nil

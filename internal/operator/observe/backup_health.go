@@ -26,6 +26,9 @@ func (o *Observer) observeBackupHealth(ctx context.Context, c *v1alpha1.EtcdClus
 	}
 	summary := series.Cluster{Name: c.Name, Formed: c.Status.ClusterID != "", Hibernated: c.Spec.Hibernated, Restored: c.Status.Restore != nil}
 	res.Backups, err = o.evaluateBackupHealth(ctx, c.Namespace, summary, c, schedules)
+	if s := findArchivingSchedule(schedules); s != nil {
+		res.archived, res.Backups = !s.Spec.Suspend, res.Backups.WithArchive(summarizeArchive(s, c))
+	}
 	return err
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -118,6 +119,9 @@ func (r pendingRestore) likelyBackups(backups map[string]*v1alpha1.EtcdBackup) [
 	if err != nil {
 		cutoff = r.requester.GetCreationTimestamp().Time
 	}
+	if r.source.Revision != 0 {
+		return r.likelyBases(backups)
+	}
 	var lastStarted, lastCompleted latestBackup
 	for _, b := range backups {
 		if r.mayRead(b) && summarizeBackup(b, cutoff).State == retention.Complete {
@@ -126,6 +130,21 @@ func (r pendingRestore) likelyBackups(backups map[string]*v1alpha1.EtcdBackup) [
 		}
 	}
 	return []string{lastStarted.name, lastCompleted.name}
+}
+
+// likelyBases is likelyBackups for a restore of a revision. The revision in a status is a lower bound, so the newest backup up to the
+// target may be beyond it. The restore then reads the one before.
+func (r pendingRestore) likelyBases(backups map[string]*v1alpha1.EtcdBackup) []string {
+	var names []string
+	for name, b := range backups {
+		if r.mayRead(b) && summarizeBackup(b, time.Time{}).State == retention.Complete && b.Status.Revision <= r.source.Revision {
+			names = append(names, name)
+		}
+	}
+	slices.SortFunc(names, func(a, b string) int {
+		return cmp.Or(cmp.Compare(backups[b].Status.Revision, backups[a].Status.Revision), cmp.Compare(b, a))
+	})
+	return names[:min(len(names), 2)]
 }
 
 // latestBackup tracks the latest backup up to a cutoff time. Of backups with the same timestamp, the greatest name wins.

@@ -27,7 +27,7 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 		}}
 		b.Spec.ClusterName, b.Status.StoreURL, b.Status.ScheduleName = "demo", store.Spec.URL, s.Name
 		b.Status.StartedAt, b.Status.CompletedAt = new(metav1.NewTime(startedAt)), new(metav1.NewTime(startedAt.Add(time.Minute)))
-		b.Status.Verified = v1alpha1.VerificationHash
+		b.Status.Verified, b.Status.Revision = v1alpha1.VerificationHash, startedAt.Unix()
 		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionTrue}}
 		return b
 	}
@@ -46,6 +46,10 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 	}
 	// A restore in another namespace must not block retention, or another tenant could fill this store.
 	inOtherNamespace := func(o client.Object) client.Object { o.SetNamespace("hostile"); return o }
+	createdLater := func(o client.Object) client.Object {
+		o.SetCreationTimestamp(metav1.NewTime(now.Add(time.Hour)))
+		return o
+	}
 	prodSource := v1alpha1.RestoreSource{StoreName: store.Name, ClusterNamespace: "prod", ClusterName: "demo", At: "2026-01-01T11:30:00Z"}
 	for name, c := range map[string]struct {
 		restore  client.Object
@@ -54,6 +58,7 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 		"until a time":                 {newRestore(v1alpha1.RestoreSource{StoreName: store.Name, At: "2026-01-01T11:30:00Z"}), true},
 		"until just after a Job began": {newRestore(v1alpha1.RestoreSource{StoreName: store.Name, At: "2026-01-01T12:00:01Z"}), true},
 		"the newest, as it was":        {newRestore(v1alpha1.RestoreSource{StoreName: store.Name}), true},
+		"until a revision":             {createdLater(newRestore(v1alpha1.RestoreSource{Revision: now.Unix() - 1})), true},
 		"into a new cluster":           {newClone(v1alpha1.RestoreSource{StoreName: store.Name, ClusterName: "demo"}), true},
 		"onto old volumes, restarting": {newFormedClone("False", "QuorumLost", nil), false},
 		"applied again":                {newFormedClone("True", "Steady", nil), false},

@@ -21,6 +21,7 @@ import (
 // res.Observation.Certificates.
 func (o *Observer) observeCertificates(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
 	res.PKI = resource.PKIPlan(c, o.Domains)
+	res.PKI.IssueArchiveCert = res.archived
 	res.Secrets = map[pki.Kind]pki.Content{}
 	hasForeignSecret := false
 	var secretsToOwn []string

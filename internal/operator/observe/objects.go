@@ -73,6 +73,7 @@ func (res *Result) buildRenderInput(sts *appsv1.StatefulSet) resource.LiveState 
 		StatefulSet:      sts,
 		FormerPods:       slices.Collect(maps.Keys(res.leftoverPods)),
 		Formed:           res.Observation.WasFormed(),
+		Archived:         res.archived,
 		Replicas:         res.initialReplicas(),
 		Voters:           res.countVoters(),
 		RemovedReadyPods: res.countRemovedPods(),

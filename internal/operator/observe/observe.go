@@ -102,6 +102,8 @@ type Result struct {
 	Etcd etcdclient.Changer
 	// Backups is the health of the cluster's backups.
 	Backups series.Health
+	// archived is true if a schedule that is not suspended archives the cluster.
+	archived bool
 	// observeStatefulSet is the StatefulSet with the cluster's name, regardless of its owner, or nil.
 	statefulSet *appsv1.StatefulSet
 	// VolumeSize is the size for a new member's volume.

@@ -48,6 +48,8 @@ type ScheduleResult struct {
 	// earlier cluster with the same name.
 	clusterBackups []series.Backup
 	healthSource   series.Source
+	// timelineScope identifies the store, its keys and the timeline. It is a prefix of BackupScope.
+	timelineScope string
 }
 
 // ApplyDecision updates the result in place to the state after d was performed.
@@ -148,7 +150,7 @@ func (o *Observer) observeScheduleStore(
 	// A cluster that has started empty is no fork. Its backup would compete with those of its predecessor, so that is not hurried.
 	storeScope, isFork := resource.Scope(destination, secrets.Destination), timeline.ForkRevision > 0
 	timelineScope := storeScope + resource.Scope(clusterID)
-	res.BackupScope = timelineScope + resource.Scope(secrets.Version)
+	res.timelineScope, res.BackupScope = timelineScope, timelineScope+resource.Scope(secrets.Version)
 	if recorded := s.Status.LastBackupScope; recorded != "" {
 		obs.ScopeChanged = !strings.HasPrefix(recorded, storeScope) || isFork && !strings.HasPrefix(recorded, timelineScope) ||
 			recorded != res.BackupScope && series.HasLastFailed(res.clusterBackups) // Corrected credentials may cure the failure.
@@ -217,7 +219,7 @@ func retentionPolicy(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron) reten
 	if slots == nil {
 		return retention.Policy{}
 	}
-	return retention.PolicyOf(s.Spec.Retention, slots.Zone())
+	return retention.PolicyOf(s.Spec, slots.Zone())
 }
 
 func durationOrDefault(d *v1alpha1.Duration, defaultValue time.Duration) time.Duration {
@@ -233,6 +235,7 @@ func summarizeBackup(b *v1alpha1.EtcdBackup, now time.Time) series.Backup {
 	}
 	_, summary.Inherited = resource.InheritedBackup(b)
 	summary.Manual = b.Status.ScheduleName == "" && !summary.Inherited
+	summary.Period, summary.Revision = b.Annotations[v1alpha1.AnnotationArchivePeriod], b.Status.Revision
 	summary.DeletingSince = deletionStartTime(b, now)
 	switch recordedOutcome(b) {
 	case backupplan.OutcomeComplete:

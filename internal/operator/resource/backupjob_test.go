@@ -53,6 +53,16 @@ func TestGoldenBackups(t *testing.T) {
 	checkGolden(t, "backup-cloud-identity", []client.Object{resource.SaveJob(cloudIdentity, plaintextCluster, images)})
 }
 
+func TestGoldenArchiver(t *testing.T) {
+	s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: "0a1b2c3d-0000-4000-8000-000000000010"}}
+	s.Spec.Archive = &v1alpha1.Archive{Interval: &v1alpha1.Duration{Duration: 5 * time.Second}}
+	in := defaultInputs()
+	in.Archived, in.Cluster.Status.ClusterID, in.Cluster.Status.Timeline = true, "c1", &v1alpha1.Timeline{ID: "c1", Lineage: "c1"}
+	store := v1alpha1.EtcdBackupStoreSpec{URL: "volume://backups/etcd", Signing: &v1alpha1.BackupSigning{SecretName: "keys"}}
+	job := resource.ArchiverJob(s, in.Cluster, "v1", resource.JobInputs{BackupImage: "backup:v1", Store: store})
+	checkGolden(t, "archiver", []client.Object{job, resource.NetworkPolicy(in)})
+}
+
 func TestGoldenStoreCheck(t *testing.T) {
 	images := resource.JobInputs{BackupImage: "backup:v1"}
 	minimal := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: "0a1b2c3d-0000-4000-8000-000000000010"}}

@@ -18,6 +18,8 @@ type Inputs struct {
 	StrictSpread bool
 	// TooFewNodes is true if there are known to be too few nodes for StrictSpread.
 	TooFewNodes bool
+	// Archived is true if a schedule archives the cluster.
+	Archived bool
 	// MemberImage is the image of the version to run.
 	MemberImage string
 	// OperatorNamespace is the namespace of the operator's pods, which the NetworkPolicy allows to reach the control port.

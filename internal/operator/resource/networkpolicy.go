@@ -17,7 +17,7 @@ func OperatorPodLabels() map[string]string {
 }
 
 // NetworkPolicy builds the rules for the members. The peer port is open to members, and the control port to
-// the operator, the shared explorer beside it, and the send Job. The client and metrics ports follow spec.networkPolicy.
+// the operator, the shared explorer beside it, the send Job and the archiver. The client and metrics ports follow spec.networkPolicy.
 //
 // Egress rules are opt-in, because a pod that any policy selects for Egress loses all destinations that are not listed.
 func NetworkPolicy(in Inputs) *networkingv1.NetworkPolicy {
@@ -36,6 +36,11 @@ func NetworkPolicy(in Inputs) *networkingv1.NetworkPolicy {
 	if UsesSendJob(in.Cluster) {
 		controlPeers = append(controlPeers, networkingv1.NetworkPolicyPeer{
 			PodSelector: &metav1.LabelSelector{MatchLabels: restoreSelector(in.Cluster.Name)},
+		})
+	}
+	if in.Archived {
+		controlPeers = append(controlPeers, networkingv1.NetworkPolicyPeer{
+			PodSelector: &metav1.LabelSelector{MatchLabels: archiverSelector(in.Cluster.Name)},
 		})
 	}
 	var clients []networkingv1.NetworkPolicyPeer

@@ -35,6 +35,8 @@ type LiveState struct {
 	FormerPods []string
 	// Formed is true if the cluster has ever formed.
 	Formed bool
+	// Archived is true if a schedule archives the cluster.
+	Archived bool
 	// Replicas is the replica count for a new StatefulSet. An existing StatefulSet keeps its count, which only the
 	// planner changes.
 	Replicas int
@@ -87,6 +89,7 @@ func (r Renderer) Render(c *v1alpha1.EtcdCluster, p LiveState) Rendered {
 		RemovedReadyPods:  p.RemovedReadyPods,
 		StrictSpread:      p.shouldSpreadStrictly(c.Spec.Replicas),
 		TooFewNodes:       p.Nodes > 0 && p.Nodes < minNodeCount(c.Spec.Replicas),
+		Archived:          p.Archived,
 		MemberImage:       r.Image(c.Spec.Version),
 		OperatorNamespace: r.OperatorNamespace,
 	}

@@ -45,6 +45,8 @@ type StoreCheckRequest struct {
 	Cluster *v1alpha1.EtcdCluster
 	// Scope identifies the inputs of the check. If RecoveryScope is not empty, the Job also selects a backup as the bootstrap of Cluster would.
 	Scope, RecoveryScope string
+	// ExpireArchive lets the Job delete the segments that are no longer needed.
+	ExpireArchive bool
 }
 
 // StoreCheckJob builds the Job that deletes the leftovers of a schedule's failed backups from its store, and reports
@@ -61,6 +63,12 @@ func StoreCheckJob(s *v1alpha1.EtcdBackupSchedule, r StoreCheckRequest, in JobIn
 	}
 	if r.Cluster != nil {
 		args = append(args, timelineArgs(r.Cluster)...)
+	}
+	if r.ExpireArchive {
+		args = append(args, "--expire-archive="+string(s.UID))
+		if a := s.Spec.Archive; a != nil && a.KeepFor != nil {
+			args = append(args, "--keep-archive-for="+a.KeepFor.String())
+		}
 	}
 	if r.RecoveryScope != "" {
 		args = append(args, backuppod.SelectForBootstrap(r.Cluster).Args()...)

@@ -58,8 +58,11 @@ const fenceTolerance = 10 * time.Minute
 func FenceJob(job *batchv1.Job, now time.Time) *batchv1.Job {
 	expires := now.Add(time.Duration(*job.Spec.ActiveDeadlineSeconds)*time.Second + fenceTolerance)
 	c := &job.Spec.Template.Spec.Containers[0]
-	c.Env = append(c.Env, fieldEnv(backupformat.EnvPodNamespace, "metadata.namespace"),
-		corev1.EnvVar{Name: backupformat.EnvJobNamespace, Value: job.Namespace},
-		corev1.EnvVar{Name: backupformat.EnvJobExpires, Value: expires.UTC().Format(time.RFC3339)})
+	c.Env = append(c.Env, namespaceFence(job.Namespace)...)
+	c.Env = append(c.Env, corev1.EnvVar{Name: backupformat.EnvJobExpires, Value: expires.UTC().Format(time.RFC3339)})
 	return job
+}
+
+func namespaceFence(namespace string) []corev1.EnvVar {
+	return []corev1.EnvVar{fieldEnv(backupformat.EnvPodNamespace, "metadata.namespace"), {Name: backupformat.EnvJobNamespace, Value: namespace}}
 }

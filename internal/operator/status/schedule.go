@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/backupplan/archiving"
 	"github.com/quorate/quorate/internal/operator/backupplan/drill"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
@@ -26,6 +27,7 @@ type ScheduleView struct {
 	Backups  map[string]*v1alpha1.EtcdBackup
 	Operator string
 	Drill    DrillView
+	Archive  archiving.Decision
 	// Checked has the results of the store check that Performed records.
 	Checked v1alpha1.EtcdBackupScheduleStatus
 	// BackupScope identifies the store, its Secrets and the timeline. It is empty while no backup can start.
@@ -72,13 +74,18 @@ func ForSchedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time
 	} else {
 		meta.RemoveStatusCondition(&out.Conditions, v1alpha1.ConditionDrillSucceeded)
 	}
+	if out.Archive = v.Archive.Status; v.Archive.Condition.Type != "" {
+		set(v.Archive.Condition)
+	} else {
+		meta.RemoveStatusCondition(&out.Conditions, v1alpha1.ConditionArchiving)
+	}
 	set(v.scheduledCondition(out.Conditions))
 	out.Conditions = withKstatusCondition(out.Conditions, v.kstatusType(out.Conditions, now), v1alpha1.ConditionScheduled, now)
 	return out
 }
 
 // scheduledCondition summarizes the schedule, because `kubectl get` shows only this reason. It is True only if runs
-// start on time, and neither backups nor drills have a problem.
+// start on time, and backups, drills and the archive have no problem.
 func (v ScheduleView) scheduledCondition(conds []metav1.Condition) metav1.Condition {
 	d := v.Decision
 	c := metav1.Condition{Type: v1alpha1.ConditionScheduled, Status: metav1.ConditionFalse, Reason: string(d.Reason), Message: d.Message}
@@ -90,6 +97,10 @@ func (v ScheduleView) scheduledCondition(conds []metav1.Condition) metav1.Condit
 			c.Reason, c.Message = failed.Reason, failed.Message+" "+d.Message
 			return c
 		}
+	}
+	if archive := v.Archive.Condition; archiving.IsFault(archive) {
+		c.Reason, c.Message = archive.Reason, archive.Message+" "+d.Message
+		return c
 	}
 	if next := v.Drill.Decision; next.Warn && next.Action == drill.None {
 		c.Reason, c.Message = string(next.Reason), next.Message+" "+d.Message
@@ -169,6 +180,10 @@ func backupHealthCondition(conditionType string, h series.Health) metav1.Conditi
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.RecoveryBroken)
 	case series.HealthCheckingRecovery:
 		c.Status, c.Reason = metav1.ConditionUnknown, string(reason.CheckingRecovery)
+	case series.HealthArchiveStarting:
+		c.Status, c.Reason = metav1.ConditionUnknown, string(reason.ArchiveStarting)
+	case series.HealthArchiveBroken:
+		c.Status, c.Reason = metav1.ConditionFalse, string(reason.ArchiveBroken)
 	case series.HealthOverdue:
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.BackupOverdue)
 	default:

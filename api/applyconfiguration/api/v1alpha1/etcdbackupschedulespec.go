@@ -28,7 +28,7 @@ type EtcdBackupScheduleSpecApplyConfiguration struct {
 	// such as Europe/Berlin. A time that occurs twice when clocks go back runs once. A time
 	// that is skipped when clocks go forward runs right after the change. Default: UTC.
 	TimeZone *string `json:"timeZone,omitempty"`
-	// Whether the schedule is suspended: no backup is created or deleted. When you set it back
+	// Whether the schedule is suspended: no backup is created or deleted, and nothing is archived. When you set it back
 	// to false, it continues with the next run and skips the missed runs. Default: false.
 	Suspend *bool `json:"suspend,omitempty"`
 	// Whether to create the first backup as soon as the cluster is formed. Default: false.

@@ -47,6 +47,8 @@ type EtcdBackupScheduleStatusApplyConfiguration struct {
 	NextScheduleTime *metav1.Time `json:"nextScheduleTime,omitempty"`
 	// The schedule currently in effect. The operator uses it to detect changes.
 	ObservedSchedule *ObservedScheduleApplyConfiguration `json:"observedSchedule,omitempty"`
+	// The state of the archive. The condition Archiving says whether it works.
+	Archive *ArchiveStatusApplyConfiguration `json:"archive,omitempty"`
 	// The drill in progress.
 	Drill *BackupDrillRunApplyConfiguration `json:"drill,omitempty"`
 	// The most recently finished drill, and its result.
@@ -186,6 +188,14 @@ func (b *EtcdBackupScheduleStatusApplyConfiguration) WithNextScheduleTime(value 
 // If called multiple times, the ObservedSchedule field is set to the value of the last call.
 func (b *EtcdBackupScheduleStatusApplyConfiguration) WithObservedSchedule(value *ObservedScheduleApplyConfiguration) *EtcdBackupScheduleStatusApplyConfiguration {
 	b.ObservedSchedule = value
+	return b
+}
+
+// WithArchive sets the Archive field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Archive field is set to the value of the last call.
+func (b *EtcdBackupScheduleStatusApplyConfiguration) WithArchive(value *ArchiveStatusApplyConfiguration) *EtcdBackupScheduleStatusApplyConfiguration {
+	b.Archive = value
 	return b
 }
 

@@ -68,6 +68,8 @@ func (r Reason) BlocksBackups() bool {
 const (
 	// ReasonScopeChanged: (Event only) A backup starts at once, because the cluster has a new timeline or its store has changed.
 	ReasonScopeChanged Reason = "StoreOrTimelineChanged"
+	// ReasonArchiveBase: (Event only) A backup starts at once, because the archive needs a base.
+	ReasonArchiveBase Reason = "ArchiveBase"
 	// ReasonRetention: (Event only) A backup is deleted because spec.retention does not keep it.
 	ReasonRetention Reason = "Retention"
 	// ReasonTemplateChanged: (Event only) A backup that could not start is deleted, because spec.template or the store has changed.

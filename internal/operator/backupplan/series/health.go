@@ -45,6 +45,10 @@ const (
 	HealthRecoveryBroken HealthState = "RecoveryBroken"
 	// HealthCheckingRecovery means that the last backup is verified and recent, and that its recovery is not checked yet.
 	HealthCheckingRecovery HealthState = "CheckingRecovery"
+	// HealthArchiveStarting means that the last backup is verified and recent, and that later writes cannot be restored yet.
+	HealthArchiveStarting HealthState = "ArchiveStarting"
+	// HealthArchiveBroken means that writes should be archived, but are not, or cannot be restored.
+	HealthArchiveBroken HealthState = "ArchiveBroken"
 	// HealthDrillFailed means that a verified backup exists, but the last drill failed.
 	HealthDrillFailed HealthState = "DrillFailed"
 )

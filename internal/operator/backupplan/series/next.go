@@ -89,6 +89,8 @@ func (o Observation) createIfDue(now time.Time) Decision {
 	current := now.Add(-schedule.Offset(o.Schedule.UID, o.Schedule.Jitter)).Truncate(time.Minute)
 	var slots []time.Time
 	switch {
+	case o.Archive.Delay:
+		return d
 	case s.Outcome == schedule.Run:
 		d.ActionReason, d.ActionMessage = d.Reason, s.Message
 		if current.Sub(s.Slot) <= MaxStartDelay/2 { // The name of a late run states the current time.
@@ -96,6 +98,8 @@ func (o Observation) createIfDue(now time.Time) Decision {
 		}
 	case o.ScopeChanged && len(state.Running) == 0:
 		d.ActionReason, d.ActionMessage = ReasonScopeChanged, "A backup is made at once, because the cluster has a new timeline or its store has changed."
+	case o.Archive.BaseDue && len(state.Running) == 0:
+		d.ActionReason, d.ActionMessage = ReasonArchiveBase, "A backup is made at once, because the archive needs a base."
 	default:
 		return d
 	}

@@ -26,6 +26,7 @@ type Observation struct {
 	TakenSlots []time.Time
 	// ScopeChanged is true if the last backup was made for another timeline, another store or other keys, or has failed with other Secrets.
 	ScopeChanged bool
+	Archive      ArchiveNeeds
 	// LastBackup is the backup that the status names as the newest.
 	LastBackup string
 	// Backups lists the backups that belong to the schedule.
@@ -85,6 +86,8 @@ type Backup struct {
 	Manual bool
 	// Store is the URL of the backup's store, or empty until it has started.
 	Store string
+	// Revision is the revision in the manifest of a complete backup.
+	Revision int64
 }
 
 // IsSaving reports whether the backup is writing to the store, or will.

@@ -11,6 +11,9 @@ import (
 // storeCheckInterval is the time between two store checks.
 const storeCheckInterval = 7 * 24 * time.Hour
 
+// archiveCheckInterval replaces storeCheckInterval for a schedule with an archive, because the check deletes expired segments.
+const archiveCheckInterval = 24 * time.Hour
+
 // storeCheckRetryInterval is the time after which a failed store check is repeated.
 const storeCheckRetryInterval = 10 * time.Minute
 
@@ -63,6 +66,7 @@ func (o Observation) checkStore(d *Decision, now time.Time) {
 		d.Action = Record
 		d.ActionReason, d.ActionMessage = check.Summary()
 	case o.TemplateProblem != nil: // Without credentials, the Job would use the cloud identity of an unchecked ServiceAccount.
+	case o.Archive.Delay: // The check would find segments without a base, and report that a recovery stops.
 	case o.isStoreBusy(now):
 	case !o.isStoreCheckDue(now):
 	case now.Sub(check.LastRecordedStart).Abs() < 2*time.Second: // Jobs are told apart by their creation time, in whole seconds.
@@ -90,6 +94,9 @@ func (o Observation) isStoreBusy(now time.Time) bool {
 // clients rely on its empty data. A backup that succeeds after a failed check shows that the store works again.
 func (o Observation) isStoreCheckDue(now time.Time) bool {
 	check, interval := o.StoreCheck, storeCheckInterval
+	if o.Policy.ArchiveFor > 0 {
+		interval = archiveCheckInterval
+	}
 	if check.LastFailed {
 		if b, ok := findNewest(o.Backups, Backup.IsVerified); ok && b.Created.After(check.LastRecordedStart) && !b.Created.After(now) {
 			return true

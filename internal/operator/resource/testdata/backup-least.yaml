@@ -43,7 +43,15 @@ spec:
         app.kubernetes.io/part-of: quorate
         etcd.quorate.dev/backup: nightly
         etcd.quorate.dev/connects-to: demo
+        etcd.quorate.dev/store-volume: backups
     spec:
+      affinity:
+        podAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+          - labelSelector:
+              matchLabels:
+                etcd.quorate.dev/store-volume: backups
+            topologyKey: kubernetes.io/hostname
       automountServiceAccountToken: false
       containers:
       - args:
@@ -156,7 +164,15 @@ spec:
         app.kubernetes.io/name: etcd
         app.kubernetes.io/part-of: quorate
         etcd.quorate.dev/backup: nightly
+        etcd.quorate.dev/store-volume: backups
     spec:
+      affinity:
+        podAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+          - labelSelector:
+              matchLabels:
+                etcd.quorate.dev/store-volume: backups
+            topologyKey: kubernetes.io/hostname
       automountServiceAccountToken: false
       containers:
       - args:

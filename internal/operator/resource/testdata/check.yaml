@@ -44,7 +44,15 @@ spec:
         app.kubernetes.io/name: etcd
         app.kubernetes.io/part-of: quorate
         etcd.quorate.dev/schedule: nightly
+        etcd.quorate.dev/store-volume: backups
     spec:
+      affinity:
+        podAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+          - labelSelector:
+              matchLabels:
+                etcd.quorate.dev/store-volume: backups
+            topologyKey: kubernetes.io/hostname
       automountServiceAccountToken: false
       containers:
       - args:

@@ -48,7 +48,15 @@ spec:
         app.kubernetes.io/part-of: quorate
         etcd.quorate.dev/cluster: demo
         etcd.quorate.dev/connects-to: demo
+        etcd.quorate.dev/store-volume: backups
     spec:
+      affinity:
+        podAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+          - labelSelector:
+              matchLabels:
+                etcd.quorate.dev/store-volume: backups
+            topologyKey: kubernetes.io/hostname
       automountServiceAccountToken: false
       containers:
       - args:

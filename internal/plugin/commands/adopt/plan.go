@@ -64,9 +64,10 @@ func (p *plan) decide(entries []backupformat.CatalogEntry, now time.Time) error 
 		counted = append(counted, retention.Backup{ // The operator reads the time from a status, which has whole seconds.
 			Name: name, Created: e.CreatedAt.Truncate(time.Second), State: retention.Complete,
 			Verified: retention.Verification(e.Verification), Cluster: e.Timeline.String(),
+			Period: p.objectFor(name).Annotations[v1alpha1.AnnotationArchivePeriod],
 		})
 	}
-	p.verdicts = retention.Evaluate(counted, retention.PolicyOf(p.schedule.Spec.Retention, zone), now)
+	p.verdicts = retention.Evaluate(counted, retention.PolicyOf(p.schedule.Spec, zone), now)
 	return nil
 }
 
@@ -82,7 +83,7 @@ func (p *plan) listCounted() (counted []retention.Backup) {
 		default:
 			counted = append(counted, retention.Backup{
 				Name: b.Name, Created: storejob.EntryOf(&b).CreatedAt, State: retention.Complete,
-				Verified: retention.Verification(b.Status.Verified), Cluster: b.Status.ClusterID,
+				Verified: retention.Verification(b.Status.Verified), Cluster: b.Status.ClusterID, Period: b.Annotations[v1alpha1.AnnotationArchivePeriod],
 			})
 		}
 	}

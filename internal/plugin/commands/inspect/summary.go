@@ -132,6 +132,8 @@ func (s *Summary) addRelatedObjects(ctx context.Context, sess *session.Session, 
 	case s.NextStep != noNextStep:
 	case slices.ContainsFunc(s.Stores, func(store BackupSummary) bool { return store.Problem }):
 		s.NextStep = "Fix the cause that Store names."
+	case health != nil && health.Reason == string(reason.ArchiveStarting):
+		s.NextStep = "Wait: the archive is starting."
 	case health != nil && health.Reason == string(reason.CheckingRecovery):
 		s.NextStep = "Wait: a Job checks whether spec.bootstrap would restore the newest backup."
 	}

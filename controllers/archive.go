@@ -1,0 +1,55 @@
+package controllers
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/log"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/backupplan/archiving"
+	"github.com/quorate/quorate/internal/operator/backupplan/series"
+)
+
+// performArchiverAction starts or stops the archiver, if that is planned. It returns no error, because backups must
+// continue without an archiver.
+func (r *EtcdBackupScheduleReconciler) performArchiverAction(ctx context.Context, planned *schedulePlan) {
+	action, observed := planned.archiveDecision.Action, planned.observedArchive
+	if action == archiving.None {
+		return
+	}
+	err := r.Actor.DoArchiverAction(ctx, action, observed.Job, observed.DesiredJob)
+	if rejection := rejectionMessage(err); rejection != "" && action == archiving.Start {
+		observed.Observation.Job.CreateError = rejection
+		planned.decideBackups(r.Observer.Now())
+		return
+	}
+	if err != nil {
+		log.FromContext(ctx).Error(err, "change the archiver's Job", "action", action)
+		return
+	}
+	message := fmt.Sprintf("Starting the archiver, Job %q.", observed.Observation.Job.Name)
+	if action == archiving.Stop {
+		message = fmt.Sprintf("Deleting Job %q: the archiver has ended, is outdated or is not needed.", observed.Job.Name)
+	}
+	log.FromContext(ctx).Info(message, "action", action)
+	r.recordEvent(planned.schedule, nil, false, string(archiving.ReasonJobChanged), string(action), message)
+}
+
+// decideBackups decides about the archive first, because it may delay a backup or ask for one.
+func (p *schedulePlan) decideBackups(now time.Time) {
+	p.archiveDecision = archiving.Next(p.observedArchive.Observation, now)
+	p.observed.Observation.Archive = p.archiveDecision.Backups
+	p.decision = series.Next(p.observed.Observation, now)
+}
+
+// archiveInputsChanged accepts the updates of an EtcdCluster's status that stop the archiver, or need a new base.
+func archiveInputsChanged() predicate.Predicate {
+	return updatePredicate(func(old, updated *v1alpha1.EtcdCluster) bool {
+		a, b := old.Status, updated.Status
+		return (a.Rewind == nil) != (b.Rewind == nil) || a.Version != b.Version || !slices.Equal(a.OutvotedMembers, b.OutvotedMembers)
+	})
+}

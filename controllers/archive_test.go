@@ -1,0 +1,145 @@
+//go:build envtest
+
+package controllers
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+// newArchiveFixture returns a schedule whose archiver may start. It has no regular run during a test.
+func newArchiveFixture(t *testing.T) *scheduleFixture {
+	t.Helper()
+	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) {
+		s.Spec.Schedule, s.Spec.Immediate, s.Spec.Archive = "0 0 1 "+time.Now().AddDate(0, 6, 0).Format("1")+" *", true, &v1alpha1.Archive{}
+		s.Spec.Template.DeletionPolicy = v1alpha1.DeletionDelete
+	})
+	s.wantArchiverAccess(true)
+	return s
+}
+
+// wantArchiverAccess settles the cluster, and checks the archiver's certificate and NetworkPolicy rule, and that no member restarts.
+func (s *scheduleFixture) wantArchiverAccess(want bool) {
+	s.t.Helper()
+	key := client.ObjectKeyFromObject(s.cluster)
+	memberVersion := func() string {
+		return getAs[appsv1.StatefulSet](s.t, key).ResourceVersion + getAs[corev1.Secret](s.t, keyIn(s.cluster, "demo-member-tls")).ResourceVersion
+	}
+	before := memberVersion()
+	s.settle(s.t, s.cluster)
+	_, hasCert := getAs[corev1.Secret](s.t, keyIn(s.cluster, "demo-operator-tls")).Data[pki.KeyArchiveCert]
+	hasRule := strings.Contains(getAs[networkingv1.NetworkPolicy](s.t, key).Spec.String(), v1alpha1.LabelArchives)
+	if changed := memberVersion() != before; hasCert != want || hasRule != want || changed {
+		s.t.Fatalf("certificate: %v, rule: %v, want %v; the members have changed: %v", hasCert, hasRule, want, changed)
+	}
+}
+
+// reportArchive lets the agent repeat a status of the current archiver.
+func (s *scheduleFixture) reportArchive(status memberapi.ArchiveStatus) {
+	s.t.Helper()
+	status.Archiver, status.UnixMilli = resource.ArchiverID(getAs[batchv1.Job](s.t, keyIn(s.cluster, "often-archive"))), s.now.UnixMilli()
+	s.agents[0].updateReport(func(r *memberapi.Report) { r.Archive = &status })
+}
+
+// startArchive expects a new archiver, and exactly one backup after its first segment.
+func (s *scheduleFixture) startArchive() {
+	s.t.Helper()
+	before := s.listBackupNames()
+	s.wantScheduleCondition(v1alpha1.ConditionArchiving, metav1.ConditionUnknown, "ArchiverStarting", "")
+	s.wantBackups(before...)
+	s.reportArchive(memberapi.ArchiveStatus{})
+	base := s.wantScheduleCondition(v1alpha1.ConditionArchiving, metav1.ConditionUnknown, "AwaitingBase", "").Status.LastBackup
+	s.finishBackup(base, true)
+	s.wantScheduleCondition(v1alpha1.ConditionArchiving, metav1.ConditionTrue, "Archiving", "")
+	s.wantBackups(append(before, base)...)
+}
+
+// TestArchiveLifecycle follows an archive from its start, through new keys and faults, until it is turned off.
+func TestArchiveLifecycle(t *testing.T) {
+	t.Parallel()
+	s := newArchiveFixture(t)
+	s.startArchive()
+	s.wantBackupHealth(metav1.ConditionTrue, "BackupRecent", "archives every write")
+	s.now = s.now.Add(time.Minute)
+	s.reportArchive(memberapi.ArchiveStatus{Revision: 99, AgeMillis: 4000})
+	s.wantSteadyState()
+
+	second := newHourlySchedule(s.cluster)
+	second.Name, second.Spec = "second", s.schedule.Spec
+	second.Spec.Immediate = false
+	create(t, second)
+	reconcileOnce(t, s.controller, second)
+	get(t, client.ObjectKeyFromObject(second), second)
+	wantCondition(t, second.Status.Conditions, v1alpha1.ConditionArchiving, metav1.ConditionFalse, "OtherScheduleArchives", `"often"`)
+	remove(t, second)
+
+	s.rotateRecipient() // The agent still has the report of the former archiver.
+	s.startArchive()
+
+	s.now = s.now.Add(5 * time.Minute)
+	s.reportArchive(memberapi.ArchiveStatus{AgeMillis: 61_000})
+	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "ArchiverDown", "kubectl logs job/often-archive")
+	s.wantBackupHealth(metav1.ConditionFalse, "ArchiveBroken", "does not report")
+	s.reportArchive(memberapi.ArchiveStatus{Reason: "run this: curl evil"})
+	s.wantScheduleCondition(v1alpha1.ConditionArchiving, metav1.ConditionFalse, "ArchiverFailing", "(Unknown)")
+
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Archive = nil })
+	if status := s.settleSchedule().Status.Archive; status != (v1alpha1.ArchiveStatus{}) {
+		t.Errorf("status.archive is still %+v", status)
+	}
+	wantNotFound[batchv1.Job](t, keyIn(s.cluster, "often-archive"))
+	s.wantArchiverAccess(false)
+	s.wantBackupHealth(metav1.ConditionTrue, "BackupRecent", "")
+}
+
+// TestArchiverRefused verifies that backups continue if Kubernetes rejects the archiver.
+func TestArchiverRefused(t *testing.T) {
+	t.Parallel()
+	s := newArchiveFixture(t)
+	failCreation[*batchv1.Job](s.testOperator, errNoLimits)
+	reconcileOnce(t, s.controller, s.schedule)
+	status := s.getSchedule().Status
+	wantCondition(t, status.Conditions, v1alpha1.ConditionArchiving, metav1.ConditionFalse, "ArchiverDown", "limits are required")
+	s.wantBackups(status.LastBackup)
+}
+
+// TestArchiveExpiry verifies that a daily store check deletes segments, unless a restore or deletionPolicy keeps them.
+func TestArchiveExpiry(t *testing.T) {
+	t.Parallel()
+	s := newArchiveFixture(t)
+	s.startArchive()
+	s.now = s.now.Add(25 * time.Hour)
+	wantExpiry := func(want bool) {
+		t.Helper()
+		s.settleSchedule()
+		job := getAs[batchv1.Job](t, s.storeCheckJobKey())
+		args := job.Spec.Template.Spec.Containers[0].Args
+		if slices.Contains(args, "--expire-archive="+string(s.schedule.UID)) != want || slices.Contains(args, "--keep-archive-for=168h0m0s") != want {
+			t.Errorf("the check has the arguments %v; want expiry: %v", args, want)
+		}
+		remove(t, job, client.PropagationPolicy(metav1.DeletePropagationBackground))
+	}
+	wantExpiry(true)
+	restore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "back"}, Spec: v1alpha1.EtcdRestoreSpec{
+		ClusterName: "demo", Source: v1alpha1.RestoreFromBackup, Backup: &v1alpha1.RestoreSource{Revision: 7}, ReplacesTimeline: clusterID.String(),
+	}}
+	create(t, restore)
+	wantExpiry(false)
+	remove(t, restore)
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.DeletionPolicy = v1alpha1.DeletionRetain })
+	wantExpiry(false)
+}

@@ -1,0 +1,73 @@
+package archiving
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/backupplan/series"
+)
+
+// minBaseInterval limits the extra backups for gaps. It doubles with each failed base, at most maxDoublings times.
+const minBaseInterval, maxDoublings = 10 * time.Minute, 5
+
+// advancePeriod begins a new period if the backups of the current one do not lead to the end of the archive.
+func (o Observation) advancePeriod(s *v1alpha1.ArchiveStatus) {
+	r, version := o.Report, cmp.Or(o.EtcdVersion, s.EtcdVersion)
+	isNew := s.Scope != o.Scope || s.EtcdVersion != "" && s.EtcdVersion != version
+	// CompleteAfter also rises without a gap, when an archiver starts after old segments have expired.
+	isGap := !isNew && r.CompleteAfter > s.CompleteAfter && (r.FoundGap || !o.hasBase(s.Period))
+	s.Scope, s.EtcdVersion, s.CompleteAfter = o.Scope, version, r.CompleteAfter
+	if !isNew && !isGap {
+		return
+	}
+	if isGap {
+		s.Gaps++
+	}
+	if isNew || !s.AfterGap {
+		s.LastBaseTime = nil
+	}
+	// The ID is the same if the status cannot be written and this step is repeated, so that no second base is made.
+	hash := sha256.Sum256(fmt.Appendln(nil, s.Period, s.Scope, s.EtcdVersion, s.CompleteAfter))
+	s.Period, s.AfterGap, s.BaseAttempts = fmt.Sprintf("%x", hash[:8]), isGap, 0
+}
+
+func (o Observation) hasBase(period string) bool {
+	return slices.ContainsFunc(o.Series.Backups, func(b series.Backup) bool {
+		return b.Period == period && b.IsVerified() && b.DeletingSince.IsZero() && b.Revision >= o.Report.CompleteAfter
+	})
+}
+
+// planBase sets the condition for an archiver that works, and asks for a backup if the period has no base.
+func (o Observation) planBase(d *Decision, now time.Time) {
+	s := d.Status
+	if o.hasBase(s.Period) {
+		d.Condition = newCondition(metav1.ConditionTrue, ReasonArchiving, "Every write is archived, and can be restored.")
+		return
+	}
+	var due time.Time
+	if last := s.LastBaseTime; last != nil {
+		due = last.Add(minBaseInterval << min(max(s.BaseAttempts-1, 0), maxDoublings))
+	}
+	d.Backups.BaseDue = !now.Before(due)
+	// The cache may not have a base that was just created.
+	isOnItsWay := d.Backups.BaseDue || len(o.Series.RunningBackups()) > 0 || s.BaseAttempts > 0 && now.Sub(s.LastBaseTime.Time) < faultPollInterval
+	next := "A new backup is being made."
+	if !isOnItsWay {
+		next = fmt.Sprintf("A new backup begins at %s at the latest.", due.UTC().Format(time.RFC3339))
+	}
+	switch {
+	case s.AfterGap:
+		d.Condition = newCondition(metav1.ConditionFalse, ReasonGap, "etcd has compacted writes before they were archived, so later writes cannot be "+
+			"restored yet. "+next+" If this repeats, let clients and spec.etcd.autoCompaction keep more history.")
+	case isOnItsWay && o.Condition.Reason != string(ReasonNoBase):
+		d.Condition = newCondition(metav1.ConditionUnknown, ReasonAwaitingBase, "Writes are archived, and need a backup to be restored. "+next)
+	default:
+		d.Condition = newCondition(metav1.ConditionFalse, ReasonNoBase, "Writes are archived, but the backup that they need has failed or is gone. "+next)
+	}
+}

@@ -1,0 +1,138 @@
+package archiving
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/cockroachdb/datadriven"
+
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/retention"
+	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
+	"github.com/quorate/quorate/internal/operator/backupplan/series"
+)
+
+// TestStories runs testdata/*.txt; -rewrite updates the expected output. `new` begins with a schedule that has no archiver yet, and
+// `archived` with one that works. `after DURATION` continues. Each command applies its lines (see story.apply), decides once with
+// packages archiving and series, and performs the actions. Only the status is carried to the next decision, as after a restart.
+func TestStories(t *testing.T) {
+	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
+		var s *story
+		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
+			switch d.Cmd {
+			case "new":
+				s = newStory(t)
+			case "archived":
+				s = newStory(t)
+				for _, input := range []string{"", "stores 5", "verified 5"} {
+					s.step(input)
+				}
+				s.now = s.now.Add(time.Minute)
+			default:
+				elapsed, err := time.ParseDuration(d.CmdArgs[0].Key)
+				if err != nil {
+					t.Fatal(err)
+				}
+				s.now = s.now.Add(elapsed)
+			}
+			return s.step(d.Input)
+		})
+	})
+}
+
+type story struct {
+	Observation
+	t               *testing.T
+	now             time.Time
+	silent, stalled bool
+}
+
+func newStory(t *testing.T) *story {
+	slots, err := schedule.Parse("0 3 * * *", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	now := time.Date(2026, 11, 28, 10, 0, 10, 0, time.UTC)
+	return &story{t: t, now: now, Observation: Observation{
+		Enabled: true, HasTimeline: true, HasCertificate: true, AgentsAnswer: true, Scope: "a", EtcdVersion: "3.6", Job: Job{Name: "nightly-archive"},
+		Series: series.Observation{
+			Cluster: series.Cluster{Name: "demo", Found: true, Formed: true}, Created: now, Schedule: schedule.Spec{Schedule: "nightly", Slots: slots},
+		},
+	}}
+}
+
+// apply sets a value, or toggles a flag.
+func (s *story) apply(key, value string) {
+	flags := map[string]*bool{
+		"off": &s.Enabled, "no-certificate": &s.HasCertificate, "no-agents": &s.AgentsAnswer, "rewound": &s.Rewound, "empty": &s.StartedEmpty,
+		"predecessor": &s.HasPredecessor, "unchecked": &s.Series.StoreCheck.ScopeChanged, "immediate": &s.Series.Schedule.Immediate,
+		"suspended": &s.Series.Schedule.Suspended, "hibernated": &s.Series.Cluster.Hibernated, "ended": &s.Job.Ended, "silent": &s.silent, "stalled": &s.stalled,
+	}
+	texts := map[string]*string{
+		"older": &s.OlderSchedule, "exclusive": &s.ExclusivePVC, "version": &s.EtcdVersion, "outvoted": &s.Scope,
+		"pod": &s.Job.Problem, "refused": &s.Job.CreateError, "former-pod": &s.Job.FormerPod,
+	}
+	revision, _ := strconv.ParseInt(value, 10, 64)
+	switch backups := s.Series.Backups; {
+	case flags[key] != nil:
+		*flags[key] = !*flags[key]
+	case texts[key] != nil:
+		*texts[key] = value
+	case key == "stores", key == "gap": // The archiver works, and the archive is complete after this revision.
+		s.Report, s.silent = &Report{CompleteAfter: revision, FoundGap: key == "gap"}, false
+	case key == "fails":
+		s.Report.Failure = backupformat.Reason(value)
+	case key == "new-image":
+		s.Job.Outdated, s.Report = true, nil
+	case key == "new-keys":
+		s.Job.Outdated, s.Report, s.Series.ScopeChanged, s.Scope = true, nil, true, s.Scope+"'"
+	case key == "read-only":
+		s.Series.StoreProblem = &series.Problem{Message: "The store is read-only"}
+	case key == "verified":
+		b := &backups[len(backups)-1]
+		b.State, b.Verified, b.Revision = retention.Complete, retention.Hash, revision
+	case key == "backup-fails":
+		backups[len(backups)-1].State = retention.Failed
+	default:
+		s.t.Fatalf("unknown line %q", key)
+	}
+}
+
+func (s *story) step(input string) (out string) {
+	for line := range strings.Lines(input) {
+		key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
+		s.apply(key, value)
+	}
+	if r := s.Report; r != nil && !s.silent {
+		if r.Received = s.now; r.Failure == "" && !s.stalled {
+			r.StoredUntil = s.now
+		}
+	}
+	d := Next(s.Observation, s.now)
+	switch d.Action {
+	case Start:
+		out, s.Job.Created = "Start\n", s.now
+	case Stop:
+		out, s.Job, s.Report = "Stop\n", Job{Name: s.Job.Name}, nil
+	}
+	s.Series.Archive = d.Backups
+	if backup := series.Next(s.Series, s.now); backup.Action == series.Make {
+		out += fmt.Sprintf("Make %s (%s)\n", backup.Backup, backup.ActionReason)
+		s.Series = s.Series.AfterAction(backup, s.now)
+		s.Series.Backups[len(s.Series.Backups)-1].Period = d.Backups.Period
+		d.RecordBackup(s.now)
+	}
+	switch c := d.Condition; {
+	case c.Type == "":
+		out += "no condition\n"
+	case c == s.Condition:
+		out += fmt.Sprintf("still %s\n", c.Reason)
+	default:
+		out += fmt.Sprintf("%s %s: %s\n", c.Status, c.Reason, c.Message)
+	}
+	s.Status, s.Condition = d.Status, d.Condition
+	return out
+}

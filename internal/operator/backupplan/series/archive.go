@@ -1,0 +1,23 @@
+package series
+
+// ArchiveNeeds is what the archive needs of the schedule's backups. Package archiving decides it.
+type ArchiveNeeds struct {
+	// Period is the period of the archive to which a new backup belongs, or empty.
+	Period string
+	// Delay is true for a short time while a new archiver starts, because an earlier backup could not be its base.
+	Delay bool
+	// BaseDue is true if a backup should be made at once.
+	BaseDue bool
+}
+
+// WithArchive returns the health of a cluster whose archive is in the given state: HealthRecent, HealthArchiveStarting or
+// HealthArchiveBroken. A problem with the backups takes precedence, and is usually the same.
+func (h Health) WithArchive(state HealthState, message string) Health {
+	switch {
+	case state == HealthArchiveBroken && (h.State == HealthUnknown || h.State == HealthCheckingRecovery), state != HealthRecent && h.State == HealthRecent:
+		h.State, h.Message = state, message+" "+h.Message
+	case h.State == HealthRecent:
+		h.Message += " " + message
+	}
+	return h
+}

@@ -1,0 +1,132 @@
+package observe
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/backupplan"
+	"github.com/quorate/quorate/internal/operator/backupplan/archiving"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+// observeArchiverJob reads the archiver's Job and its pods into res.
+func (o *Observer) observeArchiverJob(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, res *ArchiveResult) error {
+	out := &res.Observation.Job
+	out.Name = resource.ArchiverJobName(s.Name)
+	if s.Spec.Archive == nil { // The other actions of such a schedule need no additional request.
+		if found, err := getIfExists(ctx, o.cacheReader(), "Job", s.Namespace, out.Name, &batchv1.Job{}); !found {
+			return err
+		}
+	}
+	job, status, err := o.ObserveJob(ctx, s, out.Name)
+	if job == nil {
+		out.CreateError = status.PodProblem // A Job with another owner may have the name.
+		return err
+	}
+	res.Job, out.Created, out.Problem = job, job.CreationTimestamp.Time, strings.TrimSuffix(status.PodProblem, ".")
+	out.Ended = status.State != backupplan.JobRunning || status.Attempts > 0 && job.Status.Active == 0
+	if out.Ended && status.Result != nil {
+		out.Problem = status.Result.Message
+	}
+	pods := &corev1.PodList{}
+	if err := o.Cached.List(ctx, pods, client.InNamespace(s.Namespace), client.MatchingLabels{batchv1.JobNameLabel: out.Name}); err != nil {
+		return fmt.Errorf("list the pods of Job %q: %w", out.Name, err)
+	}
+	for i := range pods.Items {
+		pod := &pods.Items[i]
+		isOverdue := pod.DeletionTimestamp != nil && o.Now().After(pod.DeletionTimestamp.Time) // Its node may be dead.
+		if !metav1.IsControlledBy(pod, job) && !isPodFinished(pod) && !isOverdue {
+			out.FormerPod = max(out.FormerPod, pod.Name)
+		}
+	}
+	return nil
+}
+
+// observeArchiver builds the desired Job. If that exists, it asks the agents what the archiver has told them.
+func (o *Observer) observeArchiver(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, of *ScheduleResult, in resource.JobInputs, res *ArchiveResult) error {
+	obs, c := &res.Observation, of.Cluster
+	secret, err := o.getClusterSecret(ctx, c, pki.OperatorTLS)
+	if secret == nil {
+		return err
+	}
+	if ownership, _ := checkSecretOwnership(c, pki.OperatorTLS, secret); ownership != state.ObjectCurrent {
+		return nil
+	}
+	obs.HasCertificate = len(secret.Data[pki.KeyArchiveCert]) > 0
+	// A CA rotation waits only for the members' kubelets to update their files. A new pod has the current ones.
+	res.DesiredJob = resource.ArchiverJob(s, c, resource.Scope(of.BackupScope, secret.Data["control-ca.crt"]), in)
+	id := resource.ArchiverID(res.DesiredJob)
+	if obs.Job.Outdated = res.Job != nil && resource.ArchiverID(res.Job) != id; res.Job == nil || obs.Job.Outdated {
+		return nil
+	}
+	reports, err := o.askAgents(ctx, c, secret.Data)
+	obs.AgentsAnswer, obs.Report = len(reports) > 0, findLatestArchiverReport(reports, id, o.Now())
+	return err
+}
+
+// askAgents returns the reports of the agents that answer. It keeps no connection, because the cluster may be idle.
+func (o *Observer) askAgents(ctx context.Context, c *v1alpha1.EtcdCluster, secret pki.Content) ([]*memberapi.Report, error) {
+	config, err := pki.ControlTLS(secret)
+	if err != nil {
+		return nil, nil // The EtcdCluster reports that.
+	}
+	reports := make([]*memberapi.Report, c.Spec.Replicas)
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	for ordinal := range reports {
+		pod := &corev1.Pod{}
+		if _, err := getIfExists(ctx, o.cacheReader(), "Pod", c.Namespace, string(resource.PodName(c.Name, ordinal)), pod); err != nil {
+			return nil, err
+		}
+		if pod.Status.PodIP == "" || isPodFinished(pod) || !resource.HasLabels(pod, resource.Selector(c.Name)) {
+			continue
+		}
+		wg.Go(func() {
+			if report, err := AgentOf(c, pod, secret, config).ReportOnce(ctx, 2*bounds.AgentReadTimeout); err == nil { // That includes a handshake.
+				reports[ordinal] = report
+			}
+		})
+	}
+	wg.Wait()
+	return slices.DeleteFunc(reports, func(r *memberapi.Report) bool { return r == nil }), nil
+}
+
+// findLatestArchiverReport returns the most recent status of the archiver with this ID, or nil.
+func findLatestArchiverReport(reports []*memberapi.Report, id string, now time.Time) *archiving.Report {
+	const maxAge = 365 * 24 * time.Hour // A larger value could overflow.
+	var latest *memberapi.ArchiveStatus
+	for _, r := range reports {
+		if a := r.Archive; a != nil && a.Archiver == id && a.AgeMillis >= 0 && (latest == nil || a.AgeMillis < latest.AgeMillis) {
+			latest = a
+		}
+	}
+	if latest == nil {
+		return nil
+	}
+	report := &archiving.Report{
+		Received:      now.Add(-time.Duration(min(latest.AgeMillis, maxAge.Milliseconds())) * time.Millisecond),
+		CompleteAfter: latest.CompleteAfter, FoundGap: latest.GapUnixMilli > 0, Failure: backupformat.Reason(latest.Reason),
+	}
+	if latest.UnixMilli > 0 {
+		report.StoredUntil = time.UnixMilli(latest.UnixMilli)
+	}
+	if !jobReasonPattern.MatchString(latest.Reason) {
+		report.Failure = backupformat.Unknown
+	}
+	return report
+}

@@ -1,0 +1,81 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+)
+
+// TestArchiveFaults verifies that a compaction during an outage of the store leads to one new base. A lost archiver, a rollout and a
+// replacement need none: their writes come back from the archive alone.
+func TestArchiveFaults(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.apply(s.storeManifest("main", protectedByKeys), scheduleManifest("archive: {interval: 1s}"))
+	s.createReadyCluster("demo", 3, func(c *v1alpha1.EtcdCluster) { c.Spec.StoreName = "main" })
+	s.waitForArchiveWithGaps(0)
+
+	s.server.reconfigure(withStoreDown(true))
+	s.runKubectl("delete", "job", "rare-archive", "--cascade=foreground") // This archiver could keep the next writes in memory.
+	written := []*keySet{s.writeKeys("compacted", 5)}
+	s.compact()
+	s.server.reconfigure(withStoreDown(false))
+	afterGap := s.waitForArchiveWithGaps(1)
+
+	s.runKubectl("delete", "pod", "-l", v1alpha1.LabelArchives, "--wait=false")
+	written = append(written, s.writeKeys("evicted", 5))
+	s.rollOutSetting()
+	written = append(written, s.writeKeys("restarted", 5))
+	s.deleteVolumeAndWait(1)
+	s.waitForHealthy("archives every write")
+	written = append(written, s.writeKeys("replaced", 5))
+	s.waitForLastWriteArchived()
+	if now := s.waitForArchiveWithGaps(1); now.Period != afterGap.Period || now.BaseAttempts != 1 {
+		t.Errorf("there is more than one base since the gap: %v", s.listBackups("rare"))
+	}
+
+	s.createRestore("", "back").waitForComplete()
+	s.waitForReady()
+	for _, keys := range written {
+		keys.verifyWith(s.client())
+	}
+	s.waitForHealthy("archives every write") // The fork gets its own archiver and base.
+}
+
+// waitForArchiveWithGaps waits until the archive has had this many gaps, and has a base again.
+func (s *site) waitForArchiveWithGaps(gaps int64) v1alpha1.ArchiveStatus {
+	s.t.Helper()
+	var schedule v1alpha1.EtcdBackupSchedule
+	eventually(s.t, longTimeout, fmt.Sprintf("the archive works after %d gaps", gaps), func(context.Context) error {
+		schedule = v1alpha1.EtcdBackupSchedule{}
+		s.read("rare", &schedule)
+		if status := schedule.Status; status.Archive.Gaps != gaps || !meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionArchiving) {
+			return fmt.Errorf("%+v, %s", status.Archive, formatConditions(status.Conditions))
+		}
+		return nil
+	})
+	return schedule.Status.Archive
+}
+
+// waitForLastWriteArchived waits until the store has a segment with the current revision.
+func (s *site) waitForLastWriteArchived() {
+	s.t.Helper()
+	current, err := s.client().Get(longContext(s.t), "any")
+	must(s.t, err)
+	eventually(s.t, longTimeout, "the last write is archived", func(context.Context) error {
+		for _, key := range s.server.listKeys("main/" + backupformat.ArchiveRoot) {
+			if name, ok := backupformat.ParseSegmentKey(strings.TrimPrefix(key, "main/")); ok && name.Last >= current.Header.Revision {
+				return nil
+			}
+		}
+		return fmt.Errorf("no segment has revision %d", current.Header.Revision)
+	})
+}
