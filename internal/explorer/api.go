@@ -15,6 +15,10 @@ package explorer
 //	GET    targets/{target}/download?key&revision&reveal  the stored bytes as a file; with text=true, Value.Text
 //	GET    targets/{target}/history?key&revision&reveal   History
 //	GET    targets/{target}/changes?prefix&revision       lines of ChangesLine
+//	GET    targets/{target}/archive/activity?from&to      query.Activity
+//	GET    targets/{target}/archive/changes?prefix&revision&deletions   lines of query.Changes
+//	GET    targets/{target}/archive/times?revisions       []query.ChangeTime
+//	GET    targets/{target}@{revision}/archive/open       lines of OpenLine; afterwards a compacted revision can be read
 //	GET    targets/{target}/usage?prefix                  lines of UsageReport
 //	GET    targets/{target}/watch?prefix&revision         server-sent events, each a Change, or an ActiveMember named "member"
 //	GET    targets/{target}/leases                        lines of Lease
@@ -69,6 +73,8 @@ type Target struct {
 	CanReveal bool `json:"reveals"`
 	// HasWAL is true in a TargetList if the user may read the write-ahead log; see wal.go.
 	HasWAL bool `json:"wal,omitempty"`
+	// HasArchive is true in a TargetList if the requests for the archive are available.
+	HasArchive bool `json:"archive,omitempty"`
 	// Members is set only in the response to targets/{target}.
 	Members []Member `json:"members,omitempty"`
 }

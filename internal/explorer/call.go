@@ -46,6 +46,10 @@ func (s *Server) newAPIHandler() http.Handler {
 		{"GET", "/compare", PermissionRead, (*call).serveCompare},
 		{"GET", "/history", PermissionRead, (*call).serveHistory},
 		{"GET", "/changes", PermissionRead, (*call).serveChanges},
+		{"GET", "/archive/activity", PermissionRead, withArchive((*call).serveActivity)},
+		{"GET", "/archive/changes", PermissionRead, withArchive((*call).serveArchivedChanges)},
+		{"GET", "/archive/times", PermissionRead, withArchive((*call).serveTimes)},
+		{"GET", "/archive/open", PermissionRead, (*call).serveOpen},
 		{"GET", "/usage", PermissionRead, (*call).serveUsage},
 		{"GET", "/watch", PermissionRead, (*call).serveWatch},
 		{"GET", "/leases", PermissionRead, (*call).serveLeases},
@@ -82,7 +86,7 @@ func (s *Server) serveTargets(w http.ResponseWriter, r *http.Request) {
 	}
 	list := TargetList{User: user.Name(), Targets: []Target{}}
 	for _, target := range targets {
-		target.HasWAL = target.WAL != nil
+		target.HasWAL, target.HasArchive = target.WAL != nil, target.Archive != nil
 		list.Targets = append(list.Targets, target.Target)
 	}
 	sendJSON(w, http.StatusOK, list)
@@ -115,7 +119,7 @@ func (c *call) authorizeAndConnect(permission Permission) (release func(reusable
 		target = target.withoutEtcd()
 	}
 	if c.connection, release, err = c.connections.acquire(c.r.Context(), target); err == nil {
-		c.Client = c.connection.At(target.pastRevision)
+		c.Client = target.selectKeys(c.connection)
 	}
 	return release, err
 }
@@ -141,7 +145,7 @@ func (c *call) runHandler(handler func(*call) error) (reusable bool) {
 		defer c.startMetering(cancel)()
 	}
 	go c.reauthorizeLoop(ctx, cancel)
-	err := handler(c)
+	err := c.resolved.explainCompaction(handler(c))
 	if err == nil {
 		return true
 	}

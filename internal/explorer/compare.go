@@ -15,7 +15,7 @@ type Snapshot struct {
 	Size     int64 `json:"size"`
 	// Verified is true if the file has a checksum. A file with a wrong checksum is not opened.
 	Verified bool `json:"verified"`
-	// TakenAt is known only for an EtcdBackup.
+	// TakenAt is known only for a backup, and for a state from the archive.
 	TakenAt time.Time `json:"takenAt,omitzero"`
 	// NewerBackup is the name of the newest EtcdBackup of the same cluster, if that is newer than this one.
 	NewerBackup string `json:"newerBackup,omitempty"`
@@ -87,9 +87,9 @@ func (c *call) serveCompare() error {
 	defer release(true)
 	c.audit("list", prefix)
 	revisions, _ := c.FindRevisions(ctx, prefix) // Without a quorum, the comparison uses the revision of one member.
-	line, err := c.streamDifferences(source.At(snapshot.pastRevision), c.At(revisions.Current), prefix)
-	switch {
-	case errors.Is(err, keyspace.ErrCompacted) && isOwnPast:
+	line, err := c.streamDifferences(snapshot.selectKeys(source), c.At(revisions.Current), prefix)
+	switch err = snapshot.explainCompaction(err); {
+	case errors.Is(err, keyspace.ErrCompacted) && isOwnPast && snapshot.Archive == nil:
 		return Errorf(CodeCompacted, "etcd has compacted revision %d. Open History to see the revisions that it has, or open a backup.", snapshot.pastRevision)
 	case errors.Is(err, keyspace.ErrCompacted):
 		return Errorf(CodeCompacted, "etcd compacted revision %d during the comparison. Nothing was written. Compare again, or choose a longer prefix.",

@@ -26,6 +26,7 @@ const (
 	CodeUnavailable     = "unavailable" // The etcd cluster does not respond.
 	CodeFull            = "full"        // The database is at its quota. etcd can apply a write, and still report this.
 	CodeInvalid         = "invalid"     // The request is malformed.
+	CodeArchive         = "archive"     // The Job that reads the archive has failed, or its store.
 	CodeBusy            = "busy"        // A concurrency or memory limit was reached.
 	CodeUnauthenticated = "unknown"     // The user is not authenticated.
 )
@@ -34,6 +35,7 @@ var httpStatusByCode = map[string]int{
 	CodeConflict: http.StatusConflict, CodeCompacted: http.StatusGone, CodeDenied: http.StatusForbidden, CodeNotFound: http.StatusNotFound,
 	CodeRejected: http.StatusUnprocessableEntity, CodeUnavailable: http.StatusServiceUnavailable, CodeInvalid: http.StatusBadRequest,
 	CodeBusy: http.StatusTooManyRequests, CodeUnauthenticated: http.StatusUnauthorized, CodeFull: http.StatusInsufficientStorage,
+	CodeArchive: http.StatusBadGateway,
 }
 
 func (e *Error) Error() string { return e.Message }

@@ -61,7 +61,7 @@ func TestRevertInterrupted(t *testing.T) {
 	must(t, err)
 	defer c.Close()
 	plan := func() *RevertPlan {
-		p, err := PlanRevert(t.Context(), c.At(revision), c, RevertOptions{}, func(int) {})
+		p, err := PlanRevert(t.Context(), c.At(revision), c, c, RevertOptions{}, func(int) {})
 		must(t, err)
 		return p
 	}

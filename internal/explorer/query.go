@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"net/url"
 	"strconv"
+	"time"
 )
 
 // encodeBase64 encodes arbitrary bytes for JSON and URLs, as base64url without padding.
@@ -40,6 +41,14 @@ func (p *params) key() string {
 		p.err = cmp.Or(p.err, Errorf(CodeInvalid, "No key is specified."))
 	}
 	return key
+}
+
+// time returns a parameter in milliseconds since 1970, or the zero time if it is absent.
+func (p *params) time(name string) time.Time {
+	if millis := p.number(name); millis != 0 {
+		return time.UnixMilli(millis).UTC()
+	}
+	return time.Time{}
 }
 
 // number returns a non-negative integer parameter, or 0 if it is absent.

@@ -49,10 +49,10 @@ type RevertPlan struct {
 	Writes []keyspace.Write
 }
 
-// PlanRevert returns the writes that undo the changes from past to changed. Both should be pinned to a revision, and changed must
-// be the cluster to write to. It calls onProgress with the number of keys read.
-func PlanRevert(ctx context.Context, past, changed *keyspace.Client, options RevertOptions, onProgress func(keys int)) (*RevertPlan, error) {
-	p := revertPlanner{RevertPlan: RevertPlan{Keys: map[RevertEffect][]string{}}, RevertOptions: options, etcd: changed, leases: map[int64]bool{0: true}}
+// PlanRevert returns the writes that undo the changes from past to changed. Both should be pinned to a revision, and may be snapshots.
+// cluster is the one to write to. It calls onProgress with the number of keys read.
+func PlanRevert(ctx context.Context, past, changed, cluster *keyspace.Client, options RevertOptions, onProgress func(keys int)) (*RevertPlan, error) {
+	p := revertPlanner{RevertPlan: RevertPlan{Keys: map[RevertEffect][]string{}}, RevertOptions: options, etcd: cluster, leases: map[int64]bool{0: true}}
 	var pending []keyPair
 	keys := 0
 	_, err := keyspace.Compare(ctx, past, changed, options.Prefix, func(before, after keyspace.KeyValue) (err error) {

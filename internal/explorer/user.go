@@ -13,6 +13,8 @@ type ResolvedTarget struct {
 	Connect func(context.Context) (*keyspace.Client, error)
 	// WAL is nil if the target has no agents, or if the user lacks PermissionWAL.
 	WAL WALReader
+	// Archive is nil if the target has none, and always in the shared explorer.
+	Archive Archive
 	// ConfigKey identifies the endpoints and credentials that Connect uses. When it changes, later requests use a new
 	// connection.
 	ConfigKey string

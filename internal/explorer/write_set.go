@@ -120,9 +120,9 @@ func (c *call) loadSource(w *Write) error {
 		return err
 	}
 	defer release(true)
-	kv, err := conn.At(source.pastRevision).Get(ctx, w.Key, w.Revision)
+	kv, err := source.selectKeys(conn).Get(ctx, w.Key, w.Revision)
 	if w.Bytes = kv.Value; err != nil || source.CanReveal {
-		return err
+		return source.explainCompaction(err)
 	}
 	hasSecrets, err := c.hasSecrets(kv.Value)
 	if hasSecrets {

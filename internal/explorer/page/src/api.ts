@@ -32,6 +32,7 @@ export type Target = {
   readOnly?: string;
   reveals: boolean;
   wal?: boolean;
+  archive?: boolean;
   members?: Member[];
 };
 export type TargetList = { user?: string; targets: Target[] };

@@ -1,15 +1,34 @@
-// The History screen: the changes that etcd has not compacted, along an axis of revisions.
+// The History screen: the changes in etcd's history and in the archive. Without an archive, its axis has revisions.
 
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { type ApiError, pastID, streamLines, type Target, targetPath, toApiError } from './api';
+import { formatChangeTime, useTimes } from './archive';
+import { Bars, findScale, Legend } from './axis';
 import { type Bin, type Change, findLargestDeletions, toBins } from './changebins';
 import { ErrorPanel, formatCount, PrefixForm } from './components';
 import { formatKey, fromBase64, type Key, toBase64 } from './keys';
 import { href, navigate, type Route } from './route';
+import { TimeAxis } from './timeaxis';
 
-type ChangesLine = { changes?: Change[]; first: number; last: number; oldest?: number; error?: ApiError };
-// Search holds all changes in the revisions from first to last.
-type Search = { changes: Change[]; first?: number; last?: number; oldest?: number; failure?: ApiError };
+type ChangesLine = {
+  changes?: Change[];
+  first: number;
+  last: number;
+  oldest?: number;
+  beforeFork?: boolean;
+  error?: ApiError;
+};
+// Search holds all changes in the revisions from first to last, except for those that the notes name. The revisions up
+// to archivedUntil come from the archive.
+type Search = {
+  changes: Change[];
+  notes: string[];
+  first?: number;
+  last?: number;
+  oldest?: number;
+  archivedUntil?: number;
+  failure?: ApiError;
+};
 type Scope = { target: Target; prefix: Key };
 
 export function ChangesScreen({ target, route }: { target: Target; route: Route }) {
@@ -24,51 +43,82 @@ export function ChangesScreen({ target, route }: { target: Target; route: Route 
   );
 }
 
+const isComplete = ({ first = 1, oldest = 0 }: Search) => oldest > 0 && first - 1 <= oldest;
+
+function addLine(old: Search, { changes = [], first, last, oldest, beforeFork }: ChangesLine): Search {
+  const requested = old.first ? old.first - 1 : last;
+  const note = beforeFork
+    ? `The cluster was restored between the revisions ${last} and ${requested}. That may have undone earlier changes.`
+    : `The archive lacks the revisions ${last + 1} to ${requested}, so their changes are not listed.`;
+  const notes = last < requested ? [...old.notes, note] : old.notes;
+  return { ...old, changes: old.changes.concat(changes), notes, first, last: old.last ?? last, oldest };
+}
+
+// useSearch goes backwards through etcd's history, and then through the archive. The server limits each request.
 function useSearch({ target, prefix }: Scope) {
-  const [search, setSearch] = useState<Search>({ changes: [] });
-  // request.revision is where the running search starts. There is no request between searches.
-  const [request, setRequest] = useState<{ revision?: number } | undefined>({});
+  const [search, setSearch] = useState<Search>({ changes: [], notes: [] });
+  const [isRunning, setRunning] = useState(true);
   useEffect(() => {
-    if (!request) return;
+    if (!isRunning) return;
     const controller = new AbortController();
-    const query = { prefix: toBase64(prefix), revision: request.revision };
-    const read = async () => {
-      for await (const line of streamLines<ChangesLine>(targetPath(target.id, 'changes'), query, controller.signal))
-        setSearch((old) => ({
-          changes: old.changes.concat(line.changes ?? []),
-          first: line.first,
-          last: old.last ?? line.last,
-          oldest: line.oldest,
-        }));
+    let found: Search = { ...search, failure: undefined };
+    const read = async (endpoint: string) => {
+      const query = { prefix: toBase64(prefix), revision: found.first && found.first - 1 };
+      for await (const line of streamLines<ChangesLine>(targetPath(target.id, endpoint), query, controller.signal)) {
+        found = addLine(found, line);
+        setSearch(found);
+      }
     };
-    read()
-      .catch((reason) => controller.signal.aborted || setSearch((old) => ({ ...old, failure: toApiError(reason) })))
-      .then(() => setRequest(undefined));
+    const readSources = async () => {
+      if (!found.archivedUntil) {
+        await read('changes');
+        if (!target.archive || !isComplete(found) || found.oldest === 1) return;
+        found = { ...found, archivedUntil: found.first! - 1, oldest: 0 };
+        setSearch(found);
+      }
+      await read('archive/changes');
+    };
+    readSources()
+      .catch((reason) => controller.signal.aborted || setSearch({ ...found, failure: toApiError(reason) }))
+      .then(() => setRunning(false));
     return () => controller.abort();
-  }, [request]);
-  return { ...search, isRunning: !!request, resume: () => setRequest({ revision: search.first && search.first - 1 }) };
+  }, [isRunning]);
+  return { search, isRunning, resume: () => setRunning(true) };
+}
+
+function describeSearch(search: Search, isRunning: boolean) {
+  const { first = 1, last = 0, oldest = 0, archivedUntil = 0 } = search;
+  const source = archivedUntil < first ? '' : `, up to ${archivedUntil} in the archive`;
+  const searched = first <= last ? `Searched the revisions ${first} to ${last}${source}${isRunning ? '…' : '.'} ` : '';
+  if (!isComplete(search)) return searched;
+  if (oldest <= 1) return `${searched}There are no older changes.`;
+  return searched + (archivedUntil ? 'The archive has no older changes.' : 'etcd has compacted older changes.');
 }
 
 function Changes(scope: Scope) {
-  const { changes, first = 1, last = 0, oldest = 0, failure, isRunning, resume } = useSearch(scope);
-  const isComplete = oldest > 0 && first - 1 <= oldest;
+  const { search, isRunning, resume } = useSearch(scope);
+  const { changes, notes, first = 1, last = 0, failure } = search;
   const deletions = useMemo(() => findLargestDeletions(changes), [changes]);
+  const axis = changes.length > 0 && <Axis {...scope} {...{ changes, first, last }} />;
   return (
     <>
+      {scope.target.archive && (
+        <TimeAxis target={scope.target} fallback={axis} onOpen={(revision) => navigate(pastRoute(scope, revision))} />
+      )}
       <div class="bar">
         <p class="quiet" role="status">
-          {first <= last && `Searched the revisions ${first} to ${last}${isRunning ? '…' : '.'} `}
-          {isComplete && (oldest > 1 ? 'etcd has compacted older changes.' : 'There are no older changes.')}
+          {describeSearch(search, isRunning)}
         </p>
-        {!isRunning && !isComplete && failure?.code !== 'refused' && (
+        {!isRunning && !isComplete(search) && failure?.code !== 'refused' && (
           <button onClick={resume}>{failure ? 'Try again' : 'Search older revisions'}</button>
         )}
         <RevisionForm {...scope} />
       </div>
+      {notes.length > 0 && <p class="note">{notes.join(' ')}</p>}
       {failure &&
         !isRunning &&
         (failure.code === 'refused' ? <p class="note">{failure.message}</p> : <ErrorPanel failure={failure} />)}
-      {changes.length > 0 && <Axis {...scope} {...{ changes, first, last }} />}
+      {!scope.target.archive && axis}
       {deletions.length > 0 && <ChangeTable {...scope} title="Largest deletions" changes={deletions} />}
       {changes.length > 0 ? (
         <ChangeTable {...scope} title="All changes" changes={changes} />
@@ -105,28 +155,19 @@ const binCount = 96;
 // Axis repeats the tables as a picture, so it is hidden from screen readers and from the keyboard.
 function Axis({ changes, first, last, ...scope }: Scope & { changes: Change[]; first: number; last: number }) {
   const bins = useMemo(() => toBins(changes, first, last, binCount), [changes, first, last]);
-  const mostPuts = Math.max(...bins.map(({ puts }) => puts));
-  const mostDeletes = Math.max(...bins.map(({ deletes }) => deletes));
-  // The bars share a scale, but a single key stays visible.
-  const height = (keys: number) => (keys ? `max(2px, ${(100 * keys) / Math.max(mostPuts, mostDeletes)}%)` : 0);
+  const scale = findScale(bins);
   const describe = (bin: Bin) =>
     `Revisions ${bin.first} to ${bin.last}: ${formatCount(bin.puts, 'key')} written, ${bin.deletes.toLocaleString('en')} deleted`;
   return (
     <figure class="axis" aria-hidden="true">
       <figcaption>
-        <span class="puts">keys written</span>
-        <span class="deletes">keys deleted</span>
+        <Legend scale={scale} />
         <small>Click a bar to open the moment before it.</small>
       </figcaption>
       <div class="bins">
         {bins.map((bin) => (
           <a key={bin.first} href={href(pastRoute(scope, bin.before))} title={describe(bin)} tabIndex={-1}>
-            <span>
-              <i class="puts" style={{ height: height(bin.puts) }} />
-            </span>
-            <span>
-              <i class="deletes" style={{ height: height(bin.deletes) }} />
-            </span>
+            <Bars {...{ bin, scale }} />
           </a>
         ))}
       </div>
@@ -140,6 +181,11 @@ function Axis({ changes, first, last, ...scope }: Scope & { changes: Change[]; f
 
 function ChangeTable({ title, changes, ...scope }: Scope & { title: string; changes: Change[] }) {
   const [limit, setLimit] = useState(50);
+  const rows = changes.slice(0, limit);
+  const times = useTimes(
+    scope.target,
+    rows.map(({ revision }) => revision),
+  );
   return (
     <section aria-label={title}>
       <h2>{title}</h2>
@@ -147,15 +193,21 @@ function ChangeTable({ title, changes, ...scope }: Scope & { title: string; chan
         <thead>
           <tr>
             <th>Revision</th>
+            {scope.target.archive && <th class="time">Time</th>}
             <th>Change</th>
-            <th>Keys</th>
+            <th class="changed-keys">Keys</th>
             <th>The moment before</th>
           </tr>
         </thead>
         <tbody>
-          {changes.slice(0, limit).map(({ revision, deleted, keys, firstKey, lastKey }) => (
+          {rows.map(({ revision, deleted, keys, firstKey, lastKey }, i) => (
             <tr key={`${revision} ${deleted}`}>
               <th>{revision}</th>
+              {scope.target.archive && (
+                <td title={times.failure?.message}>
+                  {times.failure ? 'unknown' : formatChangeTime(times.result?.[i])}
+                </td>
+              )}
               <td class={deleted ? 'bad' : undefined}>
                 {formatCount(keys, 'key')} {deleted ? 'deleted' : 'written'}
               </td>

@@ -2,6 +2,7 @@
 
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { type ApiError, findComparedCluster, streamLines, type Target, targetPath, toApiError } from './api';
+import { formatTime, useActivity } from './archive';
 import { Dialog, ErrorPanel, formatCount, PrefixForm } from './components';
 import { formatKey, fromBase64, type Key, toBase64 } from './keys';
 import { href, type Route } from './route';
@@ -103,7 +104,7 @@ function Comparison({ prefix, onApplied, ...sides }: Sides & { prefix: Key; onAp
         </p>
         {!hasEnded && <button onClick={stop}>Stop</button>}
       </div>
-      {revision && <NewerSources {...sides} {...{ prefix, historyFrom }} />}
+      {revision && sides.snapshot.snapshot && <NewerSources {...sides} {...{ prefix, historyFrom }} />}
       {revision && !differences.length && (
         <p class="note">
           {counts.unchanged
@@ -150,13 +151,19 @@ const nameSource = ({ past }: Target) => (past ? `revision ${past.revision}` : '
 // NewerSources keeps a user from taking the last backup for the state just before a mistake.
 function NewerSources({ snapshot, cluster, prefix, historyFrom }: Sides & { prefix: Key; historyFrom?: number }) {
   const backup = snapshot.snapshot?.newerBackup;
-  if (!historyFrom && !backup) return null;
+  const { result: archive, failure } = useActivity(cluster);
+  const archiveEnd = archive && archive.lastRevision > (snapshot.snapshot?.revision ?? 0) && archive.end;
+  if (!historyFrom && !backup && !archiveEnd) {
+    if (failure) return <p class="note warning">An archive may be newer than this snapshot. {failure.message}</p>;
+    return cluster.archive && !archive ? <p class="note">Checking whether the archive is newer…</p> : null;
+  }
   return (
     <p class="note warning">
       <strong>A newer source exists.</strong> This snapshot cannot bring back what was written after it.{' '}
-      {historyFrom && (
+      {archiveEnd && `The archive continues until ${formatTime(archiveEnd)}. `}
+      {historyFrom && `etcd still has every state from revision ${historyFrom} on. `}
+      {(historyFrom || archiveEnd) && (
         <>
-          etcd still has every state from revision {historyFrom} on.{' '}
           <a class="button" href={href({ target: cluster.id, screen: 'history', folder: prefix })}>
             Open its history
           </a>{' '}

@@ -35,6 +35,7 @@ const errorTitles: Record<string, string> = {
   full: 'The database is full',
   unavailable: 'No answer',
   invalid: 'Invalid request',
+  archive: 'The archive cannot be read',
   busy: 'Too many requests',
   unknown: 'Not signed in',
 };

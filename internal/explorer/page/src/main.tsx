@@ -5,6 +5,7 @@ import { ErrorPanel, Loading } from './components';
 import { ConnectionProblem } from './connection';
 import { FolderScreen } from './folder';
 import { formatKey } from './keys';
+import { Moment } from './moment';
 import { NewKeyScreen } from './newkey';
 import { notification } from './notification';
 import { useRequest } from './request';
@@ -63,6 +64,10 @@ function App() {
           <p class="state">
             There is no cluster {route.target} here. <a href={href({ target: '' })}>Show all</a>
           </p>
+        ) : target.past?.of.archive ? (
+          <Moment key={target.id} id={target.id} past={target.past}>
+            <Screen target={target} route={route} />
+          </Moment>
         ) : (
           <Screen key={target.id} target={target} route={route} />
         )}

@@ -1,13 +1,14 @@
 // The parts of the key browser that differ for a snapshot.
 
 import { findComparedCluster, type Snapshot, type Target } from './api';
+import { formatTime } from './archive';
 import { formatSize } from './components';
 import type { Key } from './keys';
 import { href } from './route';
 
 export function SnapshotFacts({ snapshot: { takenAt, revision, keys, size, verified } }: { snapshot: Snapshot }) {
   const facts = [
-    ['Taken', takenAt && new Date(takenAt).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'long' })],
+    ['Taken', takenAt && formatTime(takenAt)],
     ['Revision', revision],
     ['Keys in the snapshot', keys.toLocaleString('en')],
     ['Database', formatSize(size)],

@@ -8,19 +8,23 @@ import (
 	"io"
 	"slices"
 	"text/tabwriter"
+	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/query"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
-	"github.com/quorate/quorate/internal/lib/history"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
+	"github.com/quorate/quorate/internal/plugin/storejob"
 )
 
 // historyOptions holds the flags of the history command.
 type historyOptions struct {
 	pastOptions
+	since     time.Time
 	limit     int
 	deletions bool
 	format    output.Format
@@ -32,16 +36,22 @@ func NewHistoryCommand(sess *session.Session) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "history [NAME]",
 		Short: "List the recent changes of keys, newest first",
-		Long: `List the changes that etcd has not compacted yet, newest first. The deletion of a range is one line.
-etcd records no times, so the list has revisions. To undo changes, use the revert command.
+		Long: `List the changes of keys, newest first: from now, --at or --revision backwards. The deletion of a range is one line.
+To undo changes, use the revert command.
+
+Times, and the changes that etcd has compacted, come from the archive, which a temporary Job reads. Without an
+archive, the list has only revisions, and a time stands for the newest backup until then.
 
 The search runs in small steps, so that it does not delay clients. After Ctrl-C, it prints what it has found.`,
 		Example: `  kubectl quorate history demo --prefix /orders/
-  kubectl quorate history demo --prefix /orders/ --deletions`,
+  kubectl quorate history demo --prefix /orders/ --deletions --since 2h`,
 		RunE: func(cmd *cobra.Command, args []string) error { return runHistory(cmd.Context(), sess, args, options) },
 	}
 	cmd.Flags().StringVar(&options.prefix, "prefix", "", "list only the changes of keys with this prefix")
-	cmd.Flags().Int64Var(&options.revision, "revision", 0, "newest revision to list; defaults to the current one")
+	cmd.Flags().Func("since", "list only the changes after this `TIME` or age, such as 2h", func(text string) (err error) {
+		options.since, err = storejob.ParseTime(text, time.Now())
+		return err
+	})
 	cmd.Flags().IntVar(&options.limit, "limit", 30, "number of lines after which the search stops")
 	cmd.Flags().BoolVar(&options.deletions, "deletions", false, "list only deletions")
 	options.format.AddFlag(cmd)
@@ -49,69 +59,62 @@ The search runs in small steps, so that it does not delay clients. After Ctrl-C,
 	return cmd
 }
 
-func runHistory(ctx context.Context, sess *session.Session, args []string, options historyOptions) error {
-	if options.limit < 1 {
+func (o historyOptions) validate() error {
+	switch {
+	case o.limit < 1:
 		return exit.UsageErrorf("--limit must be at least 1")
+	case o.since.After(time.Now()):
+		return exit.UsageErrorf("--since is in the future. Check the zone, or write an age, such as --since 2h")
+	case !o.moment.At.IsZero() && o.since.After(o.moment.At):
+		return exit.UsageErrorf("--since must be earlier than --at")
 	}
-	source, err := options.connect(ctx, sess, args, options.revision)
+	return nil
+}
+
+func runHistory(ctx context.Context, sess *session.Session, args []string, options historyOptions) error {
+	if err := options.validate(); err != nil {
+		return err
+	}
+	source, err := options.connect(ctx, sess, args)
 	if err != nil {
 		return err
 	}
 	defer source.Close()
-	bar := newProgressBar(sess)
-	found, err := searchHistory(ctx, source, options, bar)
-	bar.Erase()
-	err = explainEtcdError(err)
-	if options.format.IsStructured() {
-		return cmp.Or(err, options.format.Print(sess.Out, found))
+	search, err := newHistorySearch(ctx, source, options)
+	if err != nil {
+		return err
 	}
-	printChanges(sess.Out, found.Changes)
-	printSearchedRevisions(sess, found)
-	if errors.Is(err, keyspace.ErrHistoryOutOfReach) && found.First <= found.Last {
+	search.bar = newProgressBar(sess)
+	if err = search.run(ctx); search.ArchiveProblem != "" {
+		defer fmt.Fprintf(sess.ErrOut, "Warning: times and compacted changes need an archive, and reading it failed: %s.\n", search.ArchiveProblem)
+	}
+	switch {
+	case err != nil && len(search.Ranges) == 0:
+		return err
+	case options.format.IsStructured():
+		return cmp.Or(err, options.format.Print(sess.Out, search.historyReport))
+	}
+	printChanges(sess.Out, search.Changes)
+	printRanges(sess.Out, search.Ranges)
+	if errors.Is(err, keyspace.ErrHistoryOutOfReach) {
 		fmt.Fprintf(sess.Out, "Older changes are not listed: %v.\n", err)
 		err = nil
-	} else if !found.IsComplete() {
-		sess.PrintLinef(sess.Out, "To continue: kubectl quorate history %s%s--revision %d",
-			source.arguments, formatSwitch("--deletions", options.deletions), found.First-1)
+	} else {
+		printSearchEnd(sess, search)
 	}
-	suggestRevert(sess, source, found.Changes)
+	suggestRevert(sess, source, search.Changes)
 	return err
 }
 
-// searchHistory returns what it has found also with an error.
-func searchHistory(ctx context.Context, source *pastSource, options historyOptions, bar *output.Bar) (history.Page, error) {
-	last := cmp.Or(options.revision, source.Current)
-	found := history.Page{First: last + 1, Last: last, Oldest: source.Oldest}
-	for !found.IsComplete() {
-		page, err := source.ListChanges(ctx, options.prefix, found.First-1)
-		if err != nil {
-			return found, err
-		}
-		found.First, found.Oldest = page.First, max(found.Oldest, page.Oldest)
-		for _, change := range page.Changes {
-			if options.deletions && !change.Deleted {
-				continue
-			}
-			if n := len(found.Changes); n >= options.limit && found.Changes[n-1].Revision != change.Revision { // A revision is never split.
-				found.First = change.Revision + 1
-				return found, nil
-			}
-			found.Changes = append(found.Changes, change)
-		}
-		if len(found.Changes) >= options.limit {
-			break
-		}
-		bar.Set(int(100 * (last - found.First) / max(1, last-found.Oldest)))
-	}
-	return found, nil
-}
-
-func printChanges(out io.Writer, changes []history.Change) {
+func printChanges(out io.Writer, changes []timedChange) {
 	if len(changes) == 0 {
 		fmt.Fprintln(out, "No changes were found.")
 		return
 	}
-	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
+	table, hasTimes := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0), !changes[0].Time.IsZero()
+	if hasTimes {
+		fmt.Fprint(table, "TIME\t")
+	}
 	fmt.Fprintln(table, "REVISION\tOPERATION\tKEYS\tKEY")
 	for _, change := range changes {
 		operation, keys := "put", formatKey(string(change.FirstKey))
@@ -121,33 +124,70 @@ func printChanges(out io.Writer, changes []history.Change) {
 		if change.Keys > 1 {
 			keys += " to " + formatKey(string(change.LastKey))
 		}
+		if hasTimes {
+			fmt.Fprintf(table, "%s\t", formatChangeTime(change.ChangeTime))
+		}
 		fmt.Fprintf(table, "%d\t%s\t%d\t%s\n", change.Revision, operation, change.Keys, keys)
 	}
 	_ = table.Flush()
 	fmt.Fprintln(out)
 }
 
-func printSearchedRevisions(sess *session.Session, found history.Page) {
-	if found.First <= found.Last {
-		fmt.Fprintf(sess.Out, "Searched the revisions %d to %d of etcd's history.\n", found.First, found.Last)
+// formatChangeTime rounds a known time down to the second before its mark, so that --at with it selects a state before the change.
+func formatChangeTime(t query.ChangeTime) string {
+	switch t.Precision {
+	case query.Before:
+		return "before " + t.Time.Add(time.Second).UTC().Format(time.RFC3339)
+	case query.After:
+		return "after " + t.Time.UTC().Format(time.RFC3339)
 	}
+	return t.Time.Add(-time.Millisecond).UTC().Format(time.RFC3339)
+}
+
+func printRanges(out io.Writer, ranges []searchedRange) {
+	for _, r := range ranges {
+		switch r.Source {
+		case rangeEtcd:
+			fmt.Fprintf(out, "Searched the revisions %d to %d of %s.\n", r.First, r.Last, sourceEtcd)
+		case rangeArchive:
+			fmt.Fprintf(out, "Searched the revisions %d to %d of %s.\n", r.First, r.Last, sourceArchive)
+		case rangeGap:
+			fmt.Fprintf(out, "The archive lacks the revisions %d to %d, so their changes are not listed.\n", r.First, r.Last)
+		case rangeFork:
+			fmt.Fprintf(out, "The cluster was restored between the revisions %d and %d. That may have undone earlier changes.\n", r.First-1, r.Last)
+		}
+	}
+}
+
+// printSearchEnd says why the search has ended, or how to continue it.
+func printSearchEnd(sess *session.Session, s *historySearch) {
 	switch {
-	case !found.IsComplete():
-	case found.Oldest > 1:
-		fmt.Fprintf(sess.Out, "etcd has compacted the changes up to revision %d. For older states, open a backup: %s\n",
-			found.Oldest, output.DocsURL("open-backup.md"))
-	default:
+	case s.First-1 <= s.floor:
+		fmt.Fprintln(sess.Out, "For older changes, choose an earlier --since.")
+	case !s.isExhausted:
+		since := ""
+		if !s.options.since.IsZero() {
+			since = output.FormatFlag("--since", backupformat.FormatMoment(s.options.since))
+		}
+		sess.PrintLinef(sess.Out, "To continue: kubectl quorate history %s%s%s--revision %d",
+			s.source.arguments, formatSwitch("--deletions", s.options.deletions), since, s.First-1)
+	case s.Oldest <= 1:
 		fmt.Fprintln(sess.Out, "There are no older changes.")
+	case s.source.target.Archive != nil:
+		fmt.Fprintf(sess.Out, "The archive has no changes up to revision %d. For older states, open a backup: %s\n", s.Oldest, output.DocsURL("open-backup.md"))
+	default:
+		fmt.Fprintf(sess.Out, "etcd has compacted the changes up to revision %d, and there is no archive. For older states, open a backup: %s\n",
+			s.Oldest, output.DocsURL("open-backup.md"))
 	}
 }
 
 // suggestRevert prints the command that undoes the largest deletion, or the newest of equal ones.
-func suggestRevert(sess *session.Session, source *pastSource, changes []history.Change) {
-	deletions := slices.DeleteFunc(slices.Clone(changes), func(c history.Change) bool { return !c.Deleted })
+func suggestRevert(sess *session.Session, source *pastSource, changes []timedChange) {
+	deletions := slices.DeleteFunc(slices.Clone(changes), func(c timedChange) bool { return !c.Deleted })
 	if len(deletions) == 0 {
 		return
 	}
-	largest := slices.MaxFunc(deletions, func(a, b history.Change) int { return cmp.Compare(a.Keys, b.Keys) })
+	largest := slices.MaxFunc(deletions, func(a, b timedChange) int { return cmp.Compare(a.Keys, b.Keys) })
 	sess.PrintLinef(sess.Out, "To undo the deletion of %s at revision %d: kubectl quorate revert %s--revision %d --until %[2]d",
 		formatKeyCount(int(largest.Keys)), largest.Revision, source.arguments, largest.Revision-1)
 	if len(deletions) > 1 {

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,7 +13,6 @@ import (
 
 	"github.com/quorate/quorate/internal/explorer"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
-	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
@@ -25,6 +25,8 @@ type pastOptions struct {
 
 func (o *pastOptions) addFlags(cmd *cobra.Command, sess *session.Session) {
 	cmd.Args, cmd.ValidArgsFunction = session.MaxArgs(1), sess.CompleteWith(sess.ClusterNames)
+	o.moment.AddFlags(cmd)
+	cmd.Flags().StringVar(&o.image, "image", "", "image of the temporary Job; defaults to the operator's")
 	o.external.addFlags(cmd.Flags())
 	sess.AddEtcdUserFlag(cmd)
 }
@@ -33,46 +35,42 @@ func (o *pastOptions) addFlags(cmd *cobra.Command, sess *session.Session) {
 type pastSource struct {
 	*keyspace.Client
 	keyspace.Revisions
-	target explorer.ResolvedTarget
+	target  explorer.ResolvedTarget
+	sess    *session.Session
+	image   string
+	closers []func()
 	// arguments selects the same cluster, user and prefix in a suggested command. It ends with a space.
 	arguments string
 }
 
-// connect returns the source, which the caller must close. It fails unless etcd has all given revisions, except those that are 0.
-func (o pastOptions) connect(ctx context.Context, sess *session.Session, args []string, revisions ...int64) (*pastSource, error) {
-	if err := checkTargetFlags(sess, args, o.uiOptions); err != nil {
+// connect returns the source, which the caller must close.
+func (o pastOptions) connect(ctx context.Context, sess *session.Session, args []string) (*pastSource, error) {
+	if err := cmp.Or(o.moment.Validate(), checkTargetFlags(sess, args, o.uiOptions)); err != nil {
 		return nil, err
 	}
 	target, err := resolveSingleTarget(ctx, sess, args, o.uiOptions)
 	if err != nil {
 		return nil, err
 	}
-	source := &pastSource{target: target, arguments: o.formatArguments(sess, target)}
+	source := &pastSource{sess: sess, image: o.image, arguments: o.formatArguments(sess, target)}
 	if source.Client, err = target.Connect(ctx); err != nil {
 		return nil, err
 	}
-	source.Revisions, err = source.FindRevisions(ctx, o.prefix)
-	for _, revision := range revisions {
-		if err == nil {
-			err = source.checkRevision(revision)
-		}
-	}
-	if err != nil {
+	targets := []explorer.ResolvedTarget{target}
+	source.closers = []func(){source.Client.Close, attachArchives(ctx, sess, o.image, targets)}
+	source.target = targets[0]
+	if source.Revisions, err = source.FindRevisions(ctx, o.prefix); err != nil {
 		source.Close()
 		return nil, explainEtcdError(err)
 	}
 	return source, nil
 }
 
-func (s *pastSource) checkRevision(revision int64) error {
-	switch {
-	case revision < 0 || revision > s.Current:
-		return exit.UsageErrorf("there is no revision %d, so nothing was done. etcd has the revisions %d to %d", revision, s.Oldest, s.Current)
-	case revision != 0 && revision < s.Oldest:
-		return fmt.Errorf("etcd has compacted revision %d, so nothing was done. It has the revisions %d to %d. For an older state, open a backup: %s",
-			revision, s.Oldest, s.Current, output.DocsURL("open-backup.md"))
+// Close closes the connection, and deletes the Job and the downloads, if any.
+func (s *pastSource) Close() {
+	for _, closeOne := range s.closers {
+		closeOne()
 	}
-	return nil
 }
 
 func (o pastOptions) formatArguments(sess *session.Session, target explorer.ResolvedTarget) string {
@@ -81,7 +79,7 @@ func (o pastOptions) formatArguments(sess *session.Session, target explorer.Reso
 	if len(e.endpoints) > 0 {
 		arguments = flag("--endpoints", strings.Join(e.endpoints, ",")) + flag("--cacert", e.cacert) + flag("--cert", e.cert) + flag("--key", e.key)
 	}
-	arguments += flag("--user", e.user) + flag("--password-file", e.passwordFile) + flag("--etcd-user", sess.EtcdUser)
+	arguments += flag("--user", e.user) + flag("--password-file", e.passwordFile) + flag("--etcd-user", sess.EtcdUser) + flag("--image", o.image)
 	if o.prefix == "" {
 		return arguments + "--prefix '' "
 	}
@@ -94,7 +92,8 @@ func explainEtcdError(err error) error {
 	case errors.Is(err, rpctypes.ErrPermissionDenied), errors.Is(err, rpctypes.ErrUserEmpty):
 		return fmt.Errorf("%w. The etcd user needs permission for the whole prefix. Choose a longer --prefix, or another user with --etcd-user or --user", err)
 	case errors.Is(err, keyspace.ErrCompacted):
-		return fmt.Errorf("etcd has just compacted the revision, so nothing was done. For an older state, open a backup: %s", output.DocsURL("open-backup.md"))
+		return fmt.Errorf("etcd has just compacted the revision, so nothing was done. With an archive, run this command again. Otherwise open a backup: %s",
+			output.DocsURL("open-backup.md"))
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, rpctypes.ErrNoLeader), errors.Is(err, rpctypes.ErrTimeout):
 		return fmt.Errorf("etcd did not answer: %w. Check that it has a quorum, and run this command again", err)
 	}
@@ -114,18 +113,4 @@ func formatKeyCount(count int) string {
 		return "1 key"
 	}
 	return fmt.Sprintf("%d keys", count)
-}
-
-// servePastRevision serves `ui --revision`.
-func servePastRevision(ctx context.Context, sess *session.Session, args []string, options uiOptions) error {
-	if options.controlPlane || options.snapshot != "" || options.backup.Backup != "" {
-		return exit.UsageErrorf("--revision cannot be combined with --control-plane, --snapshot or --backup. Choose the revision in the explorer's History")
-	}
-	source, err := pastOptions{uiOptions: options}.connect(ctx, sess, args, options.revision)
-	if err != nil {
-		return err
-	}
-	source.Close()
-	fmt.Fprintf(sess.ErrOut, "Showing revision %d from etcd's history.\n", options.revision)
-	return serveExplorer(ctx, sess, options, source.target)
 }

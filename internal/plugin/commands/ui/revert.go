@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/explorer"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/plugin/exit"
@@ -28,30 +28,30 @@ type revertOptions struct {
 func NewRevertCommand(sess *session.Session) *cobra.Command {
 	var options revertOptions
 	cmd := &cobra.Command{
-		Use:   "revert [NAME] --prefix PREFIX --revision N",
-		Short: "Bring deleted or overwritten keys back from etcd's history",
-		Long: `Give the keys under a prefix the values that they had at a revision, while the cluster keeps serving. The history
+		Use:   "revert [NAME] --prefix PREFIX (--revision N | --at TIME)",
+		Short: "Bring deleted or overwritten keys back",
+		Long: `Give the keys under a prefix the values that they had at a past moment, while the cluster keeps serving. The history
 command finds the revision: it is the one before the mistake. With --until, later writes stay.
+
+The values come from etcd's history, or from the archive if etcd has compacted them. Without an archive, --at means
+the newest backup until then.
 
 The command shows what it will write, and asks. It never overwrites a key that has changed since then. Many keys take
 several transactions. If the command is interrupted, run it again.`,
-		Example: `  kubectl quorate revert demo --prefix /orders/ --revision 1041
+		Example: `  kubectl quorate revert demo --prefix /orders/ --at 10m
   kubectl quorate revert demo --prefix /orders/ --revision 1041 --until 1042`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case !cmd.Flags().Changed("prefix"):
 				return exit.UsageErrorf("--prefix is required. For all keys, use --prefix ''")
-			case options.revision < 1:
-				return exit.UsageErrorf("--revision is required. To find the revision before the mistake: kubectl quorate history --prefix PREFIX")
-			case options.until != 0 && options.until <= options.revision:
-				return exit.UsageErrorf("--until must be greater than --revision")
+			case options.moment.IsZero():
+				return exit.UsageErrorf("--at or --revision is required. To find the revision before the mistake: kubectl quorate history --prefix PREFIX")
 			}
 			return runRevert(cmd.Context(), sess, args, options)
 		},
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&options.prefix, "prefix", "", "prefix of the keys to revert")
-	flags.Int64Var(&options.revision, "revision", 0, "revision to return to")
 	flags.Int64Var(&options.until, "until", 0, "last revision to undo; defaults to the current one")
 	flags.BoolVar(&options.prune, "prune", false, "also delete the keys that were created since")
 	flags.BoolVar(&options.includeExpired, "include-expired", false, "also write the keys whose lease has ended; a deleted one then never expires")
@@ -63,25 +63,15 @@ several transactions. If the command is interrupted, run it again.`,
 }
 
 func runRevert(ctx context.Context, sess *session.Session, args []string, options revertOptions) error {
-	source, err := options.connect(ctx, sess, args, options.revision, options.until)
+	source, err := options.connect(ctx, sess, args)
 	if err != nil {
 		return err
 	}
 	defer source.Close()
-	until, reportedAt := cmp.Or(options.until, source.Current), time.Now()
-	plan, err := explorer.PlanRevert(ctx, source.At(options.revision), source.At(until), explorer.RevertOptions{
-		Prefix: options.prefix, Prune: options.prune, IncludeExpired: options.includeExpired, AllowRegistryWrites: options.registryWrites,
-	}, func(keys int) {
-		if time.Since(reportedAt) > 5*time.Second {
-			reportedAt = time.Now()
-			fmt.Fprintf(sess.ErrOut, "Compared %d keys so far.\n", keys)
-		}
-	})
+	plan, preview, err := planRevert(ctx, source, options)
 	if err != nil {
 		return explainEtcdError(err)
 	}
-	preview := fmt.Sprintf("Reverting %s in %s from revision %d to revision %d of etcd's history.\n%s",
-		cmp.Or(formatKey(options.prefix), "all keys"), source.target.Title, until, options.revision, describePlan(plan, options.listAll))
 	if len(plan.Writes) == 0 {
 		return reportNothingToWrite(sess, plan, preview)
 	}
@@ -94,7 +84,11 @@ func runRevert(ctx context.Context, sess *session.Session, args []string, option
 	printOutcome(sess, outcome, len(plan.Writes), options.listAll)
 	if len(outcome.Written) > 0 {
 		createdKeys := slices.ContainsFunc(outcome.Written, func(w keyspace.Write) bool { return w.Modified == 0 })
-		sess.PrintLinef(sess.Out, "To undo this, until etcd compacts it: kubectl quorate revert %s%s%s--revision %d --until %d", source.arguments,
+		deadline := ", until etcd compacts it"
+		if source.target.Archive != nil {
+			deadline = ", while etcd or an archive has it"
+		}
+		sess.PrintLinef(sess.Out, "To undo this%s: kubectl quorate revert %s%s%s--revision %d --until %d", deadline, source.arguments,
 			formatSwitch("--prune", createdKeys), formatSwitch("--allow-registry-writes", options.registryWrites), outcome.First-1, outcome.Last)
 	}
 	switch {
@@ -105,6 +99,44 @@ func runRevert(ctx context.Context, sess *session.Session, args []string, option
 		return fmt.Errorf("%s changed after the preview. To see what still differs, run the same command again", formatKeyCount(len(outcome.Conflicts)))
 	}
 	return nil
+}
+
+// planRevert reads both ends of the changes to undo, each from the source that has it.
+func planRevert(ctx context.Context, source *pastSource, options revertOptions) (_ *explorer.RevertPlan, preview string, _ error) {
+	moment, err := source.resolveMoment(ctx, options.moment, false)
+	if err = cmp.Or(err, source.checkRevision(options.until)); err != nil {
+		return nil, "", err
+	}
+	if options.until != 0 && options.until <= moment.revision {
+		return nil, "", exit.UsageErrorf("--until must be greater than revision %d, to which the keys return", moment.revision)
+	}
+	if options.until != 0 { // The later state comes first, because its merge usually has the earlier one too.
+		if _, _, err := source.openMoment(ctx, resolvedMoment{revision: options.until}); err != nil {
+			return nil, "", err
+		}
+	}
+	past, origin, err := source.openMoment(ctx, moment)
+	if err == nil && origin != sourceEtcd { // etcd may have compacted more during the download.
+		source.Revisions, err = source.FindRevisions(ctx, options.prefix)
+	}
+	if err != nil {
+		return nil, "", err
+	}
+	until := cmp.Or(options.until, source.Current)
+	changed, _, err := source.openMoment(ctx, resolvedMoment{revision: until})
+	if err != nil {
+		return nil, "", err
+	}
+	plan, err := explorer.PlanRevert(ctx, past, changed, source.Client, explorer.RevertOptions{
+		Prefix: options.prefix, Prune: options.prune, IncludeExpired: options.includeExpired, AllowRegistryWrites: options.registryWrites,
+	}, newProgressPrinter[int](source.sess, "Compared %d keys so far.\n"))
+	preview = fmt.Sprintf("Reverting %s in %s from revision %d to revision %d of %s.\n",
+		cmp.Or(formatKey(options.prefix), "all keys"), source.target.Title, until, moment.revision, origin)
+	if b := moment.backup; b != nil && b.Point == nil {
+		preview += fmt.Sprintf("There is no archive, so this is the state of %s, and not of %s. For a later one, use --revision: etcd has %d to %d.\n",
+			backupformat.FormatMoment(b.CreatedAt), options.moment, source.Oldest, source.Current)
+	}
+	return plan, preview + describePlan(plan, options.listAll), err
 }
 
 // effectTitles is in the order of the preview.
@@ -154,7 +186,7 @@ func reportNothingToWrite(sess *session.Session, plan *explorer.RevertPlan, prev
 	if len(plan.Keys[explorer.RevertSkipExpired])+len(plan.Keys[explorer.RevertSkipManaged]) > 0 {
 		return exit.Errorf(exit.Stalled, "nothing was written, because the keys above are skipped. Add the flag that their list names")
 	}
-	fmt.Fprintln(sess.Out, "There is nothing to write. If keys are still missing, check the prefix, and that --revision is before the mistake.")
+	fmt.Fprintln(sess.Out, "There is nothing to write. If keys are still missing, check the prefix, and that the moment is before the mistake.")
 	return nil
 }
 

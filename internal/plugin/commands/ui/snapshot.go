@@ -3,12 +3,13 @@ package ui
 import (
 	"context"
 	"fmt"
-	"os"
+	"path"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/internal/explorer"
+	"github.com/quorate/quorate/internal/explorer/archived"
 	"github.com/quorate/quorate/internal/explorer/snapshot"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
@@ -77,20 +78,33 @@ func serveBackup(ctx context.Context, sess *session.Session, options uiOptions, 
 			sess.PrintLinef(sess.ErrOut, "Warning: the backup cannot be compared with %s now: %s", c.Name, output.FormatError(err))
 		}
 	}
-	path, err := storejob.PrepareDownload(sess, backup).SaveTemporary(ctx, "", "quorate-backup-")
+	return serveSelected(ctx, sess, options, backup, clusters)
+}
+
+func serveSelected(ctx context.Context, sess *session.Session, options uiOptions, selected *storejob.Selected, clusters []explorer.ResolvedTarget) error {
+	state, err := downloadState(ctx, sess, selected)
 	if err != nil {
 		return err
 	}
-	defer os.Remove(path)
-	file, err := snapshot.Open(ctx, path)
-	if err != nil {
-		return err
+	defer state.Close()
+	targets := prependSnapshot(state.File, selected.ShortName(), clusters)
+	t := &targets[0]
+	t.Snapshot.TakenAt, t.Snapshot.NewerBackup = selected.CreatedAt, selected.Newer
+	if p := selected.Point; p != nil {
+		t.Title, t.Snapshot.TakenAt = fmt.Sprintf("%s at %s", path.Dir(selected.Name), options.moment), p.Time
+		t.ReadOnly = fmt.Sprintf("These are the keys as of %s, from the archive. They cannot be changed.", options.moment)
+	} else if !options.moment.IsZero() {
+		t.ReadOnly = fmt.Sprintf("There is no archive, so this is only the newest backup until %s. It lacks all writes after it was taken.", options.moment)
 	}
-	defer file.Close()
-	_ = os.Remove(path) // Except on Windows, this succeeds, and a killed process leaves no copy.
-	targets := prependSnapshot(file, backup.ShortName(), clusters)
-	targets[0].Snapshot.TakenAt, targets[0].Snapshot.NewerBackup = backup.CreatedAt, backup.Newer
 	return serveExplorer(ctx, sess, options, targets...)
+}
+
+func downloadState(ctx context.Context, sess *session.Session, selected *storejob.Selected) (*archived.State, error) {
+	file, err := storejob.PrepareDownload(sess, selected).SaveTemporary(ctx, "", "quorate-backup-")
+	if err != nil {
+		return nil, err
+	}
+	return archived.OpenTemporary(ctx, file)
 }
 
 func prependSnapshot(file *snapshot.File, title string, clusters []explorer.ResolvedTarget) []explorer.ResolvedTarget {

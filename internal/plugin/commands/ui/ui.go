@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,7 +31,8 @@ import (
 type uiOptions struct {
 	noBrowser, controlPlane, readOnly, registryWrites bool
 	port                                              int
-	revision                                          int64
+	moment                                            storejob.Moment
+	startRevision                                     int64
 	image, certDir                                    string
 	snapshot                                          string
 	backup                                            storejob.Request
@@ -49,10 +51,13 @@ command runs. Without NAME, it shows all clusters in the namespace.
 With --endpoints, it shows any etcd. With --control-plane, it shows the etcd of Kubernetes itself, read-only. This works
 on minikube, kind and kubeadm: a pod on a control-plane node serves the page, and is deleted when the command exits.
 
+With --at or --revision, it opens the keys as they were then: from etcd's history, or else from the archive. Without
+an archive, --at means the newest backup until then.
+
 With --snapshot or --backup, it shows a snapshot file or a backup, read-only. You can compare that with a cluster,
 and bring keys back. A file needs no Kubernetes.`,
 		Example: `  kubectl quorate ui demo
-  kubectl quorate ui demo --revision 1041
+  kubectl quorate ui demo --at 10m
   kubectl quorate ui --backup nightly-202611280300
   kubectl quorate ui --snapshot snapshot.db
   kubectl quorate ui --control-plane
@@ -65,7 +70,7 @@ and bring keys back. A file needs no Kubernetes.`,
 	flags.BoolVar(&options.noBrowser, "no-browser", false, "print the link without opening a browser")
 	flags.IntVar(&options.port, "port", 0, "local port to listen on; defaults to a free port")
 	flags.BoolVar(&options.readOnly, "read-only", false, "do not allow changes")
-	flags.Int64Var(&options.revision, "revision", 0, "open the keys as of this revision of etcd's history")
+	options.moment.AddFlags(cmd)
 	options.addRegistryFlag(flags)
 	addTargetFlags(flags, &options)
 	options.addSnapshotFlags(cmd, sess)
@@ -103,13 +108,13 @@ func checkTargetFlags(sess *session.Session, args []string, options uiOptions) e
 }
 
 func runUI(ctx context.Context, sess *session.Session, args []string, options uiOptions) error {
-	switch err := checkTargetFlags(sess, args, options); {
+	switch err := cmp.Or(options.moment.Validate(), checkTargetFlags(sess, args, options)); {
 	case err != nil:
 		return err
+	case !options.moment.IsZero():
+		return serveMoment(ctx, sess, args, options)
 	case options.backup.Backup == "" && options.backup != storejob.Request{}:
-		return exit.UsageErrorf("--store, --from and --allow-unprotected require --backup")
-	case options.revision != 0:
-		return servePastRevision(ctx, sess, args, options)
+		return exit.UsageErrorf("--store, --from and --allow-unprotected require --backup, --at or --revision")
 	case options.snapshot != "" || options.backup.Backup != "":
 		return serveSnapshot(ctx, sess, args, options)
 	case len(options.external.endpoints) > 0: // This mode works without a kubeconfig.
@@ -187,7 +192,8 @@ func serveExplorer(ctx context.Context, sess *session.Session, options uiOptions
 	if err != nil {
 		return err
 	}
-	server := &explorer.LocalServer{Listener: listener, Targets: targets, AllowRegistryWrites: options.registryWrites, StartRevision: options.revision,
+	defer attachArchives(ctx, sess, options.image, targets)()
+	server := &explorer.LocalServer{Listener: listener, Targets: targets, AllowRegistryWrites: options.registryWrites, StartRevision: options.startRevision,
 		Log: slog.New(slog.NewTextHandler(sess.ErrOut, nil))} // The log records revealed and changed keys.
 	openInBrowser(sess, options, server.URL())
 	return server.Serve(ctx)

@@ -1,0 +1,193 @@
+package query
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/quorate/quorate/internal/backup/transfer"
+	"github.com/quorate/quorate/internal/lib/bounds"
+)
+
+const (
+	maxResponseBytes = 32 << 20
+	pingTimeout      = 30 * time.Second
+)
+
+// ErrDisconnected means that the Job has ended or cannot be reached. Errors that the Job reports are a *backupformat.Error.
+var ErrDisconnected = errors.New("the connection to the Job was lost")
+
+var errInvalid = errors.New("the Job's answer is invalid. Check that --image is of this release")
+
+// Client queries one Job, and keeps it running until Close. It is safe for concurrent use.
+type Client struct {
+	transport *http.Transport
+	token     transfer.Token
+	lifetime  context.Context
+	cancel    context.CancelFunc
+}
+
+// Connect returns a client if the Job accepts the token.
+func Connect(ctx context.Context, dial func(context.Context) (net.Conn, error), token transfer.Token) (*Client, error) {
+	c := &Client{token: token, transport: &http.Transport{
+		DialContext:     func(ctx context.Context, _, _ string) (net.Conn, error) { return dial(ctx) },
+		IdleConnTimeout: 2 * KeepAliveInterval, MaxResponseHeaderBytes: bounds.MaxHeaderBytes, DisableCompression: true,
+	}}
+	c.lifetime, c.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	if err := c.ping(ctx); err != nil {
+		c.Close()
+		return nil, err
+	}
+	go c.keepAlive()
+	return c, nil
+}
+
+// Close ends all queries.
+func (c *Client) Close() {
+	c.cancel()
+	c.transport.CloseIdleConnections()
+}
+
+// IsConnected is false after Close, and after the connection was lost.
+func (c *Client) IsConnected() bool { return c.lifetime.Err() == nil }
+
+// keepAlive also ends the queries to a Job that has stopped answering.
+func (c *Client) keepAlive() {
+	defer c.Close()
+	for {
+		select {
+		case <-c.lifetime.Done():
+			return
+		case <-time.After(KeepAliveInterval):
+		}
+		if c.ping(c.lifetime) != nil {
+			return
+		}
+	}
+}
+
+func (c *Client) ping(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
+	defer cancel()
+	_, err := call[bool](ctx, c, PathPing, nil, nil)
+	return err
+}
+
+// ReadActivity returns the activity in an interval.
+func (c *Client) ReadActivity(ctx context.Context, interval Interval) (Activity, error) {
+	return call[Activity](ctx, c, PathActivity, interval, nil)
+}
+
+// ListChanges returns one step of a search. To continue, call it with First-1 until the page is complete.
+func (c *Client) ListChanges(ctx context.Context, q ChangesQuery) (Changes, error) {
+	page, err := call[Changes](ctx, c, PathChanges, q, nil)
+	if err == nil && page.First > q.Revision && !page.IsComplete() { // The search would never end.
+		err = errInvalid
+	}
+	return page, err
+}
+
+// FindTimes returns the time of each revision.
+func (c *Client) FindTimes(ctx context.Context, revisions []int64) (times []ChangeTime, _ error) {
+	for chunk := range slices.Chunk(revisions, MaxTimes) {
+		found, err := call[[]ChangeTime](ctx, c, PathTimes, chunk, nil)
+		if err != nil {
+			return nil, err
+		}
+		isInvalid := func(t ChangeTime) bool { return t.Precision != "" && t.Precision != Before && t.Precision != After }
+		if len(found) != len(chunk) || slices.ContainsFunc(found, isInvalid) {
+			return nil, errInvalid
+		}
+		times = append(times, found...)
+	}
+	return times, nil
+}
+
+// FindRevision returns the revision at a time. If that is not archived, the error names the nearest moments.
+func (c *Client) FindRevision(ctx context.Context, q RevisionQuery) (int64, error) {
+	revision, err := call[int64](ctx, c, PathRevision, q, nil)
+	if err == nil && revision < 1 && !q.OrEarlier { // etcd takes 0 for the current revision.
+		err = errInvalid
+	}
+	return revision, err
+}
+
+// Download writes a snapshot that ends at the revision. The caller must verify the checksum at its end.
+func (c *Client) Download(ctx context.Context, revision int64, dst io.Writer, onProgress func(percent int)) error {
+	_, err := call(ctx, c, PathSnapshot, revision, func(size int64, rest io.Reader) error {
+		decoder, err := zstd.NewReader(rest, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(WindowBytes))
+		if err != nil {
+			return err
+		}
+		defer decoder.Close()
+		for written := int64(0); written < size; {
+			onProgress(int(100 * written / size))
+			n, err := io.CopyN(dst, decoder, min(size-written, WindowBytes))
+			if written += n; err != nil {
+				return fmt.Errorf("the download ended after %d of %d bytes: %w", written, size, err)
+			}
+		}
+		return nil
+	})
+	return err
+}
+
+// call sends a query. Unless readRest is nil, it gets the data after a successful answer.
+func call[T any](ctx context.Context, c *Client, path string, q any, readRest func(T, io.Reader) error) (none T, _ error) {
+	body, err := json.Marshal(q)
+	if err != nil {
+		return none, err
+	}
+	requestCtx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(c.lifetime, cancel)()
+	request, _ := http.NewRequestWithContext(requestCtx, http.MethodPost, "http://job"+path, bytes.NewReader(body)) // The URL is valid.
+	request.Header.Set(TokenHeader, hex.EncodeToString(c.token[:]))
+	request.Header["Idempotency-Key"] = nil // This lets net/http repeat a query if its idle connection was closed.
+	resp, err := c.transport.RoundTrip(request)
+	if err != nil {
+		return none, c.disconnect(ctx, err)
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		return none, errInvalid
+	}
+	reader := bufio.NewReader(io.LimitReader(resp.Body, maxResponseBytes))
+	var line []byte
+	for len(line) <= 1 {
+		if line, err = reader.ReadBytes('\n'); err != nil {
+			return none, c.disconnect(ctx, err)
+		}
+	}
+	var response Response[T]
+	switch {
+	case json.Unmarshal(line, &response) != nil:
+		return none, errInvalid
+	case response.Reason != "":
+		return none, response.Reason.Errorf("%s", bounds.SanitizeText(response.Message))
+	case readRest != nil:
+		return response.Answer, readRest(response.Answer, io.MultiReader(reader, resp.Body))
+	}
+	_, _ = io.Copy(io.Discard, reader) // Otherwise the next query would need a new port-forward.
+	return response.Answer, nil
+}
+
+// disconnect closes the client after a failed request, unless the caller has canceled that.
+func (c *Client) disconnect(ctx context.Context, cause error) error {
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	c.Close()
+	return fmt.Errorf("%w: %s", ErrDisconnected, bounds.SanitizeText(cause.Error()))
+}

@@ -1,0 +1,127 @@
+// Package query is the protocol in which the plugin asks a Job about the archive of one cluster, and has its client.
+//
+// A query is an HTTP POST of JSON through a port-forward, with a transfer.Token. The response has empty lines while the Job works,
+// and then one line with a Response. Revisions rise from one timeline to the next, so a revision alone names a state.
+package query
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/history"
+)
+
+// The paths of the queries.
+const (
+	PathPing     = "/v1/ping"
+	PathActivity = "/v1/activity"
+	PathChanges  = "/v1/changes"
+	PathTimes    = "/v1/times"
+	PathRevision = "/v1/revision"
+	// PathSnapshot answers with the size of a snapshot in bytes. The snapshot follows the line, in zstd.
+	PathSnapshot = "/v1/snapshot"
+)
+
+const (
+	// TokenHeader has the transfer.Token in hexadecimal.
+	TokenHeader = "Quorate-Token"
+	// MaxTimes is the number of revisions in one query for times.
+	MaxTimes = 500
+	// WindowBytes is the window of zstd.
+	WindowBytes = 4 << 20
+	// KeepAliveInterval is shorter than the idle timeout of usual load balancers in front of the API server.
+	KeepAliveInterval = 10 * time.Second
+)
+
+// Response has either an answer, or a reason and a message.
+type Response[T any] struct {
+	Answer  T                   `json:"answer"`
+	Reason  backupformat.Reason `json:"reason,omitempty"`
+	Message string              `json:"message,omitempty"`
+}
+
+// Interval is a period of time. In a query, a zero time stands for that end of the archive.
+type Interval struct {
+	From time.Time `json:"from,omitzero"`
+	To   time.Time `json:"to,omitzero"`
+}
+
+// Activity summarizes the changes of all keys. It comes from the names of segments, which are not verified.
+type Activity struct {
+	Interval
+	// Bins divides the interval equally. There are none if the archive is empty.
+	Bins   []Bin   `json:"bins,omitempty"`
+	Events []Event `json:"events,omitempty"`
+	// End and LastRevision are the end of the whole archive.
+	End          time.Time `json:"end,omitzero"`
+	LastRevision int64     `json:"lastRevision"`
+}
+
+// Bin counts the records of the segments that end in it.
+type Bin struct {
+	Puts    int64 `json:"puts"`
+	Deletes int64 `json:"deletes"`
+	// After and Last are those of the segment with the most deletions, or else of the first one. They are 0 without a segment.
+	After int64 `json:"after,omitempty"`
+	Last  int64 `json:"last,omitempty"`
+}
+
+// EventKind is the type of an Event.
+type EventKind string
+
+// These are the values of EventKind.
+const (
+	EventBackup EventKind = "backup"
+	EventFork   EventKind = "fork"
+	EventGap    EventKind = "gap"
+)
+
+// Event is a backup, or a period without an archive: between two timelines, or within one.
+type Event struct {
+	Interval
+	Kind EventKind `json:"kind"`
+	// Name is that of the backup, or the ID of the new timeline.
+	Name string `json:"name,omitempty"`
+}
+
+// ChangesQuery asks for one step of a search, from Revision backwards.
+type ChangesQuery struct {
+	Prefix   []byte `json:"prefix"`
+	Revision int64  `json:"revision"`
+	// OnlyDeletions is faster, because most segments need not be read.
+	OnlyDeletions bool `json:"onlyDeletions,omitempty"`
+}
+
+// Changes is one step of a search. Oldest is the revision after which the archive begins. Last is below the requested revision if
+// the archive lacks the revisions between them.
+type Changes struct {
+	history.Page
+	// BeforeFork is true if the page belongs to an earlier timeline than the requested revision.
+	BeforeFork bool `json:"beforeFork,omitempty"`
+}
+
+// Precision says how the time of a change relates to ChangeTime.Time.
+type Precision string
+
+// These are the values of Precision. A time without one is usually less than a second late, and at most ten.
+const (
+	// Before is for a change that was made while the archiver did not run.
+	Before Precision = "before"
+	// After is for a change that is not archived yet.
+	After Precision = "after"
+)
+
+// ChangeTime is the time at which a revision was written. It is zero if the archive is empty.
+type ChangeTime struct {
+	Time      time.Time `json:"time,omitzero"`
+	Precision Precision `json:"precision,omitempty"`
+}
+
+// RevisionQuery asks for the revision at a time.
+type RevisionQuery struct {
+	At time.Time `json:"at"`
+	// Current is a revision that the cluster had after At. The archive of an idle cluster can end a minute earlier.
+	Current int64 `json:"current"`
+	// OrEarlier accepts an earlier revision, or 0, for a time that is not archived.
+	OrEarlier bool `json:"orEarlier,omitempty"`
+}

@@ -1,0 +1,117 @@
+package queryserver
+
+import (
+	"context"
+	"path"
+	"slices"
+	"sort"
+	"sync"
+	"time"
+
+	"github.com/quorate/quorate/internal/backup/archive"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/job"
+	"github.com/quorate/quorate/internal/lib/etcd"
+)
+
+// listing is the content of the store at one time.
+type listing struct {
+	all     archive.Index
+	chain   chain
+	backups []backupformat.Manifest
+}
+
+// chain has the segments that lead to the current timeline, oldest first. Last never falls from one to the next.
+type chain []backupformat.SegmentName
+
+// newChain omits segments that others cover, and timelines whose revisions would be ambiguous.
+func newChain(all archive.Index, timelines []etcd.ClusterID) (c chain) {
+	var earlier []archive.Index
+	for _, id := range timelines[1:] {
+		if index := all.OfTimeline(id); len(index) > 0 {
+			earlier = append(earlier, index)
+		}
+	}
+	slices.SortFunc(earlier, func(a, b archive.Index) int { return b[0].Time.Compare(a[0].Time) })
+	segments := all.OfTimeline(timelines[0])
+	for _, index := range earlier {
+		if len(segments) == 0 || index.LastRevision() < segments[0].After {
+			segments = slices.Concat(index, segments)
+		}
+	}
+	for _, name := range segments {
+		if len(c) == 0 || name.Last > c.end().Last || name.Last == c.end().Last && name.After == name.Last && name.Time.After(c.end().Time) {
+			c = append(c, name)
+		}
+	}
+	return c
+}
+
+// end returns the last segment, or the zero value.
+func (c chain) end() backupformat.SegmentName {
+	if len(c) == 0 {
+		return backupformat.SegmentName{}
+	}
+	return c[len(c)-1]
+}
+
+// search returns the index of the first segment that reaches the revision, or len(c).
+func (c chain) search(revision int64) int {
+	return sort.Search(len(c), func(i int) bool { return c[i].Last >= revision })
+}
+
+// timelineOf returns the timeline of a revision, or else the next one.
+func (s *Server) timelineOf(c chain, revision int64) etcd.ClusterID {
+	if i := c.search(revision); i < len(c) {
+		return c[i].Timeline
+	}
+	return s.Timelines[0]
+}
+
+type listingCache struct {
+	sync.Mutex
+	listing
+	startedAt, expiresAt time.Time
+}
+
+// list returns a listing that has started after notBefore. It reuses one for ten times as long as that took, because a week has
+// over 100,000 names.
+func (s *Server) list(ctx context.Context, notBefore time.Time) (listing, error) {
+	s.cache.Lock()
+	defer s.cache.Unlock()
+	start, cluster := time.Now(), s.Selector.Cluster
+	if s.cache.startedAt.After(notBefore) && start.Before(s.cache.expiresAt) {
+		return s.cache.listing, nil
+	}
+	all, err := job.ListSegments(ctx, s.Store, backupformat.ArchiveDir(cluster.Namespace, cluster.Name))
+	if err != nil {
+		return listing{}, err
+	}
+	manifests, err := job.List(ctx, s.Store, backupformat.Series(path.Join(cluster.Namespace, cluster.Name)+"/"), time.Time{})
+	if err != nil {
+		return listing{}, err
+	}
+	s.cache.listing = listing{all, newChain(all, s.Timelines), manifests.Backups}
+	s.cache.startedAt, s.cache.expiresAt = start, time.Now().Add(10*time.Since(start))
+	return s.cache.listing, nil
+}
+
+// listUntil waits at most CatchUp for an archive with a sufficient end. etcd can compact a write before its segment is stored.
+func (s *Server) listUntil(ctx context.Context, isSufficient func(end backupformat.SegmentName) bool) (listing, error) {
+	deadline := time.Now().Add(s.CatchUp)
+	for notBefore := (time.Time{}); ; notBefore = time.Now() {
+		l, err := s.list(ctx, notBefore)
+		if err != nil || isSufficient(l.chain.end()) || notBefore.After(deadline) {
+			return l, err
+		}
+		select {
+		case <-ctx.Done():
+			return l, ctx.Err()
+		case <-time.After(min(time.Second/2, time.Until(deadline))):
+		}
+	}
+}
+
+func (s *Server) listUntilRevision(ctx context.Context, revision int64) (listing, error) {
+	return s.listUntil(ctx, func(end backupformat.SegmentName) bool { return end.Last >= revision })
+}

@@ -1,0 +1,187 @@
+package ui
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/backup/query"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/lib/history"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/storejob"
+)
+
+// historyReport is the output of the history command.
+type historyReport struct {
+	Changes []timedChange `json:"changes,omitempty"`
+	// The search has covered the revisions from First to Last. Its last source has only the changes after Oldest.
+	First  int64 `json:"first"`
+	Last   int64 `json:"last"`
+	Oldest int64 `json:"oldest,omitempty"`
+	// Ranges divides those revisions by their source, newest first.
+	Ranges []searchedRange `json:"ranges,omitempty"`
+	// ArchiveProblem says why times or older changes are missing.
+	ArchiveProblem string `json:"archiveProblem,omitempty"`
+}
+
+type timedChange struct {
+	history.Change
+	query.ChangeTime
+}
+
+type searchedRange struct {
+	Source rangeSource `json:"source"`
+	First  int64       `json:"first"`
+	Last   int64       `json:"last"`
+}
+
+type rangeSource string
+
+const (
+	rangeEtcd    rangeSource = "etcd"
+	rangeArchive rangeSource = "archive"
+	// rangeGap and rangeFork are revisions that no source has: within a timeline, or between two.
+	rangeGap  rangeSource = "gap"
+	rangeFork rangeSource = "fork"
+)
+
+// historySearch goes backwards through etcd's history, and then through the archive.
+type historySearch struct {
+	historyReport
+	source  *pastSource
+	options historyOptions
+	// floor is the revision of --since. The search ends above it.
+	floor int64
+	// isExhausted is true once no source has older changes.
+	isExhausted bool
+	bar         *output.Bar
+}
+
+func newHistorySearch(ctx context.Context, source *pastSource, options historyOptions) (*historySearch, error) {
+	last, err := resolveBound(ctx, source, options.moment, false)
+	if err != nil {
+		return nil, err
+	}
+	floor, err := resolveBound(ctx, source, storejob.Moment{At: options.since}, true)
+	last = cmp.Or(last, source.Current)
+	report := historyReport{First: last + 1, Last: last, Oldest: source.Oldest}
+	return &historySearch{historyReport: report, source: source, options: options, floor: floor}, err
+}
+
+// resolveBound returns the revision at which a search starts or ends.
+func resolveBound(ctx context.Context, source *pastSource, moment storejob.Moment, isFloor bool) (int64, error) {
+	resolved, err := source.resolveMoment(ctx, moment, isFloor)
+	b := resolved.backup
+	if err != nil || b == nil {
+		return resolved.revision, err
+	}
+	fmt.Fprintf(source.sess.ErrOut, "Using the revision of %s.\n", b.Describe(time.Now()))
+	switch {
+	case b.Cluster == nil || !slices.Contains(storejob.ListTimelines(b.Cluster), b.Timeline.String()):
+		return 0, exit.UsageErrorf("that backup is of another timeline. Use --revision: etcd has the revisions %d to %d", source.Oldest, source.Current)
+	case isFloor:
+		return resolved.revision, nil
+	}
+	return resolved.revision, source.checkRevision(resolved.revision)
+}
+
+// run keeps what it has found also after an error. A failure of the archive is an error only if the user has asked for its revisions.
+func (s *historySearch) run(ctx context.Context) error {
+	err := s.searchSource(rangeEtcd, func(revision int64) (query.Changes, error) {
+		page, err := s.source.ListChanges(ctx, s.options.prefix, revision)
+		page.Oldest = max(page.Oldest, s.Oldest)
+		return query.Changes{Page: page}, err
+	})
+	if s.source.target.Archive == nil || err != nil && !errors.Is(err, keyspace.ErrHistoryOutOfReach) {
+		s.isExhausted = s.First-1 <= s.Oldest
+		return explainEtcdError(err)
+	}
+	switch err := s.consultArchive(ctx); {
+	case err == nil, ctx.Err() != nil:
+		return err
+	case len(s.Ranges) == 0 && s.Last < s.source.Current:
+		return s.source.explainArchiveError(fmt.Sprint("etcd has compacted revision ", s.Last), err)
+	default:
+		s.ArchiveProblem = err.Error()
+		return nil
+	}
+}
+
+// consultArchive continues the search, and adds the times. It starts no Job if neither is needed.
+func (s *historySearch) consultArchive(ctx context.Context) error {
+	if s.Oldest = 1; s.isDone() && len(s.Changes) == 0 {
+		s.isExhausted = s.First <= 2
+		return nil
+	}
+	client, err := s.source.target.Archive.Connect(ctx)
+	if err == nil {
+		err = s.searchSource(rangeArchive, func(revision int64) (query.Changes, error) {
+			return client.ListChanges(ctx, query.ChangesQuery{Prefix: []byte(s.options.prefix), Revision: revision, OnlyDeletions: s.options.deletions})
+		})
+	}
+	s.isExhausted = s.First-1 <= s.Oldest
+	if err != nil && !slices.ContainsFunc(s.Ranges, func(r searchedRange) bool { return r.Source == rangeArchive }) {
+		return err // The user would wait a second time for a store that is down.
+	}
+	var revisions []int64
+	for _, change := range s.Changes {
+		revisions = append(revisions, change.Revision)
+	}
+	times, timesErr := client.FindTimes(ctx, revisions)
+	for i, t := range times {
+		s.Changes[i].ChangeTime = t
+	}
+	return cmp.Or(err, timesErr)
+}
+
+func (s *historySearch) isDone() bool {
+	return s.First-1 <= max(s.floor, s.Oldest) || len(s.Changes) >= s.options.limit
+}
+
+func (s *historySearch) searchSource(source rangeSource, list func(revision int64) (query.Changes, error)) error {
+	defer s.bar.Erase()
+	for !s.isDone() {
+		page, err := list(s.First - 1)
+		if err != nil {
+			return err
+		}
+		if s.Oldest = page.Oldest; page.BeforeFork {
+			s.advance(rangeFork, page.Last+1)
+		} else {
+			s.advance(rangeGap, page.Last+1)
+		}
+		s.advance(source, s.addChanges(page.Page))
+		s.bar.Set(int(100 * (s.Last - s.First) / max(1, s.Last-max(s.floor, s.Oldest))))
+	}
+	return nil
+}
+
+// addChanges adds a page up to the limit, and returns the first revision that it has covered.
+func (s *historySearch) addChanges(page history.Page) int64 {
+	for _, change := range page.Changes {
+		switch n := len(s.Changes); {
+		case change.Revision <= s.floor, s.options.deletions && !change.Deleted:
+		case n >= s.options.limit && s.Changes[n-1].Revision != change.Revision: // A revision is never split.
+			return change.Revision + 1
+		default:
+			s.Changes = append(s.Changes, timedChange{Change: change})
+		}
+	}
+	return page.First
+}
+
+// advance attributes the revisions from first up to the searched ones to a source.
+func (s *historySearch) advance(source rangeSource, first int64) {
+	if first = max(first, s.floor+1); first >= s.First {
+		return
+	}
+	if len(s.Ranges) == 0 || s.Ranges[len(s.Ranges)-1].Source != source {
+		s.Ranges = append(s.Ranges, searchedRange{Source: source, Last: s.First - 1})
+	}
+	s.First, s.Ranges[len(s.Ranges)-1].First = first, first
+}
