@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/archiver"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/job"
+	"github.com/quorate/quorate/internal/backup/query/queryserver"
 	"github.com/quorate/quorate/internal/backup/store"
 	"github.com/quorate/quorate/internal/backup/stream"
 	"github.com/quorate/quorate/internal/backup/transfer"
@@ -48,6 +49,7 @@ type options struct {
 	allowEmpty        bool
 	listenAddress     string
 	tokenHash         string
+	query             queryserver.Server
 	outputPath        string
 	cleanOlderThan    time.Duration
 	orphansOlderThan  time.Duration
@@ -82,6 +84,9 @@ func parseFlags(command string, args []string, usage io.Writer) (*options, error
 		o.bindFetchFlags(flags, &name)
 		flags.StringVar(&o.listenAddress, "listen", "127.0.0.1:"+transfer.Port, "address to listen on; the connection is not encrypted")
 		flags.StringVar(&o.tokenHash, "token-hash", "", "SHA-256 of the token that the receiver must present")
+	case "query":
+		o.bindFetchFlags(flags, &name)
+		o.bindQueryFlags(flags)
 	case "find":
 		flags.StringVar(&o.reference, "backup", "", "the backup to look for, as NAME or NAME@sha256:CHECKSUM")
 	case "catalog":
@@ -115,6 +120,7 @@ func (o *options) validate(command string) error {
 		"fetch":  {{"to", o.outputPath}},
 		"send":   {{"control-tls", o.controlTLSDir}, {"volumes", strings.Repeat("x", len(o.volumes))}},
 		"serve":  {{"name", o.selector.Name}, {"token-hash", o.tokenHash}},
+		"query":  {{"cluster", o.selector.Cluster.Name}, {"token-hash", o.query.TokenHash}, {"timeline-id", strings.Repeat("x", len(o.query.Timelines))}},
 		"delete": {{"name", o.deleteOptions.Name}, {"uid", o.deleteOptions.UID}},
 	}
 	for _, m := range requiredFlags[command] {

@@ -13,24 +13,45 @@ import (
 	"github.com/quorate/quorate/test/realetcd"
 )
 
+func (f *fixture) putOrders(first, last int, state string) (revision int64) {
+	for i := first; i <= last; i++ {
+		revision = f.put(fmt.Sprintf("/orders/%04d", i), state)
+	}
+	return revision
+}
+
+func (b *browser) clickLargestDeletion() {
+	bar := chromium.Evaluate[struct{ X, Y float64 }](b.Tab, `[...document.querySelectorAll('.bins .deletes')]
+		.map(e => e.getBoundingClientRect()).filter(r => r.height > 50).map(r => ({X: r.x + r.width / 2, Y: r.y + 10}))[0]`)
+	b.Do(chromedp.MouseClickXY(bar.X, bar.Y))
+}
+
+// bringOrdersBack applies a comparison in which 340 orders are deleted.
+func (b *browser) bringOrdersBack(f *fixture) {
+	b.WaitUntil("the checkbox has the focus", `!document.querySelector('.delete label input').focus()`)
+	b.Press(" ")
+	b.Click("Preview…")
+	b.Click("Bring back 340 keys")
+	b.WaitForText("340 unchanged")
+	for key, want := range map[string]string{"/orders/0001": "open", "/orders/0290": "paid", "/orders/0340": "paid", "/orders/0342": "open"} {
+		if got := f.getValue(key); got != want {
+			f.Errorf("%s is %q, want %q", key, got, want)
+		}
+	}
+}
+
 // TestHistoryPage starts with the last backup, as a user would. The page leads to etcd's newer history, which brings all keys back.
 func TestHistoryPage(t *testing.T) {
 	f := &fixture{TB: t, Client: newEtcdClient(t, realetcd.StartCluster(t, "demo-0"))}
-	putOrders := func(first, last int, state string) (revision int64) {
-		for i := first; i <= last; i++ {
-			revision = f.put(fmt.Sprintf("/orders/%04d", i), state)
-		}
-		return revision
-	}
-	putOrders(1, 300, "open")
+	f.putOrders(1, 300, "open")
 	path, _ := realetcd.SaveSnapshot(t, f.Client)
-	putOrders(281, 340, "paid")
+	f.putOrders(281, 340, "paid")
 	deletion, err := f.Delete(t.Context(), "/orders/", clientv3.WithPrefix())
 	if err != nil {
 		t.Fatal(err)
 	}
 	before := deletion.Header.Revision - 1
-	putOrders(341, 400, "open")
+	f.putOrders(341, 400, "open")
 
 	b := browsePlugin(t, "--snapshot", path, "--endpoints", f.Endpoints()[0])
 	b.Click("History")
@@ -41,22 +62,10 @@ func TestHistoryPage(t *testing.T) {
 	b.Click("Open its history")
 	b.WaitForText("Largest deletions", "340 keys deleted", "/orders/0001 to /orders/0340", "There are no older changes")
 	b.checkScreen("timeline")
-	b.saveDocsScreenshot("explorer-timeline")
 
-	bar := chromium.Evaluate[struct{ X, Y float64 }](b.Tab, `[...document.querySelectorAll('.bins .deletes')]
-		.map(e => e.getBoundingClientRect()).filter(r => r.height > 50).map(r => ({X: r.x + r.width / 2, Y: r.y + 10}))[0]`)
-	b.Do(chromedp.MouseClickXY(bar.X, bar.Y))
+	b.clickLargestDeletion()
 	b.WaitForText(fmt.Sprintf("340 keys deleted since revision %d", before), "60 keys created")
-	b.WaitUntil("the checkbox has the focus", `!document.querySelector('.delete label input').focus()`)
-	b.Press(" ")
-	b.Click("Preview…")
-	b.Click("Bring back 340 keys")
-	b.WaitForText("340 unchanged")
-	for key, want := range map[string]string{"/orders/0001": "open", "/orders/0290": "paid", "/orders/0340": "paid", "/orders/0400": "open"} {
-		if got := f.getValue(key); got != want {
-			t.Errorf("%s is %q, want %q", key, got, want)
-		}
-	}
+	b.bringOrdersBack(f)
 	for _, message := range b.TakeConsoleErrors() {
 		t.Error("console error: " + message)
 	}

@@ -141,8 +141,8 @@ func (c *cluster) issueCertificates() (pki.Plan, map[pki.Kind]pki.Content) {
 	return plan, secrets
 }
 
-// startEtcd serves a real etcd on the client port of demo-0, with mutual TLS from the cluster's CAs.
-func (c *cluster) startEtcd() {
+// startEtcd serves a real etcd on the client port of demo-0, with mutual TLS from the cluster's CAs. It returns its local host:port.
+func (c *cluster) startEtcd() string {
 	c.t.Helper()
 	_, secrets := c.issueCertificates()
 	memberSecret := secrets[pki.MemberTLS]
@@ -159,7 +159,9 @@ func (c *cluster) startEtcd() {
 		ClientAuth:   tls.RequireAndVerifyClientCert,
 		NextProtos:   []string{"h2"},
 	}
-	setPortHandler(c.pods[0], 2379, terminateTLS(config, c.startPlaintextEtcd()))
+	address := c.startPlaintextEtcd()
+	setPortHandler(c.pods[0], 2379, terminateTLS(config, address))
+	return address
 }
 
 // startPlaintextEtcd starts an etcd without TLS that advertises the in-cluster URL of demo-0. It returns the local

@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/base64"
 	"fmt"
-	"io"
 	"maps"
 	"net"
 	"net/http"
@@ -105,13 +104,7 @@ func (c *cluster) startEtcdWithUserSecrets() string {
 	m.ClientURL = "https://" + address
 	m.TLS = transport.TLSInfo{CertFile: writeFile("server.crt"), KeyFile: writeFile("server.key"), TrustedCAFile: writeFile("client-ca.crt"), ClientCertAuth: true}
 	m.Start(c.t, c.t.TempDir(), "new", "demo-0="+m.PeerURL)
-	setPortHandler(c.pods[0], 2379, func(conn net.Conn) {
-		defer func() { _ = conn.Close() }()
-		if upstream, err := net.Dial("tcp", address); err == nil {
-			go func() { _, _ = io.Copy(upstream, conn); _ = upstream.Close() }()
-			_, _ = io.Copy(conn, upstream)
-		}
-	})
+	setPortHandler(c.pods[0], 2379, forwardTo(address))
 	return address
 }
 

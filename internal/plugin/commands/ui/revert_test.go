@@ -178,6 +178,7 @@ func TestUnavailableRevisions(t *testing.T) {
 	plugintest.Must(t, err)
 	for _, command := range []string{"revert --prefix k", "history", "ui"} {
 		e.run(exit.Failed, command+" --revision 3", "compacted revision 3", "revisions 4 to 6", "open-backup.md")
+		e.run(exit.Usage, command+" --at 10m", "records no times", "revisions 4 to 6")
 		e.run(exit.Usage, command+" --revision 7", "no revision 7", "revisions 4 to 6")
 	}
 	e.run(exit.OK, "history", "Searched the revisions 5 to 6", "compacted the changes up to revision 4")

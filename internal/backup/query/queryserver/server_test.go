@@ -1,0 +1,162 @@
+package queryserver
+
+import (
+	"context"
+	"crypto/ed25519"
+	"fmt"
+	"net"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/quorate/quorate/internal/backup/archive"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/job"
+	"github.com/quorate/quorate/internal/backup/query"
+	"github.com/quorate/quorate/internal/backup/store"
+	"github.com/quorate/quorate/internal/backup/stream"
+	"github.com/quorate/quorate/internal/backup/transfer"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/records"
+	"github.com/quorate/quorate/internal/lib/timeline"
+)
+
+const parent, current, stranger etcd.ClusterID = 0xb, 0xa, 0xc
+
+func must(t *testing.T, err error) {
+	if t.Helper(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func atSecond(second int) time.Time { return time.Date(2026, 1, 1, 0, 0, second, 0, time.UTC) }
+
+func newServer(t *testing.T) *Server {
+	st, err := store.Open(t.Context(), store.Options{URL: "file://" + t.TempDir()})
+	must(t, err)
+	t.Cleanup(func() { _ = st.Close() })
+	return &Server{Store: st, Timelines: []etcd.ClusterID{current, parent}, Selector: job.Selector{Cluster: backupformat.Cluster{Namespace: "prod", Name: "demo"}}}
+}
+
+// storeSegment stores a put for each revision, and one mark at the end.
+func storeSegment(t *testing.T, s *Server, id etcd.ClusterID, after, last int64, second int) {
+	batch := records.Batch{After: after, Last: last, Mark: records.Mark{Revision: last, UnixMilli: atSecond(second).UnixMilli()}}
+	value, _ := proto.Marshal(&mvccpb.KeyValue{Key: []byte("key")})
+	for revision := after + 1; revision <= last; revision++ {
+		batch.Records.Add(records.RevisionKey(revision), value)
+	}
+	name := backupformat.SegmentName{
+		Namespace: "prod", Cluster: "demo", Timeline: id, After: after, Last: last, Time: atSecond(second), Puts: last - after, ScheduleUID: "u1",
+	}
+	segment := archive.Segment{Name: name, Timeline: timeline.Origin{}.Begin(id, 0), Marks: []records.Mark{batch.Mark}, Content: batch.AppendTo(nil)}
+	object, err := segment.Encode(stream.Options{Compression: backupformat.CompressionNone}, nil)
+	must(t, err)
+	must(t, s.Store.PutBytes(t.Context(), name.Key(), false, object))
+}
+
+// newEventfulServer has overlaps, idle time, a gap, a fork, an outage of the archiver, and a former cluster of the same name.
+func newEventfulServer(t *testing.T) *Server {
+	s := newServer(t)
+	storeSegment(t, s, stranger, 1, 50, -100)
+	for i, revisions := range [][2]int64{{5, 5}, {5, 10}, {7, 9}, {8, 12}, {12, 12}, {20, 20}, {20, 25}} {
+		storeSegment(t, s, parent, revisions[0], revisions[1], 2*i)
+	}
+	storeSegment(t, s, current, 1000, 1000, 100)
+	storeSegment(t, s, current, 1000, 26_000, 200)
+	return s
+}
+
+func TestSearchListsEachRevisionOnce(t *testing.T) {
+	s := newEventfulServer(t)
+	var steps []string
+	for revision := int64(26_003); ; {
+		page, err := s.listChanges(t.Context(), query.ChangesQuery{Revision: revision})
+		must(t, err)
+		steps = append(steps, fmt.Sprint(page.Last, page.First, len(page.Changes), page.BeforeFork))
+		if revision = page.First - 1; page.IsComplete() {
+			break
+		}
+	}
+	if want := []string{"26000 16001 10000 false", "16000 6001 10000 false", "6000 1001 5000 false", "25 21 5 true", "12 6 7 false"}; !slices.Equal(steps, want) {
+		t.Errorf("the steps are %q, want %q", steps, want)
+	}
+}
+
+func TestTimesAndEvents(t *testing.T) {
+	s := newEventfulServer(t)
+	times, err := s.findTimes(t.Context(), []int64{6, 15, 2000, 26_001})
+	must(t, err)
+	if want := []query.ChangeTime{{Time: atSecond(2)}, {Time: atSecond(10), Precision: query.Before},
+		{Time: atSecond(200), Precision: query.Before}, {Time: atSecond(200), Precision: query.After}}; !slices.Equal(times, want) {
+		t.Errorf("the times are %v, want %v", times, want)
+	}
+	for second, want := range map[int]int64{-100: 0, 7: 12, 9: 0, 50: 0, 100: 1000, 150: 0, 300: 26_000} {
+		got, err := s.findRevision(t.Context(), query.RevisionQuery{At: atSecond(second), Current: 26_000})
+		if got != want || (want == 0) != (job.ReasonOf(err) == backupformat.NotArchived) {
+			t.Errorf("second %d: got revision %d and error %v, want %d", second, got, err, want)
+		}
+	}
+	if got, err := s.findRevision(t.Context(), query.RevisionQuery{At: atSecond(300), Current: 26_001}); err == nil {
+		t.Errorf("got revision %d, although a later write has no time", got)
+	}
+	activity, err := s.readActivity(t.Context(), query.Interval{})
+	must(t, err)
+	if want := []query.Event{{Interval: query.Interval{From: atSecond(8), To: atSecond(10)}, Kind: query.EventGap},
+		{Interval: query.Interval{From: atSecond(12), To: atSecond(100)}, Kind: query.EventFork, Name: "a"}}; !slices.Equal(activity.Events, want) {
+		t.Errorf("the events are %v, want %v", activity.Events, want)
+	}
+	selector, err := s.selectRevision(t.Context(), 10)
+	if slices.Sort(selector.Exclude); err != nil || !slices.Equal(selector.Exclude, []string{"a", "c"}) {
+		t.Errorf("a merge excludes the timelines %v: %v", selector.Exclude, err)
+	}
+}
+
+func TestUnsignedSegmentIsRefused(t *testing.T) {
+	s := newEventfulServer(t)
+	key, _, _ := ed25519.GenerateKey(nil)
+	s.Selector.SignedBy = []ed25519.PublicKey{key}
+	if _, err := s.listChanges(t.Context(), query.ChangesQuery{Revision: 10}); job.ReasonOf(err) != backupformat.NotTrusted {
+		t.Errorf("got %v", err)
+	}
+}
+
+type observedStore struct {
+	job.Store
+	afterList func()
+}
+
+func (o observedStore) List(ctx context.Context, prefix string, yield func(store.Object) bool) error {
+	defer o.afterList()
+	return o.Store.List(ctx, prefix, yield)
+}
+
+// TestWaitsForArchiver covers a write that etcd compacts before its segment is stored.
+func TestWaitsForArchiver(t *testing.T) {
+	s := newServer(t)
+	s.CatchUp, s.Store = time.Minute, observedStore{s.Store, sync.OnceFunc(func() { storeSegment(t, s, current, 1, 2, 0) })}
+	if page, err := s.listChanges(t.Context(), query.ChangesQuery{Revision: 2}); err != nil || len(page.Changes) != 1 {
+		t.Errorf("got %v and error %v", page, err)
+	}
+}
+
+// TestServeEndsWithoutPlugin verifies that a stranger neither gets an answer nor keeps the Job running.
+func TestServeEndsWithoutPlugin(t *testing.T) {
+	s, ended := newServer(t), make(chan error, 1)
+	s.TokenHash, s.IdleTimeout = transfer.NewToken().Hash(), 300*time.Millisecond
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	go func() { ended <- s.Serve(t.Context(), listener) }()
+	dial := func(context.Context) (net.Conn, error) { return net.Dial("tcp", listener.Addr().String()) }
+	for ticks := time.Tick(10 * time.Millisecond); len(ended) == 0; <-ticks {
+		if _, err := query.Connect(t.Context(), dial, transfer.NewToken()); err == nil {
+			t.Fatal("a wrong token was accepted")
+		}
+	}
+	if err := <-ended; job.ReasonOf(err) != backupformat.Interrupted {
+		t.Errorf("got %v", err)
+	}
+}
