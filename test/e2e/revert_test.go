@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"context"
 	"fmt"
 	"regexp"
 	"strings"
@@ -10,11 +11,14 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestRevert verifies that an EtcdUser finds the deletion of its prefix far back in the history, and undoes it with the printed command.
+// TestRevert verifies that an EtcdUser finds the deletion of its prefix far back in the history, and undoes it with the printed command:
+// first from etcd's history, and then, after a compaction, from the archive.
 func TestRevert(t *testing.T) {
 	t.Parallel()
 	c := newNamespace(t).createCluster("demo", 3, withAuthEnabled(true))
@@ -31,11 +35,39 @@ func TestRevert(t *testing.T) {
 		}
 		must(t, errorOf(etcd.Txn(callContext(t)).Then(puts...).Commit()))
 	}
-	must(t, errorOf(etcd.Delete(callContext(t), "/orders/", clientv3.WithPrefix())))
-	for range 300 {
-		must(t, errorOf(etcd.Put(callContext(t), "/orders/0007", "newer")))
+	deleteOrders := func() (revision int64) {
+		resp, err := etcd.Delete(callContext(t), "/orders/", clientv3.WithPrefix())
+		must(t, err)
+		for range 300 {
+			must(t, errorOf(etcd.Put(callContext(t), "/orders/0007", "newer")))
+		}
+		return resp.Header.Revision
 	}
+	deleteOrders()
+	c.undoDeletionOfOrders(etcd, keys, "etcd's history")
 
+	admin := c.newEtcdUser("admin", v1alpha1.CredentialsPassword)
+	admin.Spec.Admin = true
+	c.create(admin)
+	schedule := c.createSchedule("rare", "0 3 1 1 *", c.startStore("s3").createBackupStore("main"),
+		func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Archive = &v1alpha1.Archive{} })
+	eventually(t, longTimeout, "the cluster is archived", func(ctx context.Context) error {
+		err := testEnv.Get(ctx, client.ObjectKeyFromObject(schedule), schedule)
+		if err == nil && !meta.IsStatusConditionTrue(schedule.Status.Conditions, "Archiving") {
+			err = fmt.Errorf("the conditions are %v", schedule.Status.Conditions)
+		}
+		return err
+	})
+	deletion := deleteOrders()
+	// A time after the archive's end makes history wait for the next segment. An earlier compaction could cause a gap.
+	c.runPlugin("history", "demo", "--etcd-user", "admin", "--at", time.Now().Format(time.RFC3339Nano))
+	must(t, errorOf(c.waitForUser("admin").dial(0).Compact(callContext(t), deletion+1, clientv3.WithCompactPhysical())))
+	c.undoDeletionOfOrders(etcd, keys, "the archive")
+}
+
+// undoDeletionOfOrders runs the revert that history suggests, and checks its source and the keys.
+func (c *cluster) undoDeletionOfOrders(etcd *clientv3.Client, keys int, source string) {
+	t := c.t
 	printed := c.runPlugin("history", "demo", "--etcd-user", "orders", "--prefix", "/orders/", "--deletions")
 	command := regexp.MustCompile(`To undo the deletion of 1000 keys .*: kubectl quorate (.*)`).FindStringSubmatch(printed)
 	if command == nil {
@@ -46,6 +78,7 @@ func TestRevert(t *testing.T) {
 	out, err := revert.CombinedOutput()
 	t.Logf("%s%sThe revert took %s.", printed, out, time.Since(start))
 	must(t, err)
+	assertContains(t, string(out), " of "+source)
 
 	resp, err := etcd.Get(callContext(t), "/orders/", clientv3.WithPrefix())
 	if must(t, err); len(resp.Kvs) != keys {

@@ -109,6 +109,7 @@ func TestHistoryPageWithArchive(t *testing.T) {
 			jobs.Add(1)
 			return a.StartQueries(ctx)
 		}))
+	b.WaitForText("A backup.")
 	b.Navigate("demo?folder=/orders/")
 	if b.WaitForText("0342"); jobs.Load() != 0 {
 		t.Error("a Job was started to browse the current keys")

@@ -61,7 +61,7 @@ type Activity struct {
 type Bin struct {
 	Puts    int64 `json:"puts"`
 	Deletes int64 `json:"deletes"`
-	// After and Last are those of the segment with the most deletions, or else of the first one. They are 0 without a segment.
+	// After and Last enclose the largest burst of deletions, or else the first segment. They are 0 without a segment.
 	After int64 `json:"after,omitempty"`
 	Last  int64 `json:"last,omitempty"`
 }

@@ -38,7 +38,7 @@ export function ChangesScreen({ target, route }: { target: Target; route: Route 
     <section class="pane wide timeline" aria-label="History">
       <h1 tabIndex={-1}>History</h1>
       <PrefixForm route={route} label="Show" onRepeat={() => setAttempt(attempt + 1)} />
-      <Changes key={`${attempt} ${prefix}`} {...{ target, prefix }} />
+      <Changes key={`${attempt} ${prefix}`} {...{ target, prefix }} onRetry={() => setAttempt(attempt + 1)} />
     </section>
   );
 }
@@ -48,7 +48,7 @@ const isComplete = ({ first = 1, oldest = 0 }: Search) => oldest > 0 && first - 
 function addLine(old: Search, { changes = [], first, last, oldest, beforeFork }: ChangesLine): Search {
   const requested = old.first ? old.first - 1 : last;
   const note = beforeFork
-    ? `The cluster was restored between the revisions ${last} and ${requested}. That may have undone earlier changes.`
+    ? `The cluster was restored between the revisions ${last} and ${requested}. The archive has no changes between them.`
     : `The archive lacks the revisions ${last + 1} to ${requested}, so their changes are not listed.`;
   const notes = last < requested ? [...old.notes, note] : old.notes;
   return { ...old, changes: old.changes.concat(changes), notes, first, last: old.last ?? last, oldest };
@@ -95,7 +95,7 @@ function describeSearch(search: Search, isRunning: boolean) {
   return searched + (archivedUntil ? 'The archive has no older changes.' : 'etcd has compacted older changes.');
 }
 
-function Changes(scope: Scope) {
+function Changes({ onRetry, ...scope }: Scope & { onRetry: () => void }) {
   const { search, isRunning, resume } = useSearch(scope);
   const { changes, notes, first = 1, last = 0, failure } = search;
   const deletions = useMemo(() => findLargestDeletions(changes), [changes]);
@@ -103,7 +103,12 @@ function Changes(scope: Scope) {
   return (
     <>
       {scope.target.archive && (
-        <TimeAxis target={scope.target} fallback={axis} onOpen={(revision) => navigate(pastRoute(scope, revision))} />
+        <TimeAxis
+          target={scope.target}
+          fallback={axis}
+          onRetry={onRetry}
+          onOpen={(revision) => navigate(pastRoute(scope, revision))}
+        />
       )}
       <div class="bar">
         <p class="quiet" role="status">

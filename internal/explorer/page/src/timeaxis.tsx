@@ -19,16 +19,20 @@ const periods = [
 ] as const;
 
 // TimeAxis shows fallback if the archive is empty or cannot be read.
-export function TimeAxis({ fallback, ...props }: Props & { fallback: ComponentChildren }) {
+export function TimeAxis({
+  fallback,
+  onRetry,
+  ...props
+}: Props & { fallback: ComponentChildren; onRetry: () => void }) {
   const [period, setPeriod] = useState<Interval & { minutes: number }>({ minutes: 0 });
-  const { result, failure, reload } = useActivity(props.target, { from: period.from, to: period.to });
+  const { result, failure } = useActivity(props.target, { from: period.from, to: period.to });
   if (failure || (result && !result.bins))
     return (
       <>
         <p class="note warning">
           <strong>Times and compacted changes need an archive.</strong>{' '}
           {failure?.message ?? 'It is empty. Check the condition Archiving of the EtcdBackupSchedule.'}{' '}
-          <button onClick={reload}>Read the archive again</button>
+          <button onClick={onRetry}>Read the archive again</button>
         </p>
         {fallback}
       </>
@@ -52,7 +56,7 @@ export function TimeAxis({ fallback, ...props }: Props & { fallback: ComponentCh
   );
 }
 
-// findMomentBefore returns the revision before the largest deletion in a bin's segment. The start of the segment would
+// findMomentBefore returns the revision before the largest deletion in a bin's segments. Their start would
 // lack the writes of the last seconds.
 async function findMomentBefore(target: Target, { deletes, after = 0, last = 0 }: TimeBin, signal: AbortSignal) {
   if (!deletes) return after;
@@ -134,9 +138,9 @@ function Chart({ target, onOpen, activity }: Props & { activity: Activity }) {
             </button>
           ))}
         </div>
-        <div class="bar ticks">
-          {[0, 1, 2, 3, 4].map((i) => (
-            <small key={i}>{formatTime(from + (i * (to - from)) / 4)}</small>
+        <div class="ticks">
+          {[0, 1, 2].map((i) => (
+            <small key={i}>{formatTime(from + (i * (to - from)) / 2)}</small>
           ))}
         </div>
       </figure>

@@ -154,7 +154,7 @@ func printRanges(out io.Writer, ranges []searchedRange) {
 		case rangeGap:
 			fmt.Fprintf(out, "The archive lacks the revisions %d to %d, so their changes are not listed.\n", r.First, r.Last)
 		case rangeFork:
-			fmt.Fprintf(out, "The cluster was restored between the revisions %d and %d. That may have undone earlier changes.\n", r.First-1, r.Last)
+			fmt.Fprintf(out, "The cluster was restored between the revisions %d and %d. The archive has no changes between them.\n", r.First-1, r.Last)
 		}
 	}
 }

@@ -50,6 +50,9 @@ const (
 	rangeFork rangeSource = "fork"
 )
 
+// archiveSearchDuration applies without --since. Otherwise a prefix with few changes would show none until a week's segments are read.
+const archiveSearchDuration = 30 * time.Second
+
 // historySearch goes backwards through etcd's history, and then through the archive.
 type historySearch struct {
 	historyReport
@@ -59,7 +62,9 @@ type historySearch struct {
 	floor int64
 	// isExhausted is true once no source has older changes.
 	isExhausted bool
-	bar         *output.Bar
+	// deadline, unless it is zero, ends the search after the current step.
+	deadline time.Time
+	bar      *output.Bar
 }
 
 func newHistorySearch(ctx context.Context, source *pastSource, options historyOptions) (*historySearch, error) {
@@ -119,6 +124,9 @@ func (s *historySearch) consultArchive(ctx context.Context) error {
 		return nil
 	}
 	client, err := s.source.target.Archive.Connect(ctx)
+	if s.options.since.IsZero() {
+		s.deadline = time.Now().Add(archiveSearchDuration)
+	}
 	if err == nil {
 		err = s.searchSource(rangeArchive, func(revision int64) (query.Changes, error) {
 			return client.ListChanges(ctx, query.ChangesQuery{Prefix: []byte(s.options.prefix), Revision: revision, OnlyDeletions: s.options.deletions})
@@ -140,7 +148,7 @@ func (s *historySearch) consultArchive(ctx context.Context) error {
 }
 
 func (s *historySearch) isDone() bool {
-	return s.First-1 <= max(s.floor, s.Oldest) || len(s.Changes) >= s.options.limit
+	return s.First-1 <= max(s.floor, s.Oldest) || len(s.Changes) >= s.options.limit || !s.deadline.IsZero() && time.Now().After(s.deadline)
 }
 
 func (s *historySearch) searchSource(source rangeSource, list func(revision int64) (query.Changes, error)) error {
