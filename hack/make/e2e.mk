@@ -226,14 +226,14 @@ fleet-programs: kubernetes-programs $(images_dir)/bin/operator
 
 bench: $(if $(findstring fleet,$(or $(BENCH_ONLY),fleet)),fleet-programs)
 
-# The benchmarks of the explorer, the gateway, the neighbour and the fleet run their servers on the host, and need no images.
-ifeq ($(filter $(BENCH_ONLY),explorer gateway neighbour fleet),)
+# The benchmarks of the archive, the explorer, the gateway, the neighbour and the fleet run their servers on the host, and need no images.
+ifeq ($(filter $(BENCH_ONLY),archive explorer gateway neighbour fleet),)
 .PHONY: bench
 bench: bench-load
 endif
 
 bench: bin/kubectl-quorate ## Measure creation, puts, steady-state writes, memory, scaling, backups, the explorer; BENCH_ONLY=scale,replace BENCH_RUNS=5
-	@mkdir -p bin && go build -o bin/bench ./test/bench && go build -o bin/bench-etcdctl go.etcd.io/etcd/etcdctl/v3
+	@mkdir -p bin && go build -o bin/bench ./test/bench && go build -o bin/bench-backup ./cmd/backup && go build -o bin/bench-etcdctl go.etcd.io/etcd/etcdctl/v3
 	@bin/bench --kubeconfig "$(CLUSTER_STATE)/kubeconfig" --runs $(BENCH_RUNS) --rounds $(BENCH_ROUNDS) --only "$(BENCH_ONLY)" \
 		--load-image "$(LOAD_IMAGE)" --client-image quorate.dev/e2e-client:e2e --crashsweep $(images_dir)/crashsweep.json --forcedelete $(images_dir)/forcedelete.jsonl \
 		--etcd-image "$(BENCH_ETCD_IMAGE)" --peer-image "$(BENCH_PEER_IMAGE)" --etcd-version "$(ETCD_VERSION)" $(fleet_flags)

@@ -78,6 +78,12 @@ func (m *Member) Run(ctx context.Context) error {
 	return err
 }
 
+// Close releases the ports and the volume after Run has returned, which takes etcd a second. A process that exits need not call it.
+func (m *Member) Close() {
+	m.background.Wait()
+	_ = m.lock.Load().Close() // fails if the lock was never acquired
+}
+
 // headerTimeout is how long a caller may take for its TLS handshake, and for the header of a request.
 const headerTimeout = 5 * time.Second
 

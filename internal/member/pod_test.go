@@ -186,8 +186,7 @@ func stopPods(pods ...*pod) error {
 		}
 	}
 	for _, agent := range closing {
-		agent.background.Wait() // A real process would exit here and release its ports and the volume. In the test, etcd needs a second for that.
-		_ = agent.lock.Load().Close()
+		agent.Close()
 	}
 	return err
 }

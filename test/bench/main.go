@@ -16,7 +16,7 @@ import (
 // options holds the command-line flags.
 type options struct {
 	kubeconfig, loadImage, clientImage, etcdImage, peerImage, etcdVersion string
-	crashSweepFile, forceDeleteFile, plugin, etcdctl                      string
+	crashSweepFile, forceDeleteFile, plugin, etcdctl, backup              string
 	runs, rounds, databaseMiB, explorerKeys                               int
 	idleDuration                                                          time.Duration
 	selectedNames                                                         []string
@@ -48,6 +48,7 @@ func main() {
 	flag.StringVar(&o.forceDeleteFile, "forcedelete", "", "file with the results of force deletions")
 	flag.StringVar(&o.plugin, "plugin", "bin/kubectl-quorate", "the plugin's binary")
 	flag.StringVar(&o.etcdctl, "etcdctl", "bin/bench-etcdctl", "the binary of plain etcdctl")
+	flag.StringVar(&o.backup, "backup", "bin/bench-backup", "the binary of cmd/backup")
 	flag.IntVar(&o.explorerKeys, "keys", 1_000_000, "keys that the explorer reads, from 10000 to 1000000; the figures are meant for a million")
 	flag.IntVar(&o.runs, "runs", 5, "measured cluster creations of each kind, after one warm-up")
 	flag.IntVar(&o.rounds, "rounds", 3, "repetitions of scaling from 1 to 5 and back, replacing members, a backup, a scan of keys, and a flood")
@@ -79,7 +80,7 @@ func (b *bench) measurements() []measurement {
 		{"create", b.measureCreate}, {"puts", b.measurePuts}, {"rest", b.measureIdleWrites}, {"memory", b.measureMemory}, {"install", b.measureInstall},
 		{"scale", b.measureScale}, {"replace", b.measureReplace}, {"rollout", b.measureRollout}, {"backup", b.measureBackup}, {"users", b.measureUsers},
 		{"simulator", b.measureSimulator}, {"crashsweep", b.measureSweep}, {"forcedelete", b.measureForceDelete},
-		{gatewayMeasurement, b.measureGateway}, {neighbourMeasurement, b.measureNeighbour},
+		{gatewayMeasurement, b.measureGateway}, {neighbourMeasurement, b.measureNeighbour}, {archiveMeasurement, b.measureArchive},
 		{explorerMeasurement, b.measureExplorer}, {fleetMeasurement, b.options.fleet.measure},
 	}
 }
@@ -89,6 +90,8 @@ func run(ctx context.Context, o options) error {
 	switch strings.Join(o.selectedNames, ",") {
 	case explorerMeasurement:
 		return (&bench{options: o}).measureExplorer(ctx)
+	case archiveMeasurement:
+		return (&bench{options: o}).measureArchive(ctx)
 	case fleetMeasurement:
 		return o.fleet.measure(ctx)
 	case gatewayMeasurement:

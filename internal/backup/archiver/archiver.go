@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	// stopTimeout limits the last poll and the last segments. It is less than the default grace period of a pod.
-	stopTimeout = 15 * time.Second
+	// stopTimeout limits the last poll and the last segments. The grace period of the pod is 10 s.
+	stopTimeout = 8 * time.Second
 	// statusInterval and statusTimeout keep the status in an agent's report younger than 5 s.
 	statusInterval = time.Second
 	statusTimeout  = 3 * time.Second

@@ -1,0 +1,112 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/job"
+	"github.com/quorate/quorate/internal/backup/store"
+	"github.com/quorate/quorate/internal/backup/stream"
+	"github.com/quorate/quorate/test/realmember"
+)
+
+// archiveMeasurement is the name of a measurement that can run without Kubernetes.
+const archiveMeasurement = "archive"
+
+// archiveBench has one member in this process, and an encrypted and signed store in a directory. cmd/backup runs as a process.
+type archiveBench struct {
+	*realmember.Cluster
+	options options
+	dir     string
+	reader  job.SegmentReader
+	stream  stream.Options
+	signer  ed25519.PrivateKey
+}
+
+func (b *bench) measureArchive(ctx context.Context) error {
+	return errors.Join(
+		b.withArchiveBench(ctx, (*archiveBench).measureArchiver),
+		b.withArchiveBench(ctx, (*archiveBench).measureRestoreOfADay),
+		b.withArchiveBench(ctx, (*archiveBench).measureRevert),
+	)
+}
+
+func (b *bench) withArchiveBench(ctx context.Context, measure func(*archiveBench, context.Context) error) (err error) {
+	a := &archiveBench{options: b.options}
+	if a.dir, err = os.MkdirTemp("", "bench-archive-"); err != nil {
+		return err
+	}
+	defer func() { _ = os.RemoveAll(a.dir) }()
+	a.Cluster, err = realmember.Start(ctx, a.dir, 1)
+	defer a.Close()
+	if err != nil {
+		return err
+	}
+	identity, signer, err := realmember.WriteStoreKeys(a.dir)
+	if err != nil {
+		return err
+	}
+	recipients, recipientsErr := stream.ParseRecipients([]byte(identity.Recipient().String()))
+	identities, identitiesErr := stream.ParseIdentities([]byte(identity.String()))
+	st, err := store.Open(ctx, store.Options{URL: "file://" + a.dir})
+	if err := cmp.Or(recipientsErr, identitiesErr, err); err != nil {
+		return err
+	}
+	defer func() { _ = st.Close() }()
+	a.reader, a.signer = job.SegmentReader{Store: st, Identities: identities}, signer
+	a.stream = stream.Options{Compression: backupformat.CompressionZstd, Recipients: recipients}
+	return measure(a, ctx)
+}
+
+func (a *archiveBench) path(name string) string { return filepath.Join(a.dir, name) }
+
+func (a *archiveBench) newBackupCommand(ctx context.Context, command string, args ...string) *exec.Cmd {
+	access := []string{"--store=file://" + a.dir, "--age=" + a.dir, "--signing=" + a.dir, "--result=" + a.path(command+".json")}
+	return exec.CommandContext(ctx, a.options.backup, slices.Concat(a.BackupArgs(command), access, args)...)
+}
+
+func (a *archiveBench) runBackupCommand(ctx context.Context, command string, args ...string) (backupformat.Result, error) {
+	if out, err := a.newBackupCommand(ctx, command, args...).CombinedOutput(); err != nil {
+		return backupformat.Result{}, fmt.Errorf("backup %s: %w: %s", command, err, out)
+	}
+	text, err := os.ReadFile(a.path(command + ".json"))
+	if err != nil {
+		return backupformat.Result{}, err
+	}
+	return backupformat.DecodeResult(text)
+}
+
+// measureRevert brings 1,000 deleted keys back from etcd's history.
+func (a *archiveBench) measureRevert(ctx context.Context) error {
+	const keys, prefix = 1000, "/orders/"
+	for i := range keys {
+		if _, err := a.Etcd.Put(ctx, fmt.Sprint(prefix, i), newArchiveValue()); err != nil {
+			return err
+		}
+	}
+	deleted, err := a.Etcd.Delete(ctx, prefix, clientv3.WithPrefix())
+	if err != nil {
+		return err
+	}
+	start := time.Now()
+	out, err := exec.CommandContext(ctx, a.options.plugin, "revert", "--endpoints="+a.Endpoints[0], "--prefix="+prefix,
+		fmt.Sprint("--revision=", deleted.Header.Revision-1), "--yes").CombinedOutput()
+	took := time.Since(start)
+	reverted, getErr := a.Etcd.Get(ctx, prefix, clientv3.WithPrefix(), clientv3.WithCountOnly())
+	if err != nil || getErr != nil || reverted.Count != keys {
+		return errors.Join(fmt.Errorf("revert has not brought all keys back: %s", out), err, getErr)
+	}
+	printResult("revert.seconds", took.Seconds(), "s", atMost(5))
+	return nil
+}

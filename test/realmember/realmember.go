@@ -1,0 +1,160 @@
+// Package realmember runs Quorate's members with their agents in this process, for tests and benchmarks of the agent's clients.
+package realmember
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"os"
+	"path/filepath"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
+	"google.golang.org/grpc"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/timeline"
+	"github.com/quorate/quorate/internal/member"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/member/memberclient"
+	"github.com/quorate/quorate/internal/member/server"
+)
+
+// Cluster is a formed cluster. Only its control ports use TLS.
+type Cluster struct {
+	Members          []*Member
+	Hosts, Endpoints []string
+	Timeline         timeline.Record
+	Etcd             *clientv3.Client
+	// TLSDir has control-ca.crt, and NAME.crt and NAME.key for the clients operator, archive and stranger.
+	TLSDir string
+
+	reservation net.Listener
+}
+
+// Member has a loopback address of its own, because the control port is fixed.
+type Member struct {
+	*member.Member
+	config server.Config
+	stop   func()
+}
+
+// Start forms a cluster with its volumes in dir. The caller must call Close, even after an error.
+func Start(ctx context.Context, dir string, size int) (c *Cluster, err error) {
+	c = &Cluster{TLSDir: dir}
+	var network int
+	for attempts := 50; c.reservation == nil; attempts-- { // The tests of package member reserve their addresses in the same way.
+		network = 16 + rand.N(200)
+		if c.reservation, err = net.Listen("tcp", fmt.Sprintf("127.%d.255.254:2380", network)); err != nil && attempts == 0 {
+			return c, err
+		}
+	}
+	for i := range size {
+		listen, name := server.DefaultListen(), fmt.Sprint("demo-", i)
+		listen.Host = fmt.Sprintf("127.%d.0.%d", network, i+1)
+		config := server.Config{
+			Name: etcd.MemberName(name), Namespace: "prod", Cluster: "demo", PeersService: "demo-peers", Dir: filepath.Join(dir, name), TLSDir: dir,
+			Listen: listen, PeerURL: "http://" + listen.Address(listen.Peer), ClientURL: "http://" + listen.Address(listen.Client),
+		}
+		c.Members, c.Hosts, c.Endpoints = append(c.Members, &Member{config: config}), append(c.Hosts, listen.Host), append(c.Endpoints, config.ClientURL)
+	}
+	if err := c.RenewCertificates(); err != nil {
+		return c, err
+	}
+	if err := c.form(ctx); err != nil {
+		return c, fmt.Errorf("form the cluster: %w", err)
+	}
+	c.Timeline = c.Members[0].Report().Volume.Authorization.Timeline
+	c.Etcd, err = clientv3.New(clientv3.Config{Endpoints: c.Endpoints, Logger: zap.NewNop(), DialOptions: []grpc.DialOption{grpc.WithNoProxy()}})
+	return c, err
+}
+
+func (c *Cluster) form(ctx context.Context) error {
+	var peers []memberapi.Peer
+	for _, m := range c.Members {
+		if err := errors.Join(os.Mkdir(m.config.Dir, 0o700), m.Start()); err != nil {
+			return err
+		}
+		peers = append(peers, memberapi.Peer{Name: m.config.Name, PeerURL: m.config.PeerURL})
+	}
+	for _, state := range []memberapi.State{memberapi.StateWaiting, memberapi.StateRunning} {
+		for i, m := range c.Members {
+			agent, err := c.Connect("operator", c.Hosts[i])
+			if err = errors.Join(err, m.await(ctx, func() bool { return m.View().State == state })); err != nil {
+				return err
+			}
+			if v := m.Report().Volume; state == memberapi.StateWaiting {
+				_, err = agent.Authorize(ctx, memberapi.AuthorizeRequest{VolumeID: v.ID, Token: "token", Members: peers})
+			} else {
+				_, err = agent.Formed(ctx, memberapi.FormedRequest{VolumeID: v.ID, ClusterID: v.Authorization.ClusterID})
+			}
+			if agent.Close(); err != nil {
+				return err
+			}
+		}
+	}
+	return c.AwaitReady(ctx)
+}
+
+// Connect returns a client of one agent, with the certificate of one of the clients in TLSDir.
+func (c *Cluster) Connect(client, host string) (*memberclient.Client, error) {
+	config, err := c.TLSConfig(client)
+	if err != nil {
+		return nil, err
+	}
+	return memberclient.New(host, host, config, time.Minute), nil
+}
+
+// AwaitReady waits until all members serve clients.
+func (c *Cluster) AwaitReady(ctx context.Context) (err error) {
+	for _, m := range c.Members {
+		err = errors.Join(err, m.await(ctx, func() bool { return m.View().NotReadyMessage() == "" }))
+	}
+	return err
+}
+
+// Close stops all members.
+func (c *Cluster) Close() {
+	if c.Etcd != nil {
+		_ = c.Etcd.Close()
+	}
+	for _, m := range c.Members {
+		m.Stop()
+	}
+	if c.reservation != nil {
+		_ = c.reservation.Close()
+	}
+}
+
+// Start runs a stopped member on its volume.
+func (m *Member) Start() error {
+	agent, err := member.New(m.config, zap.NewNop(), zap.NewAtomicLevel())
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	done := make(chan error)
+	go func() { done <- agent.Run(ctx) }()
+	m.Member, m.stop = agent, func() { cancel(); <-done; agent.Close() }
+	return nil
+}
+
+// Stop ends the member as SIGTERM does, if it runs.
+func (m *Member) Stop() {
+	if m.stop != nil {
+		m.stop()
+		m.stop = nil
+	}
+}
+
+func (m *Member) await(ctx context.Context, condition func() bool) error {
+	for deadline := time.Now().Add(time.Minute); !condition(); time.Sleep(10 * time.Millisecond) {
+		if ctx.Err() != nil || time.Now().After(deadline) {
+			return fmt.Errorf("%s stays %s: %s", m.config.Name, m.View().State, m.View().NotReadyMessage())
+		}
+	}
+	return nil
+}
