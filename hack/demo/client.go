@@ -63,12 +63,17 @@ func parseAudit(log string) (auditResult, error) {
 
 // runClient runs one command of test/load in a pod.
 func (d *demo) runClient(ctx context.Context, args ...string) error {
+	_, err := d.readClient(ctx, args...)
+	return err
+}
+
+// readClient is runClient, and returns the command's output.
+func (d *demo) readClient(ctx context.Context, args ...string) (string, error) {
 	pod := clusterName + "-" + args[0]
 	if err := d.startClient(ctx, pod, args...); err != nil {
-		return err
+		return "", err
 	}
-	_, err := d.finishClient(ctx, pod)
-	return err
+	return d.finishClient(ctx, pod)
 }
 
 // startClient starts test/load as an application would run: with the client Secret, through the client Service.

@@ -34,6 +34,7 @@ type demo struct {
 	// seenEvents holds the UIDs of the Events that have already been printed or skipped.
 	seenEvents []string
 	audit      auditResult
+	deletion   deletion
 }
 
 func run(ctx context.Context, cluster, stateDir string) error {
@@ -44,12 +45,16 @@ func run(ctx context.Context, cluster, stateDir string) error {
 	fmt.Printf("Quorate demo on %s\n", p.description)
 	d, start := &demo{provider: p}, time.Now()
 	err = runSteps(ctx, append(p.setupSteps,
+		step{"Build the plugin kubectl quorate", makeTarget("plugin")},
 		step{"Install Quorate", d.withDiagnostics(d.install)},
 		step{"Create an etcd cluster", d.withDiagnostics(d.createCluster)},
+		step{"Archive every write to a volume", d.withDiagnostics(d.startArchive)},
+		step{"Delete a prefix by mistake", d.withDiagnostics(d.deletePrefix)},
 		step{"Start a client that writes through the Service, over mutual TLS", d.withDiagnostics(d.startWriter)},
 		step{"Destroy a member's volume", d.withDiagnostics(d.destroyVolume)},
 		step{"Roll out a new setting", d.withDiagnostics(d.rollOut)},
 		step{"Read every acknowledged write from every member", d.withDiagnostics(d.verifyWrites)},
+		step{"Bring the deleted prefix back from the archive", d.withDiagnostics(d.undoDeletion)},
 	))
 	if ctx.Err() != nil {
 		return errors.New("interrupted. Run the same command to continue, or clean up with: " + p.cleanupCommand)

@@ -70,7 +70,7 @@ func newCurrentContextProvider() *provider {
 		description:    "the current context of kubectl",
 		setupSteps:     []step{{"Check the context", checkCurrentContext}},
 		operatorID:     func(context.Context) (string, error) { return "", nil },
-		cleanupCommand: "kubectl delete etcd " + clusterName + " && kubectl delete -k config/uninstall",
+		cleanupCommand: "kubectl delete -f " + scheduleManifest + " --wait=false && kubectl delete etcd " + clusterName + " && kubectl delete -k config/uninstall",
 	}
 }
 
@@ -125,8 +125,8 @@ func (p *provider) nextCommands() []string {
 		"# Make a backup, and verify it by a restore",
 		"kubectl apply -f config/samples/backup.yaml",
 		"kubectl wait etcdbackup/demo-first --for=condition=Complete --timeout=2m",
-		"# Explore the keys in a browser",
-		"make plugin && bin/kubectl-quorate ui "+clusterName,
+		"# Explore the keys and their history in a browser",
+		pluginPath+" ui "+clusterName,
 	)
 }
 

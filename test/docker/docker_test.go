@@ -52,7 +52,8 @@ func (c cluster) repeatDemo(t *testing.T) {
 
 // uninstall removes the objects and images of the demo, so that the README cannot rely on them.
 func (c cluster) uninstall(t *testing.T) {
-	c.Run(t, `kubectl delete etcd --all --cascade=foreground --timeout=3m
+	c.Run(t, `kubectl delete etcdbackupschedule,etcdbackup,etcdbackupstore,etcd --all --cascade=foreground --timeout=3m
+		kubectl delete pvc nightly-backups --timeout=3m
 		kubectl delete pvc,secret -l etcd.quorate.dev/cluster --timeout=3m
 		kubectl delete -k config/default --timeout=3m`)
 	c.Run(t, c.removeImages)

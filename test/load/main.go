@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
@@ -21,6 +22,9 @@ const usage = `usage: load [flags] COMMAND
   members         print "ID NAME voter|learner" for each member, read linearizably
   lead NAME       make a member the leader
   audit PREFIX    write keys below PREFIX until the key PREFIXstop exists; then count those that a member has lost
+  lose-orders P   write sample keys below P and delete them; print their number and the revision
+  check-orders P  fail unless those keys are back
+  compact REV     discard the history before a revision
   fill MIB        write values of 1 MiB each that cannot be compressed
   compare         write to cluster A and cluster B in turns; print one line for each turn, then a summary
 flags:`
@@ -52,24 +56,37 @@ func main() {
 }
 
 func run(ctx context.Context, args []string, a, b target, load workload) error {
-	switch command := strings.Join(args, " "); {
-	case len(args) == 3 && args[0] == "put":
+	command := ""
+	if len(args) > 0 {
+		command = args[0] + strings.Repeat(" ARG", len(args)-1)
+	}
+	withArgument := func(call func(context.Context, *clientv3.Client, string) error) error {
+		return a.withClient(ctx, func(ctx context.Context, c *clientv3.Client) error { return call(ctx, c, args[1]) })
+	}
+	switch command {
+	case "put ARG ARG":
 		return a.withClient(ctx, func(ctx context.Context, c *clientv3.Client) error { return put(ctx, c, args[1], args[2]) })
-	case len(args) == 2 && args[0] == "get":
-		return a.withClient(ctx, func(ctx context.Context, c *clientv3.Client) error { return get(ctx, c, args[1]) })
-	case len(args) == 2 && args[0] == "audit":
+	case "get ARG":
+		return withArgument(get)
+	case "lose-orders ARG":
+		return withArgument(loseOrders)
+	case "check-orders ARG":
+		return withArgument(checkOrders)
+	case "compact ARG":
+		return withArgument(compact)
+	case "audit ARG":
 		return audit(ctx, a, args[1])
-	case command == "members":
+	case "members":
 		return a.withClient(ctx, printMembers)
-	case len(args) == 2 && args[0] == "lead":
+	case "lead ARG":
 		return a.withClient(ctx, moveLeaderTo(a, args[1]))
-	case len(args) == 2 && args[0] == "fill":
+	case "fill ARG":
 		mib, err := strconv.Atoi(args[1])
 		if err != nil {
 			return fmt.Errorf("fill: %w", err)
 		}
 		return fill(ctx, a, mib)
-	case command == "compare":
+	case "compare":
 		return compareThroughput(ctx, a, b, load)
 	default:
 		flag.Usage()
@@ -96,6 +113,17 @@ func get(ctx context.Context, c *clientv3.Client, key string) error {
 	}
 	fmt.Println(string(resp.Kvs[0].Value))
 	return nil
+}
+
+func compact(ctx context.Context, c *clientv3.Client, text string) error {
+	revision, err := strconv.ParseInt(text, 10, 64)
+	if err == nil {
+		_, err = c.Compact(ctx, revision, clientv3.WithCompactPhysical())
+	}
+	if errors.Is(err, rpctypes.ErrCompacted) {
+		return nil
+	}
+	return err
 }
 
 func printMembers(ctx context.Context, c *clientv3.Client) error {
