@@ -140,10 +140,10 @@ func (a archived) wantRevision(s Selector, want int64) FetchResult {
 	return fetched
 }
 
-// wantRefusal checks that no volume receives data, and that following each advice restores the wanted revision.
+// wantRefusal checks that the restore fails, and that following each advice restores the wanted revision.
 func (a archived) wantRefusal(s Selector, reason backupformat.Reason, want ...int64) {
 	a.t.Helper()
-	_, err := Send(a.t.Context(), a.st, s, a.ids, []Target{nil})
+	_, err := Send(a.t.Context(), a.st, s, a.ids, []Target{&fakeVolume{}})
 	a.t.Log(err)
 	var choices []Selector
 	for _, advice := range regexp.MustCompile(`exclude: (\[.*?\])`).FindAllStringSubmatch(fmt.Sprint(err), -1) {
