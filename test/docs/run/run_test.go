@@ -18,7 +18,7 @@ import (
 var pageOrder = []string{
 	"README.md", "docs/install.md", "docs/first-cluster.md", "docs/observe.md", "docs/troubleshooting.md", "docs/certificates.md",
 	"docs/scale.md", "docs/rollout.md", "docs/maintenance.md", "docs/replace-member.md", "docs/hibernate.md", "docs/volumes.md",
-	"docs/backup.md", "docs/restore.md", "docs/disaster-recovery.md", "docs/uninstall.md",
+	"docs/backup.md", "docs/restore.md", "docs/archive.md", "docs/disaster-recovery.md", "docs/uninstall.md",
 }
 
 const namespace = "quorate-docs"
