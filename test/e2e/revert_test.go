@@ -49,7 +49,7 @@ func TestRevert(t *testing.T) {
 	admin := c.newEtcdUser("admin", v1alpha1.CredentialsPassword)
 	admin.Spec.Admin = true
 	c.create(admin)
-	schedule := c.createSchedule("rare", "0 3 1 1 *", c.startStore("s3").createBackupStore("main"),
+	schedule := c.createSchedule("rare", "0 3 1 1 *", c.startStore("store").name,
 		func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Archive = &v1alpha1.Archive{} })
 	eventually(t, longTimeout, "the cluster is archived", func(ctx context.Context) error {
 		err := testEnv.Get(ctx, client.ObjectKeyFromObject(schedule), schedule)

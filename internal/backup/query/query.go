@@ -111,7 +111,7 @@ const (
 	After Precision = "after"
 )
 
-// ChangeTime is the time at which a revision was written. It is zero if the archive is empty.
+// ChangeTime is the time at which a revision was written.
 type ChangeTime struct {
 	Time      time.Time `json:"time,omitzero"`
 	Precision Precision `json:"precision,omitempty"`

@@ -177,7 +177,7 @@ func TestRevertFromArchive(t *testing.T) {
 
 	admin := f.user
 	f.user = f.newUserFor("history")
-	f.run(0, "history", "49 put 1 /other", "Warning", "forbidden")
+	f.run(0, "history", "49 put 1 /other", "up to revision 48 are not listed", "Warning", "forbidden")
 	f.run(1, "history --revision 44", "forbidden", "works from 48 to 49")
 	f.user = admin
 

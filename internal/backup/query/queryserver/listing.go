@@ -97,11 +97,15 @@ func (s *Server) list(ctx context.Context, notBefore time.Time) (listing, error)
 }
 
 // listUntil waits at most CatchUp for an archive with a sufficient end. etcd can compact a write before its segment is stored.
+// It fails for an empty archive.
 func (s *Server) listUntil(ctx context.Context, isSufficient func(end backupformat.SegmentName) bool) (listing, error) {
 	deadline := time.Now().Add(s.CatchUp)
 	for notBefore := (time.Time{}); ; notBefore = time.Now() {
 		l, err := s.list(ctx, notBefore)
-		if err != nil || isSufficient(l.chain.end()) || notBefore.After(deadline) {
+		if err == nil && len(l.chain) == 0 && notBefore.After(deadline) {
+			err = errEmpty
+		}
+		if err != nil || len(l.chain) > 0 && isSufficient(l.chain.end()) || notBefore.After(deadline) {
 			return l, err
 		}
 		select {

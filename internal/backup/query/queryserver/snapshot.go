@@ -44,9 +44,6 @@ func (s *Server) selectRevision(ctx context.Context, revision int64) (job.Select
 	if err != nil {
 		return job.Selector{}, err
 	}
-	if len(l.chain) == 0 {
-		return job.Selector{}, errEmpty
-	}
 	others := map[etcd.ClusterID]bool{}
 	for _, name := range l.all {
 		others[name.Timeline] = true

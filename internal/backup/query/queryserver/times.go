@@ -1,6 +1,7 @@
 package queryserver
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -23,7 +24,7 @@ func (s *Server) findTimes(ctx context.Context, revisions []int64) ([]query.Chan
 	times := make([]query.ChangeTime, len(revisions))
 	l, err := s.list(ctx, time.Time{})
 	if err != nil || len(l.chain) == 0 {
-		return times, err
+		return nil, cmp.Or(err, errEmpty)
 	}
 	var names archive.Index
 	positions := map[string][]int{}
@@ -81,8 +82,6 @@ func (s *Server) findRevision(ctx context.Context, q query.RevisionQuery) (int64
 	switch end := l.chain.end(); {
 	case err != nil:
 		return 0, err
-	case len(l.chain) == 0:
-		return 0, errEmpty
 	case end.Last == q.Current && end.After == end.Last && q.At.After(end.Time):
 		return end.Last, nil
 	case end.Last == q.Current && q.At.After(end.Time): // Its records may go beyond its last mark.
@@ -110,4 +109,4 @@ func (s *Server) findMark(ctx context.Context, index archive.Index, at time.Time
 	return s.newReader().FindMark(ctx, index, at)
 }
 
-var errEmpty = backupformat.NotArchived.Errorf("the store has no archive of the cluster. Check the condition Archiving of its EtcdBackupSchedule")
+var errEmpty = backupformat.NotFound.Errorf("the store has no archive of the cluster. Check the condition Archiving of its EtcdBackupSchedule")

@@ -164,6 +164,8 @@ func printSearchEnd(sess *session.Session, s *historySearch) {
 	switch {
 	case s.First-1 <= s.floor:
 		fmt.Fprintln(sess.Out, "For older changes, choose an earlier --since.")
+	case !s.isExhausted && s.ArchiveProblem != "" && s.First-1 <= s.source.Oldest:
+		fmt.Fprintf(sess.Out, "The changes up to revision %d are not listed, because etcd has compacted them.\n", s.First-1)
 	case !s.isExhausted:
 		since := ""
 		if !s.options.since.IsZero() {
