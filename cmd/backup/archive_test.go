@@ -22,7 +22,8 @@ func TestArchiveReloadsSecrets(t *testing.T) {
 	must(t, err)
 	member, secret, volume := cluster.Members[0], t.TempDir(), t.TempDir()
 	args := func(command string, more ...string) []string {
-		return slices.Concat(cluster.BackupArgs(command), more, []string{"--store=file://" + volume, "--age=" + secret, "--signing=" + secret, "--credentials=" + secret})
+		access := []string{"--store=file://" + volume, "--age=" + secret, "--signing=" + secret, "--credentials=" + secret}
+		return slices.Concat(cluster.BackupArgs(command), more, access)
 	}
 	await := func(revision int64, reason backupformat.Reason) {
 		t.Helper()
