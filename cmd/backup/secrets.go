@@ -63,9 +63,13 @@ func (o *options) loadTrustedKeys() ([]ed25519.PublicKey, error) {
 // loadReadKeys returns the age identities, and makes o.selector require the protection of the store.
 func (o *options) loadReadKeys() (stream.Identities, error) {
 	_, identities, err := o.loadAgeKeys(false)
-	if err == nil && !o.allowUnprotected {
-		o.selector.Encrypted = o.ageDir != ""
-		o.selector.SignedBy, err = o.loadTrustedKeys()
+	s := &o.selector
+	if err == nil && (!o.allowUnprotected || s.VerifyArchive) {
+		s.StoreTrust.Encrypted = o.ageDir != ""
+		s.StoreTrust.SignedBy, err = o.loadTrustedKeys()
+	}
+	if !o.allowUnprotected {
+		s.Encrypted, s.SignedBy = s.StoreTrust.Encrypted, s.StoreTrust.SignedBy
 	}
 	return identities, err
 }

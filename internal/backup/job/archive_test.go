@@ -168,6 +168,9 @@ func TestArchiveTimelines(t *testing.T) {
 	fork.timeline = timeline.Origin{Parent: &firstTimeline, MinRevision: timeline.MinRevision(atSecond(100), 0)}.Begin(0xa2, 15)
 	fork.putSegments(110, 120)
 	original.wantRefusal(original.selector, backupformat.NotArchived, 15)
+	intoOther := original.revision(12)
+	intoOther.NewCluster.Name = "other"
+	original.wantRevision(intoOther, 12)
 	fork.saveBase(115, 110, 115)
 	original.wantRevision(original.selector, 120)
 	original.wantRefusal(original.revision(12), backupformat.CompetingTimelines, 12) // left in the manifest
@@ -180,7 +183,7 @@ func TestArchiveTimelines(t *testing.T) {
 
 func TestArchiveVerification(t *testing.T) {
 	a := newArchived(t)
-	a.selector.VerifyArchive = true
+	a.selector.VerifyArchive, a.selector.StoreTrust = true, a.selector.Trust
 	a.saveBase(10, 2, 10)
 	a.saveBase(20, 20, 20)
 	a.putSegments(10, 15, 22, 30)
@@ -192,6 +195,9 @@ func TestArchiveVerification(t *testing.T) {
 	a.value = "of a corrupt member"
 	a.putSegments(15, 22, 30)
 	a.wantRefusal(a.selector, backupformat.Damaged)
+	a.signer = backupformat.JobKey("forger")
+	a.putSegments(22, 30)
+	a.wantRefusal(Selector{Name: "prod/demo/b20", MergeOptions: a.selector.MergeOptions}, backupformat.NotTrusted)
 }
 
 func TestArchiveRetention(t *testing.T) {

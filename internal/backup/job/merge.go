@@ -25,6 +25,8 @@ type MergeOptions struct {
 	KeepHistory int64
 	// VerifyArchive merges only to verify the archive, and then reads the backup as it is.
 	VerifyArchive bool
+	// StoreTrust is the store's protection, even if the selector waives it for a named backup. VerifyArchive requires it of segments.
+	StoreTrust Trust
 }
 
 // merge is one merge in a temporary directory.

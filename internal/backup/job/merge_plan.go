@@ -36,7 +36,7 @@ func (s Selector) hasTarget() bool { return s.Revision != 0 || !s.NotAfter.IsZer
 
 // planMerge finds the selector's target in the archive of a backup. It reads at most two segments, and decrypts none.
 func (s Selector) planMerge(ctx context.Context, st Store, found inventory, base backupformat.Manifest) (plan mergePlan, err error) {
-	if !s.hasTarget() || s.NewCluster.Name != "" {
+	if !s.hasTarget() || s.NewCluster == s.Cluster { // The target of a recovery may be left from an earlier one.
 		if err := found.checkNoTimelineWithoutBase(base); err != nil {
 			return mergePlan{}, err
 		}

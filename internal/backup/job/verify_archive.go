@@ -14,7 +14,10 @@ import (
 // verifyArchive merges a backup's archive to its end, as a recovery would. No independent copy of that state exists, so it also
 // checks that the archive leads from the previous backup to the keys of this one. It returns the number of segments read.
 func (s Selector) verifyArchive(ctx context.Context, st Store, ids stream.Identities, base backupformat.Manifest) (count int, _ error) {
-	s.SHA256, s.KeepHistory = "", 0
+	s.Trust, s.KeepHistory = s.StoreTrust, 0
+	if s.checkTrusted(st, base) != nil {
+		return 0, nil // A backup from before the store's protection is no base.
+	}
 	found, err := s.readInventory(ctx, st, base.Cluster)
 	if err != nil {
 		return 0, err
