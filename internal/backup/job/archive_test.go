@@ -232,3 +232,19 @@ func TestArchiveRetention(t *testing.T) {
 	a.wantRevision(a.revision(33), 33)
 	a.wantRefusal(a.revision(23), backupformat.NotArchived, 22, 32)
 }
+
+func TestArchiveFromBeforeTheKeys(t *testing.T) {
+	a := newArchived(t)
+	recipients := a.recipients
+	a.recipients = stream.Recipients{}
+	a.saveBase(10, 2, 10)
+	a.putSegments(10, 15)
+	a.recipients = recipients
+	a.putSegments(15, 25)
+	a.saveBase(20, 2, 20)
+	if _, err := Read(t.Context(), a.st, a.revision(12), a.ids); err == nil || !strings.Contains(err.Error(), archiveConsentAdvice) {
+		t.Errorf("got %v", err)
+	}
+	a.selector.Trust, a.ids = Trust{}, stream.Identities{}
+	a.wantRevision(a.revision(12), 12)
+}

@@ -59,6 +59,9 @@ func (s Selector) selectNewest(ctx context.Context, st Store) (candidate, invent
 		return candidate{}, found, err
 	}
 	newest, err := s.filterByTarget(found.backups).selectNewest()
+	if s.hasTarget() && !newest.archivedUntil.IsZero() && ReasonOf(newest.problem) == backupformat.NotTrusted {
+		newest.problem = fmt.Errorf("%w. %s", newest.problem, archiveConsentAdvice)
+	}
 	return newest, found, err
 }
 

@@ -82,6 +82,8 @@ func (r SegmentReader) Visit(ctx context.Context, names []backupformat.SegmentNa
 	return nil
 }
 
+const archiveConsentAdvice = "For a moment from before the keys, use a second, read-only EtcdBackupStore with the same URL and without keys"
+
 var errSegmentTooLarge = backupformat.Damaged.Errorf("it is larger than a segment can be")
 
 func (r SegmentReader) read(ctx context.Context, name backupformat.SegmentName, maxBytes int64) (archive.Segment, error) {
@@ -121,9 +123,10 @@ func (r SegmentReader) readStored(ctx context.Context, name backupformat.Segment
 		return refuse(err)
 	case len(r.Trust.SignedBy) > 0 && !slices.ContainsFunc(r.Trust.SignedBy, stored.SignedBy):
 		return refuse(backupformat.NotTrusted.Errorf("it is not signed with a key that its EtcdBackupStore trusts. " +
-			"If the keys were rotated, apply the latest copy of their Secret. Otherwise find out who can write to the store"))
+			"If the keys were rotated, apply the latest copy of their Secret. " +
+			"Otherwise it is older than the signing, or somebody has put it there. " + archiveConsentAdvice))
 	case r.Trust.Encrypted && !stored.Encrypted:
-		return refuse(backupformat.NotTrusted.Errorf("it is not encrypted, and its EtcdBackupStore requires that"))
+		return refuse(backupformat.NotTrusted.Errorf("it is not encrypted, and its EtcdBackupStore requires that. " + archiveConsentAdvice))
 	case stored.ContentBytes > maxBytes:
 		return refuse(errSegmentTooLarge)
 	default:

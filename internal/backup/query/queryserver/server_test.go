@@ -171,3 +171,15 @@ func TestServeEndsWithoutPlugin(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestUnusableSegmentHidesNoOtherTime(t *testing.T) {
+	s := newEventfulServer(t)
+	l, err := s.list(t.Context(), time.Time{})
+	must(t, err)
+	must(t, s.Store.PutBytes(t.Context(), l.chain[l.chain.search(12)].Key(), false, []byte("unusable")))
+	times, err := s.findTimes(t.Context(), []int64{25, 12, 6})
+	want := []query.ChangeTime{{Time: atSecond(12)}, {Time: atSecond(6), Precision: query.Before}, {Time: atSecond(2)}}
+	if err != nil || !slices.Equal(times, want) {
+		t.Errorf("the times are %v, want %v: %v", times, want, err)
+	}
+}

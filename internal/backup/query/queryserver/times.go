@@ -3,6 +3,7 @@ package queryserver
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -43,12 +44,24 @@ func (s *Server) findTimes(ctx context.Context, revisions []int64) ([]query.Chan
 	}
 	s.reading.Lock()
 	defer s.reading.Unlock()
-	return times, s.newReader().Visit(ctx, names, func(segment archive.Segment) error {
+	setTimes := func(segment archive.Segment) error {
 		for _, position := range positions[segment.Name.Key()] {
 			times[position] = l.chain.findTime(revisions[position], segment.Marks)
 		}
 		return nil
-	})
+	}
+	for {
+		err := s.newReader().Visit(ctx, names, setTimes)
+		unusable, ok := errors.AsType[*archive.SegmentError](err)
+		if !ok {
+			return times, err
+		}
+		// A segment from before the store's keys must not hide the other times. Its name still bounds its own.
+		for _, position := range positions[unusable.Name.Key()] {
+			times[position] = query.ChangeTime{Time: unusable.Name.Time, Precision: query.Before}
+		}
+		names = names[slices.Index(names, unusable.Name)+1:]
+	}
 }
 
 // findTime returns the time of the first mark that has the revision. marks belongs to the revision's segment.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/query"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/lib/history"
@@ -133,7 +134,8 @@ func (s *historySearch) consultArchive(ctx context.Context) error {
 		})
 	}
 	s.isExhausted = s.First-1 <= s.Oldest
-	if err != nil && !slices.ContainsFunc(s.Ranges, func(r searchedRange) bool { return r.Source == rangeArchive }) {
+	failure, isAnswer := errors.AsType[*backupformat.Error](err)
+	if client == nil || err != nil && (!isAnswer || failure.Reason.IsOutage()) {
 		return err // The user would wait a second time for a store that is down.
 	}
 	var revisions []int64
