@@ -255,7 +255,7 @@ func (o *options) bindFetchFlags(flags *flag.FlagSet, name *string) {
 		return err
 	})
 	flags.Int64Var(&o.selector.Revision, "revision", 0, "merge the archive up to exactly this revision")
-	flags.StringVar(&o.selector.LastSegment, "last-segment", "", "with --name, --revision and --at: repeat the merge of an earlier Job, which ended with this segment")
+	flags.StringVar(&o.selector.LastSegment, "last-segment", "", "with --name, --revision and --at: repeat an earlier merge that ended with this segment")
 	flags.StringVar(&o.selector.ScratchDir, "scratch", "", "directory for the files of a merge; if unset, the temporary directory")
 	flags.Int64Var(&o.selector.KeepHistory, "keep-history", 0, "number of earlier revisions that stay readable after a merge")
 	flags.BoolVar(&o.selector.VerifyArchive, "verify-archive", false, "merge the archive only to verify it, and use the backup as it is")

@@ -101,7 +101,8 @@ func (m *merge) openResult(ctx context.Context, fetched *FetchResult) (*Snapshot
 	if err != nil {
 		return nil, err
 	}
-	return newSnapshotReader(file, backupformat.Manifest{Plain: merged.Plain, Stored: merged.Plain, Compression: backupformat.CompressionNone}, stream.Identities{})
+	asStored := backupformat.Manifest{Plain: merged.Plain, Stored: merged.Plain, Compression: backupformat.CompressionNone}
+	return newSnapshotReader(file, asStored, stream.Identities{})
 }
 
 // newSnapshotReader closes src if it fails.

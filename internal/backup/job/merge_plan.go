@@ -127,7 +127,8 @@ func (s Selector) newNotArchivedError(periods []backupformat.Period) error {
 	}
 	var ends []records.Mark
 	for _, p := range periods {
-		ends = append(ends, records.Mark{Revision: p.FirstRevision, UnixMilli: p.From.UnixMilli()}, records.Mark{Revision: p.LastRevision, UnixMilli: p.To.UnixMilli()})
+		ends = append(ends, records.Mark{Revision: p.FirstRevision, UnixMilli: p.From.UnixMilli()},
+			records.Mark{Revision: p.LastRevision, UnixMilli: p.To.UnixMilli()})
 	}
 	if len(ends) == 0 {
 		return backupformat.NotArchived.Errorf("the store has no archive with %s", name)
