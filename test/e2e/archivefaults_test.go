@@ -5,13 +5,11 @@ package e2e
 import (
 	"context"
 	"fmt"
-	"strings"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup/backupformat"
 )
 
 // TestArchiveFaults verifies that a compaction during an outage of the store leads to one new base. A lost archiver, a rollout and a
@@ -19,7 +17,7 @@ import (
 func TestArchiveFaults(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
-	s.apply(s.storeManifest("main", protectedByKeys), scheduleManifest("archive: {interval: 1s}"))
+	s.apply(s.storeManifest("main", protectedByKeys), scheduleManifest(archiveEverySecond))
 	s.createReadyCluster("demo", 3, func(c *v1alpha1.EtcdCluster) { c.Spec.StoreName = "main" })
 	s.waitForArchiveWithGaps(0)
 
@@ -37,7 +35,7 @@ func TestArchiveFaults(t *testing.T) {
 	s.deleteVolumeAndWait(1)
 	s.waitForHealthy("archives every write")
 	written = append(written, s.writeKeys("replaced", 5))
-	s.waitForLastWriteArchived()
+	s.waitForSegment(s.revision())
 	if now := s.waitForArchiveWithGaps(1); now.Period != afterGap.Period || now.BaseAttempts != 1 {
 		t.Errorf("there is more than one base since the gap: %v", s.listBackups("rare"))
 	}
@@ -63,19 +61,4 @@ func (s *site) waitForArchiveWithGaps(gaps int64) v1alpha1.ArchiveStatus {
 		return nil
 	})
 	return schedule.Status.Archive
-}
-
-// waitForLastWriteArchived waits until the store has a segment with the current revision.
-func (s *site) waitForLastWriteArchived() {
-	s.t.Helper()
-	current, err := s.client().Get(longContext(s.t), "any")
-	must(s.t, err)
-	eventually(s.t, longTimeout, "the last write is archived", func(context.Context) error {
-		for _, key := range s.server.listKeys("main/" + backupformat.ArchiveRoot) {
-			if name, ok := backupformat.ParseSegmentKey(strings.TrimPrefix(key, "main/")); ok && name.Last >= current.Header.Revision {
-				return nil
-			}
-		}
-		return fmt.Errorf("no segment has revision %d", current.Header.Revision)
-	})
 }
