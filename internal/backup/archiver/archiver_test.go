@@ -231,6 +231,21 @@ func TestForgedSegment(t *testing.T) {
 	f.requireRestores(job.Selector{}, 0)
 }
 
+func TestSegmentsDeleted(t *testing.T) {
+	f := newFixture(t, 1)
+	f.startWithBase()
+	lost := f.awaitStored(f.put(10)).Revision
+	for _, name := range f.segments() {
+		must(t, f.store.Delete(t.Context(), name.Key()))
+	}
+	if s := f.awaitStored(f.put(10)); s.CompleteAfter != lost {
+		t.Errorf("the status asks for no new base: %+v", s)
+	}
+	f.saveBase()
+	f.awaitStored(f.put(10))
+	f.requireRestores(job.Selector{}, 0)
+}
+
 func TestClockSkew(t *testing.T) {
 	skipIfShort(t)
 	f := newFixture(t, 3)

@@ -45,6 +45,9 @@ type writer struct {
 	opened   Store
 	openedAt time.Time
 	log      failureLog
+	// previous is the last segment that this process has stored, or zero. lostUntil is the end of the last one that has disappeared.
+	previous  backupformat.SegmentName
+	lostUntil int64
 }
 
 // run returns once polled is closed and the buffer is stored, or ctx is done.
@@ -75,9 +78,22 @@ func (w *writer) write(ctx context.Context, s cutSegment) {
 	w.withLock(func() { w.store.writingSince = time.Now() })
 	u := upload{segment: s.Segment}
 	if w.retry(ctx, func(keys Keys) error { return u.attempt(ctx, w.opened, keys) }) {
+		w.checkPrevious(ctx)
+		w.previous = s.Name
 		w.withLock(func() {
-			w.status.Revision, w.status.UnixMilli, w.status.CompleteAfter = s.Name.Last, s.Name.Time.UnixMilli(), s.completeAfter
+			w.status.Revision, w.status.UnixMilli, w.status.CompleteAfter = s.Name.Last, s.Name.Time.UnixMilli(), max(s.completeAfter, w.lostUntil)
 		})
+	}
+}
+
+// checkPrevious notices that somebody has emptied the archive's directory. Another error must not delay new writes.
+func (w *writer) checkPrevious(ctx context.Context) {
+	if w.previous.Last == 0 {
+		return
+	}
+	if _, err := w.opened.Stat(ctx, w.previous.Key()); job.ReasonOf(err) == backupformat.NotFound {
+		w.Log.Warn("a segment was deleted, so the archive needs a new base", "key", w.previous.Key())
+		w.lostUntil = w.previous.Last
 	}
 }
 

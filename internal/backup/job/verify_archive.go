@@ -63,7 +63,8 @@ type archiveError struct{ error }
 
 // Error implements error.
 func (e *archiveError) Error() string {
-	return "the verification of the archive failed: " + e.error.Error() + ". Create a backup, so that a recovery starts after that part"
+	return "the verification of the archive failed: " + e.error.Error() +
+		". An archiving schedule now makes a backup, from which a recovery works again. This result stays until a later drill succeeds"
 }
 
 // Unwrap returns the cause.

@@ -51,6 +51,9 @@ func (o *Observer) ObserveArchive(ctx context.Context, s *v1alpha1.EtcdBackupSch
 	if t := currentTimeline(c); t != nil {
 		obs.HasTimeline, obs.StartedEmpty = true, t.ForkRevision == 0 && len(of.clusterBackups) == 0
 	}
+	if last := s.Status.LastDrill; last != nil && last.Result == v1alpha1.DrillFailed {
+		obs.DrillFailedAt = last.CompletedAt.Time
+	}
 	obs.HasPredecessor = len(findFormerLineages(s, c, s.Status.StoredLineages)) > 0
 	if obs.ExclusivePVC, err = o.findExclusivePVC(ctx, of.Store); err != nil {
 		return nil, err

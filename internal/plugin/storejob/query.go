@@ -1,6 +1,7 @@
 package storejob
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,16 +30,17 @@ const (
 )
 
 // StartQueries starts the Job that answers queries about the archive of a cluster. stop deletes it. Progress goes to stderr.
-func StartQueries(ctx context.Context, sess *session.Session, cluster, image string) (client *query.Client, stop func(), _ error) {
+// storeName defaults to the store of the schedule that archives.
+func StartQueries(ctx context.Context, sess *session.Session, cluster, storeName, image string) (client *query.Client, stop func(), _ error) {
 	inv, err := LoadInventory(ctx, sess)
 	if err != nil {
 		return nil, nil, err
 	}
 	c := inv.Cluster(cluster)
-	if c == nil || c.Status.ClusterID == "" || inv.ArchiveStore(cluster) == "" {
+	if storeName = cmp.Or(storeName, inv.ArchiveStore(cluster)); c == nil || c.Status.ClusterID == "" || storeName == "" {
 		return nil, nil, fmt.Errorf("%s is not archived. Check spec.archive and the status of its EtcdBackupSchedule", cluster)
 	}
-	store, err := inv.Store(inv.ArchiveStore(cluster))
+	store, err := inv.Store(storeName)
 	if err != nil {
 		return nil, nil, err
 	}

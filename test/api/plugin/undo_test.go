@@ -211,3 +211,16 @@ func TestTimeWithoutArchive(t *testing.T) {
 	f.run(0, "revert --prefix k"+at, "of the backup first", "state of 2026-01-01T12:00:00Z, and not of 2026-01-01T13:00:00Z")
 	f.requireKeys(map[string]string{"k": "in the backup"})
 }
+
+func TestRevertFromFormerArchive(t *testing.T) {
+	f := newUndoFixture(t, nil)
+	f.Begin("first")
+	f.do(clientv3.OpPut("k", "archived"))
+	f.do(clientv3.OpDelete("k"))
+	f.Mark(time.Second)
+	f.StoreSegment()
+	f.compact()
+	f.run(0, "history", "add --store")
+	f.run(0, f.findSuggestion(f.run(0, "history --store main"), "To undo"), "of the archive")
+	f.requireKeys(map[string]string{"k": "archived"})
+}

@@ -39,7 +39,7 @@ func (o Observation) advancePeriod(s *v1alpha1.ArchiveStatus) {
 
 func (o Observation) hasBase(period string) bool {
 	return slices.ContainsFunc(o.Series.Backups, func(b series.Backup) bool {
-		return b.Period == period && b.IsVerified() && b.DeletingSince.IsZero() && b.Revision >= o.Report.CompleteAfter
+		return b.Period == period && b.IsVerified() && b.DeletingSince.IsZero() && b.Revision >= o.Report.CompleteAfter && !b.Created.Before(o.DrillFailedAt)
 	})
 }
 
@@ -63,8 +63,8 @@ func (o Observation) planBase(d *Decision, now time.Time) {
 	}
 	switch {
 	case s.AfterGap:
-		d.Condition = newCondition(metav1.ConditionFalse, ReasonGap, "etcd has compacted writes before they were archived, so later writes cannot be "+
-			"restored yet. "+next+" If this repeats, let clients and spec.etcd.autoCompaction keep more history.")
+		d.Condition = newCondition(metav1.ConditionFalse, ReasonGap, "etcd has compacted writes before they were archived, or segments were lost, "+
+			"so later writes cannot be restored yet. "+next+" If this repeats, let clients and spec.etcd.autoCompaction keep more history.")
 	case isOnItsWay && o.Condition.Reason != string(ReasonNoBase):
 		d.Condition = newCondition(metav1.ConditionUnknown, ReasonAwaitingBase, "Writes are archived, and need a backup to be restored. "+next)
 	default:

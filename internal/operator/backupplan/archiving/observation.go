@@ -31,6 +31,8 @@ type Observation struct {
 	Job                Job
 	// Report is the most recent status of the desired archiver that any agent has, or nil.
 	Report *Report
+	// DrillFailedAt is zero unless the last drill could not restore its backup with the archive. Earlier backups are then no bases.
+	DrillFailedAt time.Time
 	// AgentsAnswer is true if at least one agent could be asked.
 	AgentsAnswer bool
 	// Status and Condition are from the status of the schedule. Both may be zero.

@@ -83,6 +83,8 @@ func (s *story) apply(key, value string) {
 		*texts[key] = value
 	case key == "stores", key == "gap": // The archiver works, and the archive is complete after this revision.
 		s.Report, s.silent = &Report{CompleteAfter: revision, FoundGap: key == "gap"}, false
+	case key == "drill-fails":
+		s.DrillFailedAt = s.now
 	case key == "fails":
 		s.Report.Failure = backupformat.Reason(value)
 	case key == "new-image":

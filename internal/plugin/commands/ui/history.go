@@ -176,10 +176,10 @@ func printSearchEnd(sess *session.Session, s *historySearch) {
 	case s.Oldest <= 1:
 		fmt.Fprintln(sess.Out, "There are no older changes.")
 	case s.source.target.Archive != nil:
-		fmt.Fprintf(sess.Out, "The archive has no changes up to revision %d. For older states, open a backup: %s\n", s.Oldest, output.DocsURL("open-backup.md"))
+		fmt.Fprintf(sess.Out, "The archive has no changes up to revision %d. %s\n", s.Oldest, olderStateAdvice)
 	default:
-		fmt.Fprintf(sess.Out, "etcd has compacted the changes up to revision %d, and there is no archive. For older states, open a backup: %s\n",
-			s.Oldest, output.DocsURL("open-backup.md"))
+		fmt.Fprintf(sess.Out, "etcd has compacted the changes up to revision %d, and there is no archive. %s\n",
+			s.Oldest, olderStateAdvice)
 	}
 }
 

@@ -25,21 +25,23 @@ const (
 	sourceArchive = "the archive"
 )
 
+var olderStateAdvice = "To read an archive that was moved or turned off, add --store. Otherwise open a backup: " + output.DocsURL("open-backup.md")
+
 // progressInterval is the time between two lines of progress.
 const progressInterval = 5 * time.Second
 
 // attachArchives sets Archive for the EtcdClusters that have one, and starts no Job. If the user may not find that out, the first
-// query says so.
-func attachArchives(ctx context.Context, sess *session.Session, image string, targets []explorer.ResolvedTarget) (closeAll func()) {
+// query says so. store, unless it is empty, replaces that of the schedule.
+func attachArchives(ctx context.Context, sess *session.Session, store, image string, targets []explorer.ResolvedTarget) (closeAll func()) {
 	var archives []*archived.Archive
 	loadInventory := sync.OnceValues(func() (*storejob.Inventory, error) { return storejob.LoadInventory(ctx, sess) })
 	for i, target := range targets {
 		if target.ReadClusterStatus == nil || target.Archive != nil {
 			continue
 		}
-		if inv, err := loadInventory(); err != nil || inv.ArchiveStore(target.ID) != "" {
+		if inv, err := loadInventory(); err != nil || store != "" || inv.ArchiveStore(target.ID) != "" {
 			archive := archived.New(func(ctx context.Context) (*query.Client, func(), error) {
-				return storejob.StartQueries(ctx, sess, target.ID, image)
+				return storejob.StartQueries(ctx, sess, target.ID, store, image)
 			})
 			targets[i].Archive, archives = archive, append(archives, archive)
 		}
@@ -107,8 +109,8 @@ func (s *pastSource) checkRevision(revision int64) error {
 	case revision < 0 || revision > s.Current:
 		return exit.UsageErrorf("there is no revision %d, so nothing was done. etcd has the revisions %d to %d", revision, s.Oldest, s.Current)
 	case revision != 0 && revision < s.Oldest && s.target.Archive == nil:
-		return fmt.Errorf("etcd has compacted revision %d, and there is no archive, so nothing was done. etcd has the revisions %d to %d. "+
-			"For an older state, open a backup: %s", revision, s.Oldest, s.Current, output.DocsURL("open-backup.md"))
+		return fmt.Errorf("etcd has compacted revision %d, and there is no archive, so nothing was done. etcd has the revisions %d to %d. %s",
+			revision, s.Oldest, s.Current, olderStateAdvice)
 	}
 	return nil
 }

@@ -21,11 +21,14 @@ import (
 type pastOptions struct {
 	uiOptions
 	prefix string
+	// store names the EtcdBackupStore of a former archive, or is empty.
+	store string
 }
 
 func (o *pastOptions) addFlags(cmd *cobra.Command, sess *session.Session) {
 	cmd.Args, cmd.ValidArgsFunction = session.MaxArgs(1), sess.CompleteWith(sess.ClusterNames)
 	o.moment.AddFlags(cmd)
+	cmd.Flags().StringVar(&o.store, "store", "", "EtcdBackupStore of an archive that was moved or turned off")
 	cmd.Flags().StringVar(&o.image, "image", "", "image of the temporary Job; defaults to the operator's")
 	o.external.addFlags(cmd.Flags())
 	sess.AddEtcdUserFlag(cmd)
@@ -57,7 +60,7 @@ func (o pastOptions) connect(ctx context.Context, sess *session.Session, args []
 		return nil, err
 	}
 	targets := []explorer.ResolvedTarget{target}
-	source.closers = []func(){source.Client.Close, attachArchives(ctx, sess, o.image, targets)}
+	source.closers = []func(){source.Client.Close, attachArchives(ctx, sess, o.store, o.image, targets)}
 	source.target = targets[0]
 	if source.Revisions, err = source.FindRevisions(ctx, o.prefix); err != nil {
 		source.Close()
@@ -80,6 +83,7 @@ func (o pastOptions) formatArguments(sess *session.Session, target explorer.Reso
 		arguments = flag("--endpoints", strings.Join(e.endpoints, ",")) + flag("--cacert", e.cacert) + flag("--cert", e.cert) + flag("--key", e.key)
 	}
 	arguments += flag("--user", e.user) + flag("--password-file", e.passwordFile) + flag("--etcd-user", sess.EtcdUser) + flag("--image", o.image)
+	arguments += flag("--store", o.store)
 	if o.prefix == "" {
 		return arguments + "--prefix '' "
 	}

@@ -192,7 +192,7 @@ func serveExplorer(ctx context.Context, sess *session.Session, options uiOptions
 	if err != nil {
 		return err
 	}
-	defer attachArchives(ctx, sess, options.image, targets)()
+	defer attachArchives(ctx, sess, "", options.image, targets)()
 	server := &explorer.LocalServer{Listener: listener, Targets: targets, AllowRegistryWrites: options.registryWrites, StartRevision: options.startRevision,
 		Log: slog.New(slog.NewTextHandler(sess.ErrOut, nil))} // The log records revealed and changed keys.
 	openInBrowser(sess, options, server.URL())
