@@ -82,8 +82,7 @@ func parseFlags(command string, args []string, usage io.Writer) (*options, error
 		flags.StringVar(&o.outputPath, "to", "", "file to write the plain snapshot to")
 	case "serve":
 		o.bindFetchFlags(flags, &name)
-		flags.StringVar(&o.listenAddress, "listen", "127.0.0.1:"+transfer.Port, "address to listen on; the connection is not encrypted")
-		flags.StringVar(&o.tokenHash, "token-hash", "", "SHA-256 of the token that the receiver must present")
+		o.bindListenFlags(flags, &o.tokenHash)
 	case "query":
 		o.bindFetchFlags(flags, &name)
 		o.bindQueryFlags(flags)
@@ -265,6 +264,11 @@ func (o *options) bindFetchFlags(flags *flag.FlagSet, name *string) {
 		o.selector.NewCluster.Namespace, o.selector.NewCluster.Name, _ = strings.Cut(s, "/")
 		return nil
 	})
+}
+
+func (o *options) bindListenFlags(flags *flag.FlagSet, tokenHash *string) {
+	flags.StringVar(&o.listenAddress, "listen", "127.0.0.1:"+transfer.Port, "address to listen on; the connection is not encrypted")
+	flags.StringVar(tokenHash, "token-hash", "", "SHA-256 of the token that kubectl quorate must present")
 }
 
 func (o *options) bindSendFlags(flags *flag.FlagSet) {

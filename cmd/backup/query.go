@@ -9,13 +9,11 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/store"
-	"github.com/quorate/quorate/internal/backup/transfer"
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 func (o *options) bindQueryFlags(flags *flag.FlagSet) {
-	flags.StringVar(&o.listenAddress, "listen", "127.0.0.1:"+transfer.Port, "address to listen on; the connection is not encrypted")
-	flags.StringVar(&o.query.TokenHash, "token-hash", "", "SHA-256 of the token that each query must present")
+	o.bindListenFlags(flags, &o.query.TokenHash)
 	flags.DurationVar(&o.query.CatchUp, "catch-up", 0, "how long a query waits for writes that are not archived yet")
 	flags.DurationVar(&o.query.IdleTimeout, "idle-timeout", 2*time.Minute, "time without a query after which the command ends")
 	flags.Func("timeline-id", "ID of the current timeline; repeat it for those that this one supersedes", func(s string) error {

@@ -136,8 +136,8 @@ func (m *Member) Start() error {
 		return err
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	done := make(chan error)
-	go func() { done <- agent.Run(ctx) }()
+	done := make(chan struct{})
+	go func() { _ = agent.Run(ctx); close(done) }()
 	m.Member, m.stop = agent, func() { cancel(); <-done; agent.Close() }
 	return nil
 }
