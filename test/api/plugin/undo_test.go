@@ -221,6 +221,6 @@ func TestRevertFromFormerArchive(t *testing.T) {
 	f.StoreSegment()
 	f.compact()
 	f.run(0, "history", "add --store")
-	f.run(0, f.findSuggestion(f.run(0, "history --store main"), "To undo"), "of the archive")
+	f.run(0, f.findSuggestion(f.run(0, "history --prefix k --store main"), "To undo"), "of the archive")
 	f.requireKeys(map[string]string{"k": "archived"})
 }
