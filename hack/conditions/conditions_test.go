@@ -99,7 +99,13 @@ func TestUndocumentedReason(t *testing.T) {
 // readSources returns the contents of the project's non-test Go files, by path.
 func readSources(t *testing.T) map[string]string {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), "git", "ls-files", "--cached", "--others", "--exclude-standard", "*.go")
+	return readFiles(t, "*.go", ":!*_test.go")
+}
+
+// readFiles returns the contents of the project's files that match git's pathspecs, by path.
+func readFiles(t *testing.T, pathspecs ...string) map[string]string {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "git", append([]string{"ls-files", "--cached", "--others", "--exclude-standard"}, pathspecs...)...)
 	cmd.Dir = repoRoot
 	out, err := cmd.Output()
 	if err != nil {
@@ -107,9 +113,6 @@ func readSources(t *testing.T) map[string]string {
 	}
 	contents := map[string]string{}
 	for _, file := range strings.Fields(string(out)) {
-		if strings.HasSuffix(file, "_test.go") {
-			continue
-		}
 		source, err := os.ReadFile(filepath.Join(repoRoot, file))
 		if os.IsNotExist(err) {
 			continue // The file was moved, and the move is not staged yet.

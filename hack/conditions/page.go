@@ -15,6 +15,8 @@ type section struct {
 	files         []string
 	// prefixes selects the constants whose names start with one of these strings.
 	prefixes []string
+	// table qualifies the reasons in tests, as in "backup/QuorumLost". It is empty for a table of conditions.
+	table string
 }
 
 const (
@@ -23,40 +25,40 @@ const (
 )
 
 var sections = []section{
-	{"EtcdCluster", "", []string{clusterConditionsFile}, []string{"Condition"}},
+	{"EtcdCluster", "", []string{clusterConditionsFile}, []string{"Condition"}, ""},
 	{
 		"", "The reason of `Ready` also appears in the REASON column of `kubectl get etcd`.",
-		[]string{"api/reason/cluster.go"}, allConstants,
+		[]string{"api/reason/cluster.go"}, allConstants, "cluster",
 	},
 	{
 		"Why a member does not start", "These reasons appear in the message of the condition, after the name of the member.",
-		[]string{"internal/member/memberapi/report.go", "internal/member/memberapi/step.go"}, reasonPrefixes,
+		[]string{"internal/member/memberapi/report.go", "internal/member/memberapi/step.go"}, reasonPrefixes, "member",
 	},
 	{
 		"EtcdRestore", "An EtcdRestore has the condition `Complete`. While the restore runs, the condition also uses the reasons of the EtcdCluster.",
-		[]string{"api/reason/restore.go"}, allConstants,
+		[]string{"api/reason/restore.go"}, allConstants, "restore",
 	},
 	{
 		"EtcdUser", "An EtcdUser has the conditions `Ready` and `Stalled`. They also use `ClusterNotFound`, `Paused`, `Hibernated` and `NameTaken`. " +
 			"`AuthReady` and `Ready` of an EtcdCluster use these reasons too.",
-		[]string{"api/reason/user.go"}, allConstants,
+		[]string{"api/reason/user.go"}, allConstants, "user",
 	},
 	{
 		"EtcdBackupStore", "An EtcdBackupStore has the condition `Ready`. It also uses `SecretInvalid`, `StoreVolumeMissing`, `MembersVolume`, " +
 			"and the reasons of a failed [Job](#etcdbackup).",
-		[]string{"api/reason/store.go"}, allConstants,
+		[]string{"api/reason/store.go"}, allConstants, "store",
 	},
-	{"EtcdBackup", "", []string{backupConditionsFile}, []string{"Condition"}},
-	{"", "", []string{"api/reason/backup.go", "internal/operator/backupplan/decision.go"}, reasonPrefixes},
-	{"", "When the Job of a backup or a restore fails, it reports one of these reasons:", []string{"internal/backup/backupformat/reason.go"}, allConstants},
-	{"EtcdBackupSchedule", "", []string{"api/v1alpha1/etcdbackupschedule.go"}, []string{"Condition"}},
+	{"EtcdBackup", "", []string{backupConditionsFile}, []string{"Condition"}, ""},
+	{"", "", []string{"api/reason/backup.go", "internal/operator/backupplan/decision.go"}, reasonPrefixes, "backup"},
+	{"", "When the Job of a backup or a restore fails, it reports one of these reasons:", []string{"internal/backup/backupformat/reason.go"}, allConstants, "job"},
+	{"EtcdBackupSchedule", "", []string{"api/v1alpha1/etcdbackupschedule.go"}, []string{"Condition"}, ""},
 	{"", "`Healthy` has the reasons of the EtcdCluster's `BackupHealthy`. " +
 		"`Scheduled` repeats the reason of a failure from `Healthy`, `DrillSucceeded` or `Archiving`.", []string{
 		"internal/operator/backupplan/series/decision.go",
 		"internal/operator/backupplan/schedule/decision.go",
 		"internal/operator/backupplan/drill/decision.go",
 		"internal/operator/backupplan/archiving/decision.go",
-	}, reasonPrefixes},
+	}, reasonPrefixes, "schedule"},
 }
 
 var (
