@@ -112,6 +112,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.MemberStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Metadata"):
 		return &apiv1alpha1.MetadataApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("NodeDrain"):
+		return &apiv1alpha1.NodeDrainApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ObservedSchedule"):
 		return &apiv1alpha1.ObservedScheduleApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("PendingApproval"):

@@ -170,8 +170,8 @@ const (
 	Hibernated Reason = "Hibernated"
 	// Waking: the pods start again on their volumes.
 	Waking Reason = "Waking"
-	// ReplacingMember: a member that has lost its data is being replaced. It is removed, and joins again with a new ID
-	// on an empty volume. The other members keep serving.
+	// ReplacingMember: a member that has lost its data or its node is being replaced. It is removed, and joins again with a
+	// new ID on an empty volume. The other members keep serving.
 	ReplacingMember Reason = "ReplacingMember"
 	// ScalingOut: a member is being added: its pod starts, it joins as a learner, catches up, and becomes a
 	// voter.
@@ -206,6 +206,10 @@ const (
 	// NodeCordoned: the leader's node is cordoned. Leadership moves to a member on another node before the node
 	// is drained.
 	NodeCordoned Reason = "NodeCordoned"
+	// VolumeOnCordonedNode: a member cannot start, because its local volume is on a cordoned node. The message says when
+	// it is replaced on another node. Stalled is True if that does not happen automatically.
+	// Next: Uncordon the node, or move the member as the message describes: docs/upgrade-nodes.md.
+	VolumeOnCordonedNode Reason = "VolumeOnCordonedNode"
 	// DiskSlow: the leader's disk stays much slower than those of other members. Leadership moves to one of them.
 	// Next: Check the volume and the node of the former leader: docs/troubleshooting.md#quoratediskslow.
 	DiskSlow Reason = "DiskSlow"

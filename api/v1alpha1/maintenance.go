@@ -7,6 +7,11 @@ import (
 
 // Maintenance configures online maintenance of etcd's database.
 type Maintenance struct {
+	// What happens to an evicted member whose local volume is on a cordoned node. Default: it
+	// is replaced on another node after 10 minutes, if that is safe.
+	// +optional
+	NodeDrain NodeDrain `json:"nodeDrain,omitzero"`
+
 	// When to reclaim the space that deleted and compacted keys leave in the database. A
 	// member serves no requests during defragmentation, so it leaves the client Service first.
 	// Members are defragmented one at a time, the leader last. Default: whenever the

@@ -192,6 +192,11 @@ type MemberStatus struct {
 	// +optional
 	Replaceable bool `json:"replaceable,omitempty"`
 
+	// When Quorate found the member evicted from the cordoned node that has its local volume.
+	// spec.maintenance.nodeDrain.gracePeriod counts from this time.
+	// +optional
+	EvictionTime *metav1.Time `json:"evictionTime,omitempty"`
+
 	// Why the member is not ready, and how to fix that.
 	// +kubebuilder:validation:MaxLength=1024
 	// +optional

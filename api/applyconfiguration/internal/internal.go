@@ -1191,11 +1191,17 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: defragmentation
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Defragmentation
+    - name: nodeDrain
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.NodeDrain
 - name: com.github.quorate.quorate.api.v1alpha1.MemberRole
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.MemberStatus
   map:
     fields:
+    - name: evictionTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: id
       type:
         scalar: string
@@ -1233,6 +1239,17 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.NetworkPolicyMode
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.NoBackupPolicy
+  scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.NodeDrain
+  map:
+    fields:
+    - name: gracePeriod
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: policy
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.NodeDrainPolicy
+- name: com.github.quorate.quorate.api.v1alpha1.NodeDrainPolicy
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.ObservedSchedule
   map:

@@ -1953,6 +1953,36 @@ spec:
                             (\\*|(0?[1-9]|1[0-2])(-(0?[1-9]|1[0-2]))?)(/[1-9])?(,(\\*|(0?[1-9]|1[0-2])(-(0?[1-9]|1[0-2]))?)(/[1-9])?)*
                             (\\*|[0-6](-[0-6])?)(/[1-9])?(,(\\*|[0-6](-[0-6])?)(/[1-9])?)*$')
                     type: object
+                  nodeDrain:
+                    description: |-
+                      What happens to an evicted member whose local volume is on a cordoned node. Default: it
+                      is replaced on another node after 10 minutes, if that is safe.
+                    properties:
+                      gracePeriod:
+                        description: |-
+                          How long the member waits for its node, such as 10m; between 10s and 24h. Choose more than
+                          a reboot takes, and less than the drain timeout of your platform. Default: 10m.
+                        maxLength: 13
+                        pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,4}s)?$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: spec.maintenance.nodeDrain.gracePeriod must be
+                            between 10s and 24h, in hours, minutes and seconds such
+                            as 10m
+                          rule: self.matches('^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,4}s)?$')
+                            && size(self) > 0 && duration(self) >= duration('10s')
+                            && duration(self) <= duration('24h')
+                      policy:
+                        description: |-
+                          Replace deletes the member's PVC after `gracePeriod`, and starts a new member on another
+                          node. That needs at least three voters, all others healthy and with the same data, and a
+                          node for the pod and a new volume. Wait keeps the member until its node is uncordoned or
+                          deleted. Default: Replace.
+                        enum:
+                        - Replace
+                        - Wait
+                        type: string
+                    type: object
                 type: object
               networkPolicy:
                 description: |-
@@ -4161,6 +4191,13 @@ spec:
                 items:
                   description: MemberStatus is the observed state of one member.
                   properties:
+                    evictionTime:
+                      description: |-
+                        When Quorate found the member evicted from the cordoned node that has its local volume.
+                        spec.maintenance.nodeDrain.gracePeriod counts from this time.
+                      maxLength: 35
+                      pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                      type: string
                     id:
                       description: The member's ID as etcd prints it, in hexadecimal.
                       maxLength: 32

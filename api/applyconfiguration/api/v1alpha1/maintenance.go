@@ -7,6 +7,9 @@ package v1alpha1
 //
 // Maintenance configures online maintenance of etcd's database.
 type MaintenanceApplyConfiguration struct {
+	// What happens to an evicted member whose local volume is on a cordoned node. Default: it
+	// is replaced on another node after 10 minutes, if that is safe.
+	NodeDrain *NodeDrainApplyConfiguration `json:"nodeDrain,omitempty"`
 	// When to reclaim the space that deleted and compacted keys leave in the database. A
 	// member serves no requests during defragmentation, so it leaves the client Service first.
 	// Members are defragmented one at a time, the leader last. Default: whenever the
@@ -23,6 +26,14 @@ type MaintenanceApplyConfiguration struct {
 // apply.
 func Maintenance() *MaintenanceApplyConfiguration {
 	return &MaintenanceApplyConfiguration{}
+}
+
+// WithNodeDrain sets the NodeDrain field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the NodeDrain field is set to the value of the last call.
+func (b *MaintenanceApplyConfiguration) WithNodeDrain(value *NodeDrainApplyConfiguration) *MaintenanceApplyConfiguration {
+	b.NodeDrain = value
+	return b
 }
 
 // WithDefragmentation sets the Defragmentation field in the declarative configuration to the given value

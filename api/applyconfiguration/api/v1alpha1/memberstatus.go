@@ -4,6 +4,7 @@ package v1alpha1
 
 import (
 	apiv1alpha1 "github.com/quorate/quorate/api/v1alpha1"
+	v1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // MemberStatusApplyConfiguration represents a declarative configuration of the MemberStatus type for use
@@ -24,6 +25,9 @@ type MemberStatusApplyConfiguration struct {
 	// Whether Quorate waits for this unavailable member, and could replace it without losing quorum.
 	// If its data is permanently lost, run kubectl quorate replace.
 	Replaceable *bool `json:"replaceable,omitempty"`
+	// When Quorate found the member evicted from the cordoned node that has its local volume.
+	// spec.maintenance.nodeDrain.gracePeriod counts from this time.
+	EvictionTime *v1.Time `json:"evictionTime,omitempty"`
 	// Why the member is not ready, and how to fix that.
 	Message *string `json:"message,omitempty"`
 }
@@ -79,6 +83,14 @@ func (b *MemberStatusApplyConfiguration) WithReady(value bool) *MemberStatusAppl
 // If called multiple times, the Replaceable field is set to the value of the last call.
 func (b *MemberStatusApplyConfiguration) WithReplaceable(value bool) *MemberStatusApplyConfiguration {
 	b.Replaceable = &value
+	return b
+}
+
+// WithEvictionTime sets the EvictionTime field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the EvictionTime field is set to the value of the last call.
+func (b *MemberStatusApplyConfiguration) WithEvictionTime(value v1.Time) *MemberStatusApplyConfiguration {
+	b.EvictionTime = &value
 	return b
 }
 
