@@ -12,8 +12,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestArchiveFaults verifies that a compaction during an outage of the store leads to one new base. A lost archiver, a rollout and a
-// replacement need none: their writes come back from the archive alone.
+// TestArchiveFaults verifies that a compaction during an outage of the store leads to one new base. A lost archiver, a rollout, new CAs
+// and a replacement need none: their writes come back from the archive alone.
 func TestArchiveFaults(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
@@ -32,6 +32,8 @@ func TestArchiveFaults(t *testing.T) {
 	written = append(written, s.writeKeys("evicted", 5))
 	s.rollOutSetting()
 	written = append(written, s.writeKeys("restarted", 5))
+	rotateCAs(s.cluster)
+	written = append(written, s.writeKeys("rotated", 5))
 	s.deleteVolumeAndWait(1)
 	s.waitForHealthy("archives every write")
 	written = append(written, s.writeKeys("replaced", 5))

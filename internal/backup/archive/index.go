@@ -8,6 +8,9 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
+// MaxMarkDistance is the longest time between two marks for which a write between them gets the time of the second.
+const MaxMarkDistance = 10 * time.Second
+
 // Index lists segments in the order of backupformat.SegmentName.Compare. Names are not authenticated until a segment is read.
 type Index []backupformat.SegmentName
 

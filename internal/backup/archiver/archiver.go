@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// stopTimeout limits the last poll and the last segments. The grace period of the pod is 10 s.
+	// stopTimeout limits the last poll and the last segments. It must be shorter than the grace period of the pod.
 	stopTimeout = 8 * time.Second
 	// statusInterval and statusTimeout keep the status in an agent's report younger than 5 s.
 	statusInterval = time.Second

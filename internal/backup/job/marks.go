@@ -10,9 +10,6 @@ import (
 	"github.com/quorate/quorate/internal/lib/records"
 )
 
-// maxMarkDistance is the longest time between two marks in which writes may count as made at its end.
-const maxMarkDistance = 10 * time.Second
-
 // FindMark returns the last revision that one timeline is known to have had until a time. If the archive does not tell,
 // the error has the reason NotArchived and names the nearest times.
 func (r SegmentReader) FindMark(ctx context.Context, index archive.Index, at time.Time) (records.Mark, error) {
@@ -62,7 +59,7 @@ func selectMark(before records.Mark, marks []records.Mark, at time.Time) (record
 			continue
 		case next.Revision == before.Revision:
 			before.UnixMilli = at.UnixMilli()
-		case before.Revision != 0 && before.UnixMilli < at.UnixMilli() && next.UnixMilli-before.UnixMilli > maxMarkDistance.Milliseconds():
+		case before.Revision != 0 && before.UnixMilli < at.UnixMilli() && next.UnixMilli-before.UnixMilli > archive.MaxMarkDistance.Milliseconds():
 			return records.Mark{}, backupformat.NotArchived.Errorf("the archive has the writes around %s, but not their times, because the archiver "+
 				"was not running. Choose %s, %s, or a revision between them", backupformat.FormatMoment(at),
 				describeMoment(time.UnixMilli(before.UnixMilli), before.Revision), describeMoment(time.UnixMilli(next.UnixMilli), next.Revision))

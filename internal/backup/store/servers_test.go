@@ -113,6 +113,7 @@ func newS3Root(t *testing.T) string {
 func testS3Server(t *testing.T, fixture storeFixture, cert *storeserver.Certificate) {
 	runConformanceSuite(t, fixture)
 	testProxy(t, fixture)
+	testArchive(t, fixture)
 	t.Run("wrong key", func(t *testing.T) {
 		o := fixture.options
 		o.Credentials = newSecretDir(t, map[string]string{fileAccessKey: canaryKey, fileSecretKey: canarySecret + "x", fileCA: string(cert.CA)})
@@ -208,6 +209,7 @@ func TestGoogle(t *testing.T) {
 	runConformanceSuite(t, fixture)
 	testMisconfiguration(t, fixture, false)
 	testProxy(t, fixture)
+	testArchive(t, fixture)
 	t.Run("wrong account", func(t *testing.T) {
 		o := fixture.options
 		o.Credentials = newSecretDir(t, map[string]string{fileGCS: newServiceAccountKey(t, startTokenServer(t, cert, true)), fileCA: string(cert.CA)})
@@ -234,6 +236,7 @@ func TestAzure(t *testing.T) {
 	runConformanceSuite(t, fixture)
 	testMisconfiguration(t, fixture, false)
 	testProxy(t, fixture)
+	testArchive(t, fixture)
 	t.Run("wrong key", func(t *testing.T) {
 		o := fixture.options
 		o.Credentials = newSecretDir(t, map[string]string{fileAccountName: azureAccount, fileAccountKey: strings.ToUpper(canaryAzure), fileCA: string(cert.CA)})

@@ -19,7 +19,7 @@ const (
 	// archiverTolerationSeconds is how long the archiver stays on a failed node. Kubernetes' default is five minutes, after
 	// which kube-apiserver has compacted the missed writes.
 	archiverTolerationSeconds int64 = 30
-	// archiverGraceSeconds covers the 15 seconds in which a stopping archiver stores the last writes.
+	// archiverGraceSeconds covers the time in which a stopping archiver stores the last writes.
 	archiverGraceSeconds int64 = 20
 )
 

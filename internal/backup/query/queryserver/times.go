@@ -15,9 +15,6 @@ import (
 	"github.com/quorate/quorate/internal/lib/records"
 )
 
-// maxMarkDistance is the longest time between two marks for which a change between them gets the time of the second.
-const maxMarkDistance = 10 * time.Second
-
 func (s *Server) findTimes(ctx context.Context, revisions []int64) ([]query.ChangeTime, error) {
 	if len(revisions) > query.MaxTimes {
 		return nil, fmt.Errorf("a query can have at most %d revisions", query.MaxTimes)
@@ -84,7 +81,7 @@ func (c chain) findTime(revision int64, marks []records.Mark) query.ChangeTime {
 	switch {
 	case next.IsZero():
 		return query.ChangeTime{Time: c[i].Time, Precision: query.After}
-	case next.Sub(previous) > maxMarkDistance:
+	case next.Sub(previous) > archive.MaxMarkDistance:
 		return query.ChangeTime{Time: next, Precision: query.Before}
 	}
 	return query.ChangeTime{Time: next}
