@@ -54,6 +54,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.BootstrapRestoreApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ClusterJobs"):
 		return &apiv1alpha1.ClusterJobsApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("Compaction"):
+		return &apiv1alpha1.CompactionApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Defragmentation"):
 		return &apiv1alpha1.DefragmentationApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("DrillStorage"):

@@ -213,6 +213,11 @@ const (
 	// DiskSlow: the leader's disk stays much slower than those of other members. Leadership moves to one of them.
 	// Next: Check the volume and the node of the former leader: docs/troubleshooting.md#quoratediskslow.
 	DiskSlow Reason = "DiskSlow"
+	// Compacting: the older part of the history of keys is being deleted, before it fills the database.
+	Compacting Reason = "Compacting"
+	// DatabaseNearlyFull: data that Quorate cannot compact takes more than 70 percent of the quota. etcd still accepts writes.
+	// Next: Delete keys, or set the sizes that the message names: docs/maintenance.md#when-live-keys-fill-the-database.
+	DatabaseNearlyFull Reason = "DatabaseNearlyFull"
 	// NoSpace: the database has reached its quota, and etcd rejects all writes.
 	// Next: Free space or raise the quota, as the message describes: docs/maintenance.md.
 	NoSpace Reason = "NoSpace"

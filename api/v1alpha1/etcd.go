@@ -22,8 +22,8 @@ type EtcdConfiguration struct {
 	// +optional
 	QuotaBackend *resource.Quantity `json:"quotaBackend,omitempty"`
 
-	// When etcd automatically compacts old revisions of keys. Default: never. A kube-apiserver
-	// compacts its own etcd and does not need this.
+	// When etcd itself compacts old revisions of keys, by age or number. Default: never; see
+	// `maintenance.compaction`. A kube-apiserver compacts its own etcd and does not need this.
 	// +optional
 	AutoCompaction *AutoCompaction `json:"autoCompaction,omitempty"`
 

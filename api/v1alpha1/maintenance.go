@@ -19,12 +19,30 @@ type Maintenance struct {
 	// +optional
 	Defragmentation Defragmentation `json:"defragmentation,omitzero"`
 
-	// Whether to compact the history of all keys when a database reaches its quota and etcd
-	// rejects writes. Clients that then watch or read an older revision get an error that it
-	// is compacted. A kube-apiserver tolerates this. Default: false; only space that is
-	// already compacted is reclaimed.
+	// When Quorate deletes old revisions of keys. Default: before they fill the database.
 	// +optional
-	CompactOnNoSpace bool `json:"compactOnNoSpace,omitempty"`
+	Compaction Compaction `json:"compaction,omitzero"`
+}
+
+// CompactionPolicy specifies whether Quorate compacts the history of keys.
+// +kubebuilder:validation:Enum=WhenNeeded;Never
+type CompactionPolicy string
+
+const (
+	// CompactWhenNeeded keeps the history while there is room for it.
+	CompactWhenNeeded CompactionPolicy = "WhenNeeded"
+	// CompactNever leaves compaction to clients and to etcd's auto-compaction.
+	CompactNever CompactionPolicy = "Never"
+)
+
+// Compaction configures when Quorate compacts the history of keys.
+type Compaction struct {
+	// WhenNeeded compacts the older half of the history when the history is larger than the
+	// rest of the quota that is still free. Clients that then watch or read an older revision
+	// get etcd's error that it is compacted. With Never, etcd rejects writes at the quota,
+	// unless clients or `etcd.autoCompaction` compact. Default: WhenNeeded.
+	// +optional
+	Policy CompactionPolicy `json:"policy,omitempty"`
 }
 
 // Defragmentation configures when a member's database is rewritten without its free pages.

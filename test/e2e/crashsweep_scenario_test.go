@@ -143,14 +143,14 @@ func rotateCAs(c *cluster) {
 }
 
 func setUpSmallQuotaCluster(c *cluster) {
-	c.createForSweep(withBackendQuota("16Mi"))
+	c.createForSweep(withBackendQuota("16Mi"), withCompaction(v1alpha1.CompactNever))
 }
 
 // recoverFromNoSpace fills the database with old revisions, and then allows the operator to compact them.
 func recoverFromNoSpace(c *cluster) {
 	c.moveLeaderInEtcd(c.memberName(2))
 	c.fillDatabase(4)
-	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Maintenance.CompactOnNoSpace = true })
+	c.update(withCompaction(v1alpha1.CompactWhenNeeded))
 	c.writeKeys("again", 3).verify()
 	c.waitForReady()
 }

@@ -28,7 +28,7 @@ func TestNoSpace(t *testing.T) {
 	before := c.identities()
 	c.fillUntilMessage("spec.maintenance.compactOnNoSpace", func(n int64) string { return fmt.Sprintf("filled/%d", n%4) })
 	c.waitForStalled("NoSpace", "spec.maintenance.compactOnNoSpace", "spec.etcd.quotaBackend")
-	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Maintenance.CompactOnNoSpace = true })
+	c.update(withCompaction(v1alpha1.CompactWhenNeeded))
 	c.writeKeys("again", 3).verify()
 	c.waitForReady()
 	c.assertUnchanged(before)
@@ -96,6 +96,10 @@ func TestCordon(t *testing.T) {
 	c.waitForEvent("MoveLeader", "is cordoned")
 	c.waitForReady()
 	c.assertUnchanged(before)
+}
+
+func withCompaction(policy v1alpha1.CompactionPolicy) clusterOption {
+	return func(o *v1alpha1.EtcdCluster) { o.Spec.Maintenance.Compaction.Policy = policy }
 }
 
 func withBackendQuota(size string) clusterOption {

@@ -326,7 +326,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: serviceAccountName
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.Compaction
+  map:
+    fields:
+    - name: policy
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.CompactionPolicy
 - name: com.github.quorate.quorate.api.v1alpha1.CompactionMode
+  scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.CompactionPolicy
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.Credentials
   scalar: string
@@ -1185,9 +1193,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.Maintenance
   map:
     fields:
-    - name: compactOnNoSpace
+    - name: compaction
       type:
-        scalar: boolean
+        namedType: com.github.quorate.quorate.api.v1alpha1.Compaction
     - name: defragmentation
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Defragmentation

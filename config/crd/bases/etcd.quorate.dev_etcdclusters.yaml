@@ -1233,8 +1233,8 @@ spec:
                 properties:
                   autoCompaction:
                     description: |-
-                      When etcd automatically compacts old revisions of keys. Default: never. A kube-apiserver
-                      compacts its own etcd and does not need this.
+                      When etcd itself compacts old revisions of keys, by age or number. Default: never; see
+                      `maintenance.compaction`. A kube-apiserver compacts its own etcd and does not need this.
                     properties:
                       mode:
                         default: periodic
@@ -1868,13 +1868,21 @@ spec:
                   Maintenance of etcd's database: defragmentation, and what to do when it is full.
                   Changing it restarts nothing.
                 properties:
-                  compactOnNoSpace:
-                    description: |-
-                      Whether to compact the history of all keys when a database reaches its quota and etcd
-                      rejects writes. Clients that then watch or read an older revision get an error that it
-                      is compacted. A kube-apiserver tolerates this. Default: false; only space that is
-                      already compacted is reclaimed.
-                    type: boolean
+                  compaction:
+                    description: 'When Quorate deletes old revisions of keys. Default:
+                      before they fill the database.'
+                    properties:
+                      policy:
+                        description: |-
+                          WhenNeeded compacts the older half of the history when the history is larger than the
+                          rest of the quota that is still free. Clients that then watch or read an older revision
+                          get etcd's error that it is compacted. With Never, etcd rejects writes at the quota,
+                          unless clients or `etcd.autoCompaction` compact. Default: WhenNeeded.
+                        enum:
+                        - WhenNeeded
+                        - Never
+                        type: string
+                    type: object
                   defragmentation:
                     description: |-
                       When to reclaim the space that deleted and compacted keys leave in the database. A

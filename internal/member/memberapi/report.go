@@ -213,6 +213,8 @@ type Etcd struct {
 	VolumeNearlyFull bool `json:"volumeNearlyFull,omitempty"`
 	// Compacted is the compaction revision. The history before it is deleted.
 	Compacted int64 `json:"compacted"`
+	// Usage is nil while the database is small compared with its quota and the memory limit.
+	Usage *Usage `json:"usage,omitempty"`
 	// Hashes lists the hashes of the latest compactions, followed by the hashes that the operator requested. Each
 	// group is ordered oldest first.
 	Hashes []KeysHash `json:"hashes,omitempty"`

@@ -166,7 +166,7 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 	d := state.Desired{
 		Defragmentation:  desiredDefragmentation(c, now),
-		CompactOnNoSpace: c.Spec.Maintenance.CompactOnNoSpace,
+		CompactOnNoSpace: c.Spec.Maintenance.Compaction.Policy != v1alpha1.CompactNever,
 		AutoRecover:      c.Spec.QuorumLoss == v1alpha1.QuorumLossSurvivor,
 
 		Replicas:         int(c.Spec.Replicas),

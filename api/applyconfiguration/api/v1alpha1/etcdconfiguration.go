@@ -18,8 +18,8 @@ type EtcdConfigurationApplyConfiguration struct {
 	// When the database reaches it, etcd rejects writes until the database is compacted and
 	// defragmented. etcd advises at most 8Gi; above that, the condition Ready has a warning.
 	QuotaBackend *resource.Quantity `json:"quotaBackend,omitempty"`
-	// When etcd automatically compacts old revisions of keys. Default: never. A kube-apiserver
-	// compacts its own etcd and does not need this.
+	// When etcd itself compacts old revisions of keys, by age or number. Default: never; see
+	// `maintenance.compaction`. A kube-apiserver compacts its own etcd and does not need this.
 	AutoCompaction *AutoCompactionApplyConfiguration `json:"autoCompaction,omitempty"`
 	// Number of committed entries after which etcd writes a snapshot of its state to disk;
 	// between 10 and 1000000. Default: that of the etcd version (10000 since 3.6). A lower

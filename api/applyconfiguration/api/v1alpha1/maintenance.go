@@ -15,11 +15,8 @@ type MaintenanceApplyConfiguration struct {
 	// Members are defragmented one at a time, the leader last. Default: whenever the
 	// thresholds are reached.
 	Defragmentation *DefragmentationApplyConfiguration `json:"defragmentation,omitempty"`
-	// Whether to compact the history of all keys when a database reaches its quota and etcd
-	// rejects writes. Clients that then watch or read an older revision get an error that it
-	// is compacted. A kube-apiserver tolerates this. Default: false; only space that is
-	// already compacted is reclaimed.
-	CompactOnNoSpace *bool `json:"compactOnNoSpace,omitempty"`
+	// When Quorate deletes old revisions of keys. Default: before they fill the database.
+	Compaction *CompactionApplyConfiguration `json:"compaction,omitempty"`
 }
 
 // MaintenanceApplyConfiguration constructs a declarative configuration of the Maintenance type for use with
@@ -44,10 +41,10 @@ func (b *MaintenanceApplyConfiguration) WithDefragmentation(value *Defragmentati
 	return b
 }
 
-// WithCompactOnNoSpace sets the CompactOnNoSpace field in the declarative configuration to the given value
+// WithCompaction sets the Compaction field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the CompactOnNoSpace field is set to the value of the last call.
-func (b *MaintenanceApplyConfiguration) WithCompactOnNoSpace(value bool) *MaintenanceApplyConfiguration {
-	b.CompactOnNoSpace = &value
+// If called multiple times, the Compaction field is set to the value of the last call.
+func (b *MaintenanceApplyConfiguration) WithCompaction(value *CompactionApplyConfiguration) *MaintenanceApplyConfiguration {
+	b.Compaction = value
 	return b
 }

@@ -7,7 +7,7 @@ spec:
   storage:
     size: 8Gi
   maintenance:
-    compactOnNoSpace: true
+    compaction: {policy: Never}
     defragmentation:
       disabled: false
       freePercent: 30
