@@ -110,6 +110,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.JoiningApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Maintenance"):
 		return &apiv1alpha1.MaintenanceApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("MemberDefragmentation"):
+		return &apiv1alpha1.MemberDefragmentationApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("MemberStatus"):
 		return &apiv1alpha1.MemberStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Metadata"):
@@ -126,6 +128,12 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.PodTemplateApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RecoveryCheck"):
 		return &apiv1alpha1.RecoveryCheckApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("RequestStatus"):
+		return &apiv1alpha1.RequestStatusApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("RestartRecord"):
+		return &apiv1alpha1.RestartRecordApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("RestartRequest"):
+		return &apiv1alpha1.RestartRequestApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RestorePoint"):
 		return &apiv1alpha1.RestorePointApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RestoreProgress"):

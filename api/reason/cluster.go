@@ -143,7 +143,7 @@ const (
 	// MemberCannotStart: a member does not start etcd on its volume.
 	// Next: See the table "Why a member does not start" below.
 	MemberCannotStart Reason = "MemberCannotStart"
-	// RollingOut: the spec has changed, and the members restart one by one, the leader last.
+	// RollingOut: the spec has changed or a restart was requested, and the members restart one by one, the leader last.
 	// Next: Wait. The message shows what the rollout waits for: docs/rollout.md.
 	RollingOut Reason = "RollingOut"
 	// RolloutQueued: the members must restart, and the operator already runs as many rollouts as its limit allows.
@@ -242,6 +242,9 @@ const (
 	// Defragmenting: free space in the database is being reclaimed, one member at a time.
 	// Next: None. If Stalled is True, one member failed or took too long: docs/maintenance.md.
 	Defragmenting Reason = "Defragmenting"
+	// MaintenanceRequested: Quorate carries out or answers a request to defragment or to move leadership. The result
+	// is in status.request.
+	MaintenanceRequested Reason = "MaintenanceRequested"
 	// Unschedulable: no node can run the pod of a member. Stalled is True after five minutes, or at once if a restart waits for it.
 	// Next: Add a node that fits, or correct the field that the message names.
 	Unschedulable Reason = "Unschedulable"

@@ -125,7 +125,7 @@ const (
 // Permission grants access to all keys with a prefix.
 type Permission struct {
 	// The prefix, such as /orders/. End it with a separator: /orders also matches /orders-old.
-	// At most 200 characters. No default.
+	// `*` is no wildcard. At most 200 characters. No default.
 	// +kubebuilder:validation:XValidation:rule=`self != ''`,message="prefix must not be empty, because that would match all keys; use a prefix such as /orders/, or spec.admin: true"
 	// +kubebuilder:validation:MaxLength=200
 	// +required

@@ -40,6 +40,9 @@ const (
 	// AnnotationApprove is set by a user on an EtcdCluster to approve one restart of a supervised update. Its value is
 	// status.pendingApproval.value.
 	AnnotationApprove = GroupName + "/approve"
+	// AnnotationRequest is set by a user on an EtcdCluster to request an Operation, as OPERATION[/MEMBER]@TIME with the
+	// current time. Each value is carried out once, and status.request has the result. Removing it cancels the request.
+	AnnotationRequest = GroupName + "/request"
 	// AnnotationOperator is set by a user on an EtcdCluster to select the operator that manages it, as namespace/name.
 	AnnotationOperator = GroupName + "/operator"
 	// AnnotationBackups is set to "true" on a ServiceAccount to let backup Jobs run under it. Without this opt-in,

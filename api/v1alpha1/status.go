@@ -111,6 +111,14 @@ type EtcdClusterStatus struct {
 	// +optional
 	PendingApproval *PendingApproval `json:"pendingApproval,omitempty"`
 
+	// The requests to restart all members that the operator has seen.
+	// +optional
+	Restart *RestartRecord `json:"restart,omitempty"`
+
+	// The current or most recent request of `kubectl quorate defrag` or `move-leader`.
+	// +optional
+	Request *RequestStatus `json:"request,omitempty"`
+
 	// How the cluster was bootstrapped: with which token, and on which volumes.
 	// +optional
 	Bootstrap *BootstrapRecord `json:"bootstrap,omitempty"`

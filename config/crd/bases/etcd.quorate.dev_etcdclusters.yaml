@@ -3669,6 +3669,18 @@ spec:
                     - Automatic
                     - Supervised
                     type: string
+                  restartAfter:
+                    description: |-
+                      Set this to the current time, such as 2027-01-31T09:00:00Z, to restart all members in a
+                      rollout. Each new value restarts each pod once, and at once: a time in the future schedules
+                      nothing. Removing the field has no effect. Default: no restart.
+                    maxLength: 35
+                    pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                    x-kubernetes-validations:
+                    - message: spec.update.restartAfter must be a time such as 2027-01-31T09:00:00Z;
+                        set it to the current time
+                      rule: self >= timestamp('1970-01-01T00:00:00Z')
                 type: object
               version:
                 description: |-
@@ -4320,6 +4332,125 @@ spec:
                 x-kubernetes-validations:
                 - message: must be an integer
                   rule: type(self) == int
+              request:
+                description: The current or most recent request of `kubectl quorate
+                  defrag` or `move-leader`.
+                properties:
+                  defragmentations:
+                    description: For Defragment, the members and the sizes of their
+                      databases.
+                    items:
+                      description: MemberDefragmentation is the requested defragmentation
+                        of one member.
+                      properties:
+                        member:
+                          description: Name of the member.
+                          maxLength: 253
+                          type: string
+                        number:
+                          description: Sequence number of this defragmentation since
+                            the member started.
+                          format: int64
+                          maximum: 9007199254740991
+                          minimum: -9007199254740991
+                          type: integer
+                          x-kubernetes-validations:
+                          - message: must be an integer
+                            rule: type(self) == int
+                        sizeAfterBytes:
+                          description: Size of the database afterwards. Not set until
+                            the member is defragmented.
+                          format: int64
+                          maximum: 9007199254740991
+                          minimum: -9007199254740991
+                          type: integer
+                          x-kubernetes-validations:
+                          - message: must be an integer
+                            rule: type(self) == int
+                        sizeBeforeBytes:
+                          description: Size of the database when the request was accepted.
+                          format: int64
+                          maximum: 9007199254740991
+                          minimum: -9007199254740991
+                          type: integer
+                          x-kubernetes-validations:
+                          - message: must be an integer
+                            rule: type(self) == int
+                      required:
+                      - member
+                      - number
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  lastUpdateTime:
+                    description: When the request last advanced or ended.
+                    maxLength: 35
+                    pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  leader:
+                    description: For MoveLeader, the member to which leadership moves.
+                    maxLength: 253
+                    type: string
+                  message:
+                    description: The last step, or why the request failed and what
+                      to do.
+                    maxLength: 2048
+                    type: string
+                  phase:
+                    description: Running, Completed or Failed. A failed request is
+                      not retried.
+                    enum:
+                    - Running
+                    - Completed
+                    - Failed
+                    type: string
+                  value:
+                    description: The value of the annotation etcd.quorate.dev/request.
+                    maxLength: 253
+                    type: string
+                required:
+                - lastUpdateTime
+                - phase
+                - value
+                type: object
+              restart:
+                description: The requests to restart all members that the operator
+                  has seen.
+                properties:
+                  number:
+                    description: Sequence number of the last requested restart. Pods
+                      that were created for a lower one restart.
+                    format: int64
+                    maximum: 9007199254740991
+                    minimum: -9007199254740991
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  requests:
+                    description: The most recent requests. They cause no further restart.
+                    items:
+                      description: RestartRequest is one request to restart all members.
+                      properties:
+                        source:
+                          description: '`spec.update.restartAfter`, or an annotation
+                            or variable in the StatefulSet''s pod template.'
+                          maxLength: 128
+                          type: string
+                        value:
+                          description: The value of the source, or a hash of a long
+                            one.
+                          maxLength: 128
+                          type: string
+                      required:
+                      - source
+                      - value
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
               restore:
                 description: The current or most recent EtcdRestore.
                 properties:

@@ -151,7 +151,7 @@ spec:
                     prefix:
                       description: |-
                         The prefix, such as /orders/. End it with a separator: /orders also matches /orders-old.
-                        At most 200 characters. No default.
+                        `*` is no wildcard. At most 200 characters. No default.
                       maxLength: 200
                       type: string
                       x-kubernetes-validations:

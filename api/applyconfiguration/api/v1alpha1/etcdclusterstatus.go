@@ -59,6 +59,10 @@ type EtcdClusterStatusApplyConfiguration struct {
 	Operator *string `json:"operator,omitempty"`
 	// The restart that waits for approval while spec.update.mode is Supervised. Not set if none waits.
 	PendingApproval *PendingApprovalApplyConfiguration `json:"pendingApproval,omitempty"`
+	// The requests to restart all members that the operator has seen.
+	Restart *RestartRecordApplyConfiguration `json:"restart,omitempty"`
+	// The current or most recent request of `kubectl quorate defrag` or `move-leader`.
+	Request *RequestStatusApplyConfiguration `json:"request,omitempty"`
 	// How the cluster was bootstrapped: with which token, and on which volumes.
 	Bootstrap *BootstrapRecordApplyConfiguration `json:"bootstrap,omitempty"`
 	// The most recently added learner: its ID and its volume.
@@ -248,6 +252,22 @@ func (b *EtcdClusterStatusApplyConfiguration) WithOperator(value string) *EtcdCl
 // If called multiple times, the PendingApproval field is set to the value of the last call.
 func (b *EtcdClusterStatusApplyConfiguration) WithPendingApproval(value *PendingApprovalApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
 	b.PendingApproval = value
+	return b
+}
+
+// WithRestart sets the Restart field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Restart field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithRestart(value *RestartRecordApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
+	b.Restart = value
+	return b
+}
+
+// WithRequest sets the Request field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Request field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithRequest(value *RequestStatusApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
+	b.Request = value
 	return b
 }
 

@@ -12,7 +12,7 @@ import (
 // Permission grants access to all keys with a prefix.
 type PermissionApplyConfiguration struct {
 	// The prefix, such as /orders/. End it with a separator: /orders also matches /orders-old.
-	// At most 200 characters. No default.
+	// `*` is no wildcard. At most 200 characters. No default.
 	Prefix *string `json:"prefix,omitempty"`
 	// Read (get and watch), Write (put and delete) or ReadWrite. No default.
 	Access *apiv1alpha1.Access `json:"access,omitempty"`

@@ -4,6 +4,7 @@ package v1alpha1
 
 import (
 	apiv1alpha1 "github.com/quorate/quorate/api/v1alpha1"
+	v1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // UpdateApplyConfiguration represents a declarative configuration of the Update type for use
@@ -16,6 +17,10 @@ type UpdateApplyConfiguration struct {
 	// `kubectl quorate approve`, or set the annotation etcd.quorate.dev/approve to the value there.
 	// Default: Automatic.
 	Mode *apiv1alpha1.UpdateMode `json:"mode,omitempty"`
+	// Set this to the current time, such as 2027-01-31T09:00:00Z, to restart all members in a
+	// rollout. Each new value restarts each pod once, and at once: a time in the future schedules
+	// nothing. Removing the field has no effect. Default: no restart.
+	RestartAfter *v1.Time `json:"restartAfter,omitempty"`
 }
 
 // UpdateApplyConfiguration constructs a declarative configuration of the Update type for use with
@@ -29,5 +34,13 @@ func Update() *UpdateApplyConfiguration {
 // If called multiple times, the Mode field is set to the value of the last call.
 func (b *UpdateApplyConfiguration) WithMode(value apiv1alpha1.UpdateMode) *UpdateApplyConfiguration {
 	b.Mode = &value
+	return b
+}
+
+// WithRestartAfter sets the RestartAfter field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the RestartAfter field is set to the value of the last call.
+func (b *UpdateApplyConfiguration) WithRestartAfter(value v1.Time) *UpdateApplyConfiguration {
+	b.RestartAfter = &value
 	return b
 }
