@@ -131,7 +131,7 @@ func (r *EtcdClusterReconciler) performAction(ctx context.Context, cluster *v1al
 		return nil
 	}
 	scope := &act.Scope{
-		Cluster: cluster, Agents: observed.Agents, Pods: observed.Pods, PVCs: observed.PVCs,
+		Cluster: cluster, Agents: observed.Agents, Pods: observed.Pods, PVCs: observed.PVCs, RestartRecord: observed.RestartRecord,
 		DesiredObjects: observed.DesiredObjects, NextStatefulSet: observed.NextStatefulSet, PKI: observed.PKI, Etcd: observed.Etcd,
 		RestoreFrom: observed.RestoreFrom, Restore: observed.Restore, VolumeSize: observed.VolumeSize, OperatorSecret: observed.Secrets[pki.OperatorTLS],
 	}

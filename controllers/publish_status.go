@@ -86,6 +86,7 @@ func withoutMessages(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 func withoutRecord(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 	s.Operator, s.ClusterID, s.Bootstrap, s.Joining, s.Intent = "", "", nil, nil, nil
 	s.Epoch, s.Restore, s.Timeline, s.VolumesOwned, s.Admitted = 0, nil, nil, false, nil
+	s.Restart, s.Request = nil, nil
 	return s
 }
 

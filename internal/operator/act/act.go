@@ -60,6 +60,8 @@ type Scope struct {
 	Restore *v1alpha1.EtcdRestore
 	// NextStatefulSet is the StatefulSet with the pending spec changes. It is nil if the live one matches the spec.
 	NextStatefulSet *appsv1.StatefulSet
+	// RestartRecord is status.restart with the observed requests added, or nil.
+	RestartRecord *v1alpha1.RestartRecord
 	// VolumeSize is the size for a new member's volume, or nil.
 	VolumeSize *quantity.Quantity
 	PKI        pki.Plan

@@ -63,6 +63,10 @@ var handlers = []actionHandler{
 	handler((*Actor).scaleStatefulSet),
 	handler((*Actor).recreateStatefulSet),
 
+	// action/request.go
+	recordingHandler((*Actor).recordRestart),
+	recordingHandler((*Actor).recordRequest),
+
 	// action/restore_in_place.go
 	handler((*Actor).verifyBackup),
 	recordingHandler((*Actor).beginRestore),

@@ -1,6 +1,7 @@
 package act
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -49,7 +50,10 @@ func intentTarget(step action.Action) string {
 	return text[:min(len(text), maxTargetLength)]
 }
 
-// acquireOwnership records this operator in status.operator.
+// acquireOwnership records this operator in status.operator. It also records the restart requests that a new
+// EtcdCluster comes with, which would afterwards count as new.
 func (a *Actor) acquireOwnership(ctx context.Context, s *Scope, step action.AcquireOwnership) error {
-	return a.writeIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Operator = a.Self })
+	return a.writeIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
+		status.Operator, status.Restart = a.Self, cmp.Or(s.RestartRecord, status.Restart)
+	})
 }

@@ -91,6 +91,8 @@ type Result struct {
 	DesiredObjects []client.Object
 	// NextStatefulSet is the StatefulSet that matches the spec. It is nil if the live one already matches.
 	NextStatefulSet *appsv1.StatefulSet
+	// RestartRecord is status.restart with the observed requests added, or nil.
+	RestartRecord *v1alpha1.RestartRecord
 	// RestoreFrom is the location of the backup to restore. It is nil if there is none, or it cannot be resolved.
 	RestoreFrom *resource.RestoreFrom
 	// Restore is the EtcdRestore behind Observation.RestoreRequest, or nil.
@@ -147,6 +149,7 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 	o.observeLocalVolume(ctx, res)
 	res.observeTrust()
 	res.observeAuth(cluster)
+	res.observeRequest(cluster, o.Now())
 	res.observeUnusedPVCs(cluster)
 	res.observeQuorumLossTimeout(cluster, o.Now())
 	res.observeWaking(cluster, o.Now())

@@ -14,7 +14,7 @@ import (
 // client Service at a time.
 
 // nextVoterToDrain returns the voter that is taken out of service next, or zero. It follows the order of the rules:
-// removal, defragmentation for a NOSPACE alarm, restart, routine defragmentation.
+// removal, defragmentation for a NOSPACE alarm, restart, requested and routine defragmentation.
 func (p *planner) nextVoterToDrain() etcd.MemberID {
 	if voter, _, ok := p.nextToRemove(); ok && p.replacementProblem(voter) == nil {
 		return voter.Entry.ID
@@ -24,6 +24,9 @@ func (p *planner) nextVoterToDrain() etcd.MemberID {
 		return fragmented.Entry.ID
 	}
 	if voter, ok := p.nextToRestart(); ok {
+		return voter.Entry.ID
+	}
+	if voter, ok := p.nextToDefragmentOnRequest(); ok {
 		return voter.Entry.ID
 	}
 	if p.checkLastDefragmentations() != nil {

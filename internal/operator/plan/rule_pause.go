@@ -8,8 +8,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// stopIfPaused prevents the actions of all later rules. The status is still updated. Two earlier rules act even while
-// paused: acquireOwnership records the operator, and retainPVCs keeps volumes from being deleted with the EtcdCluster.
+// stopIfPaused prevents the actions of all later rules. The status is still updated. The earlier rules act even while
+// paused: they record the operator and requests, and retainPVCs keeps volumes from being deleted with the EtcdCluster.
 func stopIfPaused(p *planner) *Decision {
 	if !p.Paused {
 		return nil

@@ -19,7 +19,7 @@ func updateTemplate(p *planner) *Decision {
 	switch p.Template.Validation {
 	case "":
 		return act(action.ValidateSpec{TemplateHash: p.Template.DesiredHash}, reason.RollingOut,
-			fmt.Sprintf("The spec has changed: %s. Checking whether etcd %s accepts it.", p.Template.Changes, p.NextVersion()))
+			fmt.Sprintf("%s. Checking whether etcd %s accepts it.", p.describeTemplateChanges(), p.NextVersion()))
 	case state.ValidationRunning, state.ValidationFailed:
 		return nil // See checkValidation.
 	}
@@ -27,7 +27,14 @@ func updateTemplate(p *planner) *Decision {
 		return nil // See nextUpgradeStep and restartOutdatedMembers.
 	}
 	return act(action.UpdateTemplate{TemplateHash: p.Template.DesiredHash}, reason.RollingOut,
-		fmt.Sprintf("The spec has changed: %s. Restarting the members one by one.", p.Template.Changes))
+		fmt.Sprintf("%s. Restarting the members one by one.", p.describeTemplateChanges()))
+}
+
+func (p *planner) describeTemplateChanges() string {
+	if changes := p.Template.Changes; len(changes) == 1 && changes.Has(state.FieldRestart) {
+		return "A restart was requested with the current spec"
+	}
+	return "The spec has changed: " + p.Template.Changes.String()
 }
 
 // checkSpecChange blocks a spec that must not reach the members, because of its version or a quota that is too small.

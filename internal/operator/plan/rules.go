@@ -26,6 +26,10 @@ var preconditionRules = []rule{
 	{"ownership", acquireOwnership},
 	// Protect PVCs and CAs from garbage collection if spec.storage.whenDeleted is Retain, even while paused.
 	{"claimRetention", retainPVCs},
+	// Record requests to restart all members, before a later rule can recreate the StatefulSet that holds one.
+	{"restartRequest", recordRestartRequests},
+	// Accept, refuse or end a request to defragment or to move leadership. This only writes the status.
+	{"request", trackRequest},
 	// Stop here while spec.paused is true.
 	{"pause", stopIfPaused},
 	// Start no pod with an etcd version that Quorate does not support.
@@ -156,6 +160,8 @@ var disruptionRules = []rule{
 	{"fullDatabase", clearNoSpaceAlarm},
 	// Clean up after a completed or abandoned change of etcd's minor version.
 	{"finishUpgrade", finishUpgrade},
+	// Move leadership on request, even while a member is down or a rollout waits.
+	{"requestedLeader", moveLeaderOnRequest},
 	// Restart members that run an outdated spec, the leader last.
 	{"rollout", withRolloutSlot(withVersionPath(restartOutdatedMembers))},
 	// Report an in-place pod update that may be why a member is unhealthy.
@@ -184,6 +190,8 @@ var maintenanceRules = []rule{
 	{"differentKeys", reportHashMismatch},
 	// Repeat a comparison that found a difference before a new member joined.
 	{"incompleteComparison", completeHashComparison},
+	// Defragment on request, regardless of thresholds and schedule.
+	{"requestedDefragmentation", defragmentOnRequest},
 	// Defragment one member at a time, the leader last.
 	{"defragmentation", defragmentMembers},
 	// Advance a CA rotation once all members have loaded the previous stage.

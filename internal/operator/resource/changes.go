@@ -49,6 +49,8 @@ func describeChange(path string, have, want any) state.Change {
 	switch {
 	case path == "quotaBytes":
 		return state.Change{Field: "spec.etcd.quotaBackend", Detail: formatSize(have) + " -> " + formatSize(want)}
+	case path == "restart":
+		return state.Change{Field: state.FieldRestart}
 	case path == "plaintext":
 		return state.Change{Field: "spec.tls.disabled"}
 	case path == "version" || strings.HasPrefix(path, "etcd."):

@@ -22,11 +22,19 @@ type restartInputs struct {
 	Plaintext   bool                       `json:"plaintext,omitempty"`
 	PodTemplate v1alpha1.PodTemplate       `json:"podTemplate,omitzero"`
 	securityInputs
+	// Restart is the number of the last requested restart.
+	Restart int64 `json:"restart,omitempty"`
 }
 
 // RestartHash returns a hash of the settings whose change requires a pod restart. It covers only the user's inputs.
 // Values that the operator renders from them are excluded: the image repository, labels, probes and arguments.
 func RestartHash(spec v1alpha1.EtcdClusterSpec) string { return hashJSON(newRestartInputs(spec)) }
+
+func (in Inputs) restartInputs() restartInputs {
+	inputs := newRestartInputs(in.Cluster.Spec)
+	inputs.Restart = in.Restart
+	return inputs
+}
 
 func newRestartInputs(spec v1alpha1.EtcdClusterSpec) restartInputs {
 	in := restartInputs{

@@ -20,6 +20,8 @@ type Inputs struct {
 	TooFewNodes bool
 	// Archived is true if a schedule archives the cluster.
 	Archived bool
+	// Restart is the number of the last requested restart. See NextRestartRecord.
+	Restart int64
 	// MemberImage is the image of the version to run.
 	MemberImage string
 	// OperatorNamespace is the namespace of the operator's pods, which the NetworkPolicy allows to reach the control port.

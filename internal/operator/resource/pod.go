@@ -24,9 +24,9 @@ func buildPodTemplate(in Inputs) corev1.PodTemplateSpec {
 		ObjectMeta: metav1.ObjectMeta{
 			Labels: mergeMaps(Labels(in.Cluster.Name), servingSelector(in.Cluster.Name)),
 			Annotations: map[string]string{
-				AnnotationConfigHash: RestartHash(in.Cluster.Spec),
+				AnnotationConfigHash: hashJSON(in.restartInputs()),
 				AnnotationImage:      in.MemberImage,
-				AnnotationInputs:     string(mustMarshal(newRestartInputs(in.Cluster.Spec))),
+				AnnotationInputs:     string(mustMarshal(in.restartInputs())),
 				AnnotationInPlace:    string(mustMarshal(newInPlaceInputs(in.Cluster.Spec))),
 				// kubectl logs and exec work without -c, even if sidecars are injected.
 				"kubectl.kubernetes.io/default-container": ContainerName,

@@ -37,6 +37,8 @@ type LiveState struct {
 	Formed bool
 	// Archived is true if a schedule archives the cluster.
 	Archived bool
+	// Restart is the number of the last requested restart. See NextRestartRecord.
+	Restart int64
 	// Replicas is the replica count for a new StatefulSet. An existing StatefulSet keeps its count, which only the
 	// planner changes.
 	Replicas int
@@ -90,6 +92,7 @@ func (r Renderer) Render(c *v1alpha1.EtcdCluster, p LiveState) Rendered {
 		StrictSpread:      p.shouldSpreadStrictly(c.Spec.Replicas),
 		TooFewNodes:       p.Nodes > 0 && p.Nodes < minNodeCount(c.Spec.Replicas),
 		Archived:          p.Archived,
+		Restart:           p.Restart,
 		MemberImage:       r.Image(c.Spec.Version),
 		OperatorNamespace: r.OperatorNamespace,
 	}
@@ -114,7 +117,7 @@ func (r Renderer) Render(c *v1alpha1.EtcdCluster, p LiveState) Rendered {
 		out.ClaimTemplateDiff = DiffClaimTemplate(c, p.StatefulSet)
 		want.Spec.VolumeClaimTemplates = p.StatefulSet.Spec.VolumeClaimTemplates
 	}
-	desired := newRestartInputs(fittedInputs.Cluster.Spec)
+	desired := fittedInputs.restartInputs()
 	out.DesiredHash, out.Version, out.Quota = hashJSON(desired)[:8], desired.Version, desired.QuotaBytes
 	out.Pods = make([]PodDifference, len(p.Pods))
 	if p.Formed {
@@ -136,7 +139,7 @@ func (r Renderer) deferRestartChanges(want *appsv1.StatefulSet, in Inputs, desir
 		return
 	}
 	out.Changes, out.NextStatefulSet, out.Version = diffInputs(*current, desired), setAppliedHash(want.DeepCopy()), current.Version
-	in.Cluster, in.MemberImage = current.applyTo(in.Cluster), r.Image(current.Version)
+	in.Cluster, in.MemberImage, in.Restart = current.applyTo(in.Cluster), r.Image(current.Version), current.Restart
 	want.Spec.Template = buildPodTemplate(in)
 }
 

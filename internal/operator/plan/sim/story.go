@@ -24,6 +24,7 @@ type Story struct {
 	restore        restoreOverlay
 	rotation       state.Rotation
 	history        state.History
+	requestCount   int
 }
 
 // NewStory returns a story that starts with a newly created EtcdCluster.
@@ -107,6 +108,7 @@ func (s *Story) Do(a action.Action, recipients ...string) {
 	s.applyToObjects(a)
 	s.applyToVersions(a)
 	s.applyToKeys(a)
+	s.applyToRequests(a)
 	if s.isModeled(a) {
 		before, o := s.model.nodes, s.model.newOperation(a, true)
 		if recipients != nil {

@@ -29,6 +29,7 @@ func (s *Story) Observe() state.Observation {
 	o.Deleting, o.Waking, o.QuorumLossTimedOut, o.OwnerRefsToAdd = overlay.Deleting, overlay.Waking, overlay.QuorumLossTimedOut, overlay.OwnerRefsToAdd
 	o.UnlabeledPVCs, o.RestoreSkipped, o.PVCsToLabel = overlay.UnlabeledPVCs, overlay.RestoreSkipped, overlay.PVCsToLabel
 	o.ClaimTemplateDiff = overrideMessage(o.ClaimTemplateDiff, overlay.ClaimTemplateDiff)
+	o.RestartRequests, o.Record.Request = overlay.RestartRequests, overlay.Record.Request
 	o.Objects = slices.Clone(overlay.Objects)
 	i := slices.IndexFunc(o.Objects, func(o state.Object) bool { return o.Kind == "StatefulSet" && o.State == state.ObjectCurrent })
 	if i >= 0 && s.model.sts.absent {

@@ -14,6 +14,8 @@ type Field string
 const (
 	FieldEnv       Field = "spec.podTemplate.env"
 	FieldResources Field = "spec.podTemplate.resources"
+	// FieldRestart stands for all sources of a restart request. In Template.Changes, it means that the restart has not started.
+	FieldRestart Field = "a requested restart"
 )
 
 // Change is one field in which a pod or the pod template differs from the spec.

@@ -34,6 +34,8 @@ type Desired struct {
 	Supervised bool
 	// ApprovedRestart is the value of the annotation etcd.quorate.dev/approve. See plan.Approval.
 	ApprovedRestart string
+	// Request is the annotation etcd.quorate.dev/request.
+	Request Request
 	// MemberToReplace is the member that the annotation etcd.quorate.dev/replace declares lost, or zero.
 	MemberToReplace etcd.MemberID
 	// InvalidReplaceValue is the value of the annotation etcd.quorate.dev/replace if that is not a member ID.

@@ -34,6 +34,8 @@ type Observation struct {
 	Etcd EtcdView
 	// Template compares the StatefulSet's pod template with the spec.
 	Template Template
+	// RestartRequests compares the requests to restart all members with their record.
+	RestartRequests RestartRequests
 	// RolloutLimitReached is true if the operator has no rollout slot for this cluster.
 	RolloutLimitReached bool
 	// VersionPath lists the etcd versions that the members have yet to reach, and ends with spec.version. It is empty

@@ -26,6 +26,8 @@ type Record struct {
 	Rewind *Rewind
 	// CompletedRotation is the value of the annotation etcd.quorate.dev/rotate-ca for which the CAs were last replaced.
 	CompletedRotation string
+	// Request is the request that is in progress, or else the last one.
+	Request RequestRecord
 	// Epoch numbers the set of volumes that the cluster uses, starting at 1.
 	Epoch int
 	// Restore is the restore that is in progress, or else the last one. It is nil if there is none.

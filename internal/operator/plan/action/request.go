@@ -1,0 +1,19 @@
+package action
+
+import "github.com/quorate/quorate/internal/operator/plan/state"
+
+// RecordRestart writes the observed restart requests to status.restart. A stale StatefulSet would show a former
+// request as a new one, so the action needs a live observation.
+type RecordRestart struct{}
+
+func (RecordRestart) describe() Description { return Description{Name: "RecordRestart"} }
+
+// RecordRequest writes the progress or the result of a request to status.request.
+type RecordRequest struct {
+	Record  state.RequestRecord
+	Message string
+}
+
+func (a RecordRequest) describe() Description {
+	return Description{Name: "RecordRequest", Target: string(a.Record.Phase), AllowCached: true}
+}
