@@ -225,9 +225,6 @@ type Update struct {
 	// Set this to the current time, such as 2027-01-31T09:00:00Z, to restart all members in a
 	// rollout. Each new value restarts each pod once, and at once: a time in the future schedules
 	// nothing. Removing the field has no effect. Default: no restart.
-	// +kubebuilder:validation:Type=string
-	// +kubebuilder:validation:Pattern=`^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}([.][0-9]{1,9})?(Z|[-+]([01][0-9]|2[0-3]):[0-5][0-9])$`
-	// +kubebuilder:validation:MaxLength=35
 	// +optional
 	RestartAfter *metav1.Time `json:"restartAfter,omitempty"`
 }

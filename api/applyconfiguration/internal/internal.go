@@ -895,6 +895,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: replicas
       type:
         scalar: numeric
+    - name: request
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.RequestStatus
+    - name: restart
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.RestartRecord
     - name: restore
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.RestoreRecord
@@ -1202,6 +1208,21 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: nodeDrain
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.NodeDrain
+- name: com.github.quorate.quorate.api.v1alpha1.MemberDefragmentation
+  map:
+    fields:
+    - name: member
+      type:
+        scalar: string
+    - name: number
+      type:
+        scalar: numeric
+    - name: sizeAfterBytes
+      type:
+        scalar: numeric
+    - name: sizeBeforeBytes
+      type:
+        scalar: numeric
 - name: com.github.quorate.quorate.api.v1alpha1.MemberRole
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.MemberStatus
@@ -1373,6 +1394,53 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: string
     - name: scope
+      type:
+        scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.RequestPhase
+  scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.RequestStatus
+  map:
+    fields:
+    - name: defragmentations
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.MemberDefragmentation
+          elementRelationship: atomic
+    - name: lastUpdateTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: leader
+      type:
+        scalar: string
+    - name: message
+      type:
+        scalar: string
+    - name: phase
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.RequestPhase
+    - name: value
+      type:
+        scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.RestartRecord
+  map:
+    fields:
+    - name: number
+      type:
+        scalar: numeric
+    - name: requests
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.RestartRequest
+          elementRelationship: atomic
+- name: com.github.quorate.quorate.api.v1alpha1.RestartRequest
+  map:
+    fields:
+    - name: source
+      type:
+        scalar: string
+    - name: value
       type:
         scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.RestoreFrom
@@ -1685,6 +1753,9 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.UpdateMode
       default: Automatic
+    - name: restartAfter
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.quorate.quorate.api.v1alpha1.UpdateMode
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.UserLimits

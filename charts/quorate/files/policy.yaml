@@ -113,3 +113,49 @@ spec:
   policyName: quorate-retain-volumes
   validationActions:
   - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/component: api
+    app.kubernetes.io/managed-by: kustomize
+    app.kubernetes.io/name: quorate
+    app.kubernetes.io/part-of: quorate
+  name: quorate-warn-wildcards
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    resourceRules:
+    - apiGroups:
+      - etcd.quorate.dev
+      apiVersions:
+      - v1alpha1
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - etcdusers
+  validations:
+  - expression: size(variables.prefixes) == 0
+    messageExpression: '''* is no wildcard: the prefix "'' + variables.prefixes[0]
+      + ''" matches only keys with a literal *. '' + ''End the prefix before the *,
+      or for all keys set spec.admin instead.'''
+  variables:
+  - expression: object.spec.?permissions.orValue([]).map(p, p.prefix).filter(prefix,
+      prefix.contains('*'))
+    name: prefixes
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/component: api
+    app.kubernetes.io/managed-by: kustomize
+    app.kubernetes.io/name: quorate
+    app.kubernetes.io/part-of: quorate
+  name: quorate-warn-wildcards
+spec:
+  policyName: quorate-warn-wildcards
+  validationActions:
+  - Warn

@@ -3677,10 +3677,6 @@ spec:
                     maxLength: 35
                     pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
-                    x-kubernetes-validations:
-                    - message: spec.update.restartAfter must be a time such as 2027-01-31T09:00:00Z;
-                        set it to the current time
-                      rule: self >= timestamp('1970-01-01T00:00:00Z')
                 type: object
               version:
                 description: |-

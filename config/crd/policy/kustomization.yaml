@@ -4,6 +4,7 @@ kind: Kustomization
 resources:
 - protect_cas.yaml
 - retain_volumes.yaml
+- warn_wildcards.yaml
 labels:
 - pairs:
     app.kubernetes.io/name: quorate
