@@ -72,7 +72,7 @@ func run(ctx context.Context, args []string, stderr io.Writer) int {
 	}
 	if err != nil {
 		o.log.Error(args[0]+" failed", "reason", result.Reason, "error", err.Error())
-		if result.Reason.IsPermanent() || args[0] != "save" && result.Reason.IsUnusableBackup() { // save writes the data again
+		if result.Reason.IsPermanent() || args[0] != "save" && result.Reason.IsPermanentForRestore() {
 			return backupformat.ExitRefused
 		}
 		return 1

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -33,7 +34,15 @@ func (v memberVolume) Name() string { return v.host }
 // Put implements job.Target.
 func (v memberVolume) Put(ctx context.Context, plain backupformat.Content, body io.Reader) error {
 	_, err := v.client.PutSnapshot(ctx, memberapi.SnapshotRequest{VolumeID: v.id, Size: plain.Size, SHA256: plain.SHA256}, body)
+	if refusal, ok := errors.AsType[*memberapi.Refusal](err); ok && slices.Contains(permanentRefusals, refusal.Reason) {
+		return backupformat.SnapshotRefused.Errorf("%w", err)
+	}
 	return err
+}
+
+// permanentRefusals are the refusals of a snapshot that last until the user changes something.
+var permanentRefusals = []memberapi.Reason{
+	memberapi.ReasonOlderData, memberapi.ReasonNewerData, memberapi.ReasonCorruptSnapshot, memberapi.ReasonNoRoom, memberapi.ReasonVolumeUnusable,
 }
 
 func runSend(ctx context.Context, o *options, result *backupformat.Result) error {

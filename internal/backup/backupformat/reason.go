@@ -11,10 +11,15 @@ const ExitRefused = 3
 func (r Reason) IsPermanent() bool {
 	switch r {
 	case AccessDenied, BadCredentials, UntrustedCertificate, WrongBucket, StoreFull, ReadOnly, BadLocation, Refused, ProxyDenied, DeletionRefused,
-		NotTrusted, NotArchived, CompetingTimelines, UnknownFormat, TooLarge, SourceRefused, DifferentClusters, UnsupportedEtcd:
+		NotTrusted, NotArchived, CompetingTimelines, UnknownFormat, TooLarge, SourceRefused, DifferentClusters, UnsupportedEtcd, SnapshotRefused, BadKey:
 		return true
 	}
 	return false
+}
+
+// IsPermanentForRestore is IsPermanent for a Job that reads a backup, and so cannot write a missing or damaged one again.
+func (r Reason) IsPermanentForRestore() bool {
+	return r.IsPermanent() || r.IsUnusableBackup() || r == NotFound
 }
 
 // IsOutage reports whether the store, or the service that grants access to it, may only be down for the moment.
@@ -115,7 +120,7 @@ const (
 	// DifferentClusters: the endpoints belong to more than one etcd cluster. Nothing was saved.
 	// Next: List only the members of one cluster in spec.external.endpoints.
 	DifferentClusters Reason = "DifferentClusters"
-	// UnsupportedEtcd: the etcd is older than 3.5, or the release in spec.external.verifyWith cannot read its data. Nothing was saved.
+	// UnsupportedEtcd: the etcd is older than 3.4, or the release in spec.external.verifyWith cannot read its data. Nothing was saved.
 	// Next: Upgrade that etcd, or correct spec.external.verifyWith.
 	UnsupportedEtcd Reason = "UnsupportedEtcd"
 	// SourceRefused: the Secret of an external etcd is invalid or does not allow the endpoints, or etcd rejects its user.
@@ -142,7 +147,10 @@ const (
 	// NotTrusted: the backup is not the one that was recorded, or is not signed or encrypted as asked.
 	// Next: Use another backup, and find out who wrote this one.
 	NotTrusted Reason = "NotTrusted"
-	// NotTaken: a member does not accept the snapshot.
+	// SnapshotRefused: a member cannot use the snapshot. Its etcd cannot read the data, or its volume is too small or unusable.
+	// Next: Follow the message, which names the version or the size that is needed.
+	SnapshotRefused Reason = "SnapshotRefused"
+	// NotTaken: the snapshot did not reach a member, or the member was not ready for it.
 	// Next: Fix the cause that the message names.
 	NotTaken Reason = "NotTaken"
 	// DiskFailed: the Job's own volume cannot store the file.

@@ -3,15 +3,14 @@ package job
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 )
-
-// oldestEtcd is the first release whose member list proves a quorum, and the oldest that a member can restore.
-var oldestEtcd = etcd.Version{Major: 3, Minor: 5}
 
 // ErrNoAnswer means that no endpoint of an ExternalSource has returned its status.
 var ErrNoAnswer = errors.New("no endpoint answers")
@@ -49,13 +48,16 @@ func (e ExternalSource) Statuses(ctx context.Context) ([]etcdclient.MemberStatus
 
 func (e ExternalSource) checkVersion(s etcdclient.MemberStatus) error {
 	v, err := etcd.ParseVersion(s.Version)
-	if err != nil || v.Compare(oldestEtcd) < 0 {
+	if err != nil || v.Compare(etcd.OldestReadable) < 0 {
 		return backupformat.UnsupportedEtcd.Errorf("%s runs etcd %.20q, and a backup needs %s or later. Upgrade it, or use etcdctl snapshot save",
-			s.Endpoint, s.Version, oldestEtcd.Line())
+			s.Endpoint, s.Version, etcd.OldestReadable.Line())
 	}
-	if next := (etcd.Version{Major: v.Major, Minor: v.Minor + 1}); e.VerifyWith != "" && e.VerifyWith != v.Line() && e.VerifyWith != next.Line() {
-		return backupformat.UnsupportedEtcd.Errorf("%s runs etcd %s, whose data etcd %s cannot read. Set spec.external.verifyWith to %q, or verification to Hash",
-			s.Endpoint, v, e.VerifyWith, v.Line())
+	readers, advice := v.ReaderLines(), "Set verification to Hash"
+	if e.VerifyWith == "" || slices.Contains(readers, e.VerifyWith) {
+		return nil
 	}
-	return nil
+	if len(readers) > 0 {
+		advice = fmt.Sprintf("Set spec.external.verifyWith to %q, or verification to Hash", readers[0])
+	}
+	return backupformat.UnsupportedEtcd.Errorf("%s runs etcd %s, whose data etcd %s cannot read. %s", s.Endpoint, v, e.VerifyWith, advice)
 }

@@ -12,7 +12,8 @@ func TestExternalVersions(t *testing.T) {
 		version, verifyWith string
 		accepted            bool
 	}{
-		{"3.4.37", "", false}, {"unknown", "", false}, {"3.5.21-k3s1", "", true}, {"3.8.0", "", true},
+		{"3.3.27", "", false}, {"3.4.37", "", true}, {"3.4.37", "3.6", false},
+		{"unknown", "", false}, {"3.5.21-k3s1", "", true}, {"3.8.0", "", true},
 		{"3.5.21", "3.7", false}, {"3.6.4", "3.7", true}, {"3.8.0", "3.7", false},
 	} {
 		source := newThreeMemberCluster()

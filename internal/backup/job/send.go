@@ -16,7 +16,7 @@ type Target interface {
 	// Name identifies the target in error messages.
 	Name() string
 	// Put stores the snapshot atomically. It fails if body does not have the size and checksum in plain. A target that
-	// already has the snapshot may return without reading body.
+	// already has the snapshot may return without reading body. The error has the reason SnapshotRefused if a retry is useless.
 	Put(ctx context.Context, plain backupformat.Content, body io.Reader) error
 }
 
@@ -64,7 +64,11 @@ func copyToTargets(ctx context.Context, src io.Reader, plain backupformat.Conten
 		wg.Go(func() {
 			err := target.Put(ctx, plain, reader)
 			if err != nil {
-				failures[i] = backupformat.NotTaken.Errorf("%s does not take it: %w", target.Name(), err)
+				reason := backupformat.NotTaken
+				if ReasonOf(err) == backupformat.SnapshotRefused {
+					reason = backupformat.SnapshotRefused
+				}
+				failures[i] = reason.Errorf("%s does not take it: %w", target.Name(), err)
 				cancel() // the other targets' copies are useless if one fails
 			}
 			// Unblock the writer: this target does not need the rest of the stream.

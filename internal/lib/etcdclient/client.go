@@ -118,9 +118,14 @@ func dial(target Target, endpoint string, options ...grpc.DialOption) (*clientv3
 	return c, nil
 }
 
-// MemberList implements Changer. It queries all members concurrently and returns the first successful response,
-// because a member that is partitioned from its peers would hang.
+// MemberList implements Changer.
 func (c *client) MemberList(ctx context.Context) (MemberList, error) {
+	return c.firstMemberList(ctx, listMembers)
+}
+
+// firstMemberList queries all members concurrently and returns the first successful response, because a member that is
+// partitioned from its peers would hang.
+func (c *client) firstMemberList(ctx context.Context, query func(context.Context, *clientv3.Client) (MemberList, error)) (MemberList, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.readTimeout)
 	defer cancel()
 	type result struct {
@@ -130,7 +135,7 @@ func (c *client) MemberList(ctx context.Context) (MemberList, error) {
 	results := make(chan result, len(c.members))
 	for _, member := range c.members {
 		go func() {
-			list, err := listMembers(ctx, member)
+			list, err := query(ctx, member)
 			results <- result{list, err}
 		}()
 	}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -123,7 +124,19 @@ func getStatus(ctx context.Context, member *clientv3.Client, endpoint string) (M
 // Members returns the member list. The read is linearizable, so success proves that the cluster has quorum.
 func (r *Reader) Members(ctx context.Context) (MemberList, error) {
 	c := &client{members: slices.Collect(maps.Values(r.members)), readTimeout: bounds.EtcdReadTimeout}
-	return c.MemberList(ctx)
+	return c.firstMemberList(ctx, listMembersOfAnyRelease)
+}
+
+// listMembersOfAnyRelease first makes a linearizable read on etcd 3.4, which lists its members even without a quorum.
+func listMembersOfAnyRelease(ctx context.Context, member *clientv3.Client) (MemberList, error) {
+	status, err := getStatus(ctx, member, member.Endpoints()[0])
+	if err == nil && strings.HasPrefix(status.Version, "3.4.") {
+		_, err = member.Get(ctx, "any", clientv3.WithCountOnly())
+	}
+	if err != nil {
+		return MemberList{}, err
+	}
+	return listMembers(ctx, member)
 }
 
 // ErrFutureRevision means that a member has not reached the requested revision. ErrCompacted means that the member has
@@ -156,10 +169,11 @@ func (r *Reader) HashKV(ctx context.Context, endpoint string, revision int64) (H
 func hashKV(ctx context.Context, member *clientv3.Client, endpoint string, revision int64) (HashKV, error) {
 	resp, err := member.HashKV(ctx, endpoint, revision)
 	// For the revision of a compaction, a plain etcd returns a cached hash of the history that it has since deleted. An
-	// idle etcd stays at that revision. Revision 0 means the latest, and bypasses the cache.
-	if err == nil && resp.Header.GetRevision() == revision && resp.CompactRevision < revision && isCompacted(ctx, member, revision-1) {
-		if latest, err := member.HashKV(ctx, endpoint, 0); err == nil && latest.Header.GetRevision() == revision {
-			resp = latest
+	// older one, such as 3.4, refuses that revision. An idle etcd stays at it. Revision 0 means the latest, and avoids both.
+	isCached := err == nil && resp.Header.GetRevision() == revision && resp.CompactRevision < revision && isCompacted(ctx, member, revision-1)
+	if isCached || errors.Is(err, rpctypes.ErrCompacted) && !isCompacted(ctx, member, revision) {
+		if latest, latestErr := member.HashKV(ctx, endpoint, 0); latestErr == nil && latest.Header.GetRevision() == revision {
+			resp, err = latest, nil
 		}
 	}
 	switch {

@@ -178,7 +178,8 @@ func decideOnIntactData(d volume.Disk) Decision {
 			d.ApplyCrashes, d.Database.Applied, d.ApplyPanic)
 	case d.Crashes >= volume.MaxCrashes && d.ApplyCrashes == 0:
 		return Refusal(memberapi.ReasonCrashed,
-			"etcd crashed %d times in a row while starting; last: %s. It is started again every %s. Once the cause is fixed, delete the pod to start it at once.",
+			"etcd crashed %d times in a row; last: %s. A check of its database found no damage. It is started again every %s. "+
+				"If you can fix the cause, then delete the pod to start it at once.",
 			d.Crashes, crashCause(d.LastError), CrashRetryInterval)
 	case d.Survivor != nil && d.ForkShortfall > 0:
 		return RefuseFork(d.ForkShortfall)
@@ -197,11 +198,11 @@ func checkDataVersion(d volume.Disk) *Decision {
 	case db.IsTooNew(d.Binary):
 		refusal = Refusal(memberapi.ReasonNewerData,
 			"The data was written by etcd %s and this pod runs %s. Set spec.version to that release line or newer.",
-			db.WrittenBy(), d.Binary)
+			db.WrittenBy().Line(), d.Binary)
 	case db.IsTooOld(d.Binary):
 		refusal = Refusal(memberapi.ReasonOlderData,
 			"The data was written by etcd %s, which etcd %s does not read. Set spec.version to a release of %s first, and continue when every member runs it.",
-			db.Cluster.Line(), d.Binary, volume.PreviousReleaseLine(d.Binary))
+			db.Cluster.Line(), d.Binary, etcd.Version{Major: db.Cluster.Major, Minor: db.Cluster.Minor + 1}.Line())
 	case d.Binary.Compare(firstReleaseWithoutV2) >= 0 && wal.LastV2 > wal.Snapshot:
 		refusal = Refusal(memberapi.ReasonOlderData,
 			"The log holds entries of etcd's v2 API, up to index %d, that are in no snapshot on the disk (the last is of index %d); etcd %s cannot read them. "+

@@ -66,8 +66,8 @@ const (
 	// ReasonVolumeUnusable: the volume cannot be read, written or locked.
 	// Next: Fix the volume. Often it is full, read-only, or owned by another user.
 	ReasonVolumeUnusable Reason = "VolumeUnusable"
-	// ReasonCrashed: etcd crashed several times while it started.
-	// Next: Read the pod's log.
+	// ReasonCrashed: etcd crashed several times in a row, and a check of the whole database found no damage.
+	// Next: Fix the cause in the pod's log. If there is none to fix and the other members have a quorum, run kubectl quorate replace.
 	ReasonCrashed Reason = "Crashed"
 	// ReasonApplyCrashed: etcd panicked several times while it applied its log. The database ends before that entry.
 	// Next: If the other members have a quorum, replace the member. Otherwise: docs/lost-quorum.md#a-log-entry-crashes-etcd.

@@ -36,7 +36,7 @@ var (
 func IsSnapshotSize(size int64) bool { return size > sha256.Size && size%512 == sha256.Size }
 
 // ReadSnapshot reads a snapshot's metadata. Like volume.ReadDatabase, it checks both meta pages, the file size, and
-// the first and last key of each bucket.
+// the pages at both ends of each bucket.
 func ReadSnapshot(path string) (snapshotFacts, error) {
 	stat, err := os.Stat(path)
 	if err != nil {
@@ -73,7 +73,7 @@ func decodeRevision(raw []byte) int64 {
 func (f snapshotFacts) describe(sha256 string) memberapi.Snapshot {
 	s := memberapi.Snapshot{SHA256: sha256, Size: f.size, State: memberapi.SnapshotStaged, Received: f.size, Revision: f.Revision}
 	if f.database.Storage != nil || f.database.Cluster != nil {
-		s.Etcd = f.database.WrittenBy()
+		s.Etcd = f.database.WrittenBy().Line()
 	}
 	return s
 }
@@ -93,15 +93,12 @@ func readUsable(path string) (snapshotFacts, error) {
 // checkVersion returns a refusal if the embedded etcd cannot read the snapshot's version.
 func (f snapshotFacts) checkVersion() *memberapi.Refusal {
 	db, binary := f.database, etcdline.BinaryVersion()
+	const format = "The snapshot was written by etcd %s, which etcd %s does not read. %s"
 	switch {
 	case db.IsTooNew(binary):
-		return memberapi.Refuse(memberapi.ReasonNewerData,
-			"The snapshot was written by etcd %s and this pod runs %s. Set spec.version to that release line or newer.",
-			db.WrittenBy(), binary)
+		return memberapi.Refuse(memberapi.ReasonNewerData, format, db.WrittenBy().Line(), binary, db.WrittenBy().RestoreAdvice())
 	case db.IsTooOld(binary):
-		return memberapi.Refuse(memberapi.ReasonOlderData,
-			"The snapshot was written by etcd %s, which etcd %s does not read. Restore it with a release of %s, and upgrade then.",
-			db.Cluster.Line(), binary, volume.PreviousReleaseLine(binary))
+		return memberapi.Refuse(memberapi.ReasonOlderData, format, db.Cluster.Line(), binary, db.Cluster.RestoreAdvice())
 	default:
 		return nil
 	}

@@ -4,7 +4,12 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"fmt"
+	"regexp"
+	"runtime/debug"
 	"time"
+
+	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/internal/member/etcdline"
@@ -111,6 +116,9 @@ func (s *Server) hasCompacted(revision int64) (done bool) {
 	return err == nil && done
 }
 
+// pageCheckFrame is the function in which bbolt panics on an invalid page, as the stack traces of all release lines name it.
+var pageCheckFrame = regexp.MustCompile(`(?i)\(\*page\)\.fastCheck\(`)
+
 // withBackend calls read while the database cannot be closed. It returns errClosing if etcd is stopping.
 func (s *Server) withBackend(read func(etcdline.Backend)) (err error) {
 	s.hashing.closeMu.RLock()
@@ -124,9 +132,14 @@ func (s *Server) withBackend(read func(etcdline.Backend)) (err error) {
 		return errClosing
 	}
 	defer func() {
-		if recover() != nil { // etcd has stopped by itself, and read dereferenced a nil pointer
-			err = errClosing
+		cause := recover()
+		if cause == nil {
+			return
 		}
+		if pageCheckFrame.Match(debug.Stack()) { // etcd would crash on this page too; the next start checks the database
+			s.Server.Logger().Fatal("a page of the database is invalid", zap.Error(fmt.Errorf("%v", cause)))
+		}
+		err = errClosing // etcd has stopped by itself, and read dereferenced a nil pointer
 	}()
 	read(s.Server.Backend())
 	return nil

@@ -2,10 +2,12 @@ package volume
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"runtime/debug"
 	"strings"
 	"sync"
@@ -42,8 +44,8 @@ type CrashCounter struct {
 // crashes, which is safe because the count only delays retries.
 func readCrashes(l Layout) (failures int, lastError string) {
 	record := readCrashRecord(l)
-	if record.LastError == "" && record.FailedStarts > 0 {
-		record.LastError, _ = readCrashOutput(l)
+	if cause, _ := readCrashOutput(l); cause != "" { // also after a Reset, because etcd can crash at any time
+		return max(record.FailedStarts, 1), cmp.Or(record.LastError, cause)
 	}
 	return record.FailedStarts, record.LastError
 }
@@ -76,7 +78,8 @@ func readCrashRecord(l Layout) crashRecord {
 func (c *CrashCounter) RecordStart() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.record = crashRecord{FailedStarts: readCrashRecord(c.Layout).FailedStarts + 1, At: time.Now().UTC()}
+	failures, _ := readCrashes(c.Layout)
+	c.record = crashRecord{FailedStarts: failures + 1, At: time.Now().UTC()}
 	c.record.ApplyCrashes, _ = readApplyCrashes(c.Layout)
 	// The output is truncated before the count is written, so that a kill between the two cannot count one panic twice.
 	f, err := os.OpenFile(c.Layout.crashOutputFile(), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
@@ -138,7 +141,10 @@ func (c *CrashCounter) RecordFatalLog(message string) {
 	}
 }
 
-// readCrashOutput returns the first "panic:" or "fatal error:" line that the Go runtime wrote at the last crash, and
+// causeLine matches the line of a crash output that names the cause. The runtime omits that line for some fatal errors.
+var causeLine = regexp.MustCompile(`^(panic:|fatal error:|\[signal |SIG[A-Z]+:)`)
+
+// readCrashOutput returns the cause that the Go runtime wrote if the last run crashed, and
 // whether etcd panicked while it applied an entry. A fatal error never counts as that: it comes from memory or the disk.
 func readCrashOutput(l Layout) (cause string, inApply bool) {
 	f, err := os.Open(l.crashOutputFile())
@@ -149,10 +155,11 @@ func readCrashOutput(l Layout) (cause string, inApply bool) {
 	scanner := bufio.NewScanner(io.LimitReader(f, 64<<10))
 	for goroutines := 0; goroutines < 2 && scanner.Scan(); { // the first goroutine is the one that crashed
 		switch line := strings.TrimSpace(scanner.Text()); {
-		case cause == "" && (strings.HasPrefix(line, "panic:") || strings.HasPrefix(line, "fatal error:")):
+		case cause == "" && causeLine.MatchString(line):
 			cause = TruncateMessage(strings.TrimSuffix(line, " [recovered]"))
 		case strings.HasPrefix(line, "goroutine "):
 			goroutines++
+			cause = cmp.Or(cause, "a fatal error of the Go runtime")
 		case strings.Contains(line, applyFrame):
 			return cause, strings.HasPrefix(cause, "panic:")
 		}

@@ -25,18 +25,13 @@ func (db Database) IsTooOld(binary etcd.Version) bool {
 // leader has reached all members. Real etcd 3.0 data differs in that it records no term.
 func (db Database) isVersionUndecided() bool { return db.Cluster.Minor == 0 && db.AppliedTerm > 0 }
 
-// WrittenBy returns the newest release line that is recorded in the database, or "0.0" if none is.
-func (db Database) WrittenBy() string {
+// WrittenBy returns the newest version that is recorded in the database, or the zero value if none is.
+func (db Database) WrittenBy() etcd.Version {
 	v := etcd.Version{}
 	for _, candidate := range []*etcd.Version{db.Storage, db.Cluster} {
 		if candidate != nil && candidate.Compare(v) > 0 {
 			v = *candidate
 		}
 	}
-	return v.Line()
-}
-
-// PreviousReleaseLine returns the release line before the binary's, such as "3.6" for 3.7.3.
-func PreviousReleaseLine(binary etcd.Version) string {
-	return etcd.Version{Major: binary.Major, Minor: binary.Minor - 1}.Line()
+	return v
 }

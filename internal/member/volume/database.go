@@ -33,8 +33,8 @@ var (
 	clusterVersionKey = []byte("clusterVersion")
 )
 
-// ReadDatabase checks both meta pages, the file size, and the first and last key of every bucket. This is cheap at any
-// size and detects a truncated or overwritten file. Other damage appears as a crash when etcd reads it.
+// ReadDatabase checks the meta pages, the file size, and the pages that ReadMeta needs. This is cheap at any size and
+// detects a truncated or overwritten file. Other damage crashes etcd, and Inspect then checks all pages.
 func ReadDatabase(l Layout) Database {
 	stat, err := os.Stat(l.Database())
 	switch {
@@ -49,13 +49,30 @@ func ReadDatabase(l Layout) Database {
 	if db.Received, err = receivedDatabases(l); err != nil {
 		return Database{Condition: ReadFailed, Problem: err.Error()}
 	}
-	if err := ViewChecked(l.Database(), stat.Size(), db.ReadMeta); err != nil {
+	db.setProblem(l, ViewChecked(l.Database(), stat.Size(), db.ReadMeta))
+	return db
+}
+
+// setProblem classifies the error of a check, which may be nil.
+func (db *Database) setProblem(l Layout, err error) {
+	switch {
+	case err == nil:
+	case isIOError(err):
+		db.Condition, db.Problem = ReadFailed, err.Error()
+	default:
 		db.Condition, db.Problem = Corrupt, err.Error()
 		if err := checkReadable(l.Database()); err != nil {
 			db.Condition, db.Problem = ReadFailed, err.Error()
 		}
 	}
-	return db
+}
+
+// CheckAllPages checks every page in use of a database that ReadDatabase has found readable.
+func CheckAllPages(l Layout) error {
+	_ = checkReadable(l.Database()) // fills the page cache much faster than reads in the order of the tree
+	return WithoutPanic(func() error {
+		return ViewFile(l.Database(), func(tx *bbolt.Tx) error { return checkFile(tx, allPages) })
+	})
 }
 
 // checkReadable returns an error if the file is locked or cannot be read completely. bbolt maps its file into memory,
@@ -72,7 +89,7 @@ func checkReadable(path string) error {
 	return nil
 }
 
-// ViewChecked is like ViewFile, but first checks the file size and the first and last key of every bucket. It returns
+// ViewChecked is like ViewFile, but first checks the file size and the pages at both ends of every bucket. It returns
 // panics as errors.
 func ViewChecked(path string, size int64, read func(*bbolt.Tx) error) error {
 	return WithoutPanic(func() error {
@@ -80,7 +97,7 @@ func ViewChecked(path string, size int64, read func(*bbolt.Tx) error) error {
 			if tx.Size() > size {
 				return fmt.Errorf("the file has %d bytes of %d", size, tx.Size())
 			}
-			if err := touchBuckets(tx); err != nil {
+			if err := checkFile(tx, edgePages); err != nil {
 				return err
 			}
 			return read(tx)
@@ -110,13 +127,13 @@ func WithoutPanic(f func() error) (err error) {
 	return f()
 }
 
-func touchBuckets(tx *bbolt.Tx) error {
-	return tx.ForEach(func(_ []byte, b *bbolt.Bucket) error {
-		c := b.Cursor()
-		c.First()
-		c.Last()
-		return nil
-	})
+func checkFile(tx *bbolt.Tx, scope checkScope) error {
+	f, err := os.Open(tx.DB().Path())
+	if err != nil {
+		return err
+	}
+	defer func() { _ = f.Close() }() // only read from
+	return checkPages(tx, f, scope)
 }
 
 // ReadMeta sets the applied index and term, the revision, the members and the versions from the database.

@@ -38,14 +38,24 @@ func Inspect(dir string) Disk {
 	}
 	d.WAL = ScanWAL(l.WALDir())
 	d.Database = ReadDatabase(l)
-	if d.WAL.Condition == ReadFailed || d.Database.Condition == ReadFailed {
-		d.AccessError = cmp.Or(d.Database.Problem, d.WAL.Problem)
-	}
 	d.Space, _ = ReadSpace(dir) // unknown space prevents no start
 	d.ForkShortfall = l.ForkShortfall()
 	d.Crashes, d.LastError = readCrashes(l)
 	d.ApplyCrashes, d.ApplyPanic = readApplyCrashes(l)
+	if d.Database.Condition == Readable && d.needsFullCheck() {
+		d.Database.setProblem(l, CheckAllPages(l))
+	}
+	if d.WAL.Condition == ReadFailed || d.Database.Condition == ReadFailed {
+		d.AccessError = cmp.Or(d.Database.Problem, d.WAL.Problem)
+	}
 	return d
+}
+
+// needsFullCheck reports whether there is a reason to read the whole database. One panic is enough, because the kubelet
+// delays each further restart. A kill leaves no error, and counts if it repeats: damage can exhaust the memory. A full
+// volume explains the crashes by itself, and is inspected often.
+func (d Disk) needsFullCheck() bool {
+	return d.SuspectedLoss != nil || (d.LastError != "" || d.Crashes > 1) && !d.Space.IsFull()
 }
 
 // probeWritable detects a read-only or full volume before etcd starts, because etcd would crash on either.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -16,7 +15,6 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
@@ -67,11 +65,6 @@ func clusterWaitMessage(c *v1alpha1.EtcdCluster) string {
 	return ""
 }
 
-// permanentFailureReasons are the Job failures that a retry cannot fix.
-var permanentFailureReasons = []backupformat.Reason{
-	backupformat.Damaged, backupformat.WrongKey, backupformat.BadKey, backupformat.NoBackup, backupformat.BrokenManifest, backupformat.NotFound,
-}
-
 // observeDrillFailure returns a message if the drill cluster can never form: its Job has failed permanently, or its
 // backup is missing or unreadable. It returns "" for all other problems, which may still resolve.
 func (o *Observer) observeDrillFailure(ctx context.Context, c *v1alpha1.EtcdCluster) (string, error) {
@@ -79,7 +72,7 @@ func (o *Observer) observeDrillFailure(ctx context.Context, c *v1alpha1.EtcdClus
 	if err != nil {
 		return "", err
 	}
-	if job.State == backupplan.JobFailed || job.Result != nil && slices.Contains(permanentFailureReasons, job.Result.Reason) {
+	if job.State == backupplan.JobFailed || job.Result != nil && job.Result.Reason.IsPermanentForRestore() {
 		_, _, failure := unpackJobResult(job)
 		return strings.TrimSuffix(failure, ".") + ".", nil
 	}

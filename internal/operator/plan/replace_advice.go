@@ -18,6 +18,12 @@ func (p *planner) withReplaceAdvice(members []state.ListedMember, d *Decision) *
 		// A member that fails the TLS handshake is alive, and only needs the right certificates.
 		case member.Replica == nil, !p.CanRemove(member), member.Replica.FailsTLSHandshake():
 			continue
+		case isCuredByReplacement(*member.Replica):
+			name := string(member.Replica.Name)
+			d.Replaceable = append(d.Replaceable, member.Entry.ID)
+			d.Message += fmt.Sprintf(" The other members have a quorum. To give %s a new copy of their data, run `kubectl quorate replace %s %s`, "+
+				"or annotate the EtcdCluster with etcd.quorate.dev/replace=%s for %s.", name, name[:max(0, strings.LastIndex(name, "-"))], name, member.Entry.ID, name)
+			continue
 		case member.Replica.HasForeignVolume():
 			warning = " Its present volume belongs to another pod: give that back first."
 		case member.Replica.IsDiskStalled(),
@@ -35,4 +41,11 @@ func (p *planner) withReplaceAdvice(members []state.ListedMember, d *Decision) *
 	d.Message += " Only if a member's data will never come back, have it replaced: annotate the EtcdCluster with " +
 		strings.Join(annotations, " or ") + "." + warning
 	return d
+}
+
+// isCuredByReplacement reports whether the member may fail on damage that it cannot prove: etcd crashes for an unknown
+// cause, or the damage is on an ephemeral volume, which no second pod can inspect.
+func isCuredByReplacement(m state.Member) bool {
+	return m.RefusesToStart() &&
+		(m.Agent.Reason == memberapi.ReasonCrashed || m.Agent.Reason == memberapi.ReasonApplyCrashed || m.IsDataLossSuspected() && m.PVC == nil)
 }

@@ -109,16 +109,11 @@ func (p *planner) beginFromBackup(candidates []state.Member) action.BeginBootstr
 func checkBackupVersion(p *planner, source *state.BackupSource) *Decision {
 	from, err := etcd.ParseVersion(source.Version)
 	to, ok := p.SupportedVersion()
-	if err != nil || !ok || from.Minor == to.Minor || from.Minor+1 == to.Minor {
+	if err != nil || !ok || slices.Contains(from.ReaderLines(), to.Line()) {
 		return nil
 	}
-	compatibleVersions := from.Line()
-	if next := (etcd.Version{Major: from.Major, Minor: from.Minor + 1}).Line(); slices.Contains(etcd.SupportedLines(), next) {
-		compatibleVersions += " or " + next
-	}
 	return blocked(reason.IncompatibleVersion, fmt.Sprintf(
-		"The backup %s was made by etcd %s, and etcd %s cannot read it. Set spec.version to a release of %s.",
-		source.Location, source.Version, p.Version, compatibleVersions))
+		"The backup %s was made by etcd %s, and etcd %s cannot read it. %s", source.Location, source.Version, p.Version, from.RestoreAdvice()))
 }
 
 // hasSnapshot reports whether the complete snapshot is on the member's volume, either staged or being restored.

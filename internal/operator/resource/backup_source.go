@@ -69,7 +69,7 @@ func externalSource(b *v1alpha1.EtcdBackup) BackupSource {
 		credentials: new(backuppod.SecretVolume(volumeEtcd, e.SecretName)),
 	}
 	if b.Spec.Verification == v1alpha1.VerificationRestore {
-		s.Version, s.args = releaseOfLine(e.VerifyWith+".0"), append(s.args, "--verify-with="+e.VerifyWith)
+		s.Version, s.args = readerRelease(e.VerifyWith+".0"), append(s.args, "--verify-with="+e.VerifyWith)
 	}
 	return s
 }
@@ -97,15 +97,17 @@ func DrillSource(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, store 
 	}
 	pod := backuppod.Settings(v1alpha1.PodTemplate{}, store, s.Spec.Template.Job)
 	return &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{
-		Version: releaseOfLine(b.Status.EtcdVersion), Storage: v1alpha1.Storage{Size: new(resource.MustParse("8Gi"))}, PodTemplate: pod,
+		Version: readerRelease(b.Status.EtcdVersion), Storage: v1alpha1.Storage{Size: new(resource.MustParse("8Gi"))}, PodTemplate: pod,
 	}}
 }
 
-// releaseOfLine returns the release with a member image in the same line as version, or version if there is none.
-func releaseOfLine(version string) string {
+// readerRelease returns the oldest release with a member image that reads the data of version, or version if there is none.
+func readerRelease(version string) string {
 	v, _ := etcd.ParseVersion(version)
-	if release, ok := etcd.DefaultRelease(v.Line()); ok {
-		return release.String()
+	for _, line := range v.ReaderLines() {
+		if release, ok := etcd.DefaultRelease(line); ok {
+			return release.String()
+		}
 	}
 	return version
 }
