@@ -93,7 +93,7 @@ test-stores: $(gotestsum) store-servers ## Run the stores' tests against real se
 
 # The last step takes one cluster through all etcd minor versions. Each member runs as a process of that version's test binary.
 .PHONY: test-lines
-test-lines: $(gotestsum) chromium ## Run the member's tests on the other etcd minor versions, and test upgrades between them
+test-lines: $(gotestsum) chromium $(ETCD34) ## Run the member's tests on the other etcd minor versions, and test upgrades between them
 	@export GOWORK=off; for line in $(lines); do \
 		echo "etcd $$line"; \
 		$(GOTEST) -timeout 25m $(lines_flags) $(lines_packages); \
@@ -103,7 +103,9 @@ test-lines: $(gotestsum) chromium ## Run the member's tests on the other etcd mi
 	@KEYSPACE_TEST_LINES="$(CURDIR)/dist/lines" $(GOTEST) -count=1 -tags=lines -run '^TestLines' ./internal/explorer/keyspace
 	@$(GOTEST) -count=1 -tags=page,lines -run '^TestWALView$$/3.[56]' ./test/page
 	@echo "from line to line"
-	@MEMBER_TEST_LINES="$(CURDIR)/dist/lines" $(GOTEST) -count=1 -tags=lines -run '^TestLines' ./internal/member
+	@line=3.5; GOWORK=off go build -o dist/lines/3.5.member $(lines_flags) ./cmd/member
+	@MEMBER_TEST_LINES="$(CURDIR)/dist/lines" QUORATE_TEST_ETCD34="$(abspath $(ETCD34))" \
+		$(GOTEST) -count=1 -tags=lines -run '^TestLines' ./internal/member ./cmd/backup
 
 .PHONY: page-units
 page-units: $(page_modules)

@@ -71,6 +71,14 @@ dist/versitygw: FORCE
 .PHONY: store-servers
 store-servers: dist/versitygw dist/weed dist/fake-gcs-server dist/azurite/package-lock.json ## Build the servers that the stores' tests start, into dist/
 
+# etcd 3.4 comes from conda-forge, unless ETCD34 names another build, such as that of Debian 12.
+ETCD34 ?= bin/.etcd34/bin/etcd
+
+bin/.etcd34/bin/etcd:
+	@conda=$$(command -v micromamba || command -v mamba || command -v conda) || \
+		{ echo "The tests need etcd 3.4. Install micromamba, mamba or conda, or set ETCD34 to the path of that program." >&2; exit 1; }; \
+	"$$conda" create -y -q -p "$(CURDIR)/bin/.etcd34" --override-channels -c conda-forge etcd=3.4.16 || { rm -rf bin/.etcd34; exit 1; }
+
 # SeaweedFS comes from conda-forge. Without a client for that, a weed in PATH is used, whatever its version.
 seaweedfs := $(CURDIR)/dist/.seaweedfs-$(SEAWEEDFS_VERSION)
 

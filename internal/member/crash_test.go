@@ -1,7 +1,6 @@
 package member
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -19,7 +18,6 @@ import (
 	"go.uber.org/goleak"
 	"go.uber.org/zap"
 
-	"github.com/quorate/quorate/internal/member/boot"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/member/volume"
@@ -132,28 +130,11 @@ func (p *pod) spawnUntil(state memberapi.State) *process {
 	return member
 }
 
-// corruptInnerRecord corrupts a record so that only a full read of the database detects it.
-func corruptInnerRecord(t *testing.T, p *pod) {
-	t.Helper()
-	p.start()
-	c := p.etcd()
-	for i := range 60 {
-		putKey(t, c, fmt.Sprintf("deep-%d", i), strings.Repeat("v", 4000))
-	}
-	must(t, p.stop())
-	editFile(t, p.layout().Database(), func(b []byte) []byte {
-		return bytes.ReplaceAll(b, []byte("\x0a\x07deep-30"), bytes.Repeat([]byte{0xff}, 9))
-	})
-	disk := p.inspect()
-	if got := boot.Decide(disk); got.Action != boot.StartExisting {
-		t.Fatalf("the damage was found before etcd could: %+v", got)
-	}
-}
-
+// TestCrashesAreReportedNotOnlyRepeated verifies that crashes on a database whose pages are intact do not count as data loss.
 func TestCrashesAreReportedNotOnlyRepeated(t *testing.T) {
 	t.Parallel()
 	p := newStoppedMemberWithKeys(t)
-	corruptInnerRecord(t, p)
+	updateDatabase(t, p.layout().Database(), putEntry([]byte("lease"), "12345678", "\xff"))
 	for i := range volume.MaxCrashes {
 		err := p.spawn().Wait()
 		if code, exited := errors.AsType[exitCode](err); !exited || code <= 0 {
@@ -162,7 +143,7 @@ func TestCrashesAreReportedNotOnlyRepeated(t *testing.T) {
 	}
 	member := p.spawnUntil(memberapi.StateRefused)
 	r := p.report()
-	if r.Reason != memberapi.ReasonCrashed || !strings.Contains(r.Message, "failed to unmarshal mvccpb.KeyValue") {
+	if r.Reason != memberapi.ReasonCrashed || r.Confirmed || !strings.Contains(strings.ToLower(r.Message), "unmarshal lease") {
 		t.Errorf("got %+v", r)
 	}
 	member.terminate(t)

@@ -173,6 +173,9 @@ func TestJoinKilledAtAnyTime(t *testing.T) {
 				member.kill(t)
 				disk := p.inspect()
 				killsByStage[describeProgress(disk)]++
+				if disk.Database.Condition == volume.Readable {
+					must(t, volume.CheckAllPages(p.layout()))
+				}
 				must(t, volume.RemoveDurable(p.layout().CrashesFile())) // other tests cover the crash limit
 			}
 			t.Logf("killed at: %v", killsByStage)

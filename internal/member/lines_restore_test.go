@@ -3,9 +3,13 @@
 package member
 
 import (
+	"bytes"
+	"errors"
 	"testing"
 
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/test/realetcd"
 )
 
 // TestLinesRestore verifies that a snapshot can be restored on the same or the next release line, and that the
@@ -43,4 +47,35 @@ func TestLinesRestore(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestLinesRestore34 follows the advice for a snapshot of a real etcd 3.4, and then upgrades the restored cluster.
+func TestLinesRestore34(t *testing.T) {
+	client, _ := realetcd.StartCluster34(t, "old")
+	putKey(t, client, "from-3.4", "v")
+	var content bytes.Buffer
+	waitFor(t, "a snapshot with the cluster version", func() bool {
+		response, err := client.SnapshotWithVersion(t.Context())
+		must(t, err)
+		content.Reset()
+		_, err = content.ReadFrom(response.Snapshot)
+		must(t, errors.Join(err, response.Snapshot.Close()))
+		return bytes.Contains(content.Bytes(), []byte("clusterVersion3.4"))
+	})
+	s := snapshotFromBytes(content.Bytes())
+	cure := advice.Follow(t, "member/OlderData", "Set spec.version to a release of 3.5.")
+	for _, line := range []string{"3.7", "3.6"} {
+		refusal, ok := errors.AsType[*memberapi.Refusal](newProcessCluster(t, line).pods[0].stage(s))
+		if !ok {
+			t.Fatalf("%s does not refuse the snapshot", line)
+		}
+		cure.Reached(refusal.Reason, refusal.Message)
+	}
+	cluster := newProcessCluster(t, "3.5")
+	restoreInto(t, cluster.pods, cluster.pods, s, s.restoreOptions())
+	cure.Cured(cluster.pods[0].report().State)
+	cluster.rollingRestart("3.5")
+	cluster.upgrade("3.6")
+	cluster.upgrade("3.7")
+	requireKey(t, cluster.pods[0], "from-3.4")
 }

@@ -139,6 +139,9 @@ var stagedName = regexp.MustCompile(`snapshot-([0-9a-f]{64})\.db$`)
 func checkVolumeAfterKill(t *testing.T, p *pod, killedAt string) {
 	t.Helper()
 	disk := p.inspect()
+	if disk.Database.Condition == volume.Readable {
+		must(t, volume.CheckAllPages(p.layout()))
+	}
 	disk.Crashes = 0
 	if decision := boot.Decide(disk); decision.Action == boot.Refuse {
 		t.Errorf("killed at %s: %s", killedAt, decision.Message)

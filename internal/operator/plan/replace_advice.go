@@ -21,7 +21,7 @@ func (p *planner) withReplaceAdvice(members []state.ListedMember, d *Decision) *
 		case isCuredByReplacement(*member.Replica):
 			name := string(member.Replica.Name)
 			d.Replaceable = append(d.Replaceable, member.Entry.ID)
-			d.Message += fmt.Sprintf(" The other members have a quorum. To give %s a new copy of their data, run `kubectl quorate replace %s %s`, "+
+			d.Message += fmt.Sprintf(" To give %s a new copy of the data, run `kubectl quorate replace %s %s`, "+
 				"or annotate the EtcdCluster with etcd.quorate.dev/replace=%s for %s.", name, name[:max(0, strings.LastIndex(name, "-"))], name, member.Entry.ID, name)
 			continue
 		case member.Replica.HasForeignVolume():

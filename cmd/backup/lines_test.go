@@ -1,0 +1,72 @@
+//go:build lines
+
+package main
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/test/realetcd"
+)
+
+// TestLinesExternal34 backs up a real etcd 3.4, and verifies each backup by a restore with 3.5.
+func TestLinesExternal34(t *testing.T) {
+	client, _ := realetcd.StartCluster34(t, "a", "b", "c")
+	secret, store := map[string]string{"endpoints": strings.Join(client.Endpoints(), ",")}, "--store=file://"+t.TempDir()
+	save := func(code int, name, verifyWith string) backupformat.Result {
+		return runCommand(t, code, "save", store, "--name="+name, "--namespace=prod", "--cluster=external.old",
+			"--endpoints="+secret["endpoints"], "--external="+mountSecret(t, secret), "--verify-with="+verifyWith)
+	}
+	saveAndVerify := func(name string) backupformat.Result {
+		result, file := save(0, name, "3.5"), filepath.Join(t.TempDir(), "db")
+		runCommand(t, 0, "fetch", store, "--name="+name, "--to="+file)
+		m := result.Manifest
+		out, err := exec.Command(filepath.Join(os.Getenv("MEMBER_TEST_LINES"), "3.5.member"), "prove", "--snapshot="+file, "--dir="+t.TempDir(),
+			"--sha256="+m.Plain.SHA256, fmt.Sprint("--hash=", m.HashKV.Hash), fmt.Sprint("--hash-revision=", m.HashKV.Revision),
+			fmt.Sprint("--compact-revision=", m.HashKV.CompactRevision)).Output()
+		if err != nil || !strings.Contains(string(out), `"compared":"HashKV"`) || m.ConfirmedBy == "" {
+			t.Errorf("%s: %v: %s of %+v", name, err, out, m)
+		}
+		return result
+	}
+	write := func(op clientv3.Op) int64 {
+		response, err := client.Txn(t.Context()).Then(op).Commit()
+		must(t, err)
+		return response.Header.Revision
+	}
+	for _, key := range []string{"a", "b", "a", "c"} {
+		write(clientv3.OpPut(key, "value"))
+	}
+	refused := save(backupformat.ExitRefused, "first", "3.7")
+	advice.Follow(t, "job/UnsupportedEtcd", `verifyWith to "3.5"`).Reached(refused.Reason, refused.Message).Cured(saveAndVerify("first").Reason)
+	for name, op := range map[string]clientv3.Op{"put": clientv3.OpPut("a", "last"), "deletion": clientv3.OpDelete("b")} {
+		_, err := client.Compact(t.Context(), write(op), clientv3.WithCompactPhysical())
+		must(t, err)
+		saveAndVerify("idle-and-compacted-at-" + name)
+		write(clientv3.OpPut("d", name))
+		saveAndVerify("compacted-at-" + name)
+	}
+	realetcd.EnableAuthWithReader(t, client, "reader", "/")
+	secret["username"], secret["password"] = "root", realetcd.Password
+	saveAndVerify("with-password")
+}
+
+// TestLinesExternal34WithoutQuorum verifies that the member list of etcd 3.4, which is local, is not taken for a quorum.
+func TestLinesExternal34WithoutQuorum(t *testing.T) {
+	client, processes := realetcd.StartCluster34(t, "a", "b")
+	must(t, processes[1].Kill())
+	url := client.Endpoints()[0]
+	result := runCommand(t, 1, "save", "--store=file://"+t.TempDir(), "--name=first", "--namespace=prod", "--cluster=external.old", "--attempts=1",
+		"--endpoints="+url, "--external="+mountSecret(t, map[string]string{"endpoints": url}))
+	if result.Reason != backupformat.NoQuorum {
+		t.Errorf("got %+v", result)
+	}
+}

@@ -1,0 +1,66 @@
+package main
+
+import (
+	"crypto/tls"
+	"encoding/json"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"go.etcd.io/etcd/client/pkg/v3/transport"
+	"go.uber.org/zap"
+
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/test/realetcd"
+)
+
+// startRefusingAgent serves a control port that answers each snapshot with the refusal. It returns the flags with which send reaches it.
+func startRefusingAgent(t *testing.T, refusal *atomic.Pointer[memberapi.Refusal]) []string {
+	address := fmt.Sprintf("127.250.%d.%d:%d", rand.IntN(250), 1+rand.IntN(250), memberapi.Port)
+	files, err := transport.SelfCert(zap.NewNop(), t.TempDir(), []string{address}, 1)
+	must(t, err)
+	cert, err := os.ReadFile(files.CertFile)
+	must(t, err)
+	key, err := os.ReadFile(files.KeyFile)
+	must(t, err)
+	pair, err := tls.X509KeyPair(cert, key)
+	must(t, err)
+	listener, err := tls.Listen("tcp", address, &tls.Config{Certificates: []tls.Certificate{pair}, MinVersion: tls.VersionTLS13})
+	must(t, err)
+	server := &http.Server{ReadHeaderTimeout: time.Minute, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if refusal.Load().Reason != memberapi.ReasonNoRoom { // That refusal precedes the upload.
+			_, _ = io.Copy(io.Discard, r.Body)
+		}
+		w.WriteHeader(http.StatusConflict)
+		_ = json.NewEncoder(w).Encode(refusal.Load())
+	})}
+	go func() { _ = server.Serve(listener) }()
+	t.Cleanup(func() { _ = server.Close() })
+	secret := map[string]string{"control-ca.crt": string(cert), "restore.crt": string(cert), "restore.key": string(key)}
+	return []string{"--volumes=" + address + "=v", "--control-tls=" + mountSecret(t, secret)}
+}
+
+// TestSendRefused verifies that a member's permanent refusal fails the Job at its first attempt, and that a busy member does not.
+func TestSendRefused(t *testing.T) {
+	url, store := realetcd.StartCluster(t, "a")[0].ClientURL, "--store=file://"+t.TempDir()
+	runCommand(t, 0, "save", store, "--name=first", "--namespace=prod", "--cluster=external.a",
+		"--endpoints="+url, "--external="+mountSecret(t, map[string]string{"endpoints": url}))
+	var refusal atomic.Pointer[memberapi.Refusal]
+	send := append([]string{"send", store, "--name=first"}, startRefusingAgent(t, &refusal)...)
+	for _, reason := range []memberapi.Reason{memberapi.ReasonOlderData, memberapi.ReasonNewerData, memberapi.ReasonNoRoom, ""} {
+		code, want := backupformat.ExitRefused, backupformat.SnapshotRefused
+		if reason == "" {
+			code, want = 1, backupformat.NotTaken
+		}
+		refusal.Store(memberapi.Refuse(reason, "No."))
+		if result := runCommand(t, code, send...); result.Reason != want {
+			t.Errorf("%q: got %+v", reason, result)
+		}
+	}
+}
