@@ -20,9 +20,10 @@ func (p *planner) withReplaceAdvice(members []state.ListedMember, d *Decision) *
 			continue
 		case isCuredByReplacement(*member.Replica):
 			name := string(member.Replica.Name)
+			cluster := name[:max(0, strings.LastIndex(name, "-"))]
 			d.Replaceable = append(d.Replaceable, member.Entry.ID)
-			d.Message += fmt.Sprintf(" To give %s a new copy of the data, run `kubectl quorate replace %s %s`, "+
-				"or annotate the EtcdCluster with etcd.quorate.dev/replace=%s for %s.", name, name[:max(0, strings.LastIndex(name, "-"))], name, member.Entry.ID, name)
+			d.Message += fmt.Sprintf(" %s reports %s. To give it a new copy of the data, run `kubectl quorate replace %s %[1]s`, "+
+				"or annotate the EtcdCluster with etcd.quorate.dev/replace=%[4]s for %[1]s.", name, member.Replica.Agent.Reason, cluster, member.Entry.ID)
 			continue
 		case member.Replica.HasForeignVolume():
 			warning = " Its present volume belongs to another pod: give that back first."

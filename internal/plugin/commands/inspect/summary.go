@@ -153,6 +153,9 @@ func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
 		return "To unpause it: " + etcdcluster.UnpauseCommand(c)
 	case replaceable >= 0:
 		member := c.Status.Members[replaceable].Name
+		if current == reason.MemberCannotStart {
+			return fmt.Sprintf("Follow the message above. If you cannot fix the cause: kubectl quorate replace %s %s", c.Name, member)
+		}
 		return fmt.Sprintf("Bring %s back. Only if its data is permanently lost: kubectl quorate replace %s %s", member, c.Name, member)
 	case current == reason.QuorumLost:
 		return "Bring back the members named above. Delete a pod or PVC only where the message says so. " +
