@@ -34,3 +34,21 @@ func TestOutputFlag(t *testing.T) {
 	}
 	walk(newRootCommand(session.New(genericiooptions.IOStreams{})), nil)
 }
+
+// TestYesFlag verifies that every command that changes something accepts --yes and -y.
+func TestYesFlag(t *testing.T) {
+	var walk func(parent *cobra.Command, path []string)
+	walk = func(parent *cobra.Command, path []string) {
+		for _, cmd := range parent.Commands() {
+			if cmd.GroupID == "inspect" || cmd.Hidden {
+				continue
+			}
+			args := append(path[:len(path):len(path)], cmd.Name())
+			walk(cmd, args)
+			if code, printed := runPlugin(t, append(args, "--yes", "-y", "--help")...); code != 0 {
+				t.Errorf("%v: got exit code %d: %.100s", args, code, printed)
+			}
+		}
+	}
+	walk(newRootCommand(session.New(genericiooptions.IOStreams{})), nil)
+}

@@ -90,6 +90,9 @@ func addSubcommands(root *cobra.Command, sess *session.Session) {
 	addCommands := func(group string, commands ...*cobra.Command) {
 		for _, c := range commands {
 			c.GroupID = group
+			if group == "manage" && c.Flags().Lookup("yes") == nil { // A script need not know which commands ask.
+				c.Flags().BoolP("yes", "y", false, "accepted for scripts; this command asks for no confirmation")
+			}
 		}
 		root.AddCommand(commands...)
 	}
@@ -104,6 +107,7 @@ func addSubcommands(root *cobra.Command, sess *session.Session) {
 		inspect.NewReportCommand(sess),
 		catalog.NewCommand(sess),
 		download.NewCommand(sess),
+		newVersionCommand(sess),
 	)
 	addCommands("manage",
 		backup.NewBackupCommand(sess),
@@ -115,6 +119,8 @@ func addSubcommands(root *cobra.Command, sess *session.Session) {
 		lifecycle.NewApproveCommand(sess),
 		lifecycle.NewReplaceCommand(sess),
 		lifecycle.NewRestartCommand(sess),
+		lifecycle.NewDefragCommand(sess),
+		lifecycle.NewMoveLeaderCommand(sess),
 		lifecycle.NewHibernateCommand(sess),
 		lifecycle.NewWakeCommand(sess),
 	)

@@ -1,6 +1,9 @@
 package users
 
 import (
+	"fmt"
+	"strings"
+
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -58,6 +61,18 @@ func (r *Result) ForUser(u *v1alpha1.EtcdUser, now metav1.Time) v1alpha1.EtcdUse
 		meta.RemoveStatusCondition(&status.Conditions, v1alpha1.ConditionStalled)
 	}
 	return status
+}
+
+// describeReadyUser repeats the warning of config/crd/policy/warn_wildcards.yaml, which users of GitOps do not see.
+func describeReadyUser(u *v1alpha1.EtcdUser) string {
+	message := fmt.Sprintf("The credentials are in Secret %q.", u.SecretName())
+	for _, permission := range u.Spec.Permissions {
+		if strings.Contains(permission.Prefix, "*") {
+			return message + fmt.Sprintf(" Warning: * is no wildcard: the prefix %q matches only keys with a literal *. "+
+				"End the prefix before the *, or for all keys set spec.admin instead.", permission.Prefix)
+		}
+	}
+	return message
 }
 
 func isReady(conditions []metav1.Condition, conditionType string, generation int64) bool {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -233,7 +232,7 @@ func (p *pass) syncUsers(ctx context.Context, users []trackedUser) error {
 		if err := p.syncAccount(ctx, u.EtcdUser, u.userMemory); err != nil {
 			return err
 		}
-		p.result.Users[u.Name] = cmp.Or(u.secret.problem, ready(reason.UserReady, fmt.Sprintf("The credentials are in Secret %q.", u.SecretName())))
+		p.result.Users[u.Name] = cmp.Or(u.secret.problem, ready(reason.UserReady, describeReadyUser(u.EtcdUser)))
 	}
 	return nil
 }

@@ -6,7 +6,7 @@ import (
 )
 
 var (
-	kubectlCommandPattern = regexp.MustCompile(`\bkubectl (-n \S+ )?(quorate|annotate|config|delete|describe|get|label|logs|patch|scale|uncordon) `)
+	kubectlCommandPattern = regexp.MustCompile(`\bkubectl (-n \S+ )?(quorate|annotate|config|delete|describe|get|label|logs|patch|rollout|scale|uncordon) `)
 	shellSafePattern      = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
 )
 

@@ -1,3 +1,3 @@
-// Package lifecycle implements the commands that restart, replace, stop or start members: approve, restart, replace,
-// hibernate and wake.
+// Package lifecycle implements the commands that act on running members: approve, restart, defrag, move-leader,
+// replace, hibernate and wake.
 package lifecycle

@@ -24,19 +24,21 @@ import (
 
 type restartOptions struct {
 	session.WaitOptions
-	force bool
+	force, dryRun bool
 }
 
 // NewRestartCommand returns the command `kubectl quorate restart`.
 func NewRestartCommand(sess *session.Session) *cobra.Command {
-	var dryRun bool
-	options := restartOptions{WaitOptions: session.WaitOptions{Wait: true}}
+	var options restartOptions
 	cmd := &cobra.Command{
 		Use:   "restart [NAME] [MEMBER...]",
 		Short: "Restart members one at a time",
-		Long: `Restart all members, or the specified ones, one at a time and the leader last. Each pod is evicted, as in a node drain,
-once all other members are ready. The command then waits until the member is ready again. Clients that retry failed
-requests are not affected.
+		Long: `Restart all members in a rollout, one at a time and the leader last. The command sets spec.update.restartAfter and shows
+the progress. Approvals and the operator's limit on concurrent rollouts apply. Clients that retry failed requests are
+not affected.
+
+With MEMBER, the command itself evicts each of these pods, as in a node drain, once all other members are ready.
+--timeout then applies to each member.
 
 You do not need this command after a spec change: Quorate restarts the members automatically.`,
 		Example: `  kubectl quorate restart demo
@@ -44,50 +46,71 @@ You do not need this command after a spec change: Quorate restarts the members a
 		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: sess.CompleteWith(sess.ClusterThenMemberNames),
 		RunE: sess.RunEWithCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, args []string) error {
-			if err := etcdcluster.CheckActive(c); err != nil {
-				return err
-			}
-			order, err := restartOrder(c, args[min(1, len(args)):])
-			if err != nil {
-				return err
-			}
-			sess.PrintTarget()
-			fmt.Fprintf(sess.Out, "Restart order: %s.\n", strings.Join(order, ", "))
-			warning, err := checkNewPods(ctx, sess, c, options, order...)
-			if err != nil {
-				fmt.Fprintln(sess.Out, formatNotRestarted(order))
-				return err
-			}
-			fmt.Fprint(sess.ErrOut, warning)
-			if dryRun {
-				fmt.Fprintln(sess.Out, "Nothing was done (dry run).")
-				return nil
-			}
-			for i, name := range order {
-				if err := restartMember(ctx, sess, options, c, name, order[i+1:]); err != nil {
-					return err
-				}
-			}
-			fmt.Fprintln(sess.Out, "Done: the restarted members are ready.")
-			return nil
+			return restart(ctx, sess, c, options, args[min(1, len(args)):])
 		}),
 	}
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only print the restart order, and check the new pods")
-	cmd.Flags().BoolVar(&options.force, "force", false, "evict a member even if its new pod may not start; the PodDisruptionBudget still applies")
-	cmd.Flags().DurationVar(&options.Timeout, "timeout", 0, "how long to wait for each member, such as 5m; 0 means no limit")
+	cmd.Flags().BoolVar(&options.dryRun, "dry-run", false, "only print the restart order, and check the new pods")
+	cmd.Flags().BoolVar(&options.force, "force", false, "skip the check of the new pods; a rollout's own checks and the PodDisruptionBudget still apply")
+	options.AddFlags(cmd.Flags())
 	return cmd
+}
+
+// restart evicts the selected members, or requests a rollout if none is selected. It checks the new pods in both
+// cases, because a rollout that is on hold would start unexpectedly later.
+func restart(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, options restartOptions, selected []string) error {
+	if len(selected) > 0 && !options.Wait {
+		return exit.UsageErrorf("--wait=false cannot be combined with MEMBER, because the command itself evicts those pods")
+	}
+	if err := etcdcluster.CheckActive(c); err != nil {
+		return err
+	}
+	if len(selected) == 0 && etcdcluster.HasLostQuorum(c) {
+		return exit.Errorf(exit.Stalled, "%s has no quorum, which a rollout needs. `kubectl quorate status %s` says what to do", c.Name, c.Name)
+	}
+	order, err := restartOrder(c, selected)
+	if err != nil {
+		return err
+	}
+	sess.PrintTarget()
+	fmt.Fprintf(sess.Out, "Restart order: %s.\n", strings.Join(order, ", "))
+	warning, err := checkNewPods(ctx, sess, c, options, order...)
+	if err != nil {
+		fmt.Fprintln(sess.Out, formatNotRestarted(order))
+		return err
+	}
+	if len(selected) == 0 && !options.dryRun { // The operator makes the checks that this user may not make.
+		return restartCluster(ctx, sess, c, options.WaitOptions)
+	}
+	fmt.Fprint(sess.ErrOut, warning)
+	if options.dryRun {
+		fmt.Fprintln(sess.Out, "Nothing was done (dry run).")
+		return nil
+	}
+	for i, name := range order {
+		if err := restartMember(ctx, sess, options, c, name, order[i+1:]); err != nil {
+			return err
+		}
+	}
+	fmt.Fprintln(sess.Out, "Done: the restarted members are ready.")
+	return nil
+}
+
+// parseMemberName returns the member that an argument names.
+func parseMemberName(c *v1alpha1.EtcdCluster, arg string) (string, error) {
+	name, err := session.Pods.ParseName(arg)
+	if err == nil && etcdcluster.FindMember(c, name) == nil {
+		err = unknownMemberError(c, name)
+	}
+	return name, err
 }
 
 // restartOrder returns the selected members, or all if none is selected, by descending ordinal with the leader last.
 func restartOrder(c *v1alpha1.EtcdCluster, args []string) ([]string, error) {
 	var selected []string
 	for _, arg := range args {
-		name, err := session.Pods.ParseName(arg)
+		name, err := parseMemberName(c, arg)
 		if err != nil {
 			return nil, err
-		}
-		if etcdcluster.FindMember(c, name) == nil {
-			return nil, unknownMemberError(c, name)
 		}
 		selected = append(selected, name)
 	}
