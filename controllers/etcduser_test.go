@@ -266,3 +266,17 @@ func TestHundredUsers(t *testing.T) {
 		t.Errorf("a poll caused %d reads from Kubernetes, and %d entries in etcd's log", reads, entries)
 	}
 }
+
+// TestWildcardWarning verifies that the status of a user warns of a prefix that is meant as a pattern.
+func TestWildcardWarning(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts etcd")
+	}
+	f := newUsersFixture(t)
+	app := f.addUser("app", v1alpha1.CredentialsCertificate)
+	app.Spec.Permissions = append(app.Spec.Permissions, v1alpha1.Permission{Prefix: "/config/*", Access: v1alpha1.AccessRead})
+	update(t, app)
+	f.setAuth(true)
+	f.syncUsers()
+	f.wantUser("app", reason.UserReady, `* is no wildcard: the prefix "/config/*"`)
+}

@@ -93,7 +93,7 @@ func TestPluginHibernate(t *testing.T) {
 	}
 }
 
-// TestPluginRestart verifies that the pods are evicted one at a time, the leader last.
+// TestPluginRestart verifies that the named pods are evicted one at a time, the leader last.
 func TestPluginRestart(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3)
@@ -115,7 +115,7 @@ func TestPluginRestart(t *testing.T) {
 	}()
 	user := c.newUserFor("restart")
 	assertContains(t, user.run(2, "", "restart", "demo", "demo-7"), "no member demo-7")
-	assertContains(t, user.run(0, "", "restart", "demo"), "demo-2, demo-1, demo-0", "demo-0 is ready again", "Warning: cannot check")
+	assertContains(t, user.run(0, "", "restart", "demo", "demo-0", "demo-1", "demo-2"), "demo-2, demo-1, demo-0", "demo-0 is ready again", "Warning: cannot check")
 	stop()
 	<-done
 	if got := strings.Join(order, " "); got != "demo-2 demo-1 demo-0" {

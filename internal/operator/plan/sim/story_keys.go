@@ -27,6 +27,7 @@ type keyspace struct {
 // database describes a member's database. Sizes are in MiB.
 type database struct {
 	size, inUse, quota, inUseAfterCompaction int64
+	defragCount                              int
 	lastDefrag                               *memberapi.Defragmentation
 	compactedSinceDefrag                     bool
 }
@@ -43,7 +44,8 @@ func (d *database) defragment(compactRevision int64) {
 	if d.compactedSinceDefrag {
 		d.inUse, d.compactedSinceDefrag = d.inUseAfterCompaction, false
 	}
-	d.size, d.lastDefrag = d.inUse, &memberapi.Defragmentation{Seconds: 2, Bytes: d.inUse << 20, Compacted: compactRevision}
+	d.defragCount++
+	d.size, d.lastDefrag = d.inUse, &memberapi.Defragmentation{Number: d.defragCount, Seconds: 2, Bytes: d.inUse << 20, Compacted: compactRevision}
 }
 
 func (s *Story) setDefragmentation(value string) {

@@ -256,8 +256,12 @@ func (s *Story) volumeKeywords(i int) keywords {
 		"twice":      &v.duplicateHashes,                                                      // the member reports each hash twice
 		"db":         v.db.parse,                                                              // in MiB: size/in use/quota[/in use after compaction]
 		// The duration of the last defragmentation in seconds, or its error.
-		"copied": withParsed(func(seconds float64) { v.db.lastDefrag = &memberapi.Defragmentation{Seconds: seconds} }),
-		"failed": func(message string) { v.db.lastDefrag = &memberapi.Defragmentation{Error: message} },
+		"copied": withParsed(func(seconds float64) {
+			v.db.lastDefrag = &memberapi.Defragmentation{Number: v.db.defragCount, Seconds: seconds}
+		}),
+		"failed": func(message string) {
+			v.db.lastDefrag = &memberapi.Defragmentation{Number: v.db.defragCount, Error: message}
+		},
 		// Kubernetes reports that the volume is permanently lost.
 		"evidence": func(message string) { v.lossEvidence, n.volumeLost = message, true },
 		// "newvolume" replaces the volume with an empty one. With "emptied", only one start has found it empty so far.
