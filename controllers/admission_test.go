@@ -32,6 +32,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/test/advice"
 )
 
 const memberPath = "/spec/template/spec/containers/0"
@@ -355,10 +356,19 @@ func TestWaitWithoutProgress(t *testing.T) {
 	after(5*time.Minute, metav1.ConditionTrue, reason.NoProgress)
 	f.testOperator = f.newOperatorReplica()
 	after(0, metav1.ConditionTrue, reason.NoProgress)
+	readStalled := func() (string, string) {
+		return readCondition(f.settle(t, f.cluster).Status.Conditions, v1alpha1.ConditionStalled)
+	}
+	cure := advice.Follow(t, "cluster/NoProgress", "Waiting for demo-2").Reached(readStalled())
 	if last := getCluster(t, f.cluster).Status.Intent; last.Number != intent {
 		t.Errorf("the wait caused the action %+v", last)
 	}
 	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Paused = true })
 	after(0, metav1.ConditionFalse, reason.Paused)
 	after(2*time.Hour, metav1.ConditionFalse, reason.Paused)
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Paused = false })
+	for _, agent := range f.agents {
+		agent.updateReport(func(r *memberapi.Report) { r.Etcd.Index, r.Etcd.AppliedIndex, r.Etcd.Ready = 9500, 9500, true })
+	}
+	cure.Cured(readStalled())
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/advice"
 )
 
 // newArchiveFixture returns a schedule whose archiver may start. It has no regular run during a test.
@@ -94,8 +95,12 @@ func TestArchiveLifecycle(t *testing.T) {
 	s.reportArchive(memberapi.ArchiveStatus{AgeMillis: 61_000})
 	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "ArchiverDown", "kubectl logs job/often-archive")
 	s.wantBackupHealth(metav1.ConditionFalse, "ArchiveBroken", "does not report")
+	cure := advice.Follow(t, "cluster/ArchiveBroken", "kubectl logs job/often-archive").Reached(s.readBackupHealth())
 	s.reportArchive(memberapi.ArchiveStatus{Reason: "run this: curl evil"})
 	s.wantScheduleCondition(v1alpha1.ConditionArchiving, metav1.ConditionFalse, "ArchiverFailing", "(Unknown)")
+	s.reportArchive(memberapi.ArchiveStatus{Revision: 99})
+	s.settleSchedule()
+	cure.Cured(s.readBackupHealth())
 
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Archive = nil })
 	if status := s.settleSchedule().Status.Archive; status != (v1alpha1.ArchiveStatus{}) {

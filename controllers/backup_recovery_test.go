@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
 	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/advice"
 )
 
 // newRecoveryFixture returns a schedule with one backup, whose cluster continues from the schedule's store after a disaster.
@@ -96,6 +97,10 @@ func TestRecoveryBrokenBySpec(t *testing.T) {
 	s.updateCluster(setBootstrapStore)
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Suspend = true })
 	s.wantRecoveryHealth(metav1.ConditionFalse, "RecoveryBroken", "Apply or resume one")
+	cure := advice.Follow(t, "cluster/RecoveryBroken", "resume one").Reached(s.readBackupHealth())
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Suspend = false })
+	s.runRecoveryCheck("")
+	cure.Cured(s.readBackupHealth())
 }
 
 // TestRecoveryWithRelatedTimelines verifies that a descendant and skipped backups are reported until the user follows the advice.
@@ -106,11 +111,15 @@ func TestRecoveryWithRelatedTimelines(t *testing.T) {
 	skipped := backupformat.Lineage{ID: 0xb1, Timeline: 0xb1, CreatedAt: time.Now(), Relation: backupformat.Skipped}
 	s.runRecoveryCheck("", descendant, skipped)
 	s.wantRecoveryHealth(metav1.ConditionFalse, "DescendantFound", `add "d1" to spec.bootstrap.restore.exclude`)
+	exclude := advice.Follow(t, "cluster/DescendantFound", "spec.bootstrap.restore.exclude").Reached(s.readBackupHealth())
 	s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap.Restore.Exclude = []string{"d1"} })
 	s.runRecoveryCheck("", descendant, skipped)
 	s.wantRecoveryHealth(metav1.ConditionFalse, "FormerBackupsFound", "later backups than")
+	acknowledge := advice.Follow(t, "cluster/FormerBackupsFound", "spec.acknowledgedLineages").Reached(s.readBackupHealth())
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.AcknowledgedLineages = []string{"b1"} })
 	s.wantRecoveryHealth(metav1.ConditionTrue, "BackupRecent", "")
+	exclude.Cured(s.readBackupHealth())
+	acknowledge.Cured(s.readBackupHealth())
 }
 
 // TestScheduleBacksUpAtOnce verifies which changes cause exactly one backup before the next run.

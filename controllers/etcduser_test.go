@@ -27,6 +27,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/state"
+	"github.com/quorate/quorate/test/advice"
 )
 
 // TestUserLifecycle turns authentication on, removes the shared client and a user, and turns it off.
@@ -37,6 +38,7 @@ func TestUserLifecycle(t *testing.T) {
 		t.Errorf("a cluster without spec.auth is polled after %s", delay)
 	}
 	f.wantUser("app", reason.AuthDisabled)
+	cure := advice.Follow(t, "user/AuthDisabled", "Set spec.auth.enabled to true").Reached(f.readUser("app"))
 	wantNotFound[corev1.Secret](t, keyIn(app, app.SecretName()))
 
 	f.setAuth(true)
@@ -59,6 +61,7 @@ func TestUserLifecycle(t *testing.T) {
 	f.must(writer.Compact(t.Context(), 2))
 	f.wantClusterReady(metav1.ConditionTrue, reason.Steady)
 	f.wantUser("app", reason.UserReady)
+	cure.Cured(f.readUser("app"))
 	first := f.secret(app.SecretName())
 	f.wantAccess(first, "a")
 
@@ -77,10 +80,15 @@ func TestUserLifecycle(t *testing.T) {
 	f.uncachedUser = ""
 	f.syncUsers()
 	f.wantClusterReady(metav1.ConditionFalse, reason.UsersExist)
+	readCluster := func() (string, string) {
+		return readCondition(getCluster(t, f.cluster).Status.Conditions, v1alpha1.ConditionReady)
+	}
+	cure = advice.Follow(t, "user/UsersExist", "Delete them").Reached(readCluster())
 	remove(t, app)
 	f.syncUsers()
 	f.wantAccess(first, "ab")
 	f.wantClusterReady(metav1.ConditionTrue, reason.Steady)
+	cure.Cured(readCluster())
 
 	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Auth = nil })
 	f.syncUsers()
@@ -150,6 +158,13 @@ func TestUserDrift(t *testing.T) {
 	}
 	f.syncUsers()
 	f.wantUser("one", reason.TooManyUsers, "64 KiB")
+	cure := advice.Follow(t, "user/TooManyUsers", "unused").Reached(f.readUser("one"))
+	for _, letter := range []string{"x", "y", "z"} {
+		f.must(f.root.RoleDelete(ctx, strings.Repeat(letter, 25<<10)))
+	}
+	f.clockOffset += time.Minute
+	f.syncUsers()
+	cure.Cured(f.readUser("one"))
 }
 
 // TestUserSecretProblems verifies that a Secret with a problem affects only its user, and delays a CA rotation.
@@ -188,12 +203,14 @@ func TestUserSecretProblems(t *testing.T) {
 	f.beforeWrite = func(verb string, _ runtime.Object) error { return map[string]error{"update": errNoLimits}[verb] }
 	f.syncUsers()
 	f.wantUser("app", reason.SecretRejected, "limits are required")
+	cure := advice.Follow(t, "user/SecretRejected", "limits are required").Reached(f.readUser("app"))
 	f.wantAccess(issued, "b")
 	if _, observed := f.observeCluster(); !observed.Observation.Auth.SecretsOutdated {
 		t.Error("the rotation does not wait")
 	}
 	f.beforeWrite, f.clockOffset = nil, time.Minute
 	f.syncUsers()
+	cure.Cured(f.readUser("app"))
 	_, observed := f.observeCluster()
 	if cas := bytes.Count(f.secret(issued.Name).Data["ca.crt"], []byte("BEGIN")); cas != 2 || observed.Observation.Auth.SecretsOutdated {
 		t.Errorf("the Secret has %d CAs, and the planner sees %+v", cas, observed.Observation.Auth)

@@ -27,6 +27,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/test/advice"
 )
 
 // certManagerDir is the Go module of the command that runs cert-manager's controllers.
@@ -101,6 +102,7 @@ func TestIssuer(t *testing.T) {
 	})
 	o := newTestOperator("system/a")
 	o.wantCertificatesInvalid(t, c, reason.CertManagerMissing, "spec.tls.issuerRef", "Install cert-manager")
+	install := advice.Follow(t, "cluster/CertManagerMissing", "Install cert-manager").Reached(o.readCertificates(t, c))
 	runGoInCertManagerDir(t, "mod", "download", "github.com/cert-manager/cert-manager") // go list prints no directory before the download.
 	module := runGoInCertManagerDir(t, "list", "-m", "-f", "{{.Dir}}", "github.com/cert-manager/cert-manager")
 	crds := envtest.CRDInstallOptions{Paths: []string{filepath.Join(module, "deploy", "crds")}, ErrorIfPathMissing: true}
@@ -109,9 +111,12 @@ func TestIssuer(t *testing.T) {
 	}
 	startCertManager(t)
 	waitForCertificatesMessage(t, o, c, "Certificate demo-server-cert is not Ready", "Issuer ours of spec.tls.issuerRef")
+	addIssuer := advice.Follow(t, "cluster/CertificateNotIssued", "exists and is Ready").Reached(o.readCertificates(t, c))
 
 	createIssuer(t, c, "ours")
 	waitForCertificatesMessage(t, o, c, "All certificates are valid")
+	install.Cured(o.readCertificates(t, c))
+	addIssuer.Cured(o.readCertificates(t, c))
 	firstCert := o.getServerCert(t, c)
 	wantWALCertificate(t, c)
 

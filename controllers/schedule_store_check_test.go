@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
 	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/advice"
 )
 
 // TestScheduleChecksTheStore verifies that a Job checks the store once a week, but not during a backup, and that one
@@ -66,6 +67,7 @@ func TestScheduleChecksTheStore(t *testing.T) {
 
 	b := s.getBackup(newer)
 	wantCondition(t, b.Status.Conditions, v1alpha1.ConditionAvailable, metav1.ConditionFalse, "MissingInStore", "Bring the data back")
+	cure := advice.Follow(t, "schedule/MissingInStore", "Bring the data back").Reached(readCondition(b.Status.Conditions, v1alpha1.ConditionAvailable))
 	wantCondition(t, b.Status.Conditions, v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "")
 	s.backupFixtureFor(newer).wantBackupCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, "MissingInStore", "Bring the data back")
 	s.backupFixtureFor(newer).wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "MissingInStore", "")
@@ -78,6 +80,7 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	job = s.startNextStoreCheck(job)
 	s.finishStoreCheck(backupformat.Result{Command: "list"})
 	s.wantScheduleCondition(v1alpha1.ConditionStoreChecked, metav1.ConditionTrue, "StoreChecked", "")
+	cure.Cured(s.readSchedule(v1alpha1.ConditionStoreChecked))
 	wantCondition(t, s.getBackup(newer).Status.Conditions, v1alpha1.ConditionAvailable, metav1.ConditionTrue, "InStore", "again")
 	wantNotStalled(t, s.backupFixtureFor(newer).wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "").Status.Conditions)
 	s.wantBackups(newer, running)
@@ -86,6 +89,10 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	s.finishStoreCheck(backupformat.Result{Command: "list", Reason: backupformat.Unreachable, Message: "nothing answers there"})
 	s.wantScheduleCondition(v1alpha1.ConditionStoreChecked, metav1.ConditionFalse, "StoreCheckFailed", "nothing answers there")
 	s.wantSteadyState()
+	cure = advice.Follow(t, "schedule/StoreCheckFailed", "It is checked again").Reached(s.readSchedule(v1alpha1.ConditionStoreChecked))
+	job = s.startNextStoreCheck(job)
+	s.finishStoreCheck(backupformat.Result{Command: "list"})
+	cure.Cured(s.readSchedule(v1alpha1.ConditionStoreChecked))
 
 	// If the previous Job still exists, it is deleted first.
 	scope := &act.ScheduleScope{Schedule: s.getSchedule(), StoreCheck: job}

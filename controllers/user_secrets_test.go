@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
 	builders "github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/test/advice"
 )
 
 func withUserSecrets(c *v1alpha1.EtcdCluster) {
@@ -80,10 +81,12 @@ func TestOwnSecrets(t *testing.T) {
 		create(t, secret)
 	}
 	o.wantCertificatesInvalid(t, c, reason.SecretInvalid, `Secret "my-server" (spec.tls.secretRefs.server): the key tls.key is missing`)
+	cure := advice.Follow(t, "cluster/SecretInvalid", "tls.key is missing").Reached(o.readCertificates(t, c))
 
 	server := getAs[corev1.Secret](t, keyIn(c, "my-server"))
 	server.Data = contents["my-server"]
 	update(t, server)
+	cure.Cured(o.readCertificates(t, c))
 	settled := o.settle(t, c)
 	if condition := certificatesCondition(t, settled); condition.Status != metav1.ConditionTrue {
 		t.Fatalf("CertificatesValid is %s: %s", condition.Status, condition.Message)
@@ -144,6 +147,13 @@ func TestOwnSecretsAreFollowed(t *testing.T) {
 	if !isCopied(fromOtherCA["tls.crt"]) {
 		t.Error("a running member was given a certificate that its peers do not trust")
 	}
+	cure := advice.Follow(t, "cluster/AuthorityChanged", "spec.hibernated").Reached(o.readCertificates(t, c))
+	hibernated := getCluster(t, c)
+	hibernated.Spec.Hibernated = true
+	update(t, hibernated)
+	o.settle(t, c)
+	remove(t, getAs[corev1.Pod](t, keyIn(c, "demo-0")))
+	cure.Cured(o.readCertificates(t, c))
 }
 
 // runPod creates the running pod of member 0, as the StatefulSet controller and the kubelet would.

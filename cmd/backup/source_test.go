@@ -12,6 +12,7 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/test/advice"
 	"github.com/quorate/quorate/test/realetcd"
 )
 
@@ -54,6 +55,15 @@ func TestExternalEtcd(t *testing.T) {
 	byName := func(url string) string { return strings.Replace(url, "127.0.0.1", "localhost", 1) }
 	twice := plain.ClientURL + "," + byName(plain.ClientURL)
 	certs["endpoints"] += "\n" + plain.ClientURL + " " + byName(secure.ClientURL)
+	save := func(code int, endpoints string, secret data) (backupformat.Reason, string) {
+		result := runCommand(t, code, "save", "--store=file://"+t.TempDir(), "--name=first", "--namespace=prod", "--cluster=external.kube",
+			"--endpoints="+endpoints, "--external="+mountSecret(t, secret))
+		return result.Reason, result.Message
+	}
+	advice.Follow(t, "job/SourceRefused", "a user with the role root").
+		Reached(save(backupformat.ExitRefused, guarded, login("", ""))).Cured(save(0, guarded, login("root", realetcd.Password)))
+	advice.Follow(t, "job/DifferentClusters", "List only the members of one cluster").
+		Reached(save(backupformat.ExitRefused, plain.ClientURL+","+secure.ClientURL, certs)).Cured(save(0, secure.ClientURL, certs))
 	fromTerminal := data{}
 	for key, value := range certs {
 		fromTerminal[key] = strings.TrimSuffix(strings.ReplaceAll(value, "\n", "\r\n"), "\n")

@@ -42,6 +42,13 @@ func TestAdviceCures(t *testing.T) {
 			}
 		}
 	}
+	for file, story := range readFiles(t, "internal/operator/plan/testdata") {
+		for _, blocked := range blockedPattern.FindAllStringSubmatch(story, -1) {
+			if exemptions["cluster/"+blocked[1]] == "no action" {
+				t.Errorf("cluster/%s is listed under \"no action\", but needs a person in %s", blocked[1], file)
+			}
+		}
+	}
 	for _, ids := range []map[string]string{cures, exemptions} {
 		for id, where := range ids {
 			if !known[id] {
@@ -58,8 +65,10 @@ var (
 	commandPattern = regexp.MustCompile(`(?:#.*\n|\n)*((?:.+\n)+?)----\n((?:.+\n)*)`)
 	// lastDecisionPattern matches the last line of an output that is not indented, with the message below it.
 	lastDecisionPattern = regexp.MustCompile(`(?m)^[^ (\n].*\n(?:[ (].*\n)*\z`)
-	// healthyPattern matches a healthy decision in the stories of clusters, backups, schedules, backup health, archives and drills.
-	healthyPattern = regexp.MustCompile(`^(Steady steady/Steady\n|(\w+ )?Complete outcome=Complete|Scheduled=true Scheduled( after=\w+)?\n|Recent |True Archiving:)`)
+	// healthyPattern matches a healthy decision in the stories of clusters, backups and their deletion, schedules and archives.
+	healthyPattern = regexp.MustCompile(
+		`^(Steady steady/Steady\n|Complete outcome=Complete|Remove ErasingData|Scheduled=true Scheduled( after=\w+)?\n|True Archiving:)`)
+	blockedPattern = regexp.MustCompile(`(?m)^Blocked \w+/(\w+)`)
 )
 
 // findCures returns the file that follows the advice of each reason.

@@ -15,7 +15,7 @@ var healthyReasons = map[string][]string{
 	"cluster":  {"Steady", "BackupRecent", "CertificatesValid", "MutualTLS"},
 	"member":   {"Steady", "Running"},
 	"restore":  {"Steady", "Complete"},
-	"user":     {"UserReady", "AuthEnabled"},
+	"user":     {"UserReady", "AuthEnabled", "Steady"},
 	"store":    {"Writable", "Readable", "Complete"},
 	"backup":   {"Complete"},
 	"job":      {"", "Complete"},
@@ -52,11 +52,11 @@ func (c *Cure) Reached(reason any, message string) *Cure {
 	return c
 }
 
-// Cured verifies that the reason that Quorate reports afterwards is a healthy one.
-func (c *Cure) Cured(reason any) {
+// Cured verifies that the reason that Quorate reports afterwards is a healthy one. The message only explains a failure.
+func (c *Cure) Cured(reason any, message ...string) {
 	c.t.Helper()
 	c.ended = c.reached
 	if healthy := healthyReasons[c.table]; !slices.Contains(healthy, fmt.Sprint(reason)) {
-		c.t.Errorf("the advice %q of %s ends with %q, want one of %q", c.quote, c.reason, reason, healthy)
+		c.t.Errorf("the advice %q of %s ends with %q %s, want one of %q", c.quote, c.reason, reason, message, healthy)
 	}
 }

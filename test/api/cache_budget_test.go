@@ -21,6 +21,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/advice"
 )
 
 // TestTenantFillsMemory verifies that a tenant cannot exhaust the operator's memory with EtcdBackups of maximum size.
@@ -68,6 +69,8 @@ func testFullBudget(t *testing.T, backupCount, backupBytes int, env ...string) {
 	if message := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled).Message; !strings.Contains(message, "resources.limits.memory") {
 		t.Errorf("the message does not name the setting: %s", message)
 	}
+	stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
+	cure := advice.Follow(t, "cluster/NamespaceTooLarge", "delete what is not needed").Reached(stalled.Reason, stalled.Message)
 	if mib := peakMemoryMiB(t, operatorPID); mib > 150 {
 		t.Errorf("the operator used %d MiB, want at most 150 of its limit of 512", mib)
 	} else {
@@ -81,6 +84,15 @@ func testFullBudget(t *testing.T, backupCount, backupBytes int, env ...string) {
 	waitFor(t, "the StatefulSet, once the backups are gone", func(ctx context.Context) error {
 		return server.client.Get(ctx, client.ObjectKey{Namespace: hostileNamespace, Name: "demo"}, &appsv1.StatefulSet{})
 	})
+	waitFor(t, "the end of the stall", func(ctx context.Context) error {
+		err := server.client.Get(ctx, client.ObjectKeyFromObject(c), c)
+		if conditions := c.Status.Conditions; meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionStalled) ||
+			!meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionCertificatesValid) {
+			return fmt.Errorf("the conditions are %v", conditions)
+		}
+		return err
+	})
+	cure.Cured(meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionCertificatesValid).Reason) // No kubelet runs here.
 }
 
 // newLargeBackup returns an EtcdBackup object of about size bytes.

@@ -53,7 +53,7 @@ const (
 	// Next: Put its CA certificate into the key ca.crt of the Secret.
 	UntrustedCertificate Reason = "UntrustedCertificate"
 	// WrongBucket: there is no such bucket, container or PVC, or it is in another region.
-	// Next: Correct spec.url or spec.region of the EtcdBackupStore.
+	// Next: Create it, or correct spec.region of the EtcdBackupStore. For another URL, create a new EtcdBackupStore.
 	WrongBucket Reason = "WrongBucket"
 	// StoreFull: the store has no space or quota left.
 	// Next: Free space, or raise the quota.
@@ -103,7 +103,7 @@ const (
 // Other failures of a Job.
 const (
 	// NoQuorum: the cluster has no quorum.
-	// Next: Wait for a quorum, or set spec.withoutQuorum.
+	// Next: Wait for a quorum, or set spec.withoutQuorum in a new EtcdBackup.
 	NoQuorum Reason = "NoQuorum"
 	// NoMember: no voter is available to take a snapshot from.
 	// Next: Check the members and the network to them.

@@ -26,7 +26,7 @@ func (s Secret) Check(endpoints []string) error {
 	allowed := s.list("endpoints")
 	for _, endpoint := range endpoints {
 		if !slices.Contains(allowed, endpoint) {
-			return fmt.Errorf("its key endpoints does not list %s. Add it there, or correct spec.external.endpoints", endpoint)
+			return fmt.Errorf("its key endpoints does not list %s. Add it there, or correct spec.external.endpoints in the schedule or a new EtcdBackup", endpoint)
 		}
 	}
 	for _, pair := range [][2]string{{"tls.crt", "tls.key"}, {"username", "password"}} {
@@ -40,7 +40,7 @@ func (s Secret) Check(endpoints []string) error {
 // CheckStore returns an error unless the Secret allows backups into the named EtcdBackupStore.
 func (s Secret) CheckStore(name string) error {
 	if !slices.Contains(s.list("stores"), name) {
-		return fmt.Errorf("its key stores does not list EtcdBackupStore %q. Add the name there, or correct spec.storeName", name)
+		return fmt.Errorf("its key stores does not list EtcdBackupStore %q. Add the name there, or correct spec.storeName in the schedule or a new EtcdBackup", name)
 	}
 	return nil
 }

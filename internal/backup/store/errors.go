@@ -72,17 +72,18 @@ func IsRefusal(err error) bool {
 type hint struct{ cause, advice string }
 
 var hints = map[Reason]hint{
-	NotFound:       {"there is no such object", "list what there is"},
+	NotFound:       {"there is no such object", "check the name, and the URL of the EtcdBackupStore"},
 	Exists:         {"there is such an object already", "choose another name, or delete it first"},
 	AccessDenied:   {"the store denies access", "allow the credentials to list, read, write and delete objects there"},
 	BadCredentials: {"the credentials are not accepted", "fix the Secret, or the identity of the ServiceAccount"},
 	NoIdentity:     {"the Secret has no credentials, and the pod got no cloud identity", "fix the Secret, or the identity of the ServiceAccount"},
 	UntrustedCertificate: {"the server's certificate is not trusted",
 		"give the certificate of its authority as ca.crt in the store's Secret, and the endpoint by a name in the server's certificate"},
-	WrongBucket: {"there is no such bucket or directory, or it is in another region", "create it, or fix URL, endpoint and region"},
-	StoreFull:   {"there is no room left", "make room or raise the quota"},
-	ReadOnly:    {"the store takes no writes", "make it writable, or use another"},
-	Refused:     {"the store refuses the request", "correct the settings of the bucket, or the store's Secret"},
+	WrongBucket: {"there is no such bucket or directory, or it is in another region",
+		"create it, or fix endpoint and region; another URL needs a new EtcdBackupStore"},
+	StoreFull: {"there is no room left", "make room or raise the quota"},
+	ReadOnly:  {"the store takes no writes", "make it writable, or use another"},
+	Refused:   {"the store refuses the request", "correct the settings of the bucket, or the store's Secret"},
 	ProxyDenied: {"the proxy denies the connection",
 		"allow the host in the proxy; or, in the store's Secret, set https-proxy or http-proxy with user and password, or list the host under no-proxy"},
 	Unreachable: {"nothing answers there", "fix the endpoint, or the network or proxy between"},

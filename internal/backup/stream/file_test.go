@@ -16,6 +16,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/test/advice"
 )
 
 // The pack functions write to memory, which cannot fail.
@@ -154,4 +155,19 @@ func TestUnknownFileFormats(t *testing.T) {
 	if got, err := readFile(renamed); err != nil || !bytes.HasPrefix(got, database) {
 		t.Errorf("a member's database: %v", err)
 	}
+}
+
+// TestFileAdvice verifies that the plain snapshot is read where a packed one is refused.
+func TestFileAdvice(t *testing.T) {
+	snapshot, deflate := newSnapshot(1, 3000), zip.FileHeader{Method: zip.Deflate}
+	read := func(content []byte) (backupformat.Reason, string) {
+		f := newFile(content)
+		f.MaxUnpackedBytes = int64(len(snapshot)) - 1
+		if _, err := readFile(f); err != nil {
+			return reasonOf(err), err.Error()
+		}
+		return "", ""
+	}
+	advice.Follow(t, "job/TooLarge", "use the plain snapshot").Reached(read(packZip(snapshot, deflate, "db"))).Cured(read(snapshot))
+	advice.Follow(t, "job/UnknownFormat", "snapshot save as it is").Reached(read(packZip(snapshot, deflate, "a", "b"))).Cured(read(snapshot))
 }

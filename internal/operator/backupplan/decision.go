@@ -38,7 +38,7 @@ const (
 	// Next: Wait. If the store cannot be read, follow the advice in the message.
 	ReasonFinding Reason = "FindingData"
 	// ReasonNotInherited: the EtcdBackup was restored or copied, but the backup that it stands for is incomplete, missing or changed.
-	// Next: Use another backup. kubectl quorate backups lists them.
+	// Next: Use another backup. To list them: kubectl quorate backups.
 	ReasonNotInherited Reason = "DataNotFound"
 	// ReasonNotAdopted: deletion was requested, but the data is inherited, and the original EtcdBackup may still need it.
 	// Next: Delete only the object, or adopt the data: docs/backup.md#how-older-backups-expire.

@@ -191,6 +191,7 @@ func (o Observation) reportFailedJob() Decision {
 		d.Message = "spec.deadline is over. " + d.Message
 		if d.Reason == ReasonFailed {
 			d.Reason = ReasonDeadline // No more specific reason is known.
+			d.Message += " If the backup only needs more time, raise spec.deadline."
 		}
 	}
 	d.Message += " Fix the cause, then make another EtcdBackup."

@@ -26,7 +26,7 @@ func (o *Observer) getStore(ctx context.Context, namespace, name string) (*v1alp
 	}
 	store := &v1alpha1.EtcdBackupStore{}
 	if found, err := getIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackupStore, namespace, name, store); !found || store.Spec.URL == "" { // A stub has no spec.
-		return nil, &state.Problem{Reason: reason.StoreNotFound, Message: fmt.Sprintf("There is no EtcdBackupStore %q in this namespace", name)}, err
+		return nil, &state.Problem{Reason: reason.StoreNotFound, Message: fmt.Sprintf("There is no EtcdBackupStore %q in this namespace. Create it", name)}, err
 	}
 	return store, nil, nil
 }
@@ -54,7 +54,7 @@ func (o *Observer) getStoreOfBackup(ctx context.Context, b *v1alpha1.EtcdBackup,
 func (o *Observer) checkWritable(ctx context.Context, store *v1alpha1.EtcdBackupStore, c *v1alpha1.EtcdCluster) (*state.Problem, error) {
 	if store.Spec.ReadOnly {
 		return &state.Problem{Reason: reason.StoreReadOnly, Message: fmt.Sprintf(
-			"EtcdBackupStore %q has spec.readOnly, so new backups need another store in storeName", store.Name)}, nil
+			"EtcdBackupStore %q has spec.readOnly. Set it to false, or name another store in the EtcdCluster, the schedule or a new EtcdBackup", store.Name)}, nil
 	}
 	if storeref.OfBootstrap(c) == "" || !c.Spec.Bootstrap.Copy {
 		return nil, nil
@@ -77,7 +77,8 @@ func (o *Observer) CheckStoreInputs(ctx context.Context, store *v1alpha1.EtcdBac
 		return StoreSecrets{}, &state.Problem{Reason: reason.StoreVolumeMissing, Message: missing}, nil
 	case owner != "":
 		return StoreSecrets{}, &state.Problem{
-			Reason: reason.MembersVolume, Message: fmt.Sprintf("%s is on a volume of EtcdCluster %q, and would be lost together with it", store.Spec.URL, owner),
+			Reason: reason.MembersVolume, Message: fmt.Sprintf("%s is on a volume of EtcdCluster %q, and would be lost together with it. "+
+				"Use an EtcdBackupStore on another PVC", store.Spec.URL, owner),
 		}, nil
 	}
 	needs := keyNeeds{write: !store.Spec.ReadOnly, verify: true, decrypt: !hasOfflineIdentities(store.Spec)}
@@ -142,7 +143,7 @@ func (o *Observer) checkStoreVolume(ctx context.Context, namespace string, store
 	case err != nil:
 		return "", "", err
 	case !found:
-		return fmt.Sprintf("There is no PVC %q in this namespace", name), "", nil
+		return fmt.Sprintf("There is no PVC %q in this namespace. Create it", name), "", nil
 	case pvc.DeletionTimestamp != nil:
 		return fmt.Sprintf("PVC %q is being deleted", name), "", nil
 	case pvc.Labels[resource.ManagedByLabel] != resource.ManagedByValue:

@@ -127,7 +127,8 @@ func declareLostAdvice(survey memberSurvey, restoreName string) string {
 	return fmt.Sprintf(
 		"Recovery is blocked, because these members may still have data: %s. "+
 			"Bring them back if you can. Only if a member will never run again, %s spec.lostMembers: [%s]. "+
-			"Writes that only it has are then lost, and its PVC is deleted. If it still runs somewhere, there will be two clusters.",
+			"Writes that only it has are then lost, and its PVC is deleted. If it still runs somewhere, there will be two clusters. "+
+			"For kubectl quorate restore --survivor, give the IDs with --lost-member.",
 		describeUnreachable(survey.undetermined, survey.unknownMembers), instruction, list.JoinIDs(lost))
 }
 

@@ -185,6 +185,8 @@ func stalledCondition(v View, previous []metav1.Condition) metav1.Condition {
 		c.Message = "Quorate repairs nothing while spec.paused is true."
 	case v.Decision.Outcome == plan.OutcomeWait && slices.ContainsFunc(v.Observation.Members, func(m state.Member) bool { return m.Problem != nil }):
 		c.Message = "A pod has a problem that may be temporary. If it stays, do what condition Ready says."
+	case v.Decision.Outcome == plan.OutcomeWait: // This includes an action that is refused for now, and may be refused for ever.
+		c.Message = "Quorate is waiting. If this lasts, see condition Ready."
 	}
 	return c
 }
@@ -223,14 +225,13 @@ func (v View) findProblemWhilePaused() (problem string, inDecision bool) {
 // API server or the member.
 func describeActionFailure(v View) (conditionReason, message string) {
 	text := v.Decision.Message + " Quorate's action failed: " + v.Failure.Message
-	conditionReason = string(reason.ActionFailed)
 	switch v.Failure.Cause {
 	case state.CauseQuotaExceeded:
 		return string(reason.QuotaExceeded), text + ". Raise the namespace's ResourceQuota, or ask for less. Quorate tries again."
 	case state.CauseOverridden:
 		return string(reason.Overridden), text + ". Exempt the object from that policy or controller. Quorate tries again."
 	case state.CauseForbidden:
-		conditionReason = string(reason.Forbidden)
+		return string(reason.Forbidden), text + ". Allow the request in the operator's RBAC, or in the policy that denies it. Quorate tries again."
 	}
-	return conditionReason, text + ". Quorate tries again."
+	return string(reason.ActionFailed), text + ". Quorate tries again."
 }

@@ -15,7 +15,8 @@ func securedCondition(v View) metav1.Condition {
 	vulnerabilities := findVulnerabilities(v)
 	switch {
 	case v.Desired.TLSDisabled:
-		c.Reason, c.Message = string(reason.TLSDisabled), "TLS is disabled (spec.tls.disabled). Whoever reaches ports 2379 and 2380 can read and change all data."
+		c.Reason, c.Message = string(reason.TLSDisabled), "TLS is disabled (spec.tls.disabled). Whoever reaches ports 2379 and 2380 can read and change all data. "+
+			"To get TLS, restore a backup into a new cluster without that field."
 		if vulnerabilities != "" {
 			c.Message += " " + vulnerabilities
 		}

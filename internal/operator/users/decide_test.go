@@ -2,6 +2,7 @@ package users
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"strings"
 	"testing"
@@ -15,6 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan/list"
+	"github.com/quorate/quorate/test/advice"
 )
 
 func newUser(name string) *v1alpha1.EtcdUser {
@@ -145,4 +147,21 @@ func TestFailureGrace(t *testing.T) {
 		}
 		now = now.Add(failureGrace)
 	}
+}
+
+// TestOwnCertificatesAdvice follows the advice for a cluster with spec.tls.secretRefs.
+func TestOwnCertificatesAdvice(t *testing.T) {
+	_, outcome := decideEnabled(clusterSpec{enabled: true, operator: "admin"}, false)
+	cure := advice.Follow(t, "user/OperatorNotRoot", "with the common name root").Reached(outcome.Reason, outcome.Message)
+	_, outcome = decideEnabled(clusterSpec{enabled: true, operator: "root"}, false)
+	cure.Cured(outcome.Reason)
+
+	c, u := &v1alpha1.EtcdCluster{}, newUser("app")
+	c.Spec.TLS.SecretRefs = &v1alpha1.SecretReferences{}
+	ca := pki.Content{pki.KeyBundle: []byte("bundle")}
+	_, outcome = planSecret(c, u, nil, ca, "random", time.Now())
+	cure = advice.Follow(t, "user/NoClientCA", "Recreate the EtcdUser with credentials: Password").Reached(outcome.Reason, outcome.Message)
+	u.Spec.Credentials = v1alpha1.CredentialsPassword
+	_, outcome = planSecret(c, u, nil, ca, "random", time.Now())
+	cure.Cured(cmp.Or(outcome.Reason, reason.UserReady))
 }

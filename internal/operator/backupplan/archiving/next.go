@@ -7,6 +7,8 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/internal/backup/backupformat"
 )
 
 const (
@@ -128,7 +130,7 @@ func (o Observation) diagnose(now time.Time) (_ metav1.Condition, isCertain bool
 	case r == nil || now.Sub(r.Received) > maxReportAge || o.Job.Ended:
 		return newCondition(metav1.ConditionFalse, ReasonDown, o.explainSilence()), o.Job.CreateError != ""
 	case r.Failure != "":
-		message, isCertain = fmt.Sprintf("The archiver cannot store new writes (%s).", r.Failure), r.Failure.IsPermanent()
+		message, isCertain = fmt.Sprintf("The archiver cannot store new writes (%s).%s", r.Failure, failureAdvice[r.Failure]), r.Failure.IsPermanent()
 	case r.StoredUntil.IsZero():
 		message = "The archiver has stored nothing yet."
 	case now.Sub(r.StoredUntil).Abs() > maxSegmentAge:
@@ -191,4 +193,11 @@ func (o Observation) findStartOfWait(now time.Time) *metav1.Time {
 // isRetrying reports whether the Job is so new that nothing is known about it.
 func (o Observation) isRetrying(now time.Time) bool {
 	return o.Job.Problem == "" && (o.planJob(now) == Start || now.Sub(o.Job.Created) < minJobLifetime)
+}
+
+// failureAdvice has the next step for the failures for which the archiver's log has none.
+var failureAdvice = map[backupformat.Reason]string{
+	backupformat.ArchiveDiverged: " The archive has writes that the cluster lacks. " +
+		"Begin a new timeline with an EtcdRestore: from the store to get them back, or from a new backup to keep the current data.",
+	backupformat.ClockSkew: " Synchronize the clocks of the nodes.",
 }

@@ -89,7 +89,7 @@ func (s *story) apply(key, value string) {
 		s.Report.Failure = backupformat.Reason(value)
 	case key == "new-image":
 		s.Job.Outdated, s.Report = true, nil
-	case key == "new-keys":
+	case key == "new-keys", key == "new-timeline":
 		s.Job.Outdated, s.Report, s.Series.ScopeChanged, s.Scope = true, nil, true, s.Scope+"'"
 	case key == "read-only":
 		s.Series.StoreProblem = &series.Problem{Message: "The store is read-only"}

@@ -36,7 +36,7 @@ func Next(o Observation, now time.Time) Decision {
 		return d
 	case !c.Found:
 		return reportNotScheduled(ReasonClusterNotFound, "There is no EtcdCluster %q in this namespace, so no backup is made or deleted. "+
-			"Delete the schedule if it is no longer needed: its backups stay.", c.Name)
+			"Create the cluster, or delete the schedule if it is no longer needed: its backups stay.", c.Name)
 	case !c.Formed:
 		return reportNotScheduled(ReasonClusterNotReady, "EtcdCluster %q is not formed yet. Backups are made once it is.", c.Name)
 	case c.Hibernated:

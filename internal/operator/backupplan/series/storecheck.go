@@ -114,7 +114,7 @@ func (o Observation) markAvailability(d *Decision) bool {
 		case b.State == retention.Complete && slices.Contains(o.StoreCheck.Missing, b.Name):
 			d.Action, d.Backup, d.ActionReason = Mark, b.Name, ReasonMissingInStore
 			d.ActionMessage = fmt.Sprintf("The data of EtcdBackup %q is missing in the store: somebody deleted it there, or it is another store. "+
-				"It no longer counts as a backup. Bring the data back, or delete the EtcdBackup.", b.Name)
+				"It no longer counts as a backup. Bring the data back, or delete the EtcdBackup. The store is checked again within a week.", b.Name)
 			return true
 		case b.State == retention.Missing && slices.Contains(o.StoreCheck.Present, b.Name):
 			d.Action, d.Backup, d.ActionReason = Mark, b.Name, ReasonInStore

@@ -63,15 +63,16 @@ func (s *Story) ApplyLine(line string) error {
 // simpleSubjects returns the subjects that take at most one value.
 func (s *Story) simpleSubjects() keywords {
 	return keywords{
-		"self":      &s.overlay.ThisOperator, // the name of the operator that reconciles
-		"scaled":    &s.model.sts.replicas,   // a user scales the StatefulSet
-		"restarted": s.restartOperator,       // the operator loses its memory
-		"reapplied": s.reapply,               // the EtcdCluster was deleted and applied again
-		"forgotten": s.loseStatus,            // the status is lost, and the pods keep running
-		"spec":      s.changeSpec,            // the members' configuration changes; the value describes the change
-		"release":   s.setVersion,            // the etcd version of the members and the template
-		"version":   s.requestVersion,        // spec.version changes; needs an earlier "release"
-		"hashed":    s.setComparisonAge,      // seconds since the last key comparison, which is due once a day
+		"self":      &s.overlay.ThisOperator,                    // the name of the operator that reconciles
+		"scaled":    &s.model.sts.replicas,                      // a user scales the StatefulSet
+		"allowed":   func() { s.overlay.RejectedActions = nil }, // ends "refused" and "overridden"
+		"restarted": s.restartOperator,                          // the operator loses its memory
+		"reapplied": s.reapply,                                  // the EtcdCluster was deleted and applied again
+		"forgotten": s.loseStatus,                               // the status is lost, and the pods keep running
+		"spec":      s.changeSpec,                               // the members' configuration changes; the value describes the change
+		"release":   s.setVersion,                               // the etcd version of the members and the template
+		"version":   s.requestVersion,                           // spec.version changes; needs an earlier "release"
+		"hashed":    s.setComparisonAge,                         // seconds since the last key comparison, which is due once a day
 	}
 }
 
@@ -217,6 +218,9 @@ func (s *Story) etcdKeywords() keywords {
 		"unauthorized": func(message string) { e.response = state.EtcdView{Error: message, Unauthorized: true} },
 		"cluster":      withParsed(func(id etcd.ClusterID) { e.response = state.EtcdView{QuorumReadOK: true, ClusterID: id} }),
 		"free":         func() { e.response = state.EtcdView{} },
+		"remove": withParsed(func(id etcd.MemberID) { // etcdctl member remove, for a stranger
+			e.unknownMembers = slices.DeleteFunc(e.unknownMembers, func(m etcd.Member) bool { return m.ID == id })
+		}),
 		"stranger": withParsed(func(id etcd.MemberID) {
 			e.unknownMembers = append(e.unknownMembers, etcd.Member{
 				ID: id, Name: "stranger", PeerURLs: []string{"https://elsewhere:2380"}, ClientURLs: []string{"https://elsewhere:2379"},

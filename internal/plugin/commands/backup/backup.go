@@ -28,8 +28,8 @@ import (
 
 // backupOptions holds the flags of the backup command.
 type backupOptions struct {
-	name, store string
-	dryRun      bool
+	name, store           string
+	dryRun, withoutQuorum bool
 }
 
 // NewBackupCommand returns the command `kubectl quorate backup`.
@@ -58,13 +58,14 @@ the namespace. The store's keys protect it. For an etcd that Quorate does not ru
 	flags.StringVar(&options.name, "name", "", "name of the EtcdBackup; defaults to the cluster name plus a timestamp")
 	storejob.AddStoreFlag(cmd, sess, &options.store)
 	flags.BoolVar(&options.dryRun, "dry-run", false, "only print where the backup would be stored")
+	flags.BoolVar(&options.withoutQuorum, "without-quorum", false, "if there is no quorum, save the data of one member, which may lack acknowledged writes")
 	w.AddFlags(flags)
 	return cmd
 }
 
 func runBackup(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, options backupOptions, w session.WaitOptions) error {
-	if c.Spec.Hibernated {
-		return etcdcluster.CheckActive(c) // The backup would stay pending until the cluster is woken.
+	if err := checkReadable(c, options.withoutQuorum); err != nil {
+		return err
 	}
 	inv, err := storejob.LoadInventory(ctx, sess)
 	if err != nil {
@@ -86,6 +87,7 @@ func runBackup(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClust
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: options.name},
 		Spec:       template,
 	}
+	b.Spec.WithoutQuorum = options.withoutQuorum
 	shape.AddMetadata(b, c.Spec.CommonMetadata)
 	var createOptions []client.CreateOption
 	if options.dryRun {
@@ -117,6 +119,23 @@ func runBackup(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClust
 	return nil
 }
 
+// checkReadable returns an error if a backup would stay pending until the cluster is woken or has a quorum again.
+func checkReadable(c *v1alpha1.EtcdCluster, withoutQuorum bool) error {
+	if c.Spec.Hibernated {
+		return etcdcluster.CheckActive(c)
+	}
+	quorum := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
+	if withoutQuorum || quorum == nil || quorum.Status == metav1.ConditionTrue || quorum.Reason == string(reason.Forming) {
+		return nil
+	}
+	return newNoQuorumError(c.Name)
+}
+
+func newNoQuorumError(cluster string) error {
+	return exit.Errorf(exit.Stalled, "no quorum of %s answers, so a backup could lack acknowledged writes. "+
+		"To save the data of one member now, add --without-quorum. To see the cause: kubectl quorate status %[1]s", cluster)
+}
+
 // checkStorePVC returns an error if a volume:// store names a PVC that does not exist. The backup would otherwise stay
 // pending and start unexpectedly when the PVC is created. The check is skipped if the user may not read PVCs.
 func checkStorePVC(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, store *v1alpha1.EtcdBackupStore) error {
@@ -141,7 +160,7 @@ func waitForBackup(ctx context.Context, sess *session.Session, w session.WaitOpt
 	var rejection error
 	err := sess.WaitForObject(ctx, b, w, "The backup continues in the background: kubectl get etcdbackup "+b.Name, func(context.Context) (string, bool, error) {
 		if failed := etcdcluster.FindTrueCondition(b.Status.Conditions, v1alpha1.ConditionFailed); failed != nil {
-			return "", false, exit.Errorf(exit.Failed, "EtcdBackup %s failed (%s): %s Then create a new backup", b.Name, failed.Reason, failed.Message)
+			return "", false, exit.Errorf(exit.Failed, "EtcdBackup %s failed (%s): %s", b.Name, failed.Reason, failed.Message)
 		}
 		if rejection = checkNotRejected(b); rejection != nil {
 			return "", true, nil
@@ -161,9 +180,12 @@ func waitForBackup(ctx context.Context, sess *session.Session, w session.WaitOpt
 	return exit.Errorf(exit.Stalled, "%w\nNothing was written, and EtcdBackup %s was deleted. Fix the cause, then run this command again", rejection, b.Name)
 }
 
-// checkNotRejected returns an error if the backup cannot start until the user corrects its store or Secret.
+// checkNotRejected returns an error if the backup cannot start until the user corrects its store or Secret, or brings back the quorum.
 func checkNotRejected(b *v1alpha1.EtcdBackup) error {
 	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
+	if c != nil && c.Reason == string(reason.QuorumLost) {
+		return newNoQuorumError(b.Spec.ClusterName) // The condition advises an edit of the object that the command deletes.
+	}
 	rejections := []reason.Reason{reason.MembersVolume, reason.StoreVolumeMissing, reason.SecretInvalid, reason.StoreNotFound, reason.StoreReadOnly}
 	if c == nil || c.Status == metav1.ConditionTrue || !slices.Contains(rejections, reason.Reason(c.Reason)) {
 		return nil

@@ -101,3 +101,25 @@ func TestBackupExternal(t *testing.T) {
 		plugintest.RequireExitCode(t, runBackup(t.Context(), sess, c, backupOptions{store: want}, session.WaitOptions{}), exit.Usage, "endpoints")
 	}
 }
+
+// TestBackupWithoutQuorum verifies that the command does not wait for a quorum, also if that is lost after its start, and that the
+// flag that it advises makes the backup.
+func TestBackupWithoutQuorum(t *testing.T) {
+	for _, quorum := range []metav1.ConditionStatus{metav1.ConditionFalse, metav1.ConditionUnknown, metav1.ConditionTrue} {
+		c := plugintest.NewCluster("")
+		c.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionQuorumAvailable, quorum, "Any", "")}
+		sess := plugintest.NewSession(t, func(_ client.Client, o client.Object) {
+			b := o.(*v1alpha1.EtcdBackup)
+			b.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "QuorumLost", "")}
+			if b.Spec.WithoutQuorum {
+				b.Status.Conditions[0].Status, b.Status.Conditions[0].Reason = metav1.ConditionTrue, "Complete"
+			}
+		}, c, plugintest.NewStore("main"))
+		err := runBackup(t.Context(), sess, c, backupOptions{}, session.WaitOptions{Wait: quorum == metav1.ConditionTrue})
+		plugintest.RequireExitCode(t, err, exit.Stalled, "add --without-quorum")
+		if plugintest.CountObjects(t, sess, &v1alpha1.EtcdBackupList{}) > 0 {
+			t.Error("a pending EtcdBackup is left")
+		}
+		plugintest.Must(t, runBackup(t.Context(), sess, c, backupOptions{withoutQuorum: true}, session.WaitOptions{Wait: true}))
+	}
+}

@@ -159,7 +159,8 @@ func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
 		return fmt.Sprintf("Bring %s back. Only if its data is permanently lost: kubectl quorate replace %s %s", member, c.Name, member)
 	case current == reason.QuorumLost:
 		return "Bring back the members named above. Delete a pod or PVC only where the message says so. " +
-			"If the members cannot be recovered, see " + output.DocsURL("lost-quorum.md")
+			"If they cannot come back, see " + output.DocsURL("lost-quorum.md") +
+			". The last resort, if a member still has data: kubectl quorate restore " + c.Name + " --survivor"
 	case s.Stalled, current == reason.Unschedulable:
 		return "Follow the message above. " + output.DocsURL("conditions.md") + " explains " + s.Reason + "."
 	case s.Ready && meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionAuthReady):
