@@ -59,7 +59,7 @@ func TestWaitingBackupAdvice(t *testing.T) {
 	read := func() (string, string) {
 		return readCondition(s.settleBackup().Status.Conditions, v1alpha1.ConditionComplete)
 	}
-	s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Hibernated = true })
+	s.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Hibernated, c.Spec.Jobs.ServiceAccountName = true, "backups" })
 	c := getCluster(t, s.cluster)
 	meta.SetStatusCondition(&c.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionQuorumAvailable, Status: metav1.ConditionFalse, Reason: "QuorumLost"})
 	updateStatus(t, c)
@@ -75,7 +75,7 @@ func TestWaitingBackupAdvice(t *testing.T) {
 		}},
 		{cure: advice.Follow(t, "store/StoreNotFound", "Create it"), follow: func() {
 			s.createStore(mainStore, "volume://backups")
-			s.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.ReadOnly, s.Job.ServiceAccountName = true, "backups" })
+			s.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.ReadOnly = true })
 		}},
 		{cure: advice.Follow(t, "store/StoreReadOnly", "Set it to false"), follow: func() {
 			s.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.ReadOnly = false })

@@ -151,6 +151,8 @@ func (o Observation) explainSilence() string {
 		return fmt.Sprintf("The archiver lacks its certificate or the cluster's timeline. See the conditions of EtcdCluster %q.", o.Series.Cluster.Name)
 	case j.Problem != "":
 		return fmt.Sprintf("The pod of Job %q does not run: %s.", j.Name, j.Problem)
+	case j.Outdated || j.Created.IsZero():
+		return "The archiver is being restarted."
 	case !o.AgentsAnswer:
 		return fmt.Sprintf("No member answers, so the state of the archiver is unknown. See the conditions of EtcdCluster %q.", o.Series.Cluster.Name)
 	}
