@@ -12,9 +12,6 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/lib/timeline"
-	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/test/advice"
@@ -133,10 +130,11 @@ func TestScheduleAdvice(t *testing.T) {
 		step.follow()
 		step.cure.Cured(s.readSchedule(v1alpha1.ConditionScheduled))
 	}
+	s = newScheduleFixture(t, nil) // The new stores have started a backup.
 	backUp := func() { s.runBackup(true) }
 	for _, step := range []adviceStep{
 		{advice.Follow(t, "cluster/NoBackup", "makes one"), func() {}, backUp},
-		{advice.Follow(t, "cluster/BackupFailed", "make another EtcdBackup"), func() { s.runBackup(false) }, backUp},
+		{advice.Follow(t, "cluster/BackupFailed", "has failed: The store is full"), func() { s.runBackup(false) }, backUp},
 		{advice.Follow(t, "cluster/BackupBlocked", "Set it to false"), setReadOnly(true), setReadOnly(false)},
 		{advice.Follow(t, "cluster/BackupOverdue", "apply or resume one"),
 			func() { suspend(true)(); s.now = s.now.Add(8 * 24 * time.Hour) }, func() { suspend(false)(); s.settleSchedule(); backUp() }},
@@ -167,7 +165,7 @@ func TestStoreAdvice(t *testing.T) {
 	read(v1alpha1.ConditionReady)
 	finishJob(t, f.probeJobKey(), false, backupformat.Result{})
 	failed := advice.Follow(t, "store/CheckFailed", "correct spec.job").Reached(read(v1alpha1.ConditionReady))
-	f.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.Job.PriorityClassName = "backups" })
+	f.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.Job.NodeSelector = map[string]string{"role": "backup"} })
 	read(v1alpha1.ConditionReady)
 	finishJob(t, f.probeJobKey(), true, backupformat.Result{Command: "check"})
 	unused.Cured(read(v1alpha1.ConditionReady))
@@ -193,19 +191,23 @@ func TestDrillAdvice(t *testing.T) {
 	setDrill := func(d v1alpha1.BackupDrill) {
 		s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Drill = &d })
 	}
+	setDrill(v1alpha1.BackupDrill{Schedule: "0 0 31 2 *"})
+	corrected := advice.Follow(t, "schedule/BadDrill", "until you correct it").Reached(s.readSchedule(v1alpha1.ConditionDrillSucceeded))
+	setDrill(valid)
 	health := advice.Follow(t, "cluster/DrillFailed", "Fix that")
 	for _, step := range []adviceStep{
 		{advice.Follow(t, "schedule/DrillNameTaken", "Delete it"), func() {
 			name := schedule.DrillName(s.schedule.Name, s.getSchedule().CreationTimestamp.Time)
 			create(t, &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: name}, Spec: s.cluster.Spec})
 		}, func() { remove(t, &s.listDrillClusters()[0]) }},
-		{advice.Follow(t, "schedule/BadDrill", "until you correct it"),
-			func() { setDrill(v1alpha1.BackupDrill{Schedule: "0 0 31 2 *"}) }, func() { setDrill(valid) }},
 		{advice.Follow(t, "schedule/DrillFailed", "Fix that"), func() {
-			s.setClusterCondition(s.wantDrillStarted(), v1alpha1.ConditionStalled, "RestoreFailed", "The store denies access.", nil)
+			c := s.wantDrillStarted()
+			job := resource.SendJob(c, c, resource.RestoreFrom{Store: s.getStore().Spec}, nil, resource.JobInputs{BackupImage: "backup:test"})
+			create(t, job)
+			finishJob(t, keyIn(c, job.Name), false, badCredentials)
 			s.settleSchedule()
 			health.Reached(s.readBackupHealth())
-		}, func() {}},
+		}, func() { s.setSecretKey("s3", "secret-access-key", "corrected") }},
 		{advice.Follow(t, "schedule/DrillTimedOut", "raise the timeout"), func() {
 			s.wantDrillStarted()
 			setDrill(v1alpha1.BackupDrill{Interval: valid.Interval, Timeout: &v1alpha1.Duration{Duration: 10 * time.Minute}})
@@ -226,6 +228,7 @@ func TestDrillAdvice(t *testing.T) {
 		step.cure.Cured(s.passDrill())
 		s.now = s.now.Add(time.Hour)
 	}
+	corrected.Cured(s.passDrill())
 	health.Cured(s.readBackupHealth())
 }
 
@@ -234,14 +237,11 @@ func TestRestoreAdvice(t *testing.T) {
 	t.Parallel()
 	f := newBackupFixture(t, func(b *v1alpha1.EtcdBackup) { b.Name = "first" })
 	f.completeBackup()
-	for _, agent := range f.agents {
-		agent.updateReport(func(r *memberapi.Report) {
-			r.Volume.Authorization.Timeline = timeline.Record{
-				ID: clusterID, Lineage: 0xdead, Ancestors: []etcd.ClusterID{0xdead}, ForkRevision: 1, FirstRevision: 2,
-				Request: timeline.Request{Kind: "EtcdRestore", Name: "back", UID: "earlier"},
-			}
-		})
-	}
+	c := getCluster(t, f.cluster)
+	origin := c.Status.Timeline
+	origin.Lineage, origin.Ancestors, origin.ForkRevision, origin.FirstRevision = "dead", []string{"dead"}, 1, 2
+	origin.Request.Kind, origin.Request.Name, origin.Request.UID = "EtcdRestore", "back", "earlier"
+	updateStatus(t, c)
 	r := f.newRestore("back", v1alpha1.RestoreFromBackup, "dead")
 	r.Spec.ClusterName = "typo"
 	create(t, r)
@@ -261,7 +261,7 @@ func TestRestoreAdvice(t *testing.T) {
 	steps := []adviceStep{
 		{cure: advice.Follow(t, "restore/ClusterNotFound", "apply a corrected one"), follow: reapply("back", "dead", false)},
 		{cure: advice.Follow(t, "restore/AlreadyRestored", "apply a new one"), follow: reapply("again", "beef", true)},
-		{cure: advice.Follow(t, "restore/DryRunBlocked", "apply a new one"), follow: reapply("again", "", true)},
+		{cure: advice.Follow(t, "restore/DryRunBlocked", "a new EtcdRestore without it"), follow: reapply("again", "", true)},
 		{cure: advice.Follow(t, "restore/DryRun", `replacesTimeline: "`+clusterID.String()), follow: func() {
 			r.Spec.DryRun, r.Spec.ReplacesTimeline = false, clusterID.String()
 			update(t, r)
@@ -275,7 +275,7 @@ func TestRestoreAdvice(t *testing.T) {
 	result := successfulResult()
 	result.Manifest.Name, result.Plain = resource.BackupName(f.settleBackup()), &backupformat.Content{Size: 1 << 20, SHA256: "abc"}
 	finishJob(t, keyIn(r, resource.VerificationJobName(r.Name)), true, result)
-	c := f.settle(t, f.cluster)
+	c = f.settle(t, f.cluster)
 	if c.Status.Restore == nil {
 		t.Fatal(read())
 	}

@@ -14,7 +14,8 @@ func DryRun(desired state.Desired, observation state.Observation) RestoreStatus 
 	request, current := p.RestoreRequest, p.TimelineToReplace()
 	if request.ReplacesTimeline != 0 && current != 0 && request.ReplacesTimeline != current {
 		return RestoreStatus{Reason: reason.DryRunBlocked, Message: fmt.Sprintf(
-			"It would do nothing: spec.replacesTimeline is %s, but the cluster is on timeline %s.", request.ReplacesTimeline, current)}
+			"It would do nothing: spec.replacesTimeline is %s, but the cluster is on timeline %s. That field is immutable: apply a new EtcdRestore without it.",
+			request.ReplacesTimeline, current)}
 	}
 	describe := p.backupDryRun
 	if request.FromSurvivor {
