@@ -66,9 +66,9 @@ func TestSecretsByName(t *testing.T) {
 }
 
 // TestNamespacedPermissions verifies that the namespaced installation cannot write outside its namespace, and that it
-// can read only Nodes, PersistentVolumes, StorageClasses and CRDs there.
+// can read only Nodes, PersistentVolumes, StorageClasses with their capacities, and CRDs there.
 func TestNamespacedPermissions(t *testing.T) {
-	allowed := []string{"persistentvolumes", "nodes", "storageclasses", "customresourcedefinitions"}
+	allowed := []string{"persistentvolumes", "nodes", "storageclasses", "csistoragecapacities", "customresourcedefinitions"}
 	reviews := []string{"tokenreviews", "subjectaccessreviews"} // Creating a review stores no object.
 	for role, policyRules := range rulesByRole(t, filterByKind(render(t, "namespaced"), "ClusterRole")) {
 		for _, rule := range policyRules {
@@ -118,6 +118,7 @@ func TestMembershipChangePermissions(t *testing.T) {
 		"watch discovery.k8s.io/endpointslices", // Notice endpoint changes immediately.
 		"get /persistentvolumes", "get /nodes",  // Find evidence that a volume is lost.
 		"list /nodes", "get storage.k8s.io/storageclasses",
+		"list /persistentvolumes", "list storage.k8s.io/storageclasses", "list storage.k8s.io/csistoragecapacities", // Find room for a volume.
 	}
 	readOnlyResources := []string{"/persistentvolumes", "/nodes", "storage.k8s.io/storageclasses", "discovery.k8s.io/endpointslices"}
 	clusterWide, namespaced := rulesByRole(t, render(t, "rbac")), rulesByRole(t, render(t, "namespaced"))

@@ -80,6 +80,7 @@ func startFakeAgent(t *testing.T, namespace string, report memberapi.Report) *fa
 	mux.HandleFunc("POST "+memberapi.PathDrain, commandHandler(a, a.drain))
 	mux.HandleFunc("POST "+memberapi.PathPrepare, commandHandler(a, a.prepare))
 	mux.HandleFunc("POST "+memberapi.PathDefragment, commandHandler(a, a.defragment))
+	mux.HandleFunc("POST "+memberapi.PathCompare, commandHandler(a, a.compare))
 	mux.HandleFunc("POST "+memberapi.PathHalt, commandHandler(a, a.halt))
 	mux.HandleFunc("POST "+memberapi.PathForceNewCluster, commandHandler(a, a.survive))
 	a.server = &http.Server{Handler: mux, ConnState: a.countConnection} //nolint:gosec // a test
@@ -154,6 +155,11 @@ func (a *fakeAgent) defragment(memberapi.DefragmentRequest) {
 	e := *a.report.Etcd
 	e.Defragmenting = true
 	a.report.Etcd = &e
+}
+
+func (a *fakeAgent) compare(r memberapi.CompareRequest) {
+	a.report.Etcd.Comparing = &memberapi.ComparisonStatus{Round: r.Round}
+	a.report.Etcd.Hashes = []memberapi.KeysHash{{Revision: r.Revision, Round: r.Round, Hash: 1}}
 }
 
 func (a *fakeAgent) prepare(r memberapi.PrepareRequest) {

@@ -8,7 +8,7 @@ import (
 // Maintenance configures online maintenance of etcd's database.
 type Maintenance struct {
 	// What happens to an evicted member whose local volume is on a cordoned node. Default: it
-	// is replaced on another node after 10 minutes, if that is safe.
+	// is replaced on another node after 5 minutes, if that is safe.
 	// +optional
 	NodeDrain NodeDrain `json:"nodeDrain,omitzero"`
 

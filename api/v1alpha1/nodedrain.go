@@ -23,7 +23,7 @@ type NodeDrain struct {
 	Policy NodeDrainPolicy `json:"policy,omitempty"`
 
 	// How long the member waits for its node, such as 10m; between 10s and 24h. Choose more than
-	// a reboot takes, and less than the drain timeout of your platform. Default: 10m.
+	// a reboot takes, and less than the drain timeout of your platform. Default: 5m.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,4}s)?$`
 	// +kubebuilder:validation:MaxLength=13

@@ -152,6 +152,7 @@ func newOperator(mgr manager.Manager, o *options, operatorID string) controllers
 			Secrets: secrets, Agents: agents, Etcd: etcdclient.NewPool(),
 			Certificates: observe.NewCertificateCache(o.secretInterval),
 			Nodes:        &observe.NodeCache{},
+			Placements:   utilcache.NewExpiring(),
 			Volumes:      utilcache.NewExpiring(),
 			Renderer:     resource.Renderer{MemberImage: o.memberImage, Digests: o.memberDigests, OperatorNamespace: o.namespace},
 			Domains:      o.clusterDomains, Self: operatorID, Now: time.Now, KeyComparisonInterval: o.compareInterval,

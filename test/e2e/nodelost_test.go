@@ -38,24 +38,27 @@ func TestNodeRemoved(t *testing.T) {
 // removeNode removes a node permanently. A new node is added when the test ends.
 func removeNode(t *testing.T, node string) {
 	t.Helper()
-	list := &corev1.NodeList{}
-	if err := testEnv.List(callContext(t), list, workerNodes); err != nil {
-		t.Fatal(err)
+	count := len(listWorkerNames(t))
+	t.Cleanup(func() { growToNodes(t, count) })
+	runClusterTool(t, "remove-node", node, "--delete-object")
+}
+
+// growToNodes adds worker nodes with Quorate's images until there are count of them.
+func growToNodes(t *testing.T, count int) {
+	t.Helper()
+	runClusterTool(t, "up", "--nodes", fmt.Sprint(count))
+	images, err := filepath.Glob(testEnv.repoPath(".images", "*.tar"))
+	if err != nil || len(images) == 0 {
+		t.Errorf("no images to load into the new node (%v)", err)
+		return
 	}
-	runClusterTool := func(args ...string) {
-		runCommand(t, testEnv.toolPath("quorate-cluster"), append([]string{"--state", testEnv.stateDir()}, args...)...)
-	}
-	t.Cleanup(func() {
-		runClusterTool("up", "--nodes", fmt.Sprint(len(list.Items)))
-		images, err := filepath.Glob(testEnv.repoPath(".images", "*.tar"))
-		if err != nil || len(images) == 0 {
-			t.Errorf("no images to load into the new node (%v)", err)
-			return
-		}
-		runClusterTool(append([]string{"load"}, images...)...)
-		waitForNodesReady(t)
-	})
-	runClusterTool("remove-node", node, "--delete-object")
+	runClusterTool(t, append([]string{"load"}, images...)...)
+	waitForNodesReady(t)
+}
+
+func runClusterTool(t *testing.T, args ...string) {
+	t.Helper()
+	runCommand(t, testEnv.toolPath("quorate-cluster"), append([]string{"--state", testEnv.stateDir()}, args...)...)
 }
 
 func (c *cluster) ordinal(member string) int {

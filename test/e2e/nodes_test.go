@@ -40,7 +40,7 @@ func disruptNodes(t *testing.T, nodes []string, disruptVerb, repairVerb string) 
 	t.Helper()
 	runOnNodes := func(verb string) {
 		for _, node := range nodes {
-			runCommand(t, testEnv.toolPath("quorate-cluster"), "--state", testEnv.stateDir(), verb, node)
+			runClusterTool(t, verb, node)
 		}
 	}
 	isRepaired := false

@@ -1964,12 +1964,12 @@ spec:
                   nodeDrain:
                     description: |-
                       What happens to an evicted member whose local volume is on a cordoned node. Default: it
-                      is replaced on another node after 10 minutes, if that is safe.
+                      is replaced on another node after 5 minutes, if that is safe.
                     properties:
                       gracePeriod:
                         description: |-
                           How long the member waits for its node, such as 10m; between 10s and 24h. Choose more than
-                          a reboot takes, and less than the drain timeout of your platform. Default: 10m.
+                          a reboot takes, and less than the drain timeout of your platform. Default: 5m.
                         maxLength: 13
                         pattern: ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,4}s)?$
                         type: string

@@ -15,6 +15,13 @@ rules:
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses]
   verbs: [get]
+# Whether another node can provide a volume, before a member of a drained node is replaced.
+- apiGroups: [""]
+  resources: [persistentvolumes]
+  verbs: [list]
+- apiGroups: [storage.k8s.io]
+  resources: [storageclasses, csistoragecapacities]
+  verbs: [list]
 # Whether the kinds are from a newer release than the operator.
 - apiGroups: [apiextensions.k8s.io]
   resources: [customresourcedefinitions]

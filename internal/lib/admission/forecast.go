@@ -89,7 +89,7 @@ func (f *Forecast) checkQuotas() {
 
 // Requests returns the total resource requests of the next pod, including sidecars and defaults.
 func (f *Forecast) Requests() corev1.ResourceList {
-	return podresources.PodRequests(copyWithCappedAmounts(f.pod), podresources.PodResourcesOptions{})
+	return podresources.PodRequests(CopyWithCappedAmounts(f.pod), podresources.PodResourcesOptions{})
 }
 
 // CanFitOnNode reports whether the requests would fit on the node if it ran no other pods. It ignores selectors and

@@ -33,8 +33,8 @@ func capLimitRanges(ranges []corev1.LimitRange) {
 	}
 }
 
-// copyWithCappedAmounts returns a copy of the pod with capAmounts applied to all of its resource lists.
-func copyWithCappedAmounts(pod *corev1.Pod) *corev1.Pod {
+// CopyWithCappedAmounts returns a copy of the pod with capAmounts applied to all of its resource lists.
+func CopyWithCappedAmounts(pod *corev1.Pod) *corev1.Pod {
 	pod = pod.DeepCopy()
 	capAmounts(pod.Spec.Overhead, pod.Status.AllocatedResources)
 	requirements := []*corev1.ResourceRequirements{pod.Spec.Resources, pod.Status.Resources}

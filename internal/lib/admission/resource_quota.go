@@ -61,7 +61,7 @@ func computePodUsage(pod *corev1.Pod) corev1.ResourceList {
 		return amounts
 	}
 	amounts[corev1.ResourcePods] = one
-	pod = copyWithCappedAmounts(pod)
+	pod = CopyWithCappedAmounts(pod)
 	options := podresources.PodResourcesOptions{UseStatusResources: true}
 	for name, amount := range podresources.PodRequests(pod, options) {
 		amounts["requests."+name] = amount

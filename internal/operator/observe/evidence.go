@@ -143,21 +143,9 @@ func collectNodeRefs(requirements []corev1.NodeSelectorRequirement, key string) 
 
 // observeNodeLoss returns the evidence that a node is permanently gone, or "" if the node may return.
 func (o *Observer) observeNodeLoss(ctx context.Context, ref nodeRef) (string, error) {
-	node := &corev1.Node{}
-	found, err := o.getLive(ctx, ref.value, node)
+	nodes, err := o.getNodes(ctx, ref)
 	if err != nil {
 		return "", err
-	}
-	var nodes []corev1.Node
-	if found {
-		nodes = append(nodes, *node)
-	}
-	if ref.byLabel {
-		list := &corev1.NodeList{}
-		if err := o.Live.List(ctx, list, client.MatchingLabels{corev1.LabelHostname: ref.value}); err != nil {
-			return "", fmt.Errorf("list the nodes of host %s: %w", ref.value, err)
-		}
-		nodes = append(nodes, list.Items...)
 	}
 	if slices.ContainsFunc(nodes, func(n corev1.Node) bool { return !isOutOfService(n) }) {
 		return "", nil
@@ -166,6 +154,27 @@ func (o *Observer) observeNodeLoss(ctx context.Context, ref nodeRef) (string, er
 		return fmt.Sprintf("node %q, which is tainted %s", ref.value, corev1.TaintNodeOutOfService), nil
 	}
 	return fmt.Sprintf("node %q, which was deleted", ref.value), nil
+}
+
+// getNodes reads the nodes that ref may mean. A node that matches by name and by label appears twice.
+func (o *Observer) getNodes(ctx context.Context, ref nodeRef) ([]corev1.Node, error) {
+	node := &corev1.Node{}
+	found, err := o.getLive(ctx, ref.value, node)
+	if err != nil {
+		return nil, err
+	}
+	var nodes []corev1.Node
+	if found {
+		nodes = append(nodes, *node)
+	}
+	if ref.byLabel {
+		list := &corev1.NodeList{}
+		if err := o.Live.List(ctx, list, client.MatchingLabels{corev1.LabelHostname: ref.value}); err != nil {
+			return nil, fmt.Errorf("list the nodes of host %s: %w", ref.value, err)
+		}
+		nodes = append(nodes, list.Items...)
+	}
+	return nodes, nil
 }
 
 func isOutOfService(n corev1.Node) bool {

@@ -48,6 +48,8 @@ type Observer struct {
 	Nodes *NodeCache
 	// Volumes caches the PersistentVolumes of single-member clusters. If it is nil, local volumes are not detected.
 	Volumes *cache.Expiring
+	// Placements caches whether a node can take an evicted member. If it is nil, every observation checks that.
+	Placements *cache.Expiring
 	// Self identifies this operator as "namespace/name".
 	Self string
 	Now  func() time.Time
@@ -153,16 +155,19 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 	res.observeUnusedPVCs(cluster)
 	res.observeQuorumLossTimeout(cluster, o.Now())
 	res.observeWaking(cluster, o.Now())
-	if err := o.observeAdmission(ctx, cluster, res); err != nil {
-		return nil, err
-	}
 	if err := o.observePodProblems(ctx, res.ownedStatefulSet(cluster), res); err != nil {
 		return nil, err
 	}
 	if err := o.observeCordons(ctx, res); err != nil {
 		return nil, err
 	}
-	return res, o.observeLossEvidence(ctx, res)
+	if err := o.observeLossEvidence(ctx, res); err != nil {
+		return nil, err
+	}
+	if err := o.observeEvictions(ctx, cluster, res); err != nil {
+		return nil, err
+	}
+	return res, o.observeAdmission(ctx, cluster, res)
 }
 
 // buildDesired extracts the planner's inputs from the spec and the annotations.
@@ -188,6 +193,7 @@ func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 		ClasslessVolumes: ptr.Equal(c.Spec.Storage.StorageClassName, new("")),
 	}
 	d.OptionalClientCerts = c.Spec.TLS.ClientCertificates == v1alpha1.ClientCertificatesOptional
+	d.KeepEvictedMembers = c.Spec.Maintenance.NodeDrain.Policy == v1alpha1.NodeDrainWait
 	d.SizeWarning = resource.DescribeOversizedSettings(c.Spec.Etcd)
 	if d.MemberToReplace == 0 {
 		d.InvalidReplaceValue = bounds.Truncate(c.Annotations[v1alpha1.AnnotationReplace], 40)

@@ -21,10 +21,7 @@ func (o *Observer) observeAdmission(ctx context.Context, c *v1alpha1.EtcdCluster
 	hasPodChanges := slices.ContainsFunc(obs.Members, func(m state.Member) bool { return m.RestartChanges != "" || m.InPlaceChanges.Any() })
 	request := obs.RestoreRequest
 	restorePending := request != nil && !request.FromSurvivor && (obs.Record.Restore == nil || obs.Record.Restore.UID != request.UID)
-	replacedIndex := slices.IndexFunc(obs.Members, func(m state.Member) bool {
-		entry, listed := obs.Etcd.Members.ByPeerURL(m.PeerURL)
-		return listed && entry.ID == res.Desired.MemberToReplace && m.IsRunning()
-	})
+	replacedIndex := slices.IndexFunc(obs.Members, res.mayReplaceIntactMember)
 	if o.DryRun == nil || len(res.DesiredObjects) == 0 || !hasPodChanges && !restorePending && replacedIndex < 0 {
 		return nil
 	}
@@ -42,6 +39,13 @@ func (o *Observer) observeAdmission(ctx context.Context, c *v1alpha1.EtcdCluster
 		recordVerdict(&obs.Template, v)
 	}
 	return o.observeRestoreAdmission(ctx, c, res, &forecast)
+}
+
+// mayReplaceIntactMember reports whether a member is due for a replacement although it has its data.
+func (res *Result) mayReplaceIntactMember(m state.Member) bool {
+	entry, listed := res.Observation.Etcd.Members.ByPeerURL(m.PeerURL)
+	mayRelocate := m.IsPastGracePeriod() && m.Eviction.PlacementObstacle == "" && !res.Desired.KeepEvictedMembers
+	return listed && (mayRelocate || entry.ID == res.Desired.MemberToReplace && m.IsRunning())
 }
 
 // observeReplacementAdmission checks the new PVC of a replaced member and a pod from the current template, and stores

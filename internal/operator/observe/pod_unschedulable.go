@@ -33,6 +33,7 @@ func findSchedulingProblem(pod *corev1.Pod) *state.Problem {
 	advice := schedulingAdvice(problem)
 	if problem.Has(state.CauseVolumeNodeAffinity) && problem.Has(state.CauseNodeCordoned) {
 		advice = "If its volume is on a cordoned node (SchedulingDisabled in kubectl get nodes), uncordon that node: kubectl uncordon NODE. " +
+			"To retire the node of a local volume, see https://github.com/quorate/quorate/blob/main/docs/upgrade-nodes.md#move-a-member-manually. " +
 			"Otherwise add a node that can mount the volume, or free resources on one"
 	}
 	problem.Message += " " + advice

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -51,9 +52,11 @@ func ProgressOf(desired state.Desired, observation state.Observation, d Decision
 	return Progress{Position: fmt.Sprintln(position...), PatienceSeconds: min(minPatienceSeconds+size/slowBytesPerSecond, maxPatienceSeconds)}
 }
 
-// isRequestedWait reports whether the user asked for the wait, with spec.paused, spec.quorumLossAfter or a limit on rollouts.
+// isRequestedWait reports whether the user asked for the wait, with spec.paused, spec.quorumLossAfter, a limit on rollouts
+// or the grace period of a node drain.
 func (p *planner) isRequestedWait(d Decision) bool {
-	return d.Reason == reason.Paused || d.Reason == reason.RolloutQueued || d.Reason == reason.QuorumLost && p.AutoRecover && !p.QuorumLossTimedOut
+	return d.Reason == reason.Paused || d.Reason == reason.RolloutQueued || d.Reason == reason.QuorumLost && p.AutoRecover && !p.QuorumLossTimedOut ||
+		d.Reason == reason.VolumeOnCordonedNode && slices.ContainsFunc(p.Members, state.Member.IsInGracePeriod)
 }
 
 // catchUpIndexes returns the applied indexes of the members that lag. While a voter is unhealthy, it omits the healthy

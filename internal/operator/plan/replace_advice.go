@@ -25,6 +25,8 @@ func (p *planner) withReplaceAdvice(members []state.ListedMember, d *Decision) *
 			d.Message += fmt.Sprintf(" %s reports %s. To give it a new copy of the data, run `kubectl quorate replace %s %[1]s`, "+
 				"or annotate the EtcdCluster with etcd.quorate.dev/replace=%[4]s for %[1]s.", name, member.Replica.Agent.Reason, cluster, member.Entry.ID)
 			continue
+		case member.Replica.IsTiedToCordonedNode(): // See relocationNote.
+			continue
 		case member.Replica.HasForeignVolume():
 			warning = " Its present volume belongs to another pod: give that back first."
 		case member.Replica.IsDiskStalled(),

@@ -80,7 +80,11 @@ func pendingHashesMessage(hashing []state.ListedMember) string {
 
 // areHashesOlderThan reports whether all voters run, and none has hashed its keys within the given time.
 func (p *planner) areHashesOlderThan(seconds float64) bool {
-	return !slices.ContainsFunc(p.Voters(), func(l state.ListedMember) bool {
+	return haveHashesOlderThan(p.Voters(), seconds)
+}
+
+func haveHashesOlderThan(voters []state.ListedMember, seconds float64) bool {
+	return !slices.ContainsFunc(voters, func(l state.ListedMember) bool {
 		return !l.IsRunning() || l.Replica.Agent.Etcd.Comparing == nil || float64(l.Replica.Agent.Etcd.Comparing.Seconds) < seconds
 	})
 }
@@ -88,13 +92,17 @@ func (p *planner) areHashesOlderThan(seconds float64) bool {
 // compareKeys asks all voters to hash their keys at the same revision. It returns nil if a voter cannot do so, or is
 // already hashing.
 func (p *planner) compareKeys(reasonCode reason.Reason, message string) *Decision {
-	voters, request, compacted := p.Voters(), action.CompareKeys{}, int64(0)
+	return compareKeysOf(p.Voters(), reasonCode, message)
+}
+
+func compareKeysOf(voters []state.ListedMember, reasonCode reason.Reason, message string) *Decision {
+	if !state.CanCompareHashes(voters) {
+		return nil
+	}
+	request, compacted := action.CompareKeys{}, int64(0)
 	for i, voter := range voters {
-		if !voter.IsRunning() || state.ReleaseLine(voter.Replica.Agent.Binary) != state.ReleaseLine(state.FirstRunningVersion(voters)) {
-			return nil
-		}
 		status := voter.Replica.Agent.Etcd
-		if status.Comparing == nil || status.Comparing.Running {
+		if status.Comparing.Running {
 			return nil
 		}
 		request.Members = append(request.Members, voter.Replica.Name)

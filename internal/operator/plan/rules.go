@@ -148,6 +148,8 @@ var membershipRules = []rule{
 	{"podCount", scaleStatefulSet},
 	// Start the learner, wait until it has caught up, and promote it.
 	{"learner", advanceLearner},
+	// Remove an evicted voter whose local volume stays on a cordoned node.
+	{"evictedMember", replaceEvictedMember},
 	// Drain and remove a running voter, to scale in, replace it, or change its StorageClass.
 	{"removeMember", removeMember},
 	// Add a learner for a pod that waits on an empty volume.

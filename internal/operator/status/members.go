@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -36,6 +38,9 @@ func buildMemberStatuses(v View) []v1alpha1.MemberStatus {
 			}
 		}
 		s.Replaceable = slices.Contains(v.Decision.Replaceable, entry.ID)
+		if m.Eviction != nil {
+			s.EvictionTime = new(metav1.Unix(m.Eviction.Since, 0))
+		}
 		if !s.Ready {
 			s.Message = bounds.Truncate(explainNotReady(v, m, listed || desired), 1024)
 		}

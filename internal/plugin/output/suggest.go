@@ -2,12 +2,15 @@ package output
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 )
 
 var (
-	kubectlCommandPattern = regexp.MustCompile(`\bkubectl (-n \S+ )?(quorate|annotate|config|delete|describe|get|label|logs|patch|rollout|scale|uncordon) `)
-	shellSafePattern      = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
+	kubectlCommandPattern = regexp.MustCompile(`\bkubectl (-n \S+ )?(quorate|annotate|config|delete|describe|get|label|logs|patch|rollout|scale|taint|uncordon) `)
+	// clusterScopedPattern matches the start of a command on an object that has no namespace.
+	clusterScopedPattern = regexp.MustCompile(`^kubectl (uncordon|\w+ (nodes?|pv|storageclass(es)?))\b`)
+	shellSafePattern     = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
 )
 
 // TargetFlags holds the user's flags that select the Kubernetes cluster and the namespace. They are added to every
@@ -22,12 +25,14 @@ type TargetFlags struct {
 // AddToCommands inserts the flags into each kubectl command in text. They follow the subcommand, because kubectl
 // accepts no flags before the name of a plugin.
 func (f TargetFlags) AddToCommands(text string) string {
-	return kubectlCommandPattern.ReplaceAllStringFunc(text, func(command string) string {
-		if strings.HasPrefix(command, "kubectl -n ") {
-			return command + f.Connection
+	for _, match := range slices.Backward(kubectlCommandPattern.FindAllStringIndex(text, -1)) {
+		flags := f.Connection
+		if command := text[match[0]:]; !strings.HasPrefix(command, "kubectl -n ") && !clusterScopedPattern.MatchString(command) {
+			flags += FormatFlag("-n", f.Namespace)
 		}
-		return command + f.Connection + FormatFlag("-n", f.Namespace)
-	})
+		text = text[:match[1]] + flags + text[match[1]:]
+	}
+	return text
 }
 
 // FormatFlag returns the flag with its shell-quoted value and a trailing space, or "" if the value is empty.

@@ -13,6 +13,10 @@ func TestSuggestedCommands(t *testing.T) {
 		"Run `kubectl quorate wake demo`":          "Run `kubectl quorate " + flag + "-n prod wake demo`",
 		"kubectl get pvc, then kubectl delete pvc": "kubectl get " + flag + "-n prod pvc, then kubectl delete " + flag + "-n prod pvc",
 		"kubectl -n other annotate pod":            "kubectl -n other annotate " + flag + "pod",
+		"kubectl get nodes), kubectl uncordon a":   "kubectl get " + flag + "nodes), kubectl uncordon " + flag + "a",
+		"kubectl taint node a key-":                "kubectl taint " + flag + "node a key-",
+		"kubectl patch pv a":                       "kubectl patch " + flag + "pv a",
+		"kubectl delete pod node":                  "kubectl delete " + flag + "-n prod pod node",
 		"See why with kubectl logs.":               "See why with kubectl logs.",
 	} {
 		if got := flags.AddToCommands(text); got != want {

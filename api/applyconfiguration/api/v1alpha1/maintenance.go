@@ -8,7 +8,7 @@ package v1alpha1
 // Maintenance configures online maintenance of etcd's database.
 type MaintenanceApplyConfiguration struct {
 	// What happens to an evicted member whose local volume is on a cordoned node. Default: it
-	// is replaced on another node after 10 minutes, if that is safe.
+	// is replaced on another node after 5 minutes, if that is safe.
 	NodeDrain *NodeDrainApplyConfiguration `json:"nodeDrain,omitempty"`
 	// When to reclaim the space that deleted and compacted keys leave in the database. A
 	// member serves no requests during defragmentation, so it leaves the client Service first.

@@ -18,7 +18,7 @@ type NodeDrainApplyConfiguration struct {
 	// deleted. Default: Replace.
 	Policy *apiv1alpha1.NodeDrainPolicy `json:"policy,omitempty"`
 	// How long the member waits for its node, such as 10m; between 10s and 24h. Choose more than
-	// a reboot takes, and less than the drain timeout of your platform. Default: 10m.
+	// a reboot takes, and less than the drain timeout of your platform. Default: 5m.
 	GracePeriod *v1.Duration `json:"gracePeriod,omitempty"`
 }
 

@@ -14,6 +14,7 @@ func (s *State) addProgress(out *transitions) {
 	for i := range s.nodes {
 		s.addKubernetesProgress(out, i)
 		s.addMemberProgress(out, i)
+		s.addCordonProgress(out, i)
 	}
 	if s.hasLeader() {
 		s.addComparisonDue(out)
@@ -40,7 +41,7 @@ func (s *State) addKubernetesProgress(out *transitions, i int) {
 		s.addPodStartup(out, i)
 	case !s.sts.absent && (n.pod == podPending || n.pod == podRunning):
 		s.addNodeTransition(out, podScaledDown, i, func(n *node) { n.pod = podTerminating })
-	case n.pod == podPending && n.pvc == pvcBound && !n.volumeLost:
+	case n.isSchedulable():
 		s.addNodeTransition(out, podStarted, i, s.startPod)
 	}
 	if n.clients == clientsLeaving {
@@ -61,7 +62,7 @@ func (s *State) addPodStartup(out *transitions, i int) {
 		})
 	case n.pod == podPending && n.pvc == pvcAbsent:
 		s.addNodeTransition(out, podCreated, i, s.ensurePVC)
-	case n.pod == podPending && n.pvc == pvcBound && !n.volumeLost:
+	case n.isSchedulable():
 		s.addNodeTransition(out, podStarted, i, s.startPod)
 	}
 }
@@ -119,6 +120,9 @@ func (s *State) addMemberProgress(out *transitions, i int) {
 // addOptionalEvents adds the transitions that use no fault, but that a fair run does not have to take.
 func (s *State) addOptionalEvents(out *transitions) {
 	for i := range s.nodes {
+		if s.nodes[i].cordon != notCordoned {
+			s.addNodeTransition(out, nodeUncordoned, i, (*node).uncordon)
+		}
 		if n := &s.nodes[i]; n.nodeDeleted && n.pod != podAbsent {
 			s.addNodeTransition(out, podGarbageCollected, i, func(n *node) { n.pod = podAbsent })
 		}

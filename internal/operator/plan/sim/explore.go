@@ -39,6 +39,8 @@ type Options struct {
 	PVCDeletions bool
 	// ByteFlips lets a byte flip in a stored value. Only a comparison of key hashes detects that.
 	ByteFlips bool
+	// Drains lets the Node of a local volume be drained. A replacement needs the hashes of ByteFlips.
+	Drains bool
 	// APIServerRestore lets the API server be restored from a backup of the initial state.
 	APIServerRestore bool
 	// QuorumLoss lets faults destroy more data than the cluster tolerates.

@@ -157,6 +157,8 @@ func (s *State) checkRemoveMember(i int, id uint8) Violation {
 		return ""
 	}
 	switch {
+	case !s.hasRemovalReason(i) && n.cordon != notCordoned:
+		return s.checkEvictedRemoval(i)
 	case !s.hasRemovalReason(i):
 		return "a member is removed without evidence or need"
 	case n.learner:

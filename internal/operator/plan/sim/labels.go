@@ -26,6 +26,8 @@ const (
 	falseReportsEnded   label = "demo-%d says again what is so"
 	replacedAsAdvised   label = "demo-%d is declared lost, as the condition says"
 	pvcDeletedAsAdvised label = "the claim of demo-%d is deleted, as the condition says"
+	gracePeriodEnded    label = "the grace period of demo-%d ends"
+	nodeUncordoned      label = "the node of demo-%d is uncordoned"
 	dayPassed           label = "a day passes"
 )
 
@@ -41,6 +43,7 @@ const (
 	memberCrashed               label = "demo-%d crashes"
 	podDeleted                  label = "somebody deletes the pod of demo-%d"
 	podForceDeleted             label = "somebody deletes the pod of demo-%d by force, and its process still writes"
+	nodeDrained                 label = "the node with the local volume of demo-%d is drained"
 	nodeDeleted                 label = "the node of demo-%d is deleted"
 	nodeReplaced                label = "the node of demo-%d is deleted, and its volume is not of that node"
 	volumeEmptied               label = "demo-%d loses its data"

@@ -43,6 +43,8 @@ type node struct {
 	expanding     bool
 	// volumeLost is true if the volume was local to a deleted Node.
 	volumeLost bool
+	// cordon is the state of the Node to which the volume is local.
+	cordon cordonState
 	// backedUpMember is markedMember in the API server's backup. Zero means that the backup does not contain this PVC.
 	backedUpMember uint8
 

@@ -55,6 +55,7 @@ func (n *node) clearObsoleteFields() {
 	if n.pvc == pvcAbsent && n.pod != podRunning {
 		n.pvcUID, n.markedMember, n.markedCluster, n.class, n.size, n.expanding, n.volumeLost = 0, 0, 0, 0, 0, false, false
 		n.wipeVolume()
+		n.uncordon()
 		n.volume, n.corruptStarts, n.staleWriter, n.markedForeign, n.markedUnique, n.backedUpMember = 0, 0, false, false, false, 0
 	}
 	if n.id == 0 {

@@ -137,6 +137,7 @@ func (s *State) observeMember(i int, n *node) state.Member {
 		s.falsifyReport(i, m.Agent)
 		m.Ready = m.Agent.Etcd != nil && m.Agent.Etcd.Ready
 	}
+	observeEviction(&m, i, n)
 	s.observePodChanges(&m, n)
 	s.observeTrust(&m, n)
 	m.ClientState = observeClients(m)

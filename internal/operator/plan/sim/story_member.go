@@ -53,6 +53,8 @@ type volumeOverlay struct {
 	wrongHashes, missingHashes                                        []string
 	duplicateHashes, joining, hashing, nearlyFull                     bool
 	db                                                                database
+	// eviction applies while the Node of the volume is cordoned.
+	eviction evictionOverlay
 	// gated is true while a survivor has a user gate. After a bootstrap, node.confirmed stands for the gate too.
 	gated bool
 	// corruption is the reason and message to report when the model's data is corrupt.
@@ -270,6 +272,9 @@ func (s *Story) volumeKeywords(i int) keywords {
 		"emptied":   func() { m.pod.foundEmpty = true; replaceVolume() },
 		"late":      func() { original := *n; m.pod.foundEmpty, m.pod.lateMount = true, &original; replaceVolume() },
 		"early":     &m.pod.justStarted,
+		// See evictionKeywords. "noroom" explains why no other Node can take the member.
+		"node":   func(value string) error { return s.evictionKeywords(i).applyArgs([]string{value}) },
+		"noroom": &v.eviction.placementObstacle,
 		// The volume ID cannot be read.
 		"unidentified": func() { n.volume = 0 },
 		// "contents" sets the volume's contents, "authorized" and "formed" its bootstrap token, and "holds" its

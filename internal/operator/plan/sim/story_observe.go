@@ -85,6 +85,7 @@ func (s *Story) overlayMember(i int, m *state.Member) {
 	overlay := &s.members[i]
 	p, v := &overlay.pod, &overlay.volume
 	s.overlayPodVersion(i, m)
+	v.eviction.applyTo(m)
 	if m.RestartChanges == specChanged {
 		m.RestartChanges = s.overlay.Template.Changes.String()
 	}

@@ -123,6 +123,7 @@ func (s *Story) clusterKeywords() keywords {
 		"size": withParsed(func(bytes int64) { // in bytes, a multiple of 1 GiB
 			spec.size, o.ClaimTemplateDiff = uint8(bytes/gib), fmt.Sprint("storage.size is ", bytes)
 		}),
+		"keep":    &d.KeepEvictedMembers,                                   // spec.maintenance.nodeDrain.policy is Wait
 		"toLabel": func(pvcs string) { o.PVCsToLabel = splitCommas(pvcs) }, // PVCs without the current spec.commonMetadata
 		"replace": func(id string) {
 			if assignValue(&d.MemberToReplace, id) != nil {

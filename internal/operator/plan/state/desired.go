@@ -38,6 +38,8 @@ type Desired struct {
 	Request Request
 	// MemberToReplace is the member that the annotation etcd.quorate.dev/replace declares lost, or zero.
 	MemberToReplace etcd.MemberID
+	// KeepEvictedMembers is true if spec.maintenance.nodeDrain.policy is Wait.
+	KeepEvictedMembers bool
 	// InvalidReplaceValue is the value of the annotation etcd.quorate.dev/replace if that is not a member ID.
 	InvalidReplaceValue string
 	// StorageClass is spec.storage.storageClassName. ClasslessVolumes is true if that is set to the empty string.

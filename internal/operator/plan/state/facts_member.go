@@ -166,7 +166,7 @@ func IsLeaderless(m Member) bool {
 
 // MayBeFixedByNewSpec reports whether the member cannot run, and has pending spec changes that may fix that.
 func (m Member) MayBeFixedByNewSpec() bool {
-	return m.RestartChanges != "" && (m.RefusesToStart() || m.IsCrashLooping() || m.Pod == PodPending && m.HasLastingProblem())
+	return m.RestartChanges != "" && (m.RefusesToStart() || m.IsCrashLooping() || m.Pod == PodPending && m.HasLastingProblem() && !m.IsTiedToCordonedNode())
 }
 
 // HasUnreadPVC reports whether the PVC is older than the EtcdCluster, and neither an annotation nor an agent has

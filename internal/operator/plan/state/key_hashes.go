@@ -225,3 +225,18 @@ func (o *Observation) OutvotedMembers() (ids []etcd.MemberID) {
 	}
 	return ids
 }
+
+// CanCompareHashes reports whether all of these members run the same etcd minor version, and can hash their keys.
+func CanCompareHashes(members []ListedMember) bool {
+	return !slices.ContainsFunc(members, func(l ListedMember) bool {
+		return !l.IsRunning() || l.Replica.Agent.Etcd.Comparing == nil || ReleaseLine(l.Replica.Agent.Binary) != ReleaseLine(FirstRunningVersion(members))
+	})
+}
+
+// AgreeInNewestHash reports whether all of these voters have the same hash in the newest comparison, and none owes a
+// requested hash.
+func (c *Cluster) AgreeInNewestHash(voters []ListedMember) bool {
+	comparisons, _ := c.collectHashes()
+	return len(comparisons) > 0 && comparisons[len(comparisons)-1].allAgree(list.Map(voters, ListedMember.id)) &&
+		!slices.ContainsFunc(voters, ListedMember.FailedToHash)
+}

@@ -46,6 +46,8 @@ type Member struct {
 	Node string
 	// Cordoned is true if the pod's node is unschedulable, so that a drain may follow.
 	Cordoned bool
+	// Eviction is nil unless the member was evicted from the cordoned node that has its local volume.
+	Eviction *Eviction
 	// PVC is nil if the member has no PVC.
 	PVC *PVC
 	// Agent is the agent's report. It is nil if the agent was not reached, and AgentFailure then has the cause.

@@ -25,6 +25,7 @@ import (
 // unbound PVC is not among them, because a ready member keeps its volume.
 var podStartFailureReasons = []reason.Reason{
 	reason.Unschedulable, reason.QuotaExceeded, reason.PodRejected, reason.ImagePullFailed, reason.MountFailed, reason.PodCrashLooping, reason.SidecarFailed,
+	reason.VolumeOnCordonedNode,
 }
 
 // checkNewPods returns an error if one of the named members is ready now but might not start after an eviction. It

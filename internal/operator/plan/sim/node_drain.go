@@ -1,0 +1,91 @@
+package sim
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+)
+
+// cordonState is the state of the Kubernetes Node that has a member's local volume.
+type cordonState uint8
+
+const (
+	notCordoned cordonState = iota
+	inGracePeriod
+	pastGracePeriod
+)
+
+// drainNode ignores the PodDisruptionBudget, as a drain does after its timeout.
+func (n *node) drainNode() { n.pod, n.cordon = podTerminating, inGracePeriod }
+
+func (n *node) uncordon() { n.cordon = notCordoned }
+
+// isSchedulable reports whether a pending pod can start.
+func (n *node) isSchedulable() bool {
+	return n.pod == podPending && n.pvc == pvcBound && !n.volumeLost && n.cordon == notCordoned
+}
+
+// addCordonProgress ends the grace period. If the operator then does nothing, a user follows its advice to uncordon.
+func (s *State) addCordonProgress(out *transitions, i int) {
+	switch n := &s.nodes[i]; {
+	case n.cordon == notCordoned, n.pod != podPending, s.scope == scopeStory:
+	case n.cordon == inGracePeriod:
+		s.addNodeTransition(out, gracePeriodEnded, i, func(n *node) { n.cordon = pastGracePeriod })
+	default:
+		if d := s.Decide(false); d.Action == nil && strings.Contains(d.Message, uncordonCommand(i)) {
+			s.addNodeTransition(out, nodeUncordoned, i, (*node).uncordon)
+		}
+	}
+}
+
+func uncordonCommand(i int) string { return fmt.Sprintf("`kubectl uncordon node-%d`", i) }
+
+func observeEviction(m *state.Member, i int, n *node) {
+	if n.cordon == notCordoned || n.pod != podPending || n.volumeLost {
+		return
+	}
+	m.Eviction = &state.Eviction{Deadline: "2026-01-01T12:05:00Z", Expired: n.cordon == pastGracePeriod}
+	m.Problem = &state.Problem{
+		Reason: reason.VolumeOnCordonedNode, Transient: !m.Eviction.Expired, Causes: []state.Cause{state.CauseNodeCordoned, state.CauseVolumeNodeAffinity},
+		Message: fmt.Sprintf(`its volume is on the cordoned node "node-%d". To keep it there, run %s`, i, uncordonCommand(i)),
+	}
+}
+
+// checkEvictedRemoval checks the removal of a member whose only fault is its cordoned Node.
+func (s *State) checkEvictedRemoval(i int) Violation {
+	switch {
+	case s.nodes[i].cordon != pastGracePeriod:
+		return "an evicted member is removed within its grace period"
+	case s.clusterSize() < 3 || s.countHealthyExcept(i) < s.clusterSize()-1 || s.hasLearner():
+		return "an evicted member is removed while the cluster is degraded"
+	default:
+		return violationIf(s.hasKeyMismatch(), "an evicted member is removed while the keys of the others differ")
+	}
+}
+
+// evictionOverlay holds the details of an eviction that only stories have.
+type evictionOverlay struct {
+	placementObstacle string
+	woke              bool
+}
+
+// evictionKeywords returns the values of the member keyword "node", which is about the Node of a local volume.
+func (s *Story) evictionKeywords(i int) keywords {
+	n, e := &s.model.nodes[i], &s.members[i].volume.eviction
+	return keywords{
+		"drained":    n.drainNode,
+		"expired":    func() { n.cordon = pastGracePeriod },
+		"uncordoned": n.uncordon,
+		"cordoned":   func() { n.cordon, e.woke = pastGracePeriod, true }, // while the cluster is hibernated
+	}
+}
+
+func (e evictionOverlay) applyTo(m *state.Member) {
+	if e.woke {
+		m.Eviction = nil
+	} else if m.Eviction != nil {
+		m.Eviction.PlacementObstacle = e.placementObstacle
+	}
+}
