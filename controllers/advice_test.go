@@ -137,7 +137,7 @@ func TestScheduleAdvice(t *testing.T) {
 		{advice.Follow(t, "cluster/BackupFailed", "has failed: The store is full"), func() { s.runBackup(false) }, backUp},
 		{advice.Follow(t, "cluster/BackupBlocked", "Set it to false"), setReadOnly(true), setReadOnly(false)},
 		{advice.Follow(t, "cluster/BackupOverdue", "apply or resume one"),
-			func() { suspend(true)(); s.now = s.now.Add(8 * 24 * time.Hour) }, func() { suspend(false)(); s.settleSchedule(); backUp() }},
+			func() { suspend(true)(); s.settleSchedule(); s.now = s.now.Add(8 * 24 * time.Hour) }, func() { suspend(false)(); s.settleSchedule(); backUp() }},
 	} {
 		step.cause()
 		s.settleSchedule()

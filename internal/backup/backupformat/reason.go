@@ -121,7 +121,7 @@ const (
 	// Next: List only the members of one cluster in spec.external.endpoints.
 	DifferentClusters Reason = "DifferentClusters"
 	// UnsupportedEtcd: the etcd is older than 3.4, or the release in spec.external.verifyWith cannot read its data. Nothing was saved.
-	// Next: Upgrade that etcd, or correct spec.external.verifyWith.
+	// Next: Upgrade that etcd, or correct spec.external.verifyWith in the schedule or a new EtcdBackup.
 	UnsupportedEtcd Reason = "UnsupportedEtcd"
 	// SourceRefused: the Secret of an external etcd is invalid or does not allow the endpoints, or etcd rejects its user.
 	// Next: Correct the Secret of spec.external.secretName. With etcd's authentication, its user needs the role root.

@@ -52,12 +52,12 @@ func (e ExternalSource) checkVersion(s etcdclient.MemberStatus) error {
 		return backupformat.UnsupportedEtcd.Errorf("%s runs etcd %.20q, and a backup needs %s or later. Upgrade it, or use etcdctl snapshot save",
 			s.Endpoint, s.Version, etcd.OldestReadable.Line())
 	}
-	readers, advice := v.ReaderLines(), "Set verification to Hash"
+	readers, advice := v.ReaderLines(), "Set verification to Hash in the schedule or a new EtcdBackup"
 	if e.VerifyWith == "" || slices.Contains(readers, e.VerifyWith) {
 		return nil
 	}
 	if len(readers) > 0 {
-		advice = fmt.Sprintf("Set spec.external.verifyWith to %q, or verification to Hash", readers[0])
+		advice = fmt.Sprintf("Set spec.external.verifyWith to %q, or verification to Hash, in the schedule or a new EtcdBackup", readers[0])
 	}
 	return backupformat.UnsupportedEtcd.Errorf("%s runs etcd %s, whose data etcd %s cannot read. %s", s.Endpoint, v, e.VerifyWith, advice)
 }
