@@ -42,6 +42,7 @@ func slotSource(slots *fair.Slots, adopt func(context.Context) error) source.Sou
 func (r *EtcdClusterReconciler) planWithinLimit(c *v1alpha1.EtcdCluster, observed *observe.Result) plan.Decision {
 	name, decision := client.ObjectKeyFromObject(c), plan.Next(observed.Desired, observed.Observation)
 	switch {
+	case action.Describe(decision.Action).Background:
 	case decision.NeedsRolloutSlot:
 		if !r.RolloutSlots.Acquire(name) {
 			observed.Observation.RolloutLimitReached = true

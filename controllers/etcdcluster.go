@@ -92,7 +92,7 @@ func (r *EtcdClusterReconciler) executePlan(ctx context.Context, planned *cluste
 			return ctrl.Result{RequeueAfter: nextActionDelay}, nil // The status keeps reporting the failure that caused this check.
 		}
 		actionErr = progress.checkEffect(planned.decision, r.Observer.Now())
-		if actionErr == nil && planned.isGainingAccess() && !progress.isRepeating() {
+		if actionErr == nil && (planned.isGainingAccess() || action.Describe(planned.decision.Action).Background) && !progress.isRepeating() {
 			return ctrl.Result{RequeueAfter: transientRetryDelay}, nil
 		}
 	}

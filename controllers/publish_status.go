@@ -13,6 +13,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -105,8 +106,8 @@ func recordedClusterID(cluster *v1alpha1.EtcdCluster, observed *observe.Result) 
 	return id
 }
 
-// reportConditionChanges emits an Event when the cluster becomes Ready or stops being Ready, and for each new reason
-// of Stalled. A spec change alone causes no Warning.
+// reportConditionChanges emits an Event when the cluster becomes Ready or stops being Ready, for a nearly full
+// database, and for each new reason of Stalled. A spec change alone causes no Warning.
 func (r *EtcdClusterReconciler) reportConditionChanges(cluster *v1alpha1.EtcdCluster, observed *observe.Result, desired v1alpha1.EtcdClusterStatus) {
 	oldConditions := cluster.Status.Conditions
 	ready := meta.FindStatusCondition(desired.Conditions, v1alpha1.ConditionReady)
@@ -117,6 +118,9 @@ func (r *EtcdClusterReconciler) reportConditionChanges(cluster *v1alpha1.EtcdClu
 		pod := firstUnhealthyPod(observed)
 		hasNewSpec := meta.FindStatusCondition(oldConditions, v1alpha1.ConditionReady).ObservedGeneration != cluster.Generation
 		r.reportCondition(cluster, pod, pod != nil || !hasNewSpec, ready, "Unready")
+	}
+	if old := meta.FindStatusCondition(oldConditions, ready.Type); ready.Reason == string(reason.DatabaseNearlyFull) && old != nil && old.Reason != ready.Reason {
+		r.reportCondition(cluster, nil, true, ready, "Warn")
 	}
 	stalled := meta.FindStatusCondition(desired.Conditions, v1alpha1.ConditionStalled)
 	previous := meta.FindStatusCondition(oldConditions, v1alpha1.ConditionStalled)

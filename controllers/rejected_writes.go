@@ -34,6 +34,9 @@ type rejectedAction struct {
 // rejectionRetryDelay is the delay until a rejected action is retried.
 const rejectionRetryDelay = time.Minute
 
+// backgroundRetryDelay replaces rejectionRetryDelay for background actions, whose errors are mostly transient.
+const backgroundRetryDelay = 10 * time.Second
+
 // isRejection reports whether the API server or an admission webhook rejected a write, or a webhook could not be called.
 func isRejection(err error) bool {
 	return apierrors.IsForbidden(err) || apierrors.IsInvalid(err) ||
@@ -60,7 +63,7 @@ func rejectionKeys(attempted action.Description, err error) []string {
 	switch override, overridden := errors.AsType[*act.OverrideError](err); {
 	case overridden && len(override.Objects) > 0:
 		return override.Objects
-	case attempted.Deferrable && (overridden || isRejection(err)):
+	case attempted.Deferrable && (overridden || isRejection(err)), attempted.Background && err != nil:
 		return []string{attempted.Name}
 	default:
 		return nil
@@ -78,9 +81,13 @@ func (r *rejectionTracker) recordIfDeferrable(c *v1alpha1.EtcdCluster, attempted
 	if r.byKey == nil {
 		r.byKey = map[string]rejectedAction{}
 	}
+	delay := rejectionRetryDelay
+	if action.Describe(attempted).Background {
+		delay = backgroundRetryDelay
+	}
 	for _, key := range keys {
 		if _, known := r.byKey[key]; !known {
-			r.byKey[key], isNew = rejectedAction{classifyActionError(err), now.Add(rejectionRetryDelay), c.Generation}, true
+			r.byKey[key], isNew = rejectedAction{classifyActionError(err), now.Add(delay), c.Generation}, true
 		}
 	}
 	return isNew

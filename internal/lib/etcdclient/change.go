@@ -91,11 +91,11 @@ func (c *client) CancelDowngrade(ctx context.Context) error {
 	return ignoreError(err, rpctypes.ErrNoInflightDowngrade)
 }
 
-// Compact implements Changer. It waits until the contacted member has freed the space, or until the timeout. It
+// Compact implements Changer. The members free the space afterwards, which can take minutes. It
 // returns nil if the revision is already compacted.
 func (c *client) Compact(ctx context.Context, revision int64) error {
 	err := c.sendToVoters(ctx, fmt.Sprintf("compact to revision %d", revision), 0, func(ctx context.Context, v voter) error {
-		_, err := v.etcd.Compact(ctx, revision, clientv3.WithCompactPhysical())
+		_, err := v.etcd.Compact(ctx, revision)
 		return err
 	})
 	return ignoreError(err, rpctypes.ErrCompacted)

@@ -8,6 +8,9 @@ const (
 	AdvisedRequestBytes = 10 << 20
 )
 
+// VolumeReserveBytes is the volume space for the write-ahead log and snapshots.
+const VolumeReserveBytes = 512 << 20
+
 // ScaleTimeout extends a timeout that suffices for a database of AdvisedQuotaBytes to a larger one.
 func ScaleTimeout(timeout time.Duration, databaseBytes int64) time.Duration {
 	return timeout * time.Duration(1+(databaseBytes-1)/AdvisedQuotaBytes)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -29,7 +30,14 @@ type hashState struct {
 	closed           bool
 	maxKeys          int   // keys held in memory at once; 0 means defaultMaxKeys
 	preloadThreshold int64 // value of majorFaults at which the file is preloaded; 0 after the preload
+
+	recent atomic.Int32 // hashes that are running, or ended within hashGrace
 }
+
+// hashGrace is the time in which a backup gets from its hash to the start of its snapshot.
+const hashGrace = 10 * time.Second
+
+func (h *hashState) isRecent() bool { return h.recent.Load() > 0 }
 
 func (h *hashState) close() {
 	h.closeMu.Lock()
@@ -74,6 +82,8 @@ func (s *Server) newHashKVResponse(h memberapi.KeysHash) *etcdserverpb.HashKVRes
 // HashKV returns the hash of all keys up to a revision. It returns an error if the revision is not in the history, or
 // if compactions interrupt five attempts.
 func (s *Server) HashKV(ctx context.Context, revision int64) (memberapi.KeysHash, error) {
+	s.hashing.recent.Add(1)
+	defer time.AfterFunc(hashGrace, func() { s.hashing.recent.Add(-1) })
 	s.hashing.runMu.Lock()
 	defer s.hashing.runMu.Unlock()
 	s.hashing.preloadThreshold = majorFaults() + maxColdPages

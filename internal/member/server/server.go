@@ -40,6 +40,7 @@ type Server struct {
 	samples     metricSamples
 	database    factsCache
 	hashing     hashState
+	usage       usageMonitor
 	historySlot *semaphore.Weighted // admits one search of the history at a time, in the order of arrival
 	isolation   isolationDetector
 	hashes      hashHistory
@@ -81,6 +82,7 @@ func Start(config Config, cluster etcd.ClusterID, log *zap.Logger) (*Server, err
 	go s.repeat(checksPerSample*s.checkInterval(), s.samples.update)
 	go s.repeat(termSampleInterval, func() { s.sampleTerm() })
 	go s.repeat(filter.SweepInterval, s.filter.Sweep)
+	go s.repeat(usageInterval, s.measureUsage)
 	go port.serve(s)
 	return s, nil
 }

@@ -1,13 +1,11 @@
 package server
 
 import (
-	"cmp"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -34,7 +32,7 @@ func (s *Server) Status(ready bool) *memberapi.Etcd {
 		Position:     facts.position,
 		Auth:         facts.auth,
 		Compacted:    facts.compacted,
-		Quota:        cmp.Or(e.Cfg.QuotaBackendBytes, etcdline.DefaultQuota),
+		Quota:        s.quota(),
 		Ready:        ready,
 		Voters:       len(s.Members().Voters()),
 		Drained:      &drainID,
@@ -44,7 +42,7 @@ func (s *Server) Status(ready bool) *memberapi.Etcd {
 	status.VolumeSize, status.VolumeAvailable, status.VolumeNearlyFull = space.Size, space.Available, s.monitor.lastingShortage.Load()
 	if self != nil {
 		status.Storage, status.Downgrade = facts.storage, s.downgradeTarget()
-		status.DBSize, status.DBSizeInUse = facts.size, facts.inUse
+		status.DBSize, status.DBSizeInUse, status.Usage = facts.size, facts.inUse, s.reportUsage(facts.size)
 		status.Alarms = alarmNames(facts.alarms)
 		status.Corrupt = membersWithAlarm(facts.alarms, etcdserverpb.AlarmType_CORRUPT)
 		status.NoSpace = membersWithAlarm(facts.alarms, etcdserverpb.AlarmType_NOSPACE)

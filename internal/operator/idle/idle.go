@@ -30,7 +30,8 @@ type Baseline struct {
 	credentials pki.Content
 }
 
-// NewBaseline returns nil if polls are not enough: during a restore, if the keys of the members differ, or if an agent is silent.
+// NewBaseline returns nil if polls are not enough: during a restore, if the keys of the members differ, if an agent is silent,
+// or if the database fills quickly.
 func NewBaseline(observed *observe.Result, history state.History) *Baseline {
 	if observed.Restore != nil || observed.Observation.KeysDiffer() {
 		return nil
@@ -40,7 +41,7 @@ func NewBaseline(observed *observe.Result, history state.History) *Baseline {
 		b.credentials[key] = observed.Secrets[pki.OperatorTLS][key]
 	}
 	for _, m := range b.Observation.Members {
-		if m.Pod != state.PodAbsent && m.Agent == nil {
+		if m.Pod != state.PodAbsent && m.Agent == nil || fillsQuickly(m.Agent) {
 			return nil
 		}
 		agent := observed.Agents[m.Name]
@@ -78,12 +79,24 @@ func (b *Baseline) withReports(reports []*memberapi.Report) (next *Baseline, cha
 	next.Observation.Members = slices.Clone(b.Observation.Members)
 	for i, report := range reports {
 		m := &next.Observation.Members[i]
-		changed = changed || !reflect.DeepEqual(withoutMeasurements(m.Agent), withoutMeasurements(report))
+		changed = changed || fillsQuickly(report) || !reflect.DeepEqual(withoutMeasurements(m.Agent), withoutMeasurements(report))
 		m.Agent = report
 	}
 	next.History = b.History.With(&next.Observation)
 	next.Observation.Record.Rewind = next.History.Rewind
 	return next, changed || !leadsToSameResult(b, next)
+}
+
+// minSecondsUntilFull is the time of several polls.
+const minSecondsUntilFull = 300
+
+// fillsQuickly reports whether a database may need a compaction sooner than polls would notice.
+func fillsQuickly(report *memberapi.Report) bool {
+	if report == nil || report.Etcd == nil || report.Etcd.Usage == nil {
+		return false
+	}
+	u := state.DatabaseUsage{Usage: *report.Etcd.Usage, Quota: report.Etcd.Quota}
+	return u.BytesPerSecond > u.FreeBytes()/minSecondsUntilFull
 }
 
 // leadsToSameResult reports whether two baselines give the same decision and status. The planner thus applies its own
@@ -111,7 +124,7 @@ func withoutMeasurements(report *memberapi.Report) *memberapi.Report {
 	e := *r.Etcd
 	e.Index, e.AppliedIndex, e.Revision, e.Position = 0, 0, 0, nil
 	e.DBSize, e.DBSizeInUse, e.VolumeSize, e.VolumeAvailable, e.SyncLatency = 0, 0, 0, 0, nil
-	e.Compacted, e.Hashes, e.Comparing = 0, nil, nil
+	e.Compacted, e.Hashes, e.Comparing, e.Usage = 0, nil, nil, nil
 	r.Etcd = &e
 	return &r
 }

@@ -13,7 +13,7 @@ import (
 // cluster, clear it in withoutMeasurements, because every poll would otherwise cause a reconcile. Then add it to a list here.
 func TestReportFieldsAreClassified(t *testing.T) {
 	measurements := strings.Fields(`Etcd.Index Etcd.AppliedIndex Etcd.Revision Etcd.Position Etcd.DBSize Etcd.DBSizeInUse Etcd.VolumeSize
-		Etcd.VolumeAvailable Etcd.SyncLatency Etcd.Compacted Etcd.Hashes Etcd.Comparing Archive`)
+		Etcd.VolumeAvailable Etcd.SyncLatency Etcd.Compacted Etcd.Hashes Etcd.Comparing Etcd.Usage Archive`)
 	compared := strings.Fields(`Member State Reason Message Confirmed Binary Upgrade Snapshot Log Database LocalMembers
 		Volume.ID Volume.Contents Volume.EmptyStarts Volume.RestartWouldCount Volume.Authorization Volume.UpgradeSnapshot Volume.Halted
 		Volume.Survived Volume.ForkShortfall Trust.OnDisk Trust.Loaded Trust.Control Trust.Leaves Trust.TokenKeyChanged

@@ -173,9 +173,9 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 // buildDesired extracts the planner's inputs from the spec and the annotations.
 func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 	d := state.Desired{
-		Defragmentation:  desiredDefragmentation(c, now),
-		CompactOnNoSpace: c.Spec.Maintenance.Compaction.Policy != v1alpha1.CompactNever,
-		AutoRecover:      c.Spec.QuorumLoss == v1alpha1.QuorumLossSurvivor,
+		Defragmentation:   desiredDefragmentation(c, now),
+		CompactWhenNeeded: c.Spec.Maintenance.Compaction.Policy != v1alpha1.CompactNever,
+		AutoRecover:       c.Spec.QuorumLoss == v1alpha1.QuorumLossSurvivor,
 
 		Replicas:         int(c.Spec.Replicas),
 		FromBackup:       resource.UsesSendJob(c),
@@ -200,6 +200,7 @@ func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 	}
 	if size := c.Spec.Storage.Size; size != nil {
 		d.StorageSize, d.NewVolumeQuota = size.Value(), resource.QuotaBackendBytes(c.Spec)
+		d.QuotaFollowsVolume = c.Spec.Etcd.QuotaBackend == nil && !d.Ephemeral
 	}
 	if b := c.Status.Bootstrap; b != nil && b.Restore != nil {
 		d.OriginUnchecked = b.Restore.OriginUnchecked

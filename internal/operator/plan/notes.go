@@ -34,7 +34,7 @@ func (p *planner) addNotes(d Decision) Decision {
 	if advice := p.displacementAdvice(); advice != "" { // Only the user can resolve this.
 		d.Outcome, d.Message = OutcomeBlocked, d.Message+advice
 	}
-	return d
+	return p.addNearlyFullNote(d)
 }
 
 // pendingRestoreNote warns of an EtcdRestore that will start automatically as soon as it can. It returns "" if there

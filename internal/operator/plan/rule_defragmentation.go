@@ -65,9 +65,11 @@ func (p *planner) defragmentationCause(voter state.ListedMember) string {
 	case status.Defragmenting:
 		return cause
 	case len(p.NoSpaceAlarms()) > 0:
-		if isWorthDefragmenting(status) && describeDefragmentFailure(status) == "" {
+		if isWorthDefragmenting(status) {
 			return cause
 		}
+		return ""
+	case p.willHistoryReuseFreePages(status):
 		return ""
 	case policy.AllowedNow && policy.MinFreePercent > 0 && free >= policy.MinFreeBytes && free*100 >= policy.MinFreePercent*status.DBSize:
 		return cause

@@ -22,28 +22,38 @@ func isNearQuota(size, quota int64) bool { return quota > 0 && size > quota/10*9
 // isWorthDefragmenting reports whether defragmenting a nearly full database would free enough space to last.
 // Otherwise, the database would soon be full again, and members would be defragmented repeatedly.
 //
-// Space that a compaction frees is reported only after the next write, which the alarm prevents. One defragmentation
-// is therefore allowed after each compaction.
+// etcd's size in use shows a compaction only after the next write, which the alarm prevents. The agent's estimate
+// therefore counts too, unless a defragmentation since the last compaction has gained too little.
 func isWorthDefragmenting(status *memberapi.Etcd) bool {
-	newlyCompacted := status.Compacted > 0 && (status.Defragmented == nil || status.Defragmented.Compacted < status.Compacted)
-	return isNearQuota(status.DBSize, status.Quota) && (newlyCompacted || isWellBelowQuota(status.DBSizeInUse, status.Quota))
+	last, usage := status.Defragmented, status.Usage
+	wasTried := last != nil && last.Compacted >= status.Compacted
+	switch {
+	case !isNearQuota(status.DBSize, status.Quota), wasTried && last.Error != "":
+		return false
+	case isWellBelowQuota(status.DBSizeInUse, status.Quota):
+		return true
+	case wasTried && !isWellBelowQuota(last.Bytes, status.Quota):
+		return false
+	default:
+		return usage != nil && !isMeasuring(status) && !isNearQuota(usage.LiveBytes+usage.HistoryBytes, status.Quota)
+	}
+}
+
+// isMeasuring reports whether the agent's measurement lacks the latest compaction or writes. It suits only a full
+// database, in which the revision rarely changes.
+func isMeasuring(status *memberapi.Etcd) bool {
+	return status.Usage != nil && (status.Usage.Compacted != status.Compacted || status.Usage.Revision < status.Revision)
 }
 
 // isWellBelowQuota reports whether a size leaves at least a quarter of the quota free.
 func isWellBelowQuota(size, quota int64) bool { return size <= quota/4*3 }
 
-// clearNoSpaceAlarm makes a full cluster writable again. It compacts the history if the spec allows that, defragments
-// every database that benefits, and then disarms the alarm.
+// clearNoSpaceAlarm makes a full cluster writable again. After compactHistory, it defragments every database that
+// benefits, and then disarms the alarm.
 func clearNoSpaceAlarm(p *planner) *Decision {
 	alarms := p.NoSpaceAlarms()
 	if len(alarms) == 0 {
 		return nil
-	}
-	if revision, ok := p.revisionToCompact(); ok {
-		return act(action.Compact{Revision: revision}, reason.NoSpace, fmt.Sprintf(
-			"etcd refuses writes: the database of %s has reached its quota. "+
-				"Compacting the history up to revision %d, as spec.maintenance.compactOnNoSpace allows.",
-			p.JoinNamesByID(alarms), revision))
 	}
 	if voter, cause, ok := p.nextToDefragment(); ok {
 		if len(p.NotReadyVotersExcept(voter)) > 0 && !voter.Replica.Agent.Etcd.Defragmenting {
@@ -57,24 +67,6 @@ func clearNoSpaceAlarm(p *planner) *Decision {
 	return act(action.DisarmNoSpace{IDs: alarms}, reason.NoSpace, fmt.Sprintf(
 		"Every database is well below its quota again. Disarming the NOSPACE alarm of %s, so that etcd accepts writes.",
 		p.JoinNamesByID(alarms)))
-}
-
-// revisionToCompact returns the revision up to which to compact, or false if no compaction should run. If the last
-// defragmentation left a database nearly full, live keys fill it. Repeated compactions would then be expensive, and
-// make room for only a few writes.
-func (p *planner) revisionToCompact() (revision int64, ok bool) {
-	for _, voter := range p.Voters() {
-		if !voter.IsRunning() || voter.Replica.Agent.Etcd.Defragmenting {
-			return 0, false
-		}
-		status := voter.Replica.Agent.Etcd
-		if status.Defragmented != nil && !isWellBelowQuota(status.Defragmented.Bytes, status.Quota) {
-			return 0, false
-		}
-		revision = max(revision, status.Revision)
-		ok = ok || status.Compacted < status.Revision
-	}
-	return revision, ok && p.CompactOnNoSpace && len(p.votersNearQuota()) > 0
 }
 
 func (p *planner) votersNearQuota() []state.ListedMember {
@@ -92,10 +84,20 @@ func reportNoSpace(p *planner) *Decision {
 	if voter, cause, ok := p.nextToDefragment(); ok {
 		return p.defragmentVoter(voter, "etcd refuses writes; "+cause, reason.NoSpace)
 	}
+	if d := reportFailedCompaction(p); d != nil {
+		return d
+	}
+	usage, isMeasured := p.DatabaseUsage()
+	if slices.ContainsFunc(p.votersNearQuota(), func(l state.ListedMember) bool { return isMeasuring(l.Replica.Agent.Etcd) }) {
+		return wait(reason.NoSpace, "etcd refuses writes: the database has reached its quota. The members are measuring how much space can be freed.")
+	}
 	var details []string
 	for _, voter := range p.Voters() {
 		if voter.IsRunning() {
 			status := voter.Replica.Agent.Etcd
+			if !isMeasured {
+				usage.Quota = status.Quota
+			}
 			details = append(details, fmt.Sprintf(
 				"%s holds %s (%s in use) of %s",
 				voter.Replica.Name, state.FormatMiB(status.DBSize), state.FormatMiB(status.DBSizeInUse), state.FormatMiB(status.Quota)))
@@ -107,16 +109,8 @@ func reportNoSpace(p *planner) *Decision {
 	if outOfQuorum := p.VotersOutOfQuorumExcept(0); len(outOfQuorum) > 0 {
 		details = append(details, p.ExplainOutOfQuorum(outOfQuorum))
 	}
-	advice := "Delete keys and compact, or raise spec.etcd.quotaBackend (and spec.storage.size if needed)."
-	if !p.CompactOnNoSpace {
-		advice = enableCompactionAdvice
-	}
 	return blocked(reason.NoSpace, fmt.Sprintf(
 		"etcd refuses writes: the database of %s has reached its quota. %s. "+
 			"%s In each case Quorate then defragments the members, and etcd accepts writes again.",
-		p.JoinNamesByID(alarms), strings.Join(details, "; "), advice))
+		p.JoinNamesByID(alarms), strings.Join(details, "; "), p.fullDatabaseAdvice(usage)))
 }
-
-const enableCompactionAdvice = "Set spec.maintenance.compactOnNoSpace to true, " +
-	"which deletes old versions of keys and keeps the present ones. Or delete keys and run etcdctl compaction. " +
-	"Or, to delete nothing, raise spec.etcd.quotaBackend (and spec.storage.size if needed), which restarts the members."

@@ -32,6 +32,8 @@ var preconditionRules = []rule{
 	{"request", trackRequest},
 	// Stop here while spec.paused is true.
 	{"pause", stopIfPaused},
+	// Compact the history before it fills the database. Clients keep writing while any later rule is blocked.
+	{"compaction", compactHistory},
 	// Start no pod with an etcd version that Quorate does not support.
 	{"version", rejectUnsupportedVersion},
 	// Stop if an object with a needed name has another owner. Adopt objects that have none.
@@ -158,7 +160,7 @@ var membershipRules = []rule{
 
 // disruptionRules take one member at a time out of service, for causes that cannot wait for maintenance.
 var disruptionRules = []rule{
-	// Compact and defragment databases that have reached their quota, then disarm the NOSPACE alarm.
+	// Defragment databases that have reached their quota, then disarm the NOSPACE alarm.
 	{"fullDatabase", clearNoSpaceAlarm},
 	// Clean up after a completed or abandoned change of etcd's minor version.
 	{"finishUpgrade", finishUpgrade},
@@ -202,6 +204,8 @@ var maintenanceRules = []rule{
 
 // followUpRules report problems that must not delay other work, and clean up.
 var followUpRules = []rule{
+	// Report that etcd did not accept a compaction.
+	{"compactionProgress", reportFailedCompaction},
 	// Report objects in which admission or another controller overrides an essential value.
 	{"overrides", reportOverrides},
 	// Report members to which admission gave the image of another etcd version.

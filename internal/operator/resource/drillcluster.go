@@ -58,6 +58,7 @@ func DrillCluster(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, 
 		c.Spec.TLS.CipherSuites = sourceSpec.TLS.CipherSuites
 	}
 	c.Spec.NetworkPolicy, c.Spec.NetworkPolicyEgress = sourceSpec.NetworkPolicy, sourceSpec.NetworkPolicyEgress
+	c.Spec.Maintenance.Compaction.Policy = v1alpha1.CompactNever
 	c.Spec.Etcd.AutoCompaction = nil         // A compacted revision cannot be compared.
 	c.Spec.PodTemplate.Metadata.Labels = nil // A user's Service may select these labels.
 	if a := c.Spec.PodTemplate.Affinity; a != nil && a.PodAntiAffinity != nil {

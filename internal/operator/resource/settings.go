@@ -15,12 +15,11 @@ import (
 )
 
 const (
-	mebibyte = int64(1) << 20
 	gibibyte = int64(1) << 30
 
 	// quotaReserveBytes is the volume space that is reserved for the write-ahead log and snapshots. The default quota
 	// is half of the rest, because a defragmentation writes a second copy of the database.
-	quotaReserveBytes    = 512 * mebibyte
+	quotaReserveBytes    = int64(etcdsettings.VolumeReserveBytes)
 	maxDefaultQuotaBytes = etcdsettings.AdvisedQuotaBytes
 	ephemeralQuotaBytes  = 2 * gibibyte // This is etcd's own default.
 )

@@ -181,6 +181,8 @@ func stalledCondition(v View, previous []metav1.Condition) metav1.Condition {
 		c.Message = v.Decision.Message + " There has been no progress for at least five minutes. Check the Events and logs of the objects named here."
 	case v.Decision.Reason == reason.Paused && problem != "":
 		c.Status, c.Message = metav1.ConditionTrue, fmt.Sprintf("%s. Quorate does nothing about it while spec.paused is true. Set it to false.", problem)
+	case v.Decision.Reason == reason.DatabaseNearlyFull:
+		c.Message = "etcd still accepts writes. Do what condition Ready says before the database is full."
 	case v.Decision.Reason == reason.Paused:
 		c.Message = "Quorate repairs nothing while spec.paused is true."
 	case v.Decision.Outcome == plan.OutcomeWait && slices.ContainsFunc(v.Observation.Members, func(m state.Member) bool { return m.Problem != nil }):

@@ -27,6 +27,9 @@ type Description struct {
 	// Deferrable lets later rules run while the API server rejects this action. Set it only if no later rule depends
 	// on the action. For example, an unrepaired StatefulSet may start a pod without its volume, which looks like data loss.
 	Deferrable bool
+	// Background marks a Deferrable action that runs between the steps of any operation. It has an Event, but changes
+	// neither the status nor the cluster's rollout slot. Any error defers it for a few seconds.
+	Background bool
 }
 
 // Describe returns the description of an action, or the zero Description for nil.

@@ -11,7 +11,7 @@ import (
 type Compact struct{ Revision int64 }
 
 func (a Compact) describe() Description {
-	return Description{Name: "Compact", Target: fmt.Sprintf("to revision %d", a.Revision)}
+	return Description{Name: "Compact", Target: fmt.Sprintf("to revision %d", a.Revision), Deferrable: true, Background: true}
 }
 
 // Defragment asks a member to rewrite its database without the free pages. The member serves no clients meanwhile.

@@ -26,26 +26,50 @@ type keyspace struct {
 
 // database describes a member's database. Sizes are in MiB.
 type database struct {
-	size, inUse, quota, inUseAfterCompaction int64
-	defragCount                              int
-	lastDefrag                               *memberapi.Defragmentation
-	compactedSinceDefrag                     bool
+	size, inUse, quota int64
+	// history is spread evenly over the revisions since the last compaction.
+	live, history int64
+	defragCount   int
+	lastDefrag    *memberapi.Defragmentation
+	// measuring is true if the agent has not measured the database yet.
+	measuring bool
 }
 
 func (d *database) parse(value string) error {
-	d.inUseAfterCompaction = -1
-	if n, _ := fmt.Sscanf(value, "%d/%d/%d/%d", &d.size, &d.inUse, &d.quota, &d.inUseAfterCompaction); n < 3 {
-		return errors.New("want size/inuse/quota[/compacted]")
+	n, _ := fmt.Sscanf(value, "%d/%d/%d/%d", &d.size, &d.inUse, &d.quota, &d.live)
+	if n < 3 {
+		return errors.New("want size/inuse/quota[/live]")
 	}
+	if n == 3 {
+		d.live = d.inUse
+	}
+	d.history = d.inUse - d.live
 	return nil
 }
 
 func (d *database) defragment(compactRevision int64) {
-	if d.compactedSinceDefrag {
-		d.inUse, d.compactedSinceDefrag = d.inUseAfterCompaction, false
-	}
+	d.inUse = d.live + d.history
 	d.defragCount++
 	d.size, d.lastDefrag = d.inUse, &memberapi.Defragmentation{Number: d.defragCount, Seconds: 2, Bytes: d.inUse << 20, Compacted: compactRevision}
+}
+
+// freedAt returns the MiB that a compaction at a revision frees.
+func (k *keyspace) freedAt(d *database, revision int64) int64 {
+	return d.history * (revision - k.compacted) / max(1, k.revision-k.compacted)
+}
+
+func (k *keyspace) measure(d *database) *memberapi.Usage {
+	switch {
+	case d.size == 0:
+		return nil
+	case d.measuring:
+		return &memberapi.Usage{}
+	}
+	u := &memberapi.Usage{Revision: k.revision, Compacted: k.compacted, LiveBytes: d.live << 20, HistoryBytes: d.history << 20}
+	for revision := k.compacted + 5; revision < k.revision; revision += max(5, (k.revision-k.compacted)/20) {
+		u.Steps = append(u.Steps, memberapi.CompactionStep{Revision: revision, FreedBytes: k.freedAt(d, revision) << 20})
+	}
+	return u
 }
 
 func (s *Story) setDefragmentation(value string) {
@@ -82,11 +106,11 @@ func (s *Story) applyToKeys(a action.Action) {
 		k.hashes = append(k.hashes, memberapi.KeysHash{Revision: a.Revision, Round: a.Round})
 		k.comparing = &memberapi.ComparisonStatus{Round: a.Round}
 	case action.Compact:
-		k.compacted = a.Revision
 		for i := range s.members {
 			db := &s.members[i].volume.db
-			db.compactedSinceDefrag = db.inUseAfterCompaction >= 0 // The freed space shows only after the next write.
+			db.history -= k.freedAt(db, a.Revision) // inUse follows only after the next write.
 		}
+		k.compacted = a.Revision
 	case action.Defragment:
 		s.model.nodes[ordinalOf(a.Name)].fragmented = true // The model defragments only fragmented databases.
 	case action.DisarmNoSpace:
@@ -97,7 +121,7 @@ func (s *Story) applyToKeys(a action.Action) {
 func (k *keyspace) overlayStatus(i int, v *volumeOverlay, e *memberapi.Etcd) {
 	e.Revision, e.Compacted, e.NoSpace, e.Comparing = k.revision, k.compacted, k.noSpaceAlarms, k.comparing
 	e.DBSize, e.DBSizeInUse, e.Quota, e.Defragmented = v.db.size<<20, v.db.inUse<<20, v.db.quota<<20, v.db.lastDefrag
-	e.VolumeNearlyFull = v.nearlyFull
+	e.VolumeNearlyFull, e.Usage = v.nearlyFull, k.measure(&v.db)
 	for _, text := range k.corruptAlarms {
 		if id := etcd.MemberID(0); assignValue(&id, text) == nil {
 			e.Corrupt = append(e.Corrupt, id)

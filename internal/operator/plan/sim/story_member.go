@@ -256,7 +256,8 @@ func (s *Story) volumeKeywords(i int) keywords {
 		"odd":        &v.wrongHashes,                                                          // the compactions (100) and comparisons (r1) at which the keys differ
 		"untold":     &v.missingHashes,                                                        // the compactions and comparisons for which the member has no hash
 		"twice":      &v.duplicateHashes,                                                      // the member reports each hash twice
-		"db":         v.db.parse,                                                              // in MiB: size/in use/quota[/in use after compaction]
+		"db":         v.db.parse,                                                              // in MiB: size/in use/quota[/live keys]
+		"measuring":  &v.db.measuring,                                                         // the agent has not measured the live keys yet
 		// The duration of the last defragmentation in seconds, or its error.
 		"copied": withParsed(func(seconds float64) {
 			v.db.lastDefrag = &memberapi.Defragmentation{Number: v.db.defragCount, Seconds: seconds}

@@ -105,7 +105,7 @@ func (s *Story) clusterKeywords() keywords {
 		"replicas": &spec.replicas, "paused": &spec.paused, "hibernated": &spec.hibernated,
 		"version": &d.Version, "operator": &d.AssignedOperator, "supervised": &d.Supervised, "approve": &d.ApprovedRestart,
 		"queued":   &s.overlay.RolloutLimitReached,
-		"deleting": &o.Deleting, "waking": &o.Waking, "compact": &d.CompactOnNoSpace,
+		"deleting": &o.Deleting, "waking": &o.Waking, "compact": &d.CompactWhenNeeded, "defaultQuota": &d.QuotaFollowsVolume,
 		"podRefused": func(value string) { o.Template.PodRejection = parseProblem(value) },
 		"podInDoubt": func(value string) { o.Template.PossiblePodRejection = parseProblem(value) },
 		"dryRunFailed": func(message string) {

@@ -56,8 +56,10 @@ type Desired struct {
 	CompareIntervalSeconds float64
 	// AutoRecover is true if spec.quorumLoss is Survivor.
 	AutoRecover bool
-	// CompactOnNoSpace allows the history of all keys to be discarded when a database reaches its quota.
-	CompactOnNoSpace bool
+	// QuotaFollowsVolume is true if etcd's quota is derived from StorageSize.
+	QuotaFollowsVolume bool
+	// CompactWhenNeeded is false if spec.maintenance.compaction.policy is Never.
+	CompactWhenNeeded bool
 }
 
 // SupportedVersion parses Version. It returns false if the version is invalid or not supported.

@@ -82,7 +82,7 @@ func (s *source) describeTokens() string {
 // describeUncopiedSettings warns about the settings of the source pod that the new cluster will not have. They are
 // not copied, because values may come from files or scripts.
 func (s *source) describeUncopiedSettings() string {
-	c, text := etcdContainer(s.pod.Spec), "etcd's settings are not copied. Without spec.etcd.autoCompaction, the new cluster keeps all history."
+	c, text := etcdContainer(s.pod.Spec), "etcd's settings are not copied. Without spec.etcd.autoCompaction, the new cluster keeps history while there is room."
 	command := strings.Join(slices.Concat(c.Command, c.Args), " ")
 	for _, setting := range importantSettings {
 		variable := "ETCD_" + strings.ToUpper(strings.ReplaceAll(setting.flag, "-", "_"))

@@ -161,7 +161,7 @@ func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
 		return "Bring back the members named above. Delete a pod or PVC only where the message says so. " +
 			"If they cannot come back, see " + output.DocsURL("lost-quorum.md") +
 			". The last resort, if a member still has data: kubectl quorate restore " + c.Name + " --survivor"
-	case s.Stalled, current == reason.Unschedulable, current == reason.VolumeOnCordonedNode:
+	case s.Stalled, current == reason.Unschedulable, current == reason.VolumeOnCordonedNode, current == reason.DatabaseNearlyFull:
 		return "Follow the message above. " + output.DocsURL("conditions.md") + " explains " + s.Reason + "."
 	case s.Ready && meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionAuthReady):
 		return "Authentication does not match spec.auth yet: see Auth."
