@@ -3,10 +3,14 @@
 package controllers
 
 import (
+	"errors"
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/etcdclient/fake"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 )
@@ -43,5 +47,60 @@ func TestCompactAndDisarm(t *testing.T) {
 		if !slices.Contains(calls, want) {
 			t.Errorf("the etcd calls are %v, want %s", calls, want)
 		}
+	}
+}
+
+// reportUsage makes all agents report a database with a quota of 100 MiB. Revision 3 divides its history.
+func (f *clusterFixture) reportUsage(liveMiB, historyMiB, compacted int64) {
+	for _, agent := range f.agents {
+		agent.updateReport(func(r *memberapi.Report) {
+			e := *r.Etcd
+			e.Quota, e.Compacted, e.Usage = 100<<20, compacted, &memberapi.Usage{
+				Revision: e.Revision, LiveBytes: liveMiB << 20, HistoryBytes: historyMiB << 20,
+				Steps: []memberapi.CompactionStep{{Revision: 3, FreedBytes: historyMiB << 19}},
+			}
+			r.Etcd = &e
+		})
+	}
+}
+
+// TestCompactionByDefault verifies that a compaction has one Event and writes no status, also while the measurement lags.
+func TestCompactionByDefault(t *testing.T) {
+	t.Parallel()
+	f := newClusterFixture(t, 3, nil)
+	f.collectEvents()
+	writes := f.writes.Load()
+	f.reportUsage(1, 60, 0)
+	f.reconcile(t, f.cluster)
+	f.reportUsage(1, 60, 3)
+	if got := f.collectEvents(); !slices.Equal(got, []string{"Normal Compacting"}) || !slices.Contains(f.etcd.Calls(), "Compact 3") || f.writes.Load() != writes {
+		t.Errorf("got the Events %q, the calls %q, and %d writes", got, f.etcd.Calls(), f.writes.Load()-writes)
+	}
+}
+
+// TestFailedCompaction verifies that a failed compaction lets the later rules run, the last of which report it.
+func TestFailedCompaction(t *testing.T) {
+	t.Parallel()
+	f := newClusterFixture(t, 3, nil)
+	f.settle(t, f.cluster)
+	f.reportUsage(1, 60, 0)
+	f.etcd.Fail("Compact", fake.Before, errors.New("too many requests"))
+	f.reconcile(t, f.cluster)
+	if got := fmt.Sprint(f.settle(t, f.cluster).Status.Conditions); !strings.Contains(got, "but that failed: too many requests") {
+		t.Errorf("the conditions are %s", got)
+	}
+}
+
+// TestNearlyFullDatabaseWarnsOnce verifies that further growth causes neither an Event nor a write.
+func TestNearlyFullDatabaseWarnsOnce(t *testing.T) {
+	t.Parallel()
+	f := newClusterFixture(t, 3, nil)
+	f.collectEvents()
+	f.reportUsage(75, 1, 0)
+	f.settle(t, f.cluster)
+	writes := f.writes.Load()
+	f.reportUsage(85, 2, 0)
+	if got := f.collectEvents(); !slices.Equal(got, []string{"Warning DatabaseNearlyFull"}) || f.writes.Load() != writes {
+		t.Errorf("got the Events %q, and %d more writes", got, f.writes.Load()-writes)
 	}
 }

@@ -87,7 +87,7 @@ spec:
       annotations:
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratedatabasenearquota
         summary: The database of {{ $labels.namespace }}/{{ $labels.member }} is near its quota.
-        description: At the quota etcd refuses writes. Compact, delete keys, or raise spec.etcd.quotaBackend.
+        description: At the quota etcd refuses writes. Delete keys, or set the sizes that kubectl quorate status names.
     - alert: QuorateVolumeNearlyFull
       expr: quorate_cluster_volume_available_bytes < clamp_min(quorate_cluster_database_in_use_bytes + 128 * 2^20, 320 * 2^20)
       for: 5m

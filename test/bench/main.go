@@ -54,7 +54,7 @@ func main() {
 	flag.IntVar(&o.rounds, "rounds", 3, "repetitions of scaling from 1 to 5 and back, replacing members, a backup, a scan of keys, and a flood")
 	flag.IntVar(&o.databaseMiB, "database", 1024, "size of the database that is backed up or opened, in MiB, at most 2048; the figures are meant for 1024")
 	flag.DurationVar(&o.idleDuration, "rest", 2*time.Minute, "how long writes are counted in steady state")
-	flag.StringVar(&onlyFlag, "only", "", "comma-separated: what to measure (puts, rest and memory need create); empty: everything")
+	flag.StringVar(&onlyFlag, "only", "", "comma-separated: what to measure (puts, rest and memory need create); empty: everything but soak")
 	o.fleet.bindFlags()
 	flag.Parse()
 	o.selectedNames = strings.FieldsFunc(onlyFlag, func(r rune) bool { return r == ',' })
@@ -81,7 +81,7 @@ func (b *bench) measurements() []measurement {
 		{"scale", b.measureScale}, {"replace", b.measureReplace}, {"rollout", b.measureRollout}, {"backup", b.measureBackup}, {"users", b.measureUsers},
 		{"simulator", b.measureSimulator}, {"crashsweep", b.measureSweep}, {"forcedelete", b.measureForceDelete},
 		{gatewayMeasurement, b.measureGateway}, {neighbourMeasurement, b.measureNeighbour}, {archiveMeasurement, b.measureArchive},
-		{explorerMeasurement, b.measureExplorer}, {fleetMeasurement, b.options.fleet.measure},
+		{explorerMeasurement, b.measureExplorer}, {fleetMeasurement, b.options.fleet.measure}, {soakMeasurement, b.measureSoak},
 	}
 }
 
@@ -127,10 +127,10 @@ func run(ctx context.Context, o options) error {
 	return errors.Join(failures...)
 }
 
-// selectMeasurements returns the measurements with the given names, or all of them if names is empty.
+// selectMeasurements returns the measurements with the given names, or all but the soak if names is empty.
 func selectMeasurements(all []measurement, names []string) ([]measurement, error) {
 	if len(names) == 0 {
-		return all, nil
+		return slices.DeleteFunc(all, func(m measurement) bool { return m.name == soakMeasurement }), nil
 	}
 	var selected []measurement
 	for _, m := range all {

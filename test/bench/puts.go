@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -75,11 +76,20 @@ func (b *bench) runLoad(ctx context.Context, podName string, clusters []string, 
 
 // runPod runs a pod to completion and returns its log.
 func (b *bench) runPod(ctx context.Context, object *corev1.Pod) (string, error) {
+	return b.runPodAfter(ctx, object, 0)
+}
+
+// runPodAfter is like runPod for a pod that runs for at least minDuration. It does not poll until then.
+func (b *bench) runPodAfter(ctx context.Context, object *corev1.Pod, minDuration time.Duration) (string, error) {
 	podName := object.Name
 	if err := b.Create(ctx, object); err != nil {
 		return "", err
 	}
 	defer b.deletePod(context.WithoutCancel(ctx), object)
+	select {
+	case <-ctx.Done():
+	case <-time.After(minDuration):
+	}
 	err := waitUntil(ctx, "the pod "+podName+" has ended", func() (bool, error) {
 		err := b.Get(ctx, client.ObjectKeyFromObject(object), object)
 		return object.Status.Phase == corev1.PodSucceeded || object.Status.Phase == corev1.PodFailed, err

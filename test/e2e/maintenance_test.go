@@ -19,21 +19,70 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
+// TestHistoryNeverFills verifies the default, with authentication on. A steady writer never reaches the quota, a burst
+// that does is recovered from, and live keys cause a warning whose advice ends it.
+func TestHistoryNeverFills(t *testing.T) {
+	t.Parallel()
+	c := newNamespace(t).createReadyCluster("demo", 3, withBackendQuota("16Mi"), withAuthEnabled(true))
+	before, client, value := c.identities(), c.client(), strings.Repeat("v", 32<<10)
+	for _, puts := range []int{256, 144, 144} { // Each round brings the history above half of the quota. Together they exceed it.
+		first := c.revision()
+		for range puts {
+			if _, err := client.Put(callContext(t), "filled/0", value); err != nil {
+				t.Fatal(err)
+			}
+		}
+		eventually(t, mediumTimeout, "less than half of the quota is history", func(ctx context.Context) error {
+			if _, err := client.Get(ctx, "none", clientv3.WithRev(first+int64(puts)-248)); !errors.Is(err, rpctypes.ErrCompacted) {
+				return errors.Join(errors.New("the old revision is not compacted"), err)
+			}
+			return nil
+		})
+	}
+	c.waitForEvent("Compact", "Compacting the history")
+	if _, err := client.Get(callContext(t), "none", clientv3.WithRev(c.revision()-64)); err != nil || len(c.defragmentationOrder()) > 0 {
+		t.Errorf("reading the recent history: %v; defragmented: %v", err, c.defragmentationOrder())
+	}
+	if r := <-client.Watch(callContext(t), "filled/0", clientv3.WithRev(2)); !errors.Is(r.Err(), rpctypes.ErrCompacted) {
+		t.Errorf("a watcher behind the compaction got %v", r.Err())
+	}
+
+	c.fillDatabase(1)
+	c.writeKeys("again", 3).verify()
+	c.waitForReady()
+	c.assertUnchanged(before)
+
+	client = c.client()
+	for i := range 350 {
+		c.put(client, fmt.Sprintf("filled/%d", i), value)
+	}
+	c.waitFor("the status warns", func(o *v1alpha1.EtcdCluster) error {
+		if got := formatConditions(o.Status.Conditions); !strings.Contains(got, "kubectl quorate usage demo. Or set spec.etcd.quotaBackend to 32Mi") {
+			return errors.New(got)
+		}
+		return nil
+	})
+	c.update(withBackendQuota("32Mi"))
+	if got := formatConditions(c.waitForReady().Status.Conditions); strings.Contains(got, "Live keys") {
+		t.Errorf("the warning stays: %s", got)
+	}
+}
+
 // TestNoSpace verifies recovery from a full database. If old revisions fill it, the condition reports that, and once
 // the spec allows compaction, etcd accepts writes again without a restart. If live keys fill it, a larger quota
 // resolves the problem.
 func TestNoSpace(t *testing.T) {
 	t.Parallel()
-	c := newNamespace(t).createReadyCluster("demo", 3, withBackendQuota("16Mi"))
+	c := newNamespace(t).createReadyCluster("demo", 3, withBackendQuota("16Mi"), withCompaction(v1alpha1.CompactNever))
 	before := c.identities()
-	c.fillUntilMessage("spec.maintenance.compactOnNoSpace", func(n int64) string { return fmt.Sprintf("filled/%d", n%4) })
-	c.waitForStalled("NoSpace", "spec.maintenance.compactOnNoSpace", "spec.etcd.quotaBackend")
+	c.fillUntilMessage("In each case", func(n int64) string { return fmt.Sprintf("filled/%d", n%4) })
+	c.waitForStalled("NoSpace", "spec.maintenance.compaction.policy", "spec.etcd.quotaBackend")
 	c.update(withCompaction(v1alpha1.CompactWhenNeeded))
 	c.writeKeys("again", 3).verify()
 	c.waitForReady()
 	c.assertUnchanged(before)
 
-	c.fillUntilMessage("Delete keys and compact, or raise", func(n int64) string { return fmt.Sprintf("key/%d", n) })
+	c.fillUntilMessage("In each case", func(n int64) string { return fmt.Sprintf("key/%d", n) })
 	c.update(withBackendQuota("64Mi"))
 	c.waitForReady()
 	c.writeKeys("larger", 3).verify()

@@ -38,19 +38,9 @@ func fill(ctx context.Context, t target, mib int) error {
 }
 
 func putRandomValue(ctx context.Context, c *clientv3.Client, n int) error {
-	ctx, cancel := context.WithTimeout(ctx, fillRetryTimeout)
-	defer cancel()
 	var seed [32]byte
 	seed[0], seed[1] = byte(n), byte(n>>8)
 	value := make([]byte, fillValueBytes)
 	_, _ = rand.NewChaCha8(seed).Read(value)
-	for {
-		_, err := c.Put(ctx, fmt.Sprintf("fill/%d", n), string(value))
-		if err == nil {
-			return nil
-		}
-		if ctx.Err() != nil {
-			return fmt.Errorf("put value %d: %w", n, err)
-		}
-	}
+	return putWithRetries(ctx, c, fmt.Sprintf("fill/%d", n), string(value), fillRetryTimeout)
 }

@@ -26,6 +26,7 @@ const usage = `usage: load [flags] COMMAND
   check-orders P  fail unless those keys are back
   compact REV     discard the history before a revision
   fill MIB        write values of 1 MiB each that cannot be compressed
+  overwrite TIME  overwrite keys at 1 MiB/s for a time such as 15m; count the writes that fail for a second
   compare         write to cluster A and cluster B in turns; print one line for each turn, then a summary
 flags:`
 
@@ -86,6 +87,8 @@ func run(ctx context.Context, args []string, a, b target, load workload) error {
 			return fmt.Errorf("fill: %w", err)
 		}
 		return fill(ctx, a, mib)
+	case "overwrite ARG":
+		return overwrite(ctx, a, args[1])
 	case "compare":
 		return compareThroughput(ctx, a, b, load)
 	default:

@@ -42,8 +42,8 @@ type Member struct {
 	stop   func()
 }
 
-// Start forms a cluster with its volumes in dir. The caller must call Close, even after an error.
-func Start(ctx context.Context, dir string, size int) (c *Cluster, err error) {
+// Start forms a cluster with its volumes in dir, and etcd settings as NAME=VALUE. The caller must call Close, even after an error.
+func Start(ctx context.Context, dir string, size int, settings ...string) (c *Cluster, err error) {
 	c = &Cluster{TLSDir: dir}
 	var network int
 	for attempts := 50; c.reservation == nil; attempts-- { // The tests of package member reserve their addresses in the same way.
@@ -58,6 +58,7 @@ func Start(ctx context.Context, dir string, size int) (c *Cluster, err error) {
 		config := server.Config{
 			Name: etcd.MemberName(name), Namespace: "prod", Cluster: "demo", PeersService: "demo-peers", Dir: filepath.Join(dir, name), TLSDir: dir,
 			Listen: listen, PeerURL: "http://" + listen.Address(listen.Peer), ClientURL: "http://" + listen.Address(listen.Client),
+			Options: settings,
 		}
 		c.Members, c.Hosts, c.Endpoints = append(c.Members, &Member{config: config}), append(c.Hosts, listen.Host), append(c.Endpoints, config.ClientURL)
 	}

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // TestReportFieldsAreClassified fails for a new field of the report. If the field changes while clients use a healthy
@@ -51,5 +53,21 @@ func setNonZero(v reflect.Value) {
 		v.Set(reflect.MakeSlice(v.Type(), 1, 1))
 	default:
 		v.Set(reflect.ValueOf(1).Convert(v.Type()))
+	}
+}
+
+// TestFastWriterPreventsIdling verifies that 1 MiB/s on a quota of 256 MiB is not left to polls, and that 1 KiB/s is.
+func TestFastWriterPreventsIdling(t *testing.T) {
+	observeRate := func(bytesPerSecond int64) *observe.Result {
+		usage := &memberapi.Usage{Revision: 9, HistoryBytes: 64 << 20, BytesPerSecond: bytesPerSecond}
+		report := &memberapi.Report{Etcd: &memberapi.Etcd{Quota: 256 << 20, Usage: usage}}
+		return &observe.Result{Observation: state.Observation{Members: []state.Member{{Agent: report}}}}
+	}
+	for rate, isFast := range map[int64]bool{1 << 10: false, 1 << 20: true} {
+		observed := observeRate(rate)
+		_, changed := NewBaseline(observeRate(0), state.History{}).withReports([]*memberapi.Report{observed.Observation.Members[0].Agent})
+		if isIdle := NewBaseline(observed, state.History{}) != nil; changed != isFast || isIdle == isFast {
+			t.Errorf("at %d bytes per second, a poll causes a reconcile: %t; the cluster becomes idle: %t", rate, changed, isIdle)
+		}
 	}
 }

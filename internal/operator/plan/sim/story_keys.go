@@ -14,6 +14,10 @@ import (
 // keyspace is etcd's status of its keys, which the model does not represent.
 type keyspace struct {
 	revision, compacted int64
+	// archive is the archiver's last status, or nil.
+	archive *memberapi.ArchiveStatus
+	// memoryLimit is in MiB. The key index takes a quarter of the size of the keys.
+	memoryLimit int64
 	// noSpaceAlarms lists the members that have a NOSPACE alarm.
 	noSpaceAlarms []etcd.MemberID
 	// corruptAlarms lists the IDs of members that have a CORRUPT alarm. The model itself supports only one alarm.
@@ -66,6 +70,7 @@ func (k *keyspace) measure(d *database) *memberapi.Usage {
 		return &memberapi.Usage{}
 	}
 	u := &memberapi.Usage{Revision: k.revision, Compacted: k.compacted, LiveBytes: d.live << 20, HistoryBytes: d.history << 20}
+	u.MemoryLimitBytes, u.LiveIndexBytes, u.HistoryIndexBytes = k.memoryLimit<<20, u.LiveBytes/4, u.HistoryBytes/4
 	for revision := k.compacted + 5; revision < k.revision; revision += max(5, (k.revision-k.compacted)/20) {
 		u.Steps = append(u.Steps, memberapi.CompactionStep{Revision: revision, FreedBytes: k.freedAt(d, revision) << 20})
 	}

@@ -147,6 +147,7 @@ func (m *memberOverlay) overlayReport(n *node, r *memberapi.Report) {
 func (s *Story) overlayEtcd(i int, r *memberapi.Report) {
 	e := r.Etcd
 	e.Version, e.Storage, e.Downgrade = s.versions.cluster, minorVersion(s.versions.cluster), s.versions.downgrade
+	r.Archive = s.keys.archive
 	s.keys.overlayStatus(i, &s.members[i].volume, e)
 	p := s.members[i].pod
 	e.NoProgress, e.SyncLatency, e.Ready = p.noProgress, p.syncLatency, e.Ready && p.noProgress == "" && !s.members[i].volume.gated

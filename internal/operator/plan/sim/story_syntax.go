@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/observe/classify"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -208,6 +209,8 @@ func (s *Story) etcdKeywords() keywords {
 	}
 	return keywords{
 		"revision":     &s.keys.revision,
+		"memory":       &s.keys.memoryLimit,
+		"archived":     withParsed(func(revision int64) { s.keys.archive = &memberapi.ArchiveStatus{Revision: revision} }),
 		"update":       e.urls.updatePeerURL,
 		"pods":         &e.urls.podScheme,
 		"data":         &e.urls.dataScheme,

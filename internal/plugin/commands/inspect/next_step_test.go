@@ -37,3 +37,13 @@ func TestUnhealthyBackupsAreShown(t *testing.T) {
 		}
 	}
 }
+
+// TestNextStepOfNearlyFullDatabase verifies that a ready cluster has a next step before its database is full.
+func TestNextStepOfNearlyFullDatabase(t *testing.T) {
+	c := &v1alpha1.EtcdCluster{}
+	c.Status.ObservedGeneration = 1
+	c.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: string(reason.DatabaseNearlyFull)}}
+	if got := summarize(c).NextStep; !strings.Contains(got, "Follow the message") {
+		t.Errorf("the next step is %q", got)
+	}
+}
