@@ -151,8 +151,8 @@ spec:
         severity: warning
     - alert: QuorateDatabaseNearQuota
       annotations:
-        description: At the quota etcd refuses writes. Compact, delete keys, or raise
-          spec.etcd.quotaBackend.
+        description: At the quota etcd refuses writes. Delete keys, or set the sizes
+          that kubectl quorate status names.
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratedatabasenearquota
         summary: The database of {{ $labels.namespace }}/{{ $labels.member }} is near
           its quota.

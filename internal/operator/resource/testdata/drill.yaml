@@ -20,6 +20,9 @@ spec:
     restore:
       allowUnprotected: true
       backupName: nightly-202611270230
+  maintenance:
+    compaction:
+      policy: Never
   replicas: 1
   storage:
     size: 8Gi
@@ -55,6 +58,9 @@ spec:
     heartbeatInterval: 250ms
     maxRequestBytes: 3Mi
     snapshotCount: 50000
+  maintenance:
+    compaction:
+      policy: Never
   networkPolicy: Restricted
   podTemplate:
     affinity:
