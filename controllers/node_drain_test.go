@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -158,6 +159,22 @@ func TestDrainByAutoscaler(t *testing.T) {
 	f.wantKeptAfter(time.Minute, onCordonedNode, "policy is Wait")
 	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Maintenance.NodeDrain.Policy = v1alpha1.NodeDrainReplace })
 	f.wantRemovedAfter(0)
+}
+
+// TestDrainBudgetOfFive verifies that drains cannot evict a second member while the first awaits its replacement.
+func TestDrainBudgetOfFive(t *testing.T) {
+	t.Parallel()
+	for topologyKey, want := range map[string]int{corev1.LabelHostname: 4, corev1.LabelTopologyZone: 3} {
+		f := newDrainFixture(t, topologyKey)
+		f.Observer.Volumes = cache.NewExpiring()
+		for policy, want := range map[v1alpha1.NodeDrainPolicy]int{v1alpha1.NodeDrainReplace: want, v1alpha1.NodeDrainWait: 3} {
+			f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Replicas, c.Spec.Maintenance.NodeDrain.Policy = 5, policy })
+			f.advance(0)
+			if got := getAs[policyv1.PodDisruptionBudget](t, keyIn(f.cluster, "demo")).Spec.MinAvailable.IntValue(); got != want {
+				t.Errorf("%s, %s: minAvailable is %d, want %d", topologyKey, policy, got, want)
+			}
+		}
+	}
 }
 
 func TestDrainKeepsZonalVolume(t *testing.T) {

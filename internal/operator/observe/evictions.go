@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/placement"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -57,6 +58,18 @@ func (o *Observer) observeEvictions(ctx context.Context, c *v1alpha1.EtcdCluster
 		}
 	}
 	return nil
+}
+
+// needsSerialEvictions reports whether a budget that only protects the quorum would let drains evict two members with
+// local volumes. Neither would then be replaced, because a replacement needs all other voters.
+func (o *Observer) needsSerialEvictions(ctx context.Context, res *Result) bool {
+	if replicas := res.Desired.Replicas; o.Volumes == nil || res.Desired.KeepEvictedMembers || replicas-etcd.Quorum(replicas) < 2 {
+		return false
+	}
+	return slices.ContainsFunc(res.Observation.Members, func(m state.Member) bool {
+		pvc := res.PVCs[m.Name]
+		return pvc != nil && pvc.Spec.VolumeName != "" && findLocalNode(o.getCachedVolume(ctx, pvc), pvc.Annotations[annotationSelectedNode]) != ""
+	})
 }
 
 // findVolumeNode returns the only node that can use the volume of a PVC, or nil if there is no such node.

@@ -23,6 +23,7 @@ import (
 func (o *Observer) observeObjects(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
 	input := res.buildRenderInput(res.ownedStatefulSet(c))
 	input.Nodes = o.countEligibleNodes(ctx, c)
+	input.SerialEvictions = o.needsSerialEvictions(ctx, res)
 	input.Restart = res.observeRestartRequests(c, input)
 	rendered := o.Renderer.Render(resource.WithVersion(c, res.observeVersionPath(c, input)), input)
 	res.DesiredObjects = rendered.Objects

@@ -46,7 +46,7 @@ type Observer struct {
 	CordonedNodes client.Reader
 	// Nodes caches the node list. If it is nil, the number and size of nodes are treated as unknown.
 	Nodes *NodeCache
-	// Volumes caches the PersistentVolumes of single-member clusters. If it is nil, local volumes are not detected.
+	// Volumes caches the locations of PersistentVolumes. If it is nil, local volumes are not detected.
 	Volumes *cache.Expiring
 	// Placements caches whether a node can take an evicted member. If it is nil, every observation checks that.
 	Placements *cache.Expiring

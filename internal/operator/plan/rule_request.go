@@ -2,7 +2,6 @@ package plan
 
 import (
 	"fmt"
-	"math"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -55,7 +54,7 @@ func (p *planner) admitRequest() *Decision {
 	case request.Operation == "":
 		return failRequest(record, "The annotation etcd.quorate.dev/request is invalid. "+
 			"Set it to Defragment[/MEMBER]@TIME or MoveLeader[/MEMBER]@TIME, with the current time in RFC 3339 format.")
-	case math.Abs(request.AgeSeconds) > requestPatienceMinutes*60:
+	case max(request.AgeSeconds, -request.AgeSeconds) > requestPatienceMinutes*60:
 		return failRequest(record, fmt.Sprintf("The time of the request differs from the operator's clock by more than %d minutes. "+
 			"Check your clock, and repeat the request.", requestPatienceMinutes))
 	case p.describeInactivity() != "":

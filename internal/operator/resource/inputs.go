@@ -14,6 +14,8 @@ type Inputs struct {
 	Voters int
 	// RemovedReadyPods is the number of pods that are still ready although their members were removed.
 	RemovedReadyPods int
+	// SerialEvictions limits the PodDisruptionBudget to one eviction at a time, even if the quorum would allow more.
+	SerialEvictions bool
 	// StrictSpread requires members to be spread so that the loss of one node never breaks quorum.
 	StrictSpread bool
 	// TooFewNodes is true if there are known to be too few nodes for StrictSpread.

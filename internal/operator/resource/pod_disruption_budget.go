@@ -20,11 +20,15 @@ func PodDisruptionBudget(in Inputs) *policyv1.PodDisruptionBudget {
 	if in.Voters <= 1 && in.Cluster.Spec.Storage.Ephemeral == nil {
 		return nil
 	}
+	minAvailable := etcd.Quorum(in.Voters) + in.RemovedReadyPods
+	if in.SerialEvictions {
+		minAvailable = max(minAvailable, in.Voters-1)
+	}
 	return setAppliedHash(&policyv1.PodDisruptionBudget{
 		TypeMeta:   typeMeta("policy/v1", "PodDisruptionBudget"),
 		ObjectMeta: ownedObjectMeta(in.Cluster, in.Cluster.Name),
 		Spec: policyv1.PodDisruptionBudgetSpec{
-			MinAvailable: new(intstr.FromInt(etcd.Quorum(in.Voters) + in.RemovedReadyPods)),
+			MinAvailable: new(intstr.FromInt(minAvailable)),
 			Selector:     labelSelector(in.Cluster.Name),
 			// An unready member may be evicted while the ready members form a quorum.
 			UnhealthyPodEvictionPolicy: new(policyv1.IfHealthyBudget),

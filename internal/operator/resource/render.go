@@ -46,6 +46,8 @@ type LiveState struct {
 	Voters int
 	// RemovedReadyPods is the number of pods that are still ready although their members were removed.
 	RemovedReadyPods int
+	// SerialEvictions limits the PodDisruptionBudget to one eviction at a time, even if the quorum would allow more.
+	SerialEvictions bool
 	// Nodes is the number of nodes that can run members, or 0 if it is unknown.
 	Nodes int
 	// SmallestCapacity is the capacity of the smallest member volume, or nil if there is none. The default quota is
@@ -89,6 +91,7 @@ func (r Renderer) Render(c *v1alpha1.EtcdCluster, p LiveState) Rendered {
 		Replicas:          int32(p.Replicas), //nolint:gosec // at most 32
 		Voters:            max(int(c.Spec.Replicas), p.Voters),
 		RemovedReadyPods:  p.RemovedReadyPods,
+		SerialEvictions:   p.SerialEvictions,
 		StrictSpread:      p.shouldSpreadStrictly(c.Spec.Replicas),
 		TooFewNodes:       p.Nodes > 0 && p.Nodes < minNodeCount(c.Spec.Replicas),
 		Archived:          p.Archived,
