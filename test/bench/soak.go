@@ -20,7 +20,8 @@ func (b *bench) measureSoak(ctx context.Context) error {
 	if _, err := b.createCluster(ctx, name, replicas); err != nil {
 		return err
 	}
-	pod := b.newLoadPod("soak-writer", []string{name}, []string{"--endpoints", clientServiceURL(name), "--tls", "/tls/" + name, "overwrite", soakDuration.String()})
+	pod := b.newLoadPod("soak-writer", []string{name},
+		[]string{"--endpoints", clientServiceURL(name), "--tls", "/tls/" + name, "overwrite", soakDuration.String()})
 	out, err := b.runPodAfter(ctx, pod, soakDuration)
 	if err != nil {
 		return err

@@ -68,8 +68,8 @@ func TestFastWriter(t *testing.T) {
 func TestLiveKeys(t *testing.T) {
 	f := newFixture(t)
 	newKeys := func(n, _ int) int { return n }
-	for range quotaMiB * 3 / 4 {
-		f.must(f.writeMiB(128<<10, newKeys))
+	for range 6 { // These values take twice their size.
+		f.must(f.writeMiB(2<<10, newKeys))
 	}
 	f.settle(reason.DatabaseNearlyFull)
 	_, err := f.Etcd.Put(t.Context(), "key/0", "")
@@ -88,7 +88,7 @@ func TestLiveKeys(t *testing.T) {
 		return d.Outcome == plan.OutcomeBlocked
 	})
 	f.settle(reason.NoSpace)
-	_, err = f.Etcd.Delete(t.Context(), "key/", clientv3.WithRange("key/6"))
+	_, err = f.Etcd.Delete(t.Context(), "key/", clientv3.WithRange("key/3"))
 	f.must(err)
 	f.settle(reason.Steady)
 	f.must(f.writeMiB(128<<10, newKeys))
