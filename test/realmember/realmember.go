@@ -43,12 +43,21 @@ type Member struct {
 }
 
 // Start forms a cluster with its volumes in dir, and etcd settings as NAME=VALUE. The caller must call Close, even after an error.
-func Start(ctx context.Context, dir string, size int, settings ...string) (c *Cluster, err error) {
+func Start(ctx context.Context, dir string, size int, settings ...string) (*Cluster, error) {
+	return start(ctx, dir, size, settings, func() int { return 16 + rand.N(200) })
+}
+
+// StartFixed is like Start, but always uses the same addresses, so that it can start on the volumes of an earlier call.
+func StartFixed(ctx context.Context, dir string, size int) (*Cluster, error) {
+	return start(ctx, dir, size, nil, func() int { return 216 })
+}
+
+func start(ctx context.Context, dir string, size int, settings []string, chooseNetwork func() int) (c *Cluster, err error) {
 	c = &Cluster{TLSDir: dir}
 	var network int
-	for attempts := 50; c.reservation == nil; attempts-- { // The tests of package member reserve their addresses in the same way.
-		network = 16 + rand.N(200)
-		if c.reservation, err = net.Listen("tcp", fmt.Sprintf("127.%d.255.254:2380", network)); err != nil && attempts == 0 {
+	for deadline := time.Now().Add(time.Minute); c.reservation == nil; time.Sleep(time.Millisecond) {
+		network = chooseNetwork() // The tests of package member reserve their addresses in the same way.
+		if c.reservation, err = net.Listen("tcp", fmt.Sprintf("127.%d.255.254:2380", network)); err != nil && time.Now().After(deadline) {
 			return c, err
 		}
 	}
@@ -75,11 +84,16 @@ func Start(ctx context.Context, dir string, size int, settings ...string) (c *Cl
 
 func (c *Cluster) form(ctx context.Context) error {
 	var peers []memberapi.Peer
+	_, err := os.Stat(c.Members[0].config.Dir)
+	isFormed := err == nil
 	for _, m := range c.Members {
-		if err := errors.Join(os.Mkdir(m.config.Dir, 0o700), m.Start()); err != nil {
+		if err := errors.Join(os.MkdirAll(m.config.Dir, 0o700), m.Start()); err != nil {
 			return err
 		}
 		peers = append(peers, memberapi.Peer{Name: m.config.Name, PeerURL: m.config.PeerURL})
+	}
+	if isFormed {
+		return c.AwaitReady(ctx)
 	}
 	for _, state := range []memberapi.State{memberapi.StateWaiting, memberapi.StateRunning} {
 		for i, m := range c.Members {
@@ -115,6 +129,15 @@ func (c *Cluster) AwaitReady(ctx context.Context) (err error) {
 		err = errors.Join(err, m.await(ctx, func() bool { return m.View().NotReadyMessage() == "" }))
 	}
 	return err
+}
+
+// AwaitArchived waits until an archiver reports that it has stored the revision.
+func (c *Cluster) AwaitArchived(ctx context.Context, revision int64) error {
+	m := c.Members[0]
+	if m.await(ctx, func() bool { s := m.Report().Archive; return s != nil && s.Revision >= revision && s.Reason == "" }) != nil {
+		return fmt.Errorf("the archiver reports %+v, want revision %d", m.Report().Archive, revision)
+	}
+	return nil
 }
 
 // Close stops all members.

@@ -27,6 +27,8 @@ const (
 
 // A stored segment has three lines before its content: magic and formatVersion, the Header as JSON, and the Ed25519 signature of
 // those two lines in hexadecimal, which may be empty. Every later format must keep the first line.
+//
+// Parse must accept every released version, of which 1 is the first. test/stored has segments of each.
 const (
 	magic         = "quorate segment "
 	formatVersion = "1"

@@ -9,9 +9,11 @@ import (
 	"github.com/quorate/quorate/internal/lib/timeline"
 )
 
-// FormatVersion is the version of the manifest format that this build writes and reads. Any new field or enum value
+// FormatVersion is the version of the manifest format that this build writes. Any new field or enum value
 // needs a new version, because Decode is strict. So that every build recognizes a format that it cannot read, a manifest
 // of any version must be a JSON object with the field formatVersion, of at most MaxManifestSize bytes, at ManifestName.
+//
+// Decode and SignedBy must accept every released version, of which 1 is the first. test/stored has a backup of each.
 const FormatVersion = 1
 
 // Compression is the algorithm that compresses a backup's data.

@@ -28,14 +28,15 @@ func (m Manifest) SignedBy(key ed25519.PublicKey) bool {
 }
 
 // signedPayload returns the bytes that the signature covers. It omits Stored, because the stored bytes either decode
-// to the signed plain content or cause an error.
+// to the signed plain content or cause an error. The bytes for a released FormatVersion must never change, so each field is
+// listed by name.
 func (m Manifest) signedPayload() []byte {
 	c := m.Cluster
 	payload := fmt.Appendf(nil, "quorate backup 1\n%q\n%q %q %q %q\n%s\n%s %d\nrevision %d\n",
 		m.Name, c.Namespace, c.Name, c.UID, c.ID, m.CreatedAt.UTC().Format(time.RFC3339Nano), m.Plain.SHA256, m.Plain.Size, m.Revision)
 	t := m.Timeline
-	payload = fmt.Appendf(payload, "timeline %s %s %s %d %s %d %d %q\n",
-		t.ID, t.Lineage, t.Ancestors, t.Recoveries, t.Replaced, t.ForkRevision, t.FirstRevision, t.Request)
+	payload = fmt.Appendf(payload, "timeline %s %s %s %d %s %d %d {%q %q %q}\n",
+		t.ID, t.Lineage, t.Ancestors, t.Recoveries, t.Replaced, t.ForkRevision, t.FirstRevision, t.Request.Kind, t.Request.Name, t.Request.UID)
 	return fmt.Appendf(payload, "etcd %q\nverification %q\nconfirmed by %q\nhash %d %d %d\n",
 		m.EtcdVersion, m.Verification, m.ConfirmedBy, m.HashKV.Revision, m.HashKV.CompactRevision, m.HashKV.Hash)
 }

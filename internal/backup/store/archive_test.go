@@ -12,7 +12,6 @@ import (
 	"slices"
 	"syscall"
 	"testing"
-	"time"
 
 	bolt "go.etcd.io/bbolt"
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -110,15 +109,7 @@ func (a *archiveFixture) put(value string) (revision int64) {
 
 func (a *archiveFixture) waitForSegment(revision int64) {
 	a.t.Helper()
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
-		status := a.Members[0].Report().Archive
-		if status != nil && status.Revision == revision && status.Reason == "" {
-			return
-		}
-		if time.Now().After(deadline) {
-			a.t.Fatalf("the archiver reports %+v, want revision %d", status, revision)
-		}
-	}
+	must(a.t, a.AwaitArchived(a.t.Context(), revision))
 }
 
 // assertRestores compares the last value in a restored snapshot.

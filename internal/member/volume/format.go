@@ -13,6 +13,9 @@ import (
 // Increase Format with every change that an existing build would misread, because JSON decoding silently ignores
 // unknown fields. In every format, volume.json must remain a JSON object with the field "format", so that any build
 // can distinguish an unknown format from damage.
+//
+// ReadRecord must accept every released format, of which 4 is the first. test/stored has a volume of each. A release must also
+// read a new format before the next one writes it, or members could not return to the earlier release (docs/compatibility.md).
 const Format = 4
 
 // ErrUnknownFormat means that volume.json has no format version, or one other than Format.

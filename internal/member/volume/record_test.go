@@ -39,7 +39,7 @@ func TestVolumeRecordIsChecked(t *testing.T) {
 }
 
 // TestFilesKeepTheirFormat pins the format of the agent's files, because volumes outlive the release that wrote them.
-// If it fails because a field has changed, increase Format.
+// If it fails because a field has changed, restore the field, or follow the rules beside Format.
 func TestFilesKeepTheirFormat(t *testing.T) {
 	t.Parallel()
 	const written = `{
