@@ -1,32 +1,85 @@
-# A tag publishes a release: docs/releasing.md.
+# A tag publishes a release: docs/releasing.md. Only the last job may sign or publish, and it neither builds nor runs Quorate.
 name: release
 on:
   push:
     tags: ["v*"]
 permissions: {}
+env:
+  VERSION: ${{ github.ref_name }}
 jobs:
-  release:
+  check:
     runs-on: ubuntu-24.04
+    permissions:
+      contents: read
+    steps:
+    - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      with:
+        fetch-depth: 0
+        persist-credentials: false
+    - run: hack/tools/release/check-tag.sh "$VERSION" origin/main
+  test:
+    needs: [check]
+    permissions:
+      contents: read
+    uses: ./.github/workflows/test.yml
+  build:
+    needs: [test]
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: read
+    outputs:
+      checksums: ${{ steps.checksums.outputs.sha256 }}
+    steps:
+    - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      with:
+        persist-credentials: false
+    - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+      with:
+        go-version: 1.26.x
+        check-latest: true
+        cache: false # nothing that another job has written becomes part of a release
+    - run: make release-build RELEASE_BASE=gcr.io/distroless/static-debian12:nonroot
+    - id: checksums
+      run: echo "sha256=$(sha256sum <dist/release/checksums.txt | cut -d' ' -f1)" >>"$GITHUB_OUTPUT"
+    - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+      with:
+        name: release
+        path: dist/release
+        if-no-files-found: error
+  publish:
+    needs: [build]
+    runs-on: ubuntu-24.04
+    environment: release
     permissions:
       contents: write # the release on GitHub
       packages: write # images and chart
       id-token: write # signatures in the name of this workflow
     env:
-      VERSION: ${{ github.ref_name }}
       RELEASE_KEY: keyless
-      RELEASE_BASE: gcr.io/distroless/static-debian12:nonroot
-      PRERELEASE: ${{ contains(github.ref_name, '-') }}
-      GH_TOKEN: ${{ github.token }}
     steps:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      with:
+        persist-credentials: false
+    # Go builds exact versions of cosign, crane and Helm, and verifies their sources against its checksum database.
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
       with:
-        go-version-file: go.mod
-        cache: false # nothing that another workflow has written becomes part of a release
-    - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        go-version: 1.26.x
+        check-latest: true
+        cache: false
+    - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
       with:
-        init-shell: none
-    - run: make release
+        name: release
+        path: dist/release
+    # Any job can upload an artifact, but only the build can set its output.
+    - run: sha256sum --check <<<"$CHECKSUMS  dist/release/checksums.txt"
+      env:
+        CHECKSUMS: ${{ needs.build.outputs.checksums }}
+    - run: make release-sign
     - run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+      env:
+        GH_TOKEN: ${{ github.token }}
     - run: HELM_REGISTRY_CONFIG="$HOME/.docker/config.json" make release-publish
     - run: gh release create "$VERSION" dist/release/* --verify-tag --title "$VERSION" --notes-file dist/release/notes.md --prerelease="$PRERELEASE"
+      env:
+        GH_TOKEN: ${{ github.token }}
+        PRERELEASE: ${{ contains(github.ref_name, '-') }}

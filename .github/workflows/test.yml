@@ -1,9 +1,10 @@
-# Tests of a pull request. Each step is a make target that also runs on your machine.
+# Tests of a pull request, and of a release. Each step is a make target that also runs on your machine.
 name: test
 on:
   pull_request:
   push:
     branches: [main]
+  workflow_call:
 permissions:
   contents: read
 concurrency:
@@ -20,7 +21,8 @@ jobs:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
       with:
-        go-version-file: go.mod
+        go-version: 1.26.x
+        check-latest: true
     # test-stores installs SeaweedFS with micromamba.
     - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
       with:
@@ -32,6 +34,7 @@ jobs:
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
       with:
-        go-version-file: go.mod
+        go-version: 1.26.x
+        check-latest: true
     # kind, kubectl and Docker are on the runner.
     - run: make demo CLUSTER=kind

@@ -65,7 +65,7 @@ lint-config: $(gotestsum)
 
 # Without the linters that actionlint calls where it finds them, so that it says the same everywhere.
 .PHONY: lint-workflows
-lint-workflows: bin/.actionlint/bin/actionlint
+lint-workflows: bin/actionlint
 	@$< -shellcheck= -pyflakes=
 
 # That each line's go.mod is complete, and its adapter good. The root's own go.mod is looked at by lint-modules. The linter

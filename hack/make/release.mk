@@ -2,7 +2,7 @@
 
 RELEASE_ETCD ?= 3.5.35 3.6.16 $(ETCD_VERSION)
 RELEASE_PLUGINS ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-amd64
-# The base image. If it is empty, a base image with the host's CA bundle is built.
+# The base image. A tag is resolved once, and its digest is recorded. If it is empty, a base image with the host's CA bundle is built.
 RELEASE_BASE ?=
 # The signing key, which is generated if it is missing, or `keyless` to sign with the identity of the running workflow.
 RELEASE_KEY ?= dist/test-key/cosign.key
@@ -24,11 +24,16 @@ release_verify := --key=$(RELEASE_KEY:.key=.pub) --insecure-ignore-tlog=true
 endif
 
 .PHONY: release
-release: ## Build, sign and verify all release artifacts in dist/release: VERSION=v0.2.0
+release: release-build ## Build, sign and verify all release artifacts in dist/release: VERSION=v0.2.0
+	@$(MAKE) release-sign release-verify
+	@ls -sh $(release_dir)
+
+# The workflow builds in one job, and signs and publishes in another.
+.PHONY: release-build
+release-build:
 	@[[ "$(VERSION)" =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-[0-9a-z.]+)?$$ ]] || { echo "VERSION=$(VERSION) is no release; want one such as v0.2.0" >&2; exit 1; }
 	@rm -rf $(release_dir) $(release_programs) && mkdir -p $(release_dir)
-	@$(MAKE) release-programs release-plugin release-files release-sign release-verify
-	@ls -sh $(release_dir)
+	@$(MAKE) release-programs release-plugin release-files
 
 .PHONY: release-programs
 release-programs: images-etcd-version
@@ -48,7 +53,7 @@ bin/release: FORCE
 	@cd hack/tools/release && GOWORK=off go build -o "$(CURDIR)/$@" .
 
 .PHONY: release-files
-release-files: bin/release $(release_tools)/cosign bin/helm
+release-files: bin/release $(release_tools)/syft bin/helm
 	@bin/release -version "$(VERSION)" -revision "$$(git rev-parse HEAD)" -base "$(RELEASE_BASE)" -programs $(release_programs) \
 		-syft $(release_tools)/syft -out $(release_dir)
 	@$(MAKE) chart bundle INSTALL_YAML=$(release_dir)/install.yaml BUNDLE_IMAGES=$(release_dir)/images.txt >/dev/null
@@ -58,20 +63,22 @@ release-files: bin/release $(release_tools)/cosign bin/helm
 	@cd $(release_dir) && rm -f checksums.txt && sha256sum * > checksums.txt
 
 .PHONY: release-sign
-release-sign: $(filter-out keyless,$(RELEASE_KEY))
+release-sign: $(release_tools)/cosign $(filter-out keyless,$(RELEASE_KEY))
+	@cd $(release_dir) && ls | grep -vxE 'checksums.txt|(checksums.txt|provenance).sigstore.json' | xargs -d '\n' sha256sum | sort | \
+		diff <(sort checksums.txt) - || { echo "$(release_dir) has changed since it was built; run make release" >&2; exit 1; }
 	@$(release_cosign) sign-blob $(release_sign) --bundle=$(release_dir)/checksums.txt.sigstore.json $(release_dir)/checksums.txt
 	@$(release_cosign) attest-blob $(release_sign) --type=slsaprovenance1 --predicate=$(release_dir)/provenance.json \
 		--bundle=$(release_dir)/provenance.sigstore.json $(release_dir)/checksums.txt
 
 .PHONY: release-verify
-release-verify: ## Verify dist/release as its users do: checksums, signature, provenance
+release-verify: $(release_tools)/cosign ## Verify dist/release as its users do: checksums, signature, provenance
 	@cd $(release_dir) && sha256sum --quiet --check checksums.txt
 	@$(release_cosign) verify-blob $(release_verify) --bundle=$(release_dir)/checksums.txt.sigstore.json $(release_dir)/checksums.txt
 	@$(release_cosign) verify-blob-attestation $(release_verify) --type=slsaprovenance1 \
 		--bundle=$(release_dir)/provenance.sigstore.json $(release_dir)/checksums.txt
 
 .PHONY: release-publish
-release-publish: release-verify ## Push the images and the chart of dist/release, and sign them there: REGISTRY=ghcr.io/quorate
+release-publish: release-verify $(release_tools)/crane bin/helm ## Push the images and the chart of dist/release, and sign them there: REGISTRY=ghcr.io/quorate
 	@TOOLS=$(release_tools) HELM=bin/helm SIGN="$(release_sign)" hack/tools/release/publish.sh $(release_dir) "$(REGISTRY)"
 
 .PHONY: test-release
@@ -86,18 +93,23 @@ test-release: $(gotestsum) $(release_tools)/cosign bin/helm ## Test the release 
 		"$(CURDIR)/$(release_tools)/cosign" signing-config create $$none --no-default-oidc --out services.json && \
 		"$(CURDIR)/$(release_tools)/cosign" trusted-root create $$none --no-default-ctfe --out root.json
 
-# Installing these tools with micromamba takes seconds. Compiling them takes minutes.
 $(release_tools)/cosign:
-	@mkdir -p bin/.install
-	@if command -v micromamba >/dev/null; then \
-		micromamba create -y -q -p "$(CURDIR)/bin/.release" -c conda-forge cosign=3 syft=1 crane=0.21 >bin/.install/release.log 2>&1 || \
-			{ rm -rf bin/.release; tail -5 bin/.install/release.log >&2; exit 1; }; \
-	else \
-		echo "building syft, crane and cosign" && for tool in github.com/anchore/syft/cmd/syft@v1.44.0 \
-			github.com/google/go-containerregistry/cmd/crane@v0.21.6 github.com/sigstore/cosign/v3/cmd/cosign@v3.0.4; do \
-			GOBIN="$(CURDIR)/$(release_tools)" go install $$tool; \
-		done; \
-	fi
+	@$(call install_tool,cosign,github.com/sigstore/cosign/v3/cmd/cosign,$(COSIGN_VERSION))
+
+$(release_tools)/crane:
+	@$(call install_tool,crane,github.com/google/go-containerregistry/cmd/crane,$(CRANE_VERSION))
+
+$(release_tools)/syft:
+	@$(call install_tool,syft,github.com/anchore/syft/cmd/syft,$(SYFT_VERSION))
+
+# The programs keep their symbols, so that govulncheck reports only the vulnerable functions that they contain.
+.PHONY: vulncheck
+vulncheck: $(govulncheck) ## Look for known vulnerabilities in all programs, and in the member of each etcd line
+	@rm -rf dist/vulncheck && go build -o dist/vulncheck/ ./cmd/...
+	@for line in $(lines); do GOWORK=off go build $(lines_flags) -o dist/vulncheck/member-$$line ./cmd/member; done
+	@status=0; for program in dist/vulncheck/*; do \
+		echo "== $${program##*/}"; $(govulncheck) $(VULNCHECK_FLAGS) -mode=binary $$program || status=1; \
+	done; exit $$status
 
 # The chart: charts/quorate. Its manifests come from config.
 

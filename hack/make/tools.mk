@@ -1,13 +1,19 @@
 # Third-party tools that the tests and the linters use.
 
+ACTIONLINT_VERSION := v1.7.12
+COSIGN_VERSION := v3.0.4
+CRANE_VERSION := v0.21.6
 GOLANGCI_LINT_VERSION := v2.15.0
 GOTESTSUM_VERSION := v1.13.0
-HELM_VERSION := v4.3.1
+GOVULNCHECK_VERSION := v1.11.0
+HELM_VERSION := v4.2.0
 PROMETHEUS_VERSION := 2.34.0
 SEAWEEDFS_VERSION := 4.18
+SYFT_VERSION := v1.44.0
 
 golangci_lint := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)
 gotestsum := bin/gotestsum-$(GOTESTSUM_VERSION)
+govulncheck := bin/govulncheck-$(GOVULNCHECK_VERSION)
 
 # Takes the arguments of `go test`. A target that uses it depends on $(gotestsum).
 GOTEST := GOTESTSUM="$(CURDIR)/$(gotestsum)" "$(CURDIR)/hack/make/gotest.sh"
@@ -21,23 +27,22 @@ $(golangci_lint):
 $(gotestsum):
 	@$(call go_install,gotest.tools/gotestsum,$(GOTESTSUM_VERSION))
 
-# Installing Helm with micromamba is about a minute faster than compiling it.
-bin/helm:
-	@mkdir -p bin/.install
-	@if command -v micromamba >/dev/null && micromamba create -y -q -p "$(CURDIR)/bin/.helm" -c conda-forge kubernetes-helm=4 >bin/.install/helm.log 2>&1; then \
-		ln -sf .helm/bin/helm $@; \
+$(govulncheck):
+	@$(call go_install,golang.org/x/vuln/cmd/govulncheck,$(GOVULNCHECK_VERSION))
+
+# $(call install_tool,CONDA-PACKAGE,GO-PACKAGE,VERSION) installs exactly this version as the target. micromamba takes seconds, and Go minutes.
+install_tool = mkdir -p bin/.install $(@D); \
+	if command -v micromamba >/dev/null && micromamba create -y -q -p "$(CURDIR)/bin/.$(1)" -c conda-forge $(1)==$(3:v%=%) >bin/.install/$(1).log 2>&1; then \
+		ln -sfr bin/.$(1)/bin/$(@F) $@; \
 	else \
-		$(call go_install,helm.sh/helm/v4/cmd/helm,$(HELM_VERSION)); \
+		$(call go_install,$(2),$(3)); \
 	fi
 
-bin/.actionlint/bin/actionlint:
-	@mkdir -p bin/.install
-	@if command -v micromamba >/dev/null; then \
-		micromamba create -y -q -p "$(CURDIR)/bin/.actionlint" -c conda-forge actionlint=1.7 >bin/.install/actionlint.log 2>&1 || \
-			{ rm -rf bin/.actionlint; tail -5 bin/.install/actionlint.log >&2; exit 1; }; \
-	else \
-		GOBIN="$(CURDIR)/$(@D)" go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12; \
-	fi
+bin/helm:
+	@$(call install_tool,kubernetes-helm,helm.sh/helm/v4/cmd/helm,$(HELM_VERSION))
+
+bin/actionlint:
+	@$(call install_tool,actionlint,github.com/rhysd/actionlint/cmd/actionlint,$(ACTIONLINT_VERSION))
 
 .PHONY: patroni
 patroni: ## Install Debian's PostgreSQL, Patroni and a Python client of etcd, if they are missing

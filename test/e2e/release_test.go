@@ -30,7 +30,7 @@ import (
 func TestRelease(t *testing.T) {
 	const version = quorateVersion + "-rc.1"
 	dir := t.TempDir()
-	runMake(t, testEnv.root, "release", "VERSION="+version, "release_dir="+dir)
+	runMake(t, testEnv.root, "release", "bin/.release/bin/crane", "VERSION="+version, "release_dir="+dir)
 	registry := serveRegistry(t) + "/quorate"
 	runMake(t, testEnv.root, "release-publish", "VERSION="+version, "release_dir="+dir, "REGISTRY="+registry)
 

@@ -61,8 +61,25 @@ func (r release) imageLabels(b binary) map[string]string {
 	const prefix = "org.opencontainers.image."
 	return map[string]string{
 		prefix + "title": "quorate " + b.name, prefix + "version": b.imageTag(r.version), prefix + "revision": r.revision,
-		prefix + "source": "https://github.com/quorate/quorate", prefix + "licenses": "Apache-2.0", prefix + "base.name": r.baseImage,
+		prefix + "source": "https://github.com/quorate/quorate", prefix + "licenses": "Apache-2.0",
+		prefix + "base.name": r.baseImage, prefix + "base.digest": r.baseDigest,
 	}
+}
+
+// resolveDigest returns the current digest of an image, or "" for no image. A tag can move while a release is built.
+func resolveDigest(image string) (string, error) {
+	if image == "" {
+		return "", nil
+	}
+	reference, err := name.ParseReference(image)
+	if err != nil {
+		return "", err
+	}
+	descriptor, err := remote.Get(reference)
+	if err != nil {
+		return "", err
+	}
+	return descriptor.Digest.String(), nil
 }
 
 func (r release) getBaseImage(architecture string) (v1.Image, error) {
@@ -73,7 +90,7 @@ func (r release) getBaseImage(architecture string) (v1.Image, error) {
 	if err != nil {
 		return nil, err
 	}
-	image, err := remote.Image(reference, remote.WithPlatform(v1.Platform{OS: "linux", Architecture: architecture}))
+	image, err := remote.Image(reference.Context().Digest(r.baseDigest), remote.WithPlatform(v1.Platform{OS: "linux", Architecture: architecture}))
 	if err != nil {
 		return nil, fmt.Errorf("base image: %w", err)
 	}

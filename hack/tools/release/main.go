@@ -21,7 +21,9 @@ type release struct {
 	registry string
 	// baseImage is the reference of the base image. If it is empty, a substitute is built locally.
 	baseImage string
-	revision  string
+	// baseDigest is the digest that baseImage had when the build began.
+	baseDigest string
+	revision   string
 	// binariesDir has a directory for each platform, such as linux-arm64, with one binary for each image.
 	binariesDir string
 	outDir      string
@@ -41,7 +43,7 @@ func main() {
 	flag.StringVar(&r.syftPath, "syft", "syft", "the program syft")
 	flag.StringVar(&r.pluginPath, "plugin", "", "write only licenses.tar.gz, of what this program is made of")
 	flag.Parse()
-	writeArtifacts := func() error { return errors.Join(r.writeImages(), r.writeProvenance()) }
+	writeArtifacts := r.writeImagesAndProvenance
 	if r.pluginPath != "" {
 		writeArtifacts = r.writePluginLicenses
 	}
@@ -49,4 +51,11 @@ func main() {
 		fmt.Fprintln(os.Stderr, "release:", err)
 		os.Exit(1)
 	}
+}
+
+func (r release) writeImagesAndProvenance() (err error) {
+	if r.baseDigest, err = resolveDigest(r.baseImage); err != nil {
+		return fmt.Errorf("base image: %w", err)
+	}
+	return errors.Join(r.writeImages(), r.writeProvenance())
 }

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"strings"
 )
 
 // writeProvenance writes the predicate https://slsa.dev/spec/v1.1/provenance. In GitHub Actions the builder is the
@@ -17,12 +18,16 @@ func (r release) writeProvenance() error {
 		server := os.Getenv("GITHUB_SERVER_URL") + "/"
 		builder, invocationID = server+workflow, server+os.Getenv("GITHUB_REPOSITORY")+"/actions/runs/"+os.Getenv("GITHUB_RUN_ID")
 	}
+	dependencies := []object{{"uri": "git+" + source, "digest": object{"gitCommit": r.revision}}}
+	if algorithm, sum, found := strings.Cut(r.baseDigest, ":"); found {
+		dependencies = append(dependencies, object{"uri": "oci://" + r.baseImage, "digest": object{algorithm: sum}})
+	}
 	predicate := object{
 		"buildDefinition": object{
 			"buildType":            source + "/blob/main/docs/releasing.md",
 			"externalParameters":   object{"command": "make release VERSION=" + r.version, "base": r.baseImage},
 			"internalParameters":   object{"go": runtime.Version()},
-			"resolvedDependencies": []object{{"uri": "git+" + source, "digest": object{"gitCommit": r.revision}}},
+			"resolvedDependencies": dependencies,
 		},
 		"runDetails": object{"builder": object{"id": builder}, "metadata": object{"invocationId": invocationID}},
 	}

@@ -25,16 +25,25 @@ import (
 const version = "v9.8.7"
 
 // testRelease is a release that is published to an in-memory registry.
-type testRelease struct{ registry, dir string }
+type testRelease struct {
+	registry, dir string
+	baseDigest    v1.Hash
+}
 
 // TestRelease builds, signs and publishes a release with a small stub in place of Quorate's binaries, and verifies it
 // as a user would.
 func TestRelease(t *testing.T) {
 	server := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 	defer server.Close()
-	r := testRelease{strings.TrimPrefix(server.URL, "http://") + "/quorate", t.TempDir()}
+	r := testRelease{registry: strings.TrimPrefix(server.URL, "http://") + "/quorate", dir: t.TempDir()}
 	binariesDir := buildStubBinaries(t)
-	r.runMake(t, "release-files", "release-sign", "release_programs="+binariesDir)
+	r.baseDigest = r.pushBaseImage(t)
+	r.runMake(t, "release-files", "release_programs="+binariesDir, "RELEASE_BASE="+r.registry+"/base:latest")
+	if !strings.Contains(r.readFile(t, "provenance.json"), r.baseDigest.Hex) {
+		t.Error("the provenance lacks the digest of the base image")
+	}
+	r.assertAddedFileIsNotSigned(t)
+	r.runMake(t, "release-sign")
 	r.runMake(t, "release-publish", "REGISTRY="+r.registry)
 
 	references := r.imageReferences(t)
@@ -94,6 +103,26 @@ func buildStubBinaries(t *testing.T) string {
 		}
 	}
 	return dir
+}
+
+func (r testRelease) pushBaseImage(t *testing.T) v1.Hash {
+	t.Helper()
+	image, err := buildLocalBaseImage(t.TempDir())
+	must(t, err)
+	must(t, remote.Write(parseReference(t, r.registry+"/base:latest"), image))
+	digest, err := image.Digest()
+	must(t, err)
+	return digest
+}
+
+func (r testRelease) assertAddedFileIsNotSigned(t *testing.T) {
+	t.Helper()
+	path := filepath.Join(r.dir, "added.sh")
+	must(t, os.WriteFile(path, nil, 0o644))
+	if text, err := r.tryMake(t, "release-sign"); err == nil || !strings.Contains(text, "added.sh") {
+		t.Errorf("a file that the build did not write was not detected: %v\n%s", err, text)
+	}
+	must(t, os.Remove(path))
 }
 
 func (r testRelease) runMake(t *testing.T, args ...string) {
@@ -172,6 +201,9 @@ func (r testRelease) assertImageContents(t *testing.T, reference string) {
 		config, err := image.ConfigFile()
 		if err != nil {
 			t.Fatal(err)
+		}
+		if got := config.Config.Labels["org.opencontainers.image.base.digest"]; got != r.baseDigest.String() {
+			t.Errorf("%s names the base image %q, want %s", reference, got, r.baseDigest)
 		}
 		files := extractFiles(t, image)
 		entrypoint, err := elf.NewFile(bytes.NewReader(files[config.Config.Entrypoint[0]]))

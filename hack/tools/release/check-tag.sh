@@ -1,0 +1,15 @@
+#!/usr/bin/env bash
+# Fails unless the checkout in the current directory was prepared for a release as docs/releasing.md describes.
+#
+#   check-tag.sh v0.2.0 origin/main
+set -euo pipefail
+
+tag=$1 branch=$2
+die() { echo "$tag is not released: $*. See docs/releasing.md" >&2; exit 1; }
+
+git merge-base --is-ancestor HEAD "$branch" || die "its commit is not on $branch. Merge it first"
+[[ $(git rev-parse --quiet --verify "refs/tags/api/$tag^{commit}") == "$(git rev-parse HEAD)" ]] ||
+  die "the tag api/$tag is missing, or names another commit. Push both tags together"
+grep -qxF "appVersion: $tag" charts/quorate/Chart.yaml || die "the sources have another version. Replace it everywhere"
+version=${tag#v}
+[[ $tag == *-* ]] || grep -qE "^## ${version//./\\.} \([0-9-]{10}\)$" CHANGELOG.md || die "CHANGELOG.md has no section \"## $version (DATE)\""

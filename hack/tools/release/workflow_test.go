@@ -1,0 +1,115 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+)
+
+type workflow struct {
+	Permissions map[string]string
+	Jobs        map[string]struct {
+		Needs       []string
+		Uses        string
+		Permissions map[string]string
+		Steps       []struct {
+			Uses, Run string
+			With      map[string]any
+		}
+	}
+}
+
+func readWorkflow(t *testing.T, name string) (w workflow) {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join("../../../.github/workflows", name))
+	must(t, err)
+	must(t, yaml.Unmarshal(text, &w))
+	return w
+}
+
+// TestReleaseWorkflow verifies that only the last job has the right to write, and that it builds nothing.
+func TestReleaseWorkflow(t *testing.T) {
+	w := readWorkflow(t, "release.yml")
+	if w.Permissions == nil || len(w.Permissions) > 0 || w.Jobs["test"].Uses != "./.github/workflows/test.yml" {
+		t.Error("the workflow has default permissions, or does not run the tests")
+	}
+	for name, earlier := range map[string]string{"publish": "build", "build": "test", "test": "check"} {
+		if !slices.Contains(w.Jobs[name].Needs, earlier) {
+			t.Errorf("%s does not wait for %s", name, earlier)
+		}
+	}
+	for name, job := range w.Jobs {
+		for scope, access := range job.Permissions {
+			if access != "read" && name != "publish" {
+				t.Errorf("%s has the permission %s: %s", name, scope, access)
+			}
+		}
+	}
+	for _, step := range w.Jobs["publish"].Steps {
+		if step.Uses != "" && !strings.HasPrefix(step.Uses, "actions/") {
+			t.Errorf("publish uses the third-party action %s", step.Uses)
+		}
+		if _, target, found := strings.Cut(step.Run, "make "); found {
+			commands, err := testRelease{dir: t.TempDir()}.tryMake(t, "--dry-run", "--always-make", "RELEASE_KEY=keyless", target)
+			if unwanted := regexp.MustCompile(`go (build|run|test)|syft|@latest`).FindString(commands); err != nil || unwanted != "" {
+				t.Errorf("make %s has %q: %v", target, unwanted, err)
+			}
+		}
+	}
+}
+
+// TestWorkflowVersions verifies that actions are pinned to commits, and that Go is the newest patch of the release in go.mod.
+func TestWorkflowVersions(t *testing.T) {
+	module, err := os.ReadFile("../../../go.mod")
+	must(t, err)
+	wantGo := string(regexp.MustCompile(`(?m)^go (\d+\.\d+)`).FindSubmatch(module)[1]) + ".x"
+	files, err := os.ReadDir("../../../.github/workflows")
+	must(t, err)
+	for _, file := range files {
+		for name, job := range readWorkflow(t, file.Name()).Jobs {
+			for _, step := range job.Steps {
+				action, commit, _ := strings.Cut(step.Uses, "@")
+				if action != "" && len(commit) != 40 {
+					t.Errorf("%s, %s: %s is not pinned to a commit", file.Name(), name, step.Uses)
+				}
+				if action == "actions/setup-go" && (step.With["go-version"] != wantGo || step.With["check-latest"] != true) {
+					t.Errorf("%s, %s: want go-version %s and check-latest, got %v", file.Name(), name, wantGo, step.With)
+				}
+			}
+		}
+	}
+}
+
+// TestCheckTag follows each refusal's advice until the tag is accepted.
+func TestCheckTag(t *testing.T) {
+	script, err := filepath.Abs("check-tag.sh")
+	must(t, err)
+	dir := t.TempDir()
+	const commit = "git -c user.name=test -c user.email=test@example.com commit --allow-empty -qm change"
+	for _, step := range []struct{ command, refusal string }{
+		{"git init -qb main && " + commit + " && git switch -qc topic && " + commit, "not on main"},
+		{"git branch -f main", "api/v0.2.0 is missing"},
+		{"git tag api/v0.2.0", "another version"},
+		{"mkdir -p charts/quorate && echo 'appVersion: v0.2.0' >charts/quorate/Chart.yaml && echo '## 0.2.0 (Unreleased)' >CHANGELOG.md", "no section"},
+		{"echo '## 0.2.0 (2027-03-01)' >CHANGELOG.md", ""},
+	} {
+		command := exec.CommandContext(t.Context(), "sh", "-c", step.command+` && "$0" v0.2.0 main`, script)
+		command.Dir, command.Env = dir, append(os.Environ(), "GIT_CONFIG_GLOBAL="+os.DevNull)
+		if output, err := command.CombinedOutput(); (err == nil) != (step.refusal == "") || !strings.Contains(string(output), step.refusal) {
+			t.Fatalf("after %s: %v: %s\nwant %q", step.command, err, output, step.refusal)
+		}
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
