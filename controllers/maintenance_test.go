@@ -64,7 +64,7 @@ func (f *clusterFixture) reportUsage(liveMiB, historyMiB, compacted int64) {
 	}
 }
 
-// TestCompactionByDefault verifies that a compaction has one Event and writes no status, also while the measurement lags.
+// TestCompactionByDefault verifies that a compaction has one Event and writes only its intent, also while the measurement lags.
 func TestCompactionByDefault(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
@@ -73,7 +73,8 @@ func TestCompactionByDefault(t *testing.T) {
 	f.reportUsage(1, 60, 0)
 	f.reconcile(t, f.cluster)
 	f.reportUsage(1, 60, 3)
-	if got := f.collectEvents(); !slices.Equal(got, []string{"Normal Compacting"}) || !slices.Contains(f.etcd.Calls(), "Compact 3") || f.writes.Load() != writes {
+	got := f.collectEvents()
+	if !slices.Equal(got, []string{"Normal Compacting"}) || !slices.Contains(f.etcd.Calls(), "Compact 3") || f.writes.Load() != writes+1 {
 		t.Errorf("got the Events %q, the calls %q, and %d writes", got, f.etcd.Calls(), f.writes.Load()-writes)
 	}
 }
