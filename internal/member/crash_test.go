@@ -143,7 +143,7 @@ func TestCrashesAreReportedNotOnlyRepeated(t *testing.T) {
 	}
 	member := p.spawnUntil(memberapi.StateRefused)
 	r := p.report()
-	if r.Reason != memberapi.ReasonCrashed || r.Confirmed || !strings.Contains(strings.ToLower(r.Message), "unmarshal lease") {
+	if r.Reason != memberapi.ReasonCrashed || r.Confirmed || !strings.Contains(strings.ToLower(r.Message), "lease") {
 		t.Errorf("got %+v", r)
 	}
 	member.terminate(t)

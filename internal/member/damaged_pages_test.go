@@ -302,18 +302,20 @@ func TestFullVolumeCausesNoDamage(t *testing.T) {
 	if testing.Short() {
 		t.Skip("fills a volume")
 	}
-	p := newPod(t, newClusterCAs(t), "demo-0", withoutTLS, withSettings("backend-batch-interval=10m"))
+	p := newPod(t, newClusterCAs(t), "demo-0", withoutTLS)
 	p.config.Dir = newBoundedVolume(t)
 	member := p.spawnUntil(memberapi.StateWaiting)
 	formCluster(t, []*pod{p})
-	putPagedKeys(t, p, 0, 200)
-	release := p.fillVolume(16 << 10)
+	for i := range 20 { // Each deletion repeats its long key.
+		putKey(t, p.etcd(), fmt.Sprint("paged-", i, strings.Repeat("k", 20_000)), "")
+	}
+	release := p.fillVolume(0)
 	ctx, c := member.untilExit(t), p.etcd()
-	_, _ = c.Compact(ctx, 2, clientv3.WithCompactPhysical()) // commits the database
+	_, _ = c.Delete(ctx, "paged-", clientv3.WithPrefix()) // is accepted on a full volume, and needs new pages
 	waitFor(t, "the crash", func() bool { return ctx.Err() != nil })
 	requireNoDamage(t, p)
 	release()
-	if r, _ := p.restartUntilSettled(); r.State == memberapi.StateRefused || len(getAllKeys(t, p)) != 200 {
+	if r, _ := p.restartUntilSettled(); r.State == memberapi.StateRefused || len(getAllKeys(t, p)) != 0 {
 		t.Errorf("got %+v", r)
 	}
 }

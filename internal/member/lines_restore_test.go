@@ -5,8 +5,14 @@ package member
 import (
 	"bytes"
 	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
 	"testing"
 
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/test/advice"
 	"github.com/quorate/quorate/test/realetcd"
@@ -64,18 +70,38 @@ func TestLinesRestore34(t *testing.T) {
 	})
 	s := snapshotFromBytes(content.Bytes())
 	cure := advice.Follow(t, "member/OlderData", "Set spec.version to a release of 3.5.")
-	for _, line := range []string{"3.7", "3.6"} {
-		refusal, ok := errors.AsType[*memberapi.Refusal](newProcessCluster(t, line).pods[0].stage(s))
-		if !ok {
-			t.Fatalf("%s does not refuse the snapshot", line)
-		}
-		cure.Reached(refusal.Reason, refusal.Message)
+	refusal, ok := errors.AsType[*memberapi.Refusal](newProcessCluster(t, "3.6").pods[0].stage(s))
+	if !ok {
+		t.Fatal("3.6 does not refuse the snapshot")
 	}
-	cluster := newProcessCluster(t, "3.5")
+	cure.Reached(refusal.Reason, refusal.Message)
+	refused, cluster := newProcessCluster(t, "3.7").runSendJob(s), newProcessCluster(t, "3.5")
+	advice.Follow(t, "job/SnapshotRefused", "release of 3.5.").Reached(refused.Reason, refused.Message).Cured(cluster.runSendJob(s).Reason)
 	restoreInto(t, cluster.pods, cluster.pods, s, s.restoreOptions())
 	cure.Cured(cluster.pods[0].report().State)
 	cluster.rollingRestart("3.5")
 	cluster.upgrade("3.6")
 	cluster.upgrade("3.7")
 	requireKey(t, cluster.pods[0], "from-3.4")
+}
+
+// runSendJob sends a snapshot file to all members with the program of a restore's Job.
+func (c *processCluster) runSendJob(s testSnapshot) backupformat.Result {
+	t, dir, ca := c.t, c.t.TempDir(), c.pods[0].cas.control
+	t.Helper()
+	cert, key := ca.issueCert(memberapi.RestoreCommonName)
+	for name, content := range map[string][]byte{"restore.crt": cert, "restore.key": key, "control-ca.crt": ca.pem(), "old.db": s.content} {
+		must(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))
+	}
+	var volumes []string
+	for _, p := range c.pods {
+		volumes = append(volumes, fmt.Sprintf("%s:%d=%s", p.host, memberapi.Port, p.report().Volume.ID))
+	}
+	out, runErr := exec.Command(filepath.Join(os.Getenv(binariesDirEnv), "backup"), "send", "--store=file://"+dir, "--key=old.db",
+		"--control-tls="+dir, "--volumes="+strings.Join(volumes, ","), "--result=/dev/stdout").Output()
+	result, err := backupformat.DecodeResult(out)
+	if err != nil {
+		t.Fatal(errors.Join(runErr, err))
+	}
+	return result
 }

@@ -71,6 +71,9 @@ func Start(config Config, cluster etcd.ClusterID, log *zap.Logger) (*Server, err
 		historySlot: semaphore.NewWeighted(1),
 		loadedTrust: config.trustOnDisk(), peers: newPeerShortages(),
 	}
+	started := make(chan struct{})
+	defer close(started)
+	go exitOnBlockedPanic(started, log)
 	if err := s.startEmbedded(c, cluster); err != nil {
 		port.shutdown(0)
 		return nil, fmt.Errorf("start etcd: %w", err)
