@@ -309,6 +309,8 @@ func TestFullVolumeCausesNoDamage(t *testing.T) {
 	for i := range 20 { // Each deletion repeats its long key.
 		putKey(t, p.etcd(), fmt.Sprint("paged-", i, strings.Repeat("k", 20_000)), "")
 	}
+	// The unused end of the file is sparse on a disk, but tmpfs allocates it when etcd maps it.
+	must(t, os.Truncate(p.layout().Database(), int64(len(takeSnapshot(t, p).content)/512*512)))
 	release := p.fillVolume(0)
 	ctx, c := member.untilExit(t), p.etcd()
 	_, _ = c.Delete(ctx, "paged-", clientv3.WithPrefix()) // is accepted on a full volume, and needs new pages
