@@ -184,6 +184,8 @@ func TestMaintenanceRequests(t *testing.T) {
 		t.Errorf("the result is %+v", got)
 	}
 	annotate(v1alpha1.FormatRequest(v1alpha1.OperationDefragment, "", r.clock.Add(-time.Hour)))
+	r.reconcile(t, r.cluster) // An answer must not replace the conditions, which may report a lost quorum.
+	wantCondition(t, getCluster(t, r.cluster).Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionTrue, "Steady")
 	wantResult(v1alpha1.RequestFailed, "clock")
 	annotate(strings.Repeat("é\x01", 5000))
 	wantResult(v1alpha1.RequestFailed, "is invalid")

@@ -158,7 +158,21 @@ const maxRevertBatchBytes = 1 << 20
 // Apply commits the writes in transactions, each only if its keys have not changed. Canceling ctx takes effect between
 // transactions, so that the outcome is known. The outcome is also valid with an error.
 func (p *RevertPlan) Apply(ctx context.Context, etcd *keyspace.Client, onProgress func(written int)) (outcome RevertOutcome, err error) {
-	for remaining := p.Writes; len(remaining) > 0 && err == nil; {
+	err = p.Resume(ctx, etcd, &outcome, onProgress)
+	return outcome, err
+}
+
+// Resume continues after an error of Apply or Resume, and adds to its outcome.
+func (p *RevertPlan) Resume(ctx context.Context, etcd *keyspace.Client, outcome *RevertOutcome, onProgress func(written int)) error {
+	err := outcome.resolveUncertain(ctx, etcd)
+	isDone := map[string]bool{}
+	for _, w := range outcome.Written {
+		isDone[w.Key] = true
+	}
+	for _, key := range outcome.Conflicts {
+		isDone[key] = true
+	}
+	for remaining := slices.DeleteFunc(slices.Clone(p.Writes), func(w keyspace.Write) bool { return isDone[w.Key] }); len(remaining) > 0 && err == nil; {
 		count, size := 0, 0
 		for ; count < min(len(remaining), maxBatchWrites); count++ {
 			if size += 3*len(remaining[count].Key) + len(remaining[count].Value); size > maxRevertBatchBytes && count > 0 {
@@ -168,7 +182,23 @@ func (p *RevertPlan) Apply(ctx context.Context, etcd *keyspace.Client, onProgres
 		err, remaining = outcome.commit(ctx, etcd, remaining[:count]), remaining[count:]
 		onProgress(len(outcome.Written))
 	}
-	return outcome, err
+	return err
+}
+
+// resolveUncertain counts an uncertain write as written if its key now has the planned state.
+func (o *RevertOutcome) resolveUncertain(ctx context.Context, etcd *keyspace.Client) error {
+	var keys []string
+	for _, w := range o.Uncertain {
+		keys = append(keys, w.Key)
+	}
+	return etcd.GetEach(ctx, keys, func(current keyspace.KeyValue) error {
+		w := o.Uncertain[0]
+		o.Uncertain = o.Uncertain[1:]
+		if current.Modified != w.Modified && current.Value == w.Value && (current.Modified == 0) == w.Delete {
+			o.Written, o.First, o.Last = append(o.Written, w), cmp.Or(o.First, current.Modified), max(o.Last, current.Modified)
+		}
+		return nil
+	})
 }
 
 // commit applies a batch, except for its conflicts. It splits a batch that exceeds a limit of this cluster or user.

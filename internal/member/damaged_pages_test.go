@@ -285,7 +285,7 @@ func TestKillsCauseNoDamage(t *testing.T) {
 					_, _ = c.Compact(ctx, put.Header.Revision, clientv3.WithCompactPhysical())
 				}
 				_, _ = c.Defragment(ctx, p.config.ClientURL)
-				if snapshot, err := c.Snapshot(ctx); err == nil { //nolint:staticcheck // 3.5 has no other method
+				if snapshot, err := c.Snapshot(ctx); err == nil {
 					_ = snapshot.Close()
 				}
 			}

@@ -20,6 +20,8 @@ type Member struct {
 	PeerURL, ClientURL string
 	// TLS configures the server certificate and client authentication. It applies only if ClientURL uses https.
 	TLS transport.TLSInfo
+	// QuotaBytes is the backend quota, or zero for etcd's default.
+	QuotaBytes int64
 	*embed.Etcd
 }
 
@@ -69,6 +71,9 @@ func (m *Member) launch(t testing.TB, dir, state, initialCluster string) {
 	config := embed.NewConfig()
 	config.Name, config.Dir, config.LogLevel, config.Logger = m.Name, filepath.Join(dir, m.Name), "fatal", "zap"
 	config.UnsafeNoFsync, config.ClientTLSInfo = true, m.TLS
+	if m.QuotaBytes > 0 { // etcd counts only committed writes, so each one is committed at once.
+		config.QuotaBackendBytes, config.BackendBatchLimit = m.QuotaBytes, 1
+	}
 	config.TickMs, config.ElectionMs = 20, 200
 	config.ClusterState, config.InitialCluster = state, initialCluster
 	peer, client := mustParseURL(t, m.PeerURL), mustParseURL(t, m.ClientURL)

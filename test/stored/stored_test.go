@@ -90,7 +90,7 @@ func testFixture(t *testing.T, file string) {
 func assertServes(t *testing.T, dir string, want contents) {
 	t.Helper()
 	cluster, err := realmember.StartFixed(t.Context(), dir, 1)
-	defer cluster.Close()
+	t.Cleanup(cluster.Close)
 	must(t, err)
 	if got := readContents(t, cluster.Etcd); !reflect.DeepEqual(got, want) {
 		t.Errorf("the member serves %+v\nwant %+v", got, want)

@@ -47,8 +47,9 @@ func writeFixture(t *testing.T, file string) {
 // writeHistory gives the backup and the segments each a put, a deletion, a lease and a user.
 func writeHistory(t *testing.T, dir string) (want expected) {
 	cluster, err := realmember.StartFixed(t.Context(), dir, 1)
-	defer cluster.Close()
+	t.Cleanup(cluster.Close)
 	must(t, err)
+	defer cluster.Close() // The caller packs the volume.
 	defer startArchiver(t, cluster, dir)()
 	change := func(name, previous string) contents {
 		_, err := cluster.Etcd.UserAdd(t.Context(), name, "password")

@@ -64,7 +64,7 @@ func Decide(d volume.Disk) Decision {
 		decision.Reason = memberapi.ReasonSuspectedDataLoss
 		decision.Message += " This counts once another start of the pod finds the same."
 	case d.Authorization.Formed:
-		decision.Message += " A new member replaces this one once the others are a quorum."
+		decision.Message += " A new member replaces this one if other members have a quorum."
 	default:
 		decision.Message += " The member cannot continue this bootstrap."
 	}

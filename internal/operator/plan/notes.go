@@ -34,6 +34,7 @@ func (p *planner) addNotes(d Decision) Decision {
 	if advice := p.displacementAdvice(); advice != "" { // Only the user can resolve this.
 		d.Outcome, d.Message = OutcomeBlocked, d.Message+advice
 	}
+	d.Message = p.refusedWritesNote(d) + d.Message
 	return p.addNearlyFullNote(d)
 }
 

@@ -81,6 +81,7 @@ func TestImports(t *testing.T) {
 		"github.com/quorate/quorate/internal/operator/plan/state",
 		"github.com/quorate/quorate/internal/member/memberapi",
 		"github.com/quorate/quorate/internal/lib/etcd",
+		"github.com/quorate/quorate/internal/lib/etcdsettings",
 		"github.com/quorate/quorate/internal/lib/timeline",
 	}
 	var files []string

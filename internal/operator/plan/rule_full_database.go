@@ -114,3 +114,16 @@ func reportNoSpace(p *planner) *Decision {
 			"%s In each case Quorate then defragments the members, and etcd accepts writes again.",
 		p.JoinNamesByID(alarms), strings.Join(details, "; "), p.fullDatabaseAdvice(usage)))
 }
+
+// refusedWritesNote returns a message prefix for a full database that another problem hides or prolongs, or "".
+func (p *planner) refusedWritesNote(d Decision) (note string) {
+	if len(p.NoSpaceAlarms()) == 0 || !p.HasQuorum() {
+		return ""
+	}
+	if absent := p.VotersOutOfQuorumExcept(0); len(absent) > 0 && !slices.ContainsFunc(p.Voters(), isDefragmenting) {
+		note = fmt.Sprintf("Making room needs every voter, so %s must first come back or be replaced. ", state.JoinListedNames(absent))
+	} else if d.Reason == reason.NoSpace {
+		return ""
+	}
+	return "The database is full, and etcd refuses writes. " + note
+}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -111,11 +112,18 @@ func (p *planner) reportPermanentQuorumLoss(expected []state.Member) *Decision {
 	case len(lost) == len(expected):
 		advice = "restore a backup: apply an EtcdRestore with spec.source: backup (https://github.com/quorate/quorate/blob/main/docs/restore.md)"
 	}
+	alternative := "If you still have the volumes with their data, bind them again " +
+		"(https://github.com/quorate/quorate/blob/main/docs/volumes.md#bind-a-volume-again). If not"
+	if len(list.Filter(lost, hasDamagedDatabase)) == len(lost) {
+		symptom, alternative = "have a damaged database", "To recover"
+	}
 	return blocked(reason.QuorumLost, fmt.Sprintf(
-		"Quorum is lost and does not come back by itself: %d of %d members %s. %s. If you still have the volumes with their data, "+
-			"bind them again "+
-			"(https://github.com/quorate/quorate/blob/main/docs/volumes.md#bind-a-volume-again). If not, %s. Until then, Quorate changes nothing.%s",
-		len(lost), len(expected), symptom, state.NotReadyMessages(lost), advice, survey.corruptionNote()))
+		"Quorum is lost and does not come back by itself: %d of %d members %s. %s. %s, %s. Until then, Quorate changes nothing.%s",
+		len(lost), len(expected), symptom, state.NotReadyMessages(lost), alternative, advice, survey.corruptionNote()))
+}
+
+func hasDamagedDatabase(m state.Member) bool {
+	return m.Agent != nil && m.Agent.Reason == memberapi.ReasonCorruptDatabase
 }
 
 // reportUnknownVoters reports that all pods are up, but a quorum needs voters that are not among them. Those voters

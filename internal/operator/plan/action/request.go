@@ -8,12 +8,13 @@ type RecordRestart struct{}
 
 func (RecordRestart) describe() Description { return Description{Name: "RecordRestart"} }
 
-// RecordRequest writes the progress or the result of a request to status.request.
+// RecordRequest writes the progress or the result of a request to status.request. It runs in any state, and must not
+// replace that state in the conditions.
 type RecordRequest struct {
 	Record  state.RequestRecord
 	Message string
 }
 
 func (a RecordRequest) describe() Description {
-	return Description{Name: "RecordRequest", Target: string(a.Record.Phase), AllowCached: true}
+	return Description{Name: "RecordRequest", Target: string(a.Record.Phase), AllowCached: true, Deferrable: true, Background: true}
 }

@@ -61,6 +61,20 @@ func TestStatusOutput(t *testing.T) {
 	})
 }
 
+// TestStatusExplainsLargeDatabase verifies that a database of mostly history looks like no problem, unless it is one.
+func TestStatusExplainsLargeDatabase(t *testing.T) {
+	for policy, want := range map[v1alpha1.CompactionPolicy]bool{"": true, v1alpha1.CompactNever: false} {
+		c := plugintest.NewCluster("")
+		c.Spec.Maintenance.Compaction.Policy = policy
+		s := summarize(c)
+		s.Reason, s.Members = "Steady", []MemberSummary{{Size: 82, Quota: 100}}
+		var out bytes.Buffer
+		if s.print(&out); strings.Contains(out.String(), "Quorate compacts") != want {
+			t.Errorf("with the policy %q:\n%s", policy, &out)
+		}
+	}
+}
+
 // TestFormatQueryError verifies that the status command does not advise running the status command.
 func TestFormatQueryError(t *testing.T) {
 	c := plugintest.NewCluster("")

@@ -9,6 +9,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/plugin/output"
 )
 
@@ -34,6 +35,10 @@ func (s Summary) print(out io.Writer) {
 	output.PrintParagraph(out, "Quorum", s.formatQuorum())
 	output.PrintParagraph(out, "Version", s.formatVersion())
 	output.PrintParagraph(out, "Timeline", strings.TrimSuffix(s.Timeline+", "+s.TimelineOrigin, ", "))
+	isLarge := slices.ContainsFunc(s.Members, func(m MemberSummary) bool { return m.Quota > 0 && m.Size > m.Quota/2 })
+	if isLarge && s.CompactsHistory && s.Reason == string(reason.Steady) {
+		output.PrintParagraph(out, "Database", "Its size includes history, which Quorate compacts in time. Live keys take less than 70% of the quota.")
+	}
 	if len(s.Alarms) > 0 {
 		output.PrintParagraph(out, "Alarms", fmt.Sprintf("%s. See %s for NOSPACE and %s for CORRUPT.",
 			strings.Join(s.Alarms, ", "), output.DocsURL("maintenance.md"), output.DocsURL("replace-member.md")))

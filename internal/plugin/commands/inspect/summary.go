@@ -45,6 +45,9 @@ type Summary struct {
 	// TimelineOrigin says how the timeline began, if it has a parent.
 	TimelineOrigin string `json:"timelineOrigin,omitempty"`
 
+	// CompactsHistory is true if Quorate compacts the history before it fills the database.
+	CompactsHistory bool `json:"-"`
+
 	Members []MemberSummary `json:"members"`
 	// Alarms lists etcd's active alarms. If etcd could not be queried for alarms and database sizes, QueryError has
 	// the cause.
@@ -95,6 +98,7 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 		Timeline: c.Status.ClusterID, Alarms: []string{}, Members: []MemberSummary{},
 		Certificates: etcdcluster.ConditionMessage(c, v1alpha1.ConditionCertificatesValid), Backups: etcdcluster.ConditionMessage(c, v1alpha1.ConditionBackupHealthy),
 		Auth: summarizeAuth(c), State: fleet.StateOf(c), Kind: v1alpha1.KindEtcdCluster,
+		CompactsHistory: c.Spec.Maintenance.Compaction.Policy != v1alpha1.CompactNever,
 	}
 	if t := c.Status.Timeline; t != nil && t.ID == s.Timeline && len(t.Ancestors) > 0 {
 		s.TimelineOrigin = fmt.Sprintf("restored from revision %d of %s by %s %s", t.ForkRevision, t.Ancestors[0], t.Request.Kind, t.Request.Name)
@@ -158,9 +162,7 @@ func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
 		}
 		return fmt.Sprintf("Bring %s back. Only if its data is permanently lost: kubectl quorate replace %s %s", member, c.Name, member)
 	case current == reason.QuorumLost:
-		return "Bring back the members named above. Delete a pod or PVC only where the message says so. " +
-			"If they cannot come back, see " + output.DocsURL("lost-quorum.md") +
-			". The last resort, if a member still has data: kubectl quorate restore " + c.Name + " --survivor"
+		return suggestRecovery(c)
 	case s.Stalled, current == reason.Unschedulable, current == reason.VolumeOnCordonedNode, current == reason.DatabaseNearlyFull:
 		return "Follow the message above. " + output.DocsURL("conditions.md") + " explains " + s.Reason + "."
 	case s.Ready && meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionAuthReady):
@@ -241,4 +243,15 @@ func (s *Summary) setTargetFlags(flags output.TargetFlags) {
 	for i := range s.Members {
 		s.Members[i].Message = flags.AddToCommands(s.Members[i].Message)
 	}
+}
+
+// suggestRecovery returns the next step without a quorum. The only member of a cluster leaves no survivor.
+func suggestRecovery(c *v1alpha1.EtcdCluster) string {
+	if len(c.Status.Members) == 1 {
+		return "Follow the message above, and keep the member's PVC: without a backup, it is the only copy of the data. " +
+			"If the member cannot come back, restore the newest backup: kubectl quorate restore " + c.Name
+	}
+	return "Bring back the members named above. Delete a pod or PVC only where the message says so. " +
+		"If they cannot come back, see " + output.DocsURL("lost-quorum.md") +
+		". The last resort, if a member still has data: kubectl quorate restore " + c.Name + " --survivor"
 }

@@ -64,8 +64,9 @@ func restart(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster
 	if err := etcdcluster.CheckActive(c); err != nil {
 		return err
 	}
-	if len(selected) == 0 && etcdcluster.HasLostQuorum(c) {
-		return exit.Errorf(exit.Stalled, "%s has no quorum, which a rollout needs. `kubectl quorate status %s` says what to do", c.Name, c.Name)
+	quorum := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
+	if len(selected) == 0 && quorum != nil && quorum.Status != metav1.ConditionTrue {
+		return exit.Errorf(exit.Stalled, "%s has no quorum that answers, which a rollout needs. `kubectl quorate status %s` says what to do", c.Name, c.Name)
 	}
 	order, err := restartOrder(c, selected)
 	if err != nil {

@@ -59,6 +59,14 @@ func newStalledCluster(t *testing.T, reason string, ready bool) (*session.Sessio
 	return plugintest.NewSession(t, nil, c, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "demo-0", UID: "first"}}), c
 }
 
+func TestRestartNeedsQuorum(t *testing.T) {
+	for _, status := range []metav1.ConditionStatus{metav1.ConditionFalse, metav1.ConditionUnknown} {
+		sess, c := newStalledCluster(t, "MembersUnreachable", false)
+		c.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionQuorumAvailable, status, "MembersUnreachable", "")}
+		plugintest.RequireExitCode(t, restart(t.Context(), sess, c, restartOptions{force: true}, nil), exit.Stalled)
+	}
+}
+
 // TestRestartWhileStalled verifies that a ready member is not evicted while a new pod would not start, and that other
 // stalls allow a restart.
 func TestRestartWhileStalled(t *testing.T) {

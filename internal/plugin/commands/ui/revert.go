@@ -20,8 +20,8 @@ import (
 type revertOptions struct {
 	pastOptions
 	session.ConfirmOptions
-	until                          int64
-	prune, includeExpired, listAll bool
+	until                                 int64
+	prune, includeExpired, listAll, force bool
 }
 
 // NewRevertCommand returns the command `kubectl quorate revert`.
@@ -56,6 +56,7 @@ several transactions. If the command is interrupted, run it again.`,
 	flags.BoolVar(&options.prune, "prune", false, "also delete the keys that were created since")
 	flags.BoolVar(&options.includeExpired, "include-expired", false, "also write the keys whose lease has ended; a deleted one then never expires")
 	flags.BoolVar(&options.listAll, "list-all", false, "list all keys in the preview, not only the first ten of each kind")
+	flags.BoolVar(&options.force, "force", false, "write even if the keys may fill the database, and wait until there is room again")
 	options.addRegistryFlag(flags)
 	options.AddFlags(flags)
 	options.addFlags(cmd, sess)
@@ -75,12 +76,14 @@ func runRevert(ctx context.Context, sess *session.Session, args []string, option
 	if len(plan.Writes) == 0 {
 		return reportNothingToWrite(sess, plan, preview)
 	}
+	if err := checkRoom(ctx, source, plan); err != nil && !options.force {
+		fmt.Fprintln(sess.Out, preview)
+		return err
+	}
 	if proceed, err := sess.Confirm(ctx, options.ConfirmOptions, preview); !proceed {
 		return err
 	}
-	bar := newProgressBar(sess)
-	outcome, err := plan.Apply(ctx, source.Client, func(written int) { bar.Set(100 * written / len(plan.Writes)) })
-	bar.Erase()
+	outcome, err := applyAcrossAlarms(ctx, source, plan)
 	printOutcome(sess, outcome, len(plan.Writes), options.listAll)
 	if len(outcome.Written) > 0 {
 		createdKeys := slices.ContainsFunc(outcome.Written, func(w keyspace.Write) bool { return w.Modified == 0 })
