@@ -225,6 +225,7 @@ type Update struct {
 	// Set this to the current time, such as 2027-01-31T09:00:00Z, to restart all members in a
 	// rollout. Each new value restarts each pod once, and at once: a time in the future schedules
 	// nothing. Removing the field has no effect. Default: no restart.
+	// +kubebuilder:validation:XValidation:rule=`string(self).startsWith('2')`,message="restartAfter must be in the years 2000 to 2999; use the current time"
 	// +optional
 	RestartAfter *metav1.Time `json:"restartAfter,omitempty"`
 }

@@ -3677,6 +3677,10 @@ spec:
                     maxLength: 35
                     pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
+                    x-kubernetes-validations:
+                    - message: restartAfter must be in the years 2000 to 2999; use
+                        the current time
+                      rule: string(self).startsWith('2')
                 type: object
               version:
                 description: |-
