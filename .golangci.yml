@@ -271,6 +271,10 @@ linters:
             - {pkg: github.com/quorate/quorate/internal/explorer, desc: "the explorer is no part of the operator"}
             - {pkg: github.com/quorate/quorate/internal/explorer/keyspace, desc: "the operator never looks at keys"}
             - {pkg: github.com/quorate/quorate/internal/explorer/kubevalue, desc: "the operator never looks at values"}
+        explorer-without-operator:
+          files: ["**/internal/explorer/**", "**/cmd/explorer/*.go", "!$test"]
+          deny:
+            - {pkg: github.com/quorate/quorate/internal/operator, desc: "the explorer is not the operator"}
         embed:
           files: ["**/*.go", "!**/internal/member/*.go", "!**/internal/member/**/*.go", "!**/hack/**/*.go", "!**/test/**/*.go", "!$test"]
           deny:

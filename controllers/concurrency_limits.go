@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // podStartGrace is how long a backup keeps its slot while its pod cannot start.
@@ -93,7 +94,7 @@ func (r *EtcdClusterReconciler) adoptRollouts(ctx context.Context) error {
 func (r *EtcdBackupReconciler) planWithinLimit(ctx context.Context, b *v1alpha1.EtcdBackup, observed *observe.BackupResult) (backupplan.Decision, error) {
 	name, decision := client.ObjectKeyFromObject(b), backupplan.Next(observed.Observation)
 	switch {
-	case observed.SaveJob != nil && observed.Observation.SaveJob.State == backupplan.JobRunning:
+	case observed.SaveJob != nil && observed.Observation.SaveJob.State == state.JobRunning:
 		r.BackupSlots.Adopt(name, observed.SaveJob.CreationTimestamp.Time)
 		if decision.Reason == backupplan.ReasonPodTrouble && r.Observer.Now().Sub(observed.SaveJob.CreationTimestamp.Time) >= podStartGrace {
 			r.BackupSlots.Vacate(name)

@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -34,7 +35,7 @@ func (r *EtcdClusterReconciler) updateStatus(
 	view := status.View{
 		Generation: cluster.Generation, Desired: observed.Desired, Observation: observed.Observation, Decision: decision, Backups: observed.Backups,
 		Selector:    labels.SelectorFromSet(resource.Selector(cluster.Name)).String(),
-		ServiceName: resource.ClientService(cluster.Name),
+		ServiceName: names.ClientService(cluster.Name),
 	}
 	view.Observation.Record.ClusterID = recordedClusterID(cluster, observed)
 	if actionErr != nil {
@@ -151,11 +152,11 @@ func (r *EtcdClusterReconciler) leaveToOtherOperator(cluster *v1alpha1.EtcdClust
 // actionTargetPod returns the pod of the action's member. It returns nil unless the action targets exactly one member
 // that has a pod.
 func actionTargetPod(observed *observe.Result, decision plan.Decision) runtime.Object {
-	names := action.Describe(decision.Action).Members
-	if len(names) != 1 || observed.Pods[names[0]] == nil {
+	members := action.Describe(decision.Action).Members
+	if len(members) != 1 || observed.Pods[members[0]] == nil {
 		return nil
 	}
-	return observed.Pods[names[0]]
+	return observed.Pods[members[0]]
 }
 
 // firstUnhealthyPod returns the pod of the first unhealthy member that has one, or nil.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/quorate/quorate/internal/lib/shape/plainkey"
+	"github.com/quorate/quorate/internal/lib/podsettings/plainkey"
 )
 
 // A refusal rejects the entries k of a map or list for which a CEL condition holds. The explanation follows the name

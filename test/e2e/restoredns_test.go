@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/internal/lib/names"
 )
 
 // TestRestoreBeforeNamesResolve verifies that the first pod of a restore Job waits for a member's DNS name instead of
@@ -58,7 +58,7 @@ func TestRestoreBeforeNamesResolve(t *testing.T) {
 // each rejected EndpointSlice.
 func (c *cluster) waitForEndpoints() {
 	c.t.Helper()
-	for _, name := range []string{resource.PeersService(c.name), resource.ClientService(c.name)} {
+	for _, name := range []string{names.PeersService(c.name), names.ClientService(c.name)} {
 		eventually(c.t, mediumTimeout, "Service "+name+" has an EndpointSlice", func(ctx context.Context) error {
 			list := &discoveryv1.EndpointSliceList{}
 			err := testEnv.List(ctx, list, client.InNamespace(c.namespace.name), client.MatchingLabels{discoveryv1.LabelServiceName: name})

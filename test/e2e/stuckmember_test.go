@@ -16,7 +16,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/internal/lib/names"
 )
 
 // TestStuckMember verifies that a member which applies nothing leaves the client Service, that no other member can be
@@ -30,7 +30,7 @@ func TestStuckMember(t *testing.T) {
 	eventually(t, longTimeout, "the client Service has only the healthy members", func(ctx context.Context) error {
 		_, _ = writer.Put(ctx, "ahead", "v") // may fail when leadership moves
 		list := &discoveryv1.EndpointSliceList{}
-		labels := client.MatchingLabels{discoveryv1.LabelServiceName: resource.ClientService(c.name)}
+		labels := client.MatchingLabels{discoveryv1.LabelServiceName: names.ClientService(c.name)}
 		if err := testEnv.List(ctx, list, client.InNamespace(c.namespace.name), labels); err != nil {
 			return err
 		}

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // serveAgent applies a request of the agent's protocol, and responds with the report.
@@ -66,7 +66,7 @@ func (m *member) authorize(r memberapi.AuthorizeRequest) error {
 	if c.raft == nil {
 		c.raft = newRaft(r.Members)
 	}
-	entry, _ := c.raft.Members().ByPeerURL(resource.PeerURL(c.newObject(), etcd.PodName(m.name)))
+	entry, _ := c.raft.Members().ByPeerURL(names.PeerURL(c.newObject(), etcd.PodName(m.name)))
 	return m.startEtcd(r.VolumeID, memberapi.Authorization{
 		Token: r.Token, ClusterID: c.raft.id, MemberID: entry.ID, Members: r.Members, Timeline: r.Origin.Begin(c.raft.id, 0),
 	})
@@ -82,7 +82,7 @@ func (m *member) startEtcd(volumeID string, a memberapi.Authorization) error {
 		return errors.New("the request is for another volume")
 	case earlier == nil:
 		m.volume.Contents, m.volume.Authorization = memberapi.ContentsData, &a
-		m.cluster.raft.Start(a.MemberID, m.name, resource.ClientURL(m.cluster.newObject(), etcd.PodName(m.name)))
+		m.cluster.raft.Start(a.MemberID, m.name, names.ClientURL(m.cluster.newObject(), etcd.PodName(m.name)))
 		m.cluster.raft.CatchUp(a.MemberID)
 	case earlier.Token != a.Token || earlier.MemberID != a.MemberID:
 		return errors.New("the volume has another authorization")

@@ -14,7 +14,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/internal/lib/names"
 )
 
 // Replicas is the number of members of every cluster.
@@ -71,7 +71,7 @@ func (f *Fleet) NewClusters(count int, namespace string) (clusters []*Cluster) {
 		for i := range c.members {
 			host := n*Replicas + i
 			c.members[i] = &member{
-				cluster: c, name: etcd.MemberName(resource.PodName(c.Key.Name, i)), node: nodeName(host), volume: newVolume(),
+				cluster: c, name: etcd.MemberName(names.Pod(c.Key.Name, i)), node: nodeName(host), volume: newVolume(),
 				address: fmt.Sprintf("127.%d.%d.%d", f.network.Addr().(*net.TCPAddr).IP.To4()[1], host/250, host%250+1),
 			}
 		}

@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -113,8 +114,8 @@ func (c *Cluster) syncWorkload(ctx context.Context) error {
 		}
 	}
 	err := errors.Join(
-		c.syncEndpoints(ctx, &c.workload.clientSlice, resource.ClientService(c.Key.Name), resource.IsServing),
-		c.syncEndpoints(ctx, &c.workload.peerSlice, resource.PeersService(c.Key.Name), func(resource.Object) bool { return true }),
+		c.syncEndpoints(ctx, &c.workload.clientSlice, names.ClientService(c.Key.Name), resource.IsServing),
+		c.syncEndpoints(ctx, &c.workload.peerSlice, names.PeersService(c.Key.Name), func(resource.Object) bool { return true }),
 		c.syncBudget(ctx), c.completeValidators(ctx),
 	)
 	c.hasWorkload.CompareAndSwap(false, err == nil)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -95,7 +96,7 @@ func (c *Cluster) bootstrap(object *v1alpha1.EtcdCluster) error {
 	request := memberapi.AuthorizeRequest{Token: uuid.NewString(), Origin: origin}
 	record := &v1alpha1.BootstrapRecord{Token: request.Token, Origin: resource.OriginToAPI(origin)}
 	for _, m := range c.members {
-		request.Members = append(request.Members, memberapi.Peer{Name: m.name, PeerURL: resource.PeerURL(object, etcd.PodName(m.name))})
+		request.Members = append(request.Members, memberapi.Peer{Name: m.name, PeerURL: names.PeerURL(object, etcd.PodName(m.name))})
 		record.Members = append(record.Members, v1alpha1.BootstrapMember{Name: string(m.name), VolumeID: m.volume.ID})
 	}
 	var err error

@@ -15,7 +15,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/schedulename"
-	"github.com/quorate/quorate/internal/lib/shape"
+	"github.com/quorate/quorate/internal/lib/podsettings"
 )
 
 const (
@@ -29,20 +29,20 @@ const (
 // Settings returns the pod settings of a Job: those of the cluster, overridden by those of the store and then of the Job's owner.
 func Settings(cluster v1alpha1.PodTemplate, store v1alpha1.EtcdBackupStoreSpec, own v1alpha1.JobTemplate) v1alpha1.PodTemplate {
 	own.PriorityClassName = cmp.Or(own.PriorityClassName, store.Job.PriorityClassName)
-	return shape.ForJob(shape.ForJob(cluster, store.Job), own)
+	return podsettings.ForJob(podsettings.ForJob(cluster, store.Job), own)
 }
 
 // ApplySettings applies the result of Settings to a complete Job.
 func ApplySettings(job *batchv1.Job, store v1alpha1.EtcdBackupStoreSpec, settings v1alpha1.PodTemplate) {
 	pod := &job.Spec.Template
 	pod.Spec.AutomountServiceAccountToken = new(settings.ServiceAccountName != "" && store.SecretName == "" && PVCName(store) == "")
-	shape.AddMetadata(job, settings.Metadata)
-	shape.Apply(pod, settings)
+	podsettings.AddMetadata(job, settings.Metadata)
+	podsettings.Apply(pod, settings)
 	if pvc := PVCName(store); pvc != "" {
 		shareNode(pod, pvc)
 	}
 	if len(settings.Metadata.Labels) > 0 {
-		shape.KeepOutOfServices(&pod.Spec)
+		podsettings.KeepOutOfServices(&pod.Spec)
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/operator/backupplan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/test/advice"
 )
 
@@ -72,7 +73,7 @@ func TestFailedBackupAdvice(t *testing.T) {
 			return resultOf(err)
 		}
 		c.cause()
-		failed := backupplan.Job{State: backupplan.JobFailed, Result: &backupformat.Result{}}
+		failed := backupplan.Job{State: state.JobFailed, Result: &backupformat.Result{}}
 		failed.Result.Reason, failed.Result.Message = save()
 		d := backupplan.Next(backupplan.Observation{SaveJob: failed})
 		c.cure.Reached(d.Reason, d.Message)

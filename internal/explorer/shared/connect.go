@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/lib/access"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/internal/lib/names"
 )
 
 // clientEndpoints returns the client URLs of the members in the status, or of the expected members if the status lists
@@ -18,13 +18,13 @@ import (
 func clientEndpoints(c *v1alpha1.EtcdCluster) []string {
 	var urls []string
 	for _, m := range c.Status.Members {
-		urls = append(urls, resource.ClientURL(c, etcd.PodName(m.Name)))
+		urls = append(urls, names.ClientURL(c, etcd.PodName(m.Name)))
 	}
 	if len(urls) > 0 {
 		return urls
 	}
 	for ordinal := range int(c.Spec.Replicas) {
-		urls = append(urls, resource.ClientURL(c, resource.PodName(c.Name, ordinal)))
+		urls = append(urls, names.ClientURL(c, names.Pod(c.Name, ordinal)))
 	}
 	return urls
 }

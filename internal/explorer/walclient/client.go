@@ -22,6 +22,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/lib/raftlog"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -58,18 +60,18 @@ func (c *Client) ListMembers(ctx context.Context) ([]string, error) {
 	if err := c.kube.Get(ctx, c.cluster, cluster); err != nil {
 		return nil, err
 	}
-	var names []string
+	var members []string
 	for _, m := range cluster.Status.Members {
 		if m.Name == cluster.Status.Leader {
-			names = slices.Insert(names, 0, m.Name)
+			members = slices.Insert(members, 0, m.Name)
 		} else {
-			names = append(names, m.Name)
+			members = append(members, m.Name)
 		}
 	}
-	if len(names) == 0 || cluster.Spec.Hibernated {
+	if len(members) == 0 || cluster.Spec.Hibernated {
 		return nil, fmt.Errorf("no member of %[1]s is running. `kubectl quorate status %[1]s` shows why", cluster.Name)
 	}
-	return names, nil
+	return members, nil
 }
 
 // Read returns a part of a member's log. The response is also written to meter while it arrives; an error from meter
@@ -88,7 +90,8 @@ func (c *Client) Read(ctx context.Context, member string, query raftlog.Query, m
 	if err != nil {
 		return raftlog.Page{}, err
 	}
-	url := fmt.Sprintf("https://%s.%s-peers.%s.svc:%d%s?%s", member, c.cluster.Name, c.cluster.Namespace, memberapi.Port, memberapi.PathWAL, query.Encode())
+	host := names.PodHost(c.cluster.Namespace, c.cluster.Name, etcd.PodName(member))
+	url := fmt.Sprintf("https://%s:%d%s?%s", host, memberapi.Port, memberapi.PathWAL, query.Encode())
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return raftlog.Page{}, err

@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
@@ -122,7 +123,7 @@ func (a *Actor) authorizeVolumes(ctx context.Context, s *Scope, step action.Auth
 	for _, m := range bootstrap.Members {
 		volumeIDs[etcd.MemberName(m.Name)] = m.VolumeID
 		request.Members = append(request.Members, memberapi.Peer{
-			Name: etcd.MemberName(m.Name), PeerURL: resource.PeerURL(s.Cluster, etcd.PodName(m.Name)),
+			Name: etcd.MemberName(m.Name), PeerURL: names.PeerURL(s.Cluster, etcd.PodName(m.Name)),
 		})
 	}
 	return a.forEachAgent(s, step.Members, func(c *memberclient.Client, name etcd.MemberName) error {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
-	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/internal/lib/names"
 )
 
 // fetchMemberList reads the member list again, because the observed list is older than the intent. It fails if the
@@ -59,5 +59,5 @@ func findMember(s *Scope, members etcd.Members, name etcd.MemberName, id etcd.Me
 }
 
 func peerURL(s *Scope, name etcd.MemberName) string {
-	return resource.PeerURL(s.Cluster, etcd.PodName(name))
+	return names.PeerURL(s.Cluster, etcd.PodName(name))
 }

@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/lib/shape"
+	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/backupplan/archiving"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
@@ -77,7 +77,7 @@ func (a *Actor) createScheduledBackup(ctx context.Context, s *ScheduleScope, nam
 		b.Annotations[v1alpha1.AnnotationArchivePeriod] = s.ArchivePeriod
 	}
 	if s.Cluster != nil {
-		shape.AddMetadata(b, s.Cluster.Spec.CommonMetadata)
+		podsettings.AddMetadata(b, s.Cluster.Spec.CommonMetadata)
 	}
 	err := a.Client.Create(ctx, b, client.FieldOwner(FieldManager))
 	if apierrors.IsAlreadyExists(err) {

@@ -10,6 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -57,7 +58,7 @@ func (a *Actor) checkScaleDown(ctx context.Context, s *Scope, step action.ScaleS
 		return err
 	}
 	for n := step.To; n < step.From; n++ {
-		if m, ok := members.ByPeerURL(resource.PeerURL(s.Cluster, resource.PodName(s.Cluster.Name, n))); ok {
+		if m, ok := members.ByPeerURL(names.PeerURL(s.Cluster, names.Pod(s.Cluster.Name, n))); ok {
 			return fmt.Errorf("the member list still shows %s of ordinal %d", m.ID, n)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // planFind returns the decision for an inherited backup that was not found in the store yet. It never saves new data.
@@ -17,9 +18,9 @@ func (o Observation) planFind() Decision {
 		return o.reportNotInherited(fmt.Sprintf("The annotation etcd.quorate.dev/stored-as does not name a backup of an EtcdBackup %q.", o.Name))
 	case in.SHA256 == "":
 		return o.reportNotInherited("This object was restored or copied from an EtcdBackup that was not complete.")
-	case job.State == JobRunning:
+	case job.State == state.JobRunning:
 		d.Warn, d.Message = job.PodProblem != "", d.Message+describePodProblem(job)
-	case job.State != JobAbsent:
+	case job.State != state.JobAbsent:
 		return o.reportFindResult(job)
 	case in.AwaitsCluster:
 	case missing != "":
@@ -37,7 +38,7 @@ func (o Observation) reportFindResult(job Job) Decision {
 	case backupformat.NoBackup, backupformat.NotTrusted, backupformat.BrokenManifest, backupformat.Damaged:
 		return o.reportNotInherited(toSentence(r.Message))
 	}
-	if m := r.Manifest; job.State == JobSucceeded && m != nil {
+	if m := r.Manifest; job.State == state.JobSucceeded && m != nil {
 		return Decision{Outcome: OutcomeComplete, Manifest: m, Reason: ReasonComplete, Message: fmt.Sprintf(
 			"%s is the backup of %s, with every write up to revision %d. This object inherited it from an earlier EtcdBackup.",
 			o.Location, m.CreatedAt.UTC().Format(time.RFC3339), m.Revision)}

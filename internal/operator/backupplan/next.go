@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // DeleteDataRequested is the only value of the annotation etcd.quorate.dev/delete-data that deletes the data.
@@ -18,7 +19,7 @@ func Next(o Observation) Decision {
 		return Decision{}
 	case o.Inherited != nil && o.Outcome == "":
 		return o.planFind()
-	case o.DeleteData == DeleteDataRequested || o.EraseJob.State != JobAbsent: // An existing Job may already have deleted part of the data.
+	case o.DeleteData == DeleteDataRequested || o.EraseJob.State != state.JobAbsent: // An existing Job may already have deleted part of the data.
 		return o.planDeletion()
 	case o.MaybePartlyDeleted:
 		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonPartlyDeleted, Message: fmt.Sprintf(
@@ -36,14 +37,14 @@ func Next(o Observation) Decision {
 // planSave returns the decision for a backup that has not finished yet.
 func (o Observation) planSave() Decision {
 	switch o.SaveJob.State {
-	case JobSucceeded:
+	case state.JobSucceeded:
 		return o.reportSucceededJob(o.SaveJob.Result)
-	case JobFailed:
+	case state.JobFailed:
 		if o.LateFindJob != nil {
 			return o.planLateFind(*o.LateFindJob)
 		}
 		return o.reportFailedJob()
-	case JobRunning:
+	case state.JobRunning:
 		return o.reportRunningJob()
 	}
 	c := o.Cluster
@@ -130,11 +131,11 @@ func (o Observation) reportRunningJob() Decision {
 func (o Observation) planLateFind(job Job) Decision {
 	d := Decision{Reason: ReasonFinding, Message: fmt.Sprintf("The result of the backup's Job is unknown. A Job looks for the backup at %s.", o.Location)}
 	switch job.State {
-	case JobSucceeded:
+	case state.JobSucceeded:
 		return o.reportSucceededJob(job.Result)
-	case JobFailed:
+	case state.JobFailed:
 		return o.reportFailedJob()
-	case JobRunning:
+	case state.JobRunning:
 		d.Warn, d.Message = job.PodProblem != "", d.Message+describePodProblem(job)
 	default:
 		if o.StoreProblem != "" {
@@ -203,11 +204,11 @@ func (o Observation) planDeletion() Decision {
 	switch {
 	case !o.Started:
 		return Decision{Action: Remove, Reason: ReasonDeletingData, Message: "Nothing was written yet. Deleting the object."}
-	case o.Inherited != nil && !o.Inherited.Adopted && o.EraseJob.State == JobAbsent:
+	case o.Inherited != nil && !o.Inherited.Adopted && o.EraseJob.State == state.JobAbsent:
 		return o.reportNotAdopted()
 	case o.SaveJob.Terminating:
 		return Decision{Reason: ReasonDeletingData, Message: "Waiting for the backup's Job to stop. Then its data is deleted."}
-	case o.SaveJob.State == JobRunning:
+	case o.SaveJob.State == state.JobRunning:
 		return Decision{Action: Stop, Reason: ReasonDeletingData, Message: "Stopping the backup's Job. Then its data is deleted."}
 	}
 	return o.planErase()
@@ -216,11 +217,11 @@ func (o Observation) planDeletion() Decision {
 // planErase returns the decision for data that may be deleted, and that no Job is writing.
 func (o Observation) planErase() Decision {
 	switch o.EraseJob.State {
-	case JobSucceeded:
+	case state.JobSucceeded:
 		return Decision{Action: Remove, Reason: ReasonErasing, Message: fmt.Sprintf("The data at %s is deleted. Deleting the object.", o.Location)}
-	case JobRunning:
+	case state.JobRunning:
 		return Decision{Reason: ReasonErasing, Message: fmt.Sprintf("The data at %s is being deleted.%s", o.Location, describePodProblem(o.EraseJob))}
-	case JobFailed:
+	case state.JobFailed:
 		cause := "its Job failed without a message"
 		if r := o.EraseJob.Result; r != nil && r.Message != "" {
 			cause = strings.TrimSuffix(r.Message, ".")

@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // TestStories verifies the decisions in testdata/*.txt. The input of each `next` command lists the differences from a
@@ -56,16 +57,16 @@ func (o *Observation) applyInput(key, value string) (err error) {
 	case "awaits-cluster":
 		o.Inherited.AwaitsCluster = true
 	case "finding":
-		o.Inherited.FindJob = Job{Name: "nightly-find", State: JobState(value)}
+		o.Inherited.FindJob = Job{Name: "nightly-find", State: state.JobState(value)}
 	case "finding-told":
 		reason, message, _ := strings.Cut(value, ": ")
 		o.Inherited.FindJob.Result = &backupformat.Result{Reason: backupformat.Reason(reason), Message: message}
 	case "found":
 		ensureResult(&o.Inherited.FindJob).Manifest = &backupformat.Manifest{Revision: 2, CreatedAt: time.Date(2026, 11, 28, 3, 0, 0, 0, time.UTC)}
 	case "late-find":
-		o.LateFindJob = &Job{State: JobState(value)}
+		o.LateFindJob = &Job{State: state.JobState(value)}
 	case "late-found":
-		o.LateFindJob = &Job{State: JobSucceeded, Result: &backupformat.Result{Manifest: &backupformat.Manifest{Revision: 42}}}
+		o.LateFindJob = &Job{State: state.JobSucceeded, Result: &backupformat.Result{Manifest: &backupformat.Manifest{Revision: 42}}}
 	case "name-reused":
 		ensureResult(&o.SaveJob).NameReused = true
 	case "too-late":
@@ -97,7 +98,7 @@ func (o *Observation) applyInput(key, value string) (err error) {
 	case "needed-by":
 		o.NeededBy = value
 	case "writing":
-		o.SaveJob.State, o.Started = JobState(value), true
+		o.SaveJob.State, o.Started = state.JobState(value), true
 	case "ending":
 		o.SaveJob.Terminating = true
 	case "cause":
@@ -114,7 +115,7 @@ func (o *Observation) applyInput(key, value string) (err error) {
 	case "confirmed":
 		ensureResult(&o.SaveJob).Manifest.ConfirmedBy = value
 	case "erasing":
-		o.EraseJob.Name, o.EraseJob.State = "nightly-delete", JobState(value)
+		o.EraseJob.Name, o.EraseJob.State = "nightly-delete", state.JobState(value)
 	case "erasing-told":
 		ensureResult(&o.EraseJob).Message = value
 	case "erasing-reason":

@@ -1,6 +1,9 @@
 package backupplan
 
-import "github.com/quorate/quorate/internal/backup/backupformat"
+import (
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+)
 
 // Observation is the observed state of an EtcdBackup, its Jobs and its cluster.
 type Observation struct {
@@ -83,21 +86,10 @@ type Cluster struct {
 	Hibernated    bool
 }
 
-// JobState is the phase of a Job.
-type JobState string
-
-// Values of JobState.
-const (
-	JobAbsent    JobState = ""
-	JobRunning   JobState = "Running"
-	JobSucceeded JobState = "Succeeded"
-	JobFailed    JobState = "Failed"
-)
-
 // Job is the observed state of a Job and its pods.
 type Job struct {
 	Name  string
-	State JobState
+	State state.JobState
 	// Terminating is true if the Job and its pods are being deleted.
 	Terminating bool
 	// FailureReason is the reason that Kubernetes gives for a failed Job, such as DeadlineExceeded.

@@ -16,12 +16,12 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
 	"github.com/quorate/quorate/internal/operator/observe/classify"
 	"github.com/quorate/quorate/internal/operator/plan/state"
-	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 const noAddressMessage = "its pod has no address"
@@ -77,7 +77,7 @@ func (o *Observer) observeAgents(ctx context.Context, c *v1alpha1.EtcdCluster, r
 func AgentOf(c *v1alpha1.EtcdCluster, pod *corev1.Pod, operatorSecret pki.Content, config *tls.Config) memberclient.Agent {
 	return memberclient.Agent{
 		Address:    pod.Status.PodIP,
-		ServerName: resource.PodHost(c, etcd.PodName(pod.Name)),
+		ServerName: names.PodHost(c.Namespace, c.Name, etcd.PodName(pod.Name)),
 		TLS:        config,
 		Version:    string(pod.UID) + string(operatorSecret["control.crt"]),
 	}
@@ -125,7 +125,7 @@ func (o *Observer) buildEtcdTarget(c *v1alpha1.EtcdCluster, res *Result) (etcdcl
 		if err != nil {
 			return target, "", fmt.Errorf("read the operator's client certificate: %w", err)
 		}
-		target.TLS, target.ServerName = config, resource.ClientHost(c)
+		target.TLS, target.ServerName = config, names.ClientHost(c)
 	}
 	for _, m := range res.Observation.Members {
 		// A learner does not serve linearizable reads.

@@ -16,9 +16,9 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/backupplan/archiving"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -39,7 +39,7 @@ func (o *Observer) observeArchiverJob(ctx context.Context, s *v1alpha1.EtcdBacku
 		return err
 	}
 	res.Job, out.Created, out.Problem = job, job.CreationTimestamp.Time, strings.TrimSuffix(status.PodProblem, ".")
-	out.Ended = status.State != backupplan.JobRunning || status.Attempts > 0 && job.Status.Active == 0
+	out.Ended = status.State != state.JobRunning || status.Attempts > 0 && job.Status.Active == 0
 	if out.Ended && status.Result != nil {
 		out.Problem = status.Result.Message
 	}
@@ -90,7 +90,7 @@ func (o *Observer) askAgents(ctx context.Context, c *v1alpha1.EtcdCluster, secre
 	defer wg.Wait()
 	for ordinal := range reports {
 		pod := &corev1.Pod{}
-		if _, err := getIfExists(ctx, o.cacheReader(), "Pod", c.Namespace, string(resource.PodName(c.Name, ordinal)), pod); err != nil {
+		if _, err := getIfExists(ctx, o.cacheReader(), "Pod", c.Namespace, string(names.Pod(c.Name, ordinal)), pod); err != nil {
 			return nil, err
 		}
 		if pod.Status.PodIP == "" || isPodFinished(pod) || !resource.HasLabels(pod, resource.Selector(c.Name)) {

@@ -72,7 +72,7 @@ func (o *Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*
 	if res.Observation.LateFindJob, err = o.observeLateFindJob(ctx, b, res); err != nil {
 		return nil, err
 	}
-	if deleteData == backupplan.DeleteDataRequested && eraseStatus.State == backupplan.JobAbsent {
+	if deleteData == backupplan.DeleteDataRequested && eraseStatus.State == state.JobAbsent {
 		res.Observation.NeededBy, err = o.findDependentRestore(ctx, b)
 	}
 	return res, err

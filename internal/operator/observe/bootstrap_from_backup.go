@@ -109,10 +109,10 @@ func (o *Observer) observeSendJob(ctx context.Context, req backupRequest, from *
 	if err != nil {
 		return err
 	}
-	src.State, src.PodProblem = plannerJobStates[job.State], job.PodProblem
-	src.JobOutdated = liveJob != nil && resource.IsSendJobOutdated(c, from, liveJob, job.State == backupplan.JobFailed)
+	src.State, src.PodProblem = job.State, job.PodProblem
+	src.JobOutdated = liveJob != nil && resource.IsSendJobOutdated(c, from, liveJob, job.State == state.JobFailed)
 	if r := job.Result; r != nil {
-		src.StoreEmpty = r.StoreEmpty && from != nil && job.State == backupplan.JobSucceeded && req.requester == client.Object(c) && resource.MayStartEmpty(c)
+		src.StoreEmpty = r.StoreEmpty && from != nil && job.State == state.JobSucceeded && req.requester == client.Object(c) && resource.MayStartEmpty(c)
 		src.Retryable = r.Reason.IsOutage() && resource.DrillScheduleName(c) == "" // A drill reports the failure instead.
 	}
 	plain, manifest, failure := unpackJobResult(job)
@@ -155,21 +155,17 @@ func backupVersionAndRevision(from *resource.RestoreFrom, r *backupformat.Result
 // unpackJobResult returns the result of a Job that read a backup: the description of the plain snapshot and its
 // manifest, if any, or a failure message.
 func unpackJobResult(job backupplan.Job) (plain backupformat.Content, manifest *backupformat.Manifest, failure string) {
-	if job.State == backupplan.JobFailed {
+	if job.State == state.JobFailed {
 		failure = "its Job failed without a message; see the logs of its pods"
 	}
 	switch r := job.Result; {
 	case r == nil:
 	case r.Message != "":
 		failure = r.Message
-	case r.Plain != nil && job.State == backupplan.JobSucceeded:
+	case r.Plain != nil && job.State == state.JobSucceeded:
 		return *r.Plain, r.Manifest, failure
 	}
 	return plain, nil, failure
-}
-
-var plannerJobStates = map[backupplan.JobState]state.JobState{
-	backupplan.JobRunning: state.JobRunning, backupplan.JobSucceeded: state.JobSucceeded, backupplan.JobFailed: state.JobFailed,
 }
 
 // resolveBackup returns the location of the requested backup, or nil if the request cannot be resolved. If the backup

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -38,7 +39,7 @@ func (o *Observer) observeClientRouting(ctx context.Context, c *v1alpha1.EtcdClu
 		if endpointSlices == nil {
 			endpointSlices = &discoveryv1.EndpointSliceList{}
 			if err := o.Cached.List(ctx, endpointSlices, client.InNamespace(c.Namespace), client.MatchingLabels{
-				discoveryv1.LabelServiceName: resource.ClientService(c.Name), resource.ManagedByLabel: resource.ManagedByValue,
+				discoveryv1.LabelServiceName: names.ClientService(c.Name), resource.ManagedByLabel: resource.ManagedByValue,
 			}); err != nil {
 				return fmt.Errorf("list the endpoints of %s: %w", c.Name, err)
 			}

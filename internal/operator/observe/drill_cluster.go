@@ -19,10 +19,11 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/etcdsettings"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/backupplan/drill"
 	"github.com/quorate/quorate/internal/operator/objectcache"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -72,7 +73,7 @@ func (o *Observer) observeDrillFailure(ctx context.Context, c *v1alpha1.EtcdClus
 	if err != nil {
 		return "", err
 	}
-	if job.State == backupplan.JobFailed || job.Result != nil && job.Result.Reason.IsPermanentForRestore() {
+	if job.State == state.JobFailed || job.Result != nil && job.Result.Reason.IsPermanentForRestore() {
 		_, _, failure := unpackJobResult(job)
 		return strings.TrimSuffix(failure, ".") + ".", nil
 	}
@@ -171,7 +172,7 @@ func (o *Observer) buildDrillTarget(ctx context.Context, c *v1alpha1.EtcdCluster
 	var target etcdclient.Target
 	scheme := "http"
 	if !c.Spec.TLS.Disabled {
-		scheme, target.ServerName = "https", resource.ClientHost(c)
+		scheme, target.ServerName = "https", names.ClientHost(c)
 		secret, err := o.Secrets.Get(ctx, secretName(c, pki.OperatorTLS))
 		if err != nil || secret == nil {
 			return target, err

@@ -34,19 +34,19 @@ func (o *Observer) ObserveJob(ctx context.Context, owner client.Object, name str
 		return nil, backupplan.Job{}, err
 	}
 	if !metav1.IsControlledBy(job, owner) {
-		return nil, backupplan.Job{State: backupplan.JobRunning, PodProblem: fmt.Sprintf(
+		return nil, backupplan.Job{State: state.JobRunning, PodProblem: fmt.Sprintf(
 			"a Job %q exists that Quorate has not created; delete it if nobody needs it", name)}, nil
 	}
-	out := backupplan.Job{Name: name, State: backupplan.JobRunning, Terminating: job.DeletionTimestamp != nil, Attempts: int(job.Status.Failed)}
+	out := backupplan.Job{Name: name, State: state.JobRunning, Terminating: job.DeletionTimestamp != nil, Attempts: int(job.Status.Failed)}
 	for _, c := range job.Status.Conditions {
 		if c.Status != corev1.ConditionTrue {
 			continue
 		}
 		switch c.Type {
 		case batchv1.JobComplete:
-			out.State = backupplan.JobSucceeded
+			out.State = state.JobSucceeded
 		case batchv1.JobFailed:
-			out.State, out.FailureReason = backupplan.JobFailed, c.Reason
+			out.State, out.FailureReason = state.JobFailed, c.Reason
 		}
 	}
 	if err := o.observeJobPods(ctx, job, &out); err != nil {
@@ -126,12 +126,12 @@ type jobPodSummary struct {
 // inferJobState sets out.State if the pods show the outcome before the Job status does. If the Job has no pods, it
 // stores the cause in out.
 func (o *Observer) inferJobState(ctx context.Context, job *batchv1.Job, out *backupplan.Job, pods jobPodSummary) error {
-	switch running := out.State == backupplan.JobRunning; {
+	switch running := out.State == state.JobRunning; {
 	case pods.hasSucceeded && !pods.hasActive:
-		out.State, out.FailureReason = backupplan.JobSucceeded, ""
+		out.State, out.FailureReason = state.JobSucceeded, ""
 	case pods.count > 0 && !pods.hasActive && running && pods.deadlineExceeded: // Kubernetes reports this only after all pods are gone.
-		out.State, out.FailureReason = backupplan.JobFailed, batchv1.JobReasonDeadlineExceeded
-	case pods.count == 0 && out.State != backupplan.JobSucceeded && o.Now().Sub(job.CreationTimestamp.Time) >= diagnosisDelay:
+		out.State, out.FailureReason = state.JobFailed, batchv1.JobReasonDeadlineExceeded
+	case pods.count == 0 && out.State != state.JobSucceeded && o.Now().Sub(job.CreationTimestamp.Time) >= diagnosisDelay:
 		var err error
 		out.PodProblem, err = o.findLastEventMessage(ctx, job, "Job", func(e corev1.Event) bool { return e.Reason == "FailedCreate" })
 		if classify.APIError(out.PodProblem).Cause == state.CauseQuotaExceeded {

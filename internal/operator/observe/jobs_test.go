@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/backupplan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // TestCauseOutlivesTheDeadline verifies that a pod interrupted by the Job's deadline does not hide why earlier pods failed.
@@ -48,10 +49,10 @@ func TestPodOnADeadNode(t *testing.T) {
 			second.CreationTimestamp = metav1.NewTime(now)
 			return observeSaveJob(t, job, pod, second)
 		}
-		if j := observeAtAge(90*time.Second, corev1.PodSucceeded); j.State != backupplan.JobRunning || !strings.Contains(j.PodProblem, "node-1") {
+		if j := observeAtAge(90*time.Second, corev1.PodSucceeded); j.State != state.JobRunning || !strings.Contains(j.PodProblem, "node-1") {
 			t.Errorf("%s, just after the deadline: %+v", phase, j)
 		}
-		if j := observeAtAge(3*time.Minute, corev1.PodFailed); j.State != backupplan.JobFailed || j.FailureReason != batchv1.JobReasonDeadlineExceeded {
+		if j := observeAtAge(3*time.Minute, corev1.PodFailed); j.State != state.JobFailed || j.FailureReason != batchv1.JobReasonDeadlineExceeded {
 			t.Errorf("%s, long after the deadline: %+v", phase, j)
 		}
 	}
@@ -66,7 +67,7 @@ func TestPodOnANodeThatIsNotReady(t *testing.T) {
 		t.Errorf("while the node is ready: %+v", j)
 	}
 	j := observeSaveJob(t, job, pod, newJobNode(corev1.ConditionUnknown))
-	if j.State != backupplan.JobRunning || !strings.Contains(j.PodProblem, `node "node-1" is not ready`) {
+	if j.State != state.JobRunning || !strings.Contains(j.PodProblem, `node "node-1" is not ready`) {
 		t.Errorf("%+v", j)
 	}
 }
@@ -100,7 +101,7 @@ func TestPodWithinItsGracePeriod(t *testing.T) {
 	job := newSaveJob()
 	pod := &corev1.Pod{ObjectMeta: newJobMeta("a", job, "Job"), Spec: corev1.PodSpec{NodeName: "node-1"}, Status: corev1.PodStatus{Phase: corev1.PodRunning}}
 	pod.DeletionTimestamp, pod.Finalizers = new(metav1.NewTime(now.Add(29*time.Second))), []string{"batch.kubernetes.io/job-tracking"}
-	if j := observeSaveJob(t, job, pod, newJobNode(corev1.ConditionTrue)); j.State != backupplan.JobRunning || j.PodProblem != "" {
+	if j := observeSaveJob(t, job, pod, newJobNode(corev1.ConditionTrue)); j.State != state.JobRunning || j.PodProblem != "" {
 		t.Errorf("%+v", j)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/podstatus"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -181,7 +182,7 @@ func (res *Result) addListedMembers(c *v1alpha1.EtcdCluster) {
 // none.
 func countListedOrdinals(c *v1alpha1.EtcdCluster, list etcd.Members) int {
 	for n := maxOrdinal; n >= 0; n-- {
-		if _, ok := list.ByPeerURL(resource.PeerURL(c, resource.PodName(c.Name, n))); ok {
+		if _, ok := list.ByPeerURL(names.PeerURL(c, names.Pod(c.Name, n))); ok {
 			return n + 1
 		}
 	}
@@ -189,7 +190,7 @@ func countListedOrdinals(c *v1alpha1.EtcdCluster, list etcd.Members) int {
 }
 
 func memberName(c *v1alpha1.EtcdCluster, n int) etcd.MemberName {
-	return etcd.MemberName(resource.PodName(c.Name, n))
+	return etcd.MemberName(names.Pod(c.Name, n))
 }
 
 // parseOrdinal parses the number after prefix. It rejects leading zeros and numbers above maxOrdinal.
@@ -204,7 +205,7 @@ func parseOrdinal(name, prefix string) (int, bool) {
 
 func newMember(c *v1alpha1.EtcdCluster, sts *appsv1.StatefulSet, n int, res *Result) state.Member {
 	name := memberName(c, n)
-	m := state.Member{Name: name, Pod: state.PodAbsent, PeerURL: resource.PeerURL(c, etcd.PodName(name))}
+	m := state.Member{Name: name, Pod: state.PodAbsent, PeerURL: names.PeerURL(c, etcd.PodName(name))}
 	if pod := res.Pods[name]; pod != nil {
 		m.Pod, m.Node, m.PodCreated = podState(pod), pod.Spec.NodeName, pod.CreationTimestamp.Unix()
 		m.Ready = m.Pod == state.PodRunning && resource.IsPodAvailable(pod)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -120,7 +121,7 @@ func TestListedOrdinals(t *testing.T) {
 	for n := range 3 {
 		res.Observation.Members = append(res.Observation.Members, newMember(c, nil, n, res))
 	}
-	peerURLs := func(n int) []string { return []string{resource.PeerURL(c, resource.PodName("demo", n))} }
+	peerURLs := func(n int) []string { return []string{names.PeerURL(c, names.Pod("demo", n))} }
 	res.Observation.Etcd.Members = etcd.Members{
 		{ID: 1, PeerURLs: peerURLs(4)}, {ID: 2, PeerURLs: peerURLs(0)}, {ID: 3, PeerURLs: []string{"https://elsewhere:2380"}}, {ID: 4, PeerURLs: peerURLs(32)},
 	}

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -196,7 +197,7 @@ const readmissionInterval = time.Minute
 // compareObject compares a live object with the desired one. have is nil if the object does not exist.
 func (o *Observer) compareObject(c *v1alpha1.EtcdCluster, have, want client.Object) state.Object {
 	name := want.GetName()
-	object := state.Object{Kind: kindOf(want), Name: name, State: state.ObjectMissing, ClientsOnly: name == resource.ClientService(c.Name)}
+	object := state.Object{Kind: kindOf(want), Name: name, State: state.ObjectMissing, ClientsOnly: name == names.ClientService(c.Name)}
 	if have == nil {
 		return object
 	}

@@ -83,7 +83,7 @@ func TestQuotaRefusesTheJobsPod(t *testing.T) {
 		InvolvedObject: corev1.ObjectReference{Kind: "Job", Namespace: "shop", Name: "verify", UID: "job"},
 		Type:           corev1.EventTypeWarning, Reason: "FailedCreate", Message: "exceeded quota: team", LastTimestamp: metav1.NewTime(now),
 	}
-	got := &backupplan.Job{State: backupplan.JobRunning}
+	got := &backupplan.Job{State: state.JobRunning}
 	err := newTestObserver(nil, event).inferJobState(t.Context(), job, got, jobPodSummary{})
 	if err != nil || got.PodProblem != "exceeded quota: team. Raise the namespace's ResourceQuota" {
 		t.Errorf("the problem is %q: %v", got.PodProblem, err)

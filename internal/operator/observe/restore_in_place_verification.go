@@ -34,7 +34,7 @@ func (o *Observer) observeVerification(
 		verification.Job = liveJob.Name
 	}
 	plain, manifest, failure := unpackJobResult(job)
-	verification.State, verification.PodProblem, verification.Failure, verification.SizeBytes = plannerJobStates[job.State], job.PodProblem, failure, plain.Size
+	verification.State, verification.PodProblem, verification.Failure, verification.SizeBytes = job.State, job.PodProblem, failure, plain.Size
 	var verified *backupformat.Result
 	if manifest != nil {
 		verified = job.Result

@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/reason"
-	"github.com/quorate/quorate/internal/operator/backupplan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -69,7 +69,7 @@ func TestOnlyOwnContainersDecide(t *testing.T) {
 			result = got.Result.Message
 		}
 		matches := func(got, want string) bool { return strings.Contains(got, want) && (got == "") == (want == "") }
-		if (got.State == backupplan.JobSucceeded) != c.succeeded || !matches(result, c.result) || !matches(got.PodProblem, c.problem) {
+		if (got.State == state.JobSucceeded) != c.succeeded || !matches(result, c.result) || !matches(got.PodProblem, c.problem) {
 			t.Errorf("%s: state %s, result %q, problem %q", name, got.State, result, got.PodProblem)
 		}
 	}
@@ -79,7 +79,7 @@ func TestOnlyOwnContainersDecide(t *testing.T) {
 func TestResultAnnotationAlone(t *testing.T) {
 	job := resource.CompletedJob(newSaveJob(), nil)
 	job.Spec.Completions = new(int32(1))
-	if got := observeSaveJob(t, job); got.State != backupplan.JobRunning {
+	if got := observeSaveJob(t, job); got.State != state.JobRunning {
 		t.Errorf("the Job is %s", got.State)
 	}
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -67,9 +68,9 @@ func findCheckFailure(s *v1alpha1.EtcdBackupSchedule) string {
 func observeStoreCheckResult(s *v1alpha1.EtcdBackupSchedule, jobStatus backupplan.Job, res *ScheduleResult) {
 	check, job := &res.Observation.StoreCheck, res.StoreCheck
 	switch jobStatus.State {
-	case backupplan.JobRunning:
+	case state.JobRunning:
 		return
-	case backupplan.JobFailed:
+	case state.JobFailed:
 		check.Failure = fmt.Sprintf("Job %q has failed (%s). See its Events, and the logs of its pods.",
 			job.Name, cmp.Or(jobStatus.FailureReason, "no cause is known"))
 	}

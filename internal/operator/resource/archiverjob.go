@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 )
 
@@ -63,7 +64,7 @@ func ArchiverJob(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, secret
 func archiverArgs(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, store v1alpha1.EtcdBackupStoreSpec) []string {
 	var hosts []string
 	for ordinal := range int(c.Spec.Replicas) {
-		hosts = append(hosts, PodHost(c, PodName(c.Name, ordinal)))
+		hosts = append(hosts, names.PodHost(c.Namespace, c.Name, names.Pod(c.Name, ordinal)))
 	}
 	args := []string{
 		"archive", "--namespace=" + c.Namespace, "--cluster=" + c.Name, "--schedule-uid=" + string(s.UID), "--members=" + strings.Join(hosts, ","),

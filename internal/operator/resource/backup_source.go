@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 )
 
@@ -37,7 +38,7 @@ func SourceOf(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) BackupSource {
 func clusterSource(c *v1alpha1.EtcdCluster) BackupSource {
 	var endpoints []string
 	for _, m := range c.Status.Members {
-		endpoints = append(endpoints, ClientURL(c, etcd.PodName(m.Name)))
+		endpoints = append(endpoints, names.ClientURL(c, etcd.PodName(m.Name)))
 	}
 	s := BackupSource{
 		Version: cmp.Or(c.Status.Version, c.Spec.Version), podLabels: map[string]string{v1alpha1.LabelConnectsTo: c.Name},

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/storeref"
-	"github.com/quorate/quorate/internal/lib/shape"
+	"github.com/quorate/quorate/internal/lib/podsettings"
 )
 
 // AnnotationDrillBackup on the cluster of a drill names the EtcdBackup that was the newest when the drill began.
@@ -48,7 +48,7 @@ func DrillCluster(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, 
 	c.OwnerReferences = []metav1.OwnerReference{*owner}
 
 	sourceSpec := WithVersion(source, cmp.Or(source.Status.Version, source.Spec.Version)).DeepCopy().Spec
-	shape.AddMetadata(c, sourceSpec.CommonMetadata)
+	podsettings.AddMetadata(c, sourceSpec.CommonMetadata)
 	c.Spec.CommonMetadata, c.Spec.Jobs = sourceSpec.CommonMetadata, sourceSpec.Jobs
 	c.Spec.Replicas = max(s.Spec.Drill.Replicas, 1)
 	c.Spec.Version = sourceSpec.Version
@@ -105,7 +105,7 @@ func ChecksRecovery(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) boo
 // relaxAntiAffinity turns required anti-affinity terms that match the source cluster's members into preferred terms.
 // Otherwise the drill's pods could not be scheduled if every node runs a member.
 func relaxAntiAffinity(a *corev1.PodAntiAffinity, source *v1alpha1.EtcdCluster) {
-	memberLabels := labels.Set(mergeMaps(shape.ForMembers(source.Spec).Metadata.Labels, Labels(source.Name)))
+	memberLabels := labels.Set(mergeMaps(podsettings.ForMembers(source.Spec).Metadata.Labels, Labels(source.Name)))
 	var required []corev1.PodAffinityTerm
 	for _, term := range a.RequiredDuringSchedulingIgnoredDuringExecution {
 		if selector, err := metav1.LabelSelectorAsSelector(term.LabelSelector); err != nil || !selector.Matches(memberLabels) {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/lib/shape"
+	"github.com/quorate/quorate/internal/lib/podsettings"
 )
 
 // CertificateKind identifies cert-manager's Certificate. The object is built unstructured, to avoid a dependency on
@@ -61,7 +61,7 @@ func IssuedCertificate(cluster *v1alpha1.EtcdCluster, p pki.Plan) *unstructured.
 	certificate.SetName(name)
 	certificate.SetNamespace(cluster.Namespace)
 	certificate.SetLabels(ownedLabels(cluster.Name))
-	shape.AddMetadata(certificate, cluster.Spec.CommonMetadata)
+	podsettings.AddMetadata(certificate, cluster.Spec.CommonMetadata)
 	certificate.SetOwnerReferences(OwnerRefs(cluster))
 	return setAppliedHash(certificate)
 }
@@ -70,7 +70,7 @@ func IssuedCertificate(cluster *v1alpha1.EtcdCluster, p pki.Plan) *unstructured.
 func buildSecretTemplate(cluster *v1alpha1.EtcdCluster) map[string]any {
 	secret := &unstructured.Unstructured{}
 	secret.SetLabels(map[string]string{v1alpha1.LabelCluster: cluster.Name})
-	shape.AddMetadata(secret, cluster.Spec.CommonMetadata)
+	podsettings.AddMetadata(secret, cluster.Spec.CommonMetadata)
 	return nestedMap(secret.Object, "metadata")
 }
 

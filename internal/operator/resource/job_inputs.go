@@ -13,7 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backuppod"
-	"github.com/quorate/quorate/internal/lib/shape"
+	"github.com/quorate/quorate/internal/lib/podsettings"
 )
 
 // JobInputs holds the values that a Job gets from the operator, the cluster and the store.
@@ -32,7 +32,7 @@ type JobInputs struct {
 // started backup has recorded: the rules of a namespace outlive the cluster.
 func JobDefaults(c *v1alpha1.EtcdCluster, backups ...*v1alpha1.EtcdBackup) v1alpha1.PodTemplate {
 	if c != nil {
-		return shape.JobDefaults(c.Spec)
+		return podsettings.JobDefaults(c.Spec)
 	}
 	var newest v1alpha1.EtcdBackupStatus
 	for _, b := range backups {

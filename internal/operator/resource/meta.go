@@ -6,7 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/lib/shape"
+	"github.com/quorate/quorate/internal/lib/podsettings"
 )
 
 // The recommended Kubernetes labels, and label values.
@@ -105,7 +105,7 @@ func ownedObjectMeta(cluster *v1alpha1.EtcdCluster, name string) metav1.ObjectMe
 		Labels:          ownedLabels(cluster.Name),
 		OwnerReferences: OwnerRefs(cluster),
 	}
-	shape.AddMetadata(&meta, cluster.Spec.CommonMetadata)
+	podsettings.AddMetadata(&meta, cluster.Spec.CommonMetadata)
 	return meta
 }
 

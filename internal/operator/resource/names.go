@@ -1,29 +1,15 @@
 package resource
 
 import (
-	"fmt"
 	"strconv"
 	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // This file names the objects of a cluster. The StatefulSet, the PodDisruptionBudget and the NetworkPolicy have the
-// cluster's name. pki.Kind.SecretName names the Secrets.
-
-// PeersService returns the name of the headless Service that gives each member
-// its DNS name, ready or not.
-func PeersService(cluster string) string { return cluster + "-peers" }
-
-// ClientService returns the name of the Service for clients.
-func ClientService(cluster string) string { return cluster + "-client" }
-
-// PodName returns the name of the pod with the given ordinal.
-func PodName(cluster string, ordinal int) etcd.PodName {
-	return etcd.PodName(cluster + "-" + strconv.Itoa(ordinal))
-}
+// cluster's name. pki.Kind.SecretName names the Secrets, and package names the Services and pods.
 
 // Epoch returns the number of the set of volumes that a cluster uses. It starts at 1 and increases with each in-place
 // restore.
@@ -65,43 +51,6 @@ func ParsePVCEpoch(cluster, pvcName string) int {
 	}
 	return epoch
 }
-
-// PodHost returns the DNS name of a member without the cluster domain. This name resolves under any cluster domain,
-// and every member certificate covers it.
-func PodHost(cluster *v1alpha1.EtcdCluster, pod etcd.PodName) string {
-	return fmt.Sprintf("%s.%s.%s.svc", pod, PeersService(cluster.Name), cluster.Namespace)
-}
-
-// ClientHost returns the DNS name of the client Service. Every server certificate covers it.
-func ClientHost(c *v1alpha1.EtcdCluster) string {
-	return ClientService(c.Name) + "." + c.Namespace + ".svc"
-}
-
-// PeerURL returns the URL of a member's peer port.
-func PeerURL(cluster *v1alpha1.EtcdCluster, pod etcd.PodName) string {
-	return memberURL(cluster, pod, PortPeer)
-}
-
-// ClientURL returns the URL of a member's client port.
-func ClientURL(cluster *v1alpha1.EtcdCluster, pod etcd.PodName) string {
-	return memberURL(cluster, pod, PortClient)
-}
-
-func memberURL(cluster *v1alpha1.EtcdCluster, pod etcd.PodName, port int32) string {
-	scheme := "https"
-	if cluster.Spec.TLS.Disabled {
-		scheme = "http"
-	}
-	return fmt.Sprintf("%s://%s:%d", scheme, PodHost(cluster, pod), port)
-}
-
-// Ports of a member.
-const (
-	PortClient  int32 = 2379
-	PortPeer    int32 = 2380
-	PortMetrics int32 = 2381 // This port also serves the probes.
-	PortControl int32 = memberapi.Port
-)
 
 // Names of the ports, in pods and Services.
 const (

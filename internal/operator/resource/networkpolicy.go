@@ -8,6 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/names"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // OperatorPodLabels returns the labels that the manifests in config/ set on the operator's pods. A test checks that
@@ -56,15 +58,15 @@ func NetworkPolicy(in Inputs) *networkingv1.NetworkPolicy {
 			PodSelector: *labelSelector(in.Cluster.Name),
 			PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
 			Ingress: []networkingv1.NetworkPolicyIngressRule{
-				newIngressRule(PortPeer, members),
-				newIngressRule(PortClient, clients...),
-				newIngressRule(PortMetrics, clients...),
-				newIngressRule(PortControl, controlPeers...),
+				newIngressRule(names.PortPeer, members),
+				newIngressRule(names.PortClient, clients...),
+				newIngressRule(names.PortMetrics, clients...),
+				newIngressRule(memberapi.Port, controlPeers...),
 			},
 		},
 	}
 	if in.Cluster.Spec.NetworkPolicyEgress {
-		allowEgress(&policy.Spec, in.Cluster.Name, PortPeer, PortMetrics) // Members ask each other for their free space.
+		allowEgress(&policy.Spec, in.Cluster.Name, names.PortPeer, names.PortMetrics) // Members ask each other for their free space.
 	}
 	return setAppliedHash(policy)
 }
@@ -77,7 +79,7 @@ func jobsNetworkPolicy(c *v1alpha1.EtcdCluster) *networkingv1.NetworkPolicy {
 		ObjectMeta: ownedObjectMeta(c, c.Name+".jobs"),
 	}
 	policy.Spec.PodSelector.MatchLabels = map[string]string{v1alpha1.LabelConnectsTo: c.Name}
-	allowEgress(&policy.Spec, c.Name, PortClient, PortControl)
+	allowEgress(&policy.Spec, c.Name, names.PortClient, memberapi.Port)
 	return setAppliedHash(policy)
 }
 

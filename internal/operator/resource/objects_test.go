@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -114,17 +115,17 @@ func TestOwners(t *testing.T) {
 
 func TestNames(t *testing.T) {
 	cluster := defaultInputs().Cluster
-	pod := resource.PodName("demo", 2)
+	pod := names.Pod("demo", 2)
 	plaintext := fullInputs().Cluster
 	for got, want := range map[string]string{
-		string(pod):                                                    "demo-2",
-		resource.PVCName(1, pod):                                       "data-demo-2",
-		resource.PodHost(cluster, pod):                                 "demo-2.demo-peers.prod.svc",
-		resource.PeerURL(cluster, pod):                                 "https://demo-2.demo-peers.prod.svc:2380",
-		resource.ClientURL(cluster, pod):                               "https://demo-2.demo-peers.prod.svc:2379",
-		resource.PeerURL(plaintext, pod):                               "http://demo-2.demo-peers.prod.svc:2380",
-		resource.PeersService("demo"):                                  "demo-peers",
-		resource.ClientService("demo"):                                 "demo-client",
+		string(pod):              "demo-2",
+		resource.PVCName(1, pod): "data-demo-2",
+		names.PodHost(cluster.Namespace, cluster.Name, pod):            "demo-2.demo-peers.prod.svc",
+		names.PeerURL(cluster, pod):                                    "https://demo-2.demo-peers.prod.svc:2380",
+		names.ClientURL(cluster, pod):                                  "https://demo-2.demo-peers.prod.svc:2379",
+		names.PeerURL(plaintext, pod):                                  "http://demo-2.demo-peers.prod.svc:2380",
+		names.PeersService("demo"):                                     "demo-peers",
+		names.ClientService("demo"):                                    "demo-client",
 		pki.MemberTLS.SecretName("demo"):                               "demo-member-tls",
 		resource.PKIPlan(plaintext, nil).Kinds()[0].SecretName("demo"): "demo-control-ca",
 	} {
@@ -134,7 +135,7 @@ func TestNames(t *testing.T) {
 	}
 	// Pod names and StatefulSet revision names must be valid DNS labels.
 	longest := strings.Repeat("a", 52)
-	if n := len(resource.PodName(longest, 8)); n > 63 {
+	if n := len(names.Pod(longest, 8)); n > 63 {
 		t.Errorf("pod name of %d characters", n)
 	}
 	for _, kind := range resource.PKIPlan(cluster, nil).Kinds() {

@@ -9,8 +9,10 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/lib/shape"
+	"github.com/quorate/quorate/internal/lib/podsettings"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 const (
@@ -19,7 +21,7 @@ const (
 )
 
 func buildPodTemplate(in Inputs) corev1.PodTemplateSpec {
-	settings := shape.ForMembers(in.Cluster.Spec)
+	settings := podsettings.ForMembers(in.Cluster.Spec)
 	pod := corev1.PodTemplateSpec{
 		ObjectMeta: metav1.ObjectMeta{
 			Labels: mergeMaps(Labels(in.Cluster.Name), servingSelector(in.Cluster.Name)),
@@ -39,7 +41,7 @@ func buildPodTemplate(in Inputs) corev1.PodTemplateSpec {
 			TopologySpreadConstraints:     buildSpreadConstraints(in),
 		},
 	}
-	shape.Apply(&pod, settings)
+	podsettings.Apply(&pod, settings)
 	return pod
 }
 
@@ -82,8 +84,8 @@ func memberArgs(cluster *v1alpha1.EtcdCluster) []string {
 		"--name=$(POD_NAME)",
 		"--namespace=$(POD_NAMESPACE)",
 		"--cluster=" + cluster.Name,
-		"--peers-service=" + PeersService(cluster.Name),
-		"--client-service=" + ClientService(cluster.Name),
+		"--peers-service=" + names.PeersService(cluster.Name),
+		"--client-service=" + names.ClientService(cluster.Name),
 		"--data=" + mountData,
 		"--tls=" + mountTLS,
 		"--client-tls=" + mode,
@@ -105,8 +107,8 @@ func containerPorts() []corev1.ContainerPort {
 		return corev1.ContainerPort{Name: name, ContainerPort: number, Protocol: corev1.ProtocolTCP}
 	}
 	return []corev1.ContainerPort{
-		port(portNameClient, PortClient), port(portNamePeer, PortPeer),
-		port(portNameMetrics, PortMetrics), port(portNameControl, PortControl),
+		port(portNameClient, names.PortClient), port(portNamePeer, names.PortPeer),
+		port(portNameMetrics, names.PortMetrics), port(portNameControl, memberapi.Port),
 	}
 }
 
@@ -125,7 +127,7 @@ func MemberResources(spec v1alpha1.EtcdClusterSpec) corev1.ResourceRequirements 
 func newHTTPProbe(path string, periodSeconds, timeoutSeconds, failureThreshold int32) *corev1.Probe {
 	return &corev1.Probe{
 		ProbeHandler: corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{
-			Path: path, Port: intstr.FromInt32(PortMetrics), Scheme: corev1.URISchemeHTTP,
+			Path: path, Port: intstr.FromInt32(names.PortMetrics), Scheme: corev1.URISchemeHTTP,
 		}},
 		PeriodSeconds: periodSeconds, TimeoutSeconds: timeoutSeconds, FailureThreshold: failureThreshold,
 	}

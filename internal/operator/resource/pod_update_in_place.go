@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/lib/shape"
+	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -23,7 +23,7 @@ type inPlaceInputs struct {
 }
 
 func newInPlaceInputs(spec v1alpha1.EtcdClusterSpec) inPlaceInputs {
-	userTemplate := shape.ForMembers(spec)
+	userTemplate := podsettings.ForMembers(spec)
 	return inPlaceInputs{userTemplate.Metadata.Labels, userTemplate.Metadata.Annotations, MemberResources(spec)}
 }
 

@@ -14,7 +14,9 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 const (
@@ -151,7 +153,7 @@ func SendJob(c *v1alpha1.EtcdCluster, owner Object, from RestoreFrom, volumeIDs 
 	args = append(args, from.Args()...)
 	var targets []string
 	for name, volume := range volumeIDs {
-		targets = append(targets, fmt.Sprintf("%s:%d=%s", PodHost(c, etcd.PodName(name)), PortControl, volume))
+		targets = append(targets, fmt.Sprintf("%s:%d=%s", names.PodHost(c.Namespace, c.Name, etcd.PodName(name)), memberapi.Port, volume))
 	}
 	slices.Sort(targets)
 	args = append(args, "--volumes="+strings.Join(targets, ","), "--control-tls="+mountControl)

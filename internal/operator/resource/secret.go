@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 )
 
@@ -19,8 +20,8 @@ func PKIPlan(cluster *v1alpha1.EtcdCluster, domains []string) pki.Plan {
 	return pki.Plan{
 		Cluster:          cluster.Name,
 		Namespace:        cluster.Namespace,
-		PeersService:     PeersService(cluster.Name),
-		ClientService:    ClientService(cluster.Name),
+		PeersService:     names.PeersService(cluster.Name),
+		ClientService:    names.ClientService(cluster.Name),
 		Domains:          domains,
 		ServerNames:      cluster.Spec.TLS.ServerNames,
 		Disabled:         cluster.Spec.TLS.Disabled,

@@ -3,6 +3,9 @@ package resource
 import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/quorate/quorate/internal/lib/names"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // PeersServiceObject builds the headless Service for peer traffic. It publishes unready members, because no member is
@@ -10,7 +13,7 @@ import (
 func PeersServiceObject(in Inputs) *corev1.Service {
 	return setAppliedHash(&corev1.Service{
 		TypeMeta:   typeMeta("v1", "Service"),
-		ObjectMeta: ownedObjectMeta(in.Cluster, PeersService(in.Cluster.Name)),
+		ObjectMeta: ownedObjectMeta(in.Cluster, names.PeersService(in.Cluster.Name)),
 		Spec: corev1.ServiceSpec{
 			Type:                     corev1.ServiceTypeClusterIP,
 			ClusterIP:                corev1.ClusterIPNone,
@@ -18,8 +21,8 @@ func PeersServiceObject(in Inputs) *corev1.Service {
 			PublishNotReadyAddresses: true,
 			Selector:                 Selector(in.Cluster.Name),
 			Ports: []corev1.ServicePort{
-				servicePort(portNamePeer, PortPeer), servicePort(portNameClient, PortClient),
-				servicePort(portNameMetrics, PortMetrics), servicePort(portNameControl, PortControl),
+				servicePort(portNamePeer, names.PortPeer), servicePort(portNameClient, names.PortClient),
+				servicePort(portNameMetrics, names.PortMetrics), servicePort(portNameControl, memberapi.Port),
 			},
 		},
 	})
@@ -30,12 +33,12 @@ func PeersServiceObject(in Inputs) *corev1.Service {
 func ClientServiceObject(in Inputs) *corev1.Service {
 	return setAppliedHash(&corev1.Service{
 		TypeMeta:   typeMeta("v1", "Service"),
-		ObjectMeta: ownedObjectMeta(in.Cluster, ClientService(in.Cluster.Name)),
+		ObjectMeta: ownedObjectMeta(in.Cluster, names.ClientService(in.Cluster.Name)),
 		Spec: corev1.ServiceSpec{
 			Type:           corev1.ServiceTypeClusterIP,
 			IPFamilyPolicy: new(corev1.IPFamilyPolicyPreferDualStack),
 			Selector:       servingSelector(in.Cluster.Name),
-			Ports:          []corev1.ServicePort{servicePort(portNameClient, PortClient)},
+			Ports:          []corev1.ServicePort{servicePort(portNameClient, names.PortClient)},
 		},
 	})
 }

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/names"
 )
 
 // revisionHistoryLimit is low because users roll back by changing the EtcdCluster's spec.
@@ -23,7 +24,7 @@ func StatefulSet(in Inputs) *appsv1.StatefulSet {
 		ObjectMeta: ownedObjectMeta(in.Cluster, name),
 		Spec: appsv1.StatefulSetSpec{
 			Replicas:             new(in.Replicas),
-			ServiceName:          PeersService(name),
+			ServiceName:          names.PeersService(name),
 			Selector:             labelSelector(name),
 			PodManagementPolicy:  appsv1.ParallelPodManagement,
 			UpdateStrategy:       appsv1.StatefulSetUpdateStrategy{Type: appsv1.OnDeleteStatefulSetStrategyType},

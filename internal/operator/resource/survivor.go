@@ -6,7 +6,7 @@ import (
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/lib/shape"
+	"github.com/quorate/quorate/internal/lib/podsettings"
 )
 
 // SurvivorRestore builds the EtcdRestore that spec.quorumLoss requests. Its name is derived from the timeline and
@@ -20,7 +20,7 @@ func SurvivorRestore(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdRestore {
 	r.Namespace = c.Namespace
 	r.Name = fmt.Sprintf("%.34s-survivor-%.8s", c.Name, hashJSON([]string{c.Name, string(c.UID), c.Status.ClusterID, lostAt}))
 	r.Labels = Selector(c.Name)
-	shape.AddMetadata(r, c.Spec.CommonMetadata)
+	podsettings.AddMetadata(r, c.Spec.CommonMetadata)
 	r.OwnerReferences = OwnerRefs(c)
 	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: c.Name, ReplacesTimeline: c.Status.ClusterID, Source: v1alpha1.RestoreFromSurvivor}
 	return r

@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/lib/podstatus"
-	"github.com/quorate/quorate/internal/lib/shape"
 )
 
 // componentValidation is the component label of the pods that validate a change.
@@ -45,12 +45,12 @@ func Validator(c *v1alpha1.EtcdCluster, desiredHash string, next *appsv1.Statefu
 		})
 	}
 	if len(c.Spec.CommonMetadata.Labels) > 0 {
-		shape.KeepOutOfServices(&spec)
+		podsettings.KeepOutOfServices(&spec)
 	}
 	pod := &corev1.Pod{TypeMeta: typeMeta("v1", "Pod"), ObjectMeta: ownedObjectMeta(c, ValidatorName(c.Name, desiredHash)), Spec: spec}
 	pod.Labels = mergeMaps(pod.Labels, ValidatorSelector(c.Name))
 	pod.Annotations = mergeMaps(pod.Annotations, map[string]string{podstatus.DefaultContainerAnnotation: ContainerName})
-	shape.AddMetadata(pod, shape.SidecarOptOuts(c.Spec.PodTemplate.Metadata))
+	podsettings.AddMetadata(pod, podsettings.SidecarOptOuts(c.Spec.PodTemplate.Metadata))
 	return pod
 }
 
@@ -67,8 +67,8 @@ func WithMemberResources(validator *corev1.Pod, c *v1alpha1.EtcdCluster) *corev1
 // readiness gate keeps the pod unready.
 func WithUserMetadata(validator *corev1.Pod, c *v1alpha1.EtcdCluster) *corev1.Pod {
 	pod := validator.DeepCopy()
-	shape.AddMetadata(pod, c.Spec.PodTemplate.Metadata)
-	shape.KeepOutOfServices(&pod.Spec)
+	podsettings.AddMetadata(pod, c.Spec.PodTemplate.Metadata)
+	podsettings.KeepOutOfServices(&pod.Spec)
 	return pod
 }
 

@@ -97,23 +97,23 @@ func TestClusterHealthInTools(t *testing.T) {
 
 func TestBackupHealthInTools(t *testing.T) {
 	type observation = backupplan.Observation
-	succeeded := backupplan.Job{State: backupplan.JobSucceeded, Result: &backupformat.Result{Manifest: &backupformat.Manifest{}}}
+	succeeded := backupplan.Job{State: state.JobSucceeded, Result: &backupformat.Result{Manifest: &backupformat.Manifest{}}}
 	for name, c := range map[string]struct {
 		change       func(*observation)
 		first, later toolHealth
 	}{
-		"running":         {func(o *observation) { o.SaveJob.State = backupplan.JobRunning }, progressing, progressing},
+		"running":         {func(o *observation) { o.SaveJob.State = state.JobRunning }, progressing, progressing},
 		"complete":        {func(o *observation) { o.SaveJob = succeeded }, healthy, healthy},
-		"failed":          {func(o *observation) { o.SaveJob.State = backupplan.JobFailed }, degraded, degraded},
+		"failed":          {func(o *observation) { o.SaveJob.State = state.JobFailed }, degraded, degraded},
 		"invalid Secret":  {func(o *observation) { o.MissingPrerequisite = "no Secret" }, degraded, degraded},
 		"no PVC":          {func(o *observation) { o.MissingStoreVolume = "no PVC" }, degraded, degraded},
 		"member's PVC":    {func(o *observation) { o.StoreVolumeOwner = "demo" }, degraded, degraded},
 		"no cluster":      {func(o *observation) { o.Cluster.Found = false }, progressing, degraded},
 		"cluster forms":   {func(o *observation) { o.Cluster.Formed = false }, progressing, progressing},
 		"no quorum":       {func(o *observation) { o.Cluster.HasQuorum = false }, progressing, degraded},
-		"pod is pending":  {func(o *observation) { o.SaveJob.State, o.SaveJob.PodProblem = backupplan.JobRunning, "no node" }, progressing, degraded},
-		"deletion runs":   {func(o *observation) { o.Started, o.EraseJob.State = true, backupplan.JobRunning }, progressing, progressing},
-		"deletion failed": {func(o *observation) { o.Started, o.EraseJob.State = true, backupplan.JobFailed }, degraded, degraded},
+		"pod is pending":  {func(o *observation) { o.SaveJob.State, o.SaveJob.PodProblem = state.JobRunning, "no node" }, progressing, degraded},
+		"deletion runs":   {func(o *observation) { o.Started, o.EraseJob.State = true, state.JobRunning }, progressing, progressing},
+		"deletion failed": {func(o *observation) { o.Started, o.EraseJob.State = true, state.JobFailed }, degraded, degraded},
 	} {
 		o := observation{Cluster: backupplan.Cluster{Found: true, Formed: true, HasQuorum: true}}
 		c.change(&o)

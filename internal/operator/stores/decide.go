@@ -11,7 +11,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backupplan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/internal/operator/status"
 )
@@ -94,7 +94,7 @@ func (o Observation) followJob(d *Decision, pending metav1.Condition, now time.T
 	case o.JobState.Terminating:
 	case scope != o.Scope, d.Status.LastCheckScope == scope && d.Status.LastCheckTime.Equal(&started):
 		d.Action = DeleteJob
-	case o.JobState.State != backupplan.JobRunning || isStuck:
+	case o.JobState.State != state.JobRunning || isStuck:
 		d.Status.LastCheckScope, d.Status.LastCheckTime = scope, &started
 		return o.evaluateJob()
 	}
@@ -104,10 +104,10 @@ func (o Observation) followJob(d *Decision, pending metav1.Condition, now time.T
 func (o Observation) evaluateJob() metav1.Condition {
 	job := o.JobState
 	switch r := job.Result; {
-	case r != nil && (r.Reason != "" || r.Message != "" && job.State == backupplan.JobFailed):
+	case r != nil && (r.Reason != "" || r.Message != "" && job.State == state.JobFailed):
 		return newReady(metav1.ConditionFalse, cmp.Or(reason.Reason(r.Reason), reason.CheckFailed), "The check%s has failed: %s. "+
 			"It is repeated when the store or a Secret changes, and within ten minutes.", o.describeUser(), strings.TrimSuffix(r.Message, "."))
-	case r == nil || job.State != backupplan.JobSucceeded:
+	case r == nil || job.State != state.JobSucceeded:
 		return newReady(metav1.ConditionFalse, reason.CheckFailed, "The pod that checks the store%s has no result: %s. "+
 			"If its settings are the cause, correct spec.job. The check is repeated within ten minutes.",
 			o.describeUser(), strings.TrimSuffix(cmp.Or(job.PodProblem, job.FailureReason, "it was deleted"), "."))

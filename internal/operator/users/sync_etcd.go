@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -57,7 +58,7 @@ func (p *pass) observeVersion(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	p.target = etcdclient.Target{Endpoints: []string{"https://" + net.JoinHostPort(address, "2379")}, TLS: config, ServerName: resource.ClientHost(p.cluster)}
+	p.target = etcdclient.Target{Endpoints: []string{"https://" + net.JoinHostPort(address, "2379")}, TLS: config, ServerName: names.ClientHost(p.cluster)}
 	if version == p.memory.version {
 		return nil
 	}
@@ -70,13 +71,13 @@ func (p *pass) findVoter(ctx context.Context, timeout time.Duration) (string, et
 	if err != nil {
 		return "", etcd.AuthVersion{}, err
 	}
-	var names []string
+	var members []string
 	for _, m := range p.cluster.Status.Members {
-		if names = append(names, m.Name); m.Name == p.cluster.Status.Leader {
-			slices.Reverse(names)
+		if members = append(members, m.Name); m.Name == p.cluster.Status.Leader {
+			slices.Reverse(members)
 		}
 	}
-	for _, name := range names {
+	for _, name := range members {
 		pod := &corev1.Pod{}
 		if p.Observer.Cached.Get(ctx, client.ObjectKey{Namespace: p.cluster.Namespace, Name: name}, pod) != nil || pod.Status.PodIP == "" {
 			continue

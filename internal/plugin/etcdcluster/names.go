@@ -1,7 +1,6 @@
 package etcdcluster
 
 import (
-	"fmt"
 	"strconv"
 	"strings"
 
@@ -10,8 +9,6 @@ import (
 
 // These values duplicate the operator's, which the plugin must not import. TestNames verifies that they match.
 const (
-	// ClientPort is etcd's client port.
-	ClientPort = 2379
 	// MemberContainer is the name of the container that runs etcd in a member's pod.
 	MemberContainer = "member"
 	// InputsAnnotation holds spec.podTemplate as JSON, including the values of environment variables.
@@ -23,24 +20,9 @@ func MemberLabels(cluster string) map[string]string {
 	return map[string]string{v1alpha1.LabelCluster: cluster, "app.kubernetes.io/component": "member"}
 }
 
-// PeersService returns the name of the cluster's headless Service.
-func PeersService(cluster string) string { return cluster + "-peers" }
-
-// ClientService returns the name of the cluster's client Service.
-func ClientService(cluster string) string { return cluster + "-client" }
-
 // IsMemberPVC reports whether a member of a new cluster would mount the PVC with this name.
 func IsMemberPVC(cluster, pvcName string) bool {
 	ordinal, ok := strings.CutPrefix(pvcName, "data-"+cluster+"-")
 	_, err := strconv.ParseUint(ordinal, 10, 8)
 	return ok && err == nil
-}
-
-// MemberURL returns the in-cluster client URL of a member. The member's certificate is valid for its host name.
-func MemberURL(c *v1alpha1.EtcdCluster, pod string) string {
-	scheme := "https"
-	if c.Spec.TLS.Disabled {
-		scheme = "http"
-	}
-	return fmt.Sprintf("%s://%s.%s.%s.svc:%d", scheme, pod, PeersService(c.Name), c.Namespace, ClientPort)
 }

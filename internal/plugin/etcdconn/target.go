@@ -13,6 +13,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/lib/access"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
@@ -81,7 +83,7 @@ func listEndpoints(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdC
 	}
 	var serving, notServing []string
 	for _, p := range pods {
-		switch url := etcdcluster.MemberURL(c, p.Name); {
+		switch url := names.ClientURL(c, etcd.PodName(p.Name)); {
 		case p.Status.Phase != corev1.PodRunning || p.DeletionTimestamp != nil:
 		case p.Labels[v1alpha1.LabelServing] == "true" && etcdcluster.IsPodReady(&p):
 			serving = append(serving, url)

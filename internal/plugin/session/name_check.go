@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
 )
@@ -29,8 +30,8 @@ func (s *Session) CheckNameAvailable(ctx context.Context, target *v1alpha1.EtcdC
 		object     client.Object
 	}{
 		{"StatefulSet", target.Name, &appsv1.StatefulSet{}},
-		{"Service", etcdcluster.PeersService(target.Name), &corev1.Service{}},
-		{"Service", etcdcluster.ClientService(target.Name), &corev1.Service{}},
+		{"Service", names.PeersService(target.Name), &corev1.Service{}},
+		{"Service", names.ClientService(target.Name), &corev1.Service{}},
 	} {
 		switch err := s.Get(ctx, client.ObjectKey{Namespace: target.Namespace, Name: needed.name}, needed.object); {
 		case err == nil:

@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/lib/podstatus"
-	"github.com/quorate/quorate/internal/lib/shape"
 	"github.com/quorate/quorate/internal/lib/version"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
@@ -42,7 +42,7 @@ func (inv *Inventory) Settings(ctx context.Context, sess *session.Session, sourc
 		s.Job = ptr.Deref(c.Spec.Bootstrap.Restore.Job, s.Job)
 	}
 	if c != nil {
-		s.Defaults, operator = shape.JobDefaults(c.Spec), cmp.Or(c.Status.Operator, operator)
+		s.Defaults, operator = podsettings.JobDefaults(c.Spec), cmp.Or(c.Status.Operator, operator)
 	}
 	s.copyFromOperatorJob(ctx, sess)
 	s.Image = cmp.Or(image, findOperatorImage(ctx, sess, operator), s.Image, "ghcr.io/quorate/backup:"+version.Version)

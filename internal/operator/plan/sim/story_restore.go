@@ -70,7 +70,7 @@ func (s *Story) restoreKeywords() keywords {
 		"unlabelled": withParsed(func(epoch int) { // the PVC of demo-0 in the given epoch has no labels
 			s.overlay.UnlabeledPVCs = state.UnlabeledPVCs{PVCs: []state.EpochPVC{{Name: pvcNames[epoch][0], Epoch: epoch}}, MissingLabels: "LABELS"}
 		}),
-		"proof": func(value string) { // the state of the verification Job: Done, or Failed:"why"
+		"proof": func(value string) { // the state of the verification Job: Succeeded, or Failed:"why"
 			jobState, failure, _ := strings.Cut(value, ":")
 			r.Verification.State, r.Verification.Job, r.Verification.Failure = state.JobState(jobState), "back-verify", failure
 		},

@@ -119,12 +119,13 @@ type BackupSource struct {
 	Timeline *timeline.Record
 }
 
-// JobState is the state of a Job that verifies or copies a backup. It is empty if the Job does not exist.
+// JobState is the phase of a Job.
 type JobState string
 
-// The states of an existing Job.
+// Values of JobState.
 const (
-	JobRunning   JobState = "Runs"
-	JobSucceeded JobState = "Done"
+	JobAbsent    JobState = ""
+	JobRunning   JobState = "Running"
+	JobSucceeded JobState = "Succeeded"
 	JobFailed    JobState = "Failed"
 )

@@ -12,7 +12,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/lib/shape"
+	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -41,7 +41,7 @@ func (p *plan) objectFor(name string) *v1alpha1.EtcdBackup {
 	if operator := s.Annotations[v1alpha1.AnnotationOperator]; operator != "" {
 		metav1.SetMetaDataAnnotation(&b.ObjectMeta, v1alpha1.AnnotationOperator, cmp.Or(s.Status.Operator, operator))
 	}
-	shape.AddMetadata(b, p.cluster.Spec.CommonMetadata)
+	podsettings.AddMetadata(b, p.cluster.Spec.CommonMetadata)
 	return b
 }
 

@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backuppod"
-	"github.com/quorate/quorate/internal/lib/shape"
+	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
@@ -88,7 +88,7 @@ func runBackup(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClust
 		Spec:       template,
 	}
 	b.Spec.WithoutQuorum = options.withoutQuorum
-	shape.AddMetadata(b, c.Spec.CommonMetadata)
+	podsettings.AddMetadata(b, c.Spec.CommonMetadata)
 	var createOptions []client.CreateOption
 	if options.dryRun {
 		createOptions = append(createOptions, client.DryRunAll) // The API server validates the object without storing it.

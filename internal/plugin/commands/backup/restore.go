@@ -12,7 +12,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/storeref"
-	"github.com/quorate/quorate/internal/lib/shape"
+	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -157,7 +157,7 @@ func restoreIntoNewCluster(
 	ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, options restoreOptions, confirmation session.ConfirmOptions, w session.WaitOptions,
 ) error {
 	target := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: options.into}, Spec: *c.Spec.DeepCopy()}
-	shape.AddMetadata(target, c.Spec.CommonMetadata)
+	podsettings.AddMetadata(target, c.Spec.CommonMetadata)
 	target.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: options.source, Copy: c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Copy}
 	target.Spec.Hibernated, target.Spec.Paused = false, false
 	if err := sess.CheckNameAvailable(ctx, target); err != nil {

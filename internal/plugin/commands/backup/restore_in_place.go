@@ -9,7 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/lib/shape"
+	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -29,7 +29,7 @@ func restoreInPlace(
 		Spec:       v1alpha1.EtcdRestoreSpec{ClusterName: c.Name, Source: v1alpha1.RestoreFromSurvivor, LostMembers: options.lostMembers, DryRun: true},
 	}
 	r.Spec.ReplacesTimeline = c.Status.ClusterID // It is not read again: the user confirms the loss of this timeline only.
-	shape.AddMetadata(r, c.Spec.CommonMetadata)
+	podsettings.AddMetadata(r, c.Spec.CommonMetadata)
 	if !options.survivor {
 		r.Spec.Source, r.Spec.Backup = v1alpha1.RestoreFromBackup, options.source
 	}

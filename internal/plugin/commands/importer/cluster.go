@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdsettings"
-	"github.com/quorate/quorate/internal/plugin/etcdcluster"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -105,5 +105,5 @@ func (s *source) describeNextSteps(target *v1alpha1.EtcdCluster) string {
    If an application uses etcd for locks or leader election, stop all its instances before you start one on the new cluster.
    Locks in the old etcd do not expire.
 2. When all applications have moved, stop the old etcd: kubectl scale statefulset %[2]s --replicas=0
-To roll back instead, before applications write to %[1]s: %[4]s`, target.Name, s.statefulSet.Name, etcdcluster.ClientPort, s.undoCommand())
+To roll back instead, before applications write to %[1]s: %[4]s`, target.Name, s.statefulSet.Name, names.PortClient, s.undoCommand())
 }

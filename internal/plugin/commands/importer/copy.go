@@ -16,8 +16,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/lib/podstatus"
-	"github.com/quorate/quorate/internal/lib/shape"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
@@ -131,7 +131,7 @@ func (s *source) buildCopyPVC(target *v1alpha1.EtcdCluster) *corev1.PersistentVo
 			Resources:        corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: roundUpToGiB(3 * s.dbSizeBytes)}},
 		},
 	}
-	shape.AddMetadata(pvc, target.Spec.CommonMetadata)
+	podsettings.AddMetadata(pvc, target.Spec.CommonMetadata)
 	return pvc
 }
 
@@ -172,10 +172,10 @@ func (s *source) buildCopyPod(target *v1alpha1.EtcdCluster, image string) *corev
 	}
 	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, podstatus.DefaultContainerAnnotation, copyContainer)
 	s.credentials.addToPod(&pod.Spec)
-	settings := shape.JobDefaults(target.Spec) // The Job that reads the snapshot must run as the same user.
+	settings := podsettings.JobDefaults(target.Spec) // The Job that reads the snapshot must run as the same user.
 	settings.Affinity = &corev1.Affinity{PodAffinity: &corev1.PodAffinity{
 		PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{Weight: 100, PodAffinityTerm: sameNodeAsSource}},
 	}}
-	shape.Apply(&pod, settings)
+	podsettings.Apply(&pod, settings)
 	return &corev1.Pod{ObjectMeta: pod.ObjectMeta, Spec: pod.Spec}
 }

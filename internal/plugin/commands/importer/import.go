@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/lib/shape"
+	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -30,7 +30,7 @@ type importOptions struct {
 // applyTo adds the flags that a namespace's policies may require to the new cluster. All other objects inherit them.
 func (o importOptions) applyTo(target *v1alpha1.EtcdCluster) {
 	target.Spec.CommonMetadata = o.metadata
-	shape.AddMetadata(target, o.metadata)
+	podsettings.AddMetadata(target, o.metadata)
 	if o.userID != 0 {
 		target.Spec.PodTemplate.SecurityContext = &corev1.PodSecurityContext{RunAsUser: &o.userID}
 	}
@@ -153,7 +153,7 @@ func createClusterAndWait(ctx context.Context, sess *session.Session, src *sourc
 func waitForOperator(ctx context.Context, sess *session.Session, target *v1alpha1.EtcdCluster, timeout time.Duration) (err error) {
 	r := &v1alpha1.EtcdRestore{Spec: v1alpha1.EtcdRestoreSpec{ClusterName: target.Name, Source: v1alpha1.RestoreFromSurvivor, DryRun: true}}
 	r.Namespace, r.Labels = target.Namespace, session.CreatedByLabels
-	shape.AddMetadata(r, target.Spec.CommonMetadata)
+	podsettings.AddMetadata(r, target.Spec.CommonMetadata)
 	if err := sess.CreateTimestamped(ctx, r, target.Name); err != nil {
 		return err
 	}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
-	"github.com/quorate/quorate/internal/lib/shape"
+	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/test/realetcd"
@@ -79,8 +79,8 @@ func TestNewPodsRunWhereOldOnesDo(t *testing.T) {
 	if labels := s.buildCopyPVC(target).Labels; labels["team"] != "a" {
 		t.Errorf("the PVC has the labels %v", labels)
 	}
-	restore := []any{shape.JobDefaults(target.Spec), target.Spec.Bootstrap.Restore.Job}
-	for role, pod := range map[string]any{"copy": s.buildCopyPod(target, ""), "restore": restore, "member": shape.ForMembers(target.Spec)} {
+	restore := []any{podsettings.JobDefaults(target.Spec), target.Spec.Bootstrap.Restore.Job}
+	for role, pod := range map[string]any{"copy": s.buildCopyPod(target, ""), "restore": restore, "member": podsettings.ForMembers(target.Spec)} {
 		text, err := yaml.Marshal(pod)
 		for _, want := range []string{"name: registry", "pool: storage", "key: dedicated", "memory: 3Gi", "team: a", "runAsUser: 7"} {
 			if n := strings.Count(string(text), want); n != 1 || err != nil {

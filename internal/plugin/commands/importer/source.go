@@ -15,7 +15,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
-	"github.com/quorate/quorate/internal/plugin/etcdcluster"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/plugin/etcdconn"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -137,7 +137,7 @@ func etcdPort(pod *corev1.Pod) int {
 			}
 		}
 	}
-	return etcdcluster.ClientPort
+	return names.PortClient
 }
 
 // getFirstPVC returns the first PVC among the pod's volumes, or nil if there is none.

@@ -1,4 +1,4 @@
-package shape
+package podsettings
 
 import (
 	"cmp"

@@ -1,4 +1,4 @@
-package shape
+package podsettings
 
 import (
 	"maps"
@@ -6,7 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/lib/shape/plainkey"
+	"github.com/quorate/quorate/internal/lib/podsettings/plainkey"
 )
 
 // AddMetadata adds a user's labels and annotations to an object. The object's own entries take precedence.

@@ -1,4 +1,4 @@
-package shape
+package podsettings
 
 import (
 	"cmp"
@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/lib/shape/plainkey"
+	"github.com/quorate/quorate/internal/lib/podsettings/plainkey"
 )
 
 // JobDefaults returns the settings that Jobs inherit from a cluster: they run where members run, and as the same user.
