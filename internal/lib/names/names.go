@@ -12,9 +12,9 @@ import (
 
 // Ports of a member.
 const (
-	PortClient  int32 = 2379
-	PortPeer    int32 = 2380
-	PortMetrics int32 = 2381 // This port also serves the probes.
+	PortClient  = 2379
+	PortPeer    = 2380
+	PortMetrics = 2381 // This port also serves the probes.
 )
 
 // PeersService returns the name of the headless Service that gives each member its DNS name, ready or not.
