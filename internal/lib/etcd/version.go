@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
 )
 
@@ -17,7 +16,7 @@ var versionPattern = regexp.MustCompile(`^(\d{1,3})\.(\d{1,3})\.(\d{1,3})$`)
 func ParseVersion(s string) (Version, error) {
 	parts := versionPattern.FindStringSubmatch(s)
 	if parts == nil {
-		return Version{}, fmt.Errorf("parse etcd version %q: want major.minor.patch, such as 3.7.3", s)
+		return Version{}, fmt.Errorf("parse etcd version %q: want major.minor.patch", s)
 	}
 	var n [3]int
 	for i := range n {
@@ -36,12 +35,3 @@ func (v Version) Line() string { return fmt.Sprintf("%d.%d", v.Major, v.Minor) }
 func (v Version) Compare(w Version) int {
 	return cmp.Or(cmp.Compare(v.Major, w.Major), cmp.Compare(v.Minor, w.Minor), cmp.Compare(v.Patch, w.Patch))
 }
-
-// supportedLines are the release lines that member images are built for.
-var supportedLines = []string{"3.5", "3.6", "3.7"}
-
-// SupportedLines returns the release lines that this build of Quorate can run, oldest first.
-func SupportedLines() []string { return slices.Clone(supportedLines) }
-
-// Supported reports whether this build of Quorate can run the version.
-func (v Version) Supported() bool { return slices.Contains(supportedLines, v.Line()) }

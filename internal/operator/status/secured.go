@@ -1,6 +1,9 @@
 package status
 
 import (
+	"fmt"
+	"strings"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/reason"
@@ -52,8 +55,10 @@ func findVulnerabilities(v View) string {
 
 func describeVulnerabilities(release string) string {
 	version, err := etcd.ParseVersion(release)
-	if err != nil {
+	known := version.Vulnerabilities()
+	if err != nil || len(known) == 0 {
 		return ""
 	}
-	return etcd.DescribeVulnerabilities(version)
+	fixed, _ := etcd.DefaultRelease(version.Line())
+	return fmt.Sprintf("etcd %s has known vulnerabilities (%s). Set spec.version to %s or a later patch.", version, strings.Join(known, "; "), fixed)
 }
