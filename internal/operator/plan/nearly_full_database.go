@@ -10,15 +10,13 @@ import (
 )
 
 const (
-	// nearlyFullPercent is the share of the quota above which data that Quorate cannot compact causes a warning.
-	nearlyFullPercent = 70
 	// maxQuotaBytes is the largest valid spec.etcd.quotaBackend.
 	maxQuotaBytes = 128 << 30
 
 	enableCompactionAdvice = "Set spec.maintenance.compaction.policy to WhenNeeded, which deletes old revisions and keeps the current value of every key."
 )
 
-func isNearlyFull(size, quota int64) bool { return size > quota/100*nearlyFullPercent }
+func isNearlyFull(size, quota int64) bool { return size > quota/100*etcdsettings.NearlyFullPercent }
 
 // addNearlyFullNote warns before the database reaches its quota. The cluster stays Ready and is not Stalled, because
 // GitOps tools would take that for a failed deployment. The text has no measured size, so writes do not change the status.
@@ -37,7 +35,7 @@ func (p *planner) addNearlyFullNote(d Decision) Decision {
 		return d
 	}
 	warning := fmt.Sprintf("%s take more than %d%% of the quota of %s, at which etcd refuses writes. %s",
-		subject, nearlyFullPercent, state.FormatMiB(u.Quota), advice)
+		subject, etcdsettings.NearlyFullPercent, state.FormatMiB(u.Quota), advice)
 	if d.Reason == reason.Steady {
 		d.Reason, d.Message = reason.DatabaseNearlyFull, warning+" "+d.Message
 	} else {
@@ -60,7 +58,6 @@ func (p *planner) fullDatabaseAdvice(u state.DatabaseUsage) string {
 
 // largerQuotaAdvice names the settings that at least double the quota. It starts with a space, or is empty.
 func (p *planner) largerQuotaAdvice(u state.DatabaseUsage) string {
-	const gibibyte = 1 << 30
 	quota := min(2*u.Quota, maxQuotaBytes) >> 20 << 20
 	if quota <= u.Quota {
 		return ""
@@ -69,8 +66,7 @@ func (p *planner) largerQuotaAdvice(u state.DatabaseUsage) string {
 	if !p.QuotaFollowsVolume || quota > etcdsettings.AdvisedQuotaBytes {
 		settings += " and spec.etcd.quotaBackend to " + state.FormatQuantity(quota)
 	}
-	// A defragmentation needs room for a second copy.
-	if size := (2*quota + etcdsettings.VolumeReserveBytes + gibibyte - 1) / gibibyte * gibibyte; !p.Ephemeral && size > p.StorageSize {
+	if size := etcdsettings.VolumeBytesForQuota(quota); !p.Ephemeral && size > p.StorageSize {
 		settings += " and spec.storage.size to " + state.FormatQuantity(size)
 		if slices.ContainsFunc(p.Members, func(m state.Member) bool { return m.PVC != nil && m.PVC.SizeBytes < size }) {
 			note = " If the StorageClass cannot expand volumes, also name another in spec.storage.storageClassName."

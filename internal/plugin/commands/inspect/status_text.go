@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/etcdsettings"
 	"github.com/quorate/quorate/internal/plugin/output"
 )
 
@@ -37,7 +38,8 @@ func (s Summary) print(out io.Writer) {
 	output.PrintParagraph(out, "Timeline", strings.TrimSuffix(s.Timeline+", "+s.TimelineOrigin, ", "))
 	isLarge := slices.ContainsFunc(s.Members, func(m MemberSummary) bool { return m.Quota > 0 && m.Size > m.Quota/2 })
 	if isLarge && s.CompactsHistory && s.Reason == string(reason.Steady) {
-		output.PrintParagraph(out, "Database", "Its size includes history, which Quorate compacts in time. Live keys take less than 70% of the quota.")
+		output.PrintParagraph(out, "Database", fmt.Sprintf(
+			"Its size includes history, which Quorate compacts in time. Live keys take less than %d%% of the quota.", etcdsettings.NearlyFullPercent))
 	}
 	if len(s.Alarms) > 0 {
 		output.PrintParagraph(out, "Alarms", fmt.Sprintf("%s. See %s for NOSPACE and %s for CORRUPT.",

@@ -40,7 +40,7 @@ func checkRoom(ctx context.Context, source *pastSource, plan *explorer.RevertPla
 		return exit.Errorf(exit.Stalled, "nothing was written: these keys need about %s, and only %s of the quota are free. "+
 			"Set spec.etcd.quotaBackend to %dMi and spec.storage.size to at least %dGi, and run this command again when the cluster is Ready. "+
 			"Or add --force: etcd may then refuse all writes until Quorate has made room, and the command must not be interrupted",
-			output.FormatBytes(needed), output.FormatBytes(max(0, m.Quota-m.InUse)), quota, (2*quota*mebibyte+etcdsettings.VolumeReserveBytes+gibibyte-1)/gibibyte)
+			output.FormatBytes(needed), output.FormatBytes(max(0, m.Quota-m.InUse)), quota, etcdsettings.VolumeBytesForQuota(quota*mebibyte)/gibibyte)
 	}
 	return nil
 }
