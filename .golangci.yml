@@ -128,6 +128,7 @@ linters:
           files: ["**/internal/operator/backupplan/series/*.go", "!$test"]
           allow:
             - $gostd
+            - github.com/quorate/quorate/api/reason
             - github.com/quorate/quorate/internal/backup/retention
             - github.com/quorate/quorate/internal/operator/backupplan/schedule
           deny: *pure
@@ -136,6 +137,7 @@ linters:
           files: ["**/internal/operator/backupplan/archiving/*.go", "!$test"]
           allow:
             - $gostd
+            - github.com/quorate/quorate/api/reason
             - k8s.io/apimachinery/pkg/apis/meta/v1
             - github.com/quorate/quorate/api/v1alpha1
             - github.com/quorate/quorate/internal/backup/backupformat
@@ -146,12 +148,13 @@ linters:
           files: ["**/internal/operator/backupplan/drill/*.go", "!$test"]
           allow:
             - $gostd
+            - github.com/quorate/quorate/api/reason
             - github.com/quorate/quorate/internal/operator/backupplan/schedule
           deny: *pure
         schedule:
           list-mode: strict
           files: ["**/internal/operator/backupplan/schedule/*.go", "!$test"]
-          allow: [$gostd, github.com/robfig/cron/v3, github.com/quorate/quorate/internal/backup/schedulename]
+          allow: [$gostd, github.com/robfig/cron/v3, github.com/quorate/quorate/api/reason, github.com/quorate/quorate/internal/backup/schedulename]
           deny: *pure
         snapshot:
           list-mode: strict

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan/archiving"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
@@ -36,7 +37,7 @@ func (r *EtcdBackupScheduleReconciler) performArchiverAction(ctx context.Context
 		message = fmt.Sprintf("Deleting Job %q: the archiver has ended, is outdated or is not needed.", observed.Job.Name)
 	}
 	log.FromContext(ctx).Info(message, "action", action)
-	r.recordEvent(planned.schedule, nil, false, string(archiving.ReasonJobChanged), string(action), message)
+	r.recordEvent(planned.schedule, nil, false, string(reason.ArchiverChanged), string(action), message)
 }
 
 // decideBackups decides about the archive first, because it may delay a backup or ask for one.

@@ -96,7 +96,7 @@ func (r *EtcdBackupReconciler) planWithinLimit(ctx context.Context, b *v1alpha1.
 	switch {
 	case observed.SaveJob != nil && observed.Observation.SaveJob.State == state.JobRunning:
 		r.BackupSlots.Adopt(name, observed.SaveJob.CreationTimestamp.Time)
-		if decision.Reason == backupplan.ReasonPodTrouble && r.Observer.Now().Sub(observed.SaveJob.CreationTimestamp.Time) >= podStartGrace {
+		if decision.Reason == reason.PodNotStarting && r.Observer.Now().Sub(observed.SaveJob.CreationTimestamp.Time) >= podStartGrace {
 			r.BackupSlots.Vacate(name)
 		}
 	case decision.Action != backupplan.Start:

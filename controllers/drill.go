@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/backupplan/drill"
@@ -44,7 +45,7 @@ func (r *EtcdBackupScheduleReconciler) performDrillAction(ctx context.Context, p
 	}
 	related := &v1alpha1.EtcdCluster{}
 	related.Namespace, related.Name = planned.schedule.Namespace, d.Name
-	r.recordEvent(planned.schedule, related, false, string(drill.ReasonDrilling), string(d.Action), d.ActionMessage)
+	r.recordEvent(planned.schedule, related, false, string(reason.Drilling), string(d.Action), d.ActionMessage)
 	return nil
 }
 

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/act"
@@ -140,7 +141,7 @@ func (r *EtcdBackupReconciler) requeueAfter(d backupplan.Decision) time.Duration
 	switch {
 	case d.Reason == "" || d.Outcome != "":
 		return 0
-	case d.Reason == backupplan.ReasonRunning || d.Reason == backupplan.ReasonPodTrouble:
+	case d.Reason == reason.Running || d.Reason == reason.PodNotStarting:
 		return blockedPollInterval
 	}
 	return steadyPollInterval

@@ -46,9 +46,9 @@ func TestBackupDataDeleted(t *testing.T) {
 	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "BadAnnotation", `Set it to "true"`)
 	s.wantNoEraseJob()
 	s.annotateDeleteData("true")
-	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "ErasingData", "is being deleted")
+	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletionStarted", "is being deleted")
 	s.finishJob(builders.EraseJobName("nightly"), false, backupformat.Result{Message: "the store is read-only"})
-	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "ErasingData", "the store is read-only")
+	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletionStarted", "the store is read-only")
 	job := getAs[batchv1.Job](t, keyIn(s.cluster, builders.EraseJobName("nightly")))
 	s.annotateDeleteData("") // The user cancels the deletion. The condition disappears with the Job.
 	removeJob(t, job)
@@ -56,7 +56,7 @@ func TestBackupDataDeleted(t *testing.T) {
 		t.Errorf("the DataDeleted condition still exists: %+v", b.Status.Conditions)
 	}
 	s.annotateDeleteData("true")
-	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "ErasingData", "is being deleted")
+	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletionStarted", "is being deleted")
 	s.finishJob(job.Name, true, backupformat.Result{Command: "delete"})
 	if remaining := s.settleBackup(); remaining != nil {
 		t.Errorf("the EtcdBackup still exists: %+v", remaining.Status)
@@ -70,10 +70,10 @@ func TestUnknownFormatBackupStaysComplete(t *testing.T) {
 	s := newBackupFixture(t, nil)
 	s.completeBackup()
 	s.annotateDeleteData("true")
-	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "ErasingData", "is being deleted")
+	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletionStarted", "is being deleted")
 	jobName := builders.EraseJobName("nightly")
 	s.finishJob(jobName, false, backupformat.Result{Reason: backupformat.UnknownFormat, Message: "format version 9 is unknown"})
-	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletingData", "format version 9 is unknown")
+	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletionPending", "format version 9 is unknown")
 	s.annotateDeleteData("")
 	removeJob(t, getAs[batchv1.Job](t, keyIn(s.cluster, jobName)))
 	s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "")
@@ -133,7 +133,7 @@ func TestRejectedDeletionDoesNotBlockRetention(t *testing.T) {
 	if s.getBackup(second).Annotations[v1alpha1.AnnotationDeleteData] != "true" {
 		t.Error("retention still waits for the first backup")
 	}
-	b.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletingData", "limits are required")
+	b.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletionPending", "limits are required")
 	b.annotateDeleteData("") // No data was deleted, so the backup is still complete.
 	b.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "")
 }

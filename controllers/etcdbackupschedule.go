@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/backupplan/archiving"
@@ -221,7 +222,7 @@ func (r *EtcdBackupScheduleReconciler) performAction(ctx context.Context, planne
 	if d.Backup != "" {
 		related = &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: planned.schedule.Namespace, Name: d.Backup}}
 	}
-	warn := d.ActionReason == series.ReasonMissingInStore || d.ActionReason == series.ReasonStoreCheckFailed
+	warn := d.ActionReason == reason.MissingInStore || d.ActionReason == reason.StoreCheckFailed
 	r.recordEvent(planned.schedule, related, warn, string(d.ActionReason), string(d.Action), d.ActionMessage)
 	return nil
 }
@@ -265,7 +266,7 @@ func (r *EtcdBackupScheduleReconciler) reportConditionChanges(
 			continue
 		}
 		isWarning := c.Type == v1alpha1.ConditionScheduled && d.Warn || c.Type != v1alpha1.ConditionScheduled && c.Status == metav1.ConditionFalse
-		isWarning = isWarning && c.Reason != string(archiving.ReasonPaused)
+		isWarning = isWarning && c.Reason != string(reason.ArchivePaused)
 		log.FromContext(ctx).Info(c.Message, "condition", c.Type, "status", c.Status, "reason", c.Reason)
 		r.recordEvent(s, nil, isWarning, c.Reason, c.Type, c.Message)
 	}
@@ -277,7 +278,7 @@ const schedulePollInterval = time.Minute
 
 // scheduleRequeueAfter returns the delay until the next reconcile.
 func scheduleRequeueAfter(o series.Observation, next series.Decision) time.Duration {
-	if o.TemplateProblem != nil && next.Reason.BlocksBackups() {
+	if o.TemplateProblem != nil && series.BlocksBackups(next.Reason) {
 		return minNonZero(next.RequeueAfter, steadyPollInterval)
 	}
 	return minNonZero(next.RequeueAfter, schedulePollInterval)

@@ -75,12 +75,12 @@ func TestStoreProbeRunsAsItsUser(t *testing.T) {
 	wantPod(`EtcdBackupSchedule "often"`, "backup")
 }
 
-// TestStoreProbeWithMalformedResult verifies that the status reports a result whose reason is invalid or missing.
+// TestStoreProbeWithMalformedResult verifies that the status reports a result whose reason is invalid, missing or not that of a Job.
 func TestStoreProbeWithMalformedResult(t *testing.T) {
 	t.Parallel()
 	f := newClusterWithStore(t, 1)
 	f.createStoreSecret()
-	for reason, want := range map[string]string{"not a reason!": "Failed", strings.Repeat("A", 2000): "Failed", "": "CheckFailed"} {
+	for reason, want := range map[string]string{"not a reason!": "Failed", strings.Repeat("A", 2000): "Failed", "": "CheckFailed", "NotUsed": "CheckFailed"} {
 		f.setSecretKey("s3", "session-token", reason)
 		f.wantStoreReady(metav1.ConditionUnknown, "Checking")
 		finishJob(t, f.probeJobKey(), false, backupformat.Result{Reason: backupformat.Reason(reason), Message: "out of memory %s"})
@@ -128,9 +128,9 @@ func TestDeletionNeedsTheOriginalStore(t *testing.T) {
 	s.completeBackup()
 	s.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.ReadOnly = true })
 	s.annotateDeleteData("true")
-	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletingData", "spec.readOnly")
+	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletionPending", "spec.readOnly")
 	s.recreateStore("s3://another")
-	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletingData", "with the URL "+bucketURL)
+	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletionPending", "with the URL "+bucketURL)
 	s.wantNoEraseJob()
 	s.createStore("former", bucketURL)
 	s.settleBackup()

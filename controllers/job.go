@@ -12,6 +12,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -31,7 +32,7 @@ func (r *JobReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.R
 	if resource.IsOwnerless(job) { // It would repeat an old request, and occupy the name of a new Job.
 		err := r.Client.Delete(ctx, job, client.Preconditions{UID: &job.UID}, client.PropagationPolicy(metav1.DeletePropagationBackground))
 		if err == nil {
-			r.recordEvent(job, nil, false, "Stopping", "DeleteJob", "The Job has lost its owner, as in a restore of the namespace. Deleting it.")
+			r.recordEvent(job, nil, false, string(reason.Stopping), "DeleteJob", "The Job has lost its owner, as in a restore of the namespace. Deleting it.")
 		}
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
@@ -53,10 +54,10 @@ func (r *JobReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.R
 	case apierrors.IsConflict(err), apierrors.IsNotFound(err):
 		return ctrl.Result{RequeueAfter: conflictRetryDelay}, nil
 	case err != nil:
-		r.recordEvent(job, nil, true, "FailedStop", "StopContainers", "The remaining containers cannot be stopped: "+sanitizeError(err))
+		r.recordEvent(job, nil, true, string(reason.FailedStop), "StopContainers", "The remaining containers cannot be stopped: "+sanitizeError(err))
 		return ctrl.Result{}, fmt.Errorf("stop the remaining containers: %w", err)
 	}
-	r.recordEvent(job, nil, false, "Stopping", "StopContainers", message)
+	r.recordEvent(job, nil, false, string(reason.Stopping), "StopContainers", message)
 	return ctrl.Result{}, nil
 }
 

@@ -13,9 +13,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -34,7 +34,7 @@ func TestScheduleWithCorrectedPVC(t *testing.T) {
 	job := getAs[batchv1.Job](t, keyIn(s.cluster, resource.SaveJobName(stuckName)))
 	b.Status.StartedAt, b.Status.JobUID = &job.CreationTimestamp, string(job.UID)
 	meta.SetStatusCondition(&b.Status.Conditions, metav1.Condition{
-		Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(backupplan.ReasonPodTrouble), ObservedGeneration: b.Generation,
+		Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(reason.PodNotStarting), ObservedGeneration: b.Generation,
 	})
 	updateStatus(t, b)
 	s.settleSchedule()

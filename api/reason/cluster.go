@@ -21,6 +21,9 @@ const (
 	// NameTaken: an object with a name that the cluster needs has another owner. Quorate never changes it.
 	// Next: Delete that object if it is not needed. If the cluster has no data yet, you can give the EtcdCluster
 	// another name instead.
+	//
+	// For a Job: the store already has another backup with this name.
+	// Next: Use another name.
 	NameTaken Reason = "NameTaken"
 	// WaitingForGarbageCollection: objects or PVCs of a deleted cluster with this name still exist.
 	// Next: Wait. If a pod still uses a PVC, the message names the pod: delete it.
@@ -36,6 +39,12 @@ const (
 	// SecretInvalid: a Secret lacks a key, or its content is unreadable, expired or issued for other names. Members
 	// keep their current certificates.
 	// Next: Correct the Secret that the message names.
+	//
+	// For an EtcdBackup: a Secret or ServiceAccount that the backup needs is missing or invalid.
+	// Next: Correct the object that the message names.
+	//
+	// For an EtcdBackupSchedule: a Secret or ServiceAccount that the store needs is missing or invalid.
+	// Next: Correct the object that the message names.
 	SecretInvalid Reason = "SecretInvalid"
 	// AuthorityChanged: a Secret has a certificate from a CA that the running members do not trust. The certificate is
 	// not used.
@@ -116,6 +125,9 @@ const (
 	MarkingVolumes Reason = "MarkingVolumes"
 	// QuorumLost: too few members run to elect a leader. Reads and writes fail.
 	// Next: Bring back the members that the message names. If they cannot come back: docs/lost-quorum.md.
+	//
+	// For an EtcdBackup: the cluster has no quorum, so a backup could lack acknowledged writes.
+	// Next: Wait for a quorum, or set spec.withoutQuorum to save the data of one member.
 	QuorumLost Reason = "QuorumLost"
 	// LogCrashesEtcd: the cluster has no quorum, because etcd panics whenever it applies an entry of its log.
 	// Next: Restore the database that the message names, or a backup: docs/lost-quorum.md#a-log-entry-crashes-etcd.
@@ -151,6 +163,9 @@ const (
 	RolloutQueued Reason = "RolloutQueued"
 	// BadConfig: etcd does not accept the new settings. Members keep running with the old ones.
 	// Next: Correct the field that the message names.
+	//
+	// For a member: etcd does not accept its settings.
+	// Next: Correct spec.etcd.
 	BadConfig Reason = "BadConfig"
 	// IncompatibleVersion: a member cannot be prepared for the next etcd version, or etcd cannot read the data of the
 	// backup. Nothing restarts.
@@ -228,6 +243,9 @@ const (
 	// Clients may read wrong values from it, so Ready is False. The member is replaced if a second comparison, ten
 	// seconds later, has the same result.
 	// Next: Act only if the message asks you to: compare the data of the members, and declare the corrupt one lost.
+	//
+	// For a Job: the members have different data.
+	// Next: See the condition Ready of the EtcdCluster.
 	KeysDiffer Reason = "KeysDiffer"
 	// WentBackInTime: the cluster continued from older data than it had, probably because volumes were reverted to older
 	// copies. It still serves, and uses revisions a second time.
@@ -331,6 +349,9 @@ const (
 	ArchiveBroken Reason = "ArchiveBroken"
 	// DrillFailed: there is a recent verified backup, but the last drill failed to restore it.
 	// Next: Fix the cause that the message gives, or wait for the schedule's next backup: docs/backup.md#drills.
+	//
+	// For an EtcdBackupSchedule: the last drill could not restore a cluster.
+	// Next: Fix the cause that the message gives, or wait for the schedule's next backup.
 	DrillFailed Reason = "DrillFailed"
 	// KnownVulnerabilities: members run a release of etcd with known vulnerabilities.
 	// Next: Set spec.version to the release that the message names: docs/upgrade.md.
@@ -344,6 +365,9 @@ const (
 	NamespaceTooLarge Reason = "NamespaceTooLarge"
 	// NoBackup: this cluster has no verified backup.
 	// Next: Apply an EtcdBackupSchedule, or wait for the run that the message names.
+	//
+	// For a Job: the store has no backup with this name, or none that is old enough.
+	// Next: Correct the name or the time.
 	NoBackup Reason = "NoBackup"
 	// QuorumHealthy: a quorum of voters is healthy.
 	QuorumHealthy Reason = "QuorumHealthy"

@@ -1,7 +1,8 @@
-// Package reason declares the reasons in the conditions and Events of EtcdCluster, EtcdRestore and EtcdUser, and some of EtcdBackup.
+// Package reason declares the reasons in the conditions and Events of all of Quorate's kinds.
 // Programs compare these values. Messages are for people, and may change in any release.
 //
 // docs/conditions.md is generated from the comment of each constant. The text after "Next:" is the advice to the user.
+// A reason that several kinds use is declared once, with a paragraph such as "For an EtcdBackup:" for each further meaning.
 package reason
 
 // Reason is the machine-readable cause of a condition or an Event, in CamelCase.

@@ -3,6 +3,8 @@ package reason
 // Reasons that only the condition of an EtcdRestore has.
 const (
 	// Complete: the cluster serves the restored data.
+	//
+	// For an EtcdBackup: the backup is stored and verified.
 	Complete Reason = "Complete"
 	// DryRun: spec.dryRun is true. The message describes the planned restore and the data that would be lost.
 	// Next: Add spec.replacesTimeline and set spec.dryRun to false to start the restore.
@@ -27,6 +29,12 @@ const (
 	WaitingForBackup Reason = "WaitingForBackup"
 	// ClusterNotFound: there is no EtcdCluster with this name.
 	// Next: Create it, or delete the EtcdRestore and apply one with the right name.
+	//
+	// For an EtcdBackup: there is no EtcdCluster with this name.
+	// Next: Create it, or delete the EtcdBackup.
+	//
+	// For an EtcdBackupSchedule: there is no EtcdCluster with this name. No backup is created or deleted.
+	// Next: Create the cluster, or delete the schedule. Its backups stay.
 	ClusterNotFound Reason = "ClusterNotFound"
 	// AlreadyRestored: an EtcdRestore with this name has already replaced that timeline. This one never runs.
 	// Next: Delete the EtcdRestore, also from git. To restore again, apply a new one.

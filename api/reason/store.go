@@ -21,8 +21,14 @@ const (
 const (
 	// StoreNotFound: (on a user of a store) no EtcdBackupStore is named, it does not exist, or it no longer has the URL of the backup.
 	// Next: Create the EtcdBackupStore that the message names, or correct storeName.
+	//
+	// For an EtcdBackupSchedule: no EtcdBackupStore is named, or it does not exist. No backup is created or deleted.
+	// Next: Create the EtcdBackupStore, or correct storeName.
 	StoreNotFound Reason = "StoreNotFound"
 	// StoreReadOnly: (on a user of a store) the store is read-only, or has the original of a cluster that is a copy.
+	// Next: Name another EtcdBackupStore.
+	//
+	// For an EtcdBackupSchedule: the EtcdBackupStore does not allow this cluster to write. No backup is created or deleted.
 	// Next: Name another EtcdBackupStore.
 	StoreReadOnly Reason = "StoreReadOnly"
 )

@@ -153,7 +153,7 @@ func testRefusals(t *testing.T, server storeserver.ClientConfig, endpoint string
 		"encryption not set": {requireEncryption("AES256", ""), backupformat.AccessDenied, "set server-side-encryption", 1},
 		"write only":         {allowOnly("s3:PutObject"), backupformat.AccessDenied, "list, read, write and delete", 1},
 		// The second request has no condition.
-		"unknown rule": {dialect{400, "InvalidRequest", startsUpload}, backupformat.Refused, "settings of the bucket", 2},
+		"unknown rule": {dialect{400, "InvalidRequest", startsUpload}, backupformat.StoreRefused, "settings of the bucket", 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newDialectStore(t, server, c.dialect, nil)

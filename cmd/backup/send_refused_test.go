@@ -56,7 +56,7 @@ func TestSendRefused(t *testing.T) {
 	for _, reason := range []memberapi.Reason{memberapi.ReasonOlderData, memberapi.ReasonNewerData, memberapi.ReasonNoRoom, ""} {
 		code, want := backupformat.ExitRefused, backupformat.SnapshotRefused
 		if reason == "" {
-			code, want = 1, backupformat.NotTaken
+			code, want = 1, backupformat.SnapshotNotDelivered
 		}
 		refusal.Store(memberapi.Refuse(reason, "No."))
 		if result := runCommand(t, code, send...); result.Reason != want {

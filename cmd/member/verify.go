@@ -71,7 +71,7 @@ func runVerification(ctx context.Context, config verifyOptions, out, errOut io.W
 	_, _ = fmt.Fprintln(out, string(line))
 	// If a hash is expected, only a matching hash verifies the backup. A backup whose hash could not be compared is
 	// taken again.
-	if !result.Verified || config.Expected.Revision > 0 && result.Reason == restore.ReasonNotComparable {
+	if !result.Verified || config.Expected.Revision > 0 && result.Reason == memberapi.ReasonNotComparable {
 		return exitVerifyFailed
 	}
 	if config.draftFile != "" {

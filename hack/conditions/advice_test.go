@@ -67,7 +67,7 @@ var (
 	lastDecisionPattern = regexp.MustCompile(`(?m)^[^ (\n].*\n(?:[ (].*\n)*\z`)
 	// healthyPattern matches a healthy decision in the stories of clusters, backups and their deletion, schedules and archives.
 	healthyPattern = regexp.MustCompile(
-		`^(Steady steady/Steady\n|Complete outcome=Complete|Remove ErasingData|Scheduled=true Scheduled( after=\w+)?\n|True Archiving:)`)
+		`^(Steady steady/Steady\n|Complete outcome=Complete|Remove DeletionStarted|Scheduled=true Scheduled( after=\w+)?\n|True Archiving:)`)
 	blockedPattern = regexp.MustCompile(`(?m)^Blocked \w+/(\w+)`)
 )
 

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 )
 
 const repoRoot = "../.."
@@ -32,7 +33,7 @@ func TestPage(t *testing.T) {
 func TestReasonsAreDocumented(t *testing.T) {
 	var sectionFiles []string
 	for _, s := range sections {
-		sectionFiles = append(sectionFiles, s.files...)
+		sectionFiles = append(sectionFiles, s.file())
 	}
 	declarationPattern := regexp.MustCompile(`(?m)^\t?(?:const )?(?:[Rr]eason|Condition)[A-Z]\w*(?: \w+)? += "`)
 	// Code in these directories only reads reasons, or uses them inside messages.
@@ -40,7 +41,7 @@ func TestReasonsAreDocumented(t *testing.T) {
 	for file, source := range readSources(t) {
 		exempt := slices.ContainsFunc(exemptDirs, func(dir string) bool { return strings.HasPrefix(file, dir) })
 		if declarationPattern.MatchString(source) && !slices.Contains(sectionFiles, file) && !exempt {
-			t.Errorf("%s declares reasons or conditions, and is in no section of hack/conditions/page.go", file)
+			t.Errorf("%s declares reasons or conditions, which belong into api/reason, or into a file that hack/conditions/page.go names", file)
 		}
 	}
 }
@@ -70,7 +71,7 @@ func TestEveryReasonIsUsed(t *testing.T) {
 		for _, c := range constants {
 			checked++
 			name := c.name
-			if c.inReasonPackage {
+			if s.table != "" {
 				name = "reason." + name
 			}
 			if uses[name] <= 0 {
@@ -86,11 +87,11 @@ func TestEveryReasonIsUsed(t *testing.T) {
 // TestUndocumentedReason verifies that a reason without a well-formed comment causes an error that names it.
 func TestUndocumentedReason(t *testing.T) {
 	dir := t.TempDir()
-	source := "package a\n\nconst (\n\t// ReasonA: documented.\n\tReasonA = \"A\"\n\t// Something.\n\tReasonB = \"B\"\n)\n"
-	if err := os.WriteFile(filepath.Join(dir, "a.go"), []byte(source), 0o600); err != nil {
+	source := "package reason\n\nconst (\n\t// ReasonA: documented.\n\tReasonA = \"A\"\n\t// Something.\n\tReasonB = \"B\"\n)\n"
+	if err := os.CopyFS(dir, fstest.MapFS{"api/reason/a.go": {Data: []byte(source)}}); err != nil {
 		t.Fatal(err)
 	}
-	_, err := section{files: []string{"a.go"}, prefixes: reasonPrefixes}.readConstants(dir)
+	_, err := section{table: "a"}.readConstants(dir)
 	if err == nil || !strings.Contains(err.Error(), "ReasonB") {
 		t.Errorf("got %v, want an error that names ReasonB", err)
 	}

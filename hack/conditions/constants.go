@@ -1,9 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -11,16 +14,29 @@ import (
 
 // constant is a condition type or a reason.
 type constant struct {
-	name, value string
-	// inReasonPackage is true for the constants of api/reason, whose names have no prefix.
-	inReasonPackage bool
-	// meaning describes when the value appears, and advice is the user's next step. Both are Markdown, and empty for
-	// an undocumented constant.
+	name, value, file, doc string
+	// meaning describes when the value appears, and advice is the user's next step. Both are Markdown.
 	meaning, advice string
 }
 
-// parseConstants returns the string constants of a file with their documentation.
-func parseConstants(root, file string) ([]constant, error) {
+// parseConstants returns the string constants of the package in dir.
+func parseConstants(root, dir string) ([]constant, error) {
+	files, err := fs.Glob(os.DirFS(root), dir+"/*.go")
+	if err != nil {
+		return nil, err
+	}
+	var constants []constant
+	for _, file := range files {
+		declared, err := parseFile(root, file)
+		if err != nil {
+			return nil, err
+		}
+		constants = append(constants, declared...)
+	}
+	return constants, nil
+}
+
+func parseFile(root, file string) ([]constant, error) {
 	parsed, err := parser.ParseFile(token.NewFileSet(), filepath.Join(root, file), nil, parser.ParseComments)
 	if err != nil {
 		return nil, err
@@ -48,23 +64,21 @@ func parseConstants(root, file string) ([]constant, error) {
 			if err != nil {
 				return nil, err
 			}
-			c := constant{name: spec.Names[0].Name, value: value, inReasonPackage: strings.HasPrefix(file, "api/reason/")}
-			c.parseDoc(doc)
-			constants = append(constants, c)
+			constants = append(constants, constant{name: spec.Names[0].Name, value: value, file: file, doc: doc.Text()})
 		}
 	}
 	return constants, nil
 }
 
-// parseDoc reads a comment of the form "Name: meaning. Next: advice." The advice is optional.
-func (c *constant) parseDoc(doc *ast.CommentGroup) {
-	text, found := strings.CutPrefix(strings.Join(strings.Fields(doc.Text()), " "), c.name+": ")
-	if !found {
-		return
+// parseParagraph reads the paragraph "label: meaning. Next: advice." of the comment, and reports whether it exists.
+// The advice is optional.
+func (c *constant) parseParagraph(label string) bool {
+	for paragraph := range strings.SplitSeq(c.doc, "\n\n") {
+		if text, found := strings.CutPrefix(strings.Join(strings.Fields(paragraph), " "), label+": "); found {
+			meaning, advice, _ := strings.Cut(text, " Next: ")
+			c.meaning, c.advice = toMarkdown(meaning), toMarkdown(cmp.Or(advice, "None."))
+			return true
+		}
 	}
-	meaning, advice, found := strings.Cut(text, " Next: ")
-	if !found {
-		advice = "None."
-	}
-	c.meaning, c.advice = toMarkdown(meaning), toMarkdown(advice)
+	return false
 }

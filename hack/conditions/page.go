@@ -3,68 +3,62 @@ package main
 import (
 	"bytes"
 	"fmt"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
 )
 
-// section is one table of the page, with an optional heading and text. Files are read in order. If two constants have
-// the same value, the first one is used.
+// section is one table of the page, with an optional heading and text.
 type section struct {
 	heading, text string
-	files         []string
-	// prefixes selects the constants whose names start with one of these strings.
-	prefixes []string
-	// table qualifies the reasons in tests, as in "backup/QuorumLost". It is empty for a table of conditions.
+	// conditionsFile is set for a table of conditions. It is their file in api/v1alpha1.
+	conditionsFile string
+	// table is set for a table of reasons. It names their file in api/reason, and qualifies them in tests, as in "backup/QuorumLost".
 	table string
+	// label begins the paragraph of a comment that adds a reason from another file to this table.
+	label string
 }
-
-const (
-	clusterConditionsFile = "api/v1alpha1/conditions.go"
-	backupConditionsFile  = "api/v1alpha1/etcdbackup.go"
-)
 
 var sections = []section{
-	{"EtcdCluster", "", []string{clusterConditionsFile}, []string{"Condition"}, ""},
+	{heading: "EtcdCluster", conditionsFile: "conditions.go"},
+	{table: "cluster", text: "The reason of `Ready` also appears in the REASON column of `kubectl get etcd`."},
 	{
-		"", "The reason of `Ready` also appears in the REASON column of `kubectl get etcd`.",
-		[]string{"api/reason/cluster.go"}, allConstants, "cluster",
+		heading: "Why a member does not start", table: "member", label: "For a member",
+		text: "The message of the condition describes one of these causes, after the name of the member.",
 	},
 	{
-		"Why a member does not start", "These reasons appear in the message of the condition, after the name of the member.",
-		[]string{"internal/member/memberapi/report.go", "internal/member/memberapi/step.go"}, reasonPrefixes, "member",
+		heading: "EtcdRestore", table: "restore",
+		text: "An EtcdRestore has the condition `Complete`. While the restore runs, the condition also uses the reasons of the EtcdCluster.",
 	},
 	{
-		"EtcdRestore", "An EtcdRestore has the condition `Complete`. While the restore runs, the condition also uses the reasons of the EtcdCluster.",
-		[]string{"api/reason/restore.go"}, allConstants, "restore",
-	},
-	{
-		"EtcdUser", "An EtcdUser has the conditions `Ready` and `Stalled`. They also use `ClusterNotFound`, `Paused`, `Hibernated` and `NameTaken`. " +
+		heading: "EtcdUser", table: "user",
+		text: "An EtcdUser has the conditions `Ready` and `Stalled`. They also use `ClusterNotFound`, `Paused`, `Hibernated` and `NameTaken`. " +
 			"`AuthReady` and `Ready` of an EtcdCluster use these reasons too.",
-		[]string{"api/reason/user.go"}, allConstants, "user",
 	},
 	{
-		"EtcdBackupStore", "An EtcdBackupStore has the condition `Ready`. It also uses `SecretInvalid`, `StoreVolumeMissing`, `MembersVolume`, " +
+		heading: "EtcdBackupStore", table: "store",
+		text: "An EtcdBackupStore has the condition `Ready`. It also uses `SecretInvalid`, `StoreVolumeMissing`, `MembersVolume`, " +
 			"and the reasons of a failed [Job](#etcdbackup).",
-		[]string{"api/reason/store.go"}, allConstants, "store",
 	},
-	{"EtcdBackup", "", []string{backupConditionsFile}, []string{"Condition"}, ""},
-	{"", "", []string{"api/reason/backup.go", "internal/operator/backupplan/decision.go"}, reasonPrefixes, "backup"},
-	{"", "When the Job of a backup or a restore fails, it reports one of these reasons:", []string{"internal/backup/backupformat/reason.go"}, allConstants, "job"},
-	{"EtcdBackupSchedule", "", []string{"api/v1alpha1/etcdbackupschedule.go"}, []string{"Condition"}, ""},
-	{"", "`Healthy` has the reasons of the EtcdCluster's `BackupHealthy`. " +
-		"`Scheduled` repeats the reason of a failure from `Healthy`, `DrillSucceeded` or `Archiving`.", []string{
-		"internal/operator/backupplan/series/decision.go",
-		"internal/operator/backupplan/schedule/decision.go",
-		"internal/operator/backupplan/drill/decision.go",
-		"internal/operator/backupplan/archiving/decision.go",
-	}, reasonPrefixes, "schedule"},
+	{heading: "EtcdBackup", conditionsFile: "etcdbackup.go"},
+	{table: "backup", label: "For an EtcdBackup"},
+	{table: "job", label: "For a Job", text: "When the Job of a backup or a restore fails, it reports one of these reasons:"},
+	{heading: "EtcdBackupSchedule", conditionsFile: "etcdbackupschedule.go"},
+	{
+		table: "schedule", label: "For an EtcdBackupSchedule",
+		text: "`Healthy` has the reasons of the EtcdCluster's `BackupHealthy`. " +
+			"`Scheduled` repeats the reason of a failure from `Healthy`, `DrillSucceeded` or `Archiving`.",
+	},
 }
 
-var (
-	reasonPrefixes = []string{"Reason", "reason"}
-	allConstants   = []string{""}
-)
+// file returns the path of the file that declares the section's own constants.
+func (s section) file() string {
+	if s.table == "" {
+		return "api/v1alpha1/" + s.conditionsFile
+	}
+	return "api/reason/" + s.table + ".go"
+}
 
 const introduction = `# Conditions and reasons
 
@@ -87,7 +81,7 @@ func renderPage(root string) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		if slices.Equal(s.prefixes, []string{"Condition"}) {
+		if s.table == "" {
 			out.WriteString("\n| Condition | Meaning |\n| --- | --- |\n")
 			for _, c := range constants {
 				fmt.Fprintf(&out, "| `%s` | %s |\n", c.value, c.meaning)
@@ -105,20 +99,17 @@ func renderPage(root string) ([]byte, error) {
 // readConstants returns the constants of the section, sorted by value so that readers can look them up. It returns an
 // error for an undocumented constant.
 func (s section) readConstants(root string) ([]constant, error) {
+	declared, err := parseConstants(root, path.Dir(s.file()))
+	if err != nil {
+		return nil, err
+	}
 	var constants []constant
-	for _, file := range s.files {
-		declared, err := parseConstants(root, file)
-		if err != nil {
-			return nil, err
+	for _, c := range declared {
+		isOwn := c.file == s.file() && (s.table != "" || strings.HasPrefix(c.name, "Condition"))
+		if isOwn && !c.parseParagraph(c.name) {
+			return nil, fmt.Errorf("%s has no comment `// %s: ...` in %s: say when it appears, and after `Next:` what to do", c.name, c.name, c.file)
 		}
-		for _, c := range declared {
-			selected := c.inReasonPackage || slices.ContainsFunc(s.prefixes, func(prefix string) bool { return strings.HasPrefix(c.name, prefix) })
-			if !selected || slices.ContainsFunc(constants, func(other constant) bool { return other.value == c.value }) {
-				continue
-			}
-			if c.meaning == "" {
-				return nil, fmt.Errorf("%s has no comment `// %s: ...` in %s: say when it appears, and after `Next:` what to do", c.name, c.name, file)
-			}
+		if isOwn || c.parseParagraph(s.label) {
 			constants = append(constants, c)
 		}
 	}

@@ -14,7 +14,6 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -88,7 +87,7 @@ func (c *Cluster) seedBackup(ctx context.Context, s *v1alpha1.EtcdBackupSchedule
 		JobDefaults: resource.JobDefaultsToRecord(cluster), ScheduleName: s.Name, StoreName: store.Name, StoreURL: store.Spec.URL,
 	}
 	complete := metav1.Condition{
-		Type: v1alpha1.ConditionComplete, Status: metav1.ConditionTrue, Reason: string(backupplan.ReasonComplete), ObservedGeneration: b.Generation,
+		Type: v1alpha1.ConditionComplete, Status: metav1.ConditionTrue, Reason: string(reason.Complete), ObservedGeneration: b.Generation,
 		LastTransitionTime: at, Message: "The backup is stored and verified: " + b.Status.Location,
 	}
 	failed := complete

@@ -54,7 +54,7 @@ func TestFailedBackupAdvice(t *testing.T) {
 		{advice.Follow(t, "job/NameTaken", "choose another name"), func() { mustSave(t, source, st, o); o.Cluster.UID = "u2" }, nothing},
 		{advice.Follow(t, "job/NotTrusted", "Make a new backup"), func() { mustSave(t, source, st, o); o.Signer = backupformat.JobKey("j") }, nothing},
 		{advice.Follow(t, "job/NotFound", another), func() { must(t, st.Delete(t.Context(), mustSave(t, source, st, o).Manifest.DataKey())) }, nothing},
-		{advice.Follow(t, "job/Exists", another), func() {
+		{advice.Follow(t, "job/ObjectExists", another), func() {
 			st.beforeWrite = func(string, string) error {
 				return st.Store.PutBytes(t.Context(), "first.db.zst", false, []byte("of another Job"))
 			}

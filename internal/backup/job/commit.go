@@ -69,10 +69,10 @@ func Commit(ctx context.Context, st Store, saved SaveResult, verification backup
 		return SaveResult{}, err
 	}
 	key := backupformat.ManifestName(m.Name)
-	if err := st.PutBytes(ctx, key, true, text); err != nil && store.ReasonOf(err) != backupformat.Exists {
+	if err := st.PutBytes(ctx, key, true, text); err != nil && store.ReasonOf(err) != backupformat.ObjectExists {
 		return SaveResult{}, fmt.Errorf("commit %s: %w", m.Name, err)
 	}
-	// Exists can be the response to a retry of this Job's own write, so compare the content.
+	// ObjectExists can be the response to a retry of this Job's own write, so compare the content.
 	written, err := st.GetBytes(ctx, key, backupformat.MaxManifestSize)
 	if err != nil {
 		return SaveResult{}, fmt.Errorf("read the manifest of %s back: %w", m.Name, err)
@@ -114,7 +114,7 @@ func checkDataUnchanged(ctx context.Context, st Store, saved SaveResult) error {
 		return fmt.Errorf("commit %s: %w", saved.Manifest.Name, err)
 	}
 	if data.Tag != saved.Tag || data.Size != saved.Manifest.Stored.Size {
-		return backupformat.Exists.Errorf("%s was replaced after it was read back", st.URL(saved.Manifest.DataKey()))
+		return backupformat.ObjectExists.Errorf("%s was replaced after it was read back", st.URL(saved.Manifest.DataKey()))
 	}
 	return nil
 }

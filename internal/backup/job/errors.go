@@ -29,7 +29,7 @@ func isTransient(err error) bool {
 		return false
 	}
 	switch ReasonOf(err) {
-	case backupformat.NoQuorum, backupformat.NoMember, backupformat.SnapshotFailed, backupformat.Damaged, backupformat.Exists:
+	case backupformat.NoQuorum, backupformat.NoMember, backupformat.SnapshotFailed, backupformat.Damaged, backupformat.ObjectExists:
 		return true
 	}
 	return store.IsTransient(err)

@@ -190,9 +190,9 @@ func deleteUncommittedData(ctx context.Context, st Store, name string) error {
 		}
 		// Another Job may have committed a backup with this name in the meantime.
 		if _, err := ReadManifest(ctx, st, name); err == nil {
-			return backupformat.Exists.Errorf("another Job has written %s meanwhile", st.URL(name))
+			return backupformat.ObjectExists.Errorf("another Job has written %s meanwhile", st.URL(name))
 		} else if ReasonOf(err) != backupformat.NoBackup {
-			return backupformat.Exists.Errorf("another Job has written %s meanwhile: %w", st.URL(name), err)
+			return backupformat.ObjectExists.Errorf("another Job has written %s meanwhile: %w", st.URL(name), err)
 		}
 		if err := st.Delete(ctx, key); err != nil {
 			return fmt.Errorf("remove what an earlier attempt has left: %w", err)

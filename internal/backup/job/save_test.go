@@ -222,9 +222,9 @@ func TestCommitFindsReplacedData(t *testing.T) {
 		return errors.Join(err, st.PutBytes(t.Context(), "b1.db.zst", false, data))
 	}}
 	_, err := Commit(t.Context(), replacingStore, saved, backupformat.VerificationRestore)
-	assertReason(t, err, backupformat.Exists)
+	assertReason(t, err, backupformat.ObjectExists)
 	_, err = Commit(t.Context(), st, saved, backupformat.VerificationRestore)
-	assertReason(t, err, backupformat.Exists)
+	assertReason(t, err, backupformat.ObjectExists)
 	if _, err := ReadManifest(t.Context(), st, "b1"); ReasonOf(err) != backupformat.NoBackup {
 		t.Errorf("a manifest of other data is left: %v", err)
 	}

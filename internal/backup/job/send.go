@@ -64,7 +64,7 @@ func copyToTargets(ctx context.Context, src io.Reader, plain backupformat.Conten
 		wg.Go(func() {
 			err := target.Put(ctx, plain, reader)
 			if err != nil {
-				reason := backupformat.NotTaken
+				reason := backupformat.SnapshotNotDelivered
 				if ReasonOf(err) == backupformat.SnapshotRefused {
 					reason = backupformat.SnapshotRefused
 				}

@@ -89,7 +89,7 @@ func TestSendFails(t *testing.T) {
 	fullVolume := &fakeVolume{name: "demo-1", putErr: errors.New("there is no room")}
 	a, c := &fakeVolume{name: "a"}, &fakeVolume{name: "c"}
 	_, err := Send(t.Context(), st, Selector{Name: "good"}, ids, []Target{a, fullVolume, c})
-	if ReasonOf(err) != backupformat.NotTaken || !strings.Contains(err.Error(), "demo-1 does not take it: there is no room") {
+	if ReasonOf(err) != backupformat.SnapshotNotDelivered || !strings.Contains(err.Error(), "demo-1 does not take it: there is no room") {
 		t.Errorf("with a full volume: %v", err)
 	}
 	corruptStore := &faultyStore{Store: st, corrupt: func(_ string, b []byte) []byte {

@@ -14,7 +14,7 @@ type Reason = backupformat.Reason
 // These are the reasons that a store returns. Package backupformat documents them.
 const (
 	NotFound             = backupformat.NotFound
-	Exists               = backupformat.Exists
+	Exists               = backupformat.ObjectExists
 	AccessDenied         = backupformat.AccessDenied
 	BadCredentials       = backupformat.BadCredentials
 	UntrustedCertificate = backupformat.UntrustedCertificate
@@ -25,7 +25,7 @@ const (
 	Interrupted          = backupformat.Interrupted
 	BadLocation          = backupformat.BadLocation
 	NoIdentity           = backupformat.NoIdentity
-	Refused              = backupformat.Refused
+	Refused              = backupformat.StoreRefused
 	ProxyDenied          = backupformat.ProxyDenied
 	Unknown              = backupformat.Unknown
 )

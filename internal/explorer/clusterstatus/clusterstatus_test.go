@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/backupplan"
@@ -22,8 +23,8 @@ func TestBackupStates(t *testing.T) {
 			t.Errorf("got %+v, want %+v", got, want)
 		}
 	}
-	check(backupplan.Observation{}, backupplan.Decision{Reason: backupplan.ReasonClusterNotReady}, Backup{Reason: "ClusterNotReady"})
-	complete := backupplan.Decision{Outcome: backupplan.OutcomeComplete, Reason: backupplan.ReasonComplete, Manifest: &backupformat.Manifest{}}
+	check(backupplan.Observation{}, backupplan.Decision{Reason: reason.ClusterNotReady}, Backup{Reason: "ClusterNotReady"})
+	complete := backupplan.Decision{Outcome: backupplan.OutcomeComplete, Reason: reason.Complete, Manifest: &backupformat.Manifest{}}
 	check(backupplan.Observation{}, complete, Backup{Reason: "Complete", Ready: true})
 	meta.SetStatusCondition(&b.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Reason: "DataMissing"})
 	check(backupplan.Observation{Outcome: backupplan.OutcomeComplete}, backupplan.Decision{}, Backup{Reason: "DataMissing", Stalled: true})

@@ -25,53 +25,25 @@ const (
 	StateStopping State = "Stopping"
 )
 
-// Reason is the CamelCase cause of a refusal, for use in conditions and Events.
+// Reason is the CamelCase cause of a refusal.
 type Reason string
 
+// Reasons in a Report. The member cannot import api/reason, which documents them.
 const (
-	// ReasonForeignData: the volume has the data of another cluster or member.
-	// Next: Put the right volume back, or declare the member lost.
-	ReasonForeignData Reason = "ForeignData"
-	// ReasonCopiedVolume: the volume is a copy of one that belongs to another pod.
-	// Next: Create a new cluster from it: docs/restore.md#from-a-copied-volume.
-	ReasonCopiedVolume Reason = "CopiedVolume"
-	// ReasonNotAuthorized: the volume has data that Quorate does not know.
-	// Next: Create a new cluster from it under another name: docs/restore.md#from-a-copied-volume.
-	// Delete the PVC and the pod only if the data is not needed.
-	ReasonNotAuthorized Reason = "NotAuthorized"
-	// ReasonNewerData: a newer release of etcd has written the data.
-	// Next: Set spec.version to that release line or a newer one.
-	ReasonNewerData Reason = "NewerData"
-	// ReasonUnknownVolumeFormat: another version of Quorate wrote the volume, in a format that this version does not
-	// know. The volume is left unchanged.
-	// Next: Install the version of Quorate that wrote it, or restore a backup into a new EtcdCluster.
+	ReasonForeignData         Reason = "ForeignData"
+	ReasonCopiedVolume        Reason = "CopiedVolume"
+	ReasonNotAuthorized       Reason = "NotAuthorized"
+	ReasonNewerData           Reason = "NewerData"
+	ReasonOlderData           Reason = "OlderData"
 	ReasonUnknownVolumeFormat Reason = "UnknownVolumeFormat"
-	// ReasonCorruptWAL: the write-ahead log is corrupt, as confirmed by two starts of the pod. The database may be intact.
-	// Next: None if the other members have a quorum: the member is replaced.
-	// Without a quorum: docs/lost-quorum.md#a-log-is-corrupt-and-its-database-is-whole.
-	ReasonCorruptWAL Reason = "CorruptWAL"
-	// ReasonCorruptDatabase: the database is corrupt, as confirmed by two starts of the pod.
-	// Next: None. The member is replaced if the other members have a quorum.
-	ReasonCorruptDatabase Reason = "CorruptDatabase"
-	// ReasonDataLost: the data of the member is missing, as confirmed by two starts of the pod.
-	// Next: None. The member is replaced if the other members have a quorum.
-	ReasonDataLost Reason = "DataLost"
-	// ReasonSuspectedDataLoss: one start of the pod found the data missing or corrupt. The loss is not confirmed until another
-	// start finds the same.
-	// Next: None. The pod restarts to check again.
-	ReasonSuspectedDataLoss Reason = "SuspectedDataLoss"
-	// ReasonBadConfig: etcd does not accept its settings.
-	// Next: Correct spec.etcd.
-	ReasonBadConfig Reason = "BadConfig"
-	// ReasonVolumeUnusable: the volume cannot be read, written or locked.
-	// Next: Fix the volume. Often it is full, read-only, or owned by another user.
-	ReasonVolumeUnusable Reason = "VolumeUnusable"
-	// ReasonCrashed: etcd crashed several times in a row, and a check of the whole database found no damage.
-	// Next: Fix the cause in the pod's log. If there is none to fix and the other members have a quorum, run kubectl quorate replace.
-	ReasonCrashed Reason = "Crashed"
-	// ReasonApplyCrashed: etcd panicked several times while it applied its log. The database ends before that entry.
-	// Next: If the other members have a quorum, replace the member. Otherwise: docs/lost-quorum.md#a-log-entry-crashes-etcd.
-	ReasonApplyCrashed Reason = "ApplyCrashed"
+	ReasonCorruptWAL          Reason = "CorruptWAL"
+	ReasonCorruptDatabase     Reason = "CorruptDatabase"
+	ReasonDataLost            Reason = "DataLost"
+	ReasonSuspectedDataLoss   Reason = "SuspectedDataLoss"
+	ReasonBadConfig           Reason = "BadConfig"
+	ReasonVolumeUnusable      Reason = "VolumeUnusable"
+	ReasonCrashed             Reason = "Crashed"
+	ReasonApplyCrashed        Reason = "ApplyCrashed"
 )
 
 // Contents classifies the etcd data on a volume.

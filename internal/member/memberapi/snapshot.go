@@ -16,6 +16,13 @@ const ReasonNoRoom Reason = "NoRoom"
 // ReasonCorruptSnapshot means that the file does not match the request or is not an etcd snapshot.
 const ReasonCorruptSnapshot Reason = "CorruptSnapshot"
 
+// Reasons that only the verification of a backup reports.
+const (
+	ReasonDifferent     Reason = "Different"     // the snapshot's data differs from the cluster's
+	ReasonDoesNotStart  Reason = "DoesNotStart"  // etcd does not start on the restored data
+	ReasonNotComparable Reason = "NotComparable" // HashKV was not compared because of a later compaction
+)
+
 // SnapshotRequest describes a snapshot upload. The agent accepts it only while it waits with an empty volume. It
 // rejects a snapshot that its etcd release cannot read or that does not fit. An interrupted upload leaves no file.
 // Uploading the same snapshot again has no effect, and a different snapshot replaces the staged one.

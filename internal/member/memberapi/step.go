@@ -5,12 +5,6 @@ import "github.com/quorate/quorate/internal/lib/etcd"
 // PathPrepare accepts a PrepareRequest by POST and responds with a Report. The request is idempotent.
 const PathPrepare = "/v1/prepare"
 
-const (
-	// ReasonOlderData: an older release of etcd has written the data, and this one cannot read it.
-	// Next: Set spec.version to the release that the message names.
-	ReasonOlderData Reason = "OlderData"
-)
-
 // PrepareRequest asks a member to prepare for a change to another etcd release line. The member checks that the target
 // can read its data, fixes incompatible data, and saves a snapshot of the database on the volume. The agent rejects
 // the request if the IDs name another member or if etcd is not running.

@@ -133,15 +133,15 @@ func (v Verifier) restore(l volume.Layout, log *zap.Logger) error {
 func (v Verifier) compareData(ctx context.Context, l volume.Layout, facts snapshotFacts, result *VerifyResult, log *zap.Logger) error {
 	s, err := v.startEtcd(ctx, l, log)
 	if err != nil {
-		return memberapi.Refuse(ReasonDoesNotStart, "etcd does not start on the restored data: %v.", err)
+		return memberapi.Refuse(memberapi.ReasonDoesNotStart, "etcd does not start on the restored data: %v.", err)
 	}
 	defer s.Close()
 	if result.TotalKeys, err = etcdline.CountKeys(ctx, s, facts.Revision); err != nil {
-		return memberapi.Refuse(ReasonDifferent, "The keys at revision %d cannot be counted: %v.", facts.Revision, err)
+		return memberapi.Refuse(memberapi.ReasonDifferent, "The keys at revision %d cannot be counted: %v.", facts.Revision, err)
 	}
 	want := v.Expected
 	if want.Revision > facts.Revision {
-		return memberapi.Refuse(ReasonDifferent, "The snapshot ends at revision %d, before revision %d.", facts.Revision, want.Revision)
+		return memberapi.Refuse(memberapi.ReasonDifferent, "The snapshot ends at revision %d, before revision %d.", facts.Revision, want.Revision)
 	}
 	result.Compared = ComparedRevision
 	revision := want.Revision
@@ -155,17 +155,18 @@ func (v Verifier) compareData(ctx context.Context, l volume.Layout, facts snapsh
 		return nil
 	case errors.Is(err, etcdline.ErrCompacted) || err == nil && got.CompactRevision > want.CompactRevision:
 		// The compaction deleted history that the expected hash covers.
-		result.Reason = ReasonNotComparable
+		result.Reason = memberapi.ReasonNotComparable
 		result.Message = fmt.Sprintf("The history was compacted beyond revision %d after the hash was taken, "+
 			"so the hash is another; the revision and the keys are there.",
 			want.CompactRevision)
 		return nil
 	case err != nil:
-		return memberapi.Refuse(ReasonDifferent, "HashKV at revision %d: %v.", revision, err)
+		return memberapi.Refuse(memberapi.ReasonDifferent, "HashKV at revision %d: %v.", revision, err)
 	case got.CompactRevision < want.CompactRevision:
-		return memberapi.Refuse(ReasonDifferent, "The history begins at revision %d, and in the cluster it began at %d.", got.CompactRevision, want.CompactRevision)
+		return memberapi.Refuse(memberapi.ReasonDifferent, "The history begins at revision %d, and in the cluster it began at %d.",
+			got.CompactRevision, want.CompactRevision)
 	case got.Hash != want.Hash:
-		return memberapi.Refuse(ReasonDifferent, "HashKV at revision %d is %d and not %d.", revision, got.Hash, want.Hash)
+		return memberapi.Refuse(memberapi.ReasonDifferent, "HashKV at revision %d is %d and not %d.", revision, got.Hash, want.Hash)
 	}
 	result.Compared = ComparedHashKV
 	return nil

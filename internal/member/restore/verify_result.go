@@ -45,10 +45,3 @@ const (
 	// ComparedHashKV means that the keys and their history match those of the cluster.
 	ComparedHashKV Check = "HashKV"
 )
-
-// Reasons of a VerifyResult, in addition to those in package memberapi.
-const (
-	ReasonDifferent     memberapi.Reason = "Different"     // the snapshot's data differs from the cluster's
-	ReasonDoesNotStart  memberapi.Reason = "DoesNotStart"  // etcd does not start on the restored data
-	ReasonNotComparable memberapi.Reason = "NotComparable" // HashKV was not compared because of a later compaction
-)

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/operator/backupplan"
@@ -101,8 +102,8 @@ func (a *Actor) createScheduledBackup(ctx context.Context, s *ScheduleScope, nam
 // deleteBackup requests the deletion of a backup's data, after which the EtcdBackup is deleted too. It deletes only
 // the object if the data is retained or if the template is outdated. Such a backup has no data, and its delete Job
 // would not start either.
-func (a *Actor) deleteBackup(ctx context.Context, b *v1alpha1.EtcdBackup, reason series.Reason) error {
-	if resource.RetainsData(b) || reason == series.ReasonTemplateChanged {
+func (a *Actor) deleteBackup(ctx context.Context, b *v1alpha1.EtcdBackup, why reason.Reason) error {
+	if resource.RetainsData(b) || why == reason.TemplateChanged {
 		return a.Client.Delete(ctx, b, preconditionsFor(b))
 	}
 	annotated := b.DeepCopy()

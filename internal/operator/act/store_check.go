@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
@@ -66,7 +67,7 @@ func (a *Actor) setBackupAvailability(ctx context.Context, s *ScheduleScope, d s
 		return notYetf("EtcdBackup %q was not observed", d.Backup)
 	}
 	marked, status := b.DeepCopy(), metav1.ConditionTrue
-	if d.ActionReason == series.ReasonMissingInStore {
+	if d.ActionReason == reason.MissingInStore {
 		status = metav1.ConditionFalse
 	}
 	meta.SetStatusCondition(&marked.Status.Conditions, metav1.Condition{

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -12,7 +13,7 @@ import (
 // planFind returns the decision for an inherited backup that was not found in the store yet. It never saves new data.
 func (o Observation) planFind() Decision {
 	in, job := o.Inherited, o.Inherited.FindJob
-	d := Decision{Reason: ReasonFinding, Message: fmt.Sprintf("This EtcdBackup stands for an earlier backup. A Job looks for it at %s.", o.Location)}
+	d := Decision{Reason: reason.FindingData, Message: fmt.Sprintf("This EtcdBackup stands for an earlier backup. A Job looks for it at %s.", o.Location)}
 	switch missing := cmp.Or(o.StoreProblem, o.MissingStoreVolume, o.MissingPrerequisite); {
 	case backupformat.CheckName(in.Name) != nil || backupformat.OwnerName(in.Name) != o.Name:
 		return o.reportNotInherited(fmt.Sprintf("The annotation etcd.quorate.dev/stored-as does not name a backup of an EtcdBackup %q.", o.Name))
@@ -24,7 +25,7 @@ func (o Observation) planFind() Decision {
 		return o.reportFindResult(job)
 	case in.AwaitsCluster:
 	case missing != "":
-		return waitWithWarning(ReasonFinding, "%s. Quorate looks for the backup at %s once that is fixed.", missing, o.Location)
+		return waitWithWarning(reason.FindingData, "%s. Quorate looks for the backup at %s once that is fixed.", missing, o.Location)
 	default:
 		d.Action = Find
 	}
@@ -39,31 +40,32 @@ func (o Observation) reportFindResult(job Job) Decision {
 		return o.reportNotInherited(toSentence(r.Message))
 	}
 	if m := r.Manifest; job.State == state.JobSucceeded && m != nil {
-		return Decision{Outcome: OutcomeComplete, Manifest: m, Reason: ReasonComplete, Message: fmt.Sprintf(
+		return Decision{Outcome: OutcomeComplete, Manifest: m, Reason: reason.Complete, Message: fmt.Sprintf(
 			"%s is the backup of %s, with every write up to revision %d. This object inherited it from an earlier EtcdBackup.",
 			o.Location, m.CreatedAt.UTC().Format(time.RFC3339), m.Revision)}
 	}
-	return waitWithWarning(ReasonFinding,
+	return waitWithWarning(reason.FindingData,
 		"%s So it is not known whether %s exists. Fix the cause. Quorate tries again in five minutes, or when you delete Job %q.",
 		toSentence(cmp.Or(r.Message, job.PodProblem, "the Job left no result")), o.Location, job.Name)
 }
 
 func (o Observation) reportNotInherited(cause string) Decision {
-	return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonNotInherited, Message: fmt.Sprintf(
+	return Decision{Outcome: OutcomeFailed, Warn: true, Reason: reason.DataNotFound, Message: fmt.Sprintf(
 		"%s Nothing was saved in its place. For a new backup, create an EtcdBackup without the annotation etcd.quorate.dev/stored-as. "+
 			"To list the store: kubectl quorate backups %s", cause, o.Cluster.Name)}
 }
 
 func (o Observation) reportNotAdopted() Decision {
-	reason := ReasonNotAdopted
+	why := reason.DataNotAdopted
 	if o.MaybePartlyDeleted {
-		reason = ReasonErasing
+		why = reason.DeletionStarted
 	}
-	return waitWithWarning(reason, "The data at %s is not deleted, because this object is a copy, and the original may still need the data. "+
+	return waitWithWarning(why, "The data at %s is not deleted, because this object is a copy, and the original may still need the data. "+
 		"Delete only this object, or see https://github.com/quorate/quorate/blob/main/docs/backup.md#how-older-backups-expire", o.Location)
 }
 
 // FindJobRejected returns the status to report when the API server rejects the Job that looks for the backup.
 func FindJobRejected(cause string) Decision {
-	return waitWithWarning(ReasonFinding, "Kubernetes refuses the Job that looks for the backup: %s. Correct spec.job or the policy; Quorate tries again.", cause)
+	return waitWithWarning(reason.FindingData,
+		"Kubernetes refuses the Job that looks for the backup: %s. Correct spec.job or the policy; Quorate tries again.", cause)
 }

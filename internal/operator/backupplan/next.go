@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -22,13 +23,13 @@ func Next(o Observation) Decision {
 	case o.DeleteData == DeleteDataRequested || o.EraseJob.State != state.JobAbsent: // An existing Job may already have deleted part of the data.
 		return o.planDeletion()
 	case o.MaybePartlyDeleted:
-		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonPartlyDeleted, Message: fmt.Sprintf(
+		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: reason.DataPartlyDeleted, Message: fmt.Sprintf(
 			"The data at %s was being deleted when the annotation etcd.quorate.dev/delete-data was removed. "+
 				"Some of it may be gone, so it is no longer a backup. Set the annotation again to delete the rest, or delete this object.", o.Location)}
 	case o.Outcome == "":
 		return o.planSave()
 	case o.DeleteData != "":
-		return waitWithWarning(ReasonBadAnnotation, "The annotation etcd.quorate.dev/delete-data has the unknown value %q, so nothing is deleted. "+
+		return waitWithWarning(reason.BadAnnotation, "The annotation etcd.quorate.dev/delete-data has the unknown value %q, so nothing is deleted. "+
 			"Set it to %q to delete the data and then this object, or remove it.", o.DeleteData, DeleteDataRequested)
 	}
 	return Decision{}
@@ -50,22 +51,22 @@ func (o Observation) planSave() Decision {
 	c := o.Cluster
 	switch {
 	case !c.Found:
-		return waitWithWarning(ReasonClusterNotFound,
+		return waitWithWarning(reason.ClusterNotFound,
 			"There is no EtcdCluster %q in this namespace. Create it: the backup is then made. Or delete this EtcdBackup.", c.Name)
 	case o.ReplacedByRestore != "":
-		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonDataReplaced, Message: fmt.Sprintf(
+		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: reason.DataReplaced, Message: fmt.Sprintf(
 			"Nothing was saved: EtcdRestore %q replaced the data of EtcdCluster %q while this backup waited. "+
 				"The earlier data is on the old PVCs for as long as that restore keeps them. To back up the restored data, make another EtcdBackup.",
 			o.ReplacedByRestore, c.Name)}
 	case c.Hibernated:
-		return waitWithWarning(ReasonClusterNotReady, "EtcdCluster %q is hibernated. Set its spec.hibernated to false: the backup is then made.", c.Name)
+		return waitWithWarning(reason.ClusterNotReady, "EtcdCluster %q is hibernated. Set its spec.hibernated to false: the backup is then made.", c.Name)
 	case !c.Formed:
-		return waitWithWarning(ReasonClusterNotReady, "EtcdCluster %q is not formed yet. The backup is made once it is.", c.Name)
+		return waitWithWarning(reason.ClusterNotReady, "EtcdCluster %q is not formed yet. The backup is made once it is.", c.Name)
 	case c.QuorumUnknown && !o.WithoutQuorum:
-		return waitWithWarning(ReasonClusterNotReady, "It is not known whether EtcdCluster %q has a quorum. %s "+
+		return waitWithWarning(reason.ClusterNotReady, "It is not known whether EtcdCluster %q has a quorum. %s "+
 			"Do what the conditions of the EtcdCluster say: the backup is then made.", c.Name, toSentence(c.QuorumMessage))
 	case !c.HasQuorum && !o.WithoutQuorum:
-		return waitWithWarning(ReasonQuorumLost, "EtcdCluster %q has no quorum (%s), so a backup could lack acknowledged writes. "+
+		return waitWithWarning(reason.QuorumLost, "EtcdCluster %q has no quorum (%s), so a backup could lack acknowledged writes. "+
 			"The backup is made once there is a quorum. To save the data of one member now, set spec.withoutQuorum to true.",
 			c.Name, strings.TrimSuffix(c.QuorumMessage, "."))
 	}
@@ -78,12 +79,12 @@ func (o Observation) planStoreAccess() Decision {
 	case o.StoreProblem != "":
 		return waitWithWarning(o.StoreReason, "%s. The backup is made once that is fixed.", o.StoreProblem)
 	case o.StoreVolumeOwner != "":
-		return waitWithWarning(ReasonMembersVolume, "%s is on a volume of EtcdCluster %q, and would be lost together with it. Nothing was written. "+
+		return waitWithWarning(reason.MembersVolume, "%s is on a volume of EtcdCluster %q, and would be lost together with it. Nothing was written. "+
 			"Delete this EtcdBackup, and make one with an EtcdBackupStore on another PVC.", o.Location, o.StoreVolumeOwner)
 	case o.MissingStoreVolume != "":
-		return waitWithWarning(ReasonStoreVolumeMissing, "%s. The backup is made once that is fixed.", o.MissingStoreVolume)
+		return waitWithWarning(reason.StoreVolumeMissing, "%s. The backup is made once that is fixed.", o.MissingStoreVolume)
 	case o.MissingPrerequisite != "":
-		return waitWithWarning(ReasonSecretInvalid, "%s. The backup is made once that is fixed.", o.MissingPrerequisite)
+		return waitWithWarning(reason.SecretInvalid, "%s. The backup is made once that is fixed.", o.MissingPrerequisite)
 	}
 	return o.planStart()
 }
@@ -92,15 +93,15 @@ func (o Observation) planStoreAccess() Decision {
 // that its schedule repeats the run once, when that can succeed.
 func (o Observation) planStart() Decision {
 	if o.TooLate && !o.Started {
-		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonTooLate, Message: "Nothing was saved, because the time in the name " +
+		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: reason.TooLate, Message: "Nothing was saved, because the time in the name " +
 			"of this backup is long past. An active schedule makes the next backup under a new name."}
 	}
-	return Decision{Action: Start, Reason: ReasonStarting, Message: o.describeSave()}
+	return Decision{Action: Start, Reason: reason.Starting, Message: o.describeSave()}
 }
 
 // Queued returns the status to report in place of the action Start while the operator has no free backup slot.
 func Queued() Decision {
-	return Decision{Reason: ReasonQueued, Message: "The operator has reached its limit of concurrent backups. " +
+	return Decision{Reason: reason.Queued, Message: "The operator has reached its limit of concurrent backups. " +
 		"Wait for this backup's turn, or raise the operator's flag --max-concurrent-backups."}
 }
 
@@ -113,10 +114,10 @@ func (o Observation) describeSave() string {
 }
 
 func (o Observation) reportRunningJob() Decision {
-	d := Decision{Reason: ReasonRunning, Message: o.describeSave()}
+	d := Decision{Reason: reason.Running, Message: o.describeSave()}
 	switch {
 	case o.SaveJob.PodProblem != "":
-		d.Reason, d.Warn = ReasonPodTrouble, true
+		d.Reason, d.Warn = reason.PodNotStarting, true
 		d.Message = fmt.Sprintf("The Job's pod does not run: %s. The backup continues once that is fixed. "+
 			"If the spec is wrong, delete this EtcdBackup and apply a corrected one. For a scheduled backup, correct the EtcdBackupSchedule.",
 			strings.TrimSuffix(o.SaveJob.PodProblem, "."))
@@ -129,7 +130,7 @@ func (o Observation) reportRunningJob() Decision {
 // planLateFind lets the store decide the outcome. After a restore of the control plane, Kubernetes fails a Job for its
 // deadline although it had succeeded. Every backup of the control plane contains its own Job in that state.
 func (o Observation) planLateFind(job Job) Decision {
-	d := Decision{Reason: ReasonFinding, Message: fmt.Sprintf("The result of the backup's Job is unknown. A Job looks for the backup at %s.", o.Location)}
+	d := Decision{Reason: reason.FindingData, Message: fmt.Sprintf("The result of the backup's Job is unknown. A Job looks for the backup at %s.", o.Location)}
 	switch job.State {
 	case state.JobSucceeded:
 		return o.reportSucceededJob(job.Result)
@@ -139,7 +140,7 @@ func (o Observation) planLateFind(job Job) Decision {
 		d.Warn, d.Message = job.PodProblem != "", d.Message+describePodProblem(job)
 	default:
 		if o.StoreProblem != "" {
-			return waitWithWarning(ReasonFinding, "%s. Quorate looks for the backup at %s once that is fixed.", o.StoreProblem, o.Location)
+			return waitWithWarning(reason.FindingData, "%s. Quorate looks for the backup at %s once that is fixed.", o.StoreProblem, o.Location)
 		}
 		d.Action = Find
 	}
@@ -148,15 +149,15 @@ func (o Observation) planLateFind(job Job) Decision {
 
 func (o Observation) reportSucceededJob(r *backupformat.Result) Decision {
 	if r == nil || r.Manifest == nil {
-		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonFailed,
+		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: reason.Failed,
 			Message: fmt.Sprintf("The Job succeeded but reported no result, so it is not known whether %s is complete. "+
 				"Do not rely on it: make another EtcdBackup.", o.Location)}
 	}
-	d := Decision{Outcome: OutcomeComplete, Manifest: r.Manifest, Reason: ReasonComplete,
+	d := Decision{Outcome: OutcomeComplete, Manifest: r.Manifest, Reason: reason.Complete,
 		Message: fmt.Sprintf("%s has every write up to revision %d, verified by %s. %s The backup stays in the store when this object is deleted.",
 			o.Location, r.Manifest.Revision, describeVerification(string(r.Manifest.Verification)), describeConfirmation(r.Manifest.ConfirmedBy))}
 	if r.NameReused && !o.Scheduled {
-		d.Reason, d.Warn = ReasonNameReused, true
+		d.Reason, d.Warn = reason.NameReused, true
 		d.Message = fmt.Sprintf("This is a new backup, not the one that another EtcdBackup %q left in the store. %s To see both: kubectl quorate backups %s",
 			o.Name, d.Message, o.Cluster.Name)
 	}
@@ -181,17 +182,17 @@ func describeConfirmation(member string) string {
 
 // reportFailedJob marks the backup as failed. It prefers the reason and the message that the Job reported.
 func (o Observation) reportFailedJob() Decision {
-	d := Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonFailed, Message: "The Job failed without a message. See the logs of its pods."}
+	d := Decision{Outcome: OutcomeFailed, Warn: true, Reason: reason.Failed, Message: "The Job failed without a message. See the logs of its pods."}
 	if o.SaveJob.PodProblem != "" {
-		d.Reason, d.Message = ReasonPodTrouble, fmt.Sprintf("The Job's pod could not run: %s.", strings.TrimSuffix(o.SaveJob.PodProblem, "."))
+		d.Reason, d.Message = reason.PodNotStarting, fmt.Sprintf("The Job's pod could not run: %s.", strings.TrimSuffix(o.SaveJob.PodProblem, "."))
 	}
 	if r := o.SaveJob.Result; r != nil && r.Message != "" {
-		d.Reason, d.Message = Reason(cmp.Or(string(r.Reason), string(ReasonFailed))), toSentence(r.Message)
+		d.Reason, d.Message = cmp.Or(JobReason(r.Reason), reason.Failed), toSentence(r.Message)
 	}
-	if o.SaveJob.FailureReason == string(ReasonDeadline) {
+	if o.SaveJob.FailureReason == string(reason.DeadlineExceeded) {
 		d.Message = "spec.deadline is over. " + d.Message
-		if d.Reason == ReasonFailed {
-			d.Reason = ReasonDeadline // No more specific reason is known.
+		if d.Reason == reason.Failed {
+			d.Reason = reason.DeadlineExceeded // No more specific reason is known.
 			d.Message += " If the backup only needs more time, raise spec.deadline."
 		}
 	}
@@ -203,13 +204,13 @@ func (o Observation) reportFailedJob() Decision {
 func (o Observation) planDeletion() Decision {
 	switch {
 	case !o.Started:
-		return Decision{Action: Remove, Reason: ReasonDeletingData, Message: "Nothing was written yet. Deleting the object."}
+		return Decision{Action: Remove, Reason: reason.DeletionPending, Message: "Nothing was written yet. Deleting the object."}
 	case o.Inherited != nil && !o.Inherited.Adopted && o.EraseJob.State == state.JobAbsent:
 		return o.reportNotAdopted()
 	case o.SaveJob.Terminating:
-		return Decision{Reason: ReasonDeletingData, Message: "Waiting for the backup's Job to stop. Then its data is deleted."}
+		return Decision{Reason: reason.DeletionPending, Message: "Waiting for the backup's Job to stop. Then its data is deleted."}
 	case o.SaveJob.State == state.JobRunning:
-		return Decision{Action: Stop, Reason: ReasonDeletingData, Message: "Stopping the backup's Job. Then its data is deleted."}
+		return Decision{Action: Stop, Reason: reason.DeletionPending, Message: "Stopping the backup's Job. Then its data is deleted."}
 	}
 	return o.planErase()
 }
@@ -218,31 +219,31 @@ func (o Observation) planDeletion() Decision {
 func (o Observation) planErase() Decision {
 	switch o.EraseJob.State {
 	case state.JobSucceeded:
-		return Decision{Action: Remove, Reason: ReasonErasing, Message: fmt.Sprintf("The data at %s is deleted. Deleting the object.", o.Location)}
+		return Decision{Action: Remove, Reason: reason.DeletionStarted, Message: fmt.Sprintf("The data at %s is deleted. Deleting the object.", o.Location)}
 	case state.JobRunning:
-		return Decision{Reason: ReasonErasing, Message: fmt.Sprintf("The data at %s is being deleted.%s", o.Location, describePodProblem(o.EraseJob))}
+		return Decision{Reason: reason.DeletionStarted, Message: fmt.Sprintf("The data at %s is being deleted.%s", o.Location, describePodProblem(o.EraseJob))}
 	case state.JobFailed:
 		cause := "its Job failed without a message"
 		if r := o.EraseJob.Result; r != nil && r.Message != "" {
 			cause = strings.TrimSuffix(r.Message, ".")
 		}
-		reason := ReasonErasing
+		why := reason.DeletionStarted
 		if r := o.EraseJob.Result; r != nil && (r.Reason == backupformat.UnknownFormat || r.Reason == backupformat.DeletionRefused) {
-			// The manifest still exists, and every deletion removes it first, so the backup is intact. ReasonErasing would
+			// The manifest still exists, and every deletion removes it first, so the backup is intact. reason.DeletionStarted would
 			// record that part of the data may be deleted.
-			reason = ReasonDeletingData
+			why = reason.DeletionPending
 		}
-		return waitWithWarning(reason, "The data at %s could not be deleted: %s. Fix the cause, then delete Job %q to try again now; "+
+		return waitWithWarning(why, "The data at %s could not be deleted: %s. Fix the cause, then delete Job %q to try again now; "+
 			"otherwise it is tried again after a day. To keep the data, delete this object.", o.Location, cause, o.EraseJob.Name)
 	}
 	if o.NeededBy != "" && o.Outcome == OutcomeComplete && !o.MaybePartlyDeleted {
-		return waitWithWarning(ReasonInUse, "The data at %s is not deleted yet, because %s may need it for a restore. "+
+		return waitWithWarning(reason.WaitingForRestore, "The data at %s is not deleted yet, because %s may need it for a restore. "+
 			"It is deleted when that restore is complete or cancelled. To keep the backup, remove the annotation etcd.quorate.dev/delete-data.", o.Location, o.NeededBy)
 	}
 	if missing := cmp.Or(o.StoreProblem, o.MissingPrerequisite); missing != "" {
 		return o.reportBlockedDeletion(missing)
 	}
-	return Decision{Action: Erase, Reason: ReasonErasing, Message: fmt.Sprintf("A Job deletes the data at %s.", o.Location)}
+	return Decision{Action: Erase, Reason: reason.DeletionStarted, Message: fmt.Sprintf("A Job deletes the data at %s.", o.Location)}
 }
 
 // EraseJobRejected returns the status to report when the API server rejects the Job that deletes the data.
@@ -250,24 +251,24 @@ func (o Observation) EraseJobRejected(cause string) Decision {
 	return o.reportBlockedDeletion("Kubernetes refuses the Job: " + cause)
 }
 
-// reportBlockedDeletion reports why the deletion cannot start. It preserves ReasonErasing, because that reason records
+// reportBlockedDeletion reports why the deletion cannot start. It preserves reason.DeletionStarted, because that reason records
 // that part of the data may be deleted.
 func (o Observation) reportBlockedDeletion(cause string) Decision {
-	reason := ReasonDeletingData
+	why := reason.DeletionPending
 	if o.MaybePartlyDeleted {
-		reason = ReasonErasing
+		why = reason.DeletionStarted
 	}
-	return waitWithWarning(reason, "%s. The data at %s is deleted once that is fixed. To keep the data, delete this object.", cause, o.Location)
+	return waitWithWarning(why, "%s. The data at %s is deleted once that is fixed. To keep the data, delete this object.", cause, o.Location)
 }
 
 // SaveJobRejected returns the status to report when the API server rejects the Job that saves the backup. A permanent
 // rejection fails the backup.
 func SaveJobRejected(cause string, permanent bool) Decision {
 	if permanent {
-		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: ReasonFailed,
+		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: reason.Failed,
 			Message: fmt.Sprintf("Kubernetes refuses the Job: %s. Correct spec.job, here or in the EtcdBackupSchedule, and make another EtcdBackup.", cause)}
 	}
-	return waitWithWarning(ReasonPodTrouble, "Kubernetes refuses the Job for now: %s. Quorate tries again.", cause)
+	return waitWithWarning(reason.PodNotStarting, "Kubernetes refuses the Job for now: %s. Quorate tries again.", cause)
 }
 
 func describePodProblem(j Job) string {
@@ -277,8 +278,8 @@ func describePodProblem(j Job) string {
 	return fmt.Sprintf(" The Job's pod does not run: %s.", strings.TrimSuffix(j.PodProblem, "."))
 }
 
-func waitWithWarning(reason Reason, format string, args ...any) Decision {
-	return Decision{Reason: reason, Message: fmt.Sprintf(format, args...), Warn: true}
+func waitWithWarning(why reason.Reason, format string, args ...any) Decision {
+	return Decision{Reason: why, Message: fmt.Sprintf(format, args...), Warn: true}
 }
 
 // toSentence ends s with a period and capitalizes it, unless it starts with a URL or a file name.

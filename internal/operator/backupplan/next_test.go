@@ -59,8 +59,8 @@ func (o *Observation) applyInput(key, value string) (err error) {
 	case "finding":
 		o.Inherited.FindJob = Job{Name: "nightly-find", State: state.JobState(value)}
 	case "finding-told":
-		reason, message, _ := strings.Cut(value, ": ")
-		o.Inherited.FindJob.Result = &backupformat.Result{Reason: backupformat.Reason(reason), Message: message}
+		why, message, _ := strings.Cut(value, ": ")
+		o.Inherited.FindJob.Result = &backupformat.Result{Reason: backupformat.Reason(why), Message: message}
 	case "found":
 		ensureResult(&o.Inherited.FindJob).Manifest = &backupformat.Manifest{Revision: 2, CreatedAt: time.Date(2026, 11, 28, 3, 0, 0, 0, time.UTC)}
 	case "late-find":
@@ -108,8 +108,8 @@ func (o *Observation) applyInput(key, value string) (err error) {
 	case "attempts":
 		o.SaveJob.Attempts, err = strconv.Atoi(value)
 	case "told":
-		reason, message, _ := strings.Cut(value, ": ")
-		ensureResult(&o.SaveJob).Reason, ensureResult(&o.SaveJob).Message = backupformat.Reason(reason), message
+		why, message, _ := strings.Cut(value, ": ")
+		ensureResult(&o.SaveJob).Reason, ensureResult(&o.SaveJob).Message = backupformat.Reason(why), message
 	case "verified":
 		ensureResult(&o.SaveJob).Manifest = &backupformat.Manifest{Revision: 42, Verification: backupformat.Verification(value)}
 	case "confirmed":

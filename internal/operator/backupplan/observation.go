@@ -1,6 +1,7 @@
 package backupplan
 
 import (
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -33,7 +34,7 @@ type Observation struct {
 	ReplacedByRestore string
 	// StoreProblem explains why the EtcdBackupStore cannot be used for the next Job, and StoreReason classifies it. Both may be empty.
 	StoreProblem string
-	StoreReason  Reason
+	StoreReason  reason.Reason
 	// MissingPrerequisite describes a missing input of the Job, such as a key of a Secret. It is empty if all inputs exist.
 	MissingPrerequisite string
 	// MissingStoreVolume is a message if the PVC of the store does not exist or is being deleted. Otherwise it is empty.

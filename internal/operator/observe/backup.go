@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/backupplan"
@@ -88,7 +89,7 @@ func (o *Observer) observeBackupInputs(ctx context.Context, b *v1alpha1.EtcdBack
 		problem, err = o.checkWritable(ctx, res.Store, res.Cluster)
 	}
 	if problem != nil {
-		obs.StoreReason, obs.StoreProblem = backupplan.Reason(problem.Reason), problem.Message
+		obs.StoreReason, obs.StoreProblem = problem.Reason, problem.Message
 	}
 	if problem != nil || err != nil || !finds && !erases && !saves {
 		return err
@@ -137,7 +138,7 @@ func findReplacingRestore(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) strin
 // hasEraseStarted reports whether a Job that deletes the backup's data was started.
 func hasEraseStarted(b *v1alpha1.EtcdBackup) bool {
 	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionDataDeleted)
-	return c != nil && c.Reason == string(backupplan.ReasonErasing)
+	return c != nil && c.Reason == string(reason.DeletionStarted)
 }
 
 // recordedOutcome returns the final outcome in the backup's status, or "" if the backup has not finished.
@@ -178,7 +179,7 @@ func (o *Observer) findRunningBackup(ctx context.Context, r *v1alpha1.EtcdRestor
 	}
 	for _, b := range backups.Items {
 		c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
-		running := c != nil && slices.Contains(activeBackupReasons, backupplan.Reason(c.Reason))
+		running := c != nil && slices.Contains(activeBackupReasons, reason.Reason(c.Reason))
 		if running && IsBackupBeforeRestore(&b, r) {
 			name = max(name, b.Name) // The name is written to a status, so the choice must be deterministic.
 		}
@@ -187,7 +188,7 @@ func (o *Observer) findRunningBackup(ctx context.Context, r *v1alpha1.EtcdRestor
 }
 
 // activeBackupReasons are the reasons of a backup that a restore waits for. A queued backup then starts without a slot.
-var activeBackupReasons = []backupplan.Reason{backupplan.ReasonQueued, backupplan.ReasonStarting, backupplan.ReasonRunning}
+var activeBackupReasons = []reason.Reason{reason.Queued, reason.Starting, reason.Running}
 
 // IsBackupBeforeRestore reports whether a backup of the restore's cluster was created no later than the restore.
 func IsBackupBeforeRestore(b *v1alpha1.EtcdBackup, r *v1alpha1.EtcdRestore) bool {

@@ -11,25 +11,25 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // specWaitReasons are the reasons for a waiting backup that its own spec can cause.
-var specWaitReasons = []backupplan.Reason{
-	backupplan.ReasonSecretInvalid, backupplan.ReasonMembersVolume, backupplan.ReasonStoreVolumeMissing, backupplan.ReasonPodTrouble,
-	backupplan.ReasonStoreNotFound, backupplan.ReasonStoreReadOnly,
+var specWaitReasons = []reason.Reason{
+	reason.SecretInvalid, reason.MembersVolume, reason.StoreVolumeMissing, reason.PodNotStarting,
+	reason.StoreNotFound, reason.StoreReadOnly,
 }
 
 // clusterWaitReasons are the reasons for a waiting backup that the cluster causes.
-var clusterWaitReasons = []backupplan.Reason{backupplan.ReasonClusterNotFound, backupplan.ReasonClusterNotReady, backupplan.ReasonQuorumLost}
+var clusterWaitReasons = []reason.Reason{reason.ClusterNotFound, reason.ClusterNotReady, reason.QuorumLost}
 
 // backupWaitReason returns the reason why a backup cannot start, or "" if it is not blocked.
 func backupWaitReason(b *v1alpha1.EtcdBackup) string {
 	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
-	if c == nil || !slices.Contains(specWaitReasons, backupplan.Reason(c.Reason)) && !slices.Contains(clusterWaitReasons, backupplan.Reason(c.Reason)) {
+	if c == nil || !slices.Contains(specWaitReasons, reason.Reason(c.Reason)) && !slices.Contains(clusterWaitReasons, reason.Reason(c.Reason)) {
 		return ""
 	}
 	return c.Reason
@@ -41,14 +41,14 @@ func (o *Observer) isBackupOutdated(
 	ctx context.Context, b *v1alpha1.EtcdBackup, s *v1alpha1.EtcdBackupSchedule, store *v1alpha1.EtcdBackupStore,
 ) (bool, error) {
 	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
-	if c != nil && c.Reason == string(backupplan.ReasonTooLate) {
+	if c != nil && c.Reason == string(reason.TooLate) {
 		slot, _ := schedule.SlotOf(s.Name, b.Name)
 		return !slot.Before(s.CreationTimestamp.Truncate(time.Minute)), nil
 	}
 	if c == nil || c.ObservedGeneration != b.Generation || recordedOutcome(b) != "" {
 		return false, nil
 	}
-	if !slices.Contains(specWaitReasons, backupplan.Reason(c.Reason)) || !resource.HasTemplateChanged(s, store, b) {
+	if !slices.Contains(specWaitReasons, reason.Reason(c.Reason)) || !resource.HasTemplateChanged(s, store, b) {
 		return false, nil
 	}
 	return o.hasNeverRun(ctx, b)

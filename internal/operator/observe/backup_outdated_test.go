@@ -9,8 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -19,13 +19,13 @@ import (
 func TestOutdatedBackup(t *testing.T) {
 	for _, c := range []struct {
 		name, secret  string // secret is the Secret that the store names now.
-		reason        backupplan.Reason
+		reason        reason.Reason
 		started, want bool
 	}{
-		{name: "the name of the Secret was corrected", secret: "right", reason: backupplan.ReasonSecretInvalid, want: true},
-		{name: "the Secret does not exist yet", secret: "wrong", reason: backupplan.ReasonSecretInvalid},
-		{name: "it waits for a quorum", secret: "right", reason: backupplan.ReasonQuorumLost},
-		{name: "it has begun, and its Job is gone", secret: "right", reason: backupplan.ReasonPodTrouble, started: true},
+		{name: "the name of the Secret was corrected", secret: "right", reason: reason.SecretInvalid, want: true},
+		{name: "the Secret does not exist yet", secret: "wrong", reason: reason.SecretInvalid},
+		{name: "it waits for a quorum", secret: "right", reason: reason.QuorumLost},
+		{name: "it has begun, and its Job is gone", secret: "right", reason: reason.PodNotStarting, started: true},
 	} {
 		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly"}}
 		s.Spec.ClusterName, s.Spec.Schedule, s.Spec.StoreName = "demo", "0 3 * * *", "backups"
@@ -44,8 +44,8 @@ func TestOutdatedBackup(t *testing.T) {
 }
 
 func TestWaitingBackup(t *testing.T) {
-	for reason, want := range map[backupplan.Reason]string{
-		backupplan.ReasonStarting: "", backupplan.ReasonRunning: "", backupplan.ReasonPodTrouble: "PodNotStarting", backupplan.ReasonQuorumLost: "QuorumLost",
+	for reason, want := range map[reason.Reason]string{
+		reason.Starting: "", reason.Running: "", reason.PodNotStarting: "PodNotStarting", reason.QuorumLost: "QuorumLost",
 	} {
 		b := &v1alpha1.EtcdBackup{}
 		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(reason)}}
@@ -74,7 +74,7 @@ func TestOutdatedBackupWithAJob(t *testing.T) {
 		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly"}}
 		s.Spec.ClusterName, s.Spec.Schedule, s.Spec.StoreName = "demo", "0 3 * * *", "backups"
 		b := resource.ScheduledBackup(s, newStore("volume://bakcups", ""), "nightly-202601010300")
-		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(backupplan.ReasonPodTrouble)}}
+		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(reason.PodNotStarting)}}
 		b.Status.StartedAt, b.Status.JobUID = new(metav1.NewTime(now)), "first"
 		job := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: resource.SaveJobName(b.Name), UID: "first"}}
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "a", Labels: map[string]string{batchv1.JobNameLabel: job.Name}}}
@@ -94,17 +94,17 @@ func TestRunningBackup(t *testing.T) {
 	r.Spec.ClusterName = "demo"
 	for _, tc := range []struct {
 		cluster      string
-		reason       backupplan.Reason
+		reason       reason.Reason
 		createdAfter time.Duration
 		want         string
 	}{
-		{"demo", backupplan.ReasonRunning, 0, "safety"},
-		{"demo", backupplan.ReasonQueued, 0, "safety"},
-		{"demo", backupplan.ReasonStarting, -time.Minute, "safety"},
-		{"demo", backupplan.ReasonRunning, time.Minute, ""},
-		{"demo", backupplan.ReasonPodTrouble, 0, ""},
-		{"demo", backupplan.ReasonComplete, 0, ""},
-		{"other", backupplan.ReasonRunning, 0, ""},
+		{"demo", reason.Running, 0, "safety"},
+		{"demo", reason.Queued, 0, "safety"},
+		{"demo", reason.Starting, -time.Minute, "safety"},
+		{"demo", reason.Running, time.Minute, ""},
+		{"demo", reason.PodNotStarting, 0, ""},
+		{"demo", reason.Complete, 0, ""},
+		{"other", reason.Running, 0, ""},
 	} {
 		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "safety", CreationTimestamp: metav1.NewTime(now.Add(tc.createdAfter))}}
 		b.Spec.ClusterName = tc.cluster

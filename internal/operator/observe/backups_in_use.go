@@ -13,10 +13,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/retention"
 	"github.com/quorate/quorate/internal/backup/storeref"
-	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -88,7 +88,7 @@ func (o *Observer) findDependentRestore(ctx context.Context, b *v1alpha1.EtcdBac
 // isDeletionDeferred reports whether the requested deletion of a backup's data waits for a restore.
 func isDeletionDeferred(b *v1alpha1.EtcdBackup) bool {
 	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionDataDeleted)
-	return c != nil && c.Reason == string(backupplan.ReasonInUse)
+	return c != nil && c.Reason == string(reason.WaitingForRestore)
 }
 
 // mayRead reports whether the restore might read the backup. If the restore names a store, the backup is not known

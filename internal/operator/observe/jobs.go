@@ -23,7 +23,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// jobReasonPattern matches no reason that would make the API server reject a condition, and with it the whole status.
+// jobReasonPattern matches the reasons that a message may quote. The reason of a condition comes from backupplan.JobReason.
 var jobReasonPattern = regexp.MustCompile(`^([A-Za-z][A-Za-z0-9]{0,63})?$`)
 
 // ObserveJob returns the owner's Job, or nil, and the state derived from the Job and its pods. A Job with this name
@@ -55,7 +55,7 @@ func (o *Observer) ObserveJob(ctx context.Context, owner client.Object, name str
 	if out.Result != nil {
 		out.Result.Message = backuppod.WithStoreURL(job, out.Result.Message)
 		if !jobReasonPattern.MatchString(string(out.Result.Reason)) {
-			out.Result.Reason = backupformat.Reason(backupplan.ReasonFailed)
+			out.Result.Reason = backupformat.Failed
 		}
 	}
 	return job, out, nil

@@ -64,7 +64,7 @@ func (s *ScheduleResult) Health(d series.Decision, now time.Time) series.Health 
 	healthSource, c := s.healthSource, s.Observation.Cluster
 	healthSource.NextRun, healthSource.DrillFailure = d.NextRun, "" // A schedule reports drills in a separate condition.
 	healthSource.Blocker = ""
-	if d.Reason.BlocksBackups() {
+	if series.BlocksBackups(d.Reason) {
 		healthSource.Blocker = d.Message
 	}
 	if !c.Found {
@@ -164,7 +164,7 @@ func toSeriesProblem(p *state.Problem) *series.Problem {
 	if p == nil {
 		return nil
 	}
-	return &series.Problem{Reason: series.Reason(p.Reason), Message: p.Message}
+	return &series.Problem{Reason: p.Reason, Message: p.Message}
 }
 
 // getCluster returns the named EtcdCluster, or nil if it does not exist.
@@ -262,9 +262,9 @@ func deletionStartTime(b *v1alpha1.EtcdBackup, now time.Time) time.Time {
 	}
 	cond := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionDataDeleted)
 	switch {
-	case cond != nil && (cond.Reason == string(backupplan.ReasonDeletingData) || cond.Reason == string(backupplan.ReasonErasing) || isDeletionDeferred(b)):
+	case cond != nil && (cond.Reason == string(reason.DeletionPending) || cond.Reason == string(reason.DeletionStarted) || isDeletionDeferred(b)):
 		return cond.LastTransitionTime.Time
-	case cond != nil && cond.Reason == string(backupplan.ReasonNotAdopted), isUnconfirmed(b) && recordedOutcome(b) == "": // No deletion can start.
+	case cond != nil && cond.Reason == string(reason.DataNotAdopted), isUnconfirmed(b) && recordedOutcome(b) == "": // No deletion can start.
 	case b.Annotations[v1alpha1.AnnotationDeleteData] == backupplan.DeleteDataRequested:
 		return now // The EtcdBackup controller has not seen the annotation yet.
 	}
@@ -325,7 +325,7 @@ func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, 
 
 // ScheduleBlocker returns the message with which a schedule reports that it cannot make backups, or "".
 func ScheduleBlocker(s *v1alpha1.EtcdBackupSchedule) string {
-	if c := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionScheduled); c != nil && series.Reason(c.Reason).BlocksBackups() {
+	if c := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionScheduled); c != nil && series.BlocksBackups(reason.Reason(c.Reason)) {
 		return c.Message
 	}
 	return ""

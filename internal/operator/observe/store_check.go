@@ -13,13 +13,13 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/operator/backupplan"
-	"github.com/quorate/quorate/internal/operator/backupplan/series"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -59,7 +59,7 @@ func (o *Observer) observeStoreCheck(ctx context.Context, s *v1alpha1.EtcdBackup
 
 // findCheckFailure returns the message of the schedule's last store check if that failed, or "".
 func findCheckFailure(s *v1alpha1.EtcdBackupSchedule) string {
-	if c := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionStoreChecked); c != nil && c.Reason == string(series.ReasonStoreCheckFailed) {
+	if c := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionStoreChecked); c != nil && c.Reason == string(reason.StoreCheckFailed) {
 		return c.Message
 	}
 	return ""

@@ -23,7 +23,7 @@ func (p *planner) withReplaceAdvice(members []state.ListedMember, d *Decision) *
 			cluster := name[:max(0, strings.LastIndex(name, "-"))]
 			d.Replaceable = append(d.Replaceable, member.Entry.ID)
 			d.Message += fmt.Sprintf(" %s reports %s. To give it a new copy of the data, run `kubectl quorate replace %s %[1]s`, "+
-				"or annotate the EtcdCluster with etcd.quorate.dev/replace=%[4]s for %[1]s.", name, member.Replica.Agent.Reason, cluster, member.Entry.ID)
+				"or annotate the EtcdCluster with etcd.quorate.dev/replace=%[4]s for %[1]s.", name, member.Replica.RefusalReason(), cluster, member.Entry.ID)
 			continue
 		case member.Replica.IsTiedToCordonedNode(): // See relocationNote.
 			continue

@@ -142,7 +142,7 @@ func discardFailedBootstrap(p *planner) *Decision {
 // checkMembersCanStart blocks the bootstrap if an agent rejects its volume or its configuration.
 func checkMembersCanStart(candidates []state.Member) *Decision {
 	if m, found := list.First(candidates, state.Member.RefusesToStart); found {
-		return blocked(reason.MemberCannotStart, fmt.Sprintf("%s (%s).", m.NotReadyMessage(), m.Agent.Reason))
+		return blocked(reason.MemberCannotStart, fmt.Sprintf("%s (%s).", m.NotReadyMessage(), m.RefusalReason()))
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -59,10 +60,10 @@ func backupKstatusType(d backupplan.Decision, conds []metav1.Condition, now meta
 		return ""
 	case d.Outcome == backupplan.OutcomeFailed:
 		return v1alpha1.ConditionStalled
-	case !d.Warn, d.Reason == backupplan.ReasonClusterNotReady, d.Reason == backupplan.ReasonInUse: // The awaited object reports its own problems.
+	case !d.Warn, d.Reason == reason.ClusterNotReady, d.Reason == reason.WaitingForRestore: // The awaited object reports its own problems.
 		return v1alpha1.ConditionReconciling
-	case d.Reason == backupplan.ReasonClusterNotFound, d.Reason == backupplan.ReasonQuorumLost, d.Reason == backupplan.ReasonPodTrouble,
-		d.Reason == backupplan.ReasonFinding, d.Reason == backupplan.ReasonStoreNotFound:
+	case d.Reason == reason.ClusterNotFound, d.Reason == reason.QuorumLost, d.Reason == reason.PodNotStarting,
+		d.Reason == reason.FindingData, d.Reason == reason.StoreNotFound:
 		return stalledAfterGracePeriod(conds, v1alpha1.ConditionComplete, now)
 	default:
 		return v1alpha1.ConditionStalled
@@ -81,8 +82,8 @@ func finishedBackupConditions(conds []metav1.Condition, outcome backupplan.Outco
 		complete.Reason = meta.FindStatusCondition(conds, v1alpha1.ConditionAvailable).Reason
 		return withKstatusCondition(conds, v1alpha1.ConditionStalled, v1alpha1.ConditionAvailable, now)
 	default:
-		if complete.Reason != string(backupplan.ReasonNameReused) {
-			complete.Reason = string(backupplan.ReasonComplete)
+		if complete.Reason != string(reason.NameReused) {
+			complete.Reason = string(reason.Complete)
 		}
 		return withKstatusCondition(conds, "", v1alpha1.ConditionComplete, now)
 	}

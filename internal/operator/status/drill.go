@@ -5,6 +5,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/operator/backupplan/drill"
@@ -65,15 +66,15 @@ func drillSucceededCondition(last *v1alpha1.BackupDrillEnd, d drill.Decision) me
 	c.Status, c.Reason, c.Message = metav1.ConditionFalse, "", last.Message
 	switch last.Result {
 	case v1alpha1.DrillEqual:
-		c.Status, c.Reason = metav1.ConditionTrue, string(drill.ReasonDrillEqual)
+		c.Status, c.Reason = metav1.ConditionTrue, string(reason.DrillEqual)
 	case v1alpha1.DrillDifferent:
-		c.Reason = string(drill.ReasonDrillDifferent)
+		c.Reason = string(reason.DrillDifferent)
 	case v1alpha1.DrillNotComparable:
-		c.Status, c.Reason = metav1.ConditionUnknown, string(drill.ReasonDrillNotComparable)
+		c.Status, c.Reason = metav1.ConditionUnknown, string(reason.DrillNotComparable)
 	case v1alpha1.DrillTimedOut:
-		c.Reason = string(drill.ReasonDrillTimedOut)
+		c.Reason = string(reason.DrillTimedOut)
 	default:
-		c.Reason = string(drill.ReasonDrillFailed)
+		c.Reason = string(reason.DrillFailed)
 	}
 	if d.Warn && d.Action == drill.None {
 		c.Message += " " + d.Message

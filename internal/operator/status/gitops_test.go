@@ -149,7 +149,7 @@ func TestScheduleHealthInTools(t *testing.T) {
 		v.Drill.Decision = drill.Next(v.Drill.Observation, firstObserved.Time)
 	}
 	withoutSecret := func(v *ScheduleView) {
-		v.Observation.TemplateProblem = &series.Problem{Reason: series.ReasonSecretInvalid}
+		v.Observation.TemplateProblem = &series.Problem{Reason: reason.SecretInvalid}
 	}
 	for name, c := range map[string]struct {
 		change       func(*ScheduleView)

@@ -56,7 +56,7 @@ func ForSchedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time
 		out.LastStoreCheckTime = timeOrNil(v.Observation.StoreCheck.StartedAt)
 		out.LastStoreCheckScope, out.StoredLineages = v.Checked.LastStoreCheckScope, v.Checked.StoredLineages
 		out.Recovery, out.UnreadableBackups = v.Checked.Recovery, v.Checked.UnreadableBackups
-		checked := conditionStatus(v.Performed.ActionReason == series.ReasonStoreChecked)
+		checked := conditionStatus(v.Performed.ActionReason == reason.StoreChecked)
 		set(metav1.Condition{Type: v1alpha1.ConditionStoreChecked, Status: checked, Reason: string(v.Performed.ActionReason), Message: v.Performed.ActionMessage})
 	}
 	if v.Observation.StoreCheck.CreateError != "" { // The last result is outdated, and no other is on its way.
@@ -114,13 +114,13 @@ func (v ScheduleView) scheduledCondition(conds []metav1.Condition) metav1.Condit
 // suspension, a hibernation or a restore has none.
 func (v ScheduleView) kstatusType(conds []metav1.Condition, now metav1.Time) string {
 	switch d, cluster := v.Decision, v.Observation.Cluster; {
-	case meta.IsStatusConditionTrue(conds, v1alpha1.ConditionScheduled), d.Reason == series.ReasonSuspended:
+	case meta.IsStatusConditionTrue(conds, v1alpha1.ConditionScheduled), d.Reason == reason.Suspended:
 		return ""
-	case d.Reason == series.ReasonClusterNotReady && (cluster.Hibernated || cluster.Restored):
+	case d.Reason == reason.ClusterNotReady && (cluster.Hibernated || cluster.Restored):
 		return ""
-	case d.Reason == series.ReasonClusterNotReady:
+	case d.Reason == reason.ClusterNotReady:
 		return v1alpha1.ConditionReconciling
-	case d.Reason == series.ReasonClusterNotFound, d.Reason == series.ReasonStoreNotFound:
+	case d.Reason == reason.ClusterNotFound, d.Reason == reason.StoreNotFound:
 		return stalledAfterGracePeriod(conds, v1alpha1.ConditionScheduled, now)
 	case v.Health.State == series.HealthOverdue && len(v.Observation.RunningBackups()) > 0: // The schedule catches up, as after a hibernation.
 		return stalledAfterGracePeriod(conds, v1alpha1.ConditionHealthy, now)

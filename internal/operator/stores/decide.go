@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/internal/operator/status"
@@ -105,7 +106,7 @@ func (o Observation) evaluateJob() metav1.Condition {
 	job := o.JobState
 	switch r := job.Result; {
 	case r != nil && (r.Reason != "" || r.Message != "" && job.State == state.JobFailed):
-		return newReady(metav1.ConditionFalse, cmp.Or(reason.Reason(r.Reason), reason.CheckFailed), "The check%s has failed: %s. "+
+		return newReady(metav1.ConditionFalse, cmp.Or(backupplan.JobReason(r.Reason), reason.CheckFailed), "The check%s has failed: %s. "+
 			"It is repeated when the store or a Secret changes, and within ten minutes.", o.describeUser(), strings.TrimSuffix(r.Message, "."))
 	case r == nil || job.State != state.JobSucceeded:
 		return newReady(metav1.ConditionFalse, reason.CheckFailed, "The pod that checks the store%s has no result: %s. "+

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/reason"
-	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -19,7 +18,7 @@ func TestNames(t *testing.T) {
 	}
 	for got, want := range map[string]string{
 		MemberContainer: resource.ContainerName, InputsAnnotation: resource.AnnotationInputs,
-		string(reason.SecretInvalid): string(backupplan.ReasonSecretInvalid),
+		string(reason.SecretInvalid): string(reason.SecretInvalid),
 	} {
 		if got != want {
 			t.Errorf("the operator uses %q, but the plugin uses %q", want, got)

@@ -9,10 +9,10 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/storeref"
-	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
@@ -26,7 +26,7 @@ func newStaging(t *testing.T) (*session.Session, *plugintest.Catalogs) {
 	}}
 	backup := func(name string) *v1alpha1.EtcdBackup { return plugintest.NewBackup("main", name) }
 	reused, partial, pending, deleting := backup("prod/demo/reused.u2"), backup("prod/demo/partial"), backup("prod/demo/pending"), backup("prod/demo/deleting.u1")
-	reused.Status.Conditions[0].Reason, partial.Status.Conditions, pending.Status.Conditions = string(backupplan.ReasonNameReused), nil, nil
+	reused.Status.Conditions[0].Reason, partial.Status.Conditions, pending.Status.Conditions = string(reason.NameReused), nil, nil
 	deleting.Annotations = map[string]string{v1alpha1.AnnotationDeleteData: "true"}
 	sess := plugintest.NewSession(t, nil, c, main, plugintest.NewStore("production"), reused, partial, pending, deleting,
 		backup("prod/demo/first.u1"), backup("prod/demo/plain.u1"), backup("prod/other/shared.u2"), plugintest.NewBackup("deleted", "prod/demo/orphan.u1"))

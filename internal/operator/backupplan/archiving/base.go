@@ -9,6 +9,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
 )
@@ -47,7 +48,7 @@ func (o Observation) hasBase(period string) bool {
 func (o Observation) planBase(d *Decision, now time.Time) {
 	s := d.Status
 	if o.hasBase(s.Period) {
-		d.Condition = newCondition(metav1.ConditionTrue, ReasonArchiving, "Every write is archived, and can be restored.")
+		d.Condition = newCondition(metav1.ConditionTrue, reason.Archiving, "Every write is archived, and can be restored.")
 		return
 	}
 	var due time.Time
@@ -63,11 +64,11 @@ func (o Observation) planBase(d *Decision, now time.Time) {
 	}
 	switch {
 	case s.AfterGap:
-		d.Condition = newCondition(metav1.ConditionFalse, ReasonGap, "etcd has compacted writes before they were archived, or segments were lost, "+
+		d.Condition = newCondition(metav1.ConditionFalse, reason.ArchiveGap, "etcd has compacted writes before they were archived, or segments were lost, "+
 			"so later writes cannot be restored yet. "+next+" If this repeats, let clients and spec.etcd.autoCompaction keep more history.")
-	case isOnItsWay && o.Condition.Reason != string(ReasonNoBase):
-		d.Condition = newCondition(metav1.ConditionUnknown, ReasonAwaitingBase, "Writes are archived, and need a backup to be restored. "+next)
+	case isOnItsWay && o.Condition.Reason != string(reason.NoBase):
+		d.Condition = newCondition(metav1.ConditionUnknown, reason.AwaitingBase, "Writes are archived, and need a backup to be restored. "+next)
 	default:
-		d.Condition = newCondition(metav1.ConditionFalse, ReasonNoBase, "Writes are archived, but the backup that they need has failed or is gone. "+next)
+		d.Condition = newCondition(metav1.ConditionFalse, reason.NoBase, "Writes are archived, but the backup that they need has failed or is gone. "+next)
 	}
 }

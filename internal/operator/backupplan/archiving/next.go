@@ -8,6 +8,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 )
 
@@ -58,10 +59,10 @@ func Next(o Observation, now time.Time) (d Decision) {
 
 // findPause returns the condition for a schedule that is not meant to archive now, or else zero.
 func (o Observation) findPause() metav1.Condition {
-	reason, message := ReasonPaused, ""
+	why, message := reason.ArchivePaused, ""
 	switch c := o.Series.Cluster; {
 	case o.OlderSchedule != "":
-		reason = ReasonOtherSchedule
+		why = reason.OtherScheduleArchives
 		message = fmt.Sprintf("Only the oldest schedule with spec.archive archives, which is %q. Remove spec.archive from one of them.", o.OlderSchedule)
 	case o.Series.Schedule.Suspended:
 		message = "spec.suspend is true, so no write is archived. Set it to false to continue."
@@ -74,7 +75,7 @@ func (o Observation) findPause() metav1.Condition {
 	default:
 		return metav1.Condition{}
 	}
-	return newCondition(metav1.ConditionFalse, reason, message)
+	return newCondition(metav1.ConditionFalse, why, message)
 }
 
 // findBlocker returns the condition for an archiver that must not run, or else zero. Its pod would keep a deleted PVC, or an
@@ -93,7 +94,7 @@ func (o Observation) findBlocker() metav1.Condition {
 	default:
 		return metav1.Condition{}
 	}
-	return newCondition(metav1.ConditionFalse, ReasonBlocked, cause+". No write is archived until that is fixed.")
+	return newCondition(metav1.ConditionFalse, reason.ArchiveBlocked, cause+". No write is archived until that is fixed.")
 }
 
 // protectPredecessor returns the condition for a cluster that may have started empty by mistake, or else zero. Its segments
@@ -102,11 +103,12 @@ func (o Observation) protectPredecessor() metav1.Condition {
 	switch s := o.Series; {
 	case !o.StartedEmpty, o.Status.Scope == o.Scope, s.Schedule.Immediate && len(s.StartedSlots) == 0:
 	case s.StoreCheck.LastFailed:
-		return newCondition(metav1.ConditionFalse, ReasonBlocked, "The store could not be checked, so no write is archived yet. See the condition StoreChecked.")
+		return newCondition(metav1.ConditionFalse, reason.ArchiveBlocked,
+			"The store could not be checked, so no write is archived yet. See the condition StoreChecked.")
 	case s.StoreCheck.ScopeChanged:
-		return newCondition(metav1.ConditionUnknown, ReasonStarting, "The archiver starts once the store is checked for backups of a former cluster.")
+		return newCondition(metav1.ConditionUnknown, reason.ArchiverStarting, "The archiver starts once the store is checked for backups of a former cluster.")
 	case o.HasPredecessor:
-		return newCondition(metav1.ConditionFalse, ReasonBlocked, "The store has backups of a former cluster with this name, so no write is archived "+
+		return newCondition(metav1.ConditionFalse, reason.ArchiveBlocked, "The store has backups of a former cluster with this name, so no write is archived "+
 			"before the first backup. If this cluster is meant to start anew, set spec.acknowledgedLineages as the condition Healthy shows.")
 	}
 	return metav1.Condition{}
@@ -125,10 +127,10 @@ func (o Observation) planJob(now time.Time) Action {
 
 // diagnose returns the condition for an archiver that does not work, or else zero. isCertain is true if waiting will not help.
 func (o Observation) diagnose(now time.Time) (_ metav1.Condition, isCertain bool) {
-	reason, message := ReasonFailing, ""
+	why, message := reason.ArchiverFailing, ""
 	switch r := o.Report; {
 	case r == nil || now.Sub(r.Received) > maxReportAge || o.Job.Ended:
-		return newCondition(metav1.ConditionFalse, ReasonDown, o.explainSilence()), o.Job.CreateError != ""
+		return newCondition(metav1.ConditionFalse, reason.ArchiverDown, o.explainSilence()), o.Job.CreateError != ""
 	case r.Failure != "":
 		message, isCertain = fmt.Sprintf("The archiver cannot store new writes (%s).%s", r.Failure, failureAdvice[r.Failure]), r.Failure.IsPermanent()
 	case r.StoredUntil.IsZero():
@@ -136,11 +138,11 @@ func (o Observation) diagnose(now time.Time) (_ metav1.Condition, isCertain bool
 	case now.Sub(r.StoredUntil).Abs() > maxSegmentAge:
 		message = "The archiver is more than three minutes behind, or the clock of a node is wrong."
 	case o.Job.FormerPod != "" && o.Status.Scope != o.Scope:
-		return newCondition(metav1.ConditionFalse, reason, fmt.Sprintf("Pod %q still archives with the former settings. Delete it.", o.Job.FormerPod)), false
+		return newCondition(metav1.ConditionFalse, why, fmt.Sprintf("Pod %q still archives with the former settings. Delete it.", o.Job.FormerPod)), false
 	default:
 		return metav1.Condition{}, false
 	}
-	return newCondition(metav1.ConditionFalse, reason, fmt.Sprintf("%s See `kubectl logs job/%s`.", message, o.Job.Name)), isCertain
+	return newCondition(metav1.ConditionFalse, why, fmt.Sprintf("%s See `kubectl logs job/%s`.", message, o.Job.Name)), isCertain
 }
 
 func (o Observation) explainSilence() string {
@@ -169,15 +171,15 @@ func (o Observation) awaitArchiver(d *Decision, fault metav1.Condition, isCertai
 	if !isCertain && waited < gracePeriod {
 		d.RequeueAfter, d.Backups.Delay = startingPollInterval, isNew && waited < maxBackupDelay
 	}
-	switch previous := Reason(o.Condition.Reason); {
-	case previous == ReasonDown && o.Report == nil && o.isRetrying(now): // The message keeps the cause from the previous Job.
+	switch previous := reason.Reason(o.Condition.Reason); {
+	case previous == reason.ArchiverDown && o.Report == nil && o.isRetrying(now): // The message keeps the cause from the previous Job.
 		d.Condition = o.Condition
 	case isCertain || waited >= gracePeriod:
 		d.Condition = fault
-	case !isNew && slices.Contains([]Reason{ReasonArchiving, ReasonGap, ReasonNoBase, ReasonFailing}, previous):
+	case !isNew && slices.Contains([]reason.Reason{reason.Archiving, reason.ArchiveGap, reason.NoBase, reason.ArchiverFailing}, previous):
 		d.Condition = o.Condition
 	default:
-		d.Condition = newCondition(metav1.ConditionUnknown, ReasonStarting, "The archiver is starting.")
+		d.Condition = newCondition(metav1.ConditionUnknown, reason.ArchiverStarting, "The archiver is starting.")
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 )
 
@@ -39,24 +40,24 @@ func Next(o Observation, now time.Time) Decision {
 func (o Observation) startIfDue(now time.Time) Decision {
 	switch {
 	case o.SpecError != "":
-		return Decision{Reason: ReasonBadDrill, Warn: true, Message: fmt.Sprintf("spec.%s. No drill is made until you correct it.", o.SpecError)}
+		return Decision{Reason: reason.BadDrill, Warn: true, Message: fmt.Sprintf("spec.%s. No drill is made until you correct it.", o.SpecError)}
 	case !o.Cluster.Found && !o.Drill.Suspended:
-		return Decision{Reason: ReasonNoCluster, Warn: true,
+		return Decision{Reason: reason.ClusterNotFound, Warn: true,
 			Message: fmt.Sprintf("There is no EtcdCluster %q in this namespace, and a drill copies its spec. No drill is made.", o.Cluster.Name)}
 	}
 	s := schedule.NextDrill(o.Drill, schedule.State{Created: o.Created, EffectiveSince: o.EffectiveSince, StartedSlots: o.StartedSlots}, o.Backups, now)
-	d := Decision{Reason: Reason(s.Reason), Message: s.Message, NextRun: s.NextRun, RequeueAfter: s.RequeueAfter}
+	d := Decision{Reason: s.Reason, Message: s.Message, NextRun: s.NextRun, RequeueAfter: s.RequeueAfter}
 	switch {
 	case s.Outcome == schedule.Run && o.Cluster.NotReady:
-		d.Reason, d.RequeueAfter = ReasonClusterNotReady, time.Minute
+		d.Reason, d.RequeueAfter = reason.ClusterNotReady, time.Minute
 		d.Message = fmt.Sprintf("A drill is due. It begins once EtcdCluster %q is Ready, so that it takes no resources from its members.", o.Cluster.Name)
 	case s.Outcome != schedule.Run:
 	case slices.Contains(o.OtherClusters, s.Name):
-		d.Reason, d.Warn = ReasonDrillNameTaken, true
+		d.Reason, d.Warn = reason.DrillNameTaken, true
 		d.Message = fmt.Sprintf("A drill is due, but an EtcdCluster %q exists that does not belong to this schedule. "+
 			"Delete it only if nobody needs it. Or wait for the next drill, which has another name.", s.Name)
 	case o.CreateError != "":
-		d.Reason, d.Warn, d.RequeueAfter = ReasonDrillRefused, true, time.Minute
+		d.Reason, d.Warn, d.RequeueAfter = reason.DrillRefused, true, time.Minute
 		d.Message = fmt.Sprintf("A drill is due, but Kubernetes refuses its EtcdCluster: %s. Fix that, or remove spec.drill. Quorate tries again.", o.CreateError)
 	default:
 		d.Action, d.Name, d.Backup, d.Slot = Begin, s.Name, s.Backup, s.Slot
@@ -95,7 +96,7 @@ func (o Observation) checkProgress(c *TempCluster, now time.Time) Decision {
 }
 
 func reportInProgress(format string, args ...any) Decision {
-	return Decision{Reason: ReasonDrilling, Message: fmt.Sprintf(format, args...)}
+	return Decision{Reason: reason.Drilling, Message: fmt.Sprintf(format, args...)}
 }
 
 func recordOutcome(outcome Outcome) Decision {

@@ -1,6 +1,10 @@
 package schedule
 
-import "time"
+import (
+	"time"
+
+	"github.com/quorate/quorate/api/reason"
+)
 
 // Outcome states whether a run starts now.
 type Outcome string
@@ -9,29 +13,6 @@ type Outcome string
 const (
 	Run  Outcome = "Run"
 	Wait Outcome = "Wait"
-)
-
-// Reasons for a Decision. The first three accompany Run.
-const (
-	// ReasonDue: (Event only) A backup or a drill starts on time.
-	ReasonDue = "Due"
-	// ReasonFirstRun: (Event only) The first backup or drill starts immediately.
-	ReasonFirstRun = "FirstRun"
-	// ReasonCaughtUp: (Event only) A backup or a drill starts to catch up on missed runs.
-	ReasonCaughtUp = "CaughtUp"
-	// ReasonScheduled: the next run is scheduled. The message gives its time.
-	ReasonScheduled = "Scheduled"
-	// ReasonSuspended: spec.suspend is true, so no run starts.
-	// Next: Set spec.suspend to false to continue.
-	ReasonSuspended = "Suspended"
-	// ReasonStillRunning: a run is due and waits for another one to finish.
-	// Next: None. If this persists, see the conditions of the EtcdBackup that the message names.
-	ReasonStillRunning = "StillRunning"
-	// ReasonMissed: a run could not start within spec.startingDeadline.
-	// Next: None. If this repeats, raise spec.startingDeadline.
-	ReasonMissed = "Missed"
-	// ReasonNothingVerified: a drill is due, but the schedule has no verified backup yet.
-	ReasonNothingVerified = "NothingVerified"
 )
 
 // Decision is the result of Next and NextDrill. Reason and Message change only when the state does, never because time
@@ -51,6 +32,7 @@ type Decision struct {
 	NextRun time.Time
 	// RequeueAfter is the time until NextRun, but at most an hour in case the clock is changed. It is zero while the
 	// schedule is suspended.
-	RequeueAfter    time.Duration
-	Reason, Message string
+	RequeueAfter time.Duration
+	Reason       reason.Reason
+	Message      string
 }

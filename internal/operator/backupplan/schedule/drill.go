@@ -3,6 +3,8 @@ package schedule
 import (
 	"cmp"
 	"time"
+
+	"github.com/quorate/quorate/api/reason"
 )
 
 // Backup is a backup of the schedule that a drill may restore.
@@ -26,7 +28,7 @@ func NextDrill(spec Spec, state State, backups []Backup, now time.Time) Decision
 	}
 	d.Backup = findNewestVerified(backups)
 	if d.Backup == "" {
-		d.Outcome, d.Name, d.Reason = Wait, "", ReasonNothingVerified
+		d.Outcome, d.Name, d.Reason = Wait, "", reason.NothingVerified
 		d.Message = "A drill is due, and there is no verified backup of this schedule to try. It is made when there is one."
 	}
 	return d

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/quorate/quorate/api/reason"
 )
 
 const (
@@ -30,7 +32,7 @@ type runKind struct {
 
 func decideRun(spec Spec, state State, now time.Time, k runKind) Decision {
 	if spec.Suspended {
-		return Decision{Outcome: Wait, Reason: ReasonSuspended,
+		return Decision{Outcome: Wait, Reason: reason.Suspended,
 			Message: fmt.Sprintf("The schedule is suspended: no %s is made. Set suspend to false to continue.", k.noun)}
 	}
 	d := spec.findDueSlot(state, now)
@@ -38,19 +40,19 @@ func decideRun(spec Spec, state State, now time.Time, k runKind) Decision {
 	d.RequeueAfter = min(max(d.NextRun.Sub(now), time.Second), maxRequeueAfter)
 	slot, nextRun := spec.formatTime(d.Slot), spec.formatTime(d.NextRun)
 	switch {
-	case d.Reason == ReasonMissed:
+	case d.Reason == reason.Missed:
 		d.Slot = time.Time{}
 		d.Message = fmt.Sprintf("The %s of %s was missed: it could not begin within startingDeadline %s. The next one begins at %s.",
 			k.noun, slot, zeroUnitTrimmer.Replace(spec.StartingDeadline.String()), nextRun)
-	case d.Reason == ReasonScheduled:
+	case d.Reason == reason.Scheduled:
 		d.Message = fmt.Sprintf("The next %s begins at %s.", k.noun, nextRun)
 	case len(state.Running) > 0:
-		d.Outcome, d.Reason = Wait, ReasonStillRunning
+		d.Outcome, d.Reason = Wait, reason.StillRunning
 		d.Message = fmt.Sprintf("The %s of %s is due and begins when %s has ended: one is made at a time.", k.noun, slot, describeRunning(state.Running))
-	case d.Reason == ReasonFirstRun:
+	case d.Reason == reason.FirstRun:
 		d.Message = fmt.Sprintf("The first %s is made at once.", k.noun)
 	case d.Missed > 0:
-		d.Reason = ReasonCaughtUp
+		d.Reason = reason.CaughtUp
 		d.Message = fmt.Sprintf("The %s of %s is due. It also stands for %s.", k.noun, slot, describeMissed(d.Missed))
 	default:
 		d.Message = fmt.Sprintf("The %s of %s is due.", k.noun, slot)
@@ -70,13 +72,13 @@ func (s Spec) findDueSlot(state State, now time.Time) Decision {
 	pastDeadline := found && s.StartingDeadline > 0 && now.Sub(slot.Add(offset)) > s.StartingDeadline
 	switch {
 	case found && !pastDeadline:
-		return Decision{Outcome: Run, Reason: ReasonDue, Slot: slot, Missed: s.countMissed(lowerBound, slot)}
+		return Decision{Outcome: Run, Reason: reason.Due, Slot: slot, Missed: s.countMissed(lowerBound, slot)}
 	case s.Immediate && len(state.StartedSlots) == 0:
-		return Decision{Outcome: Run, Reason: ReasonFirstRun, Slot: truncateToMinute(state.Created)}
+		return Decision{Outcome: Run, Reason: reason.FirstRun, Slot: truncateToMinute(state.Created)}
 	case pastDeadline:
-		return Decision{Outcome: Wait, Reason: ReasonMissed, Slot: slot}
+		return Decision{Outcome: Wait, Reason: reason.Missed, Slot: slot}
 	default:
-		return Decision{Outcome: Wait, Reason: ReasonScheduled}
+		return Decision{Outcome: Wait, Reason: reason.Scheduled}
 	}
 }
 

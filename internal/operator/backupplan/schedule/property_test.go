@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/quorate/quorate/api/reason"
 )
 
 // faultSimulation is a simulation with seeded random faults: clock jumps, operator downtime, deleted backups and spec
@@ -55,16 +57,16 @@ func (s *faultSimulation) reconcile() {
 		s.t.Fatalf("%s starts while %v is running", d.Name, state.Running)
 	case state.hasStarted(d.Slot):
 		s.t.Fatalf("%s was already created", d.Name)
-	case d.Reason != ReasonFirstRun && !s.spec.Slots.Next(d.Slot.Add(-1)).Equal(d.Slot):
+	case d.Reason != reason.FirstRun && !s.spec.Slots.Next(d.Slot.Add(-1)).Equal(d.Slot):
 		s.t.Fatalf("%v is not a slot", d.Slot)
 	}
 	for name, bound := range map[string]time.Time{"its creation": s.created, "its last change": s.observedSpec.Since} {
-		if d.Reason != ReasonFirstRun && !bound.After(s.now) && !bound.IsZero() && !d.Slot.After(bound) {
+		if d.Reason != reason.FirstRun && !bound.After(s.now) && !bound.IsZero() && !d.Slot.After(bound) {
 			s.t.Fatalf("%s is from before %s, %v", d.Name, name, bound)
 		}
 	}
 	for _, startedSlot := range state.StartedSlots {
-		if !startedSlot.After(s.now) && d.Reason != ReasonFirstRun && !d.Slot.After(startedSlot) {
+		if !startedSlot.After(s.now) && d.Reason != reason.FirstRun && !d.Slot.After(startedSlot) {
 			s.t.Fatalf("%s is older than the started slot %v", d.Name, startedSlot)
 		}
 	}

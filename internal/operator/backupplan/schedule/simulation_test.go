@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/quorate/quorate/api/reason"
 )
 
 // simulation models an EtcdBackupSchedule and an operator that performs the decisions of Next.
@@ -78,15 +80,15 @@ func (s *simulation) requireValidDecision(d Decision) {
 	switch {
 	case d.Reason == "" || d.Message == "" || (d.Outcome == Run) != (d.Name != ""):
 		s.t.Fatalf("incomplete: %+v", d)
-	case d.Reason == ReasonSuspended:
+	case d.Reason == reason.Suspended:
 		return
 	case !d.NextRun.After(s.now) || d.RequeueAfter <= 0 || d.RequeueAfter > maxRequeueAfter:
 		s.t.Fatalf("at %v the next reconcile is not scheduled in time: %+v", s.now, d)
 	case d.Outcome == Run && len(d.Name) > MaxNameLength:
 		s.t.Fatalf("the name is too long: %+v", d)
-	case d.Outcome == Run && d.Reason != ReasonFirstRun && dueTime.After(s.now):
+	case d.Outcome == Run && d.Reason != reason.FirstRun && dueTime.After(s.now):
 		s.t.Fatalf("the run starts too early, at %v: %+v", s.now, d)
-	case d.Outcome == Run && d.Reason != ReasonFirstRun && s.spec.StartingDeadline > 0 && s.now.Sub(dueTime) > s.spec.StartingDeadline:
+	case d.Outcome == Run && d.Reason != reason.FirstRun && s.spec.StartingDeadline > 0 && s.now.Sub(dueTime) > s.spec.StartingDeadline:
 		s.t.Fatalf("the run starts too late, at %v: %+v", s.now, d)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/retention"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 )
@@ -29,16 +30,16 @@ func Next(o Observation, now time.Time) Decision {
 	case o.Deleting:
 		return Decision{}
 	case o.SpecError != "":
-		return reportNotScheduled(ReasonBadSchedule, "spec.%s. No backup is made until you correct it.", o.SpecError)
+		return reportNotScheduled(reason.BadSchedule, "spec.%s. No backup is made until you correct it.", o.SpecError)
 	case o.Schedule.Suspended:
-		d := reportNotScheduled(ReasonSuspended, "spec.suspend is true, so no backup is made or deleted. Set it to false to continue.")
+		d := reportNotScheduled(reason.Suspended, "spec.suspend is true, so no backup is made or deleted. Set it to false to continue.")
 		d.Warn = false
 		return d
 	case !c.Found:
-		return reportNotScheduled(ReasonClusterNotFound, "There is no EtcdCluster %q in this namespace, so no backup is made or deleted. "+
+		return reportNotScheduled(reason.ClusterNotFound, "There is no EtcdCluster %q in this namespace, so no backup is made or deleted. "+
 			"Create the cluster, or delete the schedule if it is no longer needed: its backups stay.", c.Name)
 	case !c.Formed:
-		return reportNotScheduled(ReasonClusterNotReady, "EtcdCluster %q is not formed yet. Backups are made once it is.", c.Name)
+		return reportNotScheduled(reason.ClusterNotReady, "EtcdCluster %q is not formed yet. Backups are made once it is.", c.Name)
 	case c.Hibernated:
 		return o.planHibernated(now)
 	case o.StoreProblem != nil:
@@ -46,7 +47,7 @@ func Next(o Observation, now time.Time) Decision {
 	}
 	d := o.createIfDue(now)
 	if d.Action == Make && o.CreateError != "" { // Retention continues, because it may free the exhausted quota.
-		d = reportNotScheduled(ReasonBackupRefused, "Kubernetes refuses the backup that is due: %s. Quorate tries again. "+
+		d = reportNotScheduled(reason.BackupRefused, "Kubernetes refuses the backup that is due: %s. Quorate tries again. "+
 			"If a quota is used up, raise it, or let spec.retention keep fewer backups.", o.CreateError)
 		d.RequeueAfter = time.Minute
 	}
@@ -70,7 +71,7 @@ func (o Observation) planHibernated(now time.Time) Decision {
 	if p := o.TemplateProblem; p != nil {
 		return reportNotScheduled(p.Reason, "%s. Until that is fixed, the backups may be unusable.", p.Message)
 	}
-	d := reportNotScheduled(ReasonClusterNotReady, "EtcdCluster %q is hibernated. Backups are made once its spec.hibernated is false.", o.Cluster.Name)
+	d := reportNotScheduled(reason.ClusterNotReady, "EtcdCluster %q is hibernated. Backups are made once its spec.hibernated is false.", o.Cluster.Name)
 	if o.StoreCheck.ChecksRecovery {
 		o.checkStore(&d, now)
 	}
@@ -82,8 +83,8 @@ func (o Observation) createIfDue(now time.Time) Decision {
 	state := schedule.State{Created: o.Created, EffectiveSince: o.EffectiveSince, StartedSlots: o.StartedSlots, Running: o.RunningBackups()}
 	s := schedule.Next(o.Schedule, state, now)
 	d := Decision{
-		Scheduled: true, Reason: Reason(s.Reason), Message: s.Message, NextRun: s.NextRun, RequeueAfter: s.RequeueAfter,
-		Warn: s.Reason == schedule.ReasonMissed,
+		Scheduled: true, Reason: s.Reason, Message: s.Message, NextRun: s.NextRun, RequeueAfter: s.RequeueAfter,
+		Warn: s.Reason == reason.Missed,
 	}
 	// The jitter is subtracted so that no slot counts as started before it is due.
 	current := now.Add(-schedule.Offset(o.Schedule.UID, o.Schedule.Jitter)).Truncate(time.Minute)
@@ -97,9 +98,9 @@ func (o Observation) createIfDue(now time.Time) Decision {
 			slots = append(slots, s.Slot)
 		}
 	case o.ScopeChanged && len(state.Running) == 0:
-		d.ActionReason, d.ActionMessage = ReasonScopeChanged, "A backup is made at once, because the cluster has a new timeline or its store has changed."
+		d.ActionReason, d.ActionMessage = reason.StoreOrTimelineChanged, "A backup is made at once, because the cluster has a new timeline or its store has changed."
 	case o.Archive.BaseDue && len(state.Running) == 0:
-		d.ActionReason, d.ActionMessage = ReasonArchiveBase, "A backup is made at once, because the archive needs a base."
+		d.ActionReason, d.ActionMessage = reason.ArchiveBase, "A backup is made at once, because the archive needs a base."
 	default:
 		return d
 	}
@@ -126,10 +127,10 @@ func (o Observation) dropOutdated(d *Decision) {
 		case b.Name == o.LastBackup:
 			d.RequeueAfter = time.Second
 		case b.State == retention.Failed:
-			d.Action, d.Backup, d.ActionReason = Delete, b.Name, ReasonRetention
+			d.Action, d.Backup, d.ActionReason = Delete, b.Name, reason.Retention
 			d.ActionMessage = fmt.Sprintf("EtcdBackup %q is deleted: it could not begin near the time in its name. It has no data.", b.Name)
 		default:
-			d.Action, d.Backup, d.ActionReason = Delete, b.Name, ReasonTemplateChanged
+			d.Action, d.Backup, d.ActionReason = Delete, b.Name, reason.TemplateChanged
 			d.ActionMessage = fmt.Sprintf("EtcdBackup %q is deleted: it could not begin, and spec.template or the store has changed since. It has no data.", b.Name)
 		}
 	}
@@ -168,7 +169,7 @@ func (o Observation) pruneExpired(d *Decision, now time.Time) {
 		if !v.Delete || slices.Contains(o.BackupsInUse, v.Backup.Name) {
 			continue
 		}
-		d.Action, d.Backup, d.ActionReason = Delete, v.Backup.Name, ReasonRetention
+		d.Action, d.Backup, d.ActionReason = Delete, v.Backup.Name, reason.Retention
 		d.ActionMessage = fmt.Sprintf("EtcdBackup %q is deleted: %s.", v.Backup.Name, v.Reason)
 		if retainData[v.Backup.Name] {
 			d.ActionMessage += " Its deletionPolicy is Retain: the data stays in the store."
@@ -188,8 +189,8 @@ func (o Observation) excludeExempt(d *Decision) []Backup {
 	return backups
 }
 
-func reportNotScheduled(reason Reason, format string, args ...any) Decision {
-	return Decision{Reason: reason, Message: fmt.Sprintf(format, args...), Warn: true}
+func reportNotScheduled(why reason.Reason, format string, args ...any) Decision {
+	return Decision{Reason: why, Message: fmt.Sprintf(format, args...), Warn: true}
 }
 
 func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }

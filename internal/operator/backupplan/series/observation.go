@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/retention"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 )
@@ -44,7 +45,7 @@ type Observation struct {
 
 // Problem is a reason with a message that has no final period.
 type Problem struct {
-	Reason  Reason
+	Reason  reason.Reason
 	Message string
 }
 

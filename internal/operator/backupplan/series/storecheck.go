@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/retention"
 )
 
@@ -75,7 +76,7 @@ func (o Observation) checkStore(d *Decision, now time.Time) {
 		d.Warn, d.RequeueAfter = true, min(d.RequeueAfter, time.Minute)
 		d.Message += fmt.Sprintf(" Kubernetes refuses the Job that checks the store: %s. Fix that; Quorate tries again.", check.CreateError)
 	default:
-		d.Action, d.ActionReason = CheckStore, ReasonCheckingStore
+		d.Action, d.ActionReason = CheckStore, reason.CheckingStore
 		d.ActionMessage = "Checking the store for missing backups, and for data that failed attempts left behind."
 	}
 }
@@ -112,12 +113,12 @@ func (o Observation) markAvailability(d *Decision) bool {
 	for _, b := range excludeDeleting(o.Backups) {
 		switch {
 		case b.State == retention.Complete && slices.Contains(o.StoreCheck.Missing, b.Name):
-			d.Action, d.Backup, d.ActionReason = Mark, b.Name, ReasonMissingInStore
+			d.Action, d.Backup, d.ActionReason = Mark, b.Name, reason.MissingInStore
 			d.ActionMessage = fmt.Sprintf("The data of EtcdBackup %q is missing in the store: somebody deleted it there, or it is another store. "+
 				"It no longer counts as a backup. Bring the data back, or delete the EtcdBackup. The store is checked again within a week.", b.Name)
 			return true
 		case b.State == retention.Missing && slices.Contains(o.StoreCheck.Present, b.Name):
-			d.Action, d.Backup, d.ActionReason = Mark, b.Name, ReasonInStore
+			d.Action, d.Backup, d.ActionReason = Mark, b.Name, reason.InStore
 			d.ActionMessage = fmt.Sprintf("The data of EtcdBackup %q is in the store again. It counts as a backup.", b.Name)
 			return true
 		}
@@ -126,9 +127,9 @@ func (o Observation) markAvailability(d *Decision) bool {
 }
 
 // Summary returns the result of the check as a reason and a message.
-func (c StoreCheck) Summary() (Reason, string) {
+func (c StoreCheck) Summary() (reason.Reason, string) {
 	if c.Failure != "" {
-		return ReasonStoreCheckFailed, fmt.Sprintf("The store could not be checked: %s It is checked again within ten minutes.", c.Failure)
+		return reason.StoreCheckFailed, fmt.Sprintf("The store could not be checked: %s It is checked again within ten minutes.", c.Failure)
 	}
 	cleanupMessage := "Failed attempts left nothing behind in the store."
 	if c.RemovedCount > 0 {
@@ -141,13 +142,13 @@ func (c StoreCheck) Summary() (Reason, string) {
 		cleanupMessage += " " + describeUnreadable(c.UnreadableCount)
 	}
 	if n := len(c.Missing); n > 0 {
-		return ReasonMissingInStore, fmt.Sprintf("%s Of %d backups %d are missing. See the condition Available of EtcdBackup %q.",
+		return reason.MissingInStore, fmt.Sprintf("%s Of %d backups %d are missing. See the condition Available of EtcdBackup %q.",
 			cleanupMessage, n+len(c.Present), n, slices.Min(c.Missing))
 	}
 	if len(c.Present) == 0 {
-		return ReasonStoreChecked, "The store can be read. " + cleanupMessage
+		return reason.StoreChecked, "The store can be read. " + cleanupMessage
 	}
-	return ReasonStoreChecked, fmt.Sprintf("%s All backups are there (%d).", cleanupMessage, len(c.Present))
+	return reason.StoreChecked, fmt.Sprintf("%s All backups are there (%d).", cleanupMessage, len(c.Present))
 }
 
 // describeUnreadable returns the warning about backups whose private key is not in the store's Secret.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/retention"
 	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
 )
@@ -134,7 +135,7 @@ func (s *story) applyInput(key, value string) {
 	case "taken":
 		s.TakenSlots = append(s.TakenSlots, mustParseTime(s.t, value))
 	case "no-store":
-		s.StoreProblem = &Problem{ReasonStoreNotFound, value}
+		s.StoreProblem = &Problem{reason.StoreNotFound, value}
 	case "recovery":
 		flags, problem, _ := strings.Cut(value, ": ")
 		has := func(flag string) bool { return strings.Contains(flags, flag) }
@@ -155,7 +156,7 @@ func (s *story) applyInput(key, value string) {
 		name, slots, _ := strings.Cut(value, " ")
 		s.sources = append(s.sources, Source{Name: name, Slots: mustParseCron(s.t, slots, ""), EffectiveSince: s.Created})
 	case "bad-secret":
-		s.TemplateProblem = &Problem{ReasonSecretInvalid, value}
+		s.TemplateProblem = &Problem{reason.SecretInvalid, value}
 	case "blocked":
 		name, blocker, _ := strings.Cut(value, " ")
 		s.sources = append(s.sources, Source{Name: name, Slots: mustParseCron(s.t, s.slots, ""), EffectiveSince: s.Created, Blocker: blocker})
@@ -234,8 +235,8 @@ func (s *story) addBackup(words []string) {
 		if at, ok := strings.CutPrefix(word, "leaving="); ok {
 			b.DeletingSince = mustParseTime(s.t, at)
 		}
-		if reason, ok := strings.CutPrefix(word, "waiting="); ok {
-			b.WaitReason = reason
+		if why, ok := strings.CutPrefix(word, "waiting="); ok {
+			b.WaitReason = why
 		}
 		if word == "stalled" {
 			b.Blocker = "The Job's pod does not run."

@@ -102,7 +102,7 @@ func (m Member) describeAgentState() string {
 	case memberapi.StateRemoved:
 		return "the cluster has removed it"
 	default:
-		return fmt.Sprintf("it is %s (%s)", m.Agent.State, m.Agent.Reason)
+		return fmt.Sprintf("it is %s (%s)", m.Agent.State, m.RefusalReason())
 	}
 }
 
