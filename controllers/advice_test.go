@@ -242,7 +242,7 @@ func TestRestoreAdvice(t *testing.T) {
 	origin.Lineage, origin.Ancestors, origin.ForkRevision, origin.FirstRevision = "dead", []string{"dead"}, 1, 2
 	origin.Request.Kind, origin.Request.Name, origin.Request.UID = "EtcdRestore", "back", "earlier"
 	updateStatus(t, c)
-	r := f.newRestore("back", v1alpha1.RestoreFromBackup, "dead")
+	r := f.newRestore("back", v1alpha1.RestoreSourceBackup, "dead")
 	r.Spec.ClusterName = "typo"
 	create(t, r)
 	read := func() (string, string) {
@@ -253,7 +253,7 @@ func TestRestoreAdvice(t *testing.T) {
 	reapply := func(name, replaces string, dryRun bool) func() {
 		return func() {
 			remove(t, r)
-			r = f.newRestore(name, v1alpha1.RestoreFromBackup, replaces)
+			r = f.newRestore(name, v1alpha1.RestoreSourceBackup, replaces)
 			r.Spec.DryRun = dryRun
 			create(t, r)
 		}
@@ -279,7 +279,7 @@ func TestRestoreAdvice(t *testing.T) {
 	if c.Status.Restore == nil {
 		t.Fatal(read())
 	}
-	c.Status.Restore.CompletedAt = new(metav1.Now()) // No kubelet runs here. The planner's stories show the remaining steps.
+	c.Status.Restore.CompletionTime = new(metav1.Now()) // No kubelet runs here. The planner's stories show the remaining steps.
 	updateStatus(t, c)
 	for _, step := range steps {
 		step.cure.Cured(read())

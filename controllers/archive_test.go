@@ -27,7 +27,7 @@ func newArchiveFixture(t *testing.T) *scheduleFixture {
 	t.Helper()
 	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) {
 		s.Spec.Schedule, s.Spec.Immediate, s.Spec.Archive = "0 0 1 "+time.Now().AddDate(0, 6, 0).Format("1")+" *", true, &v1alpha1.Archive{}
-		s.Spec.Template.DeletionPolicy = v1alpha1.DeletionDelete
+		s.Spec.Template.WhenExpired = v1alpha1.ExpiryDelete
 	})
 	s.wantArchiverAccess(true)
 	return s
@@ -103,8 +103,8 @@ func TestArchiveLifecycle(t *testing.T) {
 	cure.Cured(s.readBackupHealth())
 
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Archive = nil })
-	if status := s.settleSchedule().Status.Archive; status != (v1alpha1.ArchiveStatus{}) {
-		t.Errorf("status.archive is still %+v", status)
+	if status := s.settleSchedule().Status.Record.Archive; status != (v1alpha1.ArchiveStatus{}) {
+		t.Errorf("status.record.archive is still %+v", status)
 	}
 	wantNotFound[batchv1.Job](t, keyIn(s.cluster, "often-archive"))
 	s.wantArchiverAccess(false)
@@ -122,7 +122,7 @@ func TestArchiverRefused(t *testing.T) {
 	s.wantBackups(status.LastBackup)
 }
 
-// TestArchiveExpiry verifies that a daily store check deletes segments, unless a restore or deletionPolicy keeps them.
+// TestArchiveExpiry verifies that a daily store check deletes segments, unless a restore or whenExpired keeps them.
 func TestArchiveExpiry(t *testing.T) {
 	t.Parallel()
 	s := newArchiveFixture(t)
@@ -140,11 +140,11 @@ func TestArchiveExpiry(t *testing.T) {
 	}
 	wantExpiry(true)
 	restore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: "back"}, Spec: v1alpha1.EtcdRestoreSpec{
-		ClusterName: "demo", Source: v1alpha1.RestoreFromBackup, Backup: &v1alpha1.RestoreSource{Revision: 7}, ReplacesTimeline: clusterID.String(),
+		ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, Backup: &v1alpha1.BackupSelector{Revision: 7}, ReplacesTimeline: clusterID.String(),
 	}}
 	create(t, restore)
 	wantExpiry(false)
 	remove(t, restore)
-	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.DeletionPolicy = v1alpha1.DeletionRetain })
+	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.WhenExpired = v1alpha1.ExpiryRetain })
 	wantExpiry(false)
 }

@@ -79,7 +79,7 @@ func TestRecoveryBrokenBySpec(t *testing.T) {
 	original := s.createStore("original", "s3://original")
 	original.Spec.ReadOnly = true
 	update(t, original)
-	for message, source := range map[string]v1alpha1.RestoreSource{
+	for message, source := range map[string]v1alpha1.BackupSelector{
 		"no active EtcdBackupSchedule": {StoreName: s.createStore("other", "s3://other").Name},
 		"which does not exist":         {StoreName: "missing"},
 		"set spec.bootstrap.copy":      {StoreName: original.Name},
@@ -91,7 +91,7 @@ func TestRecoveryBrokenBySpec(t *testing.T) {
 		s.wantRecoveryHealth(metav1.ConditionTrue, "BackupRecent", "is a copy")
 	}
 	s.updateCluster(func(c *v1alpha1.EtcdCluster) {
-		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{BackupName: "first"}}
+		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{BackupName: "first"}}
 	})
 	s.wantRecoveryHealth(metav1.ConditionTrue, "BackupRecent", "set its restore to {}")
 	s.updateCluster(setBootstrapStore)

@@ -16,7 +16,7 @@ import (
 
 func setBootstrapStore(c *v1alpha1.EtcdCluster) {
 	setStore(c)
-	c.Spec.Bootstrap = &v1alpha1.Bootstrap{IfNoBackup: v1alpha1.NoBackupStartEmpty, Restore: &v1alpha1.RestoreSource{}}
+	c.Spec.Bootstrap = &v1alpha1.Bootstrap{IfNoBackup: v1alpha1.NoBackupStartEmpty, Restore: &v1alpha1.BackupSelector{}}
 }
 
 // newBootstrapFixture returns a cluster whose member waits for the newest backup in a store that does not exist yet.

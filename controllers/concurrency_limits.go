@@ -131,8 +131,8 @@ func (r *EtcdBackupReconciler) adoptBackups(ctx context.Context) error {
 	}
 	for i := range backups.Items {
 		b := &backups.Items[i]
-		if s := b.Status; s.StartedAt != nil && s.CompletedAt == nil && !meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionFailed) {
-			r.BackupSlots.Adopt(client.ObjectKeyFromObject(b), s.StartedAt.Time) // The first reconcile releases a backup of another operator.
+		if s := b.Status; s.StartTime != nil && s.CompletionTime == nil && !meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionFailed) {
+			r.BackupSlots.Adopt(client.ObjectKeyFromObject(b), s.StartTime.Time) // The first reconcile releases a backup of another operator.
 		}
 	}
 	return nil

@@ -102,7 +102,7 @@ func TestBackupLimit(t *testing.T) {
 	want(second, "Running")
 
 	create(t, &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: first.cluster.Namespace, Name: "back"}, Spec: v1alpha1.EtcdRestoreSpec{
-		ClusterName: "demo", Source: v1alpha1.RestoreFromBackup, Backup: &v1alpha1.RestoreSource{BackupName: "nightly"},
+		ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, Backup: &v1alpha1.BackupSelector{BackupName: "nightly"},
 	}})
 	want(third, "Running")
 }

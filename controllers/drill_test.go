@@ -124,7 +124,7 @@ func TestDrillCycle(t *testing.T) {
 	s := newDrillFixture(t)
 	c := s.wantDrillStarted()
 	current := s.wantScheduleCondition(v1alpha1.ConditionDrillSucceeded, metav1.ConditionUnknown, "Drilling", s.backupName)
-	if run := current.Status.Drill; run == nil || run.Name != c.Name || run.Backup != s.backupName || !run.StartedAt.Equal(&c.CreationTimestamp) {
+	if run := current.Status.Drill; run == nil || run.Name != c.Name || run.Backup != s.backupName || !run.StartTime.Equal(&c.CreationTimestamp) {
 		t.Errorf("status.drill is %+v", run)
 	}
 	if c.Spec.Bootstrap.Restore.BackupName != s.backupName || c.Spec.Storage.WhenDeleted != v1alpha1.RetentionDelete || c.Spec.Replicas != 1 ||
@@ -135,11 +135,11 @@ func TestDrillCycle(t *testing.T) {
 	s.etcd.SetHash(expectedHash)
 	s.makeClusterReady(c)
 	lastDrill := s.wantDrillFinished(v1alpha1.DrillEqual, metav1.ConditionTrue, "DrillEqual", "up to revision 57")
-	if lastDrill.Duration != "42s" || lastDrill.Backup != s.backupName || lastDrill.Name != c.Name {
+	if lastDrill.Duration.Seconds() != 42 || lastDrill.Backup != s.backupName || lastDrill.Name != c.Name {
 		t.Errorf("status.lastDrill is %+v", lastDrill)
 	}
 	for name, want := range map[string]float64{
-		"last_drill_success": 1, "last_drill_seconds": 42, "last_drill_timestamp_seconds": float64(lastDrill.CompletedAt.Unix()),
+		"last_drill_success": 1, "last_drill_seconds": 42, "last_drill_timestamp_seconds": float64(lastDrill.CompletionTime.Unix()),
 	} {
 		if got := s.drillGauge(name); got != want {
 			t.Errorf("%s is %v, want %v", name, got, want)
@@ -264,7 +264,7 @@ func TestDrillKeepsUnownedClusters(t *testing.T) {
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Drill = nil })
 	s.settleSchedule()
 	if current := s.settleSchedule(); meta.FindStatusCondition(current.Status.Conditions, v1alpha1.ConditionDrillSucceeded) != nil ||
-		current.Status.Drill != nil || current.Status.ObservedDrillSchedule != nil {
+		current.Status.Drill != nil || current.Status.Record.ObservedDrillSchedule != nil {
 		t.Errorf("drills are disabled, but the status is %+v", current.Status)
 	}
 	if remaining := s.listDrillClusters(); len(clustersBefore) != 3 || len(remaining) != 2 {

@@ -113,10 +113,10 @@ func (r *EtcdBackupReconciler) updateStatus(ctx context.Context, b *v1alpha1.Etc
 	if desired.Operator != "" {
 		desired.Operator = r.Observer.Self // A finished backup is handed over too, so that only one operator deletes its data.
 	}
-	if s.SaveJob != nil && desired.JobUID == "" {
-		desired.JobUID = string(s.SaveJob.UID)
+	if s.SaveJob != nil && desired.Record.JobUID == "" {
+		desired.Record.JobUID = string(s.SaveJob.UID)
 	}
-	if s.Store != nil && desired.StoreURL == "" && desired.StartedAt != nil { // An inherited backup was found.
+	if s.Store != nil && desired.StoreURL == "" && desired.StartTime != nil { // An inherited backup was found.
 		desired.StoreName, desired.StoreURL = s.Store.Name, storeref.URL(s.Store)
 	}
 	if s.Cluster != nil && d.Reason != "" {
@@ -150,7 +150,7 @@ func (r *EtcdBackupReconciler) requeueAfter(d backupplan.Decision) time.Duration
 // hasPendingWork reports whether an EtcdBackup has not completed yet, or its data is to be deleted.
 func hasPendingWork(o client.Object) bool {
 	b := o.(*v1alpha1.EtcdBackup)
-	return b.Status.CompletedAt == nil || b.Annotations[v1alpha1.AnnotationDeleteData] != ""
+	return b.Status.CompletionTime == nil || b.Annotations[v1alpha1.AnnotationDeleteData] != ""
 }
 
 // SetupWithManager registers the reconciler and its watches.

@@ -20,7 +20,7 @@ import (
 // the object. The deletion does not wait for the operator, and no Job changes the store.
 func TestBackupObjectDeleted(t *testing.T) {
 	t.Parallel()
-	s := newBackupFixture(t, func(b *v1alpha1.EtcdBackup) { b.Spec.DeletionPolicy = v1alpha1.DeletionDelete })
+	s := newBackupFixture(t, func(b *v1alpha1.EtcdBackup) { b.Spec.WhenExpired = v1alpha1.ExpiryDelete })
 	b := s.completeBackup()
 	if len(b.Finalizers) > 0 {
 		t.Errorf("the finalizers are %v", b.Finalizers)
@@ -93,7 +93,7 @@ func (s *backupFixture) annotateDeleteData(value string) {
 // Retain it deletes only the object.
 func TestRetentionDeletesDataFirst(t *testing.T) {
 	t.Parallel()
-	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.DeletionPolicy = v1alpha1.DeletionDelete })
+	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.WhenExpired = v1alpha1.ExpiryDelete })
 	first, second, third := s.runBackup(true), s.runBackup(true), s.runBackup(true)
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
 	s.settleSchedule()
@@ -111,7 +111,7 @@ func TestRetentionDeletesDataFirst(t *testing.T) {
 	}
 
 	retained := s.getBackup(second)
-	retained.Spec.DeletionPolicy = v1alpha1.DeletionRetain
+	retained.Spec.WhenExpired = v1alpha1.ExpiryRetain
 	update(t, retained)
 	s.settleSchedule()
 	s.wantBackups(third)
@@ -121,7 +121,7 @@ func TestRetentionDeletesDataFirst(t *testing.T) {
 // deletion Job, and delays retention only for a limited time.
 func TestRejectedDeletionDoesNotBlockRetention(t *testing.T) {
 	t.Parallel()
-	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.DeletionPolicy = v1alpha1.DeletionDelete })
+	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.WhenExpired = v1alpha1.ExpiryDelete })
 	first, second, _ := s.runBackup(true), s.runBackup(true), s.runBackup(true)
 	s.updateSchedule(func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
 	s.settleSchedule()

@@ -30,11 +30,11 @@ func (f *clusterFixture) restoreBackup(original *v1alpha1.EtcdBackup) *backupFix
 	s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "FindingData", original.Status.Location)
 	s.wantJobArg(resource.FindJobName(b.Name), "--backup="+resource.BackupName(original)+"@sha256:"+original.Status.SHA256)
 	result := successfulResult()
-	result.Manifest.CreatedAt, result.Manifest.Timeline = original.Status.StartedAt.Add(-time.Hour), timeline.Origin{}.Begin(clusterID, 0)
+	result.Manifest.CreatedAt, result.Manifest.Timeline = original.Status.StartTime.Add(-time.Hour), timeline.Origin{}.Begin(clusterID, 0)
 	result.Manifest.Cluster.ID = clusterID.String()
 	s.finishJob(resource.FindJobName(b.Name), true, result)
 	got := s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "inherited").Status
-	if got.Location != original.Status.Location || !got.StartedAt.Time.Equal(result.Manifest.CreatedAt) || got.Timeline.ID != clusterID.String() {
+	if got.Location != original.Status.Location || !got.StartTime.Time.Equal(result.Manifest.CreatedAt) || got.Timeline.ID != clusterID.String() {
 		f.t.Errorf("the status is %+v", got)
 	}
 	s.wantWrites(f.t, 0, "an inherited backup", func() { s.settleBackup() })
@@ -62,7 +62,7 @@ func (s *backupFixture) adopt(uid string) {
 func TestInheritedBackup(t *testing.T) {
 	t.Parallel()
 	s := newScheduleFixtureWithoutSecret(t, func(s *v1alpha1.EtcdBackupSchedule) {
-		s.Spec.Template.DeletionPolicy, s.Spec.Retention = v1alpha1.DeletionDelete, &v1alpha1.BackupRetention{KeepLast: 1}
+		s.Spec.Template.WhenExpired, s.Spec.Retention = v1alpha1.ExpiryDelete, &v1alpha1.BackupRetention{KeepLast: 1}
 	})
 	original := s.createBlockedBackup(s.advanceToNextRun()).completeBackup()
 	remove(t, original)
@@ -120,7 +120,7 @@ func TestScheduleRenamesLateBackup(t *testing.T) {
 func TestScheduleFindsFormerLineage(t *testing.T) {
 	t.Parallel()
 	s := newScheduleFixture(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Retention = &v1alpha1.BackupRetention{KeepLast: 1} })
-	s.schedule.Status.LastStoreCheckScope = ""
+	s.schedule.Status.Record.LastStoreCheckScope = ""
 	updateStatus(t, s.schedule)
 	former := []string{s.addBackup(2 * time.Hour), s.addBackup(time.Hour)}
 	for _, name := range former {

@@ -142,7 +142,7 @@ func TestBackup(t *testing.T) {
 	s.createStoreSecret()
 	b := s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running",
 		"s3://bucket/prefix/"+s.cluster.Namespace+"/"+s.cluster.Name+"/nightly")
-	if b.Status.StartedAt == nil || b.Status.Operator != s.Observer.Self {
+	if b.Status.StartTime == nil || b.Status.Operator != s.Observer.Self {
 		t.Errorf("the backup has not started: %+v", b.Status)
 	}
 	job := getAs[batchv1.Job](t, keyIn(b, builders.SaveJobName(b.Name)))
@@ -151,8 +151,9 @@ func TestBackup(t *testing.T) {
 	}
 	s.finishJob(job.Name, true, successfulResult())
 	b = s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "revision 42")
-	if b.Status.Revision != 42 || b.Status.Size != "24.0MiB" || b.Status.Verified != v1alpha1.VerificationHash ||
-		b.Status.Duration != "1.5s" || b.Status.SavedIn != "800ms" || b.Status.ReadBackIn != "600ms" || b.Status.CompletedAt == nil {
+	if b.Status.Revision != 42 || b.Status.SizeBytes != 24<<20 || b.Status.DisplaySize != "24.0MiB" || b.Status.Verified != v1alpha1.VerificationHash ||
+		b.Status.Duration.Seconds() != 1.5 || b.Status.SaveDuration.Milliseconds() != 800 || b.Status.ReadBackDuration.Milliseconds() != 600 ||
+		b.Status.CompletionTime == nil {
 		t.Errorf("the status is %+v", b.Status)
 	}
 	s.wantWrites(t, 0, "a backup that is complete", func() { s.settleBackup() })

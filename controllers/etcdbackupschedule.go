@@ -115,7 +115,7 @@ func (r *EtcdBackupScheduleReconciler) publish(
 	} else if err != nil {
 		return ctrl.Result{}, err
 	}
-	if performed.Action == series.Record && planned.observed.Checked.LastStoreCheckScope != planned.observed.CheckScope {
+	if performed.Action == series.Record && planned.observed.Checked.Record.LastStoreCheckScope != planned.observed.CheckScope {
 		return ctrl.Result{RequeueAfter: transientRetryDelay}, nil // The inputs have changed during the check.
 	}
 	delay := minNonZero(scheduleRequeueAfter(planned.observed.Observation, next), drillRequeueAfter(drillView))
@@ -287,7 +287,7 @@ func scheduleRequeueAfter(o series.Observation, next series.Decision) time.Durat
 // mapToSchedules maps a complete backup to all schedules of its source, because each checks the recovery after every backup.
 func (r *EtcdBackupScheduleReconciler) mapToSchedules(ctx context.Context, o client.Object) (requests []reconcile.Request) {
 	b, list := o.(*v1alpha1.EtcdBackup), &v1alpha1.EtcdBackupScheduleList{}
-	if b.Status.CompletedAt == nil {
+	if b.Status.CompletionTime == nil {
 		return nil
 	}
 	if err := r.Client.List(ctx, list, client.InNamespace(b.Namespace), objectcache.OfSource(b.Spec.SourceName()), client.UnsafeDisableDeepCopy); err != nil {

@@ -41,7 +41,7 @@ func TestScheduleRuns(t *testing.T) {
 	}
 	b := s.getBackup(first)
 	if b.Labels[v1alpha1.LabelSchedule] != "often" || len(b.OwnerReferences) != 0 || b.Spec.ClusterName != s.cluster.Name ||
-		b.Spec.StoreName != mainStore || b.Spec.Verification != v1alpha1.VerificationRestore || b.Spec.DeletionPolicy != v1alpha1.DeletionRetain {
+		b.Spec.StoreName != mainStore || b.Spec.Verification != v1alpha1.VerificationRestore || b.Spec.WhenExpired != v1alpha1.ExpiryRetain {
 		t.Errorf("the created backup is %+v", b)
 	}
 

@@ -101,8 +101,8 @@ func TestUsersWaitForTheirStore(t *testing.T) {
 	b.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "StoreNotFound", message)
 	s.wantScheduleCondition(v1alpha1.ConditionScheduled, metav1.ConditionFalse, "StoreNotFound", message)
 	wantCondition(t, s.settle(t, s.cluster).Status.Conditions, v1alpha1.ConditionBackupHealthy, metav1.ConditionFalse, "BackupBlocked", message)
-	r := s.newRestore("back", v1alpha1.RestoreFromBackup, clusterID.String())
-	r.Spec.Backup = &v1alpha1.RestoreSource{}
+	r := s.newRestore("back", v1alpha1.RestoreSourceBackup, clusterID.String())
+	r.Spec.Backup = &v1alpha1.BackupSelector{}
 	create(t, r)
 	s.wantRestoreCondition(r, "StoreNotFound", message)
 
@@ -153,7 +153,7 @@ func TestStoreRefusesWrites(t *testing.T) {
 	wantRefused("spec.readOnly")
 	s.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.ReadOnly = false })
 	s.updateCluster(func(c *v1alpha1.EtcdCluster) {
-		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Copy: true, Restore: &v1alpha1.RestoreSource{StoreName: s.createStore("original", bucketURL+"/").Name}}
+		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Copy: true, Restore: &v1alpha1.BackupSelector{StoreName: s.createStore("original", bucketURL+"/").Name}}
 	})
 	wantRefused("is a copy")
 	s.recreateStore("s3://bucket/staging")

@@ -98,7 +98,7 @@ func (r *EtcdRestoreReconciler) observeProgress(
 	if restore.Spec.DryRun {
 		return r.previewRestore(ctx, restore, cluster, observed)
 	}
-	if record := cluster.Status.Restore; record != nil && record.UID == string(restore.UID) && record.CompletedAt != nil {
+	if record := cluster.Status.Restore; record != nil && record.UID == string(restore.UID) && record.CompletionTime != nil {
 		return status.CompletedRestore(record), 0, nil
 	}
 	if refusal := plan.RestoreRefusal(&observed.Observation, observe.NewRestoreRequest(restore)); refusal != nil {

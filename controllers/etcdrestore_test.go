@@ -35,8 +35,8 @@ func TestRestoreStatus(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}}
-	r.Spec.ClusterName, r.Spec.Source = "nobody", v1alpha1.RestoreFromBackup
-	r.Spec.Backup = &v1alpha1.RestoreSource{BackupName: "first"}
+	r.Spec.ClusterName, r.Spec.Source = "nobody", v1alpha1.RestoreSourceBackup
+	r.Spec.Backup = &v1alpha1.BackupSelector{BackupName: "first"}
 	r.Spec.ReplacesTimeline = clusterID.String()
 	withoutCluster := r.DeepCopy()
 	r.Spec.ClusterName, withoutCluster.Name = "demo", "other"
@@ -58,7 +58,7 @@ func TestRestoreStatus(t *testing.T) {
 	c := getCluster(t, f.cluster)
 	now := metav1.NewTime(f.Observer.Now().Truncate(time.Second))
 	c.Status.Restore = &v1alpha1.RestoreRecord{
-		Name: "back", UID: string(r.UID), Source: v1alpha1.RestoreFromBackup, Epoch: 2, FormerEpoch: 1, FormerClusterID: "c0", LastRevision: 7, StartedAt: &now,
+		Name: "back", UID: string(r.UID), Source: v1alpha1.RestoreSourceBackup, Epoch: 2, FormerEpoch: 1, FormerClusterID: "c0", LastRevision: 7, StartTime: &now,
 	}
 	updateStatus(t, c)
 	f.wantRestoreCondition(r, "StoppingForRestore", "")
@@ -71,7 +71,7 @@ func TestRestoreStatus(t *testing.T) {
 	f.wantRestoreCondition(r, "NoProgress", "waits for the pods")
 	wantCondition(t, r.Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, "NoProgress")
 	c = getCluster(t, f.cluster)
-	c.Status.Restore.CompletedAt = &now
+	c.Status.Restore.CompletionTime = &now
 	updateStatus(t, c)
 	f.wantRestoreCondition(r, "Complete", "")
 	if s := r.Status; !meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionComplete) || s.ClusterID != clusterID.String() ||
@@ -83,8 +83,8 @@ func TestRestoreStatus(t *testing.T) {
 	}
 
 	fromStore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "from-store"}}
-	fromStore.Spec.ClusterName, fromStore.Spec.Source = "demo", v1alpha1.RestoreFromBackup
-	fromStore.Spec.Backup = &v1alpha1.RestoreSource{}
+	fromStore.Spec.ClusterName, fromStore.Spec.Source = "demo", v1alpha1.RestoreSourceBackup
+	fromStore.Spec.Backup = &v1alpha1.BackupSelector{}
 	create(t, fromStore)
 	c = getCluster(t, f.cluster)
 	c.Status.Restore.Name, c.Status.Restore.UID, c.Status.Restore.OriginUnchecked = fromStore.Name, string(fromStore.UID), true
@@ -110,7 +110,7 @@ func TestRestoreChecksCapacity(t *testing.T) {
 	}
 	updateStatus(t, b)
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}}
-	r.Spec.ClusterName, r.Spec.Source, r.Spec.Backup = "demo", v1alpha1.RestoreFromBackup, &v1alpha1.RestoreSource{BackupName: "first"}
+	r.Spec.ClusterName, r.Spec.Source, r.Spec.Backup = "demo", v1alpha1.RestoreSourceBackup, &v1alpha1.BackupSelector{BackupName: "first"}
 	r.Spec.ReplacesTimeline = clusterID.String()
 	create(t, r)
 	wantBlocked := func(reason, message string) {
@@ -150,7 +150,7 @@ func TestRestoreActionPreconditions(t *testing.T) {
 	}
 
 	dryRun := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "dry"}}
-	dryRun.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreFromSurvivor, DryRun: true}
+	dryRun.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreSourceSurvivor, DryRun: true}
 	create(t, dryRun)
 	f.wantRejected(action.BeginRestore{Name: "dry", UID: string(dryRun.UID), Epoch: 2}, "not asked for")
 
@@ -158,7 +158,7 @@ func TestRestoreActionPreconditions(t *testing.T) {
 	now := metav1.NewTime(f.Observer.Now().Truncate(time.Second))
 	c := getCluster(t, f.cluster)
 	c.Status.Restore = &v1alpha1.RestoreRecord{
-		Name: "back", UID: "u1", Source: v1alpha1.RestoreFromBackup, Epoch: 2, FormerEpoch: 1, FormerClusterID: c.Status.ClusterID, StartedAt: &now,
+		Name: "back", UID: "u1", Source: v1alpha1.RestoreSourceBackup, Epoch: 2, FormerEpoch: 1, FormerClusterID: c.Status.ClusterID, StartTime: &now,
 	}
 	updateStatus(t, c)
 	f.wantRejected(action.SwitchEpoch{From: 1, To: 2}, "is still there")

@@ -102,7 +102,7 @@ func TestRestoredControlPlaneKeepsItsBackup(t *testing.T) {
 	const endpoint = "https://10.0.0.1:2379"
 	s := newScheduleFixture(t, func(o *v1alpha1.EtcdBackupSchedule) {
 		o.Spec.ClusterName, o.Spec.Retention = "", &v1alpha1.BackupRetention{KeepLast: 1, KeepFailed: 1}
-		o.Spec.Template.DeletionPolicy = v1alpha1.DeletionDelete
+		o.Spec.Template.WhenExpired = v1alpha1.ExpiryDelete
 		o.Spec.External = &v1alpha1.ExternalEtcd{Endpoints: []string{endpoint}, SecretName: "kube", VerifyWith: "3.6"}
 	})
 	s.createExternalSecret(endpoint)
@@ -126,7 +126,7 @@ func TestRestoredControlPlaneKeepsItsBackup(t *testing.T) {
 	result := successfulResult()
 	result.Manifest.CreatedAt = job.Status.StartTime.Time
 	backup.finishJob(builders.FindJobName(name), true, result)
-	if at := backup.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "").Status.CompletedAt; time.Since(at.Time) < time.Hour {
+	if at := backup.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "").Status.CompletionTime; time.Since(at.Time) < time.Hour {
 		t.Errorf("the old backup counts as completed at %s", at)
 	}
 

@@ -98,8 +98,8 @@ func setDrillMetrics(schedule types.NamespacedName, s v1alpha1.EtcdBackupSchedul
 	if s.LastDrill == nil || c == nil {
 		return
 	}
-	metricDrillTimestamp.WithLabelValues(schedule.Namespace, schedule.Name).Set(float64(s.LastDrill.CompletedAt.Unix()))
-	if duration, err := time.ParseDuration(s.LastDrill.Duration); err == nil {
+	metricDrillTimestamp.WithLabelValues(schedule.Namespace, schedule.Name).Set(float64(s.LastDrill.CompletionTime.Unix()))
+	if duration := s.LastDrill.Duration; duration != nil {
 		metricDrillDuration.WithLabelValues(schedule.Namespace, schedule.Name).Set(duration.Seconds())
 	}
 	switch c.Status {

@@ -59,7 +59,7 @@ func TestFormerOperatorChangesNothing(t *testing.T) {
 	s.Observer.Cached = cached
 
 	restore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: backup.Namespace, Name: "dry"}}
-	restore.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreFromSurvivor, DryRun: true}
+	restore.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreSourceSurvivor, DryRun: true}
 	create(t, restore)
 	s.wantWrites(t, 0, "the former operator", func() {
 		s.reconcile(t, s.cluster)

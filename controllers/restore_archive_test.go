@@ -44,8 +44,8 @@ func TestRestoreFromArchive(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "back"}, Spec: v1alpha1.EtcdRestoreSpec{
-		ClusterName: "demo", Source: v1alpha1.RestoreFromBackup, ReplacesTimeline: clusterID.String(), DryRun: true,
-		Backup: &v1alpha1.RestoreSource{StoreName: f.createStore(mainStore, "volume://backups").Name},
+		ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, ReplacesTimeline: clusterID.String(), DryRun: true,
+		Backup: &v1alpha1.BackupSelector{StoreName: f.createStore(mainStore, "volume://backups").Name},
 	}}
 	for _, a := range f.agents {
 		a.updateReport(func(r *memberapi.Report) { r.Etcd.Revision = 100 })
@@ -81,7 +81,7 @@ func TestRestoreFromArchive(t *testing.T) {
 	}
 	wantJobArgs(t, builders.SendJob(c, r, *from, nil, builders.JobInputs{}), pinned...)
 
-	c.Status.Restore.CompletedAt = new(metav1.Now())
+	c.Status.Restore.CompletionTime = new(metav1.Now())
 	updateStatus(t, c)
 	if f.wantRestoreCondition(r, "Complete", "up to "+reachedTime+", revision 90"); r.Status.Reached == nil || r.Status.Reached.Revision != 90 {
 		t.Errorf("the status is %+v", r.Status)
@@ -92,10 +92,10 @@ func TestRestoreFromArchive(t *testing.T) {
 func TestDryRunMissesTarget(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
-	preview := func(name string, source v1alpha1.RestoreSource, arg string, result backupformat.Result) *v1alpha1.EtcdRestore {
+	preview := func(name string, source v1alpha1.BackupSelector, arg string, result backupformat.Result) *v1alpha1.EtcdRestore {
 		r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: name}}
 		source.StoreName = f.createStore(name, "volume://backups").Name
-		r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreFromBackup, DryRun: true, Backup: &source}
+		r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Source: v1alpha1.RestoreSourceBackup, DryRun: true, Backup: &source}
 		create(t, r)
 		f.wantRestoreCondition(r, "VerifyingBackup", "")
 		key := keyIn(f.cluster, builders.PreviewJobName(name))
@@ -105,8 +105,8 @@ func TestDryRunMissesTarget(t *testing.T) {
 	}
 	refusal, onlyBackup := backupformat.Result{Reason: backupformat.NotArchived, Message: "the nearest is 90"}, mergedResult(0, "abc")
 	onlyBackup.Point = nil
-	f.wantRestoreCondition(preview("gap", v1alpha1.RestoreSource{Revision: 95}, "--revision=95", refusal), "DryRunBlocked", refusal.Message)
-	f.wantRestoreCondition(preview("old", v1alpha1.RestoreSource{At: reachedTime}, "--at="+reachedTime, onlyBackup), "DryRun", "revision 42; no archive has")
+	f.wantRestoreCondition(preview("gap", v1alpha1.BackupSelector{Revision: 95}, "--revision=95", refusal), "DryRunBlocked", refusal.Message)
+	f.wantRestoreCondition(preview("old", v1alpha1.BackupSelector{At: reachedTime}, "--at="+reachedTime, onlyBackup), "DryRun", "revision 42; no archive has")
 }
 
 // TestBootstrapFromGrowingArchive verifies that no cluster forms while its volumes have different merges, and that the status
@@ -114,7 +114,7 @@ func TestDryRunMissesTarget(t *testing.T) {
 func TestBootstrapFromGrowingArchive(t *testing.T) {
 	t.Parallel()
 	c := createCluster(t, func(c *v1alpha1.EtcdCluster) {
-		c.Spec.Replicas, c.Spec.Bootstrap = 3, &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{StoreName: mainStore}}
+		c.Spec.Replicas, c.Spec.Bootstrap = 3, &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{StoreName: mainStore}}
 	})
 	f := &clusterFixture{t: t, testOperator: newTestOperator("system/a"), cluster: c}
 	f.createStore(mainStore, "volume://backups")

@@ -28,7 +28,7 @@ func TestBootstrapFromBackup(t *testing.T) {
 	t.Parallel()
 	c := createCluster(t, func(c *v1alpha1.EtcdCluster) {
 		c.Spec.Replicas = 3
-		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{BackupName: "nightly"}}
+		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{BackupName: "nightly"}}
 	})
 	f := &clusterFixture{t: t, testOperator: newTestOperator("system/a"), cluster: c}
 	f.settle(t, c)
@@ -101,7 +101,7 @@ func TestRestoreFromAStoreWithAnIdentity(t *testing.T) {
 	t.Parallel()
 	c := createCluster(t, func(c *v1alpha1.EtcdCluster) {
 		c.Spec.Replicas = 1
-		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{StoreName: mainStore}}
+		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{StoreName: mainStore}}
 		c.Spec.Jobs.ServiceAccountName = "cloud"
 	})
 	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "cloud"}}

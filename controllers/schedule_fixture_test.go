@@ -34,7 +34,7 @@ func newScheduleFixture(t *testing.T, change func(*v1alpha1.EtcdBackupSchedule))
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.schedule.Status.LastStoreCheckScope = observed.CheckScope // No store check is due at first.
+	s.schedule.Status.Record.LastStoreCheckScope = observed.CheckScope // No store check is due at first.
 	updateStatus(t, s.schedule)
 	return s
 }
@@ -60,7 +60,7 @@ func newHourlySchedule(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdBackupSchedule {
 	s.Namespace, s.Name = c.Namespace, "often"
 	s.Spec.ClusterName, s.Spec.Schedule = c.Name, "0 * * * *"
 	s.Spec.Template.Verification = v1alpha1.VerificationRestore
-	s.Spec.Template.DeletionPolicy = v1alpha1.DeletionRetain // No deletion Jobs run in these tests.
+	s.Spec.Template.WhenExpired = v1alpha1.ExpiryRetain // No deletion Jobs run in these tests.
 	return s
 }
 
@@ -140,11 +140,11 @@ func (s *scheduleFixture) finishBackup(name string, succeeded bool) {
 	b := s.getBackup(name)
 	now := metav1.NewTime(s.now)
 	store := getAs[v1alpha1.EtcdBackupStore](s.t, keyIn(b, b.Spec.StoreName))
-	b.Status.StartedAt, b.Status.StoreName, b.Status.StoreURL = &now, store.Name, store.Spec.URL
+	b.Status.StartTime, b.Status.StoreName, b.Status.StoreURL = &now, store.Name, store.Spec.URL
 	reason, complete := "Full", metav1.ConditionFalse
 	if succeeded {
 		reason, complete = "Complete", metav1.ConditionTrue
-		b.Status.CompletedAt, b.Status.Verified, b.Status.ClusterID = &now, v1alpha1.VerificationHash, clusterID.String()
+		b.Status.CompletionTime, b.Status.Verified, b.Status.ClusterID = &now, v1alpha1.VerificationHash, clusterID.String()
 	}
 	meta.SetStatusCondition(&b.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionComplete, Status: complete, Reason: reason, Message: "A test."})
 	if !succeeded {

@@ -24,7 +24,7 @@ import (
 // The schedule must not wait for a deletion Job, which could not start either.
 func TestScheduleWithCorrectedPVC(t *testing.T) {
 	t.Parallel()
-	s := newScheduleFixtureWithoutSecret(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.DeletionPolicy = v1alpha1.DeletionDelete })
+	s := newScheduleFixtureWithoutSecret(t, func(s *v1alpha1.EtcdBackupSchedule) { s.Spec.Template.WhenExpired = v1alpha1.ExpiryDelete })
 	s.recreateStore("volume://bakcups")
 	s.settleSchedule()
 	stuckName := schedule.Name("often", s.advanceToNextRun())
@@ -32,7 +32,7 @@ func TestScheduleWithCorrectedPVC(t *testing.T) {
 	b := s.getBackup(stuckName)
 	create(t, resource.SaveJob(b, s.cluster, resource.JobInputs{BackupImage: "backup", MemberImage: "member"}))
 	job := getAs[batchv1.Job](t, keyIn(s.cluster, resource.SaveJobName(stuckName)))
-	b.Status.StartedAt, b.Status.JobUID = &job.CreationTimestamp, string(job.UID)
+	b.Status.StartTime, b.Status.Record.JobUID = &job.CreationTimestamp, string(job.UID)
 	meta.SetStatusCondition(&b.Status.Conditions, metav1.Condition{
 		Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(reason.PodNotStarting), ObservedGeneration: b.Generation,
 	})
@@ -137,7 +137,7 @@ func TestScheduleKeepsMutatedBackup(t *testing.T) {
 	s := newScheduleFixtureWithoutSecret(t, nil)
 	s.beforeWrite = func(verb string, o runtime.Object) error {
 		if b, ok := o.(*v1alpha1.EtcdBackup); ok && verb == "create" {
-			b.Spec.Deadline = &v1alpha1.Duration{Duration: 5 * time.Hour}
+			b.Spec.Timeout = &v1alpha1.Duration{Duration: 5 * time.Hour}
 		}
 		return nil
 	}

@@ -16,11 +16,11 @@ import (
 // TestStaleRestore verifies that an EtcdRestore that was left in git, or applied too early, never reaches the planner.
 func TestStaleRestore(t *testing.T) {
 	t.Parallel()
-	for _, source := range []v1alpha1.RestoreFrom{v1alpha1.RestoreFromBackup, v1alpha1.RestoreFromSurvivor} {
+	for _, source := range []v1alpha1.RestoreSourceType{v1alpha1.RestoreSourceBackup, v1alpha1.RestoreSourceSurvivor} {
 		t.Run(string(source), func(t *testing.T) {
 			t.Parallel()
 			f := newClusterFixture(t, 3, nil)
-			early := f.createRestore("early", v1alpha1.RestoreFromSurvivor, clusterID.String())
+			early := f.createRestore("early", v1alpha1.RestoreSourceSurvivor, clusterID.String())
 			old, unnamed := f.createRestore("old", source, "dead"), f.createRestore("unnamed", source, "")
 			f.wantNextRestore("") // No status is needed for that.
 			for _, r := range []*v1alpha1.EtcdRestore{old, unnamed} {
@@ -57,7 +57,7 @@ func TestDryRunNeedsNoTimeline(t *testing.T) {
 		r.Etcd = new(*r.Etcd)
 		r.Etcd.Revision = 100
 	})
-	r := f.newRestore("dry", v1alpha1.RestoreFromBackup, "")
+	r := f.newRestore("dry", v1alpha1.RestoreSourceBackup, "")
 	r.Spec.DryRun = true
 	create(t, r)
 	f.wantRestoreCondition(r, "DryRun", "lost: 60 revisions")
@@ -69,16 +69,16 @@ func TestDryRunNeedsNoTimeline(t *testing.T) {
 	f.wantRestoreCondition(r, "DryRunBlocked", "is dead, but")
 }
 
-func (f *clusterFixture) newRestore(name string, source v1alpha1.RestoreFrom, replaces string) *v1alpha1.EtcdRestore {
+func (f *clusterFixture) newRestore(name string, source v1alpha1.RestoreSourceType, replaces string) *v1alpha1.EtcdRestore {
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: name}}
 	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: f.cluster.Name, ReplacesTimeline: replaces, Source: source}
-	if source == v1alpha1.RestoreFromBackup {
-		r.Spec.Backup = &v1alpha1.RestoreSource{BackupName: "first"}
+	if source == v1alpha1.RestoreSourceBackup {
+		r.Spec.Backup = &v1alpha1.BackupSelector{BackupName: "first"}
 	}
 	return r
 }
 
-func (f *clusterFixture) createRestore(name string, source v1alpha1.RestoreFrom, replaces string) *v1alpha1.EtcdRestore {
+func (f *clusterFixture) createRestore(name string, source v1alpha1.RestoreSourceType, replaces string) *v1alpha1.EtcdRestore {
 	f.t.Helper()
 	r := f.newRestore(name, source, replaces)
 	create(f.t, r)

@@ -39,7 +39,7 @@ func TestCorrectedStorageClass(t *testing.T) {
 	for name, change := range map[string]func(*v1alpha1.EtcdCluster){
 		"misspelled": func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.StorageClassName = new("fsat") },
 		"no default, from a backup": func(c *v1alpha1.EtcdCluster) {
-			c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{ClaimName: "old", File: "snapshot.db"}}
+			c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{ClaimName: "old", File: "snapshot.db"}}
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

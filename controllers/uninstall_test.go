@@ -45,7 +45,7 @@ func TestUninstallWithBackups(t *testing.T) {
 		withOperator bool
 	}{{"with the operator", true}, {"without the operator", false}} {
 		t.Run(c.name, func(t *testing.T) {
-			s := newStoreFixture(t, binary, func(b *v1alpha1.EtcdBackup) { b.Spec.DeletionPolicy = v1alpha1.DeletionDelete })
+			s := newStoreFixture(t, binary, func(b *v1alpha1.EtcdBackup) { b.Spec.WhenExpired = v1alpha1.ExpiryDelete })
 			b := s.takeBackup()
 			if err := envtest.UninstallCRDs(testEnv.Config, crdInstallOptions()); err != nil {
 				t.Fatal(err)

@@ -38,8 +38,12 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.BackupEncryptionApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("BackupHashKV"):
 		return &apiv1alpha1.BackupHashKVApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("BackupRecord"):
+		return &apiv1alpha1.BackupRecordApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("BackupRetention"):
 		return &apiv1alpha1.BackupRetentionApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("BackupSelector"):
+		return &apiv1alpha1.BackupSelectorApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("BackupSigning"):
 		return &apiv1alpha1.BackupSigningApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("BackupTemplate"):
@@ -140,18 +144,20 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.RestoreProgressApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RestoreRecord"):
 		return &apiv1alpha1.RestoreRecordApplyConfiguration{}
-	case v1alpha1.SchemeGroupVersion.WithKind("RestoreSource"):
-		return &apiv1alpha1.RestoreSourceApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Rewind"):
 		return &apiv1alpha1.RewindApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ScheduledBackupTemplate"):
 		return &apiv1alpha1.ScheduledBackupTemplateApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("ScheduleRecord"):
+		return &apiv1alpha1.ScheduleRecordApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("SecretReferences"):
 		return &apiv1alpha1.SecretReferencesApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Storage"):
 		return &apiv1alpha1.StorageApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("StoredLineage"):
 		return &apiv1alpha1.StoredLineageApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("StoreRecord"):
+		return &apiv1alpha1.StoreRecordApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Timeline"):
 		return &apiv1alpha1.TimelineApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("TimelineOrigin"):

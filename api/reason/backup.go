@@ -48,8 +48,8 @@ const (
 	// PodNotStarting: the pod of the backup's Job does not start, or its node is not ready.
 	// Next: Fix the cause that the message names.
 	PodNotStarting Reason = "PodNotStarting"
-	// DeadlineExceeded: the backup took longer than spec.deadline.
-	// Next: Raise spec.deadline, or fix the cause of the delay, then create another EtcdBackup.
+	// DeadlineExceeded: the backup took longer than spec.timeout.
+	// Next: Raise spec.timeout, or fix the cause of the delay, then create another EtcdBackup.
 	DeadlineExceeded Reason = "DeadlineExceeded"
 	// Failed: the backup failed for another cause.
 	// Next: Fix the cause that the message names, then create another EtcdBackup.

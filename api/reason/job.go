@@ -122,7 +122,7 @@ const (
 	// Next: Correct the field that the message names.
 	BadRequest Reason = "BadRequest"
 	// TimedOut: the Job took too long.
-	// Next: Raise the deadline, or fix the cause of the delay.
+	// Next: Raise the timeout, or fix the cause of the delay.
 	TimedOut Reason = "TimedOut"
 )
 

@@ -79,7 +79,7 @@ type BackupDrillRun struct {
 
 	// When the drill started.
 	// +required
-	StartedAt metav1.Time `json:"startedAt"`
+	StartTime metav1.Time `json:"startTime"`
 }
 
 // DrillResult is the result of a drill.
@@ -105,13 +105,15 @@ type BackupDrillEnd struct {
 
 	// When the drill finished.
 	// +required
-	CompletedAt metav1.Time `json:"completedAt"`
+	CompletionTime metav1.Time `json:"completionTime"`
 
 	// Time from the start of the drill until the temporary cluster was serving, such as 1m30s.
-	// Empty if it never served.
+	// Not set if it never served.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:Pattern=`^(([0-9]{1,5}h)?([1-5]?[0-9]m)?[1-5]?[0-9]([.][0-9]{1,3})?s|[0-9]{1,3}ms)$`
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
-	Duration string `json:"duration,omitempty"`
+	Duration *metav1.Duration `json:"duration,omitempty"`
 
 	// Result of the drill. Equal: the restored cluster has the same hash of all keys and their
 	// history as the source cluster had. Different: the hashes differ. NotComparable: there is

@@ -19,11 +19,11 @@ import (
 // +kubebuilder:printcolumn:name=External,type=string,priority=1,JSONPath=`.spec.external.secretName`,description="The Secret of the external etcd that is backed up."
 // +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Complete")].reason`,description="Complete, the current step, or why it failed."
 // +kubebuilder:printcolumn:name=Revision,type=integer,JSONPath=`.status.revision`,description="Every write up to this revision is in the backup."
-// +kubebuilder:printcolumn:name=Size,type=string,JSONPath=`.status.size`,description="Size of the database."
+// +kubebuilder:printcolumn:name=Size,type=string,JSONPath=`.status.displaySize`,description="Size of the database."
 // +kubebuilder:printcolumn:name=Verified,type=string,JSONPath=`.status.verified`,description="How the backup was verified."
 // +kubebuilder:printcolumn:name=Store,type=string,priority=1,JSONPath=`.status.storeName`,description="The EtcdBackupStore with the data."
 // +kubebuilder:printcolumn:name=Timeline,type=string,priority=1,JSONPath=`.status.clusterID`,description="The timeline of the data."
-// +kubebuilder:printcolumn:name=Started,type=date,priority=1,JSONPath=`.status.startedAt`,description="Age of the data."
+// +kubebuilder:printcolumn:name=Started,type=date,priority=1,JSONPath=`.status.startTime`,description="Age of the data."
 // +kubebuilder:printcolumn:name=Age,type=date,JSONPath=`.metadata.creationTimestamp`,description="Time since the object was created."
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 52",fieldPath=".metadata",reason=FieldValueInvalid,message="metadata.name must be at most 52 characters, because Jobs are named after it; choose a shorter name"
 // +kubebuilder:validation:XValidation:rule="!self.metadata.name.contains('.')",fieldPath=".metadata",reason=FieldValueInvalid,message="metadata.name must not contain dots, because pods are named after it; use dashes"
@@ -100,11 +100,11 @@ type EtcdBackupSpec struct {
 	// the data stays. Default: Retain.
 	// +kubebuilder:default=Retain
 	// +optional
-	DeletionPolicy DeletionPolicy `json:"deletionPolicy,omitempty"`
+	WhenExpired ExpiryPolicy `json:"whenExpired,omitempty"`
 }
 
 // BackupTemplate holds the settings that an EtcdBackup and a schedule's template have in
-// common, apart from deletionPolicy.
+// common, apart from whenExpired.
 type BackupTemplate struct {
 	// How the backup is compressed: Zstd or None. Default: Zstd.
 	// +kubebuilder:default=Zstd
@@ -121,9 +121,9 @@ type BackupTemplate struct {
 
 	// Time limit for the backup, including all attempts, such as 2h; between 1m and 240h.
 	// Default: 6h.
-	// +kubebuilder:validation:XValidation:rule=`isDuration(self) && seconds(self) >= seconds('1m') && seconds(self) <= seconds('240h')`,message="deadline must be between 1m and 240h, in days, hours, minutes and seconds such as 2h"
+	// +kubebuilder:validation:XValidation:rule=`isDuration(self) && seconds(self) >= seconds('1m') && seconds(self) <= seconds('240h')`,message="timeout must be between 1m and 240h, in days, hours, minutes and seconds such as 2h"
 	// +optional
-	Deadline *Duration `json:"deadline,omitempty"`
+	Timeout *Duration `json:"timeout,omitempty"`
 
 	// Maximum rate at which the database is read, in bytes per second, such as 64Mi; between
 	// 1Mi and 1Ti. The same limit applies to reading the backup back. A lower rate delays
@@ -163,16 +163,16 @@ const (
 	VerificationRestore BackupVerification = "Restore"
 )
 
-// DeletionPolicy specifies what happens to a backup's data when retention deletes the
+// ExpiryPolicy specifies what happens to a backup's data when retention deletes the
 // backup.
 // +kubebuilder:validation:Enum=Retain;Delete
-type DeletionPolicy string
+type ExpiryPolicy string
 
 const (
-	// DeletionRetain leaves the data in the store.
-	DeletionRetain DeletionPolicy = "Retain"
-	// DeletionDelete deletes the data from the store.
-	DeletionDelete DeletionPolicy = "Delete"
+	// ExpiryRetain leaves the data in the store.
+	ExpiryRetain ExpiryPolicy = "Retain"
+	// ExpiryDelete deletes the data from the store.
+	ExpiryDelete ExpiryPolicy = "Delete"
 )
 
 // EtcdBackupStatus is the status of a backup. It does not change after the backup has
@@ -192,35 +192,35 @@ type EtcdBackupStatus struct {
 
 	// When the backup started.
 	// +optional
-	StartedAt *metav1.Time `json:"startedAt,omitempty"`
-
-	// UID of the first Job of this backup. A later Job uses it to recognize data that is
-	// already in the store.
-	// +kubebuilder:validation:MaxLength=64
-	// +optional
-	JobUID string `json:"jobUID,omitempty"`
+	StartTime *metav1.Time `json:"startTime,omitempty"`
 
 	// When the backup completed.
 	// +optional
-	CompletedAt *metav1.Time `json:"completedAt,omitempty"`
+	CompletionTime *metav1.Time `json:"completionTime,omitempty"`
 
 	// Time taken to read the database, write it to the store and verify it, such as 1m30s.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:Pattern=`^(([0-9]{1,5}h)?([1-5]?[0-9]m)?[1-5]?[0-9]([.][0-9]{1,3})?s|[0-9]{1,3}ms)$`
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
-	Duration string `json:"duration,omitempty"`
+	Duration *metav1.Duration `json:"duration,omitempty"`
 
 	// The part of `duration` spent copying the database from the member to the store, such as
-	// 1m.
+	// 45s.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:Pattern=`^(([0-9]{1,5}h)?([1-5]?[0-9]m)?[1-5]?[0-9]([.][0-9]{1,3})?s|[0-9]{1,3}ms)$`
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
-	SavedIn string `json:"savedIn,omitempty"`
+	SaveDuration *metav1.Duration `json:"saveDuration,omitempty"`
 
 	// The part of `duration` spent reading the backup back from the store and comparing it.
 	// The remaining time goes to hashing the cluster's keys and, with verification Restore, to
 	// the restore.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:Pattern=`^(([0-9]{1,5}h)?([1-5]?[0-9]m)?[1-5]?[0-9]([.][0-9]{1,3})?s|[0-9]{1,3}ms)$`
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
-	ReadBackIn string `json:"readBackIn,omitempty"`
+	ReadBackDuration *metav1.Duration `json:"readBackDuration,omitempty"`
 
 	// Name of the EtcdBackupStore with which the backup started.
 	// +optional
@@ -243,16 +243,19 @@ type EtcdBackupStatus struct {
 	// +optional
 	Revision int64 `json:"revision,omitempty"`
 
-	// Human-readable size of the database, such as 1.5GiB. The manifest in the store has the
-	// size in bytes.
-	// +kubebuilder:validation:MaxLength=32
+	// Size of the database, in bytes.
 	// +optional
-	Size string `json:"size,omitempty"`
+	SizeBytes int64 `json:"sizeBytes,omitempty"`
 
-	// Human-readable size of the data in the store.
+	// Size of the data in the store, after compression and encryption, in bytes.
+	// +optional
+	StoredSizeBytes int64 `json:"storedSizeBytes,omitempty"`
+
+	// `sizeBytes` for people, such as 1.5GiB, because a column of `kubectl get` cannot format a
+	// number. The format can change.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
-	StoredSize string `json:"storedSize,omitempty"`
+	DisplaySize string `json:"displaySize,omitempty"`
 
 	// SHA-256 of the database, in hexadecimal digits.
 	// +optional
@@ -292,6 +295,19 @@ type EtcdBackupStatus struct {
 	// variables. Jobs use them after the EtcdCluster was deleted.
 	// +optional
 	JobDefaults *PodTemplate `json:"jobDefaults,omitempty"`
+
+	// The operator's private bookkeeping. It can change in any release: do not read or edit it.
+	// +optional
+	Record BackupRecord `json:"record,omitzero"`
+}
+
+// BackupRecord is the operator's private bookkeeping for an EtcdBackup.
+type BackupRecord struct {
+	// UID of the first Job of this backup. A later Job uses it to recognize data that is
+	// already in the store.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	JobUID string `json:"jobUID,omitempty"`
 }
 
 // BackupHashKV is etcd's hash over all keys and their history, up to a revision.

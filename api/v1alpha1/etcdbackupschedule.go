@@ -163,7 +163,7 @@ type ScheduledBackupTemplate struct {
 	// Default: Delete.
 	// +kubebuilder:default=Delete
 	// +optional
-	DeletionPolicy DeletionPolicy `json:"deletionPolicy,omitempty"`
+	WhenExpired ExpiryPolicy `json:"whenExpired,omitempty"`
 }
 
 // EtcdBackupScheduleStatus is the status of a schedule. It changes at each scheduled time,
@@ -200,18 +200,6 @@ type EtcdBackupScheduleStatus struct {
 	// +optional
 	LastStoreCheckTime *metav1.Time `json:"lastStoreCheckTime,omitempty"`
 
-	// Hash of the inputs of the last check, such as the store and the timeline. If one of them changes,
-	// the store is checked again at once.
-	// +kubebuilder:validation:MaxLength=64
-	// +optional
-	LastStoreCheckScope string `json:"lastStoreCheckScope,omitempty"`
-
-	// Hash of the store, its keys and the timeline as of the last backup. If one of them changes,
-	// the schedule makes a backup at once. After a failed backup, so does a change of the credentials.
-	// +kubebuilder:validation:MaxLength=96
-	// +optional
-	LastBackupScope string `json:"lastBackupScope,omitempty"`
-
 	// What `spec.bootstrap` of the cluster would restore from this store, as of the last check.
 	// Not set if the bootstrap does not continue from this store.
 	// +optional
@@ -238,14 +226,6 @@ type EtcdBackupScheduleStatus struct {
 	// +optional
 	NextScheduleTime *metav1.Time `json:"nextScheduleTime,omitempty"`
 
-	// The schedule currently in effect. The operator uses it to detect changes.
-	// +optional
-	ObservedSchedule *ObservedSchedule `json:"observedSchedule,omitempty"`
-
-	// The state of the archive. The condition Archiving says whether it works.
-	// +optional
-	Archive ArchiveStatus `json:"archive,omitzero"`
-
 	// The drill in progress.
 	// +optional
 	Drill *BackupDrillRun `json:"drill,omitempty"`
@@ -258,14 +238,41 @@ type EtcdBackupScheduleStatus struct {
 	// +optional
 	NextDrillTime *metav1.Time `json:"nextDrillTime,omitempty"`
 
-	// The drill schedule currently in effect.
-	// +optional
-	ObservedDrillSchedule *ObservedSchedule `json:"observedDrillSchedule,omitempty"`
-
 	// The operator that manages this schedule, as namespace/name.
 	// +kubebuilder:validation:MaxLength=317
 	// +optional
 	Operator string `json:"operator,omitempty"`
+
+	// The operator's private bookkeeping. It can change in any release: do not read or edit it.
+	// +optional
+	Record ScheduleRecord `json:"record,omitzero"`
+}
+
+// ScheduleRecord is the operator's private bookkeeping for an EtcdBackupSchedule.
+type ScheduleRecord struct {
+	// Hash of the inputs of the last check, such as the store and the timeline. If one of them changes,
+	// the store is checked again at once.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	LastStoreCheckScope string `json:"lastStoreCheckScope,omitempty"`
+
+	// Hash of the store, its keys and the timeline as of the last backup. If one of them changes,
+	// the schedule makes a backup at once. After a failed backup, so does a change of the credentials.
+	// +kubebuilder:validation:MaxLength=96
+	// +optional
+	LastBackupScope string `json:"lastBackupScope,omitempty"`
+
+	// The schedule currently in effect. The operator uses it to detect changes.
+	// +optional
+	ObservedSchedule *ObservedSchedule `json:"observedSchedule,omitempty"`
+
+	// The drill schedule currently in effect.
+	// +optional
+	ObservedDrillSchedule *ObservedSchedule `json:"observedDrillSchedule,omitempty"`
+
+	// The state of the archive. The condition Archiving says whether it works.
+	// +optional
+	Archive ArchiveStatus `json:"archive,omitzero"`
 }
 
 // RecoveryCheck is the result of selecting a backup as a disaster recovery would.

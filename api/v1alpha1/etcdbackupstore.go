@@ -52,7 +52,7 @@ type EtcdBackupStoreList struct {
 // EtcdBackupStoreSpec specifies the location of a store, its credentials and its keys.
 //
 // +kubebuilder:validation:XValidation:rule=`self.url == oldSelf.url`,fieldPath=".url",message="spec.url is immutable, because existing backups are there; create another EtcdBackupStore, and name it in spec.storeName of the EtcdCluster"
-// +kubebuilder:validation:XValidation:rule=`self.url.startsWith('s3://') || (!has(self.region) && !has(self.pathStyle))`,message="spec.region and spec.pathStyle apply only to s3://; remove them"
+// +kubebuilder:validation:XValidation:rule=`self.url.startsWith('s3://') || (!has(self.region) && !has(self.addressingStyle))`,message="spec.region and spec.addressingStyle apply only to s3://; remove them"
 // +kubebuilder:validation:XValidation:rule=`!self.url.startsWith('volume://') || !has(self.secretName)`,message="spec.secretName has no effect on volume://, which needs no credentials; remove it"
 // +kubebuilder:validation:XValidation:rule=`!has(self.trustedPublicKeys) || size(self.trustedPublicKeys) == 0 || has(self.signing) || (has(self.readOnly) && self.readOnly)`,fieldPath=".trustedPublicKeys",message="spec.trustedPublicKeys would reject the unsigned backups that are written to this store; add spec.signing, or set spec.readOnly"
 type EtcdBackupStoreSpec struct {
@@ -83,11 +83,11 @@ type EtcdBackupStoreSpec struct {
 	// +optional
 	Region string `json:"region,omitempty"`
 
-	// Whether to use path-style S3 URLs, with the bucket in the path instead of the host name.
-	// Most stores other than Amazon S3 need this. Default: true if the Secret has an endpoint,
-	// otherwise false.
+	// Where S3 URLs have the bucket. Path: in the path, as most stores other than Amazon S3 need.
+	// VirtualHosted: in the host name. Default: Path if the Secret has an endpoint, otherwise
+	// VirtualHosted.
 	// +optional
-	PathStyle *bool `json:"pathStyle,omitempty"`
+	AddressingStyle S3AddressingStyle `json:"addressingStyle,omitempty"`
 
 	// Keys that encrypt every new backup. An unencrypted backup is then restored only by name,
 	// with `allowUnprotected`. Default: backups are not encrypted.
@@ -120,6 +120,17 @@ type EtcdBackupStoreSpec struct {
 	Job JobTemplate `json:"job,omitzero"`
 }
 
+// S3AddressingStyle is where the URLs of an S3 store have the name of the bucket.
+// +kubebuilder:validation:Enum=Path;VirtualHosted
+type S3AddressingStyle string
+
+const (
+	// AddressingPath uses https://ENDPOINT/BUCKET/KEY.
+	AddressingPath S3AddressingStyle = "Path"
+	// AddressingVirtualHosted uses https://BUCKET.ENDPOINT/KEY.
+	AddressingVirtualHosted S3AddressingStyle = "VirtualHosted"
+)
+
 // RequiresSignature reports whether a restore from the store accepts only signed backups.
 func (s *EtcdBackupStoreSpec) RequiresSignature() bool {
 	return s.Signing != nil || len(s.TrustedPublicKeys) > 0
@@ -144,12 +155,6 @@ type EtcdBackupStoreStatus struct {
 	// +optional
 	LastCheckTime *metav1.Time `json:"lastCheckTime,omitempty"`
 
-	// Hash of the spec, the Secrets and the pod settings of the last check. If one of them
-	// changes, the store is checked again.
-	// +kubebuilder:validation:MaxLength=64
-	// +optional
-	LastCheckScope string `json:"lastCheckScope,omitempty"`
-
 	// Public half of the signing key in PEM format, for `trustedPublicKeys` of a store that reads these backups.
 	// +kubebuilder:validation:MaxLength=256
 	// +optional
@@ -159,6 +164,19 @@ type EtcdBackupStoreStatus struct {
 	// +kubebuilder:validation:MaxLength=317
 	// +optional
 	Operator string `json:"operator,omitempty"`
+
+	// The operator's private bookkeeping. It can change in any release: do not read or edit it.
+	// +optional
+	Record StoreRecord `json:"record,omitzero"`
+}
+
+// StoreRecord is the operator's private bookkeeping for an EtcdBackupStore.
+type StoreRecord struct {
+	// Hash of the spec, the Secrets and the pod settings of the last check. If one of them
+	// changes, the store is checked again.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	LastCheckScope string `json:"lastCheckScope,omitempty"`
 }
 
 // BackupEncryption specifies the keys that encrypt and decrypt backups, using the age

@@ -136,7 +136,7 @@ type EtcdClusterSpec struct {
 
 	// What Quorate does when quorum is lost. Manual: it waits until you bring members back or
 	// apply an EtcdRestore. Survivor: after quorumLossAfter, it creates an EtcdRestore with
-	// source survivor, but only if every member without data is proven lost. Writes that only
+	// source Survivor, but only if every member without data is proven lost. Writes that only
 	// the lost members have are then lost. Default: Manual.
 	// +kubebuilder:validation:Enum=Manual;Survivor
 	// +optional
@@ -241,7 +241,7 @@ type Bootstrap struct {
 	// written by a newer etcd. If the PVCs of an earlier cluster with this name still exist, their
 	// data is used and the backup is not restored. Default: start empty.
 	// +optional
-	Restore *RestoreSource `json:"restore,omitempty"`
+	Restore *BackupSelector `json:"restore,omitempty"`
 
 	// What to do if the store answers that it has no backup of the cluster. With StartEmpty,
 	// the same manifest serves the first day and a disaster. A store that is down, refuses access or
@@ -267,14 +267,14 @@ const (
 	NoBackupStartEmpty NoBackupPolicy = "StartEmpty"
 )
 
-// RestoreSource specifies the backup to restore. Without any field, that is the newest backup
+// BackupSelector specifies the backup to restore. Without any field, that is the newest backup
 // of this cluster in its store, and all later writes in its archive.
 //
 // +kubebuilder:validation:XValidation:rule=`[has(self.backupName), has(self.storedName), has(self.file), has(self.at), has(self.revision)].filter(isSet, isSet).size() <= 1`,message="the fields backupName, storedName, file, at and revision are mutually exclusive: each selects a backup; keep one of them"
 // +kubebuilder:validation:XValidation:rule=`!has(self.backupName) || (!has(self.storeName) && !has(self.clusterName) && !has(self.clusterNamespace) && !has(self.exclude))`,message="the fields storeName, clusterName, clusterNamespace and exclude select a backup in a store; remove them when you use backupName"
 // +kubebuilder:validation:XValidation:rule=`!has(self.claimName) || (has(self.file) && !has(self.storeName))`,message="claimName is the PVC that contains file; add file and remove storeName, or name an EtcdBackupStore in storeName instead"
 // +kubebuilder:validation:XValidation:rule=`!has(self.allowUnprotected) || !self.allowUnprotected || has(self.backupName) || has(self.storedName) || has(self.file)`,message="allowUnprotected applies only to a backup that you name, because anyone who can write to the store can add a newer one; add backupName, storedName or file"
-type RestoreSource struct {
+type BackupSelector struct {
 	// Name of an EtcdBackup in the same namespace. No default.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
@@ -339,10 +339,10 @@ type RestoreSource struct {
 	// +optional
 	File string `json:"file,omitempty"`
 
-	// A time in UTC, such as 2026-01-31T12:00:00Z. Restores all writes until then from the archive. Without
-	// an archive, selects the newest backup that started at or before this time. Default: the newest state.
-	// +kubebuilder:validation:XValidation:rule=`self.matches('^[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]([.][0-9]{1,9})?Z$')`,message="at must be a time in UTC such as 2026-01-31T12:00:00Z"
-	// +kubebuilder:validation:MaxLength=30
+	// A time such as 2026-01-31T12:00:00Z or 2026-01-31T13:00:00.25+01:00. Restores all writes until then from the archive.
+	// Without an archive, selects the newest backup that started at or before this time. Default: the newest state.
+	// +kubebuilder:validation:Format=date-time
+	// +kubebuilder:validation:XValidation:rule=`self.startsWith('2')`,message="at must be a time in the years 2000 to 2999, such as 2026-01-31T12:00:00Z"
 	// +optional
 	At string `json:"at,omitempty"`
 

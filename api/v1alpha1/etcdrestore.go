@@ -16,7 +16,7 @@ import (
 // +kubebuilder:resource:path=etcdrestores,singular=etcdrestore,categories=quorate,scope=Namespaced
 // +kubebuilder:subresource:status
 // +kubebuilder:selectablefield:JSONPath=`.spec.clusterName`
-// +kubebuilder:selectablefield:JSONPath=`.status.completedAt`
+// +kubebuilder:selectablefield:JSONPath=`.status.completionTime`
 // +kubebuilder:printcolumn:name=Cluster,type=string,JSONPath=`.spec.clusterName`,description="The EtcdCluster whose data is replaced."
 // +kubebuilder:printcolumn:name=Source,type=string,JSONPath=`.spec.source`,description="Where the data comes from."
 // +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Complete")].reason`,description="Complete, the current step, or what it is waiting for."
@@ -63,15 +63,15 @@ type EtcdRestoreList struct {
 	Items []EtcdRestore `json:"items"`
 }
 
-// RestoreFrom is where an EtcdRestore takes the data from.
-// +kubebuilder:validation:Enum=backup;survivor
-type RestoreFrom string
+// RestoreSourceType is where an EtcdRestore takes the data from.
+// +kubebuilder:validation:Enum=Backup;Survivor
+type RestoreSourceType string
 
 const (
-	// RestoreFromBackup restores a backup.
-	RestoreFromBackup RestoreFrom = "backup"
-	// RestoreFromSurvivor recovers from the remaining member with the most complete log.
-	RestoreFromSurvivor RestoreFrom = "survivor"
+	// RestoreSourceBackup restores a backup.
+	RestoreSourceBackup RestoreSourceType = "Backup"
+	// RestoreSourceSurvivor recovers from the remaining member with the most complete log.
+	RestoreSourceSurvivor RestoreSourceType = "Survivor"
 )
 
 // DefaultKeepOldFor is the default of spec.keepOldFor: how long the volumes with the old data are kept.
@@ -81,8 +81,8 @@ const DefaultKeepOldFor = 168 * time.Hour
 // `source` and `backup` (except `backup.job`) are immutable. After creation, `dryRun` can
 // be turned off, but not on, and `replacesTimeline` can be added, but not changed.
 //
-// +kubebuilder:validation:XValidation:rule=`self.source == 'backup' ? has(self.backup) : !has(self.backup)`,fieldPath=".backup",message="spec.backup is required with source backup and not allowed otherwise; specify it, or remove it for source survivor"
-// +kubebuilder:validation:XValidation:rule=`self.source == 'survivor' || !has(self.lostMembers)`,fieldPath=".lostMembers",message="spec.lostMembers is only allowed with source survivor; remove it"
+// +kubebuilder:validation:XValidation:rule=`self.source == 'Backup' ? has(self.backup) : !has(self.backup)`,fieldPath=".backup",message="spec.backup is required with source Backup and not allowed otherwise; specify it, or remove it for source Survivor"
+// +kubebuilder:validation:XValidation:rule=`self.source == 'Survivor' || !has(self.lostMembers)`,fieldPath=".lostMembers",message="spec.lostMembers is only allowed with source Survivor; remove it"
 // +kubebuilder:validation:XValidation:rule=`self.clusterName == oldSelf.clusterName && self.source == oldSelf.source`,message="spec.clusterName and spec.source are immutable; create another EtcdRestore"
 // +kubebuilder:validation:XValidation:rule=`has(self.backup) == has(oldSelf.backup) && (!has(self.backup) || (has(self.backup.backupName) ? has(oldSelf.backup.backupName) && self.backup.backupName == oldSelf.backup.backupName : !has(oldSelf.backup.backupName)) && (has(self.backup.storeName) ? has(oldSelf.backup.storeName) && self.backup.storeName == oldSelf.backup.storeName : !has(oldSelf.backup.storeName)) && (has(self.backup.clusterName) ? has(oldSelf.backup.clusterName) && self.backup.clusterName == oldSelf.backup.clusterName : !has(oldSelf.backup.clusterName)) && (has(self.backup.clusterNamespace) ? has(oldSelf.backup.clusterNamespace) && self.backup.clusterNamespace == oldSelf.backup.clusterNamespace : !has(oldSelf.backup.clusterNamespace)) && (has(self.backup.exclude) ? has(oldSelf.backup.exclude) && self.backup.exclude == oldSelf.backup.exclude : !has(oldSelf.backup.exclude)) && (has(self.backup.storedName) ? has(oldSelf.backup.storedName) && self.backup.storedName == oldSelf.backup.storedName : !has(oldSelf.backup.storedName)) && (has(self.backup.claimName) ? has(oldSelf.backup.claimName) && self.backup.claimName == oldSelf.backup.claimName : !has(oldSelf.backup.claimName)) && (has(self.backup.file) ? has(oldSelf.backup.file) && self.backup.file == oldSelf.backup.file : !has(oldSelf.backup.file)) && (has(self.backup.at) ? has(oldSelf.backup.at) && self.backup.at == oldSelf.backup.at : !has(oldSelf.backup.at)) && (has(self.backup.revision) ? has(oldSelf.backup.revision) && self.backup.revision == oldSelf.backup.revision : !has(oldSelf.backup.revision)) && (has(self.backup.allowUnprotected) && self.backup.allowUnprotected) == (has(oldSelf.backup.allowUnprotected) && oldSelf.backup.allowUnprotected))`,fieldPath=".backup",message="spec.backup is immutable, because the restore may have already started; create another EtcdRestore"
 // +kubebuilder:validation:XValidation:rule=`!(has(self.dryRun) && self.dryRun) || (has(oldSelf.dryRun) && oldSelf.dryRun)`,fieldPath=".dryRun",message="spec.dryRun cannot be set later, because the restore may have already started; to cancel it, delete the EtcdRestore"
@@ -104,17 +104,17 @@ type EtcdRestoreSpec struct {
 	// +optional
 	ReplacesTimeline string `json:"replacesTimeline,omitempty"`
 
-	// Where the data comes from. backup: the backup specified in `backup`; all pods are
-	// stopped, and the cluster is formed again on new volumes. survivor: the remaining member
+	// Where the data comes from. Backup: the backup specified in `backup`; all pods are
+	// stopped, and the cluster is formed again on new volumes. Survivor: the remaining member
 	// with the most complete log; fails permanently if the cluster has a quorum. No default.
 	// +required
-	Source RestoreFrom `json:"source"`
+	Source RestoreSourceType `json:"source"`
 
-	// The backup to restore, for source backup; `{}` is the newest one in the cluster's store. No default.
+	// The backup to restore, for source Backup; `{}` is the newest one in the cluster's store. No default.
 	// +optional
-	Backup *RestoreSource `json:"backup,omitempty"`
+	Backup *BackupSelector `json:"backup,omitempty"`
 
-	// IDs of permanently lost members, as etcd prints them, for source survivor. Only needed
+	// IDs of permanently lost members, as etcd prints them, for source Survivor. Only needed
 	// for members that Quorate cannot prove to be lost. They must never run again.
 	// Default: none.
 	// +kubebuilder:validation:MaxItems=16
@@ -125,7 +125,7 @@ type EtcdRestoreSpec struct {
 	LostMembers []string `json:"lostMembers,omitempty"`
 
 	// How long the volumes with the old data are kept after the cluster is Ready again, such
-	// as 3d; at most 8760h. No effect with source survivor: that member keeps its volume, and
+	// as 3d; at most 8760h. No effect with source Survivor: that member keeps its volume, and
 	// the PVCs of lost members are deleted. Default: 168h.
 	// +kubebuilder:validation:XValidation:rule=`isDuration(self) && seconds(self) <= seconds('8760h')`,message="keepOldFor must be at most 8760h, in days, hours, minutes and seconds such as 72h"
 	// +optional
@@ -157,11 +157,11 @@ type EtcdRestoreStatus struct {
 
 	// When the cluster was stopped for the restore.
 	// +optional
-	StartedAt *metav1.Time `json:"startedAt,omitempty"`
+	StartTime *metav1.Time `json:"startTime,omitempty"`
 
 	// When the cluster was Ready again.
 	// +optional
-	CompletedAt *metav1.Time `json:"completedAt,omitempty"`
+	CompletionTime *metav1.Time `json:"completionTime,omitempty"`
 
 	// The cluster's ID before the restore, as etcd prints it. For a dry run, the timeline that
 	// would be replaced.
@@ -219,9 +219,9 @@ type RestoreProgress struct {
 // RestorePoint is the past state of a cluster that a restore has reached.
 type RestorePoint struct {
 	// When the cluster had this state, in UTC. Without the archive, when the backup started.
-	// +kubebuilder:validation:MaxLength=40
-	// +required
-	Time string `json:"time"`
+	// +kubebuilder:validation:XValidation:rule=`self.matches('[.][0-9]{6}Z$')`,message="time must be in UTC with six decimal places, such as 2026-01-31T12:00:00.250000Z"
+	// +optional
+	Time metav1.MicroTime `json:"time,omitzero"`
 
 	// The last revision that is restored. Without the archive, a lower bound.
 	// +required
@@ -249,9 +249,9 @@ type RestoreRecord struct {
 	// +required
 	UID string `json:"uid"`
 
-	// Source of the data: backup or survivor.
+	// Source of the data: Backup or Survivor.
 	// +required
-	Source RestoreFrom `json:"source"`
+	Source RestoreSourceType `json:"source"`
 
 	// Name in the store of the backup that was verified for this restore. The restore uses
 	// this backup even if a newer one appears.
@@ -272,7 +272,7 @@ type RestoreRecord struct {
 	// +optional
 	OriginUnchecked bool `json:"originUnchecked,omitempty"`
 
-	// ID of the member that the cluster is recovered from, for source survivor. Once it is
+	// ID of the member that the cluster is recovered from, for source Survivor. Once it is
 	// set, the restore cannot be rolled back.
 	// +kubebuilder:validation:MaxLength=16
 	// +optional
@@ -298,9 +298,9 @@ type RestoreRecord struct {
 
 	// When the restore started.
 	// +optional
-	StartedAt *metav1.Time `json:"startedAt,omitempty"`
+	StartTime *metav1.Time `json:"startTime,omitempty"`
 
 	// When the cluster was Ready again.
 	// +optional
-	CompletedAt *metav1.Time `json:"completedAt,omitempty"`
+	CompletionTime *metav1.Time `json:"completionTime,omitempty"`
 }

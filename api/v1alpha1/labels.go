@@ -57,7 +57,7 @@ const (
 	// AnnotationAdopted is set by a user on an inherited EtcdBackup to allow the deletion of its data. Its value is the UID of
 	// the EtcdBackup itself, so it needs permission to update that object, and has no effect in a copy of the namespace.
 	AnnotationAdopted = GroupName + "/adopted"
-	// AnnotationArchivePeriod on an EtcdBackup is status.archive.period of its schedule at the time of its creation.
+	// AnnotationArchivePeriod on an EtcdBackup is status.record.archive.period of its schedule at the time of its creation.
 	AnnotationArchivePeriod = GroupName + "/archive-period"
 
 	// AnnotationFormed on a PVC is the ID of the cluster that the volume belongs to.

@@ -23,35 +23,35 @@ type BackupRetention struct {
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=10000
 	// +optional
-	Hourly int32 `json:"hourly,omitempty"`
+	KeepHourly int32 `json:"keepHourly,omitempty"`
 
 	// Keep the last backup of each day, for this many days that have a backup. Default: not
 	// set.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=10000
 	// +optional
-	Daily int32 `json:"daily,omitempty"`
+	KeepDaily int32 `json:"keepDaily,omitempty"`
 
 	// Keep the last backup of each ISO week, for this many weeks that have a backup.
 	// Default: not set.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=10000
 	// +optional
-	Weekly int32 `json:"weekly,omitempty"`
+	KeepWeekly int32 `json:"keepWeekly,omitempty"`
 
 	// Keep the last backup of each month, for this many months that have a backup.
 	// Default: not set.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=10000
 	// +optional
-	Monthly int32 `json:"monthly,omitempty"`
+	KeepMonthly int32 `json:"keepMonthly,omitempty"`
 
 	// Keep the last backup of each year, for this many years that have a backup. Default: not
 	// set.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=10000
 	// +optional
-	Yearly int32 `json:"yearly,omitempty"`
+	KeepYearly int32 `json:"keepYearly,omitempty"`
 
 	// Keep this many of the newest failed backups. Failed backups do not count toward the
 	// rules for successful backups. Default: 3.

@@ -29,9 +29,9 @@ spec:
   immediate: true # the first one now
   jitter: 10m
   retention:
-    daily: 7
-    weekly: 4
-    monthly: 12
+    keepDaily: 7
+    keepWeekly: 4
+    keepMonthly: 12
   # Once a week the newest backup is restored into a throw-away cluster and compared.
   # That cluster needs as much room as a member of demo.
   # drill: {interval: 168h}

@@ -61,5 +61,5 @@ spec:
   clusterName: production
   schedule: "0 * * * *"
   immediate: true
-  retention: {hourly: 24, daily: 7, weekly: 4}
+  retention: {keepHourly: 24, keepDaily: 7, keepWeekly: 4}
   archive: {keepFor: 7d} # Also store every write, so that any moment of the last week can be restored.

@@ -10,7 +10,7 @@ spec:
   # Nothing happens until you name the timeline whose data you give up:
   #   kubectl get etcd demo -o jsonpath='{.status.clusterID}'
   # replacesTimeline: "cdf818194e3a8c32"
-  source: backup
+  source: Backup
   backup:
     backupName: demo-first
   keepOldFor: 72h

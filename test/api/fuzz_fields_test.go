@@ -48,7 +48,7 @@ var kinds = []apiKind{
 "metadata":{"name":"odd"},"spec":{"url":"s3://odd"}}`,
 		func() client.Object { return &v1alpha1.EtcdBackupStore{} }, func() client.ObjectList { return &v1alpha1.EtcdBackupStoreList{} }},
 	{"EtcdRestore", `{"apiVersion":"etcd.quorate.dev/v1alpha1","kind":"EtcdRestore",
-"metadata":{"name":"odd"},"spec":{"clusterName":"demo","source":"backup","backup":{"storeName":"odd"}}}`,
+"metadata":{"name":"odd"},"spec":{"clusterName":"demo","source":"Backup","backup":{"storeName":"odd"}}}`,
 		func() client.Object { return &v1alpha1.EtcdRestore{} }, func() client.ObjectList { return &v1alpha1.EtcdRestoreList{} }},
 	{"EtcdUser", `{"apiVersion":"etcd.quorate.dev/v1alpha1","kind":"EtcdUser",
 "metadata":{"name":"odd"},"spec":{"clusterName":"demo","permissions":[{"prefix":"/odd/","access":"Read"}]}}`,
@@ -161,9 +161,9 @@ func isDuration(s apiextensionsv1.JSONSchemaProps) bool {
 func typicalValuesFor(s apiextensionsv1.JSONSchemaProps) []json.RawMessage {
 	switch {
 	case isTime(s):
-		return rawJSON(`"2026-01-31T12:00:00Z"`, `"2024-02-29T23:59:59.5+14:00"`)
+		return rawJSON(`"2026-01-31T12:00:00Z"`, `"2024-02-29T23:59:59.5+14:00"`, `"2026-01-31T12:00:00.250000Z"`)
 	case isDuration(s):
-		return rawJSON(`"1h"`, `"720h"`, `"24h30m"`, `"1d"`, `"2d12h"`, `"1s"`, `"1500ms"`, `"2.5s"`, `"100ms"`)
+		return rawJSON(`"1h"`, `"720h"`, `"24h30m"`, `"1d"`, `"2d12h"`, `"1s"`, `"1500ms"`, `"2.5s"`, `"100ms"`, `"99999h59m59.999s"`)
 	case s.XIntOrString:
 		return rawJSON(`"8Gi"`, `"4096Mi"`, `"1024Ki"`, `"500m"`, `1048576`, `4294967296`, `1`)
 	case s.Type == "integer":

@@ -9,7 +9,7 @@ import (
 )
 
 // TestScheduleColumns verifies the columns of `kubectl get etcdbackupschedules`, the field descriptions, and that the
-// template's deletionPolicy defaults to Delete.
+// template's whenExpired defaults to Delete.
 func TestScheduleColumns(t *testing.T) {
 	namespace := createNamespace(t, "schedules")
 	mustKubectl(t, "", "apply", "-n", namespace, "-f", filepath.Join(testdata, "valid", "schedule-daily.yaml"))
@@ -23,11 +23,11 @@ func TestScheduleColumns(t *testing.T) {
 			t.Errorf("%q lacks %q", lines[1], want)
 		}
 	}
-	got := mustKubectl(t, "", "get", "etcdbackupschedules/schedule-daily", "-n", namespace, "-o", "jsonpath={.spec.template.deletionPolicy}")
+	got := mustKubectl(t, "", "get", "etcdbackupschedules/schedule-daily", "-n", namespace, "-o", "jsonpath={.spec.template.whenExpired}")
 	if got != "Delete" {
-		t.Errorf("the default of deletionPolicy is %q", got)
+		t.Errorf("the default of whenExpired is %q", got)
 	}
-	for _, field := range []string{"", ".spec.retention", ".spec.template.deletionPolicy", ".status.nextScheduleTime"} {
+	for _, field := range []string{"", ".spec.retention", ".spec.template.whenExpired", ".status.nextScheduleTime"} {
 		if out := mustKubectl(t, "", "explain", "etcdbackupschedule"+field); strings.Contains(out, "<empty>") || !strings.Contains(out, "DESCRIPTION:") {
 			t.Errorf("%s is not explained:\n%s", field, out)
 		}

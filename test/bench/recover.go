@@ -34,7 +34,7 @@ func (d *backupBench) measureRecovery(ctx context.Context) error {
 		return err
 	}
 	restore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: "survivor", Namespace: namespace}}
-	restore.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: cluster.name(), ReplacesTimeline: cluster.object.Status.ClusterID, Source: v1alpha1.RestoreFromSurvivor}
+	restore.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: cluster.name(), ReplacesTimeline: cluster.object.Status.ClusterID, Source: v1alpha1.RestoreSourceSurvivor}
 	start := time.Now()
 	if err := d.b.Create(ctx, restore); err != nil {
 		return err

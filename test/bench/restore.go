@@ -42,7 +42,7 @@ func (d *backupBench) measureRestore(ctx context.Context) error {
 	manual.remove(ctx)
 	start := time.Now()
 	s, err := d.b.createCluster(ctx, "restored", replicas, withLargeDatabase, func(c *v1alpha1.EtcdCluster) {
-		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{BackupName: backup}}
+		c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{BackupName: backup}}
 	})
 	if err != nil {
 		return err

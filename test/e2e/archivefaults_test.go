@@ -57,10 +57,10 @@ func (s *site) waitForArchiveWithGaps(gaps int64) v1alpha1.ArchiveStatus {
 	eventually(s.t, longTimeout, fmt.Sprintf("the archive works after %d gaps", gaps), func(context.Context) error {
 		schedule = v1alpha1.EtcdBackupSchedule{}
 		s.read("rare", &schedule)
-		if status := schedule.Status; status.Archive.Gaps != gaps || !meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionArchiving) {
-			return fmt.Errorf("%+v, %s", status.Archive, formatConditions(status.Conditions))
+		if status := schedule.Status; status.Record.Archive.Gaps != gaps || !meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionArchiving) {
+			return fmt.Errorf("%+v, %s", status.Record.Archive, formatConditions(status.Conditions))
 		}
 		return nil
 	})
-	return schedule.Status.Archive
+	return schedule.Status.Record.Archive
 }

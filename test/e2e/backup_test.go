@@ -61,7 +61,7 @@ func (b *backup) waitFor(conditionType string) *v1alpha1.EtcdBackup {
 func (b *backup) waitForComplete() *v1alpha1.EtcdBackup {
 	b.t.Helper()
 	got := b.waitFor(v1alpha1.ConditionComplete)
-	if s := got.Status; s.Revision < 2 || s.Size == "" || s.SHA256 == "" || s.CompletedAt == nil || s.ClusterID == "" {
+	if s := got.Status; s.Revision < 2 || s.SizeBytes == 0 || s.StoredSizeBytes == 0 || s.SHA256 == "" || s.CompletionTime == nil || s.ClusterID == "" {
 		b.t.Errorf("the status of %s is %+v", b.name, s)
 	}
 	return got
@@ -124,7 +124,7 @@ func TestBackupS3(t *testing.T) {
 	st := ns.startStore("store")
 	c := ns.createReadyCluster("demo", 3)
 	c.writeKeys("before", 50)
-	b := c.createBackup("nightly", st.name, func(b *v1alpha1.EtcdBackup) { b.Spec.DeletionPolicy = v1alpha1.DeletionDelete })
+	b := c.createBackup("nightly", st.name, func(b *v1alpha1.EtcdBackup) { b.Spec.WhenExpired = v1alpha1.ExpiryDelete })
 	other := c.createBackup("other", st.name)
 	other.waitForComplete()
 	otherPrefix := other.objectPrefix()

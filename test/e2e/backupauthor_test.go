@@ -62,7 +62,7 @@ func (s *site) testAuthorCannotDelete(saved *keySet) {
 	for name, storeName := range map[string]string{
 		"rare-209901010000": "scratch", "rare-209901020000": "main", time.Now().UTC().Add(2 * time.Minute).Format("rare-200601021504"): "main",
 	} {
-		s.createAsAuthor(name, label, "clusterName: demo, deletionPolicy: Delete, storeName: "+storeName).waitForComplete()
+		s.createAsAuthor(name, label, "clusterName: demo, whenExpired: Delete, storeName: "+storeName).waitForComplete()
 	}
 
 	// Once the schedule has observed another generation, it has applied its retention to the forged backups.

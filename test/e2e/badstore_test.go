@@ -25,7 +25,7 @@ func TestBackupBadStore(t *testing.T) {
 	ns := newNamespace(t)
 	ns.create(newBackupPVC(), newPVCStore())
 	c := ns.createCluster("demo", 1)
-	smallCluster := ns.createCluster("small", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "first"}))
+	smallCluster := ns.createCluster("small", 1, withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "first"}))
 	st, slowStore, readOnlyStore := ns.startStore("store"), ns.startStore("slow"), ns.startStore("frozen")
 	c.waitForReady()
 	keys := c.writeKeys("before", 20)
@@ -48,7 +48,7 @@ func TestBackupBadStore(t *testing.T) {
 		"slow":         c.createBackup("slow", slowStore.name, withShortDeadline),
 		"gone":         c.createBackup("gone", st.name, withShortDeadline),
 	}
-	restored := ns.createCluster("restored", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "good"}))
+	restored := ns.createCluster("restored", 1, withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "good"}))
 	restored.waitForMessage(" to the members: ")
 	st.reconfigure(withStoreDown(true))
 	for reason, b := range failingBackups {
@@ -92,7 +92,7 @@ func (c *cluster) assertNotBootstrapped() {
 }
 
 // withShortDeadline sets a deadline that is just long enough for a busy machine to start the pod and report its failure.
-func withShortDeadline(b *v1alpha1.EtcdBackup) { b.Spec.Deadline = mustParseDuration("2m") }
+func withShortDeadline(b *v1alpha1.EtcdBackup) { b.Spec.Timeout = mustParseDuration("2m") }
 
 // writeRandomData grows the database by size bytes of incompressible data.
 func (c *cluster) writeRandomData(size int) {

@@ -46,7 +46,7 @@ func TestCopiedVolumes(t *testing.T) {
 	l.waitForWrites(100)
 
 	copiedCluster.delete()
-	newCluster := staging.createCluster("own", 3, withBootstrapFrom(v1alpha1.RestoreSource{ClaimName: "data-demo-0", File: "data/member/snap/db"}))
+	newCluster := staging.createCluster("own", 3, withBootstrapFrom(v1alpha1.BackupSelector{ClaimName: "data-demo-0", File: "data/member/snap/db"}))
 	newCluster.waitForReady()
 	newCluster.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, string(reason.Steady))
 	cure.Cured(reason.Steady)

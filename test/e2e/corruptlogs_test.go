@@ -129,7 +129,7 @@ func (c *cluster) createAdvisedRestore() *v1alpha1.EtcdRestore {
 		c.t.Fatalf("no EtcdRestore is named: %s", message)
 	}
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: c.name + "-back"}}
-	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: c.name, Source: v1alpha1.RestoreFromBackup, Backup: &v1alpha1.RestoreSource{}}
+	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: c.name, Source: v1alpha1.RestoreSourceBackup, Backup: &v1alpha1.BackupSelector{}}
 	r.Spec.ReplacesTimeline = c.object().Status.ClusterID
 	if err := yaml.UnmarshalStrict([]byte(match[1]), r.Spec.Backup); err != nil {
 		c.t.Fatalf("%s: %v", match[1], err)

@@ -117,7 +117,7 @@ func setUpSourceBackup(c *cluster) {
 
 // bootstrapFromBackup creates a three-member cluster from the backup of setUpSourceBackup.
 func bootstrapFromBackup(c *cluster) {
-	c.createForSweep(withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "nightly"}))
+	c.createForSweep(withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "nightly"}))
 }
 
 func setUpClusterWithBackup(c *cluster) {

@@ -115,7 +115,7 @@ func stableFields(o client.Object) map[string]any {
 		deleteFields(content, "status", "intent", "joining", "leader", "clusterID")
 		if restore, ok := nestedMap(content, "status")["restore"].(map[string]any); ok {
 			deleteFields(content, "status", "restore")
-			nestedMap(content, "status")["restore"] = map[string]any{"name": restore["name"], "epoch": restore["epoch"], "completed": restore["completedAt"] != nil}
+			nestedMap(content, "status")["restore"] = map[string]any{"name": restore["name"], "epoch": restore["epoch"], "completed": restore["completionTime"] != nil}
 		}
 		members, _ := nestedMap(content, "status")["members"].([]any)
 		for _, m := range members {
@@ -138,7 +138,8 @@ func stableFields(o client.Object) map[string]any {
 		nestedMap(content, "metadata")["annotations"] = annotations
 		content["status"] = map[string]any{"succeeded": o.Status.Succeeded}
 	case *v1alpha1.EtcdBackup:
-		deleteFields(content, "status", "size", "storedSize", "duration", "savedIn", "readBackIn", "hashKV", "confirmedBy", "conditions")
+		deleteFields(content, "status", "sizeBytes", "storedSizeBytes", "displaySize",
+			"duration", "saveDuration", "readBackDuration", "hashKV", "confirmedBy", "conditions")
 		nestedMap(content, "status")["conditions"] = normalizeBackupConditions(o)
 	case *corev1.Service:
 		deleteFields(content, "spec", "clusterIP", "clusterIPs")

@@ -36,7 +36,7 @@ func TestDashboards(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
 	server := ns.startPrometheus()
-	ns.createCluster("stuck", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "missing"}))
+	ns.createCluster("stuck", 1, withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "missing"}))
 	st := ns.startStore("store")
 	c := ns.createReadyCluster("demo", 3)
 	etcd := c.client()

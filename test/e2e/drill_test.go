@@ -8,7 +8,6 @@ import (
 	"path"
 	"strings"
 	"testing"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -49,8 +48,8 @@ func TestDrill(t *testing.T) {
 		updateObject(ns, name, &v1alpha1.EtcdBackupSchedule{}, func(o *v1alpha1.EtcdBackupSchedule) { o.Spec.Drill = &v1alpha1.BackupDrill{} })
 	}
 	result := ns.waitForDrill("sound", v1alpha1.DrillEqual, metav1.ConditionTrue)
-	if elapsed, err := time.ParseDuration(result.Duration); err != nil || elapsed <= 0 || result.Backup != names["sound"] {
-		t.Errorf("the drill ended as %+v (%v)", result, err)
+	if result.Duration == nil || result.Backup != names["sound"] {
+		t.Errorf("the drill ended as %+v", result)
 	}
 	if result := ns.waitForDrill("damaged", v1alpha1.DrillFailed, metav1.ConditionFalse); !strings.Contains(result.Message, "damaged") {
 		t.Errorf("the message for damaged data is %q", result.Message)

@@ -84,7 +84,7 @@ func (ns *namespace) assertSurvivesUpgrade(upgrade func()) {
 	}
 	keysAfterRestore.verify()
 	plainKeys.verifyWith(plainClient())
-	ns.createReadyCluster("copy", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "old"})).assertRestored(keys[restored], oldBackup.Status.Revision)
+	ns.createReadyCluster("copy", 1, withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "old"})).assertRestored(keys[restored], oldBackup.Status.Revision)
 }
 
 func assertCRDRelease(t *testing.T, release string) {

@@ -37,5 +37,5 @@ func TestExternalBackup(t *testing.T) {
 	c.runPlugin("backup", "external.kube", "--name", "manual")
 	assertContains(t, c.runPlugin("backups", "external.kube"), "manual", "rare-")
 	c.runPlugin("download", "manual", "--to", t.TempDir()+"/snapshot.db")
-	ns.createReadyCluster("copy", 1, withBootstrapFrom(v1alpha1.RestoreSource{StoreName: pvcStore, ClusterName: "external.kube"})).assertRestored(keys, revision)
+	ns.createReadyCluster("copy", 1, withBootstrapFrom(v1alpha1.BackupSelector{StoreName: pvcStore, ClusterName: "external.kube"})).assertRestored(keys, revision)
 }

@@ -55,7 +55,7 @@ func TestForeignBackups(t *testing.T) {
 	kubectl(t, "-n", otherNS.name, "delete", "pvc", "-l", v1alpha1.LabelCluster+"=demo") // On its old volumes, it would keep its timeline.
 	foreign = otherNS.createReadyCluster("demo", 1)
 	foreign.createBackup("again", st.name).waitFor(v1alpha1.ConditionComplete)
-	source := v1alpha1.RestoreSource{StoreName: st.name, ClusterName: "demo"}
+	source := v1alpha1.BackupSelector{StoreName: st.name, ClusterName: "demo"}
 	restored := otherNS.createCluster("restored", 1, withBootstrapFrom(source))
 	empty := foreign.object().Status.ClusterID
 	restored.waitForStalled(string(reason.RestoreFailed), "2 timelines compete", former, empty)

@@ -28,7 +28,7 @@ func TestNewPodRefused(t *testing.T) {
 
 	dryRun := c.createRestore("", "dry", func(r *v1alpha1.EtcdRestore) {
 		r.Spec.DryRun = true
-		r.Spec.Backup = &v1alpha1.RestoreSource{ClaimName: "data-demo-0", File: "data/member/snap/db"}
+		r.Spec.Backup = &v1alpha1.BackupSelector{ClaimName: "data-demo-0", File: "data/member/snap/db"}
 	})
 	ns.remove(dryRun.waitForReason(reason.DryRunBlocked, "could not begin", "allows limits.memory=512Mi"))
 	out, _ := c.pluginCommand(longContext(t), "restart", "demo", "--timeout=1m").CombinedOutput()

@@ -35,7 +35,7 @@ func TestRefusedActionStopsNothing(t *testing.T) {
 	})
 	ns.waitForDryRun(ns.newGatedPod("any", admissionCase{}), "exceeded quota")
 	blockedRestore := c.createRestore("", "back", func(r *v1alpha1.EtcdRestore) {
-		r.Spec.Backup = &v1alpha1.RestoreSource{ClaimName: "data-demo-0", File: "data/member/snap/db"}
+		r.Spec.Backup = &v1alpha1.BackupSelector{ClaimName: "data-demo-0", File: "data/member/snap/db"}
 	}).waitForReason("QuotaExceeded", "The Job that verifies the backup", "count/jobs.batch")
 	c.deleteVolumeAndWait(0)
 	count := int64(5000)

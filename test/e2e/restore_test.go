@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func withBootstrapFrom(source v1alpha1.RestoreSource) clusterOption {
+func withBootstrapFrom(source v1alpha1.BackupSelector) clusterOption {
 	return func(o *v1alpha1.EtcdCluster) { o.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &source} }
 }
 
@@ -53,15 +53,15 @@ func TestRestoreNewCluster(t *testing.T) {
 	keys, revision := source.writeKeys("before", 100), source.revision()
 	firstBackup := source.createBackup("first", st.name, verifyByRestore).waitForComplete()
 
-	byName := ns.createCluster("one", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "first"}))
-	byNewest := ns.createCluster("three", 3, withBootstrapFrom(v1alpha1.RestoreSource{StoreName: st.name, ClusterName: "old"}))
+	byName := ns.createCluster("one", 1, withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "first"}))
+	byNewest := ns.createCluster("three", 3, withBootstrapFrom(v1alpha1.BackupSelector{StoreName: st.name, ClusterName: "old"}))
 	byName.waitForReady()
 	byNewest.waitForReady()
 	// A restore up to the time of the first backup must not contain these later writes.
 	source.writeKeys("later", 5)
 	source.createBackup("second", st.name).waitForComplete()
-	byTime := ns.createCluster("five", 5, withBootstrapFrom(v1alpha1.RestoreSource{
-		StoreName: st.name, ClusterName: "old", At: firstBackup.Status.CompletedAt.UTC().Format(time.RFC3339),
+	byTime := ns.createCluster("five", 5, withBootstrapFrom(v1alpha1.BackupSelector{
+		StoreName: st.name, ClusterName: "old", At: firstBackup.Status.CompletionTime.UTC().Format(time.RFC3339),
 	}))
 	byTime.waitForReady()
 
@@ -98,8 +98,8 @@ func TestRestoreForeignSnapshot(t *testing.T) {
 	must(t, st.client().Write(callContext(t), "by-hand/damaged.db", damagedSnapshot))
 	bucket := st.createBackupStore("bucket", withURL(st.url("")))
 
-	good := ns.createCluster("good", 3, withBootstrapFrom(v1alpha1.RestoreSource{StoreName: bucket, File: "by-hand/snapshot.db"}))
-	bad := ns.createCluster("bad", 1, withBootstrapFrom(v1alpha1.RestoreSource{StoreName: bucket, File: "by-hand/damaged.db"}))
+	good := ns.createCluster("good", 3, withBootstrapFrom(v1alpha1.BackupSelector{StoreName: bucket, File: "by-hand/snapshot.db"}))
+	bad := ns.createCluster("bad", 1, withBootstrapFrom(v1alpha1.BackupSelector{StoreName: bucket, File: "by-hand/damaged.db"}))
 	good.waitForReady()
 	good.assertRestored(keys, revision)
 	bad.waitForStalled(string(reason.RestoreFailed), "No volume was changed", "then delete Job")
@@ -112,7 +112,7 @@ func TestRestoreForeignSnapshot(t *testing.T) {
 	// In an in-place restore, the members receive exactly the file that was verified.
 	revision = bad.revision()
 	bad.createRestore("", "again", func(r *v1alpha1.EtcdRestore) {
-		r.Spec.Backup = &v1alpha1.RestoreSource{StoreName: bucket, File: "by-hand/snapshot.db"}
+		r.Spec.Backup = &v1alpha1.BackupSelector{StoreName: bucket, File: "by-hand/snapshot.db"}
 	}).waitForComplete()
 	bad.assertRestored(keys, revision)
 	if got, want := bad.object().Status.Restore.SHA256, fmt.Sprintf("%x", sha256.Sum256(snapshot)); got != want {
@@ -124,7 +124,7 @@ func TestRestoreForeignSnapshot(t *testing.T) {
 func TestRestoreMissing(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
-	c := ns.createCluster("demo", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "nowhere"}))
+	c := ns.createCluster("demo", 1, withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "nowhere"}))
 	c.waitForStalled(string(reason.BackupMissing), fmt.Sprintf("There is no EtcdBackup %q", "nowhere"))
 	if o := c.object(); o.Status.ClusterID != "" || o.Status.Bootstrap != nil {
 		t.Errorf("the cluster was bootstrapped without its backup: %+v", o.Status)
@@ -142,7 +142,7 @@ func TestRestoreFromVolume(t *testing.T) {
 	c.createBackup("first", pvcStore, verifyByRestore).waitForComplete()
 	c.writeKeys("later", 5)
 
-	clone := ns.createCluster("clone", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "first"}))
+	clone := ns.createCluster("clone", 1, withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "first"}))
 	c.createRestore("first", "back").waitForComplete()
 	for _, restored := range []*cluster{clone, c} {
 		restored.waitForReady()

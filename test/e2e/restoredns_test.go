@@ -32,7 +32,7 @@ func TestRestoreBeforeNamesResolve(t *testing.T) {
 
 	endpointQuota := ns.createQuota("names", corev1.ResourceList{"count/endpointslices.discovery.k8s.io": kresource.MustParse("0")})
 	counter := ns.startObjectCounter()
-	c := ns.createCluster("demo", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "nightly"}))
+	c := ns.createCluster("demo", 1, withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "nightly"}))
 	eventually(t, longTimeout, "the pod of the Job has started", func(ctx context.Context) error {
 		pods := &corev1.PodList{}
 		if err := testEnv.List(ctx, pods, client.InNamespace(ns.name), client.MatchingLabels{batchv1.JobNameLabel: "demo-restore"}); err != nil {

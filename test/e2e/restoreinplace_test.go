@@ -30,8 +30,8 @@ type restore struct {
 func (c *cluster) createRestore(backupName, name string, options ...func(*v1alpha1.EtcdRestore)) *restore {
 	c.t.Helper()
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: name}}
-	r.Spec.ClusterName, r.Spec.Source = c.name, v1alpha1.RestoreFromBackup
-	r.Spec.Backup = &v1alpha1.RestoreSource{BackupName: backupName}
+	r.Spec.ClusterName, r.Spec.Source = c.name, v1alpha1.RestoreSourceBackup
+	r.Spec.Backup = &v1alpha1.BackupSelector{BackupName: backupName}
 	r.Spec.ReplacesTimeline = c.object().Status.ClusterID
 	for _, option := range options {
 		option(r)
@@ -67,7 +67,7 @@ func (r *restore) waitForReason(reason reason.Reason, phrases ...string) *v1alph
 func (r *restore) waitForComplete() *v1alpha1.EtcdRestore {
 	r.t.Helper()
 	got := r.waitForReason(reason.Complete)
-	if s := got.Status; s.StartedAt == nil || s.CompletedAt == nil || s.KeptUntil == nil || s.ClusterID == "" || s.ClusterID == s.FormerClusterID {
+	if s := got.Status; s.StartTime == nil || s.CompletionTime == nil || s.KeptUntil == nil || s.ClusterID == "" || s.ClusterID == s.FormerClusterID {
 		r.t.Errorf("the status of %s is %+v", r.name, s)
 	}
 	return got

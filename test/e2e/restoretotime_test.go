@@ -44,7 +44,7 @@ func TestRestoreToTime(t *testing.T) {
 	assertContains(t, s.runPlugin("download", "demo", "--revision", revision, "--to", filepath.Join(t.TempDir(), "past.db")), "verified its SHA-256")
 	assertContains(t, s.runPlugin("restore", "demo", "--at", at, "--dry-run"), at, "outage")
 	s.runPlugin("restore", "demo", "--at", at, "--yes")
-	if got := s.waitForReady().Status.Restore.Reached; got == nil || !got.FromArchive || got.Time != at || got.Revision != before.Revision {
+	if got := s.waitForReady().Status.Restore.Reached; got == nil || !got.FromArchive || !got.Time.Time.Equal(before.Time) || got.Revision != before.Revision {
 		t.Errorf("the restore has reached %+v, want %+v", got, before)
 	}
 	eventually(t, longTimeout, "the namespace and its object are back", func(ctx context.Context) error {
@@ -100,7 +100,7 @@ func (s *site) assertBadTargetsRefused() {
 	s.t.Helper()
 	pod := s.pod("demo-0").UID
 	s.apply(formatManifest(v1alpha1.KindEtcdRestore, "beyond", fmt.Sprintf(
-		"clusterName: demo, source: backup, replacesTimeline: %q, backup: {storeName: %s, revision: 999999}", s.waitForReady().Status.ClusterID, pvcStore)))
+		"clusterName: demo, source: Backup, replacesTimeline: %q, backup: {storeName: %s, revision: 999999}", s.waitForReady().Status.ClusterID, pvcStore)))
 	for at, want := range map[string]string{"2026-01-31T12:00:00": "no zone", "2999-01-01T00:00:00Z": "in the future", "2d": "cannot be selected"} {
 		assertContains(s.t, s.runRefusedPlugin("restore", "demo", "--at", at, "--yes"), want)
 	}

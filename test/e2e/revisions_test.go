@@ -36,7 +36,7 @@ func TestRevisionsNeverRepeat(t *testing.T) {
 
 		// This cluster has only the backup, which knows nothing of the restore or of its revisions.
 		lock = c.takeLock(0)
-		ns.createReadyCluster("again", 1, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "first"})).assertForked(original, "again", lock)
+		ns.createReadyCluster("again", 1, withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "first"})).assertForked(original, "again", lock)
 	})
 	t.Run("survivor", testRevisionsAcrossSurvivor)
 }

@@ -52,7 +52,7 @@ func recentRunNames(schedule string, n int) (names []string) {
 // withScheduleLabel sets the fields of a scheduled backup that any author can set.
 func withScheduleLabel(schedule string) func(*v1alpha1.EtcdBackup) {
 	return func(b *v1alpha1.EtcdBackup) {
-		b.Labels, b.Spec.DeletionPolicy = map[string]string{v1alpha1.LabelSchedule: schedule}, v1alpha1.DeletionDelete
+		b.Labels, b.Spec.WhenExpired = map[string]string{v1alpha1.LabelSchedule: schedule}, v1alpha1.ExpiryDelete
 	}
 }
 

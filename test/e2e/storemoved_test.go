@@ -34,7 +34,7 @@ func TestStoreMoved(t *testing.T) {
 	s.waitForHealthy(`would restore the newest backup in EtcdBackupStore "new"`)
 
 	afterMove := s.writeKeys("after-move", 10)
-	at := moved.Status.CompletedAt.UTC().Add(time.Second).Format(time.RFC3339)
+	at := moved.Status.CompletionTime.UTC().Add(time.Second).Format(time.RFC3339)
 	s.apply(clusterManifest("storeName: new", fmt.Sprintf("bootstrap: {restore: {at: %q}}", at)))
 	s.backUp("newest")
 	s.waitForUnhealthy(reason.RecoveryBroken, "Remove at")

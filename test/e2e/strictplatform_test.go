@@ -71,7 +71,7 @@ func TestStrictPlatform(t *testing.T) {
 
 	c.writeKeys("later", 5)
 	revision := hashed.waitForComplete().Status.Revision
-	clone := ns.createCluster("clone", 1, onPlatform, withBootstrapFrom(v1alpha1.RestoreSource{BackupName: "hashed"}))
+	clone := ns.createCluster("clone", 1, onPlatform, withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "hashed"}))
 	c.createRestore("proven", "back").waitForComplete()
 	for _, restored := range []*cluster{clone, c} {
 		restored.waitForReady()

@@ -96,7 +96,7 @@ func TestQuorumLossSurvivor(t *testing.T) {
 	}
 	release()
 	c.waitFor("is back", func(o *v1alpha1.EtcdCluster) error {
-		if r := o.Status.Restore; r == nil || r.CompletedAt == nil || r.Survivor != before.memberIDs[c.memberName(0)] {
+		if r := o.Status.Restore; r == nil || r.CompletionTime == nil || r.Survivor != before.memberIDs[c.memberName(0)] {
 			return fmt.Errorf("restore %+v", r)
 		}
 		return checkReady(o)
@@ -123,7 +123,7 @@ func (c *cluster) listRestores() []v1alpha1.EtcdRestore {
 func (c *cluster) createSurvivorRestore(name string, options ...func(*v1alpha1.EtcdRestore)) *v1alpha1.EtcdRestore {
 	c.t.Helper()
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: name}}
-	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: c.name, Source: v1alpha1.RestoreFromSurvivor}
+	r.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: c.name, Source: v1alpha1.RestoreSourceSurvivor}
 	r.Spec.ReplacesTimeline = c.object().Status.ClusterID
 	for _, f := range options {
 		f(r)

@@ -48,7 +48,7 @@ func TestUninstallWithBackups(t *testing.T) {
 		w.verify(c.client())
 		ns.waitForDeletion(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: w.pod}})
 	}
-	other := ns.createReadyCluster("other", 1, withBootstrapFrom(v1alpha1.RestoreSource{StoreName: pvcStore, ClusterName: "demo"}))
+	other := ns.createReadyCluster("other", 1, withBootstrapFrom(v1alpha1.BackupSelector{StoreName: pvcStore, ClusterName: "demo"}))
 	other.assertRestored(keys, revision)
 }
 
@@ -57,7 +57,7 @@ func TestUninstallWithBackups(t *testing.T) {
 func (c *cluster) createScheduledBackup() *backup {
 	c.t.Helper()
 	c.createSchedule("yearly", "0 0 1 1 *", pvcStore, func(o *v1alpha1.EtcdBackupSchedule) {
-		o.Spec.Immediate, o.Spec.Template.DeletionPolicy, o.Spec.Retention = true, v1alpha1.DeletionDelete, &v1alpha1.BackupRetention{KeepLast: 1}
+		o.Spec.Immediate, o.Spec.Template.WhenExpired, o.Spec.Retention = true, v1alpha1.ExpiryDelete, &v1alpha1.BackupRetention{KeepLast: 1}
 	})
 	b := &backup{namespace: c.namespace}
 	eventually(c.t, mediumTimeout, "the schedule creates a backup", func(context.Context) error {

@@ -65,8 +65,8 @@ func (c *Cluster) seedChecks(ctx context.Context, s *v1alpha1.EtcdBackupSchedule
 	if err := errors.Join(scheduleErr, storeErr); err != nil {
 		return err
 	}
-	s.Status.LastStoreCheckScope, s.Status.LastStoreCheckTime, s.Status.LastBackupScope = ofSchedule.CheckScope, &now, ofSchedule.BackupScope
-	store.Status.LastCheckScope, store.Status.LastCheckTime = ofStore.Scope, &now
+	s.Status.Record.LastStoreCheckScope, s.Status.LastStoreCheckTime, s.Status.Record.LastBackupScope = ofSchedule.CheckScope, &now, ofSchedule.BackupScope
+	store.Status.Record.LastCheckScope, store.Status.LastCheckTime = ofStore.Scope, &now
 	store.Status.Conditions = []metav1.Condition{
 		{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: string(reason.Writable), LastTransitionTime: now},
 	}
@@ -80,8 +80,10 @@ func (c *Cluster) seedBackup(ctx context.Context, s *v1alpha1.EtcdBackupSchedule
 		return err
 	}
 	b.Status = v1alpha1.EtcdBackupStatus{
-		ObservedGeneration: b.Generation, StartedAt: &at, CompletedAt: &at, JobUID: uuid.NewString(), Duration: "2.5s", SavedIn: "1.5s", ReadBackIn: "1s",
-		Location: resource.BackupLocation(b, store, nil), Size: "24.0MiB", StoredSize: "6.0MiB", SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(b.UID))),
+		ObservedGeneration: b.Generation, StartTime: &at, CompletionTime: &at, Record: v1alpha1.BackupRecord{JobUID: uuid.NewString()},
+		Duration: &metav1.Duration{Duration: 2 * time.Second}, SaveDuration: &metav1.Duration{Duration: time.Second},
+		ReadBackDuration: &metav1.Duration{Duration: time.Second}, SizeBytes: 24 << 20, StoredSizeBytes: 6 << 20, DisplaySize: "24.0MiB",
+		Location: resource.BackupLocation(b, store, nil), SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(b.UID))),
 		Revision: 1, HashKV: &v1alpha1.BackupHashKV{Revision: 1, Hash: 1}, ConfirmedBy: cluster.Status.Leader, Verified: b.Spec.Verification,
 		ClusterID: cluster.Status.ClusterID, Timeline: cluster.Status.Timeline, EtcdVersion: Version, Operator: cluster.Status.Operator,
 		JobDefaults: resource.JobDefaultsToRecord(cluster), ScheduleName: s.Name, StoreName: store.Name, StoreURL: store.Spec.URL,

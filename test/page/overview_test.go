@@ -199,7 +199,8 @@ func newOverviewObjects(t *testing.T) (client.Client, *v1alpha1.EtcdCluster) {
 	}
 	for i, clusterName := range append(slices.Repeat([]string{"demo"}, 7), "other") {
 		backup := &v1alpha1.EtcdBackup{ObjectMeta: newObjectMeta(fmt.Sprint("nightly-", i+1), "default")}
-		backup.Spec.ClusterName, backup.Status.Size, backup.Status.StartedAt = clusterName, "21MiB", new(metav1.Date(2026, 12, i+1, 2, 30, 0, 0, time.UTC))
+		backup.Spec.ClusterName, backup.Status.DisplaySize = clusterName, "21MiB"
+		backup.Status.StartTime = new(metav1.Date(2026, 12, i+1, 2, 30, 0, 0, time.UTC))
 		backup.Status.Conditions = []metav1.Condition{{Type: "Complete", Status: "True", Reason: "Complete"}}
 		builder.WithObjects(backup)
 	}

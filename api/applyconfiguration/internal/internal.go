@@ -153,12 +153,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: backup
       type:
         scalar: string
-    - name: completedAt
+    - name: completionTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: duration
       type:
-        scalar: string
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
     - name: message
       type:
         scalar: string
@@ -168,7 +168,7 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: result
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.DrillResult
-    - name: startedAt
+    - name: startTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: verifiedSegments
@@ -183,7 +183,7 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: name
       type:
         scalar: string
-    - name: startedAt
+    - name: startTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.quorate.quorate.api.v1alpha1.BackupEncryption
@@ -207,13 +207,16 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: revision
       type:
         scalar: numeric
+- name: com.github.quorate.quorate.api.v1alpha1.BackupRecord
+  map:
+    fields:
+    - name: jobUID
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.BackupRetention
   map:
     fields:
-    - name: daily
-      type:
-        scalar: numeric
-    - name: hourly
+    - name: keepDaily
       type:
         scalar: numeric
     - name: keepFailed
@@ -223,21 +226,66 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: keepFailedWithin
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Duration
+    - name: keepHourly
+      type:
+        scalar: numeric
     - name: keepLast
+      type:
+        scalar: numeric
+    - name: keepMonthly
+      type:
+        scalar: numeric
+    - name: keepWeekly
       type:
         scalar: numeric
     - name: keepWithin
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Duration
-    - name: monthly
+    - name: keepYearly
       type:
         scalar: numeric
-    - name: weekly
+- name: com.github.quorate.quorate.api.v1alpha1.BackupSelector
+  map:
+    fields:
+    - name: allowUnprotected
+      type:
+        scalar: boolean
+    - name: at
+      type:
+        scalar: untyped
+    - name: backupName
+      type:
+        scalar: string
+    - name: claimName
+      type:
+        scalar: string
+    - name: clusterName
+      type:
+        scalar: string
+    - name: clusterNamespace
+      type:
+        scalar: string
+    - name: exclude
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: file
+      type:
+        scalar: string
+    - name: job
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.JobTemplate
+    - name: revision
       type:
         scalar: numeric
-    - name: yearly
+    - name: storeName
       type:
-        scalar: numeric
+        scalar: string
+    - name: storedName
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.BackupSigning
   map:
     fields:
@@ -257,7 +305,7 @@ var schemaYAML = typed.YAMLObject(`types:
         namedType: com.github.quorate.quorate.api.v1alpha1.NoBackupPolicy
     - name: restore
       type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.RestoreSource
+        namedType: com.github.quorate.quorate.api.v1alpha1.BackupSelector
 - name: com.github.quorate.quorate.api.v1alpha1.BootstrapMember
   map:
     fields:
@@ -356,8 +404,6 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: schedule
       type:
         scalar: string
-- name: com.github.quorate.quorate.api.v1alpha1.DeletionPolicy
-  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.DrillResult
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.DrillStorage
@@ -479,9 +525,6 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: atomic
-    - name: archive
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.ArchiveStatus
     - name: conditions
       type:
         list:
@@ -496,18 +539,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: lastBackup
       type:
         scalar: string
-    - name: lastBackupScope
-      type:
-        scalar: string
     - name: lastDrill
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupDrillEnd
     - name: lastScheduleTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
-    - name: lastStoreCheckScope
-      type:
-        scalar: string
     - name: lastStoreCheckTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -520,19 +557,16 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: nextScheduleTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
-    - name: observedDrillSchedule
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.ObservedSchedule
     - name: observedGeneration
       type:
         scalar: numeric
       default: -1
-    - name: observedSchedule
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.ObservedSchedule
     - name: operator
       type:
         scalar: string
+    - name: record
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.ScheduleRecord
     - name: recovery
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.RecoveryCheck
@@ -555,13 +589,6 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupCompression
       default: Zstd
-    - name: deadline
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.Duration
-    - name: deletionPolicy
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.DeletionPolicy
-      default: Retain
     - name: external
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.ExternalEtcd
@@ -574,10 +601,17 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: storeName
       type:
         scalar: string
+    - name: timeout
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Duration
     - name: verification
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupVerification
       default: Hash
+    - name: whenExpired
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.ExpiryPolicy
+      default: Retain
     - name: withoutQuorum
       type:
         scalar: boolean
@@ -587,7 +621,7 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: clusterID
       type:
         scalar: string
-    - name: completedAt
+    - name: completionTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: conditions
@@ -601,9 +635,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: confirmedBy
       type:
         scalar: string
-    - name: duration
+    - name: displaySize
       type:
         scalar: string
+    - name: duration
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
     - name: etcdVersion
       type:
         scalar: string
@@ -613,9 +650,6 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: jobDefaults
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.PodTemplate
-    - name: jobUID
-      type:
-        scalar: string
     - name: location
       type:
         scalar: string
@@ -626,25 +660,28 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: operator
       type:
         scalar: string
-    - name: readBackIn
+    - name: readBackDuration
       type:
-        scalar: string
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: record
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.BackupRecord
     - name: revision
       type:
         scalar: numeric
-    - name: savedIn
+    - name: saveDuration
       type:
-        scalar: string
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
     - name: scheduleName
       type:
         scalar: string
     - name: sha256
       type:
         scalar: string
-    - name: size
+    - name: sizeBytes
       type:
-        scalar: string
-    - name: startedAt
+        scalar: numeric
+    - name: startTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: storeName
@@ -653,9 +690,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: storeURL
       type:
         scalar: string
-    - name: storedSize
+    - name: storedSizeBytes
       type:
-        scalar: string
+        scalar: numeric
     - name: timeline
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Timeline
@@ -684,15 +721,15 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdBackupStoreSpec
   map:
     fields:
+    - name: addressingStyle
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.S3AddressingStyle
     - name: encryption
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupEncryption
     - name: job
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.JobTemplate
-    - name: pathStyle
-      type:
-        scalar: boolean
     - name: readOnly
       type:
         scalar: boolean
@@ -725,9 +762,6 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - type
-    - name: lastCheckScope
-      type:
-        scalar: string
     - name: lastCheckTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -741,6 +775,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: publicKey
       type:
         scalar: string
+    - name: record
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.StoreRecord
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdCluster
   map:
     fields:
@@ -978,7 +1015,7 @@ var schemaYAML = typed.YAMLObject(`types:
     fields:
     - name: backup
       type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.RestoreSource
+        namedType: com.github.quorate.quorate.api.v1alpha1.BackupSelector
     - name: clusterName
       type:
         scalar: string
@@ -999,14 +1036,14 @@ var schemaYAML = typed.YAMLObject(`types:
         scalar: string
     - name: source
       type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.RestoreFrom
+        namedType: com.github.quorate.quorate.api.v1alpha1.RestoreSourceType
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdRestoreStatus
   map:
     fields:
     - name: clusterID
       type:
         scalar: string
-    - name: completedAt
+    - name: completionTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: conditions
@@ -1036,7 +1073,7 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: reached
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.RestorePoint
-    - name: startedAt
+    - name: startTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdUser
@@ -1103,6 +1140,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: username
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.ExpiryPolicy
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.ExternalEtcd
   map:
     fields:
@@ -1443,8 +1482,6 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: value
       type:
         scalar: string
-- name: com.github.quorate.quorate.api.v1alpha1.RestoreFrom
-  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.RestorePoint
   map:
     fields:
@@ -1459,7 +1496,7 @@ var schemaYAML = typed.YAMLObject(`types:
         scalar: numeric
     - name: time
       type:
-        scalar: string
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime
 - name: com.github.quorate.quorate.api.v1alpha1.RestoreProgress
   map:
     fields:
@@ -1475,7 +1512,7 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: backup
       type:
         scalar: string
-    - name: completedAt
+    - name: completionTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: epoch
@@ -1504,8 +1541,8 @@ var schemaYAML = typed.YAMLObject(`types:
         scalar: string
     - name: source
       type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.RestoreFrom
-    - name: startedAt
+        namedType: com.github.quorate.quorate.api.v1alpha1.RestoreSourceType
+    - name: startTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: survivor
@@ -1514,48 +1551,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: uid
       type:
         scalar: string
-- name: com.github.quorate.quorate.api.v1alpha1.RestoreSource
-  map:
-    fields:
-    - name: allowUnprotected
-      type:
-        scalar: boolean
-    - name: at
-      type:
-        scalar: string
-    - name: backupName
-      type:
-        scalar: string
-    - name: claimName
-      type:
-        scalar: string
-    - name: clusterName
-      type:
-        scalar: string
-    - name: clusterNamespace
-      type:
-        scalar: string
-    - name: exclude
-      type:
-        list:
-          elementType:
-            scalar: string
-          elementRelationship: atomic
-    - name: file
-      type:
-        scalar: string
-    - name: job
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.JobTemplate
-    - name: revision
-      type:
-        scalar: numeric
-    - name: storeName
-      type:
-        scalar: string
-    - name: storedName
-      type:
-        scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.RestoreSourceType
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.RestoreStep
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.RetentionPolicy
@@ -1575,6 +1572,26 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: revision
       type:
         scalar: numeric
+- name: com.github.quorate.quorate.api.v1alpha1.S3AddressingStyle
+  scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.ScheduleRecord
+  map:
+    fields:
+    - name: archive
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.ArchiveStatus
+    - name: lastBackupScope
+      type:
+        scalar: string
+    - name: lastStoreCheckScope
+      type:
+        scalar: string
+    - name: observedDrillSchedule
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.ObservedSchedule
+    - name: observedSchedule
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.ObservedSchedule
 - name: com.github.quorate.quorate.api.v1alpha1.ScheduledBackupTemplate
   map:
     fields:
@@ -1582,23 +1599,23 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupCompression
       default: Zstd
-    - name: deadline
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.Duration
-    - name: deletionPolicy
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.DeletionPolicy
-      default: Delete
     - name: job
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.JobTemplate
     - name: maxBytesPerSecond
       type:
         namedType: io.k8s.apimachinery.pkg.api.resource.Quantity
+    - name: timeout
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Duration
     - name: verification
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.BackupVerification
       default: Hash
+    - name: whenExpired
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.ExpiryPolicy
+      default: Delete
 - name: com.github.quorate.quorate.api.v1alpha1.SecretReferences
   map:
     fields:
@@ -1627,6 +1644,12 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.RetentionPolicy
       default: Retain
+- name: com.github.quorate.quorate.api.v1alpha1.StoreRecord
+  map:
+    fields:
+    - name: lastCheckScope
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.StoredLineage
   map:
     fields:
@@ -2326,6 +2349,8 @@ var schemaYAML = typed.YAMLObject(`types:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: io.k8s.apimachinery.pkg.apis.meta.v1.ManagedFieldsOperationType
   scalar: string
+- name: io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime
+  scalar: untyped
 - name: io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta
   map:
     fields:

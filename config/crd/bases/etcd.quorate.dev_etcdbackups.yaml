@@ -35,7 +35,7 @@ spec:
       name: Revision
       type: integer
     - description: Size of the database.
-      jsonPath: .status.size
+      jsonPath: .status.displaySize
       name: Size
       type: string
     - description: How the backup was verified.
@@ -53,7 +53,7 @@ spec:
       priority: 1
       type: string
     - description: Age of the data.
-      jsonPath: .status.startedAt
+      jsonPath: .status.startTime
       name: Started
       priority: 1
       type: date
@@ -104,31 +104,6 @@ spec:
                 enum:
                 - Zstd
                 - None
-                type: string
-              deadline:
-                description: |-
-                  Time limit for the backup, including all attempts, such as 2h; between 1m and 240h.
-                  Default: 6h.
-                maxLength: 22
-                pattern: ^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
-                type: string
-                x-kubernetes-validations:
-                - message: deadline must be between 1m and 240h, in days, hours, minutes
-                    and seconds such as 2h
-                  rule: '(self != '''' && self.matches(''^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$''))
-                    && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
-                    ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) >= duration(''1m'').getSeconds()
-                    && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
-                    ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) <= duration(''240h'').getSeconds()'
-              deletionPolicy:
-                default: Retain
-                description: |-
-                  What happens to the data when retention deletes this backup. Delete: the data is deleted
-                  first. Retain: the data stays in the store. If you or another tool delete the object,
-                  the data stays. Default: Retain.
-                enum:
-                - Retain
-                - Delete
                 type: string
               external:
                 description: An etcd to back up that Quorate does not run. Set either
@@ -1043,6 +1018,21 @@ spec:
                 maxLength: 52
                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                 type: string
+              timeout:
+                description: |-
+                  Time limit for the backup, including all attempts, such as 2h; between 1m and 240h.
+                  Default: 6h.
+                maxLength: 22
+                pattern: ^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
+                type: string
+                x-kubernetes-validations:
+                - message: timeout must be between 1m and 240h, in days, hours, minutes
+                    and seconds such as 2h
+                  rule: '(self != '''' && self.matches(''^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$''))
+                    && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
+                    ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) >= duration(''1m'').getSeconds()
+                    && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
+                    ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) <= duration(''240h'').getSeconds()'
               verification:
                 default: Hash
                 description: |-
@@ -1053,6 +1043,16 @@ spec:
                 enum:
                 - Hash
                 - Restore
+                type: string
+              whenExpired:
+                default: Retain
+                description: |-
+                  What happens to the data when retention deletes this backup. Delete: the data is deleted
+                  first. Retain: the data stays in the store. If you or another tool delete the object,
+                  the data stays. Default: Retain.
+                enum:
+                - Retain
+                - Delete
                 type: string
               withoutQuorum:
                 description: |-
@@ -1096,7 +1096,7 @@ spec:
               clusterID:
                 description: ID of the cluster, in hexadecimal digits.
                 type: string
-              completedAt:
+              completionTime:
                 description: When the backup completed.
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
@@ -1171,10 +1171,17 @@ spec:
                   A second member that had the same data as the member that was backed up. Empty if there
                   is none, as in a single-member cluster.
                 type: string
+              displaySize:
+                description: |-
+                  `sizeBytes` for people, such as 1.5GiB, because a column of `kubectl get` cannot format a
+                  number. The format can change.
+                maxLength: 32
+                type: string
               duration:
                 description: Time taken to read the database, write it to the store
                   and verify it, such as 1m30s.
                 maxLength: 32
+                pattern: ^(([0-9]{1,5}h)?([1-5]?[0-9]m)?[1-5]?[0-9]([.][0-9]{1,3})?s|[0-9]{1,3}ms)$
                 type: string
               etcdVersion:
                 description: Version of etcd that wrote the data.
@@ -2179,12 +2186,6 @@ spec:
                     - whenUnsatisfiable
                     x-kubernetes-list-type: map
                 type: object
-              jobUID:
-                description: |-
-                  UID of the first Job of this backup. A later Job uses it to recognize data that is
-                  already in the store.
-                maxLength: 64
-                type: string
               location:
                 description: URL of the data in the store.
                 type: string
@@ -2203,13 +2204,25 @@ spec:
               operator:
                 description: The operator that manages this backup, as namespace/name.
                 type: string
-              readBackIn:
+              readBackDuration:
                 description: |-
                   The part of `duration` spent reading the backup back from the store and comparing it.
                   The remaining time goes to hashing the cluster's keys and, with verification Restore, to
                   the restore.
                 maxLength: 32
+                pattern: ^(([0-9]{1,5}h)?([1-5]?[0-9]m)?[1-5]?[0-9]([.][0-9]{1,3})?s|[0-9]{1,3}ms)$
                 type: string
+              record:
+                description: 'The operator''s private bookkeeping. It can change in
+                  any release: do not read or edit it.'
+                properties:
+                  jobUID:
+                    description: |-
+                      UID of the first Job of this backup. A later Job uses it to recognize data that is
+                      already in the store.
+                    maxLength: 64
+                    type: string
+                type: object
               revision:
                 description: Every write up to this revision is in the backup.
                 format: int64
@@ -2219,11 +2232,12 @@ spec:
                 x-kubernetes-validations:
                 - message: must be an integer
                   rule: type(self) == int
-              savedIn:
+              saveDuration:
                 description: |-
                   The part of `duration` spent copying the database from the member to the store, such as
-                  1m.
+                  45s.
                 maxLength: 32
+                pattern: ^(([0-9]{1,5}h)?([1-5]?[0-9]m)?[1-5]?[0-9]([.][0-9]{1,3})?s|[0-9]{1,3}ms)$
                 type: string
               scheduleName:
                 description: |-
@@ -2233,13 +2247,16 @@ spec:
               sha256:
                 description: SHA-256 of the database, in hexadecimal digits.
                 type: string
-              size:
-                description: |-
-                  Human-readable size of the database, such as 1.5GiB. The manifest in the store has the
-                  size in bytes.
-                maxLength: 32
-                type: string
-              startedAt:
+              sizeBytes:
+                description: Size of the database, in bytes.
+                format: int64
+                maximum: 9007199254740991
+                minimum: -9007199254740991
+                type: integer
+                x-kubernetes-validations:
+                - message: must be an integer
+                  rule: type(self) == int
+              startTime:
                 description: When the backup started.
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
@@ -2251,10 +2268,16 @@ spec:
                 description: URL of that store. The data is read and deleted only
                   through a store with this URL.
                 type: string
-              storedSize:
-                description: Human-readable size of the data in the store.
-                maxLength: 32
-                type: string
+              storedSizeBytes:
+                description: Size of the data in the store, after compression and
+                  encryption, in bytes.
+                format: int64
+                maximum: 9007199254740991
+                minimum: -9007199254740991
+                type: integer
+                x-kubernetes-validations:
+                - message: must be an integer
+                  rule: type(self) == int
               timeline:
                 description: The timeline of the data, as the manifest in the store
                   records it.

@@ -305,20 +305,9 @@ spec:
               retention:
                 description: 'Which backups are kept. Default: all.'
                 properties:
-                  daily:
+                  keepDaily:
                     description: |-
                       Keep the last backup of each day, for this many days that have a backup. Default: not
-                      set.
-                    format: int32
-                    maximum: 10000
-                    minimum: 1
-                    type: integer
-                    x-kubernetes-validations:
-                    - message: must be an integer
-                      rule: type(self) == int
-                  hourly:
-                    description: |-
-                      Keep the last backup of each hour, for this many hours that have a backup. Default: not
                       set.
                     format: int32
                     maximum: 10000
@@ -354,9 +343,42 @@ spec:
                         ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) >= duration(''1m'').getSeconds()
                         && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
                         ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) <= duration(''87600h'').getSeconds()'
+                  keepHourly:
+                    description: |-
+                      Keep the last backup of each hour, for this many hours that have a backup. Default: not
+                      set.
+                    format: int32
+                    maximum: 10000
+                    minimum: 1
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                   keepLast:
                     description: 'Keep this many of the newest backups. Default: not
                       set.'
+                    format: int32
+                    maximum: 10000
+                    minimum: 1
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  keepMonthly:
+                    description: |-
+                      Keep the last backup of each month, for this many months that have a backup.
+                      Default: not set.
+                    format: int32
+                    maximum: 10000
+                    minimum: 1
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  keepWeekly:
+                    description: |-
+                      Keep the last backup of each ISO week, for this many weeks that have a backup.
+                      Default: not set.
                     format: int32
                     maximum: 10000
                     minimum: 1
@@ -379,29 +401,7 @@ spec:
                         ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) >= duration(''1m'').getSeconds()
                         && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
                         ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) <= duration(''87600h'').getSeconds()'
-                  monthly:
-                    description: |-
-                      Keep the last backup of each month, for this many months that have a backup.
-                      Default: not set.
-                    format: int32
-                    maximum: 10000
-                    minimum: 1
-                    type: integer
-                    x-kubernetes-validations:
-                    - message: must be an integer
-                      rule: type(self) == int
-                  weekly:
-                    description: |-
-                      Keep the last backup of each ISO week, for this many weeks that have a backup.
-                      Default: not set.
-                    format: int32
-                    maximum: 10000
-                    minimum: 1
-                    type: integer
-                    x-kubernetes-validations:
-                    - message: must be an integer
-                      rule: type(self) == int
-                  yearly:
+                  keepYearly:
                     description: |-
                       Keep the last backup of each year, for this many years that have a backup. Default: not
                       set.
@@ -466,32 +466,6 @@ spec:
                     enum:
                     - Zstd
                     - None
-                    type: string
-                  deadline:
-                    description: |-
-                      Time limit for the backup, including all attempts, such as 2h; between 1m and 240h.
-                      Default: 6h.
-                    maxLength: 22
-                    pattern: ^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
-                    type: string
-                    x-kubernetes-validations:
-                    - message: deadline must be between 1m and 240h, in days, hours,
-                        minutes and seconds such as 2h
-                      rule: '(self != '''' && self.matches(''^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$''))
-                        && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
-                        ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) >= duration(''1m'').getSeconds()
-                        && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
-                        ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) <= duration(''240h'').getSeconds()'
-                  deletionPolicy:
-                    default: Delete
-                    description: |-
-                      What happens to the data when retention deletes a backup. Delete: the data is deleted,
-                      then the object. Retain: only the object is deleted, so only the store's own lifecycle
-                      rules limit the stored data. If you or another tool delete the object, the data stays.
-                      Default: Delete.
-                    enum:
-                    - Retain
-                    - Delete
                     type: string
                   job:
                     description: Metadata, scheduling, resources and user of the pods
@@ -1366,6 +1340,21 @@ spec:
                         || (quantity(string(self)).compareTo(quantity(''1Mi'')) >=
                         0 && quantity(string(self)).compareTo(quantity(''1Ti'')) <=
                         0)'
+                  timeout:
+                    description: |-
+                      Time limit for the backup, including all attempts, such as 2h; between 1m and 240h.
+                      Default: 6h.
+                    maxLength: 22
+                    pattern: ^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
+                    type: string
+                    x-kubernetes-validations:
+                    - message: timeout must be between 1m and 240h, in days, hours,
+                        minutes and seconds such as 2h
+                      rule: '(self != '''' && self.matches(''^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$''))
+                        && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
+                        ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) >= duration(''1m'').getSeconds()
+                        && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
+                        ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) <= duration(''240h'').getSeconds()'
                   verification:
                     default: Hash
                     description: |-
@@ -1376,6 +1365,17 @@ spec:
                     enum:
                     - Hash
                     - Restore
+                    type: string
+                  whenExpired:
+                    default: Delete
+                    description: |-
+                      What happens to the data when retention deletes a backup. Delete: the data is deleted,
+                      then the object. Retain: only the object is deleted, so only the store's own lifecycle
+                      rules limit the stored data. If you or another tool delete the object, the data stays.
+                      Default: Delete.
+                    enum:
+                    - Retain
+                    - Delete
                     type: string
                 type: object
               timeZone:
@@ -1428,72 +1428,6 @@ spec:
                 maxItems: 16
                 type: array
                 x-kubernetes-list-type: atomic
-              archive:
-                description: The state of the archive. The condition Archiving says
-                  whether it works.
-                properties:
-                  afterGap:
-                    description: Whether the period began with a gap.
-                    type: boolean
-                  baseAttempts:
-                    description: Number of backups that were started as the base of
-                      this period.
-                    format: int32
-                    maximum: 2147483647
-                    minimum: -2147483647
-                    type: integer
-                    x-kubernetes-validations:
-                    - message: must be an integer
-                      rule: type(self) == int
-                  completeAfter:
-                    description: The revision after which the archive has no gap.
-                    format: int64
-                    maximum: 9007199254740991
-                    minimum: -9007199254740991
-                    type: integer
-                    x-kubernetes-validations:
-                    - message: must be an integer
-                      rule: type(self) == int
-                  etcdVersion:
-                    description: The minor version of etcd, such as 3.6.
-                    maxLength: 32
-                    type: string
-                  gaps:
-                    description: 'Number of gaps: how often etcd has compacted writes
-                      before they were archived.'
-                    format: int64
-                    maximum: 9007199254740991
-                    minimum: -9007199254740991
-                    type: integer
-                    x-kubernetes-validations:
-                    - message: must be an integer
-                      rule: type(self) == int
-                  lastBaseTime:
-                    description: |-
-                      When a backup was last started as a base. The next one waits at least ten minutes, unless
-                      `scope` or `etcdVersion` changes.
-                    maxLength: 35
-                    pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
-                    type: string
-                  period:
-                    description: |-
-                      ID of the current period of the archive. Each period needs a backup as its base. A new one
-                      begins after a gap, and when `scope` or `etcdVersion` changes.
-                    maxLength: 64
-                    type: string
-                  scope:
-                    description: |-
-                      Hash of the store, its keys, the timeline and the outvoted members. Empty until the archiver
-                      has stored a segment after a change of them.
-                    maxLength: 64
-                    type: string
-                  waitingSince:
-                    description: Since when the archiver is not known to work. Empty
-                      while it works, or is not meant to run.
-                    maxLength: 35
-                    pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
-                    type: string
-                type: object
               conditions:
                 description: Whether backups are being created, and whether they are
                   healthy.
@@ -1572,7 +1506,7 @@ spec:
                     description: Name of the temporary EtcdCluster.
                     maxLength: 63
                     type: string
-                  startedAt:
+                  startTime:
                     description: When the drill started.
                     maxLength: 35
                     pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
@@ -1580,17 +1514,11 @@ spec:
                 required:
                 - backup
                 - name
-                - startedAt
+                - startTime
                 type: object
               lastBackup:
                 description: Name of the most recently created EtcdBackup.
                 maxLength: 63
-                type: string
-              lastBackupScope:
-                description: |-
-                  Hash of the store, its keys and the timeline as of the last backup. If one of them changes,
-                  the schedule makes a backup at once. After a failed backup, so does a change of the credentials.
-                maxLength: 96
                 type: string
               lastDrill:
                 description: The most recently finished drill, and its result.
@@ -1599,7 +1527,7 @@ spec:
                     description: Name of the EtcdBackup that it restores.
                     maxLength: 253
                     type: string
-                  completedAt:
+                  completionTime:
                     description: When the drill finished.
                     maxLength: 35
                     pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
@@ -1607,8 +1535,9 @@ spec:
                   duration:
                     description: |-
                       Time from the start of the drill until the temporary cluster was serving, such as 1m30s.
-                      Empty if it never served.
+                      Not set if it never served.
                     maxLength: 32
+                    pattern: ^(([0-9]{1,5}h)?([1-5]?[0-9]m)?[1-5]?[0-9]([.][0-9]{1,3})?s|[0-9]{1,3}ms)$
                     type: string
                   message:
                     description: Details of the comparison, or the problem and how
@@ -1631,7 +1560,7 @@ spec:
                     - Failed
                     - TimedOut
                     type: string
-                  startedAt:
+                  startTime:
                     description: When the drill started.
                     maxLength: 35
                     pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
@@ -1648,21 +1577,15 @@ spec:
                       rule: type(self) == int
                 required:
                 - backup
-                - completedAt
+                - completionTime
                 - name
                 - result
-                - startedAt
+                - startTime
                 type: object
               lastScheduleTime:
                 description: The scheduled time of the most recent backup.
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
-                type: string
-              lastStoreCheckScope:
-                description: |-
-                  Hash of the inputs of the last check, such as the store and the timeline. If one of them changes,
-                  the store is checked again at once.
-                maxLength: 64
                 type: string
               lastStoreCheckTime:
                 description: |-
@@ -1689,24 +1612,6 @@ spec:
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
-              observedDrillSchedule:
-                description: The drill schedule currently in effect.
-                properties:
-                  since:
-                    description: |-
-                      When these settings took effect. Runs missed before this time are skipped. Empty means
-                      when the schedule was created.
-                    maxLength: 35
-                    pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
-                    type: string
-                  slots:
-                    description: The schedule and its time zone.
-                    maxLength: 256
-                    type: string
-                  suspended:
-                    description: Whether the schedule was suspended.
-                    type: boolean
-                type: object
               observedGeneration:
                 default: -1
                 description: |-
@@ -1719,29 +1624,130 @@ spec:
                 x-kubernetes-validations:
                 - message: must be an integer
                   rule: type(self) == int
-              observedSchedule:
-                description: The schedule currently in effect. The operator uses it
-                  to detect changes.
-                properties:
-                  since:
-                    description: |-
-                      When these settings took effect. Runs missed before this time are skipped. Empty means
-                      when the schedule was created.
-                    maxLength: 35
-                    pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
-                    type: string
-                  slots:
-                    description: The schedule and its time zone.
-                    maxLength: 256
-                    type: string
-                  suspended:
-                    description: Whether the schedule was suspended.
-                    type: boolean
-                type: object
               operator:
                 description: The operator that manages this schedule, as namespace/name.
                 maxLength: 317
                 type: string
+              record:
+                description: 'The operator''s private bookkeeping. It can change in
+                  any release: do not read or edit it.'
+                properties:
+                  archive:
+                    description: The state of the archive. The condition Archiving
+                      says whether it works.
+                    properties:
+                      afterGap:
+                        description: Whether the period began with a gap.
+                        type: boolean
+                      baseAttempts:
+                        description: Number of backups that were started as the base
+                          of this period.
+                        format: int32
+                        maximum: 2147483647
+                        minimum: -2147483647
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
+                      completeAfter:
+                        description: The revision after which the archive has no gap.
+                        format: int64
+                        maximum: 9007199254740991
+                        minimum: -9007199254740991
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
+                      etcdVersion:
+                        description: The minor version of etcd, such as 3.6.
+                        maxLength: 32
+                        type: string
+                      gaps:
+                        description: 'Number of gaps: how often etcd has compacted
+                          writes before they were archived.'
+                        format: int64
+                        maximum: 9007199254740991
+                        minimum: -9007199254740991
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
+                      lastBaseTime:
+                        description: |-
+                          When a backup was last started as a base. The next one waits at least ten minutes, unless
+                          `scope` or `etcdVersion` changes.
+                        maxLength: 35
+                        pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                        type: string
+                      period:
+                        description: |-
+                          ID of the current period of the archive. Each period needs a backup as its base. A new one
+                          begins after a gap, and when `scope` or `etcdVersion` changes.
+                        maxLength: 64
+                        type: string
+                      scope:
+                        description: |-
+                          Hash of the store, its keys, the timeline and the outvoted members. Empty until the archiver
+                          has stored a segment after a change of them.
+                        maxLength: 64
+                        type: string
+                      waitingSince:
+                        description: Since when the archiver is not known to work.
+                          Empty while it works, or is not meant to run.
+                        maxLength: 35
+                        pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                        type: string
+                    type: object
+                  lastBackupScope:
+                    description: |-
+                      Hash of the store, its keys and the timeline as of the last backup. If one of them changes,
+                      the schedule makes a backup at once. After a failed backup, so does a change of the credentials.
+                    maxLength: 96
+                    type: string
+                  lastStoreCheckScope:
+                    description: |-
+                      Hash of the inputs of the last check, such as the store and the timeline. If one of them changes,
+                      the store is checked again at once.
+                    maxLength: 64
+                    type: string
+                  observedDrillSchedule:
+                    description: The drill schedule currently in effect.
+                    properties:
+                      since:
+                        description: |-
+                          When these settings took effect. Runs missed before this time are skipped. Empty means
+                          when the schedule was created.
+                        maxLength: 35
+                        pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                        type: string
+                      slots:
+                        description: The schedule and its time zone.
+                        maxLength: 256
+                        type: string
+                      suspended:
+                        description: Whether the schedule was suspended.
+                        type: boolean
+                    type: object
+                  observedSchedule:
+                    description: The schedule currently in effect. The operator uses
+                      it to detect changes.
+                    properties:
+                      since:
+                        description: |-
+                          When these settings took effect. Runs missed before this time are skipped. Empty means
+                          when the schedule was created.
+                        maxLength: 35
+                        pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                        type: string
+                      slots:
+                        description: The schedule and its time zone.
+                        maxLength: 256
+                        type: string
+                      suspended:
+                        description: Whether the schedule was suspended.
+                        type: boolean
+                    type: object
+                type: object
               recovery:
                 description: |-
                   What `spec.bootstrap` of the cluster would restore from this store, as of the last check.

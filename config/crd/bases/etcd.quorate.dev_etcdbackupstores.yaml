@@ -74,6 +74,15 @@ spec:
           spec:
             description: Location, credentials and keys.
             properties:
+              addressingStyle:
+                description: |-
+                  Where S3 URLs have the bucket. Path: in the path, as most stores other than Amazon S3 need.
+                  VirtualHosted: in the host name. Default: Path if the Secret has an endpoint, otherwise
+                  VirtualHosted.
+                enum:
+                - Path
+                - VirtualHosted
+                type: string
               encryption:
                 description: |-
                   Keys that encrypt every new backup. An unencrypted backup is then restored only by name,
@@ -943,12 +952,6 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                 type: object
-              pathStyle:
-                description: |-
-                  Whether to use path-style S3 URLs, with the bucket in the path instead of the host name.
-                  Most stores other than Amazon S3 need this. Default: true if the Secret has an endpoint,
-                  otherwise false.
-                type: boolean
               readOnly:
                 description: |-
                   Whether Quorate only lists and reads backups here, and never writes or deletes. Use it for
@@ -1029,9 +1032,9 @@ spec:
                 create another EtcdBackupStore, and name it in spec.storeName of the
                 EtcdCluster
               rule: self.url == oldSelf.url
-            - message: spec.region and spec.pathStyle apply only to s3://; remove
+            - message: spec.region and spec.addressingStyle apply only to s3://; remove
                 them
-              rule: self.url.startsWith('s3://') || (!has(self.region) && !has(self.pathStyle))
+              rule: self.url.startsWith('s3://') || (!has(self.region) && !has(self.addressingStyle))
             - message: spec.secretName has no effect on volume://, which needs no
                 credentials; remove it
               rule: '!self.url.startsWith(''volume://'') || !has(self.secretName)'
@@ -1111,12 +1114,6 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
-              lastCheckScope:
-                description: |-
-                  Hash of the spec, the Secrets and the pod settings of the last check. If one of them
-                  changes, the store is checked again.
-                maxLength: 64
-                type: string
               lastCheckTime:
                 description: When the last check started.
                 maxLength: 35
@@ -1143,6 +1140,17 @@ spec:
                   of a store that reads these backups.
                 maxLength: 256
                 type: string
+              record:
+                description: 'The operator''s private bookkeeping. It can change in
+                  any release: do not read or edit it.'
+                properties:
+                  lastCheckScope:
+                    description: |-
+                      Hash of the spec, the Secrets and the pod settings of the last check. If one of them
+                      changes, the store is checked again.
+                    maxLength: 64
+                    type: string
+                type: object
             type: object
         required:
         - spec

@@ -142,13 +142,15 @@ spec:
                         type: boolean
                       at:
                         description: |-
-                          A time in UTC, such as 2026-01-31T12:00:00Z. Restores all writes until then from the archive. Without
-                          an archive, selects the newest backup that started at or before this time. Default: the newest state.
-                        maxLength: 30
+                          A time such as 2026-01-31T12:00:00Z or 2026-01-31T13:00:00.25+01:00. Restores all writes until then from the archive.
+                          Without an archive, selects the newest backup that started at or before this time. Default: the newest state.
+                        maxLength: 35
+                        pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                         type: string
                         x-kubernetes-validations:
-                        - message: at must be a time in UTC such as 2026-01-31T12:00:00Z
-                          rule: self.matches('^[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]([.][0-9]{1,9})?Z$')
+                        - message: at must be a time in the years 2000 to 2999, such
+                            as 2026-01-31T12:00:00Z
+                          rule: self.startsWith('2')
                       backupName:
                         description: Name of an EtcdBackup in the same namespace.
                           No default.
@@ -3289,7 +3291,7 @@ spec:
                 description: |-
                   What Quorate does when quorum is lost. Manual: it waits until you bring members back or
                   apply an EtcdRestore. Survivor: after quorumLossAfter, it creates an EtcdRestore with
-                  source survivor, but only if every member without data is proven lost. Writes that only
+                  source Survivor, but only if every member without data is proven lost. Writes that only
                   the lost members have are then lost. Default: Manual.
                 enum:
                 - Manual
@@ -4036,11 +4038,15 @@ spec:
                           time:
                             description: When the cluster had this state, in UTC.
                               Without the archive, when the backup started.
-                            maxLength: 40
+                            maxLength: 35
+                            pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                             type: string
+                            x-kubernetes-validations:
+                            - message: time must be in UTC with six decimal places,
+                                such as 2026-01-31T12:00:00.250000Z
+                              rule: self.matches('[.][0-9]{6}Z$')
                         required:
                         - revision
-                        - time
                         type: object
                       sha256:
                         description: SHA-256 of the snapshot, in hexadecimal digits.
@@ -4460,7 +4466,7 @@ spec:
                       this backup even if a newer one appears.
                     maxLength: 512
                     type: string
-                  completedAt:
+                  completionTime:
                     description: When the cluster was Ready again.
                     maxLength: 35
                     pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
@@ -4532,11 +4538,15 @@ spec:
                       time:
                         description: When the cluster had this state, in UTC. Without
                           the archive, when the backup started.
-                        maxLength: 40
+                        maxLength: 35
+                        pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                         type: string
+                        x-kubernetes-validations:
+                        - message: time must be in UTC with six decimal places, such
+                            as 2026-01-31T12:00:00.250000Z
+                          rule: self.matches('[.][0-9]{6}Z$')
                     required:
                     - revision
-                    - time
                     type: object
                   sha256:
                     description: SHA-256 of the verified database, in hexadecimal
@@ -4544,19 +4554,19 @@ spec:
                     maxLength: 64
                     type: string
                   source:
-                    description: 'Source of the data: backup or survivor.'
+                    description: 'Source of the data: Backup or Survivor.'
                     enum:
-                    - backup
-                    - survivor
+                    - Backup
+                    - Survivor
                     type: string
-                  startedAt:
+                  startTime:
                     description: When the restore started.
                     maxLength: 35
                     pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   survivor:
                     description: |-
-                      ID of the member that the cluster is recovered from, for source survivor. Once it is
+                      ID of the member that the cluster is recovered from, for source Survivor. Once it is
                       set, the restore cannot be rolled back.
                     maxLength: 16
                     type: string

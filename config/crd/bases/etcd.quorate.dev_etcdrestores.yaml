@@ -67,7 +67,7 @@ spec:
             description: Which cluster to restore, and from what.
             properties:
               backup:
-                description: The backup to restore, for source backup; `{}` is the
+                description: The backup to restore, for source Backup; `{}` is the
                   newest one in the cluster's store. No default.
                 properties:
                   allowUnprotected:
@@ -77,13 +77,15 @@ spec:
                     type: boolean
                   at:
                     description: |-
-                      A time in UTC, such as 2026-01-31T12:00:00Z. Restores all writes until then from the archive. Without
-                      an archive, selects the newest backup that started at or before this time. Default: the newest state.
-                    maxLength: 30
+                      A time such as 2026-01-31T12:00:00Z or 2026-01-31T13:00:00.25+01:00. Restores all writes until then from the archive.
+                      Without an archive, selects the newest backup that started at or before this time. Default: the newest state.
+                    maxLength: 35
+                    pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                     x-kubernetes-validations:
-                    - message: at must be a time in UTC such as 2026-01-31T12:00:00Z
-                      rule: self.matches('^[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]([.][0-9]{1,9})?Z$')
+                    - message: at must be a time in the years 2000 to 2999, such as
+                        2026-01-31T12:00:00Z
+                      rule: self.startsWith('2')
                   backupName:
                     description: Name of an EtcdBackup in the same namespace. No default.
                     maxLength: 253
@@ -1038,7 +1040,7 @@ spec:
               keepOldFor:
                 description: |-
                   How long the volumes with the old data are kept after the cluster is Ready again, such
-                  as 3d; at most 8760h. No effect with source survivor: that member keeps its volume, and
+                  as 3d; at most 8760h. No effect with source Survivor: that member keeps its volume, and
                   the PVCs of lost members are deleted. Default: 168h.
                 maxLength: 22
                 pattern: ^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
@@ -1051,7 +1053,7 @@ spec:
                     ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) <= duration(''8760h'').getSeconds()'
               lostMembers:
                 description: |-
-                  IDs of permanently lost members, as etcd prints them, for source survivor. Only needed
+                  IDs of permanently lost members, as etcd prints them, for source Survivor. Only needed
                   for members that Quorate cannot prove to be lost. They must never run again.
                   Default: none.
                 items:
@@ -1072,12 +1074,12 @@ spec:
                 type: string
               source:
                 description: |-
-                  Where the data comes from. backup: the backup specified in `backup`; all pods are
-                  stopped, and the cluster is formed again on new volumes. survivor: the remaining member
+                  Where the data comes from. Backup: the backup specified in `backup`; all pods are
+                  stopped, and the cluster is formed again on new volumes. Survivor: the remaining member
                   with the most complete log; fails permanently if the cluster has a quorum. No default.
                 enum:
-                - backup
-                - survivor
+                - Backup
+                - Survivor
                 type: string
             required:
             - clusterName
@@ -1085,13 +1087,13 @@ spec:
             type: object
             x-kubernetes-validations:
             - fieldPath: .backup
-              message: spec.backup is required with source backup and not allowed
-                otherwise; specify it, or remove it for source survivor
-              rule: 'self.source == ''backup'' ? has(self.backup) : !has(self.backup)'
+              message: spec.backup is required with source Backup and not allowed
+                otherwise; specify it, or remove it for source Survivor
+              rule: 'self.source == ''Backup'' ? has(self.backup) : !has(self.backup)'
             - fieldPath: .lostMembers
-              message: spec.lostMembers is only allowed with source survivor; remove
+              message: spec.lostMembers is only allowed with source Survivor; remove
                 it
-              rule: self.source == 'survivor' || !has(self.lostMembers)
+              rule: self.source == 'Survivor' || !has(self.lostMembers)
             - message: spec.clusterName and spec.source are immutable; create another
                 EtcdRestore
               rule: self.clusterName == oldSelf.clusterName && self.source == oldSelf.source
@@ -1139,7 +1141,7 @@ spec:
                 description: The cluster's ID after the restore.
                 maxLength: 32
                 type: string
-              completedAt:
+              completionTime:
                 description: When the cluster was Ready again.
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
@@ -1298,13 +1300,17 @@ spec:
                   time:
                     description: When the cluster had this state, in UTC. Without
                       the archive, when the backup started.
-                    maxLength: 40
+                    maxLength: 35
+                    pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
+                    x-kubernetes-validations:
+                    - message: time must be in UTC with six decimal places, such as
+                        2026-01-31T12:00:00.250000Z
+                      rule: self.matches('[.][0-9]{6}Z$')
                 required:
                 - revision
-                - time
                 type: object
-              startedAt:
+              startTime:
                 description: When the cluster was stopped for the restore.
                 maxLength: 35
                 pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
@@ -1326,7 +1332,7 @@ spec:
           rule: '!self.metadata.name.contains(''.'')'
     selectableFields:
     - jsonPath: .spec.clusterName
-    - jsonPath: .status.completedAt
+    - jsonPath: .status.completionTime
     served: true
     storage: true
     subresources:

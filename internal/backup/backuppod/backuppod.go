@@ -123,8 +123,8 @@ func AccessArgs(store v1alpha1.EtcdBackupStoreSpec) []string {
 	if store.Region != "" {
 		args = append(args, "--region="+store.Region)
 	}
-	if store.PathStyle != nil {
-		args = append(args, "--path-style="+strconv.FormatBool(*store.PathStyle))
+	if store.AddressingStyle != "" {
+		args = append(args, "--path-style="+strconv.FormatBool(store.AddressingStyle == v1alpha1.AddressingPath))
 	}
 	return args
 }

@@ -35,7 +35,7 @@ type Selection struct {
 }
 
 // Select returns the selection of a source that names no EtcdBackup, with defaults from the cluster.
-func Select(c *v1alpha1.EtcdCluster, s v1alpha1.RestoreSource) Selection {
+func Select(c *v1alpha1.EtcdCluster, s v1alpha1.BackupSelector) Selection {
 	selection := Selection{
 		Namespace: cmp.Or(s.ClusterNamespace, c.Namespace), Cluster: cmp.Or(s.ClusterName, c.Name),
 		At: s.At, Revision: s.Revision, Exclude: s.Exclude, File: s.File, AllowUnprotected: s.AllowUnprotected,

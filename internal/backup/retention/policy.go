@@ -13,9 +13,9 @@ type Policy struct {
 	KeepLast int
 	// KeepWithin keeps backups that are at most this much older than the newest verified backup.
 	KeepWithin time.Duration
-	// Hourly to Yearly keep the last backup of each hour, day, ISO week, month and year in Zone, for this many of the
+	// KeepHourly to KeepYearly keep the last backup of each hour, day, ISO week, month and year in Zone, for this many of the
 	// most recent periods. Periods without a backup do not count.
-	Hourly, Daily, Weekly, Monthly, Yearly int
+	KeepHourly, KeepDaily, KeepWeekly, KeepMonthly, KeepYearly int
 	// ArchiveFor keeps the backups that the archive needs to restore every moment of this time. It is no rule: alone, it deletes nothing.
 	ArchiveFor time.Duration
 	// Zone defines the boundaries of the periods. Nil means UTC.
@@ -44,11 +44,11 @@ func (p Policy) periodRules() []periodRule {
 		return fmt.Sprintf("%d-W%02d", year, week)
 	}
 	return []periodRule{
-		{"hour", "hourly", p.Hourly, formatWith("2006-01-02 15h -07:00")},
-		{"day", "daily", p.Daily, formatWith("2006-01-02")},
-		{"week", "weekly", p.Weekly, week},
-		{"month", "monthly", p.Monthly, formatWith("2006-01")},
-		{"year", "yearly", p.Yearly, formatWith("2006")},
+		{"hour", "keepHourly", p.KeepHourly, formatWith("2006-01-02 15h -07:00")},
+		{"day", "keepDaily", p.KeepDaily, formatWith("2006-01-02")},
+		{"week", "keepWeekly", p.KeepWeekly, week},
+		{"month", "keepMonthly", p.KeepMonthly, formatWith("2006-01")},
+		{"year", "keepYearly", p.KeepYearly, formatWith("2006")},
 	}
 }
 

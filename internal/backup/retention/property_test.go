@@ -102,7 +102,7 @@ func TestEmptyPolicyDeletesNothing(t *testing.T) {
 	t.Parallel()
 	for seed := range int64(60) {
 		backups, _, now := randomInput(rand.New(rand.NewSource(seed)))
-		for _, policy := range []Policy{{}, {KeepLast: -1, KeepWithin: -1, Daily: -3, KeepFailed: -1, KeepFailedWithin: -1, Zone: time.UTC}} {
+		for _, policy := range []Policy{{}, {KeepLast: -1, KeepWithin: -1, KeepDaily: -3, KeepFailed: -1, KeepFailedWithin: -1, Zone: time.UTC}} {
 			for _, v := range Evaluate(backups, policy, now) {
 				if v.Delete {
 					t.Fatalf("seed %d, %+v: %+v", seed, policy, v)
@@ -123,7 +123,7 @@ func TestMoreRulesKeepMore(t *testing.T) {
 		policy.KeepFailed = max(policy.KeepFailed, 1)
 		extended := policy
 		for _, count := range []*int{
-			&extended.KeepLast, &extended.Hourly, &extended.Daily, &extended.Weekly, &extended.Monthly, &extended.Yearly, &extended.KeepFailed,
+			&extended.KeepLast, &extended.KeepHourly, &extended.KeepDaily, &extended.KeepWeekly, &extended.KeepMonthly, &extended.KeepYearly, &extended.KeepFailed,
 		} {
 			*count = max(*count, 0) + random.Intn(2)
 		}
@@ -163,7 +163,7 @@ func randomInput(random *rand.Rand) ([]Backup, Policy, time.Time) {
 	zone := time.FixedZone("", (random.Intn(27)-12)*3600)
 	return backups, Policy{
 		KeepLast: randomCount(), KeepWithin: time.Duration(randomCount()) * span / 20,
-		Hourly: randomCount(), Daily: randomCount(), Weekly: randomCount(), Monthly: randomCount(), Yearly: randomCount(), Zone: zone,
+		KeepHourly: randomCount(), KeepDaily: randomCount(), KeepWeekly: randomCount(), KeepMonthly: randomCount(), KeepYearly: randomCount(), Zone: zone,
 		KeepFailed: randomCount(), KeepFailedWithin: time.Duration(randomCount()) * span / 20,
 	}, now
 }

@@ -12,8 +12,9 @@ func PolicyOf(spec v1alpha1.EtcdBackupScheduleSpec, zone *time.Location) Policy 
 	r, archive := cmp.Or(spec.Retention, &v1alpha1.BackupRetention{}), cmp.Or(spec.Archive, &v1alpha1.Archive{})
 	unset := &v1alpha1.Duration{}
 	return Policy{
-		KeepLast: int(r.KeepLast), Hourly: int(r.Hourly), Daily: int(r.Daily), Weekly: int(r.Weekly),
-		Monthly: int(r.Monthly), Yearly: int(r.Yearly), KeepFailed: int(r.KeepFailed), Zone: zone, ArchiveFor: cmp.Or(archive.KeepFor, unset).Duration,
+		KeepLast: int(r.KeepLast), KeepHourly: int(r.KeepHourly), KeepDaily: int(r.KeepDaily), KeepWeekly: int(r.KeepWeekly),
+		KeepMonthly: int(r.KeepMonthly), KeepYearly: int(r.KeepYearly), KeepFailed: int(r.KeepFailed),
+		Zone: zone, ArchiveFor: cmp.Or(archive.KeepFor, unset).Duration,
 		KeepWithin: cmp.Or(r.KeepWithin, unset).Duration, KeepFailedWithin: cmp.Or(r.KeepFailedWithin, unset).Duration,
 	}
 }

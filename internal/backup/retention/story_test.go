@@ -16,8 +16,8 @@ const timeLayout = "2006-01-02T15:04"
 // TestStories verifies the verdicts in testdata/*.txt. Run it with -rewrite to update the
 // expected output. There are two commands:
 //
-//	judge now=2026-11-28T12:00 [keepLast=3] [keepWithin=72h] [hourly=..] [daily=..]
-//	      [weekly=..] [monthly=..] [yearly=..] [zone=Europe/Berlin]
+//	judge now=2026-11-28T12:00 [keepLast=3] [keepWithin=72h] [keepHourly=..] [keepDaily=..]
+//	      [keepWeekly=..] [keepMonthly=..] [keepYearly=..] [zone=Europe/Berlin]
 //	      [keepFailed=..] [keepFailedWithin=..]
 //	                     print a verdict for each backup in the input
 //	count (the same)     print only the kept backups, and the number of deleted ones
@@ -78,8 +78,8 @@ func formatState(b Backup) string {
 
 func parsePolicy(t *testing.T, d *datadriven.TestData) (policy Policy, now time.Time) {
 	counts := map[string]*int{
-		"keepLast": &policy.KeepLast, "hourly": &policy.Hourly, "daily": &policy.Daily, "weekly": &policy.Weekly,
-		"monthly": &policy.Monthly, "yearly": &policy.Yearly, "keepFailed": &policy.KeepFailed,
+		"keepLast": &policy.KeepLast, "keepHourly": &policy.KeepHourly, "keepDaily": &policy.KeepDaily, "keepWeekly": &policy.KeepWeekly,
+		"keepMonthly": &policy.KeepMonthly, "keepYearly": &policy.KeepYearly, "keepFailed": &policy.KeepFailed,
 	}
 	for _, arg := range d.CmdArgs {
 		var err error

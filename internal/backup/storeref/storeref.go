@@ -22,7 +22,7 @@ func OfBackup(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) string {
 }
 
 // OfSource is Name for the source of a restore. It returns "" for an EtcdBackup and for a file on a PVC. s may be nil.
-func OfSource(s *v1alpha1.RestoreSource, c *v1alpha1.EtcdCluster) string {
+func OfSource(s *v1alpha1.BackupSelector, c *v1alpha1.EtcdCluster) string {
 	if s == nil || s.BackupName != "" || s.ClaimName != "" {
 		return ""
 	}

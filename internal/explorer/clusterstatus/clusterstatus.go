@@ -117,7 +117,7 @@ func summarizeBackup(b *v1alpha1.EtcdBackup) Backup {
 	state := cmp.Or(meta.FindStatusCondition(conditions, v1alpha1.ConditionStalled), meta.FindStatusCondition(conditions, v1alpha1.ConditionReconciling),
 		findCondition(conditions, v1alpha1.ConditionComplete))
 	return Backup{
-		Name: b.Name, Time: *cmp.Or(b.Status.StartedAt, &b.CreationTimestamp), Size: b.Status.Size, Reason: state.Reason, Message: state.Message,
+		Name: b.Name, Time: *cmp.Or(b.Status.StartTime, &b.CreationTimestamp), Size: b.Status.DisplaySize, Reason: state.Reason, Message: state.Message,
 		Ready: state.Type == v1alpha1.ConditionComplete && state.Status == metav1.ConditionTrue, Stalled: state.Type == v1alpha1.ConditionStalled,
 	}
 }

@@ -131,7 +131,7 @@ func (a *Actor) checkRecreation(ctx context.Context, s *Scope, live *appsv1.Stat
 // then neither continue nor roll back.
 func (a *Actor) checkRecreationForRestore(ctx context.Context, s *Scope, restore *v1alpha1.EtcdRestore) error {
 	next := cmp.Or(s.NextStatefulSet, s.desiredStatefulSet())
-	if next == nil || s.Cluster.Status.ClusterID == "" || restore.Spec.Source == v1alpha1.RestoreFromSurvivor {
+	if next == nil || s.Cluster.Status.ClusterID == "" || restore.Spec.Source == v1alpha1.RestoreSourceSurvivor {
 		return nil
 	}
 	want := resource.WithNewClaimTemplates(next, s.Cluster)

@@ -107,7 +107,7 @@ func (a *Actor) rereadSourceCluster(ctx context.Context, c *v1alpha1.EtcdCluster
 // startBackup records the start before it creates the first Job, because a Job may write data and be deleted before
 // the operator observes it. The dry run prevents a backup from counting as started if its Job is rejected.
 func (a *Actor) startBackup(ctx context.Context, b *v1alpha1.EtcdBackup, store *v1alpha1.EtcdBackupStore, job *batchv1.Job) error {
-	if b.Status.StartedAt != nil {
+	if b.Status.StartTime != nil {
 		metav1.SetMetaDataAnnotation(&job.ObjectMeta, resource.AnnotationRepeated, "true")
 		return a.createJob(ctx, job)
 	}
@@ -115,7 +115,7 @@ func (a *Actor) startBackup(ctx context.Context, b *v1alpha1.EtcdBackup, store *
 		return err
 	}
 	started := b.DeepCopy()
-	started.Status.StartedAt = new(metav1.NewTime(a.Now()))
+	started.Status.StartTime = new(metav1.NewTime(a.Now()))
 	started.Status.StoreName, started.Status.StoreURL = store.Name, storeref.URL(store)
 	if err := a.patchStatus(ctx, b, started); err != nil {
 		return fmt.Errorf("record the start: %w", err)

@@ -43,7 +43,7 @@ func (a *Actor) beginRestore(ctx context.Context, s *Scope, step action.BeginRes
 	record := &v1alpha1.RestoreRecord{
 		Name: step.Name, UID: step.UID, Source: restore.Spec.Source, Epoch: int32(step.Epoch), //nolint:gosec // at most MaxEpoch
 		FormerEpoch: int32(resource.Epoch(s.Cluster)), FormerClusterID: current.ClusterID, //nolint:gosec // at most MaxEpoch
-		LastRevision: a.fetchHighestRevision(ctx, s), StartedAt: a.statusTime(),
+		LastRevision: a.fetchHighestRevision(ctx, s), StartTime: a.statusTime(),
 	}
 	if s.RestoreFrom != nil && s.Restore != nil && s.Restore.UID == restore.UID {
 		record.Backup, record.SHA256, record.OriginUnchecked = s.RestoreFrom.Name, s.RestoreFrom.SHA256, s.RestoreFrom.OriginUnchecked
@@ -112,7 +112,7 @@ func (a *Actor) completeRestore(ctx context.Context, s *Scope, step action.Compl
 			return err
 		}
 	}
-	err = a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restore.CompletedAt = a.statusTime() })
+	err = a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restore.CompletionTime = a.statusTime() })
 	if err != nil {
 		return err
 	}
@@ -122,7 +122,7 @@ func (a *Actor) completeRestore(ctx context.Context, s *Scope, step action.Compl
 // isSupersededBy reports whether the restore has superseded the PVC. That includes PVCs marked by an earlier
 // EtcdRestore to the same epoch whose record was lost.
 func isSupersededBy(r *v1alpha1.RestoreRecord, pvc *corev1.PersistentVolumeClaim) bool {
-	return r.Source == v1alpha1.RestoreFromBackup && pvc.Annotations[v1alpha1.AnnotationSuperseded] == strconv.Itoa(int(r.Epoch))
+	return r.Source == v1alpha1.RestoreSourceBackup && pvc.Annotations[v1alpha1.AnnotationSuperseded] == strconv.Itoa(int(r.Epoch))
 }
 
 // verifyBackup creates the Job that reads and verifies the complete backup.
@@ -150,7 +150,7 @@ func (a *Actor) CreatePreviewJob(ctx context.Context, c *v1alpha1.EtcdCluster, r
 // deleteVerificationJobs deletes the Jobs that verified the backup, because their pods would block the deletion of a
 // store's PVC.
 func (a *Actor) deleteVerificationJobs(ctx context.Context, r *v1alpha1.EtcdRestore) error {
-	if r == nil || r.Spec.Source != v1alpha1.RestoreFromBackup {
+	if r == nil || r.Spec.Source != v1alpha1.RestoreSourceBackup {
 		return nil
 	}
 	for _, name := range []string{resource.VerificationJobName(r.Name), resource.SecondVerificationJobName(r.Name), resource.PreviewJobName(r.Name)} {
@@ -170,7 +170,7 @@ func (a *Actor) statusTime() *metav1.Time { return new(metav1.NewTime(a.Now().Tr
 
 // activeRestore returns the record of the restore that is in progress, or nil.
 func activeRestore(c *v1alpha1.EtcdCluster) *v1alpha1.RestoreRecord {
-	if r := c.Status.Restore; r != nil && r.CompletedAt == nil {
+	if r := c.Status.Restore; r != nil && r.CompletionTime == nil {
 		return r
 	}
 	return nil

@@ -17,7 +17,7 @@ import (
 // isEpochSwitchPending reports whether a restore from a backup is in progress and the cluster is still on its old volumes.
 func isEpochSwitchPending(c *v1alpha1.EtcdCluster) bool {
 	r := activeRestore(c)
-	return r != nil && r.Source == v1alpha1.RestoreFromBackup && resource.Epoch(c) < int(r.Epoch)
+	return r != nil && r.Source == v1alpha1.RestoreSourceBackup && resource.Epoch(c) < int(r.Epoch)
 }
 
 // supersedeVolumes annotates the PVCs that the restore replaces with new ones.

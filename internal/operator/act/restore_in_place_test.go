@@ -15,8 +15,8 @@ import (
 // TestIsSupersededBy verifies that a restore sets an expiry time only on the PVCs that it supersedes. A user may have
 // removed the expiry time from the PVCs of earlier restores.
 func TestIsSupersededBy(t *testing.T) {
-	backup := &v1alpha1.RestoreRecord{UID: "u", Source: v1alpha1.RestoreFromBackup, FormerEpoch: 2, Epoch: 4}
-	survivor := &v1alpha1.RestoreRecord{UID: "u", Source: v1alpha1.RestoreFromSurvivor, FormerEpoch: 4, Epoch: 4}
+	backup := &v1alpha1.RestoreRecord{UID: "u", Source: v1alpha1.RestoreSourceBackup, FormerEpoch: 2, Epoch: 4}
+	survivor := &v1alpha1.RestoreRecord{UID: "u", Source: v1alpha1.RestoreSourceSurvivor, FormerEpoch: 4, Epoch: 4}
 	for name, c := range map[string]struct {
 		restore    *v1alpha1.RestoreRecord
 		pvc, epoch string
@@ -41,7 +41,7 @@ func TestIsSupersededBy(t *testing.T) {
 // matching name is kept.
 func TestDeleteVerificationJobs(t *testing.T) {
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "back", UID: "uid"}}
-	r.Spec.Source = v1alpha1.RestoreFromBackup
+	r.Spec.Source = v1alpha1.RestoreSourceBackup
 	unrelatedJob := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: resource.SecondVerificationJobName(r.Name)}}
 	server := fake.NewClientBuilder().WithObjects(resource.VerificationJob(r, resource.RestoreFrom{}, resource.JobInputs{}), unrelatedJob).Build()
 	if err := (&Actor{Client: server, APIReader: server}).deleteVerificationJobs(t.Context(), r); err != nil {

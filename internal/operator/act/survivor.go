@@ -41,7 +41,7 @@ func (a *Actor) haltEtcd(ctx context.Context, s *Scope, step action.HaltEtcd) er
 // still has no quorum.
 func (a *Actor) checkSurvivorRestore(ctx context.Context, s *Scope, grant string) error {
 	r := activeRestore(s.Cluster)
-	if r == nil || r.Source != v1alpha1.RestoreFromSurvivor || r.UID != grant {
+	if r == nil || r.Source != v1alpha1.RestoreSourceSurvivor || r.UID != grant {
 		return errors.New("no such restore from a survivor is recorded")
 	}
 	if s.Etcd == nil {
@@ -140,7 +140,7 @@ func (a *Actor) forceNewCluster(ctx context.Context, s *Scope, step action.Force
 // cancelRestore clears the record of a survivor restore.
 func (a *Actor) cancelRestore(ctx context.Context, s *Scope, step action.CancelRestore) error {
 	r := activeRestore(s.Cluster)
-	if r == nil || r.Name != step.Name || r.Source != v1alpha1.RestoreFromSurvivor {
+	if r == nil || r.Name != step.Name || r.Source != v1alpha1.RestoreSourceSurvivor {
 		return errors.New("there is no restore from a survivor to forget")
 	}
 	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restore = nil })

@@ -190,10 +190,10 @@ func (o Observation) reportFailedJob() Decision {
 		d.Reason, d.Message = cmp.Or(JobReason(r.Reason), reason.Failed), toSentence(r.Message)
 	}
 	if o.SaveJob.FailureReason == string(reason.DeadlineExceeded) {
-		d.Message = "spec.deadline is over. " + d.Message
+		d.Message = "spec.timeout is over. " + d.Message
 		if d.Reason == reason.Failed {
 			d.Reason = reason.DeadlineExceeded // No more specific reason is known.
-			d.Message += " If the backup only needs more time, raise spec.deadline."
+			d.Message += " If the backup only needs more time, raise spec.timeout."
 		}
 	}
 	d.Message += " Fix the cause, then make another EtcdBackup."

@@ -23,11 +23,11 @@ import (
 
 // The API server can select by these fields too, so the same list works with and without the cache.
 const (
-	fieldClusterName = "spec.clusterName"
-	fieldExternal    = "spec.external.secretName"
-	fieldNodeName    = "spec.nodeName"
-	fieldClusterID   = "status.clusterID"
-	fieldCompletedAt = "status.completedAt"
+	fieldClusterName    = "spec.clusterName"
+	fieldExternal       = "spec.external.secretName"
+	fieldNodeName       = "spec.nodeName"
+	fieldClusterID      = "status.clusterID"
+	fieldCompletionTime = "status.completionTime"
 )
 
 // Only the cache has these indexes.
@@ -55,7 +55,7 @@ func OnNode(name string) client.ListOption { return client.MatchingFields{fieldN
 func NotFormed() client.ListOption { return client.MatchingFields{fieldClusterID: ""} }
 
 // NotCompleted selects the EtcdRestores without a completion time.
-func NotCompleted() client.ListOption { return client.MatchingFields{fieldCompletedAt: ""} }
+func NotCompleted() client.ListOption { return client.MatchingFields{fieldCompletionTime: ""} }
 
 // Hint narrows a list from the cache. Other readers ignore it, so the caller must filter the result.
 type Hint struct{ index, value string }
@@ -118,7 +118,7 @@ var Indexes = []Index{
 	byValue(&v1alpha1.EtcdBackupSchedule{}, fieldExternal, func(s *v1alpha1.EtcdBackupSchedule) string { return secretNameOf(s.Spec.External) }),
 
 	byValue(&v1alpha1.EtcdRestore{}, fieldClusterName, func(r *v1alpha1.EtcdRestore) string { return r.Spec.ClusterName }),
-	byPredicate(&v1alpha1.EtcdRestore{}, fieldCompletedAt, "", func(r *v1alpha1.EtcdRestore) bool { return r.Status.CompletedAt == nil }),
+	byPredicate(&v1alpha1.EtcdRestore{}, fieldCompletionTime, "", func(r *v1alpha1.EtcdRestore) bool { return r.Status.CompletionTime == nil }),
 
 	byValue(&v1alpha1.EtcdUser{}, fieldClusterName, func(u *v1alpha1.EtcdUser) string { return u.Spec.ClusterName }),
 	{&v1alpha1.EtcdCluster{}, indexStoreName, StoreNames},

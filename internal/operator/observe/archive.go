@@ -35,7 +35,7 @@ func (o *Observer) ObserveArchive(ctx context.Context, s *v1alpha1.EtcdBackupSch
 		return res, err
 	}
 	obs, c := &res.Observation, of.Cluster
-	obs.Enabled, obs.Series, obs.Status, obs.Condition = true, of.Observation, s.Status.Archive, ArchivingCondition(s)
+	obs.Enabled, obs.Series, obs.Status, obs.Condition = true, of.Observation, s.Status.Record.Archive, ArchivingCondition(s)
 	schedules, err := o.listSchedulesOf(ctx, client.ObjectKey{Namespace: s.Namespace, Name: s.Spec.ClusterName})
 	if oldest := findArchivingSchedule(schedules); oldest != nil && oldest.Name != s.Name {
 		obs.OlderSchedule = oldest.Name
@@ -52,7 +52,7 @@ func (o *Observer) ObserveArchive(ctx context.Context, s *v1alpha1.EtcdBackupSch
 		obs.HasTimeline, obs.StartedEmpty = true, t.ForkRevision == 0 && len(of.clusterBackups) == 0
 	}
 	if last := s.Status.LastDrill; last != nil && last.Result == v1alpha1.DrillFailed {
-		obs.DrillFailedAt = last.CompletedAt.Time
+		obs.DrillFailedAt = last.CompletionTime.Time
 	}
 	obs.HasPredecessor = len(findFormerLineages(s, c, s.Status.StoredLineages)) > 0
 	if obs.ExclusivePVC, err = o.findExclusivePVC(ctx, of.Store); err != nil {
@@ -107,7 +107,7 @@ func summarizeArchive(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) (
 // cleans up after a former archive.
 func (o *Observer) MayExpireArchive(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, of *ScheduleResult) (bool, error) {
 	c := of.Cluster
-	if currentTimeline(c) == nil || c.Spec.Hibernated || c.Status.Rewind != nil || s.Spec.Template.DeletionPolicy != v1alpha1.DeletionDelete {
+	if currentTimeline(c) == nil || c.Spec.Hibernated || c.Status.Rewind != nil || s.Spec.Template.WhenExpired != v1alpha1.ExpiryDelete {
 		return false, nil
 	}
 	schedules, err := o.listSchedulesOf(ctx, client.ObjectKeyFromObject(c))

@@ -60,7 +60,7 @@ func (o *Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*
 	}
 	res.Observation = backupplan.Observation{
 		Name: b.Name, WithoutQuorum: b.Spec.WithoutQuorum, Deleting: b.DeletionTimestamp != nil, DeleteData: deleteData,
-		Started: b.Status.StartedAt != nil || saveJob != nil, MaybePartlyDeleted: hasEraseStarted(b),
+		Started: b.Status.StartTime != nil || saveJob != nil, MaybePartlyDeleted: hasEraseStarted(b),
 		Outcome: recordedOutcome(b), Location: resource.BackupLocation(b, store, manifest),
 		Cluster: src.summary, ReplacedByRestore: findReplacingRestore(b, cluster), SaveJob: saveStatus, EraseJob: eraseStatus,
 	}
@@ -129,7 +129,7 @@ func findReplacingRestore(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) strin
 		return ""
 	}
 	r, id := c.Status.Restore, c.Status.ClusterID
-	if r.Source != v1alpha1.RestoreFromBackup || id == "" || id == r.FormerClusterID || r.StartedAt == nil || r.StartedAt.Before(&b.CreationTimestamp) {
+	if r.Source != v1alpha1.RestoreSourceBackup || id == "" || id == r.FormerClusterID || r.StartTime == nil || r.StartTime.Before(&b.CreationTimestamp) {
 		return ""
 	}
 	return r.Name

@@ -89,5 +89,5 @@ func findFormerLineages(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster,
 // isUnconfirmed reports whether b is inherited, and its data has not been found in the store.
 func isUnconfirmed(b *v1alpha1.EtcdBackup) bool {
 	_, inherited := resource.InheritedBackup(b)
-	return inherited && b.Status.StartedAt == nil
+	return inherited && b.Status.StartTime == nil
 }

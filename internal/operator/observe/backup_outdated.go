@@ -63,13 +63,13 @@ func (o *Observer) hasNeverRun(ctx context.Context, b *v1alpha1.EtcdBackup) (boo
 		return false, fmt.Errorf("list the pods of Job %q: %w", name, err)
 	}
 	if found, err := getIfExists(ctx, o.Cached, "Job", b.Namespace, name, job); !found {
-		return err == nil && b.Status.StartedAt == nil, err
+		return err == nil && b.Status.StartTime == nil, err
 	}
 	finishedPods := int(job.Status.Failed + job.Status.Succeeded)
 	if uncounted := job.Status.UncountedTerminatedPods; uncounted != nil {
 		finishedPods += len(uncounted.Failed) + len(uncounted.Succeeded)
 	}
 	scheduled := slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool { return p.Spec.NodeName != "" })
-	isFirstJob := string(job.UID) == b.Status.JobUID && job.Annotations[resource.AnnotationRepeated] == ""
+	isFirstJob := string(job.UID) == b.Status.Record.JobUID && job.Annotations[resource.AnnotationRepeated] == ""
 	return isFirstJob && finishedPods == 0 && !scheduled, nil
 }

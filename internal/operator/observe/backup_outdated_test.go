@@ -32,7 +32,7 @@ func TestOutdatedBackup(t *testing.T) {
 		b := resource.ScheduledBackup(s, newStore("s3://b", "wrong"), "nightly-202601010300")
 		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(c.reason)}}
 		if c.started {
-			b.Status.StartedAt = new(metav1.NewTime(now))
+			b.Status.StartTime = new(metav1.NewTime(now))
 		}
 		b.Status.ScheduleName = s.Name
 		res, err := newTestObserver(nil, b, newStore("s3://b", c.secret)).ObserveSchedule(t.Context(), s)
@@ -75,7 +75,7 @@ func TestOutdatedBackupWithAJob(t *testing.T) {
 		s.Spec.ClusterName, s.Spec.Schedule, s.Spec.StoreName = "demo", "0 3 * * *", "backups"
 		b := resource.ScheduledBackup(s, newStore("volume://bakcups", ""), "nightly-202601010300")
 		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionFalse, Reason: string(reason.PodNotStarting)}}
-		b.Status.StartedAt, b.Status.JobUID = new(metav1.NewTime(now)), "first"
+		b.Status.StartTime, b.Status.Record.JobUID = new(metav1.NewTime(now)), "first"
 		job := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: resource.SaveJobName(b.Name), UID: "first"}}
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "a", Labels: map[string]string{batchv1.JobNameLabel: job.Name}}}
 		c.change(job, pod)

@@ -25,7 +25,7 @@ import (
 type pendingRestore struct {
 	requester     client.Object
 	kind, cluster string
-	source        *v1alpha1.RestoreSource
+	source        *v1alpha1.BackupSelector
 	dryRun        bool
 	// storeURL is the URL of the store that source names or inherits. It is empty if that store does not exist.
 	storeURL string
@@ -125,8 +125,8 @@ func (r pendingRestore) likelyBackups(backups map[string]*v1alpha1.EtcdBackup) [
 	var lastStarted, lastCompleted latestBackup
 	for _, b := range backups {
 		if r.mayRead(b) && summarizeBackup(b, cutoff).State == retention.Complete {
-			lastStarted.updateIfLater(b.Name, b.Status.StartedAt, cutoff)
-			lastCompleted.updateIfLater(b.Name, b.Status.CompletedAt, cutoff)
+			lastStarted.updateIfLater(b.Name, b.Status.StartTime, cutoff)
+			lastCompleted.updateIfLater(b.Name, b.Status.CompletionTime, cutoff)
 		}
 	}
 	return []string{lastStarted.name, lastCompleted.name}

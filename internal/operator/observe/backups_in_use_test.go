@@ -26,20 +26,20 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 			Namespace: "prod", UID: "u1", Name: schedule.Name(s.Name, startedAt), Labels: map[string]string{v1alpha1.LabelSchedule: s.Name},
 		}}
 		b.Spec.ClusterName, b.Status.StoreURL, b.Status.ScheduleName = "demo", store.Spec.URL, s.Name
-		b.Status.StartedAt, b.Status.CompletedAt = new(metav1.NewTime(startedAt)), new(metav1.NewTime(startedAt.Add(time.Minute)))
+		b.Status.StartTime, b.Status.CompletionTime = new(metav1.NewTime(startedAt)), new(metav1.NewTime(startedAt.Add(time.Minute)))
 		b.Status.Verified, b.Status.Revision = v1alpha1.VerificationHash, startedAt.Unix()
 		b.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionComplete, Status: metav1.ConditionTrue}}
 		return b
 	}
 	restoreMeta := metav1.ObjectMeta{Namespace: "prod", Name: "back", CreationTimestamp: metav1.NewTime(now.Add(-time.Minute))}
-	newRestore := func(from v1alpha1.RestoreSource) client.Object {
+	newRestore := func(from v1alpha1.BackupSelector) client.Object {
 		return &v1alpha1.EtcdRestore{ObjectMeta: restoreMeta, Spec: v1alpha1.EtcdRestoreSpec{ClusterName: "demo", Backup: &from}}
 	}
-	newClone := func(from v1alpha1.RestoreSource) client.Object {
+	newClone := func(from v1alpha1.BackupSelector) client.Object {
 		return &v1alpha1.EtcdCluster{ObjectMeta: restoreMeta, Spec: v1alpha1.EtcdClusterSpec{Bootstrap: &v1alpha1.Bootstrap{Restore: &from}}}
 	}
 	newFormedClone := func(ready metav1.ConditionStatus, reason string, bootstrap *v1alpha1.BootstrapRecord) client.Object {
-		c := newClone(v1alpha1.RestoreSource{BackupName: newBackup(now.Add(-time.Hour)).GetName()}).(*v1alpha1.EtcdCluster)
+		c := newClone(v1alpha1.BackupSelector{BackupName: newBackup(now.Add(-time.Hour)).GetName()}).(*v1alpha1.EtcdCluster)
 		c.Status.ClusterID, c.Status.Bootstrap = "c01", bootstrap
 		c.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: ready, Reason: reason}}
 		return c
@@ -50,29 +50,29 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 		o.SetCreationTimestamp(metav1.NewTime(now.Add(time.Hour)))
 		return o
 	}
-	prodSource := v1alpha1.RestoreSource{StoreName: store.Name, ClusterNamespace: "prod", ClusterName: "demo", At: "2026-01-01T11:30:00Z"}
+	prodSource := v1alpha1.BackupSelector{StoreName: store.Name, ClusterNamespace: "prod", ClusterName: "demo", At: "2026-01-01T11:30:00Z"}
 	for name, c := range map[string]struct {
 		restore  client.Object
 		wantKept bool
 	}{
-		"until a time":                 {newRestore(v1alpha1.RestoreSource{StoreName: store.Name, At: "2026-01-01T11:30:00Z"}), true},
-		"until just after a Job began": {newRestore(v1alpha1.RestoreSource{StoreName: store.Name, At: "2026-01-01T12:00:01Z"}), true},
-		"the newest, as it was":        {newRestore(v1alpha1.RestoreSource{StoreName: store.Name}), true},
-		"until a revision":             {createdLater(newRestore(v1alpha1.RestoreSource{Revision: now.Unix() - 1})), true},
-		"into a new cluster":           {newClone(v1alpha1.RestoreSource{StoreName: store.Name, ClusterName: "demo"}), true},
+		"until a time":                 {newRestore(v1alpha1.BackupSelector{StoreName: store.Name, At: "2026-01-01T11:30:00Z"}), true},
+		"until just after a Job began": {newRestore(v1alpha1.BackupSelector{StoreName: store.Name, At: "2026-01-01T12:00:01Z"}), true},
+		"the newest, as it was":        {newRestore(v1alpha1.BackupSelector{StoreName: store.Name}), true},
+		"until a revision":             {createdLater(newRestore(v1alpha1.BackupSelector{Revision: now.Unix() - 1})), true},
+		"into a new cluster":           {newClone(v1alpha1.BackupSelector{StoreName: store.Name, ClusterName: "demo"}), true},
 		"onto old volumes, restarting": {newFormedClone("False", "QuorumLost", nil), false},
 		"applied again":                {newFormedClone("True", "Steady", nil), false},
 		"restored already":             {newFormedClone("False", "QuorumLost", &v1alpha1.BootstrapRecord{}), false},
-		"until a later time":           {newRestore(v1alpha1.RestoreSource{StoreName: store.Name, At: "2026-01-01T12:01:00Z"}), false},
-		"of another cluster":           {newClone(v1alpha1.RestoreSource{StoreName: store.Name}), false},
-		"of another namespace":         {newRestore(v1alpha1.RestoreSource{StoreName: store.Name, ClusterNamespace: "test"}), false},
+		"until a later time":           {newRestore(v1alpha1.BackupSelector{StoreName: store.Name, At: "2026-01-01T12:01:00Z"}), false},
+		"of another cluster":           {newClone(v1alpha1.BackupSelector{StoreName: store.Name}), false},
+		"of another namespace":         {newRestore(v1alpha1.BackupSelector{StoreName: store.Name, ClusterNamespace: "test"}), false},
 		"in place, by another tenant":  {inOtherNamespace(newRestore(prodSource)), false},
 		"a clone, by another tenant":   {inOtherNamespace(newClone(prodSource)), false},
-		"by name, by another tenant":   {inOtherNamespace(newRestore(v1alpha1.RestoreSource{BackupName: newBackup(now.Add(-time.Hour)).GetName()})), false},
-		"from another store":           {newRestore(v1alpha1.RestoreSource{StoreName: "other"}), false},
-		"from the cluster's store":     {newRestore(v1alpha1.RestoreSource{}), true},
-		"by its stored name":           {newRestore(v1alpha1.RestoreSource{StoredName: "hourly-202601011100.u1"}), true},
-		"from a file":                  {newRestore(v1alpha1.RestoreSource{StoreName: store.Name, File: "snapshot.db"}), false},
+		"by name, by another tenant":   {inOtherNamespace(newRestore(v1alpha1.BackupSelector{BackupName: newBackup(now.Add(-time.Hour)).GetName()})), false},
+		"from another store":           {newRestore(v1alpha1.BackupSelector{StoreName: "other"}), false},
+		"from the cluster's store":     {newRestore(v1alpha1.BackupSelector{}), true},
+		"by its stored name":           {newRestore(v1alpha1.BackupSelector{StoredName: "hourly-202601011100.u1"}), true},
+		"from a file":                  {newRestore(v1alpha1.BackupSelector{StoreName: store.Name, File: "snapshot.db"}), false},
 	} {
 		res, err := newTestObserver(nil, store, newCluster(setFormed), newBackup(now.Add(-time.Hour)), newBackup(now), c.restore).ObserveSchedule(t.Context(), s)
 		must(t, err)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"strings"
-	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -48,7 +47,7 @@ func isRestoreSkipped(c *v1alpha1.EtcdCluster) bool {
 }
 
 // selectsOwnNewestBackup reports whether the source only prepares the cluster for a disaster.
-func selectsOwnNewestBackup(c *v1alpha1.EtcdCluster, s v1alpha1.RestoreSource) bool {
+func selectsOwnNewestBackup(c *v1alpha1.EtcdCluster, s v1alpha1.BackupSelector) bool {
 	return s.BackupName == "" && s.StoredName == "" && s.File == "" && s.At == "" && s.Revision == 0 &&
 		cmp.Or(s.ClusterNamespace, c.Namespace) == c.Namespace && cmp.Or(s.ClusterName, c.Name) == c.Name
 }
@@ -58,7 +57,7 @@ type backupRequest struct {
 	cluster *v1alpha1.EtcdCluster
 	// requester is the EtcdCluster or EtcdRestore whose spec contains source at fieldPath.
 	requester      client.Object
-	source         v1alpha1.RestoreSource
+	source         v1alpha1.BackupSelector
 	fieldPath      string
 	startPhrase    string
 	recreateAdvice string
@@ -67,7 +66,7 @@ type backupRequest struct {
 // isInProgress reports whether the request is the in-place restore for which the cluster is stopped.
 func (req backupRequest) isInProgress() bool {
 	r := req.cluster.Status.Restore
-	return r != nil && r.CompletedAt == nil && r.UID == string(req.requester.GetUID())
+	return r != nil && r.CompletionTime == nil && r.UID == string(req.requester.GetUID())
 }
 
 // hasVerifiedOtherBackup reports whether the restore verified a different backup than b, under the same EtcdBackup name.
@@ -213,11 +212,6 @@ func (o *Observer) resolveBackup(ctx context.Context, req backupRequest, src *st
 // resolveInStore is resolveBackup for a request that names no EtcdBackup. It ignores the status of the store, because a pending or
 // failed check must not delay a restore.
 func (o *Observer) resolveInStore(ctx context.Context, req backupRequest, src *state.BackupSource) (*resource.RestoreFrom, error) {
-	if _, err := time.Parse(time.RFC3339, req.source.At); req.source.At != "" && err != nil {
-		src.MissingInput = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
-			"%s.at is %s, which is no valid date. %s again with a valid one.", req.fieldPath, req.source.At, req.recreateAdvice)}
-		return nil, nil
-	}
 	if pvc := req.source.ClaimName; pvc != "" {
 		return new(resource.RestoreFromStore(req.cluster, v1alpha1.EtcdBackupStoreSpec{URL: "volume://" + pvc}, req.source)), nil
 	}

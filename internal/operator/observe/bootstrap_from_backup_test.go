@@ -26,15 +26,15 @@ func TestOriginUnchecked(t *testing.T) {
 	signed.Name, signed.Spec.Signing = "signed", &v1alpha1.BackupSigning{SecretName: "keys"}
 	for _, c := range []struct {
 		name      string
-		from      v1alpha1.RestoreSource
+		from      v1alpha1.BackupSelector
 		unchecked bool
 	}{
-		{"an EtcdBackup, which knows the SHA-256", v1alpha1.RestoreSource{BackupName: "nightly"}, false},
-		{"the newest in a store", v1alpha1.RestoreSource{}, true},
-		{"an encrypted one: anybody can encrypt", v1alpha1.RestoreSource{StoreName: "encrypted"}, true},
-		{"a file", v1alpha1.RestoreSource{File: "db"}, true},
-		{"a signed one", v1alpha1.RestoreSource{StoreName: "signed"}, false},
-		{"one with consent", v1alpha1.RestoreSource{StoreName: "signed", StoredName: "a.b", AllowUnprotected: true}, true},
+		{"an EtcdBackup, which knows the SHA-256", v1alpha1.BackupSelector{BackupName: "nightly"}, false},
+		{"the newest in a store", v1alpha1.BackupSelector{}, true},
+		{"an encrypted one: anybody can encrypt", v1alpha1.BackupSelector{StoreName: "encrypted"}, true},
+		{"a file", v1alpha1.BackupSelector{File: "db"}, true},
+		{"a signed one", v1alpha1.BackupSelector{StoreName: "signed"}, false},
+		{"one with consent", v1alpha1.BackupSelector{StoreName: "signed", StoredName: "a.b", AllowUnprotected: true}, true},
 	} {
 		restored := newCluster(setFormed, func(cl *v1alpha1.EtcdCluster) {
 			cl.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &c.from}
@@ -54,7 +54,7 @@ func TestOriginUnchecked(t *testing.T) {
 
 // TestRestoreSkippedAfterEmptyStart verifies that a cluster that names its own store is not advised to replace its data.
 func TestRestoreSkippedAfterEmptyStart(t *testing.T) {
-	for source, want := range map[*v1alpha1.RestoreSource]bool{
+	for source, want := range map[*v1alpha1.BackupSelector]bool{
 		{}:                      false,
 		{ClusterName: "demo"}:   false,
 		{ClusterName: "old"}:    true,
@@ -73,7 +73,7 @@ func TestRestoreSkippedAfterEmptyStart(t *testing.T) {
 // TestBackupGoneDuringRestore verifies that a started restore does not wait for a deleted or recreated EtcdBackup,
 // because a stopped cluster cannot be backed up.
 func TestBackupGoneDuringRestore(t *testing.T) {
-	r := newTestRestore(v1alpha1.RestoreSource{BackupName: "nightly"})
+	r := newTestRestore(v1alpha1.BackupSelector{BackupName: "nightly"})
 	recreated := &v1alpha1.EtcdBackup{}
 	recreated.Namespace, recreated.Name = "prod", "nightly"
 	account := &corev1.ServiceAccount{}
@@ -97,9 +97,9 @@ func TestBackupGoneDuringRestore(t *testing.T) {
 	}
 }
 
-func newTestRestore(from v1alpha1.RestoreSource) *v1alpha1.EtcdRestore {
+func newTestRestore(from v1alpha1.BackupSelector) *v1alpha1.EtcdRestore {
 	r := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "back", UID: "u1"}}
-	r.Spec.ClusterName, r.Spec.Source, r.Spec.Backup = "demo", v1alpha1.RestoreFromBackup, &from
+	r.Spec.ClusterName, r.Spec.Source, r.Spec.Backup = "demo", v1alpha1.RestoreSourceBackup, &from
 	return r
 }
 
@@ -136,7 +136,7 @@ func mustObserveRestore(
 // TestRestoreTakesOnlyWhatItVerified verifies that a restore rejects an EtcdBackup that was deleted and recreated
 // after its verification.
 func TestRestoreTakesOnlyWhatItVerified(t *testing.T) {
-	r := newTestRestore(v1alpha1.RestoreSource{BackupName: "nightly"})
+	r := newTestRestore(v1alpha1.BackupSelector{BackupName: "nightly"})
 	first, verified := newCompleteBackup("b1", "aaa")
 	jobObjects := newCompletedJob(r, resource.VerificationJobName(r.Name), verified)
 	stopped := newCluster(func(c *v1alpha1.EtcdCluster) {
@@ -164,7 +164,7 @@ func TestRestoreTakesOnlyWhatItVerified(t *testing.T) {
 
 // TestRestoreFromAStoreTakesNoOther verifies that a started restore always requests the verified backup from the store.
 func TestRestoreFromAStoreTakesNoOther(t *testing.T) {
-	r := newTestRestore(v1alpha1.RestoreSource{ClusterNamespace: "other"})
+	r := newTestRestore(v1alpha1.BackupSelector{ClusterNamespace: "other"})
 	stopped := newCluster(func(c *v1alpha1.EtcdCluster) {
 		c.Status.Restore = &v1alpha1.RestoreRecord{UID: "u1", Backup: "other/demo/nightly", SHA256: "aaa"}
 	})
@@ -177,7 +177,7 @@ func TestRestoreFromAStoreTakesNoOther(t *testing.T) {
 // name may check no signature, so write access to the store is enough to forge the manifest. A forged version would pass
 // the check before members stop.
 func TestRestoreByNameBelievesItsEtcdBackup(t *testing.T) {
-	r := newTestRestore(v1alpha1.RestoreSource{BackupName: "nightly"})
+	r := newTestRestore(v1alpha1.BackupSelector{BackupName: "nightly"})
 	b, m := newCompleteBackup("b1", "aaa")
 	m.EtcdVersion, m.Revision = "3.5.1", 1<<40
 	objects := append(newCompletedJob(r, resource.VerificationJobName(r.Name), m), newCompletedJob(r, resource.SendJobName(r), m)...)
@@ -192,7 +192,7 @@ func TestFirstDayWithOfflineIdentities(t *testing.T) {
 	key, err := age.GenerateX25519Identity()
 	must(t, err)
 	c, store, secret := newCluster(), newStore("volume://backups", ""), newSecret("keys")
-	c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{}, IfNoBackup: v1alpha1.NoBackupStartEmpty}
+	c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{}, IfNoBackup: v1alpha1.NoBackupStartEmpty}
 	secret.Data["recipients"] = []byte(key.Recipient().String())
 	observe := func(offline bool) *Result {
 		res := &Result{}

@@ -51,7 +51,7 @@ func (o *Observer) ObserveDrill(ctx context.Context, s *v1alpha1.EtcdBackupSched
 	}
 	names := []string{}
 	if running := s.Status.Drill; running != nil {
-		obs.ActiveRun = &drill.Run{Name: running.Name, Backup: running.Backup, Started: running.StartedAt.Time}
+		obs.ActiveRun = &drill.Run{Name: running.Name, Backup: running.Backup, Started: running.StartTime.Time}
 		names = append(names, running.Name)
 	}
 	if last := s.Status.LastDrill; last != nil {
@@ -93,7 +93,7 @@ func observeDrillSpec(obs *drill.Observation, s *v1alpha1.EtcdBackupSchedule, no
 	}
 	obs.Drill.Slots = slots
 	observedSpec := schedule.ObservedSpec{Slots: slots.String(), Suspended: s.Spec.Suspend, Since: now.Truncate(time.Second)}
-	if recorded := s.Status.ObservedDrillSchedule; recorded != nil {
+	if recorded := s.Status.Record.ObservedDrillSchedule; recorded != nil {
 		observedSpec = observedSpecFromStatus(*recorded).Update(slots, s.Spec.Suspend, observedSpec.Since)
 	}
 	obs.EffectiveSince = observedSpec.Since
@@ -110,7 +110,7 @@ func parseDrillSlots(s *v1alpha1.EtcdBackupSchedule) (schedule.Slots, error) {
 
 // listDrillClusters returns the schedule's drill clusters, and the other clusters that may occupy its names.
 func (o *Observer) listDrillClusters(ctx context.Context, s *v1alpha1.EtcdBackupSchedule) (owned []*v1alpha1.EtcdCluster, otherNames []string, err error) {
-	if s.Spec.Drill == nil && s.Status.ObservedDrillSchedule == nil && s.Status.Drill == nil {
+	if s.Spec.Drill == nil && s.Status.Record.ObservedDrillSchedule == nil && s.Status.Drill == nil {
 		return nil, nil, nil // The schedule has never run a drill.
 	}
 	list := &v1alpha1.EtcdClusterList{}

@@ -23,9 +23,9 @@ func readRecord(c *v1alpha1.EtcdCluster) state.Record {
 	r.Epoch, r.Timeline = resource.Epoch(c), resource.TimelineFromAPI(c.Status.Timeline)
 	if restore := c.Status.Restore; restore != nil {
 		r.Restore = &state.RestoreRecord{
-			Name: restore.Name, UID: restore.UID, FromSurvivor: restore.Source == v1alpha1.RestoreFromSurvivor,
+			Name: restore.Name, UID: restore.UID, FromSurvivor: restore.Source == v1alpha1.RestoreSourceSurvivor,
 			Epoch: int(restore.Epoch), FormerEpoch: max(1, int(restore.FormerEpoch)), FormerClusterID: parseClusterID(restore.FormerClusterID),
-			LastRevision: restore.LastRevision, ChosenSurvivor: parseMemberID(restore.Survivor), Completed: restore.CompletedAt != nil,
+			LastRevision: restore.LastRevision, ChosenSurvivor: parseMemberID(restore.Survivor), Completed: restore.CompletionTime != nil,
 		}
 	}
 	if j := c.Status.Joining; j != nil {

@@ -49,7 +49,7 @@ func findNewestInStore(backups []v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster, s
 	var newest latestBackup
 	for i := range backups {
 		b := &backups[i]
-		if t := b.Status.CompletedAt; t != nil && b.Status.StoreURL == storeref.URL(store) && b.Status.ClusterID == c.Status.ClusterID &&
+		if t := b.Status.CompletionTime; t != nil && b.Status.StoreURL == storeref.URL(store) && b.Status.ClusterID == c.Status.ClusterID &&
 			!meta.IsStatusConditionFalse(b.Status.Conditions, v1alpha1.ConditionAvailable) {
 			newest.updateIfLater(string(b.UID), t, t.Time)
 		}

@@ -47,12 +47,12 @@ func (o *Observer) observeRestores(ctx context.Context, c *v1alpha1.EtcdCluster,
 // findSupersedingRestore returns a restore from a backup that was created after the given restore from a
 // survivor, or nil.
 func findSupersedingRestore(restores []v1alpha1.EtcdRestore, survivor *v1alpha1.EtcdRestore) *v1alpha1.EtcdRestore {
-	if survivor.Spec.Source != v1alpha1.RestoreFromSurvivor {
+	if survivor.Spec.Source != v1alpha1.RestoreSourceSurvivor {
 		return nil
 	}
 	for i := range restores {
 		r := &restores[i]
-		if r.Spec.Source == v1alpha1.RestoreFromBackup && !r.CreationTimestamp.Before(&survivor.CreationTimestamp) {
+		if r.Spec.Source == v1alpha1.RestoreSourceBackup && !r.CreationTimestamp.Before(&survivor.CreationTimestamp) {
 			return r
 		}
 	}
@@ -65,7 +65,7 @@ func findSupersedingRestore(restores []v1alpha1.EtcdRestore, survivor *v1alpha1.
 // a survivor that has not started yields to a later restore from a backup.
 func selectRestore(restores []v1alpha1.EtcdRestore, record *v1alpha1.RestoreRecord) *v1alpha1.EtcdRestore {
 	i := slices.IndexFunc(restores, func(r v1alpha1.EtcdRestore) bool { return record != nil && record.UID == string(r.UID) })
-	if i < 0 && (record == nil || record.CompletedAt != nil) {
+	if i < 0 && (record == nil || record.CompletionTime != nil) {
 		i = slices.IndexFunc(restores, func(r v1alpha1.EtcdRestore) bool { return findSupersedingRestore(restores, &r) == nil })
 	}
 	if i < 0 {
@@ -78,7 +78,7 @@ func selectRestore(restores []v1alpha1.EtcdRestore, record *v1alpha1.RestoreReco
 func NewRestoreRequest(r *v1alpha1.EtcdRestore) *state.RestoreRequest {
 	request := &state.RestoreRequest{
 		Name: r.Name, UID: string(r.UID), ReplacesTimeline: parseClusterID(r.Spec.ReplacesTimeline),
-		FromSurvivor: r.Spec.Source == v1alpha1.RestoreFromSurvivor, FromPlugin: r.Labels[v1alpha1.LabelCreatedBy] == v1alpha1.CreatedByPlugin,
+		FromSurvivor: r.Spec.Source == v1alpha1.RestoreSourceSurvivor, FromPlugin: r.Labels[v1alpha1.LabelCreatedBy] == v1alpha1.CreatedByPlugin,
 		BackupSource: state.BackupSource{OriginUnchecked: r.Spec.Backup != nil && r.Spec.Backup.BackupName == ""}, // until its store is observed
 	}
 	for _, id := range r.Spec.LostMembers {
@@ -123,7 +123,8 @@ func (o *Observer) ObserveRestore(ctx context.Context, c *v1alpha1.EtcdCluster, 
 		return nil, nil, err
 	}
 	if from != nil && from.Reached != nil && from.Name != "" {
-		out.Reached = (*state.RestorePoint)(from.Reached)
+		p := from.Reached
+		out.Reached = &state.RestorePoint{UnixMilli: p.Time.UnixMilli(), Revision: p.Revision, FromArchive: p.FromArchive, LastSegment: p.LastSegment}
 		out.BackupSource.Location = describeSelectedBackup(*from, from.Name) + describeUncheckedOrigin(*from)
 	}
 	if record := c.Status.Restore; record == nil || record.UID != out.UID {

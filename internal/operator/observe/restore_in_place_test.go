@@ -40,8 +40,8 @@ func TestBackupAfterSurvivor(t *testing.T) {
 		{name: "one of another timeline replaces nothing", record: inProgress, timeline: "def", want: "survivor"},
 	} {
 		o := newTestObserver(nil,
-			newRestore("survivor", time.Hour, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromSurvivor}),
-			newRestore("backup", c.age, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreFromBackup, DryRun: c.dryRun, ReplacesTimeline: c.timeline}))
+			newRestore("survivor", time.Hour, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreSourceSurvivor}),
+			newRestore("backup", c.age, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreSourceBackup, DryRun: c.dryRun, ReplacesTimeline: c.timeline}))
 		res := &Result{Observation: state.Observation{Record: state.Record{ClusterID: 0xabc}}}
 		must(t, o.observeRestores(t.Context(), newCluster(setFormed, func(e *v1alpha1.EtcdCluster) { e.Status.Restore = c.record }), res))
 		if got := res.Observation.RestoreRequest; got == nil || got.Name != c.want || got.SupersededBy != c.wantSupersededBy {

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/bounds"
@@ -18,10 +20,11 @@ const maxSegmentNameLength = 215
 func newRestorePoint(r *backupformat.Result) *v1alpha1.RestorePoint {
 	if p := r.Point; p != nil {
 		return &v1alpha1.RestorePoint{
-			Time: backupformat.FormatMoment(p.Time), Revision: p.Revision, FromArchive: true, LastSegment: bounds.Truncate(p.LastSegment, maxSegmentNameLength),
+			Time: metav1.NewMicroTime(p.Time.Truncate(time.Millisecond)), Revision: p.Revision,
+			FromArchive: true, LastSegment: bounds.Truncate(p.LastSegment, maxSegmentNameLength),
 		}
 	}
-	return &v1alpha1.RestorePoint{Time: r.Manifest.CreatedAt.UTC().Format(time.RFC3339), Revision: r.Manifest.Revision}
+	return &v1alpha1.RestorePoint{Time: metav1.NewMicroTime(r.Manifest.CreatedAt.Truncate(time.Second)), Revision: r.Manifest.Revision}
 }
 
 // toMergePoint returns the point with which another Job repeats the merge, or nil if there was none. reached may be nil.
@@ -29,18 +32,18 @@ func toMergePoint(reached *v1alpha1.RestorePoint) *backupformat.Point {
 	if reached == nil || !reached.FromArchive {
 		return nil
 	}
-	at, _ := time.Parse(time.RFC3339, reached.Time) // If the status was edited, the SHA-256 still admits only the verified data.
-	return &backupformat.Point{Revision: reached.Revision, Time: at, LastSegment: reached.LastSegment}
+	return &backupformat.Point{Revision: reached.Revision, Time: reached.Time.UTC(), LastSegment: reached.LastSegment}
 }
 
 // describeSelectedBackup is describeBackupLocation once a Job has selected the backup with this name, and from.Reached is set.
 func describeSelectedBackup(from resource.RestoreFrom, name string) string {
 	location, p := strings.TrimSuffix(from.Store.URL, "/")+"/"+name, from.Reached
+	at := backupformat.FormatMoment(p.Time.Time)
 	switch {
 	case p.FromArchive:
-		return fmt.Sprintf("%s with the archive up to %s (revision %d)", location, p.Time, p.Revision)
+		return fmt.Sprintf("%s with the archive up to %s (revision %d)", location, at, p.Revision)
 	case from.At != "":
-		return fmt.Sprintf("%s (from %s, revision %d; no archive has the later writes until %s)", location, p.Time, p.Revision, from.At)
+		return fmt.Sprintf("%s (from %s, revision %d; no archive has the later writes until %s)", location, at, p.Revision, from.At)
 	}
-	return fmt.Sprintf("%s (from %s, revision %d)", location, p.Time, p.Revision)
+	return fmt.Sprintf("%s (from %s, revision %d)", location, at, p.Revision)
 }

@@ -151,7 +151,7 @@ func (o *Observer) observeScheduleStore(
 	storeScope, isFork := resource.Scope(destination, secrets.Destination), timeline.ForkRevision > 0
 	timelineScope := storeScope + resource.Scope(clusterID)
 	res.timelineScope, res.BackupScope = timelineScope, timelineScope+resource.Scope(secrets.Version)
-	if recorded := s.Status.LastBackupScope; recorded != "" {
+	if recorded := s.Status.Record.LastBackupScope; recorded != "" {
 		obs.ScopeChanged = !strings.HasPrefix(recorded, storeScope) || isFork && !strings.HasPrefix(recorded, timelineScope) ||
 			recorded != res.BackupScope && series.HasLastFailed(res.clusterBackups) // Corrected credentials may cure the failure.
 	} else { // A schedule that is applied after a disaster has no record of the former timeline.
@@ -189,7 +189,7 @@ func parseBackupSlots(s *v1alpha1.EtcdBackupSchedule) (slots *schedule.Cron, par
 // currentObservedSpec returns the backup timing that is in effect. An invalid schedule is recorded too, so that its
 // correction applies only from the time of the correction.
 func currentObservedSpec(s *v1alpha1.EtcdBackupSchedule, slots *schedule.Cron, now time.Time) schedule.ObservedSpec {
-	recorded := observedSpecFromStatus(ptr.Deref(s.Status.ObservedSchedule, v1alpha1.ObservedSchedule{}))
+	recorded := observedSpecFromStatus(ptr.Deref(s.Status.Record.ObservedSchedule, v1alpha1.ObservedSchedule{}))
 	if slots == nil {
 		return schedule.ObservedSpec{Slots: s.Spec.Schedule + " " + s.Spec.TimeZone, Suspended: s.Spec.Suspend, Since: recorded.Since}
 	}
@@ -228,9 +228,9 @@ func durationOrDefault(d *v1alpha1.Duration, defaultValue time.Duration) time.Du
 
 // summarizeBackup returns the facts about a backup that scheduling, retention and backup health need.
 func summarizeBackup(b *v1alpha1.EtcdBackup, now time.Time) series.Backup {
-	summary := series.Backup{RetainData: b.Spec.DeletionPolicy != v1alpha1.DeletionDelete, Store: b.Status.StoreURL}
+	summary := series.Backup{RetainData: b.Spec.WhenExpired != v1alpha1.ExpiryDelete, Store: b.Status.StoreURL}
 	summary.Name, summary.Created, summary.State = b.Name, b.CreationTimestamp.Time, retention.Running
-	if t := b.Status.StartedAt; t != nil {
+	if t := b.Status.StartTime; t != nil {
 		summary.Created = t.Time
 	}
 	_, summary.Inherited = resource.InheritedBackup(b)
@@ -293,14 +293,14 @@ func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, 
 	if store != nil {
 		summary.StoreName = store.Name
 	}
-	if t := s.Status.ObservedSchedule; t != nil && t.Since != nil && t.Since.After(summary.EffectiveSince) {
+	if t := s.Status.Record.ObservedSchedule; t != nil && t.Since != nil && t.Since.After(summary.EffectiveSince) {
 		summary.EffectiveSince = t.Since.Time
 	}
 	if c != nil && c.CreationTimestamp.After(summary.EffectiveSince) {
 		summary.EffectiveSince = c.CreationTimestamp.Time
 	}
-	if c != nil && c.Status.Restore != nil && c.Status.Restore.CompletedAt != nil && c.Status.Restore.CompletedAt.After(summary.EffectiveSince) {
-		summary.EffectiveSince = c.Status.Restore.CompletedAt.Time // A restore creates a new etcd cluster, which earlier backups do not cover.
+	if c != nil && c.Status.Restore != nil && c.Status.Restore.CompletionTime != nil && c.Status.Restore.CompletionTime.After(summary.EffectiveSince) {
+		summary.EffectiveSince = c.Status.Restore.CompletionTime.Time // A restore creates a new etcd cluster, which earlier backups do not cover.
 	}
 	if t := s.Status.NextScheduleTime; t != nil {
 		summary.NextRun = t.Time

@@ -34,7 +34,7 @@ func (o *Observer) observeStoreCheck(ctx context.Context, s *v1alpha1.EtcdBackup
 	if t := s.Status.LastStoreCheckTime; t != nil {
 		check.LastRecordedStart = t.Time
 	}
-	check.ScopeChanged = s.Status.LastStoreCheckScope != res.CheckScope
+	check.ScopeChanged = s.Status.Record.LastStoreCheckScope != res.CheckScope
 	check.LastFailed = findCheckFailure(s) != ""
 	if jobStatus.State != "" && job == nil {
 		check.OtherActiveBackups = append(check.OtherActiveBackups, resource.StoreCheckJobName(s.Name)) // A Job with a different owner has this name.
@@ -44,10 +44,10 @@ func (o *Observer) observeStoreCheck(ctx context.Context, s *v1alpha1.EtcdBackup
 	}
 	res.StoreCheck, check.StartedAt = job, job.CreationTimestamp.Time
 	res.Checked = v1alpha1.EtcdBackupScheduleStatus{
-		LastStoreCheckScope: job.Annotations[resource.AnnotationStoreCheckScope], StoredLineages: s.Status.StoredLineages,
+		Record: v1alpha1.ScheduleRecord{LastStoreCheckScope: job.Annotations[resource.AnnotationStoreCheckScope]}, StoredLineages: s.Status.StoredLineages,
 	}
 	observeStoreCheckResult(s, jobStatus, res)
-	check.Outdated = !check.Finished && jobStatus.PodProblem != "" && res.CheckScope != "" && res.CheckScope != res.Checked.LastStoreCheckScope
+	check.Outdated = !check.Finished && jobStatus.PodProblem != "" && res.CheckScope != "" && res.CheckScope != res.Checked.Record.LastStoreCheckScope
 	if check.Finished && check.StartedAt.After(check.LastRecordedStart) {
 		res.healthSource.CheckFailure, res.healthSource.CheckedAt, res.healthSource.UnreadableCount = "", check.StartedAt, check.UnreadableCount
 		if check.Failure != "" {

@@ -15,8 +15,8 @@ import (
 // operator's, through the record, and the API server's, through the creation time of the EtcdRestore.
 func (res *Result) observeUnusedPVCs(c *v1alpha1.EtcdCluster) {
 	var startedAt time.Time
-	if r := c.Status.Restore; r != nil && r.CompletedAt == nil && r.Source == v1alpha1.RestoreFromSurvivor && r.StartedAt != nil {
-		startedAt = r.StartedAt.Time
+	if r := c.Status.Restore; r != nil && r.CompletionTime == nil && r.Source == v1alpha1.RestoreSourceSurvivor && r.StartTime != nil {
+		startedAt = r.StartTime.Time
 		if res.Restore != nil && res.Restore.CreationTimestamp.After(startedAt) {
 			startedAt = res.Restore.CreationTimestamp.Time
 		}

@@ -24,28 +24,28 @@ func TestUnusedPVCs(t *testing.T) {
 		volume                  string
 		memberID                etcd.MemberID
 		restoreCreated, started metav1.Time
-		source                  v1alpha1.RestoreFrom
+		source                  v1alpha1.RestoreSourceType
 		completed, want         bool
 	}{
 		"no volume":          {created: before, want: true},
 		"no volume, marked":  {created: before, memberID: 7},
-		"old":                {created: before, volume: "pv", started: metav1.NewTime(start), source: v1alpha1.RestoreFromSurvivor},
-		"of the same second": {created: metav1.NewTime(start), volume: "pv", started: metav1.NewTime(start), source: v1alpha1.RestoreFromSurvivor},
-		"new":                {created: later, volume: "pv", started: metav1.NewTime(start), source: v1alpha1.RestoreFromSurvivor, want: true},
-		"new, marked":        {created: later, volume: "pv", memberID: 7, started: metav1.NewTime(start), source: v1alpha1.RestoreFromSurvivor},
+		"old":                {created: before, volume: "pv", started: metav1.NewTime(start), source: v1alpha1.RestoreSourceSurvivor},
+		"of the same second": {created: metav1.NewTime(start), volume: "pv", started: metav1.NewTime(start), source: v1alpha1.RestoreSourceSurvivor},
+		"new":                {created: later, volume: "pv", started: metav1.NewTime(start), source: v1alpha1.RestoreSourceSurvivor, want: true},
+		"new, marked":        {created: later, volume: "pv", memberID: 7, started: metav1.NewTime(start), source: v1alpha1.RestoreSourceSurvivor},
 		"slow operator clock": {
 			created: later, volume: "pv", restoreCreated: metav1.NewTime(start.Add(time.Hour)), started: metav1.NewTime(start),
-			source: v1alpha1.RestoreFromSurvivor,
+			source: v1alpha1.RestoreSourceSurvivor,
 		},
-		"of a restore from backup": {created: later, volume: "pv", started: metav1.NewTime(start), source: v1alpha1.RestoreFromBackup},
-		"of one that is done":      {created: later, volume: "pv", started: metav1.NewTime(start), source: v1alpha1.RestoreFromSurvivor, completed: true},
+		"of a restore from backup": {created: later, volume: "pv", started: metav1.NewTime(start), source: v1alpha1.RestoreSourceBackup},
+		"of one that is done":      {created: later, volume: "pv", started: metav1.NewTime(start), source: v1alpha1.RestoreSourceSurvivor, completed: true},
 		"without a restore":        {created: later, volume: "pv"},
 	} {
 		cluster := &v1alpha1.EtcdCluster{}
 		if c.source != "" {
-			cluster.Status.Restore = &v1alpha1.RestoreRecord{Source: c.source, StartedAt: &c.started}
+			cluster.Status.Restore = &v1alpha1.RestoreRecord{Source: c.source, StartTime: &c.started}
 			if c.completed {
-				cluster.Status.Restore.CompletedAt = &later
+				cluster.Status.Restore.CompletionTime = &later
 			}
 		}
 		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: c.created}}

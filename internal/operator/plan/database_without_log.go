@@ -100,7 +100,7 @@ func (p *planner) checkUnreachableWrites(survey memberSurvey) *Decision {
 
 // reportNoSurvivor explains how to restore a cluster in which no member can be the survivor.
 func (p *planner) reportNoSurvivor(cause string) *Decision {
-	advice := "Restore a backup: apply an EtcdRestore with spec.source: backup (https://github.com/quorate/quorate/blob/main/docs/restore.md)."
+	advice := "Restore a backup: apply an EtcdRestore with spec.source: Backup (https://github.com/quorate/quorate/blob/main/docs/restore.md)."
 	if m, found := mostCompleteDatabase(p.Members); found {
 		advice = m.RestorableMessage()
 	}

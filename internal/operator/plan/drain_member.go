@@ -79,7 +79,7 @@ func (p *planner) reportUnsafeRemoval(member state.ListedMember, reasonCode reas
 	healthy := p.HealthyVotersExcept(member.Entry.ID)
 	if remaining == 0 {
 		return blocked(reason.MemberLost, fmt.Sprintf(
-			"%s: %s. It is the only voter, so it cannot be replaced. Restore a backup: apply an EtcdRestore with spec.source: backup "+
+			"%s: %s. It is the only voter, so it cannot be replaced. Restore a backup: apply an EtcdRestore with spec.source: Backup "+
 				"(https://github.com/quorate/quorate/blob/main/docs/restore.md).",
 			member, cause))
 	}

@@ -95,7 +95,7 @@ func (p *planner) reportPermanentQuorumLoss(expected []state.Member) *Decision {
 	if len(lost) == 0 || len(mayReturn) > 0 || len(survey.possibleQuorum()) > 0 {
 		return nil // If the members with data are a quorum, they elect a leader by themselves.
 	}
-	advice, symptom := "apply an EtcdRestore with spec.source: survivor "+
+	advice, symptom := "apply an EtcdRestore with spec.source: Survivor "+
 		"(https://github.com/quorate/quorate/blob/main/docs/lost-quorum.md). Writes that only these members had are then lost", "have no data"
 	restorable, found := mostCompleteDatabase(lost)
 	switch {
@@ -110,7 +110,7 @@ func (p *planner) reportPermanentQuorumLoss(expected []state.Member) *Decision {
 	case len(lost) == len(expected) && p.Ephemeral:
 		advice = "delete the EtcdCluster and apply it again, with a backup in spec.bootstrap.restore if there is one"
 	case len(lost) == len(expected):
-		advice = "restore a backup: apply an EtcdRestore with spec.source: backup (https://github.com/quorate/quorate/blob/main/docs/restore.md)"
+		advice = "restore a backup: apply an EtcdRestore with spec.source: Backup (https://github.com/quorate/quorate/blob/main/docs/restore.md)"
 	}
 	alternative := "If you still have the volumes with their data, bind them again " +
 		"(https://github.com/quorate/quorate/blob/main/docs/volumes.md#bind-a-volume-again). If not"
@@ -157,7 +157,7 @@ func (p *planner) wrongClusterIDMessage() string {
 func unknownVotersMessage(unknownVoters etcd.Members) string {
 	return fmt.Sprintf(
 		"Quorum is lost, because etcd counts voters that do not answer (%s). Bring them back if you can. "+
-			"If they will never run again, apply an EtcdRestore with spec.source: survivor that names them in spec.lostMembers "+
+			"If they will never run again, apply an EtcdRestore with spec.source: Survivor that names them in spec.lostMembers "+
 			"(https://github.com/quorate/quorate/blob/main/docs/lost-quorum.md). Until then, Quorate changes nothing.",
 		strings.Join(list.Map(unknownVoters, state.DescribeUnknownMember), "; "))
 }

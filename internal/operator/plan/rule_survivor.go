@@ -88,7 +88,7 @@ func (p *planner) requestRecovery() *Decision {
 		return d
 	}
 	return act(action.CreateRestore{}, reason.RecoveringFromSurvivor,
-		"Quorum is lost for good, and spec.quorumLoss is Survivor. Creating an EtcdRestore with spec.source: survivor.")
+		"Quorum is lost for good, and spec.quorumLoss is Survivor. Creating an EtcdRestore with spec.source: Survivor.")
 }
 
 // continueRecovery returns the next step of a recovery that is in progress.

@@ -122,7 +122,7 @@ func declareLostAdvice(survey memberSurvey, restoreName string) string {
 	}
 	instruction := fmt.Sprintf("edit EtcdRestore %q and set", restoreName)
 	if restoreName == "" {
-		instruction = "apply an EtcdRestore with spec.source: survivor and"
+		instruction = "apply an EtcdRestore with spec.source: Survivor and"
 	}
 	return fmt.Sprintf(
 		"Recovery is blocked, because these members may still have data: %s. "+

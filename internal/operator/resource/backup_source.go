@@ -87,7 +87,7 @@ func (s BackupSource) mountCredentials(c *corev1.Container) []corev1.Volume {
 // in the store, and be the one from which this control plane was restored. The store check removes incomplete data.
 func RetainsData(b *v1alpha1.EtcdBackup) bool {
 	failed := meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionFailed)
-	return b.Spec.DeletionPolicy != v1alpha1.DeletionDelete || failed && b.Spec.External != nil
+	return b.Spec.WhenExpired != v1alpha1.ExpiryDelete || failed && b.Spec.External != nil
 }
 
 // DrillSource returns the cluster whose settings a drill of the backup copies. That is c, unless the schedule backs up

@@ -18,8 +18,8 @@ import (
 
 const (
 	componentBackup = "backup"
-	// defaultBackupDeadline applies if spec.deadline is unset.
-	defaultBackupDeadline = 6 * time.Hour
+	// defaultBackupTimeout applies if spec.timeout is unset.
+	defaultBackupTimeout = 6 * time.Hour
 	// defaultBackupBytesPerSecond is the read rate limit if spec.maxBytesPerSecond is unset.
 	defaultBackupBytesPerSecond = 32 << 20
 	// jobBackoffLimit is low because each pod already retries transient store errors. Persistent errors need a user's
@@ -109,7 +109,7 @@ func SaveJob(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster, in JobInputs) *bat
 // returns the volumes for the pod. Without a signing key, the Job's UID is used to recognize an existing manifest.
 func mountOwnKeys(b *v1alpha1.EtcdBackup, store v1alpha1.EtcdBackupStoreSpec, c *corev1.Container) []corev1.Volume {
 	if store.Signing == nil {
-		uid := corev1.EnvVar{Name: "JOB_UID", Value: b.Status.JobUID}
+		uid := corev1.EnvVar{Name: "JOB_UID", Value: b.Status.Record.JobUID}
 		if uid.Value == "" {
 			uid = fieldEnv("JOB_UID", "metadata.labels['"+batchv1.ControllerUidLabel+"']")
 		}
@@ -130,16 +130,16 @@ func EraseJob(b *v1alpha1.EtcdBackup, in JobInputs) *batchv1.Job {
 	return newBackupJob(b, EraseJobName(b.Name), pod, in)
 }
 
-// backupJobDeadline returns the time limit for each Job of a backup.
-func backupJobDeadline(b *v1alpha1.EtcdBackup) time.Duration {
-	if b.Spec.Deadline != nil {
-		return b.Spec.Deadline.Duration
+// backupJobTimeout returns the time limit for each Job of a backup.
+func backupJobTimeout(b *v1alpha1.EtcdBackup) time.Duration {
+	if b.Spec.Timeout != nil {
+		return b.Spec.Timeout.Duration
 	}
-	return defaultBackupDeadline
+	return defaultBackupTimeout
 }
 
 func newBackupJob(b *v1alpha1.EtcdBackup, name string, pod corev1.PodSpec, in JobInputs) *batchv1.Job {
-	job := newStoreJob(b, v1alpha1.KindEtcdBackup, name, backupLabels(v1alpha1.LabelBackup, b.Name), backupJobDeadline(b), pod)
+	job := newStoreJob(b, v1alpha1.KindEtcdBackup, name, backupLabels(v1alpha1.LabelBackup, b.Name), backupJobTimeout(b), pod)
 	return in.shapeJob(job, in.Store, b.Spec.Job)
 }
 
@@ -166,7 +166,7 @@ func bytesPerSecond(b *v1alpha1.EtcdBackup) int64 {
 
 // backupArgs returns the flags that locate a backup, and its timeout.
 func (in JobInputs) backupArgs(b *v1alpha1.EtcdBackup) []string {
-	return append([]string{"--name=" + BackupName(b), "--timeout=" + backupJobDeadline(b).String()}, backuppod.AccessArgs(in.Store)...)
+	return append([]string{"--name=" + BackupName(b), "--timeout=" + backupJobTimeout(b).String()}, backuppod.AccessArgs(in.Store)...)
 }
 
 // BackupLocation returns the URL of a backup as shown to users. It prefers the recorded store, and the name in the manifest.

@@ -37,7 +37,7 @@ func TestGoldenBackups(t *testing.T) {
 	protected.Store.Encryption = &v1alpha1.BackupEncryption{SecretName: "age"}
 	protected.Store.Signing = &v1alpha1.BackupSigning{SecretName: "signing"}
 	full.Spec.WithoutQuorum = true
-	full.Spec.Deadline = &v1alpha1.Duration{Duration: 90 * time.Minute}
+	full.Spec.Timeout = &v1alpha1.Duration{Duration: 90 * time.Minute}
 	full.Spec.Job = v1alpha1.JobTemplate{
 		NodeSelector: map[string]string{"disk": "fast"}, Tolerations: []corev1.Toleration{{Operator: corev1.TolerationOpExists}},
 		Resources:        corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceMemory: *quantity("1Gi")}},
@@ -69,9 +69,9 @@ func TestGoldenStoreCheck(t *testing.T) {
 	minimal.Spec.ClusterName, images.Store.URL = "demo", "volume://backups/etcd/"
 	full := minimal.DeepCopy()
 	s3, cluster := images, defaultInputs().Cluster
-	cluster.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{Exclude: []string{"c01"}}}
+	cluster.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{Exclude: []string{"c01"}}}
 	s3.Store = v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket/prefix", SecretName: "s3", Region: "eu"}
-	full.Spec.Template.Deadline = &v1alpha1.Duration{Duration: 20 * time.Hour}
+	full.Spec.Template.Timeout = &v1alpha1.Duration{Duration: 20 * time.Hour}
 	names := []string{"nightly-202611280300", "nightly-202611270300"}
 	job := resource.StoreCheckJob(full, resource.StoreCheckRequest{NamePrefix: "nightly-", ExpectedBackups: []string{
 		"prod/demo/nightly-202611280300.0a1b2c3d-0000-4000-8000-000000000009", "prod/demo/nightly-202611270300", // The second name has no UID.
@@ -89,7 +89,7 @@ func TestGoldenRestores(t *testing.T) {
 	images := resource.JobInputs{BackupImage: "backup:v1"}
 	in := defaultInputs()
 	store := v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket/prefix", SecretName: "s3"}
-	in.Cluster.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{
+	in.Cluster.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{
 		At: "2026-01-31T12:00:00Z", ClusterName: "old", Exclude: []string{"c01", "nightly.u1"},
 	}}
 	store.Encryption = &v1alpha1.BackupEncryption{SecretName: "age"}
@@ -98,8 +98,8 @@ func TestGoldenRestores(t *testing.T) {
 	backup := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: "0a1b2c3d-0000-4000-8000-000000000009"}}
 	volumeStore := v1alpha1.EtcdBackupStoreSpec{URL: "volume://backups", Encryption: store.Encryption}
 	backup.Spec.ClusterName, backup.Status.SHA256 = "other", strings.Repeat("5e", 32)
-	fromBackup := resource.RestoreFromBackup(backup, volumeStore, v1alpha1.RestoreSource{})
-	file := v1alpha1.RestoreSource{File: "by-hand/snapshot.db", AllowUnprotected: true}
+	fromBackup := resource.RestoreFromBackup(backup, volumeStore, v1alpha1.BackupSelector{})
+	file := v1alpha1.BackupSelector{File: "by-hand/snapshot.db", AllowUnprotected: true}
 	checkGolden(t, "restore-newest", []client.Object{
 		resource.SendJob(in.Cluster, in.Cluster, resource.RestoreFromStore(in.Cluster, store, *in.Cluster.Spec.Bootstrap.Restore), volumes, images),
 		resource.NetworkPolicy(in),

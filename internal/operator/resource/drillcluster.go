@@ -81,15 +81,15 @@ func DrillCluster(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, 
 	if override.StorageClassName != nil {
 		c.Spec.Storage.StorageClassName = new(*override.StorageClassName)
 	}
-	c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: drillRestoreSource(s, source, backup), Copy: true}
+	c.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: drillBackupSelector(s, source, backup), Copy: true}
 	return c
 }
 
-// drillRestoreSource returns the bootstrap of the source cluster if that continues from the schedule's store, so that the drill
+// drillBackupSelector returns the bootstrap of the source cluster if that continues from the schedule's store, so that the drill
 // rehearses the real recovery. Otherwise it names the EtcdBackup, whose checksum protects it even if it is older than the store's keys.
-func drillRestoreSource(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, backup string) *v1alpha1.RestoreSource {
+func drillBackupSelector(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, backup string) *v1alpha1.BackupSelector {
 	if !ChecksRecovery(s, source) {
-		return &v1alpha1.RestoreSource{BackupName: backup, AllowUnprotected: true}
+		return &v1alpha1.BackupSelector{BackupName: backup, AllowUnprotected: true}
 	}
 	restore := source.Spec.Bootstrap.Restore.DeepCopy()
 	restore.StoreName, restore.ClusterName = storeref.OfRecovery(source), cmp.Or(restore.ClusterName, source.Name)

@@ -24,7 +24,7 @@ func ownedName(b *v1alpha1.EtcdBackup) string {
 func InheritedBackup(b *v1alpha1.EtcdBackup) (backupformat.Reference, bool) {
 	text := b.Annotations[v1alpha1.AnnotationStoredAs]
 	ref := backupformat.ParseReference(text)
-	hasOwnData := b.Status.JobUID != "" && (b.Status.Location == "" || b.Status.Location == storeURL(b)+ownedName(b))
+	hasOwnData := b.Status.Record.JobUID != "" && (b.Status.Location == "" || b.Status.Location == storeURL(b)+ownedName(b))
 	return ref, text != "" && ref.Name != ownedName(b) && !hasOwnData
 }
 
@@ -35,7 +35,7 @@ func IsAdoptable(b *v1alpha1.EtcdBackup) bool {
 
 // StoredAs returns the desired value of the annotation that preserves the meaning of b if its status and UID are lost.
 func StoredAs(b *v1alpha1.EtcdBackup) string {
-	if b.Status.StartedAt == nil {
+	if b.Status.StartTime == nil {
 		return b.Annotations[v1alpha1.AnnotationStoredAs]
 	}
 	return backupformat.Reference{Name: BackupName(b), SHA256: b.Status.SHA256}.String()

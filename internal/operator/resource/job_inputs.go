@@ -36,7 +36,7 @@ func JobDefaults(c *v1alpha1.EtcdCluster, backups ...*v1alpha1.EtcdBackup) v1alp
 	}
 	var newest v1alpha1.EtcdBackupStatus
 	for _, b := range backups {
-		if newest.StartedAt == nil || newest.StartedAt.Before(b.Status.StartedAt) {
+		if newest.StartTime == nil || newest.StartTime.Before(b.Status.StartTime) {
 			newest = b.Status
 		}
 	}

@@ -66,11 +66,11 @@ func AwaitsBootstrapBackup(c *v1alpha1.EtcdCluster) bool {
 // UsesSendJob reports whether a bootstrap or an in-place restore from a backup is in progress.
 func UsesSendJob(c *v1alpha1.EtcdCluster) bool {
 	r := c.Status.Restore
-	inPlace := r != nil && r.Source == v1alpha1.RestoreFromBackup && r.CompletedAt == nil
+	inPlace := r != nil && r.Source == v1alpha1.RestoreSourceBackup && r.CompletionTime == nil
 	return inPlace || AwaitsBootstrapBackup(c)
 }
 
-// RestoreFrom is a resolved RestoreSource. It locates the backup and holds the values that it is verified against.
+// RestoreFrom is a resolved BackupSelector. It locates the backup and holds the values that it is verified against.
 type RestoreFrom struct {
 	backuppod.Selection
 	Store v1alpha1.EtcdBackupStoreSpec
@@ -89,16 +89,16 @@ type RestoreFrom struct {
 	OriginUnchecked bool
 }
 
-// RestoreFromBackup resolves a RestoreSource that names the EtcdBackup b.
-func RestoreFromBackup(b *v1alpha1.EtcdBackup, store v1alpha1.EtcdBackupStoreSpec, s v1alpha1.RestoreSource) RestoreFrom {
+// RestoreFromBackup resolves a BackupSelector that names the EtcdBackup b.
+func RestoreFromBackup(b *v1alpha1.EtcdBackup, store v1alpha1.EtcdBackupStoreSpec, s v1alpha1.BackupSelector) RestoreFrom {
 	return RestoreFrom{
 		Selection: backuppod.Selection{Name: BackupName(b), SHA256: b.Status.SHA256, AllowUnprotected: s.AllowUnprotected},
 		Store:     store, Job: ptr.Deref(s.Job, b.Spec.Job), Version: b.Status.EtcdVersion, BackupRevision: b.Status.Revision,
 	}
 }
 
-// RestoreFromStore resolves a RestoreSource that names no EtcdBackup, with defaults from the cluster.
-func RestoreFromStore(c *v1alpha1.EtcdCluster, store v1alpha1.EtcdBackupStoreSpec, s v1alpha1.RestoreSource) RestoreFrom {
+// RestoreFromStore resolves a BackupSelector that names no EtcdBackup, with defaults from the cluster.
+func RestoreFromStore(c *v1alpha1.EtcdCluster, store v1alpha1.EtcdBackupStoreSpec, s v1alpha1.BackupSelector) RestoreFrom {
 	return RestoreFrom{
 		Selection: backuppod.Select(c, s), Store: store, Job: ptr.Deref(s.Job, v1alpha1.JobTemplate{}),
 		OriginUnchecked: s.AllowUnprotected || !store.RequiresSignature(),

@@ -27,7 +27,7 @@ func ScheduledBackup(s *v1alpha1.EtcdBackupSchedule, store *v1alpha1.EtcdBackupS
 	}
 	b.Spec.ClusterName, b.Spec.External, b.Spec.StoreName = s.Spec.ClusterName, s.Spec.External.DeepCopy(), store.Name
 	b.Spec.BackupTemplate = *s.Spec.Template.BackupTemplate.DeepCopy()
-	b.Spec.DeletionPolicy = s.Spec.Template.DeletionPolicy
+	b.Spec.WhenExpired = s.Spec.Template.WhenExpired
 	return b
 }
 

@@ -28,8 +28,8 @@ func ForBackup(
 		return s
 	}
 	s.ObservedGeneration, s.Operator = b.Generation, operator
-	if s.StartedAt == nil && !jobCreatedAt.IsZero() {
-		s.StartedAt = &jobCreatedAt
+	if s.StartTime == nil && !jobCreatedAt.IsZero() {
+		s.StartTime = &jobCreatedAt
 	}
 	setFromDecision := func(conditionType string, isTrue bool) {
 		setCondition(&s.Conditions, metav1.Condition{
@@ -48,7 +48,7 @@ func ForBackup(
 	case backupplan.OutcomeComplete:
 		setBackupDetails(&s, o, d, now)
 	case backupplan.OutcomeFailed:
-		s.CompletedAt = nil // The backup may have been complete before.
+		s.CompletionTime = nil // The backup may have been complete before.
 	}
 	return s
 }
@@ -92,28 +92,28 @@ func finishedBackupConditions(conds []metav1.Condition, outcome backupplan.Outco
 // setBackupDetails copies the details of a complete backup from its manifest into s.
 func setBackupDetails(s *v1alpha1.EtcdBackupStatus, o backupplan.Observation, d backupplan.Decision, now metav1.Time) {
 	m := d.Manifest
-	s.CompletedAt, s.Duration = &now, m.Duration().Round(1e6).String()
+	s.CompletionTime, s.Duration = &now, durationOrNil(m.Duration())
 	if o.Inherited != nil || o.LateFindJob != nil {
-		s.StartedAt, s.CompletedAt = timeOrNil(m.CreatedAt), timeOrNil(m.CreatedAt.Add(m.Duration()))
+		s.StartTime, s.CompletionTime = timeOrNil(m.CreatedAt), timeOrNil(m.CreatedAt.Add(m.Duration()))
 	}
 	if m.Timeline.ID != 0 {
 		s.Timeline = resource.TimelineToAPI(m.Timeline)
 	}
-	s.SavedIn, s.ReadBackIn = formatDuration(m.SaveDuration()), formatDuration(m.ReadBackDuration())
+	s.SaveDuration, s.ReadBackDuration = durationOrNil(m.SaveDuration()), durationOrNil(m.ReadBackDuration())
 	s.Location, s.Revision, s.SHA256 = o.Location, m.Revision, m.Plain.SHA256
-	s.Size, s.StoredSize = formatBytes(m.Plain.Size), formatBytes(m.Stored.Size)
+	s.SizeBytes, s.StoredSizeBytes, s.DisplaySize = m.Plain.Size, m.Stored.Size, formatBytes(m.Plain.Size)
 	s.Verified = v1alpha1.BackupVerification(m.Verification)
 	s.ConfirmedBy = m.ConfirmedBy
 	s.ClusterID, s.EtcdVersion = m.Cluster.ID, m.EtcdVersion
 	s.HashKV = &v1alpha1.BackupHashKV{Revision: m.HashKV.Revision, CompactRevision: m.HashKV.CompactRevision, Hash: int64(m.HashKV.Hash)}
 }
 
-// formatDuration formats d. It returns "" for zero, which means that the duration is unknown.
-func formatDuration(d time.Duration) string {
-	if d == 0 {
-		return ""
+// durationOrNil returns nil for zero, which means unknown, and for a duration with which the API server would reject the whole status.
+func durationOrNil(d time.Duration) *metav1.Duration {
+	if d <= 0 || d > 99_999*time.Hour {
+		return nil
 	}
-	return d.String()
+	return &metav1.Duration{Duration: d.Round(time.Millisecond)}
 }
 
 // formatBytes formats a byte count with a binary unit, for example 1.5GiB.

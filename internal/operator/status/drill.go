@@ -27,9 +27,9 @@ const maxDrillMessageLength = 2048
 // setDrillFields writes the drill fields of a schedule's status into out.
 func (v DrillView) setDrillFields(out *v1alpha1.EtcdBackupScheduleStatus, now metav1.Time) {
 	o := v.Observation
-	out.NextDrillTime, out.ObservedDrillSchedule, out.Drill = timeOrNil(v.Decision.NextRun), nil, nil
+	out.NextDrillTime, out.Record.ObservedDrillSchedule, out.Drill = timeOrNil(v.Decision.NextRun), nil, nil
 	if o.Enabled {
-		out.ObservedDrillSchedule = &v1alpha1.ObservedSchedule{
+		out.Record.ObservedDrillSchedule = &v1alpha1.ObservedSchedule{
 			Slots: v.ObservedSpec.Slots, Suspended: v.ObservedSpec.Suspended, Since: timeOrNil(v.ObservedSpec.Since),
 		}
 	}
@@ -44,16 +44,14 @@ func (v DrillView) setDrillFields(out *v1alpha1.EtcdBackupScheduleStatus, now me
 	}
 	outcome := v.Performed.Outcome
 	out.LastDrill = &v1alpha1.BackupDrillEnd{
-		BackupDrillRun: *newDrillRun(outcome.Run), CompletedAt: now, VerifiedSegments: outcome.VerifiedSegments,
+		BackupDrillRun: *newDrillRun(outcome.Run), CompletionTime: now, VerifiedSegments: outcome.VerifiedSegments,
 		Result: v1alpha1.DrillResult(outcome.Result), Message: bounds.Truncate(outcome.Message, maxDrillMessageLength),
-	}
-	if outcome.Duration > 0 {
-		out.LastDrill.Duration = outcome.Duration.Round(time.Second).String()
+		Duration: durationOrNil(outcome.Duration.Round(time.Second)),
 	}
 }
 
 func newDrillRun(b drill.Run) *v1alpha1.BackupDrillRun {
-	return &v1alpha1.BackupDrillRun{Name: b.Name, Backup: b.Backup, StartedAt: metav1.NewTime(b.Started)}
+	return &v1alpha1.BackupDrillRun{Name: b.Name, Backup: b.Backup, StartTime: metav1.NewTime(b.Started)}
 }
 
 // drillSucceededCondition reports the result of the last drill or, before the first drill, the current decision. It

@@ -9,7 +9,9 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // ForRestore returns the status of an EtcdRestore. cluster is nil if the EtcdCluster does not exist.
@@ -22,7 +24,7 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.R
 		failed := metav1.Condition{Type: v1alpha1.ConditionFailed, Status: metav1.ConditionTrue, Reason: string(s.Reason), Message: s.Message}
 		setCondition(&out.Conditions, failed, r.Generation, now)
 	}
-	out.Progress, out.Reached = nil, (*v1alpha1.RestorePoint)(s.PreviewedPoint)
+	out.Progress, out.Reached = nil, toRestorePoint(s.PreviewedPoint)
 	if p := s.Progress; p != nil {
 		out.Progress = &v1alpha1.RestoreProgress{Step: v1alpha1.RestoreStep(p.Step), Percent: int32(p.Percent)}
 	}
@@ -43,15 +45,24 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.R
 		return out
 	}
 	record := cluster.Status.Restore
-	out.StartedAt, out.CompletedAt = record.StartedAt, record.CompletedAt
+	out.StartTime, out.CompletionTime = record.StartTime, record.CompletionTime
 	out.FormerClusterID, out.LastRevision, out.Reached = record.FormerClusterID, record.LastRevision, record.Reached
 	if s.Complete {
 		out.ClusterID = cluster.Status.ClusterID
-		if record.CompletedAt != nil && record.Source == v1alpha1.RestoreFromBackup {
-			out.KeptUntil = new(metav1.NewTime(record.CompletedAt.Add(oldPVCRetention(r))))
+		if record.CompletionTime != nil && record.Source == v1alpha1.RestoreSourceBackup {
+			out.KeptUntil = new(metav1.NewTime(record.CompletionTime.Add(oldPVCRetention(r))))
 		}
 	}
 	return out
+}
+
+func toRestorePoint(p *state.RestorePoint) *v1alpha1.RestorePoint {
+	if p == nil {
+		return nil
+	}
+	return &v1alpha1.RestorePoint{
+		Time: metav1.NewMicroTime(time.UnixMilli(p.UnixMilli)), Revision: p.Revision, FromArchive: p.FromArchive, LastSegment: p.LastSegment,
+	}
 }
 
 // CompletedRestore returns the result of the EtcdRestore whose record is complete.
@@ -60,9 +71,10 @@ func CompletedRestore(record *v1alpha1.RestoreRecord) plan.RestoreStatus {
 	switch p := record.Reached; {
 	case p == nil:
 	case p.FromArchive:
-		s.Message += fmt.Sprintf(" The archive was restored up to %s, revision %d.", p.Time, p.Revision)
+		s.Message += fmt.Sprintf(" The archive was restored up to %s, revision %d.", backupformat.FormatMoment(p.Time.Time), p.Revision)
 	default:
-		s.Message += fmt.Sprintf(" No archive was used: the data is that of the backup from %s, revision %d, without later writes.", p.Time, p.Revision)
+		s.Message += fmt.Sprintf(" No archive was used: the data is that of the backup from %s, revision %d, without later writes.",
+			backupformat.FormatMoment(p.Time.Time), p.Revision)
 	}
 	return s
 }

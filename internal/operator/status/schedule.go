@@ -40,7 +40,9 @@ func ForSchedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time
 	out := *s.Status.DeepCopy()
 	set := func(c metav1.Condition) { setCondition(&out.Conditions, c, s.Generation, now) }
 	out.ObservedGeneration, out.Operator = s.Generation, v.Operator
-	out.ObservedSchedule = &v1alpha1.ObservedSchedule{Slots: v.ObservedSpec.Slots, Suspended: v.ObservedSpec.Suspended, Since: timeOrNil(v.ObservedSpec.Since)}
+	out.Record.ObservedSchedule = &v1alpha1.ObservedSchedule{
+		Slots: v.ObservedSpec.Slots, Suspended: v.ObservedSpec.Suspended, Since: timeOrNil(v.ObservedSpec.Since),
+	}
 	out.NextScheduleTime = timeOrNil(v.Decision.NextRun)
 	out.Active = v.Observation.RunningBackups()
 	slices.Sort(out.Active)
@@ -49,12 +51,12 @@ func ForSchedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time
 	if v.Performed.Action == series.Make {
 		out.LastScheduleTime, out.LastBackup = timeOrNil(v.Performed.Slot), v.Performed.Backup
 	}
-	if v.Performed.Action == series.Make || out.LastBackupScope == "" && !v.Observation.ScopeChanged {
-		out.LastBackupScope = v.BackupScope
+	if v.Performed.Action == series.Make || out.Record.LastBackupScope == "" && !v.Observation.ScopeChanged {
+		out.Record.LastBackupScope = v.BackupScope
 	}
 	if v.Performed.Action == series.Record {
 		out.LastStoreCheckTime = timeOrNil(v.Observation.StoreCheck.StartedAt)
-		out.LastStoreCheckScope, out.StoredLineages = v.Checked.LastStoreCheckScope, v.Checked.StoredLineages
+		out.Record.LastStoreCheckScope, out.StoredLineages = v.Checked.Record.LastStoreCheckScope, v.Checked.StoredLineages
 		out.Recovery, out.UnreadableBackups = v.Checked.Recovery, v.Checked.UnreadableBackups
 		checked := conditionStatus(v.Performed.ActionReason == reason.StoreChecked)
 		set(metav1.Condition{Type: v1alpha1.ConditionStoreChecked, Status: checked, Reason: string(v.Performed.ActionReason), Message: v.Performed.ActionMessage})
@@ -63,7 +65,7 @@ func ForSchedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time
 		out.Recovery = nil
 	}
 	for _, b := range v.Backups {
-		if completedAt := b.Status.CompletedAt; completedAt != nil && (out.LastSuccessfulTime == nil || completedAt.After(out.LastSuccessfulTime.Time)) {
+		if completedAt := b.Status.CompletionTime; completedAt != nil && (out.LastSuccessfulTime == nil || completedAt.After(out.LastSuccessfulTime.Time)) {
 			out.LastSuccessfulTime = completedAt.DeepCopy()
 		}
 	}
@@ -74,7 +76,7 @@ func ForSchedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time
 	} else {
 		meta.RemoveStatusCondition(&out.Conditions, v1alpha1.ConditionDrillSucceeded)
 	}
-	if out.Archive = v.Archive.Status; v.Archive.Condition.Type != "" {
+	if out.Record.Archive = v.Archive.Status; v.Archive.Condition.Type != "" {
 		set(v.Archive.Condition)
 	} else {
 		meta.RemoveStatusCondition(&out.Conditions, v1alpha1.ConditionArchiving)

@@ -106,9 +106,9 @@ func (s *Selected) describeBackup(now time.Time) string {
 		duration.HumanDuration(max(0, now.Sub(s.CreatedAt))), s.CreatedAt.UTC().Format(time.RFC3339), s.Revision, path.Dir(s.Name), s.Settings.Store.Name)
 }
 
-// RestoreSource returns a source that selects exactly this state, for any cluster in the namespace, however the archive grows.
-func (s *Selected) RestoreSource() *v1alpha1.RestoreSource {
-	source := &v1alpha1.RestoreSource{AllowUnprotected: s.allowUnprotected}
+// BackupSelector returns a source that selects exactly this state, for any cluster in the namespace, however the archive grows.
+func (s *Selected) BackupSelector() *v1alpha1.BackupSelector {
+	source := &v1alpha1.BackupSelector{AllowUnprotected: s.allowUnprotected}
 	if s.Object != nil {
 		source.BackupName = s.Object.Name
 		return source

@@ -21,7 +21,7 @@ import (
 func newStaging(t *testing.T) (*session.Session, *plugintest.Catalogs) {
 	c, main := plugintest.NewCluster(""), plugintest.NewStore("main")
 	main.Spec.Encryption, main.Spec.Signing = &v1alpha1.BackupEncryption{SecretName: "keys"}, &v1alpha1.BackupSigning{SecretName: "keys"}
-	c.Spec.StoreName, c.Spec.Bootstrap = "main", &v1alpha1.Bootstrap{Copy: true, Restore: &v1alpha1.RestoreSource{
+	c.Spec.StoreName, c.Spec.Bootstrap = "main", &v1alpha1.Bootstrap{Copy: true, Restore: &v1alpha1.BackupSelector{
 		StoreName: "production", ClusterNamespace: "live", ClusterName: "etcd", At: "2026-01-01T00:00:00Z", Exclude: []string{"c9"},
 	}}
 	backup := func(name string) *v1alpha1.EtcdBackup { return plugintest.NewBackup("main", name) }
@@ -47,7 +47,7 @@ func checkResolve(t *testing.T, sess *session.Session, cluster string, r Request
 	selected, err := r.Resolve(t.Context(), sess, cluster)
 	got := fmt.Sprint(err)
 	if err == nil {
-		s := selected.RestoreSource()
+		s := selected.BackupSelector()
 		got = fmt.Sprintf("[%s %t]", path.Join(s.BackupName, s.StoreName, s.ClusterNamespace, s.ClusterName, s.StoredName), s.AllowUnprotected)
 	}
 	if t.Log(got); !strings.Contains(got, want) {
@@ -60,7 +60,7 @@ func TestNewerBackup(t *testing.T) {
 	r := resolver{inv: &Inventory{}}
 	for i, name := range []string{"prod/other/foreign.u1", "prod/demo/pending.u1", "prod/demo/newest.u1", "prod/demo/older.u1"} {
 		b := plugintest.NewBackup("main", name)
-		b.Status.StartedAt = &metav1.Time{Time: time.Unix(int64(100-i), 0)}
+		b.Status.StartTime = &metav1.Time{Time: time.Unix(int64(100-i), 0)}
 		r.inv.Backups = append(r.inv.Backups, *b)
 	}
 	r.inv.Backups[1].Status.Conditions = nil
@@ -157,7 +157,7 @@ func TestDefaultStore(t *testing.T) {
 	inv.Schedules = []v1alpha1.EtcdBackupSchedule{{Spec: v1alpha1.EtcdBackupScheduleSpec{ClusterName: "demo", StoreName: add("scheduled")}}}
 	check(inv.StoreToWrite, "", "[s3://scheduled]")
 	spec := &inv.Clusters[0].Spec
-	spec.StoreName, spec.Bootstrap = "own", &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{StoreName: "production"}}
+	spec.StoreName, spec.Bootstrap = "own", &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{StoreName: "production"}}
 	check(inv.StoreToWrite, "", "no EtcdBackupStore own")
 	add("own")
 	check(inv.StoreToWrite, "", "[s3://own]")

@@ -14,10 +14,10 @@ import (
 type BackupDrillEndApplyConfiguration struct {
 	BackupDrillRunApplyConfiguration `json:""`
 	// When the drill finished.
-	CompletedAt *v1.Time `json:"completedAt,omitempty"`
+	CompletionTime *v1.Time `json:"completionTime,omitempty"`
 	// Time from the start of the drill until the temporary cluster was serving, such as 1m30s.
-	// Empty if it never served.
-	Duration *string `json:"duration,omitempty"`
+	// Not set if it never served.
+	Duration *v1.Duration `json:"duration,omitempty"`
 	// Result of the drill. Equal: the restored cluster has the same hash of all keys and their
 	// history as the source cluster had. Different: the hashes differ. NotComparable: there is
 	// nothing to compare with. Failed or TimedOut: the temporary cluster never served.
@@ -50,26 +50,26 @@ func (b *BackupDrillEndApplyConfiguration) WithBackup(value string) *BackupDrill
 	return b
 }
 
-// WithStartedAt sets the StartedAt field in the declarative configuration to the given value
+// WithStartTime sets the StartTime field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the StartedAt field is set to the value of the last call.
-func (b *BackupDrillEndApplyConfiguration) WithStartedAt(value v1.Time) *BackupDrillEndApplyConfiguration {
-	b.BackupDrillRunApplyConfiguration.StartedAt = &value
+// If called multiple times, the StartTime field is set to the value of the last call.
+func (b *BackupDrillEndApplyConfiguration) WithStartTime(value v1.Time) *BackupDrillEndApplyConfiguration {
+	b.BackupDrillRunApplyConfiguration.StartTime = &value
 	return b
 }
 
-// WithCompletedAt sets the CompletedAt field in the declarative configuration to the given value
+// WithCompletionTime sets the CompletionTime field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the CompletedAt field is set to the value of the last call.
-func (b *BackupDrillEndApplyConfiguration) WithCompletedAt(value v1.Time) *BackupDrillEndApplyConfiguration {
-	b.CompletedAt = &value
+// If called multiple times, the CompletionTime field is set to the value of the last call.
+func (b *BackupDrillEndApplyConfiguration) WithCompletionTime(value v1.Time) *BackupDrillEndApplyConfiguration {
+	b.CompletionTime = &value
 	return b
 }
 
 // WithDuration sets the Duration field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Duration field is set to the value of the last call.
-func (b *BackupDrillEndApplyConfiguration) WithDuration(value string) *BackupDrillEndApplyConfiguration {
+func (b *BackupDrillEndApplyConfiguration) WithDuration(value v1.Duration) *BackupDrillEndApplyConfiguration {
 	b.Duration = &value
 	return b
 }

@@ -16,7 +16,7 @@ type BackupDrillRunApplyConfiguration struct {
 	// Name of the EtcdBackup that it restores.
 	Backup *string `json:"backup,omitempty"`
 	// When the drill started.
-	StartedAt *v1.Time `json:"startedAt,omitempty"`
+	StartTime *v1.Time `json:"startTime,omitempty"`
 }
 
 // BackupDrillRunApplyConfiguration constructs a declarative configuration of the BackupDrillRun type for use with
@@ -41,10 +41,10 @@ func (b *BackupDrillRunApplyConfiguration) WithBackup(value string) *BackupDrill
 	return b
 }
 
-// WithStartedAt sets the StartedAt field in the declarative configuration to the given value
+// WithStartTime sets the StartTime field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the StartedAt field is set to the value of the last call.
-func (b *BackupDrillRunApplyConfiguration) WithStartedAt(value v1.Time) *BackupDrillRunApplyConfiguration {
-	b.StartedAt = &value
+// If called multiple times, the StartTime field is set to the value of the last call.
+func (b *BackupDrillRunApplyConfiguration) WithStartTime(value v1.Time) *BackupDrillRunApplyConfiguration {
+	b.StartTime = &value
 	return b
 }

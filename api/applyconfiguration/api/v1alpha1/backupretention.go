@@ -22,19 +22,19 @@ type BackupRetentionApplyConfiguration struct {
 	KeepWithin *apiv1alpha1.Duration `json:"keepWithin,omitempty"`
 	// Keep the last backup of each hour, for this many hours that have a backup. Default: not
 	// set.
-	Hourly *int32 `json:"hourly,omitempty"`
+	KeepHourly *int32 `json:"keepHourly,omitempty"`
 	// Keep the last backup of each day, for this many days that have a backup. Default: not
 	// set.
-	Daily *int32 `json:"daily,omitempty"`
+	KeepDaily *int32 `json:"keepDaily,omitempty"`
 	// Keep the last backup of each ISO week, for this many weeks that have a backup.
 	// Default: not set.
-	Weekly *int32 `json:"weekly,omitempty"`
+	KeepWeekly *int32 `json:"keepWeekly,omitempty"`
 	// Keep the last backup of each month, for this many months that have a backup.
 	// Default: not set.
-	Monthly *int32 `json:"monthly,omitempty"`
+	KeepMonthly *int32 `json:"keepMonthly,omitempty"`
 	// Keep the last backup of each year, for this many years that have a backup. Default: not
 	// set.
-	Yearly *int32 `json:"yearly,omitempty"`
+	KeepYearly *int32 `json:"keepYearly,omitempty"`
 	// Keep this many of the newest failed backups. Failed backups do not count toward the
 	// rules for successful backups. Default: 3.
 	KeepFailed *int32 `json:"keepFailed,omitempty"`
@@ -65,43 +65,43 @@ func (b *BackupRetentionApplyConfiguration) WithKeepWithin(value apiv1alpha1.Dur
 	return b
 }
 
-// WithHourly sets the Hourly field in the declarative configuration to the given value
+// WithKeepHourly sets the KeepHourly field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Hourly field is set to the value of the last call.
-func (b *BackupRetentionApplyConfiguration) WithHourly(value int32) *BackupRetentionApplyConfiguration {
-	b.Hourly = &value
+// If called multiple times, the KeepHourly field is set to the value of the last call.
+func (b *BackupRetentionApplyConfiguration) WithKeepHourly(value int32) *BackupRetentionApplyConfiguration {
+	b.KeepHourly = &value
 	return b
 }
 
-// WithDaily sets the Daily field in the declarative configuration to the given value
+// WithKeepDaily sets the KeepDaily field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Daily field is set to the value of the last call.
-func (b *BackupRetentionApplyConfiguration) WithDaily(value int32) *BackupRetentionApplyConfiguration {
-	b.Daily = &value
+// If called multiple times, the KeepDaily field is set to the value of the last call.
+func (b *BackupRetentionApplyConfiguration) WithKeepDaily(value int32) *BackupRetentionApplyConfiguration {
+	b.KeepDaily = &value
 	return b
 }
 
-// WithWeekly sets the Weekly field in the declarative configuration to the given value
+// WithKeepWeekly sets the KeepWeekly field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Weekly field is set to the value of the last call.
-func (b *BackupRetentionApplyConfiguration) WithWeekly(value int32) *BackupRetentionApplyConfiguration {
-	b.Weekly = &value
+// If called multiple times, the KeepWeekly field is set to the value of the last call.
+func (b *BackupRetentionApplyConfiguration) WithKeepWeekly(value int32) *BackupRetentionApplyConfiguration {
+	b.KeepWeekly = &value
 	return b
 }
 
-// WithMonthly sets the Monthly field in the declarative configuration to the given value
+// WithKeepMonthly sets the KeepMonthly field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Monthly field is set to the value of the last call.
-func (b *BackupRetentionApplyConfiguration) WithMonthly(value int32) *BackupRetentionApplyConfiguration {
-	b.Monthly = &value
+// If called multiple times, the KeepMonthly field is set to the value of the last call.
+func (b *BackupRetentionApplyConfiguration) WithKeepMonthly(value int32) *BackupRetentionApplyConfiguration {
+	b.KeepMonthly = &value
 	return b
 }
 
-// WithYearly sets the Yearly field in the declarative configuration to the given value
+// WithKeepYearly sets the KeepYearly field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Yearly field is set to the value of the last call.
-func (b *BackupRetentionApplyConfiguration) WithYearly(value int32) *BackupRetentionApplyConfiguration {
-	b.Yearly = &value
+// If called multiple times, the KeepYearly field is set to the value of the last call.
+func (b *BackupRetentionApplyConfiguration) WithKeepYearly(value int32) *BackupRetentionApplyConfiguration {
+	b.KeepYearly = &value
 	return b
 }
 

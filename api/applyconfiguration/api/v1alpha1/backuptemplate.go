@@ -11,7 +11,7 @@ import (
 // with apply.
 //
 // BackupTemplate holds the settings that an EtcdBackup and a schedule's template have in
-// common, apart from deletionPolicy.
+// common, apart from whenExpired.
 type BackupTemplateApplyConfiguration struct {
 	// How the backup is compressed: Zstd or None. Default: Zstd.
 	Compression *apiv1alpha1.BackupCompression `json:"compression,omitempty"`
@@ -22,7 +22,7 @@ type BackupTemplateApplyConfiguration struct {
 	Verification *apiv1alpha1.BackupVerification `json:"verification,omitempty"`
 	// Time limit for the backup, including all attempts, such as 2h; between 1m and 240h.
 	// Default: 6h.
-	Deadline *apiv1alpha1.Duration `json:"deadline,omitempty"`
+	Timeout *apiv1alpha1.Duration `json:"timeout,omitempty"`
 	// Maximum rate at which the database is read, in bytes per second, such as 64Mi; between
 	// 1Mi and 1Ti. The same limit applies to reading the backup back. A lower rate delays
 	// client writes less, but the backup takes longer. Default: 32Mi.
@@ -53,11 +53,11 @@ func (b *BackupTemplateApplyConfiguration) WithVerification(value apiv1alpha1.Ba
 	return b
 }
 
-// WithDeadline sets the Deadline field in the declarative configuration to the given value
+// WithTimeout sets the Timeout field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Deadline field is set to the value of the last call.
-func (b *BackupTemplateApplyConfiguration) WithDeadline(value apiv1alpha1.Duration) *BackupTemplateApplyConfiguration {
-	b.Deadline = &value
+// If called multiple times, the Timeout field is set to the value of the last call.
+func (b *BackupTemplateApplyConfiguration) WithTimeout(value apiv1alpha1.Duration) *BackupTemplateApplyConfiguration {
+	b.Timeout = &value
 	return b
 }
 

@@ -16,7 +16,7 @@ type BootstrapApplyConfiguration struct {
 	// them starts. No member starts if the backup is corrupt, cannot be decrypted, or was
 	// written by a newer etcd. If the PVCs of an earlier cluster with this name still exist, their
 	// data is used and the backup is not restored. Default: start empty.
-	Restore *RestoreSourceApplyConfiguration `json:"restore,omitempty"`
+	Restore *BackupSelectorApplyConfiguration `json:"restore,omitempty"`
 	// What to do if the store answers that it has no backup of the cluster. With StartEmpty,
 	// the same manifest serves the first day and a disaster. A store that is down, refuses access or
 	// does not exist never counts as empty. Default: Fail.
@@ -36,7 +36,7 @@ func Bootstrap() *BootstrapApplyConfiguration {
 // WithRestore sets the Restore field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Restore field is set to the value of the last call.
-func (b *BootstrapApplyConfiguration) WithRestore(value *RestoreSourceApplyConfiguration) *BootstrapApplyConfiguration {
+func (b *BootstrapApplyConfiguration) WithRestore(value *BackupSelectorApplyConfiguration) *BootstrapApplyConfiguration {
 	b.Restore = value
 	return b
 }

@@ -27,12 +27,6 @@ type EtcdBackupScheduleStatusApplyConfiguration struct {
 	// When the store was last checked for missing backups, and for data that failed
 	// attempts left behind.
 	LastStoreCheckTime *metav1.Time `json:"lastStoreCheckTime,omitempty"`
-	// Hash of the inputs of the last check, such as the store and the timeline. If one of them changes,
-	// the store is checked again at once.
-	LastStoreCheckScope *string `json:"lastStoreCheckScope,omitempty"`
-	// Hash of the store, its keys and the timeline as of the last backup. If one of them changes,
-	// the schedule makes a backup at once. After a failed backup, so does a change of the credentials.
-	LastBackupScope *string `json:"lastBackupScope,omitempty"`
 	// What `spec.bootstrap` of the cluster would restore from this store, as of the last check.
 	// Not set if the bootstrap does not continue from this store.
 	Recovery *RecoveryCheckApplyConfiguration `json:"recovery,omitempty"`
@@ -45,20 +39,16 @@ type EtcdBackupScheduleStatusApplyConfiguration struct {
 	Active []string `json:"active,omitempty"`
 	// When the next backup starts, including jitter. Empty if none is scheduled.
 	NextScheduleTime *metav1.Time `json:"nextScheduleTime,omitempty"`
-	// The schedule currently in effect. The operator uses it to detect changes.
-	ObservedSchedule *ObservedScheduleApplyConfiguration `json:"observedSchedule,omitempty"`
-	// The state of the archive. The condition Archiving says whether it works.
-	Archive *ArchiveStatusApplyConfiguration `json:"archive,omitempty"`
 	// The drill in progress.
 	Drill *BackupDrillRunApplyConfiguration `json:"drill,omitempty"`
 	// The most recently finished drill, and its result.
 	LastDrill *BackupDrillEndApplyConfiguration `json:"lastDrill,omitempty"`
 	// When the next drill starts, including jitter. Empty if none is scheduled.
 	NextDrillTime *metav1.Time `json:"nextDrillTime,omitempty"`
-	// The drill schedule currently in effect.
-	ObservedDrillSchedule *ObservedScheduleApplyConfiguration `json:"observedDrillSchedule,omitempty"`
 	// The operator that manages this schedule, as namespace/name.
 	Operator *string `json:"operator,omitempty"`
+	// The operator's private bookkeeping. It can change in any release: do not read or edit it.
+	Record *ScheduleRecordApplyConfiguration `json:"record,omitempty"`
 }
 
 // EtcdBackupScheduleStatusApplyConfiguration constructs a declarative configuration of the EtcdBackupScheduleStatus type for use with
@@ -120,22 +110,6 @@ func (b *EtcdBackupScheduleStatusApplyConfiguration) WithLastStoreCheckTime(valu
 	return b
 }
 
-// WithLastStoreCheckScope sets the LastStoreCheckScope field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the LastStoreCheckScope field is set to the value of the last call.
-func (b *EtcdBackupScheduleStatusApplyConfiguration) WithLastStoreCheckScope(value string) *EtcdBackupScheduleStatusApplyConfiguration {
-	b.LastStoreCheckScope = &value
-	return b
-}
-
-// WithLastBackupScope sets the LastBackupScope field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the LastBackupScope field is set to the value of the last call.
-func (b *EtcdBackupScheduleStatusApplyConfiguration) WithLastBackupScope(value string) *EtcdBackupScheduleStatusApplyConfiguration {
-	b.LastBackupScope = &value
-	return b
-}
-
 // WithRecovery sets the Recovery field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Recovery field is set to the value of the last call.
@@ -183,22 +157,6 @@ func (b *EtcdBackupScheduleStatusApplyConfiguration) WithNextScheduleTime(value 
 	return b
 }
 
-// WithObservedSchedule sets the ObservedSchedule field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the ObservedSchedule field is set to the value of the last call.
-func (b *EtcdBackupScheduleStatusApplyConfiguration) WithObservedSchedule(value *ObservedScheduleApplyConfiguration) *EtcdBackupScheduleStatusApplyConfiguration {
-	b.ObservedSchedule = value
-	return b
-}
-
-// WithArchive sets the Archive field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Archive field is set to the value of the last call.
-func (b *EtcdBackupScheduleStatusApplyConfiguration) WithArchive(value *ArchiveStatusApplyConfiguration) *EtcdBackupScheduleStatusApplyConfiguration {
-	b.Archive = value
-	return b
-}
-
 // WithDrill sets the Drill field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Drill field is set to the value of the last call.
@@ -223,18 +181,18 @@ func (b *EtcdBackupScheduleStatusApplyConfiguration) WithNextDrillTime(value met
 	return b
 }
 
-// WithObservedDrillSchedule sets the ObservedDrillSchedule field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the ObservedDrillSchedule field is set to the value of the last call.
-func (b *EtcdBackupScheduleStatusApplyConfiguration) WithObservedDrillSchedule(value *ObservedScheduleApplyConfiguration) *EtcdBackupScheduleStatusApplyConfiguration {
-	b.ObservedDrillSchedule = value
-	return b
-}
-
 // WithOperator sets the Operator field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Operator field is set to the value of the last call.
 func (b *EtcdBackupScheduleStatusApplyConfiguration) WithOperator(value string) *EtcdBackupScheduleStatusApplyConfiguration {
 	b.Operator = &value
+	return b
+}
+
+// WithRecord sets the Record field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Record field is set to the value of the last call.
+func (b *EtcdBackupScheduleStatusApplyConfiguration) WithRecord(value *ScheduleRecordApplyConfiguration) *EtcdBackupScheduleStatusApplyConfiguration {
+	b.Record = value
 	return b
 }

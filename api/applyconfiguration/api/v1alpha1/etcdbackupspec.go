@@ -28,7 +28,7 @@ type EtcdBackupSpecApplyConfiguration struct {
 	// What happens to the data when retention deletes this backup. Delete: the data is deleted
 	// first. Retain: the data stays in the store. If you or another tool delete the object,
 	// the data stays. Default: Retain.
-	DeletionPolicy *apiv1alpha1.DeletionPolicy `json:"deletionPolicy,omitempty"`
+	WhenExpired *apiv1alpha1.ExpiryPolicy `json:"whenExpired,omitempty"`
 }
 
 // EtcdBackupSpecApplyConfiguration constructs a declarative configuration of the EtcdBackupSpec type for use with
@@ -85,11 +85,11 @@ func (b *EtcdBackupSpecApplyConfiguration) WithVerification(value apiv1alpha1.Ba
 	return b
 }
 
-// WithDeadline sets the Deadline field in the declarative configuration to the given value
+// WithTimeout sets the Timeout field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Deadline field is set to the value of the last call.
-func (b *EtcdBackupSpecApplyConfiguration) WithDeadline(value apiv1alpha1.Duration) *EtcdBackupSpecApplyConfiguration {
-	b.BackupTemplateApplyConfiguration.Deadline = &value
+// If called multiple times, the Timeout field is set to the value of the last call.
+func (b *EtcdBackupSpecApplyConfiguration) WithTimeout(value apiv1alpha1.Duration) *EtcdBackupSpecApplyConfiguration {
+	b.BackupTemplateApplyConfiguration.Timeout = &value
 	return b
 }
 
@@ -109,10 +109,10 @@ func (b *EtcdBackupSpecApplyConfiguration) WithJob(value *JobTemplateApplyConfig
 	return b
 }
 
-// WithDeletionPolicy sets the DeletionPolicy field in the declarative configuration to the given value
+// WithWhenExpired sets the WhenExpired field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the DeletionPolicy field is set to the value of the last call.
-func (b *EtcdBackupSpecApplyConfiguration) WithDeletionPolicy(value apiv1alpha1.DeletionPolicy) *EtcdBackupSpecApplyConfiguration {
-	b.DeletionPolicy = &value
+// If called multiple times, the WhenExpired field is set to the value of the last call.
+func (b *EtcdBackupSpecApplyConfiguration) WithWhenExpired(value apiv1alpha1.ExpiryPolicy) *EtcdBackupSpecApplyConfiguration {
+	b.WhenExpired = &value
 	return b
 }

@@ -20,21 +20,18 @@ type EtcdBackupStatusApplyConfiguration struct {
 	// Whether the backup is complete and verified.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// When the backup started.
-	StartedAt *metav1.Time `json:"startedAt,omitempty"`
-	// UID of the first Job of this backup. A later Job uses it to recognize data that is
-	// already in the store.
-	JobUID *string `json:"jobUID,omitempty"`
+	StartTime *metav1.Time `json:"startTime,omitempty"`
 	// When the backup completed.
-	CompletedAt *metav1.Time `json:"completedAt,omitempty"`
+	CompletionTime *metav1.Time `json:"completionTime,omitempty"`
 	// Time taken to read the database, write it to the store and verify it, such as 1m30s.
-	Duration *string `json:"duration,omitempty"`
+	Duration *metav1.Duration `json:"duration,omitempty"`
 	// The part of `duration` spent copying the database from the member to the store, such as
-	// 1m.
-	SavedIn *string `json:"savedIn,omitempty"`
+	// 45s.
+	SaveDuration *metav1.Duration `json:"saveDuration,omitempty"`
 	// The part of `duration` spent reading the backup back from the store and comparing it.
 	// The remaining time goes to hashing the cluster's keys and, with verification Restore, to
 	// the restore.
-	ReadBackIn *string `json:"readBackIn,omitempty"`
+	ReadBackDuration *metav1.Duration `json:"readBackDuration,omitempty"`
 	// Name of the EtcdBackupStore with which the backup started.
 	StoreName *string `json:"storeName,omitempty"`
 	// URL of that store. The data is read and deleted only through a store with this URL.
@@ -46,11 +43,13 @@ type EtcdBackupStatusApplyConfiguration struct {
 	Location *string `json:"location,omitempty"`
 	// Every write up to this revision is in the backup.
 	Revision *int64 `json:"revision,omitempty"`
-	// Human-readable size of the database, such as 1.5GiB. The manifest in the store has the
-	// size in bytes.
-	Size *string `json:"size,omitempty"`
-	// Human-readable size of the data in the store.
-	StoredSize *string `json:"storedSize,omitempty"`
+	// Size of the database, in bytes.
+	SizeBytes *int64 `json:"sizeBytes,omitempty"`
+	// Size of the data in the store, after compression and encryption, in bytes.
+	StoredSizeBytes *int64 `json:"storedSizeBytes,omitempty"`
+	// `sizeBytes` for people, such as 1.5GiB, because a column of `kubectl get` cannot format a
+	// number. The format can change.
+	DisplaySize *string `json:"displaySize,omitempty"`
 	// SHA-256 of the database, in hexadecimal digits.
 	SHA256 *string `json:"sha256,omitempty"`
 	// etcd's hash of all keys, computed before the database was read. A restored cluster has
@@ -72,6 +71,8 @@ type EtcdBackupStatusApplyConfiguration struct {
 	// The pod settings that the backup's Job inherited from the EtcdCluster, without environment
 	// variables. Jobs use them after the EtcdCluster was deleted.
 	JobDefaults *PodTemplateApplyConfiguration `json:"jobDefaults,omitempty"`
+	// The operator's private bookkeeping. It can change in any release: do not read or edit it.
+	Record *BackupRecordApplyConfiguration `json:"record,omitempty"`
 }
 
 // EtcdBackupStatusApplyConfiguration constructs a declarative configuration of the EtcdBackupStatus type for use with
@@ -101,51 +102,43 @@ func (b *EtcdBackupStatusApplyConfiguration) WithConditions(values ...*v1.Condit
 	return b
 }
 
-// WithStartedAt sets the StartedAt field in the declarative configuration to the given value
+// WithStartTime sets the StartTime field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the StartedAt field is set to the value of the last call.
-func (b *EtcdBackupStatusApplyConfiguration) WithStartedAt(value metav1.Time) *EtcdBackupStatusApplyConfiguration {
-	b.StartedAt = &value
+// If called multiple times, the StartTime field is set to the value of the last call.
+func (b *EtcdBackupStatusApplyConfiguration) WithStartTime(value metav1.Time) *EtcdBackupStatusApplyConfiguration {
+	b.StartTime = &value
 	return b
 }
 
-// WithJobUID sets the JobUID field in the declarative configuration to the given value
+// WithCompletionTime sets the CompletionTime field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the JobUID field is set to the value of the last call.
-func (b *EtcdBackupStatusApplyConfiguration) WithJobUID(value string) *EtcdBackupStatusApplyConfiguration {
-	b.JobUID = &value
-	return b
-}
-
-// WithCompletedAt sets the CompletedAt field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the CompletedAt field is set to the value of the last call.
-func (b *EtcdBackupStatusApplyConfiguration) WithCompletedAt(value metav1.Time) *EtcdBackupStatusApplyConfiguration {
-	b.CompletedAt = &value
+// If called multiple times, the CompletionTime field is set to the value of the last call.
+func (b *EtcdBackupStatusApplyConfiguration) WithCompletionTime(value metav1.Time) *EtcdBackupStatusApplyConfiguration {
+	b.CompletionTime = &value
 	return b
 }
 
 // WithDuration sets the Duration field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Duration field is set to the value of the last call.
-func (b *EtcdBackupStatusApplyConfiguration) WithDuration(value string) *EtcdBackupStatusApplyConfiguration {
+func (b *EtcdBackupStatusApplyConfiguration) WithDuration(value metav1.Duration) *EtcdBackupStatusApplyConfiguration {
 	b.Duration = &value
 	return b
 }
 
-// WithSavedIn sets the SavedIn field in the declarative configuration to the given value
+// WithSaveDuration sets the SaveDuration field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the SavedIn field is set to the value of the last call.
-func (b *EtcdBackupStatusApplyConfiguration) WithSavedIn(value string) *EtcdBackupStatusApplyConfiguration {
-	b.SavedIn = &value
+// If called multiple times, the SaveDuration field is set to the value of the last call.
+func (b *EtcdBackupStatusApplyConfiguration) WithSaveDuration(value metav1.Duration) *EtcdBackupStatusApplyConfiguration {
+	b.SaveDuration = &value
 	return b
 }
 
-// WithReadBackIn sets the ReadBackIn field in the declarative configuration to the given value
+// WithReadBackDuration sets the ReadBackDuration field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the ReadBackIn field is set to the value of the last call.
-func (b *EtcdBackupStatusApplyConfiguration) WithReadBackIn(value string) *EtcdBackupStatusApplyConfiguration {
-	b.ReadBackIn = &value
+// If called multiple times, the ReadBackDuration field is set to the value of the last call.
+func (b *EtcdBackupStatusApplyConfiguration) WithReadBackDuration(value metav1.Duration) *EtcdBackupStatusApplyConfiguration {
+	b.ReadBackDuration = &value
 	return b
 }
 
@@ -189,19 +182,27 @@ func (b *EtcdBackupStatusApplyConfiguration) WithRevision(value int64) *EtcdBack
 	return b
 }
 
-// WithSize sets the Size field in the declarative configuration to the given value
+// WithSizeBytes sets the SizeBytes field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Size field is set to the value of the last call.
-func (b *EtcdBackupStatusApplyConfiguration) WithSize(value string) *EtcdBackupStatusApplyConfiguration {
-	b.Size = &value
+// If called multiple times, the SizeBytes field is set to the value of the last call.
+func (b *EtcdBackupStatusApplyConfiguration) WithSizeBytes(value int64) *EtcdBackupStatusApplyConfiguration {
+	b.SizeBytes = &value
 	return b
 }
 
-// WithStoredSize sets the StoredSize field in the declarative configuration to the given value
+// WithStoredSizeBytes sets the StoredSizeBytes field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the StoredSize field is set to the value of the last call.
-func (b *EtcdBackupStatusApplyConfiguration) WithStoredSize(value string) *EtcdBackupStatusApplyConfiguration {
-	b.StoredSize = &value
+// If called multiple times, the StoredSizeBytes field is set to the value of the last call.
+func (b *EtcdBackupStatusApplyConfiguration) WithStoredSizeBytes(value int64) *EtcdBackupStatusApplyConfiguration {
+	b.StoredSizeBytes = &value
+	return b
+}
+
+// WithDisplaySize sets the DisplaySize field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the DisplaySize field is set to the value of the last call.
+func (b *EtcdBackupStatusApplyConfiguration) WithDisplaySize(value string) *EtcdBackupStatusApplyConfiguration {
+	b.DisplaySize = &value
 	return b
 }
 
@@ -274,5 +275,13 @@ func (b *EtcdBackupStatusApplyConfiguration) WithOperator(value string) *EtcdBac
 // If called multiple times, the JobDefaults field is set to the value of the last call.
 func (b *EtcdBackupStatusApplyConfiguration) WithJobDefaults(value *PodTemplateApplyConfiguration) *EtcdBackupStatusApplyConfiguration {
 	b.JobDefaults = value
+	return b
+}
+
+// WithRecord sets the Record field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Record field is set to the value of the last call.
+func (b *EtcdBackupStatusApplyConfiguration) WithRecord(value *BackupRecordApplyConfiguration) *EtcdBackupStatusApplyConfiguration {
+	b.Record = value
 	return b
 }

@@ -2,6 +2,10 @@
 
 package v1alpha1
 
+import (
+	apiv1alpha1 "github.com/quorate/quorate/api/v1alpha1"
+)
+
 // EtcdBackupStoreSpecApplyConfiguration represents a declarative configuration of the EtcdBackupStoreSpec type for use
 // with apply.
 //
@@ -22,10 +26,10 @@ type EtcdBackupStoreSpecApplyConfiguration struct {
 	SecretName *string `json:"secretName,omitempty"`
 	// Region of an S3 bucket, such as eu-central-1. Default: us-east-1.
 	Region *string `json:"region,omitempty"`
-	// Whether to use path-style S3 URLs, with the bucket in the path instead of the host name.
-	// Most stores other than Amazon S3 need this. Default: true if the Secret has an endpoint,
-	// otherwise false.
-	PathStyle *bool `json:"pathStyle,omitempty"`
+	// Where S3 URLs have the bucket. Path: in the path, as most stores other than Amazon S3 need.
+	// VirtualHosted: in the host name. Default: Path if the Secret has an endpoint, otherwise
+	// VirtualHosted.
+	AddressingStyle *apiv1alpha1.S3AddressingStyle `json:"addressingStyle,omitempty"`
 	// Keys that encrypt every new backup. An unencrypted backup is then restored only by name,
 	// with `allowUnprotected`. Default: backups are not encrypted.
 	Encryption *BackupEncryptionApplyConfiguration `json:"encryption,omitempty"`
@@ -74,11 +78,11 @@ func (b *EtcdBackupStoreSpecApplyConfiguration) WithRegion(value string) *EtcdBa
 	return b
 }
 
-// WithPathStyle sets the PathStyle field in the declarative configuration to the given value
+// WithAddressingStyle sets the AddressingStyle field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the PathStyle field is set to the value of the last call.
-func (b *EtcdBackupStoreSpecApplyConfiguration) WithPathStyle(value bool) *EtcdBackupStoreSpecApplyConfiguration {
-	b.PathStyle = &value
+// If called multiple times, the AddressingStyle field is set to the value of the last call.
+func (b *EtcdBackupStoreSpecApplyConfiguration) WithAddressingStyle(value apiv1alpha1.S3AddressingStyle) *EtcdBackupStoreSpecApplyConfiguration {
+	b.AddressingStyle = &value
 	return b
 }
 

@@ -19,13 +19,12 @@ type EtcdBackupStoreStatusApplyConfiguration struct {
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// When the last check started.
 	LastCheckTime *metav1.Time `json:"lastCheckTime,omitempty"`
-	// Hash of the spec, the Secrets and the pod settings of the last check. If one of them
-	// changes, the store is checked again.
-	LastCheckScope *string `json:"lastCheckScope,omitempty"`
 	// Public half of the signing key in PEM format, for `trustedPublicKeys` of a store that reads these backups.
 	PublicKey *string `json:"publicKey,omitempty"`
 	// The operator that checks this store, as namespace/name.
 	Operator *string `json:"operator,omitempty"`
+	// The operator's private bookkeeping. It can change in any release: do not read or edit it.
+	Record *StoreRecordApplyConfiguration `json:"record,omitempty"`
 }
 
 // EtcdBackupStoreStatusApplyConfiguration constructs a declarative configuration of the EtcdBackupStoreStatus type for use with
@@ -63,14 +62,6 @@ func (b *EtcdBackupStoreStatusApplyConfiguration) WithLastCheckTime(value metav1
 	return b
 }
 
-// WithLastCheckScope sets the LastCheckScope field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the LastCheckScope field is set to the value of the last call.
-func (b *EtcdBackupStoreStatusApplyConfiguration) WithLastCheckScope(value string) *EtcdBackupStoreStatusApplyConfiguration {
-	b.LastCheckScope = &value
-	return b
-}
-
 // WithPublicKey sets the PublicKey field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the PublicKey field is set to the value of the last call.
@@ -84,5 +75,13 @@ func (b *EtcdBackupStoreStatusApplyConfiguration) WithPublicKey(value string) *E
 // If called multiple times, the Operator field is set to the value of the last call.
 func (b *EtcdBackupStoreStatusApplyConfiguration) WithOperator(value string) *EtcdBackupStoreStatusApplyConfiguration {
 	b.Operator = &value
+	return b
+}
+
+// WithRecord sets the Record field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Record field is set to the value of the last call.
+func (b *EtcdBackupStoreStatusApplyConfiguration) WithRecord(value *StoreRecordApplyConfiguration) *EtcdBackupStoreStatusApplyConfiguration {
+	b.Record = value
 	return b
 }

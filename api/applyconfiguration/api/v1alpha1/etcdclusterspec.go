@@ -51,7 +51,7 @@ type EtcdClusterSpecApplyConfiguration struct {
 	Maintenance *MaintenanceApplyConfiguration `json:"maintenance,omitempty"`
 	// What Quorate does when quorum is lost. Manual: it waits until you bring members back or
 	// apply an EtcdRestore. Survivor: after quorumLossAfter, it creates an EtcdRestore with
-	// source survivor, but only if every member without data is proven lost. Writes that only
+	// source Survivor, but only if every member without data is proven lost. Writes that only
 	// the lost members have are then lost. Default: Manual.
 	QuorumLoss *apiv1alpha1.QuorumLoss `json:"quorumLoss,omitempty"`
 	// How long quorum has to be lost before quorumLoss takes effect, such as 10m.

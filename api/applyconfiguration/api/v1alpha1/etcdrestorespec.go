@@ -21,18 +21,18 @@ type EtcdRestoreSpecApplyConfiguration struct {
 	// permanently. Without this field nothing is changed, and the condition Complete shows the
 	// line to add. A dry run does not need it. No default.
 	ReplacesTimeline *string `json:"replacesTimeline,omitempty"`
-	// Where the data comes from. backup: the backup specified in `backup`; all pods are
-	// stopped, and the cluster is formed again on new volumes. survivor: the remaining member
+	// Where the data comes from. Backup: the backup specified in `backup`; all pods are
+	// stopped, and the cluster is formed again on new volumes. Survivor: the remaining member
 	// with the most complete log; fails permanently if the cluster has a quorum. No default.
-	Source *apiv1alpha1.RestoreFrom `json:"source,omitempty"`
-	// The backup to restore, for source backup; `{}` is the newest one in the cluster's store. No default.
-	Backup *RestoreSourceApplyConfiguration `json:"backup,omitempty"`
-	// IDs of permanently lost members, as etcd prints them, for source survivor. Only needed
+	Source *apiv1alpha1.RestoreSourceType `json:"source,omitempty"`
+	// The backup to restore, for source Backup; `{}` is the newest one in the cluster's store. No default.
+	Backup *BackupSelectorApplyConfiguration `json:"backup,omitempty"`
+	// IDs of permanently lost members, as etcd prints them, for source Survivor. Only needed
 	// for members that Quorate cannot prove to be lost. They must never run again.
 	// Default: none.
 	LostMembers []string `json:"lostMembers,omitempty"`
 	// How long the volumes with the old data are kept after the cluster is Ready again, such
-	// as 3d; at most 8760h. No effect with source survivor: that member keeps its volume, and
+	// as 3d; at most 8760h. No effect with source Survivor: that member keeps its volume, and
 	// the PVCs of lost members are deleted. Default: 168h.
 	KeepOldFor *apiv1alpha1.Duration `json:"keepOldFor,omitempty"`
 	// Only report what the restore would do, and what may be lost. Default: false.
@@ -64,7 +64,7 @@ func (b *EtcdRestoreSpecApplyConfiguration) WithReplacesTimeline(value string) *
 // WithSource sets the Source field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Source field is set to the value of the last call.
-func (b *EtcdRestoreSpecApplyConfiguration) WithSource(value apiv1alpha1.RestoreFrom) *EtcdRestoreSpecApplyConfiguration {
+func (b *EtcdRestoreSpecApplyConfiguration) WithSource(value apiv1alpha1.RestoreSourceType) *EtcdRestoreSpecApplyConfiguration {
 	b.Source = &value
 	return b
 }
@@ -72,7 +72,7 @@ func (b *EtcdRestoreSpecApplyConfiguration) WithSource(value apiv1alpha1.Restore
 // WithBackup sets the Backup field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Backup field is set to the value of the last call.
-func (b *EtcdRestoreSpecApplyConfiguration) WithBackup(value *RestoreSourceApplyConfiguration) *EtcdRestoreSpecApplyConfiguration {
+func (b *EtcdRestoreSpecApplyConfiguration) WithBackup(value *BackupSelectorApplyConfiguration) *EtcdRestoreSpecApplyConfiguration {
 	b.Backup = value
 	return b
 }

@@ -20,9 +20,9 @@ type EtcdRestoreStatusApplyConfiguration struct {
 	// The current step. Absent unless the restore is running or is the next to run.
 	Progress *RestoreProgressApplyConfiguration `json:"progress,omitempty"`
 	// When the cluster was stopped for the restore.
-	StartedAt *metav1.Time `json:"startedAt,omitempty"`
+	StartTime *metav1.Time `json:"startTime,omitempty"`
 	// When the cluster was Ready again.
-	CompletedAt *metav1.Time `json:"completedAt,omitempty"`
+	CompletionTime *metav1.Time `json:"completionTime,omitempty"`
 	// The cluster's ID before the restore, as etcd prints it. For a dry run, the timeline that
 	// would be replaced.
 	FormerClusterID *string `json:"formerClusterID,omitempty"`
@@ -73,19 +73,19 @@ func (b *EtcdRestoreStatusApplyConfiguration) WithProgress(value *RestoreProgres
 	return b
 }
 
-// WithStartedAt sets the StartedAt field in the declarative configuration to the given value
+// WithStartTime sets the StartTime field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the StartedAt field is set to the value of the last call.
-func (b *EtcdRestoreStatusApplyConfiguration) WithStartedAt(value metav1.Time) *EtcdRestoreStatusApplyConfiguration {
-	b.StartedAt = &value
+// If called multiple times, the StartTime field is set to the value of the last call.
+func (b *EtcdRestoreStatusApplyConfiguration) WithStartTime(value metav1.Time) *EtcdRestoreStatusApplyConfiguration {
+	b.StartTime = &value
 	return b
 }
 
-// WithCompletedAt sets the CompletedAt field in the declarative configuration to the given value
+// WithCompletionTime sets the CompletionTime field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the CompletedAt field is set to the value of the last call.
-func (b *EtcdRestoreStatusApplyConfiguration) WithCompletedAt(value metav1.Time) *EtcdRestoreStatusApplyConfiguration {
-	b.CompletedAt = &value
+// If called multiple times, the CompletionTime field is set to the value of the last call.
+func (b *EtcdRestoreStatusApplyConfiguration) WithCompletionTime(value metav1.Time) *EtcdRestoreStatusApplyConfiguration {
+	b.CompletionTime = &value
 	return b
 }
 

@@ -2,13 +2,17 @@
 
 package v1alpha1
 
+import (
+	v1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
 // RestorePointApplyConfiguration represents a declarative configuration of the RestorePoint type for use
 // with apply.
 //
 // RestorePoint is the past state of a cluster that a restore has reached.
 type RestorePointApplyConfiguration struct {
 	// When the cluster had this state, in UTC. Without the archive, when the backup started.
-	Time *string `json:"time,omitempty"`
+	Time *v1.MicroTime `json:"time,omitempty"`
 	// The last revision that is restored. Without the archive, a lower bound.
 	Revision *int64 `json:"revision,omitempty"`
 	// Whether the archive was used. Otherwise only a backup is restored, which can be older than `at`.
@@ -26,7 +30,7 @@ func RestorePoint() *RestorePointApplyConfiguration {
 // WithTime sets the Time field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Time field is set to the value of the last call.
-func (b *RestorePointApplyConfiguration) WithTime(value string) *RestorePointApplyConfiguration {
+func (b *RestorePointApplyConfiguration) WithTime(value v1.MicroTime) *RestorePointApplyConfiguration {
 	b.Time = &value
 	return b
 }

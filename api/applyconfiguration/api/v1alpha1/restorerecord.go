@@ -16,8 +16,8 @@ type RestoreRecordApplyConfiguration struct {
 	Name *string `json:"name,omitempty"`
 	// UID of the EtcdRestore. A new object with the same name is a different restore.
 	UID *string `json:"uid,omitempty"`
-	// Source of the data: backup or survivor.
-	Source *apiv1alpha1.RestoreFrom `json:"source,omitempty"`
+	// Source of the data: Backup or Survivor.
+	Source *apiv1alpha1.RestoreSourceType `json:"source,omitempty"`
 	// Name in the store of the backup that was verified for this restore. The restore uses
 	// this backup even if a newer one appears.
 	Backup *string `json:"backup,omitempty"`
@@ -27,7 +27,7 @@ type RestoreRecordApplyConfiguration struct {
 	Reached *RestorePointApplyConfiguration `json:"reached,omitempty"`
 	// Whether anyone who can write to the store could have made the backup.
 	OriginUnchecked *bool `json:"originUnchecked,omitempty"`
-	// ID of the member that the cluster is recovered from, for source survivor. Once it is
+	// ID of the member that the cluster is recovered from, for source Survivor. Once it is
 	// set, the restore cannot be rolled back.
 	Survivor *string `json:"survivor,omitempty"`
 	// The epoch of the new volumes: see `status.epoch`.
@@ -40,9 +40,9 @@ type RestoreRecordApplyConfiguration struct {
 	// The highest revision observed before the restore.
 	LastRevision *int64 `json:"lastRevision,omitempty"`
 	// When the restore started.
-	StartedAt *v1.Time `json:"startedAt,omitempty"`
+	StartTime *v1.Time `json:"startTime,omitempty"`
 	// When the cluster was Ready again.
-	CompletedAt *v1.Time `json:"completedAt,omitempty"`
+	CompletionTime *v1.Time `json:"completionTime,omitempty"`
 }
 
 // RestoreRecordApplyConfiguration constructs a declarative configuration of the RestoreRecord type for use with
@@ -70,7 +70,7 @@ func (b *RestoreRecordApplyConfiguration) WithUID(value string) *RestoreRecordAp
 // WithSource sets the Source field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Source field is set to the value of the last call.
-func (b *RestoreRecordApplyConfiguration) WithSource(value apiv1alpha1.RestoreFrom) *RestoreRecordApplyConfiguration {
+func (b *RestoreRecordApplyConfiguration) WithSource(value apiv1alpha1.RestoreSourceType) *RestoreRecordApplyConfiguration {
 	b.Source = &value
 	return b
 }
@@ -147,18 +147,18 @@ func (b *RestoreRecordApplyConfiguration) WithLastRevision(value int64) *Restore
 	return b
 }
 
-// WithStartedAt sets the StartedAt field in the declarative configuration to the given value
+// WithStartTime sets the StartTime field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the StartedAt field is set to the value of the last call.
-func (b *RestoreRecordApplyConfiguration) WithStartedAt(value v1.Time) *RestoreRecordApplyConfiguration {
-	b.StartedAt = &value
+// If called multiple times, the StartTime field is set to the value of the last call.
+func (b *RestoreRecordApplyConfiguration) WithStartTime(value v1.Time) *RestoreRecordApplyConfiguration {
+	b.StartTime = &value
 	return b
 }
 
-// WithCompletedAt sets the CompletedAt field in the declarative configuration to the given value
+// WithCompletionTime sets the CompletionTime field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the CompletedAt field is set to the value of the last call.
-func (b *RestoreRecordApplyConfiguration) WithCompletedAt(value v1.Time) *RestoreRecordApplyConfiguration {
-	b.CompletedAt = &value
+// If called multiple times, the CompletionTime field is set to the value of the last call.
+func (b *RestoreRecordApplyConfiguration) WithCompletionTime(value v1.Time) *RestoreRecordApplyConfiguration {
+	b.CompletionTime = &value
 	return b
 }

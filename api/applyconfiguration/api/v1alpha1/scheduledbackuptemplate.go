@@ -17,7 +17,7 @@ type ScheduledBackupTemplateApplyConfiguration struct {
 	// then the object. Retain: only the object is deleted, so only the store's own lifecycle
 	// rules limit the stored data. If you or another tool delete the object, the data stays.
 	// Default: Delete.
-	DeletionPolicy *apiv1alpha1.DeletionPolicy `json:"deletionPolicy,omitempty"`
+	WhenExpired *apiv1alpha1.ExpiryPolicy `json:"whenExpired,omitempty"`
 }
 
 // ScheduledBackupTemplateApplyConfiguration constructs a declarative configuration of the ScheduledBackupTemplate type for use with
@@ -42,11 +42,11 @@ func (b *ScheduledBackupTemplateApplyConfiguration) WithVerification(value apiv1
 	return b
 }
 
-// WithDeadline sets the Deadline field in the declarative configuration to the given value
+// WithTimeout sets the Timeout field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Deadline field is set to the value of the last call.
-func (b *ScheduledBackupTemplateApplyConfiguration) WithDeadline(value apiv1alpha1.Duration) *ScheduledBackupTemplateApplyConfiguration {
-	b.BackupTemplateApplyConfiguration.Deadline = &value
+// If called multiple times, the Timeout field is set to the value of the last call.
+func (b *ScheduledBackupTemplateApplyConfiguration) WithTimeout(value apiv1alpha1.Duration) *ScheduledBackupTemplateApplyConfiguration {
+	b.BackupTemplateApplyConfiguration.Timeout = &value
 	return b
 }
 
@@ -66,10 +66,10 @@ func (b *ScheduledBackupTemplateApplyConfiguration) WithJob(value *JobTemplateAp
 	return b
 }
 
-// WithDeletionPolicy sets the DeletionPolicy field in the declarative configuration to the given value
+// WithWhenExpired sets the WhenExpired field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the DeletionPolicy field is set to the value of the last call.
-func (b *ScheduledBackupTemplateApplyConfiguration) WithDeletionPolicy(value apiv1alpha1.DeletionPolicy) *ScheduledBackupTemplateApplyConfiguration {
-	b.DeletionPolicy = &value
+// If called multiple times, the WhenExpired field is set to the value of the last call.
+func (b *ScheduledBackupTemplateApplyConfiguration) WithWhenExpired(value apiv1alpha1.ExpiryPolicy) *ScheduledBackupTemplateApplyConfiguration {
+	b.WhenExpired = &value
 	return b
 }

@@ -5,7 +5,7 @@ metadata:
   name: etcdrestore-backup-changes
 spec:
   clusterName: demo
-  source: backup
+  source: Backup
   backup: {backupName: first}
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
@@ -14,5 +14,5 @@ metadata:
   name: etcdrestore-backup-changes
 spec:
   clusterName: demo
-  source: backup
+  source: Backup
   backup: {backupName: second}

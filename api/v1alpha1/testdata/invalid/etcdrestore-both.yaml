@@ -5,5 +5,5 @@ metadata:
   name: etcdrestore-both
 spec:
   clusterName: demo
-  source: backup
+  source: Backup
   backup: {backupName: first, storeName: main}

@@ -5,7 +5,7 @@ metadata:
   name: etcdrestore-cluster-changes
 spec:
   clusterName: demo
-  source: survivor
+  source: Survivor
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdRestore
@@ -13,4 +13,4 @@ metadata:
   name: etcdrestore-cluster-changes
 spec:
   clusterName: other
-  source: survivor
+  source: Survivor

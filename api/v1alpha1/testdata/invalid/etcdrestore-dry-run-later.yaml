@@ -5,7 +5,7 @@ metadata:
   name: etcdrestore-dry-run-later
 spec:
   clusterName: demo
-  source: backup
+  source: Backup
   backup: {backupName: first}
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
@@ -14,6 +14,6 @@ metadata:
   name: etcdrestore-dry-run-later
 spec:
   clusterName: demo
-  source: backup
+  source: Backup
   backup: {backupName: first}
   dryRun: true

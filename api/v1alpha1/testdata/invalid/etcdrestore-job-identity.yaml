@@ -5,5 +5,5 @@ metadata:
   name: etcdrestore-job-identity
 spec:
   clusterName: demo
-  source: backup
+  source: Backup
   backup: {backupName: a, job: {metadata: {labels: {aadpodidbinding: admin}}}}

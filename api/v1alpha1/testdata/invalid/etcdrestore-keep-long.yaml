@@ -5,6 +5,6 @@ metadata:
   name: etcdrestore-keep-long
 spec:
   clusterName: demo
-  source: backup
+  source: Backup
   backup: {backupName: first}
   keepOldFor: 9000h

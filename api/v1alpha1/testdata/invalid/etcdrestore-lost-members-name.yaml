@@ -5,5 +5,5 @@ metadata:
   name: etcdrestore-lost-members-name
 spec:
   clusterName: demo
-  source: survivor
+  source: Survivor
   lostMembers: [demo-0]

@@ -1,8 +1,8 @@
-# want: spec.backup is required with source backup
+# want: spec.backup is required with source Backup
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdRestore
 metadata:
   name: etcdrestore-no-backup
 spec:
   clusterName: demo
-  source: backup
+  source: Backup

@@ -4,4 +4,4 @@ kind: EtcdRestore
 metadata:
   name: etcdrestore-no-cluster
 spec:
-  source: survivor
+  source: Survivor

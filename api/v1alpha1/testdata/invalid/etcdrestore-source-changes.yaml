@@ -5,7 +5,7 @@ metadata:
   name: etcdrestore-source-changes
 spec:
   clusterName: demo
-  source: backup
+  source: Backup
   backup: {backupName: first}
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
@@ -14,4 +14,4 @@ metadata:
   name: etcdrestore-source-changes
 spec:
   clusterName: demo
-  source: survivor
+  source: Survivor

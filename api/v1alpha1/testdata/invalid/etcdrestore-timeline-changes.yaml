@@ -5,7 +5,7 @@ metadata:
   name: etcdrestore-timeline-changes
 spec:
   clusterName: demo
-  source: survivor
+  source: Survivor
   replacesTimeline: "cdf818194e3a8c32"
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
@@ -14,5 +14,5 @@ metadata:
   name: etcdrestore-timeline-changes
 spec:
   clusterName: demo
-  source: survivor
+  source: Survivor
   replacesTimeline: "c02"

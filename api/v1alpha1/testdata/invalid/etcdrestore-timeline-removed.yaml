@@ -5,7 +5,7 @@ metadata:
   name: etcdrestore-timeline-removed
 spec:
   clusterName: demo
-  source: survivor
+  source: Survivor
   replacesTimeline: "cdf818194e3a8c32"
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
@@ -14,4 +14,4 @@ metadata:
   name: etcdrestore-timeline-removed
 spec:
   clusterName: demo
-  source: survivor
+  source: Survivor

@@ -1,4 +1,4 @@
-# want: spec.region and spec.pathStyle apply only to s3://
+# want: spec.region and spec.addressingStyle apply only to s3://
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackupStore
 metadata:

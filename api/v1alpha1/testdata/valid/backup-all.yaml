@@ -7,8 +7,8 @@ spec:
   storeName: main
   compression: None
   verification: Restore
-  deletionPolicy: Delete
-  deadline: 2h30m
+  whenExpired: Delete
+  timeout: 2h30m
   maxBytesPerSecond: 64Mi
   job:
     nodeSelector: {kubernetes.io/arch: amd64}

@@ -4,5 +4,5 @@ metadata:
   name: etcdrestore-backup
 spec:
   clusterName: demo
-  source: backup
+  source: Backup
   backup: {backupName: first}

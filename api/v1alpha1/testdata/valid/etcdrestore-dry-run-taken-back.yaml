@@ -4,7 +4,7 @@ metadata:
   name: etcdrestore-dry-run-taken-back
 spec:
   clusterName: demo
-  source: backup
+  source: Backup
   backup: {backupName: first}
   dryRun: true
 ---
@@ -14,6 +14,6 @@ metadata:
   name: etcdrestore-dry-run-taken-back
 spec:
   clusterName: demo
-  source: backup
+  source: Backup
   backup: {backupName: first}
   dryRun: false

@@ -4,6 +4,6 @@ metadata:
   name: etcdrestore-keep-days
 spec:
   clusterName: demo
-  source: backup
+  source: Backup
   backup: {backupName: first}
   keepOldFor: 7d

@@ -4,5 +4,5 @@ metadata:
   name: etcdrestore-newest
 spec:
   clusterName: demo
-  source: backup
+  source: Backup
   backup: {}

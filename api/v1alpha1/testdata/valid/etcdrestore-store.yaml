@@ -4,7 +4,7 @@ metadata:
   name: etcdrestore-store
 spec:
   clusterName: demo
-  source: backup
+  source: Backup
   backup:
     storeName: main
     exclude: [c01, nightly.0a1b2c3d-0000-4000-8000-000000000001]

@@ -4,5 +4,5 @@ metadata:
   name: etcdrestore-survivor
 spec:
   clusterName: demo
-  source: survivor
+  source: Survivor
   lostMembers: [8e9e05c52164694d]

@@ -4,7 +4,7 @@ metadata:
   name: etcdrestore-timeline-added
 spec:
   clusterName: demo
-  source: survivor
+  source: Survivor
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdRestore
@@ -12,5 +12,5 @@ metadata:
   name: etcdrestore-timeline-added
 spec:
   clusterName: demo
-  source: survivor
+  source: Survivor
   replacesTimeline: "cdf818194e3a8c32"

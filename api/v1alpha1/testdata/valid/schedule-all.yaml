@@ -13,17 +13,17 @@ spec:
   retention:
     keepLast: 3
     keepWithin: 72h
-    hourly: 24
-    daily: 7
-    weekly: 5
-    monthly: 12
-    yearly: 10
+    keepHourly: 24
+    keepDaily: 7
+    keepWeekly: 5
+    keepMonthly: 12
+    keepYearly: 10
     keepFailed: 1
     keepFailedWithin: 168h
   storeName: main
   template:
     compression: None
     verification: Restore
-    deletionPolicy: Retain
-    deadline: 2h
+    whenExpired: Retain
+    timeout: 2h
     job: {securityContext: {}}

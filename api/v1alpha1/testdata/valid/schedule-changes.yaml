@@ -15,5 +15,5 @@ spec:
   clusterName: demo
   schedule: 0 3 * * 0
   storeName: other
-  template: {deletionPolicy: Retain}
+  template: {whenExpired: Retain}
   suspend: true

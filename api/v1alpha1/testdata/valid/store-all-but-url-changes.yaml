@@ -13,7 +13,7 @@ spec:
   url: s3://bucket/prefix
   secretName: s3
   region: eu-central-1
-  pathStyle: true
+  addressingStyle: Path
   encryption: {secretName: keys, offlineIdentities: true}
   signing: {secretName: keys}
   job: {nodeSelector: {role: backup}}

@@ -172,7 +172,7 @@ func (o Observation) pruneExpired(d *Decision, now time.Time) {
 		d.Action, d.Backup, d.ActionReason = Delete, v.Backup.Name, reason.Retention
 		d.ActionMessage = fmt.Sprintf("EtcdBackup %q is deleted: %s.", v.Backup.Name, v.Reason)
 		if retainData[v.Backup.Name] {
-			d.ActionMessage += " Its deletionPolicy is Retain: the data stays in the store."
+			d.ActionMessage += " Its whenExpired is Retain: the data stays in the store."
 		}
 	}
 }

@@ -186,7 +186,7 @@ func (s *story) setPolicy(rules []string) {
 		case "last":
 			s.Policy.KeepLast = n
 		case "daily":
-			s.Policy.Daily = n
+			s.Policy.KeepDaily = n
 		case "failed":
 			s.Policy.KeepFailed = n
 		case "within":

@@ -45,7 +45,7 @@ type RestoreRequest struct {
 
 // RestorePoint mirrors v1alpha1.RestorePoint.
 type RestorePoint struct {
-	Time        string
+	UnixMilli   int64
 	Revision    int64
 	FromArchive bool
 	LastSegment string

@@ -34,9 +34,9 @@ func newEntry(n int, id etcd.ClusterID) backupformat.CatalogEntry {
 
 func newInherited(e backupformat.CatalogEntry) *v1alpha1.EtcdBackup {
 	b := plugintest.NewBackup("main", e.Name)
-	b.UID, b.Spec.DeletionPolicy = "restored", v1alpha1.DeletionDelete
+	b.UID, b.Spec.WhenExpired = "restored", v1alpha1.ExpiryDelete
 	b.Labels, b.Annotations = map[string]string{v1alpha1.LabelSchedule: "nightly"}, map[string]string{v1alpha1.AnnotationStoredAs: storedAs(e)}
-	b.Status.StartedAt, b.Status.Verified, b.Status.ClusterID = new(metav1.NewTime(e.CreatedAt)), v1alpha1.VerificationHash, e.Timeline.String()
+	b.Status.StartTime, b.Status.Verified, b.Status.ClusterID = new(metav1.NewTime(e.CreatedAt)), v1alpha1.VerificationHash, e.Timeline.String()
 	return b
 }
 
@@ -48,13 +48,13 @@ func newSession(t *testing.T, entries []backupformat.CatalogEntry, objects ...cl
 		ID: "c3", Ancestors: []string{"c2", "c1"}, ForkRevision: newEntry(14, 0xc2).Revision, FirstRevision: timeline.MinRevision(day(15), 0),
 	}
 	s.Name, s.Spec.ClusterName, s.Spec.Retention = "nightly", "demo", &v1alpha1.BackupRetention{KeepLast: 3}
-	s.Spec.Template.DeletionPolicy, s.Spec.Template.Job.PriorityClassName = v1alpha1.DeletionDelete, "low"
+	s.Spec.Template.WhenExpired, s.Spec.Template.Job.PriorityClassName = v1alpha1.ExpiryDelete, "low"
 	sess := plugintest.NewSession(t, func(api client.Client, o client.Object) {
 		b, ok := o.(*v1alpha1.EtcdBackup)
 		if !ok {
 			return
 		}
-		if b.Spec.StoreName != "main" || b.Spec.Job.PriorityClassName != "low" || b.Spec.DeletionPolicy != v1alpha1.DeletionDelete {
+		if b.Spec.StoreName != "main" || b.Spec.Job.PriorityClassName != "low" || b.Spec.WhenExpired != v1alpha1.ExpiryDelete {
 			t.Errorf("the spec is %+v", b.Spec)
 		}
 		if pending := listDays(t, api, false); len(pending) > batchSize+len(objects) {
@@ -177,7 +177,7 @@ func TestPartialAdoption(t *testing.T) {
 		}
 		return deleted
 	}
-	for _, policy := range []retention.Policy{{KeepLast: 2}, {KeepWithin: 100 * time.Hour}, {Daily: 1, Weekly: 3}} {
+	for _, policy := range []retention.Policy{{KeepLast: 2}, {KeepWithin: 100 * time.Hour}, {KeepDaily: 1, KeepWeekly: 3}} {
 		previewed := evaluate(policy, 1<<count-1)
 		for subset := range 1 << count {
 			if extra := evaluate(policy, subset) &^ previewed; extra != 0 {

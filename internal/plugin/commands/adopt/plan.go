@@ -176,7 +176,7 @@ func (p *plan) print(out io.Writer) (deleted int) {
 		adopt, outcome := "yes", "keep"
 		if v.Delete {
 			deleted++
-			if outcome = "DELETE"; p.objectFor(v.Backup.Name).Spec.DeletionPolicy != v1alpha1.DeletionDelete {
+			if outcome = "DELETE"; p.objectFor(v.Backup.Name).Spec.WhenExpired != v1alpha1.ExpiryDelete {
 				outcome = "DELETE (the data stays)"
 			}
 		}

@@ -171,7 +171,7 @@ func waitForBackup(ctx context.Context, sess *session.Session, w session.WaitOpt
 	if rejection == nil {
 		return err
 	}
-	if b.Status.StartedAt != nil {
+	if b.Status.StartTime != nil {
 		return rejection
 	}
 	if err := sess.DeleteByUID(ctx, b); err != nil {

@@ -39,7 +39,7 @@ func TestBackupCommandRefused(t *testing.T) {
 				b := o.(*v1alpha1.EtcdBackup)
 				b.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, reason, "It is refused.")}
 				if started {
-					b.Status.StartedAt = &metav1.Time{Time: time.Now()}
+					b.Status.StartTime = &metav1.Time{Time: time.Now()}
 				}
 			}, c, plugintest.NewStore("main"))
 			err := runBackup(t.Context(), sess, c, backupOptions{}, session.WaitOptions{Wait: true})

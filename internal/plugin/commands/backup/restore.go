@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 	"github.com/quorate/quorate/internal/plugin/storejob"
 )
@@ -26,7 +27,7 @@ type restoreOptions struct {
 	survivor    bool
 	lostMembers []string
 	// source is the backup that request stands for, and backupSummary describes it in the confirmation.
-	source        *v1alpha1.RestoreSource
+	source        *v1alpha1.BackupSelector
 	backupSummary string
 }
 
@@ -87,7 +88,8 @@ func missingBackupFlagError(ctx context.Context, sess *session.Session, c *v1alp
 	var names []string
 	for _, b := range backups {
 		if storejob.IsComplete(&b) {
-			names = append(names, fmt.Sprintf("  --backup %s   # %s, %s", b.Name, storejob.EntryOf(&b).CreatedAt.UTC().Format(time.RFC3339), b.Status.Size))
+			createdAt := storejob.EntryOf(&b).CreatedAt.UTC().Format(time.RFC3339)
+			names = append(names, fmt.Sprintf("  --backup %s   # %s, %s", b.Name, createdAt, output.FormatBytes(b.Status.SizeBytes)))
 		}
 	}
 	if len(names) == 0 {
@@ -120,7 +122,7 @@ func (o *restoreOptions) resolve(ctx context.Context, sess *session.Session, c *
 	if selected.Point != nil && o.request.Moment.IsZero() {
 		selected = selectEndByTime(ctx, sess, o.request, c.Name, selected)
 	}
-	o.source, o.backupSummary = selected.RestoreSource(), selected.Describe(time.Now())+adviseOnArchive(o.request, selected)
+	o.source, o.backupSummary = selected.BackupSelector(), selected.Describe(time.Now())+adviseOnArchive(o.request, selected)
 	return nil
 }
 
@@ -185,7 +187,7 @@ func restoreIntoNewCluster(
 }
 
 // namesMoment reports whether a source, which may be nil, selects a time or a revision.
-func namesMoment(s *v1alpha1.RestoreSource) bool { return s != nil && (s.At != "" || s.Revision != 0) }
+func namesMoment(s *v1alpha1.BackupSelector) bool { return s != nil && (s.At != "" || s.Revision != 0) }
 
 func backupNames(ctx context.Context, sess *session.Session, args []string) ([]string, error) {
 	c, err := sess.GetCluster(ctx, args)

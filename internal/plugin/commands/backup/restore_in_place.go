@@ -26,12 +26,12 @@ func restoreInPlace(
 	// The EtcdRestore is created as a dry run, so that it is harmless if the response to Create is lost.
 	r := &v1alpha1.EtcdRestore{
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Labels: session.CreatedByLabels},
-		Spec:       v1alpha1.EtcdRestoreSpec{ClusterName: c.Name, Source: v1alpha1.RestoreFromSurvivor, LostMembers: options.lostMembers, DryRun: true},
+		Spec:       v1alpha1.EtcdRestoreSpec{ClusterName: c.Name, Source: v1alpha1.RestoreSourceSurvivor, LostMembers: options.lostMembers, DryRun: true},
 	}
 	r.Spec.ReplacesTimeline = c.Status.ClusterID // It is not read again: the user confirms the loss of this timeline only.
 	podsettings.AddMetadata(r, c.Spec.CommonMetadata)
 	if !options.survivor {
-		r.Spec.Source, r.Spec.Backup = v1alpha1.RestoreFromBackup, options.source
+		r.Spec.Source, r.Spec.Backup = v1alpha1.RestoreSourceBackup, options.source
 	}
 	if err := checkNoEarlierRestore(ctx, sess, r); err != nil {
 		return err

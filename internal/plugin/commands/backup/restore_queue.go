@@ -43,7 +43,7 @@ func runsBefore(other, r *v1alpha1.EtcdRestore) bool {
 		return false
 	case other.Spec.ReplacesTimeline == "", other.Spec.ReplacesTimeline != r.Spec.ReplacesTimeline:
 		return false
-	case other.Spec.Source == v1alpha1.RestoreFromSurvivor && r.Spec.Source == v1alpha1.RestoreFromBackup:
+	case other.Spec.Source == v1alpha1.RestoreSourceSurvivor && r.Spec.Source == v1alpha1.RestoreSourceBackup:
 		return false // A restore from a backup supersedes a restore from a survivor.
 	case r.UID == "" || r.Spec.DryRun:
 		return true

@@ -28,7 +28,7 @@ import (
 )
 
 func newRestore(name, reason string, complete metav1.ConditionStatus) *v1alpha1.EtcdRestore {
-	r := &v1alpha1.EtcdRestore{Spec: v1alpha1.EtcdRestoreSpec{ClusterName: "demo", ReplacesTimeline: "c01", Source: v1alpha1.RestoreFromBackup}}
+	r := &v1alpha1.EtcdRestore{Spec: v1alpha1.EtcdRestoreSpec{ClusterName: "demo", ReplacesTimeline: "c01", Source: v1alpha1.RestoreSourceBackup}}
 	r.Name, r.UID = name, types.UID("uid-"+name)
 	r.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionComplete, complete, reason, "A message.")}
 	return r
@@ -40,7 +40,7 @@ func newFormedCluster() *v1alpha1.EtcdCluster {
 	return c
 }
 
-var fromFirstBackup = restoreOptions{source: &v1alpha1.RestoreSource{BackupName: "first"}}
+var fromFirstBackup = restoreOptions{source: &v1alpha1.BackupSelector{BackupName: "first"}}
 
 // TestRestoreBlockedByEarlierRestore verifies that no EtcdRestore is created while another one is unfinished. It would
 // run later and overwrite newer data.
@@ -63,7 +63,7 @@ func TestRestoreBlockedByEarlierRestore(t *testing.T) {
 func TestRestoreListsTimeOfData(t *testing.T) {
 	b, c := &v1alpha1.EtcdBackup{}, newFormedCluster()
 	b.Name, b.CreationTimestamp, b.Spec.ClusterName = "first", metav1.Now(), c.Name
-	b.Status.StartedAt = new(metav1.Date(2026, time.March, 1, 0, 0, 0, 0, time.UTC))
+	b.Status.StartTime = new(metav1.Date(2026, time.March, 1, 0, 0, 0, 0, time.UTC))
 	b.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "A message.")}
 	plugintest.RequireExitCode(t, missingBackupFlagError(t.Context(), plugintest.NewSession(t, nil, b, c), c), exit.Usage, "first   # 2026-03-01")
 }
@@ -180,7 +180,7 @@ func TestRunsBefore(t *testing.T) {
 			t.Errorf("an EtcdRestore of timeline %q blocks the command", replaces)
 		}
 	}
-	a.Spec.Source = v1alpha1.RestoreFromSurvivor
+	a.Spec.Source = v1alpha1.RestoreSourceSurvivor
 	if runsBefore(a, b) {
 		t.Error("a restore from a survivor blocks a restore from a backup, which should supersede it")
 	}

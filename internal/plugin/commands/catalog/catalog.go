@@ -100,7 +100,7 @@ func run(ctx context.Context, sess *session.Session, o options) error {
 	if inv.BootstrapReads(source, store) {
 		selection, l.selector = backuppod.SelectForBootstrap(c), "A recovery of "+source
 	} else if source != "" {
-		selection, l.selector = backuppod.Select(c, v1alpha1.RestoreSource{}), "No bootstrap of "+source+" reads this store. A recovery from it"
+		selection, l.selector = backuppod.Select(c, v1alpha1.BackupSelector{}), "No bootstrap of "+source+" reads this store. A recovery from it"
 	}
 	settings := inv.Settings(ctx, sess, source, store, o.image)
 	if l.Catalog, err = settings.List(ctx, sess, l.dirs, selection, o.timeout); err != nil {

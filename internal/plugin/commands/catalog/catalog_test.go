@@ -115,7 +115,7 @@ func TestListShowsRecovery(t *testing.T) {
 		{output.Wide, backupformat.Recovery{}, "nightly-202611280300.u2"},
 	} {
 		c := plugintest.NewCluster("")
-		c.Spec.StoreName, c.Spec.Bootstrap = "moved", &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{StoreName: "main", At: "2026-12-01T00:00:00Z"}}
+		c.Spec.StoreName, c.Spec.Bootstrap = "moved", &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{StoreName: "main", At: "2026-12-01T00:00:00Z"}}
 		sess, catalogs := newSession(t, backupformat.Result{Recovery: &test.recovery}, c, plugintest.NewStore("main"), plugintest.NewStore("moved"))
 		plugintest.Must(t, run(t.Context(), sess, options{format: test.format, timeout: time.Minute}))
 		plugintest.RequireOutput(t, sess, test.want, "add --store moved")

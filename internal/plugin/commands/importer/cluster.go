@@ -44,7 +44,7 @@ func (s *source) buildCluster(name string) (*v1alpha1.EtcdCluster, error) {
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.statefulSet.Namespace, Name: name},
 		Spec: v1alpha1.EtcdClusterSpec{
 			Replicas: min(9, replicas|1), Version: release.String(), Storage: storage, // Round up to an odd size: an even size adds no fault tolerance.
-			Bootstrap: &v1alpha1.Bootstrap{Restore: &v1alpha1.RestoreSource{
+			Bootstrap: &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{
 				ClaimName: copyPVCName(name),
 				File:      snapshotFileName,
 				Job:       &v1alpha1.JobTemplate{Resources: settings.Resources},

@@ -151,7 +151,7 @@ func createClusterAndWait(ctx context.Context, sess *session.Session, src *sourc
 // waitForOperator verifies that an operator watches the namespace. Otherwise the import would block writes for a
 // cluster that is never built. The probe is a dry-run EtcdRestore, which changes nothing.
 func waitForOperator(ctx context.Context, sess *session.Session, target *v1alpha1.EtcdCluster, timeout time.Duration) (err error) {
-	r := &v1alpha1.EtcdRestore{Spec: v1alpha1.EtcdRestoreSpec{ClusterName: target.Name, Source: v1alpha1.RestoreFromSurvivor, DryRun: true}}
+	r := &v1alpha1.EtcdRestore{Spec: v1alpha1.EtcdRestoreSpec{ClusterName: target.Name, Source: v1alpha1.RestoreSourceSurvivor, DryRun: true}}
 	r.Namespace, r.Labels = target.Namespace, session.CreatedByLabels
 	podsettings.AddMetadata(r, target.Spec.CommonMetadata)
 	if err := sess.CreateTimestamped(ctx, r, target.Name); err != nil {

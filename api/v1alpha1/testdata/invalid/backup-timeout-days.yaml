@@ -1,9 +1,9 @@
-# want: spec.deadline | deadline must be between 1m and 240h
+# want: spec.timeout
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackup
 metadata:
-  name: backup-deadline-short
+  name: backup-timeout-days
 spec:
   clusterName: demo
   storeName: main
-  deadline: 10s
+  timeout: 3 days

@@ -1,16 +1,16 @@
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackup
 metadata:
-  name: backup-deletion-policy-changes
+  name: backup-when-expired-changes
 spec:
   clusterName: demo
   storeName: main
-  deletionPolicy: Delete
+  whenExpired: Delete
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackup
 metadata:
-  name: backup-deletion-policy-changes
+  name: backup-when-expired-changes
 spec:
   clusterName: demo
   storeName: main

@@ -1,9 +1,9 @@
-# want: spec.deadline
+# want: spec.timeout | timeout must be between 1m and 240h
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackup
 metadata:
-  name: backup-deadline-days
+  name: backup-timeout-short
 spec:
   clusterName: demo
   storeName: main
-  deadline: 3 days
+  timeout: 10s

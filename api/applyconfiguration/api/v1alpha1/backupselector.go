@@ -2,12 +2,12 @@
 
 package v1alpha1
 
-// RestoreSourceApplyConfiguration represents a declarative configuration of the RestoreSource type for use
+// BackupSelectorApplyConfiguration represents a declarative configuration of the BackupSelector type for use
 // with apply.
 //
-// RestoreSource specifies the backup to restore. Without any field, that is the newest backup
+// BackupSelector specifies the backup to restore. Without any field, that is the newest backup
 // of this cluster in its store, and all later writes in its archive.
-type RestoreSourceApplyConfiguration struct {
+type BackupSelectorApplyConfiguration struct {
 	// Name of an EtcdBackup in the same namespace. No default.
 	BackupName *string `json:"backupName,omitempty"`
 	// Name of the EtcdBackupStore to read, in the same namespace. Default: `spec.storeName` of
@@ -36,8 +36,8 @@ type RestoreSourceApplyConfiguration struct {
 	// data/member/snap/db on a copy of a member's volume. Default: none; the newest backup is
 	// used, or the one that `at` selects.
 	File *string `json:"file,omitempty"`
-	// A time in UTC, such as 2026-01-31T12:00:00Z. Restores all writes until then from the archive. Without
-	// an archive, selects the newest backup that started at or before this time. Default: the newest state.
+	// A time such as 2026-01-31T12:00:00Z or 2026-01-31T13:00:00.25+01:00. Restores all writes until then from the archive.
+	// Without an archive, selects the newest backup that started at or before this time. Default: the newest state.
 	At *string `json:"at,omitempty"`
 	// Restores exactly this revision from the archive. Default: the newest state.
 	Revision *int64 `json:"revision,omitempty"`
@@ -47,16 +47,16 @@ type RestoreSourceApplyConfiguration struct {
 	Job *JobTemplateApplyConfiguration `json:"job,omitempty"`
 }
 
-// RestoreSourceApplyConfiguration constructs a declarative configuration of the RestoreSource type for use with
+// BackupSelectorApplyConfiguration constructs a declarative configuration of the BackupSelector type for use with
 // apply.
-func RestoreSource() *RestoreSourceApplyConfiguration {
-	return &RestoreSourceApplyConfiguration{}
+func BackupSelector() *BackupSelectorApplyConfiguration {
+	return &BackupSelectorApplyConfiguration{}
 }
 
 // WithBackupName sets the BackupName field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the BackupName field is set to the value of the last call.
-func (b *RestoreSourceApplyConfiguration) WithBackupName(value string) *RestoreSourceApplyConfiguration {
+func (b *BackupSelectorApplyConfiguration) WithBackupName(value string) *BackupSelectorApplyConfiguration {
 	b.BackupName = &value
 	return b
 }
@@ -64,7 +64,7 @@ func (b *RestoreSourceApplyConfiguration) WithBackupName(value string) *RestoreS
 // WithStoreName sets the StoreName field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the StoreName field is set to the value of the last call.
-func (b *RestoreSourceApplyConfiguration) WithStoreName(value string) *RestoreSourceApplyConfiguration {
+func (b *BackupSelectorApplyConfiguration) WithStoreName(value string) *BackupSelectorApplyConfiguration {
 	b.StoreName = &value
 	return b
 }
@@ -72,7 +72,7 @@ func (b *RestoreSourceApplyConfiguration) WithStoreName(value string) *RestoreSo
 // WithStoredName sets the StoredName field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the StoredName field is set to the value of the last call.
-func (b *RestoreSourceApplyConfiguration) WithStoredName(value string) *RestoreSourceApplyConfiguration {
+func (b *BackupSelectorApplyConfiguration) WithStoredName(value string) *BackupSelectorApplyConfiguration {
 	b.StoredName = &value
 	return b
 }
@@ -80,7 +80,7 @@ func (b *RestoreSourceApplyConfiguration) WithStoredName(value string) *RestoreS
 // WithClusterName sets the ClusterName field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the ClusterName field is set to the value of the last call.
-func (b *RestoreSourceApplyConfiguration) WithClusterName(value string) *RestoreSourceApplyConfiguration {
+func (b *BackupSelectorApplyConfiguration) WithClusterName(value string) *BackupSelectorApplyConfiguration {
 	b.ClusterName = &value
 	return b
 }
@@ -88,7 +88,7 @@ func (b *RestoreSourceApplyConfiguration) WithClusterName(value string) *Restore
 // WithClusterNamespace sets the ClusterNamespace field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the ClusterNamespace field is set to the value of the last call.
-func (b *RestoreSourceApplyConfiguration) WithClusterNamespace(value string) *RestoreSourceApplyConfiguration {
+func (b *BackupSelectorApplyConfiguration) WithClusterNamespace(value string) *BackupSelectorApplyConfiguration {
 	b.ClusterNamespace = &value
 	return b
 }
@@ -96,7 +96,7 @@ func (b *RestoreSourceApplyConfiguration) WithClusterNamespace(value string) *Re
 // WithExclude adds the given value to the Exclude field in the declarative configuration
 // and returns the receiver, so that objects can be build by chaining "With" function invocations.
 // If called multiple times, values provided by each call will be appended to the Exclude field.
-func (b *RestoreSourceApplyConfiguration) WithExclude(values ...string) *RestoreSourceApplyConfiguration {
+func (b *BackupSelectorApplyConfiguration) WithExclude(values ...string) *BackupSelectorApplyConfiguration {
 	for i := range values {
 		b.Exclude = append(b.Exclude, values[i])
 	}
@@ -106,7 +106,7 @@ func (b *RestoreSourceApplyConfiguration) WithExclude(values ...string) *Restore
 // WithAllowUnprotected sets the AllowUnprotected field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the AllowUnprotected field is set to the value of the last call.
-func (b *RestoreSourceApplyConfiguration) WithAllowUnprotected(value bool) *RestoreSourceApplyConfiguration {
+func (b *BackupSelectorApplyConfiguration) WithAllowUnprotected(value bool) *BackupSelectorApplyConfiguration {
 	b.AllowUnprotected = &value
 	return b
 }
@@ -114,7 +114,7 @@ func (b *RestoreSourceApplyConfiguration) WithAllowUnprotected(value bool) *Rest
 // WithClaimName sets the ClaimName field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the ClaimName field is set to the value of the last call.
-func (b *RestoreSourceApplyConfiguration) WithClaimName(value string) *RestoreSourceApplyConfiguration {
+func (b *BackupSelectorApplyConfiguration) WithClaimName(value string) *BackupSelectorApplyConfiguration {
 	b.ClaimName = &value
 	return b
 }
@@ -122,7 +122,7 @@ func (b *RestoreSourceApplyConfiguration) WithClaimName(value string) *RestoreSo
 // WithFile sets the File field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the File field is set to the value of the last call.
-func (b *RestoreSourceApplyConfiguration) WithFile(value string) *RestoreSourceApplyConfiguration {
+func (b *BackupSelectorApplyConfiguration) WithFile(value string) *BackupSelectorApplyConfiguration {
 	b.File = &value
 	return b
 }
@@ -130,7 +130,7 @@ func (b *RestoreSourceApplyConfiguration) WithFile(value string) *RestoreSourceA
 // WithAt sets the At field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the At field is set to the value of the last call.
-func (b *RestoreSourceApplyConfiguration) WithAt(value string) *RestoreSourceApplyConfiguration {
+func (b *BackupSelectorApplyConfiguration) WithAt(value string) *BackupSelectorApplyConfiguration {
 	b.At = &value
 	return b
 }
@@ -138,7 +138,7 @@ func (b *RestoreSourceApplyConfiguration) WithAt(value string) *RestoreSourceApp
 // WithRevision sets the Revision field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Revision field is set to the value of the last call.
-func (b *RestoreSourceApplyConfiguration) WithRevision(value int64) *RestoreSourceApplyConfiguration {
+func (b *BackupSelectorApplyConfiguration) WithRevision(value int64) *BackupSelectorApplyConfiguration {
 	b.Revision = &value
 	return b
 }
@@ -146,7 +146,7 @@ func (b *RestoreSourceApplyConfiguration) WithRevision(value int64) *RestoreSour
 // WithJob sets the Job field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Job field is set to the value of the last call.
-func (b *RestoreSourceApplyConfiguration) WithJob(value *JobTemplateApplyConfiguration) *RestoreSourceApplyConfiguration {
+func (b *BackupSelectorApplyConfiguration) WithJob(value *JobTemplateApplyConfiguration) *BackupSelectorApplyConfiguration {
 	b.Job = value
 	return b
 }
