@@ -9,13 +9,37 @@ import (
 
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3client"
 	"golang.org/x/sys/unix"
+
+	"github.com/quorate/quorate/internal/lib/records"
+	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
-// TestHashOfAColdDatabase verifies that a database that is not in the page cache is not fetched page by page.
 func TestHashOfAColdDatabase(t *testing.T) {
 	t.Parallel()
+	requireReadAhead(t, func(s *Server) {
+		_, err := s.HashKV(t.Context(), s.Server.KV().Rev())
+		must(t, err)
+	})
+}
+
+// The compaction is only marked as scheduled, because a real one would race with the prefetch.
+func TestCompactionOfAColdDatabase(t *testing.T) {
+	t.Parallel()
+	requireReadAhead(t, func(s *Server) {
+		revision, tx := s.Server.KV().Rev(), s.Server.Backend().BatchTx()
+		tx.LockOutsideApply()
+		tx.UnsafePut(etcdline.MetaBucket, []byte("scheduledCompactRev"), records.RevisionKey(revision))
+		tx.Unlock()
+		(&compactionPrefetcher{server: s, faults: -coldFaultsPerInterval}).prefetchIfCold()
+		must(t, s.walkRecords(t.Context(), 0, revision, nil, func(records.Record) {}))
+	})
+}
+
+// requireReadAhead verifies that read does not fetch a database that has left the page cache page by page.
+func requireReadAhead(t *testing.T, read func(*Server)) {
+	t.Helper()
 	s := startSingleMember(t)
-	const values, size = 32, 1 << 20
+	const values, size = 256, 96 << 10
 	c := v3client.New(s.Server)
 	for i := range values {
 		_, err := c.Put(t.Context(), fmt.Sprint(i), strings.Repeat("v", size))
@@ -28,11 +52,10 @@ func TestHashOfAColdDatabase(t *testing.T) {
 	defer runtime.UnlockOSThread()
 	var before, after unix.Rusage
 	must(t, unix.Getrusage(unix.RUSAGE_THREAD, &before))
-	_, err := s.HashKV(t.Context(), s.Server.KV().Rev())
-	must(t, err)
+	read(s)
 	must(t, unix.Getrusage(unix.RUSAGE_THREAD, &after))
 	if faults, pages := int(after.Majflt-before.Majflt), values*size/os.Getpagesize(); faults > pages/2 {
-		t.Errorf("the hash waited %d times for the disk, for %d pages", faults, pages)
+		t.Errorf("the read waited %d times for the disk, for %d pages", faults, pages)
 	}
 }
 

@@ -49,13 +49,18 @@ func (s *Server) walkRecords(ctx context.Context, first, last int64, beforeChunk
 // prefetchChunk finds the end of a chunk and loads its records into memory. It uses a concurrent transaction, which
 // blocks no writer but may be stale, so readChunk reads the records again.
 func (s *Server) prefetchChunk(from, end []byte) (next []byte, err error) {
-	err = s.withBackend(func(db etcdline.Backend) {
+	err = s.readConcurrently(func(tx etcdline.ReadTx) { next = findChunkEnd(tx, from, findBufferStart(tx, from, end)) })
+	return next, err
+}
+
+// readConcurrently calls read with a transaction that blocks no writer.
+func (s *Server) readConcurrently(read func(etcdline.ReadTx)) error {
+	return s.withBackend(func(db etcdline.Backend) {
 		tx := db.ConcurrentReadTx()
 		tx.RLock()
 		defer tx.RUnlock()
-		next = findChunkEnd(tx, from, findBufferStart(tx, from, end))
+		read(tx)
 	})
-	return next, err
 }
 
 // findChunkEnd returns the key of the first record after the chunk, or end. The result is always greater than from.

@@ -86,6 +86,7 @@ func Start(config Config, cluster etcd.ClusterID, log *zap.Logger) (*Server, err
 	go s.repeat(termSampleInterval, func() { s.sampleTerm() })
 	go s.repeat(filter.SweepInterval, s.filter.Sweep)
 	go s.repeat(usageInterval, s.measureUsage)
+	go s.repeat(prefetchInterval, (&compactionPrefetcher{server: s}).prefetchIfCold)
 	go port.serve(s)
 	return s, nil
 }
