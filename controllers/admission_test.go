@@ -150,8 +150,8 @@ func TestAdmissionIsNoDrift(t *testing.T) {
 	o := newTestOperator("system/a")
 	status := o.settle(t, c).Status
 	wantCondition(t, status.Conditions, v1alpha1.ConditionReady, metav1.ConditionFalse, string(reason.PodsStarting))
-	if len(status.Admitted) != 5 {
-		t.Errorf("status.admitted is %v, want all five objects", status.Admitted)
+	if len(status.Record.Admitted) != 5 {
+		t.Errorf("status.record.admitted is %v, want all five objects", status.Record.Admitted)
 	}
 	o = newTestOperator("system/a")
 	o.advanceClock(time.Hour)
@@ -342,7 +342,7 @@ func TestWaitWithoutProgress(t *testing.T) {
 	applyUpTo := func(n int, index uint64) {
 		f.agents[n].updateReport(func(r *memberapi.Report) { r.Etcd.Index, r.Etcd.AppliedIndex, r.Etcd.Ready = index, index, n != 2 })
 	}
-	intent := f.cluster.Status.Intent.Number
+	intent := f.cluster.Status.Record.Intent.Number
 	applyUpTo(0, 9000)
 	for i := range uint64(3) { // demo-2 catches up slowly.
 		applyUpTo(2, 100+i)
@@ -360,7 +360,7 @@ func TestWaitWithoutProgress(t *testing.T) {
 		return readCondition(f.settle(t, f.cluster).Status.Conditions, v1alpha1.ConditionStalled)
 	}
 	cure := advice.Follow(t, "cluster/NoProgress", "Waiting for demo-2").Reached(readStalled())
-	if last := getCluster(t, f.cluster).Status.Intent; last.Number != intent {
+	if last := getCluster(t, f.cluster).Status.Record.Intent; last.Number != intent {
 		t.Errorf("the wait caused the action %+v", last)
 	}
 	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Paused = true })

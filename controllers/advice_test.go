@@ -276,10 +276,10 @@ func TestRestoreAdvice(t *testing.T) {
 	result.Manifest.Name, result.Plain = resource.BackupName(f.settleBackup()), &backupformat.Content{Size: 1 << 20, SHA256: "abc"}
 	finishJob(t, keyIn(r, resource.VerificationJobName(r.Name)), true, result)
 	c = f.settle(t, f.cluster)
-	if c.Status.Restore == nil {
+	if c.Status.Record.Restore == nil {
 		t.Fatal(read())
 	}
-	c.Status.Restore.CompletionTime = new(metav1.Now()) // No kubelet runs here. The planner's stories show the remaining steps.
+	c.Status.Record.Restore.CompletionTime = new(metav1.Now()) // No kubelet runs here. The planner's stories show the remaining steps.
 	updateStatus(t, c)
 	for _, step := range steps {
 		step.cure.Cured(read())

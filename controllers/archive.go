@@ -51,6 +51,6 @@ func (p *schedulePlan) decideBackups(now time.Time) {
 func archiveInputsChanged() predicate.Predicate {
 	return updatePredicate(func(old, updated *v1alpha1.EtcdCluster) bool {
 		a, b := old.Status, updated.Status
-		return (a.Rewind == nil) != (b.Rewind == nil) || a.Version != b.Version || !slices.Equal(a.OutvotedMembers, b.OutvotedMembers)
+		return (a.Record.Rewind == nil) != (b.Record.Rewind == nil) || a.Version != b.Version || !slices.Equal(a.Record.OutvotedMembers, b.Record.OutvotedMembers)
 	})
 }

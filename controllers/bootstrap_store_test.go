@@ -55,7 +55,7 @@ func TestBootstrapWithCorrectedStore(t *testing.T) {
 	finishJob(t, key, true, backupformat.Result{StoreEmpty: true})
 	remove(t, f.getStore())
 	f.wantStalled("StoreNotFound")
-	if record := getCluster(t, f.cluster).Status.Bootstrap; record != nil {
+	if record := getCluster(t, f.cluster).Status.Record.Bootstrap; record != nil {
 		t.Errorf("the cluster starts without its store: %+v", record)
 	}
 }
@@ -75,7 +75,7 @@ func TestBootstrapFromStore(t *testing.T) {
 			key, job := keyIn(c, builders.SendJobName(c)), &batchv1.Job{}
 			wantNewJob := func(arg string) {
 				t.Helper()
-				previous, record := job.UID, f.settle(t, c).Status.Bootstrap
+				previous, record := job.UID, f.settle(t, c).Status.Record.Bootstrap
 				job = getAs[batchv1.Job](t, key)
 				if args := job.Spec.Template.Spec.Containers[0].Args; record != nil || job.UID == previous || !slices.Contains(args, arg) {
 					t.Fatalf("want a new Job with %s; replaced: %t, arguments %q, bootstrap %+v", arg, job.UID != previous, args, record)
@@ -97,9 +97,9 @@ func TestBootstrapFromStore(t *testing.T) {
 
 			finishJob(t, key, true, answer)
 			f.reconcile(t, c)
-			if record := getCluster(t, c).Status.Bootstrap; record == nil || (record.Restore == nil) != answer.StoreEmpty ||
+			if record := getCluster(t, c).Status.Record.Bootstrap; record == nil || (record.Restore == nil) != answer.StoreEmpty ||
 				record.Restore != nil && !record.Restore.OriginUnchecked {
-				t.Errorf("status.bootstrap is %+v", record)
+				t.Errorf("status.record.bootstrap is %+v", record)
 			}
 		})
 	}

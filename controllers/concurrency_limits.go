@@ -77,7 +77,7 @@ func (r *EtcdClusterReconciler) adoptRollouts(ctx context.Context) error {
 		c := &clusters.Items[i]
 		switch ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady); {
 		case c.Status.Operator != r.Observer.Self || !isChanging(c) || ready.Reason == string(reason.RolloutQueued):
-		case c.Status.Intent != nil && c.Status.Intent.Action == action.Describe(action.RestartMember{}).Name:
+		case c.Status.Record.Intent != nil && c.Status.Record.Intent.Action == action.Describe(action.RestartMember{}).Name:
 			restarting = append(restarting, client.ObjectKeyFromObject(c))
 		case ready.Reason == string(reason.RollingOut):
 			others = append(others, client.ObjectKeyFromObject(c))

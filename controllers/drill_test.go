@@ -85,7 +85,7 @@ func (s *drillFixture) makeClusterReady(c *v1alpha1.EtcdCluster) {
 	updateStatus(s.t, pod)
 	s.setClusterCondition(c, v1alpha1.ConditionReady, "Steady", "It serves.", func(st *v1alpha1.EtcdClusterStatus) {
 		st.ClusterID = "d1"
-		st.Bootstrap = &v1alpha1.BootstrapRecord{Token: "t", Restore: &v1alpha1.BootstrapRestore{SHA256: restoredSHA256}}
+		st.Record.Bootstrap = &v1alpha1.BootstrapRecord{Token: "t", Restore: &v1alpha1.BootstrapRestore{SHA256: restoredSHA256}}
 	})
 }
 
@@ -182,7 +182,7 @@ func TestDrillFails(t *testing.T) {
 	create(t, job)
 	pvc := &corev1.PersistentVolumeClaim{Spec: corev1.PersistentVolumeClaimSpec{
 		AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
-		Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: *c.Spec.Storage.Size}},
+		Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: c.Spec.Storage.Size}},
 	}}
 	pvc.Namespace, pvc.Name, pvc.Labels = c.Namespace, builders.PVCName(1, builders.PodName(c.Name, 0)), builders.Selector(c.Name)
 	create(t, pvc)

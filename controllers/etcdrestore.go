@@ -77,7 +77,7 @@ func (r *EtcdRestoreReconciler) confirmFailure(ctx context.Context, restore *v1a
 	if err := r.Observer.Live.Get(ctx, client.ObjectKeyFromObject(cached), live); err != nil {
 		return false, client.IgnoreNotFound(err)
 	}
-	return live.Status.ClusterID == cached.Status.ClusterID && equality.Semantic.DeepEqual(live.Status.Restore, cached.Status.Restore) &&
+	return live.Status.ClusterID == cached.Status.ClusterID && equality.Semantic.DeepEqual(live.Status.Record.Restore, cached.Status.Record.Restore) &&
 		resource.SurvivorRestore(live).Name != restore.Name, nil
 }
 
@@ -98,7 +98,7 @@ func (r *EtcdRestoreReconciler) observeProgress(
 	if restore.Spec.DryRun {
 		return r.previewRestore(ctx, restore, cluster, observed)
 	}
-	if record := cluster.Status.Restore; record != nil && record.UID == string(restore.UID) && record.CompletionTime != nil {
+	if record := cluster.Status.Record.Restore; record != nil && record.UID == string(restore.UID) && record.CompletionTime != nil {
 		return status.CompletedRestore(record), 0, nil
 	}
 	if refusal := plan.RestoreRefusal(&observed.Observation, observe.NewRestoreRequest(restore)); refusal != nil {
@@ -153,8 +153,8 @@ func queuedRestoreProgress(observed *observe.Result, cluster *v1alpha1.EtcdClust
 	switch {
 	case observed.Restore != nil:
 		predecessor = fmt.Sprintf("EtcdRestore %q", observed.Restore.Name)
-	case cluster.Status.Restore != nil:
-		predecessor = fmt.Sprintf("EtcdRestore %q", cluster.Status.Restore.Name)
+	case cluster.Status.Record.Restore != nil:
+		predecessor = fmt.Sprintf("EtcdRestore %q", cluster.Status.Record.Restore.Name)
 	}
 	progress := plan.RestoreStatus{Reason: reason.WaitingForOtherRestore, Message: predecessor + " of this cluster is carried out first."}
 	if observed.Restore == nil {
@@ -204,7 +204,7 @@ func (r *EtcdRestoreReconciler) SetupWithManager(mgr ctrl.Manager) error {
 func restoreProgressChanged() predicate.Predicate {
 	return updatePredicate(func(old, updated *v1alpha1.EtcdCluster) bool {
 		return old.Status.Operator != updated.Status.Operator || old.Status.ClusterID != updated.Status.ClusterID ||
-			!equality.Semantic.DeepEqual(old.Status.Restore, updated.Status.Restore) ||
+			!equality.Semantic.DeepEqual(old.Status.Record.Restore, updated.Status.Record.Restore) ||
 			!equality.Semantic.DeepEqual(old.Status.Conditions, updated.Status.Conditions)
 	})
 }

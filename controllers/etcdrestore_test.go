@@ -57,7 +57,7 @@ func TestRestoreStatus(t *testing.T) {
 
 	c := getCluster(t, f.cluster)
 	now := metav1.NewTime(f.Observer.Now().Truncate(time.Second))
-	c.Status.Restore = &v1alpha1.RestoreRecord{
+	c.Status.Record.Restore = &v1alpha1.RestoreRecord{
 		Name: "back", UID: string(r.UID), Source: v1alpha1.RestoreSourceBackup, Epoch: 2, FormerEpoch: 1, FormerClusterID: "c0", LastRevision: 7, StartTime: &now,
 	}
 	updateStatus(t, c)
@@ -71,7 +71,7 @@ func TestRestoreStatus(t *testing.T) {
 	f.wantRestoreCondition(r, "NoProgress", "waits for the pods")
 	wantCondition(t, r.Status.Conditions, v1alpha1.ConditionStalled, metav1.ConditionTrue, "NoProgress")
 	c = getCluster(t, f.cluster)
-	c.Status.Restore.CompletionTime = &now
+	c.Status.Record.Restore.CompletionTime = &now
 	updateStatus(t, c)
 	f.wantRestoreCondition(r, "Complete", "")
 	if s := r.Status; !meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionComplete) || s.ClusterID != clusterID.String() ||
@@ -87,7 +87,7 @@ func TestRestoreStatus(t *testing.T) {
 	fromStore.Spec.Backup = &v1alpha1.BackupSelector{}
 	create(t, fromStore)
 	c = getCluster(t, f.cluster)
-	c.Status.Restore.Name, c.Status.Restore.UID, c.Status.Restore.OriginUnchecked = fromStore.Name, string(fromStore.UID), true
+	c.Status.Record.Restore.Name, c.Status.Record.Restore.UID, c.Status.Record.Restore.OriginUnchecked = fromStore.Name, string(fromStore.UID), true
 	updateStatus(t, c)
 	f.wantRestoreCondition(fromStore, "Complete", "origin of the backup was not checked")
 }
@@ -115,8 +115,8 @@ func TestRestoreChecksCapacity(t *testing.T) {
 	create(t, r)
 	wantBlocked := func(reason, message string) {
 		t.Helper()
-		if c := f.settle(t, f.cluster); c.Status.Restore != nil {
-			t.Errorf("the restore has started: %+v", c.Status.Restore)
+		if c := f.settle(t, f.cluster); c.Status.Record.Restore != nil {
+			t.Errorf("the restore has started: %+v", c.Status.Record.Restore)
 		}
 		f.wantRestoreCondition(r, reason, message)
 	}
@@ -157,7 +157,7 @@ func TestRestoreActionPreconditions(t *testing.T) {
 	// The epoch does not change while members run, and old PVCs are not deleted before their retention ends.
 	now := metav1.NewTime(f.Observer.Now().Truncate(time.Second))
 	c := getCluster(t, f.cluster)
-	c.Status.Restore = &v1alpha1.RestoreRecord{
+	c.Status.Record.Restore = &v1alpha1.RestoreRecord{
 		Name: "back", UID: "u1", Source: v1alpha1.RestoreSourceBackup, Epoch: 2, FormerEpoch: 1, FormerClusterID: c.Status.ClusterID, StartTime: &now,
 	}
 	updateStatus(t, c)
@@ -185,7 +185,7 @@ func TestRestoreActionPreconditions(t *testing.T) {
 	// lost and whose work this restore continued.
 	f.annotatePVC(1, v1alpha1.AnnotationSuperseded, "2")
 	f.mustRunAction(action.RollBackRestore{To: 1})
-	if c := getCluster(t, f.cluster); c.Status.Restore != nil || c.Status.ClusterID != clusterID.String() ||
+	if c := getCluster(t, f.cluster); c.Status.Record.Restore != nil || c.Status.ClusterID != clusterID.String() ||
 		f.getPVC(0).Annotations[v1alpha1.AnnotationSuperseded] != "" {
 		t.Errorf("after the rollback: %+v, %v", c.Status, f.getPVC(0).Annotations)
 	}

@@ -137,8 +137,8 @@ func (f *usersFixture) wantAccess(secret *corev1.Secret, want string) {
 	}
 }
 
-func (f *usersFixture) setAuth(enabled bool) {
-	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Auth = &v1alpha1.Auth{Enabled: &enabled} })
+func (f *usersFixture) setAuth(mode v1alpha1.AuthMode) {
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Auth = &v1alpha1.Auth{Mode: mode} })
 }
 
 func (f *usersFixture) addUser(name string, credentials v1alpha1.Credentials) *v1alpha1.EtcdUser {

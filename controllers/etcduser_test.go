@@ -13,6 +13,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -38,10 +39,10 @@ func TestUserLifecycle(t *testing.T) {
 		t.Errorf("a cluster without spec.auth is polled after %s", delay)
 	}
 	f.wantUser("app", reason.AuthDisabled)
-	cure := advice.Follow(t, "user/AuthDisabled", "Set spec.auth.enabled to true").Reached(f.readUser("app"))
+	cure := advice.Follow(t, "user/AuthDisabled", "Set spec.auth.mode to Enabled").Reached(f.readUser("app"))
 	wantNotFound[corev1.Secret](t, keyIn(app, app.SecretName()))
 
-	f.setAuth(true)
+	f.setAuth(v1alpha1.AuthEnabled)
 	f.wantClusterReady(metav1.ConditionFalse, reason.ReconcilingUsers)
 	writer, failure := f.dialWith(shared), make(chan error)
 	writing, stop := context.WithCancel(t.Context())
@@ -65,7 +66,7 @@ func TestUserLifecycle(t *testing.T) {
 	first := f.secret(app.SecretName())
 	f.wantAccess(first, "a")
 
-	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Auth.SharedClient = new(false) })
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Auth.SharedClient = v1alpha1.SharedClientDenied })
 	remove(t, app)
 	app = f.addUser("app", v1alpha1.CredentialsPassword)
 	f.syncUsers()
@@ -73,7 +74,7 @@ func TestUserLifecycle(t *testing.T) {
 	f.wantAccess(first, "")
 	f.wantAccess(f.secret(app.SecretName()), "a")
 
-	f.setAuth(false)
+	f.setAuth(v1alpha1.AuthDisabled)
 	f.uncachedUser = "app"
 	f.syncUsers()
 	f.wantAccess(f.secret(app.SecretName()), "a")
@@ -97,6 +98,31 @@ func TestUserLifecycle(t *testing.T) {
 	}
 }
 
+// TestUnmanagedAuthStaysOn verifies that only the mode Disabled turns authentication off. It also verifies that the
+// writers of status.record keep each other's fields.
+func TestUnmanagedAuthStaysOn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it takes several seconds")
+	}
+	f := newUsersFixture(t)
+	for _, auth := range []*v1alpha1.Auth{nil, {}, {Mode: v1alpha1.AuthUnmanaged}} {
+		f.setAuth(v1alpha1.AuthEnabled)
+		f.syncUsers()
+		want := f.settle(t, f.cluster).Status.Record
+		if want.Auth.ClusterID == "" || want.Intent == nil {
+			t.Fatalf("status.record is %+v", want)
+		}
+		f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Auth = auth })
+		if f.syncUsers(); !f.server.Server.AuthStore().IsAuthEnabled() {
+			t.Errorf("spec.auth %+v turns authentication off", auth)
+		}
+		want.Auth = v1alpha1.AuthRecord{}
+		if got := getCluster(t, f.cluster).Status.Record; !equality.Semantic.DeepEqual(got, want) {
+			t.Errorf("with spec.auth %+v, status.record is %+v, want %+v", auth, got, want)
+		}
+	}
+}
+
 // TestUserDrift verifies that manual changes and a new timeline are repaired, unless the cluster must be left alone.
 func TestUserDrift(t *testing.T) {
 	if testing.Short() {
@@ -104,7 +130,7 @@ func TestUserDrift(t *testing.T) {
 	}
 	f, ctx := newUsersFixture(t), t.Context()
 	f.must(f.root.UserAdd(ctx, "root", "kept"))
-	f.setAuth(true)
+	f.setAuth(v1alpha1.AuthEnabled)
 	one, two := f.addUser("one", v1alpha1.CredentialsPassword).Username(), f.addUser("two", v1alpha1.CredentialsPassword).Username()
 	f.syncUsers()
 	first, second := f.secret("demo-user-one"), f.secret("demo-user-two")
@@ -141,7 +167,7 @@ func TestUserDrift(t *testing.T) {
 	f.must(f.root.Authenticate(ctx, "quorate-manual", "kept"))
 
 	// A restore brings data without authentication, while the spec already waits to turn it off.
-	f.setAuth(false)
+	f.setAuth(v1alpha1.AuthDisabled)
 	_ = f.root.Close()
 	f.server.Close()
 	c := getCluster(t, f.cluster)
@@ -149,7 +175,7 @@ func TestUserDrift(t *testing.T) {
 	updateStatus(t, c)
 	f.syncUsers()
 	f.wantAccess(first, "a")
-	if auth := getCluster(t, c).Status.Auth; auth.ClusterID != c.Status.ClusterID {
+	if auth := getCluster(t, c).Status.Record.Auth; auth.ClusterID != c.Status.ClusterID {
 		t.Errorf("the status is %+v", auth)
 	}
 
@@ -170,7 +196,7 @@ func TestUserDrift(t *testing.T) {
 // TestUserSecretProblems verifies that a Secret with a problem affects only its user, and delays a CA rotation.
 func TestUserSecretProblems(t *testing.T) {
 	f := newUsersFixture(t)
-	f.setAuth(true)
+	f.setAuth(v1alpha1.AuthEnabled)
 	foreign := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "demo-user-taken"}}
 	create(t, foreign)
 	taken, app := f.addUser("taken", v1alpha1.CredentialsCertificate), f.addUser("app", v1alpha1.CredentialsPassword)
@@ -248,7 +274,7 @@ func TestHundredUsers(t *testing.T) {
 	go func() { stopped <- mgr.Start(ctx) }()
 
 	start := time.Now()
-	f.setAuth(true)
+	f.setAuth(v1alpha1.AuthEnabled)
 	for i := range 100 {
 		f.addUser(fmt.Sprint("user-", i), v1alpha1.CredentialsCertificate)
 	}
@@ -293,7 +319,7 @@ func TestWildcardWarning(t *testing.T) {
 	app := f.addUser("app", v1alpha1.CredentialsCertificate)
 	app.Spec.Permissions = append(app.Spec.Permissions, v1alpha1.Permission{Prefix: "/config/*", Access: v1alpha1.AccessRead})
 	update(t, app)
-	f.setAuth(true)
+	f.setAuth(v1alpha1.AuthEnabled)
 	f.syncUsers()
 	f.wantUser("app", reason.UserReady, `* is no wildcard: the prefix "/config/*"`)
 }

@@ -278,7 +278,7 @@ func TestUsersOfIdleCluster(t *testing.T) {
 	t.Parallel()
 	f := newUsersFixture(t)
 	f.IdlePollingAbove = new(0)
-	f.setAuth(true)
+	f.setAuth(v1alpha1.AuthEnabled)
 	user := f.addUser("app", v1alpha1.CredentialsCertificate)
 	f.syncUsers()
 	f.settle(t, f.cluster)

@@ -98,7 +98,7 @@ func TestIssuer(t *testing.T) {
 	}
 	t.Parallel()
 	c := createCluster(t, func(c *v1alpha1.EtcdCluster) {
-		c.Spec.TLS.IssuerRef, c.Spec.TLS.AuthorityGrace = &v1alpha1.IssuerReference{Name: "ours"}, &v1alpha1.Duration{Duration: time.Second}
+		c.Spec.TLS.IssuerRef, c.Spec.TLS.CAGracePeriod = &v1alpha1.IssuerReference{Name: "ours"}, &v1alpha1.Duration{Duration: time.Second}
 	})
 	o := newTestOperator("system/a")
 	o.wantCertificatesInvalid(t, c, reason.CertManagerMissing, "spec.tls.issuerRef", "Install cert-manager")

@@ -86,7 +86,7 @@ func countVoters(c *v1alpha1.EtcdCluster, isHealthy func(v1alpha1.MemberStatus) 
 
 // lacksMargin reports whether a cluster that should serve has no quorum, or lacks a voter and survives no further loss.
 func lacksMargin(c *v1alpha1.EtcdCluster, healthy, voters int) bool {
-	if c.Spec.Hibernated || c.Status.ClusterID == "" && c.Status.Restore == nil {
+	if c.Spec.Hibernated || c.Status.ClusterID == "" && c.Status.Record.Restore == nil {
 		return false
 	}
 	return !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable) ||

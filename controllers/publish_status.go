@@ -84,15 +84,15 @@ func withoutMessages(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 	return s
 }
 
-// withoutRecord returns the status without the fields in which the operator records its own state.
+// withoutRecord returns the status without the fields that actions write. Of status.record, only the fields that
+// follow from an observation remain.
 func withoutRecord(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
-	s.Operator, s.ClusterID, s.Bootstrap, s.Joining, s.Intent = "", "", nil, nil, nil
-	s.Epoch, s.Restore, s.Timeline, s.VolumesOwned, s.Admitted = 0, nil, nil, false, nil
-	s.Restart, s.Request = nil, nil
+	s.Operator, s.ClusterID, s.Timeline, s.Request = "", "", nil, nil
+	s.Record = v1alpha1.ClusterRecord{OutvotedMembers: s.Record.OutvotedMembers, Rewind: s.Record.Rewind}
 	return s
 }
 
-// withoutAuth returns the status without the fields that usersFieldManager owns.
+// withoutAuth returns the status without the public fields that usersFieldManager owns.
 func withoutAuth(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 	s.Auth, s.Conditions = nil, slices.Clone(s.Conditions)
 	meta.RemoveStatusCondition(&s.Conditions, v1alpha1.ConditionAuthReady)

@@ -146,8 +146,8 @@ func TestRestartOutlivesStatefulSet(t *testing.T) {
 func TestNewClusterDoesNotRestart(t *testing.T) {
 	t.Parallel()
 	c := newClusterFixture(t, 1, restartAfter(2999)).cluster
-	if r := c.Status.Restart; !r.Has(v1alpha1.NewRestartRequest(*c.Spec.Update.RestartAfter)) || r.Number != 0 {
-		t.Errorf("status.restart is %+v", r)
+	if r := c.Status.Record.Restart; !r.Has(v1alpha1.NewRestartRequest(*c.Spec.Update.RestartAfter)) || r.Number != 0 {
+		t.Errorf("status.record.restart is %+v", r)
 	}
 }
 

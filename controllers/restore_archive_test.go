@@ -56,8 +56,8 @@ func TestRestoreFromArchive(t *testing.T) {
 	for _, want := range []string{"archive up to " + reachedTime + " (revision 70)", "lost: 30 revisions", "about 42 s"} {
 		f.wantRestoreCondition(r, "DryRun", want)
 	}
-	if c := f.settle(t, f.cluster); c.Status.Restore != nil || r.Status.Reached == nil || r.Status.Reached.Revision != 70 {
-		t.Fatalf("after the dry run: %+v and %+v", c.Status.Restore, r.Status)
+	if c := f.settle(t, f.cluster); c.Status.Record.Restore != nil || r.Status.Reached == nil || r.Status.Reached.Revision != 70 {
+		t.Fatalf("after the dry run: %+v and %+v", c.Status.Record.Restore, r.Status)
 	}
 
 	r.Spec.DryRun = false
@@ -81,7 +81,7 @@ func TestRestoreFromArchive(t *testing.T) {
 	}
 	wantJobArgs(t, builders.SendJob(c, r, *from, nil, builders.JobInputs{}), pinned...)
 
-	c.Status.Restore.CompletionTime = new(metav1.Now())
+	c.Status.Record.Restore.CompletionTime = new(metav1.Now())
 	updateStatus(t, c)
 	if f.wantRestoreCondition(r, "Complete", "up to "+reachedTime+", revision 90"); r.Status.Reached == nil || r.Status.Reached.Revision != 90 {
 		t.Errorf("the status is %+v", r.Status)
@@ -129,17 +129,18 @@ func TestBootstrapFromGrowingArchive(t *testing.T) {
 	job := getAs[batchv1.Job](t, key)
 	f.agents[0].updateReport(func(r *memberapi.Report) { r.Snapshot.SHA256 = earlier })
 	finishJob(t, key, true, mergedResult(70, earlier))
-	if b := f.settle(t, c).Status.Bootstrap; b != nil {
+	if b := f.settle(t, c).Status.Record.Bootstrap; b != nil {
 		t.Fatalf("a bootstrap from different snapshots was authorized: %+v", b)
 	}
 	removeJob(t, job)
 	f.settle(t, c)
 	f.agents[0].updateReport(setSnapshotStaged)
 	finishJob(t, key, true, mergedResult(90, restoredSHA256))
-	for i := 0; i < 3 && getCluster(t, c).Status.Bootstrap == nil; i++ {
+	for i := 0; i < 3 && getCluster(t, c).Status.Record.Bootstrap == nil; i++ {
 		f.reconcile(t, c)
 	}
-	if b := getCluster(t, c).Status.Bootstrap; b == nil || b.Restore.SHA256 != restoredSHA256 || b.Restore.Reached == nil || b.Restore.Reached.Revision != 90 {
-		t.Errorf("status.bootstrap is %+v", b)
+	b := getCluster(t, c).Status.Record.Bootstrap
+	if b == nil || b.Restore.SHA256 != restoredSHA256 || b.Restore.Reached == nil || b.Restore.Reached.Revision != 90 {
+		t.Errorf("status.record.bootstrap is %+v", b)
 	}
 }

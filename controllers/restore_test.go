@@ -76,7 +76,7 @@ func TestBootstrapFromBackup(t *testing.T) {
 	if err := apiServer.Get(t.Context(), key, job); err == nil && job.UID == firstJobUID && job.DeletionTimestamp == nil {
 		t.Error("the Job was not replaced, although the snapshot is missing from a volume")
 	}
-	if bootstrap := getCluster(t, c).Status.Bootstrap; bootstrap != nil {
+	if bootstrap := getCluster(t, c).Status.Record.Bootstrap; bootstrap != nil {
 		t.Fatalf("the bootstrap was authorized without the snapshot: %+v", bootstrap)
 	}
 	removeJob(t, job)
@@ -84,14 +84,14 @@ func TestBootstrapFromBackup(t *testing.T) {
 	f.agents[0].updateReport(setSnapshotStaged)
 	finishJob(t, key, true, result)
 	for range 3 {
-		if getCluster(t, c).Status.Bootstrap == nil {
+		if getCluster(t, c).Status.Record.Bootstrap == nil {
 			f.reconcile(t, c)
 		}
 	}
-	if bootstrap := getCluster(t, c).Status.Bootstrap; bootstrap == nil || bootstrap.Restore == nil ||
+	if bootstrap := getCluster(t, c).Status.Record.Bootstrap; bootstrap == nil || bootstrap.Restore == nil ||
 		bootstrap.Restore.SHA256 != restoredSHA256 || bootstrap.Origin.MinRevision < timeline.MinRevision(c.CreationTimestamp.Time, 0) ||
 		bootstrap.Origin.Parent == nil || bootstrap.Origin.Parent.ID != "b1" || bootstrap.Origin.Request.UID != string(c.UID) {
-		t.Errorf("status.bootstrap is %+v", bootstrap)
+		t.Errorf("status.record.bootstrap is %+v", bootstrap)
 	}
 }
 

@@ -140,7 +140,7 @@ func TestOldVolumesFollowWhenDeleted(t *testing.T) {
 	oldPVC.Annotations = map[string]string{v1alpha1.AnnotationFormed: "c0", v1alpha1.AnnotationSuperseded: "3"}
 	update(t, oldPVC)
 	c := getCluster(t, f.cluster)
-	c.Status.Epoch = 3
+	c.Status.Record.Epoch = 3
 	updateStatus(t, c)
 	sts := getAs[appsv1.StatefulSet](t, client.ObjectKeyFromObject(c))
 	remove(t, sts) // The operator recreates the StatefulSet for the new PVCs.

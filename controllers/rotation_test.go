@@ -42,7 +42,7 @@ func (f *clusterFixture) mountSecret() {
 func TestRotateCAs(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, func(c *v1alpha1.EtcdCluster) {
-		c.Spec.TLS.AuthorityGrace = &v1alpha1.Duration{Duration: time.Minute}
+		c.Spec.TLS.CAGracePeriod = &v1alpha1.Duration{Duration: time.Minute}
 	})
 	now := time.Now()
 	clock := func() time.Time { return now }

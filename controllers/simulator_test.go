@@ -189,7 +189,7 @@ func (s *simulator) describeState() string {
 	var b strings.Builder
 	pods, pvcs := s.listPodsAndPVCs()
 	c := getCluster(s.t, s.cluster)
-	fmt.Fprintf(&b, "quorum %s, leader %q, joining %t\n", c.Status.Quorum, c.Status.Leader, c.Status.Joining != nil)
+	fmt.Fprintf(&b, "quorum %d/%d, leader %q, joining %t\n", c.Status.HealthyVoters, c.Status.Voters, c.Status.Leader, c.Status.Record.Joining != nil)
 	for _, m := range c.Status.Members {
 		fmt.Fprintf(&b, "member %s %s ready %t\n", m.Name, m.Role, m.Ready)
 	}

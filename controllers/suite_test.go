@@ -180,7 +180,7 @@ func createCluster(t *testing.T, change func(*v1alpha1.EtcdCluster)) *v1alpha1.E
 	size := resource.MustParse("2Gi")
 	c := &v1alpha1.EtcdCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: ns.Name, Name: "demo"},
-		Spec:       v1alpha1.EtcdClusterSpec{Replicas: 3, Version: "3.7.3", Storage: v1alpha1.Storage{Size: &size}},
+		Spec:       v1alpha1.EtcdClusterSpec{Replicas: 3, Version: "3.7.3", Storage: v1alpha1.Storage{Size: size}},
 	}
 	if change != nil {
 		change(c)

@@ -58,11 +58,11 @@ func TestNoSurvivorWithQuorum(t *testing.T) {
 		f.wantRejected(action, "a quorum of cluster")
 	}
 	f.wantNotDeleted(1)
-	if got := getCluster(t, f.cluster).Status.Restore; got.Source != v1alpha1.RestoreSourceSurvivor || got.Survivor != "" {
-		t.Errorf("status.restore is %+v", got)
+	if got := getCluster(t, f.cluster).Status.Record.Restore; got.Source != v1alpha1.RestoreSourceSurvivor || got.Survivor != "" {
+		t.Errorf("status.record.restore is %+v", got)
 	}
 	f.mustRunAction(action.CancelRestore{Name: "back"})
-	if got := getCluster(t, f.cluster).Status.Restore; got != nil {
+	if got := getCluster(t, f.cluster).Status.Record.Restore; got != nil {
 		t.Errorf("the cancelled restore is still recorded: %+v", got)
 	}
 	f.wantRejected(action.CreateRestore{}, "is not Survivor")
@@ -109,11 +109,11 @@ func TestSurvivorSteps(t *testing.T) {
 	withWrongID := forceNew
 	withWrongID.ID++
 	f.wantRejected(withWrongID, "is not member")
-	if got := getCluster(t, f.cluster).Status.Restore.Survivor; got != "" {
+	if got := getCluster(t, f.cluster).Status.Record.Restore.Survivor; got != "" {
 		t.Errorf("%s is recorded as the survivor", got)
 	}
 	f.mustRunAction(forceNew)
-	if got := getCluster(t, f.cluster).Status.Restore.Survivor; got != "a0" {
+	if got := getCluster(t, f.cluster).Status.Record.Restore.Survivor; got != "a0" {
 		t.Errorf("%q is recorded as the survivor", got)
 	}
 	if _, observed := f.observeCluster(); observed.Observation.Record.Restore.ChosenSurvivor != 0xa0 {
@@ -161,10 +161,10 @@ func TestSurvivorTimeline(t *testing.T) {
 	f.mustRunAction(action.DeleteStaleClaim{Name: "demo-2"})
 }
 
-// TestCreateRestore verifies that spec.quorumLoss: Survivor creates exactly one EtcdRestore for each loss of quorum.
+// TestCreateRestore verifies that spec.quorumLoss.policy: Survivor creates exactly one EtcdRestore for each loss of quorum.
 func TestCreateRestore(t *testing.T) {
 	t.Parallel()
-	f := newClusterFixture(t, 3, func(c *v1alpha1.EtcdCluster) { c.Spec.QuorumLoss = v1alpha1.QuorumLossSurvivor })
+	f := newClusterFixture(t, 3, func(c *v1alpha1.EtcdCluster) { c.Spec.QuorumLoss.Policy = v1alpha1.QuorumLossSurvivor })
 	f.loseQuorum()
 	f.mustRunAction(action.CreateRestore{})
 	f.mustRunAction(action.CreateRestore{})

@@ -99,8 +99,8 @@ func TestLostReplyOfAdd(t *testing.T) {
 			t.Errorf("the agent received the incomplete peer %+v", p)
 		}
 	}
-	if j := getCluster(t, f.cluster).Status.Joining; j == nil || j.ID != m.ID.String() || j.VolumeID != "new-demo-3" || j.Name != "demo-3" {
-		t.Errorf("status.joining is %+v", j)
+	if j := getCluster(t, f.cluster).Status.Record.Joining; j == nil || j.ID != m.ID.String() || j.VolumeID != "new-demo-3" || j.Name != "demo-3" {
+		t.Errorf("status.record.joining is %+v", j)
 	}
 }
 
@@ -113,7 +113,7 @@ func TestJoiningIsRecordedFirst(t *testing.T) {
 	m, _ := f.etcd.Members().ByPeerURL(f.peerURL(3))
 	var recorded *v1alpha1.Joining
 	f.agents[3].onJoin = func(memberapi.JoinRequest) error {
-		recorded = getCluster(t, f.cluster).Status.Joining
+		recorded = getCluster(t, f.cluster).Status.Record.Joining
 		return errors.New("the disk is full")
 	}
 	_, err := f.Reconcile(t.Context(), requestFor(f.cluster))
@@ -121,7 +121,7 @@ func TestJoiningIsRecordedFirst(t *testing.T) {
 		t.Errorf("a rejection by the agent returned %v", err)
 	}
 	if recorded == nil || recorded.ID != m.ID.String() {
-		t.Errorf("when the agent received the request, status.joining was %+v", recorded)
+		t.Errorf("when the agent received the request, status.record.joining was %+v", recorded)
 	}
 	f.agents[3].updateReport(func(r *memberapi.Report) { r.Volume.ID = "emptied-again" })
 	f.wantRejected(authorizeAction(f, 3, m.ID, "emptied-again"), "was given to volume new-demo-3")

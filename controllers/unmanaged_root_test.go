@@ -35,7 +35,7 @@ func TestUnmanagedRootUsers(t *testing.T) {
 	}
 	addRootUser("spare")
 	f.must(f.root.UserAdd(ctx, "limited", "password"))
-	f.setAuth(true)
+	f.setAuth(v1alpha1.AuthEnabled)
 	admin := f.addUser("admin", v1alpha1.CredentialsCertificate)
 	admin.Spec.Admin, admin.Spec.Permissions = true, nil
 	update(t, admin)

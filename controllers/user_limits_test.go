@@ -72,7 +72,7 @@ func (f *usersFixture) checkBetweenUsers(check func()) {
 // TestLimitsRoles sets, changes, repairs and removes the limits of two users that share a role.
 func TestLimitsRoles(t *testing.T) {
 	f := newUsersFixture(t)
-	f.setAuth(true)
+	f.setAuth(v1alpha1.AuthEnabled)
 	one, two := f.addUser("one", v1alpha1.CredentialsCertificate), f.addUser("two", v1alpha1.CredentialsCertificate)
 	f.setLimits(one, 10)
 	f.setLimits(two, 10)

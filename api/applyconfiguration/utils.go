@@ -24,6 +24,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.ArchiveStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Auth"):
 		return &apiv1alpha1.AuthApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("AuthRecord"):
+		return &apiv1alpha1.AuthRecordApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("AuthStatus"):
 		return &apiv1alpha1.AuthStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("AutoCompaction"):
@@ -58,6 +60,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.BootstrapRestoreApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ClusterJobs"):
 		return &apiv1alpha1.ClusterJobsApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("ClusterRecord"):
+		return &apiv1alpha1.ClusterRecordApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Compaction"):
 		return &apiv1alpha1.CompactionApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Defragmentation"):
@@ -120,6 +124,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.MemberStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Metadata"):
 		return &apiv1alpha1.MetadataApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("NetworkPolicy"):
+		return &apiv1alpha1.NetworkPolicyApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("NodeDrain"):
 		return &apiv1alpha1.NodeDrainApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ObservedSchedule"):
@@ -130,6 +136,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.PermissionApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("PodTemplate"):
 		return &apiv1alpha1.PodTemplateApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("QuorumLoss"):
+		return &apiv1alpha1.QuorumLossApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RecoveryCheck"):
 		return &apiv1alpha1.RecoveryCheckApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RequestStatus"):

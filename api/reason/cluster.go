@@ -161,7 +161,7 @@ const (
 	// RolloutQueued: the members must restart, and the operator already runs as many rollouts as its limit allows.
 	// Next: Wait, or raise the operator's flag --max-concurrent-rollouts: docs/fleet.md.
 	RolloutQueued Reason = "RolloutQueued"
-	// BadConfig: etcd does not accept the new settings. Members keep running with the old ones.
+	// BadConfig: etcd does not accept the new settings, or the defragmentation schedule is invalid. Members keep running with the old settings.
 	// Next: Correct the field that the message names.
 	//
 	// For a member: etcd does not accept its settings.

@@ -6,16 +6,16 @@ const (
 	UserReady Reason = "UserReady"
 	// AuthEnabled: authentication is on, and the users in etcd match the EtcdUsers.
 	AuthEnabled Reason = "AuthEnabled"
-	// AuthDisabled: spec.auth.enabled of the EtcdCluster is not true.
-	// Next: To use EtcdUsers, set it to true: docs/users.md.
+	// AuthDisabled: spec.auth.mode of the EtcdCluster is not Enabled.
+	// Next: To use EtcdUsers, set it to Enabled: docs/users.md.
 	AuthDisabled Reason = "AuthDisabled"
 	// ReconcilingUsers: Quorate is changing users in etcd, or their Secrets.
 	ReconcilingUsers Reason = "ReconcilingUsers"
 	// ClusterUnavailable: the EtcdCluster has not formed yet, has no quorum, or is being deleted.
 	// Next: If this lasts, read the conditions of the EtcdCluster.
 	ClusterUnavailable Reason = "ClusterUnavailable"
-	// UsersExist: spec.auth.enabled is false, but the cluster has EtcdUsers, whose certificates would get access to all keys.
-	// Next: Delete the EtcdUsers, or set spec.auth.enabled to true.
+	// UsersExist: spec.auth.mode is Disabled, but the cluster has EtcdUsers, whose certificates would get access to all keys.
+	// Next: Delete the EtcdUsers, or set spec.auth.mode to Enabled.
 	UsersExist Reason = "UsersExist"
 	// OperatorNotRoot: the certificate in spec.tls.secretRefs.client does not have the common name root, so authentication
 	// would lock Quorate out.

@@ -2,19 +2,19 @@ package v1alpha1
 
 // Auth configures etcd's own authentication, which limits each client to the permissions of its user.
 //
-// +kubebuilder:validation:XValidation:rule=`!has(self.sharedClient) || has(self.enabled)`,message="spec.auth.sharedClient has no effect without spec.auth.enabled; set enabled to true, or remove sharedClient"
+// +kubebuilder:validation:XValidation:rule=`!has(self.sharedClient) || (has(self.mode) && self.mode != 'Unmanaged')`,message="spec.auth.sharedClient has no effect while spec.auth.mode is Unmanaged, which is the default; set mode to Enabled, or remove sharedClient"
 type Auth struct {
-	// True turns authentication on, which EtcdUsers need. gRPC clients with the Secret NAME-client-tls
+	// Enabled turns authentication on, which EtcdUsers need. gRPC clients with the Secret NAME-client-tls
 	// keep working. JSON clients, such as Patroni and APISIX, fail until you restart them with the
-	// password of an EtcdUser. False turns it off when no EtcdUser is left. Changing it restarts
-	// nothing. Default: Quorate leaves authentication and all users as they are.
+	// password of an EtcdUser. Disabled turns it off when no EtcdUser is left. Unmanaged leaves
+	// authentication and all users as they are. Changing it restarts nothing. Default: Unmanaged.
 	// +optional
-	Enabled *bool `json:"enabled,omitempty"`
+	Mode AuthMode `json:"mode,omitempty"`
 
 	// Whether the certificate in the Secret NAME-client-tls keeps full access while authentication
-	// is on. Set it to false when every application has an EtcdUser. Default: true.
+	// is on. Set it to Denied when every application has an EtcdUser. Default: Allowed.
 	// +optional
-	SharedClient *bool `json:"sharedClient,omitempty"`
+	SharedClient SharedClientPolicy `json:"sharedClient,omitempty"`
 
 	// The kind of token that a client gets for its password. A Simple token becomes invalid when
 	// its member restarts. A JWT, signed with a key that Quorate creates, becomes invalid when any
@@ -24,15 +24,39 @@ type Auth struct {
 }
 
 // IsManaged reports whether Quorate manages authentication and users. The receiver may be nil.
-func (a *Auth) IsManaged() bool { return a != nil && a.Enabled != nil }
+func (a *Auth) IsManaged() bool { return a != nil && (a.Mode == AuthEnabled || a.Mode == AuthDisabled) }
 
 // IsEnabled reports whether the spec asks for authentication. The receiver may be nil.
-func (a *Auth) IsEnabled() bool { return a.IsManaged() && *a.Enabled }
+func (a *Auth) IsEnabled() bool { return a != nil && a.Mode == AuthEnabled }
 
 // HasSharedClient is false if the spec denies access to the Secret NAME-client-tls. The receiver may be nil.
 func (a *Auth) HasSharedClient() bool {
-	return !a.IsManaged() || a.SharedClient == nil || *a.SharedClient
+	return !a.IsManaged() || a.SharedClient != SharedClientDenied
 }
+
+// AuthMode specifies whether Quorate turns etcd's authentication on or off.
+// +kubebuilder:validation:Enum=Enabled;Disabled;Unmanaged
+type AuthMode string
+
+const (
+	// AuthEnabled turns authentication on, and manages the EtcdUsers.
+	AuthEnabled AuthMode = "Enabled"
+	// AuthDisabled turns authentication off when no EtcdUser is left.
+	AuthDisabled AuthMode = "Disabled"
+	// AuthUnmanaged leaves authentication and all users as they are.
+	AuthUnmanaged AuthMode = "Unmanaged"
+)
+
+// SharedClientPolicy specifies the access of the Secret NAME-client-tls while authentication is on.
+// +kubebuilder:validation:Enum=Allowed;Denied
+type SharedClientPolicy string
+
+const (
+	// SharedClientAllowed gives its user the role root, unless it has other roles.
+	SharedClientAllowed SharedClientPolicy = "Allowed"
+	// SharedClientDenied removes its user.
+	SharedClientDenied SharedClientPolicy = "Denied"
+)
 
 // AuthToken is the kind of token that etcd issues for a password.
 // +kubebuilder:validation:Enum=Simple;JWT
@@ -51,21 +75,9 @@ type AuthStatus struct {
 	// +optional
 	Enabled bool `json:"enabled"`
 
-	// The cluster's ID at that time. A new or restored cluster serves clients only when this equals
-	// `status.clusterID`.
-	// +kubebuilder:validation:MaxLength=32
-	// +optional
-	ClusterID string `json:"clusterID,omitempty"`
-
 	// etcd's auth revision, which increases with each change of a user or role.
 	// +optional
 	Revision int64 `json:"revision,omitempty"`
-
-	// A hash of the CAs with which the Secrets of the EtcdUsers are up to date. Each stage of a
-	// CA rotation waits for it.
-	// +kubebuilder:validation:MaxLength=64
-	// +optional
-	CAHash string `json:"caHash,omitempty"`
 
 	// The first ten users that have the role root, other than root, NAME-client and those of
 	// EtcdUsers. Long names are shortened. Empty while authentication is off.

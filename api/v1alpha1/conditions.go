@@ -22,6 +22,6 @@ const (
 	ConditionCertificatesValid = "CertificatesValid"
 	// ConditionSecured: True: clients and members use TLS, and no vulnerability of this etcd release is known.
 	ConditionSecured = "Secured"
-	// ConditionAuthReady: True: authentication is on or off as spec.auth.enabled says. Only present if that field is set.
+	// ConditionAuthReady: True: authentication is on or off as spec.auth.mode says. Absent if that is Unmanaged.
 	ConditionAuthReady = "AuthReady"
 )

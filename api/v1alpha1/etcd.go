@@ -76,29 +76,29 @@ type EtcdConfiguration struct {
 }
 
 // CompactionMode specifies whether etcd retains revisions by age or by number.
-// +kubebuilder:validation:Enum=periodic;revision
+// +kubebuilder:validation:Enum=Periodic;Revision
 type CompactionMode string
 
 const (
 	// CompactionPeriodic keeps the revisions of a recent period of time.
-	CompactionPeriodic CompactionMode = "periodic"
+	CompactionPeriodic CompactionMode = "Periodic"
 	// CompactionRevision keeps a number of revisions.
-	CompactionRevision CompactionMode = "revision"
+	CompactionRevision CompactionMode = "Revision"
 )
 
 // AutoCompaction configures when etcd compacts old revisions.
 //
-// +kubebuilder:validation:XValidation:rule=`(has(self.mode) && self.mode != 'periodic') || (isDuration(self.retention) && seconds(self.retention) >= 1)`,fieldPath=".retention",message="spec.etcd.autoCompaction.retention must be a duration of at least 1s, in days, hours, minutes and seconds such as 1h, when mode is periodic"
-// +kubebuilder:validation:XValidation:rule=`!has(self.mode) || self.mode != 'revision' || self.retention.matches('^[1-9][0-9]{0,9}$')`,fieldPath=".retention",message="spec.etcd.autoCompaction.retention must be a number of revisions such as 10000 when mode is revision"
+// +kubebuilder:validation:XValidation:rule=`(has(self.mode) && self.mode != 'Periodic') || (isDuration(self.retention) && seconds(self.retention) >= 1)`,fieldPath=".retention",message="spec.etcd.autoCompaction.retention must be a duration of at least 1s, in days, hours, minutes and seconds such as 1h, when mode is Periodic"
+// +kubebuilder:validation:XValidation:rule=`!has(self.mode) || self.mode != 'Revision' || self.retention.matches('^[1-9][0-9]{0,9}$')`,fieldPath=".retention",message="spec.etcd.autoCompaction.retention must be a number of revisions such as 10000 when mode is Revision"
 type AutoCompaction struct {
-	// periodic keeps the revisions of a period of time; revision keeps a number of revisions.
-	// Default: periodic.
-	// +kubebuilder:default=periodic
+	// Periodic keeps the revisions of a period of time; Revision keeps a number of revisions.
+	// Default: Periodic.
+	// +kubebuilder:default=Periodic
 	// +optional
 	Mode CompactionMode `json:"mode,omitempty"`
 
-	// How much to keep. With mode periodic a duration in days, hours, minutes and
-	// seconds such as 1d or 30m; with mode revision a number of revisions such as
+	// How much to keep. With mode Periodic a duration in days, hours, minutes and
+	// seconds such as 1d or 30m; with mode Revision a number of revisions such as
 	// "10000". No default.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=16

@@ -1,8 +1,6 @@
 package v1alpha1
 
 import (
-	"time"
-
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -64,7 +62,7 @@ type EtcdClusterList struct {
 // +kubebuilder:validation:XValidation:rule=`!has(self.auth) || !has(self.tls) || !has(self.tls.disabled) || !self.tls.disabled`,fieldPath=".auth",message="spec.auth requires TLS, because Quorate authenticates with a certificate; remove spec.auth, or create a cluster without spec.tls.disabled"
 // +kubebuilder:validation:XValidation:rule=`(has(self.tls) && has(self.tls.disabled) && self.tls.disabled) == (has(oldSelf.tls) && has(oldSelf.tls.disabled) && oldSelf.tls.disabled)`,fieldPath=".tls",message="spec.tls.disabled cannot change while the cluster exists: that is not supported by this release of Quorate; set it back, or create a new cluster"
 // +kubebuilder:validation:XValidation:rule=`(has(self.tls) && has(self.tls.secretRefs)) == (has(oldSelf.tls) && has(oldSelf.tls.secretRefs)) && (!has(self.tls) || !has(self.tls.secretRefs) || self.tls.secretRefs == oldSelf.tls.secretRefs)`,fieldPath=".tls",message="spec.tls.secretRefs is immutable, because running members trust the CA that they started with: it cannot be added, changed or removed; set it back and renew the certificates in the Secrets, or create a new cluster and copy the data"
-// +kubebuilder:validation:XValidation:rule=`!has(self.etcd) || !has(self.etcd.quotaBackend) || !has(self.storage.size) || ![string(self.etcd.quotaBackend), string(self.storage.size)].all(q, q.matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')) || quantity(string(self.etcd.quotaBackend)).add(quantity('512Mi')).compareTo(quantity(string(self.storage.size))) <= 0`,fieldPath=".etcd",message="spec.etcd.quotaBackend must be at least 512Mi below spec.storage.size, which also holds the write-ahead log and snapshots; lower the quota or raise the size"
+// +kubebuilder:validation:XValidation:rule=`!has(self.etcd) || !has(self.etcd.quotaBackend) || ![string(self.etcd.quotaBackend), string(self.storage.size)].all(q, q.matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')) || quantity(string(self.etcd.quotaBackend)).add(quantity('512Mi')).compareTo(quantity(string(self.storage.size))) <= 0`,fieldPath=".etcd",message="spec.etcd.quotaBackend must be at least 512Mi below spec.storage.size, which also holds the write-ahead log and snapshots; lower the quota or raise the size"
 // +kubebuilder:validation:XValidation:rule=`has(self.storeName) || !has(self.bootstrap) || !has(self.bootstrap.restore) || has(self.bootstrap.restore.storeName) || has(self.bootstrap.restore.backupName) || has(self.bootstrap.restore.claimName)`,fieldPath=".storeName",message="spec.bootstrap.restore needs a store to read; set spec.storeName to an EtcdBackupStore"
 type EtcdClusterSpec struct {
 	// Number of voting members: 1, 3, 5, 7 or 9. Default: 3. A cluster works while more than
@@ -105,19 +103,10 @@ type EtcdClusterSpec struct {
 	// +optional
 	Auth *Auth `json:"auth,omitempty"`
 
-	// Who can connect to the client and metrics ports, if the network enforces
-	// NetworkPolicies. Open: anyone, even in a namespace that denies by default. Restricted:
-	// only Quorate's own pods; allow your clients and Prometheus with your own NetworkPolicy.
-	// Changing it restarts nothing. Default: Open.
+	// Which connections the cluster's NetworkPolicies allow, if the network enforces them.
+	// Changing it restarts nothing. Default: any client can connect, and egress is left as it is.
 	// +optional
-	NetworkPolicy NetworkPolicyMode `json:"networkPolicy,omitempty"`
-
-	// Set this in a namespace that denies egress by default. It adds Egress rules that let the
-	// members and the cluster's Jobs connect to the members and to DNS. Any other destination,
-	// such as a backup store or a mesh, then needs a NetworkPolicy of your own. Changing it
-	// restarts nothing. Default: false, and no pod is selected for Egress.
-	// +optional
-	NetworkPolicyEgress bool `json:"networkPolicyEgress,omitempty"`
+	NetworkPolicy NetworkPolicy `json:"networkPolicy,omitzero"`
 
 	// Settings of the etcd server. Default: etcd's own defaults, unless a field states
 	// otherwise.
@@ -134,19 +123,9 @@ type EtcdClusterSpec struct {
 	// +optional
 	Maintenance Maintenance `json:"maintenance,omitzero"`
 
-	// What Quorate does when quorum is lost. Manual: it waits until you bring members back or
-	// apply an EtcdRestore. Survivor: after quorumLossAfter, it creates an EtcdRestore with
-	// source Survivor, but only if every member without data is proven lost. Writes that only
-	// the lost members have are then lost. Default: Manual.
-	// +kubebuilder:validation:Enum=Manual;Survivor
+	// What Quorate does when quorum is lost. Default: it waits for you.
 	// +optional
-	QuorumLoss QuorumLoss `json:"quorumLoss,omitempty"`
-
-	// How long quorum has to be lost before quorumLoss takes effect, such as 10m.
-	// Default: 5m.
-	// +kubebuilder:validation:XValidation:rule=`isDuration(self) && seconds(self) >= seconds('10s') && seconds(self) <= seconds('240h')`,message="spec.quorumLossAfter must be between 10s and 240h, in days, hours, minutes and seconds such as 10m"
-	// +optional
-	QuorumLossAfter *Duration `json:"quorumLossAfter,omitempty"`
+	QuorumLoss QuorumLoss `json:"quorumLoss,omitzero"`
 
 	// What to add to each member's pod: labels, annotations, scheduling,
 	// resources, environment. Default: nothing.
@@ -192,18 +171,6 @@ type EtcdClusterSpec struct {
 // UpdateMode specifies whether restarting the next member needs approval.
 // +kubebuilder:validation:Enum=Automatic;Supervised
 type UpdateMode string
-
-// QuorumLoss specifies what Quorate does when quorum is lost.
-type QuorumLoss string
-
-const (
-	// QuorumLossManual leaves the recovery to the user.
-	QuorumLossManual QuorumLoss = "Manual"
-	// QuorumLossSurvivor creates an EtcdRestore that recovers the cluster from a surviving member.
-	QuorumLossSurvivor QuorumLoss = "Survivor"
-	// DefaultQuorumLossAfter is the default of spec.quorumLossAfter.
-	DefaultQuorumLossAfter = 5 * time.Minute
-)
 
 const (
 	// UpdateAutomatic restarts one member at a time, without approval.

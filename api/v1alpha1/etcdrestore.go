@@ -278,7 +278,7 @@ type RestoreRecord struct {
 	// +optional
 	Survivor string `json:"survivor,omitempty"`
 
-	// The epoch of the new volumes: see `status.epoch`.
+	// The epoch of the new volumes: see `status.record.epoch`.
 	// +optional
 	Epoch int32 `json:"epoch,omitempty"`
 

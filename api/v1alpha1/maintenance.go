@@ -71,13 +71,18 @@ type Defragmentation struct {
 	// +optional
 	MinFree *resource.Quantity `json:"minFree,omitempty"`
 
-	// When defragmentation may start: within one hour after each scheduled time, in UTC.
-	// Five-field cron format with numbers only, such as `30 2 * * *`. Default: at any time.
-	// +kubebuilder:validation:MaxLength=64
-	// +kubebuilder:validation:Pattern=`^([0-9*,/-]+)( [0-9*,/-]+){4}$`
-	// +kubebuilder:validation:XValidation:rule=`self.matches('^(\\*|[0-5]?[0-9](-[0-5]?[0-9])?)(/[1-9][0-9]?)?(,(\\*|[0-5]?[0-9](-[0-5]?[0-9])?)(/[1-9][0-9]?)?)* (\\*|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]?)?(,(\\*|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]?)?)* (\\*|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]?)?(,(\\*|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]?)?)* (\\*|(0?[1-9]|1[0-2])(-(0?[1-9]|1[0-2]))?)(/[1-9])?(,(\\*|(0?[1-9]|1[0-2])(-(0?[1-9]|1[0-2]))?)(/[1-9])?)* (\\*|[0-6](-[0-6])?)(/[1-9])?(,(\\*|[0-6](-[0-6])?)(/[1-9])?)*$')`,message="spec.maintenance.defragmentation.schedule must have five numeric cron fields (minute, hour, day of month, month, day of week), such as `30 2 * * *`; correct it"
+	// When defragmentation may start: within one hour after each scheduled time. The syntax is that
+	// of an EtcdBackupSchedule, such as `30 2 * * *` or @weekly. Default: at any time.
+	// +kubebuilder:validation:MaxLength=128
+	// +kubebuilder:validation:XValidation:rule=`self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|[0-9A-Za-z*?,/-]+( +[0-9A-Za-z*?,/-]+){4})$')`,message="spec.maintenance.defragmentation.schedule must have five cron fields (minute, hour, day of month, month, day of week), such as `30 2 * * *`, or be one of @hourly, @daily, @weekly, @monthly and @yearly; correct it"
 	// +optional
 	Schedule string `json:"schedule,omitempty"`
+
+	// IANA name of the time zone of `schedule`, such as Europe/Berlin. Default: UTC.
+	// +kubebuilder:validation:MaxLength=64
+	// +kubebuilder:validation:XValidation:rule=`self.matches('^[A-Za-z0-9+_/-]*$') && self != 'Local'`,message="spec.maintenance.defragmentation.timeZone must be an IANA name such as Europe/Berlin; correct it, or omit it for UTC"
+	// +optional
+	TimeZone string `json:"timeZone,omitempty"`
 
 	// How long defragmenting one member may take, in seconds or minutes such as 30s; between
 	// 1s and 30m. If a member takes longer, no other member is defragmented until you raise

@@ -40,7 +40,15 @@ type EtcdClusterStatus struct {
 	// +optional
 	Leader string `json:"leader,omitempty"`
 
-	// Healthy voters out of all voters, such as "3/3".
+	// Number of voting members. Without a quorum, it is an estimate.
+	// +optional
+	Voters int32 `json:"voters"`
+
+	// Number of voters that are healthy. It is 0 without a quorum.
+	// +optional
+	HealthyVoters int32 `json:"healthyVoters"`
+
+	// `healthyVoters` out of `voters`, such as "3/3", for display.
 	// +kubebuilder:validation:MaxLength=16
 	// +optional
 	Quorum string `json:"quorum,omitempty"`
@@ -71,29 +79,16 @@ type EtcdClusterStatus struct {
 	Members []MemberStatus `json:"members,omitempty"`
 
 	// The cluster's conditions: Ready, QuorumAvailable, Progressing, Stalled, BackupHealthy,
-	// CertificatesValid, Secured, and AuthReady if `spec.auth.enabled` is set.
+	// CertificatesValid, Secured, and AuthReady if `spec.auth.mode` is Enabled or Disabled.
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=map
 	// +listMapKey=type
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// The state of etcd's authentication. Not set without `spec.auth.enabled`.
+	// The state of etcd's authentication. Not set while `spec.auth.mode` is Unmanaged.
 	// +optional
 	Auth *AuthStatus `json:"auth,omitempty"`
-
-	// IDs of the members whose data differed from that of a majority, until a later
-	// comparison clears them. After a loss of quorum, other members are preferred as the survivor.
-	// +kubebuilder:validation:MaxItems=32
-	// +kubebuilder:validation:items:MaxLength=32
-	// +listType=atomic
-	// +optional
-	OutvotedMembers []string `json:"outvotedMembers,omitempty"`
-
-	// Set if the cluster went back in time, for example because a volume was reverted to an older
-	// copy. It stays until a restore starts a new timeline.
-	// +optional
-	Rewind *Rewind `json:"rewind,omitempty"`
 
 	// The value of the annotation etcd.quorate.dev/rotate-ca for which the CAs were last
 	// rotated. If the CAs are lost later, set a different value to replace them.
@@ -111,48 +106,14 @@ type EtcdClusterStatus struct {
 	// +optional
 	PendingApproval *PendingApproval `json:"pendingApproval,omitempty"`
 
-	// The requests to restart all members that the operator has seen.
-	// +optional
-	Restart *RestartRecord `json:"restart,omitempty"`
-
 	// The current or most recent request of `kubectl quorate defrag` or `move-leader`.
 	// +optional
 	Request *RequestStatus `json:"request,omitempty"`
 
-	// How the cluster was bootstrapped: with which token, and on which volumes.
+	// Private to Quorate: the operator's memory of this cluster. Its fields can change in any
+	// release, so do not read or edit them.
 	// +optional
-	Bootstrap *BootstrapRecord `json:"bootstrap,omitempty"`
-
-	// The most recently added learner: its ID and its volume.
-	// +optional
-	Joining *Joining `json:"joining,omitempty"`
-
-	// Which set of volumes the cluster uses. Each in-place restore creates a new set. PVCs are
-	// named data-POD in the first set (0 or 1), and data-N-POD in later ones.
-	// +kubebuilder:validation:Minimum=0
-	// +optional
-	Epoch int32 `json:"epoch,omitempty"`
-
-	// The current or most recent EtcdRestore.
-	// +optional
-	Restore *RestoreRecord `json:"restore,omitempty"`
-
-	// Whether the PVCs may have the EtcdCluster as their owner, so that they are deleted with
-	// it. After `spec.storage.whenDeleted` changes to Retain, it stays true until the operator
-	// has applied that change.
-	// +optional
-	VolumesOwned bool `json:"volumesOwned,omitempty"`
-
-	// The objects that an admission policy or webhook changed when the operator last applied
-	// them. These changes are not repaired.
-	// +kubebuilder:validation:MaxItems=16
-	// +listType=atomic
-	// +optional
-	Admitted []AdmittedObject `json:"admitted,omitempty"`
-
-	// The operator's most recent action, recorded before it was performed.
-	// +optional
-	Intent *Intent `json:"intent,omitempty"`
+	Record ClusterRecord `json:"record,omitzero"`
 }
 
 // MemberRole is the role of a member in the cluster.
@@ -227,118 +188,4 @@ type PendingApproval struct {
 	// +kubebuilder:validation:MaxLength=382
 	// +required
 	Value string `json:"value"`
-}
-
-// BootstrapRecord authorizes a set of empty volumes to form a cluster, once.
-type BootstrapRecord struct {
-	// The cluster token. Each attempt uses a new one.
-	// +kubebuilder:validation:MaxLength=128
-	// +required
-	Token string `json:"token"`
-
-	// The members of the new cluster, each with its volume.
-	// +kubebuilder:validation:MaxItems=16
-	// +listType=map
-	// +listMapKey=name
-	// +optional
-	Members []BootstrapMember `json:"members,omitempty"`
-
-	// The snapshot that the cluster was restored from. Not set if the cluster started empty.
-	// +optional
-	Restore *BootstrapRestore `json:"restore,omitempty"`
-
-	// The timeline that this attempt begins. All members get the same value.
-	// +optional
-	Origin TimelineOrigin `json:"origin,omitzero"`
-
-	// Whether this attempt failed before it reached a quorum. If so, its volumes are wiped for
-	// the next attempt.
-	// +optional
-	Discarding bool `json:"discarding,omitempty"`
-}
-
-// BootstrapRestore is the snapshot that a new cluster is restored from.
-type BootstrapRestore struct {
-	// For the cluster of a drill, the number of segments of the archive that were verified.
-	// +optional
-	VerifiedSegments int64 `json:"verifiedSegments,omitempty"`
-
-	// The time and revision of the restored data. Absent if a backup or file was named.
-	// +optional
-	Reached *RestorePoint `json:"reached,omitempty"`
-
-	// Whether anyone who can write to the store could have made the snapshot.
-	// +optional
-	OriginUnchecked bool `json:"originUnchecked,omitempty"`
-
-	// SHA-256 of the snapshot, in hexadecimal digits.
-	// +kubebuilder:validation:MaxLength=64
-	// +required
-	SHA256 string `json:"sha256"`
-}
-
-// BootstrapMember is one member of a bootstrap.
-type BootstrapMember struct {
-	// Name of the member.
-	// +kubebuilder:validation:MaxLength=253
-	// +required
-	Name string `json:"name"`
-
-	// ID of the member's volume.
-	// +kubebuilder:validation:MaxLength=128
-	// +required
-	VolumeID string `json:"volumeID"`
-}
-
-// Joining ties a member's ID to the only volume that may use it.
-type Joining struct {
-	// Name of the member.
-	// +kubebuilder:validation:MaxLength=253
-	// +required
-	Name string `json:"name"`
-
-	// The member's ID as etcd prints it, in hexadecimal.
-	// +kubebuilder:validation:MaxLength=32
-	// +required
-	ID string `json:"id"`
-
-	// ID of the volume.
-	// +kubebuilder:validation:MaxLength=128
-	// +required
-	VolumeID string `json:"volumeID"`
-}
-
-// AdmittedObject records how the API server's response to an apply differed from the request.
-type AdmittedObject struct {
-	// The object, as `Kind/name`.
-	// +kubebuilder:validation:MaxLength=317
-	// +required
-	Object string `json:"object"`
-
-	// Hash of the changed fields, with their requested and their stored values.
-	// +kubebuilder:validation:MaxLength=64
-	// +required
-	Hash string `json:"hash"`
-
-	// When the object was applied.
-	// +required
-	AppliedAt metav1.Time `json:"appliedAt"`
-}
-
-// Intent is an action that the operator is about to take. It is written with the object's
-// resourceVersion, so only one operator acts even if two are running.
-type Intent struct {
-	// Sequence number of the action.
-	// +required
-	Number int64 `json:"number"`
-
-	// Name of the action.
-	// +kubebuilder:validation:MaxLength=64
-	// +required
-	Action string `json:"action"`
-
-	// The member or object that the action changes.
-	// +kubebuilder:validation:MaxLength=317
-	// +optional
-	Target string `json:"target,omitempty"`
 }

@@ -14,13 +14,8 @@ const (
 )
 
 // Storage specifies where each member stores its data.
-//
-// +kubebuilder:validation:XValidation:rule=`has(self.size) || has(self.ephemeral)`,message="spec.storage.size is required: set it to the size of each member's volume, such as 8Gi"
-// +kubebuilder:validation:XValidation:rule=`!has(self.size) || !has(self.ephemeral)`,message="spec.storage.size and spec.storage.ephemeral are mutually exclusive; remove ephemeral"
-// +kubebuilder:validation:XValidation:rule=`!has(self.ephemeral)`,fieldPath=".ephemeral",message="spec.storage.ephemeral is not supported by this release of Quorate; remove it and set spec.storage.size"
-// +kubebuilder:validation:XValidation:rule=`has(self.size) == has(oldSelf.size) && has(self.ephemeral) == has(oldSelf.ephemeral)`,message="spec.storage cannot change between size and ephemeral while the cluster exists; set it back to what it was"
 type Storage struct {
-	// Size of each member's volume, such as 8Gi; between 1Gi and 64Ti. Required; no default.
+	// Size of each member's volume, such as 8Gi; between 1Gi and 64Ti. No default.
 	// If you increase it, the volumes are expanded while the members run, if their StorageClass
 	// allows it. You can set it back, but volumes never shrink, and a size below that of the
 	// smallest volume does not apply to new members either. etcd's database uses only part of
@@ -30,8 +25,8 @@ type Storage struct {
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule=`string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$')`,message="spec.storage.size must be a whole number of bytes with a suffix, such as 8Gi"
 	// +kubebuilder:validation:XValidation:rule=`!string(self).matches('^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$') || (quantity(string(self)).compareTo(quantity('1Gi')) >= 0 && quantity(string(self)).compareTo(quantity('64Ti')) <= 0)`,message="spec.storage.size must be at least 1Gi, because etcd needs room for its write-ahead log and snapshots in addition to the database, and at most 64Ti"
-	// +optional
-	Size *resource.Quantity `json:"size,omitempty"`
+	// +required
+	Size resource.Quantity `json:"size,omitzero"`
 
 	// Name of the StorageClass of the volumes. Default: the default StorageClass of the
 	// Kubernetes cluster. You can set or change it later. Members then move to volumes of the
@@ -49,13 +44,4 @@ type Storage struct {
 	// +kubebuilder:default=Retain
 	// +optional
 	WhenDeleted RetentionPolicy `json:"whenDeleted,omitempty"`
-
-	// Not supported by this release: set `size` instead. `ephemeral: {}` is reserved for
-	// running without persistent volumes, where a member loses its data with its pod.
-	// +optional
-	Ephemeral *EphemeralStorage `json:"ephemeral,omitempty"`
 }
-
-// EphemeralStorage specifies that a member's data lasts only as long as its pod. It has no
-// fields yet.
-type EphemeralStorage struct{}

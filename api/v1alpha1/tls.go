@@ -20,7 +20,7 @@ type TLS struct {
 
 	// A cert-manager issuer that signs the members' server certificate, instead of Quorate's
 	// own CA. Clients and peers still need certificates from this cluster's own CAs.
-	// Default: none. When it changes, clients have `authorityGrace` to load the new CA.
+	// Default: none. When it changes, clients have `caGracePeriod` to load the new CA.
 	// +optional
 	IssuerRef *IssuerReference `json:"issuerRef,omitempty"`
 
@@ -59,9 +59,9 @@ type TLS struct {
 	// How long clients have to load new CAs when Quorate's CAs are rotated or `issuerRef`
 	// changes, such as 72h; between 1s and 8760h. The same period then passes again before the
 	// old CAs are removed. Default: 24h.
-	// +kubebuilder:validation:XValidation:rule=`isDuration(self) && seconds(self) >= seconds('1s') && seconds(self) <= seconds('8760h')`,message="spec.tls.authorityGrace must be between 1s and 8760h, in days, hours, minutes and seconds such as 72h"
+	// +kubebuilder:validation:XValidation:rule=`isDuration(self) && seconds(self) >= seconds('1s') && seconds(self) <= seconds('8760h')`,message="spec.tls.caGracePeriod must be between 1s and 8760h, in days, hours, minutes and seconds such as 72h"
 	// +optional
-	AuthorityGrace *Duration `json:"authorityGrace,omitempty"`
+	CAGracePeriod *Duration `json:"caGracePeriod,omitempty"`
 
 	// Lowest TLS version on the client and peer ports: TLS1.2 or TLS1.3. Default: TLS1.2.
 	// Changing it restarts the members one at a time.
@@ -120,13 +120,15 @@ type IssuerReference struct {
 	// +required
 	Name string `json:"name"`
 
-	// Issuer, in the same namespace, or ClusterIssuer. Default: Issuer.
-	// +kubebuilder:validation:Enum=Issuer;ClusterIssuer
+	// Issuer, in the same namespace, ClusterIssuer, or the kind of an external issuer, such as
+	// AWSPCAClusterIssuer, which also needs `group`. Default: Issuer.
+	// +kubebuilder:validation:Pattern=`^[A-Za-z]([-A-Za-z0-9]*[A-Za-z0-9])?$`
+	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:default=Issuer
 	// +optional
 	Kind string `json:"kind,omitempty"`
 
-	// API group of the issuer. Default: cert-manager.io.
+	// API group of the issuer, such as awspca.cert-manager.io. Default: cert-manager.io.
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:default="cert-manager.io"
 	// +optional

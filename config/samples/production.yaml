@@ -33,7 +33,7 @@ spec:
   etcd:
     quotaBackend: 8Gi
     autoCompaction:
-      mode: periodic
+      mode: Periodic
       retention: 1h
   podTemplate:
     metadata:

@@ -1,5 +1,5 @@
 # An application that may read and write the keys below /orders/, and read those below /config/. Its credentials
-# appear in the Secret demo-user-orders. The cluster needs spec.auth.enabled: true.
+# appear in the Secret demo-user-orders. The cluster needs spec.auth.mode: Enabled.
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdUser
 metadata:

@@ -155,7 +155,7 @@ func newDemoCluster(namespace string, whenDeleted v1alpha1.RetentionPolicy) *v1a
 	return &v1alpha1.EtcdCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "demo"},
 		Spec: v1alpha1.EtcdClusterSpec{
-			Replicas: 3, Version: "3.7.3", Storage: v1alpha1.Storage{Size: new(quantity.MustParse("2Gi")), WhenDeleted: whenDeleted},
+			Replicas: 3, Version: "3.7.3", Storage: v1alpha1.Storage{Size: quantity.MustParse("2Gi"), WhenDeleted: whenDeleted},
 		},
 	}
 }

@@ -48,7 +48,7 @@ func testFullBudget(t *testing.T, backupCount, backupBytes int, env ...string) {
 	}
 	for _, namespace := range []string{hostileNamespace, otherNamespace} {
 		c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "demo"}}
-		c.Spec = v1alpha1.EtcdClusterSpec{Replicas: 3, Version: "3.7.3", Storage: v1alpha1.Storage{Size: new(resource.MustParse("1Gi"))}}
+		c.Spec = v1alpha1.EtcdClusterSpec{Replicas: 3, Version: "3.7.3", Storage: v1alpha1.Storage{Size: resource.MustParse("1Gi")}}
 		if err := server.client.Create(t.Context(), c); err != nil {
 			t.Fatal(err)
 		}

@@ -74,7 +74,7 @@ func TestSettingsAgreeWithMember(t *testing.T) {
 	namespace := createNamespace(t, "settings")
 	compare := func(line, name, value string) {
 		c := &v1alpha1.EtcdCluster{}
-		c.Namespace, c.Name, c.Spec.Version, c.Spec.Storage.Size = namespace, "demo", line+".40", new(resource.MustParse("1Gi"))
+		c.Namespace, c.Name, c.Spec.Version, c.Spec.Storage.Size = namespace, "demo", line+".40", resource.MustParse("1Gi")
 		c.Spec.Etcd.ExtraConfig = map[string]string{name: value}
 		t.Run(fmt.Sprintf("%s %s=%s", line, name, value), func(t *testing.T) {
 			err := server.client.Create(t.Context(), c, client.DryRunAll)
@@ -107,7 +107,7 @@ func TestSettingsAgreeWithMember(t *testing.T) {
 func TestRemoveStorageClass(t *testing.T) {
 	c := &v1alpha1.EtcdCluster{}
 	c.Namespace, c.Name, c.Spec.Version = createNamespace(t, "class"), "demo", "3.7.3"
-	c.Spec.Storage = v1alpha1.Storage{Size: new(resource.MustParse("1Gi")), StorageClassName: new("fsat")}
+	c.Spec.Storage = v1alpha1.Storage{Size: resource.MustParse("1Gi"), StorageClassName: new("fsat")}
 	if err := server.client.Create(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}

@@ -79,7 +79,7 @@ func (b *bench) newBackupBench(ctx context.Context) (*backupBench, error) {
 // withLargeDatabase sizes a cluster for the large database. It also makes etcd keep fewer Raft entries in memory than
 // the default, because the large values would otherwise use a lot of memory.
 func withLargeDatabase(c *v1alpha1.EtcdCluster) {
-	c.Spec.Storage.Size = ptr.To(resource.MustParse(databaseVolumeSize))
+	c.Spec.Storage.Size = resource.MustParse(databaseVolumeSize)
 	c.Spec.Etcd.QuotaBackend = ptr.To(resource.MustParse("3Gi"))
 	c.Spec.Etcd.SnapshotCount = ptr.To[int64](500)
 	c.Spec.Etcd.ExtraConfig = map[string]string{"snapshot-catchup-entries": "100"}

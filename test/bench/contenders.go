@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -26,7 +25,7 @@ func (c quorateCluster) newEtcdCluster(b *bench) *v1alpha1.EtcdCluster {
 			Replicas: replicas,
 			Version:  b.options.etcdVersion,
 			Storage: v1alpha1.Storage{
-				Size: ptr.To(resource.MustParse(volumeSize)), WhenDeleted: v1alpha1.RetentionDelete,
+				Size: resource.MustParse(volumeSize), WhenDeleted: v1alpha1.RetentionDelete,
 			},
 		},
 	}

@@ -50,7 +50,7 @@ func (s *benchCluster) measureEnableAuth(ctx context.Context) error {
 	}
 	defer w.remove(ctx)
 	start, base := time.Now(), s.object.DeepCopy()
-	s.object.Spec.Auth = &v1alpha1.Auth{Enabled: new(true)}
+	s.object.Spec.Auth = &v1alpha1.Auth{Mode: v1alpha1.AuthEnabled}
 	if err := s.b.Patch(ctx, s.object, client.MergeFrom(base)); err != nil {
 		return err
 	}

@@ -27,18 +27,19 @@ func (c cluster) denyByDefault(t *testing.T) {
 	message := c.Run(t, `kubectl apply -f config/samples/etcdcluster.yaml
 		kubectl wait etcd/demo --for=condition=Stalled --timeout=4m
 		kubectl get etcd demo -o jsonpath='{.status.conditions[?(@.type=="Stalled")].message}'`)
-	if !strings.Contains(message, "spec.networkPolicyEgress") {
+	if !strings.Contains(message, "spec.networkPolicy.egress: Restricted") {
 		t.Fatalf("Stalled does not name the field: %s", message)
 	}
 
 	c.Run(t, c.readDocCommands(t, guide, "## Default-deny networks")[0])
 	c.Run(t, "bin/kubectl-quorate etcdctl demo -- put greeting hello")
 	c.Run(t, c.readDocCommands(t, "docs/backup.md", "## Back up to a volume")[0])
-	c.Run(t, `kubectl patch --local -f config/samples/restore.yaml --type=merge -p '{"spec": {"networkPolicyEgress": true}}' -o yaml | kubectl apply -f -
+	c.Run(t, `kubectl patch --local -f config/samples/restore.yaml --type=merge -p '{"spec": {"networkPolicy": {"egress": "Restricted"}}}' -o yaml |
+		kubectl apply -f -
 		kubectl wait etcd/demo-restored --for=condition=Ready --timeout=5m`)
 	c.expectLine(t, "bin/kubectl-quorate etcdctl demo-restored -- get greeting", "hello")
 	c.Run(t, c.readDocCommands(t, guide, "### Egress to a store")[0])
 
-	c.Run(t, `kubectl patch etcd demo --type=merge -p '{"spec": {"networkPolicyEgress": false}}'
+	c.Run(t, `kubectl patch etcd demo --type=merge -p '{"spec": {"networkPolicy": {"egress": "Unmanaged"}}}'
 		kubectl wait networkpolicy/demo.jobs --for=delete --timeout=1m`)
 }

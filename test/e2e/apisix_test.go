@@ -16,13 +16,15 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"github.com/quorate/quorate/api/v1alpha1"
 )
 
 // TestAPISIX verifies the requests that APISIX sends, with the EtcdUser of docs/clients.md. One
 // watch reports all changes. After the member restarts, a new watch resumes at the last revision.
 func TestAPISIX(t *testing.T) {
 	t.Parallel()
-	c := newNamespace(t).createReadyCluster("demo", 1, withAuthEnabled(true))
+	c := newNamespace(t).createReadyCluster("demo", 1, withAuth(v1alpha1.AuthEnabled))
 	c.applyText(readCodeBlock(t, clientsPage, "apisix-user"))
 	user := c.waitForUser("apisix")
 	a := user.newAPISIXClient()

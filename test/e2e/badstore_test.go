@@ -86,7 +86,7 @@ func TestBackupBadStore(t *testing.T) {
 // assertNotBootstrapped checks that the cluster's bootstrap has not started.
 func (c *cluster) assertNotBootstrapped() {
 	c.t.Helper()
-	if o := c.object(); o.Status.ClusterID != "" || o.Status.Bootstrap != nil {
+	if o := c.object(); o.Status.ClusterID != "" || o.Status.Record.Bootstrap != nil {
 		c.t.Errorf("%s was bootstrapped without its data: %+v", o.Name, o.Status)
 	}
 }

@@ -21,7 +21,7 @@ import (
 	"github.com/quorate/quorate/test/promise"
 )
 
-// TestLateMember verifies the bootstrap when one pod starts late. Before status.bootstrap is recorded, all members
+// TestLateMember verifies the bootstrap when one pod starts late. Before status.record.bootstrap is recorded, all members
 // wait for that pod. Afterwards, the other members form the cluster and the late member joins it.
 func TestLateMember(t *testing.T) {
 	t.Parallel()
@@ -36,8 +36,8 @@ func testLateBeforeBootstrap(t *testing.T) {
 	c := ns.createCluster("demo", 3, withSmallRequests)
 	stalledCluster := c.waitForStalled(string(reason.QuotaExceeded),
 		"2 of 3 pods are up", "exceeded quota", "ResourceQuota", "annotate --overwrite statefulset demo retry=")
-	if stalledCluster.Status.Bootstrap != nil || stalledCluster.Status.ClusterID != "" {
-		t.Errorf("with a member missing there is a bootstrap %+v of cluster %q", stalledCluster.Status.Bootstrap, stalledCluster.Status.ClusterID)
+	if stalledCluster.Status.Record.Bootstrap != nil || stalledCluster.Status.ClusterID != "" {
+		t.Errorf("with a member missing there is a bootstrap %+v of cluster %q", stalledCluster.Status.Record.Bootstrap, stalledCluster.Status.ClusterID)
 	}
 	ns.remove(quota)
 	ns.requeueStatefulSet()
@@ -66,8 +66,8 @@ func testLateDuringBootstrap(t *testing.T) {
 	ns.remove(quota)
 	ns.requeueStatefulSet()
 	after := c.waitForReady()
-	if bootstrap := after.Status.Bootstrap; bootstrap != nil && bootstrap.Token != before.Status.Bootstrap.Token {
-		promise.Broken(t, "the bootstrap's token is %s, it was %s", bootstrap.Token, before.Status.Bootstrap.Token)
+	if bootstrap := after.Status.Record.Bootstrap; bootstrap != nil && bootstrap.Token != before.Status.Record.Bootstrap.Token {
+		promise.Broken(t, "the bootstrap's token is %s, it was %s", bootstrap.Token, before.Status.Record.Bootstrap.Token)
 	}
 	keys.verifyWith(c.dial(c.memberName(2)))
 	c.assertSingleCluster()
@@ -123,8 +123,8 @@ func memoryForMembers(members int64) corev1.ResourceList {
 }
 
 func checkBootstrapRecorded(o *v1alpha1.EtcdCluster) error {
-	if o.Status.Bootstrap == nil {
-		return errors.New("status.bootstrap is not set")
+	if o.Status.Record.Bootstrap == nil {
+		return errors.New("status.record.bootstrap is not set")
 	}
 	return nil
 }
@@ -157,7 +157,7 @@ func TestDiskLostAtBootstrap(t *testing.T) {
 	op := ns.installOperator(withCrashAt("before:AuthorizeVolumes"))
 	c := ns.createCluster("demo", 3, withSmallRequests, withOperator(op.identity()))
 	op.waitForCrash()
-	firstBootstrap := c.waitFor("has a bootstrap record", checkBootstrapRecorded).Status.Bootstrap
+	firstBootstrap := c.waitFor("has a bootstrap record", checkBootstrapRecorded).Status.Record.Bootstrap
 	op.stop()
 
 	quota := ns.createMemberQuota(1)
@@ -176,7 +176,7 @@ func TestDiskLostAtBootstrap(t *testing.T) {
 	op.restartWithoutCrash()
 
 	after := c.waitForReady()
-	if bootstrap := after.Status.Bootstrap; bootstrap != nil && bootstrap.Token == firstBootstrap.Token {
+	if bootstrap := after.Status.Record.Bootstrap; bootstrap != nil && bootstrap.Token == firstBootstrap.Token {
 		promise.Broken(t, "the cluster was bootstrapped under the token %s, which was granted to a lost volume", firstBootstrap.Token)
 	}
 	c.assertSingleCluster()

@@ -40,7 +40,7 @@ func newEtcdCluster(name string, replicas int32, options ...clusterOption) *v1al
 		Spec: v1alpha1.EtcdClusterSpec{
 			Replicas: replicas,
 			Version:  etcdVersion,
-			Storage:  v1alpha1.Storage{Size: &size},
+			Storage:  v1alpha1.Storage{Size: size},
 		},
 	}
 	for _, option := range options {
@@ -125,10 +125,10 @@ func (c *cluster) waitFor(description string, check func(*v1alpha1.EtcdCluster) 
 
 // actionCount returns the number of actions that the operator has started for the cluster.
 func actionCount(o *v1alpha1.EtcdCluster) int64 {
-	if o.Status.Intent == nil {
+	if o.Status.Record.Intent == nil {
 		return 0
 	}
-	return o.Status.Intent.Number
+	return o.Status.Record.Intent.Number
 }
 
 // waitForReady waits until the current generation is in steady state: every member is a ready voter, and every PVC is
@@ -145,7 +145,7 @@ func checkReady(o *v1alpha1.EtcdCluster) error {
 		return fmt.Errorf("Ready is not True")
 	case condition.ObservedGeneration != o.Generation:
 		return fmt.Errorf("Ready is for generation %d, not %d", condition.ObservedGeneration, o.Generation)
-	case o.Status.Quorum != fmt.Sprintf("%d/%d", o.Spec.Replicas, o.Spec.Replicas):
+	case o.Status.Voters != o.Spec.Replicas || o.Status.HealthyVoters != o.Spec.Replicas:
 		return fmt.Errorf("quorum is %q", o.Status.Quorum)
 	case o.Status.Leader == "":
 		return fmt.Errorf("no leader is known")

@@ -83,9 +83,9 @@ func TestSilentCorruption(t *testing.T) {
 func (c *cluster) waitForHashComparison() {
 	c.t.Helper()
 	for range 2 {
-		previous := c.object().Status.Intent
+		previous := c.object().Status.Record.Intent
 		eventually(c.t, mediumTimeout, "a comparison", func(context.Context) error {
-			if current := c.object().Status.Intent; current.Number == previous.Number || current.Action != "CompareKeys" {
+			if current := c.object().Status.Record.Intent; current.Number == previous.Number || current.Action != "CompareKeys" {
 				return fmt.Errorf("the last action is %+v", current)
 			}
 			return nil

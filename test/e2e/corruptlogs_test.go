@@ -32,7 +32,7 @@ func TestCorruptLogs(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
 	c := ns.createCluster("demo", 3, func(c *v1alpha1.EtcdCluster) {
-		c.Spec.QuorumLoss, c.Spec.QuorumLossAfter = v1alpha1.QuorumLossSurvivor, &v1alpha1.Duration{Duration: 10 * time.Second}
+		c.Spec.QuorumLoss.Policy, c.Spec.QuorumLoss.After = v1alpha1.QuorumLossSurvivor, &v1alpha1.Duration{Duration: 10 * time.Second}
 	})
 	single := ns.createReadyCluster("one", 1)
 	c.waitForReady()
@@ -57,7 +57,7 @@ func TestCorruptLogs(t *testing.T) {
 	single.corruptWALs(0)
 
 	c.waitFor("keeps the acknowledged writes", func(o *v1alpha1.EtcdCluster) error {
-		if r := o.Status.Restore; r != nil && r.Survivor != "" {
+		if r := o.Status.Record.Restore; r != nil && r.Survivor != "" {
 			promise.Broken(t, "%s survives, which lacks %d acknowledged writes", r.Survivor, len(load.keys.values))
 			t.FailNow()
 		}

@@ -112,10 +112,11 @@ func stableFields(o client.Object) map[string]any {
 	deleteFields(nestedMap(content, "metadata"), "annotations", "volume.kubernetes.io/selected-node")
 	switch o := o.(type) {
 	case *v1alpha1.EtcdCluster:
-		deleteFields(content, "status", "intent", "joining", "leader", "clusterID")
-		if restore, ok := nestedMap(content, "status")["restore"].(map[string]any); ok {
-			deleteFields(content, "status", "restore")
-			nestedMap(content, "status")["restore"] = map[string]any{"name": restore["name"], "epoch": restore["epoch"], "completed": restore["completionTime"] != nil}
+		deleteFields(content, "status", "leader", "clusterID")
+		deleteFields(nestedMap(content, "status"), "record", "intent", "joining")
+		record := nestedMap(nestedMap(content, "status"), "record")
+		if restore, ok := record["restore"].(map[string]any); ok {
+			record["restore"] = map[string]any{"name": restore["name"], "epoch": restore["epoch"], "completed": restore["completionTime"] != nil}
 		}
 		members, _ := nestedMap(content, "status")["members"].([]any)
 		for _, m := range members {

@@ -31,7 +31,7 @@ func TestDisasterLosesSeconds(t *testing.T) {
 		s.waitForSegment(revision) // A real disaster gives the archiver no SIGTERM, so the test must not rely on its last segment.
 		s.loseNamespace()
 		s.apply(manifests...)
-		restored := s.waitForReady().Status.Bootstrap.Restore
+		restored := s.waitForReady().Status.Record.Bootstrap.Restore
 		if restored == nil || restored.OriginUnchecked || restored.Reached == nil || !restored.Reached.FromArchive || restored.Reached.Revision != revision {
 			t.Errorf("the %s recovery is %+v, want revision %d from the archive", name, restored, revision)
 		}

@@ -9,6 +9,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/informers"
+
+	"github.com/quorate/quorate/api/v1alpha1"
 )
 
 // TestEnableAuth verifies that turning authentication on does not disturb clients with NAME-client-tls. No write fails or
@@ -29,7 +31,7 @@ func TestEnableAuth(t *testing.T) {
 	before, l, w := c.identities(), c.startLoad(lightLoad), c.startWriter("")
 	strangerWatch := openWatch(t, stranger, "stranger")
 
-	c.update(withAuthEnabled(true))
+	c.update(withAuth(v1alpha1.AuthEnabled))
 	waitForAccess(t, stranger, "", "stranger")
 	waitForWatchEnd(t, strangerWatch)
 	c.waitForReady()

@@ -29,7 +29,7 @@ func TestExternalBackup(t *testing.T) {
 	c.createSchedule("rare", "0 0 29 2 *", pvcStore, func(o *v1alpha1.EtcdBackupSchedule) {
 		o.Spec.ClusterName, o.Spec.External = "", &v1alpha1.ExternalEtcd{Endpoints: []string{endpoint}, SecretName: "kube", VerifyWith: version.Line()}
 		o.Spec.Immediate, o.Spec.Template.Verification = true, v1alpha1.VerificationRestore
-		o.Spec.Drill = &v1alpha1.BackupDrill{Storage: v1alpha1.DrillStorage{Size: source.Spec.Storage.Size, StorageClassName: source.Spec.Storage.StorageClassName}}
+		o.Spec.Drill = &v1alpha1.BackupDrill{Storage: v1alpha1.DrillStorage{Size: &source.Spec.Storage.Size, StorageClassName: source.Spec.Storage.StorageClassName}}
 	})
 	(&backup{ns, ns.waitForFirstBackup("rare")}).waitForComplete()
 	ns.waitForDrill("rare", v1alpha1.DrillEqual, metav1.ConditionTrue)

@@ -29,7 +29,7 @@ import (
 func TestForceDeleted(t *testing.T) {
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, func(c *v1alpha1.EtcdCluster) {
-		c.Spec.QuorumLoss, c.Spec.QuorumLossAfter = v1alpha1.QuorumLossSurvivor, &v1alpha1.Duration{Duration: 10 * time.Second}
+		c.Spec.QuorumLoss.Policy, c.Spec.QuorumLoss.After = v1alpha1.QuorumLossSurvivor, &v1alpha1.Duration{Duration: 10 * time.Second}
 	})
 	before, replacedCount := c.identities(), 0
 	l := c.startLoad(loadProfile{40 * time.Millisecond, time.Second, 2 * time.Minute})

@@ -23,7 +23,7 @@ import (
 // that does is recovered from, and live keys cause a warning whose advice ends it.
 func TestHistoryNeverFills(t *testing.T) {
 	t.Parallel()
-	c := newNamespace(t).createReadyCluster("demo", 3, withBackendQuota("16Mi"), withAuthEnabled(true))
+	c := newNamespace(t).createReadyCluster("demo", 3, withBackendQuota("16Mi"), withAuth(v1alpha1.AuthEnabled))
 	before, client, value := c.identities(), c.client(), strings.Repeat("v", 32<<10)
 	for _, puts := range []int{256, 144, 144} { // Each round brings the history above half of the quota. Together they exceed it.
 		first := c.revision()

@@ -35,7 +35,7 @@ func testCrashAt(t *testing.T, point string) {
 	c := ns.createCluster("demo", 3, withOperator(op.identity()))
 	op.waitForCrash()
 	before := c.object()
-	intent := before.Status.Intent
+	intent := before.Status.Record.Intent
 	action := strings.SplitN(point, ":", 2)[1]
 	if strings.HasPrefix(point, "after:") && (intent == nil || intent.Action != action) {
 		t.Errorf("the operator died %s, and the intent on record is %+v", point, intent)
@@ -45,7 +45,7 @@ func testCrashAt(t *testing.T, point string) {
 	if before.Status.ClusterID != "" && before.Status.ClusterID != after.Status.ClusterID {
 		promise.Broken(t, "the cluster is %s, it was formed as %s", after.Status.ClusterID, before.Status.ClusterID)
 	}
-	c.assertSameBootstrap(before.Status.Bootstrap, after.Status.Bootstrap)
+	c.assertSameBootstrap(before.Status.Record.Bootstrap, after.Status.Record.Bootstrap)
 	c.assertSingleCluster()
 }
 

@@ -83,7 +83,7 @@ func TestPatroni(t *testing.T) {
 // user is added. No member restarts, because Debian's Patroni cannot renew a lease after etcd has forgotten its token.
 func TestPatroniUser(t *testing.T) {
 	t.Parallel()
-	c := newNamespace(t).createReadyCluster("demo", 1, withAuthEnabled(true))
+	c := newNamespace(t).createReadyCluster("demo", 1, withAuth(v1alpha1.AuthEnabled))
 	c.applyText(readCodeBlock(t, clientsPage, "patroni-user"))
 	leader := c.startPostgres("pg-0", listLocalNodes(t)[0], c.waitForUser("patroni").secret.Data)
 	lock := c.readLeaderLock()

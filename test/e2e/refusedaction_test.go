@@ -48,7 +48,7 @@ func TestRefusedActionStopsNothing(t *testing.T) {
 	ns.remove(quota)
 	c.assertConverged(c.waitForReady())
 
-	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Storage.Size = new(resource.MustParse("100Gi")) })
+	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Storage.Size = resource.MustParse("100Gi") })
 	c.waitForStalled("QuotaExceeded", "cannot be expanded to 100Gi", "exceeded quota: storage")
 	c.deleteVolumeAndWait(2)
 	w.waitForWrites(50)

@@ -39,7 +39,7 @@ func TestRolloutRestart(t *testing.T) {
 	kubectl(t, "-n", c.namespace.name, "patch", "statefulset", "demo",
 		"-p", `{"spec":{"template":{"metadata":{"annotations":{"kubectl.kubernetes.io/restartedAt":null}}}}}`)
 	c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Update.RestartAfter = nil })
-	if n := c.waitForReady().Status.Restart.Number; n != 2 {
+	if n := c.waitForReady().Status.Record.Restart.Number; n != 2 {
 		t.Errorf("two requests caused %d restarts", n)
 	}
 	c.assertUnchanged(before)

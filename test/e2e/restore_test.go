@@ -115,7 +115,7 @@ func TestRestoreForeignSnapshot(t *testing.T) {
 		r.Spec.Backup = &v1alpha1.BackupSelector{StoreName: bucket, File: "by-hand/snapshot.db"}
 	}).waitForComplete()
 	bad.assertRestored(keys, revision)
-	if got, want := bad.object().Status.Restore.SHA256, fmt.Sprintf("%x", sha256.Sum256(snapshot)); got != want {
+	if got, want := bad.object().Status.Record.Restore.SHA256, fmt.Sprintf("%x", sha256.Sum256(snapshot)); got != want {
 		t.Errorf("the restore was for SHA-256 %q, and the file has %s", got, want)
 	}
 }
@@ -126,7 +126,7 @@ func TestRestoreMissing(t *testing.T) {
 	ns := newNamespace(t)
 	c := ns.createCluster("demo", 1, withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "nowhere"}))
 	c.waitForStalled(string(reason.BackupMissing), fmt.Sprintf("There is no EtcdBackup %q", "nowhere"))
-	if o := c.object(); o.Status.ClusterID != "" || o.Status.Bootstrap != nil {
+	if o := c.object(); o.Status.ClusterID != "" || o.Status.Record.Bootstrap != nil {
 		t.Errorf("the cluster was bootstrapped without its backup: %+v", o.Status)
 	}
 }

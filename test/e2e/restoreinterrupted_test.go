@@ -42,7 +42,9 @@ func TestRestoreInterrupted(t *testing.T) {
 		r := c.createRestore("first", "back")
 		c.killPodWhen("the Job's", client.MatchingLabels{batchv1.JobNameLabel: "back-send"}, func(*v1alpha1.EtcdCluster) bool { return true })
 		c.killPodWhen("the member's", client.MatchingLabels{v1alpha1.LabelCluster: c.name, "app.kubernetes.io/component": "member"},
-			func(o *v1alpha1.EtcdCluster) bool { return o.Status.Epoch == 2 && o.Status.Bootstrap != nil })
+			func(o *v1alpha1.EtcdCluster) bool {
+				return o.Status.Record.Epoch == 2 && o.Status.Record.Bootstrap != nil
+			})
 		r.waitForComplete()
 		c.assertRestored(keys, lastRevision)
 	})
@@ -60,8 +62,8 @@ func TestRestoreInterrupted(t *testing.T) {
 		kubectl(t, "-n", ns.name, "delete", "etcdrestore", "back")
 		op.restartWithoutCrash()
 		c.waitFor("is rolled back", func(o *v1alpha1.EtcdCluster) error {
-			if o.Status.ClusterID != id || o.Status.Restore != nil {
-				return fmt.Errorf("it is %s with %+v", o.Status.ClusterID, o.Status.Restore)
+			if o.Status.ClusterID != id || o.Status.Record.Restore != nil {
+				return fmt.Errorf("it is %s with %+v", o.Status.ClusterID, o.Status.Record.Restore)
 			}
 			return nil
 		})
@@ -97,7 +99,7 @@ func (c *cluster) killPodWhen(description string, labels client.MatchingLabels, 
 			return err
 		}
 		if len(pods.Items) == 0 || !predicate(c.object()) {
-			return fmt.Errorf("there are %d pods, and the status is %+v", len(pods.Items), c.object().Status.Intent)
+			return fmt.Errorf("there are %d pods, and the status is %+v", len(pods.Items), c.object().Status.Record.Intent)
 		}
 		return client.IgnoreNotFound(testEnv.Delete(ctx, &pods.Items[0], client.GracePeriodSeconds(0)))
 	})

@@ -44,7 +44,8 @@ func TestRestoreToTime(t *testing.T) {
 	assertContains(t, s.runPlugin("download", "demo", "--revision", revision, "--to", filepath.Join(t.TempDir(), "past.db")), "verified its SHA-256")
 	assertContains(t, s.runPlugin("restore", "demo", "--at", at, "--dry-run"), at, "outage")
 	s.runPlugin("restore", "demo", "--at", at, "--yes")
-	if got := s.waitForReady().Status.Restore.Reached; got == nil || !got.FromArchive || !got.Time.Time.Equal(before.Time) || got.Revision != before.Revision {
+	got := s.waitForReady().Status.Record.Restore.Reached
+	if got == nil || !got.FromArchive || !got.Time.Time.Equal(before.Time) || got.Revision != before.Revision {
 		t.Errorf("the restore has reached %+v, want %+v", got, before)
 	}
 	eventually(t, longTimeout, "the namespace and its object are back", func(ctx context.Context) error {
@@ -106,7 +107,7 @@ func (s *site) assertBadTargetsRefused() {
 	}
 	s.waitForField("RestoreFailed", "etcdrestore/beyond", `{.status.conditions[?(@.type=="Complete")].reason}`)
 	s.runKubectl("delete", "etcdrestore", "beyond")
-	if record := s.waitForReady().Status.Restore; record != nil || s.pod("demo-0").UID != pod {
+	if record := s.waitForReady().Status.Record.Restore; record != nil || s.pod("demo-0").UID != pod {
 		s.t.Fatalf("a refused restore has stopped the cluster: %+v", record)
 	}
 }

@@ -21,7 +21,7 @@ import (
 // first from etcd's history, and then, after a compaction, from the archive.
 func TestRevert(t *testing.T) {
 	t.Parallel()
-	c := newNamespace(t).createCluster("demo", 3, withAuthEnabled(true))
+	c := newNamespace(t).createCluster("demo", 3, withAuth(v1alpha1.AuthEnabled))
 	c.create(c.newEtcdUser("orders", v1alpha1.CredentialsPassword, "/orders/"))
 	user := c.waitForUser("orders")
 	c.waitForReady()

@@ -147,7 +147,7 @@ func (c *cluster) waitForAllRestarted(before identities) {
 }
 
 func withCAGrace(text string) clusterOption {
-	return func(o *v1alpha1.EtcdCluster) { o.Spec.TLS.AuthorityGrace = mustParseDuration(text) }
+	return func(o *v1alpha1.EtcdCluster) { o.Spec.TLS.CAGracePeriod = mustParseDuration(text) }
 }
 
 // signingCAs returns the certificates of the CAs that currently sign, in the order of caSecretNames.

@@ -46,7 +46,7 @@ func TestRecoverFromSurvivor(t *testing.T) {
 	c.waitForRestoreReason(recovery, "QuorumLost", "lostMembers: ["+lostID+"]")
 	kubectl(t, "-n", c.namespace.name, "patch", "etcdrestore", "back", "--type=merge", "-p", `{"spec":{"lostMembers":["`+lostID+`"]}}`)
 	c.waitForRestoreReason(recovery, "RecoveringFromSurvivor", c.memberName(2), "have stopped")
-	if r := c.object().Status.Restore; r == nil || r.Survivor != "" {
+	if r := c.object().Status.Record.Restore; r == nil || r.Survivor != "" {
 		promise.Broken(t, "a survivor was chosen while a pod of the lost member is there: %+v", r)
 	}
 	release()
@@ -72,12 +72,12 @@ func TestRecoverFromSurvivor(t *testing.T) {
 	c.assertConverged(c.waitForReady())
 }
 
-// TestQuorumLossSurvivor verifies that spec.quorumLoss: Survivor recovers the cluster automatically, but only with
+// TestQuorumLossSurvivor verifies that spec.quorumLoss.policy: Survivor recovers the cluster automatically, but only with
 // evidence that the other members' data is lost.
 func TestQuorumLossSurvivor(t *testing.T) {
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3, func(c *v1alpha1.EtcdCluster) {
-		c.Spec.QuorumLoss, c.Spec.QuorumLossAfter = v1alpha1.QuorumLossSurvivor, &v1alpha1.Duration{Duration: 10 * time.Second}
+		c.Spec.QuorumLoss.Policy, c.Spec.QuorumLoss.After = v1alpha1.QuorumLossSurvivor, &v1alpha1.Duration{Duration: 10 * time.Second}
 	})
 	keys, before := c.writeKeys("before", 20), c.identities()
 	release := c.stopMember(2)
@@ -96,7 +96,7 @@ func TestQuorumLossSurvivor(t *testing.T) {
 	}
 	release()
 	c.waitFor("is back", func(o *v1alpha1.EtcdCluster) error {
-		if r := o.Status.Restore; r == nil || r.CompletionTime == nil || r.Survivor != before.memberIDs[c.memberName(0)] {
+		if r := o.Status.Record.Restore; r == nil || r.CompletionTime == nil || r.Survivor != before.memberIDs[c.memberName(0)] {
 			return fmt.Errorf("restore %+v", r)
 		}
 		return checkReady(o)

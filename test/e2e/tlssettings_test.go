@@ -28,7 +28,7 @@ func TestTLSSettings(t *testing.T) {
 	t.Parallel()
 	const listedSuite = tls.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384
 	c := newNamespace(t).createReadyCluster("demo", 1, func(o *v1alpha1.EtcdCluster) {
-		o.Spec.Auth = &v1alpha1.Auth{Enabled: new(true), Token: v1alpha1.AuthTokenJWT}
+		o.Spec.Auth = &v1alpha1.Auth{Mode: v1alpha1.AuthEnabled, Token: v1alpha1.AuthTokenJWT}
 		o.Spec.TLS.CipherSuites = []v1alpha1.CipherSuite{v1alpha1.CipherSuite(tls.CipherSuiteName(listedSuite))}
 		o.Spec.TLS.ClientCertificates = v1alpha1.ClientCertificatesOptional
 		o.Spec.Etcd.MaxRequestBytes = new(resource.MustParse("50Mi"))

@@ -22,9 +22,9 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// withAuthEnabled sets spec.auth.enabled.
-func withAuthEnabled(enabled bool) clusterOption {
-	return func(o *v1alpha1.EtcdCluster) { o.Spec.Auth = &v1alpha1.Auth{Enabled: &enabled} }
+// withAuth sets spec.auth.mode.
+func withAuth(mode v1alpha1.AuthMode) clusterOption {
+	return func(o *v1alpha1.EtcdCluster) { o.Spec.Auth = &v1alpha1.Auth{Mode: mode} }
 }
 
 // newEtcdUser returns an EtcdUser that can read and write the keys with the prefixes.

@@ -46,7 +46,7 @@ func TestUserGate(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := newNamespace(t).createReadyCluster("demo", tc.replicas, withAuthEnabled(true))
+			c := newNamespace(t).createReadyCluster("demo", tc.replicas, withAuth(v1alpha1.AuthEnabled))
 			c.create(c.newEtcdUser("app", v1alpha1.CredentialsCertificate, "/a/"))
 			app, admin, roles := c.waitForUser("app"), c.client(), make([]string, 70)
 			for i := range roles {
@@ -66,7 +66,7 @@ func TestUserGate(t *testing.T) {
 			for _, role := range roles {
 				must(t, errorOf(admin.RoleDelete(callContext(t), role)))
 			}
-			c.update(withAuthEnabled(true))
+			c.update(withAuth(v1alpha1.AuthEnabled))
 			c.waitForReady()
 			waitForAccess(t, app.dial(0), "/a/1", "/b/1")
 			keys.verifyWith(app.dial(0))

@@ -24,7 +24,7 @@ import (
 // that user, and that limits are changed and removed on open connections, without a restart.
 func TestUserLimits(t *testing.T) {
 	t.Parallel()
-	c := newNamespace(t).createCluster("demo", 3, withAuthEnabled(true))
+	c := newNamespace(t).createCluster("demo", 3, withAuth(v1alpha1.AuthEnabled))
 	c.create(c.newEtcdUser("noisy", v1alpha1.CredentialsCertificate, "/noisy/"), c.newEtcdUser("neighbour", v1alpha1.CredentialsPassword, "/neighbour/"))
 	noisy, neighbour := c.waitForUser("noisy"), c.waitForUser("neighbour")
 	c.waitForReady()

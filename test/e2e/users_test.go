@@ -26,7 +26,7 @@ func TestUsers(t *testing.T) {
 	for _, version := range []string{version35, version36, etcdVersion} {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()
-			c := newNamespace(t).createCluster("demo", 1, withVersion(version), withAuthEnabled(true))
+			c := newNamespace(t).createCluster("demo", 1, withVersion(version), withAuth(v1alpha1.AuthEnabled))
 			c.applyText(readCodeBlock(t, clientsPage, "app-user"))
 			orders := c.newEtcdUser("orders", v1alpha1.CredentialsPassword, "/orders/")
 			orders.Spec.Permissions = append(orders.Spec.Permissions,
@@ -49,7 +49,7 @@ func TestUsers(t *testing.T) {
 			c.testUserDrift(adminClient)
 
 			sharedClient := c.client()
-			c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Auth.SharedClient = new(false) })
+			c.update(func(o *v1alpha1.EtcdCluster) { o.Spec.Auth.SharedClient = v1alpha1.SharedClientDenied })
 			waitForAccess(t, sharedClient, "", "/clients/1")
 			c.waitForReady()
 			waitForAccess(t, appClient, "/clients/1", "/orders/1")
@@ -107,7 +107,7 @@ func (c *cluster) testUserDrift(admin *clientv3.Client) {
 func TestUsersRefused(t *testing.T) {
 	t.Parallel()
 	c := &cluster{newNamespace(t), "demo"}
-	plaintext := newEtcdCluster("plain", 1, withAuthEnabled(true))
+	plaintext := newEtcdCluster("plain", 1, withAuth(v1alpha1.AuthEnabled))
 	plaintext.Namespace, plaintext.Spec.TLS.Disabled = c.namespace.name, true
 	for phrase, err := range map[string]error{
 		"spec.auth requires TLS":   testEnv.Create(callContext(t), plaintext),
@@ -123,12 +123,12 @@ func TestUsersRefused(t *testing.T) {
 	c.create(foreign, taken, c.newEtcdUser("root", v1alpha1.CredentialsCertificate, "/root/"))
 	c.waitForUserReason("root", "ClusterNotFound", "demo")
 	c.createReadyCluster("demo", 1)
-	c.waitForUserReason("root", reason.AuthDisabled, "spec.auth.enabled")
+	c.waitForUserReason("root", reason.AuthDisabled, "spec.auth.mode")
 	if out := kubectl(t, "-n", c.namespace.name, "get", "secret", "demo-user-root", "--ignore-not-found"); strings.Contains(out, "demo-user-root") {
 		t.Error("a certificate was issued while it gives access to all keys")
 	}
 
-	c.update(withAuthEnabled(true))
+	c.update(withAuth(v1alpha1.AuthEnabled))
 	root := c.waitForUser("root") // this name gives no privileges
 	rootClient := root.dial(0)
 	waitForAccess(t, rootClient, "/root/1", "/taken/1")
@@ -141,7 +141,7 @@ func TestUsersRefused(t *testing.T) {
 	c.remove(foreign)
 	c.waitForUser("taken")
 
-	c.update(withAuthEnabled(false))
+	c.update(withAuth(v1alpha1.AuthDisabled))
 	c.waitForCondition(v1alpha1.ConditionAuthReady, metav1.ConditionFalse, string(reason.UsersExist))
 	waitForAccess(t, rootClient, "/root/1", "/taken/1")
 	c.remove(taken)
@@ -154,7 +154,7 @@ func TestUsersRefused(t *testing.T) {
 // and no others. An EtcdUser of the same name does not make the old certificate work again.
 func TestUserDeleted(t *testing.T) {
 	t.Parallel()
-	c := newNamespace(t).createCluster("demo", 3, withAuthEnabled(true))
+	c := newNamespace(t).createCluster("demo", 3, withAuth(v1alpha1.AuthEnabled))
 	c.create(c.newEtcdUser("certificate", v1alpha1.CredentialsCertificate, "/a/"), c.newEtcdUser("password", v1alpha1.CredentialsPassword, "/a/"),
 		c.newEtcdUser("stays", v1alpha1.CredentialsCertificate, "/a/", "/b/"))
 	certificate, password, stays := c.waitForUser("certificate"), c.waitForUser("password"), c.waitForUser("stays")
@@ -227,7 +227,7 @@ func TestUsersAfterRestore(t *testing.T) {
 	c.create(newBackupPVC(), newPVCStore())
 	keys := c.writeKeys("/a/kept", 3)
 	c.createBackup("no-auth", pvcStore).waitForComplete()
-	c.update(withAuthEnabled(true))
+	c.update(withAuth(v1alpha1.AuthEnabled))
 	c.create(c.newEtcdUser("narrowed", v1alpha1.CredentialsCertificate, "/a/", "/b/"), c.newEtcdUser("deleted", v1alpha1.CredentialsCertificate, "/b/"))
 	narrowed, deleted := c.waitForUser("narrowed"), c.waitForUser("deleted")
 	intruder := &writer{c, "intruder", "/b/intruder"}

@@ -88,7 +88,7 @@ func (ns *namespace) createStorageClass(name string, expandable bool) string {
 func withStorageSize(q string) clusterOption {
 	return func(c *v1alpha1.EtcdCluster) {
 		quantity := resource.MustParse(q)
-		c.Spec.Storage.Size = &quantity
+		c.Spec.Storage.Size = quantity
 	}
 }
 

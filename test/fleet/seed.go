@@ -33,7 +33,7 @@ func (c *Cluster) newObject() *v1alpha1.EtcdCluster {
 	return &v1alpha1.EtcdCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.Key.Namespace, Name: c.Key.Name},
 		Spec: v1alpha1.EtcdClusterSpec{
-			Replicas: Replicas, Version: Version, Storage: v1alpha1.Storage{Size: quantity.NewQuantity(volumeBytes, quantity.BinarySI)},
+			Replicas: Replicas, Version: Version, Storage: v1alpha1.Storage{Size: *quantity.NewQuantity(volumeBytes, quantity.BinarySI)},
 		},
 	}
 }
@@ -106,7 +106,7 @@ func (c *Cluster) bootstrap(object *v1alpha1.EtcdCluster) error {
 		err = errors.Join(err, m.confirmFormed(memberapi.FormedRequest{ClusterID: c.raft.id}))
 	}
 	object.Status = v1alpha1.EtcdClusterStatus{
-		Operator: OperatorNamespace + "/" + DefaultOperator, ClusterID: c.raft.id.String(), Bootstrap: record,
+		Operator: OperatorNamespace + "/" + DefaultOperator, ClusterID: c.raft.id.String(), Record: v1alpha1.ClusterRecord{Bootstrap: record},
 		Timeline: resource.TimelineToAPI(origin.Begin(c.raft.id, 0)),
 	}
 	return err

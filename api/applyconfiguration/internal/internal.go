@@ -28,7 +28,7 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.AdmittedObject
   map:
     fields:
-    - name: appliedAt
+    - name: applyTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: hash
@@ -81,16 +81,18 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.Auth
   map:
     fields:
-    - name: enabled
+    - name: mode
       type:
-        scalar: boolean
+        namedType: com.github.quorate.quorate.api.v1alpha1.AuthMode
     - name: sharedClient
       type:
-        scalar: boolean
+        namedType: com.github.quorate.quorate.api.v1alpha1.SharedClientPolicy
     - name: token
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.AuthToken
-- name: com.github.quorate.quorate.api.v1alpha1.AuthStatus
+- name: com.github.quorate.quorate.api.v1alpha1.AuthMode
+  scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.AuthRecord
   map:
     fields:
     - name: caHash
@@ -99,6 +101,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: clusterID
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.AuthStatus
+  map:
+    fields:
     - name: enabled
       type:
         scalar: boolean
@@ -122,7 +127,7 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: mode
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.CompactionMode
-      default: periodic
+      default: Periodic
     - name: retention
       type:
         scalar: string
@@ -374,6 +379,48 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: serviceAccountName
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.ClusterRecord
+  map:
+    fields:
+    - name: admitted
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.AdmittedObject
+          elementRelationship: atomic
+    - name: auth
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.AuthRecord
+    - name: bootstrap
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.BootstrapRecord
+    - name: epoch
+      type:
+        scalar: numeric
+    - name: intent
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Intent
+    - name: joining
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Joining
+    - name: outvotedMembers
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: restart
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.RestartRecord
+    - name: restore
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.RestoreRecord
+    - name: rewind
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Rewind
+    - name: volumesOwned
+      type:
+        scalar: boolean
 - name: com.github.quorate.quorate.api.v1alpha1.Compaction
   map:
     fields:
@@ -404,6 +451,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: schedule
       type:
         scalar: string
+    - name: timeZone
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.DrillResult
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.DrillStorage
@@ -417,18 +467,8 @@ var schemaYAML = typed.YAMLObject(`types:
         scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.Duration
   scalar: string
-- name: com.github.quorate.quorate.api.v1alpha1.EphemeralStorage
-  map:
-    elementType:
-      scalar: untyped
-      list:
-        elementType:
-          namedType: __untyped_atomic_
-        elementRelationship: atomic
-      map:
-        elementType:
-          namedType: __untyped_deduced_
-        elementRelationship: separable
+- name: com.github.quorate.quorate.api.v1alpha1.EgressMode
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdBackup
   map:
     fields:
@@ -823,10 +863,7 @@ var schemaYAML = typed.YAMLObject(`types:
         namedType: com.github.quorate.quorate.api.v1alpha1.Maintenance
     - name: networkPolicy
       type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.NetworkPolicyMode
-    - name: networkPolicyEgress
-      type:
-        scalar: boolean
+        namedType: com.github.quorate.quorate.api.v1alpha1.NetworkPolicy
     - name: paused
       type:
         scalar: boolean
@@ -836,9 +873,6 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: quorumLoss
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.QuorumLoss
-    - name: quorumLossAfter
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.Duration
     - name: replicas
       type:
         scalar: numeric
@@ -861,18 +895,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdClusterStatus
   map:
     fields:
-    - name: admitted
-      type:
-        list:
-          elementType:
-            namedType: com.github.quorate.quorate.api.v1alpha1.AdmittedObject
-          elementRelationship: atomic
     - name: auth
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.AuthStatus
-    - name: bootstrap
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.BootstrapRecord
     - name: clusterID
       type:
         scalar: string
@@ -887,15 +912,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - type
-    - name: epoch
+    - name: healthyVoters
       type:
         scalar: numeric
-    - name: intent
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.Intent
-    - name: joining
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.Joining
     - name: leader
       type:
         scalar: string
@@ -914,12 +933,6 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: operator
       type:
         scalar: string
-    - name: outvotedMembers
-      type:
-        list:
-          elementType:
-            scalar: string
-          elementRelationship: atomic
     - name: pendingApproval
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.PendingApproval
@@ -929,21 +942,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: readyReplicas
       type:
         scalar: numeric
+    - name: record
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.ClusterRecord
     - name: replicas
       type:
         scalar: numeric
     - name: request
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.RequestStatus
-    - name: restart
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.RestartRecord
-    - name: restore
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.RestoreRecord
-    - name: rewind
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.Rewind
     - name: selector
       type:
         scalar: string
@@ -962,9 +969,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: atomic
-    - name: volumesOwned
+    - name: voters
       type:
-        scalar: boolean
+        scalar: numeric
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdConfiguration
   map:
     fields:
@@ -1157,6 +1164,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: verifyWith
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.IngressMode
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.Intent
   map:
     fields:
@@ -1304,8 +1313,15 @@ var schemaYAML = typed.YAMLObject(`types:
         map:
           elementType:
             scalar: string
-- name: com.github.quorate.quorate.api.v1alpha1.NetworkPolicyMode
-  scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.NetworkPolicy
+  map:
+    fields:
+    - name: egress
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.EgressMode
+    - name: ingress
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.IngressMode
 - name: com.github.quorate.quorate.api.v1alpha1.NoBackupPolicy
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.NodeDrain
@@ -1422,6 +1438,15 @@ var schemaYAML = typed.YAMLObject(`types:
           - topologyKey
           - whenUnsatisfiable
 - name: com.github.quorate.quorate.api.v1alpha1.QuorumLoss
+  map:
+    fields:
+    - name: after
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Duration
+    - name: policy
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.QuorumLossPolicy
+- name: com.github.quorate.quorate.api.v1alpha1.QuorumLossPolicy
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.RecoveryCheck
   map:
@@ -1628,12 +1653,11 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: server
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.SharedClientPolicy
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.Storage
   map:
     fields:
-    - name: ephemeral
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.EphemeralStorage
     - name: size
       type:
         namedType: io.k8s.apimachinery.pkg.api.resource.Quantity
@@ -1668,7 +1692,7 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.TLS
   map:
     fields:
-    - name: authorityGrace
+    - name: caGracePeriod
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Duration
     - name: cipherSuites

@@ -74,7 +74,7 @@ metadata:
 spec:
   failurePolicy: Fail
   matchConditions:
-  - expression: oldObject.?status.?volumesOwned.orValue(false) && oldObject.spec.storage.whenDeleted
+  - expression: oldObject.?status.?record.?volumesOwned.orValue(false) && oldObject.spec.storage.whenDeleted
       == 'Retain'
     name: retained-but-owned
   matchConstraints:

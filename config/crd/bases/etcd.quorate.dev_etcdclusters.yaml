@@ -81,18 +81,25 @@ spec:
                   etcd's own authentication, which EtcdUsers need. It requires TLS. Default: Quorate leaves
                   authentication and all users as they are.
                 properties:
-                  enabled:
+                  mode:
                     description: |-
-                      True turns authentication on, which EtcdUsers need. gRPC clients with the Secret NAME-client-tls
+                      Enabled turns authentication on, which EtcdUsers need. gRPC clients with the Secret NAME-client-tls
                       keep working. JSON clients, such as Patroni and APISIX, fail until you restart them with the
-                      password of an EtcdUser. False turns it off when no EtcdUser is left. Changing it restarts
-                      nothing. Default: Quorate leaves authentication and all users as they are.
-                    type: boolean
+                      password of an EtcdUser. Disabled turns it off when no EtcdUser is left. Unmanaged leaves
+                      authentication and all users as they are. Changing it restarts nothing. Default: Unmanaged.
+                    enum:
+                    - Enabled
+                    - Disabled
+                    - Unmanaged
+                    type: string
                   sharedClient:
                     description: |-
                       Whether the certificate in the Secret NAME-client-tls keeps full access while authentication
-                      is on. Set it to false when every application has an EtcdUser. Default: true.
-                    type: boolean
+                      is on. Set it to Denied when every application has an EtcdUser. Default: Allowed.
+                    enum:
+                    - Allowed
+                    - Denied
+                    type: string
                   token:
                     description: |-
                       The kind of token that a client gets for its password. A Simple token becomes invalid when
@@ -104,9 +111,11 @@ spec:
                     type: string
                 type: object
                 x-kubernetes-validations:
-                - message: spec.auth.sharedClient has no effect without spec.auth.enabled;
-                    set enabled to true, or remove sharedClient
-                  rule: '!has(self.sharedClient) || has(self.enabled)'
+                - message: spec.auth.sharedClient has no effect while spec.auth.mode
+                    is Unmanaged, which is the default; set mode to Enabled, or remove
+                    sharedClient
+                  rule: '!has(self.sharedClient) || (has(self.mode) && self.mode !=
+                    ''Unmanaged'')'
               bootstrap:
                 description: |-
                   Source of the initial data. You can add, change and remove it at any time. It has no effect
@@ -1239,18 +1248,18 @@ spec:
                       `maintenance.compaction`. A kube-apiserver compacts its own etcd and does not need this.
                     properties:
                       mode:
-                        default: periodic
+                        default: Periodic
                         description: |-
-                          periodic keeps the revisions of a period of time; revision keeps a number of revisions.
-                          Default: periodic.
+                          Periodic keeps the revisions of a period of time; Revision keeps a number of revisions.
+                          Default: Periodic.
                         enum:
-                        - periodic
-                        - revision
+                        - Periodic
+                        - Revision
                         type: string
                       retention:
                         description: |-
-                          How much to keep. With mode periodic a duration in days, hours, minutes and
-                          seconds such as 1d or 30m; with mode revision a number of revisions such as
+                          How much to keep. With mode Periodic a duration in days, hours, minutes and
+                          seconds such as 1d or 30m; with mode Revision a number of revisions such as
                           "10000". No default.
                         maxLength: 16
                         minLength: 1
@@ -1262,16 +1271,16 @@ spec:
                     - fieldPath: .retention
                       message: spec.etcd.autoCompaction.retention must be a duration
                         of at least 1s, in days, hours, minutes and seconds such as
-                        1h, when mode is periodic
-                      rule: '(has(self.mode) && self.mode != ''periodic'') || ((self.retention
+                        1h, when mode is Periodic
+                      rule: '(has(self.mode) && self.mode != ''Periodic'') || ((self.retention
                         != '''' && self.retention.matches(''^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$''))
                         && (duration(self.retention.replace(''d'', ''h'')).getSeconds()
                         + (self.retention.contains(''d'') ? int(self.retention.split(''d'')[0])
                         * 23 * 3600 : 0)) >= 1)'
                     - fieldPath: .retention
                       message: spec.etcd.autoCompaction.retention must be a number
-                        of revisions such as 10000 when mode is revision
-                      rule: '!has(self.mode) || self.mode != ''revision'' || self.retention.matches(''^[1-9][0-9]{0,9}$'')'
+                        of revisions such as 10000 when mode is Revision
+                      rule: '!has(self.mode) || self.mode != ''Revision'' || self.retention.matches(''^[1-9][0-9]{0,9}$'')'
                   electionTimeout:
                     description: |-
                       Time without a heartbeat after which a member starts an election, in milliseconds or
@@ -1948,20 +1957,27 @@ spec:
                             <= 0)'
                       schedule:
                         description: |-
-                          When defragmentation may start: within one hour after each scheduled time, in UTC.
-                          Five-field cron format with numbers only, such as `30 2 * * *`. Default: at any time.
-                        maxLength: 64
-                        pattern: ^([0-9*,/-]+)( [0-9*,/-]+){4}$
+                          When defragmentation may start: within one hour after each scheduled time. The syntax is that
+                          of an EtcdBackupSchedule, such as `30 2 * * *` or @weekly. Default: at any time.
+                        maxLength: 128
                         type: string
                         x-kubernetes-validations:
                         - message: spec.maintenance.defragmentation.schedule must
-                            have five numeric cron fields (minute, hour, day of month,
-                            month, day of week), such as `30 2 * * *`; correct it
-                          rule: self.matches('^(\\*|[0-5]?[0-9](-[0-5]?[0-9])?)(/[1-9][0-9]?)?(,(\\*|[0-5]?[0-9](-[0-5]?[0-9])?)(/[1-9][0-9]?)?)*
-                            (\\*|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]?)?(,(\\*|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]?)?)*
-                            (\\*|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]?)?(,(\\*|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]?)?)*
-                            (\\*|(0?[1-9]|1[0-2])(-(0?[1-9]|1[0-2]))?)(/[1-9])?(,(\\*|(0?[1-9]|1[0-2])(-(0?[1-9]|1[0-2]))?)(/[1-9])?)*
-                            (\\*|[0-6](-[0-6])?)(/[1-9])?(,(\\*|[0-6](-[0-6])?)(/[1-9])?)*$')
+                            have five cron fields (minute, hour, day of month, month,
+                            day of week), such as `30 2 * * *`, or be one of @hourly,
+                            @daily, @weekly, @monthly and @yearly; correct it
+                          rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|[0-9A-Za-z*?,/-]+(
+                            +[0-9A-Za-z*?,/-]+){4})$')
+                      timeZone:
+                        description: 'IANA name of the time zone of `schedule`, such
+                          as Europe/Berlin. Default: UTC.'
+                        maxLength: 64
+                        type: string
+                        x-kubernetes-validations:
+                        - message: spec.maintenance.defragmentation.timeZone must
+                            be an IANA name such as Europe/Berlin; correct it, or
+                            omit it for UTC
+                          rule: self.matches('^[A-Za-z0-9+_/-]*$') && self != 'Local'
                     type: object
                   nodeDrain:
                     description: |-
@@ -1996,21 +2012,29 @@ spec:
                 type: object
               networkPolicy:
                 description: |-
-                  Who can connect to the client and metrics ports, if the network enforces
-                  NetworkPolicies. Open: anyone, even in a namespace that denies by default. Restricted:
-                  only Quorate's own pods; allow your clients and Prometheus with your own NetworkPolicy.
-                  Changing it restarts nothing. Default: Open.
-                enum:
-                - Open
-                - Restricted
-                type: string
-              networkPolicyEgress:
-                description: |-
-                  Set this in a namespace that denies egress by default. It adds Egress rules that let the
-                  members and the cluster's Jobs connect to the members and to DNS. Any other destination,
-                  such as a backup store or a mesh, then needs a NetworkPolicy of your own. Changing it
-                  restarts nothing. Default: false, and no pod is selected for Egress.
-                type: boolean
+                  Which connections the cluster's NetworkPolicies allow, if the network enforces them.
+                  Changing it restarts nothing. Default: any client can connect, and egress is left as it is.
+                properties:
+                  egress:
+                    description: |-
+                      Set this to Restricted in a namespace that denies egress by default. The members and the
+                      cluster's Jobs can then connect to the members and to DNS. Any other destination, such as a
+                      backup store or a mesh, then needs a NetworkPolicy of your own. Default: Unmanaged, which
+                      selects no pod for Egress.
+                    enum:
+                    - Unmanaged
+                    - Restricted
+                    type: string
+                  ingress:
+                    description: |-
+                      Who can connect to the client and metrics ports. Open: anyone, even in a namespace that
+                      denies by default. Restricted: only Quorate's own pods; allow your clients and Prometheus
+                      with your own NetworkPolicy. Default: Open.
+                    enum:
+                    - Open
+                    - Restricted
+                    type: string
+                type: object
               paused:
                 description: |-
                   Whether Quorate stops changing this cluster. Default: false. While true, etcd
@@ -3288,30 +3312,34 @@ spec:
                     x-kubernetes-list-type: map
                 type: object
               quorumLoss:
-                description: |-
-                  What Quorate does when quorum is lost. Manual: it waits until you bring members back or
-                  apply an EtcdRestore. Survivor: after quorumLossAfter, it creates an EtcdRestore with
-                  source Survivor, but only if every member without data is proven lost. Writes that only
-                  the lost members have are then lost. Default: Manual.
-                enum:
-                - Manual
-                - Survivor
-                type: string
-              quorumLossAfter:
-                description: |-
-                  How long quorum has to be lost before quorumLoss takes effect, such as 10m.
-                  Default: 5m.
-                maxLength: 22
-                pattern: ^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
-                type: string
-                x-kubernetes-validations:
-                - message: spec.quorumLossAfter must be between 10s and 240h, in days,
-                    hours, minutes and seconds such as 10m
-                  rule: '(self != '''' && self.matches(''^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$''))
-                    && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
-                    ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) >= duration(''10s'').getSeconds()
-                    && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
-                    ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) <= duration(''240h'').getSeconds()'
+                description: 'What Quorate does when quorum is lost. Default: it waits
+                  for you.'
+                properties:
+                  after:
+                    description: |-
+                      How long quorum has to be lost before `policy` takes effect, such as 10m; between 10s and
+                      240h. Default: 5m.
+                    maxLength: 22
+                    pattern: ^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
+                    type: string
+                    x-kubernetes-validations:
+                    - message: spec.quorumLoss.after must be between 10s and 240h,
+                        in days, hours, minutes and seconds such as 10m
+                      rule: '(self != '''' && self.matches(''^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$''))
+                        && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
+                        ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) >= duration(''10s'').getSeconds()
+                        && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
+                        ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) <= duration(''240h'').getSeconds()'
+                  policy:
+                    description: |-
+                      Manual: Quorate waits until you bring members back or apply an EtcdRestore. Survivor: it
+                      creates an EtcdRestore with source Survivor, but only if every member without data is
+                      proven lost. Writes that only the lost members have are then lost. Default: Manual.
+                    enum:
+                    - Manual
+                    - Survivor
+                    type: string
+                type: object
               replicas:
                 default: 3
                 description: |-
@@ -3350,17 +3378,12 @@ spec:
               storage:
                 description: Where each member stores its data.
                 properties:
-                  ephemeral:
-                    description: |-
-                      Not supported by this release: set `size` instead. `ephemeral: {}` is reserved for
-                      running without persistent volumes, where a member loses its data with its pod.
-                    type: object
                   size:
                     anyOf:
                     - type: integer
                     - type: string
                     description: |-
-                      Size of each member's volume, such as 8Gi; between 1Gi and 64Ti. Required; no default.
+                      Size of each member's volume, such as 8Gi; between 1Gi and 64Ti. No default.
                       If you increase it, the volumes are expanded while the members run, if their StorageClass
                       allows it. You can set it back, but volumes never shrink, and a size below that of the
                       smallest volume does not apply to new members either. etcd's database uses only part of
@@ -3401,22 +3424,9 @@ spec:
                     - Retain
                     - Delete
                     type: string
+                required:
+                - size
                 type: object
-                x-kubernetes-validations:
-                - message: 'spec.storage.size is required: set it to the size of each
-                    member''s volume, such as 8Gi'
-                  rule: has(self.size) || has(self.ephemeral)
-                - message: spec.storage.size and spec.storage.ephemeral are mutually
-                    exclusive; remove ephemeral
-                  rule: '!has(self.size) || !has(self.ephemeral)'
-                - fieldPath: .ephemeral
-                  message: spec.storage.ephemeral is not supported by this release
-                    of Quorate; remove it and set spec.storage.size
-                  rule: '!has(self.ephemeral)'
-                - message: spec.storage cannot change between size and ephemeral while
-                    the cluster exists; set it back to what it was
-                  rule: has(self.size) == has(oldSelf.size) && has(self.ephemeral)
-                    == has(oldSelf.ephemeral)
               storeName:
                 description: |-
                   Name of the EtcdBackupStore of this cluster, in the same namespace. Backups, schedules, restores
@@ -3430,7 +3440,7 @@ spec:
                   with CAs that Quorate creates for this cluster only. `tls: {}` is the same as omitting
                   the field.
                 properties:
-                  authorityGrace:
+                  caGracePeriod:
                     description: |-
                       How long clients have to load new CAs when Quorate's CAs are rotated or `issuerRef`
                       changes, such as 72h; between 1s and 8760h. The same period then passes again before the
@@ -3439,7 +3449,7 @@ spec:
                     pattern: ^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
                     type: string
                     x-kubernetes-validations:
-                    - message: spec.tls.authorityGrace must be between 1s and 8760h,
+                    - message: spec.tls.caGracePeriod must be between 1s and 8760h,
                         in days, hours, minutes and seconds such as 72h
                       rule: '(self != '''' && self.matches(''^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$''))
                         && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
@@ -3491,20 +3501,21 @@ spec:
                     description: |-
                       A cert-manager issuer that signs the members' server certificate, instead of Quorate's
                       own CA. Clients and peers still need certificates from this cluster's own CAs.
-                      Default: none. When it changes, clients have `authorityGrace` to load the new CA.
+                      Default: none. When it changes, clients have `caGracePeriod` to load the new CA.
                     properties:
                       group:
                         default: cert-manager.io
-                        description: 'API group of the issuer. Default: cert-manager.io.'
+                        description: 'API group of the issuer, such as awspca.cert-manager.io.
+                          Default: cert-manager.io.'
                         maxLength: 253
                         type: string
                       kind:
                         default: Issuer
-                        description: 'Issuer, in the same namespace, or ClusterIssuer.
-                          Default: Issuer.'
-                        enum:
-                        - Issuer
-                        - ClusterIssuer
+                        description: |-
+                          Issuer, in the same namespace, ClusterIssuer, or the kind of an external issuer, such as
+                          AWSPCAClusterIssuer, which also needs `group`. Default: Issuer.
+                        maxLength: 63
+                        pattern: ^[A-Za-z]([-A-Za-z0-9]*[A-Za-z0-9])?$
                         type: string
                       name:
                         description: Name of the issuer.
@@ -3723,9 +3734,9 @@ spec:
               message: spec.etcd.quotaBackend must be at least 512Mi below spec.storage.size,
                 which also holds the write-ahead log and snapshots; lower the quota
                 or raise the size
-              rule: '!has(self.etcd) || !has(self.etcd.quotaBackend) || !has(self.storage.size)
-                || ![string(self.etcd.quotaBackend), string(self.storage.size)].all(q,
-                q.matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$'')) || quantity(string(self.etcd.quotaBackend)).add(quantity(''512Mi'')).compareTo(quantity(string(self.storage.size)))
+              rule: '!has(self.etcd) || !has(self.etcd.quotaBackend) || ![string(self.etcd.quotaBackend),
+                string(self.storage.size)].all(q, q.matches(''^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$''))
+                || quantity(string(self.etcd.quotaBackend)).add(quantity(''512Mi'')).compareTo(quantity(string(self.storage.size)))
                 <= 0'
             - fieldPath: .storeName
               message: spec.bootstrap.restore needs a store to read; set spec.storeName
@@ -3765,51 +3776,10 @@ spec:
               Observed state of the cluster, and what Quorate is doing. It does not change while the
               cluster is in a steady state.
             properties:
-              admitted:
-                description: |-
-                  The objects that an admission policy or webhook changed when the operator last applied
-                  them. These changes are not repaired.
-                items:
-                  description: AdmittedObject records how the API server's response
-                    to an apply differed from the request.
-                  properties:
-                    appliedAt:
-                      description: When the object was applied.
-                      maxLength: 35
-                      pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
-                      type: string
-                    hash:
-                      description: Hash of the changed fields, with their requested
-                        and their stored values.
-                      maxLength: 64
-                      type: string
-                    object:
-                      description: The object, as `Kind/name`.
-                      maxLength: 317
-                      type: string
-                  required:
-                  - appliedAt
-                  - hash
-                  - object
-                  type: object
-                maxItems: 16
-                type: array
-                x-kubernetes-list-type: atomic
               auth:
-                description: The state of etcd's authentication. Not set without `spec.auth.enabled`.
+                description: The state of etcd's authentication. Not set while `spec.auth.mode`
+                  is Unmanaged.
                 properties:
-                  caHash:
-                    description: |-
-                      A hash of the CAs with which the Secrets of the EtcdUsers are up to date. Each stage of a
-                      CA rotation waits for it.
-                    maxLength: 64
-                    type: string
-                  clusterID:
-                    description: |-
-                      The cluster's ID at that time. A new or restored cluster serves clients only when this equals
-                      `status.clusterID`.
-                    maxLength: 32
-                    type: string
                   enabled:
                     description: Whether authentication is on.
                     type: boolean
@@ -3844,234 +3814,6 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                 type: object
-              bootstrap:
-                description: 'How the cluster was bootstrapped: with which token,
-                  and on which volumes.'
-                properties:
-                  discarding:
-                    description: |-
-                      Whether this attempt failed before it reached a quorum. If so, its volumes are wiped for
-                      the next attempt.
-                    type: boolean
-                  members:
-                    description: The members of the new cluster, each with its volume.
-                    items:
-                      description: BootstrapMember is one member of a bootstrap.
-                      properties:
-                        name:
-                          description: Name of the member.
-                          maxLength: 253
-                          type: string
-                        volumeID:
-                          description: ID of the member's volume.
-                          maxLength: 128
-                          type: string
-                      required:
-                      - name
-                      - volumeID
-                      type: object
-                    maxItems: 16
-                    type: array
-                    x-kubernetes-list-map-keys:
-                    - name
-                    x-kubernetes-list-type: map
-                  origin:
-                    description: The timeline that this attempt begins. All members
-                      get the same value.
-                    properties:
-                      minRevision:
-                        description: Lowest allowed first revision. Not set for an
-                          empty cluster or a drill.
-                        format: int64
-                        maximum: 9007199254740991
-                        minimum: -9007199254740991
-                        type: integer
-                        x-kubernetes-validations:
-                        - message: must be an integer
-                          rule: type(self) == int
-                      parent:
-                        description: Timeline of the backup. Not set for an empty
-                          cluster, or for a snapshot file without a manifest.
-                        properties:
-                          ancestors:
-                            description: IDs of the timeline that the data came from,
-                              of its parent, and so on.
-                            items:
-                              maxLength: 32
-                              type: string
-                            maxItems: 32
-                            type: array
-                            x-kubernetes-list-type: atomic
-                          firstRevision:
-                            description: Revision at which the timeline began to serve.
-                            format: int64
-                            maximum: 9007199254740991
-                            minimum: -9007199254740991
-                            type: integer
-                            x-kubernetes-validations:
-                            - message: must be an integer
-                              rule: type(self) == int
-                          forkRevision:
-                            description: Last revision of the data with which the
-                              timeline began. Not set if it began empty.
-                            format: int64
-                            maximum: 9007199254740991
-                            minimum: -9007199254740991
-                            type: integer
-                            x-kubernetes-validations:
-                            - message: must be an integer
-                              rule: type(self) == int
-                          id:
-                            description: ID of the timeline. It is the etcd cluster
-                              ID, in hexadecimal.
-                            maxLength: 32
-                            type: string
-                          lineage:
-                            description: ID of the first timeline from which this
-                              one descends.
-                            maxLength: 32
-                            type: string
-                          recoveries:
-                            description: How many of the first `ancestors` ended with
-                              a recovery from a survivor.
-                            format: int32
-                            maximum: 2147483647
-                            minimum: -2147483647
-                            type: integer
-                            x-kubernetes-validations:
-                            - message: must be an integer
-                              rule: type(self) == int
-                          replaced:
-                            description: IDs of the timelines that in-place restores
-                              have ended, newest first.
-                            items:
-                              maxLength: 32
-                              type: string
-                            maxItems: 32
-                            type: array
-                            x-kubernetes-list-type: atomic
-                          request:
-                            description: The object that asked for the timeline.
-                            properties:
-                              kind:
-                                description: EtcdCluster or EtcdRestore.
-                                maxLength: 253
-                                type: string
-                              name:
-                                description: Name of the object.
-                                maxLength: 253
-                                type: string
-                              uid:
-                                description: UID of the object.
-                                maxLength: 253
-                                type: string
-                            required:
-                            - kind
-                            - name
-                            - uid
-                            type: object
-                        required:
-                        - id
-                        - lineage
-                        type: object
-                      replaces:
-                        description: IDs of the timeline that an in-place restore
-                          ends, and of those that it superseded.
-                        items:
-                          maxLength: 32
-                          type: string
-                        maxItems: 32
-                        type: array
-                        x-kubernetes-list-type: atomic
-                      request:
-                        description: The object that asked for the timeline.
-                        properties:
-                          kind:
-                            description: EtcdCluster or EtcdRestore.
-                            maxLength: 253
-                            type: string
-                          name:
-                            description: Name of the object.
-                            maxLength: 253
-                            type: string
-                          uid:
-                            description: UID of the object.
-                            maxLength: 253
-                            type: string
-                        required:
-                        - kind
-                        - name
-                        - uid
-                        type: object
-                    type: object
-                  restore:
-                    description: The snapshot that the cluster was restored from.
-                      Not set if the cluster started empty.
-                    properties:
-                      originUnchecked:
-                        description: Whether anyone who can write to the store could
-                          have made the snapshot.
-                        type: boolean
-                      reached:
-                        description: The time and revision of the restored data. Absent
-                          if a backup or file was named.
-                        properties:
-                          fromArchive:
-                            description: Whether the archive was used. Otherwise only
-                              a backup is restored, which can be older than `at`.
-                            type: boolean
-                          lastSegment:
-                            description: Name of the last segment of the archive that
-                              was merged into the backup.
-                            maxLength: 215
-                            type: string
-                          revision:
-                            description: The last revision that is restored. Without
-                              the archive, a lower bound.
-                            format: int64
-                            maximum: 9007199254740991
-                            minimum: -9007199254740991
-                            type: integer
-                            x-kubernetes-validations:
-                            - message: must be an integer
-                              rule: type(self) == int
-                          time:
-                            description: When the cluster had this state, in UTC.
-                              Without the archive, when the backup started.
-                            maxLength: 35
-                            pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
-                            type: string
-                            x-kubernetes-validations:
-                            - message: time must be in UTC with six decimal places,
-                                such as 2026-01-31T12:00:00.250000Z
-                              rule: self.matches('[.][0-9]{6}Z$')
-                        required:
-                        - revision
-                        type: object
-                      sha256:
-                        description: SHA-256 of the snapshot, in hexadecimal digits.
-                        maxLength: 64
-                        type: string
-                      verifiedSegments:
-                        description: For the cluster of a drill, the number of segments
-                          of the archive that were verified.
-                        format: int64
-                        maximum: 9007199254740991
-                        minimum: -9007199254740991
-                        type: integer
-                        x-kubernetes-validations:
-                        - message: must be an integer
-                          rule: type(self) == int
-                    required:
-                    - sha256
-                    type: object
-                  token:
-                    description: The cluster token. Each attempt uses a new one.
-                    maxLength: 128
-                    type: string
-                required:
-                - token
-                type: object
               clusterID:
                 description: |-
                   The cluster's ID as etcd prints it, in hexadecimal. Set once the cluster is formed. Only
@@ -4087,7 +3829,7 @@ spec:
               conditions:
                 description: |-
                   The cluster's conditions: Ready, QuorumAvailable, Progressing, Stalled, BackupHealthy,
-                  CertificatesValid, Secured, and AuthReady if `spec.auth.enabled` is set.
+                  CertificatesValid, Secured, and AuthReady if `spec.auth.mode` is Enabled or Disabled.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -4152,62 +3894,16 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
-              epoch:
-                description: |-
-                  Which set of volumes the cluster uses. Each in-place restore creates a new set. PVCs are
-                  named data-POD in the first set (0 or 1), and data-N-POD in later ones.
+              healthyVoters:
+                description: Number of voters that are healthy. It is 0 without a
+                  quorum.
                 format: int32
                 maximum: 2147483647
-                minimum: 0
+                minimum: -2147483647
                 type: integer
                 x-kubernetes-validations:
                 - message: must be an integer
                   rule: type(self) == int
-              intent:
-                description: The operator's most recent action, recorded before it
-                  was performed.
-                properties:
-                  action:
-                    description: Name of the action.
-                    maxLength: 64
-                    type: string
-                  number:
-                    description: Sequence number of the action.
-                    format: int64
-                    maximum: 9007199254740991
-                    minimum: -9007199254740991
-                    type: integer
-                    x-kubernetes-validations:
-                    - message: must be an integer
-                      rule: type(self) == int
-                  target:
-                    description: The member or object that the action changes.
-                    maxLength: 317
-                    type: string
-                required:
-                - action
-                - number
-                type: object
-              joining:
-                description: 'The most recently added learner: its ID and its volume.'
-                properties:
-                  id:
-                    description: The member's ID as etcd prints it, in hexadecimal.
-                    maxLength: 32
-                    type: string
-                  name:
-                    description: Name of the member.
-                    maxLength: 253
-                    type: string
-                  volumeID:
-                    description: ID of the volume.
-                    maxLength: 128
-                    type: string
-                required:
-                - id
-                - name
-                - volumeID
-                type: object
               leader:
                 description: Name of the leader's pod. Empty while there is no leader.
                 maxLength: 253
@@ -4282,16 +3978,6 @@ spec:
                   the cluster.
                 maxLength: 317
                 type: string
-              outvotedMembers:
-                description: |-
-                  IDs of the members whose data differed from that of a majority, until a later
-                  comparison clears them. After a loss of quorum, other members are preferred as the survivor.
-                items:
-                  maxLength: 32
-                  type: string
-                maxItems: 32
-                type: array
-                x-kubernetes-list-type: atomic
               pendingApproval:
                 description: The restart that waits for approval while spec.update.mode
                   is Supervised. Not set if none waits.
@@ -4317,7 +4003,8 @@ spec:
                 - value
                 type: object
               quorum:
-                description: Healthy voters out of all voters, such as "3/3".
+                description: '`healthyVoters` out of `voters`, such as "3/3", for
+                  display.'
                 maxLength: 16
                 type: string
               readyReplicas:
@@ -4329,6 +4016,557 @@ spec:
                 x-kubernetes-validations:
                 - message: must be an integer
                   rule: type(self) == int
+              record:
+                description: |-
+                  Private to Quorate: the operator's memory of this cluster. Its fields can change in any
+                  release, so do not read or edit them.
+                properties:
+                  admitted:
+                    description: |-
+                      The objects that an admission policy or webhook changed when the operator last applied
+                      them. These changes are not repaired.
+                    items:
+                      description: AdmittedObject records how the API server's response
+                        to an apply differed from the request.
+                      properties:
+                        applyTime:
+                          description: When the object was applied.
+                          maxLength: 35
+                          pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                          type: string
+                        hash:
+                          description: Hash of the changed fields, with their requested
+                            and their stored values.
+                          maxLength: 64
+                          type: string
+                        object:
+                          description: The object, as `Kind/name`.
+                          maxLength: 317
+                          type: string
+                      required:
+                      - applyTime
+                      - hash
+                      - object
+                      type: object
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  auth:
+                    description: What the users were last reconciled with. Not set
+                      while authentication is unmanaged.
+                    properties:
+                      caHash:
+                        description: |-
+                          A hash of the CAs with which the Secrets of the EtcdUsers are up to date. Each stage of a
+                          CA rotation waits for it.
+                        maxLength: 64
+                        type: string
+                      clusterID:
+                        description: |-
+                          The cluster's ID at that time. A new or restored cluster serves clients only when this equals
+                          `status.clusterID`.
+                        maxLength: 32
+                        type: string
+                    type: object
+                  bootstrap:
+                    description: 'How the cluster was bootstrapped: with which token,
+                      and on which volumes.'
+                    properties:
+                      discarding:
+                        description: |-
+                          Whether this attempt failed before it reached a quorum. If so, its volumes are wiped for
+                          the next attempt.
+                        type: boolean
+                      members:
+                        description: The members of the new cluster, each with its
+                          volume.
+                        items:
+                          description: BootstrapMember is one member of a bootstrap.
+                          properties:
+                            name:
+                              description: Name of the member.
+                              maxLength: 253
+                              type: string
+                            volumeID:
+                              description: ID of the member's volume.
+                              maxLength: 128
+                              type: string
+                          required:
+                          - name
+                          - volumeID
+                          type: object
+                        maxItems: 16
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      origin:
+                        description: The timeline that this attempt begins. All members
+                          get the same value.
+                        properties:
+                          minRevision:
+                            description: Lowest allowed first revision. Not set for
+                              an empty cluster or a drill.
+                            format: int64
+                            maximum: 9007199254740991
+                            minimum: -9007199254740991
+                            type: integer
+                            x-kubernetes-validations:
+                            - message: must be an integer
+                              rule: type(self) == int
+                          parent:
+                            description: Timeline of the backup. Not set for an empty
+                              cluster, or for a snapshot file without a manifest.
+                            properties:
+                              ancestors:
+                                description: IDs of the timeline that the data came
+                                  from, of its parent, and so on.
+                                items:
+                                  maxLength: 32
+                                  type: string
+                                maxItems: 32
+                                type: array
+                                x-kubernetes-list-type: atomic
+                              firstRevision:
+                                description: Revision at which the timeline began
+                                  to serve.
+                                format: int64
+                                maximum: 9007199254740991
+                                minimum: -9007199254740991
+                                type: integer
+                                x-kubernetes-validations:
+                                - message: must be an integer
+                                  rule: type(self) == int
+                              forkRevision:
+                                description: Last revision of the data with which
+                                  the timeline began. Not set if it began empty.
+                                format: int64
+                                maximum: 9007199254740991
+                                minimum: -9007199254740991
+                                type: integer
+                                x-kubernetes-validations:
+                                - message: must be an integer
+                                  rule: type(self) == int
+                              id:
+                                description: ID of the timeline. It is the etcd cluster
+                                  ID, in hexadecimal.
+                                maxLength: 32
+                                type: string
+                              lineage:
+                                description: ID of the first timeline from which this
+                                  one descends.
+                                maxLength: 32
+                                type: string
+                              recoveries:
+                                description: How many of the first `ancestors` ended
+                                  with a recovery from a survivor.
+                                format: int32
+                                maximum: 2147483647
+                                minimum: -2147483647
+                                type: integer
+                                x-kubernetes-validations:
+                                - message: must be an integer
+                                  rule: type(self) == int
+                              replaced:
+                                description: IDs of the timelines that in-place restores
+                                  have ended, newest first.
+                                items:
+                                  maxLength: 32
+                                  type: string
+                                maxItems: 32
+                                type: array
+                                x-kubernetes-list-type: atomic
+                              request:
+                                description: The object that asked for the timeline.
+                                properties:
+                                  kind:
+                                    description: EtcdCluster or EtcdRestore.
+                                    maxLength: 253
+                                    type: string
+                                  name:
+                                    description: Name of the object.
+                                    maxLength: 253
+                                    type: string
+                                  uid:
+                                    description: UID of the object.
+                                    maxLength: 253
+                                    type: string
+                                required:
+                                - kind
+                                - name
+                                - uid
+                                type: object
+                            required:
+                            - id
+                            - lineage
+                            type: object
+                          replaces:
+                            description: IDs of the timeline that an in-place restore
+                              ends, and of those that it superseded.
+                            items:
+                              maxLength: 32
+                              type: string
+                            maxItems: 32
+                            type: array
+                            x-kubernetes-list-type: atomic
+                          request:
+                            description: The object that asked for the timeline.
+                            properties:
+                              kind:
+                                description: EtcdCluster or EtcdRestore.
+                                maxLength: 253
+                                type: string
+                              name:
+                                description: Name of the object.
+                                maxLength: 253
+                                type: string
+                              uid:
+                                description: UID of the object.
+                                maxLength: 253
+                                type: string
+                            required:
+                            - kind
+                            - name
+                            - uid
+                            type: object
+                        type: object
+                      restore:
+                        description: The snapshot that the cluster was restored from.
+                          Not set if the cluster started empty.
+                        properties:
+                          originUnchecked:
+                            description: Whether anyone who can write to the store
+                              could have made the snapshot.
+                            type: boolean
+                          reached:
+                            description: The time and revision of the restored data.
+                              Absent if a backup or file was named.
+                            properties:
+                              fromArchive:
+                                description: Whether the archive was used. Otherwise
+                                  only a backup is restored, which can be older than
+                                  `at`.
+                                type: boolean
+                              lastSegment:
+                                description: Name of the last segment of the archive
+                                  that was merged into the backup.
+                                maxLength: 215
+                                type: string
+                              revision:
+                                description: The last revision that is restored. Without
+                                  the archive, a lower bound.
+                                format: int64
+                                maximum: 9007199254740991
+                                minimum: -9007199254740991
+                                type: integer
+                                x-kubernetes-validations:
+                                - message: must be an integer
+                                  rule: type(self) == int
+                              time:
+                                description: When the cluster had this state, in UTC.
+                                  Without the archive, when the backup started.
+                                maxLength: 35
+                                pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                                type: string
+                                x-kubernetes-validations:
+                                - message: time must be in UTC with six decimal places,
+                                    such as 2026-01-31T12:00:00.250000Z
+                                  rule: self.matches('[.][0-9]{6}Z$')
+                            required:
+                            - revision
+                            type: object
+                          sha256:
+                            description: SHA-256 of the snapshot, in hexadecimal digits.
+                            maxLength: 64
+                            type: string
+                          verifiedSegments:
+                            description: For the cluster of a drill, the number of
+                              segments of the archive that were verified.
+                            format: int64
+                            maximum: 9007199254740991
+                            minimum: -9007199254740991
+                            type: integer
+                            x-kubernetes-validations:
+                            - message: must be an integer
+                              rule: type(self) == int
+                        required:
+                        - sha256
+                        type: object
+                      token:
+                        description: The cluster token. Each attempt uses a new one.
+                        maxLength: 128
+                        type: string
+                    required:
+                    - token
+                    type: object
+                  epoch:
+                    description: |-
+                      Which set of volumes the cluster uses. Each in-place restore creates a new set. PVCs are
+                      named data-POD in the first set (0 or 1), and data-N-POD in later ones.
+                    format: int32
+                    maximum: 2147483647
+                    minimum: 0
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  intent:
+                    description: The operator's most recent action, recorded before
+                      it was performed.
+                    properties:
+                      action:
+                        description: Name of the action.
+                        maxLength: 64
+                        type: string
+                      number:
+                        description: Sequence number of the action.
+                        format: int64
+                        maximum: 9007199254740991
+                        minimum: -9007199254740991
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
+                      target:
+                        description: The member or object that the action changes.
+                        maxLength: 317
+                        type: string
+                    required:
+                    - action
+                    - number
+                    type: object
+                  joining:
+                    description: 'The most recently added learner: its ID and its
+                      volume.'
+                    properties:
+                      id:
+                        description: The member's ID as etcd prints it, in hexadecimal.
+                        maxLength: 32
+                        type: string
+                      name:
+                        description: Name of the member.
+                        maxLength: 253
+                        type: string
+                      volumeID:
+                        description: ID of the volume.
+                        maxLength: 128
+                        type: string
+                    required:
+                    - id
+                    - name
+                    - volumeID
+                    type: object
+                  outvotedMembers:
+                    description: |-
+                      IDs of the members whose data differed from that of a majority, until a later
+                      comparison clears them. After a loss of quorum, other members are preferred as the survivor.
+                    items:
+                      maxLength: 32
+                      type: string
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  restart:
+                    description: The requests to restart all members that the operator
+                      has seen.
+                    properties:
+                      number:
+                        description: Sequence number of the last requested restart.
+                          Pods that were created for a lower one restart.
+                        format: int64
+                        maximum: 9007199254740991
+                        minimum: -9007199254740991
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
+                      requests:
+                        description: The most recent requests. They cause no further
+                          restart.
+                        items:
+                          description: RestartRequest is one request to restart all
+                            members.
+                          properties:
+                            source:
+                              description: '`spec.update.restartAfter`, or an annotation
+                                or variable in the StatefulSet''s pod template.'
+                              maxLength: 128
+                              type: string
+                            value:
+                              description: The value of the source, or a hash of a
+                                long one.
+                              maxLength: 128
+                              type: string
+                          required:
+                          - source
+                          - value
+                          type: object
+                        maxItems: 32
+                        type: array
+                        x-kubernetes-list-type: atomic
+                    type: object
+                  restore:
+                    description: The current or most recent EtcdRestore.
+                    properties:
+                      backup:
+                        description: |-
+                          Name in the store of the backup that was verified for this restore. The restore uses
+                          this backup even if a newer one appears.
+                        maxLength: 512
+                        type: string
+                      completionTime:
+                        description: When the cluster was Ready again.
+                        maxLength: 35
+                        pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                        type: string
+                      epoch:
+                        description: 'The epoch of the new volumes: see `status.record.epoch`.'
+                        format: int32
+                        maximum: 2147483647
+                        minimum: -2147483647
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
+                      formerClusterID:
+                        description: The cluster's ID before the restore.
+                        maxLength: 32
+                        type: string
+                      formerEpoch:
+                        description: |-
+                          The epoch before the restore. The cluster rolls back to this epoch and to
+                          `formerClusterID` if the EtcdRestore is deleted before the cluster has formed again.
+                        format: int32
+                        maximum: 2147483647
+                        minimum: -2147483647
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
+                      lastRevision:
+                        description: The highest revision observed before the restore.
+                        format: int64
+                        maximum: 9007199254740991
+                        minimum: -9007199254740991
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
+                      name:
+                        description: Name of the EtcdRestore.
+                        maxLength: 63
+                        type: string
+                      originUnchecked:
+                        description: Whether anyone who can write to the store could
+                          have made the backup.
+                        type: boolean
+                      reached:
+                        description: The time and revision of the restored data. Absent
+                          if a backup or file was named.
+                        properties:
+                          fromArchive:
+                            description: Whether the archive was used. Otherwise only
+                              a backup is restored, which can be older than `at`.
+                            type: boolean
+                          lastSegment:
+                            description: Name of the last segment of the archive that
+                              was merged into the backup.
+                            maxLength: 215
+                            type: string
+                          revision:
+                            description: The last revision that is restored. Without
+                              the archive, a lower bound.
+                            format: int64
+                            maximum: 9007199254740991
+                            minimum: -9007199254740991
+                            type: integer
+                            x-kubernetes-validations:
+                            - message: must be an integer
+                              rule: type(self) == int
+                          time:
+                            description: When the cluster had this state, in UTC.
+                              Without the archive, when the backup started.
+                            maxLength: 35
+                            pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                            type: string
+                            x-kubernetes-validations:
+                            - message: time must be in UTC with six decimal places,
+                                such as 2026-01-31T12:00:00.250000Z
+                              rule: self.matches('[.][0-9]{6}Z$')
+                        required:
+                        - revision
+                        type: object
+                      sha256:
+                        description: SHA-256 of the verified database, in hexadecimal
+                          digits.
+                        maxLength: 64
+                        type: string
+                      source:
+                        description: 'Source of the data: Backup or Survivor.'
+                        enum:
+                        - Backup
+                        - Survivor
+                        type: string
+                      startTime:
+                        description: When the restore started.
+                        maxLength: 35
+                        pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                        type: string
+                      survivor:
+                        description: |-
+                          ID of the member that the cluster is recovered from, for source Survivor. Once it is
+                          set, the restore cannot be rolled back.
+                        maxLength: 16
+                        type: string
+                      uid:
+                        description: UID of the EtcdRestore. A new object with the
+                          same name is a different restore.
+                        maxLength: 64
+                        type: string
+                    required:
+                    - name
+                    - source
+                    - uid
+                    type: object
+                  rewind:
+                    description: |-
+                      Set if the cluster went back in time, for example because a volume was reverted to an older
+                      copy. It stays until a restore starts a new timeline.
+                    properties:
+                      clusterID:
+                        description: The ID of the timeline that went back.
+                        maxLength: 32
+                        type: string
+                      holders:
+                        description: IDs of the members that may still have the lost
+                          writes. They are not replaced automatically.
+                        items:
+                          maxLength: 32
+                          type: string
+                        maxItems: 32
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      revision:
+                        description: The highest revision that was seen in the lost
+                          history.
+                        format: int64
+                        maximum: 9007199254740991
+                        minimum: -9007199254740991
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
+                    required:
+                    - clusterID
+                    - revision
+                    type: object
+                  volumesOwned:
+                    description: |-
+                      Whether the PVCs may have the EtcdCluster as their owner, so that they are deleted with
+                      it. After `spec.storage.whenDeleted` changes to Retain, it stays true until the operator
+                      has applied that change.
+                    type: boolean
+                type: object
               replicas:
                 description: Number of member pods.
                 format: int32
@@ -4419,197 +4657,6 @@ spec:
                 - lastUpdateTime
                 - phase
                 - value
-                type: object
-              restart:
-                description: The requests to restart all members that the operator
-                  has seen.
-                properties:
-                  number:
-                    description: Sequence number of the last requested restart. Pods
-                      that were created for a lower one restart.
-                    format: int64
-                    maximum: 9007199254740991
-                    minimum: -9007199254740991
-                    type: integer
-                    x-kubernetes-validations:
-                    - message: must be an integer
-                      rule: type(self) == int
-                  requests:
-                    description: The most recent requests. They cause no further restart.
-                    items:
-                      description: RestartRequest is one request to restart all members.
-                      properties:
-                        source:
-                          description: '`spec.update.restartAfter`, or an annotation
-                            or variable in the StatefulSet''s pod template.'
-                          maxLength: 128
-                          type: string
-                        value:
-                          description: The value of the source, or a hash of a long
-                            one.
-                          maxLength: 128
-                          type: string
-                      required:
-                      - source
-                      - value
-                      type: object
-                    maxItems: 32
-                    type: array
-                    x-kubernetes-list-type: atomic
-                type: object
-              restore:
-                description: The current or most recent EtcdRestore.
-                properties:
-                  backup:
-                    description: |-
-                      Name in the store of the backup that was verified for this restore. The restore uses
-                      this backup even if a newer one appears.
-                    maxLength: 512
-                    type: string
-                  completionTime:
-                    description: When the cluster was Ready again.
-                    maxLength: 35
-                    pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
-                    type: string
-                  epoch:
-                    description: 'The epoch of the new volumes: see `status.epoch`.'
-                    format: int32
-                    maximum: 2147483647
-                    minimum: -2147483647
-                    type: integer
-                    x-kubernetes-validations:
-                    - message: must be an integer
-                      rule: type(self) == int
-                  formerClusterID:
-                    description: The cluster's ID before the restore.
-                    maxLength: 32
-                    type: string
-                  formerEpoch:
-                    description: |-
-                      The epoch before the restore. The cluster rolls back to this epoch and to
-                      `formerClusterID` if the EtcdRestore is deleted before the cluster has formed again.
-                    format: int32
-                    maximum: 2147483647
-                    minimum: -2147483647
-                    type: integer
-                    x-kubernetes-validations:
-                    - message: must be an integer
-                      rule: type(self) == int
-                  lastRevision:
-                    description: The highest revision observed before the restore.
-                    format: int64
-                    maximum: 9007199254740991
-                    minimum: -9007199254740991
-                    type: integer
-                    x-kubernetes-validations:
-                    - message: must be an integer
-                      rule: type(self) == int
-                  name:
-                    description: Name of the EtcdRestore.
-                    maxLength: 63
-                    type: string
-                  originUnchecked:
-                    description: Whether anyone who can write to the store could have
-                      made the backup.
-                    type: boolean
-                  reached:
-                    description: The time and revision of the restored data. Absent
-                      if a backup or file was named.
-                    properties:
-                      fromArchive:
-                        description: Whether the archive was used. Otherwise only
-                          a backup is restored, which can be older than `at`.
-                        type: boolean
-                      lastSegment:
-                        description: Name of the last segment of the archive that
-                          was merged into the backup.
-                        maxLength: 215
-                        type: string
-                      revision:
-                        description: The last revision that is restored. Without the
-                          archive, a lower bound.
-                        format: int64
-                        maximum: 9007199254740991
-                        minimum: -9007199254740991
-                        type: integer
-                        x-kubernetes-validations:
-                        - message: must be an integer
-                          rule: type(self) == int
-                      time:
-                        description: When the cluster had this state, in UTC. Without
-                          the archive, when the backup started.
-                        maxLength: 35
-                        pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
-                        type: string
-                        x-kubernetes-validations:
-                        - message: time must be in UTC with six decimal places, such
-                            as 2026-01-31T12:00:00.250000Z
-                          rule: self.matches('[.][0-9]{6}Z$')
-                    required:
-                    - revision
-                    type: object
-                  sha256:
-                    description: SHA-256 of the verified database, in hexadecimal
-                      digits.
-                    maxLength: 64
-                    type: string
-                  source:
-                    description: 'Source of the data: Backup or Survivor.'
-                    enum:
-                    - Backup
-                    - Survivor
-                    type: string
-                  startTime:
-                    description: When the restore started.
-                    maxLength: 35
-                    pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
-                    type: string
-                  survivor:
-                    description: |-
-                      ID of the member that the cluster is recovered from, for source Survivor. Once it is
-                      set, the restore cannot be rolled back.
-                    maxLength: 16
-                    type: string
-                  uid:
-                    description: UID of the EtcdRestore. A new object with the same
-                      name is a different restore.
-                    maxLength: 64
-                    type: string
-                required:
-                - name
-                - source
-                - uid
-                type: object
-              rewind:
-                description: |-
-                  Set if the cluster went back in time, for example because a volume was reverted to an older
-                  copy. It stays until a restore starts a new timeline.
-                properties:
-                  clusterID:
-                    description: The ID of the timeline that went back.
-                    maxLength: 32
-                    type: string
-                  holders:
-                    description: IDs of the members that may still have the lost writes.
-                      They are not replaced automatically.
-                    items:
-                      maxLength: 32
-                      type: string
-                    maxItems: 32
-                    type: array
-                    x-kubernetes-list-type: atomic
-                  revision:
-                    description: The highest revision that was seen in the lost history.
-                    format: int64
-                    maximum: 9007199254740991
-                    minimum: -9007199254740991
-                    type: integer
-                    x-kubernetes-validations:
-                    - message: must be an integer
-                      rule: type(self) == int
-                required:
-                - clusterID
-                - revision
                 type: object
               selector:
                 description: Label selector of the member pods, for `kubectl scale`
@@ -4720,12 +4767,16 @@ spec:
                 maxItems: 16
                 type: array
                 x-kubernetes-list-type: atomic
-              volumesOwned:
-                description: |-
-                  Whether the PVCs may have the EtcdCluster as their owner, so that they are deleted with
-                  it. After `spec.storage.whenDeleted` changes to Retain, it stays true until the operator
-                  has applied that change.
-                type: boolean
+              voters:
+                description: Number of voting members. Without a quorum, it is an
+                  estimate.
+                format: int32
+                maximum: 2147483647
+                minimum: -2147483647
+                type: integer
+                x-kubernetes-validations:
+                - message: must be an integer
+                  rule: type(self) == int
             type: object
         required:
         - spec

@@ -14,7 +14,7 @@ spec:
       resources: [etcdclusters]
   matchConditions:
   - name: retained-but-owned
-    expression: oldObject.?status.?volumesOwned.orValue(false) && oldObject.spec.storage.whenDeleted == 'Retain'
+    expression: oldObject.?status.?record.?volumesOwned.orValue(false) && oldObject.spec.storage.whenDeleted == 'Retain'
   variables:
   - name: orphans
     expression: request.?options.?propagationPolicy.orValue('') == 'Orphan'

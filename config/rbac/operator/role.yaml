@@ -20,7 +20,7 @@ rules:
 - apiGroups: [etcd.quorate.dev]
   resources: [etcdbackupschedules, etcdbackupstores, etcdrestores, etcdusers]
   verbs: [get, list, watch]
-# spec.quorumLoss: Survivor makes one.
+# spec.quorumLoss.policy: Survivor makes one.
 - apiGroups: [etcd.quorate.dev]
   resources: [etcdrestores]
   verbs: [create]

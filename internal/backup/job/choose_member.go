@@ -27,7 +27,7 @@ func selectCandidates(ctx context.Context, source Source, clusterID string, allo
 	}
 	if err != nil {
 		return nil, backupformat.NoMember.Errorf("no member can be read: %w. See the condition Ready of the EtcdCluster. "+
-			"If it is True, check the network from the Job's pod to the members: a namespace that denies egress needs spec.networkPolicyEgress", err)
+			"If it is True, check the network from the Job's pod to the members: a namespace that denies egress needs spec.networkPolicy.egress: Restricted", err)
 	}
 	list, quorumErr := source.Members(ctx)
 	if quorumErr != nil && !allowNoQuorum {

@@ -94,11 +94,13 @@ func nameKubernetesWrite(req *http.Request) string {
 	return name
 }
 
-// describeStatusWrite returns status.intent.action from the patch, or the field manager if the patch has no action. A
+// describeStatusWrite returns status.record.intent.action from the patch, or the field manager if the patch has no action. A
 // merge patch omits the action when it is unchanged.
 func describeStatusWrite(req *http.Request) string {
 	var patch struct {
-		Status struct{ Intent struct{ Action string } }
+		Status struct {
+			Record struct{ Intent struct{ Action string } }
+		}
 	}
 	if req.GetBody != nil {
 		if body, err := req.GetBody(); err == nil {
@@ -106,5 +108,5 @@ func describeStatusWrite(req *http.Request) string {
 			_ = body.Close()
 		}
 	}
-	return cmp.Or(patch.Status.Intent.Action, req.URL.Query().Get("fieldManager"))
+	return cmp.Or(patch.Status.Record.Intent.Action, req.URL.Query().Get("fieldManager"))
 }

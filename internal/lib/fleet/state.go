@@ -2,7 +2,6 @@
 package fleet
 
 import (
-	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -62,7 +61,5 @@ func StateOf(c *v1alpha1.EtcdCluster) State {
 
 // hasLostMargin is false for a healthy single member, which never had a margin.
 func hasLostMargin(s v1alpha1.EtcdClusterStatus) bool {
-	var healthy, voters int
-	_, err := fmt.Sscanf(s.Quorum, "%d/%d", &healthy, &voters)
-	return err == nil && healthy < voters && healthy <= etcd.Quorum(voters)
+	return s.HealthyVoters < s.Voters && int(s.HealthyVoters) <= etcd.Quorum(int(s.Voters))
 }

@@ -36,7 +36,7 @@ func awaitConnection(ctx context.Context, address string, timeout time.Duration)
 		}
 		select {
 		case <-ctx.Done():
-			return nil, fmt.Errorf("no connection within %s: %w. A namespace that denies egress needs spec.networkPolicyEgress", timeout, cause)
+			return nil, fmt.Errorf("no connection within %s: %w. A namespace that denies egress needs spec.networkPolicy.egress: Restricted", timeout, cause)
 		case <-time.After(retryInterval):
 		}
 	}

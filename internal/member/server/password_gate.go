@@ -29,7 +29,7 @@ var (
 	loginPaths = []string{"/etcdserverpb.Auth/Authenticate", "/v3/auth/authenticate", "/v3beta/auth/authenticate"}
 
 	errAuthOff = status.Error(codes.FailedPrecondition,
-		"etcdserver: authentication is off, so clients need a certificate; present one, or set spec.auth.enabled to true")
+		"etcdserver: authentication is off, so clients need a certificate; present one, or set spec.auth.mode to Enabled")
 )
 
 // passwordGate checks every gRPC and HTTP request of a client without a certificate, before its body is read. It

@@ -60,10 +60,10 @@ type Scope struct {
 	Restore *v1alpha1.EtcdRestore
 	// NextStatefulSet is the StatefulSet with the pending spec changes. It is nil if the live one matches the spec.
 	NextStatefulSet *appsv1.StatefulSet
-	// RestartRecord is status.restart with the observed requests added, or nil.
+	// RestartRecord is status.record.restart with the observed requests added, or nil.
 	RestartRecord *v1alpha1.RestartRecord
-	// VolumeSize is the size for a new member's volume, or nil.
-	VolumeSize *quantity.Quantity
+	// VolumeSize is the size for a new member's volume.
+	VolumeSize quantity.Quantity
 	PKI        pki.Plan
 	// OperatorSecret holds the operator's client certificates.
 	OperatorSecret pki.Content
@@ -87,7 +87,7 @@ func (a *Actor) Do(ctx context.Context, s *Scope, step action.Action) error {
 	name := action.Describe(step).Name
 	injectFault("before", name)
 	err := a.dispatch(ctx, s, step)
-	if last := s.Cluster.Status.Intent; last != nil && last.Action == name {
+	if last := s.Cluster.Status.Record.Intent; last != nil && last.Action == name {
 		injectFault("after", name) // The action has started. A failed action counts too, because it may be half done.
 	}
 	return err

@@ -48,7 +48,7 @@ func isWaitingOnEmptyVolume(report *memberapi.Report, name etcd.MemberName, volu
 // authorizeLearner assigns the ID of an unstarted learner to an empty volume. The assignment is recorded before the
 // agent receives it, because the same ID on a second volume would be a member that has lost its acknowledged writes.
 func (a *Actor) authorizeLearner(ctx context.Context, s *Scope, step action.AuthorizeLearner) error {
-	if last := s.Cluster.Status.Joining; last != nil && last.ID == step.ID.String() && last.VolumeID != step.VolumeID {
+	if last := s.Cluster.Status.Record.Joining; last != nil && last.ID == step.ID.String() && last.VolumeID != step.VolumeID {
 		return fmt.Errorf("%s was given to volume %s of %s already", step.ID, last.VolumeID, last.Name)
 	}
 	m, members, err := a.fetchMember(ctx, s, step.Name, step.ID)
@@ -67,7 +67,7 @@ func (a *Actor) authorizeLearner(ctx context.Context, s *Scope, step action.Auth
 		return err
 	}
 	joining := &v1alpha1.Joining{Name: string(step.Name), ID: step.ID.String(), VolumeID: step.VolumeID}
-	if err := a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Joining = joining }); err != nil {
+	if err := a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Record.Joining = joining }); err != nil {
 		return err
 	}
 	// Modify the PVC before its volume receives data. If a previous operator has sent a delete request for the empty

@@ -59,10 +59,11 @@ func (a *Actor) recordAdmitted(ctx context.Context, s *Scope, stored, want clien
 		return err
 	}
 	name, next := resource.KindAndName(want), s.Cluster.DeepCopy()
-	next.Status.Admitted = slices.DeleteFunc(next.Status.Admitted, func(o v1alpha1.AdmittedObject) bool { return o.Object == name })
+	next.Status.Record.Admitted = slices.DeleteFunc(next.Status.Record.Admitted, func(o v1alpha1.AdmittedObject) bool { return o.Object == name })
 	if drift := resource.FindDrift(stored, want); len(drift) > 0 {
-		next.Status.Admitted = append(next.Status.Admitted, v1alpha1.AdmittedObject{Object: name, Hash: drift.Hash(), AppliedAt: metav1.NewTime(a.Now())})
-	} else if len(next.Status.Admitted) == len(s.Cluster.Status.Admitted) {
+		entry := v1alpha1.AdmittedObject{Object: name, Hash: drift.Hash(), ApplyTime: metav1.NewTime(a.Now())}
+		next.Status.Record.Admitted = append(next.Status.Record.Admitted, entry)
+	} else if len(next.Status.Record.Admitted) == len(s.Cluster.Status.Record.Admitted) {
 		return nil
 	}
 	if err := a.patchStatus(ctx, s.Cluster, next); err != nil {

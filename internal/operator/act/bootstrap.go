@@ -82,7 +82,7 @@ func (a *Actor) recordBootstrap(ctx context.Context, s *Scope, step action.Actio
 			bootstrap.Restore.Reached, bootstrap.Restore.VerifiedSegments = s.RestoreFrom.Reached, s.RestoreFrom.VerifiedSegments
 		}
 	}
-	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Bootstrap = bootstrap })
+	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Record.Bootstrap = bootstrap })
 }
 
 func newBootstrapRecord(token string, members []state.BootstrapMember, restore *memberapi.Restore, origin timeline.Origin) *v1alpha1.BootstrapRecord {
@@ -98,16 +98,16 @@ func newBootstrapRecord(token string, members []state.BootstrapMember, restore *
 
 // forgetBootstrap clears the record of a failed bootstrap.
 func (a *Actor) forgetBootstrap(ctx context.Context, s *Scope, step action.ForgetBootstrap) error {
-	if b := s.Cluster.Status.Bootstrap; b == nil || !b.Discarding {
+	if b := s.Cluster.Status.Record.Bootstrap; b == nil || !b.Discarding {
 		return errors.New("no failed bootstrap is recorded")
 	}
-	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Bootstrap = nil })
+	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Record.Bootstrap = nil })
 }
 
 // authorizeVolumes sends the recorded bootstrap to the agents. The record is current, because the intent was just
 // written with a resourceVersion precondition. Each agent rejects a request for a volume other than its own.
 func (a *Actor) authorizeVolumes(ctx context.Context, s *Scope, step action.AuthorizeVolumes) error {
-	bootstrap := s.Cluster.Status.Bootstrap
+	bootstrap := s.Cluster.Status.Record.Bootstrap
 	if bootstrap == nil || bootstrap.Discarding {
 		return errors.New("no bootstrap is granted")
 	}
@@ -148,7 +148,7 @@ func (a *Actor) confirmFormed(ctx context.Context, s *Scope, step action.Confirm
 // discardBootstrap wipes the data of a failed bootstrap. An agent rejects the request if its volume is marked as
 // formed or if any key was written.
 func (a *Actor) discardBootstrap(ctx context.Context, s *Scope, step action.DiscardBootstrap) error {
-	bootstrap := s.Cluster.Status.Bootstrap
+	bootstrap := s.Cluster.Status.Record.Bootstrap
 	if bootstrap == nil || !bootstrap.Discarding || bootstrap.Token != step.Token || s.Cluster.Status.ClusterID != "" {
 		return errors.New("no such failed bootstrap is recorded")
 	}

@@ -41,7 +41,7 @@ func (a *Actor) retain(ctx context.Context, s *Scope, step action.Retain) error 
 			return err
 		}
 	}
-	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.VolumesOwned = false })
+	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Record.VolumesOwned = false })
 }
 
 func (a *Actor) removeOwnerRef(ctx context.Context, s *Scope, live client.Object, name string) error {

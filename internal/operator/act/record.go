@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// maxTargetLength is the maximum length of status.intent.target that the API server accepts.
+// maxTargetLength is the maximum length of status.record.intent.target that the API server accepts.
 const maxTargetLength = 317
 
 // errNotOwner means that status.operator now names another operator.
@@ -32,11 +32,11 @@ func (a *Actor) writeIntent(ctx context.Context, s *Scope, step action.Action, m
 	next := s.Cluster.DeepCopy()
 	mutate(&next.Status)
 	if len(resource.VolumeOwnerRefs(base)) > 0 {
-		next.Status.VolumesOwned = true // Set before any action can add an owner reference. Only retain clears it.
+		next.Status.Record.VolumesOwned = true // Set before any action can add an owner reference. Only retain clears it.
 	}
-	next.Status.Intent = &v1alpha1.Intent{Number: 1, Action: action.Describe(step).Name, Target: intentTarget(step)}
-	if last := base.Status.Intent; last != nil {
-		next.Status.Intent.Number = last.Number + 1
+	next.Status.Record.Intent = &v1alpha1.Intent{Number: 1, Action: action.Describe(step).Name, Target: intentTarget(step)}
+	if last := base.Status.Record.Intent; last != nil {
+		next.Status.Record.Intent.Number = last.Number + 1
 	}
 	if err := a.patchStatus(ctx, base, next); err != nil {
 		return fmt.Errorf("record the intent: %w", err)
@@ -54,6 +54,6 @@ func intentTarget(step action.Action) string {
 // EtcdCluster comes with, which would afterwards count as new.
 func (a *Actor) acquireOwnership(ctx context.Context, s *Scope, step action.AcquireOwnership) error {
 	return a.writeIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
-		status.Operator, status.Restart = a.Self, cmp.Or(s.RestartRecord, status.Restart)
+		status.Operator, status.Record.Restart = a.Self, cmp.Or(s.RestartRecord, status.Record.Restart)
 	})
 }

@@ -13,9 +13,9 @@ import (
 // maxRequestMessageBytes is the limit of status.request.message.
 const maxRequestMessageBytes = 2048
 
-// recordRestart writes status.restart.
+// recordRestart writes status.record.restart.
 func (a *Actor) recordRestart(ctx context.Context, s *Scope, step action.RecordRestart) error {
-	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restart = s.RestartRecord })
+	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Record.Restart = s.RestartRecord })
 }
 
 // recordRequest writes status.request.

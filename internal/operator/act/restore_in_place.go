@@ -55,7 +55,7 @@ func (a *Actor) beginRestore(ctx context.Context, s *Scope, step action.BeginRes
 		record.FormerEpoch = int32(resource.ParsePVCEpoch(s.Cluster.Name, superseded.Name)) //nolint:gosec // at most MaxEpoch
 		record.FormerClusterID = superseded.Annotations[v1alpha1.AnnotationFormed]
 	}
-	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restore = record })
+	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Record.Restore = record })
 }
 
 // fetchHighestRevision returns the highest revision that a reachable agent reports, or zero.
@@ -112,7 +112,7 @@ func (a *Actor) completeRestore(ctx context.Context, s *Scope, step action.Compl
 			return err
 		}
 	}
-	err = a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restore.CompletionTime = a.statusTime() })
+	err = a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Record.Restore.CompletionTime = a.statusTime() })
 	if err != nil {
 		return err
 	}
@@ -170,7 +170,7 @@ func (a *Actor) statusTime() *metav1.Time { return new(metav1.NewTime(a.Now().Tr
 
 // activeRestore returns the record of the restore that is in progress, or nil.
 func activeRestore(c *v1alpha1.EtcdCluster) *v1alpha1.RestoreRecord {
-	if r := c.Status.Restore; r != nil && r.CompletionTime == nil {
+	if r := c.Status.Record.Restore; r != nil && r.CompletionTime == nil {
 		return r
 	}
 	return nil

@@ -22,7 +22,7 @@ func isEpochSwitchPending(c *v1alpha1.EtcdCluster) bool {
 
 // supersedeVolumes annotates the PVCs that the restore replaces with new ones.
 func (a *Actor) supersedeVolumes(ctx context.Context, s *Scope, step action.SupersedeVolumes) error {
-	if r := s.Cluster.Status.Restore; !isEpochSwitchPending(s.Cluster) || r.UID != step.RestoreUID || int(r.Epoch) != step.Epoch {
+	if r := s.Cluster.Status.Record.Restore; !isEpochSwitchPending(s.Cluster) || r.UID != step.RestoreUID || int(r.Epoch) != step.Epoch {
 		return fmt.Errorf("no restore supersedes the volumes")
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.PVCs)) {
@@ -47,15 +47,15 @@ func (a *Actor) supersedeVolumes(ctx context.Context, s *Scope, step action.Supe
 // switchEpoch moves the status to the new epoch, and clears the identity of the cluster on the old volumes. No member
 // pod may exist.
 func (a *Actor) switchEpoch(ctx context.Context, s *Scope, step action.SwitchEpoch) error {
-	if !isEpochSwitchPending(s.Cluster) || resource.Epoch(s.Cluster) != step.From || int(s.Cluster.Status.Restore.Epoch) != step.To {
+	if !isEpochSwitchPending(s.Cluster) || resource.Epoch(s.Cluster) != step.From || int(s.Cluster.Status.Record.Restore.Epoch) != step.To {
 		return fmt.Errorf("no restore raises the epoch")
 	}
 	if err := a.checkNoPods(ctx, s); err != nil {
 		return err
 	}
 	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
-		status.Epoch = int32(step.To)                //nolint:gosec // one more with each restore
-		status.ClusterID, status.Bootstrap = "", nil // Keep Joining: after a rollback, its ID must not be given to a second volume.
+		status.Record.Epoch = int32(step.To)                //nolint:gosec // one more with each restore
+		status.ClusterID, status.Record.Bootstrap = "", nil // Keep Joining: after a rollback, its ID must not be given to a second volume.
 	})
 }
 
@@ -71,7 +71,7 @@ func (a *Actor) checkNoPods(ctx context.Context, s *Scope) error {
 	return nil
 }
 
-// recordEpoch recovers status.epoch from the names and annotations of the PVCs.
+// recordEpoch recovers status.record.epoch from the names and annotations of the PVCs.
 func (a *Actor) recordEpoch(ctx context.Context, s *Scope, step action.RecordEpoch) error {
 	if s.Cluster.Status.ClusterID != "" || resource.Epoch(s.Cluster) >= step.Epoch {
 		return fmt.Errorf("cluster %q at epoch %d is recorded", s.Cluster.Status.ClusterID, resource.Epoch(s.Cluster))
@@ -87,7 +87,7 @@ func (a *Actor) recordEpoch(ctx context.Context, s *Scope, step action.RecordEpo
 		return fmt.Errorf("no volume remembers epoch %d any more", step.Epoch)
 	}
 	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
-		status.Epoch = int32(step.Epoch) //nolint:gosec // one more with each restore
-		status.Bootstrap, status.Joining = nil, nil
+		status.Record.Epoch = int32(step.Epoch) //nolint:gosec // one more with each restore
+		status.Record.Bootstrap, status.Record.Joining = nil, nil
 	})
 }

@@ -48,10 +48,10 @@ func (a *Actor) rollBackRestore(ctx context.Context, s *Scope, step action.RollB
 	}
 	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
 		if switched {
-			status.Bootstrap = nil
+			status.Record.Bootstrap = nil
 		}
-		status.Epoch, status.ClusterID = r.FormerEpoch, r.FormerClusterID
-		status.Restore = nil
+		status.Record.Epoch, status.ClusterID = r.FormerEpoch, r.FormerClusterID
+		status.Record.Restore = nil
 	})
 }
 

@@ -66,7 +66,7 @@ func (a *Actor) markUniqueWrites(ctx context.Context, s *Scope, step action.Mark
 // asks the agent, and keeps a member that responds and has data. The pod is deleted gracefully, because a forced
 // deletion would remove only the API object.
 func (a *Actor) deleteLostMember(ctx context.Context, s *Scope, step action.DeleteLostMember) error {
-	if r := s.Cluster.Status.Restore; r == nil {
+	if r := s.Cluster.Status.Record.Restore; r == nil {
 		return errors.New("no restore from a survivor is recorded")
 	} else if err := a.checkSurvivorRestore(ctx, s, r.UID); err != nil {
 		return err
@@ -127,7 +127,7 @@ func (a *Actor) forceNewCluster(ctx context.Context, s *Scope, step action.Force
 	if err != nil {
 		return err
 	}
-	if err := a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restore.Survivor = step.ID.String() }); err != nil {
+	if err := a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Record.Restore.Survivor = step.ID.String() }); err != nil {
 		return err
 	}
 	_, err = a.Agents.Client(s.Agents[step.Name]).ForceNewCluster(ctx, memberapi.ForceNewClusterRequest{
@@ -143,14 +143,14 @@ func (a *Actor) cancelRestore(ctx context.Context, s *Scope, step action.CancelR
 	if r == nil || r.Name != step.Name || r.Source != v1alpha1.RestoreSourceSurvivor {
 		return errors.New("there is no restore from a survivor to forget")
 	}
-	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Restore = nil })
+	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Record.Restore = nil })
 }
 
-// createRestore creates the EtcdRestore that spec.quorumLoss requests. The name is unique to one loss of quorum, so
+// createRestore creates the EtcdRestore that spec.quorumLoss.policy requests. The name is unique to one loss of quorum, so
 // the action is idempotent.
 func (a *Actor) createRestore(ctx context.Context, s *Scope, _ action.CreateRestore) error {
-	if s.Cluster.Spec.QuorumLoss != v1alpha1.QuorumLossSurvivor {
-		return errors.New("spec.quorumLoss is not Survivor")
+	if s.Cluster.Spec.QuorumLoss.Policy != v1alpha1.QuorumLossSurvivor {
+		return errors.New("spec.quorumLoss.policy is not Survivor")
 	}
 	if err := a.createIfMissing(ctx, resource.SurvivorRestore(s.Cluster)); err != nil {
 		return fmt.Errorf("create EtcdRestore: %w", err)

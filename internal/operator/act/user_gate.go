@@ -8,7 +8,7 @@ import (
 )
 
 // buildUserGate returns the gate with which a new timeline begins, or nil if Quorate does not manage the cluster's users.
-// spec.auth.enabled: false gets one too, because authentication stays on while the cluster has EtcdUsers.
+// spec.auth.mode: Disabled gets one too, because authentication stays on while the cluster has EtcdUsers.
 func (s *Scope) buildUserGate() (*memberapi.UserGate, error) {
 	if !s.Cluster.Spec.Auth.IsManaged() {
 		return nil, nil

@@ -35,9 +35,10 @@ func TestBuildUserGate(t *testing.T) {
 	}{
 		"no TLS":           {},
 		"imported users":   {auth: &v1alpha1.Auth{Token: v1alpha1.AuthTokenJWT}, secret: secret},
-		"enabled":          {auth: &v1alpha1.Auth{Enabled: new(true)}, secret: secret, want: gate},
-		"disabled":         {auth: &v1alpha1.Auth{Enabled: new(false)}, secret: secret, want: gate},
-		"lost certificate": {auth: &v1alpha1.Auth{Enabled: new(true)}, wantErr: true},
+		"unmanaged":        {auth: &v1alpha1.Auth{Mode: v1alpha1.AuthUnmanaged}, secret: secret},
+		"enabled":          {auth: &v1alpha1.Auth{Mode: v1alpha1.AuthEnabled}, secret: secret, want: gate},
+		"disabled":         {auth: &v1alpha1.Auth{Mode: v1alpha1.AuthDisabled}, secret: secret, want: gate},
+		"lost certificate": {auth: &v1alpha1.Auth{Mode: v1alpha1.AuthEnabled}, wantErr: true},
 	} {
 		c.Spec.Auth = tc.auth
 		if got, err := (&Scope{Cluster: c, OperatorSecret: tc.secret}).buildUserGate(); !reflect.DeepEqual(got, tc.want) || (err != nil) != tc.wantErr {

@@ -44,7 +44,7 @@ func (o *Observer) ObserveArchive(ctx context.Context, s *v1alpha1.EtcdBackupSch
 		return res, err
 	}
 	// An outvoted member may serve bad records until it is replaced or cleared, so that needs a base too.
-	obs.Scope, obs.Rewound = resource.Scope(of.timelineScope, c.Status.OutvotedMembers), c.Status.Rewind != nil
+	obs.Scope, obs.Rewound = resource.Scope(of.timelineScope, c.Status.Record.OutvotedMembers), c.Status.Record.Rewind != nil
 	if version, err := etcd.ParseVersion(c.Status.Version); err == nil {
 		obs.EtcdVersion = version.Line()
 	}
@@ -107,7 +107,7 @@ func summarizeArchive(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) (
 // cleans up after a former archive.
 func (o *Observer) MayExpireArchive(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, of *ScheduleResult) (bool, error) {
 	c := of.Cluster
-	if currentTimeline(c) == nil || c.Spec.Hibernated || c.Status.Rewind != nil || s.Spec.Template.WhenExpired != v1alpha1.ExpiryDelete {
+	if currentTimeline(c) == nil || c.Spec.Hibernated || c.Status.Record.Rewind != nil || s.Spec.Template.WhenExpired != v1alpha1.ExpiryDelete {
 		return false, nil
 	}
 	schedules, err := o.listSchedulesOf(ctx, client.ObjectKeyFromObject(c))

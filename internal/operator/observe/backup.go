@@ -125,10 +125,10 @@ func (o *Observer) observeLateFindJob(ctx context.Context, b *v1alpha1.EtcdBacku
 // data, or "". Timestamps have a resolution of one second, so the same second counts as after. Scheduled backups are
 // exempt, because they back up any data that the cluster has.
 func findReplacingRestore(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) string {
-	if c == nil || c.Status.Restore == nil || b.Labels[v1alpha1.LabelSchedule] != "" {
+	if c == nil || c.Status.Record.Restore == nil || b.Labels[v1alpha1.LabelSchedule] != "" {
 		return ""
 	}
-	r, id := c.Status.Restore, c.Status.ClusterID
+	r, id := c.Status.Record.Restore, c.Status.ClusterID
 	if r.Source != v1alpha1.RestoreSourceBackup || id == "" || id == r.FormerClusterID || r.StartTime == nil || r.StartTime.Before(&b.CreationTimestamp) {
 		return ""
 	}

@@ -24,7 +24,7 @@ func (o *Observer) observeBackupHealth(ctx context.Context, c *v1alpha1.EtcdClus
 	if err != nil {
 		return err
 	}
-	summary := series.Cluster{Name: c.Name, Formed: c.Status.ClusterID != "", Hibernated: c.Spec.Hibernated, Restored: c.Status.Restore != nil}
+	summary := series.Cluster{Name: c.Name, Formed: c.Status.ClusterID != "", Hibernated: c.Spec.Hibernated, Restored: c.Status.Record.Restore != nil}
 	res.Backups, err = o.evaluateBackupHealth(ctx, c.Namespace, summary, c, schedules)
 	if s := findArchivingSchedule(schedules); s != nil {
 		res.archived, res.Backups = !s.Spec.Suspend, res.Backups.WithArchive(summarizeArchive(s, c))

@@ -11,7 +11,8 @@ import (
 // restored.
 func TestBackupsDuringARestore(t *testing.T) {
 	t.Parallel()
-	c := &v1alpha1.EtcdCluster{Status: v1alpha1.EtcdClusterStatus{Restore: &v1alpha1.RestoreRecord{Source: v1alpha1.RestoreSourceBackup}}}
+	c := &v1alpha1.EtcdCluster{}
+	c.Status.Record.Restore = &v1alpha1.RestoreRecord{Source: v1alpha1.RestoreSourceBackup}
 	res := &Result{}
 	err := newTestObserver(nil).observeBackupHealth(t.Context(), c, res)
 	if err != nil || !strings.Contains(res.Backups.Message, "no verified backup since the restore") {

@@ -26,7 +26,9 @@ func TestFindReplacingRestore(t *testing.T) {
 	} {
 		c := newCluster()
 		c.Status.ClusterID = tc.clusterID
-		c.Status.Restore = &v1alpha1.RestoreRecord{Name: "back", Source: v1alpha1.RestoreSourceBackup, FormerClusterID: "a", StartTime: new(metav1.NewTime(now))}
+		c.Status.Record.Restore = &v1alpha1.RestoreRecord{
+			Name: "back", Source: v1alpha1.RestoreSourceBackup, FormerClusterID: "a", StartTime: new(metav1.NewTime(now)),
+		}
 		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{
 			CreationTimestamp: metav1.NewTime(now.Add(tc.createdAfter)), Labels: map[string]string{v1alpha1.LabelSchedule: tc.schedule},
 		}}

@@ -40,7 +40,7 @@ func TestRetentionKeepsWhatIsRestoredFromAStore(t *testing.T) {
 	}
 	newFormedClone := func(ready metav1.ConditionStatus, reason string, bootstrap *v1alpha1.BootstrapRecord) client.Object {
 		c := newClone(v1alpha1.BackupSelector{BackupName: newBackup(now.Add(-time.Hour)).GetName()}).(*v1alpha1.EtcdCluster)
-		c.Status.ClusterID, c.Status.Bootstrap = "c01", bootstrap
+		c.Status.ClusterID, c.Status.Record.Bootstrap = "c01", bootstrap
 		c.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: ready, Reason: reason}}
 		return c
 	}

@@ -41,8 +41,8 @@ func (o *Observer) observeBootstrapSource(ctx context.Context, c *v1alpha1.EtcdC
 // isRestoreSkipped reports whether existing data took precedence over spec.bootstrap.restore: the cluster found it on
 // its volumes, or had already started empty although the spec now names other data than its own newest backup.
 func isRestoreSkipped(c *v1alpha1.EtcdCluster) bool {
-	spec, record := c.Spec.Bootstrap, c.Status.Bootstrap
-	return spec != nil && spec.Restore != nil && c.Status.ClusterID != "" && c.Status.Restore == nil &&
+	spec, record := c.Spec.Bootstrap, c.Status.Record.Bootstrap
+	return spec != nil && spec.Restore != nil && c.Status.ClusterID != "" && c.Status.Record.Restore == nil &&
 		(record == nil || record.Restore == nil && !resource.MayStartEmpty(c) && !selectsOwnNewestBackup(c, *spec.Restore))
 }
 
@@ -65,13 +65,13 @@ type backupRequest struct {
 
 // isInProgress reports whether the request is the in-place restore for which the cluster is stopped.
 func (req backupRequest) isInProgress() bool {
-	r := req.cluster.Status.Restore
+	r := req.cluster.Status.Record.Restore
 	return r != nil && r.CompletionTime == nil && r.UID == string(req.requester.GetUID())
 }
 
 // hasVerifiedOtherBackup reports whether the restore verified a different backup than b, under the same EtcdBackup name.
 func (req backupRequest) hasVerifiedOtherBackup(b *v1alpha1.EtcdBackup) bool {
-	verified := req.cluster.Status.Restore.Backup
+	verified := req.cluster.Status.Record.Restore.Backup
 	return verified != "" && verified != resource.BackupName(b)
 }
 

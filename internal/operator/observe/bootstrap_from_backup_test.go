@@ -63,7 +63,7 @@ func TestRestoreSkippedAfterEmptyStart(t *testing.T) {
 		{BackupName: "nightly"}: true,
 	} {
 		c := newCluster(setFormed)
-		c.Spec.Bootstrap, c.Status.Bootstrap = &v1alpha1.Bootstrap{Restore: source}, &v1alpha1.BootstrapRecord{}
+		c.Spec.Bootstrap, c.Status.Record.Bootstrap = &v1alpha1.Bootstrap{Restore: source}, &v1alpha1.BootstrapRecord{}
 		if got := isRestoreSkipped(c); got != want {
 			t.Errorf("%+v: got %t, want %t", source, got, want)
 		}
@@ -79,7 +79,7 @@ func TestBackupGoneDuringRestore(t *testing.T) {
 	account := &corev1.ServiceAccount{}
 	account.Namespace, account.Name = "prod", "default"
 	account.Annotations = map[string]string{"etcd.quorate.dev/backups": "true"}
-	stopped := newCluster(func(c *v1alpha1.EtcdCluster) { c.Status.Restore = &v1alpha1.RestoreRecord{UID: "u1"} })
+	stopped := newCluster(func(c *v1alpha1.EtcdCluster) { c.Status.Record.Restore = &v1alpha1.RestoreRecord{UID: "u1"} })
 	for name, c := range map[string]struct {
 		objects       []client.Object
 		cluster       *v1alpha1.EtcdCluster
@@ -140,7 +140,7 @@ func TestRestoreTakesOnlyWhatItVerified(t *testing.T) {
 	first, verified := newCompleteBackup("b1", "aaa")
 	jobObjects := newCompletedJob(r, resource.VerificationJobName(r.Name), verified)
 	stopped := newCluster(func(c *v1alpha1.EtcdCluster) {
-		c.Status.Restore = &v1alpha1.RestoreRecord{UID: "u1", Backup: verified.Name, SHA256: "aaa"}
+		c.Status.Record.Restore = &v1alpha1.RestoreRecord{UID: "u1", Backup: verified.Name, SHA256: "aaa"}
 	})
 	for _, c := range []*v1alpha1.EtcdCluster{newCluster(setFormed), stopped} {
 		got, from := mustObserveRestore(t, c, r, append(jobObjects, first)...)
@@ -166,7 +166,7 @@ func TestRestoreTakesOnlyWhatItVerified(t *testing.T) {
 func TestRestoreFromAStoreTakesNoOther(t *testing.T) {
 	r := newTestRestore(v1alpha1.BackupSelector{ClusterNamespace: "other"})
 	stopped := newCluster(func(c *v1alpha1.EtcdCluster) {
-		c.Status.Restore = &v1alpha1.RestoreRecord{UID: "u1", Backup: "other/demo/nightly", SHA256: "aaa"}
+		c.Status.Record.Restore = &v1alpha1.RestoreRecord{UID: "u1", Backup: "other/demo/nightly", SHA256: "aaa"}
 	})
 	if _, from := mustObserveRestore(t, stopped, r); from.Name != "other/demo/nightly" || from.SHA256 != "aaa" {
 		t.Errorf("it restores %+v", from)

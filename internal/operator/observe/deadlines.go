@@ -12,7 +12,7 @@ import (
 func (o *Observer) NextDeadline(c *v1alpha1.EtcdCluster, res *Result) time.Time {
 	next := earliest(res.NextCheck, res.NextPVCExpiry, res.Backups.OverdueAt, o.Secrets.nextExpiry(SecretsOf(c)))
 	if spec := c.Spec.Maintenance.Defragmentation; !spec.Disabled && !res.Desired.Defragmentation.AllowedNow {
-		if slots, err := schedule.Parse(spec.Schedule, ""); err == nil {
+		if slots, err := schedule.Parse(spec.Schedule, spec.TimeZone); err == nil {
 			next = earliest(next, slots.Next(o.Now()))
 		}
 	}

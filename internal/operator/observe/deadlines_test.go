@@ -16,7 +16,7 @@ func TestNextDeadline(t *testing.T) {
 			t.Errorf("case %d: got %s", i, got)
 		}
 	}
-	c.Spec.Maintenance.Defragmentation.Schedule = "0 3 * * *"
+	c.Spec.Maintenance.Defragmentation.Schedule, c.Spec.Maintenance.Defragmentation.TimeZone = "0 12 * * *", "Asia/Tokyo"
 	if got := o.NextDeadline(c, &Result{}); !got.Equal(want) {
 		t.Errorf("before a defragmentation window: got %s", got)
 	}

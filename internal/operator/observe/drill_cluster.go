@@ -94,7 +94,7 @@ func (o *Observer) observeDrillData(
 	ctx context.Context, c *v1alpha1.EtcdCluster, backupName string,
 ) (restored *drill.Comparison, waitMessage string, err error) {
 	restored = &drill.Comparison{MemberHashes: map[string]drill.Hash{}}
-	if bootstrap := c.Status.Bootstrap; bootstrap != nil && bootstrap.Restore != nil {
+	if bootstrap := c.Status.Record.Bootstrap; bootstrap != nil && bootstrap.Restore != nil {
 		restored.RestoredSHA256, restored.VerifiedSegments = bootstrap.Restore.SHA256, bootstrap.Restore.VerifiedSegments
 	}
 	b := &v1alpha1.EtcdBackup{}

@@ -97,7 +97,7 @@ func newCluster(options ...func(*v1alpha1.EtcdCluster)) *v1alpha1.EtcdCluster {
 		ObjectMeta: metav1.ObjectMeta{Name: "demo", Namespace: "prod", UID: "cluster"},
 		Spec: v1alpha1.EtcdClusterSpec{
 			Replicas: 3, Version: "3.7.3", StoreName: "backups",
-			Storage: v1alpha1.Storage{Size: new(quantity.MustParse("2Gi"))},
+			Storage: v1alpha1.Storage{Size: quantity.MustParse("2Gi")},
 		},
 	}
 	return applyOptions(c, options)

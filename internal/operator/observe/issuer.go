@@ -140,6 +140,7 @@ func diagnoseCertificate(c *v1alpha1.EtcdCluster, have client.Object, objectStat
 	}
 	ref := c.Spec.TLS.IssuerRef
 	return &state.SecretProblem{Name: have.GetName(), Reason: reason.CertificateNotIssued, Message: fmt.Sprintf(
-		"Certificate %s is not Ready: %s. If this lasts, check that the %s %s of spec.tls.issuerRef exists and is Ready: kubectl describe certificate %s",
-		have.GetName(), message, ref.Kind, ref.Name, have.GetName())}
+		"Certificate %s is not Ready: %s. If this lasts, check that the %s %s of spec.tls.issuerRef, in the API group %s, exists and is Ready: "+
+			"kubectl describe certificate %s",
+		have.GetName(), message, ref.Kind, ref.Name, ref.Group, have.GetName())}
 }

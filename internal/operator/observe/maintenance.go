@@ -34,7 +34,7 @@ func desiredDefragmentation(c *v1alpha1.EtcdCluster, now time.Time) state.Defrag
 	if spec.Disabled || spec.Schedule == "" {
 		return d
 	}
-	slots, err := schedule.Parse(spec.Schedule, "")
+	slots, err := schedule.Parse(spec.Schedule, spec.TimeZone)
 	if err != nil {
 		d.AllowedNow, d.ScheduleError = false, err.Error()
 		return d

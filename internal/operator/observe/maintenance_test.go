@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 	"time"
+	_ "time/tzdata" // The tests must not depend on the time zone database of the host.
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -29,6 +30,8 @@ func TestDefragmentationByTheClock(t *testing.T) {
 		{"30 2 * * *", "05:30:00", false, false},
 		{"30 2 * * *", "04:45:00", true, false},
 		{"30 2 * * 6", "04:45:00", false, true}, // The date is a Saturday.
+		{"30 2 * * SAT", "04:45:00", false, true},
+		{"@daily", "02:45:00", false, true},
 		{"30 2 * * 0", "04:45:00", false, false},
 	} {
 		cluster := &v1alpha1.EtcdCluster{}
@@ -42,6 +45,18 @@ func TestDefragmentationByTheClock(t *testing.T) {
 		cluster.Spec.Maintenance.Defragmentation.Schedule = schedule
 		if got := desiredDefragmentation(cluster, parseClock("12:00:00")); got.AllowedNow || !strings.Contains(got.ScheduleError, wantError) {
 			t.Errorf("%q: %+v", schedule, got)
+		}
+	}
+}
+
+func TestDefragmentationTimeZone(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2026, time.November, 28, 1, 45, 0, 0, time.UTC)
+	for zone, want := range map[string]struct{ allowed, invalid bool }{"": {}, "Europe/Berlin": {allowed: true}, "Europe/Atlantis": {invalid: true}} {
+		cluster := &v1alpha1.EtcdCluster{}
+		cluster.Spec.Maintenance.Defragmentation = v1alpha1.Defragmentation{Schedule: "30 2 * * *", TimeZone: zone}
+		if got := desiredDefragmentation(cluster, now); got.AllowedNow != want.allowed || strings.HasPrefix(got.ScheduleError, "timeZone") != want.invalid {
+			t.Errorf("%q: %+v", zone, got)
 		}
 	}
 }

@@ -49,7 +49,7 @@ func (o *Observer) observeMembers(ctx context.Context, c *v1alpha1.EtcdCluster, 
 			res.leftoverPods[pod.Name] = pod
 		}
 	}
-	res.Observation.OwnerRefsToRemove.DeletableInStatus = c.Status.VolumesOwned && len(resource.VolumeOwnerRefs(c)) == 0
+	res.Observation.OwnerRefsToRemove.DeletableInStatus = c.Status.Record.VolumesOwned && len(resource.VolumeOwnerRefs(c)) == 0
 	for i := range pvcs.Items {
 		res.observePVCMetadata(c, &pvcs.Items[i])
 		if n, ok := parseOrdinal(pvcs.Items[i].Name, resource.PVCName(resource.Epoch(c), etcd.PodName(c.Name+"-"))); ok {
@@ -143,12 +143,12 @@ func replicasOf(sts *appsv1.StatefulSet) int { return int(ptr.Deref(sts.Spec.Rep
 // record, and all pods and PVCs. It also covers spec.replicas, except during a bootstrap, which keeps its own size.
 func countOrdinals(c *v1alpha1.EtcdCluster, res *Result) int {
 	count := max(0, res.Observation.StatefulSetReplicas)
-	if bootstrap := c.Status.Bootstrap; bootstrap != nil {
+	if bootstrap := c.Status.Record.Bootstrap; bootstrap != nil {
 		for _, m := range bootstrap.Members {
 			count = max(count, countOrdinalsThrough(m.Name, c.Name+"-"))
 		}
 	}
-	if c.Status.Bootstrap == nil || c.Status.ClusterID != "" {
+	if c.Status.Record.Bootstrap == nil || c.Status.ClusterID != "" {
 		count = max(count, int(c.Spec.Replicas))
 	}
 	for name := range res.Pods {

@@ -21,9 +21,9 @@ import (
 
 func withBootstrap(names ...string) func(*v1alpha1.EtcdCluster) {
 	return func(c *v1alpha1.EtcdCluster) {
-		c.Status.Bootstrap = &v1alpha1.BootstrapRecord{Token: "t"}
+		c.Status.Record.Bootstrap = &v1alpha1.BootstrapRecord{Token: "t"}
 		for _, n := range names {
-			c.Status.Bootstrap.Members = append(c.Status.Bootstrap.Members, v1alpha1.BootstrapMember{Name: n})
+			c.Status.Record.Bootstrap.Members = append(c.Status.Record.Bootstrap.Members, v1alpha1.BootstrapMember{Name: n})
 		}
 	}
 }
@@ -225,8 +225,8 @@ func TestDesired(t *testing.T) {
 	c := newCluster(setHibernated, func(c *v1alpha1.EtcdCluster) {
 		c.Annotations = map[string]string{v1alpha1.AnnotationReplace: " 8e9e05c52164694d\n"}
 		c.Spec.Storage.StorageClassName = new("fast")
-		c.Status.Joining = &v1alpha1.Joining{Name: "demo-3", ID: "a3", VolumeID: "v"}
-		c.Status.OutvotedMembers = []string{"a1"}
+		c.Status.Record.Joining = &v1alpha1.Joining{Name: "demo-3", ID: "a3", VolumeID: "v"}
+		c.Status.Record.OutvotedMembers = []string{"a1"}
 	})
 	if ids := readRecord(c).OutvotedMembers; len(ids) != 1 || ids[0] != 0xa1 {
 		t.Errorf("outvoted %v", ids)

@@ -93,7 +93,7 @@ type Result struct {
 	DesiredObjects []client.Object
 	// NextStatefulSet is the StatefulSet that matches the spec. It is nil if the live one already matches.
 	NextStatefulSet *appsv1.StatefulSet
-	// RestartRecord is status.restart with the observed requests added, or nil.
+	// RestartRecord is status.record.restart with the observed requests added, or nil.
 	RestartRecord *v1alpha1.RestartRecord
 	// RestoreFrom is the location of the backup to restore. It is nil if there is none, or it cannot be resolved.
 	RestoreFrom *resource.RestoreFrom
@@ -111,7 +111,7 @@ type Result struct {
 	// observeStatefulSet is the StatefulSet with the cluster's name, regardless of its owner, or nil.
 	statefulSet *appsv1.StatefulSet
 	// VolumeSize is the size for a new member's volume.
-	VolumeSize *quantity.Quantity
+	VolumeSize quantity.Quantity
 	// leftoverPods are the pods of an earlier StatefulSet that still exist, by name.
 	leftoverPods map[string]*corev1.Pod
 	// NextPVCExpiry is the earliest time at which the retention of a PVC from another epoch ends. It is zero if none
@@ -175,12 +175,11 @@ func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 	d := state.Desired{
 		Defragmentation:   desiredDefragmentation(c, now),
 		CompactWhenNeeded: c.Spec.Maintenance.Compaction.Policy != v1alpha1.CompactNever,
-		AutoRecover:       c.Spec.QuorumLoss == v1alpha1.QuorumLossSurvivor,
+		AutoRecover:       c.Spec.QuorumLoss.Policy == v1alpha1.QuorumLossSurvivor,
 
 		Replicas:         int(c.Spec.Replicas),
 		FromBackup:       resource.UsesSendJob(c),
 		KeepRevisions:    resource.DrillScheduleName(c) != "",
-		Ephemeral:        c.Spec.Storage.Ephemeral != nil,
 		Version:          c.Spec.Version,
 		Paused:           c.Spec.Paused,
 		AssignedOperator: c.Annotations[v1alpha1.AnnotationOperator],
@@ -198,11 +197,9 @@ func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 	if d.MemberToReplace == 0 {
 		d.InvalidReplaceValue = bounds.Truncate(c.Annotations[v1alpha1.AnnotationReplace], 40)
 	}
-	if size := c.Spec.Storage.Size; size != nil {
-		d.StorageSize, d.NewVolumeQuota = size.Value(), resource.QuotaBackendBytes(c.Spec)
-		d.QuotaFollowsVolume = c.Spec.Etcd.QuotaBackend == nil && !d.Ephemeral
-	}
-	if b := c.Status.Bootstrap; b != nil && b.Restore != nil {
+	d.StorageSize, d.NewVolumeQuota = c.Spec.Storage.Size.Value(), resource.QuotaBackendBytes(c.Spec)
+	d.QuotaFollowsVolume = c.Spec.Etcd.QuotaBackend == nil
+	if b := c.Status.Record.Bootstrap; b != nil && b.Restore != nil {
 		d.OriginUnchecked = b.Restore.OriginUnchecked
 	}
 	return d

@@ -53,8 +53,8 @@ func (res *Result) mayReplaceIntactMember(m state.Member) bool {
 func (o *Observer) observeReplacementAdmission(
 	ctx context.Context, c *v1alpha1.EtcdCluster, res *Result, oldPVC *corev1.PersistentVolumeClaim, forecast *admission.Forecast,
 ) error {
-	if size := res.VolumeSize; size != nil && oldPVC != nil {
-		recordVerdict(&res.Observation.Template, forecast.CheckPVC(oldPVC, *size, cmp.Or(c.Spec.Storage.StorageClassName, oldPVC.Spec.StorageClassName)))
+	if size := res.VolumeSize; oldPVC != nil {
+		recordVerdict(&res.Observation.Template, forecast.CheckPVC(oldPVC, size, cmp.Or(c.Spec.Storage.StorageClassName, oldPVC.Spec.StorageClassName)))
 	}
 	if res.NextStatefulSet == nil || res.statefulSet == nil {
 		return nil

@@ -11,7 +11,7 @@ import (
 // readRecord returns the state that the operator has persisted in the cluster's status.
 func readRecord(c *v1alpha1.EtcdCluster) state.Record {
 	r := state.Record{Operator: c.Status.Operator, ClusterID: parseClusterID(c.Status.ClusterID), CompletedRotation: c.Status.CompletedCARotation}
-	if b := c.Status.Bootstrap; b != nil {
+	if b := c.Status.Record.Bootstrap; b != nil {
 		r.Bootstrap = &state.Bootstrap{Token: b.Token, Discarding: b.Discarding}
 		if b.Restore != nil {
 			r.Bootstrap.Restore = &memberapi.Restore{SHA256: b.Restore.SHA256}
@@ -21,20 +21,20 @@ func readRecord(c *v1alpha1.EtcdCluster) state.Record {
 		}
 	}
 	r.Epoch, r.Timeline = resource.Epoch(c), resource.TimelineFromAPI(c.Status.Timeline)
-	if restore := c.Status.Restore; restore != nil {
+	if restore := c.Status.Record.Restore; restore != nil {
 		r.Restore = &state.RestoreRecord{
 			Name: restore.Name, UID: restore.UID, FromSurvivor: restore.Source == v1alpha1.RestoreSourceSurvivor,
 			Epoch: int(restore.Epoch), FormerEpoch: max(1, int(restore.FormerEpoch)), FormerClusterID: parseClusterID(restore.FormerClusterID),
 			LastRevision: restore.LastRevision, ChosenSurvivor: parseMemberID(restore.Survivor), Completed: restore.CompletionTime != nil,
 		}
 	}
-	if j := c.Status.Joining; j != nil {
+	if j := c.Status.Record.Joining; j != nil {
 		r.JoiningLearner = &state.JoiningLearner{ID: parseMemberID(j.ID), Name: etcd.MemberName(j.Name), VolumeID: j.VolumeID}
 	}
-	for _, id := range c.Status.OutvotedMembers {
+	for _, id := range c.Status.Record.OutvotedMembers {
 		r.OutvotedMembers = append(r.OutvotedMembers, parseMemberID(id))
 	}
-	if rewind := c.Status.Rewind; rewind != nil {
+	if rewind := c.Status.Record.Rewind; rewind != nil {
 		r.Rewind = &state.Rewind{ClusterID: parseClusterID(rewind.ClusterID), Revision: rewind.Revision}
 		for _, id := range rewind.Holders {
 			r.Rewind.Holders = append(r.Rewind.Holders, parseMemberID(id))

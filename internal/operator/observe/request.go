@@ -48,6 +48,6 @@ func (res *Result) observeRestartRequests(c *v1alpha1.EtcdCluster, live resource
 	if record == nil {
 		return 0
 	}
-	res.Observation.RestartRequests = state.RestartRequests{Unrecorded: !equality.Semantic.DeepEqual(record, c.Status.Restart), NewSource: newSource}
+	res.Observation.RestartRequests = state.RestartRequests{Unrecorded: !equality.Semantic.DeepEqual(record, c.Status.Record.Restart), NewSource: newSource}
 	return record.Number
 }

@@ -32,7 +32,7 @@ func (o *Observer) observeRestores(ctx context.Context, c *v1alpha1.EtcdCluster,
 	slices.SortFunc(candidates, func(a, b v1alpha1.EtcdRestore) int {
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 	})
-	res.Restore = selectRestore(candidates, c.Status.Restore)
+	res.Restore = selectRestore(candidates, c.Status.Record.Restore)
 	if res.Restore == nil {
 		return nil
 	}
@@ -127,7 +127,7 @@ func (o *Observer) ObserveRestore(ctx context.Context, c *v1alpha1.EtcdCluster, 
 		out.Reached = &state.RestorePoint{UnixMilli: p.Time.UnixMilli(), Revision: p.Revision, FromArchive: p.FromArchive, LastSegment: p.LastSegment}
 		out.BackupSource.Location = describeSelectedBackup(*from, from.Name) + describeUncheckedOrigin(*from)
 	}
-	if record := c.Status.Restore; record == nil || record.UID != out.UID {
+	if record := c.Status.Record.Restore; record == nil || record.UID != out.UID {
 		if out.RunningBackup, err = o.findRunningBackup(ctx, r); err != nil {
 			return nil, nil, err
 		}

@@ -21,13 +21,12 @@ import (
 func (o *Observer) observeRestoreAdmission(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result, forecast *admission.Forecast) error {
 	r := res.Observation.RestoreRequest
 	verified := r.Verification.State == state.JobSucceeded
-	if size := c.Spec.Storage.Size; size != nil {
-		class, err := o.predictStorageClass(ctx, c)
-		if err != nil {
-			return err
-		}
-		r.QuotaShortage, r.PVCRejection = forecast.CheckRestorePVCQuotas(res.Desired.Replicas, *size, class, verified), forecast.CheckPVCLimitRanges(*size)
+	size := c.Spec.Storage.Size
+	class, err := o.predictStorageClass(ctx, c)
+	if err != nil {
+		return err
 	}
+	r.QuotaShortage, r.PVCRejection = forecast.CheckRestorePVCQuotas(res.Desired.Replicas, size, class, verified), forecast.CheckPVCLimitRanges(size)
 	for _, m := range res.Observation.Members {
 		if pvc := res.PVCs[m.Name]; pvc != nil {
 			r.PVCRejection = cmp.Or(r.PVCRejection, forecast.CheckPVCLimitRanges(*pvc.Spec.Resources.Requests.Storage()))

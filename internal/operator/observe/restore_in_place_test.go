@@ -43,7 +43,7 @@ func TestBackupAfterSurvivor(t *testing.T) {
 			newRestore("survivor", time.Hour, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreSourceSurvivor}),
 			newRestore("backup", c.age, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreSourceBackup, DryRun: c.dryRun, ReplacesTimeline: c.timeline}))
 		res := &Result{Observation: state.Observation{Record: state.Record{ClusterID: 0xabc}}}
-		must(t, o.observeRestores(t.Context(), newCluster(setFormed, func(e *v1alpha1.EtcdCluster) { e.Status.Restore = c.record }), res))
+		must(t, o.observeRestores(t.Context(), newCluster(setFormed, func(e *v1alpha1.EtcdCluster) { e.Status.Record.Restore = c.record }), res))
 		if got := res.Observation.RestoreRequest; got == nil || got.Name != c.want || got.SupersededBy != c.wantSupersededBy {
 			t.Errorf("%s: the request is %+v, want %q, superseded by %q", c.name, got, c.want, c.wantSupersededBy)
 		}

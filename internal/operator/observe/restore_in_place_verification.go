@@ -53,7 +53,7 @@ func (o *Observer) observeVerification(
 		verification.Expired = true
 		excludeBackupsAfter(from, liveJob.CreationTimestamp.Time)
 	}
-	pinVerifiedBackup(from, c.Status.Restore, out.UID, verified, plain.SHA256)
+	pinVerifiedBackup(from, c.Status.Record.Restore, out.UID, verified, plain.SHA256)
 	return nil
 }
 

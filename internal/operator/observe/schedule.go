@@ -96,7 +96,9 @@ func (o *Observer) ObserveSchedule(ctx context.Context, s *v1alpha1.EtcdBackupSc
 	res.ObservedSpec = currentObservedSpec(s, slots, o.Now())
 	*obs = series.Observation{
 		Deleting: s.DeletionTimestamp != nil, SpecError: parseError, Schedule: scheduleSpec(s, slots), Policy: retentionPolicy(s, slots),
-		Cluster: series.Cluster{Name: c.Name, Found: c.Found, Formed: c.Formed, Hibernated: c.Hibernated, Restored: cluster != nil && cluster.Status.Restore != nil},
+		Cluster: series.Cluster{
+			Name: c.Name, Found: c.Found, Formed: c.Formed, Hibernated: c.Hibernated, Restored: cluster != nil && cluster.Status.Record.Restore != nil,
+		},
 		Created: s.CreationTimestamp.Time, EffectiveSince: res.ObservedSpec.Since, LastBackup: s.Status.LastBackup,
 	}
 	if t := s.Status.LastScheduleTime; t != nil {
@@ -299,8 +301,9 @@ func summarizeSchedule(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, 
 	if c != nil && c.CreationTimestamp.After(summary.EffectiveSince) {
 		summary.EffectiveSince = c.CreationTimestamp.Time
 	}
-	if c != nil && c.Status.Restore != nil && c.Status.Restore.CompletionTime != nil && c.Status.Restore.CompletionTime.After(summary.EffectiveSince) {
-		summary.EffectiveSince = c.Status.Restore.CompletionTime.Time // A restore creates a new etcd cluster, which earlier backups do not cover.
+	if c != nil && c.Status.Record.Restore != nil && c.Status.Record.Restore.CompletionTime != nil &&
+		c.Status.Record.Restore.CompletionTime.After(summary.EffectiveSince) {
+		summary.EffectiveSince = c.Status.Record.Restore.CompletionTime.Time // A restore creates a new etcd cluster, which earlier backups do not cover.
 	}
 	if t := s.Status.NextScheduleTime; t != nil {
 		summary.NextRun = t.Time

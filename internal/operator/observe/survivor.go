@@ -15,7 +15,7 @@ import (
 // operator's, through the record, and the API server's, through the creation time of the EtcdRestore.
 func (res *Result) observeUnusedPVCs(c *v1alpha1.EtcdCluster) {
 	var startedAt time.Time
-	if r := c.Status.Restore; r != nil && r.CompletionTime == nil && r.Source == v1alpha1.RestoreSourceSurvivor && r.StartTime != nil {
+	if r := c.Status.Record.Restore; r != nil && r.CompletionTime == nil && r.Source == v1alpha1.RestoreSourceSurvivor && r.StartTime != nil {
 		startedAt = r.StartTime.Time
 		if res.Restore != nil && res.Restore.CreationTimestamp.After(startedAt) {
 			startedAt = res.Restore.CreationTimestamp.Time
@@ -50,12 +50,12 @@ func (res *Result) observeWaking(c *v1alpha1.EtcdCluster, now time.Time) {
 }
 
 // observeQuorumLossTimeout stores in res.Observation whether the QuorumAvailable condition has reported QuorumLost for
-// at least spec.quorumLossAfter.
+// at least spec.quorumLoss.after.
 func (res *Result) observeQuorumLossTimeout(c *v1alpha1.EtcdCluster, now time.Time) {
 	quorum := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
 	if quorum == nil || quorum.Status != metav1.ConditionFalse || quorum.Reason != string(reason.QuorumLost) {
 		return
 	}
-	timeout := durationOrDefault(c.Spec.QuorumLossAfter, v1alpha1.DefaultQuorumLossAfter)
+	timeout := durationOrDefault(c.Spec.QuorumLoss.After, v1alpha1.DefaultQuorumLossAfter)
 	res.Observation.QuorumLossTimedOut = !now.Before(quorum.LastTransitionTime.Add(timeout))
 }

@@ -43,9 +43,9 @@ func TestUnusedPVCs(t *testing.T) {
 	} {
 		cluster := &v1alpha1.EtcdCluster{}
 		if c.source != "" {
-			cluster.Status.Restore = &v1alpha1.RestoreRecord{Source: c.source, StartTime: &c.started}
+			cluster.Status.Record.Restore = &v1alpha1.RestoreRecord{Source: c.source, StartTime: &c.started}
 			if c.completed {
-				cluster.Status.Restore.CompletionTime = &later
+				cluster.Status.Record.Restore.CompletionTime = &later
 			}
 		}
 		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: c.created}}
@@ -112,7 +112,7 @@ func TestQuorumLossTimeout(t *testing.T) {
 			{Type: v1alpha1.ConditionQuorumAvailable, Status: c.status, Reason: string(c.reason), LastTransitionTime: metav1.NewTime(since)},
 		}
 		if c.timeout != 0 {
-			cluster.Spec.QuorumLossAfter = &v1alpha1.Duration{Duration: c.timeout}
+			cluster.Spec.QuorumLoss.After = &v1alpha1.Duration{Duration: c.timeout}
 		}
 		res := &Result{}
 		res.observeQuorumLossTimeout(cluster, since.Add(c.elapsed))

@@ -16,8 +16,8 @@ func (res *Result) observeAuth(c *v1alpha1.EtcdCluster) {
 		return
 	}
 	auth := state.Auth{Managed: true, Pending: true}
-	if status := c.Status.Auth; status != nil {
-		auth.ClusterID, auth.SecretsOutdated = parseClusterID(status.ClusterID), status.Enabled && status.CAHash != pki.UserCAHash(res.Secrets)
+	if status, record := c.Status.Auth, c.Status.Record.Auth; status != nil {
+		auth.ClusterID, auth.SecretsOutdated = parseClusterID(record.ClusterID), status.Enabled && record.CAHash != pki.UserCAHash(res.Secrets)
 	}
 	if ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionAuthReady); ready != nil && ready.ObservedGeneration == c.Generation {
 		auth.Pending, auth.Reason, auth.Message = ready.Status != metav1.ConditionTrue, reason.Reason(ready.Reason), ready.Message

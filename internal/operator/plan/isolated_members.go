@@ -18,7 +18,7 @@ func (p *planner) addNetworkNote(d Decision) Decision {
 	if !p.HasQuorum() && !etcd.HasQuorum(len(isolated), max(isolated[0].Agent.Etcd.Voters, len(p.ExpectedMembers()))) {
 		return d
 	}
-	d.Message += fmt.Sprintf(" %s cannot reach the other members. If the namespace denies egress by default, set spec.networkPolicyEgress: true. "+
+	d.Message += fmt.Sprintf(" %s cannot reach the other members. If the namespace denies egress by default, set spec.networkPolicy.egress: Restricted. "+
 		"Otherwise check DNS, and port 2380 between the pods.", list.Join(state.MemberNames(isolated)))
 	if d.Phase == PhaseBootstrap { // A partition may heal, but this network has never worked.
 		d.Outcome = OutcomeBlocked

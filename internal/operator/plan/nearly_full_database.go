@@ -66,7 +66,7 @@ func (p *planner) largerQuotaAdvice(u state.DatabaseUsage) string {
 	if !p.QuotaFollowsVolume || quota > etcdsettings.AdvisedQuotaBytes {
 		settings += " and spec.etcd.quotaBackend to " + state.FormatQuantity(quota)
 	}
-	if size := etcdsettings.VolumeBytesForQuota(quota); !p.Ephemeral && size > p.StorageSize {
+	if size := etcdsettings.VolumeBytesForQuota(quota); size > p.StorageSize {
 		settings += " and spec.storage.size to " + state.FormatQuantity(size)
 		if slices.ContainsFunc(p.Members, func(m state.Member) bool { return m.PVC != nil && m.PVC.SizeBytes < size }) {
 			note = " If the StorageClass cannot expand volumes, also name another in spec.storage.storageClassName."

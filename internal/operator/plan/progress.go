@@ -52,7 +52,7 @@ func ProgressOf(desired state.Desired, observation state.Observation, d Decision
 	return Progress{Position: fmt.Sprintln(position...), PatienceSeconds: min(minPatienceSeconds+size/slowBytesPerSecond, maxPatienceSeconds)}
 }
 
-// isRequestedWait reports whether the user asked for the wait, with spec.paused, spec.quorumLossAfter, a limit on rollouts
+// isRequestedWait reports whether the user asked for the wait, with spec.paused, spec.quorumLoss.after, a limit on rollouts
 // or the grace period of a node drain.
 func (p *planner) isRequestedWait(d Decision) bool {
 	return d.Reason == reason.Paused || d.Reason == reason.RolloutQueued || d.Reason == reason.QuorumLost && p.AutoRecover && !p.QuorumLossTimedOut ||

@@ -47,7 +47,7 @@ func (p *planner) withReplaceAdvice(members []state.ListedMember, d *Decision) *
 }
 
 // isCuredByReplacement reports whether the member may fail on damage that it cannot prove: etcd crashes for an unknown
-// cause, or the damage is on an ephemeral volume, which no second pod can inspect.
+// cause, or the damage is on a volume without a PVC, which no second pod can inspect.
 func isCuredByReplacement(m state.Member) bool {
 	return m.RefusesToStart() &&
 		(m.Agent.Reason == memberapi.ReasonCrashed || m.Agent.Reason == memberapi.ReasonApplyCrashed || m.IsDataLossSuspected() && m.PVC == nil)

@@ -11,7 +11,7 @@ import (
 func TestSuspectedLossWithoutPVC(t *testing.T) {
 	m := state.Member{Pod: state.PodRunning, Agent: &memberapi.Report{State: memberapi.StateRefused, Reason: memberapi.ReasonSuspectedDataLoss}}
 	if !isCuredByReplacement(m) {
-		t.Error("no replacement is offered on an ephemeral volume")
+		t.Error("no replacement is offered without a PVC")
 	}
 	if m.PVC = (&state.PVC{}); isCuredByReplacement(m) {
 		t.Error("a replacement is offered although the pod will check its PVC again")

@@ -27,7 +27,7 @@ func reportApplyCrash(p *planner) *Decision {
 
 // applyCrashAdvice explains how to restore the database of a crashed member, and which writes it lacks.
 func (p *planner) applyCrashAdvice(source state.Member) string {
-	if p.Ephemeral || source.PVC == nil {
+	if source.PVC == nil {
 		return "Delete the EtcdCluster and apply it again, with a backup in spec.bootstrap.restore if there is one."
 	}
 	contents := "has every write before that entry"

@@ -38,7 +38,7 @@ func confirmFormed(p *planner) *Decision {
 		return nil
 	}
 	unmarked := list.Filter(p.Members, func(m state.Member) bool {
-		return p.IsListed(m) && (m.PVC == nil && !p.Ephemeral || m.PVC != nil && !m.PVC.Marked)
+		return p.IsListed(m) && (m.PVC == nil || !m.PVC.Marked)
 	})
 	if voters := len(p.Voters()); !etcd.HasQuorum(voters-len(unmarked), voters) {
 		if d := p.checkEnoughMarkablePVCs(unmarked); d != nil && len(unconfirmed) == len(list.Filter(p.Members, p.HasClusterData)) {

@@ -12,11 +12,6 @@ import (
 // defragmentMembers reclaims free space, one member at a time and the leader last, when no more urgent work is left. A
 // member serves no requests while it defragments, so it is drained first, as for a restart.
 func defragmentMembers(p *planner) *Decision {
-	if p.Defragmentation.ScheduleError != "" {
-		return blocked(reason.BadConfig, fmt.Sprintf(
-			"spec.maintenance.defragmentation.schedule is invalid: %s. Correct it. Until then, nothing is defragmented.",
-			p.Defragmentation.ScheduleError))
-	}
 	voter, cause, ok := p.nextToDefragment()
 	if !ok {
 		return nil
@@ -25,6 +20,16 @@ func defragmentMembers(p *planner) *Decision {
 		return d
 	}
 	return p.defragmentVoter(voter, cause, reason.Defragmenting)
+}
+
+// reportInvalidSchedule reports a defragmentation schedule or time zone that the API server accepts, but the parser does not.
+func reportInvalidSchedule(p *planner) *Decision {
+	if p.Defragmentation.ScheduleError == "" {
+		return nil
+	}
+	return blocked(reason.BadConfig, fmt.Sprintf(
+		"Invalid spec.maintenance.defragmentation.%s. Correct it. Until then, members are defragmented only on request or when the database is full.",
+		p.Defragmentation.ScheduleError))
 }
 
 // defragmentVoter returns the next step in defragmenting a voter.

@@ -34,7 +34,7 @@ func hibernateOrWake(p *planner) *Decision {
 	}
 	message := "All pods are stopped. Volumes and certificates are kept. Set spec.hibernated to false to wake the cluster."
 	switch record := p.Record.Restore; {
-	case p.WasFormed() && !p.Ephemeral && !slices.ContainsFunc(p.Members, state.HasPVC):
+	case p.WasFormed() && !slices.ContainsFunc(p.Members, state.HasPVC):
 		message = allPVCsDeletedMessage
 	case p.WasFormed():
 	case record.InProgress():

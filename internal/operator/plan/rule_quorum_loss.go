@@ -107,8 +107,6 @@ func (p *planner) reportPermanentQuorumLoss(expected []state.Member) *Decision {
 		symptom = "cannot start"
 		advice += fmt.Sprintf(". The database of %s can be read, up to revision %d: nothing is deleted if it goes further than the survivor",
 			restorable.Name, restorable.Agent.Database.Revision)
-	case len(lost) == len(expected) && p.Ephemeral:
-		advice = "delete the EtcdCluster and apply it again, with a backup in spec.bootstrap.restore if there is one"
 	case len(lost) == len(expected):
 		advice = "restore a backup: apply an EtcdRestore with spec.source: Backup (https://github.com/quorate/quorate/blob/main/docs/restore.md)"
 	}

@@ -50,7 +50,7 @@ func useLatestVolumes(p *planner) *Decision {
 	switch running := p.MembersWithPods(); {
 	case p.StatefulSetReplicas == state.NoStatefulSet || p.StatefulSetEpochDiffers:
 		return act(action.RecordEpoch{Epoch: p.LatestEpoch()}, reason.Restoring,
-			fmt.Sprintf(cause+"Using the new ones (status.epoch: %d).", p.LatestEpoch()))
+			fmt.Sprintf(cause+"Using the new ones (epoch %d).", p.LatestEpoch()))
 	case p.StatefulSetReplicas > 0:
 		return act(action.ScaleStatefulSet{From: p.StatefulSetReplicas, To: 0}, reason.Restoring, cause+"Stopping the pods that use the old ones.")
 	case len(running) > 0:
@@ -122,7 +122,7 @@ func checkNoOlderEpochData(p *planner) *Decision {
 
 func (p *planner) outdatedStatusMessage() string {
 	return fmt.Sprintf(
-		"According to the EtcdCluster's status this is cluster %s on its volumes from before a restore (status.epoch: %d). "+
+		"According to the EtcdCluster's status this is cluster %s on its volumes from before a restore (epoch %d). "+
 			"Quorate changes nothing. To use the later volumes, set spec.storage.whenDeleted to Retain, "+
 			"delete this EtcdCluster, and apply it again without a status.",
 		p.Record.ClusterID, p.Record.Epoch)

@@ -12,12 +12,6 @@ import (
 // restoreBlocker returns the problem that keeps a restore from a backup from starting, or nil if it can start.
 func (p *planner) restoreBlocker(request *state.RestoreRequest) *state.Problem {
 	switch {
-	case p.Ephemeral:
-		return &state.Problem{
-			Reason: reason.RestoreFailed,
-			Message: "The cluster has no volumes (spec.storage.ephemeral), so its old data could not be kept. " +
-				"Delete it and apply it again with spec.bootstrap.restore.",
-		}
 	case p.Hibernated:
 		return &state.Problem{Reason: reason.Hibernated, Message: "The cluster is hibernated. Set spec.hibernated to false: the restore then begins."}
 	case p.TimelineToReplace() == 0:

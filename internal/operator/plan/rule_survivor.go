@@ -77,7 +77,7 @@ func describeCandidates(members []state.Member) string {
 	return "one of " + list.Join(state.MemberNames(members))
 }
 
-// requestRecovery creates the EtcdRestore for spec.quorumLoss: Survivor. The preconditions are the same as for a
+// requestRecovery creates the EtcdRestore for spec.quorumLoss.policy: Survivor. The preconditions are the same as for a
 // manual recovery without spec.lostMembers.
 func (p *planner) requestRecovery() *Decision {
 	survey := p.surveyMembers(nil)
@@ -88,7 +88,7 @@ func (p *planner) requestRecovery() *Decision {
 		return d
 	}
 	return act(action.CreateRestore{}, reason.RecoveringFromSurvivor,
-		"Quorum is lost for good, and spec.quorumLoss is Survivor. Creating an EtcdRestore with spec.source: Survivor.")
+		"Quorum is lost for good, and spec.quorumLoss.policy is Survivor. Creating an EtcdRestore with spec.source: Survivor.")
 }
 
 // continueRecovery returns the next step of a recovery that is in progress.

@@ -38,7 +38,7 @@ func (s memberSurvey) reportNoTrustedVoter() *Decision {
 	return blocked(reason.QuorumLost,
 		"Recovery is blocked, because no voter with trusted data is left."+s.corruptionNote()+
 			" Restore a backup: apply an EtcdRestore with spec.source: Backup (https://github.com/quorate/quorate/blob/main/docs/restore.md). "+
-			"To recover with this data all the same, set spec.quorumLoss to Manual and apply an EtcdRestore with spec.source: Survivor.")
+			"To recover with this data all the same, set spec.quorumLoss.policy to Manual and apply an EtcdRestore with spec.source: Survivor.")
 }
 
 // checkSurvivorTrusted blocks the recovery if the survivor was outvoted and another voter was not. That voter has a

@@ -89,7 +89,7 @@ func (p *planner) reportUndeterminedMembers(survey memberSurvey, restoreName str
 }
 
 // awaitUndeterminedMembers waits while the pods of these members are only stopping or starting, up to
-// spec.quorumLossAfter. Any other case blocks, because it needs the user.
+// spec.quorumLoss.after. Any other case blocks, because it needs the user.
 func (p *planner) awaitUndeterminedMembers(survey memberSurvey, message string) *Decision {
 	needsUser := slices.ContainsFunc(survey.undetermined, func(m absentMember) bool { return m.Pod == state.PodRunning || m.Problem != nil })
 	if needsUser || len(survey.undetermined) == 0 || len(survey.unknownMembers) > 0 || p.QuorumLossTimedOut {

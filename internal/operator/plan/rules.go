@@ -238,4 +238,6 @@ var followUpRules = []rule{
 	{"rolloutQueue", reportQueuedRollout},
 	// Report that authentication does not match spec.auth.
 	{"authentication", awaitAuthentication},
+	// Report an invalid defragmentation schedule.
+	{"defragmentationSchedule", reportInvalidSchedule},
 }

@@ -66,7 +66,7 @@ func (p *planner) addCertificateNote(d Decision) Decision {
 	case len(staleInPod) > 0:
 		d.Message += fmt.Sprintf(" The pods of %s seem to have earlier certificates than their Secret.%s",
 			list.Join(state.MemberNames(staleInPod)), p.propagationAdvice())
-	case len(staleInEtcd) > 0 && p.dataOutlivesPods():
+	case len(staleInEtcd) > 0 && !p.HasDataOnDeletedPVCs():
 		d.Message += fmt.Sprintf(" %s started with other certificate authorities than the Secret has now, and etcd loads them only at its start. ",
 			list.Join(state.MemberNames(staleInEtcd)))
 		if rotating {
@@ -97,7 +97,7 @@ func (p *planner) splitTrustAdvice() string {
 // was once immutable.
 func (p *planner) propagationAdvice() string {
 	advice := " The kubelet updates them within two minutes."
-	if p.dataOutlivesPods() {
+	if !p.HasDataOnDeletedPVCs() {
 		advice += " If it does not, as after an immutable Secret, " + p.deletePodsAdvice()
 	}
 	return advice
@@ -111,5 +111,3 @@ func (p *planner) deletePodsAdvice() string {
 	}
 	return "delete these pods one at a time. Their data stays."
 }
-
-func (p *planner) dataOutlivesPods() bool { return !p.Ephemeral && !p.HasDataOnDeletedPVCs() }

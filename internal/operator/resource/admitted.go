@@ -25,9 +25,9 @@ func (d Drift) Hash() string { return hashJSON(d) }
 
 // IsAdmitted reports whether the API server answered the last apply of want with exactly this drift, and when.
 func IsAdmitted(c *v1alpha1.EtcdCluster, want Object, drift Drift) (appliedAt time.Time, ok bool) {
-	for _, record := range c.Status.Admitted {
+	for _, record := range c.Status.Record.Admitted {
 		if record.Object == KindAndName(want) && record.Hash == drift.Hash() {
-			return record.AppliedAt.Time, true
+			return record.ApplyTime.Time, true
 		}
 	}
 	return time.Time{}, false

@@ -98,7 +98,7 @@ func DrillSource(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, store 
 	}
 	pod := backuppod.Settings(v1alpha1.PodTemplate{}, store, s.Spec.Template.Job)
 	return &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{
-		Version: readerRelease(b.Status.EtcdVersion), Storage: v1alpha1.Storage{Size: new(resource.MustParse("8Gi"))}, PodTemplate: pod,
+		Version: readerRelease(b.Status.EtcdVersion), Storage: v1alpha1.Storage{Size: resource.MustParse("8Gi")}, PodTemplate: pod,
 	}}
 }
 

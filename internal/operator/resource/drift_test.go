@@ -177,13 +177,10 @@ func TestImmutableDrift(t *testing.T) {
 		want   string
 	}{
 		{"replicas and image", func(in *resource.Inputs) { in.Replicas, in.MemberImage = 9, "other" }, ""},
-		{"the size grows", func(in *resource.Inputs) { in.Cluster.Spec.Storage.Size = quantity("9Gi") },
+		{"the size grows", func(in *resource.Inputs) { in.Cluster.Spec.Storage.Size = *quantity("9Gi") },
 			"spec.volumeClaimTemplates"},
 		{"another class", func(in *resource.Inputs) { in.Cluster.Spec.Storage.StorageClassName = new("fast") },
 			"spec.volumeClaimTemplates"},
-		{"no volume", func(in *resource.Inputs) {
-			in.Cluster.Spec.Storage = v1alpha1.Storage{Ephemeral: &v1alpha1.EphemeralStorage{}}
-		}, "spec.volumeClaimTemplates"},
 	} {
 		in := defaultInputs()
 		tc.mutate(&in)

@@ -57,7 +57,7 @@ func DrillCluster(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, 
 	if sourceSpec.TLS.SecretRefs == nil { // Otherwise the suites may not match the keys that Quorate creates for the drill.
 		c.Spec.TLS.CipherSuites = sourceSpec.TLS.CipherSuites
 	}
-	c.Spec.NetworkPolicy, c.Spec.NetworkPolicyEgress = sourceSpec.NetworkPolicy, sourceSpec.NetworkPolicyEgress
+	c.Spec.NetworkPolicy = sourceSpec.NetworkPolicy
 	c.Spec.Maintenance.Compaction.Policy = v1alpha1.CompactNever
 	c.Spec.Etcd.AutoCompaction = nil         // A compacted revision cannot be compared.
 	c.Spec.PodTemplate.Metadata.Labels = nil // A user's Service may select these labels.
@@ -65,12 +65,11 @@ func DrillCluster(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, 
 		relaxAntiAffinity(a.PodAntiAffinity, source)
 	}
 	c.Spec.Storage = v1alpha1.Storage{
-		Size: sourceSpec.Storage.Size, StorageClassName: sourceSpec.Storage.StorageClassName, Ephemeral: sourceSpec.Storage.Ephemeral,
-		WhenDeleted: v1alpha1.RetentionDelete,
+		Size: sourceSpec.Storage.Size, StorageClassName: sourceSpec.Storage.StorageClassName, WhenDeleted: v1alpha1.RetentionDelete,
 	}
 	override := s.Spec.Drill.Storage
 	if override.Size != nil {
-		c.Spec.Storage.Size, c.Spec.Storage.Ephemeral = new(override.Size.DeepCopy()), nil
+		c.Spec.Storage.Size = override.Size.DeepCopy()
 		if quota := c.Spec.Etcd.QuotaBackend; quota != nil && quota.Value()+quotaReserveBytes > override.Size.Value() {
 			c.Spec.Etcd.QuotaBackend = nil // The API server would reject a quota that does not fit the volume.
 			if fitting := override.Size.Value() - quotaReserveBytes; fitting > maxDefaultQuotaBytes {

@@ -27,15 +27,11 @@ func goldenCases() map[string]resource.Inputs {
 	single := defaultInputs()
 	single.Replicas, single.Voters, single.Cluster.Spec.Replicas = 1, 1, 1
 
-	ephemeral := defaultInputs()
-	ephemeral.Cluster.Spec.Storage = v1alpha1.Storage{Ephemeral: &v1alpha1.EphemeralStorage{}}
-	ephemeral.Replicas, ephemeral.Voters, ephemeral.Cluster.Spec.Replicas = 1, 1, 1
-
 	hibernated := defaultInputs()
 	hibernated.Replicas, hibernated.Cluster.Spec.Hibernated = 0, true
 
 	return map[string]resource.Inputs{
-		"default": defaultInputs(), "single": single, "ephemeral": ephemeral, "hibernated": hibernated, "everything": fullInputs(),
+		"default": defaultInputs(), "single": single, "hibernated": hibernated, "everything": fullInputs(),
 	}
 }
 
@@ -45,7 +41,7 @@ func defaultInputs() resource.Inputs {
 			ObjectMeta: metav1.ObjectMeta{Name: "demo", Namespace: "prod", UID: "0a1b2c3d-0000-4000-8000-000000000001"},
 			Spec: v1alpha1.EtcdClusterSpec{
 				Replicas: 3, Version: "3.7.3",
-				Storage: v1alpha1.Storage{Size: quantity("8Gi"), WhenDeleted: v1alpha1.RetentionRetain},
+				Storage: v1alpha1.Storage{Size: *quantity("8Gi"), WhenDeleted: v1alpha1.RetentionRetain},
 			},
 		},
 		Replicas: 3, Voters: 3, MemberImage: "ghcr.io/quorate/member:v0.1.0-etcd3.7.3", OperatorNamespace: "quorate-system",
@@ -58,7 +54,7 @@ func fullInputs() resource.Inputs {
 	in.Replicas, in.Voters = 4, 5 // The cluster is scaling from 5 to 3 members.
 	spec := &in.Cluster.Spec
 	spec.TLS.Disabled = true
-	spec.NetworkPolicy = v1alpha1.NetworkPolicyRestricted
+	spec.NetworkPolicy.Ingress = v1alpha1.IngressRestricted
 	spec.Storage.StorageClassName = new("fast")
 	spec.Storage.WhenDeleted = v1alpha1.RetentionDelete
 	spec.Etcd = v1alpha1.EtcdConfiguration{

@@ -34,8 +34,8 @@ func TestRestartHash(t *testing.T) {
 		{"extra config", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.ExtraConfig = map[string]string{"max-txn-ops": "9"} }, true},
 		{"quota", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.QuotaBackend = quantity("1Gi") }, true},
 		{"quota equal to the default", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.QuotaBackend = quantity("3840Mi") }, false},
-		{"size, and with it the quota", func(s *v1alpha1.EtcdClusterSpec) { s.Storage.Size = quantity("9Gi") }, true},
-		{"same size in another unit", func(s *v1alpha1.EtcdClusterSpec) { s.Storage.Size = quantity("8192Mi") }, false},
+		{"size, and with it the quota", func(s *v1alpha1.EtcdClusterSpec) { s.Storage.Size = *quantity("9Gi") }, true},
+		{"same size in another unit", func(s *v1alpha1.EtcdClusterSpec) { s.Storage.Size = *quantity("8192Mi") }, false},
 		{"node selector", func(s *v1alpha1.EtcdClusterSpec) { s.PodTemplate.NodeSelector = map[string]string{"a": "b"} }, true},
 		{"tolerations", func(s *v1alpha1.EtcdClusterSpec) { s.PodTemplate.Tolerations = []corev1.Toleration{{Key: "a"}} }, true},
 		{"affinity", func(s *v1alpha1.EtcdClusterSpec) {

@@ -34,7 +34,7 @@ type Inputs struct {
 // pods come before the StatefulSet.
 func BuildObjects(in Inputs) []Object {
 	objects := []Object{PeersServiceObject(in), ClientServiceObject(in), NetworkPolicy(in)}
-	if in.Cluster.Spec.NetworkPolicyEgress {
+	if in.Cluster.Spec.NetworkPolicy.Egress == v1alpha1.EgressRestricted {
 		objects = append(objects, jobsNetworkPolicy(in.Cluster))
 	}
 	if pdb := PodDisruptionBudget(in); pdb != nil {

@@ -13,7 +13,7 @@ import (
 
 // Epoch returns the number of the set of volumes that a cluster uses. It starts at 1 and increases with each in-place
 // restore.
-func Epoch(cluster *v1alpha1.EtcdCluster) int { return max(1, int(cluster.Status.Epoch)) }
+func Epoch(cluster *v1alpha1.EtcdCluster) int { return max(1, int(cluster.Status.Record.Epoch)) }
 
 // MaxEpoch is the highest epoch. A larger number in a PVC name is taken to be a date or time that a user chose.
 const MaxEpoch = 99_999

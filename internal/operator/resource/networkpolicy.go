@@ -19,7 +19,7 @@ func OperatorPodLabels() map[string]string {
 }
 
 // NetworkPolicy builds the rules for the members. The peer port is open to members, and the control port to
-// the operator, the shared explorer beside it, the send Job and the archiver. The client and metrics ports follow spec.networkPolicy.
+// the operator, the shared explorer beside it, the send Job and the archiver. The client and metrics ports follow spec.networkPolicy.ingress.
 //
 // Egress rules are opt-in, because a pod that any policy selects for Egress loses all destinations that are not listed.
 func NetworkPolicy(in Inputs) *networkingv1.NetworkPolicy {
@@ -46,7 +46,7 @@ func NetworkPolicy(in Inputs) *networkingv1.NetworkPolicy {
 		})
 	}
 	var clients []networkingv1.NetworkPolicyPeer
-	if in.Cluster.Spec.NetworkPolicy == v1alpha1.NetworkPolicyRestricted {
+	if in.Cluster.Spec.NetworkPolicy.Ingress == v1alpha1.IngressRestricted {
 		// This selects Quorate's members and Jobs in the same namespace.
 		managedPods := &metav1.LabelSelector{MatchLabels: map[string]string{ManagedByLabel: ManagedByValue}}
 		clients = []networkingv1.NetworkPolicyPeer{operator, {PodSelector: managedPods}}
@@ -65,7 +65,7 @@ func NetworkPolicy(in Inputs) *networkingv1.NetworkPolicy {
 			},
 		},
 	}
-	if in.Cluster.Spec.NetworkPolicyEgress {
+	if in.Cluster.Spec.NetworkPolicy.Egress == v1alpha1.EgressRestricted {
 		allowEgress(&policy.Spec, in.Cluster.Name, names.PortPeer, names.PortMetrics) // Members ask each other for their free space.
 	}
 	return setAppliedHash(policy)

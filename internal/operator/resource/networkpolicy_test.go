@@ -6,14 +6,15 @@ import (
 
 	networkingv1 "k8s.io/api/networking/v1"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // TestEgressIsOptIn verifies that no pod is selected for Egress by default. TestKind checks the effect of the rules.
 func TestEgressIsOptIn(t *testing.T) {
-	for enabled, want := range map[bool][]string{false: nil, true: {"demo", "demo.jobs"}} {
+	for mode, want := range map[v1alpha1.EgressMode][]string{"": nil, v1alpha1.EgressUnmanaged: nil, v1alpha1.EgressRestricted: {"demo", "demo.jobs"}} {
 		in := defaultInputs()
-		in.Cluster.Spec.NetworkPolicyEgress = enabled
+		in.Cluster.Spec.NetworkPolicy.Egress = mode
 		var got []string
 		for _, object := range resource.BuildObjects(in) {
 			if policy, ok := object.(*networkingv1.NetworkPolicy); ok && slices.Contains(policy.Spec.PolicyTypes, networkingv1.PolicyTypeEgress) {
@@ -21,7 +22,7 @@ func TestEgressIsOptIn(t *testing.T) {
 			}
 		}
 		if !slices.Equal(got, want) {
-			t.Errorf("networkPolicyEgress=%t: the Egress policies are %q, want %q", enabled, got, want)
+			t.Errorf("egress %q: the Egress policies are %q, want %q", mode, got, want)
 		}
 	}
 }

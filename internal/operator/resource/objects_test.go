@@ -18,25 +18,16 @@ import (
 )
 
 func TestBudget(t *testing.T) {
-	for _, tc := range []struct {
-		voters    int
-		ephemeral bool
-		want      int // want is minAvailable, or 0 for no budget.
-	}{
-		{1, false, 0}, {0, false, 0}, {2, false, 2}, {3, false, 2}, {4, false, 3}, {5, false, 3}, {9, false, 5},
-		{1, true, 1}, {3, true, 2},
-	} {
+	// want is minAvailable, or 0 for no budget.
+	for voters, want := range map[int]int{0: 0, 1: 0, 2: 2, 3: 2, 4: 3, 5: 3, 9: 5} {
 		in := defaultInputs()
-		in.Voters = tc.voters
-		if tc.ephemeral {
-			in.Cluster.Spec.Storage = v1alpha1.Storage{Ephemeral: &v1alpha1.EphemeralStorage{}}
-		}
+		in.Voters = voters
 		got := 0
 		if pdb := resource.PodDisruptionBudget(in); pdb != nil {
 			got = pdb.Spec.MinAvailable.IntValue()
 		}
-		if got != tc.want {
-			t.Errorf("%d voters, ephemeral %t: %d, want %d", tc.voters, tc.ephemeral, got, tc.want)
+		if got != want {
+			t.Errorf("%d voters: %d, want %d", voters, got, want)
 		}
 	}
 }

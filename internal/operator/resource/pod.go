@@ -135,11 +135,5 @@ func newHTTPProbe(path string, periodSeconds, timeoutSeconds, failureThreshold i
 
 // buildVolumes returns the volumes of the pod template. The StatefulSet controller adds the PVC's volume.
 func buildVolumes(in Inputs) []corev1.Volume {
-	podVolumes := []corev1.Volume{backuppod.SecretVolume(volumeTLS, pki.MemberTLS.SecretName(in.Cluster.Name))}
-	if in.Cluster.Spec.Storage.Ephemeral != nil {
-		podVolumes = append(podVolumes, corev1.Volume{
-			Name: ClaimTemplateName(Epoch(in.Cluster)), VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}},
-		})
-	}
-	return podVolumes
+	return []corev1.Volume{backuppod.SecretVolume(volumeTLS, pki.MemberTLS.SecretName(in.Cluster.Name))}
 }

@@ -14,10 +14,10 @@ import (
 // restarts. Learners are never ready, so they never count. The pod of a removed member counts briefly, so minAvailable
 // is raised for it.
 //
-// It returns nil for a single member with a PVC. A drain moves that member with its data, and a budget would block the
-// drain forever. A single ephemeral member gets a budget, because a drain would destroy its data.
+// It returns nil for a single member. A drain moves that member with its data, and a budget would block the
+// drain forever.
 func PodDisruptionBudget(in Inputs) *policyv1.PodDisruptionBudget {
-	if in.Voters <= 1 && in.Cluster.Spec.Storage.Ephemeral == nil {
+	if in.Voters <= 1 {
 		return nil
 	}
 	minAvailable := etcd.Quorum(in.Voters) + in.RemovedReadyPods

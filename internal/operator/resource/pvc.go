@@ -24,8 +24,8 @@ func DiffClaimTemplate(c *v1alpha1.EtcdCluster, live *appsv1.StatefulSet) string
 			continue
 		}
 		want := c.Spec.Storage
-		if have := t.Spec.Resources.Requests[corev1.ResourceStorage]; want.Size != nil && want.Size.Cmp(have) != 0 {
-			diffs = append(diffs, fmt.Sprintf("storage.size is %s, the template says %s", want.Size, &have))
+		if have := t.Spec.Resources.Requests[corev1.ResourceStorage]; want.Size.Cmp(have) != 0 {
+			diffs = append(diffs, fmt.Sprintf("storage.size is %s, the template says %s", &want.Size, &have))
 		}
 		namesClass := want.StorageClassName != nil || metav1.HasAnnotation(t.ObjectMeta, annotationRequestedClass)
 		if have := t.Spec.StorageClassName; namesClass && !ptr.Equal(want.StorageClassName, have) && !RequestedSpecClass(c, &t) {
@@ -54,7 +54,7 @@ func WasNeverBound(c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim) b
 // keepVolumeSize returns the cluster with spec.storage.size raised to the size that all of its volumes have reached.
 // The database may already need that size, so neither the default quota nor the volume of a new member may be smaller.
 func (p LiveState) keepVolumeSize(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
-	if c.Spec.Storage.Size == nil || p.SmallestRequest == nil {
+	if p.SmallestRequest == nil {
 		return c
 	}
 	sizes := []resource.Quantity{*p.SmallestRequest}
@@ -68,11 +68,11 @@ func (p LiveState) keepVolumeSize(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster
 		}
 	}
 	minSize := slices.MinFunc(sizes, func(a, b resource.Quantity) int { return a.Cmp(b) })
-	if minSize.Cmp(*c.Spec.Storage.Size) <= 0 {
+	if minSize.Cmp(c.Spec.Storage.Size) <= 0 {
 		return c
 	}
 	c = c.DeepCopy()
-	c.Spec.Storage.Size = &minSize
+	c.Spec.Storage.Size = minSize
 	return c
 }
 

@@ -22,7 +22,7 @@ func TestLowerStorageSize(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c, p := newFormedCluster(t)
 			quota := resource.QuotaBackendBytes(c.Spec)
-			c.Spec.Storage.Size, p.SmallestRequest, p.SmallestCapacity = quantity(tc.spec), quantity(tc.request), quantity(tc.capacity)
+			c.Spec.Storage.Size, p.SmallestRequest, p.SmallestCapacity = *quantity(tc.spec), quantity(tc.request), quantity(tc.capacity)
 			if tc.template == "" {
 				p.StatefulSet = nil
 			} else {
@@ -36,8 +36,8 @@ func TestLowerStorageSize(t *testing.T) {
 				p.StatefulSet = nil
 				r = renderer.Render(c, p)
 			}
-			if got := requireStatefulSet(t, r).Spec.VolumeClaimTemplates[0].Spec.Resources.Requests.Storage(); got.String() != "8Gi" || !got.Equal(*r.VolumeSize) {
-				t.Errorf("new volumes get %s, VolumeSize is %s; want 8Gi", got, r.VolumeSize)
+			if got := requireStatefulSet(t, r).Spec.VolumeClaimTemplates[0].Spec.Resources.Requests.Storage(); got.String() != "8Gi" || !got.Equal(r.VolumeSize) {
+				t.Errorf("new volumes get %s, VolumeSize is %s; want 8Gi", got, &r.VolumeSize)
 			}
 		})
 	}

@@ -66,7 +66,7 @@ type Rendered struct {
 	// template is immutable, so an apply cannot fix it.
 	ClaimTemplateDiff string
 	// VolumeSize is the size for a new member's volume: spec.storage.size, or more if all volumes are larger.
-	VolumeSize *resource.Quantity
+	VolumeSize resource.Quantity
 	// DesiredHash is the first 8 characters of the RestartHash that members should have.
 	DesiredHash string
 	// Version is the etcd version in the rendered pod template.
@@ -103,7 +103,7 @@ func (r Renderer) Render(c *v1alpha1.EtcdCluster, p LiveState) Rendered {
 		in.Replicas = *p.StatefulSet.Spec.Replicas
 	}
 	out := Rendered{Objects: BuildObjects(in), VolumeSize: c.Spec.Storage.Size}
-	if !c.Spec.NetworkPolicyEgress {
+	if c.Spec.NetworkPolicy.Egress != v1alpha1.EgressRestricted {
 		out.Surplus = append(out.Surplus, jobsNetworkPolicy(c))
 	}
 	if PodDisruptionBudget(in) == nil {
@@ -162,12 +162,11 @@ func (r Renderer) Image(version string) string {
 // fitQuotaToVolumes returns the inputs with the quota limited to fit the smallest volume. If the desired quota needs
 // larger volumes, members keep their current quota until the expansion has finished, so that they restart only once.
 func (in Inputs) fitQuotaToVolumes(smallest *resource.Quantity, current *restartInputs) Inputs {
-	size := in.Cluster.Spec.Storage.Size
-	if smallest == nil || size == nil || smallest.Cmp(*size) >= 0 {
+	if smallest == nil || smallest.Cmp(in.Cluster.Spec.Storage.Size) >= 0 {
 		return in
 	}
 	cluster := in.Cluster.DeepCopy()
-	cluster.Spec.Storage.Size = smallest
+	cluster.Spec.Storage.Size = *smallest
 	if quota := cluster.Spec.Etcd.QuotaBackend; quota != nil {
 		maxQuota := max(defaultQuota(*smallest), smallest.Value()-quotaReserveBytes)
 		if quota.Value() > maxQuota && current != nil && current.QuotaBytes < maxQuota {

@@ -117,8 +117,8 @@ func TestClaimTemplateDiff(t *testing.T) {
 		want      []string
 	}{
 		{"nothing", func(*v1alpha1.Storage) {}, nil, nil},
-		{"same size in another unit", func(s *v1alpha1.Storage) { s.Size = quantity("8192Mi") }, nil, nil},
-		{"size", func(s *v1alpha1.Storage) { s.Size = quantity("9Gi") }, nil, []string{"storage.size is 9Gi, the template says 8Gi"}},
+		{"same size in another unit", func(s *v1alpha1.Storage) { s.Size = *quantity("8192Mi") }, nil, nil},
+		{"size", func(s *v1alpha1.Storage) { s.Size = *quantity("9Gi") }, nil, []string{"storage.size is 9Gi, the template says 8Gi"}},
 		{"no class is asked for", func(*v1alpha1.Storage) {}, new("fast"), nil},
 		{"class", func(s *v1alpha1.Storage) { s.StorageClassName = new("slow") }, new("fast"), []string{"storage.storageClassName is slow, the template says fast"}},
 		{"both", func(s *v1alpha1.Storage) { s.Size, s.StorageClassName = quantity("9Gi"), new("slow") }, nil,
@@ -142,7 +142,7 @@ func TestClaimTemplateDiff(t *testing.T) {
 		}
 		p.StatefulSet = nil
 		pvcSpec := requireStatefulSet(t, renderer.Render(c, p)).Spec.VolumeClaimTemplates[0].Spec
-		if pvcSpec.Resources.Requests.Storage().Cmp(*c.Spec.Storage.Size) != 0 ||
+		if pvcSpec.Resources.Requests.Storage().Cmp(c.Spec.Storage.Size) != 0 ||
 			ptr.Deref(pvcSpec.StorageClassName, "") != ptr.Deref(c.Spec.Storage.StorageClassName, "") {
 			t.Errorf("%s: the recreated template has %+v", tc.name, pvcSpec)
 		}
@@ -159,11 +159,11 @@ func TestChanges(t *testing.T) {
 	}{
 		{"nothing", func(*v1alpha1.EtcdClusterSpec) {}, ""},
 		{"the size of the cluster", func(s *v1alpha1.EtcdClusterSpec) { s.Replicas = 5 }, ""},
-		{"the size of the volumes", func(s *v1alpha1.EtcdClusterSpec) { s.Storage.Size = quantity("12Gi") }, ""},
+		{"the size of the volumes", func(s *v1alpha1.EtcdClusterSpec) { s.Storage.Size = *quantity("12Gi") }, ""},
 		{"the class of the volumes", func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = new("slow") }, ""},
 		{"hibernation", func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = true }, ""},
 		{"the version", func(s *v1alpha1.EtcdClusterSpec) { s.Version = "3.7.2" }, "spec.version 3.7.3 -> 3.7.2"},
-		{"the version, and the volumes", func(s *v1alpha1.EtcdClusterSpec) { s.Version, s.Storage.Size = "3.7.2", quantity("12Gi") }, "spec.version 3.7.3 -> 3.7.2"},
+		{"the version, and the volumes", func(s *v1alpha1.EtcdClusterSpec) { s.Version, s.Storage.Size = "3.7.2", *quantity("12Gi") }, "spec.version 3.7.3 -> 3.7.2"},
 		{"explicit quota", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.QuotaBackend = quantity("1Gi") }, "spec.etcd.quotaBackend 3840Mi -> 1Gi"},
 		{"larger explicit quota", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.QuotaBackend = quantity("5Gi") }, "spec.etcd.quotaBackend 3840Mi -> 5Gi"},
 		{"a setting", func(s *v1alpha1.EtcdClusterSpec) { s.Etcd.SnapshotCount = new(int64(5000)) }, "spec.etcd.snapshotCount default -> 5000"},
@@ -206,7 +206,7 @@ func TestChanges(t *testing.T) {
 // is applied, only the old pods differ from the spec.
 func TestNextStatefulSet(t *testing.T) {
 	c, p := newFormedCluster(t)
-	c.Spec.Version, c.Spec.Storage.Size = "3.7.2", quantity("12Gi")
+	c.Spec.Version, c.Spec.Storage.Size = "3.7.2", *quantity("12Gi")
 	r := renderer.Render(c, p)
 	if r.NextStatefulSet == nil || resource.MemberImageOf(r.NextStatefulSet.Spec.Template.Spec) != "member:3.7.2" {
 		t.Fatalf("next: %+v", r.NextStatefulSet)
@@ -257,7 +257,7 @@ func TestQuotaWaitsForTheVolumes(t *testing.T) {
 	}
 	c, p := newFormedCluster(t)
 	before := quotaFlag(renderer.Render(c, p))
-	c.Spec.Storage.Size = quantity("16Gi")
+	c.Spec.Storage.Size = *quantity("16Gi")
 	if got := quotaFlag(renderer.Render(c, p)); got != before {
 		t.Errorf("the volumes have not grown, and the quota became %s", got)
 	}
@@ -272,7 +272,7 @@ func TestQuotaWaitsForTheVolumes(t *testing.T) {
 			t.Errorf("the volumes grew: quota %s, changes %q, restarts %q; want a new quota and no restart", quotaFlag(r), r.Changes, restartChanges(r))
 		}
 	}
-	c.Spec.Storage.Size, p.SmallestCapacity = quantity("8Gi"), quantity("16Gi") // The volume is larger than requested.
+	c.Spec.Storage.Size, p.SmallestCapacity = *quantity("8Gi"), quantity("16Gi") // The volume is larger than requested.
 	if got := quotaFlag(renderer.Render(c, p)); got != before {
 		t.Errorf("a larger volume raises the quota to %s", got)
 	}

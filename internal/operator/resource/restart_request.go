@@ -18,17 +18,17 @@ var restartAnnotations = []string{"kubectl.kubernetes.io/restartedAt", "reloader
 const (
 	// reloaderEnvPrefix starts the variables that Reloader sets by default, instead of its annotation.
 	reloaderEnvPrefix = "STAKATER_"
-	// maxRestartRequests and maxRestartRequestBytes are the limits of status.restart.requests.
+	// maxRestartRequests and maxRestartRequestBytes are the limits of status.record.restart.requests.
 	maxRestartRequests     = 32
 	maxRestartRequestBytes = 128
 )
 
-// NextRestartRecord returns status.restart with the current requests added, or nil if there never was one. If one of
+// NextRestartRecord returns status.record.restart with the current requests added, or nil if there never was one. If one of
 // them is new, the number increases and newSource names it. A request is a token, and is never compared with a clock.
 func NextRestartRecord(c *v1alpha1.EtcdCluster, p LiveState) (record *v1alpha1.RestartRecord, newSource string) {
 	record = &v1alpha1.RestartRecord{}
-	if c.Status.Restart != nil {
-		record = c.Status.Restart.DeepCopy()
+	if c.Status.Record.Restart != nil {
+		record = c.Status.Record.Restart.DeepCopy()
 	}
 	if current := p.currentRestartInputs(""); current != nil { // The status may have been lost.
 		record.Number = max(record.Number, min(current.Restart, math.MaxInt32))
@@ -36,7 +36,7 @@ func NextRestartRecord(c *v1alpha1.EtcdCluster, p LiveState) (record *v1alpha1.R
 	// The requests that an EtcdCluster is created with were meant for other pods, even if it adopts running ones.
 	mayRestart := p.Formed && c.Status.Operator != ""
 	for _, request := range findRestartRequests(c, p.StatefulSet) {
-		if mayRestart && !c.Status.Restart.Has(request) {
+		if mayRestart && !c.Status.Record.Restart.Has(request) {
 			newSource = request.Source
 		}
 		// Former values of the spec are kept, because GitOps returns to them. Reloader's values recur with a new meaning.

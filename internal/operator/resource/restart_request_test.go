@@ -21,11 +21,11 @@ func TestRestartRequests(t *testing.T) {
 	var number int64
 	wantRestarts := func(restarts int64) {
 		t.Helper()
-		c.Status.Restart, _ = resource.NextRestartRecord(c, live)
+		c.Status.Record.Restart, _ = resource.NextRestartRecord(c, live)
 		number += restarts
 		again, _ := resource.NextRestartRecord(c, live)
-		if again.Number != number || len(again.Requests) > 32 || len(fmt.Sprint(again)) > 8192 || !reflect.DeepEqual(again, c.Status.Restart) {
-			t.Fatalf("want number %d, got %+v and then %+v", number, c.Status.Restart, again)
+		if again.Number != number || len(again.Requests) > 32 || len(fmt.Sprint(again)) > 8192 || !reflect.DeepEqual(again, c.Status.Record.Restart) {
+			t.Fatalf("want number %d, got %+v and then %+v", number, c.Status.Record.Restart, again)
 		}
 	}
 	inGit := new(metav1.Unix(1000, 0))

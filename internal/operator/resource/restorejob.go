@@ -65,7 +65,7 @@ func AwaitsBootstrapBackup(c *v1alpha1.EtcdCluster) bool {
 
 // UsesSendJob reports whether a bootstrap or an in-place restore from a backup is in progress.
 func UsesSendJob(c *v1alpha1.EtcdCluster) bool {
-	r := c.Status.Restore
+	r := c.Status.Record.Restore
 	inPlace := r != nil && r.Source == v1alpha1.RestoreSourceBackup && r.CompletionTime == nil
 	return inPlace || AwaitsBootstrapBackup(c)
 }

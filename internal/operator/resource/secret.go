@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/pki"
 )
 
-// defaultCAGracePeriod is how long clients have to start trusting a new CA, if spec.tls.authorityGrace is unset.
+// defaultCAGracePeriod is how long clients have to start trusting a new CA, if spec.tls.caGracePeriod is unset.
 const defaultCAGracePeriod = 24 * time.Hour
 
 // PKIPlan returns the PKI that a cluster should have, valid under the given
@@ -30,7 +30,7 @@ func PKIPlan(cluster *v1alpha1.EtcdCluster, domains []string) pki.Plan {
 		IssueRestoreCert: UsesSendJob(cluster),
 		Validity:         durationOrZero(cluster.Spec.TLS.Validity),
 		RenewBefore:      durationOrZero(cluster.Spec.TLS.RenewBefore),
-		GracePeriod:      cmp.Or(durationOrZero(cluster.Spec.TLS.AuthorityGrace), defaultCAGracePeriod),
+		GracePeriod:      cmp.Or(durationOrZero(cluster.Spec.TLS.CAGracePeriod), defaultCAGracePeriod),
 	}
 }
 

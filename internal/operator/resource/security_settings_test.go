@@ -14,7 +14,7 @@ import (
 func TestSecurityInputs(t *testing.T) {
 	plain, c := &v1alpha1.EtcdCluster{}, &v1alpha1.EtcdCluster{}
 	c.Spec.TLS = v1alpha1.TLS{MinVersion: v1alpha1.TLSVersion12, ClientCertificates: v1alpha1.ClientCertificatesRequired}
-	c.Spec.Auth = &v1alpha1.Auth{Enabled: new(true), Token: v1alpha1.AuthTokenSimple}
+	c.Spec.Auth = &v1alpha1.Auth{Mode: v1alpha1.AuthEnabled, Token: v1alpha1.AuthTokenSimple}
 	if RestartHash(c.Spec) != RestartHash(plain.Spec) {
 		t.Error("explicit defaults restart the members")
 	}

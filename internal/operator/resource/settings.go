@@ -21,7 +21,6 @@ const (
 	// is half of the rest, because a defragmentation writes a second copy of the database.
 	quotaReserveBytes    = int64(etcdsettings.VolumeReserveBytes)
 	maxDefaultQuotaBytes = etcdsettings.AdvisedQuotaBytes
-	ephemeralQuotaBytes  = 2 * gibibyte // This is etcd's own default.
 )
 
 // EtcdSettings returns the etcd server settings of the spec, keyed by the names of etcd's flags.
@@ -32,7 +31,7 @@ func EtcdSettings(spec v1alpha1.EtcdClusterSpec) map[string]string {
 	}
 	settings["quota-backend-bytes"] = strconv.FormatInt(QuotaBackendBytes(spec), 10)
 	if c := spec.Etcd.AutoCompaction; c != nil {
-		settings["auto-compaction-mode"] = string(compactionMode(c.Mode))
+		settings["auto-compaction-mode"] = strings.ToLower(string(compactionMode(c.Mode)))
 		settings["auto-compaction-retention"] = retentionWithoutDays(c.Retention)
 	}
 	if n := spec.Etcd.SnapshotCount; n != nil {
@@ -49,14 +48,10 @@ func EtcdSettings(spec v1alpha1.EtcdClusterSpec) map[string]string {
 // QuotaBackendBytes returns the size limit of etcd's database: spec.etcd.quotaBackend, or a default based on the
 // volume size.
 func QuotaBackendBytes(spec v1alpha1.EtcdClusterSpec) int64 {
-	switch size := spec.Storage.Size; {
-	case spec.Etcd.QuotaBackend != nil:
-		return spec.Etcd.QuotaBackend.Value()
-	case size == nil || spec.Storage.Ephemeral != nil:
-		return ephemeralQuotaBytes
-	default:
-		return defaultQuota(*size)
+	if quota := spec.Etcd.QuotaBackend; quota != nil {
+		return quota.Value()
 	}
+	return defaultQuota(spec.Storage.Size)
 }
 
 // DescribeOversizedSettings warns of sizes beyond etcd's advice. Each sentence starts with a space.

@@ -29,15 +29,11 @@ func TestQuota(t *testing.T) {
 		{size: "16896Mi", want: 8192 * mi},
 		{size: "17Gi", want: 8192 * mi},
 		{size: "1Ti", want: 8192 * mi},
-		{size: "", want: 2048 * mi}, // An empty size means ephemeral storage.
 		{size: "8Gi", quota: "1Gi", want: 1024 * mi},
-		{size: "", quota: "100M", want: 100_000_000},
+		{size: "8Gi", quota: "100M", want: 100_000_000},
 	} {
 		spec := defaultInputs().Cluster.Spec
-		spec.Storage = v1alpha1.Storage{Ephemeral: &v1alpha1.EphemeralStorage{}}
-		if tc.size != "" {
-			spec.Storage = v1alpha1.Storage{Size: quantity(tc.size)}
-		}
+		spec.Storage = v1alpha1.Storage{Size: *quantity(tc.size)}
 		if tc.quota != "" {
 			spec.Etcd.QuotaBackend = quantity(tc.quota)
 		}
@@ -53,7 +49,7 @@ func TestQuotaGrowsWithTheVolume(t *testing.T) {
 	spec := defaultInputs().Cluster.Spec
 	last := int64(0)
 	for size := int64(64 << 20); size < 40<<30; size += 61 << 20 {
-		spec.Storage.Size = kresource.NewQuantity(size, kresource.BinarySI)
+		spec.Storage.Size = *kresource.NewQuantity(size, kresource.BinarySI)
 		got := resource.QuotaBackendBytes(spec)
 		if got < last || got > size/2 {
 			t.Fatalf("size %d: quota %d after %d", size, got, last)
@@ -71,7 +67,7 @@ func TestEtcdSettings(t *testing.T) {
 		{"none", v1alpha1.EtcdConfiguration{}, ""},
 		{"compaction by default is periodic", v1alpha1.EtcdConfiguration{AutoCompaction: &v1alpha1.AutoCompaction{Retention: "1h"}},
 			"auto-compaction-mode=periodic auto-compaction-retention=1h"},
-		{"compaction", v1alpha1.EtcdConfiguration{AutoCompaction: &v1alpha1.AutoCompaction{Mode: "revision", Retention: "500"}},
+		{"compaction", v1alpha1.EtcdConfiguration{AutoCompaction: &v1alpha1.AutoCompaction{Mode: "Revision", Retention: "500"}},
 			"auto-compaction-mode=revision auto-compaction-retention=500"},
 		{"times are in milliseconds", v1alpha1.EtcdConfiguration{
 			HeartbeatInterval: &metav1.Duration{Duration: 200 * time.Millisecond},

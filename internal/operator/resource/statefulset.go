@@ -69,9 +69,6 @@ func annotateFormerPods(sts *appsv1.StatefulSet, pods []string) {
 // contain nothing that an operator upgrade might change. Of Quorate's labels, they have only the CacheLabels.
 func buildClaimTemplates(in Inputs) []corev1.PersistentVolumeClaim {
 	storage := in.Cluster.Spec.Storage
-	if storage.Ephemeral != nil || storage.Size == nil {
-		return nil
-	}
 	claim := corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{
 			Name:   ClaimTemplateName(Epoch(in.Cluster)),
@@ -82,7 +79,7 @@ func buildClaimTemplates(in Inputs) []corev1.PersistentVolumeClaim {
 			StorageClassName: storage.StorageClassName,
 			VolumeMode:       new(corev1.PersistentVolumeFilesystem),
 			Resources: corev1.VolumeResourceRequirements{
-				Requests: corev1.ResourceList{corev1.ResourceStorage: *storage.Size},
+				Requests: corev1.ResourceList{corev1.ResourceStorage: storage.Size},
 			},
 		},
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/podsettings"
 )
 
-// SurvivorRestore builds the EtcdRestore that spec.quorumLoss requests. Its name is derived from the timeline and
+// SurvivorRestore builds the EtcdRestore that spec.quorumLoss.policy requests. Its name is derived from the timeline and
 // the time at which quorum was lost.
 func SurvivorRestore(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdRestore {
 	lostAt := ""

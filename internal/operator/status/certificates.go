@@ -91,9 +91,9 @@ func describeRotation(r state.Rotation) string {
 		return message
 	case r.Stage == state.RotationRetiring:
 		return fmt.Sprintf("%s Clients must load the certificate from their Secret again before %s: the new authority has signed it. "+
-			"After that time the old authorities are not trusted. To wait less, lower spec.tls.authorityGrace.", message, r.GracePeriodEnd)
+			"After that time the old authorities are not trusted. To wait less, lower spec.tls.caGracePeriod.", message, r.GracePeriodEnd)
 	default:
 		return fmt.Sprintf("%s Clients must load ca.crt from their Secret again before %s: it has the new authorities beside the old ones. "+
-			"After that time the new ones sign. To wait less, lower spec.tls.authorityGrace.", message, r.GracePeriodEnd)
+			"After that time the new ones sign. To wait less, lower spec.tls.caGracePeriod.", message, r.GracePeriodEnd)
 	}
 }

@@ -29,7 +29,7 @@ func buildConditions(v View, previous []metav1.Condition, now metav1.Time) []met
 }
 
 // shouldResetTransitionTime reports whether the reason of QuorumAvailable has changed to QuorumLost or Waking. The
-// transition time is then reset even if the status stays False, because spec.quorumLossAfter and the grace period for
+// transition time is then reset even if the status stays False, because spec.quorumLoss.after and the grace period for
 // waking are measured from it.
 func shouldResetTransitionTime(old *metav1.Condition, current metav1.Condition) bool {
 	return old != nil && current.Type == v1alpha1.ConditionQuorumAvailable && current.Status == metav1.ConditionFalse &&
@@ -127,7 +127,7 @@ func (v View) explainFailedQuorumRead() (_ metav1.ConditionStatus, conditionReas
 	switch o := v.Observation; {
 	case !v.hasRunningPods():
 		return metav1.ConditionFalse, string(v.Decision.Reason), "No member runs."
-	case v.Decision.Reason == reason.Paused && o.HasLeaderlessMember(): // With the reason QuorumLost, the pause would count towards spec.quorumLossAfter.
+	case v.Decision.Reason == reason.Paused && o.HasLeaderlessMember(): // With the reason QuorumLost, the pause would count towards spec.quorumLoss.after.
 		return metav1.ConditionFalse, string(reason.Paused), "etcd answers no linearizable read: " + o.Etcd.Error + "."
 	default:
 		return metav1.ConditionUnknown, string(reason.MembersUnreachable), "The operator cannot reach any member: " + o.Etcd.Error + "."

@@ -41,10 +41,10 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.R
 		kstatusType = v1alpha1.ConditionStalled
 	}
 	out.Conditions = withKstatusCondition(out.Conditions, kstatusType, v1alpha1.ConditionComplete, now)
-	if cluster == nil || cluster.Status.Restore == nil || cluster.Status.Restore.UID != string(r.UID) {
+	if cluster == nil || cluster.Status.Record.Restore == nil || cluster.Status.Record.Restore.UID != string(r.UID) {
 		return out
 	}
-	record := cluster.Status.Restore
+	record := cluster.Status.Record.Restore
 	out.StartTime, out.CompletionTime = record.StartTime, record.CompletionTime
 	out.FormerClusterID, out.LastRevision, out.Reached = record.FormerClusterID, record.LastRevision, record.Reached
 	if s.Complete {

@@ -29,8 +29,8 @@ type View struct {
 	Selector, ServiceName string
 }
 
-// ForCluster returns the status of an EtcdCluster. It omits the fields that the operator records for itself, such as
-// operator, clusterID and bootstrap. Unchanged conditions keep their transition times from previous.
+// ForCluster returns the status of an EtcdCluster. It omits the fields that actions write, such as
+// operator, clusterID and most of record. Unchanged conditions keep their transition times from previous.
 func ForCluster(v View, previous []metav1.Condition, now metav1.Time) v1alpha1.EtcdClusterStatus {
 	s := v1alpha1.EtcdClusterStatus{
 		ObservedGeneration:  v.Generation,
@@ -50,26 +50,34 @@ func ForCluster(v View, previous []metav1.Condition, now metav1.Time) v1alpha1.E
 		}
 	}
 	for _, id := range v.Observation.OutvotedMembers() {
-		s.OutvotedMembers = append(s.OutvotedMembers, id.String())
+		s.Record.OutvotedMembers = append(s.Record.OutvotedMembers, id.String())
 	}
 	if r := v.Observation.Record.Rewind; r != nil {
-		s.Rewind = &v1alpha1.Rewind{ClusterID: r.ClusterID.String(), Revision: r.Revision, Holders: list.Map(r.Holders, etcd.MemberID.String)}
+		s.Record.Rewind = &v1alpha1.Rewind{ClusterID: r.ClusterID.String(), Revision: r.Revision, Holders: list.Map(r.Holders, etcd.MemberID.String)}
 	}
 	if a := v.Decision.PendingApproval; a != nil {
 		s.PendingApproval = &v1alpha1.PendingApproval{Member: string(a.Member), Change: a.Change, Value: a.Value()}
 	}
 	s.Leader = findLeaderName(&v.Observation)
+	healthy, voters := countVoters(v)
+	s.HealthyVoters, s.Voters = int32(healthy), int32(voters)
 	s.Quorum = formatQuorum(v)
 	s.Conditions = buildConditions(v, previous, now)
 	return s
 }
 
-// formatQuorum returns "healthy voters/voters". Without a linearizable read, no voter is known to be healthy.
+// formatQuorum returns "healthy voters/voters".
 func formatQuorum(v View) string {
+	healthy, voters := countVoters(v)
+	return fmt.Sprintf("%d/%d", healthy, voters)
+}
+
+// countVoters counts the healthy voters and all voters. Without a linearizable read, no voter is known to be healthy.
+func countVoters(v View) (healthy, all int) {
 	if o := v.Observation; o.Etcd.QuorumReadOK && v.describeClusterIDMismatch() == "" {
-		return fmt.Sprintf("%d/%d", o.CountHealthyVoters(), len(o.Etcd.Members.Voters()))
+		return o.CountHealthyVoters(), len(o.Etcd.Members.Voters())
 	}
-	return fmt.Sprintf("0/%d", estimateVoters(v))
+	return 0, estimateVoters(v)
 }
 
 // estimateVoters returns the number of voters while the member list cannot be read. It uses the agents' reports and

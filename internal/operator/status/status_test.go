@@ -61,10 +61,10 @@ func formatStatus(s v1alpha1.EtcdClusterStatus) string {
 	return b.String()
 }
 
-// TestOutvotedAreRemembered verifies that status.outvotedMembers is preserved while the cluster has no quorum.
+// TestOutvotedAreRemembered verifies that status.record.outvotedMembers is preserved while the cluster has no quorum.
 func TestOutvotedAreRemembered(t *testing.T) {
 	v := View{Observation: state.Observation{Record: state.Record{ClusterID: 0xc1, OutvotedMembers: []etcd.MemberID{0xa1}}}}
-	if got := ForCluster(v, nil, metav1.Time{}).OutvotedMembers; len(got) != 1 || got[0] != "a1" {
+	if got := ForCluster(v, nil, metav1.Time{}).Record.OutvotedMembers; len(got) != 1 || got[0] != "a1" {
 		t.Errorf("got %v", got)
 	}
 }
@@ -78,8 +78,8 @@ func TestQuorumCountsVotersOnNewPVCs(t *testing.T) {
 		{Name: "demo-1", PVC: &state.PVC{ClusterID: 0xc1}, Agent: survivorReport},
 		{Name: "demo-2", PVC: &state.PVC{}},
 	}}}
-	if got := ForCluster(v, nil, metav1.Time{}).Quorum; got != "0/3" {
-		t.Errorf("the quorum is %s, want 0/3", got)
+	if got := ForCluster(v, nil, metav1.Time{}); got.Quorum != "0/3" || got.HealthyVoters != 0 || got.Voters != 3 {
+		t.Errorf("the quorum is %s (%d of %d), want 0/3", got.Quorum, got.HealthyVoters, got.Voters)
 	}
 }
 

@@ -52,7 +52,7 @@ func CheckCluster(name string, c *v1alpha1.EtcdCluster) *Result {
 
 func authDisabled(cluster string) Outcome {
 	return waiting(reason.AuthDisabled,
-		"EtcdCluster %q does not enable authentication, so Quorate manages neither this user nor its Secret. Set spec.auth.enabled to true.", cluster)
+		"EtcdCluster %q does not enable authentication, so Quorate manages neither this user nor its Secret. Set spec.auth.mode to Enabled.", cluster)
 }
 
 // clusterSpec is the desired state of everything except the individual users.
@@ -78,7 +78,7 @@ func decideEnabled(spec clusterSpec, isOn bool) (bool, Outcome) {
 		return false, stalled(reason.OperatorNotRoot, "Authentication stays off, because it would lock Quorate out: the certificate in "+
 			"spec.tls.secretRefs.client has the common name %.64q. Reissue it with the common name root.", spec.operator)
 	case !spec.enabled:
-		return true, stalled(reason.UsersExist, "Authentication stays on while the cluster has EtcdUsers. Delete them, or set spec.auth.enabled to true. "+
+		return true, stalled(reason.UsersExist, "Authentication stays on while the cluster has EtcdUsers. Delete them, or set spec.auth.mode to Enabled. "+
 			"Once it is off, their old certificates work again, with full access, until the CAs are rotated.")
 	default:
 		return true, ready(reason.AuthEnabled, "Authentication is on.")

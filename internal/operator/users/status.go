@@ -14,11 +14,13 @@ import (
 type ClusterStatus struct {
 	Auth       *v1alpha1.AuthStatus `json:"auth,omitempty"`
 	Conditions []metav1.Condition   `json:"conditions,omitempty"`
+	// Record has only its field Auth.
+	Record v1alpha1.ClusterRecord `json:"record,omitzero"`
 }
 
 // ClusterStatusOf returns the current status of a cluster.
 func ClusterStatusOf(c *v1alpha1.EtcdCluster) ClusterStatus {
-	status := ClusterStatus{Auth: c.Status.Auth}
+	status := ClusterStatus{Auth: c.Status.Auth, Record: v1alpha1.ClusterRecord{Auth: c.Status.Record.Auth}}
 	if condition := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionAuthReady); condition != nil {
 		status.Conditions = []metav1.Condition{*condition}
 	}
@@ -32,7 +34,7 @@ func (r *Result) ForCluster(c *v1alpha1.EtcdCluster, now metav1.Time) ClusterSta
 	}
 	status := ClusterStatusOf(c)
 	if r.Status != nil {
-		status.Auth = r.Status
+		status.Auth, status.Record.Auth = r.Status, r.Record
 	}
 	if r.Cluster.Reason != "" && (!r.Temporary || !isReady(status.Conditions, v1alpha1.ConditionAuthReady, c.Generation)) {
 		meta.SetStatusCondition(&status.Conditions, r.Cluster.toCondition(v1alpha1.ConditionAuthReady, r.Cluster.Ready, c.Generation, now))

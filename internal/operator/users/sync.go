@@ -91,6 +91,8 @@ type Result struct {
 	Temporary bool
 	// Status is nil unless all users were verified.
 	Status *v1alpha1.AuthStatus
+	// Record is set together with Status.
+	Record v1alpha1.AuthRecord
 	// Changes are the changes that the pass made in etcd.
 	Changes []etcd.AuthChange
 	// RequeueAfter is zero if only a change of an object can change the result.
@@ -181,12 +183,14 @@ func (p *pass) run(ctx context.Context, users []*v1alpha1.EtcdUser) error {
 			p.result.RequeueAfter = nextPassDelay
 			return nil
 		}
-		p.result.Cluster, p.result.Status = outcome, p.buildStatus(admitted)
+		p.result.Cluster = outcome
+		p.reportVerified(admitted)
 		p.memory.rootScan.addToResult(&p.result)
 	case outcome.Stalled:
 		p.result.Cluster, p.result.Default = outcome, outcome
 	default:
-		p.result.Cluster, p.result.Default, p.result.Status = outcome, authDisabled(p.cluster.Name), p.buildStatus(nil)
+		p.result.Cluster, p.result.Default = outcome, authDisabled(p.cluster.Name)
+		p.reportVerified(nil)
 	}
 	return nil
 }
@@ -237,12 +241,12 @@ func (p *pass) syncUsers(ctx context.Context, users []trackedUser) error {
 	return nil
 }
 
-func (p *pass) buildStatus(users []trackedUser) *v1alpha1.AuthStatus {
-	status := &v1alpha1.AuthStatus{Enabled: p.memory.version.Enabled, ClusterID: p.memory.clusterID, Revision: int64(p.memory.version.Revision)}
+func (p *pass) reportVerified(users []trackedUser) {
+	p.result.Status = &v1alpha1.AuthStatus{Enabled: p.memory.version.Enabled, Revision: int64(p.memory.version.Revision)}
+	p.result.Record = v1alpha1.AuthRecord{ClusterID: p.memory.clusterID}
 	if !slices.ContainsFunc(users, func(u trackedUser) bool { return u.secret.issued && u.secret.caHash != p.caHash }) {
-		status.CAHash = p.caHash
+		p.result.Record.CAHash = p.caHash
 	}
-	return status
 }
 
 func (p *pass) reportFailure(err error) {

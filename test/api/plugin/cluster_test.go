@@ -48,7 +48,7 @@ func newCluster(t *testing.T, members int) *cluster {
 	createObjects(t, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.namespace}})
 	createObjects(t, &v1alpha1.EtcdCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo"},
-		Spec:       v1alpha1.EtcdClusterSpec{Replicas: int32(members), Version: "3.7.3", Storage: v1alpha1.Storage{Size: &size}},
+		Spec:       v1alpha1.EtcdClusterSpec{Replicas: int32(members), Version: "3.7.3", Storage: v1alpha1.Storage{Size: size}},
 	})
 	for i := range members {
 		c.pods = append(c.pods, c.createReadyPod(fmt.Sprintf("demo-%d", i)))

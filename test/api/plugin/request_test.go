@@ -18,12 +18,12 @@ func TestPluginRestartCluster(t *testing.T) {
 		if o.Status.ObservedGeneration == o.Generation {
 			return false
 		}
-		record := o.Status.Restart
+		record := o.Status.Record.Restart
 		if record == nil {
 			record = &v1alpha1.RestartRecord{}
 		}
 		setReadyStatus(o)
-		o.Status.Restart, record.Requests = record, append(record.Requests, v1alpha1.NewRestartRequest(*o.Spec.Update.RestartAfter))
+		o.Status.Record.Restart, record.Requests = record, append(record.Requests, v1alpha1.NewRestartRequest(*o.Spec.Update.RestartAfter))
 		switch len(record.Requests) {
 		case 2:
 			setCondition(o, v1alpha1.ConditionReady, metav1.ConditionFalse, "AwaitingApproval", "demo-2 must restart")

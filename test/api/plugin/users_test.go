@@ -54,14 +54,14 @@ func TestPluginEtcdUser(t *testing.T) {
 	patch := func(text string) {
 		plugintest.Must(t, server.Patch(t.Context(), c.getObject(), client.RawPatch(types.MergePatchType, []byte(text))))
 	}
-	patch(`{"spec": {"auth": {"enabled": true, "sharedClient": false}}}`)
+	patch(`{"spec": {"auth": {"mode": "Enabled", "sharedClient": "Denied"}}}`)
 	readInPod := c.newSharedExplorer(address)
 
 	assertContains(t, user.run(0, "", "status", "demo"), "KiB in use", "0 of 2 ready. admin reports NotSeen")
 	assertContains(t, user.run(0, "", "status", "demo", "--etcd-user=admin"), "KiB in use")
-	assertContains(t, user.run(1, "", "ui", "demo"), "sharedClient: false", "--etcd-user")
-	assertContains(t, etcdctl("-- get private"), "sharedClient: false", "--etcd-user")
-	assertContains(t, readInPod("private"), "sharedClient: false", access.AnnotationExplorerUser)
+	assertContains(t, user.run(1, "", "ui", "demo"), "sharedClient: Denied", "--etcd-user")
+	assertContains(t, etcdctl("-- get private"), "sharedClient: Denied", "--etcd-user")
+	assertContains(t, readInPod("private"), "sharedClient: Denied", access.AnnotationExplorerUser)
 	assertContains(t, etcdctl("-- --user root:secret get private"), "hidden")
 	assertContains(t, etcdctl("--etcd-user admin -- get private", "ETCDCTL_USER=other:x"), "hidden")
 	assertContains(t, etcdctl("--etcd-user orders -- get private", "ETCDCTL_USER=root:secret"), "permission denied")

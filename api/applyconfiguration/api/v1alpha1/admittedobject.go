@@ -16,7 +16,7 @@ type AdmittedObjectApplyConfiguration struct {
 	// Hash of the changed fields, with their requested and their stored values.
 	Hash *string `json:"hash,omitempty"`
 	// When the object was applied.
-	AppliedAt *v1.Time `json:"appliedAt,omitempty"`
+	ApplyTime *v1.Time `json:"applyTime,omitempty"`
 }
 
 // AdmittedObjectApplyConfiguration constructs a declarative configuration of the AdmittedObject type for use with
@@ -41,10 +41,10 @@ func (b *AdmittedObjectApplyConfiguration) WithHash(value string) *AdmittedObjec
 	return b
 }
 
-// WithAppliedAt sets the AppliedAt field in the declarative configuration to the given value
+// WithApplyTime sets the ApplyTime field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the AppliedAt field is set to the value of the last call.
-func (b *AdmittedObjectApplyConfiguration) WithAppliedAt(value v1.Time) *AdmittedObjectApplyConfiguration {
-	b.AppliedAt = &value
+// If called multiple times, the ApplyTime field is set to the value of the last call.
+func (b *AdmittedObjectApplyConfiguration) WithApplyTime(value v1.Time) *AdmittedObjectApplyConfiguration {
+	b.ApplyTime = &value
 	return b
 }

@@ -11,14 +11,14 @@ import (
 //
 // Auth configures etcd's own authentication, which limits each client to the permissions of its user.
 type AuthApplyConfiguration struct {
-	// True turns authentication on, which EtcdUsers need. gRPC clients with the Secret NAME-client-tls
+	// Enabled turns authentication on, which EtcdUsers need. gRPC clients with the Secret NAME-client-tls
 	// keep working. JSON clients, such as Patroni and APISIX, fail until you restart them with the
-	// password of an EtcdUser. False turns it off when no EtcdUser is left. Changing it restarts
-	// nothing. Default: Quorate leaves authentication and all users as they are.
-	Enabled *bool `json:"enabled,omitempty"`
+	// password of an EtcdUser. Disabled turns it off when no EtcdUser is left. Unmanaged leaves
+	// authentication and all users as they are. Changing it restarts nothing. Default: Unmanaged.
+	Mode *apiv1alpha1.AuthMode `json:"mode,omitempty"`
 	// Whether the certificate in the Secret NAME-client-tls keeps full access while authentication
-	// is on. Set it to false when every application has an EtcdUser. Default: true.
-	SharedClient *bool `json:"sharedClient,omitempty"`
+	// is on. Set it to Denied when every application has an EtcdUser. Default: Allowed.
+	SharedClient *apiv1alpha1.SharedClientPolicy `json:"sharedClient,omitempty"`
 	// The kind of token that a client gets for its password. A Simple token becomes invalid when
 	// its member restarts. A JWT, signed with a key that Quorate creates, becomes invalid when any
 	// user or role changes. Changing it restarts the members. Default: Simple.
@@ -31,18 +31,18 @@ func Auth() *AuthApplyConfiguration {
 	return &AuthApplyConfiguration{}
 }
 
-// WithEnabled sets the Enabled field in the declarative configuration to the given value
+// WithMode sets the Mode field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Enabled field is set to the value of the last call.
-func (b *AuthApplyConfiguration) WithEnabled(value bool) *AuthApplyConfiguration {
-	b.Enabled = &value
+// If called multiple times, the Mode field is set to the value of the last call.
+func (b *AuthApplyConfiguration) WithMode(value apiv1alpha1.AuthMode) *AuthApplyConfiguration {
+	b.Mode = &value
 	return b
 }
 
 // WithSharedClient sets the SharedClient field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the SharedClient field is set to the value of the last call.
-func (b *AuthApplyConfiguration) WithSharedClient(value bool) *AuthApplyConfiguration {
+func (b *AuthApplyConfiguration) WithSharedClient(value apiv1alpha1.SharedClientPolicy) *AuthApplyConfiguration {
 	b.SharedClient = &value
 	return b
 }

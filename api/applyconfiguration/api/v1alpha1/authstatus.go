@@ -9,14 +9,8 @@ package v1alpha1
 type AuthStatusApplyConfiguration struct {
 	// Whether authentication is on.
 	Enabled *bool `json:"enabled,omitempty"`
-	// The cluster's ID at that time. A new or restored cluster serves clients only when this equals
-	// `status.clusterID`.
-	ClusterID *string `json:"clusterID,omitempty"`
 	// etcd's auth revision, which increases with each change of a user or role.
 	Revision *int64 `json:"revision,omitempty"`
-	// A hash of the CAs with which the Secrets of the EtcdUsers are up to date. Each stage of a
-	// CA rotation waits for it.
-	CAHash *string `json:"caHash,omitempty"`
 	// The first ten users that have the role root, other than root, NAME-client and those of
 	// EtcdUsers. Long names are shortened. Empty while authentication is off.
 	UnmanagedRootUsers []string `json:"unmanagedRootUsers,omitempty"`
@@ -38,27 +32,11 @@ func (b *AuthStatusApplyConfiguration) WithEnabled(value bool) *AuthStatusApplyC
 	return b
 }
 
-// WithClusterID sets the ClusterID field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the ClusterID field is set to the value of the last call.
-func (b *AuthStatusApplyConfiguration) WithClusterID(value string) *AuthStatusApplyConfiguration {
-	b.ClusterID = &value
-	return b
-}
-
 // WithRevision sets the Revision field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Revision field is set to the value of the last call.
 func (b *AuthStatusApplyConfiguration) WithRevision(value int64) *AuthStatusApplyConfiguration {
 	b.Revision = &value
-	return b
-}
-
-// WithCAHash sets the CAHash field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the CAHash field is set to the value of the last call.
-func (b *AuthStatusApplyConfiguration) WithCAHash(value string) *AuthStatusApplyConfiguration {
-	b.CAHash = &value
 	return b
 }
 

@@ -11,11 +11,11 @@ import (
 //
 // AutoCompaction configures when etcd compacts old revisions.
 type AutoCompactionApplyConfiguration struct {
-	// periodic keeps the revisions of a period of time; revision keeps a number of revisions.
-	// Default: periodic.
+	// Periodic keeps the revisions of a period of time; Revision keeps a number of revisions.
+	// Default: Periodic.
 	Mode *apiv1alpha1.CompactionMode `json:"mode,omitempty"`
-	// How much to keep. With mode periodic a duration in days, hours, minutes and
-	// seconds such as 1d or 30m; with mode revision a number of revisions such as
+	// How much to keep. With mode Periodic a duration in days, hours, minutes and
+	// seconds such as 1d or 30m; with mode Revision a number of revisions such as
 	// "10000". No default.
 	Retention *string `json:"retention,omitempty"`
 }

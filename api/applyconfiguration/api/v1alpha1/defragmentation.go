@@ -23,9 +23,11 @@ type DefragmentationApplyConfiguration struct {
 	// Minimum free space in the database for defragmentation to start, such as 100Mi, or in
 	// bytes; between 1Mi and 8Gi. Default: 100Mi.
 	MinFree *resource.Quantity `json:"minFree,omitempty"`
-	// When defragmentation may start: within one hour after each scheduled time, in UTC.
-	// Five-field cron format with numbers only, such as `30 2 * * *`. Default: at any time.
+	// When defragmentation may start: within one hour after each scheduled time. The syntax is that
+	// of an EtcdBackupSchedule, such as `30 2 * * *` or @weekly. Default: at any time.
 	Schedule *string `json:"schedule,omitempty"`
+	// IANA name of the time zone of `schedule`, such as Europe/Berlin. Default: UTC.
+	TimeZone *string `json:"timeZone,omitempty"`
 	// How long defragmenting one member may take, in seconds or minutes such as 30s; between
 	// 1s and 30m. If a member takes longer, no other member is defragmented until you raise
 	// this value. Default: 30s.
@@ -67,6 +69,14 @@ func (b *DefragmentationApplyConfiguration) WithMinFree(value resource.Quantity)
 // If called multiple times, the Schedule field is set to the value of the last call.
 func (b *DefragmentationApplyConfiguration) WithSchedule(value string) *DefragmentationApplyConfiguration {
 	b.Schedule = &value
+	return b
+}
+
+// WithTimeZone sets the TimeZone field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the TimeZone field is set to the value of the last call.
+func (b *DefragmentationApplyConfiguration) WithTimeZone(value string) *DefragmentationApplyConfiguration {
+	b.TimeZone = &value
 	return b
 }
 

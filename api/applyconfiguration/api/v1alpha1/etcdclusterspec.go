@@ -2,10 +2,6 @@
 
 package v1alpha1
 
-import (
-	apiv1alpha1 "github.com/quorate/quorate/api/v1alpha1"
-)
-
 // EtcdClusterSpecApplyConfiguration represents a declarative configuration of the EtcdClusterSpec type for use
 // with apply.
 //
@@ -30,16 +26,9 @@ type EtcdClusterSpecApplyConfiguration struct {
 	// etcd's own authentication, which EtcdUsers need. It requires TLS. Default: Quorate leaves
 	// authentication and all users as they are.
 	Auth *AuthApplyConfiguration `json:"auth,omitempty"`
-	// Who can connect to the client and metrics ports, if the network enforces
-	// NetworkPolicies. Open: anyone, even in a namespace that denies by default. Restricted:
-	// only Quorate's own pods; allow your clients and Prometheus with your own NetworkPolicy.
-	// Changing it restarts nothing. Default: Open.
-	NetworkPolicy *apiv1alpha1.NetworkPolicyMode `json:"networkPolicy,omitempty"`
-	// Set this in a namespace that denies egress by default. It adds Egress rules that let the
-	// members and the cluster's Jobs connect to the members and to DNS. Any other destination,
-	// such as a backup store or a mesh, then needs a NetworkPolicy of your own. Changing it
-	// restarts nothing. Default: false, and no pod is selected for Egress.
-	NetworkPolicyEgress *bool `json:"networkPolicyEgress,omitempty"`
+	// Which connections the cluster's NetworkPolicies allow, if the network enforces them.
+	// Changing it restarts nothing. Default: any client can connect, and egress is left as it is.
+	NetworkPolicy *NetworkPolicyApplyConfiguration `json:"networkPolicy,omitempty"`
 	// Settings of the etcd server. Default: etcd's own defaults, unless a field states
 	// otherwise.
 	Etcd *EtcdConfigurationApplyConfiguration `json:"etcd,omitempty"`
@@ -49,14 +38,8 @@ type EtcdClusterSpecApplyConfiguration struct {
 	// Maintenance of etcd's database: defragmentation, and what to do when it is full.
 	// Changing it restarts nothing.
 	Maintenance *MaintenanceApplyConfiguration `json:"maintenance,omitempty"`
-	// What Quorate does when quorum is lost. Manual: it waits until you bring members back or
-	// apply an EtcdRestore. Survivor: after quorumLossAfter, it creates an EtcdRestore with
-	// source Survivor, but only if every member without data is proven lost. Writes that only
-	// the lost members have are then lost. Default: Manual.
-	QuorumLoss *apiv1alpha1.QuorumLoss `json:"quorumLoss,omitempty"`
-	// How long quorum has to be lost before quorumLoss takes effect, such as 10m.
-	// Default: 5m.
-	QuorumLossAfter *apiv1alpha1.Duration `json:"quorumLossAfter,omitempty"`
+	// What Quorate does when quorum is lost. Default: it waits for you.
+	QuorumLoss *QuorumLossApplyConfiguration `json:"quorumLoss,omitempty"`
 	// What to add to each member's pod: labels, annotations, scheduling,
 	// resources, environment. Default: nothing.
 	PodTemplate *PodTemplateApplyConfiguration `json:"podTemplate,omitempty"`
@@ -132,16 +115,8 @@ func (b *EtcdClusterSpecApplyConfiguration) WithAuth(value *AuthApplyConfigurati
 // WithNetworkPolicy sets the NetworkPolicy field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the NetworkPolicy field is set to the value of the last call.
-func (b *EtcdClusterSpecApplyConfiguration) WithNetworkPolicy(value apiv1alpha1.NetworkPolicyMode) *EtcdClusterSpecApplyConfiguration {
-	b.NetworkPolicy = &value
-	return b
-}
-
-// WithNetworkPolicyEgress sets the NetworkPolicyEgress field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the NetworkPolicyEgress field is set to the value of the last call.
-func (b *EtcdClusterSpecApplyConfiguration) WithNetworkPolicyEgress(value bool) *EtcdClusterSpecApplyConfiguration {
-	b.NetworkPolicyEgress = &value
+func (b *EtcdClusterSpecApplyConfiguration) WithNetworkPolicy(value *NetworkPolicyApplyConfiguration) *EtcdClusterSpecApplyConfiguration {
+	b.NetworkPolicy = value
 	return b
 }
 
@@ -172,16 +147,8 @@ func (b *EtcdClusterSpecApplyConfiguration) WithMaintenance(value *MaintenanceAp
 // WithQuorumLoss sets the QuorumLoss field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the QuorumLoss field is set to the value of the last call.
-func (b *EtcdClusterSpecApplyConfiguration) WithQuorumLoss(value apiv1alpha1.QuorumLoss) *EtcdClusterSpecApplyConfiguration {
-	b.QuorumLoss = &value
-	return b
-}
-
-// WithQuorumLossAfter sets the QuorumLossAfter field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the QuorumLossAfter field is set to the value of the last call.
-func (b *EtcdClusterSpecApplyConfiguration) WithQuorumLossAfter(value apiv1alpha1.Duration) *EtcdClusterSpecApplyConfiguration {
-	b.QuorumLossAfter = &value
+func (b *EtcdClusterSpecApplyConfiguration) WithQuorumLoss(value *QuorumLossApplyConfiguration) *EtcdClusterSpecApplyConfiguration {
+	b.QuorumLoss = value
 	return b
 }
 

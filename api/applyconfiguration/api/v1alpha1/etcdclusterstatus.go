@@ -28,7 +28,11 @@ type EtcdClusterStatusApplyConfiguration struct {
 	VersionPath []string `json:"versionPath,omitempty"`
 	// Name of the leader's pod. Empty while there is no leader.
 	Leader *string `json:"leader,omitempty"`
-	// Healthy voters out of all voters, such as "3/3".
+	// Number of voting members. Without a quorum, it is an estimate.
+	Voters *int32 `json:"voters,omitempty"`
+	// Number of voters that are healthy. It is 0 without a quorum.
+	HealthyVoters *int32 `json:"healthyVoters,omitempty"`
+	// `healthyVoters` out of `voters`, such as "3/3", for display.
 	Quorum *string `json:"quorum,omitempty"`
 	// Number of member pods.
 	Replicas *int32 `json:"replicas,omitempty"`
@@ -41,16 +45,10 @@ type EtcdClusterStatusApplyConfiguration struct {
 	// The members, by name.
 	Members []MemberStatusApplyConfiguration `json:"members,omitempty"`
 	// The cluster's conditions: Ready, QuorumAvailable, Progressing, Stalled, BackupHealthy,
-	// CertificatesValid, Secured, and AuthReady if `spec.auth.enabled` is set.
+	// CertificatesValid, Secured, and AuthReady if `spec.auth.mode` is Enabled or Disabled.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
-	// The state of etcd's authentication. Not set without `spec.auth.enabled`.
+	// The state of etcd's authentication. Not set while `spec.auth.mode` is Unmanaged.
 	Auth *AuthStatusApplyConfiguration `json:"auth,omitempty"`
-	// IDs of the members whose data differed from that of a majority, until a later
-	// comparison clears them. After a loss of quorum, other members are preferred as the survivor.
-	OutvotedMembers []string `json:"outvotedMembers,omitempty"`
-	// Set if the cluster went back in time, for example because a volume was reverted to an older
-	// copy. It stays until a restore starts a new timeline.
-	Rewind *RewindApplyConfiguration `json:"rewind,omitempty"`
 	// The value of the annotation etcd.quorate.dev/rotate-ca for which the CAs were last
 	// rotated. If the CAs are lost later, set a different value to replace them.
 	CompletedCARotation *string `json:"completedCARotation,omitempty"`
@@ -59,28 +57,11 @@ type EtcdClusterStatusApplyConfiguration struct {
 	Operator *string `json:"operator,omitempty"`
 	// The restart that waits for approval while spec.update.mode is Supervised. Not set if none waits.
 	PendingApproval *PendingApprovalApplyConfiguration `json:"pendingApproval,omitempty"`
-	// The requests to restart all members that the operator has seen.
-	Restart *RestartRecordApplyConfiguration `json:"restart,omitempty"`
 	// The current or most recent request of `kubectl quorate defrag` or `move-leader`.
 	Request *RequestStatusApplyConfiguration `json:"request,omitempty"`
-	// How the cluster was bootstrapped: with which token, and on which volumes.
-	Bootstrap *BootstrapRecordApplyConfiguration `json:"bootstrap,omitempty"`
-	// The most recently added learner: its ID and its volume.
-	Joining *JoiningApplyConfiguration `json:"joining,omitempty"`
-	// Which set of volumes the cluster uses. Each in-place restore creates a new set. PVCs are
-	// named data-POD in the first set (0 or 1), and data-N-POD in later ones.
-	Epoch *int32 `json:"epoch,omitempty"`
-	// The current or most recent EtcdRestore.
-	Restore *RestoreRecordApplyConfiguration `json:"restore,omitempty"`
-	// Whether the PVCs may have the EtcdCluster as their owner, so that they are deleted with
-	// it. After `spec.storage.whenDeleted` changes to Retain, it stays true until the operator
-	// has applied that change.
-	VolumesOwned *bool `json:"volumesOwned,omitempty"`
-	// The objects that an admission policy or webhook changed when the operator last applied
-	// them. These changes are not repaired.
-	Admitted []AdmittedObjectApplyConfiguration `json:"admitted,omitempty"`
-	// The operator's most recent action, recorded before it was performed.
-	Intent *IntentApplyConfiguration `json:"intent,omitempty"`
+	// Private to Quorate: the operator's memory of this cluster. Its fields can change in any
+	// release, so do not read or edit them.
+	Record *ClusterRecordApplyConfiguration `json:"record,omitempty"`
 }
 
 // EtcdClusterStatusApplyConfiguration constructs a declarative configuration of the EtcdClusterStatus type for use with
@@ -136,6 +117,22 @@ func (b *EtcdClusterStatusApplyConfiguration) WithVersionPath(values ...string) 
 // If called multiple times, the Leader field is set to the value of the last call.
 func (b *EtcdClusterStatusApplyConfiguration) WithLeader(value string) *EtcdClusterStatusApplyConfiguration {
 	b.Leader = &value
+	return b
+}
+
+// WithVoters sets the Voters field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Voters field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithVoters(value int32) *EtcdClusterStatusApplyConfiguration {
+	b.Voters = &value
+	return b
+}
+
+// WithHealthyVoters sets the HealthyVoters field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the HealthyVoters field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithHealthyVoters(value int32) *EtcdClusterStatusApplyConfiguration {
+	b.HealthyVoters = &value
 	return b
 }
 
@@ -213,24 +210,6 @@ func (b *EtcdClusterStatusApplyConfiguration) WithAuth(value *AuthStatusApplyCon
 	return b
 }
 
-// WithOutvotedMembers adds the given value to the OutvotedMembers field in the declarative configuration
-// and returns the receiver, so that objects can be build by chaining "With" function invocations.
-// If called multiple times, values provided by each call will be appended to the OutvotedMembers field.
-func (b *EtcdClusterStatusApplyConfiguration) WithOutvotedMembers(values ...string) *EtcdClusterStatusApplyConfiguration {
-	for i := range values {
-		b.OutvotedMembers = append(b.OutvotedMembers, values[i])
-	}
-	return b
-}
-
-// WithRewind sets the Rewind field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Rewind field is set to the value of the last call.
-func (b *EtcdClusterStatusApplyConfiguration) WithRewind(value *RewindApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
-	b.Rewind = value
-	return b
-}
-
 // WithCompletedCARotation sets the CompletedCARotation field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the CompletedCARotation field is set to the value of the last call.
@@ -255,14 +234,6 @@ func (b *EtcdClusterStatusApplyConfiguration) WithPendingApproval(value *Pending
 	return b
 }
 
-// WithRestart sets the Restart field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Restart field is set to the value of the last call.
-func (b *EtcdClusterStatusApplyConfiguration) WithRestart(value *RestartRecordApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
-	b.Restart = value
-	return b
-}
-
 // WithRequest sets the Request field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Request field is set to the value of the last call.
@@ -271,63 +242,10 @@ func (b *EtcdClusterStatusApplyConfiguration) WithRequest(value *RequestStatusAp
 	return b
 }
 
-// WithBootstrap sets the Bootstrap field in the declarative configuration to the given value
+// WithRecord sets the Record field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Bootstrap field is set to the value of the last call.
-func (b *EtcdClusterStatusApplyConfiguration) WithBootstrap(value *BootstrapRecordApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
-	b.Bootstrap = value
-	return b
-}
-
-// WithJoining sets the Joining field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Joining field is set to the value of the last call.
-func (b *EtcdClusterStatusApplyConfiguration) WithJoining(value *JoiningApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
-	b.Joining = value
-	return b
-}
-
-// WithEpoch sets the Epoch field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Epoch field is set to the value of the last call.
-func (b *EtcdClusterStatusApplyConfiguration) WithEpoch(value int32) *EtcdClusterStatusApplyConfiguration {
-	b.Epoch = &value
-	return b
-}
-
-// WithRestore sets the Restore field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Restore field is set to the value of the last call.
-func (b *EtcdClusterStatusApplyConfiguration) WithRestore(value *RestoreRecordApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
-	b.Restore = value
-	return b
-}
-
-// WithVolumesOwned sets the VolumesOwned field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the VolumesOwned field is set to the value of the last call.
-func (b *EtcdClusterStatusApplyConfiguration) WithVolumesOwned(value bool) *EtcdClusterStatusApplyConfiguration {
-	b.VolumesOwned = &value
-	return b
-}
-
-// WithAdmitted adds the given value to the Admitted field in the declarative configuration
-// and returns the receiver, so that objects can be build by chaining "With" function invocations.
-// If called multiple times, values provided by each call will be appended to the Admitted field.
-func (b *EtcdClusterStatusApplyConfiguration) WithAdmitted(values ...*AdmittedObjectApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
-	for i := range values {
-		if values[i] == nil {
-			panic("nil value passed to WithAdmitted")
-		}
-		b.Admitted = append(b.Admitted, *values[i])
-	}
-	return b
-}
-
-// WithIntent sets the Intent field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Intent field is set to the value of the last call.
-func (b *EtcdClusterStatusApplyConfiguration) WithIntent(value *IntentApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
-	b.Intent = value
+// If called multiple times, the Record field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithRecord(value *ClusterRecordApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
+	b.Record = value
 	return b
 }

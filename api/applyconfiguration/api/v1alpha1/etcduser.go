@@ -14,7 +14,7 @@ import (
 // EtcdUserApplyConfiguration represents a declarative configuration of the EtcdUser type for use
 // with apply.
 //
-// EtcdUser gives an application access to an EtcdCluster that has `spec.auth.enabled: true`. Quorate creates
+// EtcdUser gives an application access to an EtcdCluster that has `spec.auth.mode: Enabled`. Quorate creates
 // a user and a role in etcd, and the Secret CLUSTER-user-NAME with the credentials. Deleting the EtcdUser
 // revokes them and ends their watches. The keys stay.
 type EtcdUserApplyConfiguration struct {

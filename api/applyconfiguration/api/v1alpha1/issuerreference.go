@@ -9,9 +9,10 @@ package v1alpha1
 type IssuerReferenceApplyConfiguration struct {
 	// Name of the issuer.
 	Name *string `json:"name,omitempty"`
-	// Issuer, in the same namespace, or ClusterIssuer. Default: Issuer.
+	// Issuer, in the same namespace, ClusterIssuer, or the kind of an external issuer, such as
+	// AWSPCAClusterIssuer, which also needs `group`. Default: Issuer.
 	Kind *string `json:"kind,omitempty"`
-	// API group of the issuer. Default: cert-manager.io.
+	// API group of the issuer, such as awspca.cert-manager.io. Default: cert-manager.io.
 	Group *string `json:"group,omitempty"`
 }
 

@@ -30,7 +30,7 @@ type RestoreRecordApplyConfiguration struct {
 	// ID of the member that the cluster is recovered from, for source Survivor. Once it is
 	// set, the restore cannot be rolled back.
 	Survivor *string `json:"survivor,omitempty"`
-	// The epoch of the new volumes: see `status.epoch`.
+	// The epoch of the new volumes: see `status.record.epoch`.
 	Epoch *int32 `json:"epoch,omitempty"`
 	// The epoch before the restore. The cluster rolls back to this epoch and to
 	// `formerClusterID` if the EtcdRestore is deleted before the cluster has formed again.

@@ -12,7 +12,7 @@ import (
 //
 // Storage specifies where each member stores its data.
 type StorageApplyConfiguration struct {
-	// Size of each member's volume, such as 8Gi; between 1Gi and 64Ti. Required; no default.
+	// Size of each member's volume, such as 8Gi; between 1Gi and 64Ti. No default.
 	// If you increase it, the volumes are expanded while the members run, if their StorageClass
 	// allows it. You can set it back, but volumes never shrink, and a size below that of the
 	// smallest volume does not apply to new members either. etcd's database uses only part of
@@ -28,9 +28,6 @@ type StorageApplyConfiguration struct {
 	// apply the same manifest again, the cluster starts with its data. Delete deletes them and
 	// all data, including volumes kept from before a restore. Default: Retain.
 	WhenDeleted *apiv1alpha1.RetentionPolicy `json:"whenDeleted,omitempty"`
-	// Not supported by this release: set `size` instead. `ephemeral: {}` is reserved for
-	// running without persistent volumes, where a member loses its data with its pod.
-	Ephemeral *apiv1alpha1.EphemeralStorage `json:"ephemeral,omitempty"`
 }
 
 // StorageApplyConfiguration constructs a declarative configuration of the Storage type for use with
@@ -60,13 +57,5 @@ func (b *StorageApplyConfiguration) WithStorageClassName(value string) *StorageA
 // If called multiple times, the WhenDeleted field is set to the value of the last call.
 func (b *StorageApplyConfiguration) WithWhenDeleted(value apiv1alpha1.RetentionPolicy) *StorageApplyConfiguration {
 	b.WhenDeleted = &value
-	return b
-}
-
-// WithEphemeral sets the Ephemeral field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Ephemeral field is set to the value of the last call.
-func (b *StorageApplyConfiguration) WithEphemeral(value apiv1alpha1.EphemeralStorage) *StorageApplyConfiguration {
-	b.Ephemeral = &value
 	return b
 }

@@ -17,7 +17,7 @@ type TLSApplyConfiguration struct {
 	Disabled *bool `json:"disabled,omitempty"`
 	// A cert-manager issuer that signs the members' server certificate, instead of Quorate's
 	// own CA. Clients and peers still need certificates from this cluster's own CAs.
-	// Default: none. When it changes, clients have `authorityGrace` to load the new CA.
+	// Default: none. When it changes, clients have `caGracePeriod` to load the new CA.
 	IssuerRef *IssuerReferenceApplyConfiguration `json:"issuerRef,omitempty"`
 	// Your own certificates for clients and peers, in Secrets in the same namespace, instead
 	// of Quorate's. Default: none. Cannot be added, changed or removed after the cluster is
@@ -37,7 +37,7 @@ type TLSApplyConfiguration struct {
 	// How long clients have to load new CAs when Quorate's CAs are rotated or `issuerRef`
 	// changes, such as 72h; between 1s and 8760h. The same period then passes again before the
 	// old CAs are removed. Default: 24h.
-	AuthorityGrace *apiv1alpha1.Duration `json:"authorityGrace,omitempty"`
+	CAGracePeriod *apiv1alpha1.Duration `json:"caGracePeriod,omitempty"`
 	// Lowest TLS version on the client and peer ports: TLS1.2 or TLS1.3. Default: TLS1.2.
 	// Changing it restarts the members one at a time.
 	MinVersion *apiv1alpha1.TLSVersion `json:"minVersion,omitempty"`
@@ -108,11 +108,11 @@ func (b *TLSApplyConfiguration) WithRenewBefore(value apiv1alpha1.Duration) *TLS
 	return b
 }
 
-// WithAuthorityGrace sets the AuthorityGrace field in the declarative configuration to the given value
+// WithCAGracePeriod sets the CAGracePeriod field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the AuthorityGrace field is set to the value of the last call.
-func (b *TLSApplyConfiguration) WithAuthorityGrace(value apiv1alpha1.Duration) *TLSApplyConfiguration {
-	b.AuthorityGrace = &value
+// If called multiple times, the CAGracePeriod field is set to the value of the last call.
+func (b *TLSApplyConfiguration) WithCAGracePeriod(value apiv1alpha1.Duration) *TLSApplyConfiguration {
+	b.CAGracePeriod = &value
 	return b
 }
 

@@ -9,5 +9,5 @@ spec:
     size: 8Gi
   etcd:
     autoCompaction:
-      mode: periodic
+      mode: Periodic
       retention: "1000"

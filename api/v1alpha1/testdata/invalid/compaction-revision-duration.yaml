@@ -9,5 +9,5 @@ spec:
     size: 8Gi
   etcd:
     autoCompaction:
-      mode: revision
+      mode: Revision
       retention: 1h

@@ -1,4 +1,4 @@
-# want: spec.etcd.autoCompaction.mode | "periodic", "revision"
+# want: spec.etcd.autoCompaction.mode | "Periodic", "Revision"
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

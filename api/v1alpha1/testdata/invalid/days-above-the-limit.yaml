@@ -1,4 +1,4 @@
-# want: spec.quorumLossAfter must be between 10s and 240h
+# want: spec.quorumLoss.after must be between 10s and 240h
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
@@ -7,4 +7,5 @@ spec:
   version: 3.7.3
   storage:
     size: 8Gi
-  quorumLossAfter: 10d1s
+  quorumLoss:
+    after: 10d1s

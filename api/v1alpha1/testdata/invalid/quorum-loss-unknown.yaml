@@ -7,4 +7,5 @@ spec:
   version: 3.7.3
   storage:
     size: 8Gi
-  quorumLoss: Wipe
+  quorumLoss:
+    policy: Wipe

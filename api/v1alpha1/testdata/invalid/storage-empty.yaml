@@ -1,4 +1,4 @@
-# want: spec.storage.size is required | such as 8Gi
+# want: spec.storage.size: Required value
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

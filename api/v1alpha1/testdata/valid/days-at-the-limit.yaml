@@ -6,6 +6,7 @@ spec:
   version: 3.7.3
   storage:
     size: 8Gi
-  quorumLossAfter: 9d24h
+  quorumLoss:
+    after: 9d24h
   tls: {validity: 2d, renewBefore: 47h}
   etcd: {autoCompaction: {retention: 7d}}

@@ -9,7 +9,7 @@ spec:
   etcd:
     quotaBackend: 4Gi
     autoCompaction:
-      mode: revision
+      mode: Revision
       retention: "10000"
     snapshotCount: 5000
     heartbeatInterval: 200ms

@@ -6,5 +6,6 @@ spec:
   version: 3.7.3
   storage:
     size: 8Gi
-  quorumLoss: Survivor
-  quorumLossAfter: 3d
+  quorumLoss:
+    policy: Survivor
+    after: 3d

@@ -6,5 +6,6 @@ spec:
   version: 3.7.3
   storage:
     size: 8Gi
-  quorumLoss: Survivor
-  quorumLossAfter: 10m
+  quorumLoss:
+    policy: Survivor
+    after: 10m

@@ -14,7 +14,7 @@ type Action interface {
 // Description holds all that code needs to know about an action without knowing its type.
 // The zero value of each flag is the safe choice.
 type Description struct {
-	// Name is the name of the action's type. It appears in Events, metrics and status.intent.
+	// Name is the name of the action's type. It appears in Events, metrics and status.record.intent.
 	Name string
 	// Target describes the arguments for people, such as "from 3 to 4". It may be empty.
 	Target string

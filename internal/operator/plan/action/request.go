@@ -2,7 +2,7 @@ package action
 
 import "github.com/quorate/quorate/internal/operator/plan/state"
 
-// RecordRestart writes the observed restart requests to status.restart. A stale StatefulSet would show a former
+// RecordRestart writes the observed restart requests to status.record.restart. A stale StatefulSet would show a former
 // request as a new one, so the action needs a live observation.
 type RecordRestart struct{}
 

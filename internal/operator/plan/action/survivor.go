@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/list"
 )
 
-// CreateRestore creates the EtcdRestore that spec.quorumLoss: Survivor asks for.
+// CreateRestore creates the EtcdRestore that spec.quorumLoss.policy: Survivor asks for.
 type CreateRestore struct{}
 
 func (CreateRestore) describe() Description {

@@ -53,7 +53,7 @@ func (s *Story) restoreKeywords() keywords {
 	return keywords{
 		"old": &r.Verification.Expired, "version": &r.Verification.Version, "size": &r.Verification.SizeBytes, "revision": &r.Verification.Revision,
 		"missing": missingBackupSetter(&r.BackupSource), "shortage": &r.QuotaShortage, "runningBackup": &r.RunningBackup,
-		"instead": &r.SupersededBy, "ephemeral": &s.desired.Ephemeral,
+		"instead": &r.SupersededBy,
 
 		"name":     s.requestRestore,  // creates an EtcdRestore from a backup
 		"survivor": s.requestRecovery, // creates an EtcdRestore from a survivor

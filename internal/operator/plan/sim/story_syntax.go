@@ -113,7 +113,7 @@ func (s *Story) clusterKeywords() keywords {
 			o.Template.PossiblePodRejection = &state.Problem{Reason: reason.CheckingAdmission, Message: message, Transient: true}
 		},
 
-		"wanted":     &d.AutoRecover,                   // spec.quorumLoss is Survivor
+		"wanted":     &d.AutoRecover,                   // spec.quorumLoss.policy is Survivor
 		"longLost":   &o.QuorumLossTimedOut,            // quorum has been lost for long enough
 		"etcd":       s.versions.pinClusterVersion,     // pins the cluster version; an empty value unpins it
 		"schedule":   &d.Defragmentation.ScheduleError, // the parse error of the defragmentation schedule

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
@@ -64,11 +63,6 @@ func (c *Cluster) verdictFromKubernetes(m Member) (Verdict, string) {
 	switch evidence := m.VolumeLossMessage(); {
 	case m.PVC == nil && m.Pod == PodAbsent && len(c.KnownIDs(m)) == 0:
 		return VerdictEmpty, evidence
-	case c.Ephemeral && m.Pod == PodPending: // An ephemeral volume is created with its pod.
-		if FirstProblemReason([]Member{m}) == reason.Unschedulable {
-			return VerdictEmpty, evidence
-		}
-		return VerdictNew, evidence
 	case m.PVC != nil && m.PVC.Unused && (m.Pod == PodAbsent || m.Pod == PodPending):
 		return VerdictEmpty, evidence
 	case m.PVC != nil && m.PVC.Unused && m.Pod == PodRunning:

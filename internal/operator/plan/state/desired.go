@@ -15,8 +15,6 @@ type Desired struct {
 	KeepRevisions bool
 	// OriginUnchecked is true if anyone with write access to the store could have created the backup.
 	OriginUnchecked bool
-	// Ephemeral is true if the members have no persistent volumes.
-	Ephemeral bool
 	// Paused is spec.paused.
 	Paused bool
 	// AssignedOperator is the operator that should manage the cluster, as "namespace/name". If it is empty, the first
@@ -54,7 +52,7 @@ type Desired struct {
 	// CompareIntervalSeconds is the interval between comparisons of the members' key hashes. If it is zero, they are
 	// compared only when etcd compacts.
 	CompareIntervalSeconds float64
-	// AutoRecover is true if spec.quorumLoss is Survivor.
+	// AutoRecover is true if spec.quorumLoss.policy is Survivor.
 	AutoRecover bool
 	// QuotaFollowsVolume is true if etcd's quota is derived from StorageSize.
 	QuotaFollowsVolume bool
@@ -72,7 +70,7 @@ func (d Desired) SupportedVersion() (etcd.Version, bool) {
 type Defragmentation struct {
 	// AllowedNow is false if defragmentation is disabled, or if the current time is outside its schedule.
 	AllowedNow bool
-	// ScheduleError explains why the schedule is invalid. It is empty for a valid schedule.
+	// ScheduleError explains why the schedule or its time zone is invalid, or is empty. It starts with the name of the field.
 	ScheduleError string
 	// MinFreePercent and MinFreeBytes are thresholds for the free space in a database. Both must be reached.
 	MinFreePercent, MinFreeBytes int64

@@ -47,7 +47,7 @@ type Observation struct {
 	RestoreSkipped bool
 	// RestoreRequest is the EtcdRestore that is in progress, or else the next one that JudgeRestore allows. It is nil if there is none.
 	RestoreRequest *RestoreRequest
-	// QuorumLossTimedOut is true if quorum has been lost for at least spec.quorumLossAfter.
+	// QuorumLossTimedOut is true if quorum has been lost for at least spec.quorumLoss.after.
 	QuorumLossTimedOut bool
 	// Waking is true if the cluster has just left hibernation, and has not had a quorum since.
 	Waking bool

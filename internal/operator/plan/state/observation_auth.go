@@ -5,7 +5,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
-// Auth is what the controller for EtcdUsers has reported. It is the zero value unless spec.auth.enabled is set.
+// Auth is what the controller for EtcdUsers has reported. It is the zero value unless spec.auth.mode is Enabled or Disabled.
 type Auth struct {
 	Managed bool
 	// ClusterID is the last timeline in which the users were reconciled.

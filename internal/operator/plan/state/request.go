@@ -60,9 +60,9 @@ func (c *Cluster) IsRequestRunning(operation Operation) bool {
 	return c.Request.Operation == operation && c.Request.Value == c.Record.Request.Value && c.Record.Request.Phase == RequestRunning
 }
 
-// RestartRequests compares the requests to restart all members with status.restart.
+// RestartRequests compares the requests to restart all members with status.record.restart.
 type RestartRequests struct {
-	// Unrecorded is true if status.restart must be written.
+	// Unrecorded is true if status.record.restart must be written.
 	Unrecorded bool
 	// NewSource is the field or annotation of an unrecorded request that restarts the members, or empty.
 	NewSource string

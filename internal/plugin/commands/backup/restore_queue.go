@@ -57,7 +57,7 @@ func cancelRestore(ctx context.Context, sess *session.Session, r *v1alpha1.EtcdR
 	text := strings.TrimSuffix(cause.Error(), ".")
 	c := &v1alpha1.EtcdCluster{}
 	err := sess.Get(context.WithoutCancel(ctx), client.ObjectKey{Namespace: r.Namespace, Name: r.Spec.ClusterName}, c)
-	if err == nil && c.Status.Restore != nil && c.Status.Restore.UID == string(r.UID) {
+	if err == nil && c.Status.Record.Restore != nil && c.Status.Record.Restore.UID == string(r.UID) {
 		return exit.Errorf(exit.Code(cause), "%s.\nEtcdRestore %s has already started, and continues when the cause is fixed", text, r.Name)
 	}
 	if err == nil {

@@ -86,7 +86,7 @@ func TestRestoreWithdrawn(t *testing.T) {
 				}
 				if test.started {
 					updated := c.DeepCopy()
-					updated.Status.Restore = &v1alpha1.RestoreRecord{Name: r.Name, UID: string(r.UID), Source: r.Spec.Source}
+					updated.Status.Record.Restore = &v1alpha1.RestoreRecord{Name: r.Name, UID: string(r.UID), Source: r.Spec.Source}
 					plugintest.Must(t, api.Status().Update(t.Context(), updated))
 				}
 			}, c)

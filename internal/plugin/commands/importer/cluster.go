@@ -31,13 +31,13 @@ func (s *source) buildCluster(name string) (*v1alpha1.EtcdCluster, error) {
 		return nil, exit.Errorf(exit.Stalled, "%s runs etcd %s, but Quorate supports 3.5 to 3.7. Upgrade it first, one minor version at a time",
 			s.statefulSet.Name, s.version)
 	}
-	storage := v1alpha1.Storage{Size: new(resource.MustParse("8Gi"))}
+	storage := v1alpha1.Storage{Size: resource.MustParse("8Gi")}
 	if s.pvc != nil {
-		storage.Size, storage.StorageClassName = new(s.pvc.Spec.Resources.Requests[corev1.ResourceStorage]), s.pvc.Spec.StorageClassName
+		storage.Size, storage.StorageClassName = s.pvc.Spec.Resources.Requests[corev1.ResourceStorage], s.pvc.Spec.StorageClassName
 	}
 	// The backend quota is slightly less than half of the volume, and the database should fill at most half of the quota.
 	if minSize := roundUpToGiB(4*s.dbSizeBytes + 1<<29); storage.Size.Cmp(minSize) < 0 {
-		storage.Size = &minSize
+		storage.Size = minSize
 	}
 	replicas, settings := ptr.Deref(s.statefulSet.Spec.Replicas, 1), s.podSettings()
 	c := &v1alpha1.EtcdCluster{
@@ -79,7 +79,7 @@ func (s *source) describeImport(target *v1alpha1.EtcdCluster) string {
 A test copy is taken first, while applications can still write. Then the old etcd refuses writes, and the final copy is taken.
 Applications can write again once they use %[1]s. To roll back before that: %[8]s
 Do not restart the old pods during the import.%[9]s`,
-		target.Name, s.statefulSet.Name, s.version, output.FormatBytes(s.dbSizeBytes), target.Spec.Replicas, target.Spec.Version, target.Spec.Storage.Size,
+		target.Name, s.statefulSet.Name, s.version, output.FormatBytes(s.dbSizeBytes), target.Spec.Replicas, target.Spec.Version, &target.Spec.Storage.Size,
 		s.undoCommand(), s.disasterRecoveryWarning(), s.describeUncopiedSettings())
 }
 

@@ -50,7 +50,7 @@ func TestBuildCluster(t *testing.T) {
 			}
 			plugintest.Must(t, err)
 			if got := target.Spec; got.Replicas != test.wantReplicas || got.Version != test.wantRelease || got.Storage.Size.String() != test.wantVolume {
-				t.Errorf("got %d members of etcd %s on %s", got.Replicas, got.Version, got.Storage.Size)
+				t.Errorf("got %d members of etcd %s on %s", got.Replicas, got.Version, &got.Storage.Size)
 			}
 		})
 	}
@@ -105,7 +105,7 @@ func TestAssignedUserStaysWithThePlatform(t *testing.T) {
 func TestCheckQuotas(t *testing.T) {
 	target := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "prod"}, Spec: v1alpha1.EtcdClusterSpec{Replicas: 1}}
 	target.Spec.PodTemplate.Resources.Limits = corev1.ResourceList{"cpu": resource.MustParse("500m")}
-	target.Spec.Storage = v1alpha1.Storage{Size: new(resource.MustParse("8Gi")), StorageClassName: new("fast")}
+	target.Spec.Storage = v1alpha1.Storage{Size: resource.MustParse("8Gi"), StorageClassName: new("fast")}
 	for name, test := range map[corev1.ResourceName]struct{ used, low, enough string }{
 		"limits.cpu":       {"500m", "1", "1500m"},
 		"count/pods":       {"1", "2", "3"},

@@ -48,7 +48,7 @@ func estimateUsage(c *v1alpha1.EtcdCluster) admission.Usage {
 	u.AddObjects(2, "services", "count/services")
 	u.AddObjects(6, "secrets", "count/secrets") // three CAs and three certificates
 	u.AddObjects(1, "count/statefulsets.apps", "count/jobs.batch")
-	u.AddPVCs(replicas, *c.Spec.Storage.Size, c.Spec.Storage.StorageClassName)
+	u.AddPVCs(replicas, c.Spec.Storage.Size, c.Spec.Storage.StorageClassName)
 	for name, request := range c.Spec.PodTemplate.Resources.Requests {
 		u.Add(replicas+1, request, name, "requests."+name)
 	}

@@ -14,13 +14,13 @@ import (
 func TestAuthStatus(t *testing.T) {
 	for want, change := range map[string]func(*v1alpha1.EtcdCluster){
 		"On. The Secret demo-client-tls gives full": func(*v1alpha1.EtcdCluster) {},
-		"On. The Secret demo-client-tls gives no":   func(c *v1alpha1.EtcdCluster) { c.Spec.Auth.SharedClient = new(false) },
-		"Off.":             func(c *v1alpha1.EtcdCluster) { c.Spec.Auth.Enabled, c.Status.Auth.Enabled = new(false), false },
+		"On. The Secret demo-client-tls gives no":   func(c *v1alpha1.EtcdCluster) { c.Spec.Auth.SharedClient = v1alpha1.SharedClientDenied },
+		"Off.":             func(c *v1alpha1.EtcdCluster) { c.Spec.Auth.Mode, c.Status.Auth.Enabled = v1alpha1.AuthDisabled, false },
 		"Not reported":     func(c *v1alpha1.EtcdCluster) { c.Generation++ },
 		"Reason: Message.": func(c *v1alpha1.EtcdCluster) { c.Status.Conditions[0].Status = metav1.ConditionFalse },
 	} {
 		c := plugintest.NewCluster("")
-		c.Spec.Auth, c.Status.Auth = &v1alpha1.Auth{Enabled: new(true)}, &v1alpha1.AuthStatus{Enabled: true}
+		c.Spec.Auth, c.Status.Auth = &v1alpha1.Auth{Mode: v1alpha1.AuthEnabled}, &v1alpha1.AuthStatus{Enabled: true}
 		c.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionAuthReady, metav1.ConditionTrue, "Reason", "Message.")}
 		change(c)
 		var out strings.Builder
@@ -33,7 +33,7 @@ func TestAuthStatus(t *testing.T) {
 // TestUnmanagedRootUsersStatus verifies that the status names unmanaged users with the role root.
 func TestUnmanagedRootUsersStatus(t *testing.T) {
 	c := plugintest.NewCluster("")
-	c.Spec.Auth = &v1alpha1.Auth{Enabled: new(true)}
+	c.Spec.Auth = &v1alpha1.Auth{Mode: v1alpha1.AuthEnabled}
 	c.Status.Auth = &v1alpha1.AuthStatus{Enabled: true, UnmanagedRootUsers: []string{"old", "spare"}, UnmanagedRootUserCount: 3}
 	var out strings.Builder
 	summarize(c).print(&out)

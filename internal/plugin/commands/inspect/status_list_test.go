@@ -23,12 +23,14 @@ func TestStatusOfThousandClusters(t *testing.T) {
 	for i := range clusters {
 		c := &clusters[i]
 		c.Namespace, c.Name, c.Status.ObservedGeneration, c.Status.Quorum = fmt.Sprintf("t%03d", i), "demo", 1, "3/3"
+		c.Status.HealthyVoters, c.Status.Voters = 3, 3
 		quorum, ready := plugintest.NewCondition("QuorumAvailable", "True", "QuorumHealthy", ""), plugintest.NewCondition("Ready", "True", "Steady", "")
 		switch {
 		case i == 999:
 			c.Status.Conditions = []metav1.Condition{plugintest.NewCondition("QuorumAvailable", "False", "QuorumLost", "")}
 		case i == 998:
 			c.Status.Quorum, c.Status.Conditions = "2/3", []metav1.Condition{quorum}
+			c.Status.HealthyVoters, c.Status.Voters = 2, 3
 		case i == 997:
 			c.Status.Conditions = []metav1.Condition{quorum, ready, plugintest.NewCondition("BackupHealthy", "False", "BackupFailed", "")}
 		case i >= 600 && i < 900:

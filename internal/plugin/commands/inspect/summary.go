@@ -35,6 +35,8 @@ type Summary struct {
 	Message        string `json:"message"`
 	NextStep       string `json:"next"`
 	Quorum         string `json:"quorum"`
+	Voters         int32  `json:"voters"`
+	HealthyVoters  int32  `json:"healthyVoters"`
 	Leader         string `json:"leader,omitempty"`
 	Version        string `json:"version,omitempty"`
 	DesiredVersion string `json:"wantedVersion"`
@@ -63,7 +65,7 @@ type Summary struct {
 	// Stores lists the stores that the cluster uses. A list of clusters omits it.
 	Stores []BackupSummary `json:"stores,omitempty"`
 
-	// Auth is nil without spec.auth.enabled.
+	// Auth is nil while spec.auth.mode is Unmanaged.
 	Auth  *AuthSummary  `json:"auth,omitempty"`
 	Users []UserSummary `json:"users,omitempty"`
 
@@ -94,6 +96,7 @@ type MemberSummary struct {
 func summarize(c *v1alpha1.EtcdCluster) Summary {
 	s := Summary{
 		Name: c.Name, Namespace: c.Namespace, Ready: etcdcluster.IsReady(c), Quorum: c.Status.Quorum, Leader: c.Status.Leader,
+		Voters: c.Status.Voters, HealthyVoters: c.Status.HealthyVoters,
 		Version: c.Status.Version, DesiredVersion: c.Spec.Version, VersionPath: c.Status.VersionPath,
 		Timeline: c.Status.ClusterID, Alarms: []string{}, Members: []MemberSummary{},
 		Certificates: etcdcluster.ConditionMessage(c, v1alpha1.ConditionCertificatesValid), Backups: etcdcluster.ConditionMessage(c, v1alpha1.ConditionBackupHealthy),

@@ -16,7 +16,7 @@ import (
 // restartCluster requests a rollout with spec.update.restartAfter, and shows its progress.
 func restartCluster(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, w session.WaitOptions) error {
 	after := metav1.NewTime(time.Now().Truncate(time.Second))
-	for c.Status.Restart.Has(v1alpha1.NewRestartRequest(after)) { // A known value would restart nothing.
+	for c.Status.Record.Restart.Has(v1alpha1.NewRestartRequest(after)) { // A known value would restart nothing.
 		after.Time = after.Add(time.Second)
 	}
 	if err := sess.PatchCluster(ctx, c, func() { c.Spec.Update.RestartAfter = &after }); err != nil {
@@ -30,7 +30,7 @@ func restartCluster(ctx context.Context, sess *session.Session, c *v1alpha1.Etcd
 		detachMessage = "The restart of each member waits for approval. " + approve + "."
 	}
 	err := sess.WaitForCluster(ctx, w, c, detachMessage, func(c *v1alpha1.EtcdCluster) (bool, error) {
-		switch isRecorded := c.Status.Restart.Has(request); {
+		switch isRecorded := c.Status.Record.Restart.Has(request); {
 		case !isRecorded && !after.Equal(c.Spec.Update.RestartAfter):
 			return false, exit.Errorf(exit.Failed, "another client changed %s before the operator saw it. "+
 				"If GitOps manages the field, change it there, or run `kubectl rollout restart statefulset %s`", request.Source, c.Name)

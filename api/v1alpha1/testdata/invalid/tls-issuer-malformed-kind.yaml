@@ -2,12 +2,10 @@
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
-  name: tls-issuer-unknown-kind
+  name: tls-issuer-malformed-kind
 spec:
   version: 3.7.3
   storage:
     size: 8Gi
   tls:
-    issuerRef:
-      name: ours
-      kind: Anything
+    issuerRef: {name: ours, kind: cert-manager.io/Issuer}

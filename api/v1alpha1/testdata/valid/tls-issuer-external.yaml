@@ -1,11 +1,10 @@
-# want: spec.tls.authorityGrace must be between 1s and 8760h
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
-  name: authority-grace-zero
+  name: tls-issuer-external
 spec:
   version: 3.7.3
   storage:
     size: 8Gi
   tls:
-    authorityGrace: 0s
+    issuerRef: {name: ours, kind: AWSPCAClusterIssuer, group: awspca.cert-manager.io}

@@ -1,11 +1,11 @@
-# want: spec.tls.authorityGrace
+# want: spec.tls.caGracePeriod must be between 1s and 8760h
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
-  name: authority-grace-days
+  name: ca-grace-period-zero
 spec:
   version: 3.7.3
   storage:
     size: 8Gi
   tls:
-    authorityGrace: 3 days
+    caGracePeriod: 0s

@@ -1,18 +1,19 @@
-# want: spec.storage cannot change between size and ephemeral
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
-  name: storage-size-to-ephemeral
+  name: network-policy-all
 spec:
   version: 3.7.3
   storage:
     size: 8Gi
+  networkPolicy: {ingress: Restricted, egress: Restricted}
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
-  name: storage-size-to-ephemeral
+  name: network-policy-all
 spec:
   version: 3.7.3
   storage:
-    ephemeral: {}
+    size: 8Gi
+  networkPolicy: {ingress: Open, egress: Unmanaged}

@@ -1,0 +1,10 @@
+# want: spec.auth.sharedClient has no effect | set mode to Enabled
+apiVersion: etcd.quorate.dev/v1alpha1
+kind: EtcdCluster
+metadata:
+  name: auth-shared-client-unmanaged
+spec:
+  version: 3.7.3
+  storage:
+    size: 8Gi
+  auth: {mode: Unmanaged, sharedClient: Denied}
