@@ -102,6 +102,7 @@ func runList(ctx context.Context, o *options, result *backupformat.Result) error
 		if listing, err = job.List(ctx, st, backupformat.Series(o.series.Dir()), time.Time{}); err != nil {
 			return err
 		}
+		result.UnknownFormat = len(listing.UnknownFormat) // Those outside the series also stop a restore of the newest backup.
 		result.Lineages, result.Unreadable = listing.Lineages(o.timeline, o.selector.Cluster.Name != ""), o.countUnreadable(listing)
 		if result.Recovery, err = o.checkRecovery(ctx, st, listing); err != nil {
 			return err
@@ -115,7 +116,7 @@ func runList(ctx context.Context, o *options, result *backupformat.Result) error
 		if o.retention.ScheduleUID != "" {
 			var expiryErr error
 			o.retention.Series, o.retention.Timeline = o.series, o.timeline
-			result.ExpiredSegments, expiryErr = job.ExpireSegments(ctx, st, o.retention, listing)
+			result.ExpiredSegments, result.UnknownSegments, expiryErr = job.ExpireSegments(ctx, st, o.retention, listing)
 			err = cmp.Or(expiryErr, err)
 		}
 		if store.IsRefusal(err) { // leftovers only cost space, and the result of the check is valid

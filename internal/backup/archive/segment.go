@@ -26,7 +26,8 @@ const (
 )
 
 // A stored segment has three lines before its content: magic and formatVersion, the Header as JSON, and the Ed25519 signature of
-// those two lines in hexadecimal, which may be empty. Every later format must keep the first line.
+// those two lines in hexadecimal, which may be empty. Every later format must keep the first line and the key, or an earlier
+// release would not notice the segment.
 //
 // Parse must accept every released version, of which 1 is the first. test/stored has segments of each.
 const (
@@ -100,16 +101,23 @@ type Stored struct {
 	signed, signature, content []byte
 }
 
-// Parse reads an untrusted object that was stored under name. Errors have the reason Damaged or UnknownFormat.
-func Parse(name backupformat.SegmentName, object []byte) (Stored, error) {
-	lines := bytes.SplitN(object, []byte("\n"), 4)
-	version, isSegment := bytes.CutPrefix(lines[0], []byte(magic))
-	if isSegment && len(lines) > 1 && string(version) != formatVersion {
-		return Stored{}, backupformat.UnknownFormat.Errorf("it has format version %.20q, but this release of Quorate reads only version %s. "+
+// CheckFormat returns an error with the reason UnknownFormat if an object begins like a segment of another format version.
+func CheckFormat(object []byte) error {
+	line, _, isComplete := bytes.Cut(object, []byte("\n"))
+	if version, isSegment := bytes.CutPrefix(line, []byte(magic)); isSegment && isComplete && string(version) != formatVersion {
+		return backupformat.UnknownFormat.Errorf("it has format version %.20q, but this release of Quorate reads only version %s. "+
 			"Upgrade Quorate to the release that wrote it, or a later one", version, formatVersion)
 	}
-	s := Stored{name: name}
-	if !isSegment || len(lines) < 4 || len(lines[1])+len(lines[2]) > maxHeaderBytes || json.Unmarshal(lines[1], &s.Header) != nil {
+	return nil
+}
+
+// Parse reads an untrusted object that was stored under name. Errors have the reason Damaged or UnknownFormat.
+func Parse(name backupformat.SegmentName, object []byte) (Stored, error) {
+	if err := CheckFormat(object); err != nil {
+		return Stored{}, err
+	}
+	s, lines := Stored{name: name}, bytes.SplitN(object, []byte("\n"), 4)
+	if string(lines[0]) != magic+formatVersion || len(lines) < 4 || len(lines[1])+len(lines[2]) > maxHeaderBytes || json.Unmarshal(lines[1], &s.Header) != nil {
 		return Stored{}, backupformat.Damaged.Errorf("its header is damaged")
 	}
 	s.signed, s.content = object[:len(lines[0])+len(lines[1])+2], lines[3]

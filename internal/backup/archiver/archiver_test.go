@@ -231,6 +231,24 @@ func TestForgedSegment(t *testing.T) {
 	f.requireRestores(job.Selector{}, 0)
 }
 
+// TestSegmentOfLaterRelease verifies that the archiver of an operator that was rolled back does not take the archive for damaged.
+func TestSegmentOfLaterRelease(t *testing.T) {
+	skipIfShort(t)
+	f := newFixture(t, 1)
+	f.startWithBase()()
+	name := f.segments()[0]
+	name.After, name.Last = name.Last, f.put(10)
+	must(t, f.store.PutBytes(t.Context(), name.Key(), true, []byte("quorate segment 2\nanything")))
+	before := f.segments()
+	f.start()
+	f.awaitReason(backupformat.UnknownFormat)
+	if after := f.segments(); !slices.Equal(after, before) {
+		t.Errorf("the archive has changed from %v to %v", before, after)
+	}
+	must(t, f.store.Delete(t.Context(), name.Key()))
+	f.awaitStored(f.put(10))
+}
+
 func TestSegmentsDeleted(t *testing.T) {
 	f := newFixture(t, 1)
 	f.startWithBase()

@@ -55,6 +55,8 @@ type CatalogEntry struct {
 	Signed       bool         `json:"signed,omitempty"`
 	Verification Verification `json:"verification,omitempty"`
 	EtcdVersion  string       `json:"etcdVersion,omitempty"`
+	// WithoutQuorum is true if the cluster had no quorum, so that the backup may lack acknowledged writes.
+	WithoutQuorum bool `json:"withoutQuorum,omitempty"`
 	// Period is set for a backup with which a period of the archive begins. Later backups within that period have none.
 	Period *Period `json:"period,omitempty"`
 }
@@ -66,6 +68,7 @@ func (l Listing) Catalog(trusted []ed25519.PublicKey) (entries []CatalogEntry) {
 			Name: m.Name, CreatedAt: m.CreatedAt, Timeline: m.TimelineID(), Lineage: m.Timeline.Lineage,
 			Revision: m.Revision, Size: m.Plain.Size, SHA256: m.Plain.SHA256, Encrypted: m.Encryption != nil,
 			Signed: slices.ContainsFunc(trusted, m.SignedBy), Verification: m.Verification, EtcdVersion: m.EtcdVersion,
+			WithoutQuorum: m.Member.Name == "",
 		})
 	}
 	for _, name := range l.Broken {

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"regexp"
 	"strconv"
 	"strings"
 )
@@ -19,7 +20,12 @@ const MaxManifestSize = 256 << 10
 type UnknownFormatError struct {
 	// Version is the JSON value of formatVersion, which may have any type.
 	Version string
+	// Release is the version of Quorate that wrote the manifest, or empty if that is unknown.
+	Release string
 }
+
+// releasePattern admits no text that could pass for advice in a message.
+var releasePattern = regexp.MustCompile(`^v?\d{1,4}\.\d{1,4}\.\d{1,4}(-[-.0-9A-Za-z]{1,32})?$`)
 
 // Error implements error. It truncates the version, which is untrusted input.
 func (e UnknownFormatError) Error() string {
@@ -44,9 +50,10 @@ func Decode(text []byte) (Manifest, error) {
 	if len(text) > MaxManifestSize {
 		return Manifest{}, fmt.Errorf("decode manifest: %d bytes are more than the %d that a manifest can have", len(text), MaxManifestSize)
 	}
-	// Read only the version first, because in another format any field may have another type.
+	// Read only the versions first, because in another format any field may have another type.
 	var format struct {
 		FormatVersion *json.RawMessage `json:"formatVersion"`
+		ToolVersion   any              `json:"toolVersion"`
 	}
 	// Unlike the decoder below, Unmarshal rejects trailing data.
 	if err := json.Unmarshal(text, &format); err != nil {
@@ -56,7 +63,8 @@ func Decode(text []byte) (Manifest, error) {
 		return Manifest{}, errors.New("decode manifest: formatVersion is missing: this is no manifest of a backup")
 	}
 	if version := string(*format.FormatVersion); version != strconv.Itoa(FormatVersion) {
-		return Manifest{}, fmt.Errorf("decode manifest: %w", UnknownFormatError{version})
+		release, _ := format.ToolVersion.(string)
+		return Manifest{}, fmt.Errorf("decode manifest: %w", UnknownFormatError{version, releasePattern.FindString(release)})
 	}
 	var m Manifest
 	decoder := json.NewDecoder(bytes.NewReader(text))
@@ -74,7 +82,7 @@ func Decode(text []byte) (Manifest, error) {
 func (m Manifest) Validate() error {
 	switch {
 	case m.FormatVersion != FormatVersion:
-		return UnknownFormatError{strconv.Itoa(m.FormatVersion)}
+		return UnknownFormatError{Version: strconv.Itoa(m.FormatVersion)}
 	case m.EtcdVersion == "":
 		return errors.New("etcdVersion is missing")
 	case m.Cluster.ID == "":

@@ -12,6 +12,7 @@ import (
 // FormatVersion is the version of the manifest format that this build writes. Any new field or enum value
 // needs a new version, because Decode is strict. So that every build recognizes a format that it cannot read, a manifest
 // of any version must be a JSON object with the field formatVersion, of at most MaxManifestSize bytes, at ManifestName.
+// It should keep toolVersion, with which an earlier release names the one that can read it.
 //
 // Decode and SignedBy must accept every released version, of which 1 is the first. test/stored has a backup of each.
 const FormatVersion = 1
@@ -94,6 +95,7 @@ type Cluster struct {
 
 // Member identifies the member that the snapshot was taken from.
 type Member struct {
+	// Name is empty if the cluster had no quorum, because it comes from a linearizable read of the member list.
 	Name string `json:"name"`
 	// ID is the etcd member ID, in hexadecimal.
 	ID string `json:"id"`

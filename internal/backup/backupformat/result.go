@@ -58,8 +58,9 @@ type Result struct {
 	Orphans int `json:"orphans,omitempty"`
 	Broken  int `json:"broken,omitempty"`
 	Cleaned int `json:"cleaned,omitempty"`
-	// UnknownFormat counts the backups in a format that the Job cannot read.
-	UnknownFormat int `json:"unknownFormat,omitempty"`
+	// UnknownFormat counts the backups in a format that the Job cannot read, and UnknownSegments such segments that have expired.
+	UnknownFormat   int `json:"unknownFormat,omitempty"`
+	UnknownSegments int `json:"unknownSegments,omitempty"`
 	// Missing holds the indexes, in the list of expected backups, of those that are not in the store.
 	Missing []int `json:"missing,omitempty"`
 }

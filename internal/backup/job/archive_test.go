@@ -217,7 +217,7 @@ func TestArchiveRetention(t *testing.T) {
 		listing, err := List(t.Context(), a.st, "prod/demo/", time.Time{})
 		must(t, err)
 		retention := archive.Retention{ScheduleUID: uid, Series: "prod/demo/", Timeline: a.timeline, KeepFor: keepFor}
-		if got, err := ExpireSegments(t.Context(), a.st, retention, listing); got != want || err != nil {
+		if got, _, err := ExpireSegments(t.Context(), a.st, retention, listing); got != want || err != nil {
 			t.Fatalf("deleted %d segments, want %d: %v", got, want, err)
 		}
 	}

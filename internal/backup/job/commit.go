@@ -2,6 +2,7 @@ package job
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"errors"
@@ -31,7 +32,7 @@ func ReadManifest(ctx context.Context, st Store, name string) (backupformat.Mani
 	m, err := backupformat.Decode(text)
 	if formatErr, ok := errors.AsType[backupformat.UnknownFormatError](err); ok {
 		return backupformat.Manifest{}, backupformat.UnknownFormat.Errorf("backup %s was left unchanged: %w. "+
-			"Upgrade Quorate to the release that wrote it, or a later one", st.URL(name), formatErr)
+			"Upgrade Quorate to %s, or a later one", st.URL(name), formatErr, cmp.Or(formatErr.Release, "the release that wrote it"))
 	}
 	if err != nil {
 		return backupformat.Manifest{}, backupformat.BrokenManifest.Errorf(

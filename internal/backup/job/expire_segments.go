@@ -1,8 +1,8 @@
 package job
 
 import (
-	"cmp"
 	"context"
+	"io"
 	"slices"
 	"sync"
 	"time"
@@ -14,27 +14,55 @@ import (
 // maxExpiryDuration leaves a backlog to the next check of the store, so that this one reports its result in time.
 const maxExpiryDuration = 20 * time.Minute
 
-// ExpireSegments deletes the segments that retention selects, oldest first, and returns their number. backups is the
-// listing of the cluster's directory.
-func ExpireSegments(ctx context.Context, st Store, retention archive.Retention, backups backupformat.Listing) (deleted int, _ error) {
+// ExpireSegments deletes the segments that retention selects, oldest first, and returns their number. It keeps those of
+// an unknown format, and counts them too. backups is the listing of the cluster's directory.
+func ExpireSegments(ctx context.Context, st Store, retention archive.Retention, backups backupformat.Listing) (deleted, unknownFormat int, _ error) {
 	start := time.Now()
 	index, err := ListSegments(ctx, st, backupformat.ArchiveRoot+retention.Series.Dir())
 	if err != nil {
-		return 0, err
+		return 0, 0, err
 	}
 	for names := range slices.Chunk(retention.SelectExpired(index, backups, start), parallelRequests) {
 		var running sync.WaitGroup
 		failures := make([]error, len(names))
 		for i, name := range names {
-			running.Go(func() { failures[i] = st.Delete(ctx, name.Key()) })
+			running.Go(func() { failures[i] = deleteSegment(ctx, st, name) })
 		}
 		running.Wait()
-		if err := cmp.Or(failures...); err != nil {
-			return deleted, err
+		for _, err := range failures {
+			switch {
+			case err == nil:
+				deleted++
+			case ReasonOf(err) == backupformat.UnknownFormat:
+				unknownFormat++
+			default:
+				return deleted, unknownFormat, err
+			}
 		}
-		if deleted += len(names); time.Since(start) > maxExpiryDuration {
+		if time.Since(start) > maxExpiryDuration {
 			break
 		}
 	}
-	return deleted, nil
+	return deleted, unknownFormat, nil
+}
+
+// deleteSegment deletes a segment unless its format is unknown. Only the release that wrote it can tell whether it is still needed.
+func deleteSegment(ctx context.Context, st Store, name backupformat.SegmentName) error {
+	src, _, err := st.Get(ctx, name.Key())
+	if ReasonOf(err) == backupformat.NotFound {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	defer src.Close()
+	// A small segment is read to its end, so that the connection can be reused.
+	prefix, err := io.ReadAll(io.LimitReader(src, 64<<10))
+	if err != nil {
+		return err
+	}
+	if err := archive.CheckFormat(prefix); err != nil {
+		return err
+	}
+	return st.Delete(ctx, name.Key())
 }

@@ -213,3 +213,15 @@ func TestFetchToAFullDisk(t *testing.T) {
 	_, err := Fetch(t.Context(), st, Selector{Name: "b1"}, stream.Identities{}, "/quorate-no-such-folder/x.db")
 	assertReason(t, err, backupformat.DiskFailed)
 }
+
+// TestCatalogMarksMissingQuorum verifies that the mark depends on the state of the cluster, and not on the permission.
+func TestCatalogMarksMissingQuorum(t *testing.T) {
+	for _, quorumErr := range []error{nil, errors.New("no leader")} {
+		source, o := newThreeMemberCluster(), newSaveOptions("prod/demo/first.u1")
+		source.listErr, o.AllowNoQuorum = quorumErr, true
+		listing := backupformat.Listing{Backups: []backupformat.Manifest{mustSave(t, source, newStore(t), o).Manifest}}
+		if got := listing.Catalog(nil)[0].WithoutQuorum; got != (quorumErr != nil) {
+			t.Errorf("with the error %v, the mark is %t", quorumErr, got)
+		}
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/stream"
 )
@@ -89,5 +90,39 @@ func TestUnknownFormatMayBeNewest(t *testing.T) {
 		must(t, st.Delete(t.Context(), key))
 		_, err = Read(t.Context(), st, demoSelector, stream.Identities{})
 		must(t, err)
+	}
+}
+
+func TestUnknownFormatNamesRelease(t *testing.T) {
+	for toolVersion, want := range map[string]string{`"v0.9.1"`: "v0.9.1,", `"v0.9.1 from evil.example"`: "the release", `{"major": 1}`: "the release"} {
+		st := newStore(t)
+		must(t, st.PutBytes(t.Context(), backupformat.ManifestName(futureBackup), true, []byte(`{"formatVersion": 2, "toolVersion": `+toolVersion+`}`)))
+		if _, err := Read(t.Context(), st, demoSelector, stream.Identities{}); !strings.Contains(fmt.Sprint(err), "Upgrade Quorate to "+want) {
+			t.Errorf("%s: %v", toolVersion, err)
+		}
+	}
+}
+
+// TestUnknownFormatSegment verifies that a restore does not pass over a later release's segment at the end of the archive, and
+// that the segment never expires, unlike a damaged one.
+func TestUnknownFormatSegment(t *testing.T) {
+	a := newArchived(t)
+	a.saveBase(10, 2, 10)
+	a.putSegments(10, 15)
+	future := a.newSegment(15, 20, 20).Name
+	a.put(1, future.Key(), []byte("quorate segment 2\nanything"))
+	a.wantRefusal(a.selector, backupformat.UnknownFormat, 15)
+
+	a.put(1, a.newSegment(20, 25, 25).Name.Key(), nil)
+	a.putSegments(25, 30)
+	a.saveBase(40, 40, 40)
+	listing, err := List(t.Context(), a.st, "prod/demo/", time.Time{})
+	must(t, err)
+	retention := archive.Retention{ScheduleUID: "s", Series: "prod/demo/", Timeline: a.timeline, KeepFor: time.Minute}
+	if deleted, unknown, err := ExpireSegments(t.Context(), a.st, retention, listing); deleted != 3 || unknown != 1 || err != nil {
+		t.Errorf("deleted %d segments and kept %d: %v", deleted, unknown, err)
+	}
+	if left, err := ListSegments(t.Context(), a.st, backupformat.ArchiveRoot); len(left) != 1 || left[0].Key() != future.Key() {
+		t.Errorf("%v is left: %v", left, err)
 	}
 }

@@ -101,6 +101,7 @@ func (s *ScheduleResult) addCheckFindings(owner *v1alpha1.EtcdBackupSchedule, r 
 	}
 	s.healthSource.FormerLineages = findFormerLineages(owner, s.Cluster, s.Checked.StoredLineages)
 	check.RemovedCount, check.CleanupRefusal, check.UnreadableCount = r.Cleaned, r.Message, r.Unreadable
+	check.UnknownFormatCount = r.UnknownFormat + r.UnknownSegments
 	for i, name := range resource.ParseExpectedBackups(job) {
 		switch b := s.Backups[name]; {
 		case !slices.Contains(r.Missing, i):

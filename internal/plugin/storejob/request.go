@@ -135,6 +135,8 @@ func (s *Selected) checkUsable() error {
 	switch missing := DescribeMissingProtection(s.Settings.Store, s.CatalogEntry); {
 	case s.Object != nil && IsDeleting(s.Object):
 		return exit.UsageErrorf("EtcdBackup %s is being deleted, so nothing was done. Choose another backup", s.Object.Name)
+	case s.Problem == backupformat.UnknownFormat:
+		return fmt.Errorf("%s has a newer format, so nothing was done. Upgrade Quorate to the release that wrote it, or choose another backup", s.location())
 	case s.Problem != "":
 		return fmt.Errorf("%s cannot be read (%s), so nothing was done. Choose another backup", s.location(), s.Problem)
 	case s.listed && missing != "" && !s.allowUnprotected:

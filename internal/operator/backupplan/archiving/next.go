@@ -204,4 +204,6 @@ var failureAdvice = map[backupformat.Reason]string{
 	backupformat.ArchiveDiverged: " The archive has writes that the cluster lacks. " +
 		"Begin a new timeline with an EtcdRestore: from the store to get them back, or from a new backup to keep the current data.",
 	backupformat.ClockSkew: " Synchronize the clocks of the nodes.",
+	backupformat.UnknownFormat: " The archive ends with a segment of a newer format, and was left unchanged. " +
+		"Upgrade Quorate to the release that wrote it, or a later one.",
 }

@@ -31,6 +31,8 @@ type StoreCheck struct {
 	ChecksRecovery bool
 	// UnreadableCount is the number of the cluster's backups for which the store has no identity.
 	UnreadableCount int
+	// UnknownFormatCount is the number of backups and expired segments that a later release of Quorate has written.
+	UnknownFormatCount int
 	// StartedAt is the start time of the existing Job, or zero if there is no Job.
 	StartedAt time.Time
 	Finished  bool
@@ -140,6 +142,10 @@ func (c StoreCheck) Summary() (reason.Reason, string) {
 	}
 	if c.UnreadableCount > 0 {
 		cleanupMessage += " " + describeUnreadable(c.UnreadableCount)
+	}
+	if c.UnknownFormatCount > 0 {
+		cleanupMessage += fmt.Sprintf(" This release cannot restore or delete %d of the backups and segments, because their format is newer. "+
+			"Upgrade Quorate to the release that wrote them, or a later one.", c.UnknownFormatCount)
 	}
 	if n := len(c.Missing); n > 0 {
 		return reason.MissingInStore, fmt.Sprintf("%s Of %d backups %d are missing. See the condition Available of EtcdBackup %q.",

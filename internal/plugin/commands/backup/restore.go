@@ -1,16 +1,20 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
@@ -53,7 +57,11 @@ quorum is permanently lost.`,
   kubectl quorate restore staging --store production`,
 		Args:              session.MaxArgs(1),
 		ValidArgsFunction: sess.CompleteWith(sess.ClusterNames),
-		RunE: sess.RunEWithCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, _ []string) error {
+		RunE: sess.RunE(func(ctx context.Context, args []string) error {
+			c, err := sess.GetCluster(ctx, args)
+			if err != nil {
+				return cmp.Or(explainExternalSource(ctx, sess, args, options.request), err)
+			}
 			if err := options.resolve(ctx, sess, c); err != nil {
 				return err
 			}
@@ -77,6 +85,36 @@ quorum is permanently lost.`,
 		return backupNames(ctx, sess, args)
 	}))
 	return cmd
+}
+
+// explainExternalSource returns a usage error if a command without an EtcdCluster refers to an external etcd, or else nil.
+func explainExternalSource(ctx context.Context, sess *session.Session, args []string, request storejob.Request) error {
+	if len(args) > 0 && !strings.HasPrefix(args[0], v1alpha1.ExternalSourcePrefix) {
+		return nil
+	}
+	source := path.Base(request.From)
+	if len(args) > 0 && request.From == "" {
+		source = args[0]
+	}
+	selector := fmt.Sprintf("storeName: %s, clusterName: %s", cmp.Or(request.Store, "STORE"), source)
+	if namespace := path.Dir(request.From); namespace != "." {
+		selector += ", clusterNamespace: " + namespace
+	}
+	if request.Backup != "" {
+		selector += ", storedName: NAME.UID"
+		b := &v1alpha1.EtcdBackup{}
+		if sess.Get(ctx, client.ObjectKey{Namespace: sess.Namespace, Name: path.Base(request.Backup)}, b) == nil {
+			source, selector = b.Spec.SourceName(), "backupName: "+b.Name
+		}
+	} else if at := request.Moment.At; !at.IsZero() {
+		selector += fmt.Sprintf(", at: %q", backupformat.FormatMoment(at))
+	}
+	if !strings.HasPrefix(source, v1alpha1.ExternalSourcePrefix) {
+		return nil
+	}
+	return exit.UsageErrorf("Quorate does not run %s, so it has no EtcdCluster to restore or to copy the settings from. "+
+		"For a new cluster, name an EtcdCluster whose settings --into copies, or apply one with spec.bootstrap.restore: {%s}. "+
+		"To restore that etcd itself, see https://github.com/quorate/quorate/blob/main/docs/external-etcd.md", source, selector)
 }
 
 // missingBackupFlagError returns a usage error that lists the complete backups of the cluster.

@@ -258,3 +258,20 @@ func TestRestoreNewestInStore(t *testing.T) {
 	}
 	plugintest.RequireOutput(t, sess, "of prod/demo in EtcdBackupStore main")
 }
+
+// TestRestoreOfExternalEtcd verifies that the advised selector is the one that the command line asked for.
+func TestRestoreOfExternalEtcd(t *testing.T) {
+	b := &v1alpha1.EtcdBackup{}
+	b.Name, b.Spec.External = "first", &v1alpha1.ExternalEtcd{SecretName: "kube"}
+	sess := plugintest.NewSession(t, nil, b)
+	explain := func(r storejob.Request, args ...string) error {
+		return explainExternalSource(t.Context(), sess, args, r)
+	}
+	plugintest.RequireExitCode(t, explain(storejob.Request{Backup: "first"}), exit.Usage, "external.kube", "restore: {backupName: first}")
+	plugintest.RequireExitCode(t, explain(storejob.Request{Moment: storejob.Moment{At: time.Unix(1e9, 0)}}, "external.kube"), exit.Usage,
+		`{storeName: STORE, clusterName: external.kube, at: "2001-09-09T01:46:40Z"}`)
+	plugintest.RequireExitCode(t, explain(storejob.Request{Backup: "gone", From: "old/external.kube", Store: "main"}), exit.Usage,
+		"{storeName: main, clusterName: external.kube, clusterNamespace: old, storedName: NAME.UID}")
+	plugintest.Must(t, explain(storejob.Request{Backup: "first"}, "typo"))
+	plugintest.Must(t, explain(storejob.Request{Backup: "gone"}))
+}

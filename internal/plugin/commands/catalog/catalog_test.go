@@ -127,12 +127,13 @@ func TestListShowsRecovery(t *testing.T) {
 
 func TestTable(t *testing.T) {
 	l := listing{store: plugintest.NewStore("main"), timeline: "c2"}
-	l.Entries, l.Recovery.Backup, l.store.Spec.Signing = entries, entries[0].Name, &v1alpha1.BackupSigning{}
+	l.Entries, l.Recovery.Backup, l.store.Spec.Signing = slices.Clone(entries), entries[0].Name, &v1alpha1.BackupSigning{}
+	l.Entries[1].WithoutQuorum = true
 	var out strings.Builder
 	plugintest.Must(t, l.printTable(&out, false, time.Date(2026, 11, 28, 12, 1, 0, 0, time.UTC)))
 	const want = `CLUSTER     BACKUP                 TIME                   AGE   REVISION        SIZE      TIMELINE       ENCRYPTED   SIGNED   NOTE
 prod/demo   nightly-202611280300   2026-11-28T03:00:03Z   9h    2860000000042   2.0 KiB   c2 (current)   yes         yes      recovery
-prod/demo   first.u1               2026-11-20T10:00:00Z   8d    129             21 MiB    c1             no          no       unprotected
+prod/demo   first.u1               2026-11-20T10:00:00Z   8d    129             21 MiB    c1             no          no       unprotected, without quorum
 prod/demo   first.u0               -                      -     -               -         -              -           -        unreadable: BrokenManifest
 `
 	if out.String() != want {

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -83,28 +84,37 @@ func (l listing) printTable(out io.Writer, wide bool, now time.Time) error {
 	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprintln(w, "CLUSTER\tBACKUP\tTIME\tAGE\tREVISION\tSIZE\tTIMELINE\tENCRYPTED\tSIGNED\tNOTE")
 	for _, e := range l.Entries {
-		name, timeline, signed, note := backupformat.OwnerName(e.Name), l.formatTimeline(e), "-", "-"
+		name, timeline, signed := backupformat.OwnerName(e.Name), l.formatTimeline(e), "-"
 		if wide || uses[name] > 1 {
 			name = path.Base(e.Name)
 		}
 		fmt.Fprintf(w, "%s\t%s\t", path.Dir(e.Name), name)
-		switch {
-		case e.Problem != "":
+		if e.Problem != "" {
 			fmt.Fprintf(w, "-\t-\t-\t-\t-\t-\t-\tunreadable: %s\n", e.Problem)
 			continue
-		case e.Name == l.Recovery.Backup:
-			note = "recovery"
-		case storejob.DescribeMissingProtection(l.store, e) != "":
-			note = "unprotected"
 		}
 		if l.store.Spec.RequiresSignature() { // Without a key, a signature cannot be checked.
 			signed = yesNo[e.Signed]
 		}
 		at := e.CreatedAt.Add(time.Second - 1).UTC().Format(time.RFC3339) // Rounded up, so that it selects this backup in a restore.
 		fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s\n",
-			at, duration.HumanDuration(now.Sub(e.CreatedAt)), e.Revision, output.FormatBytes(e.Size), timeline, yesNo[e.Encrypted], signed, note)
+			at, duration.HumanDuration(now.Sub(e.CreatedAt)), e.Revision, output.FormatBytes(e.Size), timeline, yesNo[e.Encrypted], signed, l.formatNotes(e))
 	}
 	return w.Flush()
+}
+
+func (l listing) formatNotes(e backupformat.CatalogEntry) string {
+	var notes []string
+	switch {
+	case e.Name == l.Recovery.Backup:
+		notes = append(notes, "recovery")
+	case storejob.DescribeMissingProtection(l.store, e) != "":
+		notes = append(notes, "unprotected")
+	}
+	if e.WithoutQuorum {
+		notes = append(notes, "without quorum")
+	}
+	return cmp.Or(strings.Join(notes, ", "), "-")
 }
 
 // printPeriods prints one line for each period of the archive, if there are any. Its times are rounded inward, so that --at accepts them.
