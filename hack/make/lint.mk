@@ -8,7 +8,7 @@ lint_modules := . api hack/cluster hack/tools test/linearizability
 built_modules := $(filter-out hack/etcd/% hack/krew/%,$(shell git ls-files '*/go.mod'))
 
 .PHONY: lint
-lint: lint-format lint-go lint-lines lint-modules lint-versions lint-config lint-workflows page-check docs ## Check formatting, code, modules, generated files, manifests and docs
+lint: lint-format lint-go lint-api lint-crds lint-lines lint-modules lint-versions lint-config lint-workflows page-check docs ## Check formatting, code, modules, generated files, manifests and docs
 
 .PHONY: lint-format
 lint-format:
@@ -19,6 +19,16 @@ lint-format:
 lint-go: $(golangci_lint)
 	@status=0; for module in $(lint_modules); do ([[ $$module == . || $$module == api ]] || export GOWORK=off; cd $$module && $(fewer_collections) "$(CURDIR)/$(golangci_lint)" run --config "$(CURDIR)/.golangci.yml") || status=1; done; exit $$status
 	@$(golangci_lint) run --build-tags faults ./internal/lib/fault ./internal/operator/act
+
+.PHONY: lint-api
+lint-api: ## Check the API types with kube-api-linter
+	@GOWORK=off go -C hack/tools run ./apilint "$(CURDIR)/api/v1alpha1"
+
+.PHONY: lint-crds
+lint-crds: ## Check that the CRDs are compatible with those of the last release, or of CRD_BASE=REVISION
+	@base=$(or $(CRD_BASE),$$(hack/tools/crdcompat/last-release.sh)); \
+	if [ -z "$$base" ]; then echo "This clone has no tag of an earlier release, so the CRDs are not compared."; \
+	else GOWORK=off go -C hack/tools run ./crdcompat "$(CURDIR)" "$$base"; fi
 
 # `go mod tidy` and `go get` do not look at go.work, and ask the internet for the release of the api module that go.mod names.
 # So they are given a copy that says where it lies.

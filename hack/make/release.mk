@@ -84,6 +84,7 @@ release-publish: release-verify $(release_tools)/crane bin/helm ## Push the imag
 .PHONY: test-release
 test-release: $(gotestsum) $(release_tools)/cosign bin/helm ## Test the release process with stub binaries: build, push to a registry, verify
 	@cd hack/tools/bundle && GOWORK=off $(GOTEST) -count=1 .
+	@cd hack/tools/crdcompat && GOWORK=off $(GOTEST) -count=1 .
 	@cd hack/tools/release && GOWORK=off $(GOTEST) -count=1 -timeout 30m .
 
 %/cosign.key: | $(release_tools)/cosign

@@ -39,6 +39,9 @@ func TestReleaseWorkflow(t *testing.T) {
 	if w.Permissions == nil || len(w.Permissions) > 0 || w.Jobs["test"].Uses != "./.github/workflows/test.yml" {
 		t.Error("the workflow has default permissions, or does not run the tests")
 	}
+	if readWorkflow(t, "test.yml").Jobs["make"].Steps[0].With["fetch-depth"] != 0.0 {
+		t.Error("the tests get no tags, so make lint would not compare the CRDs with the last release")
+	}
 	for name, earlier := range map[string]string{"publish": "build", "build": "test", "test": "check"} {
 		if !slices.Contains(w.Jobs[name].Needs, earlier) {
 			t.Errorf("%s does not wait for %s", name, earlier)
