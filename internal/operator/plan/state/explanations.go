@@ -101,8 +101,10 @@ func (m Member) describeAgentState() string {
 		return "it is stopping"
 	case memberapi.StateRemoved:
 		return "the cluster has removed it"
-	default:
+	case memberapi.StateRefused:
 		return fmt.Sprintf("it is %s (%s)", m.Agent.State, m.RefusalReason())
+	default:
+		return fmt.Sprintf("its agent reports the state %q", m.Agent.State)
 	}
 }
 
