@@ -187,6 +187,7 @@ type EtcdBackupStatus struct {
 	// Whether the backup is complete and verified.
 	// +listType=map
 	// +listMapKey=type
+	// +kubebuilder:validation:MaxItems=16
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
@@ -223,15 +224,18 @@ type EtcdBackupStatus struct {
 	ReadBackDuration *metav1.Duration `json:"readBackDuration,omitempty"`
 
 	// Name of the EtcdBackupStore with which the backup started.
+	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	StoreName string `json:"storeName,omitempty"`
 
 	// URL of that store. The data is read and deleted only through a store with this URL.
+	// +kubebuilder:validation:MaxLength=512
 	// +optional
 	StoreURL string `json:"storeURL,omitempty"`
 
 	// Name of the EtcdBackupSchedule that made this backup. Unlike a label, the author of an
 	// EtcdBackup cannot set it.
+	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	ScheduleName string `json:"scheduleName,omitempty"`
 
@@ -288,6 +292,7 @@ type EtcdBackupStatus struct {
 	EtcdVersion string `json:"etcdVersion,omitempty"`
 
 	// The operator that manages this backup, as namespace/name.
+	// +kubebuilder:validation:MaxLength=317
 	// +optional
 	Operator string `json:"operator,omitempty"`
 

@@ -219,6 +219,7 @@ type EtcdBackupScheduleStatus struct {
 	// Names of the backups in progress.
 	// +kubebuilder:validation:MaxItems=16
 	// +listType=atomic
+	// +kubebuilder:validation:items:MaxLength=253
 	// +optional
 	Active []string `json:"active,omitempty"`
 

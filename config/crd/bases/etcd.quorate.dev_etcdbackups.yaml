@@ -1162,6 +1162,7 @@ spec:
                   - status
                   - type
                   type: object
+                maxItems: 16
                 type: array
                 x-kubernetes-list-map-keys:
                 - type
@@ -2203,6 +2204,7 @@ spec:
                   rule: type(self) == int
               operator:
                 description: The operator that manages this backup, as namespace/name.
+                maxLength: 317
                 type: string
               readBackDuration:
                 description: |-
@@ -2243,6 +2245,7 @@ spec:
                 description: |-
                   Name of the EtcdBackupSchedule that made this backup. Unlike a label, the author of an
                   EtcdBackup cannot set it.
+                maxLength: 253
                 type: string
               sha256:
                 description: SHA-256 of the database, in hexadecimal digits.
@@ -2263,10 +2266,12 @@ spec:
                 type: string
               storeName:
                 description: Name of the EtcdBackupStore with which the backup started.
+                maxLength: 253
                 type: string
               storeURL:
                 description: URL of that store. The data is read and deleted only
                   through a store with this URL.
+                maxLength: 512
                 type: string
               storedSizeBytes:
                 description: Size of the data in the store, after compression and

@@ -1424,6 +1424,7 @@ spec:
               active:
                 description: Names of the backups in progress.
                 items:
+                  maxLength: 253
                   type: string
                 maxItems: 16
                 type: array

@@ -19,6 +19,6 @@ settings:
 # Regular expressions for findings. One that matches none is an error.
 exceptions:
 # These come from the result of a Job, which has at most 4 KiB. A bound would let one odd result block the whole status.
-- 'maxlength: field EtcdBackupStatus\.(SHA256|ConfirmedBy|ClusterID|EtcdVersion) '
+- 'maxlength: field EtcdBackupStatus\.(Location|SHA256|ConfirmedBy|ClusterID|EtcdVersion) '
 # This is the outcome of one request. The state of the cluster is in its conditions.
 - 'nophase: .* RequestStatus\.Phase:'
