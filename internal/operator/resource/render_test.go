@@ -121,7 +121,7 @@ func TestClaimTemplateDiff(t *testing.T) {
 		{"size", func(s *v1alpha1.Storage) { s.Size = *quantity("9Gi") }, nil, []string{"storage.size is 9Gi, the template says 8Gi"}},
 		{"no class is asked for", func(*v1alpha1.Storage) {}, new("fast"), nil},
 		{"class", func(s *v1alpha1.Storage) { s.StorageClassName = new("slow") }, new("fast"), []string{"storage.storageClassName is slow, the template says fast"}},
-		{"both", func(s *v1alpha1.Storage) { s.Size, s.StorageClassName = quantity("9Gi"), new("slow") }, nil,
+		{"both", func(s *v1alpha1.Storage) { s.Size, s.StorageClassName = *quantity("9Gi"), new("slow") }, nil,
 			[]string{"size is 9Gi", "storageClassName is slow, the template says none"}},
 		{"volume retention", func(s *v1alpha1.Storage) { s.WhenDeleted = v1alpha1.RetentionDelete }, nil, nil},
 	} {
