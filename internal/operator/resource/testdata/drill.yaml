@@ -61,7 +61,8 @@ spec:
   maintenance:
     compaction:
       policy: Never
-  networkPolicy: Restricted
+  networkPolicy:
+    ingress: Restricted
   podTemplate:
     affinity:
       podAntiAffinity:

@@ -206,7 +206,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 32b71e3d14d424dd19dd7a1932b363c5
+    etcd.quorate.dev/applied-hash: ad7aea46c5b5a19b3c35eb23c59f7549
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -240,7 +240,7 @@ spec:
   template:
     metadata:
       annotations:
-        etcd.quorate.dev/config-hash: 09978ddb601688b1fb52b1243fa3de91
+        etcd.quorate.dev/config-hash: 3b92f5f8ff5e6f3ac2d4a50e6e1af012
         etcd.quorate.dev/image: ghcr.io/quorate/member:v0.1.0-etcd3.7.3
         etcd.quorate.dev/in-place: '{"labels":{"etcd.quorate.dev/cluster":"mine","team":"storage"},"annotations":{"prometheus.io/scrape":"true"},"resources":{"limits":{"memory":"2Gi"},"requests":{"cpu":"500m","memory":"1Gi"}}}'
         etcd.quorate.dev/inputs: '{"version":"3.7.3","etcd":{"autoCompaction":{"mode":"Revision","retention":"10000"},"snapshotCount":50000,"heartbeatInterval":"250ms","electionTimeout":"2.5s","maxRequestBytes":"3Mi","extraConfig":{"log-outputs":"$(POD_NAME)","max-txn-ops":"256"}},"quotaBytes":2147483648,"plaintext":true,"podTemplate":{"nodeSelector":{"disk":"nvme"},"tolerations":[{"key":"etcd","operator":"Exists","effect":"NoSchedule"}],"affinity":{"podAntiAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":[{"labelSelector":{"matchLabels":{"team":"storage"}},"topologyKey":"kubernetes.io/hostname"}]}},"topologySpreadConstraints":[{"maxSkew":1,"topologyKey":"rack","whenUnsatisfiable":"DoNotSchedule"}],"priorityClassName":"system-cluster-critical","schedulerName":"own","serviceAccountName":"etcd","imagePullSecrets":[{"name":"registry"}],"imagePullPolicy":"Always","env":[{"name":"GODEBUG","value":"madvdontneed=1"},{"name":"POD_NAME","value":"not-mine-to-set"},{"name":"ZONE","valueFrom":{"fieldRef":{"fieldPath":"metadata.labels[''zone'']"}}}],"securityContext":{"runAsUser":1000,"supplementalGroups":[7]},"terminationGracePeriodSeconds":60,"runtimeClassName":"gvisor"}}'

@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2026-12-31T16:09:54Z"
+  creationTimestamp: "2027-01-02T02:59:26Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -19,8 +19,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "210"
-  uid: 861e5f0f-6b60-467d-84e5-61d539996e30
+  resourceVersion: "211"
+  uid: bdffe110-fab9-41fe-aca4-fff57e8634ce
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2026-12-31T16:09:55Z"
+  creationTimestamp: "2027-01-02T02:59:26Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -75,12 +75,12 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "212"
-  uid: 2c960483-bd18-4e6c-a533-883dcba71161
+  resourceVersion: "213"
+  uid: ee6549a4-329a-4d61-9648-22682b80c141
 spec:
-  clusterIP: 10.0.0.242
+  clusterIP: 10.0.0.90
   clusterIPs:
-  - 10.0.0.242
+  - 10.0.0.90
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -102,7 +102,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: b448f67db895d84ab9c173a9973e73cd
-  creationTimestamp: "2026-12-31T16:09:55Z"
+  creationTimestamp: "2027-01-02T02:59:26Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -120,8 +120,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "213"
-  uid: fd228200-ae9d-4097-a65b-daa37b72eb01
+  resourceVersion: "214"
+  uid: 8775646d-6a15-4969-a1fb-7d4993fbbfde
 spec:
   ingress:
   - from:
@@ -188,43 +188,7 @@ spec:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 585590a9d823699ea447af5bae25127d
-  creationTimestamp: "2026-12-31T16:09:55Z"
-  generation: 1
-  labels:
-    app.kubernetes.io/component: member
-    app.kubernetes.io/instance: demo
-    app.kubernetes.io/managed-by: quorate
-    app.kubernetes.io/name: etcd
-    app.kubernetes.io/part-of: quorate
-    etcd.quorate.dev/cluster: demo
-  name: demo
-  namespace: live-everything
-  ownerReferences:
-  - apiVersion: etcd.quorate.dev/v1alpha1
-    blockOwnerDeletion: true
-    controller: true
-    kind: EtcdCluster
-    name: demo
-    uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "214"
-  uid: ebfaa88a-88bf-4072-b313-3d4f259a9516
-spec:
-  minAvailable: 3
-  selector:
-    matchLabels:
-      app.kubernetes.io/component: member
-      etcd.quorate.dev/cluster: demo
-  unhealthyPodEvictionPolicy: IfHealthyBudget
-status:
-  currentHealthy: 0
-  desiredHealthy: 0
-  disruptionsAllowed: 0
-  expectedPods: 0
----
-metadata:
-  annotations:
-    etcd.quorate.dev/applied-hash: 32b71e3d14d424dd19dd7a1932b363c5
-  creationTimestamp: "2026-12-31T16:09:55Z"
+  creationTimestamp: "2027-01-02T02:59:26Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -243,7 +207,43 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "215"
-  uid: 9f9b2aae-4c46-4df7-b426-023e97ee1259
+  uid: 14790201-9d7e-40e1-bd56-38cac6c598e4
+spec:
+  minAvailable: 3
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: member
+      etcd.quorate.dev/cluster: demo
+  unhealthyPodEvictionPolicy: IfHealthyBudget
+status:
+  currentHealthy: 0
+  desiredHealthy: 0
+  disruptionsAllowed: 0
+  expectedPods: 0
+---
+metadata:
+  annotations:
+    etcd.quorate.dev/applied-hash: ad7aea46c5b5a19b3c35eb23c59f7549
+  creationTimestamp: "2027-01-02T02:59:26Z"
+  generation: 1
+  labels:
+    app.kubernetes.io/component: member
+    app.kubernetes.io/instance: demo
+    app.kubernetes.io/managed-by: quorate
+    app.kubernetes.io/name: etcd
+    app.kubernetes.io/part-of: quorate
+    etcd.quorate.dev/cluster: demo
+  name: demo
+  namespace: live-everything
+  ownerReferences:
+  - apiVersion: etcd.quorate.dev/v1alpha1
+    blockOwnerDeletion: true
+    controller: true
+    kind: EtcdCluster
+    name: demo
+    uid: 0a1b2c3d-0000-4000-8000-000000000001
+  resourceVersion: "216"
+  uid: 41229250-d3c7-46ab-99dc-0bd49f43c4fc
 spec:
   ordinals:
     start: 0
@@ -261,7 +261,7 @@ spec:
   template:
     metadata:
       annotations:
-        etcd.quorate.dev/config-hash: 09978ddb601688b1fb52b1243fa3de91
+        etcd.quorate.dev/config-hash: 3b92f5f8ff5e6f3ac2d4a50e6e1af012
         etcd.quorate.dev/image: ghcr.io/quorate/member:v0.1.0-etcd3.7.3
         etcd.quorate.dev/in-place: '{"labels":{"etcd.quorate.dev/cluster":"mine","team":"storage"},"annotations":{"prometheus.io/scrape":"true"},"resources":{"limits":{"memory":"2Gi"},"requests":{"cpu":"500m","memory":"1Gi"}}}'
         etcd.quorate.dev/inputs: '{"version":"3.7.3","etcd":{"autoCompaction":{"mode":"Revision","retention":"10000"},"snapshotCount":50000,"heartbeatInterval":"250ms","electionTimeout":"2.5s","maxRequestBytes":"3Mi","extraConfig":{"log-outputs":"$(POD_NAME)","max-txn-ops":"256"}},"quotaBytes":2147483648,"plaintext":true,"podTemplate":{"nodeSelector":{"disk":"nvme"},"tolerations":[{"key":"etcd","operator":"Exists","effect":"NoSchedule"}],"affinity":{"podAntiAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":[{"labelSelector":{"matchLabels":{"team":"storage"}},"topologyKey":"kubernetes.io/hostname"}]}},"topologySpreadConstraints":[{"maxSkew":1,"topologyKey":"rack","whenUnsatisfiable":"DoNotSchedule"}],"priorityClassName":"system-cluster-critical","schedulerName":"own","serviceAccountName":"etcd","imagePullSecrets":[{"name":"registry"}],"imagePullPolicy":"Always","env":[{"name":"GODEBUG","value":"madvdontneed=1"},{"name":"POD_NAME","value":"not-mine-to-set"},{"name":"ZONE","valueFrom":{"fieldRef":{"fieldPath":"metadata.labels[''zone'']"}}}],"securityContext":{"runAsUser":1000,"supplementalGroups":[7]},"terminationGracePeriodSeconds":60,"runtimeClassName":"gvisor"}}'
@@ -436,6 +436,8 @@ spec:
     type: OnDelete
   volumeClaimTemplates:
   - metadata:
+      annotations:
+        etcd.quorate.dev/requested-class: fast
       labels:
         app.kubernetes.io/component: member
         app.kubernetes.io/managed-by: quorate
