@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/etcdclient/fake"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/act"
@@ -75,7 +76,7 @@ func newMemberPod(t *testing.T, c *v1alpha1.EtcdCluster, n int) *corev1.Pod {
 	sts := getAs[appsv1.StatefulSet](t, client.ObjectKeyFromObject(c))
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: c.Namespace, Name: string(builders.PodName(c.Name, n)), Labels: sts.Spec.Template.Labels, Annotations: sts.Spec.Template.Annotations,
+			Namespace: c.Namespace, Name: string(names.Pod(c.Name, n)), Labels: sts.Spec.Template.Labels, Annotations: sts.Spec.Template.Annotations,
 			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(sts, appsv1.SchemeGroupVersion.WithKind("StatefulSet"))},
 		},
 		Spec: sts.Spec.Template.Spec,
@@ -99,11 +100,11 @@ func (f *clusterFixture) newOperatorReplica() *testOperator {
 }
 
 func (f *clusterFixture) memberName(n int) etcd.MemberName {
-	return etcd.MemberName(builders.PodName("demo", n))
+	return etcd.MemberName(names.Pod("demo", n))
 }
 
 func (f *clusterFixture) peerURL(n int) string {
-	return builders.PeerURL(f.cluster, builders.PodName("demo", n))
+	return names.PeerURL(f.cluster, names.Pod("demo", n))
 }
 
 // runningReport returns the agent report of a healthy member.
@@ -154,7 +155,7 @@ func (f *clusterFixture) addPVC(n int, annotations map[string]string) *corev1.Pe
 	template := sts.Spec.VolumeClaimTemplates[0]
 	pvc := &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: f.cluster.Namespace, Name: builders.PVCName(1, builders.PodName("demo", n)), Labels: template.Labels,
+			Namespace: f.cluster.Namespace, Name: builders.PVCName(1, names.Pod("demo", n)), Labels: template.Labels,
 			Annotations: labels.Merge(template.Annotations, annotations),
 		},
 		Spec: template.Spec,
@@ -165,7 +166,7 @@ func (f *clusterFixture) addPVC(n int, annotations map[string]string) *corev1.Pe
 
 func (f *clusterFixture) getPVC(n int) *corev1.PersistentVolumeClaim {
 	f.t.Helper()
-	return getAs[corev1.PersistentVolumeClaim](f.t, keyIn(f.cluster, builders.PVCName(1, builders.PodName("demo", n))))
+	return getAs[corev1.PersistentVolumeClaim](f.t, keyIn(f.cluster, builders.PVCName(1, names.Pod("demo", n))))
 }
 
 func (f *clusterFixture) getPod(n int) *corev1.Pod {

@@ -18,6 +18,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
+	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/backupplan/drill"
@@ -78,7 +79,7 @@ func (s *drillFixture) makeClusterReady(c *v1alpha1.EtcdCluster) {
 	get(s.t, keyIn(s.cluster, pki.OperatorTLS.SecretName(s.cluster.Name)), sourceSecret)
 	drillSecret.Namespace, drillSecret.Name, drillSecret.Data = s.cluster.Namespace, pki.OperatorTLS.SecretName(c.Name), sourceSecret.Data
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "member", Image: "member"}}}}
-	pod.Namespace, pod.Name, pod.Labels = s.cluster.Namespace, string(builders.PodName(c.Name, 0)), builders.Selector(c.Name)
+	pod.Namespace, pod.Name, pod.Labels = s.cluster.Namespace, string(names.Pod(c.Name, 0)), builders.Selector(c.Name)
 	create(s.t, drillSecret)
 	create(s.t, pod)
 	pod.Status.PodIP, pod.Status.PodIPs = "127.0.0.9", []corev1.PodIP{{IP: "127.0.0.9"}}
@@ -184,7 +185,7 @@ func TestDrillFails(t *testing.T) {
 		AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 		Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: c.Spec.Storage.Size}},
 	}}
-	pvc.Namespace, pvc.Name, pvc.Labels = c.Namespace, builders.PVCName(1, builders.PodName(c.Name, 0)), builders.Selector(c.Name)
+	pvc.Namespace, pvc.Name, pvc.Labels = c.Namespace, builders.PVCName(1, names.Pod(c.Name, 0)), builders.Selector(c.Name)
 	create(t, pvc)
 	s.settleSchedule()
 	s.wantSteadyState()

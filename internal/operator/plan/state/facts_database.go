@@ -36,6 +36,6 @@ func (m Member) RestorableMessage() string {
 func (m Member) DatabaseRestoreAdvice() string {
 	return fmt.Sprintf(
 		"Its database can be read, up to revision %d. To bring the cluster back with that data, apply an EtcdRestore with source: "+
-			"backup and backup: {claimName: %s, file: data/member/snap/db}.",
+			"Backup and backup: {claimName: %s, file: data/member/snap/db}.",
 		m.Agent.Database.Revision, m.PVC.Name)
 }
