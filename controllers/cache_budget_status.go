@@ -40,6 +40,7 @@ func (r *EtcdClusterReconciler) reportOverBudget(ctx context.Context, name types
 			"restart the operator, or add any annotation to each object that it names, so that Quorate reads it again.", name.Namespace, omitted, raiseMemoryAdvice),
 	}
 	var desired v1alpha1.EtcdClusterStatus
+	desired.Record.MemberImage = cluster.Status.Record.MemberImage
 	for _, conditionType := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionStalled} {
 		if existing := meta.FindStatusCondition(cluster.Status.Conditions, conditionType); existing != nil {
 			desired.Conditions = append(desired.Conditions, *existing)

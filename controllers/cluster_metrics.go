@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/state"
+	"github.com/quorate/quorate/internal/operator/status"
 )
 
 // clusterMetrics holds the values that a scrape reports for one cluster. It is safe for concurrent use.
@@ -35,6 +36,7 @@ type clusterMetrics struct {
 func (m *clusterMetrics) update(observed *observe.Result, d plan.Decision, s v1alpha1.EtcdClusterStatus) {
 	gauges := slices.Concat(healthGauges(observed, s), storageGauges(observed.Observation.Members), backupGauges(observed.Backups))
 	gauges.add(metricRolloutQueued, oneIf(d.Reason == reason.RolloutQueued))
+	gauges.add(metricOutdatedMembers, float64(len(status.OutdatedMembers(&observed.Observation))))
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.gauges = gauges

@@ -41,9 +41,9 @@ func slotSource(slots *fair.Slots, adopt func(context.Context) error) source.Sou
 // planWithinLimit decides the next step for a cluster. If that needs a rollout slot and none is free, it decides again without
 // the rollout. A cluster keeps its slot between the steps, such as while a member restarts.
 func (r *EtcdClusterReconciler) planWithinLimit(c *v1alpha1.EtcdCluster, observed *observe.Result) plan.Decision {
-	name, decision := client.ObjectKeyFromObject(c), plan.Next(observed.Desired, observed.Observation)
+	name, decision := client.ObjectKeyFromObject(c), r.planWithinValidationLimit(c, observed)
 	switch {
-	case action.Describe(decision.Action).Background:
+	case action.Describe(decision.Action).Background && !decision.NeedsRolloutSlot:
 	case decision.NeedsRolloutSlot:
 		if !r.RolloutSlots.Acquire(name) {
 			observed.Observation.RolloutLimitReached = true
@@ -55,6 +55,22 @@ func (r *EtcdClusterReconciler) planWithinLimit(c *v1alpha1.EtcdCluster, observe
 	case observed.HasOnlyTimeouts() && isReportedHealthy(c): // A queued cluster keeps its place until the timeout is confirmed.
 	case !r.RolloutSlots.IsRunning(name), decision.Outcome == plan.OutcomeSteady, decision.Outcome == plan.OutcomeBlocked, !isChanging(c):
 		r.RolloutSlots.Release(name)
+	}
+	return decision
+}
+
+// planWithinValidationLimit postpones the validation of a new member image while no slot is free. An operator upgrade
+// would otherwise start a pod for every cluster at once. A failed validation has no slot.
+func (r *EtcdClusterReconciler) planWithinValidationLimit(c *v1alpha1.EtcdCluster, observed *observe.Result) plan.Decision {
+	name, decision := client.ObjectKeyFromObject(c), plan.Next(observed.Desired, observed.Observation)
+	switch {
+	case observed.Observation.Image.Validation == state.ValidationRunning:
+		r.ValidationSlots.Adopt(name, r.Observer.Now())
+	case !decision.NeedsValidationSlot:
+		r.ValidationSlots.Release(name)
+	case !r.ValidationSlots.Acquire(name):
+		observed.Observation.Image.Queued = true
+		return plan.Next(observed.Desired, observed.Observation)
 	}
 	return decision
 }

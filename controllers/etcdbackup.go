@@ -91,7 +91,7 @@ func (r *EtcdBackupReconciler) performAction(ctx context.Context, b *v1alpha1.Et
 	}
 	scope := &act.BackupScope{Backup: b, Cluster: s.Cluster, SaveJob: s.SaveJob, Store: s.Store}
 	if d.Action == backupplan.Start {
-		scope.MemberImage = r.Observer.Renderer.Image(resource.SourceOf(b, s.Cluster).Version)
+		scope.MemberImage = r.Observer.Renderer.VerifyingImage(b, s.Cluster)
 	}
 	err := r.Actor.DoBackupAction(ctx, scope, d.Action)
 	if err != nil {

@@ -134,6 +134,7 @@ func (r *EtcdClusterReconciler) performAction(ctx context.Context, cluster *v1al
 		Cluster: cluster, Agents: observed.Agents, Pods: observed.Pods, PVCs: observed.PVCs, RestartRecord: observed.RestartRecord,
 		DesiredObjects: observed.DesiredObjects, NextStatefulSet: observed.NextStatefulSet, PKI: observed.PKI, Etcd: observed.Etcd,
 		RestoreFrom: observed.RestoreFrom, Restore: observed.Restore, VolumeSize: observed.VolumeSize, OperatorSecret: observed.Secrets[pki.OperatorTLS],
+		NewImageStatefulSet: observed.NewImageStatefulSet,
 	}
 	err := r.Actor.Do(ctx, scope, decision.Action)
 	r.clusters.of(cluster).lastWritten.store(cluster)
@@ -151,6 +152,7 @@ func (r *EtcdClusterReconciler) forgetCluster(name client.ObjectKey) {
 		r.Observer.Secrets.ForgetAll(kept.secrets)
 	}
 	r.RolloutSlots.Release(name)
+	r.ValidationSlots.Release(name)
 	r.clusters.forget(name)
 	r.Observer.Disconnect(name)
 }

@@ -22,6 +22,8 @@ var (
 		"Number of healthy voters that can fail without loss of quorum. Negative if quorum is lost, absent if unknown.")
 	metricRolloutQueued = newClusterDesc("rollout_queued",
 		"1 if the cluster is healthy, and its rollout waits because of --max-concurrent-rollouts, otherwise 0.")
+	metricOutdatedMembers = newClusterDesc("outdated_members",
+		"Number of members whose image or agent is not the operator's. The MembersUpToDate condition has the details.")
 	metricDBSize = newClusterDesc("database_size_bytes", "Size of a member's database.", "member")
 	metricDBUsed = newClusterDesc("database_in_use_bytes",
 		"Bytes in use in a member's database. Defragmentation reclaims the rest.", "member")
@@ -52,7 +54,7 @@ var (
 // collectedMetrics lists the metrics of fleetCollector.
 var collectedMetrics = []*prometheus.Desc{
 	metricReady, metricStalled, metricMembers, metricQuorumMargin, metricDBSize, metricDBUsed, metricQuota, metricVolumeSize, metricVolumeAvailable,
-	metricCertExpiry, metricLastVerifiedBackup, metricBackupHealthy, metricActions, metricObservationAge, metricRolloutQueued,
+	metricCertExpiry, metricLastVerifiedBackup, metricBackupHealthy, metricActions, metricObservationAge, metricRolloutQueued, metricOutdatedMembers,
 	metricClusters, metricOldestObservation, metricBudgetUsage,
 }
 

@@ -29,6 +29,8 @@ type Operator struct {
 	CacheBudget *CacheBudget
 	// BackupSlots and RolloutSlots limit the concurrent backups and rollouts. They are nil if there is no limit.
 	BackupSlots, RolloutSlots *fair.Slots
+	// ValidationSlots limits the concurrent validations of a new member image. It is nil if there is no limit.
+	ValidationSlots *fair.Slots
 	// IdlePollingAbove is the number of clusters above which steady ones become idle. Nil means never.
 	IdlePollingAbove *int
 }

@@ -44,6 +44,7 @@ func (r *EtcdClusterReconciler) updateStatus(
 	view.NoProgress = r.progressTrackerOf(cluster).isStalled(cluster, plan.ProgressOf(observed.Desired, observed.Observation, decision), r.Observer.Now())
 	current := withoutAuth(withoutRecord(cluster.Status))
 	desired := status.ForCluster(view, current.Conditions, r.now())
+	desired.Record.MemberImage = observed.ImageRecord
 	metrics := &r.clusters.of(cluster).metrics
 	metrics.update(observed, decision, desired)
 	metrics.markObserved(r.Observer.Now())
@@ -88,7 +89,7 @@ func withoutMessages(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 // follow from an observation remain.
 func withoutRecord(s v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 	s.Operator, s.ClusterID, s.Timeline, s.Request = "", "", nil, nil
-	s.Record = v1alpha1.ClusterRecord{OutvotedMembers: s.Record.OutvotedMembers, Rewind: s.Record.Rewind}
+	s.Record = v1alpha1.ClusterRecord{OutvotedMembers: s.Record.OutvotedMembers, Rewind: s.Record.Rewind, MemberImage: s.Record.MemberImage}
 	return s
 }
 

@@ -34,7 +34,7 @@ type rejectedAction struct {
 // rejectionRetryDelay is the delay until a rejected action is retried.
 const rejectionRetryDelay = time.Minute
 
-// backgroundRetryDelay replaces rejectionRetryDelay for background actions, whose errors are mostly transient.
+// backgroundRetryDelay replaces rejectionRetryDelay for the transient errors of background actions.
 const backgroundRetryDelay = 10 * time.Second
 
 // isRejection reports whether the API server or an admission webhook rejected a write, or a webhook could not be called.
@@ -81,13 +81,13 @@ func (r *rejectionTracker) recordIfDeferrable(c *v1alpha1.EtcdCluster, attempted
 	if r.byKey == nil {
 		r.byKey = map[string]rejectedAction{}
 	}
-	delay := rejectionRetryDelay
-	if action.Describe(attempted).Background {
-		delay = backgroundRetryDelay
+	failure, delay := classifyActionError(err), rejectionRetryDelay
+	if action.Describe(attempted).Background && !isRejection(err) && failure.Cause != state.CauseOverridden {
+		failure.Cause, delay = state.CauseTransient, backgroundRetryDelay
 	}
 	for _, key := range keys {
 		if _, known := r.byKey[key]; !known {
-			r.byKey[key], isNew = rejectedAction{classifyActionError(err), now.Add(delay), c.Generation}, true
+			r.byKey[key], isNew = rejectedAction{failure, now.Add(delay), c.Generation}, true
 		}
 	}
 	return isNew

@@ -98,6 +98,7 @@ func (r *EtcdClusterReconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Watches(&v1alpha1.EtcdBackupSchedule{}, handler.EnqueueRequestsFromMapFunc(mapToCluster), builder.WithPredicates(backupHealthChanged())).
 		Watches(&v1alpha1.EtcdBackupStore{}, r.enqueueStoreUsers(v1alpha1.KindEtcdCluster), builder.WithPredicates(specChanged())).
 		WatchesRawSource(slotSource(r.RolloutSlots, r.adoptRollouts)).
+		WatchesRawSource(slotSource(r.ValidationSlots, func(context.Context) error { return nil })). // A reconcile adopts a running validation.
 		WithOptions(r.prioritizedOptions()).
 		Complete(newFairReconciler(r, r.CacheBudget, r.reportOverBudget))
 }

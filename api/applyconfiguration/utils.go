@@ -120,6 +120,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.MaintenanceApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("MemberDefragmentation"):
 		return &apiv1alpha1.MemberDefragmentationApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("MemberImageRecord"):
+		return &apiv1alpha1.MemberImageRecordApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("MemberStatus"):
 		return &apiv1alpha1.MemberStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Metadata"):

@@ -356,6 +356,26 @@ const (
 	// KnownVulnerabilities: members run a release of etcd with known vulnerabilities.
 	// Next: Set spec.version to the release that the message names: docs/upgrade.md.
 	KnownVulnerabilities Reason = "KnownVulnerabilities"
+	// AgentsCurrent: the members run the operator's member image, or will start with it.
+	AgentsCurrent Reason = "AgentsCurrent"
+	// AgentOutdated: members still run an earlier member image, and lack the fixes of the operator's.
+	// Next: Run kubectl quorate restart: docs/install.md#update-the-members.
+	AgentOutdated Reason = "AgentOutdated"
+	// AgentTooOld: an agent is older than the operator's previous minor release, so operations may fail.
+	// Next: Run kubectl quorate restart now.
+	AgentTooOld Reason = "AgentTooOld"
+	// AgentNewer: an agent is newer than the operator, as after a rollback.
+	// Next: Run kubectl quorate restart, or upgrade the operator again.
+	AgentNewer Reason = "AgentNewer"
+	// MemberImagePending: the operator has another member image, which is not validated for this cluster yet.
+	MemberImagePending Reason = "MemberImagePending"
+	// MemberImageUnusable: the operator's member image cannot be pulled, does not run, or rejects the settings or the
+	// volumes. The cluster keeps its image, and all operations continue.
+	// Next: Provide the image, or set spec.version to a release that the message names: docs/install.md#update-the-members.
+	MemberImageUnusable Reason = "MemberImageUnusable"
+	// MemberImageMismatch: the operator's member image contains the agent of another release.
+	// Next: Set the operator's flag --member-image to the image of its own release, and restart the members.
+	MemberImageMismatch Reason = "MemberImageMismatch"
 	// MutualTLS: clients and members authenticate each other with certificates.
 	MutualTLS Reason = "MutualTLS"
 	// NamespaceTooLarge: the objects in the namespace use more than its share of the operator's memory, so Quorate

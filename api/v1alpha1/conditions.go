@@ -22,6 +22,8 @@ const (
 	ConditionCertificatesValid = "CertificatesValid"
 	// ConditionSecured: True: clients and members use TLS, and no vulnerability of this etcd release is known.
 	ConditionSecured = "Secured"
+	// ConditionMembersUpToDate: True: the members run the operator's member image. False does not affect Ready.
+	ConditionMembersUpToDate = "MembersUpToDate"
 	// ConditionAuthReady: True: authentication is on or off as spec.auth.mode says. Absent if that is Unmanaged.
 	ConditionAuthReady = "AuthReady"
 )

@@ -59,6 +59,10 @@ type ClusterRecord struct {
 	// What the users were last reconciled with. Not set while authentication is unmanaged.
 	// +optional
 	Auth AuthRecord `json:"auth,omitzero"`
+
+	// The member image that the cluster keeps until another one is validated.
+	// +optional
+	MemberImage *MemberImageRecord `json:"memberImage,omitempty"`
 }
 
 // AuthRecord identifies the cluster and its CAs when Quorate last found the users to match the EtcdUsers.

@@ -79,7 +79,7 @@ type EtcdClusterStatus struct {
 	Members []MemberStatus `json:"members,omitempty"`
 
 	// The cluster's conditions: Ready, QuorumAvailable, Progressing, Stalled, BackupHealthy,
-	// CertificatesValid, Secured, and AuthReady if `spec.auth.mode` is Enabled or Disabled.
+	// CertificatesValid, Secured, MembersUpToDate, and AuthReady if `spec.auth.mode` is Enabled or Disabled.
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=map
 	// +listMapKey=type
@@ -151,6 +151,11 @@ type MemberStatus struct {
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	Version string `json:"version,omitempty"`
+
+	// The release of Quorate that the member's agent belongs to. Empty while the agent does not answer.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	AgentVersion string `json:"agentVersion,omitempty"`
 
 	// Whether the member is healthy and serves clients.
 	// +optional

@@ -2,10 +2,13 @@ package main
 
 import (
 	"bytes"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/member/volume"
 )
 
 func TestValidate(t *testing.T) {
@@ -42,6 +45,17 @@ func TestValidate(t *testing.T) {
 		}
 		if !strings.Contains(output, c.wantMessage) || (c.wantMessage == "" && !strings.Contains(output, version)) {
 			t.Errorf("%s: says %q", name, output)
+		}
+	}
+}
+
+// TestValidateVolumeFormat verifies that the image of a rollback is rejected if it cannot read the members' volumes.
+func TestValidateVolumeFormat(t *testing.T) {
+	for format, want := range map[int]int{volume.Format: 0, volume.Format + 100: 1} {
+		t.Setenv(memberapi.EnvVolumeFormat, strconv.Itoa(format))
+		var out bytes.Buffer
+		if code := validate(nil, &out, &out); code != want || want != 0 && !strings.Contains(out.String(), "has format "+strconv.Itoa(format)) {
+			t.Errorf("format %d: exit %d, %s", format, code, &out)
 		}
 	}
 }

@@ -124,9 +124,16 @@ func (config *verifyOptions) loadDraft(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("read the manifest: %w", err)
 	}
-	m, err := backupformat.Decode(text)
-	if err != nil {
+	// The backup image may be of another release than the image that the cluster keeps, and write another format.
+	var m struct {
+		Plain  backupformat.Content `json:"plain"`
+		HashKV backupformat.HashKV  `json:"hashKV"`
+	}
+	if err := json.Unmarshal(text, &m); err != nil {
 		return fmt.Errorf("%s: %w", path, err)
+	}
+	if m.Plain.SHA256 == "" || m.HashKV.Revision < 1 {
+		return fmt.Errorf("%s lacks plain.sha256 or hashKV.revision", path)
 	}
 	config.SHA256 = m.Plain.SHA256
 	config.Expected.Revision, config.Expected.CompactRevision, config.Expected.Hash = m.HashKV.Revision, m.HashKV.CompactRevision, m.HashKV.Hash

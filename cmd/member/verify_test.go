@@ -134,3 +134,18 @@ func TestVerifyDraft(t *testing.T) {
 
 // emptyHashKV is etcd's hash of a database without keys.
 const emptyHashKV = 1084519789
+
+// TestDraftOfLaterRelease verifies that a kept member image works beside a newer backup image, but never without the hashes.
+func TestDraftOfLaterRelease(t *testing.T) {
+	t.Parallel()
+	for text, isValid := range map[string]bool{
+		`{"formatVersion":99,"new":1,"plain":{"sha256":"ab"},"hashKV":{"revision":7}}`: true,
+		`{"formatVersion":99,"plain":{"sha256":"ab"}}`:                                 false,
+	} {
+		config := verifyOptions{draftFile: filepath.Join(t.TempDir(), "manifest.json")}
+		must(t, os.WriteFile(config.draftFile, []byte(text), 0o600))
+		if err := config.loadDraft(t.Context()); (err == nil) != isValid {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
+}

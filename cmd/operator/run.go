@@ -142,6 +142,9 @@ func newManager(config *rest.Config, o *options, budget *controllers.CacheBudget
 	return mgr, addHTTPServers(mgr, o)
 }
 
+// maxImageValidations is how many clusters validate a new member image at once.
+const maxImageValidations = 10
+
 func newOperator(mgr manager.Manager, o *options, operatorID string) controllers.Operator {
 	secrets := observe.NewSecretCache(mgr.GetAPIReader(), o.secretInterval)
 	agents := memberclient.NewPool()
@@ -155,7 +158,7 @@ func newOperator(mgr manager.Manager, o *options, operatorID string) controllers
 			Placements:   utilcache.NewExpiring(),
 			Volumes:      utilcache.NewExpiring(),
 			Renderer:     resource.Renderer{MemberImage: o.memberImage, Digests: o.memberDigests, OperatorNamespace: o.namespace},
-			Domains:      o.clusterDomains, Self: operatorID, Now: time.Now, KeyComparisonInterval: o.compareInterval,
+			Domains:      o.clusterDomains, Self: operatorID, Version: version.Version, Now: time.Now, KeyComparisonInterval: o.compareInterval,
 		},
 		Actor: &act.Actor{
 			Client: mgr.GetClient(), APIReader: mgr.GetAPIReader(), DryRun: mgr.GetClient(), Agents: agents,
@@ -163,6 +166,6 @@ func newOperator(mgr manager.Manager, o *options, operatorID string) controllers
 		},
 		Recorder: mgr.GetEventRecorder("quorate"),
 
-		BackupSlots: fair.NewSlots(int(o.maxBackups)), RolloutSlots: fair.NewSlots(int(o.maxRollouts)),
+		BackupSlots: fair.NewSlots(int(o.maxBackups)), RolloutSlots: fair.NewSlots(int(o.maxRollouts)), ValidationSlots: fair.NewSlots(maxImageValidations),
 	}
 }

@@ -142,6 +142,15 @@ spec:
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratearchivegaps
         summary: Compaction repeatedly removes writes before the backup schedule {{ $labels.namespace }}/{{ $labels.name }} has archived them.
         description: The moments in these gaps cannot be restored. Let compaction keep more history. See `kubectl -n {{ $labels.namespace }} describe etcdbackupschedule {{ $labels.name }}`.
+    - alert: QuorateMembersOutdated
+      expr: quorate_cluster_outdated_members > 0 unless quorate_cluster_rollout_queued == 1
+      for: 1h
+      labels:
+        severity: warning
+      annotations:
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratemembersoutdated
+        summary: Members of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} do not run the operator's member image.
+        description: They may lack fixes until they restart. See its condition MembersUpToDate.
     - alert: QuorateCertificateExpires
       expr: quorate_cluster_certificate_expiry_timestamp_seconds - time() < 7 * 24 * 3600
       for: 1h

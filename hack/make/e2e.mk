@@ -13,7 +13,7 @@ e2e_tars := $(images_dir)/operator-faults.tar $(images_dir)/e2e-client.tar $(ima
 e2e_releases := 3.5.35 3.6.16 3.7.2
 e2e_members := $(e2e_releases:%=$(images_dir)/member-%.tar)
 # Long tests that other tests cover fully or in part. They run only in `make soak` or with RUN=TestX.
-e2e_long := OlderMinorVersions|ScaleToNine|UpgradePatch|Downgrade37to36|QuorumLossSurvivor|VolumeGrows|BackupBadStore|Retention|OperatorKilled|RestoreInterrupted|Release|UpgradeFromEarlierBuild
+e2e_long := OlderMinorVersions|ScaleToNine|UpgradePatch|Downgrade37to36|QuorumLossSurvivor|VolumeGrows|BackupBadStore|Retention|OperatorKilled|RestoreInterrupted|Release
 # These tests need exclusive use of the Kubernetes, and mostly wait. `make test-all` runs them in parallel with the stages that do not use it.
 e2e_waiting := NoDefaultStorageClass|HostileMember|InstallYAML|Cordon|NodeRemoved|NodePoolSwap|UnreachableIsNotDead|QuorumLost|NodeStopped|OperatorNodeLost|NodeOutOfService|RolloutWithOneMemberAway|Spread|WakeDisplaced|UninstallWithBackups
 e2e_which = $(if $(RUN),-run "$(RUN)",-skip '^Test($(e2e_long))$$')
@@ -63,6 +63,7 @@ e2e-members:
 	@for release in $(e2e_releases); do $(MAKE) member-image ETCD_VERSION=$$release || exit 1; done
 
 # For TestUpgradeFromEarlierBuild: unpacks COMMIT into the directory CHECKOUT, and builds its images with a version below any release.
+# It adds a member image for the etcd release DROPPED.
 .PHONY: e2e-earlier
 e2e-earlier: earlier = v0.0.0-g$(shell git rev-parse --short '$(COMMIT)')
 e2e-earlier: tars = $(filter-out %/explorer.tar,$(images_tars))
@@ -72,7 +73,8 @@ e2e-earlier:
 		grep -rlF --include='*.yaml' "$$was" . | xargs sed -i "s/$$was/$(earlier)/g"
 	@mkdir -p '$(CHECKOUT)/.cluster' && ln -sfn "$(call absolute,$(CLUSTER_STATE))/bin" '$(CHECKOUT)/.cluster/bin'
 	@$(MAKE) -C '$(CHECKOUT)' --old-file=images-tool VERSION=$(earlier) CLUSTER_STATE=.cluster $(tars)
-	@$(QUORATE_CLUSTER) load $(foreach tar,$(tars),'$(CHECKOUT)/$(tar)')
+	@$(MAKE) -C '$(CHECKOUT)' --old-file=images-tool VERSION=$(earlier) CLUSTER_STATE=.cluster member-image ETCD_VERSION=$(DROPPED)
+	@$(QUORATE_CLUSTER) load $(foreach tar,$(tars) $(images_dir)/member-$(DROPPED).tar,'$(CHECKOUT)/$(tar)')
 
 .PHONY: e2e-install
 e2e-install: e2e-images

@@ -12,7 +12,7 @@ import (
 // healthyReasons has, for each table of docs/conditions.md, the reasons with which a cure may end. A Job that succeeds has no
 // reason. For a member, the state of its agent counts too.
 var healthyReasons = map[string][]string{
-	"cluster":  {"Steady", "BackupRecent", "CertificatesValid", "MutualTLS"},
+	"cluster":  {"Steady", "BackupRecent", "CertificatesValid", "MutualTLS", "AgentsCurrent"},
 	"member":   {"Steady", "Running"},
 	"restore":  {"Steady", "Complete"},
 	"user":     {"UserReady", "AuthEnabled", "Steady"},

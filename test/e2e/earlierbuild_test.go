@@ -11,80 +11,176 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/config/crd"
 )
 
-// TestUpgradeFromEarlierBuild verifies a Helm upgrade of the operator and the CRDs to this checkout, with existing
-// clusters and a backup. The earlier build is HEAD under a lower version number, unless QUORATE_UPGRADE_FROM names the
-// tag of a release.
+// pinnedEarlierCommit is the earlier build until there is a release.
+const pinnedEarlierCommit = "HEAD"
+
+const (
+	// earlierVersion starts the version that `make e2e-earlier` gives the earlier build.
+	earlierVersion = "v0.0.0-g"
+	// droppedPatch is an etcd release for which only the earlier build gets a member image.
+	droppedLine, droppedPatch = "3.7", "3.7.1"
+)
+
+// TestUpgradeFromEarlierBuild verifies a Helm upgrade of the operator and the CRDs to this checkout, and its rollback.
+// Neither restarts a member or fails a write, and a requested restart replaces the agents.
 //
 // It is not parallel, because it replaces the CRDs.
 func TestUpgradeFromEarlierBuild(t *testing.T) {
-	oldCheckout := buildCommit(t, cmp.Or(os.Getenv("QUORATE_UPGRADE_FROM"), "HEAD"))
+	oldChart := filepath.Join(buildCommit(t, findEarlierCommit(t)), "charts/quorate")
 	uninstallQuorate(t)
 	r := newNamespace(t).newHelmRelease("quorate")
-	r.withChart(filepath.Join(oldCheckout, "charts/quorate")).deploy("install")
-	r.assertSurvivesUpgrade(func() {
-		r.deploy("upgrade")
-		r.waitForSingleOperator()
-	})
+	r.withChart(oldChart).deploy("install")
+	f := r.createEarlierClusters()
+	c := f.demo
+
+	l := c.startLoad(lightLoad)
+	l.startPhase("upgrade")
+	f.assertNoRestart(func() { r.deploy("upgrade") })
+	assertCRDRelease(t, quorateVersion)
+	c.waitForAgents(earlierVersion)
+	f.assertDroppedPatchWorks()
+
+	l.startPhase("restart")
+	f.restartOutdated(quorateVersion)
+	l.waitForWrites(20)
+	l.stopAndVerify()
+	f.sleeping.waitForCondition(v1alpha1.ConditionMembersUpToDate, metav1.ConditionTrue, "", ":"+quorateVersion+"-etcd")
+	f.sleeping.update(withHibernated(false))
+	f.sleeping.waitForAgents(quorateVersion)
+	f.verifyKeys()
+
+	kubectl(t, "annotate", "-f", testEnv.repoPath("config/crd/bases"), crd.AnnotationRelease+"-")
+	f.assertNoRestart(func() { r.withChart(oldChart).deploy("upgrade") })
+	c.waitForOutdatedAgents(reason.AgentNewer, quorateVersion)
+	f.restartOutdated(earlierVersion)
+	f.verifyKeys()
+}
+
+// findEarlierCommit returns QUORATE_UPGRADE_FROM, or else the last release before HEAD, or else pinnedEarlierCommit.
+func findEarlierCommit(t *testing.T) string {
+	t.Helper()
+	commit := pinnedEarlierCommit
+	if tag, err := tryCommand("git", "-C", testEnv.root, "describe", "--tags", "--abbrev=0", "--match=v[0-9]*", "HEAD^"); err == nil {
+		commit = strings.TrimSpace(tag)
+	}
+	commit = cmp.Or(os.Getenv("QUORATE_UPGRADE_FROM"), commit)
+	if _, err := tryCommand("git", "-C", testEnv.root, "cat-file", "-e", commit+"^{commit}"); err != nil {
+		t.Skipf("the upgrade is NOT tested, because this clone lacks the commit %s. Run `git fetch --unshallow --tags`, or set QUORATE_UPGRADE_FROM", commit)
+	}
+	return commit
 }
 
 // buildCommit builds the images of a commit and loads them into the nodes. It returns a checkout whose manifests use them.
 func buildCommit(t *testing.T, commit string) string {
 	t.Helper()
 	checkout := t.TempDir()
-	runMake(t, testEnv.root, "e2e-earlier", "COMMIT="+commit, "CHECKOUT="+checkout, "CLUSTER_STATE="+testEnv.stateDir())
+	runMake(t, testEnv.root, "e2e-earlier", "COMMIT="+commit, "CHECKOUT="+checkout, "DROPPED="+droppedPatch, "CLUSTER_STATE="+testEnv.stateDir())
 	return checkout
 }
 
-// assertSurvivesUpgrade checks that the upgrade restarts no member, and that the new operator works with the members,
-// volumes and backups of the old one.
-func (ns *namespace) assertSurvivesUpgrade(upgrade func()) {
+// earlierClusters are the clusters that the earlier build has created.
+type earlierClusters struct {
+	*namespace
+	demo, dropped, sleeping, plaintext *cluster
+	// commonPatch is an etcd release that both builds have.
+	commonPatch string
+	keys        map[*cluster]*keySet
+	plainKeys   *keySet
+	// backup has the keys of dropped.
+	backup *v1alpha1.EtcdBackup
+}
+
+func (ns *namespace) createEarlierClusters() *earlierClusters {
 	ns.create(newBackupPVC(), newPVCStore())
-	c, restored, hibernatedCluster := ns.createCluster("demo", 3), ns.createCluster("restored", 1), ns.createCluster("sleeping", 1)
-	plaintext := ns.createReadyCluster("plain", 1, func(c *v1alpha1.EtcdCluster) { c.Spec.TLS.Disabled = true })
-	plainClient := func() *clientv3.Client {
-		return plaintext.dialWith(ns.portForward(plaintext.memberName(0), clientPort), nil)
+	f := &earlierClusters{namespace: ns, keys: map[*cluster]*keySet{}}
+	f.dropped, f.sleeping = ns.createCluster("dropped", 3, withVersion(droppedPatch)), ns.createCluster("sleeping", 1, withVersion(droppedLine))
+	f.commonPatch = f.sleeping.waitForReady().Status.Version
+	f.sleeping.update(withVersion(f.commonPatch))
+	f.demo = ns.createCluster("demo", 3, withVersion(f.commonPatch))
+	f.plaintext = ns.createReadyCluster("plain", 1, withVersion(f.commonPatch), func(c *v1alpha1.EtcdCluster) { c.Spec.TLS.Disabled = true })
+	f.plainKeys = f.plaintext.writeKeysWith(f.plainClient(), "before", 20)
+	for _, c := range []*cluster{f.demo, f.dropped, f.sleeping} {
+		c.waitForReady()
+		f.keys[c] = c.writeKeys("before", 20)
 	}
-	plainKeys, keys := plaintext.writeKeysWith(plainClient(), "before", 20), map[*cluster]*keySet{}
-	for _, target := range []*cluster{c, restored, hibernatedCluster} {
-		target.waitForReady()
-		keys[target] = target.writeKeys("before", 20)
-	}
-	hibernatedCluster.update(withHibernated(true))
-	hibernatedCluster.waitForHibernated()
-	oldBackup := restored.createBackup("old", pvcStore).waitForComplete()
-	restored.createRestore("old", "back").waitForComplete()
-	restored.waitForReady()
-	keysAfterRestore := restored.writeKeys("since", 20)
-	before := map[*cluster]identities{c: c.identities(), restored: restored.identities(), plaintext: plaintext.identities()}
+	f.sleeping.update(withHibernated(true))
+	f.sleeping.waitForHibernated()
+	f.backup = f.dropped.createBackup("old", pvcStore).waitForComplete()
+	f.dropped.createRestore("old", "back").waitForComplete() // The next build must find the volumes of the second epoch.
+	f.dropped.waitForReady()
+	return f
+}
 
-	upgrade()
-	assertCRDRelease(ns.t, quorateVersion)
-	for target, oldIdentities := range before {
-		target.forceReconcile()
-		target.assertUnchanged(oldIdentities)
-	}
-	hibernatedCluster.waitForHibernated()
+func (f *earlierClusters) plainClient() *clientv3.Client {
+	return f.plaintext.dialWith(f.portForward(f.plaintext.memberName(0), clientPort), nil)
+}
 
-	c.createBackup("new", pvcStore).waitForComplete()
+func (f *earlierClusters) verifyKeys() {
+	f.t.Helper()
+	for _, keys := range f.keys {
+		keys.verify()
+	}
+	f.plainKeys.verifyWith(f.plainClient())
+}
+
+// assertNoRestart replaces the operator, and checks that all pods are the same once it has validated its image.
+func (f *earlierClusters) assertNoRestart(replaceOperator func()) {
+	f.t.Helper()
+	before := map[*cluster]identities{f.demo: f.demo.identities(), f.dropped: f.dropped.identities(), f.plaintext: f.plaintext.identities()}
+	replaceOperator()
+	f.waitForSingleOperator()
+	f.demo.waitForOutdatedAgents("", "kubectl quorate restart demo")
+	for c, old := range before {
+		c.forceReconcile()
+		c.assertUnchanged(old)
+	}
+}
+
+// assertDroppedPatchWorks checks that the new operator repairs and backs up a cluster with the earlier agents, and
+// restores the earlier backup with its own. It then moves that cluster to a patch that the condition names.
+func (f *earlierClusters) assertDroppedPatchWorks() {
+	c, before := f.dropped, f.dropped.identities()
+	c.waitForOutdatedAgents(reason.MemberImageUnusable, ":"+quorateVersion+"-etcd"+droppedPatch, f.commonPatch)
 	c.deleteVolume(1)
-	c.waitForReplacement(1, before[c])
-	for _, target := range []*cluster{c, restored, hibernatedCluster, plaintext} {
-		target.update(withHibernated(false), withSnapshotCount(5000))
-		target.waitForReady()
-		target.assertImageContains(":" + quorateVersion + "-etcd")
+	c.waitForReplacement(1, before)
+	c.waitForAgents(earlierVersion)
+	c.createBackup("new", pvcStore, verifyByRestore).waitForComplete()
+	restored := f.createReadyCluster("copy", 1, withVersion(f.commonPatch), withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "old"}))
+	restored.assertRestored(f.keys[c], f.backup.Status.Revision)
+	c.update(withVersion(f.commonPatch))
+	c.waitForAgents(quorateVersion)
+}
+
+// restartOutdated gives all running clusters the operator's agents with one command.
+func (f *earlierClusters) restartOutdated(version string) {
+	f.t.Helper()
+	c := f.demo
+	before, leader := c.identities(), c.waitForReady().Status.Leader
+	assertContains(f.t, c.runPlugin("restart", "--outdated", "--yes"), "/demo", "/plain")
+	for _, target := range []*cluster{c, f.dropped, f.plaintext} {
+		target.waitForAgents(version)
+		target.waitForCurrentAgents()
 	}
-	for _, clusterKeys := range keys {
-		clusterKeys.verify()
+	c.assertRolledOut(before, leader)
+}
+
+// waitForAgents waits until the cluster is Ready, and checks that the version of each agent and image has the prefix.
+func (c *cluster) waitForAgents(prefix string) {
+	c.t.Helper()
+	for _, m := range c.waitForReady().Status.Members {
+		if !strings.HasPrefix(m.AgentVersion, prefix) {
+			c.t.Errorf("the agent of %s is %q, want %s", m.Name, m.AgentVersion, prefix)
+		}
 	}
-	keysAfterRestore.verify()
-	plainKeys.verifyWith(plainClient())
-	ns.createReadyCluster("copy", 1, withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "old"})).assertRestored(keys[restored], oldBackup.Status.Revision)
+	c.assertImageContains(":" + prefix)
 }
 
 func assertCRDRelease(t *testing.T, release string) {

@@ -3,39 +3,59 @@
 package e2e
 
 import (
-	"context"
-	"fmt"
 	"testing"
 
-	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestOperatorUpgrade verifies that an operator that renders member pods differently updates the pod template but
-// restarts no member. A member gets the new template when it restarts for another reason.
-func TestOperatorUpgrade(t *testing.T) {
+// TestMissingMemberImage verifies that clusters keep working under an operator whose member image does not exist.
+func TestMissingMemberImage(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
 	op := ns.installOperator()
-	c := ns.createReadyCluster("demo", 3, withOperator(op.identity()))
-	keys := c.writeKeys("before", 20)
-	before := c.identities()
-	op.stop()
-	op.configure(withImage(faultsImage), withFlag("--member-image=mirror.example/member:{version}"))
-	op.start()
-	eventually(t, longTimeout, "the template is updated", func(context.Context) error {
-		sts := &appsv1.StatefulSet{}
-		c.read(c.name, sts)
-		if image := sts.Spec.Template.Spec.Containers[0].Image; image != "mirror.example/member:"+etcdVersion {
-			return fmt.Errorf("its image is %s", image)
-		}
-		return nil
-	})
-	c.assertConverged(c.waitForReady())
-	c.scaleTo(1) // make the new operator take actions
+	ns.create(newBackupPVC(), newPVCStore())
+	c, sleeping := ns.createCluster("demo", 1, withOperator(op.identity())), ns.createReadyCluster("sleeping", 1, withOperator(op.identity()))
 	c.waitForReady()
-	if p := c.pods()[c.memberName(0)]; p.UID != before.podUIDs[c.memberName(0)] || p.Status.ContainerStatuses[0].RestartCount != 0 {
-		t.Errorf("the pod is %s, it was %s, and its container restarted %d times",
-			p.UID, before.podUIDs[c.memberName(0)], p.Status.ContainerStatuses[0].RestartCount)
+	c.waitForCurrentAgents()
+	keys, sleepingKeys, before := c.writeKeys("before", 20), sleeping.writeKeys("before", 20), c.identities()
+	sleeping.update(withHibernated(true))
+	sleeping.waitForHibernated()
+
+	const missing = "127.0.0.1:1/member:missing-" // A pull fails at once, without DNS.
+	op.stop()
+	op.configure(withFlag("--member-image=" + missing + "{version}"))
+	op.start()
+	for _, target := range []*cluster{c, sleeping} {
+		target.waitForOutdatedAgents(reason.MemberImageUnusable, missing+etcdVersion, "cannot be pulled")
 	}
+	c.waitForReady()
+	c.assertUnchanged(before)
+
+	c.deletePod(c.memberName(0))
+	c.waitForReady()
 	keys.verify()
+
+	sleeping.update(withHibernated(false))
+	sleeping.waitForReady()
+	sleepingKeys.verify()
+
+	backup := c.createBackup("verified", pvcStore, verifyByRestore).waitForComplete()
+	c.createRestore("verified", "back").waitForComplete() // This deletes the StatefulSet and the pod.
+	c.waitForReady()
+	c.assertRestored(keys, backup.Status.Revision)
+	c.waitForOutdatedAgents(reason.MemberImageUnusable, missing+etcdVersion)
+}
+
+// waitForOutdatedAgents waits until MembersUpToDate is False with the reason, and a message that contains every phrase.
+func (c *cluster) waitForOutdatedAgents(why reason.Reason, phrases ...string) {
+	c.t.Helper()
+	c.waitForCondition(v1alpha1.ConditionMembersUpToDate, metav1.ConditionFalse, string(why), phrases...)
+}
+
+func (c *cluster) waitForCurrentAgents() {
+	c.t.Helper()
+	c.waitForCondition(v1alpha1.ConditionMembersUpToDate, metav1.ConditionTrue, string(reason.AgentsCurrent))
 }

@@ -31,6 +31,8 @@ var healthySeries = []series{
 	{name: "quorate_cluster_rollout_queued" + clusterLabels},
 	{name: `quorate_cluster_ready{namespace="apps", name="queued"}`},
 	{name: `quorate_cluster_rollout_queued{namespace="apps", name="queued"}`, start: 1},
+	{name: `quorate_cluster_outdated_members{namespace="apps", name="queued"}`, start: 3},
+	{name: "quorate_cluster_outdated_members" + clusterLabels},
 	{name: "quorate_cluster_stalled" + clusterLabels},
 	{name: "quorate_cluster_quorum_margin" + clusterLabels, start: 1},
 	{name: `quorate_cluster_members{namespace="apps", name="demo", role="Voter", healthy="true"}`, start: 3},
@@ -69,6 +71,7 @@ var alertCauses = map[string][]series{
 	"QuorateDrillFailed":        {{name: "quorate_schedule_last_drill_success" + clusterLabels}},
 	"QuorateArchiveBehind":      {{name: "quorate_schedule_archive_lag_seconds" + clusterLabels, start: 4 * minute}},
 	"QuorateArchiveGaps":        {{name: "quorate_schedule_archive_gaps" + clusterLabels, step: 1}},
+	"QuorateMembersOutdated":    {{name: "quorate_cluster_outdated_members" + clusterLabels, start: 1}},
 	"QuorateCertificateExpires": {
 		{name: "quorate_cluster_certificate_expiry_timestamp_seconds" + clusterLabels, start: 6 * day, isTimestamp: true},
 	},

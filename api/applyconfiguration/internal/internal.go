@@ -403,6 +403,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: joining
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Joining
+    - name: memberImage
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.MemberImageRecord
     - name: outvotedMembers
       type:
         list:
@@ -1271,11 +1274,29 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: sizeBeforeBytes
       type:
         scalar: numeric
+- name: com.github.quorate.quorate.api.v1alpha1.MemberImageRecord
+  map:
+    fields:
+    - name: container
+      type:
+        scalar: string
+    - name: name
+      type:
+        scalar: string
+    - name: version
+      type:
+        scalar: string
+    - name: volumeFormat
+      type:
+        scalar: numeric
 - name: com.github.quorate.quorate.api.v1alpha1.MemberRole
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.MemberStatus
   map:
     fields:
+    - name: agentVersion
+      type:
+        scalar: string
     - name: evictionTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time

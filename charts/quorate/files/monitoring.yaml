@@ -233,6 +233,17 @@ spec:
       for: 1m
       labels:
         severity: warning
+    - alert: QuorateMembersOutdated
+      annotations:
+        description: They may lack fixes until they restart. See its condition MembersUpToDate.
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratemembersoutdated
+        summary: Members of etcd cluster {{ $labels.namespace }}/{{ $labels.name }}
+          do not run the operator's member image.
+      expr: quorate_cluster_outdated_members > 0 unless quorate_cluster_rollout_queued
+        == 1
+      for: 1h
+      labels:
+        severity: warning
     - alert: QuorateCertificateExpires
       annotations:
         description: Quorate renews certificates much earlier. See its condition CertificatesValid.

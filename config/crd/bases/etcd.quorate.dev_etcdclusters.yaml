@@ -3829,7 +3829,7 @@ spec:
               conditions:
                 description: |-
                   The cluster's conditions: Ready, QuorumAvailable, Progressing, Stalled, BackupHealthy,
-                  CertificatesValid, Secured, and AuthReady if `spec.auth.mode` is Enabled or Disabled.
+                  CertificatesValid, Secured, MembersUpToDate, and AuthReady if `spec.auth.mode` is Enabled or Disabled.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -3913,6 +3913,11 @@ spec:
                 items:
                   description: MemberStatus is the observed state of one member.
                   properties:
+                    agentVersion:
+                      description: The release of Quorate that the member's agent
+                        belongs to. Empty while the agent does not answer.
+                      maxLength: 64
+                      type: string
                     evictionTime:
                       description: |-
                         When Quorate found the member evicted from the cordoned node that has its local volume.
@@ -4355,6 +4360,39 @@ spec:
                     - id
                     - name
                     - volumeID
+                    type: object
+                  memberImage:
+                    description: The member image that the cluster keeps until another
+                      one is validated.
+                    properties:
+                      container:
+                        description: The arguments, variables and probes that belong
+                          to the image, as JSON.
+                        maxLength: 4096
+                        type: string
+                      name:
+                        description: Name of the image.
+                        maxLength: 1024
+                        minLength: 1
+                        type: string
+                      version:
+                        description: The etcd version in the image.
+                        maxLength: 32
+                        minLength: 1
+                        type: string
+                      volumeFormat:
+                        description: The newest format of the members' volumes. Another
+                          image must be able to read it.
+                        format: int32
+                        maximum: 2147483647
+                        minimum: -2147483647
+                        type: integer
+                        x-kubernetes-validations:
+                        - message: must be an integer
+                          rule: type(self) == int
+                    required:
+                    - name
+                    - version
                     type: object
                   outvotedMembers:
                     description: |-

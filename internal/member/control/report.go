@@ -1,6 +1,7 @@
 package control
 
 import (
+	"github.com/quorate/quorate/internal/lib/version"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/volume"
@@ -25,6 +26,7 @@ func (h *Handler) Report() memberapi.Report {
 			Authorization: record.Authorization, Halted: record.Halted, Survived: record.Survived,
 		},
 		Binary: etcdline.BinaryVersion().String(), Trust: h.Config.Trust(v.Server), Snapshot: snapshot, Archive: h.archiveStatus(),
+		AgentVersion: version.Version, VolumeFormat: volume.Format,
 	}
 	r.Upgrade, r.Volume.UpgradeSnapshot = h.Upgrade.Status()
 	if v.State == memberapi.StateHalted {

@@ -18,3 +18,6 @@ const (
 	PathLeave     = "/v1/leave"     // POST LeaveRequest: Report. Idempotent.
 	PathDrain     = "/v1/drain"     // POST DrainRequest: Report. Idempotent.
 )
+
+// EnvVolumeFormat tells "member validate" the Report.VolumeFormat of the running members.
+const EnvVolumeFormat = "QUORATE_VOLUME_FORMAT"

@@ -125,6 +125,10 @@ type Report struct {
 	Volume    Volume `json:"volume"`
 	// Binary is the etcd release that the agent embeds, such as "3.7.3".
 	Binary string `json:"binary"`
+	// AgentVersion is the release of Quorate that the agent belongs to, such as "v0.1.0".
+	AgentVersion string `json:"agentVersion,omitempty"`
+	// VolumeFormat is the format in which this agent writes its volume.
+	VolumeFormat int32 `json:"volumeFormat,omitempty"`
 	// Etcd is the status of the embedded server, or nil if etcd is not running.
 	Etcd *Etcd `json:"etcd,omitempty"`
 	// Upgrade is the preparation for another release line, or nil if none was requested since the agent started.

@@ -30,7 +30,12 @@ func checkFormat(content []byte) error {
 	if err := json.Unmarshal(content, &header); err != nil {
 		return fmt.Errorf("%w: %w", errDamagedRecord, err)
 	}
-	switch found := string(header.Format); found {
+	return CheckFormatVersion(string(header.Format))
+}
+
+// CheckFormatVersion returns an error that wraps ErrUnknownFormat unless this build reads the format.
+func CheckFormatVersion(found string) error {
+	switch found {
 	case strconv.Itoa(Format):
 		return nil
 	case "":

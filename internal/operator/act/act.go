@@ -60,6 +60,8 @@ type Scope struct {
 	Restore *v1alpha1.EtcdRestore
 	// NextStatefulSet is the StatefulSet with the pending spec changes. It is nil if the live one matches the spec.
 	NextStatefulSet *appsv1.StatefulSet
+	// NewImageStatefulSet matches the spec and has the operator's member image. It is nil unless the cluster keeps another.
+	NewImageStatefulSet *appsv1.StatefulSet
 	// RestartRecord is status.record.restart with the observed requests added, or nil.
 	RestartRecord *v1alpha1.RestartRecord
 	// VolumeSize is the size for a new member's volume.

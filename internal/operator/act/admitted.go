@@ -73,12 +73,12 @@ func (a *Actor) recordAdmitted(ctx context.Context, s *Scope, stored, want clien
 	return nil
 }
 
-// previewNextStatefulSet returns s.NextStatefulSet as admission would store it, for example with the image of a mirror.
-// If the dry run fails, it returns the rendered one, and leaves the report to UpdateTemplate.
-func (a *Actor) previewNextStatefulSet(ctx context.Context, s *Scope) *appsv1.StatefulSet {
-	response, err := serverSideApply(ctx, a.DryRun, s.NextStatefulSet, "", "", client.DryRunAll)
-	if err != nil || checkEssentialFields(response, s.NextStatefulSet) != nil {
-		return s.NextStatefulSet
+// previewStatefulSet returns next as admission would store it, for example with the image of a mirror.
+// If the dry run fails, it returns next, and leaves the report to the action that writes it.
+func (a *Actor) previewStatefulSet(ctx context.Context, next *appsv1.StatefulSet) *appsv1.StatefulSet {
+	response, err := serverSideApply(ctx, a.DryRun, next, "", "", client.DryRunAll)
+	if err != nil || checkEssentialFields(response, next) != nil {
+		return next
 	}
 	return response.(*appsv1.StatefulSet)
 }

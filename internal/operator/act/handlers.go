@@ -80,6 +80,8 @@ var handlers = []actionHandler{
 	// action/rollout.go
 	handler((*Actor).validateSpec),
 	handler((*Actor).updateTemplate),
+	recordingHandler((*Actor).validateImage),
+	recordingHandler((*Actor).updateImage),
 	handler((*Actor).updatePod),
 	handler((*Actor).restartMember),
 	handler((*Actor).recreatePods),

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -21,20 +22,29 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// validateSpec creates the pod that validates the new settings with the new image. If admission rejects the pod,
-// validateSpec retries with the resources or the metadata of a member pod.
-func (a *Actor) validateSpec(ctx context.Context, s *Scope, step action.ValidateSpec) error {
+// validateSpec creates the pod that validates the new settings.
+func (a *Actor) validateSpec(ctx context.Context, s *Scope, _ action.ValidateSpec) error {
 	if s.NextStatefulSet == nil {
 		return fmt.Errorf("nothing has changed")
 	}
-	pod := resource.Validator(s.Cluster, step.TemplateHash, a.previewNextStatefulSet(ctx, s))
-	err := a.createIfMissing(ctx, pod)
+	return createValidator(ctx, a.Client, s.Cluster, a.previewStatefulSet(ctx, s.NextStatefulSet))
+}
+
+// createValidator creates the pod that validates next. If admission rejects the pod, it retries with the resources or
+// the metadata of a member pod.
+func createValidator(ctx context.Context, writer client.Writer, c *v1alpha1.EtcdCluster, next *appsv1.StatefulSet, options ...client.CreateOption) error {
+	create := func(pod *corev1.Pod) error {
+		_, err := createCopy(ctx, writer, pod, options...)
+		return client.IgnoreAlreadyExists(err)
+	}
+	pod := resource.Validator(c, next)
+	err := create(pod)
 	if admission.IsLimitRangeViolation(err) {
-		pod = resource.WithMemberResources(pod, s.Cluster)
-		err = a.createIfMissing(ctx, pod)
+		pod = resource.WithMemberResources(pod, c)
+		err = create(pod)
 	}
 	if admission.IsPolicyRejection(err) {
-		err = a.createIfMissing(ctx, resource.WithUserMetadata(pod, s.Cluster))
+		err = create(resource.WithUserMetadata(pod, c))
 	}
 	if err != nil {
 		return fmt.Errorf("start pod %q: %w", pod.Name, err)

@@ -23,6 +23,11 @@ import (
 // the differences in res.Observation.
 func (o *Observer) observeObjects(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
 	input := res.buildRenderInput(res.ownedStatefulSet(c))
+	record, err := o.findImageRecord(ctx, c)
+	if err != nil {
+		return err
+	}
+	input.ImageRecord = record
 	input.Nodes = o.countEligibleNodes(ctx, c)
 	input.SerialEvictions = o.needsSerialEvictions(ctx, res)
 	input.Restart = res.observeRestartRequests(c, input)
@@ -32,6 +37,7 @@ func (o *Observer) observeObjects(ctx context.Context, c *v1alpha1.EtcdCluster, 
 	res.NextStatefulSet, res.VolumeSize = rendered.NextStatefulSet, rendered.VolumeSize
 	res.Observation.Template = state.Template{DesiredHash: rendered.DesiredHash, Version: rendered.Version, Changes: rendered.Changes, QuotaBytes: rendered.Quota}
 	res.setPodDifferences(rendered.Pods)
+	res.observeMemberImage(c, rendered)
 	for _, want := range res.DesiredObjects {
 		object, err := o.observeObject(ctx, c, want, res)
 		if err != nil {

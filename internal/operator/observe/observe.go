@@ -52,7 +52,9 @@ type Observer struct {
 	Placements *cache.Expiring
 	// Self identifies this operator as "namespace/name".
 	Self string
-	Now  func() time.Time
+	// Version is this operator's release of Quorate.
+	Version string
+	Now     func() time.Time
 	// KeyComparisonInterval is how often the key hashes of all members are compared. If it is zero, they are compared
 	// only when etcd is compacted.
 	KeyComparisonInterval time.Duration
@@ -93,6 +95,10 @@ type Result struct {
 	DesiredObjects []client.Object
 	// NextStatefulSet is the StatefulSet that matches the spec. It is nil if the live one already matches.
 	NextStatefulSet *appsv1.StatefulSet
+	// NewImageStatefulSet matches the spec and has the operator's member image. It is nil unless the cluster keeps another.
+	NewImageStatefulSet *appsv1.StatefulSet
+	// ImageRecord is the member image to record in the status, or nil.
+	ImageRecord *v1alpha1.MemberImageRecord
 	// RestartRecord is status.record.restart with the observed requests added, or nil.
 	RestartRecord *v1alpha1.RestartRecord
 	// RestoreFrom is the location of the backup to restore. It is nil if there is none, or it cannot be resolved.
@@ -130,9 +136,10 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 	res := &Result{
 		Desired: buildDesired(cluster, o.Now()),
 		Observation: state.Observation{
-			Deleting:     cluster.DeletionTimestamp != nil,
-			ThisOperator: o.Self,
-			Record:       readRecord(cluster),
+			Deleting:        cluster.DeletionTimestamp != nil,
+			ThisOperator:    o.Self,
+			OperatorVersion: o.Version,
+			Record:          readRecord(cluster),
 		},
 	}
 	res.Desired.CompareIntervalSeconds = o.KeyComparisonInterval.Seconds()

@@ -27,33 +27,49 @@ const (
 // blockedValidationRetryDelay is how long a validation pod is kept, and reported, if an injected init container has failed.
 const blockedValidationRetryDelay = 2 * time.Minute
 
-// observeValidation stores the result of the pod that validates the desired template in res.Observation.Template. It
-// marks validation pods that are no longer needed as surplus.
+// observeValidation stores the results of the pods that validate the desired template and the operator's image in
+// res.Observation. It marks validation pods that are no longer needed as surplus.
 func (o *Observer) observeValidation(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
 	pods := &corev1.PodList{}
 	if err := o.Cached.List(ctx, pods, client.InNamespace(c.Namespace), client.MatchingLabels(resource.ValidatorSelector(c.Name))); err != nil {
 		return fmt.Errorf("list the validating pods of %s: %w", c.Name, err)
 	}
-	template := &res.Observation.Template
+	obs := &res.Observation
 	for i := range pods.Items {
-		pod := &pods.Items[i]
-		if !metav1.IsControlledBy(pod, c) || pod.DeletionTimestamp != nil {
+		pod, isNeeded := &pods.Items[i], false
+		switch {
+		case !metav1.IsControlledBy(pod, c):
 			continue
+		case pod.Name == resource.ValidatorName(res.NewImageStatefulSet):
+			isNeeded = o.observeImageValidator(pod, &obs.Image)
+		case pod.Name == resource.ValidatorName(res.NextStatefulSet) && pod.DeletionTimestamp == nil:
+			isNeeded = o.observeSpecValidator(pod, &obs.Template)
 		}
-		validation, message := readValidationResult(pod)
-		if _, failed := podstatus.Blocker(pod, resource.ContainerName); failed && o.Now().Sub(pod.CreationTimestamp.Time) < blockedValidationRetryDelay {
-			validation = state.ValidationRunning
-		}
-		if !template.Changes.Any() || pod.Name != resource.ValidatorName(c.Name, template.DesiredHash) || validation == "" {
-			res.Observation.Objects = append(res.Observation.Objects, state.Object{Kind: "Pod", Name: pod.Name, State: state.ObjectUnneeded})
-			continue
-		}
-		template.Validation, template.ValidationError = validation, message
-		if validation == state.ValidationRunning {
-			template.ValidationProblem = cmp.Or(findSchedulingProblem(pod), diagnoseMemberContainer(pod), diagnoseSidecars(pod, o.Now()))
+		if !isNeeded && pod.DeletionTimestamp == nil {
+			obs.Objects = append(obs.Objects, state.Object{Kind: "Pod", Name: pod.Name, State: state.ObjectUnneeded})
 		}
 	}
+	if obs.Image.Validation == state.ValidationPassed && res.NextStatefulSet != nil { // That pod ran with the new spec.
+		res.NextStatefulSet = res.NewImageStatefulSet
+		obs.Template.Validation, obs.Template.ValidationError, obs.Template.ValidationProblem = state.ValidationPassed, "", nil
+	}
 	return nil
+}
+
+// observeSpecValidator stores the result of a pod in template. It returns false if the pod must be replaced.
+func (o *Observer) observeSpecValidator(pod *corev1.Pod, template *state.Template) (isNeeded bool) {
+	template.Validation, template.ValidationError = readValidationResult(pod)
+	if _, failed := podstatus.Blocker(pod, resource.ContainerName); failed && o.Now().Sub(pod.CreationTimestamp.Time) < blockedValidationRetryDelay {
+		template.Validation = state.ValidationRunning
+	}
+	if template.Validation == state.ValidationRunning {
+		template.ValidationProblem = o.diagnoseValidator(pod)
+	}
+	return template.Validation != ""
+}
+
+func (o *Observer) diagnoseValidator(pod *corev1.Pod) *state.Problem {
+	return cmp.Or(findSchedulingProblem(pod), diagnoseMemberContainer(pod), diagnoseSidecars(pod, o.Now()))
 }
 
 // readValidationResult returns the state and failure message of a validation pod. The state is empty if the pod ended

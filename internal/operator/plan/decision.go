@@ -38,6 +38,8 @@ type Decision struct {
 	// NeedsRolloutSlot is true for a step that counts against the limit on concurrent rollouts. If no slot is free, the
 	// controller decides again with Observation.RolloutLimitReached.
 	NeedsRolloutSlot bool
+	// NeedsValidationSlot is the same for the limit on concurrent validations of a new image, and MemberImage.Queued.
+	NeedsValidationSlot bool
 }
 
 // Phase classifies the availability of a cluster independently of the Reason, which names the nearest cause.

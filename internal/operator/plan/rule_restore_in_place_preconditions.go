@@ -66,7 +66,7 @@ func (p *planner) checkSpecCanStart() *Decision {
 	switch {
 	case !p.IsFormed() || !p.Template.Changes.Any():
 		return nil
-	case p.Template.Validation != "":
+	case p.Template.Validation != "" || p.isImageUndecided() && p.Image.Validation != "":
 		return p.checkValidation()
 	case !p.HasQuorum() || p.checkSpecChange() != nil:
 		return nil // A validation that cannot start must not keep a cluster down.

@@ -16,6 +16,9 @@ func updateTemplate(p *planner) *Decision {
 	if !p.WasFormed() || p.StatefulSetReplicas == state.NoStatefulSet || !p.Template.Changes.Any() || p.checkSpecChange() != nil {
 		return nil
 	}
+	if p.isImageUndecided() {
+		return p.startImageValidation()
+	}
 	switch p.Template.Validation {
 	case "":
 		return act(action.ValidateSpec{TemplateHash: p.Template.DesiredHash}, reason.RollingOut,
@@ -63,6 +66,9 @@ const membersKeepRunningNote = "The members keep running as they are."
 // checkValidation blocks or waits if the validation of a spec change has failed, cannot run, or is still running. No
 // member restarts for such a change.
 func (p *planner) checkValidation() *Decision {
+	if p.isImageUndecided() {
+		return wait(reason.RollingOut, fmt.Sprintf("%s. First checking whether the member image %s works.", p.describeTemplateChanges(), p.Image.Desired))
+	}
 	template := p.Template
 	summary := fmt.Sprintf("No member restarts for the new spec (%s), because Kubernetes refuses the pod that validates it", template.Changes)
 	if d := p.reportRejection(action.ValidateSpec{}, summary); d != nil && template.Validation == "" {

@@ -70,6 +70,8 @@ var certificateRules = []rule{
 var workloadRules = []rule{
 	// Create missing objects, repair drift, and delete objects that are no longer needed.
 	{"objects", applyObjects},
+	// Validate the operator's member image, then write it to the pod template. This rule never waits.
+	{"memberImage", updateMemberImage},
 	// Validate a changed spec, then write it to the StatefulSet's pod template.
 	{"templateUpdate", withRolloutSlot(withVersionPath(updateTemplate))},
 	// Recreate pods that have an outdated spec and run no voter.

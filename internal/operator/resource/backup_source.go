@@ -1,7 +1,6 @@
 package resource
 
 import (
-	"cmp"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -41,7 +40,7 @@ func clusterSource(c *v1alpha1.EtcdCluster) BackupSource {
 		endpoints = append(endpoints, names.ClientURL(c, etcd.PodName(m.Name)))
 	}
 	s := BackupSource{
-		Version: cmp.Or(c.Status.Version, c.Spec.Version), podLabels: map[string]string{v1alpha1.LabelConnectsTo: c.Name},
+		Version: verifyingVersion(c), podLabels: map[string]string{v1alpha1.LabelConnectsTo: c.Name},
 		args: []string{"--cluster-uid=" + string(c.UID), "--endpoints=" + strings.Join(endpoints, ",")},
 	}
 	if id := c.Status.ClusterID; id != "" { // A retry must not save the data of a cluster that was restored in the meantime.

@@ -47,7 +47,7 @@ func DrillCluster(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, 
 	owner.BlockOwnerDeletion = new(false)
 	c.OwnerReferences = []metav1.OwnerReference{*owner}
 
-	sourceSpec := WithVersion(source, cmp.Or(source.Status.Version, source.Spec.Version)).DeepCopy().Spec
+	sourceSpec := WithVersion(source, verifyingVersion(source)).DeepCopy().Spec
 	podsettings.AddMetadata(c, sourceSpec.CommonMetadata)
 	c.Spec.CommonMetadata, c.Spec.Jobs = sourceSpec.CommonMetadata, sourceSpec.Jobs
 	c.Spec.Replicas = max(s.Spec.Drill.Replicas, 1)

@@ -26,6 +26,8 @@ type Inputs struct {
 	Restart int64
 	// MemberImage is the image of the version to run.
 	MemberImage string
+	// keptSettings holds the agentSettings of a kept MemberImage as JSON. It is empty for the operator's image.
+	keptSettings string
 	// OperatorNamespace is the namespace of the operator's pods, which the NetworkPolicy allows to reach the control port.
 	OperatorNamespace string
 }

@@ -46,22 +46,20 @@ func buildPodTemplate(in Inputs) corev1.PodTemplateSpec {
 }
 
 func buildMemberContainer(in Inputs) corev1.Container {
+	agent := in.agentSettings()
 	return corev1.Container{
 		Name:      ContainerName,
 		Image:     in.MemberImage,
-		Args:      memberArgs(in.Cluster),
-		Env:       []corev1.EnvVar{fieldEnv("POD_NAME", "metadata.name"), fieldEnv("POD_NAMESPACE", "metadata.namespace")},
+		Args:      append(agent.Args, memberArgs(in.Cluster)...),
+		Env:       agent.Env,
 		Ports:     containerPorts(),
 		Resources: MemberResources(in.Cluster.Spec),
 		VolumeMounts: []corev1.VolumeMount{
 			{Name: ClaimTemplateName(Epoch(in.Cluster)), MountPath: mountData},
 			{Name: volumeTLS, MountPath: mountTLS, ReadOnly: true},
 		},
-		// Probe every second. A stopping member fails this probe first, and the sooner its endpoint is removed, the
-		// fewer clients wait for it.
-		ReadinessProbe: newHTTPProbe("/readyz?wait", 1, 1, 3),
-		// The liveness probe is lenient. It checks only the agent, never the quorum.
-		LivenessProbe: newHTTPProbe("/livez", 10, 5, 6),
+		ReadinessProbe: agent.ReadinessProbe,
+		LivenessProbe:  agent.LivenessProbe,
 	}
 }
 
@@ -74,20 +72,20 @@ func findMemberContainer(spec corev1.PodSpec) corev1.Container {
 	return corev1.Container{}
 }
 
+// clusterFlag starts the memberArgs.
+const clusterFlag = "--cluster="
+
+// memberArgs returns the flags that depend on the cluster. A kept image gets them too, so they must stay the same for
+// the same spec. A flag that every member needs belongs in ownAgentSettings.
 func memberArgs(cluster *v1alpha1.EtcdCluster) []string {
 	mode := "mtls"
 	if cluster.Spec.TLS.Disabled {
 		mode = "disabled"
 	}
 	args := []string{
-		"run",
-		"--name=$(POD_NAME)",
-		"--namespace=$(POD_NAMESPACE)",
-		"--cluster=" + cluster.Name,
+		clusterFlag + cluster.Name,
 		"--peers-service=" + names.PeersService(cluster.Name),
 		"--client-service=" + names.ClientService(cluster.Name),
-		"--data=" + mountData,
-		"--tls=" + mountTLS,
 		"--client-tls=" + mode,
 		"--peer-tls=" + mode,
 	}

@@ -35,6 +35,8 @@ type LiveState struct {
 	FormerPods []string
 	// Formed is true if the cluster has ever formed.
 	Formed bool
+	// ImageRecord is the recorded member image, or nil.
+	ImageRecord *v1alpha1.MemberImageRecord
 	// Archived is true if a schedule archives the cluster.
 	Archived bool
 	// Restart is the number of the last requested restart. See NextRestartRecord.
@@ -77,12 +79,19 @@ type Rendered struct {
 	Quota int64
 	// NextStatefulSet is the StatefulSet with Changes applied, or nil if there are none.
 	NextStatefulSet *appsv1.StatefulSet
+	// Image is the member image in the rendered pod template. DesiredImage is the operator's image for the spec.
+	Image, DesiredImage string
+	// NewImageStatefulSet is the StatefulSet with Changes and DesiredImage. It is nil unless the cluster keeps another
+	// image of the same etcd version, which NextStatefulSet then has too.
+	NewImageStatefulSet *appsv1.StatefulSet
+	// ImageRecord is the member image to record, or nil.
+	ImageRecord *v1alpha1.MemberImageRecord
 	// Pods describes how each pod differs from the spec, in the order of LiveState.Pods.
 	Pods []PodDifference
 }
 
 // Render returns the desired objects of a cluster, given its live state. An existing StatefulSet keeps its replica
-// count and its volume claim template. Once the cluster has formed, the pod template also keeps its restart inputs
+// count and its volume claim template. Once the cluster has formed, the pod template also keeps its image and its restart inputs
 // until the planner updates them. Otherwise a pod that restarts by chance would be the first to run an unapproved change.
 func (r Renderer) Render(c *v1alpha1.EtcdCluster, p LiveState) Rendered {
 	c = p.keepVolumeSize(c)
@@ -114,36 +123,47 @@ func (r Renderer) Render(c *v1alpha1.EtcdCluster, p LiveState) Rendered {
 	i := slices.IndexFunc(out.Objects, func(o Object) bool { _, ok := o.(*appsv1.StatefulSet); return ok })
 	want := out.Objects[i].(*appsv1.StatefulSet)
 	annotateFormerPods(want, p.FormerPods)
-	fittedInputs := in.fitQuotaToVolumes(p.SmallestCapacity, p.currentRestartInputs(""))
-	want.Spec.Template = buildPodTemplate(fittedInputs)
 	if p.StatefulSet != nil {
 		out.ClaimTemplateDiff = DiffClaimTemplate(c, p.StatefulSet)
 		want.Spec.VolumeClaimTemplates = p.StatefulSet.Spec.VolumeClaimTemplates
 	}
-	desired := fittedInputs.restartInputs()
-	out.DesiredHash, out.Version, out.Quota = hashJSON(desired)[:8], desired.Version, desired.QuotaBytes
-	out.Pods = make([]PodDifference, len(p.Pods))
-	if p.Formed {
-		r.deferRestartChanges(want, in, desired, p, &out)
-	}
+	r.renderPodTemplate(want, in, p, &out)
 	out.Objects[i] = setAppliedHash(want)
 	return out
 }
 
-// deferRestartChanges resets the pod template of want to the current restart inputs, and reports the pending changes
-// in out.
-func (r Renderer) deferRestartChanges(want *appsv1.StatefulSet, in Inputs, desired restartInputs, p LiveState, out *Rendered) {
-	spec := in.Cluster.Spec
-	for i, pod := range p.Pods {
-		out.Pods[i] = r.diffPod(pod, spec, desired)
+// renderPodTemplate sets the pod template that want should have now, and reports the pending changes in out.
+func (r Renderer) renderPodTemplate(want *appsv1.StatefulSet, in Inputs, p LiveState, out *Rendered) {
+	spec, kept := in.Cluster.Spec, r.findKeptImage(p)
+	fitted := in.fitQuotaToVolumes(p.SmallestCapacity, p.currentRestartInputs(""))
+	desired, allowed := fitted.restartInputs(), r.withImage(fitted, kept)
+	out.DesiredHash, out.DesiredImage, out.Quota = hashJSON(desired)[:8], fitted.MemberImage, desired.QuotaBytes
+	if allowed.MemberImage != fitted.MemberImage {
+		out.NewImageStatefulSet = withPodTemplate(want, fitted)
 	}
-	current := p.currentRestartInputs(hashJSON(desired))
-	if current == nil || current.satisfies(desired, spec) {
-		return
+	out.Pods = make([]PodDifference, len(p.Pods))
+	if p.Formed {
+		for i, pod := range p.Pods {
+			out.Pods[i] = r.diffPod(pod, spec, desired)
+		}
+		if current := p.currentRestartInputs(hashJSON(desired)); current != nil && !current.satisfies(desired, spec) {
+			out.Changes, out.NextStatefulSet = diffInputs(*current, desired), withPodTemplate(want, allowed)
+			in.Cluster, in.Restart = current.applyTo(in.Cluster), current.Restart
+			allowed = r.withImage(in, kept)
+		}
 	}
-	out.Changes, out.NextStatefulSet, out.Version = diffInputs(*current, desired), setAppliedHash(want.DeepCopy()), current.Version
-	in.Cluster, in.MemberImage, in.Restart = current.applyTo(in.Cluster), r.Image(current.Version), current.Restart
-	want.Spec.Template = buildPodTemplate(in)
+	want.Spec.Template = buildPodTemplate(allowed)
+	out.Version, out.Image, out.ImageRecord = allowed.Cluster.Spec.Version, allowed.MemberImage, p.ImageRecord.DeepCopy()
+	if p.Formed && p.StatefulSet != nil {
+		out.ImageRecord = newImageRecord(out.Image, out.Version, allowed.agentSettings())
+	}
+}
+
+// withPodTemplate returns a copy of a StatefulSet with the pod template for the inputs.
+func withPodTemplate(sts *appsv1.StatefulSet, in Inputs) *appsv1.StatefulSet {
+	next := *sts
+	next.Spec.Template = buildPodTemplate(in)
+	return setAppliedHash(next.DeepCopy())
 }
 
 // Image returns the member image for an etcd version.

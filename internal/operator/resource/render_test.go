@@ -236,17 +236,6 @@ func restartChanges(r resource.Rendered) (changes []string) {
 	return changes
 }
 
-// TestHeldTemplateIsRendered verifies that new operator settings reach the pod template even while a spec change is
-// deferred.
-func TestHeldTemplateIsRendered(t *testing.T) {
-	c, p := newFormedCluster(t)
-	c.Spec.Version = "3.7.2"
-	mirrored := resource.Renderer{MemberImage: "mirror/member:{version}", OperatorNamespace: "quorate-system"}
-	if image := resource.MemberImageOf(requireStatefulSet(t, mirrored.Render(c, p)).Spec.Template.Spec); image != "mirror/member:3.7.3" {
-		t.Errorf("the image is %s", image)
-	}
-}
-
 // TestQuotaWaitsForTheVolumes verifies that the default quota is based on the actual capacity of the volumes, not on
 // the requested size.
 func TestQuotaWaitsForTheVolumes(t *testing.T) {

@@ -39,7 +39,7 @@ func TestAllObjectsMeetANamespacesRules(t *testing.T) {
 	c.Spec.CommonMetadata = v1alpha1.Metadata{Labels: map[string]string{"a.example/team": "a"}, Annotations: map[string]string{"a.example/owner": "b"}}
 	c.Spec.PodTemplate.SecurityContext, c.Spec.TLS.IssuerRef = &corev1.PodSecurityContext{}, &v1alpha1.IssuerReference{Name: "issuer"}
 	sts, certificates := resource.StatefulSet(in), resource.PKIPlan(c, nil)
-	validator := resource.Validator(c, "hash", sts)
+	validator := resource.Validator(c, sts)
 	drill := resource.DrillCluster(&v1alpha1.EtcdBackupSchedule{Spec: v1alpha1.EtcdBackupScheduleSpec{Drill: &v1alpha1.BackupDrill{}}}, c, "drill", "b", "")
 	drillPod := resource.StatefulSet(resource.Inputs{Cluster: drill}).Spec.Template
 	pods := []corev1.PodSpec{sts.Spec.Template.Spec, validator.Spec, drillPod.Spec}

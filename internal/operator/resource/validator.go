@@ -2,6 +2,7 @@ package resource
 
 import (
 	"slices"
+	"strconv"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -10,6 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/lib/podstatus"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // componentValidation is the component label of the pods that validate a change.
@@ -20,17 +22,26 @@ func ValidatorSelector(cluster string) map[string]string {
 	return map[string]string{labelComponent: componentValidation, v1alpha1.LabelCluster: cluster}
 }
 
-// ValidatorName returns the name of the pod that validates the settings with the given Rendered.DesiredHash.
-func ValidatorName(cluster, desiredHash string) string { return cluster + "-validate-" + desiredHash }
+// ValidatorName returns the name of the pod that validates the settings and the image of a StatefulSet. It returns "" for nil.
+func ValidatorName(next *appsv1.StatefulSet) string {
+	if next == nil {
+		return ""
+	}
+	annotations := next.Spec.Template.Annotations
+	return next.Name + "-validate-" + hashJSON([]string{annotations[AnnotationConfigHash], annotations[AnnotationImage]})[:8]
+}
 
 // Validator builds a pod that checks whether the image of the next StatefulSet accepts its settings, and then exits.
 // The pod uses the members' node constraints but no volumes. It is evicted immediately from a lost node, so that a new
 // pod can run elsewhere.
-func Validator(c *v1alpha1.EtcdCluster, desiredHash string, next *appsv1.StatefulSet) *corev1.Pod {
+func Validator(c *v1alpha1.EtcdCluster, next *appsv1.StatefulSet) *corev1.Pod {
 	spec := *next.Spec.Template.Spec.DeepCopy()
 	container := findMemberContainer(spec)
 	container.Args = append([]string{"validate"}, slices.DeleteFunc(container.Args, func(arg string) bool { return arg == "run" })...)
 	container.Ports, container.VolumeMounts, container.ReadinessProbe, container.LivenessProbe = nil, nil, nil, nil
+	if kept := c.Status.Record.MemberImage; kept != nil && kept.VolumeFormat > 0 {
+		container.Env = append(container.Env, corev1.EnvVar{Name: memberapi.EnvVolumeFormat, Value: strconv.Itoa(int(kept.VolumeFormat))})
+	}
 	container.Resources = validatorResources(container.Resources.Limits)
 	container.TerminationMessagePolicy = corev1.TerminationMessageFallbackToLogsOnError
 	spec.Containers, spec.InitContainers, spec.Volumes = []corev1.Container{container}, nil, nil
@@ -47,7 +58,7 @@ func Validator(c *v1alpha1.EtcdCluster, desiredHash string, next *appsv1.Statefu
 	if len(c.Spec.CommonMetadata.Labels) > 0 {
 		podsettings.KeepOutOfServices(&spec)
 	}
-	pod := &corev1.Pod{TypeMeta: typeMeta("v1", "Pod"), ObjectMeta: ownedObjectMeta(c, ValidatorName(c.Name, desiredHash)), Spec: spec}
+	pod := &corev1.Pod{TypeMeta: typeMeta("v1", "Pod"), ObjectMeta: ownedObjectMeta(c, ValidatorName(next)), Spec: spec}
 	pod.Labels = mergeMaps(pod.Labels, ValidatorSelector(c.Name))
 	pod.Annotations = mergeMaps(pod.Annotations, map[string]string{podstatus.DefaultContainerAnnotation: ContainerName})
 	podsettings.AddMetadata(pod, podsettings.SidecarOptOuts(c.Spec.PodTemplate.Metadata))

@@ -16,7 +16,7 @@ import (
 func buildConditions(v View, previous []metav1.Condition, now metav1.Time) []metav1.Condition {
 	current := []metav1.Condition{
 		readyCondition(v), quorumAvailableCondition(v), progressingCondition(v), stalledCondition(v, previous),
-		certificatesValidCondition(v), securedCondition(v), backupHealthCondition(v1alpha1.ConditionBackupHealthy, v.Backups),
+		certificatesValidCondition(v), securedCondition(v), membersUpToDateCondition(v), backupHealthCondition(v1alpha1.ConditionBackupHealthy, v.Backups),
 	}
 	merged := slices.Clone(previous)
 	for _, c := range current {

@@ -25,7 +25,7 @@ func buildMemberStatuses(v View) []v1alpha1.MemberStatus {
 		if !listed && !desired && m.Pod == state.PodAbsent && m.PVC == nil {
 			continue
 		}
-		s := v1alpha1.MemberStatus{Name: string(m.Name), ID: resolveMemberID(o, m, entry), Ready: m.IsHealthy()}
+		s := v1alpha1.MemberStatus{Name: string(m.Name), ID: resolveMemberID(o, m, entry), Ready: m.IsHealthy(), AgentVersion: agentVersion(m)}
 		switch {
 		case listed:
 			s.Role = memberRole(m, entry, leaderName)

@@ -28,7 +28,7 @@ func TestStories(t *testing.T) {
 		clock := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 		var conditions []metav1.Condition
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
-			var v View
+			v := View{Observation: state.Observation{Image: state.MemberImage{Current: "member:v1", Desired: "member:v1"}}}
 			if err := yaml.UnmarshalStrict([]byte(d.Input), &v); err != nil {
 				d.Fatalf(t, "read the view: %v", err)
 			}

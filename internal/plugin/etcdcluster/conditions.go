@@ -82,3 +82,17 @@ func ConditionMessage(c *v1alpha1.EtcdCluster, conditionType string) string {
 	}
 	return ""
 }
+
+// AgentProblem returns the reason of the MembersUpToDate condition if that is False, and "" otherwise.
+func AgentProblem(c *v1alpha1.EtcdCluster) reason.Reason {
+	if !meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionMembersUpToDate) {
+		return ""
+	}
+	return reason.Reason(meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionMembersUpToDate).Reason)
+}
+
+// NeedsRestartForAgents reports whether a restart would give members the operator's image, and none is pending.
+func NeedsRestartForAgents(c *v1alpha1.EtcdCluster) bool {
+	problem := AgentProblem(c)
+	return problem == reason.AgentOutdated || problem == reason.AgentTooOld || problem == reason.AgentNewer
+}

@@ -15,7 +15,11 @@ import (
 )
 
 // ConfirmOptions holds the --yes and --dry-run flags of a disruptive command.
-type ConfirmOptions struct{ Yes, DryRun bool }
+type ConfirmOptions struct {
+	Yes, DryRun bool
+	// AllNamespaces is true if the command acts beyond the session's namespace.
+	AllNamespaces bool
+}
 
 // AddFlags registers --yes and --dry-run.
 func (c *ConfirmOptions) AddFlags(flags *pflag.FlagSet) {
@@ -27,7 +31,11 @@ func (c *ConfirmOptions) AddFlags(flags *pflag.FlagSet) {
 // If the user declines, or stdin is not a terminal, the error has the code exit.NotConfirmed.
 func (s *Session) Confirm(ctx context.Context, options ConfirmOptions, description string) (bool, error) {
 	s.PrintLinef(s.Out, "%s", description)
-	s.PrintTarget()
+	if options.AllNamespaces {
+		s.printTarget("all namespaces")
+	} else {
+		s.PrintTarget()
+	}
 	switch {
 	case options.DryRun:
 		fmt.Fprintln(s.Out, "Nothing was done (dry run).")
@@ -52,11 +60,12 @@ func (s *Session) Confirm(ctx context.Context, options ConfirmOptions, descripti
 
 // PrintTarget prints the namespace and the kubeconfig context in which a command acts. It adds the API server if that
 // does not come from the context. It prints nothing for a command that does not use Kubernetes.
-func (s *Session) PrintTarget() {
+func (s *Session) PrintTarget() { s.printTarget("namespace " + s.Namespace) }
+
+func (s *Session) printTarget(target string) {
 	if s.Client == nil {
 		return
 	}
-	target := "namespace " + s.Namespace
 	if f := s.flags; f != nil {
 		config, _ := f.ToRawKubeConfigLoader().RawConfig() // LoadConfig has already reported any error.
 		contextName := cmp.Or(*f.Context, config.CurrentContext)

@@ -35,6 +35,8 @@ type ClusterRecordApplyConfiguration struct {
 	Rewind *RewindApplyConfiguration `json:"rewind,omitempty"`
 	// What the users were last reconciled with. Not set while authentication is unmanaged.
 	Auth *AuthRecordApplyConfiguration `json:"auth,omitempty"`
+	// The member image that the cluster keeps until another one is validated.
+	MemberImage *MemberImageRecordApplyConfiguration `json:"memberImage,omitempty"`
 }
 
 // ClusterRecordApplyConfiguration constructs a declarative configuration of the ClusterRecord type for use with
@@ -135,5 +137,13 @@ func (b *ClusterRecordApplyConfiguration) WithRewind(value *RewindApplyConfigura
 // If called multiple times, the Auth field is set to the value of the last call.
 func (b *ClusterRecordApplyConfiguration) WithAuth(value *AuthRecordApplyConfiguration) *ClusterRecordApplyConfiguration {
 	b.Auth = value
+	return b
+}
+
+// WithMemberImage sets the MemberImage field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MemberImage field is set to the value of the last call.
+func (b *ClusterRecordApplyConfiguration) WithMemberImage(value *MemberImageRecordApplyConfiguration) *ClusterRecordApplyConfiguration {
+	b.MemberImage = value
 	return b
 }

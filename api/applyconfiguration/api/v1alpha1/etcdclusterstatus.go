@@ -45,7 +45,7 @@ type EtcdClusterStatusApplyConfiguration struct {
 	// The members, by name.
 	Members []MemberStatusApplyConfiguration `json:"members,omitempty"`
 	// The cluster's conditions: Ready, QuorumAvailable, Progressing, Stalled, BackupHealthy,
-	// CertificatesValid, Secured, and AuthReady if `spec.auth.mode` is Enabled or Disabled.
+	// CertificatesValid, Secured, MembersUpToDate, and AuthReady if `spec.auth.mode` is Enabled or Disabled.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// The state of etcd's authentication. Not set while `spec.auth.mode` is Unmanaged.
 	Auth *AuthStatusApplyConfiguration `json:"auth,omitempty"`

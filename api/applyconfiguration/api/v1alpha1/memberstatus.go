@@ -20,6 +20,8 @@ type MemberStatusApplyConfiguration struct {
 	Role *apiv1alpha1.MemberRole `json:"role,omitempty"`
 	// The etcd version that the member runs.
 	Version *string `json:"version,omitempty"`
+	// The release of Quorate that the member's agent belongs to. Empty while the agent does not answer.
+	AgentVersion *string `json:"agentVersion,omitempty"`
 	// Whether the member is healthy and serves clients.
 	Ready *bool `json:"ready,omitempty"`
 	// Whether Quorate waits for this unavailable member, and could replace it without losing quorum.
@@ -67,6 +69,14 @@ func (b *MemberStatusApplyConfiguration) WithRole(value apiv1alpha1.MemberRole) 
 // If called multiple times, the Version field is set to the value of the last call.
 func (b *MemberStatusApplyConfiguration) WithVersion(value string) *MemberStatusApplyConfiguration {
 	b.Version = &value
+	return b
+}
+
+// WithAgentVersion sets the AgentVersion field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the AgentVersion field is set to the value of the last call.
+func (b *MemberStatusApplyConfiguration) WithAgentVersion(value string) *MemberStatusApplyConfiguration {
+	b.AgentVersion = &value
 	return b
 }
 

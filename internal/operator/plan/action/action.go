@@ -28,7 +28,7 @@ type Description struct {
 	// on the action. For example, an unrepaired StatefulSet may start a pod without its volume, which looks like data loss.
 	Deferrable bool
 	// Background marks a Deferrable action that runs between the steps of any operation. It has an Event, but changes
-	// neither a condition nor the cluster's rollout slot. Any error defers it for a few seconds.
+	// no condition, and frees no rollout slot. Any error defers it for a few seconds.
 	Background bool
 }
 

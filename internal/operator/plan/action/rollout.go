@@ -25,6 +25,20 @@ func (a UpdateTemplate) describe() Description {
 	return Description{Name: "UpdateTemplate", Target: a.TemplateHash, Deferrable: true}
 }
 
+// ValidateImage starts a pod that checks whether the operator's member image runs with the cluster's spec.
+type ValidateImage struct{ Image string }
+
+func (a ValidateImage) describe() Description {
+	return Description{Name: "ValidateImage", Target: a.Image, AllowCached: true, Deferrable: true, Background: true}
+}
+
+// UpdateImage writes the validated member image to the pod template. No pod restarts.
+type UpdateImage struct{ Image string }
+
+func (a UpdateImage) describe() Description {
+	return Description{Name: "UpdateImage", Target: a.Image, Deferrable: true, Background: true}
+}
+
 // UpdatePod changes the labels, annotations and resources of a running pod without a restart.
 type UpdatePod struct{ Name etcd.MemberName }
 

@@ -109,6 +109,7 @@ func (s *Story) Do(a action.Action, recipients ...string) {
 	s.applyToVersions(a)
 	s.applyToKeys(a)
 	s.applyToRequests(a)
+	s.applyToImage(a)
 	if s.isModeled(a) {
 		before, o := s.model.nodes, s.model.newOperation(a, true)
 		if recipients != nil {

@@ -57,6 +57,7 @@ func (s *Story) Observe() state.Observation {
 	for i := range o.Members {
 		s.overlayMember(i, &o.Members[i])
 	}
+	s.overlayImage(&o)
 	s.overlayRestore(&o)
 	s.etcd.urls.applyTo(&o)
 	s.overlayRewind(&o)

@@ -8,6 +8,8 @@ type Observation struct {
 	Deleting bool
 	// ThisOperator identifies the observing operator, as "namespace/name".
 	ThisOperator string
+	// OperatorVersion is its release of Quorate.
+	OperatorVersion string
 	// Record is the state that is persisted in the EtcdCluster's status.
 	Record Record
 	// Objects are the Kubernetes objects of the cluster, Secrets included.
@@ -36,6 +38,8 @@ type Observation struct {
 	Template Template
 	// RestartRequests compares the requests to restart all members with their record.
 	RestartRequests RestartRequests
+	// Image compares the member image of the pod template with the operator's.
+	Image MemberImage
 	// RolloutLimitReached is true if the operator has no rollout slot for this cluster.
 	RolloutLimitReached bool
 	// VersionPath lists the etcd versions that the members have yet to reach, and ends with spec.version. It is empty

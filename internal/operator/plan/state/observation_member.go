@@ -22,6 +22,8 @@ type Member struct {
 	ClientState ClientState
 	// PodOutdated is true if the pod was created from an earlier pod template.
 	PodOutdated bool
+	// ImageOutdated is true if the pod was created for another image than MemberImage.Desired.
+	ImageOutdated bool
 	// RewrittenImage is the pod's image if admission has changed it, and empty otherwise.
 	RewrittenImage string
 	// RestartChanges is a message clause that lists the changes for which the pod must restart. It is empty if there

@@ -28,6 +28,8 @@ const (
 	CauseForbidden     Cause = "Forbidden"
 	// CauseOverridden means that the API server accepts a write, but admission or another controller undoes it.
 	CauseOverridden Cause = "Overridden"
+	// CauseTransient means that a background action failed without being rejected.
+	CauseTransient Cause = "Transient"
 )
 
 // Causes for which a connection to a member fails.

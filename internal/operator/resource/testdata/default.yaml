@@ -184,7 +184,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 31f6a6327389d0c85078151bce9eaae9
+    etcd.quorate.dev/applied-hash: 1c2f3bd279d930a6e978e155aa63cfb4
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -237,11 +237,11 @@ spec:
         - run
         - --name=$(POD_NAME)
         - --namespace=$(POD_NAMESPACE)
+        - --data=/var/lib/etcd
+        - --tls=/etc/quorate/tls
         - --cluster=demo
         - --peers-service=demo-peers
         - --client-service=demo-client
-        - --data=/var/lib/etcd
-        - --tls=/etc/quorate/tls
         - --client-tls=mtls
         - --peer-tls=mtls
         - --etcd=quota-backend-bytes=4026531840

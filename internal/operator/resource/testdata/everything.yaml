@@ -206,7 +206,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: ad7aea46c5b5a19b3c35eb23c59f7549
+    etcd.quorate.dev/applied-hash: 8eb0dc02b0ba319694f0c7f2aadabb05
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -268,11 +268,11 @@ spec:
         - run
         - --name=$(POD_NAME)
         - --namespace=$(POD_NAMESPACE)
+        - --data=/var/lib/etcd
+        - --tls=/etc/quorate/tls
         - --cluster=demo
         - --peers-service=demo-peers
         - --client-service=demo-client
-        - --data=/var/lib/etcd
-        - --tls=/etc/quorate/tls
         - --client-tls=disabled
         - --peer-tls=disabled
         - --etcd=auto-compaction-mode=revision

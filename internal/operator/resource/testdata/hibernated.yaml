@@ -184,7 +184,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 5e3c48397826c6952bbccd9ebca1193d
+    etcd.quorate.dev/applied-hash: 33abf5532df9d914fd6dcc6d82682955
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -237,11 +237,11 @@ spec:
         - run
         - --name=$(POD_NAME)
         - --namespace=$(POD_NAMESPACE)
+        - --data=/var/lib/etcd
+        - --tls=/etc/quorate/tls
         - --cluster=demo
         - --peers-service=demo-peers
         - --client-service=demo-client
-        - --data=/var/lib/etcd
-        - --tls=/etc/quorate/tls
         - --client-tls=mtls
         - --peer-tls=mtls
         - --etcd=quota-backend-bytes=4026531840

@@ -150,7 +150,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 995b42206e8157e10057e651ed103946
+    etcd.quorate.dev/applied-hash: 593cb780e4014251f34ab435e9cc912a
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -203,11 +203,11 @@ spec:
         - run
         - --name=$(POD_NAME)
         - --namespace=$(POD_NAMESPACE)
+        - --data=/var/lib/etcd
+        - --tls=/etc/quorate/tls
         - --cluster=demo
         - --peers-service=demo-peers
         - --client-service=demo-client
-        - --data=/var/lib/etcd
-        - --tls=/etc/quorate/tls
         - --client-tls=mtls
         - --peer-tls=mtls
         - --etcd=quota-backend-bytes=4026531840

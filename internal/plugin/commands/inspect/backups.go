@@ -97,8 +97,8 @@ func listBackupSummaries(ctx context.Context, sess *session.Session, namespace s
 	}
 	in := client.InNamespace(namespace)
 	manual, _ := labels.Parse("!" + v1alpha1.LabelSchedule) // The text is constant.
-	err = cmp.Or(visitPages(ctx, sess, &v1alpha1.EtcdBackupStoreList{}, visit, in), visitPages(ctx, sess, &v1alpha1.EtcdBackupScheduleList{}, visit, in),
-		visitPages(ctx, sess, &v1alpha1.EtcdBackupList{}, visit, in, client.MatchingLabelsSelector{Selector: manual}))
+	err = cmp.Or(sess.VisitPages(ctx, &v1alpha1.EtcdBackupStoreList{}, visit, in), sess.VisitPages(ctx, &v1alpha1.EtcdBackupScheduleList{}, visit, in),
+		sess.VisitPages(ctx, &v1alpha1.EtcdBackupList{}, visit, in, client.MatchingLabelsSelector{Selector: manual}))
 	for key, b := range newest {
 		if !lastSuccess[key].After(b.CreationTimestamp.Time) {
 			summaries = append(summaries, summarizeBackup(b))
@@ -110,20 +110,6 @@ func listBackupSummaries(ctx context.Context, sess *session.Session, namespace s
 
 func (s BackupSummary) sortKey() []string {
 	return []string{strconv.FormatBool(!s.Problem), s.Namespace, s.Kind, s.Name}
-}
-
-// visitPages calls visit for each object of the empty list's kind.
-func visitPages(ctx context.Context, sess *session.Session, empty client.ObjectList, visit func(runtime.Object) error, options ...client.ListOption) error {
-	for continueToken := ""; ; {
-		page := empty.DeepCopyObject().(client.ObjectList)
-		if err := sess.List(ctx, page, append(options, client.Limit(listPageSize), client.Continue(continueToken))...); err != nil {
-			return err
-		}
-		continueToken = page.GetContinue()
-		if err := meta.EachListItem(page, visit); err != nil || continueToken == "" {
-			return err
-		}
-	}
 }
 
 // summarizeStoresOf returns the stores that a cluster or an external etcd uses, including those that do not exist.

@@ -57,3 +57,24 @@ func TestNextStepWithoutQuorum(t *testing.T) {
 		}
 	}
 }
+
+func TestOutdatedAgentsAreShown(t *testing.T) {
+	for problem, next := range map[string]string{
+		"AgentOutdated": "kubectl quorate restart demo", "MemberImagePending": "Wait: ", "MemberImageUnusable": "Fix the cause that Agents names",
+	} {
+		c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: "demo"}}
+		c.Status.ObservedGeneration = 1
+		c.Status.Conditions = []metav1.Condition{
+			{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: "Steady"},
+			{Type: v1alpha1.ConditionMembersUpToDate, Status: metav1.ConditionFalse, Reason: problem, Message: "The agent is old."},
+		}
+		var out strings.Builder
+		summarize(c).print(&out)
+		printClusterTable(&out, []Summary{summarize(c)}, false)
+		for _, want := range []string{next, "The agent is old.", "Steady, " + problem} {
+			if !strings.Contains(out.String(), want) {
+				t.Errorf("the output lacks %q:\n%s", want, &out)
+			}
+		}
+	}
+}

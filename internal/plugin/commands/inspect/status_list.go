@@ -19,8 +19,6 @@ import (
 )
 
 const (
-	// listPageSize is kubectl's default.
-	listPageSize = 500
 	// maxExplained is the number of clusters that are explained below the table, and named in the error.
 	maxExplained = 5
 	// longListRows is the number of clusters above which the table is followed by totals.
@@ -69,7 +67,7 @@ func showClusters(ctx context.Context, sess *session.Session, o listOptions, for
 // listSummaries returns the clusters in a namespace, or in all if that is empty.
 func listSummaries(ctx context.Context, sess *session.Session, namespace string) (summaries []Summary, err error) {
 	flags := sess.TargetFlags()
-	err = visitPages(ctx, sess, &v1alpha1.EtcdClusterList{}, func(o runtime.Object) error {
+	err = sess.VisitPages(ctx, &v1alpha1.EtcdClusterList{}, func(o runtime.Object) error {
 		c := o.(*v1alpha1.EtcdCluster)
 		s := summarize(c)
 		if namespace == "" {
@@ -96,7 +94,7 @@ func (s Summary) urgency() []int {
 }
 
 func (s Summary) hasProblem() bool {
-	return s.State != fleet.Ready && s.State != fleet.Hibernated || s.BackupProblem != ""
+	return s.State != fleet.Ready && s.State != fleet.Hibernated || s.BackupProblem != "" || s.AgentProblem != ""
 }
 
 // printTotals counts the clusters by state, unless the table shows all of them at a glance.

@@ -35,6 +35,7 @@ func (s Summary) print(out io.Writer) {
 	}
 	output.PrintParagraph(out, "Quorum", s.formatQuorum())
 	output.PrintParagraph(out, "Version", s.formatVersion())
+	output.PrintParagraph(out, "Agents", s.Agents)
 	output.PrintParagraph(out, "Timeline", strings.TrimSuffix(s.Timeline+", "+s.TimelineOrigin, ", "))
 	isLarge := slices.ContainsFunc(s.Members, func(m MemberSummary) bool { return m.Quota > 0 && m.Size > m.Quota/2 })
 	if isLarge && s.CompactsHistory && s.Reason == string(reason.Steady) {
@@ -123,6 +124,9 @@ func printClusterTable(out io.Writer, summaries []Summary, showNamespace bool) {
 		}
 		if s.BackupProblem != "" {
 			reasonCell += ", " + s.BackupProblem
+		}
+		if s.AgentProblem != "" && s.AgentProblem != s.Reason {
+			reasonCell += ", " + s.AgentProblem
 		}
 		printRow(s.Namespace, s.Name, string(s.State), cmp.Or(s.Quorum, "-"), cmp.Or(s.Leader, "-"), cmp.Or(s.Version, "-"), reasonCell)
 	}

@@ -42,6 +42,9 @@ type Summary struct {
 	DesiredVersion string `json:"wantedVersion"`
 	// VersionPath lists the versions that the members have yet to reach.
 	VersionPath []string `json:"versionPath,omitempty"`
+	// AgentProblem and Agents are the reason and the message of the MembersUpToDate condition if that is False.
+	AgentProblem string `json:"agentProblem,omitempty"`
+	Agents       string `json:"agents,omitempty"`
 	// Timeline is the value for spec.replacesTimeline of an EtcdRestore.
 	Timeline string `json:"timeline,omitempty"`
 	// TimelineOrigin says how the timeline began, if it has a parent.
@@ -82,6 +85,8 @@ type MemberSummary struct {
 	Version string `json:"version,omitempty"`
 	Ready   bool   `json:"ready"`
 	Message string `json:"message,omitempty"`
+	// AgentVersion is the release of Quorate that runs in the pod.
+	AgentVersion string `json:"agentVersion,omitempty"`
 	// Size is the size of the database file, and InUse is the part that holds data. Both are in bytes, and zero if unknown.
 	Size  int64 `json:"size,omitempty"`
 	InUse int64 `json:"inUse,omitempty"`
@@ -112,6 +117,9 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 	if meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionBackupHealthy) {
 		s.BackupProblem = meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionBackupHealthy).Reason
 	}
+	if problem := etcdcluster.AgentProblem(c); problem != "" {
+		s.AgentProblem, s.Agents = string(problem), etcdcluster.ConditionMessage(c, v1alpha1.ConditionMembersUpToDate)
+	}
 	if r := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady); r != nil {
 		s.Reason, s.Message = r.Reason, r.Message
 	}
@@ -120,7 +128,7 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 	}
 	for _, m := range c.Status.Members {
 		s.Members = append(s.Members, MemberSummary{
-			Name: m.Name, ID: m.ID, Role: string(m.Role), Version: m.Version, Ready: m.Ready, Message: m.Message,
+			Name: m.Name, ID: m.ID, Role: string(m.Role), Version: m.Version, Ready: m.Ready, Message: m.Message, AgentVersion: m.AgentVersion,
 		})
 	}
 	if c.Status.ObservedGeneration <= 0 {
@@ -136,7 +144,7 @@ const noNextStep = "None."
 func (s *Summary) addRelatedObjects(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) {
 	s.NextBackup, s.Users, s.Stores = findNextBackupTime(ctx, sess, c), summarizeUsers(ctx, sess, c), summarizeStoresOf(ctx, sess, c.Name)
 	switch health := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionBackupHealthy); {
-	case s.NextStep != noNextStep:
+	case s.NextStep != suggestAgentStep(c): // Only outdated members are less urgent than backups.
 	case slices.ContainsFunc(s.Stores, func(store BackupSummary) bool { return store.Problem }):
 		s.NextStep = "Fix the cause that Store names."
 	case health != nil && health.Reason == string(reason.ArchiveStarting):
@@ -175,9 +183,23 @@ func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
 	case s.Ready && s.BackupProblem != "":
 		return suggestBackupStep(c.Name, s.BackupProblem)
 	case s.Ready:
-		return noNextStep
+		return suggestAgentStep(c)
 	default:
 		return "Wait: Quorate is working on it. To follow the progress: kubectl quorate status " + c.Name + " --watch"
+	}
+}
+
+// suggestAgentStep returns the next step for a cluster that needs nothing else.
+func suggestAgentStep(c *v1alpha1.EtcdCluster) string {
+	switch problem := etcdcluster.AgentProblem(c); {
+	case problem == "":
+		return noNextStep
+	case etcdcluster.NeedsRestartForAgents(c):
+		return "To update the members' agents: kubectl quorate restart " + c.Name
+	case problem == reason.MemberImagePending:
+		return "Wait: Quorate validates its member image."
+	default:
+		return "The members cannot be updated. Fix the cause that Agents names."
 	}
 }
 
@@ -240,7 +262,7 @@ func findNextBackupTime(ctx context.Context, sess *session.Session, c *v1alpha1.
 // setTargetFlags adds the flags to the commands that the summary suggests.
 func (s *Summary) setTargetFlags(flags output.TargetFlags) {
 	s.targetFlags = flags
-	for _, text := range []*string{&s.Message, &s.NextStep, &s.QueryError, &s.Certificates, &s.Backups} {
+	for _, text := range []*string{&s.Message, &s.NextStep, &s.QueryError, &s.Certificates, &s.Backups, &s.Agents} {
 		*text = flags.AddToCommands(*text)
 	}
 	for i := range s.Members {

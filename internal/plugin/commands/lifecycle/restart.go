@@ -24,7 +24,8 @@ import (
 
 type restartOptions struct {
 	session.WaitOptions
-	force, dryRun bool
+	force, dryRun                bool
+	outdated, allNamespaces, yes bool
 }
 
 // NewRestartCommand returns the command `kubectl quorate restart`.
@@ -40,17 +41,36 @@ not affected.
 With MEMBER, the command itself evicts each of these pods, as in a node drain, once all other members are ready.
 --timeout then applies to each member.
 
+With --outdated, the command restarts every Ready cluster whose members lack the operator's member image, as after an
+upgrade of Quorate. It first waits until the operator has validated that image, and skips clusters that cannot use it.
+
 You do not need this command after a spec change: Quorate restarts the members automatically.`,
 		Example: `  kubectl quorate restart demo
-  kubectl quorate restart demo demo-1`,
+  kubectl quorate restart demo demo-1
+  kubectl quorate restart --outdated -A`,
 		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: sess.CompleteWith(sess.ClusterThenMemberNames),
-		RunE: sess.RunEWithCluster(func(ctx context.Context, c *v1alpha1.EtcdCluster, args []string) error {
+		RunE: sess.RunE(func(ctx context.Context, args []string) error {
+			switch {
+			case options.outdated && (len(args) > 0 || options.force):
+				return exit.UsageErrorf("--outdated selects the clusters itself, so it cannot be combined with NAME or --force")
+			case options.outdated:
+				return restartOutdated(ctx, sess, options)
+			case options.allNamespaces:
+				return exit.UsageErrorf("--all-namespaces needs --outdated")
+			}
+			c, err := sess.GetCluster(ctx, args)
+			if err != nil {
+				return err
+			}
 			return restart(ctx, sess, c, options, args[min(1, len(args)):])
 		}),
 	}
 	cmd.Flags().BoolVar(&options.dryRun, "dry-run", false, "only print the restart order, and check the new pods")
 	cmd.Flags().BoolVar(&options.force, "force", false, "skip the check of the new pods; a rollout's own checks and the PodDisruptionBudget still apply")
+	cmd.Flags().BoolVar(&options.outdated, "outdated", false, "restart all clusters in the namespace whose members lack the operator's member image")
+	cmd.Flags().BoolVarP(&options.allNamespaces, "all-namespaces", "A", false, "with --outdated, restart clusters in all namespaces")
+	cmd.Flags().BoolVarP(&options.yes, "yes", "y", false, "with --outdated, skip the confirmation prompt")
 	options.AddFlags(cmd.Flags())
 	return cmd
 }

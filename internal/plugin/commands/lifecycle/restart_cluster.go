@@ -13,13 +13,19 @@ import (
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
-// restartCluster requests a rollout with spec.update.restartAfter, and shows its progress.
-func restartCluster(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, w session.WaitOptions) error {
+// requestRestart sets spec.update.restartAfter to a new value, and returns that.
+func requestRestart(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) (metav1.Time, error) {
 	after := metav1.NewTime(time.Now().Truncate(time.Second))
 	for c.Status.Record.Restart.Has(v1alpha1.NewRestartRequest(after)) { // A known value would restart nothing.
 		after.Time = after.Add(time.Second)
 	}
-	if err := sess.PatchCluster(ctx, c, func() { c.Spec.Update.RestartAfter = &after }); err != nil {
+	return after, sess.PatchCluster(ctx, c, func() { c.Spec.Update.RestartAfter = &after })
+}
+
+// restartCluster requests a rollout with spec.update.restartAfter, and shows its progress.
+func restartCluster(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, w session.WaitOptions) error {
+	after, err := requestRestart(ctx, sess, c)
+	if err != nil {
 		return err
 	}
 	request := v1alpha1.NewRestartRequest(after)
@@ -29,7 +35,7 @@ func restartCluster(ctx context.Context, sess *session.Session, c *v1alpha1.Etcd
 	if c.Spec.Update.Mode == v1alpha1.UpdateSupervised {
 		detachMessage = "The restart of each member waits for approval. " + approve + "."
 	}
-	err := sess.WaitForCluster(ctx, w, c, detachMessage, func(c *v1alpha1.EtcdCluster) (bool, error) {
+	err = sess.WaitForCluster(ctx, w, c, detachMessage, func(c *v1alpha1.EtcdCluster) (bool, error) {
 		switch isRecorded := c.Status.Record.Restart.Has(request); {
 		case !isRecorded && !after.Equal(c.Spec.Update.RestartAfter):
 			return false, exit.Errorf(exit.Failed, "another client changed %s before the operator saw it. "+

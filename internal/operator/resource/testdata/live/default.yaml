@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2026-12-31T16:06:33Z"
+  creationTimestamp: "2027-01-02T03:16:55Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -19,8 +19,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "224"
-  uid: 59d5f0ac-fcb7-4162-97eb-39cb02312ca3
+  resourceVersion: "203"
+  uid: f61b4d25-2558-4341-b7f6-d6c7d1029c01
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2026-12-31T16:06:33Z"
+  creationTimestamp: "2027-01-02T03:16:55Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -75,12 +75,12 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "226"
-  uid: 7be01cfa-bb2b-4ef6-a564-ddebeeabc396
+  resourceVersion: "205"
+  uid: 37033195-9446-4838-be4f-6d83ae01c9fa
 spec:
-  clusterIP: 10.0.0.20
+  clusterIP: 10.0.0.166
   clusterIPs:
-  - 10.0.0.20
+  - 10.0.0.166
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -102,7 +102,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 789f32829c67e12dda103d52a0b185d4
-  creationTimestamp: "2026-12-31T16:06:33Z"
+  creationTimestamp: "2027-01-02T03:16:55Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -120,8 +120,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "227"
-  uid: 1b4857c3-4bde-4146-9345-27d245460838
+  resourceVersion: "206"
+  uid: 6fe58f4c-4798-4a20-b2ba-23e22148cb5a
 spec:
   ingress:
   - from:
@@ -166,7 +166,7 @@ spec:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 3f2538ffef69a05c016bff7e14dbbb7b
-  creationTimestamp: "2026-12-31T16:06:33Z"
+  creationTimestamp: "2027-01-02T03:16:55Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -184,8 +184,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "228"
-  uid: 2a17557b-88a8-4834-9bb3-18eacae5815e
+  resourceVersion: "207"
+  uid: 68579992-47cc-4702-9021-b383521e2839
 spec:
   minAvailable: 2
   selector:
@@ -201,8 +201,8 @@ status:
 ---
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 31f6a6327389d0c85078151bce9eaae9
-  creationTimestamp: "2026-12-31T16:06:33Z"
+    etcd.quorate.dev/applied-hash: 1c2f3bd279d930a6e978e155aa63cfb4
+  creationTimestamp: "2027-01-02T03:16:55Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -220,8 +220,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "229"
-  uid: f86d6313-b248-452f-adec-3134ceece81f
+  resourceVersion: "208"
+  uid: d3113224-a826-4ff8-8086-0c53ceda688a
 spec:
   ordinals:
     start: 0
@@ -258,11 +258,11 @@ spec:
         - run
         - --name=$(POD_NAME)
         - --namespace=$(POD_NAMESPACE)
+        - --data=/var/lib/etcd
+        - --tls=/etc/quorate/tls
         - --cluster=demo
         - --peers-service=demo-peers
         - --client-service=demo-client
-        - --data=/var/lib/etcd
-        - --tls=/etc/quorate/tls
         - --client-tls=mtls
         - --peer-tls=mtls
         - --etcd=quota-backend-bytes=4026531840

@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2027-01-02T02:59:26Z"
+  creationTimestamp: "2027-01-02T03:16:55Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -19,8 +19,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "211"
-  uid: bdffe110-fab9-41fe-aca4-fff57e8634ce
+  resourceVersion: "223"
+  uid: e919b286-b3c7-4fa8-b663-0727d6ebe03d
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2027-01-02T02:59:26Z"
+  creationTimestamp: "2027-01-02T03:16:55Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -75,12 +75,12 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "213"
-  uid: ee6549a4-329a-4d61-9648-22682b80c141
+  resourceVersion: "225"
+  uid: 1c7f4418-bd58-4e79-91d0-7df1ab66aff5
 spec:
-  clusterIP: 10.0.0.90
+  clusterIP: 10.0.0.94
   clusterIPs:
-  - 10.0.0.90
+  - 10.0.0.94
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -102,7 +102,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: b448f67db895d84ab9c173a9973e73cd
-  creationTimestamp: "2027-01-02T02:59:26Z"
+  creationTimestamp: "2027-01-02T03:16:55Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -120,8 +120,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "214"
-  uid: 8775646d-6a15-4969-a1fb-7d4993fbbfde
+  resourceVersion: "226"
+  uid: fb567bb6-14af-4b18-93df-8cbd8ff5cd4b
 spec:
   ingress:
   - from:
@@ -188,7 +188,7 @@ spec:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 585590a9d823699ea447af5bae25127d
-  creationTimestamp: "2027-01-02T02:59:26Z"
+  creationTimestamp: "2027-01-02T03:16:55Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -206,8 +206,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "215"
-  uid: 14790201-9d7e-40e1-bd56-38cac6c598e4
+  resourceVersion: "227"
+  uid: 50e62841-bb24-4597-b9b4-2e7b588f8106
 spec:
   minAvailable: 3
   selector:
@@ -223,8 +223,8 @@ status:
 ---
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: ad7aea46c5b5a19b3c35eb23c59f7549
-  creationTimestamp: "2027-01-02T02:59:26Z"
+    etcd.quorate.dev/applied-hash: 8eb0dc02b0ba319694f0c7f2aadabb05
+  creationTimestamp: "2027-01-02T03:16:56Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -242,8 +242,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "216"
-  uid: 41229250-d3c7-46ab-99dc-0bd49f43c4fc
+  resourceVersion: "228"
+  uid: 79880292-ef8e-4814-a7c5-cebb5d6286ae
 spec:
   ordinals:
     start: 0
@@ -289,11 +289,11 @@ spec:
         - run
         - --name=$(POD_NAME)
         - --namespace=$(POD_NAMESPACE)
+        - --data=/var/lib/etcd
+        - --tls=/etc/quorate/tls
         - --cluster=demo
         - --peers-service=demo-peers
         - --client-service=demo-client
-        - --data=/var/lib/etcd
-        - --tls=/etc/quorate/tls
         - --client-tls=disabled
         - --peer-tls=disabled
         - --etcd=auto-compaction-mode=revision

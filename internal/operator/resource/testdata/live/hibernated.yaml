@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2026-12-31T16:06:33Z"
+  creationTimestamp: "2027-01-02T03:16:55Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -19,8 +19,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "210"
-  uid: aba71c1e-ac14-49c2-a34a-3c439994b0d8
+  resourceVersion: "216"
+  uid: 89e0e27e-98f9-4257-b3ab-18723f556414
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2026-12-31T16:06:33Z"
+  creationTimestamp: "2027-01-02T03:16:55Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -75,12 +75,12 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "212"
-  uid: 8048b413-1378-4068-a5f5-f19cc9690b99
+  resourceVersion: "218"
+  uid: 214b5956-af39-45de-81bd-bfbe8538fdbb
 spec:
-  clusterIP: 10.0.0.237
+  clusterIP: 10.0.0.109
   clusterIPs:
-  - 10.0.0.237
+  - 10.0.0.109
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -102,7 +102,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 789f32829c67e12dda103d52a0b185d4
-  creationTimestamp: "2026-12-31T16:06:33Z"
+  creationTimestamp: "2027-01-02T03:16:55Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -120,8 +120,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "213"
-  uid: 68a91572-cb0f-437a-a38c-08d164466ddf
+  resourceVersion: "219"
+  uid: 98ec6856-8253-49b8-9325-4a0aa2e0ed87
 spec:
   ingress:
   - from:
@@ -166,7 +166,7 @@ spec:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 3f2538ffef69a05c016bff7e14dbbb7b
-  creationTimestamp: "2026-12-31T16:06:33Z"
+  creationTimestamp: "2027-01-02T03:16:55Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -184,8 +184,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "214"
-  uid: dfa7d12a-31c4-438d-b731-63d8acdfc86f
+  resourceVersion: "220"
+  uid: ac30771e-5258-4d88-88a4-3cee5ec31bf7
 spec:
   minAvailable: 2
   selector:
@@ -201,8 +201,8 @@ status:
 ---
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 5e3c48397826c6952bbccd9ebca1193d
-  creationTimestamp: "2026-12-31T16:06:33Z"
+    etcd.quorate.dev/applied-hash: 33abf5532df9d914fd6dcc6d82682955
+  creationTimestamp: "2027-01-02T03:16:55Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -220,8 +220,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "215"
-  uid: 60eea948-e153-46f8-9e02-ba1b5ff7b3e7
+  resourceVersion: "221"
+  uid: 87dff866-99d2-449f-af89-4c93824a4daf
 spec:
   ordinals:
     start: 0
@@ -258,11 +258,11 @@ spec:
         - run
         - --name=$(POD_NAME)
         - --namespace=$(POD_NAMESPACE)
+        - --data=/var/lib/etcd
+        - --tls=/etc/quorate/tls
         - --cluster=demo
         - --peers-service=demo-peers
         - --client-service=demo-client
-        - --data=/var/lib/etcd
-        - --tls=/etc/quorate/tls
         - --client-tls=mtls
         - --peer-tls=mtls
         - --etcd=quota-backend-bytes=4026531840

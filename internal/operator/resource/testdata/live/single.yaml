@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2026-12-31T16:06:33Z"
+  creationTimestamp: "2027-01-02T03:16:55Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -19,8 +19,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "231"
-  uid: 4cba5a1f-2f0c-4156-b156-cd16d4248f2e
+  resourceVersion: "210"
+  uid: e0775327-30bf-47e7-8bf3-ca280f135002
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2026-12-31T16:06:33Z"
+  creationTimestamp: "2027-01-02T03:16:55Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -75,12 +75,12 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "233"
-  uid: e3560de9-1af6-4b13-84cc-064a426e4c45
+  resourceVersion: "212"
+  uid: b7a971a1-0886-4867-a933-a64f50323462
 spec:
-  clusterIP: 10.0.0.220
+  clusterIP: 10.0.0.215
   clusterIPs:
-  - 10.0.0.220
+  - 10.0.0.215
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -102,7 +102,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 789f32829c67e12dda103d52a0b185d4
-  creationTimestamp: "2026-12-31T16:06:33Z"
+  creationTimestamp: "2027-01-02T03:16:55Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -120,8 +120,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "234"
-  uid: 0dc17912-0e8e-4489-8b7a-99c58bebfff1
+  resourceVersion: "213"
+  uid: 170556e5-1658-4648-bcb1-b201f8939992
 spec:
   ingress:
   - from:
@@ -165,8 +165,8 @@ spec:
 ---
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 995b42206e8157e10057e651ed103946
-  creationTimestamp: "2026-12-31T16:06:33Z"
+    etcd.quorate.dev/applied-hash: 593cb780e4014251f34ab435e9cc912a
+  creationTimestamp: "2027-01-02T03:16:55Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -184,8 +184,8 @@ metadata:
     kind: EtcdCluster
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
-  resourceVersion: "235"
-  uid: 08dd0863-cf32-445b-8e19-7332b8791a41
+  resourceVersion: "214"
+  uid: 011d5ef6-0a99-470f-869f-54ff9c1bf5c5
 spec:
   ordinals:
     start: 0
@@ -222,11 +222,11 @@ spec:
         - run
         - --name=$(POD_NAME)
         - --namespace=$(POD_NAMESPACE)
+        - --data=/var/lib/etcd
+        - --tls=/etc/quorate/tls
         - --cluster=demo
         - --peers-service=demo-peers
         - --client-service=demo-client
-        - --data=/var/lib/etcd
-        - --tls=/etc/quorate/tls
         - --client-tls=mtls
         - --peer-tls=mtls
         - --etcd=quota-backend-bytes=4026531840

@@ -1,0 +1,92 @@
+package observe
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+const (
+	// imageValidationTimeout is how long a rollout, and the validations of other clusters, wait for a pod that may still run.
+	imageValidationTimeout = 3 * time.Minute
+	// imageValidationRetryDelay is the age at which a pod that ended without a result is replaced.
+	imageValidationRetryDelay = time.Hour
+)
+
+// findImageRecord returns the recorded member image, or nil. The cluster of a drill has that of the cluster that is backed up.
+func (o *Observer) findImageRecord(ctx context.Context, c *v1alpha1.EtcdCluster) (*v1alpha1.MemberImageRecord, error) {
+	scheduleName := resource.DrillScheduleName(c)
+	if scheduleName == "" || c.Status.Record.MemberImage != nil {
+		return c.Status.Record.MemberImage, nil
+	}
+	s, source := &v1alpha1.EtcdBackupSchedule{}, &v1alpha1.EtcdCluster{}
+	_, err := getIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackupSchedule, c.Namespace, scheduleName, s)
+	if err == nil && s.Spec.ClusterName != "" {
+		_, err = getIfExists(ctx, o.Cached, v1alpha1.KindEtcdCluster, c.Namespace, s.Spec.ClusterName, source)
+	}
+	return source.Status.Record.MemberImage, err
+}
+
+// observeMemberImage compares the images of the template and of the pods with the operator's.
+func (res *Result) observeMemberImage(c *v1alpha1.EtcdCluster, rendered resource.Rendered) {
+	if resource.DrillScheduleName(c) == "" { // A drill ends with the image that it began with.
+		res.NewImageStatefulSet = rendered.NewImageStatefulSet
+	}
+	obs := &res.Observation
+	obs.Image = state.MemberImage{Current: bounds.SanitizeText(rendered.Image), Desired: rendered.DesiredImage, Kept: res.NewImageStatefulSet != nil}
+	for i, m := range obs.Members {
+		pod := res.Pods[m.Name]
+		obs.Members[i].ImageOutdated = pod != nil && pod.Annotations[resource.AnnotationImage] != rendered.DesiredImage
+	}
+	if res.ImageRecord = rendered.ImageRecord; res.ImageRecord != nil {
+		res.ImageRecord.VolumeFormat = newestVolumeFormat(obs.Members, c.Status.Record.MemberImage)
+	}
+}
+
+// newestVolumeFormat returns the newest format that an agent writes. The record stands for the members that do not run.
+func newestVolumeFormat(members []state.Member, record *v1alpha1.MemberImageRecord) (format int32) {
+	if record != nil && slices.ContainsFunc(members, func(m state.Member) bool { return !m.IsRunning() }) {
+		format = record.VolumeFormat
+	}
+	for _, m := range members {
+		if m.Agent != nil {
+			format = max(format, m.Agent.VolumeFormat)
+		}
+	}
+	return format
+}
+
+// observeImageValidator stores the result of a pod in image. It returns false if the pod must be replaced.
+func (o *Observer) observeImageValidator(pod *corev1.Pod, image *state.MemberImage) (isNeeded bool) {
+	if pod.DeletionTimestamp == nil {
+		image.ValidatorPod = pod.Name
+	}
+	validation, message := readValidationResult(pod)
+	age := o.Now().Sub(pod.CreationTimestamp.Time)
+	switch problem := o.diagnoseValidator(pod); {
+	case validation == state.ValidationPassed:
+	case validation == state.ValidationFailed:
+		message = "failed: " + bounds.SanitizeText(message)
+	case validation == "":
+		message = "ended without a result. Check its status and its log"
+	case problem != nil && (problem.Reason == reason.ImagePullFailed || age >= imageValidationTimeout):
+		message = "does not start: " + problem.Message
+	case age >= imageValidationTimeout:
+		message = "does not finish. Check its Events"
+	}
+	if image.Validation = validation; message != "" {
+		image.Validation = state.ValidationFailed
+		image.ValidationError = fmt.Sprintf("the pod %s, which validates it, %s. To try again at once, delete that pod", pod.Name, strings.TrimSuffix(message, "."))
+	}
+	return validation != "" || age < imageValidationRetryDelay
+}
