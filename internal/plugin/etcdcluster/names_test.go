@@ -4,7 +4,6 @@ import (
 	"maps"
 	"testing"
 
-	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -18,7 +17,6 @@ func TestNames(t *testing.T) {
 	}
 	for got, want := range map[string]string{
 		MemberContainer: resource.ContainerName, InputsAnnotation: resource.AnnotationInputs,
-		string(reason.SecretInvalid): string(reason.SecretInvalid),
 	} {
 		if got != want {
 			t.Errorf("the operator uses %q, but the plugin uses %q", want, got)
