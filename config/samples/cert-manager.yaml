@@ -6,7 +6,7 @@ metadata:
   name: issued
 spec:
   replicas: 3
-  version: "3.7.3"
+  version: "3.7"
   storage:
     size: 8Gi
   tls:

@@ -23,7 +23,7 @@ metadata:
   name: shop
 spec:
   replicas: 1
-  version: "3.7.3"
+  version: "3.7"
   storage:
     size: 1Gi
     whenDeleted: Delete # only for the exercise

@@ -5,6 +5,6 @@ metadata:
   name: demo
 spec:
   replicas: 3
-  version: "3.7.3"
+  version: "3.7"
   storage:
     size: 1Gi

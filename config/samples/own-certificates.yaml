@@ -5,7 +5,7 @@ metadata:
   name: brought
 spec:
   replicas: 3
-  version: "3.7.3"
+  version: "3.7"
   storage:
     size: 8Gi
   tls:

@@ -6,7 +6,7 @@ metadata:
   name: plaintext
 spec:
   replicas: 3
-  version: "3.7.3"
+  version: "3.7"
   storage:
     size: 1Gi
   tls:

@@ -22,7 +22,7 @@ metadata:
   name: production
 spec:
   replicas: 5
-  version: "3.7.3"
+  version: "3.7"
   storage:
     size: 20Gi
     storageClassName: fast # replace with a StorageClass of your Kubernetes

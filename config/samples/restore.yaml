@@ -5,7 +5,7 @@ metadata:
   name: demo-restored
 spec:
   replicas: 1
-  version: "3.7.3"
+  version: "3.7"
   storage:
     size: 1Gi
     whenDeleted: Delete

@@ -5,6 +5,6 @@ metadata:
   name: single
 spec:
   replicas: 1
-  version: "3.7.3"
+  version: "3.7"
   storage:
     size: 1Gi

@@ -15,7 +15,7 @@ export GOWORK=off # -modfile is not allowed in workspace mode
 
 die() { echo "member: $*" >&2; exit 1; }
 
-[[ $version =~ ^[0-9]+\.[0-9]+\.[0-9]+$ ]] || die "ETCD_VERSION=$version is no etcd release; want major.minor.patch, such as 3.6.16"
+[[ $version =~ ^[0-9]+\.[0-9]+\.[0-9]+$ ]] || die "ETCD_VERSION=$version is no etcd release; want major.minor.patch"
 line=${version%.*}
 server=go.etcd.io/etcd/server/v3
 embedded() { go list -m "${@:2}" -modfile="$1" -f '{{.Version}}' $server; }

@@ -98,7 +98,7 @@ embedded-images: images-etcd-version
 	@for image in $(notdir $(OPERATOR_IMAGE) $(MEMBER_IMAGE) $(BACKUP_IMAGE) $(LOAD_IMAGE)); do ln -sf $${image%%:*} $(embedded_images)/$$image; done
 
 .PHONY: embedded-member
-embedded-member: ## Build the member with another etcd release for the embedded Kubernetes: ETCD_VERSION=3.6.16
+embedded-member: ## Build the member with another etcd release for the embedded Kubernetes: ETCD_VERSION=3.6
 	@hack/etcd/build.sh $(ETCD_VERSION) $(embedded_images)/member-$(ETCD_VERSION) $(embedded_flags)
 	@ln -sf member-$(ETCD_VERSION) $(embedded_images)/$(notdir $(MEMBER_IMAGE))
 

@@ -12,7 +12,7 @@ docker_build = docker buildx build --load --build-arg VERSION=$(VERSION)
 docker-check:
 	@: $(call docker_fail,$(docker_problem))
 
-docker-images: docker-check ## Build the four images with Docker and buildx, without Go: ETCD_VERSION=3.6.16
+docker-images: docker-check ## Build the four images with Docker and buildx, without Go: ETCD_VERSION=3.6
 	$(docker_build) --target operator --tag $(OPERATOR_IMAGE) .
 	$(docker_build) --target member --build-arg ETCD_VERSION=$(ETCD_VERSION) --tag $(MEMBER_IMAGE) .
 	$(docker_build) --target backup --tag $(BACKUP_IMAGE) .

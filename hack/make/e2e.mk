@@ -9,9 +9,8 @@ e2e_gotest = $(throughput) $(e2e_env) GOTESTSUM_FORMAT=testname $(GOTEST) -tags 
 e2e_kubectl = $(CLUSTER_STATE)/bin/kubectl --kubeconfig $(CLUSTER_STATE)/kubeconfig
 e2e_tars := $(images_dir)/operator-faults.tar $(images_dir)/e2e-client.tar $(images_dir)/kube-apiserver.tar $(images_dir)/certmanager.tar \
 	$(images_dir)/versitygw.tar $(images_dir)/e2e-etcd.tar
-# The etcd versions that the tests use in addition to the default one.
-e2e_releases := 3.5.35 3.6.16 3.7.2
-e2e_members := $(e2e_releases:%=$(images_dir)/member-%.tar)
+other_etcd_releases := $(filter-out $(ETCD_VERSION),$(etcd_releases))
+e2e_members := $(other_etcd_releases:%=$(images_dir)/member-%.tar)
 # Long tests that other tests cover fully or in part. They run only in `make soak` or with RUN=TestX.
 e2e_long := OlderMinorVersions|ScaleToNine|UpgradePatch|Downgrade37to36|QuorumLossSurvivor|VolumeGrows|BackupBadStore|Retention|OperatorKilled|RestoreInterrupted|Release
 # These tests need exclusive use of the Kubernetes, and mostly wait. `make test-all` runs them in parallel with the stages that do not use it.
@@ -60,7 +59,7 @@ e2e-images: local-up images $(e2e_tars) e2e-members
 
 .PHONY: e2e-members
 e2e-members:
-	@for release in $(e2e_releases); do $(MAKE) member-image ETCD_VERSION=$$release || exit 1; done
+	@for release in $(other_etcd_releases); do $(MAKE) member-image ETCD_VERSION=$$release || exit 1; done
 
 # For TestUpgradeFromEarlierBuild: unpacks COMMIT into the directory CHECKOUT, and builds its images with a version below any release.
 # It adds a member image for the etcd release DROPPED.

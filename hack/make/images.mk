@@ -1,7 +1,10 @@
 # Builds the images of operator, member, backup and explorer without Docker. See docker.mk for builds with Docker.
 
 VERSION ?= v0.1.0
-ETCD_VERSION ?= 3.7.3
+# The published releases of etcd, oldest first. An ETCD_VERSION such as 3.6 means the newest of that line.
+etcd_releases := $(shell awk '/^[0-9.]+ published/ { print $$1 }' internal/lib/etcd/releases.txt | sort -t. -k1,1n -k2,2n -k3,3n)
+ETCD_VERSION ?= $(lastword $(etcd_releases))
+override ETCD_VERSION := $(lastword $(ETCD_VERSION) $(filter $(ETCD_VERSION).%,$(etcd_releases)))
 OPERATOR_IMAGE ?= ghcr.io/quorate/operator:$(VERSION)
 MEMBER_IMAGE ?= ghcr.io/quorate/member:$(VERSION)-etcd$(ETCD_VERSION)
 BACKUP_IMAGE ?= ghcr.io/quorate/backup:$(VERSION)
@@ -74,7 +77,7 @@ lines_packages := ./internal/member $(addprefix ./internal/member/,boot control 
 lines_flags = -modfile=hack/etcd/$$line/go.mod -tags=etcd$${line/./}
 
 .PHONY: member-image
-member-image: $(images_dir)/member-$(ETCD_VERSION).tar ## Build the member's image with an etcd release into .images/: ETCD_VERSION=3.6.16
+member-image: $(images_dir)/member-$(ETCD_VERSION).tar ## Build the member's image with an etcd release into .images/: ETCD_VERSION=3.6
 
 $(images_dir)/bin/member-$(ETCD_VERSION): FORCE
 	@mkdir -p $(@D) && { test ! -f $@ || cp $@ $(images_new); }

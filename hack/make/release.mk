@@ -1,6 +1,5 @@
 # Builds all release artifacts into dist/release without network access, and then publishes them. See docs/releasing.md.
 
-RELEASE_ETCD ?= 3.5.35 3.6.16 $(ETCD_VERSION)
 RELEASE_PLUGINS ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-amd64
 # The base image. A tag is resolved once, and its digest is recorded. If it is empty, a base image with the host's CA bundle is built.
 RELEASE_BASE ?=
@@ -40,7 +39,7 @@ release-programs: images-etcd-version
 	@for platform in amd64 arm64; do \
 		to=$(release_programs)/linux-$$platform; mkdir -p $$to; export GOOS=linux GOARCH=$$platform; \
 		go build -ldflags "$(images_ldflags)" -o $$to/ ./cmd/operator ./cmd/backup ./cmd/explorer; \
-		for etcd in $(RELEASE_ETCD); do hack/etcd/build.sh $$etcd $$to/member-$$etcd -ldflags "$(images_ldflags)"; done; \
+		for etcd in $(etcd_releases); do hack/etcd/build.sh $$etcd $$to/member-$$etcd -ldflags "$(images_ldflags)"; done; \
 	done
 
 .PHONY: release-plugin
@@ -102,6 +101,15 @@ $(release_tools)/crane:
 
 $(release_tools)/syft:
 	@$(call install_tool,syft,github.com/anchore/syft/cmd/syft,$(SYFT_VERSION))
+
+.PHONY: etcd-release
+etcd-release: $(root_mod) ## Publish a patch of etcd, in the list, the modules and the docs: ETCD_VERSION=x.y.z
+	@hack/etcd/release.sh "$(ETCD_VERSION)" $(root_mod) $(built_modules) $(lines:%=hack/etcd/%/go.mod)
+	@$(root_mod_back) && go work use
+	@$(MAKE) tidy && $(MAKE) align && $(MAKE) tidy
+	@for module in $(filter-out .,$(lint_modules)); do GOWORK=off go -C $$module mod tidy; done
+	@for line in $(lines); do GOWORK=off go list $(lines_flags) -mod=mod -deps -test $(lines_packages) >/dev/null; done
+	@$(MAKE) generate
 
 # The programs keep their symbols, so that govulncheck reports only the vulnerable functions that they contain.
 .PHONY: vulncheck

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/test/docs"
 )
 
@@ -19,7 +20,8 @@ type tool struct {
 	name, checkExists, writeKubeconfig, removeImages, deleteCluster string
 }
 
-const images = "ghcr.io/quorate/{operator,backup,explorer}:v0.1.0 ghcr.io/quorate/member:v0.1.0-etcd3.7.3"
+var images = "ghcr.io/quorate/{operator,backup,explorer}:v0.1.0 ghcr.io/quorate/member:v0.1.0-etcd" +
+	slices.MaxFunc(etcd.PublishedReleases(), etcd.Version.Compare).String()
 
 var (
 	kind = tool{

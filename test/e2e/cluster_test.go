@@ -20,9 +20,6 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// etcdVersion is the etcd version in the default member image.
-const etcdVersion = "3.7.3"
-
 // cluster is one EtcdCluster of a test.
 type cluster struct {
 	*namespace

@@ -22,7 +22,7 @@ func TestCreateFromGo(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), binary)
 	cmd.Env = append(os.Environ(), "KUBECONFIG="+testEnv.kubeconfig)
 	out, err := cmd.CombinedOutput()
-	if err != nil || !strings.Contains(string(out), "demo is ready: quorum 3/3, etcd 3.7.3") {
+	if err != nil || !strings.Contains(string(out), "demo is ready: quorum 3/3, etcd "+etcdVersion) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 }

@@ -31,13 +31,13 @@ var stalledCases = []stalledCase{
 		name:    "image that cannot be pulled",
 		setup:   func(*namespace) clusterOption { return withVersion("3.7.99") },
 		reason:  "ImagePullFailed",
-		phrases: []string{"ghcr.io/quorate/member:v0.1.0-etcd3.7.99", "spec.version"},
+		phrases: []string{"ghcr.io/quorate/member:v0.1.0-etcd3.7.99", "spec.version", etcdVersion},
 	},
 	{
 		name:    "unknown version",
 		setup:   func(*namespace) clusterOption { return withVersion("9.9.9") },
 		reason:  "VersionUnsupported",
-		phrases: []string{"9.9.9", "3.7.3"},
+		phrases: []string{"9.9.9", "3.7"},
 	},
 	{
 		name:    "StorageClass that does not exist",

@@ -42,7 +42,7 @@ func TestRelease(t *testing.T) {
 	assertCRDRelease(t, version)
 
 	ns.create(newBackupPVC(), newPVCStore())
-	for _, etcdRelease := range []string{"3.5.35", "3.6.16", etcdVersion} {
+	for _, etcdRelease := range []string{version35, version36, previousPatchVersion, etcdVersion} {
 		c := ns.createReadyCluster("etcd-"+strings.ReplaceAll(etcdRelease, ".", "-"), 1, func(c *v1alpha1.EtcdCluster) { c.Spec.Version = etcdRelease })
 		c.writeKeys("before", 20).verify()
 		c.createBackup(c.name, pvcStore).waitForComplete()

@@ -4,17 +4,47 @@ package e2e
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
-// hack/make/e2e.mk builds member images for these additional etcd versions.
-const (
-	previousPatchVersion = "3.7.2"
-	version36            = "3.6.16"
-	version35            = "3.5.35"
+// hack/make/e2e.mk builds member images for all published releases of etcd. The default image has etcdVersion.
+var (
+	etcdVersion          = publishedPatch("3.7", 0)
+	previousPatchVersion = publishedPatch("3.7", 1)
+	version36            = publishedPatch("3.6", 0)
+	version35            = publishedPatch("3.5", 0)
 )
+
+// publishedPatch returns a published patch of a line. The newest has the age 0.
+func publishedPatch(line string, age int) string {
+	patches := slices.DeleteFunc(etcd.PublishedReleases(), func(v etcd.Version) bool { return v.Line() != line })
+	return patches[len(patches)-1-age].String()
+}
+
+// TestRestartTakesNewestPatch verifies that a cluster on a line keeps its patch until a restart is requested, and then
+// takes the newest in one rollout, without a failed write.
+func TestRestartTakesNewestPatch(t *testing.T) {
+	t.Parallel()
+	c := newNamespace(t).createReadyCluster("demo", 3, withVersion(previousPatchVersion))
+	before := c.identities()
+	c.update(withVersion("3.7"))
+	c.waitForEvent("MarkVersion", previousPatchVersion)
+	leader := c.waitForReady().Status.Leader
+	c.assertUnchanged(before)
+	assertContains(t, c.runPlugin("status", "demo"), etcdVersion+" is available")
+
+	l := c.startLoad(lightLoad)
+	l.startPhase("to " + etcdVersion)
+	c.runPlugin("restart", "demo", "--yes")
+	c.waitForVersion(etcdVersion)
+	c.assertRolledOut(before, leader)
+	l.waitForWrites(20)
+	l.stopAndVerify()
+}
 
 // TestUpgradePatch verifies an upgrade to the next patch release and back, without a failed write.
 func TestUpgradePatch(t *testing.T) {

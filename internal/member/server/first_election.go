@@ -40,7 +40,7 @@ func (s *Server) ShouldCampaign(authorization *memberapi.Authorization) bool {
 // 100 entries, etcd drops them as soon as it applies them, and raft learns of that slightly later. If raft's status is
 // unavailable, the result is false and the normal timeout applies.
 func (s *Server) hasAppliedAllCommitted() bool {
-	status, known := s.raftStatus()
+	status, known := etcdline.ReadRaftStatus(s.ID())
 	return known && status.Applied >= etcdline.HardStateOf(status).Commit
 }
 
@@ -72,7 +72,7 @@ type election struct{ term, leader uint64 }
 // currentElection reads raft's status directly. etcd learns of a leader only after a disk write, and of a term only
 // after it applies an entry of that term.
 func (s *Server) currentElection() election {
-	if status, known := s.raftStatus(); known {
+	if status, known := etcdline.ReadRaftStatus(s.ID()); known {
 		return election{etcdline.HardStateOf(status).Term, status.Lead}
 	}
 	return election{leader: s.Server.Lead()}

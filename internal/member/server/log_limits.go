@@ -4,8 +4,7 @@ import (
 	"os"
 	"runtime/debug"
 
-	"go.etcd.io/etcd/server/v3/etcdserver"
-
+	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
@@ -36,22 +35,10 @@ func (l logLimits) lowerFor(entryBytes, memoryLimit int64) logLimits {
 	}
 }
 
-// applyTo changes the limits of a running etcd, which reads them each time that it has applied entries.
-//
-// etcd has no lock for them, as it has none for ForceSnapshot. The race is harmless: each field is one machine word, so
-// a read returns a value that was written.
-//
-//go:norace
-func (l logLimits) applyTo(e *etcdserver.EtcdServer) {
-	e.Cfg.SnapshotCount = l.snapshotEntries
-	// etcd first compares this field with the applied index, and then subtracts it. A change in between must not cause an underflow.
-	e.Cfg.SnapshotCatchUpEntries = min(l.catchUpEntries, max(e.Cfg.SnapshotCatchUpEntries, e.AppliedIndex()))
-}
-
 // limitLog adapts etcd's limits to the size of recent entries, and deletes the segments that a snapshot has released.
 func (s *Server) limitLog(configured logLimits, maxWALs uint) error {
 	limits := configured
-	defer func() { limits.applyTo(s.Server) }()
+	defer func() { etcdline.SetLogLimits(s.Server, limits.snapshotEntries, limits.catchUpEntries) }()
 	layout := volume.Layout(s.config.Dir)
 	segments, err := volume.ListSegments(layout.WALDir())
 	if err != nil || len(segments) < minSegments {

@@ -32,7 +32,7 @@ func (s *Server) checkLogMemory(ctx context.Context, configured logLimits) (isFu
 	s.monitor.logFull.Store(isFull)
 	if isFull && time.Since(s.monitor.lastLogCompaction) > logCompactionInterval {
 		s.monitor.lastLogCompaction = time.Now()
-		logLimits{snapshotEntries: 0, catchUpEntries: min(configured.catchUpEntries, max(1, catchUpEntries))}.applyTo(s.Server)
+		etcdline.SetLogLimits(s.Server, 0, min(configured.catchUpEntries, max(1, catchUpEntries)))
 		ctx, cancel := context.WithTimeout(ctx, logCompactionInterval/2)
 		defer cancel()
 		_, _ = s.Server.Alarm(ctx, &etcdserverpb.AlarmRequest{Action: etcdserverpb.AlarmRequest_GET}) // an entry without effect

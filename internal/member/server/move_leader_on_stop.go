@@ -2,7 +2,6 @@ package server
 
 import (
 	"context"
-	"expvar"
 	"fmt"
 	"time"
 
@@ -22,7 +21,7 @@ func (s *Server) TransferLeadership(ctx context.Context) (etcd.MemberID, error) 
 	}
 	ctx, cancel := context.WithTimeout(ctx, leaderTransferTimeout)
 	defer cancel()
-	status, known := s.raftStatus()
+	status, known := etcdline.ReadRaftStatus(s.ID())
 	if !known || len(status.Progress) == 0 {
 		return 0, s.transferToLongestConnected(ctx)
 	}
@@ -46,17 +45,6 @@ func (s *Server) transferToLongestConnected(ctx context.Context) error {
 	case <-ctx.Done():
 		return fmt.Errorf("move leadership: %w", ctx.Err())
 	}
-}
-
-// raftStatus returns raft's status. etcd exposes it only through expvar, and only for the last server that the process
-// started. known is false if that is another server.
-func (s *Server) raftStatus() (status etcdline.RaftStatus, known bool) {
-	published, ok := expvar.Get("raft.status").(expvar.Func)
-	if !ok {
-		return status, false
-	}
-	status, ok = published.Value().(etcdline.RaftStatus)
-	return status, ok && status.ID == uint64(s.ID())
 }
 
 // bestSuccessor chooses among the active voters in replicating state. It prefers the longest log, then the lowest ID

@@ -32,7 +32,7 @@ func (d *stallDetector) observe(etcdIndex, raftIndex uint64, sameLeader bool, no
 
 // isStalled reports whether etcd has stopped processing raft's output.
 func (s *Server) isStalled() bool {
-	status, known := s.raftStatus()
+	status, known := etcdline.ReadRaftStatus(s.ID())
 	etcdIndex := max(s.Server.CommittedIndex(), status.Applied) // etcd does not count the snapshot that it started from
 	return known && s.disk.observe(etcdIndex, etcdline.HardStateOf(status).Commit, status.Lead == uint64(s.Server.Leader()), time.Now())
 }

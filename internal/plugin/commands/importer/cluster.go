@@ -28,8 +28,8 @@ func (s *source) buildCluster(name string) (*v1alpha1.EtcdCluster, error) {
 	minor, _, _ := strings.Cut(rest, ".")
 	release, ok := etcd.DefaultRelease(major + "." + minor) // An import never changes the minor version.
 	if !ok {
-		return nil, exit.Errorf(exit.Stalled, "%s runs etcd %s, but Quorate supports 3.5 to 3.7. Upgrade it first, one minor version at a time",
-			s.statefulSet.Name, s.version)
+		return nil, exit.Errorf(exit.Stalled, "%s runs etcd %s, but Quorate supports only %s. Upgrade it first, one minor version at a time, or upgrade Quorate",
+			s.statefulSet.Name, s.version, strings.Join(etcd.SupportedLines(), ", "))
 	}
 	storage := v1alpha1.Storage{Size: resource.MustParse("8Gi")}
 	if s.pvc != nil {
@@ -43,7 +43,7 @@ func (s *source) buildCluster(name string) (*v1alpha1.EtcdCluster, error) {
 	c := &v1alpha1.EtcdCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.statefulSet.Namespace, Name: name},
 		Spec: v1alpha1.EtcdClusterSpec{
-			Replicas: min(9, replicas|1), Version: release.String(), Storage: storage, // Round up to an odd size: an even size adds no fault tolerance.
+			Replicas: min(9, replicas|1), Version: release.Line(), Storage: storage, // Round up to an odd size: an even size adds no fault tolerance.
 			Bootstrap: &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{
 				ClaimName: copyPVCName(name),
 				File:      snapshotFileName,

@@ -30,10 +30,10 @@ func TestBuildCluster(t *testing.T) {
 		wantRelease         string
 		wantVolume, wantErr string
 	}{
-		{"unchanged", 3, "3.6.4", 20 << 20, "8Gi", 3, "3.6.16", "8Gi", ""},
-		{"even number of replicas", 2, "3.5.1", 0, "8Gi", 3, "3.5.35", "8Gi", ""},
-		{"too many replicas", 11, "3.7.0", 0, "8Gi", 9, "3.7.3", "8Gi", ""},
-		{"database would exceed the quota", 1, "3.7.3", 3 << 30, "4Gi", 1, "3.7.3", "13Gi", ""},
+		{"unchanged", 3, "3.6.4", 20 << 20, "8Gi", 3, "3.6", "8Gi", ""},
+		{"even number of replicas", 2, "3.5.1", 0, "8Gi", 3, "3.5", "8Gi", ""},
+		{"too many replicas", 11, "3.7.0", 0, "8Gi", 9, "3.7", "8Gi", ""},
+		{"database would exceed the quota", 1, "3.7.3", 3 << 30, "4Gi", 1, "3.7", "13Gi", ""},
 		{"too old", 1, "3.4.27", 0, "8Gi", 0, "", "", "Upgrade it first"},
 		{"unknown", 1, "", 0, "8Gi", 0, "", "", "Upgrade it first"},
 	} {
