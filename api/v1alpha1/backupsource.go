@@ -25,7 +25,7 @@ type ExternalEtcd struct {
 
 	// Minor release of the etcd that verifies a backup, such as "3.6": the release that this
 	// etcd runs, or the next one. Required with verification Restore, otherwise unused.
-	// +kubebuilder:validation:Enum="3.5";"3.6";"3.7"
+	// +kubebuilder:validation:MaxLength=8
 	// +optional
 	VerifyWith string `json:"verifyWith,omitempty"`
 }

@@ -80,10 +80,11 @@ type EtcdClusterSpec struct {
 	// +optional
 	Replicas int32 `json:"replicas,omitempty"`
 
-	// Version of etcd to run, such as "3.7.3": three numbers without a leading
-	// "v". No default. If etcd cannot change to it directly, the members go
-	// through the versions in status.versionPath.
-	// +kubebuilder:validation:XValidation:rule=`self.matches('^(0|[1-9][0-9]{0,2})[.](0|[1-9][0-9]{0,2})[.](0|[1-9][0-9]{0,3})$')`,message="spec.version must be three numbers such as 3.7.3, without a leading v"
+	// Version of etcd to run: a line such as "3.7", in quotes, or a patch such as "3.7.2". No default.
+	// With a line, a new cluster gets the newest patch that Quorate publishes, and a running one takes
+	// it with its next requested restart. If etcd cannot change to the version directly, the members
+	// go through those in status.versionPath.
+	// +kubebuilder:validation:XValidation:rule=`self.matches('^(0|[1-9][0-9]{0,2})[.](0|[1-9][0-9]{0,2})([.](0|[1-9][0-9]{0,3}))?$')`,message="spec.version must be major.minor or major.minor.patch, without a leading v"
 	// +kubebuilder:validation:MaxLength=16
 	// +required
 	Version string `json:"version"`

@@ -64,6 +64,8 @@ const (
 	AnnotationFormed = GroupName + "/formed"
 	// AnnotationMember on a PVC is the ID of the member whose data the volume holds.
 	AnnotationMember = GroupName + "/member"
+	// AnnotationVersion on a PVC is the patch of etcd that Quorate chose, if spec.version names a line.
+	AnnotationVersion = GroupName + "/version"
 	// AnnotationJoining on a PVC is the ID of the learner that the volume was assigned to.
 	AnnotationJoining = GroupName + "/joining"
 	// AnnotationSuperseded on a PVC is the epoch of the volumes that replaced it in a restore.

@@ -4,6 +4,11 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // ClusterRecord is the operator's private memory of a cluster. It is not part of the API, and can change in any release.
 type ClusterRecord struct {
+	// The patch of etcd that was chosen, if spec.version names a line.
+	// +kubebuilder:validation:MaxLength=32
+	// +optional
+	Version string `json:"version,omitempty"`
+
 	// The operator's most recent action, recorded before it was performed.
 	// +optional
 	Intent *Intent `json:"intent,omitempty"`

@@ -27,13 +27,19 @@ type EtcdClusterStatus struct {
 	Version string `json:"version,omitempty"`
 
 	// The etcd versions that the members have yet to reach, in order, such as
-	// ["3.6.16", "3.7.3"]. The last is spec.version. Empty unless the version is
+	// ["3.6.16", "3.7.3"]. The last is for spec.version. Empty unless the version is
 	// changing.
 	// +kubebuilder:validation:MaxItems=16
 	// +kubebuilder:validation:items:MaxLength=32
 	// +listType=atomic
 	// +optional
 	VersionPath []string `json:"versionPath,omitempty"`
+
+	// A newer patch of etcd that this release of Quorate publishes. If spec.version
+	// is a line, the next requested restart takes it. Empty if there is none.
+	// +kubebuilder:validation:MaxLength=32
+	// +optional
+	AvailableVersion string `json:"availableVersion,omitempty"`
 
 	// Name of the leader's pod. Empty while there is no leader.
 	// +kubebuilder:validation:MaxLength=253

@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // constrainUpstreamTypes adds limits to fields whose types come from Kubernetes, and so cannot have markers. It also
@@ -20,6 +22,8 @@ func constrainUpstreamTypes(root schema) {
 		constrainMetadata(root, job+".metadata", ownKeys, identityKeys())
 		keepProperties(lookupField(root, job+".securityContext"), "runAsUser", "runAsGroup", "fsGroup", "fsGroupChangePolicy", "runAsNonRoot", "seccompProfile")
 	}
+
+	setKeywords(lookupField(root, "spec.external.verifyWith"), schema{"enum": etcd.SupportedLines()})
 
 	options := lookupPath(root, "properties", "spec", "properties", "etcd", "properties", "extraConfig", "additionalProperties")
 	setKeywords(options, schema{"maxLength": 256, "pattern": `^[^\r\n]*$`})
@@ -47,7 +51,7 @@ func constrainEnv(root schema, path, advice string, reserved ...string) {
 
 func setKeywords(target any, values schema) {
 	s, ok := target.(schema)
-	if !ok {
+	if !ok || s == nil {
 		return
 	}
 	for key, value := range values {

@@ -50,9 +50,9 @@ func constrainEtcdSettings(root schema) {
 			"%s is set by Quorate and cannot be changed; remove it",
 			"etcd has no setting %s; use the name of a flag, without the leading dashes"),
 	})
-	addRule(spec, versionRule("self.version.startsWith('3.5.')", "k in "+celList(since36),
+	addRule(spec, versionRule("(self.version + '.').startsWith('3.5.')", "k in "+celList(since36),
 		"etcd 3.5 has no setting %s; use its name in 3.5, which starts with experimental-, or remove it"))
-	addRule(spec, versionRule("!self.version.startsWith('3.5.')", fmt.Sprintf("k.startsWith('%s')", etcdsettings.ExperimentalPrefix),
+	addRule(spec, versionRule("!(self.version + '.').startsWith('3.5.')", fmt.Sprintf("k.startsWith('%s')", etcdsettings.ExperimentalPrefix),
 		"only etcd 3.5 has the setting %s; use the name without the prefix experimental-, or feature-gates, or remove it"))
 }
 

@@ -421,6 +421,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: rewind
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Rewind
+    - name: version
+      type:
+        scalar: string
     - name: volumesOwned
       type:
         scalar: boolean
@@ -901,6 +904,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: auth
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.AuthStatus
+    - name: availableVersion
+      type:
+        scalar: string
     - name: clusterID
       type:
         scalar: string

@@ -139,6 +139,7 @@ spec:
                     - "3.5"
                     - "3.6"
                     - "3.7"
+                    maxLength: 8
                     type: string
                 required:
                 - endpoints

@@ -3697,15 +3697,16 @@ spec:
                 type: object
               version:
                 description: |-
-                  Version of etcd to run, such as "3.7.3": three numbers without a leading
-                  "v". No default. If etcd cannot change to it directly, the members go
-                  through the versions in status.versionPath.
+                  Version of etcd to run: a line such as "3.7", in quotes, or a patch such as "3.7.2". No default.
+                  With a line, a new cluster gets the newest patch that Quorate publishes, and a running one takes
+                  it with its next requested restart. If etcd cannot change to the version directly, the members
+                  go through those in status.versionPath.
                 maxLength: 16
                 type: string
                 x-kubernetes-validations:
-                - message: spec.version must be three numbers such as 3.7.3, without
-                    a leading v
-                  rule: self.matches('^(0|[1-9][0-9]{0,2})[.](0|[1-9][0-9]{0,2})[.](0|[1-9][0-9]{0,3})$')
+                - message: spec.version must be major.minor or major.minor.patch,
+                    without a leading v
+                  rule: self.matches('^(0|[1-9][0-9]{0,2})[.](0|[1-9][0-9]{0,2})([.](0|[1-9][0-9]{0,3}))?$')
             required:
             - storage
             - version
@@ -3755,10 +3756,11 @@ spec:
                 ''downgrade-check-time'', ''enable-distributed-tracing'', ''feature-gates'',
                 ''snapshot-catchup-entries'', ''warning-apply-duration'', ''warning-unary-request-duration'',
                 ''watch-progress-notify-interval''])[0]])'
-              rule: '!(self.version.startsWith(''3.5.'') && has(self.etcd) && has(self.etcd.extraConfig)
-                && self.etcd.extraConfig.exists(k, k in [''bootstrap-defrag-threshold-megabytes'',
-                ''compact-hash-check-time'', ''compaction-batch-limit'', ''compaction-sleep-interval'',
-                ''corrupt-check-time'', ''distributed-tracing-address'', ''distributed-tracing-instance-id'',
+              rule: '!((self.version + ''.'').startsWith(''3.5.'') && has(self.etcd)
+                && has(self.etcd.extraConfig) && self.etcd.extraConfig.exists(k, k
+                in [''bootstrap-defrag-threshold-megabytes'', ''compact-hash-check-time'',
+                ''compaction-batch-limit'', ''compaction-sleep-interval'', ''corrupt-check-time'',
+                ''distributed-tracing-address'', ''distributed-tracing-instance-id'',
                 ''distributed-tracing-sampling-rate'', ''distributed-tracing-service-name'',
                 ''downgrade-check-time'', ''enable-distributed-tracing'', ''feature-gates'',
                 ''snapshot-catchup-entries'', ''warning-apply-duration'', ''warning-unary-request-duration'',
@@ -3768,8 +3770,8 @@ spec:
               messageExpression: '''only etcd 3.5 has the setting %s; use the name
                 without the prefix experimental-, or feature-gates, or remove it''.format([self.etcd.extraConfig.filter(k,
                 k.startsWith(''experimental-''))[0]])'
-              rule: '!(!self.version.startsWith(''3.5.'') && has(self.etcd) && has(self.etcd.extraConfig)
-                && self.etcd.extraConfig.exists(k, k.startsWith(''experimental-'')))'
+              rule: '!(!(self.version + ''.'').startsWith(''3.5.'') && has(self.etcd)
+                && has(self.etcd.extraConfig) && self.etcd.extraConfig.exists(k, k.startsWith(''experimental-'')))'
           status:
             default: {}
             description: |-
@@ -3814,6 +3816,12 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                 type: object
+              availableVersion:
+                description: |-
+                  A newer patch of etcd that this release of Quorate publishes. If spec.version
+                  is a line, the next requested restart takes it. Empty if there is none.
+                maxLength: 32
+                type: string
               clusterID:
                 description: |-
                   The cluster's ID as etcd prints it, in hexadecimal. Set once the cluster is formed. Only
@@ -4598,6 +4606,11 @@ spec:
                     - clusterID
                     - revision
                     type: object
+                  version:
+                    description: The patch of etcd that was chosen, if spec.version
+                      names a line.
+                    maxLength: 32
+                    type: string
                   volumesOwned:
                     description: |-
                       Whether the PVCs may have the EtcdCluster as their owner, so that they are deleted with
@@ -4797,7 +4810,7 @@ spec:
               versionPath:
                 description: |-
                   The etcd versions that the members have yet to reach, in order, such as
-                  ["3.6.16", "3.7.3"]. The last is spec.version. Empty unless the version is
+                  ["3.6.16", "3.7.3"]. The last is for spec.version. Empty unless the version is
                   changing.
                 items:
                   maxLength: 32

@@ -3,6 +3,8 @@ package server
 import (
 	"testing"
 	"time"
+
+	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
 func TestStalledDisk(t *testing.T) {
@@ -23,5 +25,13 @@ func TestStalledDisk(t *testing.T) {
 		if got := w.observe(c.etcdIndex, c.raftIndex, c.sameLeader, startTime.Add(time.Minute)); got != c.wantStalled {
 			t.Errorf("%s: %t", name, got)
 		}
+	}
+}
+
+// TestRaftStatus verifies that etcd still exposes raft's status. It is not parallel, because only the last server does.
+func TestRaftStatus(t *testing.T) {
+	s := startSingleMember(t)
+	if status, known := etcdline.ReadRaftStatus(s.ID()); !known || etcdline.HardStateOf(status).Commit == 0 {
+		t.Errorf("raft's status is %v, known: %t", status, known)
 	}
 }

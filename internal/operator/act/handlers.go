@@ -101,6 +101,10 @@ var handlers = []actionHandler{
 	handler((*Actor).downgrade),
 	handler((*Actor).cancelDowngrade),
 
+	// action/version.go
+	recordingHandler((*Actor).recordVersion),
+	handler((*Actor).markVersion),
+
 	// action/volumes.go
 	handler((*Actor).markVolumes),
 	handler((*Actor).expandVolumes),

@@ -53,6 +53,7 @@ func (a *Actor) markVolume(ctx context.Context, s *Scope, name etcd.MemberName, 
 	if memberID != "" {
 		metav1.SetMetaDataAnnotation(&pvc.ObjectMeta, v1alpha1.AnnotationMember, memberID)
 	}
+	setVersionAnnotation(pvc, s.Cluster)
 	for key, value := range resource.CacheLabels(s.Cluster.Name) { // A manually created PVC lacks these labels.
 		metav1.SetMetaDataLabel(&pvc.ObjectMeta, key, value)
 	}

@@ -15,7 +15,9 @@ const maxRequestMessageBytes = 2048
 
 // recordRestart writes status.record.restart.
 func (a *Actor) recordRestart(ctx context.Context, s *Scope, step action.RecordRestart) error {
-	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) { status.Record.Restart = s.RestartRecord })
+	return a.recordIntent(ctx, s, step, func(status *v1alpha1.EtcdClusterStatus) {
+		status.Record.Restart, status.Record.Version = s.RestartRecord, step.Version
+	})
 }
 
 // recordRequest writes status.request.

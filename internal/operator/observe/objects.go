@@ -31,6 +31,7 @@ func (o *Observer) observeObjects(ctx context.Context, c *v1alpha1.EtcdCluster, 
 	input.Nodes = o.countEligibleNodes(ctx, c)
 	input.SerialEvictions = o.needsSerialEvictions(ctx, res)
 	input.Restart = res.observeRestartRequests(c, input)
+	res.observeVersion(c, input)
 	rendered := o.Renderer.Render(resource.WithVersion(c, res.observeVersionPath(c, input)), input)
 	res.DesiredObjects = rendered.Objects
 	res.Observation.ClaimTemplateDiff = rendered.ClaimTemplateDiff

@@ -177,7 +177,7 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 	return res, o.observeAdmission(ctx, cluster, res)
 }
 
-// buildDesired extracts the planner's inputs from the spec and the annotations.
+// buildDesired extracts the planner's inputs from the spec and the annotations. observeVersion adds the version.
 func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 	d := state.Desired{
 		Defragmentation:   desiredDefragmentation(c, now),
@@ -187,7 +187,6 @@ func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 		Replicas:         int(c.Spec.Replicas),
 		FromBackup:       resource.UsesSendJob(c),
 		KeepRevisions:    resource.DrillScheduleName(c) != "",
-		Version:          c.Spec.Version,
 		Paused:           c.Spec.Paused,
 		AssignedOperator: c.Annotations[v1alpha1.AnnotationOperator],
 		Supervised:       c.Spec.Update.Mode == v1alpha1.UpdateSupervised,

@@ -55,6 +55,7 @@ func summarizePVC(c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim, m 
 		ClusterID:         parseClusterID(pvc.Annotations[v1alpha1.AnnotationFormed]),
 		MemberID:          parseMemberID(pvc.Annotations[v1alpha1.AnnotationMember]),
 		AssignedToLearner: pvc.Annotations[v1alpha1.AnnotationJoining] != "",
+		Version:           pvc.Annotations[v1alpha1.AnnotationVersion],
 		Created:           pvc.CreationTimestamp.Unix(),
 		Deleting:          pvc.DeletionTimestamp != nil,
 		StorageClass:      ptr.Deref(pvc.Spec.StorageClassName, ""),

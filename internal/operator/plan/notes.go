@@ -30,7 +30,7 @@ func (p *planner) addNotes(d Decision) Decision {
 		d.Message += p.pendingRestoreNote()
 	}
 	d = p.addRewindNote(p.addNetworkNote(d))
-	d.Message += p.relocationNote() + p.localVolumeNote(d) + p.ignoredReplaceNote()
+	d.Message += p.imageVersionNote(d) + p.relocationNote() + p.localVolumeNote(d) + p.ignoredReplaceNote()
 	if advice := p.displacementAdvice(); advice != "" { // Only the user can resolve this.
 		d.Outcome, d.Message = OutcomeBlocked, d.Message+advice
 	}

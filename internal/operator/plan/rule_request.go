@@ -24,9 +24,10 @@ func recordRestartRequests(p *planner) *Decision {
 	case !requests.Unrecorded:
 		return nil
 	case requests.NewSource == "":
-		return act(action.RecordRestart{}, reason.RollingOut, "Recording an earlier restart request. It causes no new restart.")
+		return act(action.RecordRestart{Version: p.ChosenPatch()}, reason.RollingOut, "Recording an earlier restart request. It causes no new restart.")
 	default:
-		return act(action.RecordRestart{}, reason.RollingOut, fmt.Sprintf("A restart of all members was requested with %s.", requests.NewSource))
+		return act(action.RecordRestart{Version: p.ChosenPatch()}, reason.RollingOut,
+			fmt.Sprintf("A restart of all members was requested with %s.", requests.NewSource))
 	}
 }
 

@@ -6,8 +6,50 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
+
+// recordChosenPatch keeps the patch for a line in the status, so that another release of Quorate does not choose again.
+func recordChosenPatch(p *planner) *Decision {
+	switch patch := p.ChosenPatch(); patch {
+	case p.Record.Version:
+		return nil
+	case "":
+		return act(action.RecordVersion{}, reason.UpdatingObjects, fmt.Sprintf("spec.version is %s, so Quorate no longer chooses the patch.", p.Version))
+	default:
+		return act(action.RecordVersion{Version: patch}, reason.UpdatingObjects,
+			fmt.Sprintf("Choosing etcd %s for spec.version %s.", patch, state.ReleaseLine(patch)))
+	}
+}
+
+// markChosenPatch updates the copy of that record on the PVCs. MarkVolumes writes the first one.
+func markChosenPatch(p *planner) *Decision {
+	pvcs := state.PVCNames(list.Filter(p.Members, func(m state.Member) bool {
+		return m.PVC != nil && m.PVC.Version != p.Record.Version && m.PVC.Marked && m.PVC.ClusterID == p.Record.ClusterID && !m.PVC.Deleting
+	}))
+	if len(pvcs) == 0 {
+		return nil
+	}
+	return act(action.MarkVersion{PVCs: pvcs}, reason.MarkingVolumes, fmt.Sprintf("Updating the annotations of the PVCs for etcd %s.", p.Version))
+}
+
+// imageVersionNote names the versions that work if a member image cannot be pulled. It is empty, or starts with a space.
+func (p *planner) imageVersionNote(d Decision) (note string) {
+	if d.Reason != reason.ImagePullFailed {
+		return ""
+	}
+	next, supported := p.nextSupportedVersion()
+	if supported && !next.Published() {
+		note = fmt.Sprintf(" This release of Quorate publishes no image for etcd %s. Build one, or set spec.version to a published patch: %s.",
+			next, strings.Join(list.Map(etcd.PublishedReleases(), etcd.Version.String), ", "))
+	}
+	if current, known := p.templateVersion(); p.FollowsLine && known && current != next && current.Line() == state.ReleaseLine(p.Version) {
+		note += fmt.Sprintf(" To keep the current patch, set spec.version to %s.", current)
+	}
+	return note
+}
 
 // rejectUnsupportedVersion starts no pod with an unsupported etcd version. A formed cluster keeps its current version
 // instead (see checkVersionChange), but only if a StatefulSet or a pod shows which version that is.
@@ -71,6 +113,6 @@ func (p *planner) versionsInUse() []etcd.Version {
 }
 
 func unsupportedVersionMessage(version string) string {
-	return fmt.Sprintf("This release of Quorate does not support spec.version %q. Set it to a release of etcd that it supports (%s), such as 3.7.3.",
+	return fmt.Sprintf("This release of Quorate does not support spec.version %q. Set it to a release of etcd that it supports: %s.",
 		version, strings.Join(etcd.SupportedLines(), ", "))
 }

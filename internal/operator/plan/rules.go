@@ -28,6 +28,8 @@ var preconditionRules = []rule{
 	{"claimRetention", retainPVCs},
 	// Record requests to restart all members, before a later rule can recreate the StatefulSet that holds one.
 	{"restartRequest", recordRestartRequests},
+	// Record the patch that was chosen for a line in spec.version.
+	{"chosenPatch", recordChosenPatch},
 	// Accept, refuse or end a request to defragment or to move leadership. This only writes the status.
 	{"request", trackRequest},
 	// Stop here while spec.paused is true.
@@ -82,6 +84,8 @@ var workloadRules = []rule{
 	{"podUpdate", updatePodsInPlace},
 	// Force-delete pods whose Node no longer exists.
 	{"orphanedPods", deleteOrphanedPods},
+	// Copy the chosen patch to the PVCs, where it outlives the EtcdCluster.
+	{"chosenPatchOnClaims", markChosenPatch},
 }
 
 // lifecycleRules form the cluster exactly once, and stop and start it as a whole.

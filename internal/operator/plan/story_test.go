@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/sim"
+	_ "github.com/quorate/quorate/test/fixedreleases"
 )
 
 // TestStories verifies the decisions in testdata/*.txt. To regenerate the expected output, run

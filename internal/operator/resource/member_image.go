@@ -95,7 +95,8 @@ func newImageRecord(image, version string, settings agentSettings) *v1alpha1.Mem
 // verifyingVersion returns the etcd version that verifies the cluster's backups and runs its drills. Within the line
 // that the members run, it is that of the recorded image, which is known to exist.
 func verifyingVersion(c *v1alpha1.EtcdCluster) string {
-	running := cmp.Or(c.Status.Version, c.Spec.Version)
+	chosen, _ := ChooseVersion(c, VersionEvidence{}, false)
+	running := cmp.Or(c.Status.Version, chosen)
 	if kept := c.Status.Record.MemberImage; kept != nil && state.ReleaseLine(kept.Version) == state.ReleaseLine(running) {
 		return kept.Version
 	}

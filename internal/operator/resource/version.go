@@ -8,14 +8,18 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// WithVersion returns the cluster as it is rendered while its members go through a version on the way to spec.version.
+// WithVersion returns the cluster as it is rendered for a release: the result of ChooseVersion, or a step on the way to it.
+// The result shares memory with c.
 func WithVersion(c *v1alpha1.EtcdCluster, version string) *v1alpha1.EtcdCluster {
 	if version == c.Spec.Version {
 		return c
 	}
-	c = c.DeepCopy()
-	c.Spec.Version, c.Spec.Etcd.ExtraConfig = version, etcdsettings.Translate(c.Spec.Etcd.ExtraConfig, state.ReleaseLine(version))
-	return c
+	rendered := *c
+	rendered.Spec.Version = version
+	if line := state.ReleaseLine(version); line != c.Spec.Version { // The settings are written for spec.version.
+		rendered.Spec.Etcd.ExtraConfig = etcdsettings.Translate(c.Spec.Etcd.ExtraConfig, line)
+	}
+	return &rendered
 }
 
 // TemplateVersion returns the etcd version that members are currently started with, or "" if it is unknown.

@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // securedCondition returns the Secured condition, which is false if TLS is disabled or the etcd version has known
@@ -46,19 +47,35 @@ func findVulnerabilities(v View) string {
 			continue
 		}
 		fallbackVersion = ""
-		if message := describeVulnerabilities(m.Agent.Binary); message != "" {
+		if message := describeVulnerabilities(m.Agent.Binary, v.Desired); message != "" {
 			return message
 		}
 	}
-	return describeVulnerabilities(fallbackVersion)
+	return describeVulnerabilities(fallbackVersion, v.Desired)
 }
 
-func describeVulnerabilities(release string) string {
+func describeVulnerabilities(release string, desired state.Desired) string {
 	version, err := etcd.ParseVersion(release)
 	known := version.Vulnerabilities()
 	if err != nil || len(known) == 0 {
 		return ""
 	}
-	fixed, _ := etcd.DefaultRelease(version.Line())
-	return fmt.Sprintf("etcd %s has known vulnerabilities (%s). Set spec.version to %s or a later patch.", version, strings.Join(known, "; "), fixed)
+	return fmt.Sprintf("etcd %s has known vulnerabilities (%s). %s", version, strings.Join(known, "; "), adviseFixedVersion(version, desired))
+}
+
+// adviseFixedVersion says how members get from a vulnerable release to a published one.
+func adviseFixedVersion(running etcd.Version, desired state.Desired) string {
+	target, supported := desired.SupportedVersion()
+	if !supported {
+		target = running
+	}
+	fixed, _ := etcd.DefaultRelease(target.Line())
+	switch {
+	case len(target.Vulnerabilities()) == 0:
+		return fmt.Sprintf("The pending change to %s fixes them. See condition Ready.", target)
+	case desired.FollowsLine:
+		return fmt.Sprintf("To get %s, restart the members: run `kubectl quorate restart`, or set spec.update.restartAfter to the current time.", fixed)
+	default:
+		return fmt.Sprintf("Set spec.version to %s or a later patch.", fixed)
+	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/test/advice"
+	_ "github.com/quorate/quorate/test/fixedreleases"
 )
 
 // TestSecuredAdvice follows the advice of the condition Secured until it is True.

@@ -39,6 +39,7 @@ func ForCluster(v View, previous []metav1.Condition, now metav1.Time) v1alpha1.E
 		Members:             buildMemberStatuses(v),
 		Version:             lowestRunningVersion(v.Observation),
 		VersionPath:         v.Observation.VersionPath,
+		AvailableVersion:    v.Desired.NewerPatch(),
 		CompletedCARotation: v.Observation.Record.CompletedRotation,
 	}
 	for _, m := range v.Observation.Members {

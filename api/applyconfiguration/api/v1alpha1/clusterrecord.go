@@ -7,6 +7,8 @@ package v1alpha1
 //
 // ClusterRecord is the operator's private memory of a cluster. It is not part of the API, and can change in any release.
 type ClusterRecordApplyConfiguration struct {
+	// The patch of etcd that was chosen, if spec.version names a line.
+	Version *string `json:"version,omitempty"`
 	// The operator's most recent action, recorded before it was performed.
 	Intent *IntentApplyConfiguration `json:"intent,omitempty"`
 	// How the cluster was bootstrapped: with which token, and on which volumes.
@@ -43,6 +45,14 @@ type ClusterRecordApplyConfiguration struct {
 // apply.
 func ClusterRecord() *ClusterRecordApplyConfiguration {
 	return &ClusterRecordApplyConfiguration{}
+}
+
+// WithVersion sets the Version field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Version field is set to the value of the last call.
+func (b *ClusterRecordApplyConfiguration) WithVersion(value string) *ClusterRecordApplyConfiguration {
+	b.Version = &value
+	return b
 }
 
 // WithIntent sets the Intent field in the declarative configuration to the given value

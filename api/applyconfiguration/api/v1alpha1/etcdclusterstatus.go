@@ -23,9 +23,12 @@ type EtcdClusterStatusApplyConfiguration struct {
 	// The etcd version that every member has reached.
 	Version *string `json:"version,omitempty"`
 	// The etcd versions that the members have yet to reach, in order, such as
-	// ["3.6.16", "3.7.3"]. The last is spec.version. Empty unless the version is
+	// ["3.6.16", "3.7.3"]. The last is for spec.version. Empty unless the version is
 	// changing.
 	VersionPath []string `json:"versionPath,omitempty"`
+	// A newer patch of etcd that this release of Quorate publishes. If spec.version
+	// is a line, the next requested restart takes it. Empty if there is none.
+	AvailableVersion *string `json:"availableVersion,omitempty"`
 	// Name of the leader's pod. Empty while there is no leader.
 	Leader *string `json:"leader,omitempty"`
 	// Number of voting members. Without a quorum, it is an estimate.
@@ -109,6 +112,14 @@ func (b *EtcdClusterStatusApplyConfiguration) WithVersionPath(values ...string) 
 	for i := range values {
 		b.VersionPath = append(b.VersionPath, values[i])
 	}
+	return b
+}
+
+// WithAvailableVersion sets the AvailableVersion field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the AvailableVersion field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithAvailableVersion(value string) *EtcdClusterStatusApplyConfiguration {
+	b.AvailableVersion = &value
 	return b
 }
 

@@ -1,4 +1,4 @@
-# want: spec.version must be three numbers such as 3.7.3 | without a leading v
+# want: spec.version must be major.minor or major.minor.patch | without a leading v
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

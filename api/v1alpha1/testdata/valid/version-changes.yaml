@@ -12,6 +12,6 @@ kind: EtcdCluster
 metadata:
   name: version-changes
 spec:
-  version: 3.7.3
+  version: "3.7"
   storage:
     size: 8Gi

@@ -4,7 +4,10 @@ import "github.com/quorate/quorate/internal/operator/plan/state"
 
 // RecordRestart writes the observed restart requests to status.record.restart. A stale StatefulSet would show a former
 // request as a new one, so the action needs a live observation.
-type RecordRestart struct{}
+type RecordRestart struct {
+	// Version is as in RecordVersion. It is part of the same write, because only an unrecorded request raises the patch.
+	Version string
+}
 
 func (RecordRestart) describe() Description { return Description{Name: "RecordRestart"} }
 

@@ -29,7 +29,7 @@ func (s *Story) Observe() state.Observation {
 	o.Deleting, o.Waking, o.QuorumLossTimedOut, o.OwnerRefsToAdd = overlay.Deleting, overlay.Waking, overlay.QuorumLossTimedOut, overlay.OwnerRefsToAdd
 	o.UnlabeledPVCs, o.RestoreSkipped, o.PVCsToLabel = overlay.UnlabeledPVCs, overlay.RestoreSkipped, overlay.PVCsToLabel
 	o.ClaimTemplateDiff = overrideMessage(o.ClaimTemplateDiff, overlay.ClaimTemplateDiff)
-	o.RestartRequests, o.Record.Request = overlay.RestartRequests, overlay.Record.Request
+	o.RestartRequests, o.Record.Request, o.Record.Version = overlay.RestartRequests, overlay.Record.Request, overlay.Record.Version
 	o.Objects = slices.Clone(overlay.Objects)
 	i := slices.IndexFunc(o.Objects, func(o state.Object) bool { return o.Kind == "StatefulSet" && o.State == state.ObjectCurrent })
 	if i >= 0 && s.model.sts.absent {
@@ -56,6 +56,9 @@ func (s *Story) Observe() state.Observation {
 	}
 	for i := range o.Members {
 		s.overlayMember(i, &o.Members[i])
+		if pvc := o.Members[i].PVC; pvc != nil {
+			pvc.Version = s.versions.onPVCs
+		}
 	}
 	s.overlayImage(&o)
 	s.overlayRestore(&o)

@@ -105,6 +105,7 @@ func (s *Story) clusterKeywords() keywords {
 	return keywords{
 		"replicas": &spec.replicas, "paused": &spec.paused, "hibernated": &spec.hibernated,
 		"version": &d.Version, "operator": &d.AssignedOperator, "supervised": &d.Supervised, "approve": &d.ApprovedRestart,
+		"line":     &d.FollowsLine, // spec.version is the line of "version"
 		"queued":   &s.overlay.RolloutLimitReached,
 		"deleting": &o.Deleting, "waking": &o.Waking, "compact": &d.CompactWhenNeeded, "defaultQuota": &d.QuotaFollowsVolume,
 		"podRefused": func(value string) { o.Template.PodRejection = parseProblem(value) },

@@ -16,6 +16,7 @@ type versionState struct {
 	cluster   string // the cluster version
 	downgrade string // the minor version that a downgrade targets
 	pinned    bool   // etcd has not raised the cluster version yet
+	onPVCs    string // the annotation of all PVCs
 	// configs has the model's configuration revision for each etcd version. It is nil before requestVersion.
 	configs map[string]uint8
 }
@@ -35,6 +36,12 @@ func (s *Story) applyToVersions(a action.Action) {
 	switch a := a.(type) {
 	case action.UpdateTemplate:
 		s.overlay.Template.Version = s.nextVersion()
+	case action.RecordVersion:
+		s.overlay.Record.Version = a.Version
+	case action.RecordRestart:
+		s.overlay.Record.Version = a.Version
+	case action.MarkVersion, action.MarkVolumes:
+		s.versions.onPVCs = s.overlay.Record.Version
 	case action.PrepareMember:
 		if m := &s.members[ordinalOf(a.Name)]; m.volume.versionBlocker != "" {
 			m.versionStep = &memberapi.UpgradePreparation{To: a.To, State: memberapi.PreparationBlocked, Message: m.volume.versionBlocker}

@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/state"
+	_ "github.com/quorate/quorate/test/fixedreleases"
 	"github.com/quorate/quorate/test/promise"
 )
 

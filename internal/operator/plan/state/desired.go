@@ -6,8 +6,10 @@ import "github.com/quorate/quorate/internal/lib/etcd"
 type Desired struct {
 	// Replicas is the desired number of voters.
 	Replicas int
-	// Version is spec.version. Only its pattern has been validated; see SupportedVersion.
+	// Version is the etcd release that spec.version stands for. It may be invalid; see SupportedVersion.
 	Version string
+	// FollowsLine is true if spec.version names a line, for which Quorate has chosen Version.
+	FollowsLine bool
 	// FromBackup is true if the cluster is bootstrapped from a backup.
 	FromBackup bool
 	// KeepRevisions is true if the backup is restored with its exact revisions and history, so that a drill can
@@ -64,6 +66,23 @@ type Desired struct {
 func (d Desired) SupportedVersion() (etcd.Version, bool) {
 	v, err := etcd.ParseVersion(d.Version)
 	return v, err == nil && v.Supported()
+}
+
+// ChosenPatch returns the value that Record.Version should have.
+func (d Desired) ChosenPatch() string {
+	if d.FollowsLine {
+		return d.Version
+	}
+	return ""
+}
+
+// NewerPatch returns the newest published patch of Version's line, or "" if that is not newer than Version.
+func (d Desired) NewerPatch() string {
+	v, _ := d.SupportedVersion()
+	if newest, ok := etcd.DefaultRelease(v.Line()); ok && newest.Compare(v) > 0 {
+		return newest.String()
+	}
+	return ""
 }
 
 // Defragmentation is the policy for routine defragmentation.

@@ -129,4 +129,6 @@ type PVC struct {
 	Expandable bool
 	// PendingExpansion describes the incomplete part of a volume expansion. It is empty if there is none.
 	PendingExpansion string
+	// Version is the copy of Record.Version in an annotation.
+	Version string
 }

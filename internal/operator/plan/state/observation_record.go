@@ -32,6 +32,8 @@ type Record struct {
 	Epoch int
 	// Restore is the restore that is in progress, or else the last one. It is nil if there is none.
 	Restore *RestoreRecord
+	// Version is the patch that was chosen for a line in spec.version, or empty.
+	Version string
 }
 
 // JoiningLearner binds a member ID to the only volume that may use it. A learner that has lost its volume may have

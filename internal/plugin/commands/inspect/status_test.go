@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
+	_ "github.com/quorate/quorate/test/fixedreleases"
 )
 
 // TestStatusOutput verifies the output of the status command for each cluster in testdata/status.txt. Update the file
@@ -124,5 +125,18 @@ func assertIgnoresMessages(t *testing.T, c *v1alpha1.EtcdCluster) {
 	wantStep, wantCode := runStatus(c.DeepCopy())
 	if step, code := runStatus(masked); step != wantStep || code != wantCode {
 		t.Errorf("without messages: got %q and exit code %d, want %q and %d", step, code, wantStep, wantCode)
+	}
+}
+
+func TestVersionOnLine(t *testing.T) {
+	for want, s := range map[string]Summary{
+		"etcd 3.7":                        {},
+		"etcd 3.7.2":                      {Version: "3.7.2"},
+		"etcd 3.7.2 (3.7.3 is available)": {Version: "3.7.2", AvailableVersion: "3.7.3"},
+		"etcd 3.7.2, changing to 3.7.3":   {Version: "3.7.2", VersionPath: []string{"3.7.3"}},
+	} {
+		if s.DesiredVersion = "3.7"; s.formatVersion() != want {
+			t.Errorf("got %q, want %q", s.formatVersion(), want)
+		}
 	}
 }

@@ -78,13 +78,14 @@ func (s Summary) formatQuorum() string {
 }
 
 func (s Summary) formatVersion() string {
-	if len(s.VersionPath) > 1 {
+	switch version := cmp.Or(s.Version, s.DesiredVersion); {
+	case len(s.VersionPath) > 0:
 		return fmt.Sprintf("etcd %s, changing to %s", cmp.Or(s.Version, "not running"), strings.Join(s.VersionPath, ", then "))
+	case s.AvailableVersion != "":
+		return fmt.Sprintf("etcd %s (%s is available)", version, s.AvailableVersion)
+	default:
+		return "etcd " + version
 	}
-	if s.Version == s.DesiredVersion || s.Version == "" {
-		return "etcd " + s.DesiredVersion
-	}
-	return fmt.Sprintf("etcd %s, changing to %s", s.Version, s.DesiredVersion)
 }
 
 func (s Summary) printMembers(out io.Writer) {

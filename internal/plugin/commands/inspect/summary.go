@@ -45,6 +45,8 @@ type Summary struct {
 	// AgentProblem and Agents are the reason and the message of the MembersUpToDate condition if that is False.
 	AgentProblem string `json:"agentProblem,omitempty"`
 	Agents       string `json:"agents,omitempty"`
+	// AvailableVersion is a newer patch that the operator could run.
+	AvailableVersion string `json:"availableVersion,omitempty"`
 	// Timeline is the value for spec.replacesTimeline of an EtcdRestore.
 	Timeline string `json:"timeline,omitempty"`
 	// TimelineOrigin says how the timeline began, if it has a parent.
@@ -102,7 +104,7 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 	s := Summary{
 		Name: c.Name, Namespace: c.Namespace, Ready: etcdcluster.IsReady(c), Quorum: c.Status.Quorum, Leader: c.Status.Leader,
 		Voters: c.Status.Voters, HealthyVoters: c.Status.HealthyVoters,
-		Version: c.Status.Version, DesiredVersion: c.Spec.Version, VersionPath: c.Status.VersionPath,
+		Version: c.Status.Version, DesiredVersion: c.Spec.Version, VersionPath: c.Status.VersionPath, AvailableVersion: c.Status.AvailableVersion,
 		Timeline: c.Status.ClusterID, Alarms: []string{}, Members: []MemberSummary{},
 		Certificates: etcdcluster.ConditionMessage(c, v1alpha1.ConditionCertificatesValid), Backups: etcdcluster.ConditionMessage(c, v1alpha1.ConditionBackupHealthy),
 		Auth: summarizeAuth(c), State: fleet.StateOf(c), Kind: v1alpha1.KindEtcdCluster,

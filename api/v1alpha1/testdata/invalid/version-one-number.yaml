@@ -1,9 +1,9 @@
-# want: spec.version must be three numbers
+# want: spec.version must be major.minor
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
-  name: version-two-numbers
+  name: version-one-number
 spec:
-  version: "3.7"
+  version: "3"
   storage:
     size: 8Gi
