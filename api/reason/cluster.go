@@ -354,7 +354,7 @@ const (
 	// Next: Fix the cause that the message gives, or wait for the schedule's next backup.
 	DrillFailed Reason = "DrillFailed"
 	// KnownVulnerabilities: members run a release of etcd with known vulnerabilities.
-	// Next: Set spec.version to the release that the message names: docs/upgrade.md.
+	// Next: Set spec.version to the patch that the message names or, for a cluster on a line, restart the members: docs/upgrade.md.
 	KnownVulnerabilities Reason = "KnownVulnerabilities"
 	// AgentsCurrent: the members run the operator's member image, or will start with it.
 	AgentsCurrent Reason = "AgentsCurrent"
