@@ -20,7 +20,7 @@ import (
 )
 
 // pinnedEarlierCommit is the earlier build until there is a release.
-const pinnedEarlierCommit = "HEAD"
+const pinnedEarlierCommit = "ae22d82422764141c5ba94dcbc8bf9b4a00ddc1e"
 
 const (
 	// earlierVersion starts the version that `make e2e-earlier` gives the earlier build.

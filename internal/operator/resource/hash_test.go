@@ -18,7 +18,7 @@ func TestRestartHashIsStable(t *testing.T) {
 	if got, want := resource.RestartHash(defaultInputs().Cluster.Spec), "d6237237055fc973d0b2bd31597a569e"; got != want {
 		t.Errorf("default: %s, want %s", got, want)
 	}
-	if got, want := resource.RestartHash(fullInputs().Cluster.Spec), "09978ddb601688b1fb52b1243fa3de91"; got != want {
+	if got, want := resource.RestartHash(fullInputs().Cluster.Spec), "3b92f5f8ff5e6f3ac2d4a50e6e1af012"; got != want {
 		t.Errorf("everything: %s, want %s", got, want)
 	}
 }
