@@ -24,7 +24,6 @@ type operator struct {
 // operatorConfig configures the Deployment of a test's operator.
 type operatorConfig struct {
 	crashPoint     string
-	image          string // empty means operatorImage
 	flags          []string
 	watchNamespace string
 }
@@ -35,9 +34,6 @@ type operatorOption func(*operatorConfig)
 func withCrashAt(point string) operatorOption {
 	return func(c *operatorConfig) { c.crashPoint = point }
 }
-
-// withImage sets the operator's image.
-func withImage(image string) operatorOption { return func(c *operatorConfig) { c.image = image } }
 
 // withFlag adds a command-line flag to the operator.
 func withFlag(f string) operatorOption {
@@ -94,9 +90,6 @@ func (op *operator) applyConfig(d *appsv1.Deployment) {
 	c.Args = append(append(c.Args, "--watch-namespaces="+op.config.watchNamespace), op.config.flags...)
 	c.Env = slices.DeleteFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == crashEnvVar })
 	c.Image = operatorImage
-	if op.config.image != "" {
-		c.Image = op.config.image
-	}
 	if op.config.crashPoint != "" {
 		c.Image = faultsImage
 		c.Env = append(c.Env, corev1.EnvVar{Name: crashEnvVar, Value: op.config.crashPoint})
