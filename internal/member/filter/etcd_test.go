@@ -3,12 +3,14 @@ package filter
 import (
 	"context"
 	"net"
+	"strings"
 	"testing"
 	"time"
 
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3rpc"
 	"go.uber.org/zap"
+	"go.uber.org/zap/zapcore"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/test/bufconn"
@@ -33,13 +35,23 @@ type filteredEtcd struct {
 	conn *grpc.ClientConn
 }
 
+// startRaceHook ignores the panic of an election that coincides with the end of the replay (docs/limits.md). No request
+// causes it, but the short ticks of runEtcd make it likely. The check that fails is needless with one member.
+type startRaceHook struct{}
+
+func (startRaceHook) OnWrite(entry *zapcore.CheckedEntry, _ []zap.Field) {
+	if !strings.HasPrefix(entry.Message, "error scanning unapplied entries [1,") {
+		panic(entry.Message)
+	}
+}
+
 // runEtcd starts etcd on dir, calls use, and stops etcd.
 func runEtcd(t *testing.T, dir string, use func(filteredEtcd)) {
 	t.Helper()
 	config := embed.NewConfig()
 	config.Dir, config.ListenPeerUrls, config.ListenClientUrls = dir, nil, nil
 	config.TickMs, config.ElectionMs, config.UnsafeNoFsync, config.BcryptCost = 5, 25, true, 4
-	config.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewExample(zap.IncreaseLevel(zap.DPanicLevel)))
+	config.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewExample(zap.IncreaseLevel(zap.DPanicLevel), zap.WithPanicHook(startRaceHook{})))
 	if etcdline.BinaryVersion().Minor == 5 {
 		config.BackendBatchLimit = 1 // Otherwise it can read a stale user from its buffer shortly after several changes.
 	}
