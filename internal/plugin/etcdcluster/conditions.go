@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/plugin/exit"
 )
 
@@ -94,5 +95,17 @@ func AgentProblem(c *v1alpha1.EtcdCluster) reason.Reason {
 // NeedsRestartForAgents reports whether a restart would give members the operator's image, and none is pending.
 func NeedsRestartForAgents(c *v1alpha1.EtcdCluster) bool {
 	problem := AgentProblem(c)
+	if problem == reason.MemberImageUnusable { // If the image of a published patch is missing, that of the next one may be too.
+		running, err := etcd.ParseVersion(c.Status.Version)
+		return err == nil && !running.Published() && PatchOfNextRestart(c) != ""
+	}
 	return problem == reason.AgentOutdated || problem == reason.AgentTooOld || problem == reason.AgentNewer
+}
+
+// PatchOfNextRestart returns the newer etcd release that a requested restart would bring, or "" if there is none.
+func PatchOfNextRestart(c *v1alpha1.EtcdCluster) string {
+	if available, err := etcd.ParseVersion(c.Status.AvailableVersion); err == nil && available.Line() == c.Spec.Version {
+		return c.Status.AvailableVersion
+	}
+	return ""
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
@@ -45,7 +44,7 @@ func (inv *Inventory) Settings(ctx context.Context, sess *session.Session, sourc
 		s.Defaults, operator = podsettings.JobDefaults(c.Spec), cmp.Or(c.Status.Operator, operator)
 	}
 	s.copyFromOperatorJob(ctx, sess)
-	s.Image = cmp.Or(image, findOperatorImage(ctx, sess, operator), s.Image, "ghcr.io/quorate/backup:"+version.Version)
+	s.Image = cmp.Or(image, sess.OperatorFlags(ctx, operator).Last("--backup-image"), s.Image, "ghcr.io/quorate/backup:"+version.Version)
 	return s
 }
 
@@ -66,24 +65,6 @@ func (inv *Inventory) chooseModel(source string, store *v1alpha1.EtcdBackupStore
 		return source
 	}
 	return ptr.Deref(findFirst(sources, func(s string) bool { return slices.Contains(inv.StoresToRead(s), store.Name) }), cmp.Or(sources...))
-}
-
-// findOperatorImage returns the operator's backup image, or "" if the user cannot read its Deployment. It does not
-// search by label, because any tenant could offer an image that way, and receive the store's credentials.
-func findOperatorImage(ctx context.Context, sess *session.Session, operator string) (image string) {
-	namespace, name, _ := strings.Cut(cmp.Or(operator, "quorate-system/quorate-operator"), "/")
-	deployment := &appsv1.Deployment{}
-	if sess.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, deployment) != nil {
-		return ""
-	}
-	for _, c := range deployment.Spec.Template.Spec.Containers {
-		for _, arg := range c.Args {
-			if value, ok := strings.CutPrefix(arg, "--backup-image="); ok {
-				image = value
-			}
-		}
-	}
-	return image
 }
 
 // copyFromOperatorJob takes the image and the operator's proxy from the newest backup Job in the namespace, if any.

@@ -3,9 +3,11 @@ package lifecycle
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -44,7 +46,11 @@ func restartOutdated(ctx context.Context, sess *session.Session, options restart
 	if err := waitForEach(ctx, sess, options.WaitOptions, clusters, "restart", "Requested restarts continue in the background.", isRestarting); err != nil {
 		return err
 	}
-	return reportStillOutdated(sess, clusters)
+	err = reportStillOutdated(sess, clusters)
+	if err == nil && options.Wait && len(clusters) > 0 {
+		fmt.Fprintln(sess.Out, "Done: the members run the operator's image.")
+	}
+	return err
 }
 
 // listOutdated returns the clusters whose MembersUpToDate condition is False, once their image is validated.
@@ -53,19 +59,44 @@ func listOutdated(ctx context.Context, sess *session.Session, options restartOpt
 	if options.allNamespaces {
 		namespace = ""
 	}
+	flagsByOperator := map[string]session.FlagValues{}
+	isStale := func(c *v1alpha1.EtcdCluster) bool {
+		if flagsByOperator[c.Status.Operator] == nil {
+			flagsByOperator[c.Status.Operator] = sess.OperatorFlags(ctx, c.Status.Operator)
+		}
+		return hasStatusOfFormerOperator(c, flagsByOperator[c.Status.Operator])
+	}
 	err := sess.VisitPages(ctx, &v1alpha1.EtcdClusterList{}, func(o runtime.Object) error {
 		c := o.(*v1alpha1.EtcdCluster)
-		if etcdcluster.AgentProblem(c) != "" && !c.Spec.Hibernated && c.Labels[v1alpha1.LabelDrill] == "" {
+		if !c.Spec.Hibernated && c.Labels[v1alpha1.LabelDrill] == "" && (etcdcluster.AgentProblem(c) != "" || isStale(c)) {
 			clusters = append(clusters, c)
 		}
 		return nil
 	}, namespace)
-	if err != nil || !options.Wait {
-		return clusters, err
+	switch {
+	case err != nil:
+		return nil, err
+	case options.Wait:
+		return clusters, waitForEach(ctx, sess, options.WaitOptions, clusters, "validate the member image", "Nothing was done.", func(c *v1alpha1.EtcdCluster) bool {
+			return isStale(c) || etcdcluster.AgentProblem(c) == reason.MemberImagePending && isReadyAndActive(c)
+		})
+	case slices.ContainsFunc(clusters, isStale):
+		return nil, exit.Errorf(exit.Stalled, "the new operator has not seen all clusters yet, so nothing was done. Run the command without --wait=false")
 	}
-	return clusters, waitForEach(ctx, sess, options.WaitOptions, clusters, "validate the member image", "Nothing was done.", func(c *v1alpha1.EtcdCluster) bool {
-		return etcdcluster.AgentProblem(c) == reason.MemberImagePending && isReadyAndActive(c)
-	})
+	return clusters, nil
+}
+
+// hasStatusOfFormerOperator reports whether a cluster counts as up to date, although the operator's flags name another
+// member image. That lasts from an upgrade until the new operator has reconciled the cluster.
+func hasStatusOfFormerOperator(c *v1alpha1.EtcdCluster, flags session.FlagValues) bool {
+	image, pattern, digests := c.Status.Record.MemberImage, flags.Last("--member-image"), strings.Join(flags["--member-digest"], ",")
+	isKnown := image != nil && pattern != "" && !strings.Contains(pattern+digests, "$(") // Only the kubelet can expand a variable.
+	if !isKnown || c.DeletionTimestamp != nil || !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionMembersUpToDate) {
+		return false
+	}
+	_, digest, hasDigest := strings.Cut(image.Name, "@")
+	isCurrent := image.Name == strings.ReplaceAll(pattern, "{version}", image.Version) || hasDigest && strings.Contains(digests, digest)
+	return !isCurrent
 }
 
 func isReadyAndActive(c *v1alpha1.EtcdCluster) bool {
@@ -83,6 +114,9 @@ func confirmRestarts(ctx context.Context, sess *session.Session, options restart
 	var list strings.Builder
 	for _, c := range clusters {
 		list.WriteString("\n  " + client.ObjectKeyFromObject(c).String())
+		if patch := etcdcluster.PatchOfNextRestart(c); patch != "" {
+			list.WriteString(" (also gets etcd " + patch + ")")
+		}
 		if c.Spec.Replicas == 1 {
 			list.WriteString(" (one member: clients wait until it is back)")
 		}
