@@ -180,6 +180,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.UpdateApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("UserLimits"):
 		return &apiv1alpha1.UserLimitsApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("UserSecretPolicy"):
+		return &apiv1alpha1.UserSecretPolicyApplyConfiguration{}
 
 	}
 	return nil

@@ -30,6 +30,10 @@ const (
 	// SecretRejected: the API server rejects the Secret of an EtcdUser, for example because of a quota or a policy.
 	// Next: Fix the cause that the message names. Quorate tries again.
 	SecretRejected Reason = "SecretRejected"
+	// SecretMetadataNotAllowed: spec.secretMetadata of an EtcdUser has a key with a prefix that the EtcdCluster does not allow.
+	// The Secret lacks that key. Its credentials work, and are renewed.
+	// Next: Remove the key, or add it to spec.auth.userSecrets.allowedMetadataKeys of the EtcdCluster.
+	SecretMetadataNotAllowed Reason = "SecretMetadataNotAllowed"
 	// AuthRequestFailed: a request to read or change the users in etcd failed.
 	// Next: Quorate tries again. If this lasts, fix the cause that the message names.
 	AuthRequestFailed Reason = "AuthRequestFailed"

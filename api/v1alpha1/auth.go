@@ -21,6 +21,23 @@ type Auth struct {
 	// user or role changes. Changing it restarts the members. Default: Simple.
 	// +optional
 	Token AuthToken `json:"token,omitempty"`
+
+	// What EtcdUsers may add to their Secrets. Default: labels and annotations without a prefix.
+	// +optional
+	UserSecrets UserSecretPolicy `json:"userSecrets,omitzero"`
+}
+
+// UserSecretPolicy limits what EtcdUsers may add to their Secrets.
+type UserSecretPolicy struct {
+	// The keys with a prefix, such as example.com/copy-to, that `spec.secretMetadata` of an EtcdUser
+	// may set. Such a key can make another controller copy or overwrite the Secret. A key that you
+	// remove here is removed from the Secrets. At most 32, without wildcards. Default: none.
+	// +kubebuilder:validation:MaxItems=32
+	// +kubebuilder:validation:items:MaxLength=317
+	// +kubebuilder:validation:items:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?/[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$`
+	// +listType=set
+	// +optional
+	AllowedMetadataKeys []string `json:"allowedMetadataKeys,omitempty"`
 }
 
 // IsManaged reports whether Quorate manages authentication and users. The receiver may be nil.

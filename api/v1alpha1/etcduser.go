@@ -89,6 +89,13 @@ type EtcdUserSpec struct {
 	// one second, or fails with ResourceExhausted. Changes apply without a restart. Default: no limits.
 	// +optional
 	Limits UserLimits `json:"limits,omitzero"`
+
+	// Labels and annotations to add to the user's Secret, for example for a tool that copies it to
+	// other namespaces. Keys with a prefix, such as example.com/copy-to, must be listed in
+	// `spec.auth.userSecrets.allowedMetadataKeys` of the EtcdCluster. Its `spec.commonMetadata`
+	// takes precedence. Default: none.
+	// +optional
+	SecretMetadata Metadata `json:"secretMetadata,omitzero"`
 }
 
 // UserLimits bounds the load of one user. Each member counts separately, and allows a burst of one second's amount.

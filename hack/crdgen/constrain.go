@@ -14,6 +14,7 @@ func constrainUpstreamTypes(root schema) {
 	constrainMetadata(root, "spec.commonMetadata", ownKeys, pruningKeys, volumeAndServiceKeys)
 	constrainMetadata(root, "spec.podTemplate.metadata", ownKeys)
 	constrainMetadata(root, "spec.jobs.metadata", ownKeys, pruningKeys)
+	constrainMetadata(root, "spec.secretMetadata", ownKeys, pruningKeys)
 	constrainEnv(root, "spec.podTemplate.env", "use spec.etcd to configure etcd", "POD_NAME", "POD_NAMESPACE")
 	constrainEnv(root, "spec.jobs.env", "remove it", "POD_NAME", "POD_NAMESPACE", "JOB_UID")
 	constrainPod(root, "spec.podTemplate")

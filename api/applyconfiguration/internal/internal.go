@@ -90,6 +90,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: token
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.AuthToken
+    - name: userSecrets
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.UserSecretPolicy
 - name: com.github.quorate.quorate.api.v1alpha1.AuthMode
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.AuthRecord
@@ -1135,6 +1138,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - prefix
+    - name: secretMetadata
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Metadata
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdUserStatus
   map:
     fields:
@@ -1841,6 +1847,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: writtenBytesPerSecond
       type:
         namedType: io.k8s.apimachinery.pkg.api.resource.Quantity
+- name: com.github.quorate.quorate.api.v1alpha1.UserSecretPolicy
+  map:
+    fields:
+    - name: allowedMetadataKeys
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
 - name: io.k8s.api.core.v1.Affinity
   map:
     fields:

@@ -109,6 +109,23 @@ spec:
                     - Simple
                     - JWT
                     type: string
+                  userSecrets:
+                    description: 'What EtcdUsers may add to their Secrets. Default:
+                      labels and annotations without a prefix.'
+                    properties:
+                      allowedMetadataKeys:
+                        description: |-
+                          The keys with a prefix, such as example.com/copy-to, that `spec.secretMetadata` of an EtcdUser
+                          may set. Such a key can make another controller copy or overwrite the Secret. A key that you
+                          remove here is removed from the Secrets. At most 32, without wildcards. Default: none.
+                        items:
+                          maxLength: 317
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?/[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
+                          type: string
+                        maxItems: 32
+                        type: array
+                        x-kubernetes-list-type: set
+                    type: object
                 type: object
                 x-kubernetes-validations:
                 - message: spec.auth.sharedClient has no effect while spec.auth.mode

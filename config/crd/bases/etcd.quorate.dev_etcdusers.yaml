@@ -169,6 +169,99 @@ spec:
                 x-kubernetes-list-map-keys:
                 - prefix
                 x-kubernetes-list-type: map
+              secretMetadata:
+                description: |-
+                  Labels and annotations to add to the user's Secret, for example for a tool that copies it to
+                  other namespaces. Keys with a prefix, such as example.com/copy-to, must be listed in
+                  `spec.auth.userSecrets.allowedMetadataKeys` of the EtcdCluster. Its `spec.commonMetadata`
+                  takes precedence. Default: none.
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: 'Annotations to add, at most 64. Default: none. The
+                      prefix etcd.quorate.dev/ is reserved.'
+                    maxProperties: 64
+                    type: object
+                    x-kubernetes-validations:
+                    - message: spec.secretMetadata.annotations must not set this name,
+                        which Quorate or Kubernetes sets; choose another key
+                      messageExpression: '''spec.secretMetadata.annotations must not
+                        set %s, which Quorate or Kubernetes sets; choose another key''.format([self.filter(k,
+                        k in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
+                        ''app.kubernetes.io/part-of'', ''app.kubernetes.io/managed-by'',
+                        ''app.kubernetes.io/created-by'', ''kubectl.kubernetes.io/default-container'',
+                        ''controller-revision-hash'', ''controller-uid'', ''job-name'']
+                        || k.startsWith(''etcd.quorate.dev/'') || k.startsWith(''apps.kubernetes.io/'')
+                        || k.startsWith(''statefulset.kubernetes.io/'') || k.startsWith(''batch.kubernetes.io/''))[0]])'
+                      rule: '!self.exists(k, k in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
+                        ''app.kubernetes.io/part-of'', ''app.kubernetes.io/managed-by'',
+                        ''app.kubernetes.io/created-by'', ''kubectl.kubernetes.io/default-container'',
+                        ''controller-revision-hash'', ''controller-uid'', ''job-name'']
+                        || k.startsWith(''etcd.quorate.dev/'') || k.startsWith(''apps.kubernetes.io/'')
+                        || k.startsWith(''statefulset.kubernetes.io/'') || k.startsWith(''batch.kubernetes.io/''))'
+                    - message: spec.secretMetadata.annotations must not set this name,
+                        by which tools such as Argo CD claim and prune objects; remove
+                        it
+                      messageExpression: '''spec.secretMetadata.annotations must not
+                        set %s, by which tools such as Argo CD claim and prune objects;
+                        remove it''.format([self.filter(k, k in [''app.kubernetes.io/instance'',
+                        ''argocd.argoproj.io/instance'', ''argocd.argoproj.io/tracking-id'']
+                        || k.startsWith(''applyset.kubernetes.io/''))[0]])'
+                      rule: '!self.exists(k, k in [''app.kubernetes.io/instance'',
+                        ''argocd.argoproj.io/instance'', ''argocd.argoproj.io/tracking-id'']
+                        || k.startsWith(''applyset.kubernetes.io/''))'
+                    - message: spec.secretMetadata.annotations must not set this name,
+                        which is no valid key; use a name such as team or example.com/team
+                      messageExpression: '''spec.secretMetadata.annotations must not
+                        set %s, which is no valid key; use a name such as team or
+                        example.com/team''.format([self.filter(k, !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))[0]])'
+                      rule: '!self.exists(k, !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))'
+                  labels:
+                    additionalProperties:
+                      maxLength: 63
+                      pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                      type: string
+                    description: |-
+                      Labels to add, at most 64. Default: none. The prefix etcd.quorate.dev/ is reserved, and so
+                      are app.kubernetes.io/name, component, part-of and managed-by.
+                    maxProperties: 64
+                    type: object
+                    x-kubernetes-validations:
+                    - message: spec.secretMetadata.labels must not set this name,
+                        which Quorate or Kubernetes sets; choose another key
+                      messageExpression: '''spec.secretMetadata.labels must not set
+                        %s, which Quorate or Kubernetes sets; choose another key''.format([self.filter(k,
+                        k in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
+                        ''app.kubernetes.io/part-of'', ''app.kubernetes.io/managed-by'',
+                        ''app.kubernetes.io/created-by'', ''kubectl.kubernetes.io/default-container'',
+                        ''controller-revision-hash'', ''controller-uid'', ''job-name'']
+                        || k.startsWith(''etcd.quorate.dev/'') || k.startsWith(''apps.kubernetes.io/'')
+                        || k.startsWith(''statefulset.kubernetes.io/'') || k.startsWith(''batch.kubernetes.io/''))[0]])'
+                      rule: '!self.exists(k, k in [''app.kubernetes.io/name'', ''app.kubernetes.io/component'',
+                        ''app.kubernetes.io/part-of'', ''app.kubernetes.io/managed-by'',
+                        ''app.kubernetes.io/created-by'', ''kubectl.kubernetes.io/default-container'',
+                        ''controller-revision-hash'', ''controller-uid'', ''job-name'']
+                        || k.startsWith(''etcd.quorate.dev/'') || k.startsWith(''apps.kubernetes.io/'')
+                        || k.startsWith(''statefulset.kubernetes.io/'') || k.startsWith(''batch.kubernetes.io/''))'
+                    - message: spec.secretMetadata.labels must not set this name,
+                        by which tools such as Argo CD claim and prune objects; remove
+                        it
+                      messageExpression: '''spec.secretMetadata.labels must not set
+                        %s, by which tools such as Argo CD claim and prune objects;
+                        remove it''.format([self.filter(k, k in [''app.kubernetes.io/instance'',
+                        ''argocd.argoproj.io/instance'', ''argocd.argoproj.io/tracking-id'']
+                        || k.startsWith(''applyset.kubernetes.io/''))[0]])'
+                      rule: '!self.exists(k, k in [''app.kubernetes.io/instance'',
+                        ''argocd.argoproj.io/instance'', ''argocd.argoproj.io/tracking-id'']
+                        || k.startsWith(''applyset.kubernetes.io/''))'
+                    - message: spec.secretMetadata.labels must not set this name,
+                        which is no valid key; use a name such as team or example.com/team
+                      messageExpression: '''spec.secretMetadata.labels must not set
+                        %s, which is no valid key; use a name such as team or example.com/team''.format([self.filter(k,
+                        !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))[0]])'
+                      rule: '!self.exists(k, !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))'
+                type: object
             required:
             - clusterName
             type: object

@@ -23,6 +23,8 @@ type AuthApplyConfiguration struct {
 	// its member restarts. A JWT, signed with a key that Quorate creates, becomes invalid when any
 	// user or role changes. Changing it restarts the members. Default: Simple.
 	Token *apiv1alpha1.AuthToken `json:"token,omitempty"`
+	// What EtcdUsers may add to their Secrets. Default: labels and annotations without a prefix.
+	UserSecrets *UserSecretPolicyApplyConfiguration `json:"userSecrets,omitempty"`
 }
 
 // AuthApplyConfiguration constructs a declarative configuration of the Auth type for use with
@@ -52,5 +54,13 @@ func (b *AuthApplyConfiguration) WithSharedClient(value apiv1alpha1.SharedClient
 // If called multiple times, the Token field is set to the value of the last call.
 func (b *AuthApplyConfiguration) WithToken(value apiv1alpha1.AuthToken) *AuthApplyConfiguration {
 	b.Token = &value
+	return b
+}
+
+// WithUserSecrets sets the UserSecrets field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the UserSecrets field is set to the value of the last call.
+func (b *AuthApplyConfiguration) WithUserSecrets(value *UserSecretPolicyApplyConfiguration) *AuthApplyConfiguration {
+	b.UserSecrets = value
 	return b
 }

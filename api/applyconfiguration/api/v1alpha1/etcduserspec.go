@@ -26,6 +26,11 @@ type EtcdUserSpecApplyConfiguration struct {
 	// Limits on the load that the user puts on each member. A request over a limit waits for up to
 	// one second, or fails with ResourceExhausted. Changes apply without a restart. Default: no limits.
 	Limits *UserLimitsApplyConfiguration `json:"limits,omitempty"`
+	// Labels and annotations to add to the user's Secret, for example for a tool that copies it to
+	// other namespaces. Keys with a prefix, such as example.com/copy-to, must be listed in
+	// `spec.auth.userSecrets.allowedMetadataKeys` of the EtcdCluster. Its `spec.commonMetadata`
+	// takes precedence. Default: none.
+	SecretMetadata *MetadataApplyConfiguration `json:"secretMetadata,omitempty"`
 }
 
 // EtcdUserSpecApplyConfiguration constructs a declarative configuration of the EtcdUserSpec type for use with
@@ -76,5 +81,13 @@ func (b *EtcdUserSpecApplyConfiguration) WithAdmin(value bool) *EtcdUserSpecAppl
 // If called multiple times, the Limits field is set to the value of the last call.
 func (b *EtcdUserSpecApplyConfiguration) WithLimits(value *UserLimitsApplyConfiguration) *EtcdUserSpecApplyConfiguration {
 	b.Limits = value
+	return b
+}
+
+// WithSecretMetadata sets the SecretMetadata field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the SecretMetadata field is set to the value of the last call.
+func (b *EtcdUserSpecApplyConfiguration) WithSecretMetadata(value *MetadataApplyConfiguration) *EtcdUserSpecApplyConfiguration {
+	b.SecretMetadata = value
 	return b
 }
