@@ -5,7 +5,7 @@
 # A topologySpreadConstraint of your own on kubernetes.io/hostname would replace it.
 #
 # The same file serves the first day and a disaster: without volumes, the cluster continues from its
-# newest backup. docs/disaster-recovery.md shows how to create the two Secrets, and where to keep them.
+# newest backup. docs/backup.md creates the two Secrets, and docs/disaster-recovery.md says where to keep them.
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackupStore
 metadata:
