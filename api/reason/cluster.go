@@ -359,7 +359,7 @@ const (
 	// AgentsCurrent: the members run the operator's member image, or will start with it.
 	AgentsCurrent Reason = "AgentsCurrent"
 	// AgentOutdated: members still run an earlier member image, and lack the fixes of the operator's.
-	// Next: Run kubectl quorate restart: docs/install.md#update-the-members.
+	// Next: Run kubectl quorate restart: docs/upgrade-operator.md#update-the-members.
 	AgentOutdated Reason = "AgentOutdated"
 	// AgentTooOld: an agent is older than the operator's previous minor release, so operations may fail.
 	// Next: Run kubectl quorate restart now.
@@ -371,7 +371,7 @@ const (
 	MemberImagePending Reason = "MemberImagePending"
 	// MemberImageUnusable: the operator's member image cannot be pulled, does not run, or rejects the settings or the
 	// volumes. The cluster keeps its image, and all operations continue.
-	// Next: Provide the image, or set spec.version to a release that the message names: docs/install.md#update-the-members.
+	// Next: Provide the image, or set spec.version to a release that the message names: docs/upgrade-operator.md#update-the-members.
 	MemberImageUnusable Reason = "MemberImageUnusable"
 	// MemberImageMismatch: the operator's member image contains the agent of another release.
 	// Next: Set the operator's flag --member-image to the image of its own release, and restart the members.

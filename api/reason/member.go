@@ -21,7 +21,7 @@ const (
 	UnknownVolumeFormat Reason = "UnknownVolumeFormat"
 	// CorruptWAL: the write-ahead log is corrupt, as confirmed by two starts of the pod. The database may be intact.
 	// Next: None if the other members have a quorum: the member is replaced.
-	// Without a quorum: docs/lost-quorum.md#a-log-is-corrupt-and-its-database-is-whole.
+	// Without a quorum: docs/lost-quorum.md#corrupt-log-with-an-intact-database.
 	CorruptWAL Reason = "CorruptWAL"
 	// CorruptDatabase: the database is corrupt, as confirmed by two starts of the pod.
 	// Next: None. The member is replaced if the other members have a quorum.

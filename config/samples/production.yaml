@@ -5,7 +5,7 @@
 # A topologySpreadConstraint of your own on kubernetes.io/hostname would replace it.
 #
 # The same file serves the first day and a disaster: without volumes, the cluster continues from its
-# newest backup. docs/backup.md creates the two Secrets, and docs/disaster-recovery.md says where to keep them.
+# newest backup. docs/backup.md creates the two Secrets, and docs/production.md says where to keep them.
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackupStore
 metadata:
@@ -62,4 +62,5 @@ spec:
   schedule: "0 * * * *"
   immediate: true
   retention: {keepHourly: 24, keepDaily: 7, keepWeekly: 4}
+  drill: {interval: 168h} # Restore the newest backup into a temporary cluster, and compare it.
   archive: {keepFor: 7d} # Also store every write, so that any moment of the last week can be restored.

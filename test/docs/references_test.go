@@ -21,7 +21,6 @@ func mustLoadPages(t *testing.T) []Page {
 }
 
 var (
-	linkPattern = regexp.MustCompile(`\]\(([^)#]+)(#[^)]*)?\)`)
 	// pathPattern matches a repository path in a command or between backticks.
 	pathPattern = regexp.MustCompile("(?:^|[\\s`\"=])" +
 		"((?:api|cmd|config|controllers|docs|hack|internal|test|\\.ci)/[\\w./-]*\\w|go\\.mod|Makefile|\\.golangci\\.yml)")
@@ -31,20 +30,6 @@ var (
 	testNamePattern   = regexp.MustCompile(`\bTest[A-Z]\w+`)
 	storyFilePattern  = regexp.MustCompile("`(\\w+\\.txt)`")
 )
-
-// TestLinks verifies that the target file of every relative link exists. `make docs` also checks anchors.
-func TestLinks(t *testing.T) {
-	for _, page := range mustLoadPages(t) {
-		for _, match := range linkPattern.FindAllStringSubmatch(page.Text, -1) {
-			if strings.Contains(match[1], "://") {
-				continue
-			}
-			if _, err := os.Stat(filepath.Join(repoRoot, filepath.Dir(page.Path), match[1])); err != nil {
-				t.Errorf("%s links to %s, which does not exist", page.Path, match[1])
-			}
-		}
-	}
-}
 
 // TestPaths verifies that every file and directory mentioned in the documentation exists.
 func TestPaths(t *testing.T) {

@@ -20,7 +20,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestAPISIX verifies the requests that APISIX sends, with the EtcdUser of docs/clients.md. One
+// TestAPISIX verifies the requests that APISIX sends, with the EtcdUser of docs/client-examples.md. One
 // watch reports all changes. After the member restarts, a new watch resumes at the last revision.
 func TestAPISIX(t *testing.T) {
 	t.Parallel()
@@ -64,7 +64,7 @@ func TestAPISIX(t *testing.T) {
 	a = user.newAPISIXClient()
 	a.token = oldToken
 	if _, err := a.post("/kv/range", newRangeRequest("/apisix/routes")); err == nil || !strings.Contains(err.Error(), "invalid auth token") {
-		t.Errorf("docs/clients.md says that a member forgets its tokens when it restarts: %v", err)
+		t.Errorf("docs/client-examples.md says that a member forgets its tokens when it restarts: %v", err)
 	}
 	a.authenticate()
 	a.mustPost("/kv/deleterange", jsonObject{"key": b64("/apisix/routes/1")})

@@ -13,7 +13,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// TestClientExamples verifies that the example clients in docs/clients.md keep working after their first certificate
+// TestClientExamples verifies that the example clients in docs/client-examples.md keep working after their first certificate
 // has expired and every member has restarted. It also verifies that CoreDNS resolves a name stored in etcd.
 func TestClientExamples(t *testing.T) {
 	t.Parallel()

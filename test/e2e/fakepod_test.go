@@ -27,7 +27,7 @@ import (
 )
 
 // clientsPage is the documentation page whose examples the tests run.
-const clientsPage = "docs/clients.md"
+const clientsPage = "docs/client-examples.md"
 
 // mountPathPattern matches paths under /etcd, but not import paths that contain /etcd/.
 var mountPathPattern = regexp.MustCompile(`(^|[\s"=])/etcd/`)

@@ -79,7 +79,7 @@ func TestPatroni(t *testing.T) {
 	c.waitForAllRestarted(before)
 }
 
-// TestPatroniUser verifies that Patroni takes and renews its lock with the EtcdUser of docs/clients.md, also while another
+// TestPatroniUser verifies that Patroni takes and renews its lock with the EtcdUser of docs/client-examples.md, also while another
 // user is added. No member restarts, because Debian's Patroni cannot renew a lease after etcd has forgotten its token.
 func TestPatroniUser(t *testing.T) {
 	t.Parallel()
@@ -122,7 +122,7 @@ type postgres struct {
 // postgresPorts counts the ports in use, because parallel tests share the nodes.
 var postgresPorts atomic.Int32
 
-// startPostgres starts an instance on a node, configured as in docs/clients.md.
+// startPostgres starts an instance on a node, configured as in docs/client-examples.md.
 func (c *cluster) startPostgres(name string, node localNode, secret map[string][]byte) *postgres {
 	c.t.Helper()
 	p := &postgres{fakePod: c.newFakePod(node), name: name}

@@ -37,7 +37,7 @@ const (
 )
 
 // TestRealAPIServer verifies that a second kube-apiserver can use an EtcdCluster over mTLS, with the flags in
-// docs/clients.md. The objects that real controllers create survive a kill of the etcd leader and a restart of that
+// docs/client-examples.md. The objects that real controllers create survive a kill of the etcd leader and a restart of that
 // API server.
 func TestRealAPIServer(t *testing.T) {
 	t.Parallel()

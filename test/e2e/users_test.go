@@ -27,7 +27,7 @@ func TestUsers(t *testing.T) {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()
 			c := newNamespace(t).createCluster("demo", 1, withVersion(version), withAuth(v1alpha1.AuthEnabled))
-			c.applyText(readCodeBlock(t, clientsPage, "app-user"))
+			c.create(c.newEtcdUser("app", v1alpha1.CredentialsCertificate, "/clients/"))
 			orders := c.newEtcdUser("orders", v1alpha1.CredentialsPassword, "/orders/")
 			orders.Spec.Permissions = append(orders.Spec.Permissions,
 				v1alpha1.Permission{Prefix: "/prices/", Access: v1alpha1.AccessRead}, v1alpha1.Permission{Prefix: "/audit/", Access: v1alpha1.AccessWrite})

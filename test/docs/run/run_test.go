@@ -13,12 +13,22 @@ import (
 	"github.com/quorate/quorate/test/docs"
 )
 
-// pageOrder lists the pages in execution order. docs/first-cluster.md deletes its cluster, so the test recreates it
-// for the later pages.
+// pageOrder lists the pages in execution order. Each page continues with the objects that the earlier ones have left.
 var pageOrder = []string{
-	"README.md", "docs/install.md", "docs/first-cluster.md", "docs/observe.md", "docs/troubleshooting.md", "docs/certificates.md",
+	"README.md", "docs/install.md", "docs/first-cluster.md", "docs/client-examples.md", "docs/clients.md",
+	"docs/observe.md", "docs/troubleshooting.md", "docs/certificates.md",
 	"docs/scale.md", "docs/rollout.md", "docs/maintenance.md", "docs/replace-member.md", "docs/hibernate.md", "docs/volumes.md",
-	"docs/backup.md", "docs/restore.md", "docs/archive.md", "docs/disaster-recovery.md", "docs/uninstall.md",
+	"docs/backup.md", "docs/manage-backups.md", "docs/restore.md", "docs/archive.md", "docs/disaster-recovery.md", "docs/uninstall.md",
+}
+
+// cleanupAfter has the commands that remove what a page leaves in the way of later ones.
+var cleanupAfter = map[string]string{
+	// docs/backup.md creates the same schedule, for a new cluster.
+	"README.md": "kubectl delete etcdbackupschedule,etcdbackup --all --cascade=foreground",
+	// The later pages assume a cluster without authentication.
+	"docs/clients.md": "kubectl delete etcduser app\nkubectl delete etcd demo\nkubectl delete pvc,secret -l etcd.quorate.dev/cluster=demo --ignore-not-found",
+	// The restore's Jobs mount the PVC that docs/restore.md deletes.
+	"docs/backup.md": "kubectl delete etcdrestore --all",
 }
 
 const namespace = "quorate-docs"
@@ -47,8 +57,8 @@ func TestCommands(t *testing.T) {
 					shell.run(t, block.Text)
 				}
 			}
-			if path == "README.md" { // docs/backup.md creates the same schedule, for a new cluster
-				shell.run(t, "kubectl delete etcdbackupschedule,etcdbackup --all --cascade=foreground")
+			if commands, ok := cleanupAfter[path]; ok {
+				shell.run(t, commands)
 			}
 		})
 		delete(byPath, path)
