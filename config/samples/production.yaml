@@ -5,7 +5,7 @@
 # A topologySpreadConstraint of your own on kubernetes.io/hostname would replace it.
 #
 # The same file serves the first day and a disaster: without volumes, the cluster continues from its
-# newest backup. docs/backup.md creates the two Secrets, and docs/production.md says where to keep them.
+# newest backup. docs/production.md creates the two Secrets, and says where to keep them.
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackupStore
 metadata:
