@@ -15,8 +15,7 @@ var (
 	// sourceLinkPattern matches a page in a comment, in an address of this repository, or in a call of DocsURL.
 	sourceLinkPattern = regexp.MustCompile(`(?:[^\w/]docs/|quorate/blob/main/docs/|DocsURL\(")([\w/-]+\.md)(?:#([\w-]+))?`)
 	sourceFilePattern = regexp.MustCompile(`\.(go|tsx?|ya?ml|json|tpl|txt|lua|sh|mk|md)$`)
-	codeBlockPattern  = regexp.MustCompile("(?ms)^ *```.*?^ *```")
-	headingPattern    = regexp.MustCompile(`(?m)^#+ (.+)`)
+	headingPattern    = regexp.MustCompile(`\n#+ (.+)`)
 	// punctuationPattern matches the characters that GitHub omits from the anchor of a heading.
 	punctuationPattern = regexp.MustCompile(`[^\w -]`)
 )
@@ -24,7 +23,7 @@ var (
 // TestLinks verifies that the file and the anchor of every relative link exist.
 func TestLinks(t *testing.T) {
 	for _, page := range mustLoadPages(t) {
-		for _, match := range linkPattern.FindAllStringSubmatch(codeBlockPattern.ReplaceAllString(page.Text, ""), -1) {
+		for _, match := range linkPattern.FindAllStringSubmatch(removeCodeBlocks(page.Text), -1) {
 			switch file, anchor := match[1], match[2]; {
 			case file == "":
 				checkLink(t, page.Path, page.Path, anchor)
@@ -77,8 +76,18 @@ func checkLink(t *testing.T, source, target, anchor string) {
 	}
 }
 
+func removeCodeBlocks(text string) string {
+	var prose strings.Builder
+	for i, part := range strings.Split(text, "```") {
+		if i%2 == 0 {
+			prose.WriteString(part)
+		}
+	}
+	return prose.String()
+}
+
 func hasAnchor(text, anchor string) bool {
-	headings := headingPattern.FindAllStringSubmatch(codeBlockPattern.ReplaceAllString(text, ""), -1)
+	headings := headingPattern.FindAllStringSubmatch("\n"+removeCodeBlocks(text), -1)
 	return strings.Contains(text, `<a id="`+anchor+`">`) || slices.ContainsFunc(headings, func(match []string) bool {
 		return strings.ReplaceAll(punctuationPattern.ReplaceAllString(strings.ToLower(match[1]), ""), " ", "-") == anchor
 	})
