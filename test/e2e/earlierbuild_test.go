@@ -52,6 +52,7 @@ func TestUpgradeFromEarlierBuild(t *testing.T) {
 	f.restartOutdated(quorateVersion)
 	l.waitForWrites(20)
 	l.stopAndVerify()
+	f.keys[c] = c.writeKeys("upgraded", 20)
 	f.sleeping.waitForCondition(v1alpha1.ConditionMembersUpToDate, metav1.ConditionTrue, "", ":"+quorateVersion+"-etcd")
 	f.sleeping.update(withHibernated(false))
 	f.sleeping.waitForAgents(quorateVersion)
@@ -107,7 +108,8 @@ func (ns *namespace) createEarlierClusters() *earlierClusters {
 	f.demo = ns.createCluster("demo", 3, withVersion(f.commonPatch))
 	f.plaintext = ns.createReadyCluster("plain", 1, withVersion(f.commonPatch), func(c *v1alpha1.EtcdCluster) { c.Spec.TLS.Disabled = true })
 	f.plainKeys = f.plaintext.writeKeysWith(f.plainClient(), "before", 20)
-	for _, c := range []*cluster{f.demo, f.dropped, f.sleeping} {
+	f.demo.waitForReady() // It stays empty until the load starts, as the linearizability check requires.
+	for _, c := range []*cluster{f.dropped, f.sleeping} {
 		c.waitForReady()
 		f.keys[c] = c.writeKeys("before", 20)
 	}
