@@ -20,8 +20,7 @@ import (
 const (
 	bucketKey, bucketLease, bucketMeta = "key", "lease", "meta"
 
-	rowScheduledCompaction, rowFinishedCompaction = "scheduledCompactRev", "finishedCompactRev"
-	rowAuthRevision                               = "authRevision"
+	rowAuthRevision = "authRevision"
 )
 
 // ErrBaseCompacted means that the base has later writes than the target, and no longer has the history of the target.
@@ -97,7 +96,7 @@ func (m *merger) readBounds() error {
 		return backupformat.Damaged.Errorf("the backup is no database of etcd")
 	}
 	lastKey, _ := keys.Cursor().Last()
-	m.baseCompacted = records.Record{Key: m.baseRow(bucketMeta, []byte(rowScheduledCompaction))}.Revision()
+	m.baseCompacted = records.Record{Key: m.baseRow(bucketMeta, []byte(records.MetaScheduledCompaction))}.Revision()
 	m.baseRevision = max(1, records.Record{Key: lastKey}.Revision(), m.baseCompacted)
 	if m.target.AtLeastBase {
 		m.target.Revision = max(m.target.Revision, m.baseRevision)

@@ -82,8 +82,8 @@ func (m *merger) buildRows(name string, inBase *bolt.Bucket) (rows records.Rows)
 		return nil
 	})
 	if name == bucketMeta && m.compact > 0 {
-		rows.Add([]byte(rowScheduledCompaction), records.RevisionKey(m.compact))
-		rows.Add([]byte(rowFinishedCompaction), records.RevisionKey(m.compact))
+		rows.Add([]byte(records.MetaScheduledCompaction), records.RevisionKey(m.compact))
+		rows.Add([]byte(records.MetaFinishedCompaction), records.RevisionKey(m.compact))
 	}
 	return rows
 }

@@ -16,6 +16,8 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"go.etcd.io/etcd/server/v3/lease/leasepb"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/quorate/quorate/internal/lib/records"
 )
 
 // The layout of etcd's database, which is the same in all releases of etcd 3.
@@ -54,7 +56,7 @@ func (f *File) buildIndex(ctx context.Context, tx *bolt.Tx) error {
 	if keys == nil || meta == nil {
 		return errors.New("it is a bbolt database of another program, not an etcd snapshot")
 	}
-	for _, name := range []string{"finishedCompactRev", "scheduledCompactRev"} { // A running compaction has deleted records too.
+	for _, name := range []string{records.MetaFinishedCompaction, records.MetaScheduledCompaction} { // A running compaction has deleted records too.
 		if value := meta.Get([]byte(name)); value != nil {
 			f.compacted = max(f.compacted, int64(binary.BigEndian.Uint64(value)))
 		}

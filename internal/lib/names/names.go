@@ -4,6 +4,7 @@ package names
 
 import (
 	"fmt"
+	"net"
 	"strconv"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -38,6 +39,9 @@ func PodHost(namespace, cluster string, pod etcd.PodName) string {
 func ClientHost(cluster *v1alpha1.EtcdCluster) string {
 	return ClientService(cluster.Name) + "." + cluster.Namespace + ".svc"
 }
+
+// ClientAddress returns the host:port of the client port at a pod's or a Service's IP address.
+func ClientAddress(ip string) string { return net.JoinHostPort(ip, strconv.Itoa(PortClient)) }
 
 // PeerURL returns the URL of a member's peer port.
 func PeerURL(cluster *v1alpha1.EtcdCluster, pod etcd.PodName) string {

@@ -13,6 +13,12 @@ import (
 // Record is a row of etcd's bucket "key". Key is the encoded revision, and Value an mvccpb.KeyValue.
 type Record struct{ Key, Value []byte }
 
+// Keys of etcd's bucket "meta". Each value is the RevisionKey of a compaction.
+const (
+	MetaScheduledCompaction = "scheduledCompactRev"
+	MetaFinishedCompaction  = "finishedCompactRev"
+)
+
 // revisionKeyBytes is the length of MAIN_SUB. The key of a tombstone has one more byte.
 const revisionKeyBytes = 17
 

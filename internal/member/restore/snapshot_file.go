@@ -10,6 +10,7 @@ import (
 
 	"go.etcd.io/bbolt"
 
+	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/volume"
@@ -25,8 +26,8 @@ type snapshotFacts struct {
 
 // Bucket and key names of etcd's database. They are the same in every release line.
 var (
-	scheduledCompactKey = []byte("scheduledCompactRev")
-	finishedCompactKey  = []byte("finishedCompactRev")
+	scheduledCompactKey = []byte(records.MetaScheduledCompaction)
+	finishedCompactKey  = []byte(records.MetaFinishedCompaction)
 	downgradeKey        = []byte("downgrade")
 	alarmBucket         = []byte("alarm")
 	removedBucket       = []byte("members_removed")

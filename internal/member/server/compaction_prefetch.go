@@ -50,8 +50,8 @@ func (p *compactionPrefetcher) prefetchIfCold() {
 
 // runningCompaction returns the revision key up to which etcd is compacting, or nil.
 func runningCompaction(tx etcdline.ReadTx) []byte {
-	_, scheduled := tx.UnsafeRange(etcdline.MetaBucket, []byte("scheduledCompactRev"), nil, 0)
-	_, finished := tx.UnsafeRange(etcdline.MetaBucket, []byte("finishedCompactRev"), nil, 0)
+	_, scheduled := tx.UnsafeRange(etcdline.MetaBucket, []byte(records.MetaScheduledCompaction), nil, 0)
+	_, finished := tx.UnsafeRange(etcdline.MetaBucket, []byte(records.MetaFinishedCompaction), nil, 0)
 	if len(scheduled) == 0 || len(finished) == 1 && bytes.Equal(scheduled[0], finished[0]) {
 		return nil
 	}

@@ -51,6 +51,10 @@ func TestDailyComparisonInSpiteOfRestarts(t *testing.T) {
 // back neither from etcd's memory nor after a restart.
 func TestForgetsFormerDatabase(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, testForgetsFormerDatabase) // The fake clock stands still during a write, so a slow disk cannot exceed closeGrace.
+}
+
+func testForgetsFormerDatabase(t *testing.T) {
 	dir := volume.Layout(t.TempDir())
 	replaceDatabase := func() {
 		t.Helper()

@@ -115,7 +115,7 @@ func (s *Server) hasCompacted(revision int64) (done bool) {
 		tx := db.ReadTx()
 		tx.RLock()
 		defer tx.RUnlock()
-		_, values := tx.UnsafeRange(etcdline.MetaBucket, []byte("finishedCompactRev"), nil, 0)
+		_, values := tx.UnsafeRange(etcdline.MetaBucket, []byte(records.MetaFinishedCompaction), nil, 0)
 		done = len(values) == 1 && len(values[0]) >= 8 && binary.BigEndian.Uint64(values[0]) == uint64(revision)
 	})
 	return err == nil && done

@@ -130,7 +130,7 @@ func (o *Observer) buildEtcdTarget(c *v1alpha1.EtcdCluster, res *Result) (etcdcl
 	for _, m := range res.Observation.Members {
 		// A learner does not serve linearizable reads.
 		if m.IsRunning() && (m.Agent.Etcd == nil || !m.Agent.Etcd.IsLearner) {
-			target.Endpoints = append(target.Endpoints, scheme+"://"+net.JoinHostPort(res.Pods[m.Name].Status.PodIP, "2379"))
+			target.Endpoints = append(target.Endpoints, scheme+"://"+names.ClientAddress(res.Pods[m.Name].Status.PodIP))
 		}
 	}
 	return target, certVersion, nil

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -187,7 +186,7 @@ func (o *Observer) buildDrillTarget(ctx context.Context, c *v1alpha1.EtcdCluster
 	}
 	for i := range pods.Items {
 		if pod := &pods.Items[i]; pod.Status.PodIP != "" && !isPodFinished(pod) {
-			target.Endpoints = append(target.Endpoints, scheme+"://"+net.JoinHostPort(pod.Status.PodIP, "2379"))
+			target.Endpoints = append(target.Endpoints, scheme+"://"+names.ClientAddress(pod.Status.PodIP))
 		}
 	}
 	return target, nil

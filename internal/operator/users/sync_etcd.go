@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net"
 	"reflect"
 	"slices"
 	"time"
@@ -58,7 +57,7 @@ func (p *pass) observeVersion(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	p.target = etcdclient.Target{Endpoints: []string{"https://" + net.JoinHostPort(address, "2379")}, TLS: config, ServerName: names.ClientHost(p.cluster)}
+	p.target = etcdclient.Target{Endpoints: []string{"https://" + names.ClientAddress(address)}, TLS: config, ServerName: names.ClientHost(p.cluster)}
 	if version == p.memory.version {
 		return nil
 	}
