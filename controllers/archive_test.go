@@ -111,6 +111,30 @@ func TestArchiveLifecycle(t *testing.T) {
 	s.wantBackupHealth(metav1.ConditionTrue, "BackupRecent", "")
 }
 
+// TestArchiverKeepsItsImage verifies that an upgraded operator replaces an archiver only after a backup with the new image.
+func TestArchiverKeepsItsImage(t *testing.T) {
+	t.Parallel()
+	s := newArchiveFixture(t)
+	s.startArchive()
+	wantImage := func(want string) {
+		t.Helper()
+		s.reportArchive(memberapi.ArchiveStatus{})
+		s.settleSchedule()
+		if got := getAs[batchv1.Job](t, keyIn(s.cluster, "often-archive")).Spec.Template.Spec.Containers[0].Image; got != want {
+			t.Fatalf("the archiver has the image %s, want %s", got, want)
+		}
+	}
+	former := s.Actor.BackupImage
+	s.now = s.now.Add(2 * time.Minute)
+	s.Actor.BackupImage, s.Observer.StartTime = "backup:next", s.now
+	wantImage(former)
+	s.wantScheduleCondition(v1alpha1.ConditionArchiving, metav1.ConditionTrue, "Archiving", "")
+	s.advanceToNextRun()
+	wantImage(former)
+	s.finishBackup(s.getSchedule().Status.LastBackup, true)
+	wantImage("backup:next")
+}
+
 // TestArchiverRefused verifies that backups continue if Kubernetes rejects the archiver.
 func TestArchiverRefused(t *testing.T) {
 	t.Parallel()

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"strings"
 	"testing"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -182,6 +183,32 @@ func TestBackupEndsWithItsPod(t *testing.T) {
 	runningPod.Status.Phase = corev1.PodFailed
 	updateStatus(t, runningPod)
 	s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "revision 42")
+}
+
+// TestBackupGetsCorrectedImage verifies that a backup continues once the operator has restarted with an image that exists.
+func TestBackupGetsCorrectedImage(t *testing.T) {
+	t.Parallel()
+	s := newBackupFixture(t, nil)
+	s.createStoreSecret()
+	s.settleBackup()
+	key := keyIn(s.cluster, builders.SaveJobName("nightly"))
+	job, pod := createJobPod(t, key, corev1.PodRunning, backupformat.Result{})
+	pod.Status.Phase = corev1.PodPending
+	pod.Status.ContainerStatuses[0].State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull"}}
+	updateStatus(t, pod)
+	s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "PodNotStarting", "ErrImagePull")
+
+	s.Actor.BackupImage, s.Observer.StartTime = "backup:corrected", job.CreationTimestamp.Add(time.Second)
+	s.settleBackup()
+	job = getAs[batchv1.Job](t, key)
+	job.Finalizers = nil // envtest has no garbage collector, which would finish the deletion.
+	update(t, job)
+	s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
+	if got := getAs[batchv1.Job](t, key).Spec.Template.Spec.Containers[0].Image; got != s.Actor.BackupImage {
+		t.Errorf("the Job has the image %s", got)
+	}
+	s.finishJob(key.Name, true, successfulResult())
+	s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "")
 }
 
 // TestBackupFails verifies that a failed backup reports the cause and is not retried, even if its Job is deleted.

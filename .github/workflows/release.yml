@@ -16,7 +16,7 @@ jobs:
       with:
         fetch-depth: 0
         persist-credentials: false
-    - run: hack/tools/release/check-tag.sh "$VERSION" origin/main
+    - run: hack/tools/release/check-tag.sh "$VERSION" refs/remotes/origin/main # a tag could have the short name
   test:
     needs: [check]
     permissions:

@@ -158,6 +158,7 @@ func newOperator(mgr manager.Manager, o *options, operatorID string) controllers
 			Placements:   utilcache.NewExpiring(),
 			Volumes:      utilcache.NewExpiring(),
 			Renderer:     resource.Renderer{MemberImage: o.memberImage, Digests: o.memberDigests, OperatorNamespace: o.namespace},
+			StartTime:    time.Now().Truncate(time.Second), // the precision of Kubernetes' timestamps
 			Domains:      o.clusterDomains, Self: operatorID, Version: version.Version, Now: time.Now, KeyComparisonInterval: o.compareInterval,
 		},
 		Actor: &act.Actor{

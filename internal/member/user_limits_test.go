@@ -68,8 +68,11 @@ func TestUserLimits(t *testing.T) {
 	if got := float64(served.Load()); got < 2 || got > 2*(1+time.Since(start).Seconds()) {
 		t.Errorf("%v requests were served in %v", got, time.Since(start))
 	}
+	if got := m.readMetric(`quorate_member_user_requests_total{user="limited"}`); got < 102 { // The client repeats a renewal that times out.
+		t.Errorf("%v of 102 requests were counted", got)
+	}
 	for series, want := range map[string]int64{
-		`refusals_total{check="request-rate",user="limited"}`: 50 - served.Load(), `requests_total{user="limited"}`: 102, `watches{user="limited"}`: 1,
+		`refusals_total{check="request-rate",user="limited"}`: 50 - served.Load(), `watches{user="limited"}`: 1,
 		`written_bytes_total{user="limited"}`: 3 + 15*served.Load(),
 	} {
 		if got := m.readMetric("quorate_member_user_" + series); got != float64(want) {

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Fails unless the checkout in the current directory was prepared for a release as docs/releasing.md describes.
 #
-#   check-tag.sh v0.2.0 origin/main
+#   check-tag.sh v0.2.0 refs/remotes/origin/main
 set -euo pipefail
 
 tag=$1 branch=$2

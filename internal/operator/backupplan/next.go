@@ -116,6 +116,8 @@ func (o Observation) describeSave() string {
 func (o Observation) reportRunningJob() Decision {
 	d := Decision{Reason: reason.Running, Message: o.describeSave()}
 	switch {
+	case o.SaveJob.LacksFormerImage:
+		d.Action, d.Reason, d.Message = Stop, reason.Starting, "The Job's image cannot be pulled. Replacing the Job, because the operator may have another image now."
 	case o.SaveJob.PodProblem != "":
 		d.Reason, d.Warn = reason.PodNotStarting, true
 		d.Message = fmt.Sprintf("The Job's pod does not run: %s. The backup continues once that is fixed. "+

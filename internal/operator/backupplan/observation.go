@@ -97,6 +97,8 @@ type Job struct {
 	FailureReason string
 	// PodProblem describes why the Job's pod does not run. It is empty if there is no problem.
 	PodProblem string
+	// LacksFormerImage is true if the pod cannot pull an image, and the operator, which names it, has restarted since.
+	LacksFormerImage bool
 	// Attempts is the number of failed pods.
 	Attempts int
 	// Result is the report of the pod that exited last, or nil if it reported nothing.

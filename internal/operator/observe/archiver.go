@@ -69,14 +69,30 @@ func (o *Observer) observeArchiver(ctx context.Context, s *v1alpha1.EtcdBackupSc
 	}
 	obs.HasCertificate = len(secret.Data[pki.KeyArchiveCert]) > 0
 	// A CA rotation waits only for the members' kubelets to update their files. A new pod has the current ones.
-	res.DesiredJob = resource.ArchiverJob(s, c, resource.Scope(of.BackupScope, secret.Data["control-ca.crt"]), in)
+	secretsVersion := resource.Scope(of.BackupScope, secret.Data["control-ca.crt"])
+	res.DesiredJob = resource.ArchiverJob(s, c, secretsVersion, in)
 	id := resource.ArchiverID(res.DesiredJob)
+	// An archiver that works is not replaced merely for an image that may not exist.
+	if res.Job != nil && resource.ArchiverID(res.Job) != id && obs.Condition.Status == metav1.ConditionTrue && !o.hasBackupImageWorked(of) {
+		in.BackupImage = resource.ArchiverImage(res.Job)
+		id = resource.ArchiverID(resource.ArchiverJob(s, c, secretsVersion, in))
+	}
 	if obs.Job.Outdated = res.Job != nil && resource.ArchiverID(res.Job) != id; res.Job == nil || obs.Job.Outdated {
 		return nil
 	}
 	reports, err := o.askAgents(ctx, c, secret.Data)
 	obs.AgentsAnswer, obs.Report = len(reports) > 0, findLatestArchiverReport(reports, id, o.Now())
 	return err
+}
+
+// hasBackupImageWorked reports whether this operator process has made a backup for the schedule.
+func (o *Observer) hasBackupImageWorked(of *ScheduleResult) bool {
+	for _, b := range of.Backups {
+		if b.Status.Verified != "" && b.Status.StartTime != nil && b.Status.StartTime.After(o.StartTime) {
+			return true
+		}
+	}
+	return false
 }
 
 // askAgents returns the reports of the agents that answer. It keeps no connection, because the cluster may be idle.

@@ -109,7 +109,7 @@ func (o *Observer) observeSendJob(ctx context.Context, req backupRequest, from *
 		return err
 	}
 	src.State, src.PodProblem = job.State, job.PodProblem
-	src.JobOutdated = liveJob != nil && resource.IsSendJobOutdated(c, from, liveJob, job.State == state.JobFailed)
+	src.JobOutdated = job.LacksFormerImage || liveJob != nil && resource.IsSendJobOutdated(c, from, liveJob, job.State == state.JobFailed)
 	if r := job.Result; r != nil {
 		src.StoreEmpty = r.StoreEmpty && from != nil && job.State == state.JobSucceeded && req.requester == client.Object(c) && resource.MayStartEmpty(c)
 		src.Retryable = r.Reason.IsOutage() && resource.DrillScheduleName(c) == "" // A drill reports the failure instead.

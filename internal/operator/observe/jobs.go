@@ -99,7 +99,7 @@ func (o *Observer) observeJobPods(ctx context.Context, job *batchv1.Job, out *ba
 			if pod.DeletionTimestamp != nil && deadlineExceeded {
 				continue // The node is unresponsive, and the process has exited at its own deadline.
 			}
-			hasActive = true
+			hasActive, out.LacksFormerImage = true, o.lacksFormerImage(job, pod)
 			if out.PodProblem, err = o.diagnoseJobPod(ctx, pod.Pod, pod.own); err != nil {
 				return err
 			}
@@ -109,6 +109,12 @@ func (o *Observer) observeJobPods(ctx context.Context, job *batchv1.Job, out *ba
 		out.Result = success
 	}
 	return o.inferJobState(ctx, job, out, jobPodSummary{len(pods), hasSucceeded, hasActive, deadlineExceeded})
+}
+
+// lacksFormerImage compares times and not image names, because an admission policy may rewrite those.
+func (o *Observer) lacksFormerImage(job *batchv1.Job, pod JobPod) bool {
+	return job.DeletionTimestamp == nil && o.StartTime.After(job.CreationTimestamp.Time) &&
+		slices.ContainsFunc(pod.own, func(name string) bool { return cannotPullImage(podstatus.Container(pod.Pod, name)) })
 }
 
 // wasInterrupted reports whether a pod failed only because of the Job's deadline or its own deletion. An earlier pod

@@ -54,7 +54,9 @@ type Observer struct {
 	Self string
 	// Version is this operator's release of Quorate.
 	Version string
-	Now     func() time.Time
+	// StartTime is when this process started. Only Jobs that were created since are known to have its images.
+	StartTime time.Time
+	Now       func() time.Time
 	// KeyComparisonInterval is how often the key hashes of all members are compared. If it is zero, they are compared
 	// only when etcd is compacted.
 	KeyComparisonInterval time.Duration

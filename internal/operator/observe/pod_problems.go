@@ -201,16 +201,22 @@ func (o *Observer) diagnosePod(ctx context.Context, pod *corev1.Pod) (*state.Pro
 	return cmp.Or(setupProblem, sidecarProblem), err
 }
 
+func cannotPullImage(status corev1.ContainerStatus) bool {
+	waiting := status.State.Waiting
+	return waiting != nil && slices.Contains([]string{"ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull"}, waiting.Reason)
+}
+
 // diagnoseMemberContainer returns a problem if the kubelet cannot pull, create or keep running the member container,
 // and nil otherwise.
 func diagnoseMemberContainer(pod *corev1.Pod) *state.Problem {
 	status := podstatus.Container(pod, resource.ContainerName)
+	if cannotPullImage(status) {
+		return &state.Problem{Reason: reason.ImagePullFailed, Message: fmt.Sprintf("its image %s cannot be pulled (the Events of the pod say why). "+
+			"Check that this image exists for spec.version and that nodes reach the registry (spec.podTemplate.imagePullSecrets), "+
+			"or load the image into the nodes", status.Image)}
+	}
 	if waiting := status.State.Waiting; waiting != nil {
 		switch waiting.Reason {
-		case "ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull":
-			return &state.Problem{Reason: reason.ImagePullFailed, Message: fmt.Sprintf("its image %s cannot be pulled (the Events of the pod say why). "+
-				"Check that this image exists for spec.version and that nodes reach the registry (spec.podTemplate.imagePullSecrets), "+
-				"or load the image into the nodes", status.Image)}
 		case "CrashLoopBackOff":
 			return &state.Problem{Reason: reason.PodCrashLooping, Message: fmt.Sprintf("its container is crash-looping%s", describeLastExit(status, pod.Name))}
 		case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":

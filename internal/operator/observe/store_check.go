@@ -47,7 +47,8 @@ func (o *Observer) observeStoreCheck(ctx context.Context, s *v1alpha1.EtcdBackup
 		Record: v1alpha1.ScheduleRecord{LastStoreCheckScope: job.Annotations[resource.AnnotationStoreCheckScope]}, StoredLineages: s.Status.StoredLineages,
 	}
 	observeStoreCheckResult(s, jobStatus, res)
-	check.Outdated = !check.Finished && jobStatus.PodProblem != "" && res.CheckScope != "" && res.CheckScope != res.Checked.Record.LastStoreCheckScope
+	inputsChanged := jobStatus.LacksFormerImage || res.CheckScope != res.Checked.Record.LastStoreCheckScope
+	check.Outdated = !check.Finished && jobStatus.PodProblem != "" && res.CheckScope != "" && inputsChanged
 	if check.Finished && check.StartedAt.After(check.LastRecordedStart) {
 		res.healthSource.CheckFailure, res.healthSource.CheckedAt, res.healthSource.UnreadableCount = "", check.StartedAt, check.UnreadableCount
 		if check.Failure != "" {

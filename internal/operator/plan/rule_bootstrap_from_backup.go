@@ -52,7 +52,7 @@ func copySnapshot(p *planner, candidates []state.Member) *Decision {
 	}
 	switch {
 	case source.JobOutdated:
-		return act(action.DeleteSendJob{}, reason.Restoring, fmt.Sprintf("The spec has changed. Replacing Job %q.", source.Job))
+		return act(action.DeleteSendJob{}, reason.Restoring, fmt.Sprintf("The spec or the operator has changed. Replacing Job %q.", source.Job))
 	case source.State == state.JobFailed && source.Retryable: // The back-off between the Job's pods limits the rate.
 		return act(action.DeleteSendJob{}, reason.Restoring,
 			fmt.Sprintf("The store is not available: %s. Trying again.", strings.TrimSuffix(source.Failure, "."))+p.rollbackAdvice())

@@ -58,6 +58,13 @@ func lacksQuota(o *state.Observation) bool {
 	return slices.ContainsFunc(o.Members, func(m state.Member) bool { return m.Problem != nil && m.Problem.Reason == reason.QuotaExceeded })
 }
 
+// CannotPullOperatorImage reports whether the pod of a member has the operator's member image, and cannot pull it.
+func CannotPullOperatorImage(o *state.Observation) bool {
+	return slices.ContainsFunc(o.Members, func(m state.Member) bool {
+		return !m.ImageOutdated && m.Problem != nil && m.Problem.Reason == reason.ImagePullFailed
+	})
+}
+
 // ExplainUnusableImage returns why a cluster cannot get the operator's member image, worded to follow "because". It
 // returns "" if no obstacle is known.
 func ExplainUnusableImage(o *state.Observation) string {

@@ -37,7 +37,7 @@ func markChosenPatch(p *planner) *Decision {
 
 // imageVersionNote names the versions that work if a member image cannot be pulled. It is empty, or starts with a space.
 func (p *planner) imageVersionNote(d Decision) (note string) {
-	if d.Reason != reason.ImagePullFailed {
+	if d.Reason != reason.ImagePullFailed && !CannotPullOperatorImage(&p.Observation) {
 		return ""
 	}
 	next, supported := p.nextSupportedVersion()

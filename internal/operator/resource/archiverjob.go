@@ -30,6 +30,9 @@ func ArchiverJobName(schedule string) string { return schedule + "-archive" }
 // ArchiverID returns a hash of all inputs of an archiver's Job. The archiver repeats it in its reports.
 func ArchiverID(job *batchv1.Job) string { return job.Annotations[annotationArchiverID] }
 
+// ArchiverImage returns the image that an archiver's Job was built with.
+func ArchiverImage(job *batchv1.Job) string { return job.Annotations[AnnotationImage] }
+
 func archiverSelector(cluster string) map[string]string {
 	return map[string]string{v1alpha1.LabelArchives: cluster}
 }
@@ -56,6 +59,7 @@ func ArchiverJob(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, secret
 		})
 	}
 	job.Annotations[annotationArchiverID] = Scope(job, secretsVersion)
+	job.Annotations[AnnotationImage] = in.BackupImage
 	template.Spec.Containers[0].Args = append(template.Spec.Containers[0].Args, "--id="+ArchiverID(job))
 	return job
 }

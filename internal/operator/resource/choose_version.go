@@ -34,7 +34,8 @@ func ChooseVersion(c *v1alpha1.EtcdCluster, evidence VersionEvidence, restartReq
 			continue
 		}
 		chosen := slices.MaxFunc(patches, etcd.Version.Compare)
-		hasImage := chosen.Published() || slices.Contains(append([]string{evidence.Template, kept}, evidence.Pods...), chosen.String())
+		// The image of a pod does not count, because a new template does not get it.
+		hasImage := chosen.Published() || chosen.String() == evidence.Template || chosen.String() == kept
 		if chosen.Compare(newest) > 0 || hasImage && !restartRequested {
 			return chosen.String(), true
 		}

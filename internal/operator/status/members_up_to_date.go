@@ -55,6 +55,8 @@ func membersUpToDateCondition(v View) metav1.Condition {
 		}
 	case !o.WasFormed():
 		status, why, message = metav1.ConditionUnknown, reason.Forming, "The cluster is not formed yet."
+	case plan.CannotPullOperatorImage(o):
+		why, message = reason.MemberImageUnusable, fmt.Sprintf("%sThe member image %s cannot be pulled. See condition Ready.", agents, image.Desired)
 	case len(outdated) == 0:
 		status, why, message = metav1.ConditionTrue, reason.AgentsCurrent, fmt.Sprintf("The member image is %s.", image.Current)
 	case slices.ContainsFunc(outdated, func(m state.Member) bool { return !m.ImageOutdated }):

@@ -27,6 +27,9 @@ func TestMembersUpToDate(t *testing.T) {
 		{"v0.8.9", unusable, "MemberImageUnusable", "from v0.9.0 to v0.10.1"},
 		{"v0.9.0", func(v *View) { v.Observation.Image.Current, v.Desired.Paused = "old", true }, "MemberImagePending", "spec.paused"},
 		{"v0.9.0", func(v *View) { v.Observation.Members[0].RestartChanges = "a restart" }, "RollingOut", "pending rollout"},
+		{"", func(v *View) {
+			v.Observation.Members[0] = state.Member{Name: "demo-0", Problem: &state.Problem{Reason: "ImagePullFailed"}}
+		}, "MemberImageUnusable", "new cannot be pulled"},
 	} {
 		v := View{Observation: state.Observation{
 			OperatorVersion: "v0.10.1", Record: state.Record{ClusterID: 1}, Image: state.MemberImage{Current: "new", Desired: "new"},

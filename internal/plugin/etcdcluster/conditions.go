@@ -95,11 +95,17 @@ func AgentProblem(c *v1alpha1.EtcdCluster) reason.Reason {
 // NeedsRestartForAgents reports whether a restart would give members the operator's image, and none is pending.
 func NeedsRestartForAgents(c *v1alpha1.EtcdCluster) bool {
 	problem := AgentProblem(c)
-	if problem == reason.MemberImageUnusable { // If the image of a published patch is missing, that of the next one may be too.
-		running, err := etcd.ParseVersion(c.Status.Version)
-		return err == nil && !running.Published() && PatchOfNextRestart(c) != ""
+	return problem == reason.AgentOutdated || problem == reason.AgentTooOld || problem == reason.AgentNewer ||
+		LineOfDroppedPatch(c) != "" && PatchOfNextRestart(c) != ""
+}
+
+// LineOfDroppedPatch returns the cluster's etcd line if the operator has no image for the patch that it runs, because
+// that is no longer published. Otherwise it returns "".
+func LineOfDroppedPatch(c *v1alpha1.EtcdCluster) string {
+	if running, err := etcd.ParseVersion(c.Status.Version); err == nil && !running.Published() && AgentProblem(c) == reason.MemberImageUnusable {
+		return running.Line()
 	}
-	return problem == reason.AgentOutdated || problem == reason.AgentTooOld || problem == reason.AgentNewer
+	return ""
 }
 
 // PatchOfNextRestart returns the newer etcd release that a requested restart would bring, or "" if there is none.

@@ -101,7 +101,7 @@ type BackupSource struct {
 	OriginUnchecked bool
 	// MissingInput is set if the backup or a required Secret is not available.
 	MissingInput *Problem
-	// JobOutdated is true if the Job was created for an earlier spec. Its result does not count.
+	// JobOutdated is true if the Job was created for an earlier spec, or with a missing image of an earlier operator. Its result does not count.
 	JobOutdated bool
 	// Retryable is true if the Job's failure is an outage of the store.
 	Retryable bool

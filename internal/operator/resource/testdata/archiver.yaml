@@ -5,6 +5,7 @@ metadata:
   annotations:
     etcd.quorate.dev/archiver-id: 2ca5e249fd09aa598e14edbd65074c8d
     etcd.quorate.dev/containers: archive
+    etcd.quorate.dev/image: backup:v1
   labels:
     app.kubernetes.io/component: backup
     app.kubernetes.io/managed-by: quorate

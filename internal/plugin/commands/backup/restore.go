@@ -209,6 +209,13 @@ func restoreIntoNewCluster(
 	}
 	description := fmt.Sprintf("A new cluster %s will be created from %s. It gets the size and settings of %s, which is not changed.",
 		target.Name, origin, c.Name)
+	if line := etcdcluster.LineOfDroppedPatch(c); line != "" {
+		target.Spec.Version = line
+		description += fmt.Sprintf(" It runs the newest patch of etcd %s, because the operator has no image for %s.", line, c.Status.Version)
+	}
+	if c.Spec.TLS.SecretRefs != nil {
+		description += fmt.Sprintf(" It starts only if the certificates in spec.tls.secretRefs cover the names of %s too. Otherwise use a manifest.", target.Name)
+	}
 	if storeref.OfRecovery(c) != "" {
 		description += fmt.Sprintf(" To prepare %s for a disaster too, give it a schedule, and set its spec.bootstrap.restore to {} once it is Ready.", target.Name)
 	}

@@ -205,6 +205,21 @@ func TestRestoreInto(t *testing.T) {
 	}
 }
 
+// TestRestoreIntoLeavesDroppedPatch verifies that the new cluster does not need an image that only the original has kept.
+func TestRestoreIntoLeavesDroppedPatch(t *testing.T) {
+	for problem, want := range map[string]string{"MemberImageUnusable": "3.7", "AgentOutdated": "3.7.0"} {
+		c, created := newFormedCluster(), &v1alpha1.EtcdCluster{}
+		c.Spec.Version, c.Status.Version = "3.7.0", "3.7.0"
+		c.Status.Conditions = append(c.Status.Conditions, plugintest.NewCondition(v1alpha1.ConditionMembersUpToDate, metav1.ConditionFalse, problem, ""))
+		sess, options := plugintest.NewSession(t, nil, c), restoreOptions{source: fromFirstBackup.source, into: "copy"}
+		plugintest.Must(t, restoreIntoNewCluster(t.Context(), sess, c, options, session.ConfirmOptions{Yes: true}, session.WaitOptions{}))
+		plugintest.Must(t, sess.Get(t.Context(), client.ObjectKey{Namespace: c.Namespace, Name: "copy"}, created))
+		if created.Spec.Version != want {
+			t.Errorf("%s: the copy has the version %s, want %s", problem, created.Spec.Version, want)
+		}
+	}
+}
+
 // TestDryRunIgnoresMessages verifies that the reason alone decides the result of restore --dry-run, and that the
 // command only creates and deletes one dry-run EtcdRestore.
 func TestDryRunIgnoresMessages(t *testing.T) {
