@@ -30,18 +30,19 @@ func TestGenerated(t *testing.T) {
 	}
 }
 
-// TestChart verifies that the manifests in the Helm chart match the rendered kustomizations.
+// TestChart verifies that the manifests in the operator's chart match the kustomizations, and the schema of the cluster's chart the CRDs.
 func TestChart(t *testing.T) {
 	if testing.Short() {
 		t.Skip("compiles the generators; make lint runs it")
 	}
 	outDir := t.TempDir()
-	cmd := exec.Command("go", "run", "./hack/chart", "-out", outDir)
+	cmd := exec.Command("go", "run", "./hack/chart", "-out", outDir, "-schema", filepath.Join(outDir, "values.schema.json"))
 	cmd.Dir = ".."
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	checkUpToDate(t, filepath.Join(outDir, "*.yaml"), "../charts/quorate/files")
+	checkUpToDate(t, filepath.Join(outDir, "*.json"), "../charts/etcd-cluster")
 }
 
 // TestMetricsPage verifies that docs/metrics.md lists the metrics that the code declares.
@@ -65,12 +66,13 @@ func TestOneRelease(t *testing.T) {
 		t.Fatal("hack/make/images.mk names no VERSION")
 	}
 	for file, pattern := range map[string]string{
-		"operator/deployment.yaml":     `ghcr\.io/quorate/\w+:(v[0-9.]+[0-9])`,
-		"explorer/deployment.yaml":     `ghcr\.io/quorate/\w+:(v[0-9.]+[0-9])`,
-		"crd/kustomization.yaml":       `etcd\.quorate\.dev/release: (\S+)`,
-		"../go.mod":                    `quorate/quorate/api (\S+)`,
-		"../go.work":                   `quorate/quorate/api (\S+)`,
-		"../charts/quorate/Chart.yaml": `(?m)^appVersion: (\S+)$`,
+		"operator/deployment.yaml":          `ghcr\.io/quorate/\w+:(v[0-9.]+[0-9])`,
+		"explorer/deployment.yaml":          `ghcr\.io/quorate/\w+:(v[0-9.]+[0-9])`,
+		"crd/kustomization.yaml":            `etcd\.quorate\.dev/release: (\S+)`,
+		"../go.mod":                         `quorate/quorate/api (\S+)`,
+		"../go.work":                        `quorate/quorate/api (\S+)`,
+		"../charts/etcd-cluster/Chart.yaml": `(?m)^appVersion: (\S+)$`,
+		"../charts/quorate/Chart.yaml":      `(?m)^appVersion: (\S+)$`,
 	} {
 		matches := regexp.MustCompile(pattern).FindAllSubmatch(readFile(t, file), -1)
 		if len(matches) == 0 {

@@ -10,7 +10,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -23,7 +25,8 @@ import (
 // containers, and count the exit codes of sidecars. See decision 0061.
 type JobReconciler struct{ Operator }
 
-// Reconcile completes the Job or stops one of its pods, if that is needed. It deletes a Job without an owner.
+// Reconcile completes the Job or stops one of its pods, if that is needed. It deletes a Job without an owner, and
+// finished pods that hold the PVC of a deleted store.
 func (r *JobReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	job := &batchv1.Job{}
 	if err := r.Client.Get(ctx, req.NamespacedName, job); err != nil {
@@ -42,7 +45,7 @@ func (r *JobReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.R
 	}
 	observed, desired, message := planJobEnd(job, pods)
 	if desired == nil {
-		return ctrl.Result{}, nil
+		return r.releaseStorePVC(ctx, job, pods)
 	}
 	if operator, err := r.findOperator(ctx, job); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
@@ -111,6 +114,7 @@ func (r *JobReconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return ctrl.NewControllerManagedBy(mgr).
 		For(&batchv1.Job{}).
 		Owns(&corev1.Pod{}).
+		Watches(&v1alpha1.EtcdBackupStore{}, handler.EnqueueRequestsFromMapFunc(r.mapStoreToJobs), builder.WithPredicates(specChanged())).
 		WithOptions(controllerOptions()).
 		Complete(newFairReconciler(r, r.CacheBudget, nil))
 }

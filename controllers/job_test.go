@@ -61,3 +61,45 @@ func TestJobWithSidecar(t *testing.T) {
 	remove(t, pod)
 	s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionTrue, "Complete", "revision 42")
 }
+
+// TestJobReleasesStorePVC verifies that a Job's pod, and so its log, stays until the Job has finished, the store is deleted, and
+// the PVC is being deleted.
+func TestJobReleasesStorePVC(t *testing.T) {
+	t.Parallel()
+	for _, last := range []string{"job", "store", "pvc"} {
+		s := newBackupFixture(t, nil)
+		s.recreateStore("volume://backups")
+		s.createBackupPVC()
+		s.settleBackup()
+		key, store, r := keyIn(s.cluster, builders.SaveJobName(s.backup.Name)), s.getStore(), &JobReconciler{s.Operator}
+		job, _ := createJobPod(t, key, corev1.PodFailed, backupformat.Result{})
+		pvc := getAs[corev1.PersistentVolumeClaim](t, keyIn(s.cluster, "backups"))
+		pvc.Finalizers = []string{"kubernetes.io/pvc-protection"}
+		update(t, pvc)
+		steps := map[string]func(){
+			"job":   func() { finishJob(t, key, false, backupformat.Result{}) },
+			"store": func() { remove(t, store) },
+			"pvc":   func() { remove(t, pvc) },
+		}
+		for name, step := range steps {
+			if name != last {
+				step()
+			}
+		}
+		s.wantWrites(t, 0, "waiting for the "+last, func() {
+			if result, err := r.Reconcile(t.Context(), requestFor(job)); err != nil || (result.RequeueAfter > 0) != (last == "pvc") {
+				t.Errorf("waiting for the %s: %+v, %v", last, result, err)
+			}
+		})
+		steps[last]()
+		if got := r.mapStoreToJobs(t.Context(), store); len(got) != 1 || got[0].NamespacedName != key {
+			t.Errorf("the store enqueues %v", got)
+		}
+		other := newTestOperator("system/b")
+		other.wantWrites(t, 0, "another operator", func() { reconcileOnce(t, &JobReconciler{other.Operator}, job) })
+		reconcileOnce(t, r, job)
+		if pods, err := s.Observer.ListJobPods(t.Context(), job); err != nil || len(pods) > 0 {
+			t.Errorf("%d pods hold the PVC: %v", len(pods), err)
+		}
+	}
+}

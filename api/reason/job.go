@@ -141,7 +141,7 @@ const (
 
 // Reasons of the operator's Events on a Job.
 const (
-	// Stopping: (Event only) Quorate stops a Job that has lost its owner, or the containers that keep its pod running.
+	// Stopping: (Event only) Quorate stops a Job that has lost its owner, containers that keep its pod running, or pods that hold a deleted PVC.
 	Stopping Reason = "Stopping"
 	// FailedStop: (Event only) The remaining containers of a Job cannot be stopped.
 	// Next: Fix the cause that the message names.

@@ -4,7 +4,7 @@
 # KUBECONFIG is passed in the environment because it may list several files. `k9s --readonly` hides the dangerous shortcuts.
 plugins:
   quorate-status:
-    shortCut: s
+    shortCut: i
     description: Status
     scopes: [etcdclusters]
     command: sh

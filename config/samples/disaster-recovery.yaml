@@ -4,6 +4,10 @@ apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: shop-backups
+  annotations: # Helm, Argo CD and Flux never delete the backups.
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   accessModes: [ReadWriteOnce]
   resources:
@@ -21,6 +25,10 @@ apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
   name: shop
+  annotations: # Only you delete this cluster, because its data goes with it.
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   replicas: 1
   version: "3.7"

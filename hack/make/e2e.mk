@@ -21,7 +21,7 @@ e2e_sweep := $(images_dir)/crashsweep.json
 e2e_tell_sweep = test ! -f $(e2e_sweep) || { tr -d '{}"' <$(e2e_sweep) | tr ':,' '= '; echo; }
 
 .PHONY: e2e-prepare
-e2e-prepare: bin/helm bin/kubectl-quorate bin/prometheus dist/prometheus-config patroni chromium e2e-install e2e-certmanager
+e2e-prepare: bin/helm bin/k9s bin/.argocd/crds bin/kubectl-quorate bin/prometheus dist/prometheus-config patroni chromium e2e-install e2e-certmanager
 
 # The seed of TestCrashSweep is chosen here, so that a retry injects faults into the same writes.
 .PHONY: e2e

@@ -57,7 +57,7 @@ release-files: bin/release $(release_tools)/syft bin/helm
 		-syft $(release_tools)/syft -out $(release_dir)
 	@$(MAKE) chart bundle INSTALL_YAML=$(release_dir)/install.yaml BUNDLE_IMAGES=$(release_dir)/images.txt >/dev/null
 	@tar --create --gzip --file=$(release_dir)/olm-bundle.tar.gz --directory=dist/bundle --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner .
-	@mv dist/quorate-$(VERSION:v%=%).tgz $(release_dir)/
+	@mv $(charts:%=dist/%-$(VERSION:v%=%).tgz) $(release_dir)/
 	@hack/tools/release/notes.sh "$(VERSION)" > $(release_dir)/notes.md
 	@cd $(release_dir) && rm -f checksums.txt && sha256sum * > checksums.txt
 
@@ -77,7 +77,7 @@ release-verify: $(release_tools)/cosign ## Verify dist/release as its users do: 
 		--bundle=$(release_dir)/provenance.sigstore.json $(release_dir)/checksums.txt
 
 .PHONY: release-publish
-release-publish: release-verify $(release_tools)/crane bin/helm ## Push the images and the chart of dist/release, and sign them there: REGISTRY=ghcr.io/quorate
+release-publish: release-verify $(release_tools)/crane bin/helm ## Push the images and the charts of dist/release, and sign them there: REGISTRY=ghcr.io/quorate
 	@TOOLS=$(release_tools) HELM=bin/helm SIGN="$(release_sign)" hack/tools/release/publish.sh $(release_dir) "$(REGISTRY)"
 
 .PHONY: test-release
@@ -120,15 +120,17 @@ vulncheck: $(govulncheck) ## Look for known vulnerabilities in all programs, and
 		echo "== $${program##*/}"; $(govulncheck) $(VULNCHECK_FLAGS) -mode=binary $$program || status=1; \
 	done; exit $$status
 
-# The chart: charts/quorate. Its manifests come from config.
+# The charts of the operator and of one cluster. The manifests of the first, and the schema of the second, come from config.
+
+charts := quorate etcd-cluster
 
 # Concurrent tests set this to separate files.
 INSTALL_YAML ?= dist/install.yaml
 
 .PHONY: chart
-chart: bin/helm ## Pack the Helm chart of VERSION into dist/
-	@mkdir -p dist && bin/helm lint --quiet charts/quorate
-	@bin/helm package charts/quorate --version $(VERSION:v%=%) --app-version $(VERSION) --destination dist
+chart: bin/helm ## Pack the Helm charts of VERSION into dist/
+	@mkdir -p dist && bin/helm lint --quiet $(charts:%=charts/%)
+	@bin/helm package $(charts:%=charts/%) --version $(VERSION:v%=%) --app-version $(VERSION) --destination dist
 
 .PHONY: install-yaml
 install-yaml: ## Write the manifests of config/default, with the images of VERSION, to dist/install.yaml

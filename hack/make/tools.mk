@@ -1,13 +1,16 @@
 # Third-party tools that the tests and the linters use.
 
 ACTIONLINT_VERSION := v1.7.12
+ARGOCD_VERSION := 3.4.3
 COSIGN_VERSION := v3.0.4
 CRANE_VERSION := v0.21.6
 GOLANGCI_LINT_VERSION := v2.15.0
 GOTESTSUM_VERSION := v1.13.0
 GOVULNCHECK_VERSION := v1.11.0
 HELM_VERSION := v4.2.0
+K9S_VERSION := v0.50.18
 PROMETHEUS_VERSION := 2.34.0
+REDIS_VERSION := 8.8.0
 SEAWEEDFS_VERSION := 4.18
 SYFT_VERSION := v1.44.0
 
@@ -40,6 +43,17 @@ install_tool = mkdir -p bin/.install $(@D); \
 
 bin/helm:
 	@$(call install_tool,kubernetes-helm,helm.sh/helm/v4/cmd/helm,$(HELM_VERSION))
+
+bin/k9s:
+	@$(call install_tool,k9s,github.com/derailed/k9s,$(K9S_VERSION))
+
+# Argo CD's one binary is also its controller and its repository server. Its CRDs are only in its Go module.
+bin/.argocd/crds:
+	@conda=$$(command -v micromamba || command -v mamba || command -v conda) || \
+		{ echo "The tests need Argo CD and Redis from conda-forge. Install micromamba, mamba or conda." >&2; exit 1; }; \
+	rm -rf $(@D) && "$$conda" create -y -q -p "$(CURDIR)/$(@D)" --override-channels -c conda-forge argocd-cli==$(ARGOCD_VERSION) redis-server==$(REDIS_VERSION)
+	@module=github.com/argoproj/argo-cd/v3@v$(ARGOCD_VERSION); GOWORK=off go -C / mod download $$module && \
+		cp -r --no-preserve=mode "$$(go env GOMODCACHE)/$$module/manifests/crds" $@
 
 bin/actionlint:
 	@$(call install_tool,actionlint,github.com/rhysd/actionlint/cmd/actionlint,$(ACTIONLINT_VERSION))

@@ -32,12 +32,7 @@ func TestK9sPlugins(t *testing.T) {
 	t.Setenv("PATH", dir+string(os.PathListSeparator)+os.Getenv("PATH"))
 	const kubeContext = `it's "prod"; $(false)`
 	variables := strings.NewReplacer("$NAMESPACE", "team", "$NAME", "demo", "$CONTEXT", kubeContext, "$KUBECONFIG", "/a b:/c")
-	usedKeys := strings.Fields("c d e n w y g h j k") // k9s binds these itself.
 	for name, shortcut := range file.Plugins {
-		if slices.Contains(usedKeys, shortcut.ShortCut) {
-			t.Errorf("%s: the key %s is taken", name, shortcut.ShortCut)
-		}
-		usedKeys = append(usedKeys, shortcut.ShortCut)
 		shell := exec.CommandContext(t.Context(), shortcut.Command)
 		for _, arg := range shortcut.Args {
 			shell.Args = append(shell.Args, variables.Replace(arg))

@@ -210,9 +210,14 @@ func renderPods(t *testing.T, values string) map[string]corev1.PodTemplateSpec {
 	return podsByKind
 }
 
-func render(t *testing.T, namespace, values string) (objects []object) {
+func render(t *testing.T, namespace, values string) []object {
 	t.Helper()
-	for document := range strings.SplitSeq(dryRunChart(t, "template", namespace, values), "\n---\n") {
+	return parseObjects(t, dryRunChart(t, "template", namespace, values))
+}
+
+func parseObjects(t *testing.T, text string) (objects []object) {
+	t.Helper()
+	for document := range strings.SplitSeq(text, "\n---\n") {
 		var o object
 		if err := yaml.Unmarshal([]byte(document), &o); err != nil {
 			t.Fatalf("%v\n%s", err, document)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Pushes the images and the chart of a release, and signs them by their digests.
+# Pushes the images and the charts of a release, and signs them by their digests.
 #
 #   TOOLS=bin/.release/bin HELM=bin/helm SIGN="--key=..." publish.sh dist/release REGISTRY
 set -euo pipefail
@@ -38,7 +38,9 @@ done <"$release/images.txt"
 
 # A registry on localhost has no TLS certificate.
 [[ $registry != 127.0.0.1:* ]] || plain=--plain-http
-quietly "$HELM" push "$release"/quorate-*.tgz "oci://$registry/charts" ${plain:-}
-digest=$(sed -n 's/^Digest: //p' "$work/log")
-sign "$registry/charts/quorate@$digest"
-echo "$registry/charts/quorate@$digest"
+for chart in quorate etcd-cluster; do
+  quietly "$HELM" push "$release/$chart"-*.tgz "oci://$registry/charts" ${plain:-}
+  digest=$(sed -n 's/^Digest: //p' "$work/log")
+  sign "$registry/charts/$chart@$digest"
+  echo "$registry/charts/$chart@$digest"
+done

@@ -132,12 +132,20 @@ func AccessArgs(store v1alpha1.EtcdBackupStoreSpec) []string {
 // WithStoreURL replaces the mount path of a volume store in a Job's message with the URL that the user wrote. The Job
 // knows only the mount path.
 func WithStoreURL(job *batchv1.Job, message string) string {
-	for _, v := range job.Spec.Template.Spec.Volumes {
-		if v.Name == volumeStore && v.PersistentVolumeClaim != nil {
-			return strings.ReplaceAll(message, "file://"+mountStore, "volume://"+v.PersistentVolumeClaim.ClaimName)
-		}
+	if pvc := MountedPVCName(job); pvc != "" {
+		return strings.ReplaceAll(message, "file://"+mountStore, "volume://"+pvc)
 	}
 	return message
+}
+
+// MountedPVCName returns the name of the PVC that a Job mounts as its store, or "".
+func MountedPVCName(job *batchv1.Job) string {
+	for _, v := range job.Spec.Template.Spec.Volumes {
+		if v.Name == volumeStore && v.PersistentVolumeClaim != nil {
+			return v.PersistentVolumeClaim.ClaimName
+		}
+	}
+	return ""
 }
 
 // PVCName returns the name of the PVC of a volume:// store, or "" for any other store.

@@ -39,7 +39,12 @@ func assessHealth(t *testing.T, object runtime.Object) toolHealth {
 // provides without useOpenLibs.
 func runArgoCheck(t *testing.T, kind string, object map[string]any) string {
 	t.Helper()
-	text, err := os.ReadFile("../../../config/argocd/health.yaml")
+	return runArgoScript(t, "health.yaml", v1alpha1.GroupName+"_"+kind, object)
+}
+
+func runArgoScript(t *testing.T, file, kind string, object map[string]any) string {
+	t.Helper()
+	text, err := os.ReadFile("../../../config/argocd/" + file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,7 +56,7 @@ func runArgoCheck(t *testing.T, kind string, object map[string]any) string {
 	defer vm.Close()
 	vm.Pop(lua.OpenBase(vm))
 	vm.SetGlobal("obj", toLua(vm, object))
-	if err := vm.DoString(patch.Data["resource.customizations.health."+v1alpha1.GroupVersion.Group+"_"+kind]); err != nil {
+	if err := vm.DoString(patch.Data["resource.customizations.health."+kind]); err != nil {
 		t.Fatal(err)
 	}
 	result, ok := vm.Get(-1).(*lua.LTable)
@@ -112,6 +117,28 @@ func TestArgoCheckOfStore(t *testing.T) {
 		s.Status.Conditions = StoreConditions(s, ready, metav1.NewTime(time.Now().Add(time.Hour)))
 		if got := assessHealth(t, s); got.argo != want || (got.kstatus == kstatus.CurrentStatus) != (want == "Healthy") {
 			t.Errorf("%s is %v, want %s", ready.Reason, got, want)
+		}
+	}
+}
+
+// TestArgoPVCHealth verifies that a PVC without a volume is healthy only while nothing has asked for one.
+func TestArgoPVCHealth(t *testing.T) {
+	for _, c := range []struct{ phase, annotations, spec, want string }{
+		{"Pending", "", "storageClassName: a", "Healthy"},
+		{"Pending", "", "", "Progressing"},
+		{"Pending", "", "storageClassName: a, volumeName: b", "Progressing"},
+		{"Pending", "volume.kubernetes.io/selected-node: b", "storageClassName: a", "Progressing"},
+		{"Pending", "volume.kubernetes.io/storage-provisioner: b", "storageClassName: a", "Progressing"},
+		{"Bound", "", "volumeName: b", "Healthy"},
+		{"Lost", "", "volumeName: b", "Degraded"},
+	} {
+		var pvc map[string]any
+		text := "{metadata: {annotations: {" + c.annotations + "}}, spec: {" + c.spec + "}, status: {phase: " + c.phase + "}}"
+		if err := yaml.Unmarshal([]byte(text), &pvc); err != nil {
+			t.Fatal(err)
+		}
+		if got := runArgoScript(t, "pvc-health.yaml", "PersistentVolumeClaim", pvc); got != c.want {
+			t.Errorf("%s is %s, want %s", text, got, c.want)
 		}
 	}
 }

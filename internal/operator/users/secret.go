@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -27,7 +28,7 @@ func isLeftover(secret *corev1.Secret, u *v1alpha1.EtcdUser) bool {
 	return secret.Annotations[annotationUser] == u.Name && (owner == nil || owner.Kind == v1alpha1.KindEtcdUser && owner.Name == u.Name)
 }
 
-// planSecret returns the Secret that an EtcdUser should have, or nil and the problem. live is nil if there is no Secret with
+// planSecret returns the Secret that an EtcdUser should have, or nil, and any problem. live is nil if there is no Secret with
 // its name. The result has no UID if it is new, or replaces a leftover.
 func planSecret(
 	c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser, live *corev1.Secret, ca pki.Content, randomPassword string, now time.Time,
@@ -40,7 +41,8 @@ func planSecret(
 		return nil, stalled(reason.NameTaken,
 			"Secret %q exists and does not belong to this EtcdUser. Delete it if it is not needed, or give the EtcdUser another name.", live.Name)
 	}
-	resource.SetCommonMetadata(secret, c)
+	metadata, refusal := admitMetadata(c, u)
+	resource.SetMetadata(secret, podsettings.MergeMetadata(metadata, c.Spec.CommonMetadata))
 	data, commonName := map[string][]byte{}, u.Username()
 	maps.Copy(data, secret.Data)
 	secret.Data, data[pki.KeyBundle] = data, ca[pki.KeyBundle]
@@ -55,14 +57,14 @@ func planSecret(
 		return nil, stalled(reason.NoClientCA,
 			"EtcdCluster %q uses spec.tls.secretRefs, so Quorate cannot issue a certificate. Recreate the EtcdUser with credentials: Password.", c.Name)
 	case c.Spec.TLS.SecretRefs != nil:
-		return secret, Outcome{}
+		return secret, refusal
 	}
 	certificate, err := resource.PKIPlan(c, nil).IssueForUser(commonName, data, ca, now)
 	if err != nil {
 		return nil, stalled(reason.NoClientCA, "The certificate cannot be issued: %v. See the conditions of EtcdCluster %q.", err, c.Name)
 	}
 	maps.Copy(data, certificate)
-	return secret, Outcome{}
+	return secret, refusal
 }
 
 func newSecret(c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser) *corev1.Secret {

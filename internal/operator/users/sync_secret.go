@@ -66,26 +66,37 @@ func (p *pass) syncSecret(ctx context.Context, u *v1alpha1.EtcdUser, m *secretMe
 	} else if err != nil {
 		return fmt.Errorf("read Secret %q: %w", u.SecretName(), err)
 	}
-	want, problem := planSecret(p.cluster, u, live, pki.UserCA(p.secrets), rand.Text(), now)
-	if want != nil && !equality.Semantic.DeepEqual(want, live) {
-		switch err := p.writeSecret(ctx, want, live); {
-		case err == nil:
-			live = want
-		case apierrors.IsConflict(err):
-			return errStaleCache
-		default:
-			problem = stalled(reason.SecretRejected,
-				"Secret %q cannot be written: %s. Quorate tries again.", u.SecretName(), bounds.SanitizeText(err.Error()))
+	live, problem, err := p.applySecret(ctx, u, live)
+	if err != nil && !apierrors.IsConflict(err) {
+		problem = stalled(reason.SecretRejected, "Secret %q cannot be written: %s. Quorate tries again.", u.SecretName(), bounds.SanitizeText(err.Error()))
+		// A rejected label or annotation must stop neither the renewal nor the CA rotation of the whole cluster.
+		if fallback := withoutNewMetadata(u, live); !equality.Semantic.DeepEqual(fallback.Spec, u.Spec) {
+			live, _, err = p.applySecret(ctx, fallback, live)
 		}
 	}
+	if apierrors.IsConflict(err) {
+		return errStaleCache
+	}
 	*m = secretMemory{credentials: credentialsIn(u, live), problem: problem, inputs: inputs, dueAt: now.Add(secretInterval)}
-	if problem.Reason != reason.SecretRejected { // A rotation is what repairs a lost CA, so NoClientCA must not delay it.
+	if err == nil { // A rotation is what repairs a lost CA, so NoClientCA must not delay it.
 		m.caHash = p.caHash
 	}
-	if problem.Stalled {
+	if problem.Stalled && problem.Reason != reason.SecretMetadataNotAllowed { // Only a change of the inputs ends that refusal.
 		m.dueAt = now.Add(secretRetryInterval)
 	}
 	return nil
+}
+
+// applySecret writes the result of planSecret if it differs from live. It returns the written Secret, or else live.
+func (p *pass) applySecret(ctx context.Context, u *v1alpha1.EtcdUser, live *corev1.Secret) (*corev1.Secret, Outcome, error) {
+	want, problem := planSecret(p.cluster, u, live, pki.UserCA(p.secrets), rand.Text(), p.Observer.Now())
+	if want == nil || equality.Semantic.DeepEqual(want, live) {
+		return live, problem, nil
+	}
+	if err := p.writeSecret(ctx, want, live); err != nil {
+		return live, problem, err
+	}
+	return want, problem, nil
 }
 
 // writeSecret deletes a leftover instead of updating it, because the garbage collector may be about to delete it too.

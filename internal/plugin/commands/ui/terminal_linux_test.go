@@ -3,7 +3,6 @@ package ui
 import (
 	"bufio"
 	"context"
-	"fmt"
 	"io"
 	"os"
 	"testing"
@@ -15,22 +14,8 @@ import (
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/internal/plugin/session"
+	"github.com/quorate/quorate/test/pty"
 )
-
-// openPTY opens a pseudo-terminal. The plugin uses terminal, and the test types and reads on userEnd.
-func openPTY(t *testing.T) (terminal, userEnd *os.File) {
-	t.Helper()
-	userEnd, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
-	plugintest.Must(t, err)
-	plugintest.Must(t, unix.IoctlSetPointerInt(int(userEnd.Fd()), unix.TIOCSPTLCK, 0))
-	number, err := unix.IoctlGetInt(int(userEnd.Fd()), unix.TIOCGPTN)
-	plugintest.Must(t, err)
-	terminal, err = os.OpenFile(fmt.Sprintf("/dev/pts/%d", number), os.O_RDWR|unix.O_NOCTTY, 0)
-	plugintest.Must(t, err)
-	t.Cleanup(func() { _ = terminal.Close() })
-	t.Cleanup(func() { _ = userEnd.Close() }) // This cleanup runs first, and unblocks pending reads.
-	return terminal, userEnd
-}
 
 // waitForEcho waits until the terminal's ECHO flag has the wanted value.
 func waitForEcho(t *testing.T, terminal *os.File, want bool) {
@@ -48,7 +33,7 @@ func waitForEcho(t *testing.T, terminal *os.File, want bool) {
 // TestPasswordIsTyped verifies that the password is not echoed, and that echo is restored afterwards, even after Ctrl-C.
 func TestPasswordIsTyped(t *testing.T) {
 	t.Parallel()
-	terminal, userEnd := openPTY(t)
+	terminal, userEnd := pty.Open(t)
 	sess := &session.Session{IOStreams: genericiooptions.IOStreams{In: terminal, Out: terminal, ErrOut: terminal}}
 	type promptResult struct {
 		password string

@@ -1,0 +1,9 @@
+# Values for this chart. apisix.yaml has those for APISIX's chart.
+fullnameOverride: apisix-db
+cluster:
+  version: "3.7"
+users:
+  apisix:
+    credentials: Password
+    permissions:
+    - {prefix: /apisix, access: ReadWrite} # no final slash: APISIX also reads this range

@@ -1,0 +1,2 @@
+// Package pty gives tests on Linux a pseudo-terminal.
+package pty
