@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/freeport"
 )
 
@@ -41,7 +42,7 @@ func testArgoCDChart(t *testing.T) {
 	argo.sync(values, helm)
 	must(t, checkReady(c.object()))
 	keys := c.writeKeysWith(c.waitForUser("app").dial(0), "app", 20)
-	(&backup{c.namespace, c.waitForFirstBackup(c.name)}).waitForComplete()
+	(&backup{c.namespace, c.waitForFirstBackup(c.name)}).waitFor(v1alpha1.ConditionComplete)
 	before, dataPVC, ca := c.identities(), c.pvcName(0), c.clientTLS().RootCAs
 
 	values = strings.Replace(values, "cluster:", "cluster:\n  etcd: {snapshotCount: 5000}", 1)
@@ -64,7 +65,7 @@ func testArgoCDWaves(t *testing.T) {
 	c := &cluster{newNamespace(t), "demo"}
 	argo := startArgoCD(c.namespace, "annotation", "health.yaml", "pvc-health.yaml")
 	argo.sync(readTestdata(t, "argocd-waves.yaml"), "")
-	(&backup{c.namespace, c.waitForFirstBackup("yearly")}).waitForComplete()
+	(&backup{c.namespace, c.waitForFirstBackup("yearly")}).waitFor(v1alpha1.ConditionComplete)
 	dataPVC, storePVC := c.pvcName(0), &corev1.PersistentVolumeClaim{}
 	c.read("backups", storePVC)
 	argo.deleteApplication()
@@ -93,10 +94,10 @@ func startArgoCD(destination *namespace, tracking string, patches ...string) *ar
 	redis, repoServer := freeport.Port(t), freeport.Port(t)
 	a.startProcess("redis", "redis-server", redis, "--bind", "127.0.0.1", "--port", redis, "--save", "")
 	a.startProcess("argocd-repo-server", "argocd", repoServer, "--redis=127.0.0.1:"+redis,
-		"--address=127.0.0.1", "--port="+repoServer, "--metrics-address=127.0.0.1", "--metrics-port=0")
+		"--address=127.0.0.1", "--port="+repoServer, "--metrics-address=127.0.0.1", "--metrics-port=0", "--loglevel=warn")
 	metrics := freeport.Port(t) // The controller serves them on all addresses, and has no flag to change that.
 	a.startProcess("argocd-application-controller", "argocd", metrics, "--redis=127.0.0.1:"+redis,
-		"--namespace="+a.name, "--repo-server=127.0.0.1:"+repoServer, "--metrics-port="+metrics, "--persist-resource-health")
+		"--namespace="+a.name, "--repo-server=127.0.0.1:"+repoServer, "--metrics-port="+metrics, "--persist-resource-health", "--loglevel=warn")
 	return a
 }
 
@@ -155,7 +156,8 @@ spec:
 			return err
 		}
 		for path, want := range map[string]string{
-			"operationState.syncResult.revision": commit, "operationState.phase": "Succeeded", "sync.status": "Synced", "health.status": "Healthy",
+			"operationState.syncResult.revision": commit, "operationState.phase": "Succeeded",
+			"sync.revision": commit, "sync.status": "Synced", "health.status": "Healthy",
 		} {
 			if got, _, _ := unstructured.NestedString(app.Object, strings.Split("status."+path, ".")...); got != want {
 				status, _ := yaml.Marshal(app.Object["status"])

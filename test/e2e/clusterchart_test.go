@@ -38,7 +38,7 @@ func TestClusterChart(t *testing.T) {
 	ns.runHelmAndWait(deploy...)
 	must(t, checkReady(c.object()))
 	keys := c.writeKeysWith(c.waitForUser("app").dial(0), "app", 20)
-	(&backup{ns, ns.waitForFirstBackup(c.name)}).waitForComplete()
+	(&backup{ns, ns.waitForFirstBackup(c.name)}).waitFor(v1alpha1.ConditionComplete)
 	c.createBackup("before", c.name).waitForComplete()
 	later := c.writeKeys("later", 5)
 

@@ -55,6 +55,10 @@ func TestRelease(t *testing.T) {
 		r.assertImageContents(t, reference)
 	}
 	r.assertChartUsesImages(t, references)
+	for _, chart := range []string{"quorate", "etcd-cluster"} {
+		runTool(t, ".release/bin/cosign", "verify", "--key=../../../dist/test-key/cosign.pub", "--insecure-ignore-tlog=true",
+			r.registry+"/charts/"+chart+":"+version[1:])
+	}
 	r.assertManifestsUseRelease(t)
 	r.assertTamperingIsDetected(t)
 }
