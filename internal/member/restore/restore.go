@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 
 	"go.etcd.io/bbolt"
 	"go.etcd.io/etcd/etcdutl/v3/snapshot"
@@ -59,12 +60,18 @@ func FromSnapshot(l volume.Layout, file string, name etcd.MemberName, authorizat
 }
 
 func rewriteFile(l volume.Layout, file string, config snapshot.RestoreConfig, authorization memberapi.Authorization, log *zap.Logger) (err error) {
-	db, err := bbolt.Open(file, 0o600, &bbolt.Options{Timeout: volume.LockTimeout})
+	db, err := openForWriting(file)
 	if err != nil {
 		return fmt.Errorf("open database: %w", err)
 	}
 	defer func() { err = errors.Join(err, db.Close()) }() // also after a panic, or the file would stay locked
 	return rewriteMembership(l, db, config, authorization, log)
+}
+
+// openForWriting reads the file sequentially first, as etcd does. etcd stores no list of free pages, so bbolt visits every
+// page to build one, with a separate disk request for each that is not cached.
+func openForWriting(file string) (*bbolt.DB, error) {
+	return bbolt.Open(file, 0o600, &bbolt.Options{Timeout: volume.LockTimeout, MmapFlags: syscall.MAP_POPULATE})
 }
 
 // stripChecksum removes the checksum that etcd appends to a snapshot.

@@ -1,9 +1,13 @@
 package restore
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
+
+	"go.etcd.io/bbolt"
+	"golang.org/x/sys/unix"
 )
 
 // TestLinkOver verifies that the source keeps its path if it can be hard-linked, and is renamed otherwise. A directory
@@ -25,6 +29,36 @@ func TestLinkOver(t *testing.T) {
 		if content, _ := os.ReadFile(name); string(content) == "stub" || (err == nil) != c.wantSourceKept {
 			t.Errorf("%s: %q, %v", c.from, content, err)
 		}
+	}
+}
+
+// The test is not parallel, because it counts the page faults of the process.
+func TestOpenAColdSnapshot(t *testing.T) {
+	const leaves = 2000
+	path := filepath.Join(t.TempDir(), "db")
+	db, err := bbolt.Open(path, 0o600, &bbolt.Options{NoFreelistSync: true})
+	must(t, err)
+	must(t, db.Update(func(tx *bbolt.Tx) error {
+		bucket, err := tx.CreateBucket([]byte("key"))
+		for i := 0; i < 2*leaves && err == nil; i++ {
+			err = bucket.Put(fmt.Appendf(nil, "%08d", i), make([]byte, os.Getpagesize()/3))
+		}
+		return err
+	}))
+	must(t, db.Close())
+	file, err := os.Open(path)
+	must(t, err)
+	must(t, unix.Fadvise(int(file.Fd()), 0, 0, unix.FADV_DONTNEED))
+	must(t, file.Close())
+
+	var before, after unix.Rusage
+	must(t, unix.Getrusage(unix.RUSAGE_SELF, &before))
+	db, err = openForWriting(path)
+	must(t, err)
+	must(t, unix.Getrusage(unix.RUSAGE_SELF, &after))
+	must(t, db.Close())
+	if faults := after.Majflt - before.Majflt; faults > leaves/2 {
+		t.Errorf("bbolt waited %d times for the disk, for %d pages", faults, leaves)
 	}
 }
 

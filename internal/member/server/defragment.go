@@ -1,6 +1,7 @@
 package server
 
 import (
+	"context"
 	"fmt"
 	"runtime/debug"
 	"sync"
@@ -52,29 +53,40 @@ func (d *Defragmenter) finish(last memberapi.Defragmentation, err error) {
 // Start starts a defragmentation if none is running and after is the number of the last completed one. It runs in the
 // background, so probes and reports continue.
 func (d *Defragmenter) Start(s *Server, after int, log *zap.Logger) {
-	if !d.tryStart(after) {
-		return
+	if d.tryStart(after) {
+		go d.run(s, log)
 	}
-	go func() {
-		err := s.Clients.snapshotReads.waitUntilIdle(s.Stopped)
-		db, compacted := s.Server.Backend(), s.readFacts().compacted
-		sizeBefore, startTime := db.Size(), time.Now()
-		if err == nil {
-			err = volume.Layout(s.config.Dir).CheckSpace(db.SizeInUse())
-		}
-		if err == nil {
-			err = s.checkDefragmentMemory(debug.SetMemoryLimit(-1))
-		}
-		if err == nil {
-			// Unlike the backend's Defrag, the server's method is safe against a concurrent snapshot from the leader.
-			err = s.Server.Defragment()
-		}
-		elapsed := time.Since(startTime)
-		db = s.Server.Backend()
-		log.Info("defragmented", zap.Duration("took", elapsed), zap.Int64("bytes", db.Size()), zap.Int64("before", sizeBefore), zap.Error(err))
-		s.database.refresh(s.readFacts, s.Stopped) // with the old size, the member would appear to need another defragmentation
-		d.finish(memberapi.Defragmentation{Seconds: elapsed.Seconds(), Bytes: db.Size(), Compacted: compacted}, err)
-	}()
+}
+
+// maxDefragmentPreload suffices for 8 GiB at 125 MB/s. It stays well below the time after which the operator ends an idle request.
+const maxDefragmentPreload = 3 * time.Minute
+
+func (d *Defragmenter) run(s *Server, log *zap.Logger) {
+	ctx, cancel := context.WithTimeout(context.Background(), maxDefragmentPreload)
+	defer cancel()
+	s.preload(ctx) // etcd blocks all requests while it reads the database
+	defer s.enableReadAhead()()
+	err := s.Clients.snapshotReads.waitUntilIdle(s.Stopped)
+	if err == nil {
+		err = s.withBackend(func(etcdline.Backend) {}) // fails if etcd has stopped in the meantime
+	}
+	db, compacted := s.Server.Backend(), s.readFacts().compacted
+	sizeBefore, startTime := db.Size(), time.Now()
+	if err == nil {
+		err = volume.Layout(s.config.Dir).CheckSpace(db.SizeInUse())
+	}
+	if err == nil {
+		err = s.checkDefragmentMemory(debug.SetMemoryLimit(-1))
+	}
+	if err == nil {
+		// Unlike the backend's Defrag, the server's method is safe against a concurrent snapshot from the leader.
+		err = s.Server.Defragment()
+	}
+	elapsed := time.Since(startTime)
+	db = s.Server.Backend()
+	log.Info("defragmented", zap.Duration("took", elapsed), zap.Int64("bytes", db.Size()), zap.Int64("before", sizeBefore), zap.Error(err))
+	s.database.refresh(s.readFacts, s.Stopped) // with the old size, the member would appear to need another defragmentation
+	d.finish(memberapi.Defragmentation{Seconds: elapsed.Seconds(), Bytes: db.Size(), Compacted: compacted}, err)
 }
 
 // defragmentBatch is the number of revisions that etcd copies in one transaction, and so holds in memory, whatever their size.

@@ -86,6 +86,7 @@ func (s *Server) HashKV(ctx context.Context, revision int64) (memberapi.KeysHash
 	defer time.AfterFunc(hashGrace, func() { s.hashing.recent.Add(-1) })
 	s.hashing.runMu.Lock()
 	defer s.hashing.runMu.Unlock()
+	defer s.enableReadAhead()()
 	s.hashing.preloadThreshold = majorFaults() + maxColdPages
 	kv := s.Server.KV()
 	for range 5 {

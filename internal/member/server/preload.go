@@ -47,7 +47,7 @@ func (s *Server) preloadIfCold(ctx context.Context) {
 	}
 }
 
-// preload reads the database file sequentially, so that walkRecords finds the records in the page cache. etcd disables
+// preload reads the database file sequentially, so that a scan finds the records in the page cache. etcd disables
 // the kernel's read-ahead, so each uncached page would be a separate disk request. The preload is only an optimization
 // and ignores errors.
 func (s *Server) preload(ctx context.Context) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3client"
+	"go.uber.org/zap"
 	"golang.org/x/sys/unix"
 
 	"github.com/quorate/quorate/internal/lib/records"
@@ -20,6 +21,50 @@ func TestHashOfAColdDatabase(t *testing.T) {
 		_, err := s.HashKV(t.Context(), s.Server.KV().Rev())
 		must(t, err)
 	})
+}
+
+func TestDefragmentationOfAColdDatabase(t *testing.T) {
+	t.Parallel()
+	requireReadAhead(t, func(s *Server) {
+		var d Defragmenter
+		d.run(s, zap.NewNop())
+		if _, last := d.Status(); last.Error != "" {
+			t.Error(last.Error)
+		}
+	})
+}
+
+func TestUsageOfAColdDatabase(t *testing.T) {
+	t.Parallel()
+	requireReadAhead(t, func(s *Server) {
+		s = &Server{Etcd: s.Etcd} // The original measures its usage in the background.
+		s.usage.counter = newUsageCounter(0)
+		must(t, s.countNewRecords(databaseFacts{revision: s.Server.KV().Rev()}))
+	})
+}
+
+func TestPreload(t *testing.T) {
+	t.Parallel()
+	requireReadAhead(t, func(s *Server) {
+		s.hashing.preloadThreshold = majorFaults() + maxColdPages
+		must(t, s.walkRecords(t.Context(), 0, s.Server.KV().Rev(), s.preloadIfCold, func(records.Record) {}))
+	})
+}
+
+func TestReadAheadEndsWithTheLastScan(t *testing.T) {
+	t.Parallel()
+	s := startSingleMember(t)
+	for i, release := range []func(){s.enableReadAhead(), s.enableReadAhead()} {
+		release()
+		mappings, err := os.ReadFile("/proc/self/smaps")
+		must(t, err)
+		_, mapping, _ := strings.Cut(string(mappings), s.Server.Cfg.BackendPath()+"\n")
+		_, flags, _ := strings.Cut(mapping, "VmFlags:")
+		flags, _, _ = strings.Cut(flags, "\n")
+		if isRandom := strings.Contains(flags, " rr"); isRandom != (i == 1) {
+			t.Errorf("after %d of 2 scans, the mapping has the flags%s", i+1, flags)
+		}
+	}
 }
 
 // The compaction is only marked as scheduled, because a real one would race with the prefetch.

@@ -40,6 +40,7 @@ type Server struct {
 	samples     metricSamples
 	database    factsCache
 	hashing     hashState
+	readAhead   readAhead
 	usage       usageMonitor
 	historySlot *semaphore.Weighted // admits one search of the history at a time, in the order of arrival
 	isolation   isolationDetector

@@ -84,6 +84,9 @@ func (s *Server) measureUsage() {
 func (s *Server) countNewRecords(facts databaseFacts) error {
 	m := &s.usage
 	counted, bytesBefore := m.counter.usage.Revision, m.counter.totalBytes()
+	if counted == 0 {
+		defer s.enableReadAhead()()
+	}
 	if err := s.walkRecords(context.Background(), counted+1, facts.revision, nil, m.counter.add); err != nil {
 		return err
 	}
