@@ -34,8 +34,8 @@ const (
 	AgentWriteTimeout = 5 * time.Second
 	EtcdReadTimeout   = 2 * time.Second
 	EtcdWriteTimeout  = 5 * time.Second
-	// HashKeysTimeout covers all members of a drill's cluster, which hash their keys one member at a time. Hashing 8
-	// GiB takes about 20 s per member. It is multiplied for a larger quota; see etcdsettings.ScaleTimeout.
+	// HashKeysTimeout covers all members of a drill's cluster, which hash their keys one member at a time. The time
+	// to read their databases is added to it.
 	HashKeysTimeout = 3 * time.Minute
 )
 

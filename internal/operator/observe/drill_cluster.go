@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -17,7 +18,6 @@ import (
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
-	"github.com/quorate/quorate/internal/lib/etcdsettings"
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/backupplan/drill"
@@ -115,7 +115,7 @@ func (o *Observer) observeDrillData(
 	if err != nil {
 		return nil, "", err
 	}
-	hashes, err := o.fetchKeyHashes(ctx, c, target, expectedHash.Revision)
+	hashes, err := o.fetchKeyHashes(ctx, c, target, expectedHash.Revision, b.Status.SizeBytes)
 	switch {
 	case errors.Is(err, etcdclient.ErrFutureRevision):
 		restored.Behind = true
@@ -150,12 +150,20 @@ func (o *Observer) findLaterBackup(ctx context.Context, b *v1alpha1.EtcdBackup, 
 	return b, nil
 }
 
+// drillHashTimeout returns the time for all members to hash their keys, one after the other. A member may have to read its
+// database from the disk twice, and pauses for half of the time. The upper limit bounds the effect of a false size.
+func drillHashTimeout(members int, databaseBytes int64) time.Duration {
+	const slowBytesPerSecond = 24 << 20
+	seconds := bounds.HashKeysTimeout.Seconds() + float64(members)*float64(max(0, databaseBytes)/slowBytesPerSecond)
+	return time.Duration(min(seconds, time.Hour.Seconds())) * time.Second
+}
+
 // fetchKeyHashes returns each member's key hash at the revision. It opens and closes its own connections, because a
 // drill cluster is queried only once and the pooled connections belong to the EtcdCluster controller.
 func (o *Observer) fetchKeyHashes(
-	ctx context.Context, c *v1alpha1.EtcdCluster, target etcdclient.Target, revision int64,
+	ctx context.Context, c *v1alpha1.EtcdCluster, target etcdclient.Target, revision, databaseBytes int64,
 ) (map[string]etcdclient.HashKV, error) {
-	ctx, cancel := context.WithTimeout(ctx, etcdsettings.ScaleTimeout(bounds.HashKeysTimeout, resource.QuotaBackendBytes(c.Spec)))
+	ctx, cancel := context.WithTimeout(ctx, drillHashTimeout(len(target.Endpoints), databaseBytes))
 	defer cancel()
 	poolKey := string(c.UID) + "/drill"
 	defer o.Etcd.Drop(poolKey)

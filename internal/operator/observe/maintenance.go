@@ -16,6 +16,8 @@ const (
 	defaultFreePercent  = 45
 	defaultMinFreeBytes = 100 << 20
 	defaultMaxPause     = 30 * time.Second
+	// defaultPausePerGiB is added to defaultMaxPause. A disk of 125 MB/s needs 17 s to read and write one GiB.
+	defaultPausePerGiB = 30 * time.Second
 	// defragmentationWindow is how long after a scheduled time a defragmentation may start.
 	defragmentationWindow = time.Hour
 )
@@ -27,6 +29,9 @@ func desiredDefragmentation(c *v1alpha1.EtcdCluster, now time.Time) state.Defrag
 	d := state.Defragmentation{
 		AllowedNow: !spec.Disabled, MinFreePercent: int64(ptr.Deref(spec.FreePercent, defaultFreePercent)),
 		MinFreeBytes: defaultMinFreeBytes, MaxPauseSeconds: ptr.Deref(spec.MaxPause, metav1.Duration{Duration: defaultMaxPause}).Seconds(),
+	}
+	if spec.MaxPause == nil {
+		d.ExtraPauseSecondsPerGiB = defaultPausePerGiB.Seconds()
 	}
 	if spec.MinFree != nil {
 		d.MinFreeBytes = spec.MinFree.Value()

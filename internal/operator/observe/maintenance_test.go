@@ -6,6 +6,8 @@ import (
 	"time"
 	_ "time/tzdata" // The tests must not depend on the time zone database of the host.
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -57,6 +59,19 @@ func TestDefragmentationTimeZone(t *testing.T) {
 		cluster.Spec.Maintenance.Defragmentation = v1alpha1.Defragmentation{Schedule: "30 2 * * *", TimeZone: zone}
 		if got := desiredDefragmentation(cluster, now); got.AllowedNow != want.allowed || strings.HasPrefix(got.ScheduleError, "timeZone") != want.invalid {
 			t.Errorf("%q: %+v", zone, got)
+		}
+	}
+}
+
+func TestOnlyTheDefaultMaxPauseGrowsWithTheDatabase(t *testing.T) {
+	unset, set := &v1alpha1.EtcdCluster{}, &v1alpha1.EtcdCluster{}
+	set.Spec.Maintenance.Defragmentation.MaxPause = &metav1.Duration{Duration: 10 * time.Second}
+	for size, want := range map[int64]float64{-1 << 40: 30, 0: 30, 512 << 20: 45, 8 << 30: 270, 1 << 62: 1800} {
+		if got := desiredDefragmentation(unset, time.Time{}).AllowedPauseSeconds(size); got != want {
+			t.Errorf("%d bytes: the default allows %v s, want %v", size, got, want)
+		}
+		if got := desiredDefragmentation(set, time.Time{}).AllowedPauseSeconds(size); got != 10 {
+			t.Errorf("%d bytes: a maxPause of 10s allows %v s", size, got)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -48,8 +49,16 @@ func ProgressOf(desired state.Desired, observation state.Observation, d Decision
 			size = max(size, m.Agent.Etcd.DBSize)
 		}
 	}
+	if size == 0 && slices.ContainsFunc(p.Members, isLoadingDatabase) {
+		size = p.NewVolumeQuota
+	}
 	position = append(position, p.catchUpIndexes())
 	return Progress{Position: fmt.Sprintln(position...), PatienceSeconds: min(minPatienceSeconds+size/slowBytesPerSecond, maxPatienceSeconds)}
+}
+
+// isLoadingDatabase reports whether a member checks, forks or opens its database. It reports no size until etcd runs.
+func isLoadingDatabase(m state.Member) bool {
+	return m.Agent != nil && m.Agent.State == memberapi.StateStarting && m.Agent.Etcd == nil
 }
 
 // isRequestedWait reports whether the user asked for the wait, with spec.paused, spec.quorumLoss.after, a limit on rollouts

@@ -103,11 +103,11 @@ func (p *planner) checkLastDefragmentations() *Decision {
 			return blocked(reason.Defragmenting, fmt.Sprintf(
 				"%s%s. Fix the cause, then delete its pod. Until then, no other member is defragmented.",
 				voter, describeDefragmentFailure(voter.Replica.Agent.Etcd)))
-		case last.Seconds > p.Defragmentation.MaxPauseSeconds:
+		case last.Seconds > p.Defragmentation.AllowedPauseSeconds(last.Bytes):
 			return blocked(reason.Defragmenting, fmt.Sprintf(
 				"Defragmenting %s took %.0f s, longer than spec.maintenance.defragmentation.maxPause (%.0f s). "+
 					"No other member is defragmented. Raise maxPause to continue, or set spec.maintenance.defragmentation.disabled to true.",
-				voter, last.Seconds, p.Defragmentation.MaxPauseSeconds))
+				voter, last.Seconds, p.Defragmentation.AllowedPauseSeconds(last.Bytes)))
 		}
 	}
 	return nil

@@ -87,9 +87,9 @@ func (p *planner) recordDefragmentation(record state.RequestRecord, i int, voter
 	switch {
 	case !slices.ContainsFunc(record.Defragmentations, state.RequestedDefragmentation.IsPending):
 		return recordRequest(record, state.RequestCompleted, message)
-	case result.Seconds > p.Defragmentation.MaxPauseSeconds:
+	case result.Seconds > p.Defragmentation.AllowedPauseSeconds(result.Bytes):
 		return failRequest(record, fmt.Sprintf("Defragmenting %s took %.0f s, longer than spec.maintenance.defragmentation.maxPause (%.0f s). "+
-			"Raise maxPause, and repeat the request.", voter, result.Seconds, p.Defragmentation.MaxPauseSeconds))
+			"Raise maxPause, and repeat the request.", voter, result.Seconds, p.Defragmentation.AllowedPauseSeconds(result.Bytes)))
 	case record.IdleSeconds-result.Seconds > requestPatienceMinutes*60: // The operator was down.
 		return failRequest(record, describeIdleRequest())
 	default:

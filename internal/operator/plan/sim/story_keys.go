@@ -80,7 +80,7 @@ func (k *keyspace) measure(d *database) *memberapi.Usage {
 func (s *Story) setDefragmentation(value string) {
 	d := &s.desired.Defragmentation
 	*d = state.Defragmentation{}
-	if n, _ := fmt.Sscanf(value, "%d/%d/%f", &d.MinFreePercent, &d.MinFreeBytes, &d.MaxPauseSeconds); n == 3 {
+	if n, _ := fmt.Sscanf(value, "%d/%d/%f+%f", &d.MinFreePercent, &d.MinFreeBytes, &d.MaxPauseSeconds, &d.ExtraPauseSecondsPerGiB); n >= 3 {
 		d.AllowedNow, d.MinFreeBytes = true, d.MinFreeBytes<<20
 	}
 }

@@ -95,6 +95,14 @@ type Defragmentation struct {
 	MinFreePercent, MinFreeBytes int64
 	// MaxPauseSeconds is the longest acceptable duration of one member's defragmentation.
 	MaxPauseSeconds float64
+	// ExtraPauseSecondsPerGiB extends MaxPauseSeconds for a large database. It is zero if the spec sets maxPause.
+	ExtraPauseSecondsPerGiB float64
+}
+
+// AllowedPauseSeconds returns how long a defragmentation may take that leaves a database of the given size.
+func (d Defragmentation) AllowedPauseSeconds(databaseBytes int64) float64 {
+	const largestMaxPause = 30 * 60 // as in the API
+	return min(d.MaxPauseSeconds+d.ExtraPauseSecondsPerGiB*float64(max(0, databaseBytes))/(1<<30), largestMaxPause)
 }
 
 // AcceptsStorageClass reports whether a PVC of this class matches the spec. Any class does if the spec sets none.
