@@ -205,6 +205,12 @@ BENCH_PEER_IMAGE := quorate.dev/bench-peer:bench
 BENCH_RUNS ?= 5
 BENCH_ROUNDS ?= 3
 BENCH_ONLY ?=
+# For BENCH_ONLY=size: the sizes in GiB, the operations (empty means all), and the directory for results, chart and logs.
+BENCH_SIZES ?= 0.5,2,6
+BENCH_OPERATIONS ?=
+BENCH_RESULTS ?= dist/bench
+# The size of the database for BENCH_ONLY=backup,writes.
+BENCH_DATABASE_MIB ?= 1024
 
 # The result files of end-to-end tests that the selected benchmarks need.
 bench_told := $(foreach test,crashsweep.json forcedelete.jsonl,$(if $(BENCH_ONLY),$(if $(findstring $(basename $(test)),$(BENCH_ONLY)),$(test)),$(test)))
@@ -228,7 +234,7 @@ fleet-programs: kubernetes-programs $(images_dir)/bin/operator
 bench: $(if $(findstring fleet,$(or $(BENCH_ONLY),fleet)),fleet-programs)
 
 # The benchmarks of the archive, the explorer, the gateway, the neighbour and the fleet run their servers on the host, and need no images.
-ifeq ($(filter $(BENCH_ONLY),archive explorer gateway neighbour fleet),)
+ifeq ($(filter $(BENCH_ONLY),archive explorer gateway neighbour fleet size-chart),)
 .PHONY: bench
 bench: bench-load
 endif
@@ -236,6 +242,7 @@ endif
 bench: bin/kubectl-quorate ## Measure creation, puts, steady-state writes, memory, scaling, backups, the explorer; BENCH_ONLY=scale,replace BENCH_RUNS=5
 	@mkdir -p bin && go build -o bin/bench ./test/bench && go build -o bin/bench-backup ./cmd/backup && go build -o bin/bench-etcdctl go.etcd.io/etcd/etcdctl/v3
 	@bin/bench --kubeconfig "$(CLUSTER_STATE)/kubeconfig" --runs $(BENCH_RUNS) --rounds $(BENCH_ROUNDS) --only "$(BENCH_ONLY)" \
+		--sizes "$(BENCH_SIZES)" --operations "$(BENCH_OPERATIONS)" --results "$(BENCH_RESULTS)" --database $(BENCH_DATABASE_MIB) \
 		--load-image "$(LOAD_IMAGE)" --client-image quorate.dev/e2e-client:e2e --crashsweep $(images_dir)/crashsweep.json --forcedelete $(images_dir)/forcedelete.jsonl \
 		--etcd-image "$(BENCH_ETCD_IMAGE)" --peer-image "$(BENCH_PEER_IMAGE)" --etcd-version "$(ETCD_VERSION)" $(fleet_flags)
 

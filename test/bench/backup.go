@@ -63,17 +63,22 @@ func (b *bench) measureBackup(ctx context.Context) error {
 
 func (b *bench) newBackupBench(ctx context.Context) (*backupBench, error) {
 	d := &backupBench{b: b, store: newPVC(memberPVCName(storeName, 0), storeSize)}
-	if err := b.Create(ctx, d.store); err != nil {
-		return nil, err
-	}
-	store := &v1alpha1.EtcdBackupStore{ObjectMeta: metav1.ObjectMeta{Name: storeName, Namespace: namespace}}
-	store.Spec.URL = "volume://" + d.store.Name
-	err := b.Create(ctx, store)
+	err := d.createStore(ctx)
 	if err != nil {
 		return nil, err
 	}
 	d.cluster, err = b.createCluster(ctx, "large", replicas, withLargeDatabase)
 	return d, err
+}
+
+// createStore creates the PVC and its EtcdBackupStore.
+func (d *backupBench) createStore(ctx context.Context) error {
+	if err := d.b.Create(ctx, d.store); err != nil {
+		return err
+	}
+	store := &v1alpha1.EtcdBackupStore{ObjectMeta: metav1.ObjectMeta{Name: storeName, Namespace: namespace}}
+	store.Spec.URL = "volume://" + d.store.Name
+	return d.b.Create(ctx, store)
 }
 
 // withLargeDatabase sizes a cluster for the large database. It also makes etcd keep fewer Raft entries in memory than

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"time"
 
@@ -49,30 +50,60 @@ const unlimitedRate = "1Ti"
 // runBackup creates an uncompressed EtcdBackup in the store and waits for it to complete. It does not delete the
 // backup. An empty maxBytesPerSecond selects Quorate's default.
 func (d *backupBench) runBackup(ctx context.Context, name, maxBytesPerSecond string) (backupResult, error) {
-	backup := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: namespace}}
-	backup.Spec.ClusterName = d.cluster.name()
-	backup.Spec.StoreName, backup.Spec.Compression = storeName, v1alpha1.CompressionNone
+	settings := v1alpha1.BackupTemplate{Compression: v1alpha1.CompressionNone}
 	if maxBytesPerSecond != "" {
-		backup.Spec.MaxBytesPerSecond = ptr.To(resource.MustParse(maxBytesPerSecond))
+		settings.MaxBytesPerSecond = ptr.To(resource.MustParse(maxBytesPerSecond))
 	}
-	if err := d.b.Create(ctx, backup); err != nil {
-		return backupResult{}, err
-	}
-	err := waitUntil(ctx, "the backup "+name+" is complete", func() (bool, error) {
-		if err := d.b.Get(ctx, client.ObjectKeyFromObject(backup), backup); err != nil {
-			return false, err
-		}
-		if failed := meta.FindStatusCondition(backup.Status.Conditions, v1alpha1.ConditionFailed); failed != nil && failed.Status == metav1.ConditionTrue {
-			return false, errors.New(failed.Message)
-		}
-		return meta.IsStatusConditionTrue(backup.Status.Conditions, v1alpha1.ConditionComplete), nil
-	})
-	if err != nil {
+	if _, err := d.completeBackup(ctx, name, settings); err != nil {
 		return backupResult{}, err
 	}
 	result, err := d.readJobResult(ctx, name)
-	d.sourceMember, d.lastBackup = result.Member.Name, name
+	d.sourceMember = result.Member.Name
 	return result, err
+}
+
+// runDefaultBackup takes a backup with default settings, and reads its manifest from the store. The result has no peakBytes.
+func (d *backupBench) runDefaultBackup(ctx context.Context, name string) (result backupResult, err error) {
+	backup, err := d.completeBackup(ctx, name, v1alpha1.BackupTemplate{})
+	if err != nil {
+		return result, err
+	}
+	dir, err := d.storeDir(ctx)
+	if err != nil {
+		return result, err
+	}
+	text, err := os.ReadFile(filepath.Join(dir, backupformat.ManifestName(strings.TrimPrefix(backup.Status.Location, "volume://"+d.store.Name))))
+	if err == nil {
+		result.Manifest, err = backupformat.Decode(text)
+	}
+	return result, err
+}
+
+// completeBackup creates an EtcdBackup, waits until it is complete, and makes it the lastBackup.
+func (d *backupBench) completeBackup(ctx context.Context, name string, settings v1alpha1.BackupTemplate) (*v1alpha1.EtcdBackup, error) {
+	backup := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: namespace}}
+	backup.Spec = v1alpha1.EtcdBackupSpec{ClusterName: d.cluster.name(), StoreName: storeName, BackupTemplate: settings}
+	if err := d.b.Create(ctx, backup); err != nil {
+		return nil, err
+	}
+	if err := waitUntil(ctx, "the backup "+name+" is complete", func() (bool, error) {
+		if err := d.b.Get(ctx, client.ObjectKeyFromObject(backup), backup); err != nil {
+			return false, err
+		}
+		return isComplete(backup.Status.Conditions)
+	}); err != nil {
+		return nil, err
+	}
+	d.lastBackup = name
+	return backup, nil
+}
+
+// isComplete reports whether an EtcdBackup or EtcdRestore is complete. It returns a failure as an error.
+func isComplete(conditions []metav1.Condition) (bool, error) {
+	if failed := meta.FindStatusCondition(conditions, v1alpha1.ConditionFailed); failed != nil && failed.Status == metav1.ConditionTrue {
+		return false, errors.New(failed.Message)
+	}
+	return meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionComplete), nil
 }
 
 // readJobResult decodes the termination message of the backup Job's container.
@@ -146,15 +177,21 @@ func (d *backupBench) clearStore(ctx context.Context) error {
 
 // storeDir returns the path of the store's volume on this machine.
 func (d *backupBench) storeDir(ctx context.Context) (string, error) {
-	if err := d.b.Get(ctx, client.ObjectKeyFromObject(d.store), d.store); err != nil {
+	return d.b.volumeDir(ctx, d.store.Name)
+}
+
+// volumeDir returns the path of a bound PVC's volume on this machine.
+func (b *bench) volumeDir(ctx context.Context, pvcName string) (string, error) {
+	pvc := &corev1.PersistentVolumeClaim{}
+	if err := b.Get(ctx, client.ObjectKey{Namespace: namespace, Name: pvcName}, pvc); err != nil {
 		return "", err
 	}
 	volume := &corev1.PersistentVolume{}
-	if err := d.b.Get(ctx, client.ObjectKey{Name: d.store.Spec.VolumeName}, volume); err != nil {
+	if err := b.Get(ctx, client.ObjectKey{Name: pvc.Spec.VolumeName}, volume); err != nil {
 		return "", err
 	}
 	if volume.Spec.Local == nil {
-		return "", fmt.Errorf("the volume of %s is no folder of a node: is this the local Kubernetes?", d.store.Name)
+		return "", fmt.Errorf("the volume of %s is no folder of a node: is this the local Kubernetes?", pvc.Name)
 	}
 	return volume.Spec.Local.Path, nil
 }

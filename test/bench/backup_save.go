@@ -13,8 +13,7 @@ func (d *backupBench) measurePeakMemory(ctx context.Context) error {
 		return err
 	}
 	start, sizeMiB := time.Now(), d.b.options.databaseMiB
-	if _, err := d.b.runLoad(ctx, "fill", []string{d.cluster.name()},
-		"--endpoints="+clientServiceURL(d.cluster.name()), "--tls=/tls/"+d.cluster.name(), "fill", fmt.Sprint(sizeMiB)); err != nil {
+	if _, err := d.cluster.runCommand(ctx, "fill", sizeMiB); err != nil {
 		return fmt.Errorf("fill the database: %w", err)
 	}
 	printNote("%d MiB were written in %.0f s", sizeMiB, time.Since(start).Seconds())

@@ -10,8 +10,8 @@ import (
 // baselineDuration is how long write latency is measured before a backup.
 const baselineDuration = 20 * time.Second
 
-// measureWrites reports the effect of a backup on write latency. It uses the median of several rounds, because one
-// disk stall can dominate a single round.
+// measureWrites reports the effect of a backup on write latency if the store shares the members' disk.
+// It uses the median of several rounds, because one disk stall can dominate a single round.
 func (d *backupBench) measureWrites(ctx context.Context) error {
 	var baselineP99s, backupP99s, throttledRatios, unthrottledRatios, etcdctlRatios []float64
 	for round := range d.b.options.rounds {
@@ -29,14 +29,14 @@ func (d *backupBench) measureWrites(ctx context.Context) error {
 		unthrottledRatios, etcdctlRatios = append(unthrottledRatios, p99(w.unthrottled)/baseline), append(etcdctlRatios, p99(w.etcdctl)/baseline)
 	}
 	if len(baselineP99s) == 0 {
-		printNote("writes.p99.ratio was not measured: no turn counts. Stop other work on this machine, or raise BENCH_ROUNDS")
+		printNote("writes.shared.p99.ratio was not measured: no turn counts. Stop other work on this machine, or raise BENCH_ROUNDS")
 		return nil
 	}
-	printResult("writes.p99.ms", median(baselineP99s), "ms", goal{})
-	printResult("writes.backup.p99.ms", median(backupP99s), "ms", goal{})
-	printResult("writes.p99.ratio", median(throttledRatios), "ratio", atMost(1.2))
-	printResult("writes.unbounded.p99.ratio", median(unthrottledRatios), "ratio", goal{})
-	printResult("writes.etcdctl.p99.ratio", median(etcdctlRatios), "ratio", goal{})
+	printResult("writes.shared.p99.ms", median(baselineP99s), "ms", goal{})
+	printResult("writes.shared.backup.p99.ms", median(backupP99s), "ms", goal{})
+	printResult("writes.shared.p99.ratio", median(throttledRatios), "ratio", goal{})
+	printResult("writes.shared.unbounded.p99.ratio", median(unthrottledRatios), "ratio", goal{})
+	printResult("writes.shared.etcdctl.p99.ratio", median(etcdctlRatios), "ratio", goal{})
 	return nil
 }
 

@@ -56,7 +56,7 @@ func newBench(o options) (*bench, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &bench{c, clientset, o}, nil
+	return &bench{retryingClient{c}, clientset, o}, nil
 }
 
 // printHeader prints the environment in which the benchmarks run.
@@ -114,9 +114,41 @@ func (b *bench) deleteNamespace(ctx context.Context) error {
 	})
 }
 
-// waitUntil polls until condition returns true or an error, or until waitTimeout expires.
+// retryingClient repeats failed reads, so that a short outage of the API server on a saturated machine ends no measurement.
+type retryingClient struct{ client.Client }
+
+func (c retryingClient) Get(ctx context.Context, key client.ObjectKey, object client.Object, options ...client.GetOption) error {
+	return retryRead(ctx, func() error { return c.Client.Get(ctx, key, object, options...) })
+}
+
+func (c retryingClient) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
+	return retryRead(ctx, func() error { return c.Client.List(ctx, list, options...) })
+}
+
+func retryRead(ctx context.Context, read func() error) error {
+	for attempt := 1; ; attempt++ {
+		if err := read(); client.IgnoreNotFound(err) == nil || attempt == 10 || sleep(ctx, time.Second) != nil {
+			return err
+		}
+	}
+}
+
+type polling struct{ timeout, interval time.Duration }
+
+type pollingKey struct{}
+
+// withPolling replaces waitTimeout and pollInterval for every wait that uses the returned context.
+func withPolling(ctx context.Context, timeout, interval time.Duration) context.Context {
+	return context.WithValue(ctx, pollingKey{}, polling{timeout, interval})
+}
+
+// waitUntil polls until condition returns true or an error, or until the timeout expires.
 func waitUntil(ctx context.Context, description string, condition func() (bool, error)) error {
-	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
+	p, found := ctx.Value(pollingKey{}).(polling)
+	if !found {
+		p = polling{waitTimeout, pollInterval}
+	}
+	ctx, cancel := context.WithTimeout(ctx, p.timeout)
 	defer cancel()
 	for {
 		done, err := condition()
@@ -128,8 +160,8 @@ func waitUntil(ctx context.Context, description string, condition func() (bool, 
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("wait until %s: %w", description, ctx.Err())
-		case <-time.After(pollInterval):
+			return fmt.Errorf("wait until %s: %w", description, context.Cause(ctx))
+		case <-time.After(p.interval):
 		}
 	}
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -24,6 +25,18 @@ type benchCluster struct {
 
 // createCluster creates an EtcdCluster with the given number of members and waits for its steady state.
 func (b *bench) createCluster(ctx context.Context, name string, members int32, edits ...func(*v1alpha1.EtcdCluster)) (*benchCluster, error) {
+	s, err := b.applyCluster(ctx, name, members, edits...)
+	if err != nil {
+		return nil, err
+	}
+	if s.readyAt, err = s.waitForSteadyState(ctx); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+// applyCluster creates an EtcdCluster. It does not wait.
+func (b *bench) applyCluster(ctx context.Context, name string, members int32, edits ...func(*v1alpha1.EtcdCluster)) (*benchCluster, error) {
 	cluster := quorateCluster{}.newEtcdCluster(b)
 	cluster.Name, cluster.Spec.Replicas = name, members
 	for _, edit := range edits {
@@ -32,12 +45,7 @@ func (b *bench) createCluster(ctx context.Context, name string, members int32, e
 	if err := b.Create(ctx, cluster); err != nil {
 		return nil, err
 	}
-	s := &benchCluster{b: b, object: cluster}
-	var err error
-	if s.readyAt, err = s.waitForSteadyState(ctx); err != nil {
-		return nil, err
-	}
-	return s, nil
+	return &benchCluster{b: b, object: cluster}, nil
 }
 
 func (s *benchCluster) name() string { return s.object.Name }
@@ -107,9 +115,16 @@ func (s *benchCluster) memberIDs() map[string]string {
 
 // moveLeader transfers leadership to a member directly in etcd, bypassing the operator.
 func (s *benchCluster) moveLeader(ctx context.Context, member string) error {
-	out, err := s.b.runLoad(ctx, "lead", []string{s.name()}, "--endpoints="+clientServiceURL(s.name()), "--tls=/tls/"+s.name(), "lead", member)
+	out, err := s.runCommand(ctx, "lead", member)
 	if err != nil {
 		return fmt.Errorf("let %s lead: %w %s", member, err, out)
 	}
 	return nil
+}
+
+// runCommand runs a command of test/load against the cluster, and returns the last line of its output.
+func (s *benchCluster) runCommand(ctx context.Context, command string, argument any) (string, error) {
+	out, err := s.b.runLoad(ctx, command, []string{s.name()}, "--endpoints="+clientServiceURL(s.name()), "--tls=/tls/"+s.name(), command, fmt.Sprint(argument))
+	out = strings.TrimSpace(out)
+	return out[strings.LastIndex(out, "\n")+1:], err
 }

@@ -29,6 +29,8 @@ func (w window) contains(unixNanos int64) bool {
 	return unixNanos >= w.from.UnixNano() && unixNanos < w.to.UnixNano()
 }
 
+func (w window) duration() time.Duration { return w.to.Sub(w.from) }
+
 // writeStats summarizes the writes in one window of a history.
 type writeStats struct {
 	gap             time.Duration // longest interval between two successful writes
@@ -109,4 +111,14 @@ func (h history) longestGap(w window) (longest time.Duration, start time.Time) {
 		}
 	}
 	return longest, start
+}
+
+// firstSuccess returns the time of the first acknowledgement of a write after start, or the zero time.
+func (h history) firstSuccess(start time.Time) (first time.Time) {
+	for _, a := range h.Operations {
+		if at := time.Unix(0, a.Return); a.Kind == "put" && a.Error == "" && at.After(start) && (first.IsZero() || at.Before(first)) {
+			first = at
+		}
+	}
+	return first
 }

@@ -21,6 +21,7 @@ type options struct {
 	idleDuration                                                          time.Duration
 	selectedNames                                                         []string
 	fleet                                                                 fleetOptions
+	size                                                                  sizeOptions
 }
 
 // explorerMeasurement is the name of a measurement that can run without Kubernetes.
@@ -54,8 +55,9 @@ func main() {
 	flag.IntVar(&o.rounds, "rounds", 3, "repetitions of scaling from 1 to 5 and back, replacing members, a backup, a scan of keys, and a flood")
 	flag.IntVar(&o.databaseMiB, "database", 1024, "size of the database that is backed up or opened, in MiB, at most 2048; the figures are meant for 1024")
 	flag.DurationVar(&o.idleDuration, "rest", 2*time.Minute, "how long writes are counted in steady state")
-	flag.StringVar(&onlyFlag, "only", "", "comma-separated: what to measure (puts, rest and memory need create); empty: everything but soak")
+	flag.StringVar(&onlyFlag, "only", "", "comma-separated: what to measure (puts, rest and memory need create); empty: everything but soak and size")
 	o.fleet.bindFlags()
+	o.size.bindFlags()
 	flag.Parse()
 	o.selectedNames = strings.FieldsFunc(onlyFlag, func(r rune) bool { return r == ',' })
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
@@ -79,6 +81,7 @@ func (b *bench) measurements() []measurement {
 	return []measurement{
 		{"create", b.measureCreate}, {"puts", b.measurePuts}, {"rest", b.measureIdleWrites}, {"memory", b.measureMemory}, {"install", b.measureInstall},
 		{"scale", b.measureScale}, {"replace", b.measureReplace}, {"rollout", b.measureRollout}, {"backup", b.measureBackup}, {"users", b.measureUsers},
+		{"writes", b.measureBackupDisturbance}, {sizeMeasurement, b.measureSizes},
 		{"simulator", b.measureSimulator}, {"crashsweep", b.measureSweep}, {"forcedelete", b.measureForceDelete},
 		{gatewayMeasurement, b.measureGateway}, {neighbourMeasurement, b.measureNeighbour}, {archiveMeasurement, b.measureArchive},
 		{explorerMeasurement, b.measureExplorer}, {fleetMeasurement, b.options.fleet.measure}, {soakMeasurement, b.measureSoak},
@@ -94,6 +97,8 @@ func run(ctx context.Context, o options) error {
 		return (&bench{options: o}).measureArchive(ctx)
 	case fleetMeasurement:
 		return o.fleet.measure(ctx)
+	case sizeChartCommand:
+		return o.size.summarize()
 	case gatewayMeasurement:
 		return (&bench{}).measureGateway(ctx)
 	case neighbourMeasurement:
@@ -127,10 +132,10 @@ func run(ctx context.Context, o options) error {
 	return errors.Join(failures...)
 }
 
-// selectMeasurements returns the measurements with the given names, or all but the soak if names is empty.
+// selectMeasurements returns the measurements with the given names, or all but the longest if names is empty.
 func selectMeasurements(all []measurement, names []string) ([]measurement, error) {
 	if len(names) == 0 {
-		return slices.DeleteFunc(all, func(m measurement) bool { return m.name == soakMeasurement }), nil
+		return slices.DeleteFunc(all, func(m measurement) bool { return m.name == soakMeasurement || m.name == sizeMeasurement }), nil
 	}
 	var selected []measurement
 	for _, m := range all {

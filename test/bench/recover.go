@@ -16,43 +16,54 @@ import (
 // measureRecovery destroys two of three volumes and applies an EtcdRestore. It measures the time until the other two
 // members have copied the survivor's database and the cluster is Ready.
 func (d *backupBench) measureRecovery(ctx context.Context) error {
-	cluster := d.cluster
-	for ordinal := 1; ordinal < replicas; ordinal++ {
-		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: memberPVCName(cluster.name(), ordinal), Namespace: namespace}}
-		if err := d.b.Delete(ctx, pvc); err != nil {
-			return err
-		}
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: cluster.memberName(ordinal), Namespace: namespace}}
-		if err := d.b.Delete(ctx, pod); err != nil {
-			return err
-		}
-	}
-	if err := waitUntil(ctx, "quorum is lost", func() (bool, error) {
-		err := d.b.Get(ctx, client.ObjectKeyFromObject(cluster.object), cluster.object)
-		return meta.IsStatusConditionFalse(cluster.object.Status.Conditions, v1alpha1.ConditionQuorumAvailable), err
-	}); err != nil {
+	if err := d.cluster.loseQuorum(ctx); err != nil {
 		return err
 	}
-	restore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: "survivor", Namespace: namespace}}
-	restore.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: cluster.name(), ReplacesTimeline: cluster.object.Status.ClusterID, Source: v1alpha1.RestoreSourceSurvivor}
 	start := time.Now()
-	if err := d.b.Create(ctx, restore); err != nil {
+	if err := d.cluster.recoverFromSurvivor(ctx); err != nil {
 		return err
 	}
-	defer func() { _ = d.b.Delete(context.WithoutCancel(ctx), restore) }()
-	err := waitUntil(ctx, cluster.name()+" is recovered", func() (bool, error) {
-		if err := d.b.Get(ctx, client.ObjectKeyFromObject(restore), restore); err != nil {
+	printResult("recover.survivor.seconds", time.Since(start).Seconds(), "seconds", atMost(45))
+	return d.b.checkVoters(ctx, d.cluster.name())
+}
+
+// loseQuorum destroys the volumes of all members but the first, and waits until the operator reports the loss.
+func (s *benchCluster) loseQuorum(ctx context.Context) error {
+	for ordinal := 1; ordinal < replicas; ordinal++ {
+		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: memberPVCName(s.name(), ordinal), Namespace: namespace}}
+		if err := s.b.Delete(ctx, pvc); err != nil {
+			return err
+		}
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: s.memberName(ordinal), Namespace: namespace}}
+		if err := s.b.Delete(ctx, pod); err != nil {
+			return err
+		}
+	}
+	return waitUntil(ctx, "quorum is lost", func() (bool, error) {
+		err := s.b.Get(ctx, client.ObjectKeyFromObject(s.object), s.object)
+		return meta.IsStatusConditionFalse(s.object.Status.Conditions, v1alpha1.ConditionQuorumAvailable), err
+	})
+}
+
+// recoverFromSurvivor applies an EtcdRestore, and waits until all members are back.
+func (s *benchCluster) recoverFromSurvivor(ctx context.Context) error {
+	restore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: "survivor-" + s.object.Status.ClusterID, Namespace: namespace}}
+	restore.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: s.name(), ReplacesTimeline: s.object.Status.ClusterID, Source: v1alpha1.RestoreSourceSurvivor}
+	if err := s.b.Create(ctx, restore); err != nil {
+		return err
+	}
+	defer func() { _ = s.b.Delete(context.WithoutCancel(ctx), restore) }()
+	err := waitUntil(ctx, s.name()+" is recovered", func() (bool, error) {
+		if err := s.b.Get(ctx, client.ObjectKeyFromObject(restore), restore); err != nil {
 			return false, err
 		}
-		if !meta.IsStatusConditionTrue(restore.Status.Conditions, v1alpha1.ConditionComplete) {
-			return false, nil
+		if complete, err := isComplete(restore.Status.Conditions); !complete {
+			return false, err
 		}
-		return cluster.isReady(ctx)
+		return s.isReady(ctx)
 	})
-	elapsed := time.Since(start)
 	if err != nil {
-		return fmt.Errorf("%w; status: %s", err, cluster.describeStatus())
+		return fmt.Errorf("%w; status: %s", err, s.describeStatus())
 	}
-	printResult("recover.survivor.seconds", elapsed.Seconds(), "seconds", atMost(45))
-	return d.b.checkVoters(ctx, cluster.name())
+	return nil
 }

@@ -1,12 +1,8 @@
 package main
 
 import (
-	"bufio"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"strings"
 	"sync"
 	"time"
 
@@ -84,18 +80,12 @@ const snapshotArrivedMessage = "a snapshot has arrived"
 
 // parseSnapshotArrival returns the timestamp of snapshotArrivedMessage in a member's log.
 func parseSnapshotArrival(log string) (time.Time, error) {
-	lines := bufio.NewScanner(strings.NewReader(log))
-	lines.Buffer(nil, mebibyte)
-	for lines.Scan() {
-		var line struct {
-			Time time.Time `json:"ts"`
-			Msg  string    `json:"msg"`
-		}
-		if json.Unmarshal(lines.Bytes(), &line) == nil && line.Msg == snapshotArrivedMessage {
-			return line.Time, nil
+	for _, entry := range parseLog("", log) {
+		if entry.Message == snapshotArrivedMessage {
+			return entry.Time, nil
 		}
 	}
-	return time.Time{}, errors.Join(fmt.Errorf("its log lacks %q", snapshotArrivedMessage), lines.Err())
+	return time.Time{}, fmt.Errorf("its log lacks %q", snapshotArrivedMessage)
 }
 
 // manualRestore restores a snapshot onto three volumes with etcd's own tools.

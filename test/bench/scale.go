@@ -92,6 +92,9 @@ func (s *benchCluster) measureScaleStep(ctx context.Context, step scaleStep, use
 			return err
 		}
 	}
+	machine := recordMachine(ctx)
+	defer machine.stop()
+	beforeScaling := s.readDiskHistograms(ctx)
 	// Exclude the load of starting and deleting the setup pods from the measurement.
 	if err := sleep(ctx, 2*settleTime); err != nil {
 		return err
@@ -108,20 +111,38 @@ func (s *benchCluster) measureScaleStep(ctx context.Context, step scaleStep, use
 		return err
 	}
 	scaleWindow := window{start, time.Now().Add(settleTime)}
-	idleWindow := window{scaleWindow.to, scaleWindow.to.Add(scaleWindow.to.Sub(start))}
+	if err := sleep(ctx, settleTime); err != nil {
+		return err
+	}
+	afterScaling := s.readDiskHistograms(ctx)
+	idleStart := time.Now().Add(settleTime)
+	idleWindow := window{idleStart, idleStart.Add(scaleWindow.duration())}
 	if err := sleep(ctx, time.Until(idleWindow.to)); err != nil {
+		return err
+	}
+	beforeControl := s.readDiskHistograms(ctx)
+	if err := sleep(ctx, settleTime); err != nil {
 		return err
 	}
 	controlWindow, err := s.b.runControl(ctx, step)
 	if err != nil {
 		return fmt.Errorf("run the control clusters: %w", err)
 	}
+	afterControl := s.readDiskHistograms(ctx)
 	h, err := w.stop(ctx)
 	if err != nil {
 		return err
 	}
 	elapsed := readyAt.Sub(start).Seconds()
 	stats.add(step, target, elapsed, h.summarize(scaleWindow), h.summarize(idleWindow), h.summarize(controlWindow))
+	if !step.isScaleIn() {
+		s.explainScaleOut(ctx, h, scaleWindow, machine)
+		afterScaling.printSince(beforeScaling, "scale-out")
+		beforeControl.printSince(afterScaling, "at rest")
+		afterControl.printSince(beforeControl, "control, with its removal")
+		gap, gapStart := h.longestGap(controlWindow)
+		printNote("  during the control's longest gap: %s", machine.usage(window{gapStart, gapStart.Add(gap)}))
+	}
 	return nil
 }
 

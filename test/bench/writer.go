@@ -29,18 +29,20 @@ type writer struct {
 
 // startWriter starts a writer and waits until its first 100 writes are acknowledged.
 func (b *bench) startWriter(ctx context.Context, cluster string) (*writer, error) {
-	pod := b.newLoadPod("writer", []string{cluster}, []string{
-		"--endpoint=" + clientServiceURL(cluster), "--tls=/tls/" + cluster, "--pause=" + writerInterval.String(),
-		"--attempt=" + writerAttemptTimeout.String(), "--patience=" + writerRetryTimeout.String(), "steady", fmt.Sprintf(":%d", writerPort),
-	})
-	pod.Spec.Containers[0].Image = b.options.clientImage
-	// Without a CPU request, the writer would measure its own scheduling delay.
-	pod.Spec.Containers[0].Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("500m")}
-	if err := b.Create(ctx, pod); err != nil {
+	return b.startPacedWriter(ctx, cluster, writerPace{writerInterval, writerAttemptTimeout, writerRetryTimeout})
+}
+
+// writerPace holds the time between two writes, the timeout of an attempt, and that of a write with its retries.
+type writerPace struct{ interval, attemptTimeout, retryTimeout time.Duration }
+
+// startPacedWriter starts a writer and waits until the writes of one second are acknowledged.
+func (b *bench) startPacedWriter(ctx context.Context, cluster string, pace writerPace) (*writer, error) {
+	w, err := b.createWriter(ctx, cluster, pace)
+	if err != nil {
 		return nil, err
 	}
-	w := &writer{b, pod}
-	err := waitUntil(ctx, "the writer runs", func() (bool, error) {
+	pod := w.pod
+	err = waitUntil(ctx, "the writer runs", func() (bool, error) {
 		err := b.Get(ctx, client.ObjectKeyFromObject(pod), pod)
 		if pod.Status.Phase == corev1.PodFailed {
 			return false, fmt.Errorf("it failed; see the log of pod %s/%s", pod.Namespace, pod.Name)
@@ -48,13 +50,28 @@ func (b *bench) startWriter(ctx context.Context, cluster string) (*writer, error
 		return pod.Status.Phase == corev1.PodRunning, err
 	})
 	if err == nil {
-		err = w.waitForWrites(ctx, 100)
+		err = w.waitForWrites(ctx, int(time.Second/pace.interval))
 	}
 	if err != nil {
 		w.remove(ctx)
 		return nil, err
 	}
 	return w, nil
+}
+
+// createWriter creates the pod of a writer. It does not wait.
+func (b *bench) createWriter(ctx context.Context, cluster string, pace writerPace) (*writer, error) {
+	pod := b.newLoadPod("writer", []string{cluster}, []string{
+		"--endpoint=" + clientServiceURL(cluster), "--tls=/tls/" + cluster, "--pause=" + pace.interval.String(),
+		"--attempt=" + pace.attemptTimeout.String(), "--patience=" + pace.retryTimeout.String(), "steady", fmt.Sprintf(":%d", writerPort),
+	})
+	pod.Spec.Containers[0].Image = b.options.clientImage
+	// Without a CPU request, the writer would measure its own scheduling delay.
+	pod.Spec.Containers[0].Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("500m")}
+	if err := b.Create(ctx, pod); err != nil {
+		return nil, err
+	}
+	return &writer{b, pod}, nil
 }
 
 func clientServiceURL(cluster string) string {
@@ -76,11 +93,8 @@ func (w *writer) waitForWrites(ctx context.Context, count int) error {
 	start := -1
 	return waitUntil(ctx, fmt.Sprintf("%d more writes are acknowledged", count), func() (bool, error) {
 		body, err := w.request(ctx, "GET", "acked")
-		if err != nil && start < 0 {
-			return false, nil // The writer is not listening yet.
-		}
 		if err != nil {
-			return false, err
+			return false, nil // The writer is not listening yet, or the proxy has timed out.
 		}
 		acked, err := strconv.Atoi(strings.TrimSpace(string(body)))
 		if start < 0 {
@@ -107,6 +121,8 @@ func (w *writer) redial(ctx context.Context) error {
 // stop stops the writer and returns its history.
 func (w *writer) stop(ctx context.Context) (history, error) {
 	defer w.remove(ctx)
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
+	defer cancel()
 	var h history
 	body, err := w.request(ctx, "POST", "stop")
 	if err != nil {

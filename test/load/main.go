@@ -26,6 +26,9 @@ const usage = `usage: load [flags] COMMAND
   check-orders P  fail unless those keys are back
   compact REV     discard the history before a revision
   fill MIB        write values of 1 MiB each that cannot be compressed
+  grow MIB        add keys like those of Kubernetes until the database has this size; print their total number
+  check-grown N   fail unless all members have the same hash, N of those keys, and the right values in a sample
+  burn PHASES     only use CPU, such as 1.5:2s,0.3:1m in cores and time; print the start in Unix nanoseconds
   overwrite TIME  overwrite keys at 1 MiB/s for a time such as 15m; count the writes that fail for a second
   compare         write to cluster A and cluster B in turns; print one line for each turn, then a summary
 flags:`
@@ -64,6 +67,13 @@ func run(ctx context.Context, args []string, a, b target, load workload) error {
 	withArgument := func(call func(context.Context, *clientv3.Client, string) error) error {
 		return a.withClient(ctx, func(ctx context.Context, c *clientv3.Client) error { return call(ctx, c, args[1]) })
 	}
+	withNumber := func(call func(context.Context, target, int) error) error {
+		n, err := strconv.Atoi(args[1])
+		if err != nil {
+			return fmt.Errorf("%s: %w", args[0], err)
+		}
+		return call(ctx, a, n)
+	}
 	switch command {
 	case "put ARG ARG":
 		return a.withClient(ctx, func(ctx context.Context, c *clientv3.Client) error { return put(ctx, c, args[1], args[2]) })
@@ -82,11 +92,13 @@ func run(ctx context.Context, args []string, a, b target, load workload) error {
 	case "lead ARG":
 		return a.withClient(ctx, moveLeaderTo(a, args[1]))
 	case "fill ARG":
-		mib, err := strconv.Atoi(args[1])
-		if err != nil {
-			return fmt.Errorf("fill: %w", err)
-		}
-		return fill(ctx, a, mib)
+		return withNumber(fill)
+	case "grow ARG":
+		return withNumber(grow)
+	case "check-grown ARG":
+		return withNumber(checkGrown)
+	case "burn ARG":
+		return burn(ctx, args[1])
 	case "overwrite ARG":
 		return overwrite(ctx, a, args[1])
 	case "compare":
