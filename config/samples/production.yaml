@@ -51,7 +51,7 @@ spec:
         cpu: "1"
         memory: 4Gi
       limits:
-        memory: 8Gi
+        memory: 12Gi # the quota, and room for the heap
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackupSchedule

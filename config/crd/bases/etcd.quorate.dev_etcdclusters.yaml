@@ -1938,7 +1938,7 @@ spec:
                         description: |-
                           How long defragmenting one member may take, in seconds or minutes such as 30s; between
                           1s and 30m. If a member takes longer, no other member is defragmented until you raise
-                          this value. Default: 30s.
+                          this value. Default: 30s, plus 30s for each GiB of the defragmented database.
                         maxLength: 10
                         pattern: ^([0-9]{1,4}m)?([0-9]{1,4}s)?$
                         type: string

@@ -30,7 +30,7 @@ type DefragmentationApplyConfiguration struct {
 	TimeZone *string `json:"timeZone,omitempty"`
 	// How long defragmenting one member may take, in seconds or minutes such as 30s; between
 	// 1s and 30m. If a member takes longer, no other member is defragmented until you raise
-	// this value. Default: 30s.
+	// this value. Default: 30s, plus 30s for each GiB of the defragmented database.
 	MaxPause *v1.Duration `json:"maxPause,omitempty"`
 }
 
