@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -54,6 +55,10 @@ func TestLinesExternal34(t *testing.T) {
 		write(clientv3.OpPut("d", name))
 		saveAndVerify("compacted-at-" + name)
 	}
+	fence := &etcdserverpb.AlarmRequest{Action: etcdserverpb.AlarmRequest_ACTIVATE, MemberID: 0x71756f7261746500, Alarm: etcdserverpb.AlarmType_CORRUPT}
+	_, err := etcdserverpb.NewMaintenanceClient(client.ActiveConnection()).Alarm(t.Context(), fence)
+	must(t, err)
+	saveAndVerify("fenced-by-an-import")
 	realetcd.EnableAuthWithReader(t, client, "reader", "/")
 	secret["username"], secret["password"] = "root", realetcd.Password
 	saveAndVerify("with-password")

@@ -28,7 +28,7 @@ func main() {
 // commands maps the name of each subcommand to its implementation.
 var commands = map[string]func(context.Context, *options, *backupformat.Result) error{
 	"save": runSave, "fetch": runFetch, "delete": runDelete, "list": runList, "send": runSend, "read": runRead, "archive": runArchive,
-	"find": runFind, "catalog": runCatalog, "serve": runServe, "query": runQuery, "check": runCheck,
+	"find": runFind, "catalog": runCatalog, "serve": runServe, "query": runQuery, "check": runCheck, "relay": runRelay,
 }
 
 // run executes one subcommand, and writes its result as the termination message and as one log line. It returns the
@@ -36,7 +36,7 @@ var commands = map[string]func(context.Context, *options, *backupformat.Result) 
 // for any other failure.
 func run(ctx context.Context, args []string, stderr io.Writer) int {
 	if len(args) == 0 || commands[args[0]] == nil {
-		fmt.Fprintln(stderr, "usage: backup save|archive|read|fetch|send|serve|query|delete|find|catalog|list|check [flags]")
+		fmt.Fprintln(stderr, "usage: backup save|archive|read|fetch|send|serve|query|delete|find|catalog|list|check|relay [flags]")
 		return 2
 	}
 	o, err := parseFlags(args[0], args[1:], stderr)

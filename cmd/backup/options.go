@@ -86,6 +86,8 @@ func parseFlags(command string, args []string, usage io.Writer) (*options, error
 	case "query":
 		o.bindFetchFlags(flags, &name)
 		o.bindQueryFlags(flags)
+	case "relay":
+		o.bindRelayFlags(flags)
 	case "find":
 		flags.StringVar(&o.reference, "backup", "", "the backup to look for, as NAME or NAME@sha256:CHECKSUM")
 	case "catalog":
@@ -133,7 +135,7 @@ func (o *options) validate(command string) error {
 	if o.allowUnprotected && o.selector.Name == "" && o.selector.Key == "" {
 		return fmt.Errorf("%s needs --name or --key with --allow-unprotected", command)
 	}
-	if o.store.URL == "" {
+	if o.store.URL == "" && command != "relay" {
 		return fmt.Errorf("%s needs --store", command)
 	}
 	if o.save.SnapshotPath != "" && o.draftPath == "" {

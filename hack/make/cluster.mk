@@ -115,6 +115,7 @@ embedded_test_down := $(embedded_bin)/quorate-cluster --state $(embedded_test_st
 .PHONY: test-embedded
 test-embedded: $(gotestsum) embedded-binaries embedded-images $(if $(RUN),bin/kubectl-quorate embedded-store) ## Run the demo and end-to-end tests on an embedded Kubernetes; to select tests: RUN=TestHibernate
 	@go build $(embedded_flags) -o $(embedded_images)/e2e-client:e2e ./test/e2e/client
+	@ln -sf ../etcd $(embedded_images)/e2e-etcd:e2e
 	@GOWORK=off go -C test/linearizability build -o /dev/null .
 	@$(embedded_test_down); trap '$(embedded_test_down)' EXIT; echo "running make demo; its output is in dist/demo.log"; \
 		$(MAKE) demo CLUSTER=embedded EMBEDDED_STATE=$(embedded_test_state) &>dist/demo.log || { cat dist/demo.log; exit 1; }; \

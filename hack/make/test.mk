@@ -106,7 +106,7 @@ test-lines: $(gotestsum) chromium $(ETCD34) ## Run the member's tests on the oth
 	@go build -o dist/lines/backup ./cmd/backup
 	@line=3.5; GOWORK=off go build -o dist/lines/3.5.member $(lines_flags) ./cmd/member
 	@MEMBER_TEST_LINES="$(CURDIR)/dist/lines" QUORATE_TEST_ETCD34="$(abspath $(ETCD34))" \
-		$(GOTEST) -count=1 -tags=lines -run '^TestLines' ./internal/member ./cmd/backup
+		$(GOTEST) -count=1 -tags=lines -run '^TestLines' ./internal/member ./cmd/backup ./internal/plugin/commands/importer
 
 .PHONY: page-units
 page-units: $(page_modules)

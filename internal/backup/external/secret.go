@@ -23,7 +23,7 @@ type Secret map[string][]byte
 // Check returns an error if the Secret is incomplete, or does not allow one of the endpoints. It parses no
 // certificate, and quotes no value: the author of a backup may lack permission to read the Secret.
 func (s Secret) Check(endpoints []string) error {
-	allowed := s.list("endpoints")
+	allowed := s.Endpoints()
 	for _, endpoint := range endpoints {
 		if !slices.Contains(allowed, endpoint) {
 			return fmt.Errorf("its key endpoints does not list %s. Add it there, or correct spec.external.endpoints in the schedule or a new EtcdBackup", endpoint)
@@ -39,11 +39,17 @@ func (s Secret) Check(endpoints []string) error {
 
 // CheckStore returns an error unless the Secret allows backups into the named EtcdBackupStore.
 func (s Secret) CheckStore(name string) error {
-	if !slices.Contains(s.list("stores"), name) {
+	if !slices.Contains(s.Stores(), name) {
 		return fmt.Errorf("its key stores does not list EtcdBackupStore %q. Add the name there, or correct spec.storeName in the schedule or a new EtcdBackup", name)
 	}
 	return nil
 }
+
+// Endpoints returns the URLs for which the Secret may be used.
+func (s Secret) Endpoints() []string { return s.list("endpoints") }
+
+// Stores returns the names of the EtcdBackupStores that may receive the data.
+func (s Secret) Stores() []string { return s.list("stores") }
 
 func (s Secret) list(key string) []string {
 	return strings.Fields(strings.ReplaceAll(string(s[key]), ",", " "))

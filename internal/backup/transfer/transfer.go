@@ -1,4 +1,4 @@
-// Package transfer sends a plain snapshot from a Job to the plugin, through a port-forward.
+// Package transfer sends a plain snapshot from a Job to the plugin, through a port-forward. Relay carries connections to etcd in the same way.
 //
 // The plugin sends a random token, of which the Job knows only the hash. The Job answers with empty headers while it prepares
 // the snapshot, then with a header that has its size and checksum, and with the snapshot in zstd.

@@ -8,6 +8,10 @@ import (
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // Fence identifies an alarm that stops all writes during an import. Its value is the member ID in that alarm. No real
@@ -52,13 +56,17 @@ func (a Alarm) Fence() (Fence, bool) {
 	return Fence(id), err == nil && id>>8 == fenceIDPrefix
 }
 
-// AuthRevision returns etcd's auth revision, which increases with each change to users, roles or permissions.
-func (c *Client) AuthRevision(ctx context.Context) (uint64, error) {
+// AuthVersion returns the state of etcd's authentication. Its revision increases with each change to users, roles or permissions.
+// It is zero for etcd 3.4, which does not report it.
+func (c *Client) AuthVersion(ctx context.Context) (etcd.AuthVersion, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	status, err := c.clusterClient.AuthStatus(ctx)
-	if err != nil {
-		return 0, fmt.Errorf("get etcd's auth status: %w", err)
+	auth, err := c.clusterClient.AuthStatus(ctx)
+	if status.Code(err) == codes.Unimplemented {
+		return etcd.AuthVersion{}, nil
 	}
-	return status.AuthRevision, nil
+	if err != nil {
+		return etcd.AuthVersion{}, fmt.Errorf("get etcd's auth status: %w", err)
+	}
+	return etcd.AuthVersion{Enabled: auth.Enabled, Revision: auth.AuthRevision}, nil
 }

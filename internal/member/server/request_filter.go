@@ -5,6 +5,7 @@ import (
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
@@ -12,6 +13,9 @@ import (
 // interceptRequest runs the request filter, and serves HashKV behind it. It is one interceptor, because a second one made
 // each get 10% slower (make bench BENCH_ONLY=gateway).
 func (s *Server) interceptRequest(ctx context.Context, request any, info *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
+	if _, ok := request.(*etcdserverpb.StatusRequest); ok {
+		_ = grpc.SetHeader(ctx, metadata.Pairs(etcd.QuorateMetadataKey, "true"))
+	}
 	if r, ok := request.(*etcdserverpb.HashKVRequest); ok {
 		return s.filter.ServeUnary(ctx, info.FullMethod, r, func(ctx context.Context, _ any) (any, error) { return s.serveHashKV(ctx, r, next) })
 	}

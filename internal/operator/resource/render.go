@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcdsettings"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -188,7 +189,7 @@ func (in Inputs) fitQuotaToVolumes(smallest *resource.Quantity, current *restart
 	cluster := in.Cluster.DeepCopy()
 	cluster.Spec.Storage.Size = *smallest
 	if quota := cluster.Spec.Etcd.QuotaBackend; quota != nil {
-		maxQuota := max(defaultQuota(*smallest), smallest.Value()-quotaReserveBytes)
+		maxQuota := max(etcdsettings.DefaultQuotaBytes(smallest.Value()), smallest.Value()-quotaReserveBytes)
 		if quota.Value() > maxQuota && current != nil && current.QuotaBytes < maxQuota {
 			maxQuota = current.QuotaBytes
 		}

@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -15,8 +14,6 @@ import (
 )
 
 const (
-	gibibyte = int64(1) << 30
-
 	// quotaReserveBytes is the volume space that is reserved for the write-ahead log and snapshots. The default quota
 	// is half of the rest, because a defragmentation writes a second copy of the database.
 	quotaReserveBytes    = int64(etcdsettings.VolumeReserveBytes)
@@ -51,7 +48,7 @@ func QuotaBackendBytes(spec v1alpha1.EtcdClusterSpec) int64 {
 	if quota := spec.Etcd.QuotaBackend; quota != nil {
 		return quota.Value()
 	}
-	return defaultQuota(spec.Storage.Size)
+	return etcdsettings.DefaultQuotaBytes(spec.Storage.Size.Value())
 }
 
 // DescribeOversizedSettings warns of sizes beyond etcd's advice. Each sentence starts with a space.
@@ -63,18 +60,6 @@ func DescribeOversizedSettings(c v1alpha1.EtcdConfiguration) (warning string) {
 		warning += " Warning: spec.etcd.maxRequestBytes is above the 10Mi that etcd advises. A larger request delays all others, and can cause an election."
 	}
 	return warning
-}
-
-// defaultQuota returns (size - 512Mi) / 2, at most 8Gi. Up to 1Gi it returns a quarter of the size. Both formulas
-// agree at 1Gi, so a larger volume never gets a smaller quota.
-//
-// RestartHash covers the result. Changing the formula restarts every member of every cluster that uses the default.
-func defaultQuota(size resource.Quantity) int64 {
-	bytes := size.Value()
-	if bytes <= gibibyte {
-		return bytes / 4
-	}
-	return min((bytes-quotaReserveBytes)/2, maxDefaultQuotaBytes)
 }
 
 func compactionMode(mode v1alpha1.CompactionMode) v1alpha1.CompactionMode {

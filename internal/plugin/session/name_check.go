@@ -21,7 +21,7 @@ import (
 func (s *Session) CheckNameAvailable(ctx context.Context, target *v1alpha1.EtcdCluster) error {
 	switch err := s.Get(ctx, client.ObjectKeyFromObject(target), &v1alpha1.EtcdCluster{}); {
 	case err == nil:
-		return exit.UsageErrorf("EtcdCluster %s already exists, so nothing was done. Choose another name for --into", target.Name)
+		return exit.UsageErrorf("EtcdCluster %s already exists, so nothing was done. Choose another name for the new cluster", target.Name)
 	case !apierrors.IsNotFound(err):
 		return err
 	}
@@ -35,7 +35,7 @@ func (s *Session) CheckNameAvailable(ctx context.Context, target *v1alpha1.EtcdC
 	} {
 		switch err := s.Get(ctx, client.ObjectKey{Namespace: target.Namespace, Name: needed.name}, needed.object); {
 		case err == nil:
-			return exit.UsageErrorf("%s %s already exists and the new cluster needs that name, so nothing was done. Choose another name for --into",
+			return exit.UsageErrorf("%s %s already exists and the new cluster needs that name, so nothing was done. Choose another name for the new cluster",
 				needed.kind, needed.name)
 		case !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err): // Without read permission, the operator reports the conflict later.
 			return err
@@ -49,10 +49,10 @@ func (s *Session) CheckNameAvailable(ctx context.Context, target *v1alpha1.EtcdC
 		switch {
 		case pvc.Labels[v1alpha1.LabelCluster] == target.Name:
 			return exit.UsageErrorf("PVCs of an earlier EtcdCluster %[1]s still hold its data, so nothing was done. "+
-				"Choose another name for --into, or delete them: kubectl delete pvc -l %[2]s=%[1]s", target.Name, v1alpha1.LabelCluster)
+				"Choose another name for the new cluster, or delete them: kubectl delete pvc -l %[2]s=%[1]s", target.Name, v1alpha1.LabelCluster)
 		case etcdcluster.IsMemberPVC(target.Name, pvc.Name):
 			return exit.UsageErrorf("the new cluster would use the existing PVC %s, which does not belong to it, so nothing was done. "+
-				"Choose another name for --into", pvc.Name)
+				"Choose another name for the new cluster", pvc.Name)
 		}
 	}
 	return nil

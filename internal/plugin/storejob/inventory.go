@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/storeref"
@@ -101,6 +102,16 @@ func (inv *Inventory) Schedule(source, store string) (found *v1alpha1.EtcdBackup
 // IsComplete reports whether a backup was stored.
 func IsComplete(b *v1alpha1.EtcdBackup) bool {
 	return meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
+}
+
+// CheckCanStart returns an error if a backup cannot start until the user corrects its store or Secret.
+func CheckCanStart(b *v1alpha1.EtcdBackup) error {
+	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
+	rejections := []reason.Reason{reason.MembersVolume, reason.StoreVolumeMissing, reason.SecretInvalid, reason.StoreNotFound, reason.StoreReadOnly}
+	if c == nil || c.Status == metav1.ConditionTrue || !slices.Contains(rejections, reason.Reason(c.Reason)) {
+		return nil
+	}
+	return exit.Errorf(exit.Stalled, "the backup cannot start (%s): %s", c.Reason, c.Message)
 }
 
 // IsDeleting reports whether a backup or its data is being deleted.

@@ -67,6 +67,14 @@ func (inv *Inventory) chooseModel(source string, store *v1alpha1.EtcdBackupStore
 	return ptr.Deref(findFirst(sources, func(s string) bool { return slices.Contains(inv.StoresToRead(s), store.Name) }), cmp.Or(sources...))
 }
 
+// FindImage returns the backup image of an operator, given as NAMESPACE/NAME. It returns "" if the user can read neither its
+// Deployment nor one of its Jobs.
+func FindImage(ctx context.Context, sess *session.Session, operator string) string {
+	var s Settings
+	s.copyFromOperatorJob(ctx, sess)
+	return cmp.Or(sess.OperatorFlags(ctx, operator).Last("--backup-image"), s.Image)
+}
+
 // copyFromOperatorJob takes the image and the operator's proxy from the newest backup Job in the namespace, if any.
 func (s *Settings) copyFromOperatorJob(ctx context.Context, sess *session.Session) {
 	jobs := &batchv1.JobList{}

@@ -61,7 +61,7 @@ func (w *podWorker) withDefaultFlags(image string, args []string) []string {
 		return slices.Insert(args, 0, "--metrics-bind-address=:8443", "--health-probe-bind-address=:8081", "--cluster-domain="+w.nodes.cluster.Domain)
 	case name == "member" && len(args) > 0 && args[0] == "run":
 		return append(args, "--listen="+w.ip)
-	case name == "backup" && len(args) > 0 && (args[0] == "serve" || args[0] == "query"): // Port-forwards arrive at the pod's address.
+	case name == "backup" && len(args) > 0 && slices.Contains([]string{"serve", "query", "relay"}, args[0]): // Port-forwards arrive at the pod's address.
 		return append(args, "--listen=:2383")
 	case name == "load" || name == "e2e-client":
 		return slices.Insert(args, 0, "--tls=/tls")

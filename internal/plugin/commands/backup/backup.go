@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -186,11 +185,7 @@ func checkNotRejected(b *v1alpha1.EtcdBackup) error {
 	if c != nil && c.Reason == string(reason.QuorumLost) {
 		return newNoQuorumError(b.Spec.ClusterName) // The condition advises an edit of the object that the command deletes.
 	}
-	rejections := []reason.Reason{reason.MembersVolume, reason.StoreVolumeMissing, reason.SecretInvalid, reason.StoreNotFound, reason.StoreReadOnly}
-	if c == nil || c.Status == metav1.ConditionTrue || !slices.Contains(rejections, reason.Reason(c.Reason)) {
-		return nil
-	}
-	return exit.Errorf(exit.Stalled, "the backup cannot start (%s): %s", c.Reason, c.Message)
+	return storejob.CheckCanStart(b)
 }
 
 // chooseTemplate returns the spec of a new backup, with the settings of a schedule of the source, else of its last complete

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
@@ -22,8 +23,20 @@ import (
 // maxQuotaBytes is the maximum of spec.etcd.quotaBackend.
 const maxQuotaBytes = 128 << 30
 
+func (s *statefulSetSource) planCluster(ctx context.Context, sess *session.Session) (*v1alpha1.EtcdCluster, error) {
+	target, err := s.buildCluster(s.options.into)
+	if err != nil {
+		return nil, err
+	}
+	s.options.applyTo(target)
+	if err = checkCreatable(ctx, sess, target, s.buildCopyPVC(target)); err == nil && s.options.confirmation.DryRun {
+		err = printManifest(sess, target)
+	}
+	return target, err
+}
+
 // buildCluster returns an EtcdCluster that resembles the source and bootstraps from the copied snapshot.
-func (s *source) buildCluster(name string) (*v1alpha1.EtcdCluster, error) {
+func (s *statefulSetSource) buildCluster(name string) (*v1alpha1.EtcdCluster, error) {
 	major, rest, _ := strings.Cut(s.version, ".")
 	minor, _, _ := strings.Cut(rest, ".")
 	release, ok := etcd.DefaultRelease(major + "." + minor) // An import never changes the minor version.
@@ -72,20 +85,19 @@ func printManifest(sess *session.Session, c *v1alpha1.EtcdCluster) error {
 	return err
 }
 
-// describeImport returns the text of the confirmation prompt.
-func (s *source) describeImport(target *v1alpha1.EtcdCluster) string {
+func (s *statefulSetSource) describeImport(target *v1alpha1.EtcdCluster) string {
 	return fmt.Sprintf(`%[1]s will get the data and users of %[2]s (etcd %[3]s, %[4]s): replicas: %[5]d, etcd %[6]s, volumes of %[7]s.
 %[10]s
 A test copy is taken first, while applications can still write. Then the old etcd refuses writes, and the final copy is taken.
 Applications can write again once they use %[1]s. To roll back before that: %[8]s
 Do not restart the old pods during the import.%[9]s`,
 		target.Name, s.statefulSet.Name, s.version, output.FormatBytes(s.dbSizeBytes), target.Spec.Replicas, target.Spec.Version, &target.Spec.Storage.Size,
-		s.undoCommand(), s.disasterRecoveryWarning(), s.describeUncopiedSettings())
+		s.undoCommand, s.disasterRecoveryWarning(), s.describeUncopiedSettings())
 }
 
 // disasterRecoveryWarning returns a warning if the Bitnami chart has disasterRecovery.enabled, and "" otherwise. With
 // that setting, the chart's scripts mistake an alarm for a lost cluster.
-func (s *source) disasterRecoveryWarning() string {
+func (s *statefulSetSource) disasterRecoveryWarning() string {
 	for _, c := range s.pod.Spec.Containers {
 		for _, e := range c.Env {
 			if e.Name == "ETCD_DISASTER_RECOVERY" && e.Value == "yes" {
@@ -97,13 +109,12 @@ func (s *source) disasterRecoveryWarning() string {
 	return ""
 }
 
-// describeNextSteps returns the instructions that are printed after a successful import.
-func (s *source) describeNextSteps(target *v1alpha1.EtcdCluster) string {
+func (s *statefulSetSource) finish(_ context.Context, _ *session.Session, target *v1alpha1.EtcdCluster) string {
 	return fmt.Sprintf(`
 %[1]s now has all data of %[2]s. The old etcd refuses writes.
 1. Point applications to https://%[1]s-client:%[3]d, with the certificate in the Secret %[1]s-client-tls. Users and passwords are unchanged.
    If an application uses etcd for locks or leader election, stop all its instances before you start one on the new cluster.
    Locks in the old etcd do not expire.
 2. When all applications have moved, stop the old etcd: kubectl scale statefulset %[2]s --replicas=0
-To roll back instead, before applications write to %[1]s: %[4]s`, target.Name, s.statefulSet.Name, names.PortClient, s.undoCommand())
+To roll back instead, before applications write to %[1]s: %[4]s`, target.Name, s.statefulSet.Name, names.PortClient, s.undoCommand)
 }

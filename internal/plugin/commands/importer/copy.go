@@ -31,10 +31,8 @@ const (
 // copyPVCName returns the name of the PVC that stores the snapshot for a new cluster.
 func copyPVCName(cluster string) string { return cluster + "-import" }
 
-// copyAndFence takes a test snapshot while clients can still write, then fences the source and takes the final
-// snapshot. On error, it removes the fence.
-func copyAndFence(ctx context.Context, sess *session.Session, src *source, target *v1alpha1.EtcdCluster, image string) error {
-	pvc := src.buildCopyPVC(target)
+func (s *statefulSetSource) takeTestCopy(ctx context.Context, sess *session.Session, target *v1alpha1.EtcdCluster) error {
+	pvc := s.buildCopyPVC(target)
 	if err := sess.Create(ctx, pvc); apierrors.IsAlreadyExists(err) {
 		if err := sess.Get(ctx, client.ObjectKeyFromObject(pvc), pvc); err != nil {
 			return err
@@ -45,46 +43,17 @@ func copyAndFence(ctx context.Context, sess *session.Session, src *source, targe
 	} else if err != nil {
 		return err
 	}
-	pod := src.buildCopyPod(target, image)
-	fmt.Fprintf(sess.Out, "Copying %s to the PVC %s. Applications can still write.\n", src.statefulSet.Name, pvc.Name)
-	start := time.Now()
-	timeout := 2*time.Minute + time.Duration(src.dbSizeBytes/10_000_000)*time.Second
-	if err := runCopyPod(ctx, sess, src, pod.DeepCopy(), timeout); err != nil {
-		return fmt.Errorf("%w. %s was not changed", err, src.statefulSet.Name)
-	}
-	finalCopyTimeout := time.Minute + 3*time.Since(start)
-	authRevision, err := src.etcd.AuthRevision(ctx)
-	if err != nil {
-		return err
-	}
-	fmt.Fprintf(sess.Out, "The test copy succeeded. %s refuses writes from now on. Taking the final copy.\n", src.statefulSet.Name)
-	if err = src.stopWrites(ctx); err == nil {
-		err = runCopyPod(ctx, sess, src, pod, finalCopyTimeout)
-	}
-	if err == nil {
-		err = src.checkAuthUnchanged(ctx, authRevision)
-	}
-	if err == nil {
-		err = src.checkStillFenced(ctx)
-	}
-	if err != nil {
-		return src.unfenceAfterFailure(ctx, err)
-	}
-	return nil
+	fmt.Fprintf(sess.Out, "Copying %s to the PVC %s. Applications can still write.\n", s.name, pvc.Name)
+	return runCopyPod(ctx, sess, s, s.buildCopyPod(target, s.options.image), 2*time.Minute+time.Duration(s.dbSizeBytes/10_000_000)*time.Second)
 }
 
-// checkAuthUnchanged returns an error if users or roles have changed since wantRevision. While it is fenced, etcd 3.5
-// allows any client to change them.
-func (s *source) checkAuthUnchanged(ctx context.Context, wantRevision uint64) error {
-	revision, err := s.etcd.AuthRevision(ctx)
-	if err == nil && revision != wantRevision {
-		err = exit.Errorf(exit.Failed, "the users or roles of %s were changed during the copy. Check them, then import again", s.statefulSet.Name)
-	}
-	return err
+// takeFinalCopy reads the member that has confirmed the fence, and has therefore applied every acknowledged write.
+func (s *statefulSetSource) takeFinalCopy(ctx context.Context, sess *session.Session, target *v1alpha1.EtcdCluster, timeout time.Duration) error {
+	return runCopyPod(ctx, sess, s, s.buildCopyPod(target, s.options.image), timeout)
 }
 
 // runCopyPod creates the pod, waits until it has saved the snapshot, and deletes it.
-func runCopyPod(ctx context.Context, sess *session.Session, src *source, pod *corev1.Pod, timeout time.Duration) error {
+func runCopyPod(ctx context.Context, sess *session.Session, src *statefulSetSource, pod *corev1.Pod, timeout time.Duration) error {
 	if err := sess.Create(ctx, pod); err != nil {
 		return err
 	}
@@ -122,7 +91,7 @@ func checkPodNotReplaced(ctx context.Context, sess *session.Session, sourcePod *
 
 // buildCopyPVC returns a PVC with space for two snapshots, because etcdctl writes the new file before it replaces the
 // old one.
-func (s *source) buildCopyPVC(target *v1alpha1.EtcdCluster) *corev1.PersistentVolumeClaim {
+func (s *statefulSetSource) buildCopyPVC(target *v1alpha1.EtcdCluster) *corev1.PersistentVolumeClaim {
 	pvc := &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{Namespace: target.Namespace, Name: copyPVCName(target.Name), Labels: session.CreatedByLabels},
 		Spec: corev1.PersistentVolumeClaimSpec{
@@ -143,7 +112,7 @@ func roundUpToGiB(n int64) resource.Quantity {
 
 // buildCopyPod returns a pod that runs `etcdctl snapshot save`. It prefers the nodes of the source, which have the
 // image cached, because some Bitnami images are no longer in any registry.
-func (s *source) buildCopyPod(target *v1alpha1.EtcdCluster, image string) *corev1.Pod {
+func (s *statefulSetSource) buildCopyPod(target *v1alpha1.EtcdCluster, image string) *corev1.Pod {
 	podLabels := map[string]string{s.statefulSet.Name + "-client": "true"} // The chart's NetworkPolicy may require this label.
 	maps.Copy(podLabels, session.CreatedByLabels)
 	pvcName := copyPVCName(target.Name)

@@ -47,8 +47,6 @@ func (o *credentialOptions) addFlags(flags *pflag.FlagSet) {
 
 // credentials authenticate both the plugin and the copy pod to the source. The pod reads them from the same Secrets.
 type credentials struct {
-	// flags holds the command-line flags that selected these credentials.
-	flags          string
 	user, password string
 	// passwordRef is nil if no password is used.
 	passwordRef *corev1.SecretKeySelector
@@ -61,7 +59,7 @@ type credentials struct {
 }
 
 func loadCredentials(ctx context.Context, sess *session.Session, statefulSetName string, o credentialOptions) (*credentials, error) {
-	creds := &credentials{flags: o.formatFlags()}
+	creds := &credentials{}
 	secretName, key, explicit := strings.Cut(o.passwordSecret, "/")
 	if o.passwordSecret != "" && !explicit {
 		return creds, exit.UsageErrorf("--password-secret must be NAME/KEY, such as %s/%s", o.passwordSecret, bitnamiPasswordKey)

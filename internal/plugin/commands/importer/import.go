@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/spf13/cobra"
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -18,134 +16,95 @@ import (
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
-// importOptions holds the flags of the import command.
-type importOptions struct {
-	into, image string
-	credentials credentialOptions
-	undo        bool
-	metadata    v1alpha1.Metadata
-	userID      int64
-}
-
-// applyTo adds the flags that a namespace's policies may require to the new cluster. All other objects inherit them.
-func (o importOptions) applyTo(target *v1alpha1.EtcdCluster) {
-	target.Spec.CommonMetadata = o.metadata
-	podsettings.AddMetadata(target, o.metadata)
-	if o.userID != 0 {
-		target.Spec.PodTemplate.SecurityContext = &corev1.PodSecurityContext{RunAsUser: &o.userID}
+// importOrUndo runs the command, and closes the source.
+func importOrUndo(ctx context.Context, sess *session.Session, src source, options importOptions) error {
+	defer src.close(ctx)
+	if options.undo {
+		return undoImport(ctx, sess, src.connection(), options.confirmation)
 	}
-}
-
-// NewCommand returns the command `kubectl quorate import`.
-func NewCommand(sess *session.Session) *cobra.Command {
-	var options importOptions
-	var confirmation session.ConfirmOptions
-	var w session.WaitOptions
-	cmd := &cobra.Command{
-		Use:   "import STATEFULSET --into NAME",
-		Short: "Create a cluster from the data of another etcd, such as a Bitnami chart release",
-		Long: `Create a cluster with all data of another etcd in this namespace: keys, leases, users and passwords. That etcd must
-run as a StatefulSet. The StatefulSet and its volumes are not changed.
-
-Writes to the old etcd are blocked before the final copy, so no acknowledged write is lost. Reads still work. If the
-copy fails, writes are unblocked. You can also unblock them later with --undo, until applications use the new cluster.
-
-The root password is read from the Secret of the Bitnami chart, or from the Secret specified with --password-secret.`,
-		Example: `  kubectl quorate import my-release-etcd --into demo --dry-run
-  kubectl quorate import my-release-etcd --into demo
-  kubectl quorate import my-release-etcd --undo`,
-		Args: session.MaxArgs(1),
-		RunE: sess.RunE(func(ctx context.Context, args []string) error {
-			switch {
-			case len(args) == 0:
-				return exit.UsageErrorf("specify the StatefulSet that runs the old etcd. Run `kubectl get statefulsets` to list them")
-			case options.undo == (options.into != ""):
-				return exit.UsageErrorf("specify either --into NAME to name the new cluster, or --undo to roll back an earlier import")
-			}
-			name, err := session.StatefulSets.ParseName(args[0])
-			if err != nil {
-				return err
-			}
-			src, err := openSource(ctx, sess, name, options.credentials)
-			if err != nil {
-				return err
-			}
-			defer src.etcd.Close()
-			if options.undo {
-				return undoImport(ctx, sess, src, confirmation)
-			}
-			return runImport(ctx, sess, src, options, confirmation, w)
-		}),
-	}
-	flags := cmd.Flags()
-	flags.StringVar(&options.into, "into", "", "name of the new cluster")
-	flags.BoolVar(&options.undo, "undo", false, "let the old etcd accept writes again")
-	flags.StringVar(&options.image, "image", "", "image with etcdctl, used to copy the data; defaults to the image of the old etcd")
-	flags.StringToStringVar(&options.metadata.Labels, "labels", nil, "labels for all new objects, such as team=a,tier=db")
-	flags.StringToStringVar(&options.metadata.Annotations, "annotations", nil, "annotations for all new objects")
-	flags.Int64Var(&options.userID, "run-as-user", 0, "user ID of all new pods; defaults to 65532, unless the platform assigned the ID of the old etcd")
-	options.credentials.addFlags(flags)
-	confirmation.AddFlags(flags)
-	w.AddFlags(flags)
-	return cmd
-}
-
-func runImport(
-	ctx context.Context, sess *session.Session, src *source, options importOptions, confirmation session.ConfirmOptions, w session.WaitOptions,
-) error {
-	if err := src.checkAlarms(ctx); err != nil {
-		return err
-	}
-	target, err := src.buildCluster(options.into)
+	target, err := src.planCluster(ctx, sess)
 	if err != nil {
 		return err
 	}
-	options.applyTo(target)
-	if err := sess.CheckNameAvailable(ctx, target); err != nil {
+	if err := src.connection().checkAlarms(ctx); err != nil {
 		return err
 	}
-	if err := checkQuotas(ctx, sess, target, src.buildCopyPVC(target)); err != nil {
+	if proceed, err := sess.Confirm(ctx, options.confirmation, src.describeImport(target)); !proceed {
 		return err
 	}
-	if err := sess.Create(ctx, target.DeepCopy(), client.DryRunAll); err != nil {
-		return fmt.Errorf("%w. Nothing was done", exit.InvalidAsUsage(err))
-	}
-	if confirmation.DryRun {
-		if err := printManifest(sess, target); err != nil {
-			return err
-		}
-	}
-	if proceed, err := sess.Confirm(ctx, confirmation, src.describeImport(target)); !proceed {
+	if err := waitForOperator(ctx, sess, target, options.wait.Timeout); err != nil {
 		return err
 	}
-	if err := waitForOperator(ctx, sess, target, w.Timeout); err != nil {
+	if err := copyAndFence(ctx, sess, src, target); err != nil {
 		return err
 	}
-	if err := copyAndFence(ctx, sess, src, target, options.image); err != nil {
+	return createClusterAndWait(ctx, sess, src, target, options.wait)
+}
+
+// copyAndFence takes a test copy while clients can still write, then fences the source and takes the final copy. On
+// error, it removes the fence.
+func copyAndFence(ctx context.Context, sess *session.Session, src source, target *v1alpha1.EtcdCluster) error {
+	old, start := src.connection(), time.Now()
+	if err := src.takeTestCopy(ctx, sess, target); err != nil {
+		return fmt.Errorf("%w. %s was not changed", err, old.name)
+	}
+	finalCopyTimeout := time.Minute + 3*time.Since(start)
+	if err := old.checkAlarms(ctx); err != nil { // The test copy may have taken long.
 		return err
 	}
-	return createClusterAndWait(ctx, sess, src, target, w)
+	auth, err := old.readAuthVersion(ctx)
+	if err != nil {
+		return err
+	}
+	sess.PrintLinef(sess.Out, "The test copy succeeded. %s refuses writes from now on. Taking the final copy.\nIf this command is killed, unblock writes: %s",
+		old.name, old.undoCommand)
+	if err = old.stopWrites(ctx); err == nil {
+		err = src.takeFinalCopy(ctx, sess, target, finalCopyTimeout)
+	}
+	if err == nil {
+		err = old.checkAuthUnchanged(ctx, auth)
+	}
+	if err == nil {
+		err = old.checkStillFenced(ctx)
+	}
+	if err != nil {
+		return old.unfenceAfterFailure(ctx, err)
+	}
+	return nil
 }
 
 // createClusterAndWait creates the new cluster after the source has been fenced and copied. The operator continues to
 // build the cluster if the command stops waiting.
-func createClusterAndWait(ctx context.Context, sess *session.Session, src *source, target *v1alpha1.EtcdCluster, w session.WaitOptions) error {
-	if err := createOrUnfence(ctx, sess, src, target); err != nil {
+func createClusterAndWait(ctx context.Context, sess *session.Session, src source, target *v1alpha1.EtcdCluster, w session.WaitOptions) error {
+	old, bootstrap := src.connection(), target.Spec.Bootstrap.DeepCopy()
+	if err := createOrUnfence(ctx, sess, old, target); err != nil {
 		return err
 	}
-	detachMessage := fmt.Sprintf("Creation of %s continues in the background. %s still refuses writes. To roll back: %s",
-		target.Name, src.statefulSet.Name, src.undoCommand())
+	rollBack := fmt.Sprintf("%s still refuses writes. To roll back: %s", old.name, old.undoCommand)
+	detachMessage := fmt.Sprintf("Creation of %s continues in the background. %s", target.Name, rollBack)
 	err := sess.WaitForCluster(ctx, w, target, detachMessage, etcdcluster.ReadyOrStalled)
-	if exit.Code(err) == exit.Stalled {
-		return exit.Errorf(exit.Stalled, "%w %s still refuses writes. To roll back: %s", err, src.statefulSet.Name, src.undoCommand())
+	switch {
+	case session.IsDetached(err) || !w.Wait:
+		return err
+	case err != nil:
+		return exit.Errorf(exitCode(ctx, err), "%w\n%s", err, rollBack)
+	case !startsFrom(target, bootstrap):
+		err = fmt.Errorf("spec.bootstrap of %s was changed while it started, so it may have other data", target.Name)
+	default:
+		err = old.checkStillFenced(ctx)
 	}
-	if err == nil && w.Wait {
-		if err := src.checkStillFenced(ctx); err != nil {
-			return fmt.Errorf("%w. Delete EtcdCluster %s and its PVCs, then import again", err, target.Name)
-		}
-		sess.PrintLinef(sess.Out, "%s", src.describeNextSteps(target))
+	if err != nil {
+		return exit.Errorf(exitCode(ctx, err), "%w. Delete EtcdCluster %s and its PVCs, then import again. First unblock writes to %s: %s",
+			err, target.Name, old.name, old.undoCommand)
 	}
-	return err
+	sess.PrintLinef(sess.Out, "%s", src.finish(ctx, sess, target))
+	return nil
+}
+
+// startsFrom reports whether a cluster names the same copy as want. GitOps may apply a manifest of the same name at any time.
+func startsFrom(c *v1alpha1.EtcdCluster, want *v1alpha1.Bootstrap) bool {
+	got := c.Spec.Bootstrap
+	return got != nil && got.Restore != nil && got.Restore.BackupName == want.Restore.BackupName && got.Restore.ClaimName == want.Restore.ClaimName
 }
 
 // waitForOperator verifies that an operator watches the namespace. Otherwise the import would block writes for a
@@ -168,7 +127,7 @@ func waitForOperator(ctx context.Context, sess *session.Session, target *v1alpha
 
 // createOrUnfence creates the EtcdCluster, and removes the fence if the creation has certainly failed. It ignores
 // Ctrl-C, because the outcome of a canceled request would be unknown.
-func createOrUnfence(ctx context.Context, sess *session.Session, src *source, target *v1alpha1.EtcdCluster) error {
+func createOrUnfence(ctx context.Context, sess *session.Session, src *oldEtcd, target *v1alpha1.EtcdCluster) error {
 	createCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 30*time.Second)
 	defer cancel()
 	err := sess.Create(createCtx, target)
@@ -180,22 +139,22 @@ func createOrUnfence(ctx context.Context, sess *session.Session, src *source, ta
 		return nil // The cluster was created, but the response was lost.
 	case !apierrors.IsNotFound(getErr): // The cluster may exist, and would miss any new write to the source.
 		return exit.Errorf(exit.Stalled, "%w. EtcdCluster %s may exist, so %s still refuses writes. If the EtcdCluster does not exist, unblock writes: %s",
-			err, target.Name, src.statefulSet.Name, src.undoCommand())
+			err, target.Name, src.name, src.undoCommand)
 	}
 	return src.unfenceAfterFailure(ctx, exit.InvalidAsUsage(err))
 }
 
 // undoImport lets the source accept writes again. This loses no data as long as no client has written to the new cluster.
-func undoImport(ctx context.Context, sess *session.Session, src *source, confirmation session.ConfirmOptions) error {
+func undoImport(ctx context.Context, sess *session.Session, src *oldEtcd, confirmation session.ConfirmOptions) error {
 	fences, err := src.listFences(ctx)
 	if err != nil {
 		return err
 	}
 	if len(fences) == 0 {
-		fmt.Fprintf(sess.Out, "No import is blocking writes to %s. Nothing was done.\n", src.statefulSet.Name)
+		fmt.Fprintf(sess.Out, "No import is blocking writes to %s. Nothing was done.\n", src.name)
 		return nil
 	}
-	description := fmt.Sprintf("%s will accept writes again. It does not contain anything that applications wrote to the new cluster.", src.statefulSet.Name)
+	description := fmt.Sprintf("%s will accept writes again. It does not contain anything that applications wrote to the new cluster.", src.name)
 	if proceed, err := sess.Confirm(ctx, confirmation, description); !proceed {
 		return err
 	}

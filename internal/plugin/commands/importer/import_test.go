@@ -56,10 +56,10 @@ func TestBuildCluster(t *testing.T) {
 	}
 }
 
-func newSource(pod corev1.PodSpec) *source {
+func newSource(pod corev1.PodSpec) *statefulSetSource {
 	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Name: "old"}}
 	set.Spec.Template.Spec = pod
-	return &source{version: "3.7.3", credentials: &credentials{}, statefulSet: set, pod: &corev1.Pod{Spec: pod}}
+	return &statefulSetSource{oldEtcd: oldEtcd{version: "3.7.3"}, credentials: &credentials{}, statefulSet: set, pod: &corev1.Pod{Spec: pod}}
 }
 
 // TestNewPodsRunWhereOldOnesDo verifies that all new pods inherit the pull secrets, resources and scheduling
@@ -105,6 +105,7 @@ func TestAssignedUserStaysWithThePlatform(t *testing.T) {
 func TestCheckQuotas(t *testing.T) {
 	target := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "prod"}, Spec: v1alpha1.EtcdClusterSpec{Replicas: 1}}
 	target.Spec.PodTemplate.Resources.Limits = corev1.ResourceList{"cpu": resource.MustParse("500m")}
+	target.Spec.Bootstrap = &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{Job: &v1alpha1.JobTemplate{Resources: target.Spec.PodTemplate.Resources}}}
 	target.Spec.Storage = v1alpha1.Storage{Size: resource.MustParse("8Gi"), StorageClassName: new("fast")}
 	for name, test := range map[corev1.ResourceName]struct{ used, low, enough string }{
 		"limits.cpu":       {"500m", "1", "1500m"},
@@ -117,7 +118,7 @@ func TestCheckQuotas(t *testing.T) {
 			quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "team"}}
 			quota.Spec.Hard = corev1.ResourceList{name: resource.MustParse(hard)}
 			quota.Status.Used = corev1.ResourceList{name: resource.MustParse(test.used)}
-			return checkQuotas(t.Context(), plugintest.NewSession(t, nil, quota), target, (&source{}).buildCopyPVC(target))
+			return checkQuotas(t.Context(), plugintest.NewSession(t, nil, quota), target, (&statefulSetSource{}).buildCopyPVC(target))
 		}
 		plugintest.RequireExitCode(t, checkWithLimit(test.low), exit.Stalled, "ResourceQuota team", string(name)+" from "+test.low+" to "+test.enough)
 		if err := checkWithLimit(test.enough); err != nil {
@@ -148,8 +149,8 @@ func TestUncopiedSettings(t *testing.T) {
 
 // TestDisasterRecoveryWarning verifies that the warning appears only if the chart's disaster recovery is enabled.
 func TestDisasterRecoveryWarning(t *testing.T) {
-	sourceWithRecovery := func(value string) *source {
-		return &source{pod: &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Env: []corev1.EnvVar{{Name: "ETCD_DISASTER_RECOVERY", Value: value}}}}}}}
+	sourceWithRecovery := func(value string) *statefulSetSource {
+		return newSource(corev1.PodSpec{Containers: []corev1.Container{{Env: []corev1.EnvVar{{Name: "ETCD_DISASTER_RECOVERY", Value: value}}}}})
 	}
 	if warning := sourceWithRecovery("yes").disasterRecoveryWarning(); !strings.Contains(warning, "deletes its data") {
 		t.Errorf("enabled: got warning %q", warning)
@@ -177,12 +178,7 @@ func TestStillFenced(t *testing.T) {
 	etcd, err := keyspace.Open(t.Context(), keyspace.Target{Endpoints: []string{realetcd.StartCluster(t, "etcd-0")[0].ClientURL}})
 	plugintest.Must(t, err)
 	t.Cleanup(etcd.Close)
-	s := &source{
-		statefulSet: &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Name: "etcd"}},
-		etcd:        etcd,
-		fence:       keyspace.NewFence(),
-		credentials: &credentials{},
-	}
+	s := &oldEtcd{name: "etcd", etcd: etcd}
 	plugintest.Must(t, s.stopWrites(t.Context()))
 	if err := s.checkStillFenced(t.Context()); err != nil {
 		t.Error(err)

@@ -17,6 +17,18 @@ import (
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
+// checkCreatable returns an error if Kubernetes would refuse the new cluster or its objects. copyPVC may be nil.
+func checkCreatable(ctx context.Context, sess *session.Session, target *v1alpha1.EtcdCluster, copyPVC *corev1.PersistentVolumeClaim) error {
+	if err := sess.CheckNameAvailable(ctx, target); err != nil {
+		return err
+	}
+	defaulted := target.DeepCopy()
+	if err := sess.Create(ctx, defaulted, client.DryRunAll); err != nil {
+		return fmt.Errorf("%w. Nothing was done", exit.InvalidAsUsage(err))
+	}
+	return checkQuotas(ctx, sess, defaulted, copyPVC)
+}
+
 // checkQuotas returns an error if the new cluster and the copy PVC would exceed a ResourceQuota. It counts only the
 // resources in the manifests and ignores scoped quotas, so it may miss a violation but never rejects an import that
 // would fit.
@@ -26,11 +38,13 @@ func checkQuotas(ctx context.Context, sess *session.Session, target *v1alpha1.Et
 		return err
 	}
 	usage := estimateUsage(target)
-	switch err := sess.Get(ctx, client.ObjectKeyFromObject(copyPVC), &corev1.PersistentVolumeClaim{}); {
-	case apierrors.IsNotFound(err): // A PVC from an earlier attempt already counts as used.
-		usage.AddPVCs(1, *copyPVC.Spec.Resources.Requests.Storage(), copyPVC.Spec.StorageClassName)
-	case err != nil:
-		return err
+	if copyPVC != nil {
+		switch err := sess.Get(ctx, client.ObjectKeyFromObject(copyPVC), &corev1.PersistentVolumeClaim{}); {
+		case apierrors.IsNotFound(err): // A PVC from an earlier attempt already counts as used.
+			usage.AddPVCs(1, *copyPVC.Spec.Resources.Requests.Storage(), copyPVC.Spec.StorageClassName)
+		case err != nil:
+			return err
+		}
 	}
 	for _, quota := range quotas.Items {
 		if exceeded := findExceededLimits(quota, usage); len(exceeded) > 0 && len(quota.Spec.Scopes) == 0 && quota.Spec.ScopeSelector == nil {
@@ -46,16 +60,23 @@ func estimateUsage(c *v1alpha1.EtcdCluster) admission.Usage {
 	u, replicas := admission.Usage{}, int(c.Spec.Replicas)
 	u.AddObjects(replicas+1, "pods", "count/pods")
 	u.AddObjects(2, "services", "count/services")
-	u.AddObjects(6, "secrets", "count/secrets") // three CAs and three certificates
+	if !c.Spec.TLS.Disabled {
+		u.AddObjects(6, "secrets", "count/secrets") // three CAs and three certificates
+	}
 	u.AddObjects(1, "count/statefulsets.apps", "count/jobs.batch")
 	u.AddPVCs(replicas, c.Spec.Storage.Size, c.Spec.Storage.StorageClassName)
-	for name, request := range c.Spec.PodTemplate.Resources.Requests {
-		u.Add(replicas+1, request, name, "requests."+name)
-	}
-	for name, limit := range c.Spec.PodTemplate.Resources.Limits {
-		u.Add(replicas+1, limit, "limits."+name)
-	}
+	addResources(u, replicas, c.Spec.PodTemplate.Resources)
+	addResources(u, 1, c.Spec.Bootstrap.Restore.Job.Resources)
 	return u
+}
+
+func addResources(u admission.Usage, pods int, resources corev1.ResourceRequirements) {
+	for name, request := range resources.Requests {
+		u.Add(pods, request, name, "requests."+name)
+	}
+	for name, limit := range resources.Limits {
+		u.Add(pods, limit, "limits."+name)
+	}
 }
 
 // findExceededLimits returns "RESOURCE from LIMIT to NEEDED" for each limit that the additional usage would exceed.

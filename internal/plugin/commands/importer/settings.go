@@ -23,7 +23,7 @@ func etcdContainer(pod corev1.PodSpec) corev1.Container {
 // podSettings returns the scheduling constraints, resources and pull secrets of the source pods, which are known to
 // work in this namespace. Every pod of the import uses them, because a pod that cannot start would be noticed only
 // while writes are blocked.
-func (s *source) podSettings() v1alpha1.PodTemplate {
+func (s *statefulSetSource) podSettings() v1alpha1.PodTemplate {
 	template := s.statefulSet.Spec.Template.Spec
 	resources := etcdContainer(s.pod.Spec).Resources // Unlike the template, the pod includes LimitRange defaults.
 	settings := v1alpha1.PodTemplate{
@@ -59,7 +59,7 @@ var importantSettings = []struct{ flag, field string }{
 var jwtFlag = regexp.MustCompile(`(-auth-token|ETCD_AUTH_TOKEN)[= ]+["']?jwt`)
 
 // usesJWT reports whether the command or the variables of the source pod choose signed tokens.
-func (s *source) usesJWT() bool {
+func (s *statefulSetSource) usesJWT() bool {
 	c := etcdContainer(s.pod.Spec)
 	words := slices.Concat(c.Command, c.Args)
 	for _, e := range c.Env {
@@ -69,7 +69,7 @@ func (s *source) usesJWT() bool {
 }
 
 // describeTokens names the kind of token that the new cluster issues, if the source may have users.
-func (s *source) describeTokens() string {
+func (s *statefulSetSource) describeTokens() string {
 	switch {
 	case s.usesJWT():
 		return "\nThe old etcd issues JWTs. So does the new cluster, with a key of its own."
@@ -81,7 +81,7 @@ func (s *source) describeTokens() string {
 
 // describeUncopiedSettings warns about the settings of the source pod that the new cluster will not have. They are
 // not copied, because values may come from files or scripts.
-func (s *source) describeUncopiedSettings() string {
+func (s *statefulSetSource) describeUncopiedSettings() string {
 	c, text := etcdContainer(s.pod.Spec), "etcd's settings are not copied. Without spec.etcd.autoCompaction, the new cluster keeps history while there is room."
 	command := strings.Join(slices.Concat(c.Command, c.Args), " ")
 	for _, setting := range importantSettings {

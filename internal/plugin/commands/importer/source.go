@@ -4,150 +4,112 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
-
-	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
+	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
-	"github.com/quorate/quorate/internal/lib/names"
-	"github.com/quorate/quorate/internal/plugin/etcdconn"
-	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
-// source is the etcd cluster to import. It runs as a StatefulSet that Quorate does not manage.
-type source struct {
-	statefulSet *appsv1.StatefulSet
-	// pod runs the member that is queried, fenced and copied. The etcd client connects only to this member.
-	pod         *corev1.Pod
+// source is the etcd to import. Its kinds differ in how they describe the new cluster and copy the data. All are fenced alike.
+type source interface {
+	connection() *oldEtcd
+	// planCluster returns the new cluster, or an error if it could not start.
+	planCluster(context.Context, *session.Session) (*v1alpha1.EtcdCluster, error)
+	// describeImport returns the text of the confirmation prompt.
+	describeImport(*v1alpha1.EtcdCluster) string
+	takeTestCopy(context.Context, *session.Session, *v1alpha1.EtcdCluster) error
+	// takeFinalCopy copies the fenced source within a timeout. Afterwards, the bootstrap of the cluster names that copy.
+	takeFinalCopy(context.Context, *session.Session, *v1alpha1.EtcdCluster, time.Duration) error
+	// finish is called once the cluster is ready, and returns the next steps for the user.
+	finish(context.Context, *session.Session, *v1alpha1.EtcdCluster) string
+	close(context.Context)
+}
+
+// oldEtcd is the connection to a source.
+type oldEtcd struct {
+	// name stands for the source in messages. undoCommand is the command line that removes all fences.
+	name, undoCommand string
+	// etcd is connected only to the voter at endpoint.
 	etcd        *keyspace.Client
+	endpoint    string
+	identity    keyspace.Identity
 	version     string
 	dbSizeBytes int64
-	// hostname is the name under which the copy pod connects to the member.
-	hostname    string
-	credentials *credentials
-	// pvc is the member's PVC, or nil if it has none.
-	pvc *corev1.PersistentVolumeClaim
-	// fence identifies the alarm with which this import blocks writes.
+	// reconnect, unless it is nil, replaces the connection after a failed request.
+	reconnect func(context.Context) error
+
+	// fence identifies the alarm with which this import blocks writes. It is zero before that, so that it never equals the fence of an earlier import.
 	fence keyspace.Fence
+	// fencedRevision is the revision of the last write before the fence.
+	fencedRevision int64
 }
 
-// openSource connects to a voter of the named StatefulSet. The caller must close the etcd client of the result.
-func openSource(ctx context.Context, sess *session.Session, name string, options credentialOptions) (*source, error) {
-	s := &source{statefulSet: &appsv1.StatefulSet{}, fence: keyspace.NewFence()}
-	err := sess.Get(ctx, client.ObjectKey{Namespace: sess.Namespace, Name: name}, s.statefulSet)
-	switch {
-	case apierrors.IsNotFound(err):
-		return nil, fmt.Errorf("there is no StatefulSet %s in the namespace %s. Run `kubectl get statefulsets -A` to list all StatefulSets", name, sess.Namespace)
-	case err != nil:
-		return nil, err
-	case s.statefulSet.Labels[v1alpha1.LabelCluster] != "":
-		return nil, exit.UsageErrorf("%s is already managed by Quorate. To create a second cluster with its data, see `kubectl quorate restore --help`", name)
-	}
-	if s.credentials, err = loadCredentials(ctx, sess, name, options); err != nil {
-		return nil, err
-	}
-	pods, err := listRunningPods(ctx, sess, s.statefulSet)
-	if err != nil {
-		return nil, err
-	}
-	if err := s.connectToVoter(ctx, sess, pods); err != nil {
-		return nil, err
-	}
-	if s.hostname, err = s.credentials.serverName(s.pod.Name); err == nil {
-		s.pvc, err = getFirstPVC(ctx, sess, s.pod)
-	}
-	if err != nil {
+func (s *oldEtcd) connection() *oldEtcd { return s }
+
+func (s *oldEtcd) close(context.Context) {
+	if s.etcd != nil {
 		s.etcd.Close()
 	}
-	return s, err
 }
 
-// listRunningPods returns the running pods of a StatefulSet, or an error if there are none.
-func listRunningPods(ctx context.Context, sess *session.Session, set *appsv1.StatefulSet) ([]corev1.Pod, error) {
-	selector, err := metav1.LabelSelectorAsSelector(set.Spec.Selector)
-	if err != nil {
-		return nil, err
-	}
-	list := &corev1.PodList{}
-	if err := sess.List(ctx, list, client.InNamespace(set.Namespace), client.MatchingLabelsSelector{Selector: selector}); err != nil {
-		return nil, err
-	}
-	running := slices.DeleteFunc(list.Items, func(p corev1.Pod) bool {
-		return p.Status.Phase != corev1.PodRunning || p.DeletionTimestamp != nil || !metav1.IsControlledBy(&p, set)
-	})
-	if len(running) == 0 {
-		return nil, fmt.Errorf("the StatefulSet %s has no running pods. Start it first: kubectl scale statefulset %s --replicas=N", set.Name, set.Name)
-	}
-	return running, nil
-}
-
-// connectToVoter connects to the first voter that responds, and records its pod, version and database size.
-func (s *source) connectToVoter(ctx context.Context, sess *session.Session, pods []corev1.Pod) error {
-	target := keyspace.Target{
-		TLS:      s.credentials.tls,
-		Username: s.credentials.user,
-		Password: s.credentials.password,
-		Dial:     etcdconn.NewPodDialer(sess, s.statefulSet.Namespace),
-	}
-	return retryOnTimeout(ctx, func() error {
-		lastErr := errors.New("none of its running members is a voter")
-		for i, p := range pods {
-			target.Endpoints = []string{fmt.Sprintf("%s://%s:%d", s.credentials.scheme(), p.Name, etcdPort(&p))}
-			etcd, err := keyspace.Open(ctx, target)
-			if err != nil {
-				lastErr = err
-				continue
-			}
-			if m := etcd.Members(ctx)[0]; m.Err == nil && !m.Learner {
-				s.pod, s.etcd, s.version, s.dbSizeBytes = &pods[i], etcd, m.Version, m.Size
-				return nil
-			} else if m.Err != nil {
-				lastErr = m.Err
-			}
-			etcd.Close()
+// connectToVoter connects to the first endpoint at which a voter responds. After an error, the previous connection remains.
+func (s *oldEtcd) connectToVoter(ctx context.Context, target keyspace.Target) (err error) {
+	for _, endpoint := range target.Endpoints {
+		single := target
+		single.Endpoints = []string{endpoint}
+		if err = s.connectToMember(ctx, single); err == nil || etcdclient.IsUnauthorized(err) || ctx.Err() != nil {
+			break
 		}
-		return explainConnectError(lastErr)
-	})
+	}
+	return err
 }
 
-// retryOnTimeout repeats a request that times out, because the source may be under heavy load.
-func retryOnTimeout(ctx context.Context, request func() error) error {
+func (s *oldEtcd) connectToMember(ctx context.Context, target keyspace.Target) error {
+	client, err := keyspace.Open(ctx, target)
+	if err != nil {
+		return err
+	}
+	m := client.Members(ctx)[0]
+	identity, err := client.Identify(ctx)
+	switch {
+	case err != nil:
+	case m.Err != nil:
+		err = m.Err
+	case m.Learner:
+		err = errors.New("none of its running members is a voter")
+	case s.etcd != nil && identity != s.identity:
+		err = fmt.Errorf("%s belongs to etcd cluster %s, but the import began with cluster %s", m.Endpoint, identity.ClusterID, s.identity.ClusterID)
+	}
+	if err != nil {
+		client.Close()
+		return err
+	}
+	s.close(ctx)
+	s.etcd, s.endpoint, s.identity, s.dbSizeBytes = client, m.Endpoint, identity, m.Size
+	s.version, _, _ = strings.Cut(bounds.SanitizeText(m.Version), "-") // Distributions add a suffix.
+	return nil
+}
+
+// retry repeats a request after a temporary error, because the source may be under heavy load, or lose a member.
+func (s *oldEtcd) retry(ctx context.Context, request func() error) error {
 	const maxAttempts = 5
 	for attempt := 1; ; attempt++ {
 		err := request()
-		if err == nil || attempt == maxAttempts || ctx.Err() != nil || !strings.Contains(err.Error(), context.DeadlineExceeded.Error()) {
-			return err
+		if err == nil {
+			return nil
 		}
-	}
-}
-
-// etcdPort returns the container port named "client", or else etcd's default client port.
-func etcdPort(pod *corev1.Pod) int {
-	for _, c := range pod.Spec.Containers {
-		for _, p := range c.Ports {
-			if p.Name == "client" {
-				return int(p.ContainerPort)
-			}
+		if attempt == maxAttempts || ctx.Err() != nil || !etcdclient.IsRetryable(err) {
+			return bounds.SanitizeError(err)
 		}
-	}
-	return names.PortClient
-}
-
-// getFirstPVC returns the first PVC among the pod's volumes, or nil if there is none.
-func getFirstPVC(ctx context.Context, sess *session.Session, pod *corev1.Pod) (*corev1.PersistentVolumeClaim, error) {
-	for _, v := range pod.Spec.Volumes {
-		if v.PersistentVolumeClaim == nil {
+		if s.reconnect == nil {
 			continue
 		}
-		pvc := &corev1.PersistentVolumeClaim{}
-		return pvc, sess.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: v.PersistentVolumeClaim.ClaimName}, pvc)
+		if err := s.reconnect(ctx); err != nil && !etcdclient.IsRetryable(err) {
+			return bounds.SanitizeError(err)
+		}
 	}
-	return nil, nil
 }
