@@ -26,7 +26,9 @@ func TestArgoCD(t *testing.T) {
 	crds := testEnv.repoPath("bin/.argocd/crds")
 	files := "--filename=" + crds + "/application-crd.yaml," + crds + "/appproject-crd.yaml"
 	kubectl(t, "apply", "--server-side", files)
-	kubectl(t, "wait", "--for=condition=Established", files)
+	eventually(t, mediumTimeout, "Argo CD's kinds are served", func(context.Context) error { // kubectl wait fails on a CRD without conditions.
+		return errorOf(tryKubectl(t, "get", "applications,appprojects"))
+	})
 	t.Run("chart", testArgoCDChart)
 	t.Run("waves", testArgoCDWaves)
 }
