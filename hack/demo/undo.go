@@ -10,8 +10,9 @@ import (
 const (
 	scheduleManifest = "config/samples/backup-schedule.yaml"
 	schedule         = "etcdbackupschedule/demo-nightly" // as in the sample
-	// ordersPrefix is not that of the guides, so that another run of the demo deletes none of the user's keys.
-	ordersPrefix = "/demo/orders/"
+	// samplePrefix is not that of the guides, so that another run of the demo deletes none of the user's keys.
+	samplePrefix = "/demo/"
+	ordersPrefix = samplePrefix + "orders/"
 	pluginPath   = "bin/kubectl-quorate"
 )
 
@@ -53,10 +54,11 @@ func (d *demo) undoDeletion(ctx context.Context) error {
 	if err := d.runPlugin(ctx, "revert", clusterName, "--prefix", ordersPrefix, "--revision", before, "--yes"); err != nil {
 		return err
 	}
-	if err := d.runClient(ctx, "check-orders", ordersPrefix); err != nil {
+	if err := d.runClient(ctx, "finish-demo", samplePrefix); err != nil {
 		return err
 	}
 	printIndented(fmt.Sprintf("\nAll %d keys are back, with their values.", d.deletion.keys))
+	printIndented("The demo leaves them and other sample keys below " + samplePrefix + ", for the explorer.")
 	return nil
 }
 

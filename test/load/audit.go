@@ -33,7 +33,7 @@ type auditResult struct {
 }
 
 // audit deletes the keys below prefix, and writes numbered ones until the key prefix+"stop" exists. Then it reads them from every member.
-// It prints one line after the first acknowledgement, and an auditResult at the end.
+// It prints one line after the first acknowledgement, and an auditResult at the end. The keys stay only if some are lost, for inspection.
 func audit(ctx context.Context, t target, prefix string) error {
 	ctx, cancel := context.WithTimeout(ctx, auditTimeout)
 	defer cancel()
@@ -52,6 +52,11 @@ func audit(ctx context.Context, t target, prefix string) error {
 	lost, err := countLost(ctx, t, c, prefix, written)
 	if err != nil {
 		return err
+	}
+	if lost == 0 {
+		if _, err := c.Delete(ctx, prefix, clientv3.WithPrefix()); err != nil {
+			return fmt.Errorf("delete the verified keys: %w", err)
+		}
 	}
 	return json.NewEncoder(os.Stdout).Encode(auditResult{Acknowledged: len(written), Lost: lost, LongestPause: longestPause})
 }

@@ -23,7 +23,7 @@ const usage = `usage: load [flags] COMMAND
   lead NAME       make a member the leader
   audit PREFIX    write keys below PREFIX until the key PREFIXstop exists; then count those that a member has lost
   lose-orders P   write sample keys below P and delete them; print their number and the revision
-  check-orders P  fail unless those keys are back
+  finish-demo P   fail unless those keys are back below Porders/; then write more sample keys below P
   compact REV     discard the history before a revision
   fill MIB        write values of 1 MiB each that cannot be compressed
   grow MIB        add keys like those of Kubernetes until the database has this size; print their total number
@@ -81,8 +81,8 @@ func run(ctx context.Context, args []string, a, b target, load workload) error {
 		return withArgument(get)
 	case "lose-orders ARG":
 		return withArgument(loseOrders)
-	case "check-orders ARG":
-		return withArgument(checkOrders)
+	case "finish-demo ARG":
+		return withArgument(finishDemo)
 	case "compact ARG":
 		return withArgument(compact)
 	case "audit ARG":

@@ -3,26 +3,16 @@ package main
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/test/load/sample"
 )
-
-const orderCount = 340
-
-func newOrders(prefix string) (puts []clientv3.Op) {
-	for n := 1; n <= orderCount; n++ {
-		puts = append(puts, clientv3.OpPut(fmt.Sprintf("%s%04d", prefix, n), fmt.Sprintf(`{"customer": %d, "cents": %d}`, n%37, 199*n)))
-	}
-	return puts
-}
 
 // loseOrders writes the orders and deletes their prefix. It prints the number of deleted keys, and the revision.
 func loseOrders(ctx context.Context, c *clientv3.Client, prefix string) error {
-	for puts := range slices.Chunk(newOrders(prefix), 85) {
-		if _, err := c.Txn(ctx).Then(puts...).Commit(); err != nil {
-			return fmt.Errorf("write the orders: %w", err)
-		}
+	if _, err := c.Txn(ctx).Then(sample.Orders(prefix)...).Commit(); err != nil {
+		return fmt.Errorf("write the orders: %w", err)
 	}
 	resp, err := c.Delete(ctx, prefix, clientv3.WithPrefix())
 	if err != nil {
@@ -30,6 +20,14 @@ func loseOrders(ctx context.Context, c *clientv3.Client, prefix string) error {
 	}
 	fmt.Println(resp.Deleted, resp.Header.Revision)
 	return nil
+}
+
+// finishDemo checks the orders and writes the other sample keys. It is one command, because each command needs a pod.
+func finishDemo(ctx context.Context, c *clientv3.Client, prefix string) error {
+	if err := checkOrders(ctx, c, prefix+"orders/"); err != nil {
+		return err
+	}
+	return sample.Write(ctx, c, prefix)
 }
 
 // checkOrders fails unless every order has the value that loseOrders wrote.
@@ -42,7 +40,7 @@ func checkOrders(ctx context.Context, c *clientv3.Client, prefix string) error {
 	for _, kv := range resp.Kvs {
 		values[string(kv.Key)] = string(kv.Value)
 	}
-	for _, put := range newOrders(prefix) {
+	for _, put := range sample.Orders(prefix) {
 		if got := values[string(put.KeyBytes())]; got != string(put.ValueBytes()) {
 			return fmt.Errorf("%s is %q, want %q", put.KeyBytes(), got, put.ValueBytes())
 		}
