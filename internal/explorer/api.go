@@ -8,6 +8,7 @@ package explorer
 //	GET    targets/{target}/health                        HealthSample
 //	GET    targets/{target}/cluster                       clusterstatus.Status, or null if the target is not an EtcdCluster
 //	GET    targets/{target}/level?prefix&from&limit&revision   lines of LevelLine
+//	GET    targets/{target}/sizes?prefix&from&limit&revision   Sizes
 //	GET    targets/{target}/search?prefix&text&values&ignoreCase   lines of SearchLine
 //	GET    targets/{target}/keys?prefix                   lines of FolderLine, without values
 //	GET    targets/{target}/export?prefix                 lines of FolderLine

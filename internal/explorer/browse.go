@@ -26,21 +26,30 @@ func (c *call) serveTarget() error {
 	return nil
 }
 
-// serveLevel streams one page of a folder's rows. It sends each row as soon as it is found.
-func (c *call) serveLevel() error {
+// parsePage returns the page of a folder that the request selects.
+func (c *call) parsePage() (keyspace.Page, error) {
 	p := c.params()
 	page := keyspace.Page{Prefix: p.decoded("prefix"), From: p.decoded("from"), Revision: p.number("revision"), Limit: maxRowsPerPage}
 	if limit := p.number("limit"); limit > 0 && limit < maxRowsPerPage {
 		page.Limit = int(limit)
 	}
 	if p.err != nil {
-		return p.err
+		return page, p.err
 	}
 	if page.From != "" && !strings.HasPrefix(page.From, page.Prefix) {
-		return Errorf(CodeInvalid, "The key in from must start with the prefix.")
+		return page, Errorf(CodeInvalid, "The key in from must start with the prefix.")
+	}
+	return page, nil
+}
+
+// serveLevel streams one page of a folder's rows. It sends each row as soon as it is found.
+func (c *call) serveLevel() error {
+	page, err := c.parsePage()
+	if err != nil {
+		return err
 	}
 	c.audit("list", page.Prefix)
-	var err, writeErr error
+	var writeErr error
 	sentRows, timedOut := 0, false
 	listRows := func() {
 		ctx, cancel := context.WithTimeout(c.r.Context(), levelTimeout)

@@ -38,6 +38,7 @@ func (s *Server) newAPIHandler() http.Handler {
 		{"GET", "", PermissionRead, (*call).serveTarget},
 		{"GET", "/health", PermissionRead, (*call).serveHealth},
 		{"GET", "/level", PermissionRead, (*call).serveLevel},
+		{"GET", "/sizes", PermissionRead, (*call).serveSizes},
 		{"GET", "/search", PermissionRead, (*call).serveSearch},
 		{"GET", "/keys", PermissionRead, (*call).serveKeys},
 		{"GET", "/export", PermissionRead, (*call).serveExport},

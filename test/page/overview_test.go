@@ -25,6 +25,7 @@ import (
 	"github.com/quorate/quorate/internal/explorer"
 	"github.com/quorate/quorate/internal/explorer/clusterstatus"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/test/chromium"
 	"github.com/quorate/quorate/test/realetcd"
 )
@@ -158,6 +159,23 @@ func TestHeadlineCoversBackups(t *testing.T) {
 	check(metav1.ConditionUnknown, "CheckingRecovery", "Healthy")
 	check(metav1.ConditionFalse, "RecoveryBroken", "Backups are broken")
 	b.checkScreen("overview-backups-broken")
+}
+
+// TestOnlyDocumentationIsLinked shows a condition that quotes a hostile address.
+func TestOnlyDocumentationIsLinked(t *testing.T) {
+	runbook := output.DocsURL("lost-quorum.md#a-log-entry-crashes-etcd")
+	message := "etcd says: visit https://example.com/docs/fix.md or " + output.DocsURL("../../../../../other/fix.md") + ". See " + runbook + "."
+	b := launchOverview(t, []string{realetcd.StartCluster(t, "demo-0")[0].ClientURL}, func(context.Context) clusterstatus.Status {
+		return clusterstatus.Status{
+			Conditions: []metav1.Condition{{Type: "Stalled", Status: "True", Reason: "QuorumLost", Message: message}},
+			Operation:  &clusterstatus.Operation{Reason: "QuorumLost", Message: message, Stalled: true},
+			Backups:    []clusterstatus.Backup{{Name: "first", Time: metav1.Now(), Stalled: true, Message: message}},
+		}
+	})
+	b.WaitForText(message, "1 of 1 voter healthy")
+	b.WaitUntil("each message has one link", `(links => links.length === 3 && links.every(a => a.href === `+chromium.Quote(runbook)+`))(
+		[...document.links].filter(a => a.origin !== location.origin))`)
+	b.checkScreen("overview-links")
 }
 
 // launchOverview opens an explorer with one target, which starts on its overview.

@@ -145,7 +145,7 @@ func testLiveUpdates(f *fixture, b *browser) {
 	b.WaitUntil("the key has left the tree", `![...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() === 'news')`)
 	b.Click("/")
 	b.WaitUntil("another folder is watched", `location.hash.endsWith('folder=/')`)
-	b.WaitForText("services/") // The layout is stable after this row appears.
+	b.WaitUntil("the layout of the tree is stable", `document.getElementById('tree').innerText.includes('services/')`)
 	f.put("shop/later", "1")
 	b.Click("shop/")
 	b.WaitUntil("the tree has the missed key", `[...document.querySelectorAll('[role=treeitem]')].some(e => e.innerText.trim() === 'later')`)
@@ -384,6 +384,7 @@ func testLeases(_ *fixture, b *browser) {
 func testRestrictedUser(_ *fixture, b *browser) {
 	b.Navigate("team?folder=")
 	b.WaitForText("Live", "mine/", "first/", "second")
+	b.waitForContents(`mine/first/ 1 15 B, mine/second 14 B`)
 	b.Click("second")
 	b.WaitForText("of mine/second")
 	b.Navigate("team?key=mine/first/a")

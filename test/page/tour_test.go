@@ -41,6 +41,7 @@ func TestDocsTour(t *testing.T) {
 	runKubectl("", "wait", "--for=create", "serviceaccount/default", "--timeout=2m")
 	b.Navigate("control-plane?folder=/registry/")
 	b.WaitForText("Live", "namespaces/")
+	b.Click("Expand")
 	tourPath := filepath.Join("..", "..", "docs", "how-kubernetes-stores-state.md")
 	tour, err := os.ReadFile(tourPath)
 	plugintest.Must(t, err)

@@ -66,6 +66,8 @@ func checkRestrictedUser(t *testing.T, endpoint string) {
 			t.Errorf("the %s has %q, want %q; the watch ended with %v", name, got, want, err)
 		}
 	}
+	checkSizes(t, c, Page{Limit: 1}, want, 0)
+	checkSizes(t, c, Page{Prefix: "a/", Limit: 2}, want, 0)
 	if _, err := c.Scan(ctx, ScanOptions{Prefix: "a/"}, collect); !errors.Is(err, rpctypes.ErrPermissionDenied) {
 		t.Errorf("a scan that must be complete returned %v", err)
 	}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
-	clientv3 "go.etcd.io/etcd/client/v3"
 	"golang.org/x/time/rate"
 )
 
@@ -105,11 +104,7 @@ func (v *view) fetchScanBatch(ctx context.Context, from, end string, r *rangeSiz
 	if v.revision != 0 {
 		return v.fetchBatch(ctx, from, end, maxBatchKeys, r)
 	}
-	var opts []clientv3.OpOption
-	if !v.withValues {
-		opts = append(opts, clientv3.WithKeysOnly())
-	}
-	resp, err := v.get(ctx, from, opts...)
+	resp, err := v.fetchKey(ctx, from)
 	if err != nil {
 		return nil, "", err
 	}

@@ -5,6 +5,8 @@ import (
 	"context"
 	"fmt"
 	"strings"
+
+	"go.etcd.io/etcd/api/v3/mvccpb"
 )
 
 // Row is an entry in one level of the tree: a key, or a folder, which is a key prefix ending in "/". A key "a" and a
@@ -60,8 +62,8 @@ type levelLister struct {
 
 func (l *levelLister) isFull() bool { return l.Limit > 0 && l.rowCount == l.Limit }
 
-func (l *levelLister) visitKeys(keys []string) string {
-	for _, key := range keys {
+func (l *levelLister) visitKeys(kvs []*mvccpb.KeyValue) string {
+	for _, key := range appendKeys(nil, kvs) {
 		if key < l.From {
 			continue // The key is in a folder that was already reported.
 		}

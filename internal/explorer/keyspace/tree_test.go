@@ -129,6 +129,7 @@ func checkRandomTrees(t *testing.T, c *Client, trees uint64, noStreamingModes ..
 				}
 			}
 			checkScan(t, c, keys)
+			checkSizes(t, c, Page{Limit: 3}, keys, len("x"))
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // visitor receives a sorted batch of keys. It returns the key to continue from, or stopWalk.
-type visitor func(keys []string) (from string)
+type visitor func(kvs []*mvccpb.KeyValue) (from string)
 
 const stopWalk = ""
 
@@ -37,7 +37,7 @@ func (v *view) walk(ctx context.Context, prefix, from, end string, visit visitor
 
 // walkOnce walks at one revision, and returns the key to resume from.
 func (v *view) walkOnce(ctx context.Context, prefix, from, end string, visit visitor) (string, error) {
-	resp, err := v.get(ctx, from, clientv3.WithKeysOnly()) // This also pins the revision.
+	resp, err := v.fetchKey(ctx, from) // This also pins the revision.
 	if err != nil {
 		return from, err
 	}
@@ -46,7 +46,7 @@ func (v *view) walkOnce(ctx context.Context, prefix, from, end string, visit vis
 	for want := minBatchKeys; ; want = min(2*want, maxBatchKeys) {
 		atEnd := cursor == end // isBefore cannot detect this if end is unbounded, which sorts before all keys.
 		if len(kvs) > 0 {
-			resumeFrom := visit(appendKeys(nil, kvs))
+			resumeFrom := visit(kvs)
 			if resumeFrom == stopWalk {
 				return cursor, nil
 			}
@@ -62,6 +62,14 @@ func (v *view) walkOnce(ctx context.Context, prefix, from, end string, visit vis
 			return from, err
 		}
 	}
+}
+
+// fetchKey reads one key, with its value if the view has values.
+func (v *view) fetchKey(ctx context.Context, key string) (*clientv3.GetResponse, error) {
+	if v.withValues {
+		return v.get(ctx, key)
+	}
+	return v.get(ctx, key, clientv3.WithKeysOnly())
 }
 
 // fetchBatch returns the first keys of the range [from, end), possibly none. They are all the keys in [from, cursor).

@@ -5,7 +5,7 @@ import { type ApiError, pastID, streamLines, type Target, targetPath, toApiError
 import { formatChangeTime, useTimes } from './archive';
 import { Bars, findScale, Legend } from './axis';
 import { type Bin, type Change, findLargestDeletions, toBins } from './changebins';
-import { ErrorPanel, formatCount, PrefixForm } from './components';
+import { ErrorPanel, formatCount, Message, PrefixForm } from './components';
 import { formatKey, fromBase64, type Key, toBase64 } from './keys';
 import { href, navigate, type Route } from './route';
 import { TimeAxis } from './timeaxis';
@@ -122,7 +122,13 @@ function Changes({ onRetry, ...scope }: Scope & { onRetry: () => void }) {
       {notes.length > 0 && <p class="note">{notes.join(' ')}</p>}
       {failure &&
         !isRunning &&
-        (failure.code === 'refused' ? <p class="note">{failure.message}</p> : <ErrorPanel failure={failure} />)}
+        (failure.code === 'refused' ? (
+          <p class="note">
+            <Message text={failure.message} />
+          </p>
+        ) : (
+          <ErrorPanel failure={failure} />
+        ))}
       {!scope.target.archive && axis}
       {deletions.length > 0 && <ChangeTable {...scope} title="Largest deletions" changes={deletions} />}
       {changes.length > 0 ? (

@@ -2,6 +2,7 @@
 
 import { useEffect, useState } from 'preact/hooks';
 import { targetPath } from './api';
+import { Message } from './components';
 import { poll } from './monitor';
 
 type Condition = { type: string; status: string; reason: string; message: string };
@@ -43,7 +44,9 @@ export function Operation({ status: { operation } }: { status: ClusterStatus }) 
       <strong>
         {operation.stalled ? 'Action required' : 'In progress'}: {operation.reason}
       </strong>
-      <p>{operation.message}</p>
+      <p>
+        <Message text={operation.message} />
+      </p>
     </div>
   );
 }
@@ -64,7 +67,7 @@ export function Conditions({ status: { conditions } }: { status: ClusterStatus }
             <span>{condition.type}</span>
             <span class={`health ${conditionTone(condition)}`}>{condition.status}</span>
             <p>
-              <span class="quiet">{condition.reason}:</span> {condition.message}
+              <span class="quiet">{condition.reason}:</span> <Message text={condition.message} />
             </p>
           </li>
         ))}
@@ -93,7 +96,7 @@ export function Backups({ status: { backups, backupCount = 0 } }: { status: Clus
                 {new Date(time).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'short' })}
               </time>
               {' · '}
-              {ready ? size : message}
+              {ready ? size : <Message text={message} />}
             </p>
           </li>
         ))}

@@ -3,7 +3,7 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { type ApiError, findComparedCluster, streamLines, type Target, targetPath, toApiError } from './api';
 import { formatTime, useActivity } from './archive';
-import { Dialog, ErrorPanel, formatCount, PrefixForm } from './components';
+import { Dialog, ErrorPanel, formatCount, Message, PrefixForm } from './components';
 import { formatKey, fromBase64, type Key, toBase64 } from './keys';
 import { href, type Route } from './route';
 import { WriteDiff, WriteSetReview } from './writeset';
@@ -154,7 +154,12 @@ function NewerSources({ snapshot, cluster, prefix, historyFrom }: Sides & { pref
   const { result: archive, failure } = useActivity(cluster);
   const archiveEnd = archive && archive.lastRevision > (snapshot.snapshot?.revision ?? 0) && archive.end;
   if (!historyFrom && !backup && !archiveEnd) {
-    if (failure) return <p class="note warning">An archive may be newer than this snapshot. {failure.message}</p>;
+    if (failure)
+      return (
+        <p class="note warning">
+          An archive may be newer than this snapshot. <Message text={failure.message} />
+        </p>
+      );
     return cluster.archive && !archive ? <p class="note">Checking whether the archive is newer…</p> : null;
   }
   return (

@@ -3,6 +3,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { ApiError } from './api';
+import { splitAtDocsLinks } from './docslinks';
 import { formatKey, type Key, parentFolder, parseKey } from './keys';
 import { notify } from './notification';
 import { href, navigate, type Route } from './route';
@@ -26,6 +27,23 @@ export function Loading({ subject }: { subject: string }) {
   );
 }
 
+// Message shows a text from the server, with links to the documentation that it names.
+export function Message({ text = '' }: { text?: string }) {
+  return (
+    <>
+      {splitAtDocsLinks(text).map((part, i) =>
+        i % 2 ? (
+          <a key={i} class="docs" href={part} target="_blank" rel="noreferrer">
+            {part}
+          </a>
+        ) : (
+          part
+        ),
+      )}
+    </>
+  );
+}
+
 const errorTitles: Record<string, string> = {
   conflict: 'The key has changed',
   compacted: 'This revision is gone',
@@ -44,7 +62,9 @@ export function ErrorPanel({ failure, children }: { failure: ApiError; children?
   return (
     <div class="problem" role="alert">
       <strong>{errorTitles[failure.code] ?? 'That did not work'}</strong>
-      <p>{failure.message}</p>
+      <p>
+        <Message text={failure.message} />
+      </p>
       {children && <div class="buttons">{children}</div>}
     </div>
   );

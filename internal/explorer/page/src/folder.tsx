@@ -1,8 +1,11 @@
-// The screen of a folder: its actions and the live changes to its keys.
+// The screen of a folder: its actions, its contents and the live changes to its keys.
 
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
 import type { Target } from './api';
 import { Breadcrumbs } from './components';
 import { FolderActions } from './folderactions';
+import { FolderTable } from './foldertable';
 import { formatKey } from './keys';
 import { href, navigate, type Route } from './route';
 import { CompareLink, SnapshotFacts } from './snapshot';
@@ -10,6 +13,7 @@ import { recentChanges, watchState } from './watch';
 
 export function FolderScreen({ target, route }: { target: Target; route: Route }) {
   const folder = route.folder ?? '';
+  const [isExpanded, setExpanded] = useState(false);
   return (
     <section class="pane" aria-label="Folder">
       <header>
@@ -35,10 +39,12 @@ export function FolderScreen({ target, route }: { target: Target; route: Route }
           )}
         </p>
       )}
-      {target.snapshot ? (
-        <SnapshotFacts snapshot={target.snapshot} />
-      ) : (
-        !target.past && <ChangeList route={route} folder={folder} />
+      {target.snapshot && <SnapshotFacts snapshot={target.snapshot} />}
+      {!isExpanded && <FolderTable target={target} route={route} />}
+      {!target.snapshot && !target.past && (
+        <ChangeList route={route} folder={folder}>
+          <button onClick={() => setExpanded(!isExpanded)}>{isExpanded ? 'Show contents' : 'Expand'}</button>
+        </ChangeList>
       )}
     </section>
   );
@@ -51,7 +57,7 @@ function searchBelow(route: Route) {
 
 const watchStateLabels = { connecting: 'Connecting…', live: 'Live', paused: 'Paused', stopped: 'Not live' };
 
-function ChangeList({ route, folder }: { route: Route; folder: string }) {
+function ChangeList({ route, folder, children }: { route: Route; folder: string; children: ComponentChildren }) {
   return (
     <section class="changes" aria-labelledby="changes">
       <div class="bar">
@@ -59,6 +65,7 @@ function ChangeList({ route, folder }: { route: Route; folder: string }) {
         <span class={`live ${watchState.value}`} role="status">
           {watchStateLabels[watchState.value]}
         </span>
+        {children}
       </div>
       {!recentChanges.value.length && (
         <p class="state">

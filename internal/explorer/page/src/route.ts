@@ -11,6 +11,8 @@ export type Route = {
   // Either a folder, with its separator, or a key is shown.
   folder?: Key;
   key?: Key;
+  // from is the first row of a folder's table, on its later pages.
+  from?: Key;
   tab?: 'hex' | 'history' | 'edit';
   // revision selects an old value. The Revisions tab compares it with the revision `before`.
   revision?: number;
@@ -36,6 +38,7 @@ const paramNames = [
   'screen',
   'folder',
   'key',
+  'from',
   'tab',
   'revision',
   'before',

@@ -6,7 +6,7 @@ import { type ApiError, streamLines, type Target, targetPath } from './api';
 import { type Activity, type ArchiveEvent, formatTime, type Interval, type TimeBin, useActivity } from './archive';
 import { Bars, findScale, Legend } from './axis';
 import { type Change, toBins } from './changebins';
-import { ErrorPanel, formatCount, Loading } from './components';
+import { ErrorPanel, formatCount, Loading, Message } from './components';
 import { useRequest } from './request';
 
 type Props = { target: Target; onOpen: (revision: number) => void };
@@ -31,7 +31,7 @@ export function TimeAxis({
       <>
         <p class="note warning">
           <strong>Times and compacted changes need an archive.</strong>{' '}
-          {failure?.message ?? 'It is empty. Check the condition Archiving of the EtcdBackupSchedule.'}{' '}
+          <Message text={failure?.message ?? 'It is empty. Check the condition Archiving of the EtcdBackupSchedule.'} />{' '}
           <button onClick={onRetry}>Read the archive again</button>
         </p>
         {fallback}

@@ -3,8 +3,8 @@
 import { hierarchy, treemap } from 'd3-hierarchy';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
-// The values of a Tile's children must add up to its own. A Tile without a hue is gray.
-export type Tile = { name: string; value: number; link?: string; hue?: number; children?: Tile[] };
+// The values of a Tile's children must add up to its own. isRest marks the sum of many small items.
+export type Tile = { name: string; value: number; link?: string; hue?: number; isRest?: boolean; children?: Tile[] };
 
 const headerHeight = 24;
 
@@ -29,11 +29,11 @@ export function Treemap({ tiles, format }: { tiles: Tile[]; format: (value: numb
       {root.descendants().map(({ data, depth, parent, x0, y0, x1, y1 }) => {
         if (!parent || x1 - x0 < 2 || y1 - y0 < 2) return null;
         const { hue } = depth === 1 ? data : parent.data;
-        const path = parent.data.name + data.name;
+        const path = parent.data.name + (data.isRest ? ' ' : '') + data.name;
         return (
           <a
             key={`${depth} ${path}`}
-            class={`tile level-${depth} ${hue === undefined ? 'gray' : ''}`}
+            class={`tile level-${depth} ${data.isRest ? 'rest' : ''}`}
             href={data.link ?? parent.data.link}
             tabIndex={-1}
             title={`${path}\n${format(data.value)}`}

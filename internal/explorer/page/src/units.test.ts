@@ -1,6 +1,7 @@
 // Randomized unit tests for the logic that needs no browser. `make page-units` runs this file, which throws on the
 // first failure.
 
+import { splitAtDocsLinks } from './docslinks';
 import { testFolders } from './folders.test';
 import { formatKey, fromBase64, fromText, type Key, parentFolder, parseKey, toBase64 } from './keys';
 import { addSample, emptyRecording, type Health, maxSamples, meanMilliseconds, writeRate } from './samples';
@@ -18,6 +19,22 @@ function assertEqual(description: string, got: unknown, want: unknown) {
 }
 
 testFolders(assertEqual);
+
+// Only addresses of the documentation become links.
+{
+  const docs = 'https://github.com/quorate/quorate/blob/main/docs/';
+  const parts = ['See ', `${docs}moving/bitnami.md`, ', or restore (', `${docs}restore.md#from-a-store`, ').'];
+  assertEqual('links', splitAtDocsLinks(parts.join('')), parts);
+  for (const hostile of [
+    ...['../a.md', '%2e%2e/a.md', '..\\a.md', 'a.md/../../b', 'a.md?to=b', 'a.md.exe'].map((path) => docs + path),
+    `${docs.replace('.com', '.com.example.org')}a.md`,
+    `${docs.replace('.com', '.com@example.org')}a.md`,
+    `${docs.replace('main', 'fork')}a.md`,
+    `https://example.org/?${docs}a.md`,
+    'javascript:alert(1)',
+  ])
+    assertEqual('no link', splitAtDocsLinks(hostile), [hostile]);
+}
 
 // A restart gives no negative rate, and a member that returns does not add its whole counter.
 {

@@ -26,6 +26,8 @@ import { DatabaseTable, KeyTable, type Measure, type Row, SumTable } from './usa
 const other = '(other)';
 
 const usageHref = (target: string, folder: Key) => href({ target, screen: 'usage', folder });
+const keysHref = (target: string, prefix: Key) =>
+  href({ target, folder: prefix.slice(0, prefix.lastIndexOf('/') + 1) });
 
 export function UsageScreen({ target: { id: target }, route }: { target: Target; route: Route }) {
   const path = route.folder ?? '';
@@ -141,7 +143,7 @@ function Results({
                 <option value="bytes">By size</option>
                 <option value="keys">By number of keys</option>
               </select>
-              <a class="button" href={href({ target, folder: folder.path.slice(0, folder.path.lastIndexOf('/') + 1) })}>
+              <a class="button" href={keysHref(target, folder.path)}>
                 Browse keys
               </a>
             </div>
@@ -201,6 +203,8 @@ function FolderPath({ target, path }: { target: string; path: Key }) {
 const hues = [250, 155, 65, 310, 200, 20, 110, 280];
 const maxRows = 200;
 const maxInnerTiles = 30;
+// Smaller tiles would only add lines, so they are drawn as one.
+const minTileShare = 0.001;
 
 // listRows returns the largest children of a folder, and a last row for its remaining keys.
 function listRows(target: string, report: Report, folder: Entry, measure: Measure, limit: number) {
@@ -230,13 +234,19 @@ function FolderUsage({
   measure: Measure;
 }) {
   const rows = listRows(target, report, folder, measure, maxRows);
-  const toTile = (row: Row): Tile => ({ ...row, value: row[measure] });
-  const tiles = rows.map((row) => {
-    const inner = row.entry ? listRows(target, report, row.entry, measure, maxInnerTiles) : [];
-    // Children that are too small to see would only add lines.
-    const isVisible = inner[0]?.entry && inner[0][measure] > folder[measure] / 1000;
-    return { ...toTile(row), children: isVisible ? inner.map(toTile) : undefined };
-  });
+  const toTiles = (parent: Entry, children: typeof rows): (Tile & { entry?: Entry })[] => {
+    const visible = children.filter((row) => row.entry && row[measure] > minTileShare * folder[measure]);
+    const tiles = visible.map((row) => ({ ...row, value: row[measure] }));
+    const rest = subtract(parent, visible);
+    if (!rest.keys) return tiles;
+    const count = formatCount(rest.keys, visible.length ? 'more key' : 'key');
+    const name = `${count}, ${formatSize(rest.bytes / rest.keys)} on average`;
+    return [...tiles, { name, value: rest[measure], link: keysHref(target, parent.path), isRest: true }];
+  };
+  const tiles = toTiles(folder, rows).map(({ entry, ...tile }) => ({
+    ...tile,
+    children: entry?.folder ? toTiles(entry, listRows(target, report, entry, measure, maxInnerTiles)) : undefined,
+  }));
   return (
     <>
       <Treemap tiles={tiles} format={measure === 'bytes' ? formatSize : (keys) => formatCount(keys, 'key')} />

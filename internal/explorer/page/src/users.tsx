@@ -3,7 +3,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { type ApiError, streamLines, type Target, targetPath, toApiError } from './api';
 import { formatNumber } from './charts';
-import { ErrorPanel, formatCount, formatSize, Loading } from './components';
+import { ErrorPanel, formatCount, formatSize, Loading, Message } from './components';
 import { formatKey, fromBase64, parentFolder } from './keys';
 import { poll } from './monitor';
 import { href } from './route';
@@ -75,7 +75,12 @@ function useLoad(target: Target) {
 }
 
 function LoadWarning({ load }: { load: ReturnType<typeof useLoad> }) {
-  if (load.failure) return <p class="note">The load cannot be read. {load.failure.message}</p>;
+  if (load.failure)
+    return (
+      <p class="note">
+        The load cannot be read. <Message text={load.failure.message} />
+      </p>
+    );
   if (!load.users.size || !load.missing.length) return null;
   return <p class="note">The load is incomplete: there are no figures from {load.missing.join(', ')}.</p>;
 }
