@@ -1,0 +1,24 @@
+package docs
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// maxGuideWords leaves some room above the 1,200 words that a guide should have at most.
+const maxGuideWords = 1300
+
+// TestGuidesAreShort verifies the length of every page that docs/README.md lists before the reference.
+func TestGuidesAreShort(t *testing.T) {
+	index, _, _ := strings.Cut(readRepoFile(t, "docs/README.md"), "\n## Reference\n")
+	guides := regexp.MustCompile(`(?m)^- \[.+?\]\((.+?\.md)\)`).FindAllStringSubmatch(index, -1)
+	if len(guides) < 20 {
+		t.Fatalf("only %d guides were found", len(guides))
+	}
+	for _, guide := range guides {
+		if words := len(strings.Fields(readRepoFile(t, "docs/"+guide[1]))); words > maxGuideWords {
+			t.Errorf("docs/%s has %d words, more than %d. Remove what few readers need", guide[1], words, maxGuideWords)
+		}
+	}
+}
