@@ -21,7 +21,7 @@ COPY internal/ internal/
 ARG TARGETOS
 ARG TARGETARCH
 ARG VERSION=v0.0.0-dev
-ENV CGO_ENABLED=0 GOOS=${TARGETOS} GOARCH=${TARGETARCH} GOFLAGS=-buildvcs=false
+ENV CGO_ENABLED=0 GOOS=${TARGETOS} GOARCH=${TARGETARCH} GOFLAGS="-buildvcs=false -tags=disable_grpc_modules"
 ENV LDFLAGS="-s -w -X github.com/quorate/quorate/internal/lib/version.Version=${VERSION}"
 
 # The four builds share Go's build cache, so that a package is compiled once.

@@ -30,7 +30,7 @@ func newProvider(cluster, stateDir, goos string) (*provider, error) {
 	switch cluster {
 	case "embedded":
 		return newBuiltinProvider("an embedded Kubernetes, whose pods are plain processes", stateDir, filepath.Join(stateDir, "bin/images/operator"),
-			step{"Get Kubernetes and build etcd" + slowFirstRunNote, makeTarget("-j2", "embedded-binaries", "download-modules")},
+			step{"Get Kubernetes and build etcd" + slowFirstRunNote, makeTarget("-j3", "embedded-binaries", "download-modules")},
 			step{"Start Kubernetes", makeTarget("embedded-up")},
 			step{"Build Quorate" + slowFirstRunNote, makeTarget("embedded-images")},
 		), nil

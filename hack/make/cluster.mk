@@ -66,10 +66,17 @@ embedded_flags = -overlay hack/cluster/_overlay/overlay.json -ldflags "$(images_
 linux-check:
 	@: $(if $(filter Linux,$(shell uname -s)),,$(error This target needs Linux. With Docker, run make demo CLUSTER=kind or make test-kind))
 
-.PHONY: kubernetes-programs
-kubernetes-programs: linux-check
+# With -j, etcd compiles while Kubernetes is downloaded.
+.PHONY: kubernetes-programs kubernetes-installer kubernetes-download kubernetes-etcd
+kubernetes-programs: kubernetes-download kubernetes-etcd
+
+kubernetes-installer: linux-check
 	@hack/cluster/build.sh $(embedded_bin) installer
+
+kubernetes-download: kubernetes-installer
 	@flock $(embedded_bin) $(embedded_bin)/install-kubernetes default $(embedded_bin)
+
+kubernetes-etcd: kubernetes-installer
 	@hack/cluster/build.sh $(embedded_bin) etcd
 
 .PHONY: kubernetes-oldest
@@ -82,9 +89,10 @@ embedded-binaries: kubernetes-programs
 	@hack/cluster/build.sh $(embedded_bin) tool
 
 # Downloads the modules of later builds while an earlier one compiles. Errors are ignored, because those builds report them.
+# GOMAXPROCS is also the number of concurrent downloads.
 .PHONY: download-modules
 download-modules:
-	@{ GOWORK=off go -C hack/cluster list -deps ./cmd/etcd ./cmd/quorate-cluster && go list -deps ./cmd/...; } &>/dev/null || true
+	@export GOMAXPROCS=16; { GOWORK=off go -C hack/cluster list -deps ./cmd/etcd ./cmd/quorate-cluster && go list -deps ./cmd/...; } &>/dev/null || true
 
 .PHONY: embedded-up
 embedded-up: embedded-binaries
@@ -120,7 +128,7 @@ test-embedded: $(gotestsum) embedded-binaries embedded-images $(if $(RUN),bin/ku
 	@$(embedded_test_down); trap '$(embedded_test_down)' EXIT; echo "running make demo; its output is in dist/demo.log"; \
 		$(MAKE) demo CLUSTER=embedded EMBEDDED_STATE=$(embedded_test_state) &>dist/demo.log || { cat dist/demo.log; exit 1; }; \
 		E2E_KUBECONFIG="$(CURDIR)/$(embedded_test_state)/kubeconfig" GOTESTSUM_FORMAT=testname \
-		$(GOTEST) -tags e2e ./test/e2e -short -count=1 -timeout 20m -parallel $(E2E_PARALLEL) -run '$(or $(RUN),^Test($(embedded_tests))$$)'
+		$(GOTEST) -tags $(base_tags),e2e ./test/e2e -short -count=1 -timeout 20m -parallel $(E2E_PARALLEL) -run '$(or $(RUN),^Test($(embedded_tests))$$)'
 
 test-embedded: $(if $(findstring Chart,$(RUN)),bin/helm) $(if $(findstring ArgoCD,$(RUN)),bin/helm bin/.argocd/crds) $(if $(findstring K9s,$(RUN)),bin/k9s)
 

@@ -5,7 +5,7 @@ E2E_PARALLEL ?= 4
 E2E_TIMEOUT ?= 3h
 
 e2e_env = E2E_KUBECONFIG="$(call absolute,$(CLUSTER_STATE))/kubeconfig"
-e2e_gotest = $(throughput) $(e2e_env) GOTESTSUM_FORMAT=testname $(GOTEST) -tags e2e ./test/e2e -count=1 -parallel $(E2E_PARALLEL)
+e2e_gotest = $(throughput) $(e2e_env) GOTESTSUM_FORMAT=testname $(GOTEST) -tags $(base_tags),e2e ./test/e2e -count=1 -parallel $(E2E_PARALLEL)
 e2e_kubectl = $(CLUSTER_STATE)/bin/kubectl --kubeconfig $(CLUSTER_STATE)/kubeconfig
 e2e_tars := $(images_dir)/operator-faults.tar $(images_dir)/e2e-client.tar $(images_dir)/kube-apiserver.tar $(images_dir)/certmanager.tar \
 	$(images_dir)/versitygw.tar $(images_dir)/e2e-etcd.tar
@@ -156,14 +156,14 @@ soak-e2e:
 	@for round in $$(seq 1 $(SOAK_ROUNDS)); do \
 		echo "round $$round of $(SOAK_ROUNDS)"; \
 		$(e2e_env) \
-			go test -tags e2e ./test/e2e -count=1 -timeout $(E2E_TIMEOUT) -parallel $(E2E_PARALLEL) -shuffle=on -run "$(RUN)"; \
+			go test -tags $(base_tags),e2e ./test/e2e -count=1 -timeout $(E2E_TIMEOUT) -parallel $(E2E_PARALLEL) -shuffle=on -run "$(RUN)"; \
 	done
 
 # Force-deletes pods while a client writes, ten times.
 .PHONY: soak-forced
 soak-forced:
 	@rm -f .images/forcedelete.jsonl
-	@$(e2e_env) go test -tags e2e ./test/e2e -count=10 -timeout 40m -run '^TestForceDeleted$$'
+	@$(e2e_env) go test -tags $(base_tags),e2e ./test/e2e -count=10 -timeout 40m -run '^TestForceDeleted$$'
 
 # Kills the member before each change that a restore, or a recovery from a survivor, makes to the volume.
 .PHONY: soak-restore
@@ -174,7 +174,7 @@ soak-restore:
 .PHONY: soak-sweep
 soak-sweep: ## Inject faults at every write of the operator (crash sweep); takes an hour; part of soak
 	@QUORATE_SWEEP=all $(e2e_env) \
-		go test -tags e2e ./test/e2e -count=1 -timeout 4h -parallel $(E2E_PARALLEL) -run '^TestCrashSweep$$'
+		go test -tags $(base_tags),e2e ./test/e2e -count=1 -timeout 4h -parallel $(E2E_PARALLEL) -run '^TestCrashSweep$$'
 	@$(e2e_tell_sweep)
 
 # Simulates deleted PVCs and diverged keys together with other faults, in larger scenarios than make test-all has time for.
@@ -255,7 +255,7 @@ bench-load: bin/helm e2e-install load-image-load $(images_dir)/bench-etcd.tar $(
 # there is no result file.
 $(images_dir)/crashsweep.json: $(images_dir)/bin/operator-faults | e2e-install
 	@rm -f $@
-	-@$(e2e_env) go test -tags e2e ./test/e2e -count=1 -timeout $(E2E_TIMEOUT) -parallel $(E2E_PARALLEL) -run '^TestCrashSweep$$'
+	-@$(e2e_env) go test -tags $(base_tags),e2e ./test/e2e -count=1 -timeout $(E2E_TIMEOUT) -parallel $(E2E_PARALLEL) -run '^TestCrashSweep$$'
 
 # Runs four force deletions ten times, which takes about 15 minutes.
 $(images_dir)/forcedelete.jsonl: FORCE | e2e-install

@@ -11,9 +11,13 @@ export CGO_ENABLED := 0
 # themselves. What they run may call make again, which starts anew here.
 export GOWORK :=
 
+# This tag of Google's storage client omits xDS and Envoy's protobufs, a tenth of all lines that the demo compiles. Backups use only HTTP.
+# A -tags on the command line replaces that of GOFLAGS, so a command that builds the stores repeats it.
+base_tags := disable_grpc_modules
+
 # go test would vet each package and analyse all that it imports, which `make lint` does too.
 # Go splits both GOFLAGS and the value of -toolexec at spaces, so the path is quoted twice.
-export GOFLAGS := -vet=off -trimpath -buildvcs=false -gcflags=all=-dwarf=false -ldflags=-w "-toolexec='$(CURDIR)/hack/make/toolexec.sh'"
+export GOFLAGS := -tags=$(base_tags) -vet=off -trimpath -buildvcs=false -gcflags=all=-dwarf=false -ldflags=-w "-toolexec='$(CURDIR)/hack/make/toolexec.sh'"
 
 # Targets and variables use relative paths, because make cannot handle a space in a file name.
 # A recipe that needs an absolute path quotes it: "$(call absolute,PATH)".

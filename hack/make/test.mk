@@ -38,7 +38,7 @@ test-programs: local-machine $(gotestsum) bin/helm prometheus chromium patroni l
 # The longest packages start first. They often wait, so there is one more package at a time than there are processors.
 .PHONY: test-short
 test-short: $(gotestsum) kubernetes-programs ## Run the unit and API tests with -short
-	@$(throughput) $(envtest_assets) $(GOTEST) -short -tags envtest -timeout 20m -p $$(($$(nproc) + 1)) \
+	@$(throughput) $(envtest_assets) $(GOTEST) -short -tags $(base_tags),envtest -timeout 20m -p $$(($$(nproc) + 1)) \
 		./controllers ./internal/member ./test/api/... ./... ./api/...
 	@cd hack/cluster && GOWORK=off $(GOTEST) -short ./internal/...
 
@@ -52,27 +52,27 @@ test-unit: $(gotestsum) ## Run the unit tests at full length
 
 .PHONY: test-api
 test-api: $(gotestsum) kubernetes-programs ## Run the API tests, against a real kube-apiserver, at full length
-	@$(throughput) $(envtest_assets) $(GOTEST) -tags envtest -timeout 25m $(api_packages)
+	@$(throughput) $(envtest_assets) $(GOTEST) -tags $(base_tags),envtest -timeout 25m $(api_packages)
 
 # Go's test cache does not see the variables that TestMain reads, and would reuse the results of test-api.
 .PHONY: test-api-oldest
 test-api-oldest: $(gotestsum) kubernetes-oldest ## Run the API tests on the oldest supported release of Kubernetes
-	@$(throughput) KUBEBUILDER_ASSETS="$(CURDIR)/bin/kubernetes-oldest" $(GOTEST) -tags envtest -count=1 -timeout 25m $(api_packages)
+	@$(throughput) KUBEBUILDER_ASSETS="$(CURDIR)/bin/kubernetes-oldest" $(GOTEST) -tags $(base_tags),envtest -count=1 -timeout 25m $(api_packages)
 
 .PHONY: test-fleet
 test-fleet: $(gotestsum) kubernetes-programs ## Test operator processes with many simulated clusters; QUORATE_STORM_CLUSTERS=300 enlarges the storms
-	@$(throughput) $(envtest_assets) $(GOTEST) -tags envtest -count=1 -timeout 45m ./test/fleet
+	@$(throughput) $(envtest_assets) $(GOTEST) -tags $(base_tags),envtest -count=1 -timeout 45m ./test/fleet
 
 .PHONY: test-fleet-short
 test-fleet-short: $(gotestsum) kubernetes-programs
-	@$(throughput) $(envtest_assets) $(GOTEST) -tags envtest -count=1 -timeout 15m -run '^(TestFleet|TestHandover)$$' ./test/fleet
+	@$(throughput) $(envtest_assets) $(GOTEST) -tags $(base_tags),envtest -count=1 -timeout 15m -run '^(TestFleet|TestHandover)$$' ./test/fleet
 
 # Only the race detector needs cgo. With -exec, the binaries that tests build reuse the packages that were compiled without it.
 # etcd's package embed is not instrumented: its AddFlags resets two global timeouts, which the other members of a test process read.
 # A pod runs only one member.
 .PHONY: test-race
 test-race: $(gotestsum) kubernetes-programs ## Run the short tests of member and controllers with the race detector; needs a C compiler
-	@$(envtest_assets) CGO_ENABLED=1 $(GOTEST) -race -exec "env CGO_ENABLED=0" -short -tags envtest -timeout 30m \
+	@$(envtest_assets) CGO_ENABLED=1 $(GOTEST) -race -exec "env CGO_ENABLED=0" -short -tags $(base_tags),envtest -timeout 30m \
 		-gcflags=go.etcd.io/etcd/server/v3/embed=-race=false $(race_packages)
 
 .PHONY: test-simulator
@@ -89,7 +89,7 @@ test-manifests: $(gotestsum) bin/helm prometheus ## Test the chart with Helm, an
 
 .PHONY: test-stores
 test-stores: $(gotestsum) store-servers ## Run the stores' tests against real servers: two for S3, Google Cloud Storage, Azure
-	@$(GOTEST) -tags stores -timeout 15m ./internal/backup/store ./cmd/backup ./test/storeserver
+	@$(GOTEST) -tags $(base_tags),stores -timeout 15m ./internal/backup/store ./cmd/backup ./test/storeserver
 
 # The last step takes one cluster through all etcd minor versions. Each member runs as a process of that version's test binary.
 .PHONY: test-lines
@@ -100,13 +100,13 @@ test-lines: $(gotestsum) chromium $(ETCD34) ## Run the member's tests on the oth
 		go test -c -o dist/lines/$$line.test $(lines_flags) ./internal/member; \
 		go build -o dist/lines/$$line.etcd $(lines_flags) ./test/realetcd/server; \
 	done
-	@KEYSPACE_TEST_LINES="$(CURDIR)/dist/lines" $(GOTEST) -count=1 -tags=lines -run '^TestLines' ./internal/explorer/keyspace
-	@$(GOTEST) -count=1 -tags=page,lines -run '^TestWALView$$/3.[56]' ./test/page
+	@KEYSPACE_TEST_LINES="$(CURDIR)/dist/lines" $(GOTEST) -count=1 -tags=$(base_tags),lines -run '^TestLines' ./internal/explorer/keyspace
+	@$(GOTEST) -count=1 -tags=$(base_tags),page,lines -run '^TestWALView$$/3.[56]' ./test/page
 	@echo "from line to line"
 	@go build -o dist/lines/backup ./cmd/backup
 	@line=3.5; GOWORK=off go build -o dist/lines/3.5.member $(lines_flags) ./cmd/member
 	@MEMBER_TEST_LINES="$(CURDIR)/dist/lines" QUORATE_TEST_ETCD34="$(abspath $(ETCD34))" \
-		$(GOTEST) -count=1 -tags=lines -run '^TestLines' ./internal/member ./cmd/backup ./internal/plugin/commands/importer
+		$(GOTEST) -count=1 -tags=$(base_tags),lines -run '^TestLines' ./internal/member ./cmd/backup ./internal/plugin/commands/importer
 
 .PHONY: page-units
 page-units: $(page_modules)
@@ -117,12 +117,12 @@ page-units: $(page_modules)
 # Writes a screenshot of each screen to dist/explorer. With PICTURES=1, it also updates the screenshots in docs.
 .PHONY: test-page
 test-page: $(gotestsum) $(page_modules) page-units chromium kubernetes-programs ## Test the explorer's page in Chromium, on a real etcd
-	@PAGE_PICTURES="$(PICTURES)" $(GOTEST) -tags page -count=1 -timeout 15m ./test/page
+	@PAGE_PICTURES="$(PICTURES)" $(GOTEST) -tags $(base_tags),page -count=1 -timeout 15m ./test/page
 
 .PHONY: test-docs
 test-docs: $(gotestsum) bin/kubectl-quorate local-up images-load load-image-load ## Run the commands of the documentation on the local Kubernetes
 	@$(QUORATE_CLUSTER) tune throughput
-	@CLUSTER_STATE="$(call absolute,$(CLUSTER_STATE))" $(GOTEST) -tags e2e -count=1 -timeout 20m ./test/docs/run
+	@CLUSTER_STATE="$(call absolute,$(CLUSTER_STATE))" $(GOTEST) -tags $(base_tags),e2e -count=1 -timeout 20m ./test/docs/run
 
 # A longer search for histories in which the planner breaks a promise. The same seed explores the same histories.
 

@@ -1,3 +1,5 @@
+//go:build page || e2e
+
 // Package chromium lets tests operate the explorer's page in a real browser.
 package chromium
 
