@@ -69,42 +69,7 @@ func parseFlags(command string, args []string, usage io.Writer) (*options, error
 	o.bindStoreFlags(flags)
 	o.bindKeyFlags(flags)
 	var name string
-	switch command {
-	case "save":
-		flags.StringVar(&name, "name", "", "name of the backup in the store")
-		o.bindSaveFlags(flags)
-	case "archive":
-		o.bindArchiveFlags(flags)
-	case "read":
-		o.bindFetchFlags(flags, &name)
-	case "fetch":
-		o.bindFetchFlags(flags, &name)
-		flags.StringVar(&o.outputPath, "to", "", "file to write the plain snapshot to")
-	case "serve":
-		o.bindFetchFlags(flags, &name)
-		o.bindListenFlags(flags, &o.tokenHash)
-	case "query":
-		o.bindFetchFlags(flags, &name)
-		o.bindQueryFlags(flags)
-	case "relay":
-		o.bindRelayFlags(flags)
-	case "find":
-		flags.StringVar(&o.reference, "backup", "", "the backup to look for, as NAME or NAME@sha256:CHECKSUM")
-	case "catalog":
-		o.bindFetchFlags(flags, &name)
-		flags.StringVar((*string)(&o.series), "dir", "", "list only the backups in this directory, such as prod/demo/")
-	case "delete":
-		flags.StringVar(&name, "name", "", "name of the backup in the store")
-		flags.StringVar(&o.deleteOptions.UID, "uid", "", "UID of the EtcdBackup that must own the backup")
-	case "send":
-		o.bindFetchFlags(flags, &name)
-		o.bindSendFlags(flags)
-	case "list":
-		o.bindFetchFlags(flags, &name)
-		o.bindListFlags(flags)
-	case "check":
-		flags.StringVar(&o.probeDir, "write-in", "", "directory in which to write, read and delete an object; if unset, the store is only listed")
-	}
+	o.bindCommandFlags(flags, command, &name)
 	if err := flags.Parse(args); err != nil {
 		return nil, err
 	}
@@ -113,6 +78,46 @@ func parseFlags(command string, args []string, usage io.Writer) (*options, error
 	}
 	o.save.Name, o.selector.Name, o.deleteOptions.Name = name, name, name
 	return o, o.validate(command)
+}
+
+// bindCommandFlags adds the flags of one subcommand. name receives the name of the backup.
+func (o *options) bindCommandFlags(flags *flag.FlagSet, command string, name *string) {
+	switch command {
+	case "save":
+		flags.StringVar(name, "name", "", "name of the backup in the store")
+		o.bindSaveFlags(flags)
+	case "archive":
+		o.bindArchiveFlags(flags)
+	case "read":
+		o.bindFetchFlags(flags, name)
+	case "fetch":
+		o.bindFetchFlags(flags, name)
+		flags.StringVar(&o.outputPath, "to", "", "file to write the plain snapshot to")
+	case "serve":
+		o.bindFetchFlags(flags, name)
+		o.bindListenFlags(flags, &o.tokenHash)
+	case "query":
+		o.bindFetchFlags(flags, name)
+		o.bindQueryFlags(flags)
+	case "relay":
+		o.bindRelayFlags(flags)
+	case "find":
+		flags.StringVar(&o.reference, "backup", "", "the backup to look for, as NAME or NAME@sha256:CHECKSUM")
+	case "catalog":
+		o.bindFetchFlags(flags, name)
+		flags.StringVar((*string)(&o.series), "dir", "", "list only the backups in this directory, such as prod/demo/")
+	case "delete":
+		flags.StringVar(name, "name", "", "name of the backup in the store")
+		flags.StringVar(&o.deleteOptions.UID, "uid", "", "UID of the EtcdBackup that must own the backup")
+	case "send":
+		o.bindFetchFlags(flags, name)
+		o.bindSendFlags(flags)
+	case "list":
+		o.bindFetchFlags(flags, name)
+		o.bindListFlags(flags)
+	case "check":
+		flags.StringVar(&o.probeDir, "write-in", "", "directory in which to write, read and delete an object; if unset, the store is only listed")
+	}
 }
 
 func (o *options) validate(command string) error {
