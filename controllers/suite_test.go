@@ -58,6 +58,8 @@ func runWithAPIServer(m *testing.M) int {
 	testEnv = &envtest.Environment{BinaryAssetsDirectory: binaries, CRDDirectoryPaths: crdInstallOptions().Paths, ErrorIfCRDPathMissing: true}
 	// No controller deletes the Services of finished tests, and the default range has only 254 addresses.
 	testEnv.ControlPlane.GetAPIServer().Configure().Set("service-cluster-ip-range", "10.0.0.0/16")
+	// These operators list without a cache. The watch cache would delay such lists until etcd has reported its progress.
+	testEnv.ControlPlane.GetAPIServer().Configure().Set("watch-cache", "false")
 	config, err := testEnv.Start()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "starting a kube-apiserver:", err)
