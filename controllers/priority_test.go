@@ -21,7 +21,8 @@ import (
 // TestPriorities follows a cluster that loses two of five members, and stays so.
 func TestPriorities(t *testing.T) {
 	t.Parallel()
-	f, now := newClusterFixture(t, 5, nil), time.Now()
+	f := newClusterFixture(t, 5, nil)
+	now := f.getPod(3).CreationTimestamp.Time // The pods that stop are too young for a diagnosis, however slow the machine is.
 	f.Observer.Now = func() time.Time { return now }
 	wantAtStartup := func(want int) {
 		t.Helper()

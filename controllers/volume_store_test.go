@@ -32,6 +32,9 @@ type storeFixture struct {
 // buildBackupBinary builds cmd/backup and returns the path of the binary.
 func buildBackupBinary(t *testing.T) string {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("links cmd/backup")
+	}
 	binary := filepath.Join(t.TempDir(), "backup")
 	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "../cmd/backup").CombinedOutput(); err != nil {
 		t.Fatalf("build cmd/backup: %v: %s", err, out)

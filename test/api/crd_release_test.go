@@ -13,6 +13,9 @@ import (
 // TestOlderOperator verifies that the operator installs its CRDs, but neither replaces nor runs against the CRDs of a
 // newer release.
 func TestOlderOperator(t *testing.T) {
+	if testing.Short() {
+		t.Skip("links cmd/operator")
+	}
 	binary := filepath.Join(t.TempDir(), "operator")
 	build := exec.CommandContext(t.Context(), "go", "build",
 		"-ldflags", "-w -X github.com/quorate/quorate/internal/lib/version.Version=v0.1.3", "-o", binary, "./cmd/operator")
