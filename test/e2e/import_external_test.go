@@ -55,7 +55,7 @@ spec:
       args:
         - --data-dir=/data/etcd
         - --listen-client-urls=http://0.0.0.0:2379
-        - --listen-peer-urls=http://0.0.0.0:2380
+        - --listen-peer-urls=http://$(POD_IP):2380
         - --advertise-client-urls=http://old:2379
         - --log-level=error
       readinessProbe: {httpGet: {path: /version, port: 2379}, periodSeconds: 1}
