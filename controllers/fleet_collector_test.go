@@ -39,6 +39,8 @@ func (o *testOperator) scrape(t *testing.T, startedAt time.Time) map[string]floa
 // readGauge returns the value of an object's gauge, or -1 if the series does not exist.
 func (o *testOperator) readGauge(t *testing.T, object client.Object, name string) float64 {
 	t.Helper()
+	defer func(original client.Client) { o.Client = original }(o.Client)
+	o.Client = client.NewNamespacedClient(o.Client, object.GetNamespace()) // Without a cache, listing the clusters of all tests takes seconds.
 	if value, found := o.scrape(t, time.Now())[name+" "+object.GetName()+" "+object.GetNamespace()]; found {
 		return value
 	}
