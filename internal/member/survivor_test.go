@@ -290,7 +290,8 @@ func (c *crashedMember) killAndResume(t *testing.T, first killSpec, second int) 
 	killedAt := p.runAndKill(variable, first)
 	afterKill, err := volume.ReadRecord(p.layout())
 	must(t, err)
-	if killedAt == "" || afterKill.Survived == "lost" && strings.Contains(killedAt, " data") {
+	isWriteOfServer := strings.Contains(killedAt, " data") || strings.Contains(killedAt, " comparisons.json")
+	if killedAt == "" || afterKill.Survived == "lost" && isWriteOfServer {
 		return false
 	}
 	oldData := p.layout().OldDataDir(c.authorization.ClusterID)
