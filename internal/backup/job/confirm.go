@@ -49,7 +49,7 @@ func selectConfirmedMember(ctx context.Context, source Source, o SaveOptions) (v
 func findMatchingPair(
 	ctx context.Context, fetcher *hashFetcher, voters []etcdclient.MemberStatus, allowMismatch bool, log *slog.Logger,
 ) (voterHash, *voterHash, error) {
-	if len(voters) > 1 && releaseLine(voters[0].Version) == releaseLine(voters[1].Version) {
+	if len(voters) > 1 && etcd.LineOf(voters[0].Version) == etcd.LineOf(voters[1].Version) {
 		fetcher.prefetch(ctx, voters[1])
 	}
 	hash, err := fetcher.fetch(ctx, voters[0])
@@ -64,7 +64,7 @@ func findMatchingPair(
 	}
 	collected := []voterHash{{first, hash}}
 	for _, other := range voters[1:] {
-		if releaseLine(other.Version) != releaseLine(first.Version) {
+		if etcd.LineOf(other.Version) != etcd.LineOf(first.Version) {
 			continue
 		}
 		hash, err := fetcher.fetch(ctx, other)
@@ -92,13 +92,4 @@ func findMatchingPair(
 		}
 	}
 	return collected[0], nil, nil
-}
-
-// releaseLine returns the etcd minor version, such as 3.7. It returns version unchanged if it cannot be parsed.
-func releaseLine(version string) string {
-	v, err := etcd.ParseVersion(version)
-	if err != nil {
-		return version
-	}
-	return v.Line()
 }

@@ -31,6 +31,14 @@ func (v Version) String() string { return fmt.Sprintf("%d.%d.%d", v.Major, v.Min
 // Line returns the release line, such as "3.7".
 func (v Version) Line() string { return fmt.Sprintf("%d.%d", v.Major, v.Minor) }
 
+// LineOf returns the release line of a version such as "3.7.3". It returns any other text, such as a line, unchanged.
+func LineOf(version string) string {
+	if v, err := ParseVersion(version); err == nil {
+		return v.Line()
+	}
+	return version
+}
+
 // Compare returns -1, 0 or 1 as v is older than, the same as or newer than w.
 func (v Version) Compare(w Version) int {
 	return cmp.Or(cmp.Compare(v.Major, w.Major), cmp.Compare(v.Minor, w.Minor), cmp.Compare(v.Patch, w.Patch))

@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/lib/podsettings/plainkey"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
@@ -72,7 +73,7 @@ func (s *externalSource) findImage(ctx context.Context, sess *session.Session) (
 func (s *externalSource) takeTestCopy(ctx context.Context, sess *session.Session, target *v1alpha1.EtcdCluster) error {
 	fmt.Fprintf(sess.Out, "Copying %s to EtcdBackupStore %s. Applications can still write.\n", s.name, s.store.Name)
 	b := s.buildBackup(sess.Namespace)
-	b.Spec.Verification, b.Spec.External.VerifyWith = v1alpha1.VerificationRestore, releaseLine(target.Spec.Version)
+	b.Spec.Verification, b.Spec.External.VerifyWith = v1alpha1.VerificationRestore, etcd.LineOf(target.Spec.Version)
 	const minBytesPerSecond = 1 << 20
 	return s.runBackup(ctx, sess, b, "import-test-", podStartTimeout+time.Duration(s.dbSizeBytes/minBytesPerSecond)*time.Second)
 }

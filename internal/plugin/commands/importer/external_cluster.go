@@ -96,7 +96,7 @@ func (s *oldEtcd) findMismatch(spec v1alpha1.EtcdClusterSpec, hasAuth bool) stri
 		quota = spec.Etcd.QuotaBackend.Value()
 	}
 	switch version, _ := etcd.ParseVersion(s.version); {
-	case !slices.Contains(version.ReaderLines(), releaseLine(spec.Version)):
+	case !slices.Contains(version.ReaderLines(), etcd.LineOf(spec.Version)):
 		return fmt.Sprintf("%s runs etcd %s, whose data etcd %s cannot read. %s", s.name, s.version, spec.Version, version.RestoreAdvice())
 	case s.dbSizeBytes > quota/10*9: // The database grows until the fence.
 		needed := roundUpToGiB(min(2*s.dbSizeBytes, maxQuotaBytes))
@@ -119,14 +119,6 @@ func checkStorageClass(ctx context.Context, sess *session.Session, storage v1alp
 		return exit.UsageErrorf("there is no StorageClass %s, so nothing was done. Create it, or correct spec.storage.storageClassName", name)
 	}
 	return nil
-}
-
-// releaseLine returns the line of a spec.version, which is a line or a patch.
-func releaseLine(version string) string {
-	if v, err := etcd.ParseVersion(version); err == nil {
-		return v.Line()
-	}
-	return version
 }
 
 func (s *externalSource) describeImport(target *v1alpha1.EtcdCluster) string {
