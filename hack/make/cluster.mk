@@ -114,7 +114,8 @@ embedded-member: ## Build the member with another etcd release for the embedded 
 embedded-store: dist/versitygw
 	@mkdir -p $(embedded_images) && ln -sf "$(CURDIR)/$<" $(embedded_images)/e2e-versitygw:e2e
 
-embedded_tests := Create|PodDeleted|Scale|ReplaceLostVolume|ConfigChange|RestoreFromVolume
+# The demo also replaces a member that has lost its volume.
+embedded_tests := Create|PodDeleted|Scale|ConfigChange|RestoreFromVolume
 embedded_test_state := dist/cluster-test
 embedded_test_down := $(embedded_bin)/quorate-cluster --state $(embedded_test_state) down
 

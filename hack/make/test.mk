@@ -17,13 +17,14 @@ throughput := { echo 2000000 >/proc/self/timerslack_ns; } 2>/dev/null || true; $
 # $(call run_stages,TARGETS) makes each target, continues after a failure, and lists the results.
 run_stages = MAKE="$(MAKE)" hack/make/stages.sh $@ $(1)
 
+# test-embedded mostly waits, so the API tests run at the same time.
 .PHONY: test
-test: linux-check ## Run the short unit and API tests, and end-to-end tests on the embedded Kubernetes; needs no root
-	@$(call run_stages,test-short test-embedded)
+test: linux-check ## Run the short unit tests, the core API tests, and end-to-end tests on the embedded Kubernetes; needs no root
+	@$(call run_stages,test-short "test-api-core | test-embedded")
 
 .PHONY: test-ci
-test-ci: ## Run CI's additional stages: linters, simulator, the page in a browser, the promises on real kubelets; needs root
-	@$(call run_stages,lint test-simulator-short test-fleet-short test-page test-embedded-nodes e2e-promises)
+test-ci: ## Run CI's additional stages: linters, API tests, simulator, the page in a browser, the promises on real kubelets; needs root
+	@$(call run_stages,lint test-api-short test-simulator-short test-fleet-short test-page test-embedded-nodes e2e-promises)
 
 # The stages on the left of the | mostly wait for Kubernetes, so those on the right run at the same time.
 .PHONY: test-all
@@ -35,11 +36,10 @@ test-all: ## Run every stage at full length; needs root
 .PHONY: test-programs
 test-programs: local-machine $(gotestsum) bin/helm prometheus chromium patroni local-binaries store-servers images
 
-# The longest packages start first. They often wait, so there is one more package at a time than there are processors.
+# The longest packages start first. They often wait, so there are two more packages at a time than there are processors.
 .PHONY: test-short
-test-short: $(gotestsum) kubernetes-programs ## Run the unit and API tests with -short
-	@$(throughput) $(envtest_assets) $(GOTEST) -short -tags $(base_tags),envtest -timeout 20m -p $$(($$(nproc) + 1)) \
-		./controllers ./internal/member ./test/api/... ./... ./api/...
+test-short: $(gotestsum) ## Run the unit tests with -short
+	@$(throughput) $(GOTEST) -short -timeout 20m -p $$(($$(nproc) + 2)) ./internal/member ./internal/operator/plan ./... ./api/...
 	@cd hack/cluster && GOWORK=off $(GOTEST) -short ./internal/...
 
 .PHONY: test-unit
@@ -49,6 +49,19 @@ test-unit: $(gotestsum) ## Run the unit tests at full length
 	@$(GOTEST) -tags gotestsum -count=1 ./hack/make
 	@cd hack/cluster && GOWORK=off $(GOTEST) ./cmd/... ./internal/...
 	@cd test/linearizability && GOWORK=off $(GOTEST) .
+
+# The main path through each controller. This is a list, so that new tests do not slow `make test`.
+core_api_tests := SettledClusterCausesNoWrites|DriftIsRepaired|NameTaken|OneOperatorActs|IntentFences|CrashAtEveryWrite|CAIsNeverRecreated
+core_api_tests := $(core_api_tests)|AddLearner|Join|PromoteAndMoveLeader|RemoveMember|RolloutChoosesImage|Backup|BackupFails|ScheduleRuns
+core_api_tests := $(core_api_tests)|ScheduleRetention|BootstrapFromStore|RestoreStatus|SurvivorSteps|UserLifecycle
+
+.PHONY: test-api-core
+test-api-core: $(gotestsum) kubernetes-programs ## Test the main path through each controller, against a real kube-apiserver
+	@$(throughput) $(envtest_assets) $(GOTEST) -short -tags $(base_tags),envtest -run '^Test($(core_api_tests))$$' ./controllers
+
+.PHONY: test-api-short
+test-api-short: $(gotestsum) kubernetes-programs ## Run all API tests with -short
+	@$(throughput) $(envtest_assets) $(GOTEST) -short -tags $(base_tags),envtest -timeout 20m $(api_packages)
 
 .PHONY: test-api
 test-api: $(gotestsum) kubernetes-programs ## Run the API tests, against a real kube-apiserver, at full length

@@ -14,8 +14,13 @@ import (
 	"github.com/quorate/quorate/internal/backup/stream"
 )
 
-// corruptionRounds is the number of random offsets at which each kind of corruption is tried.
-const corruptionRounds = 100
+// corruptionRounds returns the number of random offsets at which each kind of corruption is tried.
+func corruptionRounds() int {
+	if testing.Short() {
+		return 10
+	}
+	return 100
+}
 
 // TestDamage verifies the promise that corruption of the stored data, at any offset, is detected: Save writes no
 // manifest, and Fetch writes no file.
@@ -39,7 +44,7 @@ func TestDamage(t *testing.T) {
 			source.content = newSnapshot(9, 512*400)
 			otherBackup := mustSave(t, source, st, otherOptions)
 			source.content = newSnapshot(1, 512*400)
-			for range corruptionRounds {
+			for range corruptionRounds() {
 				for _, damage := range randomCorruptions(random, int(saved.Manifest.Stored.Size)) {
 					requireCorruptionDetected(t, damage.description, source, st, options, damage.apply)
 				}

@@ -34,6 +34,9 @@ const maxHeapGrowth = 64 << 20
 // TestMemory verifies that the peak heap size during encoding and decoding stays below a fixed limit, regardless of
 // the snapshot's size.
 func TestMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compresses and encrypts 600 MiB")
+	}
 	key := newKey(t)
 	o := Options{Compression: backupformat.CompressionZstd, Recipients: key.recipients}
 	small := measurePeakHeap(t, o, key.identities, 8)

@@ -210,6 +210,10 @@ func TestDamage(t *testing.T) {
 	t.Logf("seed %d", seed)
 	random := rand.New(rand.NewSource(seed))
 	key, otherKey := newKey(t), newKey(t)
+	rounds := 100
+	if testing.Short() {
+		rounds = 10
+	}
 	for name, o := range allEncodings(key) {
 		var stored, foreign bytes.Buffer
 		sums, err := Encode(&stored, bytes.NewReader(newSnapshot(seed, 3000)), o)
@@ -227,7 +231,7 @@ func TestDamage(t *testing.T) {
 				t.Errorf("%s: %s: %v, want reason %s", name, description, err, wantReason)
 			}
 		}
-		for range 100 {
+		for range rounds {
 			offset, bit := random.Intn(len(good)), random.Intn(8)
 			flipped := bytes.Clone(good)
 			flipped[offset] ^= 1 << bit
