@@ -24,7 +24,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: importer}
 rules:
-  - {apiGroups: [""], resources: [secrets, pods/log], verbs: [get]}
+  - {apiGroups: [""], resources: [secrets, services, pods/log], verbs: [get]}
   - {apiGroups: [""], resources: [pods, events, persistentvolumeclaims, resourcequotas], verbs: [list]}
   - {apiGroups: [""], resources: [pods/portforward], verbs: [create]}
   - {apiGroups: [batch], resources: [jobs], verbs: [list, create, delete]}

@@ -71,6 +71,7 @@ func TestMoveFromBitnami(t *testing.T) {
 }
 
 // TestMoveFromStatefulSet verifies the migration in docs/moving/statefulset.md, for an etcd with TLS and without users.
+// The cluster chart then adopts the cluster.
 func TestMoveFromStatefulSet(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
@@ -88,6 +89,9 @@ func TestMoveFromStatefulSet(t *testing.T) {
 
 	p := ns.loadDocPage("docs/moving/statefulset.md")
 	p.runBlock("--into demo")
+	ns.runHelmAndWait("upgrade", "--install", "demo", testEnv.repoPath("charts/etcd-cluster"), "--take-ownership", "--force-conflicts",
+		"--set=cluster.replicas=1,cluster.storage.size=1Gi,storeVolume.size=1Gi", `--set-json=cluster.bootstrap={"ifNoBackup":"StartEmpty","restore":{}}`)
+	kubectl(t, "-n", ns.name, "delete", "pvc", "demo-import", "--timeout="+shortTimeout.String())
 	assertContains(t, p.runBlock("etcdctl demo"), "greeting")
 	p.runBlock("--undo")
 	_, err = oldClient.Put(callContext(t), "greeting", "back")

@@ -15,6 +15,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -45,7 +46,7 @@ func TestPluginImport(t *testing.T) {
 		return true
 	})
 	user := c.newUserFor("import")
-	assertContains(t, user.run(0, "", "import", "old", "--into", "fresh", "--dry-run"), "claimName: fresh-import", "Nothing was done")
+	assertContains(t, user.run(0, "", "import", "old", "--into", "fresh", "--dry-run"), "name: fresh", "Nothing was done")
 	assertContains(t, user.run(2, "", "import", "old", "--into", "with.dot", "--dry-run"), "is invalid", "Nothing was done")
 	assertContains(t, user.run(4, "no\n", "import", "old", "--into", "fresh"), "refuses writes", "nothing was done")
 	assertContains(t, user.run(1, "", "import", "old", "--into", "fresh", "--yes", "--timeout=1s"), "No operator has responded", "nothing was done")
@@ -61,6 +62,10 @@ func TestPluginImport(t *testing.T) {
 		t.Errorf("after a failure a write to the source returns %v", err)
 	}
 	assertContains(t, user.run(0, "", "import", "old", "--into", "fresh", "--yes"), "https://fresh-client:2379")
+	imported := &v1alpha1.EtcdCluster{}
+	if err := server.Get(t.Context(), client.ObjectKey{Namespace: c.namespace, Name: "fresh"}, imported); err != nil || imported.Spec.Bootstrap != nil {
+		t.Errorf("the cluster still names the copy: %+v, %v", imported.Spec.Bootstrap, err)
+	}
 	if err := write(); !errors.Is(err, rpctypes.ErrCorrupt) {
 		t.Errorf("after the import a write to the source returns %v", err)
 	}

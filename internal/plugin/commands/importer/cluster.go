@@ -74,8 +74,10 @@ func (s *statefulSetSource) buildCluster(name string) (*v1alpha1.EtcdCluster, er
 	return c, nil
 }
 
-// printManifest prints the EtcdCluster as YAML that the user can commit to Git.
+// printManifest prints the EtcdCluster as it will be after the import, when the user can commit it to Git.
 func printManifest(sess *session.Session, c *v1alpha1.EtcdCluster) error {
+	c = c.DeepCopy()
+	c.Spec.Bootstrap = nil
 	text, err := yaml.Marshal(map[string]any{
 		"apiVersion": v1alpha1.GroupVersion.String(), "kind": v1alpha1.KindEtcdCluster, "metadata": map[string]string{"name": c.Name}, "spec": c.Spec,
 	})
@@ -109,12 +111,15 @@ func (s *statefulSetSource) disasterRecoveryWarning() string {
 	return ""
 }
 
-func (s *statefulSetSource) finish(_ context.Context, _ *session.Session, target *v1alpha1.EtcdCluster) string {
+func (s *statefulSetSource) finish(ctx context.Context, sess *session.Session, target *v1alpha1.EtcdCluster) string {
+	replaceBootstrap(ctx, sess, target, nil)
 	return fmt.Sprintf(`
 %[1]s now has all data of %[2]s. The old etcd refuses writes.
 1. Point applications to https://%[1]s-client:%[3]d, with the certificate in the Secret %[1]s-client-tls. Users and passwords are unchanged.
    If an application uses etcd for locks or leader election, stop all its instances before you start one on the new cluster.
    Locks in the old etcd do not expire.
 2. When all applications have moved, stop the old etcd: kubectl scale statefulset %[2]s --replicas=0
-To roll back instead, before applications write to %[1]s: %[4]s`, target.Name, s.statefulSet.Name, names.PortClient, s.undoCommand)
+3. When %[1]s has a backup, delete the unencrypted copy: kubectl delete pvc %[5]s
+To roll back instead, before applications write to %[1]s: %[4]s`,
+		target.Name, s.statefulSet.Name, names.PortClient, s.undoCommand, copyPVCName(target.Name))
 }

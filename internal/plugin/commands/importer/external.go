@@ -68,6 +68,9 @@ func openExternal(ctx context.Context, sess *session.Session, options importOpti
 	s.relay.settings = storejob.Settings{Store: &v1alpha1.EtcdBackupStore{Spec: v1alpha1.EtcdBackupStoreSpec{Job: s.store.Spec.Job}}, Job: s.job, Image: image}
 	if err := s.connect(ctx); err != nil {
 		s.close(ctx)
+		if options.undo {
+			err = fmt.Errorf("%w. Or unblock writes on a member: etcdctl alarm disarm", err)
+		}
 		return nil, err
 	}
 	return s, nil

@@ -14,7 +14,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/yaml"
 	"k8s.io/utils/ptr"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -66,6 +65,9 @@ func readCluster(sess *session.Session, file string) (*v1alpha1.EtcdCluster, err
 
 func (s *externalSource) planCluster(ctx context.Context, sess *session.Session) (*v1alpha1.EtcdCluster, error) {
 	if err := s.checkMayFence(ctx, sess); err != nil {
+		return nil, err
+	}
+	if err := s.checkEndpointsOutliveFence(ctx, sess); err != nil {
 		return nil, err
 	}
 	target := s.manifest.DeepCopy()
@@ -130,13 +132,8 @@ Applications can write again once they use %[1]s. To roll back before that: %[7]
 		target.Name, s.name, s.version, output.FormatBytes(s.dbSizeBytes), s.identity.ClusterID, s.store.Name, s.undoCommand)
 }
 
-// finish gives the cluster the bootstrap of its manifest, so that the file can be applied. A merge of both may be invalid.
 func (s *externalSource) finish(ctx context.Context, sess *session.Session, target *v1alpha1.EtcdCluster) string {
-	patch := client.MergeFrom(target.DeepCopy())
-	target.Spec.Bootstrap = s.manifest.Spec.Bootstrap
-	if err := sess.Patch(ctx, target, patch); err != nil {
-		fmt.Fprintf(sess.ErrOut, "Warning: spec.bootstrap of %s still names the backup (%v). Remove it before you apply your file.\n", target.Name, err)
-	}
+	replaceBootstrap(ctx, sess, target, s.manifest.Spec.Bootstrap)
 	address := fmt.Sprintf("https://%s:%d, with the certificate in the Secret %s-client-tls", names.ClientHost(target), names.PortClient, target.Name)
 	if target.Spec.TLS.Disabled {
 		address = fmt.Sprintf("http://%s:%d", names.ClientHost(target), names.PortClient)

@@ -133,6 +133,10 @@ func TestExternalFailures(t *testing.T) {
 			quota.Namespace, quota.Name = "prod", "team"
 			f.must(f.sess.Create(f.Context(), quota))
 		}, exit.Stalled, "ResourceQuota team"},
+		"Service for applications": {func(f fixture) {
+			f.must(f.sess.Create(f.Context(), newService("localhost", false)))
+			f.secret.Data["endpoints"] = []byte(strings.Replace(f.members[0].ClientURL, "127.0.0.1", "localhost", 1))
+		}, exit.Usage, "Service prod/localhost, which may drop the members"},
 		"test copy fails":  {func(f fixture) { f.onTestBackup = fail }, exit.Failed, "external.old was not changed"},
 		"final copy fails": {func(f fixture) { f.onFinalBackup = fail }, exit.Failed, "accepts writes again"},
 		"other cluster ID": {fenced(func(_ fixture, b backup) { b.Status.ClusterID = "1" }), exit.Failed, `is of etcd cluster "1"`},

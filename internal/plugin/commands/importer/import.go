@@ -101,6 +101,16 @@ func createClusterAndWait(ctx context.Context, sess *session.Session, src source
 	return nil
 }
 
+// replaceBootstrap removes a running cluster's reference to the copy, which is now outdated. `kubectl apply` would otherwise merge it
+// with the bootstrap of the user's manifest, which may be invalid.
+func replaceBootstrap(ctx context.Context, sess *session.Session, target *v1alpha1.EtcdCluster, bootstrap *v1alpha1.Bootstrap) {
+	patch := client.MergeFrom(target.DeepCopy())
+	target.Spec.Bootstrap = bootstrap
+	if err := sess.Patch(ctx, target, patch); err != nil {
+		fmt.Fprintf(sess.ErrOut, "Warning: spec.bootstrap of %s still names the copy (%v). Remove it before you apply a manifest.\n", target.Name, err)
+	}
+}
+
 // startsFrom reports whether a cluster names the same copy as want. GitOps may apply a manifest of the same name at any time.
 func startsFrom(c *v1alpha1.EtcdCluster, want *v1alpha1.Bootstrap) bool {
 	got := c.Spec.Bootstrap
