@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/access"
 )
 
 // TestUnmanagedRootUsers verifies that the status names exactly the unmanaged users with the role root, within its limits,
@@ -63,4 +64,31 @@ func TestUnmanagedRootUsers(t *testing.T) {
 		return time.Now().Add(f.clockOffset)
 	}
 	wantStatus(`"user-08" and 2 more.`, 12, names[:10]...)
+}
+
+// TestImportedUsersStayLimited enables authentication for an etcd that already has it. The certificate with which its
+// applications connect gains no access until the spec says so.
+func TestImportedUsersStayLimited(t *testing.T) {
+	f, ctx := newUsersFixture(t), t.Context()
+	f.must(f.root.UserAdd(ctx, "imported", "password"))
+	f.must(f.root.UserAdd(ctx, "root", "password"))
+	f.must(f.root.UserGrantRole(ctx, "root", "root"))
+	f.must(f.root.AuthEnable(ctx))
+	wantSharedAccess := func(prefixes string) {
+		t.Helper()
+		f.syncUsers()
+		f.wantAccess(f.secret("demo-client-tls"), prefixes)
+		if c := getCluster(t, f.cluster); access.IsSharedClientDenied(c) != (prefixes == "") {
+			t.Errorf("with access to %q, the status is %+v", prefixes, c.Status.Auth)
+		}
+	}
+	f.setAuth(v1alpha1.AuthEnabled)
+	wantSharedAccess("")
+
+	f.must(f.root.UserDelete(ctx, "imported"))
+	f.restartUserController()
+	wantSharedAccess("")
+
+	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Auth.SharedClient = v1alpha1.SharedClientAllowed })
+	wantSharedAccess("ab")
 }

@@ -12,7 +12,8 @@ type Auth struct {
 	Mode AuthMode `json:"mode,omitempty"`
 
 	// Whether the certificate in the Secret NAME-client-tls keeps full access while authentication
-	// is on. Set it to Denied when every application has an EtcdUser. Default: Allowed.
+	// is on. Set it to Denied when every application has an EtcdUser. Default: Allowed, but Denied if
+	// etcd already had authentication and users of its own, as after an import.
 	// +optional
 	SharedClient SharedClientPolicy `json:"sharedClient,omitempty"`
 
@@ -71,7 +72,7 @@ type SharedClientPolicy string
 const (
 	// SharedClientAllowed gives its user the role root, unless it has other roles.
 	SharedClientAllowed SharedClientPolicy = "Allowed"
-	// SharedClientDenied removes its user.
+	// SharedClientDenied gives it no access to keys.
 	SharedClientDenied SharedClientPolicy = "Denied"
 )
 
@@ -95,6 +96,11 @@ type AuthStatus struct {
 	// etcd's auth revision, which increases with each change of a user or role.
 	// +optional
 	Revision int64 `json:"revision,omitempty"`
+
+	// Denied if the Secret NAME-client-tls gives no access to keys, because of `spec.auth.sharedClient`
+	// or its default. Otherwise empty.
+	// +optional
+	SharedClient SharedClientPolicy `json:"sharedClient,omitempty"`
 
 	// The first ten users that have the role root, other than root, NAME-client and those of
 	// EtcdUsers. Long names are shortened. Empty while authentication is off.

@@ -113,6 +113,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: revision
       type:
         scalar: numeric
+    - name: sharedClient
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.SharedClientPolicy
     - name: unmanagedRootUserCount
       type:
         scalar: numeric

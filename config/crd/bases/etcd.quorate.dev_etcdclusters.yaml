@@ -95,7 +95,8 @@ spec:
                   sharedClient:
                     description: |-
                       Whether the certificate in the Secret NAME-client-tls keeps full access while authentication
-                      is on. Set it to Denied when every application has an EtcdUser. Default: Allowed.
+                      is on. Set it to Denied when every application has an EtcdUser. Default: Allowed, but Denied if
+                      etcd already had authentication and users of its own, as after an import.
                     enum:
                     - Allowed
                     - Denied
@@ -3812,6 +3813,14 @@ spec:
                     x-kubernetes-validations:
                     - message: must be an integer
                       rule: type(self) == int
+                  sharedClient:
+                    description: |-
+                      Denied if the Secret NAME-client-tls gives no access to keys, because of `spec.auth.sharedClient`
+                      or its default. Otherwise empty.
+                    enum:
+                    - Allowed
+                    - Denied
+                    type: string
                   unmanagedRootUserCount:
                     description: The number of unmanaged users with the role root,
                       including those that are not listed.

@@ -101,7 +101,7 @@ func (s Selector) describeFallback(ctx context.Context, st Store, ids stream.Ide
 }
 
 func excludeAdvice(entries []string) string {
-	return `add exclude: ["` + strings.Join(entries, `", "`) + `"] to the restore`
+	return `add exclude: ["` + strings.Join(entries, `", "`) + `"] to spec.bootstrap.restore, or to the EtcdRestore`
 }
 
 // maxClockSkew is how far the time of a selector may be ahead of the Job's clock.

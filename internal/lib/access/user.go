@@ -25,10 +25,11 @@ type Credentials struct {
 	Username, Password string
 }
 
-// IsSharedClientDenied reports whether the spec denies all keys to the certificate in SecretName. With secretRefs, that
-// certificate is also the operator's, and keeps its access.
+// IsSharedClientDenied reports whether the spec, or its default, denies all keys to the certificate in SecretName. With secretRefs,
+// that certificate is also the operator's, and keeps its access.
 func IsSharedClientDenied(c *v1alpha1.EtcdCluster) bool {
-	return c.Spec.Auth.IsEnabled() && !c.Spec.Auth.HasSharedClient() && c.Spec.TLS.SecretRefs == nil
+	isInEffect := c.Status.Auth != nil && c.Status.Auth.SharedClient == v1alpha1.SharedClientDenied
+	return c.Spec.Auth.IsEnabled() && (isInEffect || !c.Spec.Auth.HasSharedClient()) && c.Spec.TLS.SecretRefs == nil
 }
 
 // DescribeUnmanagedRootUsers returns the warning for a status that has such users.

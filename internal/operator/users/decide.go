@@ -62,7 +62,8 @@ type clusterSpec struct {
 	wasEnabled bool
 	// operator and shared are the common names of the operator and of NAME-client-tls. shared is empty without that Secret.
 	operator, shared string
-	sharedAllowed    bool
+	// sharedPolicy is empty for the default.
+	sharedPolicy v1alpha1.SharedClientPolicy
 	// usernames has the name in etcd of each EtcdUser.
 	usernames map[string]bool
 }
@@ -105,7 +106,7 @@ func planCluster(spec clusterSpec, have authStore, randomPassword string) (chang
 	}
 	isOrphan := func(name string) bool { return v1alpha1.IsManagedUsername(name) && !spec.usernames[name] }
 	for _, user := range have.users {
-		if isOrphan(user) || user == spec.shared && !spec.sharedAllowed {
+		if isOrphan(user) || user == spec.shared && spec.sharedPolicy == v1alpha1.SharedClientDenied {
 			changes = append(changes, etcd.AuthChange{Op: etcd.UserDelete, User: user})
 		}
 	}
@@ -121,21 +122,26 @@ func planCluster(spec clusterSpec, have authStore, randomPassword string) (chang
 }
 
 func planEnable(spec clusterSpec, have authStore, randomPassword string) (changes []etcd.AuthChange) {
-	addAdmin := func(user, password string) {
+	addRole := func(role string) {
+		if !slices.Contains(have.roles, role) {
+			changes = append(changes, etcd.AuthChange{Op: etcd.RoleAdd, Role: role})
+		}
+	}
+	addUser := func(user, password, role string) {
 		if !slices.Contains(have.users, user) {
 			changes = append(changes, etcd.AuthChange{Op: etcd.UserAdd, User: user, Password: password})
 		}
-		changes = append(changes, etcd.AuthChange{Op: etcd.UserGrantRole, User: user, Role: etcd.Root})
+		changes = append(changes, etcd.AuthChange{Op: etcd.UserGrantRole, User: user, Role: role})
 	}
-	if !slices.Contains(have.roles, etcd.Root) {
-		changes = append(changes, etcd.AuthChange{Op: etcd.RoleAdd, Role: etcd.Root})
-	}
+	addRole(etcd.Root)
 	if !slices.Contains(have.rootRoles, etcd.Root) {
-		addAdmin(etcd.Root, randomPassword)
+		addUser(etcd.Root, randomPassword, etcd.Root)
 	}
-	// Only the role root may compact, as a kube-apiserver does. A shared user with other roles was limited on purpose.
-	if spec.shared != "" && spec.sharedAllowed && len(have.sharedRoles) == 0 {
-		addAdmin(spec.shared, "")
+	if role := decideSharedRole(spec, have); role != "" && !slices.Contains(have.sharedRoles, role) {
+		if role != etcd.Root {
+			addRole(role)
+		}
+		addUser(spec.shared, "", role)
 	}
 	if !have.enabled {
 		changes = append(changes, etcd.AuthChange{Op: etcd.AuthEnable})

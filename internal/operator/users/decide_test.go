@@ -39,18 +39,36 @@ func TestPlanCluster(t *testing.T) {
 		reason reason.Reason
 		want   string
 	}{
-		"enable": {clusterSpec{enabled: true, operator: "root", shared: "shared", sharedAllowed: true}, authStore{}, reason.AuthEnabled,
+		"enable": {clusterSpec{enabled: true, operator: "root", shared: "shared"}, authStore{}, reason.AuthEnabled,
 			"role add root; user add root; user grant-role root root; user add shared; user grant-role shared root; auth enable"},
 		"operator would be locked out": {clusterSpec{enabled: true, operator: "admin"}, authStore{users: names}, reason.OperatorNotRoot, ""},
-		"limited shared user":          {clusterSpec{enabled: true, shared: "shared", sharedAllowed: true, usernames: app}, on, reason.AuthEnabled, ""},
-		"no shared client":             {clusterSpec{enabled: true, shared: "shared", usernames: app}, on, reason.AuthEnabled, "user delete shared"},
-		"disable with users":           {clusterSpec{usernames: app}, on, reason.UsersExist, ""},
-		"disable":                      {clusterSpec{}, on, reason.AuthDisabled, "user delete APP; role delete APP; auth disable"},
-		"user of a disabled cluster":   {clusterSpec{operator: "root", usernames: app}, authStore{}, reason.AuthDisabled, ""},
+		"limited shared user":          {clusterSpec{enabled: true, shared: "shared", usernames: app}, on, reason.AuthEnabled, ""},
+		"no shared client": {clusterSpec{enabled: true, shared: "shared", sharedPolicy: "Denied", usernames: app}, on, reason.AuthEnabled,
+			"user delete shared"},
+		"disable with users":         {clusterSpec{usernames: app}, on, reason.UsersExist, ""},
+		"disable":                    {clusterSpec{}, on, reason.AuthDisabled, "user delete APP; role delete APP; auth disable"},
+		"user of a disabled cluster": {clusterSpec{operator: "root", usernames: app}, authStore{}, reason.AuthDisabled, ""},
 	} {
 		_, outcome := decideEnabled(c.spec, c.have.enabled)
 		if got := format(planCluster(c.spec, c.have, "random")); got != c.want || outcome.Reason != c.reason {
 			t.Errorf("%s: got %s and %q", name, outcome.Reason, got)
+		}
+	}
+}
+
+func TestDefaultRoleOfSharedClient(t *testing.T) {
+	for name, c := range map[string]struct {
+		have authStore
+		want string
+	}{
+		"authentication is off":       {authStore{users: []string{"app"}}, etcd.Root},
+		"backup of another cluster":   {authStore{enabled: true, users: []string{"root", "old-client", appName}}, etcd.Root},
+		"import":                      {authStore{enabled: true, users: []string{"root", "app"}}, noAccessRole},
+		"interrupted before its role": {authStore{enabled: true, users: []string{"root", "app", "demo-client"}}, noAccessRole},
+		"a user was added later":      {authStore{enabled: true, users: []string{"app"}, sharedRoles: []string{"root"}}, ""},
+	} {
+		if got := decideSharedRole(clusterSpec{shared: "demo-client"}, c.have); got != c.want {
+			t.Errorf("%s: got the role %q, want %q", name, got, c.want)
 		}
 	}
 }

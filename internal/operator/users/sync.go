@@ -48,6 +48,7 @@ type Memory struct {
 	round   int
 	// spec is the input of planCluster that was last carried out in this round, or nil.
 	spec         *clusterSpec
+	sharedDenied bool
 	users        map[string]*userMemory // by name in etcd
 	spotCheckAt  time.Time
 	failingSince time.Time
@@ -243,6 +244,9 @@ func (p *pass) syncUsers(ctx context.Context, users []trackedUser) error {
 
 func (p *pass) reportVerified(users []trackedUser) {
 	p.result.Status = &v1alpha1.AuthStatus{Enabled: p.memory.version.Enabled, Revision: int64(p.memory.version.Revision)}
+	if p.memory.version.Enabled && p.memory.sharedDenied {
+		p.result.Status.SharedClient = v1alpha1.SharedClientDenied
+	}
 	p.result.Record = v1alpha1.AuthRecord{ClusterID: p.memory.clusterID}
 	if !slices.ContainsFunc(users, func(u trackedUser) bool { return u.secret.issued && u.secret.caHash != p.caHash }) {
 		p.result.Record.CAHash = p.caHash

@@ -134,7 +134,7 @@ func (p *pass) readVersion(ctx context.Context) error {
 func (p *pass) buildSpec(users []*v1alpha1.EtcdUser) clusterSpec {
 	c := p.cluster
 	spec := clusterSpec{
-		enabled: c.Spec.Auth.IsEnabled(), sharedAllowed: c.Spec.Auth.HasSharedClient(), usernames: map[string]bool{},
+		enabled: c.Spec.Auth.IsEnabled(), sharedPolicy: c.Spec.Auth.SharedClient, usernames: map[string]bool{},
 		operator: p.target.TLS.Certificates[0].Leaf.Subject.CommonName, shared: resource.PKIPlan(c, nil).SharedCommonName(),
 	}
 	spec.wasEnabled = spec.enabled || c.Status.Auth != nil && c.Status.Auth.Enabled
@@ -160,6 +160,7 @@ func (p *pass) syncCluster(ctx context.Context, spec clusterSpec) (err error) {
 	if p.store.sharedRoles, err = p.readRoles(ctx, spec.shared); err != nil {
 		return err
 	}
+	p.memory.sharedDenied = isSharedDenied(spec, p.store)
 	changes := planCluster(spec, p.store, rand.Text())
 	if err := p.confirmRemovals(ctx, changes); err != nil {
 		return err

@@ -18,7 +18,7 @@ func SelectUser(sess *session.Session, c *v1alpha1.EtcdCluster, hasPassword bool
 		return user, nil
 	}
 	return "", &UnavailableError{
-		Cause:  fmt.Errorf("%s has spec.auth.sharedClient: Denied, so the Secret %s gives no access to keys", c.Name, access.SecretName(c)),
+		Cause:  fmt.Errorf("%s has auth.sharedClient: Denied, so the Secret %s gives no access to keys", c.Name, access.SecretName(c)),
 		advice: "Add --etcd-user NAME after the name of the cluster. To list the names: kubectl get etcdusers",
 	}
 }

@@ -124,7 +124,7 @@ func (r *resolver) selectNewest(ctx context.Context) (*Selected, error) {
 		return nil, err
 	case catalog.Recovery.Problem != "":
 		return nil, exit.Errorf(exit.Stalled, "%s cannot be selected: %s. Nothing was done. You can also name a backup, "+
-			"or another moment with --at or --revision. exclude is a field of an EtcdRestore and of spec.bootstrap.restore",
+			"or another moment with --at or --revision",
 			cmp.Or(r.Moment.String(), "the newest backup"), catalog.Recovery.Problem)
 	case entry == nil && catalog.Recovery.Backup != "":
 		return nil, errors.New("a backup was added while the store was read, so nothing was done. Run the command again")

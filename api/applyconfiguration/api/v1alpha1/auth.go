@@ -17,7 +17,8 @@ type AuthApplyConfiguration struct {
 	// authentication and all users as they are. Changing it restarts nothing. Default: Unmanaged.
 	Mode *apiv1alpha1.AuthMode `json:"mode,omitempty"`
 	// Whether the certificate in the Secret NAME-client-tls keeps full access while authentication
-	// is on. Set it to Denied when every application has an EtcdUser. Default: Allowed.
+	// is on. Set it to Denied when every application has an EtcdUser. Default: Allowed, but Denied if
+	// etcd already had authentication and users of its own, as after an import.
 	SharedClient *apiv1alpha1.SharedClientPolicy `json:"sharedClient,omitempty"`
 	// The kind of token that a client gets for its password. A Simple token becomes invalid when
 	// its member restarts. A JWT, signed with a key that Quorate creates, becomes invalid when any

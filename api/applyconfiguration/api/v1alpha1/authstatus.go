@@ -2,6 +2,10 @@
 
 package v1alpha1
 
+import (
+	apiv1alpha1 "github.com/quorate/quorate/api/v1alpha1"
+)
+
 // AuthStatusApplyConfiguration represents a declarative configuration of the AuthStatus type for use
 // with apply.
 //
@@ -11,6 +15,9 @@ type AuthStatusApplyConfiguration struct {
 	Enabled *bool `json:"enabled,omitempty"`
 	// etcd's auth revision, which increases with each change of a user or role.
 	Revision *int64 `json:"revision,omitempty"`
+	// Denied if the Secret NAME-client-tls gives no access to keys, because of `spec.auth.sharedClient`
+	// or its default. Otherwise empty.
+	SharedClient *apiv1alpha1.SharedClientPolicy `json:"sharedClient,omitempty"`
 	// The first ten users that have the role root, other than root, NAME-client and those of
 	// EtcdUsers. Long names are shortened. Empty while authentication is off.
 	UnmanagedRootUsers []string `json:"unmanagedRootUsers,omitempty"`
@@ -37,6 +44,14 @@ func (b *AuthStatusApplyConfiguration) WithEnabled(value bool) *AuthStatusApplyC
 // If called multiple times, the Revision field is set to the value of the last call.
 func (b *AuthStatusApplyConfiguration) WithRevision(value int64) *AuthStatusApplyConfiguration {
 	b.Revision = &value
+	return b
+}
+
+// WithSharedClient sets the SharedClient field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the SharedClient field is set to the value of the last call.
+func (b *AuthStatusApplyConfiguration) WithSharedClient(value apiv1alpha1.SharedClientPolicy) *AuthStatusApplyConfiguration {
+	b.SharedClient = &value
 	return b
 }
 
