@@ -91,7 +91,6 @@ func TestMoveFromStatefulSet(t *testing.T) {
 	p.runBlock("--into demo")
 	ns.runHelmAndWait("upgrade", "--install", "demo", testEnv.repoPath("charts/etcd-cluster"), "--take-ownership", "--force-conflicts",
 		"--set=cluster.replicas=1,cluster.storage.size=1Gi,storeVolume.size=1Gi", `--set-json=cluster.bootstrap={"ifNoBackup":"StartEmpty","restore":{}}`)
-	kubectl(t, "-n", ns.name, "delete", "pvc", "demo-import", "--timeout="+shortTimeout.String())
 	assertContains(t, p.runBlock("etcdctl demo"), "greeting")
 	p.runBlock("--undo")
 	_, err = oldClient.Put(callContext(t), "greeting", "back")

@@ -119,7 +119,7 @@ func (s *statefulSetSource) finish(ctx context.Context, sess *session.Session, t
    If an application uses etcd for locks or leader election, stop all its instances before you start one on the new cluster.
    Locks in the old etcd do not expire.
 2. When all applications have moved, stop the old etcd: kubectl scale statefulset %[2]s --replicas=0
-3. When %[1]s has a backup, delete the unencrypted copy: kubectl delete pvc %[5]s
+3. When %[1]s has a backup, delete the unencrypted copy, which takes up to a day: kubectl delete pvc %[5]s --wait=false
 To roll back instead, before applications write to %[1]s: %[4]s`,
 		target.Name, s.statefulSet.Name, names.PortClient, s.undoCommand, copyPVCName(target.Name))
 }
