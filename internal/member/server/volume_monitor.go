@@ -44,6 +44,11 @@ func (s *Server) startVolumeMonitor(maxWALs uint, log *zap.Logger) {
 	configured := logLimits{s.Server.Cfg.SnapshotCount, s.Server.Cfg.SnapshotCatchUpEntries}
 	s.measureSpace()
 	s.monitor.done = make(chan struct{})
+	go s.repeat(volumeInterval, func() { // A sync can take long, and must not delay the measurements.
+		if err := volume.Layout(s.config.Dir).SyncIncomingSnapshots(); err != nil {
+			log.Warn("failed to flush the leader's snapshot", zap.Error(err))
+		}
+	})
 	go func() {
 		defer close(s.monitor.done)
 		defer s.peers.transport.CloseIdleConnections()
