@@ -70,7 +70,7 @@ func TestUnmanagedRootUsers(t *testing.T) {
 // applications connect gains no access until the spec says so.
 func TestImportedUsersStayLimited(t *testing.T) {
 	f, ctx := newUsersFixture(t), t.Context()
-	f.must(f.root.UserAdd(ctx, "imported", "password"))
+	f.must(f.root.UserAdd(ctx, "shop-client", "password")) // named like the shared user of a cluster
 	f.must(f.root.UserAdd(ctx, "root", "password"))
 	f.must(f.root.UserGrantRole(ctx, "root", "root"))
 	f.must(f.root.AuthEnable(ctx))
@@ -85,10 +85,22 @@ func TestImportedUsersStayLimited(t *testing.T) {
 	f.setAuth(v1alpha1.AuthEnabled)
 	wantSharedAccess("")
 
-	f.must(f.root.UserDelete(ctx, "imported"))
+	f.must(f.root.UserDelete(ctx, "shop-client"))
 	f.restartUserController()
 	wantSharedAccess("")
 
 	f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Auth.SharedClient = v1alpha1.SharedClientAllowed })
 	wantSharedAccess("ab")
+}
+
+func TestSharedClientAfterRestoreUnderAnotherName(t *testing.T) {
+	f, ctx := newUsersFixture(t), t.Context()
+	for _, user := range []string{"root", "old-client"} {
+		f.must(f.root.UserAdd(ctx, user, "password"))
+		f.must(f.root.UserGrantRole(ctx, user, "root"))
+	}
+	f.must(f.root.AuthEnable(ctx))
+	f.setAuth(v1alpha1.AuthEnabled)
+	f.syncUsers()
+	f.wantAccess(f.secret("demo-client-tls"), "ab")
 }

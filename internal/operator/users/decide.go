@@ -91,6 +91,7 @@ type authStore struct {
 	enabled                bool
 	users, roles           []string
 	rootRoles, sharedRoles []string
+	formerShared           []string // see readFormerSharedUsers
 }
 
 // planCluster returns the changes that turn authentication on or off, and that remove the users without an EtcdUser. Clients

@@ -62,7 +62,9 @@ func TestDefaultRoleOfSharedClient(t *testing.T) {
 		want string
 	}{
 		"authentication is off":       {authStore{users: []string{"app"}}, etcd.Root},
-		"backup of another cluster":   {authStore{enabled: true, users: []string{"root", "old-client", appName}}, etcd.Root},
+		"backup of another cluster":   {authStore{enabled: true, users: []string{"root", "old-client", appName}, formerShared: []string{"old-client"}}, etcd.Root},
+		"import of a similar name":    {authStore{enabled: true, users: []string{"root", "app-client"}}, noAccessRole},
+		"interrupted, and no import":  {authStore{enabled: true, users: []string{"root", "demo-client"}}, etcd.Root},
 		"import":                      {authStore{enabled: true, users: []string{"root", "app"}}, noAccessRole},
 		"interrupted before its role": {authStore{enabled: true, users: []string{"root", "app", "demo-client"}}, noAccessRole},
 		"a user was added later":      {authStore{enabled: true, users: []string{"app"}, sharedRoles: []string{"root"}}, ""},

@@ -160,6 +160,9 @@ func (p *pass) syncCluster(ctx context.Context, spec clusterSpec) (err error) {
 	if p.store.sharedRoles, err = p.readRoles(ctx, spec.shared); err != nil {
 		return err
 	}
+	if p.store.formerShared, err = p.readFormerSharedUsers(ctx, spec); err != nil {
+		return err
+	}
 	p.memory.sharedDenied = isSharedDenied(spec, p.store)
 	changes := planCluster(spec, p.store, rand.Text())
 	if err := p.confirmRemovals(ctx, changes); err != nil {
