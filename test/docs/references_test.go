@@ -90,8 +90,9 @@ func readMakefiles(t *testing.T) string {
 	return text.String()
 }
 
-// TestTestsExist verifies that every test and story file mentioned in the documentation exists.
-func TestTestsExist(t *testing.T) {
+// listTests returns the names of all tests and story files.
+func listTests(t *testing.T) map[string]bool {
+	t.Helper()
 	known := map[string]bool{}
 	err := filepath.WalkDir(repoRoot, func(file string, entry fs.DirEntry, err error) error {
 		switch {
@@ -115,6 +116,28 @@ func TestTestsExist(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return known
+}
+
+// TestSelectedTestsExist verifies the lists of tests in the Makefile, because go test ignores a name that matches nothing.
+func TestSelectedTestsExist(t *testing.T) {
+	known := listTests(t)
+	lists := regexp.MustCompile(`(?m)^(\w+_tests) := (.*)$`).FindAllStringSubmatch(readMakefiles(t), -1)
+	if len(lists) == 0 {
+		t.Fatal("found no list of tests")
+	}
+	for _, list := range lists {
+		for name := range strings.SplitSeq(list[2], "|") {
+			if !strings.HasPrefix(name, "$") && !known["Test"+name] {
+				t.Errorf("%s selects Test%s, which does not exist", list[1], name)
+			}
+		}
+	}
+}
+
+// TestTestsExist verifies that every test and story file mentioned in the documentation exists.
+func TestTestsExist(t *testing.T) {
+	known := listTests(t)
 	for _, page := range mustLoadPages(t) {
 		mentionedNames := testNamePattern.FindAllString(page.Text, -1)
 		for _, match := range storyFilePattern.FindAllStringSubmatch(page.Text, -1) {

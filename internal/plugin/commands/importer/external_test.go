@@ -195,6 +195,7 @@ func TestExternalLostConnection(t *testing.T) {
 		f.refuse = func(client.Object) error { return errors.New("the API server is down") }
 	}
 	plugintest.RequireExitCode(t, f.runImport(), exit.Failed, "may still refuse writes", externalUndo)
+	plugintest.RequireExitCode(t, f.runUndo(), exit.Failed, "the API server is down", "etcdctl alarm disarm")
 	f.refuse = nil
 	f.must(f.runUndo())
 	f.onFinalBackup = func(b *v1alpha1.EtcdBackup) {
