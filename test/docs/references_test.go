@@ -122,7 +122,7 @@ func listTests(t *testing.T) map[string]bool {
 // TestSelectedTestsExist verifies the lists of tests in the Makefile, because go test ignores a name that matches nothing.
 func TestSelectedTestsExist(t *testing.T) {
 	known := listTests(t)
-	lists := regexp.MustCompile(`(?m)^(\w+_tests) := (.*)$`).FindAllStringSubmatch(readMakefiles(t), -1)
+	lists := regexp.MustCompile(`(?m)^(\w+_tests|e2e_long|e2e_waiting|e2e_promises) := (.*)$`).FindAllStringSubmatch(readMakefiles(t), -1)
 	if len(lists) == 0 {
 		t.Fatal("found no list of tests")
 	}
