@@ -9,6 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient/fake"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -55,6 +58,7 @@ func (f *clusterFixture) reportUsage(liveMiB, historyMiB, compacted int64) {
 	for _, agent := range f.agents {
 		agent.updateReport(func(r *memberapi.Report) {
 			e := *r.Etcd
+			e.DBSize, e.DBSizeInUse = (liveMiB+historyMiB)<<20, (liveMiB+historyMiB)<<20
 			e.Quota, e.Compacted, e.Usage = 100<<20, compacted, &memberapi.Usage{
 				Revision: e.Revision, LiveBytes: liveMiB << 20, HistoryBytes: historyMiB << 20,
 				Steps: []memberapi.CompactionStep{{Revision: 3, FreedBytes: historyMiB << 19}},
@@ -90,6 +94,15 @@ func TestFailedCompaction(t *testing.T) {
 	if got := fmt.Sprint(f.settle(t, f.cluster).Status.Conditions); !strings.Contains(got, "but that failed: too many requests") {
 		t.Errorf("the conditions are %s", got)
 	}
+}
+
+// TestKeysAboveQuotaAreNotReady has the state after a restore into a smaller quota, before any write has raised an alarm.
+func TestKeysAboveQuotaAreNotReady(t *testing.T) {
+	t.Parallel()
+	f := newClusterFixture(t, 3, nil)
+	f.reportUsage(122, 0, 0)
+	f.settle(t, f.cluster)
+	wantCondition(t, getCluster(t, f.cluster).Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionFalse, "NoSpace", "etcd refuses writes")
 }
 
 // TestNearlyFullDatabaseWarnsOnce verifies that further growth causes neither an Event nor a write.

@@ -22,7 +22,7 @@ func isNearlyFull(size, quota int64) bool { return size > quota/100*etcdsettings
 // GitOps tools would take that for a failed deployment. The text has no measured size, so writes do not change the status.
 func (p *planner) addNearlyFullNote(d Decision) Decision {
 	u, ok := p.DatabaseUsage()
-	if !ok || !isNearlyFull(u.LiveBytes+u.HistoryBytes, u.Quota) || len(p.NoSpaceAlarms()) > 0 {
+	if !ok || !isNearlyFull(u.LiveBytes+u.HistoryBytes, u.Quota) || len(p.FullDatabases()) > 0 {
 		return d
 	}
 	subject, advice := "Keys and their history", p.fullDatabaseAdvice(u)

@@ -27,7 +27,7 @@ func (p *planner) isRolloutQueued() bool { return p.RolloutLimitReached && p.can
 // raises a full database's quota. A restore needs a validated spec, and a CA rotation must end before the CA expires.
 func (p *planner) canRolloutWait() bool {
 	return p.HasQuorum() && p.CountHealthyVoters() >= max(len(p.Etcd.Members), p.Desired.Replicas) &&
-		len(p.NoSpaceAlarms()) == 0 && len(p.NamesOnNearlyFullVolumes()) == 0 && p.RestoreRequest == nil &&
+		len(p.FullDatabases()) == 0 && len(p.NamesOnNearlyFullVolumes()) == 0 && p.RestoreRequest == nil &&
 		!slices.ContainsFunc(p.Members, func(m state.Member) bool { return m.Trust == state.TrustOnDisk })
 }
 

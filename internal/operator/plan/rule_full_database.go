@@ -77,11 +77,11 @@ func (p *planner) votersNearQuota() []state.ListedMember {
 
 // reportNoSpace explains how the user can make room in a full database.
 func reportNoSpace(p *planner) *Decision {
-	alarms := p.NoSpaceAlarms()
-	if len(alarms) == 0 {
+	full := p.FullDatabases()
+	if len(full) == 0 {
 		return nil
 	}
-	if voter, cause, ok := p.nextToDefragment(); ok {
+	if voter, cause, ok := p.nextToDefragment(); ok && len(p.NoSpaceAlarms()) > 0 {
 		return p.defragmentVoter(voter, "etcd refuses writes; "+cause, reason.NoSpace)
 	}
 	if d := reportFailedCompaction(p); d != nil {
@@ -112,12 +112,12 @@ func reportNoSpace(p *planner) *Decision {
 	return blocked(reason.NoSpace, fmt.Sprintf(
 		"etcd refuses writes: the database of %s has reached its quota. %s. "+
 			"%s In each case Quorate then defragments the members, and etcd accepts writes again.",
-		p.JoinNamesByID(alarms), strings.Join(details, "; "), p.fullDatabaseAdvice(usage)))
+		p.JoinNamesByID(full), strings.Join(details, "; "), p.fullDatabaseAdvice(usage)))
 }
 
 // refusedWritesNote returns a message prefix for a full database that another problem hides or prolongs, or "".
 func (p *planner) refusedWritesNote(d Decision) (note string) {
-	if len(p.NoSpaceAlarms()) == 0 || !p.HasQuorum() {
+	if len(p.FullDatabases()) == 0 || !p.HasQuorum() {
 		return ""
 	}
 	if absent := p.VotersOutOfQuorumExcept(0); len(absent) > 0 && !slices.ContainsFunc(p.Voters(), isDefragmenting) {

@@ -65,7 +65,7 @@ func (v View) isChangingOrDegraded() bool {
 	o := v.Observation
 	_, replacementPending := o.Etcd.Members.ByID(v.Desired.MemberToReplace)
 	return replacementPending || o.JoinNamesOnDeletedPVCs() != "" || o.Template.Changes.Any() || o.ClaimTemplateDiff != "" || len(o.VersionPath) > 1 ||
-		len(o.Etcd.Members.Learners()) > 0 || len(o.NoSpaceAlarms()) > 0 || len(o.NamesOnNearlyFullVolumes()) > 0 || o.KeysDiffer() || o.HasTwoHistories() ||
+		len(o.Etcd.Members.Learners()) > 0 || len(o.FullDatabases()) > 0 || len(o.NamesOnNearlyFullVolumes()) > 0 || o.KeysDiffer() || o.HasTwoHistories() ||
 		o.IsAuthPending() && !v.Desired.Paused ||
 		slices.ContainsFunc(o.Members, func(m state.Member) bool { return m.HasOverriddenVersion(v.Desired.Version) })
 }
@@ -212,7 +212,7 @@ func (v View) findProblemWhilePaused() (problem string, inDecision bool) {
 		return "No quorum answers", slices.ContainsFunc(cluster.ExpectedMembers(), func(m state.Member) bool { return !m.IsHealthy() })
 	case v.Observation.JoinNamesOnDeletedPVCs() != "":
 		return "The PVC of a member is being deleted", false
-	case len(v.Observation.NoSpaceAlarms()) > 0:
+	case len(v.Observation.FullDatabases()) > 0:
 		return "etcd refuses writes, because a database has reached its quota", false
 	case len(v.Observation.NamesOnNearlyFullVolumes()) > 0:
 		return "etcd rejects large writes, because a volume is nearly full", false

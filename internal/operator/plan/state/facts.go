@@ -199,6 +199,24 @@ func (o *Observation) NoSpaceAlarms() []etcd.MemberID {
 	return o.majorityAlarms(func(e *memberapi.Etcd) []etcd.MemberID { return e.NoSpace })
 }
 
+// FullDatabases returns the members whose quota makes etcd reject writes. It includes live keys that exceed the quota on a
+// majority, as after a restore into a smaller cluster, for which etcd raises an alarm only at the first write.
+func (o *Observation) FullDatabases() []etcd.MemberID {
+	if alarms := o.NoSpaceAlarms(); len(alarms) > 0 {
+		return alarms
+	}
+	var ids []etcd.MemberID
+	for i := range o.Members {
+		if e := o.Members[i].etcdStatus(); e != nil && e.Usage != nil && e.Quota > 0 && min(e.Usage.LiveBytes, e.DBSize) > e.Quota {
+			ids = append(ids, e.MemberID)
+		}
+	}
+	if len(ids) == 0 || !etcd.HasQuorum(len(ids), len(o.Etcd.Members.Voters())) {
+		return nil
+	}
+	return ids
+}
+
 // NamesOnNearlyFullVolumes returns the members whose volumes have no room for large writes.
 func (o *Observation) NamesOnNearlyFullVolumes() (names []etcd.MemberName) {
 	for i := range o.Members {
