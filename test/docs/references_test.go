@@ -26,7 +26,7 @@ var (
 		"((?:api|cmd|config|controllers|docs|hack|internal|test|\\.ci)/[\\w./-]*\\w|go\\.mod|Makefile|\\.golangci\\.yml)")
 	// apiTagPattern matches a release tag of the api module, which looks like a path.
 	apiTagPattern     = regexp.MustCompile(`^api/v\d+\.\d+\.\d+$`)
-	makeTargetPattern = regexp.MustCompile("(?m)(?:^|[`(]|&& )make ([a-z][a-z-]+)")
+	makeTargetPattern = regexp.MustCompile("(?m)(?:^|[`(]|&& )make ([a-z][a-z0-9-]+)")
 	testNamePattern   = regexp.MustCompile(`\bTest[A-Z]\w+`)
 	storyFilePattern  = regexp.MustCompile("`(\\w+\\.txt)`")
 )
@@ -67,7 +67,7 @@ func TestHelp(t *testing.T) {
 func listMakeTargets(t *testing.T) map[string]bool {
 	t.Helper()
 	known := map[string]bool{}
-	for _, match := range regexp.MustCompile(`(?m)^([a-z][a-z-]+):`).FindAllStringSubmatch(readMakefiles(t), -1) {
+	for _, match := range regexp.MustCompile(`(?m)^([a-z][a-z0-9-]+):`).FindAllStringSubmatch(readMakefiles(t), -1) {
 		known[match[1]] = true
 	}
 	return known
