@@ -89,6 +89,27 @@ func TestNoSpace(t *testing.T) {
 	c.assertHashesEqual()
 }
 
+// TestRestoreAboveQuota recovers with a manifest that lacks a later increase of the quota. The status must say so before a write fails.
+func TestRestoreAboveQuota(t *testing.T) {
+	t.Parallel()
+	ns := newNamespace(t)
+	ns.create(newBackupPVC(), newPVCStore())
+	c := ns.createReadyCluster("demo", 1, withBackendQuota("64Mi"))
+	client, value := c.client(), strings.Repeat("v", 256<<10)
+	for i := range 80 {
+		c.put(client, fmt.Sprintf("filled/%d", i), value)
+	}
+	keys, revision := c.writeKeys("before", 3), c.revision()
+	c.createBackup("first", pvcStore).waitForComplete()
+
+	restored := ns.createCluster("restored", 3, withBackendQuota("16Mi"), withBootstrapFrom(v1alpha1.BackupSelector{BackupName: "first"}))
+	restored.waitForStalled("NoSpace", "spec.etcd.quotaBackend to 32Mi")
+	restored.update(withBackendQuota("32Mi"))
+	restored.waitForReady()
+	restored.assertRestored(keys, revision)
+	restored.writeKeys("after", 3).verify()
+}
+
 // TestDefragment verifies that the members are defragmented one at a time, the leader last, while clients write.
 func TestDefragment(t *testing.T) {
 	t.Parallel()
