@@ -173,8 +173,10 @@ func checkRecovery(r *testRig, c *state.Cluster) {
 			r.Fatalf("%s is not running", name)
 		}
 	}
+	// A dying process loses its command line before it closes its sockets.
+	ports := []uint16{network.LoopbackEtcdPort, network.LoopbackEtcdPeerPort, network.LoopbackAPIServerPort, network.LoopbackKubeletPort}
 	r.waitFor("the pods to die with their daemon", func() bool {
-		return len(r.embeddedProcesses()) == 0 && network.CheckPortsFree(c.Plan().ControlPlaneIPs()[0], network.LoopbackEtcdPort) == nil
+		return len(r.embeddedProcesses()) == 0 && network.CheckPortsFree(c.Plan().ControlPlaneIPs()[0], ports...) == nil
 	})
 	for _, port := range []uint16{embedded.MemberPorts[0], network.LoopbackEtcdPort} {
 		listener, err := net.Listen("tcp", c.ControlPlaneAddress(port).String())
