@@ -71,6 +71,13 @@ type EtcdUserSpec struct {
 	// +optional
 	Credentials Credentials `json:"credentials,omitempty"`
 
+	// How long the user's certificate is valid, such as 1825d; between 1h and 87600h, and never
+	// longer than its CA. Use a long one for an application that reads its certificate only at
+	// startup. Deleting the EtcdUser revokes it. Default: `spec.tls.validity` of the EtcdCluster.
+	// +kubebuilder:validation:XValidation:rule=`isDuration(self) && seconds(self) >= seconds('1h') && seconds(self) <= seconds('87600h')`,message="spec.validity must be between 1h and 87600h, in days, hours, minutes and seconds such as 1825d"
+	// +optional
+	Validity *Duration `json:"validity,omitempty"`
+
 	// The keys that the user may access, by prefix. At most 32. Changes apply at once, also to
 	// open watches. No default: set this or `admin`.
 	// +kubebuilder:validation:MinItems=1

@@ -83,7 +83,27 @@ type TLS struct {
 	// members one at a time.
 	// +optional
 	ClientCertificates ClientCertificatePolicy `json:"clientCertificates,omitempty"`
+
+	// Whether port 2379 also serves clients without TLS. WithPassword: only clients that log in,
+	// and none while etcd's authentication is off. Anonymous: the same, but while authentication
+	// is off, anyone has full access. Passwords and data cross the network unencrypted. Peers
+	// always use TLS. Default: Never. Changing it restarts the members one at a time.
+	// +optional
+	Plaintext PlaintextPolicy `json:"plaintext,omitempty"`
 }
+
+// PlaintextPolicy specifies which clients may connect without TLS.
+// +kubebuilder:validation:Enum=Never;WithPassword;Anonymous
+type PlaintextPolicy string
+
+const (
+	// PlaintextNever serves only TLS.
+	PlaintextNever PlaintextPolicy = "Never"
+	// PlaintextWithPassword also serves clients without TLS that log in, while authentication is on.
+	PlaintextWithPassword PlaintextPolicy = "WithPassword"
+	// PlaintextAnonymous is WithPassword, and also gives every client full access while authentication is off.
+	PlaintextAnonymous PlaintextPolicy = "Anonymous"
+)
 
 // TLSVersion is a version of the TLS protocol, named as in etcd's flags.
 // +kubebuilder:validation:Enum="TLS1.2";"TLS1.3"

@@ -21,6 +21,9 @@ func newSecurityInputs(spec v1alpha1.EtcdClusterSpec) (in securityInputs) {
 	if spec.TLS.ClientCertificates != v1alpha1.ClientCertificatesRequired {
 		in.TLS.ClientCertificates = spec.TLS.ClientCertificates
 	}
+	if spec.TLS.Plaintext != v1alpha1.PlaintextNever {
+		in.TLS.Plaintext = spec.TLS.Plaintext
+	}
 	if spec.Auth != nil && spec.Auth.Token != v1alpha1.AuthTokenSimple {
 		in.Auth.Token = spec.Auth.Token
 	}
@@ -29,6 +32,7 @@ func newSecurityInputs(spec v1alpha1.EtcdClusterSpec) (in securityInputs) {
 
 func (in securityInputs) copyTo(spec *v1alpha1.EtcdClusterSpec) {
 	spec.TLS.MinVersion, spec.TLS.CipherSuites, spec.TLS.ClientCertificates = in.TLS.MinVersion, in.TLS.CipherSuites, in.TLS.ClientCertificates
+	spec.TLS.Plaintext = in.TLS.Plaintext
 	if spec.Auth == nil {
 		spec.Auth = &v1alpha1.Auth{}
 	}
@@ -44,6 +48,9 @@ func (in securityInputs) args() (args []string) {
 	}
 	if in.TLS.ClientCertificates == v1alpha1.ClientCertificatesOptional {
 		args = append(args, "--optional-client-certs")
+	}
+	if in.TLS.Plaintext != "" {
+		args = append(args, "--plaintext="+string(in.TLS.Plaintext))
 	}
 	if in.Auth.Token == v1alpha1.AuthTokenJWT {
 		args = append(args, "--jwt")
