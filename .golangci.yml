@@ -207,9 +207,9 @@ linters:
             - {pkg: github.com/quorate/quorate/api, desc: "the member knows neither operator nor Kubernetes"}
             - {pkg: k8s.io, desc: "the member knows neither operator nor Kubernetes"}
             - {pkg: sigs.k8s.io, desc: "the member knows neither operator nor Kubernetes"}
-        # Its packages from the bottom up: etcdline, volume, boot, filter, server, restore, control, and member itself.
+        # Its packages from the bottom up: etcdline, volume, boot, clientconn, filter, server, restore, control, and member itself.
         member-etcdline:
-          files: ["**/internal/member/etcdline/*.go", "!$test"]
+          files: ["**/internal/member/etcdline/*.go", "**/internal/member/clientconn/*.go", "!$test"]
           list-mode: lax
           allow: [github.com/quorate/quorate/internal/member/memberapi]
           deny:
@@ -237,7 +237,7 @@ linters:
         member-filter:
           files: ["**/internal/member/filter/*.go", "!$test"]
           list-mode: lax
-          allow: [github.com/quorate/quorate/internal/member/etcdline]
+          allow: [github.com/quorate/quorate/internal/member/clientconn, github.com/quorate/quorate/internal/member/etcdline]
           deny:
             - {pkg: github.com/quorate/quorate/internal/member$, desc: "imports point down"}
             - {pkg: github.com/quorate/quorate/internal/member/, desc: "imports point down"}

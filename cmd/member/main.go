@@ -17,6 +17,7 @@ import (
 
 	"github.com/quorate/quorate/internal/member"
 	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
 )
 
@@ -100,8 +101,6 @@ func parseRunFlags(args []string, usage io.Writer) (server.Config, error) {
 	flags.StringVar(&config.TLSDir, "tls", "/etc/quorate/tls", "directory with the certificates")
 	flags.StringVar(&config.Listen.Host, "listen", "", "IP address to listen on; all addresses if empty")
 	flags.DurationVar(&config.DrainDelay, "drain", 2*time.Second, "how long to continue serving after a stop signal")
-	flags.Var((*tlsModeFlag)(&config.ClientTLS), "client-tls", "mtls or disabled")
-	flags.Var((*tlsModeFlag)(&config.PeerTLS), "peer-tls", "mtls or disabled")
 	flags.BoolVar(&config.SharedCA, "shared-authority", false,
 		"the peer CA also signs other certificates: accept only peers whose certificate is valid for this member's host name")
 	flags.StringVar(&config.TLSMinVersion, "tls-min-version", "", "TLS1.2 (default) or TLS1.3")
@@ -110,12 +109,16 @@ func parseRunFlags(args []string, usage io.Writer) (server.Config, error) {
 		return nil
 	})
 	flags.BoolVar(&config.OptionalClientCerts, "optional-client-certs", false, "serve clients with only a password while authentication is on")
-	flags.BoolVar(&config.JWT, "jwt", false, "issue signed tokens instead of simple ones")
+	flags.Func("plaintext", "also serve clients without TLS: WithPassword or Anonymous", func(s string) error {
+		if config.Plaintext = memberapi.Plaintext(s); config.Plaintext != memberapi.PlaintextWithPassword && config.Plaintext != memberapi.PlaintextAnonymous {
+			return errors.New("want WithPassword or Anonymous")
+		}
+		return nil
+	})
 	flags.Func("etcd", "etcd setting as KEY=VALUE; may be repeated", func(s string) error {
 		config.Options = append(config.Options, s)
 		return nil
 	})
-	config.ClientTLS, config.PeerTLS = true, true
 	if err := flags.Parse(args); err != nil {
 		return server.Config{}, err
 	}
@@ -123,26 +126,4 @@ func parseRunFlags(args []string, usage io.Writer) (server.Config, error) {
 		return server.Config{}, fmt.Errorf("unexpected arguments: %s", strings.Join(rest, " "))
 	}
 	return config, nil
-}
-
-// tlsModeFlag is a flag with the values "mtls" (true) and "disabled" (false).
-type tlsModeFlag bool
-
-func (m *tlsModeFlag) String() string {
-	if m != nil && bool(*m) {
-		return "mtls"
-	}
-	return "disabled"
-}
-
-func (m *tlsModeFlag) Set(s string) error {
-	switch s {
-	case "mtls":
-		*m = true
-	case "disabled":
-		*m = false
-	default:
-		return errors.New("want mtls or disabled")
-	}
-	return nil
 }

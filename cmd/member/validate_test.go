@@ -20,7 +20,7 @@ func TestValidate(t *testing.T) {
 	}{
 		"nothing set":           {},
 		"good settings":         {args: []string{"--etcd=snapshot-count=5000", "--etcd=election-timeout=2000", "--etcd=log-level=warn"}},
-		"all that run takes":    {args: []string{"--name=demo-0", "--namespace=ns", "--client-tls=disabled", "--etcd=max-txn-ops=200"}},
+		"all that run takes":    {args: []string{"--name=demo-0", "--namespace=ns", "--plaintext=WithPassword", "--etcd=max-txn-ops=200"}},
 		"unknown":               {[]string{"--etcd=no-such-setting=1"}, "etcd " + version + ` has no setting "no-such-setting"`},
 		"Quorate's own":         {[]string{"--etcd=data-dir=/elsewhere"}, "set by Quorate"},
 		"the v2 API":            {[]string{"--etcd=enable-v2=true"}, "set by Quorate"},

@@ -53,7 +53,7 @@ func TestEntryCrashesMembers(t *testing.T) {
 			cas := newClusterCAs(t)
 			pods, processes := make([]*pod, c.size), make([]*process, c.size)
 			for i := range pods { // With this interval, the acknowledged writes are only in the log.
-				pods[i] = newPod(t, cas, fmt.Sprintf("demo-%d", i), withoutTLS, withSettings("backend-batch-interval=10m"))
+				pods[i] = newPod(t, cas, fmt.Sprintf("demo-%d", i), withSettings("backend-batch-interval=10m"))
 				processes[i] = pods[i].spawnUntil(memberapi.StateWaiting)
 			}
 			formCluster(t, pods)

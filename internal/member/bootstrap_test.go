@@ -82,7 +82,7 @@ func checkRestartWithoutOperator(t *testing.T, pods []*pod) {
 
 func TestBootstrapOfOne(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, withoutTLS)[0]
+	p := newCluster(t, 1)[0]
 	startTime := time.Now()
 	formCluster(t, []*pod{p})
 	t.Logf("authorization to ready: %v", time.Since(startTime))
@@ -91,7 +91,7 @@ func TestBootstrapOfOne(t *testing.T) {
 // TestAuthorization verifies that repeating an authorization has no effect, and that a different one is rejected.
 func TestAuthorization(t *testing.T) {
 	t.Parallel()
-	pods := newCluster(t, 3, withoutTLS)
+	pods := newCluster(t, 3)
 	p := pods[0]
 	volumeID := p.report().Volume.ID
 	send := func(req memberapi.AuthorizeRequest) error {
@@ -138,7 +138,7 @@ func isRefusal(err error, reason memberapi.Reason) bool {
 // empty, and that the same authorization starts the member.
 func TestInterruptedBootstrapIsAuthorizedAgain(t *testing.T) {
 	t.Parallel()
-	p := newPod(t, newClusterCAs(t), "demo-0", withoutTLS)
+	p := newPod(t, newClusterCAs(t), "demo-0")
 	authorization, err := volume.DeriveIdentity("demo-0", "token", []memberapi.Peer{p.peer()})
 	must(t, err)
 	authorization.Timeline = timeline.Origin{}.Begin(authorization.ClusterID, 0)
@@ -157,7 +157,7 @@ func TestInterruptedBootstrapIsAuthorizedAgain(t *testing.T) {
 // TestDiscard verifies that a bootstrap without a quorum can be discarded and repeated with another token.
 func TestDiscard(t *testing.T) {
 	t.Parallel()
-	pods := newCluster(t, 3, withoutTLS)
+	pods := newCluster(t, 3)
 	p := pods[0]
 	volumeID := p.report().Volume.ID
 	must(t, p.discard("nothing to discard")) // idempotent: a reply may have been lost
@@ -182,7 +182,7 @@ func TestDiscard(t *testing.T) {
 // because it may have voted. Its volume counts as empty only after the bootstrap is discarded.
 func TestEmptiedDuringBootstrap(t *testing.T) {
 	t.Parallel()
-	pods := newCluster(t, 3, withoutTLS)
+	pods := newCluster(t, 3)
 	p := pods[0]
 	must(t, p.authorize("one", pods...))
 	waitFor(t, "etcd", func() bool { return p.report().Etcd != nil })

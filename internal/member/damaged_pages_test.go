@@ -92,7 +92,7 @@ func TestDamagedPageIsProven(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := newSingleMember(t, withoutTLS)
+			p := newSingleMember(t)
 			putPagedKeys(t, p, 0, 40)
 			must(t, p.stop())
 			damage(t, p)
@@ -112,7 +112,7 @@ func TestCrashOfAStableMember(t *testing.T) {
 	for _, cause := range []string{"read", "hash", "cut file", "signal"} {
 		t.Run(cause, func(t *testing.T) {
 			t.Parallel()
-			p := newSingleMember(t, withoutTLS)
+			p := newSingleMember(t)
 			putPagedKeys(t, p, 0, 40)
 			must(t, p.stop())
 			member, c, want := p.spawnUntil(memberapi.StateRunning), p.etcd(), memberapi.ReasonCorruptDatabase
@@ -185,7 +185,7 @@ func TestDamagedPages(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a member many times")
 	}
-	pods := newFormedCluster(t, 3, withoutTLS)
+	pods := newFormedCluster(t, 3)
 	victim, others := pods[0], pods[1:]
 	putPagedKeys(t, victim, 0, 20)
 	earlier := takeSnapshot(t, victim).content
@@ -302,7 +302,7 @@ func TestFullVolumeCausesNoDamage(t *testing.T) {
 	if testing.Short() {
 		t.Skip("fills a volume")
 	}
-	p := newPod(t, newClusterCAs(t), "demo-0", withoutTLS)
+	p := newPod(t, newClusterCAs(t), "demo-0")
 	p.config.Dir = newBoundedVolume(t)
 	member := p.spawnUntil(memberapi.StateWaiting)
 	formCluster(t, []*pod{p})

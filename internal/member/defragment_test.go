@@ -47,7 +47,7 @@ func (p *pod) defragment() memberapi.Etcd {
 // TestDefragment verifies that a defragmented database is smaller and has the same data.
 func TestDefragment(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withoutTLS)
+	p := newSingleMember(t)
 	putKeysParallel(t, p, 800, 64<<10)
 	_, err := p.etcd().Delete(t.Context(), "filled-", clientv3.WithPrefix())
 	must(t, err)
@@ -74,7 +74,7 @@ func TestDefragment(t *testing.T) {
 // writes succeed after the alarm is disarmed.
 func TestNoSpace(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withoutTLS, withSettings("quota-backend-bytes=16777216"))
+	p := newSingleMember(t, withSettings("quota-backend-bytes=16777216"))
 	var err error
 	c := p.etcd()
 	for i := 0; err == nil; i++ {
@@ -103,7 +103,7 @@ func TestNoSpace(t *testing.T) {
 // TestReportsWhileStopping verifies that a report at any moment of a shutdown does not crash the process.
 func TestReportsWhileStopping(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withoutTLS)
+	p := newSingleMember(t)
 	for range 5 {
 		agent, stopped, done := p.member, make(chan struct{}), make(chan struct{})
 		go func() {

@@ -75,7 +75,7 @@ func (p *pod) connectSilentClient() {
 	conn, err := (&net.Dialer{}).DialContext(p.t.Context(), "tcp", p.host+":2379")
 	must(p.t, err)
 	p.t.Cleanup(func() { _ = conn.Close() })
-	if !p.config.ClientTLS {
+	if p.plaintext {
 		_, err = conn.Write([]byte("PRI"))
 		must(p.t, err)
 		return
@@ -99,7 +99,7 @@ func localAddress(t *testing.T, c *clientv3.Client) string {
 // TestDrainRefused verifies that a drain needs an authorized member and a drain ID.
 func TestDrainRefused(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, withoutTLS)[0]
+	p := newCluster(t, 1)[0]
 	_, err := p.control().Drain(t.Context(), memberapi.DrainRequest{DrainID: "first"})
 	requireRefusal(t, err, "never authorized")
 	formCluster(t, []*pod{p})

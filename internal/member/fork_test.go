@@ -90,7 +90,7 @@ func requireOldRevisionRejected(t *testing.T, p *pod, seen int64) {
 // TestForkRejectsOldRevisions forks data that lacks the last writes. The new timeline begins at the lowest safe revision.
 func TestForkRejectsOldRevisions(t *testing.T) {
 	t.Parallel()
-	old := newFormedCluster(t, 3, withoutTLS)
+	old := newFormedCluster(t, 3)
 	lagging, parent := old[2], old[2].authorization().Timeline
 	kept := putKey(t, lagging.etcd(), "lock", "alice")
 	s := takeSnapshot(t, lagging)
@@ -115,7 +115,7 @@ func TestForkRejectsOldRevisions(t *testing.T) {
 		requireOldRevisionRejected(t, pods[0], seen)
 	}
 	for _, replaced := range [][]etcd.ClusterID{nil, {parent.ID}} { // a bootstrap from a backup, and an in-place restore
-		pods, options := newCluster(t, 3, withoutTLS), s.restoreOptions()
+		pods, options := newCluster(t, 3), s.restoreOptions()
 		options.Origin = origin
 		options.Parent, options.Replaces = &parent, replaced
 		restoreInto(t, pods, pods, s, options)
@@ -133,7 +133,7 @@ func TestForkRejectsOldRevisions(t *testing.T) {
 // TestForkAboveCompaction verifies that a fork begins above a compaction that has deleted the last key.
 func TestForkAboveCompaction(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withoutTLS)
+	p := newSingleMember(t)
 	putKeys(t, p, 10, 10)
 	seen := putKey(t, p.etcd(), "lock", "bob")
 	_, err := p.etcd().Compact(t.Context(), seen, clientv3.WithCompactPhysical())
@@ -141,7 +141,7 @@ func TestForkAboveCompaction(t *testing.T) {
 	s := takeSnapshot(t, p).withEdit(t, func(tx *bbolt.Tx) error {
 		return restore.DeleteEntries(tx.Bucket(volume.KeyBucket), func(revision []byte) bool { return revision[7] > 5 })
 	})
-	pods, options := newCluster(t, 1, withoutTLS), s.restoreOptions()
+	pods, options := newCluster(t, 1), s.restoreOptions()
 	options.MinRevision = 1
 	restoreInto(t, pods, pods, s, options)
 	r := pods[0].report()
@@ -172,7 +172,7 @@ func TestSurviveTwiceWithoutWrites(t *testing.T) {
 // TestSurvivorRejectsOldMembers verifies that a returning quorum of the old cluster cannot affect the survivor.
 func TestSurvivorRejectsOldMembers(t *testing.T) {
 	t.Parallel()
-	pods := newFormedCluster(t, 3, withoutTLS)
+	pods := newFormedCluster(t, 3)
 	must(t, stopPods(pods...))
 	p := pods[0]
 	p.restartHalted("lost")
@@ -193,7 +193,7 @@ func TestSurvivorWithLargeDatabase(t *testing.T) {
 		t.Skip("writes 200 MiB")
 	}
 	t.Parallel()
-	p := newPod(t, newClusterCAs(t), "demo-0", withoutTLS)
+	p := newPod(t, newClusterCAs(t), "demo-0")
 	p.config.Dir = newBoundedVolume(t)
 	p.start()
 	formCluster(t, []*pod{p})
@@ -212,7 +212,7 @@ func TestSurvivorWithLargeDatabase(t *testing.T) {
 // is all that it needs.
 func TestSurvivorWithoutRoom(t *testing.T) {
 	t.Parallel()
-	p := newPod(t, newClusterCAs(t), "demo-0", withoutTLS)
+	p := newPod(t, newClusterCAs(t), "demo-0")
 	p.config.Dir = newBoundedVolume(t)
 	p.start()
 	formCluster(t, []*pod{p})

@@ -16,6 +16,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
 )
 
@@ -32,14 +33,14 @@ func (p *pod) httpClients() map[string]*httpClient {
 	clients := map[string]*httpClient{}
 	for name, protocols := range map[string][]string{"HTTP/2.0": {"h2", "http/1.1"}, "HTTP/1.1": {"http/1.1"}, "no ALPN": nil} {
 		transport := &http.Transport{}
-		if p.config.ClientTLS {
+		if !p.plaintext {
 			transport.TLSClientConfig = p.cas.client.clientTLS("root")
 			transport.TLSClientConfig.NextProtos, transport.ForceAttemptHTTP2 = protocols, len(protocols) > 1
 		} else if len(protocols) != 1 {
 			continue
 		}
 		p.t.Cleanup(transport.CloseIdleConnections)
-		clients[name] = &httpClient{t: p.t, url: p.config.ClientURL, http: &http.Client{Transport: transport}}
+		clients[name] = &httpClient{t: p.t, url: p.clientURL(), http: &http.Client{Transport: transport}}
 	}
 	return clients
 }
@@ -97,12 +98,13 @@ func requireLine(t *testing.T, lines *json.Decoder, text string) {
 	}
 }
 
-// runWithAndWithoutTLS runs a test against a single member, once with mutual TLS and once in plain text.
+// runWithAndWithoutTLS runs a test against a single member, once with mutual TLS and once as an anonymous plaintext client.
 func runWithAndWithoutTLS(t *testing.T, test func(t *testing.T, p *pod), change ...func(*server.Config)) {
-	for name, setTLSMode := range map[string]func(*server.Config){"mtls": func(*server.Config) {}, "disabled": withoutTLS} {
+	for name, plaintext := range map[string]bool{"mtls": false, "plaintext": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := newSingleMember(t, append(change, setTLSMode)...)
+			p := newSingleMember(t, append(change, withPlaintext(memberapi.PlaintextAnonymous))...)
+			p.plaintext = plaintext
 			test(t, p)
 		})
 	}
@@ -126,12 +128,12 @@ func TestGateway(t *testing.T) {
 			c.requireOK("/v3/kv/txn", `{"compare":[{"key":"aw==","target":"VALUE","result":"EQUAL","value":"djE="}],
 				"success":[{"request_put":{"key":"aw==","value":"djI="}}]}`, `"succeeded":true`)
 			c.requireOK("/v3/kv/range", `{"key":"aw=="}`, `"value":"djI="`)
-			c.requireOK("/v3/cluster/member/list", `{}`, p.config.ClientURL)
+			c.requireOK("/v3/cluster/member/list", `{}`, p.clientURL())
 		}
 		if strings.Contains(p.logs.String(), singlePortWarning) {
 			t.Error("etcd warns of a port that it does not have")
 		}
-		if p.config.ClientTLS { // some gRPC clients offer HTTP/1.1 too
+		if !p.plaintext { // some gRPC clients offer HTTP/1.1 too
 			tlsConfig := p.cas.client.clientTLS("root")
 			tlsConfig.NextProtos = []string{"h2", "http/1.1"}
 			putKey(t, etcdClientWithTLS(t, tlsConfig, p), "k", "v")
@@ -144,10 +146,10 @@ func TestGatewayWebSocket(t *testing.T) {
 	t.Parallel()
 	runWithAndWithoutTLS(t, func(t *testing.T, p *pod) {
 		dialer := websocket.Dialer{}
-		if p.config.ClientTLS {
+		if !p.plaintext {
 			dialer.TLSClientConfig = p.cas.client.clientTLS("root")
 		}
-		conn, r, err := dialer.DialContext(t.Context(), "ws"+strings.TrimPrefix(p.config.ClientURL, "http")+"/v3/watch", nil)
+		conn, r, err := dialer.DialContext(t.Context(), "ws"+strings.TrimPrefix(p.clientURL(), "http")+"/v3/watch", nil)
 		must(t, err)
 		defer func() { _, _ = r.Body.Close(), conn.Close() }()
 		must(t, conn.WriteMessage(websocket.TextMessage, []byte(`{"create_request":{"key":"aw=="}}`)))
@@ -158,7 +160,7 @@ func TestGatewayWebSocket(t *testing.T) {
 			}
 			putKey(t, p.etcd(), "k", "v1")
 		}
-		single, _, err := dialer.DialContext(t.Context(), "ws"+strings.TrimPrefix(p.config.ClientURL, "http")+"/v3/kv/range", nil)
+		single, _, err := dialer.DialContext(t.Context(), "ws"+strings.TrimPrefix(p.clientURL(), "http")+"/v3/kv/range", nil)
 		must(t, err)
 		defer func() { _ = single.Close() }()
 		must(t, single.SetReadDeadline(time.Now().Add(time.Minute)))
@@ -169,7 +171,7 @@ func TestGatewayWebSocket(t *testing.T) {
 	})
 }
 
-// TestGatewayDrain verifies that a drain ends HTTP watches, fails no request, and lets clients reconnect.
+// TestGatewayDrain verifies that a drain ends HTTP watches without an error, fails no request, and lets clients reconnect.
 func TestGatewayDrain(t *testing.T) {
 	t.Parallel()
 	runWithAndWithoutTLS(t, func(t *testing.T, p *pod) {
@@ -201,7 +203,6 @@ func TestGatewayDrain(t *testing.T) {
 			_, err := p.control().Drain(t.Context(), drainRequest(p, drainID))
 			must(t, err)
 			for name, lines := range watches {
-				requireLine(t, lines, "member is stopping")
 				if err := lines.Decode(&struct{}{}); err != io.EOF {
 					t.Errorf("%s: the watch goes on: %v", name, err)
 				}
@@ -213,7 +214,9 @@ func TestGatewayDrain(t *testing.T) {
 		defer cancel()
 		lines := p.httpClients()["HTTP/1.1"].watch(ctx)
 		must(t, p.stop())
-		requireLine(t, lines, "member is stopping")
+		if err := lines.Decode(&struct{}{}); err == nil {
+			t.Error("the watch has another line after the stop")
+		}
 	})
 }
 
@@ -231,7 +234,8 @@ func TestGatewayAuth(t *testing.T) {
 		c.requireOK("/v3/auth/user/add", `{"name":"root","password":"secret"}`, "revision")
 		c.requireOK("/v3/auth/role/add", `{"name":"root"}`, "revision")
 		c.requireOK("/v3/auth/user/grant", `{"user":"root","role":"root"}`, "revision")
-		c.requireOK("/v3/auth/enable", `{}`, "revision")
+		_, err := etcdClientWithTLS(t, p.cas.client.clientTLS("root"), p).AuthEnable(t.Context())
+		must(t, err)
 		for name, c := range p.httpClients() {
 			if status, _, text, err := c.fetch("/v3/kv/range", `{"key":"aw=="}`); status != http.StatusBadRequest || !strings.Contains(text, "user name is empty") {
 				t.Errorf("%s: without a token: %d %s %v", name, status, text, err)
@@ -241,7 +245,7 @@ func TestGatewayAuth(t *testing.T) {
 			c.token = response.Token
 			c.requireOK("/v3/kv/range", `{"key":"aw=="}`, "revision")
 		}
-		if p.config.ClientTLS { // over gRPC the certificate's common name is the user, for every ALPN offer
+		if !p.plaintext { // over gRPC the certificate's common name is the user, for every ALPN offer
 			for _, protocols := range [][]string{{"h2"}, {"h2", "http/1.1"}} {
 				tlsConfig := p.cas.client.clientTLS("root")
 				tlsConfig.NextProtos = protocols
@@ -256,11 +260,11 @@ func TestGatewayHosts(t *testing.T) {
 	t.Parallel()
 	runWithAndWithoutTLS(t, func(t *testing.T, p *pod) {
 		want := http.StatusMisdirectedRequest
-		if p.config.ClientTLS {
+		if !p.plaintext {
 			want = http.StatusOK
 		}
 		for host, want := range map[string]int{"listed.example:2379": http.StatusOK, "other.example": want} {
-			r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, p.config.ClientURL+"/version", nil)
+			r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, p.clientURL()+"/version", nil)
 			must(t, err)
 			r.Host = host
 			r.Header.Set("Origin", "https://app.example:443")

@@ -16,7 +16,7 @@ import (
 // TestHashKV verifies that the chunked hash equals etcd's hash after random writes, deletions and compactions.
 func TestHashKV(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withoutTLS)
+	p := newSingleMember(t)
 	client, s := p.etcd(), p.member.View().Server
 	seed := time.Now().UnixNano()
 	t.Log("seed", seed)
@@ -66,7 +66,7 @@ func TestHashKV(t *testing.T) {
 // TestHashKVWithoutKeys verifies that a history that ends with the deletion of the last key can be hashed.
 func TestHashKVWithoutKeys(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withoutTLS)
+	p := newSingleMember(t)
 	client := p.etcd()
 	putKey(t, client, "k", "v")
 	last, err := client.Delete(t.Context(), "k")
@@ -81,7 +81,7 @@ func TestHashKVWithoutKeys(t *testing.T) {
 // the operator requested.
 func TestHashKVIsAnswered(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withoutTLS)
+	p := newSingleMember(t)
 	revision := putKey(t, p.etcd(), "k", "v")
 	response, err := p.etcd().HashKV(t.Context(), p.config.ClientURL, 0)
 	must(t, err)
@@ -116,7 +116,7 @@ func TestHashKVIsAnswered(t *testing.T) {
 // evidence that its keys matched those of its peers before a disk corruption.
 func TestHashesOutliveARestart(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withoutTLS)
+	p := newSingleMember(t)
 	waitForHashes := func(hashes int) *memberapi.Etcd {
 		waitFor(t, fmt.Sprint(hashes, " hashes"), func() bool { now := p.report().Etcd; return !now.Comparing.Running && len(now.Hashes) == hashes })
 		return p.report().Etcd
@@ -147,7 +147,7 @@ func TestHashesOutliveARestart(t *testing.T) {
 // TestHashKVEnds verifies that a stopping etcd neither waits for a running hash nor crashes.
 func TestHashKVEnds(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withoutTLS)
+	p := newSingleMember(t)
 	putKeysParallel(t, p, 2000, 16<<10)
 	s, done := p.member.View().Server, make(chan struct{})
 	go func() {

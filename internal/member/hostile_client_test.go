@@ -2,6 +2,7 @@ package member
 
 import (
 	"context"
+	"crypto/tls"
 	"fmt"
 	"io"
 	"net/http"
@@ -15,6 +16,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/types/known/emptypb"
@@ -36,25 +38,29 @@ func TestHostileClient(t *testing.T) {
 		"locks":                         testLocksOfNeighbours,
 		"leases":                        testLeasesOfNeighbours,
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			m := newSharedMember(t)
-			test(t, m)
-			putKey(t, m.green, "/green/last", "still served")
-		})
+		for transport, plaintext := range map[string]bool{"mtls": false, "plaintext": true} {
+			t.Run(name+"/"+transport, func(t *testing.T) {
+				t.Parallel()
+				m := newSharedMemberOver(t, plaintext)
+				test(t, m)
+				putKey(t, m.green, "/green/last", "still served")
+			})
+		}
 	}
 }
 
-// sharedMember has authentication with JWT, and two users with the prefixes /blue/ and /green/.
+// sharedMember has authentication, and two users with the prefixes /blue/ and /green/. They have certificates, or tokens over plaintext.
 type sharedMember struct {
 	*pod
 	ctx               context.Context
 	root, blue, green *clientv3.Client
 }
 
-func newSharedMember(t *testing.T) *sharedMember {
+func newSharedMember(t *testing.T) *sharedMember { return newSharedMemberOver(t, false) }
+
+func newSharedMemberOver(t *testing.T, plaintext bool) *sharedMember {
 	// With larger batches, etcd 3.5 can read a stale user from its buffer shortly after several changes.
-	p := newSingleMember(t, withJWT, withSettings("bcrypt-cost=4", "backend-batch-limit=1"))
+	p := newSingleMember(t, withCheapPasswords, withSettings("backend-batch-limit=1"))
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	t.Cleanup(cancel)
 	m := &sharedMember{pod: p, ctx: ctx, root: p.etcd()}
@@ -62,22 +68,56 @@ func newSharedMember(t *testing.T) *sharedMember {
 		return fmt.Sprint(p.member.View().Server.Server.ClusterVersion()) == etcdline.BinaryVersion().Line()+".0"
 	})
 	p.enablePasswords()
+	p.plaintext = plaintext
 	m.blue, m.green = m.addUser("blue"), m.addUser("green")
 	return m
 }
-
-func (m *sharedMember) succeed(_ any, err error) { m.t.Helper(); must(m.t, err) }
 
 func (m *sharedMember) addUser(name string) *clientv3.Client {
 	m.succeed(m.root.UserAdd(m.ctx, name, "secret"))
 	m.succeed(m.root.RoleAdd(m.ctx, name))
 	m.succeed(m.root.UserGrantRole(m.ctx, name, name))
 	m.succeed(m.root.RoleGrantPermission(m.ctx, name, "/"+name+"/", "/"+name+"0", clientv3.PermissionType(clientv3.PermReadWrite)))
-	return etcdClientWithTLS(m.t, m.cas.client.clientTLS(name), m.pod)
+	config := clientv3.Config{TLS: m.tlsOf(name)}
+	if m.plaintext {
+		config.DialOptions = []grpc.DialOption{grpc.WithPerRPCCredentials(defaultToken(m.logInOnce(name)))}
+	}
+	return newEtcdClient(m.t, config, m.pod)
 }
 
-// webClient returns an HTTP client with the certificate of a user, which has not logged in.
+// defaultToken is sent with each call that has no token of its own.
+type defaultToken string
+
+func (defaultToken) RequireTransportSecurity() bool { return false }
+
+func (d defaultToken) GetRequestMetadata(ctx context.Context, _ ...string) (map[string]string, error) {
+	if own, _ := metadata.FromOutgoingContext(ctx); len(own["token"]) > 0 {
+		return map[string]string{}, nil
+	}
+	return map[string]string{"token": string(d)}, nil
+}
+
+// tlsOf returns the configuration with a user's certificate, or nil for plaintext.
+func (m *sharedMember) tlsOf(name string) *tls.Config {
+	if m.plaintext {
+		return nil
+	}
+	return m.cas.client.clientTLS(name)
+}
+
+// overPlaintext returns the first text for plaintext, and the second for TLS.
+func (m *sharedMember) overPlaintext(plaintext, withTLS string) string {
+	if m.plaintext {
+		return plaintext
+	}
+	return withTLS
+}
+
+// webClient returns an HTTP client that has not logged in. With TLS, it has the certificate of a user.
 func (m *sharedMember) webClient(name string) *httpClient {
+	if m.plaintext {
+		return m.httpClients()["HTTP/1.1"]
+	}
 	c := m.httpClients()["HTTP/2.0"]
 	c.http.Transport.(*http.Transport).TLSClientConfig.Certificates = m.cas.client.clientTLS(name).Certificates
 	return c
@@ -241,10 +281,7 @@ func testLargeMessages(t *testing.T, m *sharedMember) {
 		}
 	}
 
-	dialer := websocket.Dialer{TLSClientConfig: m.cas.client.clientTLS("blue"), Subprotocols: []string{"Bearer", user.token}}
-	socket, _, err := dialer.DialContext(m.ctx, "wss://"+m.host+":2379/v3/lease/keepalive", nil)
-	must(t, err)
-	defer func() { _ = socket.Close() }()
+	socket := m.openWebSocket(m.tlsOf("blue"), "/v3/lease/keepalive", user.token)
 	for range 5 { // The limit applies to each message.
 		must(t, socket.WriteMessage(websocket.TextMessage, []byte(`{"ID": 1`+strings.Repeat(" ", 1<<20)+`}`)))
 		if _, text, err := socket.ReadMessage(); !strings.Contains(string(text), "result") {
@@ -259,18 +296,21 @@ func testLargeMessages(t *testing.T, m *sharedMember) {
 	}
 
 	for _, protocols := range [][]string{{"h2"}, {"h2", "http/1.1"}} {
-		config := m.cas.client.clientTLS("blue")
-		config.NextProtos = protocols
-		conn := etcdClientWithTLS(t, config, m.pod).ActiveConnection()
-		stream, err := conn.NewStream(metadata.AppendToOutgoingContext(m.ctx, "padding", strings.Repeat("x", 1<<20)), &grpc.StreamDesc{},
+		config, transport := m.tlsOf("blue"), insecure.NewCredentials()
+		if config != nil {
+			config.NextProtos = protocols
+			transport = credentials.NewTLS(config)
+		}
+		conn, loggedIn := etcdClientWithTLS(t, config, m.pod).ActiveConnection(), m.logIn("blue")
+		stream, err := conn.NewStream(metadata.AppendToOutgoingContext(loggedIn, "padding", strings.Repeat("x", 1<<20)), &grpc.StreamDesc{},
 			"/etcdserverpb.Maintenance/Status")
 		if err == nil && stream.SendMsg(&pb.StatusRequest{}) == nil && stream.RecvMsg(&pb.StatusResponse{}) == nil {
 			t.Errorf("%v: a header of 1 MiB is accepted", protocols)
 		}
-		plain, err := grpc.NewClient(m.host+":2379", grpc.WithNoProxy(), grpc.WithTransportCredentials(credentials.NewTLS(config)))
+		raw, err := grpc.NewClient(m.host+":2379", grpc.WithNoProxy(), grpc.WithTransportCredentials(transport))
 		must(t, err)
-		m.succeed(pb.NewMaintenanceClient(plain).Status(metadata.AppendToOutgoingContext(m.ctx, "client-api-version", "chosen-label"), &pb.StatusRequest{}))
-		must(t, plain.Close())
+		m.succeed(pb.NewMaintenanceClient(raw).Status(metadata.AppendToOutgoingContext(loggedIn, "client-api-version", "chosen-label"), &pb.StatusRequest{}))
+		must(t, raw.Close())
 	}
 	if strings.Contains(user.requireOK("/metrics", "", "client_api_version"), "chosen-label") {
 		t.Error("a client can add metrics")
@@ -296,5 +336,8 @@ func testOtherPrefixes(t *testing.T, m *sharedMember) {
 	for _, method := range []string{"/v3lockpb.Lock/Lock", "/v3lockpb.Lock/Unlock", "/v3electionpb.Election/Campaign", "/etcdserverpb.Auth/UserAdd"} {
 		m.requireRefused("permission denied", m.invoke(m.blue, method, rawMessage(rawField(1, []byte("/green/k")))))
 	}
-	m.webClient("blue").requireRefusal("/debug/vars", "", "permission denied")
+	web := m.webClient("blue")
+	web.requireRefusal("/debug/vars", "", m.overPlaintext("user name is empty", "permission denied"))
+	web.logIn("blue")
+	web.requireRefusal("/debug/vars", "", "permission denied")
 }

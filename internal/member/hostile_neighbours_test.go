@@ -80,17 +80,17 @@ func (m *sharedMember) logIn(user string) context.Context {
 }
 
 func testDeletedUser(_ *testing.T, m *sharedMember) {
-	token, nameless := m.logIn("blue"), etcdClientWithTLS(m.t, m.cas.client.clientTLS(""), m.pod)
+	token, nameless := m.logIn("blue"), etcdClientWithTLS(m.t, m.tlsOf(""), m.pod)
 	requireCertificateEnded, requireTokenEnded := m.openStreams(m.ctx, m.blue), m.openStreams(token, nameless)
 	m.succeed(m.root.UserDelete(m.ctx, "blue"))
 	requireCertificateEnded()
 	requireTokenEnded()
-	m.requireAllCallsRefused(m.ctx, m.blue, "permission denied")
-	m.requireAllCallsRefused(m.ctx, nameless, "permission denied")
+	m.requireAllCallsRefused(m.ctx, m.blue, m.overPlaintext("invalid auth token", "permission denied"))
+	m.requireAllCallsRefused(m.ctx, nameless, m.overPlaintext("user name is empty", "permission denied"))
 	m.requireAllCallsRefused(token, nameless, "invalid auth token")
 
 	web := m.webClient("blue")
-	web.requireRefusal("/metrics", "", "permission denied")
+	web.requireRefusal("/metrics", "", m.overPlaintext("user name is empty", "permission denied"))
 	web.requireRefusal("/v3/auth/status", "{}", "user name is empty")
 	web.requireOK("/version", "", "etcdserver")
 	web.requireOK("/health", "", `"health":"true"`)
@@ -108,7 +108,7 @@ func testChangedPassword(t *testing.T, m *sharedMember) {
 	<-unaffected
 	m.succeed(m.root.UserChangePassword(m.ctx, "blue", "other"))
 	requireEnded()
-	m.requireAllCallsRefused(token, m.blue, "revision of auth store is old")
+	m.requireAllCallsRefused(token, m.blue, "invalid auth token")
 	putKey(t, m.green, "/green/k", "v")
 	if response := <-unaffected; len(response.Events) != 1 {
 		t.Errorf("the watch of another user has ended: %v", response.Err())
@@ -146,7 +146,7 @@ func testLocksOfNeighbours(t *testing.T, m *sharedMember) {
 			releases = append(releases, func() { m.succeed(c.Revoke(m.ctx, clientv3.LeaseID(holder))); must(t, <-waited) })
 		}
 	}
-	m.addUser("red") // outdates the tokens of the waiting calls
+	m.addUser("red") // raises the auth revision under the waiting calls
 	for _, release := range slices.Backward(releases) {
 		release()
 	}

@@ -14,7 +14,6 @@ import (
 
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
@@ -34,17 +33,10 @@ func shrinkSegments(size *int64) {
 // testVolumeID is the ID in the records that tests write themselves.
 const testVolumeID = "3b0f1d8e-5f0e-4d53-8d5c-0e5a3f8a7c11"
 
-// withoutTLS disables TLS on a member's etcd ports.
-func withoutTLS(c *server.Config) {
-	c.PeerTLS, c.ClientTLS = false, false
-	c.PeerURL = "http://" + c.Listen.Host + ":2380"
-	c.ClientURL = "http://" + c.Listen.Host + ":2379"
-}
-
 // newStoppedMemberWithKeys returns the stopped pod of a single-member cluster with 50 keys.
 func newStoppedMemberWithKeys(t *testing.T) *pod {
 	t.Helper()
-	p := newSingleMember(t, withoutTLS)
+	p := newSingleMember(t)
 	c := p.etcd()
 	for i := range 50 {
 		putKey(t, c, fmt.Sprintf("key-%d", i), "value")

@@ -53,7 +53,7 @@ func TestJoinInterrupted(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			voter, p, req := newClusterWithLearner(t, withoutTLS)
+			voter, p, req := newClusterWithLearner(t)
 			c.prepare(t, p, req)
 			p.start()
 			if c.wantWaiting {
@@ -82,7 +82,7 @@ func TestJoinInterrupted(t *testing.T) {
 // entries under its ID.
 func TestLearnerEmptied(t *testing.T) {
 	t.Parallel()
-	_, p, req := newClusterWithLearner(t, withoutTLS)
+	_, p, req := newClusterWithLearner(t)
 	p.start()
 	must(t, p.join(req))
 	waitFor(t, "etcd", func() bool { return p.report().Etcd != nil })
@@ -99,7 +99,7 @@ func TestLearnerEmptied(t *testing.T) {
 // lists only one other member.
 func TestLearnerThatKnowsOneMember(t *testing.T) {
 	t.Parallel()
-	voter, p, req := newClusterWithLearner(t, withoutTLS)
+	voter, p, req := newClusterWithLearner(t)
 	initialCluster, err := volume.InitialCluster(voter.authorization(), zap.NewNop())
 	must(t, err)
 	confChanges, err := volume.InitialConfChanges(initialCluster)
@@ -161,7 +161,7 @@ func TestJoinKilledAtAnyTime(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			voter, p, req := newClusterWithLearner(t, withoutTLS)
+			voter, p, req := newClusterWithLearner(t)
 			putKeysParallel(t, voter, c.keys, c.size)
 			killsByStage := map[string]int{}
 			for range 12 {

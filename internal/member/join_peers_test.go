@@ -24,9 +24,9 @@ func TestJoinWithUnreachablePeer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			pods := newFormedCluster(t, 3, withoutTLS)
+			pods := newFormedCluster(t, 3)
 			putKeys(t, pods[0], c.writes, 100)
-			p := newMember(t, pods, withoutTLS)
+			p := newMember(t, pods)
 			p.start()
 			req := addLearner(t, pods, p)
 			leader, followers := waitForLeader(t, pods)

@@ -14,7 +14,7 @@ import (
 // TestJoinRefusals verifies that repeating a join has no effect, and that an invalid or different join is rejected.
 func TestJoinRefusals(t *testing.T) {
 	t.Parallel()
-	voter, p, valid := newClusterWithLearner(t, withoutTLS)
+	voter, p, valid := newClusterWithLearner(t)
 	p.start()
 	valid.VolumeID = p.report().Volume.ID
 	send := func(change func(*memberapi.JoinRequest)) error {
@@ -61,7 +61,7 @@ func TestJoinRefusals(t *testing.T) {
 // TestJoinLeavesForeignDataAlone verifies that a join does not wipe a volume with unauthorized data.
 func TestJoinLeavesForeignDataAlone(t *testing.T) {
 	t.Parallel()
-	_, p, req := newClusterWithLearner(t, withoutTLS)
+	_, p, req := newClusterWithLearner(t)
 	p.writeJoinRecord(req, true)
 	must(t, p.layout().WriteLearnerData(memberapi.Authorization{ClusterID: 1, MemberID: 2}, p.log))
 	must(t, volume.Record{ID: testVolumeID, Owner: volume.HostOf(p.config.PeerURL)}.Write(p.layout()))
@@ -74,7 +74,7 @@ func TestJoinLeavesForeignDataAlone(t *testing.T) {
 
 func TestJoinThatCannotBeRecordedStartsNothing(t *testing.T) {
 	t.Parallel()
-	voter, p, req := newClusterWithLearner(t, withoutTLS)
+	voter, p, req := newClusterWithLearner(t)
 	p.start()
 	withUnwritableRecord(t, p, func() {
 		requireRefusal(t, p.join(req), "cannot be recorded")
@@ -87,7 +87,7 @@ func TestJoinThatCannotBeRecordedStartsNothing(t *testing.T) {
 // TestCorruptMembersAreNamed verifies that Etcd.Corrupt lists the members of CORRUPT alarms and of no other alarm.
 func TestCorruptMembersAreNamed(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withoutTLS)
+	p := newSingleMember(t)
 	raiseAlarm(t, p, etcdserverpb.AlarmType_NOSPACE, 7)
 	if r := p.report(); r.Etcd.Corrupt != nil || !slices.Equal(r.Etcd.Alarms, []string{"NOSPACE"}) {
 		t.Errorf("got %+v", r.Etcd)

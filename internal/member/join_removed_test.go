@@ -94,7 +94,7 @@ func TestLeave(t *testing.T) {
 // Any other response, or none, is no evidence.
 func TestOnlyAnAppliedRemovalIsBelieved(t *testing.T) {
 	t.Parallel()
-	voter, p, req := newClusterWithLearner(t, withoutTLS)
+	voter, p, req := newClusterWithLearner(t)
 	authorization := p.writeJoinRecord(req, false)
 	client := &http.Client{Timeout: 5 * time.Second}
 	defer client.CloseIdleConnections()

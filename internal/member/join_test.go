@@ -183,7 +183,7 @@ func TestJoinFromSnapshot(t *testing.T) {
 // the learner can still be promoted immediately.
 func TestJoinByALargeDatabase(t *testing.T) {
 	t.Parallel()
-	voter, p, req := newClusterWithLearner(t, withoutTLS)
+	voter, p, req := newClusterWithLearner(t)
 	putKeysParallel(t, voter, 1+server.QuickRestartBytes/100_000, 100_000)
 	p.isRestartFaster = func(*server.Server) bool { return false }
 	p.start()
@@ -205,7 +205,7 @@ func TestJoinByALargeDatabase(t *testing.T) {
 // race inside etcd decides whether the restart is needed.
 func TestJoinByALargeDatabaseThatLoadsQuickly(t *testing.T) {
 	t.Parallel()
-	voter, p, req := newClusterWithLearner(t, withoutTLS)
+	voter, p, req := newClusterWithLearner(t)
 	putKeysParallel(t, voter, 1+server.QuickRestartBytes/100_000, 100_000)
 	startTime := time.Now()
 	p.isRestartFaster = func(s *server.Server) bool {

@@ -32,7 +32,7 @@ func newBoundedCluster(t *testing.T, n int, settings ...string) (pods []*pod, pr
 	}
 	cas := newClusterCAs(t)
 	for i := range n {
-		p := newPod(t, cas, fmt.Sprintf("demo-%d", i), withoutTLS, withLongElectionTimeout, withSettings(settings...))
+		p := newPod(t, cas, fmt.Sprintf("demo-%d", i), withLongElectionTimeout, withSettings(settings...))
 		p.config.Dir, p.env = newBoundedVolume(t), []string{realSegmentsEnv + "=1", "GOMEMLIMIT=256MiB"}
 		pods, processes = append(pods, p), append(processes, p.spawnUntil(memberapi.StateWaiting))
 	}

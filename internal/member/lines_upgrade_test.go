@@ -205,7 +205,7 @@ func newProcessCluster(t *testing.T, line string) *processCluster {
 	cas := newClusterCAs(t)
 	cluster := &processCluster{t: t, running: map[*pod]*process{}}
 	for i := range 3 {
-		p := newPod(t, cas, fmt.Sprintf("demo-%d", i), withoutTLS)
+		p := newPod(t, cas, fmt.Sprintf("demo-%d", i))
 		cluster.pods = append(cluster.pods, p)
 		cluster.restart(p, line)
 		p.awaitState(memberapi.StateWaiting)
@@ -224,7 +224,7 @@ func newFormedProcessCluster(t *testing.T, line string) *processCluster {
 // join adds a voter that runs the given release line.
 func (c *processCluster) join(line string) {
 	c.t.Helper()
-	p := newMember(c.t, c.pods, withoutTLS)
+	p := newMember(c.t, c.pods)
 	c.restart(p, line)
 	req := addLearner(c.t, c.pods, p)
 	p.joinAndRun(req)

@@ -25,7 +25,7 @@ import (
 // process must not inspect the volume until the old one exits, and must then start as the same member.
 func TestNextProcessWaitsForTheOldOne(t *testing.T) {
 	t.Parallel()
-	pods := newFormedCluster(t, 3, withoutTLS)
+	pods := newFormedCluster(t, 3)
 	p := pods[2]
 	must(t, p.stop())
 	old := p.spawn()
@@ -188,7 +188,7 @@ func dropAppliedEntries(t *testing.T, p *pod, count uint64) {
 // from the leader and has the same keys.
 func TestDatabaseAheadOfItsLog(t *testing.T) {
 	t.Parallel()
-	pods := newFormedCluster(t, 3, withoutTLS)
+	pods := newFormedCluster(t, 3)
 	for i := range 40 {
 		putKey(t, pods[0].etcd(), fmt.Sprintf("key-%d", i%7), fmt.Sprint(i))
 	}
@@ -238,7 +238,7 @@ func TestSuspectedLossIsCleared(t *testing.T) {
 // the next writes.
 func TestSurviveAheadOfTheLog(t *testing.T) {
 	t.Parallel()
-	pods := newFormedCluster(t, 3, withoutTLS)
+	pods := newFormedCluster(t, 3)
 	for i := range 40 {
 		putKey(t, pods[0].etcd(), fmt.Sprintf("before-%d", i), "v")
 	}

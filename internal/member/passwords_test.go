@@ -2,14 +2,13 @@ package member
 
 import (
 	"context"
-	"crypto/rand"
 	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -18,9 +17,12 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3rpc"
-	"go.uber.org/zap"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
@@ -28,27 +30,63 @@ import (
 
 func withOptionalCerts(c *server.Config) { c.OptionalClientCerts = true }
 
-func withJWT(c *server.Config) { c.JWT = true }
+func withPlaintext(policy memberapi.Plaintext) func(*server.Config) {
+	return func(c *server.Config) { c.Plaintext = policy }
+}
+
+// runWithoutCertificate runs a test for each way to connect with only a password. setUp makes another member like the first.
+func runWithoutCertificate(t *testing.T, test func(t *testing.T, p *pod, setUp func(*server.Config))) {
+	for name, setUp := range map[string]func(*server.Config){"tls": withOptionalCerts, "plaintext": withPlaintext(memberapi.PlaintextWithPassword)} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(t, newSingleMember(t, setUp, withSettings("bcrypt-cost=4")), setUp)
+		})
+	}
+}
 
 // enablePasswords turns authentication on, with the users root and app.
 func (p *pod) enablePasswords() {
-	c := p.httpClients()["HTTP/1.1"]
-	c.requireOK("/v3/auth/user/add", `{"name":"root","password":"secret"}`, "revision")
-	c.requireOK("/v3/auth/user/add", `{"name":"app","password":"secret"}`, "revision")
-	c.requireOK("/v3/auth/user/grant", `{"user":"root","role":"root"}`, "revision")
-	c.requireOK("/v3/auth/enable", `{}`, "revision")
+	c, ctx := etcdClientWithTLS(p.t, p.cas.client.clientTLS("root"), p), p.t.Context()
+	p.succeed(c.UserAdd(ctx, "root", "secret"))
+	p.succeed(c.UserAdd(ctx, "app", "secret"))
+	p.succeed(c.UserGrantRole(ctx, "root", "root"))
+	p.succeed(c.AuthEnable(ctx))
 }
 
+func (p *pod) succeed(_ any, err error) { p.t.Helper(); must(p.t, err) }
+
+// tlsWithoutCert returns nil if the member serves plaintext.
 func (p *pod) tlsWithoutCert() *tls.Config {
+	if p.config.Plaintext != "" {
+		return nil
+	}
 	return &tls.Config{RootCAs: p.cas.client.clientTLS("unused").RootCAs}
 }
 
+// httpClientsWithoutCert use plaintext if the member serves it.
 func (p *pod) httpClientsWithoutCert() map[string]*httpClient {
-	clients := p.httpClients()
+	view := *p
+	view.plaintext = p.config.Plaintext != ""
+	clients := view.httpClients()
 	for _, c := range clients {
-		c.http.Transport.(*http.Transport).TLSClientConfig.Certificates = nil
+		if config := c.http.Transport.(*http.Transport).TLSClientConfig; config != nil {
+			config.Certificates = nil
+		}
 	}
 	return clients
+}
+
+// openWebSocket connects without TLS if config is nil.
+func (p *pod) openWebSocket(config *tls.Config, path, token string) *websocket.Conn {
+	p.t.Helper()
+	dialer, scheme := websocket.Dialer{TLSClientConfig: config, Subprotocols: []string{"Bearer", token}}, "wss://"
+	if config == nil {
+		scheme = "ws://"
+	}
+	socket, _, err := dialer.DialContext(p.t.Context(), scheme+p.host+":2379"+path, nil)
+	must(p.t, err)
+	p.t.Cleanup(func() { _ = socket.Close() })
+	return socket
 }
 
 func (c *httpClient) logIn(user string) {
@@ -64,20 +102,23 @@ func (c *httpClient) requireRefusal(path, body, text string) {
 	}
 }
 
-// requireAllRefused calls every RPC of this etcd release and the HTTP endpoints without a certificate, except logins and /version.
+// requireAllRefused calls every RPC of this etcd release and the HTTP endpoints without a certificate, except the public ones.
 func (p *pod) requireAllRefused(token, text string) {
 	p.t.Helper()
 	methods := []string{"/v3lockpb.Lock/Lock", "/v3electionpb.Election/Observe"}
 	for name, service := range v3rpc.Server(p.member.View().Server.Server, nil, nil).GetServiceInfo() {
 		for _, m := range service.Methods {
-			if m.Name != "Authenticate" {
+			if strings.HasPrefix(name, "etcdserverpb") && m.Name != "Authenticate" && m.Name != "Watch" {
 				methods = append(methods, "/"+name+"/"+m.Name)
 			}
 		}
 	}
-	ctx, cancel := context.WithTimeout(metadata.AppendToOutgoingContext(p.t.Context(), "token", token), 20*time.Second)
+	ctx, cancel := context.WithTimeout(p.t.Context(), time.Minute)
 	defer cancel()
-	conn := etcdClientWithTLS(p.t, p.tlsWithoutCert(), p).ActiveConnection()
+	if token != "" {
+		ctx = metadata.AppendToOutgoingContext(ctx, "token", token)
+	}
+	conn := p.dialWithoutCert()
 	for _, method := range methods {
 		stream, err := conn.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, method)
 		must(p.t, err)
@@ -85,183 +126,175 @@ func (p *pod) requireAllRefused(token, text string) {
 			p.t.Fatalf("%s: got %v, want %s", method, err, text)
 		}
 	}
+	if _, err := pb.NewKVClient(conn).Put(ctx, &pb.PutRequest{Key: []byte("k"), Value: make([]byte, 1<<20)}); !strings.Contains(fmt.Sprint(err), text) {
+		p.t.Errorf("a large put: got %v, want %s", err, text)
+	}
+	if response, err := startRawWatch(ctx, p.t, conn, "k").Recv(); err == nil && !response.Canceled || !strings.Contains(fmt.Sprint(response, err), text) {
+		p.t.Errorf("a watch: got %v, %v, want %s", response, err, text)
+	}
 	for _, c := range p.httpClientsWithoutCert() {
 		c.token = token
-		for _, path := range []string{"/metrics", "/health", "/debug/vars", "/version/../metrics", "/v3/auth/authenticate"} {
+		for _, path := range []string{"/metrics", "/debug/vars", "/version/../metrics"} {
 			c.requireRefusal(path, "", text)
 		}
-		for _, path := range []string{"/v3/kv/range", "/v3beta/lease/grant", "/v3/watch", "/v3/auth/status", "/v3/auth/authenticate/../status"} {
+		for _, path := range []string{"/v3/kv/range", "/v3beta/lease/grant", "/v3/auth/status"} {
 			c.requireRefusal(path, "{}", text)
 		}
 	}
 }
 
+// dialWithoutCert avoids etcd's client, which retries and logs in.
+func (p *pod) dialWithoutCert() *grpc.ClientConn {
+	transport := insecure.NewCredentials()
+	if config := p.tlsWithoutCert(); config != nil {
+		transport = credentials.NewTLS(config)
+	}
+	conn, err := grpc.NewClient(p.host+":2379", grpc.WithNoProxy(), grpc.WithTransportCredentials(transport))
+	must(p.t, err)
+	p.t.Cleanup(func() { _ = conn.Close() })
+	return conn
+}
+
+// startRawWatch leaves it to Recv to return the status of the stream.
+func startRawWatch(ctx context.Context, t *testing.T, conn *grpc.ClientConn, key string) pb.Watch_WatchClient {
+	t.Helper()
+	stream, err := pb.NewWatchClient(conn).Watch(ctx)
+	must(t, err)
+	_ = stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: &pb.WatchCreateRequest{Key: []byte(key)}}})
+	return stream
+}
+
 // TestPasswordAlone verifies that a client without a certificate is served only with a valid token.
 func TestPasswordAlone(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withOptionalCerts)
-	p.requireAllRefused("", "authentication is off")
-	p.enablePasswords()
-	p.requireAllRefused("", "user name is empty")
-	p.requireAllRefused("forged.1", "invalid auth token")
-	p.requireAllRefused("forged.1000000", "invalid auth token")
-	for _, c := range p.httpClientsWithoutCert() {
-		c.requireOK("/version", "", "etcdserver")
-		c.requireRefusal("/v3/auth/authenticate", `{"name":"root","password":"wrong"}`, "authentication failed")
-		c.requireRefusal("/v3/auth/authenticate", strings.Repeat(" ", 5000), "too large")
-		c.logIn("app")
-		c.requireRefusal("/v3/kv/put", `{"key":"aw=="}`, "permission denied")
-		c.logIn("root")
-		c.requireOK("/v3/kv/put", `{"key":"aw=="}`, "revision")
-	}
-
-	c, err := clientv3.New(clientv3.Config{Endpoints: []string{p.config.ClientURL}, TLS: p.tlsWithoutCert(), Username: "root", Password: "secret",
-		Logger: zap.NewNop(), DialOptions: []grpc.DialOption{grpc.WithNoProxy()}})
-	must(t, err)
-	defer func() { _ = c.Close() }()
-	events := c.Watch(t.Context(), "watched", clientv3.WithCreatedNotify())
-	<-events
-	for _, interrupt := range []func(){
-		func() { _, err = p.control().Drain(t.Context(), drainRequest(p, "drain")); must(t, err) },
-		func() { p.restart(); awaitReady(p) }, // The client must log in again.
-	} {
-		interrupt()
-		putKey(t, c, "watched", strings.Repeat("v", 1<<20))
-		if r := <-events; len(r.Events) != 1 {
-			t.Errorf("the watch did not resume: %d events, %v", len(r.Events), r.Err())
+	runWithoutCertificate(t, func(t *testing.T, p *pod, _ func(*server.Config)) {
+		p.requireAllRefused("", "authentication is off")
+		p.httpClientsWithoutCert()["HTTP/1.1"].requireRefusal("/health", "", "authentication is off")
+		p.enablePasswords()
+		p.requireAllRefused("", "user name is empty")
+		p.requireAllRefused("forged.1", "invalid auth token")
+		p.requireAllRefused("forged.1000000", "invalid auth token")
+		for _, c := range p.httpClientsWithoutCert() {
+			c.requireOK("/version", "", "etcdserver")
+			c.requireOK("/health", "", `"health":"true"`)
+			c.requireRefusal("/v3/auth/authenticate", `{"name":"root","password":"wrong"}`, "authentication failed")
+			c.requireRefusal("/v3/auth/authenticate", `{"name":"unknown","password":"secret"}`, "authentication failed")
+			c.requireRefusal("/v3/auth/authenticate", strings.Repeat(" ", 5000), "too large")
+			c.logIn("app")
+			c.requireRefusal("/v3/kv/put", `{"key":"aw=="}`, "permission denied")
+			c.logIn("root")
+			c.requireOK("/v3/kv/put", `{"key":"aw=="}`, "revision")
 		}
-	}
 
-	putKey(t, p.etcd(), "k", "a certificate still names its user")
-	if _, err := etcdClientWithTLS(t, p.cas.client.clientTLS("app"), p).Put(t.Context(), "k", "v"); !strings.Contains(fmt.Sprint(err), "permission denied") {
-		t.Errorf("with the certificate of app: %v", err)
-	}
-	forged := p.httpClients()["HTTP/1.1"]
-	forged.http.Transport.(*http.Transport).TLSClientConfig.Certificates = newTestCA(t, "clients").clientTLS("root").Certificates
-	if _, _, _, err := forged.fetch("/version", ""); err == nil {
-		t.Error("a certificate of another CA is accepted")
-	}
+		c := newEtcdClient(t, clientv3.Config{TLS: p.tlsWithoutCert(), Username: "root", Password: "secret"}, p)
+		events := c.Watch(t.Context(), "watched", clientv3.WithCreatedNotify())
+		<-events
+		for _, interrupt := range []func(){func() { p.succeed(p.control().Drain(t.Context(), drainRequest(p, "drain"))) }, p.restart} {
+			interrupt()
+			putKey(t, c, "watched", strings.Repeat("v", 1<<20))
+			if r := <-events; len(r.Events) != 1 {
+				t.Errorf("the watch did not resume: %d events, %v", len(r.Events), r.Err())
+			}
+		}
+
+		putKey(t, p.etcd(), "k", "a certificate still names its user")
+		if _, err := etcdClientWithTLS(t, p.cas.client.clientTLS("app"), p).Put(t.Context(), "k", "v"); !strings.Contains(fmt.Sprint(err), "permission denied") {
+			t.Errorf("with the certificate of app: %v", err)
+		}
+		forged := p.httpClients()["HTTP/1.1"]
+		forged.http.Transport.(*http.Transport).TLSClientConfig.Certificates = newTestCA(t, "clients").clientTLS("root").Certificates
+		if _, _, _, err := forged.fetch("/version", ""); err == nil {
+			t.Error("a certificate of another CA is accepted")
+		}
+	})
 }
 
 // TestPasswordAloneEndsWithAuth verifies that open streams deliver nothing after authentication is turned off, and
 // that a cluster which is restored without authentication refuses these clients.
 func TestPasswordAloneEndsWithAuth(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withOptionalCerts, withJWT)
-	snapshot := takeSnapshot(t, p)
-	p.enablePasswords()
-	var token string
-	receivers := map[string]func() error{}
-	for name, c := range p.httpClientsWithoutCert() {
-		c.logIn("root")
-		lines := c.watch(t.Context())
-		token, receivers[name] = c.token, func() error { return lines.Decode(&struct{}{}) }
-	}
-	stream, err := pb.NewWatchClient(etcdClientWithTLS(t, p.tlsWithoutCert(), p).ActiveConnection()).
-		Watch(metadata.AppendToOutgoingContext(t.Context(), "token", token))
-	must(t, err)
-	must(t, stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: &pb.WatchCreateRequest{Key: []byte("k")}}}))
-	receivers["gRPC"] = func() error { _, err := stream.Recv(); return err }
-	dialer := websocket.Dialer{TLSClientConfig: p.tlsWithoutCert(), Subprotocols: []string{"Bearer", token}}
-	socket, _, err := dialer.DialContext(t.Context(), "wss://"+p.host+":2379/v3/watch", nil)
-	must(t, err)
-	defer func() { _ = socket.Close() }()
-	must(t, socket.WriteMessage(websocket.TextMessage, []byte(`{"create_request":{"key":"aw=="}}`)))
-	receivers["WebSocket"] = func() error { return socket.ReadJSON(&struct{}{}) }
-	must(t, errors.Join(receivers["gRPC"](), receivers["WebSocket"]()))
-
-	_, err = p.etcd().AuthDisable(t.Context())
-	must(t, err)
-	putKey(t, p.etcd(), "k", "v")
-	for name, receive := range receivers {
-		if receive() == nil {
-			t.Errorf("%s: the watch goes on", name)
+	runWithoutCertificate(t, func(t *testing.T, p *pod, setUp func(*server.Config)) {
+		snapshot := takeSnapshot(t, p)
+		p.enablePasswords()
+		var token string
+		receivers := map[string]func() error{}
+		for name, c := range p.httpClientsWithoutCert() {
+			c.logIn("root")
+			lines := c.watch(t.Context())
+			token, receivers[name] = c.token, func() error { return lines.Decode(&struct{}{}) }
 		}
-	}
-	p.requireAllRefused(token, "authentication is off")
+		stream := startRawWatch(metadata.AppendToOutgoingContext(t.Context(), "token", token), t, p.dialWithoutCert(), "k")
+		receivers["gRPC"] = func() error { _, err := stream.Recv(); return err }
+		socket := p.openWebSocket(p.tlsWithoutCert(), "/v3/watch", token)
+		must(t, socket.WriteMessage(websocket.TextMessage, []byte(`{"create_request":{"key":"aw=="}}`)))
+		receivers["WebSocket"] = func() error { return socket.ReadJSON(&struct{}{}) }
+		stranger := startRawWatch(t.Context(), t, p.dialWithoutCert(), "k")
+		must(t, errors.Join(receivers["gRPC"](), receivers["WebSocket"](), stranger.RecvMsg(&pb.WatchResponse{})))
+		receivers["a stream without a login"] = func() error {
+			_ = stranger.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: &pb.WatchCreateRequest{Key: []byte("k")}}})
+			return stranger.RecvMsg(&pb.WatchResponse{})
+		}
 
-	restored := newCluster(t, 1, withOptionalCerts, withJWT)
-	restoreInto(t, restored, restored, snapshot, snapshot.restoreOptions())
-	restored[0].requireAllRefused(token, "authentication is off")
+		p.succeed(p.etcd().AuthDisable(t.Context()))
+		putKey(t, p.etcd(), "k", "v")
+		for name, receive := range receivers {
+			if receive() == nil {
+				t.Errorf("%s: the watch goes on", name)
+			}
+		}
+		p.requireAllRefused(token, "authentication is off")
+
+		restored := newCluster(t, 1, setUp)
+		restoreInto(t, restored, restored, snapshot, snapshot.restoreOptions())
+		restored[0].requireAllRefused(token, "authentication is off")
+	})
 }
 
-// TestAnonymousClientsAreLimited verifies the limits on connections and requests before a login, which spare other clients.
+// TestAnonymousClientsAreLimited verifies the limits on connections, requests and bytes before a login, which spare other clients.
 func TestAnonymousClientsAreLimited(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withOptionalCerts)
-	p.enablePasswords()
-	c, config := p.httpClientsWithoutCert()["HTTP/2.0"], p.tlsWithoutCert()
-	c.logIn("root")
-	lines := c.watch(t.Context())
-	ended := make(chan error, 200)
-	conn := etcdClientWithTLS(t, config, p).ActiveConnection()
-	for range 17 {
-		stream, err := conn.NewStream(t.Context(), &grpc.StreamDesc{ClientStreams: true}, "/etcdserverpb.Auth/Authenticate")
-		must(t, err)
-		go func() { ended <- stream.RecvMsg(&pb.AuthenticateResponse{}) }()
-	}
-	waitFor(t, "the end of one unfinished login", func() bool { return len(ended) == 1 })
-	for range 140 {
-		conn, err := tls.Dial("tcp", p.host+":2379", config)
-		must(t, err)
-		defer func() { _ = conn.Close() }()
-		go func() { _, err := io.ReadAll(conn); ended <- err }()
-	}
-	waitFor(t, "the end of the oldest connections", func() bool { return len(ended) >= 17+140-128 })
-	putKey(t, p.etcd(), "k", "v1")
-	requireLine(t, lines, `"value":"djE="`)
-}
+	runWithoutCertificate(t, func(t *testing.T, p *pod, _ func(*server.Config)) {
+		p.enablePasswords()
+		c := p.httpClientsWithoutCert()["HTTP/1.1"]
+		c.logIn("root")
+		lines := c.watch(t.Context())
 
-// TestJWT verifies that a token outlives a restart, but not its user, a restore, or the key.
-func TestJWT(t *testing.T) {
-	t.Parallel()
-	p := newSingleMember(t, withJWT, withOptionalCerts)
-	p.enablePasswords()
-	app, root := p.httpClientsWithoutCert()["HTTP/1.1"], p.httpClients()["HTTP/1.1"]
-	app.logIn("app")
-	_, err := p.etcd().UserDelete(t.Context(), "app")
-	must(t, err)
-	app.requireRefusal("/v3/lease/grant", `{"TTL":60}`, "invalid auth token")
-	root.logIn("root")
-	p.restart()
-	awaitReady(p)
-	root.requireOK("/v3/kv/put", `{"key":"aw=="}`, "revision")
-
-	snapshot, restored := takeSnapshot(t, p), []*pod{newPod(t, p.cas, "demo-0", withJWT)}
-	restored[0].start()
-	restored[0].awaitState(memberapi.StateWaiting)
-	restoreInto(t, restored, restored, snapshot, snapshot.restoreOptions())
-	c := restored[0].httpClients()["HTTP/1.1"]
-	c.token = root.token
-	c.requireRefusal("/v3/kv/put", `{"key":"aw=="}`, "invalid auth token")
-
-	must(t, os.WriteFile(p.config.TLSFile("token.key"), []byte(rand.Text()+rand.Text()), 0o600))
-	waitFor(t, "the report of the new key", func() bool { return p.report().Trust.TokenKeyChanged })
-	p.restart()
-	awaitReady(p)
-	root.requireRefusal("/v3/kv/put", `{"key":"aw=="}`, "invalid auth token")
-	if p.report().Trust.TokenKeyChanged {
-		t.Error("the member asks for another restart")
-	}
-}
-
-// TestJWTRollout verifies that members with JWT accept each other's tokens, and that their logins give no access to a
-// member that still has simple tokens.
-func TestJWTRollout(t *testing.T) {
-	t.Parallel()
-	pods := newFormedCluster(t, 3, withOptionalCerts, func(c *server.Config) { c.JWT = !strings.HasSuffix(string(c.Name), "2") })
-	pods[0].enablePasswords()
-	first, second := pods[0].httpClients()["HTTP/1.1"], pods[1].httpClients()["HTTP/1.1"]
-	first.logIn("root")
-	for _, p := range pods {
-		waitFor(t, "authentication", p.member.View().Server.Server.AuthStore().IsAuthEnabled)
-	}
-	second.token = first.token
-	second.requireOK("/v3/kv/put", `{"key":"aw=="}`, "revision")
-	for path, c := range map[string]*httpClient{"/v3/kv/range": pods[2].httpClients()["HTTP/1.1"], "/metrics": pods[2].httpClientsWithoutCert()["HTTP/1.1"]} {
-		for index := range pods[1].member.View().Server.Server.CommittedIndex() {
-			c.token = fmt.Sprintf(".%d", index)
-			c.requireRefusal(path, `{"key":"aw=="}`, "invalid auth token")
+		flooded := make(chan error, 1)
+		go func() {
+			_, err := pb.NewAuthClient(p.dialWithoutCert()).Authenticate(t.Context(), &pb.AuthenticateRequest{Name: strings.Repeat("n", 1<<20)})
+			flooded <- err
+		}()
+		if err := <-flooded; status.Code(err) != codes.Unavailable {
+			t.Errorf("the member has read a login of 1 MiB: %v", err)
 		}
+
+		ended, conn := make(chan error, 200), p.dialWithoutCert()
+		for range 17 {
+			stream, err := conn.NewStream(t.Context(), &grpc.StreamDesc{ClientStreams: true}, "/etcdserverpb.Auth/Authenticate")
+			must(t, err)
+			go func() { ended <- stream.RecvMsg(&pb.AuthenticateResponse{}) }()
+		}
+		waitFor(t, "the end of one unfinished login", func() bool { return len(ended) == 1 })
+		for range 140 {
+			conn := p.openUnfinishedRequest()
+			go func() { _, err := io.ReadAll(conn); ended <- err }()
+		}
+		waitFor(t, "the end of the oldest connections", func() bool { return len(ended) >= 17+140-128 })
+		putKey(t, p.etcd(), "k", "v1")
+		requireLine(t, lines, `"value":"djE="`)
+	})
+}
+
+// openUnfinishedRequest connects without a certificate, and sends an HTTP request without its last line.
+func (p *pod) openUnfinishedRequest() net.Conn {
+	p.t.Helper()
+	conn, err := net.Dial("tcp", p.host+":2379")
+	must(p.t, err)
+	p.t.Cleanup(func() { _ = conn.Close() })
+	if config := p.tlsWithoutCert(); config != nil {
+		config.ServerName = p.host
+		conn = tls.Client(conn, config)
 	}
+	p.succeed(io.WriteString(conn, "GET /version HTTP/1.1\r\nHost: etcd\r\n"))
+	return conn
 }

@@ -1,6 +1,7 @@
 package member
 
 import (
+	"cmp"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -23,6 +24,8 @@ type testCA struct {
 	t    *testing.T
 	cert *x509.Certificate
 	key  *ecdsa.PrivateKey
+	// remaining is the time until its new certificates expire. Zero means an hour.
+	remaining time.Duration
 }
 
 func newTestCA(t *testing.T, name string) testCA {
@@ -48,7 +51,7 @@ func (ca testCA) issueCert(name string, ips ...net.IP) (certPEM, keyPEM []byte) 
 	must(ca.t, err)
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(time.Now().UnixNano()), Subject: pkix.Name{CommonName: name},
-		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
+		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(cmp.Or(ca.remaining, time.Hour)),
 		IPAddresses: ips, DNSNames: []string{name}, KeyUsage: x509.KeyUsageDigitalSignature,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth, x509.ExtKeyUsageServerAuth},
 	}

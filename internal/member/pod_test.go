@@ -68,6 +68,7 @@ type pod struct {
 	cancel    context.CancelFunc
 	runResult chan error
 	env       []string // additional environment of a spawned member
+	plaintext bool     // the clients of the test connect without TLS
 
 	isRestartFaster func(*server.Server) bool // overrides Member.isRestartFaster if set
 }
@@ -129,7 +130,7 @@ func newPod(t *testing.T, cas clusterCAs, name string, change ...func(*server.Co
 	listen.Host = p.host
 	p.config = server.Config{
 		Name: etcd.MemberName(name), Namespace: "test", Cluster: "demo", PeersService: "demo-peers",
-		Dir: t.TempDir(), TLSDir: cas.writeSecret(t, p.host), PeerTLS: true, ClientTLS: true, Listen: listen,
+		Dir: t.TempDir(), TLSDir: cas.writeSecret(t, p.host), Listen: listen,
 		PeerURL: "https://" + p.host + ":2380", ClientURL: "https://" + p.host + ":2379",
 	}
 	for _, f := range change {
@@ -319,20 +320,31 @@ func (p *pod) etcd() *clientv3.Client { return etcdClient(p.t, p) }
 func etcdClient(t *testing.T, pods ...*pod) *clientv3.Client {
 	t.Helper()
 	var tlsConfig *tls.Config
-	if pods[0].config.ClientTLS {
+	if !pods[0].plaintext {
 		tlsConfig = pods[0].cas.client.clientTLS("root")
 	}
 	return etcdClientWithTLS(t, tlsConfig, pods...)
 }
 
+func (p *pod) clientURL() string {
+	if p.plaintext {
+		return "http://" + p.host + ":2379"
+	}
+	return p.config.ClientURL
+}
+
+// etcdClientWithTLS connects without TLS if tlsConfig is nil.
 func etcdClientWithTLS(t *testing.T, tlsConfig *tls.Config, pods ...*pod) *clientv3.Client {
 	t.Helper()
-	var endpoints []string
+	return newEtcdClient(t, clientv3.Config{TLS: tlsConfig}, pods...)
+}
+
+func newEtcdClient(t *testing.T, config clientv3.Config, pods ...*pod) *clientv3.Client {
+	t.Helper()
 	for _, p := range pods {
-		endpoints = append(endpoints, p.config.ClientURL)
+		config.Endpoints = append(config.Endpoints, p.host+":2379")
 	}
-	config := clientv3.Config{Endpoints: endpoints, TLS: tlsConfig, DialTimeout: 5 * time.Second, Logger: zap.NewNop()}
-	config.DialOptions = []grpc.DialOption{grpc.WithNoProxy()}
+	config.DialTimeout, config.Logger, config.DialOptions = time.Minute, zap.NewNop(), append(config.DialOptions, grpc.WithNoProxy())
 	c, err := clientv3.New(config)
 	must(t, err)
 	t.Cleanup(func() { _ = c.Close() })

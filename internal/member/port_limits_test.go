@@ -53,7 +53,7 @@ func TestUnauthenticatedConnectionsAreLimited(t *testing.T) {
 
 func TestScrapesAreBounded(t *testing.T) {
 	t.Parallel()
-	probes := newCluster(t, 1, withoutTLS)[0].member.probeHandler()
+	probes := newCluster(t, 1)[0].member.probeHandler()
 	canceledCtx, cancel := context.WithCancel(t.Context())
 	cancel() // rejected requests then return without delay
 	startTime, answered := time.Now(), 0

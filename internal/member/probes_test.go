@@ -32,7 +32,7 @@ func raiseAlarm(t *testing.T, p *pod, kind etcdserverpb.AlarmType, member etcd.M
 // TestReadinessUnderAlarms verifies that a member stays ready under NOSPACE, which allows reads, but not under CORRUPT.
 func TestReadinessUnderAlarms(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withoutTLS)
+	p := newSingleMember(t)
 	raiseAlarm(t, p, etcdserverpb.AlarmType_NOSPACE, p.report().Etcd.MemberID)
 	waitFor(t, "the alarm", func() bool { return len(p.report().Etcd.Alarms) == 1 })
 	if !p.isReady() {
@@ -55,7 +55,7 @@ func TestReadinessUnderAlarms(t *testing.T) {
 // serves shortly before the agent notices it.
 func TestReadyMeansRunning(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withoutTLS)
+	p := newSingleMember(t)
 	p.member.UpdateView(func(v *control.View) { v.State, v.Message = memberapi.StateStarting, "not seen yet" })
 	if _, body := p.probe("/readyz"); p.report().Etcd.Ready || !strings.Contains(body, "not seen yet") {
 		t.Errorf("it is starting, and readyz says %q, the report %+v", body, p.report().Etcd)
@@ -116,7 +116,7 @@ func TestReadinessStopsWaitingOnDisconnect(t *testing.T) {
 
 func TestMetricsAreServedBeforeAndAfterBootstrap(t *testing.T) {
 	t.Parallel()
-	p := newCluster(t, 1, withoutTLS)[0]
+	p := newCluster(t, 1)[0]
 	if _, body := p.probe("/metrics"); !strings.Contains(body, "go_goroutines") {
 		t.Error("no Go metrics before bootstrap")
 	}
@@ -130,7 +130,7 @@ func TestMetricsAreServedBeforeAndAfterBootstrap(t *testing.T) {
 // container.
 func TestDeathOfEtcdEndsTheMember(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withoutTLS)
+	p := newSingleMember(t)
 	p.member.View().Server.Server.HardStop()
 	if err := <-p.runResult; err == nil {
 		t.Error("Run returned no error")

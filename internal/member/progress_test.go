@@ -69,7 +69,7 @@ func TestStuckMember(t *testing.T) {
 	})
 	t.Run("heartbeats arrive, but entries do not", func(t *testing.T) {
 		network := &peerNetwork{}
-		leader, followers := newCheckedCluster(t, withoutTLS, network.attach(t))
+		leader, followers := newCheckedCluster(t, network.attach(t))
 		stuck := followers[0]
 		network.dropEntries(t, leader, stuck)
 		putKeys(t, leader, 138, 10)
@@ -90,7 +90,7 @@ func TestStuckMember(t *testing.T) {
 func TestSlowSnapshot(t *testing.T) {
 	network := &peerNetwork{}
 	network.slowSnapshots.Store(true)
-	leader, followers := newCheckedCluster(t, withoutTLS, network.attach(t), withSettings("snapshot-count=100"))
+	leader, followers := newCheckedCluster(t, network.attach(t), withSettings("snapshot-count=100"))
 	behind := followers[0]
 	network.dropEntries(t, leader, behind)
 	putKeysParallel(t, leader, 5500, 10)

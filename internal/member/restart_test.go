@@ -6,7 +6,7 @@ import "testing"
 // 100 entries, etcd has already dropped them from memory, and raft would panic.
 func TestTheOnlyMemberRestarts(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withoutTLS)
+	p := newSingleMember(t)
 	putKeys(t, p, 300, 1)
 	for range 10 {
 		p.restart()

@@ -100,7 +100,7 @@ func TestRestoreKilledAtEachChange(t *testing.T) {
 // killAndResumeRestore kills a restore at first, kills the retry at change number second, and then completes the restore.
 func killAndResumeRestore(t *testing.T, s testSnapshot, file string, first killSpec, second int) (killedAt string) {
 	t.Helper()
-	p := newPod(t, newClusterCAs(t), "demo-0", withoutTLS)
+	p := newPod(t, newClusterCAs(t), "demo-0")
 	options := s.restoreOptions()
 	variable := encodeEnv(t, restoreEnv, restoreSpec{
 		Config: p.config, File: file, Request: s.request(""),

@@ -18,7 +18,7 @@ import (
 // Its volume first receives another snapshot, as when a Job is retried while the archive grows.
 func TestRestoreMergedSnapshot(t *testing.T) {
 	t.Parallel()
-	source := newSingleMember(t, withoutTLS)
+	source := newSingleMember(t)
 	after := putKey(t, source.etcd(), "a", "in the base")
 	base := takeSnapshot(t, source)
 	wantKeys := map[int64]int64{putKey(t, source.etcd(), "b", "in the archive"): 2}
@@ -29,7 +29,7 @@ func TestRestoreMergedSnapshot(t *testing.T) {
 	}
 	for target, want := range wantKeys {
 		merged := mergeSnapshots(t, base, takeSnapshot(t, source), after, target)
-		pods, options := newCluster(t, 1, withoutTLS), merged.restoreOptions()
+		pods, options := newCluster(t, 1), merged.restoreOptions()
 		options.MinRevision = 1
 		must(t, pods[0].stage(base))
 		restoreInto(t, pods, pods, merged, options)

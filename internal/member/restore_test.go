@@ -210,7 +210,7 @@ func checkRevisions(t *testing.T, p *pod, source sourceCluster) {
 // leader, although both clusters have the same names and addresses. Its replacement can be restored later.
 func TestRestoredClusterRejectsOldMember(t *testing.T) {
 	t.Parallel()
-	old := newFormedCluster(t, 3, withoutTLS)
+	old := newFormedCluster(t, 3)
 	putKeys(t, old[0], 10, 10)
 	s := takeSnapshot(t, old[0])
 	must(t, stopPods(old...))
@@ -253,7 +253,7 @@ func logsContain(logs *observer.ObservedLogs, text string) bool {
 func TestRestoreRefused(t *testing.T) {
 	t.Parallel()
 	s := newSnapshot(t)
-	p := newCluster(t, 1, withoutTLS)[0]
+	p := newCluster(t, 1)[0]
 	pods := []*pod{p}
 	authorize := func(change func(*restoreOptions)) error {
 		r := s.restoreOptions()
@@ -287,7 +287,7 @@ func TestRestoreRefused(t *testing.T) {
 func TestRestoreOfOtherReleases(t *testing.T) {
 	t.Parallel()
 	s := newSnapshot(t)
-	p := newCluster(t, 1, withoutTLS)[0]
+	p := newCluster(t, 1)[0]
 	must(t, p.stage(s))
 	newer := s.withEdit(t, putEntry(volume.ClusterBucket, "clusterVersion", "3.8.0"))
 	editFile(t, p.layout().SnapshotFile(s.sha256), func([]byte) []byte { return newer.content })
@@ -302,7 +302,7 @@ func TestRestoreOfOtherReleases(t *testing.T) {
 func TestRestoreOfAChangedFile(t *testing.T) {
 	t.Parallel()
 	s := newSnapshot(t)
-	p := newCluster(t, 1, withoutTLS)[0]
+	p := newCluster(t, 1)[0]
 	must(t, p.stage(s))
 	must(t, p.stop())
 	editFile(t, p.layout().SnapshotFile(s.sha256), func(b []byte) []byte { b[len(b)-5000] ^= 1; return b })
@@ -325,7 +325,7 @@ func TestRestoreOfAChangedFile(t *testing.T) {
 func TestRestoredBootstrapIsDiscarded(t *testing.T) {
 	t.Parallel()
 	s := newSnapshot(t)
-	p := newCluster(t, 1, withoutTLS)[0]
+	p := newCluster(t, 1)[0]
 	restoreAndRun := func() {
 		t.Helper()
 		must(t, p.stage(s))

@@ -24,7 +24,7 @@ func TestSnapshotFilesDamaged(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := newSingleMember(t, withoutTLS, withSettings("snapshot-count=10"))
+			p := newSingleMember(t, withSettings("snapshot-count=10"))
 			putKeys(t, p, 60, 10)
 			must(t, p.stop())
 			files, err := filepath.Glob(filepath.Join(p.layout().SnapDir(), "*.snap"))

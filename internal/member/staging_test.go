@@ -107,7 +107,7 @@ func (p *pod) snapshotFiles() []string {
 // newSnapshot returns a snapshot of a single-member cluster with 50 keys.
 func newSnapshot(t *testing.T) testSnapshot {
 	t.Helper()
-	p := newSingleMember(t, withoutTLS)
+	p := newSingleMember(t)
 	putKeys(t, p, 50, 100)
 	s := takeSnapshot(t, p)
 	must(t, p.stop())
@@ -128,7 +128,7 @@ func TestSnapshotIsStaged(t *testing.T) {
 	t.Parallel()
 	s := newSnapshot(t)
 	other := s.withEdit(t, putEntry([]byte("alarm"), "k", "v"))
-	p := newCluster(t, 1, withoutTLS)[0]
+	p := newCluster(t, 1)[0]
 	check := func(want testSnapshot) {
 		t.Helper()
 		got := p.report().Snapshot
@@ -199,7 +199,7 @@ func (p *pod) stageHalf(s testSnapshot) (finish func(failure error) error) {
 func TestSnapshotUploadInterrupted(t *testing.T) {
 	t.Parallel()
 	s := newSnapshot(t)
-	p := newCluster(t, 1, withoutTLS)[0]
+	p := newCluster(t, 1)[0]
 	waitForCleanup := func() {
 		t.Helper()
 		waitFor(t, "nothing to be left", func() bool { return p.report().Snapshot == nil && len(p.snapshotFiles()) == 0 })
@@ -242,7 +242,7 @@ func TestSnapshotRefused(t *testing.T) {
 	corrupted := bytes.Clone(s.content)
 	corrupted[len(corrupted)/2] ^= 1
 	garbage := bytes.Repeat([]byte("garbage!"), 4096)
-	p := newCluster(t, 1, withoutTLS)[0]
+	p := newCluster(t, 1)[0]
 	for name, c := range map[string]struct {
 		s           testSnapshot
 		change      func(*memberapi.SnapshotRequest)
@@ -292,7 +292,7 @@ func TestSnapshotRefused(t *testing.T) {
 func TestRestoreMayOnlyStage(t *testing.T) {
 	t.Parallel()
 	s := newSnapshot(t)
-	p := newCluster(t, 1, withoutTLS)[0]
+	p := newCluster(t, 1)[0]
 	volumeID := p.report().Volume.ID
 	c := memberclient.New(p.host, p.host, p.cas.control.clientTLS(memberapi.RestoreCommonName), 5*time.Second)
 	defer c.Close()

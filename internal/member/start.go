@@ -126,7 +126,7 @@ func (m *Member) startEtcd() error {
 	// The last attempt at a log that crashes etcd saves all earlier entries, so that a restore of the database loses none.
 	config.CommitEachEntry = m.Crashes.ApplyCrashes() >= volume.MaxCrashes-1
 	config.Gate = authorization.Gate
-	s, err := server.Start(config, authorization.ClusterID, m.EtcdLog)
+	s, err := server.Start(config, m.EtcdLog)
 	if err != nil {
 		m.Crashes.RecordCrash(err.Error())
 		return err

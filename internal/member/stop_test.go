@@ -37,13 +37,7 @@ func waitForLeader(t *testing.T, pods []*pod) (leader *pod, followers []*pod) {
 
 func TestStopHandsLeadershipOver(t *testing.T) {
 	t.Parallel()
-	for name, change := range map[string]func(*server.Config){"mtls": func(*server.Config) {}, "disabled": withoutTLS} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			pods := newFormedCluster(t, 3, change, withLongElectionTimeout, func(c *server.Config) { c.DrainDelay = 200 * time.Millisecond })
-			checkLeaderShutdown(t, pods)
-		})
-	}
+	checkLeaderShutdown(t, newFormedCluster(t, 3, withLongElectionTimeout, func(c *server.Config) { c.DrainDelay = 200 * time.Millisecond }))
 }
 
 func checkLeaderShutdown(t *testing.T, pods []*pod) {
@@ -99,7 +93,7 @@ func startWatch(t *testing.T, ctx context.Context, p *pod, fallbacks []*pod) cli
 
 func TestSecondSignalEndsTheDrain(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withoutTLS, func(c *server.Config) { c.DrainDelay = time.Hour })
+	p := newSingleMember(t, func(c *server.Config) { c.DrainDelay = time.Hour })
 	p.cancel()
 	waitFor(t, "the drain", func() bool { return p.member.Report().State == memberapi.StateStopping })
 	if _, err := p.etcd().Put(t.Context(), "k", "v"); err != nil {
@@ -115,7 +109,7 @@ func TestSecondSignalEndsTheDrain(t *testing.T) {
 // TestWithoutQuorum verifies that a member without a quorum is live, is not ready, and can stop.
 func TestWithoutQuorum(t *testing.T) {
 	t.Parallel()
-	pods := newFormedCluster(t, 3, withoutTLS)
+	pods := newFormedCluster(t, 3)
 	p := pods[0]
 	watch := p.etcd().Watch(clientv3.WithRequireLeader(t.Context()), "k", clientv3.WithCreatedNotify())
 	<-watch
@@ -157,7 +151,7 @@ func removeMember(t *testing.T, id etcd.MemberID, voter *pod) {
 
 func TestRemovedMemberStaysUpAndSaysSo(t *testing.T) {
 	t.Parallel()
-	pods := newFormedCluster(t, 3, withoutTLS)
+	pods := newFormedCluster(t, 3)
 	_, followers := waitForLeader(t, pods)
 	removeMember(t, followers[0].report().Etcd.MemberID, followers[1])
 	checkRemoved(t, followers[0])
@@ -170,7 +164,7 @@ func TestRemovedMemberStaysUpAndSaysSo(t *testing.T) {
 // status request after it has applied its own removal, and on a snapshot request after it has closed its database.
 func TestRemovedMemberSurvivesRequests(t *testing.T) {
 	t.Parallel()
-	pods := newFormedCluster(t, 3, withoutTLS)
+	pods := newFormedCluster(t, 3)
 	_, followers := waitForLeader(t, pods)
 	removedPod := followers[0]
 	maintenance := etcdserverpb.NewMaintenanceClient(removedPod.etcd().ActiveConnection())
@@ -205,7 +199,7 @@ func TestRemovedMemberSurvivesRequests(t *testing.T) {
 // TestMemberRemovedWhileDown verifies that a member that was down during its removal learns of it from its peers.
 func TestMemberRemovedWhileDown(t *testing.T) {
 	t.Parallel()
-	pods := newFormedCluster(t, 3, withoutTLS)
+	pods := newFormedCluster(t, 3)
 	_, followers := waitForLeader(t, pods)
 	removedPod := followers[0]
 	id := removedPod.report().Etcd.MemberID

@@ -56,7 +56,7 @@ func newCrashedCluster(t *testing.T) ([]*pod, *writers) {
 	for i := range pods {
 		// A forced start uses the database's applied index if it is higher than the WAL's commit index. These settings
 		// delay the database's commits, so that it never is.
-		pods[i] = newPod(t, cas, fmt.Sprintf("demo-%d", i), withoutTLS, withSettings("backend-batch-interval=10m", "backend-batch-limit=10000000"))
+		pods[i] = newPod(t, cas, fmt.Sprintf("demo-%d", i), withSettings("backend-batch-interval=10m", "backend-batch-limit=10000000"))
 		processes[i] = pods[i].spawnUntil(memberapi.StateWaiting)
 	}
 	formCluster(t, pods)
@@ -112,14 +112,14 @@ func (p *pod) authorization() memberapi.Authorization {
 // remove the members that joined later.
 func TestSurviveOnce(t *testing.T) {
 	t.Parallel()
-	pods := newFormedCluster(t, 3, withoutTLS)
+	pods := newFormedCluster(t, 3)
 	p := pods[0]
 	must(t, stopPods(pods[1:]...))
 	waitFor(t, "the end of the quorum", func() bool { return p.report().Etcd.Leader == 0 })
 	must(t, p.halt("lost"))
 	req := p.forceNewClusterRequest("lost")
 	p.forceNewCluster("lost")
-	joined := newMember(t, []*pod{p}, withoutTLS)
+	joined := newMember(t, []*pod{p})
 	joined.config.Name = "demo-9"
 	joined.start()
 	learner := addLearner(t, []*pod{p}, joined)
@@ -144,7 +144,7 @@ func TestSurviveOnce(t *testing.T) {
 // TestHalt verifies that a member can be halted only without a quorum, and stays halted until the operator ends the halt.
 func TestHalt(t *testing.T) {
 	t.Parallel()
-	pods := newFormedCluster(t, 3, withoutTLS)
+	pods := newFormedCluster(t, 3)
 	p := pods[0]
 	requireRefusal(t, p.halt("lost"), "has a quorum")
 	must(t, stopPods(pods[1:]...))
@@ -212,7 +212,7 @@ func requireLocalMembers(t *testing.T, p *pod, pods []*pod) {
 // and etcd would panic.
 func TestLearnerCannotBeSurvivor(t *testing.T) {
 	t.Parallel()
-	voter, p, req := newClusterWithLearner(t, withoutTLS)
+	voter, p, req := newClusterWithLearner(t)
 	p.start()
 	must(t, p.join(req))
 	waitFor(t, "the learner to be listed", func() bool { r := p.report(); return r.Etcd != nil && r.Etcd.Voters == 1 && r.Etcd.Leader != 0 })
@@ -275,7 +275,7 @@ type crashedMember struct {
 // false if the recovery was complete before the first kill.
 func (c *crashedMember) killAndResume(t *testing.T, first killSpec, second int) bool {
 	t.Helper()
-	p := newPod(t, c.cas, string(c.config.Name), withoutTLS, withSettings(c.config.Options...))
+	p := newPod(t, c.cas, string(c.config.Name), withSettings(c.config.Options...))
 	must(t, os.CopyFS(p.config.Dir, os.DirFS(c.config.Dir)))
 	record := volume.Record{ID: testVolumeID, Owner: volume.HostOf(p.config.PeerURL),
 		Authorization: &c.authorization, HadData: true, Halted: "lost",

@@ -31,7 +31,7 @@ func (p *pod) prepareFor(target string) (memberapi.PrepareRequest, memberapi.Rep
 // and is deleted when the upgrade ends.
 func TestPrepare(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withoutTLS)
+	p := newSingleMember(t)
 	putKeys(t, p, 20, 100)
 	req, r := p.prepareFor("3.9")
 	if r.Upgrade.State != memberapi.PreparationReady || r.Volume.UpgradeSnapshot != "3.9" {

@@ -17,7 +17,7 @@ func init() { shrinkSegments(&wal.SegmentSizeBytes) }
 // TestDataOfTheV2API verifies that v2 data blocks the upgrade to 3.6, which does not start on it.
 func TestDataOfTheV2API(t *testing.T) {
 	t.Parallel()
-	p := newSingleMember(t, withoutTLS)
+	p := newSingleMember(t)
 	server := p.member.View().Server.Server
 	sendV2Request := func(method string) {
 		_, err := server.Do(t.Context(), etcdserverpb.Request{Method: method, Path: "/1/old", Val: "v"})

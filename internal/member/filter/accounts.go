@@ -18,6 +18,8 @@ import (
 type account struct {
 	isRoot       bool
 	passwordHash string
+	password     passwordID
+	noPassword   bool // the user was created so that it can never log in
 	limits       etcd.UserLimits
 }
 
@@ -73,7 +75,10 @@ func readAccounts(db etcdline.Backend) (_ *accounts, err error) {
 		if err := unmarshal(value, user); err != nil {
 			return status.Errorf(codes.Internal, "etcdserver: cannot read the users: %v", err)
 		}
-		all.byName[string(name)] = account{slices.Contains(user.Roles, etcd.Root), string(user.Password), etcd.LimitsOf(user.Roles)}
+		all.byName[string(name)] = account{
+			isRoot: slices.Contains(user.Roles, etcd.Root), limits: etcd.LimitsOf(user.Roles),
+			passwordHash: string(user.Password), password: newPasswordID(user.Password), noPassword: user.Options != nil && user.Options.NoPassword,
+		}
 		return nil
 	})
 }

@@ -36,7 +36,6 @@ var checks = []check{
 	// What separates users.
 	{"permission", (*Filter).checkPermissions},
 	{"lease-id", (*Filter).assignLeaseID},
-	{"lock-identity", (*Filter).replaceLockToken},
 
 	// What a permitted write costs, given the stored data.
 	{"transaction-lease-keys", (*Filter).checkLeasedPuts},

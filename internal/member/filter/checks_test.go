@@ -131,7 +131,7 @@ func TestLabelsAreBounded(t *testing.T) {
 // TestWatchIDReuse plays the responses that a slow client gets if it cancels a compacted watch and reuses its ID.
 func TestWatchIDReuse(t *testing.T) {
 	runEtcd(t, t.TempDir(), func(e filteredEtcd) {
-		f, event := New(e.Server, healthyMember{}), []*mvccpb.Event{{}}
+		f, event := New(e.Server, Config{Member: healthyMember{}}), []*mvccpb.Event{{}}
 		s := &stream{filter: f, opening: f.newRequest(t.Context(), watchMethod, nil, caller{}), reads: map[int64]access{}}
 		s.pending = []access{{key: []byte("first")}, {key: []byte("second")}}
 		for _, response := range []*pb.WatchResponse{{Created: true}, {Canceled: true}, {Created: true}, {Canceled: true, CompactRevision: 5}, {Events: event}} {
@@ -150,7 +150,7 @@ func TestWatchIDReuse(t *testing.T) {
 
 func TestWatchFiltersAreDeduplicated(t *testing.T) {
 	runEtcd(t, t.TempDir(), func(e filteredEtcd) {
-		f, create := New(e.Server, healthyMember{}), &pb.WatchCreateRequest{Filters: slices.Repeat([]pb.WatchCreateRequest_FilterType{1, 99, 0}, 1000)}
+		f, create := New(e.Server, Config{Member: healthyMember{}}), &pb.WatchCreateRequest{Filters: slices.Repeat([]pb.WatchCreateRequest_FilterType{1, 99, 0}, 1000)}
 		message := &pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: create}}
 		must(t, f.admit(f.newRequest(t.Context(), watchMethod, message, caller{})))
 		if !slices.Equal(create.Filters, []pb.WatchCreateRequest_FilterType{0, 1}) {

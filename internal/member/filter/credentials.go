@@ -3,8 +3,9 @@ package filter
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
 	"errors"
-	"strconv"
 	"strings"
 	"time"
 
@@ -16,11 +17,14 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/clientconn"
 )
 
 // caller is the sender of a request.
 type caller struct {
 	account
+	// conn is nil if a client of the JSON API has disconnected.
+	conn *clientconn.Conn
 	// commonName is that of the verified client certificate. It is empty for the JSON API.
 	commonName string
 	// name is the user that etcd takes the caller for. It may not exist.
@@ -33,13 +37,6 @@ type caller struct {
 	refusal error
 }
 
-// errUnsafeToken is for a token that etcd must never see. To a client, it equals etcd's error.
-var errUnsafeToken = unsafeTokenError{rpctypes.ErrGRPCInvalidAuthToken}
-
-type unsafeTokenError struct{ error }
-
-func (e unsafeTokenError) GRPCStatus() *status.Status { return status.Convert(e.error) }
-
 // identify finds the user as etcd does: by the token if there is one, otherwise by the certificate.
 func (f *Filter) identify(ctx context.Context, method string) caller {
 	commonName, hasCertificate := "", false
@@ -48,7 +45,7 @@ func (f *Filter) identify(ctx context.Context, method string) caller {
 			commonName, hasCertificate = commonNameOf(&info.State)
 		}
 	}
-	c := caller{commonName: commonName, name: commonName}
+	c := caller{conn: f.conns.Find(ctx), commonName: commonName, name: commonName}
 	if !f.etcd.AuthStore().IsAuthEnabled() {
 		c.isRoot = true
 		return c
@@ -73,11 +70,16 @@ func commonNameOf(state *tls.ConnectionState) (string, bool) {
 	return state.VerifiedChains[0][0].Subject.CommonName, true
 }
 
-// tokenOf returns the token that etcd uses for a request.
+const bearerPrefix = "Bearer "
+
+// tokenFields are the metadata in which etcd looks for a token, in its order.
+var tokenFields = []string{rpctypes.TokenFieldNameGRPC, rpctypes.TokenFieldNameSwagger}
+
+// tokenOf returns the token of a call.
 func tokenOf(ctx context.Context) (string, bool) {
-	for _, field := range []string{rpctypes.TokenFieldNameGRPC, rpctypes.TokenFieldNameSwagger} {
+	for _, field := range tokenFields {
 		if tokens := metadata.ValueFromIncomingContext(ctx, field); len(tokens) > 0 {
-			return strings.TrimPrefix(tokens[0], "Bearer "), true
+			return strings.TrimPrefix(tokens[0], bearerPrefix), true
 		}
 	}
 	return "", false
@@ -110,53 +112,31 @@ func (f *Filter) findAccount(name string) (account, error) {
 	return found, nil
 }
 
-// resolveToken refuses a JWT from before the last change of any user, because its user may have been deleted or may have
-// another password.
-func (f *Filter) resolveToken(ctx context.Context, token string) (string, account, error) {
-	if err := f.screenToken(ctx, token); err != nil {
-		return "", account{}, err
+// presentCaller keeps tokens from etcd, which knows nothing of them. It presents a verified user by its name, as a certificate
+// would. So a stream or a Lock keeps its user, and etcd checks that user's current permissions for each step.
+func presentCaller(ctx context.Context, c caller) context.Context {
+	if _, hasToken := tokenOf(ctx); !hasToken {
+		return ctx
 	}
-	store := f.etcd.AuthStore()
-	revision := store.Revision() // A simple token gets the revision of the moment when it is looked up.
-	info, err := store.AuthInfoFromCtx(ctx)
-	if err != nil || info == nil {
-		return "", account{}, rpctypes.ErrGRPCInvalidAuthToken
+	fields, _ := metadata.FromIncomingContext(ctx) // a copy
+	for _, field := range tokenFields {
+		delete(fields, field)
 	}
-	if info.Revision > store.Revision() && !f.catchUp(ctx) {
-		return "", account{}, rpctypes.ErrGRPCTimeout
-	}
-	found, err := f.findAccount(info.Username)
 	switch {
-	case errors.Is(err, rpctypes.ErrGRPCPermissionDenied):
-		return "", account{}, rpctypes.ErrGRPCInvalidAuthToken
-	case err == nil && info.Revision < revision:
-		return "", account{}, rpctypes.ErrGRPCAuthOldRevision
-	}
-	return info.Username, found, err
-}
-
-// screenToken rejects the simple tokens, of the form RANDOM.INDEX, that etcd mishandles:
-//
-//   - One without its random part. During a rollout between the two kinds of token, a login at a member with JWT makes
-//     the other members accept ".INDEX".
-//   - One with a raft index that the cluster has not reached, because it is forged or older than a restore. etcd would wait
-//     for that index, so the client would never log in again. It would also keep the index in a map that each write scans.
-//
-// Affects: 3.5, 3.6 and 3.7.
-func (f *Filter) screenToken(ctx context.Context, token string) error {
-	random, suffix, hasDot := strings.Cut(token, ".")
-	if hasDot && random == "" {
-		return errUnsafeToken
-	}
-	if index, err := strconv.ParseUint(suffix, 10, 64); err == nil && index > f.etcd.AppliedIndex() {
-		if !f.catchUp(ctx) {
-			return rpctypes.ErrGRPCTimeout
+	case !c.hasToken: // It was ignored.
+	case !c.authenticated:
+		fields.Set(rpctypes.TokenFieldNameGRPC, "invalid") // etcd refuses each watch with its own error.
+	default:
+		delete(fields, "grpcgateway-accept") // With this field, etcd ignores a certificate.
+		presented := &peer.Peer{AuthInfo: credentials.TLSInfo{
+			State: tls.ConnectionState{VerifiedChains: [][]*x509.Certificate{{{Subject: pkix.Name{CommonName: c.name}}}}},
+		}}
+		if actual, ok := peer.FromContext(ctx); ok {
+			presented.Addr = actual.Addr
 		}
-		if index > f.etcd.AppliedIndex() {
-			return errUnsafeToken
-		}
+		ctx = peer.NewContext(ctx, presented)
 	}
-	return nil
+	return metadata.NewIncomingContext(ctx, fields)
 }
 
 // catchUp waits until this member has applied all that was committed before the call. It returns false without a quorum.
@@ -164,7 +144,8 @@ func (f *Filter) catchUp(ctx context.Context) bool {
 	const timeout = 5 * time.Second
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	return f.etcd.LinearizableReadNotify(ctx) == nil
+	// The first read fails if the leader changes meanwhile, as it does in each rollout.
+	return f.etcd.LinearizableReadNotify(ctx) == nil || f.etcd.LinearizableReadNotify(ctx) == nil
 }
 
 // confirmDenial repeats a check that denies access after catching up, because another member may just have granted it.
@@ -187,28 +168,21 @@ func (f *Filter) checkGate(r *request) error {
 }
 
 // checkCredentials limits a caller without a user to the public methods. etcd asks whether a user still exists only for
-// keys and administration, and whether a JWT is outdated only for keys.
+// keys and administration.
 //
 // Affects: 3.5, 3.6 and 3.7.
 func (f *Filter) checkCredentials(r *request) error {
-	switch refusal := r.caller.refusal; {
-	case refusal == nil || audiences[r.method] == everybody:
+	if audiences[r.method] == everybody {
 		return nil
-	case r.method == watchMethod && !errors.As(refusal, &unsafeTokenError{}) && status.Code(refusal) != codes.Unavailable:
+	}
+	refusal := r.caller.refusal
+	if refusal == nil {
+		r.caller.conn.SetUser(r.caller.name)
+		return nil
+	}
+	r.caller.conn.RequireLogin()
+	if r.method == watchMethod && status.Code(refusal) != codes.Unavailable {
 		return nil // etcd refuses each watch in a response, and clients look there for the reason to log in again.
-	default:
-		return refusal
 	}
-}
-
-// limitLogins makes logins take turns, because bcrypt must leave CPU time for raft.
-func (f *Filter) limitLogins(r *request) error {
-	if r.method != loginMethod || r.caller.commonName == etcd.Root {
-		return nil
-	}
-	if err := f.logins.Acquire(r.ctx, 1); err != nil {
-		return status.FromContextError(err).Err()
-	}
-	r.release = func() { f.logins.Release(1) }
-	return nil
+	return refusal
 }

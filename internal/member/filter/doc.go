@@ -3,8 +3,10 @@
 //
 // Two kinds of protection cannot be entries of that list:
 //
-//   - grpc.go and http.go bound a message before it is decoded.
+//   - grpc.go and http.go bound a message before it is decoded, and admission.go what a client can send before it logs in.
 //   - stream.go ends an open stream once its user has lost access.
+//
+// The filter also answers logins, with tokens of its own (login.go). etcd sees only the name of a verified user.
 //
 // "Root" is a user with etcd's role root, and every caller while authentication is off.
 // See docs/decisions/0076-request-filter.md.

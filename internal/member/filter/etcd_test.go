@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/clientconn"
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
@@ -51,6 +52,7 @@ func runEtcd(t *testing.T, dir string, use func(filteredEtcd)) {
 	config := embed.NewConfig()
 	config.Dir, config.ListenPeerUrls, config.ListenClientUrls = dir, nil, nil
 	config.TickMs, config.ElectionMs, config.UnsafeNoFsync, config.BcryptCost = 5, 25, true, 4
+	config.ClientTLSInfo.ClientCertAuth = true
 	config.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewExample(zap.IncreaseLevel(zap.DPanicLevel), zap.WithPanicHook(startRaceHook{})))
 	if etcdline.BinaryVersion().Minor == 5 {
 		config.BackendBatchLimit = 1 // Otherwise it can read a stale user from its buffer shortly after several changes.
@@ -67,7 +69,7 @@ func runEtcd(t *testing.T, dir string, use func(filteredEtcd)) {
 		time.Sleep(time.Millisecond)
 	}
 
-	f := New(e.Server, healthyMember{})
+	f := New(e.Server, Config{Member: healthyMember{}, Conns: clientconn.NewTable(nil), TokenKey: []byte("key")})
 	server := v3rpc.Server(e.Server, nil, func(ctx context.Context, message any, info *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
 		return f.ServeUnary(ctx, info.FullMethod, message, next)
 	}, append(f.ServerOptions(), grpc.ChainStreamInterceptor(f.ServeStream), grpc.WaitForHandlers(true))...)

@@ -2,10 +2,14 @@ package filter
 
 import (
 	"context"
+	"errors"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/server/v3/etcdserver"
 	"golang.org/x/sync/semaphore"
 	"google.golang.org/grpc"
@@ -13,6 +17,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/clientconn"
 )
 
 // Member provides the facts that only the agent has. Its methods are called concurrently, for each request.
@@ -36,22 +41,40 @@ type Member interface {
 type Filter struct {
 	etcd   *etcdserver.EtcdServer
 	member Member
+	conns  *clientconn.Table
+
+	tokenKey atomic.Pointer[[]byte]
+	tokenTTL time.Duration
 
 	accounts accountCache
 	loads    loadTable
 	streams  sync.Map            // set of *stream
 	inFlight *semaphore.Weighted // bytes of large writes
-	logins   *semaphore.Weighted
+
+	logins, anonymousLogins *semaphore.Weighted
 
 	sweptVersion etcd.AuthVersion // used only by Sweep
 }
 
-// New returns the filter for an etcd. The caller must call Sweep every SweepInterval.
-func New(server *etcdserver.EtcdServer, member Member) *Filter {
-	return &Filter{
-		etcd: server, member: member,
-		inFlight: semaphore.NewWeighted(maxInFlightBytes), logins: semaphore.NewWeighted(int64(max(2, runtime.GOMAXPROCS(0)/2))),
+// Config is what a Filter needs besides its etcd.
+type Config struct {
+	Member Member
+	Conns  *clientconn.Table
+	// TokenKey signs tokens. All members of a cluster have the same one.
+	TokenKey []byte
+	// TokenTTL is how long a token is valid after its login. Zero means as long as its password.
+	TokenTTL time.Duration
+}
+
+// New returns the filter for an etcd that accepts certificates as users. The caller must call Sweep every SweepInterval.
+func New(server *etcdserver.EtcdServer, config Config) *Filter {
+	logins := int64(max(2, runtime.GOMAXPROCS(0)/2))
+	f := &Filter{
+		etcd: server, member: config.Member, conns: config.Conns, tokenTTL: config.TokenTTL,
+		inFlight: semaphore.NewWeighted(maxInFlightBytes), logins: semaphore.NewWeighted(logins), anonymousLogins: semaphore.NewWeighted(logins),
 	}
+	f.SetTokenKey(config.TokenKey)
+	return f
 }
 
 // request is a unary call, the opening of a stream, a message on a stream, or an HTTP request outside the JSON API.
@@ -64,29 +87,50 @@ type request struct {
 	load     *userLoad
 	// opensStream is true for the opening of a stream. Only its messages count as load.
 	opensStream bool
-	// release frees what a check holds until etcd has responded. It may be nil.
-	release func()
+	// releases free what the checks hold until etcd has responded.
+	releases []func()
 }
 
 // ServeUnary passes a call to next unless a check refuses it. method is the full gRPC method.
 func (f *Filter) ServeUnary(ctx context.Context, method string, message any, next grpc.UnaryHandler) (_ any, err error) {
 	defer f.recoverIfStopping(&err)
+	revision := f.etcd.AuthStore().Revision()
 	r := f.newRequest(ctx, method, message, f.identify(ctx, method))
 	defer r.finish()
 	if err := f.admit(r); err != nil {
 		return nil, err
 	}
+	if login, ok := message.(*pb.AuthenticateRequest); ok {
+		return f.serveLogin(r, login)
+	}
 	defer observeDuration(r, time.Now())
-	return next(r.ctx, message)
+	for attempt := 1; ; attempt++ {
+		response, err := next(r.ctx, message)
+		matchScheme(r.caller.conn, response)
+		previous, isOutdated := revision, errors.Is(err, rpctypes.ErrGRPCAuthOldRevision)
+		// A member that was behind may learn only during a read that the token has ended. A write would be outdated instead.
+		if revision = f.etcd.AuthStore().Revision(); isOutdated || revision != previous && r.caller.hasToken && r.proposal.bytes == 0 {
+			if refusal := f.identify(ctx, method).refusal; refusal != nil && r.caller.authenticated {
+				return nil, refusal
+			}
+		}
+		if !isOutdated || attempt == maxAttempts {
+			return response, err
+		}
+	}
 }
 
+// maxAttempts limits how often a call is passed to etcd. etcd refuses a call, without any effect, if any user changes while it
+// runs. A client must not notice a new neighbour, and creating one takes several changes.
+const maxAttempts = 100
+
 func (f *Filter) newRequest(ctx context.Context, method string, message any, c caller) *request {
-	return &request{ctx: ctx, method: method, message: message, proposal: describeProposal(message), caller: c, load: f.loads.find(c)}
+	return &request{ctx: presentCaller(ctx, c), method: method, message: message, proposal: describeProposal(message), caller: c, load: f.loads.find(c)}
 }
 
 func (r *request) finish() {
-	if r.release != nil {
-		r.release()
+	for _, release := range r.releases {
+		release()
 	}
 }
 

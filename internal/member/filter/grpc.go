@@ -10,9 +10,13 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/tap"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/quorate/quorate/internal/member/clientconn"
 )
 
 const (
@@ -33,14 +37,27 @@ const (
 func (f *Filter) ServerOptions() []grpc.ServerOption {
 	return []grpc.ServerOption{
 		grpc.MaxHeaderListSize(MaxHeaderBytes),
-		grpc.InTapHandle(func(ctx context.Context, info *tap.Info) (context.Context, error) {
-			if slices.ContainsFunc(info.Header[rpctypes.MetadataClientAPIVersionKey], isUnknownAPIVersion) {
-				delete(info.Header, rpctypes.MetadataClientAPIVersionKey)
-			}
-			return ctx, nil
-		}),
+		grpc.InTapHandle(f.screenCall),
 		grpc.ForceServerCodec(codec{maxElements: f.maxElements()}),
 	}
+}
+
+// screenCall sees the headers of a call, on the goroutine that reads its connection.
+func (f *Filter) screenCall(ctx context.Context, info *tap.Info) (context.Context, error) {
+	if slices.ContainsFunc(info.Header[rpctypes.MetadataClientAPIVersionKey], isUnknownAPIVersion) {
+		delete(info.Header, rpctypes.MetadataClientAPIVersionKey)
+	}
+	caller, _ := peer.FromContext(ctx)
+	conn := clientconn.FromAddr(caller.Addr)
+	if conn == nil || !conn.IsLimited() {
+		return ctx, nil
+	}
+	token, _ := tokenOf(metadata.NewIncomingContext(ctx, info.Header))
+	end, err := f.screen(conn, info.FullMethodName, token)
+	if err == nil {
+		context.AfterFunc(ctx, end)
+	}
+	return ctx, err
 }
 
 // isUnknownAPIVersion selects the values of a header that must be dropped, because etcd keeps a metric for each value.

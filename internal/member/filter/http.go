@@ -55,12 +55,23 @@ func (f *Filter) WrapEndpoints(next http.Handler) http.Handler {
 	})
 }
 
-// CheckToken returns etcd's error unless the request has the valid token of an existing user.
-func (f *Filter) CheckToken(r *http.Request) error {
-	if c := f.identify(contextWithToken(r), ""); !c.authenticated {
-		return cmp.Or(c.refusal, rpctypes.ErrGRPCAuthNotEnabled)
-	}
-	return nil
+// WrapAnonymous applies the limits before a login to each request of an HTTP server, before its body is read.
+func (f *Filter) WrapAnonymous(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if conn := f.conns.Find(r.Context()); conn.IsLimited() {
+			grpcMethod := ""
+			if IsGRPC(r) {
+				grpcMethod = r.URL.Path
+			}
+			end, err := f.screen(conn, grpcMethod, TokenOf(r))
+			if err != nil {
+				WriteRefusal(w, r, err)
+				return
+			}
+			defer end()
+		}
+		next.ServeHTTP(w, r)
+	})
 }
 
 // TokenOf returns the token of a gRPC, JSON or WebSocket request, or "".

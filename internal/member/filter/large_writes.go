@@ -41,11 +41,11 @@ func (f *Filter) awaitLogMemory(r *request) error {
 		}
 	}
 	expiry := time.AfterFunc(maxInFlightTime, func() { f.inFlight.Release(weight) })
-	r.release = func() {
+	r.releases = append(r.releases, func() {
 		if r.ctx.Err() == nil && expiry.Stop() {
 			f.inFlight.Release(weight)
 		}
-	}
+	})
 	return nil
 }
 

@@ -42,7 +42,7 @@ func TestDescribeProposal(t *testing.T) {
 // TestLargeWritesInFlight verifies that clients cannot escape the limit by giving up, and do not exhaust it for good.
 func TestLargeWritesInFlight(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		f := New(nil, healthyMember{})
+		f := New(nil, Config{Member: healthyMember{}})
 		var proposed atomic.Int32
 		for range 20 {
 			go func() {

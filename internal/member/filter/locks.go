@@ -2,11 +2,7 @@ package filter
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
-	"crypto/x509/pkix"
 	"strconv"
-	"strings"
 	"sync/atomic"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -18,9 +14,7 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3rpc"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/metadata"
-	"google.golang.org/grpc/peer"
 )
 
 // RegisterLockServices registers etcd's Lock and Election services so that each call acts as its own user. etcd gives all
@@ -38,21 +32,6 @@ func (f *Filter) RegisterLockServices(server *grpc.Server) {
 	}()
 	v3lockpb.RegisterLockServer(server, lockServer{v3lock.NewLockServer(shared), shared})
 	v3electionpb.RegisterElectionServer(server, electionServer{v3election.NewElectionServer(shared), shared})
-}
-
-// replaceLockToken presents a caller of Lock or Election to etcd by its verified name, as a certificate would. The wait may
-// outlast its token, and etcd would then fail the call but leave its key, which holds the lock. etcd still checks the user's
-// current permissions for each step.
-//
-// Affects: 3.5, 3.6 and 3.7.
-func (f *Filter) replaceLockToken(r *request) error {
-	isLockService := strings.HasPrefix(r.method, "/v3lockpb.") || strings.HasPrefix(r.method, "/v3electionpb.")
-	if !isLockService || !r.caller.hasToken || !r.caller.authenticated || !f.etcd.Cfg.ClientCertAuthEnabled {
-		return nil
-	}
-	state := tls.ConnectionState{VerifiedChains: [][]*x509.Certificate{{{Subject: pkix.Name{CommonName: r.caller.name}}}}}
-	r.ctx = peer.NewContext(metadata.NewIncomingContext(r.ctx, metadata.MD{}), &peer.Peer{AuthInfo: credentials.TLSInfo{State: state}})
-	return nil
 }
 
 // separateWatches gives each watch a stream of its own. The client chooses streams by outgoing metadata.

@@ -166,7 +166,7 @@ func (s *stream) verify() caller {
 // a password that is no longer its own.
 func (s *stream) refreshAccount() bool {
 	current, err := s.filter.findAccount(s.caller.name)
-	if err != nil || s.caller.hasToken && current.passwordHash != s.caller.passwordHash {
+	if err != nil || s.caller.hasToken && current.password != s.caller.password {
 		return false
 	}
 	s.caller.account = current

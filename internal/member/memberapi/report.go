@@ -170,6 +170,8 @@ type Etcd struct {
 	Alarms       []string       `json:"alarms,omitempty"`
 	// Auth lets the operator notice changes of users without a request that etcd writes to its log.
 	Auth etcd.AuthVersion `json:"auth,omitzero"`
+	// Clients shows who uses plaintext, and which certificates are in use.
+	Clients Clients `json:"clients,omitzero"`
 	// Position shows whether the cluster went back in time. It is nil until etcd has applied an entry.
 	Position *Position `json:"position,omitempty"`
 	// Isolated is true if the member has known no leader for much longer than an election takes.

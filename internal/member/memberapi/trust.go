@@ -15,8 +15,6 @@ type Trust struct {
 	Control string `json:"control"`
 	// Leaves covers the member's own mounted certificates, which are read at each handshake.
 	Leaves string `json:"leaves"`
-	// TokenKeyChanged is true if etcd signs JWTs, and the mounted key is no longer the one that it read at startup.
-	TokenKeyChanged bool `json:"tokenKeyChanged,omitempty"`
 }
 
 // TrustDigest returns a digest of the contents of several files, as 16 hex digits. A missing file counts as empty.

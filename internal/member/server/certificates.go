@@ -47,22 +47,18 @@ func setTLS(e *embed.Config, c Config) {
 			e.CipherSuites = append(e.CipherSuites, tls.CipherSuiteName(id))
 		}
 	}
-	if c.PeerTLS {
-		e.PeerTLSInfo = transport.TLSInfo{
-			CertFile: c.TLSFile("peer.crt"), KeyFile: c.TLSFile("peer.key"),
-			TrustedCAFile: c.TLSFile("peer-ca.crt"), ClientCertAuth: true,
-			SkipClientSANVerify: true,
-		}
-		if c.SharedCA {
-			// All members present the same certificate, so a peer's certificate must be valid for this member's host name.
-			e.PeerTLSInfo.AllowedHostname = e.AdvertisePeerUrls[0].Hostname() //nolint:staticcheck // etcd 3.5.0 has no alternative
-		}
+	e.PeerTLSInfo = transport.TLSInfo{
+		CertFile: c.TLSFile("peer.crt"), KeyFile: c.TLSFile("peer.key"),
+		TrustedCAFile: c.TLSFile("peer-ca.crt"), ClientCertAuth: true,
+		SkipClientSANVerify: true,
 	}
-	if c.ClientTLS {
-		e.ClientTLSInfo = transport.TLSInfo{
-			CertFile: c.TLSFile("server.crt"), KeyFile: c.TLSFile("server.key"),
-			TrustedCAFile: c.TLSFile("client-ca.crt"), ClientCertAuth: true,
-		}
+	if c.SharedCA {
+		// All members present the same certificate, so a peer's certificate must be valid for this member's host name.
+		e.PeerTLSInfo.AllowedHostname = e.AdvertisePeerUrls[0].Hostname() //nolint:staticcheck // etcd 3.5.0 has no alternative
+	}
+	e.ClientTLSInfo = transport.TLSInfo{
+		CertFile: c.TLSFile("server.crt"), KeyFile: c.TLSFile("server.key"),
+		TrustedCAFile: c.TLSFile("client-ca.crt"), ClientCertAuth: true,
 	}
 }
 
@@ -75,12 +71,12 @@ func (c Config) Trust(s *Server) *memberapi.Trust {
 		OnDisk: c.trustOnDisk(), Control: c.digestFiles("control-ca.crt"), Leaves: c.digestFiles("peer.crt", "server.crt", "control.crt"),
 	}
 	if s != nil {
-		t.Loaded, t.TokenKeyChanged = s.loadedTrust, s.hasTokenKeyChanged()
+		t.Loaded = s.loadedTrust
 	}
 	return t
 }
 
-// digestFiles hashes files of the mounted Secret. They may be missing, because a cluster without TLS has none.
+// digestFiles hashes files of the mounted Secret. A missing file counts as empty.
 func (c Config) digestFiles(names ...string) string {
 	contents := make([][]byte, len(names))
 	for i, name := range names {

@@ -22,7 +22,6 @@ type clientPort struct {
 	failed        chan error // receives the error that stopped the port
 	snapshotReads snapshotReads
 	handshaking   bounds.ConnLimiter // connections whose TLS handshake is not done
-	anonymous     bounds.ConnLimiter // connections without a certificate that have not logged in
 
 	ctx    context.Context // done once the port closes
 	cancel context.CancelFunc
@@ -43,7 +42,6 @@ func openClientPort(address string) (*clientPort, error) {
 		l = transport.LimitListener(l, int(min(fdLimit-reservedFDs, 1<<30)))
 	}
 	p := &clientPort{listener: l, failed: make(chan error, 1), handshaking: bounds.ConnLimiter{Max: maxHandshakes}, draining: map[*clientServers]bool{}}
-	p.anonymous.Max = maxAnonymousConns
 	p.ctx, p.cancel = context.WithCancel(context.Background())
 	return p, nil
 }
@@ -64,7 +62,7 @@ const (
 
 // serve accepts clients once etcd is ready.
 func (p *clientPort) serve(s *Server) {
-	detector, err := newProtocolDetector(s.Config().ClientTLSInfo, s.config.OptionalClientCerts, s.GetLogger())
+	detector, err := s.newProtocolDetector()
 	if err != nil {
 		p.failed <- err
 		return
@@ -109,21 +107,22 @@ func (p *clientPort) dispatchConn(conn net.Conn, detector protocolDetector) {
 	defer p.handshaking.Untrack(conn)
 	defer cancel()
 	stopTimeout := context.AfterFunc(ctx, func() { _ = conn.Close() })
-	client, isGRPC, err := detector.detect(conn)
+	tracked := detector.conns.Wrap(conn)
+	client, isGRPC, err := detector.detect(tracked)
 	if !stopTimeout() || err != nil {
-		_ = conn.Close()
+		_ = tracked.Close()
 		return
 	}
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	listener := p.current.httpListener
-	if lacksCertificate(client) {
-		listener = p.current.passwordListener
-	} else if isGRPC {
+	if isGRPC {
 		listener = p.current.grpcListener
+	} else if !tracked.HasCertificate() {
+		listener = p.current.noCertListener
 	}
 	if !listener.deliver(client) {
-		_ = conn.Close()
+		_ = tracked.Close()
 	}
 }
 
@@ -144,6 +143,7 @@ func (p *clientPort) Drain(s *Server, drainID string) error {
 		if err != nil {
 			return err
 		}
+		s.conns.MarkDrained()
 		p.drainServers(p.current)
 		p.current = next
 	}

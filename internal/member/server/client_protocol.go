@@ -4,15 +4,17 @@ import (
 	"bytes"
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"slices"
+	"time"
 
-	"go.etcd.io/etcd/client/pkg/v3/transport"
-	"go.uber.org/zap"
 	"google.golang.org/grpc/credentials"
+
+	"github.com/quorate/quorate/internal/member/clientconn"
 )
 
 // Go's HTTP server can also carry gRPC, but it needs twice the CPU for each small request, and large reads then starve
@@ -24,21 +26,21 @@ const (
 	http2 = "h2"
 )
 
-// protocolDetector distinguishes gRPC clients from HTTP clients.
+// protocolDetector distinguishes TLS from plaintext, and gRPC clients from HTTP clients.
 type protocolDetector struct {
-	tlsConfig *tls.Config // nil without TLS
+	tlsConfig       *tls.Config
+	allowsPlaintext bool
+	conns           *clientconn.Table
 }
 
-func newProtocolDetector(info transport.TLSInfo, optionalClientCerts bool, log *zap.Logger) (protocolDetector, error) {
-	if info.Empty() {
-		return protocolDetector{}, nil
-	}
+func (s *Server) newProtocolDetector() (protocolDetector, error) {
+	info := s.Config().ClientTLSInfo
 	onlyGRPC, err := info.ServerConfig()
 	if err != nil {
 		return protocolDetector{}, fmt.Errorf("configure TLS for clients: %w", err)
 	}
-	onlyGRPC.GetCertificate = certificateForClients(info, log)
-	if optionalClientCerts {
+	onlyGRPC.GetCertificate = certificateForClients(info, s.GetLogger())
+	if s.config.OptionalClientCerts {
 		onlyGRPC.ClientAuth = tls.VerifyClientCertIfGiven
 	}
 	withHTTP1 := onlyGRPC.Clone()
@@ -50,7 +52,7 @@ func newProtocolDetector(info transport.TLSInfo, optionalClientCerts bool, log *
 		hello.Conn.(*sniffedConn).offersHTTP1 = true
 		return withHTTP1, nil
 	}
-	return protocolDetector{tlsConfig: onlyGRPC}, nil
+	return protocolDetector{tlsConfig: onlyGRPC, allowsPlaintext: s.config.Plaintext != "", conns: s.conns}, nil
 }
 
 // sniffedConn is a connection whose first bytes are inspected to detect the protocol.
@@ -72,22 +74,47 @@ func (c *sniffedConn) Read(b []byte) (int, error) {
 // http2Preface is the start of every HTTP/2 connection. No HTTP/1 request starts with it.
 var http2Preface = []byte("PRI")
 
+// tlsHandshake is the first byte of every TLS connection.
+const tlsHandshake = 0x16
+
 // detect determines the protocol and returns the connection to pass to the server. With TLS it performs the handshake.
-func (d protocolDetector) detect(conn net.Conn) (_ net.Conn, isGRPC bool, _ error) {
-	sniffed := &sniffedConn{Conn: conn}
-	if d.tlsConfig == nil {
-		prefix := make([]byte, len(http2Preface))
-		if _, err := io.ReadFull(conn, prefix); err != nil {
-			return nil, false, err
-		}
-		sniffed.peeked = prefix
-		return sniffed, bytes.Equal(prefix, http2Preface), nil
+func (d protocolDetector) detect(conn *clientconn.Conn) (_ net.Conn, isGRPC bool, _ error) {
+	sniffed := &sniffedConn{Conn: conn, peeked: make([]byte, len(http2Preface))}
+	if _, err := io.ReadFull(conn, sniffed.peeked); err != nil {
+		return nil, false, err
+	}
+	if d.allowsPlaintext && sniffed.peeked[0] != tlsHandshake {
+		d.conns.Establish(conn, nil)
+		return sniffed, bytes.Equal(sniffed.peeked, http2Preface), nil
 	}
 	tlsConn := tls.Server(sniffed, d.tlsConfig)
 	if err := tlsConn.Handshake(); err != nil {
+		if expired := d.findExpiredCertificate(err); expired != nil {
+			d.conns.RecordExpired(conn, expired)
+		}
 		return nil, false, err
 	}
-	return tlsConn, !sniffed.offersHTTP1 && tlsConn.ConnectionState().NegotiatedProtocol == http2, nil
+	state := tlsConn.ConnectionState()
+	d.conns.Establish(conn, &state)
+	return tlsConn, !sniffed.offersHTTP1 && state.NegotiatedProtocol == http2, nil
+}
+
+// findExpiredCertificate returns the client's certificate if the handshake would have accepted it before its expiry, or else nil.
+func (d protocolDetector) findExpiredCertificate(handshakeErr error) *x509.Certificate {
+	refused, ok := errors.AsType[*tls.CertificateVerificationError](handshakeErr)
+	if !ok || len(refused.UnverifiedCertificates) == 0 || time.Now().Before(refused.UnverifiedCertificates[0].NotAfter) {
+		return nil
+	}
+	leaf, intermediates := refused.UnverifiedCertificates[0], x509.NewCertPool()
+	for _, certificate := range refused.UnverifiedCertificates[1:] {
+		intermediates.AddCert(certificate)
+	}
+	if _, err := leaf.Verify(x509.VerifyOptions{
+		Roots: d.tlsConfig.ClientCAs, Intermediates: intermediates, CurrentTime: leaf.NotAfter, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
+	}); err != nil {
+		return nil
+	}
+	return leaf
 }
 
 // establishedTLS implements gRPC transport credentials for connections whose handshake is already complete. etcd needs

@@ -16,7 +16,9 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
 
+	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/history"
+	"github.com/quorate/quorate/internal/member/clientconn"
 	"github.com/quorate/quorate/internal/member/filter"
 )
 
@@ -29,8 +31,8 @@ type clientServers struct {
 	grpcListener, httpListener, backendListener *chanListener
 	endStreams                                  context.CancelFunc
 
-	password         *http.Server // serves both protocols to clients without a certificate
-	passwordListener *chanListener
+	noCert         *http.Server // is like http, for clients without a certificate
+	noCertListener *chanListener
 }
 
 // readHeaderTimeout is how long a client may take to send a request header. etcd uses the same value.
@@ -61,15 +63,27 @@ func (s *Server) newClientServers() (*clientServers, error) {
 	}
 	c.http = &http.Server{
 		Handler: handler, ReadHeaderTimeout: readHeaderTimeout, MaxHeaderBytes: filter.MaxHeaderBytes, ErrorLog: log.New(io.Discard, "", 0),
-		HTTP2: &http.HTTP2Config{MaxConcurrentStreams: int(min(s.Server.Cfg.MaxConcurrentStreams, math.MaxInt32))},
+		HTTP2: &http.HTTP2Config{MaxConcurrentStreams: int(min(s.Server.Cfg.MaxConcurrentStreams, math.MaxInt32))}, ConnContext: clientconn.NewContext,
 	}
-	c.password, c.passwordListener = s.newPasswordServer(c.http), newChanListener()
+	c.noCert, c.noCertListener = s.newNoCertServer(c.http), newChanListener()
 	// Serve returns only when the server is stopped, because a chanListener never fails.
 	go func() { _ = c.grpc.Serve(c.grpcListener) }()
 	go func() { _ = c.gatewayBackend.Serve(c.backendListener) }()
 	go func() { _ = c.http.Serve(c.httpListener) }()
-	go func() { _ = c.password.Serve(c.passwordListener) }()
+	go func() { _ = c.noCert.Serve(c.noCertListener) }()
 	return c, nil
+}
+
+// newNoCertServer returns base with the limits before a login, and with small buffers.
+func (s *Server) newNoCertServer(base *http.Server) *http.Server {
+	return &http.Server{
+		Handler: s.filter.WrapAnonymous(base.Handler), ConnContext: base.ConnContext,
+		ReadHeaderTimeout: base.ReadHeaderTimeout, ErrorLog: base.ErrorLog, MaxHeaderBytes: bounds.MaxHeaderBytes, DisableGeneralOptionsHandler: true,
+		HTTP2: &http.HTTP2Config{
+			MaxConcurrentStreams: base.HTTP2.MaxConcurrentStreams, MaxReadFrameSize: 16 << 10, MaxReceiveBufferPerConnection: 256 << 10,
+			SendPingTimeout: s.Config().GRPCKeepAliveInterval, PingTimeout: s.Config().GRPCKeepAliveTimeout,
+		},
+	}
 }
 
 // newGRPCServer returns a gRPC server like the one that package embed creates.
@@ -102,7 +116,7 @@ func (c *clientServers) gracefulStop(httpGrace time.Duration) {
 		<-time.After(httpGrace)
 		var shutdowns sync.WaitGroup
 		shutdowns.Go(func() { _ = c.http.Shutdown(context.Background()) })
-		shutdowns.Go(func() { _ = c.password.Shutdown(context.Background()) })
+		shutdowns.Go(func() { _ = c.noCert.Shutdown(context.Background()) })
 		shutdowns.Wait()
 		_ = c.gateway.Close()
 		c.gatewayBackend.Stop() // gRPC cannot gracefully stop requests that came through ServeHTTP
@@ -113,7 +127,7 @@ func (c *clientServers) gracefulStop(httpGrace time.Duration) {
 // stop closes all connections immediately.
 func (c *clientServers) stop() {
 	_ = c.http.Close()
-	_ = c.password.Close()
+	_ = c.noCert.Close()
 	_ = c.gateway.Close()
 	c.gatewayBackend.Stop()
 	c.grpc.Stop()

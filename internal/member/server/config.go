@@ -3,7 +3,6 @@ package server
 import (
 	"fmt"
 	"net"
-	"net/url"
 	"path/filepath"
 	"strconv"
 	"time"
@@ -20,20 +19,18 @@ type Config struct {
 	PeersService  string // headless Service that gives each pod a DNS name
 	ClientService string // Service in front of ready members; for the log only
 
-	Dir     string // mount point of the volume
-	TLSDir  string // mounted Secret with the certificates
-	PeerTLS bool   // mutual TLS between members
+	Dir    string // mount point of the volume
+	TLSDir string // mounted Secret with the certificates
 	// SharedCA is true if the peer CA also signs other certificates. A peer's certificate must then be valid for this
 	// cluster's members.
-	SharedCA  bool
-	ClientTLS bool     // mutual TLS for clients
-	Options   []string // etcd's own settings, KEY=VALUE
+	SharedCA bool
+	Options  []string // etcd's own settings, KEY=VALUE
 
 	TLSMinVersion string   // as in etcd's flag; empty means TLS1.2
 	CipherSuites  []string // for TLS 1.2; empty means the AEAD suites
-	// OptionalClientCerts admits clients that have only a password. See passwordGate.
+	// OptionalClientCerts admits TLS clients that have only a password.
 	OptionalClientCerts bool
-	JWT                 bool // signed tokens instead of simple ones
+	Plaintext           memberapi.Plaintext
 
 	// Gate is the user gate with which etcd starts, or nil. It comes from the volume, and not from a flag.
 	Gate *memberapi.UserGate
@@ -104,10 +101,10 @@ func (c Config) withDefaults() Config {
 	}
 	host := fmt.Sprintf("%s.%s.%s.svc", c.Name, c.PeersService, c.Namespace)
 	if c.PeerURL == "" {
-		c.PeerURL = memberURL(c.PeerTLS, host, c.Listen.Peer)
+		c.PeerURL = memberURL(host, c.Listen.Peer)
 	}
 	if c.ClientURL == "" {
-		c.ClientURL = memberURL(c.ClientTLS, host, c.Listen.Client)
+		c.ClientURL = memberURL(host, c.Listen.Client)
 	}
 	return c
 }
@@ -115,10 +112,6 @@ func (c Config) withDefaults() Config {
 // TLSFile returns the path of a file in the mounted Secret.
 func (c Config) TLSFile(name string) string { return filepath.Join(c.TLSDir, name) }
 
-func memberURL(tls bool, host string, port int) string {
-	u := url.URL{Scheme: "http", Host: net.JoinHostPort(host, strconv.Itoa(port))}
-	if tls {
-		u.Scheme = "https"
-	}
-	return u.String()
+func memberURL(host string, port int) string {
+	return "https://" + net.JoinHostPort(host, strconv.Itoa(port))
 }

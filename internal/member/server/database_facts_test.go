@@ -1,11 +1,13 @@
 package server
 
 import (
+	"os"
 	"reflect"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"go.etcd.io/etcd/client/pkg/v3/transport"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3client"
 	"go.uber.org/zap"
 
@@ -69,15 +71,24 @@ func TestFactsOfADeadEtcd(t *testing.T) {
 	}
 }
 
-// startSingleMember starts a single-member cluster without TLS and waits until it serves.
+// startSingleMember starts a single-member cluster and waits until it serves.
 func startSingleMember(t *testing.T) *Server {
 	t.Helper()
 	const url = "http://127.0.0.1:0"
 	config := Config{Name: "a", Dir: t.TempDir(), TLSDir: t.TempDir(), Listen: Listen{Host: "127.0.0.2"}, PeerURL: url, ClientURL: url}
+	_, err := transport.SelfCert(zap.NewNop(), config.TLSDir, []string{"127.0.0.1:0"}, 1)
+	must(t, err)
+	for source, names := range map[string][]string{
+		"cert.pem": {"peer.crt", "peer-ca.crt", "server.crt", "client-ca.crt"}, "key.pem": {"peer.key", "server.key", "token.key"},
+	} {
+		for _, name := range names {
+			must(t, os.Link(config.TLSFile(source), config.TLSFile(name)))
+		}
+	}
 	identity, err := volume.DeriveIdentity(config.Name, "token", []memberapi.Peer{{Name: config.Name, PeerURL: url}})
 	must(t, err)
 	must(t, volume.Layout(config.Dir).WriteBootstrapData(identity, zap.NewNop()))
-	s, err := Start(config, 0, zap.NewNop())
+	s, err := Start(config, zap.NewNop())
 	must(t, err)
 	t.Cleanup(s.Stop)
 	<-s.Server.ReadyNotify()

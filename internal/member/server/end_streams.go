@@ -3,11 +3,14 @@ package server
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/peer"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
+	"github.com/quorate/quorate/internal/member/clientconn"
 	"github.com/quorate/quorate/internal/member/filter"
 )
 
@@ -16,7 +19,7 @@ import (
 // and resumes on another member. Canceled would end its watch permanently.
 func endStreams(streamCtx context.Context) grpc.ServerOption {
 	return grpc.ChainStreamInterceptor(func(srv any, stream grpc.ServerStream, info *grpc.StreamServerInfo, next grpc.StreamHandler) error {
-		if info.FullMethod == keepAliveMethod && isFromGateway(stream.Context()) {
+		if info.FullMethod == keepAliveMethod && clientconn.IsFromGateway(stream.Context()) {
 			return next(srv, stream)
 		}
 		original := stream.Context()
@@ -24,15 +27,20 @@ func endStreams(streamCtx context.Context) grpc.ServerOption {
 		defer cancel()
 		defer context.AfterFunc(streamCtx, cancel)()
 		stream = contextStream{ServerStream: stream, ctx: ctx}
+		watch := &watchStream{ServerStream: stream}
 		if info.FullMethod == watchMethod {
-			stream = watchStream{stream}
+			stream = watch
 		}
 		err := next(srv, stream)
-		if err != nil && streamCtx.Err() != nil { // a stream that completed normally keeps its result
-			return filter.ErrStopping
-		}
-		if err != nil && errors.Is(original.Err(), rpctypes.ErrGRPCNoLeader) { // A derived context reports only that it is canceled.
+		switch {
+		case err == nil: // a stream that completed normally keeps its result
+		case streamCtx.Err() != nil:
+			err = filter.ErrStopping
+		case errors.Is(original.Err(), rpctypes.ErrGRPCNoLeader): // A derived context reports only that it is canceled.
 			return rpctypes.ErrGRPCNoLeader
+		}
+		if watch.hasResponded.Load() && status.Code(err) == codes.Unavailable && clientconn.IsFromGateway(original) {
+			return nil // JSON clients resume a watch that ends. A line with an error crashes the watch thread of lua-resty-etcd.
 		}
 		return err
 	})
@@ -41,12 +49,6 @@ func endStreams(streamCtx context.Context) grpc.ServerOption {
 // keepAliveMethod is a stream in gRPC, but a single request in the JSON API. A JSON client must get its response:
 // without it, Patroni gives up the leadership of PostgreSQL.
 const keepAliveMethod = "/etcdserverpb.Lease/LeaseKeepAlive"
-
-// isFromGateway reports whether the caller is the in-process JSON gateway.
-func isFromGateway(ctx context.Context) bool {
-	caller, known := peer.FromContext(ctx)
-	return known && caller.Addr.Network() == "pipe"
-}
 
 // contextStream overrides the context of a stream.
 type contextStream struct {
@@ -60,11 +62,15 @@ const watchMethod = "/etcdserverpb.Watch/Watch"
 
 // watchStream sends nothing once its context is done. etcd treats such a stream as broken and rejects a new watch on
 // it as invalid. A client that received this rejection would never resume.
-type watchStream struct{ grpc.ServerStream }
+type watchStream struct {
+	grpc.ServerStream
+	hasResponded atomic.Bool
+}
 
-func (s watchStream) SendMsg(message any) error {
+func (s *watchStream) SendMsg(message any) error {
 	if err := s.Context().Err(); err != nil {
 		return err
 	}
+	s.hasResponded.Store(true)
 	return s.ServerStream.SendMsg(message)
 }

@@ -88,10 +88,11 @@ func TestLateWatchCanResume(t *testing.T) {
 // watchUntilUnavailable starts the given number of watches from each of eight clients, and requires that all end with
 // Unavailable.
 func watchUntilUnavailable(t *testing.T, server *grpc.Server, watches int) {
-	listener := newChanListener()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
 	go func() { _ = server.Serve(listener) }()
 	defer server.Stop()
-	conn, err := grpc.NewClient("passthrough:///etcd", grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithContextDialer(listener.dial))
+	conn, err := grpc.NewClient(listener.Addr().String(), grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy())
 	must(t, err)
 	defer func() { _ = conn.Close() }()
 	create := &pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: &pb.WatchCreateRequest{Key: []byte("k")}}}

@@ -12,6 +12,7 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/etcdhttp"
 	"google.golang.org/grpc"
 
+	"github.com/quorate/quorate/internal/member/clientconn"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/filter"
 )
@@ -25,7 +26,7 @@ func (s *Server) newHTTPHandler(streamCtx context.Context, grpcServer *grpc.Serv
 		return nil, fmt.Errorf("serve etcd's API in JSON: %w", err)
 	}
 	log, config := s.GetLogger(), s.Config()
-	api = serveWebSockets(s.filter.WrapJSON(api))
+	api = serveWebSockets(s.filter.WrapJSON(clientconn.WrapGateway(api)))
 	mux, endpoints := http.NewServeMux(), http.NewServeMux()
 	mux.Handle("/", s.filter.WrapEndpoints(endpoints))
 	mux.Handle("/v3/", api)

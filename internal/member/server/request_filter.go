@@ -8,6 +8,8 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/clientconn"
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // interceptRequest runs the request filter, and serves HashKV behind it. It is one interceptor, because a second one made
@@ -20,6 +22,11 @@ func (s *Server) interceptRequest(ctx context.Context, request any, info *grpc.U
 		return s.filter.ServeUnary(ctx, info.FullMethod, r, func(ctx context.Context, _ any) (any, error) { return s.serveHashKV(ctx, r, next) })
 	}
 	return s.filter.ServeUnary(ctx, info.FullMethod, request, next)
+}
+
+// admitWithoutCertificate returns how clients without a certificate are treated now.
+func (s *Server) admitWithoutCertificate(plaintext bool) clientconn.Admission {
+	return s.filter.Admission(plaintext && s.config.Plaintext == memberapi.PlaintextAnonymous)
 }
 
 // IsRemovedOrStopping implements filter.Member.

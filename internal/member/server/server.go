@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/clientconn"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/filter"
 	"github.com/quorate/quorate/internal/member/volume"
@@ -31,6 +32,7 @@ type Server struct {
 	monitor volumeMonitor
 	peers   *peerShortages
 	filter  *filter.Filter
+	conns   *clientconn.Table
 
 	gateOpened atomic.Bool // see OpenGate
 
@@ -46,14 +48,17 @@ type Server struct {
 	isolation   isolationDetector
 	hashes      hashHistory
 	loadedTrust string // digest of the CA bundles just before etcd started
-	tokenKey    []byte // as mounted when etcd started; nil with simple tokens
 }
 
-// Start starts etcd on the existing data of the given cluster, without querying any peer.
-func Start(config Config, cluster etcd.ClusterID, log *zap.Logger) (*Server, error) {
+// Start starts etcd on the existing data, without querying any peer.
+func Start(config Config, log *zap.Logger) (*Server, error) {
 	c, err := EmbedConfig(config)
 	if err != nil {
 		return nil, fmt.Errorf("configure etcd: %w", err)
+	}
+	tokenKey, err := config.readTokenKey()
+	if err != nil {
+		return nil, fmt.Errorf("read the key for tokens: %w", err)
 	}
 	c.ZapLoggerBuilder = embed.NewZapLoggerBuilder(log)
 	maxWALs := c.MaxWalFiles
@@ -75,36 +80,23 @@ func Start(config Config, cluster etcd.ClusterID, log *zap.Logger) (*Server, err
 	started := make(chan struct{})
 	defer close(started)
 	go exitOnBlockedPanic(started, log)
-	if err := s.startEmbedded(c, cluster); err != nil {
+	if s.Etcd, err = embed.StartEtcd(c); err != nil {
 		port.shutdown(0)
 		return nil, fmt.Errorf("start etcd: %w", err)
 	}
-	s.startTime, s.filter = time.Now(), filter.New(s.Server, s)
+	s.startTime, s.conns = time.Now(), clientconn.NewTable(s.admitWithoutCertificate)
+	s.filter = filter.New(s.Server, filter.Config{Member: s, Conns: s.conns, TokenKey: tokenKey, TokenTTL: config.tokenTTL()})
 	s.startVolumeMonitor(maxWALs, log)
 	s.hashes.load(volume.Layout(config.Dir), etcd.ClusterID(s.Server.Cluster().ID()), s.ID(), log)
 	go s.repeat(s.checkInterval(), s.checkProgress)
 	go s.repeat(checksPerSample*s.checkInterval(), s.samples.update)
 	go s.repeat(termSampleInterval, func() { s.sampleTerm() })
 	go s.repeat(filter.SweepInterval, s.filter.Sweep)
+	go s.repeat(checksPerKeyRead*s.checkInterval(), s.reloadTokenKey)
 	go s.repeat(usageInterval, s.measureUsage)
 	go s.repeat(prefetchInterval, (&compactionPrefetcher{server: s}).prefetchIfCold)
 	go port.serve(s)
 	return s, nil
-}
-
-func (s *Server) startEmbedded(c *embed.Config, cluster etcd.ClusterID) (err error) {
-	if s.config.JWT {
-		if s.tokenKey, err = s.config.readTokenKey(); err != nil {
-			return err
-		}
-		keyFile, err := setJWT(c, s.tokenKey, cluster)
-		if err != nil {
-			return fmt.Errorf("configure JWT: %w", err)
-		}
-		defer func() { _ = keyFile.Close() }()
-	}
-	s.Etcd, err = embed.StartEtcd(c)
-	return err
 }
 
 // HasJoined reports whether the member has published its attributes through a quorum. etcd serves clients only after that.

@@ -38,6 +38,8 @@ func (s *Server) Status(ready bool) *memberapi.Etcd {
 		Drained:      &drainID,
 	}
 	status.Hashes, status.Comparing = s.hashes.report(facts.backend, facts.revision, facts.hashes)
+	status.Clients = s.conns.Report(time.Now())
+	status.Clients.Policy = s.config.Plaintext
 	space := s.Space()
 	status.VolumeSize, status.VolumeAvailable, status.VolumeNearlyFull = space.Size, space.Available, s.monitor.lastingShortage.Load()
 	if self != nil {

@@ -125,6 +125,7 @@ func withoutMeasurements(report *memberapi.Report) *memberapi.Report {
 	e.Index, e.AppliedIndex, e.Revision, e.Position = 0, 0, 0, nil
 	e.DBSize, e.DBSizeInUse, e.VolumeSize, e.VolumeAvailable, e.SyncLatency = 0, 0, 0, 0, nil
 	e.Compacted, e.Hashes, e.Comparing, e.Usage = 0, nil, nil, nil
+	e.Clients.Plaintext, e.Clients.Certificates = nil, nil
 	r.Etcd = &e
 	return &r
 }

@@ -1,0 +1,197 @@
+package clientconn
+
+import (
+	"context"
+	"crypto/x509"
+	"net"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// Admission says which requests of a connection a member serves.
+type Admission int
+
+const (
+	// AdmitAll leaves all decisions to the request filter.
+	AdmitAll Admission = iota
+	// AdmitUsers limits the connection until it has logged in.
+	AdmitUsers
+	// AdmitNone refuses all requests, because authentication is off.
+	AdmitNone
+	// AdmitLater refuses all requests until the users of a new timeline are reconciled.
+	AdmitLater
+)
+
+// The limits for clients that have shown neither a certificate nor a valid token.
+const (
+	maxAnonymousConns    = 128
+	maxAnonymousRequests = 16
+	// maxAnonymousBytes is how much a connection may send while such requests are running. gRPC reads a whole message before
+	// any interceptor can refuse it.
+	maxAnonymousBytes = 64 << 10
+	// maxAnonymousRead limits the requests that can be refused before their client has to read the responses.
+	maxAnonymousRead = 4 << 10
+	// maxStall is how long a connection may be over a limit before it is closed.
+	maxStall          = 5 * time.Second
+	stallPollInterval = 10 * time.Millisecond
+)
+
+// Conn is a client's connection, below TLS. Its methods are safe for concurrent use once Table.Establish has returned.
+type Conn struct {
+	net.Conn
+	table   *Table
+	id      string
+	opened  time.Time
+	address remoteAddr
+
+	established bool
+	plaintext   bool
+	certificate *x509.Certificate // nil if the client has presented none
+	admission   Admission         // as it was when the connection was established
+
+	user    atomic.Pointer[string] // nil until a request was served
+	drained atomic.Bool
+
+	loginMu           sync.Mutex
+	limited           atomic.Bool
+	closed            bool
+	anonymousRequests atomic.Int32
+	anonymousBytes    atomic.Int64
+	anonymousWrites   atomic.Int32
+}
+
+// remoteAddr lets a request find its connection, because gRPC and TLS pass on nothing else of it.
+type remoteAddr struct {
+	net.Addr
+	conn *Conn
+}
+
+// RemoteAddr returns an address that FromAddr accepts.
+func (c *Conn) RemoteAddr() net.Addr { return &c.address }
+
+// FromAddr returns the connection that has this remote address, or nil.
+func FromAddr(addr net.Addr) *Conn {
+	if a, ok := addr.(*remoteAddr); ok {
+		return a.conn
+	}
+	return nil
+}
+
+// IsPlaintext reports whether the connection has no TLS. The receiver may be nil.
+func (c *Conn) IsPlaintext() bool { return c != nil && c.plaintext }
+
+// HasCertificate reports whether the client has presented a verified certificate. The receiver may be nil.
+func (c *Conn) HasCertificate() bool { return c != nil && c.certificate != nil }
+
+// Admission never changes. The connection is closed instead.
+func (c *Conn) Admission() Admission { return c.admission }
+
+// IsLimited reports whether the limits before a login apply.
+func (c *Conn) IsLimited() bool { return c.limited.Load() }
+
+// SetUser records the user of a request, which is empty while authentication is off. It lifts the limits before a login.
+// The receiver may be nil.
+func (c *Conn) SetUser(name string) {
+	if c == nil {
+		return
+	}
+	if last := c.user.Load(); last == nil || *last != name {
+		c.user.Store(new(name))
+	}
+	c.setLimited(false)
+}
+
+// RequireLogin applies the limits before a login again, because a request had no valid token. The receiver may be nil.
+func (c *Conn) RequireLogin() {
+	if c != nil {
+		c.setLimited(true)
+	}
+}
+
+func (c *Conn) setLimited(limited bool) {
+	if c.admission != AdmitUsers || c.limited.Load() == limited {
+		return
+	}
+	c.loginMu.Lock()
+	defer c.loginMu.Unlock()
+	switch {
+	case c.closed || c.limited.Swap(limited) == limited:
+	case limited:
+		c.table.anonymous.Track(context.Background(), c.Conn)
+	default:
+		c.table.anonymous.Untrack(c.Conn)
+	}
+}
+
+// BeginAnonymousRequest counts a request without a valid token until end is called. It returns nil if there are too many.
+func (c *Conn) BeginAnonymousRequest() (end func()) {
+	end = func() {
+		if c.anonymousRequests.Add(-1) == 0 {
+			c.anonymousBytes.Store(0)
+		}
+	}
+	if c.anonymousRequests.Add(1) > maxAnonymousRequests {
+		end()
+		return nil
+	}
+	return end
+}
+
+// Read waits while the connection is over a limit.
+func (c *Conn) Read(b []byte) (int, error) {
+	if c.limited.Load() {
+		b = b[:min(len(b), maxAnonymousRead)]
+		for start := time.Now(); c.isOverLimit(); time.Sleep(stallPollInterval) {
+			if time.Since(start) > maxStall {
+				_ = c.Close()
+				return 0, net.ErrClosed
+			}
+		}
+	}
+	n, err := c.Conn.Read(b)
+	if c.anonymousRequests.Load() > 0 {
+		c.anonymousBytes.Add(int64(n))
+	}
+	if c.closeIfAdmissionChanged() {
+		return 0, net.ErrClosed
+	}
+	return n, err
+}
+
+// isOverLimit is also true during a write: gRPC queues any number of responses for a client that does not read them.
+func (c *Conn) isOverLimit() bool {
+	return c.limited.Load() && (c.anonymousWrites.Load() > 0 || c.anonymousRequests.Load() > 0 && c.anonymousBytes.Load() > maxAnonymousBytes)
+}
+
+func (c *Conn) Write(b []byte) (int, error) {
+	if c.closeIfAdmissionChanged() {
+		return 0, net.ErrClosed
+	}
+	if c.limited.Load() {
+		c.anonymousWrites.Add(1)
+		defer c.anonymousWrites.Add(-1)
+	}
+	return c.Conn.Write(b)
+}
+
+// closeIfAdmissionChanged covers streams and WebSockets without polling. Once authentication is off, etcd would let them watch any key.
+func (c *Conn) closeIfAdmissionChanged() bool {
+	if !c.established || c.certificate != nil || c.table.admit(c.plaintext) == c.admission {
+		return false
+	}
+	_ = c.Close()
+	return true
+}
+
+// Close may be called more than once.
+func (c *Conn) Close() error {
+	c.loginMu.Lock()
+	wasClosed := c.closed
+	c.closed = true
+	c.loginMu.Unlock()
+	if !wasClosed {
+		c.table.remove(c)
+	}
+	return c.Conn.Close()
+}
