@@ -101,6 +101,7 @@ func (a *archiveBench) measureRevert(ctx context.Context) error {
 	}
 	start := time.Now()
 	out, err := exec.CommandContext(ctx, a.options.plugin, "revert", "--endpoints="+a.Endpoints[0], "--prefix="+prefix,
+		"--cacert="+a.path("client-ca.crt"), "--cert="+a.path("client.crt"), "--key="+a.path("client.key"),
 		fmt.Sprint("--revision=", deleted.Header.Revision-1), "--yes").CombinedOutput()
 	took := time.Since(start)
 	reverted, getErr := a.Etcd.Get(ctx, prefix, clientv3.WithPrefix(), clientv3.WithCountOnly())

@@ -3,6 +3,7 @@ package realmember
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -16,6 +17,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -23,15 +25,20 @@ import (
 	"github.com/quorate/quorate/internal/member/server"
 )
 
-// Cluster is a formed cluster. Only its control ports use TLS.
+// Cluster is a formed cluster. All of its ports use mutual TLS.
 type Cluster struct {
 	Members          []*Member
 	Hosts, Endpoints []string
 	Timeline         timeline.Record
-	Etcd             *clientv3.Client
-	// TLSDir has control-ca.crt, and NAME.crt and NAME.key for the clients operator, archive and stranger.
+	// Etcd is a client with root's certificate.
+	Etcd *clientv3.Client
+	// Target is how the operator's Jobs reach etcd.
+	Target etcdclient.Target
+	// TLSDir has the files that members mount. It also has NAME.crt and NAME.key for the control port's clients operator, archive and
+	// stranger, and client.crt and client.key for etcd's user root.
 	TLSDir string
 
+	ca          tls.Certificate
 	reservation net.Listener
 }
 
@@ -48,6 +55,7 @@ func Start(ctx context.Context, dir string, size int, settings ...string) (*Clus
 }
 
 // StartFixed is like Start, but always uses the same addresses, so that it can start on the volumes of an earlier call.
+// The volume of a single member may name an http:// peer URL, because no member dials its own.
 func StartFixed(ctx context.Context, dir string, size int) (*Cluster, error) {
 	return start(ctx, dir, size, nil, func() int { return 216 })
 }
@@ -66,19 +74,25 @@ func start(ctx context.Context, dir string, size int, settings []string, chooseN
 		listen.Host = fmt.Sprintf("127.%d.0.%d", network, i+1)
 		config := server.Config{
 			Name: etcd.MemberName(name), Namespace: "prod", Cluster: "demo", PeersService: "demo-peers", Dir: filepath.Join(dir, name), TLSDir: dir,
-			Listen: listen, PeerURL: "http://" + listen.Address(listen.Peer), ClientURL: "http://" + listen.Address(listen.Client),
-			Options: settings,
+			Listen: listen, PeerURL: "https://" + listen.Address(listen.Peer), ClientURL: "https://" + listen.Address(listen.Client),
+			Options: settings, PeerTLS: true, ClientTLS: true,
 		}
 		c.Members, c.Hosts, c.Endpoints = append(c.Members, &Member{config: config}), append(c.Hosts, listen.Host), append(c.Endpoints, config.ClientURL)
 	}
-	if err := c.RenewCertificates(); err != nil {
+	if err := errors.Join(c.writeEtcdSecrets(), c.RenewCertificates()); err != nil {
+		return c, err
+	}
+	c.Target.Endpoints = c.Endpoints
+	if c.Target.TLS, err = c.ClientTLS("root"); err != nil {
 		return c, err
 	}
 	if err := c.form(ctx); err != nil {
 		return c, fmt.Errorf("form the cluster: %w", err)
 	}
 	c.Timeline = c.Members[0].Report().Volume.Authorization.Timeline
-	c.Etcd, err = clientv3.New(clientv3.Config{Endpoints: c.Endpoints, Logger: zap.NewNop(), DialOptions: []grpc.DialOption{grpc.WithNoProxy()}})
+	c.Etcd, err = clientv3.New(clientv3.Config{
+		Endpoints: c.Endpoints, TLS: c.Target.TLS, Logger: zap.NewNop(), DialOptions: []grpc.DialOption{grpc.WithNoProxy()},
+	})
 	return c, err
 }
 

@@ -18,31 +18,78 @@ import (
 	"filippo.io/age"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
-// RenewCertificates replaces the files in TLSDir. Each certificate is its own CA, and the former ones are no longer trusted.
-func (c *Cluster) RenewCertificates() error {
-	template, files := &x509.Certificate{NotAfter: time.Now().Add(time.Hour)}, map[string][]byte{}
-	for _, host := range c.Hosts {
-		template.IPAddresses = append(template.IPAddresses, net.ParseIP(host))
+// validity outlasts every test and benchmark.
+const validity = 24 * time.Hour
+
+// writeEtcdSecrets writes the files for etcd's ports. One CA signs all certificates, and is never replaced: etcd reads it only at startup.
+func (c *Cluster) writeEtcdSecrets() error {
+	template := c.newTemplate("ca")
+	template.IsCA, template.BasicConstraintsValid = true, true
+	caPEM, caKeyPEM, err := issue(template, nil)
+	if err != nil {
+		return err
 	}
+	if c.ca, err = tls.X509KeyPair(caPEM, caKeyPEM); err != nil {
+		return err
+	}
+	files := map[string][]byte{"peer-ca.crt": caPEM, "client-ca.crt": caPEM, pki.KeyTokenKey: []byte(rand.Text() + rand.Text() + rand.Text())}
+	for file, name := range map[string]string{"peer": "peer", "server": "", "client": "root"} {
+		if files[file+".crt"], files[file+".key"], err = issue(c.newTemplate(name), &c.ca); err != nil {
+			return err
+		}
+	}
+	return writeFiles(c.TLSDir, files)
+}
+
+// ClientTLS returns a configuration for etcd's client port, with a new certificate for the user. For "", it has no common name.
+func (c *Cluster) ClientTLS(user string) (*tls.Config, error) {
+	certPEM, keyPEM, err := issue(c.newTemplate(user), &c.ca)
+	if err != nil {
+		return nil, err
+	}
+	pair, err := tls.X509KeyPair(certPEM, keyPEM)
+	roots := x509.NewCertPool()
+	roots.AddCert(c.ca.Leaf)
+	return &tls.Config{Certificates: []tls.Certificate{pair}, RootCAs: roots}, err
+}
+
+// RenewCertificates replaces the control port's files in TLSDir. Each certificate is its own CA, and the former ones are no longer trusted.
+func (c *Cluster) RenewCertificates() (err error) {
+	files := map[string][]byte{}
 	for file, name := range map[string]string{
 		"control": "member", "operator": memberapi.OperatorCommonName, "archive": memberapi.ArchiveCommonName, "stranger": "stranger",
 	} {
-		key, keyPEM := newKey()
-		template.Subject = pkix.Name{CommonName: name}
-		der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
-		if err != nil {
+		if files[file+".crt"], files[file+".key"], err = issue(c.newTemplate(name), nil); err != nil {
 			return err
 		}
-		files[file+".key"], files[file+".crt"] = keyPEM, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 		files["control-ca.crt"] = append(files["control-ca.crt"], files[file+".crt"]...)
 	}
 	return writeFiles(c.TLSDir, files)
 }
 
-// TLSConfig loads one certificate from TLSDir. That of the agents is called control.
+func (c *Cluster) newTemplate(commonName string) *x509.Certificate {
+	template := &x509.Certificate{Subject: pkix.Name{CommonName: commonName}, NotBefore: time.Now().Add(-pki.Backdate), NotAfter: time.Now().Add(validity)}
+	for _, host := range c.Hosts {
+		template.IPAddresses = append(template.IPAddresses, net.ParseIP(host))
+	}
+	return template
+}
+
+// issue returns a certificate with a new key. It is self-signed if ca is nil.
+func issue(template *x509.Certificate, ca *tls.Certificate) (certPEM, keyPEM []byte, err error) {
+	key, keyPEM := newKey()
+	if ca == nil {
+		ca = &tls.Certificate{Leaf: template, PrivateKey: key}
+	}
+	der, err := x509.CreateCertificate(rand.Reader, template, ca.Leaf, key.Public(), ca.PrivateKey)
+	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), keyPEM, err
+}
+
+// TLSConfig loads one certificate for the control port from TLSDir. That of the agents is called control.
 func (c *Cluster) TLSConfig(name string) (*tls.Config, error) {
 	pair, pairErr := tls.LoadX509KeyPair(filepath.Join(c.TLSDir, name+".crt"), filepath.Join(c.TLSDir, name+".key"))
 	bundle, err := os.ReadFile(filepath.Join(c.TLSDir, "control-ca.crt"))
@@ -71,7 +118,7 @@ func (c *Cluster) BackupArgs(command string) []string {
 	switch command {
 	case "save":
 		return append(args, "--timeline="+string(record), "--cluster-id="+c.Timeline.ID.String(), "--endpoints="+strings.Join(c.Endpoints, ","),
-			"--name=prod/demo/"+strings.ToLower(rand.Text()))
+			"--etcd-tls="+c.TLSDir, "--name=prod/demo/"+strings.ToLower(rand.Text()))
 	case "archive":
 		return append(args, "--timeline="+string(record), "--schedule-uid=u1", "--control-tls="+c.TLSDir, "--members="+strings.Join(c.Hosts, ","))
 	}

@@ -65,7 +65,7 @@ func writeHistory(t *testing.T, dir string) (want expected) {
 	change("a", "")
 	want.AtBackup = change("b", "a")
 
-	source, err := etcdclient.NewReader(etcdclient.Target{Endpoints: cluster.Endpoints})
+	source, err := etcdclient.NewReader(cluster.Target)
 	must(t, err)
 	defer source.Close()
 	keys := loadKeys(t, dir)

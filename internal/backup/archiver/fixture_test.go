@@ -155,7 +155,7 @@ func (f *fixture) startWithBase() (stop func()) {
 
 func (f *fixture) saveBase() {
 	f.t.Helper()
-	source, err := etcdclient.NewReader(etcdclient.Target{Endpoints: f.Endpoints})
+	source, err := etcdclient.NewReader(f.Target)
 	must(f.t, err)
 	defer source.Close()
 	f.backups++
