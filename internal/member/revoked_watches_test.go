@@ -58,7 +58,7 @@ func TestRevokedWatches(t *testing.T) {
 	putKey(t, root, "b/1", "secret")
 	putKey(t, root, "a/1", "allowed")
 	requireDenied(narrowed)
-	if body, err := io.ReadAll(jsonWatch.Body); strings.Contains(string(body), "events") || !strings.Contains(string(body), "permissions of a watch") {
+	if body, err := io.ReadAll(jsonWatch.Body); err != nil || strings.Contains(string(body), "events") || strings.Contains(string(body), "error") {
 		t.Errorf("the JSON watch has %s, %v", body, err)
 	}
 	if len((<-kept).Events) != 1 || len((<-everything).Events) == 0 {

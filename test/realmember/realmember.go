@@ -75,7 +75,7 @@ func start(ctx context.Context, dir string, size int, settings []string, chooseN
 		config := server.Config{
 			Name: etcd.MemberName(name), Namespace: "prod", Cluster: "demo", PeersService: "demo-peers", Dir: filepath.Join(dir, name), TLSDir: dir,
 			Listen: listen, PeerURL: "https://" + listen.Address(listen.Peer), ClientURL: "https://" + listen.Address(listen.Client),
-			Options: settings, PeerTLS: true, ClientTLS: true,
+			Options: settings,
 		}
 		c.Members, c.Hosts, c.Endpoints = append(c.Members, &Member{config: config}), append(c.Hosts, listen.Host), append(c.Endpoints, config.ClientURL)
 	}

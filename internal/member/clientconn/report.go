@@ -82,12 +82,12 @@ func (s summary) add(c client, opened time.Time, isOpen bool) {
 	first, isKnown := s.certificates[c.user]
 	switch {
 	case !isKnown || c.notAfter.Before(first.NotAfter):
-		first = memberapi.ClientCertificate{User: c.user, NotBefore: c.notBefore, NotAfter: c.notAfter}
+		first = memberapi.ClientCertificate{User: c.user, Address: c.address, NotBefore: c.notBefore, NotAfter: c.notAfter}
 	case c.notAfter.After(first.NotAfter):
 		return
 	}
-	if opened.After(first.LastConnected) {
-		first.Address, first.LastConnected = c.address, opened
+	if first.Address = min(first.Address, c.address); opened.After(first.LastConnected) {
+		first.LastConnected = opened
 	}
 	if isOpen && (first.OpenSince.IsZero() || opened.Before(first.OpenSince)) {
 		first.OpenSince = opened

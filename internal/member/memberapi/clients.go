@@ -43,8 +43,9 @@ type ClientCertificate struct {
 	User      string    `json:"user,omitempty"`
 	NotBefore time.Time `json:"notBefore"`
 	NotAfter  time.Time `json:"notAfter"`
-	// Address and LastConnected belong to the newest connection. That may be one that was refused because of the expiry.
-	Address       string    `json:"address"`
+	// Address is the first of the clients' IP addresses, sorted as text.
+	Address string `json:"address"`
+	// LastConnected is the start of the newest connection. That may be one that was refused because of the expiry.
 	LastConnected time.Time `json:"lastConnected"`
 	// OpenSince is the start of the oldest connection that is open and not drained. It is zero if there is none.
 	OpenSince time.Time `json:"openSince,omitzero"`
