@@ -115,11 +115,6 @@ const (
 	// under another name. The members do not start, because they would join that cluster.
 	// Next: Create a new cluster from the volumes: docs/restore.md#from-a-copied-volume.
 	VolumesCopied Reason = "VolumesCopied"
-	// TLSMismatch: the volumes hold a cluster that was created with TLS, and spec.tls.disabled is true, or the
-	// reverse. No data is lost.
-	// Next: Set spec.storage.whenDeleted to Retain, and wait until the PVCs have no ownerReferences. Then delete the
-	// EtcdCluster, and apply it again with the spec.tls that it had before.
-	TLSMismatch Reason = "TLSMismatch"
 	// MarkingVolumes: the PVCs are being annotated with the cluster's ID, before clients are served. Or their owner is
 	// changed, as spec.storage.whenDeleted asks.
 	MarkingVolumes Reason = "MarkingVolumes"
@@ -137,7 +132,7 @@ const (
 	MembersUnreachable Reason = "MembersUnreachable"
 	// EtcdRefusesOperator: etcd's own authentication is enabled and has no user for the operator. Quorate cannot
 	// manage the cluster.
-	// Next: Create the user, or disable authentication, as the message describes.
+	// Next: Create the user root, with the role root.
 	EtcdRefusesOperator Reason = "EtcdRefusesOperator"
 	// MemberLost: a member has lost its data and cannot be replaced yet, because the other members do not form a safe
 	// quorum or there is no other member.
@@ -391,7 +386,4 @@ const (
 	NoBackup Reason = "NoBackup"
 	// QuorumHealthy: a quorum of voters is healthy.
 	QuorumHealthy Reason = "QuorumHealthy"
-	// TLSDisabled: spec.tls.disabled is true. Anyone with access to the ports can read and change all data.
-	// Next: Create a new cluster with TLS. This release cannot enable TLS on an existing cluster.
-	TLSDisabled Reason = "TLSDisabled"
 )

@@ -17,12 +17,6 @@ type Auth struct {
 	// +optional
 	SharedClient SharedClientPolicy `json:"sharedClient,omitempty"`
 
-	// The kind of token that a client gets for its password. A Simple token becomes invalid when
-	// its member restarts. A JWT, signed with a key that Quorate creates, becomes invalid when any
-	// user or role changes. Changing it restarts the members. Default: Simple.
-	// +optional
-	Token AuthToken `json:"token,omitempty"`
-
 	// What EtcdUsers may add to their Secrets. Default: labels and annotations without a prefix.
 	// +optional
 	UserSecrets UserSecretPolicy `json:"userSecrets,omitzero"`
@@ -74,17 +68,6 @@ const (
 	SharedClientAllowed SharedClientPolicy = "Allowed"
 	// SharedClientDenied gives it no access to keys.
 	SharedClientDenied SharedClientPolicy = "Denied"
-)
-
-// AuthToken is the kind of token that etcd issues for a password.
-// +kubebuilder:validation:Enum=Simple;JWT
-type AuthToken string
-
-const (
-	// AuthTokenSimple is a random token in the memory of the members.
-	AuthTokenSimple AuthToken = "Simple"
-	// AuthTokenJWT is a signed JSON Web Token.
-	AuthTokenJWT AuthToken = "JWT"
 )
 
 // AuthStatus is the state of etcd's authentication when Quorate last found it to match the spec and the EtcdUsers.

@@ -3,21 +3,12 @@ package v1alpha1
 // TLS configures how clients and members authenticate.
 //
 // +kubebuilder:validation:XValidation:rule=`!has(self.issuerRef) || !has(self.secretRefs)`,message="spec.tls.issuerRef and spec.tls.secretRefs are mutually exclusive; remove one of them"
-// +kubebuilder:validation:XValidation:rule=`!has(self.disabled) || !self.disabled || (!has(self.issuerRef) && !has(self.secretRefs))`,message="spec.tls.issuerRef and spec.tls.secretRefs have no effect while spec.tls.disabled is true; remove them"
 // +kubebuilder:validation:XValidation:rule=`!has(self.secretRefs) || (!has(self.validity) && !has(self.renewBefore))`,message="spec.tls.validity and spec.tls.renewBefore have no effect with spec.tls.secretRefs, because you renew those certificates yourself; remove them"
-// +kubebuilder:validation:XValidation:rule=`!has(self.disabled) || !self.disabled || (!has(self.validity) && !has(self.renewBefore))`,message="spec.tls.validity and spec.tls.renewBefore have no effect while spec.tls.disabled is true; remove them"
 // +kubebuilder:validation:XValidation:rule=`!has(self.renewBefore) || !isDuration(self.renewBefore) || (has(self.validity) ? !isDuration(self.validity) || seconds(self.renewBefore) < seconds(self.validity) : seconds(self.renewBefore) < seconds('2160h'))`,fieldPath=".renewBefore",message="spec.tls.renewBefore must be less than spec.tls.validity (2160h when that is not set); lower it"
-// +kubebuilder:validation:XValidation:rule=`!has(self.serverNames) || (!has(self.secretRefs) && (!has(self.disabled) || !self.disabled))`,message="spec.tls.serverNames has no effect with spec.tls.secretRefs, where you issue the certificates, or while spec.tls.disabled is true; remove it"
-// +kubebuilder:validation:XValidation:rule=`!has(self.disabled) || !self.disabled || (!has(self.minVersion) && !has(self.cipherSuites) && !has(self.clientCertificates))`,message="spec.tls.minVersion, spec.tls.cipherSuites and spec.tls.clientCertificates have no effect while spec.tls.disabled is true; remove them"
+// +kubebuilder:validation:XValidation:rule=`!has(self.serverNames) || !has(self.secretRefs)`,message="spec.tls.serverNames has no effect with spec.tls.secretRefs, where you issue the certificates; remove it"
 // +kubebuilder:validation:XValidation:rule=`!has(self.cipherSuites) || !has(self.minVersion) || self.minVersion != 'TLS1.3'`,fieldPath=".cipherSuites",message="spec.tls.cipherSuites has no effect with minVersion TLS1.3, whose cipher suites are fixed; remove it"
 // +kubebuilder:validation:XValidation:rule=`!has(self.cipherSuites) || has(self.secretRefs) || self.cipherSuites.exists(s, s.startsWith('TLS_ECDHE_ECDSA_'))`,fieldPath=".cipherSuites",message="spec.tls.cipherSuites must have an ECDSA suite, because the members' certificates have ECDSA keys; add TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"
 type TLS struct {
-	// Serve clients and peers in plain text, without authentication. Anyone who can reach the
-	// ports can read, change and delete all data. Default: false. In this release, you cannot
-	// change it later.
-	// +optional
-	Disabled bool `json:"disabled,omitempty"`
-
 	// A cert-manager issuer that signs the members' server certificate, instead of Quorate's
 	// own CA. Clients and peers still need certificates from this cluster's own CAs.
 	// Default: none. When it changes, clients have `caGracePeriod` to load the new CA.

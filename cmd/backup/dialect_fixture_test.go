@@ -114,8 +114,13 @@ func (s *dialectStore) run(wantCode int, args ...string) backupformat.Result {
 	return runCommand(s.t, wantCode, append(args, s.flags...)...)
 }
 
-func saveArgs(endpoint string) []string {
-	return []string{"save", "--name=" + backupName, "--namespace=prod", "--cluster=demo", "--compression=none", "--endpoints=" + endpoint}
+// etcdEndpoint is a client URL, and the directory with the certificates for it.
+type etcdEndpoint struct{ url, tlsDir string }
+
+func saveArgs(endpoint etcdEndpoint) []string {
+	return []string{
+		"save", "--name=" + backupName, "--namespace=prod", "--cluster=demo", "--compression=none", "--endpoints=" + endpoint.url, "--etcd-tls=" + endpoint.tlsDir,
+	}
 }
 
 func (s *dialectStore) deleteBackup(wantCode int) backupformat.Result {
@@ -150,13 +155,14 @@ func assertResult(t *testing.T, result backupformat.Result, reason backupformat.
 	}
 }
 
-// startEtcd starts an etcd with the given amount of data, and returns its client URL.
-func startEtcd(t *testing.T, mebibytes int) string {
+// startEtcd starts an etcd with the given amount of data.
+func startEtcd(t *testing.T, mebibytes int) etcdEndpoint {
 	t.Helper()
-	member := realetcd.StartCluster(t, "demo-0")[0]
+	certs := realetcd.IssueCertificates(t, "prod")
+	member := realetcd.StartWithTLS(t, "demo-0", certs)
 	for i := range mebibytes {
 		_, err := member.Server.Put(t.Context(), &etcdserverpb.PutRequest{Key: fmt.Append(nil, i), Value: make([]byte, 1<<20)})
 		must(t, err)
 	}
-	return member.ClientURL
+	return etcdEndpoint{member.ClientURL, certs.Dir}
 }

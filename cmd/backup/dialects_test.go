@@ -105,7 +105,7 @@ func documentedActions(t *testing.T) []string {
 }
 
 // testSupportedDialects saves, restores, checks and deletes a backup.
-func testSupportedDialects(t *testing.T, server storeserver.ClientConfig, endpoint string, multipart bool) {
+func testSupportedDialects(t *testing.T, server storeserver.ClientConfig, endpoint etcdEndpoint, multipart bool) {
 	for name, c := range map[string]struct {
 		dialect      dialect
 		secret       map[string]string
@@ -143,7 +143,7 @@ func testSupportedDialects(t *testing.T, server storeserver.ClientConfig, endpoi
 }
 
 // testRefusals verifies that a refusal is explained, is not repeated, and has the exit code that ends the Job.
-func testRefusals(t *testing.T, server storeserver.ClientConfig, endpoint string) {
+func testRefusals(t *testing.T, server storeserver.ClientConfig, endpoint etcdEndpoint) {
 	for name, c := range map[string]struct {
 		dialect     dialect
 		reason      backupformat.Reason
@@ -168,8 +168,8 @@ func testRefusals(t *testing.T, server storeserver.ClientConfig, endpoint string
 
 // testObjectLock uses the server's own object lock. A store with versions hides a deleted backup behind delete markers.
 // A store without them refuses the deletion.
-func testObjectLock(t *testing.T, server storeserver.ClientConfig, endpoint string, hasVersions bool) {
-	server.Bucket = "locked" + endpoint[strings.LastIndex(endpoint, ":")+1:]
+func testObjectLock(t *testing.T, server storeserver.ClientConfig, endpoint etcdEndpoint, hasVersions bool) {
+	server.Bucket = "locked" + endpoint.url[strings.LastIndex(endpoint.url, ":")+1:]
 	s := newDialectStore(t, server, requireDigest, nil)
 	must(t, s.client.CreateLockedBucket(t.Context()))
 	s.run(0, saveArgs(endpoint)...)
@@ -185,7 +185,7 @@ func testObjectLock(t *testing.T, server storeserver.ClientConfig, endpoint stri
 }
 
 // testFiles reads a real snapshot as a zip archive, which needs range requests, and without its trailer.
-func testFiles(t *testing.T, server storeserver.ClientConfig, endpoint string) {
+func testFiles(t *testing.T, server storeserver.ClientConfig, endpoint etcdEndpoint) {
 	s := newDialectStore(t, server, dialect{}, nil)
 	saved := s.run(0, saveArgs(endpoint)...)
 	snapshot, err := s.client.Read(t.Context(), s.prefix+backupName+".db")
@@ -209,9 +209,9 @@ func testFiles(t *testing.T, server storeserver.ClientConfig, endpoint string) {
 // TestMembersAreNotProxied verifies that the connections to etcd and to the agents ignore the proxy variables. It needs
 // a child process, because net/http reads them only once.
 func TestMembersAreNotProxied(t *testing.T) {
-	const endpointVariable = "QUORATE_TEST_ENDPOINT"
-	if endpoint := os.Getenv(endpointVariable); endpoint != "" {
-		runCommand(t, 0, append(saveArgs(endpoint), "--attempts=1", "--store=file://"+t.TempDir())...)
+	const endpointVariable, tlsVariable = "QUORATE_TEST_ENDPOINT", "QUORATE_TEST_TLS"
+	if endpoint := (etcdEndpoint{os.Getenv(endpointVariable), os.Getenv(tlsVariable)}); endpoint.url != "" {
+		runCommand(t, 0, append(saveArgs(endpoint), "--server-name=127.0.0.1", "--attempts=1", "--store=file://"+t.TempDir())...)
 		_, _ = memberclient.New("member.quorate.invalid", "member", &tls.Config{}, 2*time.Second).Report(t.Context())
 		return
 	}
@@ -221,9 +221,10 @@ func TestMembersAreNotProxied(t *testing.T) {
 	}))
 	defer proxy.Close()
 	// A connection to 0.0.0.0 reaches loopback, but is not exempt from proxies.
-	endpoint := strings.Replace(startEtcd(t, 0), "127.0.0.1", "0.0.0.0", 1)
+	endpoint := startEtcd(t, 0)
+	endpoint.url = strings.Replace(endpoint.url, "127.0.0.1", "0.0.0.0", 1)
 	child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
-	child.Env = []string{"HTTPS_PROXY=" + proxy.URL, "HTTP_PROXY=" + proxy.URL, endpointVariable + "=" + endpoint}
+	child.Env = []string{"HTTPS_PROXY=" + proxy.URL, "HTTP_PROXY=" + proxy.URL, endpointVariable + "=" + endpoint.url, tlsVariable + "=" + endpoint.tlsDir}
 	if output, err := child.CombinedOutput(); err != nil {
 		t.Errorf("%v: %s", err, output)
 	}

@@ -69,6 +69,7 @@ func TestFlags(t *testing.T) {
 		"send to a wrong port": {[]string{"send", "--store=file:///x", "--control-tls=/x", "--volumes=demo-0:80=v"}, "HOST:2382=VOLUME"},
 		"unknown compression":  {[]string{"save", "--store=file:///x", "--compression=gzip"}, "zstd or none"},
 		"keep without draft":   {[]string{"save", "--store=file:///x", "--name=n", "--endpoints=a", "--namespace=n", "--cluster=c", "--keep=/x"}, "--keep-manifest"},
+		"save without TLS":     {[]string{"save", "--store=file:///x", "--name=n", "--endpoints=a", "--namespace=n", "--cluster=c"}, "--etcd-tls"},
 		"delete without UID":   {[]string{"delete", "--store=file:///x", "--name=n"}, "--uid"},
 		"arguments":            {[]string{"list", "--store=file:///x", "more"}, "unexpected arguments: more"},
 	} {

@@ -146,6 +146,9 @@ func (o *options) validate(command string) error {
 	if o.save.SnapshotPath != "" && o.draftPath == "" {
 		return errors.New("save needs --keep-manifest with --keep: member prove reads it")
 	}
+	if command == "save" && o.etcdTLSDir == "" && o.externalDir == "" {
+		return errors.New("save needs --etcd-tls or --external")
+	}
 	if command == "archive" {
 		return o.validateArchive()
 	}
@@ -220,7 +223,7 @@ func (o *options) bindSaveFlags(flags *flag.FlagSet) {
 		o.endpoints = strings.Split(s, ",")
 		return nil
 	})
-	flags.StringVar(&o.etcdTLSDir, "etcd-tls", "", "directory with client-ca.crt, client.crt and client.key for etcd; if unset, TLS is not used")
+	flags.StringVar(&o.etcdTLSDir, "etcd-tls", "", "directory with client-ca.crt, client.crt and client.key for etcd; required unless --external is set")
 	flags.StringVar(&o.externalDir, "external", "", "directory with the Secret of an etcd that Quorate does not run; it must allow the endpoints")
 	flags.StringVar(&o.verifyWith, "verify-with", "", "with --external: minor release of the etcd that must be able to read the snapshot")
 	flags.StringVar(&o.serverName, "server-name", "", "server name to verify in the members' certificates")

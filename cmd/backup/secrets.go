@@ -111,9 +111,6 @@ func invalidAgeKeyError(key string, err error) error {
 // etcdTarget returns the endpoints and the TLS configuration for connecting to etcd.
 func (o *options) etcdTarget() (etcdclient.Target, error) {
 	t := etcdclient.Target{Endpoints: o.endpoints, ServerName: o.serverName}
-	if o.etcdTLSDir == "" {
-		return t, nil
-	}
 	caPEM, err := os.ReadFile(filepath.Join(o.etcdTLSDir, "client-ca.crt"))
 	if err != nil {
 		return t, fmt.Errorf("read etcd's certificates: %w", err)

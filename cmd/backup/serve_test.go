@@ -23,7 +23,8 @@ func TestServe(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(keys, "recipients"), []byte(key.Recipient().String()), 0o600))
 	must(t, os.WriteFile(filepath.Join(keys, "identities"), []byte(key.String()), 0o600))
 	backup := []string{"--store=file://" + t.TempDir(), "--name=prod/demo/first.u1", "--age=" + keys, "--timeout=30s"}
-	save := []string{"save", "--endpoints=" + realetcd.StartCluster(t, "demo-0")[0].ClientURL, "--namespace=prod", "--cluster=demo"}
+	certs := realetcd.IssueCertificates(t, "prod")
+	save := []string{"save", "--endpoints=" + realetcd.StartWithTLS(t, "demo-0", certs).ClientURL, "--etcd-tls=" + certs.Dir, "--namespace=prod", "--cluster=demo"}
 	plain := runCommand(t, 0, append(save, backup...)...).Manifest.Plain
 
 	token, address, exitCode := transfer.NewToken(), freeport.Address(t), make(chan int, 1)

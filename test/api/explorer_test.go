@@ -40,7 +40,7 @@ func TestExplorerShared(t *testing.T) {
 	mustKubectl(t, "", "apply", "-n", namespace, "-f", filepath.Join(repoRoot, "config", "samples", "explorer.yaml"))
 	for _, name := range []string{"demo", "other"} { // The explorer has no client certificate for "other".
 		mustKubectl(t, "apiVersion: etcd.quorate.dev/v1alpha1\nkind: EtcdCluster\nmetadata: {name: "+name+"}\n"+
-			"spec: {replicas: 1, version: 3.7.3, storage: {size: 1Gi}, tls: {disabled: true}}\n", "apply", "-n", namespace, "-f", "-")
+			"spec: {replicas: 1, version: 3.7.3, storage: {size: 1Gi}}\n", "apply", "-n", namespace, "-f", "-")
 	}
 	mustKubectl(t, "", "patch", "etcdcluster", "demo", "-n", namespace, "--subresource=status", "--type=merge",
 		"-p", `{"status": {"members": [{"name": "demo-0", "ready": true}]}}`)
@@ -53,7 +53,10 @@ func TestExplorerShared(t *testing.T) {
 	mustKubectl(t, "", "create", "rolebinding", "overview", "-n", namespace, "--role=overview", "--serviceaccount="+namespace+":editor")
 	mustKubectl(t, "", "create", "rolebinding", "reader", "-n", namespace, "--role=demo-keys", "--serviceaccount="+namespace+":reader")
 	mustKubectl(t, "", "create", "rolebinding", "editor", "-n", namespace, "--clusterrole=quorate-keys", "--serviceaccount="+namespace+":editor")
-	pod := startExplorerPod(t, realetcd.StartCluster(t, "a")[0], tokens)
+	certs := realetcd.IssueCertificates(t, namespace)
+	mustKubectl(t, "", "create", "secret", "generic", "demo-client-tls", "-n", namespace,
+		"--from-file="+certs.Dir+"/ca.crt", "--from-file="+certs.Dir+"/tls.crt", "--from-file="+certs.Dir+"/tls.key")
+	pod := startExplorerPod(t, realetcd.StartWithTLS(t, "a", certs), tokens)
 	// The authorizer sees new roles only after a delay.
 	targetPath := "/api/v1/targets/" + namespace + ".demo"
 	pod.waitForStatus(t, http.StatusOK, "editor", "GET", targetPath)
@@ -149,7 +152,7 @@ func startExplorerPod(t *testing.T, member *realetcd.Member, tokens map[string]s
 	}
 	authenticator := shared.NewAuthenticator(kubeClient)
 	authenticator.Dial = func(ctx context.Context, _ string) (net.Conn, error) {
-		return (&net.Dialer{}).DialContext(ctx, "tcp", strings.TrimPrefix(member.ClientURL, "http://"))
+		return (&net.Dialer{}).DialContext(ctx, "tcp", strings.TrimPrefix(member.ClientURL, "https://"))
 	}
 	s := &explorer.Server{Authenticate: authenticator.Authenticate, Unauthenticated: http.HandlerFunc(authenticator.SignIn),
 		IsAllowedHost: func(name string) bool { return name == "127.0.0.1" }}

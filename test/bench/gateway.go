@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -19,6 +20,8 @@ import (
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 
+	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/member/volume"
 )
@@ -110,7 +113,10 @@ func measureLatencyRatio(ctx context.Context, clients []*clientv3.Client) (float
 
 // startMember initializes a data directory with a temporary etcd, and then starts etcd on it as a member's pod does.
 func startMember(ctx context.Context, dir string, useTLS bool) (*server.Server, error) {
-	c := server.Config{Name: "bench", Dir: filepath.Join(dir, "data"), TLSDir: dir, ClientTLS: useTLS}
+	c := server.Config{Name: "bench", Dir: filepath.Join(dir, "data"), TLSDir: dir}
+	if !useTLS {
+		c.Plaintext = memberapi.PlaintextAnonymous
+	}
 	if err := os.MkdirAll(volume.Layout(c.Dir).EtcdDir(), 0o700); err != nil {
 		return nil, err
 	}
@@ -128,8 +134,8 @@ func startMember(ctx context.Context, dir string, useTLS bool) (*server.Server, 
 			return nil, err
 		}
 	}
-	c.PeerURL = (&url.URL{Scheme: "http", Host: c.Listen.Address(c.Listen.Peer)}).String()
-	c.ClientURL = (&url.URL{Scheme: map[bool]string{true: "https", false: "http"}[useTLS], Host: c.Listen.Address(c.Listen.Client)}).String()
+	c.PeerURL = (&url.URL{Scheme: "https", Host: c.Listen.Address(c.Listen.Peer)}).String()
+	c.ClientURL = (&url.URL{Scheme: "https", Host: c.Listen.Address(c.Listen.Client)}).String()
 	config, err := server.EmbedConfig(c)
 	if err != nil {
 		return nil, err
@@ -150,17 +156,20 @@ func startMember(ctx context.Context, dir string, useTLS bool) (*server.Server, 
 	return s, nil
 }
 
-// writeCertificates creates one self-signed certificate that serves as server certificate, client certificate and CA.
+// writeCertificates creates one self-signed certificate that serves as peer, server and client certificate, and as CA.
+// It also creates the key for tokens.
 func writeCertificates(dir string) error {
 	if _, err := transport.SelfCert(zap.NewNop(), dir, []string{"127.0.0.1:0"}, 1, x509.ExtKeyUsageClientAuth); err != nil {
 		return fmt.Errorf("make a certificate: %w", err)
 	}
-	for name, source := range map[string]string{"server.crt": "cert.pem", "server.key": "key.pem", "client-ca.crt": "cert.pem"} {
+	for name, source := range map[string]string{
+		"server.crt": "cert.pem", "server.key": "key.pem", "client-ca.crt": "cert.pem", "peer.crt": "cert.pem", "peer.key": "key.pem", "peer-ca.crt": "cert.pem",
+	} {
 		if err := os.Link(filepath.Join(dir, source), filepath.Join(dir, name)); err != nil {
 			return err
 		}
 	}
-	return nil
+	return os.WriteFile(filepath.Join(dir, pki.KeyTokenKey), []byte(rand.Text()+rand.Text()), 0o600)
 }
 
 func loadClientTLS(dir string) (*tls.Config, error) {

@@ -49,7 +49,7 @@ func (b *bench) measureNeighbour(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	ratio, err := measureFloodRatio(ctx, member.Config().AdvertiseClientUrls[0].String(), b.options.rounds)
+	ratio, err := measureFloodRatio(ctx, "http://"+member.Config().AdvertiseClientUrls[0].Host, b.options.rounds)
 	member.Stop()
 	if err != nil {
 		return err

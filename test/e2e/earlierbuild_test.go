@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	clientv3 "go.etcd.io/etcd/client/v3"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -90,11 +89,10 @@ func buildCommit(t *testing.T, commit string) string {
 // earlierClusters are the clusters that the earlier build has created.
 type earlierClusters struct {
 	*namespace
-	demo, dropped, sleeping, plaintext *cluster
+	demo, dropped, sleeping *cluster
 	// commonPatch is an etcd release that both builds have.
 	commonPatch string
 	keys        map[*cluster]*keySet
-	plainKeys   *keySet
 	// backup has the keys of dropped.
 	backup *v1alpha1.EtcdBackup
 }
@@ -106,8 +104,6 @@ func (ns *namespace) createEarlierClusters() *earlierClusters {
 	f.commonPatch = f.sleeping.waitForReady().Status.Version
 	f.sleeping.update(withVersion(f.commonPatch))
 	f.demo = ns.createCluster("demo", 3, withVersion(f.commonPatch))
-	f.plaintext = ns.createReadyCluster("plain", 1, withVersion(f.commonPatch), func(c *v1alpha1.EtcdCluster) { c.Spec.TLS.Disabled = true })
-	f.plainKeys = f.plaintext.writeKeysWith(f.plainClient(), "before", 20)
 	f.demo.waitForReady() // It stays empty until the load starts, as the linearizability check requires.
 	for _, c := range []*cluster{f.dropped, f.sleeping} {
 		c.waitForReady()
@@ -121,22 +117,17 @@ func (ns *namespace) createEarlierClusters() *earlierClusters {
 	return f
 }
 
-func (f *earlierClusters) plainClient() *clientv3.Client {
-	return f.plaintext.dialWith(f.portForward(f.plaintext.memberName(0), clientPort), nil)
-}
-
 func (f *earlierClusters) verifyKeys() {
 	f.t.Helper()
 	for _, keys := range f.keys {
 		keys.verify()
 	}
-	f.plainKeys.verifyWith(f.plainClient())
 }
 
 // assertNoRestart replaces the operator, and checks that all pods are the same once it has validated its image.
 func (f *earlierClusters) assertNoRestart(replaceOperator func()) {
 	f.t.Helper()
-	before := map[*cluster]identities{f.demo: f.demo.identities(), f.dropped: f.dropped.identities(), f.plaintext: f.plaintext.identities()}
+	before := map[*cluster]identities{f.demo: f.demo.identities(), f.dropped: f.dropped.identities()}
 	replaceOperator()
 	f.waitForSingleOperator()
 	f.demo.waitForOutdatedAgents("", "kubectl quorate restart demo")
@@ -166,8 +157,8 @@ func (f *earlierClusters) restartOutdated(version string) {
 	f.t.Helper()
 	c := f.demo
 	before, leader := c.identities(), c.waitForReady().Status.Leader
-	assertContains(f.t, c.runPlugin("restart", "--outdated", "--yes"), "/demo", "/plain")
-	for _, target := range []*cluster{c, f.dropped, f.plaintext} {
+	assertContains(f.t, c.runPlugin("restart", "--outdated", "--yes"), "/demo")
+	for _, target := range []*cluster{c, f.dropped} {
 		target.waitForAgents(version)
 		target.waitForCurrentAgents()
 	}

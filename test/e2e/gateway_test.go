@@ -20,7 +20,7 @@ func TestGateway(t *testing.T) {
 	ns := newNamespace(t)
 	tlsCluster := ns.createCluster("demo", 1)
 	olderCluster := ns.createCluster("older", 1, withVersion(version36))
-	ns.createReadyCluster("plain", 1, withVersion(version35), func(c *v1alpha1.EtcdCluster) { c.Spec.TLS.Disabled = true })
+	ns.createReadyCluster("plain", 1, withVersion(version35), withPlaintext(v1alpha1.PlaintextAnonymous))
 	olderCluster.waitForReady()
 	tlsCluster.waitForReady()
 	pod := tlsCluster.newFakePod(listLocalNodes(t)[0])

@@ -18,11 +18,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"github.com/quorate/quorate/api/reason"
-	"github.com/quorate/quorate/api/v1alpha1"
 )
 
 // TestPlaintextRefused verifies that the client port and the control port reject clients without a certificate from
@@ -122,37 +117,18 @@ func newSelfSignedCert(t *testing.T) tls.Certificate {
 	return tls.Certificate{Certificate: [][]byte{raw}, PrivateKey: key}
 }
 
-// TestTLSDisabled verifies that a cluster with spec.tls.disabled serves plaintext and reports it, and that its control
-// port still requires a certificate.
-func TestTLSDisabled(t *testing.T) {
-	t.Parallel()
-	ns := newNamespace(t)
-	c := ns.createReadyCluster("plain", 1, func(c *v1alpha1.EtcdCluster) { c.Spec.TLS.Disabled = true })
-	c.waitForCondition(v1alpha1.ConditionSecured, metav1.ConditionFalse, string(reason.TLSDisabled))
-	client := c.dialWith(c.portForward(c.memberName(0), clientPort), nil)
-	c.writeKeysWith(client, "plain", 3).verifyWith(client)
-	c.assertControlPortRejects("no certificate", nil)
-	err := testEnv.Get(callContext(t), ns.key("plain-client-tls"), &corev1.Secret{})
-	if !apierrors.IsNotFound(err) {
-		t.Errorf("a cluster in plain text has a Secret for its clients (%v)", err)
-	}
-	if err := checkProbe(ns, c.memberName(0), "/readyz"); err != nil {
-		t.Error(err)
-	}
-}
-
-// checkProbe returns an error unless the path on a member's plaintext probe port responds with 200.
-func checkProbe(ns *namespace, pod, path string) error {
-	ns.t.Helper()
-	return errorOf(readProbe(ns, pod, path))
-}
-
-// readProbe is checkProbe that also returns the response's body.
+// readProbe returns the body of a path on a member's plaintext probe port, or an error unless the status is 200.
 func readProbe(ns *namespace, pod, path string) (string, error) {
+	ns.t.Helper()
+	return readPlaintext(ns, pod, probePort, path)
+}
+
+// readPlaintext is readProbe for any port.
+func readPlaintext(ns *namespace, pod string, port int, path string) (string, error) {
 	ns.t.Helper()
 	client := &http.Client{Timeout: callTimeout}
 	defer client.CloseIdleConnections()
-	resp, err := client.Get("http://" + ns.portForward(pod, probePort) + path)
+	resp, err := client.Get("http://" + ns.portForward(pod, port) + path)
 	if err != nil {
 		return "", err
 	}

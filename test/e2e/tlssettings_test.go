@@ -22,17 +22,16 @@ import (
 	"github.com/quorate/quorate/test/freeport"
 )
 
-// TestTLSSettings verifies that the TLS settings reach a member, that the JWT of a client without a certificate outlives
+// TestTLSSettings verifies that the TLS settings reach a member, that the token of a client without a certificate outlives
 // a rollout, and that etcd's gRPC proxy works with the certificate of a password user.
 func TestTLSSettings(t *testing.T) {
 	t.Parallel()
 	const listedSuite = tls.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384
 	c := newNamespace(t).createReadyCluster("demo", 1, func(o *v1alpha1.EtcdCluster) {
-		o.Spec.Auth = &v1alpha1.Auth{Mode: v1alpha1.AuthEnabled, Token: v1alpha1.AuthTokenJWT}
+		o.Spec.Auth = &v1alpha1.Auth{Mode: v1alpha1.AuthEnabled}
 		o.Spec.TLS.CipherSuites = []v1alpha1.CipherSuite{v1alpha1.CipherSuite(tls.CipherSuiteName(listedSuite))}
 		o.Spec.TLS.ClientCertificates = v1alpha1.ClientCertificatesOptional
 		o.Spec.Etcd.MaxRequestBytes = new(resource.MustParse("50Mi"))
-		o.Spec.Etcd.ExtraConfig = map[string]string{"auth-token-ttl": "3600"}
 	})
 	c.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, string(reason.Steady), "maxRequestBytes is above")
 	c.waitForCondition(v1alpha1.ConditionSecured, metav1.ConditionTrue, string(reason.ClientCertificatesOptional))

@@ -107,16 +107,7 @@ func (c *cluster) testUserDrift(admin *clientv3.Client) {
 func TestUsersRefused(t *testing.T) {
 	t.Parallel()
 	c := &cluster{newNamespace(t), "demo"}
-	plaintext := newEtcdCluster("plain", 1, withAuth(v1alpha1.AuthEnabled))
-	plaintext.Namespace, plaintext.Spec.TLS.Disabled = c.namespace.name, true
-	for phrase, err := range map[string]error{
-		"spec.auth requires TLS":   testEnv.Create(callContext(t), plaintext),
-		"prefix must not be empty": testEnv.Create(callContext(t), c.newEtcdUser("empty", v1alpha1.CredentialsCertificate, "")),
-	} {
-		if err == nil || !strings.Contains(err.Error(), phrase) {
-			t.Errorf("got %v, want %q", err, phrase)
-		}
-	}
+	assertContains(t, fmt.Sprint(testEnv.Create(callContext(t), c.newEtcdUser("empty", v1alpha1.CredentialsCertificate, ""))), "prefix must not be empty")
 
 	foreign := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-user-taken"}, StringData: map[string]string{"owner": "another application"}}
 	taken := c.newEtcdUser("taken", v1alpha1.CredentialsCertificate, "/taken/")

@@ -74,20 +74,10 @@ func runUntilCleanup(t *testing.T, program string, args ...string) {
 }
 
 func startAgent(t *testing.T, line string) *agentProcess {
-	a := &agentProcess{address: fmt.Sprintf("127.240.%d.%d", rand.IntN(250), 1+rand.IntN(250)), volume: t.TempDir(), secrets: map[pki.Kind]pki.Content{}}
-	plan, tlsDir := pki.Plan{Cluster: "demo", Namespace: "prod", PeersService: "demo-peers", Disabled: true}, t.TempDir()
-	var err error
-	a.secrets[pki.ControlCA], err = pki.NewCA(plan, pki.ControlCA, time.Now())
-	plugintest.Must(t, err)
-	for _, kind := range []pki.Kind{pki.MemberTLS, pki.OperatorTLS, pki.WALTLS} {
-		a.secrets[kind], err = pki.Issue(plan, kind, a.secrets, time.Now())
-		plugintest.Must(t, err)
-	}
-	for name, content := range a.secrets[pki.MemberTLS] {
-		plugintest.Must(t, os.WriteFile(filepath.Join(tlsDir, name), content, 0o600))
-	}
+	certs := realetcd.IssueCertificates(t, "prod")
+	a := &agentProcess{address: fmt.Sprintf("127.240.%d.%d", rand.IntN(250), 1+rand.IntN(250)), volume: t.TempDir(), secrets: certs.Secrets}
 	runUntilCleanup(t, buildMember(t, line), "run", "--name=demo-0", "--namespace=prod", "--cluster=demo", "--peers-service=demo-peers", "--drain=0",
-		"--data="+a.volume, "--tls="+tlsDir, "--listen="+a.address, "--client-tls=disabled", "--peer-tls=disabled", "--etcd=election-timeout=5000")
+		"--data="+a.volume, "--tls="+certs.Dir, "--listen="+a.address, "--plaintext=Anonymous", "--etcd=election-timeout=5000")
 
 	config, err := pki.ControlTLS(a.secrets[pki.OperatorTLS])
 	plugintest.Must(t, err)
@@ -98,7 +88,7 @@ func startAgent(t *testing.T, line string) *agentProcess {
 		t.Fatalf("the member has etcd %s, want %s", a.report.Binary, line)
 	}
 	_, err = a.operator.Authorize(t.Context(), memberapi.AuthorizeRequest{VolumeID: a.report.Volume.ID, Token: "one",
-		Members: []memberapi.Peer{{Name: "demo-0", PeerURL: "http://" + agentHost + ":2380"}}})
+		Members: []memberapi.Peer{{Name: "demo-0", PeerURL: "https://" + agentHost + ":2380"}}})
 	plugintest.Must(t, err)
 	a.waitForState(t, memberapi.StateRunning)
 	_, err = a.operator.Formed(t.Context(), memberapi.FormedRequest{VolumeID: a.report.Volume.ID, ClusterID: a.report.Etcd.ClusterID})

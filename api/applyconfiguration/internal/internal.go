@@ -87,9 +87,6 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: sharedClient
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.SharedClientPolicy
-    - name: token
-      type:
-        namedType: com.github.quorate.quorate.api.v1alpha1.AuthToken
     - name: userSecrets
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.UserSecretPolicy
@@ -125,8 +122,6 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: atomic
-- name: com.github.quorate.quorate.api.v1alpha1.AuthToken
-  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.AutoCompaction
   map:
     fields:
@@ -1144,6 +1139,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: secretMetadata
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Metadata
+    - name: validity
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Duration
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdUserStatus
   map:
     fields:
@@ -1404,6 +1402,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: prefix
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.PlaintextPolicy
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.PodTemplate
   map:
     fields:
@@ -1740,15 +1740,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: clientCertificates
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.ClientCertificatePolicy
-    - name: disabled
-      type:
-        scalar: boolean
     - name: issuerRef
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.IssuerReference
     - name: minVersion
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.TLSVersion
+    - name: plaintext
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.PlaintextPolicy
     - name: renewBefore
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Duration

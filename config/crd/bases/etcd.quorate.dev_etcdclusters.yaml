@@ -101,15 +101,6 @@ spec:
                     - Allowed
                     - Denied
                     type: string
-                  token:
-                    description: |-
-                      The kind of token that a client gets for its password. A Simple token becomes invalid when
-                      its member restarts. A JWT, signed with a key that Quorate creates, becomes invalid when any
-                      user or role changes. Changing it restarts the members. Default: Simple.
-                    enum:
-                    - Simple
-                    - JWT
-                    type: string
                   userSecrets:
                     description: 'What EtcdUsers may add to their Secrets. Default:
                       labels and annotations without a prefix.'
@@ -1327,8 +1318,6 @@ spec:
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
-                    - message: auth-token has its own field; use spec.auth.token instead
-                      rule: '!(''auth-token'' in self)'
                     - message: auto-compaction-mode has its own field; use spec.etcd.autoCompaction
                         instead
                       rule: '!(''auto-compaction-mode'' in self)'
@@ -1517,7 +1506,7 @@ spec:
                         && (duration(self[k]) >= duration(''100ms'') || duration(self[k])
                         == duration(''0s'')))'
                     - message: must have only etcd settings that Quorate allows
-                      messageExpression: 'self.map(k, !(k in [''auth-token'', ''auto-compaction-mode'',
+                      messageExpression: 'self.map(k, !(k in [''auto-compaction-mode'',
                         ''auto-compaction-retention'', ''cipher-suites'', ''client-cert-auth'',
                         ''election-timeout'', ''heartbeat-interval'', ''max-request-bytes'',
                         ''quota-backend-bytes'', ''snapshot-count'', ''tls-min-version'',
@@ -1557,30 +1546,30 @@ spec:
                         ? ''%s is set by Quorate and cannot be changed; remove it''.format([k])
                         : ''etcd has no setting %s; use the name of a flag, without
                         the leading dashes''.format([k]))[0]'
-                      rule: self.all(k, k in ['auth-token', 'auto-compaction-mode',
-                        'auto-compaction-retention', 'cipher-suites', 'client-cert-auth',
-                        'election-timeout', 'heartbeat-interval', 'max-request-bytes',
-                        'quota-backend-bytes', 'snapshot-count', 'tls-min-version',
-                        'auth-token-ttl', 'backend-batch-interval', 'backend-batch-limit',
-                        'backend-bbolt-freelist-type', 'bcrypt-cost', 'experimental-bootstrap-defrag-threshold-megabytes',
-                        'bootstrap-defrag-threshold-megabytes', 'experimental-compact-hash-check-enabled',
-                        'experimental-compact-hash-check-time', 'compact-hash-check-time',
-                        'experimental-compaction-batch-limit', 'compaction-batch-limit',
-                        'experimental-compaction-sleep-interval', 'compaction-sleep-interval',
-                        'experimental-corrupt-check-time', 'corrupt-check-time', 'cors',
-                        'experimental-distributed-tracing-address', 'distributed-tracing-address',
-                        'experimental-distributed-tracing-instance-id', 'distributed-tracing-instance-id',
-                        'experimental-distributed-tracing-sampling-rate', 'distributed-tracing-sampling-rate',
-                        'experimental-distributed-tracing-service-name', 'distributed-tracing-service-name',
-                        'experimental-downgrade-check-time', 'downgrade-check-time',
-                        'experimental-enable-distributed-tracing', 'enable-distributed-tracing',
-                        'experimental-enable-lease-checkpoint', 'experimental-enable-lease-checkpoint-persist',
-                        'enable-pprof', 'feature-gates', 'grpc-keepalive-interval',
-                        'grpc-keepalive-min-time', 'grpc-keepalive-timeout', 'host-whitelist',
-                        'experimental-initial-corrupt-check', 'log-level', 'max-concurrent-streams',
-                        'max-snapshots', 'max-txn-ops', 'max-wals', 'metrics', 'raft-read-timeout',
-                        'raft-write-timeout', 'experimental-snapshot-catchup-entries',
-                        'snapshot-catchup-entries', 'socket-reuse-address', 'experimental-stop-grpc-service-on-defrag',
+                      rule: self.all(k, k in ['auto-compaction-mode', 'auto-compaction-retention',
+                        'cipher-suites', 'client-cert-auth', 'election-timeout', 'heartbeat-interval',
+                        'max-request-bytes', 'quota-backend-bytes', 'snapshot-count',
+                        'tls-min-version', 'auth-token-ttl', 'backend-batch-interval',
+                        'backend-batch-limit', 'backend-bbolt-freelist-type', 'bcrypt-cost',
+                        'experimental-bootstrap-defrag-threshold-megabytes', 'bootstrap-defrag-threshold-megabytes',
+                        'experimental-compact-hash-check-enabled', 'experimental-compact-hash-check-time',
+                        'compact-hash-check-time', 'experimental-compaction-batch-limit',
+                        'compaction-batch-limit', 'experimental-compaction-sleep-interval',
+                        'compaction-sleep-interval', 'experimental-corrupt-check-time',
+                        'corrupt-check-time', 'cors', 'experimental-distributed-tracing-address',
+                        'distributed-tracing-address', 'experimental-distributed-tracing-instance-id',
+                        'distributed-tracing-instance-id', 'experimental-distributed-tracing-sampling-rate',
+                        'distributed-tracing-sampling-rate', 'experimental-distributed-tracing-service-name',
+                        'distributed-tracing-service-name', 'experimental-downgrade-check-time',
+                        'downgrade-check-time', 'experimental-enable-distributed-tracing',
+                        'enable-distributed-tracing', 'experimental-enable-lease-checkpoint',
+                        'experimental-enable-lease-checkpoint-persist', 'enable-pprof',
+                        'feature-gates', 'grpc-keepalive-interval', 'grpc-keepalive-min-time',
+                        'grpc-keepalive-timeout', 'host-whitelist', 'experimental-initial-corrupt-check',
+                        'log-level', 'max-concurrent-streams', 'max-snapshots', 'max-txn-ops',
+                        'max-wals', 'metrics', 'raft-read-timeout', 'raft-write-timeout',
+                        'experimental-snapshot-catchup-entries', 'snapshot-catchup-entries',
+                        'socket-reuse-address', 'experimental-stop-grpc-service-on-defrag',
                         'experimental-txn-mode-write-with-shared-buffer', 'experimental-warning-apply-duration',
                         'warning-apply-duration', 'warning-unary-request-duration',
                         'experimental-watch-progress-notify-interval', 'watch-progress-notify-interval'])
@@ -3509,12 +3498,6 @@ spec:
                     - Required
                     - Optional
                     type: string
-                  disabled:
-                    description: |-
-                      Serve clients and peers in plain text, without authentication. Anyone who can reach the
-                      ports can read, change and delete all data. Default: false. In this release, you cannot
-                      change it later.
-                    type: boolean
                   issuerRef:
                     description: |-
                       A cert-manager issuer that signs the members' server certificate, instead of Quorate's
@@ -3550,6 +3533,17 @@ spec:
                     enum:
                     - TLS1.2
                     - TLS1.3
+                    type: string
+                  plaintext:
+                    description: |-
+                      Whether port 2379 also serves clients without TLS. WithPassword: only clients that log in,
+                      and none while etcd's authentication is off. Anonymous: the same, but while authentication
+                      is off, anyone has full access. Passwords and data cross the network unencrypted. Peers
+                      always use TLS. Default: Never. Changing it restarts the members one at a time.
+                    enum:
+                    - Never
+                    - WithPassword
+                    - Anonymous
                     type: string
                   renewBefore:
                     description: |-
@@ -3641,18 +3635,10 @@ spec:
                 - message: spec.tls.issuerRef and spec.tls.secretRefs are mutually
                     exclusive; remove one of them
                   rule: '!has(self.issuerRef) || !has(self.secretRefs)'
-                - message: spec.tls.issuerRef and spec.tls.secretRefs have no effect
-                    while spec.tls.disabled is true; remove them
-                  rule: '!has(self.disabled) || !self.disabled || (!has(self.issuerRef)
-                    && !has(self.secretRefs))'
                 - message: spec.tls.validity and spec.tls.renewBefore have no effect
                     with spec.tls.secretRefs, because you renew those certificates
                     yourself; remove them
                   rule: '!has(self.secretRefs) || (!has(self.validity) && !has(self.renewBefore))'
-                - message: spec.tls.validity and spec.tls.renewBefore have no effect
-                    while spec.tls.disabled is true; remove them
-                  rule: '!has(self.disabled) || !self.disabled || (!has(self.validity)
-                    && !has(self.renewBefore))'
                 - fieldPath: .renewBefore
                   message: spec.tls.renewBefore must be less than spec.tls.validity
                     (2160h when that is not set); lower it
@@ -3666,14 +3652,8 @@ spec:
                     ''h'')).getSeconds() + (self.renewBefore.contains(''d'') ? int(self.renewBefore.split(''d'')[0])
                     * 23 * 3600 : 0)) < duration(''2160h'').getSeconds())'
                 - message: spec.tls.serverNames has no effect with spec.tls.secretRefs,
-                    where you issue the certificates, or while spec.tls.disabled is
-                    true; remove it
-                  rule: '!has(self.serverNames) || (!has(self.secretRefs) && (!has(self.disabled)
-                    || !self.disabled))'
-                - message: spec.tls.minVersion, spec.tls.cipherSuites and spec.tls.clientCertificates
-                    have no effect while spec.tls.disabled is true; remove them
-                  rule: '!has(self.disabled) || !self.disabled || (!has(self.minVersion)
-                    && !has(self.cipherSuites) && !has(self.clientCertificates))'
+                    where you issue the certificates; remove it
+                  rule: '!has(self.serverNames) || !has(self.secretRefs)'
                 - fieldPath: .cipherSuites
                   message: spec.tls.cipherSuites has no effect with minVersion TLS1.3,
                     whose cipher suites are fixed; remove it
@@ -3730,17 +3710,6 @@ spec:
             - version
             type: object
             x-kubernetes-validations:
-            - fieldPath: .auth
-              message: spec.auth requires TLS, because Quorate authenticates with
-                a certificate; remove spec.auth, or create a cluster without spec.tls.disabled
-              rule: '!has(self.auth) || !has(self.tls) || !has(self.tls.disabled)
-                || !self.tls.disabled'
-            - fieldPath: .tls
-              message: 'spec.tls.disabled cannot change while the cluster exists:
-                that is not supported by this release of Quorate; set it back, or
-                create a new cluster'
-              rule: (has(self.tls) && has(self.tls.disabled) && self.tls.disabled)
-                == (has(oldSelf.tls) && has(oldSelf.tls.disabled) && oldSelf.tls.disabled)
             - fieldPath: .tls
               message: 'spec.tls.secretRefs is immutable, because running members
                 trust the CA that they started with: it cannot be added, changed or

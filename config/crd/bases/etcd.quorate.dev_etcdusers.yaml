@@ -262,6 +262,22 @@ spec:
                         !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))[0]])'
                       rule: '!self.exists(k, !k.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$''))'
                 type: object
+              validity:
+                description: |-
+                  How long the user's certificate is valid, such as 1825d; between 1h and 87600h, and never
+                  longer than its CA. Use a long one for an application that reads its certificate only at
+                  startup. Deleting the EtcdUser revokes it. Default: `spec.tls.validity` of the EtcdCluster.
+                maxLength: 22
+                pattern: ^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
+                type: string
+                x-kubernetes-validations:
+                - message: spec.validity must be between 1h and 87600h, in days, hours,
+                    minutes and seconds such as 1825d
+                  rule: '(self != '''' && self.matches(''^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$''))
+                    && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
+                    ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) >= duration(''1h'').getSeconds()
+                    && (duration(self.replace(''d'', ''h'')).getSeconds() + (self.contains(''d'')
+                    ? int(self.split(''d'')[0]) * 23 * 3600 : 0)) <= duration(''87600h'').getSeconds()'
             required:
             - clusterName
             type: object

@@ -26,7 +26,7 @@ import (
 // Target holds the endpoints and credentials of an etcd cluster.
 type Target struct {
 	Endpoints []string
-	// TLS is nil for a cluster that does not use TLS.
+	// TLS is nil for an external etcd that does not use TLS.
 	TLS *tls.Config
 	// Username and Password are for clusters with etcd authentication enabled.
 	Username, Password string

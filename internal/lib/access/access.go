@@ -24,12 +24,9 @@ func SecretName(c *v1alpha1.EtcdCluster) string {
 	return pki.ClientTLS.SecretName(c.Name)
 }
 
-// TLS returns a configuration with the client certificate and the CA of the members' certificates. It returns nil for
-// a cluster without TLS. The key is kept only in memory.
+// TLS returns a configuration with the client certificate and the CA of the members' certificates. The key is kept
+// only in memory.
 func TLS(ctx context.Context, reader client.Reader, c *v1alpha1.EtcdCluster) (*tls.Config, error) {
-	if c.Spec.TLS.Disabled {
-		return nil, nil
-	}
 	clientSecret, err := readSecret(ctx, reader, c, SecretName(c))
 	if err != nil {
 		return nil, err

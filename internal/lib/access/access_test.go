@@ -77,7 +77,6 @@ func TestTLS(t *testing.T) {
 		"client Secret is forbidden": {
 			tls: v1alpha1.TLS{SecretRefs: refs}, contents: map[string]pki.Content{"server": serverData}, forbidden: "client", wantErr: "forbidden",
 		},
-		"TLS disabled": {tls: v1alpha1.TLS{Disabled: true}},
 	} {
 		c := &v1alpha1.EtcdCluster{}
 		c.Name, c.Spec.TLS = "demo", test.tls
@@ -86,10 +85,7 @@ func TestTLS(t *testing.T) {
 			t.Errorf("%s: %v, want %q", name, err, test.wantErr)
 			continue
 		}
-		if test.wantCA == nil {
-			if config != nil {
-				t.Errorf("%s: there is a configuration", name)
-			}
+		if err != nil {
 			continue
 		}
 		want := x509.NewCertPool()

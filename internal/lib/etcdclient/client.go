@@ -64,10 +64,10 @@ type Target struct {
 	// Endpoints are client URLs. They are never synced from the cluster's member list, because after a restore that
 	// list may refer to other members.
 	Endpoints []string
-	// TLS is nil for plaintext clusters.
+	// TLS may be nil for an external etcd with http:// endpoints.
 	TLS *tls.Config
-	// ServerName is the DNS name in every member's certificate, or empty without TLS. It is needed because the
-	// endpoints are IP addresses, which the certificates do not contain.
+	// ServerName is the DNS name in every member's certificate. It is needed if the endpoints are IP addresses, which
+	// the certificates do not contain.
 	ServerName string
 	// Username and Password are for etcd's authentication. Without them, the certificate names the user.
 	Username, Password string

@@ -90,7 +90,6 @@ var FieldByFlag = map[string]string{
 
 // SecurityFieldByFlag maps the reserved flags for which the spec has a field outside spec.etcd to that field.
 var SecurityFieldByFlag = map[string]string{
-	"auth-token":       "spec.auth.token",
 	"cipher-suites":    "spec.tls.cipherSuites",
 	"client-cert-auth": "spec.tls.clientCertificates",
 	"tls-min-version":  "spec.tls.minVersion",

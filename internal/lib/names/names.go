@@ -54,9 +54,5 @@ func ClientURL(cluster *v1alpha1.EtcdCluster, pod etcd.PodName) string {
 }
 
 func memberURL(cluster *v1alpha1.EtcdCluster, pod etcd.PodName, port int32) string {
-	scheme := "https"
-	if cluster.Spec.TLS.Disabled {
-		scheme = "http"
-	}
-	return fmt.Sprintf("%s://%s:%d", scheme, PodHost(cluster.Namespace, cluster.Name, pod), port)
+	return fmt.Sprintf("https://%s:%d", PodHost(cluster.Namespace, cluster.Name, pod), port)
 }

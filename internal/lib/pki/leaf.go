@@ -44,7 +44,7 @@ func (p Plan) leafSpecs(kind Kind) []leafSpec {
 	for i := range specs {
 		specs[i] = p.applySources(specs[i])
 	}
-	return slices.DeleteFunc(specs, func(l leafSpec) bool { return p.Disabled && l.ca != ControlCA })
+	return specs
 }
 
 func (p Plan) peerLeaf() leafSpec {

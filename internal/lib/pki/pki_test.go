@@ -92,25 +92,6 @@ func TestRestoreHasItsOwnName(t *testing.T) {
 	}
 }
 
-// TestDisabledKeepsOnlyControl verifies that the control port uses mutual TLS even if TLS is disabled.
-func TestDisabledKeepsOnlyControl(t *testing.T) {
-	p := newPlan()
-	p.Disabled = true
-	secrets := newPKI(t, p, startTime)
-	if kinds := slices.Sorted(maps.Keys(secrets)); !slices.Equal(kinds,
-		[]pki.Kind{pki.ControlCA, pki.MemberTLS, pki.OperatorTLS}) {
-		t.Errorf("Secrets: %v", kinds)
-	}
-	for _, kind := range []pki.Kind{pki.MemberTLS, pki.OperatorTLS} {
-		keys := slices.Sorted(maps.Keys(secrets[kind]))
-		keys = slices.DeleteFunc(keys, func(key string) bool { return key == pki.KeyTokenKey })
-		if !slices.Equal(keys, []string{"control-ca.crt", "control.crt", "control.key"}) {
-			t.Errorf("%s: keys %v", kind, keys)
-		}
-	}
-	assertAllCurrent(t, p, secrets, startTime)
-}
-
 func TestNamesAndLifetimes(t *testing.T) {
 	secrets := newPKI(t, newPlan(), startTime)
 	members := []string{"*.demo-peers.prod.svc", "*.demo-peers.prod.svc.cluster.local"}

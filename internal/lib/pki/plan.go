@@ -70,9 +70,6 @@ type Plan struct {
 	Domains []string
 	// ServerNames are additional DNS names and IP addresses for the server certificate.
 	ServerNames []string
-	// Disabled leaves out everything but the control port's PKI, which is
-	// always mutually authenticated.
-	Disabled bool
 	// Sources names the external Secrets that certificates are copied from. It is nil if Quorate issues all of them.
 	// If it includes PeerSource, Quorate creates no peer CA, no client CA and no client certificate for users.
 	Sources Sources
@@ -97,7 +94,7 @@ type Plan struct {
 
 // Kinds returns the Secrets that the cluster needs, CAs first.
 func (p Plan) Kinds() []Kind {
-	if p.Disabled || p.Sources[PeerSource] != "" {
+	if p.Sources[PeerSource] != "" {
 		return []Kind{ControlCA, MemberTLS, OperatorTLS}
 	}
 	return []Kind{PeerCA, ClientCA, ControlCA, MemberTLS, OperatorTLS, ClientTLS}

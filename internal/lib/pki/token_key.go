@@ -5,8 +5,7 @@ import (
 	"crypto/rand"
 )
 
-// KeyTokenKey is the entry of the MemberTLS Secret from which members derive the key that signs JWTs. Every cluster
-// has it, so that it is already mounted when a member first needs it.
+// KeyTokenKey is the entry of the MemberTLS Secret from which members derive the key that signs tokens.
 const KeyTokenKey = "token.key"
 
 const tokenKeyBytes = 32
@@ -14,7 +13,7 @@ const tokenKeyBytes = 32
 // IsTokenKey reports whether key is long enough to sign tokens.
 func IsTokenKey(key []byte) bool { return len(key) >= tokenKeyBytes }
 
-// keepOrCreateTokenKey keeps an existing key, because members read it only at startup.
+// keepOrCreateTokenKey keeps an existing key, because a new one ends all tokens.
 func keepOrCreateTokenKey(existing []byte) []byte {
 	if IsTokenKey(existing) {
 		return bytes.Clone(existing)

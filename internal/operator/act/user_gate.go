@@ -13,7 +13,7 @@ func (s *Scope) buildUserGate() (*memberapi.UserGate, error) {
 	if !s.Cluster.Spec.Auth.IsManaged() {
 		return nil, nil
 	}
-	config, err := pki.EtcdTLS(s.OperatorSecret) // The CRD accepts spec.auth only with TLS.
+	config, err := pki.EtcdTLS(s.OperatorSecret)
 	if err != nil {
 		return nil, fmt.Errorf("read the operator's common name: %w", err)
 	}

@@ -33,8 +33,8 @@ func TestBuildUserGate(t *testing.T) {
 		want    *memberapi.UserGate
 		wantErr bool
 	}{
-		"no TLS":           {},
-		"imported users":   {auth: &v1alpha1.Auth{Token: v1alpha1.AuthTokenJWT}, secret: secret},
+		"no spec.auth":     {},
+		"no mode":          {auth: &v1alpha1.Auth{}, secret: secret},
 		"unmanaged":        {auth: &v1alpha1.Auth{Mode: v1alpha1.AuthUnmanaged}, secret: secret},
 		"enabled":          {auth: &v1alpha1.Auth{Mode: v1alpha1.AuthEnabled}, secret: secret, want: gate},
 		"disabled":         {auth: &v1alpha1.Auth{Mode: v1alpha1.AuthDisabled}, secret: secret, want: gate},

@@ -116,24 +116,18 @@ func (o *Observer) observeEtcd(ctx context.Context, c *v1alpha1.EtcdCluster, res
 // buildEtcdTarget returns the endpoints and TLS settings for the running voters. The string changes when the
 // operator's client certificate does.
 func (o *Observer) buildEtcdTarget(c *v1alpha1.EtcdCluster, res *Result) (etcdclient.Target, string, error) {
-	scheme, certVersion := "https", string(res.Secrets[pki.OperatorTLS]["client.crt"])
-	target := etcdclient.Target{ReadTimeout: o.readTimeout}
-	if c.Spec.TLS.Disabled {
-		scheme, certVersion = "http", ""
-	} else {
-		config, err := pki.EtcdTLS(res.Secrets[pki.OperatorTLS])
-		if err != nil {
-			return target, "", fmt.Errorf("read the operator's client certificate: %w", err)
-		}
-		target.TLS, target.ServerName = config, names.ClientHost(c)
+	config, err := pki.EtcdTLS(res.Secrets[pki.OperatorTLS])
+	if err != nil {
+		return etcdclient.Target{}, "", fmt.Errorf("read the operator's client certificate: %w", err)
 	}
+	target := etcdclient.Target{TLS: config, ServerName: names.ClientHost(c), ReadTimeout: o.readTimeout}
 	for _, m := range res.Observation.Members {
 		// A learner does not serve linearizable reads.
 		if m.IsRunning() && (m.Agent.Etcd == nil || !m.Agent.Etcd.IsLearner) {
-			target.Endpoints = append(target.Endpoints, scheme+"://"+names.ClientAddress(res.Pods[m.Name].Status.PodIP))
+			target.Endpoints = append(target.Endpoints, "https://"+names.ClientAddress(res.Pods[m.Name].Status.PodIP))
 		}
 	}
-	return target, certVersion, nil
+	return target, string(res.Secrets[pki.OperatorTLS]["client.crt"]), nil
 }
 
 // DescribeError returns a stable description of a connection error, or "" for nil. The original text names ephemeral

@@ -90,9 +90,6 @@ func (res *Result) observeTrust() {
 			}
 		default:
 			m.Trust = state.TrustLoaded
-			if t.TokenKeyChanged && m.RestartChanges == "" {
-				m.RestartChanges = "the key that signs tokens has changed"
-			}
 		}
 	}
 }

@@ -71,7 +71,6 @@ func TestObserveTrust(t *testing.T) {
 		"old etcd CAs on disk":       {trustWith(func(t *memberapi.Trust) { t.OnDisk, t.Loaded = "old", "old" }), state.TrustPending, false},
 		"old control CA":             {trustWith(func(t *memberapi.Trust) { t.Control = "old" }), state.TrustPending, false},
 		"old leaf certificates":      {trustWith(func(t *memberapi.Trust) { t.Leaves = "old" }), state.TrustPending, false},
-		"old token key":              {trustWith(func(t *memberapi.Trust) { t.TokenKeyChanged = true }), state.TrustLoaded, true},
 		"etcd is not running":        {trustWith(func(t *memberapi.Trust) { t.Loaded = "" }), state.TrustLoaded, false},
 	} {
 		res := &Result{Secrets: map[pki.Kind]pki.Content{pki.MemberTLS: secret}}

@@ -41,10 +41,8 @@ func TestOnlyAgeMakesCertificatesDue(t *testing.T) {
 	}
 }
 
-// TestTLSOverPlaintext verifies the assessment when a spec with TLS is applied over a plaintext cluster, which has
-// only the control CA. The operator has no certificate then and no pod starts. The planner reports the cause from this
-// state.
-func TestTLSOverPlaintext(t *testing.T) {
+// TestOnlyControlCALeft verifies that the operator is locked out if its certificate is lost together with etcd's CAs.
+func TestOnlyControlCALeft(t *testing.T) {
 	p := resource.PKIPlan(newCluster(), []string{"cluster.local"})
 	ca, err := pki.NewCA(p, pki.ControlCA, now)
 	must(t, err)

@@ -176,17 +176,13 @@ func (o *Observer) fetchKeyHashes(
 
 // buildDrillTarget returns the endpoints and TLS settings for all members of a drill cluster that have an IP address.
 func (o *Observer) buildDrillTarget(ctx context.Context, c *v1alpha1.EtcdCluster) (etcdclient.Target, error) {
-	var target etcdclient.Target
-	scheme := "http"
-	if !c.Spec.TLS.Disabled {
-		scheme, target.ServerName = "https", names.ClientHost(c)
-		secret, err := o.Secrets.Get(ctx, secretName(c, pki.OperatorTLS))
-		if err != nil || secret == nil {
-			return target, err
-		}
-		if target.TLS, err = pki.EtcdTLS(pki.Content(secret.Data)); err != nil {
-			return target, fmt.Errorf("read the operator's client certificate of %s: %w", c.Name, err)
-		}
+	target := etcdclient.Target{ServerName: names.ClientHost(c)}
+	secret, err := o.Secrets.Get(ctx, secretName(c, pki.OperatorTLS))
+	if err != nil || secret == nil {
+		return target, err
+	}
+	if target.TLS, err = pki.EtcdTLS(pki.Content(secret.Data)); err != nil {
+		return target, fmt.Errorf("read the operator's client certificate of %s: %w", c.Name, err)
 	}
 	pods := &corev1.PodList{}
 	if err := o.Cached.List(ctx, pods, client.InNamespace(c.Namespace), client.MatchingLabels(resource.Selector(c.Name))); err != nil {
@@ -194,7 +190,7 @@ func (o *Observer) buildDrillTarget(ctx context.Context, c *v1alpha1.EtcdCluster
 	}
 	for i := range pods.Items {
 		if pod := &pods.Items[i]; pod.Status.PodIP != "" && !isPodFinished(pod) {
-			target.Endpoints = append(target.Endpoints, scheme+"://"+names.ClientAddress(pod.Status.PodIP))
+			target.Endpoints = append(target.Endpoints, "https://"+names.ClientAddress(pod.Status.PodIP))
 		}
 	}
 	return target, nil

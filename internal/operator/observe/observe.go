@@ -193,7 +193,6 @@ func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 		AssignedOperator: c.Annotations[v1alpha1.AnnotationOperator],
 		Supervised:       c.Spec.Update.Mode == v1alpha1.UpdateSupervised,
 		ApprovedRestart:  strings.TrimSpace(c.Annotations[v1alpha1.AnnotationApprove]),
-		TLSDisabled:      c.Spec.TLS.Disabled,
 		Hibernated:       c.Spec.Hibernated,
 		MemberToReplace:  parseMemberID(c.Annotations[v1alpha1.AnnotationReplace]),
 		StorageClass:     ptr.Deref(c.Spec.Storage.StorageClassName, ""),

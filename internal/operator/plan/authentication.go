@@ -7,9 +7,8 @@ import (
 	"github.com/quorate/quorate/api/reason"
 )
 
-// reportOperatorUnauthorized reports that etcd's authentication rejects the operator. With TLS, the operator's
-// certificate identifies it as the user root, which etcd requires before it enables authentication. Without TLS, the
-// operator has no identity.
+// reportOperatorUnauthorized reports that etcd's authentication rejects the operator. The operator's certificate
+// identifies it as the user root, which etcd requires before it enables authentication.
 func reportOperatorUnauthorized(p *planner) *Decision {
 	if !p.Etcd.Unauthorized {
 		return nil
@@ -20,7 +19,6 @@ func reportOperatorUnauthorized(p *planner) *Decision {
 func (p *planner) operatorUnauthorizedMessage() string {
 	return fmt.Sprintf(
 		"etcd refuses the operator (%s): etcd's own authentication is enabled and has no user for it. Clients may still be served, "+
-			"but Quorate cannot manage the cluster. With TLS, the operator is the user root: create that user, with the role root. "+
-			"Without TLS (spec.tls.disabled) it has no name: turn authentication off with etcdctl --user root auth disable.",
+			"but Quorate cannot manage the cluster. The operator is the user root: create that user, with the role root.",
 		strings.TrimSuffix(p.Etcd.Error, "."))
 }

@@ -16,7 +16,7 @@ func (p *planner) survivorDryRun(request *state.RestoreRequest) RestoreStatus {
 		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "It would do nothing: the cluster has a quorum, or was never formed."}
 	}
 	survey := p.surveyMembers(request.LostMembers)
-	if d := cmp.Or(reportTLSMismatch(p), reportApplyCrash(p), p.checkRecoveryPreconditions(survey, request.Name)); d != nil {
+	if d := cmp.Or(reportApplyCrash(p), p.checkRecoveryPreconditions(survey, request.Name)); d != nil {
 		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "A real restore could not begin now, and would report: " + d.Message}
 	}
 	voters := list.Filter(survey.membersWithData, state.Member.IsVoter)

@@ -74,16 +74,9 @@ func (p *planner) renewalAdvice(firstSteps string) string {
 
 // reportOperatorLockedOut reports that the operator has lost its certificate, and can no longer manage the cluster.
 func reportOperatorLockedOut(p *planner) *Decision {
-	advice := p.renewalAdvice("")
-	if !p.IsFormed() && !p.TLSDisabled { // The EtcdCluster is new, and no agent can be asked about its old volumes.
-		advice = fmt.Sprintf(
-			"If these volumes are of a cluster with spec.tls.disabled, it never had authorities for TLS, and nothing is lost. "+
-				"%s with spec.tls.disabled: true. If the cluster had TLS: %s",
-			reapplyAdvice, advice)
-	}
 	return blocked(reason.CertificateAuthorityLost, fmt.Sprintf(
 		"The operator's certificate is lost, and so is the certificate authority in Secret %s that could sign a new one. %s %s",
-		list.JoinQuoted(p.Certificates.LostCAs), p.stillServingNote("the operator cannot reach them"), advice))
+		list.JoinQuoted(p.Certificates.LostCAs), p.stillServingNote("the operator cannot reach them"), p.renewalAdvice("")))
 }
 
 // stillServingNote returns a sentence that running members keep serving with the given limitation, or that no member runs.

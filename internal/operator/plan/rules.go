@@ -112,8 +112,6 @@ var lifecycleRules = []rule{
 var quorumRules = []rule{
 	// Start the members again if the StatefulSet was scaled below the quorum by hand.
 	{"scaledByHand", revertManualScaleDown},
-	// Report volumes that were created with another spec.tls.disabled, which looks like a lost quorum.
-	{"tlsMismatch", reportTLSMismatch},
 	// Delete a new, empty PVC whose pod occupies the only node on which a member with data can run.
 	{"displacement", freeNodeForMember},
 	// Stop here if an entry of the log crashes etcd. A survivor would crash on it too.

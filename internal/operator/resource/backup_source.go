@@ -21,8 +21,8 @@ type BackupSource struct {
 
 	args      []string
 	podLabels map[string]string
-	// credentials is mounted at mountEtcd. It may be nil.
-	credentials *corev1.Volume
+	// credentials is mounted at mountEtcd.
+	credentials corev1.Volume
 }
 
 // SourceOf returns the source of a backup. c is its EtcdCluster, or nil for an external etcd.
@@ -47,10 +47,8 @@ func clusterSource(c *v1alpha1.EtcdCluster) BackupSource {
 		s.args = append(s.args, "--cluster-id="+id)
 	}
 	s.args = append(s.args, timelineArgs(c)...)
-	if !c.Spec.TLS.Disabled {
-		s.args = append(s.args, "--etcd-tls="+mountEtcd)
-		s.credentials = new(backuppod.SecretVolume(volumeEtcd, pki.OperatorTLS.SecretName(c.Name), "client.crt", "client.key", "client-ca.crt"))
-	}
+	s.args = append(s.args, "--etcd-tls="+mountEtcd)
+	s.credentials = backuppod.SecretVolume(volumeEtcd, pki.OperatorTLS.SecretName(c.Name), "client.crt", "client.key", "client-ca.crt")
 	return s
 }
 
@@ -66,7 +64,7 @@ func externalSource(b *v1alpha1.EtcdBackup) BackupSource {
 	e := b.Spec.External
 	s := BackupSource{
 		args:        []string{"--external=" + mountEtcd, "--endpoints=" + strings.Join(e.Endpoints, ",")},
-		credentials: new(backuppod.SecretVolume(volumeEtcd, e.SecretName)),
+		credentials: backuppod.SecretVolume(volumeEtcd, e.SecretName),
 	}
 	if b.Spec.Verification == v1alpha1.VerificationRestore {
 		s.Version, s.args = readerRelease(e.VerifyWith+".0"), append(s.args, "--verify-with="+e.VerifyWith)
@@ -76,10 +74,7 @@ func externalSource(b *v1alpha1.EtcdBackup) BackupSource {
 
 // mountCredentials mounts the credentials in a container, and returns the volume for the pod.
 func (s BackupSource) mountCredentials(c *corev1.Container) []corev1.Volume {
-	if s.credentials == nil {
-		return nil
-	}
-	return mountReadOnly(c, mountEtcd, *s.credentials)
+	return mountReadOnly(c, mountEtcd, s.credentials)
 }
 
 // RetainsData reports whether retention deletes only the EtcdBackup. A failed backup of an external etcd may be complete

@@ -23,8 +23,6 @@ func TestGoldenBackups(t *testing.T) {
 		cluster.Status.Members = append(cluster.Status.Members, v1alpha1.MemberStatus{Name: name})
 	}
 	cluster.Status.ClusterID = "c1d"
-	plaintextCluster := cluster.DeepCopy()
-	plaintextCluster.Spec.TLS.Disabled = true
 
 	minimal := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "nightly", UID: "0a1b2c3d-0000-4000-8000-000000000009"}}
 	minimal.Spec.ClusterName = "demo"
@@ -50,7 +48,7 @@ func TestGoldenBackups(t *testing.T) {
 	checkGolden(t, "backup-least", []client.Object{resource.SaveJob(minimal, cluster, images), resource.EraseJob(minimal, images)})
 	checkGolden(t, "backup-most", []client.Object{resource.SaveJob(full, cluster, protected), resource.EraseJob(full, protected)})
 	images.Defaults.ServiceAccountName, images.Store.URL = "backups", "gs://bucket"
-	checkGolden(t, "backup-cloud-identity", []client.Object{resource.SaveJob(cloudIdentity, plaintextCluster, images)})
+	checkGolden(t, "backup-cloud-identity", []client.Object{resource.SaveJob(cloudIdentity, cluster, images)})
 }
 
 func TestGoldenArchiver(t *testing.T) {

@@ -51,8 +51,6 @@ func describeChange(path string, have, want any) state.Change {
 		return state.Change{Field: "spec.etcd.quotaBackend", Detail: formatSize(have) + " -> " + formatSize(want)}
 	case path == "restart":
 		return state.Change{Field: state.FieldRestart}
-	case path == "plaintext":
-		return state.Change{Field: "spec.tls.disabled"}
 	case path == "version" || strings.HasPrefix(path, "etcd."):
 		return state.Change{Field: state.Field("spec." + path), Detail: formatValue(have) + " -> " + formatValue(want)}
 	default:

@@ -52,9 +52,9 @@ func DrillCluster(s *v1alpha1.EtcdBackupSchedule, source *v1alpha1.EtcdCluster, 
 	c.Spec.CommonMetadata, c.Spec.Jobs = sourceSpec.CommonMetadata, sourceSpec.Jobs
 	c.Spec.Replicas = max(s.Spec.Drill.Replicas, 1)
 	c.Spec.Version = sourceSpec.Version
-	c.Spec.Etcd, c.Spec.PodTemplate, c.Spec.TLS.Disabled = sourceSpec.Etcd, sourceSpec.PodTemplate, sourceSpec.TLS.Disabled
-	c.Spec.TLS.MinVersion = sourceSpec.TLS.MinVersion
-	if sourceSpec.TLS.SecretRefs == nil { // Otherwise the suites may not match the keys that Quorate creates for the drill.
+	c.Spec.Etcd, c.Spec.PodTemplate = sourceSpec.Etcd, sourceSpec.PodTemplate
+	c.Spec.TLS.MinVersion = sourceSpec.TLS.MinVersion // Plaintext stays Never, because no application needs this copy of the data.
+	if sourceSpec.TLS.SecretRefs == nil {             // Otherwise the suites may not match the keys that Quorate creates for the drill.
 		c.Spec.TLS.CipherSuites = sourceSpec.TLS.CipherSuites
 	}
 	c.Spec.NetworkPolicy = sourceSpec.NetworkPolicy

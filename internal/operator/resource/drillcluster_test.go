@@ -22,6 +22,18 @@ func TestDrillDuringUpgrade(t *testing.T) {
 	}
 }
 
+// TestDrillServesNoPlaintext verifies that a drill does not expose its copy of the data, whatever its source allows.
+func TestDrillServesNoPlaintext(t *testing.T) {
+	s := &v1alpha1.EtcdBackupSchedule{Spec: v1alpha1.EtcdBackupScheduleSpec{Drill: &v1alpha1.BackupDrill{}}}
+	for _, policy := range []v1alpha1.PlaintextPolicy{v1alpha1.PlaintextWithPassword, v1alpha1.PlaintextAnonymous} {
+		source := defaultInputs().Cluster
+		source.Spec.TLS.Plaintext = policy
+		if got := resource.DrillCluster(s, source, "drill", "backup", "system/a").Spec.TLS.Plaintext; got != "" {
+			t.Errorf("the drill of a cluster with %s has spec.tls.plaintext %s", policy, got)
+		}
+	}
+}
+
 // TestDrillMayRunBesideMembers verifies that only anti-affinity to the members becomes a preference. With a member on
 // every node, the drill could not be scheduled otherwise.
 func TestDrillMayRunBesideMembers(t *testing.T) {

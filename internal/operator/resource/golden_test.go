@@ -53,7 +53,7 @@ func fullInputs() resource.Inputs {
 	in := defaultInputs()
 	in.Replicas, in.Voters = 4, 5 // The cluster is scaling from 5 to 3 members.
 	spec := &in.Cluster.Spec
-	spec.TLS.Disabled = true
+	spec.TLS.Plaintext = v1alpha1.PlaintextWithPassword
 	spec.NetworkPolicy.Ingress = v1alpha1.IngressRestricted
 	spec.Storage.StorageClassName = new("fast")
 	spec.Storage.WhenDeleted = v1alpha1.RetentionDelete

@@ -19,7 +19,6 @@ type restartInputs struct {
 	Version     string                     `json:"version"`
 	Etcd        v1alpha1.EtcdConfiguration `json:"etcd,omitzero"`
 	QuotaBytes  int64                      `json:"quotaBytes"`
-	Plaintext   bool                       `json:"plaintext,omitempty"`
 	PodTemplate v1alpha1.PodTemplate       `json:"podTemplate,omitzero"`
 	securityInputs
 	// Restart is the number of the last requested restart.
@@ -41,7 +40,6 @@ func newRestartInputs(spec v1alpha1.EtcdClusterSpec) restartInputs {
 		Version:     spec.Version,
 		Etcd:        *spec.Etcd.DeepCopy(),
 		QuotaBytes:  QuotaBackendBytes(spec),
-		Plaintext:   spec.TLS.Disabled,
 		PodTemplate: spec.PodTemplate,
 	}
 	in.securityInputs = newSecurityInputs(spec)

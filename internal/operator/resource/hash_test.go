@@ -18,7 +18,7 @@ func TestRestartHashIsStable(t *testing.T) {
 	if got, want := resource.RestartHash(defaultInputs().Cluster.Spec), "d6237237055fc973d0b2bd31597a569e"; got != want {
 		t.Errorf("default: %s, want %s", got, want)
 	}
-	if got, want := resource.RestartHash(fullInputs().Cluster.Spec), "3b92f5f8ff5e6f3ac2d4a50e6e1af012"; got != want {
+	if got, want := resource.RestartHash(fullInputs().Cluster.Spec), "1dba2984fb332c193e68b7b69f6a5de6"; got != want {
 		t.Errorf("everything: %s, want %s", got, want)
 	}
 }
@@ -46,7 +46,7 @@ func TestRestartHash(t *testing.T) {
 		}, false},
 		{"env", func(s *v1alpha1.EtcdClusterSpec) { s.PodTemplate.Env = []corev1.EnvVar{{Name: "A", Value: "b"}} }, true},
 		{"pod annotation", func(s *v1alpha1.EtcdClusterSpec) { s.PodTemplate.Metadata.Annotations = map[string]string{"a": "b"} }, false},
-		{"plain text", func(s *v1alpha1.EtcdClusterSpec) { s.TLS.Disabled = true }, true},
+		{"plaintext", func(s *v1alpha1.EtcdClusterSpec) { s.TLS.Plaintext = v1alpha1.PlaintextAnonymous }, true},
 		{"replicas", func(s *v1alpha1.EtcdClusterSpec) { s.Replicas = 5 }, false},
 		{"paused, hibernated", func(s *v1alpha1.EtcdClusterSpec) { s.Paused, s.Hibernated = true, true }, false},
 		{"update mode", func(s *v1alpha1.EtcdClusterSpec) { s.Update.Mode = v1alpha1.UpdateSupervised }, false},

@@ -20,8 +20,6 @@ var CertificateKind = schema.GroupVersionKind{Group: "cert-manager.io", Version:
 // Quorate issues all certificates itself.
 func CertificateSources(cluster *v1alpha1.EtcdCluster) pki.Sources {
 	switch tls := cluster.Spec.TLS; {
-	case tls.Disabled:
-		return nil
 	case tls.SecretRefs != nil:
 		return pki.Sources{pki.PeerSource: tls.SecretRefs.Peer, pki.ServerSource: tls.SecretRefs.Server, pki.ClientSource: tls.SecretRefs.Client}
 	case tls.IssuerRef != nil:

@@ -107,18 +107,15 @@ func TestOwners(t *testing.T) {
 func TestNames(t *testing.T) {
 	cluster := defaultInputs().Cluster
 	pod := names.Pod("demo", 2)
-	plaintext := fullInputs().Cluster
 	for got, want := range map[string]string{
 		string(pod):              "demo-2",
 		resource.PVCName(1, pod): "data-demo-2",
-		names.PodHost(cluster.Namespace, cluster.Name, pod):            "demo-2.demo-peers.prod.svc",
-		names.PeerURL(cluster, pod):                                    "https://demo-2.demo-peers.prod.svc:2380",
-		names.ClientURL(cluster, pod):                                  "https://demo-2.demo-peers.prod.svc:2379",
-		names.PeerURL(plaintext, pod):                                  "http://demo-2.demo-peers.prod.svc:2380",
-		names.PeersService("demo"):                                     "demo-peers",
-		names.ClientService("demo"):                                    "demo-client",
-		pki.MemberTLS.SecretName("demo"):                               "demo-member-tls",
-		resource.PKIPlan(plaintext, nil).Kinds()[0].SecretName("demo"): "demo-control-ca",
+		names.PodHost(cluster.Namespace, cluster.Name, pod): "demo-2.demo-peers.prod.svc",
+		names.PeerURL(cluster, pod):                         "https://demo-2.demo-peers.prod.svc:2380",
+		names.ClientURL(cluster, pod):                       "https://demo-2.demo-peers.prod.svc:2379",
+		names.PeersService("demo"):                          "demo-peers",
+		names.ClientService("demo"):                         "demo-client",
+		pki.MemberTLS.SecretName("demo"):                    "demo-member-tls",
 	} {
 		if got != want {
 			t.Errorf("%s, want %s", got, want)

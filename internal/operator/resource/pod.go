@@ -78,16 +78,10 @@ const clusterFlag = "--cluster="
 // memberArgs returns the flags that depend on the cluster. A kept image gets them too, so they must stay the same for
 // the same spec. A flag that every member needs belongs in ownAgentSettings.
 func memberArgs(cluster *v1alpha1.EtcdCluster) []string {
-	mode := "mtls"
-	if cluster.Spec.TLS.Disabled {
-		mode = "disabled"
-	}
 	args := []string{
 		clusterFlag + cluster.Name,
 		"--peers-service=" + names.PeersService(cluster.Name),
 		"--client-service=" + names.ClientService(cluster.Name),
-		"--client-tls=" + mode,
-		"--peer-tls=" + mode,
 	}
 	if cluster.Spec.TLS.SecretRefs != nil {
 		args = append(args, "--shared-authority") // A user-provided CA may also sign certificates for other workloads.

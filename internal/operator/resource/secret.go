@@ -24,7 +24,6 @@ func PKIPlan(cluster *v1alpha1.EtcdCluster, domains []string) pki.Plan {
 		ClientService:    names.ClientService(cluster.Name),
 		Domains:          domains,
 		ServerNames:      cluster.Spec.TLS.ServerNames,
-		Disabled:         cluster.Spec.TLS.Disabled,
 		Sources:          CertificateSources(cluster),
 		Members:          int(cluster.Spec.Replicas),
 		IssueRestoreCert: UsesSendJob(cluster),

@@ -6,11 +6,10 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// securityInputs holds the fields of spec.tls and spec.auth that a member reads at startup. Defaults are left out and
+// securityInputs holds the fields of spec.tls that a member reads at startup. Defaults are left out and
 // suites are sorted, so that an edit without effect restarts nothing.
 type securityInputs struct {
-	TLS  v1alpha1.TLS  `json:"tls,omitzero"`
-	Auth v1alpha1.Auth `json:"auth,omitzero"`
+	TLS v1alpha1.TLS `json:"tls,omitzero"`
 }
 
 func newSecurityInputs(spec v1alpha1.EtcdClusterSpec) (in securityInputs) {
@@ -24,19 +23,12 @@ func newSecurityInputs(spec v1alpha1.EtcdClusterSpec) (in securityInputs) {
 	if spec.TLS.Plaintext != v1alpha1.PlaintextNever {
 		in.TLS.Plaintext = spec.TLS.Plaintext
 	}
-	if spec.Auth != nil && spec.Auth.Token != v1alpha1.AuthTokenSimple {
-		in.Auth.Token = spec.Auth.Token
-	}
 	return in
 }
 
 func (in securityInputs) copyTo(spec *v1alpha1.EtcdClusterSpec) {
 	spec.TLS.MinVersion, spec.TLS.CipherSuites, spec.TLS.ClientCertificates = in.TLS.MinVersion, in.TLS.CipherSuites, in.TLS.ClientCertificates
 	spec.TLS.Plaintext = in.TLS.Plaintext
-	if spec.Auth == nil {
-		spec.Auth = &v1alpha1.Auth{}
-	}
-	spec.Auth.Token = in.Auth.Token
 }
 
 func (in securityInputs) args() (args []string) {
@@ -51,9 +43,6 @@ func (in securityInputs) args() (args []string) {
 	}
 	if in.TLS.Plaintext != "" {
 		args = append(args, "--plaintext="+string(in.TLS.Plaintext))
-	}
-	if in.Auth.Token == v1alpha1.AuthTokenJWT {
-		args = append(args, "--jwt")
 	}
 	return args
 }

@@ -13,19 +13,19 @@ import (
 // TestSecurityInputs verifies that the settings restart members and reach their flags, but not a template that is held back.
 func TestSecurityInputs(t *testing.T) {
 	plain, c := &v1alpha1.EtcdCluster{}, &v1alpha1.EtcdCluster{}
-	c.Spec.TLS = v1alpha1.TLS{MinVersion: v1alpha1.TLSVersion12, ClientCertificates: v1alpha1.ClientCertificatesRequired}
-	c.Spec.Auth = &v1alpha1.Auth{Mode: v1alpha1.AuthEnabled, Token: v1alpha1.AuthTokenSimple}
+	c.Spec.TLS = v1alpha1.TLS{MinVersion: v1alpha1.TLSVersion12, ClientCertificates: v1alpha1.ClientCertificatesRequired, Plaintext: v1alpha1.PlaintextNever}
+	c.Spec.Auth = &v1alpha1.Auth{Mode: v1alpha1.AuthEnabled}
 	if RestartHash(c.Spec) != RestartHash(plain.Spec) {
 		t.Error("explicit defaults restart the members")
 	}
 	c.Spec.TLS.MinVersion, c.Spec.TLS.CipherSuites = v1alpha1.TLSVersion13, []v1alpha1.CipherSuite{"B", "A"}
-	c.Spec.TLS.ClientCertificates, c.Spec.Auth.Token = v1alpha1.ClientCertificatesOptional, v1alpha1.AuthTokenJWT
+	c.Spec.TLS.ClientCertificates, c.Spec.TLS.Plaintext = v1alpha1.ClientCertificatesOptional, v1alpha1.PlaintextWithPassword
 	before := newRestartInputs(plain.Spec)
 	after := readRestartInputs(map[string]string{AnnotationInputs: string(mustMarshal(newRestartInputs(c.Spec)))})
-	if got := diffInputs(before, *after).String(); got != "spec.auth.token; spec.tls.cipherSuites; spec.tls.clientCertificates; spec.tls.minVersion" {
+	if got := diffInputs(before, *after).String(); got != "spec.tls.cipherSuites; spec.tls.clientCertificates; spec.tls.minVersion; spec.tls.plaintext" {
 		t.Errorf("changes: %s", got)
 	}
-	const flags = "--tls-min-version=TLS1.3 --cipher-suite=A --cipher-suite=B --optional-client-certs --jwt"
+	const flags = "--tls-min-version=TLS1.3 --cipher-suite=A --cipher-suite=B --optional-client-certs --plaintext=WithPassword"
 	if got := strings.Join(memberArgs(after.applyTo(plain)), " "); !strings.Contains(got, flags) {
 		t.Errorf("arguments: %s", got)
 	}

@@ -84,7 +84,7 @@ func describeRestartChanges(pod *corev1.Pod, spec v1alpha1.EtcdClusterSpec, desi
 func (in restartInputs) applyTo(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
 	c = c.DeepCopy()
 	in.PodTemplate.Metadata, in.PodTemplate.Resources = c.Spec.PodTemplate.Metadata, c.Spec.PodTemplate.Resources
-	c.Spec.Version, c.Spec.Etcd, c.Spec.PodTemplate, c.Spec.TLS.Disabled = in.Version, in.Etcd, in.PodTemplate, in.Plaintext
+	c.Spec.Version, c.Spec.Etcd, c.Spec.PodTemplate = in.Version, in.Etcd, in.PodTemplate
 	c.Spec.Etcd.QuotaBackend = resource.NewQuantity(in.QuotaBytes, resource.BinarySI)
 	in.securityInputs.copyTo(&c.Spec)
 	return c

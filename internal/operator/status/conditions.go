@@ -108,8 +108,6 @@ func quorumAvailableCondition(v View) metav1.Condition {
 	case o.HasQuorumAs(o.Record.ClusterID):
 		c.Status, c.Reason = metav1.ConditionTrue, string(reason.QuorumHealthy)
 		c.Message = fmt.Sprintf("%s voters are healthy, and etcd answers linearizable reads.", formatQuorum(v))
-	case v.Decision.Reason == reason.TLSMismatch:
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.TLSMismatch), "The members do not reach each other. See condition Ready."
 	case o.Etcd.Unauthorized:
 		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, string(reason.EtcdRefusesOperator), "etcd refuses the operator: "+o.Etcd.Error+"."
 	case v.Decision.Reason == reason.QuorumLost, v.Decision.Reason == reason.LogCrashesEtcd,

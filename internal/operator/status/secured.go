@@ -12,18 +12,12 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// securedCondition returns the Secured condition, which is false if TLS is disabled or the etcd version has known
+// securedCondition returns the Secured condition, which is false if the etcd version has known
 // vulnerabilities. Its message also warns if the data came from a backup of unchecked origin.
 func securedCondition(v View) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionSecured, Status: metav1.ConditionFalse}
 	vulnerabilities := findVulnerabilities(v)
 	switch {
-	case v.Desired.TLSDisabled:
-		c.Reason, c.Message = string(reason.TLSDisabled), "TLS is disabled (spec.tls.disabled). Whoever reaches ports 2379 and 2380 can read and change all data. "+
-			"To get TLS, restore a backup into a new cluster without that field."
-		if vulnerabilities != "" {
-			c.Message += " " + vulnerabilities
-		}
 	case vulnerabilities != "":
 		c.Reason, c.Message = string(reason.KnownVulnerabilities), vulnerabilities
 	case v.Desired.OptionalClientCerts:

@@ -20,10 +20,6 @@ type AuthApplyConfiguration struct {
 	// is on. Set it to Denied when every application has an EtcdUser. Default: Allowed, but Denied if
 	// etcd already had authentication and users of its own, as after an import.
 	SharedClient *apiv1alpha1.SharedClientPolicy `json:"sharedClient,omitempty"`
-	// The kind of token that a client gets for its password. A Simple token becomes invalid when
-	// its member restarts. A JWT, signed with a key that Quorate creates, becomes invalid when any
-	// user or role changes. Changing it restarts the members. Default: Simple.
-	Token *apiv1alpha1.AuthToken `json:"token,omitempty"`
 	// What EtcdUsers may add to their Secrets. Default: labels and annotations without a prefix.
 	UserSecrets *UserSecretPolicyApplyConfiguration `json:"userSecrets,omitempty"`
 }
@@ -47,14 +43,6 @@ func (b *AuthApplyConfiguration) WithMode(value apiv1alpha1.AuthMode) *AuthApply
 // If called multiple times, the SharedClient field is set to the value of the last call.
 func (b *AuthApplyConfiguration) WithSharedClient(value apiv1alpha1.SharedClientPolicy) *AuthApplyConfiguration {
 	b.SharedClient = &value
-	return b
-}
-
-// WithToken sets the Token field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Token field is set to the value of the last call.
-func (b *AuthApplyConfiguration) WithToken(value apiv1alpha1.AuthToken) *AuthApplyConfiguration {
-	b.Token = &value
 	return b
 }
 

@@ -17,6 +17,10 @@ type EtcdUserSpecApplyConfiguration struct {
 	// the certificate names the user. Password: it also has username and password, and the certificate
 	// has no common name. JSON clients, such as Patroni and APISIX, need Password. Default: Certificate. Immutable.
 	Credentials *apiv1alpha1.Credentials `json:"credentials,omitempty"`
+	// How long the user's certificate is valid, such as 1825d; between 1h and 87600h, and never
+	// longer than its CA. Use a long one for an application that reads its certificate only at
+	// startup. Deleting the EtcdUser revokes it. Default: `spec.tls.validity` of the EtcdCluster.
+	Validity *apiv1alpha1.Duration `json:"validity,omitempty"`
 	// The keys that the user may access, by prefix. At most 32. Changes apply at once, also to
 	// open watches. No default: set this or `admin`.
 	Permissions []PermissionApplyConfiguration `json:"permissions,omitempty"`
@@ -52,6 +56,14 @@ func (b *EtcdUserSpecApplyConfiguration) WithClusterName(value string) *EtcdUser
 // If called multiple times, the Credentials field is set to the value of the last call.
 func (b *EtcdUserSpecApplyConfiguration) WithCredentials(value apiv1alpha1.Credentials) *EtcdUserSpecApplyConfiguration {
 	b.Credentials = &value
+	return b
+}
+
+// WithValidity sets the Validity field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Validity field is set to the value of the last call.
+func (b *EtcdUserSpecApplyConfiguration) WithValidity(value apiv1alpha1.Duration) *EtcdUserSpecApplyConfiguration {
+	b.Validity = &value
 	return b
 }
 

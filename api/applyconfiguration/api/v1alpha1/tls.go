@@ -11,10 +11,6 @@ import (
 //
 // TLS configures how clients and members authenticate.
 type TLSApplyConfiguration struct {
-	// Serve clients and peers in plain text, without authentication. Anyone who can reach the
-	// ports can read, change and delete all data. Default: false. In this release, you cannot
-	// change it later.
-	Disabled *bool `json:"disabled,omitempty"`
 	// A cert-manager issuer that signs the members' server certificate, instead of Quorate's
 	// own CA. Clients and peers still need certificates from this cluster's own CAs.
 	// Default: none. When it changes, clients have `caGracePeriod` to load the new CA.
@@ -50,20 +46,17 @@ type TLSApplyConfiguration struct {
 	// that a client presents is always verified. Default: Required. Changing it restarts the
 	// members one at a time.
 	ClientCertificates *apiv1alpha1.ClientCertificatePolicy `json:"clientCertificates,omitempty"`
+	// Whether port 2379 also serves clients without TLS. WithPassword: only clients that log in,
+	// and none while etcd's authentication is off. Anonymous: the same, but while authentication
+	// is off, anyone has full access. Passwords and data cross the network unencrypted. Peers
+	// always use TLS. Default: Never. Changing it restarts the members one at a time.
+	Plaintext *apiv1alpha1.PlaintextPolicy `json:"plaintext,omitempty"`
 }
 
 // TLSApplyConfiguration constructs a declarative configuration of the TLS type for use with
 // apply.
 func TLS() *TLSApplyConfiguration {
 	return &TLSApplyConfiguration{}
-}
-
-// WithDisabled sets the Disabled field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the Disabled field is set to the value of the last call.
-func (b *TLSApplyConfiguration) WithDisabled(value bool) *TLSApplyConfiguration {
-	b.Disabled = &value
-	return b
 }
 
 // WithIssuerRef sets the IssuerRef field in the declarative configuration to the given value
@@ -139,5 +132,13 @@ func (b *TLSApplyConfiguration) WithCipherSuites(values ...apiv1alpha1.CipherSui
 // If called multiple times, the ClientCertificates field is set to the value of the last call.
 func (b *TLSApplyConfiguration) WithClientCertificates(value apiv1alpha1.ClientCertificatePolicy) *TLSApplyConfiguration {
 	b.ClientCertificates = &value
+	return b
+}
+
+// WithPlaintext sets the Plaintext field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Plaintext field is set to the value of the last call.
+func (b *TLSApplyConfiguration) WithPlaintext(value apiv1alpha1.PlaintextPolicy) *TLSApplyConfiguration {
+	b.Plaintext = &value
 	return b
 }

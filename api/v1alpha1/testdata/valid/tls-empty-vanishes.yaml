@@ -6,8 +6,7 @@ spec:
   version: 3.7.3
   storage:
     size: 8Gi
-  tls:
-    disabled: false
+  tls: {}
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster

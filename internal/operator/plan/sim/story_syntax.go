@@ -213,8 +213,6 @@ func (s *Story) etcdKeywords() keywords {
 		"memory":       &s.keys.memoryLimit,
 		"archived":     withParsed(func(revision int64) { s.keys.archive = &memberapi.ArchiveStatus{Revision: revision} }),
 		"update":       e.urls.updatePeerURL,
-		"pods":         &e.urls.podScheme,
-		"data":         &e.urls.dataScheme,
 		"leader":       withMember(func(r memberRef) { model.leader = r.ordinal }),
 		"corrupt":      withMember(func(r memberRef) { model.alarm = r }),
 		"alarms":       &s.keys.corruptAlarms,

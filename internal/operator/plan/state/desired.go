@@ -22,8 +22,6 @@ type Desired struct {
 	// AssignedOperator is the operator that should manage the cluster, as "namespace/name". If it is empty, the first
 	// operator to reconcile the cluster takes it.
 	AssignedOperator string
-	// TLSDisabled is spec.tls.disabled.
-	TLSDisabled bool
 	// OptionalClientCerts is true if spec.tls.clientCertificates is Optional.
 	OptionalClientCerts bool
 	// SizeWarning describes the settings that exceed etcd's advice. It is empty, or starts with a space.

@@ -51,8 +51,9 @@ spec:
         - --namespace=prod
         - --cluster=demo
         - --cluster-uid=0a1b2c3d-0000-4000-8000-000000000001
-        - --endpoints=http://demo-0.demo-peers.prod.svc:2379,http://demo-1.demo-peers.prod.svc:2379,http://demo-2.demo-peers.prod.svc:2379
+        - --endpoints=https://demo-0.demo-peers.prod.svc:2379,https://demo-1.demo-peers.prod.svc:2379,https://demo-2.demo-peers.prod.svc:2379
         - --cluster-id=c1d
+        - --etcd-tls=/etc/quorate/etcd
         - --compression=zstd
         - --max-bytes-per-second=104857600
         - --name=prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009
@@ -80,6 +81,9 @@ spec:
             - ALL
           readOnlyRootFilesystem: true
         volumeMounts:
+        - mountPath: /etc/quorate/etcd
+          name: etcd-tls
+          readOnly: true
         - mountPath: /work
           name: work
       - args:
@@ -117,6 +121,17 @@ spec:
       serviceAccountName: backups
       terminationGracePeriodSeconds: 10
       volumes:
+      - name: etcd-tls
+        secret:
+          defaultMode: 288
+          items:
+          - key: client.crt
+            path: client.crt
+          - key: client.key
+            path: client.key
+          - key: client-ca.crt
+            path: client-ca.crt
+          secretName: demo-operator-tls
       - emptyDir: {}
         name: work
   ttlSecondsAfterFinished: 86400

@@ -184,7 +184,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 1c2f3bd279d930a6e978e155aa63cfb4
+    etcd.quorate.dev/applied-hash: fcabc62a088514b750f7652a802dbac3
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -242,8 +242,6 @@ spec:
         - --cluster=demo
         - --peers-service=demo-peers
         - --client-service=demo-client
-        - --client-tls=mtls
-        - --peer-tls=mtls
         - --etcd=quota-backend-bytes=4026531840
         env:
         - name: POD_NAME

@@ -118,6 +118,4 @@ spec:
     size: 2Gi
     storageClassName: cheap
     whenDeleted: Delete
-  tls:
-    disabled: true
   version: 3.6.16

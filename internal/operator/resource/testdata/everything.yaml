@@ -206,7 +206,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 8eb0dc02b0ba319694f0c7f2aadabb05
+    etcd.quorate.dev/applied-hash: 3c2694f68c91b530157a017ad56e3109
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -240,10 +240,10 @@ spec:
   template:
     metadata:
       annotations:
-        etcd.quorate.dev/config-hash: 3b92f5f8ff5e6f3ac2d4a50e6e1af012
+        etcd.quorate.dev/config-hash: 1dba2984fb332c193e68b7b69f6a5de6
         etcd.quorate.dev/image: ghcr.io/quorate/member:v0.1.0-etcd3.7.3
         etcd.quorate.dev/in-place: '{"labels":{"etcd.quorate.dev/cluster":"mine","team":"storage"},"annotations":{"prometheus.io/scrape":"true"},"resources":{"limits":{"memory":"2Gi"},"requests":{"cpu":"500m","memory":"1Gi"}}}'
-        etcd.quorate.dev/inputs: '{"version":"3.7.3","etcd":{"autoCompaction":{"mode":"Revision","retention":"10000"},"snapshotCount":50000,"heartbeatInterval":"250ms","electionTimeout":"2.5s","maxRequestBytes":"3Mi","extraConfig":{"log-outputs":"$(POD_NAME)","max-txn-ops":"256"}},"quotaBytes":2147483648,"plaintext":true,"podTemplate":{"nodeSelector":{"disk":"nvme"},"tolerations":[{"key":"etcd","operator":"Exists","effect":"NoSchedule"}],"affinity":{"podAntiAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":[{"labelSelector":{"matchLabels":{"team":"storage"}},"topologyKey":"kubernetes.io/hostname"}]}},"topologySpreadConstraints":[{"maxSkew":1,"topologyKey":"rack","whenUnsatisfiable":"DoNotSchedule"}],"priorityClassName":"system-cluster-critical","schedulerName":"own","serviceAccountName":"etcd","imagePullSecrets":[{"name":"registry"}],"imagePullPolicy":"Always","env":[{"name":"GODEBUG","value":"madvdontneed=1"},{"name":"POD_NAME","value":"not-mine-to-set"},{"name":"ZONE","valueFrom":{"fieldRef":{"fieldPath":"metadata.labels[''zone'']"}}}],"securityContext":{"runAsUser":1000,"supplementalGroups":[7]},"terminationGracePeriodSeconds":60,"runtimeClassName":"gvisor"}}'
+        etcd.quorate.dev/inputs: '{"version":"3.7.3","etcd":{"autoCompaction":{"mode":"Revision","retention":"10000"},"snapshotCount":50000,"heartbeatInterval":"250ms","electionTimeout":"2.5s","maxRequestBytes":"3Mi","extraConfig":{"log-outputs":"$(POD_NAME)","max-txn-ops":"256"}},"quotaBytes":2147483648,"podTemplate":{"nodeSelector":{"disk":"nvme"},"tolerations":[{"key":"etcd","operator":"Exists","effect":"NoSchedule"}],"affinity":{"podAntiAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":[{"labelSelector":{"matchLabels":{"team":"storage"}},"topologyKey":"kubernetes.io/hostname"}]}},"topologySpreadConstraints":[{"maxSkew":1,"topologyKey":"rack","whenUnsatisfiable":"DoNotSchedule"}],"priorityClassName":"system-cluster-critical","schedulerName":"own","serviceAccountName":"etcd","imagePullSecrets":[{"name":"registry"}],"imagePullPolicy":"Always","env":[{"name":"GODEBUG","value":"madvdontneed=1"},{"name":"POD_NAME","value":"not-mine-to-set"},{"name":"ZONE","valueFrom":{"fieldRef":{"fieldPath":"metadata.labels[''zone'']"}}}],"securityContext":{"runAsUser":1000,"supplementalGroups":[7]},"terminationGracePeriodSeconds":60,"runtimeClassName":"gvisor"},"tls":{"plaintext":"WithPassword"}}'
         kubectl.kubernetes.io/default-container: member
         prometheus.io/scrape: "true"
       labels:
@@ -273,8 +273,7 @@ spec:
         - --cluster=demo
         - --peers-service=demo-peers
         - --client-service=demo-client
-        - --client-tls=disabled
-        - --peer-tls=disabled
+        - --plaintext=WithPassword
         - --etcd=auto-compaction-mode=revision
         - --etcd=auto-compaction-retention=10000
         - --etcd=election-timeout=2500

@@ -184,7 +184,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 33abf5532df9d914fd6dcc6d82682955
+    etcd.quorate.dev/applied-hash: fff0aca5b5271d46d86cfccabbf1bef2
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -242,8 +242,6 @@ spec:
         - --cluster=demo
         - --peers-service=demo-peers
         - --client-service=demo-client
-        - --client-tls=mtls
-        - --peer-tls=mtls
         - --etcd=quota-backend-bytes=4026531840
         env:
         - name: POD_NAME

@@ -150,7 +150,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 593cb780e4014251f34ab435e9cc912a
+    etcd.quorate.dev/applied-hash: 816cd551cbd238233b77f865539a5fa6
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -208,8 +208,6 @@ spec:
         - --cluster=demo
         - --peers-service=demo-peers
         - --client-service=demo-client
-        - --client-tls=mtls
-        - --peer-tls=mtls
         - --etcd=quota-backend-bytes=4026531840
         env:
         - name: POD_NAME

@@ -75,13 +75,10 @@ func runEtcdctl(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClus
 	for _, setting := range []string{"API", "ENDPOINTS", "CACERT", "CERT", "KEY", "INSECURE_TRANSPORT", "INSECURE_SKIP_TLS_VERIFY", "DISCOVERY_SRV"} {
 		_ = os.Unsetenv("ETCDCTL_" + setting) // The user's value is meant for another cluster.
 	}
-	baseArgs := []string{"etcdctl"}
+	// The proxy verifies the member's certificate. The unverified connection to the proxy stays within this process.
+	baseArgs := []string{"etcdctl", "--insecure-transport=false", "--insecure-skip-tls-verify"}
 	if target.Username != "" { // Other processes cannot see a change of os.Args.
 		baseArgs = append(baseArgs, "--user="+target.Username, "--password="+target.Password)
-	}
-	if target.TLS != nil {
-		// The proxy verifies the member's certificate. The unverified connection to the proxy stays within this process.
-		baseArgs = append(baseArgs, "--insecure-transport=false", "--insecure-skip-tls-verify")
 	}
 	if !slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "--endpoints") }) {
 		baseArgs = append(baseArgs, "--endpoints="+target.Endpoints[0])

@@ -23,21 +23,18 @@ import (
 type proxy struct {
 	listener    net.Listener
 	password    string
-	upstreamTLS *tls.Config // nil for a cluster without TLS
+	upstreamTLS *tls.Config
 	serverTLS   *tls.Config
 	dial        func(context.Context, string) (net.Conn, error)
 }
 
 func startProxy(upstreamTLS *tls.Config, dial func(context.Context, string) (net.Conn, error)) (*proxy, error) {
-	p := &proxy{password: rand.Text(), upstreamTLS: upstreamTLS, dial: dial}
-	if upstreamTLS != nil {
-		cert, err := newSelfSignedCert()
-		if err != nil {
-			return nil, err
-		}
-		p.serverTLS = &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{cert}, NextProtos: []string{"h2"}}
+	cert, err := newSelfSignedCert()
+	if err != nil {
+		return nil, err
 	}
-	var err error
+	p := &proxy{password: rand.Text(), upstreamTLS: upstreamTLS, dial: dial}
+	p.serverTLS = &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{cert}, NextProtos: []string{"h2"}}
 	if p.listener, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
 		return nil, err
 	}
@@ -77,9 +74,7 @@ func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		_ = memberConn.Close()
 		return
 	}
-	if p.serverTLS != nil {
-		clientConn = tls.Server(clientConn, p.serverTLS)
-	}
+	clientConn = tls.Server(clientConn, p.serverTLS)
 	go func() { _, _ = io.Copy(memberConn, clientConn); _ = memberConn.Close() }()
 	go func() { _, _ = io.Copy(clientConn, memberConn); _ = clientConn.Close() }()
 }
@@ -90,11 +85,11 @@ func (p *proxy) isAuthorized(r *http.Request) bool {
 	return ok && subtle.ConstantTimeCompare([]byte(password), []byte(p.password)) == 1
 }
 
-// dialUpstream connects to a member and, with TLS, verifies its certificate for the requested host.
+// dialUpstream connects to a member and verifies its certificate for the requested host.
 func (p *proxy) dialUpstream(ctx context.Context, address string) (net.Conn, error) {
 	conn, err := p.dial(ctx, address)
-	if err != nil || p.upstreamTLS == nil {
-		return conn, err
+	if err != nil {
+		return nil, err
 	}
 	config := p.upstreamTLS.Clone()
 	config.NextProtos = []string{"h2"}

@@ -3,6 +3,7 @@ package etcdctl
 import (
 	"bufio"
 	"context"
+	"crypto/tls"
 	"encoding/base64"
 	"io"
 	"net"
@@ -16,9 +17,13 @@ import (
 
 // TestProxy verifies that the proxy accepts only CONNECT requests with the right password.
 func TestProxy(t *testing.T) {
-	p, err := startProxy(nil, func(_ context.Context, address string) (net.Conn, error) {
+	cert, err := newSelfSignedCert()
+	plugintest.Must(t, err)
+	unverified := &tls.Config{InsecureSkipVerify: true} //nolint:gosec // only the proxy's own authentication is tested
+	p, err := startProxy(unverified, func(_ context.Context, address string) (net.Conn, error) {
 		proxyEnd, memberEnd := net.Pipe()
-		go func() { _, _ = io.WriteString(memberEnd, "this is "+address+"\n"); _ = memberEnd.Close() }()
+		member := tls.Server(memberEnd, &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{cert}})
+		go func() { _, _ = io.WriteString(member, "this is "+address+"\n"); _ = member.Close() }()
 		return proxyEnd, nil
 	})
 	plugintest.Must(t, err)
@@ -52,13 +57,12 @@ func TestProxy(t *testing.T) {
 				request.Header.Set("Proxy-Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte(test.user.String())))
 			}
 			plugintest.Must(t, request.Write(conn))
-			reader := bufio.NewReader(conn)
-			response, err := http.ReadResponse(reader, request)
+			response, err := http.ReadResponse(bufio.NewReader(conn), request)
 			if err != nil || response.StatusCode != test.want {
 				t.Fatalf("got response %v, %v", response, err)
 			}
 			if test.greeting != "" {
-				if line, _ := reader.ReadString('\n'); strings.TrimSpace(line) != test.greeting {
+				if line, _ := bufio.NewReader(tls.Client(conn, unverified)).ReadString('\n'); strings.TrimSpace(line) != test.greeting {
 					t.Errorf("the tunnel returned %q", line)
 				}
 			}

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -68,9 +69,6 @@ func (s *statefulSetSource) buildCluster(name string) (*v1alpha1.EtcdCluster, er
 	if 2*s.dbSizeBytes > etcdsettings.AdvisedQuotaBytes { // The default quota does not grow that far.
 		c.Spec.Etcd.QuotaBackend = new(roundUpToGiB(min(2*s.dbSizeBytes, maxQuotaBytes)))
 	}
-	if s.usesJWT() {
-		c.Spec.Auth = &v1alpha1.Auth{Token: v1alpha1.AuthTokenJWT}
-	}
 	return c, nil
 }
 
@@ -115,11 +113,24 @@ func (s *statefulSetSource) finish(ctx context.Context, sess *session.Session, t
 	replaceBootstrap(ctx, sess, target, nil)
 	return fmt.Sprintf(`
 %[1]s now has all data of %[2]s. The old etcd refuses writes.
-1. Point applications to https://%[1]s-client:%[3]d, with the certificate in the Secret %[1]s-client-tls. Users and passwords are unchanged.
+1. Point applications to https://%[1]s-client:%[3]d, with the certificate in the Secret %[1]s-client-tls. Users and passwords are unchanged.%[6]s
    If an application uses etcd for locks or leader election, stop all its instances before you start one on the new cluster.
    Locks in the old etcd do not expire.
 2. When all applications have moved, stop the old etcd: kubectl scale statefulset %[2]s --replicas=0
 3. When %[1]s has a backup, delete the unencrypted copy, which takes up to a day: kubectl delete pvc %[5]s --wait=false
 To roll back instead, before applications write to %[1]s: %[4]s`,
-		target.Name, s.statefulSet.Name, names.PortClient, s.undoCommand, copyPVCName(target.Name))
+		target.Name, s.statefulSet.Name, names.PortClient, s.undoCommand, copyPVCName(target.Name), s.advisePlaintext(target))
+}
+
+// advisePlaintext returns more lines for the step that moves the applications, or "" if the source uses TLS. An import never sets
+// spec.tls.plaintext itself.
+func (s *oldEtcd) advisePlaintext(target *v1alpha1.EtcdCluster) string {
+	if !strings.HasPrefix(s.endpoint, "http://") {
+		return ""
+	}
+	advice := fmt.Sprintf("\n   Applications without TLS can keep their other settings, and use http://%s:%d.", names.ClientHost(target), names.PortClient)
+	if cmp.Or(target.Spec.TLS.Plaintext, v1alpha1.PlaintextNever) == v1alpha1.PlaintextNever {
+		advice += "\n   For that, set spec.tls.plaintext to WithPassword, or to Anonymous if etcd's authentication is off. Their traffic is not encrypted."
+	}
+	return advice
 }

@@ -75,24 +75,21 @@ func (s *externalSource) planCluster(ctx context.Context, sess *session.Session)
 	if err := checkCreatable(ctx, sess, target, nil); err != nil {
 		return nil, err
 	}
-	auth, err := s.readAuthVersion(ctx)
+	_, err := s.readAuthVersion(ctx)
 	if err == nil {
 		_, err = s.readRevision(ctx) // This must not be denied after the fence.
 	}
 	if err != nil {
 		return nil, s.explainDenial(err)
 	}
-	if auth == (etcd.AuthVersion{}) { // etcd 3.4
-		auth.Enabled = s.target.Username != ""
-	}
-	if problem := s.findMismatch(target.Spec, auth.Enabled); problem != "" {
+	if problem := s.findMismatch(target.Spec); problem != "" {
 		return nil, exit.UsageErrorf("%s Nothing was done", problem)
 	}
 	return target, checkStorageClass(ctx, sess, target.Spec.Storage)
 }
 
 // findMismatch returns why a cluster with this spec cannot serve the data of the source, or "".
-func (s *oldEtcd) findMismatch(spec v1alpha1.EtcdClusterSpec, hasAuth bool) string {
+func (s *oldEtcd) findMismatch(spec v1alpha1.EtcdClusterSpec) string {
 	quota := etcdsettings.DefaultQuotaBytes(spec.Storage.Size.Value())
 	if spec.Etcd.QuotaBackend != nil {
 		quota = spec.Etcd.QuotaBackend.Value()
@@ -105,8 +102,6 @@ func (s *oldEtcd) findMismatch(spec v1alpha1.EtcdClusterSpec, hasAuth bool) stri
 		return fmt.Sprintf("the database of %s has %s, and the new cluster would refuse writes above %s. "+
 			"Set spec.etcd.quotaBackend to %s, and spec.storage.size to at least %s.", s.name, output.FormatBytes(s.dbSizeBytes), output.FormatBytes(quota),
 			&needed, new(roundUpToGiB(etcdsettings.VolumeBytesForQuota(needed.Value()))))
-	case hasAuth && spec.TLS.Disabled:
-		return fmt.Sprintf("%s has authentication on, so the operator needs a certificate. Remove spec.tls.disabled from the new EtcdCluster.", s.name)
 	}
 	return ""
 }
@@ -135,13 +130,11 @@ Applications can write again once they use %[1]s. To roll back before that: %[7]
 func (s *externalSource) finish(ctx context.Context, sess *session.Session, target *v1alpha1.EtcdCluster) string {
 	replaceBootstrap(ctx, sess, target, s.manifest.Spec.Bootstrap)
 	address := fmt.Sprintf("https://%s:%d, with the certificate in the Secret %s-client-tls", names.ClientHost(target), names.PortClient, target.Name)
-	if target.Spec.TLS.Disabled {
-		address = fmt.Sprintf("http://%s:%d", names.ClientHost(target), names.PortClient)
-	}
 	return fmt.Sprintf(`
 %[1]s now has all data of %[2]s, up to its last revision %[3]d. The old etcd refuses writes.
 1. Stop the old etcd before applications switch. It still renews leases, so a lock or a leader could exist in both clusters.
-2. Point applications to %[4]s. Users and passwords are unchanged.
+2. Point applications to %[4]s. Users and passwords are unchanged.%[6]s
 3. Apply your file, or commit it to Git. Only its EtcdCluster was created.
-To roll back instead, before applications write to %[1]s: %[5]s`, target.Name, s.name, s.fencedRevision, address, s.undoCommand)
+To roll back instead, before applications write to %[1]s: %[5]s`,
+		target.Name, s.name, s.fencedRevision, address, s.undoCommand, s.advisePlaintext(target))
 }

@@ -52,11 +52,14 @@ func TestExternalImport(t *testing.T) {
 		}
 	}
 	f.must(f.runImport())
-	plugintest.RequireOutput(t, f.sess, "Pause the operator of the old etcd first", "Stop the old etcd before applications switch")
+	plugintest.RequireOutput(t, f.sess, "Pause the operator of the old etcd first", "Stop the old etcd before applications switch", "set spec.tls.plaintext")
 	c := &v1alpha1.EtcdCluster{}
 	f.must(f.sess.Get(t.Context(), client.ObjectKey{Namespace: "prod", Name: "demo"}, c))
 	if b := c.Spec.Bootstrap; b.Restore.BackupName != "" || b.IfNoBackup != v1alpha1.NoBackupStartEmpty {
 		t.Errorf("the bootstrap differs from the file: %+v", b)
+	}
+	if c.Spec.TLS.Plaintext != "" {
+		t.Errorf("the import has set spec.tls.plaintext to %s", c.Spec.TLS.Plaintext)
 	}
 
 	plugintest.RequireExitCode(t, f.runImport(), exit.Usage, "demo already exists")
@@ -118,7 +121,6 @@ func TestExternalFailures(t *testing.T) {
 		"older version":     {edit("3.7", "3.6"), exit.Usage, "Set spec.version to a release of 3.7"},
 		"small volume":      {edit("8Gi", "4Ki"), exit.Usage, "quotaBackend to 1Gi, and spec.storage.size to at least 3Gi"},
 		"no StorageClass":   {edit("8Gi", "8Gi, storageClassName: fast"), exit.Usage, "no StorageClass fast"},
-		"users without TLS": {withAuth(edit("spec:", "spec:\n  tls: {disabled: true}")), exit.Usage, "Remove spec.tls.disabled"},
 		"no endpoints":      {setKey("endpoints", ""), exit.Usage, "must list the URL"},
 		"unreachable":       {setKey("endpoints", "http://127.0.0.1:1"), exit.Failed, "connection refused"},
 		"store not allowed": {setKey("stores", ""), exit.Usage, "does not list EtcdBackupStore backups"},

@@ -195,19 +195,26 @@ func TestUserIsNotExpanded(t *testing.T) {
 	}
 }
 
-// TestImportKeepsJWTAndFitsQuota verifies the two settings that an import derives from the source.
-func TestImportKeepsJWTAndFitsQuota(t *testing.T) {
-	for container, wantJWT := range map[*corev1.Container]bool{
-		{Env: []corev1.EnvVar{{Name: "ETCD_AUTH_TOKEN", Value: "jwt,priv-key=/key"}}}: true,
-		{Args: []string{"--auth-token", "jwt,priv-key=/key"}}:                         true,
-		{Args: []string{"--auth-token=simple"}}:                                       false,
-	} {
-		s := newSource(corev1.PodSpec{Containers: []corev1.Container{*container}})
-		s.version, s.dbSizeBytes = "3.7.3", 10<<30
+// TestImportFitsQuota verifies that a large database gets a quota of twice its size.
+func TestImportFitsQuota(t *testing.T) {
+	s := newSource(corev1.PodSpec{Containers: []corev1.Container{{}}})
+	s.version, s.dbSizeBytes = "3.7.3", 10<<30
+	target, err := s.buildCluster("new")
+	plugintest.Must(t, err)
+	if got := target.Spec.Etcd.QuotaBackend.String(); got != "20Gi" {
+		t.Errorf("got a quota of %s", got)
+	}
+}
+
+// TestPlaintextAdvice verifies that the import of a source without TLS advises spec.tls.plaintext, and does not set it.
+func TestPlaintextAdvice(t *testing.T) {
+	for endpoint, wantAdvice := range map[string]bool{"http://etcd-0:2379": true, "https://etcd-0:2379": false} {
+		s := newSource(corev1.PodSpec{Containers: []corev1.Container{{}}})
+		s.version, s.endpoint = "3.7.3", endpoint
 		target, err := s.buildCluster("new")
 		plugintest.Must(t, err)
-		if got := target.Spec; (got.Auth != nil) != wantJWT || got.Auth.IsManaged() || got.Etcd.QuotaBackend.String() != "20Gi" {
-			t.Errorf("%v %v: got %+v and a quota of %s", container.Env, container.Args, got.Auth, got.Etcd.QuotaBackend)
+		if got := s.advisePlaintext(target); strings.Contains(got, "spec.tls.plaintext") != wantAdvice || target.Spec.TLS.Plaintext != "" {
+			t.Errorf("%s: got the advice %q, and spec.tls.plaintext %q", endpoint, got, target.Spec.TLS.Plaintext)
 		}
 	}
 }

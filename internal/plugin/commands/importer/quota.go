@@ -60,9 +60,7 @@ func estimateUsage(c *v1alpha1.EtcdCluster) admission.Usage {
 	u, replicas := admission.Usage{}, int(c.Spec.Replicas)
 	u.AddObjects(replicas+1, "pods", "count/pods")
 	u.AddObjects(2, "services", "count/services")
-	if !c.Spec.TLS.Disabled {
-		u.AddObjects(6, "secrets", "count/secrets") // three CAs and three certificates
-	}
+	u.AddObjects(6, "secrets", "count/secrets") // three CAs and three certificates
 	u.AddObjects(1, "count/statefulsets.apps", "count/jobs.batch")
 	u.AddPVCs(replicas, c.Spec.Storage.Size, c.Spec.Storage.StorageClassName)
 	addResources(u, replicas, c.Spec.PodTemplate.Resources)

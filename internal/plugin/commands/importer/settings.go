@@ -2,7 +2,6 @@ package importer
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -56,29 +55,6 @@ var importantSettings = []struct{ flag, field string }{
 	{"cipher-suites", "tls.cipherSuites"},
 }
 
-var jwtFlag = regexp.MustCompile(`(-auth-token|ETCD_AUTH_TOKEN)[= ]+["']?jwt`)
-
-// usesJWT reports whether the command or the variables of the source pod choose signed tokens.
-func (s *statefulSetSource) usesJWT() bool {
-	c := etcdContainer(s.pod.Spec)
-	words := slices.Concat(c.Command, c.Args)
-	for _, e := range c.Env {
-		words = append(words, e.Name+"="+e.Value)
-	}
-	return jwtFlag.MatchString(strings.Join(words, " "))
-}
-
-// describeTokens names the kind of token that the new cluster issues, if the source may have users.
-func (s *statefulSetSource) describeTokens() string {
-	switch {
-	case s.usesJWT():
-		return "\nThe old etcd issues JWTs. So does the new cluster, with a key of its own."
-	case s.credentials != nil && s.credentials.password != "":
-		return "\nThe new cluster issues simple tokens. If the old etcd issues JWTs, set spec.auth.token to JWT after the import."
-	}
-	return ""
-}
-
 // describeUncopiedSettings warns about the settings of the source pod that the new cluster will not have. They are
 // not copied, because values may come from files or scripts.
 func (s *statefulSetSource) describeUncopiedSettings() string {
@@ -96,5 +72,5 @@ func (s *statefulSetSource) describeUncopiedSettings() string {
 	if a := s.pod.Spec.Affinity; a != nil && a.NodeAffinity != nil {
 		text += "\nThe nodeAffinity of the old pods is not copied: new members may run on other nodes."
 	}
-	return text + s.describeTokens()
+	return text
 }

@@ -6,11 +6,15 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/datadriven"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/plugin/etcdconn"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
@@ -79,9 +83,10 @@ func TestStatusExplainsLargeDatabase(t *testing.T) {
 // TestFormatQueryError verifies that the status command does not advise running the status command.
 func TestFormatQueryError(t *testing.T) {
 	c := plugintest.NewCluster("")
-	c.Spec.TLS.Disabled = true
-	sess := plugintest.NewSession(t, nil)
-	_, err := etcdconn.ResolveTarget(t.Context(), sess, c, "")
+	ca, err := pki.NewCA(pki.Plan{Cluster: c.Name}, pki.ClientCA, time.Now())
+	plugintest.Must(t, err)
+	sess := plugintest.NewSession(t, nil, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-client-tls"}, Data: ca})
+	_, err = etcdconn.ResolveTarget(t.Context(), sess, c, "")
 	if got := formatQueryError(err); got != "no member of demo is running." {
 		t.Errorf("got %q", got)
 	}

@@ -6,13 +6,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
-	"go.etcd.io/etcd/client/pkg/v3/transport"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/explorer/keyspace"
-	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -44,39 +41,13 @@ func TestEndpoints(t *testing.T) {
 	}
 }
 
-// writeCertificates issues the certificates of a cluster and writes them to a temporary directory.
-func writeCertificates(t *testing.T, cluster string) (dir string) {
-	t.Helper()
-	plan := pki.Plan{Cluster: cluster, Namespace: "prod", PeersService: "peers", ClientService: "client", ServerNames: []string{"127.0.0.1"}}
-	secrets := map[pki.Kind]pki.Content{}
-	dir = t.TempDir()
-	for _, kind := range plan.Kinds() {
-		var err error
-		if kind.IsCA() {
-			secrets[kind], err = pki.NewCA(plan, kind, time.Now())
-		} else {
-			secrets[kind], err = pki.Issue(plan, kind, secrets, time.Now())
-		}
-		plugintest.Must(t, err)
-	}
-	for _, kind := range []pki.Kind{pki.MemberTLS, pki.ClientTLS} {
-		for name, text := range secrets[kind] {
-			plugintest.Must(t, os.WriteFile(filepath.Join(dir, name), text, 0o600))
-		}
-	}
-	return dir
-}
-
 // TestCertificates verifies the errors for a missing or untrusted client certificate, and for keys that its user may
 // not read.
 func TestCertificates(t *testing.T) {
 	t.Parallel()
-	trustedDir, untrustedDir := writeCertificates(t, "demo"), writeCertificates(t, "other")
-	m := realetcd.New(t, "a")
-	m.ClientURL = strings.Replace(m.ClientURL, "http", "https", 1)
-	m.TLS = transport.TLSInfo{CertFile: filepath.Join(trustedDir, "server.crt"), KeyFile: filepath.Join(trustedDir, "server.key"),
-		TrustedCAFile: filepath.Join(trustedDir, "client-ca.crt"), ClientCertAuth: true}
-	m.Start(t, t.TempDir(), "new", "a="+m.PeerURL)
+	certs := realetcd.IssueCertificates(t, "prod")
+	trustedDir, untrustedDir := certs.Dir, realetcd.IssueCertificates(t, "other").Dir
+	m := realetcd.StartWithTLS(t, "a", certs)
 
 	connect := func(certDir string) (*keyspace.Client, error) {
 		t.Helper()

@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2027-01-02T03:16:55Z"
+  creationTimestamp: "2027-01-02T19:45:45Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -20,7 +20,7 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "203"
-  uid: f61b4d25-2558-4341-b7f6-d6c7d1029c01
+  uid: 7c90e306-2fdc-4db1-ac76-0fc7b4b9c34a
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2027-01-02T03:16:55Z"
+  creationTimestamp: "2027-01-02T19:45:45Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -76,11 +76,11 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "205"
-  uid: 37033195-9446-4838-be4f-6d83ae01c9fa
+  uid: 693ef6bc-0d31-41ce-a1d2-4380337e95f5
 spec:
-  clusterIP: 10.0.0.166
+  clusterIP: 10.0.0.160
   clusterIPs:
-  - 10.0.0.166
+  - 10.0.0.160
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -102,7 +102,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 789f32829c67e12dda103d52a0b185d4
-  creationTimestamp: "2027-01-02T03:16:55Z"
+  creationTimestamp: "2027-01-02T19:45:45Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -121,7 +121,7 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "206"
-  uid: 6fe58f4c-4798-4a20-b2ba-23e22148cb5a
+  uid: 4ae5e8a4-c7ac-49bc-aa0a-547f08a6b4ea
 spec:
   ingress:
   - from:
@@ -166,7 +166,7 @@ spec:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 3f2538ffef69a05c016bff7e14dbbb7b
-  creationTimestamp: "2027-01-02T03:16:55Z"
+  creationTimestamp: "2027-01-02T19:45:45Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -185,7 +185,7 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "207"
-  uid: 68579992-47cc-4702-9021-b383521e2839
+  uid: bb0e8f33-f082-4d5c-ac45-e624d1f761b9
 spec:
   minAvailable: 2
   selector:
@@ -201,8 +201,8 @@ status:
 ---
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 1c2f3bd279d930a6e978e155aa63cfb4
-  creationTimestamp: "2027-01-02T03:16:55Z"
+    etcd.quorate.dev/applied-hash: fcabc62a088514b750f7652a802dbac3
+  creationTimestamp: "2027-01-02T19:45:45Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -221,7 +221,7 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "208"
-  uid: d3113224-a826-4ff8-8086-0c53ceda688a
+  uid: a48d3b66-e8d7-4323-80de-f6f2971560a0
 spec:
   ordinals:
     start: 0
@@ -263,8 +263,6 @@ spec:
         - --cluster=demo
         - --peers-service=demo-peers
         - --client-service=demo-client
-        - --client-tls=mtls
-        - --peer-tls=mtls
         - --etcd=quota-backend-bytes=4026531840
         env:
         - name: POD_NAME

@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2027-01-02T03:16:55Z"
+  creationTimestamp: "2027-01-02T19:45:46Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -20,7 +20,7 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "223"
-  uid: e919b286-b3c7-4fa8-b663-0727d6ebe03d
+  uid: 80ad87dd-d988-4032-8efa-1cbd25b35f1e
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2027-01-02T03:16:55Z"
+  creationTimestamp: "2027-01-02T19:45:46Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -76,11 +76,11 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "225"
-  uid: 1c7f4418-bd58-4e79-91d0-7df1ab66aff5
+  uid: e2deaeb2-b4cc-494b-8606-ceb44b534bea
 spec:
-  clusterIP: 10.0.0.94
+  clusterIP: 10.0.0.157
   clusterIPs:
-  - 10.0.0.94
+  - 10.0.0.157
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -102,7 +102,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: b448f67db895d84ab9c173a9973e73cd
-  creationTimestamp: "2027-01-02T03:16:55Z"
+  creationTimestamp: "2027-01-02T19:45:46Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -121,7 +121,7 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "226"
-  uid: fb567bb6-14af-4b18-93df-8cbd8ff5cd4b
+  uid: eb642462-e582-429a-8a0d-7f8d35e3815b
 spec:
   ingress:
   - from:
@@ -188,7 +188,7 @@ spec:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 585590a9d823699ea447af5bae25127d
-  creationTimestamp: "2027-01-02T03:16:55Z"
+  creationTimestamp: "2027-01-02T19:45:46Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -207,7 +207,7 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "227"
-  uid: 50e62841-bb24-4597-b9b4-2e7b588f8106
+  uid: 3b43795e-561f-40a5-a1c3-d81e928c8e44
 spec:
   minAvailable: 3
   selector:
@@ -223,8 +223,8 @@ status:
 ---
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 8eb0dc02b0ba319694f0c7f2aadabb05
-  creationTimestamp: "2027-01-02T03:16:56Z"
+    etcd.quorate.dev/applied-hash: 3c2694f68c91b530157a017ad56e3109
+  creationTimestamp: "2027-01-02T19:45:46Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -243,7 +243,7 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "228"
-  uid: 79880292-ef8e-4814-a7c5-cebb5d6286ae
+  uid: 4f24e584-306a-48e1-bb34-ecf27a8e5fd3
 spec:
   ordinals:
     start: 0
@@ -261,10 +261,10 @@ spec:
   template:
     metadata:
       annotations:
-        etcd.quorate.dev/config-hash: 3b92f5f8ff5e6f3ac2d4a50e6e1af012
+        etcd.quorate.dev/config-hash: 1dba2984fb332c193e68b7b69f6a5de6
         etcd.quorate.dev/image: ghcr.io/quorate/member:v0.1.0-etcd3.7.3
         etcd.quorate.dev/in-place: '{"labels":{"etcd.quorate.dev/cluster":"mine","team":"storage"},"annotations":{"prometheus.io/scrape":"true"},"resources":{"limits":{"memory":"2Gi"},"requests":{"cpu":"500m","memory":"1Gi"}}}'
-        etcd.quorate.dev/inputs: '{"version":"3.7.3","etcd":{"autoCompaction":{"mode":"Revision","retention":"10000"},"snapshotCount":50000,"heartbeatInterval":"250ms","electionTimeout":"2.5s","maxRequestBytes":"3Mi","extraConfig":{"log-outputs":"$(POD_NAME)","max-txn-ops":"256"}},"quotaBytes":2147483648,"plaintext":true,"podTemplate":{"nodeSelector":{"disk":"nvme"},"tolerations":[{"key":"etcd","operator":"Exists","effect":"NoSchedule"}],"affinity":{"podAntiAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":[{"labelSelector":{"matchLabels":{"team":"storage"}},"topologyKey":"kubernetes.io/hostname"}]}},"topologySpreadConstraints":[{"maxSkew":1,"topologyKey":"rack","whenUnsatisfiable":"DoNotSchedule"}],"priorityClassName":"system-cluster-critical","schedulerName":"own","serviceAccountName":"etcd","imagePullSecrets":[{"name":"registry"}],"imagePullPolicy":"Always","env":[{"name":"GODEBUG","value":"madvdontneed=1"},{"name":"POD_NAME","value":"not-mine-to-set"},{"name":"ZONE","valueFrom":{"fieldRef":{"fieldPath":"metadata.labels[''zone'']"}}}],"securityContext":{"runAsUser":1000,"supplementalGroups":[7]},"terminationGracePeriodSeconds":60,"runtimeClassName":"gvisor"}}'
+        etcd.quorate.dev/inputs: '{"version":"3.7.3","etcd":{"autoCompaction":{"mode":"Revision","retention":"10000"},"snapshotCount":50000,"heartbeatInterval":"250ms","electionTimeout":"2.5s","maxRequestBytes":"3Mi","extraConfig":{"log-outputs":"$(POD_NAME)","max-txn-ops":"256"}},"quotaBytes":2147483648,"podTemplate":{"nodeSelector":{"disk":"nvme"},"tolerations":[{"key":"etcd","operator":"Exists","effect":"NoSchedule"}],"affinity":{"podAntiAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":[{"labelSelector":{"matchLabels":{"team":"storage"}},"topologyKey":"kubernetes.io/hostname"}]}},"topologySpreadConstraints":[{"maxSkew":1,"topologyKey":"rack","whenUnsatisfiable":"DoNotSchedule"}],"priorityClassName":"system-cluster-critical","schedulerName":"own","serviceAccountName":"etcd","imagePullSecrets":[{"name":"registry"}],"imagePullPolicy":"Always","env":[{"name":"GODEBUG","value":"madvdontneed=1"},{"name":"POD_NAME","value":"not-mine-to-set"},{"name":"ZONE","valueFrom":{"fieldRef":{"fieldPath":"metadata.labels[''zone'']"}}}],"securityContext":{"runAsUser":1000,"supplementalGroups":[7]},"terminationGracePeriodSeconds":60,"runtimeClassName":"gvisor"},"tls":{"plaintext":"WithPassword"}}'
         kubectl.kubernetes.io/default-container: member
         prometheus.io/scrape: "true"
       labels:
@@ -294,8 +294,7 @@ spec:
         - --cluster=demo
         - --peers-service=demo-peers
         - --client-service=demo-client
-        - --client-tls=disabled
-        - --peer-tls=disabled
+        - --plaintext=WithPassword
         - --etcd=auto-compaction-mode=revision
         - --etcd=auto-compaction-retention=10000
         - --etcd=election-timeout=2500

@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2027-01-02T03:16:55Z"
+  creationTimestamp: "2027-01-02T19:45:45Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -20,7 +20,7 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "216"
-  uid: 89e0e27e-98f9-4257-b3ab-18723f556414
+  uid: 348f2863-1dd7-4481-a19b-1d99da27e1a3
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2027-01-02T03:16:55Z"
+  creationTimestamp: "2027-01-02T19:45:45Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -76,11 +76,11 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "218"
-  uid: 214b5956-af39-45de-81bd-bfbe8538fdbb
+  uid: 5f731ad0-b721-4668-b65f-c8864f69509e
 spec:
-  clusterIP: 10.0.0.109
+  clusterIP: 10.0.0.97
   clusterIPs:
-  - 10.0.0.109
+  - 10.0.0.97
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -102,7 +102,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 789f32829c67e12dda103d52a0b185d4
-  creationTimestamp: "2027-01-02T03:16:55Z"
+  creationTimestamp: "2027-01-02T19:45:45Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -121,7 +121,7 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "219"
-  uid: 98ec6856-8253-49b8-9325-4a0aa2e0ed87
+  uid: 0fad41d8-b2fa-4630-9d71-21c8ff541f64
 spec:
   ingress:
   - from:
@@ -166,7 +166,7 @@ spec:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 3f2538ffef69a05c016bff7e14dbbb7b
-  creationTimestamp: "2027-01-02T03:16:55Z"
+  creationTimestamp: "2027-01-02T19:45:45Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -185,7 +185,7 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "220"
-  uid: ac30771e-5258-4d88-88a4-3cee5ec31bf7
+  uid: b11b50a0-c145-40ff-a9ec-9e0083f05482
 spec:
   minAvailable: 2
   selector:
@@ -201,8 +201,8 @@ status:
 ---
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 33abf5532df9d914fd6dcc6d82682955
-  creationTimestamp: "2027-01-02T03:16:55Z"
+    etcd.quorate.dev/applied-hash: fff0aca5b5271d46d86cfccabbf1bef2
+  creationTimestamp: "2027-01-02T19:45:45Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -221,7 +221,7 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "221"
-  uid: 87dff866-99d2-449f-af89-4c93824a4daf
+  uid: 33386b00-af28-4f02-b69f-1b26f976f587
 spec:
   ordinals:
     start: 0
@@ -263,8 +263,6 @@ spec:
         - --cluster=demo
         - --peers-service=demo-peers
         - --client-service=demo-client
-        - --client-tls=mtls
-        - --peer-tls=mtls
         - --etcd=quota-backend-bytes=4026531840
         env:
         - name: POD_NAME

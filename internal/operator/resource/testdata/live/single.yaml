@@ -2,7 +2,7 @@
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: a23020fe6e211f5c8c3cdaf8538861b3
-  creationTimestamp: "2027-01-02T03:16:55Z"
+  creationTimestamp: "2027-01-02T19:45:45Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -20,7 +20,7 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "210"
-  uid: e0775327-30bf-47e7-8bf3-ca280f135002
+  uid: c48de5d6-0d01-4514-ac17-f1089a42b78e
 spec:
   clusterIP: None
   clusterIPs:
@@ -58,7 +58,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: da7f683d929905fbc77d54d28292288b
-  creationTimestamp: "2027-01-02T03:16:55Z"
+  creationTimestamp: "2027-01-02T19:45:45Z"
   labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: demo
@@ -76,11 +76,11 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "212"
-  uid: b7a971a1-0886-4867-a933-a64f50323462
+  uid: 69ea3f15-1251-4e6e-9300-c0642045ac88
 spec:
-  clusterIP: 10.0.0.215
+  clusterIP: 10.0.0.55
   clusterIPs:
-  - 10.0.0.215
+  - 10.0.0.55
   internalTrafficPolicy: Cluster
   ipFamilies:
   - IPv4
@@ -102,7 +102,7 @@ status:
 metadata:
   annotations:
     etcd.quorate.dev/applied-hash: 789f32829c67e12dda103d52a0b185d4
-  creationTimestamp: "2027-01-02T03:16:55Z"
+  creationTimestamp: "2027-01-02T19:45:45Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -121,7 +121,7 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "213"
-  uid: 170556e5-1658-4648-bcb1-b201f8939992
+  uid: daeb7d21-b9b1-45ba-bf4d-b3d6e81b6c7a
 spec:
   ingress:
   - from:
@@ -165,8 +165,8 @@ spec:
 ---
 metadata:
   annotations:
-    etcd.quorate.dev/applied-hash: 593cb780e4014251f34ab435e9cc912a
-  creationTimestamp: "2027-01-02T03:16:55Z"
+    etcd.quorate.dev/applied-hash: 816cd551cbd238233b77f865539a5fa6
+  creationTimestamp: "2027-01-02T19:45:45Z"
   generation: 1
   labels:
     app.kubernetes.io/component: member
@@ -185,7 +185,7 @@ metadata:
     name: demo
     uid: 0a1b2c3d-0000-4000-8000-000000000001
   resourceVersion: "214"
-  uid: 011d5ef6-0a99-470f-869f-54ff9c1bf5c5
+  uid: ba2d7fb5-140c-4fe1-8ac0-6a46ad3e853f
 spec:
   ordinals:
     start: 0
@@ -227,8 +227,6 @@ spec:
         - --cluster=demo
         - --peers-service=demo-peers
         - --client-service=demo-client
-        - --client-tls=mtls
-        - --peer-tls=mtls
         - --etcd=quota-backend-bytes=4026531840
         env:
         - name: POD_NAME

@@ -1,20 +1,19 @@
-# want: spec.tls.disabled cannot change
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
-  name: tls-disabled-vanishes
+  name: tls-plaintext-closes
 spec:
   version: 3.7.3
   storage:
     size: 8Gi
-  tls:
-    disabled: true
+  tls: {plaintext: Anonymous}
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
-  name: tls-disabled-vanishes
+  name: tls-plaintext-closes
 spec:
   version: 3.7.3
   storage:
     size: 8Gi
+  tls: {plaintext: Never}

@@ -2,7 +2,7 @@
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
-  name: tls-server-names-disabled
+  name: tls-server-names-with-secrets
 spec:
   replicas: 3
   version: "3.7.3"
@@ -10,4 +10,4 @@ spec:
     size: 8Gi
   tls:
     serverNames: [etcd.example.com]
-    disabled: true
+    secretRefs: {peer: peer, server: server, client: client}

@@ -1,21 +1,19 @@
-# want: spec.tls.disabled cannot change
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
-  name: tls-disabled-to-empty
+  name: tls-plaintext-opens
 spec:
   version: 3.7.3
   storage:
     size: 8Gi
-  tls:
-    disabled: true
 ---
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
-  name: tls-disabled-to-empty
+  name: tls-plaintext-opens
 spec:
   version: 3.7.3
   storage:
     size: 8Gi
-  tls: {}
+  auth: {mode: Enabled}
+  tls: {plaintext: WithPassword}
