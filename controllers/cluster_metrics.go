@@ -37,6 +37,9 @@ func (m *clusterMetrics) update(observed *observe.Result, d plan.Decision, s v1a
 	gauges := slices.Concat(healthGauges(observed, s), storageGauges(observed.Observation.Members), backupGauges(observed.Backups))
 	gauges.add(metricRolloutQueued, oneIf(d.Reason == reason.RolloutQueued))
 	gauges.add(metricOutdatedMembers, float64(len(status.OutdatedMembers(&observed.Observation))))
+	for _, c := range observed.Observation.ExpiringClients {
+		gauges.add(metricExpiringClient, float64(c.NotAfter), c.User, c.Address)
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.gauges = gauges

@@ -27,10 +27,12 @@ var (
 	metricDBSize = newClusterDesc("database_size_bytes", "Size of a member's database.", "member")
 	metricDBUsed = newClusterDesc("database_in_use_bytes",
 		"Bytes in use in a member's database. Defragmentation reclaims the rest.", "member")
-	metricQuota              = newClusterDesc("database_quota_bytes", "Quota of a member's database. etcd rejects writes when it is reached.", "member")
-	metricVolumeSize         = newClusterDesc("volume_size_bytes", "Size of the file system that holds a member's volume.", "member")
-	metricVolumeAvailable    = newClusterDesc("volume_available_bytes", "Free space on a member's volume. Large writes need 192 MiB.", "member")
-	metricCertExpiry         = newClusterDesc("certificate_expiry_timestamp_seconds", "Earliest expiry time of the cluster's certificates.")
+	metricQuota           = newClusterDesc("database_quota_bytes", "Quota of a member's database. etcd rejects writes when it is reached.", "member")
+	metricVolumeSize      = newClusterDesc("volume_size_bytes", "Size of the file system that holds a member's volume.", "member")
+	metricVolumeAvailable = newClusterDesc("volume_available_bytes", "Free space on a member's volume. Large writes need 192 MiB.", "member")
+	metricCertExpiry      = newClusterDesc("certificate_expiry_timestamp_seconds", "Earliest expiry time of the cluster's certificates.")
+	metricExpiringClient  = newClusterDesc("expiring_client_certificate_timestamp_seconds",
+		"Expiry time of a certificate that a client still presents after its renewal. Absent for all other clients.", "user", "address")
 	metricLastVerifiedBackup = newClusterDesc("last_verified_backup_timestamp_seconds",
 		"Snapshot time of the newest verified backup. Later writes are lost if all volumes are lost. Absent if there is no verified backup.")
 	metricBackupHealthy = newClusterDesc("backup_healthy",
@@ -55,7 +57,7 @@ var (
 var collectedMetrics = []*prometheus.Desc{
 	metricReady, metricStalled, metricMembers, metricQuorumMargin, metricDBSize, metricDBUsed, metricQuota, metricVolumeSize, metricVolumeAvailable,
 	metricCertExpiry, metricLastVerifiedBackup, metricBackupHealthy, metricActions, metricObservationAge, metricRolloutQueued, metricOutdatedMembers,
-	metricClusters, metricOldestObservation, metricBudgetUsage,
+	metricExpiringClient, metricClusters, metricOldestObservation, metricBudgetUsage,
 }
 
 var metricForbiddenLists = prometheus.NewCounterVec(prometheus.CounterOpts{

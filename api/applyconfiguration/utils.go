@@ -136,6 +136,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.PendingApprovalApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Permission"):
 		return &apiv1alpha1.PermissionApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("PlaintextClient"):
+		return &apiv1alpha1.PlaintextClientApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("PodTemplate"):
 		return &apiv1alpha1.PodTemplateApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("QuorumLoss"):

@@ -223,6 +223,8 @@ const (
 	// DiskSlow: the leader's disk stays much slower than those of other members. Leadership moves to one of them.
 	// Next: Check the volume and the node of the former leader: docs/troubleshooting.md#quoratediskslow.
 	DiskSlow Reason = "DiskSlow"
+	// ReconnectingClients: the clients of a member are asked to reconnect, so that they present their renewed certificates.
+	ReconnectingClients Reason = "ReconnectingClients"
 	// Compacting: the older part of the history of keys is being deleted, before it fills the database.
 	Compacting Reason = "Compacting"
 	// DatabaseNearlyFull: data that Quorate cannot compact takes more than 70 percent of the quota. etcd still accepts writes.
@@ -334,6 +336,10 @@ const (
 	BackupRecent Reason = "BackupRecent"
 	// CertificatesValid: all certificates are valid. The message shows when the first one expires.
 	CertificatesValid Reason = "CertificatesValid"
+	// ClientCertificateNotRenewed: a client still presents a certificate that is past its renewal. After the expiry, it fails
+	// at its next reconnect, such as in a rollout.
+	// Next: Restart the client that the message names, so that it reads its Secret again: docs/troubleshooting.md#quorateclientcertificateexpires.
+	ClientCertificateNotRenewed Reason = "ClientCertificateNotRenewed"
 	// ClientCertificatesOptional: all connections use TLS. Clients authenticate with a certificate, or with a password alone.
 	ClientCertificatesOptional Reason = "ClientCertificatesOptional"
 	// ArchiveStarting: there is a verified backup, and the archive is starting or waits for its base.
@@ -384,6 +390,9 @@ const (
 	// For a Job: the store has no backup with this name, or none that is old enough.
 	// Next: Correct the name or the time.
 	NoBackup Reason = "NoBackup"
+	// PlaintextAllowed: port 2379 also serves clients without TLS. `status.plaintextClients` lists who uses that.
+	// Next: Move those clients to TLS, and set spec.tls.plaintext to Never: docs/tls-settings.md#plaintext.
+	PlaintextAllowed Reason = "PlaintextAllowed"
 	// QuorumHealthy: a quorum of voters is healthy.
 	QuorumHealthy Reason = "QuorumHealthy"
 )

@@ -20,7 +20,9 @@ const (
 	ConditionBackupHealthy = "BackupHealthy"
 	// ConditionCertificatesValid: True: all certificates are valid. False: one is missing, invalid or expired.
 	ConditionCertificatesValid = "CertificatesValid"
-	// ConditionSecured: True: clients and members use TLS, and no vulnerability of this etcd release is known.
+	// ConditionClientCertificateExpiring: True: a client still presents a certificate that is past its renewal. Absent otherwise.
+	ConditionClientCertificateExpiring = "ClientCertificateExpiring"
+	// ConditionSecured: True: all clients and members must use TLS, and no vulnerability of this etcd release is known.
 	ConditionSecured = "Secured"
 	// ConditionMembersUpToDate: True: the members run the operator's member image. False does not affect Ready.
 	ConditionMembersUpToDate = "MembersUpToDate"

@@ -85,7 +85,8 @@ type EtcdClusterStatus struct {
 	Members []MemberStatus `json:"members,omitempty"`
 
 	// The cluster's conditions: Ready, QuorumAvailable, Progressing, Stalled, BackupHealthy,
-	// CertificatesValid, Secured, MembersUpToDate, and AuthReady if `spec.auth.mode` is Enabled or Disabled.
+	// CertificatesValid, Secured, MembersUpToDate, AuthReady if `spec.auth.mode` is Enabled or Disabled,
+	// and ClientCertificateExpiring while it is true.
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=map
 	// +listMapKey=type
@@ -95,6 +96,12 @@ type EtcdClusterStatus struct {
 	// The state of etcd's authentication. Not set while `spec.auth.mode` is Unmanaged.
 	// +optional
 	Auth *AuthStatus `json:"auth,omitempty"`
+
+	// The first 16 users that are connected without TLS, or were during the last three minutes.
+	// +kubebuilder:validation:MaxItems=16
+	// +listType=atomic
+	// +optional
+	PlaintextClients []PlaintextClient `json:"plaintextClients,omitempty"`
 
 	// The value of the annotation etcd.quorate.dev/rotate-ca for which the CAs were last
 	// rotated. If the CAs are lost later, set a different value to replace them.
@@ -120,6 +127,21 @@ type EtcdClusterStatus struct {
 	// release, so do not read or edit them.
 	// +optional
 	Record ClusterRecord `json:"record,omitzero"`
+}
+
+// PlaintextClient is a user that connects without TLS.
+type PlaintextClient struct {
+	// The user's name in etcd. Empty while authentication is off.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	User string `json:"user,omitempty"`
+
+	// The first eight IP addresses from which it connects.
+	// +kubebuilder:validation:MaxItems=8
+	// +kubebuilder:validation:items:MaxLength=64
+	// +listType=atomic
+	// +optional
+	Addresses []string `json:"addresses,omitempty"`
 }
 
 // MemberRole is the role of a member in the cluster.

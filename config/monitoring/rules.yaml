@@ -160,6 +160,15 @@ spec:
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratecertificateexpires
         summary: A certificate of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} ends within a week.
         description: Quorate renews certificates much earlier. See its condition CertificatesValid.
+    - alert: QuorateClientCertificateExpires
+      expr: quorate_cluster_expiring_client_certificate_timestamp_seconds
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quorateclientcertificateexpires
+        summary: User {{ $labels.user }} at {{ $labels.address }} has not loaded its renewed certificate for etcd cluster {{ $labels.namespace }}/{{ $labels.name }}.
+        description: From {{ $value | humanizeTimestamp }} on, that client cannot reconnect. Restart it, so that it reads its Secret again.
     # What follows is from the members' own metrics. Those of other etcds have no label member.
     - alert: QuorateDiskSlow
       expr: histogram_quantile(0.99, sum by (namespace, name, member, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket{member!=""}[5m]))) > 0.5

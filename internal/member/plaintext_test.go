@@ -222,13 +222,13 @@ func TestClientCertificateExpiry(t *testing.T) {
 	p.succeed(old.Grant(loggedIn, 60))
 	p.succeed(etcdClientWithTLS(t, p.cas.client.clientTLS("app"), p).Grant(t.Context(), 60))
 	first := find("app")
-	if !first.NotAfter.Equal(nameless.Certificates[0].Leaf.NotAfter) || net.ParseIP(first.Address) == nil || first.OpenSince.IsZero() {
+	if first.NotAfter != nameless.Certificates[0].Leaf.NotAfter.UnixMilli() || net.ParseIP(first.Address) == nil || first.OpenSince == 0 {
 		t.Fatalf("the member reports %+v", first)
 	}
 	p.succeed(p.control().Drain(t.Context(), drainRequest(p, "renewal")))
 	waitFor(t, "a new connection with the old certificate", func() bool {
 		_, _ = old.Grant(loggedIn, 60)
-		return find("app").OpenSince.After(first.LastConnected)
+		return find("app").OpenSince > first.LastConnected
 	})
 
 	for user, ca := range map[string]testCA{"expired": expiredCA, "stranger": foreignCA} {
@@ -240,8 +240,8 @@ func TestClientCertificateExpiry(t *testing.T) {
 		}
 		cancel()
 	}
-	waitFor(t, "the report of the refused client", func() bool { return !find("expired").LastConnected.IsZero() })
-	if c := find("expired"); !c.OpenSince.IsZero() || c.NotAfter.After(time.Now()) || find("stranger").User != "" {
+	waitFor(t, "the report of the refused client", func() bool { return find("expired").LastConnected != 0 })
+	if c := find("expired"); c.OpenSince != 0 || c.NotAfter > time.Now().UnixMilli() || find("stranger").User != "" {
 		t.Errorf("the member reports %+v", p.report().Etcd.Clients.Certificates)
 	}
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -14,12 +15,12 @@ import (
 )
 
 // quorateCluster is the contender that runs etcd as an EtcdCluster.
-type quorateCluster struct{}
+type quorateCluster struct{ plaintext bool }
 
 func (quorateCluster) name() string { return "quorate" }
 
 func (c quorateCluster) newEtcdCluster(b *bench) *v1alpha1.EtcdCluster {
-	return &v1alpha1.EtcdCluster{
+	cluster := &v1alpha1.EtcdCluster{
 		ObjectMeta: metav1.ObjectMeta{Name: c.name(), Namespace: namespace},
 		Spec: v1alpha1.EtcdClusterSpec{
 			Replicas: replicas,
@@ -29,6 +30,10 @@ func (c quorateCluster) newEtcdCluster(b *bench) *v1alpha1.EtcdCluster {
 			},
 		},
 	}
+	if c.plaintext { // The load turns authentication on, and this then equals WithPassword.
+		cluster.Spec.TLS.Plaintext = v1alpha1.PlaintextAnonymous
+	}
+	return cluster
 }
 
 func (quorateCluster) prepare(context.Context, *bench) error { return nil }
@@ -66,7 +71,7 @@ func (c quorateCluster) remove(ctx context.Context, b *bench) error {
 
 // bareCluster is the contender that runs plain etcd in a hand-written StatefulSet. It has the same TLS setup and
 // volumes, starts all pods in parallel, and probes them every second.
-type bareCluster struct{}
+type bareCluster struct{ plaintext bool }
 
 func (bareCluster) name() string { return "bare" }
 
@@ -86,6 +91,11 @@ func (c bareCluster) prepare(ctx context.Context, b *bench) error {
 
 func (c bareCluster) create(ctx context.Context, b *bench) error {
 	set := bareStatefulSet(c.name(), b.options.etcdImage, replicas)
+	if etcd := &set.Spec.Template.Spec.Containers[0]; c.plaintext {
+		for i := range etcd.Args {
+			etcd.Args[i] = strings.Replace(etcd.Args[i], "client-urls=https://", "client-urls=http://", 1)
+		}
+	}
 	for _, object := range []client.Object{barePeersService(c.name()), bareClientService(c.name()), set} {
 		if err := b.Create(ctx, object); err != nil {
 			return err

@@ -146,7 +146,7 @@ func startMember(ctx context.Context, dir string, useTLS bool) (*server.Server, 
 		return nil, err
 	}
 	bootstrapServer.Close()
-	s, err := server.Start(c, 0, zap.NewNop())
+	s, err := server.Start(c, zap.NewNop())
 	if err != nil {
 		return nil, err
 	}

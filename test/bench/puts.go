@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -23,20 +24,43 @@ func (b *bench) measurePuts(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("compare puts: %w", err)
 	}
+	return printComparison(out, "puts", 0.97)
+}
+
+// measurePlaintextPuts is measurePuts for a user with a password and without TLS. It replaces both clusters.
+func (b *bench) measurePlaintextPuts(ctx context.Context) error {
+	quorate, bare := quorateCluster{plaintext: true}, bareCluster{plaintext: true}
+	if err := b.removeClusters(ctx, quorate, bare); err != nil {
+		return err
+	}
+	if err := errors.Join(quorate.create(ctx, b), bare.prepare(ctx, b), bare.create(ctx, b)); err != nil {
+		return err
+	}
+	plaintextEndpoints := func(c contender) string { return strings.ReplaceAll(memberEndpoints(c.name()), "https://", "http://") }
+	out, err := b.runLoad(ctx, "compare", nil,
+		"--endpoints="+plaintextEndpoints(quorate), "--b-endpoints="+plaintextEndpoints(bare), "--tls=", "--b-tls=", "compare-logged-in")
+	if err != nil {
+		return fmt.Errorf("compare puts: %w", err)
+	}
+	return errors.Join(printComparison(out, "plaintext.puts", 0.95), b.removeClusters(ctx, quorate, bare))
+}
+
+// printComparison prints the output of the load's comparison as figures with the given prefix.
+func printComparison(out, prefix string, minRatio float64) error {
 	for lines := bufio.NewScanner(strings.NewReader(out)); lines.Scan(); {
 		name, value, _ := strings.Cut(lines.Text(), " ")
 		number, err := strconv.ParseFloat(value, 64)
 		switch {
 		case name == "turn":
-			printNote("%s, A is %s, B is %s", lines.Text(), quorateName, bareName)
+			printNote("%s, A is %s, B is %s", lines.Text(), quorateCluster{}.name(), bareCluster{}.name())
 		case err != nil:
 			return fmt.Errorf("the load's line %q: %w", lines.Text(), err)
 		case name == "ratio":
-			printResult("puts.ratio", number, "ratio", atLeast(0.97))
+			printResult(prefix+".ratio", number, "ratio", atLeast(minRatio))
 		case name == "a.puts":
-			printResult("puts.rate", number, "puts/s", goal{})
+			printResult(prefix+".rate", number, "puts/s", goal{})
 		case name == "b.puts":
-			printResult("puts.bare.rate", number, "puts/s", goal{})
+			printResult(prefix+".bare.rate", number, "puts/s", goal{})
 		}
 	}
 	return nil

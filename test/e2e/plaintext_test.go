@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -34,6 +37,10 @@ func TestPlaintextMigration(t *testing.T) {
 	plainClient, tlsClient := c.login(forward(), nil, credentials), app.dial(0)
 	waitForAccess(t, plainClient, "/app/plaintext", "/other")
 	waitForAccess(t, tlsClient, "/app/tls", "/other")
+	listed := c.waitForCondition(v1alpha1.ConditionSecured, metav1.ConditionFalse, string(reason.PlaintextAllowed), "In use by user "+credentials.name)
+	if clients := listed.Status.PlaintextClients; len(clients) != 1 || clients[0].User != credentials.name || len(clients[0].Addresses) != 1 {
+		t.Errorf("status.plaintextClients is %+v", clients)
+	}
 	keys := c.writeKeysWith(plainClient, "/app/keys", 3)
 	keys.verifyWith(tlsClient)
 	assertContains(t, fmt.Sprint(c.tryRead(forward(), nil)), "user name is empty")
@@ -46,6 +53,9 @@ func TestPlaintextMigration(t *testing.T) {
 
 	c.update(withPlaintext(v1alpha1.PlaintextNever))
 	c.waitForReady()
+	if closed := c.waitForCondition(v1alpha1.ConditionSecured, metav1.ConditionTrue, string(reason.MutualTLS)); len(closed.Status.PlaintextClients) > 0 {
+		t.Errorf("status.plaintextClients is %+v", closed.Status.PlaintextClients)
+	}
 	assertOnlyTLS()
 	keys.verifyWith(app.dial(0))
 }

@@ -2,6 +2,8 @@ package main
 
 import (
 	"context"
+	"crypto/rand"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -100,4 +102,20 @@ func median(values []float64) float64 {
 		return (sorted[n/2-1] + sorted[n/2]) / 2
 	}
 	return sorted[len(sorted)/2]
+}
+
+// enableUser turns authentication on, and makes the target log in as a user that may write all keys.
+func (t *target) enableUser(ctx context.Context) error {
+	const user = "load"
+	password := rand.Text()
+	err := t.withClient(ctx, func(ctx context.Context, c *clientv3.Client) error {
+		errorOf := func(_ any, err error) error { return err }
+		return errors.Join(
+			errorOf(c.UserAdd(ctx, "root", password)), errorOf(c.UserGrantRole(ctx, "root", "root")),
+			errorOf(c.UserAdd(ctx, user, password)), errorOf(c.RoleAdd(ctx, user)), errorOf(c.UserGrantRole(ctx, user, user)),
+			errorOf(c.RoleGrantPermission(ctx, user, "\x00", "\x00", clientv3.PermissionType(clientv3.PermReadWrite))), errorOf(c.AuthEnable(ctx)),
+		)
+	})
+	t.user, t.password = user, password
+	return err
 }

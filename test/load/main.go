@@ -31,6 +31,7 @@ const usage = `usage: load [flags] COMMAND
   burn PHASES     only use CPU, such as 1.5:2s,0.3:1m in cores and time; print the start in Unix nanoseconds
   overwrite TIME  overwrite keys at 1 MiB/s for a time such as 15m; count the writes that fail for a second
   compare         write to cluster A and cluster B in turns; print one line for each turn, then a summary
+  compare-logged-in  turn authentication on in both, and compare as a user with a password
 flags:`
 
 func main() {
@@ -102,6 +103,11 @@ func run(ctx context.Context, args []string, a, b target, load workload) error {
 	case "overwrite ARG":
 		return overwrite(ctx, a, args[1])
 	case "compare":
+		return compareThroughput(ctx, a, b, load)
+	case "compare-logged-in":
+		if err := errors.Join(a.enableUser(ctx), b.enableUser(ctx)); err != nil {
+			return err
+		}
 		return compareThroughput(ctx, a, b, load)
 	default:
 		flag.Usage()

@@ -24,6 +24,8 @@ const (
 type target struct {
 	endpoints string
 	tlsDir    string
+	// user and password are empty unless the client logs in.
+	user, password string
 }
 
 // connect returns a new client for the cluster. The caller must close it.
@@ -38,6 +40,8 @@ func (t target) connect() (*clientv3.Client, error) {
 	c, err := clientv3.New(clientv3.Config{
 		Endpoints:   strings.Split(t.endpoints, ","),
 		TLS:         config,
+		Username:    t.user,
+		Password:    t.password,
 		DialTimeout: dialTimeout,
 		Logger:      zap.NewNop(),
 	})

@@ -75,6 +75,10 @@ var alertCauses = map[string][]series{
 	"QuorateCertificateExpires": {
 		{name: "quorate_cluster_certificate_expiry_timestamp_seconds" + clusterLabels, start: 6 * day, isTimestamp: true},
 	},
+	"QuorateClientCertificateExpires": {{
+		name:  `quorate_cluster_expiring_client_certificate_timestamp_seconds{namespace="apps", name="demo", user="traefik", address="10.0.0.5"}`,
+		start: 29 * day, isTimestamp: true,
+	}},
 	"QuorateDiskSlow":      {{name: bucketName("etcd_disk_wal_fsync_duration_seconds", "0.128"), step: 50}},
 	"QuorateNetworkSlow":   {{name: bucketName("etcd_network_peer_round_trip_time_seconds", "0.0512"), step: 50}},
 	"QuorateLeaderChanges": {{name: "etcd_server_leader_changes_seen_total" + memberLabels, step: 1}},

@@ -946,6 +946,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: pendingApproval
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.PendingApproval
+    - name: plaintextClients
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.PlaintextClient
+          elementRelationship: atomic
     - name: quorum
       type:
         scalar: string
@@ -1400,6 +1406,18 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Access
     - name: prefix
+      type:
+        scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.PlaintextClient
+  map:
+    fields:
+    - name: addresses
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: user
       type:
         scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.PlaintextPolicy

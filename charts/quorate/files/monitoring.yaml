@@ -255,6 +255,18 @@ spec:
       for: 1h
       labels:
         severity: warning
+    - alert: QuorateClientCertificateExpires
+      annotations:
+        description: From {{ $value | humanizeTimestamp }} on, that client cannot
+          reconnect. Restart it, so that it reads its Secret again.
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quorateclientcertificateexpires
+        summary: User {{ $labels.user }} at {{ $labels.address }} has not loaded its
+          renewed certificate for etcd cluster {{ $labels.namespace }}/{{ $labels.name
+          }}.
+      expr: quorate_cluster_expiring_client_certificate_timestamp_seconds
+      for: 5m
+      labels:
+        severity: warning
     - alert: QuorateDiskSlow
       annotations:
         description: One write in a hundred takes {{ $value | humanizeDuration }}

@@ -3832,7 +3832,8 @@ spec:
               conditions:
                 description: |-
                   The cluster's conditions: Ready, QuorumAvailable, Progressing, Stalled, BackupHealthy,
-                  CertificatesValid, Secured, MembersUpToDate, and AuthReady if `spec.auth.mode` is Enabled or Disabled.
+                  CertificatesValid, Secured, MembersUpToDate, AuthReady if `spec.auth.mode` is Enabled or Disabled,
+                  and ClientCertificateExpiring while it is true.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -4010,6 +4011,29 @@ spec:
                 - member
                 - value
                 type: object
+              plaintextClients:
+                description: The first 16 users that are connected without TLS, or
+                  were during the last three minutes.
+                items:
+                  description: PlaintextClient is a user that connects without TLS.
+                  properties:
+                    addresses:
+                      description: The first eight IP addresses from which it connects.
+                      items:
+                        maxLength: 64
+                        type: string
+                      maxItems: 8
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    user:
+                      description: The user's name in etcd. Empty while authentication
+                        is off.
+                      maxLength: 64
+                      type: string
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: atomic
               quorum:
                 description: '`healthyVoters` out of `voters`, such as "3/3", for
                   display.'

@@ -22,7 +22,7 @@ const (
 type client struct {
 	user, address       string
 	plaintext           bool
-	notBefore, notAfter time.Time
+	notBefore, notAfter int64
 }
 
 // describe returns false for a connection that is not reported: it has neither a certificate, nor was it served without TLS.
@@ -34,7 +34,7 @@ func (c *Conn) describe() (client, bool) {
 	}
 	if c.certificate != nil {
 		described.user = cmp.Or(described.user, c.certificate.Subject.CommonName)
-		described.notBefore, described.notAfter = c.certificate.NotBefore, c.certificate.NotAfter
+		described.notBefore, described.notAfter = c.certificate.NotBefore.UnixMilli(), c.certificate.NotAfter.UnixMilli()
 	}
 	described.user = bounds.Truncate(described.user, memberapi.MaxUserBytes)
 	return described, c.certificate != nil || c.plaintext && user != nil
@@ -57,12 +57,12 @@ func (t *Table) Report(now time.Time) memberapi.Clients {
 
 	s := summary{addresses: map[string][]string{}, certificates: map[string]memberapi.ClientCertificate{}}
 	for described, opened := range recent {
-		s.add(described, opened, false)
+		s.add(described, opened.UnixMilli(), false)
 	}
 	for _, c := range open {
 		isOpen := c.plaintext || !c.drained.Load()
 		if described, isReported := c.describe(); isReported && (isOpen || now.Sub(c.opened) <= recentPeriod) {
-			s.add(described, c.opened, isOpen)
+			s.add(described, c.opened.UnixMilli(), isOpen)
 		}
 	}
 	return s.finish()
@@ -74,22 +74,20 @@ type summary struct {
 	certificates map[string]memberapi.ClientCertificate
 }
 
-func (s summary) add(c client, opened time.Time, isOpen bool) {
+func (s summary) add(c client, opened int64, isOpen bool) {
 	if c.plaintext {
 		s.addresses[c.user] = append(s.addresses[c.user], c.address)
 		return
 	}
 	first, isKnown := s.certificates[c.user]
 	switch {
-	case !isKnown || c.notAfter.Before(first.NotAfter):
+	case !isKnown || c.notAfter < first.NotAfter:
 		first = memberapi.ClientCertificate{User: c.user, Address: c.address, NotBefore: c.notBefore, NotAfter: c.notAfter}
-	case c.notAfter.After(first.NotAfter):
+	case c.notAfter > first.NotAfter:
 		return
 	}
-	if first.Address = min(first.Address, c.address); opened.After(first.LastConnected) {
-		first.LastConnected = opened
-	}
-	if isOpen && (first.OpenSince.IsZero() || opened.Before(first.OpenSince)) {
+	first.Address, first.LastConnected = min(first.Address, c.address), max(first.LastConnected, opened)
+	if isOpen && (first.OpenSince == 0 || opened < first.OpenSince) {
 		first.OpenSince = opened
 	}
 	s.certificates[c.user] = first
@@ -102,7 +100,7 @@ func (s summary) finish() (report memberapi.Clients) {
 		report.Plaintext = append(report.Plaintext, memberapi.PlaintextUser{User: user, Addresses: addresses})
 	}
 	report.Certificates = firstOf(slices.SortedFunc(maps.Values(s.certificates), func(a, b memberapi.ClientCertificate) int {
-		return cmp.Or(a.NotAfter.Compare(b.NotAfter), cmp.Compare(a.User, b.User))
+		return cmp.Or(cmp.Compare(a.NotAfter, b.NotAfter), cmp.Compare(a.User, b.User))
 	}), memberapi.MaxClientCertificates)
 	return report
 }

@@ -1,7 +1,5 @@
 package memberapi
 
-import "time"
-
 // Plaintext is spec.tls.plaintext. The zero value is Never.
 type Plaintext string
 
@@ -17,6 +15,7 @@ const (
 	MaxPlaintextAddresses = 8
 	MaxClientCertificates = 32
 	MaxUserBytes          = 64
+	MaxAddressBytes       = 64
 )
 
 // Clients describes the clients that are connected to a member, or that connected during the last three minutes.
@@ -37,16 +36,16 @@ type PlaintextUser struct {
 	Addresses []string `json:"addresses"`
 }
 
-// ClientCertificate describes the connections of one user with one certificate.
+// ClientCertificate describes the connections of one user with one certificate. Times are Unix milliseconds.
 type ClientCertificate struct {
 	// User is the user that logged in, or else the certificate's common name. It may be empty.
-	User      string    `json:"user,omitempty"`
-	NotBefore time.Time `json:"notBefore"`
-	NotAfter  time.Time `json:"notAfter"`
+	User      string `json:"user,omitempty"`
+	NotBefore int64  `json:"notBefore"`
+	NotAfter  int64  `json:"notAfter"`
 	// Address is the first of the clients' IP addresses, sorted as text.
 	Address string `json:"address"`
 	// LastConnected is the start of the newest connection. That may be one that was refused because of the expiry.
-	LastConnected time.Time `json:"lastConnected"`
+	LastConnected int64 `json:"lastConnected"`
 	// OpenSince is the start of the oldest connection that is open and not drained. It is zero if there is none.
-	OpenSince time.Time `json:"openSince,omitzero"`
+	OpenSince int64 `json:"openSince,omitempty"`
 }

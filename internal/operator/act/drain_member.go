@@ -61,24 +61,28 @@ func (a *Actor) disconnectClients(ctx context.Context, s *Scope, step action.Dis
 	if err != nil {
 		return err
 	}
-	agent, reachable := s.Agents[step.Name]
-	if pod == nil || !reachable || pod.Labels[v1alpha1.LabelServing] != "false" {
+	if pod == nil || pod.Labels[v1alpha1.LabelServing] != "false" {
 		return fmt.Errorf("%s is not withdrawn from the client Service", step.Name)
 	}
-	report, err := a.refreshReport(ctx, s, step.Name)
+	return a.drainAgent(ctx, s, step.Name, pod.Annotations[v1alpha1.AnnotationWithdrawn])
+}
+
+func (a *Actor) reconnectClients(ctx context.Context, s *Scope, step action.ReconnectClients) error {
+	return a.drainAgent(ctx, s, step.Name, step.DrainID)
+}
+
+func (a *Actor) drainAgent(ctx context.Context, s *Scope, name etcd.MemberName, drainID string) error {
+	report, err := a.refreshReport(ctx, s, name)
 	if err != nil {
 		return err
 	}
 	if report.Etcd == nil {
-		return notYetf("%s does not run etcd", step.Name)
+		return notYetf("%s does not run etcd", name)
 	}
-	request := memberapi.DrainRequest{
-		ClusterID: report.Etcd.ClusterID, MemberID: report.Etcd.MemberID,
-		DrainID: pod.Annotations[v1alpha1.AnnotationWithdrawn],
-	}
-	_, err = a.Agents.Client(agent).Drain(ctx, request)
+	request := memberapi.DrainRequest{ClusterID: report.Etcd.ClusterID, MemberID: report.Etcd.MemberID, DrainID: drainID}
+	_, err = a.Agents.Client(s.Agents[name]).Drain(ctx, request)
 	if hasAgentResponded(err) {
 		return err
 	}
-	return notYetf("%s: %w", step.Name, err) // The agent may have received the request.
+	return notYetf("%s: %w", name, err) // The agent may have received the request.
 }

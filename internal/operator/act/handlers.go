@@ -38,6 +38,7 @@ var handlers = []actionHandler{
 	// action/clients.go
 	handler((*Actor).leaveService),
 	handler((*Actor).disconnectClients),
+	handler((*Actor).reconnectClients),
 	handler((*Actor).joinService),
 
 	// action/maintenance.go

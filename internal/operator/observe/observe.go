@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -159,6 +160,7 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 	}
 	o.observeLocalVolume(ctx, res)
 	res.observeTrust()
+	res.observeClientCertificates(o.Now())
 	res.observeAuth(cluster)
 	res.observeRequest(cluster, o.Now())
 	res.observeUnusedPVCs(cluster)
@@ -199,6 +201,9 @@ func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 		ClasslessVolumes: ptr.Equal(c.Spec.Storage.StorageClassName, new("")),
 	}
 	d.OptionalClientCerts = c.Spec.TLS.ClientCertificates == v1alpha1.ClientCertificatesOptional
+	if c.Spec.TLS.Plaintext != v1alpha1.PlaintextNever {
+		d.Plaintext = memberapi.Plaintext(c.Spec.TLS.Plaintext)
+	}
 	d.KeepEvictedMembers = c.Spec.Maintenance.NodeDrain.Policy == v1alpha1.NodeDrainWait
 	d.SizeWarning = resource.DescribeOversizedSettings(c.Spec.Etcd)
 	if d.MemberToReplace == 0 {

@@ -192,6 +192,8 @@ var healthRules = []rule{
 
 // maintenanceRules do the periodic work on a healthy cluster.
 var maintenanceRules = []rule{
+	// Ask clients to reconnect after a renewal, to find those that keep their old certificate. This rule never waits.
+	{"clientCertificates", reconnectRenewedClients},
 	// Compare the key hashes of all members, because etcd does not detect silent disk corruption.
 	{"dailyComparison", compareHashesDaily},
 	// Stop here while the key hashes differ.

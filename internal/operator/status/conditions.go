@@ -19,6 +19,11 @@ func buildConditions(v View, previous []metav1.Condition, now metav1.Time) []met
 		certificatesValidCondition(v), securedCondition(v), membersUpToDateCondition(v), backupHealthCondition(v1alpha1.ConditionBackupHealthy, v.Backups),
 	}
 	merged := slices.Clone(previous)
+	if expiring, isTrue := clientCertificateCondition(v); isTrue {
+		current = append(current, expiring)
+	} else {
+		meta.RemoveStatusCondition(&merged, expiring.Type)
+	}
 	for _, c := range current {
 		if old := meta.FindStatusCondition(merged, c.Type); shouldResetTransitionTime(old, c) {
 			old.LastTransitionTime = now

@@ -12,12 +12,14 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// securedCondition returns the Secured condition, which is false if the etcd version has known
+// securedCondition returns the Secured condition, which is false if plaintext is allowed or the etcd version has known
 // vulnerabilities. Its message also warns if the data came from a backup of unchecked origin.
 func securedCondition(v View) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionSecured, Status: metav1.ConditionFalse}
-	vulnerabilities := findVulnerabilities(v)
+	plaintext, vulnerabilities := describePlaintext(v), findVulnerabilities(v)
 	switch {
+	case plaintext != "":
+		c.Reason, c.Message = string(reason.PlaintextAllowed), strings.TrimSpace(plaintext+" "+vulnerabilities)
 	case vulnerabilities != "":
 		c.Reason, c.Message = string(reason.KnownVulnerabilities), vulnerabilities
 	case v.Desired.OptionalClientCerts:

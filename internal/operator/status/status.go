@@ -40,6 +40,7 @@ func ForCluster(v View, previous []metav1.Condition, now metav1.Time) v1alpha1.E
 		Version:             lowestRunningVersion(v.Observation),
 		VersionPath:         v.Observation.VersionPath,
 		AvailableVersion:    v.Desired.NewerPatch(),
+		PlaintextClients:    mergePlaintextClients(&v.Observation),
 		CompletedCARotation: v.Observation.Record.CompletedRotation,
 	}
 	for _, m := range v.Observation.Members {

@@ -48,10 +48,13 @@ type EtcdClusterStatusApplyConfiguration struct {
 	// The members, by name.
 	Members []MemberStatusApplyConfiguration `json:"members,omitempty"`
 	// The cluster's conditions: Ready, QuorumAvailable, Progressing, Stalled, BackupHealthy,
-	// CertificatesValid, Secured, MembersUpToDate, and AuthReady if `spec.auth.mode` is Enabled or Disabled.
+	// CertificatesValid, Secured, MembersUpToDate, AuthReady if `spec.auth.mode` is Enabled or Disabled,
+	// and ClientCertificateExpiring while it is true.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 	// The state of etcd's authentication. Not set while `spec.auth.mode` is Unmanaged.
 	Auth *AuthStatusApplyConfiguration `json:"auth,omitempty"`
+	// The first 16 users that are connected without TLS, or were during the last three minutes.
+	PlaintextClients []PlaintextClientApplyConfiguration `json:"plaintextClients,omitempty"`
 	// The value of the annotation etcd.quorate.dev/rotate-ca for which the CAs were last
 	// rotated. If the CAs are lost later, set a different value to replace them.
 	CompletedCARotation *string `json:"completedCARotation,omitempty"`
@@ -218,6 +221,19 @@ func (b *EtcdClusterStatusApplyConfiguration) WithConditions(values ...*v1.Condi
 // If called multiple times, the Auth field is set to the value of the last call.
 func (b *EtcdClusterStatusApplyConfiguration) WithAuth(value *AuthStatusApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
 	b.Auth = value
+	return b
+}
+
+// WithPlaintextClients adds the given value to the PlaintextClients field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the PlaintextClients field.
+func (b *EtcdClusterStatusApplyConfiguration) WithPlaintextClients(values ...*PlaintextClientApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithPlaintextClients")
+		}
+		b.PlaintextClients = append(b.PlaintextClients, *values[i])
+	}
 	return b
 }
 

@@ -20,6 +20,17 @@ func (a DisconnectClients) describe() Description {
 	return Description{Name: "DisconnectClients", Target: string(a.Name), Members: []etcd.MemberName{a.Name}, AllowCached: true}
 }
 
+// ReconnectClients asks the clients of a member to reconnect, so that they present their renewed certificates. The member stays in
+// the client Service. It ignores a repeated DrainID.
+type ReconnectClients struct {
+	Name    etcd.MemberName
+	DrainID string
+}
+
+func (a ReconnectClients) describe() Description {
+	return Description{Name: "ReconnectClients", Target: string(a.Name), Members: []etcd.MemberName{a.Name}, AllowCached: true, Deferrable: true, Background: true}
+}
+
 // JoinService adds members to the endpoints of the client Service.
 type JoinService struct{ Members []etcd.MemberName }
 

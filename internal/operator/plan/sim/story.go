@@ -159,6 +159,8 @@ func (s *Story) applyToObjects(a action.Action) {
 		o.OwnerRefsToAdd = nil
 	case action.UpdateMetadata:
 		o.PVCsToLabel = nil
+	case action.ReconnectClients:
+		s.members[ordinalOf(a.Name)].pod.renewalDrainID = ""
 	case action.UpdatePod:
 		s.members[ordinalOf(a.Name)].pod.inPlaceChanges = ""
 	case action.DeleteEmptyClaim: // The model has no scheduler, so no pod in it displaces another.

@@ -30,6 +30,7 @@ type podOverlay struct {
 	holdPhase, holdTermination, holdClients, holdReplication, holdDefrag bool
 
 	agentError, restartChanges, inPlaceChanges, pendingChanges string
+	renewalDrainID                                             string
 	isNew, outdated, diskStalled, foundEmpty, justStarted      bool
 	leaderless, isolated                                       bool
 	trust                                                      state.TrustState
@@ -145,6 +146,7 @@ func (s *Story) podKeywords(i int) keywords {
 		"outdated":  &p.outdated,        // the pod was created from an older template
 		"adjust":    &p.inPlaceChanges,  // changes that can be applied to the running pod
 		"adjusting": &p.pendingChanges,  // in-place changes that the kubelet has not applied yet
+		"renewed":   &p.renewalDrainID,  // clients connected before the renewal of this name
 		"trust":     &p.trust,           // the progress of a change of the trust bundle
 		"binary":    &m.version,         // the etcd version that the pod runs
 		"on":        &m.nodeName,        // the name of the pod's Node

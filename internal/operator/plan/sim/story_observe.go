@@ -96,6 +96,7 @@ func (s *Story) overlayMember(i int, m *state.Member) {
 	m.Node, m.Cordoned, m.InPlaceChanges, m.PendingResize = overlay.nodeName, overlay.cordoned, parseChanges(p.inPlaceChanges), p.pendingChanges
 	m.RestartChanges, m.Trust, m.Problem = cmp.Or(p.restartChanges, m.RestartChanges), cmp.Or(p.trust, m.Trust), cmp.Or(p.problem, m.Problem)
 	m.PodOutdated, m.Ready = m.PodOutdated || p.outdated, m.Ready && !p.diskStalled && !p.leaderless
+	m.RenewalDrainID = p.renewalDrainID
 	m.PodIsNew, m.Ready = p.isNew, m.Ready && !p.isNew && !v.gated
 	m.AgentFailure = classify.ConnectionError(overrideMessage(m.AgentFailure.Message, p.agentError))
 	m.VolumeLossEvidence = overrideMessage(m.VolumeLossEvidence, v.lossEvidence)

@@ -1,6 +1,9 @@
 package state
 
-import "github.com/quorate/quorate/internal/lib/etcd"
+import (
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/memberapi"
+)
 
 // Desired holds the parts of the EtcdCluster's spec and annotations on which decisions depend.
 type Desired struct {
@@ -24,6 +27,8 @@ type Desired struct {
 	AssignedOperator string
 	// OptionalClientCerts is true if spec.tls.clientCertificates is Optional.
 	OptionalClientCerts bool
+	// Plaintext is spec.tls.plaintext.
+	Plaintext memberapi.Plaintext
 	// SizeWarning describes the settings that exceed etcd's advice. It is empty, or starts with a space.
 	SizeWarning string
 	// Hibernated is spec.hibernated, which stops all pods and keeps the volumes.

@@ -22,6 +22,8 @@ type Observation struct {
 	PVCsToLabel, SecretsToLabel []string
 	// Certificates is the assessment of the certificate Secrets.
 	Certificates Certificates
+	// ExpiringClients has one entry for each user, ordered by expiry.
+	ExpiringClients []ExpiringClient
 	// Auth is the state of authentication and users.
 	Auth Auth
 	// Members is indexed by ordinal, without gaps. It covers every ordinal that appears in the StatefulSet, the spec,

@@ -122,3 +122,12 @@ type WALCertificate struct {
 	// Conflict says why a Secret of this name must not be overwritten, if there is one.
 	Conflict string
 }
+
+// ExpiringClient is a client whose certificate is past its renewal.
+type ExpiringClient struct {
+	// User is empty if the certificate has no common name, and the client has not logged in.
+	User, Address string
+	// NotAfter is the expiry of the certificate, in Unix seconds.
+	NotAfter int64
+	Expired  bool
+}

@@ -20,6 +20,9 @@ type Member struct {
 	PodIsNew bool
 	// ClientState is the progress of draining the member's clients.
 	ClientState ClientState
+	// RenewalDrainID is not empty if the member's clients should reconnect, because some connected with a certificate that has been
+	// renewed since. It identifies that renewal.
+	RenewalDrainID string
 	// PodOutdated is true if the pod was created from an earlier pod template.
 	PodOutdated bool
 	// ImageOutdated is true if the pod was created for another image than MemberImage.Desired.

@@ -52,6 +52,7 @@ func (s Summary) print(out io.Writer) {
 		output.PrintParagraph(out, "Not shown", "alarms, lag and database sizes, because etcd could not be queried: "+s.QueryError)
 	}
 	output.PrintParagraph(out, "Certificates", s.Certificates)
+	output.PrintParagraph(out, "Clients", s.ExpiringClients)
 	output.PrintParagraph(out, "Security", s.Security)
 	if s.Auth != nil {
 		output.PrintParagraph(out, "Auth", s.targetFlags.AddToCommands(s.Auth.Message))

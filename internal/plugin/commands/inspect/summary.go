@@ -61,10 +61,12 @@ type Summary struct {
 	Alarms     []string `json:"alarms"`
 	QueryError string   `json:"unasked,omitempty"`
 
-	Certificates string     `json:"certificates,omitempty"`
-	Security     string     `json:"security,omitempty"`
-	Backups      string     `json:"backups,omitempty"`
-	NextBackup   *time.Time `json:"nextBackup,omitempty"`
+	Certificates string `json:"certificates,omitempty"`
+	// ExpiringClients is the message of the condition ClientCertificateExpiring.
+	ExpiringClients string     `json:"expiringClients,omitempty"`
+	Security        string     `json:"security,omitempty"`
+	Backups         string     `json:"backups,omitempty"`
+	NextBackup      *time.Time `json:"nextBackup,omitempty"`
 	// BackupProblem is the reason of the BackupHealthy condition if that is False.
 	BackupProblem string `json:"backupProblem,omitempty"`
 	// Stores lists the stores that the cluster uses. A list of clusters omits it.
@@ -108,6 +110,7 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 		Timeline: c.Status.ClusterID, Alarms: []string{}, Members: []MemberSummary{},
 		Certificates: etcdcluster.ConditionMessage(c, v1alpha1.ConditionCertificatesValid), Backups: etcdcluster.ConditionMessage(c, v1alpha1.ConditionBackupHealthy),
 		Auth: summarizeAuth(c), State: fleet.StateOf(c), Kind: v1alpha1.KindEtcdCluster,
+		ExpiringClients: etcdcluster.ConditionMessage(c, v1alpha1.ConditionClientCertificateExpiring),
 		CompactsHistory: c.Spec.Maintenance.Compaction.Policy != v1alpha1.CompactNever,
 	}
 	if t := c.Status.Timeline; t != nil && t.ID == s.Timeline && len(t.Ancestors) > 0 {
