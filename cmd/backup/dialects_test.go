@@ -32,7 +32,7 @@ func TestStoreDialects(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			server := start(t, cert, storeserver.ClientConfig{Bucket: "bucket", AccessKeyID: "TESTACCESS", SecretAccessKey: "test-secret"})
-			for upload, endpoint := range map[string]string{"single": small, "multipart": large} {
+			for upload, endpoint := range map[string]etcdEndpoint{"single": small, "multipart": large} {
 				t.Run(upload, func(t *testing.T) {
 					testSupportedDialects(t, server, endpoint, endpoint == large)
 					testRefusals(t, server, endpoint)
