@@ -15,6 +15,8 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
+	"google.golang.org/grpc"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -42,7 +44,7 @@ type agentProcess struct {
 	secrets         map[pki.Kind]pki.Content
 	operator        *memberclient.Client
 	report          memberapi.Report
-	etcd            *clientv3.Client
+	etcd            *clientv3.Client // has the certificate of root
 	logs            *walclient.Client
 }
 
@@ -93,7 +95,13 @@ func startAgent(t *testing.T, line string) *agentProcess {
 	a.waitForState(t, memberapi.StateRunning)
 	_, err = a.operator.Formed(t.Context(), memberapi.FormedRequest{VolumeID: a.report.Volume.ID, ClusterID: a.report.Etcd.ClusterID})
 	plugintest.Must(t, err)
-	a.etcd = newEtcdClient(t, []*realetcd.Member{{ClientURL: "http://" + a.address + ":2379"}})
+	config, err = pki.EtcdTLS(a.secrets[pki.OperatorTLS])
+	plugintest.Must(t, err)
+	a.etcd, err = clientv3.New(clientv3.Config{
+		Endpoints: []string{"https://" + a.address + ":2379"}, TLS: config, DialOptions: []grpc.DialOption{grpc.WithAuthority(agentHost)}, Logger: zap.NewNop(),
+	})
+	plugintest.Must(t, err)
+	t.Cleanup(func() { _ = a.etcd.Close() })
 
 	// Kubernetes has no other Secret, so no other certificate can be used. demo-1 never answers.
 	cluster := plugintest.NewCluster("demo-0", v1alpha1.MemberStatus{Name: "demo-0"}, v1alpha1.MemberStatus{Name: "demo-1"})
@@ -116,8 +124,12 @@ func (a *agentProcess) waitForState(t *testing.T, state memberapi.State) {
 	}
 }
 
+func (a *agentProcess) plaintextEndpoints() []string {
+	return []string{"http://" + a.address + ":2379"}
+}
+
 func (a *agentProcess) connect(ctx context.Context) (*keyspace.Client, error) {
-	return keyspace.Open(ctx, keyspace.Target{Endpoints: a.etcd.Endpoints()})
+	return keyspace.Open(ctx, keyspace.Target{Endpoints: a.plaintextEndpoints()})
 }
 
 // browseTargets starts an explorer and opens it in a browser.

@@ -20,7 +20,8 @@ import (
 // TestUserLoad verifies that the list of users shows the limits and the load that a real member counts.
 func TestUserLoad(t *testing.T) {
 	const orders = "quorate-orders-5b1f0c0e-3f55-4c39-9d8e-0d6a3f1f7c11"
-	admin, ctx := startAgent(t, newestLine).etcd, t.Context()
+	a := startAgent(t, newestLine)
+	admin, ctx := a.etcd, t.Context()
 	must := func(_ any, err error) {
 		t.Helper()
 		if err != nil {
@@ -36,7 +37,7 @@ func TestUserLoad(t *testing.T) {
 	must(admin.MemberAddAsLearner(ctx, []string{"http://127.0.0.1:1"})) // This member never reports.
 	realetcd.EnableAuthWithReader(t, admin, "idle", "/prices/")
 
-	client, err := clientv3.New(clientv3.Config{Endpoints: admin.Endpoints(), Username: orders, Password: realetcd.Password, Logger: zap.NewNop()})
+	client, err := clientv3.New(clientv3.Config{Endpoints: a.plaintextEndpoints(), Username: orders, Password: realetcd.Password, Logger: zap.NewNop()})
 	must(nil, err)
 	var writer sync.WaitGroup
 	t.Cleanup(func() {
@@ -53,7 +54,7 @@ func TestUserLoad(t *testing.T) {
 
 	password := filepath.Join(t.TempDir(), "password")
 	must(nil, os.WriteFile(password, []byte(realetcd.Password), 0o600))
-	b := browsePlugin(t, "--endpoints", admin.Endpoints()[0], "--user", "root", "--password-file", password)
+	b := browsePlugin(t, "--endpoints", a.plaintextEndpoints()[0], "--user", "root", "--password-file", password)
 	b.Click("Users")
 	b.WaitForText("100 requests and 4.0 KiB of writes per second on each member", "The load is incomplete")
 	const firstRowJS = `document.querySelector('.users tbody tr').innerText`

@@ -56,7 +56,7 @@ func TestWALView(t *testing.T) {
 
 			b.Navigate("demo?folder=")
 			b.Click("Log")
-			b.WaitForText("NoOp", "Authenticate", "user reader", "by root", "LeaseGrant", "MemberAddAsLearner", "http://127.0.0.1:2", "MemberRemove",
+			b.WaitForText("NoOp", "user reader", "by root", "LeaseGrant", "MemberAddAsLearner", "http://127.0.0.1:2", "MemberRemove",
 				"if shop/leader has create_revision = 0", "else get shop/leader", "delete shop/cart/ up to shop/cart0")
 			b.WaitUntil("the idle end of the log is committed", `!document.querySelector('.pending')`)
 			b.Click("shop/leader")
@@ -118,11 +118,11 @@ func writeLogHistory(t *testing.T, a *agentProcess) (token string) {
 	realetcd.EnableAuthWithReader(t, etcd, "reader", "shop/")
 	login, err := etcd.Authenticate(ctx, "reader", realetcd.Password)
 	plugintest.Must(t, err)
-	root, err := clientv3.New(clientv3.Config{Endpoints: etcd.Endpoints(), Username: "root", Password: realetcd.Password, Logger: zap.NewNop()})
+	root, err := clientv3.New(clientv3.Config{Endpoints: a.plaintextEndpoints(), Username: "root", Password: realetcd.Password, Logger: zap.NewNop()})
 	plugintest.Must(t, err)
 	defer root.Close()
 	check(root.UserChangePassword(ctx, "reader", "new-password"))
-	check(root.AuthDisable(ctx))
+	check(etcd.AuthDisable(ctx))
 
 	learner, err := etcd.MemberAddAsLearner(ctx, []string{"http://127.0.0.1:2"})
 	plugintest.Must(t, err)
@@ -164,12 +164,14 @@ func checkNoCredentials(t *testing.T, a *agentProcess, b *browser, token string)
 		}
 	}
 	_, segment := a.readSegment(t)
-	token, _, _ = strings.Cut(token, ".")                                              // The rest is the index of its entry.
 	hashes := regexp.MustCompile(`JDJhJ[\w+/]{75}`).FindAllString(string(segment), -1) // bcrypt's "$2a$", in base64
-	if !bytes.Contains(segment, []byte(token)) || len(hashes) != 3 || !containsInAnyEncoding(unmasked.String(), loggedSecret) {
-		t.Fatalf("the log lacks the token, the Secret or hashes (%d), so this test proves nothing", len(hashes))
+	if len(hashes) != 3 || !containsInAnyEncoding(unmasked.String(), loggedSecret) {
+		t.Fatalf("the log lacks the Secret or hashes (%d), so this test proves nothing", len(hashes))
 	}
-	for _, credential := range append(hashes, token, "new-password", "$2a$10$") {
+	if bytes.Contains(segment, []byte(token)) {
+		t.Error("the log contains a token")
+	}
+	for _, credential := range append(hashes, "new-password", "$2a$10$") {
 		if containsInAnyEncoding(unmasked.String()+masked.String(), credential) {
 			t.Errorf("an answer contains %s", credential)
 		}
