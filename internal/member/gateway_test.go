@@ -234,8 +234,7 @@ func TestGatewayAuth(t *testing.T) {
 		c.requireOK("/v3/auth/user/add", `{"name":"root","password":"secret"}`, "revision")
 		c.requireOK("/v3/auth/role/add", `{"name":"root"}`, "revision")
 		c.requireOK("/v3/auth/user/grant", `{"user":"root","role":"root"}`, "revision")
-		_, err := etcdClientWithTLS(t, p.cas.client.clientTLS("root"), p).AuthEnable(t.Context())
-		must(t, err)
+		c.requireOK("/v3/auth/enable", `{}`, "revision")
 		for name, c := range p.httpClients() {
 			if status, _, text, err := c.fetch("/v3/kv/range", `{"key":"aw=="}`); status != http.StatusBadRequest || !strings.Contains(text, "user name is empty") {
 				t.Errorf("%s: without a token: %d %s %v", name, status, text, err)

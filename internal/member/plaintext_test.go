@@ -92,9 +92,12 @@ func testAnonymousPlaintext(t *testing.T) {
 	}
 	p.requireAllRefused("", "user name is empty")
 
-	p.succeed(p.etcd().AuthDisable(t.Context()))
+	c := newEtcdClient(t, clientv3.Config{Username: "root", Password: "secret"}, p)
+	p.succeed(c.AuthDisable(t.Context()))
 	putKey(t, etcdClientWithTLS(t, nil, p), "k", "v")
 	putKey(t, newEtcdClient(t, clientv3.Config{Username: "root", Password: "unused"}, p), "k", "v")
+	p.succeed(c.AuthEnable(t.Context()))
+	putKey(t, c, "k", "v")
 }
 
 func testAnonymousPlaintextIsUnlimited(t *testing.T) {

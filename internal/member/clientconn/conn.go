@@ -10,7 +10,7 @@ import (
 )
 
 // Admission says which requests of a connection a member serves.
-type Admission int
+type Admission int32
 
 const (
 	// AdmitAll leaves all decisions to the request filter.
@@ -48,12 +48,12 @@ type Conn struct {
 	established bool
 	plaintext   bool
 	certificate *x509.Certificate // nil if the client has presented none
-	admission   Admission         // as it was when the connection was established
 
 	user    atomic.Pointer[string] // nil until a request was served
 	drained atomic.Bool
 
-	loginMu           sync.Mutex
+	mu                sync.Mutex // orders the changes of admission, limited and closed
+	admission         atomic.Int32
 	limited           atomic.Bool
 	closed            bool
 	anonymousRequests atomic.Int32
@@ -84,8 +84,8 @@ func (c *Conn) IsPlaintext() bool { return c != nil && c.plaintext }
 // HasCertificate reports whether the client has presented a verified certificate. The receiver may be nil.
 func (c *Conn) HasCertificate() bool { return c != nil && c.certificate != nil }
 
-// Admission never changes. The connection is closed instead.
-func (c *Conn) Admission() Admission { return c.admission }
+// Admission returns the admission at the last read or write.
+func (c *Conn) Admission() Admission { return Admission(c.admission.Load()) }
 
 // IsLimited reports whether the limits before a login apply.
 func (c *Conn) IsLimited() bool { return c.limited.Load() }
@@ -110,11 +110,17 @@ func (c *Conn) RequireLogin() {
 }
 
 func (c *Conn) setLimited(limited bool) {
-	if c.admission != AdmitUsers || c.limited.Load() == limited {
+	if c.Admission() != AdmitUsers || c.limited.Load() == limited {
 		return
 	}
-	c.loginMu.Lock()
-	defer c.loginMu.Unlock()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.Admission() == AdmitUsers {
+		c.setLimitedLocked(limited)
+	}
+}
+
+func (c *Conn) setLimitedLocked(limited bool) {
 	switch {
 	case c.closed || c.limited.Swap(limited) == limited:
 	case limited:
@@ -153,7 +159,7 @@ func (c *Conn) Read(b []byte) (int, error) {
 	if c.anonymousRequests.Load() > 0 {
 		c.anonymousBytes.Add(int64(n))
 	}
-	if c.closeIfAdmissionChanged() {
+	if !c.updateAdmission() {
 		return 0, net.ErrClosed
 	}
 	return n, err
@@ -165,7 +171,7 @@ func (c *Conn) isOverLimit() bool {
 }
 
 func (c *Conn) Write(b []byte) (int, error) {
-	if c.closeIfAdmissionChanged() {
+	if !c.updateAdmission() {
 		return 0, net.ErrClosed
 	}
 	if c.limited.Load() {
@@ -175,21 +181,31 @@ func (c *Conn) Write(b []byte) (int, error) {
 	return c.Conn.Write(b)
 }
 
-// closeIfAdmissionChanged covers streams and WebSockets without polling. Once authentication is off, etcd would let them watch any key.
-func (c *Conn) closeIfAdmissionChanged() bool {
-	if !c.established || c.certificate != nil || c.table.admit(c.plaintext) == c.admission {
-		return false
+// updateAdmission closes the connection and returns false if authentication was turned off under it. etcd would then let its streams
+// and WebSockets watch any key. The request filter handles the other changes.
+func (c *Conn) updateAdmission() bool {
+	if !c.established || c.certificate != nil || c.table.admit(c.plaintext) == c.Admission() {
+		return true
 	}
-	_ = c.Close()
-	return true
+	c.mu.Lock()
+	current := c.table.admit(c.plaintext)
+	isLockedOut := c.Admission() == AdmitUsers && current == AdmitNone
+	if !isLockedOut && c.admission.Swap(int32(current)) != int32(current) {
+		c.setLimitedLocked(current != AdmitAll)
+	}
+	c.mu.Unlock()
+	if isLockedOut {
+		_ = c.Close()
+	}
+	return !isLockedOut
 }
 
 // Close may be called more than once.
 func (c *Conn) Close() error {
-	c.loginMu.Lock()
+	c.mu.Lock()
 	wasClosed := c.closed
 	c.closed = true
-	c.loginMu.Unlock()
+	c.mu.Unlock()
 	if !wasClosed {
 		c.table.remove(c)
 	}

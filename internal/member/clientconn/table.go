@@ -45,13 +45,8 @@ func (t *Table) Establish(c *Conn, state *tls.ConnectionState) {
 	c.established, c.plaintext = true, state == nil
 	if state != nil && len(state.VerifiedChains) > 0 {
 		c.certificate = state.VerifiedChains[0][0]
-	} else {
-		c.admission = t.admit(c.plaintext)
 	}
-	if c.admission != AdmitAll {
-		c.limited.Store(true)
-		t.anonymous.Track(context.Background(), c.Conn)
-	}
+	c.updateAdmission()
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.lastID++

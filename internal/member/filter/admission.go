@@ -37,6 +37,8 @@ func (f *Filter) Admission(anonymous bool) clientconn.Admission {
 // is empty for other HTTP requests, whose bodies WrapJSON bounds. The caller calls end once an admitted request is finished.
 func (f *Filter) screen(conn *clientconn.Conn, grpcMethod, token string) (end func(), _ error) {
 	switch conn.Admission() {
+	case clientconn.AdmitAll:
+		return func() {}, nil
 	case clientconn.AdmitNone:
 		return nil, errAuthOff
 	case clientconn.AdmitLater:
