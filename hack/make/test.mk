@@ -24,13 +24,13 @@ test: linux-check ## Run the short unit tests, the core API tests, and end-to-en
 
 .PHONY: test-ci
 test-ci: ## Run CI's additional stages: linters, API tests, simulator, the page in a browser, the promises on real kubelets; needs root
-	@$(call run_stages,lint test-api-short test-simulator-short test-fleet-short test-page test-embedded-nodes e2e-promises)
+	@$(call run_stages,lint test-api-short test-simulator-short test-fleet-short test-page test-kubernetes-storage test-embedded-nodes e2e-promises)
 
 # The stages on the left of the | mostly wait for Kubernetes, so those on the right run at the same time.
 .PHONY: test-all
 test-all: ## Run every stage at full length; needs root
 	@$(call run_stages,test-programs lint test-simulator test-race test-unit test-fleet test-page test-embedded test-embedded-nodes test-robustness \
-		"test-docs e2e-serial | test-api test-api-oldest test-manifests test-stores test-lines test-release" e2e-parallel)
+		"test-docs e2e-serial | test-api test-api-oldest test-manifests test-stores test-kubernetes-storage test-lines test-release" e2e-parallel)
 
 # Binaries that concurrent stages would otherwise build or install twice.
 .PHONY: test-programs
@@ -103,6 +103,11 @@ test-manifests: $(gotestsum) bin/helm prometheus ## Test the chart with Helm, an
 .PHONY: test-stores
 test-stores: $(gotestsum) store-servers ## Run the stores' tests against real servers: two for S3, Google Cloud Storage, Azure
 	@$(GOTEST) -tags $(base_tags),stores -timeout 15m ./internal/backup/store ./cmd/backup ./test/storeserver
+
+# Go's test cache does not see the member's sources, because only a binary that the test builds imports them.
+.PHONY: test-kubernetes-storage
+test-kubernetes-storage: $(gotestsum) ## Run the tests of Kubernetes' storage layer against real members; to select tests: RUN=user/TestWatch
+	@$(GOTEST) -tags $(base_tags),kubernetes -count=1 -timeout 30m -parallel 4 -run 'TestKubernetesStorage/$(RUN)' ./test/kubernetes
 
 # The last step takes one cluster through all etcd minor versions. Each member runs as a process of that version's test binary.
 .PHONY: test-lines
