@@ -2,6 +2,7 @@
 package realetcd
 
 import (
+	"cmp"
 	"net/url"
 	"path/filepath"
 	"strings"
@@ -22,6 +23,8 @@ type Member struct {
 	TLS transport.TLSInfo
 	// QuotaBytes is the backend quota, or zero for etcd's default.
 	QuotaBytes int64
+	// BcryptCost is that of password hashes, or zero for etcd's default.
+	BcryptCost uint
 	*embed.Etcd
 }
 
@@ -74,6 +77,7 @@ func (m *Member) launch(t testing.TB, dir, state, initialCluster string) {
 	if m.QuotaBytes > 0 { // etcd counts only committed writes, so each one is committed at once.
 		config.QuotaBackendBytes, config.BackendBatchLimit = m.QuotaBytes, 1
 	}
+	config.BcryptCost = cmp.Or(m.BcryptCost, config.BcryptCost)
 	config.TickMs, config.ElectionMs = 20, 200
 	config.ClusterState, config.InitialCluster = state, initialCluster
 	peer, client := mustParseURL(t, m.PeerURL), mustParseURL(t, m.ClientURL)

@@ -51,16 +51,23 @@ type Member struct {
 
 // Start forms a cluster with its volumes in dir, and etcd settings as NAME=VALUE. The caller must call Close, even after an error.
 func Start(ctx context.Context, dir string, size int, settings ...string) (*Cluster, error) {
-	return start(ctx, dir, size, settings, func() int { return 16 + rand.N(200) })
+	return start(ctx, dir, size, server.Config{Options: settings}, randomNetwork)
+}
+
+// StartPlaintext is like Start, but the members also serve clients without TLS, as with spec.tls.plaintext Anonymous.
+func StartPlaintext(ctx context.Context, dir string, size int, settings ...string) (*Cluster, error) {
+	return start(ctx, dir, size, server.Config{Options: settings, Plaintext: memberapi.PlaintextAnonymous}, randomNetwork)
 }
 
 // StartFixed is like Start, but always uses the same addresses, so that it can start on the volumes of an earlier call.
 // The volume of a single member may name an http:// peer URL, because no member dials its own.
 func StartFixed(ctx context.Context, dir string, size int) (*Cluster, error) {
-	return start(ctx, dir, size, nil, func() int { return 216 })
+	return start(ctx, dir, size, server.Config{}, func() int { return 216 })
 }
 
-func start(ctx context.Context, dir string, size int, settings []string, chooseNetwork func() int) (c *Cluster, err error) {
+func randomNetwork() int { return 16 + rand.N(200) }
+
+func start(ctx context.Context, dir string, size int, shared server.Config, chooseNetwork func() int) (c *Cluster, err error) {
 	c = &Cluster{TLSDir: dir}
 	var network int
 	for deadline := time.Now().Add(time.Minute); c.reservation == nil; time.Sleep(time.Millisecond) {
@@ -75,7 +82,7 @@ func start(ctx context.Context, dir string, size int, settings []string, chooseN
 		config := server.Config{
 			Name: etcd.MemberName(name), Namespace: "prod", Cluster: "demo", PeersService: "demo-peers", Dir: filepath.Join(dir, name), TLSDir: dir,
 			Listen: listen, PeerURL: "https://" + listen.Address(listen.Peer), ClientURL: "https://" + listen.Address(listen.Client),
-			Options: settings,
+			Options: shared.Options, Plaintext: shared.Plaintext,
 		}
 		c.Members, c.Hosts, c.Endpoints = append(c.Members, &Member{config: config}), append(c.Hosts, listen.Host), append(c.Endpoints, config.ClientURL)
 	}
