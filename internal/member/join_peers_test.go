@@ -51,7 +51,7 @@ func TestJoinWithUnreachablePeer(t *testing.T) {
 
 func setUnresolvableURL(t *testing.T, _, leader *pod, id uint64) {
 	t.Helper()
-	_, err := leader.etcd().MemberUpdate(t.Context(), id, []string{"http://nowhere.invalid:2380"})
+	_, err := leader.etcd().MemberUpdate(t.Context(), id, []string{"https://nowhere.invalid:2380"})
 	must(t, err)
 }
 

@@ -96,7 +96,7 @@ func TestOnlyAnAppliedRemovalIsBelieved(t *testing.T) {
 	t.Parallel()
 	voter, p, req := newClusterWithLearner(t)
 	authorization := p.writeJoinRecord(req, false)
-	client := &http.Client{Timeout: 5 * time.Second}
+	client := &http.Client{Timeout: time.Minute, Transport: &http.Transport{TLSClientConfig: p.cas.peer.clientTLS("peer")}}
 	defer client.CloseIdleConnections()
 	check := func(want bool, name string, change func(*memberapi.Authorization)) {
 		t.Helper()
