@@ -77,6 +77,11 @@ func (r *EtcdUserReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 	if err != nil {
 		return ctrl.Result{}, fmt.Errorf("list EtcdUsers: %w", err)
 	}
+	if cluster != nil && users.IsActive(cluster) {
+		if err := r.recordUsersManaged(ctx, cluster); err != nil {
+			return ctrl.Result{}, err
+		}
+	}
 	etcdUsers := users.Select(cached, req.Name)
 	result := users.CheckCluster(req.Name, cluster)
 	switch kept, idle := r.clusters.findIdle(req.NamespacedName); {

@@ -7,7 +7,8 @@ type Auth struct {
 	// Enabled turns authentication on, which EtcdUsers need. gRPC clients with the Secret NAME-client-tls
 	// keep working. JSON clients, such as Patroni and APISIX, fail until you restart them with the
 	// password of an EtcdUser. Disabled turns it off when no EtcdUser is left. Unmanaged leaves
-	// authentication and all users as they are. Changing it restarts nothing. Default: Unmanaged.
+	// authentication and users as they are, but still revokes deleted EtcdUsers if the cluster has
+	// had another mode. Changing it restarts nothing. Default: Unmanaged.
 	// +optional
 	Mode AuthMode `json:"mode,omitempty"`
 
@@ -55,7 +56,7 @@ const (
 	AuthEnabled AuthMode = "Enabled"
 	// AuthDisabled turns authentication off when no EtcdUser is left.
 	AuthDisabled AuthMode = "Disabled"
-	// AuthUnmanaged leaves authentication and all users as they are.
+	// AuthUnmanaged leaves authentication and users as they are, but still revokes deleted EtcdUsers.
 	AuthUnmanaged AuthMode = "Unmanaged"
 )
 

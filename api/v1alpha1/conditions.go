@@ -26,6 +26,6 @@ const (
 	ConditionSecured = "Secured"
 	// ConditionMembersUpToDate: True: the members run the operator's member image. False does not affect Ready.
 	ConditionMembersUpToDate = "MembersUpToDate"
-	// ConditionAuthReady: True: authentication is on or off as spec.auth.mode says. Absent if that is Unmanaged.
+	// ConditionAuthReady: True: authentication is on or off as spec.auth.mode says. If that is Unmanaged, it is absent unless a revocation fails.
 	ConditionAuthReady = "AuthReady"
 )

@@ -73,7 +73,8 @@ type EtcdUserSpec struct {
 
 	// How long the user's certificate is valid, such as 1825d; between 1h and 87600h, and never
 	// longer than its CA. Use a long one for an application that reads its certificate only at
-	// startup. Deleting the EtcdUser revokes it. Default: `spec.tls.validity` of the EtcdCluster.
+	// startup. Deleting the EtcdUser revokes it. Changing this field issues a new certificate, and
+	// the old one stays valid. Default: `spec.tls.validity` of the EtcdCluster.
 	// +kubebuilder:validation:XValidation:rule=`isDuration(self) && seconds(self) >= seconds('1h') && seconds(self) <= seconds('87600h')`,message="spec.validity must be between 1h and 87600h, in days, hours, minutes and seconds such as 1825d"
 	// +optional
 	Validity *Duration `json:"validity,omitempty"`
@@ -138,7 +139,8 @@ const (
 
 // Permission grants access to all keys with a prefix.
 type Permission struct {
-	// The prefix, such as /orders/. End it with a separator: /orders also matches /orders-old.
+	// The prefix, such as /orders/. /orders also matches /orders-old, so end it with a separator,
+	// unless the application lists its root key without one, as Traefik and APISIX do.
 	// `*` is no wildcard. At most 200 characters. No default.
 	// +kubebuilder:validation:XValidation:rule=`self != ''`,message="prefix must not be empty, because that would match all keys; use a prefix such as /orders/, or spec.admin: true"
 	// +kubebuilder:validation:MaxLength=200

@@ -66,6 +66,8 @@ const (
 	AnnotationMember = GroupName + "/member"
 	// AnnotationVersion on a PVC is the patch of etcd that Quorate chose, if spec.version names a line.
 	AnnotationVersion = GroupName + "/version"
+	// AnnotationUsersManaged on a PVC is "true" if Quorate has ever managed the users of its cluster.
+	AnnotationUsersManaged = GroupName + "/users-managed"
 	// AnnotationJoining on a PVC is the ID of the learner that the volume was assigned to.
 	AnnotationJoining = GroupName + "/joining"
 	// AnnotationSuperseded on a PVC is the epoch of the volumes that replaced it in a restore.

@@ -65,6 +65,11 @@ type ClusterRecord struct {
 	// +optional
 	Auth AuthRecord `json:"auth,omitzero"`
 
+	// Whether Quorate has ever managed the users. If so, it revokes deleted EtcdUsers also while
+	// authentication is unmanaged.
+	// +optional
+	UsersManaged bool `json:"usersManaged,omitempty"`
+
 	// The member image that the cluster keeps until another one is validated.
 	// +optional
 	MemberImage *MemberImageRecord `json:"memberImage,omitempty"`

@@ -53,7 +53,7 @@ test-unit: $(gotestsum) ## Run the unit tests at full length
 # The main path through each controller. This is a list, so that new tests do not slow `make test`.
 core_api_tests := SettledClusterCausesNoWrites|DriftIsRepaired|NameTaken|OneOperatorActs|IntentFences|CrashAtEveryWrite|CAIsNeverRecreated
 core_api_tests := $(core_api_tests)|AddLearner|Join|PromoteAndMoveLeader|RemoveMember|RolloutChoosesImage|Backup|BackupFails|ScheduleRuns
-core_api_tests := $(core_api_tests)|ScheduleRetention|BootstrapFromStore|RestoreStatus|SurvivorSteps|UserLifecycle
+core_api_tests := $(core_api_tests)|ScheduleRetention|BootstrapFromStore|RestoreStatus|SurvivorSteps|UserLifecycle|LastUserIsRevoked
 
 .PHONY: test-api-core
 test-api-core: $(gotestsum) kubernetes-programs ## Test the main path through each controller, against a real kube-apiserver

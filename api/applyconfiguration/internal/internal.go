@@ -422,6 +422,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: rewind
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Rewind
+    - name: usersManaged
+      type:
+        scalar: boolean
     - name: version
       type:
         scalar: string

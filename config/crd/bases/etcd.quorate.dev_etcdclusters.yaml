@@ -86,7 +86,8 @@ spec:
                       Enabled turns authentication on, which EtcdUsers need. gRPC clients with the Secret NAME-client-tls
                       keep working. JSON clients, such as Patroni and APISIX, fail until you restart them with the
                       password of an EtcdUser. Disabled turns it off when no EtcdUser is left. Unmanaged leaves
-                      authentication and all users as they are. Changing it restarts nothing. Default: Unmanaged.
+                      authentication and users as they are, but still revokes deleted EtcdUsers if the cluster has
+                      had another mode. Changing it restarts nothing. Default: Unmanaged.
                     enum:
                     - Enabled
                     - Disabled
@@ -4625,6 +4626,11 @@ spec:
                     - clusterID
                     - revision
                     type: object
+                  usersManaged:
+                    description: |-
+                      Whether Quorate has ever managed the users. If so, it revokes deleted EtcdUsers also while
+                      authentication is unmanaged.
+                    type: boolean
                   version:
                     description: The patch of etcd that was chosen, if spec.version
                       names a line.

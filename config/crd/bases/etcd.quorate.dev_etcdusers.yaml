@@ -150,7 +150,8 @@ spec:
                       type: string
                     prefix:
                       description: |-
-                        The prefix, such as /orders/. End it with a separator: /orders also matches /orders-old.
+                        The prefix, such as /orders/. /orders also matches /orders-old, so end it with a separator,
+                        unless the application lists its root key without one, as Traefik and APISIX do.
                         `*` is no wildcard. At most 200 characters. No default.
                       maxLength: 200
                       type: string
@@ -266,7 +267,8 @@ spec:
                 description: |-
                   How long the user's certificate is valid, such as 1825d; between 1h and 87600h, and never
                   longer than its CA. Use a long one for an application that reads its certificate only at
-                  startup. Deleting the EtcdUser revokes it. Default: `spec.tls.validity` of the EtcdCluster.
+                  startup. Deleting the EtcdUser revokes it. Changing this field issues a new certificate, and
+                  the old one stays valid. Default: `spec.tls.validity` of the EtcdCluster.
                 maxLength: 22
                 pattern: ^([0-9]{1,4}d)?([0-9]{1,5}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
                 type: string

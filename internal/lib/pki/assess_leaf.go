@@ -136,7 +136,7 @@ func (p Plan) leafRenewAt(cert *x509.Certificate, ca *signingCA) time.Time {
 // its lifetime. The lifetime is capped at validity, so that a shorter validity also applies to existing certificates.
 func renewAt(cert *x509.Certificate, validity, renewBefore time.Duration) time.Time {
 	lifetime := min(cert.NotAfter.Sub(cert.NotBefore), validity+Backdate)
-	if renewBefore <= 0 || renewBefore >= lifetime {
+	if renewBefore <= 0 || renewBefore >= lifetime-Backdate { // Otherwise a new certificate could be due at once.
 		renewBefore = lifetime / 3
 	}
 	return cert.NotBefore.Add(lifetime - renewBefore)

@@ -23,19 +23,25 @@ func UserCAHash(secrets map[Kind]Content) string {
 }
 
 // IssueForUser returns the certificate, key and bundle that a user's Secret should have. It keeps the existing certificate
-// if that is current, or if it has not expired and userCA cannot sign. commonName may be empty.
+// if that is current and has the plan's validity, or if it has not expired and userCA cannot sign. commonName may be empty.
 func (p Plan) IssueForUser(commonName string, existing, userCA Content, now time.Time) (Content, error) {
 	leaf := clientLeaf(ClientCA, commonName, KeyBundle, KeyCert, KeyPrivateKey)
 	kept := Content{KeyCert: existing[KeyCert], KeyPrivateKey: existing[KeyPrivateKey], KeyBundle: userCA[KeyBundle]}
 	ca, err := parseCA(userCA, now)
 	switch report := p.assessLeaf(leaf, kept, userCA, ca, now); {
-	case err == nil && report.Finding != Current:
+	case err == nil && (report.Finding != Current || !p.hasPlannedValidity(kept, ca)):
 		return p.issueLeaf(leaf, map[Kind]Content{ClientCA: userCA}, nil, now)
 	case err != nil && (report.Finding <= Malformed || report.Expired(now)):
 		return nil, fmt.Errorf("%s cannot sign: %w", ClientCA.SecretName(p.Cluster), err)
 	default:
 		return kept, nil
 	}
+}
+
+// hasPlannedValidity reports whether the plan would have given a certificate the same expiry at the time of its issue.
+func (p Plan) hasPlannedValidity(content Content, ca *signingCA) bool {
+	certs, err := content.parseCertificates(KeyCert)
+	return err == nil && certs[0].NotAfter.Sub(p.leafNotAfter(ca.cert, certs[0].NotBefore.Add(Backdate))).Abs() <= time.Second
 }
 
 // SharedCommonName returns the common name in the ClientTLS Secret, or "" if the cluster has no such Secret.

@@ -37,7 +37,7 @@ func CheckCluster(name string, c *v1alpha1.EtcdCluster) *Result {
 		return resultForAll(waiting(reason.ClusterNotFound, "There is no EtcdCluster %q in this namespace. Create it, or apply an EtcdUser for another one.", name))
 	case c.DeletionTimestamp != nil:
 		return resultForAll(waiting(reason.ClusterUnavailable, "EtcdCluster %q is being deleted.", name))
-	case !c.Spec.Auth.IsManaged():
+	case !c.Spec.Auth.IsManaged() && (!c.Status.Record.UsersManaged || !IsActive(c)):
 		return resultForAll(authDisabled(name))
 	case c.Spec.Paused:
 		return temporaryResult(waiting(reason.Paused, "EtcdCluster %q is paused, so Quorate changes no user. Set its spec.paused to false.", name))
@@ -50,6 +50,11 @@ func CheckCluster(name string, c *v1alpha1.EtcdCluster) *Result {
 	}
 }
 
+// IsActive reports whether a cluster has formed, and is neither paused, hibernated nor being deleted.
+func IsActive(c *v1alpha1.EtcdCluster) bool {
+	return c.Status.ClusterID != "" && !c.Spec.Paused && !c.Spec.Hibernated && c.DeletionTimestamp == nil
+}
+
 func authDisabled(cluster string) Outcome {
 	return waiting(reason.AuthDisabled,
 		"EtcdCluster %q does not enable authentication, so Quorate manages neither this user nor its Secret. Set spec.auth.mode to Enabled.", cluster)
@@ -58,6 +63,8 @@ func authDisabled(cluster string) Outcome {
 // clusterSpec is the desired state of everything except the individual users.
 type clusterSpec struct {
 	enabled bool
+	// revokeOnly is true while authentication is unmanaged. Of the other fields, only usernames is then set.
+	revokeOnly bool
 	// wasEnabled is true if EtcdUsers may have certificates, even if a restore has turned authentication off since.
 	wasEnabled bool
 	// operator and shared are the common names of the operator and of NAME-client-tls. shared is empty without that Secret.
@@ -105,6 +112,15 @@ func planCluster(spec clusterSpec, have authStore, randomPassword string) (chang
 	case outcome.Stalled:
 		return nil
 	}
+	changes = append(changes, planRevocations(spec, have)...)
+	if !on && have.enabled {
+		changes = append(changes, etcd.AuthChange{Op: etcd.AuthDisable})
+	}
+	return changes
+}
+
+// planRevocations removes the users and roles without an EtcdUser, and a shared client that the spec denies.
+func planRevocations(spec clusterSpec, have authStore) (changes []etcd.AuthChange) {
 	isOrphan := func(name string) bool { return v1alpha1.IsManagedUsername(name) && !spec.usernames[name] }
 	for _, user := range have.users {
 		if isOrphan(user) || user == spec.shared && spec.sharedPolicy == v1alpha1.SharedClientDenied {
@@ -115,9 +131,6 @@ func planCluster(spec clusterSpec, have authStore, randomPassword string) (chang
 		if isOrphan(role) {
 			changes = append(changes, etcd.AuthChange{Op: etcd.RoleDelete, Role: role})
 		}
-	}
-	if !on && have.enabled {
-		changes = append(changes, etcd.AuthChange{Op: etcd.AuthDisable})
 	}
 	return changes
 }

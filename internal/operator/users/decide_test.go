@@ -141,6 +141,49 @@ func TestPlanSecret(t *testing.T) {
 	}
 }
 
+// TestUserValidity verifies that a changed validity is applied at once, and when the new certificate is renewed.
+func TestUserValidity(t *testing.T) {
+	const day = 24 * time.Hour
+	start := time.Now()
+	ca, _ := pki.NewCA(pki.Plan{}, pki.ClientCA, start)
+	now, c, u := start.Add(100*day), &v1alpha1.EtcdCluster{}, newUser("app")
+	toAPI := func(d time.Duration) *v1alpha1.Duration {
+		if d == 0 {
+			return nil
+		}
+		return &v1alpha1.Duration{Duration: d}
+	}
+	secret, _ := planSecret(c, u, nil, ca, "", now)
+	for _, step := range []struct{ validity, renewBefore, wantValidity, wantRenewal time.Duration }{
+		{1825 * day, 0, 1825 * day, 1825 * day * 2 / 3},
+		{3650 * day, 0, pki.CAValidity - 100*day, 0}, // A renewal could not extend it beyond the CA.
+		{365 * day, 30 * day, 365 * day, 335 * day},
+		{30 * day, 30 * day, 30 * day, 20 * day},
+		{3 * time.Hour, 30 * day, 3 * time.Hour, 2 * time.Hour},
+		{0, 0, pki.DefaultValidity, 60 * day},
+	} {
+		u.Spec.Validity, c.Spec.TLS.RenewBefore = toAPI(step.validity), toAPI(step.renewBefore)
+		secret, _ = planSecret(c, u, secret, ca, "", now)
+		config, err := pki.UserTLS(secret.Data)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := config.Certificates[0].Leaf.NotAfter.Sub(now); (got - step.wantValidity).Abs() > pki.Backdate {
+			t.Errorf("%+v: the certificate is valid for %s", step, got)
+		}
+		isReissued := func(after time.Duration) bool {
+			later, _ := planSecret(c, u, secret, ca, "", now.Add(after))
+			return !bytes.Equal(later.Data[pki.KeyCert], secret.Data[pki.KeyCert])
+		}
+		if isReissued(time.Minute) || isReissued(cmp.Or(step.wantRenewal, step.wantValidity)-10*time.Minute) {
+			t.Errorf("%+v: the certificate is renewed too early", step)
+		}
+		if step.wantRenewal != 0 && !isReissued(step.wantRenewal) {
+			t.Errorf("%+v: the certificate is not renewed", step)
+		}
+	}
+}
+
 func TestUserLimit(t *testing.T) {
 	users := []*v1alpha1.EtcdUser{newUser("a-newcomer")}
 	users[0].CreationTimestamp = metav1.Now()

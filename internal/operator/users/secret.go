@@ -59,7 +59,11 @@ func planSecret(
 	case c.Spec.TLS.SecretRefs != nil:
 		return secret, refusal
 	}
-	certificate, err := resource.PKIPlan(c, nil).IssueForUser(commonName, data, ca, now)
+	plan := resource.PKIPlan(c, nil)
+	if u.Spec.Validity != nil {
+		plan.Validity = u.Spec.Validity.Duration
+	}
+	certificate, err := plan.IssueForUser(commonName, data, ca, now)
 	if err != nil {
 		return nil, stalled(reason.NoClientCA, "The certificate cannot be issued: %v. See the conditions of EtcdCluster %q.", err, c.Name)
 	}

@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -14,7 +15,7 @@ import (
 type ClusterStatus struct {
 	Auth       *v1alpha1.AuthStatus `json:"auth,omitempty"`
 	Conditions []metav1.Condition   `json:"conditions,omitempty"`
-	// Record has only its field Auth.
+	// Record has only the fields that the writer owns.
 	Record v1alpha1.ClusterRecord `json:"record,omitzero"`
 }
 
@@ -29,10 +30,14 @@ func ClusterStatusOf(c *v1alpha1.EtcdCluster) ClusterStatus {
 
 // ForCluster returns the status that a cluster should have.
 func (r *Result) ForCluster(c *v1alpha1.EtcdCluster, now metav1.Time) ClusterStatus {
-	if !c.Spec.Auth.IsManaged() {
-		return ClusterStatus{}
-	}
 	status := ClusterStatusOf(c)
+	if !c.Spec.Auth.IsManaged() {
+		// The cluster's other conditions already report that it is unavailable.
+		if failed := r.Cluster.Reason == reason.AuthRequestFailed || r.Cluster.Reason == reason.TooManyUsers; !failed || r.Temporary {
+			return ClusterStatus{}
+		}
+		status = ClusterStatus{Conditions: status.Conditions}
+	}
 	if r.Status != nil {
 		status.Auth, status.Record.Auth = r.Status, r.Record
 	}

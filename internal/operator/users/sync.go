@@ -136,6 +136,9 @@ func (s *Syncer) Sync(ctx context.Context, c *v1alpha1.EtcdCluster, users []*v1a
 	if p.etcd != nil {
 		p.etcd.Close()
 	}
+	if !c.Spec.Auth.IsManaged() {
+		p.result.Default = authDisabled(c.Name)
+	}
 	return &p.result
 }
 
@@ -166,6 +169,9 @@ func (p *pass) run(ctx context.Context, users []*v1alpha1.EtcdUser) error {
 		return err
 	}
 	spec := p.buildSpec(users)
+	if spec.revokeOnly {
+		return p.revokeDeletedUsers(ctx, spec)
+	}
 	if err := p.syncCluster(ctx, spec); err != nil {
 		return err
 	}

@@ -133,15 +133,40 @@ func (p *pass) readVersion(ctx context.Context) error {
 
 func (p *pass) buildSpec(users []*v1alpha1.EtcdUser) clusterSpec {
 	c := p.cluster
+	usernames := map[string]bool{}
+	for _, u := range users {
+		usernames[u.Username()] = true
+	}
+	if !c.Spec.Auth.IsManaged() {
+		return clusterSpec{revokeOnly: true, usernames: usernames}
+	}
 	spec := clusterSpec{
-		enabled: c.Spec.Auth.IsEnabled(), sharedPolicy: c.Spec.Auth.SharedClient, usernames: map[string]bool{},
+		enabled: c.Spec.Auth.IsEnabled(), sharedPolicy: c.Spec.Auth.SharedClient, usernames: usernames,
 		operator: p.target.TLS.Certificates[0].Leaf.Subject.CommonName, shared: resource.PKIPlan(c, nil).SharedCommonName(),
 	}
 	spec.wasEnabled = spec.enabled || c.Status.Auth != nil && c.Status.Auth.Enabled
-	for _, u := range users {
-		spec.usernames[u.Username()] = true
-	}
 	return spec
+}
+
+// revokeDeletedUsers is the whole pass for a cluster whose users are no longer managed. It revokes also while authentication
+// is off, which may be turned on by hand. So it needs no polling: a deleted EtcdUser and a new timeline both cause a reconcile.
+func (p *pass) revokeDeletedUsers(ctx context.Context, spec clusterSpec) error {
+	clear(p.memory.users)
+	if !reflect.DeepEqual(p.memory.spec, &spec) {
+		p.memory.spec = nil
+		if err := p.connect(ctx); err != nil {
+			return err
+		}
+		changes := planRevocations(spec, p.store)
+		if err := p.confirmRemovals(ctx, changes); err != nil {
+			return err
+		}
+		if err := p.apply(ctx, changes); err != nil {
+			return err
+		}
+	}
+	p.memory.spec, p.result.RequeueAfter = &spec, 0
+	return nil
 }
 
 // syncCluster carries out planCluster, unless that was done in this round.

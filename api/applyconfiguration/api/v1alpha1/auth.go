@@ -14,7 +14,8 @@ type AuthApplyConfiguration struct {
 	// Enabled turns authentication on, which EtcdUsers need. gRPC clients with the Secret NAME-client-tls
 	// keep working. JSON clients, such as Patroni and APISIX, fail until you restart them with the
 	// password of an EtcdUser. Disabled turns it off when no EtcdUser is left. Unmanaged leaves
-	// authentication and all users as they are. Changing it restarts nothing. Default: Unmanaged.
+	// authentication and users as they are, but still revokes deleted EtcdUsers if the cluster has
+	// had another mode. Changing it restarts nothing. Default: Unmanaged.
 	Mode *apiv1alpha1.AuthMode `json:"mode,omitempty"`
 	// Whether the certificate in the Secret NAME-client-tls keeps full access while authentication
 	// is on. Set it to Denied when every application has an EtcdUser. Default: Allowed, but Denied if

@@ -37,6 +37,9 @@ type ClusterRecordApplyConfiguration struct {
 	Rewind *RewindApplyConfiguration `json:"rewind,omitempty"`
 	// What the users were last reconciled with. Not set while authentication is unmanaged.
 	Auth *AuthRecordApplyConfiguration `json:"auth,omitempty"`
+	// Whether Quorate has ever managed the users. If so, it revokes deleted EtcdUsers also while
+	// authentication is unmanaged.
+	UsersManaged *bool `json:"usersManaged,omitempty"`
 	// The member image that the cluster keeps until another one is validated.
 	MemberImage *MemberImageRecordApplyConfiguration `json:"memberImage,omitempty"`
 }
@@ -147,6 +150,14 @@ func (b *ClusterRecordApplyConfiguration) WithRewind(value *RewindApplyConfigura
 // If called multiple times, the Auth field is set to the value of the last call.
 func (b *ClusterRecordApplyConfiguration) WithAuth(value *AuthRecordApplyConfiguration) *ClusterRecordApplyConfiguration {
 	b.Auth = value
+	return b
+}
+
+// WithUsersManaged sets the UsersManaged field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the UsersManaged field is set to the value of the last call.
+func (b *ClusterRecordApplyConfiguration) WithUsersManaged(value bool) *ClusterRecordApplyConfiguration {
+	b.UsersManaged = &value
 	return b
 }
 

@@ -19,7 +19,8 @@ type EtcdUserSpecApplyConfiguration struct {
 	Credentials *apiv1alpha1.Credentials `json:"credentials,omitempty"`
 	// How long the user's certificate is valid, such as 1825d; between 1h and 87600h, and never
 	// longer than its CA. Use a long one for an application that reads its certificate only at
-	// startup. Deleting the EtcdUser revokes it. Default: `spec.tls.validity` of the EtcdCluster.
+	// startup. Deleting the EtcdUser revokes it. Changing this field issues a new certificate, and
+	// the old one stays valid. Default: `spec.tls.validity` of the EtcdCluster.
 	Validity *apiv1alpha1.Duration `json:"validity,omitempty"`
 	// The keys that the user may access, by prefix. At most 32. Changes apply at once, also to
 	// open watches. No default: set this or `admin`.

@@ -11,7 +11,8 @@ import (
 //
 // Permission grants access to all keys with a prefix.
 type PermissionApplyConfiguration struct {
-	// The prefix, such as /orders/. End it with a separator: /orders also matches /orders-old.
+	// The prefix, such as /orders/. /orders also matches /orders-old, so end it with a separator,
+	// unless the application lists its root key without one, as Traefik and APISIX do.
 	// `*` is no wildcard. At most 200 characters. No default.
 	Prefix *string `json:"prefix,omitempty"`
 	// Read (get and watch), Write (put and delete) or ReadWrite. No default.
