@@ -37,7 +37,7 @@ schedule: {}
   # retention: {keepHourly: 24, keepDaily: 7}
 
 # The specs of EtcdUsers, without clusterName, by names that are unique in the namespace.
-# Users turn authentication on. Each gets the Secret NAME-user-USER.
+# Users turn authentication on. Each gets the Secret NAME-user-USER. Removing one revokes it, and authentication stays on.
 users: {}
   # orders:
   #   permissions: [{prefix: /orders/, access: ReadWrite}]

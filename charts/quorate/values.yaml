@@ -35,6 +35,8 @@ crds:
 # With the Prometheus operator: monitors for operator and members, alerts, and a dashboard for Grafana.
 monitoring:
   enabled: false
+  # Labels by which your Prometheus selects monitors and rules. For kube-prometheus-stack: {release: NAME-OF-ITS-RELEASE}.
+  labels: {}
 
 # The proxy through which Jobs reach backup stores. User and password are not passed on: put such a URL into the store's Secret.
 # The API server, Services and link-local addresses are always added to noProxy.

@@ -56,7 +56,7 @@ spec:
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdBackupSchedule
 metadata:
-  name: production-hourly
+  name: production
 spec:
   clusterName: production
   schedule: "0 * * * *"

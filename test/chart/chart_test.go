@@ -33,6 +33,19 @@ func TestEachObjectOnce(t *testing.T) {
 	}
 }
 
+// TestMonitoringLabels verifies that Prometheus can select the monitors and rules by any label, and that no other object gets it.
+func TestMonitoringLabels(t *testing.T) {
+	var kinds []string
+	for _, o := range render(t, "own", "monitoring: {enabled: true, labels: {release: stack, app.kubernetes.io/instance: stack}}") {
+		if o.Labels["release"] == "stack" && o.Labels["app.kubernetes.io/instance"] == "stack" {
+			kinds = append(kinds, o.Kind)
+		}
+	}
+	if slices.Sort(kinds); !slices.Equal(kinds, []string{"ConfigMap", "PodMonitor", "PrometheusRule", "ServiceMonitor"}) {
+		t.Errorf("these kinds have the labels: %q", kinds)
+	}
+}
+
 // TestPolicyIsBound verifies that the binding refers to the admission policy. A binding to a missing policy is
 // silently ignored.
 func TestPolicyIsBound(t *testing.T) {

@@ -9,6 +9,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"sigs.k8s.io/yaml"
 )
 
 const fullValues = `{storeVolume: {size: 1Gi, storageClassName: ""}, schedule: {schedule: "0 * * * *"}, users: {app: {admin: true}, removed: null},
@@ -72,6 +75,47 @@ func TestClusterChartAsDependency(t *testing.T) {
 	}
 	if slices.Sort(got); !slices.Equal(got, want) || !strings.Contains(text, `storageClassName: ""`) {
 		t.Errorf("got %q, want %q\n%s", got, want, text)
+	}
+}
+
+// TestProductionValues verifies that the values for production render the objects of the sample, with the same names and specs.
+func TestProductionValues(t *testing.T) {
+	parseSpecs := func(text string) map[string]any {
+		specs := map[string]any{}
+		for document := range strings.SplitSeq(text, "\n---\n") {
+			var o struct {
+				Kind     string
+				Metadata struct{ Name string }
+				Spec     any
+			}
+			if err := yaml.Unmarshal([]byte(document), &o); err != nil {
+				t.Fatal(err)
+			}
+			specs[o.Kind+" "+o.Metadata.Name] = o.Spec
+		}
+		return specs
+	}
+	sample, err := os.ReadFile("../../config/samples/production.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	chart := copyClusterChart(t, t.TempDir())
+	rendered := runHelm(t, "", "template", "production", chart, "--values", chart+"/examples/production.yaml")
+	if diff := cmp.Diff(parseSpecs(string(sample)), parseSpecs(rendered)); diff != "" {
+		t.Errorf("-sample +chart:\n%s", diff)
+	}
+}
+
+// TestClusterNotes verifies that the notes offer HTTP only if the cluster serves it.
+func TestClusterNotes(t *testing.T) {
+	chart := copyClusterChart(t, t.TempDir())
+	for values, wantHTTP := range map[string]bool{
+		"": false, "cluster: {tls: {plaintext: Never}}": false, "cluster: {tls: {plaintext: WithPassword}}": true, "cluster: {tls: {plaintext: Anonymous}}": true,
+	} {
+		notes := runHelm(t, values, "install", "demo", chart, "--dry-run=client", "--namespace=ns", "--values=-")
+		if !strings.Contains(notes, "https://demo-client.ns.svc:2379") || strings.Contains(notes, "http://demo-client.ns.svc:2379") != wantHTTP {
+			t.Errorf("with the values %q:\n%s", values, notes)
+		}
 	}
 }
 

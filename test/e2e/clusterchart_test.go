@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"bytes"
+	"context"
 	"crypto/tls"
 	"io"
 	"net/http"
@@ -11,11 +12,15 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"filippo.io/age"
+	clientv3 "go.etcd.io/etcd/client/v3"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/rest"
 
@@ -23,7 +28,7 @@ import (
 )
 
 // TestClusterChart installs, upgrades and uninstalls the chart of one cluster. A second installation finds the data, and
-// restores an encrypted backup of the first.
+// restores an encrypted backup of the first. Removing the last user revokes it, in an upgrade and between two installations.
 func TestClusterChart(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
@@ -54,33 +59,120 @@ func TestClusterChart(t *testing.T) {
 	later.verify()
 	c.createRestore("before", "back").waitForComplete()
 	c.waitForReady()
-	keys.verifyWith(c.waitForUser("app").dial(0))
+	app := c.waitForUser("app")
+	keys.verifyWith(app.dial(0))
+
+	withoutUsers := append(slices.Clone(deploy), "--set=users.app=null,cluster.auth=null")
+	ns.runHelmAndWait(withoutUsers...)
+	waitForAccess(t, app.dial(0), "", "app/key")
+
+	ns.runHelmAndWait(deploy...)
+	app = c.waitForUser("app")
+	waitForAccess(t, app.dial(0), "app/key", "")
+	ns.runHelmAndWait("uninstall", c.name)
+	ns.runHelmAndWait(withoutUsers...)
+	waitForAccess(t, app.dial(0), "", "app/key")
 }
 
-// TestClusterChartExamples connects with the Secret and the host name that the values for each application name.
+// TestClusterChartExamples connects with the scheme, the Service and the Secret that the values for each application name.
 func TestClusterChartExamples(t *testing.T) {
 	t.Parallel()
 	ns, chart := newNamespace(t), testEnv.repoPath("charts/etcd-cluster")
-	for _, application := range []string{"apisix", "milvus"} {
-		ns.runHelmAndWait("install", application, chart, "--values", chart+"/examples/etcd-for-"+application+".yaml",
-			"--set=cluster.replicas=1,cluster.storage.size=1Gi,cluster.etcd.quotaBackend=256Mi")
+	kubectl(t, "-n", ns.name, "apply", "-f", chart+"/examples/mayastor-network-policy.yaml", "--dry-run=server")
+	for _, application := range []string{"apisix", "milvus", "mayastor"} {
+		ns.runHelmAndWait("install", application, chart, "--values", chart+"/examples/etcd-for-"+application+".yaml", "--set="+smallChartCluster)
 		values, err := os.ReadFile(chart + "/examples/" + application + ".yaml")
 		must(t, err)
 		find := func(prefix string) string {
-			return string(regexp.MustCompile(prefix + `([-a-z]+)`).FindSubmatch(values)[1])
+			if match := regexp.MustCompile(prefix + `([-a-z]+)`).FindSubmatch(values); match != nil {
+				return string(match[1])
+			}
+			return ""
 		}
-		user := &issuedUser{&cluster{ns, application + "-db"}, &v1alpha1.EtcdUser{}, &corev1.Secret{}}
-		ns.read(find(`(?:existingSecret|secretName): `), user.secret)
-		waitForAccess(t, user.dial(0), "/"+application+"/key", "")
-
-		config, err := tlsConfigFromSecret(user.secret)
-		must(t, err)
-		config.ServerName = find(`(?:sni: |endpoints: \[")`)
-		ns.read(config.ServerName, &corev1.Service{})
-		connection, err := (&tls.Dialer{Config: config}).DialContext(callContext(t), "tcp", ns.portForward(user.c.memberName(0), clientPort))
-		must(t, err)
-		_ = connection.Close()
+		c, secret, service := &cluster{ns, application + "-db"}, &corev1.Secret{}, find(`(?:"http://|endpoints: \["|externalUrl: )`)
+		ns.read(service, &corev1.Service{})
+		if name := find(`(?:existingSecret|secretName): `); name != "" {
+			ns.read(name, secret)
+		}
+		var tlsConfig *tls.Config
+		if find("tlsCert: /") != "" {
+			tlsConfig, err = tlsConfigFromSecret(secret)
+			must(t, err)
+			tlsConfig.ServerName = service
+			if expiry := tlsConfig.Certificates[0].Leaf.NotAfter; time.Until(expiry) < 3*365*24*time.Hour {
+				t.Errorf("the certificate of %s expires at %s", application, expiry)
+			}
+		}
+		config := newClientConfig(ns.portForward(c.memberName(0), clientPort), tlsConfig)
+		config.Username, config.Password = string(secret.Data["username"]), string(secret.Data["password"])
+		waitForWrite(t, config, "/"+application+"/key")
 	}
+}
+
+// TestClusterChartRootPassword follows docs/moving/bitnami-values.md, and logs in as root over HTTP after the users have changed.
+func TestClusterChartRootPassword(t *testing.T) {
+	t.Parallel()
+	ns := newNamespace(t)
+	c, page := &cluster{ns, "demo"}, ns.loadDocPage("docs/moving/bitnami-values.md")
+	values := filepath.Join(t.TempDir(), "values.yaml")
+	must(t, os.WriteFile(values, []byte(page.findBlock("plaintext: WithPassword")), 0o600))
+	deploy := []string{"upgrade", "--install", c.name, testEnv.repoPath("charts/etcd-cluster"), "--values", values, "--set=" + smallChartCluster}
+	ns.runHelmAndWait(deploy...)
+	page.runIn(t.TempDir(), "ROOT_PASSWORD=chosen\n"+page.findBlock("user passwd root"))
+	ns.runHelmAndWait(append(deploy, "--set=users.app.admin=true")...)
+
+	config := newClientConfig(ns.portForward(c.memberName(0), clientPort), nil)
+	config.Username, config.Password = "root", "chosen"
+	waitForWrite(t, config, "key")
+}
+
+// TestClusterChartProduction runs the Helm commands and the checklist of docs/production.md with the values for production,
+// made small. It then loses the EtcdCluster, and the whole namespace, and follows docs/emergency.md.
+func TestClusterChartProduction(t *testing.T) {
+	t.Parallel()
+	s, dir := newSite(t), t.TempDir()
+	s.name = "production"
+	example, err := os.ReadFile(testEnv.repoPath("charts/etcd-cluster/examples/production.yaml"))
+	must(t, err)
+	values := strings.NewReplacer(
+		"s3://my-bucket/etcd", s.server.url("etcd"), "s3-credentials", s.server.secretName(), "replicas: 5", "replicas: 1", "20Gi", "1Gi",
+		"storageClassName: fast", "", "8Gi", "256Mi", `cpu: "1"`, "cpu: 10m", "4Gi", "128Mi", "12Gi", "1Gi", "# users:", "users:", "#   ", "  ",
+	).Replace(string(example))
+	must(t, os.WriteFile(filepath.Join(dir, "values.yaml"), []byte(values), 0o600))
+	must(t, os.Symlink(testEnv.repoPath("charts"), filepath.Join(dir, "charts")))
+
+	guide := s.loadDocPage("docs/production.md")
+	guide.runIn(dir, "kubectl quorate backup-keys backup-keys --export --to backup-keys.yaml\n"+guide.findBlock("helm upgrade --install production"))
+	keys := s.writeKeysWith(s.waitForUser("orders").dial(0), "/orders", 10)
+	for _, check := range []string{"=Secured", "=AuthReady", "=BackupHealthy", "=DrillSucceeded", "| cmp", "| kubectl diff"} {
+		guide.runIn(dir, guide.findBlock(check))
+	}
+
+	emergency := s.loadDocPage("docs/emergency.md")
+	recovery := emergency.findBlock("helm upgrade --install production")
+	s.runKubectl("delete", "etcdcluster", s.name, "--cascade=foreground")
+	emergency.runIn(dir, recovery)
+	keys.verifyWith(s.waitForUser("orders").dial(0))
+
+	s.runPlugin("backup", s.name)
+	s.loseNamespace()
+	assertContains(t, emergency.runIn(dir, recovery), "recovery")
+	keys.verifyWith(s.waitForUser("orders").dial(0))
+}
+
+// smallChartCluster is an argument of --set.
+const smallChartCluster = "cluster.replicas=1,cluster.storage.size=1Gi,cluster.storage.storageClassName=null,cluster.etcd.quotaBackend=256Mi"
+
+func waitForWrite(t *testing.T, config clientv3.Config, key string) {
+	t.Helper()
+	eventually(t, mediumTimeout, key+" is written", func(ctx context.Context) error {
+		etcd, err := clientv3.New(config)
+		if err != nil {
+			return err
+		}
+		defer etcd.Close()
+		return errorOf(etcd.Put(ctx, key, ""))
+	})
 }
 
 func (ns *namespace) runHelmAndWait(args ...string) {

@@ -20,6 +20,7 @@ type docPage struct {
 	ns            *namespace
 	path          string
 	kubeconfig    string
+	blocks        []docs.Block
 	pendingBlocks []docs.Block
 }
 
@@ -36,7 +37,8 @@ func (ns *namespace) loadDocPage(path string) *docPage {
 	p := &docPage{ns: ns, path: path, kubeconfig: filepath.Join(ns.t.TempDir(), "kubeconfig")}
 	must(ns.t, os.WriteFile(p.kubeconfig, config, 0o600))
 	runCommand(ns.t, testEnv.toolPath("kubectl"), "--kubeconfig", p.kubeconfig, "config", "set-context", "--current", "--namespace="+ns.name)
-	p.pendingBlocks = slices.DeleteFunc(pages[i].Blocks, func(b docs.Block) bool { return !b.IsRunnable() })
+	p.blocks = pages[i].Blocks
+	p.pendingBlocks = slices.DeleteFunc(slices.Clone(p.blocks), func(b docs.Block) bool { return !b.IsRunnable() })
 	return p
 }
 
@@ -60,6 +62,27 @@ func (p *docPage) runBlock(substring string) string {
 		}
 	}
 	p.ns.t.Logf("%s\n%s", text, out)
+	return string(out)
+}
+
+// findBlock returns the first code block of any kind that contains the substring.
+func (p *docPage) findBlock(substring string) string {
+	p.ns.t.Helper()
+	i := slices.IndexFunc(p.blocks, func(b docs.Block) bool { return strings.Contains(b.Text, substring) })
+	if i < 0 {
+		p.ns.t.Fatalf("%s has no block with %q", p.path, substring)
+	}
+	return p.blocks[i].Text
+}
+
+// runIn runs commands in a directory, and returns their output.
+func (p *docPage) runIn(dir, commands string) string {
+	p.ns.t.Helper()
+	out, err := p.runShell("cd '" + dir + "'\n" + commands)
+	if err != nil {
+		p.ns.t.Fatalf("%s: %v\n%s\n%s", p.path, err, commands, out)
+	}
+	p.ns.t.Logf("%s\n%s", commands, out)
 	return string(out)
 }
 

@@ -2,6 +2,7 @@
 fullnameOverride: apisix-db
 cluster:
   version: "3.7"
+  tls: {plaintext: WithPassword} # HTTP, as APISIX's chart uses by default. Passwords and data are not encrypted.
 users:
   apisix:
     credentials: Password

@@ -6,7 +6,7 @@ externalEtcd:
   endpoints: ["milvus-db-client:2379"]
 volumes:
 - name: etcd-tls
-  secret: {secretName: milvus-db-client-tls}
+  secret: {secretName: milvus-db-user-milvus}
 volumeMounts:
 - {name: etcd-tls, mountPath: /etcd, readOnly: true}
 extraConfigFiles:

@@ -4,7 +4,9 @@
 {{- if and (eq $object.kind "PodMonitor") $.Values.watchNamespaces }}
 {{- $_ := set $object.spec "namespaceSelector" (dict "matchNames" $.Values.watchNamespaces) }}
 {{- end }}
+{{- $object = include "quorate.object" (list $ $object) | fromYaml }}
+{{- $_ := mergeOverwrite $object.metadata.labels ($.Values.monitoring.labels | default dict) }}
 ---
-{{- include "quorate.object" (list $ $object) }}
+{{ toYaml $object }}
 {{- end }}
 {{- end }}
