@@ -62,7 +62,7 @@ func TestClusterChart(t *testing.T) {
 	app := c.waitForUser("app")
 	keys.verifyWith(app.dial(0))
 
-	withoutUsers := append(slices.Clone(deploy), "--set=users.app=null,cluster.auth=null")
+	withoutUsers := []string{"upgrade", "--install", c.name, chart, "--set=cluster.replicas=1,cluster.storage.size=1Gi,storeVolume.size=1Gi"}
 	ns.runHelmAndWait(withoutUsers...)
 	waitForAccess(t, app.dial(0), "", "app/key")
 
@@ -80,8 +80,12 @@ func TestClusterChartExamples(t *testing.T) {
 	ns, chart := newNamespace(t), testEnv.repoPath("charts/etcd-cluster")
 	kubectl(t, "-n", ns.name, "apply", "-f", chart+"/examples/mayastor-network-policy.yaml", "--dry-run=server")
 	for _, application := range []string{"apisix", "milvus", "mayastor"} {
-		ns.runHelmAndWait("install", application, chart, "--values", chart+"/examples/etcd-for-"+application+".yaml", "--set="+smallChartCluster)
-		values, err := os.ReadFile(chart + "/examples/" + application + ".yaml")
+		values, err := os.ReadFile(chart + "/examples/etcd-for-" + application + ".yaml")
+		must(t, err)
+		file := filepath.Join(t.TempDir(), "values.yaml")
+		must(t, os.WriteFile(file, bytes.ReplaceAll(values, []byte("storageClassName: local"), nil), 0o600))
+		ns.runHelmAndWait("install", application, chart, "--values", file, "--set="+smallChartCluster)
+		values, err = os.ReadFile(chart + "/examples/" + application + ".yaml")
 		must(t, err)
 		find := func(prefix string) string {
 			if match := regexp.MustCompile(prefix + `([-a-z]+)`).FindSubmatch(values); match != nil {
@@ -161,7 +165,7 @@ func TestClusterChartProduction(t *testing.T) {
 }
 
 // smallChartCluster is an argument of --set.
-const smallChartCluster = "cluster.replicas=1,cluster.storage.size=1Gi,cluster.storage.storageClassName=null,cluster.etcd.quotaBackend=256Mi"
+const smallChartCluster = "cluster.replicas=1,cluster.storage.size=1Gi,cluster.etcd.quotaBackend=256Mi"
 
 func waitForWrite(t *testing.T, config clientv3.Config, key string) {
 	t.Helper()
