@@ -63,7 +63,8 @@ func TestClientCertificateExpiry(t *testing.T) {
 		}
 	}
 
-	reported := c.waitForCondition(v1alpha1.ConditionClientCertificateExpiring, metav1.ConditionTrue, string(reason.ClientCertificateNotRenewed), "user static at ")
+	reported := c.waitForCondition(v1alpha1.ConditionClientCertificateExpiring, metav1.ConditionTrue, string(reason.ClientCertificateNotRenewed),
+		"user static at ")
 	for _, write := range writes {
 		write()
 	}

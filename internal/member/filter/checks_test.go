@@ -150,7 +150,8 @@ func TestWatchIDReuse(t *testing.T) {
 
 func TestWatchFiltersAreDeduplicated(t *testing.T) {
 	runEtcd(t, t.TempDir(), func(e filteredEtcd) {
-		f, create := New(e.Server, Config{Member: healthyMember{}}), &pb.WatchCreateRequest{Filters: slices.Repeat([]pb.WatchCreateRequest_FilterType{1, 99, 0}, 1000)}
+		f := New(e.Server, Config{Member: healthyMember{}})
+		create := &pb.WatchCreateRequest{Filters: slices.Repeat([]pb.WatchCreateRequest_FilterType{1, 99, 0}, 1000)}
 		message := &pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: create}}
 		must(t, f.admit(f.newRequest(t.Context(), watchMethod, message, caller{})))
 		if !slices.Equal(create.Filters, []pb.WatchCreateRequest_FilterType{0, 1}) {

@@ -144,8 +144,11 @@ func (f *Filter) catchUp(ctx context.Context) bool {
 	const timeout = 5 * time.Second
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	// The first read fails if the leader changes meanwhile, as it does in each rollout.
-	return f.etcd.LinearizableReadNotify(ctx) == nil || f.etcd.LinearizableReadNotify(ctx) == nil
+	err := f.etcd.LinearizableReadNotify(ctx)
+	if err != nil { // A read fails if the leader changes meanwhile, as it does in each rollout.
+		err = f.etcd.LinearizableReadNotify(ctx)
+	}
+	return err == nil
 }
 
 // confirmDenial repeats a check that denies access after catching up, because another member may just have granted it.

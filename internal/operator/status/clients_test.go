@@ -18,7 +18,8 @@ import (
 // TestPlaintextStatus verifies that the status lists each plaintext user once, and that Secured is false until no member serves plaintext.
 func TestPlaintextStatus(t *testing.T) {
 	newMember := func(users ...memberapi.PlaintextUser) *memberapi.Etcd {
-		return &memberapi.Etcd{Ready: true, Auth: etcd.AuthVersion{Enabled: true}, Clients: memberapi.Clients{Policy: memberapi.PlaintextWithPassword, Plaintext: users}}
+		clients := memberapi.Clients{Policy: memberapi.PlaintextWithPassword, Plaintext: users}
+		return &memberapi.Etcd{Ready: true, Auth: etcd.AuthVersion{Enabled: true}, Clients: clients}
 	}
 	first := newMember(memberapi.PlaintextUser{User: "b", Addresses: []string{"10.0.0.2"}})
 	second := newMember(memberapi.PlaintextUser{User: "a", Addresses: []string{"10.0.0.3"}},
