@@ -34,12 +34,10 @@ type clusterMetrics struct {
 
 // update replaces the gauges by those of the latest observation and status, and counts the action.
 func (m *clusterMetrics) update(observed *observe.Result, d plan.Decision, s v1alpha1.EtcdClusterStatus) {
-	gauges := slices.Concat(healthGauges(observed, s), storageGauges(observed.Observation.Members), backupGauges(observed.Backups))
+	gauges := slices.Concat(healthGauges(observed, s), storageGauges(observed.Observation.Members), backupGauges(observed.Backups),
+		clientGauges(&observed.Observation))
 	gauges.add(metricRolloutQueued, oneIf(d.Reason == reason.RolloutQueued))
 	gauges.add(metricOutdatedMembers, float64(len(status.OutdatedMembers(&observed.Observation))))
-	for _, c := range observed.Observation.ExpiringClients {
-		gauges.add(metricExpiringClient, float64(c.NotAfter), c.User, c.Address)
-	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.gauges = gauges
@@ -149,6 +147,19 @@ func storageGauges(members []state.Member) (g gaugeValues) {
 		if e.VolumeSize > 0 {
 			g.add(metricVolumeSize, float64(e.VolumeSize), member)
 			g.add(metricVolumeAvailable, float64(e.VolumeAvailable), member)
+		}
+	}
+	return g
+}
+
+// clientGauges returns the deadlines after which clients cannot reconnect.
+func clientGauges(o *state.Observation) (g gaugeValues) {
+	for _, c := range o.ExpiringClients {
+		g.add(metricExpiringClient, float64(c.NotAfter), c.User, c.Address)
+	}
+	if rotation := o.Certificates.Rotation; rotation != nil {
+		if deadline, err := time.Parse(time.RFC3339, rotation.GracePeriodEnd); err == nil {
+			g.add(metricRotationDeadline, float64(deadline.Unix()))
 		}
 	}
 	return g

@@ -33,6 +33,8 @@ var (
 	metricCertExpiry      = newClusterDesc("certificate_expiry_timestamp_seconds", "Earliest expiry time of the cluster's certificates.")
 	metricExpiringClient  = newClusterDesc("expiring_client_certificate_timestamp_seconds",
 		"Expiry time of a certificate that a client still presents after its renewal. Absent for all other clients.", "user", "address")
+	metricRotationDeadline = newClusterDesc("ca_rotation_deadline_timestamp_seconds",
+		"Time by which clients must read their Secret again, because the CAs are being rotated. Absent at other times.")
 	metricLastVerifiedBackup = newClusterDesc("last_verified_backup_timestamp_seconds",
 		"Snapshot time of the newest verified backup. Later writes are lost if all volumes are lost. Absent if there is no verified backup.")
 	metricBackupHealthy = newClusterDesc("backup_healthy",
@@ -57,7 +59,7 @@ var (
 var collectedMetrics = []*prometheus.Desc{
 	metricReady, metricStalled, metricMembers, metricQuorumMargin, metricDBSize, metricDBUsed, metricQuota, metricVolumeSize, metricVolumeAvailable,
 	metricCertExpiry, metricLastVerifiedBackup, metricBackupHealthy, metricActions, metricObservationAge, metricRolloutQueued, metricOutdatedMembers,
-	metricExpiringClient, metricClusters, metricOldestObservation, metricBudgetUsage,
+	metricExpiringClient, metricRotationDeadline, metricClusters, metricOldestObservation, metricBudgetUsage,
 }
 
 var metricForbiddenLists = prometheus.NewCounterVec(prometheus.CounterOpts{

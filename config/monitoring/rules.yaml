@@ -169,6 +169,15 @@ spec:
         runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quorateclientcertificateexpires
         summary: User {{ $labels.user }} at {{ $labels.address }} has not loaded its renewed certificate for etcd cluster {{ $labels.namespace }}/{{ $labels.name }}.
         description: From {{ $value | humanizeTimestamp }} on, that client cannot reconnect. Restart it, so that it reads its Secret again.
+    - alert: QuorateCARotation
+      expr: quorate_cluster_ca_rotation_deadline_timestamp_seconds
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratecarotation
+        summary: The CAs of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} are being rotated.
+        description: Before {{ $value | humanizeTimestamp }}, restart the clients that read their Secret only at startup.
     # What follows is from the members' own metrics. Those of other etcds have no label member.
     - alert: QuorateDiskSlow
       expr: histogram_quantile(0.99, sum by (namespace, name, member, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket{member!=""}[5m]))) > 0.5

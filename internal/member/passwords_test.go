@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -17,10 +18,12 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3rpc"
+	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/health/grpc_health_v1"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
@@ -297,4 +300,35 @@ func (p *pod) openUnfinishedRequest() net.Conn {
 	}
 	p.succeed(io.WriteString(conn, "GET /version HTTP/1.1\r\nHost: etcd\r\n"))
 	return conn
+}
+
+// TestManyClientsLogInAtOnce verifies that the limits before a login admit the pods of a large application, also while most are idle.
+func TestManyClientsLogInAtOnce(t *testing.T) {
+	t.Parallel()
+	p := newSingleMember(t, withCheapPasswords)
+	p.enablePasswords()
+	var dials atomic.Int32
+	var conns []*grpc.ClientConn
+	for range 200 {
+		dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(newHost(t))}}
+		conn, err := grpc.NewClient("passthrough:///"+p.host+":2379", grpc.WithTransportCredentials(insecure.NewCredentials()),
+			grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
+				dials.Add(1)
+				return dialer.DialContext(ctx, "tcp", address)
+			}))
+		must(t, err)
+		defer func() { _ = conn.Close() }()
+		p.succeed(grpc_health_v1.NewHealthClient(conn).Check(t.Context(), &grpc_health_v1.HealthCheckRequest{}))
+		conns = append(conns, conn)
+	}
+	var logins errgroup.Group
+	for _, conn := range conns {
+		logins.Go(func() error {
+			_, err := pb.NewAuthClient(conn).Authenticate(t.Context(), &pb.AuthenticateRequest{Name: "app", Password: "secret"})
+			return err
+		})
+	}
+	if err := logins.Wait(); err != nil || dials.Load() != 200 {
+		t.Errorf("200 clients have connected %d times, and a login has %v", dials.Load(), err)
+	}
 }

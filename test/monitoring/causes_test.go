@@ -79,6 +79,7 @@ var alertCauses = map[string][]series{
 		name:  `quorate_cluster_expiring_client_certificate_timestamp_seconds{namespace="apps", name="demo", user="traefik", address="10.0.0.5"}`,
 		start: 29 * day, isTimestamp: true,
 	}},
+	"QuorateCARotation":    {{name: "quorate_cluster_ca_rotation_deadline_timestamp_seconds" + clusterLabels, start: day, isTimestamp: true}},
 	"QuorateDiskSlow":      {{name: bucketName("etcd_disk_wal_fsync_duration_seconds", "0.128"), step: 50}},
 	"QuorateNetworkSlow":   {{name: bucketName("etcd_network_peer_round_trip_time_seconds", "0.0512"), step: 50}},
 	"QuorateLeaderChanges": {{name: "etcd_server_leader_changes_seen_total" + memberLabels, step: 1}},

@@ -267,6 +267,17 @@ spec:
       for: 5m
       labels:
         severity: warning
+    - alert: QuorateCARotation
+      annotations:
+        description: Before {{ $value | humanizeTimestamp }}, restart the clients
+          that read their Secret only at startup.
+        runbook_url: https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#quoratecarotation
+        summary: The CAs of etcd cluster {{ $labels.namespace }}/{{ $labels.name }}
+          are being rotated.
+      expr: quorate_cluster_ca_rotation_deadline_timestamp_seconds
+      for: 5m
+      labels:
+        severity: warning
     - alert: QuorateDiskSlow
       annotations:
         description: One write in a hundred takes {{ $value | humanizeDuration }}

@@ -25,12 +25,18 @@ const (
 
 // The limits for clients that have shown neither a certificate nor a valid token.
 const (
-	maxAnonymousConns    = 128
+	// maxAnonymousConns applies to each address, and to all connections that are sending more than a login.
+	maxAnonymousConns = 128
+	// The connections of all addresses may be many more. After a restart, gRPC clients reconnect without a request, and one that is
+	// closed reconnects at once. Each takes less than half of memoryPerAnonymousConn, and a tenth while it is idle.
+	maxTotalAnonymousConns = 4096
+	memoryPerAnonymousConn = 1 << 20
+
 	maxAnonymousRequests = 16
 	// maxAnonymousBytes is how much a connection may send while such requests are running. gRPC reads a whole message before
 	// any interceptor can refuse it.
 	maxAnonymousBytes = 64 << 10
-	// maxAnonymousRead limits the requests that can be refused before their client has to read the responses.
+	// maxAnonymousRead limits the requests that can be refused before their client has to read the responses. It fits a login.
 	maxAnonymousRead = 4 << 10
 	// maxStall is how long a connection may be over a limit before it is closed.
 	maxStall          = 5 * time.Second
@@ -52,9 +58,10 @@ type Conn struct {
 	user    atomic.Pointer[string] // nil until a request was served
 	drained atomic.Bool
 
-	mu                sync.Mutex // orders the changes of admission, limited and closed
+	mu                sync.Mutex // orders the changes of admission, limited, sending and closed
 	admission         atomic.Int32
 	limited           atomic.Bool
+	sending           bool // counted in Table.sending
 	closed            bool
 	anonymousRequests atomic.Int32
 	anonymousBytes    atomic.Int64
@@ -83,6 +90,11 @@ func (c *Conn) IsPlaintext() bool { return c != nil && c.plaintext }
 
 // HasCertificate reports whether the client has presented a verified certificate. The receiver may be nil.
 func (c *Conn) HasCertificate() bool { return c != nil && c.certificate != nil }
+
+// MayOmitLogin reports whether the client is served while authentication is off. It returns false for nil.
+func (c *Conn) MayOmitLogin() bool {
+	return c != nil && (c.certificate != nil || c.table.admit(c.plaintext) == AdmitAll)
+}
 
 // Admission returns the admission at the last read or write.
 func (c *Conn) Admission() Admission { return Admission(c.admission.Load()) }
@@ -128,6 +140,26 @@ func (c *Conn) setLimitedLocked(limited bool) {
 	default:
 		c.table.anonymous.Untrack(c.Conn)
 	}
+	c.updateSendingLocked()
+}
+
+func (c *Conn) updateSending() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.updateSendingLocked()
+}
+
+// updateSendingLocked counts the connection among the expensive ones while it holds more than a login.
+func (c *Conn) updateSendingLocked() {
+	switch sending := !c.closed && c.limited.Load() && c.anonymousBytes.Load() > maxAnonymousRead; {
+	case sending == c.sending:
+	case sending:
+		c.sending = true
+		c.table.sending.Track(context.Background(), c.Conn)
+	default:
+		c.sending = false
+		c.table.sending.Untrack(c.Conn)
+	}
 }
 
 // BeginAnonymousRequest counts a request without a valid token until end is called. It returns nil if there are too many.
@@ -135,6 +167,7 @@ func (c *Conn) BeginAnonymousRequest() (end func()) {
 	end = func() {
 		if c.anonymousRequests.Add(-1) == 0 {
 			c.anonymousBytes.Store(0)
+			c.updateSending()
 		}
 	}
 	if c.anonymousRequests.Add(1) > maxAnonymousRequests {
@@ -158,6 +191,7 @@ func (c *Conn) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
 	if c.anonymousRequests.Load() > 0 {
 		c.anonymousBytes.Add(int64(n))
+		c.updateSending()
 	}
 	if !c.updateAdmission() {
 		return 0, net.ErrClosed
@@ -205,6 +239,7 @@ func (c *Conn) Close() error {
 	c.mu.Lock()
 	wasClosed := c.closed
 	c.closed = true
+	c.updateSendingLocked()
 	c.mu.Unlock()
 	if !wasClosed {
 		c.table.remove(c)

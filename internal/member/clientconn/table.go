@@ -19,7 +19,8 @@ import (
 // Table holds the connections of one client port. It is safe for concurrent use.
 type Table struct {
 	admit     func(plaintext bool) Admission
-	anonymous bounds.ConnLimiter
+	anonymous bounds.ConnLimiter // connections that have not logged in
+	sending   bounds.ConnLimiter // those of them that hold more than a login
 
 	mu     sync.RWMutex
 	lastID uint64
@@ -28,9 +29,13 @@ type Table struct {
 }
 
 // NewTable returns an empty table. admit returns the current Admission of clients without a certificate. It is called for each
-// of their reads and writes, so it must not block.
-func NewTable(admit func(plaintext bool) Admission) *Table {
-	return &Table{admit: admit, anonymous: bounds.ConnLimiter{Max: maxAnonymousConns}, open: map[string]*Conn{}, recent: map[client]time.Time{}}
+// of their reads and writes, so it must not block. memoryLimit is that of the process, in bytes.
+func NewTable(admit func(plaintext bool) Admission, memoryLimit int64) *Table {
+	total := int(max(maxAnonymousConns, min(maxTotalAnonymousConns, memoryLimit/memoryPerAnonymousConn)))
+	return &Table{
+		admit: admit, open: map[string]*Conn{}, recent: map[client]time.Time{},
+		anonymous: bounds.ConnLimiter{Max: total, MaxPerAddress: maxAnonymousConns}, sending: bounds.ConnLimiter{Max: maxAnonymousConns},
+	}
 }
 
 // Wrap returns the Conn for an accepted connection, before its TLS handshake.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -37,7 +38,7 @@ func admitUsers(bool) Admission { return AdmitUsers }
 // TestReportForgets verifies that a short connection is reported for a while, and a long one only until it is closed or drained.
 func TestReportForgets(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		table := NewTable(admitUsers)
+		table := NewTable(admitUsers, 1<<30)
 		require := func(plaintext, certificates int) {
 			t.Helper()
 			if got := table.Report(time.Now()); len(got.Plaintext) != plaintext || len(got.Certificates) != certificates {
@@ -63,7 +64,7 @@ func TestReportForgets(t *testing.T) {
 
 // TestReportIsBounded verifies that the many addresses of one user do not hide another user.
 func TestReportIsBounded(t *testing.T) {
-	table := NewTable(admitUsers)
+	table := NewTable(admitUsers, 1<<30)
 	for i := range byte(100) {
 		c, _ := connect(table, i, nil)
 		c.SetUser("a")
@@ -83,7 +84,7 @@ func TestReportIsBounded(t *testing.T) {
 func TestClientThatDoesNotRead(t *testing.T) {
 	for _, loggedIn := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
-			c, client := connect(NewTable(admitUsers), 1, nil)
+			c, client := connect(NewTable(admitUsers, 1<<30), 1, nil)
 			defer func() { _ = c.Close() }()
 			if loggedIn {
 				c.SetUser("app")
@@ -95,5 +96,31 @@ func TestClientThatDoesNotRead(t *testing.T) {
 				t.Errorf("logged in: %t, but the read has %v", loggedIn, err)
 			}
 		})
+	}
+}
+
+// TestAnonymousConnections verifies how many connections stay open before a login, if they come from 250 addresses.
+func TestAnonymousConnections(t *testing.T) {
+	for name, c := range map[string]struct {
+		memoryLimit int64
+		sentBytes   int
+		wantOpen    int
+	}{
+		"logins":            {memoryLimit: 1 << 30, sentBytes: 200, wantOpen: 500},
+		"little memory":     {memoryLimit: 256 << 20, sentBytes: 200, wantOpen: 256},
+		"more than a login": {memoryLimit: 1 << 30, sentBytes: 2 * maxAnonymousRead, wantOpen: maxAnonymousConns},
+	} {
+		table := NewTable(admitUsers, c.memoryLimit)
+		var clients []net.Conn
+		for i := range 500 {
+			conn, client := connect(table, byte(i%250), nil)
+			conn.BeginAnonymousRequest()
+			go func() { _, _ = client.Write(make([]byte, c.sentBytes)) }()
+			_, _ = io.ReadFull(conn, make([]byte, c.sentBytes))
+			clients = append(clients, client)
+		}
+		if open := len(slices.DeleteFunc(clients, func(client net.Conn) bool { return client.SetDeadline(time.Time{}) != nil })); open != c.wantOpen {
+			t.Errorf("%s: %d connections are open, want %d", name, open, c.wantOpen)
+		}
 	}
 }

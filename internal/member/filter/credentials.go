@@ -32,8 +32,8 @@ type caller struct {
 	hasToken bool
 	// authenticated is true if authentication is on and name is a user.
 	authenticated bool
-	// refusal says why the caller has no user although authentication is on. It is etcd's own error, because clients decide
-	// by it whether to log in again.
+	// refusal says why the caller has no user although it needs one. While authentication is on, it is etcd's own error, because
+	// clients decide by it whether to log in again.
 	refusal error
 }
 
@@ -47,7 +47,9 @@ func (f *Filter) identify(ctx context.Context, method string) caller {
 	}
 	c := caller{conn: f.conns.Find(ctx), commonName: commonName, name: commonName}
 	if !f.etcd.AuthStore().IsAuthEnabled() {
-		c.isRoot = true
+		if c.isRoot = c.conn.MayOmitLogin(); !c.isRoot { // The request may have been read while authentication was still on.
+			c.refusal = errAuthOff
+		}
 		return c
 	}
 	switch token, hasToken := tokenOf(ctx); {
@@ -184,7 +186,7 @@ func (f *Filter) checkCredentials(r *request) error {
 		return nil
 	}
 	r.caller.conn.RequireLogin()
-	if r.method == watchMethod && status.Code(refusal) != codes.Unavailable {
+	if r.method == watchMethod && status.Code(refusal) != codes.Unavailable && !errors.Is(refusal, errAuthOff) {
 		return nil // etcd refuses each watch in a response, and clients look there for the reason to log in again.
 	}
 	return refusal

@@ -8,6 +8,6 @@
 //
 // The filter also answers logins, with tokens of its own (login.go). etcd sees only the name of a verified user.
 //
-// "Root" is a user with etcd's role root, and every caller while authentication is off.
+// "Root" is a user with etcd's role root, and every admitted caller while authentication is off.
 // See docs/decisions/0076-request-filter.md.
 package filter

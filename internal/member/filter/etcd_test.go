@@ -36,6 +36,22 @@ type filteredEtcd struct {
 	conn *grpc.ClientConn
 }
 
+// plaintextListener adds its connections to a table, as the client port does.
+type plaintextListener struct {
+	net.Listener
+	conns *clientconn.Table
+}
+
+func (l plaintextListener) Accept() (net.Conn, error) {
+	accepted, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	conn := l.conns.Wrap(accepted)
+	l.conns.Establish(conn, nil)
+	return conn, nil
+}
+
 // startRaceHook ignores the panic of an election that coincides with the end of the replay (docs/limits.md). No request
 // causes it, but the short ticks of runEtcd make it likely. The check that fails is needless with one member.
 type startRaceHook struct{}
@@ -69,13 +85,14 @@ func runEtcd(t *testing.T, dir string, use func(filteredEtcd)) {
 		time.Sleep(time.Millisecond)
 	}
 
-	f := New(e.Server, Config{Member: healthyMember{}, Conns: clientconn.NewTable(nil), TokenKey: []byte("key")})
+	conns := clientconn.NewTable(func(bool) clientconn.Admission { return clientconn.AdmitAll }, 0)
+	f := New(e.Server, Config{Member: healthyMember{}, Conns: conns, TokenKey: []byte("key")})
 	server := v3rpc.Server(e.Server, nil, func(ctx context.Context, message any, info *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
 		return f.ServeUnary(ctx, info.FullMethod, message, next)
 	}, append(f.ServerOptions(), grpc.ChainStreamInterceptor(f.ServeStream), grpc.WaitForHandlers(true))...)
 	f.RegisterLockServices(server)
 	listener := bufconn.Listen(64 << 10)
-	go func() { _ = server.Serve(listener) }()
+	go func() { _ = server.Serve(plaintextListener{listener, conns}) }()
 	defer server.Stop()
 	conn, err := grpc.NewClient("passthrough:///etcd", grpc.WithTransportCredentials(insecure.NewCredentials()),
 		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return listener.DialContext(ctx) }))

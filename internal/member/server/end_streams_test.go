@@ -12,6 +12,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
+
+	"github.com/quorate/quorate/internal/member/clientconn"
 )
 
 // followerLeaseServer renews a lease with the delay of a follower, which must ask the leader.
@@ -79,20 +81,30 @@ func TestLateWatchCanResume(t *testing.T) {
 	cancel()
 	fakeServer := grpc.NewServer(endStreams(canceledCtx))
 	pb.RegisterWatchServer(fakeServer, &lateWatchServer{})
-	watchUntilUnavailable(t, fakeServer, 1)
+	conns := clientconn.NewTable(func(bool) clientconn.Admission { return clientconn.AdmitAll }, 0)
+	watchUntilUnavailable(t, fakeServer, conns, 1)
 
 	s := startSingleMember(t)
-	watchUntilUnavailable(t, s.newGRPCServer(canceledCtx), 500)
+	watchUntilUnavailable(t, s.newGRPCServer(canceledCtx), conns, 500)
 }
 
 // watchUntilUnavailable starts the given number of watches from each of eight clients, and requires that all end with
 // Unavailable.
-func watchUntilUnavailable(t *testing.T, server *grpc.Server, watches int) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
+func watchUntilUnavailable(t *testing.T, server *grpc.Server, conns *clientconn.Table, watches int) {
+	listener := newChanListener()
 	go func() { _ = server.Serve(listener) }()
 	defer server.Stop()
-	conn, err := grpc.NewClient(listener.Addr().String(), grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy())
+	direct, err := net.Listen("tcp", "127.0.0.1:0") // An in-process connection would count as the JSON gateway's.
+	must(t, err)
+	defer func() { _ = direct.Close() }()
+	go func() {
+		for accepted, err := direct.Accept(); err == nil; accepted, err = direct.Accept() {
+			conn := conns.Wrap(accepted)
+			conns.Establish(conn, nil)
+			listener.deliver(conn)
+		}
+	}()
+	conn, err := grpc.NewClient(direct.Addr().String(), grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy())
 	must(t, err)
 	defer func() { _ = conn.Close() }()
 	create := &pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: &pb.WatchCreateRequest{Key: []byte("k")}}}

@@ -11,6 +11,7 @@ import (
 	"go.uber.org/zap"
 	"golang.org/x/sync/semaphore"
 
+	"github.com/quorate/quorate/internal/lib/cgroup"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/clientconn"
 	"github.com/quorate/quorate/internal/member/etcdline"
@@ -84,7 +85,7 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 		port.shutdown(0)
 		return nil, fmt.Errorf("start etcd: %w", err)
 	}
-	s.startTime, s.conns = time.Now(), clientconn.NewTable(s.admitWithoutCertificate)
+	s.startTime, s.conns = time.Now(), clientconn.NewTable(s.admitWithoutCertificate, cgroup.MemoryLimit())
 	s.filter = filter.New(s.Server, filter.Config{Member: s, Conns: s.conns, TokenKey: tokenKey, TokenTTL: config.tokenTTL()})
 	s.startVolumeMonitor(maxWALs, log)
 	s.hashes.load(volume.Layout(config.Dir), etcd.ClusterID(s.Server.Cluster().ID()), s.ID(), log)

@@ -76,7 +76,7 @@ func describePlaintext(v View) string {
 	case v.Desired.Plaintext == "":
 		return risk + " That ends once all members have restarted with spec.tls.plaintext: Never."
 	case len(clients) == 0:
-		return risk + " No client uses that now. To close it, set spec.tls.plaintext to Never."
+		return risk + " No such client has sent a request recently. To close it, set spec.tls.plaintext to Never."
 	default:
 		return fmt.Sprintf("%s In use by %s. Once they use TLS, set spec.tls.plaintext to Never.", risk, joinClients(clients))
 	}
@@ -91,7 +91,7 @@ func clientCertificateCondition(v View) (metav1.Condition, bool) {
 		}
 		return fmt.Sprintf("%s, whose certificate %s %s", describeClient(c.User, c.Address), verb, time.Unix(c.NotAfter, 0).UTC().Format(time.RFC3339))
 	})
-	next := "Restart these clients, so that they read their Secrets again. To need that less often, set spec.validity of their EtcdUsers."
+	next := "Restart these clients, so that they read their Secrets again. To need that less often, give each an EtcdUser with a long spec.validity."
 	if v.Observation.Certificates.UsesSecretRefs {
 		next = "Renew these certificates, and restart the clients."
 	}
