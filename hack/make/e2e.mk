@@ -213,7 +213,7 @@ BENCH_RESULTS ?= dist/bench
 BENCH_DATABASE_MIB ?= 1024
 
 # The result files of end-to-end tests that the selected benchmarks need.
-bench_told := $(foreach test,crashsweep.json forcedelete.jsonl,$(if $(BENCH_ONLY),$(if $(findstring $(basename $(test)),$(BENCH_ONLY)),$(test)),$(test)))
+bench_told := $(foreach test,crashsweep.json forcedelete.jsonl applications.json,$(if $(BENCH_ONLY),$(if $(findstring $(basename $(test)),$(BENCH_ONLY)),$(test)),$(test)))
 
 # The fleet grows through the sizes in CLUSTERS. FLEET_BASELINE is another operator binary to measure on the same fleet.
 CLUSTERS ?= 1000
@@ -244,7 +244,7 @@ bench: bin/kubectl-quorate ## Measure creation, puts, steady-state writes, memor
 	@bin/bench --kubeconfig "$(CLUSTER_STATE)/kubeconfig" --runs $(BENCH_RUNS) --rounds $(BENCH_ROUNDS) --only "$(BENCH_ONLY)" \
 		--sizes "$(BENCH_SIZES)" --operations "$(BENCH_OPERATIONS)" --results "$(BENCH_RESULTS)" --database $(BENCH_DATABASE_MIB) \
 		--load-image "$(LOAD_IMAGE)" --client-image quorate.dev/e2e-client:e2e --crashsweep $(images_dir)/crashsweep.json --forcedelete $(images_dir)/forcedelete.jsonl \
-		--etcd-image "$(BENCH_ETCD_IMAGE)" --peer-image "$(BENCH_PEER_IMAGE)" --etcd-version "$(ETCD_VERSION)" $(fleet_flags)
+		--applications $(images_dir)/applications.json --etcd-image "$(BENCH_ETCD_IMAGE)" --peer-image "$(BENCH_PEER_IMAGE)" --etcd-version "$(ETCD_VERSION)" $(fleet_flags)
 
 .PHONY: bench-load
 bench-load: bin/helm e2e-install load-image-load $(images_dir)/bench-etcd.tar $(images_dir)/bench-peer.tar $(bench_told:%=$(images_dir)/%)
@@ -260,6 +260,10 @@ $(images_dir)/crashsweep.json: $(images_dir)/bin/operator-faults | e2e-install
 # Runs four force deletions ten times, which takes about 15 minutes.
 $(images_dir)/forcedelete.jsonl: FORCE | e2e-install
 	-@$(MAKE) soak-forced
+
+$(images_dir)/applications.json: FORCE
+	@rm -f $@
+	-@$(MAKE) test-applications
 
 # Upstream etcd, as the control plane runs it. The image is always rebuilt, which is harmless because the build is reproducible.
 $(images_dir)/bench-etcd.tar: FORCE | local-binaries

@@ -30,7 +30,7 @@ test-ci: ## Run CI's additional stages: linters, API tests, simulator, the page 
 .PHONY: test-all
 test-all: ## Run every stage at full length; needs root
 	@$(call run_stages,test-programs lint test-simulator test-race test-unit test-fleet test-page test-embedded test-embedded-nodes test-robustness \
-		"test-docs e2e-serial | test-api test-api-oldest test-manifests test-stores test-kubernetes-storage test-lines test-release" e2e-parallel)
+		test-applications "test-docs e2e-serial | test-api test-api-oldest test-manifests test-stores test-kubernetes-storage test-lines test-release" e2e-parallel)
 
 # Binaries that concurrent stages would otherwise build or install twice.
 .PHONY: test-programs

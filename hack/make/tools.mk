@@ -13,6 +13,7 @@ PROMETHEUS_VERSION := 2.34.0
 REDIS_VERSION := 8.8.0
 SEAWEEDFS_VERSION := 4.18
 SYFT_VERSION := v1.44.0
+TRAEFIK_VERSION := 3.7.1
 
 golangci_lint := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)
 gotestsum := bin/gotestsum-$(GOTESTSUM_VERSION)
@@ -54,6 +55,11 @@ bin/.argocd/crds:
 	rm -rf $(@D) && "$$conda" create -y -q -p "$(CURDIR)/$(@D)" --override-channels -c conda-forge argocd-cli==$(ARGOCD_VERSION) redis-server==$(REDIS_VERSION)
 	@module=github.com/argoproj/argo-cd/v3@v$(ARGOCD_VERSION); GOWORK=off go -C / mod download $$module && \
 		cp -r --no-preserve=mode "$$(go env GOMODCACHE)/$$module/manifests/crds" $@
+
+bin/.traefik/bin/traefik:
+	@conda=$$(command -v micromamba || command -v mamba || command -v conda) || \
+		{ echo "The tests need Traefik from conda-forge. Install micromamba, mamba or conda." >&2; exit 1; }; \
+	"$$conda" create -y -q -p "$(CURDIR)/bin/.traefik" --override-channels -c conda-forge traefik==$(TRAEFIK_VERSION) || { rm -rf bin/.traefik; exit 1; }
 
 bin/actionlint:
 	@$(call install_tool,actionlint,github.com/rhysd/actionlint/cmd/actionlint,$(ACTIONLINT_VERSION))
@@ -116,9 +122,9 @@ dist/fake-gcs-server: FORCE
 	$(call images_build,github.com/fsouza/fake-gcs-server,,hack/tools)
 
 # The lock file is the target, and is marked as up to date only after npm has installed the packages.
-dist/azurite/package-lock.json: hack/tools/azurite/package.json hack/tools/azurite/package-lock.json
+dist/azurite/package-lock.json dist/etcd3/package-lock.json: dist/%/package-lock.json: hack/tools/%/package.json hack/tools/%/package-lock.json
 	@mkdir -p $(@D)
-	@cp hack/tools/azurite/package.json hack/tools/azurite/package-lock.json $(@D)/
+	@cp $^ $(@D)/
 	@touch -d @0 $@
 	@cd $(@D) && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error
 	@touch $@

@@ -16,7 +16,8 @@ import (
 // options holds the command-line flags.
 type options struct {
 	kubeconfig, loadImage, clientImage, etcdImage, peerImage, etcdVersion string
-	crashSweepFile, forceDeleteFile, plugin, etcdctl, backup              string
+	crashSweepFile, forceDeleteFile, applicationsFile                     string
+	plugin, etcdctl, backup                                               string
 	runs, rounds, databaseMiB, explorerKeys                               int
 	idleDuration                                                          time.Duration
 	selectedNames                                                         []string
@@ -47,6 +48,7 @@ func main() {
 	flag.StringVar(&o.etcdVersion, "etcd-version", "", "etcd release of both")
 	flag.StringVar(&o.crashSweepFile, "crashsweep", "", "file with the figures of the last crash sweep")
 	flag.StringVar(&o.forceDeleteFile, "forcedelete", "", "file with the results of force deletions")
+	flag.StringVar(&o.applicationsFile, "applications", "", "file with the figures of TestApplications")
 	flag.StringVar(&o.plugin, "plugin", "bin/kubectl-quorate", "the plugin's binary")
 	flag.StringVar(&o.etcdctl, "etcdctl", "bin/bench-etcdctl", "the binary of plain etcdctl")
 	flag.StringVar(&o.backup, "backup", "bin/bench-backup", "the binary of cmd/backup")
@@ -83,7 +85,7 @@ func (b *bench) measurements() []measurement {
 		{"plaintext", b.measurePlaintextPuts}, {"install", b.measureInstall},
 		{"scale", b.measureScale}, {"replace", b.measureReplace}, {"rollout", b.measureRollout}, {"backup", b.measureBackup}, {"users", b.measureUsers},
 		{"writes", b.measureBackupDisturbance}, {sizeMeasurement, b.measureSizes},
-		{"simulator", b.measureSimulator}, {"crashsweep", b.measureSweep}, {"forcedelete", b.measureForceDelete},
+		{"simulator", b.measureSimulator}, {"crashsweep", b.measureSweep}, {"forcedelete", b.measureForceDelete}, {"applications", b.measureApplications},
 		{gatewayMeasurement, b.measureGateway}, {neighbourMeasurement, b.measureNeighbour}, {archiveMeasurement, b.measureArchive},
 		{explorerMeasurement, b.measureExplorer}, {fleetMeasurement, b.options.fleet.measure}, {soakMeasurement, b.measureSoak},
 	}

@@ -21,11 +21,11 @@ import (
 )
 
 // TestAPISIX verifies the requests that APISIX sends, with the EtcdUser of docs/client-examples.md. One
-// watch reports all changes. After the member restarts, a new watch resumes at the last revision.
+// watch reports all changes. After the member restarts, the token is still valid, and a new watch resumes at the last revision.
 func TestAPISIX(t *testing.T) {
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 1, withAuth(v1alpha1.AuthEnabled))
-	c.applyText(readCodeBlock(t, clientsPage, "apisix-user"))
+	c.create(readClientRow(t, "APISIX").newUser(t, "apisix", true))
 	user := c.waitForUser("apisix")
 	a := user.newAPISIXClient()
 	if _, err := a.post("/kv/range", newRangeRequest("/apisix/routes")); err == nil || !strings.Contains(err.Error(), "user name is empty") {
@@ -63,10 +63,6 @@ func TestAPISIX(t *testing.T) {
 	oldToken := a.token
 	a = user.newAPISIXClient()
 	a.token = oldToken
-	if _, err := a.post("/kv/range", newRangeRequest("/apisix/routes")); err == nil || !strings.Contains(err.Error(), "invalid auth token") {
-		t.Errorf("docs/client-examples.md says that a member forgets its tokens when it restarts: %v", err)
-	}
-	a.authenticate()
 	a.mustPost("/kv/deleterange", jsonObject{"key": b64("/apisix/routes/1")})
 	a.watch("/apisix/", lastRevision).expectEvent("/apisix/routes/1", "")
 }
@@ -95,8 +91,10 @@ type gatewayResponse struct {
 	Kvs       []keyValue
 	Succeeded bool
 	Result    struct {
-		TTL    string
-		Events []struct {
+		TTL          string
+		Canceled     bool
+		CancelReason string `json:"cancel_reason"`
+		Events       []struct {
 			Type string
 			Kv   keyValue
 		}
@@ -122,7 +120,15 @@ func (u *issuedUser) newAPISIXClient() *apisixClient {
 	c.t.Helper()
 	config, err := tlsConfigFromSecret(u.secret)
 	must(c.t, err)
-	address := c.portForward(c.memberName(0), clientPort)
+	return u.dialJSON(c.portForward(c.memberName(0), clientPort), config)
+}
+
+// dialJSON returns a client of the address. A nil config means plaintext.
+func (u *issuedUser) dialJSON(address string, config *tls.Config) *apisixClient {
+	c, scheme := u.c, "https://"
+	if config == nil {
+		scheme = "http://"
+	}
 	transport := &http.Transport{
 		TLSClientConfig: config,
 		TLSNextProto:    map[string]func(string, *tls.Conn) http.RoundTripper{}, // no HTTP/2
@@ -131,7 +137,7 @@ func (u *issuedUser) newAPISIXClient() *apisixClient {
 		},
 	}
 	c.t.Cleanup(transport.CloseIdleConnections)
-	return &apisixClient{t: c.t, user: u, host: "https://" + c.serviceHost() + ":2379", http: &http.Client{Transport: transport}}
+	return &apisixClient{t: c.t, user: u, host: scheme + c.serviceHost() + ":2379", http: &http.Client{Transport: transport}}
 }
 
 func (a *apisixClient) send(ctx context.Context, method, path string, body jsonObject) (io.ReadCloser, error) {
@@ -157,14 +163,18 @@ func (a *apisixClient) send(ctx context.Context, method, path string, body jsonO
 	if response.StatusCode >= 300 {
 		defer func() { _ = response.Body.Close() }()
 		text, err := io.ReadAll(response.Body)
-		return nil, fmt.Errorf("%s: %s %w", response.Status, text, err)
+		return nil, errors.Join(fmt.Errorf("%s: %s", response.Status, text), err)
 	}
 	return response.Body, nil
 }
 
 func (a *apisixClient) post(path string, body jsonObject) (gatewayResponse, error) {
+	return a.postContext(callContext(a.t), path, body)
+}
+
+func (a *apisixClient) postContext(ctx context.Context, path string, body jsonObject) (gatewayResponse, error) {
 	var got gatewayResponse
-	response, err := a.send(callContext(a.t), http.MethodPost, "/v3"+path, body)
+	response, err := a.send(ctx, http.MethodPost, "/v3"+path, body)
 	if err != nil {
 		return got, err
 	}

@@ -30,7 +30,7 @@ import (
 const clientsPage = "docs/client-examples.md"
 
 // mountPathPattern matches paths under /etcd, but not import paths that contain /etcd/.
-var mountPathPattern = regexp.MustCompile(`(^|[\s"=])/etcd/`)
+var mountPathPattern = regexp.MustCompile(`(^|[\s"'=])/etcd/`)
 
 // clientExample returns the named code block of clientsPage, with the Secret's mount path /etcd replaced by mountPath.
 func clientExample(t testing.TB, name, mountPath string) string {
@@ -57,6 +57,9 @@ func readCodeBlock(t testing.TB, path, name string) string {
 // localNode holds the IP address and the network namespace path of a node of the local Kubernetes cluster.
 type localNode struct{ address, netns string }
 
+// hostNode stands for a node of the embedded Kubernetes, whose pods and Services are on this host's loopback interface.
+var hostNode = localNode{"127.0.0.1", "/proc/self/ns/net"}
+
 var nodeLine = regexp.MustCompile(`(?m)^node-[1-9]\d* .* (\S+) +nsenter --net=(\S+)$`)
 
 func listLocalNodes(t testing.TB) []localNode {
@@ -78,12 +81,24 @@ type fakePod struct {
 	*cluster
 	localNode
 	dir string
+	// env holds additional environment variables of the commands, as NAME=VALUE.
+	env []string
 }
 
 func (c *cluster) newFakePod(node localNode) *fakePod {
 	c.t.Helper()
-	p := &fakePod{c, node, c.t.TempDir()}
+	p := &fakePod{cluster: c, localNode: node, dir: c.t.TempDir()}
 	must(c.t, os.Chmod(filepath.Dir(p.dir), 0o755)) // PostgreSQL does not run as root
+	hosts, err := os.ReadFile("/etc/hosts")
+	must(c.t, err)
+	if node == hostNode { // The embedded Kubernetes does not serve DNS on port 53, so resolv.conf cannot name its server.
+		ip, err := c.resolveService(callContext(c.t))
+		must(c.t, err)
+		p.writeFile("hosts", fmt.Sprintf("%s\n%s %s-client\n", hosts, ip, c.name))
+		p.writeResolvConf("cluster", node.address)
+		return p
+	}
+	p.writeFile("hosts", string(hosts))
 	dns := &corev1.Service{}
 	must(c.t, testEnv.Get(callContext(c.t), client.ObjectKey{Namespace: "kube-system", Name: "kube-dns"}, dns))
 	p.writeResolvConf("cluster", dns.Spec.ClusterIP)
@@ -132,6 +147,12 @@ func (c *cluster) clientSecret() map[string][]byte {
 // expiringClientSecret returns client Secret data whose certificate expires at the given time.
 func (c *cluster) expiringClientSecret(expiry time.Time) map[string][]byte {
 	c.t.Helper()
+	return c.issueClientSecret(pkix.Name{CommonName: "short-lived"}, expiry)
+}
+
+// issueClientSecret returns client Secret data with a new certificate from the cluster's client CA.
+func (c *cluster) issueClientSecret(subject pkix.Name, expiry time.Time) map[string][]byte {
+	c.t.Helper()
 	caSecret := &corev1.Secret{}
 	c.read(c.name+"-client-ca", caSecret)
 	signer, err := tls.X509KeyPair(caSecret.Data["tls.crt"], caSecret.Data["tls.key"])
@@ -139,7 +160,7 @@ func (c *cluster) expiringClientSecret(expiry time.Time) map[string][]byte {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	must(c.t, err)
 	leaf, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{
-		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "short-lived"},
+		SerialNumber: big.NewInt(1), Subject: subject,
 		NotBefore: time.Now().Add(-time.Minute), NotAfter: expiry,
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	}, signer.Leaf, key.Public(), signer.PrivateKey)
@@ -157,18 +178,22 @@ func (c *cluster) expiringClientSecret(expiry time.Time) map[string][]byte {
 // uses exec, so signals reach the command itself.
 func (p *fakePod) command(resolvConf string, args ...string) *exec.Cmd {
 	cmd := exec.Command("nsenter", append([]string{"--net=" + p.netns, "unshare", "--mount", "sh", "-c",
-		`mount --bind "$0" /etc/resolv.conf && exec "$@"`, filepath.Join(p.dir, resolvConf+".conf")}, args...)...)
+		`mount --bind "$0" /etc/resolv.conf && mount --bind "$HOME/hosts" /etc/hosts && exec "$@"`, filepath.Join(p.dir, resolvConf+".conf")}, args...)...)
 	// Do not inherit this machine's proxy and CA settings.
 	cmd.Env = []string{"HOME=" + p.dir, "PATH=" + filepath.Dir(testEnv.toolPath("etcdctl")) + ":" + os.Getenv("PATH")}
+	cmd.Env = append(cmd.Env, p.env...)
 	return cmd
 }
 
-// start runs a command until the test ends, and logs its output if the test fails.
+func (p *fakePod) logPath(name string) string { return filepath.Join(p.dir, name+".log") }
+
+// start runs a command in the fake pod's directory until the test ends, and logs its output if the test fails.
 func (p *fakePod) start(name string, args ...string) *exec.Cmd {
 	p.t.Helper()
-	log, err := os.Create(filepath.Join(p.dir, name+".log"))
+	log, err := os.Create(p.logPath(name))
 	must(p.t, err)
 	cmd := p.command("cluster", args...)
+	cmd.Dir = p.dir
 	cmd.Stdout, cmd.Stderr = log, log
 	must(p.t, cmd.Start())
 	p.t.Cleanup(func() {

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"net"
 	"os"
 	"path/filepath"
@@ -20,41 +19,33 @@ import (
 	"time"
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
-	clientv3 "go.etcd.io/etcd/client/v3"
-
-	"github.com/quorate/quorate/api/v1alpha1"
 )
+
+// patroniScope is the name of the PostgreSQL cluster in docs/client-examples.md.
+const patroniScope = "orders"
 
 // patroniTTL is how long a failed Patroni leader keeps its lock.
 const patroniTTL = 20 * time.Second
 
-// TestPatroni verifies that PostgreSQL under Patroni keeps its leader while every etcd member restarts. When the
-// leader is killed during a second rollout, the standby takes over with every acknowledged row. The failover takes
-// patroniTTL, or twice as long if etcd elects a new leader meanwhile, because that renews all leases.
+// TestPatroni verifies that the standby takes over with every acknowledged row if the PostgreSQL leader is killed during a rollout
+// of etcd. The failover takes patroniTTL, or twice as long if etcd elects a new leader meanwhile, because that renews all leases.
 func TestPatroni(t *testing.T) {
 	t.Parallel()
 	c := newNamespace(t).createReadyCluster("demo", 3)
 	nodes := map[string]*postgres{}
 	for i, node := range listLocalNodes(t)[:2] {
-		p := c.startPostgres(fmt.Sprintf("pg-%d", i), node, c.clientSecret())
+		pod := c.newFakePod(node)
+		pod.mountSecret(c.clientSecret())
+		p := pod.startPostgres(fmt.Sprintf("pg-%d", i), patroniScope, exampleLogin.ReplaceAllString(clientExample(t, "patroni", pod.secretDir()), ""))
 		nodes[p.name] = p
 	}
 	leader := nodes[c.waitForSyncStandby()]
 	w := leader.startRowWriter()
 	w.waitForWrites(10)
 
-	before, oldLock := c.identities(), c.readLeaderLock()
+	before := c.identities()
 	c.update(withSnapshotCount(5000))
-	c.waitForAllRestarted(before)
-	if current := c.readLeaderLock(); current != oldLock {
-		t.Fatalf("the leader's lock was lost while etcd's members restarted: it was %+v and is %+v", oldLock, current)
-	}
-
-	c.waitForSyncStandby()
-	w.waitForWrites(10)
-	before = c.identities()
-	c.update(withSnapshotCount(6000))
-	eventually(t, longTimeout, "the first member has restarted again", func(context.Context) error {
+	eventually(t, longTimeout, "the first member has restarted", func(context.Context) error {
 		if c.countRestarted(before) == 0 {
 			return errors.New("no member has restarted")
 		}
@@ -79,70 +70,37 @@ func TestPatroni(t *testing.T) {
 	c.waitForAllRestarted(before)
 }
 
-// TestPatroniUser verifies that Patroni takes and renews its lock with the EtcdUser of docs/client-examples.md, also while another
-// user is added. No member restarts, because Debian's Patroni cannot renew a lease after etcd has forgotten its token.
-func TestPatroniUser(t *testing.T) {
-	t.Parallel()
-	c := newNamespace(t).createReadyCluster("demo", 1, withAuth(v1alpha1.AuthEnabled))
-	c.applyText(readCodeBlock(t, clientsPage, "patroni-user"))
-	leader := c.startPostgres("pg-0", listLocalNodes(t)[0], c.waitForUser("patroni").secret.Data)
-	lock := c.readLeaderLock()
-	w := leader.startRowWriter()
-	c.create(c.newEtcdUser("other", v1alpha1.CredentialsCertificate, "/other/"))
-	c.waitForUser("other")
-
-	etcd, lastTTL := c.client(), int64(math.MaxInt64)
-	eventually(t, mediumTimeout, "Patroni renews its lease", func(ctx context.Context) error {
-		key, err := etcd.Get(ctx, "/service/orders/leader")
-		if err != nil || len(key.Kvs) == 0 {
-			return errors.Join(errors.New("the lock cannot be read"), err)
-		}
-		got, err := etcd.TimeToLive(ctx, clientv3.LeaseID(key.Kvs[0].Lease))
-		if err != nil || got.TTL > lastTTL {
-			return err
-		}
-		lastTTL = got.TTL
-		return fmt.Errorf("%d s are left", got.TTL)
-	})
-	w.waitForWrites(10)
-	if current := c.readLeaderLock(); current != lock {
-		t.Errorf("the leader's lock was %+v and is %+v", lock, current)
-	}
-}
-
 // postgres is one PostgreSQL instance that Patroni manages.
 type postgres struct {
 	*fakePod
-	psql    string
-	name    string
-	port    string
-	patroni *os.Process
+	psql       string
+	name       string
+	port       string
+	apiAddress string
+	patroni    *os.Process
 }
 
 // postgresPorts counts the ports in use, because parallel tests share the nodes.
 var postgresPorts atomic.Int32
 
-// startPostgres starts an instance on a node, configured as in docs/client-examples.md.
-func (c *cluster) startPostgres(name string, node localNode, secret map[string][]byte) *postgres {
-	c.t.Helper()
-	p := &postgres{fakePod: c.newFakePod(node), name: name}
-	p.mountSecret(secret)
+// startPostgres starts an instance of the PostgreSQL cluster scope. etcdSettings has one environment variable in each line.
+func (p *fakePod) startPostgres(name, scope, etcdSettings string) *postgres {
+	p.t.Helper()
+	pg := &postgres{fakePod: p, name: name}
+	p.env = regexp.MustCompile(`(?m)^PATRONI_.*$`).FindAllString(etcdSettings, -1)
 	binDirs, err := filepath.Glob("/usr/lib/postgresql/*/bin")
 	if err != nil || len(binDirs) == 0 {
-		c.t.Fatalf("there is no PostgreSQL below /usr/lib/postgresql: %v; make patroni installs it", err)
+		p.t.Fatalf("there is no PostgreSQL below /usr/lib/postgresql: %v; make patroni installs it", err)
 	}
-	p.psql = filepath.Join(binDirs[len(binDirs)-1], "psql") // the psql in PATH is a Perl wrapper
-	address := func() string { return net.JoinHostPort(node.address, strconv.Itoa(15432+int(postgresPorts.Add(1)))) }
-	apiAddress, sqlAddress := address(), address()
-	_, p.port, _ = net.SplitHostPort(sqlAddress)
-	login := ""
-	if password := secret["password"]; password != nil {
-		login = fmt.Sprintf("  username: %q\n  password: %q\n", secret["username"], password)
-	}
-	config := p.writeFile("patroni.yml", clientExample(c.t, "patroni.yml", p.secretDir())+login+strings.NewReplacer(
-		"NAME", name, "FOLDER", p.dir, "PROGRAMS", binDirs[len(binDirs)-1], "TTL", fmt.Sprint(patroniTTL.Seconds()),
-		"API", apiAddress, "SQL", sqlAddress).Replace(`
-scope: orders
+	pg.psql = filepath.Join(binDirs[len(binDirs)-1], "psql") // the psql in PATH is a Perl wrapper
+	address := func() string { return net.JoinHostPort(p.address, strconv.Itoa(15432+int(postgresPorts.Add(1)))) }
+	sqlAddress := address()
+	pg.apiAddress = address()
+	_, pg.port, _ = net.SplitHostPort(sqlAddress)
+	config := p.writeFile("patroni.yml", strings.NewReplacer(
+		"SCOPE", scope, "NAME", name, "FOLDER", p.dir, "PROGRAMS", binDirs[len(binDirs)-1], "TTL", fmt.Sprint(patroniTTL.Seconds()),
+		"API", pg.apiAddress, "SQL", sqlAddress).Replace(`
+scope: SCOPE
 name: NAME
 restapi: {listen: "API", connect_address: "API"}
 bootstrap:
@@ -158,10 +116,10 @@ postgresql:
   pg_hba: [local all all trust, host all all all trust, host replication all all trust]
   parameters: {unix_socket_directories: FOLDER, fsync: "off", shared_buffers: 16MB, max_connections: 20}
 `))
-	runCommand(c.t, "chown", "postgres", p.dir)
-	p.patroni = p.start(name, "setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups", "/usr/bin/patroni", config).Process
-	c.t.Cleanup(p.kill) // runs before the directory is removed
-	return p
+	runCommand(p.t, "chown", "postgres", p.dir)
+	pg.patroni = p.start(name, "setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups", "/usr/bin/patroni", config).Process
+	p.t.Cleanup(pg.kill) // runs before the directory is removed
+	return pg
 }
 
 // kill kills Patroni and PostgreSQL together, which simulates the loss of their machine.
@@ -200,7 +158,7 @@ func (p *postgres) startRowWriter() *rowWriter {
 	})
 	p.start("writer", "psql", "-h", p.dir, "-p", p.port, "-U", "postgres", "-qAtXf",
 		p.writeFile("rows.sql", "insert into rows default values returning n \\watch 0.05\n"))
-	return &rowWriter{p.t, filepath.Join(p.dir, "writer.log")}
+	return &rowWriter{p.t, p.logPath("writer")}
 }
 
 // ackedRows returns the numbers of the rows that PostgreSQL has acknowledged.
@@ -244,17 +202,17 @@ type leaderLock struct {
 	createRevision int64
 }
 
-func (c *cluster) readLeaderLock() leaderLock {
+func (c *cluster) readLeaderLock(scope string) leaderLock {
 	c.t.Helper()
-	kv := c.waitForPatroniKey("leader", "pg-")
+	kv := c.waitForPatroniKey(scope+"/leader", "")
 	return leaderLock{string(kv.Value), kv.CreateRevision}
 }
 
 // waitForSyncStandby waits until the leader has a synchronous standby, and returns the leader's name.
 func (c *cluster) waitForSyncStandby() string {
 	c.t.Helper()
-	c.waitForPatroniKey("sync", `"sync_standby":"pg-`)
-	return c.readLeaderLock().leader
+	c.waitForPatroniKey(patroniScope+"/sync", `"sync_standby":"pg-`)
+	return c.readLeaderLock(patroniScope).leader
 }
 
 // waitForPatroniKey waits until the value of a Patroni key contains the substring.
@@ -263,7 +221,7 @@ func (c *cluster) waitForPatroniKey(name, substring string) *mvccpb.KeyValue {
 	var kv *mvccpb.KeyValue
 	etcd := c.client()
 	eventually(c.t, longTimeout, "Patroni's key "+name+" has "+substring, func(ctx context.Context) error {
-		got, err := etcd.Get(ctx, "/service/orders/"+name)
+		got, err := etcd.Get(ctx, "/service/"+name)
 		if err != nil {
 			return err
 		}
