@@ -133,8 +133,7 @@ func TestLargeValuesOnFullVolume(t *testing.T) {
 
 	releaseFirst := full.fillVolume(180 << 20)
 	requireVolumeError(t, tryOp(ctx, direct, clientv3.OpPut("k", largeValue)), full)
-	response, err := (&http.Client{Transport: &http.Transport{DisableKeepAlives: true}}).Post(
-		full.config.ClientURL+"/v3/kv/put", "application/json", strings.NewReader(`{"key":"aw==","value":"`+largeValue+`"}`))
+	response, err := full.httpClients()["HTTP/1.1"].send(ctx, "/v3/kv/put", `{"key":"aw==","value":"`+largeValue+`"}`)
 	must(t, err)
 	must(t, response.Body.Close())
 	if response.StatusCode != http.StatusTooManyRequests {

@@ -176,7 +176,7 @@ func (a *application) startJSONClient() {
 	a.probeWatch(w.key, "%s", func(context.Context) (string, error) { return w.seen.Load().(string), nil })
 }
 
-// watchErrorLine reports an error inside a JSON watch's stream. etcd sends none when it stops, and lua-resty-etcd crashes on it.
+// watchErrorLine reports an error inside a JSON watch's stream. lua-resty-etcd crashes on it.
 const watchErrorLine = "the watch's stream has an error"
 
 // jsonWatcher follows one key through the JSON API.

@@ -19,7 +19,7 @@ import (
 )
 
 // pinnedEarlierCommit is the earlier build until there is a release.
-const pinnedEarlierCommit = "ae22d82422764141c5ba94dcbc8bf9b4a00ddc1e"
+const pinnedEarlierCommit = "dd5347113d949a9ab5f640ca3dbbc9f9660cd03e"
 
 const (
 	// earlierVersion starts the version that `make e2e-earlier` gives the earlier build.
