@@ -44,7 +44,7 @@ func TestGateway(t *testing.T) {
 	lines, wait := tlsCurl.watch()
 	tlsCluster.update(withSnapshotCount(5000))
 	remainder, err := io.ReadAll(lines)
-	if err != nil || !strings.Contains(string(remainder), "member is stopping") {
+	if err != nil || len(remainder) > 0 {
 		t.Errorf("the watch ended with %s %v", remainder, err)
 	}
 	if err := wait(); err != nil {
