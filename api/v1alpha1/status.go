@@ -137,10 +137,11 @@ type PlaintextClient struct {
 	User string `json:"user,omitempty"`
 
 	// The first eight IP addresses from which it connects.
+	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=8
 	// +kubebuilder:validation:items:MaxLength=64
 	// +listType=atomic
-	// +optional
+	// +required
 	Addresses []string `json:"addresses,omitempty"`
 }
 

@@ -4024,6 +4024,7 @@ spec:
                         maxLength: 64
                         type: string
                       maxItems: 8
+                      minItems: 1
                       type: array
                       x-kubernetes-list-type: atomic
                     user:
@@ -4031,6 +4032,8 @@ spec:
                         is off.
                       maxLength: 64
                       type: string
+                  required:
+                  - addresses
                   type: object
                 maxItems: 16
                 type: array

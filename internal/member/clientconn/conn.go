@@ -28,7 +28,7 @@ const (
 	// maxAnonymousConns applies to each address, and to all connections that are sending more than a login.
 	maxAnonymousConns = 128
 	// The connections of all addresses may be many more. After a restart, gRPC clients reconnect without a request, and one that is
-	// closed reconnects at once. Each takes less than half of memoryPerAnonymousConn, and a tenth while it is idle.
+	// closed reconnects at once. memoryPerAnonymousConn is twice the estimated buffers and goroutines of one with 16 logins.
 	maxTotalAnonymousConns = 4096
 	memoryPerAnonymousConn = 1 << 20
 
