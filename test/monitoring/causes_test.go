@@ -2,6 +2,8 @@
 
 package monitoring
 
+import "slices"
+
 // series is a Prometheus time series. Its value is start at first, and increases by step each minute.
 type series struct {
 	name        string
@@ -92,15 +94,11 @@ func bucketName(metric, le string) string {
 	return metric + `_bucket{namespace="apps", name="demo", member="demo-0", le="` + le + `"}`
 }
 
-// withOverrides returns a copy of healthySeries in which overrides replace the series of the same name.
+// withOverrides returns a copy of healthySeries with the overrides, which replace any series of the same name.
 func withOverrides(overrides []series) []series {
 	result := append([]series{}, healthySeries...)
 	for _, override := range overrides {
-		for i := range result {
-			if result[i].name == override.name {
-				result[i] = override
-			}
-		}
+		result = append(slices.DeleteFunc(result, func(s series) bool { return s.name == override.name }), override)
 	}
 	return result
 }
