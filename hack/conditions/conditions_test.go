@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/quorate/quorate/internal/backup/backupformat"
 )
 
 const repoRoot = "../.."
@@ -47,7 +49,8 @@ func TestReasonsAreDocumented(t *testing.T) {
 }
 
 // TestEveryReasonIsUsed verifies that non-test code uses every documented constant. The constants in api/reason have
-// no prefix, and unrelated identifiers share their names, so only references of the form reason.X count for them.
+// no prefix, and unrelated identifiers share their names, so only references of the form reason.X count for them. So do the
+// reasons of backupformat, which the operator converts.
 func TestEveryReasonIsUsed(t *testing.T) {
 	declaration, identifier := regexp.MustCompile(`^\t?(?:const )?(\w+)(?: +[\w.]+)? += "`), regexp.MustCompile(`(?:reason\.)?\w+`)
 	uses := map[string]int{}
@@ -74,7 +77,7 @@ func TestEveryReasonIsUsed(t *testing.T) {
 			if s.table != "" {
 				name = "reason." + name
 			}
-			if uses[name] <= 0 {
+			if uses[name] <= 0 && (s.table == "" || !backupformat.Reason(c.value).IsKnown()) {
 				t.Errorf("nothing uses %s: remove it", name)
 			}
 		}

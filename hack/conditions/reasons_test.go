@@ -34,10 +34,9 @@ func TestReasonsAreConstants(t *testing.T) {
 // TestJobReasonsAreMapped verifies that the operator knows every reason of a Job's containers, and lets a Job choose no other.
 func TestJobReasonsAreMapped(t *testing.T) {
 	reported := map[string]bool{}
-	for _, c := range mustParseConstants(t, "internal/backup/backupformat") {
-		if strings.HasSuffix(c.file, "/reason.go") {
-			reported[c.value] = true
-		}
+	const file = "internal/backup/backupformat/reason.go"
+	for _, declared := range regexp.MustCompile(`= declare\w+\("(\w+)"\)`).FindAllStringSubmatch(readFiles(t, file)[file], -1) {
+		reported[declared[1]] = true
 	}
 	for _, source := range readFiles(t, "internal/member/restore") {
 		for _, use := range regexp.MustCompile(`memberapi\.Reason(\w+)`).FindAllStringSubmatch(source, -1) {

@@ -1,21 +1,26 @@
 package backupformat
 
-// Reason is the cause of a failed backup operation. The member cannot import api/reason, which documents
-// each value under the same name. A new one also needs an entry in backupplan.JobReason.
+// Reason is the cause of a failed backup operation. api/reason documents each value under the same name.
+// This package cannot import it, because the member is built without the api module (docs/decisions/0038-api-module.md).
 type Reason string
 
 // ExitRefused is the exit code of a Job's process if a retry would fail in the same way.
 const ExitRefused = 3
 
-// IsPermanent reports whether every retry would fail in the same way until the user changes something.
-func (r Reason) IsPermanent() bool {
-	switch r {
-	case AccessDenied, BadCredentials, UntrustedCertificate, WrongBucket, StoreFull, ReadOnly, BadLocation, StoreRefused, ProxyDenied, DeletionRefused,
-		NotTrusted, NotArchived, CompetingTimelines, UnknownFormat, TooLarge, SourceRefused, DifferentClusters, UnsupportedEtcd, SnapshotRefused, BadKey:
-		return true
-	}
-	return false
+// isPermanent has an entry for each reason that is declared below.
+var isPermanent = map[Reason]bool{}
+
+func declarePermanent(r Reason) Reason { isPermanent[r] = true; return r }
+func declareRetryable(r Reason) Reason { isPermanent[r] = false; return r }
+
+// IsKnown reports whether r is declared here. The operator accepts no other reason from a Job.
+func (r Reason) IsKnown() bool {
+	_, isKnown := isPermanent[r]
+	return isKnown
 }
+
+// IsPermanent reports whether every retry would fail in the same way until the user changes something.
+func (r Reason) IsPermanent() bool { return isPermanent[r] }
 
 // IsPermanentForRestore is IsPermanent for a Job that reads a backup, and so cannot write a missing or damaged one again.
 func (r Reason) IsPermanentForRestore() bool {
@@ -33,61 +38,61 @@ func (r Reason) IsUnusableBackup() bool {
 }
 
 // Errors from a store.
-const (
-	NotFound             Reason = "NotFound"
-	ObjectExists         Reason = "ObjectExists"
-	AccessDenied         Reason = "AccessDenied"
-	BadCredentials       Reason = "BadCredentials"
-	NoIdentity           Reason = "NoIdentity"
-	UntrustedCertificate Reason = "UntrustedCertificate"
-	WrongBucket          Reason = "WrongBucket"
-	StoreFull            Reason = "StoreFull"
-	ReadOnly             Reason = "ReadOnly"
-	Unreachable          Reason = "Unreachable"
-	Interrupted          Reason = "Interrupted"
-	BadLocation          Reason = "BadLocation"
-	StoreRefused         Reason = "StoreRefused"
-	ProxyDenied          Reason = "ProxyDenied"
-	DeletionRefused      Reason = "DeletionRefused"
-	Unknown              Reason = "Unknown"
+var (
+	NotFound             = declareRetryable("NotFound")
+	ObjectExists         = declareRetryable("ObjectExists")
+	AccessDenied         = declarePermanent("AccessDenied")
+	BadCredentials       = declarePermanent("BadCredentials")
+	NoIdentity           = declareRetryable("NoIdentity")
+	UntrustedCertificate = declarePermanent("UntrustedCertificate")
+	WrongBucket          = declarePermanent("WrongBucket")
+	StoreFull            = declarePermanent("StoreFull")
+	ReadOnly             = declarePermanent("ReadOnly")
+	Unreachable          = declareRetryable("Unreachable")
+	Interrupted          = declareRetryable("Interrupted")
+	BadLocation          = declarePermanent("BadLocation")
+	StoreRefused         = declarePermanent("StoreRefused")
+	ProxyDenied          = declarePermanent("ProxyDenied")
+	DeletionRefused      = declarePermanent("DeletionRefused")
+	Unknown              = declareRetryable("Unknown")
 )
 
 // Problems with a snapshot or its keys.
-const (
-	Damaged  Reason = "Damaged"
-	TooLarge Reason = "TooLarge"
-	WrongKey Reason = "WrongKey"
-	BadKey   Reason = "BadKey"
+var (
+	Damaged  = declareRetryable("Damaged")
+	TooLarge = declarePermanent("TooLarge")
+	WrongKey = declareRetryable("WrongKey")
+	BadKey   = declarePermanent("BadKey")
 )
 
 // Other failures of a Job.
-const (
-	NoQuorum             Reason = "NoQuorum"
-	NoMember             Reason = "NoMember"
-	KeysDiffer           Reason = "KeysDiffer"
-	SnapshotFailed       Reason = "SnapshotFailed"
-	WrongCluster         Reason = "WrongCluster"
-	DifferentClusters    Reason = "DifferentClusters"
-	UnsupportedEtcd      Reason = "UnsupportedEtcd"
-	SourceRefused        Reason = "SourceRefused"
-	NameTaken            Reason = "NameTaken"
-	BrokenManifest       Reason = "BrokenManifest"
-	UnknownFormat        Reason = "UnknownFormat"
-	NoBackup             Reason = "NoBackup"
-	CompetingTimelines   Reason = "CompetingTimelines"
-	NotArchived          Reason = "NotArchived"
-	NotTrusted           Reason = "NotTrusted"
-	SnapshotRefused      Reason = "SnapshotRefused"
-	SnapshotNotDelivered Reason = "SnapshotNotDelivered"
-	DiskFailed           Reason = "DiskFailed"
-	BadRequest           Reason = "BadRequest"
-	TimedOut             Reason = "TimedOut"
-	Failed               Reason = "Failed"
+var (
+	NoQuorum             = declareRetryable("NoQuorum")
+	NoMember             = declareRetryable("NoMember")
+	KeysDiffer           = declareRetryable("KeysDiffer")
+	SnapshotFailed       = declareRetryable("SnapshotFailed")
+	WrongCluster         = declareRetryable("WrongCluster")
+	DifferentClusters    = declarePermanent("DifferentClusters")
+	UnsupportedEtcd      = declarePermanent("UnsupportedEtcd")
+	SourceRefused        = declarePermanent("SourceRefused")
+	NameTaken            = declareRetryable("NameTaken")
+	BrokenManifest       = declareRetryable("BrokenManifest")
+	UnknownFormat        = declarePermanent("UnknownFormat")
+	NoBackup             = declareRetryable("NoBackup")
+	CompetingTimelines   = declarePermanent("CompetingTimelines")
+	NotArchived          = declarePermanent("NotArchived")
+	NotTrusted           = declarePermanent("NotTrusted")
+	SnapshotRefused      = declarePermanent("SnapshotRefused")
+	SnapshotNotDelivered = declareRetryable("SnapshotNotDelivered")
+	DiskFailed           = declareRetryable("DiskFailed")
+	BadRequest           = declareRetryable("BadRequest")
+	TimedOut             = declareRetryable("TimedOut")
+	Failed               = declareRetryable("Failed")
 )
 
 // Failures of the archiver.
-const (
-	ArchiveRefused  Reason = "ArchiveRefused"
-	ArchiveDiverged Reason = "ArchiveDiverged"
-	ClockSkew       Reason = "ClockSkew"
+var (
+	ArchiveRefused  = declareRetryable("ArchiveRefused")
+	ArchiveDiverged = declareRetryable("ArchiveDiverged")
+	ClockSkew       = declareRetryable("ClockSkew")
 )

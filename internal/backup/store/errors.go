@@ -12,7 +12,7 @@ import (
 type Reason = backupformat.Reason
 
 // These are the reasons that a store returns. Package backupformat documents them.
-const (
+var (
 	NotFound             = backupformat.NotFound
 	Exists               = backupformat.ObjectExists
 	AccessDenied         = backupformat.AccessDenied
