@@ -77,6 +77,16 @@ func (x Index) Continue(base backupformat.Manifest, exclude []string) (connected
 	return connected, later[len(connected):]
 }
 
+// CheckLink returns a *SegmentError if the index lacks the segment with the key previous, which the named one continues.
+// Runs cannot show that, because a change of users or roles has no revision. A predecessor from before the base is not needed.
+func (x Index) CheckLink(name backupformat.SegmentName, previous string, base backupformat.Manifest) error {
+	n, isLinked := backupformat.ParseSegmentKey(previous)
+	if _, found := slices.BinarySearchFunc(x, n, backupformat.SegmentName.Compare); found || !isLinked || !Follows(n, base) {
+		return nil
+	}
+	return &SegmentError{name, backupformat.NotArchived.Errorf("the segment before it, %s, is missing, and may have changed users or roles", n.Base())}
+}
+
 // Periods returns the periods that can be restored, by the name of the backup with which each begins.
 func (x Index) Periods(backups []backupformat.Manifest) map[string]backupformat.Period {
 	oldestFirst := slices.SortedFunc(slices.Values(backups), func(a, b backupformat.Manifest) int { return a.CreatedAt.Compare(b.CreatedAt) })

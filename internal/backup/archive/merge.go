@@ -35,6 +35,8 @@ type Target struct {
 	Time time.Time
 	// KeepHistory is the number of earlier revisions that stay readable, as far as the base has them.
 	KeepHistory int64
+	// KeysOnly means that the users and roles of the result are not used, so segments without revisions may be missing.
+	KeysOnly bool
 }
 
 // Merged describes the snapshot that Merge has written.

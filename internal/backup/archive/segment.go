@@ -39,6 +39,8 @@ const (
 type Segment struct {
 	Name     backupformat.SegmentName
 	Timeline timeline.Record
+	// Previous is the key of the segment that this one continues. It is empty if there is none, or if an early build wrote the segment.
+	Previous string
 	// Marks is in the order of time. Each has a revision from Name.After to Name.Last.
 	Marks []records.Mark
 	// Content is the concatenation of the encoded batches from Name.After to Name.Last, without gap or overlap. It may be empty.
@@ -49,6 +51,7 @@ type Segment struct {
 type Header struct {
 	Key         string                   `json:"key"`
 	Timeline    timeline.Record          `json:"timeline"`
+	Previous    string                   `json:"previous,omitempty"`
 	Marks       []records.Mark           `json:"marks,omitempty"`
 	Compression backupformat.Compression `json:"compression"`
 	Encrypted   bool                     `json:"encrypted,omitempty"`
@@ -70,7 +73,8 @@ func (s Segment) Batches() iter.Seq[records.Batch] {
 // Encode returns the object to store at s.Name.Key(). signer may be nil. It fails for a segment that could not be read again.
 func (s Segment) Encode(o stream.Options, signer ed25519.PrivateKey) ([]byte, error) {
 	h := Header{
-		Key: s.Name.Key(), Timeline: s.Timeline, Marks: s.Marks, Compression: o.Compression, Encrypted: o.Encrypted(), ContentBytes: int64(len(s.Content)),
+		Key: s.Name.Key(), Timeline: s.Timeline, Previous: s.Previous, Marks: s.Marks,
+		Compression: o.Compression, Encrypted: o.Encrypted(), ContentBytes: int64(len(s.Content)),
 	}
 	if err := h.validate(s.Name); err != nil {
 		return nil, err
@@ -139,7 +143,7 @@ func (s Stored) Decode(ids stream.Identities) (Segment, error) {
 	if err != nil {
 		return Segment{}, err
 	}
-	segment := Segment{Name: s.name, Timeline: s.Timeline, Marks: s.Marks, Content: content}
+	segment := Segment{Name: s.name, Timeline: s.Timeline, Previous: s.Previous, Marks: s.Marks, Content: content}
 	return segment, segment.validateContent()
 }
 

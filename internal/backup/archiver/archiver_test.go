@@ -2,6 +2,7 @@ package archiver
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"net/http"
 	"os"
@@ -57,6 +58,28 @@ func TestRestart(t *testing.T) {
 		}
 		stop()
 		f.requireRestores(job.Selector{}, 0)
+	}
+}
+
+// TestForkIsArchivedFromItsStart starts the archiver after the first writes of a restored cluster.
+func TestForkIsArchivedFromItsStart(t *testing.T) {
+	for _, isCompacted := range []bool{false, true} {
+		t.Run(fmt.Sprint("compacted=", isCompacted), func(t *testing.T) {
+			f := newFixture(t, 1)
+			want := f.put(10)
+			f.options.Timeline.FirstRevision = want
+			current := f.put(10)
+			if isCompacted {
+				_, err := f.Etcd.Compact(t.Context(), current)
+				must(t, err)
+				want = current
+			}
+			f.start()
+			f.awaitStored(current)
+			if first := f.segments()[0]; first.After != want || time.Since(first.Time) > time.Minute {
+				t.Errorf("the first segment is %s, want one after revision %d", first.Base(), want)
+			}
+		})
 	}
 }
 

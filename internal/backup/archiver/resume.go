@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -21,11 +22,16 @@ func (w *writer) resume(ctx context.Context, keys Keys) error {
 	if err != nil {
 		return err
 	}
+	// A fork can be restored from its parent before it has a backup, if its archive has all of its writes.
+	if len(index) == 0 && w.Timeline.RaisesRevision() {
+		w.Log.Info("archiving a fork", "store", w.opened.URL(""), "timeline", w.Timeline.ID.String(), "resumesAfter", w.Timeline.FirstRevision)
+		w.withLock(func() { w.buffer.resume(position{last: w.Timeline.FirstRevision}, time.Now().UnixMilli()) })
+		return nil
+	}
 	reader := job.SegmentReader{Store: w.opened, Trust: keys.Trust, Identities: keys.Identities}
 	var end position
-	var unixMilli int64
 	for unusable := 0; len(index) > 0 && unusable < maxUnusable; unusable++ {
-		end, unixMilli, err = verifyEnd(ctx, reader, index)
+		end, w.previous, err = verifyEnd(ctx, reader, index)
 		if bad, ok := errors.AsType[*archive.SegmentError](err); ok && job.ReasonOf(err) != backupformat.UnknownFormat {
 			w.Log.Warn("a segment cannot be restored, so the archive needs a new base", "key", bad.Name.Key(), "error", err.Error())
 			index = slices.DeleteFunc(index, func(n backupformat.SegmentName) bool { return n == bad.Name })
@@ -40,13 +46,13 @@ func (w *writer) resume(ctx context.Context, keys Keys) error {
 		break
 	}
 	w.Log.Info("archiving", "store", w.opened.URL(""), "timeline", w.Timeline.ID.String(), "resumesAfter", end.last)
-	w.withLock(func() { w.buffer.resume(end, unixMilli) })
+	w.withLock(func() { w.buffer.resume(end, max(0, w.previous.Time.UnixMilli())) })
 	return nil
 }
 
 // verifyEnd reads the last segment, and the one with the records of its last revision.
-func verifyEnd(ctx context.Context, reader job.SegmentReader, index archive.Index) (end position, unixMilli int64, _ error) {
-	last := slices.MaxFunc(index, func(a, b backupformat.SegmentName) int {
+func verifyEnd(ctx context.Context, reader job.SegmentReader, index archive.Index) (end position, last backupformat.SegmentName, _ error) {
+	last = slices.MaxFunc(index, func(a, b backupformat.SegmentName) int {
 		return cmp.Or(cmp.Compare(a.Last, b.Last), a.Time.Compare(b.Time))
 	})
 	names := archive.Index{last}
@@ -62,9 +68,9 @@ func verifyEnd(ctx context.Context, reader job.SegmentReader, index archive.Inde
 		})
 		// With offline identities, the signature and the SHA-256 are all that can be verified.
 		if isOffline := reader.Trust.Encrypted && reader.Identities.Empty(); err != nil && (!isOffline || job.ReasonOf(err) != backupformat.WrongKey) {
-			return position{}, 0, err
+			return position{}, backupformat.SegmentName{}, err
 		}
 	}
 	end.last = last.Last
-	return end, last.Time.UnixMilli(), nil
+	return end, last, nil
 }

@@ -45,7 +45,7 @@ type writer struct {
 	opened   Store
 	openedAt time.Time
 	log      failureLog
-	// previous is the last segment that this process has stored, or zero. lostUntil is the end of the last one that has disappeared.
+	// previous is the segment that the next one continues, or zero. lostUntil is the end of the last one that has disappeared.
 	previous  backupformat.SegmentName
 	lostUntil int64
 }
@@ -75,6 +75,9 @@ func (w *writer) run(ctx context.Context) {
 func (w *writer) write(ctx context.Context, s cutSegment) {
 	s.Name.Namespace, s.Name.Cluster, s.Name.ScheduleUID = w.Namespace, w.Cluster, w.ScheduleUID
 	s.Name.Timeline, s.Timeline = w.Timeline.ID, w.Timeline
+	if w.previous.Last != 0 {
+		s.Previous = w.previous.Key()
+	}
 	w.withLock(func() { w.store.writingSince = time.Now() })
 	u := upload{segment: s.Segment}
 	if w.retry(ctx, func(keys Keys) error { return u.attempt(ctx, w.opened, keys) }) {

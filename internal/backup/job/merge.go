@@ -60,6 +60,9 @@ func (s Selector) withMerge(ctx context.Context, reader SegmentReader, base back
 }
 
 func (m *merge) addSegment(segment archive.Segment) error {
+	if err := m.plan.segments.CheckLink(segment.Name, segment.Previous, m.base); err != nil && !m.plan.target.KeysOnly {
+		return err
+	}
 	if m.plan.target.Revision == m.base.Revision {
 		m.baseIsTarget = m.baseIsTarget || slices.ContainsFunc(segment.Marks, func(mark records.Mark) bool {
 			return mark.Revision == m.base.Revision && time.UnixMilli(mark.UnixMilli).After(m.base.CreatedAt.Add(m.base.Duration()))

@@ -1,6 +1,7 @@
 package job
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -56,7 +57,7 @@ func (o RecoveryOptions) selectAndOpen(ctx context.Context, st Store) (m backupf
 		s.Name = newest.Name
 	}
 	if m, err = o.checkBackup(ctx, st, Selector{Name: s.Name, Trust: s.Trust}); err == nil {
-		err = addSegmentAdvice(o.checkSegments(ctx, st, plan.segments), m, plan.segments, s.hasTarget())
+		err = addSegmentAdvice(o.checkSegments(ctx, st, m, plan.segments), m, plan.segments, s.hasTarget())
 	}
 	return m, plan, err
 }
@@ -64,18 +65,23 @@ func (o RecoveryOptions) selectAndOpen(ctx context.Context, st Store) (m backupf
 // sampledSegments is the number of segments that are checked at each end of a merge. A change of keys shows in one of the two.
 const sampledSegments = 2
 
-func (o RecoveryOptions) checkSegments(ctx context.Context, st Store, segments archive.Index) (err error) {
+func (o RecoveryOptions) checkSegments(ctx context.Context, st Store, base backupformat.Manifest, segments archive.Index) error {
 	reader := SegmentReader{st, o.Selector.Trust, o.Identities}
 	for i, name := range segments {
-		switch {
-		case err != nil || i >= sampledSegments && i < len(segments)-sampledSegments:
-		case o.OfflineIdentities:
-			_, err = reader.readStored(ctx, name, archive.MaxStoredBytes)
-		default:
-			_, err = reader.read(ctx, name, archive.MaxStoredBytes)
+		if i >= sampledSegments && i < len(segments)-sampledSegments {
+			continue
+		}
+		stored, err := reader.readStored(ctx, name, archive.MaxStoredBytes)
+		if err == nil && !o.OfflineIdentities {
+			if _, err := stored.Decode(o.Identities); err != nil {
+				return &archive.SegmentError{Name: name, Err: err}
+			}
+		}
+		if err = cmp.Or(err, segments.CheckLink(name, stored.Previous, base)); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 func (o RecoveryOptions) checkBackup(ctx context.Context, st Store, s Selector) (backupformat.Manifest, error) {

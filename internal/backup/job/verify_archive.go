@@ -40,7 +40,7 @@ func (s Selector) verifyArchive(ctx context.Context, st Store, ids stream.Identi
 	if len(between) == 0 {
 		return len(later), nil
 	}
-	target := archive.Target{Revision: base.Revision}
+	target := archive.Target{Revision: base.Revision, KeysOnly: true} // Retention may have deleted idle segments after the previous backup.
 	want, err := hashKeys(base, mergePlan{target: target})
 	got := want
 	if err == nil {
