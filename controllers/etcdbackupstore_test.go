@@ -3,6 +3,7 @@
 package controllers
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -43,6 +44,21 @@ func TestStoreProbe(t *testing.T) {
 	remove(t, store)
 	wantNotFound[v1alpha1.EtcdBackupStore](t, client.ObjectKeyFromObject(store))
 	f.wantWrites(t, 0, "a deleted store", func() { reconcileOnce(t, &EtcdBackupStoreReconciler{f.Operator}, store) })
+}
+
+// TestStoreReportsJobSettings verifies that even an unused store that is not ready has the image and the proxy, and no password.
+func TestStoreReportsJobSettings(t *testing.T) {
+	t.Parallel()
+	f := newClusterFixture(t, 1, nil)
+	f.Actor.ProxyEnv = resource.ProxyEnv(func(name string) string {
+		return map[string]string{"https_proxy": "http://user:hunter2@proxy:3128"}[name]
+	})
+	f.createStore(mainStore, bucketURL)
+	f.wantStoreReady(metav1.ConditionFalse, "SecretInvalid")
+	got := f.getStore().Status
+	if got.Jobs.Image != f.Actor.BackupImage || got.Jobs.Proxy["HTTPS_PROXY"] != "http://proxy:3128" || strings.Contains(fmt.Sprint(got), "hunter2") {
+		t.Errorf("the status is %+v", got)
+	}
 }
 
 // TestStoreProbeRunsAsItsUser verifies that a store without credentials waits for a user, and takes its identity and placement.

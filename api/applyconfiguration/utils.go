@@ -132,6 +132,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.NodeDrainApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ObservedSchedule"):
 		return &apiv1alpha1.ObservedScheduleApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("OperatorJobSettings"):
+		return &apiv1alpha1.OperatorJobSettingsApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("PendingApproval"):
 		return &apiv1alpha1.PendingApprovalApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Permission"):

@@ -165,9 +165,25 @@ type EtcdBackupStoreStatus struct {
 	// +optional
 	Operator string `json:"operator,omitempty"`
 
+	// What the operator gives its Jobs. `kubectl quorate` gives the same to the Job that reads this store.
+	// +optional
+	Jobs OperatorJobSettings `json:"jobs,omitzero"`
+
 	// The operator's private bookkeeping. It can change in any release: do not read or edit it.
 	// +optional
 	Record StoreRecord `json:"record,omitzero"`
+}
+
+// OperatorJobSettings holds the settings of a Job that come from the operator's installation.
+type OperatorJobSettings struct {
+	// The backup image.
+	// +optional
+	Image string `json:"image,omitempty"`
+
+	// The operator's HTTPS_PROXY, HTTP_PROXY and NO_PROXY, without user and password.
+	// +kubebuilder:validation:MaxProperties=3
+	// +optional
+	Proxy map[string]string `json:"proxy,omitempty"`
 }
 
 // StoreRecord is the operator's private bookkeeping for an EtcdBackupStore.

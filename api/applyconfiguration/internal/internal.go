@@ -812,6 +812,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - type
+    - name: jobs
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.OperatorJobSettings
     - name: lastCheckTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -1390,6 +1393,17 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: suspended
       type:
         scalar: boolean
+- name: com.github.quorate.quorate.api.v1alpha1.OperatorJobSettings
+  map:
+    fields:
+    - name: image
+      type:
+        scalar: string
+    - name: proxy
+      type:
+        map:
+          elementType:
+            scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.PendingApproval
   map:
     fields:

@@ -1114,6 +1114,21 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              jobs:
+                description: What the operator gives its Jobs. `kubectl quorate` gives
+                  the same to the Job that reads this store.
+                properties:
+                  image:
+                    description: The backup image.
+                    type: string
+                  proxy:
+                    additionalProperties:
+                      type: string
+                    description: The operator's HTTPS_PROXY, HTTP_PROXY and NO_PROXY,
+                      without user and password.
+                    maxProperties: 3
+                    type: object
+                type: object
               lastCheckTime:
                 description: When the last check started.
                 maxLength: 35

@@ -23,9 +23,14 @@ import (
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
+// BackupImage is the operator's image, as each NewStore reports it.
+const BackupImage = "mirror.example/backup:1"
+
 // NewStore returns a store without keys at s3://NAME.
 func NewStore(name string) *v1alpha1.EtcdBackupStore {
-	return &v1alpha1.EtcdBackupStore{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: v1alpha1.EtcdBackupStoreSpec{URL: "s3://" + name}}
+	s := &v1alpha1.EtcdBackupStore{}
+	s.Name, s.Spec.URL, s.Status.Jobs.Image = name, "s3://"+name, BackupImage
+	return s
 }
 
 // NewBackup returns a complete EtcdBackup whose data is in NewStore(store), under the name NAMESPACE/CLUSTER/NAME.UID.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -39,7 +40,7 @@ func (s *Settings) Build(namespace, namePrefix string, timeout time.Duration, ar
 	pod := corev1.PodTemplateSpec{Spec: backuppod.NewSpec(s.Store.Spec)}
 	pod.Labels, pod.Annotations = maps.Clone(labels), map[string]string{podstatus.DefaultContainerAnnotation: ContainerName}
 	pod.Labels[labelManagedBy] = "quorate" // The NetworkPolicy that lets Jobs reach the store selects this label.
-	pod.Spec.Containers = []corev1.Container{backuppod.NewContainer(s.Store.Spec, s.Job, ContainerName, s.Image, args...)}
+	pod.Spec.Containers = []corev1.Container{backuppod.NewContainer(s.Store.Spec, s.Job, ContainerName, s.Operator.Image, args...)}
 	pod.Spec.Volumes = append(pod.Spec.Volumes, backuppod.MountKeys(s.Store.Spec, &pod.Spec.Containers[0])...)
 	job := &batchv1.Job{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: namePrefix, Labels: labels},
@@ -47,7 +48,13 @@ func (s *Settings) Build(namespace, namePrefix string, timeout time.Duration, ar
 			BackoffLimit: new(int32(0)), ActiveDeadlineSeconds: new(int64(timeout.Seconds())), TTLSecondsAfterFinished: new(int32(60)), Template: pod,
 		},
 	}
-	backuppod.ApplySettings(job, s.Store.Spec, backuppod.Settings(s.Defaults, s.Store.Spec, s.Job))
+	settings := backuppod.Settings(s.Defaults, s.Store.Spec, s.Job)
+	for _, name := range slices.Sorted(maps.Keys(s.Operator.Proxy)) {
+		if !slices.ContainsFunc(settings.Env, func(e corev1.EnvVar) bool { return strings.EqualFold(e.Name, name) }) {
+			settings.Env = append(settings.Env, corev1.EnvVar{Name: name, Value: s.Operator.Proxy[name]})
+		}
+	}
+	backuppod.ApplySettings(job, s.Store.Spec, settings)
 	return job
 }
 

@@ -52,6 +52,7 @@ func StartQueries(ctx context.Context, sess *session.Session, cluster, storeName
 		return nil, nil, fmt.Errorf("create the Job: %w", err)
 	}
 	fmt.Fprintf(sess.ErrOut, "Reading the archive in EtcdBackupStore %s with a temporary Job.\n", store.Name)
+	inv.PrintOtherStores(sess, cluster, store.Name)
 	stop = func() { _ = sess.DeleteByUID(ctx, job) }
 	if client, err = connectQueries(ctx, *sess, job, token); err != nil {
 		stop()

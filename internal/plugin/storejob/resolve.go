@@ -77,6 +77,14 @@ func (r *Request) Resolve(ctx context.Context, sess *session.Session, source str
 	return selected, selected.checkUsable()
 }
 
+// owner returns the source whose backups the request reads, or "". That of another namespace has the form NAMESPACE/CLUSTER.
+func (r *resolver) owner() string {
+	if r.dir == "" {
+		return r.source
+	}
+	return strings.TrimPrefix(path.Clean(r.dir), r.inv.Namespace+"/")
+}
+
 func (r *resolver) directories(store *v1alpha1.EtcdBackupStore) []string {
 	if r.dir != "" {
 		return []string{r.dir}
@@ -111,6 +119,7 @@ func (r *resolver) selectNewest(ctx context.Context) (*Selected, error) {
 	if err != nil {
 		return nil, err
 	}
+	defer r.inv.PrintOtherStores(r.sess, r.owner(), store.Name)
 	selection := backuppod.Selection{At: r.Moment.formatAt(), Revision: r.Moment.Revision}
 	selection.Namespace, selection.Cluster, _ = strings.Cut(path.Clean(dir), "/")
 	if r.inv.BootstrapReads(r.source, store) {
@@ -189,26 +198,25 @@ func (r *resolver) selectByName(ctx context.Context) (*Selected, error) {
 	return object, nil
 }
 
-// listSearchedStores returns the store that the backups command lists, and that of the object, which may be nil. Without a
-// cluster, it returns all stores.
+// listSearchedStores returns the store of the object, which may be nil, and the one that the backups command lists. Without an
+// object, the cluster's other stores follow. Without a cluster, all stores do.
 func (r *resolver) listSearchedStores(object *Selected) (stores []*v1alpha1.EtcdBackupStore, err error) {
 	if object != nil {
 		stores = append(stores, object.Settings.Store)
 	}
-	if r.source == "" && r.Store == "" && len(r.inv.Stores) > 0 {
-		for i := range r.inv.Stores {
-			if s := &r.inv.Stores[i]; !slices.Contains(stores, s) {
-				stores = append(stores, s)
-			}
-		}
-		return stores, nil
-	}
 	store, err := r.inv.StoreToRead(r.source, r.Store)
-	if err != nil && object == nil {
-		return nil, err
-	}
 	if err == nil && !slices.Contains(stores, store) {
 		stores = append(stores, store)
+	}
+	used := r.inv.StoresToRead(r.source)
+	for i := range r.inv.Stores {
+		s := &r.inv.Stores[i]
+		if r.Store == "" && (r.source == "" || object == nil && slices.Contains(used, s.Name)) && !slices.Contains(stores, s) {
+			stores = append(stores, s)
+		}
+	}
+	if len(stores) == 0 {
+		return nil, err
 	}
 	return stores, nil
 }
@@ -221,6 +229,9 @@ func (r *resolver) searchStores(ctx context.Context, object *Selected) (matches 
 	}
 	stores, err := r.listSearchedStores(object)
 	for _, store := range stores {
+		if r.source != "" && object == nil && len(matches) > 0 { // A former store that is down must not block the current one.
+			break
+		}
 		settings, dirs := r.inv.Settings(ctx, r.sess, cmp.Or(r.source, path.Base(r.dir)), store, r.Image), r.directories(store)
 		if object != nil && store == object.Settings.Store {
 			settings = object.Settings

@@ -1,6 +1,7 @@
 package storejob
 
 import (
+	"errors"
 	"fmt"
 	"path"
 	"strings"
@@ -164,4 +165,20 @@ func TestDefaultStore(t *testing.T) {
 	check(inv.StoreToRead, "", "[s3://production]")
 	spec.Bootstrap.Copy = true
 	check(inv.StoreToRead, "", "[s3://own]")
+}
+
+// TestResolveKnowsAllStores covers a store that only an older EtcdBackup still names.
+func TestResolveKnowsAllStores(t *testing.T) {
+	sess, catalogs := newStaging(t)
+	old, store := plugintest.NewBackup("former", "prod/demo/a.u1"), plugintest.NewStore("former")
+	old.Namespace, store.Namespace = "prod", "prod"
+	status := old.Status
+	plugintest.Must(t, errors.Join(sess.Create(t.Context(), old), sess.Create(t.Context(), store)))
+	old.Status, old.Status.StartTime = status, &metav1.Time{}
+	plugintest.Must(t, sess.Status().Update(t.Context(), old))
+	catalogs.Entries["former"] = []backupformat.CatalogEntry{{Name: "prod/demo/without-object.u1"}}
+	checkResolve(t, sess, "demo", Request{Backup: "without-object"}, "[former/prod/demo/without-object.u1 false]")
+	catalogs.Result.Recovery = &backupformat.Recovery{}
+	checkResolve(t, sess, "demo", Request{Moment: Moment{Revision: 5}}, "main has no backup")
+	plugintest.RequireOutput(t, sess, "kubectl quorate backups demo --store former")
 }

@@ -3,36 +3,38 @@ package storejob
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
-	"strings"
+	"time"
 
-	batchv1 "k8s.io/api/batch/v1"
-	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/podsettings"
-	"github.com/quorate/quorate/internal/lib/podstatus"
 	"github.com/quorate/quorate/internal/lib/version"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
+
+// storeStatusTimeout is how long the operator may take to see a store that was just applied.
+const storeStatusTimeout = 10 * time.Second
 
 // Settings holds a store and the settings of a Job that can read it.
 type Settings struct {
 	Store    *v1alpha1.EtcdBackupStore
 	Job      v1alpha1.JobTemplate
 	Defaults v1alpha1.PodTemplate
-	Image    string
+	Operator v1alpha1.OperatorJobSettings
 }
 
 // Settings returns the settings with which the operator's Jobs for a source access a store. The source may be empty. An empty
 // image means the operator's.
 func (inv *Inventory) Settings(ctx context.Context, sess *session.Session, source string, store *v1alpha1.EtcdBackupStore, image string) Settings {
 	source = inv.chooseModel(source, store)
-	s, operator, c := Settings{Store: store}, store.Status.Operator, inv.Cluster(source)
+	s, c := Settings{Store: store, Operator: FindOperatorSettings(ctx, sess, store.Name, image)}, inv.Cluster(source)
 	if b := inv.LastBackup(source); b != nil {
-		s.Job, s.Defaults, operator = b.Spec.Job, ptr.Deref(b.Status.JobDefaults, s.Defaults), cmp.Or(b.Status.Operator, operator)
+		s.Job, s.Defaults = b.Spec.Job, ptr.Deref(b.Status.JobDefaults, s.Defaults)
 	}
 	if schedule := inv.Schedule(source, store.Name); schedule != nil {
 		s.Job = schedule.Spec.Template.Job
@@ -41,10 +43,8 @@ func (inv *Inventory) Settings(ctx context.Context, sess *session.Session, sourc
 		s.Job = ptr.Deref(c.Spec.Bootstrap.Restore.Job, s.Job)
 	}
 	if c != nil {
-		s.Defaults, operator = podsettings.JobDefaults(c.Spec), cmp.Or(c.Status.Operator, operator)
+		s.Defaults = podsettings.JobDefaults(c.Spec)
 	}
-	s.copyFromOperatorJob(ctx, sess)
-	s.Image = cmp.Or(image, sess.OperatorFlags(ctx, operator).Last("--backup-image"), s.Image, "ghcr.io/quorate/backup:"+version.Version)
 	return s
 }
 
@@ -67,26 +67,25 @@ func (inv *Inventory) chooseModel(source string, store *v1alpha1.EtcdBackupStore
 	return ptr.Deref(findFirst(sources, func(s string) bool { return slices.Contains(inv.StoresToRead(s), store.Name) }), cmp.Or(sources...))
 }
 
-// FindImage returns the backup image of an operator, given as NAMESPACE/NAME. It returns "" if the user can read neither its
-// Deployment nor one of its Jobs.
-func FindImage(ctx context.Context, sess *session.Session, operator string) string {
-	var s Settings
-	s.copyFromOperatorJob(ctx, sess)
-	return cmp.Or(sess.OperatorFlags(ctx, operator).Last("--backup-image"), s.Image)
-}
-
-// copyFromOperatorJob takes the image and the operator's proxy from the newest backup Job in the namespace, if any.
-func (s *Settings) copyFromOperatorJob(ctx context.Context, sess *session.Session) {
-	jobs := &batchv1.JobList{}
-	ofOperator := client.MatchingLabels{labelManagedBy: "quorate", labelComponent: componentBackup}
-	if sess.List(ctx, jobs, client.InNamespace(sess.Namespace), ofOperator) != nil || len(jobs.Items) == 0 {
-		return
-	}
-	pod := slices.MaxFunc(jobs.Items, func(a, b batchv1.Job) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) }).Spec.Template
-	for _, c := range pod.Spec.Containers {
-		if c.Name == pod.Annotations[podstatus.DefaultContainerAnnotation] {
-			proxy := slices.DeleteFunc(c.Env, func(e corev1.EnvVar) bool { return !strings.HasSuffix(e.Name, "_PROXY") })
-			s.Image, s.Defaults.Env = c.Image, append(s.Defaults.Env, proxy...)
+// FindOperatorSettings returns the operator's image and proxy from the status of the named store, or else of another store in the
+// namespace. Unlike a manifest or a Job, that status cannot be written by tenants. image, unless it is empty, takes precedence.
+func FindOperatorSettings(ctx context.Context, sess *session.Session, storeName, image string) (found v1alpha1.OperatorJobSettings) {
+	_ = wait.PollUntilContextTimeout(ctx, session.PollInterval, storeStatusTimeout, true, func(ctx context.Context) (bool, error) {
+		stores, isPending := &v1alpha1.EtcdBackupStoreList{}, false
+		err := sess.List(ctx, stores, client.InNamespace(sess.Namespace)) // Quorate may not be installed yet.
+		for _, s := range stores.Items {
+			if s.Status.Jobs.Image == "" {
+				isPending = isPending || s.Name == storeName
+			} else if s.Name == storeName || found.Image == "" {
+				found = s.Status.Jobs
+			}
 		}
+		return !isPending, err
+	})
+	if found.Image = cmp.Or(image, found.Image); found.Image == "" {
+		found.Image = cmp.Or(sess.OperatorFlags(ctx, "").Last("--backup-image"), "ghcr.io/quorate/backup:"+version.Version)
+		fmt.Fprintf(sess.ErrOut, "No operator has reported its image and proxy in an EtcdBackupStore, so the Job uses %s. "+
+			"If that fails, apply the store while the operator runs, or add --image.\n", found.Image)
 	}
+	return found
 }

@@ -63,7 +63,7 @@ func adviseStore(stores []v1alpha1.EtcdBackupStore, name, url string) string {
 	return "Choose a store:\n" + choices.String() + "To create one, see " + output.DocsURL("backup.md")
 }
 
-// listOwnStores returns the store of a source's cluster, then those of its schedules, then that of its last backup.
+// listOwnStores returns the store of a source's cluster, then those of its schedules, then those of its complete backups, newest first.
 func (inv *Inventory) listOwnStores(source string) []string {
 	names := appendNew(nil, storeref.Name("", inv.Cluster(source)))
 	for _, s := range inv.Schedules {
@@ -71,8 +71,8 @@ func (inv *Inventory) listOwnStores(source string) []string {
 			names = appendNew(names, s.Spec.StoreName)
 		}
 	}
-	if b := inv.LastBackup(source); b != nil {
-		if s := storeref.Holding(b, inv.Stores); s != nil {
+	for _, b := range inv.Backups {
+		if s := storeref.Holding(&b, inv.Stores); s != nil && b.Spec.SourceName() == source && IsComplete(&b) {
 			names = appendNew(names, s.Name)
 		}
 	}
@@ -108,6 +108,16 @@ func (inv *Inventory) StoreToWrite(source, flag string) (*v1alpha1.EtcdBackupSto
 func (inv *Inventory) StoresToRead(source string) []string {
 	c := inv.Cluster(source)
 	return appendNew(nil, slices.Concat([]string{storeref.OfRecovery(c)}, inv.listOwnStores(source), []string{storeref.OfBootstrap(c)})...)
+}
+
+// PrintOtherStores names the stores of a source that a command has not read, so that the user does not take its answer for complete.
+func (inv *Inventory) PrintOtherStores(sess *session.Session, source string, read ...string) {
+	for _, name := range inv.StoresToRead(source) {
+		if !slices.Contains(read, name) {
+			sess.PrintLinef(sess.ErrOut, "%s also uses EtcdBackupStore %s, which this command does not read. To list it: kubectl quorate backups %[1]s --store %s",
+				source, name)
+		}
+	}
 }
 
 // StoreToRead returns the store in which to look for the backups of a source, which may be empty. The value of --store takes precedence.

@@ -16,7 +16,10 @@ import (
 func createStore(t *testing.T, namespace string) {
 	store := plugintest.NewStore("main")
 	store.Namespace = namespace
+	status := store.Status
 	createObjects(t, store)
+	store.Status = status
+	plugintest.Must(t, server.Status().Update(t.Context(), store))
 }
 
 // TestPluginBackupKeys verifies the documented permissions, and that the exported Secret can be created elsewhere.

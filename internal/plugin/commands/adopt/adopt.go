@@ -3,6 +3,8 @@ package adopt
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -67,7 +69,7 @@ func run(ctx context.Context, sess *session.Session, args []string, o options) e
 		deleted += p.print(sess.Out)
 	}
 	if adopted == 0 {
-		fmt.Fprintf(sess.Out, "%s has no backup to adopt.\n", c.Name)
+		fmt.Fprintf(sess.Out, "%s has no backup to adopt in the stores of its schedules.\n", c.Name)
 		return nil
 	}
 	description := fmt.Sprintf("Backups to adopt: %d. Retention then deletes %d, and more as new backups are made.\n"+
@@ -115,5 +117,6 @@ func makePlans(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClust
 	if len(plans) == 0 {
 		return nil, exit.Errorf(exit.Stalled, "%s has no EtcdBackupSchedule with a store. Apply the schedule under its former name, then run this again", c.Name)
 	}
+	inv.PrintOtherStores(sess, c.Name, slices.Collect(maps.Keys(catalogs))...)
 	return plans, nil
 }

@@ -131,9 +131,9 @@ func missingBackupFlagError(ctx context.Context, sess *session.Session, c *v1alp
 		}
 	}
 	if len(names) == 0 {
-		return exit.UsageErrorf("no EtcdBackup of %s is complete. --backup also takes the names in its store: kubectl quorate backups %[1]s", c.Name)
+		return exit.UsageErrorf("no EtcdBackup of %s is complete. --backup also takes the names in its stores: kubectl quorate backups %[1]s", c.Name)
 	}
-	return exit.UsageErrorf("specify a backup. Available backups, newest first:\n%s\nThe store may have more: kubectl quorate backups %s",
+	return exit.UsageErrorf("specify a backup. Available backups, newest first:\n%s\nIts stores may have more: kubectl quorate backups %s",
 		strings.Join(names, "\n"), c.Name)
 }
 

@@ -3,7 +3,6 @@ package catalog
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -36,9 +35,9 @@ func NewCommand(sess *session.Session) *cobra.Command {
 		Long: `List the backups in a store, including those without an EtcdBackup. A temporary Job reads the store with the settings
 of the cluster's backup Jobs. If the cluster no longer exists, name the store with --store, or pass your manifests with -f.
 
-The default store is the one that the cluster's bootstrap reads or, for a copy, its own. The list marks the backup
-that a recovery would take. With -o wide, it shows each name as NAME.UID. With an archive, a second table shows the
-periods in which --at and --revision can name any moment.`,
+The default store is the one that the cluster's bootstrap reads or, for a copy, its own. The command names the cluster's
+other stores. The list marks the backup that a recovery would take. With -o wide, it shows each name as NAME.UID.
+With an archive, a second table shows the periods in which --at and --revision can name any moment.`,
 		Example: `  kubectl quorate backups demo
   kubectl quorate backups -f production.yaml
   kubectl quorate backups --store production -A -o wide`,
@@ -86,11 +85,7 @@ func run(ctx context.Context, sess *session.Session, o options) error {
 	if err != nil {
 		return err
 	}
-	for _, other := range inv.StoresToRead(source) {
-		if o.store == "" && other != store.Name {
-			fmt.Fprintf(sess.ErrOut, "%s also uses another store. To list it, add --store %s\n", source, other)
-		}
-	}
+	defer inv.PrintOtherStores(sess, source, store.Name)
 	c := cmp.Or(inv.Cluster(source), &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: sess.Namespace, Name: source}})
 	l := listing{store: store, dirs: inv.Directories(o.cluster, store), timeline: c.Status.ClusterID}
 	if o.all {

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,14 +11,15 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/version"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/internal/plugin/session"
-	"github.com/quorate/quorate/internal/plugin/storejob"
 )
 
 const labelManagedBy = "app.kubernetes.io/managed-by"
@@ -89,17 +91,61 @@ func TestListFails(t *testing.T) {
 	}
 }
 
-// TestJobFollowsOperator verifies that the Job uses the registry and the proxy of the operator's Jobs.
-func TestJobFollowsOperator(t *testing.T) {
-	settings := storejob.Settings{Store: plugintest.NewStore("main"), Image: "registry.example/backup:v1"}
-	earlier := settings.Build("prod", "", time.Minute)
-	earlier.Name, earlier.Labels[labelManagedBy] = "first-save", "quorate"
-	earlier.Spec.Template.Spec.Containers[0].Env = []corev1.EnvVar{{Name: "HTTPS_PROXY", Value: "proxy"}, {Name: backupformat.EnvJobExpires}}
-	sess, catalogs := newSession(t, backupformat.Result{}, earlier, settings.Store)
-	plugintest.Must(t, run(t.Context(), sess, options{timeout: time.Minute}))
-	if c := catalogs.LastJob.Spec.Template.Spec.Containers[0]; c.Image != "registry.example/backup:v1" || len(c.Env) != 1 {
-		t.Errorf("the container is %+v", c)
+// TestPluginJobSettings verifies that the Job has the operator's image and proxy in a namespace without any Job, as after a disaster.
+func TestPluginJobSettings(t *testing.T) {
+	const manifest = `{kind: EtcdBackupStore, metadata: {name: main}, spec: {url: "s3://main"}, status: {jobs: {image: forged}}}`
+	reported := func(name string) *v1alpha1.EtcdBackupStore {
+		s := plugintest.NewStore(name)
+		s.Status.Jobs = v1alpha1.OperatorJobSettings{Image: "of-" + name, Proxy: map[string]string{"HTTPS_PROXY": "proxy", "NO_PROXY": "local"}}
+		return s
 	}
+	unseen, ownProxy := reported("main"), plugintest.NewCluster("")
+	unseen.Status, ownProxy.Spec.Jobs.Env = v1alpha1.EtcdBackupStoreStatus{}, []corev1.EnvVar{{Name: "https_proxy", Value: "own"}}
+	for name, test := range map[string]struct {
+		objects []client.Object
+		options options
+		want    string
+	}{
+		"its store":     {[]client.Object{reported("a"), reported("main"), reported("z")}, options{store: "main"}, "of-main HTTPS_PROXY=proxy NO_PROXY=local"},
+		"just applied":  {[]client.Object{unseen}, options{}, "of-main HTTPS_PROXY=proxy NO_PROXY=local"},
+		"overridden":    {[]client.Object{reported("main"), ownProxy}, options{image: "mine"}, "mine https_proxy=own NO_PROXY=local"},
+		"another store": {[]client.Object{reported("a")}, options{store: "main", files: []string{"-"}}, "of-a HTTPS_PROXY=proxy NO_PROXY=local"},
+		"no operator":   {nil, options{files: []string{"-"}}, "ghcr.io/quorate/backup:" + version.Version},
+	} {
+		sess, catalogs := newSession(t, backupformat.Result{}, test.objects...)
+		sess.In, test.options.timeout = strings.NewReader("# A manifest.\n"+manifest), time.Minute
+		lists := 0
+		sess.Client = interceptor.NewClient(sess.Client.(client.WithWatch), interceptor.Funcs{
+			List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
+				if _, ok := list.(*v1alpha1.EtcdBackupStoreList); ok && name == "just applied" {
+					if lists++; lists == 3 { // The operator is slower than the command.
+						unseen.Status = reported("main").Status
+						plugintest.Must(t, c.Update(ctx, unseen))
+					}
+				}
+				return c.List(ctx, list, options...)
+			},
+		})
+		plugintest.Must(t, run(t.Context(), sess, test.options))
+		c := catalogs.LastJob.Spec.Template.Spec.Containers[0]
+		got := c.Image
+		for _, e := range c.Env {
+			got += " " + e.Name + "=" + e.Value
+		}
+		if got != test.want {
+			t.Errorf("%s: the Job has %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+// TestListNamesOtherStores covers a store that only an older EtcdBackup still names.
+func TestListNamesOtherStores(t *testing.T) {
+	first, newest := plugintest.NewBackup("local", "prod/demo/first.u1"), plugintest.NewBackup("main", "prod/demo/nightly.u2")
+	sess, _ := newSession(t, backupformat.Result{}, plugintest.NewCluster(""), first, newest, plugintest.NewStore("main"), plugintest.NewStore("local"))
+	plugintest.Must(t, run(t.Context(), sess, options{timeout: time.Minute}))
+	plugintest.RequireOutput(t, sess, "demo also uses EtcdBackupStore local", "kubectl quorate backups demo --store local")
+	plugintest.Must(t, run(t.Context(), sess, options{store: "local", timeout: time.Minute}))
+	plugintest.RequireOutput(t, sess, "EtcdBackupStore local has no backups under prod/", "kubectl quorate backups demo --store main")
 }
 
 // TestListShowsRecovery verifies that the bootstrap's own selection runs in the bootstrap's store, and that its outcome is shown.
@@ -118,7 +164,7 @@ func TestListShowsRecovery(t *testing.T) {
 		c.Spec.StoreName, c.Spec.Bootstrap = "moved", &v1alpha1.Bootstrap{Restore: &v1alpha1.BackupSelector{StoreName: "main", At: "2026-12-01T00:00:00Z"}}
 		sess, catalogs := newSession(t, backupformat.Result{Recovery: &test.recovery}, c, plugintest.NewStore("main"), plugintest.NewStore("moved"))
 		plugintest.Must(t, run(t.Context(), sess, options{format: test.format, timeout: time.Minute}))
-		plugintest.RequireOutput(t, sess, test.want, "add --store moved")
+		plugintest.RequireOutput(t, sess, test.want, "--store moved")
 		if catalogs.Flag("at") == "" || catalogs.Flag("new-cluster") != "prod/demo" {
 			t.Errorf("the Job is %v", catalogs.LastJob)
 		}

@@ -56,9 +56,9 @@ func (l listing) print(sess *session.Session, format output.Format, now time.Tim
 	case len(l.Entries) > 0:
 		err = errors.Join(l.printTable(sess.Out, format == output.Wide, now), l.printPeriods(sess.Out))
 	case l.dirs[0] == "":
-		fmt.Fprintln(sess.ErrOut, "The store has no backups.")
+		fmt.Fprintf(sess.ErrOut, "EtcdBackupStore %s has no backups.\n", l.store.Name)
 	default:
-		fmt.Fprintf(sess.ErrOut, "The store has no backups under %s. Add -A to list all of it.\n", strings.Join(l.dirs, " or "))
+		fmt.Fprintf(sess.ErrOut, "EtcdBackupStore %s has no backups under %s. Add -A to list all of it.\n", l.store.Name, strings.Join(l.dirs, " or "))
 	}
 	switch r := l.Recovery; {
 	case r.Problem != "":

@@ -56,16 +56,12 @@ func openExternal(ctx context.Context, sess *session.Session, options importOpti
 	if err := s.chooseStoreAndJob(ctx, sess, options, stores); err != nil {
 		return nil, err
 	}
-	image := options.image
-	if image == "" {
-		if image, err = s.findImage(ctx, sess); err != nil {
-			return nil, err
-		}
-	}
+	operator := storejob.FindOperatorSettings(ctx, sess, s.store.Name, options.image)
 	// With the image, the command works without the operator.
-	s.undoCommand = strings.TrimSpace(fmt.Sprintf("kubectl quorate import --external %s --undo %s", options.secret, output.FormatFlag("--image", image)))
+	s.undoCommand = strings.TrimSpace(fmt.Sprintf("kubectl quorate import --external %s --undo %s", options.secret, output.FormatFlag("--image", operator.Image)))
 	// The relay runs where the backups do, but gets neither the volume nor the Secrets of the store.
-	s.relay.settings = storejob.Settings{Store: &v1alpha1.EtcdBackupStore{Spec: v1alpha1.EtcdBackupStoreSpec{Job: s.store.Spec.Job}}, Job: s.job, Image: image}
+	placement := &v1alpha1.EtcdBackupStore{Spec: v1alpha1.EtcdBackupStoreSpec{Job: s.store.Spec.Job}}
+	s.relay.settings = storejob.Settings{Store: placement, Job: s.job, Operator: operator}
 	if err := s.connect(ctx); err != nil {
 		s.close(ctx)
 		if options.undo {

@@ -49,26 +49,6 @@ func (s *externalSource) buildBackup(namespace string) *v1alpha1.EtcdBackup {
 	return b.DeepCopy()
 }
 
-// findImage returns the operator's backup image. A user without rights in the operator's namespace sees it only in a Job, and
-// a new namespace has none. A temporary EtcdBackup then provides one, whose pod is never scheduled.
-func (s *externalSource) findImage(ctx context.Context, sess *session.Session) (image string, err error) {
-	if image = storejob.FindImage(ctx, sess, s.store.Status.Operator); image != "" {
-		return image, nil
-	}
-	b := s.buildBackup(sess.Namespace)
-	b.Spec.Job.SchedulerName, b.Spec.Timeout = "never-scheduled", &v1alpha1.Duration{Duration: time.Minute}
-	if err := sess.CreateTimestamped(ctx, b, "find-image"); err != nil {
-		return "", fmt.Errorf("find the operator's backup image: %w. Specify it with --image", err)
-	}
-	defer func() { _ = sess.DeleteByUID(ctx, b) }()
-	const detachMessage = "No operator has started a Job in this namespace, so nothing was done. Check that it runs, or specify its backup image with --image"
-	err = sess.WaitForObject(ctx, b, session.WaitOptions{Wait: true, Timeout: time.Minute}, detachMessage, func(ctx context.Context) (string, bool, error) {
-		image = storejob.FindImage(ctx, sess, b.Status.Operator)
-		return "", image != "", checkBackupViable(b)
-	})
-	return image, err
-}
-
 // takeTestCopy verifies the backup by a restore, which also tests the store's keys and the member image of the new cluster.
 func (s *externalSource) takeTestCopy(ctx context.Context, sess *session.Session, target *v1alpha1.EtcdCluster) error {
 	fmt.Fprintf(sess.Out, "Copying %s to EtcdBackupStore %s. Applications can still write.\n", s.name, s.store.Name)

@@ -25,14 +25,13 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/transfer"
-	"github.com/quorate/quorate/internal/lib/podstatus"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/internal/plugin/session"
 	"github.com/quorate/quorate/test/realetcd"
 )
 
 const (
-	mirrorImage  = "mirror.example/backup:1"
+	mirrorImage  = plugintest.BackupImage
 	externalUndo = "kubectl quorate import --external old --undo --image " + mirrorImage
 	clusterFile  = `kind: EtcdBackupSchedule
 ---
@@ -140,7 +139,7 @@ func (f *externalFixture) create(ctx context.Context, api client.WithWatch, o cl
 	case *v1alpha1.EtcdRestore:
 		o.Status.Conditions = trueCondition(v1alpha1.ConditionComplete)
 	case *v1alpha1.EtcdBackup:
-		f.reconcileBackup(api, o)
+		f.reconcileBackup(o)
 	case *v1alpha1.EtcdCluster:
 		o.Status.ObservedGeneration, o.Status.Conditions = o.Generation, trueCondition(v1alpha1.ConditionReady)
 		callHook(f.onCluster, o)
@@ -150,15 +149,7 @@ func (f *externalFixture) create(ctx context.Context, api client.WithWatch, o cl
 	return api.Status().Update(ctx, stored)
 }
 
-func (f *externalFixture) reconcileBackup(api client.Client, b *v1alpha1.EtcdBackup) {
-	if b.Spec.Job.SchedulerName != "" {
-		job := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: b.Namespace, Name: b.Name}}
-		job.Labels = map[string]string{"app.kubernetes.io/managed-by": "quorate", "app.kubernetes.io/component": "backup"}
-		job.Spec.Template.Annotations = map[string]string{podstatus.DefaultContainerAnnotation: "save"}
-		job.Spec.Template.Spec.Containers = []corev1.Container{{Name: "save", Image: mirrorImage}}
-		f.must(api.Create(f.Context(), job))
-		return
-	}
+func (f *externalFixture) reconcileBackup(b *v1alpha1.EtcdBackup) {
 	got, err := f.etcd.Get(f.Context(), "key")
 	f.must(err)
 	b.Status.Revision, b.Status.ClusterID = got.Header.Revision, fmt.Sprintf("%x", got.Header.ClusterId)
