@@ -7,6 +7,8 @@
 // This package assembles the root command. Each of the following packages imports only those listed after it:
 //
 //   - commands/...: the commands, grouped by topic. They do not import each other.
+//   - keysource: the current and past keys of an etcd.
+//   - storejob: backups, and the temporary Jobs that read their stores.
 //   - etcdconn: connections to etcd through the API server.
 //   - session: the Kubernetes clients, confirmation prompts and waiting.
 //   - etcdcluster: the conditions, members and object names of an EtcdCluster.

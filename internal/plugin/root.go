@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/commands/keys"
 	"github.com/quorate/quorate/internal/plugin/commands/lifecycle"
 	"github.com/quorate/quorate/internal/plugin/commands/ui"
+	"github.com/quorate/quorate/internal/plugin/commands/undo"
 	"github.com/quorate/quorate/internal/plugin/commands/wal"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
@@ -100,7 +101,7 @@ func addSubcommands(root *cobra.Command, sess *session.Session) {
 		inspect.NewStatusCommand(sess),
 		ui.NewCommand(sess),
 		ui.NewUsageCommand(sess),
-		ui.NewHistoryCommand(sess),
+		undo.NewHistoryCommand(sess),
 		etcdctl.NewCommand(sess),
 		inspect.NewLogsCommand(sess),
 		wal.NewCommand(sess),
@@ -112,7 +113,7 @@ func addSubcommands(root *cobra.Command, sess *session.Session) {
 	addCommands("manage",
 		backup.NewBackupCommand(sess),
 		backup.NewRestoreCommand(sess),
-		ui.NewRevertCommand(sess),
+		undo.NewRevertCommand(sess),
 		keys.NewCommand(sess),
 		adopt.NewCommand(sess),
 		importer.NewCommand(sess),

@@ -3,7 +3,10 @@ package output
 import (
 	"fmt"
 	"io"
+	"os"
 	"strings"
+
+	"golang.org/x/term"
 )
 
 const (
@@ -16,6 +19,14 @@ const (
 type Bar struct {
 	Terminal io.Writer
 	line     string
+}
+
+// NewBar returns a bar that is drawn only if out is a terminal.
+func NewBar(out io.Writer) *Bar {
+	if file, ok := out.(*os.File); ok && term.IsTerminal(int(file.Fd())) {
+		return &Bar{Terminal: file}
+	}
+	return &Bar{Terminal: io.Discard}
 }
 
 // Set draws the bar.

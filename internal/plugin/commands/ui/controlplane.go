@@ -50,7 +50,7 @@ func withControlPlanePod(ctx context.Context, sess *session.Session, options uiO
 		return fmt.Errorf("this Kubernetes cluster has no control-plane nodes. The etcd of a managed control plane is not accessible. " +
 			"--control-plane works on minikube, kind and kubeadm")
 	}
-	pod, err := newControlPlanePod(name, options.image, options.certificateDir(nodes.Items[0]))
+	pod, err := newControlPlanePod(name, options.etcd.Image, options.certificateDir(nodes.Items[0]))
 	if err != nil {
 		return err
 	}

@@ -1,3 +1,3 @@
-// Package ui implements the commands that use the explorer's code: ui, usage, history and revert. They work on an EtcdCluster or on
-// any etcd endpoints, and the first two also on the etcd of the Kubernetes control plane.
+// Package ui implements the commands ui and usage. They work on an EtcdCluster, on any etcd endpoints, and on the etcd of the
+// Kubernetes control plane.
 package ui

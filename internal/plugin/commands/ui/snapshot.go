@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/internal/explorer"
-	"github.com/quorate/quorate/internal/explorer/archived"
 	"github.com/quorate/quorate/internal/explorer/snapshot"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/keysource"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 	"github.com/quorate/quorate/internal/plugin/storejob"
@@ -58,23 +58,23 @@ func serveSnapshot(ctx context.Context, sess *session.Session, args []string, op
 // resolveComparedCluster returns the target that the command line names, or none.
 func resolveComparedCluster(ctx context.Context, sess *session.Session, args []string, options uiOptions) ([]explorer.ResolvedTarget, error) {
 	switch {
-	case len(options.external.endpoints) > 0:
-		target, err := resolveExternalTarget(ctx, sess, options)
+	case options.etcd.HasEndpoints():
+		target, err := options.etcd.ResolveEndpoints(ctx, sess)
 		return []explorer.ResolvedTarget{target}, err
 	case len(args) > 0:
-		return resolveClusterTargets(ctx, sess, args, options)
+		return options.etcd.ResolveClusters(ctx, sess, args)
 	}
 	return nil, nil
 }
 
 func serveBackup(ctx context.Context, sess *session.Session, options uiOptions, clusters []explorer.ResolvedTarget) error {
-	options.backup.Image = options.image
+	options.backup.Image = options.etcd.Image
 	backup, err := options.backup.Resolve(ctx, sess, "") // NAME is only the cluster to compare with.
 	if err != nil {
 		return err
 	}
 	if c := backup.Cluster; c != nil && len(clusters) == 0 {
-		if clusters, err = resolveClusterTargets(ctx, sess, []string{c.Name}, options); err != nil { // The cluster may be the reason to open a backup.
+		if clusters, err = options.etcd.ResolveClusters(ctx, sess, []string{c.Name}); err != nil { // The cluster may be the reason to open a backup.
 			sess.PrintLinef(sess.ErrOut, "Warning: the backup cannot be compared with %s now: %s", c.Name, output.FormatError(err))
 		}
 	}
@@ -82,7 +82,7 @@ func serveBackup(ctx context.Context, sess *session.Session, options uiOptions, 
 }
 
 func serveSelected(ctx context.Context, sess *session.Session, options uiOptions, selected *storejob.Selected, clusters []explorer.ResolvedTarget) error {
-	state, err := downloadState(ctx, sess, selected)
+	state, err := keysource.DownloadState(ctx, sess, selected)
 	if err != nil {
 		return err
 	}
@@ -97,14 +97,6 @@ func serveSelected(ctx context.Context, sess *session.Session, options uiOptions
 		t.ReadOnly = fmt.Sprintf("There is no archive, so this is only the newest backup until %s. It lacks all writes after it was taken.", options.moment)
 	}
 	return serveExplorer(ctx, sess, options, targets...)
-}
-
-func downloadState(ctx context.Context, sess *session.Session, selected *storejob.Selected) (*archived.State, error) {
-	file, err := storejob.PrepareDownload(sess, selected).SaveTemporary(ctx, "", "quorate-backup-")
-	if err != nil {
-		return nil, err
-	}
-	return archived.OpenTemporary(ctx, file)
 }
 
 func prependSnapshot(file *snapshot.File, title string, clusters []explorer.ResolvedTarget) []explorer.ResolvedTarget {

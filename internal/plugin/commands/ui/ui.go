@@ -3,7 +3,6 @@ package ui
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -13,30 +12,24 @@ import (
 	"github.com/pkg/browser"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/explorer"
-	"github.com/quorate/quorate/internal/explorer/clusterstatus"
-	"github.com/quorate/quorate/internal/explorer/keyspace"
-	"github.com/quorate/quorate/internal/explorer/walclient"
-	"github.com/quorate/quorate/internal/plugin/etcdconn"
 	"github.com/quorate/quorate/internal/plugin/exit"
-	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/keysource"
 	"github.com/quorate/quorate/internal/plugin/session"
 	"github.com/quorate/quorate/internal/plugin/storejob"
 )
 
 // uiOptions holds the flags of the ui command.
 type uiOptions struct {
-	noBrowser, controlPlane, readOnly, registryWrites bool
-	port                                              int
-	moment                                            storejob.Moment
-	startRevision                                     int64
-	image, certDir                                    string
-	snapshot                                          string
-	backup                                            storejob.Request
-	external                                          endpointOptions
+	noBrowser, controlPlane, registryWrites bool
+	port                                    int
+	moment                                  storejob.Moment
+	startRevision                           int64
+	certDir                                 string
+	snapshot                                string
+	backup                                  storejob.Request
+	etcd                                    keysource.Options
 }
 
 // NewCommand returns the command `kubectl quorate ui`.
@@ -69,46 +62,25 @@ and bring keys back. A file needs no Kubernetes.`,
 	flags := cmd.Flags()
 	flags.BoolVar(&options.noBrowser, "no-browser", false, "print the link without opening a browser")
 	flags.IntVar(&options.port, "port", 0, "local port to listen on; defaults to a free port")
-	flags.BoolVar(&options.readOnly, "read-only", false, "do not allow changes")
+	flags.BoolVar(&options.etcd.ReadOnly, "read-only", false, "do not allow changes")
 	options.moment.AddFlags(cmd)
-	options.addRegistryFlag(flags)
+	keysource.AddRegistryFlag(flags, &options.registryWrites)
 	addTargetFlags(flags, &options)
 	options.addSnapshotFlags(cmd, sess)
 	sess.AddEtcdUserFlag(cmd)
 	return cmd
 }
 
-func (o *uiOptions) addRegistryFlag(flags *pflag.FlagSet) {
-	flags.BoolVar(&o.registryWrites, "allow-registry-writes", false, "allow changes to keys owned by a Kubernetes API server; this bypasses its validation")
-}
-
 // addTargetFlags registers the flags that select a live etcd.
 func addTargetFlags(flags *pflag.FlagSet, options *uiOptions) {
 	flags.BoolVar(&options.controlPlane, "control-plane", false, "show the etcd of the Kubernetes control plane, read-only")
-	flags.StringVar(&options.image, "image", "", "image of the temporary pod, such as one in your own registry")
+	flags.StringVar(&options.etcd.Image, "image", "", "image of the temporary pod, such as one in your own registry")
 	flags.StringVar(&options.certDir, "certificates", "", "with --control-plane: directory of the kubeadm certificates on the node, if not /etc/kubernetes/pki")
-	options.external.addFlags(flags)
-}
-
-func checkTargetFlags(sess *session.Session, args []string, options uiOptions) error {
-	hasEndpoints := len(options.external.endpoints) > 0
-	switch {
-	case sess.EtcdUser != "" && (hasEndpoints || options.controlPlane || options.external.user != ""):
-		return exit.UsageErrorf("--etcd-user cannot be combined with --endpoints, --control-plane or --user")
-	case hasEndpoints && (len(args) > 0 || options.controlPlane):
-		return exit.UsageErrorf("--endpoints cannot be combined with NAME or --control-plane")
-	case !hasEndpoints && options.external.hasCertificateFlags():
-		return exit.UsageErrorf("--cacert, --cert and --key require --endpoints")
-	case options.controlPlane && (options.external.user != "" || options.external.passwordFile != ""):
-		return exit.UsageErrorf("--control-plane uses the certificate of the API server. Omit --user and --password-file")
-	case options.controlPlane && len(args) > 0:
-		return exit.UsageErrorf("--control-plane shows the etcd of Kubernetes itself, not %s: specify only one of them", args[0])
-	}
-	return nil
+	options.etcd.AddFlags(flags)
 }
 
 func runUI(ctx context.Context, sess *session.Session, args []string, options uiOptions) error {
-	switch err := cmp.Or(options.moment.Validate(), checkTargetFlags(sess, args, options)); {
+	switch err := cmp.Or(options.moment.Validate(), options.etcd.Validate(sess, args, options.controlPlane)); {
 	case err != nil:
 		return err
 	case !options.moment.IsZero():
@@ -117,8 +89,8 @@ func runUI(ctx context.Context, sess *session.Session, args []string, options ui
 		return exit.UsageErrorf("--store, --from and --allow-unprotected require --backup, --at or --revision")
 	case options.snapshot != "" || options.backup.Backup != "":
 		return serveSnapshot(ctx, sess, args, options)
-	case len(options.external.endpoints) > 0: // This mode works without a kubeconfig.
-		target, err := resolveExternalTarget(ctx, sess, options)
+	case options.etcd.HasEndpoints(): // This mode works without a kubeconfig.
+		target, err := options.etcd.ResolveEndpoints(ctx, sess)
 		if err != nil {
 			return err
 		}
@@ -130,60 +102,11 @@ func runUI(ctx context.Context, sess *session.Session, args []string, options ui
 	if options.controlPlane {
 		return serveControlPlane(ctx, sess, options)
 	}
-	targets, err := resolveClusterTargets(ctx, sess, args, options)
+	targets, err := options.etcd.ResolveClusters(ctx, sess, args)
 	if err != nil {
 		return err
 	}
 	return serveExplorer(ctx, sess, options, targets...)
-}
-
-// resolveClusterTargets returns the explorer target for the named cluster, or for every cluster in the namespace if
-// args is empty.
-func resolveClusterTargets(ctx context.Context, sess *session.Session, args []string, options uiOptions) ([]explorer.ResolvedTarget, error) {
-	password, err := readPassword(ctx, sess, options.external)
-	if err != nil {
-		return nil, err
-	}
-	credentials := login{options.external.user, password}
-	newClusterTarget := func(c *v1alpha1.EtcdCluster) explorer.ResolvedTarget {
-		return explorer.ResolvedTarget{
-			Target: options.newTarget(c.Name, credentials.formatTitle(sess, c)),
-			WAL:    walclient.New(sess, c, etcdconn.NewPodDialer(sess, c.Namespace)),
-			Connect: func(ctx context.Context) (*keyspace.Client, error) {
-				etcd, err := credentials.open(ctx, sess, c)
-				if _, unavailable := errors.AsType[*etcdconn.UnavailableError](err); unavailable || exit.Code(err) == exit.Stalled {
-					err = explorer.Errorf(explorer.CodeUnavailable, "%s", sess.TargetFlags().AddToCommands(output.FormatError(err)))
-				}
-				return etcd, err
-			},
-			ReadClusterStatus: func(ctx context.Context) clusterstatus.Status {
-				return clusterstatus.Read(ctx, sess, client.ObjectKeyFromObject(c))
-			},
-		}
-	}
-	if len(args) > 0 || credentials.user != "" || sess.EtcdUser != "" { // A user belongs to only one cluster.
-		c, err := sess.GetCluster(ctx, args)
-		if err != nil {
-			return nil, err
-		}
-		// Check the connection now, so that errors appear in the terminal instead of the browser.
-		err = credentials.check(ctx, sess, c)
-		return []explorer.ResolvedTarget{newClusterTarget(c)}, err
-	}
-	clusters, err := sess.ListClusters(ctx)
-	var targets []explorer.ResolvedTarget
-	for i := range clusters {
-		targets = append(targets, newClusterTarget(&clusters[i]))
-	}
-	return targets, err
-}
-
-func (o uiOptions) newTarget(id, title string) explorer.Target {
-	t := explorer.Target{ID: id, Title: title, CanReveal: true} // The user's own certificate can already read Secret values.
-	if o.readOnly {
-		t.ReadOnly = "The explorer was started with --read-only. To change keys, restart it without that flag."
-	}
-	return t
 }
 
 // serveExplorer serves the explorer on a local port until ctx is canceled.
@@ -192,7 +115,7 @@ func serveExplorer(ctx context.Context, sess *session.Session, options uiOptions
 	if err != nil {
 		return err
 	}
-	defer attachArchives(ctx, sess, "", options.image, targets)()
+	defer keysource.AttachArchives(ctx, sess, "", options.etcd.Image, targets)()
 	server := &explorer.LocalServer{Listener: listener, Targets: targets, AllowRegistryWrites: options.registryWrites, StartRevision: options.startRevision,
 		Log: slog.New(slog.NewTextHandler(sess.ErrOut, nil))} // The log records revealed and changed keys.
 	openInBrowser(sess, options, server.URL())

@@ -11,10 +11,8 @@ import (
 	"net/http"
 	"net/http/cookiejar"
 	"net/url"
-	"os"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/internal/explorer"
@@ -61,12 +59,12 @@ func runUsage(ctx context.Context, sess *session.Session, args []string, options
 	if options.top < 1 {
 		return exit.UsageErrorf("--top must be at least 1")
 	}
-	if err := checkTargetFlags(sess, args, options.uiOptions); err != nil {
+	if err := options.etcd.Validate(sess, args, options.controlPlane); err != nil {
 		return err
 	}
 	out := sess.Out
 	sess.Out = sess.ErrOut // Only the report goes to stdout.
-	bar := newProgressBar(sess)
+	bar := output.NewBar(sess.ErrOut)
 	var latest *explorer.UsageReport
 	err := scanUsage(ctx, sess, args, options, func(report explorer.UsageReport) error {
 		latest = &report
@@ -87,14 +85,6 @@ func runUsage(ctx context.Context, sess *session.Session, args []string, options
 	return err
 }
 
-// newProgressBar returns a bar that is drawn only on a terminal.
-func newProgressBar(sess *session.Session) *output.Bar {
-	if file, ok := sess.ErrOut.(*os.File); ok && term.IsTerminal(int(file.Fd())) {
-		return &output.Bar{Terminal: file}
-	}
-	return &output.Bar{Terminal: io.Discard}
-}
-
 func scanUsage(ctx context.Context, sess *session.Session, args []string, options usageOptions, onReport func(explorer.UsageReport) error) error {
 	if options.controlPlane {
 		if err := sess.LoadConfig(); err != nil {
@@ -105,7 +95,7 @@ func scanUsage(ctx context.Context, sess *session.Session, args []string, option
 			return scanUsageInPod(ctx, link, options.prefix, onReport)
 		})
 	}
-	target, err := resolveSingleTarget(ctx, sess, args, options.uiOptions)
+	target, err := options.etcd.ResolveOne(ctx, sess, args)
 	if err != nil {
 		return err
 	}
@@ -115,24 +105,6 @@ func scanUsage(ctx context.Context, sess *session.Session, args []string, option
 	}
 	defer etcd.Close()
 	return explorer.ScanUsage(ctx, etcd, options.prefix, onReport)
-}
-
-func resolveSingleTarget(ctx context.Context, sess *session.Session, args []string, options uiOptions) (explorer.ResolvedTarget, error) {
-	if len(options.external.endpoints) > 0 {
-		return resolveExternalTarget(ctx, sess, options)
-	}
-	if err := sess.LoadConfig(); err != nil {
-		return explorer.ResolvedTarget{}, err
-	}
-	c, err := sess.GetCluster(ctx, args)
-	if err != nil {
-		return explorer.ResolvedTarget{}, err
-	}
-	targets, err := resolveClusterTargets(ctx, sess, []string{c.Name}, options)
-	if err != nil {
-		return explorer.ResolvedTarget{}, err
-	}
-	return targets[0], nil
 }
 
 // scanUsageInPod signs in to the control plane's explorer and lets it scan, so that no value leaves the node.

@@ -1,4 +1,4 @@
-package ui
+package keysource
 
 import (
 	"bufio"
@@ -42,7 +42,7 @@ func TestPasswordIsTyped(t *testing.T) {
 	startPrompt := func(ctx context.Context) <-chan promptResult {
 		results := make(chan promptResult, 1)
 		go func() {
-			password, err := readPassword(ctx, sess, endpointOptions{user: "reader"})
+			password, err := readPassword(ctx, sess, Options{user: "reader"})
 			results <- promptResult{password, err}
 		}()
 		waitForEcho(t, terminal, false)

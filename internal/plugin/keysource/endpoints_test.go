@@ -1,4 +1,4 @@
-package ui
+package keysource
 
 import (
 	"errors"
@@ -27,7 +27,7 @@ func TestEndpoints(t *testing.T) {
 		{"unix:///run/etcd.sock", "", ""},
 		{"", "", ""},
 	} {
-		options := endpointOptions{endpoints: []string{test.endpoint}, cert: test.cert}
+		options := Options{endpoints: []string{test.endpoint}, cert: test.cert}
 		urls, err := options.parseURLs()
 		if test.want == "" {
 			plugintest.RequireExitCode(t, err, exit.Usage, "not a valid URL")
@@ -35,7 +35,7 @@ func TestEndpoints(t *testing.T) {
 			t.Errorf("%q becomes %q, %v", test.endpoint, urls, err)
 		}
 	}
-	target, err := resolveExternalTarget(t.Context(), &session.Session{}, uiOptions{external: endpointOptions{endpoints: []string{"127.0.0.1:2379"}}})
+	target, err := (&Options{endpoints: []string{"127.0.0.1:2379"}}).ResolveEndpoints(t.Context(), &session.Session{})
 	if err != nil || target.Title != "http://127.0.0.1:2379" {
 		t.Errorf("the target is %q, %v", target.Title, err)
 	}
@@ -51,11 +51,11 @@ func TestCertificates(t *testing.T) {
 
 	connect := func(certDir string) (*keyspace.Client, error) {
 		t.Helper()
-		options := endpointOptions{endpoints: []string{m.ClientURL}, cacert: filepath.Join(trustedDir, "ca.crt")}
+		options := Options{endpoints: []string{m.ClientURL}, cacert: filepath.Join(trustedDir, "ca.crt")}
 		if certDir != "" {
 			options.cert, options.key = filepath.Join(certDir, "tls.crt"), filepath.Join(certDir, "tls.key")
 		}
-		target, err := resolveExternalTarget(t.Context(), &session.Session{}, uiOptions{external: options})
+		target, err := options.ResolveEndpoints(t.Context(), &session.Session{})
 		plugintest.Must(t, err)
 		return target.Connect(t.Context())
 	}
@@ -83,7 +83,7 @@ func TestCertificates(t *testing.T) {
 // restrictCertUser enables authentication, and allows the user of the client certificate to read only the prefix "mine/".
 func restrictCertUser(t *testing.T, m *realetcd.Member, certDir string) {
 	t.Helper()
-	options := endpointOptions{
+	options := Options{
 		endpoints: []string{m.ClientURL},
 		cacert:    filepath.Join(certDir, "ca.crt"),
 		cert:      filepath.Join(certDir, "tls.crt"),
@@ -110,10 +110,10 @@ func TestPassword(t *testing.T) {
 	realetcd.EnableAuthWithReader(t, etcd, "reader", "mine/")
 
 	file := filepath.Join(t.TempDir(), "password")
-	options := endpointOptions{endpoints: []string{m.ClientURL}, user: "reader", passwordFile: file}
+	options := Options{endpoints: []string{m.ClientURL}, user: "reader", passwordFile: file}
 	for password, want := range map[string]string{realetcd.Password + "\n": "", "guessed": "authentication failed"} {
 		plugintest.Must(t, os.WriteFile(file, []byte(password), 0o600))
-		target, err := resolveExternalTarget(t.Context(), &session.Session{}, uiOptions{external: options})
+		target, err := options.ResolveEndpoints(t.Context(), &session.Session{})
 		plugintest.Must(t, err)
 		c, err := target.Connect(t.Context())
 		if err == nil {
@@ -125,7 +125,7 @@ func TestPassword(t *testing.T) {
 		}
 	}
 	options.passwordFile = ""
-	_, err = resolveExternalTarget(t.Context(), &session.Session{}, uiOptions{external: options})
+	_, err = options.ResolveEndpoints(t.Context(), &session.Session{})
 	if err == nil || !strings.Contains(err.Error(), "--password-file") {
 		t.Errorf("without a terminal: %v", err)
 	}

@@ -1,4 +1,4 @@
-package ui
+package undo
 
 import (
 	"bytes"
@@ -12,6 +12,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
+	"github.com/quorate/quorate/internal/plugin/commands/ui"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -63,7 +64,7 @@ func (e etcdUnderTest) run(code int, commandLine string, substrings ...string) s
 	var out bytes.Buffer
 	sess := session.New(genericiooptions.IOStreams{In: strings.NewReader("y\n"), Out: &out, ErrOut: &out})
 	root := &cobra.Command{SilenceErrors: true, SilenceUsage: true}
-	root.AddCommand(NewHistoryCommand(sess), NewRevertCommand(sess), NewCommand(sess))
+	root.AddCommand(NewHistoryCommand(sess), NewRevertCommand(sess), ui.NewCommand(sess))
 	if !strings.Contains(commandLine, "--endpoints") {
 		commandLine += " --endpoints " + e.Endpoints()[0]
 	}

@@ -1,4 +1,4 @@
-package ui
+package undo
 
 import (
 	"cmp"
@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -16,6 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/query"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/keysource"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 	"github.com/quorate/quorate/internal/plugin/storejob"
@@ -23,7 +26,7 @@ import (
 
 // historyOptions holds the flags of the history command.
 type historyOptions struct {
-	pastOptions
+	keysource.PastOptions
 	since     time.Time
 	limit     int
 	deletions bool
@@ -47,7 +50,7 @@ The search runs in small steps, so that it does not delay clients. After Ctrl-C,
   kubectl quorate history demo --prefix /orders/ --deletions --since 2h`,
 		RunE: func(cmd *cobra.Command, args []string) error { return runHistory(cmd.Context(), sess, args, options) },
 	}
-	cmd.Flags().StringVar(&options.prefix, "prefix", "", "list only the changes of keys with this prefix")
+	cmd.Flags().StringVar(&options.Prefix, "prefix", "", "list only the changes of keys with this prefix")
 	cmd.Flags().Func("since", "list only the changes after this `TIME` or age, such as 2h", func(text string) (err error) {
 		options.since, err = storejob.ParseTime(text, time.Now())
 		return err
@@ -55,7 +58,7 @@ The search runs in small steps, so that it does not delay clients. After Ctrl-C,
 	cmd.Flags().IntVar(&options.limit, "limit", 30, "number of lines after which the search stops")
 	cmd.Flags().BoolVar(&options.deletions, "deletions", false, "list only deletions")
 	options.format.AddFlag(cmd)
-	options.addFlags(cmd, sess)
+	options.PastOptions.AddFlags(cmd, sess)
 	return cmd
 }
 
@@ -65,7 +68,7 @@ func (o historyOptions) validate() error {
 		return exit.UsageErrorf("--limit must be at least 1")
 	case o.since.After(time.Now()):
 		return exit.UsageErrorf("--since is in the future. Check the zone, or write an age, such as --since 2h")
-	case !o.moment.At.IsZero() && o.since.After(o.moment.At):
+	case !o.Moment.At.IsZero() && o.since.After(o.Moment.At):
 		return exit.UsageErrorf("--since must be earlier than --at")
 	}
 	return nil
@@ -75,7 +78,7 @@ func runHistory(ctx context.Context, sess *session.Session, args []string, optio
 	if err := options.validate(); err != nil {
 		return err
 	}
-	source, err := options.connect(ctx, sess, args)
+	source, err := options.Connect(ctx, sess, args)
 	if err != nil {
 		return err
 	}
@@ -84,7 +87,7 @@ func runHistory(ctx context.Context, sess *session.Session, args []string, optio
 	if err != nil {
 		return err
 	}
-	search.bar = newProgressBar(sess)
+	search.bar = output.NewBar(sess.ErrOut)
 	if err = search.run(ctx); search.ArchiveProblem != "" {
 		defer fmt.Fprintf(sess.ErrOut, "Warning: times and compacted changes need an archive, and reading it failed: %s.\n", search.ArchiveProblem)
 	}
@@ -148,9 +151,9 @@ func printRanges(out io.Writer, ranges []searchedRange) {
 	for _, r := range ranges {
 		switch r.Source {
 		case rangeEtcd:
-			fmt.Fprintf(out, "Searched the revisions %d to %d of %s.\n", r.First, r.Last, sourceEtcd)
+			fmt.Fprintf(out, "Searched the revisions %d to %d of %s.\n", r.First, r.Last, keysource.SourceEtcd)
 		case rangeArchive:
-			fmt.Fprintf(out, "Searched the revisions %d to %d of %s.\n", r.First, r.Last, sourceArchive)
+			fmt.Fprintf(out, "Searched the revisions %d to %d of %s.\n", r.First, r.Last, keysource.SourceArchive)
 		case rangeGap:
 			fmt.Fprintf(out, "The archive lacks the revisions %d to %d, so their changes are not listed.\n", r.First, r.Last)
 		case rangeFork:
@@ -172,26 +175,26 @@ func printSearchEnd(sess *session.Session, s *historySearch) {
 			since = output.FormatFlag("--since", backupformat.FormatMoment(s.options.since))
 		}
 		sess.PrintLinef(sess.Out, "To continue: kubectl quorate history %s%s%s--revision %d",
-			s.source.arguments, formatSwitch("--deletions", s.options.deletions), since, s.First-1)
+			s.source.Arguments, formatSwitch("--deletions", s.options.deletions), since, s.First-1)
 	case s.Oldest <= 1:
 		fmt.Fprintln(sess.Out, "There are no older changes.")
-	case s.source.target.Archive != nil:
-		fmt.Fprintf(sess.Out, "The archive has no changes up to revision %d. %s\n", s.Oldest, olderStateAdvice)
+	case s.source.Target.Archive != nil:
+		fmt.Fprintf(sess.Out, "The archive has no changes up to revision %d. %s\n", s.Oldest, keysource.OlderStateAdvice)
 	default:
 		fmt.Fprintf(sess.Out, "etcd has compacted the changes up to revision %d, and there is no archive. %s\n",
-			s.Oldest, olderStateAdvice)
+			s.Oldest, keysource.OlderStateAdvice)
 	}
 }
 
 // suggestRevert prints the command that undoes the largest deletion, or the newest of equal ones.
-func suggestRevert(sess *session.Session, source *pastSource, changes []timedChange) {
+func suggestRevert(sess *session.Session, source *keysource.Past, changes []timedChange) {
 	deletions := slices.DeleteFunc(slices.Clone(changes), func(c timedChange) bool { return !c.Deleted })
 	if len(deletions) == 0 {
 		return
 	}
 	largest := slices.MaxFunc(deletions, func(a, b timedChange) int { return cmp.Compare(a.Keys, b.Keys) })
 	sess.PrintLinef(sess.Out, "To undo the deletion of %s at revision %d: kubectl quorate revert %s--revision %d --until %[2]d",
-		formatKeyCount(int(largest.Keys)), largest.Revision, source.arguments, largest.Revision-1)
+		formatKeyCount(int(largest.Keys)), largest.Revision, source.Arguments, largest.Revision-1)
 	if len(deletions) > 1 {
 		fmt.Fprintf(sess.Out, "That is one of %d listed deletions. To undo several, put --revision before the first, and --until at the last.\n", len(deletions))
 	}
@@ -203,4 +206,19 @@ func formatSwitch(name string, isSet bool) string {
 		return ""
 	}
 	return name + " "
+}
+
+// formatKey quotes a key if it has characters that a terminal would hide or interpret.
+func formatKey(key string) string {
+	if quoted := strconv.Quote(key); quoted[1:len(quoted)-1] != key || strings.Contains(key, " ") {
+		return quoted
+	}
+	return key
+}
+
+func formatKeyCount(count int) string {
+	if count == 1 {
+		return "1 key"
+	}
+	return fmt.Sprintf("%d keys", count)
 }

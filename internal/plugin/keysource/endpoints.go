@@ -1,4 +1,4 @@
-package ui
+package keysource
 
 import (
 	"bytes"
@@ -20,14 +20,23 @@ import (
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
-// endpointOptions holds the flags for a direct connection to any etcd. There is no flag for the password itself,
+// Options holds the flags that select a running etcd. There is no flag for the password itself,
 // because other users of the machine can read arguments.
-type endpointOptions struct {
+type Options struct {
 	endpoints                             []string
 	cacert, cert, key, user, passwordFile string
+	// ReadOnly and Image are the values of --read-only and --image, which AddFlags does not register.
+	ReadOnly bool
+	Image    string
 }
 
-func (o *endpointOptions) addFlags(flags *pflag.FlagSet) {
+// AddRegistryFlag registers --allow-registry-writes.
+func AddRegistryFlag(flags *pflag.FlagSet, value *bool) {
+	flags.BoolVar(value, "allow-registry-writes", false, "allow changes to keys owned by a Kubernetes API server; this bypasses its validation")
+}
+
+// AddFlags registers the flags for the address and the credentials.
+func (o *Options) AddFlags(flags *pflag.FlagSet) {
 	flags.StringSliceVar(&o.endpoints, "endpoints", nil, "client URLs of any etcd cluster, such as https://10.0.0.5:2379")
 	flags.StringVar(&o.cacert, "cacert", "", "with --endpoints: CA bundle file to verify the server certificates")
 	flags.StringVar(&o.cert, "cert", "", "with --endpoints: client certificate file")
@@ -36,12 +45,16 @@ func (o *endpointOptions) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&o.passwordFile, "password-file", "", "with --user: file with the password")
 }
 
-func (o *endpointOptions) hasCertificateFlags() bool {
+// HasEndpoints reports whether --endpoints is set.
+func (o *Options) HasEndpoints() bool { return len(o.endpoints) > 0 }
+
+func (o *Options) hasCertificateFlags() bool {
 	return o.cacert != "" || o.cert != "" || o.key != ""
 }
 
-func resolveExternalTarget(ctx context.Context, sess *session.Session, options uiOptions) (explorer.ResolvedTarget, error) {
-	external := options.external
+// ResolveEndpoints returns the etcd of --endpoints. It needs no kubeconfig.
+func (o *Options) ResolveEndpoints(ctx context.Context, sess *session.Session) (explorer.ResolvedTarget, error) {
+	external := *o
 	var err error
 	if external.endpoints, err = external.parseURLs(); err != nil {
 		return explorer.ResolvedTarget{}, err
@@ -54,7 +67,7 @@ func resolveExternalTarget(ctx context.Context, sess *session.Session, options u
 		return explorer.ResolvedTarget{}, err
 	}
 	return explorer.ResolvedTarget{
-		Target: options.newTarget("etcd", strings.Join(external.endpoints, ", ")),
+		Target: o.newTarget("etcd", strings.Join(external.endpoints, ", ")),
 		Connect: func(ctx context.Context) (*keyspace.Client, error) {
 			client, err := keyspace.Open(ctx, target)
 			if errors.Is(err, keyspace.ErrCertificate) {
@@ -67,7 +80,7 @@ func resolveExternalTarget(ctx context.Context, sess *session.Session, options u
 
 // parseURLs returns the endpoints as the full URLs that the explorer and clientv3 need. As with etcdctl, the user may
 // omit the scheme.
-func (o *endpointOptions) parseURLs() ([]string, error) {
+func (o *Options) parseURLs() ([]string, error) {
 	scheme := "http://"
 	if o.cacert != "" || o.cert != "" {
 		scheme = "https://"
@@ -87,7 +100,7 @@ func (o *endpointOptions) parseURLs() ([]string, error) {
 }
 
 // loadTLS reads the certificate files. It returns nil for http:// endpoints.
-func (o *endpointOptions) loadTLS() (*tls.Config, error) {
+func (o *Options) loadTLS() (*tls.Config, error) {
 	if !strings.HasPrefix(o.endpoints[0], "https://") {
 		if o.cacert != "" || o.cert != "" {
 			return nil, exit.UsageErrorf("--cacert and --cert require https:// endpoints")
@@ -118,7 +131,7 @@ func (o *endpointOptions) loadTLS() (*tls.Config, error) {
 	return config, nil
 }
 
-func readPassword(ctx context.Context, sess *session.Session, options endpointOptions) (string, error) {
+func readPassword(ctx context.Context, sess *session.Session, options Options) (string, error) {
 	switch {
 	case options.user == "" && options.passwordFile != "":
 		return "", exit.UsageErrorf("--password-file requires --user")

@@ -1,4 +1,4 @@
-package ui
+package undo
 
 import (
 	"cmp"
@@ -13,15 +13,16 @@ import (
 	"github.com/quorate/quorate/internal/explorer"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/keysource"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
 // revertOptions holds the flags of the revert command.
 type revertOptions struct {
-	pastOptions
+	keysource.PastOptions
 	session.ConfirmOptions
-	until                                 int64
-	prune, includeExpired, listAll, force bool
+	until                                                 int64
+	prune, includeExpired, listAll, force, registryWrites bool
 }
 
 // NewRevertCommand returns the command `kubectl quorate revert`.
@@ -44,34 +45,34 @@ several transactions. If the command is interrupted, run it again.`,
 			switch {
 			case !cmd.Flags().Changed("prefix"):
 				return exit.UsageErrorf("--prefix is required. For all keys, use --prefix ''")
-			case options.moment.IsZero():
+			case options.Moment.IsZero():
 				return exit.UsageErrorf("--at or --revision is required. To find the revision before the mistake: kubectl quorate history --prefix PREFIX")
 			}
 			return runRevert(cmd.Context(), sess, args, options)
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&options.prefix, "prefix", "", "prefix of the keys to revert")
+	flags.StringVar(&options.Prefix, "prefix", "", "prefix of the keys to revert")
 	flags.Int64Var(&options.until, "until", 0, "last revision to undo; defaults to the current one")
 	flags.BoolVar(&options.prune, "prune", false, "also delete the keys that were created since")
 	flags.BoolVar(&options.includeExpired, "include-expired", false, "also write the keys whose lease has ended; a deleted one then never expires")
 	flags.BoolVar(&options.listAll, "list-all", false, "list all keys in the preview, not only the first ten of each kind")
 	flags.BoolVar(&options.force, "force", false, "write even if the keys may fill the database, and wait until there is room again")
-	options.addRegistryFlag(flags)
-	options.AddFlags(flags)
-	options.addFlags(cmd, sess)
+	keysource.AddRegistryFlag(flags, &options.registryWrites)
+	options.ConfirmOptions.AddFlags(flags)
+	options.PastOptions.AddFlags(cmd, sess)
 	return cmd
 }
 
 func runRevert(ctx context.Context, sess *session.Session, args []string, options revertOptions) error {
-	source, err := options.connect(ctx, sess, args)
+	source, err := options.Connect(ctx, sess, args)
 	if err != nil {
 		return err
 	}
 	defer source.Close()
 	plan, preview, err := planRevert(ctx, source, options)
 	if err != nil {
-		return explainEtcdError(err)
+		return keysource.ExplainEtcdError(err)
 	}
 	if len(plan.Writes) == 0 {
 		return reportNothingToWrite(sess, plan, preview)
@@ -88,16 +89,16 @@ func runRevert(ctx context.Context, sess *session.Session, args []string, option
 	if len(outcome.Written) > 0 {
 		createdKeys := slices.ContainsFunc(outcome.Written, func(w keyspace.Write) bool { return w.Modified == 0 })
 		deadline := ", until etcd compacts it"
-		if source.target.Archive != nil {
+		if source.Target.Archive != nil {
 			deadline = ", while etcd or an archive has it"
 		}
-		sess.PrintLinef(sess.Out, "To undo this%s: kubectl quorate revert %s%s%s--revision %d --until %d", deadline, source.arguments,
+		sess.PrintLinef(sess.Out, "To undo this%s: kubectl quorate revert %s%s%s--revision %d --until %d", deadline, source.Arguments,
 			formatSwitch("--prune", createdKeys), formatSwitch("--allow-registry-writes", options.registryWrites), outcome.First-1, outcome.Last)
 	}
 	switch {
 	case err != nil:
 		fmt.Fprintln(sess.Out, "To write the remaining keys, run the same command again.")
-		return explainEtcdError(err)
+		return keysource.ExplainEtcdError(err)
 	case len(outcome.Conflicts) > 0:
 		return fmt.Errorf("%s changed after the preview. To see what still differs, run the same command again", formatKeyCount(len(outcome.Conflicts)))
 	}
@@ -105,39 +106,39 @@ func runRevert(ctx context.Context, sess *session.Session, args []string, option
 }
 
 // planRevert reads both ends of the changes to undo, each from the source that has it.
-func planRevert(ctx context.Context, source *pastSource, options revertOptions) (_ *explorer.RevertPlan, preview string, _ error) {
-	moment, err := source.resolveMoment(ctx, options.moment, false)
-	if err = cmp.Or(err, source.checkRevision(options.until)); err != nil {
+func planRevert(ctx context.Context, source *keysource.Past, options revertOptions) (_ *explorer.RevertPlan, preview string, _ error) {
+	moment, err := source.ResolveMoment(ctx, options.Moment, false)
+	if err = cmp.Or(err, source.CheckRevision(options.until)); err != nil {
 		return nil, "", err
 	}
-	if options.until != 0 && options.until <= moment.revision {
-		return nil, "", exit.UsageErrorf("--until must be greater than revision %d, to which the keys return", moment.revision)
+	if options.until != 0 && options.until <= moment.Revision {
+		return nil, "", exit.UsageErrorf("--until must be greater than revision %d, to which the keys return", moment.Revision)
 	}
 	if options.until != 0 { // The later state comes first, because its merge usually has the earlier one too.
-		if _, _, err := source.openMoment(ctx, resolvedMoment{revision: options.until}); err != nil {
+		if _, _, err := source.OpenMoment(ctx, keysource.ResolvedMoment{Revision: options.until}); err != nil {
 			return nil, "", err
 		}
 	}
-	past, origin, err := source.openMoment(ctx, moment)
-	if err == nil && origin != sourceEtcd { // etcd may have compacted more during the download.
-		source.Revisions, err = source.FindRevisions(ctx, options.prefix)
+	past, origin, err := source.OpenMoment(ctx, moment)
+	if err == nil && origin != keysource.SourceEtcd { // etcd may have compacted more during the download.
+		source.Revisions, err = source.FindRevisions(ctx, options.Prefix)
 	}
 	if err != nil {
 		return nil, "", err
 	}
 	until := cmp.Or(options.until, source.Current)
-	changed, _, err := source.openMoment(ctx, resolvedMoment{revision: until})
+	changed, _, err := source.OpenMoment(ctx, keysource.ResolvedMoment{Revision: until})
 	if err != nil {
 		return nil, "", err
 	}
 	plan, err := explorer.PlanRevert(ctx, past, changed, source.Client, explorer.RevertOptions{
-		Prefix: options.prefix, Prune: options.prune, IncludeExpired: options.includeExpired, AllowRegistryWrites: options.registryWrites,
-	}, newProgressPrinter[int](source.sess, "Compared %d keys so far.\n"))
+		Prefix: options.Prefix, Prune: options.prune, IncludeExpired: options.includeExpired, AllowRegistryWrites: options.registryWrites,
+	}, keysource.NewProgressPrinter[int](source.Session, "Compared %d keys so far.\n"))
 	preview = fmt.Sprintf("Reverting %s in %s from revision %d to revision %d of %s.\n",
-		cmp.Or(formatKey(options.prefix), "all keys"), source.target.Title, until, moment.revision, origin)
-	if b := moment.backup; b != nil && b.Point == nil {
+		cmp.Or(formatKey(options.Prefix), "all keys"), source.Target.Title, until, moment.Revision, origin)
+	if b := moment.Backup; b != nil && b.Point == nil {
 		preview += fmt.Sprintf("There is no archive, so this is the state of %s, and not of %s. For a later one, use --revision: etcd has %d to %d.\n",
-			backupformat.FormatMoment(b.CreatedAt), options.moment, source.Oldest, source.Current)
+			backupformat.FormatMoment(b.CreatedAt), options.Moment, source.Oldest, source.Current)
 	}
 	return plan, preview + describePlan(plan, options.listAll), err
 }

@@ -1,4 +1,4 @@
-package ui
+package undo
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/explorer/health"
 	"github.com/quorate/quorate/internal/lib/etcdsettings"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/keysource"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
@@ -24,7 +25,7 @@ import (
 const recordOverheadBytes = 64
 
 // checkRoom returns an error if the writes of the plan could fill a member's database. Unknown sizes prevent nothing.
-func checkRoom(ctx context.Context, source *pastSource, plan *explorer.RevertPlan) error {
+func checkRoom(ctx context.Context, source *keysource.Past, plan *explorer.RevertPlan) error {
 	var needed int64
 	for _, w := range plan.Writes {
 		needed += int64(len(w.Key) + len(w.Value) + recordOverheadBytes)
@@ -47,8 +48,8 @@ func checkRoom(ctx context.Context, source *pastSource, plan *explorer.RevertPla
 
 // applyAcrossAlarms applies the plan. Once the database was full, the plan may have the only copy of the values, so the
 // function retries until ctx ends.
-func applyAcrossAlarms(ctx context.Context, source *pastSource, plan *explorer.RevertPlan) (explorer.RevertOutcome, error) {
-	bar := newProgressBar(source.sess)
+func applyAcrossAlarms(ctx context.Context, source *keysource.Past, plan *explorer.RevertPlan) (explorer.RevertOutcome, error) {
+	bar := output.NewBar(source.Session.ErrOut)
 	defer bar.Erase()
 	onProgress := func(written int) { bar.Set(100 * written / len(plan.Writes)) }
 	outcome, err := plan.Apply(ctx, source.Client, onProgress)
@@ -59,7 +60,7 @@ func applyAcrossAlarms(ctx context.Context, source *pastSource, plan *explorer.R
 		if ctx.Err() == nil && reported != err.Error() {
 			reported = err.Error()
 			bar.Erase()
-			fmt.Fprintf(source.sess.ErrOut, "Waiting until etcd accepts writes again (%s). Do not interrupt this command: after a compaction, "+
+			fmt.Fprintf(source.Session.ErrOut, "Waiting until etcd accepts writes again (%s). Do not interrupt this command: after a compaction, "+
 				"it may have the only copy of the remaining values. See %s\n", reported, output.DocsURL("maintenance.md#recovering-from-a-full-database"))
 		}
 		if err := waitForNoAlarm(ctx, source); err != nil {
@@ -70,7 +71,7 @@ func applyAcrossAlarms(ctx context.Context, source *pastSource, plan *explorer.R
 }
 
 // waitForNoAlarm does not probe with writes, because etcd logs a write before it rejects it.
-func waitForNoAlarm(ctx context.Context, source *pastSource) error {
+func waitForNoAlarm(ctx context.Context, source *keysource.Past) error {
 	for {
 		select {
 		case <-ctx.Done():

@@ -1,4 +1,4 @@
-package ui
+package undo
 
 import (
 	"cmp"
@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/lib/history"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/keysource"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/storejob"
 )
@@ -57,7 +58,7 @@ const archiveSearchDuration = 30 * time.Second
 // historySearch goes backwards through etcd's history, and then through the archive.
 type historySearch struct {
 	historyReport
-	source  *pastSource
+	source  *keysource.Past
 	options historyOptions
 	// floor is the revision of --since. The search ends above it.
 	floor int64
@@ -68,8 +69,8 @@ type historySearch struct {
 	bar      *output.Bar
 }
 
-func newHistorySearch(ctx context.Context, source *pastSource, options historyOptions) (*historySearch, error) {
-	last, err := resolveBound(ctx, source, options.moment, false)
+func newHistorySearch(ctx context.Context, source *keysource.Past, options historyOptions) (*historySearch, error) {
+	last, err := resolveBound(ctx, source, options.Moment, false)
 	if err != nil {
 		return nil, err
 	}
@@ -80,38 +81,38 @@ func newHistorySearch(ctx context.Context, source *pastSource, options historyOp
 }
 
 // resolveBound returns the revision at which a search starts or ends.
-func resolveBound(ctx context.Context, source *pastSource, moment storejob.Moment, isFloor bool) (int64, error) {
-	resolved, err := source.resolveMoment(ctx, moment, isFloor)
-	b := resolved.backup
+func resolveBound(ctx context.Context, source *keysource.Past, moment storejob.Moment, isFloor bool) (int64, error) {
+	resolved, err := source.ResolveMoment(ctx, moment, isFloor)
+	b := resolved.Backup
 	if err != nil || b == nil {
-		return resolved.revision, err
+		return resolved.Revision, err
 	}
-	fmt.Fprintf(source.sess.ErrOut, "Using the revision of %s.\n", b.Describe(time.Now()))
+	fmt.Fprintf(source.Session.ErrOut, "Using the revision of %s.\n", b.Describe(time.Now()))
 	switch {
 	case b.Cluster == nil || !slices.Contains(storejob.ListTimelines(b.Cluster), b.Timeline.String()):
 		return 0, exit.UsageErrorf("that backup is of another timeline. Use --revision: etcd has the revisions %d to %d", source.Oldest, source.Current)
 	case isFloor:
-		return resolved.revision, nil
+		return resolved.Revision, nil
 	}
-	return resolved.revision, source.checkRevision(resolved.revision)
+	return resolved.Revision, source.CheckRevision(resolved.Revision)
 }
 
 // run keeps what it has found also after an error. A failure of the archive is an error only if the user has asked for its revisions.
 func (s *historySearch) run(ctx context.Context) error {
 	err := s.searchSource(rangeEtcd, func(revision int64) (query.Changes, error) {
-		page, err := s.source.ListChanges(ctx, s.options.prefix, revision)
+		page, err := s.source.ListChanges(ctx, s.options.Prefix, revision)
 		page.Oldest = max(page.Oldest, s.Oldest)
 		return query.Changes{Page: page}, err
 	})
-	if s.source.target.Archive == nil || err != nil && !errors.Is(err, keyspace.ErrHistoryOutOfReach) {
+	if s.source.Target.Archive == nil || err != nil && !errors.Is(err, keyspace.ErrHistoryOutOfReach) {
 		s.isExhausted = s.First-1 <= s.Oldest
-		return explainEtcdError(err)
+		return keysource.ExplainEtcdError(err)
 	}
 	switch err := s.consultArchive(ctx); {
 	case err == nil, ctx.Err() != nil:
 		return err
 	case len(s.Ranges) == 0 && s.Last < s.source.Current:
-		return s.source.explainArchiveError(fmt.Sprint("etcd has compacted revision ", s.Last), err)
+		return s.source.ExplainArchiveError(fmt.Sprint("etcd has compacted revision ", s.Last), err)
 	default:
 		s.ArchiveProblem = err.Error()
 		return nil
@@ -124,13 +125,13 @@ func (s *historySearch) consultArchive(ctx context.Context) error {
 		s.isExhausted = s.First <= 2
 		return nil
 	}
-	client, err := s.source.target.Archive.Connect(ctx)
+	client, err := s.source.Target.Archive.Connect(ctx)
 	if s.options.since.IsZero() {
 		s.deadline = time.Now().Add(archiveSearchDuration)
 	}
 	if err == nil {
 		err = s.searchSource(rangeArchive, func(revision int64) (query.Changes, error) {
-			return client.ListChanges(ctx, query.ChangesQuery{Prefix: []byte(s.options.prefix), Revision: revision, OnlyDeletions: s.options.deletions})
+			return client.ListChanges(ctx, query.ChangesQuery{Prefix: []byte(s.options.Prefix), Revision: revision, OnlyDeletions: s.options.deletions})
 		})
 	}
 	s.isExhausted = s.First-1 <= s.Oldest

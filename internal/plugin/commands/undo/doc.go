@@ -1,0 +1,2 @@
+// Package undo implements the commands history and revert, which find a mistake and undo it while etcd keeps serving.
+package undo

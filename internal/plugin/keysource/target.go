@@ -1,0 +1,104 @@
+package keysource
+
+import (
+	"context"
+	"errors"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/explorer"
+	"github.com/quorate/quorate/internal/explorer/clusterstatus"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/explorer/walclient"
+	"github.com/quorate/quorate/internal/plugin/etcdconn"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+// Validate returns a usage error if the flags and the arguments name several sources. controlPlane is the value of --control-plane.
+func (o *Options) Validate(sess *session.Session, args []string, controlPlane bool) error {
+	hasEndpoints := o.HasEndpoints()
+	switch {
+	case sess.EtcdUser != "" && (hasEndpoints || controlPlane || o.user != ""):
+		return exit.UsageErrorf("--etcd-user cannot be combined with --endpoints, --control-plane or --user")
+	case hasEndpoints && (len(args) > 0 || controlPlane):
+		return exit.UsageErrorf("--endpoints cannot be combined with NAME or --control-plane")
+	case !hasEndpoints && o.hasCertificateFlags():
+		return exit.UsageErrorf("--cacert, --cert and --key require --endpoints")
+	case controlPlane && (o.user != "" || o.passwordFile != ""):
+		return exit.UsageErrorf("--control-plane uses the certificate of the API server. Omit --user and --password-file")
+	case controlPlane && len(args) > 0:
+		return exit.UsageErrorf("--control-plane shows the etcd of Kubernetes itself, not %s: specify only one of them", args[0])
+	}
+	return nil
+}
+
+// ResolveOne returns the etcd of --endpoints, the named cluster, or the only cluster in the namespace.
+func (o *Options) ResolveOne(ctx context.Context, sess *session.Session, args []string) (explorer.ResolvedTarget, error) {
+	if o.HasEndpoints() {
+		return o.ResolveEndpoints(ctx, sess)
+	}
+	if err := sess.LoadConfig(); err != nil {
+		return explorer.ResolvedTarget{}, err
+	}
+	c, err := sess.GetCluster(ctx, args)
+	if err != nil {
+		return explorer.ResolvedTarget{}, err
+	}
+	targets, err := o.ResolveClusters(ctx, sess, []string{c.Name})
+	if err != nil {
+		return explorer.ResolvedTarget{}, err
+	}
+	return targets[0], nil
+}
+
+// ResolveClusters returns the explorer target for the named cluster, or for every cluster in the namespace if
+// args is empty.
+func (o *Options) ResolveClusters(ctx context.Context, sess *session.Session, args []string) ([]explorer.ResolvedTarget, error) {
+	password, err := readPassword(ctx, sess, *o)
+	if err != nil {
+		return nil, err
+	}
+	credentials := login{o.user, password}
+	newClusterTarget := func(c *v1alpha1.EtcdCluster) explorer.ResolvedTarget {
+		return explorer.ResolvedTarget{
+			Target: o.newTarget(c.Name, credentials.formatTitle(sess, c)),
+			WAL:    walclient.New(sess, c, etcdconn.NewPodDialer(sess, c.Namespace)),
+			Connect: func(ctx context.Context) (*keyspace.Client, error) {
+				etcd, err := credentials.open(ctx, sess, c)
+				if _, unavailable := errors.AsType[*etcdconn.UnavailableError](err); unavailable || exit.Code(err) == exit.Stalled {
+					err = explorer.Errorf(explorer.CodeUnavailable, "%s", sess.TargetFlags().AddToCommands(output.FormatError(err)))
+				}
+				return etcd, err
+			},
+			ReadClusterStatus: func(ctx context.Context) clusterstatus.Status {
+				return clusterstatus.Read(ctx, sess, client.ObjectKeyFromObject(c))
+			},
+		}
+	}
+	if len(args) > 0 || credentials.user != "" || sess.EtcdUser != "" { // A user belongs to only one cluster.
+		c, err := sess.GetCluster(ctx, args)
+		if err != nil {
+			return nil, err
+		}
+		// Check the connection now, so that errors appear in the terminal instead of the browser.
+		err = credentials.check(ctx, sess, c)
+		return []explorer.ResolvedTarget{newClusterTarget(c)}, err
+	}
+	clusters, err := sess.ListClusters(ctx)
+	var targets []explorer.ResolvedTarget
+	for i := range clusters {
+		targets = append(targets, newClusterTarget(&clusters[i]))
+	}
+	return targets, err
+}
+
+func (o *Options) newTarget(id, title string) explorer.Target {
+	t := explorer.Target{ID: id, Title: title, CanReveal: true} // The user's own certificate can already read Secret values.
+	if o.ReadOnly {
+		t.ReadOnly = "The explorer was started with --read-only. To change keys, restart it without that flag."
+	}
+	return t
+}
