@@ -96,11 +96,11 @@ func TestStoreProbeWithMalformedResult(t *testing.T) {
 	t.Parallel()
 	f := newClusterWithStore(t, 1)
 	f.createStoreSecret()
-	for reason, want := range map[string]string{"not a reason!": "Failed", strings.Repeat("A", 2000): "Failed", "": "CheckFailed", "NotUsed": "CheckFailed"} {
+	for _, reason := range []string{"not a reason!", strings.Repeat("A", 2000), "", "NotUsed"} {
 		f.setSecretKey("s3", "session-token", reason)
 		f.wantStoreReady(metav1.ConditionUnknown, "Checking")
 		finishJob(t, f.probeJobKey(), false, backupformat.Result{Reason: backupformat.Reason(reason), Message: "out of memory %s"})
-		f.wantStoreReady(metav1.ConditionFalse, want, "out of memory %s")
+		f.wantStoreReady(metav1.ConditionFalse, "CheckFailed", "out of memory %s")
 	}
 }
 

@@ -73,8 +73,9 @@ func TestFailedBackupAdvice(t *testing.T) {
 			return resultOf(err)
 		}
 		c.cause()
-		failed := backupplan.Job{State: state.JobFailed, Result: &backupformat.Result{}}
-		failed.Result.Reason, failed.Result.Message = save()
+		failed, report := backupplan.Job{State: state.JobFailed}, &backupformat.Result{}
+		report.Reason, report.Message = save()
+		failed.Conclude(nil, report)
 		d := backupplan.Next(backupplan.Observation{SaveJob: failed})
 		c.cure.Reached(d.Reason, d.Message)
 		c.follow()

@@ -34,19 +34,18 @@ func (o Observation) planFind() Decision {
 
 // reportFindResult fails the backup only if the store has answered. After any other failure the Job is repeated.
 func (o Observation) reportFindResult(job Job) Decision {
-	r := cmp.Or(job.Result, &backupformat.Result{})
-	switch r.Reason {
-	case backupformat.NoBackup, backupformat.NotTrusted, backupformat.BrokenManifest, backupformat.Damaged:
-		return o.reportNotInherited(toSentence(r.Message))
+	if job.FailedWith(reason.NoBackup, reason.NotTrusted, reason.BrokenManifest, reason.Damaged) {
+		return o.reportNotInherited(toSentence(job.Failure.Text))
 	}
-	if m := r.Manifest; job.State == state.JobSucceeded && m != nil {
+	if job.Result != nil && job.Result.Manifest != nil {
+		m := job.Result.Manifest
 		return Decision{Outcome: OutcomeComplete, Manifest: m, Reason: reason.Complete, Message: fmt.Sprintf(
 			"%s is the backup of %s, with every write up to revision %d. This object inherited it from an earlier EtcdBackup.",
 			o.Location, m.CreatedAt.UTC().Format(time.RFC3339), m.Revision)}
 	}
 	return waitWithWarning(reason.FindingData,
 		"%s So it is not known whether %s exists. Fix the cause. Quorate tries again in five minutes, or when you delete Job %q.",
-		toSentence(cmp.Or(r.Message, job.PodProblem, "the Job left no result")), o.Location, job.Name)
+		toSentence(cmp.Or(job.Failure.Text, "the Job's result names no backup")), o.Location, job.Name)
 }
 
 func (o Observation) reportNotInherited(cause string) Decision {

@@ -123,8 +123,8 @@ func (o Observation) reportRunningJob() Decision {
 		d.Message = fmt.Sprintf("The Job's pod does not run: %s. The backup continues once that is fixed. "+
 			"If the spec is wrong, delete this EtcdBackup and apply a corrected one. For a scheduled backup, correct the EtcdBackupSchedule.",
 			strings.TrimSuffix(o.SaveJob.PodProblem, "."))
-	case o.SaveJob.Attempts > 0 && o.SaveJob.Result != nil && o.SaveJob.Result.Message != "":
-		d.Message = fmt.Sprintf("Attempt %d has failed (%s). Trying again.", o.SaveJob.Attempts, strings.TrimSuffix(o.SaveJob.Result.Message, "."))
+	case o.SaveJob.Attempts > 0 && o.SaveJob.Failure.Reported:
+		d.Message = fmt.Sprintf("Attempt %d has failed (%s). Trying again.", o.SaveJob.Attempts, o.SaveJob.Failure.Text)
 	}
 	return d
 }
@@ -182,16 +182,10 @@ func describeConfirmation(member string) string {
 	return fmt.Sprintf("Member %s has the same keys.", member)
 }
 
-// reportFailedJob marks the backup as failed. It prefers the reason and the message that the Job reported.
+// reportFailedJob marks the backup as failed.
 func (o Observation) reportFailedJob() Decision {
-	d := Decision{Outcome: OutcomeFailed, Warn: true, Reason: reason.Failed, Message: "The Job failed without a message. See the logs of its pods."}
-	if o.SaveJob.PodProblem != "" {
-		d.Reason, d.Message = reason.PodNotStarting, fmt.Sprintf("The Job's pod could not run: %s.", strings.TrimSuffix(o.SaveJob.PodProblem, "."))
-	}
-	if r := o.SaveJob.Result; r != nil && r.Message != "" {
-		d.Reason, d.Message = cmp.Or(JobReason(r.Reason), reason.Failed), toSentence(r.Message)
-	}
-	if o.SaveJob.FailureReason == string(reason.DeadlineExceeded) {
+	d := Decision{Outcome: OutcomeFailed, Warn: true, Reason: cmp.Or(o.SaveJob.Failure.Reason, reason.Failed), Message: toSentence(o.SaveJob.Failure.Text)}
+	if o.SaveJob.TimedOut {
 		d.Message = "spec.timeout is over. " + d.Message
 		if d.Reason == reason.Failed {
 			d.Reason = reason.DeadlineExceeded // No more specific reason is known.
@@ -225,18 +219,14 @@ func (o Observation) planErase() Decision {
 	case state.JobRunning:
 		return Decision{Reason: reason.DeletionStarted, Message: fmt.Sprintf("The data at %s is being deleted.%s", o.Location, describePodProblem(o.EraseJob))}
 	case state.JobFailed:
-		cause := "its Job failed without a message"
-		if r := o.EraseJob.Result; r != nil && r.Message != "" {
-			cause = strings.TrimSuffix(r.Message, ".")
-		}
 		why := reason.DeletionStarted
-		if r := o.EraseJob.Result; r != nil && (r.Reason == backupformat.UnknownFormat || r.Reason == backupformat.DeletionRefused) {
+		if o.EraseJob.FailedWith(reason.UnknownFormat, reason.DeletionRefused) {
 			// The manifest still exists, and every deletion removes it first, so the backup is intact. reason.DeletionStarted would
 			// record that part of the data may be deleted.
 			why = reason.DeletionPending
 		}
 		return waitWithWarning(why, "The data at %s could not be deleted: %s. Fix the cause, then delete Job %q to try again now; "+
-			"otherwise it is tried again after a day. To keep the data, delete this object.", o.Location, cause, o.EraseJob.Name)
+			"otherwise it is tried again after a day. To keep the data, delete this object.", o.Location, o.EraseJob.Failure.Text, o.EraseJob.Name)
 	}
 	if o.NeededBy != "" && o.Outcome == OutcomeComplete && !o.MaybePartlyDeleted {
 		return waitWithWarning(reason.WaitingForRestore, "The data at %s is not deleted yet, because %s may need it for a restore. "+

@@ -1,6 +1,7 @@
 package backupplan
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -31,6 +32,13 @@ func TestStories(t *testing.T) {
 				key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
 				if err := o.applyInput(key, value); err != nil {
 					d.Fatalf(t, "%s: %v", line, err)
+				}
+			}
+			for _, j := range []*Job{&o.SaveJob, &o.EraseJob, o.LateFindJob, &cmp.Or(o.Inherited, &Inherited{}).FindJob} {
+				if j != nil { // The inputs have put the pod's report into Result.
+					report := j.Result
+					j.Result = nil
+					j.Conclude(report, report)
 				}
 			}
 			return formatDecision(Next(o))
@@ -102,7 +110,7 @@ func (o *Observation) applyInput(key, value string) (err error) {
 	case "ending":
 		o.SaveJob.Terminating = true
 	case "cause":
-		o.SaveJob.FailureReason = value
+		o.SaveJob.TimedOut = value == "DeadlineExceeded"
 	case "trouble":
 		o.SaveJob.PodProblem = value
 	case "attempts":

@@ -3,7 +3,6 @@ package backupplan
 import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
 // Observation is the observed state of an EtcdBackup, its Jobs and its cluster.
@@ -85,22 +84,4 @@ type Cluster struct {
 	// QuorumUnknown is true if the operator cannot reach the members.
 	QuorumUnknown bool
 	Hibernated    bool
-}
-
-// Job is the observed state of a Job and its pods.
-type Job struct {
-	Name  string
-	State state.JobState
-	// Terminating is true if the Job and its pods are being deleted.
-	Terminating bool
-	// FailureReason is the reason that Kubernetes gives for a failed Job, such as DeadlineExceeded.
-	FailureReason string
-	// PodProblem describes why the Job's pod does not run. It is empty if there is no problem.
-	PodProblem string
-	// LacksFormerImage is true if the pod cannot pull an image, and the operator, which names it, has restarted since.
-	LacksFormerImage bool
-	// Attempts is the number of failed pods.
-	Attempts int
-	// Result is the report of the pod that exited last, or nil if it reported nothing.
-	Result *backupformat.Result
 }

@@ -40,8 +40,8 @@ func (o *Observer) observeArchiverJob(ctx context.Context, s *v1alpha1.EtcdBacku
 	}
 	res.Job, out.Created, out.Problem = job, job.CreationTimestamp.Time, strings.TrimSuffix(status.PodProblem, ".")
 	out.Ended = status.State != state.JobRunning || status.Attempts > 0 && job.Status.Active == 0
-	if out.Ended && status.Result != nil {
-		out.Problem = status.Result.Message
+	if out.Ended && status.Failure.Reported { // A pod that was deleted is no problem.
+		out.Problem = status.Failure.Text
 	}
 	pods := &corev1.PodList{}
 	if err := o.Cached.List(ctx, pods, client.InNamespace(s.Namespace), client.MatchingLabels{batchv1.JobNameLabel: out.Name}); err != nil {
@@ -141,7 +141,7 @@ func findLatestArchiverReport(reports []*memberapi.Report, id string, now time.T
 	if latest.UnixMilli > 0 {
 		report.StoredUntil = time.UnixMilli(latest.UnixMilli)
 	}
-	if !jobReasonPattern.MatchString(latest.Reason) {
+	if report.Failure != "" && !report.Failure.IsKnown() {
 		report.Failure = backupformat.Unknown
 	}
 	return report

@@ -114,7 +114,7 @@ func (o *Observer) observeJobInputs(ctx context.Context, b *v1alpha1.EtcdBackup,
 
 // observeLateFindJob returns nil unless the backup is still unfinished well after the deadline that failed its Job.
 func (o *Observer) observeLateFindJob(ctx context.Context, b *v1alpha1.EtcdBackup, res *BackupResult) (*backupplan.Job, error) {
-	if obs := res.Observation; obs.Outcome != "" || obs.SaveJob.FailureReason != batchv1.JobReasonDeadlineExceeded || !isPastDeadline(res.SaveJob, o.Now()) {
+	if obs := res.Observation; obs.Outcome != "" || !obs.SaveJob.TimedOut || !isPastDeadline(res.SaveJob, o.Now()) {
 		return nil, nil
 	}
 	_, job, err := o.ObserveJob(ctx, b, resource.FindJobName(b.Name))

@@ -108,16 +108,15 @@ func (o *Observer) observeSendJob(ctx context.Context, req backupRequest, from *
 	if err != nil {
 		return err
 	}
-	src.State, src.PodProblem = job.State, job.PodProblem
+	src.State, src.PodProblem, src.Failure = job.State, job.PodProblem, job.Failure.Text
 	src.JobOutdated = job.LacksFormerImage || liveJob != nil && resource.IsSendJobOutdated(c, from, liveJob, job.State == state.JobFailed)
-	if r := job.Result; r != nil {
-		src.StoreEmpty = r.StoreEmpty && from != nil && job.State == state.JobSucceeded && req.requester == client.Object(c) && resource.MayStartEmpty(c)
-		src.Retryable = r.Reason.IsOutage() && resource.DrillScheduleName(c) == "" // A drill reports the failure instead.
-	}
-	plain, manifest, failure := unpackJobResult(job)
-	src.Failure, src.SHA256 = failure, plain.SHA256
-	if manifest != nil {
-		observeSentBackup(job.Result, from, src)
+	src.Retryable = backupformat.Reason(job.Failure.Reason).IsOutage() && resource.DrillScheduleName(c) == "" // A drill reports the failure instead.
+	r := cmp.Or(job.Result, &backupformat.Result{})
+	src.StoreEmpty = r.StoreEmpty && from != nil && req.requester == client.Object(c) && resource.MayStartEmpty(c)
+	if r.Plain != nil {
+		if src.SHA256 = r.Plain.SHA256; r.Manifest != nil {
+			observeSentBackup(r, from, src)
+		}
 	}
 	return nil
 }
@@ -149,22 +148,6 @@ func backupVersionAndRevision(from *resource.RestoreFrom, r *backupformat.Result
 		return from.Version, from.BackupRevision
 	}
 	return m.EtcdVersion, m.Revision
-}
-
-// unpackJobResult returns the result of a Job that read a backup: the description of the plain snapshot and its
-// manifest, if any, or a failure message.
-func unpackJobResult(job backupplan.Job) (plain backupformat.Content, manifest *backupformat.Manifest, failure string) {
-	if job.State == state.JobFailed {
-		failure = "its Job failed without a message; see the logs of its pods"
-	}
-	switch r := job.Result; {
-	case r == nil:
-	case r.Message != "":
-		failure = r.Message
-	case r.Plain != nil && job.State == state.JobSucceeded:
-		return *r.Plain, r.Manifest, failure
-	}
-	return plain, nil, failure
 }
 
 // resolveBackup returns the location of the requested backup, or nil if the request cannot be resolved. If the backup

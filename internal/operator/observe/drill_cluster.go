@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
@@ -72,9 +72,8 @@ func (o *Observer) observeDrillFailure(ctx context.Context, c *v1alpha1.EtcdClus
 	if err != nil {
 		return "", err
 	}
-	if job.State == state.JobFailed || job.Result != nil && job.Result.Reason.IsPermanentForRestore() {
-		_, _, failure := unpackJobResult(job)
-		return strings.TrimSuffix(failure, ".") + ".", nil
+	if job.State == state.JobFailed || backupformat.Reason(job.Failure.Reason).IsPermanentForRestore() {
+		return job.Failure.Text + ".", nil
 	}
 	stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
 	if stalled == nil || stalled.Status != metav1.ConditionTrue {

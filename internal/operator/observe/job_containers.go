@@ -48,13 +48,9 @@ func (p JobPod) HidesFailure() bool {
 		slices.ContainsFunc(p.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return c.State.Terminated == nil })
 }
 
-// The results of these commands have no snapshot: the check of a schedule, and that of an EtcdBackupStore.
-const storeCheckCommand, storeProbeCommand = "list", "check"
-
 func (p JobPod) decodeSuccess() *backupformat.Result {
 	if terminated := podstatus.Container(p.Pod, p.own[0]).State.Terminated; terminated != nil {
-		r, err := backupformat.DecodeResult([]byte(terminated.Message))
-		if err == nil && (r.Manifest != nil || r.Plain != nil || r.StoreEmpty || r.Command == storeCheckCommand || r.Command == storeProbeCommand) {
+		if r, err := backupformat.DecodeResult([]byte(terminated.Message)); err == nil && r.Reason == "" {
 			return &r
 		}
 	}

@@ -23,9 +23,6 @@ import (
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
-// jobReasonPattern matches the reasons that a message may quote. The reason of a condition comes from backupplan.JobReason.
-var jobReasonPattern = regexp.MustCompile(`^([A-Za-z][A-Za-z0-9]{0,63})?$`)
-
 // ObserveJob returns the owner's Job, or nil, and the state derived from the Job and its pods. A Job with this name
 // and a different owner is reported as running, so that no second Job is started.
 func (o *Observer) ObserveJob(ctx context.Context, owner client.Object, name string) (*batchv1.Job, backupplan.Job, error) {
@@ -46,17 +43,11 @@ func (o *Observer) ObserveJob(ctx context.Context, owner client.Object, name str
 		case batchv1.JobComplete:
 			out.State = state.JobSucceeded
 		case batchv1.JobFailed:
-			out.State, out.FailureReason = state.JobFailed, c.Reason
+			out.State, out.TimedOut = state.JobFailed, c.Reason == batchv1.JobReasonDeadlineExceeded
 		}
 	}
 	if err := o.observeJobPods(ctx, job, &out); err != nil {
 		return nil, backupplan.Job{}, err
-	}
-	if out.Result != nil {
-		out.Result.Message = backuppod.WithStoreURL(job, out.Result.Message)
-		if !jobReasonPattern.MatchString(string(out.Result.Reason)) {
-			out.Result.Reason = backupformat.Failed
-		}
 	}
 	return job, out, nil
 }
@@ -87,9 +78,6 @@ func (o *Observer) observeJobPods(ctx context.Context, job *batchv1.Job, out *ba
 	success, hasSucceeded := resource.RecordedResult(job)
 	hasActive, deadlineExceeded := false, isPastDeadline(job, o.Now())
 	for _, pod := range pods {
-		if r := pod.Result; r != nil && (out.Result == nil || !wasInterrupted(pod.Pod, r, deadlineExceeded)) {
-			out.Result = r
-		}
 		switch {
 		case pod.OwnPhase == corev1.PodSucceeded:
 			success, hasSucceeded = cmp.Or(pod.Result, success), true
@@ -105,10 +93,12 @@ func (o *Observer) observeJobPods(ctx context.Context, job *batchv1.Job, out *ba
 			}
 		}
 	}
-	if hasSucceeded {
-		out.Result = success
+	if success != nil {
+		success.Message = backuppod.WithStoreURL(job, success.Message)
 	}
-	return o.inferJobState(ctx, job, out, jobPodSummary{len(pods), hasSucceeded, hasActive, deadlineExceeded})
+	err = o.inferJobState(ctx, job, out, jobPodSummary{len(pods), hasSucceeded, hasActive, deadlineExceeded})
+	out.Conclude(success, findLastFailure(job, pods, deadlineExceeded))
+	return err
 }
 
 // lacksFormerImage compares times and not image names, because an admission policy may rewrite those.
@@ -117,10 +107,18 @@ func (o *Observer) lacksFormerImage(job *batchv1.Job, pod JobPod) bool {
 		slices.ContainsFunc(pod.own, func(name string) bool { return cannotPullImage(podstatus.Container(pod.Pod, name)) })
 }
 
-// wasInterrupted reports whether a pod failed only because of the Job's deadline or its own deletion. An earlier pod
-// then has the real cause.
-func wasInterrupted(pod *corev1.Pod, r *backupformat.Result, deadlineExceeded bool) bool {
-	return r.Reason == backupformat.Interrupted && (deadlineExceeded || pod.DeletionTimestamp != nil)
+// findLastFailure returns the report of the last pod that failed, or nil. If a pod was only interrupted by the Job's deadline or
+// its own deletion, an earlier pod has the real cause.
+func findLastFailure(job *batchv1.Job, pods []JobPod, deadlineExceeded bool) (last *backupformat.Result) {
+	for _, pod := range pods {
+		if pod.OwnPhase != corev1.PodFailed || pod.Result == nil {
+			continue
+		}
+		if wasStopped := deadlineExceeded || pod.DeletionTimestamp != nil; last == nil || pod.Result.Reason != backupformat.Interrupted || !wasStopped {
+			last = &backupformat.Result{Reason: pod.Result.Reason, Message: backuppod.WithStoreURL(job, pod.Result.Message)}
+		}
+	}
+	return last
 }
 
 // jobPodSummary summarizes the pods that a Job owns.
@@ -134,9 +132,9 @@ type jobPodSummary struct {
 func (o *Observer) inferJobState(ctx context.Context, job *batchv1.Job, out *backupplan.Job, pods jobPodSummary) error {
 	switch running := out.State == state.JobRunning; {
 	case pods.hasSucceeded && !pods.hasActive:
-		out.State, out.FailureReason = state.JobSucceeded, ""
+		out.State, out.TimedOut = state.JobSucceeded, false
 	case pods.count > 0 && !pods.hasActive && running && pods.deadlineExceeded: // Kubernetes reports this only after all pods are gone.
-		out.State, out.FailureReason = state.JobFailed, batchv1.JobReasonDeadlineExceeded
+		out.State, out.TimedOut = state.JobFailed, true
 	case pods.count == 0 && out.State != state.JobSucceeded && o.Now().Sub(job.CreationTimestamp.Time) >= diagnosisDelay:
 		var err error
 		out.PodProblem, err = o.findLastEventMessage(ctx, job, "Job", func(e corev1.Event) bool { return e.Reason == "FailedCreate" })

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -18,20 +19,20 @@ import (
 // TestCauseOutlivesTheDeadline verifies that a pod interrupted by the Job's deadline does not hide why earlier pods failed.
 func TestCauseOutlivesTheDeadline(t *testing.T) {
 	job := newSaveJob()
-	newFailedPod := func(name string, age time.Duration, reason backupformat.Reason) *corev1.Pod {
+	newFailedPod := func(name string, age time.Duration, why backupformat.Reason) *corev1.Pod {
 		p := &corev1.Pod{ObjectMeta: newJobMeta(name, job, "Job")}
 		p.CreationTimestamp = metav1.NewTime(now.Add(-age))
 		p.Status.Phase = corev1.PodFailed
-		terminated := &corev1.ContainerStateTerminated{ExitCode: 1, Message: string(backupformat.Result{Command: "save", Reason: reason}.Encode())}
+		terminated := &corev1.ContainerStateTerminated{ExitCode: 1, Message: string(backupformat.Result{Command: "save", Reason: why, Message: "failed"}.Encode())}
 		p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "save", State: corev1.ContainerState{Terminated: terminated}}}
 		return p
 	}
 	first, last := newFailedPod("a", 2*time.Minute, backupformat.Unreachable), newFailedPod("b", time.Minute, backupformat.Interrupted)
-	if got := observeSaveJob(t, job, first, last).Result.Reason; got != backupformat.Interrupted {
+	if got := observeSaveJob(t, job, first, last).Failure.Reason; got != reason.Interrupted {
 		t.Errorf("got reason %s, want Interrupted", got)
 	}
 	last.DeletionTimestamp, last.Finalizers = new(metav1.NewTime(now)), []string{"batch.kubernetes.io/job-tracking"}
-	if got := observeSaveJob(t, job, first, last).Result.Reason; got != backupformat.Unreachable {
+	if got := observeSaveJob(t, job, first, last).Failure.Reason; got != reason.Unreachable {
 		t.Errorf("got reason %s, want Unreachable", got)
 	}
 }
@@ -52,7 +53,7 @@ func TestPodOnADeadNode(t *testing.T) {
 		if j := observeAtAge(90*time.Second, corev1.PodSucceeded); j.State != state.JobRunning || !strings.Contains(j.PodProblem, "node-1") {
 			t.Errorf("%s, just after the deadline: %+v", phase, j)
 		}
-		if j := observeAtAge(3*time.Minute, corev1.PodFailed); j.State != state.JobFailed || j.FailureReason != batchv1.JobReasonDeadlineExceeded {
+		if j := observeAtAge(3*time.Minute, corev1.PodFailed); j.State != state.JobFailed || !j.TimedOut {
 			t.Errorf("%s, long after the deadline: %+v", phase, j)
 		}
 	}
@@ -115,7 +116,7 @@ func TestMessageNamesThePVC(t *testing.T) {
 	terminated := &corev1.ContainerStateTerminated{ExitCode: 1, Message: string(result.Encode())}
 	pod := &corev1.Pod{ObjectMeta: newJobMeta("a", job, "Job"), Status: corev1.PodStatus{Phase: corev1.PodFailed}}
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "save", State: corev1.ContainerState{Terminated: terminated}}}
-	if got, want := observeSaveJob(t, job, pod).Result.Message, "write volume://backups/etcd/a.db: no room"; got != want {
+	if got, want := observeSaveJob(t, job, pod).Failure.Text, "write volume://backups/etcd/a.db: no room"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

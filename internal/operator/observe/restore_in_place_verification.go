@@ -1,8 +1,11 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"time"
+
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -33,11 +36,12 @@ func (o *Observer) observeVerification(
 	if liveJob != nil {
 		verification.Job = liveJob.Name
 	}
-	plain, manifest, failure := unpackJobResult(job)
-	verification.State, verification.PodProblem, verification.Failure, verification.SizeBytes = job.State, job.PodProblem, failure, plain.Size
+	result := cmp.Or(job.Result, &backupformat.Result{})
+	plain, manifest := ptr.Deref(result.Plain, backupformat.Content{}), result.Manifest
+	verification.State, verification.PodProblem, verification.Failure, verification.SizeBytes = job.State, job.PodProblem, job.Failure.Text, plain.Size
 	var verified *backupformat.Result
 	if manifest != nil {
-		verified = job.Result
+		verified = result
 		verification.Version, verification.Revision = backupVersionAndRevision(from, verified)
 		verification.Timeline, verification.MergeMillis = manifest.TimelineID(), verified.MergeMillis
 	}
@@ -46,7 +50,7 @@ func (o *Observer) observeVerification(
 	case isDifferentBackup(from, manifest):
 		verification.State, verification.Failure = state.JobFailed, "its EtcdBackup was deleted and applied again after the old one was verified. "+
 			"Make sure that the new one has the data that you want"
-	case verification.State != state.JobSucceeded || job.Result != nil:
+	case verification.State != state.JobSucceeded || result.Plain != nil:
 	case isLastJob:
 		verification.State, verification.Failure = state.JobFailed, "the pod that verified it was deleted, and its result with it"
 	default:

@@ -30,7 +30,7 @@ func waitingContainer(name, cause string) corev1.ContainerStatus {
 func TestOnlyOwnContainersDecide(t *testing.T) {
 	const pending, running, failed = corev1.PodPending, corev1.PodRunning, corev1.PodFailed
 	const interrupted = `{"reason":"Interrupted","message":"stopped"}`
-	saved, proven := exitedContainer("save", 0, `{"manifest":{},"message":"ours"}`), exitedContainer("prove", 0, "")
+	saved, proven := exitedContainer("save", 0, `{"manifest":{},"location":"ours"}`), exitedContainer("prove", 0, "")
 	saving, proving, unpulled := runningContainer("save"), runningContainer("prove"), waitingContainer("proxy", "ErrImagePull")
 	for name, c := range map[string]struct {
 		phase            corev1.PodPhase
@@ -64,9 +64,10 @@ func TestOnlyOwnContainersDecide(t *testing.T) {
 			InitContainers: []corev1.Container{{Name: "native", RestartPolicy: new(corev1.ContainerRestartPolicyAlways)}},
 			Containers:     []corev1.Container{{Name: "proxy", Lifecycle: &corev1.Lifecycle{PostStart: &corev1.LifecycleHandler{}}}},
 		}, Status: corev1.PodStatus{Phase: c.phase, InitContainerStatuses: c.init, ContainerStatuses: c.containers}}
-		got, result := observeSaveJob(t, job, pod, newJobNode(corev1.ConditionTrue)), ""
+		got := observeSaveJob(t, job, pod, newJobNode(corev1.ConditionTrue))
+		result := got.Failure.Text
 		if got.Result != nil {
-			result = got.Result.Message
+			result = got.Result.Location
 		}
 		matches := func(got, want string) bool { return strings.Contains(got, want) && (got == "") == (want == "") }
 		if (got.State == state.JobSucceeded) != c.succeeded || !matches(result, c.result) || !matches(got.PodProblem, c.problem) {

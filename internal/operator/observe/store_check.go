@@ -19,7 +19,6 @@ import (
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/bounds"
-	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -46,7 +45,12 @@ func (o *Observer) observeStoreCheck(ctx context.Context, s *v1alpha1.EtcdBackup
 	res.Checked = v1alpha1.EtcdBackupScheduleStatus{
 		Record: v1alpha1.ScheduleRecord{LastStoreCheckScope: job.Annotations[resource.AnnotationStoreCheckScope]}, StoredLineages: s.Status.StoredLineages,
 	}
-	observeStoreCheckResult(s, jobStatus, res)
+	switch check.Finished = jobStatus.State != state.JobRunning; {
+	case jobStatus.Result != nil:
+		res.addCheckFindings(s, jobStatus.Result)
+	case check.Finished:
+		check.Failure = fmt.Sprintf("%s: %s.", cmp.Or(jobStatus.Failure.Reason, reason.Failed), jobStatus.Failure.Text)
+	}
 	inputsChanged := jobStatus.LacksFormerImage || res.CheckScope != res.Checked.Record.LastStoreCheckScope
 	check.Outdated = !check.Finished && jobStatus.PodProblem != "" && res.CheckScope != "" && inputsChanged
 	if check.Finished && check.StartedAt.After(check.LastRecordedStart) {
@@ -64,28 +68,6 @@ func findCheckFailure(s *v1alpha1.EtcdBackupSchedule) string {
 		return c.Message
 	}
 	return ""
-}
-
-func observeStoreCheckResult(s *v1alpha1.EtcdBackupSchedule, jobStatus backupplan.Job, res *ScheduleResult) {
-	check, job := &res.Observation.StoreCheck, res.StoreCheck
-	switch jobStatus.State {
-	case state.JobRunning:
-		return
-	case state.JobFailed:
-		check.Failure = fmt.Sprintf("Job %q has failed (%s). See its Events, and the logs of its pods.",
-			job.Name, cmp.Or(jobStatus.FailureReason, "no cause is known"))
-	}
-	check.Finished = true
-	r := jobStatus.Result
-	switch {
-	case r == nil && check.Failure == "":
-		check.Failure = fmt.Sprintf("Job %q left no result. See the logs of its pods.", job.Name)
-	case r != nil && (r.Reason != "" || check.Failure != ""):
-		check.Failure = fmt.Sprintf("%s: %s.", cmp.Or(string(r.Reason), jobStatus.FailureReason), r.Message)
-	}
-	if check.Failure == "" {
-		res.addCheckFindings(s, r)
-	}
 }
 
 // addCheckFindings stores the result of a successful store check.

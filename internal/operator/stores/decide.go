@@ -11,7 +11,6 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backupplan"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/internal/operator/status"
@@ -103,15 +102,15 @@ func (o Observation) followJob(d *Decision, pending metav1.Condition, now time.T
 }
 
 func (o Observation) evaluateJob() metav1.Condition {
-	job := o.JobState
-	switch r := job.Result; {
-	case r != nil && (r.Reason != "" || r.Message != "" && job.State == state.JobFailed):
-		return newReady(metav1.ConditionFalse, cmp.Or(backupplan.JobReason(r.Reason), reason.CheckFailed), "The check%s has failed: %s. "+
-			"It is repeated when the store or a Secret changes, and within ten minutes.", o.describeUser(), strings.TrimSuffix(r.Message, "."))
-	case r == nil || job.State != state.JobSucceeded:
+	r, failure := o.JobState.Result, o.JobState.Failure
+	switch {
+	case failure.Reported:
+		return newReady(metav1.ConditionFalse, cmp.Or(failure.Reason, reason.CheckFailed), "The check%s has failed: %s. "+
+			"It is repeated when the store or a Secret changes, and within ten minutes.", o.describeUser(), failure.Text)
+	case r == nil:
 		return newReady(metav1.ConditionFalse, reason.CheckFailed, "The pod that checks the store%s has no result: %s. "+
 			"If its settings are the cause, correct spec.job. The check is repeated within ten minutes.",
-			o.describeUser(), strings.TrimSuffix(cmp.Or(job.PodProblem, job.FailureReason, "it was deleted"), "."))
+			o.describeUser(), cmp.Or(failure.Text, strings.TrimSuffix(o.JobState.PodProblem, ".")))
 	case o.Store.Spec.ReadOnly:
 		return newReady(metav1.ConditionTrue, reason.Readable, "The store can be read%s.", o.describeUser())
 	case r.Message != "":

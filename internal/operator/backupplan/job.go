@@ -1,0 +1,79 @@
+package backupplan
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+)
+
+// Job is the observed state of a Job and its pods.
+type Job struct {
+	Name  string
+	State state.JobState
+	// Terminating is true if the Job and its pods are being deleted.
+	Terminating bool
+	// TimedOut is true if the Job has failed because of its deadline.
+	TimedOut bool
+	// PodProblem describes why the Job's pod does not run. It is empty if there is no problem.
+	PodProblem string
+	// LacksFormerImage is true if the pod cannot pull an image, and the operator, which names it, has restarted since.
+	LacksFormerImage bool
+	// Attempts is the number of failed pods.
+	Attempts int
+	// A Job that has ended has either a Result or a Failure. A running Job has no Result, and the Failure of its last attempt, if any.
+	Result  *backupformat.Result
+	Failure Failure
+}
+
+// Failure is why a Job has no result. The zero value means that nothing has failed.
+type Failure struct {
+	// Reason is empty if the cause is not classified.
+	Reason reason.Reason
+	// Text is a clause without a final period.
+	Text string
+	// Reported is true if Text comes from a container that has ended.
+	Reported bool
+}
+
+// Conclude sets Result or Failure. success is the report of the pod that succeeded, and failure that of the last pod that failed. Both may be nil.
+func (j *Job) Conclude(success, failure *backupformat.Result) {
+	switch {
+	case j.State == state.JobSucceeded && success != nil:
+		j.Result = success
+	case j.State == state.JobSucceeded:
+		j.Failure = Failure{Text: "the Job has succeeded, but left no result"}
+	case failure != nil && failure.Message != "":
+		j.Failure = Failure{Reason: JobReason(failure.Reason), Text: strings.TrimSuffix(failure.Message, "."), Reported: true}
+	case j.State != state.JobFailed:
+	case j.PodProblem != "":
+		j.Failure = Failure{Reason: reason.PodNotStarting, Text: "the Job's pod could not run: " + strings.TrimSuffix(j.PodProblem, ".")}
+	case j.TimedOut:
+		j.Failure = Failure{Text: "the Job was stopped at its deadline; see the logs of its pods"}
+	default:
+		j.Failure = Failure{Text: "the Job failed without a message; see its Events and the logs of its pods"}
+	}
+}
+
+// FailedWith reports whether the Job has ended with one of these reasons.
+func (j Job) FailedWith(reasons ...reason.Reason) bool {
+	return j.State == state.JobFailed && slices.Contains(reasons, j.Failure.Reason)
+}
+
+// JobReason returns the reason of a condition for the failure that a Job has reported, or "" if this release does not know it.
+// A Job must not choose freely, because the operator acts on reasons such as TooLate when it reads the condition again.
+func JobReason(reported backupformat.Reason) reason.Reason {
+	if reported.IsKnown() {
+		return reason.Reason(reported)
+	}
+	switch memberapi.Reason(reported) { // The container that verifies a backup runs the member's image.
+	case memberapi.ReasonCorruptSnapshot, memberapi.ReasonDifferent, memberapi.ReasonDoesNotStart, memberapi.ReasonNotComparable:
+		return reason.VerificationFailed
+	case memberapi.ReasonNewerData, memberapi.ReasonOlderData, memberapi.ReasonNoRoom, memberapi.ReasonVolumeUnusable:
+		return reason.SnapshotRefused
+	}
+	return ""
+}
