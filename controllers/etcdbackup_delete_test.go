@@ -50,8 +50,12 @@ func TestBackupDataDeleted(t *testing.T) {
 	s.finishJob(builders.EraseJobName("nightly"), false, backupformat.Result{Message: "the store is read-only"})
 	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletionStarted", "the store is read-only")
 	job := getAs[batchv1.Job](t, keyIn(s.cluster, builders.EraseJobName("nightly")))
-	s.annotateDeleteData("") // The user cancels the deletion. The condition disappears with the Job.
+	s.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.ReadOnly = true })
 	removeJob(t, job)
+	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletionPending", "spec.readOnly")
+	s.annotateDeleteData("") // The user cancels the deletion. The first Job may have deleted data, although no reason says so now.
+	s.wantBackupCondition(v1alpha1.ConditionFailed, metav1.ConditionTrue, "DataPartlyDeleted", "")
+	s.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.ReadOnly = false })
 	if b := s.settleBackup(); meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionDataDeleted) != nil {
 		t.Errorf("the DataDeleted condition still exists: %+v", b.Status.Conditions)
 	}

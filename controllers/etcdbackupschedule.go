@@ -235,7 +235,7 @@ func (r *EtcdBackupScheduleReconciler) updateStatus(
 	desired := status.ForSchedule(s, status.ScheduleView{
 		Observation: planned.observed.Observation, Health: health, ObservedSpec: planned.observed.ObservedSpec,
 		Decision: next, Performed: performed, Backups: planned.observed.Backups, Operator: r.Observer.Self, Drill: drillView,
-		Checked: planned.observed.Checked, BackupScope: planned.observed.BackupScope, Archive: planned.archiveDecision,
+		Checked: planned.observed.Checked, BackupInputs: planned.observed.BackupInputs, Archive: planned.archiveDecision,
 	}, r.now())
 	setDrillMetrics(client.ObjectKeyFromObject(s), desired)
 	setArchiveMetrics(client.ObjectKeyFromObject(s), planned.archiveDecision, r.Observer.Now())

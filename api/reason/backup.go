@@ -57,7 +57,7 @@ const (
 	// For a Job: the Job failed for another reason.
 	// Next: Fix the cause that the message names.
 	Failed Reason = "Failed"
-	// DeletionPending: the annotation etcd.quorate.dev/delete-data requests the deletion of the data. Nothing is deleted yet.
+	// DeletionPending: the annotation etcd.quorate.dev/delete-data requests the deletion of the data. No Job is deleting it.
 	// Next: None. If the deletion is blocked, follow the advice in the message.
 	DeletionPending Reason = "DeletionPending"
 	// WaitingForRestore: deletion was requested, but a restore still needs the data. It is deleted when the restore has finished.

@@ -313,6 +313,10 @@ type BackupRecord struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	JobUID string `json:"jobUID,omitempty"`
+
+	// True if a Job may have deleted part of the data.
+	// +optional
+	MaybePartlyDeleted bool `json:"maybePartlyDeleted,omitempty"`
 }
 
 // BackupHashKV is etcd's hash over all keys and their history, up to a revision.

@@ -257,11 +257,10 @@ type ScheduleRecord struct {
 	// +optional
 	LastStoreCheckScope string `json:"lastStoreCheckScope,omitempty"`
 
-	// Hash of the store, its keys and the timeline as of the last backup. If one of them changes,
-	// the schedule makes a backup at once. After a failed backup, so does a change of the credentials.
-	// +kubebuilder:validation:MaxLength=96
+	// The inputs of the last backup. If the store or the timeline changes, the schedule makes a
+	// backup at once. After a failed backup, so does a change of the Secrets.
 	// +optional
-	LastBackupScope string `json:"lastBackupScope,omitempty"`
+	LastBackupInputs InputHashes `json:"lastBackupInputs,omitzero"`
 
 	// The schedule currently in effect. The operator uses it to detect changes.
 	// +optional

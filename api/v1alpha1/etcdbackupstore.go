@@ -188,11 +188,32 @@ type OperatorJobSettings struct {
 
 // StoreRecord is the operator's private bookkeeping for an EtcdBackupStore.
 type StoreRecord struct {
-	// Hash of the spec, the Secrets and the pod settings of the last check. If one of them
-	// changes, the store is checked again.
-	// +kubebuilder:validation:MaxLength=64
+	// The inputs of the last check. If one of them changes, the store is checked again.
 	// +optional
-	LastCheckScope string `json:"lastCheckScope,omitempty"`
+	LastCheckInputs InputHashes `json:"lastCheckInputs,omitzero"`
+}
+
+// InputHashes has a hash for each input of a backup or a check. An input that does not apply is empty.
+type InputHashes struct {
+	// Hash of the spec of the store.
+	// +kubebuilder:validation:MaxLength=32
+	// +optional
+	Store string `json:"store,omitempty"`
+
+	// Hash of the timeline of the cluster.
+	// +kubebuilder:validation:MaxLength=32
+	// +optional
+	Timeline string `json:"timeline,omitempty"`
+
+	// Hash of the Secrets of the store.
+	// +kubebuilder:validation:MaxLength=32
+	// +optional
+	Secrets string `json:"secrets,omitempty"`
+
+	// Hash of the settings of the Job's pod.
+	// +kubebuilder:validation:MaxLength=32
+	// +optional
+	Settings string `json:"settings,omitempty"`
 }
 
 // BackupEncryption specifies the keys that encrypt and decrypt backups, using the age

@@ -65,8 +65,8 @@ func (c *Cluster) seedChecks(ctx context.Context, s *v1alpha1.EtcdBackupSchedule
 	if err := errors.Join(scheduleErr, storeErr); err != nil {
 		return err
 	}
-	s.Status.Record.LastStoreCheckScope, s.Status.LastStoreCheckTime, s.Status.Record.LastBackupScope = ofSchedule.CheckScope, &now, ofSchedule.BackupScope
-	store.Status.Record.LastCheckScope, store.Status.LastCheckTime = ofStore.Scope, &now
+	s.Status.Record.LastStoreCheckScope, s.Status.LastStoreCheckTime, s.Status.Record.LastBackupInputs = ofSchedule.CheckScope, &now, ofSchedule.BackupInputs
+	store.Status.Record.LastCheckInputs, store.Status.LastCheckTime = ofStore.Inputs, &now
 	store.Status.Conditions = []metav1.Condition{
 		{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: string(reason.Writable), LastTransitionTime: now},
 	}

@@ -219,6 +219,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: jobUID
       type:
         scalar: string
+    - name: maybePartlyDeleted
+      type:
+        scalar: boolean
 - name: com.github.quorate.quorate.api.v1alpha1.BackupRetention
   map:
     fields:
@@ -1194,6 +1197,21 @@ var schemaYAML = typed.YAMLObject(`types:
         scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.IngressMode
   scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.InputHashes
+  map:
+    fields:
+    - name: secrets
+      type:
+        scalar: string
+    - name: settings
+      type:
+        scalar: string
+    - name: store
+      type:
+        scalar: string
+    - name: timeline
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.Intent
   map:
     fields:
@@ -1676,9 +1694,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: archive
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.ArchiveStatus
-    - name: lastBackupScope
+    - name: lastBackupInputs
       type:
-        scalar: string
+        namedType: com.github.quorate.quorate.api.v1alpha1.InputHashes
     - name: lastStoreCheckScope
       type:
         scalar: string
@@ -1742,9 +1760,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.StoreRecord
   map:
     fields:
-    - name: lastCheckScope
+    - name: lastCheckInputs
       type:
-        scalar: string
+        namedType: com.github.quorate.quorate.api.v1alpha1.InputHashes
 - name: com.github.quorate.quorate.api.v1alpha1.StoredLineage
   map:
     fields:

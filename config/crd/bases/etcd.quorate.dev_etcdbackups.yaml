@@ -2225,6 +2225,9 @@ spec:
                       already in the store.
                     maxLength: 64
                     type: string
+                  maybePartlyDeleted:
+                    description: True if a Job may have deleted part of the data.
+                    type: boolean
                 type: object
               revision:
                 description: Every write up to this revision is in the backup.

@@ -1700,12 +1700,28 @@ spec:
                         pattern: ^([0-9]{4}-(0[13578]|1[02])-(0[1-9]|[12][0-9]|3[01])|[0-9]{4}-(0[469]|11)-(0[1-9]|[12][0-9]|30)|[0-9]{4}-02-(0[1-9]|1[0-9]|2[0-8])|([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                         type: string
                     type: object
-                  lastBackupScope:
+                  lastBackupInputs:
                     description: |-
-                      Hash of the store, its keys and the timeline as of the last backup. If one of them changes,
-                      the schedule makes a backup at once. After a failed backup, so does a change of the credentials.
-                    maxLength: 96
-                    type: string
+                      The inputs of the last backup. If the store or the timeline changes, the schedule makes a
+                      backup at once. After a failed backup, so does a change of the Secrets.
+                    properties:
+                      secrets:
+                        description: Hash of the Secrets of the store.
+                        maxLength: 32
+                        type: string
+                      settings:
+                        description: Hash of the settings of the Job's pod.
+                        maxLength: 32
+                        type: string
+                      store:
+                        description: Hash of the spec of the store.
+                        maxLength: 32
+                        type: string
+                      timeline:
+                        description: Hash of the timeline of the cluster.
+                        maxLength: 32
+                        type: string
+                    type: object
                   lastStoreCheckScope:
                     description: |-
                       Hash of the inputs of the last check, such as the store and the timeline. If one of them changes,

@@ -1159,12 +1159,27 @@ spec:
                 description: 'The operator''s private bookkeeping. It can change in
                   any release: do not read or edit it.'
                 properties:
-                  lastCheckScope:
-                    description: |-
-                      Hash of the spec, the Secrets and the pod settings of the last check. If one of them
-                      changes, the store is checked again.
-                    maxLength: 64
-                    type: string
+                  lastCheckInputs:
+                    description: The inputs of the last check. If one of them changes,
+                      the store is checked again.
+                    properties:
+                      secrets:
+                        description: Hash of the Secrets of the store.
+                        maxLength: 32
+                        type: string
+                      settings:
+                        description: Hash of the settings of the Job's pod.
+                        maxLength: 32
+                        type: string
+                      store:
+                        description: Hash of the spec of the store.
+                        maxLength: 32
+                        type: string
+                      timeline:
+                        description: Hash of the timeline of the cluster.
+                        maxLength: 32
+                        type: string
+                    type: object
                 type: object
             type: object
         required:

@@ -55,11 +55,7 @@ func (o Observation) reportNotInherited(cause string) Decision {
 }
 
 func (o Observation) reportNotAdopted() Decision {
-	why := reason.DataNotAdopted
-	if o.MaybePartlyDeleted {
-		why = reason.DeletionStarted
-	}
-	return waitWithWarning(why, "The data at %s is not deleted, because this object is a copy, and the original may still need the data. "+
+	return waitWithWarning(reason.DataNotAdopted, "The data at %s is not deleted, because this object is a copy, and the original may still need the data. "+
 		"Delete only this object, or see https://github.com/quorate/quorate/blob/main/docs/backup.md#how-older-backups-expire", o.Location)
 }
 

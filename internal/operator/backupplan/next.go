@@ -22,7 +22,7 @@ func Next(o Observation) Decision {
 		return o.planFind()
 	case o.DeleteData == DeleteDataRequested || o.EraseJob.State != state.JobAbsent: // An existing Job may already have deleted part of the data.
 		return o.planDeletion()
-	case o.MaybePartlyDeleted:
+	case o.MaybePartlyDeleted && o.Outcome != OutcomeFailed:
 		return Decision{Outcome: OutcomeFailed, Warn: true, Reason: reason.DataPartlyDeleted, Message: fmt.Sprintf(
 			"The data at %s was being deleted when the annotation etcd.quorate.dev/delete-data was removed. "+
 				"Some of it may be gone, so it is no longer a backup. Set the annotation again to delete the rest, or delete this object.", o.Location)}
@@ -220,9 +220,7 @@ func (o Observation) planErase() Decision {
 		return Decision{Reason: reason.DeletionStarted, Message: fmt.Sprintf("The data at %s is being deleted.%s", o.Location, describePodProblem(o.EraseJob))}
 	case state.JobFailed:
 		why := reason.DeletionStarted
-		if o.EraseJob.FailedWith(reason.UnknownFormat, reason.DeletionRefused) {
-			// The manifest still exists, and every deletion removes it first, so the backup is intact. reason.DeletionStarted would
-			// record that part of the data may be deleted.
+		if o.wasEraseRefused() {
 			why = reason.DeletionPending
 		}
 		return waitWithWarning(why, "The data at %s could not be deleted: %s. Fix the cause, then delete Job %q to try again now; "+
@@ -243,14 +241,19 @@ func (o Observation) EraseJobRejected(cause string) Decision {
 	return o.reportBlockedDeletion("Kubernetes refuses the Job: " + cause)
 }
 
-// reportBlockedDeletion reports why the deletion cannot start. It preserves reason.DeletionStarted, because that reason records
-// that part of the data may be deleted.
+// reportBlockedDeletion reports why the deletion cannot start.
 func (o Observation) reportBlockedDeletion(cause string) Decision {
-	why := reason.DeletionPending
-	if o.MaybePartlyDeleted {
-		why = reason.DeletionStarted
-	}
-	return waitWithWarning(why, "%s. The data at %s is deleted once that is fixed. To keep the data, delete this object.", cause, o.Location)
+	return waitWithWarning(reason.DeletionPending, "%s. The data at %s is deleted once that is fixed. To keep the data, delete this object.", cause, o.Location)
+}
+
+// MaybePartlyDeletedAfter returns the value of MaybePartlyDeleted to record after d.
+func (o Observation) MaybePartlyDeletedAfter(d Decision) bool {
+	return !o.wasEraseRefused() && (o.MaybePartlyDeleted || d.Reason == reason.DeletionStarted)
+}
+
+// wasEraseRefused reports whether the backup is intact after a failed deletion. Its manifest still exists, and every deletion removes that first.
+func (o Observation) wasEraseRefused() bool {
+	return o.EraseJob.FailedWith(reason.UnknownFormat, reason.DeletionRefused)
 }
 
 // SaveJobRejected returns the status to report when the API server rejects the Job that saves the backup. A permanent

@@ -40,11 +40,11 @@ func (o *Observer) ObserveArchive(ctx context.Context, s *v1alpha1.EtcdBackupSch
 	if oldest := findArchivingSchedule(schedules); oldest != nil && oldest.Name != s.Name {
 		obs.OlderSchedule = oldest.Name
 	}
-	if err != nil || obs.OlderSchedule != "" || of.BackupScope == "" || c.Status.Operator != o.Self {
+	if err != nil || obs.OlderSchedule != "" || of.BackupInputs.Store == "" || c.Status.Operator != o.Self {
 		return res, err
 	}
 	// An outvoted member may serve bad records until it is replaced or cleared, so that needs a base too.
-	obs.Scope, obs.Rewound = resource.Scope(of.timelineScope, c.Status.Record.OutvotedMembers), c.Status.Record.Rewind != nil
+	obs.Scope, obs.Rewound = resource.Scope(of.BackupInputs.Store, of.BackupInputs.Timeline, c.Status.Record.OutvotedMembers), c.Status.Record.Rewind != nil
 	if version, err := etcd.ParseVersion(c.Status.Version); err == nil {
 		obs.EtcdVersion = version.Line()
 	}

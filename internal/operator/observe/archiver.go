@@ -69,7 +69,7 @@ func (o *Observer) observeArchiver(ctx context.Context, s *v1alpha1.EtcdBackupSc
 	}
 	obs.HasCertificate = len(secret.Data[pki.KeyArchiveCert]) > 0
 	// A CA rotation waits only for the members' kubelets to update their files. A new pod has the current ones.
-	secretsVersion := resource.Scope(of.BackupScope, secret.Data["control-ca.crt"])
+	secretsVersion := resource.Scope(of.BackupInputs, secret.Data["control-ca.crt"])
 	res.DesiredJob = resource.ArchiverJob(s, c, secretsVersion, in)
 	id := resource.ArchiverID(res.DesiredJob)
 	// An archiver that works is not replaced merely for an image that may not exist.

@@ -60,7 +60,7 @@ func (o *Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*
 	}
 	res.Observation = backupplan.Observation{
 		Name: b.Name, WithoutQuorum: b.Spec.WithoutQuorum, Deleting: b.DeletionTimestamp != nil, DeleteData: deleteData,
-		Started: b.Status.StartTime != nil || saveJob != nil, MaybePartlyDeleted: hasEraseStarted(b),
+		Started: b.Status.StartTime != nil || saveJob != nil, MaybePartlyDeleted: b.Status.Record.MaybePartlyDeleted,
 		Outcome: recordedOutcome(b), Location: resource.BackupLocation(b, store, manifest),
 		Cluster: src.summary, ReplacedByRestore: findReplacingRestore(b, cluster), SaveJob: saveStatus, EraseJob: eraseStatus,
 	}
@@ -133,12 +133,6 @@ func findReplacingRestore(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) strin
 		return ""
 	}
 	return r.Name
-}
-
-// hasEraseStarted reports whether a Job that deletes the backup's data was started.
-func hasEraseStarted(b *v1alpha1.EtcdBackup) bool {
-	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionDataDeleted)
-	return c != nil && c.Reason == string(reason.DeletionStarted)
 }
 
 // recordedOutcome returns the final outcome in the backup's status, or "" if the backup has not finished.

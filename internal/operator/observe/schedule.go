@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -38,8 +37,8 @@ type ScheduleResult struct {
 
 	// Store is the store that the schedule writes to. It is nil if it does not exist.
 	Store *v1alpha1.EtcdBackupStore
-	// BackupScope identifies the store, its Secrets and the timeline. It is empty while no backup can start.
-	BackupScope string
+	// BackupInputs are those of a backup that would start now. They are empty while none can start.
+	BackupInputs v1alpha1.InputHashes
 	// CheckScope and RecoveryScope identify the inputs of a check that would start now; see resource.StoreCheckRequest.
 	CheckScope, RecoveryScope string
 	// Checked has the fields of the status that change once the Job in StoreCheck is recorded.
@@ -48,8 +47,6 @@ type ScheduleResult struct {
 	// earlier cluster with the same name.
 	clusterBackups []series.Backup
 	healthSource   series.Source
-	// timelineScope identifies the store, its keys and the timeline. It is a prefix of BackupScope.
-	timelineScope string
 }
 
 // ApplyDecision updates the result in place to the state after d was performed.
@@ -150,12 +147,12 @@ func (o *Observer) observeScheduleStore(
 	destination := store.Spec
 	destination.Job, destination.TrustedPublicKeys = v1alpha1.JobTemplate{}, nil // A needless backup would displace an older one.
 	// A cluster that has started empty is no fork. Its backup would compete with those of its predecessor, so that is not hurried.
-	storeScope, isFork := resource.Scope(destination, secrets.Destination), timeline.ForkRevision > 0
-	timelineScope := storeScope + resource.Scope(clusterID)
-	res.timelineScope, res.BackupScope = timelineScope, timelineScope+resource.Scope(secrets.Version)
-	if recorded := s.Status.Record.LastBackupScope; recorded != "" {
-		obs.ScopeChanged = !strings.HasPrefix(recorded, storeScope) || isFork && !strings.HasPrefix(recorded, timelineScope) ||
-			recorded != res.BackupScope && series.HasLastFailed(res.clusterBackups) // Corrected credentials may cure the failure.
+	isFork := timeline.ForkRevision > 0
+	inputs := v1alpha1.InputHashes{Store: resource.Scope(destination, secrets.Destination), Timeline: resource.Scope(clusterID), Secrets: secrets.Version}
+	res.BackupInputs = inputs
+	if last := s.Status.Record.LastBackupInputs; last.Store != "" {
+		obs.ScopeChanged = last.Store != inputs.Store || isFork && last.Timeline != inputs.Timeline ||
+			last != inputs && series.HasLastFailed(res.clusterBackups) // Corrected credentials may cure the failure.
 	} else { // A schedule that is applied after a disaster has no record of the former timeline.
 		obs.ScopeChanged = isFork && len(res.clusterBackups) == 0
 	}

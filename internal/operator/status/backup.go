@@ -27,7 +27,7 @@ func ForBackup(
 		}
 		return s
 	}
-	s.ObservedGeneration, s.Operator = b.Generation, operator
+	s.ObservedGeneration, s.Operator, s.Record.MaybePartlyDeleted = b.Generation, operator, o.MaybePartlyDeletedAfter(d)
 	if s.StartTime == nil && !jobCreatedAt.IsZero() {
 		s.StartTime = &jobCreatedAt
 	}

@@ -30,8 +30,8 @@ type ScheduleView struct {
 	Archive  archiving.Decision
 	// Checked has the results of the store check that Performed records.
 	Checked v1alpha1.EtcdBackupScheduleStatus
-	// BackupScope identifies the store, its Secrets and the timeline. It is empty while no backup can start.
-	BackupScope string
+	// BackupInputs are those of a backup that would start now. They are empty while none can start.
+	BackupInputs v1alpha1.InputHashes
 }
 
 // ForSchedule returns the status of an EtcdBackupSchedule. Recorded times are kept after the backups that they refer
@@ -51,8 +51,8 @@ func ForSchedule(s *v1alpha1.EtcdBackupSchedule, v ScheduleView, now metav1.Time
 	if v.Performed.Action == series.Make {
 		out.LastScheduleTime, out.LastBackup = timeOrNil(v.Performed.Slot), v.Performed.Backup
 	}
-	if v.Performed.Action == series.Make || out.Record.LastBackupScope == "" && !v.Observation.ScopeChanged {
-		out.Record.LastBackupScope = v.BackupScope
+	if v.Performed.Action == series.Make || out.Record.LastBackupInputs.Store == "" && !v.Observation.ScopeChanged {
+		out.Record.LastBackupInputs = v.BackupInputs
 	}
 	if v.Performed.Action == series.Record {
 		out.LastStoreCheckTime = timeOrNil(v.Observation.StoreCheck.StartedAt)

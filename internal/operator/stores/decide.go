@@ -52,13 +52,14 @@ func Next(o Observation, now metav1.Time) Decision {
 // decide sets the action and the record of the last check, and returns the Ready condition.
 func (o Observation) decide(d *Decision, now time.Time) metav1.Condition {
 	recorded := meta.FindStatusCondition(o.Store.Status.Conditions, v1alpha1.ConditionReady)
-	// A result stays valid when the last user is deleted, and with it the end of the scope.
-	isCurrent := o.Problem == nil && recorded != nil && d.Status.LastCheckTime != nil && strings.HasPrefix(d.Status.Record.LastCheckScope, o.Scope)
+	inputs := o.Inputs
+	inputs.Settings = cmp.Or(inputs.Settings, d.Status.Record.LastCheckInputs.Settings) // A result stays valid when the last user is deleted.
+	isCurrent := o.Problem == nil && recorded != nil && d.Status.LastCheckTime != nil && d.Status.Record.LastCheckInputs == inputs
 	ready := newReady(metav1.ConditionUnknown, reason.Checking, "A Job checks the store%s.", o.describeUser())
 	if isCurrent {
 		ready = *recorded
 	} else {
-		d.Status.Record.LastCheckScope = ""
+		d.Status.Record.LastCheckInputs = v1alpha1.InputHashes{}
 	}
 	switch {
 	case o.Problem != nil:
@@ -70,7 +71,7 @@ func (o Observation) decide(d *Decision, now time.Time) metav1.Condition {
 		return o.followJob(d, ready, now)
 	case isCurrent && !isRetryDue(ready, d.Status.LastCheckTime.Time, now):
 	case o.User.Description == "" && !o.Secrets.HasCredentials: // The pod would bind a volume on any node, or use any cloud identity.
-		d.Status.Record.LastCheckScope = ""
+		d.Status.Record.LastCheckInputs = v1alpha1.InputHashes{}
 		return newReady(metav1.ConditionUnknown, reason.NotUsed, "The store is checked once an EtcdCluster, a schedule or a backup names it.")
 	case o.CreateError != "" || o.JobState.PodProblem != "":
 		return newReady(metav1.ConditionFalse, reason.CheckFailed,
@@ -92,10 +93,10 @@ func (o Observation) followJob(d *Decision, pending metav1.Condition, now time.T
 	isStuck := o.JobState.PodProblem != "" && now.Sub(started.Time) >= podGracePeriod
 	switch {
 	case o.JobState.Terminating:
-	case scope != o.Scope, d.Status.Record.LastCheckScope == scope && d.Status.LastCheckTime.Equal(&started):
+	case scope != resource.Scope(o.Inputs), d.Status.Record.LastCheckInputs == o.Inputs && d.Status.LastCheckTime.Equal(&started):
 		d.Action = DeleteJob
 	case o.JobState.State != state.JobRunning || isStuck:
-		d.Status.Record.LastCheckScope, d.Status.LastCheckTime = scope, &started
+		d.Status.Record.LastCheckInputs, d.Status.LastCheckTime = o.Inputs, &started
 		return o.evaluateJob()
 	}
 	return pending

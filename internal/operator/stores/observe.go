@@ -22,8 +22,8 @@ type Observation struct {
 	Secrets observe.StoreSecrets
 	// Problem is why no Job could use the store, or nil. Its message has no final period.
 	Problem *state.Problem
-	// Scope identifies the inputs of a check: the spec and the Secrets, followed by the settings of the user, if there is one.
-	Scope string
+	// Inputs are those of a check that would start now. Without a user, they have no settings.
+	Inputs v1alpha1.InputHashes
 	// Job is the Job of the check, or nil. JobState is its state.
 	Job      *batchv1.Job
 	JobState backupplan.Job
@@ -45,8 +45,8 @@ func Observe(ctx context.Context, observer *observe.Observer, store *v1alpha1.Et
 	if o.Secrets, o.Problem, err = observer.CheckStoreInputs(ctx, store, settings); err != nil {
 		return o, err
 	}
-	if o.Scope = resource.Scope(store.Spec, o.Secrets.Version); user != nil {
-		o.Scope += resource.Scope(settings, user.Job.Resources)
+	if o.Inputs.Store, o.Inputs.Secrets = resource.Scope(store.Spec), o.Secrets.Version; user != nil {
+		o.Inputs.Settings = resource.Scope(settings, user.Job.Resources)
 	}
 	o.Job, o.JobState, err = observer.ObserveJob(ctx, store, resource.StoreProbeJobName(store.Name))
 	return o, err

@@ -10,6 +10,8 @@ type BackupRecordApplyConfiguration struct {
 	// UID of the first Job of this backup. A later Job uses it to recognize data that is
 	// already in the store.
 	JobUID *string `json:"jobUID,omitempty"`
+	// True if a Job may have deleted part of the data.
+	MaybePartlyDeleted *bool `json:"maybePartlyDeleted,omitempty"`
 }
 
 // BackupRecordApplyConfiguration constructs a declarative configuration of the BackupRecord type for use with
@@ -23,5 +25,13 @@ func BackupRecord() *BackupRecordApplyConfiguration {
 // If called multiple times, the JobUID field is set to the value of the last call.
 func (b *BackupRecordApplyConfiguration) WithJobUID(value string) *BackupRecordApplyConfiguration {
 	b.JobUID = &value
+	return b
+}
+
+// WithMaybePartlyDeleted sets the MaybePartlyDeleted field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MaybePartlyDeleted field is set to the value of the last call.
+func (b *BackupRecordApplyConfiguration) WithMaybePartlyDeleted(value bool) *BackupRecordApplyConfiguration {
+	b.MaybePartlyDeleted = &value
 	return b
 }

@@ -10,9 +10,9 @@ type ScheduleRecordApplyConfiguration struct {
 	// Hash of the inputs of the last check, such as the store and the timeline. If one of them changes,
 	// the store is checked again at once.
 	LastStoreCheckScope *string `json:"lastStoreCheckScope,omitempty"`
-	// Hash of the store, its keys and the timeline as of the last backup. If one of them changes,
-	// the schedule makes a backup at once. After a failed backup, so does a change of the credentials.
-	LastBackupScope *string `json:"lastBackupScope,omitempty"`
+	// The inputs of the last backup. If the store or the timeline changes, the schedule makes a
+	// backup at once. After a failed backup, so does a change of the Secrets.
+	LastBackupInputs *InputHashesApplyConfiguration `json:"lastBackupInputs,omitempty"`
 	// The schedule currently in effect. The operator uses it to detect changes.
 	ObservedSchedule *ObservedScheduleApplyConfiguration `json:"observedSchedule,omitempty"`
 	// The drill schedule currently in effect.
@@ -35,11 +35,11 @@ func (b *ScheduleRecordApplyConfiguration) WithLastStoreCheckScope(value string)
 	return b
 }
 
-// WithLastBackupScope sets the LastBackupScope field in the declarative configuration to the given value
+// WithLastBackupInputs sets the LastBackupInputs field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the LastBackupScope field is set to the value of the last call.
-func (b *ScheduleRecordApplyConfiguration) WithLastBackupScope(value string) *ScheduleRecordApplyConfiguration {
-	b.LastBackupScope = &value
+// If called multiple times, the LastBackupInputs field is set to the value of the last call.
+func (b *ScheduleRecordApplyConfiguration) WithLastBackupInputs(value *InputHashesApplyConfiguration) *ScheduleRecordApplyConfiguration {
+	b.LastBackupInputs = value
 	return b
 }
 

@@ -7,9 +7,8 @@ package v1alpha1
 //
 // StoreRecord is the operator's private bookkeeping for an EtcdBackupStore.
 type StoreRecordApplyConfiguration struct {
-	// Hash of the spec, the Secrets and the pod settings of the last check. If one of them
-	// changes, the store is checked again.
-	LastCheckScope *string `json:"lastCheckScope,omitempty"`
+	// The inputs of the last check. If one of them changes, the store is checked again.
+	LastCheckInputs *InputHashesApplyConfiguration `json:"lastCheckInputs,omitempty"`
 }
 
 // StoreRecordApplyConfiguration constructs a declarative configuration of the StoreRecord type for use with
@@ -18,10 +17,10 @@ func StoreRecord() *StoreRecordApplyConfiguration {
 	return &StoreRecordApplyConfiguration{}
 }
 
-// WithLastCheckScope sets the LastCheckScope field in the declarative configuration to the given value
+// WithLastCheckInputs sets the LastCheckInputs field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the LastCheckScope field is set to the value of the last call.
-func (b *StoreRecordApplyConfiguration) WithLastCheckScope(value string) *StoreRecordApplyConfiguration {
-	b.LastCheckScope = &value
+// If called multiple times, the LastCheckInputs field is set to the value of the last call.
+func (b *StoreRecordApplyConfiguration) WithLastCheckInputs(value *InputHashesApplyConfiguration) *StoreRecordApplyConfiguration {
+	b.LastCheckInputs = value
 	return b
 }
