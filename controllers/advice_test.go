@@ -167,7 +167,7 @@ func TestStoreAdvice(t *testing.T) {
 	failed := advice.Follow(t, "store/CheckFailed", "correct spec.job").Reached(read(v1alpha1.ConditionReady))
 	f.updateStore(func(s *v1alpha1.EtcdBackupStoreSpec) { s.Job.NodeSelector = map[string]string{"role": "backup"} })
 	read(v1alpha1.ConditionReady)
-	finishJob(t, f.probeJobKey(), true, backupformat.Result{Command: "check"})
+	finishJob(t, f.probeJobKey(), true, backupformat.Result{})
 	unused.Cured(read(v1alpha1.ConditionReady))
 	failed.Cured(read(v1alpha1.ConditionReady))
 }

@@ -3,7 +3,6 @@
 package controllers
 
 import (
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -16,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -156,9 +156,9 @@ func TestArchiveExpiry(t *testing.T) {
 		t.Helper()
 		s.settleSchedule()
 		job := getAs[batchv1.Job](t, s.storeCheckJobKey())
-		args := job.Spec.Template.Spec.Containers[0].Args
-		if slices.Contains(args, "--expire-archive="+string(s.schedule.UID)) != want || slices.Contains(args, "--keep-archive-for=168h0m0s") != want {
-			t.Errorf("the check has the arguments %v; want expiry: %v", args, want)
+		check := backuppod.RequestOf(job).Check
+		if (check.ExpireArchiveOf == string(s.schedule.UID)) != want || (check.KeepArchiveFor == 168*time.Hour) != want {
+			t.Errorf("the check is %+v; want expiry: %v", check, want)
 		}
 		remove(t, job, client.PropagationPolicy(metav1.DeletePropagationBackground))
 	}

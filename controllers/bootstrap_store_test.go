@@ -3,7 +3,7 @@
 package controllers
 
 import (
-	"slices"
+	"strings"
 	"testing"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -77,23 +77,23 @@ func TestBootstrapFromStore(t *testing.T) {
 				t.Helper()
 				previous, record := job.UID, f.settle(t, c).Status.Record.Bootstrap
 				job = getAs[batchv1.Job](t, key)
-				if args := job.Spec.Template.Spec.Containers[0].Args; record != nil || job.UID == previous || !slices.Contains(args, arg) {
+				if args := job.Spec.Template.Spec.Containers[0].Args; record != nil || job.UID == previous || !strings.Contains(args[0], arg) {
 					t.Fatalf("want a new Job with %s; replaced: %t, arguments %q, bootstrap %+v", arg, job.UID != previous, args, record)
 				}
 			}
-			wantNewJob("--allow-empty")
+			wantNewJob(`"allowEmpty":true`)
 			finishJob(t, key, false, backupformat.Result{Reason: backupformat.Unreachable, Message: "no answer"})
-			wantNewJob("--new-cluster=" + c.Namespace + "/demo")
+			wantNewJob(`"newCluster":"` + c.Namespace + `/demo"`)
 
 			finishJob(t, key, false, backupformat.Result{Reason: backupformat.CompetingTimelines, Message: "2 timelines compete"})
 			f.wantStalled("RestoreFailed", "2 timelines compete")
 			f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap.Restore.Exclude = []string{"b1"} })
-			wantNewJob("--exclude=b1")
+			wantNewJob(`"exclude":["b1"]`)
 
 			f.agents[0].updateReport(setSnapshotStaged)
 			finishJob(t, key, true, answer)
 			f.updateCluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Bootstrap.Restore.ClusterName = "old" })
-			wantNewJob("--cluster=old")
+			wantNewJob(`"cluster":"old"`)
 
 			finishJob(t, key, true, answer)
 			f.reconcile(t, c)

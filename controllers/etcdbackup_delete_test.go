@@ -61,7 +61,7 @@ func TestBackupDataDeleted(t *testing.T) {
 	}
 	s.annotateDeleteData("true")
 	s.wantBackupCondition(v1alpha1.ConditionDataDeleted, metav1.ConditionFalse, "DeletionStarted", "is being deleted")
-	s.finishJob(job.Name, true, backupformat.Result{Command: "delete"})
+	s.finishJob(job.Name, true, backupformat.Result{})
 	if remaining := s.settleBackup(); remaining != nil {
 		t.Errorf("the EtcdBackup still exists: %+v", remaining.Status)
 	}
@@ -109,7 +109,7 @@ func TestRetentionDeletesDataFirst(t *testing.T) {
 	s.wantSteadyState()
 	b := s.backupFixtureFor(first)
 	b.settleBackup()
-	b.finishJob(builders.EraseJobName(first), true, backupformat.Result{Command: "delete"})
+	b.finishJob(builders.EraseJobName(first), true, backupformat.Result{})
 	if remaining := b.settleBackup(); remaining != nil {
 		t.Errorf("%s still exists: %+v", first, remaining.Status)
 	}

@@ -3,7 +3,9 @@
 package controllers
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -28,7 +30,7 @@ func (f *clusterFixture) restoreBackup(original *v1alpha1.EtcdBackup) *backupFix
 	create(f.t, b)
 	s := &backupFixture{f, &EtcdBackupReconciler{f.Operator}, b}
 	s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "FindingData", original.Status.Location)
-	s.wantJobArg(resource.FindJobName(b.Name), "--backup="+resource.BackupName(original)+"@sha256:"+original.Status.SHA256)
+	s.wantJobArg(resource.FindJobName(b.Name), fmt.Sprintf(`"name":%q,"sha256":%q`, resource.BackupName(original), original.Status.SHA256))
 	result := successfulResult()
 	result.Manifest.CreatedAt, result.Manifest.Timeline = original.Status.StartTime.Add(-time.Hour), timeline.Origin{}.Begin(clusterID, 0)
 	result.Manifest.Cluster.ID = clusterID.String()
@@ -44,7 +46,7 @@ func (f *clusterFixture) restoreBackup(original *v1alpha1.EtcdBackup) *backupFix
 func (s *backupFixture) wantJobArg(job, arg string) corev1.Container {
 	s.t.Helper()
 	c := getAs[batchv1.Job](s.t, keyIn(s.cluster, job)).Spec.Template.Spec.Containers[0]
-	if !slices.Contains(c.Args, arg) {
+	if !strings.Contains(c.Args[0], arg) {
 		s.t.Errorf("Job %s lacks %s: %v", job, arg, c.Args)
 	}
 	return c
@@ -81,7 +83,7 @@ func TestInheritedBackup(t *testing.T) {
 	b.adopt(string(b.backup.UID))
 	s.settleSchedule()
 	b.settleBackup()
-	c := b.wantJobArg(resource.EraseJobName(original.Name), "--uid="+string(original.UID))
+	c := b.wantJobArg(resource.EraseJobName(original.Name), fmt.Sprintf(`"ownerUID":%q`, original.UID))
 	for _, c := range []corev1.Container{c, job.Spec.Template.Spec.Containers[0]} {
 		if !slices.Contains(c.Env, corev1.EnvVar{Name: backupformat.EnvJobNamespace, Value: original.Namespace}) {
 			t.Errorf("container %s is not fenced: %v", c.Name, c.Env)
@@ -130,7 +132,7 @@ func TestScheduleFindsFormerLineage(t *testing.T) {
 	}
 	s.now = s.schedule.CreationTimestamp.Time
 	s.settleSchedule()
-	s.finishStoreCheck(backupformat.Result{Command: "list", Lineages: []backupformat.Lineage{
+	s.finishStoreCheck(backupformat.Result{Lineages: []backupformat.Lineage{
 		{ID: clusterID, Timeline: clusterID, CreatedAt: time.Now()}, {ID: 0xf0, Timeline: 0xf0, CreatedAt: time.Now()},
 	}})
 	s.wantScheduleCondition(v1alpha1.ConditionHealthy, metav1.ConditionFalse, string(reason.FormerBackupsFound), `add "f0" to`)

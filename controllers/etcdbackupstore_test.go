@@ -32,7 +32,7 @@ func TestStoreProbe(t *testing.T) {
 
 	f.setSecretKey("s3", "secret-access-key", "corrected")
 	f.wantStoreReady(metav1.ConditionUnknown, "Checking")
-	finishJob(t, f.probeJobKey(), true, backupformat.Result{Command: "check"})
+	finishJob(t, f.probeJobKey(), true, backupformat.Result{})
 	f.wantStoreReady(metav1.ConditionTrue, "Writable")
 	f.advanceClock(24 * time.Hour)
 	f.wantWrites(t, 0, "a day without changes", func() { f.wantStoreReady(metav1.ConditionTrue, "Writable") })
@@ -150,7 +150,7 @@ func TestDeletionNeedsTheOriginalStore(t *testing.T) {
 	s.wantNoEraseJob()
 	s.createStore("former", bucketURL)
 	s.settleBackup()
-	s.wantJobArg(resource.EraseJobName(s.backup.Name), "--store="+bucketURL)
+	s.wantJobArg(resource.EraseJobName(s.backup.Name), fmt.Sprintf(`"url":%q`, bucketURL))
 }
 
 // TestStoreRefusesWrites verifies that nothing is written to a read-only store, or by a copy to its original under any name.

@@ -3,6 +3,7 @@
 package controllers
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -69,7 +70,7 @@ func TestExternalSchedule(t *testing.T) {
 	backup.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "/external.kube/"+first)
 	pod := getAs[batchv1.Job](t, keyIn(s.cluster, builders.SaveJobName(first))).Spec.Template
 	if p := pod.Spec; p.HostNetwork || p.ServiceAccountName != "" || *p.AutomountServiceAccountToken || pod.Labels[v1alpha1.LabelConnectsTo] != "" ||
-		!slices.Contains(p.Containers[0].Args, "--endpoints="+allowed) || !strings.Contains(p.Containers[1].Image, "3.6.") || len(p.Containers[1].VolumeMounts) != 1 {
+		!strings.Contains(p.Containers[0].Args[0], `["`+allowed+`"]`) || !strings.Contains(p.Containers[1].Image, "3.6.") || len(p.Containers[1].VolumeMounts) != 1 {
 		t.Errorf("the pod is %v", pod.String())
 	}
 	result := successfulResult()
@@ -119,7 +120,7 @@ func TestRestoredControlPlaneKeepsItsBackup(t *testing.T) {
 	updateStatus(t, job)
 
 	backup.wantBackupCondition(v1alpha1.ConditionFailed, metav1.ConditionFalse, "FindingData", storedAs)
-	find := backup.wantJobArg(builders.FindJobName(name), "--backup="+storedAs)
+	find := backup.wantJobArg(builders.FindJobName(name), fmt.Sprintf(`"name":%q}`, storedAs))
 	if !slices.Contains(find.Env, corev1.EnvVar{Name: "JOB_UID", Value: string(job.UID)}) {
 		t.Errorf("the Job cannot check the signature: %v", find.Env)
 	}

@@ -3,7 +3,6 @@
 package controllers
 
 import (
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -32,7 +31,7 @@ func mergedResult(revision int64, sha256 string) backupformat.Result {
 func wantJobArgs(t *testing.T, job *batchv1.Job, want ...string) {
 	t.Helper()
 	for _, arg := range want {
-		if args := job.Spec.Template.Spec.Containers[0].Args; !slices.Contains(args, arg) {
+		if args := job.Spec.Template.Spec.Containers[0].Args; !strings.Contains(args[0], arg) {
 			t.Errorf("Job %s has the arguments %v, which lack %s", job.Name, args, arg)
 		}
 	}
@@ -66,7 +65,8 @@ func TestRestoreFromArchive(t *testing.T) {
 	key := keyIn(f.cluster, builders.VerificationJobName(r.Name))
 	finishJob(t, key, true, mergedResult(90, restoredSHA256))
 	pinned := []string{
-		"--name=prod/demo/base.u1", "--revision=90", "--at=" + reachedTime, "--last-segment=last.seg", "--sha256=" + restoredSHA256, "--scratch=/scratch",
+		`"name":"prod/demo/base.u1","point":{"revision":90,"time":"` + reachedTime + `","lastSegment":"last.seg"`,
+		`"sha256":"` + restoredSHA256, `"scratch":`,
 	}
 	_, from, err := f.Observer.ObserveRestore(t.Context(), getCluster(t, f.cluster), r)
 	if err != nil {
@@ -99,14 +99,14 @@ func TestDryRunMissesTarget(t *testing.T) {
 		create(t, r)
 		f.wantRestoreCondition(r, "VerifyingBackup", "")
 		key := keyIn(f.cluster, builders.PreviewJobName(name))
-		wantJobArgs(t, getAs[batchv1.Job](t, key), arg, "--scratch=/scratch")
+		wantJobArgs(t, getAs[batchv1.Job](t, key), arg, `"scratch":`)
 		finishJob(t, key, result.Reason == "", result)
 		return r
 	}
 	refusal, onlyBackup := backupformat.Result{Reason: backupformat.NotArchived, Message: "the nearest is 90"}, mergedResult(0, "abc")
 	onlyBackup.Point = nil
-	f.wantRestoreCondition(preview("gap", v1alpha1.BackupSelector{Revision: 95}, "--revision=95", refusal), "DryRunBlocked", refusal.Message)
-	f.wantRestoreCondition(preview("old", v1alpha1.BackupSelector{At: reachedTime}, "--at="+reachedTime, onlyBackup), "DryRun", "revision 42; no archive has")
+	f.wantRestoreCondition(preview("gap", v1alpha1.BackupSelector{Revision: 95}, `"revision":95`, refusal), "DryRunBlocked", refusal.Message)
+	f.wantRestoreCondition(preview("old", v1alpha1.BackupSelector{At: reachedTime}, `"at":"`+reachedTime, onlyBackup), "DryRun", "revision 42; no archive has")
 }
 
 // TestBootstrapFromGrowingArchive verifies that no cluster forms while its volumes have different merges, and that the status

@@ -50,7 +50,7 @@ func TestBootstrapFromBackup(t *testing.T) {
 	key := keyIn(c, builders.SendJobName(c))
 	job := getAs[batchv1.Job](t, key)
 	args := strings.Join(job.Spec.Template.Spec.Containers[0].Args, " ")
-	for _, want := range []string{"--name=" + c.Namespace + "/old/nightly", "=vol-demo-0,", "=vol-demo-2 ", "--control-tls="} {
+	for _, want := range []string{`"name":"` + c.Namespace + "/old/nightly", `:"vol-demo-0",`, `:"vol-demo-2"}`, `"control":`} {
 		if !strings.Contains(args, want) {
 			t.Errorf("the Job has the arguments %s, which lack %s", args, want)
 		}

@@ -39,12 +39,12 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	s.now = time.Now().Add(-2 * time.Hour)
 	s.finishBackup(running, false)
 	job := s.startStoreCheck()
-	if names := resource.ParseExpectedBackups(job); strings.Join(names, " ") != newer+" "+older && strings.Join(names, " ") != older+" "+newer {
+	if names := resource.ExpectedBackups(job); strings.Join(names, " ") != newer+" "+older && strings.Join(names, " ") != older+" "+newer {
 		t.Errorf("the Job checks %v, want %s and %s", names, newer, older)
 	}
 	s.wantSteadyState()
 
-	s.finishStoreCheck(backupformat.Result{Command: "list", Cleaned: 2})
+	s.finishStoreCheck(backupformat.Result{Cleaned: 2})
 	before := s.writes.Load()
 	current := s.wantScheduleCondition(v1alpha1.ConditionStoreChecked, metav1.ConditionTrue, "StoreChecked", "2 objects and uploads")
 	if n := s.writes.Load() - before; n != 1 {
@@ -58,10 +58,10 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	// The next check does not find the newer backup.
 	job = s.startNextStoreCheck(job)
 	index := 0
-	if resource.ParseExpectedBackups(job)[0] != newer {
+	if resource.ExpectedBackups(job)[0] != newer {
 		index = 1
 	}
-	s.finishStoreCheck(backupformat.Result{Command: "list", Missing: []int{index}})
+	s.finishStoreCheck(backupformat.Result{Missing: []int{index}})
 	s.wantScheduleCondition(v1alpha1.ConditionStoreChecked, metav1.ConditionFalse, "MissingInStore", newer)
 	wantCondition(t, s.getSchedule().Status.Conditions, v1alpha1.ConditionHealthy, metav1.ConditionFalse, string(reason.BackupMissing), newer)
 
@@ -78,7 +78,7 @@ func TestScheduleChecksTheStore(t *testing.T) {
 
 	// The newer backup is found again, so retention deletes the older one.
 	job = s.startNextStoreCheck(job)
-	s.finishStoreCheck(backupformat.Result{Command: "list"})
+	s.finishStoreCheck(backupformat.Result{})
 	s.wantScheduleCondition(v1alpha1.ConditionStoreChecked, metav1.ConditionTrue, "StoreChecked", "")
 	cure.Cured(s.readSchedule(v1alpha1.ConditionStoreChecked))
 	wantCondition(t, s.getBackup(newer).Status.Conditions, v1alpha1.ConditionAvailable, metav1.ConditionTrue, "InStore", "again")
@@ -86,12 +86,12 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	s.wantBackups(newer, running)
 
 	job = s.startNextStoreCheck(job)
-	s.finishStoreCheck(backupformat.Result{Command: "list", Reason: backupformat.Unreachable, Message: "nothing answers there"})
+	s.finishStoreCheck(backupformat.Result{Reason: backupformat.Unreachable, Message: "nothing answers there"})
 	s.wantScheduleCondition(v1alpha1.ConditionStoreChecked, metav1.ConditionFalse, "StoreCheckFailed", "nothing answers there")
 	s.wantSteadyState()
 	cure = advice.Follow(t, "schedule/StoreCheckFailed", "It is checked again").Reached(s.readSchedule(v1alpha1.ConditionStoreChecked))
 	job = s.startNextStoreCheck(job)
-	s.finishStoreCheck(backupformat.Result{Command: "list"})
+	s.finishStoreCheck(backupformat.Result{})
 	cure.Cured(s.readSchedule(v1alpha1.ConditionStoreChecked))
 
 	// If the previous Job still exists, it is deleted first.

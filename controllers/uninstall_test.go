@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 )
 
 // subprocessEnvVar is set in the subprocess that runs one test with its own API server, because that test deletes the CRDs.
@@ -60,7 +61,10 @@ func TestUninstallWithBackups(t *testing.T) {
 			if got := s.listFiles(); !slices.Equal(got, backupFiles(b)) {
 				t.Errorf("the store has %v, want %v", got, backupFiles(b))
 			}
-			result, err := s.runBinary("read", "--store=file:///store/etcd", "--namespace="+b.Namespace, "--cluster="+b.Spec.ClusterName, "--result=")
+			result, err := s.runBinary(backupformat.Request{
+				Store: backupformat.StoreAccess{URL: "file:///store/etcd"}, Read: &backupformat.Read{},
+				Selection: backupformat.Selection{Namespace: b.Namespace, Cluster: b.Spec.ClusterName},
+			})
 			if err != nil || result.Plain == nil || result.Plain.SHA256 != b.Status.SHA256 {
 				t.Errorf("the backup cannot be read from its store location: %v, %+v", err, result)
 			}

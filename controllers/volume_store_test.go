@@ -16,6 +16,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/lib/timeline"
 	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -56,36 +58,31 @@ func (s *storeFixture) runJob(name string) {
 	s.t.Helper()
 	key := keyIn(s.cluster, name)
 	job := getAs[batchv1.Job](s.t, key)
-	result, err := s.runBinary(job.Spec.Template.Spec.Containers[0].Args...)
+	result, err := s.runBinary(backuppod.RequestOf(job))
 	if err != nil {
 		s.t.Fatalf("Job %s: %v: %+v", name, err, result)
 	}
 	finishJob(s.t, key, true, result)
 }
 
-// runBinary runs the backup binary with a pod's arguments, after replacing mount paths and endpoints by local ones.
-func (s *storeFixture) runBinary(args ...string) (backupformat.Result, error) {
+// runBinary runs the backup binary with a Job's request, after replacing mount paths and endpoints by local ones.
+func (s *storeFixture) runBinary(request backupformat.Request) (backupformat.Result, error) {
 	s.t.Helper()
 	resultPath := filepath.Join(s.t.TempDir(), "termination-log")
-	args = slices.DeleteFunc(slices.Clone(args), func(arg string) bool { return strings.HasPrefix(arg, "--etcd-tls=") })
-	for i, arg := range args {
-		switch flag, value, _ := strings.Cut(arg, "="); flag {
-		case "--store":
-			args[i] = flag + "=" + strings.Replace(value, "file:///store", "file://"+s.dir, 1)
-		case "--endpoints":
-			args[i] = flag + "=" + testEnv.ControlPlane.Etcd.URL.String()
-		case "--cluster-id", "--timeline":
-			if !s.checkClusterID {
-				args[i] = "--cluster-id="
-			}
-		case "--result":
-			args[i] = flag + "=" + resultPath
+	request.Store.URL, request.Paths.Result = strings.Replace(request.Store.URL, "file:///store", "file://"+s.dir, 1), resultPath
+	if url := testEnv.ControlPlane.Etcd.URL.String(); request.Save != nil { // That etcd has no TLS, so the Job reads it as an external one.
+		request.Source, request.Paths.Source = backupformat.Source{Endpoints: []string{url}, SecretName: "envtest"}, s.t.TempDir()
+		if err := os.WriteFile(filepath.Join(request.Paths.Source, "endpoints"), []byte(url), 0o600); err != nil {
+			s.t.Fatal(err)
 		}
 	}
-	runErr := exec.CommandContext(s.t.Context(), s.binary, args...).Run()
+	if !s.checkClusterID {
+		request.Cluster.ID, request.Timeline = "", timeline.Record{}
+	}
+	runErr := exec.CommandContext(s.t.Context(), s.binary, request.Encode()).Run()
 	text, err := os.ReadFile(resultPath)
 	if err != nil {
-		s.t.Fatalf("%v wrote no result: %v, %v", args, runErr, err)
+		s.t.Fatalf("%v wrote no result: %v, %v", request.Encode(), runErr, err)
 	}
 	r, err := backupformat.DecodeResult(text)
 	if err != nil {
@@ -130,7 +127,7 @@ func TestBackupAfterRestore(t *testing.T) {
 	s.wantBackupCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, "Running", "")
 	s.checkClusterID = true
 	job := getAs[batchv1.Job](t, keyIn(s.cluster, builders.SaveJobName(s.backup.Name)))
-	result, err := s.runBinary(job.Spec.Template.Spec.Containers[0].Args...)
+	result, err := s.runBinary(backuppod.RequestOf(job))
 	if err == nil || result.Reason != backupformat.WrongCluster || len(s.listFiles()) > 0 {
 		t.Errorf("%+v, %v; the store has %v", result, err, s.listFiles())
 	}

@@ -47,6 +47,9 @@ const (
 	// DeletionRefused: the store refuses to delete the backup, which is left unchanged.
 	// Next: Wait until its object lock ends, or grant permission to delete.
 	DeletionRefused Reason = "DeletionRefused"
+	// ColdStorage: a backup or a segment that is needed is in an archival storage class, such as S3 Glacier or Azure Archive.
+	// Next: Restore or rehydrate the object in the store. Limit the lifecycle rule to backups that no recovery needs.
+	ColdStorage Reason = "ColdStorage"
 	// Unknown: the request failed for another reason.
 	// Next: Fix the cause that the message names.
 	Unknown Reason = "Unknown"

@@ -5,7 +5,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -21,9 +20,9 @@ func TestArchiveReloadsSecrets(t *testing.T) {
 	t.Cleanup(cluster.Close)
 	must(t, err)
 	member, secret, volume := cluster.Members[0], t.TempDir(), t.TempDir()
-	args := func(command string, more ...string) []string {
-		access := []string{"--store=file://" + volume, "--age=" + secret, "--signing=" + secret, "--credentials=" + secret}
-		return slices.Concat(cluster.BackupArgs(command), more, access)
+	withStore := func(r request) request {
+		r.Store, r.Paths.Age, r.Paths.Signing, r.Paths.Credentials = volumeStore(volume), secret, secret, secret
+		return r
 	}
 	await := func(revision int64, reason backupformat.Reason) {
 		t.Helper()
@@ -45,7 +44,9 @@ func TestArchiveReloadsSecrets(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	exited := make(chan int)
-	go func() { exited <- run(ctx, args("archive", "--interval=100ms", "--result="), io.Discard) }()
+	go func() {
+		exited <- run(ctx, []string{withStore(cluster.NewArchiveRequest("", 100*time.Millisecond)).Encode()}, io.Discard)
+	}()
 	stop := sync.OnceValue(func() int { cancel(); return <-exited })
 	defer stop()
 
@@ -62,13 +63,13 @@ func TestArchiveReloadsSecrets(t *testing.T) {
 	must(t, member.Start())
 	must(t, cluster.AwaitReady(t.Context()))
 	put()
-	runCommand(t, 0, args("save")...)
+	runRequest(t, 0, withStore(cluster.NewSaveRequest()))
 	await(put(), "")
 	last := put()
 	if stop() == 0 {
 		t.Error("the archiver has completed its Job")
 	}
-	if point := runCommand(t, 0, args("read")...).Point; point == nil || point.Revision != last {
+	if point := runRequest(t, 0, withStore(cluster.NewReadRequest())).Point; point == nil || point.Revision != last {
 		t.Errorf("a restore reaches %+v, want revision %d", point, last)
 	}
 }

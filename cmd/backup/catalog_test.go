@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"os"
 	"path/filepath"
 	"strings"
@@ -31,25 +30,20 @@ func storeBackup(t *testing.T, volume, name string, lineage etcd.ClusterID) {
 	must(t, os.WriteFile(file+".db", []byte("x"), 0o600))
 }
 
-// TestCatalog verifies that a listing and a store check cover all backups of one cluster, and no others.
-func TestCatalog(t *testing.T) {
+// TestCheckAndFind verifies that a store check covers all backups of one cluster, and no others.
+func TestCheckAndFind(t *testing.T) {
 	volume := t.TempDir()
-	storeFlag := "--store=file://" + volume
+	st := volumeStore(volume)
 	storeBackup(t, volume, "prod/demo/manual.u1", 0xa)
 	storeBackup(t, volume, "prod/demo/manual.u2", 0xa)
 	storeBackup(t, volume, "prod/demo-two/manual.u3", 0xb)
 	must(t, os.WriteFile(filepath.Join(volume, "prod/demo/cut.u4.json"), []byte("{"), 0o600))
-	if r := runCommand(t, 0, "list", storeFlag, "--series=prod/demo/nightly-"); len(r.Lineages) != 1 || r.Lineages[0].ID != 0xa {
+	if r := runRequest(t, 0, request{Store: st, Check: &backupformat.Check{Series: "prod/demo/nightly-"}}); len(r.Lineages) != 1 || r.Lineages[0].ID != 0xa {
 		t.Errorf("the lineages are %+v", r.Lineages)
 	}
-	if r := runCommand(t, 0, "find", storeFlag, "--backup=prod/demo/manual.u1@sha256:"+storedSum); r.Manifest == nil {
+	find := request{Store: st, Selection: selection{Name: "prod/demo/manual.u1", SHA256: storedSum}, Find: &backupformat.Find{}}
+	if r := runRequest(t, 0, find); r.Manifest == nil {
 		t.Errorf("the result is %+v", r)
-	}
-	var log bytes.Buffer
-	run(t.Context(), []string{"catalog", storeFlag, "--dir=prod/demo/", "--result="}, &log)
-	logged := runCommand(t, 0, "catalog", storeFlag, "--dir=prod/demo/").Logged
-	if text := log.String(); logged != 3 || strings.Count(text, `"backup":{"name":"prod/demo/`) != 3 || !strings.Contains(text, `"timeline":"a"`) {
-		t.Errorf("%d entries were logged: %s", logged, text)
 	}
 }
 
@@ -65,7 +59,7 @@ func TestCopiedJobChangesNothing(t *testing.T) {
 		t.Setenv(backupformat.EnvJobNamespace, "prod")
 		t.Setenv(backupformat.EnvPodNamespace, c.namespace)
 		t.Setenv(backupformat.EnvJobExpires, time.Now().Add(c.expiresIn).Format(time.RFC3339))
-		runCommand(t, c.code, "delete", "--store=file://"+volume, "--name=prod/demo/manual.u1", "--uid=u1")
+		runRequest(t, c.code, deleteRequest(volumeStore(volume), "prod/demo/manual.u1"))
 		if _, err := os.Stat(filepath.Join(volume, "prod/demo/manual.u1.json")); (err != nil) != (c.code == 0) {
 			t.Errorf("%+v: the manifest: %v", c, err)
 		}

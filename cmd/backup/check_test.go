@@ -3,7 +3,6 @@ package main
 import (
 	"crypto/x509"
 	"encoding/pem"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -31,28 +30,30 @@ func TestKeysDecideWhatIsAccepted(t *testing.T) {
 		must(t, os.WriteFile(filepath.Join(dir, "private-key"), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), 0o600))
 	}
 	must(t, os.WriteFile(filepath.Join(rotated, "public-keys"), backupformat.EncodePublicKey(former), 0o600))
+	type paths = backupformat.Paths
 	for _, c := range []struct {
-		flags []string
-		want  string
+		paths            paths
+		trusted          []string
+		allowUnprotected bool
+		want             string
 	}{
-		{nil, ""},
-		{[]string{"--age=" + missing}, "is not encrypted"},
-		{[]string{"--signing=" + missing}, "read the signing key"},
-		{[]string{"--signing=" + replaced}, "is not signed"},
-		{[]string{"--signing=" + rotated}, ""},
-		{[]string{"--signing=" + missing, "--signed-by=" + string(backupformat.EncodePublicKey(former))}, ""},
-		{[]string{"--signing=" + replaced, "--age=" + missing, "--allow-unprotected"}, ""},
+		{},
+		{paths: paths{Age: missing}, want: "is not encrypted"},
+		{paths: paths{Signing: missing}, want: "read the signing key"},
+		{paths: paths{Signing: replaced}, want: "is not signed"},
+		{paths: paths{Signing: rotated}},
+		{paths: paths{Signing: missing}, trusted: []string{string(backupformat.EncodePublicKey(former))}},
+		{paths: paths{Signing: replaced, Age: missing}, allowUnprotected: true},
 	} {
-		got := runCommand(t, 0, append([]string{"catalog", "--store=file://" + volume, "--name=" + m.Name}, c.flags...)...).Recovery
-		if (got.Backup == m.Name) != (c.want == "") || !strings.Contains(got.Problem, c.want) {
-			t.Errorf("%q: got %+v, want the problem %q", c.flags, got, c.want)
+		r := request{Store: volumeStore(volume), Paths: c.paths, Check: &backupformat.Check{}}
+		r.Store.TrustedPublicKeys, r.Selection = c.trusted, selection{Name: m.Name, AllowUnprotected: c.allowUnprotected}
+		if got := runRequest(t, 0, r).Recovery; (got.Backup == m.Name) != (c.want == "") || !strings.Contains(got.Problem, c.want) {
+			t.Errorf("%s: got %+v, want the problem %q", r.Encode(), got, c.want)
 		}
 	}
-	r := runCommand(t, backupformat.ExitRefused, "read", "--store=file://"+volume, "--key="+m.DataKey(), "--age="+missing)
-	if r.Reason != backupformat.NotTrusted {
+	file := readRequest(volumeStore(volume), selection{File: m.DataKey()})
+	file.Paths.Age = missing
+	if r := runRequest(t, backupformat.ExitRefused, file); r.Reason != backupformat.NotTrusted {
 		t.Errorf("a plain file in an encrypted store: %+v", r)
-	}
-	if code := run(t.Context(), []string{"read", "--store=file://" + volume, "--allow-unprotected"}, io.Discard); code != 2 {
-		t.Errorf("consent without a name: exit code %d", code)
 	}
 }

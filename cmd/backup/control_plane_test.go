@@ -12,6 +12,7 @@ import (
 
 	"filippo.io/age"
 	"go.etcd.io/etcd/etcdutl/v3/etcdutl"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
@@ -20,6 +21,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/test/realetcd"
 )
@@ -62,8 +64,11 @@ func TestBackupControlPlane(t *testing.T) {
 	b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "first", UID: "u1"}}
 	b.Spec.External = &v1alpha1.ExternalEtcd{Endpoints: []string{member.ClientURL}, SecretName: "control-plane"}
 	in := resource.JobInputs{Store: v1alpha1.EtcdBackupStoreSpec{URL: "volume://backups", Encryption: &v1alpha1.BackupEncryption{SecretName: "keys"}}}
-	mounts := strings.NewReplacer("/store", volume, "/etc/quorate/age", keys, "/etc/quorate/etcd", mountSecret(t, secret))
-	args := resource.SaveJob(b, nil, in).Spec.Template.Spec.Containers[0].Args
+	requestOf := func(job *batchv1.Job) request {
+		r := backuppod.RequestOf(job)
+		r.Store, r.Paths.Age, r.Paths.Source = volumeStore(volume), keys, mountSecret(t, secret)
+		return r
+	}
 
 	create := func(secrets typedcorev1.SecretInterface, name string) (version int) {
 		s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, StringData: map[string]string{"value": name}}
@@ -77,22 +82,20 @@ func TestBackupControlPlane(t *testing.T) {
 	var lastVersion int
 	withAPIServer(t, member, func(secrets typedcorev1.SecretInterface) {
 		create(secrets, "before")
-		runCommand(t, 0, strings.Fields(mounts.Replace(strings.Join(args, " ")))...)
+		runRequest(t, 0, requestOf(resource.SaveJob(b, nil, in)))
 		lastVersion = create(secrets, "after")
 	})
 	member.Close()
 
 	// The restored EtcdBackup accepts the manifest of its own Job, and no other.
-	find := strings.Fields(mounts.Replace(strings.Join(resource.FindJob(b, in).Spec.Template.Spec.Containers[0].Args, " ")))
-	runCommand(t, 0, find...)
+	find := requestOf(resource.FindJob(b, in))
+	runRequest(t, 0, find)
 	t.Setenv("JOB_UID", "another-job")
-	if r := runCommand(t, backupformat.ExitRefused, find...); r.Reason != backupformat.NotTrusted {
+	if r := runRequest(t, backupformat.ExitRefused, find); r.Reason != backupformat.NotTrusted {
 		t.Errorf("the result is %+v", r)
 	}
 
-	snapshot := t.TempDir() + "/snapshot.db"
-	runCommand(t, 0, "fetch", "--store=file://"+volume, "--namespace=prod", "--cluster=external.control-plane", "--age="+keys, "--to="+snapshot)
-	restoreAsInGuide(t, member, snapshot)
+	restoreAsInGuide(t, member, fetchSnapshot(t, volume, key.String(), selection{Namespace: "prod", Cluster: "external.control-plane"}))
 	if first := member.Server.KV().FirstRev(); first <= int64(lastVersion) {
 		t.Errorf("the history begins at revision %d, so a watch from %d would continue", first, lastVersion)
 	}

@@ -50,7 +50,8 @@ type dialect struct {
 type dialectStore struct {
 	t      *testing.T
 	prefix string
-	flags  []string
+	// url and credentials let a Job reach the store through the reverse proxy.
+	url, credentials string
 	// client bypasses the reverse proxy.
 	client          *storeserver.Client
 	refusals, parts atomic.Int64
@@ -81,7 +82,7 @@ func newDialectStore(t *testing.T, server storeserver.ClientConfig, d dialect, s
 	for name, value := range files {
 		must(t, os.WriteFile(filepath.Join(dir, name), []byte(value), 0o600))
 	}
-	s.flags = []string{"--store=s3://" + server.Bucket + "/" + s.prefix, "--credentials=" + dir}
+	s.url, s.credentials = "s3://"+server.Bucket+"/"+s.prefix, dir
 	return s
 }
 
@@ -109,31 +110,39 @@ func newReverseProxy(t *testing.T, server storeserver.ClientConfig) http.Handler
 	}
 }
 
-func (s *dialectStore) run(wantCode int, args ...string) backupformat.Result {
+func (s *dialectStore) run(wantCode int, r request) backupformat.Result {
 	s.t.Helper()
-	return runCommand(s.t, wantCode, append(args, s.flags...)...)
+	r.Store.URL, r.Paths.Credentials = s.url, s.credentials
+	return runRequest(s.t, wantCode, r)
+}
+
+func (s *dialectStore) read(wantCode int, selection selection) backupformat.Result {
+	s.t.Helper()
+	return s.run(wantCode, readRequest(backupformat.StoreAccess{}, selection))
 }
 
 // etcdEndpoint is a client URL, and the directory with the certificates for it.
 type etcdEndpoint struct{ url, tlsDir string }
 
-func saveArgs(endpoint etcdEndpoint) []string {
-	return []string{
-		"save", "--name=" + backupName, "--namespace=prod", "--cluster=demo", "--compression=none", "--endpoints=" + endpoint.url, "--etcd-tls=" + endpoint.tlsDir,
+func saveRequest(endpoint etcdEndpoint) request {
+	return request{
+		Cluster: backupformat.Cluster{Namespace: "prod", Name: "demo"}, Selection: selection{Name: backupName},
+		Source: backupformat.Source{Endpoints: []string{endpoint.url}}, Paths: backupformat.Paths{Source: endpoint.tlsDir},
+		Save: &backupformat.Save{Compression: backupformat.CompressionNone},
 	}
 }
 
 func (s *dialectStore) deleteBackup(wantCode int) backupformat.Result {
 	s.t.Helper()
-	return s.run(wantCode, "delete", "--name="+backupName, "--uid="+backupUID)
+	return s.run(wantCode, deleteRequest(backupformat.StoreAccess{}, backupName))
 }
 
 // checkWeekly runs the weekly check, with an orphan to remove, and verifies that it finds the backup.
 func (s *dialectStore) checkWeekly() backupformat.Result {
 	s.t.Helper()
 	must(s.t, s.client.Write(s.t.Context(), s.prefix+backupSeries+"202611270300."+backupUID+".db", []byte("orphan")))
-	result := s.run(0, "list", "--series="+backupSeries, "--expect="+backupName, "--clean-older-than=1ns")
-	if len(result.Backups) != 1 || len(result.Missing) > 0 {
+	result := s.run(0, request{Check: &backupformat.Check{Series: backupSeries, Expected: []string{backupName}, CleanOlderThan: time.Nanosecond}})
+	if len(result.Missing) > 0 {
 		s.t.Errorf("the weekly check returned %+v", result)
 	}
 	return result
@@ -149,8 +158,8 @@ func (s *dialectStore) assertEmpty() {
 func assertResult(t *testing.T, result backupformat.Result, reason backupformat.Reason, phrases ...string) {
 	t.Helper()
 	for _, phrase := range phrases {
-		if result.Reason != reason || !strings.Contains(result.Message, phrase) {
-			t.Errorf("got %s: %s\nwant %s with %q", result.Reason, result.Message, reason, phrase)
+		if result.Reason != reason || !strings.Contains(result.Message+result.Warning, phrase) {
+			t.Errorf("got %s: %s\nwant %s with %q", result.Reason, result.Message+result.Warning, reason, phrase)
 		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/member/memberclient"
+	"github.com/quorate/quorate/test/realetcd"
 	"github.com/quorate/quorate/test/storeserver"
 )
 
@@ -126,12 +127,12 @@ func testSupportedDialects(t *testing.T, server storeserver.ClientConfig, endpoi
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newDialectStore(t, server, c.dialect, c.secret)
-			saved := s.run(0, saveArgs(endpoint)...)
+			saved := s.run(0, saveRequest(endpoint))
 			var wantParts int64
 			if multipart && saved.Manifest != nil {
 				wantParts = saved.Manifest.Stored.Size/(8<<20) + 1
 			}
-			s.run(0, "read", "--namespace=prod", "--cluster=demo")
+			s.read(0, selection{Namespace: "prod", Cluster: "demo"})
 			assertResult(t, s.checkWeekly(), "", c.wantWarning)
 			s.deleteBackup(0)
 			s.assertEmpty()
@@ -157,7 +158,7 @@ func testRefusals(t *testing.T, server storeserver.ClientConfig, endpoint etcdEn
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newDialectStore(t, server, c.dialect, nil)
-			assertResult(t, s.run(backupformat.ExitRefused, saveArgs(endpoint)...), c.reason, explanation, c.advice)
+			assertResult(t, s.run(backupformat.ExitRefused, saveRequest(endpoint)), c.reason, explanation, c.advice)
 			s.assertEmpty()
 			if n := s.refusals.Load(); n > c.maxRefusals {
 				t.Errorf("%d requests were refused", n)
@@ -172,7 +173,7 @@ func testObjectLock(t *testing.T, server storeserver.ClientConfig, endpoint etcd
 	server.Bucket = "locked" + endpoint.url[strings.LastIndex(endpoint.url, ":")+1:]
 	s := newDialectStore(t, server, requireDigest, nil)
 	must(t, s.client.CreateLockedBucket(t.Context()))
-	s.run(0, saveArgs(endpoint)...)
+	s.run(0, saveRequest(endpoint))
 	checked := s.checkWeekly()
 	if hasVersions {
 		s.deleteBackup(0)
@@ -181,13 +182,13 @@ func testObjectLock(t *testing.T, server storeserver.ClientConfig, endpoint etcd
 	}
 	assertResult(t, checked, "", "protected by object lock")
 	assertResult(t, s.deleteBackup(backupformat.ExitRefused), backupformat.DeletionRefused, "protected by object lock", "keep backups for longer")
-	s.run(0, "read", "--name="+backupName)
+	s.read(0, selection{Name: backupName})
 }
 
 // testFiles reads a real snapshot as a zip archive, which needs range requests, and without its trailer.
 func testFiles(t *testing.T, server storeserver.ClientConfig, endpoint etcdEndpoint) {
 	s := newDialectStore(t, server, dialect{}, nil)
-	saved := s.run(0, saveArgs(endpoint)...)
+	saved := s.run(0, saveRequest(endpoint))
 	snapshot, err := s.client.Read(t.Context(), s.prefix+backupName+".db")
 	must(t, err)
 	var archive bytes.Buffer
@@ -201,17 +202,17 @@ func testFiles(t *testing.T, server storeserver.ClientConfig, endpoint etcdEndpo
 	for key, content := range map[string][]byte{"packed.db": archive.Bytes(), "bare.db": database, "member/snap/db": database} {
 		must(t, s.client.Write(t.Context(), s.prefix+key, content))
 	}
-	s.run(0, "read", "--key=packed.db", "--sha256="+saved.Manifest.Plain.SHA256)
-	assertResult(t, s.run(backupformat.ExitRefused, "read", "--key=bare.db"), backupformat.UnknownFormat, "member/snap/db")
-	s.run(0, "read", "--key=member/snap/db", "--sha256="+saved.Manifest.Plain.SHA256)
+	s.read(0, selection{File: "packed.db", SHA256: saved.Manifest.Plain.SHA256})
+	assertResult(t, s.read(backupformat.ExitRefused, selection{File: "bare.db"}), backupformat.UnknownFormat, "member/snap/db")
+	s.read(0, selection{File: "member/snap/db", SHA256: saved.Manifest.Plain.SHA256})
 }
 
 // TestMembersAreNotProxied verifies that the connections to etcd and to the agents ignore the proxy variables. It needs
 // a child process, because net/http reads them only once.
 func TestMembersAreNotProxied(t *testing.T) {
-	const endpointVariable, tlsVariable = "QUORATE_TEST_ENDPOINT", "QUORATE_TEST_TLS"
-	if endpoint := (etcdEndpoint{os.Getenv(endpointVariable), os.Getenv(tlsVariable)}); endpoint.url != "" {
-		runCommand(t, 0, append(saveArgs(endpoint), "--server-name=127.0.0.1", "--attempts=1", "--store=file://"+t.TempDir())...)
+	const endpointVariable = "QUORATE_TEST_ENDPOINT"
+	if url := os.Getenv(endpointVariable); url != "" {
+		runRequest(t, 0, saveExternal(t, t.TempDir(), "first", url, map[string]string{"endpoints": url}))
 		_, _ = memberclient.New("member.quorate.invalid", "member", &tls.Config{}, 2*time.Second).Report(t.Context())
 		return
 	}
@@ -221,10 +222,9 @@ func TestMembersAreNotProxied(t *testing.T) {
 	}))
 	defer proxy.Close()
 	// A connection to 0.0.0.0 reaches loopback, but is not exempt from proxies.
-	endpoint := startEtcd(t, 0)
-	endpoint.url = strings.Replace(endpoint.url, "127.0.0.1", "0.0.0.0", 1)
+	url := strings.Replace(realetcd.StartCluster(t, "plain")[0].ClientURL, "127.0.0.1", "0.0.0.0", 1)
 	child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
-	child.Env = []string{"HTTPS_PROXY=" + proxy.URL, "HTTP_PROXY=" + proxy.URL, endpointVariable + "=" + endpoint.url, tlsVariable + "=" + endpoint.tlsDir}
+	child.Env = []string{"HTTPS_PROXY=" + proxy.URL, "HTTP_PROXY=" + proxy.URL, endpointVariable + "=" + url}
 	if output, err := child.CombinedOutput(); err != nil {
 		t.Errorf("%v: %s", err, output)
 	}

@@ -21,15 +21,16 @@ import (
 // TestLinesExternal34 backs up a real etcd 3.4, and verifies each backup by a restore with 3.5.
 func TestLinesExternal34(t *testing.T) {
 	client, _ := realetcd.StartCluster34(t, "a", "b", "c")
-	secret, store := map[string]string{"endpoints": strings.Join(client.Endpoints(), ",")}, "--store=file://"+t.TempDir()
+	secret, volume := map[string]string{"endpoints": strings.Join(client.Endpoints(), ",")}, t.TempDir()
 	save := func(code int, name, verifyWith string) backupformat.Result {
-		return runCommand(t, code, "save", store, "--name="+name, "--namespace=prod", "--cluster=external.old",
-			"--endpoints="+secret["endpoints"], "--external="+mountSecret(t, secret), "--verify-with="+verifyWith)
+		r := saveExternal(t, volume, name, secret["endpoints"], secret)
+		r.Source.VerifyWith, r.Save.Attempts = verifyWith, 0
+		return runRequest(t, code, r)
 	}
 	saveAndVerify := func(name string) backupformat.Result {
-		result, file := save(0, name, "3.5"), filepath.Join(t.TempDir(), "db")
-		runCommand(t, 0, "fetch", store, "--name="+name, "--to="+file)
+		result := save(0, name, "3.5")
 		m := result.Manifest
+		file := fetchSnapshot(t, volume, "", selection{Name: m.Name})
 		out, err := exec.Command(filepath.Join(os.Getenv("MEMBER_TEST_LINES"), "3.5.member"), "prove", "--snapshot="+file, "--dir="+t.TempDir(),
 			"--sha256="+m.Plain.SHA256, fmt.Sprint("--hash=", m.HashKV.Hash), fmt.Sprint("--hash-revision=", m.HashKV.Revision),
 			fmt.Sprint("--compact-revision=", m.HashKV.CompactRevision)).Output()
@@ -69,8 +70,7 @@ func TestLinesExternal34WithoutQuorum(t *testing.T) {
 	client, processes := realetcd.StartCluster34(t, "a", "b")
 	must(t, processes[1].Kill())
 	url := client.Endpoints()[0]
-	result := runCommand(t, 1, "save", "--store=file://"+t.TempDir(), "--name=first", "--namespace=prod", "--cluster=external.old", "--attempts=1",
-		"--endpoints="+url, "--external="+mountSecret(t, map[string]string{"endpoints": url}))
+	result := runRequest(t, 1, saveExternal(t, t.TempDir(), "first", url, map[string]string{"endpoints": url}))
 	if result.Reason != backupformat.NoQuorum {
 		t.Errorf("got %+v", result)
 	}

@@ -1,10 +1,9 @@
-// Command backup runs in the Jobs that save, verify, restore, list and delete backups. See internal/backup/job.
+// Command backup runs in the Jobs that save, verify, restore, list and delete backups. Its one argument is a
+// backupformat.Request. See internal/backup/job.
 package main
 
 import (
 	"context"
-	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"log"
@@ -16,6 +15,8 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/job"
+	"github.com/quorate/quorate/internal/backup/store"
+	"github.com/quorate/quorate/internal/lib/version"
 )
 
 func main() {
@@ -25,58 +26,113 @@ func main() {
 	os.Exit(code)
 }
 
-// commands maps the name of each subcommand to its implementation.
-var commands = map[string]func(context.Context, *options, *backupformat.Result) error{
-	"save": runSave, "fetch": runFetch, "delete": runDelete, "list": runList, "send": runSend, "read": runRead, "archive": runArchive,
-	"find": runFind, "catalog": runCatalog, "serve": runServe, "query": runQuery, "check": runCheck, "relay": runRelay,
+// operation is one run of the program.
+type operation struct {
+	backupformat.Request
+	log    *slog.Logger
+	result backupformat.Result
 }
 
-// run executes one subcommand, and writes its result as the termination message and as one log line. It returns the
-// exit code: 0 for success, 2 for a usage error, backupformat.ExitRefused if a retry would fail in the same way, and 1
-// for any other failure.
+// run carries out a request, and writes its result as the termination message and as one log line. It returns the exit code: 0 for
+// success, 2 without a request, backupformat.ExitRefused if a retry would fail in the same way, and 1 for any other failure.
 func run(ctx context.Context, args []string, stderr io.Writer) int {
-	if len(args) == 0 || commands[args[0]] == nil {
-		fmt.Fprintln(stderr, "usage: backup save|archive|read|fetch|send|serve|query|delete|find|catalog|list|check|relay [flags]")
+	if len(args) != 1 {
+		fmt.Fprintln(stderr, "usage: backup REQUEST\nThe operator and kubectl quorate run this program in Jobs, and pass the request as JSON.")
 		return 2
 	}
-	o, err := parseFlags(args[0], args[1:], stderr)
-	if errors.Is(err, flag.ErrHelp) {
-		return 0
+	log.SetOutput(io.Discard) // The S3 SDK copies server responses verbatim to the standard logger.
+	request, decodeErr := backupformat.DecodeRequest(args[0])
+	o := &operation{Request: request, log: slog.New(slog.NewJSONHandler(stderr, nil)).With("operation", request.Operation())}
+	var err error
+	if decodeErr != nil {
+		err = backupformat.BadRequest.Errorf("the backup image of Quorate %s cannot carry out a request of Quorate %.40q: %w. "+
+			"Use one release for the operator, its --backup-image and kubectl quorate", version.Version, request.Version, decodeErr)
+	} else if err = backupformat.CheckFence(os.Getenv, time.Now()); err == nil {
+		err = o.run(ctx)
 	}
-	if err != nil {
-		fmt.Fprintln(stderr, "backup:", err)
-		return 2
+	if o.result.PeakBytes = peakMemoryBytes(); err != nil {
+		o.result.Reason, o.result.Message = job.ReasonOf(err), err.Error()
 	}
-	// The S3 SDK copies server responses verbatim to the standard logger.
-	log.SetOutput(io.Discard)
-	o.log = slog.New(slog.NewJSONHandler(stderr, nil))
-	if o.timeout != 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, o.timeout)
-		defer cancel()
-	}
-	result := backupformat.Result{Command: args[0]}
-	if err = backupformat.CheckFence(os.Getenv, time.Now()); err == nil {
-		err = commands[args[0]](ctx, o, &result)
-	}
-	result.PeakBytes = peakMemoryBytes()
-	if err != nil {
-		result.Reason, result.Message = job.ReasonOf(err), err.Error()
-	}
-	if o.resultPath != "" {
+	if o.Paths.Result != "" {
 		// Write in place instead of renaming, because the kubelet has mounted the file itself.
-		if err := os.WriteFile(o.resultPath, result.Encode(), 0o600); err != nil {
+		if err := os.WriteFile(o.Paths.Result, o.result.Encode(), 0o600); err != nil {
 			o.log.Error("cannot write the result", "error", err.Error())
 			return 1
 		}
 	}
-	if err != nil {
-		o.log.Error(args[0]+" failed", "reason", result.Reason, "error", err.Error())
-		if result.Reason.IsPermanent() || args[0] != "save" && result.Reason.IsPermanentForRestore() {
-			return backupformat.ExitRefused
-		}
-		return 1
+	if r := o.result; err == nil {
+		o.log.Info("done", "location", r.Location, "existing", r.Existing, "warning", r.Warning, "peakBytes", r.PeakBytes)
+		return 0
 	}
-	o.log.Info(args[0]+" is done", "location", result.Location, "existing", result.Existing, "peakBytes", result.PeakBytes)
-	return 0
+	o.log.Error("failed", "reason", o.result.Reason, "error", err.Error())
+	if decodeErr != nil || o.result.Reason.IsPermanent() || o.Save == nil && o.result.Reason.IsPermanentForRestore() {
+		return backupformat.ExitRefused
+	}
+	return 1
+}
+
+func (o *operation) run(ctx context.Context) error {
+	if o.Timeout != 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, o.Timeout)
+		defer cancel()
+	}
+	switch {
+	case o.Relay != nil:
+		return o.relay(ctx)
+	case o.Archive != nil: // It opens the store again when the credentials change.
+		return o.archive(ctx)
+	}
+	st, err := o.openStore(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = st.Close() }()
+	o.result.Location = st.URL(o.Selection.Name)
+	switch {
+	case o.Save != nil:
+		return o.save(ctx, st)
+	case o.Find != nil:
+		return o.find(ctx, st)
+	case o.Delete != nil:
+		return job.Delete(ctx, st, job.DeleteOptions{Name: o.Selection.Name, UID: o.Delete.OwnerUID})
+	case o.Probe != nil:
+		o.result.Warning, err = job.Probe(ctx, st, o.Probe.WriteIn)
+		return err
+	}
+	return o.runReader(ctx, st)
+}
+
+// runReader carries out the operations that read backups with the store's keys.
+func (o *operation) runReader(ctx context.Context, st *store.Store) error {
+	reader, keysErr := o.newReader(st)
+	switch {
+	case o.Check != nil:
+		return reader.Check(ctx, o.Request, keysErr, &o.result)
+	case o.Catalog != nil:
+		return o.catalog(ctx, reader, keysErr)
+	case keysErr != nil:
+		return keysErr
+	case o.Query != nil:
+		return o.query(ctx, reader)
+	case o.Serve != nil:
+		return o.serve(ctx, reader)
+	case o.Send != nil:
+		return o.send(ctx, reader)
+	}
+	fetched, err := reader.Read(ctx, o.Selection)
+	return o.recordFetched(st, fetched, err)
+}
+
+func (o *operation) openStore(ctx context.Context) (*store.Store, error) {
+	return store.Open(ctx, store.Options{URL: o.Store.URL, Region: o.Store.Region, PathStyle: o.Store.PathStyle, Credentials: o.Paths.Credentials})
+}
+
+// recordFetched describes the snapshot that was read in the result, unless there is an error. It returns that error.
+func (o *operation) recordFetched(st job.Store, fetched job.FetchResult, err error) error {
+	if r := &o.result; err == nil {
+		r.Manifest, r.Key, r.Plain, r.Location = fetched.Manifest, fetched.Key, &fetched.Plain, st.URL(fetched.Key)
+		r.Point, r.MergeMillis, r.VerifiedSegments = fetched.Point, fetched.MergeDuration.Milliseconds(), fetched.VerifiedSegments
+	}
+	return err
 }

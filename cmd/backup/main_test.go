@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"errors"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -13,9 +14,10 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/version"
 )
 
-// TestResults verifies that each subcommand writes a result, both on success and on failure.
+// TestResults verifies that each operation writes a result, both on success and on failure.
 func TestResults(t *testing.T) {
 	volume := t.TempDir()
 	database := bytes.Repeat([]byte("etcd"), 512)
@@ -23,68 +25,66 @@ func TestResults(t *testing.T) {
 	sum := sha256.Sum256(database)
 	must(t, os.WriteFile(filepath.Join(volume, "by-hand.db"), append(database, sum[:]...), 0o600))
 	must(t, os.WriteFile(filepath.Join(volume, "cut.db"), database, 0o600))
-	storeFlag := "--store=file://" + volume
-	toFlag := func() string { return "--to=" + filepath.Join(t.TempDir(), "db") }
+	st := volumeStore(volume)
 	for name, c := range map[string]struct {
-		args   []string
-		code   int
-		reason backupformat.Reason
+		request request
+		code    int
+		reason  backupformat.Reason
 	}{
-		"an empty list":           {[]string{"list", storeFlag}, 0, ""},
-		"read a valid file":       {[]string{"read", storeFlag, "--key=by-hand.db"}, 0, ""},
-		"read a damaged file":     {[]string{"read", storeFlag, "--key=cut.db"}, backupformat.ExitRefused, backupformat.Damaged},
-		"a plain file":            {[]string{"fetch", storeFlag, "--key=by-hand.db", toFlag()}, 0, ""},
-		"a damaged file":          {[]string{"fetch", storeFlag, "--key=cut.db", toFlag()}, backupformat.ExitRefused, backupformat.Damaged},
-		"no such backup":          {[]string{"fetch", storeFlag, "--name=prod/demo/none", toFlag()}, backupformat.ExitRefused, backupformat.NoBackup},
-		"delete a missing backup": {[]string{"delete", storeFlag, "--name=prod/demo/none.u1", "--uid=u1"}, 0, ""},
-		"cleanup": {
-			[]string{"list", storeFlag, "--series=prod/demo/nightly-", "--expect=prod/demo/nightly-202611280300", "--clean-older-than=24h0m0s"}, 0, "",
-		},
-		"no such volume": {[]string{"list", "--store=file:///no-such-volume/etcd"}, backupformat.ExitRefused, backupformat.WrongBucket},
+		"an empty check":      {request{Store: st, Check: &backupformat.Check{}}, 0, ""},
+		"read a valid file":   {readRequest(st, selection{File: "by-hand.db"}), 0, ""},
+		"read a damaged file": {readRequest(st, selection{File: "cut.db"}), backupformat.ExitRefused, backupformat.Damaged},
+		"no such backup":      {readRequest(st, selection{Name: "prod/demo/none"}), backupformat.ExitRefused, backupformat.NoBackup},
+		"delete nothing":      {deleteRequest(st, "prod/demo/none.u1"), 0, ""},
+		"no such volume":      {request{Store: volumeStore("/no-such-volume/etcd"), Probe: &backupformat.Probe{}}, backupformat.ExitRefused, backupformat.WrongBucket},
+		"save without a name": {request{Store: st, Save: &backupformat.Save{}}, 1, backupformat.Failed},
 	} {
 		t.Run(name, func(t *testing.T) {
-			result := runCommand(t, c.code, c.args...)
+			result := runRequest(t, c.code, c.request)
 			// Any Go process uses a few MiB, and no test here uses more than 1 GiB.
 			if result.PeakBytes < 1<<20 || result.PeakBytes > 1<<30 {
 				t.Errorf("implausible peak memory: %d bytes", result.PeakBytes)
 			}
-			if result.Command != c.args[0] || result.Reason != c.reason || (result.Message == "") != (c.code == 0) {
+			if result.Reason != c.reason || (result.Message == "") != (c.code == 0) {
 				t.Errorf("the result is %+v", result)
 			}
 		})
 	}
 }
 
-// TestFlags verifies that a usage error exits with code 2 and names the flag, before the command connects to anything.
-func TestFlags(t *testing.T) {
-	for name, c := range map[string]struct {
-		args        []string
-		wantMessage string
-	}{
-		"nothing":              {nil, "usage: backup"},
-		"an unknown command":   {[]string{"restore"}, "usage: backup"},
-		"no store":             {[]string{"list"}, "--store"},
-		"save without a name":  {[]string{"save", "--store=file:///x", "--endpoints=https://a:2379", "--namespace=n", "--cluster=c"}, "--name"},
-		"send without volumes": {[]string{"send", "--store=file:///x", "--control-tls=/x"}, "--volumes"},
-		"send to a wrong port": {[]string{"send", "--store=file:///x", "--control-tls=/x", "--volumes=demo-0:80=v"}, "HOST:2382=VOLUME"},
-		"unknown compression":  {[]string{"save", "--store=file:///x", "--compression=gzip"}, "zstd or none"},
-		"keep without draft":   {[]string{"save", "--store=file:///x", "--name=n", "--endpoints=a", "--namespace=n", "--cluster=c", "--keep=/x"}, "--keep-manifest"},
-		"save without TLS":     {[]string{"save", "--store=file:///x", "--name=n", "--endpoints=a", "--namespace=n", "--cluster=c"}, "--etcd-tls"},
-		"delete without UID":   {[]string{"delete", "--store=file:///x", "--name=n"}, "--uid"},
-		"arguments":            {[]string{"list", "--store=file:///x", "more"}, "unexpected arguments: more"},
+// TestInvalidRequest verifies that the Job refuses a request that it does not fully understand, and changes nothing.
+func TestInvalidRequest(t *testing.T) {
+	volume, resultPath := t.TempDir(), filepath.Join(t.TempDir(), "result")
+	storeBackup(t, volume, "prod/demo/manual.u1", 0xa)
+	valid := deleteRequest(volumeStore(volume), "prod/demo/manual.u1")
+	valid.Version, valid.Paths.Result = "v9.9.9", resultPath
+	for _, c := range []struct{ from, to, want string }{
+		{`"delete":`, `"unless":"locked","delete":`, `unknown field "unless"`},
+		{`"ownerUID":`, `"dryRun":true,"ownerUID":`, `unknown field "dryRun"`},
+		{`"delete":`, `"shred":`, `unknown field "shred"`},
+		{`"delete":`, `"read":{},"delete":`, "exactly one operation"},
+		{`"name":"prod/demo/manual.u1"`, `"allowUnprotected":true`, "needs a name or a file"},
 	} {
-		t.Run(name, func(t *testing.T) {
-			var stderr bytes.Buffer
-			if code := run(t.Context(), c.args, &stderr); code != 2 || !strings.Contains(stderr.String(), c.wantMessage) {
-				t.Errorf("exit code %d with output %q, want %q", code, stderr.String(), c.wantMessage)
+		code := run(t.Context(), []string{strings.Replace(valid.Encode(), c.from, c.to, 1)}, io.Discard)
+		result := readResult(t, resultPath)
+		for _, want := range []string{c.want, version.Version, valid.Version} {
+			if code != backupformat.ExitRefused || result.Reason != backupformat.BadRequest || !strings.Contains(result.Message, want) {
+				t.Errorf("exit code %d with %+v, want %q", code, result, want)
 			}
-		})
+		}
+	}
+	if _, err := os.Stat(filepath.Join(volume, "prod/demo/manual.u1.json")); err != nil {
+		t.Error(err)
+	}
+	var stderr bytes.Buffer
+	if code := run(t.Context(), []string{"list", "--store=file:///x"}, &stderr); code != 2 || !strings.Contains(stderr.String(), "usage: backup") {
+		t.Errorf("exit code %d with output %q", code, stderr.String())
 	}
 }
 
-// TestListExpects verifies that the result of a store check has the indexes of the missing backups and the number of
+// TestCheckExpects verifies that the result of a store check has the indexes of the missing backups and the number of
 // removed objects.
-func TestListExpects(t *testing.T) {
+func TestCheckExpects(t *testing.T) {
 	volume := t.TempDir()
 	dir := filepath.Join(volume, "etcd/prod/demo")
 	must(t, os.MkdirAll(dir, 0o700))
@@ -94,8 +94,9 @@ func TestListExpects(t *testing.T) {
 		old := time.Now().Add(-25 * time.Hour)
 		must(t, os.Chtimes(file, old, old))
 	}
-	result := runCommand(t, 0, "list", "--store=file://"+volume+"/etcd", "--series=prod/demo/nightly-", "--clean-older-than=24h0m0s",
-		"--expect=prod/demo/nightly-202611280300,prod/demo/nightly-202611270300")
+	result := runRequest(t, 0, request{Store: volumeStore(volume + "/etcd"), Check: &backupformat.Check{
+		Series: "prod/demo/nightly-", CleanOlderThan: 24 * time.Hour, Expected: []string{"prod/demo/nightly-202611280300", "prod/demo/nightly-202611270300"},
+	}})
 	if result.Cleaned != 1 || !slices.Equal(result.Missing, []int{0, 1}) {
 		t.Errorf("the result is %+v", result)
 	}
@@ -121,8 +122,8 @@ func TestPermanentFailureExitCode(t *testing.T) {
 	must(t, os.MkdirAll(filepath.Join(volume, "prod/demo"), 0o700))
 	must(t, os.WriteFile(filepath.Join(volume, "prod/demo/nightly.json"), manifest, 0o600))
 	var stderr bytes.Buffer
-	args := []string{"read", "--store=file://" + volume, "--name=prod/demo/nightly", "--sha256=" + strings.Repeat("0f", 32), "--result="}
-	code := run(t.Context(), args, &stderr)
+	r := readRequest(volumeStore(volume), selection{Name: "prod/demo/nightly", SHA256: strings.Repeat("0f", 32)})
+	code := run(t.Context(), []string{r.Encode()}, &stderr)
 	if code != backupformat.ExitRefused || !strings.Contains(stderr.String(), string(backupformat.NotTrusted)) {
 		t.Errorf("exit code %d: %s", code, stderr.String())
 	}
@@ -133,26 +134,48 @@ func TestPermanentFailureExitCode(t *testing.T) {
 func TestUnknownFormatResult(t *testing.T) {
 	volume := t.TempDir()
 	must(t, os.WriteFile(filepath.Join(volume, "future.u1.json"), []byte(`{"formatVersion": 2, "revision": "5"}`), 0o600))
-	storeFlag := "--store=file://" + volume
-	for _, args := range [][]string{{"read", storeFlag}, {"delete", storeFlag, "--name=future.u1", "--uid=u1"}} {
-		if result := runCommand(t, backupformat.ExitRefused, args...); result.Reason != backupformat.UnknownFormat {
+	st := volumeStore(volume)
+	for _, r := range []request{readRequest(st, selection{}), deleteRequest(st, "future.u1")} {
+		if result := runRequest(t, backupformat.ExitRefused, r); result.Reason != backupformat.UnknownFormat {
 			t.Errorf("the result is %+v", result)
 		}
 	}
-	result := runCommand(t, 0, "list", storeFlag, "--expect=future.u1")
-	if result.UnknownFormat != 1 || result.Broken != 0 || len(result.Missing) != 0 {
+	result := runRequest(t, 0, request{Store: st, Check: &backupformat.Check{Expected: []string{"future.u1"}}})
+	if result.UnknownFormat != 1 || len(result.Missing) != 0 {
 		t.Errorf("the result is %+v", result)
 	}
 }
 
-// runCommand runs a subcommand, checks its exit code and returns its decoded termination message.
-func runCommand(t *testing.T, wantCode int, args ...string) backupformat.Result {
+type (
+	request   = backupformat.Request
+	selection = backupformat.Selection
+)
+
+func volumeStore(dir string) backupformat.StoreAccess {
+	return backupformat.StoreAccess{URL: "file://" + dir}
+}
+
+func readRequest(st backupformat.StoreAccess, s selection) request {
+	return request{Store: st, Selection: s, Read: &backupformat.Read{}}
+}
+
+func deleteRequest(st backupformat.StoreAccess, name string) request {
+	return request{Store: st, Selection: selection{Name: name}, Delete: &backupformat.Delete{OwnerUID: backupformat.OwnerUID(name)}}
+}
+
+// runRequest carries out a request, checks its exit code and returns its decoded termination message.
+func runRequest(t *testing.T, wantCode int, r request) backupformat.Result {
 	t.Helper()
-	file := filepath.Join(t.TempDir(), "termination-log")
+	r.Paths.Result = filepath.Join(t.TempDir(), "termination-log")
 	var stderr bytes.Buffer
-	if got := run(t.Context(), append(args, "--result="+file), &stderr); got != wantCode {
+	if got := run(t.Context(), []string{r.Encode()}, &stderr); got != wantCode {
 		t.Errorf("exit code %d, want %d: %s", got, wantCode, stderr.String())
 	}
+	return readResult(t, r.Paths.Result)
+}
+
+func readResult(t *testing.T, file string) backupformat.Result {
+	t.Helper()
 	text, err := os.ReadFile(file)
 	must(t, err)
 	result, err := backupformat.DecodeResult(text)

@@ -1,43 +1,45 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"flag"
 	"net"
 	"time"
 
-	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/store"
-	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/backup/job"
+	"github.com/quorate/quorate/internal/backup/query/queryserver"
+	"github.com/quorate/quorate/internal/backup/transfer"
 )
 
-func (o *options) bindQueryFlags(flags *flag.FlagSet) {
-	o.bindListenFlags(flags, &o.query.TokenHash)
-	flags.DurationVar(&o.query.CatchUp, "catch-up", 0, "how long a query waits for writes that are not archived yet")
-	flags.DurationVar(&o.query.IdleTimeout, "idle-timeout", 2*time.Minute, "time without a query after which the command ends")
-	flags.Func("timeline-id", "ID of the current timeline; repeat it for those that this one supersedes", func(s string) error {
-		var id etcd.ClusterID
-		err := id.UnmarshalText([]byte(s))
-		o.query.Timelines = append(o.query.Timelines, id)
-		return err
-	})
+// queryIdleTimeout ends the Job of a plugin that was killed.
+const queryIdleTimeout = 2 * time.Minute
+
+// listen opens the port for kubectl quorate. It is on the loopback interface, because connections to it are not encrypted.
+func (o *operation) listen() (net.Listener, error) {
+	return net.Listen("tcp", cmp.Or(o.Listen, "127.0.0.1:"+transfer.Port))
 }
 
-// runQuery answers the queries of kubectl quorate about the archive of one cluster.
-func runQuery(ctx context.Context, o *options, result *backupformat.Result) (err error) {
-	if o.query.Identities, err = o.loadReadKeys(); err != nil {
+// query answers the queries of kubectl quorate about the archive of one cluster.
+func (o *operation) query(ctx context.Context, reader job.Reader) error {
+	listener, err := o.listen()
+	if err != nil {
 		return err
 	}
-	return o.withStore(ctx, result, func(st *store.Store) error {
-		listener, err := net.Listen("tcp", o.listenAddress)
-		if err != nil {
-			return err
-		}
-		o.query.Store, o.query.Selector = st, o.selector
-		if err := o.query.Serve(ctx, listener); !errors.Is(ctx.Err(), context.Canceled) { // The plugin deletes the Job when it is done.
-			return err
-		}
-		return nil
-	})
+	server := queryserver.Server{
+		Reader: reader, Selection: o.Selection, Timelines: o.Query.Timelines, TokenHash: o.Query.TokenHash, CatchUp: o.Query.CatchUp, IdleTimeout: queryIdleTimeout,
+	}
+	if err := server.Serve(ctx, listener); !errors.Is(ctx.Err(), context.Canceled) { // The plugin deletes the Job when it is done.
+		return err
+	}
+	return nil
+}
+
+// relay connects kubectl quorate to the etcd that it imports.
+func (o *operation) relay(ctx context.Context) error {
+	listener, err := o.listen()
+	if err != nil {
+		return err
+	}
+	return transfer.Relay(ctx, listener, o.Relay.TokenHash, o.Relay.Addresses)
 }

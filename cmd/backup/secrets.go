@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"crypto/ed25519"
 	"crypto/tls"
 	"crypto/x509"
@@ -9,24 +10,24 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/job"
 	"github.com/quorate/quorate/internal/backup/stream"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/pki"
 )
 
-// loadSigningKey returns the key that signs manifests: the key in --signing, or else a key derived from the Job's UID.
+// loadSigningKey returns the key that signs manifests: that of the store, or else a key derived from the Job's UID.
 // It returns nil if neither is set.
-func (o *options) loadSigningKey() (ed25519.PrivateKey, error) {
-	if o.signingDir == "" {
+func (o *operation) loadSigningKey() (ed25519.PrivateKey, error) {
+	if o.Paths.Signing == "" {
 		if uid := os.Getenv("JOB_UID"); uid != "" {
 			return backupformat.JobKey(uid), nil
 		}
 		return nil, nil
 	}
-	text, err := os.ReadFile(filepath.Join(o.signingDir, backupformat.KeyPrivateKey))
+	text, err := os.ReadFile(filepath.Join(o.Paths.Signing, backupformat.KeyPrivateKey))
 	if err != nil {
 		return nil, backupformat.BadKey.Errorf("read the signing key: %w: fix the Secret that signing.secretName names", err)
 	}
@@ -37,14 +38,20 @@ func (o *options) loadSigningKey() (ed25519.PrivateKey, error) {
 	return key, nil
 }
 
-// loadTrustedKeys returns the keys of --signed-by and --signing. With --signing, it is an error if there is none, because
+// loadTrustedKeys returns the public keys in the request and in the signing Secret. With that Secret, it is an error if there is none, because
 // every backup would then be accepted.
-func (o *options) loadTrustedKeys() ([]ed25519.PublicKey, error) {
-	keys := slices.Clone(o.trustedKeys)
-	if o.signingDir == "" {
+func (o *operation) loadTrustedKeys() (keys []ed25519.PublicKey, _ error) {
+	for _, text := range o.Store.TrustedPublicKeys {
+		parsed, err := backupformat.ParsePublicKeys([]byte(text))
+		if err != nil {
+			return nil, backupformat.BadKey.Errorf("%w. Fix spec.trustedPublicKeys of the EtcdBackupStore", err)
+		}
+		keys = append(keys, parsed...)
+	}
+	if o.Paths.Signing == "" {
 		return keys, nil
 	}
-	if text, err := os.ReadFile(filepath.Join(o.signingDir, backupformat.KeyPublicKeys)); err == nil && len(text) > 0 {
+	if text, err := os.ReadFile(filepath.Join(o.Paths.Signing, backupformat.KeyPublicKeys)); err == nil && len(text) > 0 {
 		former, err := backupformat.ParsePublicKeys(text)
 		if err != nil {
 			return nil, backupformat.BadKey.Errorf("%w. Fix the key public-keys in the Secret that signing.secretName names", err)
@@ -60,27 +67,26 @@ func (o *options) loadTrustedKeys() ([]ed25519.PublicKey, error) {
 	return keys, nil
 }
 
-// loadReadKeys returns the age identities, and makes o.selector require the protection of the store.
-func (o *options) loadReadKeys() (stream.Identities, error) {
-	_, identities, err := o.loadAgeKeys(false)
-	s := &o.selector
-	if err == nil && (!o.allowUnprotected || s.VerifyArchive) {
-		s.StoreTrust.Encrypted = o.ageDir != ""
-		s.StoreTrust.SignedBy, err = o.loadTrustedKeys()
+// newReader returns a reader that requires the protection of the store. With an error, it lacks keys, and must only list backups.
+func (o *operation) newReader(st job.Store) (job.Reader, error) {
+	_, identities, identitiesErr := o.loadAgeKeys(false)
+	trusted, err := o.loadTrustedKeys()
+	if o.Selection.AllowUnprotected && !o.Selection.VerifyArchive { // The signing key may be lost.
+		err = nil
 	}
-	if !o.allowUnprotected {
-		s.Encrypted, s.SignedBy = s.StoreTrust.Encrypted, s.StoreTrust.SignedBy
-	}
-	return identities, err
+	return job.Reader{
+		Store: st, Trust: job.Trust{Encrypted: o.Paths.Age != "", SignedBy: trusted},
+		Identities: identities, OfflineIdentities: o.Store.OfflineIdentities, ScratchDir: o.Paths.Scratch,
+	}, cmp.Or(identitiesErr, err)
 }
 
-// loadAgeKeys reads the age keys if --age is set. If encrypt is true, recipients are required, because the backup
+// loadAgeKeys reads the age keys if the store has them. If encrypt is true, recipients are required, because the backup
 // would otherwise be stored unencrypted.
-func (o *options) loadAgeKeys(encrypt bool) (recipients stream.Recipients, identities stream.Identities, err error) {
-	if o.ageDir == "" {
+func (o *operation) loadAgeKeys(encrypt bool) (recipients stream.Recipients, identities stream.Identities, err error) {
+	if o.Paths.Age == "" {
 		return recipients, identities, nil
 	}
-	text, err := os.ReadFile(filepath.Join(o.ageDir, backupformat.KeyRecipients))
+	text, err := os.ReadFile(filepath.Join(o.Paths.Age, backupformat.KeyRecipients))
 	switch {
 	case encrypt && err != nil:
 		return recipients, identities, invalidAgeKeyError("recipients", err)
@@ -89,7 +95,7 @@ func (o *options) loadAgeKeys(encrypt bool) (recipients stream.Recipients, ident
 			return recipients, identities, invalidAgeKeyError("recipients", err)
 		}
 	}
-	text, err = os.ReadFile(filepath.Join(o.ageDir, backupformat.KeyIdentities))
+	text, err = os.ReadFile(filepath.Join(o.Paths.Age, backupformat.KeyIdentities))
 	if errors.Is(err, fs.ErrNotExist) {
 		return recipients, identities, nil
 	}
@@ -98,6 +104,9 @@ func (o *options) loadAgeKeys(encrypt bool) (recipients stream.Recipients, ident
 	}
 	if identities, err = stream.ParseIdentities(text); err != nil {
 		return recipients, identities, invalidAgeKeyError("identities", err)
+	}
+	if encrypt && o.Store.OfflineIdentities && !identities.Match(recipients.PublicKeys()) { // The Secret has only those of older backups.
+		identities = stream.Identities{}
 	}
 	return recipients, identities, nil
 }
@@ -109,9 +118,9 @@ func invalidAgeKeyError(key string, err error) error {
 }
 
 // etcdTarget returns the endpoints and the TLS configuration for connecting to etcd.
-func (o *options) etcdTarget() (etcdclient.Target, error) {
-	t := etcdclient.Target{Endpoints: o.endpoints, ServerName: o.serverName}
-	caPEM, err := os.ReadFile(filepath.Join(o.etcdTLSDir, "client-ca.crt"))
+func (o *operation) etcdTarget() (etcdclient.Target, error) {
+	t := etcdclient.Target{Endpoints: o.Source.Endpoints}
+	caPEM, err := os.ReadFile(filepath.Join(o.Paths.Source, "client-ca.crt"))
 	if err != nil {
 		return t, fmt.Errorf("read etcd's certificates: %w", err)
 	}
@@ -119,7 +128,7 @@ func (o *options) etcdTarget() (etcdclient.Target, error) {
 	if !pool.AppendCertsFromPEM(caPEM) {
 		return t, errors.New("read etcd's certificates: client-ca.crt contains no certificate")
 	}
-	pair, err := pki.ReadMounted(filepath.Join(o.etcdTLSDir, "client.crt"), filepath.Join(o.etcdTLSDir, "client.key"))
+	pair, err := pki.ReadMounted(filepath.Join(o.Paths.Source, "client.crt"), filepath.Join(o.Paths.Source, "client.key"))
 	if err != nil {
 		return t, fmt.Errorf("read etcd's certificates: %w", err)
 	}

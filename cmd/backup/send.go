@@ -3,18 +3,13 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
-	"net"
+	"maps"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/job"
-	"github.com/quorate/quorate/internal/backup/store"
-	"github.com/quorate/quorate/internal/backup/stream"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
 )
@@ -45,36 +40,23 @@ var permanentRefusals = []memberapi.Reason{
 	memberapi.ReasonOlderData, memberapi.ReasonNewerData, memberapi.ReasonCorruptSnapshot, memberapi.ReasonNoRoom, memberapi.ReasonVolumeUnusable,
 }
 
-func runSend(ctx context.Context, o *options, result *backupformat.Result) error {
-	config, err := loadControlTLS(o.controlTLSDir, "restore")
+func (o *operation) send(ctx context.Context, reader job.Reader) error {
+	config, err := loadControlTLS(o.Paths.Control, "restore")
 	if err != nil {
 		return backupformat.BadRequest.Errorf("%w", err)
 	}
 	var targets []job.Target
-	for _, t := range o.volumes {
-		t.client = memberclient.New(t.host, t.host, config, agentRequestTimeout)
-		defer t.client.Close()
-		targets = append(targets, t)
+	for _, host := range slices.Sorted(maps.Keys(o.Send.Volumes)) {
+		client := memberclient.New(host, host, config, agentRequestTimeout)
+		defer client.Close()
+		targets = append(targets, memberVolume{host, o.Send.Volumes[host], client})
 	}
-	err = o.readBackup(ctx, result, func(st *store.Store, identities stream.Identities) (job.FetchResult, error) {
-		return job.Send(ctx, st, o.selector, identities, targets)
-	})
-	if result.StoreEmpty = o.allowEmpty && errors.Is(err, job.ErrStoreEmpty); result.StoreEmpty {
+	if len(targets) == 0 {
+		return backupformat.BadRequest.Errorf("the request names no volume")
+	}
+	fetched, err := reader.Send(ctx, o.Selection, targets)
+	if o.result.StoreEmpty = o.Send.AllowEmpty && errors.Is(err, job.ErrStoreEmpty); o.result.StoreEmpty {
 		return nil
 	}
-	return err
-}
-
-// parseVolumes parses a comma-separated list of HOST:PORT=VOLUME. PORT must be the agents' control port.
-func parseVolumes(text string) ([]memberVolume, error) {
-	var volumes []memberVolume
-	for entry := range strings.SplitSeq(text, ",") {
-		address, id, ok := strings.Cut(entry, "=")
-		host, port, err := net.SplitHostPort(address)
-		if !ok || id == "" || err != nil || port != strconv.Itoa(memberapi.Port) {
-			return nil, fmt.Errorf("want comma-separated HOST:%d=VOLUME, not %q", memberapi.Port, entry)
-		}
-		volumes = append(volumes, memberVolume{host: host, id: id})
-	}
-	return volumes, nil
+	return o.recordFetched(reader.Store, fetched, err)
 }

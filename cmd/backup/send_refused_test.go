@@ -20,9 +20,10 @@ import (
 	"github.com/quorate/quorate/test/realetcd"
 )
 
-// startRefusingAgent serves a control port that answers each snapshot with the refusal. It returns the flags with which send reaches it.
-func startRefusingAgent(t *testing.T, refusal *atomic.Pointer[memberapi.Refusal]) []string {
-	address := fmt.Sprintf("127.250.%d.%d:%d", rand.IntN(250), 1+rand.IntN(250), memberapi.Port)
+// startRefusingAgent serves a control port that answers each snapshot with the refusal. It returns a request that sends to it.
+func startRefusingAgent(t *testing.T, refusal *atomic.Pointer[memberapi.Refusal]) request {
+	host := fmt.Sprintf("127.250.%d.%d", rand.IntN(250), 1+rand.IntN(250))
+	address := fmt.Sprintf("%s:%d", host, memberapi.Port)
 	files, err := transport.SelfCert(zap.NewNop(), t.TempDir(), []string{address}, 1)
 	must(t, err)
 	cert, err := os.ReadFile(files.CertFile)
@@ -43,23 +44,24 @@ func startRefusingAgent(t *testing.T, refusal *atomic.Pointer[memberapi.Refusal]
 	go func() { _ = server.Serve(listener) }()
 	t.Cleanup(func() { _ = server.Close() })
 	secret := map[string]string{"control-ca.crt": string(cert), "restore.crt": string(cert), "restore.key": string(key)}
-	return []string{"--volumes=" + address + "=v", "--control-tls=" + mountSecret(t, secret)}
+	return request{Paths: backupformat.Paths{Control: mountSecret(t, secret)}, Send: &backupformat.Send{Volumes: map[string]string{host: "v"}}}
 }
 
 // TestSendRefused verifies that a member's permanent refusal fails the Job at its first attempt, and that a busy member does not.
 func TestSendRefused(t *testing.T) {
-	url, store := realetcd.StartCluster(t, "a")[0].ClientURL, "--store=file://"+t.TempDir()
-	runCommand(t, 0, "save", store, "--name=first", "--namespace=prod", "--cluster=external.a",
-		"--endpoints="+url, "--external="+mountSecret(t, map[string]string{"endpoints": url}))
+	url := realetcd.StartCluster(t, "a")[0].ClientURL
+	save := saveExternal(t, t.TempDir(), "first", url, map[string]string{"endpoints": url})
+	runRequest(t, 0, save)
 	var refusal atomic.Pointer[memberapi.Refusal]
-	send := append([]string{"send", store, "--name=first"}, startRefusingAgent(t, &refusal)...)
+	send := startRefusingAgent(t, &refusal)
+	send.Store, send.Selection = save.Store, save.Selection
 	for _, reason := range []memberapi.Reason{memberapi.ReasonOlderData, memberapi.ReasonNewerData, memberapi.ReasonNoRoom, ""} {
 		code, want := backupformat.ExitRefused, backupformat.SnapshotRefused
 		if reason == "" {
 			code, want = 1, backupformat.SnapshotNotDelivered
 		}
 		refusal.Store(memberapi.Refuse(reason, "No."))
-		if result := runCommand(t, code, send...); result.Reason != want {
+		if result := runRequest(t, code, send); result.Reason != want {
 			t.Errorf("%q: got %+v", reason, result)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 )
@@ -26,6 +27,13 @@ func TestSendAllowEmpty(t *testing.T) {
 			fmt.Fprint(w, "<ListBucketResult><Name>empty</Name><IsTruncated>false</IsTruncated></ListBucketResult>")
 		case "refusing":
 			http.Error(w, "<Error><Code>AccessDenied</Code></Error>", http.StatusForbidden)
+		case "refusing-reads":
+			if key != "" {
+				http.Error(w, "<Error><Code>AccessDenied</Code></Error>", http.StatusForbidden)
+				return
+			}
+			fmt.Fprint(w, "<ListBucketResult><Contents><Key>prod/demo/first.u1.json</Key><Size>900</Size>"+
+				"<LastModified>2026-01-01T00:00:00Z</LastModified></Contents></ListBucketResult>")
 		case "hanging":
 			<-r.Context().Done()
 		case "maintenance":
@@ -49,18 +57,28 @@ func TestSendAllowEmpty(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for flags, code := range map[string]int{
-		"--store=s3://empty":                     0,
-		"--store=s3://empty --allow-empty=false": backupformat.ExitRefused,
-		"--store=s3://refusing":                  backupformat.ExitRefused,
-		"--store=s3://missing":                   backupformat.ExitRefused,
-		"--store=s3://hanging --timeout=200ms":   1,
-		"--store=s3://maintenance":               1,
-		"--store=s3://silent":                    1,
+	for _, c := range []struct {
+		bucket     string
+		allowEmpty bool
+		timeout    time.Duration
+		code       int
+	}{
+		{"empty", true, 0, 0},
+		{"empty", false, 0, backupformat.ExitRefused},
+		{"refusing", true, 0, backupformat.ExitRefused},
+		{"refusing-reads", true, 0, backupformat.ExitRefused},
+		{"missing", true, 0, backupformat.ExitRefused},
+		{"hanging", true, 200 * time.Millisecond, 1},
+		{"maintenance", true, 0, 1},
+		{"silent", true, 0, 1},
 	} {
-		args := []string{"send", "--allow-empty", "--namespace=prod", "--cluster=demo", "--volumes=demo-0:2382=v", "--control-tls=" + dir, "--credentials=" + dir}
-		if result := runCommand(t, code, append(args, strings.Fields(flags)...)...); result.StoreEmpty != (code == 0) {
-			t.Errorf("%s: %+v", flags, result)
+		result := runRequest(t, c.code, request{
+			Timeout: c.timeout, Store: backupformat.StoreAccess{URL: "s3://" + c.bucket}, Paths: backupformat.Paths{Control: dir, Credentials: dir},
+			Selection: selection{Namespace: "prod", Cluster: "demo"},
+			Send:      &backupformat.Send{Volumes: map[string]string{"demo-0": "v"}, AllowEmpty: c.allowEmpty},
+		})
+		if result.StoreEmpty != (c.code == 0) {
+			t.Errorf("%+v: %+v", c, result)
 		}
 	}
 }

@@ -2,22 +2,18 @@ package main
 
 import (
 	"context"
-	"net"
 
-	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/job"
-	"github.com/quorate/quorate/internal/backup/store"
-	"github.com/quorate/quorate/internal/backup/stream"
 	"github.com/quorate/quorate/internal/backup/transfer"
 )
 
-// runServe sends the plain snapshot of one backup or past moment to kubectl quorate, once.
-func runServe(ctx context.Context, o *options, result *backupformat.Result) error {
-	listener, err := net.Listen("tcp", o.listenAddress)
+// serve sends the plain snapshot of one backup or past moment to kubectl quorate, once.
+func (o *operation) serve(ctx context.Context, reader job.Reader) error {
+	listener, err := o.listen()
 	if err != nil {
 		return err
 	}
-	conn, err := transfer.Accept(ctx, listener, o.tokenHash)
+	conn, err := transfer.Accept(ctx, listener, o.Serve.TokenHash)
 	if err != nil {
 		return err
 	}
@@ -25,14 +21,11 @@ func runServe(ctx context.Context, o *options, result *backupformat.Result) erro
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
-	return o.readBackup(ctx, result, func(st *store.Store, identities stream.Identities) (job.FetchResult, error) {
-		stopKeepAlive := transfer.KeepAlive(conn, cancel)
-		src, fetched, err := job.Open(ctx, st, o.selector, identities)
-		stopKeepAlive()
-		if err != nil {
-			return fetched, err
-		}
-		defer src.Close()
-		return fetched, transfer.Send(conn, fetched.Plain, src)
-	})
+	stopKeepAlive := transfer.KeepAlive(conn, cancel)
+	src, fetched, err := reader.Open(ctx, o.Selection)
+	if stopKeepAlive(); err != nil {
+		return err
+	}
+	defer src.Close()
+	return o.recordFetched(reader.Store, fetched, transfer.Send(conn, fetched.Plain, src))
 }

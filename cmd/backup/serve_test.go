@@ -10,6 +10,7 @@ import (
 
 	"filippo.io/age"
 
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/transfer"
 	"github.com/quorate/quorate/test/freeport"
 	"github.com/quorate/quorate/test/realetcd"
@@ -22,14 +23,14 @@ func TestServe(t *testing.T) {
 	keys := t.TempDir()
 	must(t, os.WriteFile(filepath.Join(keys, "recipients"), []byte(key.Recipient().String()), 0o600))
 	must(t, os.WriteFile(filepath.Join(keys, "identities"), []byte(key.String()), 0o600))
-	backup := []string{"--store=file://" + t.TempDir(), "--name=prod/demo/first.u1", "--age=" + keys, "--timeout=30s"}
-	certs := realetcd.IssueCertificates(t, "prod")
-	save := []string{"save", "--endpoints=" + realetcd.StartWithTLS(t, "demo-0", certs).ClientURL, "--etcd-tls=" + certs.Dir, "--namespace=prod", "--cluster=demo"}
-	plain := runCommand(t, 0, append(save, backup...)...).Manifest.Plain
+	url := realetcd.StartCluster(t, "a")[0].ClientURL
+	r := saveExternal(t, t.TempDir(), "first", url, map[string]string{"endpoints": url})
+	r.Paths.Age = keys
+	plain := runRequest(t, 0, r).Manifest.Plain
 
 	token, address, exitCode := transfer.NewToken(), freeport.Address(t), make(chan int, 1)
-	serve := []string{"serve", "--listen=" + address, "--token-hash=" + token.Hash(), "--sha256=" + plain.SHA256, "--result="}
-	go func() { exitCode <- run(t.Context(), append(serve, backup...), io.Discard) }()
+	r.Save, r.Serve, r.Listen, r.Selection.SHA256 = nil, &backupformat.Query{TokenHash: token.Hash()}, address, plain.SHA256
+	go func() { exitCode <- run(t.Context(), []string{r.Encode()}, io.Discard) }()
 	stranger, err := net.Dial("tcp", address)
 	for ; err != nil && len(exitCode) == 0; stranger, err = net.Dial("tcp", address) {
 		time.Sleep(10 * time.Millisecond)

@@ -15,8 +15,8 @@ import (
 )
 
 // withSource connects to the etcd to back up, calls fn and disconnects.
-func (o *options) withSource(ctx context.Context, fn func(job.Source) error) error {
-	if o.externalDir != "" {
+func (o *operation) withSource(ctx context.Context, fn func(job.Source) error) error {
+	if o.Source.SecretName != "" {
 		return o.withExternalSource(ctx, fn)
 	}
 	target, err := o.etcdTarget()
@@ -31,7 +31,7 @@ func (o *options) withSource(ctx context.Context, fn func(job.Source) error) err
 	return fn(reader)
 }
 
-func (o *options) withExternalSource(ctx context.Context, fn func(job.Source) error) error {
+func (o *operation) withExternalSource(ctx context.Context, fn func(job.Source) error) error {
 	target, err := o.externalTarget()
 	if err != nil {
 		return backupformat.SourceRefused.Errorf("the Secret of spec.external.secretName cannot be used: %w", err)
@@ -39,7 +39,7 @@ func (o *options) withExternalSource(ctx context.Context, fn func(job.Source) er
 	reader, err := etcdclient.NewReader(target)
 	if err == nil {
 		defer func() { _ = reader.Close() }()
-		err = fn(job.ExternalSource{Source: reader, VerifyWith: o.verifyWith})
+		err = fn(job.ExternalSource{Source: reader, VerifyWith: o.Source.VerifyWith})
 	}
 	switch {
 	case etcdclient.IsUnauthorized(err):
@@ -52,14 +52,14 @@ func (o *options) withExternalSource(ctx context.Context, fn func(job.Source) er
 }
 
 // externalTarget reads the mounted Secret, which may have changed since the operator checked it.
-func (o *options) externalTarget() (etcdclient.Target, error) {
+func (o *operation) externalTarget() (etcdclient.Target, error) {
 	secret := external.Secret{}
 	for _, key := range external.Keys {
-		value, err := os.ReadFile(filepath.Join(o.externalDir, key))
+		value, err := os.ReadFile(filepath.Join(o.Paths.Source, key))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return etcdclient.Target{}, err
 		}
 		secret[key] = value
 	}
-	return secret.Target(o.endpoints)
+	return secret.Target(o.Source.Endpoints)
 }

@@ -25,6 +25,15 @@ func mountSecret(t *testing.T, data map[string]string) string {
 	return dir
 }
 
+// saveExternal returns the request that backs up an external etcd as prod/external.kube/NAME. endpoints is separated by commas.
+func saveExternal(t *testing.T, volume, name, endpoints string, secret map[string]string) request {
+	return request{
+		Store: volumeStore(volume), Paths: backupformat.Paths{Source: mountSecret(t, secret)},
+		Cluster: backupformat.Cluster{Namespace: "prod", Name: "external.kube"}, Selection: selection{Name: "prod/external.kube/" + name},
+		Source: backupformat.Source{Endpoints: strings.Split(endpoints, ","), SecretName: "kube"}, Save: &backupformat.Save{Attempts: 1},
+	}
+}
+
 // startTLSEtcd starts an etcd that requires client certificates, and returns the data of its Secret.
 func startTLSEtcd(t *testing.T) (*realetcd.Member, map[string]string) {
 	info, err := transport.SelfCert(zap.NewNop(), t.TempDir(), []string{"127.0.0.1:0"}, 1, x509.ExtKeyUsageClientAuth)
@@ -56,8 +65,7 @@ func TestExternalEtcd(t *testing.T) {
 	twice := plain.ClientURL + "," + byName(plain.ClientURL)
 	certs["endpoints"] += "\n" + plain.ClientURL + " " + byName(secure.ClientURL)
 	save := func(code int, endpoints string, secret data) (backupformat.Reason, string) {
-		result := runCommand(t, code, "save", "--store=file://"+t.TempDir(), "--name=first", "--namespace=prod", "--cluster=external.kube",
-			"--endpoints="+endpoints, "--external="+mountSecret(t, secret))
+		result := runRequest(t, code, saveExternal(t, t.TempDir(), "first", endpoints, secret))
 		return result.Reason, result.Message
 	}
 	advice.Follow(t, "job/SourceRefused", "a user with the role root").
@@ -97,8 +105,7 @@ func TestExternalEtcd(t *testing.T) {
 				t.Parallel() // It waits for a timeout.
 			}
 			volume, index := t.TempDir(), secure.Server.AppliedIndex()
-			result := runCommand(t, code, "save", "--store=file://"+volume, "--name=first", "--namespace=prod", "--cluster=external.kube",
-				"--attempts=1", "--endpoints="+c.endpoints, "--external="+mountSecret(t, c.secret))
+			result := runRequest(t, code, saveExternal(t, volume, "first", c.endpoints, c.secret))
 			if stored, _ := os.ReadDir(volume); result.Reason != c.reason || !strings.Contains(result.Message, c.message) || (len(stored) > 0) != (code == 0) {
 				t.Fatalf("the result is %+v, and the store has %v", result, stored)
 			}
@@ -114,17 +121,20 @@ func TestExternalEtcd(t *testing.T) {
 
 // TestExternalTwins verifies that a restore from a store does not choose between two etcd clusters with the same name.
 func TestExternalTwins(t *testing.T) {
-	common := []string{"--store=file://" + t.TempDir(), "--namespace=prod", "--cluster=external.kube"}
+	volume := t.TempDir()
+	read := readRequest(volumeStore(volume), selection{Namespace: "prod", Cluster: "external.kube"})
 	var id string
 	for _, name := range []string{"a", "b"} {
 		url := realetcd.StartCluster(t, name)[0].ClientURL
-		save := []string{"save", "--name=prod/external.kube/" + name, "--endpoints=" + url, "--external=" + mountSecret(t, map[string]string{"endpoints": url})}
-		id = runCommand(t, 0, append(save, common...)...).Manifest.Cluster.ID
+		id = runRequest(t, 0, saveExternal(t, volume, name, url, map[string]string{"endpoints": url})).Manifest.Cluster.ID
 	}
-	if result := runCommand(t, backupformat.ExitRefused, append([]string{"read"}, common...)...); result.Reason != backupformat.CompetingTimelines {
+	if result := runRequest(t, backupformat.ExitRefused, read); result.Reason != backupformat.CompetingTimelines {
 		t.Errorf("the result is %+v", result)
 	}
-	runCommand(t, 0, append([]string{"read", "--exclude=" + id}, common...)...)
+	read.Selection.Exclude = []string{id}
+	if runRequest(t, 0, read).Manifest.Name != "prod/external.kube/a" {
+		t.Error("the excluded cluster was restored")
+	}
 }
 
 // TestExternalIdleAndCompacted verifies that the manifest has the hash of the history in the snapshot, also if nothing
@@ -138,8 +148,7 @@ func TestExternalIdleAndCompacted(t *testing.T) {
 	must(t, err)
 	_, err = client.Compact(t.Context(), put.Header.Revision, clientv3.WithCompactPhysical())
 	must(t, err)
-	result := runCommand(t, 0, "save", "--store=file://"+t.TempDir(), "--name=first", "--namespace=prod", "--cluster=external.idle",
-		"--endpoints="+url, "--external="+mountSecret(t, map[string]string{"endpoints": url}))
+	result := runRequest(t, 0, saveExternal(t, t.TempDir(), "first", url, map[string]string{"endpoints": url}))
 	if hash := result.Manifest.HashKV; hash.CompactRevision != put.Header.Revision {
 		t.Errorf("the hash is %+v, and the history begins at %d", hash, put.Header.Revision)
 	}

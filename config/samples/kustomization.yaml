@@ -12,7 +12,6 @@ resources:
 - backup.yaml
 - backup-s3.yaml
 - backup-schedule.yaml
-- list-backups.yaml
 - restore.yaml
 - restore-in-place.yaml
 - disaster-recovery.yaml

@@ -5,11 +5,9 @@ package member
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -93,12 +91,14 @@ func (c *processCluster) runSendJob(s testSnapshot) backupformat.Result {
 	for name, content := range map[string][]byte{"restore.crt": cert, "restore.key": key, "control-ca.crt": ca.pem(), "old.db": s.content} {
 		must(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))
 	}
-	var volumes []string
-	for _, p := range c.pods {
-		volumes = append(volumes, fmt.Sprintf("%s:%d=%s", p.host, memberapi.Port, p.report().Volume.ID))
+	request := backupformat.Request{
+		Store: backupformat.StoreAccess{URL: "file://" + dir}, Paths: backupformat.Paths{Control: dir, Result: "/dev/stdout"},
+		Selection: backupformat.Selection{File: "old.db"}, Send: &backupformat.Send{Volumes: map[string]string{}},
 	}
-	out, runErr := exec.Command(filepath.Join(os.Getenv(binariesDirEnv), "backup"), "send", "--store=file://"+dir, "--key=old.db",
-		"--control-tls="+dir, "--volumes="+strings.Join(volumes, ","), "--result=/dev/stdout").Output()
+	for _, p := range c.pods {
+		request.Send.Volumes[p.host] = p.report().Volume.ID
+	}
+	out, runErr := exec.Command(filepath.Join(os.Getenv(binariesDirEnv), "backup"), request.Encode()).Output()
 	result, err := backupformat.DecodeResult(out)
 	if err != nil {
 		t.Fatal(errors.Join(runErr, err))

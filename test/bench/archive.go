@@ -9,7 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -29,7 +28,7 @@ type archiveBench struct {
 	*realmember.Cluster
 	options options
 	dir     string
-	reader  job.SegmentReader
+	reader  job.Reader
 	stream  stream.Options
 	signer  ed25519.PrivateKey
 }
@@ -64,23 +63,24 @@ func (b *bench) withArchiveBench(ctx context.Context, measure func(*archiveBench
 		return err
 	}
 	defer func() { _ = st.Close() }()
-	a.reader, a.signer = job.SegmentReader{Store: st, Identities: identities}, signer
+	a.reader, a.signer = job.Reader{Store: st, Identities: identities}, signer
 	a.stream = stream.Options{Compression: backupformat.CompressionZstd, Recipients: recipients}
 	return measure(a, ctx)
 }
 
 func (a *archiveBench) path(name string) string { return filepath.Join(a.dir, name) }
 
-func (a *archiveBench) newBackupCommand(ctx context.Context, command string, args ...string) *exec.Cmd {
-	access := []string{"--store=file://" + a.dir, "--age=" + a.dir, "--signing=" + a.dir, "--result=" + a.path(command+".json")}
-	return exec.CommandContext(ctx, a.options.backup, slices.Concat(a.BackupArgs(command), access, args)...)
+func (a *archiveBench) newBackupCommand(ctx context.Context, r backupformat.Request) *exec.Cmd {
+	r.Store.URL, r.Paths.Result = "file://"+a.dir, a.path(r.Operation()+".json")
+	r.Paths.Age, r.Paths.Signing, r.Paths.Scratch = a.dir, a.dir, a.dir
+	return exec.CommandContext(ctx, a.options.backup, r.Encode())
 }
 
-func (a *archiveBench) runBackupCommand(ctx context.Context, command string, args ...string) (backupformat.Result, error) {
-	if out, err := a.newBackupCommand(ctx, command, args...).CombinedOutput(); err != nil {
-		return backupformat.Result{}, fmt.Errorf("backup %s: %w: %s", command, err, out)
+func (a *archiveBench) runBackupCommand(ctx context.Context, r backupformat.Request) (backupformat.Result, error) {
+	if out, err := a.newBackupCommand(ctx, r).CombinedOutput(); err != nil {
+		return backupformat.Result{}, fmt.Errorf("backup %s: %w: %s", r.Operation(), err, out)
 	}
-	text, err := os.ReadFile(a.path(command + ".json"))
+	text, err := os.ReadFile(a.path(r.Operation() + ".json"))
 	if err != nil {
 		return backupformat.Result{}, err
 	}

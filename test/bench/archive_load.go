@@ -86,7 +86,7 @@ func (a *archiveBench) runArchiver(ctx context.Context, work func() (int64, erro
 			return s != nil && s.Archiver == id && s.Revision >= revision, nil
 		})
 	}
-	cmd := a.newBackupCommand(ctx, "archive", "--id="+id)
+	cmd := a.newBackupCommand(ctx, a.NewArchiveRequest(id, 0))
 	if err := cmd.Start(); err != nil {
 		return usage, err
 	}
@@ -118,7 +118,7 @@ func (a *archiveBench) measureArchiver(ctx context.Context) error {
 		pollCores = (readOwnCPU() - before).Seconds() / archiveShortDuration.Seconds()
 		return 1, nil
 	})
-	base, saveErr := a.runBackupCommand(ctx, "save")
+	base, saveErr := a.runBackupCommand(ctx, a.NewSaveRequest())
 	without, writeErr := a.writeFor(ctx, archiveLoadDuration, archivePutRate)
 	if err := cmp.Or(err, saveErr, writeErr); err != nil {
 		return err

@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/job"
 	"github.com/quorate/quorate/internal/lib/records"
+	"github.com/quorate/quorate/test/realarchive"
 )
 
 // segmentsPerDay is the number at the default interval.
@@ -32,7 +33,7 @@ func (a *archiveBench) measureMerge(ctx context.Context, base backupformat.Manif
 	}
 	defer func() { _ = spool.Close() }()
 	index, err := job.ListSegments(ctx, a.reader.Store, backupformat.ArchiveRoot)
-	_, fetchErr := job.Fetch(ctx, a.reader.Store, job.Selector{Name: base.Name}, a.reader.Identities, a.path("base.db"))
+	fetchErr := realarchive.Fetch(ctx, a.reader, backupformat.Selection{Name: base.Name}, a.path("base.db"))
 	if err := cmp.Or(err, fetchErr, a.reader.Visit(ctx, index, spool.Add)); err != nil {
 		return err
 	}
@@ -51,7 +52,7 @@ func (a *archiveBench) measureMerge(ctx context.Context, base backupformat.Manif
 
 // measureRestoreOfADay lets cmd/backup list, verify, decrypt and merge generated segments.
 func (a *archiveBench) measureRestoreOfADay(ctx context.Context) error {
-	saved, err := a.runBackupCommand(ctx, "save")
+	saved, err := a.runBackupCommand(ctx, a.NewSaveRequest())
 	if err != nil {
 		return err
 	}
@@ -64,7 +65,7 @@ func (a *archiveBench) measureRestoreOfADay(ctx context.Context) error {
 		return err
 	}
 	start := time.Now()
-	result, err := a.runBackupCommand(ctx, "fetch", "--to="+a.path("merged.db"), "--scratch="+a.dir)
+	result, err := a.runBackupCommand(ctx, a.NewReadRequest())
 	if err != nil {
 		return err
 	}

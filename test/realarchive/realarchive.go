@@ -3,7 +3,10 @@ package realarchive
 
 import (
 	"context"
+	"errors"
+	"io"
 	"net"
+	"os"
 	"testing"
 	"time"
 
@@ -135,11 +138,26 @@ func (a *Archive) StartQueries(ctx context.Context) (*query.Client, func(), erro
 	}
 	token := transfer.NewToken()
 	server := &queryserver.Server{
-		Store: a.store, Timelines: append([]etcd.ClusterID{a.Timeline.ID}, a.Superseded...), TokenHash: token.Hash(), IdleTimeout: time.Hour,
-		Selector: job.Selector{Cluster: backupformat.Cluster{Namespace: a.namespace, Name: "demo"}},
+		Reader: job.Reader{Store: a.store}, Timelines: append([]etcd.ClusterID{a.Timeline.ID}, a.Superseded...), TokenHash: token.Hash(), IdleTimeout: time.Hour,
+		Selection: backupformat.Selection{Namespace: a.namespace, Cluster: "demo"},
 	}
 	ctx, stop := context.WithCancel(ctx)
 	go func() { _ = server.Serve(ctx, listener) }()
 	client, err := query.Connect(ctx, func(context.Context) (net.Conn, error) { return net.Dial("tcp", listener.Addr().String()) }, token)
 	return client, stop, err
+}
+
+// Fetch writes the plain snapshot of a selection to a file.
+func Fetch(ctx context.Context, reader job.Reader, selection backupformat.Selection, path string) error {
+	src, _, err := reader.Open(ctx, selection)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = src.Close() }()
+	file, err := os.Create(path)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(file, src)
+	return errors.Join(err, file.Close())
 }

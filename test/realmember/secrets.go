@@ -6,7 +6,6 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
-	"encoding/json"
 	"encoding/pem"
 	"errors"
 	"net"
@@ -98,7 +97,7 @@ func (c *Cluster) TLSConfig(name string) (*tls.Config, error) {
 	return &tls.Config{Certificates: []tls.Certificate{pair}, RootCAs: roots}, errors.Join(pairErr, err)
 }
 
-// WriteStoreKeys writes new keys for the flags --age and --signing of cmd/backup into dir.
+// WriteStoreKeys writes new keys for Paths.Age and Paths.Signing of a backupformat.Request into dir.
 func WriteStoreKeys(dir string) (*age.X25519Identity, ed25519.PrivateKey, error) {
 	identity, err := age.GenerateX25519Identity()
 	if err != nil {
@@ -111,18 +110,26 @@ func WriteStoreKeys(dir string) (*age.X25519Identity, ed25519.PrivateKey, error)
 	})
 }
 
-// BackupArgs returns the arguments of cmd/backup that name this cluster.
-func (c *Cluster) BackupArgs(command string) []string {
-	record, _ := json.Marshal(c.Timeline) // It has only strings and numbers.
-	args := []string{command, "--namespace=prod", "--cluster=demo"}
-	switch command {
-	case "save":
-		return append(args, "--timeline="+string(record), "--cluster-id="+c.Timeline.ID.String(), "--endpoints="+strings.Join(c.Endpoints, ","),
-			"--etcd-tls="+c.TLSDir, "--name=prod/demo/"+strings.ToLower(rand.Text()))
-	case "archive":
-		return append(args, "--timeline="+string(record), "--schedule-uid=u1", "--control-tls="+c.TLSDir, "--members="+strings.Join(c.Hosts, ","))
+// NewSaveRequest returns a request without a store that backs up this cluster under a random name.
+func (c *Cluster) NewSaveRequest() backupformat.Request {
+	return backupformat.Request{
+		Cluster: backupformat.Cluster{Namespace: "prod", Name: "demo", ID: c.Timeline.ID.String()}, Timeline: c.Timeline,
+		Source: backupformat.Source{Endpoints: c.Endpoints}, Paths: backupformat.Paths{Source: c.TLSDir},
+		Selection: backupformat.Selection{Name: "prod/demo/" + strings.ToLower(rand.Text())}, Save: &backupformat.Save{},
 	}
-	return args
+}
+
+// NewArchiveRequest returns a request without a store that archives this cluster. An interval of 0 is the default.
+func (c *Cluster) NewArchiveRequest(id string, interval time.Duration) backupformat.Request {
+	return backupformat.Request{
+		Cluster: backupformat.Cluster{Namespace: "prod", Name: "demo"}, Timeline: c.Timeline, Paths: backupformat.Paths{Control: c.TLSDir},
+		Archive: &backupformat.Archive{ID: id, ScheduleUID: "u1", Members: c.Hosts, Interval: interval},
+	}
+}
+
+// NewReadRequest returns a request without a store that reads the newest state of this cluster.
+func (c *Cluster) NewReadRequest() backupformat.Request {
+	return backupformat.Request{Selection: backupformat.Selection{Namespace: "prod", Cluster: "demo"}, Read: &backupformat.Read{}}
 }
 
 func newKey() (ed25519.PrivateKey, []byte) {

@@ -46,8 +46,8 @@ func listChoices(given etcd.Version) map[string]string {
 	cluster.Spec.Version, schedule.Spec.External = line, &v1alpha1.ExternalEtcd{VerifyWith: line}
 	backup.Spec.External, backup.Spec.Verification, backup.Status.EtcdVersion = schedule.Spec.External, v1alpha1.VerificationRestore, given.String()
 	choices := map[string]string{
-		"a backup":           resource.SourceOf(&v1alpha1.EtcdBackup{}, cluster).Version,
-		"an external backup": resource.SourceOf(backup, nil).Version,
+		"a backup":           resource.VerifyingVersion(&v1alpha1.EtcdBackup{}, cluster),
+		"an external backup": resource.VerifyingVersion(backup, nil),
 		"an external drill":  resource.DrillSource(schedule, nil, v1alpha1.EtcdBackupStoreSpec{}, backup).Spec.Version,
 	}
 	choices["a new cluster"], _ = resource.ChooseVersion(cluster, resource.VersionEvidence{}, false)

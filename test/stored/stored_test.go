@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/stream"
 	"github.com/quorate/quorate/internal/member/restore"
 	"github.com/quorate/quorate/internal/member/volume"
+	"github.com/quorate/quorate/test/realarchive"
 	"github.com/quorate/quorate/test/realmember"
 )
 
@@ -64,20 +65,17 @@ func testFixture(t *testing.T, file string) {
 	t.Run("volume", func(t *testing.T) { assertServes(t, dir, want.AtEnd) })
 
 	st, keys := openStore(t, dir), loadKeys(t, dir)
-	cluster := backupformat.Cluster{Namespace: "prod", Name: "demo"}
 	for name, c := range map[string]struct {
-		selector job.Selector
+		selector backupformat.Selection
 		want     contents
 	}{
-		"backup":             {job.Selector{Name: backupName}, want.AtBackup},
-		"archived revision":  {job.Selector{Cluster: cluster, Revision: want.InArchive.Revision}, want.InArchive},
-		"end of the archive": {job.Selector{Cluster: cluster}, want.AtEnd},
+		"backup":             {backupformat.Selection{Name: backupName}, want.AtBackup},
+		"archived revision":  {backupformat.Selection{Namespace: "prod", Cluster: "demo", Revision: want.InArchive.Revision}, want.InArchive},
+		"end of the archive": {backupformat.Selection{Namespace: "prod", Cluster: "demo"}, want.AtEnd},
 	} {
 		t.Run(name, func(t *testing.T) {
 			snapshot, layout := filepath.Join(t.TempDir(), "snapshot"), volume.Layout(filepath.Join(dir, volumeDir))
-			c.selector.Trust = keys.Trust
-			_, err := job.Fetch(t.Context(), st, c.selector, keys.Identities, snapshot)
-			must(t, err)
+			must(t, realarchive.Fetch(t.Context(), job.Reader{Store: st, Trust: keys.Trust, Identities: keys.Identities}, c.selector, snapshot))
 			record, err := volume.ReadRecord(layout)
 			must(t, err)
 			must(t, os.RemoveAll(layout.EtcdDir()))

@@ -37,6 +37,11 @@ type Target struct {
 	KeepHistory int64
 	// KeysOnly means that the users and roles of the result are not used, so segments without revisions may be missing.
 	KeysOnly bool
+	// FirstRevision, unless it is 0, makes the result the first state of a fork: it has the keys of Revision, and continues after
+	// FirstRevision, without a history.
+	FirstRevision int64
+	// AfterFork means that the base is such a result. Its users and roles may be later than those that the fork began with.
+	AfterFork bool
 }
 
 // Merged describes the snapshot that Merge has written.

@@ -20,9 +20,9 @@ func (m *merger) selectAuth(batch records.Batch) {
 	if !batch.HasAuth() || batch.Last > m.target.Revision || !m.target.Time.IsZero() && batch.Mark.UnixMilli > m.target.Time.UnixMilli() {
 		return
 	}
-	current := m.baseRow(records.AuthBuckets[0], []byte(rowAuthRevision))
-	if m.auth.HasAuth() {
-		current = findAuthRevision(m.auth)
+	current := findAuthRevision(m.auth)
+	if !m.auth.HasAuth() && !m.target.AfterFork {
+		current = m.baseRow(records.AuthBuckets[0], []byte(rowAuthRevision))
 	}
 	// Enabling authentication does not raise its revision.
 	if order := bytes.Compare(findAuthRevision(batch), current); order > 0 || order == 0 && batch.Last >= m.baseRevision {
@@ -81,9 +81,9 @@ func (m *merger) buildRows(name string, inBase *bolt.Bucket) (rows records.Rows)
 		rows.Add(key, value)
 		return nil
 	})
-	if name == bucketMeta && m.compact > 0 {
-		rows.Add([]byte(records.MetaScheduledCompaction), records.RevisionKey(m.compact))
-		rows.Add([]byte(records.MetaFinishedCompaction), records.RevisionKey(m.compact))
+	if compact := max(m.compact, m.target.FirstRevision); name == bucketMeta && compact > 0 {
+		rows.Add([]byte(records.MetaScheduledCompaction), records.RevisionKey(compact))
+		rows.Add([]byte(records.MetaFinishedCompaction), records.RevisionKey(compact))
 	}
 	return rows
 }

@@ -30,7 +30,7 @@ func (r Retention) SelectExpired(index Index, backups backupformat.Listing, now 
 	if i < 0 {
 		return nil
 	}
-	oldestBase, hasUnreadable := backups.Backups[i], len(backups.Broken)+len(backups.UnknownFormat) > 0
+	oldestBase := backups.Backups[i]
 	for _, run := range index.Runs() {
 		expired = append(expired, run.Filter(func(n backupformat.SegmentName) bool {
 			switch {
@@ -40,7 +40,7 @@ func (r Retention) SelectExpired(index Index, backups backupformat.Listing, now 
 				return true
 			}
 			isUsable := slices.ContainsFunc(backups.Backups, func(m backupformat.Manifest) bool { return run[0].After <= m.Revision && Follows(n, m) })
-			return (isOwn(n.Timeline) || n.ScheduleUID == r.ScheduleUID) && !isUsable && !hasUnreadable
+			return (isOwn(n.Timeline) || n.ScheduleUID == r.ScheduleUID) && !isUsable && !backups.HasUnreadable
 		})...)
 	}
 	return expired

@@ -36,7 +36,7 @@ func TestRestoreBeforeAMistake(t *testing.T) {
 	_, err = f.Etcd.UserAdd(t.Context(), "late", "secret")
 	must(t, err)
 	f.awaitStatus("the new user", func(s memberapi.ArchiveStatus) bool { return s.UnixMilli > stored.UnixMilli })
-	if then, now := f.requireRestores(job.Selector{NotAfter: before}, revision), f.requireRestores(job.Selector{}, 0); len(then) != 0 || len(now) != 1 {
+	if then, now := f.requireRestores(backupformat.Selection{At: before}, revision), f.requireRestores(backupformat.Selection{}, 0); len(then) != 0 || len(now) != 1 {
 		t.Errorf("the users were %v, and are %v", then, now)
 	}
 }
@@ -47,7 +47,7 @@ func TestRestart(t *testing.T) {
 	stop := f.startWithBase()
 	f.put(10)
 	stop()
-	f.requireRestores(job.Selector{}, 0)
+	f.requireRestores(backupformat.Selection{}, 0)
 	for _, identities := range []stream.Identities{f.keys.Identities, {}} { // The identities may be offline.
 		keys := f.keys
 		keys.Identities = identities
@@ -57,7 +57,7 @@ func TestRestart(t *testing.T) {
 			t.Errorf("the status is %+v", s)
 		}
 		stop()
-		f.requireRestores(job.Selector{}, 0)
+		f.requireRestores(backupformat.Selection{}, 0)
 	}
 }
 
@@ -98,7 +98,7 @@ func TestStoreFails(t *testing.T) {
 	}
 	f.storeFault.Store(storeLosesAnswers)
 	f.awaitStored(f.put(10))
-	f.requireRestores(job.Selector{}, 0)
+	f.requireRestores(backupformat.Selection{}, 0)
 }
 
 // TestStoreHangs restores a moment at which the archiver had no room for records.
@@ -118,8 +118,8 @@ func TestStoreHangs(t *testing.T) {
 	f.awaitReason(backupformat.Interrupted)
 	f.storeFault.Store(storeWorks)
 	f.awaitStored(last)
-	f.requireRestores(job.Selector{NotAfter: during}, revision)
-	f.requireRestores(job.Selector{}, 0)
+	f.requireRestores(backupformat.Selection{At: during}, revision)
+	f.requireRestores(backupformat.Selection{}, 0)
 }
 
 func TestGap(t *testing.T) {
@@ -140,7 +140,7 @@ func TestGap(t *testing.T) {
 			if s := f.awaitStored(current); s.CompleteAfter != current || s.GapUnixMilli == 0 {
 				t.Errorf("the status is %+v", s)
 			}
-			if _, _, err := f.restore(job.Selector{}); job.ReasonOf(err) != backupformat.NotArchived {
+			if _, _, err := f.restore(backupformat.Selection{}); job.ReasonOf(err) != backupformat.NotArchived {
 				t.Errorf("a restore across the gap: %v", err)
 			}
 			stop()
@@ -149,7 +149,7 @@ func TestGap(t *testing.T) {
 			if s := f.awaitStored(f.put(10)); s.CompleteAfter != current {
 				t.Errorf("after a restart, the status is %+v", s)
 			}
-			f.requireRestores(job.Selector{}, 0)
+			f.requireRestores(backupformat.Selection{}, 0)
 		})
 	}
 }
@@ -169,12 +169,12 @@ func TestCompactionDuringOutage(t *testing.T) {
 	if s := f.awaitStored(current); s.CompleteAfter != current {
 		t.Errorf("the status is %+v", s)
 	}
-	if keys, _, err := f.restore(job.Selector{Revision: read}); err != nil || int64(len(keys)) != read-1 {
+	if keys, _, err := f.restore(backupformat.Selection{Revision: read}); err != nil || int64(len(keys)) != read-1 {
 		t.Errorf("revision %d has %d keys: %v", read, len(keys), err)
 	}
 	f.saveBase()
 	f.awaitStored(f.put(10))
-	f.requireRestores(job.Selector{}, 0)
+	f.requireRestores(backupformat.Selection{}, 0)
 }
 
 func TestMembersFail(t *testing.T) {
@@ -194,7 +194,7 @@ func TestMembersFail(t *testing.T) {
 	f.awaitReason(backupformat.NoQuorum)
 	must(t, first.Start())
 	f.awaitStored(f.put(10))
-	f.requireRestores(job.Selector{}, 0)
+	f.requireRestores(backupformat.Selection{}, 0)
 }
 
 func TestTwoArchivers(t *testing.T) {
@@ -206,8 +206,8 @@ func TestTwoArchivers(t *testing.T) {
 	stopFirst()
 	last := f.put(10)
 	stopSecond()
-	f.requireRestores(job.Selector{Revision: last / 2}, last/2)
-	f.requireRestores(job.Selector{}, 0)
+	f.requireRestores(backupformat.Selection{Revision: last / 2}, last/2)
+	f.requireRestores(backupformat.Selection{}, 0)
 }
 
 // TestRevertedVolume starts the archiver before and after the cluster has used the lost revisions again.
@@ -251,7 +251,7 @@ func TestForgedSegment(t *testing.T) {
 		t.Errorf("the status asks for no new base: %+v", s)
 	}
 	must(t, f.store.Delete(t.Context(), name.Key()))
-	f.requireRestores(job.Selector{}, 0)
+	f.requireRestores(backupformat.Selection{}, 0)
 }
 
 // TestSegmentOfLaterRelease verifies that the archiver of an operator that was rolled back does not take the archive for damaged.
@@ -284,7 +284,7 @@ func TestSegmentsDeleted(t *testing.T) {
 	}
 	f.saveBase()
 	f.awaitStored(f.put(10))
-	f.requireRestores(job.Selector{}, 0)
+	f.requireRestores(backupformat.Selection{}, 0)
 }
 
 func TestClockSkew(t *testing.T) {
@@ -299,7 +299,7 @@ func TestClockSkew(t *testing.T) {
 	}
 	f.put(10)
 	f.awaitReason(backupformat.ClockSkew)
-	f.requireRestores(job.Selector{}, 0)
+	f.requireRestores(backupformat.Selection{}, 0)
 	f.skewedHosts.Clear()
 	if s := f.awaitStored(f.put(10)); s.UnixMilli > time.Now().UnixMilli() {
 		t.Errorf("the archive ends in the future: %+v", s)
@@ -368,5 +368,5 @@ func TestHostileAgent(t *testing.T) {
 		stop()
 		must(t, server.Close())
 	}
-	f.requireRestores(job.Selector{}, 0)
+	f.requireRestores(backupformat.Selection{}, 0)
 }

@@ -30,22 +30,22 @@ func TestSegmentChain(t *testing.T) {
 			stop = interrupt(f, stop)
 			f.awaitStored(f.put(10))
 			stop()
-			if users := f.requireRestores(job.Selector{}, 0); len(users) != 0 {
+			if users := f.requireRestores(backupformat.Selection{}, 0); len(users) != 0 {
 				t.Fatalf("the whole archive has the users %v", users)
 			}
 
 			must(t, f.store.Delete(t.Context(), revocation.Key()))
-			_, users, err := f.restore(job.Selector{})
+			_, users, err := f.restore(backupformat.Selection{})
 			if _, ok := errors.AsType[*archive.SegmentError](err); !ok || !strings.Contains(err.Error(), revocation.Base()) {
 				t.Fatalf("the restore has the users %v: %v", users, err)
 			}
-			f.requireRestores(job.Selector{Exclude: regexp.MustCompile(`exclude: \["(.*)"\]`).FindStringSubmatch(err.Error())[1:]}, lastGood)
-			f.requireRestores(job.Selector{Revision: lastGood}, lastGood)
-			if _, _, err := f.restore(f.drillSelector()); job.ReasonOf(err) != backupformat.NotArchived {
+			f.requireRestores(backupformat.Selection{Exclude: regexp.MustCompile(`exclude: \["(.*)"\]`).FindStringSubmatch(err.Error())[1:]}, lastGood)
+			f.requireRestores(backupformat.Selection{Revision: lastGood}, lastGood)
+			if _, _, err := f.restore(backupformat.Selection{VerifyArchive: true}); job.ReasonOf(err) != backupformat.NotArchived {
 				t.Errorf("the verification of a drill: %v", err)
 			}
-			selector := job.Selector{Cluster: backupformat.Cluster{Namespace: "prod", Name: "demo"}, Trust: f.keys.Trust}
-			recovery, err := job.CheckRecovery(t.Context(), f.store, job.RecoveryOptions{Selector: selector, OfflineIdentities: true})
+			reader := job.Reader{Store: f.store, Trust: f.keys.Trust, OfflineIdentities: true}
+			recovery, err := reader.CheckRecovery(t.Context(), backupformat.Selection{Namespace: "prod", Cluster: "demo"}, nil)
 			if index := f.segments(); index[len(index)-3].Compare(revocation) < 0 && !strings.Contains(recovery.Problem, revocation.Base()) {
 				t.Errorf("the check of the recovery found %+v: %v", recovery, err)
 			}
@@ -53,7 +53,7 @@ func TestSegmentChain(t *testing.T) {
 			f.start()
 			f.saveBase()
 			f.awaitStored(f.put(10))
-			f.requireRestores(job.Selector{}, 0)
+			f.requireRestores(backupformat.Selection{}, 0)
 		})
 	}
 }
@@ -73,16 +73,12 @@ func TestSegmentChainAfterRetention(t *testing.T) {
 			must(t, f.store.Delete(t.Context(), name.Key()))
 		}
 	}
-	f.requireRestores(job.Selector{}, 0)
-	_, _, err = f.restore(f.drillSelector())
+	f.requireRestores(backupformat.Selection{}, 0)
+	_, _, err = f.restore(backupformat.Selection{VerifyArchive: true})
 	must(t, err)
-	if _, users, err := f.restore(job.Selector{Exclude: []string{"base-2"}}); job.ReasonOf(err) != backupformat.NotArchived {
+	if _, users, err := f.restore(backupformat.Selection{Exclude: []string{"base-2"}}); job.ReasonOf(err) != backupformat.NotArchived {
 		t.Errorf("the older backup leads to the users %v: %v", users, err)
 	}
-}
-
-func (f *fixture) drillSelector() job.Selector {
-	return job.Selector{MergeOptions: job.MergeOptions{VerifyArchive: true, StoreTrust: f.keys.Trust}}
 }
 
 // deleteUser returns the segment with the deletion. All earlier changes must be stored.

@@ -29,6 +29,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/test/realarchive"
 	"github.com/quorate/quorate/test/realmember"
 )
 
@@ -226,10 +227,10 @@ func (f *fixture) segments() archive.Index {
 }
 
 // restore returns the keys and users of a restore.
-func (f *fixture) restore(selector job.Selector) (keys map[string]string, users []string, _ error) {
-	selector.Cluster, selector.Trust = backupformat.Cluster{Namespace: "prod", Name: "demo"}, f.keys.Trust
+func (f *fixture) restore(selector backupformat.Selection) (keys map[string]string, users []string, _ error) {
+	selector.Namespace, selector.Cluster = "prod", "demo"
 	path := filepath.Join(f.t.TempDir(), "db")
-	if _, err := job.Fetch(f.t.Context(), f.store, selector, f.keys.Identities, path); err != nil {
+	if err := realarchive.Fetch(f.t.Context(), job.Reader{Store: f.store, Trust: f.keys.Trust, Identities: f.keys.Identities}, selector, path); err != nil {
 		return nil, nil, err
 	}
 	db, err := bolt.Open(path, 0o400, &bolt.Options{ReadOnly: true})
@@ -251,7 +252,7 @@ func (f *fixture) restore(selector job.Selector) (keys map[string]string, users 
 }
 
 // requireRestores compares a restore with the cluster's keys at a revision. 0 is the current one.
-func (f *fixture) requireRestores(selector job.Selector, revision int64) (users []string) {
+func (f *fixture) requireRestores(selector backupformat.Selection, revision int64) (users []string) {
 	f.t.Helper()
 	got, users, err := f.restore(selector)
 	must(f.t, err)

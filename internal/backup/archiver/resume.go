@@ -28,7 +28,7 @@ func (w *writer) resume(ctx context.Context, keys Keys) error {
 		w.withLock(func() { w.buffer.resume(position{last: w.Timeline.FirstRevision}, time.Now().UnixMilli()) })
 		return nil
 	}
-	reader := job.SegmentReader{Store: w.opened, Trust: keys.Trust, Identities: keys.Identities}
+	reader := job.Reader{Store: w.opened, Trust: keys.Trust, Identities: keys.Identities}
 	var end position
 	for unusable := 0; len(index) > 0 && unusable < maxUnusable; unusable++ {
 		end, w.previous, err = verifyEnd(ctx, reader, index)
@@ -51,7 +51,7 @@ func (w *writer) resume(ctx context.Context, keys Keys) error {
 }
 
 // verifyEnd reads the last segment, and the one with the records of its last revision.
-func verifyEnd(ctx context.Context, reader job.SegmentReader, index archive.Index) (end position, last backupformat.SegmentName, _ error) {
+func verifyEnd(ctx context.Context, reader job.Reader, index archive.Index) (end position, last backupformat.SegmentName, _ error) {
 	last = slices.MaxFunc(index, func(a, b backupformat.SegmentName) int {
 		return cmp.Or(cmp.Compare(a.Last, b.Last), a.Time.Compare(b.Time))
 	})

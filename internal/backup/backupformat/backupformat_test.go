@@ -149,31 +149,12 @@ func TestNotABackup(t *testing.T) {
 	}
 }
 
-func TestListing(t *testing.T) {
-	backupAt := func(name, cluster string, hour int) Manifest {
-		m := newTestManifest()
-		m.Name, m.Cluster.Name = name, cluster
-		m.CreatedAt = time.Date(2026, 11, 28, hour, 0, 0, 0, time.UTC)
-		return m
-	}
-	l := Listing{Backups: []Manifest{backupAt("b", "demo", 3), backupAt("c", "other", 9), backupAt("a", "demo", 3), backupAt("d", "demo", 5)}}
-	l.Sort()
-	var order []string
-	for _, b := range l.Backups {
-		order = append(order, b.Name)
-	}
-	if diff := cmp.Diff([]string{"c", "d", "a", "b"}, order); diff != "" {
-		t.Error(diff)
-	}
-}
-
 // TestMissingIndexesFitInResult verifies that the termination message has room for the indexes of as many backups as
 // one Job checks.
 func TestMissingIndexesFitInResult(t *testing.T) {
-	r := Result{Command: "list"}
+	r := Result{Warning: strings.Repeat("\x00", 2000)}
 	for i := range 200 {
 		r.Missing = append(r.Missing, i)
-		r.Backups = append(r.Backups, Item{Name: strings.Repeat("x", 200)})
 	}
 	got, err := DecodeResult(r.Encode())
 	if err != nil || len(got.Missing) != 200 || got.Reason != "" {
@@ -183,7 +164,7 @@ func TestMissingIndexesFitInResult(t *testing.T) {
 
 // TestResultTooLong verifies that a result that does not fit, even with a truncated message, is replaced by a failure.
 func TestResultTooLong(t *testing.T) {
-	r := Result{Command: "fetch", Location: strings.Repeat("x", MaxResultSize), Reason: Damaged, Message: "The snapshot is damaged."}
+	r := Result{Location: strings.Repeat("x", MaxResultSize), Reason: Damaged, Message: "The snapshot is damaged."}
 	if got, err := DecodeResult(r.Encode()); err != nil || got.Reason != Failed || got.Message != "the result is too long" {
 		t.Errorf("got %+v, %v", got, err)
 	}

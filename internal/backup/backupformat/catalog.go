@@ -1,9 +1,7 @@
 package backupformat
 
 import (
-	"crypto/ed25519"
 	"path"
-	"slices"
 	"strings"
 	"time"
 
@@ -59,23 +57,4 @@ type CatalogEntry struct {
 	WithoutQuorum bool `json:"withoutQuorum,omitempty"`
 	// Period is set for a backup with which a period of the archive begins. Later backups within that period have none.
 	Period *Period `json:"period,omitempty"`
-}
-
-// Catalog returns an entry for each backup, followed by one for each manifest that cannot be read.
-func (l Listing) Catalog(trusted []ed25519.PublicKey) (entries []CatalogEntry) {
-	for _, m := range l.Backups {
-		entries = append(entries, CatalogEntry{
-			Name: m.Name, CreatedAt: m.CreatedAt, Timeline: m.TimelineID(), Lineage: m.Timeline.Lineage,
-			Revision: m.Revision, Size: m.Plain.Size, SHA256: m.Plain.SHA256, Encrypted: m.Encryption != nil,
-			Signed: slices.ContainsFunc(trusted, m.SignedBy), Verification: m.Verification, EtcdVersion: m.EtcdVersion,
-			WithoutQuorum: m.Member.Name == "",
-		})
-	}
-	for _, name := range l.Broken {
-		entries = append(entries, CatalogEntry{Name: name, Problem: BrokenManifest})
-	}
-	for _, name := range l.UnknownFormat {
-		entries = append(entries, CatalogEntry{Name: name, Problem: UnknownFormat})
-	}
-	return entries
 }

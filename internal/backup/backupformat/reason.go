@@ -32,9 +32,9 @@ func (r Reason) IsOutage() bool {
 	return r == Unreachable || r == Interrupted || r == NoIdentity || r == Unknown
 }
 
-// IsUnusableBackup reports whether a restore has failed because the backup is missing, damaged or cannot be decrypted.
+// IsUnusableBackup reports whether a restore has failed because the backup is missing, damaged, in cold storage or cannot be decrypted.
 func (r Reason) IsUnusableBackup() bool {
-	return r == NoBackup || r == Damaged || r == BrokenManifest || r == WrongKey
+	return r == NoBackup || r == Damaged || r == BrokenManifest || r == WrongKey || r == ColdStorage
 }
 
 // Errors from a store.
@@ -54,6 +54,7 @@ var (
 	StoreRefused         = declarePermanent("StoreRefused")
 	ProxyDenied          = declarePermanent("ProxyDenied")
 	DeletionRefused      = declarePermanent("DeletionRefused")
+	ColdStorage          = declarePermanent("ColdStorage")
 	Unknown              = declareRetryable("Unknown")
 )
 

@@ -3,7 +3,6 @@ package backupformat
 import (
 	"encoding/json"
 	"fmt"
-	"time"
 	"unicode/utf8"
 )
 
@@ -13,28 +12,30 @@ const MaxResultSize = 4096
 // maxMessageBytes limits Result.Message, to leave room for the other fields.
 const maxMessageBytes = 1500
 
+const truncatedWarning = "see the log of the Job"
+
 // Result is the outcome of a Job, which the Job writes as its termination message.
 type Result struct {
-	// Command is the subcommand of cmd/backup.
-	Command string `json:"command"`
-	// Reason is empty on success. Message then explains why list or check could not remove leftovers, or is empty.
+	// Reason and Message describe a failure. Both are empty on success.
 	Reason  Reason `json:"reason,omitempty"`
 	Message string `json:"message,omitempty"`
+	// Warning explains why a successful Check or Probe could not delete objects.
+	Warning string `json:"warning,omitempty"`
 	// Location is the URL of the backup's data, or of the store.
 	Location string `json:"location,omitempty"`
-	// StoreEmpty is true if send was allowed to find no backup of the cluster, and the store has none.
+	// StoreEmpty is true if Send was allowed to find no backup of the cluster, and the store has none.
 	StoreEmpty bool `json:"storeEmpty,omitempty"`
 	// Existing is true if an earlier attempt had already completed the backup.
 	Existing bool `json:"existing,omitempty"`
 	// Manifest is the backup's manifest. Encode omits its recipients.
 	Manifest *Manifest `json:"manifest,omitempty"`
-	// NameReused is true if save found a backup that another EtcdBackup of the same name has made.
+	// NameReused is true if Save found a backup that another EtcdBackup of the same name has made.
 	NameReused bool `json:"nameReused,omitempty"`
-	// Lineages are those that list found in the directory of its series.
+	// Lineages are those that Check found in the directory of its series.
 	Lineages []Lineage `json:"lineages,omitempty"`
-	// Recovery is set if list or catalog was given a selection.
+	// Recovery is set if Check was given a selection.
 	Recovery *Recovery `json:"recovery,omitempty"`
-	// Unreadable counts the backups of the cluster that list found, and for which the store has no identity.
+	// Unreadable counts the backups of the cluster that Check found, and for which the store has no identity.
 	Unreadable int `json:"unreadable,omitempty"`
 	// Logged is the number of entries that catalog wrote to its log.
 	Logged int `json:"logged,omitempty"`
@@ -43,20 +44,14 @@ type Result struct {
 	// Key and Plain describe the object that was fetched.
 	Key   string   `json:"key,omitempty"`
 	Plain *Content `json:"plain,omitempty"`
-	// Point is set if the archive was used. Manifest then describes only the base, and Plain the merged snapshot.
+	// Point is set if the archive was used. Manifest then describes the base, but has the timeline of Point. Plain describes the result.
 	Point *Point `json:"point,omitempty"`
 	// MergeMillis is the time that it took to download and merge the base and the segments.
 	MergeMillis int64 `json:"mergeMillis,omitempty"`
-	// VerifiedSegments counts the segments that --verify-archive has merged, and ExpiredSegments those that list has deleted.
+	// VerifiedSegments counts the segments that Selection.VerifyArchive has merged, and ExpiredSegments those that Check has deleted.
 	VerifiedSegments int `json:"verifiedSegments,omitempty"`
 	ExpiredSegments  int `json:"expiredSegments,omitempty"`
-	// Backups holds the newest backups that list found. Omitted counts the backups that did not fit into the result.
-	Backups []Item `json:"backups,omitempty"`
-	Omitted int    `json:"more,omitempty"`
-	// Orphans and Broken count the corresponding entries of the Listing. Cleaned counts the orphans and unfinished
-	// uploads that were removed.
-	Orphans int `json:"orphans,omitempty"`
-	Broken  int `json:"broken,omitempty"`
+	// Cleaned counts the orphans and unfinished uploads that Check has removed.
 	Cleaned int `json:"cleaned,omitempty"`
 	// UnknownFormat counts the backups in a format that the Job cannot read, and UnknownSegments such segments that have expired.
 	UnknownFormat   int `json:"unknownFormat,omitempty"`
@@ -75,22 +70,6 @@ type Recovery struct {
 	Point *Point `json:"point,omitempty"`
 }
 
-// Item summarizes one backup in the result of list.
-type Item struct {
-	Name         string       `json:"name"`
-	CreatedAt    time.Time    `json:"createdAt"`
-	Revision     int64        `json:"revision"`
-	Verification Verification `json:"verification"`
-}
-
-// AddListing adds the backups and the counts of l to the result.
-func (r *Result) AddListing(l Listing) {
-	r.Orphans, r.Broken, r.UnknownFormat = len(l.Orphans), len(l.Broken), len(l.UnknownFormat)
-	for _, m := range l.Backups {
-		r.Backups = append(r.Backups, Item{m.Name, m.CreatedAt, m.Revision, m.Verification})
-	}
-}
-
 // DecodeResult parses a termination message. It ignores unknown fields, because the Job's image may be newer than this
 // build.
 func DecodeResult(text []byte) (Result, error) {
@@ -104,9 +83,9 @@ func DecodeResult(text []byte) (Result, error) {
 	return r, nil
 }
 
-// Encode returns JSON of at most MaxResultSize bytes. To fit, it truncates a long message and omits the oldest backups.
+// Encode returns JSON of at most MaxResultSize bytes. To fit, it truncates a long message.
 func (r Result) Encode() []byte {
-	r.Message = truncateMessage(r.Message)
+	r.Message, r.Warning = truncateMessage(r.Message), truncateMessage(r.Warning)
 	if r.Recovery != nil {
 		r.Recovery = &Recovery{r.Recovery.Backup, truncateMessage(r.Recovery.Problem), r.Recovery.Point}
 	}
@@ -124,8 +103,8 @@ func (r Result) Encode() []byte {
 			return text
 		}
 		switch {
-		case len(r.Backups) > 0:
-			r.Backups, r.Omitted = r.Backups[:len(r.Backups)-1], r.Omitted+1
+		case r.Warning != "" && r.Warning != truncatedWarning:
+			r.Warning = truncatedWarning
 		case utf8.RuneCountInString(r.Message) > 2*len(" ..."): // halving a shorter message and adding " ..." would not shorten it
 			// JSON escaping can make even the truncated message too long.
 			r.Message = string([]rune(r.Message)[:utf8.RuneCountInString(r.Message)/2]) + " ..."

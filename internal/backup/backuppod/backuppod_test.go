@@ -2,17 +2,59 @@ package backuppod
 
 import (
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 )
 
 func TestAddressingStyle(t *testing.T) {
 	for _, style := range []v1alpha1.S3AddressingStyle{"", v1alpha1.AddressingPath, v1alpha1.AddressingVirtualHosted} {
-		args := AccessArgs(v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket", AddressingStyle: style})
-		if slices.Contains(args, "--path-style=true") != (style == v1alpha1.AddressingPath) ||
-			slices.Contains(args, "--path-style=false") != (style == v1alpha1.AddressingVirtualHosted) {
-			t.Errorf("%q: the arguments are %q", style, args)
+		job := NewJob(v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket", AddressingStyle: style}, Settings{}, backupformat.Request{Probe: &backupformat.Probe{}})
+		if got := RequestOf(job).Store.PathStyle; (got == nil) != (style == "") || got != nil && *got != (style == v1alpha1.AddressingPath) {
+			t.Errorf("%q: the request is %s", style, job.Spec.Template.Spec.Containers[0].Args)
+		}
+	}
+}
+
+// TestVolumesFollowRequest verifies that each operation gets the credentials and keys that it needs, and no others.
+func TestVolumesFollowRequest(t *testing.T) {
+	store := v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket", SecretName: "s3", Encryption: &v1alpha1.BackupEncryption{SecretName: "keys"}}
+	named := backupformat.Selection{Name: "prod/demo/first.u1"}
+	for _, c := range []struct {
+		request backupformat.Request
+		want    string
+	}{
+		{backupformat.Request{Save: &backupformat.Save{}}, "age source store-credentials"},
+		{backupformat.Request{Archive: &backupformat.Archive{}}, "age control store-credentials"},
+		{backupformat.Request{Read: &backupformat.Read{}}, "age scratch store-credentials"},
+		{backupformat.Request{Send: &backupformat.Send{}, Selection: named}, "age control store-credentials"},
+		{backupformat.Request{Find: &backupformat.Find{}}, "store-credentials"},
+		{backupformat.Request{Find: &backupformat.Find{Own: true}}, "age store-credentials"},
+		{backupformat.Request{Delete: &backupformat.Delete{}}, "store-credentials"},
+		{backupformat.Request{Relay: &backupformat.Relay{}}, ""},
+	} {
+		var names []string
+		for _, v := range NewJob(store, Settings{}, c.request).Spec.Template.Spec.Volumes {
+			names = append(names, v.Name)
+		}
+		if slices.Sort(names); strings.Join(names, " ") != c.want {
+			t.Errorf("%s has the volumes %q, want %q", c.request.Encode(), names, c.want)
+		}
+	}
+}
+
+// TestSelectTime verifies that no time that the API server accepts selects the newest state.
+func TestSelectTime(t *testing.T) {
+	for text, want := range map[string]time.Time{
+		"":                          {},
+		"2026-01-31t13:00:00+01:00": time.Date(2026, time.January, 31, 12, 0, 0, 0, time.UTC),
+		"2026-01-31T12:00:00+99:99": time.Unix(0, 0),
+	} {
+		if got := Select(&v1alpha1.EtcdCluster{}, v1alpha1.BackupSelector{At: text}).At; !got.Equal(want) {
+			t.Errorf("%q selects %s, want %s", text, got, want)
 		}
 	}
 }

@@ -1,5 +1,5 @@
 // Package handoff orders the two containers of a backup with verification Restore, through files on a shared volume.
-// "backup save" writes a draft manifest and waits. "member prove" waits for the draft, verifies the snapshot, and
+// backupformat.Save writes a draft manifest and waits. "member prove" waits for the draft, verifies the snapshot, and
 // approves the draft. Neither notices if the other fails: the operator then stops the pod.
 package handoff
 
@@ -9,6 +9,12 @@ import (
 	"io/fs"
 	"os"
 	"time"
+)
+
+// The files in the shared directory.
+const (
+	SnapshotFile = "snapshot.db"
+	DraftFile    = "manifest.json"
 )
 
 const (

@@ -97,7 +97,7 @@ func TestKeyAdvice(t *testing.T) {
 	read := func(key fmt.Stringer) (backupformat.Reason, string) {
 		ids, err := stream.ParseIdentities([]byte(key.String()))
 		if err == nil {
-			_, err = Read(t.Context(), st, Selector{Name: o.Name}, ids)
+			_, err = (Reader{Store: st, Identities: ids}).Read(t.Context(), byName(o.Name).Selection)
 		}
 		return resultOf(err)
 	}

@@ -99,20 +99,20 @@ func (a archived) putSegments(revisions ...int64) {
 	}
 }
 
-func (a archived) at(at time.Time) Selector {
+func (a archived) at(at time.Time) testSelection {
 	s := a.selector
-	s.NotAfter = at
+	s.At = at
 	return s
 }
 
-func (a archived) revision(revision int64) Selector {
+func (a archived) revision(revision int64) testSelection {
 	s := a.selector
 	s.Revision = revision
 	return s
 }
 
 // readLastRow restores a selection, and returns the last row of one of its buckets.
-func (a archived) readLastRow(s Selector, bucket string) (row records.Record, _ FetchResult) {
+func (a archived) readLastRow(s testSelection, bucket string) (row records.Record, _ FetchResult) {
 	a.t.Helper()
 	fetched, path, err := fetchToTempFile(a.t, a.st, s, a.ids)
 	must(a.t, err)
@@ -128,7 +128,7 @@ func (a archived) readLastRow(s Selector, bucket string) (row records.Record, _ 
 }
 
 // wantRevision checks the revision of the restored data, and that the result reports it.
-func (a archived) wantRevision(s Selector, want int64) FetchResult {
+func (a archived) wantRevision(s testSelection, want int64) FetchResult {
 	a.t.Helper()
 	row, fetched := a.readLastRow(s, "key")
 	if row.Revision() != want || fetched.Point != nil && fetched.Point.Revision != want {
@@ -141,11 +141,11 @@ func (a archived) wantRevision(s Selector, want int64) FetchResult {
 }
 
 // wantRefusal checks that the restore fails, and that following each advice restores the wanted revision.
-func (a archived) wantRefusal(s Selector, reason backupformat.Reason, want ...int64) {
+func (a archived) wantRefusal(s testSelection, reason backupformat.Reason, want ...int64) {
 	a.t.Helper()
-	_, err := Send(a.t.Context(), a.st, s, a.ids, []Target{&fakeVolume{}})
+	_, err := s.reader(a.st, a.ids).Send(a.t.Context(), s.Selection, []Target{&fakeVolume{}})
 	a.t.Log(err)
-	var choices []Selector
+	var choices []testSelection
 	for _, advice := range regexp.MustCompile(`exclude: (\[.*?\])`).FindAllStringSubmatch(fmt.Sprint(err), -1) {
 		choice := s
 		must(a.t, json.Unmarshal([]byte(advice[1]), &choice.Exclude))

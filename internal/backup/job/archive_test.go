@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/stream"
 	"github.com/quorate/quorate/internal/lib/records"
@@ -55,9 +54,9 @@ func TestArchiveMergeIsRepeated(t *testing.T) {
 	a := newArchived(t)
 	base := a.saveBase(10, 2, 10)
 	a.putSegment(a.newSegment(10, 10, 11))
-	repeat := func(f FetchResult) Selector {
-		s := Selector{Name: base.Name, Revision: f.Point.Revision, NotAfter: f.Point.Time, LastSegment: f.Point.LastSegment, Trust: a.selector.Trust}
-		s.SHA256 = f.Plain.SHA256
+	repeat := func(f FetchResult) testSelection {
+		s := byName(base.Name).withTrust(a.selector.Trust).withSHA256(f.Plain.SHA256)
+		s.Point = f.Point
 		return s
 	}
 	idle := a.wantRevision(a.selector, 10)
@@ -69,7 +68,7 @@ func TestArchiveMergeIsRepeated(t *testing.T) {
 	a.putSegments(20, 25)
 	a.wantRevision(repeat(idle), 10)
 	a.wantRevision(repeat(verified), 20)
-	a.wantRevision(Selector{Name: base.Name}, 10)
+	a.wantRevision(byName(base.Name), 10)
 
 	a.value = "replaced"
 	a.putSegments(15, 20)
@@ -129,7 +128,7 @@ func TestArchiveUnusableSegment(t *testing.T) {
 			c.put(spoiler)
 			a.wantRefusal(a.selector, c.reason, 15)
 			a.wantRefusal(a.at(atSecond(23)), c.reason, 15)
-			recovery, err := CheckRecovery(t.Context(), a.st, RecoveryOptions{Selector: a.selector, Identities: a.ids})
+			recovery, err := a.selector.reader(a.st, a.ids).CheckRecovery(t.Context(), a.selector.Selection, nil)
 			if needsMerge := strings.HasPrefix(name, "other"); err != nil || recovery.Problem == "" && !needsMerge {
 				t.Errorf("the check of the recovery found %+v: %v", recovery, err)
 			}
@@ -169,12 +168,12 @@ func TestArchiveTimelines(t *testing.T) {
 	fork.putSegments(110, 120)
 	original.wantRefusal(original.selector, backupformat.NotArchived, 15)
 	intoOther := original.revision(12)
-	intoOther.NewCluster.Name = "other"
+	intoOther.NewCluster = "prod/other"
 	original.wantRevision(intoOther, 12)
 	fork.saveBase(115, 110, 115)
 	original.wantRevision(original.selector, 120)
 	original.wantRefusal(original.revision(12), backupformat.CompetingTimelines, 12) // left in the manifest
-	original.selector.NewCluster = backupformat.Cluster{}
+	original.selector.NewCluster = ""
 	original.wantRevision(original.revision(12), 12)
 
 	original.putSegment(original.newSegment(15, 15, 101)) // idle, but running after the fork
@@ -183,7 +182,7 @@ func TestArchiveTimelines(t *testing.T) {
 
 func TestArchiveVerification(t *testing.T) {
 	a := newArchived(t)
-	a.selector.VerifyArchive, a.selector.StoreTrust = true, a.selector.Trust
+	a.selector.VerifyArchive = true
 	a.saveBase(10, 2, 10)
 	a.saveBase(20, 20, 20)
 	a.putSegments(10, 15, 22, 30)
@@ -197,7 +196,8 @@ func TestArchiveVerification(t *testing.T) {
 	a.wantRefusal(a.selector, backupformat.Damaged)
 	a.signer = backupformat.JobKey("forger")
 	a.putSegments(22, 30)
-	a.wantRefusal(Selector{Name: "prod/demo/b20", MergeOptions: a.selector.MergeOptions}, backupformat.NotTrusted)
+	a.selector.Name, a.selector.AllowUnprotected = "prod/demo/b20", true
+	a.wantRefusal(a.selector, backupformat.NotTrusted)
 }
 
 func TestArchiveRetention(t *testing.T) {
@@ -214,11 +214,9 @@ func TestArchiveRetention(t *testing.T) {
 	a.putSegment(foreign)
 	expire := func(uid string, keepFor time.Duration, want int) {
 		t.Helper()
-		listing, err := List(t.Context(), a.st, "prod/demo/", time.Time{})
-		must(t, err)
-		retention := archive.Retention{ScheduleUID: uid, Series: "prod/demo/", Timeline: a.timeline, KeepFor: keepFor}
-		if got, _, err := ExpireSegments(t.Context(), a.st, retention, listing); got != want || err != nil {
-			t.Fatalf("deleted %d segments, want %d: %v", got, want, err)
+		check := &backupformat.Check{Series: "prod/demo/", ExpireArchiveOf: uid, KeepArchiveFor: keepFor}
+		if got := runCheck(t, a.st, backupformat.Request{Timeline: a.timeline, Check: check}).ExpiredSegments; got != want {
+			t.Fatalf("deleted %d segments, want %d", got, want)
 		}
 	}
 	expire("s", time.Since(atHour(0)), 0)
@@ -242,7 +240,7 @@ func TestArchiveFromBeforeTheKeys(t *testing.T) {
 	a.recipients = recipients
 	a.putSegments(15, 25)
 	a.saveBase(20, 2, 20)
-	if _, err := Read(t.Context(), a.st, a.revision(12), a.ids); err == nil || !strings.Contains(err.Error(), archiveConsentAdvice) {
+	if _, err := a.revision(12).reader(a.st, a.ids).Read(t.Context(), a.revision(12).Selection); err == nil || !strings.Contains(err.Error(), archiveConsentAdvice) {
 		t.Errorf("got %v", err)
 	}
 	a.selector.Trust, a.ids = Trust{}, stream.Identities{}

@@ -24,6 +24,9 @@ type candidate struct {
 	problem error
 	// archivedUntil is the end of its timeline's archive, or zero if that is not after the backup.
 	archivedUntil time.Time
+	// fork is set if this is no stored backup, but the first state of a timeline that has none. Name is then that of the
+	// backup from which the state is merged.
+	fork *fork
 }
 
 // lastSeen returns the last time at which the backup's cluster is known to have run, even if it was idle.
@@ -34,7 +37,11 @@ func (c candidate) describe() string {
 	if !c.archivedUntil.IsZero() {
 		archived = ", archived until " + c.archivedUntil.Format(time.RFC3339)
 	}
-	return fmt.Sprintf("%s (%s, revision %d, timeline %s%s)", path.Base(c.Name), c.CreatedAt.UTC().Format(time.RFC3339), c.Revision, c.Timeline.ID, archived)
+	name := path.Base(c.Name)
+	if c.fork != nil {
+		name = "the restore from " + name
+	}
+	return fmt.Sprintf("%s (%s, revision %d, timeline %s%s)", name, c.CreatedAt.UTC().Format(time.RFC3339), c.Revision, c.TimelineID(), archived)
 }
 
 // mayBeNewerThan reports whether a backup with a problem may be newer than a good one. Its own time may be forged or
@@ -47,7 +54,7 @@ func (c candidate) mayBeNewerThan(good candidate) bool {
 // fork is derived from its time. A timeline that was replaced in place cannot have outlived its successor's start.
 func (c candidate) precedes(later candidate) bool {
 	return c.lastSeen().Before(later.CreatedAt) &&
-		(timeline.MinRevision(c.lastSeen(), 0) <= later.Timeline.FirstRevision || slices.Contains(later.Timeline.Replaced, c.Timeline.ID))
+		(timeline.MinRevision(c.lastSeen(), 0) <= later.Timeline.FirstRevision || slices.Contains(later.Timeline.Replaced, c.TimelineID()))
 }
 
 // candidates is sorted newest first.
@@ -56,14 +63,14 @@ type candidates []candidate
 // without returns a copy that lacks the backups with these names or timeline IDs.
 func (cs candidates) without(exclude []string) candidates {
 	return slices.DeleteFunc(slices.Clone(cs), func(c candidate) bool {
-		return slices.Contains(exclude, path.Base(c.Name)) || slices.Contains(exclude, c.Timeline.ID.String())
+		return slices.Contains(exclude, path.Base(c.Name)) || slices.Contains(exclude, c.TimelineID().String())
 	})
 }
 
 // timelines returns the distinct timeline IDs.
 func (cs candidates) timelines() (ids []string) {
 	for _, c := range cs {
-		ids = append(ids, c.Timeline.ID.String())
+		ids = append(ids, c.TimelineID().String())
 	}
 	slices.Sort(ids)
 	return slices.Compact(ids)
@@ -74,13 +81,13 @@ func (cs candidates) timelines() (ids []string) {
 func (cs candidates) heads() candidates {
 	var newest candidates
 	for _, c := range cs {
-		if c.problem == nil && !slices.ContainsFunc(newest, func(n candidate) bool { return n.Timeline.ID == c.Timeline.ID }) {
+		if c.problem == nil && !slices.ContainsFunc(newest, func(n candidate) bool { return n.TimelineID() == c.TimelineID() }) {
 			newest = append(newest, c)
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(newest), func(c candidate) (continued bool) {
 		for _, other := range newest {
-			if other.Timeline.Supersedes(c.Timeline.ID) {
+			if other.Timeline.Supersedes(c.TimelineID()) {
 				if continued = c.precedes(other); !continued {
 					break
 				}
@@ -90,7 +97,7 @@ func (cs candidates) heads() candidates {
 	})
 }
 
-// selectNewest returns the backup to restore, or one with a problem if that may be the newest. cs must not be empty.
+// selectNewest returns the backup to restore, or one with a problem if that may be the newest. It fails if cs is empty.
 func (cs candidates) selectNewest() (candidate, error) {
 	heads := cs.heads()
 	for _, c := range cs {
@@ -111,7 +118,7 @@ func (cs candidates) selectNewest() (candidate, error) {
 // rivalsOf returns the timelines to exclude so that head is selected. Excluding one can uncover its parent.
 func (cs candidates) rivalsOf(head candidate) (exclude []string) {
 	for {
-		rivals := cs.without(exclude).heads().without([]string{head.Timeline.ID.String()})
+		rivals := cs.without(exclude).heads().without([]string{head.TimelineID().String()})
 		if len(rivals) == 0 {
 			return exclude
 		}

@@ -129,7 +129,7 @@ func requireCorruptionDetected(t *testing.T, description string, source *fakeClu
 // assertFetchFails checks that Fetch fails with one of the given reasons and leaves no file.
 func assertFetchFails(t *testing.T, description string, st Store, ids stream.Identities, want ...backupformat.Reason) {
 	t.Helper()
-	_, path, err := fetchToTempFile(t, st, Selector{Name: "good"}, ids)
+	_, path, err := fetchToTempFile(t, st, byName("good"), ids)
 	if err == nil || !slices.Contains(want, ReasonOf(err)) {
 		t.Errorf("%s: %v with reason %s, want %v", description, err, ReasonOf(err), want)
 	}

@@ -24,8 +24,9 @@ func Delete(ctx context.Context, st Store, o DeleteOptions) error {
 	}
 	m, err := ReadManifest(ctx, st, o.Name)
 	reason := ReasonOf(err)
+	isDeletable := err == nil || reason == backupformat.NoBackup || reason == backupformat.BrokenManifest || reason == backupformat.ColdStorage
 	switch owner := backupformat.OwnerUID(o.Name); {
-	case owner != "" && owner == o.UID && (err == nil || reason == backupformat.NoBackup || reason == backupformat.BrokenManifest):
+	case owner != "" && owner == o.UID && isDeletable:
 	case reason == backupformat.NoBackup:
 		return nil // without a manifest, the owner of the data is unknown
 	case err != nil:

@@ -34,3 +34,9 @@ func isTransient(err error) bool {
 	}
 	return store.IsTransient(err)
 }
+
+// isStoreError reports whether the store has failed or refused a request, as opposed to having returned unusable data.
+func isStoreError(err error) bool {
+	_, ok := errors.AsType[*store.Error](err)
+	return ok
+}

@@ -14,15 +14,10 @@ import (
 // maxExpiryDuration leaves a backlog to the next check of the store, so that this one reports its result in time.
 const maxExpiryDuration = 20 * time.Minute
 
-// ExpireSegments deletes the segments that retention selects, oldest first, and returns their number. It keeps those of
-// an unknown format, and counts them too. backups is the listing of the cluster's directory.
-func ExpireSegments(ctx context.Context, st Store, retention archive.Retention, backups backupformat.Listing) (deleted, unknownFormat int, _ error) {
+// expireSegments deletes segments in the given order, and returns their number. It keeps those of an unknown format, and counts them too.
+func expireSegments(ctx context.Context, st Store, expired archive.Index) (deleted, unknownFormat int, _ error) {
 	start := time.Now()
-	index, err := ListSegments(ctx, st, backupformat.ArchiveRoot+retention.Series.Dir())
-	if err != nil {
-		return 0, 0, err
-	}
-	for names := range slices.Chunk(retention.SelectExpired(index, backups, start), parallelRequests) {
+	for names := range slices.Chunk(expired, parallelRequests) {
 		var running sync.WaitGroup
 		failures := make([]error, len(names))
 		for i, name := range names {

@@ -193,11 +193,43 @@ func listObjectSizes(t *testing.T, st Store) map[string]int64 {
 	return sizes
 }
 
-func fetchToTempFile(t *testing.T, st Store, selector Selector, ids stream.Identities) (FetchResult, string, error) {
+// testSelection is a selection, and the settings of the Reader that reads it.
+type testSelection struct {
+	backupformat.Selection
+	Trust
+	ScratchDir string
+}
+
+func byName(name string) testSelection {
+	return testSelection{Selection: backupformat.Selection{Name: name}}
+}
+func byFile(key string) testSelection {
+	return testSelection{Selection: backupformat.Selection{File: key}}
+}
+
+func (s testSelection) withSHA256(sum string) testSelection { s.SHA256 = sum; return s }
+func (s testSelection) withTrust(trust Trust) testSelection { s.Trust = trust; return s }
+
+func (s testSelection) reader(st Store, ids stream.Identities) Reader {
+	return Reader{Store: st, Trust: s.Trust, Identities: ids, ScratchDir: s.ScratchDir}
+}
+
+func fetchToTempFile(t *testing.T, st Store, s testSelection, ids stream.Identities) (FetchResult, string, error) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "snapshot.db")
-	fetched, err := Fetch(t.Context(), st, selector, ids, path)
-	return fetched, path, err
+	src, fetched, err := s.reader(st, ids).Open(t.Context(), s.Selection)
+	if err != nil {
+		return fetched, path, err
+	}
+	defer src.Close()
+	return fetched, path, writeFileAtomic(path, src)
+}
+
+// runCheck runs the check of a schedule.
+func runCheck(t *testing.T, st Store, request backupformat.Request) (result backupformat.Result) {
+	t.Helper()
+	must(t, Reader{Store: st}.Check(t.Context(), request, nil, &result))
+	return result
 }
 
 func assertFileContent(t *testing.T, path string, want []byte) {

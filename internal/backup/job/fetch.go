@@ -13,35 +13,23 @@ import (
 	"github.com/quorate/quorate/internal/backup/stream"
 )
 
-// Selector selects the backup to read. Name selects a backup by name. Key selects a file without a manifest: the
-// output of etcdctl snapshot save, or the database in a copy of a member's volume. If both are empty, the newest
-// backup is selected, and its archive is merged into it.
-type Selector struct {
-	Name string
-	Key  string
-	// Cluster has the namespace and name whose newest backup is selected.
-	Cluster backupformat.Cluster
-	// NotAfter, unless it is zero, excludes later backups and writes. Revision, unless it is 0, selects exactly that revision.
-	NotAfter time.Time
-	Revision int64
-	// LastSegment, with Name, NotAfter and Revision, is the backupformat.Point of an earlier Job.
-	LastSegment string
-	// Exclude lists timeline IDs, and names of backups and segments without their directory.
-	Exclude []string
-	// NewCluster has the namespace and name of the cluster that is bootstrapped. It is zero for an in-place restore.
-	NewCluster backupformat.Cluster
-	Trust
-	MergeOptions
-
-	// plan is set together with Name when the newest backup was selected.
-	plan mergePlan
+// Reader reads the backups and the archive in one store.
+type Reader struct {
+	Store Store
+	// Trust is the store's protection.
+	Trust      Trust
+	Identities stream.Identities
+	// OfflineIdentities is true if the identities are supplied only for a real recovery, so that a check must do without them.
+	OfflineIdentities bool
+	// ScratchDir needs room for a backup, the decoded segments and the result of a merge. The default is os.TempDir.
+	ScratchDir string
+	// Inventories, unless it is nil, lets several operations share one reading of a directory.
+	Inventories *Inventories
 }
 
 // Trust holds the requirements that protect a restore from an attacker with write access to the store. Zero fields are
 // not checked.
 type Trust struct {
-	// SHA256 is the checksum of the database, as recorded in the EtcdBackup.
-	SHA256 string
 	// Encrypted rejects unencrypted backups. It does not authenticate a backup, because the public keys are enough to
 	// encrypt one.
 	Encrypted bool
@@ -52,9 +40,6 @@ type Trust struct {
 // checkTrusted returns a NotTrusted error if m does not meet the requirements.
 func (t Trust) checkTrusted(st Store, m backupformat.Manifest) error {
 	switch {
-	case t.SHA256 != "" && m.Plain.SHA256 != t.SHA256:
-		return backupformat.NotTrusted.Errorf("%s is not the backup that was made: its database has SHA-256 %s, and %s was recorded: "+
-			"somebody has replaced it. Restore another backup, and find out who can write to the store", st.URL(m.Name), m.Plain.SHA256, t.SHA256)
 	case t.Encrypted && m.Encryption == nil:
 		return backupformat.NotTrusted.Errorf("%s is not encrypted, and its EtcdBackupStore requires that: it is older than the encryption, "+
 			"or somebody has put it there. %s", st.URL(m.Name), consentAdvice)
@@ -71,7 +56,7 @@ const consentAdvice = "If you know that it is yours, restore it by name with all
 // deletedHint ends the error message for a backup that no longer exists.
 const deletedHint = "retention, or somebody else, has deleted it. Restore another backup"
 
-// FetchResult describes the backup that Open, Read, Fetch or Send has read.
+// FetchResult describes the backup that Open, Read or Send has read.
 type FetchResult struct {
 	// Manifest is nil if the file was selected by key.
 	Manifest *backupformat.Manifest
@@ -80,54 +65,35 @@ type FetchResult struct {
 	// Plain is the size and checksum of the snapshot. For a file without a manifest, it is set only after the file has
 	// been read to the end.
 	Plain backupformat.Content
-	// Point and MergeDuration are set if the archive was used. Manifest and Key then describe only the base.
+	// Point and MergeDuration are set if the archive was used. Manifest and Key then describe the base, but Manifest has the
+	// timeline of Point, which may be a later one.
 	Point         *backupformat.Point
 	MergeDuration time.Duration
-	// VerifiedSegments is the result of MergeOptions.VerifyArchive.
+	// VerifiedSegments is the result of Selection.VerifyArchive.
 	VerifiedSegments int
 }
 
-// Fetch writes the plain snapshot of a backup to path. The file appears only after every byte has been verified.
-func Fetch(ctx context.Context, st Store, selector Selector, identities stream.Identities, path string) (FetchResult, error) {
-	return withSelected(ctx, st, selector, identities, func(s Selector) (FetchResult, error) {
-		return consumeSnapshot(ctx, st, s, identities, "fetch", func(src io.Reader) error { return writeFileAtomic(path, src) })
-	})
-}
-
 // Read reads a backup to the end and discards the data. It succeeds only if every byte was verified.
-func Read(ctx context.Context, st Store, selector Selector, identities stream.Identities) (FetchResult, error) {
-	return withSelected(ctx, st, selector, identities, func(s Selector) (FetchResult, error) {
-		return consumeSnapshot(ctx, st, s, identities, "read", drain)
-	})
+func (r Reader) Read(ctx context.Context, s backupformat.Selection) (FetchResult, error) {
+	return r.withSelected(ctx, s, func(s selected) (FetchResult, error) { return r.readToEnd(ctx, s) })
 }
 
-// consumeSnapshot passes the plain snapshot of a backup to read, which must read it to the end. verb is used in error
-// messages.
-func consumeSnapshot(ctx context.Context, st Store, selector Selector, ids stream.Identities, verb string, read func(io.Reader) error) (FetchResult, error) {
-	src, fetched, err := Open(ctx, st, selector, ids)
+func (r Reader) readToEnd(ctx context.Context, s selected) (FetchResult, error) {
+	src, fetched, err := r.open(ctx, s)
 	if err != nil {
 		return FetchResult{}, err
 	}
 	defer func() { _ = src.Close() }()
-	checksumCheck := eofHook(func() error { // without a manifest, the checksum is known only at the end
-		if sum := src.Sums().Plain.SHA256; selector.SHA256 != "" && sum != selector.SHA256 {
-			return backupformat.NotTrusted.Errorf("%s has changed since it was verified: its SHA-256 is %s, and was %s. "+
-				"Restore from a copy that nothing overwrites", st.URL(fetched.Key), sum, selector.SHA256)
-		}
-		return io.EOF
-	})
-	if err := read(io.MultiReader(src, checksumCheck)); err != nil {
-		return FetchResult{}, fmt.Errorf("%s %s: %w", verb, fetched.Key, err)
+	if err := drain(src); err != nil {
+		return FetchResult{}, fmt.Errorf("read %s: %w", fetched.Key, err)
 	}
 	fetched.Plain = src.Sums().Plain
+	if s.SHA256 != "" && fetched.Plain.SHA256 != s.SHA256 { // Without a manifest, the checksum is known only at the end.
+		return FetchResult{}, backupformat.NotTrusted.Errorf("%s has changed since it was verified: its SHA-256 is %s, and was %s. "+
+			"Restore from a copy that nothing overwrites", r.Store.URL(fetched.Key), fetched.Plain.SHA256, s.SHA256)
+	}
 	return fetched, nil
 }
-
-// eofHook is an empty reader that returns the function's error. It lets a final check decide how a stream ends.
-type eofHook func() error
-
-// Read implements io.Reader.
-func (f eofHook) Read([]byte) (int, error) { return 0, f() }
 
 // SnapshotReader streams a plain snapshot from the store. The data is verified only once Read returns io.EOF.
 type SnapshotReader struct {
@@ -142,34 +108,28 @@ func (p *SnapshotReader) Close() error {
 }
 
 // Open returns a reader for the selected plain snapshot, which the caller must close. If that needs the archive, Open merges it first.
-func Open(ctx context.Context, st Store, selector Selector, identities stream.Identities) (src *SnapshotReader, _ FetchResult, _ error) {
-	fetched, err := withSelected(ctx, st, selector, identities, func(s Selector) (fetched FetchResult, err error) {
-		src, fetched, err = openNamed(ctx, st, s, identities)
+func (r Reader) Open(ctx context.Context, s backupformat.Selection) (src *SnapshotReader, _ FetchResult, _ error) {
+	fetched, err := r.withSelected(ctx, s, func(s selected) (fetched FetchResult, err error) {
+		src, fetched, err = r.open(ctx, s)
 		return fetched, err
 	})
 	return src, fetched, err
 }
 
-func openNamed(ctx context.Context, st Store, selector Selector, identities stream.Identities) (*SnapshotReader, FetchResult, error) {
-	if selector.Key != "" {
-		if selector.Encrypted || len(selector.SignedBy) > 0 {
-			return nil, FetchResult{}, backupformat.NotTrusted.Errorf(
-				"%s is a plain file, and its EtcdBackupStore requires encryption or a signature. %s", st.URL(selector.Key), consentAdvice)
-		}
-		return openFile(ctx, st, selector.Key)
-	}
-	if !selector.VerifyArchive && (selector.Revision != 0 || selector.plan.point() != nil) {
-		return selector.openMerged(ctx, st, identities)
-	}
-	m, err := selector.findManifest(ctx, st)
+func (r Reader) open(ctx context.Context, s selected) (_ *SnapshotReader, _ FetchResult, err error) {
+	m := s.base.Manifest
 	fetched := FetchResult{Manifest: &m, Key: m.DataKey(), Plain: m.Plain}
-	if err == nil && selector.VerifyArchive {
-		fetched.VerifiedSegments, err = selector.verifyArchive(ctx, st, identities, m)
+	switch {
+	case s.File != "":
+		return openFile(ctx, r.Store, s.File)
+	case s.VerifyArchive && s.base.fork == nil:
+		if fetched.VerifiedSegments, err = r.verifyArchive(ctx, s.base, s.Exclude); err != nil {
+			return nil, FetchResult{}, err
+		}
+	case s.plan.point() != nil:
+		return r.openMerged(ctx, s)
 	}
-	if err != nil {
-		return nil, FetchResult{}, err
-	}
-	src, err := openBackup(ctx, st, m, identities)
+	src, err := openBackup(ctx, r.Store, m, r.Identities)
 	return src, fetched, err
 }
 
@@ -203,13 +163,18 @@ func openFile(ctx context.Context, st Store, key string) (*SnapshotReader, Fetch
 	return &SnapshotReader{reader, src}, FetchResult{Key: key}, nil
 }
 
-// findManifest returns the manifest of the named backup, which meets the trust requirements.
-func (s Selector) findManifest(ctx context.Context, st Store) (backupformat.Manifest, error) {
-	m, err := ReadManifest(ctx, st, s.Name)
-	if err == nil {
-		err = s.checkTrusted(st, m)
-	} else if s.SHA256 != "" && ReasonOf(err) == backupformat.NoBackup { // the backup existed when its checksum was recorded
-		err = backupformat.NoBackup.Errorf("there is no backup %s: %s", st.URL(s.Name), deletedHint)
+// findManifest returns the manifest of the named backup, which meets the trust requirements. sha256 is the checksum that was
+// recorded for its database, or empty.
+func (r Reader) findManifest(ctx context.Context, name, sha256 string) (backupformat.Manifest, error) {
+	m, err := ReadManifest(ctx, r.Store, name)
+	switch {
+	case sha256 != "" && ReasonOf(err) == backupformat.NoBackup: // The backup existed when its checksum was recorded.
+		return m, backupformat.NoBackup.Errorf("there is no backup %s: %s", r.Store.URL(name), deletedHint)
+	case err != nil:
+		return m, err
+	case sha256 != "" && m.Plain.SHA256 != sha256:
+		return m, backupformat.NotTrusted.Errorf("%s is not the backup that was made: its database has SHA-256 %s, and %s was recorded: "+
+			"somebody has replaced it. Restore another backup, and find out who can write to the store", r.Store.URL(name), m.Plain.SHA256, sha256)
 	}
-	return m, err
+	return m, r.Trust.checkTrusted(r.Store, m)
 }

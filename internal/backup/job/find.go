@@ -8,17 +8,15 @@ import (
 	"github.com/quorate/quorate/internal/backup/store"
 )
 
-// Find returns the manifest of a backup if it is trusted, and its data has the right size. It neither
+// Find returns the manifest of a named backup if it is trusted, and its data has the right size. It neither
 // reads the data nor writes. The reason is NoBackup only if the store answers.
-func Find(ctx context.Context, st Store, name string, trust Trust) (backupformat.Manifest, error) {
+func (r Reader) Find(ctx context.Context, s backupformat.Selection) (backupformat.Manifest, error) {
+	st := r.Store
 	if err := st.Check(ctx); err != nil {
 		return backupformat.Manifest{}, err
 	}
-	m, err := ReadManifest(ctx, st, name)
+	m, err := r.findManifest(ctx, s.Name, s.SHA256)
 	if err != nil {
-		return m, err
-	}
-	if err := trust.checkTrusted(st, m); err != nil {
 		return m, err
 	}
 	data, err := st.Stat(ctx, m.DataKey())

@@ -10,7 +10,7 @@ func TestFindReferencedBackup(t *testing.T) {
 	st := newStore(t)
 	m := mustSave(t, newThreeMemberCluster(), st, newSaveOptions("prod/demo/first.u1")).Manifest
 	find := func(name, sum string) error {
-		_, err := Find(t.Context(), st, name, Trust{SHA256: sum})
+		_, err := Reader{Store: st}.Find(t.Context(), backupformat.Selection{Name: name, SHA256: sum})
 		return err
 	}
 	must(t, find(m.Name, m.Plain.SHA256))

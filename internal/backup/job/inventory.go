@@ -2,35 +2,199 @@ package job
 
 import (
 	"context"
+	"path"
 	"slices"
+	"strings"
+	"sync"
 
 	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/backup/store"
 )
 
-// inventory is the content of a store for one cluster, without the excluded backups and timelines.
-type inventory struct {
+// Inventory is the content of one directory of a store, such as prod/demo/, at one time. The catalog, the check of a schedule and
+// the selection of a backup are all derived from it. It must not be modified.
+type Inventory struct {
+	// Segments is the archive of the directory's clusters.
+	Segments archive.Index
+
+	dir string
+	// backups has an entry for each manifest, whose trust is not checked yet. data has the data objects by their keys.
+	backups candidates
+	data    map[string]store.Object
+}
+
+var errExcluded = backupformat.NoBackup.Errorf("the backup is excluded")
+
+// Inventories keeps the inventories that a Reader has read. The zero value is empty. It is safe for concurrent use.
+type Inventories struct {
+	mu   sync.Mutex
+	read []*Inventory
+}
+
+// ReadInventory returns the inventory of a directory, which is empty or ends with a slash. It may have been read earlier.
+func (r Reader) ReadInventory(ctx context.Context, dir string) (*Inventory, error) {
+	if r.Inventories == nil {
+		return readInventory(ctx, r.Store, dir, nil)
+	}
+	r.Inventories.mu.Lock()
+	defer r.Inventories.mu.Unlock()
+	for _, inv := range r.Inventories.read {
+		if strings.HasPrefix(dir, inv.dir) {
+			return inv.narrow(dir), nil
+		}
+	}
+	inv, err := readInventory(ctx, r.Store, dir, nil)
+	if err == nil {
+		r.Inventories.read = append(r.Inventories.read, inv)
+	}
+	return inv, err
+}
+
+// readInventory lists the segments before the backups, so that a running cluster's new gap is not seen without its base.
+func readInventory(ctx context.Context, st Store, dir string, unread []string) (*Inventory, error) {
+	segments, err := ListSegments(ctx, st, backupformat.ArchiveRoot+dir)
+	if err != nil {
+		return nil, err
+	}
+	inv := &Inventory{dir: dir, Segments: segments}
+	return inv, inv.readBackups(ctx, st, unread)
+}
+
+// readBackups lists the directory, and reads each manifest once, except those whose base name is in unread. One that cannot be read
+// becomes a backup with a problem, because an old object must not stop a recovery.
+func (inv *Inventory) readBackups(ctx context.Context, st Store, unread []string) error {
+	inv.data = map[string]store.Object{}
+	err := st.List(ctx, inv.dir, func(o store.Object) bool {
+		switch parsed := backupformat.ParseObject(o.Key); parsed.Kind {
+		case backupformat.KindData:
+			inv.data[o.Key] = o
+		case backupformat.KindManifest:
+			c := candidate{Manifest: backupformat.Manifest{Name: parsed.Name}, storedAt: o.ModTime}
+			if slices.Contains(unread, path.Base(c.Name)) {
+				c.problem = errExcluded
+			} else if o.Size > backupformat.MaxManifestSize {
+				c.problem = backupformat.BrokenManifest.Errorf("%s is too large for a manifest", st.URL(o.Key))
+			}
+			inv.backups = append(inv.backups, c)
+		}
+		return true
+	})
+	if err != nil {
+		return err
+	}
+	slices.SortFunc(inv.backups, func(a, b candidate) int { return b.storedAt.Compare(a.storedAt) })
+	storeAnswers := false
+	for chunk := range slices.Chunk(inv.backups, parallelRequests) {
+		var running sync.WaitGroup
+		for i := range chunk {
+			running.Go(func() { chunk[i].readManifest(ctx, st) })
+		}
+		running.Wait()
+		storeAnswers = storeAnswers || slices.ContainsFunc(chunk, func(c candidate) bool {
+			return !isStoreError(c.problem) || ReasonOf(c.problem) == backupformat.ColdStorage
+		})
+		if !storeAnswers { // If all of the newest manifests fail, the cause is the store, and not an object.
+			return chunk[0].problem
+		}
+	}
+	slices.SortStableFunc(inv.backups, func(a, b candidate) int { return b.CreatedAt.Compare(a.CreatedAt) })
+	return ctx.Err()
+}
+
+func (c *candidate) readManifest(ctx context.Context, st Store) {
+	if name := c.Name; c.problem == nil {
+		c.Manifest, c.problem = ReadManifest(ctx, st, name)
+		c.Name = name
+	}
+}
+
+// narrow returns the inventory of a directory within this one.
+func (inv *Inventory) narrow(dir string) *Inventory {
+	if dir == inv.dir {
+		return inv
+	}
+	narrowed := &Inventory{
+		dir: dir, data: map[string]store.Object{},
+		backups:  slices.DeleteFunc(slices.Clone(inv.backups), func(c candidate) bool { return !strings.HasPrefix(c.Name, dir) }),
+		Segments: inv.Segments.Filter(func(n backupformat.SegmentName) bool { return strings.HasPrefix(n.Namespace+"/"+n.Cluster+"/", dir) }),
+	}
+	for key, o := range inv.data {
+		if strings.HasPrefix(key, dir) {
+			narrowed.data[key] = o
+		}
+	}
+	return narrowed
+}
+
+// Listing returns the manifests that could be read, whether they are trusted or not.
+func (inv *Inventory) Listing() (l backupformat.Listing) {
+	for _, c := range inv.backups {
+		if c.problem == nil {
+			l.Backups = append(l.Backups, c.Manifest)
+		}
+	}
+	l.HasUnreadable = len(l.Backups) < len(inv.backups)
+	return l
+}
+
+// Catalog returns an entry for each backup in a directory, newest first, and then one for each manifest that cannot be read.
+func (r Reader) Catalog(ctx context.Context, dir string) (entries []backupformat.CatalogEntry, _ error) {
+	inv, err := r.ReadInventory(ctx, dir)
+	if err != nil {
+		return nil, err
+	}
+	bases := slices.DeleteFunc(inv.Listing().Backups, func(m backupformat.Manifest) bool { return r.Trust.checkTrusted(r.Store, m) != nil })
+	periods := inv.Segments.Periods(bases)
+	for _, c := range inv.backups {
+		entry := backupformat.CatalogEntry{
+			Name: c.Name, CreatedAt: c.CreatedAt, Timeline: c.TimelineID(), Lineage: c.Timeline.Lineage,
+			Revision: c.Revision, Size: c.Plain.Size, SHA256: c.Plain.SHA256, Encrypted: c.Encryption != nil,
+			Signed: slices.ContainsFunc(r.Trust.SignedBy, c.SignedBy), Verification: c.Verification, EtcdVersion: c.EtcdVersion,
+			WithoutQuorum: c.Member.Name == "",
+		}
+		if period, ok := periods[c.Name]; ok {
+			entry.Period = &period
+		}
+		if c.problem != nil {
+			entry = backupformat.CatalogEntry{Name: c.Name, Problem: ReasonOf(c.problem)}
+		}
+		if entry.Problem != backupformat.NoBackup { // It was deleted since it was listed.
+			entries = append(entries, entry)
+		}
+	}
+	return entries, nil
+}
+
+// view is the inventory of one cluster as a selection sees it: without the excluded backups and timelines, and with trust checked.
+type view struct {
 	backups  candidates
 	segments archive.Index
+	exclude  []string
 	// manifests counts the backups, and hasData reports whether there is data of any. Both include excluded backups.
 	manifests int
 	hasData   bool
 }
 
-func listArchive(ctx context.Context, st Store, cluster backupformat.Cluster) (archive.Index, error) {
-	return ListSegments(ctx, st, backupformat.ArchiveDir(cluster.Namespace, cluster.Name))
-}
-
-// readInventory lists the segments before the backups, so that a running cluster's new gap is not seen without its base.
-func (s Selector) readInventory(ctx context.Context, st Store, cluster backupformat.Cluster) (inventory, error) {
-	segments, err := listArchive(ctx, st, cluster)
-	if err != nil {
-		return inventory{}, err
+func (r Reader) readView(ctx context.Context, dir string, exclude []string) (found view, err error) {
+	var inv *Inventory
+	if r.Inventories == nil {
+		inv, err = readInventory(ctx, r.Store, dir, exclude)
+	} else {
+		inv, err = r.ReadInventory(ctx, dir)
 	}
-	all, hasData, err := s.readDirectory(ctx, st, cluster)
-	found := inventory{backups: all.without(s.Exclude), manifests: len(all), hasData: hasData}
-	found.segments = slices.DeleteFunc(segments, func(n backupformat.SegmentName) bool { return slices.Contains(s.Exclude, n.Timeline.String()) })
+	if err != nil {
+		return found, err
+	}
+	found = view{backups: inv.backups.without(exclude), exclude: exclude, manifests: len(inv.backups), hasData: len(inv.data) > 0}
+	found.segments = inv.Segments.Filter(func(n backupformat.SegmentName) bool {
+		return len(exclude) == 0 || !slices.Contains(exclude, n.Timeline.String())
+	})
+	for i, c := range found.backups {
+		if c.problem == nil {
+			found.backups[i].problem = r.Trust.checkTrusted(r.Store, c.Manifest)
+		}
+	}
 	for _, run := range found.segments.Runs() {
 		end := run.End()
 		for i, c := range found.backups {
@@ -39,36 +203,16 @@ func (s Selector) readInventory(ctx context.Context, st Store, cluster backupfor
 			}
 		}
 	}
-	return found, err
+	return found, nil
 }
 
 // periods returns a period for each usable backup. They may overlap, and are single moments without an archive.
-func (found inventory) periods(exclude []string) (periods []backupformat.Period) {
+func (found view) periods() (periods []backupformat.Period) {
 	for _, c := range found.backups {
 		if c.problem == nil {
-			connected, _ := found.segments.Continue(c.Manifest, exclude)
+			connected, _ := found.segments.Continue(c.Manifest, found.exclude)
 			periods = append(periods, archive.PeriodOf(c.Manifest, connected))
 		}
 	}
 	return periods
-}
-
-// checkNoTimelineWithoutBase fails if a timeline has no backup, and was archived after the selected one, which may be zero.
-func (found inventory) checkNoTimelineWithoutBase(selected backupformat.Manifest) error {
-	hasBase := map[etcd.ClusterID]bool{}
-	for _, c := range found.backups {
-		hasBase[c.Timeline.ID] = true
-	}
-	orphans := found.segments.Filter(func(n backupformat.SegmentName) bool { return !hasBase[n.Timeline] && n.Time.After(selected.CreatedAt) })
-	if len(orphans) == 0 {
-		return nil
-	}
-	id, outcome := orphans[0].Timeline, "give up its writes"
-	if selected.Name != "" {
-		connected, _ := found.segments.Continue(selected, nil)
-		period := archive.PeriodOf(selected, connected)
-		outcome += " and use the timeline that reaches " + describeMoment(period.To, period.LastRevision)
-	}
-	return backupformat.NotArchived.Errorf("timeline %s was archived until %s, but has no backup to start from. If its cluster still runs, back it up. To %s, %s",
-		id, backupformat.FormatMoment(orphans.OfTimeline(id).End()), outcome, excludeAdvice([]string{id.String()}))
 }

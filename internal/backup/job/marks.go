@@ -12,7 +12,7 @@ import (
 
 // FindMark returns the last revision that one timeline is known to have had until a time. If the archive does not tell,
 // the error has the reason NotArchived and names the nearest times.
-func (r SegmentReader) FindMark(ctx context.Context, index archive.Index, at time.Time) (records.Mark, error) {
+func (r Reader) FindMark(ctx context.Context, index archive.Index, at time.Time) (records.Mark, error) {
 	var known []backupformat.Period
 	for _, run := range index.Runs() {
 		if !run.End().Before(at) {
@@ -22,11 +22,11 @@ func (r SegmentReader) FindMark(ctx context.Context, index archive.Index, at tim
 		}
 		known = append(known, backupformat.Period{From: run[0].Time, To: run.End(), FirstRevision: run[0].Last, LastRevision: run.LastRevision()})
 	}
-	return records.Mark{}, Selector{NotAfter: at}.newNotArchivedError(known)
+	return records.Mark{}, newNotArchivedError(backupformat.Selection{At: at}, known)
 }
 
 // findMarkInRun is FindMark for segments without a gap that reach the time. If they have no earlier mark, start is used, which may be zero.
-func (r SegmentReader) findMarkInRun(ctx context.Context, run archive.Index, start records.Mark, at time.Time) (records.Mark, error) {
+func (r Reader) findMarkInRun(ctx context.Context, run archive.Index, start records.Mark, at time.Time) (records.Mark, error) {
 	i := findFirstReaching(run, at)
 	marks, err := r.readMarks(ctx, run[i])
 	if err == nil && i > 0 && (len(marks) == 0 || marks[0].UnixMilli > at.UnixMilli()) {
@@ -45,7 +45,7 @@ func findFirstReaching(segments archive.Index, at time.Time) int {
 	return slices.IndexFunc(segments, func(n backupformat.SegmentName) bool { return !n.Time.Before(at) })
 }
 
-func (r SegmentReader) readMarks(ctx context.Context, name backupformat.SegmentName) ([]records.Mark, error) {
+func (r Reader) readMarks(ctx context.Context, name backupformat.SegmentName) ([]records.Mark, error) {
 	stored, err := r.readStored(ctx, name, archive.MaxStoredBytes)
 	return stored.Marks, err
 }
@@ -70,7 +70,7 @@ func selectMark(before records.Mark, marks []records.Mark, at time.Time) (record
 }
 
 // findTime returns the time of the first mark that includes a revision, or else that of the segment with the revision.
-func (r SegmentReader) findTime(ctx context.Context, name backupformat.SegmentName, revision int64) (time.Time, error) {
+func (r Reader) findTime(ctx context.Context, name backupformat.SegmentName, revision int64) (time.Time, error) {
 	marks, err := r.readMarks(ctx, name)
 	if i := slices.IndexFunc(marks, func(m records.Mark) bool { return m.Revision >= revision }); i >= 0 {
 		return time.UnixMilli(marks[i].UnixMilli).UTC(), nil

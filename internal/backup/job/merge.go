@@ -17,22 +17,10 @@ import (
 	"github.com/quorate/quorate/internal/lib/records"
 )
 
-// MergeOptions says how the archive is merged into a backup.
-type MergeOptions struct {
-	// ScratchDir needs room for the backup, the decoded segments and the result. The default is os.TempDir.
-	ScratchDir string
-	// KeepHistory is the number of earlier revisions that stay readable in the result.
-	KeepHistory int64
-	// VerifyArchive merges only to verify the archive, and then reads the backup as it is.
-	VerifyArchive bool
-	// StoreTrust is the store's protection, even if the selector waives it for a named backup. VerifyArchive requires it of segments.
-	StoreTrust Trust
-}
-
 // merge is one merge in a temporary directory.
 type merge struct {
-	reader SegmentReader
-	base   backupformat.Manifest
+	reader Reader
+	base   candidate
 	plan   mergePlan
 	dir    string
 	spool  *archive.Spool
@@ -42,10 +30,10 @@ type merge struct {
 }
 
 // withMerge downloads the segments of a plan, calls use, and removes all files. A file that use has opened stays readable.
-func (s Selector) withMerge(ctx context.Context, reader SegmentReader, base backupformat.Manifest, plan mergePlan, use func(*merge) error) (err error) {
-	m := &merge{reader: reader, base: base, plan: plan}
-	m.plan.target.KeepHistory = s.KeepHistory
-	if m.dir, err = os.MkdirTemp(s.ScratchDir, "merge-"); err != nil {
+func (r Reader) withMerge(ctx context.Context, base candidate, plan mergePlan, use func(*merge) error) (err error) {
+	m := &merge{reader: r, base: base, plan: plan}
+	m.plan.target.AfterFork = base.fork != nil
+	if m.dir, err = os.MkdirTemp(r.ScratchDir, "merge-"); err != nil {
 		return backupformat.DiskFailed.Errorf("merge the archive: %w", err)
 	}
 	defer os.RemoveAll(m.dir)
@@ -53,17 +41,17 @@ func (s Selector) withMerge(ctx context.Context, reader SegmentReader, base back
 		return err
 	}
 	defer m.spool.Close()
-	if err := reader.Visit(ctx, plan.segments, m.addSegment); err != nil {
+	if err := r.Visit(ctx, plan.segments, m.addSegment); err != nil {
 		return err
 	}
 	return use(m)
 }
 
 func (m *merge) addSegment(segment archive.Segment) error {
-	if err := m.plan.segments.CheckLink(segment.Name, segment.Previous, m.base); err != nil && !m.plan.target.KeysOnly {
+	if err := m.plan.segments.CheckLink(segment.Name, segment.Previous, m.base.Manifest); err != nil && !m.plan.target.KeysOnly {
 		return err
 	}
-	if m.plan.target.Revision == m.base.Revision {
+	if m.plan.target.Revision == m.base.Revision && m.base.fork == nil {
 		m.baseIsTarget = m.baseIsTarget || slices.ContainsFunc(segment.Marks, func(mark records.Mark) bool {
 			return mark.Revision == m.base.Revision && time.UnixMilli(mark.UnixMilli).After(m.base.CreatedAt.Add(m.base.Duration()))
 		})
@@ -78,22 +66,38 @@ func (m *merge) resultPath() string { return filepath.Join(m.dir, "merged.db") }
 
 // writeResult downloads the base, and merges the segments into it.
 func (m *merge) writeResult(ctx context.Context) (archive.Merged, error) {
-	src, err := openBackup(ctx, m.reader.Store, m.base, m.reader.Identities)
-	if err != nil {
+	basePath := filepath.Join(m.dir, "base.db")
+	if err := m.reader.writeBase(ctx, m.base, basePath); err != nil {
 		return archive.Merged{}, err
 	}
-	defer src.Close()
-	basePath := filepath.Join(m.dir, "base.db")
-	if err := writeFileAtomic(basePath, src); err != nil {
-		return archive.Merged{}, fmt.Errorf("read %s: %w", m.base.DataKey(), err)
-	}
 	return archive.Merge(ctx, basePath, m.spool, m.resultPath(), m.plan.target)
+}
+
+// writeBase writes the database of a backup to a file. For a fork, that is the result of another merge.
+func (r Reader) writeBase(ctx context.Context, base candidate, file string) error {
+	if f := base.fork; f != nil {
+		return f.explainError(r.withMerge(ctx, f.parent, f.plan, func(m *merge) error {
+			if _, err := m.writeResult(ctx); err != nil {
+				return err
+			}
+			return os.Rename(m.resultPath(), file)
+		}))
+	}
+	src, err := openBackup(ctx, r.Store, base.Manifest, r.Identities)
+	if err != nil {
+		return err
+	}
+	defer src.Close()
+	if err := writeFileAtomic(file, src); err != nil {
+		return fmt.Errorf("read %s: %w", base.DataKey(), err)
+	}
+	return nil
 }
 
 // openResult returns a reader for the snapshot of the target, and completes its description.
 func (m *merge) openResult(ctx context.Context, fetched *FetchResult) (*SnapshotReader, error) {
 	if m.baseIsTarget && !m.hasAuth {
-		return openBackup(ctx, m.reader.Store, m.base, m.reader.Identities)
+		return openBackup(ctx, m.reader.Store, m.base.Manifest, m.reader.Identities)
 	}
 	merged, err := m.writeResult(ctx)
 	if err != nil {
@@ -118,19 +122,13 @@ func newSnapshotReader(src io.ReadCloser, m backupformat.Manifest, ids stream.Id
 	return &SnapshotReader{reader, src}, nil
 }
 
-// openMerged is Open for a backup with a plan, or with the backupformat.Point of an earlier Job.
-func (s Selector) openMerged(ctx context.Context, st Store, ids stream.Identities) (src *SnapshotReader, _ FetchResult, err error) {
-	start, verifiedSHA256 := time.Now(), s.SHA256
-	s.SHA256 = "" // It is the checksum of the result, and not of the base.
-	base, err := s.findManifest(ctx, st)
-	if err == nil && s.Revision != 0 {
-		s.plan, err = s.repeatPlan(ctx, st, base)
-	}
-	if err != nil {
-		return nil, FetchResult{}, err
-	}
+// openMerged is open for a backup with a plan.
+func (r Reader) openMerged(ctx context.Context, s selected) (src *SnapshotReader, _ FetchResult, err error) {
+	start, base := time.Now(), s.base.storedBackup()
+	base.Timeline = s.base.Timeline
 	fetched := FetchResult{Manifest: &base, Key: base.DataKey(), Plain: base.Plain, Point: s.plan.point()}
-	err = s.withMerge(ctx, SegmentReader{st, s.Trust, ids}, base, s.plan, func(m *merge) (err error) {
+	s.plan.target.KeepHistory = s.KeepHistory
+	err = r.withMerge(ctx, s.base, s.plan, func(m *merge) (err error) {
 		src, err = m.openResult(ctx, &fetched)
 		return err
 	})
@@ -138,11 +136,11 @@ func (s Selector) openMerged(ctx context.Context, st Store, ids stream.Identitie
 	case errors.Is(err, archive.ErrBaseCompacted):
 		return nil, FetchResult{}, fmt.Errorf("%w. To start from the backup before it, %s", err, excludeAdvice([]string{path.Base(base.Name)}))
 	case err != nil:
-		return nil, FetchResult{}, addSegmentAdvice(err, base, s.plan.segments, !s.plan.target.AtLeastBase)
-	case verifiedSHA256 != "" && verifiedSHA256 != fetched.Plain.SHA256:
+		return nil, FetchResult{}, addSegmentAdvice(err, s.base.Manifest, s.plan.segments, !s.plan.target.AtLeastBase)
+	case s.SHA256 != "" && s.SHA256 != fetched.Plain.SHA256: // It is the checksum of the result, and not of the base.
 		_ = src.Close()
 		return nil, FetchResult{}, backupformat.NotTrusted.Errorf("%s or its archive has changed since it was verified: the result has SHA-256 %s, and had %s. "+
-			"Find out who can write to the store, and start again", st.URL(base.Name), fetched.Plain.SHA256, verifiedSHA256)
+			"Find out who can write to the store, and start again", r.Store.URL(base.Name), fetched.Plain.SHA256, s.SHA256)
 	}
 	fetched.MergeDuration = time.Since(start)
 	return src, fetched, nil

@@ -32,74 +32,76 @@ func (p mergePlan) point() *backupformat.Point {
 	return point
 }
 
-func (s Selector) hasTarget() bool { return s.Revision != 0 || !s.NotAfter.IsZero() }
-
-// planMerge finds the selector's target in the archive of a backup. It reads at most two segments, and decrypts none.
-func (s Selector) planMerge(ctx context.Context, st Store, found inventory, base backupformat.Manifest) (plan mergePlan, err error) {
-	if !s.hasTarget() || s.NewCluster == s.Cluster { // The target of a recovery may be left from an earlier one.
-		if err := found.checkNoTimelineWithoutBase(base); err != nil {
+// planMerge finds the selected moment in the archive of a backup. It reads at most two segments, and decrypts none.
+func (r Reader) planMerge(ctx context.Context, s backupformat.Selection, found view, base candidate) (plan mergePlan, err error) {
+	if !s.HasMoment() || s.NewCluster+"/" == s.Dir() { // The moment of a recovery may be left from an earlier one.
+		if err := r.checkNoTimelineWithoutBase(ctx, found, base); err != nil {
 			return mergePlan{}, err
 		}
 	}
-	connected, beyondGap := found.segments.Continue(base, s.Exclude)
-	reader, period := SegmentReader{Store: st, Trust: s.Trust}, archive.PeriodOf(base, connected)
+	connected, beyondGap := found.segments.Continue(base.Manifest, s.Exclude)
+	period := archive.PeriodOf(base.Manifest, connected)
 	switch {
 	case s.Revision > period.LastRevision:
-		return mergePlan{}, s.newNotArchivedError(found.periods(s.Exclude))
+		return mergePlan{}, newNotArchivedError(s, found.periods())
 	case s.Revision != 0:
-		plan, err = planToRevision(ctx, reader, base, connected, s.Revision)
-	case !s.hasTarget() && len(beyondGap) > 0:
+		plan, err = r.planToRevision(ctx, base, connected, s.Revision)
+	case !s.HasMoment() && len(beyondGap) > 0:
 		return mergePlan{}, backupformat.NotArchived.Errorf("the archive lacks the revisions %d to %d, and no backup follows that gap. %s",
 			period.LastRevision+1, beyondGap[0].After, describeExclusion(period, beyondGap[0]))
-	case !s.hasTarget():
+	case !s.HasMoment():
 		plan = planToEnd(connected)
-	case !s.NotAfter.After(connected.End()):
-		plan, err = planToTime(ctx, reader, base, connected, s.NotAfter)
-	case s.NotAfter.After(period.From) && found.segments.End().After(base.CreatedAt):
-		return mergePlan{}, s.newNotArchivedError(found.periods(s.Exclude))
+	case !s.At.After(connected.End()):
+		plan, err = r.planToTime(ctx, base.Manifest, connected, s.At)
+	case base.fork != nil || s.At.After(period.From) && found.segments.End().After(base.CreatedAt):
+		return mergePlan{}, newNotArchivedError(s, found.periods())
 	}
-	return plan, addSegmentAdvice(err, base, connected, s.hasTarget())
+	return plan, addSegmentAdvice(err, base.Manifest, connected, s.HasMoment())
 }
 
 func planToEnd(connected archive.Index) mergePlan {
 	return mergePlan{connected, archive.Target{Revision: connected.LastRevision(), Time: connected.End(), AtLeastBase: true}}
 }
 
-func planToRevision(ctx context.Context, reader SegmentReader, base backupformat.Manifest, connected archive.Index, revision int64) (mergePlan, error) {
-	if revision == base.Revision {
+func (r Reader) planToRevision(ctx context.Context, base candidate, connected archive.Index, revision int64) (mergePlan, error) {
+	if revision == base.Revision && base.fork == nil {
 		return mergePlan{target: archive.Target{Revision: revision, Time: base.CreatedAt}}, nil
 	}
 	last := slices.IndexFunc(connected, func(n backupformat.SegmentName) bool { return n.Last >= revision })
-	at, err := reader.findTime(ctx, connected[last], revision)
+	at, err := r.findTime(ctx, connected[last], revision)
 	return mergePlan{connected[:last+1], archive.Target{Revision: revision, Time: at}}, err
 }
 
-func planToTime(ctx context.Context, reader SegmentReader, base backupformat.Manifest, connected archive.Index, at time.Time) (mergePlan, error) {
+func (r Reader) planToTime(ctx context.Context, base backupformat.Manifest, connected archive.Index, at time.Time) (mergePlan, error) {
 	start := records.Mark{Revision: base.Revision, UnixMilli: min(at.UnixMilli(), archive.PeriodOf(base, nil).From.UnixMilli())}
-	mark, err := reader.findMarkInRun(ctx, connected, start, at)
+	mark, err := r.findMarkInRun(ctx, connected, start, at)
 	return mergePlan{connected[:findFirstReaching(connected, at)+1], archive.Target{Revision: mark.Revision, Time: time.UnixMilli(mark.UnixMilli)}}, err
 }
 
-// repeatPlan returns the plan of an earlier Job, from the backupformat.Point in the selector.
-func (s Selector) repeatPlan(ctx context.Context, st Store, base backupformat.Manifest) (mergePlan, error) {
-	plan := mergePlan{target: archive.Target{Revision: s.Revision, Time: s.NotAfter}}
-	if s.LastSegment == "" {
-		return plan, nil
+// repeatPlan returns the base and the plan with which an earlier Job has reached a point from a backup.
+func (r Reader) repeatPlan(ctx context.Context, base candidate, point backupformat.Point) (candidate, mergePlan, error) {
+	plan := mergePlan{target: archive.Target{Revision: point.Revision, Time: point.Time}}
+	if point.LastSegment == "" {
+		return base, plan, nil
 	}
-	index, err := listArchive(ctx, st, base.Cluster)
-	connected, _ := index.Continue(base, nil)
-	last := slices.IndexFunc(connected, func(n backupformat.SegmentName) bool { return n.Base() == s.LastSegment })
+	index, err := ListSegments(ctx, r.Store, backupformat.ArchiveDir(base.Cluster.Namespace, base.Cluster.Name))
+	isLast := func(n backupformat.SegmentName) bool { return n.Base() == point.LastSegment }
+	if i := slices.IndexFunc(index, isLast); err == nil && i >= 0 && index[i].Timeline != base.Timeline.ID {
+		base, err = r.findFork(ctx, view{backups: candidates{base}, segments: index}, index[i].Timeline)
+	}
+	connected, _ := index.Continue(base.Manifest, nil)
+	last := slices.IndexFunc(connected, isLast)
 	if err == nil && last < 0 {
-		err = backupformat.NotArchived.Errorf("segments up to revision %d were deleted since it was selected. Bring them back, or start again", s.Revision)
+		err = backupformat.NotArchived.Errorf("segments up to revision %d were deleted since it was selected. Bring them back, or start again", point.Revision)
 	}
 	plan.segments = connected[:last+1]
-	return plan, err
+	return base, plan, err
 }
 
 // addSegmentAdvice adds the last moment before an unusable segment to its error. It returns other errors unchanged.
 func addSegmentAdvice(err error, base backupformat.Manifest, segments archive.Index, hasTarget bool) error {
 	unusable, ok := errors.AsType[*archive.SegmentError](err)
-	if !ok {
+	if !ok || unusable.Name.Timeline != base.Timeline.ID {
 		return err
 	}
 	period := archive.PeriodOf(base, segments[:max(0, slices.Index(segments, unusable.Name))])
@@ -118,9 +120,9 @@ func describeMoment(at time.Time, revision int64) string {
 	return fmt.Sprintf("%s (revision %d)", backupformat.FormatMoment(at), revision)
 }
 
-// newNotArchivedError names the ends of the periods that are nearest to the selector's target.
-func (s Selector) newNotArchivedError(periods []backupformat.Period) error {
-	target, name := records.Mark{Revision: s.Revision, UnixMilli: s.NotAfter.UnixMilli()}, backupformat.FormatMoment(s.NotAfter)
+// newNotArchivedError names the ends of the periods that are nearest to the selected moment.
+func newNotArchivedError(s backupformat.Selection, periods []backupformat.Period) error {
+	target, name := records.Mark{Revision: s.Revision, UnixMilli: s.At.UnixMilli()}, backupformat.FormatMoment(s.At)
 	compare := func(a, b records.Mark) int { return cmp.Compare(a.UnixMilli, b.UnixMilli) }
 	if s.Revision != 0 {
 		name, compare = fmt.Sprint("revision ", s.Revision), func(a, b records.Mark) int { return cmp.Compare(a.Revision, b.Revision) }

@@ -12,8 +12,6 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/store"
-	"github.com/quorate/quorate/internal/backup/stream"
 )
 
 // ErrStoreEmpty means that the store has answered, and has no manifest, data or segment of the cluster.
@@ -22,27 +20,31 @@ var ErrStoreEmpty = errors.New("has no backup of the cluster")
 // maxUnusable limits the search for a backup that works, and the length of the message that reports it.
 const maxUnusable = 8
 
-// withSelected calls use with a selector that has a name or a key. If the newest backup is unusable, it never takes an
-// older one: the error names the one that would work.
-func withSelected(ctx context.Context, st Store, s Selector, ids stream.Identities, use func(Selector) (FetchResult, error)) (FetchResult, error) {
-	if s.Name != "" || s.Key != "" {
-		return use(s)
-	}
-	newest, found, err := s.selectNewest(ctx, st)
+// selected is a Selection, and the state that it stands for. base is zero for a file.
+type selected struct {
+	backupformat.Selection
+	base candidate
+	plan mergePlan
+	// found is zero for a backup that is named.
+	found view
+}
+
+// withSelected calls use with the selected state. If the newest backup is unusable, it never takes an older one: the error
+// names the one that would work.
+func (r Reader) withSelected(ctx context.Context, selection backupformat.Selection, use func(selected) (FetchResult, error)) (fetched FetchResult, _ error) {
+	s, err := r.resolve(ctx, selection)
 	if err != nil {
-		return FetchResult{}, err
+		return fetched, err
 	}
-	if err = newest.problem; err == nil {
-		named := Selector{Name: newest.Name, Exclude: s.Exclude, Trust: s.Trust, MergeOptions: s.MergeOptions}
-		if named.plan, err = s.planMerge(ctx, st, found, newest.Manifest); err != nil {
-			return FetchResult{}, err
-		}
-		var fetched FetchResult
-		if fetched, err = use(named); !isUnusableBase(err) {
+	if err = s.base.problem; err == nil {
+		if fetched, err = use(s); s.IsNamed() || !isUnusableBase(err) {
 			return fetched, err
 		}
 	}
-	return FetchResult{}, fmt.Errorf("%w. %s", err, s.describeFallback(ctx, st, ids, found, newest))
+	if ReasonOf(err).IsOutage() {
+		return FetchResult{}, err
+	}
+	return FetchResult{}, fmt.Errorf("%w. %s", err, r.describeFallback(ctx, s))
 }
 
 // isUnusableBase reports whether an older backup may work where this error occurred.
@@ -52,44 +54,69 @@ func isUnusableBase(err error) bool {
 	return ReasonOf(err).IsUnusableBackup() && !isSegment && !isVerification
 }
 
-// selectNewest returns the backup that a selector without a name selects, which may have a problem.
-func (s Selector) selectNewest(ctx context.Context, st Store) (candidate, inventory, error) {
-	found, err := s.listCandidates(ctx, st)
-	if err != nil {
-		return candidate{}, found, err
+// resolve returns the state that a selection stands for. If that is the newest, its base may have a problem.
+func (r Reader) resolve(ctx context.Context, selection backupformat.Selection) (s selected, err error) {
+	if s.Selection = selection; s.AllowUnprotected {
+		r.Trust = Trust{}
 	}
-	newest, err := s.filterByTarget(found.backups).selectNewest()
-	if s.hasTarget() && !newest.archivedUntil.IsZero() && ReasonOf(newest.problem) == backupformat.NotTrusted {
-		newest.problem = fmt.Errorf("%w. %s", newest.problem, archiveConsentAdvice)
+	switch {
+	case s.File != "" && (r.Trust.Encrypted || len(r.Trust.SignedBy) > 0):
+		return s, backupformat.NotTrusted.Errorf(
+			"%s is a plain file, and its EtcdBackupStore requires encryption or a signature. %s", r.Store.URL(s.File), consentAdvice)
+	case s.File != "":
+		return s, nil
+	case s.Name != "" && s.Point == nil:
+		s.base.Manifest, err = r.findManifest(ctx, s.Name, s.SHA256)
+		return s, err
+	case s.Name != "":
+		if s.base.Manifest, err = r.findManifest(ctx, s.Name, ""); err == nil {
+			s.base, s.plan, err = r.repeatPlan(ctx, s.base, *s.Point)
+		}
+		return s, err
 	}
-	return newest, found, err
+	if s.found, err = r.listCandidates(ctx, selection); err != nil {
+		return s, err
+	}
+	if s.base, err = filterByMoment(selection, s.found.backups).selectNewest(); err == nil && s.base.problem == nil {
+		s.plan, err = r.planMerge(ctx, selection, s.found, s.base)
+	} else if s.HasMoment() && !s.base.archivedUntil.IsZero() && ReasonOf(s.base.problem) == backupformat.NotTrusted {
+		s.base.problem = fmt.Errorf("%w. %s", s.base.problem, archiveConsentAdvice)
+	}
+	return s, err
 }
 
-// filterByTarget returns the backups that are not after the selector's time or revision.
-func (s Selector) filterByTarget(backups candidates) candidates {
-	return slices.DeleteFunc(slices.Clone(backups), func(c candidate) bool { return s.endsBefore(c.Manifest) })
+// filterByMoment returns the backups that are not after the selected time or revision.
+func filterByMoment(s backupformat.Selection, backups candidates) candidates {
+	return slices.DeleteFunc(slices.Clone(backups), func(c candidate) bool { return endsBefore(s, c.Manifest) })
 }
 
-func (s Selector) endsBefore(m backupformat.Manifest) bool {
-	return !s.NotAfter.IsZero() && m.CreatedAt.After(s.NotAfter) || s.Revision != 0 && m.Revision > s.Revision
+func endsBefore(s backupformat.Selection, m backupformat.Manifest) bool {
+	return !s.At.IsZero() && m.CreatedAt.After(s.At) || s.Revision != 0 && m.Revision > s.Revision
 }
 
 // describeFallback reads older backups until one is intact, and explains how to select that one.
-func (s Selector) describeFallback(ctx context.Context, st Store, ids stream.Identities, found inventory, unusable candidate) string {
-	backups := s.filterByTarget(found.backups)
-	for exclude := []string{path.Base(unusable.Name)}; len(exclude) <= maxUnusable; {
-		remaining := backups.without(exclude)
-		if len(remaining) == 0 {
+func (r Reader) describeFallback(ctx context.Context, s selected) string {
+	for exclude := []string{path.Base(s.base.Name)}; len(exclude) <= maxUnusable; {
+		found := s.found
+		found.backups = slices.DeleteFunc(found.backups.without(exclude), func(c candidate) bool { return c.fork != nil })
+		err := r.addForks(ctx, s.Selection, &found)
+		remaining := filterByMoment(s.Selection, found.backups)
+		if err == nil && len(remaining) == 0 {
 			return "No other backup can be restored"
 		}
-		next, err := remaining.selectNewest()
+		var next candidate
+		if err == nil {
+			next, err = remaining.selectNewest()
+		}
 		if err == nil && next.problem == nil {
-			if _, err = Read(ctx, st, Selector{Name: next.Name, Trust: s.Trust}, ids); err == nil {
+			if _, err = r.readToEnd(ctx, selected{base: candidate{Manifest: next.storedBackup()}}); err == nil {
 				outcome := "and lose all later writes"
-				if connected, _ := found.segments.Continue(next.Manifest, s.Exclude); len(connected) > 0 {
+				connected, _ := found.segments.Continue(next.Manifest, s.Exclude)
+				if len(connected) > 0 {
 					outcome = "with its archive, which reaches " + describeMoment(connected.End(), connected.LastRevision())
 				}
-				return fmt.Sprintf("The newest backup that works is %s. To restore it %s, %s", next.describe(), outcome, excludeAdvice(exclude))
+				return fmt.Sprintf("The newest backup that works is %s. To restore it %s, %s%s", next.describe(), outcome, excludeAdvice(exclude),
+					describeUndone(s.base.Timeline, next.TimelineID(), archive.PeriodOf(next.Manifest, connected)))
 			}
 		}
 		if err != nil && !ReasonOf(err).IsUnusableBackup() {
@@ -104,43 +131,48 @@ func excludeAdvice(entries []string) string {
 	return `add exclude: ["` + strings.Join(entries, `", "`) + `"] to spec.bootstrap.restore, or to the EtcdRestore`
 }
 
-// maxClockSkew is how far the time of a selector may be ahead of the Job's clock.
+// maxClockSkew is how far a selected time may be ahead of the Job's clock.
 const maxClockSkew = time.Minute
 
-// listCandidates returns the inventory of the selected cluster, if the selector allows at least one of its backups.
-func (s Selector) listCandidates(ctx context.Context, st Store) (inventory, error) {
-	found, err := s.readInventory(ctx, st, s.Cluster)
-	if err != nil {
+// listCandidates returns the view of the selected cluster, if the selection allows at least one of its backups.
+func (r Reader) listCandidates(ctx context.Context, s backupformat.Selection) (view, error) {
+	found, err := r.readView(ctx, s.Dir(), s.Exclude)
+	if err == nil {
+		err = r.addForks(ctx, s, &found)
+	}
+	allowed, own := filterByMoment(s, found.backups), found
+	if err == nil && s.NewCluster != "" && s.NewCluster+"/" != s.Dir() {
+		own, err = r.readView(ctx, s.NewCluster+"/", s.Exclude)
+		if newest, _ := own.backups.selectNewest(); isStoreError(newest.problem) { // It may be the cluster's newest data.
+			err = fmt.Errorf("%w. To give up this cluster's own backup, %s", newest.problem, excludeAdvice([]string{path.Base(newest.Name)}))
+		}
+	}
+	if err == nil && s.NewCluster != "" {
+		err = checkNotBypassed(own.backups, allowed)
+	}
+	if err != nil || len(allowed) > 0 && time.Until(s.At) < maxClockSkew {
 		return found, err
 	}
-	allowed, own := s.filterByTarget(found.backups), found
-	if s.NewCluster.Name != "" {
-		if s.NewCluster != s.Cluster {
-			if own, err = s.readInventory(ctx, st, s.NewCluster); err != nil {
-				return found, err
-			}
-		}
-		if err := checkNotBypassed(own.backups, allowed); err != nil {
-			return found, err
-		}
-	}
-	switch url := st.URL(directoryOf(s.Cluster)); {
-	case len(allowed) > 0 && time.Until(s.NotAfter) < maxClockSkew:
-		return found, nil
+	return found, r.explainNoCandidate(ctx, s, found, own)
+}
+
+// explainNoCandidate returns the error for a selection that allows no backup. own is the view of the cluster that is bootstrapped.
+func (r Reader) explainNoCandidate(ctx context.Context, s backupformat.Selection, found, own view) error {
+	switch url := r.Store.URL(s.Dir()); {
 	case len(found.backups) > 0 && len(found.segments) == 0:
-		return found, backupformat.NoBackup.Errorf("%w", s.newNotArchivedError(found.periods(s.Exclude)))
+		return backupformat.NoBackup.Errorf("%w", newNotArchivedError(s, found.periods()))
 	case len(found.backups) > 0:
-		return found, s.newNotArchivedError(found.periods(s.Exclude))
+		return newNotArchivedError(s, found.periods())
 	case found.manifests > 0:
-		return found, backupformat.NoBackup.Errorf("exclude allows none of the %d backups in %s", found.manifests, url)
+		return backupformat.NoBackup.Errorf("exclude allows none of the %d backups in %s", found.manifests, url)
 	case found.hasData || own.manifests > 0:
-		return found, backupformat.NoBackup.Errorf("%s has no manifest, although the store has data of the cluster. "+
+		return backupformat.NoBackup.Errorf("%s has no manifest, although the store has data of the cluster. "+
 			"Check clusterNamespace and clusterName, bring the manifests back, or move that data away", url)
 	}
-	if err := cmp.Or(found.checkNoTimelineWithoutBase(backupformat.Manifest{}), own.checkNoTimelineWithoutBase(backupformat.Manifest{})); err != nil {
-		return found, err
+	if err := cmp.Or(r.checkNoTimelineWithoutBase(ctx, found, candidate{}), r.checkNoTimelineWithoutBase(ctx, own, candidate{})); err != nil {
+		return err
 	}
-	return found, confirmEmpty(ctx, st, directoryOf(s.Cluster))
+	return confirmEmpty(ctx, r.Store, s.Dir())
 }
 
 // confirmEmpty returns ErrStoreEmpty if the store also denies having an object that never exists. An empty listing is
@@ -165,45 +197,4 @@ func checkNotBypassed(own, allowed candidates) error {
 	}
 	return backupformat.CompetingTimelines.Errorf("at, revision, clusterName or clusterNamespace bypasses this cluster's own backup %s. "+
 		"To continue from that backup, remove these fields. To give it up, %s", bypassed[0].describe(), excludeAdvice(bypassed.timelines()))
-}
-
-// directoryOf returns the prefix of the names of a cluster's backups; see backupformat.OwnedName.
-func directoryOf(c backupformat.Cluster) string {
-	if c.Namespace == "" {
-		return ""
-	}
-	return path.Join(c.Namespace, c.Name) + "/"
-}
-
-// readDirectory reads all manifests of a cluster. hasData reports whether its directory has the data of any backup.
-func (t Trust) readDirectory(ctx context.Context, st Store, cluster backupformat.Cluster) (found candidates, hasData bool, _ error) {
-	var manifests []store.Object
-	err := st.List(ctx, directoryOf(cluster), func(o store.Object) bool {
-		kind := backupformat.ParseObject(o.Key).Kind
-		if hasData = hasData || kind == backupformat.KindData; kind == backupformat.KindManifest {
-			manifests = append(manifests, o)
-		}
-		return true
-	})
-	if err != nil {
-		return nil, false, err
-	}
-	for _, o := range manifests {
-		c, name := candidate{storedAt: o.ModTime}, backupformat.ParseObject(o.Key).Name
-		if o.Size > backupformat.MaxManifestSize {
-			c.problem = backupformat.BrokenManifest.Errorf("%s is too large for a manifest", st.URL(o.Key))
-		} else {
-			c.Manifest, c.problem = ReadManifest(ctx, st, name)
-		}
-		switch reason := ReasonOf(c.problem); {
-		case c.problem == nil:
-			c.problem = t.checkTrusted(st, c.Manifest)
-		case reason != backupformat.BrokenManifest && reason != backupformat.UnknownFormat && reason != backupformat.NoBackup:
-			return nil, false, c.problem
-		}
-		c.Name, c.Timeline.ID = name, c.TimelineID()
-		found = append(found, c)
-	}
-	slices.SortStableFunc(found, func(a, b candidate) int { return b.CreatedAt.Compare(a.CreatedAt) })
-	return found, hasData, nil
 }

@@ -31,7 +31,7 @@ var firstTimeline = timeline.Origin{}.Begin(0xa1, 0)
 type history struct {
 	t          *testing.T
 	st         *store.Store
-	selector   Selector
+	selector   testSelection
 	signer     ed25519.PrivateKey
 	recipients stream.Recipients
 	ids        stream.Identities
@@ -40,12 +40,12 @@ type history struct {
 func newHistory(t *testing.T) *history {
 	h := &history{t: t, st: newStore(t), selector: demoSelector, signer: backupformat.JobKey("genuine")}
 	h.recipients, h.ids = newAgeKeyPair(t)
-	h.selector.NewCluster, h.selector.SignedBy = h.selector.Cluster, []ed25519.PublicKey{h.signer.Public().(ed25519.PublicKey)}
+	h.selector.NewCluster, h.selector.SignedBy = "prod/demo", []ed25519.PublicKey{h.signer.Public().(ed25519.PublicKey)}
 	return h
 }
 
 func (h *history) save(hour int, record timeline.Record) backupformat.Manifest {
-	o := newSaveOptions(fmt.Sprintf("prod/%s/h%d", h.selector.Cluster.Name, hour))
+	o := newSaveOptions(fmt.Sprintf("prod/%s/h%d", h.selector.Cluster, hour))
 	o.Cluster.UID, o.Identities, o.Stream.Recipients = o.Name, h.ids, h.recipients
 	m := mustSave(h.t, newThreeMemberCluster(), h.st, o).Manifest
 	m.CreatedAt, m.Timeline, m.Cluster.ID = atHour(hour), record, record.ID.String()
@@ -70,7 +70,7 @@ func (h *history) send(exclude ...string) (string, error) {
 	s := h.selector
 	s.Exclude = exclude
 	guarded := &faultyStore{Store: h.st, beforeWrite: func(call, key string) error { h.t.Errorf("unexpected %s of %s", call, key); return nil }}
-	fetched, err := Send(h.t.Context(), guarded, s, h.ids, []Target{&fakeVolume{}})
+	fetched, err := s.reader(guarded, h.ids).Send(h.t.Context(), s.Selection, []Target{&fakeVolume{}})
 	if err != nil {
 		return "", err
 	}
@@ -138,15 +138,15 @@ func TestChoiceLeftInManifest(t *testing.T) {
 	h.save(1, firstTimeline)
 	h.save(2, firstTimeline)
 	h.wantRestored("h1", "h2")
-	h.selector.NotAfter = atHour(1)
+	h.selector.At = atHour(1)
 	h.wantRestored("h1")
 
 	h.save(4, forkAt(3, 0xa2, firstTimeline))
 	h.wantChoices(backupformat.CompetingTimelines, "h1")
-	h.selector.NotAfter = time.Time{}
+	h.selector.At = time.Time{}
 	h.wantRestored("h4", "h2")
 
-	h.selector.Cluster.Name = "other"
+	h.selector.Cluster = "other"
 	h.wantChoices(backupformat.NoBackup)
 	h.save(5, timeline.Origin{}.Begin(0xb1, 0))
 	h.wantChoices(backupformat.CompetingTimelines, "h5")
@@ -195,7 +195,7 @@ func TestStoreEmpty(t *testing.T) {
 		t.Errorf("the objects of others count: %v", err)
 	}
 	m := h.save(1, firstTimeline)
-	h.selector.NotAfter = atHour(0)
+	h.selector.At = atHour(0)
 	h.wantChoices(backupformat.NoBackup)
 	must(t, h.st.Delete(t.Context(), backupformat.ManifestName(m.Name)))
 	h.wantChoices(backupformat.NoBackup)

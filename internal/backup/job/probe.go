@@ -9,9 +9,12 @@ import (
 	"github.com/quorate/quorate/internal/backup/store"
 )
 
-// Probe writes a small object into a directory of the store, reads it back and deletes it. A store may forbid deletions on
-// purpose, so that refusal is returned as a note, and not as an error.
-func Probe(ctx context.Context, st Store, directory string) (note string, _ error) {
+// Probe lists the store. Unless directory is empty, it also writes a small object there, reads it back and deletes it. A store
+// may forbid deletions on purpose, so that refusal is returned as a warning, and not as an error.
+func Probe(ctx context.Context, st Store, directory string) (warning string, _ error) {
+	if err := st.Check(ctx); err != nil || directory == "" {
+		return "", err
+	}
 	content := rand.Text()
 	key := path.Join(directory, "probe-"+content) // A locked object could not be overwritten.
 	if err := st.PutBytes(ctx, key, false, []byte(content)); err != nil {

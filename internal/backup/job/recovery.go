@@ -10,30 +10,27 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/stream"
 )
-
-// RecoveryOptions describes a recovery that is checked, and not performed.
-type RecoveryOptions struct {
-	Selector   Selector
-	Identities stream.Identities
-	// OfflineIdentities is true if the private keys are supplied only for a real recovery.
-	OfflineIdentities bool
-	// Newest is the newest backup of the running cluster in the store, or nil if none is known.
-	Newest *backupformat.Manifest
-}
 
 // recoveryRefusals are the reasons that come from the contents of a store, and not from the access to it.
 var recoveryRefusals = []backupformat.Reason{backupformat.NotTrusted, backupformat.CompetingTimelines, backupformat.UnknownFormat, backupformat.NotArchived}
 
-// CheckRecovery selects a backup as Send does, and decrypts its header. It does not read the data, which the backup's own Job
-// has verified, and reads only a sample of the archive. An error means that the store could not be read.
-func CheckRecovery(ctx context.Context, st Store, o RecoveryOptions) (backupformat.Recovery, error) {
-	m, plan, err := o.selectAndOpen(ctx, st)
+// CheckRecovery selects a state as Send does, and decrypts the header of its backup. It does not read the data, which the backup's
+// own Job has verified, and reads only a sample of the archive. newest is the newest backup of the running cluster in the store, or
+// nil. An error means that the store could not be read.
+func (r Reader) CheckRecovery(ctx context.Context, selection backupformat.Selection, newest *backupformat.Manifest) (backupformat.Recovery, error) {
+	s, err := r.resolve(ctx, selection)
+	switch {
+	case err != nil:
+	case s.base.problem != nil:
+		err = fmt.Errorf("%w. To skip it, %s", s.base.problem, excludeAdvice([]string{path.Base(s.base.Name)}))
+	default:
+		err = r.checkSample(ctx, s)
+	}
 	switch reason := ReasonOf(err); {
 	case err == nil:
-		return backupformat.Recovery{Backup: m.Name, Problem: o.compareWithNewest(m), Point: plan.point()}, nil
-	case errors.Is(err, ErrStoreEmpty) && o.Newest == nil:
+		return backupformat.Recovery{Backup: s.base.Name, Problem: compareWithNewest(selection, s.base, newest), Point: s.plan.point()}, nil
+	case errors.Is(err, ErrStoreEmpty) && newest == nil:
 		return backupformat.Recovery{}, nil
 	case reason.IsUnusableBackup() || slices.Contains(recoveryRefusals, reason):
 		return backupformat.Recovery{Problem: err.Error()}, nil
@@ -41,39 +38,27 @@ func CheckRecovery(ctx context.Context, st Store, o RecoveryOptions) (backupform
 	return backupformat.Recovery{}, err
 }
 
-func (o RecoveryOptions) selectAndOpen(ctx context.Context, st Store) (m backupformat.Manifest, plan mergePlan, err error) {
-	s := o.Selector
-	if s.Name == "" {
-		newest, found, err := s.selectNewest(ctx, st)
-		if err != nil {
-			return m, plan, err
-		}
-		if newest.problem != nil {
-			return m, plan, fmt.Errorf("%w. To skip it, %s", newest.problem, excludeAdvice([]string{path.Base(newest.Name)}))
-		}
-		if plan, err = s.planMerge(ctx, st, found, newest.Manifest); err != nil {
-			return m, plan, err
-		}
-		s.Name = newest.Name
-	}
-	if m, err = o.checkBackup(ctx, st, Selector{Name: s.Name, Trust: s.Trust}); err == nil {
-		err = addSegmentAdvice(o.checkSegments(ctx, st, m, plan.segments), m, plan.segments, s.hasTarget())
-	}
-	return m, plan, err
-}
-
 // sampledSegments is the number of segments that are checked at each end of a merge. A change of keys shows in one of the two.
 const sampledSegments = 2
 
-func (o RecoveryOptions) checkSegments(ctx context.Context, st Store, base backupformat.Manifest, segments archive.Index) error {
-	reader := SegmentReader{st, o.Selector.Trust, o.Identities}
+func (r Reader) checkSample(ctx context.Context, s selected) error {
+	src, err := openBackup(ctx, r.Store, s.base.storedBackup(), r.Identities)
+	if err == nil {
+		_ = src.Close()
+	} else if !r.OfflineIdentities || ReasonOf(err) != backupformat.WrongKey {
+		return err
+	}
+	return addSegmentAdvice(r.checkSegments(ctx, s.base.Manifest, s.plan.segments), s.base.Manifest, s.plan.segments, s.HasMoment())
+}
+
+func (r Reader) checkSegments(ctx context.Context, base backupformat.Manifest, segments archive.Index) error {
 	for i, name := range segments {
 		if i >= sampledSegments && i < len(segments)-sampledSegments {
 			continue
 		}
-		stored, err := reader.readStored(ctx, name, archive.MaxStoredBytes)
-		if err == nil && !o.OfflineIdentities {
-			if _, err := stored.Decode(o.Identities); err != nil {
+		stored, err := r.readStored(ctx, name, archive.MaxStoredBytes)
+		if err == nil && !r.OfflineIdentities {
+			if _, err := stored.Decode(r.Identities); err != nil {
 				return &archive.SegmentError{Name: name, Err: err}
 			}
 		}
@@ -84,30 +69,17 @@ func (o RecoveryOptions) checkSegments(ctx context.Context, st Store, base backu
 	return nil
 }
 
-func (o RecoveryOptions) checkBackup(ctx context.Context, st Store, s Selector) (backupformat.Manifest, error) {
-	if o.OfflineIdentities {
-		return Find(ctx, st, s.Name, s.Trust)
-	}
-	src, fetched, err := Open(ctx, st, s, o.Identities)
-	if err != nil {
-		return backupformat.Manifest{}, err
-	}
-	_ = src.Close()
-	return *fetched.Manifest, nil
-}
-
 // compareWithNewest explains why another backup than the running cluster's newest was selected, or returns "". A later backup of
 // the same timeline is no problem: it was completed during the check.
-func (o RecoveryOptions) compareWithNewest(selected backupformat.Manifest) string {
-	newest, s := o.Newest, o.Selector
+func compareWithNewest(s backupformat.Selection, selected candidate, newest *backupformat.Manifest) string {
 	if newest == nil || selected.TimelineID() == newest.TimelineID() && !selected.CreatedAt.Before(newest.CreatedAt) {
 		return ""
 	}
-	problem := fmt.Sprintf("it selects %s instead of %s", candidate{Manifest: selected}.describe(), path.Base(newest.Name))
+	problem := fmt.Sprintf("it selects %s instead of %s", selected.describe(), path.Base(newest.Name))
 	switch {
-	case s.endsBefore(*newest) && s.Revision != 0:
+	case endsBefore(s, *newest) && s.Revision != 0:
 		return problem + ". Remove revision from spec.bootstrap.restore"
-	case s.endsBefore(*newest):
+	case endsBefore(s, *newest):
 		return problem + ". Remove at from spec.bootstrap.restore"
 	case len(candidates{{Manifest: *newest}}.without(s.Exclude)) == 0:
 		return problem + ". Remove the latter, or its timeline, from exclude"

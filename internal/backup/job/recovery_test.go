@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/store"
+	"github.com/quorate/quorate/internal/backup/stream"
 	"github.com/quorate/quorate/internal/lib/timeline"
 )
 
@@ -19,9 +19,9 @@ func TestCheckRecovery(t *testing.T) {
 		want   string
 	}{
 		"nothing is wrong":             {func(*history) {}, ""},
-		"a forgotten at":               {func(h *history) { h.selector.NotAfter = atHour(1) }, "Remove at"},
+		"a forgotten at":               {func(h *history) { h.selector.At = atHour(1) }, "Remove at"},
 		"the newest is excluded":       {func(h *history) { h.selector.Exclude = []string{"h4"} }, "from exclude"},
-		"another name":                 {func(h *history) { h.selector.Cluster.Name = "other" }, "clusterName"},
+		"another name":                 {func(h *history) { h.selector.Cluster = "other" }, "clusterName"},
 		"a key that does not fit":      {func(h *history) { _, h.ids = newAgeKeyPair(h.t) }, "identit"},
 		"a forged backup":              {func(h *history) { h.signer = backupformat.JobKey("forged"); h.save(5, firstTimeline) }, `exclude: ["h5"]`},
 		"an outdated copy of the keys": {func(h *history) { h.selector.SignedBy[0] = make([]byte, 32) }, "apply the latest copy"},
@@ -35,7 +35,7 @@ func TestCheckRecovery(t *testing.T) {
 			h.save(1, firstTimeline)
 			newest := h.save(4, firstTimeline)
 			c.change(h)
-			got, err := CheckRecovery(t.Context(), h.st, RecoveryOptions{Selector: h.selector, Identities: h.ids, Newest: &newest})
+			got, err := h.selector.reader(h.st, h.ids).CheckRecovery(t.Context(), h.selector.Selection, &newest)
 			must(t, err)
 			restored, _ := h.send(h.selector.Exclude...)
 			if _, selected := path.Split(got.Backup); selected != restored || (got.Problem == "") != (restored == "h4") || !strings.Contains(got.Problem, c.want) {
@@ -48,16 +48,18 @@ func TestCheckRecovery(t *testing.T) {
 // TestCheckRecoveryWithoutFault covers the cases in which a recovery would not restore the expected backup now, and nothing is wrong.
 func TestCheckRecoveryWithoutFault(t *testing.T) {
 	h := newHistory(t)
-	check := func(name, want string, o RecoveryOptions) {
-		o.Selector = h.selector
-		if got, err := CheckRecovery(t.Context(), h.st, o); err != nil || got != (backupformat.Recovery{Backup: want}) {
+	reader := h.selector.reader(h.st, stream.Identities{})
+	check := func(name, want string, newest *backupformat.Manifest) {
+		if got, err := reader.CheckRecovery(t.Context(), h.selector.Selection, newest); err != nil || got != (backupformat.Recovery{Backup: want}) {
 			t.Errorf("%s: got %+v, %v", name, got, err)
 		}
 	}
-	check("the first day", "", RecoveryOptions{})
+	check("the first day", "", nil)
 	first := h.save(1, firstTimeline)
-	check("the private key is offline", first.Name, RecoveryOptions{Newest: &first, OfflineIdentities: true})
-	check("a backup during the check", h.save(2, firstTimeline).Name, RecoveryOptions{Newest: &first, Identities: h.ids})
+	reader.OfflineIdentities = true
+	check("the private key is offline", first.Name, &first)
+	reader = h.selector.reader(h.st, h.ids)
+	check("a backup during the check", h.save(2, firstTimeline).Name, &first)
 }
 
 // TestRelatedTimelines verifies which timelines of its own lineage a running cluster is warned about.
@@ -65,8 +67,9 @@ func TestRelatedTimelines(t *testing.T) {
 	h := newHistory(t)
 	revision, child := h.save(1, firstTimeline).Revision, forkAt(2, 0xa2, firstTimeline)
 	h.save(3, child)
-	listing, err := List(t.Context(), h.st, "", time.Time{})
+	inv, err := Reader{Store: h.st}.ReadInventory(t.Context(), "")
 	must(t, err)
+	listing := inv.Listing()
 	began := func(kind string, revision int64) timeline.Record {
 		child.Request.Kind, child.ForkRevision = kind, revision
 		return child

@@ -68,7 +68,7 @@ func TestSaveAndFetch(t *testing.T) {
 			if age := time.Since(got.CreatedAt); age < 0 || age > time.Hour || got.CreatedAt.Location() != time.UTC {
 				t.Errorf("created at %v", got.CreatedAt)
 			}
-			fetched, path, err := fetchToTempFile(t, st, Selector{Name: "prod/demo/b1"}, ids)
+			fetched, path, err := fetchToTempFile(t, st, byName("prod/demo/b1"), ids)
 			must(t, err)
 			assertFileContent(t, path, source.content)
 			if fetched.Plain != got.Plain || fetched.Key != c.objects[0] || fetched.Manifest.Name != got.Name {
@@ -94,7 +94,7 @@ func TestSaveIsRepeatable(t *testing.T) {
 	must(t, st.Delete(t.Context(), "b1.db.zst"))
 	_, err = Save(t.Context(), source, st, newSaveOptions("b1"))
 	assertReason(t, err, backupformat.NotFound)
-	_, _, err = fetchToTempFile(t, st, Selector{Name: "b1"}, stream.Identities{})
+	_, _, err = fetchToTempFile(t, st, byName("b1"), stream.Identities{})
 	assertReason(t, err, backupformat.NoBackup)
 }
 

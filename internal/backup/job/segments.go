@@ -10,7 +10,6 @@ import (
 	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/store"
-	"github.com/quorate/quorate/internal/backup/stream"
 )
 
 const (
@@ -40,23 +39,9 @@ func ListSegments(ctx context.Context, st Store, prefix string) (index archive.I
 	return index, err
 }
 
-// ListPeriods returns archive.Index.Periods for the trusted backups in the listing of a directory.
-func ListPeriods(ctx context.Context, st Store, dir string, listing backupformat.Listing, trust Trust) (map[string]backupformat.Period, error) {
-	index, err := ListSegments(ctx, st, backupformat.ArchiveRoot+dir)
-	bases := slices.DeleteFunc(slices.Clone(listing.Backups), func(m backupformat.Manifest) bool { return trust.checkTrusted(st, m) != nil })
-	return index.Periods(bases), err
-}
-
-// SegmentReader reads segments from a store. It reports one that is missing, damaged, not trusted or cannot be
-// decrypted with an *archive.SegmentError. Trust.SHA256 is not used.
-type SegmentReader struct {
-	Store      Store
-	Trust      Trust
-	Identities stream.Identities
-}
-
-// Visit reads the segments in parallel, and visits them in the given order until the first error.
-func (r SegmentReader) Visit(ctx context.Context, names []backupformat.SegmentName, visit func(archive.Segment) error) error {
+// Visit reads the segments in parallel, and visits them in the given order until the first error. It reports one that is
+// missing, damaged, not trusted or cannot be decrypted with an *archive.SegmentError.
+func (r Reader) Visit(ctx context.Context, names []backupformat.SegmentName, visit func(archive.Segment) error) error {
 	var running sync.WaitGroup
 	defer running.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -86,7 +71,7 @@ const archiveConsentAdvice = "For a moment from before the keys, use a second, r
 
 var errSegmentTooLarge = backupformat.Damaged.Errorf("it is larger than a segment can be")
 
-func (r SegmentReader) read(ctx context.Context, name backupformat.SegmentName, maxBytes int64) (archive.Segment, error) {
+func (r Reader) read(ctx context.Context, name backupformat.SegmentName, maxBytes int64) (archive.Segment, error) {
 	stored, err := r.readStored(ctx, name, maxBytes)
 	if err != nil {
 		return archive.Segment{}, err
@@ -99,15 +84,17 @@ func (r SegmentReader) read(ctx context.Context, name backupformat.SegmentName, 
 }
 
 // readStored verifies a segment without decrypting it.
-func (r SegmentReader) readStored(ctx context.Context, name backupformat.SegmentName, maxBytes int64) (archive.Stored, error) {
+func (r Reader) readStored(ctx context.Context, name backupformat.SegmentName, maxBytes int64) (archive.Stored, error) {
 	refuse := func(err error) (archive.Stored, error) {
 		return archive.Stored{}, &archive.SegmentError{Name: name, Err: err}
 	}
 	src, object, err := r.Store.Get(ctx, name.Key())
-	if store.ReasonOf(err) == backupformat.NotFound {
+	switch reason := store.ReasonOf(err); {
+	case reason == backupformat.NotFound:
 		return refuse(backupformat.NotArchived.Errorf("it has been deleted"))
-	}
-	if err != nil {
+	case reason == backupformat.ColdStorage:
+		return refuse(err)
+	case err != nil:
 		return archive.Stored{}, err
 	}
 	defer src.Close()

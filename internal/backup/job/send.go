@@ -8,7 +8,6 @@ import (
 	"sync"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/stream"
 )
 
 // Target is a volume that receives a snapshot.
@@ -23,21 +22,21 @@ type Target interface {
 // Send streams the plain snapshot of a backup to all targets concurrently, from a single read of the store. A target
 // has the snapshot once its Put has succeeded, and never keeps a partial one. A file without a manifest is first read
 // once more, to compute its size and checksum.
-func Send(ctx context.Context, st Store, selector Selector, identities stream.Identities, targets []Target) (FetchResult, error) {
-	return withSelected(ctx, st, selector, identities, func(s Selector) (FetchResult, error) { return sendSelected(ctx, st, s, identities, targets) })
+func (r Reader) Send(ctx context.Context, s backupformat.Selection, targets []Target) (FetchResult, error) {
+	return r.withSelected(ctx, s, func(s selected) (FetchResult, error) { return r.send(ctx, s, targets) })
 }
 
-func sendSelected(ctx context.Context, st Store, selector Selector, identities stream.Identities, targets []Target) (FetchResult, error) {
-	src, fetched, err := Open(ctx, st, selector, identities)
+func (r Reader) send(ctx context.Context, s selected, targets []Target) (FetchResult, error) {
+	src, fetched, err := r.open(ctx, s)
 	if err != nil {
 		return FetchResult{}, err
 	}
 	if fetched.Manifest == nil {
 		_ = src.Close()
-		if fetched, err = Read(ctx, st, selector, identities); err != nil {
+		if fetched, err = r.readToEnd(ctx, s); err != nil {
 			return FetchResult{}, err
 		}
-		if src, _, err = Open(ctx, st, selector, identities); err != nil {
+		if src, _, err = r.open(ctx, s); err != nil {
 			return FetchResult{}, err
 		}
 	}

@@ -54,15 +54,15 @@ func TestSend(t *testing.T) {
 	o.Stream, o.Identities = stream.Options{Compression: backupformat.CompressionZstd, Recipients: recipients}, ids
 	mustSave(t, source, st, o)
 	must(t, st.PutBytes(t.Context(), "by-hand.db", true, source.content))
-	for name, selector := range map[string]Selector{"a backup": {Name: "good"}, "a plain file": {Key: "by-hand.db"}} {
+	for name, selector := range map[string]testSelection{"a backup": byName("good"), "a plain file": byFile("by-hand.db")} {
 		t.Run(name, func(t *testing.T) {
-			result, err := Read(t.Context(), st, selector, ids)
+			result, err := selector.reader(st, ids).Read(t.Context(), selector.Selection)
 			if err != nil || result.Plain.Size != int64(len(source.content)) {
 				t.Errorf("read through: %+v, %v", result.Plain, err)
 			}
 			a, b, c := &fakeVolume{name: "a"}, &fakeVolume{name: "b", snapshot: source.content}, &fakeVolume{name: "c"}
 			for range 2 {
-				sent, err := Send(t.Context(), st, selector, ids, []Target{a, b, c})
+				sent, err := selector.reader(st, ids).Send(t.Context(), selector.Selection, []Target{a, b, c})
 				must(t, err)
 				if sent.Plain.Size != int64(len(source.content)) || len(sent.Plain.SHA256) != 64 {
 					t.Errorf("Send returned %+v", sent.Plain)
@@ -88,7 +88,7 @@ func TestSendFails(t *testing.T) {
 	mustSave(t, source, st, o)
 	fullVolume := &fakeVolume{name: "demo-1", putErr: errors.New("there is no room")}
 	a, c := &fakeVolume{name: "a"}, &fakeVolume{name: "c"}
-	_, err := Send(t.Context(), st, Selector{Name: "good"}, ids, []Target{a, fullVolume, c})
+	_, err := (Reader{Store: st, Identities: ids}).Send(t.Context(), byName("good").Selection, []Target{a, fullVolume, c})
 	if ReasonOf(err) != backupformat.SnapshotNotDelivered || !strings.Contains(err.Error(), "demo-1 does not take it: there is no room") {
 		t.Errorf("with a full volume: %v", err)
 	}
@@ -97,25 +97,25 @@ func TestSendFails(t *testing.T) {
 		b[len(b)/2] ^= 1
 		return b
 	}}
-	_, err = Read(t.Context(), corruptStore, Selector{Name: "good"}, ids)
+	_, err = (Reader{Store: corruptStore, Identities: ids}).Read(t.Context(), byName("good").Selection)
 	assertReason(t, err, backupformat.Damaged)
 	must(t, st.PutBytes(t.Context(), "nightly.db", true, source.content))
 	must(t, st.PutBytes(t.Context(), "cut.db", true, source.content[:512*20]))
 	for name, c := range map[string]struct {
 		store    Store
-		selector Selector
+		selector testSelection
 		ids      stream.Identities
 		reason   backupformat.Reason
 	}{
-		"damaged":   {corruptStore, Selector{Name: "good"}, ids, backupformat.Damaged},
-		"wrong key": {st, Selector{Name: "good"}, wrongIdentities, backupformat.WrongKey},
-		"none":      {st, Selector{Name: "bad"}, ids, backupformat.NoBackup},
-		"plain":     {st, Selector{Key: "cut.db"}, ids, backupformat.Damaged},
+		"damaged":   {corruptStore, byName("good"), ids, backupformat.Damaged},
+		"wrong key": {st, byName("good"), wrongIdentities, backupformat.WrongKey},
+		"none":      {st, byName("bad"), ids, backupformat.NoBackup},
+		"plain":     {st, byFile("cut.db"), ids, backupformat.Damaged},
 
-		"overwritten since it was verified": {st, Selector{Key: "nightly.db", Trust: Trust{SHA256: strings.Repeat("0", 64)}}, ids, backupformat.NotTrusted},
+		"overwritten since it was verified": {st, byFile("nightly.db").withSHA256(strings.Repeat("0", 64)), ids, backupformat.NotTrusted},
 	} {
 		v := &fakeVolume{name: "v"}
-		_, err := Send(t.Context(), c.store, c.selector, c.ids, []Target{v})
+		_, err := c.selector.reader(c.store, c.ids).Send(t.Context(), c.selector.Selection, []Target{v})
 		// The reason must blame the data, not the volume that received only part of it.
 		if ReasonOf(err) != c.reason || v.snapshot != nil {
 			t.Errorf("%s: %v with reason %s, the volume has %d bytes", name, err, ReasonOf(err), len(v.snapshot))
@@ -123,7 +123,7 @@ func TestSendFails(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := Send(ctx, st, Selector{Name: "good"}, ids, []Target{&fakeVolume{name: "v"}}); err == nil {
+	if _, err := (Reader{Store: st, Identities: ids}).Send(ctx, byName("good").Selection, []Target{&fakeVolume{name: "v"}}); err == nil {
 		t.Error("Send ignores a cancelled context")
 	}
 }
@@ -144,7 +144,7 @@ func TestSendIsStopped(t *testing.T) {
 	st := newStore(t)
 	mustSave(t, newThreeMemberCluster(), st, newSaveOptions("good"))
 	ctx, stop := context.WithCancelCause(t.Context())
-	_, err := Send(ctx, st, Selector{Name: "good"}, stream.Identities{}, []Target{unreachableTarget{stop}})
+	_, err := (Reader{Store: st}).Send(ctx, byName("good").Selection, []Target{unreachableTarget{stop}})
 	assertReason(t, err, backupformat.Interrupted)
 }
 
@@ -154,11 +154,11 @@ func TestSendOfADeletedBackup(t *testing.T) {
 	source, st := newThreeMemberCluster(), newStore(t)
 	mustSave(t, source, st, newSaveOptions("older"))
 	m := mustSave(t, source, st, newSaveOptions("good")).Manifest
-	selector := Selector{Name: m.Name, Trust: Trust{SHA256: m.Plain.SHA256}}
+	selector := byName(m.Name).withSHA256(m.Plain.SHA256)
 	for _, key := range []string{m.DataKey(), backupformat.ManifestName(m.Name)} {
 		must(t, st.Delete(t.Context(), key))
 		v := &fakeVolume{name: "a"}
-		_, err := Send(t.Context(), st, selector, stream.Identities{}, []Target{v})
+		_, err := selector.reader(st, stream.Identities{}).Send(t.Context(), selector.Selection, []Target{v})
 		if ReasonOf(err) != backupformat.NoBackup || !strings.Contains(err.Error(), "Restore another backup") || v.putCalls > 0 {
 			t.Errorf("without %s: %d volumes were written to: %v", key, v.putCalls, err)
 		}

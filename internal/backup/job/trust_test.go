@@ -25,21 +25,21 @@ func TestTrust(t *testing.T) {
 	forgedOptions.Cluster = ownOptions.Cluster
 	forgedBackup := mustSave(t, source, st, forgedOptions)
 	for name, c := range map[string]struct {
-		selector Selector
+		selector testSelection
 		want     string // name of the selected backup; empty if it is rejected
 	}{
-		"by name, as recorded":        {Selector{Name: "good", Trust: Trust{SHA256: genuine.Manifest.Plain.SHA256}}, "good"},
-		"by name, replaced":           {Selector{Name: "newer", Trust: Trust{SHA256: genuine.Manifest.Plain.SHA256}}, ""},
-		"the newest":                  {Selector{}, "newer"},
-		"the newest is not signed":    {Selector{Trust: Trust{SignedBy: []ed25519.PublicKey{public}}}, ""},
-		"the newest is not encrypted": {Selector{Trust: Trust{Encrypted: true}}, ""},
-		"by name, and not signed":     {Selector{Name: "newer", Trust: Trust{SignedBy: []ed25519.PublicKey{public}}}, ""},
-		"by name, and not encrypted":  {Selector{Name: "newer", Trust: Trust{Encrypted: true}}, ""},
+		"by name, as recorded":        {byName("good").withSHA256(genuine.Manifest.Plain.SHA256), "good"},
+		"by name, replaced":           {byName("newer").withSHA256(genuine.Manifest.Plain.SHA256), ""},
+		"the newest":                  {testSelection{}, "newer"},
+		"the newest is not signed":    {testSelection{Trust: Trust{SignedBy: []ed25519.PublicKey{public}}}, ""},
+		"the newest is not encrypted": {testSelection{Trust: Trust{Encrypted: true}}, ""},
+		"by name, and not signed":     {byName("newer").withTrust(Trust{SignedBy: []ed25519.PublicKey{public}}), ""},
+		"by name, and not encrypted":  {byName("newer").withTrust(Trust{Encrypted: true}), ""},
 		"none that is old enough is signed": {
-			Selector{NotAfter: forgedBackup.Manifest.CreatedAt.Add(-time.Hour), Trust: Trust{SignedBy: []ed25519.PublicKey{public}}}, "",
+			testSelection{Selection: backupformat.Selection{At: forgedBackup.Manifest.CreatedAt.Add(-time.Hour)}, Trust: Trust{SignedBy: []ed25519.PublicKey{public}}}, "",
 		},
 	} {
-		fetched, err := Read(t.Context(), st, c.selector, ids)
+		fetched, err := c.selector.reader(st, ids).Read(t.Context(), c.selector.Selection)
 		if (err == nil) != (c.want != "") || err == nil && fetched.Manifest.Name != c.want {
 			t.Errorf("%s: %+v, %v", name, fetched.Manifest, err)
 		}

@@ -9,14 +9,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/stream"
 )
 
 const futureBackup = "prod/demo/future.u2"
 
-var demoSelector = Selector{Cluster: backupformat.Cluster{Namespace: "prod", Name: "demo"}}
+var demoSelector = testSelection{Selection: backupformat.Selection{Namespace: "prod", Cluster: "demo"}}
 
 // TestUnknownFormat verifies that no operation changes a backup in an unknown format, or treats it as absent, orphaned
 // or corrupt.
@@ -40,22 +39,15 @@ func TestUnknownFormat(t *testing.T) {
 			}}
 
 			errs := map[string]error{}
-			_, _, errs["fetch"] = fetchToTempFile(t, guarded, Selector{Name: futureBackup}, stream.Identities{})
-			_, errs["send"] = Send(ctx, guarded, Selector{Name: futureBackup}, stream.Identities{}, []Target{&fakeVolume{}})
-			_, errs["read the newest"] = Read(ctx, guarded, demoSelector, stream.Identities{})
+			_, _, errs["fetch"] = fetchToTempFile(t, guarded, byName(futureBackup), stream.Identities{})
+			_, errs["send"] = (Reader{Store: guarded}).Send(ctx, byName(futureBackup).Selection, []Target{&fakeVolume{}})
+			_, errs["read the newest"] = demoSelector.reader(guarded, stream.Identities{}).Read(ctx, demoSelector.Selection)
 			_, errs["save"] = Save(ctx, source, guarded, newSaveOptions(futureBackup))
 			_, errs["commit"] = Commit(ctx, guarded, draft, backupformat.VerificationRestore)
 
-			cutoff := time.Now().Add(time.Hour)
-			listing, err := List(ctx, guarded, "", cutoff)
-			if err != nil || !slices.Equal(listing.UnknownFormat, []string{futureBackup}) || len(listing.Broken)+len(listing.Orphans) > 0 {
-				t.Errorf("List returned %+v, %v", listing, err)
-			}
-			if missing, err := FindMissing(ctx, guarded, []string{futureBackup}); err != nil || len(missing) > 0 {
-				t.Errorf("FindMissing returned %v, %v", missing, err)
-			}
-			if cleaned, err := Clean(ctx, guarded, "", cutoff); err != nil || cleaned > 0 {
-				t.Errorf("Clean returned %d, %v", cleaned, err)
+			check := &backupformat.Check{Expected: []string{futureBackup}, CleanOlderThan: time.Nanosecond}
+			if r := runCheck(t, guarded, backupformat.Request{Check: check}); r.UnknownFormat != 1 || len(r.Missing)+r.Cleaned > 0 {
+				t.Errorf("the check returned %+v", r)
 			}
 			errs["delete"] = Delete(ctx, guarded, DeleteOptions{Name: futureBackup, UID: "u2"})
 
@@ -79,16 +71,16 @@ func TestUnknownFormatMayBeNewest(t *testing.T) {
 	for name, wantRejected := range map[string]bool{futureBackup: true, "prod/demo/by-hand": true, "prod/other/future.u2": false, "dev/demo/future.u2": false} {
 		key := backupformat.ManifestName(name)
 		must(t, st.PutBytes(t.Context(), key, true, []byte(`{"formatVersion": 2}`)))
-		_, err := Read(t.Context(), st, demoSelector, stream.Identities{})
+		_, err := demoSelector.reader(st, stream.Identities{}).Read(t.Context(), demoSelector.Selection)
 		if wantRejected && ReasonOf(err) != backupformat.UnknownFormat || !wantRejected && err != nil {
 			t.Errorf("with %s: %v", name, err)
 		}
-		_, err = Read(t.Context(), st, Selector{Name: readableBackup}, stream.Identities{})
+		_, err = (Reader{Store: st}).Read(t.Context(), byName(readableBackup).Selection)
 		must(t, err)
 
 		// Moving the backup away unblocks the restore.
 		must(t, st.Delete(t.Context(), key))
-		_, err = Read(t.Context(), st, demoSelector, stream.Identities{})
+		_, err = demoSelector.reader(st, stream.Identities{}).Read(t.Context(), demoSelector.Selection)
 		must(t, err)
 	}
 }
@@ -97,7 +89,7 @@ func TestUnknownFormatNamesRelease(t *testing.T) {
 	for toolVersion, want := range map[string]string{`"v0.9.1"`: "v0.9.1,", `"v0.9.1 from evil.example"`: "the release", `{"major": 1}`: "the release"} {
 		st := newStore(t)
 		must(t, st.PutBytes(t.Context(), backupformat.ManifestName(futureBackup), true, []byte(`{"formatVersion": 2, "toolVersion": `+toolVersion+`}`)))
-		if _, err := Read(t.Context(), st, demoSelector, stream.Identities{}); !strings.Contains(fmt.Sprint(err), "Upgrade Quorate to "+want) {
+		if _, err := demoSelector.reader(st, stream.Identities{}).Read(t.Context(), demoSelector.Selection); !strings.Contains(fmt.Sprint(err), "Upgrade Quorate to "+want) {
 			t.Errorf("%s: %v", toolVersion, err)
 		}
 	}
@@ -116,11 +108,9 @@ func TestUnknownFormatSegment(t *testing.T) {
 	a.put(1, a.newSegment(20, 25, 25).Name.Key(), nil)
 	a.putSegments(25, 30)
 	a.saveBase(40, 40, 40)
-	listing, err := List(t.Context(), a.st, "prod/demo/", time.Time{})
-	must(t, err)
-	retention := archive.Retention{ScheduleUID: "s", Series: "prod/demo/", Timeline: a.timeline, KeepFor: time.Minute}
-	if deleted, unknown, err := ExpireSegments(t.Context(), a.st, retention, listing); deleted != 3 || unknown != 1 || err != nil {
-		t.Errorf("deleted %d segments and kept %d: %v", deleted, unknown, err)
+	check := &backupformat.Check{Series: "prod/demo/", ExpireArchiveOf: "s", KeepArchiveFor: time.Minute}
+	if r := runCheck(t, a.st, backupformat.Request{Timeline: a.timeline, Check: check}); r.ExpiredSegments != 3 || r.UnknownSegments != 1 {
+		t.Errorf("deleted %d segments and kept %d", r.ExpiredSegments, r.UnknownSegments)
 	}
 	if left, err := ListSegments(t.Context(), a.st, backupformat.ArchiveRoot); len(left) != 1 || left[0].Key() != future.Key() {
 		t.Errorf("%v is left: %v", left, err)

@@ -8,35 +8,33 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/stream"
 )
 
 // verifyArchive merges a backup's archive to its end, as a recovery would. No independent copy of that state exists, so it also
 // checks that the archive leads from the previous backup to the keys of this one. It returns the number of segments read.
-func (s Selector) verifyArchive(ctx context.Context, st Store, ids stream.Identities, base backupformat.Manifest) (count int, _ error) {
-	s.Trust, s.KeepHistory = s.StoreTrust, 0
-	if s.checkTrusted(st, base) != nil {
+func (r Reader) verifyArchive(ctx context.Context, base candidate, exclude []string) (count int, _ error) {
+	if r.Trust.checkTrusted(r.Store, base.Manifest) != nil {
 		return 0, nil // A backup from before the store's protection is no base.
 	}
-	found, err := s.readInventory(ctx, st, base.Cluster)
+	found, err := r.readView(ctx, path.Dir(base.Name)+"/", exclude)
 	if err != nil {
 		return 0, err
 	}
-	hashKeys := func(from backupformat.Manifest, plan mergePlan) (hash string, err error) {
-		err = s.withMerge(ctx, SegmentReader{st, s.Trust, ids}, from, plan, func(m *merge) error {
+	hashKeys := func(from candidate, plan mergePlan) (hash string, err error) {
+		err = r.withMerge(ctx, from, plan, func(m *merge) error {
 			merged, err := m.writeResult(ctx)
 			hash = merged.KeysSHA256
 			return err
 		})
 		return hash, err
 	}
-	later, _ := found.segments.Continue(base, s.Exclude)
+	later, _ := found.segments.Continue(base.Manifest, exclude)
 	if len(later) > 0 {
 		if _, err := hashKeys(base, planToEnd(later)); err != nil {
 			return 0, &archiveError{err}
 		}
 	}
-	previous, between := found.findPreviousBase(base, s.Exclude)
+	previous, between := found.findPreviousBase(base.Manifest)
 	if len(between) == 0 {
 		return len(later), nil
 	}
@@ -47,7 +45,8 @@ func (s Selector) verifyArchive(ctx context.Context, st Store, ids stream.Identi
 		got, err = hashKeys(previous, mergePlan{between, target})
 	}
 	switch {
-	case errors.Is(err, archive.ErrBaseCompacted), ReasonOf(err) == backupformat.NoBackup: // Retention may delete the previous backup.
+	case errors.Is(err, archive.ErrBaseCompacted), ReasonOf(err) == backupformat.NoBackup, ReasonOf(err) == backupformat.ColdStorage:
+		// Retention or a lifecycle rule may have taken the previous backup away.
 		return len(later), nil
 	case err != nil:
 		return 0, &archiveError{err}
@@ -71,14 +70,14 @@ func (e *archiveError) Error() string {
 func (e *archiveError) Unwrap() error { return e.error }
 
 // findPreviousBase returns the backup before this one, and the segments that lead from it to this one. There are none after a gap.
-func (found inventory) findPreviousBase(base backupformat.Manifest, exclude []string) (backupformat.Manifest, archive.Index) {
+func (found view) findPreviousBase(base backupformat.Manifest) (candidate, archive.Index) {
 	i := slices.IndexFunc(found.backups, func(c candidate) bool {
 		return c.problem == nil && c.Timeline.ID == base.Timeline.ID && c.CreatedAt.Before(base.CreatedAt)
 	})
 	if i < 0 {
-		return backupformat.Manifest{}, nil
+		return candidate{}, nil
 	}
-	connected, _ := found.segments.Continue(found.backups[i].Manifest, exclude)
+	connected, _ := found.segments.Continue(found.backups[i].Manifest, found.exclude)
 	last := slices.IndexFunc(connected, func(n backupformat.SegmentName) bool { return n.Last >= base.Revision })
-	return found.backups[i].Manifest, connected[:last+1]
+	return found.backups[i], connected[:last+1]
 }

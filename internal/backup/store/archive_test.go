@@ -4,18 +4,14 @@ package store
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"syscall"
 	"testing"
+	"time"
 
-	bolt "go.etcd.io/bbolt"
-	"go.etcd.io/etcd/api/v3/mvccpb"
-	"google.golang.org/protobuf/proto"
+	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/test/realmember"
@@ -27,7 +23,7 @@ func testArchive(t *testing.T, fixture storeFixture) {
 		a := newArchiveFixture(t, fixture.options)
 		stop := a.startArchiver()
 		a.waitForSegment(a.put("before the base"))
-		a.run(append(a.BackupArgs("save"), "--name=prod/demo/nightly-202701010300.0a1b2c3d-0000-4000-8000-000000000001"))
+		a.save("prod/demo/nightly-202701010300.0a1b2c3d-0000-4000-8000-000000000001")
 		wanted := a.put("wanted")
 		a.waitForSegment(wanted)
 		stop()
@@ -35,19 +31,18 @@ func testArchive(t *testing.T, fixture storeFixture) {
 		a.put("without an archiver") // The next archiver must find the end of the archive in the store.
 		stop = a.startArchiver()
 		a.waitForSegment(a.put("last"))
-		a.assertRestores("wanted", fmt.Sprint("--revision=", wanted))
-		a.assertRestores("last")
+		a.assertRestores("wanted", wanted)
+		a.assertRestores("last", 0)
 
-		a.run(append(a.BackupArgs("save"), "--name=prod/demo/nightly-202701020300.0a1b2c3d-0000-4000-8000-000000000002"))
+		a.save("prod/demo/nightly-202701020300.0a1b2c3d-0000-4000-8000-000000000002")
 		a.waitForSegment(a.put("after the second base"))
 		stop()
-		record, err := json.Marshal(a.Timeline)
-		must(t, err)
-		result := a.run([]string{"list", "--series=prod/demo/nightly-", "--expire-archive=u1", "--keep-archive-for=1ns", "--timeline=" + string(record)})
+		check := &backupformat.Check{Series: "prod/demo/nightly-", ExpireArchiveOf: "u1", KeepArchiveFor: time.Nanosecond}
+		result := a.run(backupformat.Request{Timeline: a.Timeline, Check: check})
 		if result.ExpiredSegments == 0 {
 			t.Errorf("no segment has expired: %+v", result)
 		}
-		a.assertRestores("after the second base")
+		a.assertRestores("after the second base", 0)
 	})
 }
 
@@ -56,7 +51,8 @@ type archiveFixture struct {
 	*realmember.Cluster
 	t       *testing.T
 	program string
-	access  []string
+	// url is that of the store. secrets has its credentials and keys.
+	url, secrets string
 }
 
 func newArchiveFixture(t *testing.T, o Options) *archiveFixture {
@@ -69,23 +65,35 @@ func newArchiveFixture(t *testing.T, o Options) *archiveFixture {
 	must(t, err)
 	_, _, err = realmember.WriteStoreKeys(keys)
 	must(t, err)
-	return &archiveFixture{Cluster: cluster, t: t, program: program, access: []string{
-		"--store=" + o.URL + "/archived", "--endpoint=" + o.Endpoint, "--credentials=" + o.Credentials, "--age=" + keys, "--signing=" + keys,
-	}}
+	if o.Credentials != "" {
+		must(t, os.CopyFS(keys, os.DirFS(o.Credentials)))
+	}
+	if o.Endpoint != "" {
+		must(t, os.WriteFile(filepath.Join(keys, fileEndpoint), []byte(o.Endpoint), 0o600))
+	}
+	return &archiveFixture{Cluster: cluster, t: t, program: program, url: o.URL + "/archived", secrets: keys}
 }
 
-func (a *archiveFixture) command(ctx context.Context, args []string, more ...string) *exec.Cmd {
-	command := exec.CommandContext(ctx, a.program, slices.Concat(args, more, a.access)...)
+func (a *archiveFixture) command(ctx context.Context, r backupformat.Request) *exec.Cmd {
+	r.Store.URL, r.Paths.Credentials, r.Paths.Age, r.Paths.Signing = a.url, a.secrets, a.secrets, a.secrets
+	command := exec.CommandContext(ctx, a.program, r.Encode())
 	command.Stderr = a.t.Output()
 	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) }
 	return command
 }
 
-func (a *archiveFixture) run(args []string) backupformat.Result {
+func (a *archiveFixture) save(name string) {
 	a.t.Helper()
-	path := filepath.Join(a.t.TempDir(), "result")
-	must(a.t, a.command(a.t.Context(), args, "--result="+path).Run())
-	text, err := os.ReadFile(path)
+	r := a.NewSaveRequest()
+	r.Selection.Name = name
+	a.run(r)
+}
+
+func (a *archiveFixture) run(r backupformat.Request) backupformat.Result {
+	a.t.Helper()
+	r.Paths.Result = filepath.Join(a.t.TempDir(), "result")
+	must(a.t, a.command(a.t.Context(), r).Run())
+	text, err := os.ReadFile(r.Paths.Result)
 	must(a.t, err)
 	result, err := backupformat.DecodeResult(text)
 	must(a.t, err)
@@ -94,7 +102,7 @@ func (a *archiveFixture) run(args []string) backupformat.Result {
 
 func (a *archiveFixture) startArchiver() (stop func()) {
 	ctx, cancel := context.WithCancel(a.t.Context())
-	command := a.command(ctx, a.BackupArgs("archive"), "--interval=100ms", "--result=")
+	command := a.command(ctx, a.NewArchiveRequest("", 100*time.Millisecond))
 	stop = func() { cancel(); _ = command.Wait() } // An archiver never exits with 0.
 	a.t.Cleanup(stop)
 	must(a.t, command.Start())
@@ -112,20 +120,18 @@ func (a *archiveFixture) waitForSegment(revision int64) {
 	must(a.t, a.AwaitArchived(a.t.Context(), revision))
 }
 
-// assertRestores compares the last value in a restored snapshot.
-func (a *archiveFixture) assertRestores(want string, selection ...string) {
+// assertRestores checks that a restore merges and verifies the archive up to a revision. If that is 0, it must reach the current one.
+func (a *archiveFixture) assertRestores(value string, revision int64) {
 	a.t.Helper()
-	path := filepath.Join(a.t.TempDir(), "db")
-	a.run(slices.Concat(a.BackupArgs("fetch"), selection, []string{"--to=" + path}))
-	db, err := bolt.Open(path, 0, &bolt.Options{ReadOnly: true})
+	r := a.NewReadRequest()
+	r.Selection.Revision = revision
+	point := a.run(r).Point
+	if point == nil {
+		a.t.Fatalf("the restore to revision %d did not use the archive", revision)
+	}
+	then, err := a.Etcd.Get(a.t.Context(), "key", clientv3.WithRev(point.Revision))
 	must(a.t, err)
-	defer db.Close()
-	var kv mvccpb.KeyValue
-	must(a.t, db.View(func(tx *bolt.Tx) error {
-		_, value := tx.Bucket([]byte("key")).Cursor().Last()
-		return proto.Unmarshal(value, &kv)
-	}))
-	if string(kv.Value) != want {
-		a.t.Errorf("the restore %v has %q, want %q", selection, kv.Value, want)
+	if got := string(then.Kvs[0].Value); got != value {
+		a.t.Errorf("the restore to revision %d reached the value %q, want %q", revision, got, value)
 	}
 }

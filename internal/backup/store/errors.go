@@ -27,6 +27,7 @@ var (
 	NoIdentity           = backupformat.NoIdentity
 	Refused              = backupformat.StoreRefused
 	ProxyDenied          = backupformat.ProxyDenied
+	ColdStorage          = backupformat.ColdStorage
 	Unknown              = backupformat.Unknown
 )
 
@@ -65,7 +66,7 @@ func IsTransient(err error) bool {
 // IsRefusal reports whether the store has understood a request and definitely not carried it out.
 func IsRefusal(err error) bool {
 	reason := ReasonOf(err)
-	return reason == AccessDenied || reason == ReadOnly || reason == Refused
+	return reason == AccessDenied || reason == ReadOnly || reason == Refused || reason == ColdStorage
 }
 
 // hint explains a reason to the user.
@@ -86,6 +87,8 @@ var hints = map[Reason]hint{
 	Refused:   {"the store refuses the request", "correct the settings of the bucket, or the store's Secret"},
 	ProxyDenied: {"the proxy denies the connection",
 		"allow the host in the proxy; or, in the store's Secret, set https-proxy or http-proxy with user and password, or list the host under no-proxy"},
+	ColdStorage: {"it is in an archival storage class, such as S3 Glacier or Azure Archive",
+		"restore or rehydrate it in the store, and limit the lifecycle rule to backups that no recovery needs"},
 	Unreachable: {"nothing answers there", "fix the endpoint, or the network or proxy between"},
 	Interrupted: {"the connection was lost or made no progress", "try again, and look at the store's load and the network between"},
 	Unknown:     {"the request failed", "look at the store's own log"},

@@ -11,6 +11,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 	awshttp "github.com/aws/aws-sdk-go-v2/aws/transport/http"
+	"github.com/aws/aws-sdk-go-v2/service/s3/types"
 	"github.com/aws/smithy-go"
 	"google.golang.org/api/googleapi"
 )
@@ -34,6 +35,9 @@ func extractResponse(err error) (r errorResponse, ok bool) {
 	}
 	if s3Err, ok := errors.AsType[smithy.APIError](err); ok {
 		r.code, r.message = s3Err.ErrorCode(), s3Err.ErrorMessage()
+	}
+	if cold, ok := errors.AsType[*types.InvalidObjectState](err); ok && cold.StorageClass != "" {
+		r.message = strings.TrimSpace("storage class " + string(cold.StorageClass) + " " + string(cold.AccessTier))
 	}
 	if response, ok := errors.AsType[*awshttp.ResponseError](err); ok && response.HTTPStatusCode() >= 300 {
 		r.status = response.HTTPStatusCode()
@@ -83,13 +87,14 @@ var reasonByErrorCode = map[string]Reason{
 	"SlowDown": Interrupted, "RequestTimeout": Interrupted, "ServiceUnavailable": Interrupted, "InternalError": Interrupted,
 	"BadDigest": Interrupted, "IncompleteBody": Interrupted, "OperationAborted": Interrupted, "NoSuchUpload": Interrupted, "InvalidPart": Interrupted,
 	"Throttling": Interrupted, "ThrottlingException": Interrupted, "KMS.ThrottlingException": Interrupted, "IDPCommunicationError": Interrupted,
+	"InvalidObjectState": ColdStorage,
 	"XAdminUserNotFound": BadCredentials, // versitygw
 	// Azure
 	"ContainerNotFound": WrongBucket, "ContainerBeingDeleted": WrongBucket, "ResourceNotFound": WrongBucket, "AccountIsDisabled": ReadOnly,
 	"BlobNotFound": NotFound, "BlobAlreadyExists": Exists, "ConditionNotMet": Exists,
 	"AuthenticationFailed": BadCredentials, "InvalidAuthenticationInfo": BadCredentials, "NoAuthenticationInformation": BadCredentials,
 	"ServerBusy": Interrupted, "OperationTimedOut": Interrupted, "AccountLimitExceeded": StoreFull, "WriteOperationNotAllowedForAccount": ReadOnly,
-	"InvalidBlockList": Interrupted,
+	"InvalidBlockList": Interrupted, "BlobArchived": ColdStorage, "BlobBeingRehydrated": ColdStorage,
 	// Google
 	"conditionNotMet": Exists, "authError": BadCredentials, "quotaExceeded": StoreFull, "conflict": Exists, "rateLimitExceeded": Interrupted,
 }

@@ -224,8 +224,8 @@ func describeBackupLocation(from resource.RestoreFrom) string {
 		return url + "/" + from.File
 	}
 	text := fmt.Sprintf("of %s/%s in %s that is the newest", from.Namespace, from.Cluster, url)
-	if from.At != "" {
-		text += " until " + from.At
+	if !from.At.IsZero() {
+		text += " until " + backupformat.FormatMoment(from.At)
 	}
 	if from.Revision != 0 {
 		text += fmt.Sprintf(" until revision %d", from.Revision)

@@ -94,7 +94,7 @@ func (o *Observer) observeJobPods(ctx context.Context, job *batchv1.Job, out *ba
 		}
 	}
 	if success != nil {
-		success.Message = backuppod.WithStoreURL(job, success.Message)
+		success.Warning = backuppod.WithStoreURL(job, success.Warning)
 	}
 	err = o.inferJobState(ctx, job, out, jobPodSummary{len(pods), hasSucceeded, hasActive, deadlineExceeded})
 	out.Conclude(success, findLastFailure(job, pods, deadlineExceeded))

@@ -23,7 +23,7 @@ func TestCauseOutlivesTheDeadline(t *testing.T) {
 		p := &corev1.Pod{ObjectMeta: newJobMeta(name, job, "Job")}
 		p.CreationTimestamp = metav1.NewTime(now.Add(-age))
 		p.Status.Phase = corev1.PodFailed
-		terminated := &corev1.ContainerStateTerminated{ExitCode: 1, Message: string(backupformat.Result{Command: "save", Reason: why, Message: "failed"}.Encode())}
+		terminated := &corev1.ContainerStateTerminated{ExitCode: 1, Message: string(backupformat.Result{Reason: why, Message: "failed"}.Encode())}
 		p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "save", State: corev1.ContainerState{Terminated: terminated}}}
 		return p
 	}
@@ -112,7 +112,7 @@ func TestMessageNamesThePVC(t *testing.T) {
 	job := newSaveJob()
 	pvc := &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "backups"}
 	job.Spec.Template.Spec.Volumes = []corev1.Volume{{Name: "store", VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: pvc}}}
-	result := backupformat.Result{Command: "save", Reason: backupformat.StoreFull, Message: "write file:///store/etcd/a.db: no room"}
+	result := backupformat.Result{Reason: backupformat.StoreFull, Message: "write file:///store/etcd/a.db: no room"}
 	terminated := &corev1.ContainerStateTerminated{ExitCode: 1, Message: string(result.Encode())}
 	pod := &corev1.Pod{ObjectMeta: newJobMeta("a", job, "Job"), Status: corev1.PodStatus{Phase: corev1.PodFailed}}
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "save", State: corev1.ContainerState{Terminated: terminated}}}

@@ -69,8 +69,8 @@ func isDifferentBackup(from *resource.RestoreFrom, verified *backupformat.Manife
 // excludeBackupsAfter sets from.At to t unless a moment is already named. Later backups may contain the changes that the
 // restore should undo.
 func excludeBackupsAfter(from *resource.RestoreFrom, t time.Time) {
-	if from != nil && from.At == "" && from.Revision == 0 {
-		from.At = t.UTC().Format(time.RFC3339)
+	if from != nil && !from.HasMoment() {
+		from.At = t.UTC()
 	}
 }
 

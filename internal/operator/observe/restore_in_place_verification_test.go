@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -26,7 +26,7 @@ func TestVerificationWithoutItsPod(t *testing.T) {
 		must(t, newTestObserver(nil, job).observeVerification(t.Context(), newCluster(), r, &out, &from))
 		return out, from
 	}
-	if out, from := observeAfterJob(resource.VerificationJobName(r.Name)); !out.Verification.Expired || from.At != jobCreatedAt.UTC().Format(time.RFC3339) {
+	if out, from := observeAfterJob(resource.VerificationJobName(r.Name)); !out.Verification.Expired || !from.At.Equal(jobCreatedAt.Truncate(time.Second)) {
 		t.Errorf("after the first Job: %+v, of a backup until %q", out.Verification, from.At)
 	}
 	if out, _ := observeAfterJob(resource.SecondVerificationJobName(r.Name)); out.Verification.State != state.JobFailed {
@@ -37,7 +37,7 @@ func TestVerificationWithoutItsPod(t *testing.T) {
 // TestFileIsPinned verifies that a file is pinned by its SHA-256, so that it is not restored if it is overwritten
 // after verification.
 func TestFileIsPinned(t *testing.T) {
-	from := resource.RestoreFrom{Selection: backuppod.Selection{File: "nightly.db"}}
+	from := resource.RestoreFrom{Selection: backupformat.Selection{File: "nightly.db"}}
 	if pinVerifiedBackup(&from, nil, "back", nil, "verified"); from.SHA256 != "verified" {
 		t.Errorf("by the Job: %+v", from)
 	}

@@ -42,8 +42,8 @@ func describeSelectedBackup(from resource.RestoreFrom, name string) string {
 	switch {
 	case p.FromArchive:
 		return fmt.Sprintf("%s with the archive up to %s (revision %d)", location, at, p.Revision)
-	case from.At != "":
-		return fmt.Sprintf("%s (from %s, revision %d; no archive has the later writes until %s)", location, at, p.Revision, from.At)
+	case !from.At.IsZero():
+		return fmt.Sprintf("%s (from %s, revision %d; no archive has the later writes until %s)", location, at, p.Revision, backupformat.FormatMoment(from.At))
 	}
 	return fmt.Sprintf("%s (from %s, revision %d)", location, at, p.Revision)
 }

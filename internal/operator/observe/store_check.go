@@ -83,9 +83,9 @@ func (s *ScheduleResult) addCheckFindings(owner *v1alpha1.EtcdBackupSchedule, r 
 		}
 	}
 	s.healthSource.FormerLineages = findFormerLineages(owner, s.Cluster, s.Checked.StoredLineages)
-	check.RemovedCount, check.CleanupRefusal, check.UnreadableCount = r.Cleaned, r.Message, r.Unreadable
+	check.RemovedCount, check.CleanupRefusal, check.UnreadableCount = r.Cleaned, r.Warning, r.Unreadable
 	check.UnknownFormatCount = r.UnknownFormat + r.UnknownSegments
-	for i, name := range resource.ParseExpectedBackups(job) {
+	for i, name := range resource.ExpectedBackups(job) {
 		switch b := s.Backups[name]; {
 		case !slices.Contains(r.Missing, i):
 			check.Present = append(check.Present, name)

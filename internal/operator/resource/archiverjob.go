@@ -1,21 +1,17 @@
 package resource
 
 import (
-	"cmp"
 	"math"
-	"strings"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/lib/names"
-	"github.com/quorate/quorate/internal/lib/pki"
 )
 
 const (
-	containerArchive     = "archive"
 	annotationArchiverID = v1alpha1.GroupName + "/archiver-id"
 	// archiverTolerationSeconds is how long the archiver stays on a failed node. Kubernetes' default is five minutes, after
 	// which kube-apiserver has compacted the missed writes.
@@ -40,42 +36,31 @@ func archiverSelector(cluster string) map[string]string {
 // ArchiverJob builds the Job that archives a cluster, for a schedule with spec.archive. secretsVersion identifies the content of
 // the mounted Secrets that needs a new pod.
 func ArchiverJob(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, secretsVersion string, in JobInputs) *batchv1.Job {
-	container := backuppod.NewContainer(in.Store, s.Spec.Template.Job, containerArchive, in.BackupImage, archiverArgs(s, c, in.Store)...)
-	container.Env = namespaceFence(s.Namespace)
-	pod := backuppod.NewSpec(in.Store)
-	controlTLS := backuppod.SecretVolume(volumeControl, pki.OperatorTLS.SecretName(c.Name), pki.KeyArchiveCert, pki.KeyArchiveKey, "control-ca.crt")
-	pod.Volumes = append(pod.Volumes, mountReadOnly(&container, mountControl, controlTLS)...)
-	pod.Volumes = append(pod.Volumes, backuppod.MountKeys(in.Store, &container)...)
-	pod.Containers, pod.TerminationGracePeriodSeconds = []corev1.Container{container}, new(archiverGraceSeconds)
-
-	job := newStoreJob(s, v1alpha1.KindEtcdBackupSchedule, ArchiverJobName(s.Name), backupLabels(v1alpha1.LabelSchedule, s.Name), 0, pod)
+	r := archiveRequest(s, c)
+	r.Archive.ID = Scope(r, in, s.Spec.Template.Job, secretsVersion)
+	job := in.newJob(scheduleOwner(s), ArchiverJobName(s.Name), s.Spec.Template.Job, r, namespaceFence(s.Namespace)...)
 	// With a pod failure policy, Kubernetes would not replace the terminating pod of a dead node.
-	job.Spec.ActiveDeadlineSeconds, job.Spec.PodFailurePolicy, job.Spec.BackoffLimit = nil, nil, new(int32(math.MaxInt32))
-	template := &connectToMembers(in.shapeJob(job, in.Store, s.Spec.Template.Job), c.Name).Spec.Template
+	job.Spec.PodFailurePolicy, job.Spec.BackoffLimit = nil, new(int32(math.MaxInt32))
+	template := &connectToMembers(job, c.Name).Spec.Template
+	template.Spec.TerminationGracePeriodSeconds = new(archiverGraceSeconds)
 	template.Labels = mergeMaps(template.Labels, archiverSelector(c.Name))
 	for _, taint := range []string{corev1.TaintNodeUnreachable, corev1.TaintNodeNotReady} {
 		template.Spec.Tolerations = append(template.Spec.Tolerations, corev1.Toleration{
 			Key: taint, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute, TolerationSeconds: new(archiverTolerationSeconds),
 		})
 	}
-	job.Annotations[annotationArchiverID] = Scope(job, secretsVersion)
-	job.Annotations[AnnotationImage] = in.BackupImage
-	template.Spec.Containers[0].Args = append(template.Spec.Containers[0].Args, "--id="+ArchiverID(job))
+	job.Annotations[annotationArchiverID], job.Annotations[AnnotationImage] = r.Archive.ID, in.BackupImage
 	return job
 }
 
-// archiverArgs takes the members from the spec, so that the archiver runs on while one of them is replaced.
-func archiverArgs(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, store v1alpha1.EtcdBackupStoreSpec) []string {
-	var hosts []string
+// archiveRequest takes the members from the spec, so that the archiver runs on while one of them is replaced.
+func archiveRequest(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) backupformat.Request {
+	a := &backupformat.Archive{ScheduleUID: string(s.UID), Compression: toCompression(s.Spec.Template.Compression)}
 	for ordinal := range int(c.Spec.Replicas) {
-		hosts = append(hosts, names.PodHost(c.Namespace, c.Name, names.Pod(c.Name, ordinal)))
-	}
-	args := []string{
-		"archive", "--namespace=" + c.Namespace, "--cluster=" + c.Name, "--schedule-uid=" + string(s.UID), "--members=" + strings.Join(hosts, ","),
-		"--control-tls=" + mountControl, "--compression=" + strings.ToLower(string(cmp.Or(s.Spec.Template.Compression, v1alpha1.CompressionZstd))),
+		a.Members = append(a.Members, names.PodHost(c.Namespace, c.Name, names.Pod(c.Name, ordinal)))
 	}
 	if interval := s.Spec.Archive.Interval; interval != nil {
-		args = append(args, "--interval="+interval.String())
+		a.Interval = interval.Duration
 	}
-	return append(append(args, timelineArgs(c)...), backuppod.AccessArgs(store)...)
+	return backupformat.Request{Cluster: backupformat.Cluster{Namespace: c.Namespace, Name: c.Name}, Timeline: timelineOrZero(c), Archive: a}
 }

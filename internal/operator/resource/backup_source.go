@@ -1,80 +1,52 @@
 package resource
 
 import (
-	"strings"
-
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/names"
-	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/lib/timeline"
 )
 
-// BackupSource is how a Job reads the etcd of a backup.
-type BackupSource struct {
-	// Version is the etcd release that verifies the backup by restoring it.
-	Version string
-
-	args      []string
-	podLabels map[string]string
-	// credentials is mounted at mountEtcd.
-	credentials corev1.Volume
-}
-
-// SourceOf returns the source of a backup. c is its EtcdCluster, or nil for an external etcd.
-func SourceOf(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) BackupSource {
-	if b.Spec.External != nil {
-		return externalSource(b)
+// VerifyingVersion returns the etcd release that verifies a backup by restoring it. c is its EtcdCluster, or nil for an external etcd.
+func VerifyingVersion(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) string {
+	switch {
+	case b.Spec.External == nil:
+		return verifyingVersion(c)
+	case b.Spec.Verification == v1alpha1.VerificationRestore:
+		return readerRelease(b.Spec.External.VerifyWith + ".0")
 	}
-	return clusterSource(c)
+	return ""
 }
 
-// clusterSource has the operator's etcd client certificate, but not its certificate for the agents.
-func clusterSource(c *v1alpha1.EtcdCluster) BackupSource {
-	var endpoints []string
+// setSource makes a request read the etcd of a backup. c is its EtcdCluster, or nil for an external etcd.
+func setSource(r *backupformat.Request, b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) {
+	r.Cluster = backupformat.Cluster{Namespace: b.Namespace, Name: b.Spec.SourceName()}
+	if e := b.Spec.External; e != nil {
+		if r.Source = (backupformat.Source{Endpoints: e.Endpoints, SecretName: e.SecretName}); b.Spec.Verification == v1alpha1.VerificationRestore {
+			r.Source.VerifyWith = e.VerifyWith
+		}
+		return
+	}
+	// With the ID, a retry does not save the data of a cluster that was restored in the meantime.
+	r.Cluster.UID, r.Cluster.ID, r.Timeline = string(c.UID), c.Status.ClusterID, timelineOrZero(c)
 	for _, m := range c.Status.Members {
-		endpoints = append(endpoints, names.ClientURL(c, etcd.PodName(m.Name)))
+		r.Source.Endpoints = append(r.Source.Endpoints, names.ClientURL(c, etcd.PodName(m.Name)))
 	}
-	s := BackupSource{
-		Version: verifyingVersion(c), podLabels: map[string]string{v1alpha1.LabelConnectsTo: c.Name},
-		args: []string{"--cluster-uid=" + string(c.UID), "--endpoints=" + strings.Join(endpoints, ",")},
-	}
-	if id := c.Status.ClusterID; id != "" { // A retry must not save the data of a cluster that was restored in the meantime.
-		s.args = append(s.args, "--cluster-id="+id)
-	}
-	s.args = append(s.args, timelineArgs(c)...)
-	s.args = append(s.args, "--etcd-tls="+mountEtcd)
-	s.credentials = backuppod.SecretVolume(volumeEtcd, pki.OperatorTLS.SecretName(c.Name), "client.crt", "client.key", "client-ca.crt")
-	return s
 }
 
-// timelineArgs returns the flag with the record of the cluster's timeline, if that is known.
-func timelineArgs(c *v1alpha1.EtcdCluster) []string {
-	if record, ok := CurrentTimeline(c); ok {
-		return []string{"--timeline=" + string(mustMarshal(record))}
+// timelineOrZero returns the record of the cluster's timeline, if that is known. c may be nil.
+func timelineOrZero(c *v1alpha1.EtcdCluster) timeline.Record {
+	if c != nil {
+		if record, ok := CurrentTimeline(c); ok {
+			return record
+		}
 	}
-	return nil
-}
-
-func externalSource(b *v1alpha1.EtcdBackup) BackupSource {
-	e := b.Spec.External
-	s := BackupSource{
-		args:        []string{"--external=" + mountEtcd, "--endpoints=" + strings.Join(e.Endpoints, ",")},
-		credentials: backuppod.SecretVolume(volumeEtcd, e.SecretName),
-	}
-	if b.Spec.Verification == v1alpha1.VerificationRestore {
-		s.Version, s.args = readerRelease(e.VerifyWith+".0"), append(s.args, "--verify-with="+e.VerifyWith)
-	}
-	return s
-}
-
-// mountCredentials mounts the credentials in a container, and returns the volume for the pod.
-func (s BackupSource) mountCredentials(c *corev1.Container) []corev1.Volume {
-	return mountReadOnly(c, mountEtcd, s.credentials)
+	return timeline.Record{}
 }
 
 // RetainsData reports whether retention deletes only the EtcdBackup. A failed backup of an external etcd may be complete
@@ -90,7 +62,7 @@ func DrillSource(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster, store 
 	if s.Spec.External == nil {
 		return c
 	}
-	pod := backuppod.Settings(v1alpha1.PodTemplate{}, store, s.Spec.Template.Job)
+	pod := backuppod.Settings{Job: s.Spec.Template.Job}.Pod(store)
 	return &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{
 		Version: readerRelease(b.Status.EtcdVersion), Storage: v1alpha1.Storage{Size: resource.MustParse("8Gi")}, PodTemplate: pod,
 	}}

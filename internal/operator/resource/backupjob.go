@@ -2,8 +2,7 @@ package resource
 
 import (
 	"cmp"
-	"fmt"
-	"slices"
+	"path"
 	"strings"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/backup/handoff"
 	"github.com/quorate/quorate/internal/backup/storeref"
 )
 
@@ -27,23 +27,11 @@ const (
 	jobBackoffLimit = 3
 	// finishedJobTTL is how long a finished Job is kept, so that users can read its log.
 	finishedJobTTL = 24 * time.Hour
-
-	volumeWork = "work"
-	volumeEtcd = "etcd-tls"
-
-	mountWork = "/work"
-	mountEtcd = "/etc/quorate/etcd"
-
-	workSnapshotPath = mountWork + "/snapshot.db"
-	workManifestPath = mountWork + "/manifest.json"
 )
 
-// Names of the containers of backup pods.
-const (
-	ContainerSave   = "save"
-	ContainerVerify = "prove"
-	ContainerDelete = "delete"
-)
+// ContainerVerify is the name of the container that verifies a backup by restoring it. The other containers of Jobs have the name
+// of their backupformat.Request's operation.
+const ContainerVerify = "prove"
 
 // SaveJobName returns the name of the Job that saves a backup.
 func SaveJobName(backup string) string { return backup + "-save" }
@@ -78,56 +66,56 @@ func backupLabels(label, name string) map[string]string {
 // verification Restore a second one, which has no credentials, verifies the snapshot with the member image before the
 // first one writes the manifest. Neither is an init container, because those run before a mesh's sidecar carries traffic.
 func SaveJob(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster, in JobInputs) *batchv1.Job {
-	source := SourceOf(b, c)
-	build := func(pod corev1.PodSpec) *batchv1.Job {
-		job := newBackupJob(b, SaveJobName(b.Name), pod, in)
-		job.Spec.Template.Labels = mergeMaps(job.Spec.Template.Labels, source.podLabels)
-		return job
+	r := backupformat.Request{Timeout: backupJobTimeout(b), Selection: backupformat.Selection{Name: BackupName(b)}, Save: &backupformat.Save{
+		Compression: toCompression(b.Spec.Compression), MaxBytesPerSecond: defaultBackupBytesPerSecond,
+		WithoutQuorum: b.Spec.WithoutQuorum, AwaitApproval: b.Spec.Verification == v1alpha1.VerificationRestore,
+	}}
+	if limit := b.Spec.MaxBytesPerSecond; limit != nil {
+		r.Save.MaxBytesPerSecond = limit.Value()
 	}
-	save := in.newBackupContainer(b, ContainerSave, in.BackupImage, append(saveArgs(b, source), in.backupArgs(b)...)...)
-	etcdTLS := source.mountCredentials(&save)
-	pod := backuppod.NewSpec(in.Store)
-	pod.Volumes = slices.Concat(pod.Volumes, etcdTLS, mountOwnKeys(b, in.Store, &save))
-	if b.Spec.Verification != v1alpha1.VerificationRestore {
-		pod.Containers = []corev1.Container{save}
-		return build(pod)
+	setSource(&r, b, c)
+	job := in.newJob(backupOwner(b), SaveJobName(b.Name), b.Spec.Job, r, jobKeyEnv(b, in.Store)...)
+	pod := &job.Spec.Template
+	if b.Spec.External == nil {
+		pod.Labels[v1alpha1.LabelConnectsTo] = c.Name
 	}
-	workMount := corev1.VolumeMount{Name: volumeWork, MountPath: mountWork}
-	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: volumeWork, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}})
-	save.Args = append(save.Args, "--keep="+workSnapshotPath, "--keep-manifest="+workManifestPath)
-	save.VolumeMounts = append(save.VolumeMounts, workMount)
-	verify := in.newBackupContainer(b, ContainerVerify, in.MemberImage,
-		"prove", "--snapshot="+workSnapshotPath, "--draft="+workManifestPath, "--dir="+mountWork, "--result="+corev1.TerminationMessagePathDefault)
-	verify.VolumeMounts = []corev1.VolumeMount{workMount}
-	pod.Containers = []corev1.Container{save, verify}
-	job := build(pod)
-	job.Spec.Template.Spec.Containers[1].Env = nil // Variables may hold credentials.
-	return job
+	if r.Save.AwaitApproval {
+		verify, dir := *pod.Spec.Containers[0].DeepCopy(), backuppod.ScratchMount.MountPath
+		verify.Name, verify.Image, verify.VolumeMounts = ContainerVerify, in.MemberImage, []corev1.VolumeMount{backuppod.ScratchMount}
+		verify.Env = nil // Variables may hold credentials.
+		verify.Args = []string{
+			"prove", "--snapshot=" + path.Join(dir, handoff.SnapshotFile), "--draft=" + path.Join(dir, handoff.DraftFile), "--dir=" + dir,
+			"--result=" + corev1.TerminationMessagePathDefault,
+		}
+		pod.Spec.Containers = append(pod.Spec.Containers, verify)
+	}
+	return tolerateSidecars(job)
 }
 
-// mountOwnKeys mounts the store's keys in a container that writes the manifest or must authenticate an existing one, and
-// returns the volumes for the pod. Without a signing key, the Job's UID is used to recognize an existing manifest.
-func mountOwnKeys(b *v1alpha1.EtcdBackup, store v1alpha1.EtcdBackupStoreSpec, c *corev1.Container) []corev1.Volume {
-	if store.Signing == nil {
-		uid := corev1.EnvVar{Name: "JOB_UID", Value: b.Status.Record.JobUID}
-		if uid.Value == "" {
-			uid = fieldEnv("JOB_UID", "metadata.labels['"+batchv1.ControllerUidLabel+"']")
-		}
-		c.Env = append(c.Env, uid)
+func toCompression(c v1alpha1.BackupCompression) backupformat.Compression {
+	return backupformat.Compression(strings.ToLower(string(c)))
+}
+
+// jobKeyEnv lets a Job without a signing key recognize the manifest of the backup's save Job; see backupformat.JobKey.
+func jobKeyEnv(b *v1alpha1.EtcdBackup, store v1alpha1.EtcdBackupStoreSpec) []corev1.EnvVar {
+	switch {
+	case store.Signing != nil:
+		return nil
+	case b.Status.Record.JobUID != "":
+		return []corev1.EnvVar{{Name: "JOB_UID", Value: b.Status.Record.JobUID}}
 	}
-	return backuppod.MountKeys(store, c)
+	return []corev1.EnvVar{fieldEnv("JOB_UID", "metadata.labels['"+batchv1.ControllerUidLabel+"']")}
 }
 
 // EraseJob builds the Job that deletes the data of an EtcdBackup. The caller must check that inherited data was adopted.
 func EraseJob(b *v1alpha1.EtcdBackup, in JobInputs) *batchv1.Job {
-	pod := backuppod.NewSpec(in.Store)
 	owner := string(b.UID)
 	if ref, ok := InheritedBackup(b); ok {
 		owner = backupformat.OwnerUID(ref.Name)
 	}
-	args := []string{"delete", "--uid=" + owner}
-	pod.Containers = []corev1.Container{in.newBackupContainer(b, ContainerDelete, in.BackupImage, append(args, in.backupArgs(b)...)...)}
-	return newBackupJob(b, EraseJobName(b.Name), pod, in)
+	return in.newJob(backupOwner(b), EraseJobName(b.Name), b.Spec.Job, backupformat.Request{
+		Timeout: backupJobTimeout(b), Selection: backupformat.Selection{Name: BackupName(b)}, Delete: &backupformat.Delete{OwnerUID: owner},
+	})
 }
 
 // backupJobTimeout returns the time limit for each Job of a backup.
@@ -138,35 +126,12 @@ func backupJobTimeout(b *v1alpha1.EtcdBackup) time.Duration {
 	return defaultBackupTimeout
 }
 
-func newBackupJob(b *v1alpha1.EtcdBackup, name string, pod corev1.PodSpec, in JobInputs) *batchv1.Job {
-	job := newStoreJob(b, v1alpha1.KindEtcdBackup, name, backupLabels(v1alpha1.LabelBackup, b.Name), backupJobTimeout(b), pod)
-	return in.shapeJob(job, in.Store, b.Spec.Job)
+func backupOwner(b *v1alpha1.EtcdBackup) jobOwner {
+	return jobOwner{b, v1alpha1.KindEtcdBackup, backupLabels(v1alpha1.LabelBackup, b.Name)}
 }
 
-func (in JobInputs) newBackupContainer(b *v1alpha1.EtcdBackup, name, image string, args ...string) corev1.Container {
-	return backuppod.NewContainer(in.Store, b.Spec.Job, name, image, args...)
-}
-
-func saveArgs(b *v1alpha1.EtcdBackup, source BackupSource) []string {
-	args := append([]string{"save", "--namespace=" + b.Namespace, "--cluster=" + b.Spec.SourceName()}, source.args...)
-	args = append(args, "--compression="+strings.ToLower(string(cmp.Or(b.Spec.Compression, v1alpha1.CompressionZstd))))
-	args = append(args, fmt.Sprintf("--max-bytes-per-second=%d", bytesPerSecond(b)))
-	if b.Spec.WithoutQuorum {
-		args = append(args, "--survivor=true")
-	}
-	return args
-}
-
-func bytesPerSecond(b *v1alpha1.EtcdBackup) int64 {
-	if limit := b.Spec.MaxBytesPerSecond; limit != nil {
-		return limit.Value()
-	}
-	return defaultBackupBytesPerSecond
-}
-
-// backupArgs returns the flags that locate a backup, and its timeout.
-func (in JobInputs) backupArgs(b *v1alpha1.EtcdBackup) []string {
-	return append([]string{"--name=" + BackupName(b), "--timeout=" + backupJobTimeout(b).String()}, backuppod.AccessArgs(in.Store)...)
+func scheduleOwner(s *v1alpha1.EtcdBackupSchedule) jobOwner {
+	return jobOwner{s, v1alpha1.KindEtcdBackupSchedule, backupLabels(v1alpha1.LabelSchedule, s.Name)}
 }
 
 // BackupLocation returns the URL of a backup as shown to users. It prefers the recorded store, and the name in the manifest.

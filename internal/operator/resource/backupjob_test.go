@@ -75,7 +75,7 @@ func TestGoldenStoreCheck(t *testing.T) {
 		"prod/demo/nightly-202611280300.0a1b2c3d-0000-4000-8000-000000000009", "prod/demo/nightly-202611270300", // The second name has no UID.
 	}, Cluster: cluster, Scope: "s", RecoveryScope: "r"}, s3)
 	checkGolden(t, "check", []client.Object{resource.StoreCheckJob(minimal, resource.StoreCheckRequest{NamePrefix: "nightly-"}, images), job})
-	if got := resource.ParseExpectedBackups(job); !slices.Equal(got, names) {
+	if got := resource.ExpectedBackups(job); !slices.Equal(got, names) {
 		t.Errorf("the Job expects %v, but %v was parsed", names, got)
 	}
 	if longestName := resource.StoreCheckJobName(strings.Repeat("x", 52)); len(longestName) > 63 {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/backuppod"
 )
 
 // findInterval is both the deadline of a Job that looks for a backup, and the time until a failed one is repeated.
@@ -47,17 +46,14 @@ func FindJobName(backup string) string { return backup + "-find" }
 // FindJob builds the Job that reads the manifest of a backup. An inherited one must have the recorded checksum. The
 // EtcdBackup's own has none yet, so it must have the signature of the save Job.
 func FindJob(b *v1alpha1.EtcdBackup, in JobInputs) *batchv1.Job {
+	var env []corev1.EnvVar
 	ref, inherited := InheritedBackup(b)
 	if !inherited {
-		ref = backupformat.Reference{Name: BackupName(b)}
+		ref, env = backupformat.Reference{Name: BackupName(b)}, jobKeyEnv(b, in.Store)
 	}
-	args := []string{"find", "--backup=" + ref.String(), "--timeout=" + findInterval.String()}
-	pod := backuppod.NewSpec(in.Store)
-	pod.Containers = []corev1.Container{in.newBackupContainer(b, "find", in.BackupImage, append(args, backuppod.AccessArgs(in.Store)...)...)}
-	if find := &pod.Containers[0]; !inherited {
-		pod.Volumes = append(pod.Volumes, mountOwnKeys(b, in.Store, find)...)
-	}
-	job := newBackupJob(b, FindJobName(b.Name), pod, in)
-	job.Spec.ActiveDeadlineSeconds, job.Spec.TTLSecondsAfterFinished = new(int64(findInterval.Seconds())), new(int32(findInterval.Seconds()))
+	job := in.newJob(backupOwner(b), FindJobName(b.Name), b.Spec.Job, backupformat.Request{
+		Timeout: findInterval, Selection: backupformat.Selection{Name: ref.Name, SHA256: ref.SHA256}, Find: &backupformat.Find{Own: !inherited},
+	}, env...)
+	job.Spec.TTLSecondsAfterFinished = new(int32(findInterval.Seconds()))
 	return job
 }

@@ -3,16 +3,13 @@ package resource
 import (
 	"cmp"
 	"regexp"
-	"slices"
 	"strings"
 
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/podsettings"
 )
 
@@ -66,16 +63,4 @@ func ProxyEnv(getenv func(string) string) (env []corev1.EnvVar) {
 		}
 	}
 	return env
-}
-
-// shapeJob applies the settings of the operator, the cluster, the store and the template to a complete Job, and returns the Job.
-func (in JobInputs) shapeJob(job *batchv1.Job, store v1alpha1.EtcdBackupStoreSpec, template v1alpha1.JobTemplate) *batchv1.Job {
-	settings := backuppod.Settings(in.Defaults, store, template)
-	for _, proxy := range in.ProxyEnv {
-		if !slices.ContainsFunc(settings.Env, func(e corev1.EnvVar) bool { return strings.EqualFold(e.Name, proxy.Name) }) {
-			settings.Env = append(settings.Env, proxy)
-		}
-	}
-	backuppod.ApplySettings(job, store, settings)
-	return job
 }

@@ -8,7 +8,6 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/lib/podstatus"
 )
 
 const (
@@ -25,7 +24,6 @@ func tolerateSidecars(job *batchv1.Job) *batchv1.Job {
 		names = append(names, c.Name)
 	}
 	job.Annotations = mergeMaps(job.Annotations, map[string]string{annotationContainers: strings.Join(names, ",")})
-	job.Spec.Template.Annotations = mergeMaps(job.Spec.Template.Annotations, map[string]string{podstatus.DefaultContainerAnnotation: names[0]})
 	// Only an indexed Job allows CompletedJob to change its completions.
 	job.Spec.CompletionMode, job.Spec.Completions = new(batchv1.IndexedCompletion), new(int32(1))
 	return job

@@ -105,7 +105,7 @@ func verifyingVersion(c *v1alpha1.EtcdCluster) string {
 
 // VerifyingImage returns the member image that verifies a backup. c is its EtcdCluster, or nil for an external etcd.
 func (r Renderer) VerifyingImage(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) string {
-	version := SourceOf(b, c).Version
+	version := VerifyingVersion(b, c)
 	if c != nil && c.Status.Record.MemberImage != nil && c.Status.Record.MemberImage.Version == version {
 		return c.Status.Record.MemberImage.Name
 	}

@@ -8,7 +8,6 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/lib/podsettings"
@@ -127,5 +126,7 @@ func newHTTPProbe(path string, periodSeconds, timeoutSeconds, failureThreshold i
 
 // buildVolumes returns the volumes of the pod template. The StatefulSet controller adds the PVC's volume.
 func buildVolumes(in Inputs) []corev1.Volume {
-	return []corev1.Volume{backuppod.SecretVolume(volumeTLS, pki.MemberTLS.SecretName(in.Cluster.Name))}
+	const mode = 0o440 // The process reads the files through fsGroup.
+	secret := &corev1.SecretVolumeSource{SecretName: pki.MemberTLS.SecretName(in.Cluster.Name), DefaultMode: new(int32(mode))}
+	return []corev1.Volume{{Name: volumeTLS, VolumeSource: corev1.VolumeSource{Secret: secret}}}
 }

@@ -1,22 +1,17 @@
 package resource
 
 import (
-	"fmt"
-	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/names"
-	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 const (
@@ -27,15 +22,6 @@ const (
 	annotationGeneration = v1alpha1.GroupName + "/cluster-generation"
 	// annotationSecrets is RestoreFrom.SecretsVersion at that time.
 	annotationSecrets = v1alpha1.GroupName + "/secrets-version"
-
-	volumeControl = "control-tls"
-	mountControl  = "/etc/quorate/control"
-)
-
-// Names of the containers of restore pods.
-const (
-	ContainerSend = "send"
-	ContainerRead = "read"
 )
 
 // SendJobName returns the name of the Job that sends a snapshot to the members. owner is an EtcdCluster that
@@ -72,7 +58,7 @@ func UsesSendJob(c *v1alpha1.EtcdCluster) bool {
 
 // RestoreFrom is a resolved BackupSelector. It locates the backup and holds the values that it is verified against.
 type RestoreFrom struct {
-	backuppod.Selection
+	backupformat.Selection
 	Store v1alpha1.EtcdBackupStoreSpec
 	Job   v1alpha1.JobTemplate
 	// SecretsVersion changes whenever a Secret of the store does.
@@ -92,7 +78,7 @@ type RestoreFrom struct {
 // RestoreFromBackup resolves a BackupSelector that names the EtcdBackup b.
 func RestoreFromBackup(b *v1alpha1.EtcdBackup, store v1alpha1.EtcdBackupStoreSpec, s v1alpha1.BackupSelector) RestoreFrom {
 	return RestoreFrom{
-		Selection: backuppod.Selection{Name: BackupName(b), SHA256: b.Status.SHA256, AllowUnprotected: s.AllowUnprotected},
+		Selection: backupformat.Selection{Name: BackupName(b), SHA256: b.Status.SHA256, AllowUnprotected: s.AllowUnprotected},
 		Store:     store, Job: ptr.Deref(s.Job, b.Spec.Job), Version: b.Status.EtcdVersion, BackupRevision: b.Status.Revision,
 	}
 }
@@ -113,65 +99,39 @@ func restoreSelector(cluster string) map[string]string {
 // VerificationJob builds the Job that reads and verifies the backup of an EtcdRestore. It has no TTL, because the
 // operator would recreate an expired Job, and the new Job might select a newer backup.
 func VerificationJob(r *v1alpha1.EtcdRestore, from RestoreFrom, in JobInputs) *batchv1.Job {
-	args := append([]string{"read", "--timeout=" + restoreDeadline.String()}, from.Args()...)
-	pod := backuppod.NewSpec(from.Store)
-	read := backuppod.NewContainer(from.Store, from.Job, ContainerRead, in.BackupImage, append(args, backuppod.AccessArgs(from.Store)...)...)
-	pod.Volumes = append(pod.Volumes, backuppod.MountKeys(from.Store, &read)...)
-	if from.MayMerge() {
-		pod.Volumes = append(pod.Volumes, backuppod.MountScratch(&read)...)
-	}
-	pod.Containers = []corev1.Container{read}
-	job := newRestoreJob(r, VerificationJobName(r.Name), mergeMaps(ownedLabels(r.Spec.ClusterName), map[string]string{labelComponent: "proof"}), pod)
+	in.Store = from.Store
+	owner := jobOwner{r, v1alpha1.KindEtcdRestore, mergeMaps(ownedLabels(r.Spec.ClusterName), map[string]string{labelComponent: "proof"})}
+	request := backupformat.Request{Timeout: restoreDeadline, Selection: from.Selection, Read: &backupformat.Read{}}
+	job := in.newJob(owner, VerificationJobName(r.Name), from.Job, request)
 	job.Spec.TTLSecondsAfterFinished = nil
-	return in.shapeJob(job, from.Store, from.Job)
-}
-
-// newRestoreJob builds a Job whose owner is an EtcdCluster or an EtcdRestore.
-func newRestoreJob(owner Object, name string, labels map[string]string, pod corev1.PodSpec) *batchv1.Job {
-	kind := v1alpha1.KindEtcdCluster
-	if _, inPlace := owner.(*v1alpha1.EtcdRestore); inPlace {
-		kind = v1alpha1.KindEtcdRestore
-	}
-	return newStoreJob(owner, kind, name, labels, restoreDeadline, pod)
+	return job
 }
 
 // SendJob builds the Job that sends a snapshot to the members' volumes. volumeIDs holds the volume ID that each agent
 // reports. The Job's client certificate authorizes it only to send snapshots.
 func SendJob(c *v1alpha1.EtcdCluster, owner Object, from RestoreFrom, volumeIDs map[etcd.MemberName]string, in JobInputs) *batchv1.Job {
-	args := []string{"send", "--timeout=" + restoreDeadline.String()}
-	_, isBootstrap := owner.(*v1alpha1.EtcdCluster)
-	if isBootstrap && !from.IsNamed() {
-		from.Selection = backuppod.SelectForBootstrap(c)
-		if MayStartEmpty(c) {
-			args = append(args, "--allow-empty")
-		}
+	r := backupformat.Request{
+		Timeout: restoreDeadline, Cluster: backupformat.Cluster{Namespace: c.Namespace, Name: c.Name}, Selection: from.Selection,
+		Send: &backupformat.Send{Volumes: map[string]string{}},
 	}
-	isDrill := isBootstrap && DrillScheduleName(c) != ""
-	if isDrill {
-		args = append(args, "--verify-archive")
-	}
-	args = append(args, from.Args()...)
-	var targets []string
 	for name, volume := range volumeIDs {
-		targets = append(targets, fmt.Sprintf("%s:%d=%s", names.PodHost(c.Namespace, c.Name, etcd.PodName(name)), memberapi.Port, volume))
+		r.Send.Volumes[names.PodHost(c.Namespace, c.Name, etcd.PodName(name))] = volume
 	}
-	slices.Sort(targets)
-	args = append(args, "--volumes="+strings.Join(targets, ","), "--control-tls="+mountControl)
-	args = append(args, backuppod.AccessArgs(from.Store)...)
-	pod := backuppod.NewSpec(from.Store)
-	send := backuppod.NewContainer(from.Store, from.Job, ContainerSend, in.BackupImage, args...)
-	controlTLS := backuppod.SecretVolume(volumeControl, pki.OperatorTLS.SecretName(c.Name), "restore.crt", "restore.key", "control-ca.crt")
-	pod.Volumes = slices.Concat(pod.Volumes, mountReadOnly(&send, mountControl, controlTLS), backuppod.MountKeys(from.Store, &send))
-	if from.MayMerge() || isDrill {
-		pod.Volumes = append(pod.Volumes, backuppod.MountScratch(&send)...)
+	_, isBootstrap := owner.(*v1alpha1.EtcdCluster)
+	kind := v1alpha1.KindEtcdRestore
+	if isBootstrap {
+		if !from.IsNamed() {
+			r.Selection, r.Send.AllowEmpty = backuppod.SelectForBootstrap(c), MayStartEmpty(c)
+		}
+		kind, r.Selection.VerifyArchive = v1alpha1.KindEtcdCluster, DrillScheduleName(c) != ""
 	}
-	pod.Containers = []corev1.Container{send}
-	job := newRestoreJob(owner, SendJobName(owner), mergeMaps(ownedLabels(c.Name), restoreSelector(c.Name)), pod)
+	in.Store = from.Store
+	job := in.newJob(jobOwner{owner, kind, mergeMaps(ownedLabels(c.Name), restoreSelector(c.Name))}, SendJobName(owner), from.Job, r)
 	if isBootstrap {
 		job.Annotations[annotationGeneration] = strconv.FormatInt(c.Generation, 10)
 		job.Annotations[annotationStoreHash], job.Annotations[annotationSecrets] = hashJSON(from.Store), from.SecretsVersion
 	}
-	return connectToMembers(in.shapeJob(job, from.Store, from.Job), c.Name)
+	return connectToMembers(job, c.Name)
 }
 
 // MayStartEmpty reports whether the cluster starts empty if its store has no backup of it.

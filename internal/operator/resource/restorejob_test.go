@@ -2,12 +2,14 @@ package resource
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 )
 
 // TestRestoreFromAPrivateRegistry verifies that restore Jobs get image pull Secrets for each kind of restore source.
@@ -46,7 +48,7 @@ func TestVerificationJobHasNoTTL(t *testing.T) {
 // after the CRDs' validation patterns.
 func TestJobArgumentsAreNotExpanded(t *testing.T) {
 	from := RestoreFromStore(&v1alpha1.EtcdCluster{}, v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket"}, v1alpha1.BackupSelector{File: "$(X)"})
-	if args := VerificationJob(&v1alpha1.EtcdRestore{}, from, JobInputs{}).Spec.Template.Spec.Containers[0].Args; !slices.Contains(args, "--key=$$(X)") {
+	if args := VerificationJob(&v1alpha1.EtcdRestore{}, from, JobInputs{}).Spec.Template.Spec.Containers[0].Args; !strings.Contains(args[0], `"$$(X)"`) {
 		t.Errorf("the arguments are %q", args)
 	}
 }
@@ -56,9 +58,8 @@ func TestDrillVerifiesArchive(t *testing.T) {
 	source, schedule, from := &v1alpha1.EtcdCluster{}, &v1alpha1.EtcdBackupSchedule{}, RestoreFrom{}
 	schedule.Name, schedule.Spec.Drill, from.Name = "nightly", &v1alpha1.BackupDrill{}, "prod/demo/first.u1"
 	for c, want := range map[*v1alpha1.EtcdCluster]bool{source: false, DrillCluster(schedule, source, "drill", "first", ""): true} {
-		args := SendJob(c, c, from, nil, JobInputs{}).Spec.Template.Spec.Containers[0].Args
-		if slices.Contains(args, "--verify-archive") != want || slices.Contains(args, "--scratch=/scratch") != want {
-			t.Errorf("%q has the arguments %v", c.Name, args)
+		if r := backuppod.RequestOf(SendJob(c, c, from, nil, JobInputs{})); r.Selection.VerifyArchive != want || (r.Paths.Scratch != "") != want {
+			t.Errorf("%q has the request %s", c.Name, r.Encode())
 		}
 	}
 }

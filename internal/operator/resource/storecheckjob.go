@@ -1,11 +1,10 @@
 package resource
 
 import (
-	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
-	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -20,8 +19,6 @@ const (
 	// orphanMinAge is the age at which data without a manifest is deleted. It is one day longer than any backup may
 	// take, because other Kubernetes clusters may be writing backups to the same store.
 	orphanMinAge = 11 * 24 * time.Hour
-
-	argExpect = "--expect="
 
 	// AnnotationStoreCheckScope and AnnotationRecoveryScope hold the values of Scope for which a Job was created.
 	AnnotationStoreCheckScope = v1alpha1.GroupName + "/check-scope"
@@ -52,51 +49,27 @@ type StoreCheckRequest struct {
 // StoreCheckJob builds the Job that deletes the leftovers of a schedule's failed backups from its store, and reports
 // which expected backups are missing.
 func StoreCheckJob(s *v1alpha1.EtcdBackupSchedule, r StoreCheckRequest, in JobInputs) *batchv1.Job {
-	t := s.Spec.Template
-	args := []string{
-		"list", "--series=" + s.Namespace + "/" + s.Spec.SourceName() + "/" + r.NamePrefix,
-		"--clean-older-than=" + orphanMinAge.String(), "--orphans-older-than=" + orphanMinAge.String(),
-		"--timeout=" + storeCheckDeadline.String(),
-	}
-	if len(r.ExpectedBackups) > 0 {
-		args = append(args, argExpect+strings.Join(r.ExpectedBackups, ","))
-	}
-	if r.Cluster != nil {
-		args = append(args, timelineArgs(r.Cluster)...)
-	}
+	request := backupformat.Request{Timeout: storeCheckDeadline, Timeline: timelineOrZero(r.Cluster), Check: &backupformat.Check{
+		Series: backupformat.Series(s.Namespace + "/" + s.Spec.SourceName() + "/" + r.NamePrefix), Expected: r.ExpectedBackups, CleanOlderThan: orphanMinAge,
+	}}
 	if r.ExpireArchive {
-		args = append(args, "--expire-archive="+string(s.UID))
+		request.Check.ExpireArchiveOf = string(s.UID)
 		if a := s.Spec.Archive; a != nil && a.KeepFor != nil {
-			args = append(args, "--keep-archive-for="+a.KeepFor.String())
+			request.Check.KeepArchiveFor = a.KeepFor.Duration
 		}
 	}
 	if r.RecoveryScope != "" {
-		args = append(args, backuppod.SelectForBootstrap(r.Cluster).Args()...)
+		request.Selection = backuppod.SelectForBootstrap(r.Cluster)
 	}
-	args = append(args, backuppod.AccessArgs(in.Store)...)
-	pod := backuppod.NewSpec(in.Store)
-	pod.Containers = []corev1.Container{backuppod.NewContainer(in.Store, t.Job, ContainerStoreCheck, in.BackupImage, args...)}
-	pod.Volumes = append(pod.Volumes, backuppod.MountKeys(in.Store, &pod.Containers[0])...)
-	job := newStoreJob(s, v1alpha1.KindEtcdBackupSchedule, StoreCheckJobName(s.Name), backupLabels(v1alpha1.LabelSchedule, s.Name), storeCheckDeadline, pod)
+	job := in.newJob(scheduleOwner(s), StoreCheckJobName(s.Name), s.Spec.Template.Job, request)
 	job.Annotations[AnnotationStoreCheckScope], job.Annotations[AnnotationRecoveryScope] = r.Scope, r.RecoveryScope
-	return in.shapeJob(job, in.Store, t.Job)
+	return job
 }
 
-// ParseExpectedBackups returns the names of the EtcdBackups that a store check Job expects, in the order of its
-// --expect flag.
-func ParseExpectedBackups(job *batchv1.Job) []string {
-	for _, c := range job.Spec.Template.Spec.Containers {
-		for _, arg := range c.Args {
-			list, ok := strings.CutPrefix(arg, argExpect)
-			if !ok || c.Name != ContainerStoreCheck {
-				continue
-			}
-			names := strings.Split(list, ",")
-			for i, name := range names {
-				names[i] = backupformat.OwnerName(name)
-			}
-			return names
-		}
+// ExpectedBackups returns the names of the EtcdBackups that a store check Job expects, in the order of its request.
+func ExpectedBackups(job *batchv1.Job) (names []string) {
+	for _, name := range ptr.Deref(backuppod.RequestOf(job).Check, backupformat.Check{}).Expected {
+		names = append(names, backupformat.OwnerName(name))
 	}
-	return nil
+	return names
 }

@@ -12,22 +12,26 @@ import (
 	"github.com/quorate/quorate/internal/backup/backuppod"
 )
 
-// newStoreJob builds a Job that accesses a store. The Job is controlled by owner, whose kind is given.
-func newStoreJob(owner Object, kind, name string, labels map[string]string, deadline time.Duration, pod corev1.PodSpec) *batchv1.Job {
-	return tolerateSidecars(&batchv1.Job{
-		TypeMeta: typeMeta("batch/v1", "Job"),
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: owner.GetNamespace(), Name: name, Labels: labels,
-			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(owner, v1alpha1.GroupVersion.WithKind(kind))},
-		},
-		Spec: batchv1.JobSpec{
-			BackoffLimit:            new(int32(jobBackoffLimit)),
-			PodFailurePolicy:        failOnRefusal(pod.Containers[0].Name),
-			ActiveDeadlineSeconds:   new(int64(deadline.Seconds())),
-			TTLSecondsAfterFinished: new(int32(finishedJobTTL.Seconds())),
-			Template:                corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: pod},
-		},
-	})
+// jobOwner is the object that controls a Job. labels are those of the Job and its pods.
+type jobOwner struct {
+	Object
+	kind   string
+	labels map[string]string
+}
+
+// newJob builds a Job that carries out a request on in.Store. own holds the pod settings of the owner, and env has further variables.
+func (in JobInputs) newJob(owner jobOwner, name string, own v1alpha1.JobTemplate, r backupformat.Request, env ...corev1.EnvVar) *batchv1.Job {
+	job := backuppod.NewJob(in.Store, in.settings(own), r, env...)
+	job.TypeMeta, job.Namespace, job.Name = typeMeta("batch/v1", "Job"), owner.GetNamespace(), name
+	job.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(owner, v1alpha1.GroupVersion.WithKind(owner.kind))}
+	job.Labels, job.Spec.Template.Labels = mergeMaps(job.Labels, owner.labels), mergeMaps(job.Spec.Template.Labels, owner.labels)
+	job.Spec.BackoffLimit, job.Spec.TTLSecondsAfterFinished = new(int32(jobBackoffLimit)), new(int32(finishedJobTTL.Seconds()))
+	job.Spec.PodFailurePolicy = failOnRefusal(r.Operation())
+	return tolerateSidecars(job)
+}
+
+func (in JobInputs) settings(own v1alpha1.JobTemplate) backuppod.Settings {
+	return backuppod.Settings{Image: in.BackupImage, Proxy: in.ProxyEnv, Defaults: in.Defaults, Job: own}
 }
 
 // failOnRefusal returns a policy that starts no further pod after a permanent failure. It names the container, because
@@ -39,12 +43,6 @@ func failOnRefusal(container string) *batchv1.PodFailurePolicy {
 			ContainerName: &container, Operator: batchv1.PodFailurePolicyOnExitCodesOpIn, Values: []int32{backupformat.ExitRefused},
 		},
 	}}}
-}
-
-// mountReadOnly mounts a volume in a container, and returns the volume for the caller to add to the pod.
-func mountReadOnly(c *corev1.Container, path string, volume corev1.Volume) []corev1.Volume {
-	c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volume.Name, MountPath: path, ReadOnly: true})
-	return []corev1.Volume{volume}
 }
 
 // StorePVCName returns the name of the PVC of a volume:// store, or "" for any other store.

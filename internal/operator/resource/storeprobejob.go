@@ -4,10 +4,9 @@ import (
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 )
 
 // probeDeadline is the time limit for the Job that tests the access to a store.
@@ -19,13 +18,12 @@ func StoreProbeJobName(store string) string { return store + "-probe" }
 // StoreProbeJob builds the Job that lists a store and, unless it is read-only, writes to it. It writes in the directory of its
 // namespace, because a policy may allow no other. own holds the settings of the store's user.
 func StoreProbeJob(s *v1alpha1.EtcdBackupStore, own v1alpha1.JobTemplate, scope string, in JobInputs) *batchv1.Job {
-	args := append([]string{"check", "--timeout=" + time.Minute.String()}, backuppod.AccessArgs(s.Spec)...)
-	if !s.Spec.ReadOnly {
-		args = append(args, "--write-in="+s.Namespace)
+	r := backupformat.Request{Timeout: time.Minute, Probe: &backupformat.Probe{}}
+	if in.Store = s.Spec; !s.Spec.ReadOnly {
+		r.Probe.WriteIn = s.Namespace
 	}
-	pod := backuppod.NewSpec(s.Spec)
-	pod.Containers = []corev1.Container{backuppod.NewContainer(s.Spec, own, "probe", in.BackupImage, args...)}
-	job := newStoreJob(s, v1alpha1.KindEtcdBackupStore, StoreProbeJobName(s.Name), backupLabels(v1alpha1.LabelStore, s.Name), probeDeadline, pod)
-	job.Spec.BackoffLimit, job.Annotations[AnnotationStoreCheckScope] = new(int32(1)), scope
-	return in.shapeJob(job, s.Spec, own)
+	job := in.newJob(jobOwner{s, v1alpha1.KindEtcdBackupStore, backupLabels(v1alpha1.LabelStore, s.Name)}, StoreProbeJobName(s.Name), own, r)
+	job.Spec.BackoffLimit, job.Spec.ActiveDeadlineSeconds = new(int32(1)), new(int64(probeDeadline.Seconds()))
+	job.Annotations[AnnotationStoreCheckScope] = scope
+	return job
 }

@@ -1,13 +1,12 @@
 package resource_test
 
 import (
-	"encoding/json"
 	"math"
 	"reflect"
-	"slices"
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -24,12 +23,10 @@ func TestTimelineInStatus(t *testing.T) {
 	}
 	origin.FromSurvivor = true
 	record, c := origin.Begin(0xc, 7), defaultInputs().Cluster
-	text, _ := json.Marshal(record)
 	for id, want := range map[string]bool{"c": true, "d": false} {
 		c.Status.ClusterID, c.Status.Timeline = id, resource.TimelineToAPI(record)
-		args := resource.SaveJob(&v1alpha1.EtcdBackup{}, c, resource.JobInputs{}).Spec.Template.Spec.Containers[0].Args
-		if slices.Contains(args, "--timeline="+string(text)) != want {
-			t.Errorf("the backup of cluster %s has the arguments %q", id, args)
+		if r := backuppod.RequestOf(resource.SaveJob(&v1alpha1.EtcdBackup{}, c, resource.JobInputs{})); reflect.DeepEqual(r.Timeline, record) != want {
+			t.Errorf("the backup of cluster %s has the request %s", id, r.Encode())
 		}
 	}
 }

@@ -114,9 +114,9 @@ func (o Observation) evaluateJob() metav1.Condition {
 			o.describeUser(), cmp.Or(failure.Text, strings.TrimSuffix(o.JobState.PodProblem, ".")))
 	case o.Store.Spec.ReadOnly:
 		return newReady(metav1.ConditionTrue, reason.Readable, "The store can be read%s.", o.describeUser())
-	case r.Message != "":
+	case r.Warning != "":
 		return newReady(metav1.ConditionTrue, reason.Writable, "The store can be written and read%s, but retention may be unable to delete: %s.",
-			o.describeUser(), strings.TrimSuffix(r.Message, "."))
+			o.describeUser(), strings.TrimSuffix(r.Warning, "."))
 	}
 	return newReady(metav1.ConditionTrue, reason.Writable, "The store can be written and read%s.", o.describeUser())
 }

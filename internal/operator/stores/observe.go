@@ -40,7 +40,7 @@ func Observe(ctx context.Context, observer *observe.Observer, store *v1alpha1.Et
 	}
 	var settings *v1alpha1.PodTemplate
 	if user != nil {
-		o.User, settings = *user, new(backuppod.Settings(resource.JobDefaults(user.Cluster), store.Spec, user.Job))
+		o.User, settings = *user, new(backuppod.Settings{Defaults: resource.JobDefaults(user.Cluster), Job: user.Job}.Pod(store.Spec))
 	}
 	if o.Secrets, o.Problem, err = observer.CheckStoreInputs(ctx, store, settings); err != nil {
 		return o, err

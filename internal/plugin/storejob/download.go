@@ -16,7 +16,6 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/transfer"
 	"github.com/quorate/quorate/internal/plugin/etcdconn"
 	"github.com/quorate/quorate/internal/plugin/exit"
@@ -61,17 +60,13 @@ func BackupNames(ctx context.Context, sess *session.Session) (names []string, er
 func PrepareDownload(sess *session.Session, b *Selected) *Download {
 	d := &Download{Backup: b, Dial: etcdconn.NewPodDialer(sess, sess.Namespace), sess: *sess, token: transfer.NewToken()}
 	d.sess.Out = sess.ErrOut // Progress is not the output of the command.
-	selection := backuppod.Selection{Name: b.Name, Point: b.Point, AllowUnprotected: b.allowUnprotected}
-	args := []string{"serve", "--token-hash=" + d.token.Hash()}
+	selection := backupformat.Selection{Name: b.Name, Point: b.Point, AllowUnprotected: b.allowUnprotected}
 	if b.Point == nil {
 		selection.SHA256 = b.SHA256
-	} else if b.keepHistory > 0 {
-		args = append(args, fmt.Sprintf("--keep-history=%d", b.keepHistory))
 	}
-	d.job = b.Settings.Build(sess.Namespace, "download-backup-", downloadTimeout, append(args, selection.Args()...)...)
-	if pod := &d.job.Spec.Template.Spec; b.Point != nil {
-		pod.Volumes = append(pod.Volumes, backuppod.MountScratch(&pod.Containers[0])...)
-	}
+	selection.KeepHistory = b.keepHistory
+	request := backupformat.Request{Timeout: downloadTimeout, Selection: selection, Serve: &backupformat.Query{TokenHash: d.token.Hash()}}
+	d.job = b.Settings.Build(sess.Namespace, "download-backup-", request)
 	return d
 }
 

@@ -7,12 +7,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
-	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -32,29 +31,20 @@ const (
 	componentBackup = "backup"
 )
 
-// Build returns a Job that runs cmd/backup with args. Kubernetes deletes it if the plugin is killed.
-func (s *Settings) Build(namespace, namePrefix string, timeout time.Duration, args ...string) *batchv1.Job {
-	labels := map[string]string{"app.kubernetes.io/name": "etcd", "app.kubernetes.io/part-of": "quorate", labelComponent: componentBackup}
-	maps.Copy(labels, session.CreatedByLabels)
-	args = slices.Concat(args, []string{"--timeout=" + timeout.String()}, backuppod.AccessArgs(s.Store.Spec))
-	pod := corev1.PodTemplateSpec{Spec: backuppod.NewSpec(s.Store.Spec)}
-	pod.Labels, pod.Annotations = maps.Clone(labels), map[string]string{podstatus.DefaultContainerAnnotation: ContainerName}
-	pod.Labels[labelManagedBy] = "quorate" // The NetworkPolicy that lets Jobs reach the store selects this label.
-	pod.Spec.Containers = []corev1.Container{backuppod.NewContainer(s.Store.Spec, s.Job, ContainerName, s.Operator.Image, args...)}
-	pod.Spec.Volumes = append(pod.Spec.Volumes, backuppod.MountKeys(s.Store.Spec, &pod.Spec.Containers[0])...)
-	job := &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: namePrefix, Labels: labels},
-		Spec: batchv1.JobSpec{
-			BackoffLimit: new(int32(0)), ActiveDeadlineSeconds: new(int64(timeout.Seconds())), TTLSecondsAfterFinished: new(int32(60)), Template: pod,
-		},
-	}
-	settings := backuppod.Settings(s.Defaults, s.Store.Spec, s.Job)
+// Build returns a Job that carries out a request. Kubernetes deletes it if the plugin is killed.
+func (s *Settings) Build(namespace, namePrefix string, r backupformat.Request) *batchv1.Job {
+	settings := backuppod.Settings{Image: s.Operator.Image, Defaults: s.Defaults, Job: s.Job}
 	for _, name := range slices.Sorted(maps.Keys(s.Operator.Proxy)) {
-		if !slices.ContainsFunc(settings.Env, func(e corev1.EnvVar) bool { return strings.EqualFold(e.Name, name) }) {
-			settings.Env = append(settings.Env, corev1.EnvVar{Name: name, Value: s.Operator.Proxy[name]})
-		}
+		settings.Proxy = append(settings.Proxy, corev1.EnvVar{Name: name, Value: s.Operator.Proxy[name]})
 	}
-	backuppod.ApplySettings(job, s.Store.Spec, settings)
+	job := backuppod.NewJob(s.Store.Spec, settings, r)
+	own := labels.Merge(labels.Set{"app.kubernetes.io/name": "etcd", "app.kubernetes.io/part-of": "quorate", labelComponent: componentBackup}, session.CreatedByLabels)
+	job.Namespace, job.GenerateName, job.Labels = namespace, namePrefix, labels.Merge(job.Labels, own)
+	job.Spec.BackoffLimit, job.Spec.TTLSecondsAfterFinished = new(int32(0)), new(int32(60))
+	pod := &job.Spec.Template
+	pod.Labels = labels.Merge(pod.Labels, own)
+	pod.Labels[labelManagedBy] = "quorate" // The NetworkPolicy that lets Jobs reach the store selects this label.
+	pod.Spec.Containers[0].Name, pod.Annotations[podstatus.DefaultContainerAnnotation] = ContainerName, ContainerName
 	return job
 }
 

@@ -35,17 +35,17 @@ type Catalog struct {
 }
 
 // List reads directories of the store, each with one Job, and evaluates a selection, which may be zero. Progress goes to stderr.
-func (s *Settings) List(ctx context.Context, sess *session.Session, dirs []string, selection backuppod.Selection, timeout time.Duration) (Catalog, error) {
+func (s *Settings) List(ctx context.Context, sess *session.Session, dirs []string, selection backupformat.Selection, timeout time.Duration) (Catalog, error) {
 	progress := *sess
 	progress.Out = sess.ErrOut
 	fmt.Fprintf(sess.ErrOut, "Reading EtcdBackupStore %s (%s) with a temporary Job.\n", s.Store.Name, s.Store.Spec.URL)
 	var all Catalog
 	for _, dir := range dirs {
-		job := s.Build(sess.Namespace, "list-backups-", timeout, append([]string{"catalog", "--dir=" + dir}, selection.Args()...)...)
+		job := s.Build(sess.Namespace, "list-backups-", backupformat.Request{Timeout: timeout, Selection: selection, Catalog: &backupformat.Catalog{Dir: dir}})
 		if err := all.addFromJob(ctx, &progress, job, timeout); err != nil {
 			return Catalog{}, err
 		}
-		selection = backuppod.Selection{} // Its outcome does not depend on the directory.
+		selection = backupformat.Selection{} // Its outcome does not depend on the directory.
 	}
 	return all, nil
 }

@@ -12,9 +12,10 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/query"
 	"github.com/quorate/quorate/internal/backup/transfer"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/plugin/etcdconn"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -45,9 +46,7 @@ func StartQueries(ctx context.Context, sess *session.Session, cluster, storeName
 		return nil, nil, err
 	}
 	settings, token := inv.Settings(ctx, sess, cluster, store, image), transfer.NewToken()
-	job := settings.Build(sess.Namespace, "query-archive-", downloadTimeout, inv.buildQueryArgs(c, token)...)
-	pod := &job.Spec.Template.Spec
-	pod.Volumes = append(pod.Volumes, backuppod.MountScratch(&pod.Containers[0])...)
+	job := settings.Build(sess.Namespace, "query-archive-", inv.buildQueryRequest(c, token))
 	if err := sess.Create(ctx, job); err != nil {
 		return nil, nil, fmt.Errorf("create the Job: %w", err)
 	}
@@ -61,18 +60,20 @@ func StartQueries(ctx context.Context, sess *session.Session, cluster, storeName
 	return client, stop, nil
 }
 
-func (inv *Inventory) buildQueryArgs(c *v1alpha1.EtcdCluster, token transfer.Token) []string {
+func (inv *Inventory) buildQueryRequest(c *v1alpha1.EtcdCluster, token transfer.Token) backupformat.Request {
 	var interval time.Duration
 	for _, s := range inv.Schedules {
 		if a := s.Spec.Archive; a != nil && a.Interval != nil && s.Spec.SourceName() == c.Name {
 			interval = max(interval, a.Interval.Duration)
 		}
 	}
-	args := []string{"query", "--token-hash=" + token.Hash(), fmt.Sprint("--keep-history=", ExplorerHistory), fmt.Sprint("--catch-up=", interval+uploadAllowance)}
-	for _, id := range ListTimelines(c) {
-		args = append(args, "--timeline-id="+id)
+	q := &backupformat.Query{TokenHash: token.Hash(), CatchUp: interval + uploadAllowance}
+	for _, text := range ListTimelines(c) {
+		var id etcd.ClusterID
+		_ = id.UnmarshalText([]byte(text)) // The operator has written it.
+		q.Timelines = append(q.Timelines, id)
 	}
-	return append(args, backuppod.Selection{Namespace: c.Namespace, Cluster: c.Name}.Args()...)
+	return backupformat.Request{Timeout: downloadTimeout, Selection: backupformat.Selection{Namespace: c.Namespace, Cluster: c.Name, KeepHistory: ExplorerHistory}, Query: q}
 }
 
 // ListTimelines returns the ID of a cluster's timeline, and then those that it supersedes.

@@ -16,7 +16,6 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
@@ -120,7 +119,7 @@ func (r *resolver) selectNewest(ctx context.Context) (*Selected, error) {
 		return nil, err
 	}
 	defer r.inv.PrintOtherStores(r.sess, r.owner(), store.Name)
-	selection := backuppod.Selection{At: r.Moment.formatAt(), Revision: r.Moment.Revision}
+	selection := backupformat.Selection{At: r.Moment.At, Revision: r.Moment.Revision}
 	selection.Namespace, selection.Cluster, _ = strings.Cut(path.Clean(dir), "/")
 	if r.inv.BootstrapReads(r.source, store) {
 		selection.Exclude = r.inv.Cluster(r.source).Spec.Bootstrap.Restore.Exclude
@@ -239,7 +238,7 @@ func (r *resolver) searchStores(ctx context.Context, object *Selected) (matches 
 				dirs = append(dirs, path.Dir(object.Name)+"/")
 			}
 		}
-		catalog, err := settings.List(ctx, r.sess, dirs, backuppod.Selection{}, timeout)
+		catalog, err := settings.List(ctx, r.sess, dirs, backupformat.Selection{}, timeout)
 		if err != nil {
 			if len(stores) > 1 {
 				err = fmt.Errorf("%w. To search only one store, add --store", err)

@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"sync"
 	"testing"
 
@@ -16,6 +15,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/test/freeport"
 )
 
@@ -40,10 +40,11 @@ func (c *cluster) runJobs(dir string) {
 		template, result := job.Spec.Template.DeepCopy(), filepath.Join(work, job.Name)
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: job.Name, Labels: template.Labels}, Spec: template.Spec}
 		pod.Spec.NodeName = nodeName
-		args := append(slices.Clone(pod.Spec.Containers[0].Args), "--store=file://"+dir, "--scratch="+work, "--result="+result)
-		if args[0] != "catalog" {
+		request := backuppod.RequestOf(job)
+		request.Store.URL, request.Paths.Scratch, request.Paths.Result = "file://"+dir, work, result
+		if request.Catalog == nil {
 			address := freeport.Address(c.t)
-			args = append(args, "--listen="+address)
+			request.Listen = address
 			setPortHandler(pod, 2383, forwardTo(address))
 		}
 		setState := func(state corev1.ContainerState) {
@@ -53,7 +54,7 @@ func (c *cluster) runJobs(dir string) {
 		running.Go(func() {
 			createObjects(c.t, pod)
 			setState(corev1.ContainerState{Running: &corev1.ContainerStateRunning{}})
-			log, _ := exec.CommandContext(c.t.Context(), program, args...).CombinedOutput()
+			log, _ := exec.CommandContext(c.t.Context(), program, request.Encode()).CombinedOutput()
 			setPodLog(pod, string(log))
 			message, _ := os.ReadFile(result)
 			setState(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: string(message)}})

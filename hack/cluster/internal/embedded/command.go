@@ -61,17 +61,25 @@ func (w *podWorker) withDefaultFlags(image string, args []string) []string {
 		return slices.Insert(args, 0, "--metrics-bind-address=:8443", "--health-probe-bind-address=:8081", "--cluster-domain="+w.nodes.cluster.Domain)
 	case name == "member" && len(args) > 0 && args[0] == "run":
 		return append(args, "--listen="+w.ip)
-	case name == "backup" && len(args) > 0 && slices.Contains([]string{"serve", "query", "relay"}, args[0]): // Port-forwards arrive at the pod's address.
-		return append(args, "--listen=:2383")
+	case name == "backup" && len(args) == 1 && strings.HasPrefix(args[0], "{"): // Port-forwards arrive at the pod's address.
+		return []string{`{"listen":":2383",` + args[0][1:]}
 	case name == "load" || name == "e2e-client":
 		return slices.Insert(args, 0, "--tls=/tls")
 	}
 	return args
 }
 
-// rewriteArgument translates an argument, or the value of a flag, from a container's view to the host's. A listen address :PORT
-// gets the pod's IP address. A path or file URL below a key of mounts moves below that key's value.
+// jsonLocation matches a JSON string that is a path, a file URL or a listen address.
+var jsonLocation = regexp.MustCompile(`"(/[^"\\]*|file://[^"\\]*|:\d+)"`)
+
+// rewriteArgument translates an argument, the value of a flag, or the strings of a JSON object, from a container's view to the host's.
+// A listen address :PORT gets the pod's IP address. A path or file URL below a key of mounts moves below that key's value.
 func rewriteArgument(arg, ip string, mounts map[string]string) string {
+	if strings.HasPrefix(arg, "{") {
+		return jsonLocation.ReplaceAllStringFunc(arg, func(quoted string) string {
+			return strconv.Quote(rewriteArgument(strings.Trim(quoted, `"`), ip, mounts))
+		})
+	}
 	if flag, value, ok := strings.Cut(arg, "="); ok && strings.HasPrefix(flag, "-") {
 		return flag + "=" + rewriteArgument(value, ip, mounts)
 	}

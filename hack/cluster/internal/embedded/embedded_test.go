@@ -16,14 +16,15 @@ import (
 func TestRewriteArgument(t *testing.T) {
 	mounts := map[string]string{"/work": "/work/my clone #1/a", "/work/inner": "/b"}
 	for arg, want := range map[string]string{
-		"--dir=/work":             "--dir=/work/my clone #1/a",
-		"/work/inner/file":        "/b/file",
-		"--dir=/workshop":         "--dir=/workshop",
-		"--store=file:///work/db": "--store=file:///work/my%20clone%20%231/a/db",
-		"--store=s3://work/db":    "--store=s3://work/db",
-		"--etcd=name=/work":       "--etcd=name=/work",
-		"--listen=:2379":          "--listen=127.64.8.1:2379",
-		":8080":                   "127.64.8.1:28080",
+		"--dir=/work":              "--dir=/work/my clone #1/a",
+		"/work/inner/file":         "/b/file",
+		"--dir=/workshop":          "--dir=/workshop",
+		"--store=file:///work/db":  "--store=file:///work/my%20clone%20%231/a/db",
+		"--store=s3://work/db":     "--store=s3://work/db",
+		"--etcd=name=/work":        "--etcd=name=/work",
+		"--listen=:2379":           "--listen=127.64.8.1:2379",
+		`{"listen":":2383","n":1}`: `{"listen":"127.64.8.1:2383","n":1}`,
+		":8080":                    "127.64.8.1:28080",
 	} {
 		if got := rewriteArgument(arg, "127.64.8.1", mounts); got != want {
 			t.Errorf("%s: got %s, want %s", arg, got, want)

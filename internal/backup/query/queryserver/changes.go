@@ -32,7 +32,7 @@ func (s *Server) listChanges(ctx context.Context, q query.ChangesQuery) (query.C
 	readBytes := 0
 	s.reading.Lock()
 	defer s.reading.Unlock()
-	err = s.newReader().Visit(ctx, names, func(segment archive.Segment) error {
+	err = s.Reader.Visit(ctx, names, func(segment archive.Segment) error {
 		last := min(page.First-1, segment.Name.Last)
 		page.First = max(segment.Name.After, last-maxSegmentRevisions) + 1
 		page.Changes = append(page.Changes, summarizeChanges(segment, q, page.First, last)...)

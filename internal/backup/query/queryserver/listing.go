@@ -2,7 +2,6 @@ package queryserver
 
 import (
 	"context"
-	"path"
 	"slices"
 	"sort"
 	"sync"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/archive"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/job"
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
@@ -79,19 +77,15 @@ type listingCache struct {
 func (s *Server) list(ctx context.Context, notBefore time.Time) (listing, error) {
 	s.cache.Lock()
 	defer s.cache.Unlock()
-	start, cluster := time.Now(), s.Selector.Cluster
+	start := time.Now()
 	if s.cache.startedAt.After(notBefore) && start.Before(s.cache.expiresAt) {
 		return s.cache.listing, nil
 	}
-	all, err := job.ListSegments(ctx, s.Store, backupformat.ArchiveDir(cluster.Namespace, cluster.Name))
+	inv, err := s.Reader.ReadInventory(ctx, s.Selection.Dir())
 	if err != nil {
 		return listing{}, err
 	}
-	manifests, err := job.List(ctx, s.Store, backupformat.Series(path.Join(cluster.Namespace, cluster.Name)+"/"), time.Time{})
-	if err != nil {
-		return listing{}, err
-	}
-	s.cache.listing = listing{all, newChain(all, s.Timelines), manifests.Backups}
+	s.cache.listing = listing{inv.Segments, newChain(inv.Segments, s.Timelines), inv.Listing().Backups}
 	s.cache.startedAt, s.cache.expiresAt = start, time.Now().Add(10*time.Since(start))
 	return s.cache.listing, nil
 }

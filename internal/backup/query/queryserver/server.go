@@ -15,7 +15,6 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/job"
 	"github.com/quorate/quorate/internal/backup/query"
-	"github.com/quorate/quorate/internal/backup/stream"
 	"github.com/quorate/quorate/internal/backup/transfer"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -25,10 +24,9 @@ const maxQueryBytes = 4 << 20
 
 // Server answers queries about the archive of one cluster.
 type Server struct {
-	Store      job.Store
-	Identities stream.Identities
-	// Selector has the cluster, the required protection and the settings of a merge.
-	Selector job.Selector
+	Reader job.Reader
+	// Selection has the cluster, and the history that a merge keeps.
+	Selection backupformat.Selection
 	// Timelines has the current timeline, and then those that it supersedes. The segments of others are ignored.
 	Timelines []etcd.ClusterID
 	TokenHash string
@@ -98,8 +96,4 @@ func newHandler[Q, A any](answer func(context.Context, Q) (A, error)) http.Handl
 			}
 		}
 	}
-}
-
-func (s *Server) newReader() job.SegmentReader {
-	return job.SegmentReader{Store: s.Store, Trust: s.Selector.Trust, Identities: s.Identities}
 }

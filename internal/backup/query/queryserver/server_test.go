@@ -39,7 +39,9 @@ func newServer(t *testing.T) *Server {
 	st, err := store.Open(t.Context(), store.Options{URL: "file://" + t.TempDir()})
 	must(t, err)
 	t.Cleanup(func() { _ = st.Close() })
-	return &Server{Store: st, Timelines: []etcd.ClusterID{current, parent}, Selector: job.Selector{Cluster: backupformat.Cluster{Namespace: "prod", Name: "demo"}}}
+	return &Server{
+		Reader: job.Reader{Store: st}, Timelines: []etcd.ClusterID{current, parent}, Selection: backupformat.Selection{Namespace: "prod", Cluster: "demo"},
+	}
 }
 
 // storeSegment stores a put for each revision, and one mark at the end.
@@ -55,7 +57,7 @@ func storeSegment(t *testing.T, s *Server, id etcd.ClusterID, after, last int64,
 	segment := archive.Segment{Name: name, Timeline: timeline.Origin{}.Begin(id, 0), Marks: []records.Mark{batch.Mark}, Content: batch.AppendTo(nil)}
 	object, err := segment.Encode(stream.Options{Compression: backupformat.CompressionNone}, nil)
 	must(t, err)
-	must(t, s.Store.PutBytes(t.Context(), name.Key(), false, object))
+	must(t, s.Reader.Store.PutBytes(t.Context(), name.Key(), false, object))
 }
 
 // newEventfulServer has overlaps, idle time, a gap, a fork, an outage of the archiver, and a former cluster of the same name.
@@ -129,7 +131,7 @@ func TestBinBeginsBeforeSlowDeletion(t *testing.T) {
 func TestUnsignedSegmentIsRefused(t *testing.T) {
 	s := newEventfulServer(t)
 	key, _, _ := ed25519.GenerateKey(nil)
-	s.Selector.SignedBy = []ed25519.PublicKey{key}
+	s.Reader.Trust.SignedBy = []ed25519.PublicKey{key}
 	if _, err := s.listChanges(t.Context(), query.ChangesQuery{Revision: 10}); job.ReasonOf(err) != backupformat.NotTrusted {
 		t.Errorf("got %v", err)
 	}
@@ -148,7 +150,7 @@ func (o observedStore) List(ctx context.Context, prefix string, yield func(store
 // TestWaitsForArchiver covers a write that etcd compacts before its segment is stored.
 func TestWaitsForArchiver(t *testing.T) {
 	s := newServer(t)
-	s.CatchUp, s.Store = time.Minute, observedStore{s.Store, sync.OnceFunc(func() { storeSegment(t, s, current, 1, 2, 0) })}
+	s.CatchUp, s.Reader.Store = time.Minute, observedStore{s.Reader.Store, sync.OnceFunc(func() { storeSegment(t, s, current, 1, 2, 0) })}
 	if page, err := s.listChanges(t.Context(), query.ChangesQuery{Revision: 2}); err != nil || len(page.Changes) != 1 {
 		t.Errorf("got %v and error %v", page, err)
 	}
@@ -176,7 +178,7 @@ func TestUnusableSegmentHidesNoOtherTime(t *testing.T) {
 	s := newEventfulServer(t)
 	l, err := s.list(t.Context(), time.Time{})
 	must(t, err)
-	must(t, s.Store.PutBytes(t.Context(), l.chain[l.chain.search(12)].Key(), false, []byte("unusable")))
+	must(t, s.Reader.Store.PutBytes(t.Context(), l.chain[l.chain.search(12)].Key(), false, []byte("unusable")))
 	times, err := s.findTimes(t.Context(), []int64{25, 12, 6})
 	want := []query.ChangeTime{{Time: atSecond(12)}, {Time: atSecond(6), Precision: query.Before}, {Time: atSecond(2)}}
 	if err != nil || !slices.Equal(times, want) {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/quorate/quorate/internal/backup/job"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/query"
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
@@ -22,7 +22,7 @@ func (s *Server) serveSnapshot(w http.ResponseWriter, r *http.Request) {
 		}
 		s.reading.Lock()
 		defer s.reading.Unlock()
-		src, fetched, err := job.Open(ctx, s.Store, selector, s.Identities)
+		src, fetched, err := s.Reader.Open(ctx, selector)
 		if err == nil {
 			snapshot = src
 		}
@@ -39,10 +39,10 @@ func (s *Server) serveSnapshot(w http.ResponseWriter, r *http.Request) {
 }
 
 // selectRevision excludes all timelines but one, because a former cluster of the same name can have the same revisions.
-func (s *Server) selectRevision(ctx context.Context, revision int64) (job.Selector, error) {
+func (s *Server) selectRevision(ctx context.Context, revision int64) (backupformat.Selection, error) {
 	l, err := s.listUntilRevision(ctx, revision)
 	if err != nil {
-		return job.Selector{}, err
+		return backupformat.Selection{}, err
 	}
 	others := map[etcd.ClusterID]bool{}
 	for _, name := range l.all {
@@ -52,7 +52,7 @@ func (s *Server) selectRevision(ctx context.Context, revision int64) (job.Select
 		others[m.TimelineID()] = true
 	}
 	delete(others, s.timelineOf(l.chain, revision))
-	selector := s.Selector
+	selector := s.Selection
 	selector.Revision, selector.Exclude = revision, nil
 	for id := range others {
 		selector.Exclude = append(selector.Exclude, id.String())

@@ -48,7 +48,7 @@ func (s *Server) findTimes(ctx context.Context, revisions []int64) ([]query.Chan
 		return nil
 	}
 	for {
-		err := s.newReader().Visit(ctx, names, setTimes)
+		err := s.Reader.Visit(ctx, names, setTimes)
 		unusable, ok := errors.AsType[*archive.SegmentError](err)
 		if !ok {
 			return times, err
@@ -116,7 +116,7 @@ func (s *Server) findRevision(ctx context.Context, q query.RevisionQuery) (int64
 func (s *Server) findMark(ctx context.Context, index archive.Index, at time.Time) (records.Mark, error) {
 	s.reading.Lock()
 	defer s.reading.Unlock()
-	return s.newReader().FindMark(ctx, index, at)
+	return s.Reader.FindMark(ctx, index, at)
 }
 
 var errEmpty = backupformat.NotFound.Errorf("the store has no archive of the cluster. Check the condition Archiving of its EtcdBackupSchedule")

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -104,7 +104,7 @@ func makePlans(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClust
 		}
 		if _, listed := catalogs[name]; !listed {
 			settings := inv.Settings(ctx, sess, c.Name, store, o.image)
-			if catalogs[name], err = settings.List(ctx, sess, []string{c.Namespace + "/" + c.Name + "/"}, backuppod.Selection{}, o.timeout); err != nil {
+			if catalogs[name], err = settings.List(ctx, sess, []string{c.Namespace + "/" + c.Name + "/"}, backupformat.Selection{}, o.timeout); err != nil {
 				return nil, err
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
@@ -91,7 +92,7 @@ func run(ctx context.Context, sess *session.Session, o options) error {
 	if o.all {
 		l.dirs = []string{""}
 	}
-	var selection backuppod.Selection
+	var selection backupformat.Selection
 	if inv.BootstrapReads(source, store) {
 		selection, l.selector = backuppod.SelectForBootstrap(c), "A recovery of "+source
 	} else if source != "" {

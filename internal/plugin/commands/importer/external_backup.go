@@ -28,7 +28,7 @@ func buildJobTemplate(spec v1alpha1.EtcdClusterSpec, store v1alpha1.EtcdBackupSt
 	if spec.Bootstrap != nil && spec.Bootstrap.Restore != nil {
 		job = ptr.Deref(spec.Bootstrap.Restore.Job, job)
 	}
-	pod := backuppod.Settings(podsettings.JobDefaults(spec), store, job)
+	pod := backuppod.Settings{Defaults: podsettings.JobDefaults(spec), Job: job}.Pod(store)
 	job.Metadata, job.ImagePullSecrets = pod.Metadata, pod.ImagePullSecrets
 	job.NodeSelector, job.Affinity, job.Tolerations, job.SchedulerName = pod.NodeSelector, pod.Affinity, pod.Tolerations, pod.SchedulerName
 	for _, entries := range []map[string]string{job.Metadata.Labels, job.Metadata.Annotations} {

@@ -10,6 +10,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/transfer"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -52,11 +53,8 @@ func (r *relay) ensureRunning(ctx context.Context) (dialFunc, error) {
 }
 
 func (r *relay) start(ctx context.Context) error {
-	args := []string{"relay", "--token-hash=" + r.token.Hash()}
-	for _, address := range r.addresses {
-		args = append(args, "--address="+address)
-	}
-	job := r.settings.Build(r.sess.Namespace, "import-relay-", relayLifetime, args...)
+	request := backupformat.Request{Timeout: relayLifetime, Relay: &backupformat.Relay{TokenHash: r.token.Hash(), Addresses: r.addresses}}
+	job := r.settings.Build(r.sess.Namespace, "import-relay-", request)
 	if err := r.sess.Create(ctx, job); err != nil {
 		return fmt.Errorf("create the Job that connects to the old etcd: %w", err)
 	}

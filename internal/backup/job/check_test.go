@@ -27,26 +27,25 @@ func TestList(t *testing.T) {
 	} {
 		must(t, st.PutBytes(t.Context(), key, true, []byte(text)))
 	}
-	recent, err := List(t.Context(), st, "", time.Now().Add(-time.Hour))
-	if err != nil || len(recent.Orphans) != 0 {
-		t.Errorf("young orphans: %v, %v", recent.Orphans, err)
+	inv, err := Reader{Store: st}.ReadInventory(t.Context(), "")
+	must(t, err)
+	if young := inv.findOrphans("", time.Now().Add(-time.Hour)); len(young) != 0 {
+		t.Errorf("young orphans: %v", young)
 	}
-	listing, err := List(t.Context(), st, "", time.Now().Add(time.Hour))
+	entries, err := Reader{Store: st}.Catalog(t.Context(), "")
 	must(t, err)
 	var names []string
-	for _, b := range listing.Backups {
-		names = append(names, b.Name)
+	for _, e := range entries {
+		names = append(names, e.Name+":"+string(e.Problem))
 	}
-	if got := strings.Join(names, " "); got != "x prod/demo/b2 prod/demo/b1" {
+	slices.Sort(names[3:])
+	if got := strings.Join(names, " "); got != "x: prod/demo/b2: prod/demo/b1: b:BrokenManifest copy:BrokenManifest later:UnknownFormat" {
 		t.Errorf("listed %s", got)
 	}
-	if got := strings.Join(listing.Orphans, " "); got != "orphan.db.zst snapshots/plain.db x.db" {
+	if got := strings.Join(inv.findOrphans("", time.Now().Add(time.Hour)), " "); got != "orphan.db.zst snapshots/plain.db x.db" {
 		t.Errorf("orphans %s", got)
 	}
-	if got := strings.Join(listing.Broken, " "); got != "b copy" {
-		t.Errorf("broken %s", got)
-	}
-	if n, err := Clean(t.Context(), st, "", time.Now().Add(time.Hour)); err != nil || n != 3 {
+	if n, err := inv.clean(t.Context(), st, "", time.Now().Add(time.Hour)); err != nil || n != 3 {
 		t.Errorf("cleaned %d: %v", n, err)
 	}
 	found := listObjectSizes(t, st)
@@ -60,7 +59,7 @@ func TestList(t *testing.T) {
 	}
 }
 
-// TestCleanSeries verifies that List and Clean touch only the given series. A user's files and the orphans of other
+// TestCleanSeries verifies that a check removes only the orphans of the given series. A user's files and the orphans of other
 // schedules are kept.
 func TestCleanSeries(t *testing.T) {
 	source, st := newThreeMemberCluster(), newStore(t)
@@ -80,19 +79,17 @@ func TestCleanSeries(t *testing.T) {
 		must(t, st.PutBytes(t.Context(), key, true, []byte("{}")))
 	}
 	before := listObjectSizes(t, st)
-	if n, err := Clean(t.Context(), st, series, time.Now().Add(-24*time.Hour)); n != 0 || err != nil {
-		t.Errorf("cleaned %d recent objects: %v", n, err)
-	}
-	if n, err := Clean(t.Context(), st, series, time.Now().Add(time.Hour)); n != 1 || err != nil {
-		t.Errorf("it cleaned %d: %v", n, err)
+	for _, c := range []struct {
+		age  time.Duration
+		want int
+	}{{24 * time.Hour, 0}, {time.Nanosecond, 1}} {
+		if n := runCheck(t, st, backupformat.Request{Check: &backupformat.Check{Series: series, CleanOlderThan: c.age}}).Cleaned; n != c.want {
+			t.Errorf("cleaned %d objects that are older than %s", n, c.age)
+		}
 	}
 	after := listObjectSizes(t, st)
 	if len(after) != len(before)-1 || after["prod/demo/nightly-202611270300"+uidSuffix+".db.zst"] != 0 {
 		t.Errorf("objects before: %v, after: %v", before, after)
-	}
-	listing, err := List(t.Context(), st, series, time.Now())
-	if err != nil || len(listing.Backups) != 1 || len(listing.Broken) != 1 {
-		t.Errorf("listed %+v, %v", listing, err)
 	}
 }
 
@@ -108,13 +105,17 @@ func TestMissing(t *testing.T) {
 		must(t, st.Delete(t.Context(), key))
 	}
 	must(t, st.PutBytes(t.Context(), "d.json", true, []byte("{}")))
-	if missing, err := FindMissing(t.Context(), st, names); err != nil || !slices.Equal(missing, []int{1, 2, 4}) {
-		t.Errorf("missing are %v, %v", missing, err)
+	request := backupformat.Request{Check: &backupformat.Check{Expected: names}}
+	if missing := runCheck(t, st, request).Missing; !slices.Equal(missing, []int{1, 2, 4}) {
+		t.Errorf("missing are %v", missing)
+	}
+	if missing, err := new(Inventory).findMissing(t.Context(), st, names[:1]); len(missing) > 0 || err != nil {
+		t.Errorf("after an incomplete listing, missing are %v: %v", missing, err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if missing, err := FindMissing(ctx, st, names); err == nil {
-		t.Errorf("no error for an unreachable store; missing: %v", missing)
+	if err := (Reader{Store: st}).Check(ctx, request, nil, &backupformat.Result{}); err == nil {
+		t.Error("no error for an unreachable store")
 	}
 }
 
@@ -136,7 +137,7 @@ func TestDelete(t *testing.T) {
 			t.Errorf("killed after %d calls: %v", killAfter, err)
 		}
 		if _, err := ReadManifest(t.Context(), st, options.Name); err == nil {
-			if _, _, err := fetchToTempFile(t, st, Selector{Name: options.Name}, stream.Identities{}); err != nil {
+			if _, _, err := fetchToTempFile(t, st, byName(options.Name), stream.Identities{}); err != nil {
 				t.Errorf("killed after %d calls: a manifest without data: %v", killAfter, err)
 			}
 		}
@@ -167,7 +168,7 @@ func TestDeleteLeavesOthers(t *testing.T) {
 		t.Errorf("objects before: %v, after: %v", before, remaining)
 	}
 	must(t, Delete(t.Context(), st, DeleteOptions{Name: names[1], UID: "u2"}))
-	if _, _, err := fetchToTempFile(t, st, Selector{Name: names[0]}, stream.Identities{}); err != nil || len(listObjectSizes(t, st)) != 2 {
+	if _, _, err := fetchToTempFile(t, st, byName(names[0]), stream.Identities{}); err != nil || len(listObjectSizes(t, st)) != 2 {
 		t.Errorf("the other backup is incomplete: %v", err)
 	}
 }
@@ -192,25 +193,27 @@ func TestFetchPlainFile(t *testing.T) {
 	for key, b := range map[string][]byte{"old backups/monday.db": good, "cut.db": good[:512*20], "flipped.snapshot": append([]byte{good[0] ^ 1}, good[1:]...)} {
 		must(t, st.PutBytes(t.Context(), key, true, b))
 	}
-	fetched, path, err := fetchToTempFile(t, st, Selector{Key: "old backups/monday.db"}, stream.Identities{})
+	_, path, err := fetchToTempFile(t, st, byFile("old backups/monday.db"), stream.Identities{})
+	must(t, err)
+	fetched, err := Reader{Store: st}.Read(t.Context(), byFile("old backups/monday.db").Selection)
 	if err != nil || fetched.Manifest != nil || fetched.Plain.Size != int64(len(good)) || len(fetched.Plain.SHA256) != 64 {
 		t.Errorf("%+v: %v", fetched, err)
 	}
 	assertFileContent(t, path, good)
 	for _, key := range []string{"cut.db", "flipped.snapshot"} {
-		_, _, err := fetchToTempFile(t, st, Selector{Key: key}, stream.Identities{})
+		_, _, err := fetchToTempFile(t, st, byFile(key), stream.Identities{})
 		assertReason(t, err, backupformat.Damaged)
 	}
-	_, _, err = fetchToTempFile(t, st, Selector{Key: "old backups/monday.db", Trust: Trust{SHA256: "another"}}, stream.Identities{})
+	_, err = Reader{Store: st}.Read(t.Context(), byFile("old backups/monday.db").withSHA256("another").Selection)
 	assertReason(t, err, backupformat.NotTrusted)
-	_, _, err = fetchToTempFile(t, st, Selector{Key: "not there"}, stream.Identities{})
+	_, _, err = fetchToTempFile(t, st, byFile("not there"), stream.Identities{})
 	assertReason(t, err, backupformat.NotFound)
 }
 
 func TestFetchToAFullDisk(t *testing.T) {
 	source, st := newThreeMemberCluster(), newStore(t)
-	mustSave(t, source, st, newSaveOptions("b1"))
-	_, err := Fetch(t.Context(), st, Selector{Name: "b1"}, stream.Identities{}, "/quorate-no-such-folder/x.db")
+	base := candidate{Manifest: mustSave(t, source, st, newSaveOptions("b1")).Manifest}
+	err := Reader{Store: st}.writeBase(t.Context(), base, "/quorate-no-such-folder/x.db")
 	assertReason(t, err, backupformat.DiskFailed)
 }
 
@@ -219,8 +222,11 @@ func TestCatalogMarksMissingQuorum(t *testing.T) {
 	for _, quorumErr := range []error{nil, errors.New("no leader")} {
 		source, o := newThreeMemberCluster(), newSaveOptions("prod/demo/first.u1")
 		source.listErr, o.AllowNoQuorum = quorumErr, true
-		listing := backupformat.Listing{Backups: []backupformat.Manifest{mustSave(t, source, newStore(t), o).Manifest}}
-		if got := listing.Catalog(nil)[0].WithoutQuorum; got != (quorumErr != nil) {
+		st := newStore(t)
+		mustSave(t, source, st, o)
+		entries, err := Reader{Store: st}.Catalog(t.Context(), "")
+		must(t, err)
+		if got := entries[0].WithoutQuorum; got != (quorumErr != nil) {
 			t.Errorf("with the error %v, the mark is %t", quorumErr, got)
 		}
 	}
