@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestNewPodRefused verifies that the plugin, a rollout and a restore do not stop the only member while newer
+// TestNewPodRefused verifies that a restart, a rollout and a restore do not stop the only member while newer
 // admission rules would reject its next pod. The rollout continues once the rules allow the pod.
 func TestNewPodRefused(t *testing.T) {
 	t.Parallel()
@@ -32,8 +32,7 @@ func TestNewPodRefused(t *testing.T) {
 	})
 	ns.remove(dryRun.waitForReason(reason.DryRunBlocked, "could not begin", "allows limits.memory=512Mi"))
 	out, _ := c.pluginCommand(longContext(t), "restart", "demo", "--timeout=1m").CombinedOutput()
-	assertContains(t, string(out), quotaMessage, "Not restarted: demo-0.")
-	assertContains(t, c.runPlugin("restart", "demo", "--dry-run", "--force"), "Nothing was done")
+	assertContains(t, string(out), quotaMessage, "The request stays")
 
 	c.update(func(o *v1alpha1.EtcdCluster) { delete(o.Spec.PodTemplate.Resources.Requests, corev1.ResourceCPU) }) // only a new pod can drop a request
 	c.waitForStalled("QuotaExceeded", quotaMessage)
@@ -94,8 +93,6 @@ func TestRestoreWouldBeRefused(t *testing.T) {
 	r.waitForReason(reason.RestoreFailed, "create the StatefulSet again", "failed calling webhook")
 	ns.remove(hook)
 	r.waitForReason(reason.Unschedulable, "than any node has")
-	out, _ := c.pluginCommand(longContext(t), "restart", "demo", "--timeout=1m").CombinedOutput()
-	assertContains(t, string(out), "than any node has", "Not restarted: demo-0.")
 	ns.remove(diskLimits)
 	r.waitForReason(reason.QuotaExceeded, "a Job beside the new members", "allows limits.cpu=1500m, but must allow 2")
 	c.assertUnchanged(before)

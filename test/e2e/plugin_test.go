@@ -50,16 +50,11 @@ func TestPlugin(t *testing.T) {
 	runPlugin("report", "demo", "-o", archive)
 	assertContains(t, runCommand(t, "tar", "-tzf", archive), "/objects/etcdclusters.yaml", "/status.txt", "/logs/"+c.memberName(0)+".log")
 
-	before := c.identities()
-	runPlugin("restart", "demo", c.memberName(1))
-	if n := c.countRestarted(before); n != 1 {
-		t.Errorf("%d members have restarted", n)
-	}
 	c.update(withSnapshotCount(5000))
 	c.waitForStalled("AwaitingApproval")
 	runPlugin("approve", "demo", "--all")
 	c.waitForReady()
-	before = c.identities()
+	before := c.identities()
 	runPlugin("replace", "demo", c.memberName(2), "--yes")
 	c.waitForReplacement(2, before)
 

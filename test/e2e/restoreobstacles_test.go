@@ -64,7 +64,7 @@ func TestRestoreWithForeignCertificates(t *testing.T) {
 	r.waitForReason(reason.CertificateAuthorityLost, `If Secret "demo-peer-ca" is unchanged, delete Secret "demo-member-tls"`)
 	c.waitForStalled(string(reason.CertificateAuthorityLost))
 	out, _ := ns.pluginCommand(longContext(t), "restart", "demo").CombinedOutput()
-	assertContains(t, string(out), "the certificates are not valid")
+	assertContains(t, string(out), string(reason.CertificateAuthorityLost), "The request stays")
 	kubectl(t, "-n", ns.name, "annotate", "etcdbackup", "first", v1alpha1.AnnotationDeleteData+"=true")
 	b.waitForMessage(`EtcdRestore "back" may need it`)
 	if !maps.EqualFunc(pods, c.pods(), func(a, b corev1.Pod) bool { return a.UID == b.UID }) {

@@ -3,13 +3,10 @@
 package plugin
 
 import (
-	"context"
 	"strings"
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
@@ -93,47 +90,21 @@ func TestPluginHibernate(t *testing.T) {
 	}
 }
 
-// TestPluginRestart verifies that the named pods are evicted one at a time, the leader last.
-func TestPluginRestart(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t, 3)
-	ctx, stop := context.WithCancel(t.Context())
-	done := make(chan struct{})
-	var order []string
-	go func() { // Recreate evicted pods, in place of the kubelet and the StatefulSet controller.
-		defer close(done)
-		for ctx.Err() == nil {
-			pods := &corev1.PodList{}
-			_ = server.List(ctx, pods, client.InNamespace(c.namespace))
-			for _, p := range pods.Items {
-				if p.DeletionTimestamp != nil && server.Delete(ctx, &p, &client.DeleteOptions{GracePeriodSeconds: ptr.To[int64](0)}) == nil {
-					order = append(order, p.Name)
-					c.createReadyPod(p.Name)
-				}
-			}
-		}
-	}()
-	user := c.newUserFor("restart")
-	assertContains(t, user.run(2, "", "restart", "demo", "demo-7"), "no member demo-7")
-	assertContains(t, user.run(0, "", "restart", "demo", "demo-0", "demo-1", "demo-2"), "demo-2, demo-1, demo-0", "demo-0 is ready again", "Warning: cannot check")
-	stop()
-	<-done
-	if got := strings.Join(order, " "); got != "demo-2 demo-1 demo-0" {
-		t.Errorf("got restart order %s", got)
-	}
-}
-
-// TestPluginRestartRefused verifies that restart fails while a new pod would not start, even in a dry run.
-func TestPluginRestartRefused(t *testing.T) {
+// TestPluginRestartWhileStalled verifies that restart shows why the rollout is on hold, and that the request stays.
+func TestPluginRestartWhileStalled(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
-	c.updateStatus(func(o *v1alpha1.EtcdCluster) {
+	c.startFakeOperator(func(o *v1alpha1.EtcdCluster) bool {
+		if o.Status.ObservedGeneration == o.Generation {
+			return false
+		}
+		o.Status.ObservedGeneration = o.Generation
 		setCondition(o, v1alpha1.ConditionStalled, metav1.ConditionTrue, "Unschedulable", "Lower the requests.")
+		return true
 	})
 	user := c.newUserFor("restart")
-	for _, flag := range []string{"--dry-run", "--timeout=1s"} {
-		assertContains(t, user.run(3, "", "restart", "demo", flag), "Unschedulable", "Lower the requests.", "Not restarted: demo-0.")
-	}
+	user.run(2, "", "restart", "demo", "demo-0")
+	assertContains(t, user.run(3, "", "restart", "demo"), "Unschedulable", "Lower the requests.", "The request stays")
 }
 
 // TestPluginWakeWithoutQuorum verifies that wake distinguishes a cluster that has lost quorum from one that is still

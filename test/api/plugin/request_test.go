@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestPluginRestartCluster verifies that restart without a member requests a rollout, and says what that waits for.
+// TestPluginRestartCluster verifies that restart requests a rollout, and says what that waits for.
 func TestPluginRestartCluster(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3)

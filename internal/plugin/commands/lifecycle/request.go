@@ -107,3 +107,12 @@ func printResult(sess *session.Session, result *v1alpha1.RequestStatus) error {
 	}
 	return nil
 }
+
+// parseMemberName returns the member that an argument names.
+func parseMemberName(c *v1alpha1.EtcdCluster, arg string) (string, error) {
+	name, err := session.Pods.ParseName(arg)
+	if err == nil && etcdcluster.FindMember(c, name) == nil {
+		err = unknownMemberError(c, name)
+	}
+	return name, err
+}
