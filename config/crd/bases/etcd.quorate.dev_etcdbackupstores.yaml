@@ -959,14 +959,15 @@ spec:
                 type: boolean
               region:
                 description: 'Region of an S3 bucket, such as eu-central-1. Default:
-                  us-east-1.'
+                  AWS_REGION in the Secret, or us-east-1.'
                 maxLength: 64
                 pattern: ^[a-z0-9-]+$
                 type: string
               secretName:
                 description: |-
                   Secret in the same namespace with the credentials. Keys for s3://: access-key-id,
-                  secret-access-key and, if needed, session-token. For gs://: service-account.json. For
+                  secret-access-key and, if needed, session-token, or AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY
+                  and AWS_SESSION_TOKEN. For gs://: service-account.json. For
                   azblob://: account-name, and account-key or sas-token. For any store, the optional key
                   endpoint sets a custom API URL, such as https://minio.example:9000. The credentials are
                   sent only to that endpoint. The key ca.crt holds the CAs that signed its certificate. Other optional keys: https-proxy,

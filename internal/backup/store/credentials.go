@@ -7,10 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+
+	"github.com/quorate/quorate/internal/backup/backupformat"
 )
 
 // The keys of a Secret with credentials.
@@ -27,6 +31,7 @@ const (
 	// have them sent to another server.
 	fileEndpoint = "endpoint"
 
+	fileRegion     = backupformat.KeyRegion
 	fileEncryption = "server-side-encryption"
 	fileKMSKeyID   = "kms-key-id"
 	fileHTTPSProxy = "https-proxy"
@@ -45,10 +50,10 @@ func readCredentials(dir string) (secretFiles, error) {
 	if dir == "" {
 		return c, nil
 	}
-	for _, name := range []string{
+	for _, name := range slices.AppendSeq([]string{
 		fileAccessKey, fileSecretKey, fileSessionToken, fileGCS, fileAccountName, fileAccountKey, fileSAS, fileCA, fileEndpoint,
-		fileEncryption, fileKMSKeyID, fileHTTPSProxy, fileHTTPProxy, fileNoProxy,
-	} {
+		fileEncryption, fileKMSKeyID, fileHTTPSProxy, fileHTTPProxy, fileNoProxy, fileRegion,
+	}, maps.Keys(backupformat.KeyAliases)) {
 		text, err := os.ReadFile(filepath.Join(dir, name))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
@@ -56,10 +61,15 @@ func readCredentials(dir string) (secretFiles, error) {
 		if err != nil {
 			return c, &Error{Reason: BadCredentials, Message: fmt.Sprintf("read credentials: %s: %v", name, errors.Unwrap(err))}
 		}
-		if text = bytes.TrimSpace(text); len(text) == 0 || len(text) > maxCredentialBytes {
+		// Provisioners write an empty session token for permanent credentials.
+		if text = bytes.TrimSpace(text); len(text) == 0 && backupformat.KeyAliases[name] != fileSessionToken || len(text) > maxCredentialBytes {
 			return c, &Error{Reason: BadCredentials, Message: fmt.Sprintf("read credentials: %s is empty or too large: fix the Secret", name)}
 		}
 		c[name] = text
+	}
+	c, err := backupformat.ResolveAliases(c)
+	if err != nil {
+		return nil, &Error{Reason: BadCredentials, Message: "read credentials: " + err.Error()}
 	}
 	return c, nil
 }

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/rsa"
@@ -330,10 +331,12 @@ func TestCredentialsRefused(t *testing.T) {
 		files map[string]string
 		want  Reason
 	}{
-		"half a key":     {"s3://b", map[string]string{fileAccessKey: canaryKey}, BadCredentials},
-		"the other half": {"s3://b", map[string]string{fileSecretKey: canarySecret}, BadCredentials},
-		"empty":          {"s3://b", map[string]string{fileAccessKey: " ", fileSecretKey: canarySecret}, BadCredentials},
-		"no JSON":        {"gs://b", map[string]string{fileGCS: "-----BEGIN PRIVATE KEY-----" + canarySecret}, BadCredentials},
+		"half a key":      {"s3://b", map[string]string{fileAccessKey: canaryKey}, BadCredentials},
+		"the other half":  {"s3://b", map[string]string{fileSecretKey: canarySecret}, BadCredentials},
+		"empty":           {"s3://b", map[string]string{fileAccessKey: " ", fileSecretKey: canarySecret}, BadCredentials},
+		"two access keys": {"s3://b", map[string]string{fileAccessKey: canaryKey, "AWS_ACCESS_KEY_ID": canaryToken, fileSecretKey: canarySecret}, BadCredentials},
+		"empty endpoint":  {"s3://b", map[string]string{fileAccessKey: canaryKey, fileSecretKey: canarySecret, "AWS_ENDPOINT_URL": ""}, BadCredentials},
+		"no JSON":         {"gs://b", map[string]string{fileGCS: "-----BEGIN PRIVATE KEY-----" + canarySecret}, BadCredentials},
 		"executable source": {
 			"gs://b", map[string]string{fileGCS: `{"type":"external_account","credential_source":{"executable":{"command":"/bin/true"}}}`}, BadCredentials,
 		},
@@ -354,6 +357,30 @@ func TestCredentialsRefused(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// TestProvisionerKeys verifies that a request is sent and signed as the AWS variables in a Secret say, and that their values are redacted.
+func TestProvisionerKeys(t *testing.T) {
+	for token, region := range map[string]string{canaryToken: "", "": "from-spec"} {
+		headers := make(chan http.Header, maxAttempts)
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			headers <- r.Header
+			http.Error(w, "<Error><Code>InvalidRequest</Code><Message>"+canaryKey+canarySecret+token+"</Message></Error>", http.StatusBadRequest)
+		}))
+		defer server.Close()
+		st, err := Open(t.Context(), Options{URL: "s3://b", Region: region, Credentials: newSecretDir(t, map[string]string{
+			"AWS_ACCESS_KEY_ID": canaryKey, fileAccessKey: canaryKey, "AWS_SECRET_ACCESS_KEY": canarySecret, "AWS_SESSION_TOKEN": token,
+			"AWS_ENDPOINT_URL": server.URL, "AWS_DEFAULT_REGION": "from-secret",
+		})})
+		must(t, err)
+		err = st.Check(t.Context())
+		storeFixture{canaries: canaries}.assertError(t, err, Refused)
+		h := <-headers
+		scope := strings.Split(h.Get("Authorization"), "/")
+		if !strings.HasSuffix(scope[0], canaryKey) || scope[2] != cmp.Or(region, "from-secret") || h.Get("X-Amz-Security-Token") != token {
+			t.Errorf("the request has the headers %v", h)
+		}
 	}
 }
 

@@ -54,7 +54,7 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	o.Endpoint = cmp.Or(creds.get(fileEndpoint), o.Endpoint)
+	o.Endpoint, o.Region = cmp.Or(creds.get(fileEndpoint), o.Endpoint), cmp.Or(o.Region, creds.get(fileRegion))
 	loc, err := parseLocation(o)
 	if err != nil {
 		return nil, err

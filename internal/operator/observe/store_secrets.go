@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -45,7 +46,7 @@ var (
 		required [][]string
 		optional []string
 	}{
-		"s3":     {[][]string{{"access-key-id"}, {"secret-access-key"}}, []string{"session-token", "server-side-encryption", "kms-key-id"}},
+		"s3":     {[][]string{{"access-key-id"}, {"secret-access-key"}}, []string{"session-token", "server-side-encryption", "kms-key-id", backupformat.KeyRegion}},
 		"gs":     {[][]string{{"service-account.json"}}, nil},
 		"azblob": {[][]string{{"account-name"}, {"account-key", "sas-token"}}, nil},
 	}
@@ -89,7 +90,12 @@ func (o *Observer) checkStoreSecrets(ctx context.Context, namespace string, stor
 		if secret == nil {
 			return StoreSecrets{}, fmt.Sprintf("There is no Secret %q in this namespace", name), nil
 		}
+		data, err := backupformat.ResolveAliases(secret.Data)
+		secret = &corev1.Secret{ObjectMeta: secret.ObjectMeta, Data: data}
 		problem := checkSecretKeys(secret, store, required[name])
+		if err != nil {
+			problem = fmt.Sprintf("Secret %q is invalid: %v", name, err)
+		}
 		if problem == "" && needs.write && needs.decrypt && store.Encryption != nil && store.Encryption.SecretName == name {
 			problem = checkKeyPair(secret)
 		}
@@ -131,7 +137,7 @@ func checkSecretKeys(secret *corev1.Secret, store v1alpha1.EtcdBackupStoreSpec, 
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(secret.Data)) {
-		if !slices.Contains(accessKeys, key) && !slices.Contains(protectionKeys, key) {
+		if !slices.Contains(accessKeys, cmp.Or(backupformat.KeyAliases[key], key)) && !slices.Contains(protectionKeys, key) {
 			return fmt.Sprintf("Secret %q has the unknown key %s: rename or remove it. The known keys are %s", secret.Name, key, strings.Join(expected, ", "))
 		}
 	}
@@ -185,7 +191,7 @@ func checkKeyPair(secret *corev1.Secret) string {
 // uses workload identity.
 func hasOnlyLocation(data map[string][]byte) bool {
 	credentials := []string{"access-key-id", "secret-access-key", "service-account.json", "account-key", "sas-token"}
-	settings := []string{"endpoint", "account-name", "server-side-encryption", "kms-key-id", "https-proxy", "http-proxy", "no-proxy"}
+	settings := []string{"endpoint", "account-name", "server-side-encryption", "kms-key-id", "https-proxy", "http-proxy", "no-proxy", backupformat.KeyRegion}
 	hasKey := func(key string) bool { return len(data[key]) > 0 }
 	return !slices.ContainsFunc(credentials, hasKey) && slices.ContainsFunc(settings, hasKey)
 }

@@ -47,6 +47,40 @@ func TestIdentityIsAllowed(t *testing.T) {
 	}
 }
 
+// TestProvisionerSecret verifies that the AWS variables in a Secret count as the keys that they stand for.
+func TestProvisionerSecret(t *testing.T) {
+	const id, key = "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"
+	check := func(url string, secret *corev1.Secret) (StoreSecrets, string) {
+		secrets, problem, err := newTestObserver(nil, secret).checkStoreSecrets(t.Context(), "prod", newStore(url, "s").Spec, keyNeeds{})
+		must(t, err)
+		return secrets, problem
+	}
+	conflicting := newSecret("s", id, key, "access-key-id")
+	conflicting.Data[id] = []byte("renewed")
+	for _, c := range []struct {
+		url            string
+		secret         *corev1.Secret
+		hasCredentials bool
+		want           string
+	}{
+		{"s3://b", newSecret("s", id, key), true, ""},
+		{"s3://b", newSecret("s", id, key, "access-key-id", "AWS_SESSION_TOKEN", "AWS_ENDPOINT_URL", "AWS_REGION", "AWS_DEFAULT_REGION"), true, ""},
+		{"s3://b", newSecret("s", "AWS_DEFAULT_REGION"), false, ""},
+		{"s3://b", newSecret("s", id, "endpoint"), false, "lacks the key secret-access-key"},
+		{"s3://b", newSecret("s", id, key, "AWS_ENDPIONT_URL"), false, "unknown key AWS_ENDPIONT_URL"},
+		{"s3://b", conflicting, false, "access-key-id and " + id + " have different values"},
+		{"gs://b", newSecret("s", id, key), false, "unknown key " + id},
+	} {
+		if got, problem := check(c.url, c.secret); got.HasCredentials != c.hasCredentials || (problem == "") != (c.want == "") || !strings.Contains(problem, c.want) {
+			t.Errorf("%q: got %+v and %q, want %q", c.secret.Data, got, problem, c.want)
+		}
+	}
+	amazon, _ := check("s3://b", newSecret("s", id, key))
+	if other, _ := check("s3://b", newSecret("s", id, key, "AWS_ENDPOINT_URL_S3")); other.Destination == amazon.Destination {
+		t.Error("another endpoint is no other destination")
+	}
+}
+
 // TestScheduleNoticesDeletedSecret verifies that a schedule does not wait until the cached Secret expires.
 func TestScheduleNoticesDeletedSecret(t *testing.T) {
 	synctest.Test(t, testScheduleNoticesDeletedSecret)

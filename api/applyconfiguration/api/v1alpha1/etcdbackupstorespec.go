@@ -18,13 +18,14 @@ type EtcdBackupStoreSpecApplyConfiguration struct {
 	// own prefix. Put credentials in a Secret, not in the URL. Immutable. No default.
 	URL *string `json:"url,omitempty"`
 	// Secret in the same namespace with the credentials. Keys for s3://: access-key-id,
-	// secret-access-key and, if needed, session-token. For gs://: service-account.json. For
+	// secret-access-key and, if needed, session-token, or AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY
+	// and AWS_SESSION_TOKEN. For gs://: service-account.json. For
 	// azblob://: account-name, and account-key or sas-token. For any store, the optional key
 	// endpoint sets a custom API URL, such as https://minio.example:9000. The credentials are
 	// sent only to that endpoint. The key ca.crt holds the CAs that signed its certificate. Other optional keys: https-proxy,
 	// http-proxy, no-proxy, and for s3:// server-side-encryption and kms-key-id. Default: the cloud identity of the Jobs' ServiceAccount.
 	SecretName *string `json:"secretName,omitempty"`
-	// Region of an S3 bucket, such as eu-central-1. Default: us-east-1.
+	// Region of an S3 bucket, such as eu-central-1. Default: AWS_REGION in the Secret, or us-east-1.
 	Region *string `json:"region,omitempty"`
 	// Where S3 URLs have the bucket. Path: in the path, as most stores other than Amazon S3 need.
 	// VirtualHosted: in the host name. Default: Path if the Secret has an endpoint, otherwise
