@@ -3,7 +3,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   annotations:
-    etcd.quorate.dev/archiver-id: 2ca5e249fd09aa598e14edbd65074c8d
+    etcd.quorate.dev/archiver-id: 1afb2dc95540fb76185910f2a93cd313
     etcd.quorate.dev/containers: archive
     etcd.quorate.dev/image: backup:v1
   labels:
@@ -49,19 +49,7 @@ spec:
       automountServiceAccountToken: false
       containers:
       - args:
-        - archive
-        - --namespace=prod
-        - --cluster=demo
-        - --schedule-uid=0a1b2c3d-0000-4000-8000-000000000010
-        - --members=demo-0.demo-peers.prod.svc,demo-1.demo-peers.prod.svc,demo-2.demo-peers.prod.svc
-        - --control-tls=/etc/quorate/control
-        - --compression=zstd
-        - --interval=5s
-        - --timeline={"id":"c1","lineage":"c1","firstRevision":0,"request":{"kind":"","name":"","uid":""}}
-        - --store=file:///store/etcd
-        - --result=/dev/termination-log
-        - --signing=/etc/quorate/signing
-        - --id=2ca5e249fd09aa598e14edbd65074c8d
+        - '{"version":"v0.0.0-dev","store":{"url":"file:///store/etcd"},"paths":{"result":"/dev/termination-log","signing":"/etc/quorate/signing","control":"/etc/quorate/control"},"cluster":{"namespace":"prod","name":"demo","uid":"","id":""},"timeline":{"id":"c1","lineage":"c1","firstRevision":0,"request":{"kind":"","name":"","uid":""}},"archive":{"id":"1afb2dc95540fb76185910f2a93cd313","scheduleUID":"0a1b2c3d-0000-4000-8000-000000000010","members":["demo-0.demo-peers.prod.svc","demo-1.demo-peers.prod.svc","demo-2.demo-peers.prod.svc"],"interval":5000000000}}'
         env:
         - name: QUORATE_POD_NAMESPACE
           valueFrom:
@@ -85,11 +73,11 @@ spec:
         volumeMounts:
         - mountPath: /store
           name: store
-        - mountPath: /etc/quorate/control
-          name: control-tls
-          readOnly: true
         - mountPath: /etc/quorate/signing
           name: signing
+          readOnly: true
+        - mountPath: /etc/quorate/control
+          name: control
           readOnly: true
       enableServiceLinks: false
       restartPolicy: Never
@@ -115,17 +103,6 @@ spec:
       - name: store
         persistentVolumeClaim:
           claimName: backups
-      - name: control-tls
-        secret:
-          defaultMode: 288
-          items:
-          - key: archive.crt
-            path: archive.crt
-          - key: archive.key
-            path: archive.key
-          - key: control-ca.crt
-            path: control-ca.crt
-          secretName: demo-operator-tls
       - name: signing
         secret:
           defaultMode: 288
@@ -136,6 +113,17 @@ spec:
             path: public-keys
           optional: true
           secretName: keys
+      - name: control
+        secret:
+          defaultMode: 288
+          items:
+          - key: archive.crt
+            path: archive.crt
+          - key: archive.key
+            path: archive.key
+          - key: control-ca.crt
+            path: control-ca.crt
+          secretName: demo-operator-tls
   ttlSecondsAfterFinished: 86400
 status: {}
 ---

@@ -47,21 +47,7 @@ spec:
       automountServiceAccountToken: true
       containers:
       - args:
-        - save
-        - --namespace=prod
-        - --cluster=demo
-        - --cluster-uid=0a1b2c3d-0000-4000-8000-000000000001
-        - --endpoints=https://demo-0.demo-peers.prod.svc:2379,https://demo-1.demo-peers.prod.svc:2379,https://demo-2.demo-peers.prod.svc:2379
-        - --cluster-id=c1d
-        - --etcd-tls=/etc/quorate/etcd
-        - --compression=zstd
-        - --max-bytes-per-second=104857600
-        - --name=prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009
-        - --timeout=6h0m0s
-        - --store=gs://bucket
-        - --result=/dev/termination-log
-        - --keep=/work/snapshot.db
-        - --keep-manifest=/work/manifest.json
+        - '{"version":"v0.0.0-dev","timeout":21600000000000,"store":{"url":"gs://bucket"},"paths":{"result":"/dev/termination-log","source":"/etc/quorate/source","scratch":"/scratch"},"cluster":{"namespace":"prod","name":"demo","uid":"0a1b2c3d-0000-4000-8000-000000000001","id":"c1d"},"source":{"endpoints":["https://demo-0.demo-peers.prod.svc:2379","https://demo-1.demo-peers.prod.svc:2379","https://demo-2.demo-peers.prod.svc:2379"]},"selection":{"name":"prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009"},"save":{"maxBytesPerSecond":104857600,"awaitApproval":true}}'
         env:
         - name: JOB_UID
           valueFrom:
@@ -81,16 +67,16 @@ spec:
             - ALL
           readOnlyRootFilesystem: true
         volumeMounts:
-        - mountPath: /etc/quorate/etcd
-          name: etcd-tls
+        - mountPath: /etc/quorate/source
+          name: source
           readOnly: true
-        - mountPath: /work
-          name: work
+        - mountPath: /scratch
+          name: scratch
       - args:
         - prove
-        - --snapshot=/work/snapshot.db
-        - --draft=/work/manifest.json
-        - --dir=/work
+        - --snapshot=/scratch/snapshot.db
+        - --draft=/scratch/manifest.json
+        - --dir=/scratch
         - --result=/dev/termination-log
         image: member:3.7.3
         imagePullPolicy: IfNotPresent
@@ -106,8 +92,8 @@ spec:
             - ALL
           readOnlyRootFilesystem: true
         volumeMounts:
-        - mountPath: /work
-          name: work
+        - mountPath: /scratch
+          name: scratch
       enableServiceLinks: false
       restartPolicy: Never
       securityContext:
@@ -121,7 +107,7 @@ spec:
       serviceAccountName: backups
       terminationGracePeriodSeconds: 10
       volumes:
-      - name: etcd-tls
+      - name: source
         secret:
           defaultMode: 288
           items:
@@ -133,6 +119,6 @@ spec:
             path: client-ca.crt
           secretName: demo-operator-tls
       - emptyDir: {}
-        name: work
+        name: scratch
   ttlSecondsAfterFinished: 86400
 status: {}

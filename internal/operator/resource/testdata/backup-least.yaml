@@ -55,19 +55,7 @@ spec:
       automountServiceAccountToken: false
       containers:
       - args:
-        - save
-        - --namespace=prod
-        - --cluster=demo
-        - --cluster-uid=0a1b2c3d-0000-4000-8000-000000000001
-        - --endpoints=https://demo-0.demo-peers.prod.svc:2379,https://demo-1.demo-peers.prod.svc:2379,https://demo-2.demo-peers.prod.svc:2379
-        - --cluster-id=c1d
-        - --etcd-tls=/etc/quorate/etcd
-        - --compression=zstd
-        - --max-bytes-per-second=33554432
-        - --name=prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009
-        - --timeout=6h0m0s
-        - --store=file:///store/etcd
-        - --result=/dev/termination-log
+        - '{"version":"v0.0.0-dev","timeout":21600000000000,"store":{"url":"file:///store/etcd"},"paths":{"result":"/dev/termination-log","source":"/etc/quorate/source"},"cluster":{"namespace":"prod","name":"demo","uid":"0a1b2c3d-0000-4000-8000-000000000001","id":"c1d"},"source":{"endpoints":["https://demo-0.demo-peers.prod.svc:2379","https://demo-1.demo-peers.prod.svc:2379","https://demo-2.demo-peers.prod.svc:2379"]},"selection":{"name":"prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009"},"save":{"maxBytesPerSecond":33554432}}'
         env:
         - name: JOB_UID
           valueFrom:
@@ -89,8 +77,8 @@ spec:
         volumeMounts:
         - mountPath: /store
           name: store
-        - mountPath: /etc/quorate/etcd
-          name: etcd-tls
+        - mountPath: /etc/quorate/source
+          name: source
           readOnly: true
       enableServiceLinks: false
       restartPolicy: Never
@@ -107,7 +95,7 @@ spec:
       - name: store
         persistentVolumeClaim:
           claimName: backups
-      - name: etcd-tls
+      - name: source
         secret:
           defaultMode: 288
           items:
@@ -176,12 +164,7 @@ spec:
       automountServiceAccountToken: false
       containers:
       - args:
-        - delete
-        - --uid=0a1b2c3d-0000-4000-8000-000000000009
-        - --name=prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009
-        - --timeout=6h0m0s
-        - --store=file:///store/etcd
-        - --result=/dev/termination-log
+        - '{"version":"v0.0.0-dev","timeout":21600000000000,"store":{"url":"file:///store/etcd"},"paths":{"result":"/dev/termination-log"},"selection":{"name":"prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009"},"delete":{"ownerUID":"0a1b2c3d-0000-4000-8000-000000000009"}}'
         image: backup:v1
         imagePullPolicy: IfNotPresent
         name: delete

@@ -47,26 +47,7 @@ spec:
       automountServiceAccountToken: false
       containers:
       - args:
-        - save
-        - --namespace=prod
-        - --cluster=demo
-        - --cluster-uid=0a1b2c3d-0000-4000-8000-000000000001
-        - --endpoints=https://demo-0.demo-peers.prod.svc:2379,https://demo-1.demo-peers.prod.svc:2379,https://demo-2.demo-peers.prod.svc:2379
-        - --cluster-id=c1d
-        - --etcd-tls=/etc/quorate/etcd
-        - --compression=none
-        - --max-bytes-per-second=33554432
-        - --survivor=true
-        - --name=prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009
-        - --timeout=1h30m0s
-        - --store=s3://bucket/prefix
-        - --result=/dev/termination-log
-        - --credentials=/etc/quorate/store
-        - --region=eu
-        - --age=/etc/quorate/age
-        - --signing=/etc/quorate/signing
-        - --keep=/work/snapshot.db
-        - --keep-manifest=/work/manifest.json
+        - '{"version":"v0.0.0-dev","timeout":5400000000000,"store":{"url":"s3://bucket/prefix","region":"eu"},"paths":{"result":"/dev/termination-log","credentials":"/etc/quorate/store-credentials","age":"/etc/quorate/age","signing":"/etc/quorate/signing","source":"/etc/quorate/source","scratch":"/scratch"},"cluster":{"namespace":"prod","name":"demo","uid":"0a1b2c3d-0000-4000-8000-000000000001","id":"c1d"},"source":{"endpoints":["https://demo-0.demo-peers.prod.svc:2379","https://demo-1.demo-peers.prod.svc:2379","https://demo-2.demo-peers.prod.svc:2379"]},"selection":{"name":"prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009"},"save":{"compression":"none","maxBytesPerSecond":33554432,"withoutQuorum":true,"awaitApproval":true}}'
         image: backup:v1
         imagePullPolicy: IfNotPresent
         name: save
@@ -80,11 +61,8 @@ spec:
             - ALL
           readOnlyRootFilesystem: true
         volumeMounts:
-        - mountPath: /etc/quorate/store
+        - mountPath: /etc/quorate/store-credentials
           name: store-credentials
-          readOnly: true
-        - mountPath: /etc/quorate/etcd
-          name: etcd-tls
           readOnly: true
         - mountPath: /etc/quorate/age
           name: age
@@ -92,13 +70,16 @@ spec:
         - mountPath: /etc/quorate/signing
           name: signing
           readOnly: true
-        - mountPath: /work
-          name: work
+        - mountPath: /etc/quorate/source
+          name: source
+          readOnly: true
+        - mountPath: /scratch
+          name: scratch
       - args:
         - prove
-        - --snapshot=/work/snapshot.db
-        - --draft=/work/manifest.json
-        - --dir=/work
+        - --snapshot=/scratch/snapshot.db
+        - --draft=/scratch/manifest.json
+        - --dir=/scratch
         - --result=/dev/termination-log
         image: member:3.7.3
         imagePullPolicy: IfNotPresent
@@ -113,8 +94,8 @@ spec:
             - ALL
           readOnlyRootFilesystem: true
         volumeMounts:
-        - mountPath: /work
-          name: work
+        - mountPath: /scratch
+          name: scratch
       enableServiceLinks: false
       imagePullSecrets:
       - name: registry
@@ -137,17 +118,6 @@ spec:
         secret:
           defaultMode: 288
           secretName: s3
-      - name: etcd-tls
-        secret:
-          defaultMode: 288
-          items:
-          - key: client.crt
-            path: client.crt
-          - key: client.key
-            path: client.key
-          - key: client-ca.crt
-            path: client-ca.crt
-          secretName: demo-operator-tls
       - name: age
         secret:
           defaultMode: 288
@@ -168,8 +138,19 @@ spec:
             path: public-keys
           optional: true
           secretName: signing
+      - name: source
+        secret:
+          defaultMode: 288
+          items:
+          - key: client.crt
+            path: client.crt
+          - key: client.key
+            path: client.key
+          - key: client-ca.crt
+            path: client-ca.crt
+          secretName: demo-operator-tls
       - emptyDir: {}
-        name: work
+        name: scratch
   ttlSecondsAfterFinished: 86400
 status: {}
 ---
@@ -220,14 +201,7 @@ spec:
       automountServiceAccountToken: false
       containers:
       - args:
-        - delete
-        - --uid=0a1b2c3d-0000-4000-8000-000000000009
-        - --name=prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009
-        - --timeout=1h30m0s
-        - --store=s3://bucket/prefix
-        - --result=/dev/termination-log
-        - --credentials=/etc/quorate/store
-        - --region=eu
+        - '{"version":"v0.0.0-dev","timeout":5400000000000,"store":{"url":"s3://bucket/prefix","region":"eu"},"paths":{"result":"/dev/termination-log","credentials":"/etc/quorate/store-credentials"},"selection":{"name":"prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009"},"delete":{"ownerUID":"0a1b2c3d-0000-4000-8000-000000000009"}}'
         image: backup:v1
         imagePullPolicy: IfNotPresent
         name: delete
@@ -241,7 +215,7 @@ spec:
             - ALL
           readOnlyRootFilesystem: true
         volumeMounts:
-        - mountPath: /etc/quorate/store
+        - mountPath: /etc/quorate/store-credentials
           name: store-credentials
           readOnly: true
       enableServiceLinks: false

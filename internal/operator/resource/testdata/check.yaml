@@ -56,13 +56,7 @@ spec:
       automountServiceAccountToken: false
       containers:
       - args:
-        - list
-        - --series=prod/demo/nightly-
-        - --clean-older-than=264h0m0s
-        - --orphans-older-than=264h0m0s
-        - --timeout=1h0m0s
-        - --store=file:///store/etcd
-        - --result=/dev/termination-log
+        - '{"version":"v0.0.0-dev","timeout":3600000000000,"store":{"url":"file:///store/etcd"},"paths":{"result":"/dev/termination-log"},"check":{"series":"prod/demo/nightly-","cleanOlderThan":950400000000000}}'
         image: backup:v1
         imagePullPolicy: IfNotPresent
         name: check
@@ -146,20 +140,7 @@ spec:
       automountServiceAccountToken: false
       containers:
       - args:
-        - list
-        - --series=prod/demo/nightly-
-        - --clean-older-than=264h0m0s
-        - --orphans-older-than=264h0m0s
-        - --timeout=1h0m0s
-        - --expect=prod/demo/nightly-202611280300.0a1b2c3d-0000-4000-8000-000000000009,prod/demo/nightly-202611270300
-        - --namespace=prod
-        - --cluster=demo
-        - --exclude=c01
-        - --new-cluster=prod/demo
-        - --store=s3://bucket/prefix
-        - --result=/dev/termination-log
-        - --credentials=/etc/quorate/store
-        - --region=eu
+        - '{"version":"v0.0.0-dev","timeout":3600000000000,"store":{"url":"s3://bucket/prefix","region":"eu"},"paths":{"result":"/dev/termination-log","credentials":"/etc/quorate/store-credentials"},"selection":{"namespace":"prod","cluster":"demo","exclude":["c01"],"newCluster":"prod/demo"},"check":{"series":"prod/demo/nightly-","expected":["prod/demo/nightly-202611280300.0a1b2c3d-0000-4000-8000-000000000009","prod/demo/nightly-202611270300"],"cleanOlderThan":950400000000000}}'
         image: backup:v1
         imagePullPolicy: IfNotPresent
         name: check
@@ -174,7 +155,7 @@ spec:
             - ALL
           readOnlyRootFilesystem: true
         volumeMounts:
-        - mountPath: /etc/quorate/store
+        - mountPath: /etc/quorate/store-credentials
           name: store-credentials
           readOnly: true
       enableServiceLinks: false

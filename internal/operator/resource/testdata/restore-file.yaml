@@ -52,20 +52,8 @@ spec:
       automountServiceAccountToken: false
       containers:
       - args:
-        - send
-        - --timeout=24h0m0s
-        - --key=by-hand/snapshot.db
-        - --allow-unprotected
-        - --volumes=demo-0.demo-peers.prod.svc:2382=v0,demo-1.demo-peers.prod.svc:2382=v1,demo-2.demo-peers.prod.svc:2382=v2
-        - --control-tls=/etc/quorate/control
-        - --store=s3://bucket/prefix
-        - --result=/dev/termination-log
-        - --credentials=/etc/quorate/store
-        - --age=/etc/quorate/age
-        - |
-          --signed-by=-----BEGIN PUBLIC KEY-----
-          MCow
-          -----END PUBLIC KEY-----
+        - '{"version":"v0.0.0-dev","timeout":86400000000000,"store":{"url":"s3://bucket/prefix","trustedPublicKeys":["-----BEGIN
+          PUBLIC KEY-----\nMCow\n-----END PUBLIC KEY-----\n"]},"paths":{"result":"/dev/termination-log","credentials":"/etc/quorate/store-credentials","age":"/etc/quorate/age","control":"/etc/quorate/control"},"cluster":{"namespace":"prod","name":"demo","uid":"","id":""},"selection":{"file":"by-hand/snapshot.db","allowUnprotected":true,"namespace":"prod","cluster":"demo"},"send":{"volumes":{"demo-0.demo-peers.prod.svc":"v0","demo-1.demo-peers.prod.svc":"v1","demo-2.demo-peers.prod.svc":"v2"}}}'
         image: backup:v1
         imagePullPolicy: IfNotPresent
         name: send
@@ -80,14 +68,14 @@ spec:
             - ALL
           readOnlyRootFilesystem: true
         volumeMounts:
-        - mountPath: /etc/quorate/store
+        - mountPath: /etc/quorate/store-credentials
           name: store-credentials
-          readOnly: true
-        - mountPath: /etc/quorate/control
-          name: control-tls
           readOnly: true
         - mountPath: /etc/quorate/age
           name: age
+          readOnly: true
+        - mountPath: /etc/quorate/control
+          name: control
           readOnly: true
       enableServiceLinks: false
       restartPolicy: Never
@@ -105,17 +93,6 @@ spec:
         secret:
           defaultMode: 288
           secretName: s3
-      - name: control-tls
-        secret:
-          defaultMode: 288
-          items:
-          - key: restore.crt
-            path: restore.crt
-          - key: restore.key
-            path: restore.key
-          - key: control-ca.crt
-            path: control-ca.crt
-          secretName: demo-operator-tls
       - name: age
         secret:
           defaultMode: 288
@@ -126,5 +103,16 @@ spec:
             path: identities
           optional: true
           secretName: age
+      - name: control
+        secret:
+          defaultMode: 288
+          items:
+          - key: restore.crt
+            path: restore.crt
+          - key: restore.key
+            path: restore.key
+          - key: control-ca.crt
+            path: control-ca.crt
+          secretName: demo-operator-tls
   ttlSecondsAfterFinished: 86400
 status: {}

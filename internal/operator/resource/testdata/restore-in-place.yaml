@@ -56,13 +56,7 @@ spec:
       automountServiceAccountToken: false
       containers:
       - args:
-        - read
-        - --timeout=24h0m0s
-        - --name=prod/other/nightly.0a1b2c3d-0000-4000-8000-000000000009
-        - --sha256=5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e
-        - --store=file:///store
-        - --result=/dev/termination-log
-        - --age=/etc/quorate/age
+        - '{"version":"v0.0.0-dev","timeout":86400000000000,"store":{"url":"file:///store"},"paths":{"result":"/dev/termination-log","age":"/etc/quorate/age"},"selection":{"name":"prod/other/nightly.0a1b2c3d-0000-4000-8000-000000000009","sha256":"5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e"},"read":{}}'
         image: backup:v1
         imagePullPolicy: IfNotPresent
         name: read
@@ -167,15 +161,7 @@ spec:
       automountServiceAccountToken: false
       containers:
       - args:
-        - send
-        - --timeout=24h0m0s
-        - --name=prod/other/nightly.0a1b2c3d-0000-4000-8000-000000000009
-        - --sha256=5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e
-        - --volumes=demo-0.demo-peers.prod.svc:2382=v0,demo-1.demo-peers.prod.svc:2382=v1,demo-2.demo-peers.prod.svc:2382=v2
-        - --control-tls=/etc/quorate/control
-        - --store=file:///store
-        - --result=/dev/termination-log
-        - --age=/etc/quorate/age
+        - '{"version":"v0.0.0-dev","timeout":86400000000000,"store":{"url":"file:///store"},"paths":{"result":"/dev/termination-log","age":"/etc/quorate/age","control":"/etc/quorate/control"},"cluster":{"namespace":"prod","name":"demo","uid":"","id":""},"selection":{"name":"prod/other/nightly.0a1b2c3d-0000-4000-8000-000000000009","sha256":"5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e"},"send":{"volumes":{"demo-0.demo-peers.prod.svc":"v0","demo-1.demo-peers.prod.svc":"v1","demo-2.demo-peers.prod.svc":"v2"}}}'
         image: backup:v1
         imagePullPolicy: IfNotPresent
         name: send
@@ -192,11 +178,11 @@ spec:
         volumeMounts:
         - mountPath: /store
           name: store
-        - mountPath: /etc/quorate/control
-          name: control-tls
-          readOnly: true
         - mountPath: /etc/quorate/age
           name: age
+          readOnly: true
+        - mountPath: /etc/quorate/control
+          name: control
           readOnly: true
       enableServiceLinks: false
       restartPolicy: Never
@@ -213,17 +199,6 @@ spec:
       - name: store
         persistentVolumeClaim:
           claimName: backups
-      - name: control-tls
-        secret:
-          defaultMode: 288
-          items:
-          - key: restore.crt
-            path: restore.crt
-          - key: restore.key
-            path: restore.key
-          - key: control-ca.crt
-            path: control-ca.crt
-          secretName: demo-operator-tls
       - name: age
         secret:
           defaultMode: 288
@@ -234,5 +209,16 @@ spec:
             path: identities
           optional: true
           secretName: age
+      - name: control
+        secret:
+          defaultMode: 288
+          items:
+          - key: restore.crt
+            path: restore.crt
+          - key: restore.key
+            path: restore.key
+          - key: control-ca.crt
+            path: control-ca.crt
+          secretName: demo-operator-tls
   ttlSecondsAfterFinished: 86400
 status: {}

@@ -52,24 +52,8 @@ spec:
       automountServiceAccountToken: false
       containers:
       - args:
-        - send
-        - --timeout=24h0m0s
-        - --namespace=prod
-        - --cluster=old
-        - --exclude=c01,nightly.u1
-        - --at=2026-01-31T12:00:00Z
-        - --new-cluster=prod/demo
-        - --volumes=demo-0.demo-peers.prod.svc:2382=v0,demo-1.demo-peers.prod.svc:2382=v1,demo-2.demo-peers.prod.svc:2382=v2
-        - --control-tls=/etc/quorate/control
-        - --store=s3://bucket/prefix
-        - --result=/dev/termination-log
-        - --credentials=/etc/quorate/store
-        - --age=/etc/quorate/age
-        - |
-          --signed-by=-----BEGIN PUBLIC KEY-----
-          MCow
-          -----END PUBLIC KEY-----
-        - --scratch=/scratch
+        - '{"version":"v0.0.0-dev","timeout":86400000000000,"store":{"url":"s3://bucket/prefix","trustedPublicKeys":["-----BEGIN
+          PUBLIC KEY-----\nMCow\n-----END PUBLIC KEY-----\n"]},"paths":{"result":"/dev/termination-log","credentials":"/etc/quorate/store-credentials","age":"/etc/quorate/age","control":"/etc/quorate/control","scratch":"/scratch"},"cluster":{"namespace":"prod","name":"demo","uid":"","id":""},"selection":{"namespace":"prod","cluster":"old","at":"2026-01-31T12:00:00Z","exclude":["c01","nightly.u1"],"newCluster":"prod/demo"},"send":{"volumes":{"demo-0.demo-peers.prod.svc":"v0","demo-1.demo-peers.prod.svc":"v1","demo-2.demo-peers.prod.svc":"v2"}}}'
         image: backup:v1
         imagePullPolicy: IfNotPresent
         name: send
@@ -84,14 +68,14 @@ spec:
             - ALL
           readOnlyRootFilesystem: true
         volumeMounts:
-        - mountPath: /etc/quorate/store
+        - mountPath: /etc/quorate/store-credentials
           name: store-credentials
-          readOnly: true
-        - mountPath: /etc/quorate/control
-          name: control-tls
           readOnly: true
         - mountPath: /etc/quorate/age
           name: age
+          readOnly: true
+        - mountPath: /etc/quorate/control
+          name: control
           readOnly: true
         - mountPath: /scratch
           name: scratch
@@ -111,17 +95,6 @@ spec:
         secret:
           defaultMode: 288
           secretName: s3
-      - name: control-tls
-        secret:
-          defaultMode: 288
-          items:
-          - key: restore.crt
-            path: restore.crt
-          - key: restore.key
-            path: restore.key
-          - key: control-ca.crt
-            path: control-ca.crt
-          secretName: demo-operator-tls
       - name: age
         secret:
           defaultMode: 288
@@ -132,6 +105,17 @@ spec:
             path: identities
           optional: true
           secretName: age
+      - name: control
+        secret:
+          defaultMode: 288
+          items:
+          - key: restore.crt
+            path: restore.crt
+          - key: restore.key
+            path: restore.key
+          - key: control-ca.crt
+            path: control-ca.crt
+          secretName: demo-operator-tls
       - emptyDir: {}
         name: scratch
   ttlSecondsAfterFinished: 86400
