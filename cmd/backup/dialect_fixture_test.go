@@ -74,7 +74,7 @@ func newDialectStore(t *testing.T, server storeserver.ClientConfig, d dialect, s
 		s.refusals.Add(1)
 		_, _ = io.Copy(io.Discard, r.Body)
 		w.WriteHeader(d.status)
-		_, _ = fmt.Fprintf(w, "<Error><Code>%s</Code><Message>%s</Message></Error>", d.code, explanation)
+		_, _ = fmt.Fprintf(w, "<Error><Code>%s</Code><Message>%s</Message><StorageClass>GLACIER</StorageClass></Error>", d.code, explanation)
 	}))
 	t.Cleanup(front.Close)
 	dir, files := t.TempDir(), map[string]string{"endpoint": front.URL, "access-key-id": server.AccessKeyID, "secret-access-key": server.SecretAccessKey}

@@ -5,6 +5,7 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -44,6 +45,40 @@ func TestDisasterLosesSeconds(t *testing.T) {
 	}
 }
 
+// TestDisasterAfterRestore verifies that a disaster between a restore and its first backup neither loses the later writes nor
+// brings back the mistake that the restore has undone. A quota stands in for a first backup that takes long.
+func TestDisasterAfterRestore(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	manifests := []string{s.storeManifest("main", protectedByKeys), clusterManifest("storeName: main", continueFromStore), scheduleManifest(archiveEverySecond)}
+	s.apply(manifests...)
+	s.waitForReady()
+	s.waitForArchiveBase()
+	precious := s.writeKeys("precious", 10)
+	good := s.revision()
+	s.writeKeys("mistake", 3)
+	s.waitForSegment(s.revision())
+	s.backUp("with-mistake")
+
+	s.runKubectl("create", "quota", "no-backups", "--hard=count/etcdbackups.etcd.quorate.dev=0")
+	s.waitForField("0", "quota/no-backups", `{.status.hard.count/etcdbackups\.etcd\.quorate\.dev}`)
+	s.runPlugin("restore", "demo", "--revision", strconv.FormatInt(good, 10), "--yes")
+	fork := s.waitForReady().Status.ClusterID
+	later := s.writeKeys("later", 10)
+	revision := s.revision()
+	s.waitForSegmentWithin(longTimeout, revision) // The archiver of the new timeline may not have started yet.
+	assertContains(t, s.runPlugin("backups", "demo"), fmt.Sprintf("revision %d)", revision))
+
+	s.loseNamespace()
+	s.apply(manifests...)
+	if got := s.waitForReady().Status.Timeline; got.Ancestors[0] != fork || got.ForkRevision != revision {
+		t.Errorf("the recovery has the timeline %+v, want one that continues revision %d of %s", got, revision, fork)
+	}
+	s.assertData(precious, "mistake")
+	later.verifyWith(s.client())
+	s.waitForHealthy()
+}
+
 // waitForArchiveBase waits until the archiver runs, and has a backup to which its segments apply.
 func (s *site) waitForArchiveBase() {
 	s.t.Helper()
@@ -66,7 +101,12 @@ func (s *site) waitForField(want, object, jsonPath string) {
 // minute after which an idle cluster gets a segment anyway.
 func (s *site) waitForSegment(revision int64) {
 	s.t.Helper()
-	eventually(s.t, 20*time.Second, "the write is archived", func(context.Context) error {
+	s.waitForSegmentWithin(20*time.Second, revision)
+}
+
+func (s *site) waitForSegmentWithin(timeout time.Duration, revision int64) {
+	s.t.Helper()
+	eventually(s.t, timeout, "the write is archived", func(context.Context) error {
 		keys := s.server.listKeys("main/" + backupformat.ArchiveDir(s.namespace.name, s.name))
 		for _, key := range keys {
 			if name, ok := backupformat.ParseSegmentKey(strings.TrimPrefix(key, "main/")); ok && name.Last >= revision {
