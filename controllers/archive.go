@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/backupplan/archiving"
 	"github.com/quorate/quorate/internal/operator/backupplan/series"
+	"github.com/quorate/quorate/internal/operator/observe"
 )
 
 // performArchiverAction starts or stops the archiver, if that is planned. It returns no error, because backups must
@@ -51,6 +52,7 @@ func (p *schedulePlan) decideBackups(now time.Time) {
 func archiveInputsChanged() predicate.Predicate {
 	return updatePredicate(func(old, updated *v1alpha1.EtcdCluster) bool {
 		a, b := old.Status, updated.Status
-		return (a.Record.Rewind == nil) != (b.Record.Rewind == nil) || a.Version != b.Version || !slices.Equal(a.Record.OutvotedMembers, b.Record.OutvotedMembers)
+		return (a.Record.Rewind == nil) != (b.Record.Rewind == nil) || a.Version != b.Version ||
+			!slices.Equal(a.Record.OutvotedMembers, b.Record.OutvotedMembers) || observe.IsHibernating(old) != observe.IsHibernating(updated)
 	})
 }

@@ -118,6 +118,9 @@ const (
 	// OtherScheduleArchives: an older schedule of the cluster has spec.archive too.
 	// Next: Remove spec.archive from one of them.
 	OtherScheduleArchives Reason = "OtherScheduleArchives"
+	// OtherTimelineWrites: another cluster has stored a backup or a segment under this cluster's name in the last two minutes.
+	// Next: Suspend the schedules of the other cluster, or give it another store. Then follow BackupHealthy, if it stays False.
+	OtherTimelineWrites Reason = "OtherTimelineWrites"
 	// ArchiverChanged: (Event only) The Job of the archiver is created or deleted.
 	ArchiverChanged Reason = "ArchiverChanged"
 )

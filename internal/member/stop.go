@@ -12,6 +12,13 @@ import (
 	"github.com/quorate/quorate/internal/member/server"
 )
 
+const (
+	// archiveDelay lets the archiver read the last writes if all members stop together. It polls four times a second, and needs a quorum.
+	archiveDelay = time.Second
+	// maxArchiverSilence is the age of its last status at which an archiver counts as gone.
+	maxArchiverSilence = 5 * time.Second
+)
+
 // stop shuts the member down gracefully after SIGTERM: it transfers the leadership, drains the clients and closes
 // etcd. The readiness probe already fails at this point.
 func (m *Member) stop() error {
@@ -36,6 +43,10 @@ func (m *Member) stop() error {
 	case <-m.skipDrain:
 	case err := <-m.exited:
 		return fmt.Errorf("while draining: %w", err)
+	}
+	if s := m.ArchiveStatus(); s != nil && s.AgeMillis < maxArchiverSilence.Milliseconds() {
+		v.Server.CloseClientPort()
+		time.Sleep(archiveDelay)
 	}
 	m.closeEtcd(v.Server)
 	m.Log.Info("etcd is closed", zap.Duration("took", time.Since(startTime)))

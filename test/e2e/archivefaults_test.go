@@ -6,9 +6,11 @@ import (
 	"context"
 	"fmt"
 	"testing"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -63,4 +65,39 @@ func (s *site) waitForArchiveWithGaps(gaps int64) v1alpha1.ArchiveStatus {
 		return nil
 	})
 	return schedule.Status.Record.Archive
+}
+
+// TestBaseDeleted verifies that the loss of the only backup shows within two minutes, and cures itself. It then verifies that a hibernation
+// archives its last write, although the next segment is not due.
+func TestBaseDeleted(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	manifests := []string{
+		s.storeManifest("main", protectedByKeys), clusterManifest("storeName: main", continueFromStore), scheduleManifest("archive: {interval: 1m}"),
+	}
+	s.apply(manifests...)
+	s.waitForHealthy("archives every write")
+	first := s.waitForArchiveWithGaps(0)
+
+	for _, key := range s.listStored("main") {
+		must(t, s.server.client().Delete(t.Context(), key))
+	}
+	deletedAt := time.Now()
+	s.waitForUnhealthy(reason.ArchiveBroken, "has failed or is gone") // The message comes from the condition Archiving.
+	if took := time.Since(deletedAt); took > 2*time.Minute {
+		t.Errorf("BackupHealthy stayed true for %s", took)
+	}
+	if second := s.waitForArchiveWithGaps(0); second.Period == first.Period || len(s.listStored("main")) != 2 {
+		t.Errorf("want a new period with one backup, got %+v with %v", second, s.listStored("main"))
+	}
+	s.waitForHealthy("archives every write")
+
+	keys := s.writeKeys("last", 10)
+	revision := s.revision()
+	s.update(withHibernated(true))
+	s.waitForSegment(revision)
+	s.loseNamespace()
+	s.apply(manifests...)
+	s.waitForReady()
+	s.assertRestored(keys, revision)
 }

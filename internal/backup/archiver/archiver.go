@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/job"
 	"github.com/quorate/quorate/internal/backup/stream"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
@@ -33,6 +34,8 @@ type Options struct {
 	ID string
 	// Interval is the longest time for which a write waits for its segment.
 	Interval time.Duration
+	// InspectInterval is the time between two checks of the base and of other timelines. 0 means memberapi.ArchiveInspectInterval.
+	InspectInterval time.Duration
 	// Members lists at least one host.
 	Members []string
 	// MaxBatchBytes is the size above which a revision is a gap. The archiver needs four times as much memory for it. 0 means the format's limit.
@@ -54,6 +57,7 @@ type Agent interface {
 // Store is an open store.
 type Store interface {
 	job.Store
+	ListDirectories(ctx context.Context, prefix string) ([]string, error)
 	io.Closer
 }
 
@@ -72,11 +76,13 @@ type archiver struct {
 	// polled wakes the writer.
 	polled chan struct{}
 
-	mu      sync.Mutex
-	buffer  buffer
-	members members
-	store   storeHealth
-	status  memberapi.ArchiveStatus
+	mu                  sync.Mutex
+	buffer              buffer
+	members             members
+	writes, inspections storeHealth
+	status              memberapi.ArchiveStatus
+	// lost is the last segment that has disappeared, or zero.
+	lost backupformat.SegmentName
 }
 
 // Run archives until ctx is done, and then stores the latest writes. It retries every failure except ArchiveRefused by all
@@ -90,10 +96,15 @@ func Run(ctx context.Context, o Options) error {
 	for _, m := range a.members.all {
 		reporters.Go(func() { a.reportTo(work, m) })
 	}
+	inspecting, stopInspecting := context.WithCancel(work)
 	written := make(chan struct{})
 	go func() {
 		defer close(written)
-		(&writer{archiver: a}).run(work)
+		var inspection sync.WaitGroup
+		inspection.Go(func() { (&inspector{session: session{archiver: a, health: &a.inspections}}).run(inspecting) })
+		(&writer{session: session{archiver: a, health: &a.writes}}).run(work)
+		stopInspecting()
+		inspection.Wait()
 	}()
 
 	p := &poller{archiver: a}
@@ -110,6 +121,10 @@ func Run(ctx context.Context, o Options) error {
 	return err
 }
 
+func (a *archiver) directoryOf(id etcd.ClusterID) string {
+	return backupformat.ArchiveDir(a.Namespace, a.Cluster) + id.String() + "/"
+}
+
 func (a *archiver) withLock(f func()) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -120,7 +135,7 @@ func (a *archiver) currentStatus(now time.Time) memberapi.ArchiveStatus {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	status := a.status
-	status.Reason = string(cmp.Or(a.store.reason(now), a.members.reason(now)))
+	status.Reason = string(cmp.Or(a.writes.reason(now), a.members.reason(now), a.inspections.reason(now)))
 	return status
 }
 

@@ -43,6 +43,7 @@ type fixture struct {
 	backups int
 
 	storeFault  atomic.Value // a storeFault
+	reads       atomic.Int64
 	skewedHosts sync.Map
 	lastPoll    atomic.Pointer[poll]
 }
@@ -60,6 +61,7 @@ const (
 	storeDown
 	storeHangs
 	storeCorrupts
+	storeRefusesListings
 	// storeLosesAnswers stores an object but reports a failure, and refuses to replace it.
 	storeLosesAnswers
 )
@@ -85,7 +87,7 @@ func newFixture(t *testing.T, size int) *fixture {
 		Namespace: "prod", Cluster: "demo", ScheduleUID: "u1", Timeline: cluster.Timeline, Interval: 100 * time.Millisecond, Members: cluster.Hosts,
 		Log:       slog.New(slog.NewTextHandler(t.Output(), nil)),
 		LoadKeys:  func() (Keys, error) { return f.keys, nil },
-		OpenStore: func(context.Context) (Store, error) { return faultyStore{f.store, &f.storeFault}, nil },
+		OpenStore: func(context.Context) (Store, error) { return faultyStore{f.store, &f.storeFault, &f.reads}, nil },
 		Connect: func(host string) (Agent, error) {
 			agent, err := cluster.Connect("archive", host)
 			return faultyAgent{agent, f, host}, err
@@ -95,11 +97,25 @@ func newFixture(t *testing.T, size int) *fixture {
 }
 
 type faultyStore struct {
-	job.Store
+	*store.Store
 	fault *atomic.Value
+	// reads counts the segments that were listed.
+	reads *atomic.Int64
 }
 
 func (faultyStore) Close() error { return nil }
+
+func (s faultyStore) List(ctx context.Context, prefix string, yield func(store.Object) bool) error {
+	if s.fault.Load() == storeRefusesListings {
+		return backupformat.AccessDenied.Errorf("no permission")
+	}
+	return s.Store.List(ctx, prefix, func(o store.Object) bool {
+		if strings.HasPrefix(o.Key, backupformat.ArchiveRoot) {
+			s.reads.Add(1)
+		}
+		return yield(o)
+	})
+}
 
 func (s faultyStore) Put(ctx context.Context, key string, ifAbsent bool, write func(io.Writer) error) error {
 	for s.fault.Load() == storeHangs && ctx.Err() == nil {

@@ -18,7 +18,7 @@ const maxUnusable = 16
 // resume continues after the last segment that a restore would accept, so that a mere name cannot make the archiver skip revisions.
 // Earlier segments are judged by their names; a drill reads them.
 func (w *writer) resume(ctx context.Context, keys Keys) error {
-	index, err := job.ListSegments(ctx, w.opened, backupformat.ArchiveDir(w.Namespace, w.Cluster)+w.Timeline.ID.String()+"/")
+	index, err := job.ListSegments(ctx, w.opened, w.directoryOf(w.Timeline.ID))
 	if err != nil {
 		return err
 	}

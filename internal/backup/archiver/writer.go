@@ -16,14 +16,14 @@ const (
 	// reopenInterval is the time after which renewed credentials are used although the old ones still work.
 	reopenInterval = 5 * time.Minute
 	maxRetryDelay  = 4 * time.Second
-	// hangingAfter is how long a segment may take until the status says so. The store's own timeouts end the attempt later.
+	// hangingAfter is how long a segment or an inspection may take until the status says so. The store's own timeouts end the attempt later.
 	hangingAfter = 20 * time.Second
 )
 
 // storeHealth judges whether the store works.
 type storeHealth struct {
-	// writingSince is zero unless a segment is being stored.
-	writingSince time.Time
+	// busySince is zero unless the store is being used.
+	busySince time.Time
 	// failures counts the attempts that have failed in a row. The first one does not count, because the second has fresh credentials.
 	failures int
 	failure  backupformat.Reason
@@ -33,21 +33,27 @@ func (h storeHealth) reason(now time.Time) backupformat.Reason {
 	switch {
 	case h.failures > 1:
 		return h.failure
-	case !h.writingSince.IsZero() && now.Sub(h.writingSince) > hangingAfter:
+	case !h.busySince.IsZero() && now.Sub(h.busySince) > hangingAfter:
 		return backupformat.Interrupted
 	}
 	return ""
 }
 
-// writer empties the buffer into the store. It never deletes.
-type writer struct {
+// session is the connection of one loop to the store.
+type session struct {
 	*archiver
+	// health needs the lock.
+	health   *storeHealth
 	opened   Store
 	openedAt time.Time
 	log      failureLog
-	// previous is the segment that the next one continues, or zero. lostUntil is the end of the last one that has disappeared.
-	previous  backupformat.SegmentName
-	lostUntil int64
+}
+
+// writer empties the buffer into the store. It never deletes.
+type writer struct {
+	session
+	// previous is the segment that the next one continues, or zero.
+	previous backupformat.SegmentName
 }
 
 // run returns once polled is closed and the buffer is stored, or ctx is done.
@@ -78,13 +84,12 @@ func (w *writer) write(ctx context.Context, s cutSegment) {
 	if w.previous.Last != 0 {
 		s.Previous = w.previous.Key()
 	}
-	w.withLock(func() { w.store.writingSince = time.Now() })
 	u := upload{segment: s.Segment}
 	if w.retry(ctx, func(keys Keys) error { return u.attempt(ctx, w.opened, keys) }) {
 		w.checkPrevious(ctx)
 		w.previous = s.Name
 		w.withLock(func() {
-			w.status.Revision, w.status.UnixMilli, w.status.CompleteAfter = s.Name.Last, s.Name.Time.UnixMilli(), max(s.completeAfter, w.lostUntil)
+			w.status.Revision, w.status.UnixMilli, w.status.CompleteAfter = s.Name.Last, s.Name.Time.UnixMilli(), max(s.completeAfter, w.lost.Last)
 		})
 	}
 }
@@ -96,49 +101,52 @@ func (w *writer) checkPrevious(ctx context.Context) {
 	}
 	if _, err := w.opened.Stat(ctx, w.previous.Key()); job.ReasonOf(err) == backupformat.NotFound {
 		w.Log.Warn("a segment was deleted, so the archive needs a new base", "key", w.previous.Key())
-		w.lostUntil = w.previous.Last
+		w.withLock(func() { w.lost = w.previous })
 	}
 }
 
 // retry calls use with an open store until it succeeds. It returns false if ctx is done first.
-func (w *writer) retry(ctx context.Context, use func(Keys) error) bool {
+func (s *session) retry(ctx context.Context, use func(Keys) error) bool {
+	s.withLock(func() { s.health.busySince = time.Now() })
 	for delay := pollInterval; ctx.Err() == nil; delay = min(2*delay, maxRetryDelay) {
-		err := w.withStore(ctx, use)
+		err := s.withStore(ctx, use)
 		if err == nil {
 			if delay > pollInterval {
-				w.Log.Info("the store works again")
+				s.Log.Info("the store works again")
 			}
-			w.withLock(func() { w.store = storeHealth{} })
+			s.withLock(func() { *s.health = storeHealth{} })
 			return true
 		}
-		w.closeStore()
-		w.log.warn(w.Log, "the store cannot be used", err)
-		w.withLock(func() { w.store.failures, w.store.failure = w.store.failures+1, job.ReasonOf(err) })
+		if s.closeStore(); ctx.Err() != nil {
+			break
+		}
+		s.log.warn(s.Log, "the store cannot be used", err)
+		s.withLock(func() { s.health.failures, s.health.failure = s.health.failures+1, job.ReasonOf(err) })
 		sleep(ctx, delay)
 	}
 	return false
 }
 
-func (w *writer) withStore(ctx context.Context, use func(Keys) error) error {
-	keys, err := w.LoadKeys()
+func (s *session) withStore(ctx context.Context, use func(Keys) error) error {
+	keys, err := s.LoadKeys()
 	if err != nil {
 		return err
 	}
-	if w.opened == nil || time.Since(w.openedAt) > reopenInterval {
-		w.closeStore()
-		opened, err := w.OpenStore(ctx)
+	if s.opened == nil || time.Since(s.openedAt) > reopenInterval {
+		s.closeStore()
+		opened, err := s.OpenStore(ctx)
 		if err != nil {
 			return err
 		}
-		w.opened, w.openedAt = opened, time.Now()
+		s.opened, s.openedAt = opened, time.Now()
 	}
 	return use(keys)
 }
 
-func (w *writer) closeStore() {
-	if w.opened != nil {
-		_ = w.opened.Close() // Every write was read back.
-		w.opened = nil
+func (s *session) closeStore() {
+	if s.opened != nil {
+		_ = s.opened.Close() // Every write was read back.
+		s.opened = nil
 	}
 }
 

@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"io"
+	"path"
 	"time"
 
 	"gocloud.dev/blob"
@@ -71,6 +72,16 @@ func (c *cloudBackend) list(ctx context.Context, prefix string, pageSize int, yi
 		token = next
 	}
 	return nil
+}
+
+func (c *cloudBackend) listDirectories(ctx context.Context, prefix string) (names []string, _ error) {
+	objects, _, err := c.bucket.ListPage(ctx, blob.FirstPageToken, listPageSize, &blob.ListOptions{Prefix: prefix, Delimiter: "/"})
+	for _, o := range objects {
+		if o.IsDir {
+			names = append(names, path.Base(o.Key))
+		}
+	}
+	return names, err
 }
 
 func (c *cloudBackend) remove(ctx context.Context, key string) error {

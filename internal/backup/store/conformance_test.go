@@ -185,6 +185,14 @@ func testList(t *testing.T, fixture storeFixture) {
 	if got := listKeys(t, s, ""); len(got) != objectCount+2 {
 		t.Errorf("%d objects in all, want %d", len(got), objectCount+2)
 	}
+	for _, key := range []string{"tree/a/1", "tree/a/deep/2", "tree/b/3", "tree/file"} {
+		mustPut(t, s, key, []byte("{}"))
+	}
+	for prefix, want := range map[string][]string{"tree/": {"tree/a/", "tree/b/"}, "absent/": nil} {
+		if got, err := s.ListDirectories(t.Context(), prefix); err != nil || !slices.Equal(got, want) {
+			t.Errorf("%s has the directories %v: %v", prefix, got, err)
+		}
+	}
 	seen := 0
 	if err := s.List(t.Context(), "", func(Object) bool { seen++; return seen < 3 }); err != nil || seen != 3 {
 		t.Errorf("a listing that was stopped saw %d: %v", seen, err)

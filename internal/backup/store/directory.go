@@ -181,6 +181,19 @@ func (d *directoryBackend) list(ctx context.Context, prefix string, _ int, yield
 	})
 }
 
+func (d *directoryBackend) listDirectories(_ context.Context, prefix string) (names []string, _ error) {
+	entries, err := fs.ReadDir(d.root.FS(), path.Clean(prefix))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	for _, entry := range entries {
+		if entry.IsDir() {
+			names = append(names, entry.Name())
+		}
+	}
+	return names, err
+}
+
 // walk visits the files whose name begins with prefix.
 func (d *directoryBackend) walk(ctx context.Context, prefix string, visit func(key string, info fs.FileInfo) error) error {
 	startDir := "."

@@ -41,6 +41,8 @@ type backend interface {
 	stat(ctx context.Context, key string) (Object, error)
 	// list calls yield for each object whose key starts with prefix, until yield returns false.
 	list(ctx context.Context, prefix string, pageSize int, yield func(Object) bool) error
+	// listDirectories returns the names, without a slash, of the directories in a prefix that ends with a slash.
+	listDirectories(ctx context.Context, prefix string) ([]string, error)
 	// remove deletes an object. It fails if the object does not exist.
 	remove(ctx context.Context, key string) error
 	// abortUploads aborts the unfinished uploads below prefix that started before the given time, and returns their number.
@@ -135,6 +137,16 @@ func (s *Store) List(ctx context.Context, prefix string, yield func(Object) bool
 		return yield(o)
 	})
 	return s.translateError("list", prefix, err)
+}
+
+// ListDirectories returns the directories in a prefix that ends with a slash, each as such a prefix. It makes one request, so
+// the result may be incomplete if the prefix has more than 1,000 entries.
+func (s *Store) ListDirectories(ctx context.Context, prefix string) ([]string, error) {
+	names, err := s.backend.listDirectories(ctx, s.location.prefix+prefix)
+	for i, name := range names {
+		names[i] = prefix + name + "/"
+	}
+	return names, s.translateError("list", prefix, err)
 }
 
 // listPageSize is the number of objects in one list request.

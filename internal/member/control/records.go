@@ -103,7 +103,8 @@ func (h *Handler) receiveArchiveStatus(w http.ResponseWriter, text string) {
 	writeJSON(w, http.StatusOK, source)
 }
 
-func (h *Handler) archiveStatus() *memberapi.ArchiveStatus {
+// ArchiveStatus returns the latest status of an archiver, or nil.
+func (h *Handler) ArchiveStatus() *memberapi.ArchiveStatus {
 	received := h.archive.Load()
 	if received == nil {
 		return nil

@@ -25,7 +25,7 @@ func (h *Handler) Report() memberapi.Report {
 			ID: record.ID, Contents: v.Contents, EmptyStarts: record.EmptyStarts, RestartWouldCount: record.RestartWouldCount(volume.CurrentUptime()),
 			Authorization: record.Authorization, Halted: record.Halted, Survived: record.Survived,
 		},
-		Binary: etcdline.BinaryVersion().String(), Trust: h.Config.Trust(v.Server), Snapshot: snapshot, Archive: h.archiveStatus(),
+		Binary: etcdline.BinaryVersion().String(), Trust: h.Config.Trust(v.Server), Snapshot: snapshot, Archive: h.ArchiveStatus(),
 		AgentVersion: version.Version, VolumeFormat: volume.Format,
 	}
 	r.Upgrade, r.Volume.UpgradeSnapshot = h.Upgrade.Status()

@@ -179,6 +179,9 @@ func (s *Server) sleep(ctx context.Context, d time.Duration) bool {
 // closeGrace is how long a closing etcd waits for requests in progress. Without a quorum they would take seven seconds.
 const closeGrace = 500 * time.Millisecond
 
+// CloseClientPort ends all requests of clients. etcd keeps serving its peers and the agent.
+func (s *Server) CloseClientPort() { s.Clients.shutdown(closeGrace) }
+
 // Stop closes the client port and then etcd. It must be called only once.
 func (s *Server) Stop() {
 	close(s.Stopped)
@@ -186,7 +189,7 @@ func (s *Server) Stop() {
 	s.database.close()
 	s.hashes.close()
 	s.hashing.close()
-	s.Clients.shutdown(closeGrace)
+	s.CloseClientPort()
 	if !s.HasJoined() {
 		s.Server.HardStop() // there is no peer to transfer the leadership to
 	}

@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -45,6 +46,7 @@ func (o *Observer) ObserveArchive(ctx context.Context, s *v1alpha1.EtcdBackupSch
 	}
 	// An outvoted member may serve bad records until it is replaced or cleared, so that needs a base too.
 	obs.Scope, obs.Rewound = resource.Scope(of.BackupInputs.Store, of.BackupInputs.Timeline, c.Status.Record.OutvotedMembers), c.Status.Record.Rewind != nil
+	obs.Hibernating = IsHibernating(c)
 	if version, err := etcd.ParseVersion(c.Status.Version); err == nil {
 		obs.EtcdVersion = version.Line()
 	}
@@ -60,6 +62,12 @@ func (o *Observer) ObserveArchive(ctx context.Context, s *v1alpha1.EtcdBackupSch
 	}
 	in.Defaults, in.Store = resource.JobDefaults(c), of.Store.Spec
 	return res, o.observeArchiver(ctx, s, of, in, res)
+}
+
+// IsHibernating reports whether a cluster is to hibernate, and may still have a running member.
+func IsHibernating(c *v1alpha1.EtcdCluster) bool {
+	quorum := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable)
+	return c.Spec.Hibernated && quorum != nil && quorum.Reason != string(reason.Hibernated)
 }
 
 // findArchivingSchedule returns the oldest schedule with spec.archive, or nil. schedules must be sorted by name.

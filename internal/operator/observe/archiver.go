@@ -72,8 +72,8 @@ func (o *Observer) observeArchiver(ctx context.Context, s *v1alpha1.EtcdBackupSc
 	secretsVersion := resource.Scope(of.BackupInputs, secret.Data["control-ca.crt"])
 	res.DesiredJob = resource.ArchiverJob(s, c, secretsVersion, in)
 	id := resource.ArchiverID(res.DesiredJob)
-	// An archiver that works is not replaced merely for an image that may not exist.
-	if res.Job != nil && resource.ArchiverID(res.Job) != id && obs.Condition.Status == metav1.ConditionTrue && !o.hasBackupImageWorked(of) {
+	// An archiver without a fault is not replaced merely for an image that may not exist.
+	if res.Job != nil && resource.ArchiverID(res.Job) != id && obs.Condition.Status != metav1.ConditionFalse && !o.hasBackupImageWorked(of) {
 		in.BackupImage = resource.ArchiverImage(res.Job)
 		id = resource.ArchiverID(resource.ArchiverJob(s, c, secretsVersion, in))
 	}
@@ -136,7 +136,10 @@ func findLatestArchiverReport(reports []*memberapi.Report, id string, now time.T
 	}
 	report := &archiving.Report{
 		Received:      now.Add(-time.Duration(min(latest.AgeMillis, maxAge.Milliseconds())) * time.Millisecond),
-		CompleteAfter: latest.CompleteAfter, FoundGap: latest.GapUnixMilli > 0, Failure: backupformat.Reason(latest.Reason),
+		CompleteAfter: latest.CompleteAfter, FoundGap: latest.GapUnixMilli > 0, LacksBase: latest.LacksBase, Failure: backupformat.Reason(latest.Reason),
+	}
+	if latest.OtherTimeline != 0 {
+		report.OtherTimeline = latest.OtherTimeline.String()
 	}
 	if latest.UnixMilli > 0 {
 		report.StoredUntil = time.UnixMilli(latest.UnixMilli)

@@ -235,7 +235,7 @@ func summarizeBackup(b *v1alpha1.EtcdBackup, now time.Time) series.Backup {
 	_, summary.Inherited = resource.InheritedBackup(b)
 	summary.Manual = b.Status.ScheduleName == "" && !summary.Inherited
 	summary.Period, summary.Revision = b.Annotations[v1alpha1.AnnotationArchivePeriod], b.Status.Revision
-	summary.DeletingSince = deletionStartTime(b, now)
+	summary.Completed, summary.DeletingSince = ptr.Deref(b.Status.CompletionTime, metav1.Time{}).Time, deletionStartTime(b, now)
 	switch recordedOutcome(b) {
 	case backupplan.OutcomeComplete:
 		summary.State, summary.Verified, summary.Cluster = retention.Complete, retention.Verification(b.Status.Verified), b.Status.ClusterID

@@ -31,7 +31,7 @@ func Next(o Observation, now time.Time) (d Decision) {
 		d.Status, d.Condition = o.Status, cmp.Or(o.findPause(), o.findBlocker(), o.protectPredecessor())
 	}
 	if !o.Enabled || d.Condition.Reason != "" {
-		if !o.Job.Created.IsZero() {
+		if !o.Job.Created.IsZero() && !o.Hibernating { // Members accept writes until they have stopped.
 			d.Action = Stop
 		}
 		d.Status.WaitingSince = nil
@@ -45,7 +45,6 @@ func Next(o Observation, now time.Time) (d Decision) {
 		o.awaitArchiver(&d, fault, isCertain, now)
 	} else {
 		d.Status.WaitingSince, d.RequeueAfter = nil, steadyPollInterval
-		o.advancePeriod(&d.Status)
 		o.planBase(&d, now)
 	}
 	if d.Status.Scope != "" {
@@ -133,6 +132,9 @@ func (o Observation) diagnose(now time.Time) (_ metav1.Condition, isCertain bool
 		return newCondition(metav1.ConditionFalse, reason.ArchiverDown, o.explainSilence()), o.Job.CreateError != ""
 	case r.Failure != "":
 		message, isCertain = fmt.Sprintf("The archiver cannot store new writes (%s).%s", r.Failure, failureAdvice[r.Failure]), r.Failure.IsPermanent()
+	case r.OtherTimeline != "":
+		return newCondition(metav1.ConditionFalse, reason.OtherTimelineWrites, fmt.Sprintf("Timeline %s writes to the store under this cluster's name, "+
+			"so a recovery would not know which one to restore. Suspend the schedules of the other cluster, or give it another store.", r.OtherTimeline)), true
 	case r.StoredUntil.IsZero():
 		message = "The archiver has stored nothing yet."
 	case now.Sub(r.StoredUntil).Abs() > maxSegmentAge:
@@ -162,7 +164,7 @@ func (o Observation) explainSilence() string {
 		"If the members refuse it, their agent is too old: run `kubectl quorate restart %s`.", o.Job.Name, o.Series.Cluster.Name)
 }
 
-// awaitArchiver reports a fault once it has lasted. Until then, the condition stays as it is.
+// awaitArchiver reports a fault once it has lasted. Until then, the condition stays as it is, unless it is true and the archiver is new.
 func (o Observation) awaitArchiver(d *Decision, fault metav1.Condition, isCertain bool, now time.Time) {
 	isNew := d.Status.Scope == ""
 	d.Status.WaitingSince = o.findStartOfWait(now)
@@ -171,16 +173,25 @@ func (o Observation) awaitArchiver(d *Decision, fault metav1.Condition, isCertai
 	if !isCertain && waited < gracePeriod {
 		d.RequeueAfter, d.Backups.Delay = startingPollInterval, isNew && waited < maxBackupDelay
 	}
+	if fault.Reason == string(reason.OtherTimelineWrites) {
+		d.Backups.CheckAfter = d.Status.WaitingSince.Time
+	}
 	switch previous := reason.Reason(o.Condition.Reason); {
 	case previous == reason.ArchiverDown && o.Report == nil && o.isRetrying(now): // The message keeps the cause from the previous Job.
 		d.Condition = o.Condition
 	case isCertain || waited >= gracePeriod:
 		d.Condition = fault
-	case !isNew && slices.Contains([]reason.Reason{reason.Archiving, reason.ArchiveGap, reason.NoBase, reason.ArchiverFailing}, previous):
+	case !isNew && previous == reason.Archiving && !o.isArchiverNew(),
+		!isNew && slices.Contains([]reason.Reason{reason.ArchiveGap, reason.NoBase, reason.ArchiverFailing}, previous):
 		d.Condition = o.Condition
 	default:
 		d.Condition = newCondition(metav1.ConditionUnknown, reason.ArchiverStarting, "The archiver is starting.")
 	}
+}
+
+// isArchiverNew reports whether the archiver that has stored the last segment is being replaced, or has been.
+func (o Observation) isArchiverNew() bool {
+	return o.Job.Created.IsZero() || o.Job.Outdated || o.Job.Ended || o.Report != nil && o.Report.StoredUntil.IsZero()
 }
 
 // findStartOfWait returns since when the archiver is not known to work.

@@ -19,6 +19,8 @@ type Observation struct {
 	OlderSchedule string
 	// HasTimeline is true if the status of the cluster has its timeline, and Rewound if it has a rewind.
 	HasTimeline, Rewound bool
+	// Hibernating is true from the request for a hibernation until the last member has stopped.
+	Hibernating bool
 	// ExclusivePVC names the PVC of the store if only one pod can mount it.
 	ExclusivePVC   string
 	HasCertificate bool
@@ -61,6 +63,9 @@ type Report struct {
 	Received, StoredUntil time.Time
 	CompleteAfter         int64
 	// FoundGap is true if a compaction has ever passed this process.
-	FoundGap bool
-	Failure  backupformat.Reason
+	FoundGap  bool
+	LacksBase bool
+	// OtherTimeline is the ID of a timeline that writes under the cluster's name, or empty.
+	OtherTimeline string
+	Failure       backupformat.Reason
 }

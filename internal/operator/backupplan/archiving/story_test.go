@@ -70,6 +70,7 @@ func (s *story) apply(key, value string) {
 		"off": &s.Enabled, "no-certificate": &s.HasCertificate, "no-agents": &s.AgentsAnswer, "rewound": &s.Rewound, "empty": &s.StartedEmpty,
 		"predecessor": &s.HasPredecessor, "unchecked": &s.Series.StoreCheck.ScopeChanged, "immediate": &s.Series.Schedule.Immediate,
 		"suspended": &s.Series.Schedule.Suspended, "hibernated": &s.Series.Cluster.Hibernated, "ended": &s.Job.Ended, "silent": &s.silent, "stalled": &s.stalled,
+		"hibernating": &s.Hibernating,
 	}
 	texts := map[string]*string{
 		"older": &s.OlderSchedule, "exclusive": &s.ExclusivePVC, "version": &s.EtcdVersion, "outvoted": &s.Scope,
@@ -83,6 +84,12 @@ func (s *story) apply(key, value string) {
 		*texts[key] = value
 	case key == "stores", key == "gap": // The archiver works, and the archive is complete after this revision.
 		s.Report, s.silent = &Report{CompleteAfter: revision, FoundGap: key == "gap"}, false
+	case key == "lacks-base":
+		s.Report.LacksBase = true
+	case key == "other-timeline":
+		s.Report.OtherTimeline = value
+	case key == "new-pod":
+		s.Report, s.stalled = &Report{}, true
 	case key == "drill-fails":
 		s.DrillFailedAt = s.now
 	case key == "fails":
@@ -95,7 +102,7 @@ func (s *story) apply(key, value string) {
 		s.Series.StoreProblem = &series.Problem{Message: "The store is read-only"}
 	case key == "verified":
 		b := &backups[len(backups)-1]
-		b.State, b.Verified, b.Revision = retention.Complete, retention.Hash, revision
+		b.State, b.Verified, b.Revision, b.Completed = retention.Complete, retention.Hash, revision, s.now
 	case key == "backup-fails":
 		backups[len(backups)-1].State = retention.Failed
 	default:
@@ -126,6 +133,9 @@ func (s *story) step(input string) (out string) {
 		s.Series = s.Series.AfterAction(backup, s.now)
 		s.Series.Backups[len(s.Series.Backups)-1].Period = d.Backups.Period
 		d.RecordBackup(s.now)
+	}
+	if after := d.Backups.CheckAfter; !after.IsZero() {
+		out += fmt.Sprintf("Check the store after %s\n", after.Format(time.TimeOnly))
 	}
 	switch c := d.Condition; {
 	case c.Type == "":

@@ -1,5 +1,7 @@
 package series
 
+import "time"
+
 // ArchiveNeeds is what the archive needs of the schedule's backups. Package archiving decides it.
 type ArchiveNeeds struct {
 	// Period is the period of the archive to which a new backup belongs, or empty.
@@ -8,6 +10,8 @@ type ArchiveNeeds struct {
 	Delay bool
 	// BaseDue is true if a backup should be made at once.
 	BaseDue bool
+	// CheckAfter asks for a store check that starts after this time, because another timeline may have blocked a recovery.
+	CheckAfter time.Time
 }
 
 // WithArchive returns the health of a cluster whose archive is in the given state: HealthRecent, HealthArchiveStarting or

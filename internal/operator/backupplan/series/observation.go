@@ -67,6 +67,8 @@ func (c Cluster) isInactive() bool { return !c.Formed || c.Hibernated }
 // Backup is one EtcdBackup. Created is when its data was read, or the creation time of the object if no data was read yet.
 type Backup struct {
 	retention.Backup
+	// Completed is when the backup was found to be complete, or zero.
+	Completed time.Time
 	// DeletingSince is when the deletion of the data or the object started, or zero.
 	DeletingSince time.Time
 	// RetainData is true if retention deletes only the object and leaves the data in the store.

@@ -106,7 +106,8 @@ func (o Observation) isStoreCheckDue(now time.Time) bool {
 		}
 		interval = storeCheckRetryInterval
 	}
-	return check.ScopeChanged || check.Outdated || !now.Before(maxTime(o.Created, check.LastRecordedStart).Add(interval))
+	return check.ScopeChanged || check.Outdated || check.LastRecordedStart.Before(o.Archive.CheckAfter) ||
+		!now.Before(maxTime(o.Created, check.LastRecordedStart).Add(interval))
 }
 
 // markAvailability decides to mark the first backup whose recorded state contradicts the store check. It reports

@@ -1,0 +1,123 @@
+package archiver
+
+import (
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/member/memberapi"
+)
+
+func newInspectedFixture(t *testing.T) *fixture {
+	f := newFixture(t, 1)
+	f.options.InspectInterval = 100 * time.Millisecond
+	return f
+}
+
+func (f *fixture) awaitBase(want bool) {
+	f.t.Helper()
+	f.awaitStatus("the state of the base", func(s memberapi.ArchiveStatus) bool { return s.LacksBase != want })
+}
+
+func TestBaseLost(t *testing.T) {
+	const base = "prod/demo/base-1"
+	for name, selectKey := range map[string]func(*fixture) string{
+		"manifest": func(*fixture) string { return backupformat.ManifestName(base) },
+		"data":     func(*fixture) string { return backupformat.DataName(base, backupformat.CompressionZstd, true) },
+		"segment without a revision": func(f *fixture) string {
+			before := f.awaitStored(0).UnixMilli
+			segment := f.deleteUser("first")
+			f.awaitStatus("the segment", func(s memberapi.ArchiveStatus) bool { return s.UnixMilli > before })
+			return segment.Key()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newInspectedFixture(t)
+			for _, user := range []string{"first", "second"} {
+				_, err := f.Etcd.UserAdd(t.Context(), user, "secret")
+				must(t, err)
+			}
+			f.start()
+			f.awaitStored(f.put(10))
+			f.awaitBase(false)
+			f.saveBase()
+			f.awaitBase(true)
+			f.awaitStored(f.put(10))
+			must(t, f.store.Delete(t.Context(), selectKey(f)))
+			f.deleteUser("second")
+			f.awaitBase(false)
+			f.saveBase()
+			f.awaitBase(true)
+			f.requireRestores(backupformat.Selection{}, 0)
+		})
+	}
+}
+
+func TestInspectionFails(t *testing.T) {
+	f := newInspectedFixture(t)
+	f.startWithBase()
+	f.storeFault.Store(storeRefusesListings)
+	f.awaitReason(backupformat.AccessDenied)
+	last := f.put(10)
+	f.awaitStatus("a segment", func(s memberapi.ArchiveStatus) bool { return s.Revision == last })
+	f.storeFault.Store(storeWorks)
+	f.awaitStored(last)
+}
+
+// TestOtherTimeline has a replaced timeline with a long archive. Then that timeline turns out to be running.
+func TestOtherTimeline(t *testing.T) {
+	const other, segments = etcd.ClusterID(0xb2), 200
+	f := newInspectedFixture(t)
+	putSegment := func(after, last int64, at time.Time) {
+		name := backupformat.SegmentName{Namespace: "prod", Cluster: "demo", Timeline: other, After: after, Last: last, Time: at, ScheduleUID: "u2"}
+		must(t, f.store.PutBytes(t.Context(), name.Key(), true, []byte("never read")))
+	}
+	for revision := range int64(segments) {
+		putSegment(revision, revision+1, time.Now())
+	}
+	f.start()
+	f.awaitBase(false)
+	f.saveBase()
+	f.awaitBase(true)
+	putSegment(segments, segments+1, time.Now().Add(-time.Hour))
+	f.await("the next segment", func() bool { return f.reads.Load() > segments })
+	if s := f.awaitStored(f.put(10)); s.OtherTimeline != 0 {
+		t.Fatalf("a timeline that has ended is reported: %+v", s)
+	}
+	putSegment(segments+1, segments+1, time.Now().Add(2*maxSkew))
+	f.awaitStatus("the other timeline", func(s memberapi.ArchiveStatus) bool { return s.OtherTimeline == other })
+	if listed := f.reads.Load(); listed >= 2*segments {
+		t.Errorf("%d segments were listed, of %d", listed, segments)
+	}
+}
+
+// TestHibernation stops all members at once while a client writes.
+func TestHibernation(t *testing.T) {
+	skipIfShort(t)
+	f := newFixture(t, 3)
+	f.options.Interval = time.Hour
+	stop := f.startWithBase()
+	var acknowledged atomic.Int64
+	go func() {
+		for {
+			response, err := f.Etcd.Put(t.Context(), "/last", "")
+			if err != nil {
+				return
+			}
+			acknowledged.Store(response.Header.Revision)
+		}
+	}()
+	f.await("writes", func() bool { return acknowledged.Load() > 10 })
+	var members sync.WaitGroup
+	for _, m := range f.Members {
+		members.Go(m.Stop)
+	}
+	members.Wait()
+	stop()
+	if got, want := f.segments().LastRevision(), acknowledged.Load(); got < want {
+		t.Errorf("the archive ends at revision %d, and the last write has %d", got, want)
+	}
+}
