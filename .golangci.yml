@@ -125,35 +125,35 @@ linters:
             - {pkg: os, desc: "a pure function"}
         series:
           list-mode: strict
-          files: ["**/internal/operator/backupplan/series/*.go", "!$test"]
+          files: ["**/internal/operator/backups/series/*.go", "!$test"]
           allow:
             - $gostd
             - github.com/quorate/quorate/api/reason
             - github.com/quorate/quorate/internal/backup/retention
-            - github.com/quorate/quorate/internal/operator/backupplan/schedule
+            - github.com/quorate/quorate/internal/operator/backups/schedule
           deny: *pure
         archiving:
           list-mode: strict
-          files: ["**/internal/operator/backupplan/archiving/*.go", "!$test"]
+          files: ["**/internal/operator/backups/archiving/*.go", "!$test"]
           allow:
             - $gostd
             - github.com/quorate/quorate/api/reason
             - k8s.io/apimachinery/pkg/apis/meta/v1
             - github.com/quorate/quorate/api/v1alpha1
             - github.com/quorate/quorate/internal/backup/backupformat
-            - github.com/quorate/quorate/internal/operator/backupplan/series
+            - github.com/quorate/quorate/internal/operator/backups/series
           deny: *pure
         drill:
           list-mode: strict
-          files: ["**/internal/operator/backupplan/drill/*.go", "!$test"]
+          files: ["**/internal/operator/backups/drill/*.go", "!$test"]
           allow:
             - $gostd
             - github.com/quorate/quorate/api/reason
-            - github.com/quorate/quorate/internal/operator/backupplan/schedule
+            - github.com/quorate/quorate/internal/operator/backups/schedule
           deny: *pure
         schedule:
           list-mode: strict
-          files: ["**/internal/operator/backupplan/schedule/*.go", "!$test"]
+          files: ["**/internal/operator/backups/schedule/*.go", "!$test"]
           allow: [$gostd, github.com/robfig/cron/v3, github.com/quorate/quorate/api/reason, github.com/quorate/quorate/internal/backup/schedulename]
           deny: *pure
         snapshot:
@@ -283,7 +283,7 @@ linters:
           deny:
             - {pkg: go.etcd.io/etcd/server/v3/embed, desc: "only the member embeds etcd"}
         cron:
-          files: ["**/*.go", "!**/internal/operator/backupplan/schedule/*.go"]
+          files: ["**/*.go", "!**/internal/operator/backups/schedule/*.go"]
           deny:
             - {pkg: github.com/robfig/cron, desc: "only schedule reads cron expressions: the library is wrong where clocks are put forward and back"}
         clientv3:

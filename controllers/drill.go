@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/act"
-	"github.com/quorate/quorate/internal/operator/backupplan/drill"
+	"github.com/quorate/quorate/internal/operator/backups/drill"
 	"github.com/quorate/quorate/internal/operator/status"
 )
 

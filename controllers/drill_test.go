@@ -21,7 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/act"
-	"github.com/quorate/quorate/internal/operator/backupplan/drill"
+	"github.com/quorate/quorate/internal/operator/backups/drill"
 	builders "github.com/quorate/quorate/internal/operator/resource"
 )
 

@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/backupplan/archiving"
+	"github.com/quorate/quorate/internal/operator/backups/archiving"
 )
 
 // Per-cluster metrics. Every series has the labels namespace and name.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/external"
-	"github.com/quorate/quorate/internal/operator/backupplan"
+	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 )
 
 // source is the etcd that a backup or a schedule reads: an EtcdCluster, or an external etcd.

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/operator/backupplan/series"
+	"github.com/quorate/quorate/internal/operator/backups/series"
 )
 
 // TestNextDeadline verifies each cause for which an idle cluster is reconciled at a certain time.

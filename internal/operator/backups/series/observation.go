@@ -6,7 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/retention"
-	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/schedule"
 )
 
 // Observation is the observed state of an EtcdBackupSchedule, its backups and its cluster.

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/backupplan/series"
+	"github.com/quorate/quorate/internal/operator/backups/series"
 )
 
 // minBaseInterval limits the extra backups for gaps. It doubles with each failed base, at most maxDoublings times.

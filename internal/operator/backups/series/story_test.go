@@ -11,7 +11,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/backup/retention"
-	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/schedule"
 )
 
 // TestStories verifies the decisions in testdata/*.txt. Run it with -rewrite to update the

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/reason"
-	"github.com/quorate/quorate/internal/operator/backupplan/schedule"
+	"github.com/quorate/quorate/internal/operator/backups/schedule"
 )
 
 // pollInterval is the time between reconciles of a running drill. Neither the pods of its Job nor changes in etcd
