@@ -105,7 +105,7 @@ linters:
           list-mode: strict
           allow: [$gostd]
         without-rules:
-          files: ["**/internal/operator/act/*.go", "**/internal/operator/observe/**", "**/internal/operator/resource/*.go", "!$test"]
+          files: ["**/internal/operator/act/*.go", "**/internal/operator/observe/**", "**/internal/operator/backups/**", "**/internal/operator/resource/*.go", "!$test"]
           deny:
             - {pkg: github.com/quorate/quorate/internal/operator/plan$, desc: "only the controller and the status need decisions; import plan/state or plan/action"}
         lib:
@@ -123,6 +123,16 @@ linters:
             - {pkg: log, desc: "a pure function"}
             - {pkg: net, desc: "a pure function"}
             - {pkg: os, desc: "a pure function"}
+        backupplan:
+          list-mode: strict
+          files: ["**/internal/operator/backups/backupplan/*.go", "!$test"]
+          allow:
+            - $gostd
+            - github.com/quorate/quorate/api/reason
+            - github.com/quorate/quorate/internal/backup/backupformat
+            - github.com/quorate/quorate/internal/member/memberapi
+            - github.com/quorate/quorate/internal/operator/plan/state
+          deny: *pure
         series:
           list-mode: strict
           files: ["**/internal/operator/backups/series/*.go", "!$test"]
@@ -172,12 +182,12 @@ linters:
             - {pkg: cloud.google.com/go, desc: "only snapshot/store speaks to stores"}
             - {pkg: google.golang.org/api, desc: "only snapshot/store speaks to stores"}
         operator-without-clouds:
-          files: ["**/controllers/*.go", "**/internal/operator/act/*.go", "**/internal/operator/observe/*.go", "**/internal/operator/resource/*.go", "**/internal/operator/stores/*.go", "**/cmd/operator/*.go", "**/cmd/member/*.go", "**/internal/member/*.go", "**/internal/member/**/*.go", "!$test"]
+          files: ["**/controllers/*.go", "**/internal/operator/act/*.go", "**/internal/operator/backups/*.go", "**/internal/operator/observe/*.go", "**/internal/operator/resource/*.go", "**/internal/operator/stores/*.go", "**/cmd/operator/*.go", "**/cmd/member/*.go", "**/internal/member/*.go", "**/internal/member/**/*.go", "!$test"]
           deny:
             - {pkg: github.com/quorate/quorate/internal/backup/store$, desc: "cloud SDKs are for cmd/backup only"}
             - {pkg: github.com/quorate/quorate/internal/backup/job, desc: "cloud SDKs are for cmd/backup only"}
         status:
-          files: ["**/internal/operator/status/*.go", "!$test"]
+          files: ["**/internal/operator/status/*.go", "**/internal/operator/backups/status_*.go", "!$test"]
           deny:
             - {pkg: k8s.io/client-go, desc: "status is pure"}
             - {pkg: sigs.k8s.io/controller-runtime, desc: "status is pure"}
@@ -189,12 +199,12 @@ linters:
             - {pkg: k8s.io/client-go, desc: "builders are pure"}
             - {pkg: sigs.k8s.io/controller-runtime, desc: "builders are pure"}
         observe:
-          files: ["**/internal/operator/observe/*.go", "!$test"]
+          files: ["**/internal/operator/observe/*.go", "**/internal/operator/backups/observe_*.go", "!$test"]
           deny:
             - {pkg: github.com/quorate/quorate/internal/operator/act, desc: "observe cannot write"}
             - {pkg: github.com/quorate/quorate/controllers, desc: "imports point down"}
         act:
-          files: ["**/internal/operator/act/*.go", "!$test"]
+          files: ["**/internal/operator/act/*.go", "**/internal/operator/backups/*.go", "!$test"]
           deny:
             - {pkg: github.com/quorate/quorate/controllers, desc: "imports point down"}
         member:
@@ -309,7 +319,7 @@ linters:
       - path-except: ^(controllers|internal/(operator|lib/pki))/
         linters: [forbidigo]
       # Reading the clock is only forbidden where everything must be repeatable.
-      - path: ^(controllers|internal/operator/(act|fair|observe))/
+      - path: ^(controllers|internal/operator/(act|fair|observe))/|^internal/operator/backups/(act|observe)_
         linters: [forbidigo]
         text: time is an input here
       - path: _test\.go

@@ -11,9 +11,9 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/archiving"
 	"github.com/quorate/quorate/internal/operator/backups/series"
-	"github.com/quorate/quorate/internal/operator/observe"
 )
 
 // performArchiverAction starts or stops the archiver, if that is planned. It returns no error, because backups must
@@ -23,7 +23,7 @@ func (r *EtcdBackupScheduleReconciler) performArchiverAction(ctx context.Context
 	if action == archiving.None {
 		return
 	}
-	err := r.Actor.DoArchiverAction(ctx, action, observed.Job, observed.DesiredJob)
+	err := r.backupActor().DoArchiverAction(ctx, action, observed.Job, observed.DesiredJob)
 	if rejection := rejectionMessage(err); rejection != "" && action == archiving.Start {
 		observed.Observation.Job.CreateError = rejection
 		planned.decideBackups(r.Observer.Now())
@@ -53,6 +53,6 @@ func archiveInputsChanged() predicate.Predicate {
 	return updatePredicate(func(old, updated *v1alpha1.EtcdCluster) bool {
 		a, b := old.Status, updated.Status
 		return (a.Record.Rewind == nil) != (b.Record.Rewind == nil) || a.Version != b.Version ||
-			!slices.Equal(a.Record.OutvotedMembers, b.Record.OutvotedMembers) || observe.IsHibernating(old) != observe.IsHibernating(updated)
+			!slices.Equal(a.Record.OutvotedMembers, b.Record.OutvotedMembers) || backups.IsHibernating(old) != backups.IsHibernating(updated)
 	})
 }

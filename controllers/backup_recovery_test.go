@@ -178,12 +178,12 @@ func TestRecoveryOfHibernatedCluster(t *testing.T) {
 	s.rotateRecipient()
 	s.runRecoveryCheck("no identity fits")
 	wantHealth := func(want series.HealthState) { // A reconcile of the cluster would also stop its members.
-		observed, err := s.Observer.Observe(t.Context(), getCluster(t, s.cluster))
+		health, err := s.backupObserver().ObserveHealth(t.Context(), getCluster(t, s.cluster))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if observed.Backups.State != want {
-			t.Errorf("the health is %+v, want %s", observed.Backups, want)
+		if health.State != want {
+			t.Errorf("the health is %+v, want %s", health, want)
 		}
 	}
 	wantHealth(series.HealthRecoveryBroken)

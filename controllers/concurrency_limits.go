@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/fair"
 	"github.com/quorate/quorate/internal/operator/objectcache"
@@ -107,7 +108,7 @@ func (r *EtcdClusterReconciler) adoptRollouts(ctx context.Context) error {
 }
 
 // planWithinLimit decides the next step for a backup, and queues the start of its Job unless a slot is free.
-func (r *EtcdBackupReconciler) planWithinLimit(ctx context.Context, b *v1alpha1.EtcdBackup, observed *observe.BackupResult) (backupplan.Decision, error) {
+func (r *EtcdBackupReconciler) planWithinLimit(ctx context.Context, b *v1alpha1.EtcdBackup, observed *backups.BackupResult) (backupplan.Decision, error) {
 	name, decision := client.ObjectKeyFromObject(b), backupplan.Next(observed.Observation)
 	switch {
 	case observed.SaveJob != nil && observed.Observation.SaveJob.State == state.JobRunning:

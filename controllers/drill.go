@@ -11,9 +11,8 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/drill"
-	"github.com/quorate/quorate/internal/operator/status"
 )
 
 // isSameDrillStep reports whether two decisions describe the same step.
@@ -25,12 +24,12 @@ func isSameDrillStep(a, b drill.Decision) bool {
 func (r *EtcdBackupScheduleReconciler) performDrillAction(ctx context.Context, planned *schedulePlan) error {
 	d := planned.drillDecision
 	if d.Action == drill.None {
-		return r.Actor.EnsureDrillPVCOwners(ctx, planned.schedule, planned.observedDrill.Cluster)
+		return r.backupActor().EnsureDrillPVCOwners(ctx, planned.schedule, planned.observedDrill.Cluster)
 	}
-	scope := &act.DrillScope{
+	scope := &backups.DrillScope{
 		Schedule: planned.schedule, Store: planned.observed.Store, SourceCluster: planned.observed.Cluster, DrillCluster: planned.observedDrill.Cluster,
 	}
-	err := r.Actor.DoDrillAction(ctx, scope, d)
+	err := r.backupActor().DoDrillAction(ctx, scope, d)
 	if rejection := rejectionMessage(err); rejection != "" && d.Action == drill.Begin {
 		planned.observedDrill.Observation.CreateError, planned.drillDecision = rejection, drill.Decision{}
 		return nil
@@ -50,20 +49,20 @@ func (r *EtcdBackupScheduleReconciler) performDrillAction(ctx context.Context, p
 }
 
 // buildDrillView returns the input for the drill status, including the effect of the step that was just performed.
-func (r *EtcdBackupScheduleReconciler) buildDrillView(planned *schedulePlan, performed drill.Decision, now time.Time) status.DrillView {
+func (r *EtcdBackupScheduleReconciler) buildDrillView(planned *schedulePlan, performed drill.Decision, now time.Time) backups.DrillView {
 	startTime := now
 	if c := planned.observedDrill.Cluster; performed.Action == drill.Begin && c != nil {
 		startTime = c.CreationTimestamp.Time
 	}
 	planned.observedDrill.Observation = planned.observedDrill.Observation.AfterAction(performed, startTime)
-	return status.DrillView{
+	return backups.DrillView{
 		Observation: planned.observedDrill.Observation, ObservedSpec: planned.observedDrill.ObservedSpec,
 		Decision: drill.Next(planned.observedDrill.Observation, now), Performed: performed,
 	}
 }
 
 // drillRequeueAfter returns the delay until the drill needs another reconcile. The delay is short if a step is pending.
-func drillRequeueAfter(v status.DrillView) time.Duration {
+func drillRequeueAfter(v backups.DrillView) time.Duration {
 	if v.Decision.Action != drill.None {
 		return transientRetryDelay
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/drill"
 	builders "github.com/quorate/quorate/internal/operator/resource"
 )
@@ -249,8 +250,8 @@ func TestDrillKeepsUnownedClusters(t *testing.T) {
 	other.OwnerReferences[0].UID = "another"
 	create(t, other)
 	for _, o := range []*v1alpha1.EtcdCluster{c, other, getCluster(t, s.cluster)} {
-		scope := &act.DrillScope{Schedule: s.getSchedule(), DrillCluster: o}
-		if err := s.Actor.DoDrillAction(t.Context(), scope, drill.Decision{Action: drill.Remove, Name: o.Name}); err == nil {
+		scope := &backups.DrillScope{Schedule: s.getSchedule(), DrillCluster: o}
+		if err := s.backupActor().DoDrillAction(t.Context(), scope, drill.Decision{Action: drill.Remove, Name: o.Name}); err == nil {
 			t.Fatalf("EtcdCluster %s was deleted", o.Name)
 		}
 	}
@@ -282,19 +283,19 @@ func TestDrillActionPreconditions(t *testing.T) {
 	t.Parallel()
 	s := newDrillFixture(t)
 	c := s.wantDrillStarted()
-	scope := &act.DrillScope{Schedule: s.getSchedule(), SourceCluster: s.cluster, DrillCluster: c.DeepCopy()}
+	scope := &backups.DrillScope{Schedule: s.getSchedule(), SourceCluster: s.cluster, DrillCluster: c.DeepCopy()}
 	startDecision := drill.Decision{Action: drill.Begin, Name: c.Name, Backup: s.backupName}
-	if err := s.Actor.DoDrillAction(t.Context(), scope, startDecision); !errors.Is(err, act.ErrNotYet) {
+	if err := s.backupActor().DoDrillAction(t.Context(), scope, startDecision); !errors.Is(err, act.ErrNotYet) {
 		t.Errorf("creating an existing cluster: %v", err)
 	}
 	removeDecision := drill.Decision{Action: drill.Remove, Name: c.Name}
 	s.setClusterCondition(c, v1alpha1.ConditionStalled, "Any", "It changes.", nil)
-	if err := s.Actor.DoDrillAction(t.Context(), scope, removeDecision); !apierrors.IsConflict(err) {
+	if err := s.backupActor().DoDrillAction(t.Context(), scope, removeDecision); !apierrors.IsConflict(err) {
 		t.Errorf("deleting a modified cluster: %v", err)
 	}
 	scope.DrillCluster = c
 	for range 2 {
-		if err := s.Actor.DoDrillAction(t.Context(), scope, removeDecision); err != nil {
+		if err := s.backupActor().DoDrillAction(t.Context(), scope, removeDecision); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -20,10 +20,9 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
-	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
-	"github.com/quorate/quorate/internal/operator/status"
 )
 
 // EtcdBackupReconciler reconciles EtcdBackups.
@@ -36,7 +35,7 @@ func (r *EtcdBackupReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 		r.BackupSlots.Release(req.NamespacedName)
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
-	observed, err := r.Observer.ObserveBackup(ctx, backup)
+	observed, err := r.backupObserver().ObserveBackup(ctx, backup)
 	if err != nil {
 		return ctrl.Result{}, fmt.Errorf("observe: %w", err)
 	}
@@ -82,18 +81,18 @@ func explainJobRejection(o backupplan.Observation, action backupplan.Action, err
 }
 
 // performAction performs the planned action, if any, and reports it in the log and as an Event.
-func (r *EtcdBackupReconciler) performAction(ctx context.Context, b *v1alpha1.EtcdBackup, s *observe.BackupResult, d backupplan.Decision) error {
+func (r *EtcdBackupReconciler) performAction(ctx context.Context, b *v1alpha1.EtcdBackup, s *backups.BackupResult, d backupplan.Decision) error {
 	if d.Action == backupplan.None {
 		return nil
 	}
 	if err := r.confirmResponsibility(ctx, s.Cluster, b, &b.Status.Operator); err != nil {
 		return err
 	}
-	scope := &act.BackupScope{Backup: b, Cluster: s.Cluster, SaveJob: s.SaveJob, Store: s.Store}
+	scope := &backups.BackupScope{Backup: b, Cluster: s.Cluster, SaveJob: s.SaveJob, Store: s.Store}
 	if d.Action == backupplan.Start {
 		scope.MemberImage = r.Observer.Renderer.VerifyingImage(b, s.Cluster)
 	}
-	err := r.Actor.DoBackupAction(ctx, scope, d.Action)
+	err := r.backupActor().DoBackupAction(ctx, scope, d.Action)
 	if err != nil {
 		return err
 	}
@@ -104,12 +103,12 @@ func (r *EtcdBackupReconciler) performAction(ctx context.Context, b *v1alpha1.Et
 
 // updateStatus applies the status if it has changed, and emits an Event when the backup completes or fails.
 // Otherwise it updates the annotation that is derived from the status.
-func (r *EtcdBackupReconciler) updateStatus(ctx context.Context, b *v1alpha1.EtcdBackup, s *observe.BackupResult, d backupplan.Decision) error {
+func (r *EtcdBackupReconciler) updateStatus(ctx context.Context, b *v1alpha1.EtcdBackup, s *backups.BackupResult, d backupplan.Decision) error {
 	var startTime metav1.Time
 	if s.SaveJob != nil {
 		startTime = s.SaveJob.CreationTimestamp
 	}
-	desired := status.ForBackup(b, s.Observation, d, r.Observer.Self, startTime, r.now())
+	desired := backups.ForBackup(b, s.Observation, d, r.Observer.Self, startTime, r.now())
 	if desired.Operator != "" {
 		desired.Operator = r.Observer.Self // A finished backup is handed over too, so that only one operator deletes its data.
 	}
@@ -123,7 +122,7 @@ func (r *EtcdBackupReconciler) updateStatus(ctx context.Context, b *v1alpha1.Etc
 		desired.JobDefaults = resource.JobDefaultsToRecord(s.Cluster)
 	}
 	if equality.Semantic.DeepEqual(b.Status, desired) {
-		return r.Actor.AnnotateStoredAs(ctx, b)
+		return r.backupActor().AnnotateStoredAs(ctx, b)
 	}
 	if _, err := r.applyStatus(ctx, v1alpha1.KindEtcdBackup, b, desired); client.IgnoreNotFound(err) != nil {
 		return err

@@ -24,13 +24,12 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/archiving"
 	"github.com/quorate/quorate/internal/operator/backups/drill"
 	"github.com/quorate/quorate/internal/operator/backups/series"
 	"github.com/quorate/quorate/internal/operator/objectcache"
-	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
-	"github.com/quorate/quorate/internal/operator/status"
 )
 
 // EtcdBackupScheduleReconciler reconciles EtcdBackupSchedules.
@@ -39,11 +38,11 @@ type EtcdBackupScheduleReconciler struct{ Operator }
 // schedulePlan holds the observations of a schedule, its drill and its archive, and the decision for each.
 type schedulePlan struct {
 	schedule        *v1alpha1.EtcdBackupSchedule
-	observed        *observe.ScheduleResult
+	observed        *backups.ScheduleResult
 	decision        series.Decision
-	observedDrill   *observe.DrillResult
+	observedDrill   *backups.DrillResult
 	drillDecision   drill.Decision
-	observedArchive *observe.ArchiveResult
+	observedArchive *backups.ArchiveResult
 	archiveDecision archiving.Decision
 }
 
@@ -61,7 +60,7 @@ func (r *EtcdBackupScheduleReconciler) Reconcile(ctx context.Context, req ctrl.R
 		}
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
-	planned, err := r.observeAndPlan(ctx, r.Observer, schedule)
+	planned, err := r.observeAndPlan(ctx, r.backupObserver(), schedule)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
@@ -127,7 +126,7 @@ func (r *EtcdBackupScheduleReconciler) publish(
 
 // observeAndPlan observes a schedule, its drill and its archive, and decides the next step for each.
 func (r *EtcdBackupScheduleReconciler) observeAndPlan(
-	ctx context.Context, observer *observe.Observer, s *v1alpha1.EtcdBackupSchedule,
+	ctx context.Context, observer backups.Observer, s *v1alpha1.EtcdBackupSchedule,
 ) (*schedulePlan, error) {
 	observed, err := observer.ObserveSchedule(ctx, s)
 	if err != nil {
@@ -154,7 +153,7 @@ func (r *EtcdBackupScheduleReconciler) observeAndPlan(
 // confirmPlan observes and plans again, reading from the API server instead of the cache, so that no backup is created
 // or deleted because of stale data. It returns the new plan if that has the same step, and nil otherwise.
 func (r *EtcdBackupScheduleReconciler) confirmPlan(ctx context.Context, cached *schedulePlan) (*schedulePlan, error) {
-	liveObserver := r.Observer.WithLiveReads()
+	liveObserver := r.liveBackupObserver()
 	s := &v1alpha1.EtcdBackupSchedule{}
 	if err := liveObserver.Live.Get(ctx, client.ObjectKeyFromObject(cached.schedule), s); err != nil {
 		return nil, client.IgnoreNotFound(err)
@@ -204,17 +203,17 @@ func (r *EtcdBackupScheduleReconciler) performAction(ctx context.Context, planne
 		return nil
 	}
 	observed := planned.observed
-	scope := &act.ScheduleScope{
+	scope := &backups.ScheduleScope{
 		Schedule: planned.schedule, Cluster: observed.Cluster, Backups: observed.Backups, StoreCheck: observed.StoreCheck,
 		Store: observed.Store, CheckScope: observed.CheckScope, RecoveryScope: observed.RecoveryScope, ArchivePeriod: observed.Observation.Archive.Period,
 	}
 	if d.Action == series.CheckStore {
 		var err error
-		if scope.ExpireArchive, err = r.Observer.WithLiveReads().MayExpireArchive(ctx, planned.schedule, observed); err != nil {
+		if scope.ExpireArchive, err = r.liveBackupObserver().MayExpireArchive(ctx, planned.schedule, observed); err != nil {
 			return err
 		}
 	}
-	if err := r.Actor.DoScheduleAction(ctx, scope, d); err != nil {
+	if err := r.backupActor().DoScheduleAction(ctx, scope, d); err != nil {
 		return fmt.Errorf("%s: %w", d.Action, err)
 	}
 	log.FromContext(ctx).Info(d.ActionMessage, "action", d.Action, "backup", d.Backup, "reason", d.ActionReason)
@@ -229,10 +228,10 @@ func (r *EtcdBackupScheduleReconciler) performAction(ctx context.Context, planne
 
 // updateStatus updates the metrics, and applies the status if it has changed.
 func (r *EtcdBackupScheduleReconciler) updateStatus(
-	ctx context.Context, planned *schedulePlan, performed, next series.Decision, health series.Health, drillView status.DrillView,
+	ctx context.Context, planned *schedulePlan, performed, next series.Decision, health series.Health, drillView backups.DrillView,
 ) error {
 	s := planned.schedule
-	desired := status.ForSchedule(s, status.ScheduleView{
+	desired := backups.ForSchedule(s, backups.ScheduleView{
 		Observation: planned.observed.Observation, Health: health, ObservedSpec: planned.observed.ObservedSpec,
 		Decision: next, Performed: performed, Backups: planned.observed.Backups, Operator: r.Observer.Self, Drill: drillView,
 		Checked: planned.observed.Checked, BackupInputs: planned.observed.BackupInputs, Archive: planned.archiveDecision,

@@ -17,7 +17,7 @@ type externalEtcdReconciler struct{ Operator }
 
 // Reconcile updates the metrics of one external etcd.
 func (r *externalEtcdReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	health, scheduled, err := r.Observer.ObserveExternalHealth(ctx, req.NamespacedName)
+	health, scheduled, err := r.backupObserver().ObserveExternalHealth(ctx, req.NamespacedName)
 	if err != nil {
 		return ctrl.Result{}, err
 	}

@@ -21,6 +21,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/names"
+	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/schedule"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -156,14 +157,15 @@ func TestCrowdedNamespace(t *testing.T) {
 		observer, cached, live := *s.Observer, &listCounter{Reader: informers, t: t, isCache: true}, &listCounter{Reader: apiServer}
 		observer.Cached, observer.Live = cached, live
 		for _, o := range []*observe.Observer{&observer, observer.WithLiveReads()} {
-			observed, clusterErr := o.Observe(t.Context(), getCluster(t, s.cluster))
+			_, clusterErr := o.Observe(t.Context(), getCluster(t, s.cluster))
+			health, healthErr := backups.Observer{Observer: o}.ObserveHealth(t.Context(), getCluster(t, s.cluster))
 			_, unformedErr := o.Observe(t.Context(), unformed)
-			planned, scheduleErr := s.controller.observeAndPlan(t.Context(), o, s.getSchedule())
-			if err := errors.Join(clusterErr, unformedErr, scheduleErr); err != nil {
+			planned, scheduleErr := s.controller.observeAndPlan(t.Context(), backups.Observer{Observer: o}, s.getSchedule())
+			if err := errors.Join(clusterErr, healthErr, unformedErr, scheduleErr); err != nil {
 				t.Fatal(err)
 			}
-			if observed.Backups.LastVerifiedName == "" || len(planned.observed.Backups) != 1 {
-				t.Errorf("the cluster's own backup was not found: %+v", observed.Backups)
+			if health.LastVerifiedName == "" || len(planned.observed.Backups) != 1 {
+				t.Errorf("the cluster's own backup was not found: %+v", health)
 			}
 		}
 		return [2]int{cached.objects, live.objects}

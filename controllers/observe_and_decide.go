@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
@@ -27,6 +28,9 @@ type clusterPlan struct {
 func (r *EtcdClusterReconciler) observeAndPlan(ctx context.Context, observer *observe.Observer, cluster *v1alpha1.EtcdCluster) (*clusterPlan, error) {
 	kept := r.clusters.of(cluster)
 	observed, err := observer.WithAssessmentCache(&kept.certificates).Observe(ctx, cluster)
+	if err == nil && !observed.Observation.Deleting && !observed.Observation.IsOwnedByOther(observed.Desired.AssignedOperator) {
+		observed.Backups, err = backups.Observer{Observer: observer}.ObserveHealth(ctx, cluster)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("observe: %w", err)
 	}

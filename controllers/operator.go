@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/fair"
 	"github.com/quorate/quorate/internal/operator/observe"
 )
@@ -34,6 +35,14 @@ type Operator struct {
 	// IdlePollingAbove is the number of clusters above which steady ones become idle. Nil means never.
 	IdlePollingAbove *int
 }
+
+func (o Operator) backupObserver() backups.Observer { return backups.Observer{Observer: o.Observer} }
+
+func (o Operator) liveBackupObserver() backups.Observer {
+	return backups.Observer{Observer: o.Observer.WithLiveReads()}
+}
+
+func (o Operator) backupActor() backups.Actor { return backups.Actor{Actor: o.Actor} }
 
 // now returns the current time in whole seconds, which is the precision of a status.
 func (o Operator) now() metav1.Time { return metav1.NewTime(o.Observer.Now().Truncate(time.Second)) }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/schedule"
 	"github.com/quorate/quorate/internal/operator/backups/series"
 )
@@ -116,27 +117,27 @@ func TestScheduleActionPreconditions(t *testing.T) {
 	t.Parallel()
 	s := newScheduleFixture(t, nil)
 	createDecision := series.Decision{Action: series.Make, Backup: "often-202611280300"}
-	scope := &act.ScheduleScope{Schedule: s.getSchedule(), Store: s.getStore()}
+	scope := &backups.ScheduleScope{Schedule: s.getSchedule(), Store: s.getStore()}
 	for range 2 {
-		if err := s.Actor.DoScheduleAction(t.Context(), scope, createDecision); err != nil {
+		if err := s.backupActor().DoScheduleAction(t.Context(), scope, createDecision); err != nil {
 			t.Fatal(err)
 		}
 	}
 	s.wantBackups(createDecision.Backup)
 	deleteDecision := series.Decision{Action: series.Delete, Backup: createDecision.Backup}
-	if err := s.Actor.DoScheduleAction(t.Context(), scope, deleteDecision); !errors.Is(err, act.ErrNotYet) {
+	if err := s.backupActor().DoScheduleAction(t.Context(), scope, deleteDecision); !errors.Is(err, act.ErrNotYet) {
 		t.Errorf("deleting a backup that was not observed: %v", err)
 	}
 	backup := s.getBackup(createDecision.Backup)
 	scope.Backups = map[string]*v1alpha1.EtcdBackup{backup.Name: backup.DeepCopy()}
 	s.finishBackup(createDecision.Backup, true)
-	if err := s.Actor.DoScheduleAction(t.Context(), scope, deleteDecision); !apierrors.IsConflict(err) {
+	if err := s.backupActor().DoScheduleAction(t.Context(), scope, deleteDecision); !apierrors.IsConflict(err) {
 		t.Errorf("deleting a backup that completed after the observation: %v", err)
 	}
 	s.wantBackups(createDecision.Backup)
 	get(t, client.ObjectKeyFromObject(backup), scope.Backups[backup.Name])
 	for range 2 {
-		if err := s.Actor.DoScheduleAction(t.Context(), scope, deleteDecision); err != nil {
+		if err := s.backupActor().DoScheduleAction(t.Context(), scope, deleteDecision); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -30,7 +30,7 @@ func newScheduleFixture(t *testing.T, change func(*v1alpha1.EtcdBackupSchedule))
 	t.Helper()
 	s := newScheduleFixtureWithoutSecret(t, change)
 	s.createStoreSecret()
-	observed, err := s.Observer.ObserveSchedule(t.Context(), s.schedule)
+	observed, err := s.backupObserver().ObserveSchedule(t.Context(), s.schedule)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/schedule"
 	"github.com/quorate/quorate/internal/operator/backups/series"
 	"github.com/quorate/quorate/internal/operator/resource"
@@ -95,8 +96,8 @@ func TestScheduleChecksTheStore(t *testing.T) {
 	cure.Cured(s.readSchedule(v1alpha1.ConditionStoreChecked))
 
 	// If the previous Job still exists, it is deleted first.
-	scope := &act.ScheduleScope{Schedule: s.getSchedule(), StoreCheck: job}
-	if err := s.Actor.DoScheduleAction(t.Context(), scope, series.Decision{Action: series.CheckStore}); !errors.Is(err, act.ErrNotYet) {
+	scope := &backups.ScheduleScope{Schedule: s.getSchedule(), StoreCheck: job}
+	if err := s.backupActor().DoScheduleAction(t.Context(), scope, series.Decision{Action: series.CheckStore}); !errors.Is(err, act.ErrNotYet) {
 		t.Errorf("while the previous Job exists: %v", err)
 	}
 	wantNotFound[batchv1.Job](t, s.storeCheckJobKey())

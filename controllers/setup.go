@@ -28,8 +28,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/objectcache"
-	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
 
@@ -187,9 +187,9 @@ func backupHealthChanged() predicate.Predicate {
 		}),
 		updatePredicate(func(old, updated *v1alpha1.EtcdBackupSchedule) bool {
 			return old.Generation != updated.Generation || !old.Status.NextScheduleTime.Equal(updated.Status.NextScheduleTime) ||
-				observe.ArchivingCondition(old) != observe.ArchivingCondition(updated) ||
+				backups.ArchivingCondition(old) != backups.ArchivingCondition(updated) ||
 				!old.Status.LastStoreCheckTime.Equal(updated.Status.LastStoreCheckTime) || (old.Status.Recovery == nil) != (updated.Status.Recovery == nil) ||
-				!equality.Semantic.DeepEqual(old.Status.LastDrill, updated.Status.LastDrill) || observe.ScheduleBlocker(old) != observe.ScheduleBlocker(updated)
+				!equality.Semantic.DeepEqual(old.Status.LastDrill, updated.Status.LastDrill) || backups.ScheduleBlocker(old) != backups.ScheduleBlocker(updated)
 		}),
 	)
 }

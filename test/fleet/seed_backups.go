@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/schedule"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -60,7 +61,7 @@ func (c *Cluster) seedChecks(ctx context.Context, s *v1alpha1.EtcdBackupSchedule
 		objects.WithIndex(index.Kind, index.Name, index.Extract)
 	}
 	observer := &observe.Observer{Cached: objects.WithObjects(store.DeepCopy()).Build(), Live: api, Secrets: observe.NewSecretCache(api, time.Hour), Now: time.Now}
-	ofSchedule, scheduleErr := observer.ObserveSchedule(ctx, s)
+	ofSchedule, scheduleErr := backups.Observer{Observer: observer}.ObserveSchedule(ctx, s)
 	ofStore, storeErr := stores.Observe(ctx, observer, store)
 	if err := errors.Join(scheduleErr, storeErr); err != nil {
 		return err

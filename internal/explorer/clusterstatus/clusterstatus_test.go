@@ -9,8 +9,8 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
-	"github.com/quorate/quorate/internal/operator/status"
 )
 
 // TestBackupStates follows a backup through the conditions that the operator writes.
@@ -18,7 +18,7 @@ func TestBackupStates(t *testing.T) {
 	b := &v1alpha1.EtcdBackup{}
 	check := func(o backupplan.Observation, d backupplan.Decision, want Backup) {
 		t.Helper()
-		b.Status = status.ForBackup(b, o, d, "", metav1.Time{}, metav1.Now())
+		b.Status = backups.ForBackup(b, o, d, "", metav1.Time{}, metav1.Now())
 		if got := summarizeBackup(b); got.Reason != want.Reason || got.Ready != want.Ready || got.Stalled != want.Stalled {
 			t.Errorf("got %+v, want %+v", got, want)
 		}

@@ -81,7 +81,7 @@ type notYetError struct{ error }
 
 func (e notYetError) Unwrap() []error { return []error{ErrNotYet, e.error} }
 
-func notYetf(format string, args ...any) error { return notYetError{fmt.Errorf(format, args...)} }
+func NotYetf(format string, args ...any) error { return notYetError{fmt.Errorf(format, args...)} }
 
 // Do performs one action. A conflict error means that an object has changed since the observation, so the caller must
 // observe again. Transient errors wrap ErrNotYet.

@@ -79,7 +79,7 @@ func (a *Actor) authorizeLearner(ctx context.Context, s *Scope, step action.Auth
 	if hasAgentResponded(err) {
 		return err
 	}
-	return notYetf("%s: %w", step.Name, err) // The agent may have received the request, and then continues on its own.
+	return NotYetf("%s: %w", step.Name, err) // The agent may have received the request, and then continues on its own.
 }
 
 // checkCanJoin asks the agent again whether the learner may start on its volume. The volume must be the observed one,

@@ -66,7 +66,7 @@ func (a *Actor) recordAdmitted(ctx context.Context, s *Scope, stored, want clien
 	} else if len(next.Status.Record.Admitted) == len(s.Cluster.Status.Record.Admitted) {
 		return nil
 	}
-	if err := a.patchStatus(ctx, s.Cluster, next); err != nil {
+	if err := a.PatchStatus(ctx, s.Cluster, next); err != nil {
 		return fmt.Errorf("record the changes of admission: %w", err)
 	}
 	*s.Cluster = *next

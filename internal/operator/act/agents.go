@@ -62,7 +62,7 @@ func (a *Actor) fetchReport(ctx context.Context, s *Scope, name etcd.MemberName)
 func (a *Actor) refreshReport(ctx context.Context, s *Scope, name etcd.MemberName) (*memberapi.Report, error) {
 	report, err := a.fetchReport(ctx, s, name)
 	if err != nil {
-		return nil, notYetf("%w", err)
+		return nil, NotYetf("%w", err)
 	}
 	return report, nil
 }
@@ -73,7 +73,7 @@ func wrapAgentError(err error) error {
 	if hasAgentResponded(err) {
 		return err
 	}
-	return notYetf("%w", err)
+	return NotYetf("%w", err)
 }
 
 // hasAgentResponded reports whether err shows that the agent either performed or explicitly rejected the request.

@@ -183,7 +183,7 @@ func (a *Actor) verifyClusterID(ctx context.Context, s *Scope, id etcd.ClusterID
 			return nil
 		}
 	}
-	pvcs, err := a.listPVCs(ctx, s.Cluster)
+	pvcs, err := a.ListPVCs(ctx, s.Cluster)
 	if err != nil {
 		return err
 	}
@@ -206,7 +206,7 @@ func (a *Actor) checkNeverFormed(ctx context.Context, c *v1alpha1.EtcdCluster) e
 	if c.Status.ClusterID != "" {
 		return fmt.Errorf("the cluster is formed")
 	}
-	pvcs, err := a.listPVCs(ctx, c)
+	pvcs, err := a.ListPVCs(ctx, c)
 	if err != nil {
 		return err
 	}

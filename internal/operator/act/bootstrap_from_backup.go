@@ -25,7 +25,7 @@ func (a *Actor) sendSnapshot(ctx context.Context, s *Scope, step action.SendSnap
 	for _, m := range step.Members {
 		volumeIDs[m.Name] = m.VolumeID
 	}
-	return a.createJob(ctx, resource.SendJob(s.Cluster, s.sendJobOwner(), *s.RestoreFrom, volumeIDs, a.jobInputs(s.Cluster)))
+	return a.CreateJob(ctx, resource.SendJob(s.Cluster, s.sendJobOwner(), *s.RestoreFrom, volumeIDs, a.JobInputs(s.Cluster)))
 }
 
 // deleteSendJob deletes the send Job, so that a new one can be created.
@@ -38,7 +38,7 @@ func (a *Actor) deleteSendJob(ctx context.Context, s *Scope, _ action.DeleteSend
 	if !metav1.IsControlledBy(job, s.sendJobOwner()) {
 		return fmt.Errorf("job %s is not this cluster's", job.Name)
 	}
-	return a.deleteJob(ctx, job)
+	return a.DeleteJob(ctx, job)
 }
 
 // sendJobOwner returns the EtcdRestore that is in progress, or else the EtcdCluster, which then bootstraps from a backup.

@@ -29,7 +29,7 @@ func (a *Actor) rotateAuthorities(ctx context.Context, s *Scope, step action.Rot
 		return err
 	}
 	if current := s.PKI.Stage(contents, step.Name); current != from {
-		return notYetf("the rotation has come to %s", current)
+		return NotYetf("the rotation has come to %s", current)
 	}
 	for _, kind := range s.PKI.CAs() {
 		advanced, err := pki.AdvanceRotation(s.PKI, kind, from, step.Name, contents, a.Now())
@@ -54,7 +54,7 @@ func (a *Actor) replaceAuthorities(ctx context.Context, s *Scope, step action.Re
 		return err
 	}
 	if len(pods) > 0 || !s.Cluster.Spec.Hibernated {
-		return notYetf("%d members run, and trust the old authorities", len(pods))
+		return NotYetf("%d members run, and trust the old authorities", len(pods))
 	}
 	contents, live, err := a.readSecrets(ctx, s)
 	if err != nil {

@@ -32,7 +32,7 @@ func (a *Actor) setCommonMetadata(ctx context.Context, s *Scope, live client.Obj
 	}
 	base := live.DeepCopyObject().(client.Object)
 	resource.SetCommonMetadata(live, s.Cluster)
-	if err := a.patch(ctx, base, live); err != nil {
+	if err := a.Patch(ctx, base, live); err != nil {
 		return fmt.Errorf("label %s: %w", name, err)
 	}
 	return nil

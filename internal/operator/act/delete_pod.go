@@ -31,7 +31,7 @@ func (a *Actor) recreatePods(ctx context.Context, s *Scope, step action.Recreate
 		if s.Cluster.Status.ClusterID != "" && isMemberRunning(pod) && !a.isEtcdUnstarted(ctx, s, name) {
 			continue
 		}
-		if err := a.Client.Delete(ctx, pod, preconditionsFor(pod)); client.IgnoreNotFound(err) != nil {
+		if err := a.Client.Delete(ctx, pod, PreconditionsFor(pod)); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("delete pod %q: %w", pod.Name, err)
 		}
 	}

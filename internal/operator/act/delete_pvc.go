@@ -123,7 +123,7 @@ func (a *Actor) deleteUnboundClaim(ctx context.Context, s *Scope, step action.De
 		return err
 	}
 	if !resource.WasNeverBound(s.Cluster, pvc) {
-		return notYetf("claim %s may have data", pvc.Name)
+		return NotYetf("claim %s may have data", pvc.Name)
 	}
 	pod, err := a.getLivePod(ctx, s, step.Name)
 	if err != nil {

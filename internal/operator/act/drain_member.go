@@ -47,7 +47,7 @@ func (a *Actor) patchPods(ctx context.Context, s *Scope, names []etcd.MemberName
 		}
 		base := pod.DeepCopy()
 		mutate(pod)
-		if err := a.patch(ctx, base, pod); client.IgnoreNotFound(err) != nil {
+		if err := a.Patch(ctx, base, pod); client.IgnoreNotFound(err) != nil {
 			errs = append(errs, fmt.Errorf("label pod %q: %w", pod.Name, err))
 		}
 	}
@@ -77,12 +77,12 @@ func (a *Actor) drainAgent(ctx context.Context, s *Scope, name etcd.MemberName, 
 		return err
 	}
 	if report.Etcd == nil {
-		return notYetf("%s does not run etcd", name)
+		return NotYetf("%s does not run etcd", name)
 	}
 	request := memberapi.DrainRequest{ClusterID: report.Etcd.ClusterID, MemberID: report.Etcd.MemberID, DrainID: drainID}
 	_, err = a.Agents.Client(s.Agents[name]).Drain(ctx, request)
 	if hasAgentResponded(err) {
 		return err
 	}
-	return notYetf("%s: %w", name, err) // The agent may have received the request.
+	return NotYetf("%s: %w", name, err) // The agent may have received the request.
 }

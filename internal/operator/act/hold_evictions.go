@@ -45,7 +45,7 @@ func (a *Actor) holdEvictions(ctx context.Context, s *Scope, step action.RemoveM
 			return err
 		}
 		if _, evicted := budget.Status.DisruptedPods[string(name)]; evicted || pod == nil || pod.DeletionTimestamp != nil {
-			return notYetf("pod %q is being evicted or deleted", name)
+			return NotYetf("pod %q is being evicted or deleted", name)
 		}
 	}
 	return nil

@@ -71,8 +71,8 @@ func (a *Actor) getLiveStatefulSet(ctx context.Context, s *Scope) (*appsv1.State
 	return sts, nil
 }
 
-// listPVCs returns the live PVCs that have the cluster's selector labels.
-func (a *Actor) listPVCs(ctx context.Context, c *v1alpha1.EtcdCluster) ([]corev1.PersistentVolumeClaim, error) {
+// ListPVCs returns the live PVCs that have the cluster's selector labels.
+func (a *Actor) ListPVCs(ctx context.Context, c *v1alpha1.EtcdCluster) ([]corev1.PersistentVolumeClaim, error) {
 	list := &corev1.PersistentVolumeClaimList{}
 	err := a.listClusterObjects(ctx, c, list)
 	return list.Items, err
@@ -80,7 +80,7 @@ func (a *Actor) listPVCs(ctx context.Context, c *v1alpha1.EtcdCluster) ([]corev1
 
 // listMemberPVCs returns the live PVCs that a StatefulSet of the cluster has created, in any epoch.
 func (a *Actor) listMemberPVCs(ctx context.Context, s *Scope) ([]corev1.PersistentVolumeClaim, error) {
-	pvcs, err := a.listPVCs(ctx, s.Cluster)
+	pvcs, err := a.ListPVCs(ctx, s.Cluster)
 	return slices.DeleteFunc(pvcs, func(c corev1.PersistentVolumeClaim) bool { return resource.ParsePVCEpoch(s.Cluster.Name, c.Name) == 0 }), err
 }
 

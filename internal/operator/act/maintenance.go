@@ -31,9 +31,9 @@ func (a *Actor) defragment(ctx context.Context, s *Scope, step action.Defragment
 	}
 	switch {
 	case report.Etcd == nil || report.Etcd.MemberID != step.ID:
-		return notYetf("%s does not run as %s", step.Name, step.ID)
+		return NotYetf("%s does not run as %s", step.Name, step.ID)
 	case report.Etcd.Leader == step.ID && len(members.Voters()) > 1:
-		return notYetf("%s leads", step.Name)
+		return NotYetf("%s leads", step.Name)
 	}
 	request := memberapi.DefragmentRequest{ClusterID: report.Etcd.ClusterID, MemberID: step.ID}
 	if last := report.Etcd.Defragmented; last != nil {
@@ -74,7 +74,7 @@ func (a *Actor) disarmCorrupt(ctx context.Context, s *Scope, step action.DisarmC
 func (a *Actor) compareKeys(ctx context.Context, s *Scope, step action.CompareKeys) error {
 	return a.forEachAgentWithReport(ctx, s, step.Members, func(c *memberclient.Client, _ etcd.MemberName, report memberapi.Report) error {
 		if report.Etcd == nil || report.State == memberapi.StateStopping { // A stopping agent answers no request until it has stopped.
-			return notYetf("etcd does not run")
+			return NotYetf("etcd does not run")
 		}
 		_, err := c.Compare(ctx, memberapi.CompareRequest{
 			ClusterID: report.Etcd.ClusterID, MemberID: report.Etcd.MemberID, Revision: step.Revision, Round: step.Round,

@@ -59,7 +59,7 @@ func (a *Actor) markVolume(ctx context.Context, s *Scope, name etcd.MemberName, 
 	}
 	otherOwners := slices.DeleteFunc(pvc.OwnerReferences, func(r metav1.OwnerReference) bool { return r.Kind == v1alpha1.KindEtcdCluster })
 	pvc.OwnerReferences = append(otherOwners, resource.VolumeOwnerRefs(s.Cluster)...)
-	if err := a.patch(ctx, base, pvc); err != nil {
+	if err := a.Patch(ctx, base, pvc); err != nil {
 		return fmt.Errorf("mark claim %s: %w", pvc.Name, err)
 	}
 	return nil

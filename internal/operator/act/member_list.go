@@ -30,7 +30,7 @@ func (a *Actor) fetchMemberList(ctx context.Context, s *Scope) (etcd.Members, er
 // wrapEtcdError wraps transient etcd errors in ErrNotYet, and returns all other errors unchanged.
 func wrapEtcdError(err error) error {
 	if etcdclient.IsRetryable(err) {
-		return notYetf("%w", err)
+		return NotYetf("%w", err)
 	}
 	return err
 }

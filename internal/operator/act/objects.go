@@ -34,7 +34,7 @@ func (a *Actor) adoptOrphans(ctx context.Context, s *Scope, step action.Adopt) e
 		}
 		base := live.DeepCopyObject().(client.Object)
 		live.SetOwnerReferences(append(live.GetOwnerReferences(), resource.OwnerRefs(s.Cluster)...))
-		if err := a.patch(ctx, base, live); err != nil {
+		if err := a.Patch(ctx, base, live); err != nil {
 			return fmt.Errorf("adopt %s: %w", name, err)
 		}
 		if secret, ok := live.(*corev1.Secret); ok {

@@ -20,7 +20,7 @@ func (a *Actor) retain(ctx context.Context, s *Scope, step action.Retain) error 
 	if len(resource.VolumeOwnerRefs(s.Cluster)) > 0 {
 		return fmt.Errorf("spec.storage.whenDeleted is not Retain any more")
 	}
-	live, err := a.listPVCs(ctx, s.Cluster)
+	live, err := a.ListPVCs(ctx, s.Cluster)
 	if err != nil {
 		return err
 	}
@@ -54,7 +54,7 @@ func (a *Actor) removeOwnerRef(ctx context.Context, s *Scope, live client.Object
 	}
 	base := live.DeepCopyObject().(client.Object)
 	live.SetOwnerReferences(slices.DeleteFunc(live.GetOwnerReferences(), refersToCluster))
-	if err := a.patch(ctx, base, live); err != nil {
+	if err := a.Patch(ctx, base, live); err != nil {
 		return fmt.Errorf("remove the ownerReference of %s: %w", name, err)
 	}
 	return nil
@@ -72,18 +72,18 @@ func (a *Actor) ownOldVolumes(ctx context.Context, s *Scope, step action.OwnOldV
 		if !slices.Contains(step.PVCs, pvc.Name) || !resource.OldPVCNeedsOwner(s.Cluster, pvc) {
 			continue
 		}
-		if err := a.setPVCOwner(ctx, s.Cluster, pvc); err != nil {
+		if err := a.SetPVCOwner(ctx, s.Cluster, pvc); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// setPVCOwner sets the EtcdCluster as the owner of a PVC if spec.storage.whenDeleted is Delete.
-func (a *Actor) setPVCOwner(ctx context.Context, c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim) error {
+// SetPVCOwner sets the EtcdCluster as the owner of a PVC if spec.storage.whenDeleted is Delete.
+func (a *Actor) SetPVCOwner(ctx context.Context, c *v1alpha1.EtcdCluster, pvc *corev1.PersistentVolumeClaim) error {
 	base := pvc.DeepCopy()
 	pvc.OwnerReferences = resource.VolumeOwnerRefs(c)
-	if err := a.patch(ctx, base, pvc); err != nil {
+	if err := a.Patch(ctx, base, pvc); err != nil {
 		return fmt.Errorf("make %s the owner of PVC %s: %w", c.Name, pvc.Name, err)
 	}
 	return nil

@@ -38,7 +38,7 @@ func (a *Actor) writeIntent(ctx context.Context, s *Scope, step action.Action, m
 	if last := base.Status.Record.Intent; last != nil {
 		next.Status.Record.Intent.Number = last.Number + 1
 	}
-	if err := a.patchStatus(ctx, base, next); err != nil {
+	if err := a.PatchStatus(ctx, base, next); err != nil {
 		return fmt.Errorf("record the intent: %w", err)
 	}
 	*s.Cluster = *next

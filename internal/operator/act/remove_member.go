@@ -25,7 +25,7 @@ func (a *Actor) removeMember(ctx context.Context, s *Scope, step action.RemoveMe
 			return fmt.Errorf("%s is the last voter", step.ID)
 		}
 		if a.isLeader(ctx, s, step.Name, step.ID) {
-			return notYetf("%s leads again, and leadership moves first", step.Name)
+			return NotYetf("%s leads again, and leadership moves first", step.Name)
 		}
 		if err := a.holdEvictions(ctx, s, step, len(members.Voters())-1); err != nil {
 			return err

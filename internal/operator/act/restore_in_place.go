@@ -130,21 +130,21 @@ func (a *Actor) verifyBackup(ctx context.Context, s *Scope, _ action.VerifyBacku
 	if s.RestoreFrom == nil || s.Restore == nil {
 		return fmt.Errorf("nobody knows where the backup is")
 	}
-	job := resource.VerificationJob(s.Restore, *s.RestoreFrom, a.jobInputs(s.Cluster))
+	job := resource.VerificationJob(s.Restore, *s.RestoreFrom, a.JobInputs(s.Cluster))
 	if found, err := a.getLive(ctx, client.ObjectKeyFromObject(job), &batchv1.Job{}); err != nil {
 		return err
 	} else if found {
 		job.Name = resource.SecondVerificationJobName(s.Restore.Name)
 	}
-	return a.createJob(ctx, job)
+	return a.CreateJob(ctx, job)
 }
 
 // CreatePreviewJob creates the Job that verifies the source of a dry run. It only reads the store, so it needs no turn among the
 // actions on the cluster.
 func (a *Actor) CreatePreviewJob(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, from resource.RestoreFrom) error {
-	job := resource.VerificationJob(r, from, a.jobInputs(c))
+	job := resource.VerificationJob(r, from, a.JobInputs(c))
 	job.Name = resource.PreviewJobName(r.Name)
-	return a.createJob(ctx, job)
+	return a.CreateJob(ctx, job)
 }
 
 // deleteVerificationJobs deletes the Jobs that verified the backup, because their pods would block the deletion of a

@@ -66,7 +66,7 @@ func (a *Actor) checkNoPods(ctx context.Context, s *Scope) error {
 		return err
 	}
 	if len(pods) > 0 {
-		return notYetf("pod %q is still there", pods[0].Name)
+		return NotYetf("pod %q is still there", pods[0].Name)
 	}
 	return nil
 }

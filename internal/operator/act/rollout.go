@@ -82,7 +82,7 @@ func (a *Actor) restartMember(ctx context.Context, s *Scope, step action.Restart
 	err = a.Client.SubResource("eviction").Create(ctx, pod, eviction)
 	switch {
 	case apierrors.IsTooManyRequests(err):
-		return notYetf("the PodDisruptionBudget does not let pod %q go: %w", pod.Name, err)
+		return NotYetf("the PodDisruptionBudget does not let pod %q go: %w", pod.Name, err)
 	case client.IgnoreNotFound(err) != nil:
 		return fmt.Errorf("evict pod %q: %w", pod.Name, err)
 	default:
@@ -106,7 +106,7 @@ func (a *Actor) updatePod(ctx context.Context, s *Scope, step action.UpdatePod) 
 	} else if err != nil {
 		return err
 	}
-	if err := a.patch(ctx, pod, buildUpdatedPod(pod, s.Cluster.Spec)); client.IgnoreNotFound(err) != nil {
+	if err := a.Patch(ctx, pod, buildUpdatedPod(pod, s.Cluster.Spec)); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("label pod %q: %w", pod.Name, err)
 	}
 	return nil

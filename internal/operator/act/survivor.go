@@ -48,7 +48,7 @@ func (a *Actor) checkSurvivorRestore(ctx context.Context, s *Scope, grant string
 		return nil
 	}
 	if list, err := s.Etcd.MemberList(ctx); err == nil {
-		return notYetf("a quorum of cluster %s answers", list.ClusterID)
+		return NotYetf("a quorum of cluster %s answers", list.ClusterID)
 	}
 	return nil
 }

@@ -25,7 +25,7 @@ func (a *Actor) sendPrepare(ctx context.Context, s *Scope, name etcd.MemberName,
 		return err
 	}
 	if report.Etcd == nil {
-		return notYetf("%s does not run etcd", name)
+		return NotYetf("%s does not run etcd", name)
 	}
 	request := memberapi.PrepareRequest{ClusterID: report.Etcd.ClusterID, MemberID: report.Etcd.MemberID, To: targetVersion}
 	if _, err := a.Agents.Client(s.Agents[name]).Prepare(ctx, request); err != nil {

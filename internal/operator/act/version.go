@@ -25,7 +25,7 @@ func (a *Actor) markVersion(ctx context.Context, s *Scope, step action.MarkVersi
 		}
 		pvc := observed.DeepCopy()
 		setVersionAnnotation(pvc, s.Cluster)
-		if err := a.patch(ctx, observed, pvc); err != nil {
+		if err := a.Patch(ctx, observed, pvc); err != nil {
 			return fmt.Errorf("annotate claim %s: %w", pvc.Name, err)
 		}
 	}

@@ -35,7 +35,7 @@ func (a *Actor) expandPVC(ctx context.Context, s *Scope, name etcd.MemberName, s
 	}
 	base := pvc.DeepCopy()
 	pvc.Spec.Resources.Requests[corev1.ResourceStorage] = size
-	if err := a.patch(ctx, base, pvc); err != nil {
+	if err := a.Patch(ctx, base, pvc); err != nil {
 		return fmt.Errorf("grow claim %s: %w", pvc.Name, err)
 	}
 	return nil

@@ -20,7 +20,7 @@ func (a *Actor) issueWALCertificate(ctx context.Context, s *Scope, step action.I
 	}
 	content, err := pki.Issue(s.PKI, pki.WALTLS, map[pki.Kind]pki.Content{pki.ControlCA: ca.Data}, a.Now())
 	if err != nil {
-		return notYetf("%w", err)
+		return NotYetf("%w", err)
 	}
 	if live != nil && resource.IsOrphan(live, s.Cluster) {
 		live.OwnerReferences = resource.OwnerRefs(s.Cluster) // The update adopts it.

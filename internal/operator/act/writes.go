@@ -19,25 +19,26 @@ func (a *Actor) createIfMissing(ctx context.Context, o client.Object, options ..
 	return client.IgnoreAlreadyExists(a.Client.Create(ctx, o, append(options, client.FieldOwner(FieldManager))...))
 }
 
-// jobInputs returns the inputs for a Job of the observed cluster, whose ServiceAccount was checked. See resource.JobDefaults.
-func (a *Actor) jobInputs(c *v1alpha1.EtcdCluster, backups ...*v1alpha1.EtcdBackup) resource.JobInputs {
+// JobInputs returns the inputs for a Job of the observed cluster, whose ServiceAccount was checked. See resource.JobDefaults.
+func (a *Actor) JobInputs(c *v1alpha1.EtcdCluster, backups ...*v1alpha1.EtcdBackup) resource.JobInputs {
 	return resource.JobInputs{BackupImage: a.BackupImage, ProxyEnv: a.ProxyEnv, Defaults: resource.JobDefaults(c, backups...)}
 }
 
-func (a *Actor) createJob(ctx context.Context, job *batchv1.Job, options ...client.CreateOption) error {
+// CreateJob creates a Job unless it exists.
+func (a *Actor) CreateJob(ctx context.Context, job *batchv1.Job, options ...client.CreateOption) error {
 	if err := a.createIfMissing(ctx, job, options...); err != nil {
 		return fmt.Errorf("create Job %q: %w", job.Name, err)
 	}
 	return nil
 }
 
-// patch sends the difference between base and modified as a merge patch with optimistic locking.
-func (a *Actor) patch(ctx context.Context, base, modified client.Object) error {
+// Patch sends the difference between base and modified as a merge patch with optimistic locking.
+func (a *Actor) Patch(ctx context.Context, base, modified client.Object) error {
 	return a.Client.Patch(ctx, modified, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{}), client.FieldOwner(FieldManager))
 }
 
-// patchStatus is like patch for the status subresource.
-func (a *Actor) patchStatus(ctx context.Context, base, modified client.Object) error {
+// PatchStatus is like Patch for the status subresource.
+func (a *Actor) PatchStatus(ctx context.Context, base, modified client.Object) error {
 	return a.Client.Status().Patch(ctx, modified, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{}), client.FieldOwner(FieldManager))
 }
 
@@ -47,7 +48,7 @@ func (a *Actor) annotatePVC(ctx context.Context, pvc *corev1.PersistentVolumeCla
 		pvc.Annotations = map[string]string{}
 	}
 	mutate(pvc.Annotations)
-	if err := a.patch(ctx, base, pvc); err != nil {
+	if err := a.Patch(ctx, base, pvc); err != nil {
 		return fmt.Errorf("annotate claim %s: %w", pvc.Name, err)
 	}
 	return nil
@@ -62,22 +63,22 @@ func (a *Actor) annotateMemberPVC(ctx context.Context, s *Scope, name etcd.Membe
 	return a.annotatePVC(ctx, pvc, func(annotations map[string]string) { annotations[key] = value })
 }
 
-// preconditionsFor returns preconditions that make a delete request fail if the object was modified or recreated after
+// PreconditionsFor returns preconditions that make a delete request fail if the object was modified or recreated after
 // it was read.
-func preconditionsFor(o client.Object) client.Preconditions {
+func PreconditionsFor(o client.Object) client.Preconditions {
 	return client.Preconditions{UID: new(o.GetUID()), ResourceVersion: new(o.GetResourceVersion())}
 }
 
 // deleteIfUnchanged deletes an object, and returns a conflict if it has changed since it was read. It ignores NotFound.
 func (a *Actor) deleteIfUnchanged(ctx context.Context, o client.Object, options ...client.DeleteOption) error {
-	if err := a.Client.Delete(ctx, o, append(options, preconditionsFor(o))...); client.IgnoreNotFound(err) != nil {
+	if err := a.Client.Delete(ctx, o, append(options, PreconditionsFor(o))...); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("delete %s: %w", o.GetName(), err)
 	}
 	return nil
 }
 
-// deleteJob deletes the Job with this UID regardless of its progress. Its pods are deleted in the background.
-func (a *Actor) deleteJob(ctx context.Context, job *batchv1.Job) error {
+// DeleteJob deletes the Job with this UID regardless of its progress. Its pods are deleted in the background.
+func (a *Actor) DeleteJob(ctx context.Context, job *batchv1.Job) error {
 	err := a.Client.Delete(ctx, job, client.Preconditions{UID: &job.UID}, client.PropagationPolicy(metav1.DeletePropagationBackground))
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("delete Job %q: %w", job.Name, err)

@@ -46,7 +46,7 @@ func (o *Observer) observeAgents(ctx context.Context, c *v1alpha1.EtcdCluster, r
 		m := &res.Observation.Members[i]
 		pod := res.Pods[m.Name]
 		m.PodIsNew = pod != nil && o.Now().Sub(pod.CreationTimestamp.Time) < podStartupTime
-		if pod == nil || pod.Status.PodIP == "" || isPodFinished(pod) {
+		if pod == nil || pod.Status.PodIP == "" || IsPodFinished(pod) {
 			m.AgentFailure.Message = noAddressMessage
 			continue
 		}
@@ -83,8 +83,8 @@ func AgentOf(c *v1alpha1.EtcdCluster, pod *corev1.Pod, operatorSecret pki.Conten
 	}
 }
 
-// isPodFinished reports whether a pod has terminated. Its IP address may then already belong to another pod.
-func isPodFinished(pod *corev1.Pod) bool {
+// IsPodFinished reports whether a pod has terminated. Its IP address may then already belong to another pod.
+func IsPodFinished(pod *corev1.Pod) bool {
 	return pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
 }
 

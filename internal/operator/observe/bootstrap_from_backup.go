@@ -43,11 +43,11 @@ func (o *Observer) observeBootstrapSource(ctx context.Context, c *v1alpha1.EtcdC
 func isRestoreSkipped(c *v1alpha1.EtcdCluster) bool {
 	spec, record := c.Spec.Bootstrap, c.Status.Record.Bootstrap
 	return spec != nil && spec.Restore != nil && c.Status.ClusterID != "" && c.Status.Record.Restore == nil &&
-		(record == nil || record.Restore == nil && !resource.MayStartEmpty(c) && !selectsOwnNewestBackup(c, *spec.Restore))
+		(record == nil || record.Restore == nil && !resource.MayStartEmpty(c) && !SelectsOwnNewestBackup(c, *spec.Restore))
 }
 
-// selectsOwnNewestBackup reports whether the source only prepares the cluster for a disaster.
-func selectsOwnNewestBackup(c *v1alpha1.EtcdCluster, s v1alpha1.BackupSelector) bool {
+// SelectsOwnNewestBackup reports whether the source only prepares the cluster for a disaster.
+func SelectsOwnNewestBackup(c *v1alpha1.EtcdCluster, s v1alpha1.BackupSelector) bool {
 	return s.BackupName == "" && s.StoredName == "" && s.File == "" && s.At == "" && s.Revision == 0 &&
 		cmp.Or(s.ClusterNamespace, c.Namespace) == c.Namespace && cmp.Or(s.ClusterName, c.Name) == c.Name
 }
@@ -84,11 +84,11 @@ func (o *Observer) observeBackupSource(ctx context.Context, c *v1alpha1.EtcdClus
 		return nil, nil, err
 	}
 	if from != nil {
-		needs := keyNeeds{decrypt: !from.AllowUnprotected, verify: !from.AllowUnprotected}
-		if hasOfflineIdentities(from.Store) && req.requester == client.Object(c) && resource.MayStartEmpty(c) {
-			needs.decrypt, needs.mayDecrypt = false, true
+		needs := KeyNeeds{Decrypt: !from.AllowUnprotected, Verify: !from.AllowUnprotected}
+		if HasOfflineIdentities(from.Store) && req.requester == client.Object(c) && resource.MayStartEmpty(c) {
+			needs.Decrypt, needs.MayDecrypt = false, true
 		}
-		secrets, missing, err := o.checkJobPrerequisites(ctx, c.Namespace, from.Store, new(resource.JobDefaults(c)), needs)
+		secrets, missing, err := o.CheckJobPrerequisites(ctx, c.Namespace, from.Store, new(resource.JobDefaults(c)), needs)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -157,7 +157,7 @@ func (o *Observer) resolveBackup(ctx context.Context, req backupRequest, src *st
 		return o.resolveInStore(ctx, req, src)
 	}
 	b := &v1alpha1.EtcdBackup{}
-	found, err := getIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackup, req.cluster.Namespace, req.source.BackupName, b)
+	found, err := GetIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackup, req.cluster.Namespace, req.source.BackupName, b)
 	complete := meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)
 	switch {
 	case err != nil:
@@ -174,7 +174,7 @@ func (o *Observer) resolveBackup(ctx context.Context, req backupRequest, src *st
 			"There is no EtcdBackup %q in this namespace (%s.backupName). %s when that EtcdBackup exists. %s again if you need to correct the name.",
 			req.source.BackupName, req.fieldPath, req.startPhrase, req.recreateAdvice)}
 		return nil, nil
-	case b.DeletionTimestamp != nil, b.Annotations[v1alpha1.AnnotationDeleteData] == backupplan.DeleteDataRequested && !isDeletionDeferred(b):
+	case b.DeletionTimestamp != nil, b.Annotations[v1alpha1.AnnotationDeleteData] == backupplan.DeleteDataRequested && !IsDeletionDeferred(b):
 		src.MissingInput = &state.Problem{Reason: reason.BackupMissing, Message: fmt.Sprintf(
 			"EtcdBackup %q is being deleted. %s again with another one.", b.Name, req.recreateAdvice)}
 	case !complete:
@@ -184,7 +184,7 @@ func (o *Observer) resolveBackup(ctx context.Context, req backupRequest, src *st
 		}
 		return nil, nil
 	}
-	store, problem, err := o.getStoreOfBackup(ctx, b, nil)
+	store, problem, err := o.GetStoreOfBackup(ctx, b, nil)
 	if store == nil {
 		src.MissingInput = req.waitForStore(problem)
 		return nil, err
@@ -198,7 +198,7 @@ func (o *Observer) resolveInStore(ctx context.Context, req backupRequest, src *s
 	if pvc := req.source.ClaimName; pvc != "" {
 		return new(resource.RestoreFromStore(req.cluster, v1alpha1.EtcdBackupStoreSpec{URL: "volume://" + pvc}, req.source)), nil
 	}
-	store, problem, err := o.getStore(ctx, req.cluster.Namespace, storeref.OfSource(&req.source, req.cluster))
+	store, problem, err := o.GetStore(ctx, req.cluster.Namespace, storeref.OfSource(&req.source, req.cluster))
 	if store == nil {
 		src.MissingInput = req.waitForStore(problem)
 		return nil, err
@@ -206,7 +206,7 @@ func (o *Observer) resolveInStore(ctx context.Context, req backupRequest, src *s
 	return new(resource.RestoreFromStore(req.cluster, store.Spec, req.source)), nil
 }
 
-// waitForStore completes the message of a problem from getStore, which may be nil.
+// waitForStore completes the message of a problem from GetStore, which may be nil.
 func (req backupRequest) waitForStore(problem *state.Problem) *state.Problem {
 	if problem == nil {
 		return nil

@@ -93,6 +93,17 @@ func secretName(c *v1alpha1.EtcdCluster, kind pki.Kind) types.NamespacedName {
 	return types.NamespacedName{Namespace: c.Namespace, Name: kind.SecretName(c.Name)}
 }
 
+// GetOwnedSecret returns one of the cluster's Secrets, or nil unless it exists and belongs to the cluster.
+func (o *Observer) GetOwnedSecret(ctx context.Context, c *v1alpha1.EtcdCluster, kind pki.Kind) (*corev1.Secret, error) {
+	secret, err := o.getClusterSecret(ctx, c, kind)
+	if secret != nil {
+		if ownership, _ := checkSecretOwnership(c, kind, secret); ownership != state.ObjectCurrent {
+			return nil, nil
+		}
+	}
+	return secret, err
+}
+
 // getClusterSecret returns one of the cluster's Secrets, or nil if it does not exist. If the cached Secret does not
 // belong to the cluster, it is read again, because the copy may be stale and reconciliation is blocked until that
 // Secret is gone.

@@ -18,7 +18,7 @@ func (o *Observer) observeCordons(ctx context.Context, res *Result) error {
 			continue
 		}
 		node := &corev1.Node{}
-		found, err := getIfExists(ctx, o.CordonedNodes, "node", "", pod.Spec.NodeName, node)
+		found, err := GetIfExists(ctx, o.CordonedNodes, "node", "", pod.Spec.NodeName, node)
 		if err != nil {
 			return err
 		}

@@ -44,7 +44,7 @@ func (p JobPod) HidesSuccess() bool {
 
 // HidesFailure reports whether one of Quorate's containers has failed, but another container keeps the pod active.
 func (p JobPod) HidesFailure() bool {
-	return p.OwnPhase == corev1.PodFailed && !isPodFinished(p.Pod) && p.DeletionTimestamp == nil &&
+	return p.OwnPhase == corev1.PodFailed && !IsPodFinished(p.Pod) && p.DeletionTimestamp == nil &&
 		slices.ContainsFunc(p.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return c.State.Terminated == nil })
 }
 

@@ -27,7 +27,7 @@ import (
 // and a different owner is reported as running, so that no second Job is started.
 func (o *Observer) ObserveJob(ctx context.Context, owner client.Object, name string) (*batchv1.Job, backupplan.Job, error) {
 	job := &batchv1.Job{}
-	if found, err := getIfExists(ctx, o.Cached, "Job", owner.GetNamespace(), name, job); !found {
+	if found, err := GetIfExists(ctx, o.Cached, "Job", owner.GetNamespace(), name, job); !found {
 		return nil, backupplan.Job{}, err
 	}
 	if !metav1.IsControlledBy(job, owner) {
@@ -76,7 +76,7 @@ func (o *Observer) observeJobPods(ctx context.Context, job *batchv1.Job, out *ba
 		return err
 	}
 	success, hasSucceeded := resource.RecordedResult(job)
-	hasActive, deadlineExceeded := false, isPastDeadline(job, o.Now())
+	hasActive, deadlineExceeded := false, IsPastDeadline(job, o.Now())
 	for _, pod := range pods {
 		switch {
 		case pod.OwnPhase == corev1.PodSucceeded:
@@ -146,9 +146,9 @@ func (o *Observer) inferJobState(ctx context.Context, job *batchv1.Job, out *bac
 	return nil
 }
 
-// isPastDeadline reports whether a Job's active deadline passed more than a minute ago. The processes in its pods
+// IsPastDeadline reports whether a Job's active deadline passed more than a minute ago. The processes in its pods
 // enforce the deadline too.
-func isPastDeadline(job *batchv1.Job, now time.Time) bool {
+func IsPastDeadline(job *batchv1.Job, now time.Time) bool {
 	limit := job.Spec.ActiveDeadlineSeconds
 	return limit != nil && job.Status.StartTime != nil && now.After(job.Status.StartTime.Add(time.Duration(*limit)*time.Second+time.Minute))
 }

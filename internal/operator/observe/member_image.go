@@ -30,9 +30,9 @@ func (o *Observer) findImageRecord(ctx context.Context, c *v1alpha1.EtcdCluster)
 		return c.Status.Record.MemberImage, nil
 	}
 	s, source := &v1alpha1.EtcdBackupSchedule{}, &v1alpha1.EtcdCluster{}
-	_, err := getIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackupSchedule, c.Namespace, scheduleName, s)
+	_, err := GetIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackupSchedule, c.Namespace, scheduleName, s)
 	if err == nil && s.Spec.ClusterName != "" {
-		_, err = getIfExists(ctx, o.Cached, v1alpha1.KindEtcdCluster, c.Namespace, s.Spec.ClusterName, source)
+		_, err = GetIfExists(ctx, o.Cached, v1alpha1.KindEtcdCluster, c.Namespace, s.Spec.ClusterName, source)
 	}
 	return source.Status.Record.MemberImage, err
 }

@@ -52,8 +52,8 @@ func (o *Observer) observeObjects(ctx context.Context, c *v1alpha1.EtcdCluster, 
 	return o.observeSurplusObjects(ctx, c, rendered.Surplus, res)
 }
 
-// cacheReader returns the informer cache, even for a confirming observer.
-func (o *Observer) cacheReader() client.Reader {
+// CacheReader returns the informer cache, even for a confirming observer.
+func (o *Observer) CacheReader() client.Reader {
 	if o.originalCache != nil {
 		return o.originalCache
 	}
@@ -65,7 +65,7 @@ func (o *Observer) cacheReader() client.Reader {
 func (o *Observer) observeSurplusObjects(ctx context.Context, c *v1alpha1.EtcdCluster, surplus []client.Object, res *Result) error {
 	for _, unwanted := range surplus {
 		have := resource.EmptyLike(unwanted)
-		if err := o.cacheReader().Get(ctx, client.ObjectKeyFromObject(unwanted), have); client.IgnoreNotFound(err) != nil {
+		if err := o.CacheReader().Get(ctx, client.ObjectKeyFromObject(unwanted), have); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("read %T %s: %w", have, unwanted.GetName(), err)
 		} else if err != nil {
 			continue
@@ -254,7 +254,7 @@ func (o *Observer) getExistingObject(ctx context.Context, want client.Object, re
 		return res.statefulSet, nil
 	}
 	have := resource.EmptyLike(want)
-	found, err := o.getWithFallback(ctx, o.cacheReader(), true, client.ObjectKeyFromObject(want), have)
+	found, err := o.getWithFallback(ctx, o.CacheReader(), true, client.ObjectKeyFromObject(want), have)
 	if err != nil || !found {
 		return nil, err
 	}

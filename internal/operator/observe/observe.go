@@ -113,7 +113,7 @@ type Result struct {
 	PKI     pki.Plan
 	// Etcd is a client for the cluster. It is nil if no member was running.
 	Etcd etcdclient.Changer
-	// Backups is the health of the cluster's backups.
+	// Backups is the health of the cluster's backups. The caller gets it from package backups.
 	Backups series.Health
 	// archived is true if a schedule that is not suspended archives the cluster.
 	archived bool
@@ -151,7 +151,7 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 	}
 	// Each step stores its findings in res, and may use those of earlier steps.
 	for _, step := range []func(context.Context, *v1alpha1.EtcdCluster, *Result) error{
-		o.observeBackupHealth, o.observeStatefulSet, o.observeMembers, o.observeCertificates, o.observeAgents, o.observeClientRouting, o.observePVCs,
+		o.observeArchiving, o.observeStatefulSet, o.observeMembers, o.observeCertificates, o.observeAgents, o.observeClientRouting, o.observePVCs,
 		o.observeObjects, o.observeIssuerCertificate, o.observeRestores, o.observeUnlabelledEpochs, o.observeBootstrapSource,
 	} {
 		if err := step(ctx, cluster, res); err != nil {
@@ -278,8 +278,8 @@ func (o *Observer) getWithFallback(ctx context.Context, reader client.Reader, re
 	return err == nil, nil
 }
 
-// getIfExists reads an object into obj and reports whether it exists. kind is used only in the error message.
-func getIfExists(ctx context.Context, reader client.Reader, kind, namespace, name string, obj client.Object) (bool, error) {
+// GetIfExists reads an object into obj and reports whether it exists. kind is used only in the error message.
+func GetIfExists(ctx context.Context, reader client.Reader, kind, namespace, name string, obj client.Object) (bool, error) {
 	err := reader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, obj)
 	if client.IgnoreNotFound(err) != nil {
 		return false, fmt.Errorf("read %s %q: %w", kind, name, err)

@@ -97,7 +97,7 @@ func (o *Observer) ObserveDryRun(ctx context.Context, c *v1alpha1.EtcdCluster, r
 	request.BackupTimeline, request.BackupRevision = request.Verification.Timeline, request.Verification.Revision
 	if source := r.Spec.Backup; source != nil && source.BackupName != "" {
 		b := &v1alpha1.EtcdBackup{}
-		if _, err := getIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackup, r.Namespace, source.BackupName, b); err != nil {
+		if _, err := GetIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackup, r.Namespace, source.BackupName, b); err != nil {
 			return err
 		}
 		request.BackupTimeline, request.BackupRevision = parseClusterID(b.Status.ClusterID), b.Status.Revision

@@ -89,7 +89,7 @@ func readValidationResult(pod *corev1.Pod) (state.Validation, string) {
 		}
 		return "", ""
 	}
-	if isPodFinished(pod) {
+	if IsPodFinished(pod) {
 		return "", ""
 	}
 	return state.ValidationRunning, ""

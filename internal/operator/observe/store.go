@@ -19,25 +19,25 @@ import (
 // defaultServiceAccount is the ServiceAccount of pods that do not name one.
 const defaultServiceAccount = "default"
 
-// getStore returns the named EtcdBackupStore, or else a problem whose message has no final period.
-func (o *Observer) getStore(ctx context.Context, namespace, name string) (*v1alpha1.EtcdBackupStore, *state.Problem, error) {
+// GetStore returns the named EtcdBackupStore, or else a problem whose message has no final period.
+func (o *Observer) GetStore(ctx context.Context, namespace, name string) (*v1alpha1.EtcdBackupStore, *state.Problem, error) {
 	if name == "" {
 		return nil, &state.Problem{Reason: reason.StoreNotFound, Message: "No EtcdBackupStore is named: set spec.storeName of the EtcdCluster"}, nil
 	}
 	store := &v1alpha1.EtcdBackupStore{}
-	if found, err := getIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackupStore, namespace, name, store); !found || store.Spec.URL == "" { // A stub has no spec.
+	if found, err := GetIfExists(ctx, o.Cached, v1alpha1.KindEtcdBackupStore, namespace, name, store); !found || store.Spec.URL == "" { // A stub has no spec.
 		return nil, &state.Problem{Reason: reason.StoreNotFound, Message: fmt.Sprintf("There is no EtcdBackupStore %q in this namespace. Create it", name)}, err
 	}
 	return store, nil, nil
 }
 
-// getStoreOfBackup is getStore for a backup. Once that has started, the result never has another URL. c may be nil.
-func (o *Observer) getStoreOfBackup(ctx context.Context, b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) (*v1alpha1.EtcdBackupStore, *state.Problem, error) {
-	store, problem, err := o.getStore(ctx, b.Namespace, storeref.OfBackup(b, c))
+// GetStoreOfBackup is GetStore for a backup. Once that has started, the result never has another URL. c may be nil.
+func (o *Observer) GetStoreOfBackup(ctx context.Context, b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) (*v1alpha1.EtcdBackupStore, *state.Problem, error) {
+	store, problem, err := o.GetStore(ctx, b.Namespace, storeref.OfBackup(b, c))
 	if err != nil || b.Status.StoreURL == "" || b.Status.StoreURL == storeref.URL(store) {
 		return store, problem, err
 	}
-	if recordedOutcome(b) != "" { // An unfinished backup must not continue with the keys of another store.
+	if RecordedOutcome(b) != "" { // An unfinished backup must not continue with the keys of another store.
 		list := &v1alpha1.EtcdBackupStoreList{}
 		if err := o.Cached.List(ctx, list, client.InNamespace(b.Namespace), client.UnsafeDisableDeepCopy); err != nil {
 			return nil, nil, fmt.Errorf("list EtcdBackupStores: %w", err)
@@ -50,8 +50,8 @@ func (o *Observer) getStoreOfBackup(ctx context.Context, b *v1alpha1.EtcdBackup,
 		"EtcdBackupStore %q was deleted, or has another URL now: create an EtcdBackupStore with the URL %s", b.Status.StoreName, b.Status.StoreURL)}, nil
 }
 
-// checkWritable returns why the backups of a cluster may not be written to or deleted from a store, or nil. c may be nil.
-func (o *Observer) checkWritable(ctx context.Context, store *v1alpha1.EtcdBackupStore, c *v1alpha1.EtcdCluster) (*state.Problem, error) {
+// CheckWritable returns why the backups of a cluster may not be written to or deleted from a store, or nil. c may be nil.
+func (o *Observer) CheckWritable(ctx context.Context, store *v1alpha1.EtcdBackupStore, c *v1alpha1.EtcdCluster) (*state.Problem, error) {
 	if store.Spec.ReadOnly {
 		return &state.Problem{Reason: reason.StoreReadOnly, Message: fmt.Sprintf(
 			"EtcdBackupStore %q has spec.readOnly. Set it to false, or name another store in the EtcdCluster, the schedule or a new EtcdBackup", store.Name)}, nil
@@ -59,7 +59,7 @@ func (o *Observer) checkWritable(ctx context.Context, store *v1alpha1.EtcdBackup
 	if storeref.OfBootstrap(c) == "" || !c.Spec.Bootstrap.Copy {
 		return nil, nil
 	}
-	original, _, err := o.getStore(ctx, c.Namespace, storeref.OfBootstrap(c))
+	original, _, err := o.GetStore(ctx, c.Namespace, storeref.OfBootstrap(c))
 	if s := backuppod.SelectForBootstrap(c); storeref.URL(original) != storeref.URL(store) || s.Namespace != c.Namespace || s.Cluster != c.Name || s.File != "" {
 		return nil, err
 	}
@@ -70,7 +70,7 @@ func (o *Observer) checkWritable(ctx context.Context, store *v1alpha1.EtcdBackup
 // CheckStoreInputs checks the objects that a Job needs to use a store: its PVC, its Secrets and the ServiceAccount in job, which
 // may be nil. The problem's message has no final period. An error means that Kubernetes could not be read.
 func (o *Observer) CheckStoreInputs(ctx context.Context, store *v1alpha1.EtcdBackupStore, job *v1alpha1.PodTemplate) (StoreSecrets, *state.Problem, error) {
-	switch missing, owner, err := o.checkStoreVolume(ctx, store.Namespace, store.Spec); {
+	switch missing, owner, err := o.CheckStoreVolume(ctx, store.Namespace, store.Spec); {
 	case err != nil:
 		return StoreSecrets{}, nil, err
 	case missing != "":
@@ -81,18 +81,18 @@ func (o *Observer) CheckStoreInputs(ctx context.Context, store *v1alpha1.EtcdBac
 				"Use an EtcdBackupStore on another PVC", store.Spec.URL, owner),
 		}, nil
 	}
-	needs := keyNeeds{write: !store.Spec.ReadOnly, verify: true, decrypt: !hasOfflineIdentities(store.Spec)}
-	secrets, missing, err := o.checkJobPrerequisites(ctx, store.Namespace, store.Spec, job, needs)
+	needs := KeyNeeds{Write: !store.Spec.ReadOnly, Verify: true, Decrypt: !HasOfflineIdentities(store.Spec)}
+	secrets, missing, err := o.CheckJobPrerequisites(ctx, store.Namespace, store.Spec, job, needs)
 	if missing == "" {
 		return secrets, nil, err
 	}
 	return secrets, &state.Problem{Reason: reason.SecretInvalid, Message: missing}, nil
 }
 
-// checkJobPrerequisites returns a message if a Job that accesses the store lacks a Secret or may not use its
+// CheckJobPrerequisites returns a message if a Job that accesses the store lacks a Secret or may not use its
 // ServiceAccount, and "" otherwise. If job is nil, only the Secrets are checked.
-func (o *Observer) checkJobPrerequisites(
-	ctx context.Context, namespace string, store v1alpha1.EtcdBackupStoreSpec, job *v1alpha1.PodTemplate, needs keyNeeds,
+func (o *Observer) CheckJobPrerequisites(
+	ctx context.Context, namespace string, store v1alpha1.EtcdBackupStoreSpec, job *v1alpha1.PodTemplate, needs KeyNeeds,
 ) (secrets StoreSecrets, missing string, err error) {
 	if secrets, missing, err = o.checkStoreSecrets(ctx, namespace, store, needs); missing == "" && err == nil && job != nil {
 		missing, err = o.checkServiceAccount(ctx, namespace, store, *job)
@@ -110,7 +110,7 @@ func (o *Observer) checkServiceAccount(ctx context.Context, namespace string, st
 		name, detail = defaultServiceAccount, ", and the store has no credentials in a Secret"
 	}
 	account := &corev1.ServiceAccount{}
-	switch found, err := getIfExists(ctx, o.Live, "ServiceAccount", namespace, name, account); {
+	switch found, err := GetIfExists(ctx, o.Live, "ServiceAccount", namespace, name, account); {
 	case err != nil:
 		return "", err
 	case !found:
@@ -131,15 +131,15 @@ func (o *Observer) usesWorkloadIdentity(ctx context.Context, namespace string, s
 	return secret != nil && hasOnlyLocation(secret.Data), err
 }
 
-// checkStoreVolume reads the PVC of a volume store. missing is a message if no new pod can mount the PVC. owner is the
+// CheckStoreVolume reads the PVC of a volume store. missing is a message if no new pod can mount the PVC. owner is the
 // cluster that uses it as the volume of a member. Both are empty for a usable PVC, and for other stores.
-func (o *Observer) checkStoreVolume(ctx context.Context, namespace string, store v1alpha1.EtcdBackupStoreSpec) (missing, owner string, _ error) {
+func (o *Observer) CheckStoreVolume(ctx context.Context, namespace string, store v1alpha1.EtcdBackupStoreSpec) (missing, owner string, _ error) {
 	name := resource.StorePVCName(store)
 	if name == "" {
 		return "", "", nil
 	}
 	pvc := &corev1.PersistentVolumeClaim{}
-	switch found, err := getIfExists(ctx, o.Live, "PVC", namespace, name, pvc); { // The cache has only PVCs with the operator's labels.
+	switch found, err := GetIfExists(ctx, o.Live, "PVC", namespace, name, pvc); { // The cache has only PVCs with the operator's labels.
 	case err != nil:
 		return "", "", err
 	case !found:

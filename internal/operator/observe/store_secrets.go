@@ -29,11 +29,11 @@ type StoreSecrets struct {
 	HasCredentials bool
 }
 
-// keyNeeds says what a Job does with the keys of a store. The zero value needs only credentials. With mayDecrypt,
+// KeyNeeds says what a Job does with the keys of a store. The zero value needs only credentials. With MayDecrypt,
 // the Job finds out whether there is a backup to decrypt.
-type keyNeeds struct{ write, decrypt, mayDecrypt, verify bool }
+type KeyNeeds struct{ Write, Decrypt, MayDecrypt, Verify bool }
 
-func hasOfflineIdentities(store v1alpha1.EtcdBackupStoreSpec) bool {
+func HasOfflineIdentities(store v1alpha1.EtcdBackupStoreSpec) bool {
 	return store.Encryption != nil && store.Encryption.OfflineIdentities
 }
 
@@ -53,7 +53,7 @@ var (
 )
 
 // requiredKeys returns, by the name of each Secret that the Job needs, the groups of keys of which one must be present.
-func (n keyNeeds) requiredKeys(store v1alpha1.EtcdBackupStoreSpec) map[string][][]string {
+func (n KeyNeeds) requiredKeys(store v1alpha1.EtcdBackupStoreSpec) map[string][][]string {
 	groups := map[string][][]string{}
 	require := func(isNeeded bool, secret string, anyOf ...string) {
 		if isNeeded {
@@ -64,19 +64,19 @@ func (n keyNeeds) requiredKeys(store v1alpha1.EtcdBackupStoreSpec) map[string][]
 		groups[store.SecretName] = nil
 	}
 	if e := store.Encryption; e != nil {
-		require(n.write, e.SecretName, backupformat.KeyRecipients)
-		require(n.decrypt, e.SecretName, backupformat.KeyIdentities)
-		require(n.mayDecrypt, e.SecretName, backupformat.KeyIdentities, backupformat.KeyRecipients)
+		require(n.Write, e.SecretName, backupformat.KeyRecipients)
+		require(n.Decrypt, e.SecretName, backupformat.KeyIdentities)
+		require(n.MayDecrypt, e.SecretName, backupformat.KeyIdentities, backupformat.KeyRecipients)
 	}
 	if s := store.Signing; s != nil {
-		require(n.write, s.SecretName, backupformat.KeyPrivateKey)
-		require(n.verify && len(store.TrustedPublicKeys) == 0, s.SecretName, backupformat.KeyPublicKeys, backupformat.KeyPrivateKey)
+		require(n.Write, s.SecretName, backupformat.KeyPrivateKey)
+		require(n.Verify && len(store.TrustedPublicKeys) == 0, s.SecretName, backupformat.KeyPublicKeys, backupformat.KeyPrivateKey)
 	}
 	return groups
 }
 
 // checkStoreSecrets returns a summary of the Secrets that a Job needs, or a message about the first one that is missing or invalid.
-func (o *Observer) checkStoreSecrets(ctx context.Context, namespace string, store v1alpha1.EtcdBackupStoreSpec, needs keyNeeds) (StoreSecrets, string, error) {
+func (o *Observer) checkStoreSecrets(ctx context.Context, namespace string, store v1alpha1.EtcdBackupStoreSpec, needs KeyNeeds) (StoreSecrets, string, error) {
 	required, secrets := needs.requiredKeys(store), map[string]corev1.Secret{}
 	for _, name := range slices.Sorted(maps.Keys(required)) {
 		key := types.NamespacedName{Namespace: namespace, Name: name}
@@ -96,7 +96,7 @@ func (o *Observer) checkStoreSecrets(ctx context.Context, namespace string, stor
 		if err != nil {
 			problem = fmt.Sprintf("Secret %q is invalid: %v", name, err)
 		}
-		if problem == "" && needs.write && needs.decrypt && store.Encryption != nil && store.Encryption.SecretName == name {
+		if problem == "" && needs.Write && needs.Decrypt && store.Encryption != nil && store.Encryption.SecretName == name {
 			problem = checkKeyPair(secret)
 		}
 		if problem != "" {

@@ -39,8 +39,8 @@ func TestIdentityIsAllowed(t *testing.T) {
 	} {
 		o := newTestObserver(nil, newServiceAccount("default", c.annotation), credentials, endpointOnly,
 			newSecret("proxy", "https-proxy"), newSecret("encryption", "server-side-encryption"))
-		_, missing, err := o.checkJobPrerequisites(t.Context(), "prod",
-			newStore(c.url, c.secret).Spec, &v1alpha1.PodTemplate{ServiceAccountName: c.account}, keyNeeds{})
+		_, missing, err := o.CheckJobPrerequisites(t.Context(), "prod",
+			newStore(c.url, c.secret).Spec, &v1alpha1.PodTemplate{ServiceAccountName: c.account}, KeyNeeds{})
 		if err != nil || (c.want == "") != (missing == "") || !strings.Contains(missing, c.want) {
 			t.Errorf("%s: got %q (%v), want %q", c.name, missing, err, c.want)
 		}
@@ -51,7 +51,7 @@ func TestIdentityIsAllowed(t *testing.T) {
 func TestProvisionerSecret(t *testing.T) {
 	const id, key = "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"
 	check := func(url string, secret *corev1.Secret) (StoreSecrets, string) {
-		secrets, problem, err := newTestObserver(nil, secret).checkStoreSecrets(t.Context(), "prod", newStore(url, "s").Spec, keyNeeds{})
+		secrets, problem, err := newTestObserver(nil, secret).checkStoreSecrets(t.Context(), "prod", newStore(url, "s").Spec, KeyNeeds{})
 		must(t, err)
 		return secrets, problem
 	}

@@ -5,6 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -56,6 +57,6 @@ func (res *Result) observeQuorumLossTimeout(c *v1alpha1.EtcdCluster, now time.Ti
 	if quorum == nil || quorum.Status != metav1.ConditionFalse || quorum.Reason != string(reason.QuorumLost) {
 		return
 	}
-	timeout := durationOrDefault(c.Spec.QuorumLoss.After, v1alpha1.DefaultQuorumLossAfter)
+	timeout := ptr.Deref(c.Spec.QuorumLoss.After, v1alpha1.Duration{Duration: v1alpha1.DefaultQuorumLossAfter}).Duration
 	res.Observation.QuorumLossTimedOut = !now.Before(quorum.LastTransitionTime.Add(timeout))
 }

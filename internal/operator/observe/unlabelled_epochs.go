@@ -80,7 +80,7 @@ func (o *Observer) visitUnlabelledPVCs(ctx context.Context, namespace string, vi
 		continueToken, hasMore = page.Continue, page.Continue != ""
 	}
 	cached := &corev1.PersistentVolumeClaimList{}
-	if err := o.cacheReader().List(ctx, cached, client.InNamespace(namespace), objectcache.Mislabelled(), client.UnsafeDisableDeepCopy); err != nil {
+	if err := o.CacheReader().List(ctx, cached, client.InNamespace(namespace), objectcache.Mislabelled(), client.UnsafeDisableDeepCopy); err != nil {
 		return err
 	}
 	slices.SortFunc(cached.Items, func(a, b corev1.PersistentVolumeClaim) int { return strings.Compare(a.Name, b.Name) })

@@ -16,7 +16,7 @@ import (
 func buildConditions(v View, previous []metav1.Condition, now metav1.Time) []metav1.Condition {
 	current := []metav1.Condition{
 		readyCondition(v), quorumAvailableCondition(v), progressingCondition(v), stalledCondition(v, previous),
-		certificatesValidCondition(v), securedCondition(v), membersUpToDateCondition(v), backupHealthCondition(v1alpha1.ConditionBackupHealthy, v.Backups),
+		certificatesValidCondition(v), securedCondition(v), membersUpToDateCondition(v), BackupHealthCondition(v1alpha1.ConditionBackupHealthy, v.Backups),
 	}
 	merged := slices.Clone(previous)
 	if expiring, isTrue := clientCertificateCondition(v); isTrue {
@@ -28,7 +28,7 @@ func buildConditions(v View, previous []metav1.Condition, now metav1.Time) []met
 		if old := meta.FindStatusCondition(merged, c.Type); shouldResetTransitionTime(old, c) {
 			old.LastTransitionTime = now
 		}
-		setCondition(&merged, c, v.Generation, now)
+		SetCondition(&merged, c, v.Generation, now)
 	}
 	return merged
 }
@@ -86,7 +86,7 @@ func (v View) isPVCUpToDate(c *state.PVC) bool {
 // readyCondition returns the Ready condition. It has the decision's reason and message regardless of its status,
 // because `kubectl get` shows them.
 func readyCondition(v View) metav1.Condition {
-	c := metav1.Condition{Type: v1alpha1.ConditionReady, Status: conditionStatus(v.IsReady()), Reason: string(v.Decision.Reason), Message: v.Decision.Message}
+	c := metav1.Condition{Type: v1alpha1.ConditionReady, Status: ConditionStatus(v.IsReady()), Reason: string(v.Decision.Reason), Message: v.Decision.Message}
 	if problem, inDecision := v.findProblemWhilePaused(); v.Decision.Reason == reason.Paused && problem != "" && !inDecision {
 		c.Message = problem + ". " + c.Message
 	}

@@ -11,13 +11,8 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/retention"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
-	"github.com/quorate/quorate/internal/operator/backups/backupplan"
-	"github.com/quorate/quorate/internal/operator/backups/drill"
-	"github.com/quorate/quorate/internal/operator/backups/schedule"
 	"github.com/quorate/quorate/internal/operator/backups/series"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -92,102 +87,6 @@ func TestClusterHealthInTools(t *testing.T) {
 		}
 		c.change(&v)
 		wantHealth(t, name, &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Generation: 1}, Status: ForCluster(v, nil, firstObserved)}, c.want)
-	}
-}
-
-func TestBackupHealthInTools(t *testing.T) {
-	type observation = backupplan.Observation
-	succeeded := backupplan.Job{State: state.JobSucceeded, Result: &backupformat.Result{Manifest: &backupformat.Manifest{}}}
-	for name, c := range map[string]struct {
-		change       func(*observation)
-		first, later toolHealth
-	}{
-		"running":         {func(o *observation) { o.SaveJob.State = state.JobRunning }, progressing, progressing},
-		"complete":        {func(o *observation) { o.SaveJob = succeeded }, healthy, healthy},
-		"failed":          {func(o *observation) { o.SaveJob.State = state.JobFailed }, degraded, degraded},
-		"invalid Secret":  {func(o *observation) { o.MissingPrerequisite = "no Secret" }, degraded, degraded},
-		"no PVC":          {func(o *observation) { o.MissingStoreVolume = "no PVC" }, degraded, degraded},
-		"member's PVC":    {func(o *observation) { o.StoreVolumeOwner = "demo" }, degraded, degraded},
-		"no cluster":      {func(o *observation) { o.Cluster.Found = false }, progressing, degraded},
-		"cluster forms":   {func(o *observation) { o.Cluster.Formed = false }, progressing, progressing},
-		"no quorum":       {func(o *observation) { o.Cluster.HasQuorum = false }, progressing, degraded},
-		"pod is pending":  {func(o *observation) { o.SaveJob.State, o.SaveJob.PodProblem = state.JobRunning, "no node" }, progressing, degraded},
-		"deletion runs":   {func(o *observation) { o.Started, o.EraseJob.State = true, state.JobRunning }, progressing, progressing},
-		"deletion failed": {func(o *observation) { o.Started, o.EraseJob.State = true, state.JobFailed }, degraded, degraded},
-	} {
-		o := observation{Cluster: backupplan.Cluster{Found: true, Formed: true, HasQuorum: true}}
-		c.change(&o)
-		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Generation: 1}}
-		b.Status = ForBackup(b, o, backupplan.Next(o), "", metav1.Time{}, firstObserved)
-		wantHealth(t, name, b, c.first)
-		o.Outcome = backupplan.Next(o).Outcome
-		b.Generation++ // An edit must be acknowledged even if the backup has finished.
-		b.Status = ForBackup(b, o, backupplan.Next(o), "", metav1.Time{}, afterGracePeriod)
-		wantHealth(t, name+", later", b, c.later)
-	}
-}
-
-func TestScheduleHealthInTools(t *testing.T) {
-	slots, err := schedule.Parse("0 3 * * *", "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	withBackup := func(s retention.State, days int) func(*ScheduleView) {
-		return func(v *ScheduleView) {
-			created := firstObserved.AddDate(0, 0, -days)
-			v.Observation.Created = created
-			v.Observation.Backups = []series.Backup{{Backup: retention.Backup{Name: "a", Created: created, State: s, Verified: retention.Hash}}}
-		}
-	}
-	withDrill := func(result drill.Result) func(*ScheduleView) {
-		return func(v *ScheduleView) {
-			v.Drill.Observation.Enabled, v.Drill.Performed = true, drill.Decision{Action: drill.Record, Outcome: drill.Outcome{Result: result}}
-		}
-	}
-	withBadDrill := func(v *ScheduleView) {
-		v.Drill.Observation = drill.Observation{Enabled: true, SpecError: "drill.schedule"}
-		v.Drill.Decision = drill.Next(v.Drill.Observation, firstObserved.Time)
-	}
-	withoutSecret := func(v *ScheduleView) {
-		v.Observation.TemplateProblem = &series.Problem{Reason: reason.SecretInvalid}
-	}
-	for name, c := range map[string]struct {
-		change       func(*ScheduleView)
-		column       string
-		first, later toolHealth
-	}{
-		"new":             {func(*ScheduleView) {}, "Scheduled", healthy, healthy},
-		"backup verified": {withBackup(retention.Complete, 0), "Scheduled", healthy, healthy},
-		"backup failed":   {withBackup(retention.Failed, 0), "BackupFailed", degraded, degraded},
-		"backup missing":  {withBackup(retention.Missing, 0), "BackupMissing", degraded, degraded},
-		"overdue":         {withBackup(retention.Complete, 3), "BackupOverdue", degraded, degraded},
-		"catching up":     {withBackup(retention.Running, 3), "BackupOverdue", progressing, degraded},
-		"drill succeeded": {withDrill(drill.Equal), "Scheduled", healthy, healthy},
-		"drill failed":    {withDrill(drill.Failed), "DrillFailed", degraded, degraded},
-		"invalid drill":   {withBadDrill, "BadDrill", degraded, degraded},
-		"no Secret":       {withoutSecret, "SecretInvalid", degraded, degraded},
-		"invalid spec":    {func(v *ScheduleView) { v.Observation.SpecError = "timeZone" }, "BadSchedule", degraded, degraded},
-		"suspended":       {func(v *ScheduleView) { withoutSecret(v); v.Observation.Schedule.Suspended = true }, "Suspended", suspended, suspended},
-		"no cluster":      {func(v *ScheduleView) { v.Observation.Cluster.Found = false }, "ClusterNotFound", progressing, degraded},
-		"cluster forms":   {func(v *ScheduleView) { v.Observation.Cluster.Formed = false }, "ClusterNotReady", progressing, progressing},
-		"hibernated":      {func(v *ScheduleView) { v.Observation.Cluster.Hibernated = true }, "ClusterNotReady", suspended, suspended},
-		"restore":         {func(v *ScheduleView) { v.Observation.Cluster = series.Cluster{Found: true, Restored: true} }, "ClusterNotReady", suspended, suspended},
-	} {
-		v := ScheduleView{Observation: series.Observation{
-			Cluster: series.Cluster{Found: true, Formed: true}, Created: firstObserved.Time, Schedule: schedule.Spec{Schedule: "nightly", Slots: slots},
-		}}
-		c.change(&v)
-		o := v.Observation
-		v.Decision = series.Next(o, firstObserved.Time)
-		v.Health = series.HealthOf(o.Backups, []series.Source{{Name: "nightly", Slots: slots, EffectiveSince: o.Created}}, o.Cluster, firstObserved.Time)
-		s := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Generation: 1}}
-		s.Status = ForSchedule(s, v, firstObserved)
-		wantHealth(t, name, s, c.first)
-		if got := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionScheduled).Reason; got != c.column {
-			t.Errorf("%s: kubectl shows %s, want %s", name, got, c.column)
-		}
-		s.Status = ForSchedule(s, v, afterGracePeriod)
-		wantHealth(t, name+", later", s, c.later)
 	}
 }
 

@@ -18,11 +18,11 @@ import (
 func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.RestoreStatus, now metav1.Time) v1alpha1.EtcdRestoreStatus {
 	out := *r.Status.DeepCopy()
 	out.ObservedGeneration = r.Generation
-	complete := metav1.Condition{Type: v1alpha1.ConditionComplete, Status: conditionStatus(s.Complete), Reason: string(s.Reason), Message: s.Message}
-	setCondition(&out.Conditions, complete, r.Generation, now)
+	complete := metav1.Condition{Type: v1alpha1.ConditionComplete, Status: ConditionStatus(s.Complete), Reason: string(s.Reason), Message: s.Message}
+	SetCondition(&out.Conditions, complete, r.Generation, now)
 	if s.Failed {
 		failed := metav1.Condition{Type: v1alpha1.ConditionFailed, Status: metav1.ConditionTrue, Reason: string(s.Reason), Message: s.Message}
-		setCondition(&out.Conditions, failed, r.Generation, now)
+		SetCondition(&out.Conditions, failed, r.Generation, now)
 	}
 	out.Progress, out.Reached = nil, toRestorePoint(s.PreviewedPoint)
 	if p := s.Progress; p != nil {
@@ -36,11 +36,11 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.R
 	case s.Complete, s.Reason == reason.DryRun, s.Reason == reason.DryRunBlocked: // A dry run is finished once it has a result.
 		kstatusType = ""
 	case s.Reason == reason.ClusterNotFound:
-		kstatusType = stalledAfterGracePeriod(out.Conditions, v1alpha1.ConditionComplete, now)
+		kstatusType = StalledAfterGracePeriod(out.Conditions, v1alpha1.ConditionComplete, now)
 	case s.Blocked:
 		kstatusType = v1alpha1.ConditionStalled
 	}
-	out.Conditions = withKstatusCondition(out.Conditions, kstatusType, v1alpha1.ConditionComplete, now)
+	out.Conditions = WithKstatusCondition(out.Conditions, kstatusType, v1alpha1.ConditionComplete, now)
 	if cluster == nil || cluster.Status.Record.Restore == nil || cluster.Status.Record.Restore.UID != string(r.UID) {
 		return out
 	}

@@ -14,24 +14,24 @@ import (
 // maxConditionMessageLength is the API server's limit for the message of a condition.
 const maxConditionMessageLength = 32768
 
-// setCondition adds or updates c in conds, with the given observed generation. The transition time changes only if the
+// SetCondition adds or updates c in conds, with the given observed generation. The transition time changes only if the
 // status does.
-func setCondition(conds *[]metav1.Condition, c metav1.Condition, generation int64, now metav1.Time) {
+func SetCondition(conds *[]metav1.Condition, c metav1.Condition, generation int64, now metav1.Time) {
 	c.ObservedGeneration, c.LastTransitionTime, c.Message = generation, now, bounds.Truncate(c.Message, maxConditionMessageLength)
 	meta.SetStatusCondition(conds, c)
 }
 
-func conditionStatus(isTrue bool) metav1.ConditionStatus {
+func ConditionStatus(isTrue bool) metav1.ConditionStatus {
 	if isTrue {
 		return metav1.ConditionTrue
 	}
 	return metav1.ConditionFalse
 }
 
-// withKstatusCondition returns a copy of conds with the kstatus condition that Flux and Helm wait on. activeType is
+// WithKstatusCondition returns a copy of conds with the kstatus condition that Flux and Helm wait on. activeType is
 // Reconciling while the object is in progress, Stalled if the user must intervene, and "" if it has finished. The
 // condition copies its reason and message from sourceType, which must be present, but has its own transition time.
-func withKstatusCondition(conds []metav1.Condition, activeType, sourceType string, now metav1.Time) []metav1.Condition {
+func WithKstatusCondition(conds []metav1.Condition, activeType, sourceType string, now metav1.Time) []metav1.Condition {
 	conds = slices.Clone(conds)
 	c := *meta.FindStatusCondition(conds, sourceType)
 	for _, conditionType := range []string{v1alpha1.ConditionReconciling, v1alpha1.ConditionStalled} {
@@ -49,8 +49,8 @@ func withKstatusCondition(conds []metav1.Condition, activeType, sourceType strin
 // is stalled. The cluster may be applied a moment later, and an autoscaler may add a node.
 const dependencyGracePeriod = 5 * time.Minute
 
-// stalledAfterGracePeriod returns Reconciling until sourceType has had its status for dependencyGracePeriod, and then Stalled.
-func stalledAfterGracePeriod(conds []metav1.Condition, sourceType string, now metav1.Time) string {
+// StalledAfterGracePeriod returns Reconciling until sourceType has had its status for dependencyGracePeriod, and then Stalled.
+func StalledAfterGracePeriod(conds []metav1.Condition, sourceType string, now metav1.Time) string {
 	if now.Sub(meta.FindStatusCondition(conds, sourceType).LastTransitionTime.Time) < dependencyGracePeriod {
 		return v1alpha1.ConditionReconciling
 	}

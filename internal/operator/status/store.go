@@ -19,12 +19,12 @@ func StoreConditions(s *v1alpha1.EtcdBackupStore, ready metav1.Condition, now me
 		ready.Type, obsolete = obsolete, ready.Type
 	}
 	meta.RemoveStatusCondition(&conds, obsolete)
-	setCondition(&conds, ready, s.Generation, now)
+	SetCondition(&conds, ready, s.Generation, now)
 	switch {
 	case ready.Status == metav1.ConditionFalse:
-		activeType = stalledAfterGracePeriod(conds, v1alpha1.ConditionReady, now)
+		activeType = StalledAfterGracePeriod(conds, v1alpha1.ConditionReady, now)
 	case ready.Reason == string(reason.Checking):
 		activeType = v1alpha1.ConditionReconciling
 	}
-	return withKstatusCondition(conds, activeType, ready.Type, now)
+	return WithKstatusCondition(conds, activeType, ready.Type, now)
 }

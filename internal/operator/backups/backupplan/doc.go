@@ -1,5 +1,3 @@
 // Package backupplan decides the next action and the status of one EtcdBackup. It is pure: it uses no client, no clock
-// and no Kubernetes types. Its subpackages decide about EtcdBackupSchedules.
-//
-// It may import only the standard library and internal/backup/backupformat.
+// and no Kubernetes types.
 package backupplan

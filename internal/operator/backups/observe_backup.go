@@ -1,0 +1,147 @@
+package backups
+
+import (
+	"context"
+
+	batchv1 "k8s.io/api/batch/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/operator/backups/backupplan"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+// BackupResult is the observation of one EtcdBackup, with the objects needed to act on it.
+type BackupResult struct {
+	Observation backupplan.Observation
+	source
+	// Store is nil if the store of the backup does not exist.
+	Store *v1alpha1.EtcdBackupStore
+	// SaveJob is the Job that saves the backup. It is nil if the Job does not exist.
+	SaveJob *batchv1.Job
+}
+
+// ObserveBackup observes one EtcdBackup, its cluster, its Jobs and the Secrets that they need. An error means that
+// Kubernetes could not be read.
+func (o Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*BackupResult, error) {
+	src, err := o.observeSource(ctx, b.Namespace, b.Spec.SourceName(), b.Spec.StoreName, b.Spec.External)
+	if err != nil {
+		return nil, err
+	}
+	res, cluster := &BackupResult{source: src}, src.Cluster
+	saveJob, saveStatus, err := o.ObserveJob(ctx, b, resource.SaveJobName(b.Name))
+	if err != nil {
+		return nil, err
+	}
+	eraseJob, eraseStatus, err := o.ObserveJob(ctx, b, resource.EraseJobName(b.Name))
+	if err != nil {
+		return nil, err
+	}
+	deleteData := b.Annotations[v1alpha1.AnnotationDeleteData]
+	if deleteData != backupplan.DeleteDataRequested && eraseJob == nil {
+		eraseStatus = backupplan.Job{} // The Job of an earlier EtcdBackup with this name does not delete this backup's data.
+	}
+	store, storeProblem, err := o.GetStoreOfBackup(ctx, b, cluster)
+	if err != nil {
+		return nil, err
+	}
+	res.SaveJob, res.Store = saveJob, store
+	var manifest *backupformat.Manifest
+	if saveStatus.Result != nil {
+		manifest = saveStatus.Result.Manifest
+	}
+	res.Observation = backupplan.Observation{
+		Name: b.Name, WithoutQuorum: b.Spec.WithoutQuorum, Deleting: b.DeletionTimestamp != nil, DeleteData: deleteData,
+		Started: b.Status.StartTime != nil || saveJob != nil, MaybePartlyDeleted: b.Status.Record.MaybePartlyDeleted,
+		Outcome: observe.RecordedOutcome(b), Location: resource.BackupLocation(b, store, manifest),
+		Cluster: src.summary, ReplacedByRestore: findReplacingRestore(b, cluster), SaveJob: saveStatus, EraseJob: eraseStatus,
+	}
+	if err := o.observeBackupOrigin(ctx, b, res); err != nil {
+		return nil, err
+	}
+	if err := o.observeBackupInputs(ctx, b, res, storeProblem); err != nil {
+		return nil, err
+	}
+	if res.Observation.LateFindJob, err = o.observeLateFindJob(ctx, b, res); err != nil {
+		return nil, err
+	}
+	if deleteData == backupplan.DeleteDataRequested && eraseStatus.State == state.JobAbsent {
+		res.Observation.NeededBy, err = o.findDependentRestore(ctx, b)
+	}
+	return res, err
+}
+
+// observeBackupInputs records in res what the backup's next Job lacks. problem is why res.Store is nil.
+func (o Observer) observeBackupInputs(ctx context.Context, b *v1alpha1.EtcdBackup, res *BackupResult, problem *state.Problem) (err error) {
+	obs := &res.Observation
+	finds := obs.Inherited != nil && obs.Outcome == ""
+	erases := obs.DeleteData == backupplan.DeleteDataRequested && !finds
+	saves := obs.Outcome == "" && res.SaveJob == nil && !finds && !erases
+	if problem == nil && (saves || erases) {
+		problem, err = o.CheckWritable(ctx, res.Store, res.Cluster)
+	}
+	if problem != nil {
+		obs.StoreReason, obs.StoreProblem = problem.Reason, problem.Message
+	}
+	if problem != nil || err != nil || !finds && !erases && !saves {
+		return err
+	}
+	return o.observeJobInputs(ctx, b, res, saves)
+}
+
+// observeJobInputs records in res whether the PVC, the Secrets and the ServiceAccount of the backup's next Job are usable.
+func (o Observer) observeJobInputs(ctx context.Context, b *v1alpha1.EtcdBackup, res *BackupResult, saves bool) (err error) {
+	obs, store := &res.Observation, res.Store.Spec
+	if obs.MissingStoreVolume, obs.StoreVolumeOwner, err = o.CheckStoreVolume(ctx, b.Namespace, store); err != nil {
+		return err
+	}
+	if saves && res.secretProblem != "" {
+		obs.MissingPrerequisite = res.secretProblem
+		return nil
+	}
+	needs := observe.KeyNeeds{Write: saves, Decrypt: saves && (!observe.HasOfflineIdentities(store) || b.Spec.Verification == v1alpha1.VerificationRestore)}
+	_, obs.MissingPrerequisite, err = o.CheckJobPrerequisites(ctx, b.Namespace, store, new(resource.JobDefaults(res.Cluster, b)), needs)
+	return err
+}
+
+// observeLateFindJob returns nil unless the backup is still unfinished well after the deadline that failed its Job.
+func (o Observer) observeLateFindJob(ctx context.Context, b *v1alpha1.EtcdBackup, res *BackupResult) (*backupplan.Job, error) {
+	if obs := res.Observation; obs.Outcome != "" || !obs.SaveJob.TimedOut || !observe.IsPastDeadline(res.SaveJob, o.Now()) {
+		return nil, nil
+	}
+	_, job, err := o.ObserveJob(ctx, b, resource.FindJobName(b.Name))
+	return &job, err
+}
+
+// findReplacingRestore returns the name of a restore that started after b was created and has replaced the cluster's
+// data, or "". Timestamps have a resolution of one second, so the same second counts as after. Scheduled backups are
+// exempt, because they back up any data that the cluster has.
+func findReplacingRestore(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster) string {
+	if c == nil || c.Status.Record.Restore == nil || b.Labels[v1alpha1.LabelSchedule] != "" {
+		return ""
+	}
+	r, id := c.Status.Record.Restore, c.Status.ClusterID
+	if r.Source != v1alpha1.RestoreSourceBackup || id == "" || id == r.FormerClusterID || r.StartTime == nil || r.StartTime.Before(&b.CreationTimestamp) {
+		return ""
+	}
+	return r.Name
+}
+
+// summarizeCluster returns the state of a cluster for backup planning. It relies on the conditions that the
+// EtcdCluster controller maintains. c may be nil.
+func summarizeCluster(name string, c *v1alpha1.EtcdCluster) backupplan.Cluster {
+	out := backupplan.Cluster{Name: name}
+	if c == nil || c.DeletionTimestamp != nil {
+		return out
+	}
+	out.Found, out.Formed, out.Hibernated = true, c.Status.ClusterID != "", c.Spec.Hibernated
+	if quorum := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable); quorum != nil {
+		out.HasQuorum, out.QuorumMessage = quorum.Status == metav1.ConditionTrue, quorum.Message
+		out.QuorumUnknown = quorum.Status == metav1.ConditionUnknown
+	}
+	return out
+}

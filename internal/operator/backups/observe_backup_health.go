@@ -1,0 +1,103 @@
+package backups
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/storeref"
+	"github.com/quorate/quorate/internal/operator/backups/series"
+	"github.com/quorate/quorate/internal/operator/objectcache"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/resource"
+)
+
+// ObserveHealth returns the health of a cluster's backups. No destructive action depends on it, so even a confirming
+// observer lists backups and schedules from the cache.
+func (o Observer) ObserveHealth(ctx context.Context, c *v1alpha1.EtcdCluster) (series.Health, error) {
+	schedules, err := o.ListSchedulesOf(ctx, client.ObjectKeyFromObject(c))
+	if err != nil {
+		return series.Health{}, err
+	}
+	summary := series.Cluster{Name: c.Name, Formed: c.Status.ClusterID != "", Hibernated: c.Spec.Hibernated, Restored: c.Status.Record.Restore != nil}
+	health, err := o.evaluateBackupHealth(ctx, c.Namespace, summary, c, schedules)
+	if s := observe.FindArchivingSchedule(schedules); s != nil {
+		health = health.WithArchive(summarizeArchive(s, c))
+	}
+	return health, err
+}
+
+// ObserveExternalHealth returns the health of the backups of an external etcd. It is unknown unless a schedule of this
+// operator names that etcd, because nothing else shows that the etcd still exists.
+func (o Observer) ObserveExternalHealth(ctx context.Context, name client.ObjectKey) (h series.Health, scheduled bool, _ error) {
+	schedules, err := o.ListSchedulesOf(ctx, name)
+	if !slices.ContainsFunc(schedules, func(s v1alpha1.EtcdBackupSchedule) bool { return s.Status.Operator == o.Self }) {
+		return h, false, err
+	}
+	h, err = o.evaluateBackupHealth(ctx, name.Namespace, series.Cluster{Name: name.Name, Formed: true}, nil, schedules)
+	return h, true, err
+}
+
+// evaluateBackupHealth returns the health of all backups of a source. c is nil for an external etcd.
+func (o Observer) evaluateBackupHealth(
+	ctx context.Context, namespace string, summary series.Cluster, c *v1alpha1.EtcdCluster, schedules []v1alpha1.EtcdBackupSchedule,
+) (series.Health, error) {
+	backups := &v1alpha1.EtcdBackupList{}
+	if err := o.CacheReader().List(ctx, backups, client.InNamespace(namespace), objectcache.OfSource(summary.Name), client.UnsafeDisableDeepCopy); err != nil {
+		return series.Health{}, fmt.Errorf("list EtcdBackups: %w", err)
+	}
+	var clusterBackups []series.Backup
+	for i := range backups.Items {
+		if b := &backups.Items[i]; isBackupOfCluster(b, c) {
+			clusterBackups = append(clusterBackups, summarizeBackup(b, o.Now()))
+		}
+	}
+	var sources []series.Source
+	for i := range schedules {
+		store, _, err := o.GetStore(ctx, namespace, storeref.Name(schedules[i].Spec.StoreName, c))
+		if err != nil {
+			return series.Health{}, err
+		}
+		sources = append(sources, summarizeSchedule(&schedules[i], c, store))
+	}
+	health := o.checkStorePVC(ctx, series.HealthOf(clusterBackups, sources, summary, o.Now()), backups.Items)
+	if storeref.OfRecovery(c) == "" {
+		if c != nil && c.Spec.Bootstrap != nil {
+			health = health.WithoutRecovery(c.Spec.Bootstrap.Copy)
+		}
+		return health, nil
+	}
+	recovery, err := o.observeRecovery(ctx, c, schedules, backups.Items)
+	return health.WithRecovery(recovery, summary), err
+}
+
+// checkStorePVC changes the health from recent or blocked to missing if the PVC with the last backup is deleted or terminating.
+// Finished Jobs keep a terminating PVC for up to a day, and its data can be rescued only until then. If the PVC cannot
+// be read, the health is returned unchanged.
+func (o Observer) checkStorePVC(ctx context.Context, h series.Health, backups []v1alpha1.EtcdBackup) series.Health {
+	if h.State != series.HealthRecent && h.State != series.HealthBlocked {
+		return h
+	}
+	for i := range backups {
+		b := &backups[i]
+		name := resource.StorePVCName(v1alpha1.EtcdBackupStoreSpec{URL: b.Status.StoreURL})
+		if b.Name != h.LastVerifiedName || name == "" {
+			continue
+		}
+		pvc := &corev1.PersistentVolumeClaim{}
+		switch err := o.Live.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: name}, pvc); {
+		case apierrors.IsNotFound(err):
+			h.State, h.Message = series.HealthMissing, fmt.Sprintf("PVC %q with the last verified backup, EtcdBackup %q, does not exist any more. "+
+				"Create it again, and make another backup.", name, b.Name)
+		case err == nil && pvc.DeletionTimestamp != nil:
+			h.State, h.Message = series.HealthMissing, fmt.Sprintf(`PVC %q with the last verified backup, EtcdBackup %q, is being deleted. `+
+				`To keep its data, run now: kubectl patch pv %s -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`, name, b.Name, pvc.Spec.VolumeName)
+		}
+	}
+	return h
+}
