@@ -36,7 +36,8 @@ func TestRestoreBeforeAMistake(t *testing.T) {
 	_, err = f.Etcd.UserAdd(t.Context(), "late", "secret")
 	must(t, err)
 	f.awaitStatus("the new user", func(s memberapi.ArchiveStatus) bool { return s.UnixMilli > stored.UnixMilli })
-	if then, now := f.requireRestores(backupformat.Selection{At: before}, revision), f.requireRestores(backupformat.Selection{}, 0); len(then) != 0 || len(now) != 1 {
+	then, now := f.requireRestores(backupformat.Selection{At: before}, revision), f.requireRestores(backupformat.Selection{}, 0)
+	if len(then) != 0 || len(now) != 1 {
 		t.Errorf("the users were %v, and are %v", then, now)
 	}
 }

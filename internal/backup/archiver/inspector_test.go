@@ -45,7 +45,6 @@ func TestBaseLost(t *testing.T) {
 			f.awaitBase(false)
 			f.saveBase()
 			f.awaitBase(true)
-			f.awaitStored(f.put(10))
 			must(t, f.store.Delete(t.Context(), selectKey(f)))
 			f.deleteUser("second")
 			f.awaitBase(false)
