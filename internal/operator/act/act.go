@@ -81,6 +81,7 @@ type notYetError struct{ error }
 
 func (e notYetError) Unwrap() []error { return []error{ErrNotYet, e.error} }
 
+// NotYetf formats like fmt.Errorf, and returns an error that matches ErrNotYet.
 func NotYetf(format string, args ...any) error { return notYetError{fmt.Errorf(format, args...)} }
 
 // Do performs one action. A conflict error means that an object has changed since the observation, so the caller must

@@ -177,7 +177,7 @@ func (o Observer) fetchKeyHashes(
 // buildDrillTarget returns the endpoints and TLS settings for all members of a drill cluster that have an IP address.
 func (o Observer) buildDrillTarget(ctx context.Context, c *v1alpha1.EtcdCluster) (etcdclient.Target, error) {
 	target := etcdclient.Target{ServerName: names.ClientHost(c)}
-	secret, err := o.GetOwnedSecret(ctx, c, pki.OperatorTLS)
+	secret, err := o.Secrets.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: pki.OperatorTLS.SecretName(c.Name)})
 	if err != nil || secret == nil {
 		return target, err
 	}

@@ -33,6 +33,7 @@ type StoreSecrets struct {
 // the Job finds out whether there is a backup to decrypt.
 type KeyNeeds struct{ Write, Decrypt, MayDecrypt, Verify bool }
 
+// HasOfflineIdentities reports whether the keys that decrypt a store's backups are kept outside of Kubernetes.
 func HasOfflineIdentities(store v1alpha1.EtcdBackupStoreSpec) bool {
 	return store.Encryption != nil && store.Encryption.OfflineIdentities
 }

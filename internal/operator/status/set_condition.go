@@ -21,6 +21,7 @@ func SetCondition(conds *[]metav1.Condition, c metav1.Condition, generation int6
 	meta.SetStatusCondition(conds, c)
 }
 
+// ConditionStatus returns True or False.
 func ConditionStatus(isTrue bool) metav1.ConditionStatus {
 	if isTrue {
 		return metav1.ConditionTrue
