@@ -92,6 +92,8 @@ func (o *operation) run(ctx context.Context) error {
 	switch {
 	case o.Save != nil:
 		return o.save(ctx, st)
+	case o.Query != nil:
+		return o.query(ctx, st)
 	case o.Find != nil:
 		return o.find(ctx, st)
 	case o.Delete != nil:
@@ -105,18 +107,12 @@ func (o *operation) run(ctx context.Context) error {
 
 // runReader carries out the operations that read backups with the store's keys.
 func (o *operation) runReader(ctx context.Context, st *store.Store) error {
-	reader, keysErr := o.newReader(st)
+	reader, keysErr := o.newReader(st, o.Selection)
 	switch {
 	case o.Check != nil:
 		return reader.Check(ctx, o.Request, keysErr, &o.result)
-	case o.Catalog != nil:
-		return o.catalog(ctx, reader, keysErr)
 	case keysErr != nil:
 		return keysErr
-	case o.Query != nil:
-		return o.query(ctx, reader)
-	case o.Serve != nil:
-		return o.serve(ctx, reader)
 	case o.Send != nil:
 		return o.send(ctx, reader)
 	}

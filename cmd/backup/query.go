@@ -5,29 +5,27 @@ import (
 	"context"
 	"errors"
 	"net"
-	"time"
 
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/job"
 	"github.com/quorate/quorate/internal/backup/query/queryserver"
 	"github.com/quorate/quorate/internal/backup/transfer"
 )
-
-// queryIdleTimeout ends the Job of a plugin that was killed.
-const queryIdleTimeout = 2 * time.Minute
 
 // listen opens the port for kubectl quorate. It is on the loopback interface, because connections to it are not encrypted.
 func (o *operation) listen() (net.Listener, error) {
 	return net.Listen("tcp", cmp.Or(o.Listen, "127.0.0.1:"+transfer.Port))
 }
 
-// query answers the queries of kubectl quorate about the archive of one cluster.
-func (o *operation) query(ctx context.Context, reader job.Reader) error {
+// query answers the queries of kubectl quorate about one store.
+func (o *operation) query(ctx context.Context, st job.Store) error {
 	listener, err := o.listen()
 	if err != nil {
 		return err
 	}
 	server := queryserver.Server{
-		Reader: reader, Selection: o.Selection, Timelines: o.Query.Timelines, TokenHash: o.Query.TokenHash, CatchUp: o.Query.CatchUp, IdleTimeout: queryIdleTimeout,
+		NewReader: func(s backupformat.Selection) (job.Reader, error) { return o.newReader(st, s) },
+		TokenHash: o.Query.TokenHash, IdleTimeout: transfer.IdleTimeout,
 	}
 	if err := server.Serve(ctx, listener); !errors.Is(ctx.Err(), context.Canceled) { // The plugin deletes the Job when it is done.
 		return err

@@ -68,10 +68,10 @@ func (o *operation) loadTrustedKeys() (keys []ed25519.PublicKey, _ error) {
 }
 
 // newReader returns a reader that requires the protection of the store. With an error, it lacks keys, and must only list backups.
-func (o *operation) newReader(st job.Store) (job.Reader, error) {
+func (o *operation) newReader(st job.Store, s backupformat.Selection) (job.Reader, error) {
 	_, identities, identitiesErr := o.loadAgeKeys(false)
 	trusted, err := o.loadTrustedKeys()
-	if o.Selection.AllowUnprotected && !o.Selection.VerifyArchive { // The signing key may be lost.
+	if s.AllowUnprotected && !s.VerifyArchive { // The signing key may be lost.
 		err = nil
 	}
 	return job.Reader{

@@ -24,10 +24,10 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: importer}
 rules:
-  - {apiGroups: [""], resources: [secrets, services, pods/log], verbs: [get]}
+  - {apiGroups: [""], resources: [secrets, services], verbs: [get]}
   - {apiGroups: [""], resources: [pods, events, persistentvolumeclaims, resourcequotas], verbs: [list]}
   - {apiGroups: [""], resources: [pods/portforward], verbs: [create]}
-  - {apiGroups: [batch], resources: [jobs], verbs: [list, create, delete]}
+  - {apiGroups: [batch], resources: [jobs], verbs: [create, delete]}
   - {apiGroups: [etcd.quorate.dev], resources: [etcdclusters, etcdbackups, etcdbackupstores, etcdbackupschedules], verbs: [list]}
   - {apiGroups: [etcd.quorate.dev], resources: [etcdclusters], verbs: [get, create, patch]}
   - {apiGroups: [etcd.quorate.dev], resources: [etcdbackups, etcdrestores], verbs: [get, create, delete]}

@@ -105,7 +105,7 @@ func TestHistoryPageWithArchive(t *testing.T) {
 	backup := explorer.Target{ID: "backup", Title: "after-gap", ReadOnly: "A backup.", Snapshot: &explorer.Snapshot{Revision: file.Revision, Cluster: "demo"}}
 	var jobs atomic.Int32
 	b := browseTargets(t, explorer.ResolvedTarget{Target: backup, Connect: file.Connect},
-		f.newArchivedTarget(func(ctx context.Context) (*query.Client, func(), error) {
+		f.newArchivedTarget(func(ctx context.Context) (*query.Client, error) {
 			jobs.Add(1)
 			return a.StartQueries(ctx)
 		}))
@@ -149,9 +149,9 @@ func TestHistoryPageWithoutJob(t *testing.T) {
 	f.put("/recent", "")
 	var isAllowed atomic.Bool
 	scheduled := make(chan struct{})
-	b := browseTargets(t, f.newArchivedTarget(func(ctx context.Context) (*query.Client, func(), error) {
+	b := browseTargets(t, f.newArchivedTarget(func(ctx context.Context) (*query.Client, error) {
 		if !isAllowed.Load() {
-			return nil, nil, errors.New("create the Job: forbidden")
+			return nil, errors.New("create the Job: forbidden")
 		}
 		select {
 		case <-scheduled:

@@ -131,20 +131,21 @@ func (a *Archive) StoreBackup(name string) {
 }
 
 // StartQueries is an archived.StartFunc that serves the archive in this process.
-func (a *Archive) StartQueries(ctx context.Context) (*query.Client, func(), error) {
+func (a *Archive) StartQueries(ctx context.Context) (*query.Client, error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	token := transfer.NewToken()
 	server := &queryserver.Server{
-		Reader: job.Reader{Store: a.store}, Timelines: append([]etcd.ClusterID{a.Timeline.ID}, a.Superseded...), TokenHash: token.Hash(), IdleTimeout: time.Hour,
-		Selection: backupformat.Selection{Namespace: a.namespace, Cluster: "demo"},
+		NewReader: func(backupformat.Selection) (job.Reader, error) { return job.Reader{Store: a.store}, nil }, TokenHash: token.Hash(), IdleTimeout: time.Hour,
 	}
-	ctx, stop := context.WithCancel(ctx)
 	go func() { _ = server.Serve(ctx, listener) }()
 	client, err := query.Connect(ctx, func(context.Context) (net.Conn, error) { return net.Dial("tcp", listener.Addr().String()) }, token)
-	return client, stop, err
+	if err == nil {
+		client.Archive = query.Archive{Namespace: a.namespace, Cluster: "demo", Timelines: append([]etcd.ClusterID{a.Timeline.ID}, a.Superseded...)}
+	}
+	return client, err
 }
 
 // Fetch writes the plain snapshot of a selection to a file.

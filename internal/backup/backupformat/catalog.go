@@ -33,10 +33,6 @@ func OwnerName(name string) string {
 	return owner
 }
 
-// CatalogLogKey is the key of the CatalogEntry in a JSON log line of the command catalog. A termination message would
-// hold only a few entries.
-const CatalogLogKey = "backup"
-
 // CatalogEntry describes one backup to a user. If Problem is set, only Name is known.
 type CatalogEntry struct {
 	Name      string         `json:"name"`

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/timeline"
 )
 
@@ -42,13 +41,6 @@ type Request struct {
 	Probe   *Probe   `json:"probe,omitempty"`
 	Query   *Query   `json:"query,omitempty"`
 	Relay   *Relay   `json:"relay,omitempty"`
-	Catalog *Catalog `json:"catalog,omitempty"`
-	Serve   *Query   `json:"serve,omitempty"`
-}
-
-// Catalog lists a directory in the Job's log.
-type Catalog struct {
-	Dir string `json:"dir,omitempty"`
 }
 
 // StoreAccess has the settings of an EtcdBackupStore that are not in its Secrets.
@@ -164,10 +156,6 @@ type Probe struct {
 type Query struct {
 	// TokenHash is the SHA-256 of the token that the plugin must present.
 	TokenHash string `json:"tokenHash"`
-	// Timelines has the ID of the current timeline, and then those that it supersedes.
-	Timelines []etcd.ClusterID `json:"timelines,omitempty"`
-	// CatchUp is how long a query waits for writes that are not archived yet.
-	CatchUp time.Duration `json:"catchUp,omitempty"`
 }
 
 // Relay connects the plugin to addresses that only pods can reach. It has no store.
@@ -183,7 +171,6 @@ func (r Request) Operation() (name string) {
 	for operation, isSet := range map[string]bool{
 		"save": r.Save != nil, "archive": r.Archive != nil, "read": r.Read != nil, "send": r.Send != nil, "find": r.Find != nil,
 		"delete": r.Delete != nil, "check": r.Check != nil, "probe": r.Probe != nil, "query": r.Query != nil, "relay": r.Relay != nil,
-		"catalog": r.Catalog != nil, "serve": r.Serve != nil,
 	} {
 		if isSet && name != "" {
 			return ""

@@ -37,8 +37,6 @@ type Result struct {
 	Recovery *Recovery `json:"recovery,omitempty"`
 	// Unreadable counts the backups of the cluster that Check found, and for which the store has no identity.
 	Unreadable int `json:"unreadable,omitempty"`
-	// Logged is the number of entries that catalog wrote to its log.
-	Logged int `json:"logged,omitempty"`
 	// PeakBytes is the peak resident set size of the Job's process, including the pages of its binary.
 	PeakBytes int64 `json:"peakBytes,omitempty"`
 	// Key and Plain describe the object that was fetched.

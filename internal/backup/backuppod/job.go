@@ -94,7 +94,7 @@ func RequestOf(job *batchv1.Job) backupformat.Request {
 
 func needsScratch(r backupformat.Request) bool {
 	mayMerge := !r.Selection.IsNamed() || r.Selection.Point != nil || r.Selection.VerifyArchive
-	return r.Query != nil || r.Save != nil && r.Save.AwaitApproval || (r.Read != nil || r.Send != nil || r.Serve != nil) && mayMerge
+	return r.Query != nil || r.Save != nil && r.Save.AwaitApproval || (r.Read != nil || r.Send != nil) && mayMerge
 }
 
 // podBuilder adds volumes to a pod and its container.

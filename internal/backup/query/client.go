@@ -3,6 +3,7 @@ package query
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/hex"
 	"encoding/json"
@@ -14,14 +15,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/klauspost/compress/zstd"
-
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/transfer"
 	"github.com/quorate/quorate/internal/lib/bounds"
 )
 
 const (
-	maxResponseBytes = 32 << 20
+	// maxResponseBytes fits a catalog of over 100,000 backups.
+	maxResponseBytes = 64 << 20
 	pingTimeout      = 30 * time.Second
 )
 
@@ -30,8 +31,13 @@ var ErrDisconnected = errors.New("the connection to the Job was lost")
 
 var errInvalid = errors.New("the Job's answer is invalid. Check that --image is of this release")
 
-// Client queries one Job, and keeps it running until Close. It is safe for concurrent use.
+// Client queries one Job, and keeps it running until Close. It is safe for concurrent use. A copy shares the connection.
 type Client struct {
+	// Archive is sent with each query.
+	Archive Archive
+	// OnWait, unless it is nil, is called at each sign of life before an answer.
+	OnWait func()
+
 	transport *http.Transport
 	token     transfer.Token
 	lifetime  context.Context
@@ -49,7 +55,8 @@ func Connect(ctx context.Context, dial func(context.Context) (net.Conn, error), 
 		c.Close()
 		return nil, err
 	}
-	go c.keepAlive()
+	pinger := *c // The caller may set the exported fields.
+	go pinger.keepAlive()
 	return c, nil
 }
 
@@ -123,29 +130,9 @@ func (c *Client) FindRevision(ctx context.Context, q RevisionQuery) (int64, erro
 	return revision, err
 }
 
-// Download writes a snapshot that ends at the revision. The caller must verify the checksum at its end.
-func (c *Client) Download(ctx context.Context, revision int64, dst io.Writer, onProgress func(percent int)) error {
-	_, err := call(ctx, c, PathSnapshot, revision, func(size int64, rest io.Reader) error {
-		decoder, err := zstd.NewReader(rest, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(WindowBytes))
-		if err != nil {
-			return err
-		}
-		defer decoder.Close()
-		for written := int64(0); written < size; {
-			onProgress(int(100 * written / size))
-			n, err := io.CopyN(dst, decoder, min(size-written, WindowBytes))
-			if written += n; err != nil {
-				return fmt.Errorf("the download ended after %d of %d bytes: %w", written, size, err)
-			}
-		}
-		return nil
-	})
-	return err
-}
-
 // call sends a query. Unless readRest is nil, it gets the data after a successful answer.
 func call[T any](ctx context.Context, c *Client, path string, q any, readRest func(T, io.Reader) error) (none T, _ error) {
-	body, err := json.Marshal(q)
+	body, err := json.Marshal(Request[any]{c.Archive, q})
 	if err != nil {
 		return none, err
 	}
@@ -163,24 +150,32 @@ func call[T any](ctx context.Context, c *Client, path string, q any, readRest fu
 	if resp.StatusCode != http.StatusOK {
 		return none, errInvalid
 	}
-	reader := bufio.NewReader(io.LimitReader(resp.Body, maxResponseBytes))
-	var line []byte
-	for len(line) <= 1 {
-		if line, err = reader.ReadBytes('\n'); err != nil {
-			return none, c.disconnect(ctx, err)
+	limited := &io.LimitedReader{R: resp.Body, N: maxResponseBytes}
+	reader := bufio.NewReader(limited)
+	line, err := reader.ReadBytes('\n')
+	for ; err == nil && len(line) == 1; line, err = reader.ReadBytes('\n') {
+		if c.OnWait != nil {
+			c.OnWait()
 		}
 	}
 	var response Response[T]
 	switch {
+	case err != nil && limited.N == 0:
+		return none, fmt.Errorf("the Job's answer is larger than %d MiB. List one cluster at a time, without -A", maxResponseBytes>>20)
+	case err != nil:
+		return none, c.disconnect(ctx, err)
 	case json.Unmarshal(line, &response) != nil:
 		return none, errInvalid
-	case response.Reason != "":
-		return none, response.Reason.Errorf("%s", bounds.SanitizeText(response.Message))
-	case readRest != nil:
-		return response.Answer, readRest(response.Answer, io.MultiReader(reader, resp.Body))
+	case response.Reason == "" && readRest != nil:
+		err = readRest(response.Answer, io.MultiReader(reader, resp.Body))
+		response.Reason, response.Message = backupformat.Reason(resp.Trailer.Get(ReasonTrailer)), resp.Trailer.Get(MessageTrailer)
+	default:
+		_, _ = io.Copy(io.Discard, reader) // Otherwise the next query would need a new port-forward.
 	}
-	_, _ = io.Copy(io.Discard, reader) // Otherwise the next query would need a new port-forward.
-	return response.Answer, nil
+	if response.Reason != "" {
+		return none, response.Reason.Errorf("%s", bounds.SanitizeText(response.Message))
+	}
+	return response.Answer, cmp.Or(ctx.Err(), err)
 }
 
 // disconnect closes the client after a failed request, unless the caller has canceled that.
@@ -189,5 +184,5 @@ func (c *Client) disconnect(ctx context.Context, cause error) error {
 		return ctx.Err()
 	}
 	c.Close()
-	return fmt.Errorf("%w: %s", ErrDisconnected, bounds.SanitizeText(cause.Error()))
+	return fmt.Errorf("%w: %w", ErrDisconnected, bounds.SanitizeError(cause))
 }

@@ -1,30 +1,36 @@
-// Package query is the protocol in which the plugin asks a Job about the archive of one cluster, and has its client.
+// Package query is the protocol in which the plugin asks a Job about one store, and has its client.
 //
-// A query is an HTTP POST of JSON through a port-forward, with a transfer.Token. The response has empty lines while the Job works,
-// and then one line with a Response. Revisions rise from one timeline to the next, so a revision alone names a state.
+// A query is an HTTP POST of a Request through a port-forward, with a transfer.Token. The response has empty lines while the Job works,
+// and then one line with a Response. Revisions rise from one timeline to the next, so a revision alone names a state of an Archive.
 package query
 
 import (
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/history"
 )
 
 // The paths of the queries.
 const (
 	PathPing     = "/v1/ping"
+	PathCatalog  = "/v1/catalog"
+	PathSelect   = "/v1/select"
 	PathActivity = "/v1/activity"
 	PathChanges  = "/v1/changes"
 	PathTimes    = "/v1/times"
 	PathRevision = "/v1/revision"
-	// PathSnapshot answers with the size of a snapshot in bytes. The snapshot follows the line, in zstd.
+	// PathSnapshot takes a backupformat.Selection, which needs only a revision if there is an Archive. It answers with a
+	// backupformat.Content. The snapshot follows the line, in zstd.
 	PathSnapshot = "/v1/snapshot"
 )
 
 const (
 	// TokenHeader has the transfer.Token in hexadecimal.
 	TokenHeader = "Quorate-Token"
+	// ReasonTrailer and MessageTrailer report an error that occurs while a snapshot is sent.
+	ReasonTrailer, MessageTrailer = "Quorate-Reason", "Quorate-Message"
 	// MaxTimes is the number of revisions in one query for times.
 	MaxTimes = 500
 	// WindowBytes is the window of zstd.
@@ -32,6 +38,24 @@ const (
 	// KeepAliveInterval is shorter than the idle timeout of usual load balancers in front of the API server.
 	KeepAliveInterval = 10 * time.Second
 )
+
+// Request is the body of a query.
+type Request[T any] struct {
+	Archive Archive `json:"archive,omitzero"`
+	Query   T       `json:"query"`
+}
+
+// Archive identifies the archive of a running cluster, for the queries about activity, changes, times and revisions.
+type Archive struct {
+	Namespace string `json:"namespace"`
+	Cluster   string `json:"cluster"`
+	// Timelines has the current timeline, and then those that it supersedes. The segments of others are ignored.
+	Timelines []etcd.ClusterID `json:"timelines"`
+	// CatchUp is how long a query waits for writes that the archiver has not stored yet.
+	CatchUp time.Duration `json:"catchUp,omitempty"`
+	// KeepHistory is the number of earlier revisions that stay readable in a snapshot.
+	KeepHistory int64 `json:"keepHistory,omitempty"`
+}
 
 // Response has either an answer, or a reason and a message.
 type Response[T any] struct {

@@ -17,6 +17,7 @@ const (
 	PingTarget = 255
 	// relayDialTimeout is shorter than the timeout of the plugin's requests, so that the user sees the cause.
 	relayDialTimeout = 3 * time.Second
+	tokenTimeout     = 10 * time.Second
 	maxRefusalBytes  = 255
 )
 
@@ -30,7 +31,7 @@ func Relay(ctx context.Context, listener net.Listener, tokenHash string, address
 	defer cancel()
 	context.AfterFunc(ctx, func() { _ = listener.Close() })
 	var open atomic.Int32
-	idle := time.AfterFunc(idleTimeout, func() {
+	idle := time.AfterFunc(IdleTimeout, func() {
 		if open.Load() == 0 {
 			cancel()
 		}
@@ -46,7 +47,7 @@ func Relay(ctx context.Context, listener net.Listener, tokenHash string, address
 		open.Add(1)
 		go func() {
 			relayConnection(ctx, conn, tokenHash, addresses)
-			idle.Reset(idleTimeout)
+			idle.Reset(IdleTimeout)
 			open.Add(-1)
 		}()
 	}

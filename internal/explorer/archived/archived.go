@@ -3,7 +3,6 @@ package archived
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"sync"
@@ -12,6 +11,7 @@ import (
 	"golang.org/x/sync/semaphore"
 	"golang.org/x/sync/singleflight"
 
+	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/query"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/explorer/snapshot"
@@ -20,8 +20,8 @@ import (
 // maxStates limits the copies of the database on the user's disk. A revert needs two.
 const maxStates = 3
 
-// StartFunc starts a Job, and returns its client and a function that deletes it.
-type StartFunc func(context.Context) (client *query.Client, stop func(), err error)
+// StartFunc returns a client for the archive, and starts a Job if necessary. Its owner deletes that Job.
+type StartFunc func(context.Context) (*query.Client, error)
 
 // Archive implements explorer.Archive. It is safe for concurrent use.
 type Archive struct {
@@ -31,9 +31,8 @@ type Archive struct {
 	starts   singleflight.Group
 	merging  *semaphore.Weighted
 
-	jobMu   sync.Mutex
-	client  *query.Client
-	stopJob func()
+	jobMu  sync.Mutex
+	client *query.Client
 
 	statesMu sync.Mutex
 	states   []*State
@@ -46,23 +45,17 @@ func New(start StartFunc) *Archive {
 	return a
 }
 
-// Close deletes the Job and the merged states.
+// Close ends the queries, and deletes the merged states.
 func (a *Archive) Close() {
 	a.cancel()
 	a.jobMu.Lock()
-	a.disconnect()
+	if a.client != nil {
+		a.client.Close()
+	}
 	a.jobMu.Unlock()
 	_ = a.merging.Acquire(context.Background(), 1) // A download must remove its file before the process ends.
 	defer a.merging.Release(1)
 	a.dropStates(0)
-}
-
-func (a *Archive) disconnect() {
-	if a.client != nil {
-		a.client.Close()
-		a.stopJob()
-		a.client = nil
-	}
 }
 
 // Connect returns the client of the Job. It replaces a Job that has ended. The start continues for other callers if ctx is canceled.
@@ -74,8 +67,7 @@ func (a *Archive) Connect(ctx context.Context) (*query.Client, error) {
 		a.jobMu.Lock()
 		defer a.jobMu.Unlock()
 		if err = a.lifetime.Err(); err == nil && (a.client == nil || !a.client.IsConnected()) {
-			a.disconnect()
-			a.client, a.stopJob, err = a.start(a.lifetime)
+			a.client, err = a.start(a.lifetime)
 		}
 		return a.client, err
 	})
@@ -134,18 +126,15 @@ func (a *Archive) merge(ctx context.Context, revision int64, steps chan<- string
 	if err != nil {
 		return nil, err
 	}
-	file, err := os.CreateTemp("", "quorate-archive-")
+	steps <- "Merging a backup and the archive"
+	file, err := client.SaveSnapshot(ctx, backupformat.Selection{Revision: revision}, "", "quorate-archive-", func(percent int) {
+		steps <- fmt.Sprintf("Downloaded %d %%", percent)
+	})
 	if err != nil {
 		return nil, err
 	}
-	steps <- "Merging a backup and the archive"
-	err = client.Download(ctx, revision, file, func(percent int) { steps <- fmt.Sprintf("Downloaded %d %%", percent) })
-	if err = errors.Join(err, file.Close()); err != nil {
-		_ = os.Remove(file.Name())
-		return nil, err
-	}
 	steps <- "Verifying the download"
-	state, err := OpenTemporary(ctx, file.Name())
+	state, err := OpenTemporary(ctx, file)
 	if err != nil {
 		return nil, err
 	}

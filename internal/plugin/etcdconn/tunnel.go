@@ -102,6 +102,9 @@ func newPortForwardDialer(sess *session.Session, namespace, pod string) (httpstr
 // NewPodDialer returns a function that connects to pods in the namespace through port-forwards. The first label of the
 // host is the pod's name, as in demo-0.demo-peers.default.svc:2379.
 func NewPodDialer(sess *session.Session, namespace string) func(context.Context, string) (net.Conn, error) {
+	if sess.DialPod != nil {
+		return sess.DialPod
+	}
 	return func(ctx context.Context, address string) (net.Conn, error) {
 		host, port, err := net.SplitHostPort(address)
 		if err != nil {

@@ -32,19 +32,20 @@ const progressInterval = 5 * time.Second
 
 // AttachArchives sets Archive for the EtcdClusters that have one, and starts no Job. If the user may not find that out, the first
 // query says so. store, unless it is empty, replaces that of the schedule.
-func AttachArchives(ctx context.Context, sess *session.Session, store, image string, targets []explorer.ResolvedTarget) (closeAll func()) {
+func AttachArchives(ctx context.Context, jobs *storejob.Jobs, store string, targets []explorer.ResolvedTarget) (closeAll func()) {
 	var archives []*archived.Archive
-	loadInventory := sync.OnceValues(func() (*storejob.Inventory, error) { return storejob.LoadInventory(ctx, sess) })
+	loadInventory := sync.OnceValues(func() (*storejob.Inventory, error) { return storejob.LoadInventory(ctx, jobs.Session) })
 	for i, target := range targets {
 		if target.ReadClusterStatus == nil || target.Archive != nil {
 			continue
 		}
 		if inv, err := loadInventory(); err != nil || store != "" || inv.ArchiveStore(target.ID) != "" {
-			archive := archived.New(func(ctx context.Context) (*query.Client, func(), error) {
-				return storejob.StartQueries(ctx, sess, target.ID, store, image)
-			})
+			archive := archived.New(func(ctx context.Context) (*query.Client, error) { return jobs.OpenArchive(ctx, target.ID, store) })
 			targets[i].Archive, archives = archive, append(archives, archive)
 		}
+	}
+	if len(archives) == 0 {
+		jobs.Close() // No query can follow a download.
 	}
 	return func() {
 		for _, archive := range archives {
@@ -92,8 +93,8 @@ func (s *Past) selectBackup(ctx context.Context, moment storejob.Moment) (Resolv
 	if inv, err := storejob.LoadInventory(ctx, s.Session); err == nil && len(inv.StoresToRead(s.Target.ID)) == 0 {
 		return ResolvedMoment{}, noTimes
 	}
-	request := storejob.Request{Moment: moment, KeepHistory: storejob.ExplorerHistory, Image: s.image}
-	backup, err := request.Resolve(ctx, s.Session, s.Target.ID)
+	request := storejob.Request{Moment: moment, KeepHistory: storejob.ExplorerHistory}
+	backup, err := request.Resolve(ctx, s.Jobs, s.Target.ID)
 	switch {
 	case err != nil:
 		return ResolvedMoment{}, err
@@ -119,7 +120,7 @@ func (s *Past) CheckRevision(revision int64) error {
 func (s *Past) OpenMoment(ctx context.Context, moment ResolvedMoment) (keys *keyspace.Client, source string, err error) {
 	switch {
 	case moment.Backup != nil:
-		state, err := DownloadState(ctx, s.Session, moment.Backup)
+		state, err := DownloadState(ctx, moment.Backup)
 		if err != nil {
 			return nil, "", err
 		}
@@ -158,8 +159,8 @@ func NewProgressPrinter[T any](sess *session.Session, format string) func(T) {
 }
 
 // DownloadState downloads a selected state to a temporary file. The caller must close the result.
-func DownloadState(ctx context.Context, sess *session.Session, selected *storejob.Selected) (*archived.State, error) {
-	file, err := storejob.PrepareDownload(sess, selected).SaveTemporary(ctx, "", "quorate-backup-")
+func DownloadState(ctx context.Context, selected *storejob.Selected) (*archived.State, error) {
+	file, err := selected.SaveTemporary(ctx, "", "quorate-backup-")
 	if err != nil {
 		return nil, err
 	}

@@ -42,7 +42,7 @@ type Past struct {
 	keyspace.Revisions
 	Target  explorer.ResolvedTarget
 	Session *session.Session
-	image   string
+	Jobs    *storejob.Jobs
 	closers []func()
 	// Arguments selects the same cluster, user and prefix in a suggested command. It ends with a space.
 	Arguments string
@@ -57,12 +57,12 @@ func (o PastOptions) Connect(ctx context.Context, sess *session.Session, args []
 	if err != nil {
 		return nil, err
 	}
-	source := &Past{Session: sess, image: o.Etcd.Image, Arguments: o.formatArguments(sess, target)}
+	source := &Past{Session: sess, Jobs: &storejob.Jobs{Session: sess, Image: o.Etcd.Image}, Arguments: o.formatArguments(sess, target)}
 	if source.Client, err = target.Connect(ctx); err != nil {
 		return nil, err
 	}
 	targets := []explorer.ResolvedTarget{target}
-	source.closers = []func(){source.Client.Close, AttachArchives(ctx, sess, o.store, o.Etcd.Image, targets)}
+	source.closers = []func(){source.Client.Close, AttachArchives(ctx, source.Jobs, o.store, targets), source.Jobs.Close}
 	source.Target = targets[0]
 	if source.Revisions, err = source.FindRevisions(ctx, o.Prefix); err != nil {
 		source.Close()

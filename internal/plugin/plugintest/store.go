@@ -4,22 +4,26 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"path"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/backup/query"
+	"github.com/quorate/quorate/internal/backup/transfer"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
@@ -42,63 +46,65 @@ func NewBackup(store, storedName string) *v1alpha1.EtcdBackup {
 	return b
 }
 
-// Catalogs plays the Jobs that list stores.
+// Catalogs plays the Jobs that read stores. It checks no token.
 type Catalogs struct {
 	// Entries holds the content of each NewStore, by its name.
 	Entries map[string][]backupformat.CatalogEntry
-	// Result is that of every Job. The number of its entries is added to Logged.
+	// Result ends every Job at once if it has a reason. Otherwise its Recovery answers each selection.
 	Result backupformat.Result
-	// LastJob is the Job that was created last.
-	LastJob *batchv1.Job
+	// Snapshot answers query.PathSnapshot.
+	Snapshot http.HandlerFunc
+	// LastJob and LastSelection are what the plugin has sent last.
+	LastJob       *batchv1.Job
+	LastSelection backupformat.Selection
 }
 
-// Serve makes each new Job of the session end at once, while its sidecar still runs.
+// Serve gives each new Job of the session a pod with a sidecar.
 func (c *Catalogs) Serve(t *testing.T, sess *session.Session) {
-	api := sess.Client.(client.WithWatch)
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		pod := &corev1.Pod{}
-		_ = api.Get(r.Context(), client.ObjectKey{Namespace: sess.Namespace, Name: path.Base(path.Dir(r.URL.Path))}, pod)
-		fmt.Fprintln(w, pod.Annotations["log"]+`{"msg":"catalog is done"}`)
-	}))
-	t.Cleanup(server.Close)
-	sess.Clientset = kubernetes.NewForConfigOrDie(&rest.Config{Host: server.URL})
-	sess.Client = interceptor.NewClient(api, interceptor.Funcs{
-		Create: func(ctx context.Context, _ client.WithWatch, o client.Object, options ...client.CreateOption) error {
-			err := api.Create(ctx, o, options...)
-			if job, ok := o.(*batchv1.Job); ok && err == nil {
-				c.LastJob = job.DeepCopy()
-				return api.Create(ctx, c.newPod(t, job))
+	var addresses sync.Map
+	sess.DialPod = func(_ context.Context, pod string) (net.Conn, error) {
+		address, _ := addresses.Load(pod)
+		return net.Dial("tcp", address.(string))
+	}
+	sess.Client = interceptor.NewClient(sess.Client.(client.WithWatch), interceptor.Funcs{
+		Create: func(ctx context.Context, api client.WithWatch, o client.Object, options ...client.CreateOption) error {
+			job, isJob := o.(*batchv1.Job)
+			if err := api.Create(ctx, o, options...); err != nil || !isJob {
+				return err
 			}
-			return err
+			c.LastJob = job.DeepCopy()
+			entries := c.Entries[strings.TrimPrefix(backuppod.RequestOf(job).Store.URL, "s3://")]
+			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { c.answer(w, r, entries) }))
+			t.Cleanup(server.Close)
+			addresses.Store(job.Name+":"+transfer.Port, server.Listener.Addr().String())
+			state := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
+			if c.Result.Reason != "" {
+				state = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: string(c.Result.Encode())}}
+			}
+			pod := &corev1.Pod{Spec: job.Spec.Template.Spec}
+			pod.Namespace, pod.Name, pod.Labels = job.Namespace, job.Name, map[string]string{batchv1.JobNameLabel: job.Name}
+			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "proxy"}, {Name: pod.Spec.Containers[0].Name, State: state}}
+			return api.Create(ctx, pod)
 		},
 	})
 }
 
-// Flag returns the value of a flag of the last Job, or "".
-func (c *Catalogs) Flag(name string) string {
-	for _, arg := range c.LastJob.Spec.Template.Spec.Containers[0].Args {
-		if value, ok := strings.CutPrefix(arg, "--"+name+"="); ok {
-			return value
+func (c *Catalogs) answer(w http.ResponseWriter, r *http.Request, entries []backupformat.CatalogEntry) {
+	var request query.Request[json.RawMessage]
+	_ = json.NewDecoder(r.Body).Decode(&request)
+	var answer any = true
+	switch r.URL.Path {
+	case query.PathCatalog:
+		dir := strings.Trim(string(request.Query), `"`)
+		answer = slices.DeleteFunc(slices.Clone(entries), func(e backupformat.CatalogEntry) bool { return !strings.HasPrefix(e.Name, dir) })
+	case query.PathSelect, query.PathSnapshot:
+		c.LastSelection, answer = backupformat.Selection{}, c.Result.Recovery
+		if _ = json.Unmarshal(request.Query, &c.LastSelection); r.URL.Path == query.PathSnapshot {
+			c.Snapshot(w, r)
+			return
 		}
 	}
-	return ""
-}
-
-func (c *Catalogs) newPod(t *testing.T, job *batchv1.Job) *corev1.Pod {
-	var log strings.Builder
-	result := c.Result
-	for _, e := range c.Entries[strings.TrimPrefix(c.Flag("store"), "s3://")] {
-		if strings.HasPrefix(e.Name, c.Flag("dir")) {
-			Must(t, json.NewEncoder(&log).Encode(map[string]any{backupformat.CatalogLogKey: e}))
-			result.Logged++
-		}
-	}
-	pod := &corev1.Pod{Spec: job.Spec.Template.Spec}
-	pod.Namespace, pod.Name, pod.Status.Phase = job.Namespace, job.Name, corev1.PodRunning
-	pod.Labels, pod.Annotations = map[string]string{batchv1.JobNameLabel: job.Name}, map[string]string{"log": log.String()}
-	end := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: string(result.Encode())}}
-	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "proxy"}, {Name: pod.Spec.Containers[0].Name, State: end}}
-	return pod
+	_ = json.NewEncoder(w).Encode(query.Response[any]{Answer: answer})
 }
 
 // RequireOutput fails the test unless stdout and stderr together contain all substrings. It ignores the amount of white space.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"slices"
@@ -42,6 +43,8 @@ type Session struct {
 	Namespace  string
 	// EtcdUser is the value of --etcd-user.
 	EtcdUser string
+	// DialPod, unless it is nil, replaces the port-forward to POD:PORT.
+	DialPod func(ctx context.Context, address string) (net.Conn, error)
 }
 
 // New returns a Session that has not loaded its configuration yet.

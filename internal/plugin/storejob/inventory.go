@@ -99,6 +99,18 @@ func (inv *Inventory) Schedule(source, store string) (found *v1alpha1.EtcdBackup
 	return found
 }
 
+// BackupNames lists the EtcdBackups that can be downloaded, for shell completion.
+func BackupNames(ctx context.Context, sess *session.Session) (names []string, err error) {
+	list := &v1alpha1.EtcdBackupList{}
+	err = sess.List(ctx, list, client.InNamespace(sess.Namespace))
+	for _, b := range list.Items {
+		if IsComplete(&b) {
+			names = append(names, b.Name)
+		}
+	}
+	return names, err
+}
+
 // IsComplete reports whether a backup was stored.
 func IsComplete(b *v1alpha1.EtcdBackup) bool {
 	return meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionComplete)

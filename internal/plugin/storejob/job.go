@@ -4,9 +4,12 @@ package storejob
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
+	"net"
 	"slices"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -14,89 +17,126 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/backup/transfer"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/podstatus"
+	"github.com/quorate/quorate/internal/plugin/etcdconn"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
-// ContainerName is the name of the container that runs cmd/backup.
-const ContainerName = "backup"
-
 const (
-	labelComponent  = "app.kubernetes.io/component"
-	labelManagedBy  = "app.kubernetes.io/managed-by"
-	componentBackup = "backup"
+	// jobLifetime limits a Job whose pod never starts after the plugin was killed.
+	jobLifetime    = 12 * time.Hour
+	settingsAdvice = "To give the Job the labels, user, resources and placement that this namespace needs, set spec.job of the EtcdBackupStore"
 )
 
-// Build returns a Job that carries out a request. Kubernetes deletes it if the plugin is killed.
-func (s *Settings) Build(namespace, namePrefix string, r backupformat.Request) *batchv1.Job {
-	settings := backuppod.Settings{Image: s.Operator.Image, Defaults: s.Defaults, Job: s.Job}
-	for _, name := range slices.Sorted(maps.Keys(s.Operator.Proxy)) {
-		settings.Proxy = append(settings.Proxy, corev1.EnvVar{Name: name, Value: s.Operator.Proxy[name]})
+// Job is a temporary Job that listens for the plugin.
+type Job struct {
+	*batchv1.Job
+	// Pod is set by Start.
+	Pod  *corev1.Pod
+	sess *session.Session
+}
+
+// NewJob returns a Job that is not created yet. Kubernetes deletes it if the plugin is killed.
+func (s *Settings) NewJob(sess *session.Session, operator v1alpha1.OperatorJobSettings, r backupformat.Request) *Job {
+	settings := backuppod.Settings{Image: operator.Image, Defaults: s.Defaults, Job: s.Job}
+	for _, name := range slices.Sorted(maps.Keys(operator.Proxy)) {
+		settings.Proxy = append(settings.Proxy, corev1.EnvVar{Name: name, Value: operator.Proxy[name]})
 	}
-	job := backuppod.NewJob(s.Store.Spec, settings, r)
-	own := labels.Merge(labels.Set{"app.kubernetes.io/name": "etcd", "app.kubernetes.io/part-of": "quorate", labelComponent: componentBackup}, session.CreatedByLabels)
-	job.Namespace, job.GenerateName, job.Labels = namespace, namePrefix, labels.Merge(job.Labels, own)
+	r.Timeout = jobLifetime
+	job, own := backuppod.NewJob(s.Store.Spec, settings, r), labels.Merge(session.CreatedByLabels, labels.Set{
+		"app.kubernetes.io/name": "etcd", "app.kubernetes.io/part-of": "quorate", "app.kubernetes.io/component": "backup",
+	})
+	job.Namespace, job.GenerateName, job.Labels = sess.Namespace, "quorate-"+r.Operation()+"-", labels.Merge(job.Labels, own)
 	job.Spec.BackoffLimit, job.Spec.TTLSecondsAfterFinished = new(int32(0)), new(int32(60))
-	pod := &job.Spec.Template
-	pod.Labels = labels.Merge(pod.Labels, own)
-	pod.Labels[labelManagedBy] = "quorate" // The NetworkPolicy that lets Jobs reach the store selects this label.
-	pod.Spec.Containers[0].Name, pod.Annotations[podstatus.DefaultContainerAnnotation] = ContainerName, ContainerName
-	return job
+	own["app.kubernetes.io/managed-by"] = "quorate" // The NetworkPolicy that lets Jobs reach the store selects this label.
+	job.Spec.Template.Labels = labels.Merge(job.Spec.Template.Labels, own)
+	return &Job{Job: job, sess: sess}
 }
 
-// State is the state of a Job's container.
-type State struct {
-	corev1.ContainerState
-	// Pod is nil until the Job has one.
-	Pod *corev1.Pod
-	// Delay tells why the container has not started, if that is known.
-	Delay string
+// Start creates the Job, and waits until greet succeeds. An error of greet without an exit code means that the pod does not
+// listen yet. After a failure, the Job is deleted.
+func (j *Job) Start(ctx context.Context, timeout time.Duration, greet func(context.Context) error) error {
+	if err := j.sess.Create(ctx, j.Job); err != nil {
+		return fmt.Errorf("create the Job: %w. %s", err, settingsAdvice)
+	}
+	err := j.sess.WaitFor(ctx, session.WaitOptions{Wait: true, Timeout: timeout}, "The Job has not answered", func(ctx context.Context) (string, bool, error) {
+		running, delay, err := j.observe(ctx)
+		if j.Pod = running; running == nil {
+			return delay, false, err
+		}
+		if err = greet(ctx); exit.HasCode(err) {
+			return "", false, err
+		}
+		return "", err == nil, nil
+	})
+	if err != nil {
+		j.Delete(ctx)
+	}
+	return err
 }
 
-// Observe returns the state of a Job, or an error if its container cannot start. The error of a refused pod ends with advice.
-func Observe(ctx context.Context, sess *session.Session, job *batchv1.Job, advice string) (s State, err error) {
+// Delete deletes the Job, even if ctx is canceled.
+func (j *Job) Delete(ctx context.Context) { _ = j.sess.DeleteByUID(ctx, j.Job) }
+
+// Dial connects to the Job's pod. If the port cannot be forwarded, the error has an exit code.
+func (j *Job) Dial(ctx context.Context) (net.Conn, error) {
+	conn, err := etcdconn.NewPodDialer(j.sess, j.Namespace)(ctx, net.JoinHostPort(j.Pod.Name, transfer.Port))
+	if err != nil {
+		return nil, exit.Errorf(exit.Stalled, "%w", err)
+	}
+	return conn, nil
+}
+
+// observe returns the pod if its container runs, or else perhaps the cause of a delay. If the container cannot start, or has ended,
+// the error has an exit code.
+func (j *Job) observe(ctx context.Context) (running *corev1.Pod, delay string, err error) {
 	pods := &corev1.PodList{}
-	if err := sess.List(ctx, pods, client.InNamespace(job.Namespace), client.MatchingLabels{batchv1.JobNameLabel: job.Name}); err != nil {
-		return s, err
+	if err := j.sess.List(ctx, pods, client.InNamespace(j.Namespace), client.MatchingLabels{batchv1.JobNameLabel: j.Name}); err != nil {
+		return nil, "", err
 	}
 	if len(pods.Items) == 0 {
-		if cause := findEvent(ctx, sess, job, "FailedCreate"); cause != "" {
-			return s, exit.Errorf(exit.Stalled, "the Job's pod is refused: %s. %s", cause, advice)
+		if cause := j.findEvent(ctx, j.Job, "FailedCreate"); cause != "" {
+			err = exit.Errorf(exit.Stalled, "the Job's pod is refused: %s. %s", cause, settingsAdvice)
 		}
-		return s, nil
+		return nil, "", err
 	}
-	s.Pod = &pods.Items[0]
-	if s.ContainerState = podstatus.Container(s.Pod, ContainerName).State; s.Terminated != nil || s.Running != nil {
-		return s, nil
+	pod := &pods.Items[0]
+	switch state := podstatus.Container(pod, j.Spec.Template.Annotations[podstatus.DefaultContainerAnnotation]).State; {
+	case state.Terminated != nil:
+		return nil, "", exit.Errorf(exit.Failed, "%w", j.explainEnd(state.Terminated))
+	case state.Running != nil:
+		return pod, "", nil
 	}
-	if s.Delay, err = sess.ExplainPodNotRunning(ctx, s.Pod); s.Delay == "" {
-		s.Delay = findEvent(ctx, sess, s.Pod, "FailedMount")
+	if delay, err = j.sess.ExplainPodNotRunning(ctx, pod); delay == "" {
+		delay = j.findEvent(ctx, pod, "FailedMount")
 	}
-	return s, err
+	return nil, delay, err
 }
 
-// ReadResult returns the result of a terminated container. If that is a failure, it returns an error that begins with
-// the summary.
-func ReadResult(job *batchv1.Job, end *corev1.ContainerStateTerminated, summary string) (backupformat.Result, error) {
-	result, err := backupformat.DecodeResult([]byte(end.Message))
-	switch {
+func (j *Job) explainEnd(end *corev1.ContainerStateTerminated) error {
+	switch result, err := backupformat.DecodeResult([]byte(end.Message)); {
 	case err != nil:
-		return result, fmt.Errorf("the Job ended with code %d (%s) and no result. Check its memory limit, and that --image is of this release",
-			end.ExitCode, end.Reason)
+		return fmt.Errorf("the Job ended with code %d (%s) and no result. Check its memory limit, and that --image is of this release", end.ExitCode, end.Reason)
 	case result.Reason != "":
-		return result, fmt.Errorf("%s (%s): %s", summary, result.Reason, bounds.SanitizeText(backuppod.WithStoreURL(job, result.Message)))
+		return j.newFailure(result.Reason, result.Message)
 	}
-	return result, nil
+	return errors.New("the Job has ended. Check that kubectl port-forward works, and run the command again")
+}
+
+func (j *Job) newFailure(reason backupformat.Reason, message string) error {
+	return fmt.Errorf("the Job has failed (%s): %s", bounds.SanitizeText(string(reason)), bounds.SanitizeText(backuppod.WithStoreURL(j.Job, message)))
 }
 
 // findEvent returns the message of an Event of the object with this reason, or "".
-func findEvent(ctx context.Context, sess *session.Session, o client.Object, reason string) string {
+func (j *Job) findEvent(ctx context.Context, o client.Object, reason string) string {
 	selector := fmt.Sprintf("involvedObject.uid=%s,reason=%s", o.GetUID(), reason)
-	events, err := sess.Clientset.CoreV1().Events(o.GetNamespace()).List(ctx, metav1.ListOptions{FieldSelector: selector})
+	events, err := j.sess.Clientset.CoreV1().Events(j.Namespace).List(ctx, metav1.ListOptions{FieldSelector: selector})
 	if err != nil || len(events.Items) == 0 {
 		return ""
 	}

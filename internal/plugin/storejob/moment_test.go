@@ -1,19 +1,18 @@
 package storejob
 
 import (
-	"bytes"
+	"crypto/sha256"
 	"fmt"
-	"net"
-	"slices"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/klauspost/compress/zstd"
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/transfer"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 )
 
@@ -63,24 +62,16 @@ func TestDownloadMoment(t *testing.T) {
 	plugintest.Must(t, sess.Create(t.Context(), schedule))
 	catalogs.Entries["production"] = []backupformat.CatalogEntry{{Name: "prod/demo/base.u1", SHA256: "base"}}
 	catalogs.Result.Recovery = &backupformat.Recovery{Backup: "prod/demo/base.u1", Point: &backupformat.Point{Revision: 70, LastSegment: "last.seg", Segments: 3}}
-	selected, err := (&Request{Moment: Moment{Revision: 70}, KeepHistory: 10}).Resolve(t.Context(), sess, "demo")
+	jobs := &Jobs{Session: sess}
+	defer jobs.Close()
+	selected, err := (&Request{Moment: Moment{Revision: 70}, KeepHistory: 10}).Resolve(t.Context(), jobs, "demo")
 	plugintest.Must(t, err)
-	d := PrepareDownload(sess, selected)
-	args := d.job.Spec.Template.Spec.Containers[0].Args
-	for arg, want := range map[string]bool{"--last-segment=last.seg": true, "--keep-history=10": true, "--scratch=/scratch": true, "--sha256=base": false} {
-		if slices.Contains(args, arg) != want {
-			t.Errorf("want %s to be %t in %v", arg, want, args)
-		}
+	catalogs.Snapshot = func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintf(w, "\n{\"answer\": {\"size\": 1, \"sha256\": \"%x\"}}\n%s", sha256.Sum256([]byte{1}), zstd.EncodeTo(nil, []byte{1}))
 	}
-	plugin, job := net.Pipe()
-	defer plugin.Close()
-	merged := backupformat.Content{Size: 1, SHA256: strings.Repeat("a", 64)}
-	go func() {
-		transfer.KeepAlive(job, func() {})()
-		_ = transfer.Send(job, merged, bytes.NewReader([]byte{1}))
-	}()
-	if got, err := d.awaitSnapshot(plugin); got != merged || err != nil {
-		t.Errorf("got %v, %v, want %v", got, err, merged)
+	_, err = selected.SaveTemporary(t.Context(), t.TempDir(), "")
+	if s := catalogs.LastSelection; err != nil || s.Point.LastSegment != "last.seg" || s.KeepHistory != 10 || s.SHA256 != "" {
+		t.Errorf("the selection is %+v: %v", s, err)
 	}
 	plugintest.RequireOutput(t, sess, "merging the backup and 3 segments")
 }

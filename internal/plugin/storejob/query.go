@@ -5,106 +5,202 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
+	"sync"
 	"time"
-
-	batchv1 "k8s.io/api/batch/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/query"
 	"github.com/quorate/quorate/internal/backup/transfer"
 	"github.com/quorate/quorate/internal/lib/etcd"
-	"github.com/quorate/quorate/internal/plugin/etcdconn"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
 const (
+	// ListTimeout is the default limit for starting a Job and listing its store.
+	ListTimeout = 5 * time.Minute
 	// ExplorerHistory is the number of earlier revisions that stay readable in a merged state.
 	ExplorerHistory = 10_000
-	// queryStartTimeout is short, because history can do without the Job.
-	queryStartTimeout = 2 * time.Minute
+
+	// archiveStartTimeout is short, because history can do without the Job.
+	archiveStartTimeout = 2 * time.Minute
+	// resultTimeout is how long the kubelet may take to report why a Job has closed the connection.
+	resultTimeout = 15 * time.Second
 	// uploadAllowance is how long the archiver may take to store a segment after its interval.
 	uploadAllowance = 5 * time.Second
 )
 
-// StartQueries starts the Job that answers queries about the archive of a cluster. stop deletes it. Progress goes to stderr.
-// storeName defaults to the store of the schedule that archives.
-func StartQueries(ctx context.Context, sess *session.Session, cluster, storeName, image string) (client *query.Client, stop func(), _ error) {
-	inv, err := LoadInventory(ctx, sess)
+// Jobs holds the Jobs of one command: one for each store, from its first use until Close. Progress goes to stderr. It is safe
+// for concurrent use.
+type Jobs struct {
+	Session *session.Session
+	// Image is the value of --image.
+	Image string
+
+	mu      sync.Mutex
+	running []*queryJob
+}
+
+// queryJob is a Job that answers queries about one store.
+type queryJob struct {
+	*Job
+	client *query.Client
+	// key names the store and the ServiceAccount, because the cloud identity of one cluster may not reach the backups of another.
+	key string
+}
+
+// Close deletes the Jobs. A later query starts a new one.
+func (js *Jobs) Close() {
+	js.mu.Lock()
+	defer js.mu.Unlock()
+	for _, j := range js.running {
+		j.client.Close()
+		j.Delete(context.Background())
+	}
+	js.running = nil
+}
+
+// connect returns the Job of a store. It starts one if there is none, or if its connection was lost.
+func (js *Jobs) connect(ctx context.Context, s Settings, timeout time.Duration) (*queryJob, error) {
+	js.mu.Lock()
+	defer js.mu.Unlock()
+	key := s.Store.Name + "/" + s.Defaults.ServiceAccountName
+	if i := slices.IndexFunc(js.running, func(j *queryJob) bool { return j.key == key }); i >= 0 {
+		if js.running[i].client.IsConnected() {
+			return js.running[i], nil
+		}
+		js.running[i].Delete(ctx)
+		js.running = slices.Delete(js.running, i, i+1)
+	}
+	sess, token := *js.Session, transfer.NewToken()
+	sess.Out = sess.ErrOut
+	fmt.Fprintf(sess.Out, "Reading EtcdBackupStore %s (%s) with a temporary Job.\n", s.Store.Name, s.Store.Spec.URL)
+	request := backupformat.Request{Query: &backupformat.Query{TokenHash: token.Hash()}}
+	j := &queryJob{Job: s.NewJob(&sess, FindOperatorSettings(ctx, &sess, s.Store.Name, js.Image), request), key: key}
+	err := j.Start(ctx, timeout, func(ctx context.Context) (err error) {
+		j.client, err = query.Connect(ctx, j.Dial, token)
+		return err
+	})
 	if err != nil {
-		return nil, nil, err
+		return nil, err
+	}
+	js.running = append(js.running, j)
+	return j, nil
+}
+
+// explain adds the cause to the error of a query. If the connection was lost, only the Job's pod can tell it.
+func (j *queryJob) explain(ctx context.Context, err error) error {
+	if failure, ok := errors.AsType[*backupformat.Error](err); ok {
+		return j.newFailure(failure.Reason, failure.Error())
+	}
+	if !errors.Is(err, query.ErrDisconnected) {
+		return err
+	}
+	end := j.sess.WaitFor(ctx, session.WaitOptions{Wait: true, Timeout: resultTimeout}, "", func(ctx context.Context) (string, bool, error) {
+		running, _, err := j.observe(ctx)
+		return "", running == nil && err == nil, err
+	})
+	if exit.HasCode(end) && !session.IsDetached(end) {
+		return fmt.Errorf("%w, and %w", err, end)
+	}
+	return fmt.Errorf("%w. Run the command again", err)
+}
+
+// Catalog is the content of a store.
+type Catalog struct {
+	Entries []backupformat.CatalogEntry
+	// Recovery is the outcome of the selection, if there was one.
+	Recovery backupformat.Recovery
+}
+
+// List reads directories of a store, and evaluates a selection, which may be zero.
+func (js *Jobs) List(ctx context.Context, s Settings, dirs []string, selection backupformat.Selection, timeout time.Duration) (c Catalog, _ error) {
+	queryCtx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	j, err := js.connect(ctx, s, timeout)
+	if err != nil {
+		return c, err
+	}
+	for i := 0; i < len(dirs) && err == nil; i++ {
+		var entries []backupformat.CatalogEntry
+		entries, err = j.client.ReadCatalog(queryCtx, dirs[i])
+		c.Entries = append(c.Entries, entries...)
+	}
+	if err == nil && !selection.IsEmpty() {
+		c.Recovery, err = j.client.Select(queryCtx, selection)
+		c.Recovery.Problem = backuppod.WithStoreURL(j.Job.Job, c.Recovery.Problem)
+	}
+	if errors.Is(err, context.DeadlineExceeded) {
+		return c, fmt.Errorf("timed out after %s. The store was not listed", timeout)
+	}
+	return c, j.explain(ctx, err)
+}
+
+// SaveTemporary downloads the plain snapshot of the state; see query.Client.SaveSnapshot.
+func (s *Selected) SaveTemporary(ctx context.Context, dir, pattern string) (string, error) {
+	out, selection := s.jobs.Session.ErrOut, backupformat.Selection{Name: s.Name, SHA256: s.SHA256, AllowUnprotected: s.allowUnprotected}
+	fmt.Fprintf(out, "Downloading %s.\n", s.Describe(time.Now()))
+	j, err := s.jobs.connect(ctx, s.Settings, ListTimeout)
+	if err != nil {
+		return "", fmt.Errorf("%w. No file was written", err)
+	}
+	bar, client, start := output.NewBar(out), *j.client, time.Now()
+	if s.Point != nil {
+		selection.SHA256, selection.Point, selection.KeepHistory = "", s.Point, s.selection.KeepHistory
+		client.OnWait = func() {
+			fmt.Fprintf(out, "The Job is merging the backup and %d segments of the archive (%s so far).\n", s.Point.Segments, time.Since(start).Round(time.Second))
+		}
+	}
+	path, err := client.SaveSnapshot(ctx, selection, dir, pattern, bar.Set)
+	if bar.Erase(); err != nil {
+		return "", fmt.Errorf("%w. No file was written", j.explain(ctx, err))
+	}
+	return path, nil
+}
+
+// OpenArchive returns a client for the archive of a cluster. storeName defaults to the store of the schedule that archives.
+func (js *Jobs) OpenArchive(ctx context.Context, cluster, storeName string) (*query.Client, error) {
+	inv, err := LoadInventory(ctx, js.Session)
+	if err != nil {
+		return nil, err
 	}
 	c := inv.Cluster(cluster)
 	if storeName = cmp.Or(storeName, inv.ArchiveStore(cluster)); c == nil || c.Status.ClusterID == "" || storeName == "" {
-		return nil, nil, fmt.Errorf("%s is not archived. Check spec.archive and the status of its EtcdBackupSchedule", cluster)
+		return nil, fmt.Errorf("%s is not archived. Check spec.archive and the status of its EtcdBackupSchedule", cluster)
 	}
 	store, err := inv.Store(storeName)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	settings, token := inv.Settings(ctx, sess, cluster, store, image), transfer.NewToken()
-	job := settings.Build(sess.Namespace, "query-archive-", inv.buildQueryRequest(c, token))
-	if err := sess.Create(ctx, job); err != nil {
-		return nil, nil, fmt.Errorf("create the Job: %w", err)
+	j, err := js.connect(ctx, inv.Settings(cluster, store), archiveStartTimeout)
+	if err != nil {
+		return nil, err
 	}
-	fmt.Fprintf(sess.ErrOut, "Reading the archive in EtcdBackupStore %s with a temporary Job.\n", store.Name)
-	inv.PrintOtherStores(sess, cluster, store.Name)
-	stop = func() { _ = sess.DeleteByUID(ctx, job) }
-	if client, err = connectQueries(ctx, *sess, job, token); err != nil {
-		stop()
-		return nil, nil, err
-	}
-	return client, stop, nil
-}
-
-func (inv *Inventory) buildQueryRequest(c *v1alpha1.EtcdCluster, token transfer.Token) backupformat.Request {
-	var interval time.Duration
+	inv.PrintOtherStores(js.Session, cluster, store.Name)
+	client := *j.client
+	client.Archive = query.Archive{Namespace: c.Namespace, Cluster: cluster, Timelines: ListTimelines(c), KeepHistory: ExplorerHistory, CatchUp: uploadAllowance}
 	for _, s := range inv.Schedules {
-		if a := s.Spec.Archive; a != nil && a.Interval != nil && s.Spec.SourceName() == c.Name {
-			interval = max(interval, a.Interval.Duration)
+		if a := s.Spec.Archive; a != nil && a.Interval != nil && s.Spec.SourceName() == cluster {
+			client.Archive.CatchUp = max(client.Archive.CatchUp, a.Interval.Duration+uploadAllowance)
 		}
 	}
-	q := &backupformat.Query{TokenHash: token.Hash(), CatchUp: interval + uploadAllowance}
-	for _, text := range ListTimelines(c) {
-		var id etcd.ClusterID
-		_ = id.UnmarshalText([]byte(text)) // The operator has written it.
-		q.Timelines = append(q.Timelines, id)
-	}
-	return backupformat.Request{Timeout: downloadTimeout, Selection: backupformat.Selection{Namespace: c.Namespace, Cluster: c.Name, KeepHistory: ExplorerHistory}, Query: q}
+	return &client, nil
 }
 
 // ListTimelines returns the ID of a cluster's timeline, and then those that it supersedes.
-func ListTimelines(c *v1alpha1.EtcdCluster) []string {
-	ids := []string{c.Status.ClusterID}
+func ListTimelines(c *v1alpha1.EtcdCluster) (ids []etcd.ClusterID) {
+	texts := []string{c.Status.ClusterID}
 	if t := c.Status.Timeline; t != nil {
-		ids = appendNew(ids, slices.Concat(t.Replaced, t.Ancestors)...)
+		texts = appendNew(texts, slices.Concat(t.Replaced, t.Ancestors)...)
+	}
+	for _, text := range texts {
+		if id := etcd.ClusterID(0); id.UnmarshalText([]byte(text)) == nil {
+			ids = append(ids, id)
+		}
 	}
 	return ids
-}
-
-func connectQueries(ctx context.Context, sess session.Session, job *batchv1.Job, token transfer.Token) (client *query.Client, err error) {
-	sess.Out = sess.ErrOut
-	dial, wait := etcdconn.NewPodDialer(&sess, sess.Namespace), session.WaitOptions{Wait: true, Timeout: queryStartTimeout}
-	err = sess.WaitFor(ctx, wait, "The Job has not answered", func(ctx context.Context) (string, bool, error) {
-		state, err := Observe(ctx, &sess, job, settingsAdvice)
-		if state.Terminated != nil {
-			if _, err = ReadResult(job, state.Terminated, "the Job has failed"); err == nil {
-				err = query.ErrDisconnected
-			}
-			return "", false, exit.Errorf(exit.Failed, "%w", err)
-		}
-		if state.Running == nil {
-			return state.Delay, false, err
-		}
-		address := net.JoinHostPort(state.Pod.Name, transfer.Port)
-		client, err = query.Connect(ctx, func(ctx context.Context) (net.Conn, error) { return dial(ctx, address) }, token)
-		if errors.Is(err, query.ErrDisconnected) { // The Job does not listen yet, or its result follows.
-			return "", false, nil
-		}
-		return "", err == nil, err
-	})
-	return client, err
 }

@@ -30,8 +30,6 @@ type Request struct {
 	// From is [NAMESPACE/]CLUSTER, a directory of the store.
 	From             string
 	AllowUnprotected bool
-	// Image is that of the Jobs, or empty for the operator's.
-	Image string
 }
 
 // AddFlags registers --store, --from and --allow-unprotected.
@@ -77,9 +75,10 @@ type Selected struct {
 	// HasArchive is true if a schedule archives Cluster.
 	HasArchive bool
 
-	moment           Moment
-	exclude          []string
-	keepHistory      int64
+	jobs   *Jobs
+	moment Moment
+	// selection has chosen the state, unless that was named.
+	selection        backupformat.Selection
 	allowUnprotected bool
 	// listed is false if only the EtcdBackup describes the data. Its protection is then unknown until a Job reads it.
 	listed bool
@@ -117,15 +116,26 @@ func (s *Selected) BackupSelector() *v1alpha1.BackupSelector {
 	case s.Point == nil:
 		source.StoredName = path.Base(s.Name)
 	case s.moment.At.IsZero():
-		source.Revision, source.Exclude = s.Point.Revision, s.exclude
+		source.Revision, source.Exclude = s.Point.Revision, s.selection.Exclude
 	default: // The archive has passed this time. It is more exact than the revision, which users and roles do not change.
-		source.At, source.Exclude = s.moment.formatAt(), s.exclude
+		source.At, source.Exclude = s.moment.formatAt(), s.selection.Exclude
 	}
 	source.ClusterNamespace, source.ClusterName, _ = strings.Cut(path.Dir(s.Name), "/")
 	if !equality.Semantic.DeepEqual(s.Settings.Job, v1alpha1.JobTemplate{}) {
 		source.Job = &s.Settings.Job
 	}
 	return source
+}
+
+// NameEndByTime makes BackupSelector name the archive's end by its time, because its revision omits later changes of users and roles.
+// It changes nothing if the time does not select the same revision, as while the archiver catches up.
+func (s *Selected) NameEndByTime(ctx context.Context) {
+	selection, moment := s.selection, Moment{At: s.Point.Time}
+	selection.At = moment.At
+	c, err := s.jobs.List(ctx, s.Settings, nil, selection, ListTimeout)
+	if r := c.Recovery; err == nil && moment.Validate() == nil && r.Backup == s.Name && r.Point != nil && r.Point.Revision == s.Point.Revision {
+		s.moment, s.Point = moment, r.Point
+	}
 }
 
 func (s *Selected) location() string { return storeref.URL(s.Settings.Store) + "/" + s.Name }
@@ -145,4 +155,16 @@ func (s *Selected) checkUsable() error {
 			"put it there. Nothing was done. If you know that it is yours, add --allow-unprotected", s.ShortName(), missing, s.Settings.Store.Name)
 	}
 	return nil
+}
+
+// DescribeMissingProtection returns the protection that the store requires and the backup lacks, as in "not encrypted", or "".
+func DescribeMissingProtection(store *v1alpha1.EtcdBackupStore, e backupformat.CatalogEntry) string {
+	var missing []string
+	if store.Spec.Encryption != nil && !e.Encrypted {
+		missing = append(missing, "not encrypted")
+	}
+	if store.Spec.RequiresSignature() && !e.Signed {
+		missing = append(missing, "not signed with a trusted key")
+	}
+	return strings.Join(missing, " and ")
 }

@@ -31,18 +31,19 @@ const (
 // resolver holds the inputs of Resolve.
 type resolver struct {
 	Request
-	sess *session.Session
+	jobs *Jobs
 	inv  *Inventory
 	// source may be empty. dir is the directory of --from, or empty.
 	source, dir string
 }
 
 // Resolve returns the one state that the request stands for. source is the cluster that the command names, or empty.
-func (r *Request) Resolve(ctx context.Context, sess *session.Session, source string) (selected *Selected, err error) {
+func (r *Request) Resolve(ctx context.Context, jobs *Jobs, source string) (selected *Selected, err error) {
 	if err := r.validate(); err != nil {
 		return nil, err
 	}
-	res := &resolver{Request: *r, sess: sess, source: source}
+	sess := jobs.Session
+	res := &resolver{Request: *r, jobs: jobs, source: source}
 	if res.Backup, err = session.Backups.ParseName(r.Backup); err != nil {
 		return nil, err
 	}
@@ -59,7 +60,7 @@ func (r *Request) Resolve(ctx context.Context, sess *session.Session, source str
 	case r.Backup == "":
 		selected, err = res.selectNewest(ctx)
 	case r.Backup != res.Backup: // The argument is etcdbackup/NAME.
-		selected, err = res.selectObject(ctx)
+		selected, err = res.selectObject()
 	default:
 		selected, err = res.selectByName(ctx)
 	}
@@ -71,7 +72,7 @@ func (r *Request) Resolve(ctx context.Context, sess *session.Session, source str
 	} else if namespace == sess.Namespace {
 		selected.Cluster = res.inv.Cluster(cluster)
 	}
-	selected.allowUnprotected, selected.Newer = r.AllowUnprotected, res.findNewer(selected)
+	selected.jobs, selected.allowUnprotected, selected.Newer = jobs, r.AllowUnprotected, res.findNewer(selected)
 	selected.HasArchive = selected.Cluster != nil && res.inv.ArchiveStore(selected.Cluster.Name) != ""
 	return selected, selected.checkUsable()
 }
@@ -118,14 +119,14 @@ func (r *resolver) selectNewest(ctx context.Context) (*Selected, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer r.inv.PrintOtherStores(r.sess, r.owner(), store.Name)
-	selection := backupformat.Selection{At: r.Moment.At, Revision: r.Moment.Revision}
+	defer r.inv.PrintOtherStores(r.jobs.Session, r.owner(), store.Name)
+	selection := backupformat.Selection{At: r.Moment.At, Revision: r.Moment.Revision, KeepHistory: r.KeepHistory}
 	selection.Namespace, selection.Cluster, _ = strings.Cut(path.Clean(dir), "/")
 	if r.inv.BootstrapReads(r.source, store) {
 		selection.Exclude = r.inv.Cluster(r.source).Spec.Bootstrap.Restore.Exclude
 	}
-	settings := r.inv.Settings(ctx, r.sess, r.source, store, r.Image)
-	catalog, err := settings.List(ctx, r.sess, []string{dir}, selection, ListTimeout)
+	settings := r.inv.Settings(r.source, store)
+	catalog, err := r.jobs.List(ctx, settings, []string{dir}, selection, ListTimeout)
 	entry := findFirst(catalog.Entries, func(e backupformat.CatalogEntry) bool { return e.Name == catalog.Recovery.Backup })
 	switch {
 	case err != nil:
@@ -145,12 +146,12 @@ func (r *resolver) selectNewest(ctx context.Context) (*Selected, error) {
 	}
 	return &Selected{
 		CatalogEntry: *entry, Point: catalog.Recovery.Point, Settings: settings,
-		listed: true, moment: r.Moment, exclude: selection.Exclude, keepHistory: r.KeepHistory,
+		listed: true, moment: r.Moment, selection: selection,
 	}, nil
 }
 
 // selectObject returns the backup of an EtcdBackup, without reading the store.
-func (r *resolver) selectObject(ctx context.Context) (*Selected, error) {
+func (r *resolver) selectObject() (*Selected, error) {
 	b := r.inv.Backup(backupformat.OwnerName(r.Backup))
 	switch {
 	case b == nil || r.Backup != b.Name && r.Backup != path.Base(b.Status.Location):
@@ -165,7 +166,7 @@ func (r *resolver) selectObject(ctx context.Context) (*Selected, error) {
 	case r.Store != "" && r.Store != store.Name, !strings.HasPrefix(entry.Name, r.dir):
 		return nil, exit.UsageErrorf("EtcdBackup %s is a backup of %s in EtcdBackupStore %s", b.Name, path.Dir(entry.Name), store.Name)
 	}
-	s := &Selected{CatalogEntry: entry, Object: b, Settings: r.inv.Settings(ctx, r.sess, b.Spec.SourceName(), store, r.Image)}
+	s := &Selected{CatalogEntry: entry, Object: b, Settings: r.inv.Settings(b.Spec.SourceName(), store)}
 	s.Settings.Job = b.Spec.Job
 	return s, nil
 }
@@ -173,7 +174,7 @@ func (r *resolver) selectObject(ctx context.Context) (*Selected, error) {
 // selectByName reads the store even if an EtcdBackup has the name. After a disaster, that object may have been applied again,
 // and then stands for other data than the user has seen in the list.
 func (r *resolver) selectByName(ctx context.Context) (*Selected, error) {
-	object, objectErr := r.selectObject(ctx)
+	object, objectErr := r.selectObject()
 	matches, err := r.searchStores(ctx, object)
 	switch {
 	case len(matches) > 1:
@@ -193,7 +194,7 @@ func (r *resolver) selectByName(ctx context.Context) (*Selected, error) {
 	case apierrors.IsForbidden(err):
 		err = errors.New("the Job is forbidden")
 	}
-	fmt.Fprintf(r.sess.ErrOut, "Using EtcdBackup %s. The store was not searched for other backups of that name: %v.\n", object.Object.Name, err)
+	fmt.Fprintf(r.jobs.Session.ErrOut, "Using EtcdBackup %s. The store was not searched for other backups of that name: %v.\n", object.Object.Name, err)
 	return object, nil
 }
 
@@ -231,14 +232,14 @@ func (r *resolver) searchStores(ctx context.Context, object *Selected) (matches 
 		if r.source != "" && object == nil && len(matches) > 0 { // A former store that is down must not block the current one.
 			break
 		}
-		settings, dirs := r.inv.Settings(ctx, r.sess, cmp.Or(r.source, path.Base(r.dir)), store, r.Image), r.directories(store)
+		settings, dirs := r.inv.Settings(cmp.Or(r.source, path.Base(r.dir)), store), r.directories(store)
 		if object != nil && store == object.Settings.Store {
 			settings = object.Settings
 			if !slices.ContainsFunc(dirs, func(dir string) bool { return strings.HasPrefix(object.Name, dir) }) {
 				dirs = append(dirs, path.Dir(object.Name)+"/")
 			}
 		}
-		catalog, err := settings.List(ctx, r.sess, dirs, backupformat.Selection{}, timeout)
+		catalog, err := r.jobs.List(ctx, settings, dirs, backupformat.Selection{}, timeout)
 		if err != nil {
 			if len(stores) > 1 {
 				err = fmt.Errorf("%w. To search only one store, add --store", err)

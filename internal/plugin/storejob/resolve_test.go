@@ -45,7 +45,9 @@ func newStaging(t *testing.T) (*session.Session, *plugintest.Catalogs) {
 // checkResolve verifies the restore source for a request, in brackets, or a part of the error.
 func checkResolve(t *testing.T, sess *session.Session, cluster string, r Request, want string) {
 	t.Helper()
-	selected, err := r.Resolve(t.Context(), sess, cluster)
+	jobs := &Jobs{Session: sess}
+	defer jobs.Close()
+	selected, err := r.Resolve(t.Context(), jobs, cluster)
 	got := fmt.Sprint(err)
 	if err == nil {
 		s := selected.BackupSelector()
@@ -124,8 +126,8 @@ func TestResolveNewest(t *testing.T) {
 		catalogs.Result.Recovery = recovery
 		checkResolve(t, sess, "demo", Request{Store: "production"}, want)
 	}
-	if catalogs.Flag("namespace") != "live" || catalogs.Flag("cluster") != "etcd" || catalogs.Flag("exclude") != "c9" || catalogs.Flag("at") != "" {
-		t.Errorf("the Job is %v", catalogs.LastJob)
+	if s := catalogs.LastSelection; s.Dir() != "live/etcd/" || fmt.Sprint(s.Exclude) != "[c9]" || !s.At.IsZero() {
+		t.Errorf("the selection is %+v", s)
 	}
 	checkResolve(t, sess, "demo", Request{Store: "production", AllowUnprotected: true}, "requires the name")
 }

@@ -25,14 +25,12 @@ type Settings struct {
 	Store    *v1alpha1.EtcdBackupStore
 	Job      v1alpha1.JobTemplate
 	Defaults v1alpha1.PodTemplate
-	Operator v1alpha1.OperatorJobSettings
 }
 
-// Settings returns the settings with which the operator's Jobs for a source access a store. The source may be empty. An empty
-// image means the operator's.
-func (inv *Inventory) Settings(ctx context.Context, sess *session.Session, source string, store *v1alpha1.EtcdBackupStore, image string) Settings {
+// Settings returns the settings with which the operator's Jobs for a source access a store. The source may be empty.
+func (inv *Inventory) Settings(source string, store *v1alpha1.EtcdBackupStore) Settings {
 	source = inv.chooseModel(source, store)
-	s, c := Settings{Store: store, Operator: FindOperatorSettings(ctx, sess, store.Name, image)}, inv.Cluster(source)
+	s, c := Settings{Store: store}, inv.Cluster(source)
 	if b := inv.LastBackup(source); b != nil {
 		s.Job, s.Defaults = b.Spec.Job, ptr.Deref(b.Status.JobDefaults, s.Defaults)
 	}

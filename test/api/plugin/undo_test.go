@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -32,16 +33,17 @@ type undoFixture struct {
 	*realarchive.Archive
 	etcd *clientv3.Client
 	user *pluginUser
+	jobs *atomic.Int32
 }
 
 func newUndoFixture(t *testing.T, spec *v1alpha1.Archive) *undoFixture {
 	t.Parallel()
 	c, dir := newCluster(t, 1), t.TempDir()
-	c.runJobs(dir)
+	jobs := c.runJobs(dir)
 	etcd, err := clientv3.New(clientv3.Config{Endpoints: []string{"http://" + c.startEtcd()}})
 	plugintest.Must(t, err)
 	t.Cleanup(func() { _ = etcd.Close() })
-	f := &undoFixture{c, realarchive.New(t, etcd, dir, c.namespace, time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)), etcd, c.newAdmin()}
+	f := &undoFixture{c, realarchive.New(t, etcd, dir, c.namespace, time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)), etcd, c.newAdmin(), jobs}
 	c.updateStatus(func(o *v1alpha1.EtcdCluster) { o.Status.ClusterID = f.Timeline.ID.String() })
 	createStore(t, c.namespace)
 	schedule := &v1alpha1.EtcdBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "nightly"}}
@@ -90,7 +92,7 @@ func (s *stopWhenServing) Write(b []byte) (int, error) {
 	return s.syncBuffer.Write(b)
 }
 
-// run answers yes to a prompt, and checks the exit code, the output without its alignment, and that no Job remains.
+// run answers yes to a prompt, and checks the exit code, the output without its alignment, and that at most one Job has run and none remains.
 func (f *undoFixture) run(code int, commandLine string, substrings ...string) string {
 	f.t.Helper()
 	ctx, stop := context.WithCancel(f.t.Context())
@@ -99,14 +101,15 @@ func (f *undoFixture) run(code int, commandLine string, substrings ...string) st
 	if args[0] != "--kubeconfig" {
 		args = f.user.withConnectionFlags(args)
 	}
+	f.jobs.Store(0)
 	got := plugin.Run(ctx, args, genericiooptions.IOStreams{In: strings.NewReader("y\n"), Out: out, ErrOut: out})
 	if f.t.Logf("%s\n%s", commandLine, out); got != code {
 		f.t.Fatalf("got exit code %d, want %d", got, code)
 	}
 	assertContains(f.t, strings.Join(strings.Fields(out.String()), " "), substrings...)
 	jobs := &batchv1.JobList{}
-	if plugintest.Must(f.t, server.List(f.t.Context(), jobs, client.InNamespace(f.namespace))); len(jobs.Items) > 0 {
-		f.t.Error("a Job remains")
+	if plugintest.Must(f.t, server.List(f.t.Context(), jobs, client.InNamespace(f.namespace))); len(jobs.Items) > 0 || f.jobs.Load() > 1 {
+		f.t.Errorf("%d Jobs have run, and %d remain", f.jobs.Load(), len(jobs.Items))
 	}
 	return out.String()
 }
@@ -223,4 +226,29 @@ func TestRevertFromFormerArchive(t *testing.T) {
 	f.run(0, "history", "add --store")
 	f.run(0, f.findSuggestion(f.run(0, "history --prefix k --store main"), "To undo"), "of the archive")
 	f.requireKeys(map[string]string{"k": "archived"})
+}
+
+// TestOneJobPerCommand runs the commands that ask a store several questions, each with its documented permissions if it has a row.
+func TestOneJobPerCommand(t *testing.T) {
+	f := newUndoFixture(t, &v1alpha1.Archive{})
+	f.Begin("first")
+	f.do(clientv3.OpPut("k", "archived"))
+	f.Mark(time.Second)
+	f.StoreSegment()
+	f.compact()
+	admin, dir := f.user, t.TempDir()
+	users := map[string]*pluginUser{"backups": f.newUserFor("backups"), "download": f.newUserFor("download"), "restore": admin, "ui": admin}
+	for command, want := range map[string]string{
+		"backups demo": "would take first, and the archive",
+		"download first --to " + filepath.Join(dir, "a"):             "verified its SHA-256",
+		"download demo --revision 2 --to " + filepath.Join(dir, "b"): "verified its SHA-256",
+		"restore demo --into copy --dry-run":                         "at 2026-01-01T12:00:01Z",
+		"ui --no-browser --backup first":                             "The explorer is at",
+		"ui demo --no-browser --store main --revision 2":             "The explorer is at",
+	} {
+		f.user = users[strings.Fields(command)[0]]
+		if f.run(0, command, want); f.jobs.Load() != 1 {
+			t.Errorf("%s has run %d Jobs", command, f.jobs.Load())
+		}
+	}
 }

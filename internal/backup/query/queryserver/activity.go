@@ -17,8 +17,8 @@ const (
 	maxEvents = 500
 )
 
-func (s *Server) readActivity(ctx context.Context, interval query.Interval) (query.Activity, error) {
-	l, err := s.list(ctx, time.Time{})
+func (a *clusterArchive) readActivity(ctx context.Context, interval query.Interval) (query.Activity, error) {
+	l, err := a.list(ctx, time.Time{})
 	if err != nil || len(l.chain) == 0 {
 		return query.Activity{}, err
 	}
@@ -27,7 +27,7 @@ func (s *Server) readActivity(ctx context.Context, interval query.Interval) (que
 	if interval.To.Sub(interval.From) < time.Minute {
 		interval.From = interval.To.Add(-time.Minute)
 	}
-	events := append(selectEvents(l.chain.listBreaks(), interval), selectEvents(l.listBackups(s.Timelines), interval)...)
+	events := append(selectEvents(l.chain.listBreaks(), interval), selectEvents(l.listBackups(a.Timelines), interval)...)
 	return query.Activity{Interval: interval, Bins: l.chain.countRecords(interval), Events: events, End: end.Time, LastRevision: end.Last}, nil
 }
 

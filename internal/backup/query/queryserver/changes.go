@@ -21,18 +21,18 @@ const (
 
 var errStepFull = errors.New("the step has reached a limit")
 
-func (s *Server) listChanges(ctx context.Context, q query.ChangesQuery) (query.Changes, error) {
-	l, err := s.listUntilRevision(ctx, q.Revision)
+func (a *clusterArchive) listChanges(ctx context.Context, q query.ChangesQuery) (query.Changes, error) {
+	l, err := a.listUntilRevision(ctx, q.Revision)
 	if err != nil {
 		return query.Changes{}, err
 	}
 	names, planned := l.chain.planStep(q)
-	page := query.Changes{Page: planned, BeforeFork: s.timelineOf(l.chain, planned.Last) != s.timelineOf(l.chain, q.Revision)}
+	page := query.Changes{Page: planned, BeforeFork: a.timelineOf(l.chain, planned.Last) != a.timelineOf(l.chain, q.Revision)}
 	page.First = page.Last + 1
 	readBytes := 0
-	s.reading.Lock()
-	defer s.reading.Unlock()
-	err = s.Reader.Visit(ctx, names, func(segment archive.Segment) error {
+	a.reading.Lock()
+	defer a.reading.Unlock()
+	err = a.Reader.Visit(ctx, names, func(segment archive.Segment) error {
 		last := min(page.First-1, segment.Name.Last)
 		page.First = max(segment.Name.After, last-maxSegmentRevisions) + 1
 		page.Changes = append(page.Changes, summarizeChanges(segment, q, page.First, last)...)

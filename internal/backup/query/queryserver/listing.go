@@ -59,11 +59,11 @@ func (c chain) search(revision int64) int {
 }
 
 // timelineOf returns the timeline of a revision, or else the next one.
-func (s *Server) timelineOf(c chain, revision int64) etcd.ClusterID {
+func (a *clusterArchive) timelineOf(c chain, revision int64) etcd.ClusterID {
 	if i := c.search(revision); i < len(c) {
 		return c[i].Timeline
 	}
-	return s.Timelines[0]
+	return a.Timelines[0]
 }
 
 type listingCache struct {
@@ -74,28 +74,28 @@ type listingCache struct {
 
 // list returns a listing that has started after notBefore. It reuses one for ten times as long as that took, because a week has
 // over 100,000 names.
-func (s *Server) list(ctx context.Context, notBefore time.Time) (listing, error) {
-	s.cache.Lock()
-	defer s.cache.Unlock()
+func (a *clusterArchive) list(ctx context.Context, notBefore time.Time) (listing, error) {
+	a.cache.Lock()
+	defer a.cache.Unlock()
 	start := time.Now()
-	if s.cache.startedAt.After(notBefore) && start.Before(s.cache.expiresAt) {
-		return s.cache.listing, nil
+	if a.cache.startedAt.After(notBefore) && start.Before(a.cache.expiresAt) {
+		return a.cache.listing, nil
 	}
-	inv, err := s.Reader.ReadInventory(ctx, s.Selection.Dir())
+	inv, err := a.Reader.ReadInventory(ctx, a.Namespace+"/"+a.Cluster+"/")
 	if err != nil {
 		return listing{}, err
 	}
-	s.cache.listing = listing{inv.Segments, newChain(inv.Segments, s.Timelines), inv.Listing().Backups}
-	s.cache.startedAt, s.cache.expiresAt = start, time.Now().Add(10*time.Since(start))
-	return s.cache.listing, nil
+	a.cache.listing = listing{inv.Segments, newChain(inv.Segments, a.Timelines), inv.Listing().Backups}
+	a.cache.startedAt, a.cache.expiresAt = start, time.Now().Add(10*time.Since(start))
+	return a.cache.listing, nil
 }
 
 // listUntil waits at most CatchUp for an archive with a sufficient end. etcd can compact a write before its segment is stored.
 // It fails for an empty archive.
-func (s *Server) listUntil(ctx context.Context, isSufficient func(end backupformat.SegmentName) bool) (listing, error) {
-	deadline := time.Now().Add(s.CatchUp)
+func (a *clusterArchive) listUntil(ctx context.Context, isSufficient func(end backupformat.SegmentName) bool) (listing, error) {
+	deadline := time.Now().Add(a.CatchUp)
 	for notBefore := (time.Time{}); ; notBefore = time.Now() {
-		l, err := s.list(ctx, notBefore)
+		l, err := a.list(ctx, notBefore)
 		if err == nil && len(l.chain) == 0 && notBefore.After(deadline) {
 			err = errEmpty
 		}
@@ -110,6 +110,6 @@ func (s *Server) listUntil(ctx context.Context, isSufficient func(end backupform
 	}
 }
 
-func (s *Server) listUntilRevision(ctx context.Context, revision int64) (listing, error) {
-	return s.listUntil(ctx, func(end backupformat.SegmentName) bool { return end.Last >= revision })
+func (a *clusterArchive) listUntilRevision(ctx context.Context, revision int64) (listing, error) {
+	return a.listUntil(ctx, func(end backupformat.SegmentName) bool { return end.Last >= revision })
 }

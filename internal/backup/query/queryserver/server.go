@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/hex"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -17,27 +18,40 @@ import (
 	"github.com/quorate/quorate/internal/backup/query"
 	"github.com/quorate/quorate/internal/backup/transfer"
 	"github.com/quorate/quorate/internal/lib/bounds"
-	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 const maxQueryBytes = 4 << 20
 
-// Server answers queries about the archive of one cluster.
+// Server answers queries about one store.
 type Server struct {
-	Reader job.Reader
-	// Selection has the cluster, and the history that a merge keeps.
-	Selection backupformat.Selection
-	// Timelines has the current timeline, and then those that it supersedes. The segments of others are ignored.
-	Timelines []etcd.ClusterID
+	// NewReader returns a reader for a selection, which may be zero. With an error, that lacks keys, and only lists backups.
+	NewReader func(backupformat.Selection) (job.Reader, error)
 	TokenHash string
-	// CatchUp is how long a query waits for writes that the archiver has not stored yet.
-	CatchUp time.Duration
 	// IdleTimeout ends the Job of a plugin that was killed.
 	IdleTimeout time.Duration
 
 	// reading allows one query at a time to hold segments in memory.
-	reading sync.Mutex
-	cache   listingCache
+	reading     sync.Mutex
+	inventories job.Inventories
+	// listings has a *listingCache for the text of each query.Archive.
+	listings sync.Map
+}
+
+// clusterArchive answers one query about an archive. It lists the store again as the archive grows.
+type clusterArchive struct {
+	query.Archive
+	Reader  job.Reader
+	reading *sync.Mutex
+	cache   *listingCache
+}
+
+func (s *Server) openArchive(archive query.Archive) (*clusterArchive, error) {
+	if archive.Cluster == "" || len(archive.Timelines) == 0 {
+		return nil, backupformat.BadRequest.Errorf("the query names no cluster or no timeline")
+	}
+	reader, err := s.NewReader(backupformat.Selection{})
+	cache, _ := s.listings.LoadOrStore(fmt.Sprint(archive), &listingCache{})
+	return &clusterArchive{archive, reader, &s.reading, cache.(*listingCache)}, err
 }
 
 // Serve answers queries until ctx is done, or none has had the token for IdleTimeout.
@@ -50,10 +64,12 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 	defer idle.Stop()
 	mux := http.NewServeMux()
 	mux.Handle(query.PathPing, newHandler(func(context.Context, any) (bool, error) { return true, nil }))
-	mux.Handle(query.PathActivity, newHandler(s.readActivity))
-	mux.Handle(query.PathChanges, newHandler(s.listChanges))
-	mux.Handle(query.PathTimes, newHandler(s.findTimes))
-	mux.Handle(query.PathRevision, newHandler(s.findRevision))
+	mux.Handle(query.PathCatalog, newHandler(s.readCatalog))
+	mux.Handle(query.PathSelect, newHandler(s.checkRecovery))
+	mux.Handle(query.PathActivity, newArchiveHandler(s, (*clusterArchive).readActivity))
+	mux.Handle(query.PathChanges, newArchiveHandler(s, (*clusterArchive).listChanges))
+	mux.Handle(query.PathTimes, newArchiveHandler(s, (*clusterArchive).findTimes))
+	mux.Handle(query.PathRevision, newArchiveHandler(s, (*clusterArchive).findRevision))
 	mux.HandleFunc(query.PathSnapshot, s.serveSnapshot)
 	server := &http.Server{ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: bounds.MaxHeaderBytes}
 	server.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -68,6 +84,16 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 	context.AfterFunc(ctx, func() { _ = server.Close() })
 	cancel(server.Serve(listener))
 	return context.Cause(ctx)
+}
+
+func newArchiveHandler[Q, A any](s *Server, answer func(*clusterArchive, context.Context, Q) (A, error)) http.HandlerFunc {
+	return newHandler(func(ctx context.Context, r query.Request[Q]) (none A, _ error) {
+		a, err := s.openArchive(r.Archive)
+		if err != nil {
+			return none, err
+		}
+		return answer(a, ctx, r.Query)
+	})
 }
 
 func newHandler[Q, A any](answer func(context.Context, Q) (A, error)) http.HandlerFunc {

@@ -8,9 +8,11 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
+	"google.golang.org/grpc/test/bufconn"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/quorate/quorate/internal/backup/archive"
@@ -35,17 +37,16 @@ func must(t *testing.T, err error) {
 
 func atSecond(second int) time.Time { return time.Date(2026, 1, 1, 0, 0, second, 0, time.UTC) }
 
-func newServer(t *testing.T) *Server {
+func newArchive(t *testing.T) *clusterArchive {
 	st, err := store.Open(t.Context(), store.Options{URL: "file://" + t.TempDir()})
 	must(t, err)
 	t.Cleanup(func() { _ = st.Close() })
-	return &Server{
-		Reader: job.Reader{Store: st}, Timelines: []etcd.ClusterID{current, parent}, Selection: backupformat.Selection{Namespace: "prod", Cluster: "demo"},
-	}
+	archive := query.Archive{Namespace: "prod", Cluster: "demo", Timelines: []etcd.ClusterID{current, parent}}
+	return &clusterArchive{archive, job.Reader{Store: st}, &sync.Mutex{}, &listingCache{}}
 }
 
 // storeSegment stores a put for each revision, and one mark at the end.
-func storeSegment(t *testing.T, s *Server, id etcd.ClusterID, after, last int64, second int) {
+func storeSegment(t *testing.T, s *clusterArchive, id etcd.ClusterID, after, last int64, second int) {
 	batch := records.Batch{After: after, Last: last, Mark: records.Mark{Revision: last, UnixMilli: atSecond(second).UnixMilli()}}
 	value, _ := proto.Marshal(&mvccpb.KeyValue{Key: []byte("key")})
 	for revision := after + 1; revision <= last; revision++ {
@@ -60,9 +61,9 @@ func storeSegment(t *testing.T, s *Server, id etcd.ClusterID, after, last int64,
 	must(t, s.Reader.Store.PutBytes(t.Context(), name.Key(), false, object))
 }
 
-// newEventfulServer has overlaps, idle time, a gap, a fork, an outage of the archiver, and a former cluster of the same name.
-func newEventfulServer(t *testing.T) *Server {
-	s := newServer(t)
+// newEventfulArchive has overlaps, idle time, a gap, a fork, an outage of the archiver, and a former cluster of the same name.
+func newEventfulArchive(t *testing.T) *clusterArchive {
+	s := newArchive(t)
 	storeSegment(t, s, stranger, 1, 50, -100)
 	for i, revisions := range [][2]int64{{5, 5}, {5, 10}, {7, 9}, {8, 12}, {12, 12}, {20, 20}, {20, 25}} {
 		storeSegment(t, s, parent, revisions[0], revisions[1], 2*i)
@@ -73,7 +74,7 @@ func newEventfulServer(t *testing.T) *Server {
 }
 
 func TestSearchListsEachRevisionOnce(t *testing.T) {
-	s := newEventfulServer(t)
+	s := newEventfulArchive(t)
 	var steps []string
 	for revision := int64(26_003); ; {
 		page, err := s.listChanges(t.Context(), query.ChangesQuery{Revision: revision})
@@ -89,7 +90,7 @@ func TestSearchListsEachRevisionOnce(t *testing.T) {
 }
 
 func TestTimesAndEvents(t *testing.T) {
-	s := newEventfulServer(t)
+	s := newEventfulArchive(t)
 	times, err := s.findTimes(t.Context(), []int64{6, 15, 2000, 26_001})
 	must(t, err)
 	if want := []query.ChangeTime{{Time: atSecond(2)}, {Time: atSecond(10), Precision: query.Before},
@@ -129,7 +130,7 @@ func TestBinBeginsBeforeSlowDeletion(t *testing.T) {
 }
 
 func TestUnsignedSegmentIsRefused(t *testing.T) {
-	s := newEventfulServer(t)
+	s := newEventfulArchive(t)
 	key, _, _ := ed25519.GenerateKey(nil)
 	s.Reader.Trust.SignedBy = []ed25519.PublicKey{key}
 	if _, err := s.listChanges(t.Context(), query.ChangesQuery{Revision: 10}); job.ReasonOf(err) != backupformat.NotTrusted {
@@ -149,7 +150,7 @@ func (o observedStore) List(ctx context.Context, prefix string, yield func(store
 
 // TestWaitsForArchiver covers a write that etcd compacts before its segment is stored.
 func TestWaitsForArchiver(t *testing.T) {
-	s := newServer(t)
+	s := newArchive(t)
 	s.CatchUp, s.Reader.Store = time.Minute, observedStore{s.Reader.Store, sync.OnceFunc(func() { storeSegment(t, s, current, 1, 2, 0) })}
 	if page, err := s.listChanges(t.Context(), query.ChangesQuery{Revision: 2}); err != nil || len(page.Changes) != 1 {
 		t.Errorf("got %v and error %v", page, err)
@@ -158,7 +159,7 @@ func TestWaitsForArchiver(t *testing.T) {
 
 // TestServeEndsWithoutPlugin verifies that a stranger neither gets an answer nor keeps the Job running.
 func TestServeEndsWithoutPlugin(t *testing.T) {
-	s, ended := newServer(t), make(chan error, 1)
+	s, ended := &Server{}, make(chan error, 1)
 	s.TokenHash, s.IdleTimeout = transfer.NewToken().Hash(), 300*time.Millisecond
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
@@ -175,7 +176,7 @@ func TestServeEndsWithoutPlugin(t *testing.T) {
 }
 
 func TestUnusableSegmentHidesNoOtherTime(t *testing.T) {
-	s := newEventfulServer(t)
+	s := newEventfulArchive(t)
 	l, err := s.list(t.Context(), time.Time{})
 	must(t, err)
 	must(t, s.Reader.Store.PutBytes(t.Context(), l.chain[l.chain.search(12)].Key(), false, []byte("unusable")))
@@ -184,4 +185,38 @@ func TestUnusableSegmentHidesNoOtherTime(t *testing.T) {
 	if err != nil || !slices.Equal(times, want) {
 		t.Errorf("the times are %v, want %v: %v", times, want, err)
 	}
+}
+
+// TestLongMerge verifies that the plugin waits for a query of an hour, and that the Job gives it up when the plugin is gone.
+func TestLongMerge(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		listener, token, waits := bufconn.Listen(1<<16), transfer.NewToken(), 0
+		st := slowStore{canceled: make(chan struct{})}
+		s := &Server{TokenHash: token.Hash(), IdleTimeout: transfer.IdleTimeout}
+		s.NewReader = func(backupformat.Selection) (job.Reader, error) { return job.Reader{Store: st}, nil }
+		go func() { _ = s.Serve(t.Context(), listener) }()
+		client, err := query.Connect(t.Context(), listener.DialContext, token)
+		must(t, err)
+		client.OnWait = func() { waits++ }
+		if _, err := client.ReadCatalog(t.Context(), "a/"); err != nil || waits < 300 {
+			t.Errorf("got %v after %d signs of life", err, waits)
+		}
+		time.AfterFunc(time.Minute, client.Close)
+		_, _ = client.ReadCatalog(t.Context(), "b/")
+		<-st.canceled
+	})
+}
+
+type slowStore struct {
+	job.Store
+	canceled chan struct{}
+}
+
+func (s slowStore) List(ctx context.Context, _ string, _ func(store.Object) bool) error {
+	select {
+	case <-ctx.Done():
+		close(s.canceled)
+	case <-time.After(30 * time.Minute):
+	}
+	return ctx.Err()
 }

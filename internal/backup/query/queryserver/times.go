@@ -15,12 +15,12 @@ import (
 	"github.com/quorate/quorate/internal/lib/records"
 )
 
-func (s *Server) findTimes(ctx context.Context, revisions []int64) ([]query.ChangeTime, error) {
+func (a *clusterArchive) findTimes(ctx context.Context, revisions []int64) ([]query.ChangeTime, error) {
 	if len(revisions) > query.MaxTimes {
 		return nil, fmt.Errorf("a query can have at most %d revisions", query.MaxTimes)
 	}
 	times := make([]query.ChangeTime, len(revisions))
-	l, err := s.list(ctx, time.Time{})
+	l, err := a.list(ctx, time.Time{})
 	if err != nil || len(l.chain) == 0 {
 		return nil, cmp.Or(err, errEmpty)
 	}
@@ -39,8 +39,8 @@ func (s *Server) findTimes(ctx context.Context, revisions []int64) ([]query.Chan
 			}
 		}
 	}
-	s.reading.Lock()
-	defer s.reading.Unlock()
+	a.reading.Lock()
+	defer a.reading.Unlock()
 	setTimes := func(segment archive.Segment) error {
 		for _, position := range positions[segment.Name.Key()] {
 			times[position] = l.chain.findTime(revisions[position], segment.Marks)
@@ -48,7 +48,7 @@ func (s *Server) findTimes(ctx context.Context, revisions []int64) ([]query.Chan
 		return nil
 	}
 	for {
-		err := s.Reader.Visit(ctx, names, setTimes)
+		err := a.Reader.Visit(ctx, names, setTimes)
 		unusable, ok := errors.AsType[*archive.SegmentError](err)
 		if !ok {
 			return times, err
@@ -87,15 +87,15 @@ func (c chain) findTime(revision int64, marks []records.Mark) query.ChangeTime {
 	return query.ChangeTime{Time: next}
 }
 
-func (s *Server) findRevision(ctx context.Context, q query.RevisionQuery) (int64, error) {
-	l, err := s.listUntil(ctx, func(end backupformat.SegmentName) bool { return end.Last >= q.Current || !end.Time.Before(q.At) })
+func (a *clusterArchive) findRevision(ctx context.Context, q query.RevisionQuery) (int64, error) {
+	l, err := a.listUntil(ctx, func(end backupformat.SegmentName) bool { return end.Last >= q.Current || !end.Time.Before(q.At) })
 	switch end := l.chain.end(); {
 	case err != nil:
 		return 0, err
 	case end.Last == q.Current && end.After == end.Last && q.At.After(end.Time):
 		return end.Last, nil
 	case end.Last == q.Current && q.At.After(end.Time): // Its records may go beyond its last mark.
-		if mark, err := s.findMark(ctx, l.all.OfTimeline(end.Timeline), end.Time); err != nil || mark.Revision == q.Current {
+		if mark, err := a.findMark(ctx, l.all.OfTimeline(end.Timeline), end.Time); err != nil || mark.Revision == q.Current {
 			return mark.Revision, err
 		}
 	}
@@ -106,17 +106,17 @@ func (s *Server) findRevision(ctx context.Context, q query.RevisionQuery) (int64
 			break
 		}
 	}
-	mark, err := s.findMark(ctx, l.all.OfTimeline(earlier.Timeline), q.At)
+	mark, err := a.findMark(ctx, l.all.OfTimeline(earlier.Timeline), q.At)
 	if q.OrEarlier && job.ReasonOf(err) == backupformat.NotArchived {
 		return earlier.After, nil
 	}
 	return mark.Revision, err
 }
 
-func (s *Server) findMark(ctx context.Context, index archive.Index, at time.Time) (records.Mark, error) {
-	s.reading.Lock()
-	defer s.reading.Unlock()
-	return s.Reader.FindMark(ctx, index, at)
+func (a *clusterArchive) findMark(ctx context.Context, index archive.Index, at time.Time) (records.Mark, error) {
+	a.reading.Lock()
+	defer a.reading.Unlock()
+	return a.Reader.FindMark(ctx, index, at)
 }
 
 var errEmpty = backupformat.NotFound.Errorf("the store has no archive of the cluster. Check the condition Archiving of its EtcdBackupSchedule")

@@ -91,7 +91,8 @@ func makePlans(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClust
 	if err != nil {
 		return nil, err
 	}
-	catalogs := map[string]storejob.Catalog{}
+	catalogs, jobs := map[string]storejob.Catalog{}, &storejob.Jobs{Session: sess, Image: o.image}
+	defer jobs.Close()
 	for _, s := range inv.Schedules {
 		name := storeref.Name(s.Spec.StoreName, c)
 		if s.Spec.SourceName() != c.Name || name == "" {
@@ -103,8 +104,8 @@ func makePlans(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClust
 				"Check it: kubectl describe etcdbackupstore %[1]s", name, s.Name)
 		}
 		if _, listed := catalogs[name]; !listed {
-			settings := inv.Settings(ctx, sess, c.Name, store, o.image)
-			if catalogs[name], err = settings.List(ctx, sess, []string{c.Namespace + "/" + c.Name + "/"}, backupformat.Selection{}, o.timeout); err != nil {
+			settings := inv.Settings(c.Name, store)
+			if catalogs[name], err = jobs.List(ctx, settings, []string{c.Namespace + "/" + c.Name + "/"}, backupformat.Selection{}, o.timeout); err != nil {
 				return nil, err
 			}
 		}

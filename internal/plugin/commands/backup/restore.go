@@ -27,7 +27,7 @@ import (
 // restoreOptions holds the flags of the restore command.
 type restoreOptions struct {
 	request     storejob.Request
-	into        string
+	into, image string
 	survivor    bool
 	lostMembers []string
 	// source is the backup that request stands for, and backupSummary describes it in the confirmation.
@@ -73,7 +73,7 @@ quorum is permanently lost.`,
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&options.request.Backup, "backup", "", "name of the backup, as the backups command lists it")
-	flags.StringVar(&options.request.Image, "image", "", "image of the Job that lists the store; defaults to the operator's backup image")
+	flags.StringVar(&options.image, "image", "", "image of the Job that lists the store; defaults to the operator's backup image")
 	options.request.AddFlags(cmd, sess)
 	options.request.Moment.AddFlags(cmd)
 	flags.StringVar(&options.into, "into", "", "restore into a new cluster with this name and the same spec")
@@ -153,25 +153,17 @@ func (o *restoreOptions) resolve(ctx context.Context, sess *session.Session, c *
 			return missingBackupFlagError(ctx, sess, c)
 		}
 	}
-	selected, err := o.request.Resolve(ctx, sess, c.Name)
+	jobs := &storejob.Jobs{Session: sess, Image: o.image}
+	defer jobs.Close()
+	selected, err := o.request.Resolve(ctx, jobs, c.Name)
 	if err != nil {
 		return err
 	}
 	if selected.Point != nil && o.request.Moment.IsZero() {
-		selected = selectEndByTime(ctx, sess, o.request, c.Name, selected)
+		selected.NameEndByTime(ctx)
 	}
 	o.source, o.backupSummary = selected.BackupSelector(), selected.Describe(time.Now())+adviseOnArchive(o.request, selected)
 	return nil
-}
-
-// selectEndByTime names the archive's end by its time, because its revision omits later changes of users and roles. It returns end
-// if the time does not select the same revision, as while the archiver catches up.
-func selectEndByTime(ctx context.Context, sess *session.Session, request storejob.Request, cluster string, end *storejob.Selected) *storejob.Selected {
-	request.Moment.At = end.Point.Time
-	if s, err := request.Resolve(ctx, sess, cluster); err == nil && s.Point != nil && s.Timeline == end.Timeline && s.Point.Revision == end.Point.Revision {
-		return s
-	}
-	return end
 }
 
 // adviseOnArchive continues the description of a state that may be newer or older than the user expects, or returns "".

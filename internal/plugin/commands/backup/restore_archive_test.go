@@ -46,8 +46,8 @@ func TestRestoreMoment(t *testing.T) {
 		if t.Log(message); source != test.source || !strings.Contains(message, test.message) {
 			t.Errorf("got the source %s, want %s and %q", source, test.source, test.message)
 		}
-		if asked := catalogs.Flag("at") + catalogs.Flag("revision"); !strings.HasPrefix(asked, strings.TrimPrefix(test.request.Moment.String(), "revision ")) {
-			t.Errorf("the Job was asked for %q instead of %s", asked, test.request.Moment)
+		if s, m := catalogs.LastSelection, test.request.Moment; !m.IsZero() && (!s.At.Equal(m.At) || s.Revision != m.Revision) {
+			t.Errorf("the Job was asked for %+v instead of %s", s, m)
 		}
 	}
 }

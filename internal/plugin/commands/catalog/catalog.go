@@ -98,8 +98,9 @@ func run(ctx context.Context, sess *session.Session, o options) error {
 	} else if source != "" {
 		selection, l.selector = backuppod.Select(c, v1alpha1.BackupSelector{}), "No bootstrap of "+source+" reads this store. A recovery from it"
 	}
-	settings := inv.Settings(ctx, sess, source, store, o.image)
-	if l.Catalog, err = settings.List(ctx, sess, l.dirs, selection, o.timeout); err != nil {
+	jobs := &storejob.Jobs{Session: sess, Image: o.image}
+	defer jobs.Close()
+	if l.Catalog, err = jobs.List(ctx, inv.Settings(source, store), l.dirs, selection, o.timeout); err != nil {
 		return err
 	}
 	return l.print(sess, o.format, time.Now())

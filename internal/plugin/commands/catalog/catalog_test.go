@@ -15,6 +15,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/lib/version"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/output"
@@ -58,7 +59,7 @@ spec: {url: "s3://main", signing: {secretName: keys}}
 `)
 	plugintest.Must(t, run(t.Context(), sess, options{cluster: "demo", files: []string{"-"}, timeout: time.Minute}))
 	job := catalogs.LastJob
-	if catalogs.Flag("signing") == "" || catalogs.Flag("namespace") != "prod" {
+	if backuppod.RequestOf(job).Paths.Signing == "" || catalogs.LastSelection.Dir() != "prod/demo/" {
 		t.Error("the Job lacks the keys or the selection")
 	}
 	pod := job.Spec.Template
@@ -67,7 +68,7 @@ spec: {url: "s3://main", signing: {secretName: keys}}
 		t.Error("the documented NetworkPolicy does not let the pod reach the store")
 	}
 	if job.Labels["team"] == "" || pod.Labels["team"] == "" || pod.Spec.SecurityContext.RunAsUser != nil || pod.Spec.ServiceAccountName != "backups" ||
-		c.Resources.Limits.Memory().IsZero() || !slices.Contains(c.Args, "--store=s3://main") || !slices.Contains(c.Args, "--dir=prod/demo/") {
+		c.Resources.Limits.Memory().IsZero() {
 		t.Errorf("the Job is %v", job)
 	}
 	if out := fmt.Sprint(sess.Out); strings.Count(out, "\nprod/demo ") != 3 || plugintest.CountObjects(t, sess, &batchv1.JobList{}) != 0 {
@@ -79,9 +80,10 @@ spec: {url: "s3://main", signing: {secretName: keys}}
 func TestListFails(t *testing.T) {
 	for want, result := range map[string]backupformat.Result{
 		"(WrongBucket): volume://backups/etcd is missing": {Reason: backupformat.WrongBucket, Message: "file:///store/etcd is missing"},
-		"the store has 4 backups":                         {Logged: 4},
+		"answer is invalid": {},
 	} {
-		sess, _ := newSession(t, result)
+		sess, catalogs := newSession(t, result)
+		catalogs.Entries["file:///store/etcd"] = []backupformat.CatalogEntry{{Name: "prod/demo/\x1b[2J"}}
 		o := options{timeout: time.Minute}
 		plugintest.RequireExitCode(t, run(t.Context(), sess, o), exit.Usage, "kind: EtcdBackupStore")
 		store := plugintest.NewStore("main")
@@ -138,6 +140,18 @@ func TestPluginJobSettings(t *testing.T) {
 	}
 }
 
+// TestListIsBounded covers the catalog of a large fleet, and an answer that no store has.
+func TestListIsBounded(t *testing.T) {
+	sess, catalogs := newSession(t, backupformat.Result{}, plugintest.NewStore("main"))
+	catalogs.Entries["main"] = slices.Repeat(entries[:1], 20_000)
+	plugintest.Must(t, run(t.Context(), sess, options{timeout: time.Minute}))
+	if got := strings.Count(fmt.Sprint(sess.Out), "\nprod/demo "); got != 20_000 {
+		t.Errorf("%d backups are listed", got)
+	}
+	catalogs.Entries["main"] = slices.Repeat([]backupformat.CatalogEntry{{Name: entries[0].Name, SHA256: strings.Repeat("a", 1<<20)}}, 65)
+	plugintest.RequireExitCode(t, run(t.Context(), sess, options{timeout: time.Minute}), exit.Failed, "larger than 64 MiB")
+}
+
 // TestListNamesOtherStores covers a store that only an older EtcdBackup still names.
 func TestListNamesOtherStores(t *testing.T) {
 	first, newest := plugintest.NewBackup("local", "prod/demo/first.u1"), plugintest.NewBackup("main", "prod/demo/nightly.u2")
@@ -165,8 +179,8 @@ func TestListShowsRecovery(t *testing.T) {
 		sess, catalogs := newSession(t, backupformat.Result{Recovery: &test.recovery}, c, plugintest.NewStore("main"), plugintest.NewStore("moved"))
 		plugintest.Must(t, run(t.Context(), sess, options{format: test.format, timeout: time.Minute}))
 		plugintest.RequireOutput(t, sess, test.want, "--store moved")
-		if catalogs.Flag("at") == "" || catalogs.Flag("new-cluster") != "prod/demo" {
-			t.Errorf("the Job is %v", catalogs.LastJob)
+		if s := catalogs.LastSelection; s.At.IsZero() || s.NewCluster != "prod/demo" {
+			t.Errorf("the selection is %+v", s)
 		}
 	}
 }

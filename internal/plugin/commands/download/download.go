@@ -19,6 +19,7 @@ import (
 func NewCommand(sess *session.Session) *cobra.Command {
 	var path string
 	var request storejob.Request
+	jobs := &storejob.Jobs{Session: sess}
 	cmd := &cobra.Command{
 		Use:   "download BACKUP|NAME",
 		Short: "Download a backup or a past moment as a plain etcd snapshot",
@@ -38,34 +39,35 @@ With --at or --revision, the argument is the NAME of a cluster, and the Job merg
 			return storejob.BackupNames(ctx, sess)
 		}),
 		RunE: sess.RunE(func(ctx context.Context, args []string) error {
-			b, err := resolve(ctx, sess, request, cmp.Or(args...))
+			defer jobs.Close()
+			b, err := resolve(ctx, jobs, request, cmp.Or(args...))
 			if err != nil {
 				return err
 			}
-			return save(ctx, sess, storejob.PrepareDownload(sess, b), cmp.Or(path, defaultFileName(b)))
+			return save(ctx, sess, b, cmp.Or(path, defaultFileName(b)))
 		}),
 	}
 	cmd.Flags().StringVar(&path, "to", "", "file to create; defaults to BACKUP.db, or NAME-REVISION.db")
-	cmd.Flags().StringVar(&request.Image, "image", "", "image of the Job; defaults to the operator's backup image")
+	cmd.Flags().StringVar(&jobs.Image, "image", "", "image of the Job; defaults to the operator's backup image")
 	request.AddFlags(cmd, sess)
 	request.Moment.AddFlags(cmd)
 	return cmd
 }
 
 // resolve takes the argument for a cluster, which need not exist, if the request names a moment, and otherwise for a backup.
-func resolve(ctx context.Context, sess *session.Session, request storejob.Request, argument string) (*storejob.Selected, error) {
+func resolve(ctx context.Context, jobs *storejob.Jobs, request storejob.Request, argument string) (*storejob.Selected, error) {
 	if argument == "" {
 		return nil, exit.UsageErrorf("specify a backup, or a cluster with --at or --revision. Run `kubectl quorate backups` to list them")
 	}
 	if request.Moment.IsZero() {
 		request.Backup = argument
-		return request.Resolve(ctx, sess, "")
+		return request.Resolve(ctx, jobs, "")
 	}
 	cluster, err := session.Clusters.ParseName(argument)
 	if err != nil {
 		return nil, err
 	}
-	return request.Resolve(ctx, sess, cluster)
+	return request.Resolve(ctx, jobs, cluster)
 }
 
 func defaultFileName(b *storejob.Selected) string {
@@ -75,11 +77,11 @@ func defaultFileName(b *storejob.Selected) string {
 	return fmt.Sprintf("%s-%d.db", filepath.Base(filepath.Dir(b.Name)), b.Point.Revision)
 }
 
-func save(ctx context.Context, sess *session.Session, d *storejob.Download, path string) error {
+func save(ctx context.Context, sess *session.Session, b *storejob.Selected, path string) error {
 	if _, err := os.Lstat(path); err == nil {
 		return fmt.Errorf("%s already exists, so nothing was downloaded. Name a new file with --to", path)
 	}
-	partial, err := d.SaveTemporary(ctx, filepath.Dir(path), filepath.Base(path)+".*.partial")
+	partial, err := b.SaveTemporary(ctx, filepath.Dir(path), filepath.Base(path)+".*.partial")
 	if err != nil {
 		return err
 	}

@@ -2,25 +2,22 @@ package download
 
 import (
 	"bytes"
-	"context"
 	"crypto/sha256"
 	"fmt"
-	"io"
-	"net"
+	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
-	"testing/iotest"
 
+	"github.com/klauspost/compress/zstd"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/internal/backup/transfer"
+	"github.com/quorate/quorate/internal/backup/query"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/internal/plugin/storejob"
@@ -28,51 +25,37 @@ import (
 
 var snapshot = bytes.Repeat([]byte("etcd"), 1<<18)
 
-// runDownload downloads a backup whose cluster does not exist. The Job sends content, unless that is nil, and ends with the reason.
-func runDownload(t *testing.T, path string, content io.Reader, reason backupformat.Reason) error {
+// runDownload downloads a backup whose cluster does not exist. The Job sends content, and then reports the reason. Without content, it is killed.
+func runDownload(t *testing.T, path string, content []byte, reason backupformat.Reason) error {
 	b, store := plugintest.NewBackup("main", "prod/gone/first.u1"), plugintest.NewStore("main")
 	b.Status.SHA256, b.Status.JobDefaults = fmt.Sprintf("%x", sha256.Sum256(snapshot)), &v1alpha1.PodTemplate{ServiceAccountName: "backups"}
 	store.Spec.Encryption = &v1alpha1.BackupEncryption{SecretName: "keys"}
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	plugintest.Must(t, err)
-	defer listener.Close()
-	sess := plugintest.NewSession(t, func(c client.Client, o client.Object) {
-		pod := &corev1.Pod{Spec: *o.(*batchv1.Job).Spec.Template.Spec.DeepCopy()}
-		pod.Namespace, pod.Name, pod.Labels = "prod", "pod", map[string]string{batchv1.JobNameLabel: o.GetName()}
-		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: storejob.ContainerName}}
-		pod.Status.ContainerStatuses[0].State.Running = &corev1.ContainerStateRunning{}
-		plugintest.Must(t, c.Create(t.Context(), pod))
-		args := pod.Spec.Containers[0].Args
-		if !slices.Contains(args, "--name=prod/gone/first.u1") || !slices.Contains(args, "--allow-unprotected") ||
+	sess, catalogs := plugintest.NewSession(t, nil, b, store), &plugintest.Catalogs{}
+	catalogs.Serve(t, sess)
+	catalogs.Snapshot = func(w http.ResponseWriter, _ *http.Request) {
+		pod := &corev1.Pod{}
+		_ = sess.Get(t.Context(), client.ObjectKeyFromObject(catalogs.LastJob), pod)
+		if s := catalogs.LastSelection; s.Name != "prod/gone/first.u1" || !s.AllowUnprotected ||
 			pod.Spec.ServiceAccountName != "backups" || pod.Spec.Volumes[0].Secret.SecretName != "keys" {
-			t.Errorf("the pod is %v", pod)
+			t.Errorf("the selection is %+v, and the pod is %v", s, pod)
 		}
-		go func() {
-			conn, err := transfer.Accept(t.Context(), listener, strings.TrimPrefix(args[1], "--token-hash="))
-			if err != nil {
-				return
-			}
-			defer conn.Close()
-			transfer.KeepAlive(conn, func() {})()
-			if content != nil {
-				// The announced checksum is wrong: that of the EtcdBackup counts.
-				_ = transfer.Send(conn, backupformat.Content{Size: int64(len(snapshot)), SHA256: fmt.Sprintf("%x", sha256.Sum256(bytes.ToUpper(snapshot)))}, content)
-			}
-			end := &corev1.ContainerStateTerminated{Message: string(backupformat.Result{Reason: reason}.Encode())}
-			pod.Status.ContainerStatuses[0].State = corev1.ContainerState{Terminated: end}
-			_ = c.Status().Update(t.Context(), pod)
-		}()
-	}, b, store)
-	selected, err := (&storejob.Request{Backup: "etcdbackup/first", AllowUnprotected: true}).Resolve(t.Context(), sess, "")
+		w.Header().Set("Trailer", query.ReasonTrailer)
+		// The announced checksum is wrong: that of the EtcdBackup counts.
+		fmt.Fprintf(w, "{\"answer\": {\"size\": %d, \"sha256\": \"%x\"}}\n%s", len(snapshot), sha256.Sum256(bytes.ToUpper(snapshot)), zstd.EncodeTo(nil, content))
+		if w.Header().Set(query.ReasonTrailer, string(reason)); content == nil {
+			pod.Status.ContainerStatuses[1].State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"}}
+			_ = sess.Status().Update(t.Context(), pod)
+		}
+	}
+	jobs := &storejob.Jobs{Session: sess}
+	selected, err := (&storejob.Request{Backup: "etcdbackup/first", AllowUnprotected: true}).Resolve(t.Context(), jobs, "")
 	plugintest.Must(t, err)
-	d := storejob.PrepareDownload(sess, selected)
-	d.Dial = func(context.Context, string) (net.Conn, error) { return net.Dial("tcp", listener.Addr().String()) }
 	var out strings.Builder
 	sess.Out = &out
-	if err = save(t.Context(), sess, d, path); err == nil && !strings.Contains(out.String(), "kubectl quorate ui --snapshot "+path) {
+	if err = save(t.Context(), sess, selected, path); err == nil && !strings.Contains(out.String(), "kubectl quorate ui --snapshot "+path) {
 		t.Errorf("the output has no command that opens the file: %s", &out)
 	}
-	if plugintest.CountObjects(t, sess, &batchv1.JobList{}) != 0 {
+	if jobs.Close(); plugintest.CountObjects(t, sess, &batchv1.JobList{}) != 0 {
 		t.Error("the Job remains")
 	}
 	return err
@@ -80,7 +63,7 @@ func runDownload(t *testing.T, path string, content io.Reader, reason backupform
 
 func TestDownload(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "first.db")
-	plugintest.Must(t, runDownload(t, path, bytes.NewReader(snapshot), ""))
+	plugintest.Must(t, runDownload(t, path, snapshot, ""))
 	got, err := os.ReadFile(path)
 	plugintest.Must(t, err)
 	if stat, _ := os.Stat(path); !bytes.Equal(got, snapshot) || stat.Mode() != 0o600 {
@@ -91,17 +74,14 @@ func TestDownload(t *testing.T) {
 
 // TestDownloadFails verifies that a failure names its cause and leaves no file.
 func TestDownloadFails(t *testing.T) {
-	cut := func() io.Reader {
-		return io.MultiReader(bytes.NewReader(snapshot[:1<<19]), iotest.ErrReader(io.ErrClosedPipe))
-	}
 	for want, c := range map[string]struct {
-		content io.Reader
+		content []byte
 		reason  backupformat.Reason
 	}{
-		"(WrongKey)":       {nil, backupformat.WrongKey},
-		"(Damaged)":        {cut(), backupformat.Damaged},
-		"of 1048576 bytes": {cut(), backupformat.Interrupted},
-		"was recorded":     {bytes.NewReader(bytes.ToUpper(snapshot)), ""},
+		"(Damaged)":    {snapshot[:1<<19], backupformat.Damaged},
+		"(NotTrusted)": {snapshot, backupformat.NotTrusted},
+		"was recorded": {bytes.ToUpper(snapshot), ""},
+		"of 1048576 bytes: EOF, and the Job ended with code 137 (OOMKilled)": {nil, ""},
 	} {
 		dir := t.TempDir()
 		plugintest.RequireExitCode(t, runDownload(t, filepath.Join(dir, "first.db"), c.content, c.reason), exit.Failed, want, "No file was written")

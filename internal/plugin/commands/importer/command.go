@@ -9,7 +9,6 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/podsettings"
-	"github.com/quorate/quorate/internal/plugin/etcdconn"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
 	"github.com/quorate/quorate/internal/plugin/storejob"
@@ -115,7 +114,7 @@ func (o importOptions) validate(args []string, flags *pflag.FlagSet) error {
 
 func openSource(ctx context.Context, sess *session.Session, args []string, options importOptions) (source, error) {
 	if options.secret != "" {
-		return openExternal(ctx, sess, options, etcdconn.NewPodDialer(sess, sess.Namespace))
+		return openExternal(ctx, sess, options)
 	}
 	name, err := session.StatefulSets.ParseName(args[0])
 	if err != nil {

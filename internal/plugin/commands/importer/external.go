@@ -41,8 +41,8 @@ type externalSource struct {
 }
 
 // openExternal starts the relay and connects to a voter. The caller must close the result.
-func openExternal(ctx context.Context, sess *session.Session, options importOptions, dialPod dialFunc) (_ *externalSource, err error) {
-	s := &externalSource{secretName: options.secret, manifest: &v1alpha1.EtcdCluster{}, relay: relay{sess: sess, dialPod: dialPod, token: transfer.NewToken()}}
+func openExternal(ctx context.Context, sess *session.Session, options importOptions) (_ *externalSource, err error) {
+	s := &externalSource{secretName: options.secret, manifest: &v1alpha1.EtcdCluster{}, relay: relay{sess: sess, token: transfer.NewToken()}}
 	s.name, s.reconnect = v1alpha1.ExternalSourcePrefix+options.secret, s.connect
 	if options.file != "" {
 		if s.manifest, err = readCluster(sess, options.file); err != nil {
@@ -61,7 +61,7 @@ func openExternal(ctx context.Context, sess *session.Session, options importOpti
 	s.undoCommand = strings.TrimSpace(fmt.Sprintf("kubectl quorate import --external %s --undo %s", options.secret, output.FormatFlag("--image", operator.Image)))
 	// The relay runs where the backups do, but gets neither the volume nor the Secrets of the store.
 	placement := &v1alpha1.EtcdBackupStore{Spec: v1alpha1.EtcdBackupStoreSpec{Job: s.store.Spec.Job}}
-	s.relay.settings = storejob.Settings{Store: placement, Job: s.job, Operator: operator}
+	s.relay.settings, s.relay.operator = storejob.Settings{Store: placement, Job: s.job}, operator
 	if err := s.connect(ctx); err != nil {
 		s.close(ctx)
 		if options.undo {
@@ -151,7 +151,7 @@ func (s *externalSource) checkMayFence(ctx context.Context, sess *session.Sessio
 			s.name, output.DocsURL("restore.md"))
 	}
 	// The relay's objects are new and have random names, so neither another Kubernetes nor a copy of this one has them.
-	objects := map[string]client.Object{"pods": s.relay.pod}
+	objects := map[string]client.Object{"pods": s.relay.job.Pod}
 	events, err := sess.Clientset.CoreV1().Events(sess.Namespace).List(ctx, metav1.ListOptions{FieldSelector: "involvedObject.uid=" + string(s.relay.job.UID)})
 	if err == nil && len(events.Items) > 0 { // Events often have an etcd of their own.
 		objects["events"] = &events.Items[0]

@@ -24,6 +24,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/transfer"
 	"github.com/quorate/quorate/internal/plugin/plugintest"
 	"github.com/quorate/quorate/internal/plugin/session"
@@ -164,20 +165,16 @@ func (f *externalFixture) reconcileBackup(b *v1alpha1.EtcdBackup) {
 }
 
 func (f *externalFixture) startRelay(api client.Client, job *batchv1.Job) {
-	pod, flags := &corev1.Pod{Spec: job.Spec.Template.Spec}, map[string][]string{}
-	for _, arg := range pod.Spec.Containers[0].Args {
-		name, value, _ := strings.Cut(arg, "=")
-		flags[name] = append(flags[name], value)
-	}
+	pod, request := &corev1.Pod{Spec: job.Spec.Template.Spec}, backuppod.RequestOf(job).Relay
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	f.must(err)
 	ctx, cancel := context.WithCancel(f.Context())
 	ended := make(chan struct{})
 	f.killRelay = func() { cancel(); <-ended }
-	go func() { _ = transfer.Relay(ctx, listener, flags["--token-hash"][0], flags["--address"]); close(ended) }()
+	go func() { _ = transfer.Relay(ctx, listener, request.TokenHash, request.Addresses); close(ended) }()
 	f.relayAddresses.Store(job.Name+":"+transfer.Port, listener.Addr().String())
 	pod.Namespace, pod.Name, pod.Labels = job.Namespace, job.Name, map[string]string{batchv1.JobNameLabel: job.Name}
-	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "backup", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: pod.Spec.Containers[0].Name, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
 	f.must(api.Create(ctx, pod))
 	callHook(f.onPod, pod)
 }
@@ -193,10 +190,11 @@ func (f *externalFixture) run(options importOptions) error {
 	f.must(f.sess.Update(ctx, f.secret))
 	f.interrupt, f.sess.In = cancel, strings.NewReader(f.file)
 	options.secret, options.confirmation, options.wait.Wait = "old", session.ConfirmOptions{Yes: true, DryRun: f.dryRun}, true
-	src, err := openExternal(ctx, f.sess, options, func(_ context.Context, pod string) (net.Conn, error) {
+	f.sess.DialPod = func(_ context.Context, pod string) (net.Conn, error) {
 		address, _ := f.relayAddresses.Load(pod)
 		return net.Dial("tcp", address.(string))
-	})
+	}
+	src, err := openExternal(ctx, f.sess, options)
 	if err == nil {
 		err = importOrUndo(ctx, f.sess, src, options)
 	}

@@ -68,8 +68,7 @@ func resolveComparedCluster(ctx context.Context, sess *session.Session, args []s
 }
 
 func serveBackup(ctx context.Context, sess *session.Session, options uiOptions, clusters []explorer.ResolvedTarget) error {
-	options.backup.Image = options.etcd.Image
-	backup, err := options.backup.Resolve(ctx, sess, "") // NAME is only the cluster to compare with.
+	backup, err := options.backup.Resolve(ctx, options.jobs, "") // NAME is only the cluster to compare with.
 	if err != nil {
 		return err
 	}
@@ -82,7 +81,7 @@ func serveBackup(ctx context.Context, sess *session.Session, options uiOptions, 
 }
 
 func serveSelected(ctx context.Context, sess *session.Session, options uiOptions, selected *storejob.Selected, clusters []explorer.ResolvedTarget) error {
-	state, err := keysource.DownloadState(ctx, sess, selected)
+	state, err := keysource.DownloadState(ctx, selected)
 	if err != nil {
 		return err
 	}

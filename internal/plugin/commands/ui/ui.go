@@ -30,6 +30,8 @@ type uiOptions struct {
 	snapshot                                string
 	backup                                  storejob.Request
 	etcd                                    keysource.Options
+	// jobs is set by runUI.
+	jobs *storejob.Jobs
 }
 
 // NewCommand returns the command `kubectl quorate ui`.
@@ -80,6 +82,8 @@ func addTargetFlags(flags *pflag.FlagSet, options *uiOptions) {
 }
 
 func runUI(ctx context.Context, sess *session.Session, args []string, options uiOptions) error {
+	options.jobs = &storejob.Jobs{Session: sess, Image: options.etcd.Image}
+	defer options.jobs.Close()
 	switch err := cmp.Or(options.moment.Validate(), options.etcd.Validate(sess, args, options.controlPlane)); {
 	case err != nil:
 		return err
@@ -115,7 +119,7 @@ func serveExplorer(ctx context.Context, sess *session.Session, options uiOptions
 	if err != nil {
 		return err
 	}
-	defer keysource.AttachArchives(ctx, sess, "", options.etcd.Image, targets)()
+	defer keysource.AttachArchives(ctx, options.jobs, "", targets)()
 	server := &explorer.LocalServer{Listener: listener, Targets: targets, AllowRegistryWrites: options.registryWrites, StartRevision: options.startRevision,
 		Log: slog.New(slog.NewTextHandler(sess.ErrOut, nil))} // The log records revealed and changed keys.
 	openInBrowser(sess, options, server.URL())

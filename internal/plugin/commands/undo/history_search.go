@@ -89,7 +89,7 @@ func resolveBound(ctx context.Context, source *keysource.Past, moment storejob.M
 	}
 	fmt.Fprintf(source.Session.ErrOut, "Using the revision of %s.\n", b.Describe(time.Now()))
 	switch {
-	case b.Cluster == nil || !slices.Contains(storejob.ListTimelines(b.Cluster), b.Timeline.String()):
+	case b.Cluster == nil || !slices.Contains(storejob.ListTimelines(b.Cluster), b.Timeline):
 		return 0, exit.UsageErrorf("that backup is of another timeline. Use --revision: etcd has the revisions %d to %d", source.Oldest, source.Current)
 	case isFloor:
 		return resolved.Revision, nil
