@@ -37,7 +37,7 @@ type operation struct {
 // success, 2 without a request, backupformat.ExitRefused if a retry would fail in the same way, and 1 for any other failure.
 func run(ctx context.Context, args []string, stderr io.Writer) int {
 	if len(args) != 1 {
-		fmt.Fprintln(stderr, "usage: backup REQUEST\nThe operator and kubectl quorate run this program in Jobs, and pass the request as JSON.")
+		fmt.Fprintln(stderr, "usage: backup REQUEST\nThe operator and the kubectl plugin run this program in Jobs, and pass the request as JSON.")
 		return 2
 	}
 	log.SetOutput(io.Discard) // The S3 SDK copies server responses verbatim to the standard logger.

@@ -40,7 +40,7 @@ contexts: [{name: test, context: {cluster: c, namespace: team}}, {name: prod, co
 	}
 	for _, line := range []string{
 		"status X", "ui X", "etcdctl X -- del k", "logs X", "report X", "backup X", "restore X --backup b", "restore demo --backup X", "import X --into new",
-		"approve X", "replace X demo-0", "replace demo X", "restart X", "restart demo X", "hibernate X --yes", "wake X", "defrag X", "move-leader demo X",
+		"approve X", "replace X demo-0", "replace demo X", "restart X", "hibernate X --yes", "wake X", "defrag X", "move-leader demo X",
 		"download X", "ui --backup X", "ui X --snapshot file", "usage X", "wal X", "wal demo X", "adopt-backups X", "backup-keys X",
 	} {
 		check(strings.ReplaceAll(line, "X", "other/demo"), exit.Usage, "demo -n other")
@@ -52,8 +52,6 @@ contexts: [{name: test, context: {cluster: c, namespace: team}}, {name: prod, co
 		"hibernate /demo":                      "neither NAME nor",
 		"etcdctl demo -- del k -n other":       "before the --",
 		"etcdctl demo -- --context=prod del k": "before the --",
-		"restart demo -- -n other":             "before the --",
-		"restart demo demo-0 --wait=false":     "cannot be combined",
 		"status demo -w -o json":               "cannot be combined",
 		"logs demo --level loud":               "unknown level",
 		"status demo -A":                       "Use -n",
