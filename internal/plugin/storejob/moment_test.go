@@ -10,6 +10,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 	"github.com/spf13/cobra"
+	batchv1 "k8s.io/api/batch/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -72,6 +73,9 @@ func TestDownloadMoment(t *testing.T) {
 	_, err = selected.SaveTemporary(t.Context(), t.TempDir(), "")
 	if s := catalogs.LastSelection; err != nil || s.Point.LastSegment != "last.seg" || s.KeepHistory != 10 || s.SHA256 != "" {
 		t.Errorf("the selection is %+v: %v", s, err)
+	}
+	if n := plugintest.CountObjects(t, sess, &batchv1.JobList{}); n != 1 {
+		t.Errorf("the selection and the download have %d Jobs", n)
 	}
 	plugintest.RequireOutput(t, sess, "merging the backup and 3 segments")
 }

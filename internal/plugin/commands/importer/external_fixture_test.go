@@ -174,7 +174,8 @@ func (f *externalFixture) startRelay(api client.Client, job *batchv1.Job) {
 	go func() { _ = transfer.Relay(ctx, listener, request.TokenHash, request.Addresses); close(ended) }()
 	f.relayAddresses.Store(job.Name+":"+transfer.Port, listener.Addr().String())
 	pod.Namespace, pod.Name, pod.Labels = job.Namespace, job.Name, map[string]string{batchv1.JobNameLabel: job.Name}
-	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: pod.Spec.Containers[0].Name, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
+	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: pod.Spec.Containers[0].Name, State: running}}
 	f.must(api.Create(ctx, pod))
 	callHook(f.onPod, pod)
 }
