@@ -32,12 +32,6 @@ func TestSavePhases(t *testing.T) {
 		if m := saved.Manifest; m.SaveDuration() != 3*time.Second || m.ReadBackDuration() != 2*time.Second || m.Duration() != 5*time.Second {
 			t.Errorf("saved in %v, read back in %v, of %v", m.SaveDuration(), m.ReadBackDuration(), m.Duration())
 		}
-		o := newSaveOptions("b2")
-		o.Verification = backupformat.VerificationNone
-		saved, err := Save(t.Context(), newThreeMemberCluster(), slowStore, o)
-		if err != nil || saved.Manifest.ReadBackMillis != 0 || saved.Manifest.SaveDuration() != 3*time.Second {
-			t.Errorf("without reading back: %+v, %v", saved.Manifest, err)
-		}
 	})
 }
 

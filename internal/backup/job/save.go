@@ -27,8 +27,6 @@ type SaveOptions struct {
 	Stream   stream.Options
 	// Identities, if set, are used to decrypt the backup when it is read back.
 	Identities stream.Identities
-	// Verification is Hash (the default) or None. With None, the data is not read back.
-	Verification backupformat.Verification
 	// SnapshotPath, if set, is the file that receives the plain snapshot as it is read back. Save then does not write
 	// the manifest: the caller verifies the file and calls Commit.
 	SnapshotPath string
@@ -59,9 +57,6 @@ func (o *SaveOptions) validateAndDefault() error {
 	}
 	if o.SnapshotPath != "" && o.Stream.Encrypted() && o.Identities.Empty() {
 		return backupformat.BadRequest.Errorf("save %s: to prove an encrypted backup by restoring it, the Secret must have identities as well as recipients", o.Name)
-	}
-	if o.Verification == "" || o.SnapshotPath != "" {
-		o.Verification = backupformat.VerificationHash
 	}
 	o.Attempts = cmp.Or(o.Attempts, 5)
 	o.Backoff = cmp.Or(o.Backoff, time.Second)
@@ -139,15 +134,12 @@ func saveOnce(ctx context.Context, source Source, st Store, o SaveOptions) (Save
 	if err != nil {
 		return SaveResult{}, err
 	}
-	if o.Verification != backupformat.VerificationNone {
-		m.ReadBackMillis = time.Since(readBackStart).Milliseconds()
-	}
-	m.Verification = o.Verification
+	m.Verification, m.ReadBackMillis = backupformat.VerificationHash, time.Since(readBackStart).Milliseconds()
 	saved := SaveResult{Manifest: m, Tag: tag, Signer: o.Signer}
 	if o.SnapshotPath != "" {
 		return saved, nil
 	}
-	return Commit(ctx, st, saved, o.Verification)
+	return Commit(ctx, st, saved, m.Verification)
 }
 
 // findCompletedBackup verifies and returns the backup that an earlier attempt completed. It returns the zero value if

@@ -25,7 +25,7 @@ func uploadSnapshot(ctx context.Context, source Source, st Store, o SaveOptions)
 		Member:   backupformat.Member{Name: string(member.Name), ID: member.ID.String()},
 		Revision: hash.Revision, RaftIndex: member.Applied, RaftTerm: member.Term,
 		HashKV:      backupformat.HashKV{Revision: hash.Revision, CompactRevision: hash.CompactRevision, Hash: hash.Hash},
-		Compression: o.Stream.Compression, CreatedAt: start, ToolVersion: o.ToolVersion, Verification: backupformat.VerificationNone,
+		Compression: o.Stream.Compression, CreatedAt: start, ToolVersion: o.ToolVersion,
 	}
 	m.Cluster.ID = member.ClusterID.String()
 	if confirmedBy != nil {

@@ -10,16 +10,8 @@ import (
 	"github.com/quorate/quorate/internal/backup/stream"
 )
 
-// verifyUpload reads the stored data back and compares it with the manifest. With VerificationNone it only checks the
-// size. It returns the tag of the data object.
+// verifyUpload reads the stored data back and compares it with the manifest. It returns the tag of the data object.
 func verifyUpload(ctx context.Context, st Store, m backupformat.Manifest, o SaveOptions) (string, error) {
-	if o.Verification == backupformat.VerificationNone {
-		data, err := st.Stat(ctx, m.DataKey())
-		if err != nil {
-			return "", err
-		}
-		return data.Tag, checkStoredSize(st, m, data)
-	}
 	src, data, err := st.Get(ctx, m.DataKey())
 	if err != nil {
 		return "", fmt.Errorf("read %s back: %w", m.Name, err)

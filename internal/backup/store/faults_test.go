@@ -391,7 +391,7 @@ func TestLocationRefused(t *testing.T) {
 		{URL: "s3://" + canaryKey + ":" + canaryToken + "@bucket"}, {URL: "azblob://b?sig=" + canarySAS}, {URL: "s3://b/%zz" + canarySecret},
 		{URL: "s3://b", Prefix: "a/../../b"}, {URL: "s3://b", Endpoint: "minio:9000"},
 		{URL: "s3://b", Endpoint: "https://" + canaryKey + ":" + canaryToken + "@minio"},
-		{URL: "azblob://b", Endpoint: "https://a.blob.core.windows.net/?sig=" + canarySAS}, {URL: "s3://b", CABundle: "/quorate-not-there"},
+		{URL: "azblob://b", Endpoint: "https://a.blob.core.windows.net/?sig=" + canarySAS},
 	} {
 		_, err := Open(t.Context(), o)
 		fixture.assertError(t, err, BadLocation)

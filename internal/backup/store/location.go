@@ -26,8 +26,6 @@ type Options struct {
 	PathStyle *bool
 	// Credentials is the directory of a mounted Secret. If it has no credentials, the pod's cloud identity is used.
 	Credentials string
-	// CABundle is a file with CA certificates to trust, in addition to the system's and to ca.crt in Credentials.
-	CABundle string
 	// StallTimeout is how long a connection may make no progress. The default is 30 s.
 	StallTimeout time.Duration
 }

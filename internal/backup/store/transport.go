@@ -5,11 +5,9 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
-	"fmt"
 	"io"
 	"net"
 	"net/http"
-	"os"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -21,7 +19,7 @@ var maxRetryDelay = 5 * time.Second
 // newHTTPClient returns the client that all SDKs use. It trusts the system's CAs and the configured ones, and times
 // out connections that make no progress.
 func newHTTPClient(o Options, creds secretFiles, bytesTransferred *atomic.Int64) (*http.Client, error) {
-	roots, err := loadRootCAs(o.CABundle, creds[fileCA])
+	roots, err := loadRootCAs(creds[fileCA])
 	if err != nil {
 		return nil, err
 	}
@@ -91,26 +89,16 @@ func checkRedirect(r *http.Request, via []*http.Request) error {
 	return http.ErrUseLastResponse
 }
 
-// loadRootCAs returns the system's CAs plus those in file and extraPEM. If both are empty it returns nil, which
-// selects the system's CAs.
-func loadRootCAs(file string, extraPEM []byte) (*x509.CertPool, error) {
-	if file == "" && len(extraPEM) == 0 {
+// loadRootCAs returns the system's CAs plus those in extraPEM. If that is empty it returns nil, which selects the system's CAs.
+func loadRootCAs(extraPEM []byte) (*x509.CertPool, error) {
+	if len(extraPEM) == 0 {
 		return nil, nil
 	}
 	pool, err := x509.SystemCertPool()
 	if err != nil {
 		pool = x509.NewCertPool()
 	}
-	if file != "" {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			return nil, newLocationError(fmt.Sprintf("read the CA bundle: %v", err))
-		}
-		if !pool.AppendCertsFromPEM(text) {
-			return nil, newLocationError(fmt.Sprintf("the CA bundle %s holds no certificate in PEM", file))
-		}
-	}
-	if len(extraPEM) > 0 && !pool.AppendCertsFromPEM(extraPEM) {
+	if !pool.AppendCertsFromPEM(extraPEM) {
 		return nil, newLocationError("the key ca.crt among the credentials holds no certificate in PEM")
 	}
 	return pool, nil
