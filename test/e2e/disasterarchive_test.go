@@ -67,9 +67,12 @@ func TestDisasterAfterRestore(t *testing.T) {
 	later := s.writeKeys("later", 10)
 	revision := s.revision()
 	s.waitForSegmentWithin(longTimeout, revision) // The archiver of the new timeline may not have started yet.
-	assertContains(t, s.runPlugin("backups", "demo"), fmt.Sprintf("revision %d)", revision))
 
 	s.loseNamespace()
+	listing := s.runPlugin("backups", "-f", s.writeManifests(manifests...))
+	if assertContains(t, listing, fmt.Sprintf("revision %d)", revision)); strings.Contains(listing, "No operator has reported") {
+		t.Errorf("the Job lacks the operator's settings:\n%s", listing)
+	}
 	s.apply(manifests...)
 	if got := s.waitForReady().Status.Timeline; got.Ancestors[0] != fork || got.ForkRevision != revision {
 		t.Errorf("the recovery has the timeline %+v, want one that continues revision %d of %s", got, revision, fork)

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -65,25 +67,30 @@ func (inv *Inventory) chooseModel(source string, store *v1alpha1.EtcdBackupStore
 	return ptr.Deref(findFirst(sources, func(s string) bool { return slices.Contains(inv.StoresToRead(s), store.Name) }), cmp.Or(sources...))
 }
 
-// FindOperatorSettings returns the operator's image and proxy from the status of the named store, or else of another store in the
-// namespace. Unlike a manifest or a Job, that status cannot be written by tenants. image, unless it is empty, takes precedence.
-func FindOperatorSettings(ctx context.Context, sess *session.Session, storeName, image string) (found v1alpha1.OperatorJobSettings) {
-	_ = wait.PollUntilContextTimeout(ctx, session.PollInterval, storeStatusTimeout, true, func(ctx context.Context) (bool, error) {
-		stores, isPending := &v1alpha1.EtcdBackupStoreList{}, false
-		err := sess.List(ctx, stores, client.InNamespace(sess.Namespace)) // Quorate may not be installed yet.
-		for _, s := range stores.Items {
-			if s.Status.Jobs.Image == "" {
-				isPending = isPending || s.Name == storeName
-			} else if s.Name == storeName || found.Image == "" {
-				found = s.Status.Jobs
-			}
+// FindOperatorSettings returns the operator's image and proxy from the status of the named store. Unlike a manifest or a Job, that
+// status cannot be written by tenants. image, unless it is empty, takes precedence.
+func FindOperatorSettings(ctx context.Context, sess *session.Session, storeName, image string) v1alpha1.OperatorJobSettings {
+	store := &v1alpha1.EtcdBackupStore{}
+	err := sess.Get(ctx, client.ObjectKey{Namespace: sess.Namespace, Name: storeName}, store)
+	if apierrors.IsNotFound(err) {
+		// After a disaster, the store is only a manifest. Nothing uses this stand-in, so the operator reports in it without a Job.
+		store.Namespace, store.GenerateName, store.Labels = sess.Namespace, "quorate-settings-", maps.Clone(session.CreatedByLabels)
+		store.Spec = v1alpha1.EtcdBackupStoreSpec{URL: "s3://unused", ReadOnly: true}
+		if err = sess.Create(ctx, store); err == nil {
+			defer func() { _ = sess.DeleteByUID(ctx, store) }()
 		}
-		return !isPending, err
-	})
+	}
+	if err == nil { // Quorate may not be installed yet.
+		_ = wait.PollUntilContextTimeout(ctx, session.PollInterval, storeStatusTimeout, true, func(ctx context.Context) (bool, error) {
+			err := sess.Get(ctx, client.ObjectKeyFromObject(store), store)
+			return store.Status.Jobs.Image != "", err
+		})
+	}
+	found := store.Status.Jobs
 	if found.Image = cmp.Or(image, found.Image); found.Image == "" {
-		found.Image = cmp.Or(sess.OperatorFlags(ctx, "").Last("--backup-image"), "ghcr.io/quorate/backup:"+version.Version)
+		found.Image = "ghcr.io/quorate/backup:" + version.Version
 		fmt.Fprintf(sess.ErrOut, "No operator has reported its image and proxy in an EtcdBackupStore, so the Job uses %s. "+
-			"If that fails, apply the store while the operator runs, or add --image.\n", found.Image)
+			"If that fails, check that the operator runs, or add --image.\n", found.Image)
 	}
 	return found
 }

@@ -10,6 +10,7 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
@@ -108,27 +109,34 @@ func TestPluginJobSettings(t *testing.T) {
 		options options
 		want    string
 	}{
-		"its store":     {[]client.Object{reported("a"), reported("main"), reported("z")}, options{store: "main"}, "of-main HTTPS_PROXY=proxy NO_PROXY=local"},
-		"just applied":  {[]client.Object{unseen}, options{}, "of-main HTTPS_PROXY=proxy NO_PROXY=local"},
-		"overridden":    {[]client.Object{reported("main"), ownProxy}, options{image: "mine"}, "mine https_proxy=own NO_PROXY=local"},
-		"another store": {[]client.Object{reported("a")}, options{store: "main", files: []string{"-"}}, "of-a HTTPS_PROXY=proxy NO_PROXY=local"},
-		"no operator":   {nil, options{files: []string{"-"}}, "ghcr.io/quorate/backup:" + version.Version},
+		"its store":       {[]client.Object{reported("a"), reported("main"), reported("z")}, options{store: "main"}, "of-main HTTPS_PROXY=proxy NO_PROXY=local"},
+		"just applied":    {[]client.Object{unseen}, options{}, "of-main HTTPS_PROXY=proxy NO_PROXY=local"},
+		"overridden":      {[]client.Object{reported("main"), ownProxy}, options{image: "mine"}, "mine https_proxy=own NO_PROXY=local"},
+		"only a manifest": {nil, options{files: []string{"-"}}, "of-main HTTPS_PROXY=proxy NO_PROXY=local"},
+		"no operator":     {nil, options{files: []string{"-"}}, "ghcr.io/quorate/backup:" + version.Version},
 	} {
 		sess, catalogs := newSession(t, backupformat.Result{}, test.objects...)
 		sess.In, test.options.timeout = strings.NewReader("# A manifest.\n"+manifest), time.Minute
-		lists := 0
+		reads := 0
 		sess.Client = interceptor.NewClient(sess.Client.(client.WithWatch), interceptor.Funcs{
-			List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
-				if _, ok := list.(*v1alpha1.EtcdBackupStoreList); ok && name == "just applied" {
-					if lists++; lists == 3 { // The operator is slower than the command.
-						unseen.Status = reported("main").Status
-						plugintest.Must(t, c.Update(ctx, unseen))
+			Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, options ...client.GetOption) error {
+				if name == "no operator" {
+					return &meta.NoKindMatchError{}
+				}
+				err := c.Get(ctx, key, o, options...)
+				if store, ok := o.(*v1alpha1.EtcdBackupStore); ok && err == nil && store.Status.Jobs.Image == "" {
+					if reads++; reads == 3 { // The operator is slower than the command.
+						store.Status = reported("main").Status
 					}
 				}
-				return c.List(ctx, list, options...)
+				return err
 			},
 		})
+		before := plugintest.CountObjects(t, sess, &v1alpha1.EtcdBackupStoreList{})
 		plugintest.Must(t, run(t.Context(), sess, test.options))
+		if after := plugintest.CountObjects(t, sess, &v1alpha1.EtcdBackupStoreList{}); after != before {
+			t.Errorf("%s: %d stores are left, want %d", name, after, before)
+		}
 		c := catalogs.LastJob.Spec.Template.Spec.Containers[0]
 		got := c.Image
 		for _, e := range c.Env {
