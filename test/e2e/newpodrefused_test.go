@@ -31,14 +31,14 @@ func TestNewPodRefused(t *testing.T) {
 		r.Spec.Backup = &v1alpha1.BackupSelector{ClaimName: "data-demo-0", File: "data/member/snap/db"}
 	})
 	ns.remove(dryRun.waitForReason(reason.DryRunBlocked, "could not begin", "allows limits.memory=512Mi"))
-	out, _ := c.pluginCommand(longContext(t), "restart", "demo", "--timeout=1m").CombinedOutput()
-	assertContains(t, string(out), quotaMessage, "The request stays")
 
 	c.update(func(o *v1alpha1.EtcdCluster) { delete(o.Spec.PodTemplate.Resources.Requests, corev1.ResourceCPU) }) // only a new pod can drop a request
 	c.waitForStalled("QuotaExceeded", quotaMessage)
 	hook := ns.createFailingWebhook("pods", ns.newGatedPod("any", admissionCase{}))
 	ns.remove(quota)
 	c.waitForStalled("PodRejected", "The rollout is on hold", "failed calling webhook")
+	out, _ := c.pluginCommand(longContext(t), "restart", "demo", "--timeout=1m").CombinedOutput()
+	assertContains(t, string(out), "failed calling webhook", "The request stays")
 	c.assertUnchanged(before)
 
 	ns.remove(hook)
