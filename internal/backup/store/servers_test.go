@@ -114,14 +114,6 @@ func testS3Server(t *testing.T, fixture storeFixture, cert *storeserver.Certific
 	runConformanceSuite(t, fixture)
 	testProxy(t, fixture)
 	testArchive(t, fixture)
-	t.Run("archive tier", func(t *testing.T) {
-		s := fixture.openStore(t, func(o *Options) { o.Prefix = "cold" })
-		mustPut(t, s, "old", []byte("old"))
-		_, err := containerClient.NewBlobClient("deep/prefix/cold/old").SetTier(t.Context(), "Archive", nil)
-		must(t, err)
-		_, _, err = s.Get(t.Context(), "old")
-		fixture.assertError(t, err, ColdStorage)
-	})
 	t.Run("wrong key", func(t *testing.T) {
 		o := fixture.options
 		o.Credentials = newSecretDir(t, map[string]string{fileAccessKey: canaryKey, fileSecretKey: canarySecret + "x", fileCA: string(cert.CA)})
@@ -245,6 +237,14 @@ func TestAzure(t *testing.T) {
 	testMisconfiguration(t, fixture, false)
 	testProxy(t, fixture)
 	testArchive(t, fixture)
+	t.Run("archive tier", func(t *testing.T) {
+		s := fixture.openStore(t, func(o *Options) { o.Prefix = "cold" })
+		mustPut(t, s, "old", []byte("old"))
+		_, err := containerClient.NewBlobClient("deep/prefix/cold/old").SetTier(t.Context(), "Archive", nil)
+		must(t, err)
+		_, _, err = s.Get(t.Context(), "old")
+		fixture.assertError(t, err, ColdStorage)
+	})
 	t.Run("wrong key", func(t *testing.T) {
 		o := fixture.options
 		o.Credentials = newSecretDir(t, map[string]string{fileAccountName: azureAccount, fileAccountKey: strings.ToUpper(canaryAzure), fileCA: string(cert.CA)})
