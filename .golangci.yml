@@ -147,6 +147,7 @@ linters:
           files: ["**/internal/operator/backups/archiving/*.go", "!$test"]
           allow:
             - $gostd
+            - github.com/quorate/quorate/internal/member/memberapi
             - github.com/quorate/quorate/api/reason
             - k8s.io/apimachinery/pkg/apis/meta/v1
             - github.com/quorate/quorate/api/v1alpha1

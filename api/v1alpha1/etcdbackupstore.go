@@ -178,6 +178,7 @@ type EtcdBackupStoreStatus struct {
 // OperatorJobSettings holds the settings of a Job that come from the operator's installation.
 type OperatorJobSettings struct {
 	// The backup image.
+	// +kubebuilder:validation:MaxLength=1024
 	// +optional
 	Image string `json:"image,omitempty"`
 

@@ -36,7 +36,7 @@ func TestResults(t *testing.T) {
 		"read a damaged file": {readRequest(st, selection{File: "cut.db"}), backupformat.ExitRefused, backupformat.Damaged},
 		"no such backup":      {readRequest(st, selection{Name: "prod/demo/none"}), backupformat.ExitRefused, backupformat.NoBackup},
 		"delete nothing":      {deleteRequest(st, "prod/demo/none.u1"), 0, ""},
-		"no such volume":      {request{Store: volumeStore("/no-such-volume/etcd"), Probe: &backupformat.Probe{}}, backupformat.ExitRefused, backupformat.WrongBucket},
+		"no such volume":      {request{Store: volumeStore("/no-volume/etcd"), Probe: &backupformat.Probe{}}, backupformat.ExitRefused, backupformat.WrongBucket},
 		"save without a name": {request{Store: st, Save: &backupformat.Save{}}, 1, backupformat.Failed},
 	} {
 		t.Run(name, func(t *testing.T) {

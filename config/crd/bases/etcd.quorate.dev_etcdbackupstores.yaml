@@ -1121,6 +1121,7 @@ spec:
                 properties:
                   image:
                     description: The backup image.
+                    maxLength: 1024
                     type: string
                   proxy:
                     additionalProperties:

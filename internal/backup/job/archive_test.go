@@ -240,9 +240,7 @@ func TestArchiveFromBeforeTheKeys(t *testing.T) {
 	a.recipients = recipients
 	a.putSegments(15, 25)
 	a.saveBase(20, 2, 20)
-	if _, err := a.revision(12).reader(a.st, a.ids).Read(t.Context(), a.revision(12).Selection); err == nil || !strings.Contains(err.Error(), archiveConsentAdvice) {
-		t.Errorf("got %v", err)
-	}
+	a.wantError(a.revision(12), archiveConsentAdvice)
 	a.selector.Trust, a.ids = Trust{}, stream.Identities{}
 	a.wantRevision(a.revision(12), 12)
 }

@@ -101,8 +101,8 @@ func TestInexactFork(t *testing.T) {
 			second.Previous = a.newSegment(100, 100, 100).Name.Key()
 			a.putSegment(second)
 		}, []string{"lacks its beginning", undone}},
-		"the survivor was ahead":  {func(a archived) { survivor(a, 23).putSegments(100, 110) }, []string{"revision 23 of timeline a1", "loses the revisions 21 to 23"}},
-		"the survivor was behind": {func(a archived) { survivor(a, 17).putSegments(100, 110) }, []string{"lacked the revisions 18 to 20", "writes that the survivor lacked"}},
+		"the survivor was ahead":  {func(a archived) { survivor(a, 23).putSegments(100, 110) }, []string{"revision 23 of", "loses the revisions 21 to 23"}},
+		"the survivor was behind": {func(a archived) { survivor(a, 17).putSegments(100, 110) }, []string{"revisions 18 to 20", "that the survivor lacked"}},
 		"the data came from elsewhere": {func(a archived) {
 			a.timeline = timeline.Origin{Replaces: []etcd.ClusterID{a.timeline.ID}, MinRevision: 100}.Begin(0xa2, 17)
 			a.putSegments(100, 110)

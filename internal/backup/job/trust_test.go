@@ -23,7 +23,7 @@ func TestTrust(t *testing.T) {
 	source.content = newSnapshot(9, 512*20)
 	forgedOptions := newSaveOptions("newer")
 	forgedOptions.Cluster = ownOptions.Cluster
-	forgedBackup := mustSave(t, source, st, forgedOptions)
+	mustSave(t, source, st, forgedOptions)
 	for name, c := range map[string]struct {
 		selector testSelection
 		want     string // name of the selected backup; empty if it is rejected
@@ -36,7 +36,7 @@ func TestTrust(t *testing.T) {
 		"by name, and not signed":     {byName("newer").withTrust(Trust{SignedBy: []ed25519.PublicKey{public}}), ""},
 		"by name, and not encrypted":  {byName("newer").withTrust(Trust{Encrypted: true}), ""},
 		"none that is old enough is signed": {
-			testSelection{Selection: backupformat.Selection{At: forgedBackup.Manifest.CreatedAt.Add(-time.Hour)}, Trust: Trust{SignedBy: []ed25519.PublicKey{public}}}, "",
+			testSelection{Selection: backupformat.Selection{At: time.Now().Add(-time.Hour)}, Trust: Trust{SignedBy: []ed25519.PublicKey{public}}}, "",
 		},
 	} {
 		fetched, err := c.selector.reader(st, ids).Read(t.Context(), c.selector.Selection)

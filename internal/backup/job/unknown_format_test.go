@@ -89,7 +89,7 @@ func TestUnknownFormatNamesRelease(t *testing.T) {
 	for toolVersion, want := range map[string]string{`"v0.9.1"`: "v0.9.1,", `"v0.9.1 from evil.example"`: "the release", `{"major": 1}`: "the release"} {
 		st := newStore(t)
 		must(t, st.PutBytes(t.Context(), backupformat.ManifestName(futureBackup), true, []byte(`{"formatVersion": 2, "toolVersion": `+toolVersion+`}`)))
-		if _, err := demoSelector.reader(st, stream.Identities{}).Read(t.Context(), demoSelector.Selection); !strings.Contains(fmt.Sprint(err), "Upgrade Quorate to "+want) {
+		if _, err := (Reader{Store: st}).Read(t.Context(), demoSelector.Selection); !strings.Contains(fmt.Sprint(err), "Upgrade Quorate to "+want) {
 			t.Errorf("%s: %v", toolVersion, err)
 		}
 	}

@@ -144,7 +144,8 @@ func (o Observer) observeScheduleStore(
 		res.RecoveryScope = recoveryScope(cluster, store, newest != "")
 	}
 	clusterID := ptr.Deref(cluster, v1alpha1.EtcdCluster{}).Status.ClusterID
-	res.CheckScope = resource.Scope(store.Spec, secrets.Version, clusterID, backuppod.Settings{Defaults: job, Job: s.Spec.Template.Job}.Pod(store.Spec), res.RecoveryScope, newest)
+	pod := backuppod.Settings{Defaults: job, Job: s.Spec.Template.Job}.Pod(store.Spec)
+	res.CheckScope = resource.Scope(store.Spec, secrets.Version, clusterID, pod, res.RecoveryScope, newest)
 	destination := store.Spec
 	destination.Job, destination.TrustedPublicKeys = v1alpha1.JobTemplate{}, nil // A needless backup would displace an older one.
 	// A cluster that has started empty is no fork. Its backup would compete with those of its predecessor, so that is not hurried.
