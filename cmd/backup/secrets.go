@@ -28,7 +28,9 @@ func (o *operation) loadSigningKey() (ed25519.PrivateKey, error) {
 		return nil, nil
 	}
 	text, err := os.ReadFile(filepath.Join(o.Paths.Signing, backupformat.KeyPrivateKey))
-	if err != nil {
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, backupformat.BadKey.Errorf("the Secret that signing.secretName names does not exist, or lacks the key private-key. Apply your saved keys")
+	} else if err != nil {
 		return nil, backupformat.BadKey.Errorf("read the signing key: %w: fix the Secret that signing.secretName names", err)
 	}
 	key, err := backupformat.ParsePrivateKey(text)

@@ -46,9 +46,11 @@ type CatalogEntry struct {
 	SHA256    string `json:"sha256,omitempty"`
 	Encrypted bool   `json:"encrypted,omitempty"`
 	// Signed is true if a key that the store trusts has signed the manifest.
-	Signed       bool         `json:"signed,omitempty"`
-	Verification Verification `json:"verification,omitempty"`
-	EtcdVersion  string       `json:"etcdVersion,omitempty"`
+	Signed bool `json:"signed,omitempty"`
+	// SignatureUnchecked is true if the Job lacks the keys, so that Signed says nothing.
+	SignatureUnchecked bool         `json:"signatureUnchecked,omitempty"`
+	Verification       Verification `json:"verification,omitempty"`
+	EtcdVersion        string       `json:"etcdVersion,omitempty"`
 	// WithoutQuorum is true if the cluster had no quorum, so that the backup may lack acknowledged writes.
 	WithoutQuorum bool `json:"withoutQuorum,omitempty"`
 	// Period is set for a backup with which a period of the archive begins. Later backups within that period have none.

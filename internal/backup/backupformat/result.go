@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"unicode/utf8"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // MaxResultSize is the size to which Kubernetes truncates a termination message, in bytes.
@@ -66,6 +68,15 @@ type Recovery struct {
 	Problem string `json:"problem,omitempty"`
 	// Point is the state that the archive after Backup would reach, or nil if only Backup would be restored.
 	Point *Point `json:"point,omitempty"`
+	// Fork is set if Point is in a timeline that has no backup, and that the catalog therefore lacks.
+	Fork *ForkPeriod `json:"fork,omitempty"`
+}
+
+// ForkPeriod is the period of a timeline that has continued an earlier one from Revision.
+type ForkPeriod struct {
+	Timeline etcd.ClusterID `json:"timeline"`
+	Revision int64          `json:"revision"`
+	Period   Period         `json:"period"`
 }
 
 // DecodeResult parses a termination message. It ignores unknown fields, because the Job's image may be newer than this
@@ -85,7 +96,7 @@ func DecodeResult(text []byte) (Result, error) {
 func (r Result) Encode() []byte {
 	r.Message, r.Warning = truncateMessage(r.Message), truncateMessage(r.Warning)
 	if r.Recovery != nil {
-		r.Recovery = &Recovery{r.Recovery.Backup, truncateMessage(r.Recovery.Problem), r.Recovery.Point}
+		r.Recovery = &Recovery{r.Recovery.Backup, truncateMessage(r.Recovery.Problem), r.Recovery.Point, nil} // Only the plugin shows a fork.
 	}
 	if r.Manifest != nil && r.Manifest.Encryption != nil {
 		m := *r.Manifest

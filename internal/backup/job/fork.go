@@ -72,6 +72,9 @@ func (r Reader) findFork(ctx context.Context, found view, id etcd.ClusterID) (c 
 	own := found.segments.OfTimeline(id)
 	first, err := r.readStored(ctx, own[0], archive.MaxStoredBytes)
 	if _, isUnusable := errors.AsType[*archive.SegmentError](err); isUnusable {
+		if last, err := r.readStored(ctx, own[len(own)-1], archive.MaxStoredBytes); err == nil { // Every header has the record.
+			c.Timeline = last.Timeline
+		}
 		return c, backupformat.NotArchived.Errorf("%v", err)
 	} else if err != nil {
 		return c, err
@@ -149,7 +152,7 @@ func (r Reader) checkNoTimelineWithoutBase(ctx context.Context, found view, sele
 }
 
 // describeUndone returns a sentence for advice that gives up a timeline in favor of an earlier one, or "". The earlier one may end
-// with the very mistake that a restore has undone.
+// with the very mistake that a restore has undone. givenUp is zero if its record cannot be read.
 func describeUndone(givenUp timeline.Record, earlier etcd.ClusterID, reached backupformat.Period) string {
 	switch isParent := len(givenUp.Ancestors) > 0 && givenUp.Ancestors[0] == earlier; {
 	case isParent && reached.LastRevision > givenUp.ForkRevision && givenUp.Recoveries > 0:
@@ -159,8 +162,12 @@ func describeUndone(givenUp timeline.Record, earlier etcd.ClusterID, reached bac
 			givenUp.ForkRevision)
 	case isParent && reached.LastRevision < givenUp.ForkRevision:
 		return fmt.Sprintf(". That also loses the revisions %d to %d", reached.LastRevision+1, givenUp.ForkRevision)
+	case isParent && givenUp.Recoveries == 0: // Changes of users and roles have no revision.
+		return ". That brings back any changes of users and roles that a restore had undone"
 	case !isParent && givenUp.Supersedes(earlier):
 		return ". That brings back data which a restore had replaced"
+	case givenUp.ID == 0:
+		return ". If the cluster was restored since then, that brings back what the restore had undone"
 	}
 	return ""
 }

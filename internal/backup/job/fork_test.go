@@ -43,7 +43,7 @@ func TestRecoveryAcrossFork(t *testing.T) {
 		t.Errorf("the result names the backup %s and the timeline %s", m.Name, m.Timeline.ID)
 	}
 	recovery, err := parent.selector.reader(parent.st, parent.ids).CheckRecovery(t.Context(), parent.selector.Selection, nil)
-	if err != nil || recovery.Backup != base.Name || recovery.Problem != "" || recovery.Point.Revision != 110 {
+	if err != nil || recovery.Backup != base.Name || recovery.Problem != "" || recovery.Point.Revision != 110 || recovery.Fork.Period.FirstRevision != 100 {
 		t.Errorf("the check of the recovery found %+v: %v", recovery, err)
 	}
 	parent.wantRefusal(parent.revision(17), backupformat.CompetingTimelines, 17) // left in the manifest
@@ -95,6 +95,15 @@ func TestInexactFork(t *testing.T) {
 		phrases []string
 	}{
 		"the first writes are missing": {func(a archived) { a.restoredTo(0xa2, 17, 100).putSegments(103, 110) }, []string{"lacks its beginning", undone}},
+		"the first segment is damaged": {func(a archived) {
+			a = a.restoredTo(0xa2, 17, 100)
+			a.putSegments(105, 110)
+			a.put(1, a.newSegment(100, 105, 105).Name.Key(), []byte("damaged"))
+		}, []string{"its header is damaged", undone}},
+		"the only segment is damaged": {func(a archived) {
+			a.put(1, a.restoredTo(0xa2, 17, 100).newSegment(100, 105, 105).Name.Key(), []byte("damaged"))
+		}, []string{"brings back what the restore had undone"}},
+		"only users were restored": {func(a archived) { a.restoredTo(0xa2, 20, 100).putSegments(103, 110) }, []string{"changes of users and roles"}},
 		"the first users are missing": {func(a archived) {
 			a = a.restoredTo(0xa2, 17, 100)
 			second := a.newSegment(100, 110, 110)

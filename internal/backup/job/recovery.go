@@ -29,7 +29,11 @@ func (r Reader) CheckRecovery(ctx context.Context, selection backupformat.Select
 	}
 	switch reason := ReasonOf(err); {
 	case err == nil:
-		return backupformat.Recovery{Backup: s.base.Name, Problem: compareWithNewest(selection, s.base, newest), Point: s.plan.point()}, nil
+		recovery := backupformat.Recovery{Backup: s.base.Name, Problem: compareWithNewest(selection, s.base, newest), Point: s.plan.point()}
+		if t := s.base.Timeline; s.base.fork != nil {
+			recovery.Fork = &backupformat.ForkPeriod{Timeline: t.ID, Revision: t.ForkRevision, Period: archive.PeriodOf(s.base.Manifest, s.plan.segments)}
+		}
+		return recovery, nil
 	case errors.Is(err, ErrStoreEmpty) && newest == nil:
 		return backupformat.Recovery{}, nil
 	case reason.IsUnusableBackup() || slices.Contains(recoveryRefusals, reason):

@@ -163,7 +163,7 @@ func DescribeMissingProtection(store *v1alpha1.EtcdBackupStore, e backupformat.C
 	if store.Spec.Encryption != nil && !e.Encrypted {
 		missing = append(missing, "not encrypted")
 	}
-	if store.Spec.RequiresSignature() && !e.Signed {
+	if store.Spec.RequiresSignature() && !e.Signed && !e.SignatureUnchecked {
 		missing = append(missing, "not signed with a trusted key")
 	}
 	return strings.Join(missing, " and ")

@@ -70,27 +70,40 @@ func (inv *Inventory) chooseModel(source string, store *v1alpha1.EtcdBackupStore
 // FindOperatorSettings returns the operator's image and proxy from the status of the named store. Unlike a manifest or a Job, that
 // status cannot be written by tenants. image, unless it is empty, takes precedence.
 func FindOperatorSettings(ctx context.Context, sess *session.Session, storeName, image string) v1alpha1.OperatorJobSettings {
-	store := &v1alpha1.EtcdBackupStore{}
-	err := sess.Get(ctx, client.ObjectKey{Namespace: sess.Namespace, Name: storeName}, store)
-	if apierrors.IsNotFound(err) {
+	store, err := findStore(ctx, sess, storeName)
+	if err == nil && store == nil {
 		// After a disaster, the store is only a manifest. Nothing uses this stand-in, so the operator reports in it without a Job.
-		store.Namespace, store.GenerateName, store.Labels = sess.Namespace, "quorate-settings-", maps.Clone(session.CreatedByLabels)
-		store.Spec = v1alpha1.EtcdBackupStoreSpec{URL: "s3://unused", ReadOnly: true}
-		if err = sess.Create(ctx, store); err == nil {
-			defer func() { _ = sess.DeleteByUID(ctx, store) }()
+		standIn := &v1alpha1.EtcdBackupStore{Spec: v1alpha1.EtcdBackupStoreSpec{URL: "s3://unused", ReadOnly: true}}
+		standIn.Namespace, standIn.GenerateName, standIn.Labels = sess.Namespace, "quorate-settings-", maps.Clone(session.CreatedByLabels)
+		if err = sess.Create(ctx, standIn); err == nil {
+			defer func() { _ = sess.DeleteByUID(ctx, standIn) }()
+			storeName = standIn.Name
 		}
 	}
+	var found v1alpha1.OperatorJobSettings
 	if err == nil { // Quorate may not be installed yet.
 		_ = wait.PollUntilContextTimeout(ctx, session.PollInterval, storeStatusTimeout, true, func(ctx context.Context) (bool, error) {
-			err := sess.Get(ctx, client.ObjectKeyFromObject(store), store)
-			return store.Status.Jobs.Image != "", err
+			store, err := findStore(ctx, sess, storeName)
+			if store != nil {
+				found = store.Status.Jobs
+			}
+			return found.Image != "", err
 		})
 	}
-	found := store.Status.Jobs
 	if found.Image = cmp.Or(image, found.Image); found.Image == "" {
 		found.Image = "ghcr.io/quorate/backup:" + version.Version
-		fmt.Fprintf(sess.ErrOut, "No operator has reported its image and proxy in an EtcdBackupStore, so the Job uses %s. "+
-			"If that fails, check that the operator runs, or add --image.\n", found.Image)
+		advice := "check that the operator runs, or add --image"
+		if apierrors.IsForbidden(err) {
+			advice = "have the store applied first: you may not create one"
+		}
+		fmt.Fprintf(sess.ErrOut, "No operator has reported its image and proxy in an EtcdBackupStore, so the Job uses %s. If that fails, %s.\n", found.Image, advice)
 	}
 	return found
+}
+
+// findStore returns the named store, or nil. It needs only the permission to list, like the rest of a command.
+func findStore(ctx context.Context, sess *session.Session, name string) (*v1alpha1.EtcdBackupStore, error) {
+	stores := &v1alpha1.EtcdBackupStoreList{}
+	err := sess.List(ctx, stores, client.InNamespace(sess.Namespace))
+	return findFirst(stores.Items, func(s v1alpha1.EtcdBackupStore) bool { return s.Name == name }), err
 }

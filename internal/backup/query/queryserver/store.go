@@ -22,8 +22,12 @@ func (s *Server) newCachingReader(selection backupformat.Selection) (job.Reader,
 }
 
 func (s *Server) readCatalog(ctx context.Context, r query.Request[string]) ([]backupformat.CatalogEntry, error) {
-	reader, _ := s.newCachingReader(backupformat.Selection{}) // Without keys, the backups are still listed, and none as signed.
-	return reader.Catalog(ctx, r.Query)
+	reader, keysErr := s.newCachingReader(backupformat.Selection{}) // Without keys, the backups are still listed.
+	entries, err := reader.Catalog(ctx, r.Query)
+	for i := range entries {
+		entries[i].SignatureUnchecked = keysErr != nil && len(reader.Trust.SignedBy) == 0
+	}
+	return entries, err
 }
 
 func (s *Server) checkRecovery(ctx context.Context, r query.Request[backupformat.Selection]) (backupformat.Recovery, error) {

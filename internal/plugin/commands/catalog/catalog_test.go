@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,7 +11,8 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
@@ -113,23 +115,27 @@ func TestPluginJobSettings(t *testing.T) {
 		"just applied":    {[]client.Object{unseen}, options{}, "of-main HTTPS_PROXY=proxy NO_PROXY=local"},
 		"overridden":      {[]client.Object{reported("main"), ownProxy}, options{image: "mine"}, "mine https_proxy=own NO_PROXY=local"},
 		"only a manifest": {nil, options{files: []string{"-"}}, "of-main HTTPS_PROXY=proxy NO_PROXY=local"},
-		"no operator":     {nil, options{files: []string{"-"}}, "ghcr.io/quorate/backup:" + version.Version},
+		"forbidden":       {nil, options{files: []string{"-"}}, "ghcr.io/quorate/backup:" + version.Version},
 	} {
 		sess, catalogs := newSession(t, backupformat.Result{}, test.objects...)
 		sess.In, test.options.timeout = strings.NewReader("# A manifest.\n"+manifest), time.Minute
 		reads := 0
 		sess.Client = interceptor.NewClient(sess.Client.(client.WithWatch), interceptor.Funcs{
-			Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, options ...client.GetOption) error {
-				if name == "no operator" {
-					return &meta.NoKindMatchError{}
-				}
-				err := c.Get(ctx, key, o, options...)
-				if store, ok := o.(*v1alpha1.EtcdBackupStore); ok && err == nil && store.Status.Jobs.Image == "" {
-					if reads++; reads == 3 { // The operator is slower than the command.
-						store.Status = reported("main").Status
+			List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
+				err := c.List(ctx, list, options...)
+				stores, ok := list.(*v1alpha1.EtcdBackupStoreList)
+				if ok && len(stores.Items) == 1 && stores.Items[0].Status.Jobs.Image == "" {
+					if reads++; reads > 4 { // The operator is slower than the command.
+						stores.Items[0].Status = reported("main").Status
 					}
 				}
 				return err
+			},
+			Create: func(ctx context.Context, c client.WithWatch, o client.Object, options ...client.CreateOption) error {
+				if _, ok := o.(*v1alpha1.EtcdBackupStore); ok && name == "forbidden" {
+					return apierrors.NewForbidden(schema.GroupResource{}, "", errors.New("denied"))
+				}
+				return c.Create(ctx, o, options...)
 			},
 		})
 		before := plugintest.CountObjects(t, sess, &v1alpha1.EtcdBackupStoreList{})
@@ -144,6 +150,9 @@ func TestPluginJobSettings(t *testing.T) {
 		}
 		if got != test.want {
 			t.Errorf("%s: the Job has %q, want %q", name, got, test.want)
+		}
+		if name == "forbidden" {
+			plugintest.RequireOutput(t, sess, "have the store applied first")
 		}
 	}
 }
@@ -180,6 +189,9 @@ func TestListShowsRecovery(t *testing.T) {
 		{output.Text, backupformat.Recovery{Backup: entries[0].Name}, "A recovery of demo would take nightly-202611280300."},
 		{output.Text, backupformat.Recovery{Problem: "2 timelines\x1bcompete"}, "would stop: 2 timelines compete."},
 		{output.YAML, backupformat.Recovery{Backup: entries[0].Name}, "0300.u2 recovery: true"},
+		{output.Text, backupformat.Recovery{Backup: entries[0].Name, Fork: &backupformat.ForkPeriod{
+			Timeline: 0xf0, Revision: 3, Period: backupformat.Period{FirstRevision: 100, LastRevision: 110},
+		}}, "100-110 Timeline f0 began with a restore to revision 3"},
 		{output.Wide, backupformat.Recovery{}, "nightly-202611280300.u2"},
 	} {
 		c := plugintest.NewCluster("")
@@ -190,6 +202,18 @@ func TestListShowsRecovery(t *testing.T) {
 		if s := catalogs.LastSelection; s.At.IsZero() || s.NewCluster != "prod/demo" {
 			t.Errorf("the selection is %+v", s)
 		}
+	}
+}
+
+// TestTableWithoutKeys verifies that a backup is not called unprotected only because the keys are not applied yet.
+func TestTableWithoutKeys(t *testing.T) {
+	l := listing{store: plugintest.NewStore("main")}
+	l.Entries = []backupformat.CatalogEntry{{Name: "prod/demo/first.u1", Encrypted: true, SignatureUnchecked: true}}
+	l.store.Spec.Signing = &v1alpha1.BackupSigning{}
+	var out strings.Builder
+	plugintest.Must(t, l.printTable(&out, false, time.Now()))
+	if !strings.HasSuffix(strings.Join(strings.Fields(out.String()), " "), "yes - -") {
+		t.Errorf("the table is:\n%s", &out)
 	}
 }
 

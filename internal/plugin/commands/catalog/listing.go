@@ -93,7 +93,7 @@ func (l listing) printTable(out io.Writer, wide bool, now time.Time) error {
 			fmt.Fprintf(w, "-\t-\t-\t-\t-\t-\t-\tunreadable: %s\n", e.Problem)
 			continue
 		}
-		if l.store.Spec.RequiresSignature() { // Without a key, a signature cannot be checked.
+		if l.store.Spec.RequiresSignature() && !e.SignatureUnchecked { // Without a key, a signature cannot be checked.
 			signed = yesNo[e.Signed]
 		}
 		at := e.CreatedAt.Add(time.Second - 1).UTC().Format(time.RFC3339) // Rounded up, so that it selects this backup in a restore.
@@ -120,6 +120,11 @@ func (l listing) formatNotes(e backupformat.CatalogEntry) string {
 // printPeriods prints one line for each period of the archive, if there are any. Its times are rounded inward, so that --at accepts them.
 func (l listing) printPeriods(out io.Writer) error {
 	bases := slices.DeleteFunc(slices.Clone(l.Entries), func(e backupformat.CatalogEntry) bool { return e.Period == nil })
+	if f := l.Recovery.Fork; f != nil {
+		bases = slices.Insert(bases, 0, backupformat.CatalogEntry{Name: l.Recovery.Backup, Timeline: f.Timeline, Period: &f.Period})
+		defer fmt.Fprintf(out, "Timeline %s began with a restore to revision %d, and has no backup yet. The later changes of earlier timelines were undone.\n",
+			f.Timeline, f.Revision)
+	}
 	if len(bases) == 0 {
 		return nil
 	}
