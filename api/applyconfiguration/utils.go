@@ -58,6 +58,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.BootstrapRecordApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("BootstrapRestore"):
 		return &apiv1alpha1.BootstrapRestoreApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("BootstrapSource"):
+		return &apiv1alpha1.BootstrapSourceApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ClusterJobs"):
 		return &apiv1alpha1.ClusterJobsApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ClusterRecord"):
@@ -128,6 +130,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.MemberStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Metadata"):
 		return &apiv1alpha1.MetadataApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("MoveStatus"):
+		return &apiv1alpha1.MoveStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("NetworkPolicy"):
 		return &apiv1alpha1.NetworkPolicyApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("NodeDrain"):

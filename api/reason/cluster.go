@@ -88,6 +88,15 @@ const (
 	// verified backup is missing in the store.
 	// Next: Create the EtcdBackup, or name another one.
 	BackupMissing Reason = "BackupMissing"
+	// Moving: the cluster takes over the data of another etcd. It accepts no writes until that etcd has stopped.
+	// Next: If `kubectl quorate import` no longer runs, repeat it to continue, or add --undo: docs/move.md.
+	Moving Reason = "Moving"
+	// MoveFailed: the etcd in spec.bootstrap.from cannot be copied, or its data does not fit this cluster.
+	// Next: Fix the cause that the message names, and repeat `kubectl quorate import`: docs/move.md.
+	MoveFailed Reason = "MoveFailed"
+	// MovedAway: a move to another cluster has stopped the writes of this one. It serves only reads.
+	// Next: Use the new cluster, and delete this one. If the move was interrupted, repeat `kubectl quorate import`, or add --undo: docs/move.md.
+	MovedAway Reason = "MovedAway"
 	// VerifyingBackup: a Job verifies the backup before the cluster is stopped to restore it. The cluster keeps
 	// serving.
 	VerifyingBackup Reason = "VerifyingBackup"

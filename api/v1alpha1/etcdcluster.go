@@ -198,7 +198,7 @@ type Update struct {
 
 // Bootstrap specifies the source of a new cluster's initial data.
 //
-// +kubebuilder:validation:XValidation:rule=`has(self.restore)`,message="spec.bootstrap must have restore; to start empty, remove spec.bootstrap"
+// +kubebuilder:validation:XValidation:rule=`has(self.restore) != has(self.from)`,message="spec.bootstrap must have either restore or from; to start empty, remove spec.bootstrap"
 // +kubebuilder:validation:XValidation:rule=`!has(self.ifNoBackup) || self.ifNoBackup != 'StartEmpty' || !has(self.restore) || !(has(self.restore.backupName) || has(self.restore.storedName) || has(self.restore.file))`,message="ifNoBackup: StartEmpty cannot be combined with backupName, storedName or file, because a backup that is named must exist; remove ifNoBackup"
 type Bootstrap struct {
 	// Start the cluster from a backup; `{}` is its newest one in `spec.storeName`.
@@ -208,6 +208,12 @@ type Bootstrap struct {
 	// data is used and the backup is not restored. Default: start empty.
 	// +optional
 	Restore *BackupSelector `json:"restore,omitempty"`
+
+	// Take over the data of a running etcd, with its revisions and leases. `kubectl quorate import`
+	// sets and removes this field. The operator only reads that etcd, and the members wait until
+	// the command has stopped its writes. Default: none.
+	// +optional
+	From *BootstrapSource `json:"from,omitempty"`
 
 	// What to do if the store answers that it has no backup of the cluster. With StartEmpty,
 	// the same manifest serves the first day and a disaster. A store that is down, refuses access or

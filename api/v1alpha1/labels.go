@@ -45,6 +45,11 @@ const (
 	AnnotationRequest = GroupName + "/request"
 	// AnnotationOperator is set by a user on an EtcdCluster to select the operator that manages it, as namespace/name.
 	AnnotationOperator = GroupName + "/operator"
+	// AnnotationSourceStopped is set by `kubectl quorate import` on the new EtcdCluster once no member of the source runs. Its
+	// value is FENCE/REVISION. If both match status.move, the operator lets the cluster accept writes.
+	AnnotationSourceStopped = GroupName + "/source-stopped"
+	// AnnotationMoveCommand on both EtcdClusters of a move is the command line that continues it. Messages quote it.
+	AnnotationMoveCommand = GroupName + "/move-command"
 	// AnnotationBackups is set to "true" on a ServiceAccount to let backup Jobs run under it. Without this opt-in,
 	// permission to create EtcdBackups would give access to any identity in the namespace.
 	AnnotationBackups = GroupName + "/backups"

@@ -123,6 +123,10 @@ type EtcdClusterStatus struct {
 	// +optional
 	Request *RequestStatus `json:"request,omitempty"`
 
+	// The move from another etcd to this cluster. Not set once that has ended and `spec.bootstrap.from` is removed.
+	// +optional
+	Move *MoveStatus `json:"move,omitempty"`
+
 	// Private to Quorate: the operator's memory of this cluster. Its fields can change in any
 	// release, so do not read or edit them.
 	// +optional

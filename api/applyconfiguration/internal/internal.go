@@ -309,6 +309,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: copy
       type:
         scalar: boolean
+    - name: from
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.BootstrapSource
     - name: ifNoBackup
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.NoBackupPolicy
@@ -362,6 +365,21 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: verifiedSegments
       type:
         scalar: numeric
+- name: com.github.quorate.quorate.api.v1alpha1.BootstrapSource
+  map:
+    fields:
+    - name: job
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.JobTemplate
+    - name: replaces
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: secretName
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.CipherSuite
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.ClientCertificatePolicy
@@ -945,6 +963,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - name
+    - name: move
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.MoveStatus
     - name: observedGeneration
       type:
         scalar: numeric
@@ -1377,6 +1398,29 @@ var schemaYAML = typed.YAMLObject(`types:
         map:
           elementType:
             scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.MovePhase
+  scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.MoveStatus
+  map:
+    fields:
+    - name: copiedBytes
+      type:
+        scalar: numeric
+    - name: copyMillis
+      type:
+        scalar: numeric
+    - name: fence
+      type:
+        scalar: string
+    - name: phase
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.MovePhase
+    - name: revision
+      type:
+        scalar: numeric
+    - name: sizeBytes
+      type:
+        scalar: numeric
 - name: com.github.quorate.quorate.api.v1alpha1.NetworkPolicy
   map:
     fields:

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/timeline"
 )
 
@@ -26,7 +27,7 @@ type Request struct {
 	// Cluster and Timeline identify the running cluster. Timeline is zero if that is unknown, as for an external etcd.
 	Cluster  Cluster         `json:"cluster,omitzero"`
 	Timeline timeline.Record `json:"timeline,omitzero"`
-	// Source is the etcd that Save reads.
+	// Source is the etcd that Save reads, or Send during a move.
 	Source Source `json:"source,omitzero"`
 	// Selection is the state that Read and Send restore, and that Check only selects. Save, Find and Delete need its Name.
 	Selection Selection `json:"selection,omitzero"`
@@ -75,7 +76,7 @@ type Paths struct {
 
 // Source is a running etcd.
 type Source struct {
-	// Endpoints are the client URLs of its members.
+	// Endpoints are the client URLs of its members. For a move, they are empty, and those of the Secret are used.
 	Endpoints []string `json:"endpoints"`
 	// SecretName is set only for an external etcd. That Secret must allow the endpoints.
 	SecretName string `json:"secretName,omitempty"`
@@ -119,6 +120,9 @@ type Send struct {
 	Volumes map[string]string `json:"volumes"`
 	// AllowEmpty succeeds without sending if the store has no backup of the selected cluster.
 	AllowEmpty bool `json:"allowEmpty,omitempty"`
+	// Fence is set for a move, which has no store. Send then streams the Source instead of the Selection: once as a rehearsal
+	// unless the Source has this fence already, and again once it has. It ends after a copy that contains the fence.
+	Fence etcd.Fence `json:"fence,omitempty"`
 }
 
 // Find returns the manifest of a backup, and does not read its data.

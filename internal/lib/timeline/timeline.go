@@ -1,7 +1,7 @@
 // Package timeline identifies the history of a cluster's data.
 //
 // A timeline is a history in which each revision has one meaning. It begins with an empty cluster, or with a fork: a
-// bootstrap from a backup, an in-place restore, or a recovery from a survivor. Each of these forms a new etcd cluster,
+// bootstrap from a backup, a move, an in-place restore, or a recovery from a survivor. Each of these forms a new etcd cluster,
 // so etcd's cluster ID is the timeline's ID, and every client sees it in every response.
 package timeline
 
@@ -88,6 +88,15 @@ func (r Record) Validate() error {
 // RaisesRevision reports whether the timeline began above the revision of its data, with a compacted history.
 func (r Record) RaisesRevision() bool { return r.FirstRevision > max(1, r.ForkRevision) }
 
+// Fence returns the fence with which the timeline began if it was moved from another etcd. For a drill, it returns a fence
+// that its data never has, and for all other timelines zero.
+func (r Record) Fence() etcd.Fence {
+	if r.ForkRevision == 0 || r.RaisesRevision() {
+		return 0
+	}
+	return etcd.FenceOf(r.Request.UID)
+}
+
 // Origin returns an origin from which Begin derives this record again. It resumes a bootstrap that only volumes remember.
 func (r Record) Origin() Origin {
 	o := Origin{Replaces: r.Replaced, FromSurvivor: r.Recoveries > 0, Request: r.Request}
@@ -109,7 +118,7 @@ type Origin struct {
 	// Replaces lists the timeline that an in-place restore ends, followed by those that it superseded.
 	Replaces []etcd.ClusterID `json:"replaces,omitempty"`
 	// MinRevision is the lowest allowed first revision; see MinRevision. Zero keeps the revisions and their history,
-	// which only an empty cluster and a drill do.
+	// which only an empty cluster, a move and a drill do.
 	MinRevision int64   `json:"minRevision,omitempty"`
 	Request     Request `json:"request"`
 }

@@ -178,6 +178,8 @@ type Etcd struct {
 	Isolated bool `json:"isolated,omitempty"`
 	// Corrupt lists the members with a CORRUPT alarm. ID zero stands for a member that etcd could not identify.
 	Corrupt []etcd.MemberID `json:"corrupt,omitempty"`
+	// Fences lists the fences that stop writes. They count for neither Alarms nor Corrupt.
+	Fences []etcd.Fence `json:"fences,omitempty"`
 	// NoSpace lists the members with a NOSPACE alarm. The cluster rejects writes while the list is not empty.
 	NoSpace []etcd.MemberID `json:"noSpace,omitempty"`
 	// NoProgress is empty unless the member has stopped applying entries. Ready is then false.

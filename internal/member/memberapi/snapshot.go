@@ -1,5 +1,7 @@
 package memberapi
 
+import "github.com/quorate/quorate/internal/lib/etcd"
+
 // PathSnapshot accepts an etcd snapshot by PUT and responds with a Snapshot. The query holds the SnapshotRequest
 // (volume, size, sha256) and the body holds the complete plain file. The request is idempotent. It is the only request
 // that RestoreCommonName may send.
@@ -28,8 +30,10 @@ const (
 // Uploading the same snapshot again has no effect, and a different snapshot replaces the staged one.
 type SnapshotRequest struct {
 	VolumeID string
-	Size     int64  // file size in bytes, as `etcdctl snapshot save` writes it
-	SHA256   string // checksum of the entire file, in lowercase hex
+	Size     int64 // file size in bytes, as `etcdctl snapshot save` writes it
+	// SHA256 is the checksum of the entire file, in lowercase hex. It is empty for a stream from a running etcd, which only the
+	// checksum at its end protects.
+	SHA256 string
 }
 
 // Snapshot describes a snapshot that is stored on a volume or being received.
@@ -43,6 +47,10 @@ type Snapshot struct {
 	// the snapshot is staged, or if it does not record them.
 	Revision int64  `json:"revision,omitempty"`
 	Etcd     string `json:"etcd,omitempty"`
+	// Fences lists the fences among the alarms of a staged snapshot.
+	Fences []etcd.Fence `json:"fences,omitempty"`
+	// ReceiveMillis is how long the upload took. It is zero if an earlier process received the snapshot.
+	ReceiveMillis int64 `json:"receiveMillis,omitempty"`
 }
 
 // SnapshotState is a state of a snapshot on a volume.

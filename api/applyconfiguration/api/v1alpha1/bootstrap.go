@@ -17,6 +17,10 @@ type BootstrapApplyConfiguration struct {
 	// written by a newer etcd. If the PVCs of an earlier cluster with this name still exist, their
 	// data is used and the backup is not restored. Default: start empty.
 	Restore *BackupSelectorApplyConfiguration `json:"restore,omitempty"`
+	// Take over the data of a running etcd, with its revisions and leases. `kubectl quorate import`
+	// sets and removes this field. The operator only reads that etcd, and the members wait until
+	// the command has stopped its writes. Default: none.
+	From *BootstrapSourceApplyConfiguration `json:"from,omitempty"`
 	// What to do if the store answers that it has no backup of the cluster. With StartEmpty,
 	// the same manifest serves the first day and a disaster. A store that is down, refuses access or
 	// does not exist never counts as empty. Default: Fail.
@@ -38,6 +42,14 @@ func Bootstrap() *BootstrapApplyConfiguration {
 // If called multiple times, the Restore field is set to the value of the last call.
 func (b *BootstrapApplyConfiguration) WithRestore(value *BackupSelectorApplyConfiguration) *BootstrapApplyConfiguration {
 	b.Restore = value
+	return b
+}
+
+// WithFrom sets the From field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the From field is set to the value of the last call.
+func (b *BootstrapApplyConfiguration) WithFrom(value *BootstrapSourceApplyConfiguration) *BootstrapApplyConfiguration {
+	b.From = value
 	return b
 }
 

@@ -65,6 +65,8 @@ type EtcdClusterStatusApplyConfiguration struct {
 	PendingApproval *PendingApprovalApplyConfiguration `json:"pendingApproval,omitempty"`
 	// The current or most recent request of `kubectl quorate defrag` or `move-leader`.
 	Request *RequestStatusApplyConfiguration `json:"request,omitempty"`
+	// The move from another etcd to this cluster. Not set once that has ended and `spec.bootstrap.from` is removed.
+	Move *MoveStatusApplyConfiguration `json:"move,omitempty"`
 	// Private to Quorate: the operator's memory of this cluster. Its fields can change in any
 	// release, so do not read or edit them.
 	Record *ClusterRecordApplyConfiguration `json:"record,omitempty"`
@@ -266,6 +268,14 @@ func (b *EtcdClusterStatusApplyConfiguration) WithPendingApproval(value *Pending
 // If called multiple times, the Request field is set to the value of the last call.
 func (b *EtcdClusterStatusApplyConfiguration) WithRequest(value *RequestStatusApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
 	b.Request = value
+	return b
+}
+
+// WithMove sets the Move field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Move field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithMove(value *MoveStatusApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
+	b.Move = value
 	return b
 }
 
