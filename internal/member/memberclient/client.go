@@ -120,6 +120,11 @@ func (c *Client) Defragment(ctx context.Context, req memberapi.DefragmentRequest
 	return c.call(ctx, http.MethodPost, memberapi.PathDefragment, req)
 }
 
+// Open lifts the fence with which a moved cluster has started. Only the leader's agent accepts it.
+func (c *Client) Open(ctx context.Context, req memberapi.OpenRequest) (memberapi.Report, error) {
+	return c.call(ctx, http.MethodPost, memberapi.PathOpen, req)
+}
+
 // Halt stops etcd on the member, or ends the halt if req.Grant is empty.
 func (c *Client) Halt(ctx context.Context, req memberapi.HaltRequest) (memberapi.Report, error) {
 	return c.call(ctx, http.MethodPost, memberapi.PathHalt, req)
