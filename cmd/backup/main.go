@@ -65,7 +65,8 @@ func run(ctx context.Context, args []string, stderr io.Writer) int {
 		return 0
 	}
 	o.log.Error("failed", "reason", o.result.Reason, "error", err.Error())
-	if decodeErr != nil || o.result.Reason.IsPermanent() || o.Save == nil && o.result.Reason.IsPermanentForRestore() {
+	hasGivenUp := o.isMove() && ctx.Err() == nil // A move repeats its attempts itself.
+	if decodeErr != nil || hasGivenUp || o.result.Reason.IsPermanent() || o.Save == nil && o.result.Reason.IsPermanentForRestore() {
 		return backupformat.ExitRefused
 	}
 	return 1
@@ -82,6 +83,8 @@ func (o *operation) run(ctx context.Context) error {
 		return o.relay(ctx)
 	case o.Archive != nil: // It opens the store again when the credentials change.
 		return o.archive(ctx)
+	case o.isMove():
+		return o.send(ctx, job.Reader{})
 	}
 	st, err := o.openStore(ctx)
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/job"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/memberclient"
 )
@@ -21,14 +22,18 @@ const agentRequestTimeout = 10 * time.Second
 type memberVolume struct {
 	host, id string
 	client   *memberclient.Client
+	staged   memberapi.Snapshot
 }
 
 // Name implements job.Target.
-func (v memberVolume) Name() string { return v.host }
+func (v *memberVolume) Name() string { return v.host }
+
+// Fences implements job.MoveTarget.
+func (v *memberVolume) Fences() []etcd.Fence { return v.staged.Fences }
 
 // Put implements job.Target.
-func (v memberVolume) Put(ctx context.Context, plain backupformat.Content, body io.Reader) error {
-	_, err := v.client.PutSnapshot(ctx, memberapi.SnapshotRequest{VolumeID: v.id, Size: plain.Size, SHA256: plain.SHA256}, body)
+func (v *memberVolume) Put(ctx context.Context, plain backupformat.Content, body io.Reader) (err error) {
+	v.staged, err = v.client.PutSnapshot(ctx, memberapi.SnapshotRequest{VolumeID: v.id, Size: plain.Size, SHA256: plain.SHA256}, body)
 	if refusal, ok := errors.AsType[*memberapi.Refusal](err); ok && slices.Contains(permanentRefusals, refusal.Reason) {
 		return backupformat.SnapshotRefused.Errorf("%w", err)
 	}
@@ -40,19 +45,25 @@ var permanentRefusals = []memberapi.Reason{
 	memberapi.ReasonOlderData, memberapi.ReasonNewerData, memberapi.ReasonCorruptSnapshot, memberapi.ReasonNoRoom, memberapi.ReasonVolumeUnusable,
 }
 
+// send fills the volumes from the reader, or from the source of a move.
 func (o *operation) send(ctx context.Context, reader job.Reader) error {
 	config, err := loadControlTLS(o.Paths.Control, "restore")
 	if err != nil {
 		return backupformat.BadRequest.Errorf("%w", err)
 	}
 	var targets []job.Target
+	move := job.Move{Fence: o.Send.Fence, WithSource: o.withExternalSource, Log: o.log}
 	for _, host := range slices.Sorted(maps.Keys(o.Send.Volumes)) {
 		client := memberclient.New(host, host, config, agentRequestTimeout)
 		defer client.Close()
-		targets = append(targets, memberVolume{host, o.Send.Volumes[host], client})
+		volume := &memberVolume{host: host, id: o.Send.Volumes[host], client: client}
+		targets, move.Targets = append(targets, volume), append(move.Targets, volume)
 	}
 	if len(targets) == 0 {
 		return backupformat.BadRequest.Errorf("the request names no volume")
+	}
+	if o.isMove() {
+		return move.Run(ctx)
 	}
 	fetched, err := reader.Send(ctx, o.Selection, targets)
 	if o.result.StoreEmpty = o.Send.AllowEmpty && errors.Is(err, job.ErrStoreEmpty); o.result.StoreEmpty {
@@ -60,3 +71,5 @@ func (o *operation) send(ctx context.Context, reader job.Reader) error {
 	}
 	return o.recordFetched(reader.Store, fetched, err)
 }
+
+func (o *operation) isMove() bool { return o.Send != nil && o.Send.Fence != 0 }

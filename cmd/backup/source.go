@@ -17,7 +17,7 @@ import (
 // withSource connects to the etcd to back up, calls fn and disconnects.
 func (o *operation) withSource(ctx context.Context, fn func(job.Source) error) error {
 	if o.Source.SecretName != "" {
-		return o.withExternalSource(ctx, fn)
+		return o.withExternalSource(ctx, func(_ *etcdclient.Reader, source job.ExternalSource) error { return fn(source) })
 	}
 	target, err := o.etcdTarget()
 	if err != nil {
@@ -31,22 +31,26 @@ func (o *operation) withSource(ctx context.Context, fn func(job.Source) error) e
 	return fn(reader)
 }
 
-func (o *operation) withExternalSource(ctx context.Context, fn func(job.Source) error) error {
+func (o *operation) withExternalSource(ctx context.Context, fn func(*etcdclient.Reader, job.ExternalSource) error) error {
+	secret, endpoints := "the Secret of spec.external.secretName", "spec.external.endpoints"
+	if o.isMove() {
+		secret, endpoints = job.MoveSecret, "the key endpoints of "+job.MoveSecret
+	}
 	target, err := o.externalTarget()
 	if err != nil {
-		return backupformat.SourceRefused.Errorf("the Secret of spec.external.secretName cannot be used: %w", err)
+		return backupformat.SourceRefused.Errorf("%s cannot be used: %w", secret, err)
 	}
 	reader, err := etcdclient.NewReader(target)
 	if err == nil {
 		defer func() { _ = reader.Close() }()
-		err = fn(job.ExternalSource{Source: reader, VerifyWith: o.Source.VerifyWith})
+		err = fn(reader, job.ExternalSource{Source: reader, VerifyWith: o.Source.VerifyWith, EndpointsIn: endpoints})
 	}
 	switch {
 	case etcdclient.IsUnauthorized(err):
-		return backupformat.SourceRefused.Errorf("etcd rejects the user in the Secret of spec.external.secretName: %w. Give it a user with the role root", err)
+		return backupformat.SourceRefused.Errorf("etcd rejects the user in %s: %w. Give it a user with the role root", secret, err)
 	case reader == nil, errors.Is(err, job.ErrNoAnswer):
-		return backupformat.NoMember.Errorf("no member can be read: %w. Check that pods can reach spec.external.endpoints, that etcd's certificate has "+
-			"these addresses, and that the certificates in the Secret are valid", cmp.Or(external.Diagnose(ctx, target), err))
+		return backupformat.NoMember.Errorf("no member can be read: %w. Check that pods can reach %s, that etcd's certificate has "+
+			"these addresses, and that the certificates in the Secret are valid", cmp.Or(external.Diagnose(ctx, target), err), endpoints)
 	}
 	return err
 }
@@ -61,5 +65,11 @@ func (o *operation) externalTarget() (etcdclient.Target, error) {
 		}
 		secret[key] = value
 	}
-	return secret.Target(o.Source.Endpoints)
+	if !o.isMove() {
+		return secret.Target(o.Source.Endpoints)
+	}
+	if len(secret.Endpoints()) == 0 {
+		return etcdclient.Target{}, errors.New("it lacks the key endpoints. List the client URL of each member there")
+	}
+	return secret.Target(secret.Endpoints())
 }

@@ -101,7 +101,7 @@ func checkRewritten(t *testing.T, s testSnapshot, authorization memberapi.Author
 	}))
 	members, err := volume.InitialMemberIDs(authorization)
 	must(t, err)
-	updateDatabase(t, reference.Database(), func(tx *bbolt.Tx) error { return restore.RemoveOldCluster(tx, members) })
+	updateDatabase(t, reference.Database(), func(tx *bbolt.Tx) error { return restore.RemoveOldCluster(tx, members, authorization.Timeline) })
 	want := dumpData(t, reference, len(members))
 	for _, attempt := range []string{"first attempt", "repeated attempt"} {
 		l := volume.Layout(t.TempDir())

@@ -125,7 +125,7 @@ func (m *Member) startEtcd() error {
 	config := m.Config
 	// The last attempt at a log that crashes etcd saves all earlier entries, so that a restore of the database loses none.
 	config.CommitEachEntry = m.Crashes.ApplyCrashes() >= volume.MaxCrashes-1
-	config.Gate = authorization.Gate
+	config.Gate, config.Fence = authorization.Gate, authorization.Timeline.Fence()
 	s, err := server.Start(config, m.EtcdLog)
 	if err != nil {
 		m.Crashes.RecordCrash(err.Error())

@@ -15,7 +15,7 @@ import (
 )
 
 // Keys lists the keys of the Secret that the Job reads.
-var Keys = []string{"endpoints", "ca.crt", "tls.crt", "tls.key", "username", "password"}
+var Keys = []string{"endpoints", "ca.crt", "tls.crt", "tls.key", "username", "password", "serverName"}
 
 // Secret is the data of the Secret.
 type Secret map[string][]byte
@@ -65,7 +65,7 @@ func (s Secret) Target(endpoints []string) (etcdclient.Target, error) {
 	if err := s.Check(endpoints); err != nil {
 		return etcdclient.Target{}, err
 	}
-	config := &tls.Config{MinVersion: tls.VersionTLS12} // etcd's client ignores it for an http:// endpoint.
+	config := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: string(s.value("serverName"))} // etcd's client ignores it for an http:// endpoint.
 	if s.has("ca.crt") {
 		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(s.value("ca.crt")) {
 			return etcdclient.Target{}, errors.New("ca.crt contains no certificate")
@@ -79,5 +79,7 @@ func (s Secret) Target(endpoints []string) (etcdclient.Target, error) {
 		// By default, Go withholds a certificate of another CA, and etcd's error would say that there is none.
 		config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &pair, nil }
 	}
-	return etcdclient.Target{Endpoints: endpoints, TLS: config, Username: string(s.value("username")), Password: string(s.value("password"))}, nil
+	return etcdclient.Target{
+		Endpoints: endpoints, TLS: config, ServerName: config.ServerName, Username: string(s.value("username")), Password: string(s.value("password")),
+	}, nil
 }

@@ -20,6 +20,8 @@ type ExternalSource struct {
 	Source
 	// VerifyWith is the release line of the etcd that will verify the snapshot, or empty.
 	VerifyWith string
+	// EndpointsIn says where the user has listed the endpoints.
+	EndpointsIn string
 }
 
 // Statuses implements Source. It fails unless the members that respond form one cluster of a supported release.
@@ -33,7 +35,7 @@ func (e ExternalSource) Statuses(ctx context.Context) ([]etcdclient.MemberStatus
 	for _, s := range statuses {
 		if first := statuses[0]; s.ClusterID != first.ClusterID {
 			return nil, backupformat.DifferentClusters.Errorf("%s belongs to etcd cluster %s, and %s to cluster %s. "+
-				"List only the members of one cluster in spec.external.endpoints", first.Endpoint, first.ClusterID, s.Endpoint, s.ClusterID)
+				"List only the members of one cluster in %s", first.Endpoint, first.ClusterID, s.Endpoint, s.ClusterID, e.EndpointsIn)
 		}
 		s.Version, _, _ = strings.Cut(s.Version, "-") // Distributions add a suffix.
 		if err := e.checkVersion(s); err != nil {
@@ -49,7 +51,7 @@ func (e ExternalSource) Statuses(ctx context.Context) ([]etcdclient.MemberStatus
 func (e ExternalSource) checkVersion(s etcdclient.MemberStatus) error {
 	v, err := etcd.ParseVersion(s.Version)
 	if err != nil || v.Compare(etcd.OldestReadable) < 0 {
-		return backupformat.UnsupportedEtcd.Errorf("%s runs etcd %.20q, and a backup needs %s or later. Upgrade it, or use etcdctl snapshot save",
+		return backupformat.UnsupportedEtcd.Errorf("%s runs etcd %.20q, and Quorate needs %s or later. Upgrade it, or use etcdctl snapshot save",
 			s.Endpoint, s.Version, etcd.OldestReadable.Line())
 	}
 	readers, advice := v.ReaderLines(), "Set verification to Hash in the schedule or a new EtcdBackup"

@@ -14,7 +14,7 @@ import (
 type Target interface {
 	// Name identifies the target in error messages.
 	Name() string
-	// Put stores the snapshot atomically. It fails if body does not have the size and checksum in plain. A target that
+	// Put stores the snapshot atomically. It fails if body does not have the size and any checksum in plain. A target that
 	// already has the snapshot may return without reading body. The error has the reason SnapshotRefused if a retry is useless.
 	Put(ctx context.Context, plain backupformat.Content, body io.Reader) error
 }
@@ -51,7 +51,7 @@ func (r Reader) send(ctx context.Context, s selected, targets []Target) (FetchRe
 }
 
 // copyToTargets copies src to every target, at the speed of the slowest.
-func copyToTargets(ctx context.Context, src io.Reader, plain backupformat.Content, targets []Target) error {
+func copyToTargets[T Target](ctx context.Context, src io.Reader, plain backupformat.Content, targets []T) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var wg sync.WaitGroup

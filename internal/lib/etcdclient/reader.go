@@ -2,6 +2,7 @@ package etcdclient
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -111,6 +112,10 @@ func getStatus(ctx context.Context, member *clientv3.Client, endpoint string) (M
 	if err != nil {
 		return MemberStatus{}, err
 	}
+	return convertStatus((*etcdserverpb.StatusResponse)(resp), endpoint), nil
+}
+
+func convertStatus(resp *etcdserverpb.StatusResponse, endpoint string) MemberStatus {
 	return MemberStatus{
 		Endpoint:  endpoint,
 		ClusterID: etcd.ClusterID(resp.Header.GetClusterId()), ID: etcd.MemberID(resp.Header.GetMemberId()),
@@ -118,7 +123,7 @@ func getStatus(ctx context.Context, member *clientv3.Client, endpoint string) (M
 		Index: resp.RaftIndex, Applied: resp.RaftAppliedIndex, Term: resp.RaftTerm,
 		Leader: etcd.MemberID(resp.Leader), IsLearner: resp.IsLearner,
 		DatabaseSize: resp.DbSize, Problems: resp.Errors,
-	}, nil
+	}
 }
 
 // Members returns the member list. The read is linearizable, so success proves that the cluster has quorum.
@@ -198,6 +203,12 @@ func isCompacted(ctx context.Context, member *clientv3.Client, revision int64) b
 // Snapshot streams the database of the member at endpoint, followed by its SHA-256. Closing the stream cancels the
 // transfer.
 func (r *Reader) Snapshot(ctx context.Context, endpoint string) (io.ReadCloser, error) {
+	snapshot, _, err := r.SnapshotWithSize(ctx, endpoint)
+	return snapshot, err
+}
+
+// SnapshotWithSize is like Snapshot, and also returns the number of bytes in the stream.
+func (r *Reader) SnapshotWithSize(ctx context.Context, endpoint string) (io.ReadCloser, int64, error) {
 	ctx, cancel := context.WithCancel(metadata.AppendToOutgoingContext(ctx, etcd.LargeChunksMetadataKey, "true"))
 	stream, err := etcdserverpb.NewMaintenanceClient(r.members[endpoint].ActiveConnection()).
 		Snapshot(ctx, &etcdserverpb.SnapshotRequest{}, grpc.WaitForReady(true), grpc.MaxCallRecvMsgSize(etcd.MaxChunkBytes))
@@ -207,9 +218,9 @@ func (r *Reader) Snapshot(ctx context.Context, endpoint string) (io.ReadCloser, 
 	}
 	if err != nil {
 		cancel()
-		return nil, fmt.Errorf("begin a snapshot on %s: %w", endpoint, rpctypes.Error(err))
+		return nil, 0, fmt.Errorf("begin a snapshot on %s: %w", endpoint, rpctypes.Error(err))
 	}
-	return reader, nil
+	return reader, int64(len(reader.unread)) + reader.remaining + sha256.Size, nil
 }
 
 // snapshotReader presents the messages of a snapshot as one stream of bytes.
@@ -217,11 +228,13 @@ type snapshotReader struct {
 	stream etcdserverpb.Maintenance_SnapshotClient
 	cancel context.CancelFunc
 	unread []byte
+	// remaining is the number of bytes of the database after those in unread.
+	remaining int64
 }
 
 func (r *snapshotReader) receiveChunk() error {
 	chunk, err := r.stream.Recv()
-	r.unread = chunk.GetBlob()
+	r.unread, r.remaining = chunk.GetBlob(), int64(chunk.GetRemainingBytes())
 	return err
 }
 

@@ -29,6 +29,7 @@ func (h *Handler) HTTPHandler() http.Handler {
 	mux.HandleFunc("POST "+memberapi.PathPrepare, serveTask(h, h.prepareUpgrade))
 	mux.HandleFunc("POST "+memberapi.PathDefragment, serveTask(h, h.defragment))
 	mux.HandleFunc("POST "+memberapi.PathCompare, serveTask(h, h.startComparison))
+	mux.HandleFunc("POST "+memberapi.PathOpen, serveTask(h, h.open))
 	mux.HandleFunc("POST "+memberapi.PathHalt, serveTask(h, h.halt))
 	mux.HandleFunc("POST "+memberapi.PathForceNewCluster, serveTask(h, h.forceNewCluster))
 	mux.HandleFunc("PUT "+memberapi.PathSnapshot, h.putSnapshot)

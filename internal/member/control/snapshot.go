@@ -40,7 +40,7 @@ func parseSnapshotRequest(r *http.Request) (memberapi.SnapshotRequest, error) {
 	switch {
 	case err != nil || size <= 0:
 		return req, fmt.Errorf("size %q is no number of bytes", query.Get("size"))
-	case !hexSHA256.MatchString(req.SHA256):
+	case req.SHA256 != "" && !hexSHA256.MatchString(req.SHA256):
 		return req, fmt.Errorf("sha256 %q is not 64 hexadecimal digits", req.SHA256)
 	case r.ContentLength >= 0 && r.ContentLength != size:
 		return req, fmt.Errorf("the body has %d bytes and not %d", r.ContentLength, size)
@@ -84,6 +84,7 @@ func (h *Handler) receiveSnapshot(ctx context.Context, req memberapi.SnapshotReq
 	if err != nil {
 		return memberapi.Snapshot{}, err
 	}
+	staged.ReceiveMillis = max(1, time.Since(startTime).Milliseconds())
 	h.Log.Info("a snapshot has arrived", zap.Int64("size", req.Size), zap.Duration("took", time.Since(startTime)))
 	_, err = h.Lifecycle.RunTask(ctx, func() (func() error, error) {
 		if v := h.View(); v.Stopping || v.State != memberapi.StateWaiting || v.Record.ID != req.VolumeID {

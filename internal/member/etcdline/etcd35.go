@@ -47,6 +47,7 @@ type (
 	raftEntry     = raftpb.Entry
 	raftHardState = raftpb.HardState
 	raftMessage   = raftpb.Message
+	raftEntry     = raftpb.Entry
 	snapshotMark  = walpb.Snapshot
 )
 
@@ -57,6 +58,7 @@ const (
 	addNode           = raftpb.ConfChangeAddNode
 	changeEntry       = raftpb.EntryConfChange
 	timeoutNowMessage = raftpb.MsgTimeoutNow
+	proposalMessage   = raftpb.MsgProp
 
 	// MembersAreReplayed is true because etcd 3.5 reads its members from the v2 store, which it rebuilds from the last
 	// snapshot and the later entries. Until it has replayed them, its member list is empty or older than the list in

@@ -41,6 +41,11 @@ func lastPosition(last snapshotMark, entries []raftEntry) memberapi.LogPosition 
 	return memberapi.LogPosition{Term: last.Term, Index: last.Index}
 }
 
+// EmptyProposal returns the raft message that appends an entry without data, like the first entry of a leader.
+func EmptyProposal(self uint64) raftMessage {
+	return raftMessage{Type: proposalMessage, From: self, To: self, Entries: []raftEntry{{}}}
+}
+
 // TimeoutNow returns the raft message that makes a member start an election.
 func TimeoutNow(self uint64) raftMessage {
 	return raftMessage{Type: timeoutNowMessage, From: self, To: self}

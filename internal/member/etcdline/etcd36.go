@@ -20,6 +20,7 @@ type (
 	raftEntry     = raftpb.Entry
 	raftHardState = raftpb.HardState
 	raftMessage   = raftpb.Message
+	raftEntry     = raftpb.Entry
 	snapshotMark  = walpb.Snapshot
 )
 
@@ -27,6 +28,7 @@ const (
 	addNode           = raftpb.ConfChangeAddNode
 	changeEntry       = raftpb.EntryConfChange
 	timeoutNowMessage = raftpb.MsgTimeoutNow
+	proposalMessage   = raftpb.MsgProp
 )
 
 func convertRecord(r *walpb.Record) WALRecord {

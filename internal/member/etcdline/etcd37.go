@@ -60,6 +60,11 @@ func convertRecord(r *walpb.Record) WALRecord {
 	return WALRecord{Kind: r.GetType(), Data: r.GetData(), CRC: r.GetCrc()}
 }
 
+// EmptyProposal returns the raft message that appends an entry without data, like the first entry of a leader.
+func EmptyProposal(self uint64) *raftpb.Message {
+	return &raftpb.Message{Type: raftpb.MsgProp.Enum(), From: proto.Uint64(self), To: proto.Uint64(self), Entries: []*raftpb.Entry{{}}}
+}
+
 // TimeoutNow returns the raft message that makes a member start an election.
 func TimeoutNow(self uint64) *raftpb.Message {
 	return &raftpb.Message{Type: raftpb.MsgTimeoutNow.Enum(), From: proto.Uint64(self), To: proto.Uint64(self)}

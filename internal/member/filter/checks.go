@@ -37,6 +37,10 @@ var checks = []check{
 	{"permission", (*Filter).checkPermissions},
 	{"lease-id", (*Filter).assignLeaseID},
 
+	// What a move forbids.
+	{"own-fence", (*Filter).protectOwnFence},
+	{"fence", (*Filter).holdWhileFenced},
+
 	// What a permitted write costs, given the stored data.
 	{"transaction-lease-keys", (*Filter).checkLeasedPuts},
 	{"rewritten-values", (*Filter).countRewrittenValues},

@@ -25,6 +25,7 @@ type healthyMember struct{}
 
 func (healthyMember) IsRemovedOrStopping() bool                          { return false }
 func (healthyMember) IsGated(string) bool                                { return false }
+func (healthyMember) IsFenced(bool) bool                                 { return false }
 func (healthyMember) FindFullVolume() (etcd.MemberName, bool)            { return "", false }
 func (healthyMember) FindNearlyFullVolume(int64) (etcd.MemberName, bool) { return "", false }
 func (healthyMember) FindFullLog() (etcd.MemberName, bool)               { return "", false }

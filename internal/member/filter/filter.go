@@ -26,6 +26,8 @@ type Member interface {
 	IsRemovedOrStopping() bool
 	// IsGated reports whether a client with this common name must wait until the users of a fork are reconciled.
 	IsGated(commonName string) bool
+	// IsFenced reports whether a move has stopped all writes. Unless reread is true, it may miss a fence that was just raised.
+	IsFenced(reread bool) bool
 	// FindFullVolume returns this member if its volume has no room even for small puts.
 	FindFullVolume() (etcd.MemberName, bool)
 	// FindNearlyFullVolume returns a member whose volume has no room for large writes. excessBytes is the amount by which
@@ -45,6 +47,7 @@ type Filter struct {
 
 	tokenKey atomic.Pointer[[]byte]
 	tokenTTL time.Duration
+	ownFence etcd.Fence
 
 	accounts accountCache
 	loads    loadTable
@@ -64,13 +67,15 @@ type Config struct {
 	TokenKey []byte
 	// TokenTTL is how long a token is valid after its login. Zero means as long as its password.
 	TokenTTL time.Duration
+	// OwnFence is the fence with which the timeline began, or zero.
+	OwnFence etcd.Fence
 }
 
 // New returns the filter for an etcd that accepts certificates as users. The caller must call Sweep every SweepInterval.
 func New(server *etcdserver.EtcdServer, config Config) *Filter {
 	logins := int64(max(2, runtime.GOMAXPROCS(0)/2))
 	f := &Filter{
-		etcd: server, member: config.Member, conns: config.Conns, tokenTTL: config.TokenTTL,
+		etcd: server, member: config.Member, conns: config.Conns, tokenTTL: config.TokenTTL, ownFence: config.OwnFence,
 		inFlight: semaphore.NewWeighted(maxInFlightBytes), logins: semaphore.NewWeighted(logins), anonymousLogins: semaphore.NewWeighted(logins),
 	}
 	f.SetTokenKey(config.TokenKey)
@@ -106,6 +111,9 @@ func (f *Filter) ServeUnary(ctx context.Context, method string, message any, nex
 	defer observeDuration(r, time.Now())
 	for attempt := 1; ; attempt++ {
 		response, err := next(r.ctx, message)
+		if errors.Is(err, rpctypes.ErrGRPCCorrupt) && f.member.IsFenced(true) { // The fence was raised after the check.
+			return nil, errFenced
+		}
 		matchScheme(r.caller.conn, response)
 		previous, isOutdated := revision, errors.Is(err, rpctypes.ErrGRPCAuthOldRevision)
 		// A member that was behind may learn only during a read that the token has ended. A write would be outdated instead.

@@ -43,7 +43,7 @@ type DatabasePosition struct {
 
 // ForceNewClusterRequest forks the timeline on the volume of a halted voter. The agent applies every entry of the log
 // to the database, or to a copy if one fits, and restores it as a single-member cluster. The cluster ID and the member ID are
-// new and cannot be predicted. Keys, leases and users are kept; alarms are not. The old data is deleted once the new
+// new and cannot be predicted. Keys, leases and users are kept; of the alarms, only fences are. The old data is deleted once the new
 // cluster serves.
 //
 // The agent responds when the request is durable, and completes it without the operator, also after a restart. Until

@@ -8,8 +8,12 @@ import (
 
 	"go.etcd.io/bbolt"
 	"go.etcd.io/etcd/etcdutl/v3/snapshot"
+	"go.etcd.io/etcd/server/v3/lease/leasepb"
 	"go.uber.org/zap"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/protoadapt"
 
+	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/member/volume"
 )
@@ -50,13 +54,35 @@ func rewriteMembership(l volume.Layout, db *bbolt.DB, config snapshot.RestoreCon
 				if isRewritten(tx, after, members) {
 					return nil
 				}
-				return errors.Join(putChanged(tx, before, after), RemoveOldCluster(tx, members))
+				return errors.Join(putChanged(tx, before, after), RemoveOldCluster(tx, members, authorization.Timeline), clearCheckpoints(tx, authorization.Timeline))
 			})
 		})
 	}); err != nil {
 		return fmt.Errorf("change the database as its stub was changed: %w", err)
 	}
 	return volume.RemoveDurable(stub)
+}
+
+// clearCheckpoints gives the leases of a move their whole TTL, because the source may renew them after the copy.
+func clearCheckpoints(tx *bbolt.Tx, t timeline.Record) error {
+	leases := tx.Bucket(leaseBucket)
+	if leases == nil || t.Fence() == 0 {
+		return nil
+	}
+	cursor := leases.Cursor()
+	for key, value := cursor.First(); key != nil; key, value = cursor.Next() {
+		lease := &leasepb.Lease{}
+		if proto.Unmarshal(value, protoadapt.MessageV2Of(lease)) != nil || lease.RemainingTTL == 0 {
+			continue
+		}
+		lease.RemainingTTL = 0
+		encoded, err := proto.Marshal(protoadapt.MessageV2Of(lease))
+		if err := errors.Join(err, leases.Put(key, encoded)); err != nil {
+			return fmt.Errorf("clear the checkpoint of lease %x: %w", lease.ID, err)
+		}
+		cursor.Seek(key) // A change invalidates the cursor.
+	}
+	return nil
 }
 
 // isRewritten reports whether the transaction of rewriteMembership is already committed. The database then lists the

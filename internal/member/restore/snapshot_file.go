@@ -10,9 +10,12 @@ import (
 
 	"go.etcd.io/bbolt"
 
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/records"
+	"github.com/quorate/quorate/internal/lib/timeline"
 	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/member/server"
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
@@ -22,6 +25,7 @@ type snapshotFacts struct {
 	database        volume.Database
 	LastKeyRevision int64 // zero if the snapshot has no keys
 	Revision        int64 // etcd's revision when it starts on the snapshot
+	fences          []etcd.Fence
 }
 
 // Bucket and key names of etcd's database. They are the same in every release line.
@@ -57,6 +61,14 @@ func ReadSnapshot(path string) (snapshotFacts, error) {
 			// A compaction may have removed the last key if it was a tombstone.
 			facts.Revision = max(facts.Revision, decodeRevision(meta.Get(scheduledCompactKey)), decodeRevision(meta.Get(finishedCompactKey)))
 		}
+		if alarms := tx.Bucket(alarmBucket); alarms != nil {
+			return alarms.ForEach(func(key, _ []byte) error {
+				if fence := server.DecodeFence(key); fence != 0 {
+					facts.fences = append(facts.fences, fence)
+				}
+				return nil
+			})
+		}
 		return nil
 	})
 	return facts, err
@@ -72,7 +84,7 @@ func decodeRevision(raw []byte) int64 {
 
 // describe returns the report of a staged snapshot.
 func (f snapshotFacts) describe(sha256 string) memberapi.Snapshot {
-	s := memberapi.Snapshot{SHA256: sha256, Size: f.size, State: memberapi.SnapshotStaged, Received: f.size, Revision: f.Revision}
+	s := memberapi.Snapshot{SHA256: sha256, Size: f.size, State: memberapi.SnapshotStaged, Received: f.size, Revision: f.Revision, Fences: f.fences}
 	if f.database.Storage != nil || f.database.Cluster != nil {
 		s.Etcd = f.database.WrittenBy().Line()
 	}
@@ -108,9 +120,15 @@ func (f snapshotFacts) checkVersion() *memberapi.Refusal {
 // RemoveOldCluster deletes the old cluster's state from a restored database: alarms, because they name members that no
 // longer exist, a downgrade in progress, and all members except the given ones. etcd's restore also deletes the
 // members, but does so while iterating over them, and bbolt may then skip entries.
-func RemoveOldCluster(tx *bbolt.Tx, members map[string]bool) error {
+//
+// A move keeps its own fence. A recovery from a survivor keeps every fence, because the other side of that move may accept writes.
+func RemoveOldCluster(tx *bbolt.Tx, members map[string]bool, t timeline.Record) error {
+	isObsolete := func(alarm []byte) bool {
+		fence := server.DecodeFence(alarm)
+		return fence == 0 || fence != t.Fence() && t.Recoveries == 0
+	}
 	return errors.Join(
-		DeleteEntries(tx.Bucket(alarmBucket), func([]byte) bool { return true }),
+		DeleteEntries(tx.Bucket(alarmBucket), isObsolete),
 		DeleteEntries(tx.Bucket(volume.ClusterBucket), func(key []byte) bool { return bytes.Equal(key, downgradeKey) }),
 		DeleteEntries(tx.Bucket(removedBucket), func([]byte) bool { return true }),
 		DeleteEntries(tx.Bucket(volume.MembersBucket), func(key []byte) bool { return !members[string(key)] }))

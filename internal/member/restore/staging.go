@@ -70,6 +70,7 @@ func (s *Staging) Begin(req memberapi.SnapshotRequest) error {
 		return memberapi.Refuse(memberapi.ReasonVolumeUnusable, "The volume cannot be cleared for a snapshot: %v. Repair the volume.", err)
 	}
 	if err := s.Layout.CheckSpace(req.Size); err != nil {
+		s.setStatus(nil)
 		return memberapi.Refuse(memberapi.ReasonNoRoom, "There is no room for the snapshot, which becomes the database, and for a log: %v.", err)
 	}
 	s.setStatus(&memberapi.Snapshot{SHA256: req.SHA256, Size: req.Size, State: memberapi.SnapshotReceiving})

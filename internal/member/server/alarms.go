@@ -11,21 +11,35 @@ import (
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
-// readAlarms reads the active alarms from the database. EtcdServer.Alarms is not safe to call, because etcd replaces its
-// alarm store without a lock while it applies a snapshot.
-func (s *Server) readAlarms() []*etcdserverpb.AlarmMember {
+// readAlarms reads the active alarms from the database, and separates the fences from them. EtcdServer.Alarms is not safe to
+// call, because etcd replaces its alarm store without a lock while it applies a snapshot.
+func (s *Server) readAlarms() (alarms []*etcdserverpb.AlarmMember, fences []etcd.Fence) {
 	tx := s.Server.Backend().ReadTx()
 	tx.RLock()
 	defer tx.RUnlock()
-	var alarms []*etcdserverpb.AlarmMember
 	_ = tx.UnsafeForEach(etcdline.AlarmBucket, func(key, _ []byte) error { // fails only if this function fails
-		alarm := &etcdserverpb.AlarmMember{}
-		if proto.Unmarshal(key, protoadapt.MessageV2Of(alarm)) == nil { // etcd does not start with an invalid alarm
-			alarms = append(alarms, alarm)
+		if fence := DecodeFence(key); fence != 0 {
+			fences = append(fences, fence)
+		} else {
+			alarms = append(alarms, decodeAlarm(key))
 		}
 		return nil
 	})
-	return alarms
+	return alarms, fences
+}
+
+func decodeAlarm(key []byte) *etcdserverpb.AlarmMember {
+	alarm := &etcdserverpb.AlarmMember{}
+	_ = proto.Unmarshal(key, protoadapt.MessageV2Of(alarm)) // etcd does not start with an invalid alarm
+	return alarm
+}
+
+// DecodeFence returns the fence that a key in etcd's bucket of alarms stands for, or zero for another alarm.
+func DecodeFence(key []byte) etcd.Fence {
+	if alarm := decodeAlarm(key); alarm.GetAlarm() == etcdserverpb.AlarmType_CORRUPT {
+		return etcd.MemberID(alarm.GetMemberID()).Fence()
+	}
+	return 0
 }
 
 // alarmNames returns the distinct types of the alarms.

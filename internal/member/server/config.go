@@ -34,6 +34,8 @@ type Config struct {
 
 	// Gate is the user gate with which etcd starts, or nil. It comes from the volume, and not from a flag.
 	Gate *memberapi.UserGate
+	// Fence is the fence with which the timeline began, or zero. It comes from the volume too, and may have been lifted since.
+	Fence etcd.Fence
 
 	// DrainDelay is how long a stopping member keeps serving after it became unready, so that its endpoints are
 	// removed before its connections close.

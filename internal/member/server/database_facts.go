@@ -31,7 +31,8 @@ type databaseFacts struct {
 	size, inUse         int64
 	position            *memberapi.Position
 	auth                etcd.AuthVersion
-	alarms              []*etcdserverpb.AlarmMember
+	alarms              []*etcdserverpb.AlarmMember // without the fences
+	fences              []etcd.Fence
 }
 
 // databaseReadTimeout is how long a report waits for the database.
@@ -140,7 +141,8 @@ func (s *Server) readFacts() databaseFacts {
 		facts.position, facts.auth = s.readPosition(), s.filter.AuthVersion()
 		if s.Self() != nil { // until the member is listed, etcd may replace the database without locking
 			facts.size, facts.inUse = db.Size(), db.SizeInUse()
-			facts.alarms = s.readAlarms()
+			facts.alarms, facts.fences = s.readAlarms()
+			s.fence.isAbsent.Store(len(facts.fences) == 0)
 		}
 		return facts
 	})

@@ -36,6 +36,7 @@ type Server struct {
 	conns   *clientconn.Table
 
 	gateOpened atomic.Bool // see OpenGate
+	fence      fenceState
 
 	disk        stallDetector
 	progress    progressTracker
@@ -76,7 +77,7 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 	s := &Server{
 		config: config, Stopped: make(chan struct{}), Clients: port, databaseAtStart: membersAtStart(volume.Layout(config.Dir)),
 		historySlot: semaphore.NewWeighted(1),
-		loadedTrust: config.trustOnDisk(), peers: newPeerShortages(),
+		loadedTrust: config.trustOnDisk(), peers: newPeerShortages(), fence: fenceState{renewedAt: time.Now()},
 	}
 	started := make(chan struct{})
 	defer close(started)
@@ -86,7 +87,7 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 		return nil, fmt.Errorf("start etcd: %w", err)
 	}
 	s.startTime, s.conns = time.Now(), clientconn.NewTable(s.admitWithoutCertificate, cgroup.MemoryLimit())
-	s.filter = filter.New(s.Server, filter.Config{Member: s, Conns: s.conns, TokenKey: tokenKey, TokenTTL: config.tokenTTL()})
+	s.filter = filter.New(s.Server, filter.Config{Member: s, Conns: s.conns, TokenKey: tokenKey, TokenTTL: config.tokenTTL(), OwnFence: config.Fence})
 	s.startVolumeMonitor(maxWALs, log)
 	s.hashes.load(volume.Layout(config.Dir), etcd.ClusterID(s.Server.Cluster().ID()), s.ID(), log)
 	go s.repeat(s.checkInterval(), s.checkProgress)
@@ -96,6 +97,7 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 	go s.repeat(checksPerKeyRead*s.checkInterval(), s.reloadTokenKey)
 	go s.repeat(usageInterval, s.measureUsage)
 	go s.repeat(prefetchInterval, (&compactionPrefetcher{server: s}).prefetchIfCold)
+	go s.renewLeasesWhileFenced()
 	go port.serve(s)
 	return s, nil
 }

@@ -45,7 +45,7 @@ func (s *Server) Status(ready bool) *memberapi.Etcd {
 	if self != nil {
 		status.Storage, status.Downgrade = facts.storage, s.downgradeTarget()
 		status.DBSize, status.DBSizeInUse, status.Usage = facts.size, facts.inUse, s.reportUsage(facts.size)
-		status.Alarms = alarmNames(facts.alarms)
+		status.Alarms, status.Fences = alarmNames(facts.alarms), facts.fences
 		status.Corrupt = membersWithAlarm(facts.alarms, etcdserverpb.AlarmType_CORRUPT)
 		status.NoSpace = membersWithAlarm(facts.alarms, etcdserverpb.AlarmType_NOSPACE)
 	}
