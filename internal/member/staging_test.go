@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -145,7 +146,7 @@ func TestSnapshotIsStaged(t *testing.T) {
 	}
 	got, err := p.control().PutSnapshot(t.Context(), s.request(p.report().Volume.ID), bytes.NewReader(s.content))
 	must(t, err)
-	if got != *p.report().Snapshot {
+	if !reflect.DeepEqual(got, *p.report().Snapshot) {
 		t.Errorf("answered %+v", got)
 	}
 	check(s)
