@@ -192,6 +192,9 @@ func requeueAfter(decision plan.Decision, observed *observe.Result, now time.Tim
 			break // A free slot triggers a reconcile.
 		}
 		delay = progressPollInterval
+		if isMoveRehearsed(observed) {
+			break // The final copy takes about as long as this interval, and the end of its Job triggers a reconcile.
+		}
 		if decision.Reason != reason.Paused && (hasStartingMember(observed) || hasDrainingMember(observed)) {
 			delay = membershipPollInterval
 			if observed.Observation.Record.ClusterID == 0 {
@@ -208,6 +211,12 @@ func requeueAfter(decision plan.Decision, observed *observe.Result, now time.Tim
 		}
 	}
 	return delay
+}
+
+// isMoveRehearsed reports whether a move waits for its fence, which may take hours.
+func isMoveRehearsed(observed *observe.Result) bool {
+	c := state.Cluster{Desired: observed.Desired, Observation: observed.Observation}
+	return c.MovePhase() == state.MoveRehearsed
 }
 
 // hasStartingMember reports whether a member's pod has an address and no known problem, but the member is not healthy

@@ -61,6 +61,11 @@ type ClusterRecord struct {
 	// +optional
 	Rewind *Rewind `json:"rewind,omitempty"`
 
+	// The alarm with which a move has stopped the cluster's writes. It stays while no member runs.
+	// +kubebuilder:validation:MaxLength=16
+	// +optional
+	Fence string `json:"fence,omitempty"`
+
 	// What the users were last reconciled with. Not set while authentication is unmanaged.
 	// +optional
 	Auth AuthRecord `json:"auth,omitzero"`

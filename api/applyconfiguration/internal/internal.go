@@ -419,6 +419,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: epoch
       type:
         scalar: numeric
+    - name: fence
+      type:
+        scalar: string
     - name: intent
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Intent

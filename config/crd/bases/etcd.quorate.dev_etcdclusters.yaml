@@ -5346,6 +5346,11 @@ spec:
                     x-kubernetes-validations:
                     - message: must be an integer
                       rule: type(self) == int
+                  fence:
+                    description: The alarm with which a move has stopped the cluster's
+                      writes. It stays while no member runs.
+                    maxLength: 16
+                    type: string
                   intent:
                     description: The operator's most recent action, recorded before
                       it was performed.

@@ -185,6 +185,9 @@ func (r Request) Operation() (name string) {
 	return name
 }
 
+// UsesStore is false for a relay and for a move.
+func (r Request) UsesStore() bool { return r.Relay == nil && (r.Send == nil || r.Send.Fence == 0) }
+
 // Encode returns the request as JSON.
 func (r Request) Encode() string {
 	text, _ := json.Marshal(r) // It fails only for a time after the year 9999, which no flag or field accepts.

@@ -52,11 +52,11 @@ func NewJob(store v1alpha1.EtcdBackupStoreSpec, settings Settings, r backupforma
 		Name: r.Operation(), Image: settings.Image, Env: env, Resources: firstResources(settings.Job.Resources, store.Job.Resources),
 	}}
 	r.Version, r.Paths.Result = version.Version, corev1.TerminationMessagePathDefault
-	if r.Relay == nil {
+	if r.UsesStore() {
 		pod.mountStore(store, &r)
 		pod.AutomountServiceAccountToken = new(template.ServiceAccountName != "" && store.SecretName == "" && PVCName(store) == "")
 	}
-	if r.Relay == nil && r.Delete == nil && r.Probe == nil && (r.Find == nil || r.Find.Own) {
+	if r.UsesStore() && r.Delete == nil && r.Probe == nil && (r.Find == nil || r.Find.Own) {
 		pod.mountKeys(store, &r)
 	}
 	pod.mountClusterAccess(&r)
@@ -94,7 +94,7 @@ func RequestOf(job *batchv1.Job) backupformat.Request {
 
 func needsScratch(r backupformat.Request) bool {
 	mayMerge := !r.Selection.IsNamed() || r.Selection.Point != nil || r.Selection.VerifyArchive
-	return r.Query != nil || r.Save != nil && r.Save.AwaitApproval || (r.Read != nil || r.Send != nil) && mayMerge
+	return r.Query != nil || r.Save != nil && r.Save.AwaitApproval || (r.Read != nil || r.Send != nil) && mayMerge && r.UsesStore()
 }
 
 // podBuilder adds volumes to a pod and its container.

@@ -76,7 +76,7 @@ func (a *Actor) recordBootstrap(ctx context.Context, s *Scope, step action.Actio
 	if s.Cluster.Status.ClusterID != "" {
 		return errors.New("the cluster is formed")
 	}
-	if s.Cluster.Spec.Bootstrap != nil && bootstrap.Restore != nil && activeRestore(s.Cluster) == nil {
+	if resource.AwaitsBootstrapBackup(s.Cluster) && bootstrap.Restore != nil && activeRestore(s.Cluster) == nil {
 		bootstrap.Restore.OriginUnchecked = s.RestoreFrom == nil || s.RestoreFrom.OriginUnchecked // recorded, because the spec may change
 		if _, isNew := step.(action.BeginBootstrap); isNew && s.RestoreFrom != nil {              // A resumed bootstrap has the snapshot of an earlier Job.
 			bootstrap.Restore.Reached, bootstrap.Restore.VerifiedSegments = s.RestoreFrom.Reached, s.RestoreFrom.VerifiedSegments

@@ -2,6 +2,7 @@ package act
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -15,15 +16,18 @@ import (
 
 // sendSnapshot creates the Job that sends the snapshot to the empty volumes.
 func (a *Actor) sendSnapshot(ctx context.Context, s *Scope, step action.SendSnapshot) error {
-	if s.RestoreFrom == nil {
-		return fmt.Errorf("nobody knows where the backup is")
-	}
 	if err := a.checkNeverFormed(ctx, s.Cluster); err != nil {
 		return err
 	}
 	volumeIDs := map[etcd.MemberName]string{}
 	for _, m := range step.Members {
 		volumeIDs[m.Name] = m.VolumeID
+	}
+	switch {
+	case resource.MoveSource(s.Cluster) != nil:
+		return a.CreateJob(ctx, resource.MoveJob(s.Cluster, volumeIDs, a.JobInputs(s.Cluster)))
+	case s.RestoreFrom == nil:
+		return errors.New("the location of the backup is unknown")
 	}
 	return a.CreateJob(ctx, resource.SendJob(s.Cluster, s.sendJobOwner(), *s.RestoreFrom, volumeIDs, a.JobInputs(s.Cluster)))
 }

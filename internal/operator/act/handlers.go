@@ -56,6 +56,9 @@ var handlers = []actionHandler{
 	handler((*Actor).disarmCorrupt),
 	handler((*Actor).writeNoOp),
 
+	// action/move.go
+	handler((*Actor).openCluster),
+
 	// action/objects.go
 	recordingHandler((*Actor).acquireOwnership),
 	handler((*Actor).apply),

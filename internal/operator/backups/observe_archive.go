@@ -47,7 +47,7 @@ func (o Observer) ObserveArchive(ctx context.Context, s *v1alpha1.EtcdBackupSche
 	}
 	// An outvoted member may serve bad records until it is replaced or cleared, so that needs a base too.
 	obs.Scope, obs.Rewound = resource.Scope(of.BackupInputs.Store, of.BackupInputs.Timeline, c.Status.Record.OutvotedMembers), c.Status.Record.Rewind != nil
-	obs.Hibernating = IsHibernating(c)
+	obs.Hibernating = IsHibernating(c) && !obs.Series.Cluster.Fenced
 	if version, err := etcd.ParseVersion(c.Status.Version); err == nil {
 		obs.EtcdVersion = version.Line()
 	}
@@ -92,7 +92,7 @@ func ArchivingCondition(s *v1alpha1.EtcdBackupSchedule) metav1.Condition {
 // summarizeArchive returns the arguments of series.Health.WithArchive for the schedule that archives c.
 func summarizeArchive(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) (series.HealthState, string) {
 	switch condition := ArchivingCondition(s); {
-	case s.Spec.Suspend || c.Spec.Hibernated:
+	case s.Spec.Suspend || c.Spec.Hibernated || c.Status.Record.Fence != "":
 		return series.HealthRecent, "The archive is paused."
 	case condition.Status == metav1.ConditionTrue:
 		return series.HealthRecent, fmt.Sprintf("EtcdBackupSchedule %q archives every write.", s.Name)
@@ -106,7 +106,8 @@ func summarizeArchive(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) (
 // cleans up after a former archive.
 func (o Observer) MayExpireArchive(ctx context.Context, s *v1alpha1.EtcdBackupSchedule, of *ScheduleResult) (bool, error) {
 	c := of.Cluster
-	if currentTimeline(c) == nil || c.Spec.Hibernated || c.Status.Record.Rewind != nil || s.Spec.Template.WhenExpired != v1alpha1.ExpiryDelete {
+	if currentTimeline(c) == nil || c.Spec.Hibernated || c.Status.Record.Rewind != nil || c.Status.Record.Fence != "" ||
+		s.Spec.Template.WhenExpired != v1alpha1.ExpiryDelete {
 		return false, nil
 	}
 	schedules, err := o.ListSchedulesOf(ctx, client.ObjectKeyFromObject(c))

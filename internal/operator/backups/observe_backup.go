@@ -138,7 +138,7 @@ func summarizeCluster(name string, c *v1alpha1.EtcdCluster) backupplan.Cluster {
 	if c == nil || c.DeletionTimestamp != nil {
 		return out
 	}
-	out.Found, out.Formed, out.Hibernated = true, c.Status.ClusterID != "", c.Spec.Hibernated
+	out.Found, out.Formed, out.Hibernated, out.Fenced = true, c.Status.ClusterID != "", c.Spec.Hibernated, c.Status.Record.Fence != ""
 	if quorum := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable); quorum != nil {
 		out.HasQuorum, out.QuorumMessage = quorum.Status == metav1.ConditionTrue, quorum.Message
 		out.QuorumUnknown = quorum.Status == metav1.ConditionUnknown

@@ -24,7 +24,10 @@ func (o Observer) ObserveHealth(ctx context.Context, c *v1alpha1.EtcdCluster) (s
 	if err != nil {
 		return series.Health{}, err
 	}
-	summary := series.Cluster{Name: c.Name, Formed: c.Status.ClusterID != "", Hibernated: c.Spec.Hibernated, Restored: c.Status.Record.Restore != nil}
+	summary := series.Cluster{
+		Name: c.Name, Formed: c.Status.ClusterID != "", Hibernated: c.Spec.Hibernated, Fenced: c.Status.Record.Fence != "",
+		Restored: c.Status.Record.Restore != nil,
+	}
 	health, err := o.evaluateBackupHealth(ctx, c.Namespace, summary, c, schedules)
 	if s := observe.FindArchivingSchedule(schedules); s != nil {
 		health = health.WithArchive(summarizeArchive(s, c))

@@ -95,7 +95,8 @@ func (o Observer) ObserveSchedule(ctx context.Context, s *v1alpha1.EtcdBackupSch
 	*obs = series.Observation{
 		Deleting: s.DeletionTimestamp != nil, SpecError: parseError, Schedule: scheduleSpec(s, slots), Policy: retentionPolicy(s, slots),
 		Cluster: series.Cluster{
-			Name: c.Name, Found: c.Found, Formed: c.Formed, Hibernated: c.Hibernated, Restored: cluster != nil && cluster.Status.Record.Restore != nil,
+			Name: c.Name, Found: c.Found, Formed: c.Formed, Hibernated: c.Hibernated, Fenced: c.Fenced,
+			Restored: cluster != nil && cluster.Status.Record.Restore != nil,
 		},
 		Created: s.CreationTimestamp.Time, EffectiveSince: res.ObservedSpec.Since, LastBackup: s.Status.LastBackup,
 	}

@@ -22,6 +22,9 @@ import (
 // sends it to the members. For a formed cluster, it only notes whether the restore was skipped.
 func (o *Observer) observeBootstrapSource(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result) error {
 	res.Observation.RestoreSkipped = isRestoreSkipped(c)
+	if resource.MoveSource(c) != nil {
+		return o.observeMoveJob(ctx, c, res)
+	}
 	if !resource.UsesSendJob(c) || c.Status.ClusterID != "" {
 		return nil
 	}

@@ -191,6 +191,7 @@ func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 		Replicas:         int(c.Spec.Replicas),
 		FromBackup:       resource.UsesSendJob(c),
 		KeepRevisions:    resource.DrillScheduleName(c) != "",
+		Move:             desiredMove(c),
 		Paused:           c.Spec.Paused,
 		AssignedOperator: c.Annotations[v1alpha1.AnnotationOperator],
 		Supervised:       c.Spec.Update.Mode == v1alpha1.UpdateSupervised,

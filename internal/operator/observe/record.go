@@ -20,7 +20,7 @@ func readRecord(c *v1alpha1.EtcdCluster) state.Record {
 			r.Bootstrap.Members = append(r.Bootstrap.Members, state.BootstrapMember{Name: etcd.MemberName(m.Name), VolumeID: m.VolumeID})
 		}
 	}
-	r.Version = c.Status.Record.Version
+	r.Version, r.Fence = c.Status.Record.Version, parseMemberID(c.Status.Record.Fence).Fence()
 	r.Epoch, r.Timeline = resource.Epoch(c), resource.TimelineFromAPI(c.Status.Timeline)
 	if restore := c.Status.Record.Restore; restore != nil {
 		r.Restore = &state.RestoreRecord{

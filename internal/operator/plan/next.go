@@ -19,7 +19,9 @@ func Next(desired state.Desired, observation state.Observation) Decision {
 type planner struct{ state.Cluster }
 
 func newPlanner(desired state.Desired, observation state.Observation) *planner {
-	return &planner{state.Cluster{Desired: desired, Observation: observation}}
+	p := &planner{state.Cluster{Desired: desired, Observation: observation}}
+	p.AutoRecover = p.AutoRecover && p.Fence() == 0 // A survivor has no fence, and would accept writes beside the other side of the move.
+	return p
 }
 
 // rule is one entry of rules.go.

@@ -61,11 +61,12 @@ func isLoadingDatabase(m state.Member) bool {
 	return m.Agent != nil && m.Agent.State == memberapi.StateStarting && m.Agent.Etcd == nil
 }
 
-// isRequestedWait reports whether the user asked for the wait, with spec.paused, spec.quorumLoss.after, a limit on rollouts
-// or the grace period of a node drain.
+// isRequestedWait reports whether the user asked for the wait, with spec.paused, spec.quorumLoss.after, a limit on rollouts,
+// the grace period of a node drain, or a move that is only prepared.
 func (p *planner) isRequestedWait(d Decision) bool {
 	return d.Reason == reason.Paused || d.Reason == reason.RolloutQueued || d.Reason == reason.QuorumLost && p.AutoRecover && !p.QuorumLossTimedOut ||
-		d.Reason == reason.VolumeOnCordonedNode && slices.ContainsFunc(p.Members, state.Member.IsInGracePeriod)
+		d.Reason == reason.VolumeOnCordonedNode && slices.ContainsFunc(p.Members, state.Member.IsInGracePeriod) ||
+		d.Reason == reason.Moving && p.MovePhase() == state.MoveRehearsed
 }
 
 // catchUpIndexes returns the applied indexes of the members that lag. While a voter is unhealthy, it omits the healthy

@@ -21,13 +21,13 @@ func RestoreProgressOf(desired state.Desired, observation state.Observation) Res
 	case !record.FromSurvivor && p.Record.Bootstrap != nil:
 		return RestoreProgress{Step: "Starting"}
 	default:
-		percent, _ := copyProgress(p.Members)
+		percent, _ := CopyProgress(p.Members)
 		return RestoreProgress{Step: "Restoring", Percent: percent}
 	}
 }
 
-// copyProgress returns how much of the snapshot the slowest member has received. size is zero if that is unknown.
-func copyProgress(members []state.Member) (percent int, size int64) {
+// CopyProgress returns how much of the snapshot the slowest member has received. size is zero if that is unknown.
+func CopyProgress(members []state.Member) (percent int, size int64) {
 	for _, m := range members {
 		if m.Agent == nil || m.Agent.Snapshot == nil || m.Agent.Snapshot.Size <= 0 {
 			continue

@@ -38,6 +38,9 @@ func beginBootstrap(p *planner) *Decision {
 	if d := checkVolumesEmpty(candidates); d != nil {
 		return d
 	}
+	if p.Move.Fence != 0 {
+		return beginFromSource(p, candidates)
+	}
 	if p.FromBackup {
 		if d := copySnapshot(p, candidates); d != nil {
 			return d

@@ -69,7 +69,7 @@ func runSendJob(p *planner, source *state.BackupSource, candidates []state.Membe
 	switch {
 	case source.State == state.JobSucceeded && staged:
 		return checkBackupVersion(p, source)
-	case source.State == state.JobSucceeded && slices.ContainsFunc(candidates, isReceivingSnapshot):
+	case source.State == state.JobSucceeded && slices.ContainsFunc(candidates, state.Member.IsReceivingSnapshot):
 		return waitForCopy
 	case source.State == state.JobSucceeded:
 		return act(action.DeleteSendJob{}, reason.Restoring,
@@ -122,12 +122,6 @@ func hasSnapshot(m state.Member, sha256 string) bool {
 	return snapshot != nil && snapshot.State != memberapi.SnapshotReceiving && snapshot.SHA256 == sha256
 }
 
-// isReceivingSnapshot reports whether the agent is still receiving the snapshot. That is possible for a Job that has
-// succeeded, if the agent was observed before the transfer ended and the Job after it.
-func isReceivingSnapshot(m state.Member) bool {
-	return m.Agent.Snapshot != nil && m.Agent.Snapshot.State == memberapi.SnapshotReceiving
-}
-
 // joinNamesWithoutSnapshot formats the names of the members on whose volumes the snapshot is not staged. It returns ""
 // if there are none.
 func joinNamesWithoutSnapshot(candidates []state.Member, sha256 string) string {
@@ -140,7 +134,7 @@ func joinNamesWithoutSnapshot(candidates []state.Member, sha256 string) string {
 
 // describeCopyProgress returns a message suffix with the progress of the slowest member, or "" if it is unknown.
 func describeCopyProgress(candidates []state.Member) string {
-	percent, size := copyProgress(candidates)
+	percent, size := CopyProgress(candidates)
 	if size == 0 {
 		return ""
 	}

@@ -33,7 +33,7 @@ func budgetHistory(u state.DatabaseUsage) historyBudget {
 
 // compactHistory deletes the older part of the history before it fills the database. It needs only a quorum.
 func compactHistory(p *planner) *Decision {
-	if !p.CompactWhenNeeded || p.Record.Restore.InProgress() {
+	if !p.CompactWhenNeeded || p.Record.Restore.InProgress() || p.Fence() != 0 {
 		return nil
 	}
 	u, ok := p.DatabaseUsage()

@@ -100,7 +100,7 @@ var lifecycleRules = []rule{
 	{"volumeExpansion", expandVolumes},
 	// Apply a corrected spec.storage to PVCs that never got a volume, so that the cluster can form.
 	{"unboundClaims", inPhase(PhaseBootstrap, recreateUnboundPVCs)},
-	// Form a new cluster on empty volumes, or from a backup.
+	// Form a new cluster on empty volumes, from a backup, or from the copy of a running etcd.
 	{"bootstrap", inPhase(PhaseBootstrap, bootstrapCluster)},
 	// Annotate the PVCs with the cluster ID, then allow the members to serve clients.
 	{"confirmation", confirmBootstrap},
@@ -114,6 +114,8 @@ var quorumRules = []rule{
 	{"scaledByHand", revertManualScaleDown},
 	// Delete a new, empty PVC whose pod occupies the only node on which a member with data can run.
 	{"displacement", freeNodeForMember},
+	// Stop here while a move has stopped all writes. Open its target once the source has stopped.
+	{"move", holdFencedCluster},
 	// Stop here if an entry of the log crashes etcd. A survivor would crash on it too.
 	{"applyCrash", inPhase(PhaseNoQuorum, reportApplyCrash)},
 	// Let a survivor serve clients, or stop here until its users are reconciled.

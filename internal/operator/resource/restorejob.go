@@ -49,11 +49,19 @@ func AwaitsBootstrapBackup(c *v1alpha1.EtcdCluster) bool {
 	return c.Spec.Bootstrap != nil && c.Spec.Bootstrap.Restore != nil && c.Status.ClusterID == ""
 }
 
-// UsesSendJob reports whether a bootstrap or an in-place restore from a backup is in progress.
+// MoveSource returns spec.bootstrap.from, or nil. That field has no effect once an EtcdRestore has begun.
+func MoveSource(c *v1alpha1.EtcdCluster) *v1alpha1.BootstrapSource {
+	if c.Spec.Bootstrap == nil || c.Status.Record.Restore != nil {
+		return nil
+	}
+	return c.Spec.Bootstrap.From
+}
+
+// UsesSendJob reports whether the members wait for a snapshot: for a bootstrap or an in-place restore from a backup, or for a move.
 func UsesSendJob(c *v1alpha1.EtcdCluster) bool {
 	r := c.Status.Record.Restore
 	inPlace := r != nil && r.Source == v1alpha1.RestoreSourceBackup && r.CompletionTime == nil
-	return inPlace || AwaitsBootstrapBackup(c)
+	return inPlace || AwaitsBootstrapBackup(c) || MoveSource(c) != nil && c.Status.ClusterID == ""
 }
 
 // RestoreFrom is a resolved BackupSelector. It locates the backup and holds the values that it is verified against.
@@ -110,26 +118,39 @@ func VerificationJob(r *v1alpha1.EtcdRestore, from RestoreFrom, in JobInputs) *b
 // SendJob builds the Job that sends a snapshot to the members' volumes. volumeIDs holds the volume ID that each agent
 // reports. The Job's client certificate authorizes it only to send snapshots.
 func SendJob(c *v1alpha1.EtcdCluster, owner Object, from RestoreFrom, volumeIDs map[etcd.MemberName]string, in JobInputs) *batchv1.Job {
-	r := backupformat.Request{
-		Timeout: restoreDeadline, Cluster: backupformat.Cluster{Namespace: c.Namespace, Name: c.Name}, Selection: from.Selection,
-		Send: &backupformat.Send{Volumes: map[string]string{}},
+	r := newSendRequest(c, volumeIDs)
+	r.Timeout, r.Selection, in.Store = restoreDeadline, from.Selection, from.Store
+	if _, isBootstrap := owner.(*v1alpha1.EtcdCluster); !isBootstrap {
+		return in.newSendJob(c, owner, v1alpha1.KindEtcdRestore, from.Job, r)
 	}
+	if !from.IsNamed() {
+		r.Selection, r.Send.AllowEmpty = backuppod.SelectForBootstrap(c), MayStartEmpty(c)
+	}
+	r.Selection.VerifyArchive = DrillScheduleName(c) != ""
+	job := in.newSendJob(c, c, v1alpha1.KindEtcdCluster, from.Job, r)
+	job.Annotations[annotationStoreHash], job.Annotations[annotationSecrets] = hashJSON(from.Store), from.SecretsVersion
+	return job
+}
+
+// MoveJob is SendJob for spec.bootstrap.from. The Job has no deadline, because it waits for the user between its two copies.
+func MoveJob(c *v1alpha1.EtcdCluster, volumeIDs map[etcd.MemberName]string, in JobInputs) *batchv1.Job {
+	r, from := newSendRequest(c, volumeIDs), MoveSource(c)
+	r.Source.SecretName, r.Send.Fence = from.SecretName, etcd.FenceOf(string(c.UID))
+	return in.newSendJob(c, c, v1alpha1.KindEtcdCluster, ptr.Deref(from.Job, v1alpha1.JobTemplate{}), r)
+}
+
+func newSendRequest(c *v1alpha1.EtcdCluster, volumeIDs map[etcd.MemberName]string) backupformat.Request {
+	r := backupformat.Request{Cluster: backupformat.Cluster{Namespace: c.Namespace, Name: c.Name}, Send: &backupformat.Send{Volumes: map[string]string{}}}
 	for name, volume := range volumeIDs {
 		r.Send.Volumes[names.PodHost(c.Namespace, c.Name, etcd.PodName(name))] = volume
 	}
-	_, isBootstrap := owner.(*v1alpha1.EtcdCluster)
-	kind := v1alpha1.KindEtcdRestore
-	if isBootstrap {
-		if !from.IsNamed() {
-			r.Selection, r.Send.AllowEmpty = backuppod.SelectForBootstrap(c), MayStartEmpty(c)
-		}
-		kind, r.Selection.VerifyArchive = v1alpha1.KindEtcdCluster, DrillScheduleName(c) != ""
-	}
-	in.Store = from.Store
-	job := in.newJob(jobOwner{owner, kind, mergeMaps(ownedLabels(c.Name), restoreSelector(c.Name))}, SendJobName(owner), from.Job, r)
-	if isBootstrap {
+	return r
+}
+
+func (in JobInputs) newSendJob(c *v1alpha1.EtcdCluster, owner Object, kind string, own v1alpha1.JobTemplate, r backupformat.Request) *batchv1.Job {
+	job := in.newJob(jobOwner{owner, kind, mergeMaps(ownedLabels(c.Name), restoreSelector(c.Name))}, SendJobName(owner), own, r)
+	if kind == v1alpha1.KindEtcdCluster {
 		job.Annotations[annotationGeneration] = strconv.FormatInt(c.Generation, 10)
-		job.Annotations[annotationStoreHash], job.Annotations[annotationSecrets] = hashJSON(from.Store), from.SecretsVersion
 	}
 	return connectToMembers(job, c.Name)
 }

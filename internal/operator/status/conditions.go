@@ -49,7 +49,7 @@ func (v View) IsReady() bool {
 	if o.Record.ClusterID == 0 || !o.HasQuorumAs(o.Record.ClusterID) || o.Deleting || v.Desired.Hibernated || o.LacksClientService() {
 		return false
 	}
-	if v.isChangingOrDegraded() {
+	if v.isChangingOrDegraded() || v.cluster().Fence() != 0 {
 		return false
 	}
 	listedMembers := 0

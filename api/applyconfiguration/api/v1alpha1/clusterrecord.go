@@ -35,6 +35,8 @@ type ClusterRecordApplyConfiguration struct {
 	// Set if the cluster went back in time, for example because a volume was reverted to an older
 	// copy. It stays until a restore starts a new timeline.
 	Rewind *RewindApplyConfiguration `json:"rewind,omitempty"`
+	// The alarm with which a move has stopped the cluster's writes. It stays while no member runs.
+	Fence *string `json:"fence,omitempty"`
 	// What the users were last reconciled with. Not set while authentication is unmanaged.
 	Auth *AuthRecordApplyConfiguration `json:"auth,omitempty"`
 	// Whether Quorate has ever managed the users. If so, it revokes deleted EtcdUsers also while
@@ -142,6 +144,14 @@ func (b *ClusterRecordApplyConfiguration) WithOutvotedMembers(values ...string) 
 // If called multiple times, the Rewind field is set to the value of the last call.
 func (b *ClusterRecordApplyConfiguration) WithRewind(value *RewindApplyConfiguration) *ClusterRecordApplyConfiguration {
 	b.Rewind = value
+	return b
+}
+
+// WithFence sets the Fence field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Fence field is set to the value of the last call.
+func (b *ClusterRecordApplyConfiguration) WithFence(value string) *ClusterRecordApplyConfiguration {
+	b.Fence = &value
 	return b
 }
 

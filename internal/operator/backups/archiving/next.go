@@ -67,6 +67,8 @@ func (o Observation) findPause() metav1.Condition {
 		message = "spec.suspend is true, so no write is archived. Set it to false to continue."
 	case !c.Found:
 		message = fmt.Sprintf("There is no EtcdCluster %q in this namespace, so there is nothing to archive.", c.Name)
+	case c.Fenced && c.Formed:
+		message = fmt.Sprintf("A move has stopped the writes of EtcdCluster %q. Archiving continues if it accepts writes.", c.Name)
 	case c.Hibernated:
 		message = fmt.Sprintf("EtcdCluster %q is hibernated. Archiving continues when it wakes.", c.Name)
 	case !c.Formed:

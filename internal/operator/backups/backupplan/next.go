@@ -62,6 +62,8 @@ func (o Observation) planSave() Decision {
 		return waitWithWarning(reason.ClusterNotReady, "EtcdCluster %q is hibernated. Set its spec.hibernated to false: the backup is then made.", c.Name)
 	case !c.Formed:
 		return waitWithWarning(reason.ClusterNotReady, "EtcdCluster %q is not formed yet. The backup is made once it is.", c.Name)
+	case c.Fenced:
+		return waitWithWarning(reason.ClusterNotReady, "A move has stopped the writes of EtcdCluster %q. The backup is made once it accepts writes.", c.Name)
 	case c.QuorumUnknown && !o.WithoutQuorum:
 		return waitWithWarning(reason.ClusterNotReady, "It is not known whether EtcdCluster %q has a quorum. %s "+
 			"Do what the conditions of the EtcdCluster say: the backup is then made.", c.Name, toSentence(c.QuorumMessage))

@@ -84,4 +84,6 @@ type Cluster struct {
 	// QuorumUnknown is true if the operator cannot reach the members.
 	QuorumUnknown bool
 	Hibernated    bool
+	// Fenced is true while a move has stopped the writes. A backup would compete with those of the other side.
+	Fenced bool
 }

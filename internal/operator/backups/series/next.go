@@ -40,6 +40,8 @@ func Next(o Observation, now time.Time) Decision {
 			"Create the cluster, or delete the schedule if it is no longer needed: its backups stay.", c.Name)
 	case !c.Formed:
 		return reportNotScheduled(reason.ClusterNotReady, "EtcdCluster %q is not formed yet. Backups are made once it is.", c.Name)
+	case c.Fenced:
+		return reportNotScheduled(reason.ClusterNotReady, "A move has stopped the writes of EtcdCluster %q. Backups are made once it accepts writes.", c.Name)
 	case c.Hibernated:
 		return o.planHibernated(now)
 	case o.StoreProblem != nil:

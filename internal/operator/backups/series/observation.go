@@ -57,12 +57,14 @@ type Cluster struct {
 	// Formed is true if the cluster has been bootstrapped.
 	Formed     bool
 	Hibernated bool
+	// Fenced is true while a move to or from the cluster has stopped its writes.
+	Fenced bool
 	// Restored is true if a restore has replaced or is replacing the data, so that earlier backups do not cover it.
 	Restored bool
 }
 
 // isInactive reports whether the cluster is in a state in which its data cannot change.
-func (c Cluster) isInactive() bool { return !c.Formed || c.Hibernated }
+func (c Cluster) isInactive() bool { return !c.Formed || c.Hibernated || c.Fenced }
 
 // Backup is one EtcdBackup. Created is when its data was read, or the creation time of the object if no data was read yet.
 type Backup struct {

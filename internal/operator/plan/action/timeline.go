@@ -7,7 +7,7 @@ import "github.com/quorate/quorate/internal/lib/timeline"
 type NewTimeline struct {
 	// Origin has no MinRevision. An empty Request stands for the EtcdCluster.
 	Origin timeline.Origin
-	// RaiseRevision is false only for an empty cluster and for a drill.
+	// RaiseRevision is false only for an empty cluster, a move and a drill.
 	RaiseRevision bool
 	// KnownRevision is the highest revision that an earlier timeline is known to have reached.
 	KnownRevision int64

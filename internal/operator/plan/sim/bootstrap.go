@@ -32,6 +32,9 @@ var completedBootstrap = bootstrap{grantCount: 1, activeToken: 1, hasWrites: tru
 // resetToUnformed turns the state into a newly created cluster whose pods run on empty volumes.
 func (s *State) resetToUnformed() {
 	s.bootstrap, s.history = bootstrap{}, history{hours: 1} // An earlier cluster has served, and is lost.
+	if s.options.Move {
+		s.move.step = moveApplied
+	}
 	for i := range s.nodes {
 		if n := &s.nodes[i]; n.pod == podRunning {
 			*n = node{pod: podRunning, podUID: 1, pvc: pvcBound, pvcUID: 1, class: 1, size: 1, volume: 1}
@@ -92,7 +95,9 @@ func (s *State) recordBootstrap(o operation) {
 	switch o.kind {
 	case opBeginBootstrap:
 		b.grantCount++
-		s.history.forks[b.grantCount] = o.fork
+		if s.history.forks[b.grantCount] = o.fork; o.fork.hasFence {
+			s.move.fenced |= 1 << b.grantCount
+		}
 		b.token, b.volumes, b.failed = b.grantCount, o.volumes, false
 	case opResumeBootstrap, opFailBootstrap:
 		b.token, b.volumes, b.failed = o.token, o.volumes, o.kind == opFailBootstrap
@@ -232,7 +237,9 @@ func (s *State) withBootstrapArgs(o operation, a action.Action) operation {
 	switch a := a.(type) {
 	case action.BeginBootstrap:
 		setGrant("", a.Members)
-		if a.Restore != nil {
+		if s.move.step != 0 {
+			o.fork = fork{moved: true, hasFence: a.Restore != nil && a.Restore.SHA256 == snapshotSHA256}
+		} else if a.Restore != nil {
 			o.fork = s.newFork(a.Timeline)
 		}
 	case action.ResumeBootstrap:

@@ -27,6 +27,7 @@ func (s *State) addBootstrapFaults(out *transitions) {
 	if s.bootstrap.recordedCluster != 0 || s.bootstrap.token != 0 {
 		s.addTransition(out, reappliedKeepingPods, 0, (*State).loseStatus)
 	}
+	s.addMoveFaults(out)
 	s.addOperatorFaults(out)
 }
 

@@ -14,7 +14,7 @@
 //
 // A scope restricts an exploration to a bootstrap (bootstrap.go), a restore from a survivor (survivor_recovery.go) or
 // an in-place restore (restore_in_place.go), with the faults that matter there. The first two scopes omit the
-// planner's other changes to a formed cluster.
+// planner's other changes to a formed cluster. A move (move.go) is a bootstrap with a source that still runs.
 //
 // The planner's stories, ../testdata/*.txt, run on the same model. See Story, and Story.ApplyLine for their syntax.
 package sim

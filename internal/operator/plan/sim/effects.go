@@ -42,6 +42,8 @@ func (s *State) applyEffect(o operation) operation {
 		s.disarmAlarm(o)
 	case opWriteNoOp:
 		s.writeNoOp()
+	case opOpenCluster:
+		s.openCluster(o.token)
 	case opCompareKeys:
 		s.compareKeys()
 	case opIssueCertificates, opRotateCAs:

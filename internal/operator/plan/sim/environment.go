@@ -16,6 +16,7 @@ func (s *State) addProgress(out *transitions) {
 		s.addMemberProgress(out, i)
 		s.addCordonProgress(out, i)
 	}
+	s.addMoveProgress(out)
 	if s.hasLeader() {
 		s.addComparisonDue(out)
 		return

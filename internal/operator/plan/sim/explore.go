@@ -53,6 +53,8 @@ type Options struct {
 	RestoreOnly bool
 	// FromBackup makes BootstrapOnly restore a backup of a cluster that only the store remembers.
 	FromBackup bool
+	// Move makes BootstrapOnly take over the data of a running etcd.
+	Move bool
 	// StatusLoss lets SurvivorOnly and RestoreOnly lose the status or the whole EtcdCluster at any step, as BootstrapOnly
 	// always does. A survivor can be lost too.
 	StatusLoss bool

@@ -164,6 +164,8 @@ func (s *State) checkBootstrapOrRestoreOutcome(d plan.Decision) string {
 		return violationUnless(r.reapplied && r.requestedID == 0, "nobody knows which data it shall have")
 	case s.bootstrap.recordedCluster == 0:
 		return "no cluster has formed"
+	case s.isFenced(s.bootstrap.activeToken):
+		return violationUnless(!s.hasLeader() && d.Outcome != plan.OutcomeSteady, "the target of a move never accepts writes")
 	case s.scope == scopeBootstrap && d.Action != nil:
 		return violationUnless(s.hasQuorum(), "its members change without a quorum")
 	case !s.isRecoverable():

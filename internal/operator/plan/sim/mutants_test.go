@@ -15,6 +15,15 @@ type mutant struct {
 
 // mutants are plausible mistakes in the rules, which the model checker must detect.
 var mutants = []mutant{
+	{"starts-on-the-rehearsal", "rule_move.go",
+		`case slices.Contains(snapshot.Fences, p.Move.Fence):`, `case slices.Contains(snapshot.Fences, p.Move.Fence) || planted("starts-on-the-rehearsal"):`,
+		"-members 3 -forms -moves", "the target has no fence while the source runs"},
+	{"opens-too-early", "rule_move.go",
+		`case p.Move.SourceStopped == want:`, `case p.Move.SourceStopped == want || planted("opens-too-early"):`,
+		"-members 3 -forms -moves", "the target has no fence while the source runs"},
+	{"opens-for-any-annotation", "rule_move.go",
+		`|| planted("opens-too-early"):`, `|| planted("opens-too-early") || planted("opens-for-any-annotation") && p.Move.SourceStopped != "":`,
+		"-members 3 -faults 1 -forms -moves", "the target has no fence while the source runs"},
 	{"remove-before-move-leader", "drain_member.go",
 		`if !voter.IsRunning() {`, `if planted("remove-before-move-leader") { return nil }; if !voter.IsRunning() {`,
 		"-members 3 -changes 1", "the leader is removed"},

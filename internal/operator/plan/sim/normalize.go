@@ -30,6 +30,7 @@ func (s *State) normalize() {
 		s.abstractLeadership()
 	}
 	s.checkRevisions()
+	s.checkMove()
 	s.normalizeBootstrap()
 	s.normalizeRotation()
 	s.checkTrust()

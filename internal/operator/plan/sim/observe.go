@@ -28,8 +28,8 @@ func (s *State) desired() state.Desired {
 	return state.Desired{
 		Replicas: int(s.spec.replicas), Version: defaultVersion, Paused: s.spec.paused, Hibernated: s.spec.hibernated, FromBackup: s.isBootstrapFromBackup(),
 		Defragmentation:        state.Defragmentation{AllowedNow: s.options.Fragmentation, MinFreePercent: 50, MinFreeBytes: 1, MaxPauseSeconds: 30},
-		CompareIntervalSeconds: compareIntervalSeconds,
-		MemberToReplace:        s.spec.replace.memberID(), StorageClass: storageClasses[s.spec.class], StorageSize: int64(s.spec.size) * gib,
+		CompareIntervalSeconds: compareIntervalSeconds, Move: s.desiredMove(),
+		MemberToReplace: s.spec.replace.memberID(), StorageClass: storageClasses[s.spec.class], StorageSize: int64(s.spec.size) * gib,
 	}
 }
 
@@ -72,6 +72,7 @@ func (s *State) observe(live bool) state.Observation {
 	}
 	s.observeRestore(&o)
 	s.observeStagedBackup(&o)
+	s.observeMove(&o)
 	return o
 }
 

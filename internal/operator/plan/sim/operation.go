@@ -61,6 +61,7 @@ const (
 	opIssueCertificates
 	opRotateCAs
 	opCompareKeys
+	opOpenCluster
 	opBeginBootstrap
 	opResumeBootstrap
 	opFailBootstrap
@@ -88,6 +89,7 @@ var kindNames = [...]string{
 	"nothing", "Apply", "ConfirmFormed", "MarkVolumes", "ScaleStatefulSet", "RecreateStatefulSet", "ExpandVolumes", "AddLearner", "AuthorizeLearner", "Promote",
 	"MoveLeader", "RemoveMember", "DisarmCorrupt", "LeaveService", "DisconnectClients", "JoinService", "DeleteStaleClaim", "ForceDeletePod",
 	"UpdateTemplate", "RecreatePods", "RestartMember", "ValidateSpec", "Defragment", "WriteNoOp", "IssueCertificates", "RotateAuthorities", "CompareKeys",
+	"OpenCluster",
 	"BeginBootstrap", "ResumeBootstrap", "FailBootstrap", "ForgetBootstrap", "RecordFormed", "AuthorizeVolumes", "DiscardBootstrap",
 	"BeginRestore", "CancelRestore", "HaltEtcd", "DeleteLostMember", "MarkUniqueWrites", "ForceNewCluster",
 	"VerifyBackup", "SendSnapshot", "SupersedeVolumes", "SwitchEpoch", "RecordEpoch", "RollBackRestore", "CompleteRestore", "DeleteOldVolumes",
@@ -105,7 +107,7 @@ func (o operation) String() string {
 	case o.kind == opMoveLeader:
 		return fmt.Sprintf("MoveLeader from demo-%d to demo-%d", o.ordinal, o.transferee.ordinal)
 	case slices.Contains([]opKind{
-		opDisarmCorrupt, opRecreateStatefulSet, opApply, opUpdateTemplate, opValidateSpec, opIssueCertificates, opRotateCAs, opCompareKeys,
+		opDisarmCorrupt, opRecreateStatefulSet, opApply, opUpdateTemplate, opValidateSpec, opIssueCertificates, opRotateCAs, opCompareKeys, opOpenCluster,
 	}, o.kind):
 		return kindNames[o.kind]
 	case o.members != 0:
@@ -163,6 +165,8 @@ func (s *State) withClusterArgs(o operation, a action.Action) operation {
 		o.ordinal, o.id = ordinalOf(a.Name), refOf(a.ID).id
 	case action.Defragment:
 		o.ordinal, o.id = ordinalOf(a.Name), refOf(a.ID).id
+	case action.OpenCluster:
+		o.token = tokenOf(a.ClusterID)
 	case action.DisarmCorrupt:
 		o.ordinal, o.id = refOf(a.ID).ordinal, refOf(a.ID).id
 	case action.MoveLeader:

@@ -41,6 +41,8 @@ func StandardScenarios() []Scenario {
 		{"five members, two of which are lost, one is to survive, and any four faults", Options{Members: 5, Faults: 4, SurvivorOnly: true}},
 		{"forks: one member from a backup, and any four faults", Options{Members: 1, Faults: 4, BootstrapOnly: true, FromBackup: true}},
 		{"forks: three members from a backup, and any two faults", Options{Members: 3, Faults: 2, BootstrapOnly: true, FromBackup: true}},
+		{"moves: one member, and any three faults", Options{Members: 1, Faults: 3, BootstrapOnly: true, Move: true}},
+		{"moves: three members, and any two faults", Options{Members: 3, Faults: 2, BootstrapOnly: true, Move: true}},
 		{"forks: an in-place restore that loses its status", Options{Members: 3, Faults: 1, Changes: 1, RestoreOnly: true, StatusLoss: true}},
 		{"forks: a survivor of three that loses its status", Options{Members: 3, Faults: 4, SurvivorOnly: true, StatusLoss: true}},
 		{"forks: a survivor of five that loses its status", Options{Members: 5, Faults: 3, SurvivorOnly: true, StatusLoss: true}},

@@ -36,6 +36,7 @@ type coreState struct {
 	bootstrap   bootstrap
 	recovery    survivorRecovery
 	history     history
+	move        move
 	scope       scope
 	// joining is the record's entry for the last authorized learner.
 	joining    joinRecord

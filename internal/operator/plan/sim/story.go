@@ -22,6 +22,7 @@ type Story struct {
 	versions       versionState
 	keys           keyspace
 	restore        restoreOverlay
+	move           moveOverlay
 	rotation       state.Rotation
 	history        state.History
 	requestCount   int
@@ -123,6 +124,7 @@ func (s *Story) Do(a action.Action, recipients ...string) {
 		}
 	}
 	s.applyToRestore(a)
+	s.applyToMove(a)
 }
 
 // isModeled reports whether an action changes the model's state.

@@ -18,6 +18,7 @@ func (s *Story) Desired() state.Desired {
 	d, modeled := s.desired, s.model.desired()
 	d.Replicas, d.Paused, d.Hibernated = modeled.Replicas, modeled.Paused, modeled.Hibernated
 	d.StorageClass, d.StorageSize, d.FromBackup = modeled.StorageClass, modeled.StorageSize, modeled.FromBackup || s.overlay.BackupSource != nil
+	d.Move.Fence, d.Move.SourceStopped = modeled.Move.Fence, modeled.Move.SourceStopped
 	return d
 }
 
@@ -64,6 +65,7 @@ func (s *Story) Observe() state.Observation {
 	s.overlayRestore(&o)
 	s.etcd.urls.applyTo(&o)
 	s.overlayRewind(&o)
+	s.overlayMove(&o)
 	o.Record.OutvotedMembers = overlay.Record.OutvotedMembers
 	overlay.Record.OutvotedMembers = o.OutvotedMembers() // Each reconcile stores this in the status.
 	return o

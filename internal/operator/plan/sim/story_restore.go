@@ -95,6 +95,9 @@ func (s *Story) requestRecovery() { s.model.recovery.requested, s.restore.replac
 
 // applyToRestore updates the restore overlay after the model has applied an action.
 func (s *Story) applyToRestore(a action.Action) {
+	if s.model.move.step != 0 {
+		return
+	}
 	r := &s.restore.request
 	switch source := cmp.Or(s.overlay.BackupSource, &r.BackupSource); a := a.(type) {
 	case action.BeginBootstrap:

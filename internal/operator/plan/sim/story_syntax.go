@@ -17,7 +17,7 @@ import (
 // unknown keyword or an invalid value.
 //
 //	member demo-0 key=value ...              see podKeywords and volumeKeywords
-//	cluster key=value ...                    see clusterKeywords; likewise etcd, certificates, rotation, origin, restore, auth, request, image
+//	cluster key=value ...                    see clusterKeywords; likewise etcd, certificates, rotation, origin, restore, auth, request, image, move
 //	object StatefulSet/demo Drifted "image"
 //	validation Failed "heartbeat must be positive" | Unschedulable:"no node"
 //	refused ExpandVolumes "exceeded quota"   the API server permanently rejects an action
@@ -32,7 +32,7 @@ func (s *Story) ApplyLine(line string) error {
 	}
 	subject, args := parts[0], parts[1:]
 	if subjectKeywords, ok := map[string]func() keywords{
-		"cluster": s.clusterKeywords, "etcd": s.etcdKeywords, "certificates": s.certificateKeywords, "image": s.imageKeywords,
+		"cluster": s.clusterKeywords, "etcd": s.etcdKeywords, "certificates": s.certificateKeywords, "image": s.imageKeywords, "move": s.moveKeywords,
 		"rotation": s.rotationKeywords, "origin": s.originKeywords, "restore": s.restoreKeywords, "auth": s.authKeywords, "request": s.requestKeywords,
 	}[subject]; ok {
 		return subjectKeywords().applyArgs(args)

@@ -26,6 +26,8 @@ type fork struct {
 	floor uint8
 	// recoveredFrom is the token of a survivor's earlier timeline. restoreID is the number of an in-place restore.
 	recoveredFrom, restoreID uint8
+	// moved is true if the timeline continues the revisions of a running etcd. hasFence is true if its copy has the fence.
+	moved, hasFence bool
 }
 
 const revisionsPerHour = 3600 * timeline.RevisionsPerSecond
@@ -75,6 +77,9 @@ func (s *State) timelineOf(token uint8) timeline.Record {
 	if f == (fork{}) {
 		return timeline.Record{ID: clusterID(token), Lineage: clusterID(token), FirstRevision: 1}
 	}
+	if f.moved {
+		return timeline.Origin{Request: timeline.Request{Kind: "EtcdCluster", UID: clusterUID}}.Begin(clusterID(token), 1)
+	}
 	origin := timeline.Origin{MinRevision: int64(f.floor-1) * revisionsPerHour, Request: timeline.Request{Kind: "EtcdRestore"}}
 	switch {
 	case f.recoveredFrom != 0:
@@ -94,6 +99,7 @@ func (s *State) loseStatus() {
 		s.pending = operation{} // The write has the old resourceVersion.
 	}
 	s.bootstrap.clearRecord()
+	s.move.recorded = false
 	s.history.recorded, s.recovery = 0, survivorRecovery{requested: s.recovery.requested}
 	if s.restore != nil {
 		s.updateRestore(func(r *inPlaceRestore) { r.recordedID, r.completed, r.reapplied = 0, false, true })

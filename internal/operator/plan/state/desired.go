@@ -18,6 +18,8 @@ type Desired struct {
 	// KeepRevisions is true if the backup is restored with its exact revisions and history, so that a drill can
 	// compare them. Clients that watched the original cluster must never be sent to such a cluster.
 	KeepRevisions bool
+	// Move is zero unless the cluster is the target or the source of a move.
+	Move Move
 	// OriginUnchecked is true if anyone with write access to the store could have created the backup.
 	OriginUnchecked bool
 	// Paused is spec.paused.

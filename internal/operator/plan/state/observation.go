@@ -48,6 +48,7 @@ type Observation struct {
 	// if the version does not change. Template and Member.RestartChanges compare with its first entry.
 	VersionPath []string
 	// BackupSource is the backup to bootstrap from. It is nil if there is none, or if the cluster is formed.
+	// During a move, it has only the state of the Job, also for a formed cluster.
 	BackupSource *BackupSource
 	// RestoreSkipped is true if existing data took precedence over spec.bootstrap.restore.
 	RestoreSkipped bool

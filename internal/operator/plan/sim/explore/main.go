@@ -41,6 +41,7 @@ func main() {
 	flag.BoolVar(&options.SurvivorOnly, "survives", false, "with -members: explore only a restore from a survivor")
 	flag.BoolVar(&options.RestoreOnly, "restores", false, "with -members: explore only in-place restores from a backup")
 	flag.BoolVar(&options.FromBackup, "from-backup", false, "with -forms: the cluster is bootstrapped from a backup")
+	flag.BoolVar(&options.Move, "moves", false, "with -forms: the cluster is the target of a move")
 	flag.BoolVar(&options.StatusLoss, "forgets", false, "with -survives or -restores: the status or the EtcdCluster may be lost at any step")
 	flag.IntVar(&options.Configs, "configs", 0, "with -members: number of member configurations to choose from; etcd does not start with the third")
 	flag.BoolVar(&options.QuorumLoss, "beyond", false, "with -members: faults may cause a loss of quorum")
