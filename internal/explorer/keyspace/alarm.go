@@ -3,13 +3,15 @@ package keyspace
 import (
 	"context"
 	"fmt"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // Alarm is an etcd alarm, which stays active until it is disarmed: a member's database is full (NOSPACE), or its data
 // differs from that of the other members (CORRUPT).
 type Alarm struct {
 	Name   string
-	Member string // Member is the member ID in hexadecimal.
+	Member etcd.MemberID
 }
 
 // Alarms returns the cluster's active alarms.
@@ -22,7 +24,7 @@ func (c *Client) Alarms(ctx context.Context) ([]Alarm, error) {
 	}
 	alarms := make([]Alarm, len(resp.Alarms))
 	for i, a := range resp.Alarms {
-		alarms[i] = Alarm{Name: a.Alarm.String(), Member: fmt.Sprintf("%x", a.MemberID)}
+		alarms[i] = Alarm{Name: a.Alarm.String(), Member: etcd.MemberID(a.MemberID)}
 	}
 	return alarms, nil
 }

@@ -3,8 +3,6 @@ package keyspace
 import (
 	"context"
 	"fmt"
-	"math/rand/v2"
-	"strconv"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -14,22 +12,12 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
-// Fence identifies an alarm that stops all writes during an import. Its value is the member ID in that alarm. No real
-// member has such an ID, so the alarm is not confused with one raised by etcd or by another import.
-type Fence uint64
-
-// fenceIDPrefix is "quorate" in ASCII: the first seven bytes of every Fence. The last byte is random.
-const fenceIDPrefix = 0x71756f72617465
-
-// NewFence returns a random fence ID. Client.Fence activates it.
-func NewFence() Fence { return Fence(fenceIDPrefix<<8 | rand.N[uint64](1<<8)) }
-
 // Fence makes the cluster reject writes until Unfence is called. When it returns, the active member has applied every
 // acknowledged write, so a snapshot of that member is complete. After an error, the fence may or may not be active.
 //
 // It raises the CORRUPT alarm, because etcd has no other way to stop writes. Reads, snapshots and membership changes
 // still work, and leases do not expire.
-func (c *Client) Fence(ctx context.Context, f Fence) error {
+func (c *Client) Fence(ctx context.Context, f etcd.Fence) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	request := &etcdserverpb.AlarmRequest{Action: etcdserverpb.AlarmRequest_ACTIVATE, MemberID: uint64(f), Alarm: etcdserverpb.AlarmType_CORRUPT}
@@ -41,7 +29,7 @@ func (c *Client) Fence(ctx context.Context, f Fence) error {
 }
 
 // Unfence allows writes again, unless another alarm blocks them. It has no effect if f is not active.
-func (c *Client) Unfence(ctx context.Context, f Fence) error {
+func (c *Client) Unfence(ctx context.Context, f etcd.Fence) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	if _, err := c.clusterClient.AlarmDisarm(ctx, &clientv3.AlarmMember{MemberID: uint64(f), Alarm: etcdserverpb.AlarmType_CORRUPT}); err != nil {
@@ -50,10 +38,12 @@ func (c *Client) Unfence(ctx context.Context, f Fence) error {
 	return nil
 }
 
-// Fence returns the fence that raised the alarm. It returns false for an alarm that etcd raised itself.
-func (a Alarm) Fence() (Fence, bool) {
-	id, err := strconv.ParseUint(a.Member, 16, 64)
-	return Fence(id), err == nil && id>>8 == fenceIDPrefix
+// Fence returns the fence that raised the alarm, or zero for an alarm that etcd raised itself.
+func (a Alarm) Fence() etcd.Fence {
+	if a.Name != etcdserverpb.AlarmType_CORRUPT.String() {
+		return 0
+	}
+	return a.Member.Fence()
 }
 
 // AuthVersion returns the state of etcd's authentication. Its revision increases with each change to users, roles or permissions.

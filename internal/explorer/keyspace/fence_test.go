@@ -7,6 +7,8 @@ import (
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // TestFence verifies that every member of a fenced cluster rejects writes and serves reads, and that Unfence keeps
@@ -19,15 +21,14 @@ func TestFence(t *testing.T) {
 	if _, err := etcdserverpb.NewMaintenanceClient(c.clusterClient.ActiveConnection()).Alarm(t.Context(), corruptAlarm); err != nil {
 		t.Fatal(err)
 	}
-	must(t, c.Unfence(t.Context(), NewFence()))
+	must(t, c.Unfence(t.Context(), etcd.FenceOf("a")))
 	if alarms, err := c.Alarms(t.Context()); err != nil || len(alarms) != 1 || isFence(alarms[0]) {
 		t.Errorf("the alarms are %v, %v", alarms, err)
 	}
 }
 
 func isFence(a Alarm) bool {
-	_, ok := a.Fence()
-	return ok
+	return a.Fence() != 0
 }
 
 func checkFencing(t *testing.T, c *Client) {
@@ -45,10 +46,7 @@ func checkFencing(t *testing.T, c *Client) {
 		}
 	}
 	checkWrites(nil)
-	ownFence, otherFence := NewFence(), Fence(fenceIDPrefix<<8)
-	if ownFence == otherFence {
-		otherFence++
-	}
+	ownFence, otherFence := etcd.FenceOf("own"), etcd.FenceOf("other")
 	for range 2 { // Fence is idempotent, because a caller retries after a lost response.
 		must(t, c.Fence(t.Context(), ownFence))
 	}

@@ -43,7 +43,7 @@ func (s *Session) Confirm(ctx context.Context, options ConfirmOptions, descripti
 	case options.Yes:
 		return true, nil
 	}
-	if file, ok := s.In.(*os.File); ok && !term.IsTerminal(int(file.Fd())) {
+	if !s.CanAsk() {
 		return false, exit.Errorf(exit.NotConfirmed, "cannot ask for confirmation: stdin is not a terminal, so nothing was done. Use --yes to confirm")
 	}
 	fmt.Fprint(s.Out, "Continue? [y/N] ")
@@ -56,6 +56,12 @@ func (s *Session) Confirm(ctx context.Context, options ConfirmOptions, descripti
 		return false, exit.Errorf(exit.NotConfirmed, "not confirmed, so nothing was done")
 	}
 	return true, nil
+}
+
+// CanAsk is false if stdin is a file or a pipe.
+func (s *Session) CanAsk() bool {
+	file, ok := s.In.(*os.File)
+	return !ok || term.IsTerminal(int(file.Fd()))
 }
 
 // PrintTarget prints the namespace and the kubeconfig context in which a command acts. It adds the API server if that

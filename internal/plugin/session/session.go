@@ -16,6 +16,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -81,6 +82,26 @@ func (s *Session) LoadConfig() error {
 	return err
 }
 
+// ForContext returns a session for a namespace in another context of the same kubeconfig. An empty name keeps the connection.
+func (s *Session) ForContext(name, namespace string) (*Session, error) {
+	if name == "" {
+		other := *s
+		other.Namespace = namespace
+		return &other, nil
+	}
+	other := New(s.IOStreams)
+	other.flags.KubeConfig, other.flags.Context, other.flags.Namespace = s.flags.KubeConfig, &name, &namespace
+	return other, other.LoadConfig()
+}
+
+// Server returns the address of the API server, or "" if the configuration is not loaded.
+func (s *Session) Server() string {
+	if s.RESTConfig == nil {
+		return ""
+	}
+	return s.RESTConfig.Host
+}
+
 // newRESTMapper returns a static mapper for all kinds that the plugin uses, which avoids API discovery.
 func newRESTMapper() meta.RESTMapper {
 	mapper := meta.NewDefaultRESTMapper([]schema.GroupVersion{v1alpha1.GroupVersion, corev1.SchemeGroupVersion})
@@ -90,13 +111,14 @@ func newRESTMapper() meta.RESTMapper {
 	} {
 		mapper.Add(v1alpha1.GroupVersion.WithKind(kind), meta.RESTScopeNamespace)
 	}
-	for _, kind := range []string{"LimitRange", "Pod", "PersistentVolumeClaim", "ResourceQuota", "Secret", "Service"} {
+	for _, kind := range []string{"Endpoints", "LimitRange", "Pod", "PersistentVolumeClaim", "ResourceQuota", "Secret", "Service"} {
 		mapper.Add(corev1.SchemeGroupVersion.WithKind(kind), meta.RESTScopeNamespace)
 	}
 	mapper.Add(corev1.SchemeGroupVersion.WithKind("Node"), meta.RESTScopeRoot)
 	mapper.Add(appsv1.SchemeGroupVersion.WithKind("StatefulSet"), meta.RESTScopeNamespace)
 	mapper.Add(appsv1.SchemeGroupVersion.WithKind("Deployment"), meta.RESTScopeNamespace)
 	mapper.Add(batchv1.SchemeGroupVersion.WithKind("Job"), meta.RESTScopeNamespace)
+	mapper.Add(discoveryv1.SchemeGroupVersion.WithKind("EndpointSlice"), meta.RESTScopeNamespace)
 	mapper.Add(policyv1.SchemeGroupVersion.WithKind("Eviction"), meta.RESTScopeNamespace)
 	return mapper
 }

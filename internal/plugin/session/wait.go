@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,6 +21,8 @@ import (
 type WaitOptions struct {
 	Wait    bool
 	Timeout time.Duration
+	// Interval, unless it is zero, replaces PollInterval.
+	Interval time.Duration
 }
 
 // AddFlags registers --wait and --timeout.
@@ -92,10 +95,10 @@ func (s *Session) WaitFor(ctx context.Context, w WaitOptions, detachMessage stri
 	}
 }
 
-// sleepUntilNextPoll waits for PollInterval. It returns an error with detachMessage on timeout or Ctrl-C.
+// sleepUntilNextPoll waits for the interval. It returns an error with detachMessage on timeout or Ctrl-C.
 func (w *WaitOptions) sleepUntilNextPoll(ctx context.Context, detachMessage string) error {
 	select {
-	case <-time.After(PollInterval):
+	case <-time.After(cmp.Or(w.Interval, PollInterval)):
 		return nil
 	case <-ctx.Done():
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) {

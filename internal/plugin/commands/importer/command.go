@@ -2,123 +2,141 @@ package importer
 
 import (
 	"context"
+	"slices"
+	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/lib/podsettings"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
-	"github.com/quorate/quorate/internal/plugin/storejob"
 )
 
-// importOptions holds the flags of the import command.
+// importOptions holds the arguments of the import command.
 type importOptions struct {
-	into, image string
-	credentials credentialOptions
-	undo        bool
-	metadata    v1alpha1.Metadata
-	userID      int64
+	// Exactly one of statefulSet, secret and from names the source.
+	statefulSet, secret, from string
+	endpoints                 []string
+	credentials               credentialOptions
+	image                     string
 
-	// secret, file and store are for an external etcd.
-	secret, file, store string
+	into, file string
+	metadata   v1alpha1.Metadata
+	userID     int64
 
-	confirmation session.ConfirmOptions
-	wait         session.WaitOptions
-}
-
-// applyTo adds the flags that a namespace's policies may require to the new cluster. All other objects inherit them.
-func (o importOptions) applyTo(target *v1alpha1.EtcdCluster) {
-	target.Spec.CommonMetadata = o.metadata
-	podsettings.AddMetadata(target, o.metadata)
-	if o.userID != 0 {
-		target.Spec.PodTemplate.SecurityContext = &corev1.PodSecurityContext{RunAsUser: &o.userID}
-	}
+	prepare, undo, sourceStopped bool
+	pauseLimit, timeout          time.Duration
+	confirmation                 session.ConfirmOptions
+	// command is the command line that continues this import.
+	command string
 }
 
 // NewCommand returns the command `kubectl quorate import`.
 func NewCommand(sess *session.Session) *cobra.Command {
-	var options importOptions
-	cmd := &cobra.Command{
-		Use:   "import (STATEFULSET --into NAME | --external SECRET -f FILE)",
-		Short: "Create a cluster from the data of another etcd, such as a Bitnami chart release",
-		Long: `Create a cluster with all data of another etcd: keys, leases, users and passwords.
-
-Writes to the old etcd are blocked before the final copy, so no acknowledged write is lost. Reads still work. If the
-copy fails, writes are unblocked. You can also unblock them later with --undo, until applications use the new cluster.
-
-STATEFULSET is an etcd in this namespace. The StatefulSet and its volumes are not changed. The root password is read
-from the Secret of the Bitnami chart, or from the Secret specified with --password-secret.
-
---external takes any etcd that pods can reach, and copies it through an EtcdBackupStore. The Secret has the keys
-endpoints and stores, and as needed ca.crt, tls.crt, tls.key, username and password. Pause that etcd's operator first.`,
-		Example: `  kubectl quorate import my-release-etcd --into demo --dry-run
-  kubectl quorate import my-release-etcd --into demo
-  kubectl quorate import my-release-etcd --undo
-  kubectl quorate import --external old-etcd -f cluster.yaml`,
-		Args: session.MaxArgs(1),
-	}
-	cmd.RunE = sess.RunE(func(ctx context.Context, args []string) error {
-		if err := options.validate(args, cmd.Flags()); err != nil {
-			return err
-		}
-		src, err := openSource(ctx, sess, args, options)
-		if err != nil {
-			return err
-		}
-		return importOrUndo(ctx, sess, src, options)
-	})
-	flags := cmd.Flags()
-	flags.StringVar(&options.into, "into", "", "name of the new cluster")
-	flags.StringVar(&options.secret, "external", "", "`SECRET` with the endpoints and credentials of the old etcd")
-	flags.StringVarP(&options.file, "filename", "f", "", "with --external: file with the new EtcdCluster, or - for stdin")
-	storejob.AddStoreFlag(cmd, sess, &options.store)
-	flags.BoolVar(&options.undo, "undo", false, "let the old etcd accept writes again")
-	flags.StringVar(&options.image, "image", "", "image with etcdctl, by default that of the old etcd; with --external, the operator's backup image")
-	flags.StringToStringVar(&options.metadata.Labels, "labels", nil, "labels for all new objects, such as team=a,tier=db")
-	flags.StringToStringVar(&options.metadata.Annotations, "annotations", nil, "annotations for all new objects")
-	flags.Int64Var(&options.userID, "run-as-user", 0, "user ID of all new pods; defaults to 65532, unless the platform assigned the ID of the old etcd")
-	options.credentials.addFlags(flags)
-	options.confirmation.AddFlags(flags)
-	options.wait.AddFlags(flags)
+	cmd, options := newCommand()
+	cmd.RunE = sess.RunE(func(ctx context.Context, args []string) error { return runImport(ctx, sess, cmd, options, args) })
 	return cmd
 }
 
-func (o importOptions) validate(args []string, flags *pflag.FlagSet) error {
-	if o.secret == "" {
-		switch {
-		case o.file != "" || o.store != "":
-			return exit.UsageErrorf("-f and --store need --external SECRET")
-		case len(args) == 0:
-			return exit.UsageErrorf("specify the StatefulSet that runs the old etcd, or --external SECRET. Run `kubectl get statefulsets` to list them")
-		case o.undo == (o.into != ""):
-			return exit.UsageErrorf("specify either --into NAME to name the new cluster, or --undo to roll back an earlier import")
+func newCommand() (*cobra.Command, *importOptions) {
+	cmd, o := &cobra.Command{
+		Use:   "import (STATEFULSET --into NAME | --external SECRET -f FILE | --from [CONTEXT/]NAMESPACE/NAME -f FILE)",
+		Short: "Move a running etcd, such as a Bitnami chart release, into a new cluster",
+		Long: `Move a running etcd into a new cluster, with its keys, revisions, leases, users and passwords.
+
+The command creates the cluster, rehearses the copy, shows the expected pause of writes, and asks. Then it stops the
+writes of the old etcd, copies it again, stops it, and lets the new cluster accept writes. Reads continue. If the
+command is killed, repeat it to continue, or add --undo to return to the old etcd.
+
+STATEFULSET is an etcd in this namespace. Its Services will lead to the new cluster, and its volumes are kept. The root
+password is read from the Secret of the Bitnami chart, or from --password-secret.
+
+--external takes any etcd that pods can reach. The Secret has the key endpoints, and as needed ca.crt, tls.crt, tls.key,
+username and password. You redirect the applications and stop that etcd when the command asks for it.
+
+--from takes a cluster that Quorate runs in another namespace or Kubernetes, and hibernates it.`,
+		Example: `  kubectl quorate import my-release-etcd --into demo
+  kubectl quorate import my-release-etcd --into demo --undo
+  kubectl quorate import --external old-etcd -f cluster.yaml
+  kubectl quorate import --from staging/demo -f cluster.yaml`,
+		Args: session.MaxArgs(1),
+	}, &importOptions{}
+	flags := cmd.Flags()
+	flags.StringVar(&o.into, "into", "", "name of the new cluster, which will resemble the StatefulSet")
+	flags.StringVarP(&o.file, "filename", "f", "", "file with the new EtcdCluster, or - for stdin")
+	flags.StringVar(&o.secret, "external", "", "`SECRET` with the endpoints and credentials of the old etcd")
+	flags.StringVar(&o.from, "from", "", "EtcdCluster to move, as `[CONTEXT/]NAMESPACE/NAME`")
+	flags.StringSliceVar(&o.endpoints, "endpoints", nil, "with --from: `URLS` at which the new pods reach the old members")
+	flags.BoolVar(&o.prepare, "prepare", false, "stop after the rehearsal; the old etcd is not changed")
+	flags.BoolVar(&o.undo, "undo", false, "delete the new cluster unless it has accepted writes, and return to the old etcd")
+	flags.BoolVar(&o.sourceStopped, "source-stopped", false, "with --external: confirm that you have stopped every member of the old etcd")
+	flags.DurationVar(&o.pauseLimit, "pause-limit", 0, "cancel if the last copy takes longer; by default three times the expected pause, at least 2m")
+	flags.DurationVar(&o.timeout, "timeout", 0, "how long to wait for each other step, such as 5m; 0 means no limit")
+	flags.StringVar(&o.image, "image", "", "with --external: image of the pod that connects to the old etcd; by default the operator's backup image")
+	flags.StringToStringVar(&o.metadata.Labels, "labels", nil, "with --into: labels for all new objects, such as team=a,tier=db")
+	flags.StringToStringVar(&o.metadata.Annotations, "annotations", nil, "with --into: annotations for all new objects")
+	flags.Int64Var(&o.userID, "run-as-user", 0, "with --into: user ID of all new pods; defaults to 65532, unless the platform assigned that of the old etcd")
+	o.credentials.addFlags(flags)
+	o.confirmation.AddFlags(flags)
+	return cmd, o
+}
+
+func runImport(ctx context.Context, sess *session.Session, cmd *cobra.Command, o *importOptions, args []string) (err error) {
+	if len(args) > 0 {
+		if o.statefulSet, err = session.StatefulSets.ParseName(args[0]); err != nil {
+			return err
 		}
-		return nil
 	}
-	for _, name := range []string{"into", "labels", "annotations", "run-as-user", "user", "password-secret", "tls-secret"} {
-		if flags.Changed(name) {
-			return exit.UsageErrorf("--%s does not apply to --external: the Secret has the credentials, and -f FILE has the new cluster", name)
+	if err := o.validate(cmd.Flags()); err != nil {
+		return err
+	}
+	o.command = formatCommand(args, cmd.LocalFlags())
+	m := &move{sess: sess, options: *o}
+	defer m.close(ctx)
+	return m.run(ctx)
+}
+
+func (o *importOptions) validate(flags *pflag.FlagSet) error {
+	switch sources := slices.DeleteFunc([]string{o.statefulSet, o.secret, o.from}, func(s string) bool { return s == "" }); {
+	case len(sources) != 1:
+		return exit.UsageErrorf("specify either the StatefulSet that runs the old etcd, --external SECRET or --from NAMESPACE/NAME. " +
+			"Run `kubectl get statefulsets` to list the StatefulSets")
+	case o.into != "" && (o.file != "" || o.statefulSet == ""), o.into == "" && o.file == "" && !o.undo:
+		return exit.UsageErrorf("describe the new cluster with -f FILE or, for a StatefulSet, with --into NAME")
+	case o.undo && (o.prepare || o.sourceStopped), o.prepare && o.sourceStopped:
+		return exit.UsageErrorf("specify only one of --prepare, --undo and --source-stopped")
+	}
+	for _, rule := range []struct {
+		applies bool
+		cause   string
+		flags   []string
+	}{
+		{o.file == "", "-f FILE describes the new cluster", []string{"labels", "annotations", "run-as-user"}},
+		{o.secret == "", "the Secret of --external has the credentials", []string{"user", "password-secret", "tls-secret"}},
+		{o.secret != "", "it needs --external", []string{"image"}},
+		{o.from != "", "it needs --from", []string{"endpoints"}},
+	} {
+		if i := slices.IndexFunc(rule.flags, flags.Changed); i >= 0 && !rule.applies {
+			return exit.UsageErrorf("--%s does not apply: %s", rule.flags[i], rule.cause)
 		}
-	}
-	switch {
-	case len(args) > 0:
-		return exit.UsageErrorf("specify either a StatefulSet or --external SECRET")
-	case o.file == "" && !o.undo:
-		return exit.UsageErrorf("specify either -f FILE with the new EtcdCluster, or --undo to roll back an earlier import")
 	}
 	return nil
 }
 
-func openSource(ctx context.Context, sess *session.Session, args []string, options importOptions) (source, error) {
-	if options.secret != "" {
-		return openExternal(ctx, sess, options)
-	}
-	name, err := session.StatefulSets.ParseName(args[0])
-	if err != nil {
-		return nil, err
-	}
-	return openStatefulSet(ctx, sess, name, options)
+// formatCommand returns the command line without the flags that apply only to one run.
+func formatCommand(args []string, flags *pflag.FlagSet) string {
+	command := strings.Join(append([]string{"kubectl quorate import"}, args...), " ") + " "
+	flags.VisitAll(func(f *pflag.Flag) {
+		name, value := strings.Replace("--"+f.Name, "--filename", "-f", 1), f.Value.String()
+		if f.Value.Type() != "string" {
+			value = strings.Trim(value, "[]") // pflag prints lists in brackets.
+		}
+		if f.Changed && f.Value.Type() != "bool" && f.Name != "timeout" {
+			command += output.FormatFlag(name, value)
+		}
+	})
+	return strings.TrimSpace(command)
 }

@@ -1,11 +1,13 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/pem"
+	"errors"
 	"fmt"
-	"path"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -13,6 +15,10 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/external"
+	"github.com/quorate/quorate/internal/lib/access"
+	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
@@ -22,166 +28,149 @@ const bitnamiPasswordKey = "etcd-root-password"
 
 type credentialOptions struct{ user, passwordSecret, tlsSecret string }
 
-const rootUser = "root"
-
-// formatFlags returns the options that differ from their defaults, as command-line flags.
-func (o credentialOptions) formatFlags() string {
-	var flags []string
-	if o.user != rootUser {
-		flags = append(flags, "--user "+o.user)
-	}
-	if o.passwordSecret != "" {
-		flags = append(flags, "--password-secret "+o.passwordSecret)
-	}
-	if o.tlsSecret != "" {
-		flags = append(flags, "--tls-secret "+o.tlsSecret)
-	}
-	return strings.Join(flags, " ")
-}
-
 func (o *credentialOptions) addFlags(flags *pflag.FlagSet) {
-	flags.StringVar(&o.user, "user", rootUser, "user in the old etcd; must have the root role")
+	flags.StringVar(&o.user, "user", "root", "user in the old etcd; must have the root role")
 	flags.StringVar(&o.passwordSecret, "password-secret", "", "Secret with the password of that user, as NAME/KEY")
 	flags.StringVar(&o.tlsSecret, "tls-secret", "", "if the old etcd uses TLS: Secret with ca.crt, plus tls.crt and tls.key if it requires client certificates")
 }
 
-// credentials authenticate both the plugin and the copy pod to the source. The pod reads them from the same Secrets.
-type credentials struct {
-	user, password string
-	// passwordRef is nil if no password is used.
-	passwordRef *corev1.SecretKeySelector
-	tls         *tls.Config
-	// serverCert is the certificate that a member presented in the most recent TLS handshake.
-	serverCert *x509.Certificate
-	// tlsSecret names the Secret with the TLS files. secretKeyByFlag maps each TLS flag of etcdctl to a key of that Secret.
-	tlsSecret       string
-	secretKeyByFlag map[string]string
+// keyCandidates lists the usual keys in a TLS Secret for each key of an external.Secret, in order of preference.
+var keyCandidates = map[string][]string{
+	pki.KeyBundle: {"ca.crt", "ca.pem"}, pki.KeyCert: {"tls.crt", "cert.pem", "client.crt"}, pki.KeyPrivateKey: {"tls.key", "key.pem", "client.key"},
+	v1alpha1.SecretKeyUsername: {v1alpha1.SecretKeyUsername}, v1alpha1.SecretKeyPassword: {v1alpha1.SecretKeyPassword},
 }
 
-func loadCredentials(ctx context.Context, sess *session.Session, statefulSetName string, o credentialOptions) (*credentials, error) {
-	creds := &credentials{}
-	secretName, key, explicit := strings.Cut(o.passwordSecret, "/")
+func readSecret(ctx context.Context, sess *session.Session, name string) (map[string][]byte, error) {
+	secret := &corev1.Secret{}
+	err := sess.Get(ctx, client.ObjectKey{Namespace: sess.Namespace, Name: name}, secret)
+	return secret.Data, err
+}
+
+// loadCredentials collects the credentials for a workload from the Secrets beside it.
+func (w *workload) loadCredentials(ctx context.Context, o credentialOptions) (external.Secret, error) {
+	credentials, err := w.loadCertificates(ctx, o.tlsSecret)
+	if err != nil || w.cluster != nil && o.passwordSecret == "" {
+		return credentials, err
+	}
+	name, key, explicit := strings.Cut(o.passwordSecret, "/")
 	if o.passwordSecret != "" && !explicit {
-		return creds, exit.UsageErrorf("--password-secret must be NAME/KEY, such as %s/%s", o.passwordSecret, bitnamiPasswordKey)
+		return nil, exit.UsageErrorf("--password-secret must be NAME/KEY, such as %s/%s", o.passwordSecret, bitnamiPasswordKey)
 	}
 	if !explicit {
-		secretName, key = statefulSetName, bitnamiPasswordKey
+		name, key = w.set.Name, bitnamiPasswordKey
 	}
-	secret := &corev1.Secret{}
-	err := sess.Get(ctx, client.ObjectKey{Namespace: sess.Namespace, Name: secretName}, secret)
-	switch {
+	switch data, err := readSecret(ctx, w.sess, name); {
 	case err != nil && (explicit || !apierrors.IsNotFound(err)):
-		return creds, err
-	case explicit && len(secret.Data[key]) == 0:
-		return creds, exit.UsageErrorf("Secret %s has no key %s", secretName, key)
-	case len(secret.Data[key]) > 0:
-		creds.user, creds.password = o.user, string(secret.Data[key])
-		creds.passwordRef = &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: secretName}, Key: key}
+		return nil, err
+	case explicit && len(data[key]) == 0:
+		return nil, exit.UsageErrorf("Secret %s has no key %s", name, key)
+	case len(data[key]) > 0:
+		credentials[v1alpha1.SecretKeyUsername], credentials[v1alpha1.SecretKeyPassword] = []byte(o.user), data[key]
 	}
-	if o.tlsSecret == "" {
-		return creds, nil
-	}
-	return creds, loadTLSConfig(ctx, sess, o.tlsSecret, creds)
+	return credentials, nil
 }
 
-// tlsKeyCandidates lists the usual Secret keys for each TLS flag of etcdctl, in order of preference.
-var tlsKeyCandidates = map[string][]string{
-	"cacert": {"ca.crt", "ca.pem"}, "cert": {"tls.crt", "cert.pem", "client.crt"}, "key": {"tls.key", "key.pem", "client.key"},
-}
-
-func loadTLSConfig(ctx context.Context, sess *session.Session, secretName string, creds *credentials) error {
-	secret := &corev1.Secret{}
-	if err := sess.Get(ctx, client.ObjectKey{Namespace: sess.Namespace, Name: secretName}, secret); err != nil {
-		return err
+func (w *workload) loadCertificates(ctx context.Context, name string) (external.Secret, error) {
+	credentials := external.Secret{}
+	if w.cluster != nil {
+		name = cmp.Or(name, access.SecretName(w.cluster))
 	}
-	creds.tlsSecret, creds.secretKeyByFlag = secretName, map[string]string{}
-	for flag, keys := range tlsKeyCandidates {
-		for _, key := range keys {
-			if len(secret.Data[key]) > 0 && creds.secretKeyByFlag[flag] == "" {
-				creds.secretKeyByFlag[flag] = key
+	if name == "" {
+		return credentials, nil
+	}
+	data, err := readSecret(ctx, w.sess, name)
+	if err != nil {
+		return nil, err
+	}
+	for key, candidates := range keyCandidates {
+		for _, candidate := range candidates {
+			if len(credentials[key]) == 0 && len(data[candidate]) > 0 {
+				credentials[key] = data[candidate]
 			}
 		}
 	}
-	roots := x509.NewCertPool()
-	if !roots.AppendCertsFromPEM(secret.Data[creds.secretKeyByFlag["cacert"]]) {
-		return exit.UsageErrorf("Secret %s has no valid ca.crt. It must contain the CA that signed the certificate of the old etcd", secretName)
+	if w.cluster != nil && w.cluster.Spec.TLS.SecretRefs != nil { // The members' CA is in the server's Secret.
+		if server, _ := readSecret(ctx, w.sess, w.cluster.Spec.TLS.SecretRefs.Server); len(server[pki.KeyBundle]) > 0 {
+			credentials[pki.KeyBundle] = server[pki.KeyBundle]
+		}
 	}
-	// The port-forward already identifies the pod, so only the CA is verified and not the host name.
-	creds.tls = &tls.Config{MinVersion: tls.VersionTLS12, InsecureSkipVerify: true, VerifyConnection: func(s tls.ConnectionState) error {
-		creds.serverCert = s.PeerCertificates[0] // A TLS server always presents a certificate.
-		return verifyChain(roots, s.PeerCertificates)
-	}}
-	if creds.secretKeyByFlag["cert"] == "" {
-		return nil
+	if len(parseCertificates(credentials[pki.KeyBundle])) == 0 {
+		return nil, exit.UsageErrorf("Secret %s has no valid ca.crt. It must contain the CA that signed the certificate of the old etcd", name)
 	}
-	pair, err := tls.X509KeyPair(secret.Data[creds.secretKeyByFlag["cert"]], secret.Data[creds.secretKeyByFlag["key"]])
-	if err != nil {
-		return exit.UsageErrorf("Secret %s has no usable certificate: %w", secretName, err)
+	if len(credentials[v1alpha1.SecretKeyUsername]) == 0 { // The password of a keystore is none of etcd.
+		delete(credentials, v1alpha1.SecretKeyPassword)
 	}
-	creds.tls.Certificates = []tls.Certificate{pair}
-	return nil
+	return credentials, nil
 }
 
-func verifyChain(roots *x509.CertPool, chain []*x509.Certificate) error {
-	intermediates := x509.NewCertPool()
-	for _, c := range chain[1:] {
-		intermediates.AddCert(c)
+// trustAnyName makes config verify only the CA, because a port-forward already identifies the pod. It records the certificate in w.
+func (w *workload) trustAnyName(config *tls.Config, bundle []byte) {
+	config.InsecureSkipVerify, config.VerifyConnection = true, func(s tls.ConnectionState) error {
+		w.serverCert.Store(s.PeerCertificates[0]) // A TLS server always presents a certificate.
+		return verifyChain(s.PeerCertificates, bundle, x509.ExtKeyUsageServerAuth)
 	}
-	_, err := chain[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: intermediates})
+}
+
+func parseCertificates(text []byte) (certificates []*x509.Certificate) {
+	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+		if c, err := x509.ParseCertificate(block.Bytes); err == nil {
+			certificates = append(certificates, c)
+		}
+	}
+	return certificates
+}
+
+func verifyChain(chain []*x509.Certificate, bundle []byte, usage x509.ExtKeyUsage) error {
+	if len(chain) == 0 {
+		return errors.New("there is no certificate")
+	}
+	options := x509.VerifyOptions{Roots: x509.NewCertPool(), Intermediates: x509.NewCertPool(), KeyUsages: []x509.ExtKeyUsage{usage}}
+	options.Roots.AppendCertsFromPEM(bundle)
+	for _, c := range chain[1:] {
+		options.Intermediates.AddCert(c)
+	}
+	_, err := chain[0].Verify(options)
 	return err
 }
 
-const tlsMountPath = "/tls"
-
-// addToPod passes the credentials to etcdctl in the pod's first container. The password is not passed as an argument,
-// because other users can read arguments.
-func (c *credentials) addToPod(pod *corev1.PodSpec) {
-	container := &pod.Containers[0]
-	if c.passwordRef != nil {
-		container.Env = append(container.Env, corev1.EnvVar{Name: "ETCDCTL_USER", Value: strings.ReplaceAll(c.user, "$", "$$")}, // the kubelet expands $
-			corev1.EnvVar{Name: "ETCDCTL_PASSWORD", ValueFrom: &corev1.EnvVarSource{SecretKeyRef: c.passwordRef}})
-	}
-	if c.tlsSecret == "" {
-		return
-	}
-	for flag, key := range c.secretKeyByFlag {
-		container.Env = append(container.Env, corev1.EnvVar{Name: "ETCDCTL_" + strings.ToUpper(flag), Value: path.Join(tlsMountPath, key)})
-	}
-	container.VolumeMounts = append(container.VolumeMounts, corev1.VolumeMount{Name: "tls", MountPath: tlsMountPath, ReadOnly: true})
-	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: "tls", VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: c.tlsSecret}}})
-}
-
-// serverName returns a host name for the pod that is valid for its certificate. The name need not be in DNS, because
-// the copy pod resolves it through a host alias.
-func (c *credentials) serverName(pod string) (string, error) {
-	if c.tls == nil {
-		return pod, nil
-	}
-	for _, name := range c.serverCert.DNSNames {
-		if domain, wildcard := strings.CutPrefix(name, "*."); wildcard {
-			return pod + "." + domain, nil
-		} else if name != "localhost" {
-			return name, nil
+// hostNames returns the DNS names for which other pods accept a certificate. The name of pod replaces a wildcard.
+func hostNames(c *x509.Certificate, pod string) (hosts []string) {
+	for _, name := range c.DNSNames {
+		if name != "localhost" {
+			hosts = append(hosts, strings.Replace(name, "*", pod, 1))
 		}
 	}
-	return "", fmt.Errorf("the certificate of %s has no DNS name, so other pods cannot verify it", pod)
+	return hosts
 }
 
-func (c *credentials) scheme() string {
-	if c.tls != nil {
-		return "https"
+// findClientObstacle returns why a client with the credentials of the import could not connect to the target under an old name, or "".
+func (m *move) findClientObstacle(ctx context.Context, target *v1alpha1.EtcdCluster) string {
+	switch settings := target.Spec.TLS; {
+	case m.old.usesTLS():
+	case settings.Plaintext == v1alpha1.PlaintextAnonymous, settings.Plaintext == v1alpha1.PlaintextWithPassword && m.old.hasAuth:
+		return ""
+	default:
+		return "spec.tls.plaintext does not admit them"
 	}
-	return "http"
-}
-
-// explainConnectError adds to an error from etcd the flag that is likely to fix it.
-func explainConnectError(err error) error {
-	switch text := err.Error(); {
-	case strings.Contains(text, "user name is empty"):
-		return fmt.Errorf("the old etcd requires authentication: specify the Secret with the root password with --password-secret NAME/KEY (%w)", err)
-	case strings.Contains(text, "authentication failed"), strings.Contains(text, "permission denied"):
-		return fmt.Errorf("the old etcd rejected this user or password: specify another Secret with --password-secret NAME/KEY, "+
-			"or another user that has the root role with --user (%w)", err)
+	members, err := readSecret(ctx, m.sess, pki.MemberTLS.SecretName(target.Name))
+	if err != nil {
+		return fmt.Sprintf("the new certificates cannot be checked (%v)", err)
 	}
-	return fmt.Errorf("cannot connect to the old etcd. If it uses TLS, specify a Secret with --tls-secret (%w)", err)
+	server := parseCertificates(members["server.crt"])
+	if bundle := m.secret[pki.KeyBundle]; len(bundle) > 0 && verifyChain(server, bundle, x509.ExtKeyUsageServerAuth) != nil {
+		return "they do not trust the CA of the new cluster"
+	}
+	if chain := parseCertificates(m.secret[pki.KeyCert]); len(chain) > 0 && verifyChain(chain, members["client-ca.crt"], x509.ExtKeyUsageClientAuth) != nil {
+		return "the new cluster does not trust their CA"
+	} else if len(chain) == 0 && (!m.old.hasAuth || target.Spec.TLS.ClientCertificates != v1alpha1.ClientCertificatesOptional) {
+		return "the new cluster requires a client certificate"
+	}
+	if w := m.workload; w != nil && w.set != nil {
+		for _, host := range hostNames(w.serverCert.Load(), w.pod.Name) {
+			if server[0].VerifyHostname(host) != nil {
+				return "the new certificate is not valid for " + host
+			}
+		}
+	}
+	return ""
 }

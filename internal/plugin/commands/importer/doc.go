@@ -1,6 +1,7 @@
-// Package importer implements the import command, which creates an EtcdCluster (the target) from the data of an etcd
-// that runs as another StatefulSet, or that pods reach by the endpoints in a Secret (the source).
+// Package importer implements the import command, which moves a running etcd (the source) into a new EtcdCluster (the target).
 //
-// An import checks the target's name and quotas, takes a test snapshot, fences the source, takes the final snapshot, and
-// creates the target from it. A fence is an etcd alarm that makes the source reject writes; see keyspace.Fence.
+// The operator copies the data. The command does all that changes the source, with the user's permissions: it fences the source
+// (see etcd.Fence), redirects its Services and stops it. Then it lets the target accept writes.
+//
+// The command can be killed at any point, so it records each step in Kubernetes before it takes it: see record and claim.
 package importer

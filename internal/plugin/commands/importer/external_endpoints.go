@@ -14,15 +14,18 @@ import (
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
-// checkEndpointsOutliveFence returns an error if an endpoint is a Service that routes only to ready pods. A fenced member fails
-// its readiness probe, so neither the final backup nor --undo could reach it.
-func (s *externalSource) checkEndpointsOutliveFence(ctx context.Context, sess *session.Session) error {
-	for _, address := range s.relay.addresses {
+// checkExternal returns an error if Quorate runs the source, or an endpoint is a Service that routes only to ready pods. A fenced
+// member fails its readiness probe, so neither the last copy nor --undo could reach it.
+func (m *move) checkExternal(ctx context.Context) error {
+	if m.old.identity.IsQuorate {
+		return exit.UsageErrorf("%s is managed by Quorate, so nothing was done. Move it with --from NAMESPACE/NAME", m.old.name)
+	}
+	for _, address := range m.relay.addresses {
 		host, _, _ := net.SplitHostPort(address)
-		if service, found := findReadyOnlyService(ctx, sess, host); found {
+		if service, found := findReadyOnlyService(ctx, m.sess, host); found {
 			return exit.UsageErrorf("%s is an address of the Service %s, which may drop the members once they refuse writes, so nothing was done. "+
 				"In the key endpoints of Secret %s, list each pod's IP address, or its name in a headless Service with publishNotReadyAddresses: true",
-				host, service, s.secretName)
+				host, service, m.options.secret)
 		}
 	}
 	return nil

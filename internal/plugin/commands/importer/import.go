@@ -3,174 +3,376 @@ package importer
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"sigs.k8s.io/controller-runtime/pkg/client"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/lib/podsettings"
+	"github.com/quorate/quorate/internal/backup/external"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
-// importOrUndo runs the command, and closes the source.
-func importOrUndo(ctx context.Context, sess *session.Session, src source, options importOptions) error {
-	defer src.close(ctx)
-	if options.undo {
-		return undoImport(ctx, sess, src.connection(), options.confirmation)
-	}
-	target, err := src.planCluster(ctx, sess)
-	if err != nil {
-		return err
-	}
-	if err := src.connection().checkAlarms(ctx); err != nil {
-		return err
-	}
-	if proceed, err := sess.Confirm(ctx, options.confirmation, src.describeImport(target)); !proceed {
-		return err
-	}
-	if err := waitForOperator(ctx, sess, target, options.wait.Timeout); err != nil {
-		return err
-	}
-	if err := copyAndFence(ctx, sess, src, target); err != nil {
-		return err
-	}
-	return createClusterAndWait(ctx, sess, src, target, options.wait)
+// pollInterval is short, because writes pause during most waits.
+const pollInterval = 100 * time.Millisecond
+
+// move is one run of the command.
+type move struct {
+	sess    *session.Session
+	options importOptions
+
+	old oldEtcd
+	// secret has the endpoints and credentials with which the operator's Job reads the source.
+	secret external.Secret
+	// workload is nil for an external source, and relay for all others.
+	workload *workload
+	relay    *relay
+
+	// manifest is the cluster as the user asked for it. With --into or --undo, it may have only a name, or not even that.
+	manifest *v1alpha1.EtcdCluster
+	// target is nil unless the new cluster exists, and belongs to an unfinished move from this source.
+	target *v1alpha1.EtcdCluster
+	record record
 }
 
-// copyAndFence takes a test copy while clients can still write, then fences the source and takes the final copy. On
-// error, it removes the fence.
-func copyAndFence(ctx context.Context, sess *session.Session, src source, target *v1alpha1.EtcdCluster) error {
-	old, start := src.connection(), time.Now()
-	if err := src.takeTestCopy(ctx, sess, target); err != nil {
-		return fmt.Errorf("%w. %s was not changed", err, old.name)
+func (m *move) close(ctx context.Context) {
+	m.old.close()
+	if m.relay != nil {
+		m.relay.stop(ctx)
 	}
-	finalCopyTimeout := time.Minute + 3*time.Since(start)
-	if err := old.checkAlarms(ctx); err != nil { // The test copy may have taken long.
-		return err
-	}
-	auth, err := old.readAuthVersion(ctx)
-	if err != nil {
-		return err
-	}
-	sess.PrintLinef(sess.Out, "The test copy succeeded. %s refuses writes from now on. Taking the final copy.\nIf this command is killed, unblock writes: %s",
-		old.name, old.undoCommand)
-	if err = old.stopWrites(ctx); err == nil {
-		err = src.takeFinalCopy(ctx, sess, target, finalCopyTimeout)
-	}
-	if err == nil {
-		err = old.checkAuthUnchanged(ctx, auth)
-	}
-	if err == nil {
-		err = old.checkStillFenced(ctx)
-	}
-	if err != nil {
-		return old.unfenceAfterFailure(ctx, err)
-	}
-	return nil
 }
 
-// createClusterAndWait creates the new cluster after the source has been fenced and copied. The operator continues to
-// build the cluster if the command stops waiting.
-func createClusterAndWait(ctx context.Context, sess *session.Session, src source, target *v1alpha1.EtcdCluster, w session.WaitOptions) error {
-	old, bootstrap := src.connection(), target.Spec.Bootstrap.DeepCopy()
-	if err := createOrUnfence(ctx, sess, old, target); err != nil {
+func (m *move) run(ctx context.Context) error {
+	if err := m.load(ctx); err != nil {
 		return err
 	}
-	rollBack := fmt.Sprintf("%s still refuses writes. To roll back: %s", old.name, old.undoCommand)
-	detachMessage := fmt.Sprintf("Creation of %s continues in the background. %s", target.Name, rollBack)
-	err := sess.WaitForCluster(ctx, w, target, detachMessage, etcdcluster.ReadyOrStalled)
 	switch {
-	case session.IsDetached(err) || !w.Wait:
-		return err
-	case err != nil:
-		return exit.Errorf(exitCode(ctx, err), "%w\n%s", err, rollBack)
-	case !startsFrom(target, bootstrap):
-		err = fmt.Errorf("spec.bootstrap of %s was changed while it started, so it may have other data", target.Name)
-	default:
-		err = old.checkStillFenced(ctx)
+	case m.options.undo:
+		return m.undo(ctx)
+	case m.record.Source != "" && (m.options.confirmation.DryRun || m.options.prepare && m.record.isFenced()):
+		m.sess.PrintLinef(m.sess.Out, "The move to %s has already begun, and nothing was done.\n%s", m.manifest.Name, m.adviseNextRun())
+		return nil
+	case m.options.sourceStopped && (!m.record.Switching || m.record.Canceled):
+		return exit.UsageErrorf("no move to %s waits for the old etcd to stop, so nothing was done. Remove --source-stopped", m.manifest.Name)
+	case m.record.Canceled || m.hasFailedRehearsal():
+		if err := m.rollBack(ctx); err != nil {
+			return err
+		}
+	case m.target == nil && m.workload != nil && m.workload.claim.Open && m.workload.claim.isFor(m.sess, m.manifest.Name):
+		return m.printLastSteps(ctx)
+	}
+	return m.advance(ctx)
+}
+
+// load reads the manifest, the source's objects and the state of an earlier run. It does not connect to etcd.
+func (m *move) load(ctx context.Context) (err error) {
+	m.manifest = &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: m.sess.Namespace, Name: m.options.into}}
+	if m.options.file != "" {
+		if m.manifest, err = readCluster(m.sess, m.options.file); err != nil {
+			return exit.UsageErrorf("read %s: %w", m.options.file, err)
+		}
+	}
+	m.old.undoCommand = m.options.command + " --undo"
+	if m.options.secret != "" {
+		err = m.loadExternal(ctx)
+	} else {
+		err = m.loadWorkload(ctx)
 	}
 	if err != nil {
-		return exit.Errorf(exitCode(ctx, err), "%w. Delete EtcdCluster %s and its PVCs, then import again. First unblock writes to %s: %s",
-			err, target.Name, old.name, old.undoCommand)
+		return err
 	}
-	sess.PrintLinef(sess.Out, "%s", src.finish(ctx, sess, target))
+	return m.loadRecord(ctx)
+}
+
+func (m *move) hasFailedRehearsal() bool {
+	if m.target == nil || m.record.isFenced() {
+		return false
+	}
+	stalled := etcdcluster.FindTrueCondition(m.target.Status.Conditions, v1alpha1.ConditionStalled)
+	return stalled != nil && stalled.Reason == string(reason.MoveFailed)
+}
+
+// advance takes all steps that are left. A failure before the switch cancels the move. After that the user decides, unless the source has changed.
+func (m *move) advance(ctx context.Context) error {
+	isNew := m.target == nil
+	if !m.record.Switching {
+		if err := m.old.reconnect(ctx); err != nil {
+			return m.withAdvice(ctx, err)
+		}
+		if isNew {
+			if err := m.createTarget(ctx); err != nil || m.options.confirmation.DryRun {
+				return err
+			}
+		}
+		switch err := m.copyData(ctx); {
+		case exit.Code(err) == exit.NotConfirmed && !isNew: // The user has prepared it on purpose.
+			return m.withAdvice(ctx, err)
+		case err != nil:
+			return m.cancel(ctx, err)
+		case m.options.prepare:
+			m.sess.PrintLinef(m.sess.Out, "%s is prepared, and %s was not changed.\n%s", m.target.Name, m.old.name, m.adviseNextRun())
+			return nil
+		}
+	}
+	switch err := m.switchOver(ctx); {
+	case errors.Is(err, errSourceChanged):
+		return m.cancel(ctx, err)
+	case err != nil || !isOpening(m.target):
+		return m.withAdvice(ctx, err)
+	}
+	return m.withAdvice(ctx, m.finish(ctx))
+}
+
+// createTarget checks that the move can succeed, and creates the new cluster. A dry run prints it instead.
+func (m *move) createTarget(ctx context.Context) error {
+	target, err := m.planTarget(ctx)
+	if err != nil {
+		return err
+	}
+	if m.options.confirmation.DryRun {
+		return m.printDryRun(ctx, target)
+	}
+	if err := m.writeSecret(ctx); err != nil {
+		return err
+	}
+	// Ctrl-C does not cancel the request, because its outcome would be unknown.
+	if err := m.sess.Create(context.WithoutCancel(ctx), target, fieldOwner); err != nil {
+		if apierrors.IsForbidden(err) || apierrors.IsInvalid(err) {
+			err = errors.Join(err, m.deleteSecret(ctx))
+		}
+		return fmt.Errorf("%w. %s was not changed", err, m.old.name)
+	}
+	m.setTarget(target)
+	fmt.Fprintf(m.sess.Out, "Created EtcdCluster %s. Rehearsing the copy. Applications can still write.\n", target.Name)
 	return nil
 }
 
-// replaceBootstrap removes a running cluster's reference to the copy, which is now outdated. `kubectl apply` would otherwise merge it
-// with the bootstrap of the user's manifest, which may be invalid.
-func replaceBootstrap(ctx context.Context, sess *session.Session, target *v1alpha1.EtcdCluster, bootstrap *v1alpha1.Bootstrap) {
-	patch := client.MergeFrom(target.DeepCopy())
-	target.Spec.Bootstrap = bootstrap
-	if err := sess.Patch(ctx, target, patch); err != nil {
-		fmt.Fprintf(sess.ErrOut, "Warning: spec.bootstrap of %s still names the copy (%v). Remove it before you apply a manifest.\n", target.Name, err)
+// copyData rehearses, asks, and fences the source. It returns once the target serves all data of the source, or after the rehearsal with --prepare.
+func (m *move) copyData(ctx context.Context) error {
+	if !m.record.isFenced() {
+		services, err := m.rehearseAndAsk(ctx)
+		if err != nil || m.options.prepare {
+			return err
+		}
+		if err := m.fence(ctx, services); err != nil {
+			return err
+		}
 	}
-}
-
-// startsFrom reports whether a cluster names the same copy as want. GitOps may apply a manifest of the same name at any time.
-func startsFrom(c *v1alpha1.EtcdCluster, want *v1alpha1.Bootstrap) bool {
-	got := c.Spec.Bootstrap
-	return got != nil && got.Restore != nil && got.Restore.BackupName == want.Restore.BackupName && got.Restore.ClaimName == want.Restore.ClaimName
-}
-
-// waitForOperator verifies that an operator watches the namespace. Otherwise the import would block writes for a
-// cluster that is never built. The probe is a dry-run EtcdRestore, which changes nothing.
-func waitForOperator(ctx context.Context, sess *session.Session, target *v1alpha1.EtcdCluster, timeout time.Duration) (err error) {
-	r := &v1alpha1.EtcdRestore{Spec: v1alpha1.EtcdRestoreSpec{ClusterName: target.Name, Source: v1alpha1.RestoreSourceSurvivor, DryRun: true}}
-	r.Namespace, r.Labels = target.Namespace, session.CreatedByLabels
-	podsettings.AddMetadata(r, target.Spec.CommonMetadata)
-	if err := sess.CreateTimestamped(ctx, r, target.Name); err != nil {
+	limit := cmp.Or(m.options.pauseLimit, max(3*m.record.ExpectedPause, minPauseLimit))
+	err := m.whileUnchanged(ctx, func(ctx context.Context) error {
+		return m.waitForPhase(ctx, v1alpha1.MoveFenced, limit, "The last copy did not finish within --pause-limit")
+	})
+	if err == nil {
+		err = m.old.checkUnchanged(ctx, m.record, m.status().Revision)
+	}
+	if err != nil {
 		return err
 	}
-	defer func() { err = cmp.Or(err, sess.DeleteByUID(ctx, r)) }()
-	noResponseMessage := fmt.Sprintf("No operator has responded in namespace %s, so nothing was done. "+
-		"Check that the operator is running and that its watchNamespaces include this namespace", target.Namespace)
-	waitOptions := session.WaitOptions{Wait: true, Timeout: cmp.Or(timeout, time.Minute)}
-	return sess.WaitForObject(ctx, r, waitOptions, noResponseMessage, func(context.Context) (string, bool, error) {
-		return "", len(r.Status.Conditions) > 0, nil
+	return m.updateRecord(ctx, func(r *record) error { r.Switching = true; return nil })
+}
+
+func (m *move) rehearseAndAsk(ctx context.Context) ([]savedService, error) {
+	if err := m.writeSecret(ctx); err != nil {
+		return nil, err
+	}
+	noOperator := fmt.Sprintf("No operator has responded in namespace %s. Check that it is running, and that its watchNamespaces include this namespace",
+		m.sess.Namespace)
+	err := m.poll(ctx, cmp.Or(m.options.timeout, time.Minute), noOperator, func(ctx context.Context) (string, bool, error) {
+		err := m.refresh(ctx)
+		return "", err == nil && (m.target.Status.ObservedGeneration > 0 || m.target.Status.Move != nil), err
+	})
+	if err != nil {
+		return nil, err
+	}
+	if err := m.waitForPhase(ctx, v1alpha1.MoveRehearsed, m.options.timeout, "The rehearsal did not finish"); err != nil {
+		return nil, err
+	}
+	if err := m.checkSource(ctx); err != nil { // The rehearsal may have taken long.
+		return nil, err
+	}
+	services, preview, err := m.preview(ctx, m.target)
+	if err != nil {
+		return nil, err
+	}
+	preview = fmt.Sprintf("\nExpected pause of writes: %s\n%s", estimatePause(m.status()), preview)
+	if m.options.prepare {
+		m.sess.PrintLinef(m.sess.Out, "%s", preview)
+		return nil, nil
+	}
+	_, err = m.sess.Confirm(ctx, m.options.confirmation, preview)
+	return services, err
+}
+
+// fence stops the writes of the source. Of two imports that do so at once, at most one succeeds.
+func (m *move) fence(ctx context.Context, services []savedService) error {
+	if err := m.old.checkAlarms(ctx, 0); err != nil { // The user may have taken long to answer.
+		return err
+	}
+	auth, err := m.old.readAuthVersion(ctx)
+	if err != nil {
+		return err
+	}
+	if m.workload != nil {
+		if err := m.claimWorkload(ctx, services); err != nil {
+			return err
+		}
+	}
+	expected := estimatePause(m.status())
+	err = m.updateRecord(ctx, func(r *record) error {
+		if r.isFenced() { // A second fence with this ID could hide writes that were accepted in between.
+			return exit.Errorf(exit.Stalled, "another command has continued this move")
+		}
+		r.FencedAt, r.Auth, r.ExpectedPause = time.Now(), auth, expected
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	m.sess.PrintLinef(m.sess.Out, "%s refuses writes from now on. If this command is killed, repeat it, or go back: %s", m.old.name, m.old.undoCommand)
+	// Ctrl-C does not cancel the request, which could otherwise arrive after the one that lifts the fence.
+	if err := m.old.retry(ctx, func() error { return m.old.etcd.Fence(context.WithoutCancel(ctx), m.record.Fence) }); err != nil {
+		return err
+	}
+	return m.old.checkAlarms(ctx, m.record.Fence)
+}
+
+// switchOver has the source stopped, and then lets the operator open the target. It returns without that if the user has yet to stop the source.
+func (m *move) switchOver(ctx context.Context) (err error) {
+	stopped := true
+	switch {
+	case isOpening(m.target):
+		return nil
+	case m.relay != nil:
+		stopped, err = m.awaitExternalStop(ctx)
+	case m.workload != nil: // Otherwise the user has deleted it, and confirmed that.
+		err = m.stopWorkload(ctx)
+	}
+	if err != nil || !stopped {
+		return err
+	}
+	return m.updateRecord(ctx, func(r *record) error {
+		metav1.SetMetaDataAnnotation(&m.target.ObjectMeta, v1alpha1.AnnotationSourceStopped, fmt.Sprintf("%s/%d", r.Fence, m.status().Revision))
+		return nil
 	})
 }
 
-// createOrUnfence creates the EtcdCluster, and removes the fence if the creation has certainly failed. It ignores
-// Ctrl-C, because the outcome of a canceled request would be unknown.
-func createOrUnfence(ctx context.Context, sess *session.Session, src *oldEtcd, target *v1alpha1.EtcdCluster) error {
-	createCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 30*time.Second)
-	defer cancel()
-	err := sess.Create(createCtx, target)
-	if err == nil {
-		return nil
+// finish waits until the target accepts writes, and removes the traces of the move from it.
+func (m *move) finish(ctx context.Context) error {
+	if err := m.waitForPhase(ctx, v1alpha1.MoveOpen, m.options.timeout, "The operator continues to open "+m.target.Name); err != nil {
+		return err
 	}
-	switch getErr := sess.Get(createCtx, client.ObjectKeyFromObject(target), &v1alpha1.EtcdCluster{}); {
-	case getErr == nil && !apierrors.IsAlreadyExists(err):
-		return nil // The cluster was created, but the response was lost.
-	case !apierrors.IsNotFound(getErr): // The cluster may exist, and would miss any new write to the source.
-		return exit.Errorf(exit.Stalled, "%w. EtcdCluster %s may exist, so %s still refuses writes. If the EtcdCluster does not exist, unblock writes: %s",
-			err, target.Name, src.name, src.undoCommand)
+	fmt.Fprintf(m.sess.Out, "Writes paused for %s\n", time.Since(m.record.FencedAt).Round(10*time.Millisecond))
+	if w := m.workload; w != nil {
+		if err := w.updateClaim(ctx, "", func(c *claim) error { c.Open = true; return nil }); err != nil {
+			return err
+		}
+		if err := m.redirectServices(ctx); err != nil { // A controller may have listed the old pods again while they stopped.
+			return err
+		}
 	}
-	return src.unfenceAfterFailure(ctx, exit.InvalidAsUsage(err))
-}
-
-// undoImport lets the source accept writes again. This loses no data as long as no client has written to the new cluster.
-func undoImport(ctx context.Context, sess *session.Session, src *oldEtcd, confirmation session.ConfirmOptions) error {
-	fences, err := src.listFences(ctx)
+	// `kubectl apply` would merge bootstrap.from with the bootstrap of the user's manifest, which is invalid.
+	err := m.sess.PatchCluster(ctx, m.target, func() {
+		m.target.Spec.Bootstrap = m.record.Bootstrap
+		m.target.Spec.Storage.WhenDeleted = cmp.Or(m.record.WhenDeleted, m.target.Spec.Storage.WhenDeleted)
+		for _, key := range []string{annotationRecord, v1alpha1.AnnotationMoveCommand, v1alpha1.AnnotationSourceStopped} {
+			delete(m.target.Annotations, key)
+		}
+	})
 	if err != nil {
 		return err
 	}
-	if len(fences) == 0 {
-		fmt.Fprintf(sess.Out, "No import is blocking writes to %s. Nothing was done.\n", src.name)
-		return nil
-	}
-	description := fmt.Sprintf("%s will accept writes again. It does not contain anything that applications wrote to the new cluster.", src.name)
-	if proceed, err := sess.Confirm(ctx, confirmation, description); !proceed {
-		return err
-	}
-	if err := src.removeAllFences(ctx); err != nil {
-		return err
-	}
-	fmt.Fprintf(sess.Out, "Done. Delete the new cluster and its PVCs before you import again under the same name.\n")
-	return nil
+	return m.printLastSteps(ctx)
 }
+
+func (m *move) status() v1alpha1.MoveStatus {
+	return ptr.Deref(m.target.Status.Move, v1alpha1.MoveStatus{})
+}
+
+func (m *move) poll(ctx context.Context, timeout time.Duration, unfinished string, poll session.PollFunc) error {
+	return m.sess.WaitFor(ctx, session.WaitOptions{Wait: true, Timeout: timeout, Interval: pollInterval}, unfinished, poll)
+}
+
+func (m *move) waitForPhase(ctx context.Context, phase v1alpha1.MovePhase, timeout time.Duration, unfinished string) error {
+	return m.poll(ctx, timeout, unfinished, func(ctx context.Context) (string, bool, error) {
+		if err := m.refresh(ctx); err != nil {
+			return "", false, err
+		}
+		progress, status := "", m.status()
+		switch status.Phase {
+		case phase:
+			return "", true, nil
+		case v1alpha1.MoveCopying:
+			progress = fmt.Sprintf("Copying %s: %d%%", output.FormatBytes(status.SizeBytes), 10*status.CopiedBytes/max(1, status.SizeBytes)*10)
+		case v1alpha1.MoveStarting:
+			progress = "Starting the members on the copy."
+		case "", v1alpha1.MovePreparing:
+			progress = etcdcluster.FormatCondition(m.target.Status.Conditions, v1alpha1.ConditionReady)
+		}
+		return progress, false, cmp.Or(etcdcluster.CheckNotPaused(m.target), etcdcluster.CheckNotStalled(m.target))
+	})
+}
+
+// whileUnchanged runs step, and ends it with errSourceChanged if the source answers that it has changed. step must not use m.old.
+func (m *move) whileUnchanged(ctx context.Context, step func(context.Context) error) error {
+	old, r, revision := m.old, m.record, m.status().Revision
+	if old.etcd == nil {
+		return step(ctx)
+	}
+	old.reconnect = nil // The source may be stopping.
+	ctx, cancel := context.WithCancel(ctx)
+	changed := make(chan error, 1)
+	go func() {
+		defer close(changed)
+		for ctx.Err() == nil {
+			if err := old.checkUnchanged(ctx, r, revision); errors.Is(err, errSourceChanged) {
+				changed <- err
+				cancel()
+			}
+			select {
+			case <-time.After(pollInterval):
+			case <-ctx.Done():
+			}
+		}
+	}()
+	err := step(ctx)
+	cancel()
+	return cmp.Or(<-changed, err)
+}
+
+// withAdvice adds the commands that continue or undo an unfinished move to an error, which may be nil.
+func (m *move) withAdvice(ctx context.Context, err error) error {
+	if err == nil || m.target == nil {
+		return err
+	}
+	return exit.Errorf(exitCode(ctx, err), "%w.\n%s", err, m.adviseNextRun())
+}
+
+func (m *move) adviseNextRun() string {
+	advice := "To continue: " + m.options.command
+	if m.target != nil && isOpening(m.target) {
+		return advice
+	}
+	if m.record.isFenced() {
+		advice = "Applications cannot write until you continue or go back.\n" + advice
+	}
+	return advice + "\nTo go back: " + m.old.undoCommand
+}
+
+// exitCode returns the code for an error that tells the state of the source. After Ctrl-C, the text of a plain failure is not printed.
+func exitCode(ctx context.Context, err error) int {
+	if ctx.Err() != nil {
+		return exit.Interrupted
+	}
+	return exit.Code(err)
+}
+
+// fenceOf returns the fence of a move to a cluster.
+func fenceOf(c *v1alpha1.EtcdCluster) etcd.Fence { return etcd.FenceOf(string(c.UID)) }

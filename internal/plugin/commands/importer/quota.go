@@ -17,35 +17,15 @@ import (
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
-// checkCreatable returns an error if Kubernetes would refuse the new cluster or its objects. copyPVC may be nil.
-func checkCreatable(ctx context.Context, sess *session.Session, target *v1alpha1.EtcdCluster, copyPVC *corev1.PersistentVolumeClaim) error {
-	if err := sess.CheckNameAvailable(ctx, target); err != nil {
-		return err
-	}
-	defaulted := target.DeepCopy()
-	if err := sess.Create(ctx, defaulted, client.DryRunAll); err != nil {
-		return fmt.Errorf("%w. Nothing was done", exit.InvalidAsUsage(err))
-	}
-	return checkQuotas(ctx, sess, defaulted, copyPVC)
-}
-
-// checkQuotas returns an error if the new cluster and the copy PVC would exceed a ResourceQuota. It counts only the
+// checkQuotas returns an error if the new cluster would exceed a ResourceQuota. It counts only the
 // resources in the manifests and ignores scoped quotas, so it may miss a violation but never rejects an import that
 // would fit.
-func checkQuotas(ctx context.Context, sess *session.Session, target *v1alpha1.EtcdCluster, copyPVC *corev1.PersistentVolumeClaim) error {
+func checkQuotas(ctx context.Context, sess *session.Session, target *v1alpha1.EtcdCluster) error {
 	quotas := &corev1.ResourceQuotaList{}
 	if err := sess.List(ctx, quotas, client.InNamespace(target.Namespace)); err != nil && !apierrors.IsForbidden(err) {
 		return err
 	}
 	usage := estimateUsage(target)
-	if copyPVC != nil {
-		switch err := sess.Get(ctx, client.ObjectKeyFromObject(copyPVC), &corev1.PersistentVolumeClaim{}); {
-		case apierrors.IsNotFound(err): // A PVC from an earlier attempt already counts as used.
-			usage.AddPVCs(1, *copyPVC.Spec.Resources.Requests.Storage(), copyPVC.Spec.StorageClassName)
-		case err != nil:
-			return err
-		}
-	}
 	for _, quota := range quotas.Items {
 		if exceeded := findExceededLimits(quota, usage); len(exceeded) > 0 && len(quota.Spec.Scopes) == 0 && quota.Spec.ScopeSelector == nil {
 			return exit.Errorf(exit.Stalled, "ResourceQuota %s is too low for the new cluster, so nothing was done. Raise its %s",
@@ -55,7 +35,7 @@ func checkQuotas(ctx context.Context, sess *session.Session, target *v1alpha1.Et
 	return nil
 }
 
-// estimateUsage returns the quota usage of a cluster together with its restore Job.
+// estimateUsage returns the quota usage of a cluster together with the Job that copies the data.
 func estimateUsage(c *v1alpha1.EtcdCluster) admission.Usage {
 	u, replicas := admission.Usage{}, int(c.Spec.Replicas)
 	u.AddObjects(replicas+1, "pods", "count/pods")
@@ -64,7 +44,7 @@ func estimateUsage(c *v1alpha1.EtcdCluster) admission.Usage {
 	u.AddObjects(1, "count/statefulsets.apps", "count/jobs.batch")
 	u.AddPVCs(replicas, c.Spec.Storage.Size, c.Spec.Storage.StorageClassName)
 	addResources(u, replicas, c.Spec.PodTemplate.Resources)
-	addResources(u, 1, c.Spec.Bootstrap.Restore.Job.Resources)
+	addResources(u, 1, c.Spec.Bootstrap.From.Job.Resources)
 	return u
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/transfer"
+	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/plugin/session"
 	"github.com/quorate/quorate/internal/plugin/storejob"
 )
@@ -23,7 +24,8 @@ type relay struct {
 	sess     *session.Session
 	settings storejob.Settings
 	operator v1alpha1.OperatorJobSettings
-	// addresses are the HOST:PORT of the members.
+	// target has the endpoints and credentials of the members, and addresses their HOST:PORT.
+	target    keyspace.Target
 	addresses []string
 	token     transfer.Token
 	// job is nil unless one has started.

@@ -20,21 +20,19 @@ func etcdContainer(pod corev1.PodSpec) corev1.Container {
 }
 
 // podSettings returns the scheduling constraints, resources and pull secrets of the source pods, which are known to
-// work in this namespace. Every pod of the import uses them, because a pod that cannot start would be noticed only
-// while writes are blocked.
-func (s *statefulSetSource) podSettings() v1alpha1.PodTemplate {
-	template := s.statefulSet.Spec.Template.Spec
-	resources := etcdContainer(s.pod.Spec).Resources // Unlike the template, the pod includes LimitRange defaults.
+// work in this namespace.
+func podSettings(template, pod corev1.PodSpec) v1alpha1.PodTemplate {
+	resources := etcdContainer(pod).Resources // Unlike the template, the pod includes LimitRange defaults.
 	settings := v1alpha1.PodTemplate{
 		NodeSelector: template.NodeSelector, Tolerations: template.Tolerations,
 		Resources: corev1.ResourceRequirements{Requests: resources.Requests, Limits: resources.Limits},
 	}
-	for _, secret := range s.pod.Spec.ImagePullSecrets { // The list includes the ServiceAccount's pull secrets, and may have duplicates.
+	for _, secret := range pod.ImagePullSecrets { // The list includes the ServiceAccount's pull secrets, and may have duplicates.
 		if secret.Name != "" && !slices.Contains(settings.ImagePullSecrets, secret) {
 			settings.ImagePullSecrets = append(settings.ImagePullSecrets, secret)
 		}
 	}
-	if !hasUserID(template) && hasUserID(s.pod.Spec) { // The platform has assigned the ID, and will assign it to the new pods too.
+	if !hasUserID(template) && hasUserID(pod) { // The platform has assigned the ID, and will assign it to the new pods too.
 		settings.SecurityContext = &corev1.PodSecurityContext{}
 	}
 	return settings
@@ -57,8 +55,8 @@ var importantSettings = []struct{ flag, field string }{
 
 // describeUncopiedSettings warns about the settings of the source pod that the new cluster will not have. They are
 // not copied, because values may come from files or scripts.
-func (s *statefulSetSource) describeUncopiedSettings() string {
-	c, text := etcdContainer(s.pod.Spec), "etcd's settings are not copied. Without spec.etcd.autoCompaction, the new cluster keeps history while there is room."
+func describeUncopiedSettings(pod corev1.PodSpec) string {
+	c, text := etcdContainer(pod), "etcd's settings are not copied. Without spec.etcd.autoCompaction, the new cluster keeps history while there is room."
 	command := strings.Join(slices.Concat(c.Command, c.Args), " ")
 	for _, setting := range importantSettings {
 		variable := "ETCD_" + strings.ToUpper(strings.ReplaceAll(setting.flag, "-", "_"))
@@ -69,7 +67,7 @@ func (s *statefulSetSource) describeUncopiedSettings() string {
 	if len(c.EnvFrom) > 0 {
 		text += "\nThe old etcd also gets variables from envFrom: check them for more settings."
 	}
-	if a := s.pod.Spec.Affinity; a != nil && a.NodeAffinity != nil {
+	if a := pod.Affinity; a != nil && a.NodeAffinity != nil {
 		text += "\nThe nodeAffinity of the old pods is not copied: new members may run on other nodes."
 	}
 	return text

@@ -4,57 +4,45 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
-	"time"
 
-	"github.com/quorate/quorate/api/v1alpha1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
-	"github.com/quorate/quorate/internal/plugin/session"
+	"github.com/quorate/quorate/internal/plugin/exit"
 )
-
-// source is the etcd to import. Its kinds differ in how they describe the new cluster and copy the data. All are fenced alike.
-type source interface {
-	connection() *oldEtcd
-	// planCluster returns the new cluster, or an error if it could not start.
-	planCluster(context.Context, *session.Session) (*v1alpha1.EtcdCluster, error)
-	// describeImport returns the text of the confirmation prompt.
-	describeImport(*v1alpha1.EtcdCluster) string
-	takeTestCopy(context.Context, *session.Session, *v1alpha1.EtcdCluster) error
-	// takeFinalCopy copies the fenced source within a timeout. Afterwards, the bootstrap of the cluster names that copy.
-	takeFinalCopy(context.Context, *session.Session, *v1alpha1.EtcdCluster, time.Duration) error
-	// finish is called once the cluster is ready, and returns the next steps for the user.
-	finish(context.Context, *session.Session, *v1alpha1.EtcdCluster) string
-	close(context.Context)
-}
 
 // oldEtcd is the connection to a source.
 type oldEtcd struct {
-	// name stands for the source in messages. undoCommand is the command line that removes all fences.
+	// name stands for the source in messages and records.
 	name, undoCommand string
-	// etcd is connected only to the voter at endpoint.
-	etcd        *keyspace.Client
-	endpoint    string
+	// etcd is nil, or connected only to the voter at endpoint.
+	etcd     *keyspace.Client
+	endpoint string
+	// access has the dialer and the credentials of that connection.
+	access keyspace.Target
+	// identity is zero until it is known. No connection to another cluster is accepted after that.
 	identity    keyspace.Identity
 	version     string
 	dbSizeBytes int64
-	// reconnect, unless it is nil, replaces the connection after a failed request.
+	// hasAuth is set by checkSource.
+	hasAuth bool
+	// reconnect opens or replaces the connection.
 	reconnect func(context.Context) error
-
-	// fence identifies the alarm with which this import blocks writes. It is zero before that, so that it never equals the fence of an earlier import.
-	fence keyspace.Fence
-	// fencedRevision is the revision of the last write before the fence.
-	fencedRevision int64
 }
 
-func (s *oldEtcd) connection() *oldEtcd { return s }
-
-func (s *oldEtcd) close(context.Context) {
+func (s *oldEtcd) close() {
 	if s.etcd != nil {
 		s.etcd.Close()
 	}
+	s.etcd = nil
 }
+
+func (s *oldEtcd) usesTLS() bool { return strings.HasPrefix(s.endpoint, "https://") }
 
 // connectToVoter connects to the first endpoint at which a voter responds. After an error, the previous connection remains.
 func (s *oldEtcd) connectToVoter(ctx context.Context, target keyspace.Target) (err error) {
@@ -69,27 +57,27 @@ func (s *oldEtcd) connectToVoter(ctx context.Context, target keyspace.Target) (e
 }
 
 func (s *oldEtcd) connectToMember(ctx context.Context, target keyspace.Target) error {
-	client, err := keyspace.Open(ctx, target)
+	conn, err := keyspace.Open(ctx, target)
 	if err != nil {
 		return err
 	}
-	m := client.Members(ctx)[0]
-	identity, err := client.Identify(ctx)
+	m := conn.Members(ctx)[0]
+	identity, err := conn.Identify(ctx)
 	switch {
 	case err != nil:
 	case m.Err != nil:
 		err = m.Err
 	case m.Learner:
 		err = errors.New("none of its running members is a voter")
-	case s.etcd != nil && identity != s.identity:
+	case s.identity.ClusterID != 0 && identity.ClusterID != s.identity.ClusterID:
 		err = fmt.Errorf("%s belongs to etcd cluster %s, but the import began with cluster %s", m.Endpoint, identity.ClusterID, s.identity.ClusterID)
 	}
 	if err != nil {
-		client.Close()
+		conn.Close()
 		return err
 	}
-	s.close(ctx)
-	s.etcd, s.endpoint, s.identity, s.dbSizeBytes = client, m.Endpoint, identity, m.Size
+	s.close()
+	s.etcd, s.endpoint, s.access, s.identity, s.dbSizeBytes = conn, m.Endpoint, target, identity, m.Size
 	s.version, _, _ = strings.Cut(bounds.SanitizeText(m.Version), "-") // Distributions add a suffix.
 	return nil
 }
@@ -112,4 +100,79 @@ func (s *oldEtcd) retry(ctx context.Context, request func() error) error {
 			return bounds.SanitizeError(err)
 		}
 	}
+}
+
+// checkSource returns an error if the source must not be fenced, or its user lacks a permission that is needed after the fence.
+func (m *move) checkSource(ctx context.Context) error {
+	s := &m.old
+	auth, err := s.readAuthVersion(ctx)
+	if err == nil {
+		_, err = s.readRevision(ctx)
+	}
+	if err == nil {
+		err = m.checkNotControlPlane(ctx)
+	}
+	if err != nil {
+		return m.explainDenial(err)
+	}
+	s.hasAuth = auth.Enabled || auth.Revision == 0 && s.access.Username != "" && s.deniesAnonymous(ctx) // etcd 3.4 does not report it.
+	return s.checkAlarms(ctx, 0)
+}
+
+func (s *oldEtcd) deniesAnonymous(ctx context.Context) bool {
+	anonymous := s.access
+	anonymous.Username, anonymous.Password = "", ""
+	conn, err := keyspace.Open(ctx, anonymous)
+	if err == nil {
+		defer conn.Close()
+		_, err = conn.CommittedRevision(ctx)
+	}
+	return err != nil
+}
+
+// checkNotControlPlane returns an error if the source stores the objects of its own Kubernetes or of the target's, which the fence would stop.
+func (m *move) checkNotControlPlane(ctx context.Context) error {
+	objects := map[string]client.Object{}
+	if m.workload != nil {
+		objects["pods"] = m.workload.pod
+	} else { // The relay's objects are new and have random names, so neither another Kubernetes nor a copy of this one has them.
+		objects["pods"] = m.relay.job.Pod
+		events, err := m.sess.Clientset.CoreV1().Events(m.sess.Namespace).List(ctx, metav1.ListOptions{FieldSelector: "involvedObject.uid=" + string(m.relay.job.UID)})
+		if err == nil && len(events.Items) > 0 { // Events often have an etcd of their own.
+			objects["events"] = &events.Items[0]
+		}
+	}
+	if secret, err := m.getSecret(ctx); err != nil {
+		return err
+	} else if secret.ResourceVersion != "" {
+		objects["secrets"] = secret
+	}
+	for resource, o := range objects {
+		revision, _ := strconv.ParseInt(o.GetResourceVersion(), 10, 64)
+		err := m.old.retry(ctx, func() error {
+			found, err := m.old.etcd.HasKubernetesObject(ctx, fmt.Sprintf("/%s/%s/%s", resource, o.GetNamespace(), o.GetName()), revision)
+			if found {
+				return exit.UsageErrorf("%s is the etcd of this Kubernetes, which stops working if writes are blocked. Import it into another Kubernetes", m.old.name)
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// explainDenial adds advice to an error of etcd's authentication. Other errors are returned unchanged.
+func (m *move) explainDenial(err error) error {
+	if !etcdclient.IsUnauthorized(err) {
+		return err
+	}
+	advice := "Specify its password with --password-secret NAME/KEY, and its name with --user"
+	if m.options.secret != "" {
+		advice = "Set the keys username and password of Secret " + m.options.secret
+	} else if m.options.from != "" {
+		advice = "Specify the Secret of an EtcdUser that has admin: true with --tls-secret"
+	}
+	return exit.Errorf(exit.Failed, "the old etcd requires a user with the role root (%w). %s", err, advice)
 }

@@ -1,0 +1,226 @@
+package importer
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/util/retry"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/podsettings"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/plugin/session"
+)
+
+const (
+	annotationRecord = v1alpha1.GroupName + "/move"
+	annotationClaim  = v1alpha1.GroupName + "/moved-to"
+	fieldOwner       = client.FieldOwner(v1alpha1.CreatedByPlugin)
+)
+
+// conflictBackoff outlasts a series of status updates by the operator.
+var conflictBackoff = wait.Backoff{Steps: 50, Duration: 10 * time.Millisecond, Jitter: 1}
+
+// record is the state of a move, in annotationRecord of the target. While a canceled move is cleaned up, the move's Secret has it.
+type record struct {
+	// Source is oldEtcd.name. It is empty if there is no record.
+	Source    string         `json:"source"`
+	ClusterID etcd.ClusterID `json:"clusterID"`
+	Fence     etcd.Fence     `json:"fence,omitempty"`
+	// Bootstrap and WhenDeleted are those of the user's manifest. The target gets them once it is open.
+	Bootstrap   *v1alpha1.Bootstrap      `json:"bootstrap,omitempty"`
+	WhenDeleted v1alpha1.RetentionPolicy `json:"whenDeleted,omitempty"`
+	// NewCAs names the CA Secrets that did not exist before the target.
+	NewCAs []string `json:"newCAs,omitempty"`
+
+	// FencedAt is set before the fence is raised, together with Auth and ExpectedPause.
+	FencedAt      time.Time        `json:"fencedAt,omitzero"`
+	Auth          etcd.AuthVersion `json:"auth,omitzero"`
+	ExpectedPause time.Duration    `json:"expectedPause,omitempty"`
+	// Switching is set once the target is known to have all data, before any client is led to it.
+	Switching bool `json:"switching,omitempty"`
+	// Canceled is set before the target is deleted, together with its PVCs. It excludes AnnotationSourceStopped.
+	Canceled bool        `json:"canceled,omitempty"`
+	PVCs     []types.UID `json:"pvcs,omitempty"`
+}
+
+func (r record) isFenced() bool { return !r.FencedAt.IsZero() }
+
+// claim is annotationClaim of a source's StatefulSet or EtcdCluster. It keeps other imports away, and has all that is needed to
+// restore the source, even without the target.
+type claim struct {
+	// Fence is zero if there is no claim.
+	Fence etcd.Fence `json:"fence"`
+	// Server, Namespace and Name locate the target.
+	Server    string `json:"server"`
+	Namespace string `json:"namespace"`
+	Name      string `json:"name"`
+
+	Replicas int32          `json:"replicas,omitempty"`
+	Services []savedService `json:"services,omitempty"`
+	// Open is set once the target has accepted writes.
+	Open bool `json:"open,omitempty"`
+}
+
+func (c claim) isFor(sess *session.Session, name string) bool {
+	return c.Server == sess.Server() && c.Namespace == sess.Namespace && c.Name == name
+}
+
+// readAnnotation decodes an annotation. It returns the zero value if that is absent or invalid.
+func readAnnotation[T any](o metav1.Object, key string) (value T) {
+	if json.Unmarshal([]byte(o.GetAnnotations()[key]), &value) != nil {
+		return *new(T)
+	}
+	return value
+}
+
+func writeAnnotation(o metav1.Object, key string, value any) {
+	text, _ := json.Marshal(value) // The types of this package can always be encoded.
+	podsettings.AddMetadata(o, v1alpha1.Metadata{Annotations: map[string]string{key: string(text)}})
+}
+
+// isOpening reports whether a target may have accepted writes.
+func isOpening(c *v1alpha1.EtcdCluster) bool {
+	return c.Annotations[v1alpha1.AnnotationSourceStopped] != "" || c.Status.Move != nil && c.Status.Move.Phase == v1alpha1.MoveOpen
+}
+
+// isTarget reports whether a cluster belongs to an unfinished move from this source. Without bootstrap.from, it may have other data.
+func (m *move) isTarget(c *v1alpha1.EtcdCluster) bool {
+	isMoving := c.Spec.Bootstrap != nil && c.Spec.Bootstrap.From != nil || c.Status.Move != nil || isOpening(c)
+	return isMoving && readAnnotation[record](c, annotationRecord).Source == m.old.name
+}
+
+func (m *move) setTarget(c *v1alpha1.EtcdCluster) {
+	m.target, m.record = c, readAnnotation[record](c, annotationRecord)
+	m.record.Fence, m.old.identity.ClusterID = fenceOf(c), m.record.ClusterID
+}
+
+// loadRecord finds the state of an earlier run. Without the name of the target, it takes the move from this source that has come furthest.
+func (m *move) loadRecord(ctx context.Context) error {
+	clusters := &v1alpha1.EtcdClusterList{}
+	if err := m.sess.List(ctx, clusters, client.InNamespace(m.sess.Namespace)); err != nil {
+		return err
+	}
+	for _, c := range clusters.Items {
+		if m.isTarget(&c) && (c.Name == m.manifest.Name || m.manifest.Name == "" && !m.record.isFenced()) {
+			m.setTarget(&c)
+		}
+	}
+	if m.target != nil && m.options.file == "" {
+		m.manifest = m.target.DeepCopy()
+	}
+	if m.target != nil || m.manifest.Name == "" {
+		return nil
+	}
+	secret, err := m.getSecret(ctx)
+	if r := readAnnotation[record](secret, annotationRecord); r.Source == m.old.name {
+		m.record, m.old.identity.ClusterID = r, r.ClusterID
+	}
+	return err
+}
+
+var errTargetGone = errors.New("the new EtcdCluster was deleted")
+
+// refresh reads the target again.
+func (m *move) refresh(ctx context.Context) error {
+	c := &v1alpha1.EtcdCluster{}
+	switch err := m.sess.Get(ctx, client.ObjectKeyFromObject(m.target), c); {
+	case apierrors.IsNotFound(err), err == nil && c.UID != m.target.UID:
+		return exit.Errorf(exit.Failed, "%w", errTargetGone)
+	case err != nil:
+		return err
+	case !m.isTarget(c):
+		return m.explainOpen(c.Name)
+	}
+	m.setTarget(c)
+	return nil
+}
+
+// updateRecord changes the record and the annotations of the target, based on its latest state. It refuses if the move is canceled.
+func (m *move) updateRecord(ctx context.Context, change func(*record) error) error {
+	return retry.RetryOnConflict(conflictBackoff, func() error {
+		if err := m.refresh(ctx); err != nil {
+			return err
+		}
+		if m.record.Canceled {
+			return exit.Errorf(exit.Failed, "another command has canceled this move")
+		}
+		before, r := m.target.DeepCopy(), m.record
+		if err := change(&r); err != nil {
+			return err
+		}
+		return m.saveRecord(ctx, before, r)
+	})
+}
+
+func (m *move) saveRecord(ctx context.Context, before *v1alpha1.EtcdCluster, r record) error {
+	writeAnnotation(m.target, annotationRecord, r)
+	err := m.sess.Patch(ctx, m.target, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), fieldOwner)
+	if err != nil {
+		m.target = before
+	}
+	m.setTarget(m.target)
+	return err
+}
+
+// annotatedCommand returns the value of AnnotationMoveCommand, which must also work for a reader in another namespace.
+func (m *move) annotatedCommand() string {
+	return output.TargetFlags{Connection: m.sess.TargetFlags().Connection, Namespace: m.sess.Namespace}.AddToCommands(m.options.command)
+}
+
+func (m *move) secretName() string { return m.manifest.Name + "-import" }
+
+// getSecret returns the move's Secret. Its resourceVersion is empty if it does not exist.
+func (m *move) getSecret(ctx context.Context) (*corev1.Secret, error) {
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: m.sess.Namespace, Name: m.secretName(), Labels: maps.Clone(session.CreatedByLabels)}}
+	existing := &corev1.Secret{}
+	switch err := m.sess.Get(ctx, client.ObjectKeyFromObject(secret), existing); {
+	case err != nil:
+		return secret, client.IgnoreNotFound(err)
+	case existing.Labels[v1alpha1.LabelCreatedBy] != v1alpha1.CreatedByPlugin:
+		return secret, exit.UsageErrorf("the import needs the name %s, but another Secret has it. Rename that Secret, or the new cluster", secret.Name)
+	}
+	return existing, nil
+}
+
+// writeSecret gives the operator's Job access to a workload. For a canceled move, it stores the record instead, which outlives the target there.
+func (m *move) writeSecret(ctx context.Context) error {
+	if m.workload == nil && !m.record.Canceled {
+		return nil
+	}
+	secret, err := m.getSecret(ctx)
+	if err != nil {
+		return err
+	}
+	podsettings.AddMetadata(secret, m.manifest.Spec.CommonMetadata)
+	secret.Data, secret.OwnerReferences = m.secret, nil
+	if m.record.Canceled {
+		secret.Data = nil
+		writeAnnotation(secret, annotationRecord, m.record)
+	} else if c := m.target; c != nil {
+		secret.OwnerReferences = []metav1.OwnerReference{{APIVersion: v1alpha1.GroupVersion.String(), Kind: v1alpha1.KindEtcdCluster, Name: c.Name, UID: c.UID}}
+	}
+	if secret.ResourceVersion == "" {
+		return m.sess.Create(ctx, secret, fieldOwner)
+	}
+	return m.sess.Update(ctx, secret, fieldOwner)
+}
+
+func (m *move) deleteSecret(ctx context.Context) error {
+	secret, err := m.getSecret(ctx)
+	if err != nil || secret.ResourceVersion == "" {
+		return err
+	}
+	return m.sess.DeleteByUID(ctx, secret)
+}
