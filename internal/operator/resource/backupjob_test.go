@@ -109,6 +109,8 @@ func TestGoldenRestores(t *testing.T) {
 		resource.VerificationJob(restore, fromBackup, images), resource.SendJob(in.Cluster, restore, fromBackup, volumes, images),
 	})
 	checkGolden(t, "restore-file", []client.Object{resource.SendJob(in.Cluster, in.Cluster, resource.RestoreFromStore(in.Cluster, store, file), volumes, images)})
+	in.Cluster.Spec.Bootstrap = &v1alpha1.Bootstrap{From: &v1alpha1.BootstrapSource{SecretName: "old-etcd"}}
+	checkGolden(t, "move", []client.Object{resource.MoveJob(in.Cluster, volumes, images), resource.NetworkPolicy(in)})
 }
 
 // TestBackupName verifies that status.location takes precedence over the derived name, if it is in the backup's store.

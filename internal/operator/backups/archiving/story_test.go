@@ -69,6 +69,7 @@ func (s *story) apply(key, value string) {
 	flags := map[string]*bool{
 		"off": &s.Enabled, "no-certificate": &s.HasCertificate, "no-agents": &s.AgentsAnswer, "rewound": &s.Rewound, "empty": &s.StartedEmpty,
 		"predecessor": &s.HasPredecessor, "unchecked": &s.Series.StoreCheck.ScopeChanged, "immediate": &s.Series.Schedule.Immediate,
+		"fenced":    &s.Series.Cluster.Fenced,
 		"suspended": &s.Series.Schedule.Suspended, "hibernated": &s.Series.Cluster.Hibernated, "ended": &s.Job.Ended, "silent": &s.silent, "stalled": &s.stalled,
 		"hibernating": &s.Hibernating,
 	}

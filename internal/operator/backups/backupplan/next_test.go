@@ -93,6 +93,8 @@ func (o *Observation) applyInput(key, value string) (err error) {
 		o.Cluster.Found = false
 	case "unformed":
 		o.Cluster.Formed = false
+	case "fenced":
+		o.Cluster.Fenced = true
 	case "hibernated":
 		o.Cluster.Hibernated = true
 	case "replaced":

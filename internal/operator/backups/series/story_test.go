@@ -21,7 +21,7 @@ import (
 //
 //	slots 0 * * * *              zone Europe/Berlin      created 2026-11-28T10:00
 //	malformed timeZone "Mars"..  suspended  immediate  deadline 1h  deleting
-//	no-cluster  unformed  hibernated  restored
+//	no-cluster  unformed  hibernated  fenced  restored
 //	keep last=2 daily=7 failed=1 within=72h
 //	since 2026-11-28T10:00       the settings changed
 //	made 2026-11-28T03:00        the status records a slot
@@ -115,6 +115,8 @@ func (s *story) applyInput(key, value string) {
 		s.Cluster = Cluster{Name: "demo"}
 	case "unformed":
 		s.Cluster.Formed = false
+	case "fenced":
+		s.Cluster.Fenced = true
 	case "hibernated":
 		s.Cluster.Hibernated = true
 	case "restored":
