@@ -85,23 +85,31 @@ func TestLinesRestore34(t *testing.T) {
 
 // runSendJob sends a snapshot file to all members with the program of a restore's Job.
 func (c *processCluster) runSendJob(s testSnapshot) backupformat.Result {
-	t, dir, ca := c.t, c.t.TempDir(), c.pods[0].cas.control
-	t.Helper()
-	cert, key := ca.issueCert(memberapi.RestoreCommonName)
-	for name, content := range map[string][]byte{"restore.crt": cert, "restore.key": key, "control-ca.crt": ca.pem(), "old.db": s.content} {
-		must(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))
+	request := c.newSendRequest(map[string][]byte{"old.db": s.content})
+	request.Store.URL, request.Selection.File = "file://"+request.Paths.Control, "old.db"
+	return runJob(c.t, request)
+}
+
+// newSendRequest returns a request without a source that sends to all members. Paths.Control also has the given files.
+func (c *processCluster) newSendRequest(files map[string][]byte) backupformat.Request {
+	dir, ca := c.t.TempDir(), c.pods[0].cas.control
+	files["restore.crt"], files["restore.key"] = ca.issueCert(memberapi.RestoreCommonName)
+	files["control-ca.crt"] = ca.pem()
+	for name, content := range files {
+		must(c.t, os.WriteFile(filepath.Join(dir, name), content, 0o600))
 	}
-	request := backupformat.Request{
-		Store: backupformat.StoreAccess{URL: "file://" + dir}, Paths: backupformat.Paths{Control: dir, Result: "/dev/stdout"},
-		Selection: backupformat.Selection{File: "old.db"}, Send: &backupformat.Send{Volumes: map[string]string{}},
-	}
+	request := backupformat.Request{Paths: backupformat.Paths{Control: dir, Result: "/dev/stdout"}, Send: &backupformat.Send{Volumes: map[string]string{}}}
 	for _, p := range c.pods {
 		request.Send.Volumes[p.host] = p.report().Volume.ID
 	}
-	out, runErr := exec.Command(filepath.Join(os.Getenv(binariesDirEnv), "backup"), request.Encode()).Output()
+	return request
+}
+
+func runJob(t *testing.T, request backupformat.Request) backupformat.Result {
+	out, runErr := exec.CommandContext(t.Context(), filepath.Join(os.Getenv(binariesDirEnv), "backup"), request.Encode()).Output()
 	result, err := backupformat.DecodeResult(out)
 	if err != nil {
-		t.Fatal(errors.Join(runErr, err))
+		t.Error(errors.Join(runErr, err))
 	}
 	return result
 }

@@ -18,13 +18,19 @@ type Process struct {
 
 // StartProcesses builds etcd, and starts a new cluster with the named members. It does not wait until they are ready.
 // settings has the format of etcd's --config-file.
-func StartProcesses(t testing.TB, settings string, names ...string) (processes []*Process) {
+func StartProcesses(t testing.TB, settings string, names ...string) []*Process {
 	t.Helper()
-	dir := t.TempDir()
-	binary := filepath.Join(dir, "etcd")
+	binary := filepath.Join(t.TempDir(), "etcd")
 	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "github.com/quorate/quorate/test/realetcd/server").CombinedOutput(); err != nil {
 		t.Fatalf("build etcd: %v\n%s", err, out)
 	}
+	return StartProcessesOf(t, binary, settings, names...)
+}
+
+// StartProcessesOf is StartProcesses with a given build of ./server.
+func StartProcessesOf(t testing.TB, binary, settings string, names ...string) (processes []*Process) {
+	t.Helper()
+	dir := t.TempDir()
 	var members []*Member
 	var initialCluster []string
 	for _, name := range names {

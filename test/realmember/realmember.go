@@ -34,8 +34,8 @@ type Cluster struct {
 	Etcd *clientv3.Client
 	// Target is how the operator's Jobs reach etcd.
 	Target etcdclient.Target
-	// TLSDir has the files that members mount. It also has NAME.crt and NAME.key for the control port's clients operator, archive and
-	// stranger, and client.crt and client.key for etcd's user root.
+	// TLSDir has the files that members mount. It also has NAME.crt and NAME.key for the control port's clients operator, archive,
+	// restore and stranger, and client.crt and client.key for etcd's user root.
 	TLSDir string
 
 	ca          tls.Certificate
@@ -65,9 +65,24 @@ func StartFixed(ctx context.Context, dir string, size int) (*Cluster, error) {
 	return start(ctx, dir, size, server.Config{}, func() int { return 216 })
 }
 
+// StartWaiting starts the agents of a cluster that is not formed. Their volumes are empty.
+func StartWaiting(ctx context.Context, dir string, size int) (*Cluster, error) {
+	c, err := prepare(dir, size, server.Config{}, randomNetwork)
+	for _, m := range c.Members {
+		if err == nil {
+			err = errors.Join(os.MkdirAll(m.config.Dir, 0o700), m.Start())
+		}
+		if err == nil {
+			err = m.await(ctx, func() bool { return m.View().State == memberapi.StateWaiting })
+		}
+	}
+	return c, err
+}
+
 func randomNetwork() int { return 16 + rand.N(200) }
 
-func start(ctx context.Context, dir string, size int, shared server.Config, chooseNetwork func() int) (c *Cluster, err error) {
+// prepare reserves addresses, and writes the certificates.
+func prepare(dir string, size int, shared server.Config, chooseNetwork func() int) (c *Cluster, err error) {
 	c = &Cluster{TLSDir: dir}
 	var network int
 	for deadline := time.Now().Add(time.Minute); c.reservation == nil; time.Sleep(time.Millisecond) {
@@ -86,7 +101,12 @@ func start(ctx context.Context, dir string, size int, shared server.Config, choo
 		}
 		c.Members, c.Hosts, c.Endpoints = append(c.Members, &Member{config: config}), append(c.Hosts, listen.Host), append(c.Endpoints, config.ClientURL)
 	}
-	if err := errors.Join(c.writeEtcdSecrets(), c.RenewCertificates()); err != nil {
+	return c, errors.Join(c.writeEtcdSecrets(), c.RenewCertificates())
+}
+
+func start(ctx context.Context, dir string, size int, shared server.Config, chooseNetwork func() int) (*Cluster, error) {
+	c, err := prepare(dir, size, shared, chooseNetwork)
+	if err != nil {
 		return c, err
 	}
 	c.Target.Endpoints = c.Endpoints

@@ -61,6 +61,7 @@ func (c *Cluster) RenewCertificates() (err error) {
 	files := map[string][]byte{}
 	for file, name := range map[string]string{
 		"control": "member", "operator": memberapi.OperatorCommonName, "archive": memberapi.ArchiveCommonName, "stranger": "stranger",
+		"restore": memberapi.RestoreCommonName,
 	} {
 		if files[file+".crt"], files[file+".key"], err = issue(c.newTemplate(name), nil); err != nil {
 			return err
