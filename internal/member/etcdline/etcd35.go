@@ -47,7 +47,6 @@ type (
 	raftEntry     = raftpb.Entry
 	raftHardState = raftpb.HardState
 	raftMessage   = raftpb.Message
-	raftEntry     = raftpb.Entry
 	snapshotMark  = walpb.Snapshot
 )
 
