@@ -138,6 +138,10 @@ test-embedded: $(if $(findstring Applications,$(RUN)),bin/.traefik/bin/traefik d
 test-applications: ## Run Traefik, SeaweedFS, Patroni and other clients while the operator changes the cluster, on an embedded Kubernetes; needs root
 	@$(MAKE) test-embedded RUN=TestApplications
 
+.PHONY: test-move
+test-move: ## Move a cluster between two embedded Kubernetes that share a store, and lose each side
+	@$(MAKE) test-embedded RUN=TestMoveBetweenKubernetes
+
 .PHONY: test-robustness
 test-robustness: ## Run etcd's robustness suite while the operator changes the cluster, on an embedded Kubernetes
 	@$(MAKE) test-embedded RUN=TestRobustness

@@ -118,7 +118,7 @@ $(images_dir)/operator-faults.tar: $(images_dir)/bin/operator-faults | images-to
 $(images_dir)/e2e-client.tar: $(images_dir)/bin/e2e-client | images-tool
 	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-client:e2e --binary $<:/client --entrypoint /client --user $(images_user) --out $@
 
-# For TestMoveFromBitnami: the local control plane's etcd and etcdctl, at the paths that etcd images use. Both are one multi-call binary.
+# For the sources of moves: the local control plane's etcd and etcdctl, at the paths that etcd images use. Both are one multi-call binary.
 $(images_dir)/e2e-etcd.tar: $(CLUSTER_STATE)/bin/etcd | images-tool
 	@$(QUORATE_CLUSTER) image --name quorate.dev/e2e-etcd:e2e --binary $<:/usr/local/bin/etcd --binary $<:/usr/local/bin/etcdctl \
 		--entrypoint /usr/local/bin/etcd --user $(images_user) --out $@
@@ -211,6 +211,8 @@ BENCH_OPERATIONS ?=
 BENCH_RESULTS ?= dist/bench
 # The size of the database for BENCH_ONLY=backup,writes.
 BENCH_DATABASE_MIB ?= 1024
+# The size of the database for BENCH_ONLY=move.
+BENCH_MOVE_MIB ?= 100
 
 # The result files of end-to-end tests that the selected benchmarks need.
 bench_told := $(foreach test,crashsweep.json forcedelete.jsonl applications.json,$(if $(BENCH_ONLY),$(if $(findstring $(basename $(test)),$(BENCH_ONLY)),$(test)),$(test)))
@@ -242,7 +244,7 @@ endif
 bench: bin/kubectl-quorate ## Measure creation, puts, steady-state writes, memory, scaling, backups, the explorer; BENCH_ONLY=scale,replace BENCH_RUNS=5
 	@mkdir -p bin && go build -o bin/bench ./test/bench && go build -o bin/bench-backup ./cmd/backup && go build -o bin/bench-etcdctl go.etcd.io/etcd/etcdctl/v3
 	@bin/bench --kubeconfig "$(CLUSTER_STATE)/kubeconfig" --runs $(BENCH_RUNS) --rounds $(BENCH_ROUNDS) --only "$(BENCH_ONLY)" \
-		--sizes "$(BENCH_SIZES)" --operations "$(BENCH_OPERATIONS)" --results "$(BENCH_RESULTS)" --database $(BENCH_DATABASE_MIB) \
+		--sizes "$(BENCH_SIZES)" --operations "$(BENCH_OPERATIONS)" --results "$(BENCH_RESULTS)" --database $(BENCH_DATABASE_MIB) --move-database $(BENCH_MOVE_MIB) \
 		--load-image "$(LOAD_IMAGE)" --client-image quorate.dev/e2e-client:e2e --crashsweep $(images_dir)/crashsweep.json --forcedelete $(images_dir)/forcedelete.jsonl \
 		--applications $(images_dir)/applications.json --etcd-image "$(BENCH_ETCD_IMAGE)" --peer-image "$(BENCH_PEER_IMAGE)" --etcd-version "$(ETCD_VERSION)" $(fleet_flags)
 

@@ -29,7 +29,7 @@ test-ci: ## Run CI's additional stages: linters, API tests, simulator, the page 
 # The stages on the left of the | mostly wait for Kubernetes, so those on the right run at the same time.
 .PHONY: test-all
 test-all: ## Run every stage at full length; needs root
-	@$(call run_stages,test-programs lint test-simulator test-race test-unit test-fleet test-page test-embedded test-embedded-nodes test-robustness \
+	@$(call run_stages,test-programs lint test-simulator test-race test-unit test-fleet test-page test-embedded test-embedded-nodes test-robustness test-move \
 		test-applications "test-docs e2e-serial | test-api test-api-oldest test-manifests test-stores test-kubernetes-storage test-lines test-release" e2e-parallel)
 
 # Binaries that concurrent stages would otherwise build or install twice.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -71,7 +72,11 @@ func (c quorateCluster) remove(ctx context.Context, b *bench) error {
 
 // bareCluster is the contender that runs plain etcd in a hand-written StatefulSet. It has the same TLS setup and
 // volumes, starts all pods in parallel, and probes them every second.
-type bareCluster struct{ plaintext bool }
+type bareCluster struct {
+	plaintext bool
+	// large gives the cluster room for a large database, as withLargeDatabase does.
+	large bool
+}
 
 func (bareCluster) name() string { return "bare" }
 
@@ -95,6 +100,10 @@ func (c bareCluster) create(ctx context.Context, b *bench) error {
 		for i := range etcd.Args {
 			etcd.Args[i] = strings.Replace(etcd.Args[i], "client-urls=https://", "client-urls=http://", 1)
 		}
+	}
+	if etcd := &set.Spec.Template.Spec.Containers[0]; c.large {
+		etcd.Args = append(etcd.Args, fmt.Sprint("--quota-backend-bytes=", 3<<30), "--snapshot-count=500", "--snapshot-catchup-entries=100")
+		set.Spec.VolumeClaimTemplates[0].Spec.Resources.Requests[corev1.ResourceStorage] = resource.MustParse(storeSize)
 	}
 	for _, object := range []client.Object{barePeersService(c.name()), bareClientService(c.name()), set} {
 		if err := b.Create(ctx, object); err != nil {

@@ -18,7 +18,7 @@ type options struct {
 	kubeconfig, loadImage, clientImage, etcdImage, peerImage, etcdVersion string
 	crashSweepFile, forceDeleteFile, applicationsFile                     string
 	plugin, etcdctl, backup                                               string
-	runs, rounds, databaseMiB, explorerKeys                               int
+	runs, rounds, databaseMiB, moveMiB, explorerKeys                      int
 	idleDuration                                                          time.Duration
 	selectedNames                                                         []string
 	fleet                                                                 fleetOptions
@@ -56,6 +56,7 @@ func main() {
 	flag.IntVar(&o.runs, "runs", 5, "measured cluster creations of each kind, after one warm-up")
 	flag.IntVar(&o.rounds, "rounds", 3, "repetitions of scaling from 1 to 5 and back, replacing members, a backup, a scan of keys, and a flood")
 	flag.IntVar(&o.databaseMiB, "database", 1024, "size of the database that is backed up or opened, in MiB, at most 2048; the figures are meant for 1024")
+	flag.IntVar(&o.moveMiB, "move-database", moveGoalMiB, "size of the database that is moved, in MiB, at most 2048")
 	flag.DurationVar(&o.idleDuration, "rest", 2*time.Minute, "how long writes are counted in steady state")
 	flag.StringVar(&onlyFlag, "only", "", "comma-separated: what to measure (puts, rest and memory need create); empty: everything but soak and size")
 	o.fleet.bindFlags()
@@ -84,7 +85,7 @@ func (b *bench) measurements() []measurement {
 		{"create", b.measureCreate}, {"puts", b.measurePuts}, {"rest", b.measureIdleWrites}, {"memory", b.measureMemory},
 		{"plaintext", b.measurePlaintextPuts}, {"install", b.measureInstall},
 		{"scale", b.measureScale}, {"replace", b.measureReplace}, {"rollout", b.measureRollout}, {"backup", b.measureBackup}, {"users", b.measureUsers},
-		{"writes", b.measureBackupDisturbance}, {sizeMeasurement, b.measureSizes},
+		{"writes", b.measureBackupDisturbance}, {"move", b.measureMove}, {sizeMeasurement, b.measureSizes},
 		{"simulator", b.measureSimulator}, {"crashsweep", b.measureSweep}, {"forcedelete", b.measureForceDelete}, {"applications", b.measureApplications},
 		{gatewayMeasurement, b.measureGateway}, {neighbourMeasurement, b.measureNeighbour}, {archiveMeasurement, b.measureArchive},
 		{explorerMeasurement, b.measureExplorer}, {fleetMeasurement, b.options.fleet.measure}, {soakMeasurement, b.measureSoak},

@@ -51,7 +51,7 @@ func (a *application) example(name string) string {
 	if password == "" {
 		text = exampleLogin.ReplaceAllString(text, "")
 	}
-	return strings.NewReplacer("$(ETCD_USERNAME)", username, "$(ETCD_PASSWORD)", password).Replace(text)
+	return strings.NewReplacer("$(ETCD_USERNAME)", username, "$(ETCD_PASSWORD)", password, "demo-client", a.cluster.name+"-client").Replace(text)
 }
 
 // setLoginVariables passes the user's name and password, if it has one, in the environment variables with this prefix.

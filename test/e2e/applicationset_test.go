@@ -87,12 +87,9 @@ func (c *cluster) startApplications() *applicationSet {
 	var starts []func(*application)
 	for _, kind := range applicationKinds {
 		for _, transport := range []string{"plaintext", "tls"} {
-			a := &application{
-				fakePod: c.newFakePod(hostNode), clientRow: readClientRow(c.t, kind.client), set: s, name: kind.name + "-" + transport, hasTLS: transport == "tls",
-			}
-			a.prefix = strings.Replace(a.prefix, patroniScope, a.name, 1) // each Patroni leads its own PostgreSQL cluster
+			a := s.addApplication(kind.name, kind.client, transport)
 			c.create(a.newUser(c.t, a.name, a.hasTLS))
-			s.applications, starts = append(s.applications, a), append(starts, kind.start)
+			starts = append(starts, kind.start)
 		}
 	}
 	for _, a := range s.applications {
@@ -103,11 +100,26 @@ func (c *cluster) startApplications() *applicationSet {
 		a.mountFirstSecret()
 		starts[i](a)
 	}
+	s.waitForStartup()
+	return s
+}
+
+// addApplication adds an application that has no user yet, and does not start it. transport is plaintext or tls.
+func (s *applicationSet) addApplication(kind, client, transport string) *application {
+	s.t.Helper()
+	a := &application{fakePod: s.newFakePod(hostNode), clientRow: readClientRow(s.t, client), set: s, name: kind + "-" + transport, hasTLS: transport == "tls"}
+	a.prefix = strings.Replace(a.prefix, patroniScope, a.name, 1) // each Patroni leads its own PostgreSQL cluster
+	s.applications = append(s.applications, a)
+	return a
+}
+
+// waitForStartup waits until all applications work, and records their locks.
+func (s *applicationSet) waitForStartup() {
+	s.t.Helper()
 	s.waitForProbes("startup")
 	for scope := range s.leaderLocks {
-		s.leaderLocks[scope] = c.readLeaderLock(scope)
+		s.leaderLocks[scope] = s.readLeaderLock(s.publisher, scope)
 	}
-	return s
 }
 
 // dialPublisher returns a client that reconnects at once, so that its backoff does not count as a gap of the applications' watches.
@@ -149,26 +161,39 @@ func (a *application) mountFirstSecret() {
 func (s *applicationSet) runThrough(phase string, operation func()) probeGap {
 	s.t.Helper()
 	slowest := s.recoverFrom(phase, operation)
+	s.assertLocksKept(phase)
+	return slowest
+}
+
+func (s *applicationSet) assertLocksKept(phase string) {
+	s.t.Helper()
 	for scope, old := range s.leaderLocks {
-		if current := s.readLeaderLock(scope); current != old {
+		if current := s.readLeaderLock(s.publisher, scope); current != old {
 			s.t.Errorf("%s: the lock of %s was %+v and is %+v", phase, scope, old, current)
 		}
 	}
 	s.assertNotLogged(phase, regexp.MustCompile(`(?im)^.*demot(ed|ing) self.*$`))
-	return slowest
 }
 
 // loggedOut matches the errors with which etcd refuses a client's identity.
 var loggedOut = regexp.MustCompile(`(?m)^.*etcdserver: (invalid auth token|user name is empty|permission denied|authentication failed).*$`)
 
 // recoverFrom runs an operation after which every application must work again, and returns the longest interruption.
-func (s *applicationSet) recoverFrom(phase string, operation func()) (slowest probeGap) {
+func (s *applicationSet) recoverFrom(phase string, operation func()) probeGap {
 	s.t.Helper()
 	for _, p := range s.probes {
 		p.takeLongest()
 	}
 	operation()
 	s.waitForProbes(phase)
+	s.assertNotLogged(phase, loggedOut)
+	s.assertNotLogged(phase, regexp.MustCompile(`(?m)^.*`+watchErrorLine+`.*$`))
+	return s.logGaps(phase)
+}
+
+// logGaps logs the longest interruption of each probe since the last call, and returns the longest of all.
+func (s *applicationSet) logGaps(phase string) (slowest probeGap) {
+	s.t.Helper()
 	report := ""
 	for _, p := range s.probes {
 		gap, call := p.takeLongest()
@@ -178,8 +203,6 @@ func (s *applicationSet) recoverFrom(phase string, operation func()) (slowest pr
 		}
 	}
 	s.t.Logf("%s: the longest gap, the longest call, and the error in that gap:%s", phase, report)
-	s.assertNotLogged(phase, loggedOut)
-	s.assertNotLogged(phase, regexp.MustCompile(`(?m)^.*`+watchErrorLine+`.*$`))
 	return slowest
 }
 

@@ -59,7 +59,14 @@ func (c *cluster) newClientPod(name string, args ...string) *corev1.Pod {
 // runClientPod runs a command of test/e2e/client in a pod and returns its output.
 func (c *cluster) runClientPod(name string, args ...string) string {
 	c.t.Helper()
-	c.create(c.newClientPod(name, args...))
+	return c.runPodToCompletion(c.newClientPod(name, args...))
+}
+
+// runPodToCompletion creates a pod that must succeed, and returns its output.
+func (c *cluster) runPodToCompletion(pod *corev1.Pod) string {
+	c.t.Helper()
+	name := pod.Name
+	c.create(pod)
 	p := c.waitForPod(name, "has ended", func(p *corev1.Pod) error {
 		if p.Status.Phase == corev1.PodSucceeded || p.Status.Phase == corev1.PodFailed {
 			return nil
@@ -71,7 +78,7 @@ func (c *cluster) runClientPod(name string, args ...string) string {
 		c.t.Fatalf("read the log of %s: %v", name, err)
 	}
 	if p.Status.Phase != corev1.PodSucceeded {
-		c.t.Fatalf("client %v failed: %s", args, out)
+		c.t.Fatalf("client %v failed: %s", pod.Spec.Containers[0].Args, out)
 	}
 	return out
 }

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
 // patroniScope is the name of the PostgreSQL cluster in docs/client-examples.md.
@@ -202,24 +203,24 @@ type leaderLock struct {
 	createRevision int64
 }
 
-func (c *cluster) readLeaderLock(scope string) leaderLock {
+func (c *cluster) readLeaderLock(etcd *clientv3.Client, scope string) leaderLock {
 	c.t.Helper()
-	kv := c.waitForPatroniKey(scope+"/leader", "")
+	kv := c.waitForPatroniKey(etcd, scope+"/leader", "")
 	return leaderLock{string(kv.Value), kv.CreateRevision}
 }
 
 // waitForSyncStandby waits until the leader has a synchronous standby, and returns the leader's name.
 func (c *cluster) waitForSyncStandby() string {
 	c.t.Helper()
-	c.waitForPatroniKey(patroniScope+"/sync", `"sync_standby":"pg-`)
-	return c.readLeaderLock(patroniScope).leader
+	etcd := c.client()
+	c.waitForPatroniKey(etcd, patroniScope+"/sync", `"sync_standby":"pg-`)
+	return c.readLeaderLock(etcd, patroniScope).leader
 }
 
 // waitForPatroniKey waits until the value of a Patroni key contains the substring.
-func (c *cluster) waitForPatroniKey(name, substring string) *mvccpb.KeyValue {
+func (c *cluster) waitForPatroniKey(etcd *clientv3.Client, name, substring string) *mvccpb.KeyValue {
 	c.t.Helper()
 	var kv *mvccpb.KeyValue
-	etcd := c.client()
 	eventually(c.t, longTimeout, "Patroni's key "+name+" has "+substring, func(ctx context.Context) error {
 		got, err := etcd.Get(ctx, "/service/"+name)
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 	"net"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 	"time"
 
@@ -22,7 +23,7 @@ import (
 	"github.com/quorate/quorate/test/storeserver/relay"
 )
 
-const usage = "usage: client [flags] put KEY VALUE | get KEY | writer PREFIX | steady LISTEN | relay LISTEN TARGET"
+const usage = "usage: client [flags] put KEY VALUE | get KEY | writer PREFIX | steady LISTEN | application LISTEN | relay LISTEN TARGET"
 
 func main() {
 	if len(os.Args) > 1 && os.Args[1] == "run" {
@@ -32,6 +33,7 @@ func main() {
 	endpoint := flag.String("endpoint", "", "URL of the client Service")
 	serverName := flag.String("server-name", "", "name that the certificate must contain; empty: the endpoint's host")
 	dir := flag.String("tls", "/tls", "directory with ca.crt, tls.crt and tls.key; empty: plain text")
+	user := flag.String("user", "", "NAME:PASSWORD of the etcd user; empty: no login")
 	attemptTimeout := flag.Duration("attempt", time.Second, "deadline of one attempt")
 	writeTimeout := flag.Duration("patience", time.Second, "timeout of one write of steady, including retries")
 	connections := flag.Int("connections", 1, "number of connections that steady writes through")
@@ -41,7 +43,7 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	r := &runner{
-		endpoint: *endpoint, tlsDir: *dir, serverName: *serverName,
+		endpoint: *endpoint, tlsDir: *dir, serverName: *serverName, user: *user,
 		attemptTimeout: *attemptTimeout, writeTimeout: *writeTimeout, pause: *pause, connections: *connections,
 	}
 	var err error
@@ -98,7 +100,7 @@ func loadTLSConfig(dir, serverName string) (*tls.Config, error) {
 // several members, and one of them may hang.
 type runner struct {
 	endpoint                            string
-	tlsDir, serverName                  string
+	tlsDir, serverName, user            string
 	attemptTimeout, writeTimeout, pause time.Duration
 	connections                         int
 	client                              *clientv3.Client
@@ -117,6 +119,8 @@ func (r *runner) run(ctx context.Context, args []string) error {
 		return r.runWriter(ctx, args[1])
 	case len(args) == 2 && args[0] == "steady":
 		return r.runSteadyLoad(ctx, args[1])
+	case len(args) == 2 && args[0] == "application":
+		return r.runApplication(ctx, args[1])
 	default:
 		return errors.New(usage)
 	}
@@ -218,6 +222,7 @@ func (r *runner) dial() (*clientv3.Client, error) {
 		Endpoints: []string{r.endpoint}, TLS: tlsConfig, DialTimeout: r.attemptTimeout, Logger: zap.NewNop(),
 		DialKeepAliveTime: 10 * time.Second, DialKeepAliveTimeout: 3 * time.Second,
 	}
+	config.Username, config.Password, _ = strings.Cut(r.user, ":")
 	if tlsConfig != nil && tlsConfig.ServerName != "" {
 		// clientv3 verifies the certificate against the endpoint's host and ignores TLS.ServerName.
 		config.DialOptions = []grpc.DialOption{grpc.WithAuthority(tlsConfig.ServerName)}

@@ -7,6 +7,13 @@ spec:
   selector: {app: etcd}
   ports: [{name: client, port: 2379}, {name: peer, port: 2380}]
 ---
+apiVersion: v1
+kind: Service
+metadata: {name: etcd-client}
+spec:
+  selector: {app: etcd}
+  ports: [{name: client, port: 2379}]
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: etcd}

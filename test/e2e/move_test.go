@@ -1,0 +1,179 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/kubernetes"
+
+	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/test/promise"
+)
+
+const movePage = "docs/move.md"
+
+// TestMoveFromBitnami follows movePage under an application that keeps its address, its password, its watch and its lock.
+// Revisions, users and the names of single pods stay, also after the old Services are deleted. The cluster chart then adopts the cluster.
+func TestMoveFromBitnami(t *testing.T) {
+	t.Parallel()
+	ns := newNamespace(t)
+	ns.applyText(readTestdata(t, "bitnami.yaml"))
+	ns.waitForStatefulSet("my-release-etcd", 3)
+	secret := &corev1.Secret{}
+	ns.read("my-release-etcd", secret)
+	root, oldAddress := etcdUser{"root", string(secret.Data["etcd-root-password"])}, ns.portForward("my-release-etcd-0", clientPort)
+	addUsers(t, ns.login(oldAddress, nil, etcdUser{}), root, appUser)
+	app, source := ns.startApplicationPod("my-release-etcd"), ns.login(oldAddress, nil, root)
+	written, err := source.Put(callContext(t), "/app/swapped", "old")
+	must(t, err)
+	c, revision := &cluster{ns, "demo"}, written.Header.Revision
+	oldHash := c.hashAtRevision(source, "the source", revision)
+
+	page := ns.loadDocPage(movePage)
+	assertContains(t, page.runBlock("--dry-run"), "kind: EtcdCluster", "Nothing was done")
+	out := page.runBlock("--into demo")
+	assertContains(t, out, "Expected pause of writes: ", "Writes paused for ")
+	app.verifyWithLock()
+	c.waitForReady()
+	ns.waitForStatefulSet("my-release-etcd", 0)
+	ns.assertPVCsKept("data-my-release-etcd-0", "data-my-release-etcd-1", "data-my-release-etcd-2")
+	for _, member := range c.memberNames() {
+		if hash := c.hashAtRevision(ns.login(c.portForward(member, clientPort), nil, root), member, revision); hash != oldHash {
+			promise.Broken(t, "at revision %d, %s has the hash %x, and the source had %x", revision, member, hash, oldHash)
+		}
+	}
+	c.assertUsersAndRevisionsMoved(revision)
+
+	c.assertOldNamesResolve("redirected")
+	kubectl(t, "-n", ns.name, "delete", "statefulsets,services", "-l", "app.kubernetes.io/instance=my-release") // as helm uninstall does
+	_, manifest, _ := strings.Cut(out, "# BEGIN old names")
+	manifest, _, _ = strings.Cut(manifest, "# END old names")
+	ns.applyText(manifest)
+	c.assertOldNamesResolve("kept")
+
+	ns.runHelmAndWait("upgrade", "--install", "demo", testEnv.repoPath("charts/etcd-cluster"), "--take-ownership", "--force-conflicts",
+		"--set=cluster.storage.size=1Gi,storeVolume.size=1Gi", `--set-json=cluster.bootstrap={"ifNoBackup":"StartEmpty","restore":{}}`)
+	c.waitForReady()
+	c.assertOldNamesResolve("adopted")
+	page.assertAllBlocksRun()
+}
+
+// assertUsersAndRevisionsMoved checks appUser's password and permissions, and swaps a key that the source wrote at the revision.
+func (c *cluster) assertUsersAndRevisionsMoved(revision int64) {
+	c.t.Helper()
+	address := c.portForward(c.memberName(0), clientPort)
+	etcd := c.login(address, nil, appUser)
+	swap, err := etcd.Txn(callContext(c.t)).If(clientv3.Compare(clientv3.ModRevision("/app/swapped"), "=", revision)).
+		Then(clientv3.OpPut("/app/swapped", "new")).Commit()
+	must(c.t, err)
+	if !swap.Succeeded || swap.Header.Revision >= 1<<32 {
+		c.t.Errorf("a compare-and-swap with the source's revision %d returns %v", revision, swap)
+	}
+	if _, err := etcd.Put(callContext(c.t), "/other", "x"); !errors.Is(err, rpctypes.ErrPermissionDenied) {
+		c.t.Errorf("a write outside the user's prefix returns %v", err)
+	}
+	if _, err := tryLogin(address, nil, etcdUser{appUser.name, "wrong"}); err == nil {
+		c.t.Error("a wrong password is accepted")
+	}
+}
+
+// assertOldNamesResolve checks that new pods reach the cluster by the names of Bitnami's Service, and of a single old pod.
+func (c *cluster) assertOldNamesResolve(podPrefix string) {
+	c.t.Helper()
+	for i, host := range []string{"my-release-etcd", "my-release-etcd-2.my-release-etcd-headless"} {
+		assertContains(c.t, c.runPodToCompletion(c.newPlaintextClientPod(fmt.Sprint(podPrefix, i), host, "get", "/app/swapped")), "value: new")
+	}
+}
+
+// TestMoveControlPlane moves an etcd with TLS under a real kube-apiserver, which keeps its address and its certificate.
+// The API server lists nothing again, so a watch of its client stays open and gets every event.
+func TestMoveControlPlane(t *testing.T) {
+	t.Parallel()
+	ns := newNamespace(t)
+	ns.createSourceTLSSecrets()
+	ns.applyText(readTestdata(t, "statefulset.yaml"))
+	ns.waitForStatefulSet("etcd", 1)
+	ns.create(ns.newAPIServerSecret(), (&cluster{ns, "etcd"}).newAPIServerPod())
+	clientset := clientsetFor(t, ns.waitForAPIServer())
+	list, err := clientset.CoreV1().ConfigMaps("default").List(callContext(t), metav1.ListOptions{})
+	must(t, err)
+	events, err := clientset.CoreV1().ConfigMaps("default").Watch(t.Context(), metav1.ListOptions{ResourceVersion: list.ResourceVersion})
+	must(t, err)
+	assertWatchDelivers(t, clientset, events, "before")
+	listsBefore := readCacheInitializations(t, clientset)
+
+	c := &cluster{ns, "demo"}
+	t.Log(c.runPlugin("import", "etcd", "--into", "demo", "--tls-secret", "etcd-client-tls", "--yes"))
+	c.waitForReady()
+	ns.waitForStatefulSet("etcd", 0)
+	assertWatchDelivers(t, clientset, events, "after")
+	if lists := readCacheInitializations(t, clientset); lists != listsBefore {
+		t.Errorf("the API server has listed again:\n%s\nbefore the move:\n%s", lists, listsBefore)
+	}
+	stored, err := c.client().Get(callContext(t), "/registry/configmaps/default/", clientv3.WithPrefix(), clientv3.WithCountOnly())
+	if must(t, err); stored.Count != 2 {
+		t.Errorf("the new cluster has %d ConfigMaps, want 2", stored.Count)
+	}
+}
+
+// assertWatchDelivers creates a ConfigMap, and checks that this is the watch's next event.
+func assertWatchDelivers(t *testing.T, clientset *kubernetes.Clientset, events watch.Interface, name string) {
+	t.Helper()
+	createConfigMapIn(t, clientset, name)
+	select {
+	case event := <-events.ResultChan():
+		if m, ok := event.Object.(*corev1.ConfigMap); !ok || m.Name != name {
+			t.Fatalf("the watch delivers %+v, want the ConfigMap %s", event, name)
+		}
+	case <-time.After(mediumTimeout):
+		t.Fatalf("the watch does not deliver the ConfigMap %s", name)
+	}
+}
+
+// readCacheInitializations returns the metrics that count how often an API server has listed each resource from etcd to fill its cache.
+func readCacheInitializations(t *testing.T, clientset *kubernetes.Clientset) (lines string) {
+	t.Helper()
+	eventually(t, shortTimeout, "the API server reports its caches", func(ctx context.Context) error {
+		text, err := clientset.RESTClient().Get().AbsPath("/metrics").DoRaw(ctx)
+		lines = strings.Join(regexp.MustCompile(`(?m)^apiserver_watch_cache_initializations_total.*$`).FindAllString(string(text), -1), "\n")
+		if err == nil && lines == "" {
+			return errors.New("the metric is missing")
+		}
+		return err
+	})
+	return lines
+}
+
+// createSourceTLSSecrets creates the TLS Secrets of testdata/statefulset.yaml. As movePage advises, its CA becomes that of the cluster demo.
+func (ns *namespace) createSourceTLSSecrets() {
+	ns.t.Helper()
+	p := pki.Plan{Cluster: "etcd", Namespace: ns.name, PeersService: "etcd", ClientService: "etcd-client", Members: 1}
+	contents := map[pki.Kind]pki.Content{}
+	for _, kind := range p.Kinds() {
+		var err error
+		if kind.IsCA() {
+			contents[kind], err = pki.NewCA(p, kind, time.Now())
+		} else {
+			contents[kind], err = pki.Issue(p, kind, contents, time.Now())
+		}
+		must(ns.t, err)
+	}
+	ca := contents[pki.ClientCA]
+	ns.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "etcd-server-tls"}, Data: contents[pki.MemberTLS]},
+		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "etcd-client-tls"}, Data: contents[pki.ClientTLS]},
+		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-client-ca"}, Type: corev1.SecretTypeTLS, Data: map[string][]byte{
+			corev1.TLSCertKey: ca[corev1.TLSCertKey], corev1.TLSPrivateKeyKey: ca[corev1.TLSPrivateKeyKey],
+		}})
+}

@@ -1,0 +1,59 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"errors"
+	"os"
+	"testing"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/test/storeserver"
+)
+
+// TestApplicationsMove moves an etcd with passwords under the applications of TestApplications. None is restarted or reconfigured, and
+// Patroni keeps its lock. The client that stands for APISIX is left out, because it does not log in again, as the preview says.
+func TestApplicationsMove(t *testing.T) {
+	if !isEmbeddedKubernetes(t) || os.Geteuid() != 0 {
+		t.Skip("needs root, and Services that are reachable from this process: run make test-applications")
+	}
+	ns := newNamespace(t)
+	ns.startPlainEtcd()
+	old := &cluster{ns, "old"}
+	s := &applicationSet{cluster: old, leaderLocks: map[string]leaderLock{}, publisher: ns.login(old.serviceAddress(), nil, rootUser)}
+	for _, kind := range applicationKinds {
+		if kind.client != "APISIX" {
+			a := s.addApplication(kind.name, kind.client, "plaintext")
+			a.addSourceUser()
+			kind.start(a)
+		}
+	}
+	s.waitForStartup()
+
+	out := old.runPlugin("import", "old", "--into", "demo", "--password-secret=old-root/password", "--yes")
+	assertContains(t, out, "APISIX")
+	ns.waitForStatefulSet("old", 0)
+	s.waitForProbes("move")
+	s.logGaps("move")
+	s.assertLocksKept("move")
+}
+
+// addSourceUser creates the application's user directly in etcd.
+func (a *application) addSourceUser() {
+	a.t.Helper()
+	ctx, etcd, password := callContext(a.t), a.set.publisher, "password-of-"+a.name
+	must(a.t, errors.Join(
+		errorOf(etcd.RoleAdd(ctx, a.name)),
+		errorOf(etcd.RoleGrantPermission(ctx, a.name, a.prefix, clientv3.GetPrefixRangeEnd(a.prefix), clientv3.PermissionType(clientv3.PermReadWrite))),
+		errorOf(etcd.UserAdd(ctx, a.name, password)),
+		errorOf(etcd.UserGrantRole(ctx, a.name, a.name)),
+	))
+	cert, err := storeserver.NewCertificate(a.name) // Traefik's default certificate
+	must(a.t, err)
+	a.user = &issuedUser{secret: &corev1.Secret{Data: map[string][]byte{
+		"username": []byte(a.name), "password": []byte(password), corev1.TLSCertKey: cert.Cert, corev1.TLSPrivateKeyKey: cert.Key,
+	}}}
+	a.mountFirstSecret()
+}
