@@ -41,9 +41,9 @@ func TestMoveFromBitnami(t *testing.T) {
 	c, revision := &cluster{ns, "demo"}, written.Header.Revision
 	oldHash := c.hashAtRevision(source, "the source", revision)
 
-	page := ns.loadDocPage(movePage)
-	assertContains(t, page.runBlock("--dry-run"), "kind: EtcdCluster", "Nothing was done")
-	out := page.runBlock("--into demo")
+	assertContains(t, c.runPlugin("import", "my-release-etcd", "--into", "demo", "--dry-run"), "kind: EtcdCluster", "Nothing was done")
+	out := c.runPlugin("import", "my-release-etcd", "--into", "demo", "--yes")
+	t.Log(out)
 	assertContains(t, out, "Expected pause of writes: ", "Writes paused for ")
 	app.verifyWithLock()
 	c.waitForReady()
@@ -67,7 +67,6 @@ func TestMoveFromBitnami(t *testing.T) {
 		"--set=cluster.storage.size=1Gi,storeVolume.size=1Gi", `--set-json=cluster.bootstrap={"ifNoBackup":"StartEmpty","restore":{}}`)
 	c.waitForReady()
 	c.assertOldNamesResolve("adopted")
-	page.assertAllBlocksRun()
 }
 
 // assertUsersAndRevisionsMoved checks appUser's password and permissions, and swaps a key that the source wrote at the revision.

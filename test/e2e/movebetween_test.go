@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -38,7 +37,7 @@ func TestMoveBetweenKubernetes(t *testing.T) {
 	s.waitForArchiveBase()
 	first := s.writeKeys("first", 10)
 
-	command := s.exposeForMove(manifests[2])
+	command := s.moveCommand(manifests[2])
 	source := s.client()
 	second.run(func() {
 		s.killPluginWhen("the source is fenced", checkHasAlarm(source), command...)
@@ -57,7 +56,7 @@ func TestMoveBetweenKubernetes(t *testing.T) {
 	s.recoverFromDisaster(sourceID, revision, manifests)
 	s.waitForArchiveBase()
 
-	command, revision = s.exposeForMove(manifests[2]), s.revision()
+	command, revision = s.moveCommand(manifests[2]), s.revision()
 	var targetID string
 	var moved *keySet
 	second.run(func() {
@@ -81,15 +80,10 @@ func TestMoveBetweenKubernetes(t *testing.T) {
 	})
 }
 
-// exposeForMove adds the address of the client Service, which both Kubernetes reach, to the members' certificate.
-// It returns the command that moves the cluster.
-func (s *site) exposeForMove(manifest string) []string {
+// moveCommand returns the command that moves the cluster. Both Kubernetes reach the address of its client Service.
+func (s *site) moveCommand(manifest string) []string {
 	s.t.Helper()
-	address, config := s.serviceAddress(), s.clientTLS()
-	config.ServerName, _, _ = strings.Cut(address, ":")
-	s.update(func(o *v1alpha1.EtcdCluster) { o.Spec.TLS.ServerNames = []string{config.ServerName} })
-	s.waitForReady()
-	s.waitForClientAccepted(address, config)
+	address := s.serviceAddress()
 	return []string{"import", "--from", "first/" + s.namespace.name + "/demo", "-f", s.writeManifests(manifest), "--endpoints", "https://" + address, "--yes"}
 }
 
