@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/retry"
@@ -87,7 +88,7 @@ func readAnnotation[T any](o metav1.Object, key string) (value T) {
 
 func writeAnnotation(o metav1.Object, key string, value any) {
 	text, _ := json.Marshal(value) // The types of this package can always be encoded.
-	podsettings.AddMetadata(o, v1alpha1.Metadata{Annotations: map[string]string{key: string(text)}})
+	o.SetAnnotations(labels.Merge(o.GetAnnotations(), labels.Set{key: string(text)}))
 }
 
 // isOpening reports whether a target may have accepted writes.
