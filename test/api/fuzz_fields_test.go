@@ -65,7 +65,9 @@ func (f fuzzField) buildObject(namespace string, rawValue json.RawMessage) (*uns
 	if err := json.Unmarshal([]byte(f.kind.minimalJSON), &object); err != nil {
 		return nil, err
 	}
-	if strings.HasPrefix(f.path, ".spec.bootstrap.") { // The other fields require a restore with a store.
+	if strings.HasPrefix(f.path, ".spec.bootstrap.from.") {
+		object["spec"].(map[string]any)["bootstrap"] = map[string]any{"from": map[string]any{"secretName": "odd"}}
+	} else if strings.HasPrefix(f.path, ".spec.bootstrap.") { // The other fields require a restore with a store.
 		object["spec"].(map[string]any)["bootstrap"] = map[string]any{"restore": map[string]any{"storeName": "odd"}}
 	}
 	if strings.HasPrefix(f.path, ".spec.external.") {

@@ -1,4 +1,4 @@
-# want: spec.bootstrap must have restore
+# want: spec.bootstrap must have either restore or from
 apiVersion: etcd.quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
