@@ -69,7 +69,9 @@ func newAssessment(reports []Report) *assessment {
 		}
 	}
 	for _, alarm := range a.answers[0].Alarms {
-		alarm.Member = a.memberName(alarm.MemberID)
+		if alarm.Member = a.memberName(alarm.MemberID); alarm.Name == "CORRUPT" && alarm.MemberID.Fence() != 0 {
+			alarm.Name, alarm.Member = AlarmMove, "all members"
+		}
 		a.Alarms = append(a.Alarms, alarm)
 	}
 	slices.SortFunc(a.Alarms, func(x, y Alarm) int { return cmp.Or(cmp.Compare(x.Name, y.Name), cmp.Compare(x.Member, y.Member)) })

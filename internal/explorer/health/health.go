@@ -37,7 +37,10 @@ type ListedMember struct {
 	ClientURLs []string
 }
 
-// Alarm is an active NOSPACE or CORRUPT alarm.
+// AlarmMove is the name that Assess gives to the fence of a move, which etcd reports as CORRUPT.
+const AlarmMove = "MOVE"
+
+// Alarm is an active NOSPACE or CORRUPT alarm, or AlarmMove.
 type Alarm struct {
 	Name     string        `json:"name"`
 	MemberID etcd.MemberID `json:"-"`

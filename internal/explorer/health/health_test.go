@@ -78,3 +78,10 @@ etcd_server_quota_backend_bytes 2.147483648e+09
 		}
 	}
 }
+
+func TestFenceIsNoCorruption(t *testing.T) {
+	alarms := []Alarm{{Name: "CORRUPT", MemberID: etcd.MemberID(etcd.FenceOf("uid"))}, {Name: "CORRUPT", MemberID: 1}}
+	if got := Assess([]Report{{ID: 1, Alarms: alarms}}).Alarms; len(got) != 2 || got[0].Member != "1" || got[1].Name != AlarmMove {
+		t.Errorf("the alarms are %v", got)
+	}
+}

@@ -125,6 +125,7 @@ function Summary({ health, status }: { health: Health; status: ClusterStatus }) 
 const alarmAdvice: Record<string, string> = {
   NOSPACE: 'The database reached its quota. Delete keys or raise the quota. Then compact, defragment and disarm.',
   CORRUPT: "The members' data differs. Replace the member whose hash differs from the majority, then disarm.",
+  MOVE: 'kubectl quorate import has stopped the writes. No data is damaged. Repeat that command, or add --undo.',
 };
 
 function Alarms({ health: { alarms = [] }, isManaged }: { health: Health; isManaged: boolean }) {

@@ -23,7 +23,7 @@ testFolders(assertEqual);
 // Only addresses of the documentation become links.
 {
   const docs = 'https://github.com/quorate/quorate/blob/main/docs/';
-  const parts = ['See ', `${docs}moving/bitnami.md`, ', or restore (', `${docs}restore.md#from-a-store`, ').'];
+  const parts = ['See ', `${docs}move.md`, ', or restore (', `${docs}restore.md#from-a-store`, ').'];
   assertEqual('links', splitAtDocsLinks(parts.join('')), parts);
   for (const hostile of [
     ...['../a.md', '%2e%2e/a.md', '..\\a.md', 'a.md/../../b', 'a.md?to=b', 'a.md.exe'].map((path) => docs + path),

@@ -163,7 +163,7 @@ func identify(ctx context.Context, target keyspace.Target) (etcd.ClusterID, erro
 func (m *move) checkIfAnswering(ctx context.Context) error {
 	if old := m.old; old.etcd != nil {
 		old.reconnect = nil
-		if err := old.checkUnchanged(ctx, m.record, m.status().Revision); errors.Is(err, errSourceChanged) {
+		if err := old.checkUnchanged(ctx, m.record); errors.Is(err, errSourceChanged) {
 			return err
 		}
 	}

@@ -47,9 +47,9 @@ func (s *oldEtcd) explainOtherMove() error {
 }
 
 // checkUnchanged returns errSourceChanged if the fence was lifted, as by a job that runs `etcdctl alarm disarm`, or the users have changed,
-// which a fence does not prevent. Unless revision is zero, the source must have it: etcd 3.4 and 3.5 stop enforcing the fence when
-// a NOSPACE alarm is raised or cleared.
-func (s *oldEtcd) checkUnchanged(ctx context.Context, r record, revision int64) error {
+// which a fence does not prevent. The source must also have the revision of the copy, once that is known: etcd 3.4 and 3.5 stop
+// enforcing the fence when a NOSPACE alarm is raised or cleared.
+func (s *oldEtcd) checkUnchanged(ctx context.Context, r record) error {
 	fences, err := s.listFences(ctx)
 	if err != nil {
 		return err
@@ -60,8 +60,8 @@ func (s *oldEtcd) checkUnchanged(ctx context.Context, r record, revision int64) 
 	}
 	if current, err := s.readRevision(ctx); err != nil {
 		return err
-	} else if revision != 0 && current != revision {
-		return exit.Errorf(exit.Failed, "%w, because it has revision %d, and %s has revision %d", errSourceChanged, revision, s.name, current)
+	} else if r.isSwitching() && current != r.Revision {
+		return exit.Errorf(exit.Failed, "%w, because it has revision %d, and %s has revision %d", errSourceChanged, r.Revision, s.name, current)
 	}
 	auth, err := s.readAuthVersion(ctx)
 	if err == nil && auth != r.Auth {

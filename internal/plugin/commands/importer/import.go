@@ -60,7 +60,7 @@ func (m *move) run(ctx context.Context) error {
 	case m.record.Source != "" && (m.options.confirmation.DryRun || m.options.prepare && m.record.isFenced()):
 		m.sess.PrintLinef(m.sess.Out, "The move to %s has already begun, and nothing was done.\n%s", m.manifest.Name, m.adviseNextRun())
 		return nil
-	case m.options.sourceStopped && (!m.record.Switching || m.record.Canceled):
+	case m.options.sourceStopped && (!m.record.isSwitching() || m.record.Canceled):
 		return exit.UsageErrorf("no move to %s waits for the old etcd to stop, so nothing was done. Remove --source-stopped", m.manifest.Name)
 	case m.record.Canceled || m.hasFailedRehearsal():
 		if err := m.rollBack(ctx); err != nil {
@@ -103,7 +103,7 @@ func (m *move) hasFailedRehearsal() bool {
 // advance takes all steps that are left. A failure before the switch cancels the move. After that the user decides, unless the source has changed.
 func (m *move) advance(ctx context.Context) error {
 	isNew := m.target == nil
-	if !m.record.Switching {
+	if !m.record.isSwitching() {
 		if err := m.old.reconnect(ctx); err != nil {
 			return m.withAdvice(ctx, err)
 		}
@@ -170,13 +170,15 @@ func (m *move) copyData(ctx context.Context) error {
 	err := m.whileUnchanged(ctx, func(ctx context.Context) error {
 		return m.waitForPhase(ctx, v1alpha1.MoveFenced, limit, "The last copy did not finish within --pause-limit")
 	})
-	if err == nil {
-		err = m.old.checkUnchanged(ctx, m.record, m.status().Revision)
-	}
 	if err != nil {
 		return err
 	}
-	return m.updateRecord(ctx, func(r *record) error { r.Switching = true; return nil })
+	copied := m.record
+	copied.Revision = m.status().Revision
+	if err := m.old.checkUnchanged(ctx, copied); err != nil {
+		return err
+	}
+	return m.updateRecord(ctx, func(r *record) error { r.Revision = copied.Revision; return nil })
 }
 
 func (m *move) rehearseAndAsk(ctx context.Context) ([]savedService, error) {
@@ -259,7 +261,7 @@ func (m *move) switchOver(ctx context.Context) (err error) {
 		return err
 	}
 	return m.updateRecord(ctx, func(r *record) error {
-		metav1.SetMetaDataAnnotation(&m.target.ObjectMeta, v1alpha1.AnnotationSourceStopped, fmt.Sprintf("%s/%d", r.Fence, m.status().Revision))
+		metav1.SetMetaDataAnnotation(&m.target.ObjectMeta, v1alpha1.AnnotationSourceStopped, fmt.Sprintf("%s/%d", r.Fence, r.Revision))
 		return nil
 	})
 }
@@ -308,7 +310,7 @@ func (m *move) waitForPhase(ctx context.Context, phase v1alpha1.MovePhase, timeo
 		progress, status := "", m.status()
 		switch status.Phase {
 		case phase:
-			return "", true, nil
+			return "", phase == v1alpha1.MoveRehearsed || status.Revision > 0, nil
 		case v1alpha1.MoveCopying:
 			progress = fmt.Sprintf("Copying %s: %d%%", output.FormatBytes(status.SizeBytes), 10*status.CopiedBytes/max(1, status.SizeBytes)*10)
 		case v1alpha1.MoveStarting:
@@ -322,7 +324,7 @@ func (m *move) waitForPhase(ctx context.Context, phase v1alpha1.MovePhase, timeo
 
 // whileUnchanged runs step, and ends it with errSourceChanged if the source answers that it has changed. step must not use m.old.
 func (m *move) whileUnchanged(ctx context.Context, step func(context.Context) error) error {
-	old, r, revision := m.old, m.record, m.status().Revision
+	old, r := m.old, m.record
 	if old.etcd == nil {
 		return step(ctx)
 	}
@@ -332,7 +334,7 @@ func (m *move) whileUnchanged(ctx context.Context, step func(context.Context) er
 	go func() {
 		defer close(changed)
 		for ctx.Err() == nil {
-			if err := old.checkUnchanged(ctx, r, revision); errors.Is(err, errSourceChanged) {
+			if err := old.checkUnchanged(ctx, r); errors.Is(err, errSourceChanged) {
 				changed <- err
 				cancel()
 			}

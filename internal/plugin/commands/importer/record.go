@@ -49,14 +49,16 @@ type record struct {
 	FencedAt      time.Time        `json:"fencedAt,omitzero"`
 	Auth          etcd.AuthVersion `json:"auth,omitzero"`
 	ExpectedPause time.Duration    `json:"expectedPause,omitempty"`
-	// Switching is set once the target is known to have all data, before any client is led to it.
-	Switching bool `json:"switching,omitempty"`
+	// Revision is the last one of the source. It is set once the target is known to have all data, before any client is led to it.
+	Revision int64 `json:"revision,omitempty"`
 	// Canceled is set before the target is deleted, together with its PVCs. It excludes AnnotationSourceStopped.
 	Canceled bool        `json:"canceled,omitempty"`
 	PVCs     []types.UID `json:"pvcs,omitempty"`
 }
 
 func (r record) isFenced() bool { return !r.FencedAt.IsZero() }
+
+func (r record) isSwitching() bool { return r.Revision != 0 }
 
 // claim is annotationClaim of a source's StatefulSet or EtcdCluster. It keeps other imports away, and has all that is needed to
 // restore the source, even without the target.

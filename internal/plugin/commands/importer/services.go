@@ -85,7 +85,7 @@ func (m *move) chooseRedirection(ctx context.Context, target *v1alpha1.EtcdClust
 		return bySlice
 	}
 	slice, err := m.buildSlice(ctx, target, s)
-	if err != nil || client.IgnoreAlreadyExists(m.sess.Create(ctx, slice, client.DryRunAll)) != nil {
+	if err != nil || client.IgnoreAlreadyExists(m.sess.Create(ctx, slice, client.DryRunAll)) != nil || m.deleteOldEndpoints(ctx, s.Name, client.DryRunAll) != nil {
 		return bySelector
 	}
 	return bySlice
@@ -175,14 +175,14 @@ func (m *move) redirectServices(ctx context.Context) error {
 }
 
 // deleteOldEndpoints deletes the addresses that Kubernetes leaves behind when a Service loses its selector.
-func (m *move) deleteOldEndpoints(ctx context.Context, service string) error {
+func (m *move) deleteOldEndpoints(ctx context.Context, service string, options ...client.DeleteOption) error {
 	endpoints := &corev1.Endpoints{} //nolint:staticcheck // Kubernetes would mirror it to an EndpointSlice
 	endpoints.Namespace, endpoints.Name = m.sess.Namespace, service
-	err, list := client.IgnoreNotFound(m.sess.Delete(ctx, endpoints)), &discoveryv1.EndpointSliceList{}
+	err, list := client.IgnoreNotFound(m.sess.Delete(ctx, endpoints, options...)), &discoveryv1.EndpointSliceList{}
 	err = cmp.Or(err, m.sess.List(ctx, list, client.InNamespace(m.sess.Namespace), client.MatchingLabels{discoveryv1.LabelServiceName: service}))
 	for _, slice := range list.Items {
 		if strings.HasSuffix(slice.Labels[discoveryv1.LabelManagedBy], "-controller.k8s.io") {
-			err = cmp.Or(err, client.IgnoreNotFound(m.sess.Delete(ctx, &slice)))
+			err = cmp.Or(err, client.IgnoreNotFound(m.sess.Delete(ctx, &slice, options...)))
 		}
 	}
 	return err

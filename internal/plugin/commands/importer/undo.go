@@ -75,6 +75,9 @@ func (m *move) checkUndoWithoutRecord(ctx context.Context) (found bool, _ error)
 	fences, err := m.listAbandonedFences(ctx)
 	if err == nil && len(fences) == 0 {
 		fmt.Fprintf(m.sess.Out, "No import is blocking writes to %s. Nothing was done.\n", m.old.name)
+		if m.manifest.Name != "" && !m.options.confirmation.DryRun { // The command may have been killed before it created the target.
+			err = m.deleteSecret(ctx)
+		}
 	}
 	return len(fences) > 0, err
 }
@@ -108,7 +111,7 @@ func (m *move) checkReversible() error {
 	if isOpening(m.target) {
 		return m.explainOpen(m.target.Name)
 	}
-	if w := m.workload; w != nil && m.record.Switching && w.isStopped() {
+	if w := m.workload; w != nil && m.record.isSwitching() && w.isStopped() {
 		if cause := w.findRestartObstacle(); cause != "" {
 			return exit.Errorf(exit.Stalled, "%w, because %s is stopped, and %s. To continue: %s", errTooLate, m.old.name, cause, m.options.command)
 		}
@@ -198,7 +201,7 @@ func (m *move) restoreSource(ctx context.Context) error {
 			return err
 		}
 	}
-	if m.record.Switching || !hasRecord && m.manifest.Name != "" { // Its members would serve outdated reads, and renew leases.
+	if m.record.isSwitching() || !hasRecord && m.manifest.Name != "" { // Its members would serve outdated reads, and renew leases.
 		if err := m.waitForTargetPods(ctx); err != nil {
 			return err
 		}

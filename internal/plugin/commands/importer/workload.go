@@ -293,7 +293,7 @@ func (m *move) stopWorkload(ctx context.Context) error {
 		if err := m.old.reconnect(ctx); err != nil {
 			return err
 		}
-		if err := m.old.checkUnchanged(ctx, m.record, m.status().Revision); err != nil {
+		if err := m.old.checkUnchanged(ctx, m.record); err != nil {
 			return err
 		}
 	}

@@ -48,6 +48,27 @@ func TestNextStepOfNearlyFullDatabase(t *testing.T) {
 	}
 }
 
+// TestNextStepOfMove verifies that both clusters of a move name its command, and that its fence is not shown as corruption.
+func TestNextStepOfMove(t *testing.T) {
+	c := &v1alpha1.EtcdCluster{}
+	c.Status.ObservedGeneration = 1
+	const command = "kubectl quorate -n new import --from old/demo -f demo.yaml"
+	for current, withoutCommand := range map[reason.Reason]string{
+		reason.Moving: "Delete this cluster", reason.MoveFailed: "Delete this cluster", reason.MovedAway: "Use the new cluster",
+	} {
+		for annotation, want := range map[string]string{"": withoutCommand, command: ": " + command} {
+			c.Annotations = map[string]string{v1alpha1.AnnotationMoveCommand: annotation}
+			if got := suggestNextStep(c, Summary{Reason: string(current), Stalled: current != reason.Moving}); !strings.Contains(got, want) {
+				t.Errorf("for %s, the next step is %q", current, got)
+			}
+		}
+	}
+	var out strings.Builder
+	if (Summary{Alarms: []string{"MOVE on all members"}}).print(&out); strings.Contains(out.String(), "replace-member") {
+		t.Errorf("the status advises a repair:\n%s", &out)
+	}
+}
+
 func TestNextStepWithoutQuorum(t *testing.T) {
 	for members, want := range map[int]string{1: "kubectl quorate restore demo", 3: "kubectl quorate restore demo --survivor"} {
 		c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: "demo"}}

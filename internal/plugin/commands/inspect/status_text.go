@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/explorer/health"
 	"github.com/quorate/quorate/internal/lib/etcdsettings"
 	"github.com/quorate/quorate/internal/plugin/output"
 )
@@ -42,7 +43,9 @@ func (s Summary) print(out io.Writer) {
 		output.PrintParagraph(out, "Database", fmt.Sprintf(
 			"Its size includes history, which Quorate compacts in time. Live keys take less than %d%% of the quota.", etcdsettings.NearlyFullPercent))
 	}
-	if len(s.Alarms) > 0 {
+	if len(s.Alarms) == 1 && strings.HasPrefix(s.Alarms[0], health.AlarmMove) {
+		output.PrintParagraph(out, "Alarms", s.Alarms[0]+": a move has stopped the writes. etcdctl shows that as CORRUPT, but no data is damaged.")
+	} else if len(s.Alarms) > 0 {
 		output.PrintParagraph(out, "Alarms", fmt.Sprintf("%s. See %s for NOSPACE and %s for CORRUPT.",
 			strings.Join(s.Alarms, ", "), output.DocsURL("maintenance.md"), output.DocsURL("replace-member.md")))
 	} else if s.QueryError == "" {

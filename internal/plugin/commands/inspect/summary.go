@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/fleet"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/etcdconn"
@@ -171,6 +172,8 @@ func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
 		return "To wake it: kubectl quorate wake " + c.Name
 	case current == reason.Paused:
 		return "To unpause it: " + etcdcluster.UnpauseCommand(c)
+	case current == reason.Moving, current == reason.MoveFailed, current == reason.MovedAway:
+		return suggestMoveStep(c, current)
 	case replaceable >= 0:
 		member := c.Status.Members[replaceable].Name
 		if current == reason.MemberCannotStart {
@@ -191,6 +194,20 @@ func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
 		return suggestAgentStep(c)
 	default:
 		return "Wait: Quorate is working on it. To follow the progress: kubectl quorate status " + c.Name + " --watch"
+	}
+}
+
+// suggestMoveStep returns the next step for the source or the target of a move. The command removes its annotation when it has finished.
+func suggestMoveStep(c *v1alpha1.EtcdCluster, current reason.Reason) string {
+	switch command := bounds.SanitizeText(c.Annotations[v1alpha1.AnnotationMoveCommand]); {
+	case command == "" && current == reason.MovedAway:
+		return "Use the new cluster, and delete this one. See " + output.DocsURL("move.md")
+	case command == "":
+		return "Only kubectl quorate import can finish a move. Delete this cluster and its PVCs, and see " + output.DocsURL("move.md")
+	case current == reason.MoveFailed:
+		return "Fix the cause above, and start again: " + command
+	default:
+		return "If the import no longer runs, repeat it, or add --undo to go back: " + command
 	}
 }
 
