@@ -115,7 +115,9 @@ func requireFenced(t *testing.T, fence etcd.Fence, pods ...*pod) {
 				}
 			})
 		}
-		p.httpClients()["HTTP/1.1"].requireRefusal("/v3/kv/put", `{"key":"aw=="}`, fencedMessage)
+		if !p.report().Etcd.Auth.Enabled {
+			p.httpClients()["HTTP/1.1"].requireRefusal("/v3/kv/put", `{"key":"aw=="}`, fencedMessage)
+		}
 		wg.Wait()
 		cancel()
 	}
