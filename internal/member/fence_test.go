@@ -204,7 +204,7 @@ func TestSourceOfMove(t *testing.T) {
 	}
 	index := p.report().Etcd.Index
 	requireFenced(t, foreignFence, p)
-	if now := p.report().Etcd.Index; now != index {
+	if now := p.report().Etcd.Index; now > index+2 { // A new etcd may still set its version.
 		t.Errorf("refused writes have moved the log from index %d to %d", index, now)
 	}
 	p.restartHalted("lost")
@@ -261,6 +261,9 @@ func TestFenceKeepsLeases(t *testing.T) {
 	must(t, process.Signal(syscall.SIGCONT))
 	start := time.Now()
 	openMoved(t, []*pod{p})
+	if left := timeToLive(short.ID); left < ttl-1-int64(time.Since(start).Seconds()) {
+		promise.Broken(t, "a lease that expired during a stall has %d seconds left", left)
+	}
 	if left := timeToLive(long.ID); left < 3500 {
 		promise.Broken(t, "a lease of an hour has %d seconds left", left)
 	}
