@@ -18,7 +18,7 @@ func TestExternalVersions(t *testing.T) {
 	} {
 		source := newThreeMemberCluster()
 		source.statuses[2].Version = c.version
-		_, err := selectCandidates(t.Context(), ExternalSource{source, c.verifyWith}, "", false)
+		_, err := selectCandidates(t.Context(), ExternalSource{Source: source, VerifyWith: c.verifyWith}, "", false)
 		if (err == nil) != c.accepted || err != nil && ReasonOf(err) != backupformat.UnsupportedEtcd {
 			t.Errorf("%+v: %v", c, err)
 		}
