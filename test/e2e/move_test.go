@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/test/promise"
 )
 
@@ -172,7 +173,7 @@ func (ns *namespace) createSourceTLSSecrets() {
 	ca := contents[pki.ClientCA]
 	ns.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "etcd-server-tls"}, Data: contents[pki.MemberTLS]},
 		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "etcd-client-tls"}, Data: contents[pki.ClientTLS]},
-		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-client-ca"}, Type: corev1.SecretTypeTLS, Data: map[string][]byte{
+		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-client-ca", Labels: resource.Labels("demo")}, Type: corev1.SecretTypeTLS, Data: map[string][]byte{
 			corev1.TLSCertKey: ca[corev1.TLSCertKey], corev1.TLSPrivateKeyKey: ca[corev1.TLSPrivateKeyKey],
 		}})
 }

@@ -68,8 +68,8 @@ func (m *interruptedMove) testContinue() {
 	m.killPluginWhen("the source is fenced", checkHasAlarm(m.source), m.command()...)
 	m.operator.start()
 	m.waitForMovePhase(v1alpha1.MoveFenced)
-	moving := m.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, string(reason.Moving), "kubectl quorate import old", "--undo")
-	cure := advice.Follow(m.t, "cluster/Moving", "kubectl quorate import").Reached(readyCondition(moving).Reason, readyCondition(moving).Message)
+	moving := m.waitForCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, string(reason.Moving), " import old -f ", "--undo")
+	cure := advice.Follow(m.t, "cluster/Moving", "continue it with").Reached(readyCondition(moving).Reason, readyCondition(moving).Message)
 	target := m.login(m.portForward(m.memberName(0), clientPort), nil, rootUser)
 	_, err := target.AlarmDisarm(callContext(m.t), &clientv3.AlarmMember{}) // as etcdctl alarm disarm does
 	m.t.Logf("alarm disarm returns %v", err)
