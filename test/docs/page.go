@@ -33,7 +33,7 @@ func (b Block) IsRunnable() bool { return b.Info == "sh run" }
 // LoadPages reads README.md, CONTRIBUTING.md and all pages in docs. root is the path of the repository.
 func LoadPages(root string) ([]Page, error) {
 	paths := []string{"README.md", "CONTRIBUTING.md"}
-	for _, pattern := range []string{"docs/*.md", "docs/moving/*.md", "docs/decisions/*.md"} {
+	for _, pattern := range []string{"docs/*.md", "docs/decisions/*.md"} {
 		matches, err := filepath.Glob(filepath.Join(root, pattern))
 		if err != nil {
 			return nil, fmt.Errorf("glob %s: %w", pattern, err)

@@ -113,11 +113,11 @@ func TestClusterChartExamples(t *testing.T) {
 	}
 }
 
-// TestClusterChartRootPassword follows docs/moving/bitnami-values.md, and logs in as root over HTTP after the users have changed.
+// TestClusterChartRootPassword follows docs/bitnami-values.md, and logs in as root over HTTP after the users have changed.
 func TestClusterChartRootPassword(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
-	c, page := &cluster{ns, "demo"}, ns.loadDocPage("docs/moving/bitnami-values.md")
+	c, page := &cluster{ns, "demo"}, ns.loadDocPage("docs/bitnami-values.md")
 	values := filepath.Join(t.TempDir(), "values.yaml")
 	must(t, os.WriteFile(values, []byte(page.findBlock("plaintext: WithPassword")), 0o600))
 	deploy := []string{"upgrade", "--install", c.name, testEnv.repoPath("charts/etcd-cluster"), "--values", values, "--set=" + smallChartCluster}

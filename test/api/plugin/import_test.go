@@ -4,9 +4,12 @@ package plugin
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"net"
+	"reflect"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
@@ -14,67 +17,100 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
-// TestPluginImport verifies that the source rejects writes after a successful import, and accepts them again after a
-// failed final copy or --undo.
+// TestPluginImport moves a StatefulSet with the documented permissions. The API server must accept each object of the command, and
+// the manifest that it prints. The package of the command tests its failures.
 func TestPluginImport(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
-	etcd := c.startSourceEtcd()
-	write := func() error { _, err := etcd.Put(t.Context(), "key", "value"); return err }
-	copyOutcomes := []int32{1, 0, 1, 0, 0} // exit codes
-	startFakeController(t, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}, &corev1.PodList{}, func(p *corev1.Pod) bool {
-		if p.GenerateName != "fresh-import-" || p.Status.Phase != corev1.PodPending || len(copyOutcomes) == 0 {
-			return false
-		}
-		// The pod stays Running, as with a sidecar.
-		ended := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: copyOutcomes[0]}}
-		p.Status.Phase, p.Status.ContainerStatuses = corev1.PodRunning, []corev1.ContainerStatus{{Name: "copy", State: ended}}
-		copyOutcomes = copyOutcomes[1:]
-		return true
-	})
-	c.startFakeOperator(func(o *v1alpha1.EtcdCluster) bool {
-		if o.Status.ObservedGeneration == o.Generation {
-			return false
-		}
-		setReadyStatus(o)
-		return true
-	})
-	user := c.newUserFor("import")
-	assertContains(t, user.run(0, "", "import", "old", "--into", "fresh", "--dry-run"), "name: fresh", "Nothing was done")
+	source := c.startSourceEtcd()
+	write := func() error { _, err := source.Put(t.Context(), "key", "value"); return err }
+	named := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: c.namespace, Name: name} }
+	exists := func(name string, o client.Object) bool {
+		return server.Get(t.Context(), client.ObjectKey{Namespace: c.namespace, Name: name}, o) == nil
+	}
+	spec := corev1.ServiceSpec{Selector: map[string]string{"app": "old"}, Ports: []corev1.ServicePort{{Name: "client", Port: 2379}}}
+	service, headless := &corev1.Service{ObjectMeta: named("old-clients"), Spec: *spec.DeepCopy()}, &corev1.Service{ObjectMeta: named("old"), Spec: *spec.DeepCopy()}
+	headless.Spec.ClusterIP = corev1.ClusterIPNone
+	createObjects(t, service, headless)
+	user, args := c.newUserFor("import"), []string{"import", "old", "--into", "fresh"}
+	assertContains(t, user.run(0, "", append(args, "--dry-run")...), "name: fresh", "plaintext: Anonymous", "Nothing was done")
 	assertContains(t, user.run(2, "", "import", "old", "--into", "with.dot", "--dry-run"), "is invalid", "Nothing was done")
-	assertContains(t, user.run(4, "no\n", "import", "old", "--into", "fresh"), "refuses writes", "nothing was done")
-	assertContains(t, user.run(1, "", "import", "old", "--into", "fresh", "--yes", "--timeout=1s"), "No operator has responded", "nothing was done")
-	prototype := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace}}
-	startFakeController(t, prototype, &v1alpha1.EtcdRestoreList{}, func(r *v1alpha1.EtcdRestore) bool {
-		unanswered := len(r.Status.Conditions) == 0
-		r.Status.Conditions = withCondition(r.Status.Conditions, v1alpha1.ConditionComplete, metav1.ConditionFalse, "ClusterNotFound", "There is none.", r.Generation)
-		return unanswered
+	assertContains(t, user.run(1, "", append(args, "--yes", "--timeout=1s")...), "No operator has responded", "fresh is deleted")
+
+	var hangs atomic.Bool
+	c.startFakeOperator(func(o *v1alpha1.EtcdCluster) bool {
+		before := o.Status.Move
+		o.Status.Move = playMove(t, o, source, hangs.Load())
+		return !reflect.DeepEqual(before, o.Status.Move)
 	})
-	assertContains(t, user.run(1, "", "import", "old", "--into", "fresh", "--yes"), "old was not changed")
-	assertContains(t, user.run(1, "", "import", "old", "--into", "fresh", "--yes"), "accepts writes again, and no cluster was created")
-	if err := write(); err != nil {
-		t.Errorf("after a failure a write to the source returns %v", err)
+	hangs.Store(true)
+	assertContains(t, user.run(1, "", append(args, "--yes", "--pause-limit=1s")...), "no EndpointSlice can be created", "old accepts writes")
+	hangs.Store(false)
+	assertContains(t, user.run(0, "", append(args, "--prepare")...), "Expected pause of writes: ", user.suggestedCommand("import old --into fresh --undo"))
+	assertContains(t, user.run(0, "yes\n", append(args, "--undo")...), "will accept writes again")
+	if err := write(); err != nil || exists("fresh", &v1alpha1.EtcdCluster{}) {
+		t.Fatalf("after --undo, the new cluster exists, or a write to the source returns %v", err)
 	}
-	assertContains(t, user.run(0, "", "import", "old", "--into", "fresh", "--yes"), "https://fresh-client:2379")
-	imported := &v1alpha1.EtcdCluster{}
-	if err := server.Get(t.Context(), client.ObjectKey{Namespace: c.namespace, Name: "fresh"}, imported); err != nil || imported.Spec.Bootstrap != nil {
-		t.Errorf("the cluster still names the copy: %+v, %v", imported.Spec.Bootstrap, err)
+
+	// Without a StatefulSet controller, the command cannot know that no pod will appear.
+	assertContains(t, user.run(0, "", append(args, "--prepare")...), "is prepared")
+	createObjects(t, &corev1.Service{ObjectMeta: named("fresh-client"), Spec: *spec.DeepCopy()})
+	admin := c.newAdmin()
+	assertContains(t, admin.run(1, "", append(args, "--yes", "--timeout=2s")...), "EndpointSlice old-moved", "Pods of old still exist", "To continue")
+	startFakeController(t, &appsv1.StatefulSet{ObjectMeta: named("old")}, &appsv1.StatefulSetList{}, func(set *appsv1.StatefulSet) bool {
+		_ = server.Delete(t.Context(), &corev1.Pod{ObjectMeta: named("old-0")}, client.GracePeriodSeconds(0))
+		set.Status.ObservedGeneration = set.Generation
+		return true
+	})
+	out, moved := admin.run(0, "", args...), &v1alpha1.EtcdCluster{}
+	assertContains(t, out, "Writes paused for ")
+	if !exists("fresh", moved) || moved.Spec.Bootstrap != nil || len(moved.Annotations) > 0 || exists("fresh-import", &corev1.Secret{}) {
+		t.Errorf("traces of the move remain: %+v", moved)
 	}
+	if !exists("old-clients", service) || !exists("old", headless) || service.Spec.Selector["app"] != "" || len(headless.Spec.Selector) > 0 {
+		t.Errorf("the Services select %v and %v", service.Spec.Selector, headless.Spec.Selector)
+	}
+	assertContains(t, user.run(3, "", append(args, "--undo", "--yes")...), "cannot be undone")
 	if err := write(); !errors.Is(err, rpctypes.ErrCorrupt) {
-		t.Errorf("after the import a write to the source returns %v", err)
+		t.Errorf("after the move, a write to the source returns %v", err)
 	}
-	assertContains(t, user.run(3, "", "import", "old", "--into", "other", "--yes"), user.suggestedCommand("import old --undo"))
-	assertContains(t, user.run(0, "yes\n", "import", "old", "--undo"), "will accept writes again")
-	if err := write(); err != nil {
-		t.Errorf("after --undo a write to the source returns %v", err)
+
+	_, manifest, _ := strings.Cut(out, "# BEGIN old names\n---\n")
+	documents := strings.Split(manifest, "---\n")
+	for _, document := range documents {
+		o := &unstructured.Unstructured{}
+		err := yaml.Unmarshal([]byte(document), o)
+		o.SetNamespace(c.namespace)
+		if err = errors.Join(err, server.Delete(t.Context(), o.DeepCopy()), server.Create(t.Context(), o)); err != nil || len(documents) != 3 {
+			t.Errorf("one of %d documents cannot replace its object: %v\n%s", len(documents), err, document)
+		}
 	}
-	assertContains(t, user.run(2, "", "import", "old", "--into", "fresh", "--yes"), "fresh already")
+}
+
+// playMove returns the next status.move of a cluster. If it hangs, it never starts on its last copy.
+func playMove(t *testing.T, c *v1alpha1.EtcdCluster, source *clientv3.Client, hangs bool) *v1alpha1.MoveStatus {
+	if c.Spec.Bootstrap == nil {
+		return nil
+	}
+	status := &v1alpha1.MoveStatus{Fence: etcd.FenceOf(string(c.UID)).String(), Phase: v1alpha1.MoveRehearsed}
+	alarms, err := source.AlarmList(t.Context())
+	if err != nil || len(alarms.Alarms) == 0 || hangs {
+		return status
+	}
+	status.Phase, status.Revision = v1alpha1.MoveFenced, alarms.Header.Revision
+	if c.Annotations[v1alpha1.AnnotationSourceStopped] == fmt.Sprintf("%s/%d", status.Fence, status.Revision) {
+		status.Phase = v1alpha1.MoveOpen
+	}
+	return status
 }
 
 // startSourceEtcd creates an unmanaged StatefulSet whose pod leads to a real etcd, and returns a client for that etcd.
@@ -109,10 +145,10 @@ func (c *cluster) startSourceEtcd() *clientv3.Client {
 		go func() { _, _ = io.Copy(upstream, clientConn); _ = upstream.Close() }()
 		_, _ = io.Copy(clientConn, upstream)
 	})
-	etcd, err := clientv3.New(clientv3.Config{Endpoints: []string{address}})
+	source, err := clientv3.New(clientv3.Config{Endpoints: []string{address}})
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	c.t.Cleanup(func() { _ = etcd.Close() })
-	return etcd
+	c.t.Cleanup(func() { _ = source.Close() })
+	return source
 }

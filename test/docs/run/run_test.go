@@ -64,9 +64,6 @@ func TestCommands(t *testing.T) {
 		delete(byPath, path)
 	}
 	for path, page := range byPath {
-		if strings.HasPrefix(path, "docs/moving/") { // test/e2e runs these pages, because they need an etcd to migrate from.
-			continue
-		}
 		for _, block := range page.Blocks {
 			if block.IsRunnable() {
 				t.Errorf("%s:%d is marked as runnable, but its page is not in pageOrder", path, block.Line)

@@ -8,6 +8,7 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -133,44 +134,49 @@ func verifyChain(chain []*x509.Certificate, bundle []byte, usage x509.ExtKeyUsag
 	return err
 }
 
-// hostNames returns the DNS names for which other pods accept a certificate. The name of pod replaces a wildcard.
+// hostNames returns the names and addresses for which other pods accept a certificate. The name of pod replaces a wildcard.
 func hostNames(c *x509.Certificate, pod string) (hosts []string) {
 	for _, name := range c.DNSNames {
 		if name != "localhost" {
 			hosts = append(hosts, strings.Replace(name, "*", pod, 1))
 		}
 	}
+	for _, ip := range c.IPAddresses {
+		if !ip.IsLoopback() {
+			hosts = append(hosts, ip.String())
+		}
+	}
 	return hosts
 }
 
-// findClientObstacle returns why a client with the credentials of the import could not connect to the target under an old name, or "".
-func (m *move) findClientObstacle(ctx context.Context, target *v1alpha1.EtcdCluster) string {
-	switch settings := target.Spec.TLS; {
+// checkClients returns why no client with the credentials of the import could connect to the target under an old name, or "".
+// lostNames are the names in a StatefulSet's certificate that the new one lacks, if it has others.
+func (m *move) checkClients(ctx context.Context, target *v1alpha1.EtcdCluster) (obstacle string, lostNames []string) {
+	switch policy := target.Spec.TLS.Plaintext; {
 	case m.old.usesTLS():
-	case settings.Plaintext == v1alpha1.PlaintextAnonymous, settings.Plaintext == v1alpha1.PlaintextWithPassword && m.old.hasAuth:
-		return ""
+	case policy == v1alpha1.PlaintextAnonymous, policy == v1alpha1.PlaintextWithPassword && m.old.hasAuth:
+		return "", nil
 	default:
-		return "spec.tls.plaintext does not admit them"
+		return "spec.tls.plaintext does not admit them", nil
 	}
 	members, err := readSecret(ctx, m.sess, pki.MemberTLS.SecretName(target.Name))
-	if err != nil {
-		return fmt.Sprintf("the new certificates cannot be checked (%v)", err)
+	server, own, bundle := parseCertificates(members["server.crt"]), parseCertificates(m.secret[pki.KeyCert]), m.secret[pki.KeyBundle]
+	switch {
+	case err != nil:
+		return fmt.Sprintf("the new certificates cannot be checked (%v)", err), nil
+	case len(bundle) > 0 && verifyChain(server, bundle, x509.ExtKeyUsageServerAuth) != nil:
+		return "they do not trust the CA of the new cluster", nil
+	case len(own) > 0 && verifyChain(own, members["client-ca.crt"], x509.ExtKeyUsageClientAuth) != nil:
+		return "the new cluster does not trust their CA", nil
+	case len(own) == 0 && (!m.old.hasAuth || target.Spec.TLS.ClientCertificates != v1alpha1.ClientCertificatesOptional):
+		return "the new cluster requires a client certificate", nil
+	case m.options.statefulSet == "":
+		return "", nil
 	}
-	server := parseCertificates(members["server.crt"])
-	if bundle := m.secret[pki.KeyBundle]; len(bundle) > 0 && verifyChain(server, bundle, x509.ExtKeyUsageServerAuth) != nil {
-		return "they do not trust the CA of the new cluster"
+	hosts := hostNames(m.workload.serverCert.Load(), m.workload.pod.Name)
+	lostNames = slices.DeleteFunc(slices.Clone(hosts), func(host string) bool { return server[0].VerifyHostname(host) == nil })
+	if len(lostNames) == len(hosts) {
+		return "the new certificate has none of the old names", nil
 	}
-	if chain := parseCertificates(m.secret[pki.KeyCert]); len(chain) > 0 && verifyChain(chain, members["client-ca.crt"], x509.ExtKeyUsageClientAuth) != nil {
-		return "the new cluster does not trust their CA"
-	} else if len(chain) == 0 && (!m.old.hasAuth || target.Spec.TLS.ClientCertificates != v1alpha1.ClientCertificatesOptional) {
-		return "the new cluster requires a client certificate"
-	}
-	if w := m.workload; w != nil && w.set != nil {
-		for _, host := range hostNames(w.serverCert.Load(), w.pod.Name) {
-			if server[0].VerifyHostname(host) != nil {
-				return "the new certificate is not valid for " + host
-			}
-		}
-	}
-	return ""
+	return "", lostNames
 }

@@ -33,7 +33,7 @@ func TestMoveExternal(t *testing.T) {
 	}
 	for range 2 {
 		f.must(f.run(importExternal))
-		f.requireOutput("Lead the applications to http://demo-client.prod.svc:2379", "-f - --source-stopped\n", undoExternal)
+		f.requireOutput("Lead the applications to http://demo-client.prod.svc:2379", "-f - --source-stopped To go back", undoExternal)
 		f.requireWritable(false)
 	}
 	if c := get[v1alpha1.EtcdCluster](f, "demo"); f.wasOpened || c.Spec.Storage.WhenDeleted != "" {
@@ -105,7 +105,7 @@ func TestExternalLostConnection(t *testing.T) {
 	f := newFixture(t, "a")
 	f.whenFenced(func(*v1alpha1.EtcdCluster) {
 		f.killRelay()
-		f.onWrite = func(o client.Object, _ bool) error {
+		f.onWrite = func(o client.Object) error {
 			if job, ok := o.(*batchv1.Job); ok && job.UID == "" {
 				return errors.New("no Job can start")
 			}

@@ -61,8 +61,8 @@ spec:
 `
 )
 
-// errKilled is the result of a run that was ended without any cleanup.
-var errKilled = errors.New("killed")
+// errKilled is the result of a run that was ended without any cleanup. client-go does not log a panic with this value.
+var errKilled = http.ErrAbortHandler
 
 // fixture has a real etcd and real relays. It plays Kubernetes and the operator, which act before each read of the plugin.
 type fixture struct {
@@ -82,7 +82,7 @@ type fixture struct {
 	onStatus func(*v1alpha1.EtcdCluster)
 	onRelay  func(*corev1.Pod)
 	// onWrite is called before and after each write of the plugin. Before, it may refuse the write.
-	onWrite func(o client.Object, done bool) error
+	onWrite func(client.Object) error
 	// keepPods lets the pods of the source stay after their deletion.
 	keepPods  bool
 	wasOpened bool
@@ -173,10 +173,13 @@ func (f *fixture) must(err error) {
 	plugintest.Must(f.T, err)
 }
 
+// create creates the objects that do not exist.
 func (f *fixture) create(objects ...client.Object) {
 	f.Helper()
 	for _, o := range objects {
-		f.must(client.IgnoreAlreadyExists(f.api.Create(f.Context(), o)))
+		if !f.find(o.GetNamespace()+"/"+o.GetName(), o.DeepCopyObject().(client.Object)) {
+			f.must(f.api.Create(f.Context(), o))
+		}
 	}
 }
 
@@ -228,11 +231,14 @@ func (f *fixture) interceptors() interceptor.Funcs {
 		if f.onWrite == nil || isDryRun {
 			return do()
 		}
-		if err := f.onWrite(o, false); err != nil {
+		if err := f.onWrite(o); err != nil {
 			return err
 		}
-		defer func() { _ = f.onWrite(o, true) }()
-		return do()
+		err := do()
+		if f.onWrite != nil {
+			_ = f.onWrite(o)
+		}
+		return err
 	}
 	return interceptor.Funcs{
 		Get: func(ctx context.Context, api client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
@@ -402,7 +408,7 @@ func (f *fixture) runWithInput(args string, stdin io.Reader) (err error) {
 
 // runUntil kills the command before or after the first write for which isLast returns true.
 func (f *fixture) runUntil(args string, isLast func(o client.Object) bool) error {
-	f.onWrite = func(o client.Object, _ bool) error {
+	f.onWrite = func(o client.Object) error {
 		if isLast(o) {
 			f.onWrite = nil
 			panic(errKilled)

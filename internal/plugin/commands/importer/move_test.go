@@ -52,7 +52,7 @@ func TestMoveStatefulSet(t *testing.T) {
 		}
 	})
 	f.must(f.run(importStatefulSet))
-	f.requireOutput("Writes paused for ", "# BEGIN old names\n---\napiVersion: v1\n", "example.com/internal", "hostname: old-2", "# END old names\n")
+	f.requireOutput("Writes paused for ", "# BEGIN old names --- apiVersion: v1", "example.com/internal", "hostname: old-2", "# END old names")
 	if out := fmt.Sprint(f.sess.Out); strings.Contains(out, "meta.helm.sh") || strings.Contains(out, "ALL clients") {
 		t.Errorf("the output is:\n%s", out)
 	}
@@ -156,7 +156,7 @@ func TestUndoLosesRace(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, "a")
 	f.runUntilStopped(importStatefulSet)
-	f.onWrite = func(client.Object, bool) error {
+	f.onWrite = func(client.Object) error {
 		f.onWrite = nil
 		c := get[v1alpha1.EtcdCluster](f, "demo")
 		c.Annotations[v1alpha1.AnnotationSourceStopped] = "any"
@@ -358,13 +358,13 @@ func TestOtherAlarmsStay(t *testing.T) {
 		}
 	}
 	f.disarm()
-	f.onStatus, f.onWrite = nil, func(o client.Object, _ bool) error {
+	f.onStatus, f.onWrite = nil, func(o client.Object) error {
 		if readAnnotation[record](o, annotationRecord).isFenced() {
 			f.setAlarm(etcdserverpb.AlarmRequest_ACTIVATE, etcdserverpb.AlarmType_CORRUPT, uint64(otherFence))
 		}
 		return nil
 	}
-	plugintest.RequireExitCode(t, f.run(importStatefulSet), exit.Stalled, "another import", "another one still blocks writes")
+	plugintest.RequireExitCode(t, f.run(importStatefulSet), exit.Stalled, "another import", "another alarm still blocks writes")
 	if f.onWrite = nil; !slices.Equal(f.listFences(), []etcd.Fence{otherFence}) {
 		t.Errorf("the fences are %v", f.listFences())
 	}
@@ -378,14 +378,17 @@ func TestTLSClients(t *testing.T) {
 	const args = importStatefulSet + " --tls-secret certs"
 	f, old := newTLSFixture(t)
 	oldMembers, newMembers := old.Secrets[pki.MemberTLS], f.newCertificates
-	otherNames, err := pki.Issue(pki.Plan{Cluster: "demo", Namespace: "prod", PeersService: "a", ClientService: "b"}, pki.MemberTLS, map[pki.Kind]pki.Content{
-		pki.PeerCA: old.Secrets[pki.PeerCA], pki.ClientCA: old.Secrets[pki.ClientCA], pki.ControlCA: old.Secrets[pki.ControlCA],
-	}, time.Now())
-	f.must(err)
+	issue := func(serverNames ...string) pki.Content {
+		plan := pki.Plan{Cluster: "demo", Namespace: "prod", PeersService: "a", ClientService: "b", ServerNames: serverNames}
+		cas := map[pki.Kind]pki.Content{pki.PeerCA: old.Secrets[pki.PeerCA], pki.ClientCA: old.Secrets[pki.ClientCA], pki.ControlCA: old.Secrets[pki.ControlCA]}
+		content, err := pki.Issue(plan, pki.MemberTLS, cas, time.Now())
+		f.must(err)
+		return content
+	}
 	for obstacle, certificates := range map[string]pki.Content{
-		"they do not trust the CA":                    newMembers,
-		"the new cluster does not trust their CA":     {"server.crt": oldMembers["server.crt"], "client-ca.crt": newMembers["client-ca.crt"]},
-		"the new certificate is not valid for old-0.": otherNames,
+		"they do not trust the CA":                      newMembers,
+		"the new cluster does not trust their CA":       {"server.crt": oldMembers["server.crt"], "client-ca.crt": newMembers["client-ca.crt"]},
+		"the new certificate has none of the old names": issue(),
 	} {
 		f.newCertificates = certificates
 		f.runUntilStopped(args)
@@ -400,8 +403,9 @@ func TestTLSClients(t *testing.T) {
 		f.requireRestored()
 		f.must(f.api.Delete(t.Context(), get[corev1.Secret](f, "demo-member-tls")))
 	}
-	f.newCertificates = oldMembers
+	f.newCertificates = issue("demo-client.prod")
 	f.must(f.run(args))
+	f.requireOutput("which the new certificate lacks: old-0.demo-peers.prod.svc, demo-client.prod.svc, demo-client.")
 	if f.requireRedirected(); f.requireOpen().Spec.TLS.Plaintext != "" {
 		t.Error("the target serves plaintext")
 	}

@@ -47,11 +47,11 @@ func (m *move) printDryRun(ctx context.Context, target *v1alpha1.EtcdCluster) er
 
 // preview returns what the move will do to the user's objects and clients.
 func (m *move) preview(ctx context.Context, target *v1alpha1.EtcdCluster) (services []savedService, _ string, err error) {
-	obstacle := ""
-	if m.target != nil || !m.old.usesTLS() {
-		obstacle = m.findClientObstacle(ctx, target)
+	var obstacle string
+	var lostNames, changes, notes []string
+	if m.target != nil || !m.old.usesTLS() { // A dry run has no new certificates.
+		obstacle, lostNames = m.checkClients(ctx, target)
 	}
-	var changes, notes []string
 	switch w := m.workload; {
 	case w == nil:
 		changes = []string{"The old etcd gets the alarm CORRUPT, which stops writes and damages nothing. Its health checks will report it."}
@@ -76,7 +76,7 @@ func (m *move) preview(ctx context.Context, target *v1alpha1.EtcdCluster) (servi
 	text := fmt.Sprintf("%s (etcd %s, %s) moves to EtcdCluster %s (etcd %s, volumes of %s), with its revisions, leases and users.\n",
 		m.old.name, m.old.version, output.FormatBytes(m.old.dbSizeBytes), target.Name, target.Spec.Version, &target.Spec.Storage.Size)
 	text += "Reads and watches continue. Writes fail during the pause, so applications must retry them." + formatList("Changes", changes)
-	return services, text + formatList("Clients that cannot continue", m.describeClients(target, services, obstacle)) + formatList("Notes", notes), nil
+	return services, text + formatList("Clients that cannot continue", m.describeClients(target, services, obstacle, lostNames)) + formatList("Notes", notes), nil
 }
 
 func formatList(title string, items []string) string {
@@ -117,13 +117,15 @@ func (m *move) describeRisks() []string {
 }
 
 // describeClients returns the kinds of clients that need the user's attention.
-func (m *move) describeClients(target *v1alpha1.EtcdCluster, services []savedService, obstacle string) (clients []string) {
+func (m *move) describeClients(target *v1alpha1.EtcdCluster, services []savedService, obstacle string, lostNames []string) (clients []string) {
 	switch source := m.sourceCluster(); {
 	case obstacle != "":
 		clients = append(clients, fmt.Sprintf("ALL clients, because %s. They need %s. To avoid that, see %s",
 			obstacle, m.describeAddress(target), output.DocsURL(guide+"#tls")))
 	case source != nil || m.workload != nil && !slices.ContainsFunc(services, func(s savedService) bool { return s.Redirect != "" }):
 		clients = append(clients, "ALL clients of the old address, which is not redirected. They need "+m.describeAddress(target)+".")
+	case len(lostNames) > 0:
+		clients = append(clients, "Clients of these names, which the new certificate lacks: "+strings.Join(lostNames, ", ")+".")
 	}
 	switch auth := target.Spec.Auth; {
 	case auth.IsManaged() && m.sourceCluster() != nil && m.sourceCluster().Spec.Auth.IsManaged():

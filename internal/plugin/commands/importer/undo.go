@@ -127,8 +127,8 @@ func (m *move) cancel(ctx context.Context, cause error) error {
 		return exit.Errorf(code, "%w.\nWhile canceling: %w", cause, m.explainRollBack(err))
 	}
 	if m.old.etcd != nil {
-		if others, _ := m.old.listFences(ctx); len(others) > 0 {
-			return exit.Errorf(code, "%w.\nThe move is canceled, but another one still blocks writes to %s", cause, m.old.name)
+		if others, _ := m.old.listAlarms(ctx); len(others) > 0 {
+			return exit.Errorf(code, "%w.\nThe move is canceled, but another alarm still blocks writes to %s", cause, m.old.name)
 		}
 	}
 	return exit.Errorf(code, "%w.\nThe move is canceled: %s accepts writes, and EtcdCluster %s is deleted", cause, m.old.name, m.manifest.Name)

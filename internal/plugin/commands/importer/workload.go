@@ -272,6 +272,8 @@ func (w *workload) isStopped() bool {
 func (w *workload) setStopped(ctx context.Context, stopped bool) error {
 	return w.update(ctx, func() error {
 		switch {
+		case w.claim.Fence == 0: // Nothing would start the source again.
+			return exit.Errorf(exit.Failed, "another command has canceled this move")
 		case w.cluster != nil:
 			w.cluster.Spec.Hibernated = stopped
 		case stopped:
@@ -298,13 +300,13 @@ func (m *move) stopWorkload(ctx context.Context) error {
 		}
 	}
 	return m.whileUnchanged(ctx, func(ctx context.Context) error {
-		if err := m.refresh(ctx); err != nil {
-			return err
-		}
 		if err := m.redirectServices(ctx); err != nil {
 			return err
 		}
 		return m.poll(ctx, m.options.timeout, "Pods of "+m.old.name+" still exist", func(ctx context.Context) (string, bool, error) {
+			if err := m.refresh(ctx); err != nil { // Another command may be undoing the move.
+				return "", false, err
+			}
 			done, err := w.stop(ctx)
 			return fmt.Sprintf("%s has all data, and serves reads. Stopping %s.", m.target.Name, m.old.name), done, err
 		})
