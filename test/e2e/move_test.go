@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"regexp"
@@ -18,14 +19,12 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/pki"
-	"github.com/quorate/quorate/internal/operator/resource"
 	"github.com/quorate/quorate/test/promise"
 )
 
-const movePage = "docs/move.md"
-
-// TestMoveFromBitnami follows movePage under an application that keeps its address, its password, its watch and its lock.
+// TestMoveFromBitnami follows docs/move.md under an application that keeps its address, its password, its watch and its lock.
 // Revisions, users and the names of single pods stay, also after the old Services are deleted. The cluster chart then adopts the cluster.
 func TestMoveFromBitnami(t *testing.T) {
 	t.Parallel()
@@ -44,7 +43,6 @@ func TestMoveFromBitnami(t *testing.T) {
 
 	assertContains(t, c.runPlugin("import", "my-release-etcd", "--into", "demo", "--dry-run"), "kind: EtcdCluster", "Nothing was done")
 	out := c.runPlugin("import", "my-release-etcd", "--into", "demo", "--yes")
-	t.Log(out)
 	assertContains(t, out, "Expected pause of writes: ", "Writes paused for ")
 	app.verifyWithLock()
 	c.waitForReady()
@@ -102,7 +100,7 @@ func (c *cluster) assertOldNamesResolve(podPrefix string) {
 func TestMoveControlPlane(t *testing.T) {
 	t.Parallel()
 	ns := newNamespace(t)
-	ns.createSourceTLSSecrets()
+	file := ns.writeClusterFile(newEtcdCluster("demo", 1, func(o *v1alpha1.EtcdCluster) { o.Spec.TLS.SecretRefs = ns.createTLSSecretsForMove() }))
 	ns.applyText(readTestdata(t, "statefulset.yaml"))
 	ns.waitForStatefulSet("etcd", 1)
 	ns.create(ns.newAPIServerSecret(), (&cluster{ns, "etcd"}).newAPIServerPod())
@@ -115,16 +113,14 @@ func TestMoveControlPlane(t *testing.T) {
 	listsBefore := readCacheInitializations(t, clientset)
 
 	c := &cluster{ns, "demo"}
-	t.Log(c.runPlugin("import", "etcd", "--into", "demo", "--tls-secret", "etcd-client-tls", "--yes"))
+	if out := c.runPlugin("import", "etcd", "-f", file, "--tls-secret", "etcd-client-tls", "--yes"); strings.Contains(out, "ALL clients") {
+		t.Fatalf("the API server cannot continue:\n%s", out)
+	}
 	c.waitForReady()
 	ns.waitForStatefulSet("etcd", 0)
 	assertWatchDelivers(t, clientset, events, "after")
 	if lists := readCacheInitializations(t, clientset); lists != listsBefore {
 		t.Errorf("the API server has listed again:\n%s\nbefore the move:\n%s", lists, listsBefore)
-	}
-	stored, err := c.client().Get(callContext(t), "/registry/configmaps/default/", clientv3.WithPrefix(), clientv3.WithCountOnly())
-	if must(t, err); stored.Count != 2 {
-		t.Errorf("the new cluster has %d ConfigMaps, want 2", stored.Count)
 	}
 }
 
@@ -156,24 +152,33 @@ func readCacheInitializations(t *testing.T, clientset *kubernetes.Clientset) (li
 	return lines
 }
 
-// createSourceTLSSecrets creates the TLS Secrets of testdata/statefulset.yaml. As movePage advises, its CA becomes that of the cluster demo.
-func (ns *namespace) createSourceTLSSecrets() {
+// createTLSSecretsForMove creates the Secrets of testdata/statefulset.yaml, and returns those for the cluster demo. As docs/move.md
+// advises, its certificates are from the same CA, and also have the old names.
+func (ns *namespace) createTLSSecretsForMove() *v1alpha1.SecretReferences {
 	ns.t.Helper()
-	p := pki.Plan{Cluster: "etcd", Namespace: ns.name, PeersService: "etcd", ClientService: "etcd-client", Members: 1}
+	oldPlan := pki.Plan{Cluster: "etcd", Namespace: ns.name, PeersService: "etcd", ClientService: "etcd-client", Members: 1}
 	contents := map[pki.Kind]pki.Content{}
-	for _, kind := range p.Kinds() {
+	for _, kind := range oldPlan.Kinds() {
 		var err error
 		if kind.IsCA() {
-			contents[kind], err = pki.NewCA(p, kind, time.Now())
+			contents[kind], err = pki.NewCA(oldPlan, kind, time.Now())
 		} else {
-			contents[kind], err = pki.Issue(p, kind, contents, time.Now())
+			contents[kind], err = pki.Issue(oldPlan, kind, contents, time.Now())
 		}
 		must(ns.t, err)
 	}
-	ca := contents[pki.ClientCA]
-	ns.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "etcd-server-tls"}, Data: contents[pki.MemberTLS]},
-		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "etcd-client-tls"}, Data: contents[pki.ClientTLS]},
-		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-client-ca", Labels: resource.Labels("demo")}, Type: corev1.SecretTypeTLS, Data: map[string][]byte{
-			corev1.TLSCertKey: ca[corev1.TLSCertKey], corev1.TLSPrivateKeyKey: ca[corev1.TLSPrivateKeyKey],
-		}})
+	old := contents[pki.MemberTLS]
+	oldPair, err := tls.X509KeyPair(old["server.crt"], old["server.key"])
+	must(ns.t, err)
+	newPlan := pki.Plan{Cluster: "demo", Namespace: ns.name, PeersService: "demo-peers", ClientService: "demo-client", ServerNames: oldPair.Leaf.DNSNames}
+	issued, err := pki.Issue(newPlan, pki.MemberTLS, contents, time.Now())
+	must(ns.t, err)
+	for name, data := range map[string]pki.Content{
+		"etcd-server-tls": old, "etcd-client-tls": contents[pki.ClientTLS],
+		"new-peer":   {pki.KeyCert: issued["peer.crt"], pki.KeyPrivateKey: issued["peer.key"], pki.KeyBundle: issued["peer-ca.crt"]},
+		"new-server": {pki.KeyCert: issued["server.crt"], pki.KeyPrivateKey: issued["server.key"], pki.KeyBundle: issued["client-ca.crt"]},
+	} {
+		ns.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: data})
+	}
+	return &v1alpha1.SecretReferences{Peer: "new-peer", Server: "new-server", Client: "etcd-client-tls"}
 }

@@ -19,11 +19,14 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: importer}
 rules:
-  - {apiGroups: [""], resources: [secrets, services], verbs: [get]}
-  - {apiGroups: [""], resources: [pods, events, persistentvolumeclaims, resourcequotas], verbs: [list]}
-  - {apiGroups: [""], resources: [pods/portforward], verbs: [create]}
-  - {apiGroups: [batch], resources: [jobs], verbs: [create, delete]}
   - {apiGroups: [etcd.quorate.dev], resources: [etcdclusters], verbs: [get, list, create, patch, delete]}
+  - {apiGroups: [etcd.quorate.dev], resources: [etcdbackupstores], verbs: [list, create, delete]}
+  - {apiGroups: [""], resources: [secrets], verbs: [get, create, update, delete]}
+  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, delete]}
+  - {apiGroups: [""], resources: [pods, events, resourcequotas], verbs: [list]}
+  - {apiGroups: [""], resources: [pods/portforward], verbs: [create]}
+  - {apiGroups: [""], resources: [services], verbs: [get]}
+  - {apiGroups: [batch], resources: [jobs], verbs: [create, delete]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
