@@ -165,6 +165,9 @@ func newEtcdClient(target Target, config clientv3.Config) (*clientv3.Client, err
 	if target.Dial != nil || target.meter != nil {
 		options = append(options, grpc.WithContextDialer(target.dial))
 	}
+	if target.TLS != nil && target.TLS.ServerName != "" { // clientv3 would verify the endpoint's host instead.
+		options = append(options, grpc.WithAuthority(target.TLS.ServerName))
+	}
 	config.TLS, config.Username, config.Password = target.TLS, target.Username, target.Password
 	options = append(options, grpc.WithConnectParams(grpc.ConnectParams{Backoff: reconnectBackoff, MinConnectTimeout: requestTimeout}))
 	// DialTimeout applies only to authentication, for which a member hashes the password and goes through Raft.

@@ -63,7 +63,7 @@ func TestPluginImport(t *testing.T) {
 
 	// Without a StatefulSet controller, the command cannot know that no pod will appear.
 	assertContains(t, user.run(0, "", append(args, "--prepare")...), "is prepared")
-	createObjects(t, &corev1.Service{ObjectMeta: named("fresh-client"), Spec: *spec.DeepCopy()})
+	createObjects(t, &corev1.Service{ObjectMeta: named("fresh-client"), Spec: corev1.ServiceSpec{Ports: spec.Ports}})
 	admin := c.newAdmin()
 	assertContains(t, admin.run(1, "", append(args, "--yes", "--timeout=2s")...), "EndpointSlice old-moved", "Pods of old still exist", "To continue")
 	startFakeController(t, &appsv1.StatefulSet{ObjectMeta: named("old")}, &appsv1.StatefulSetList{}, func(set *appsv1.StatefulSet) bool {

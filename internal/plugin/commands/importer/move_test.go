@@ -72,7 +72,7 @@ func TestMoveStatefulSet(t *testing.T) {
 func killAtEachWrite(f *fixture, args string, prepare, check func()) {
 	stride := 1
 	if testing.Short() {
-		stride = 3
+		stride = 5
 	}
 	for last := 0; !f.Failed(); last += stride {
 		f.disarm()
