@@ -38,7 +38,8 @@ func TestPluginImport(t *testing.T) {
 		return server.Get(t.Context(), client.ObjectKey{Namespace: c.namespace, Name: name}, o) == nil
 	}
 	spec := corev1.ServiceSpec{Selector: map[string]string{"app": "old"}, Ports: []corev1.ServicePort{{Name: "client", Port: 2379}}}
-	service, headless := &corev1.Service{ObjectMeta: named("old-clients"), Spec: *spec.DeepCopy()}, &corev1.Service{ObjectMeta: named("old"), Spec: *spec.DeepCopy()}
+	service := &corev1.Service{ObjectMeta: named("old-clients"), Spec: *spec.DeepCopy()}
+	headless := &corev1.Service{ObjectMeta: named("old"), Spec: *spec.DeepCopy()}
 	headless.Spec.ClusterIP = corev1.ClusterIPNone
 	createObjects(t, service, headless)
 	user, args := c.newUserFor("import"), []string{"import", "old", "--into", "fresh"}

@@ -143,7 +143,8 @@ func (m *move) addMove(ctx context.Context, c *v1alpha1.EtcdCluster) (*v1alpha1.
 	if source := m.sourceCluster(); source != nil && source.Status.Timeline != nil {
 		const maxReplaces = 32
 		t := source.Status.Timeline
-		ids := slices.Concat([]string{t.ID}, t.Replaced, slices.DeleteFunc(slices.Clone(t.Ancestors), func(id string) bool { return slices.Contains(t.Replaced, id) }))
+		ancestors := slices.DeleteFunc(slices.Clone(t.Ancestors), func(id string) bool { return slices.Contains(t.Replaced, id) })
+		ids := slices.Concat([]string{t.ID}, t.Replaced, ancestors)
 		from.Replaces = ids[:min(len(ids), maxReplaces)]
 	}
 	c.Spec.Bootstrap = &v1alpha1.Bootstrap{From: from}

@@ -136,9 +136,6 @@ func TestKillUndo(t *testing.T) {
 				f.create(&corev1.Secret{ObjectMeta: named("demo-client-ca")})
 				f.runUntilStopped(importStatefulSet)
 			}, func() {
-				if len(f.listFences()) == 0 && f.find("demo-0", &corev1.Pod{}) {
-					t.Error("the source accepts writes while the target serves")
-				}
 				if f.must(f.run(importStatefulSet + next)); next == "" {
 					f.requireOpen()
 					f.requireRedirected()
@@ -149,6 +146,23 @@ func TestKillUndo(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestUndoWaitsForTarget verifies that the source stays fenced while a member of the target may serve a redirected client.
+func TestUndoWaitsForTarget(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, "a")
+	f.runUntilStopped(importStatefulSet)
+	pod := get[corev1.Pod](f, "demo-0")
+	pod.Finalizers = []string{"example.com/slow"}
+	f.must(f.api.Update(t.Context(), pod))
+	plugintest.RequireExitCode(t, f.run(importStatefulSet+" --undo --timeout 1s"), exit.Failed, "Pods of demo still exist", undoStatefulSet)
+	f.requireWritable(false)
+	pod = get[corev1.Pod](f, "demo-0")
+	pod.Finalizers = nil
+	f.must(f.api.Update(t.Context(), pod))
+	f.must(f.run(importStatefulSet + " --undo"))
+	f.requireRestored()
 }
 
 // TestUndoLosesRace verifies that a target is not deleted if another command lets it open at the same moment.
@@ -287,6 +301,7 @@ func TestFailures(t *testing.T) {
 		return func(f *fixture) { f.onRelay = func(p *corev1.Pod) { f.storePod(p, prefix+"/pods/prod/"+p.Name) } }
 	}
 	put := func(key string) func(*fixture) { return func(f *fixture) { _, _ = f.etcd.Put(f.Context(), key, "") } }
+	ignore := func(c cluster) { c.Status.Move = nil }
 	hang := func(c cluster) { c.Status.Move = &v1alpha1.MoveStatus{Phase: v1alpha1.MoveStarting} }
 	for name, test := range map[string]struct {
 		args    string
@@ -326,7 +341,7 @@ func TestFailures(t *testing.T) {
 				s.PersistentVolumeClaimRetentionPolicy = &appsv1.StatefulSetPersistentVolumeClaimRetentionPolicy{WhenScaled: "Delete"}
 			})
 		}, exit.Stalled, "whenScaled to Retain"},
-		"no operator":     {importStatefulSet + " --timeout 1s", func(f *fixture) { f.onStatus = func(c cluster) { c.Status.Move = nil } }, exit.Failed, "No operator"},
+		"no operator":     {importStatefulSet + " --timeout 1s", func(f *fixture) { f.onStatus = ignore }, exit.Failed, "No operator"},
 		"rehearsal fails": {importStatefulSet, func(f *fixture) { f.onStatus = stall }, exit.Stalled, "No route"},
 		"pause limit":     {importStatefulSet + " --pause-limit 1s", func(f *fixture) { f.whenFenced(hang) }, exit.Failed, "within --pause-limit"},
 		"Ctrl-C":          {importExternal, fenced(func(f *fixture, c cluster) { hang(c); f.interrupt() }), exit.Interrupted, "external.old accepts writes"},
@@ -349,11 +364,11 @@ func TestFailures(t *testing.T) {
 func TestOtherAlarmsStay(t *testing.T) {
 	t.Parallel()
 	f, otherFence := newFixture(t, "a"), etcd.FenceOf("other")
-	for message, alarm := range map[string]etcdserverpb.AlarmType{"alarm NOSPACE": etcdserverpb.AlarmType_NOSPACE, "alarm CORRUPT": etcdserverpb.AlarmType_CORRUPT} {
+	for _, alarm := range []etcdserverpb.AlarmType{etcdserverpb.AlarmType_NOSPACE, etcdserverpb.AlarmType_CORRUPT} {
 		f.disarm()
 		f.onStatus = func(*v1alpha1.EtcdCluster) { f.setAlarm(etcdserverpb.AlarmRequest_ACTIVATE, alarm, 7) }
 		for range 2 { // The first run meets the alarm after its rehearsal.
-			plugintest.RequireExitCode(t, f.run(importStatefulSet), exit.Stalled, message)
+			plugintest.RequireExitCode(t, f.run(importStatefulSet), exit.Stalled, "alarm "+alarm.String())
 			f.must(f.run(importStatefulSet + " --undo"))
 		}
 	}

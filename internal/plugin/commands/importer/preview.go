@@ -40,7 +40,8 @@ func (m *move) printDryRun(ctx context.Context, target *v1alpha1.EtcdCluster) er
 		return err
 	}
 	c := m.manifest // This is the cluster after the move, which the user can commit to Git.
-	fmt.Fprintln(m.sess.Out, formatObject(v1alpha1.GroupVersion.String(), v1alpha1.KindEtcdCluster, metav1.ObjectMeta{Name: c.Name}, map[string]any{"spec": c.Spec}))
+	metadata := metav1.ObjectMeta{Name: c.Name, Labels: c.Labels, Annotations: c.Annotations}
+	fmt.Fprintln(m.sess.Out, formatObject(v1alpha1.GroupVersion.String(), v1alpha1.KindEtcdCluster, metadata, map[string]any{"spec": c.Spec}))
 	_, err = m.sess.Confirm(ctx, m.options.confirmation, preview+"\nTo measure the pause of writes, and check the certificates, use --prepare.")
 	return err
 }

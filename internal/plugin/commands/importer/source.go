@@ -137,7 +137,8 @@ func (m *move) checkNotControlPlane(ctx context.Context) error {
 		objects["pods"] = m.workload.pod
 	} else { // The relay's objects are new and have random names, so neither another Kubernetes nor a copy of this one has them.
 		objects["pods"] = m.relay.job.Pod
-		events, err := m.sess.Clientset.CoreV1().Events(m.sess.Namespace).List(ctx, metav1.ListOptions{FieldSelector: "involvedObject.uid=" + string(m.relay.job.UID)})
+		ofRelay := metav1.ListOptions{FieldSelector: "involvedObject.uid=" + string(m.relay.job.UID)}
+		events, err := m.sess.Clientset.CoreV1().Events(m.sess.Namespace).List(ctx, ofRelay)
 		if err == nil && len(events.Items) > 0 { // Events often have an etcd of their own.
 			objects["events"] = &events.Items[0]
 		}

@@ -20,7 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/output"
 )
 
-// undoTimeout limits each wait of a rollback.
+// undoTimeout limits each wait of a rollback, unless --timeout does.
 const undoTimeout = 5 * time.Minute
 
 var (
@@ -123,6 +123,7 @@ func (m *move) checkReversible() error {
 func (m *move) cancel(ctx context.Context, cause error) error {
 	code := exitCode(ctx, cause)
 	fmt.Fprintf(m.sess.Out, "Canceling the move to %s.\n", m.manifest.Name)
+	m.options.timeout = 0 // It may be the cause.
 	if err := m.rollBack(context.WithoutCancel(ctx)); err != nil {
 		return exit.Errorf(code, "%w.\nWhile canceling: %w", cause, m.explainRollBack(err))
 	}
@@ -250,7 +251,7 @@ func (m *move) liftFences(ctx context.Context) error {
 }
 
 func (m *move) waitForTargetPods(ctx context.Context) error {
-	return m.poll(ctx, undoTimeout, "Pods of "+m.manifest.Name+" still exist", func(ctx context.Context) (string, bool, error) {
+	return m.poll(ctx, cmp.Or(m.options.timeout, undoTimeout), "Pods of "+m.manifest.Name+" still exist", func(ctx context.Context) (string, bool, error) {
 		pods, err := m.sess.ListMemberPods(ctx, m.manifest)
 		return "Waiting for the pods of " + m.manifest.Name + " to stop.", err == nil && len(pods) == 0, err
 	})
@@ -268,7 +269,7 @@ func (m *move) deleteVolumes(ctx context.Context, hadTarget bool) error {
 	isOfLaterCluster := func(pvc corev1.PersistentVolumeClaim) bool {
 		return !hadTarget && !slices.Contains(m.record.PVCs, pvc.UID)
 	}
-	err := m.poll(ctx, undoTimeout, "Some of its objects still exist", func(ctx context.Context) (string, bool, error) {
+	err := m.poll(ctx, cmp.Or(m.options.timeout, undoTimeout), "Some of its objects still exist", func(ctx context.Context) (string, bool, error) {
 		if err := m.sess.Get(ctx, client.ObjectKeyFromObject(m.manifest), &v1alpha1.EtcdCluster{}); !apierrors.IsNotFound(err) {
 			return "", err == nil, err
 		}
