@@ -8,12 +8,15 @@ import (
 	"strings"
 	"testing"
 
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/uuid"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
-	kscheme "k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -28,7 +31,8 @@ import (
 func NewSession(t *testing.T, reconcile func(client.Client, client.Object), objects ...client.Object) *session.Session {
 	t.Helper()
 	scheme := runtime.NewScheme()
-	Must(t, errors.Join(kscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)))
+	Must(t, errors.Join(appsv1.AddToScheme(scheme), batchv1.AddToScheme(scheme), corev1.AddToScheme(scheme), discoveryv1.AddToScheme(scheme),
+		v1alpha1.AddToScheme(scheme)))
 	for _, o := range objects {
 		o.SetNamespace("prod")
 	}
