@@ -3,7 +3,7 @@ package v1alpha1
 // BootstrapSource is a running etcd whose data a new cluster takes over.
 type BootstrapSource struct {
 	// Secret with the key `endpoints`, which lists the client URL of each member, and as needed
-	// `ca.crt`, `tls.crt`, `tls.key`, `username` and `password`. The user needs the role root.
+	// `ca.crt`, `tls.crt`, `tls.key`, `serverName`, `username` and `password`. The user needs the role root.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$`

@@ -1065,7 +1065,7 @@ spec:
                       secretName:
                         description: |-
                           Secret with the key `endpoints`, which lists the client URL of each member, and as needed
-                          `ca.crt`, `tls.crt`, `tls.key`, `username` and `password`. The user needs the role root.
+                          `ca.crt`, `tls.crt`, `tls.key`, `serverName`, `username` and `password`. The user needs the role root.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$

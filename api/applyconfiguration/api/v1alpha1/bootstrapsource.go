@@ -8,7 +8,7 @@ package v1alpha1
 // BootstrapSource is a running etcd whose data a new cluster takes over.
 type BootstrapSourceApplyConfiguration struct {
 	// Secret with the key `endpoints`, which lists the client URL of each member, and as needed
-	// `ca.crt`, `tls.crt`, `tls.key`, `username` and `password`. The user needs the role root.
+	// `ca.crt`, `tls.crt`, `tls.key`, `serverName`, `username` and `password`. The user needs the role root.
 	SecretName *string `json:"secretName,omitempty"`
 	// If Quorate runs the source: the ID of its timeline, and of those that it superseded. A
 	// recovery from a store that both clusters use then prefers this cluster. Default: none.
