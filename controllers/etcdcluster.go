@@ -192,8 +192,8 @@ func requeueAfter(decision plan.Decision, observed *observe.Result, now time.Tim
 			break // A free slot triggers a reconcile.
 		}
 		delay = progressPollInterval
-		if isMoveRehearsed(observed) {
-			break // The final copy takes about as long as this interval, and the end of its Job triggers a reconcile.
+		if isMoveFarFromStart(observed) {
+			break
 		}
 		if decision.Reason != reason.Paused && (hasStartingMember(observed) || hasDrainingMember(observed)) {
 			delay = membershipPollInterval
@@ -213,10 +213,12 @@ func requeueAfter(decision plan.Decision, observed *observe.Result, now time.Tim
 	return delay
 }
 
-// isMoveRehearsed reports whether a move waits for its fence, which may take hours.
-func isMoveRehearsed(observed *observe.Result) bool {
+// isMoveFarFromStart reports whether a move waits for its fence, which may take hours, or has much left to copy. Each poll of a copy
+// writes the status, and takes CPU time from it.
+func isMoveFarFromStart(observed *observe.Result) bool {
 	c := state.Cluster{Desired: observed.Desired, Observation: observed.Observation}
-	return c.MovePhase() == state.MoveRehearsed
+	percent, _ := plan.CopyProgress(c.Members)
+	return c.MovePhase() == state.MoveRehearsed || c.MovePhase() == state.MoveCopying && percent < 70
 }
 
 // hasStartingMember reports whether a member's pod has an address and no known problem, but the member is not healthy

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -134,17 +135,13 @@ func (m *interruptedMove) testUndo() {
 	m.runPlugin(m.command("--undo")...)
 	m.assertUndone()
 
-	setFinalizers := func(finalizers ...string) { // The plugin waits for as long as the source's pod exists.
-		updateObject(m.namespace, "old-0", &corev1.Pod{}, func(p *corev1.Pod) { p.Finalizers = finalizers })
-	}
-	setFinalizers("e2e.quorate.dev/hold")
-	m.killPluginWhen("the source is stopping", func(context.Context) error {
-		if m.pod("old-0").DeletionTimestamp == nil {
-			return errors.New("its pod is not being deleted")
+	m.killPluginWhen("the source is stopping", func(context.Context) error { // etcd waits for the application's watch until it is killed
+		set := &appsv1.StatefulSet{}
+		if m.read("old", set); *set.Spec.Replicas > 0 {
+			return errors.New("it is not scaled to zero")
 		}
 		return nil
 	}, m.command()...)
-	setFinalizers()
 	m.waitForStatefulSet("old", 0)
 	m.assertFenced("the target", m.login(m.portForward(m.memberName(0), clientPort), nil, rootUser))
 	m.t.Log(m.runPlugin(m.command("--undo")...))

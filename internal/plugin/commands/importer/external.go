@@ -98,7 +98,7 @@ func (m *move) awaitExternalStop(ctx context.Context) (stopped bool, err error) 
 	for m.sess.CanAsk() {
 		var answer string
 		fmt.Fprint(m.sess.Out, `Type "stopped" when you have done both: `)
-		err := m.whileUnchanged(ctx, func(ctx context.Context) (err error) {
+		err := m.whileUnchanged(ctx, pollInterval, func(ctx context.Context) (err error) {
 			if answer, err = session.ReadInput(ctx, func() (string, error) { return bufio.NewReader(m.sess.In).ReadString('\n') }); err != nil {
 				err = ctx.Err()
 			}

@@ -167,7 +167,7 @@ func (m *move) copyData(ctx context.Context) error {
 		}
 	}
 	limit := cmp.Or(m.options.pauseLimit, max(3*m.record.ExpectedPause, minPauseLimit))
-	err := m.whileUnchanged(ctx, func(ctx context.Context) error {
+	err := m.whileUnchanged(ctx, time.Second, func(ctx context.Context) error { // Frequent checks would slow the copy, and one follows it.
 		return m.waitForPhase(ctx, v1alpha1.MoveFenced, limit, "The last copy did not finish within --pause-limit")
 	})
 	if err != nil {
@@ -323,7 +323,7 @@ func (m *move) waitForPhase(ctx context.Context, phase v1alpha1.MovePhase, timeo
 }
 
 // whileUnchanged runs step, and ends it with errSourceChanged if the source answers that it has changed. step must not use m.old.
-func (m *move) whileUnchanged(ctx context.Context, step func(context.Context) error) error {
+func (m *move) whileUnchanged(ctx context.Context, interval time.Duration, step func(context.Context) error) error {
 	old, r := m.old, m.record
 	if old.etcd == nil {
 		return step(ctx)
@@ -339,7 +339,7 @@ func (m *move) whileUnchanged(ctx context.Context, step func(context.Context) er
 				cancel()
 			}
 			select {
-			case <-time.After(pollInterval):
+			case <-time.After(interval):
 			case <-ctx.Done():
 			}
 		}

@@ -299,7 +299,7 @@ func (m *move) stopWorkload(ctx context.Context) error {
 			return err
 		}
 	}
-	return m.whileUnchanged(ctx, func(ctx context.Context) error {
+	return m.whileUnchanged(ctx, pollInterval, func(ctx context.Context) error {
 		if err := m.redirectServices(ctx); err != nil {
 			return err
 		}
@@ -313,31 +313,43 @@ func (m *move) stopWorkload(ctx context.Context) error {
 	})
 }
 
-// stop takes the next step to stop the source, and reports whether no pod is left, and none can appear.
+// stop takes the next step to stop the source, and reports whether no pod may still run, and none can appear.
 func (w *workload) stop(ctx context.Context) (done bool, err error) {
 	if err = w.sess.Get(ctx, client.ObjectKeyFromObject(w.object), w.object); err == nil && !w.isStopped() {
-		err = w.setStopped(ctx, true)
+		// A kubelet may keep the grace period of a pod's first deletion. If the command is killed here, the pods restart with the fence.
+		if w.set != nil && w.findRestartObstacle() == "" {
+			_, err = w.deletePods(ctx)
+		}
+		err = cmp.Or(err, w.setStopped(ctx, true))
 	}
 	if err != nil {
 		return false, err
 	}
-	pods, err := w.listPods(ctx)
 	if c := w.cluster; c != nil {
+		pods, err := w.listPods(ctx)
 		archivers := &corev1.PodList{}
 		err = cmp.Or(err, w.sess.List(ctx, archivers, client.InNamespace(c.Namespace), client.MatchingLabels{v1alpha1.LabelArchives: c.Name}))
-		mayRun := func(p corev1.Pod) bool {
-			return p.Status.Phase != corev1.PodSucceeded && p.Status.Phase != corev1.PodFailed
-		}
 		done = len(pods) == 0 && !slices.ContainsFunc(archivers.Items, mayRun) && c.Status.ObservedGeneration >= c.Generation
 		return done && err == nil, cmp.Or(err, etcdcluster.CheckNotPaused(c))
 	}
+	pods, err := w.deletePods(ctx)
+	return err == nil && !slices.ContainsFunc(pods, mayRun) && w.set.Status.ObservedGeneration >= w.set.Generation, err
+}
+
+func mayRun(p corev1.Pod) bool {
+	return p.Status.Phase != corev1.PodSucceeded && p.Status.Phase != corev1.PodFailed
+}
+
+// deletePods deletes the pods of a StatefulSet, and returns them as they were before.
+func (w *workload) deletePods(ctx context.Context) ([]corev1.Pod, error) {
+	pods, err := w.listPods(ctx)
 	for _, p := range pods {
 		// etcd would wait for its clients' watches. A grace period of zero would remove the pod before its process has ended.
 		if p.DeletionGracePeriodSeconds == nil || *p.DeletionGracePeriodSeconds > 1 {
 			err = cmp.Or(err, client.IgnoreNotFound(w.sess.Delete(ctx, &p, client.GracePeriodSeconds(1))))
 		}
 	}
-	return err == nil && len(pods) == 0 && w.set.Status.ObservedGeneration >= w.set.Generation, err
+	return pods, err
 }
 
 // findRestartObstacle returns why the source could not start again with its data and the fence, or "".
