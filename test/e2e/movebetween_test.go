@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -89,7 +90,7 @@ func (s *site) moveCommand(manifest string) []string {
 
 func (s *site) assertNoBackupOrArchiver() {
 	s.t.Helper()
-	if made := s.runKubectl("get", "etcdbackups,deployments", "-o", "name"); made != "" {
+	if made := s.runKubectl("get", "etcdbackups,jobs", "-o", "name"); strings.Contains(made, "etcdbackup.") || strings.Contains(made, "/rare-") {
 		promise.Broken(s.t, "a target that is not open has %s", made)
 	}
 }

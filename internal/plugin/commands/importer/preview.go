@@ -21,16 +21,17 @@ const guide = "move.md"
 // The parts of the pause that the rehearsal does not measure. `make bench BENCH_ONLY=move` compares the estimate with the result.
 const (
 	// startTime and startBytesPerSecond cover the time from the end of the copy until the members serve.
-	startTime           = 2 * time.Second
+	startTime           = 3 * time.Second
 	startBytesPerSecond = 200 << 20
 	// switchTime is the time to stop the source, and to open the target.
-	switchTime = 2 * time.Second
+	switchTime = 3 * time.Second
 
 	minPauseLimit = 2 * time.Minute
 )
 
 func estimatePause(rehearsal v1alpha1.MoveStatus) time.Duration {
-	millis := rehearsal.CopyMillis + 1000*rehearsal.SizeBytes/startBytesPerSecond
+	// Where disks or processors slow the copy, they also slow the start.
+	millis := rehearsal.CopyMillis + max(1000*rehearsal.SizeBytes/startBytesPerSecond, rehearsal.CopyMillis/4)
 	return (time.Duration(millis)*time.Millisecond + startTime + switchTime).Round(time.Second)
 }
 
