@@ -93,6 +93,9 @@ func testAnonymousPlaintext(t *testing.T) {
 	p.requireAllRefused("", "user name is empty")
 
 	c := newEtcdClient(t, clientv3.Config{Username: "root", Password: "secret"}, p)
+	if _, err := c.MemberRemove(t.Context(), uint64(p.report().Etcd.MemberID)); !strings.Contains(fmt.Sprint(err), "Quorate manages the members") {
+		t.Errorf("a client with only the password of root removes a member: %v", err)
+	}
 	p.succeed(c.AuthDisable(t.Context()))
 	putKey(t, etcdClientWithTLS(t, nil, p), "k", "v")
 	putKey(t, newEtcdClient(t, clientv3.Config{Username: "root", Password: "unused"}, p), "k", "v")

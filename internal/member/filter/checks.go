@@ -38,6 +38,7 @@ var checks = []check{
 	{"lease-id", (*Filter).assignLeaseID},
 
 	// What a move forbids.
+	{"membership", (*Filter).protectMembership},
 	{"own-fence", (*Filter).protectOwnFence},
 	{"fence", (*Filter).holdWhileFenced},
 

@@ -21,9 +21,23 @@ const (
 var (
 	errFenced = status.Error(codes.Unavailable,
 		"etcdserver: writes are stopped because the cluster is being moved; the request had no effect, retry later")
+	errMembership = status.Error(codes.PermissionDenied,
+		"etcdserver: Quorate manages the members, and changing them by hand needs a client certificate; use kubectl quorate etcdctl")
 	errOwnFence = status.Error(codes.FailedPrecondition,
 		"etcdserver: this alarm is the fence of a move, and only the operator changes it; continue or undo the move with kubectl quorate import")
 )
+
+// protectMembership lets only clients with a certificate change the member list. After a move, the names and the root password
+// of the old etcd lead here, and the upgrade hook of Bitnami's chart removes every member that it does not know.
+func (*Filter) protectMembership(r *request) error {
+	switch r.message.(type) {
+	case *pb.MemberAddRequest, *pb.MemberRemoveRequest, *pb.MemberUpdateRequest, *pb.MemberPromoteRequest:
+		if r.caller.commonName == "" {
+			return errMembership
+		}
+	}
+	return nil
+}
 
 // protectOwnFence keeps clients from opening a moved cluster while its source may still run, and from fencing it again.
 func (f *Filter) protectOwnFence(r *request) error {

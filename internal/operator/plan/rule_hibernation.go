@@ -37,8 +37,7 @@ func hibernateOrWake(p *planner) *Decision {
 	case p.WasFormed() && !slices.ContainsFunc(p.Members, state.HasPVC):
 		message = allPVCsDeletedMessage
 	case p.WasFormed() && p.Fence() != p.OwnFence() && p.Fence() != 0:
-		message = "A move to another cluster has stopped all pods. Volumes and certificates are kept. " +
-			"If the move is complete, use the new cluster, and delete this one." + p.moveAdvice()
+		message = "A move to another cluster has stopped all pods. Volumes and certificates are kept." + p.movedAwayAdvice()
 	case p.WasFormed():
 	case record.InProgress():
 		message = fmt.Sprintf("No pod runs, and EtcdRestore %q is not complete. The former data is kept. Set spec.hibernated to false to continue.", record.Name)

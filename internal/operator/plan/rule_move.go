@@ -64,8 +64,15 @@ func holdFencedCluster(p *planner) *Decision {
 	case !p.HasQuorum(): // Even to lift the fence, the user needs the quorum back.
 		return nil
 	}
-	return blocked(reason.MovedAway, "A move to another cluster has stopped the writes of this one. "+
-		"If the move is complete, use the new cluster, and delete this one."+p.moveAdvice())
+	return blocked(reason.MovedAway, "A move to another cluster has stopped the writes of this one."+p.movedAwayAdvice())
+}
+
+// movedAwayAdvice is the next step for the source of a move. The plugin removes its command when the move is complete.
+func (p *planner) movedAwayAdvice() string {
+	if p.Move.Command == "" {
+		return " Use the new cluster, and delete this one."
+	}
+	return p.moveAdvice()
 }
 
 func openMovedCluster(p *planner) *Decision {

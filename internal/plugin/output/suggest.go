@@ -10,6 +10,7 @@ var (
 	kubectlCommandPattern = regexp.MustCompile(`\bkubectl (-n \S+ )?(quorate|annotate|config|delete|describe|get|label|logs|patch|rollout|scale|taint|uncordon) `)
 	// clusterScopedPattern matches the start of a command on an object that has no namespace.
 	clusterScopedPattern = regexp.MustCompile(`^kubectl (uncordon|\w+ (nodes?|pv|storageclass(es)?))\b`)
+	hasNamespacePattern  = regexp.MustCompile(`^kubectl (quorate (--\S+ \S+ )*)?-n `)
 	shellSafePattern     = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
 )
 
@@ -27,7 +28,7 @@ type TargetFlags struct {
 func (f TargetFlags) AddToCommands(text string) string {
 	for _, match := range slices.Backward(kubectlCommandPattern.FindAllStringIndex(text, -1)) {
 		flags := f.Connection
-		if command := text[match[0]:]; !strings.HasPrefix(command, "kubectl -n ") && !clusterScopedPattern.MatchString(command) {
+		if command := text[match[0]:]; !hasNamespacePattern.MatchString(command) && !clusterScopedPattern.MatchString(command) {
 			flags += FormatFlag("-n", f.Namespace)
 		}
 		text = text[:match[1]] + flags + text[match[1]:]

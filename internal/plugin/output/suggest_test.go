@@ -15,6 +15,7 @@ func TestSuggestedCommands(t *testing.T) {
 		"kubectl -n other annotate pod":            "kubectl -n other annotate " + flag + "pod",
 		"kubectl get nodes), kubectl uncordon a":   "kubectl get " + flag + "nodes), kubectl uncordon " + flag + "a",
 		"kubectl taint node a key-":                "kubectl taint " + flag + "node a key-",
+		"kubectl quorate -n other import a":        "kubectl quorate " + flag + "-n other import a",
 		"kubectl patch pv a":                       "kubectl patch " + flag + "pv a",
 		"kubectl delete pod node":                  "kubectl delete " + flag + "-n prod pod node",
 		"See why with kubectl logs.":               "See why with kubectl logs.",

@@ -12,6 +12,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -32,7 +33,7 @@ func NewSession(t *testing.T, reconcile func(client.Client, client.Object), obje
 	t.Helper()
 	scheme := runtime.NewScheme()
 	Must(t, errors.Join(appsv1.AddToScheme(scheme), batchv1.AddToScheme(scheme), corev1.AddToScheme(scheme), discoveryv1.AddToScheme(scheme),
-		v1alpha1.AddToScheme(scheme)))
+		networkingv1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)))
 	for _, o := range objects {
 		o.SetNamespace("prod")
 	}

@@ -104,8 +104,15 @@ func (w *workload) loadCertificates(ctx context.Context, name string) (external.
 	return credentials, nil
 }
 
-// trustAnyName makes config verify only the CA, because a port-forward already identifies the pod. It records the certificate in w.
+// trustAnyName makes config verify only the CA, because a port-forward already identifies the pod. It records in w
+// the server's certificate, and whether the server asks for one.
 func (w *workload) trustAnyName(config *tls.Config, bundle []byte) {
+	if get := config.GetClientCertificate; get != nil {
+		config.GetClientCertificate = func(request *tls.CertificateRequestInfo) (*tls.Certificate, error) {
+			w.asksForCert.Store(true)
+			return get(request)
+		}
+	}
 	config.InsecureSkipVerify, config.VerifyConnection = true, func(s tls.ConnectionState) error {
 		w.serverCert.Store(s.PeerCertificates[0]) // A TLS server always presents a certificate.
 		return verifyChain(s.PeerCertificates, bundle, x509.ExtKeyUsageServerAuth)

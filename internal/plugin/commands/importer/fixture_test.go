@@ -32,6 +32,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/backup/transfer"
@@ -152,6 +153,7 @@ func (f *fixture) resetKubernetes() {
 	pvc.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("4Gi")}
 	service, headless, metrics := newService("old", false), newService("old-headless", true), newService("old-metrics", false)
 	service.Spec.Ports = []corev1.ServicePort{{Name: "peer", Port: 2380}, {Name: "client", Port: 80, TargetPort: intstr.FromString("client")}}
+	service.Spec.LoadBalancerClass = new("private")
 	service.Annotations = map[string]string{"meta.helm.sh/release-name": "old", "example.com/internal": "true"}
 	headless.Spec.ClusterIP, headless.Spec.Ports = corev1.ClusterIPNone, []corev1.ServicePort{{Name: "client", Port: 2379, TargetPort: intstr.FromInt32(2379)}}
 	slice := &discoveryv1.EndpointSlice{ObjectMeta: named("old-headless-x")}
@@ -292,6 +294,12 @@ func (f *fixture) reconcile() {
 		pod := newPod(metav1.ObjectMeta{Namespace: "staging", Name: "old-0", Labels: etcdcluster.MemberLabels("old")}, corev1.PodSpec{})
 		if f.create(pod); source.Spec.Hibernated {
 			f.must(f.api.Delete(f.Context(), pod))
+		}
+		if source.Spec.Hibernated != (len(source.Status.Conditions) > 0) {
+			if source.Status.Conditions = nil; source.Spec.Hibernated {
+				source.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Reason: string(reason.Hibernated)}}
+			}
+			f.must(f.api.Status().Update(f.Context(), source))
 		}
 	}
 	target, pod, service := &v1alpha1.EtcdCluster{}, newPod(named("demo-0"), corev1.PodSpec{}), &corev1.Service{ObjectMeta: named("demo-client")}

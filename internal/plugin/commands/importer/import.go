@@ -3,8 +3,10 @@ package importer
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -38,6 +40,8 @@ type move struct {
 
 	// manifest is the cluster as the user asked for it. With --into or --undo, it may have only a name, or not even that.
 	manifest *v1alpha1.EtcdCluster
+	// fileHash is zero without -f.
+	fileHash uint32
 	// target is nil unless the new cluster exists, and belongs to an unfinished move from this source.
 	target *v1alpha1.EtcdCluster
 	record record
@@ -62,7 +66,7 @@ func (m *move) run(ctx context.Context) error {
 		return nil
 	case m.options.sourceStopped && (!m.record.isSwitching() || m.record.Canceled):
 		return exit.UsageErrorf("no move to %s waits for the old etcd to stop, so nothing was done. Remove --source-stopped", m.manifest.Name)
-	case m.record.Canceled || m.hasFailedRehearsal():
+	case m.record.Canceled || m.hasUselessRehearsal():
 		if err := m.rollBack(ctx); err != nil {
 			return err
 		}
@@ -79,6 +83,8 @@ func (m *move) load(ctx context.Context) (err error) {
 		if m.manifest, err = readCluster(m.sess, m.options.file); err != nil {
 			return exit.UsageErrorf("read %s: %w", m.options.file, err)
 		}
+		text, _ := json.Marshal(m.manifest) // Kubernetes' types can always be encoded.
+		m.fileHash = crc32.ChecksumIEEE(text)
 	}
 	m.old.undoCommand = m.options.command + " --undo"
 	if m.options.secret != "" {
@@ -92,12 +98,13 @@ func (m *move) load(ctx context.Context) (err error) {
 	return m.loadRecord(ctx)
 }
 
-func (m *move) hasFailedRehearsal() bool {
+// hasUselessRehearsal reports whether the rehearsal of an earlier run has failed, or was for another manifest.
+func (m *move) hasUselessRehearsal() bool {
 	if m.target == nil || m.record.isFenced() {
 		return false
 	}
 	stalled := etcdcluster.FindTrueCondition(m.target.Status.Conditions, v1alpha1.ConditionStalled)
-	return stalled != nil && stalled.Reason == string(reason.MoveFailed)
+	return stalled != nil && stalled.Reason == string(reason.MoveFailed) || m.fileHash != 0 && m.fileHash != m.record.FileHash
 }
 
 // advance takes all steps that are left. A failure before the switch cancels the move. After that the user decides, unless the source has changed.
@@ -168,7 +175,7 @@ func (m *move) copyData(ctx context.Context) error {
 	}
 	limit := cmp.Or(m.options.pauseLimit, max(3*m.record.ExpectedPause, minPauseLimit))
 	err := m.whileUnchanged(ctx, time.Second, func(ctx context.Context) error { // Frequent checks would slow the copy, and one follows it.
-		return m.waitForPhase(ctx, v1alpha1.MoveFenced, limit, "The last copy did not finish within --pause-limit")
+		return m.waitForPhase(ctx, v1alpha1.MoveFenced, limit, fmt.Sprintf("The last copy has not finished. Its --pause-limit is %s", limit))
 	})
 	if err != nil {
 		return err

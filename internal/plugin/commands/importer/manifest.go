@@ -90,6 +90,9 @@ func (m *move) planTarget(ctx context.Context) (_ *v1alpha1.EtcdCluster, err err
 		return nil, exit.UsageErrorf("%s Nothing was done", problem)
 	}
 	m.admitOldClients(&m.manifest.Spec.TLS)
+	if err := m.keepNetworkIsolation(ctx); err != nil {
+		return nil, err
+	}
 	target, err := m.addMove(ctx, m.manifest.DeepCopy())
 	if err != nil {
 		return nil, err
@@ -122,7 +125,7 @@ func (m *move) admitOldClients(settings *v1alpha1.TLS) {
 
 // addMove makes a cluster the target of this move.
 func (m *move) addMove(ctx context.Context, c *v1alpha1.EtcdCluster) (*v1alpha1.EtcdCluster, error) {
-	r := record{Source: m.old.name, ClusterID: m.old.identity.ClusterID, WhenDeleted: c.Spec.Storage.WhenDeleted}
+	r := record{Source: m.old.name, ClusterID: m.old.identity.ClusterID, WhenDeleted: c.Spec.Storage.WhenDeleted, FileHash: m.fileHash}
 	if b := c.Spec.Bootstrap; b != nil && b.From == nil {
 		r.Bootstrap = b
 	}

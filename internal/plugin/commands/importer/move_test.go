@@ -3,17 +3,25 @@ package importer
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.etcd.io/etcd/server/v3/embed"
+	"go.uber.org/zap"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/test/realetcd"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -52,7 +60,7 @@ func TestMoveStatefulSet(t *testing.T) {
 		}
 	})
 	f.must(f.run(importStatefulSet))
-	f.requireOutput("Writes paused for ", "# BEGIN old names --- apiVersion: v1", "example.com/internal", "hostname: old-2", "# END old names")
+	f.requireOutput("Writes paused for ", "# BEGIN old names --- apiVersion: v1", "example.com/internal", "loadBalancerClass: private", "hostname: old-2", "# END old names")
 	if out := fmt.Sprint(f.sess.Out); strings.Contains(out, "meta.helm.sh") || strings.Contains(out, "ALL clients") {
 		t.Errorf("the output is:\n%s", out)
 	}
@@ -64,8 +72,63 @@ func TestMoveStatefulSet(t *testing.T) {
 	}
 	f.must(f.api.Delete(t.Context(), get[v1alpha1.EtcdCluster](f, "demo")))
 	plugintest.RequireExitCode(t, f.run(importStatefulSet+" --undo"), exit.Stalled, "cannot be undone")
-	get[corev1.PersistentVolumeClaim](f, "data-demo-0")
+	plugintest.RequireExitCode(t, f.run("old --into other --yes"), exit.Stalled, "was moved to EtcdCluster demo")
 	f.requireWritable(false)
+
+	set := get[appsv1.StatefulSet](f, "old") // The guide describes this way back to the old data.
+	set.Annotations[annotationClaim] = strings.Replace(set.Annotations[annotationClaim], `,"open":true`, "", 1)
+	f.must(f.api.Update(t.Context(), set))
+	f.must(f.run(importStatefulSet + " --undo"))
+	if f.requireWritable(true); get[corev1.Service](f, "old").Spec.Selector["app"] == "" {
+		t.Error("the Service is not restored")
+	}
+	get[corev1.PersistentVolumeClaim](f, "data-demo-0")
+}
+
+// TestEditAfterPrepare verifies that a prepared cluster is not used for a file that has changed since.
+func TestEditAfterPrepare(t *testing.T) {
+	t.Parallel()
+	const args = "old -f - --yes"
+	f := newFixture(t, "a")
+	f.must(f.run(args + " --prepare"))
+	prepared := get[v1alpha1.EtcdCluster](f, "demo").UID
+	if f.must(f.run(args + " --prepare")); get[v1alpha1.EtcdCluster](f, "demo").UID != prepared {
+		t.Error("the same file was rehearsed again")
+	}
+	f.stdin = strings.Replace(f.stdin, "8Gi", "9Gi", 1)
+	f.must(f.run(args))
+	if size := f.requireOpen().Spec.Storage.Size; size.String() != "9Gi" {
+		t.Errorf("the volumes have %s", &size)
+	}
+}
+
+// TestNetworkIsolation verifies that a move neither opens a source that a NetworkPolicy protects, nor cuts off its clients.
+func TestNetworkIsolation(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, "a")
+	admit := func(name string, pods map[string]string, from ...networkingv1.NetworkPolicyPeer) *networkingv1.NetworkPolicy {
+		policy := &networkingv1.NetworkPolicy{ObjectMeta: named(name), Spec: networkingv1.NetworkPolicySpec{
+			PodSelector: metav1.LabelSelector{MatchLabels: pods}, PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
+			Ingress: []networkingv1.NetworkPolicyIngressRule{{From: from, Ports: []networkingv1.NetworkPolicyPort{{Port: new(intstr.FromInt32(2379))}}}},
+		}}
+		f.create(policy)
+		return policy
+	}
+	oldPods, clients := map[string]string{"app": "etcd"}, networkingv1.NetworkPolicyPeer{PodSelector: &metav1.LabelSelector{}}
+	admit("clients", oldPods, clients)
+	admit("monitoring", nil, clients)
+	everyone := admit("everyone", oldPods)
+	if f.must(f.run(importStatefulSet + " --dry-run")); strings.Contains(fmt.Sprint(f.sess.Out), "Restricted") {
+		t.Error("the new cluster is restricted, although everyone reaches the old one")
+	}
+	f.must(f.api.Delete(t.Context(), everyone))
+	plugintest.RequireExitCode(t, f.run(importStatefulSet), exit.Stalled, "no NetworkPolicy admits its clients")
+	f.requireRestored()
+
+	admit("new", map[string]string{v1alpha1.LabelCluster: "demo"}, clients)
+	if f.must(f.run(importStatefulSet)); f.requireOpen().Spec.NetworkPolicy.Ingress != v1alpha1.IngressRestricted {
+		t.Error("every pod reaches the new cluster")
+	}
 }
 
 // killAtEachWrite kills a command before and after each of its writes, and calls check with the state that it has left.
@@ -186,7 +249,7 @@ func TestUndoWithoutTarget(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, "a")
 	f.runUntilStopped(importStatefulSet)
-	plugintest.RequireExitCode(t, f.run("old --into other --yes --undo"), exit.Usage, "being moved to EtcdCluster demo")
+	plugintest.RequireExitCode(t, f.run("old --into other --yes --undo"), exit.Stalled, "being moved to EtcdCluster demo")
 	f.must(f.api.Delete(t.Context(), get[v1alpha1.EtcdCluster](f, "demo")))
 	f.must(f.run("old --undo --yes"))
 	f.requireWritable(true)
@@ -343,7 +406,7 @@ func TestFailures(t *testing.T) {
 		}, exit.Stalled, "whenScaled to Retain"},
 		"no operator":     {importStatefulSet + " --timeout 1s", func(f *fixture) { f.onStatus = ignore }, exit.Failed, "No operator"},
 		"rehearsal fails": {importStatefulSet, func(f *fixture) { f.onStatus = stall }, exit.Stalled, "No route"},
-		"pause limit":     {importStatefulSet + " --pause-limit 1s", func(f *fixture) { f.whenFenced(hang) }, exit.Failed, "within --pause-limit"},
+		"pause limit":     {importStatefulSet + " --pause-limit 1s", func(f *fixture) { f.whenFenced(hang) }, exit.Failed, "--pause-limit is 1s"},
 		"Ctrl-C":          {importExternal, fenced(func(f *fixture, c cluster) { hang(c); f.interrupt() }), exit.Interrupted, "external.old accepts writes"},
 		"fence lifted":    {importStatefulSet, fenced(func(f *fixture, c cluster) { hang(c); f.disarm() }), exit.Failed, "are not blocked"},
 		"copy lags":       {importStatefulSet, fenced(func(_ *fixture, c cluster) { c.Status.Move.Revision = 1 }), exit.Failed, "it has revision 1"},
@@ -424,6 +487,24 @@ func TestTLSClients(t *testing.T) {
 	if f.requireRedirected(); f.requireOpen().Spec.TLS.Plaintext != "" {
 		t.Error("the target serves plaintext")
 	}
+}
+
+// TestTLSWithPasswords verifies that the certificate in a chart's Secret is not taken for that of its clients.
+func TestTLSWithPasswords(t *testing.T) {
+	t.Parallel()
+	certificates := realetcd.IssueCertificates(t, "prod")
+	config, err := pki.UserTLS(certificates.Secrets[pki.ClientTLS])
+	plugintest.Must(t, err)
+	member := realetcd.New(t, "a")
+	member.ClientURL = strings.Replace(member.ClientURL, "http", "https", 1)
+	member.TLS.CertFile, member.TLS.KeyFile = filepath.Join(certificates.Dir, "server.crt"), filepath.Join(certificates.Dir, "server.key")
+	member.Start(t, t.TempDir(), embed.ClusterStateFlagNew, "a="+member.PeerURL)
+	f := newFixtureFor(t, clientv3.Config{Endpoints: []string{member.ClientURL}, TLS: config, Logger: zap.NewNop()})
+	f.create(&corev1.Secret{ObjectMeta: named("certs"), Data: certificates.Secrets[pki.ClientTLS]})
+	realetcd.EnableAuthWithReader(t, f.etcd, "reader", "/")
+	f.secret.Data[bitnamiPasswordKey] = []byte(realetcd.Password)
+	f.must(f.run(importStatefulSet + " --tls-secret certs --dry-run"))
+	f.requireOutput("clientCertificates: Optional")
 }
 
 // TestMoveCluster moves a cluster that Quorate runs, whose archiver stops late.

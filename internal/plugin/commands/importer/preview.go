@@ -71,6 +71,12 @@ func (m *move) preview(ctx context.Context, target *v1alpha1.EtcdCluster) (servi
 	}
 	if p := target.Spec.TLS.Plaintext; p == v1alpha1.PlaintextAnonymous || p == v1alpha1.PlaintextWithPassword {
 		notes = append(notes, fmt.Sprintf("%s has spec.tls.plaintext: %s. It also serves clients without TLS, whose traffic is not encrypted.", target.Name, p))
+		if !m.old.hasAuth && !target.Spec.Auth.IsEnabled() {
+			notes[len(notes)-1] += " Whoever reaches it can read and change all data."
+		}
+	}
+	if target.Spec.NetworkPolicy.Ingress == v1alpha1.IngressRestricted {
+		notes = append(notes, target.Name+" has spec.networkPolicy.ingress: Restricted. Clients need a NetworkPolicy of yours that selects its members.")
 	}
 	if target.Spec.TLS.ClientCertificates == v1alpha1.ClientCertificatesOptional {
 		notes = append(notes, target.Name+" has spec.tls.clientCertificates: Optional. It also serves clients that have only a password.")
@@ -104,7 +110,8 @@ func describeServices(services []savedService, headless, target string) (changes
 // describeRisks returns the notes for a StatefulSet.
 func (m *move) describeRisks() []string {
 	w := m.workload
-	notes := []string{"Pause any tool that manages " + m.old.name + ", and any job that runs `etcdctl alarm disarm`. `helm upgrade` would revert the Services."}
+	notes := []string{"Pause any tool that manages " + m.old.name + ", and any job that runs `etcdctl alarm disarm`. " +
+		"`helm upgrade` would break the Services, and run the chart's hooks against the new cluster."}
 	if cause := w.findRestartObstacle(); cause != "" {
 		notes = append(notes, "--undo works only until the old pods stop, because "+cause+".")
 	}
@@ -112,16 +119,13 @@ func (m *move) describeRisks() []string {
 		notes = append(notes, fmt.Sprintf("The liveness probe may restart the old pods once writes have paused for %s. Remove it first if the pause can be as long.",
 			time.Duration((p.FailureThreshold-1)*p.PeriodSeconds)*time.Second))
 	}
-	if m.options.into != "" {
-		notes = append(notes, strings.Split(describeUncopiedSettings(w.pod.Spec), "\n")...)
-	}
-	return notes
+	return append(notes, strings.Split(describeUncopiedSettings(w.pod.Spec), "\n")...)
 }
 
 // describeClients returns the kinds of clients that need the user's attention.
 func (m *move) describeClients(target *v1alpha1.EtcdCluster, services []savedService, obstacle string, lostNames []string) (clients []string) {
 	switch source := m.sourceCluster(); {
-	case obstacle != "":
+	case obstacle != "" && source == nil:
 		clients = append(clients, fmt.Sprintf("ALL clients, because %s. They need %s. To avoid that, see %s",
 			obstacle, m.describeAddress(target), output.DocsURL(guide+"#tls")))
 	case source != nil || m.workload != nil && !slices.ContainsFunc(services, func(s savedService) bool { return s.Redirect != "" }):
@@ -162,7 +166,10 @@ func (m *move) printLastSteps(ctx context.Context) (err error) {
 		return err
 	}
 	steps := []string{fmt.Sprintf("Give %s a store and a schedule, unless it has them: %s", c.Name, output.DocsURL("backup.md")),
-		fmt.Sprintf("Commit its manifest to Git%s, or let Helm adopt it: %s", describeAddedFields(c.Spec.TLS), output.DocsURL(guide+"#after-the-move"))}
+		fmt.Sprintf("Commit its manifest to Git%s, or let Helm adopt it: %s", describeAddedFields(c.Spec), output.DocsURL(guide+"#after-the-move"))}
+	if m.options.file != "" {
+		steps[0] = "Apply the other objects of your file, such as a store and a schedule. Only its EtcdCluster was created."
+	}
 	switch w := m.workload; {
 	case w == nil:
 		steps = append(steps, "Do not clear the alarm of the old etcd. Once the new cluster has a backup, delete the old data and its Secret.")
@@ -173,8 +180,8 @@ func (m *move) printLastSteps(ctx context.Context) (err error) {
 		if oldNames, err = m.formatOldNames(ctx, c); err != nil {
 			return err
 		}
-		steps = append(steps, fmt.Sprintf("Once the new cluster has a backup, remove %s and its PVCs. `helm uninstall` also deletes the Secret with the "+
-			"root password, so copy that first. Do not run `helm upgrade` on the old release.", m.old.name))
+		steps = append(steps, fmt.Sprintf("Once the new cluster has a backup, remove %s and its PVCs, but copy the Secret with the root password first. "+
+			"Until then, do not run `helm upgrade`. If etcd is part of another chart, see %s", m.old.name, output.DocsURL(guide+"#after-the-move")))
 		if oldNames == "" {
 			steps = append([]string{"Lead the applications to " + m.describeAddress(c) + "."}, steps...)
 		} else {
@@ -186,13 +193,15 @@ func (m *move) printLastSteps(ctx context.Context) (err error) {
 	return nil
 }
 
-// describeAddedFields names the fields of admitOldClients. Without them, a cluster that is created again would refuse those clients.
-func describeAddedFields(settings v1alpha1.TLS) (text string) {
-	if settings.Plaintext != "" {
-		text += fmt.Sprintf(", with spec.tls.plaintext: %s", settings.Plaintext)
-	}
-	if settings.ClientCertificates != "" {
-		text += fmt.Sprintf(", with spec.tls.clientCertificates: %s", settings.ClientCertificates)
+// describeAddedFields names the fields that the command may have set. Without them, a cluster that is created again would admit other clients.
+func describeAddedFields(spec v1alpha1.EtcdClusterSpec) (text string) {
+	for _, field := range [][2]string{
+		{"tls.plaintext", string(spec.TLS.Plaintext)}, {"tls.clientCertificates", string(spec.TLS.ClientCertificates)},
+		{"networkPolicy.ingress", string(spec.NetworkPolicy.Ingress)},
+	} {
+		if field[1] != "" {
+			text += fmt.Sprintf(", with spec.%s: %s", field[0], field[1])
+		}
 	}
 	return text
 }

@@ -42,6 +42,8 @@ type record struct {
 	// Bootstrap and WhenDeleted are those of the user's manifest. The target gets them once it is open.
 	Bootstrap   *v1alpha1.Bootstrap      `json:"bootstrap,omitempty"`
 	WhenDeleted v1alpha1.RetentionPolicy `json:"whenDeleted,omitempty"`
+	// FileHash identifies the EtcdCluster of -f, as the user wrote it.
+	FileHash uint32 `json:"fileHash,omitempty"`
 	// NewCAs names the CA Secrets that did not exist before the target.
 	NewCAs []string `json:"newCAs,omitempty"`
 

@@ -214,7 +214,8 @@ func (m *move) formatOldNames(ctx context.Context, target *v1alpha1.EtcdCluster)
 			return "", err
 		}
 		s = s.redirected(target.Name)
-		spec := corev1.ServiceSpec{Type: live.Spec.Type, Selector: s.Selector, LoadBalancerSourceRanges: live.Spec.LoadBalancerSourceRanges}
+		spec := live.Spec // Without its class or source ranges, a private load balancer would become public.
+		spec.Selector, spec.ClusterIP, spec.ClusterIPs, spec.HealthCheckNodePort = s.Selector, "", nil, 0
 		if spec.Ports = []corev1.ServicePort{s.Port}; s.Port.Port == 0 {
 			spec.Ports = nil
 		}

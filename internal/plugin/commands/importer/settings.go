@@ -61,7 +61,7 @@ func describeUncopiedSettings(pod corev1.PodSpec) string {
 	for _, setting := range importantSettings {
 		variable := "ETCD_" + strings.ToUpper(strings.ReplaceAll(setting.flag, "-", "_"))
 		if strings.Contains(command, "-"+setting.flag) || slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == variable }) {
-			text += fmt.Sprintf("\nThe old etcd sets %s: set it in spec.%s after the import.", setting.flag, setting.field)
+			text += fmt.Sprintf("\nThe old etcd sets %s: set it in spec.%s.", setting.flag, setting.field)
 		}
 	}
 	if len(c.EnvFrom) > 0 {

@@ -55,7 +55,10 @@ func (m *move) undo(ctx context.Context) error {
 // checkUndoWithoutRecord reports whether a move has left the source changed. It returns an error if the target of that move may still exist.
 func (m *move) checkUndoWithoutRecord(ctx context.Context) (found bool, _ error) {
 	if name := m.manifest.Name; name != "" {
-		if err := m.sess.Get(ctx, client.ObjectKeyFromObject(m.manifest), &v1alpha1.EtcdCluster{}); !apierrors.IsNotFound(err) {
+		c := &v1alpha1.EtcdCluster{}
+		if err := m.sess.Get(ctx, client.ObjectKeyFromObject(m.manifest), c); err == nil && c.Status.ClusterID == "" && c.Status.Move != nil {
+			return false, exit.UsageErrorf("this command has not created EtcdCluster %s, which has not started. Delete it and its PVCs yourself", name)
+		} else if !apierrors.IsNotFound(err) {
 			return false, cmp.Or(err, m.explainOpen(name))
 		}
 	}
@@ -64,8 +67,7 @@ func (m *move) checkUndoWithoutRecord(ctx context.Context) (found bool, _ error)
 		case c.Open:
 			return false, m.explainOpen(c.Name)
 		case !c.isFor(m.sess, m.manifest.Name):
-			return false, exit.UsageErrorf("%s is being moved to EtcdCluster %s in the namespace %s of %s. Run the command for that cluster",
-				m.old.name, c.Name, c.Namespace, c.Server)
+			return false, m.explainClaim()
 		}
 		return true, nil
 	}

@@ -15,11 +15,13 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/retry"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -42,9 +44,10 @@ type workload struct {
 	cluster *v1alpha1.EtcdCluster
 	claim   claim
 	// pods were running at the last connection, which leads to pod. With TLS, that has presented serverCert.
-	pods       []corev1.Pod
-	pod        *corev1.Pod
-	serverCert atomic.Pointer[x509.Certificate]
+	pods        []corev1.Pod
+	pod         *corev1.Pod
+	serverCert  atomic.Pointer[x509.Certificate]
+	asksForCert atomic.Bool
 }
 
 // sourceCluster returns the source of --from, or nil.
@@ -98,7 +101,7 @@ func (m *move) checkWorkload() error {
 	w := m.workload
 	switch {
 	case w.claim.Fence != 0 && !w.claim.Open:
-		return m.old.explainOtherMove()
+		return m.explainClaim()
 	case w.cluster == nil:
 	case len(m.options.endpoints) == 0 && w.sess.Server() != m.sess.Server():
 		return exit.UsageErrorf("%s is in another Kubernetes. Expose its members, and name their URLs with --endpoints", m.old.name)
@@ -110,6 +113,15 @@ func (m *move) checkWorkload() error {
 			"Set its persistentVolumeClaimRetentionPolicy.whenScaled to Retain", m.old.name)
 	}
 	return nil
+}
+
+// explainClaim returns the error for a source that another import has moved, or is moving.
+func (m *move) explainClaim() error {
+	c, state := m.workload.claim, "is being moved to EtcdCluster %s in the namespace %s of %s. Run the command for that cluster"
+	if c.Open {
+		state = "was moved to EtcdCluster %s in the namespace %s of %s, so nothing was done"
+	}
+	return exit.Errorf(exit.Stalled, "%s "+state, m.old.name, c.Name, c.Namespace, c.Server)
 }
 
 // listPods returns the pods of the source's members, in any phase.
@@ -134,6 +146,9 @@ func (m *move) connectToWorkload(ctx context.Context) error {
 		return err
 	}
 	if pods = slices.DeleteFunc(pods, func(p corev1.Pod) bool { return p.Status.Phase != corev1.PodRunning || p.DeletionTimestamp != nil }); len(pods) == 0 {
+		if w.claim.Fence != 0 && w.claim.Fence != m.record.Fence && !m.options.undo {
+			return m.explainClaim()
+		}
 		return fmt.Errorf("%s has no running pods", m.old.name)
 	}
 	t, err := m.secret.Target(nil)
@@ -154,6 +169,10 @@ func (m *move) connectToWorkload(ctx context.Context) error {
 		return fmt.Errorf("cannot connect to the old etcd. If it uses TLS, specify a Secret with --tls-secret (%w)", err)
 	}
 	w.pods, w.pod = pods, &pods[slices.Index(target.Endpoints, m.old.endpoint)]
+	if !w.asksForCert.Load() { // The Secret of a chart has the server's own certificate, which says nothing about its clients.
+		delete(m.secret, pki.KeyCert)
+		delete(m.secret, pki.KeyPrivateKey)
+	}
 	endpoints, serverName := w.listEndpoints(ctx, scheme)
 	if len(m.options.endpoints) > 0 {
 		endpoints, serverName = m.options.endpoints, names.ClientHost(w.cluster)
@@ -236,7 +255,7 @@ func (m *move) claimWorkload(ctx context.Context, services []savedService) error
 	w := m.workload
 	err := w.updateClaim(ctx, m.annotatedCommand(), func(c *claim) error {
 		if c.Fence != 0 && c.Fence != m.record.Fence && !c.Open {
-			return m.old.explainOtherMove()
+			return m.explainClaim()
 		}
 		*c = claim{Fence: m.record.Fence, Server: m.sess.Server(), Namespace: m.sess.Namespace, Name: m.target.Name, Services: services}
 		if w.set != nil {
@@ -325,14 +344,13 @@ func (w *workload) stop(ctx context.Context) (done bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if c := w.cluster; c != nil {
-		pods, err := w.listPods(ctx)
-		archivers := &corev1.PodList{}
-		err = cmp.Or(err, w.sess.List(ctx, archivers, client.InNamespace(c.Namespace), client.MatchingLabels{v1alpha1.LabelArchives: c.Name}))
-		done = len(pods) == 0 && !slices.ContainsFunc(archivers.Items, mayRun) && c.Status.ObservedGeneration >= c.Generation
-		return done && err == nil, cmp.Or(err, etcdcluster.CheckNotPaused(c))
-	}
 	pods, err := w.deletePods(ctx)
+	if c := w.cluster; c != nil {
+		archivers, ready := &corev1.PodList{}, meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
+		err = cmp.Or(err, w.sess.List(ctx, archivers, client.InNamespace(c.Namespace), client.MatchingLabels{v1alpha1.LabelArchives: c.Name}))
+		done = ready != nil && ready.Reason == string(reason.Hibernated) && c.Status.ObservedGeneration >= c.Generation
+		return done && err == nil && len(pods) == 0 && !slices.ContainsFunc(archivers.Items, mayRun), cmp.Or(err, etcdcluster.CheckNotPaused(c))
+	}
 	return err == nil && !slices.ContainsFunc(pods, mayRun) && w.set.Status.ObservedGeneration >= w.set.Generation, err
 }
 
@@ -340,7 +358,7 @@ func mayRun(p corev1.Pod) bool {
 	return p.Status.Phase != corev1.PodSucceeded && p.Status.Phase != corev1.PodFailed
 }
 
-// deletePods deletes the pods of a StatefulSet, and returns them as they were before.
+// deletePods deletes the pods of the members, and returns them as they were before.
 func (w *workload) deletePods(ctx context.Context) ([]corev1.Pod, error) {
 	pods, err := w.listPods(ctx)
 	for _, p := range pods {

@@ -168,11 +168,11 @@ func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
 		return "Wait a moment. If nothing changes, check that the operator is running: kubectl get pods -A -l app.kubernetes.io/name=quorate"
 	case current == reason.AwaitingApproval:
 		return "To approve the restart: kubectl quorate approve " + c.Name
-	case current == reason.Hibernated:
+	case current == reason.Hibernated && c.Status.Record.Fence == "":
 		return "To wake it: kubectl quorate wake " + c.Name
 	case current == reason.Paused:
 		return "To unpause it: " + etcdcluster.UnpauseCommand(c)
-	case current == reason.Moving, current == reason.MoveFailed, current == reason.MovedAway:
+	case current == reason.Moving, current == reason.MoveFailed, current == reason.MovedAway, current == reason.Hibernated:
 		return suggestMoveStep(c, current)
 	case replaceable >= 0:
 		member := c.Status.Members[replaceable].Name
@@ -200,7 +200,7 @@ func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
 // suggestMoveStep returns the next step for the source or the target of a move. The command removes its annotation when it has finished.
 func suggestMoveStep(c *v1alpha1.EtcdCluster, current reason.Reason) string {
 	switch command := bounds.SanitizeText(c.Annotations[v1alpha1.AnnotationMoveCommand]); {
-	case command == "" && current == reason.MovedAway:
+	case command == "" && c.Status.Move == nil:
 		return "Use the new cluster, and delete this one. See " + output.DocsURL("move.md")
 	case command == "":
 		return "Only kubectl quorate import can finish a move. Delete this cluster and its PVCs, and see " + output.DocsURL("move.md")

@@ -1,0 +1,63 @@
+package importer
+
+import (
+	"context"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/etcdcluster"
+	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
+)
+
+// keepNetworkIsolation restricts the ingress of the new cluster if that of the source is restricted, unless the manifest decides
+// otherwise. It returns an error if the clients of redirected Services would then be cut off.
+func (m *move) keepNetworkIsolation(ctx context.Context) error {
+	w, ingress := m.workload, &m.manifest.Spec.NetworkPolicy.Ingress
+	if source := m.sourceCluster(); source != nil && *ingress == "" {
+		*ingress = source.Spec.NetworkPolicy.Ingress
+	}
+	if w == nil || w.set == nil {
+		return nil
+	}
+	policies := &networkingv1.NetworkPolicyList{}
+	if err := m.sess.List(ctx, policies, client.InNamespace(m.sess.Namespace)); err != nil && !apierrors.IsForbidden(err) {
+		return err
+	}
+	var isIsolated, isOpen, losesRules, hasOwnRules bool
+	memberLabels := etcdcluster.MemberLabels(m.manifest.Name)
+	for _, p := range policies.Items {
+		selectsOld, selectsNew, hasRules := limitsIngress(p, w.pod.Labels), limitsIngress(p, memberLabels), len(p.Spec.Ingress) > 0
+		isIsolated, isOpen = isIsolated || selectsOld, isOpen || selectsOld && admitsEveryone(p, etcdPort(w.pod))
+		losesRules, hasOwnRules = losesRules || hasRules && selectsOld && !selectsNew, hasOwnRules || hasRules && selectsNew && !selectsOld
+	}
+	if isIsolated && !isOpen && *ingress == "" {
+		*ingress = v1alpha1.IngressRestricted
+	}
+	if *ingress != v1alpha1.IngressRestricted || hasOwnRules || isIsolated && !losesRules || m.options.confirmation.DryRun {
+		return nil
+	}
+	return exit.Errorf(exit.Stalled, "%s would have spec.networkPolicy.ingress: Restricted, and no NetworkPolicy admits its clients, so nothing was done. "+
+		"Copy the policy of %s, with a podSelector for %s. Or set that field to Open in a manifest: %s",
+		m.manifest.Name, m.old.name, labels.Set(memberLabels), output.DocsURL("security.md"))
+}
+
+func limitsIngress(p networkingv1.NetworkPolicy, podLabels labels.Set) bool {
+	selector, err := metav1.LabelSelectorAsSelector(&p.Spec.PodSelector)
+	return err == nil && selector.Matches(podLabels) && slices.Contains(p.Spec.PolicyTypes, networkingv1.PolicyTypeIngress)
+}
+
+func admitsEveryone(p networkingv1.NetworkPolicy, port corev1.ContainerPort) bool {
+	return slices.ContainsFunc(p.Spec.Ingress, func(rule networkingv1.NetworkPolicyIngressRule) bool {
+		return len(rule.From) == 0 && (len(rule.Ports) == 0 || slices.ContainsFunc(rule.Ports, func(p networkingv1.NetworkPolicyPort) bool {
+			return p.Port == nil || p.Port.IntVal == port.ContainerPort || port.Name != "" && p.Port.StrVal == port.Name
+		}))
+	})
+}
