@@ -200,7 +200,7 @@ func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
 // suggestMoveStep returns the next step for the source or the target of a move. The command removes its annotation when it has finished.
 func suggestMoveStep(c *v1alpha1.EtcdCluster, current reason.Reason) string {
 	switch command := bounds.SanitizeText(c.Annotations[v1alpha1.AnnotationMoveCommand]); {
-	case command == "" && c.Status.Move == nil:
+	case command == "" && (current == reason.MovedAway || current == reason.Hibernated):
 		return "Use the new cluster, and delete this one. See " + output.DocsURL("move.md")
 	case command == "":
 		return "Only kubectl quorate import can finish a move. Delete this cluster and its PVCs, and see " + output.DocsURL("move.md")
