@@ -93,10 +93,12 @@ func (c *Cluster) MovePhase() MovePhase {
 		return MoveStarting
 	}
 	members := c.FirstMembers(c.TargetSize())
-	switch job := c.BackupSource; {
+	switch job, snapshot := c.BackupSource, CommonSnapshot(members); {
+	case snapshot != nil && slices.Contains(snapshot.Fences, c.Move.Fence):
+		return MoveStarting
 	case slices.ContainsFunc(members, Member.IsReceivingSnapshot):
 		return MoveCopying
-	case job != nil && job.State == JobRunning && !job.JobOutdated && len(members) == c.TargetSize() && CommonSnapshot(members) != nil:
+	case job != nil && job.State == JobRunning && !job.JobOutdated && len(members) == c.TargetSize() && snapshot != nil:
 		return MoveRehearsed
 	}
 	return MovePreparing
