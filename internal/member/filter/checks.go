@@ -21,7 +21,6 @@ var checks = []check{
 	{sizeCheck, (*Filter).checkSize},
 	{"login", (*Filter).limitLogins},
 	{"transaction-operations", (*Filter).checkOperationCount},
-	{"transaction-range-reads", (*Filter).checkProposedRangeReads},
 	{"transaction-repeated-reads", (*Filter).checkRepeatedReads},
 	{"watch-filters", (*Filter).deduplicateWatchFilters},
 
@@ -43,7 +42,7 @@ var checks = []check{
 	{"fence", (*Filter).holdWhileFenced},
 
 	// What a permitted write costs, given the stored data.
-	{"transaction-lease-keys", (*Filter).checkLeasedPuts},
+	{shareCheck, (*Filter).chargeBlockingTime},
 	{"rewritten-values", (*Filter).countRewrittenValues},
 	{"write-rate", (*Filter).limitWriteRate},
 
@@ -52,5 +51,9 @@ var checks = []check{
 	{"volume-space", (*Filter).checkVolumeSpace},
 }
 
-// sizeCheck also counts the refusals of WrapJSON.
-const sizeCheck = "message-size"
+const (
+	// sizeCheck also counts the refusals of WrapJSON.
+	sizeCheck = "message-size"
+	// shareCheck also runs for the transactions of Lock and Election.
+	shareCheck = "time-share"
+)

@@ -94,6 +94,8 @@ type request struct {
 	opensStream bool
 	// releases free what the checks hold until etcd has responded.
 	releases []func()
+	// expiry runs releases if etcd does not respond. It is nil until the request is passed to etcd.
+	expiry *time.Timer
 }
 
 // ServeUnary passes a call to next unless a check refuses it. method is the full gRPC method.
@@ -108,6 +110,7 @@ func (f *Filter) ServeUnary(ctx context.Context, method string, message any, nex
 	if login, ok := message.(*pb.AuthenticateRequest); ok {
 		return f.serveLogin(r, login)
 	}
+	r.startExpiry()
 	defer observeDuration(r, time.Now())
 	for attempt := 1; ; attempt++ {
 		response, err := next(r.ctx, message)
@@ -136,7 +139,24 @@ func (f *Filter) newRequest(ctx context.Context, method string, message any, c c
 	return &request{ctx: presentCaller(ctx, c), method: method, message: message, proposal: describeProposal(message), caller: c, load: f.loads.find(c)}
 }
 
+// maxInFlightTime is how long a write without a result counts as in flight. Raft may still hold the proposal of a client
+// that has given up, and may have dropped that of a client that still waits.
+const maxInFlightTime = time.Second
+
+// startExpiry must be called before a request is passed to etcd.
+func (r *request) startExpiry() {
+	if len(r.releases) > 0 {
+		r.expiry = time.AfterFunc(maxInFlightTime, r.release)
+	}
+}
+
 func (r *request) finish() {
+	if r.expiry == nil || r.ctx.Err() == nil && r.expiry.Stop() {
+		r.release()
+	}
+}
+
+func (r *request) release() {
 	for _, release := range r.releases {
 		release()
 	}

@@ -15,9 +15,6 @@ import (
 const (
 	// maxInFlightBytes limits the large writes that have passed the checks and are not in the log yet. Others wait.
 	maxInFlightBytes = 8 << 20
-	// maxInFlightTime is how long a write without a result counts as in flight. Raft may still hold the proposal of a
-	// client that has given up, and may have dropped that of a client that still waits.
-	maxInFlightTime = time.Second
 
 	// maxLogWait is long enough for a member to compact its log, unless it keeps the log for a follower.
 	maxLogWait      = 5 * time.Second
@@ -40,12 +37,7 @@ func (f *Filter) awaitLogMemory(r *request) error {
 				"so large writes are rejected; retry later, or raise spec.podTemplate.resources.limits.memory", name)
 		}
 	}
-	expiry := time.AfterFunc(maxInFlightTime, func() { f.inFlight.Release(weight) })
-	r.releases = append(r.releases, func() {
-		if r.ctx.Err() == nil && expiry.Stop() {
-			f.inFlight.Release(weight)
-		}
-	})
+	r.releases = append(r.releases, func() { f.inFlight.Release(weight) })
 	return nil
 }
 

@@ -51,6 +51,7 @@ func TestLargeWritesInFlight(t *testing.T) {
 				defer r.finish()
 				defer giveUp()
 				if f.awaitLogMemory(r) == nil {
+					r.startExpiry()
 					proposed.Add(1)
 				}
 			}()

@@ -13,6 +13,7 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3rpc"
+	"go.etcd.io/etcd/server/v3/proxy/grpcproxy/adapter"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 )
@@ -24,6 +25,7 @@ import (
 // Affects: 3.5, 3.6 and 3.7 (https://github.com/etcd-io/etcd/issues/14850 has a similar symptom).
 func (f *Filter) RegisterLockServices(server *grpc.Server) {
 	shared := v3client.New(f.etcd)
+	shared.KV = clientv3.NewKVFromKVClient(adapter.KvServerToKvClient(chargedKV{v3rpc.NewQuotaKVServer(f.etcd), f}), shared)
 	shared.Watcher = &separateWatches{Watcher: shared.Watcher}
 	shared.Lease = randomLeases{shared.Lease, v3rpc.NewQuotaLeaseServer(f.etcd)}
 	go func() { // The client's goroutines would outlive etcd.
@@ -32,6 +34,24 @@ func (f *Filter) RegisterLockServices(server *grpc.Server) {
 	}()
 	v3lockpb.RegisterLockServer(server, lockServer{v3lock.NewLockServer(shared), shared})
 	v3electionpb.RegisterElectionServer(server, electionServer{v3election.NewElectionServer(shared), shared})
+}
+
+// chargedKV charges the transactions of Lock and Election, which read all candidates, to the share of their user.
+type chargedKV struct {
+	pb.KVServer
+	filter *Filter
+}
+
+func (k chargedKV) Txn(ctx context.Context, txn *pb.TxnRequest) (*pb.TxnResponse, error) {
+	const method = "/etcdserverpb.KV/Txn"
+	r := k.filter.newRequest(ctx, method, txn, k.filter.identify(ctx, method))
+	defer r.finish()
+	if err := k.filter.chargeBlockingTime(r); err != nil {
+		r.load.countRefusal(shareCheck)
+		return nil, err
+	}
+	r.startExpiry()
+	return k.KVServer.Txn(ctx, txn)
 }
 
 // separateWatches gives each watch a stream of its own. The client chooses streams by outgoing metadata.

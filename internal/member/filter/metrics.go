@@ -11,6 +11,9 @@ var (
 	writtenBytesTotal = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "quorate_member_user_written_bytes_total", Help: "Size of a user's writes that this member has passed to etcd.",
 	}, []string{"user"})
+	blockingSecondsTotal = prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "quorate_member_user_blocking_seconds_total", Help: "Estimated time for which a user's costly requests make all writes wait.",
+	}, []string{"user"})
 	openWatches = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "quorate_member_user_watches", Help: "Open watches of a user.",
 	}, []string{"user"})
@@ -24,5 +27,5 @@ var (
 )
 
 func init() {
-	prometheus.MustRegister(requestsTotal, writtenBytesTotal, openWatches, refusalsTotal, requestDuration)
+	prometheus.MustRegister(requestsTotal, writtenBytesTotal, blockingSecondsTotal, openWatches, refusalsTotal, requestDuration)
 }

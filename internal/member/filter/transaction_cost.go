@@ -14,22 +14,14 @@ import (
 )
 
 const (
-	// maxProposedRangeReads limits the ranges that every member reads while all writes wait. A lock needs one.
-	maxProposedRangeReads = 4
-	// maxReadsOfOneKey keeps the cost of a transaction within a small multiple of one read of all the user's keys.
+	// maxReadsOfOneKey keeps the response to a transaction within a small multiple of one read of all the user's keys.
 	maxReadsOfOneKey = 8
-	// maxLeaseKeyChecks limits the permission checks for the leases of one transaction. Each takes a few microseconds.
-	maxLeaseKeyChecks = 100_000
+	// nestingFactor is by how much nested transactions may multiply max-txn-ops.
+	nestingFactor = 8
 )
 
-var (
-	errTooManyRangeReads = status.Errorf(codes.InvalidArgument, "etcdserver: a transaction that writes or is nested may read or compare at most %d "+
-		"key ranges, unless the user has the role root; read the ranges in a separate request", maxProposedRangeReads)
-	errRepeatedReads = status.Errorf(codes.InvalidArgument, "etcdserver: a transaction may read the same key at most %d times, "+
-		"unless the user has the role root; remove the overlapping operations", maxReadsOfOneKey)
-	errTooManyLeasedPuts = status.Errorf(codes.InvalidArgument, "etcdserver: the puts of a transaction times the keys of their lease may be at most %d, "+
-		"unless the user has the role root; use smaller transactions, or more leases", maxLeaseKeyChecks)
-)
+var errRepeatedReads = status.Errorf(codes.InvalidArgument, "etcdserver: a transaction may read the same key at most %d times, "+
+	"unless the user has the role root; remove the overlapping operations", maxReadsOfOneKey)
 
 // limitedTransaction returns the transaction of a user other than root, or nil.
 func (r *request) limitedTransaction() *pb.TxnRequest {
@@ -47,8 +39,8 @@ func walkBranch(txn *pb.TxnRequest, branch []*pb.RequestOp, visit func(part any)
 	walkOperations(branch, visit)
 }
 
-// checkOperationCount applies max-txn-ops to all levels together. etcd applies it to each path through the levels, so
-// nesting multiplies it. A transaction without nesting has the same limit as in etcd.
+// checkOperationCount limits the operations of all levels together. etcd applies max-txn-ops to each path through the
+// levels, so three levels can have 70,000 puts.
 //
 // Affects: 3.5, 3.6 and 3.7.
 func (f *Filter) checkOperationCount(r *request) error {
@@ -65,35 +57,15 @@ func (f *Filter) checkOperationCount(r *request) error {
 				operations++
 			}
 		})
-		if max(comparisons, operations) > f.etcd.Cfg.MaxTxnOps {
+		if max(comparisons, operations) > nestingFactor*f.etcd.Cfg.MaxTxnOps {
 			return rpctypes.ErrGRPCTooManyOps
 		}
 	}
 	return nil
 }
 
-// checkProposedRangeReads limits the reads in etcd's apply loop, which a restart would repeat.
-func (f *Filter) checkProposedRangeReads(r *request) error {
-	txn := r.limitedTransaction()
-	if txn == nil || r.proposal.bytes == 0 {
-		return nil
-	}
-	for _, branch := range branchesOf(txn) {
-		ranges := 0
-		walkBranch(txn, branch, func(part any) {
-			_, isDelete := part.(*pb.DeleteRangeRequest)
-			if read, ok := part.(keyRange); ok && !isDelete && len(read.GetRangeEnd()) > 0 {
-				ranges++
-			}
-		})
-		if ranges > maxProposedRangeReads {
-			return errTooManyRangeReads
-		}
-	}
-	return nil
-}
-
 // checkRepeatedReads also covers transactions that are not proposed, because the member holds all results in memory at once.
+// The comparison of one key does not count: it has no result, and each nested operation may be guarded by the same leader key.
 func (f *Filter) checkRepeatedReads(r *request) error {
 	txn := r.limitedTransaction()
 	if txn == nil {
@@ -102,40 +74,13 @@ func (f *Filter) checkRepeatedReads(r *request) error {
 	for _, branch := range branchesOf(txn) {
 		var reads []keyRange
 		walkBranch(txn, branch, func(part any) {
-			if read, ok := part.(keyRange); ok {
+			_, isComparison := part.(*pb.Compare)
+			if read, ok := part.(keyRange); ok && (!isComparison || len(read.GetRangeEnd()) > 0) {
 				reads = append(reads, read)
 			}
 		})
 		if len(reads) > maxReadsOfOneKey && deepestOverlap(reads) > maxReadsOfOneKey {
 			return errRepeatedReads
-		}
-	}
-	return nil
-}
-
-// checkLeasedPuts limits the work in etcd's apply loop, which checks the permission for every key of a lease again for
-// each put with that lease, in all branches.
-//
-// Affects: 3.5, 3.6 and 3.7.
-func (f *Filter) checkLeasedPuts(r *request) error {
-	txn := r.limitedTransaction()
-	if txn == nil {
-		return nil
-	}
-	putsByLease, keyChecks := map[int64]int{}, 0
-	walk(txn, func(part any) {
-		if put, ok := part.(*pb.PutRequest); ok && put.Lease != 0 {
-			putsByLease[put.Lease]++
-		}
-	})
-	for id, puts := range putsByLease {
-		if puts <= maxReadsOfOneKey { // Counting the keys takes a request to the leader.
-			continue
-		}
-		// If this fails, so does the transaction: the lease does not exist, or there is no leader.
-		lease, _ := f.etcd.LeaseTimeToLive(f.etcd.AuthStore().WithRoot(r.ctx), &pb.LeaseTimeToLiveRequest{ID: id, Keys: true})
-		if keyChecks += puts * len(lease.GetKeys()); keyChecks > maxLeaseKeyChecks {
-			return errTooManyLeasedPuts
 		}
 	}
 	return nil

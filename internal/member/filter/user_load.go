@@ -24,6 +24,7 @@ type userLoad struct {
 	requests, writtenBytes prometheus.Counter
 	watches                prometheus.Gauge
 	requestRate, writeRate bucket
+	share                  *share
 }
 
 func (l *userLoad) countRefusal(check string) { refusalsTotal.WithLabelValues(l.label, check).Inc() }
@@ -59,7 +60,7 @@ func (t *loadTable) find(c caller) *userLoad {
 	if t.byName[name] == nil {
 		t.byName[name] = &userLoad{
 			label: label, requests: requestsTotal.WithLabelValues(label), writtenBytes: writtenBytesTotal.WithLabelValues(label),
-			watches: openWatches.WithLabelValues(label),
+			watches: openWatches.WithLabelValues(label), share: newShare(blockingSecondsTotal.WithLabelValues(label)),
 		}
 	}
 	return t.byName[name]
@@ -79,6 +80,7 @@ func (t *loadTable) retain(users *accounts) {
 		requestsTotal.DeleteLabelValues(name)
 		writtenBytesTotal.DeleteLabelValues(name)
 		openWatches.DeleteLabelValues(name)
+		blockingSecondsTotal.DeleteLabelValues(name)
 		for _, c := range checks {
 			refusalsTotal.DeleteLabelValues(name, c.name)
 		}
