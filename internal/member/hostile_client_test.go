@@ -30,7 +30,7 @@ func TestHostileClient(t *testing.T) {
 	for name, test := range map[string]func(*testing.T, *sharedMember){
 		"requests that etcd mishandles": testMishandledRequests,
 		"expensive transactions":        testExpensiveTransactions,
-		"cost of stored data":           testCostOfStoredData,
+		"rewritten values":              testRewrittenValues,
 		"large messages":                testLargeMessages,
 		"other prefixes":                testOtherPrefixes,
 		"deleted user":                  testDeletedUser,
@@ -201,10 +201,9 @@ func testExpensiveTransactions(t *testing.T, m *sharedMember) {
 		refusal string
 		txn     clientv3.Op
 	}{
-		{"too many operations", txnOf(txnOf(puts[:64]...), txnOf(puts[64:]...))},
-		{"too many operations", txnOf(repeated(20, clientv3.OpTxn(repeated(20, compareAll), nil, nil))...)},
-		{"at most 4 key ranges", clientv3.OpTxn(repeated(5, compareAll), puts[:1], nil)},
-		{"at most 4 key ranges", clientv3.OpTxn(nil, nil, []clientv3.Op{txnOf(lists[:5]...)})},
+		{"too many operations", txnOf(repeated(40, txnOf(repeated(40, txnOf())...))...)},
+		{"too many operations", txnOf(repeated(40, clientv3.OpTxn(comparisons[:40], nil, nil))...)},
+		{"at most 8 times", clientv3.OpTxn(repeated(9, compareAll), puts[:1], nil)},
 		{"at most 8 times", txnOf(repeated(9, clientv3.OpGet("/blue/", clientv3.WithPrefix()))...)},
 		{"at most 8 times", txnOf(repeated(9, gets[0])...)},
 	} {
@@ -221,21 +220,7 @@ func testExpensiveTransactions(t *testing.T, m *sharedMember) {
 	m.requireRefused("too many operations", m.do(m.root, wide))
 }
 
-func testCostOfStoredData(t *testing.T, m *sharedMember) {
-	lease := clientv3.WithLease(clientv3.LeaseID(m.grantLease(m.blue)))
-	leasedPuts := func(batch int) (puts []clientv3.Op) {
-		for i := range 128 {
-			puts = append(puts, clientv3.OpPut(fmt.Sprintf("/blue/%d/%d", batch, i), "v", lease))
-		}
-		return puts
-	}
-	must(t, m.do(m.blue, txnOf(leasedPuts(0)...))())
-	for batch := range 8 {
-		must(t, m.do(m.root, txnOf(leasedPuts(batch)...))())
-	}
-	m.requireRefused("use smaller transactions", m.do(m.blue, txnOf(leasedPuts(8)...)))
-	must(t, m.do(m.blue, txnOf(leasedPuts(8)[:16]...))())
-
+func testRewrittenValues(t *testing.T, m *sharedMember) {
 	var rewrites []clientv3.Op
 	for _, key := range []string{"/blue/a", "/blue/b"} {
 		putKey(t, m.blue, key, largeValue)

@@ -65,7 +65,7 @@ func (s *share) spend(ctx context.Context, longestWait time.Duration, estimate f
 		return explainWait(ctx)
 	}
 	defer s.turn.Release(1)
-	if debt := time.Until(s.paidAt) - burst; debt > 0 && sleep(waiting, debt) != nil {
+	if debt := time.Until(s.paidAt.Add(-burst)); debt > 0 && sleep(waiting, debt) != nil {
 		return explainWait(ctx)
 	}
 	blocking, err := estimate()
