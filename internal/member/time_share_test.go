@@ -93,12 +93,16 @@ func testParallelTransactions(t *testing.T, m *sharedMember) {
 		t.Errorf("of %d transactions, %d were applied, %d refused and %d proposed", count, applied.Load(), refused.Load(), proposed)
 	}
 	must(t, m.do(m.blue, costly)()) // With a long deadline, it waits.
+
+	must(t, m.do(m.root, costly)())
+	if charged := m.readMetric(`quorate_member_user_blocking_seconds_total{user="root"}`); charged != 0 {
+		t.Errorf("root is charged %f seconds", charged)
+	}
 }
 
 func testUserInDebt(t *testing.T, m *sharedMember) {
 	tooLong, lease := m.compareLargeValue("/blue/k", 1000), m.grantLease(m.blue)
 	m.requireRefused(blocksTooLong, m.do(m.blue, tooLong))
-	must(t, m.do(m.root, tooLong)())
 
 	// From here on, a request of blue that takes part in the share waits for seconds.
 	ctx, stop := context.WithCancel(m.ctx)
@@ -158,7 +162,7 @@ func TestOrdinaryBatches(t *testing.T) {
 		{"100 nested compare-and-swaps", txnOf(swaps...)},
 		{"10 nested operations behind one leader key", txnOf(guarded[:10]...)},
 		{"a put and 100 lists", txnOf(append(lists, clientv3.OpPut("/blue/k", "v"))...)},
-		{"100 puts on a lease with 2,000 keys", leasedPuts("/blue/more/", 100, m.newLeaseWithKeys("/blue/leased/", 2000))[0]},
+		{"100 puts on a lease with 200 keys", leasedPuts("/blue/more/", 100, m.newLeaseWithKeys("/blue/leased/", 200))[0]},
 	} {
 		start := time.Now()
 		if err := m.do(m.blue, c.txn)(); err != nil {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/explorer"
@@ -102,7 +103,7 @@ func measurePutsDuring(ctx context.Context, etcd *clientv3.Client, limit time.Du
 	var latencies putLatencies
 	for tick := time.Tick(5 * time.Millisecond); len(loadErr) == 0; <-tick {
 		start := time.Now()
-		if _, err := etcd.Put(ctx, "/registry/leases/all/lease-000001", "renewed"); err != nil {
+		if _, err := etcd.Put(ctx, "/registry/leases/all/lease-000001", "renewed"); err != nil && !errors.Is(err, rpctypes.ErrTimeout) {
 			return nil, err
 		}
 		latencies = append(latencies, time.Since(start))

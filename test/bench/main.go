@@ -29,7 +29,7 @@ type options struct {
 const explorerMeasurement = "explorer"
 
 func main() {
-	commands := map[string]func(ctx context.Context, endpoint string) error{serveExplorerCommand: serveExplorer, floodCommand: runFlood}
+	commands := map[string]func(ctx context.Context, endpoint string) error{serveExplorerCommand: serveExplorer, attackCommand: runAttack}
 	if len(os.Args) == 3 && commands[os.Args[1]] != nil {
 		if err := commands[os.Args[1]](context.Background(), os.Args[2]); err != nil {
 			fmt.Fprintln(os.Stderr, "bench:", err)
@@ -54,7 +54,7 @@ func main() {
 	flag.StringVar(&o.backup, "backup", "bin/bench-backup", "the binary of cmd/backup")
 	flag.IntVar(&o.explorerKeys, "keys", 1_000_000, "keys that the explorer reads, from 10000 to 1000000; the figures are meant for a million")
 	flag.IntVar(&o.runs, "runs", 5, "measured cluster creations of each kind, after one warm-up")
-	flag.IntVar(&o.rounds, "rounds", 3, "repetitions of scaling from 1 to 5 and back, replacing members, a backup, a scan of keys, and a flood")
+	flag.IntVar(&o.rounds, "rounds", 3, "repetitions of scaling from 1 to 5 and back, replacing members, a backup, a scan of keys, and an attack")
 	flag.IntVar(&o.databaseMiB, "database", 1024, "size of the database that is backed up or opened, in MiB, at most 2048; the figures are meant for 1024")
 	flag.IntVar(&o.moveMiB, "move-database", moveGoalMiB, "size of the database that is moved, in MiB, at most 2048")
 	flag.DurationVar(&o.idleDuration, "rest", 2*time.Minute, "how long writes are counted in steady state")
