@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/internal/member/clientconn"
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
@@ -30,6 +31,8 @@ func (healthyMember) FindFullVolume() (etcd.MemberName, bool)            { retur
 func (healthyMember) FindNearlyFullVolume(int64) (etcd.MemberName, bool) { return "", false }
 func (healthyMember) FindFullLog() (etcd.MemberName, bool)               { return "", false }
 func (healthyMember) RecordLargeWrite(int64)                             {}
+
+func (healthyMember) VisitRecords(int64, int64, func(records.Record) bool) error { return nil }
 
 // filteredEtcd is a real etcd with one member behind the filter. It has no ports and does not sync, so it starts in milliseconds.
 type filteredEtcd struct {

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/records"
 	"github.com/quorate/quorate/internal/member/clientconn"
 )
 
@@ -37,6 +38,8 @@ type Member interface {
 	FindFullLog() (etcd.MemberName, bool)
 	// RecordLargeWrite notes that a large write is about to be proposed.
 	RecordLargeWrite(bytes int64)
+	// VisitRecords visits the records of the revisions from first to last, inclusive, until visit returns false. It blocks no write.
+	VisitRecords(first, last int64, visit func(records.Record) bool) error
 }
 
 // Filter checks the requests to one running etcd. It is safe for concurrent use.
@@ -55,6 +58,8 @@ type Filter struct {
 	inFlight *semaphore.Weighted // bytes of large writes
 
 	logins, anonymousLogins *semaphore.Weighted
+
+	watchSearch watchSearch
 
 	sweptVersion etcd.AuthVersion // used only by Sweep
 }
@@ -78,6 +83,7 @@ func New(server *etcdserver.EtcdServer, config Config) *Filter {
 		etcd: server, member: config.Member, conns: config.Conns, tokenTTL: config.TokenTTL, ownFence: config.OwnFence,
 		inFlight: semaphore.NewWeighted(maxInFlightBytes), logins: semaphore.NewWeighted(logins), anonymousLogins: semaphore.NewWeighted(logins),
 	}
+	f.watchSearch.turn = semaphore.NewWeighted(1)
 	f.SetTokenKey(config.TokenKey)
 	return f
 }
@@ -113,7 +119,7 @@ func (f *Filter) ServeUnary(ctx context.Context, method string, message any, nex
 	r.startExpiry()
 	defer observeDuration(r, time.Now())
 	for attempt := 1; ; attempt++ {
-		response, err := next(r.ctx, message)
+		response, err := r.listInTurn(next)(r.ctx, message)
 		if errors.Is(err, rpctypes.ErrGRPCCorrupt) && f.member.IsFenced(true) { // The fence was raised after the check.
 			return nil, errFenced
 		}

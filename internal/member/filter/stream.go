@@ -58,6 +58,8 @@ type stream struct {
 	verified etcd.AuthVersion // permits caller and reads
 	pending  []access         // etcd answers each request to create a watch, in order
 	reads    map[int64]access // by watch ID; other streams have at most one
+
+	backlog backlog
 }
 
 func (s *stream) Context() context.Context { return s.opening.ctx }
@@ -107,6 +109,9 @@ func (s *stream) SendMsg(message any) error {
 	}
 	if errors.Is(context.Cause(s.Context()), errRevoked) {
 		return s.Context().Err()
+	}
+	if response, ok := message.(*pb.WatchResponse); ok {
+		return s.sendAndCharge(response)
 	}
 	return s.ServerStream.SendMsg(message)
 }

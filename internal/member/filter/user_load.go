@@ -25,6 +25,7 @@ type userLoad struct {
 	watches                prometheus.Gauge
 	requestRate, writeRate bucket
 	share                  *share
+	history                *historyLoad
 }
 
 func (l *userLoad) countRefusal(check string) { refusalsTotal.WithLabelValues(l.label, check).Inc() }
@@ -60,7 +61,7 @@ func (t *loadTable) find(c caller) *userLoad {
 	if t.byName[name] == nil {
 		t.byName[name] = &userLoad{
 			label: label, requests: requestsTotal.WithLabelValues(label), writtenBytes: writtenBytesTotal.WithLabelValues(label),
-			watches: openWatches.WithLabelValues(label), share: newShare(blockingSecondsTotal.WithLabelValues(label)),
+			watches: openWatches.WithLabelValues(label), share: newShare(blockingSecondsTotal.WithLabelValues(label)), history: newHistoryLoad(label),
 		}
 	}
 	return t.byName[name]

@@ -46,6 +46,22 @@ func (s *Server) walkRecords(ctx context.Context, first, last int64, beforeChunk
 	return nil
 }
 
+// VisitRecords implements filter.Member.
+func (s *Server) VisitRecords(first, last int64, visit func(records.Record) bool) error {
+	return s.readConcurrently(func(tx etcdline.ReadTx) {
+		for from, end := records.RevisionKey(first), records.RevisionKey(last+1); bytes.Compare(from, end) < 0; {
+			next := findChunkEnd(tx, from, findBufferStart(tx, from, end))
+			keys, values := tx.UnsafeRange(etcdline.KeyBucket, from, next, 0)
+			for i := range keys {
+				if !visit(records.Record{Key: keys[i], Value: values[i]}) {
+					return
+				}
+			}
+			from = next
+		}
+	})
+}
+
 // prefetchChunk finds the end of a chunk and loads its records into memory. It uses a concurrent transaction, which
 // blocks no writer but may be stale, so readChunk reads the records again.
 func (s *Server) prefetchChunk(from, end []byte) (next []byte, err error) {

@@ -46,7 +46,7 @@ type Server struct {
 	hashing     hashState
 	readAhead   readAhead
 	usage       usageMonitor
-	historySlot *semaphore.Weighted // admits one search of the history at a time, in the order of arrival
+	historySlot *semaphore.Weighted // admits one search of the history at a time, in order; the filter lets one of each user wait
 	isolation   isolationDetector
 	hashes      hashHistory
 	loadedTrust string // digest of the CA bundles just before etcd started
