@@ -25,6 +25,8 @@ type Member struct {
 	QuotaBytes int64
 	// BcryptCost is that of password hashes, or zero for etcd's default.
 	BcryptCost uint
+	// Configure may change the configuration before each start.
+	Configure func(*embed.Config)
 	*embed.Etcd
 }
 
@@ -83,6 +85,9 @@ func (m *Member) launch(t testing.TB, dir, state, initialCluster string) {
 	peer, client := mustParseURL(t, m.PeerURL), mustParseURL(t, m.ClientURL)
 	config.ListenPeerUrls, config.AdvertisePeerUrls = []url.URL{peer}, []url.URL{peer}
 	config.ListenClientUrls, config.AdvertiseClientUrls = []url.URL{client}, []url.URL{client}
+	if m.Configure != nil {
+		m.Configure(config)
+	}
 	var err error
 	if m.Etcd, err = embed.StartEtcd(config); err != nil {
 		t.Fatalf("start %s: %v", m.Name, err)

@@ -215,7 +215,7 @@ func TestPluginReport(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1)
 	c.startEtcd()
-	setPodLog(c.pods[0], "2026-12-22T20:00:01Z a line\n")
+	setPodLog(c.pods[0], "2026-12-22T20:00:01Z a line\n"+`2026-12-22T20:00:02Z {"msg":"slow","request":"`+secretValue+`"}`+"\n")
 	createObjects(t, &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo-other"},
 		StringData: map[string]string{"password": secretValue},

@@ -33,7 +33,8 @@ func NewReportCommand(sess *session.Session) *cobra.Command {
 		Short: "Collect diagnostics for troubleshooting into one archive",
 		Long: `Collect diagnostics for troubleshooting into one archive: the cluster's objects and their conditions, Events, logs and
 member status. The archive contains no Secrets, no environment variable values and no etcd keys. It does contain node
-names, image names and addresses, so review it before you share it. For an external etcd, NAME is external.SECRETNAME.`,
+names, image names, addresses, user names and the prefixes in your objects, so review it before you share it.
+For an external etcd, NAME is external.SECRETNAME.`,
 		Example:           `  kubectl quorate report demo`,
 		Args:              session.MaxArgs(1),
 		ValidArgsFunction: sess.CompleteWith(sess.ClusterNames),
@@ -187,9 +188,9 @@ func collectPodLogs(ctx context.Context, sess *session.Session, pod *corev1.Pod,
 		})
 		switch {
 		case err == nil && previous:
-			a.add("logs/"+pod.Name+".previous.log", text)
+			a.add("logs/"+pod.Name+".previous.log", redactLog(text))
 		case err == nil:
-			a.add("logs/"+pod.Name+".log", text)
+			a.add("logs/"+pod.Name+".log", redactLog(text))
 		case !previous: // Most containers have never restarted, and so have no previous log.
 			a.recordMissing("the log of "+pod.Name, err)
 		}
