@@ -22,6 +22,7 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/quorate/quorate/internal/member/etcdline"
+	"github.com/quorate/quorate/internal/member/server"
 )
 
 // TestHostileClient verifies that a client can neither harm a member nor reach beyond its prefix.
@@ -58,9 +59,9 @@ type sharedMember struct {
 
 func newSharedMember(t *testing.T) *sharedMember { return newSharedMemberOver(t, false) }
 
-func newSharedMemberOver(t *testing.T, plaintext bool) *sharedMember {
+func newSharedMemberOver(t *testing.T, plaintext bool, change ...func(*server.Config)) *sharedMember {
 	// With larger batches, etcd 3.5 can read a stale user from its buffer shortly after several changes.
-	p := newSingleMember(t, withCheapPasswords, withSettings("backend-batch-limit=1"))
+	p := newSingleMember(t, append(change, withCheapPasswords, withSettings("backend-batch-limit=1"))...)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	t.Cleanup(cancel)
 	m := &sharedMember{pod: p, ctx: ctx, root: p.etcd()}

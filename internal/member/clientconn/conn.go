@@ -46,6 +46,9 @@ const (
 // Conn is a client's connection, below TLS. Its methods are safe for concurrent use once Table.Establish has returned.
 type Conn struct {
 	net.Conn
+	// LastToken spares the request filter from verifying the same token for each call.
+	LastToken atomic.Pointer[Token]
+
 	table   *Table
 	id      string
 	opened  time.Time
@@ -54,11 +57,13 @@ type Conn struct {
 	established bool
 	plaintext   bool
 	certificate *x509.Certificate // nil if the client has presented none
+	frames      *frameConn        // nil unless the gRPC server has the connection
 
 	user    atomic.Pointer[string] // nil until a request was served
 	drained atomic.Bool
 
-	mu                sync.Mutex // orders the changes of admission, limited, sending and closed
+	mu                sync.Mutex // orders the changes of admission, limited, sending, counter and closed
+	counter           atomic.Pointer[atomic.Int64]
 	admission         atomic.Int32
 	limited           atomic.Bool
 	sending           bool // counted in Table.sending
@@ -66,6 +71,12 @@ type Conn struct {
 	anonymousRequests atomic.Int32
 	anonymousBytes    atomic.Int64
 	anonymousWrites   atomic.Int32
+}
+
+// Token is a token with the user that it had at one auth revision. User is empty if it was invalid.
+type Token struct {
+	Token, User  string
+	AuthRevision uint64
 }
 
 // remoteAddr lets a request find its connection, because gRPC and TLS pass on nothing else of it.
@@ -90,6 +101,41 @@ func (c *Conn) IsPlaintext() bool { return c != nil && c.plaintext }
 
 // HasCertificate reports whether the client has presented a verified certificate. The receiver may be nil.
 func (c *Conn) HasCertificate() bool { return c != nil && c.certificate != nil }
+
+// Certificate returns the client's verified certificate, or nil.
+func (c *Conn) Certificate() *x509.Certificate { return c.certificate }
+
+// CommonName returns the name in the client's certificate, or "".
+func (c *Conn) CommonName() string {
+	if c.certificate == nil {
+		return ""
+	}
+	return c.certificate.Subject.CommonName
+}
+
+// User returns the name from the last SetUser, or "".
+func (c *Conn) User() string {
+	if name := c.user.Load(); name != nil {
+		return *name
+	}
+	return ""
+}
+
+// CountIn moves the connection from its previous counter to this one, until it is closed. It returns false if the counter then exceeds limit.
+func (c *Conn) CountIn(counter *atomic.Int64, limit int64) bool {
+	if c.counter.Load() == counter {
+		return true
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.closed {
+		return true
+	}
+	if previous := c.counter.Swap(counter); previous != nil {
+		previous.Add(-1)
+	}
+	return counter.Add(1) <= limit
+}
 
 // MayOmitLogin reports whether the client is served while authentication is off. It returns false for nil.
 func (c *Conn) MayOmitLogin() bool {
@@ -239,6 +285,9 @@ func (c *Conn) Close() error {
 	c.mu.Lock()
 	wasClosed := c.closed
 	c.closed = true
+	if counter := c.counter.Swap(nil); counter != nil {
+		counter.Add(-1)
+	}
 	c.updateSendingLocked()
 	c.mu.Unlock()
 	if !wasClosed {

@@ -16,6 +16,7 @@ var checks = []check{
 	{"users-not-reconciled", (*Filter).checkGate},
 	{"credentials", (*Filter).checkCredentials},
 	{"request-rate", (*Filter).limitRequestRate},
+	{memoryCheck, (*Filter).checkMemory},
 
 	// What one request may cost.
 	{sizeCheck, (*Filter).checkSize},

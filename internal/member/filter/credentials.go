@@ -124,11 +124,7 @@ func presentCaller(ctx context.Context, c caller) context.Context {
 	for _, field := range tokenFields {
 		delete(fields, field)
 	}
-	switch {
-	case !c.hasToken: // It was ignored.
-	case !c.authenticated:
-		fields.Set(rpctypes.TokenFieldNameGRPC, "invalid") // etcd refuses each watch with its own error.
-	default:
+	if c.hasToken && c.authenticated {
 		delete(fields, "grpcgateway-accept") // With this field, etcd ignores a certificate.
 		presented := &peer.Peer{AuthInfo: credentials.TLSInfo{
 			State: tls.ConnectionState{VerifiedChains: [][]*x509.Certificate{{{Subject: pkix.Name{CommonName: c.name}}}}},
@@ -186,8 +182,5 @@ func (f *Filter) checkCredentials(r *request) error {
 		return nil
 	}
 	r.caller.conn.RequireLogin()
-	if r.method == watchMethod && status.Code(refusal) != codes.Unavailable && !errors.Is(refusal, errAuthOff) {
-		return nil // etcd refuses each watch in a response, and clients look there for the reason to log in again.
-	}
 	return refusal
 }

@@ -57,6 +57,11 @@ type Filter struct {
 	streams  sync.Map            // set of *stream
 	inFlight *semaphore.Weighted // bytes of large writes
 
+	callerMemory int64
+	strangers    strangerTable
+	httpCalls    sync.Map // *call by ID
+	lastCallID   atomic.Uint64
+
 	logins, anonymousLogins *semaphore.Weighted
 
 	watchSearch watchSearch
@@ -74,6 +79,8 @@ type Config struct {
 	TokenTTL time.Duration
 	// OwnFence is the fence with which the timeline began, or zero.
 	OwnFence etcd.Fence
+	// CallerMemory is how many bytes the open requests of one user may take. Its connections and unread responses may each take as many.
+	CallerMemory int64
 }
 
 // New returns the filter for an etcd that accepts certificates as users. The caller must call Sweep every SweepInterval.
@@ -84,6 +91,7 @@ func New(server *etcdserver.EtcdServer, config Config) *Filter {
 		inFlight: semaphore.NewWeighted(maxInFlightBytes), logins: semaphore.NewWeighted(logins), anonymousLogins: semaphore.NewWeighted(logins),
 	}
 	f.watchSearch.turn = semaphore.NewWeighted(1)
+	f.callerMemory = max(config.CallerMemory, 8*int64(server.Cfg.MaxRequestBytes))
 	f.SetTokenKey(config.TokenKey)
 	return f
 }
@@ -132,7 +140,7 @@ func (f *Filter) ServeUnary(ctx context.Context, method string, message any, nex
 			}
 		}
 		if !isOutdated || attempt == maxAttempts {
-			return response, err
+			return chargeResponse(r, response, err)
 		}
 	}
 }

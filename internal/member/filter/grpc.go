@@ -10,7 +10,6 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/tap"
 	"google.golang.org/protobuf/encoding/protowire"
@@ -37,6 +36,8 @@ const (
 func (f *Filter) ServerOptions() []grpc.ServerOption {
 	return []grpc.ServerOption{
 		grpc.MaxHeaderListSize(MaxHeaderBytes),
+		grpc.StaticStreamWindowSize(StreamWindow), grpc.StaticConnWindowSize(ConnWindow),
+		grpc.ReadBufferSize(0), // for clientconn.FollowFrames
 		grpc.InTapHandle(f.screenCall),
 		grpc.ForceServerCodec(codec{maxElements: f.maxElements()}),
 	}
@@ -49,15 +50,23 @@ func (f *Filter) screenCall(ctx context.Context, info *tap.Info) (context.Contex
 	}
 	caller, _ := peer.FromContext(ctx)
 	conn := clientconn.FromAddr(caller.Addr)
-	if conn == nil || !conn.IsLimited() {
-		return ctx, nil
+	if conn == nil {
+		return f.joinHTTPCall(ctx, info.Header), nil
 	}
-	token, _ := tokenOf(metadata.NewIncomingContext(ctx, info.Header))
-	end, err := f.screen(conn, info.FullMethodName, token)
-	if err == nil {
+	token, _ := tokenOf(ctx)
+	if conn.IsLimited() {
+		end, err := f.screen(conn, info.FullMethodName, token)
+		if err != nil {
+			return ctx, err
+		}
 		context.AfterFunc(ctx, end)
 	}
-	return ctx, err
+	c, err := f.beginCall(ctx, conn, info.Header, token, grpcCallCost, info.FullMethodName == keepAliveMethod)
+	if c == nil {
+		return ctx, err
+	}
+	conn.TrackCall(c)
+	return c, nil
 }
 
 // isUnknownAPIVersion selects the values of a header that must be dropped, because etcd keeps a metric for each value.

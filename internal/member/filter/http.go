@@ -29,13 +29,14 @@ func IsJSONStream(r *http.Request) bool {
 	return r.URL.Path == "/v3/watch" || r.URL.Path == "/v3/lease/keepalive"
 }
 
-// WrapGRPC is for a gRPC server behind an HTTP server, which ignores the ServerOptions for headers.
-func WrapGRPC(next http.Handler) http.Handler {
+// WrapGRPC is for a gRPC server behind an HTTP server, which ignores the ServerOptions for headers and flow control.
+func (f *Filter) WrapGRPC(next http.Handler) http.Handler {
+	const overhead = 512 << 10 // etcd's gRPC server accepts that much more than max-request-bytes.
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if slices.ContainsFunc(r.Header.Values(rpctypes.MetadataClientAPIVersionKey), isUnknownAPIVersion) {
 			r.Header.Del(rpctypes.MetadataClientAPIVersionKey)
 		}
-		next.ServeHTTP(w, r)
+		next.ServeHTTP(w, paceBody(r, int(f.etcd.Cfg.MaxRequestBytes)+overhead))
 	})
 }
 

@@ -44,10 +44,17 @@ func (f *Filter) serveLogin(r *request, login *pb.AuthenticateRequest) (*pb.Auth
 		return nil, err
 	}
 	r.caller.conn.SetUser(verified.user)
-	header := &pb.ResponseHeader{
+	if r.caller.conn != nil && !f.AdmitConn(r.caller.conn) {
+		return nil, errCallerMemory
+	}
+	return &pb.AuthenticateResponse{Header: f.newHeader(), Token: verified.sign(*f.tokenKey.Load())}, nil
+}
+
+// newHeader returns the header for a response that the filter gives in etcd's place.
+func (f *Filter) newHeader() *pb.ResponseHeader {
+	return &pb.ResponseHeader{
 		ClusterId: uint64(f.etcd.Cluster().ID()), MemberId: uint64(etcdline.MemberID(f.etcd)), Revision: f.etcd.KV().Rev(), RaftTerm: f.etcd.Term(),
 	}
-	return &pb.AuthenticateResponse{Header: header, Token: verified.sign(*f.tokenKey.Load())}, nil
 }
 
 // checkPassword returns the claims for a user's token. The errors are those of etcd.

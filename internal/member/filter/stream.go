@@ -33,7 +33,7 @@ func (f *Filter) ServeStream(srv any, inner grpc.ServerStream, info *grpc.Stream
 	opening.opensStream = true
 	if err := f.runChecks(opening); err != nil {
 		opening.load.requests.Inc()
-		return err
+		return f.refuseStream(inner, opening, err)
 	}
 	s := &stream{ServerStream: inner, filter: f, opening: opening, cancel: cancel, caller: opening.caller, verified: version, reads: map[int64]access{}}
 	f.streams.Store(s, nil)

@@ -24,6 +24,7 @@ type userLoad struct {
 	requests, writtenBytes prometheus.Counter
 	watches                prometheus.Gauge
 	requestRate, writeRate bucket
+	memory                 memoryUse
 	share                  *share
 	history                *historyLoad
 }

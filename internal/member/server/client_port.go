@@ -109,7 +109,7 @@ func (p *clientPort) dispatchConn(conn net.Conn, detector protocolDetector) {
 	stopTimeout := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	tracked := detector.conns.Wrap(conn)
 	client, isGRPC, err := detector.detect(tracked)
-	if !stopTimeout() || err != nil {
+	if !stopTimeout() || err != nil || !detector.admit(tracked) {
 		_ = tracked.Close()
 		return
 	}

@@ -31,6 +31,7 @@ type protocolDetector struct {
 	tlsConfig       *tls.Config
 	allowsPlaintext bool
 	conns           *clientconn.Table
+	admit           func(*clientconn.Conn) bool
 }
 
 func (s *Server) newProtocolDetector() (protocolDetector, error) {
@@ -52,7 +53,7 @@ func (s *Server) newProtocolDetector() (protocolDetector, error) {
 		hello.Conn.(*sniffedConn).offersHTTP1 = true
 		return withHTTP1, nil
 	}
-	return protocolDetector{tlsConfig: onlyGRPC, allowsPlaintext: s.config.Plaintext != "", conns: s.conns}, nil
+	return protocolDetector{tlsConfig: onlyGRPC, allowsPlaintext: s.config.Plaintext != "", conns: s.conns, admit: s.filter.AdmitConn}, nil
 }
 
 // sniffedConn is a connection whose first bytes are inspected to detect the protocol.
@@ -124,9 +125,9 @@ type establishedTLS struct{}
 func (establishedTLS) ServerHandshake(conn net.Conn) (net.Conn, credentials.AuthInfo, error) {
 	tlsConn, ok := conn.(*tls.Conn)
 	if !ok {
-		return conn, nil, nil
+		return clientconn.FollowFrames(conn), nil, nil
 	}
-	return conn, credentials.TLSInfo{
+	return clientconn.FollowFrames(conn), credentials.TLSInfo{
 		State: tlsConn.ConnectionState(), CommonAuthInfo: credentials.CommonAuthInfo{SecurityLevel: credentials.PrivacyAndIntegrity},
 	}, nil
 }

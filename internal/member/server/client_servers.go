@@ -50,7 +50,8 @@ func (s *Server) newClientServers() (*clientServers, error) {
 	}
 	var err error
 	c.gateway, err = grpc.NewClient("passthrough:///etcd", grpc.WithTransportCredentials(insecure.NewCredentials()),
-		grpc.WithContextDialer(c.backendListener.dial), grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(math.MaxInt32)))
+		grpc.WithContextDialer(c.backendListener.dial), grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(math.MaxInt32)),
+		grpc.WithStaticStreamWindowSize(filter.StreamWindow), grpc.WithStaticConnWindowSize(filter.ConnWindow))
 	if err != nil {
 		cancel()
 		return nil, fmt.Errorf("connect HTTP to gRPC: %w", err)
@@ -63,7 +64,11 @@ func (s *Server) newClientServers() (*clientServers, error) {
 	}
 	c.http = &http.Server{
 		Handler: handler, ReadHeaderTimeout: readHeaderTimeout, MaxHeaderBytes: filter.MaxHeaderBytes, ErrorLog: log.New(io.Discard, "", 0),
-		HTTP2: &http.HTTP2Config{MaxConcurrentStreams: int(min(s.Server.Cfg.MaxConcurrentStreams, math.MaxInt32))}, ConnContext: clientconn.NewContext,
+		ConnContext: clientconn.NewContext,
+		HTTP2: &http.HTTP2Config{
+			MaxConcurrentStreams: int(min(s.Server.Cfg.MaxConcurrentStreams, math.MaxInt32)), MaxReadFrameSize: 16 << 10,
+			MaxReceiveBufferPerStream: filter.StreamWindow,
+		},
 	}
 	c.noCert, c.noCertListener = s.newNoCertServer(c.http), newChanListener()
 	// Serve returns only when the server is stopped, because a chanListener never fails.
@@ -80,7 +85,8 @@ func (s *Server) newNoCertServer(base *http.Server) *http.Server {
 		Handler: s.filter.WrapAnonymous(base.Handler), ConnContext: base.ConnContext,
 		ReadHeaderTimeout: base.ReadHeaderTimeout, ErrorLog: base.ErrorLog, MaxHeaderBytes: bounds.MaxHeaderBytes, DisableGeneralOptionsHandler: true,
 		HTTP2: &http.HTTP2Config{
-			MaxConcurrentStreams: base.HTTP2.MaxConcurrentStreams, MaxReadFrameSize: 16 << 10, MaxReceiveBufferPerConnection: 256 << 10,
+			MaxConcurrentStreams: base.HTTP2.MaxConcurrentStreams, MaxReadFrameSize: base.HTTP2.MaxReadFrameSize,
+			MaxReceiveBufferPerStream: filter.StreamWindow, MaxReceiveBufferPerConnection: 256 << 10,
 			SendPingTimeout: s.Config().GRPCKeepAliveInterval, PingTimeout: s.Config().GRPCKeepAliveTimeout,
 		},
 	}
@@ -92,7 +98,7 @@ func (s *Server) newGRPCServer(streamCtx context.Context) *grpc.Server {
 	options := []grpc.ServerOption{
 		grpc.Creds(establishedTLS{}), grpc.ConnectionTimeout(prefaceTimeout),
 		grpc.ChainUnaryInterceptor(s.interceptRequest),
-		endStreams(streamCtx), grpc.ChainStreamInterceptor(s.filter.ServeStream), s.Clients.snapshotReads.interceptor(),
+		endStreams(streamCtx), grpc.ChainStreamInterceptor(filter.MeterStream, s.filter.ServeStream), s.Clients.snapshotReads.interceptor(),
 	}
 	if c.GRPCKeepAliveMinTime > 0 {
 		options = append(options, grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: c.GRPCKeepAliveMinTime}))

@@ -46,6 +46,8 @@ type Config struct {
 
 	// CheckInterval overrides the time between two checks of the member's progress. Only tests set it.
 	CheckInterval time.Duration
+	// CallerMemory overrides the bytes that one user may hold. Only tests set it.
+	CallerMemory int64
 
 	Listen Listen
 

@@ -26,9 +26,9 @@ func (s *Server) newHTTPHandler(streamCtx context.Context, grpcServer *grpc.Serv
 		return nil, fmt.Errorf("serve etcd's API in JSON: %w", err)
 	}
 	log, config := s.GetLogger(), s.Config()
-	api = serveWebSockets(s.filter.WrapJSON(clientconn.WrapGateway(api)))
+	api = serveWebSockets(s.filter.WrapMemory(s.filter.WrapJSON(clientconn.WrapGateway(api))))
 	mux, endpoints := http.NewServeMux(), http.NewServeMux()
-	mux.Handle("/", s.filter.WrapEndpoints(endpoints))
+	mux.Handle("/", s.filter.WrapMemory(s.filter.WrapEndpoints(endpoints)))
 	mux.Handle("/v3/", api)
 	mux.HandleFunc("/v3beta/", func(w http.ResponseWriter, r *http.Request) {
 		r.URL.Path = "/v3/" + strings.TrimPrefix(r.URL.Path, "/v3beta/")
@@ -42,7 +42,7 @@ func (s *Server) newHTTPHandler(streamCtx context.Context, grpcServer *grpc.Serv
 			endpoints.Handle(path, handler)
 		}
 	}
-	grpcHandler, httpHandler := filter.WrapGRPC(grpcServer), s.enforceHostWhitelist(embed.WrapCORS(config.CORS, mux))
+	grpcHandler, httpHandler := s.filter.WrapMemory(s.filter.WrapGRPC(grpcServer)), s.enforceHostWhitelist(embed.WrapCORS(config.CORS, mux))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if streamCtx.Err() != nil {
 			w.Header().Set("Connection", "close")

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -87,7 +88,10 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 		return nil, fmt.Errorf("start etcd: %w", err)
 	}
 	s.startTime, s.conns = time.Now(), clientconn.NewTable(s.admitWithoutCertificate, cgroup.MemoryLimit())
-	s.filter = filter.New(s.Server, filter.Config{Member: s, Conns: s.conns, TokenKey: tokenKey, TokenTTL: config.tokenTTL(), OwnFence: config.Fence})
+	s.filter = filter.New(s.Server, filter.Config{
+		Member: s, Conns: s.conns, TokenKey: tokenKey, TokenTTL: config.tokenTTL(), OwnFence: config.Fence,
+		CallerMemory: cmp.Or(config.CallerMemory, filter.CallerMemory(cgroup.MemoryLimit())),
+	})
 	s.startVolumeMonitor(maxWALs, log)
 	s.hashes.load(volume.Layout(config.Dir), etcd.ClusterID(s.Server.Cluster().ID()), s.ID(), log)
 	go s.repeat(s.checkInterval(), s.checkProgress)

@@ -1,0 +1,196 @@
+package filter
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/quorate/quorate/internal/member/clientconn"
+)
+
+// call is the memory that one gRPC call or HTTP request holds, from its headers until its response is sent. It is also its context.
+type call struct {
+	context.Context
+	cancel  context.CancelFunc
+	share   memoryShare
+	percent int64 // up to which its messages are received
+	refused atomic.Bool
+
+	mu      sync.Mutex
+	ended   bool
+	charged int64 // in share.requests
+	// unread are the received bytes that the handler has not taken. Their peak is charged, because buffers do not shrink.
+	unread, peakUnread int64
+	// unsent are the bytes of responses that are still to be sent. The last one stays in memory as a whole until then.
+	unsent, lastResponse, chargedResponses int64
+}
+
+type callKey struct{}
+
+// callOf returns nil if the caller has no limit.
+func callOf(ctx context.Context) *call {
+	c, _ := ctx.Value(callKey{}).(*call)
+	return c
+}
+
+// beginCall charges a call before its body is read. It returns nil if the caller has no limit. Otherwise End must be called.
+func (f *Filter) beginCall(ctx context.Context, conn *clientconn.Conn, headers map[string][]string, token string, cost int64, isRenewal bool) (*call, error) {
+	share := f.findShare(conn, token)
+	if share.memoryUse == nil {
+		return nil, nil //nolint:nilnil // nil is a call without a limit
+	}
+	if !f.countConn(conn, share) {
+		return nil, errCallerMemory
+	}
+	for name, values := range headers {
+		for _, value := range values {
+			cost += int64(headerCost + len(name) + len(value))
+		}
+	}
+	percent := int64(newCallPercent)
+	if isRenewal {
+		percent = renewalPercent
+	}
+	if !share.charge(cost, percent) {
+		share.load.countRefusal(memoryCheck)
+		return nil, errCallerMemory
+	}
+	c := &call{share: share, percent: max(percent, openCallPercent), charged: cost, peakUnread: freeRequestBytes}
+	c.Context, c.cancel = context.WithCancel(ctx)
+	return c, nil
+}
+
+func (c *call) Value(key any) any {
+	if key == (callKey{}) {
+		return c
+	}
+	return c.Context.Value(key)
+}
+
+// Err names the cause of a refusal, because gRPC passes it to a client whose message it was still reading.
+func (c *call) Err() error {
+	err := c.Context.Err()
+	if err != nil && c.refused.Load() {
+		return errCallerMemory
+	}
+	return err
+}
+
+// Received cancels the call if its caller has no room for the bytes. It returns false if they keep coming.
+func (c *call) Received(bytes int) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.unread += int64(bytes)
+	growth := c.unread - c.peakUnread
+	if growth <= 0 || c.ended {
+		return true
+	}
+	c.peakUnread, c.charged = c.unread, c.charged+growth
+	total := c.share.requests.Add(growth)
+	if total > c.share.limit*c.percent/100 && !c.refused.Swap(true) {
+		c.share.load.countRefusal(memoryCheck)
+		c.cancel()
+	}
+	return total <= c.share.limit*maxPercent/100
+}
+
+// consume records that the handler has taken a message. Its size on the wire may be larger, but at most a window follows it.
+func (c *call) consume(bytes int64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.unread = min(max(0, c.unread-bytes), StreamWindow)
+}
+
+// hold charges bytes until release or End. It returns false if the caller has no room for them.
+func (c *call) hold(bytes int64) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.ended || !c.share.charge(bytes, newCallPercent) {
+		return false
+	}
+	c.charged += bytes
+	return true
+}
+
+func (c *call) release(bytes int64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.ended {
+		c.charged -= bytes
+		c.share.requests.Add(-bytes)
+	}
+}
+
+// queue charges a response until it is sent.
+func (c *call) queue(bytes int64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.unsent, c.lastResponse = c.unsent+bytes, bytes
+	c.chargeResponsesLocked()
+}
+
+func (c *call) Sent(bytes int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.unsent = max(0, c.unsent-int64(bytes))
+	c.chargeResponsesLocked()
+}
+
+// chargeResponsesLocked charges at most a quarter of the limit, so that one very large list does not delay the other calls.
+func (c *call) chargeResponsesLocked() {
+	var bytes int64
+	if c.unsent > 0 && !c.ended {
+		bytes = min(max(c.unsent, c.lastResponse), c.share.limit/4)
+	}
+	c.share.responses.Add(bytes - c.chargedResponses)
+	c.chargedResponses = bytes
+}
+
+func (c *call) End() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.share.requests.Add(-c.charged)
+	c.ended, c.charged = true, 0
+	c.chargeResponsesLocked()
+}
+
+func (c *call) hasRoomForResponse() bool { return c.share.responses.Load() < c.share.limit }
+
+// checkMemory refuses a call whose message exceeded its caller's share, and delays one while the caller does not read its responses.
+func (f *Filter) checkMemory(r *request) error {
+	c := callOf(r.ctx)
+	switch {
+	case c == nil:
+		return nil
+	case c.refused.Load():
+		return errCallerMemory
+	case c.hasRoomForResponse() || r.method == keepAliveMethod || r.method == watchMethod || r.method == loginMethod:
+		return nil
+	}
+	for end := time.Now().Add(waitBudget(r.ctx, maxResponseWait)); !c.hasRoomForResponse(); {
+		if time.Now().After(end) {
+			return errUnreadResponses
+		}
+		if err := sleep(r.ctx, responsePoll); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// chargeResponse charges the response to a unary call. Reads that ran in parallel have all passed checkMemory, so it drops the
+// response to one if they exceed the limit by far.
+func chargeResponse(r *request, response any, err error) (any, error) {
+	c := callOf(r.ctx)
+	if c == nil || err != nil {
+		return response, err
+	}
+	size := encodedSize(response)
+	if size >= largeResponseBytes && r.proposal.bytes == 0 && c.share.responses.Load() > c.share.limit*maxPercent/100 {
+		r.load.countRefusal(memoryCheck)
+		return nil, errUnreadResponses
+	}
+	c.queue(size)
+	return response, nil
+}
