@@ -374,28 +374,27 @@ func (m *sharedMember) testStreamsWithoutUser() {
 	}
 }
 
-// testBodyBehindHTTP sends requests for watches and reads no response. It uses root, whom only flow control holds back.
+// testBodyBehindHTTP sends small requests faster than etcd answers them. It uses root, whom only flow control holds back.
 func (m *sharedMember) testBodyBehindHTTP() {
+	const emptyRange = "\x00\x00\x00\x00\x08\x0a\x06\x0a\x01z\x12\x01a" // a request for a watch from z to a
 	ctx, cancel := context.WithCancel(m.ctx)
 	defer cancel()
-	c := m.connect(clientPaths["gRPC behind HTTP"], "root", "")
-	stream, err := pb.NewWatchClient(c.grpc).Watch(ctx)
-	must(m.t, err)
-	rejected := &pb.WatchCreateRequest{Key: bytes.Repeat([]byte("z"), 8<<10), RangeEnd: []byte("a")}
+	body, w := io.Pipe()
+	context.AfterFunc(ctx, func() { _ = body.Close() })
 	var sent atomic.Int64
 	go func() {
-		for stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: rejected}}) == nil {
-			sent.Add(1)
+		for requests := bytes.Repeat([]byte(emptyRange), 5000); sent.Load() < 32<<20; sent.Add(int64(len(requests))) {
+			if _, err := w.Write(requests); err != nil {
+				return
+			}
 		}
 	}()
-	// The responses to about 2,000 requests fill the client's window.
-	for last := int64(-1); last != sent.Load(); <-time.After(time.Second) {
-		if last = sent.Load(); last > 10000 {
-			m.t.Fatalf("the member has read %d MiB that etcd did not ask for", last>>7)
-		}
-	}
-	m.succeed(pb.NewKVClient(c.grpc).Range(ctx, &pb.RangeRequest{Key: []byte("k")})) // The connection is not blocked.
-	for range sent.Load() + 100 {
-		m.succeed(stream.Recv())
+	response, err := m.connect(clientPaths["gRPC behind HTTP"], "root", "").post(ctx, "/etcdserverpb.Watch/Watch", body)
+	must(m.t, err)
+	defer func() { _ = response.Body.Close() }()
+	m.succeed(io.CopyN(io.Discard, response.Body, 1<<20))
+	// Each response is five times as large as its request, and the client accepts 4 MiB ahead.
+	if sent.Load() > 2<<20 {
+		m.t.Errorf("the member has read %d MiB that etcd did not ask for", sent.Load()>>20)
 	}
 }

@@ -20,7 +20,7 @@ import (
 // What a caller is charged, in bytes. They are measured with one idle watch on each stream, and rounded up.
 const (
 	connCost     = 64 << 10
-	grpcCallCost = 32 << 10
+	grpcCallCost = 40 << 10
 	httpCallCost = 96 << 10
 	watchCost    = 1 << 10
 	headerCost   = 64 // for each value, besides its length
