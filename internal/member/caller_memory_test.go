@@ -55,6 +55,9 @@ var clientPaths = map[string]clientPath{
 func TestCallerMemory(t *testing.T) {
 	t.Parallel()
 	for name, path := range clientPaths {
+		if testing.Short() && name != "gRPC" && name != "JSON" {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := newSharedMemberOver(t, path.plaintext, func(c *server.Config) { c.CallerMemory = testShare })
@@ -364,9 +367,9 @@ func (m *sharedMember) testStreamsWithoutUser() {
 	}
 
 	var opened atomic.Int32
-	count := func(ctx context.Context, d *grpc.StreamDesc, c *grpc.ClientConn, method string, next grpc.Streamer, o ...grpc.CallOption) (grpc.ClientStream, error) {
+	count := func(ctx context.Context, d *grpc.StreamDesc, c *grpc.ClientConn, name string, next grpc.Streamer, o ...grpc.CallOption) (grpc.ClientStream, error) {
 		opened.Add(1)
-		return next(ctx, d, c, method, o...)
+		return next(ctx, d, c, name, o...)
 	}
 	client := newEtcdClient(m.t, clientv3.Config{TLS: m.tlsOf("deleted"), DialOptions: []grpc.DialOption{grpc.WithChainStreamInterceptor(count)}}, m.pod)
 	if response := <-client.Watch(m.ctx, "/blue/k"); !strings.Contains(fmt.Sprint(response.Err()), "permission denied") || opened.Load() > 2 {

@@ -95,7 +95,8 @@ const firstWatchTimeout = 5 * time.Second
 // refuseStream returns the status that ends a stream whose opening is refused. If the caller has no user, it first rejects one watch
 // as etcd does, because clients look there for the reason to log in again.
 func (f *Filter) refuseStream(inner grpc.ServerStream, opening *request, refusal error) error {
-	if opening.method != watchMethod || !errors.Is(refusal, opening.caller.refusal) || status.Code(refusal) == codes.Unavailable || errors.Is(refusal, errAuthOff) {
+	hasNoUser := errors.Is(refusal, opening.caller.refusal) && status.Code(refusal) != codes.Unavailable && !errors.Is(refusal, errAuthOff)
+	if opening.method != watchMethod || !hasNoUser {
 		return refusal
 	}
 	requested := make(chan bool, 1)
