@@ -3,7 +3,6 @@
 package e2e
 
 import (
-	"bytes"
 	"context"
 	"os"
 	"os/exec"
@@ -17,11 +16,10 @@ import (
 
 // docPage runs the commands of a documentation page that depend on a test's fixtures.
 type docPage struct {
-	ns            *namespace
-	path          string
-	kubeconfig    string
-	blocks        []docs.Block
-	pendingBlocks []docs.Block
+	ns         *namespace
+	path       string
+	kubeconfig string
+	blocks     []docs.Block
 }
 
 func (ns *namespace) loadDocPage(path string) *docPage {
@@ -38,31 +36,7 @@ func (ns *namespace) loadDocPage(path string) *docPage {
 	must(ns.t, os.WriteFile(p.kubeconfig, config, 0o600))
 	runCommand(ns.t, testEnv.toolPath("kubectl"), "--kubeconfig", p.kubeconfig, "config", "set-context", "--current", "--namespace="+ns.name)
 	p.blocks = pages[i].Blocks
-	p.pendingBlocks = slices.DeleteFunc(slices.Clone(p.blocks), func(b docs.Block) bool { return !b.IsRunnable() })
 	return p
-}
-
-// runBlock runs the next code block that contains the substring, and returns its output. It adds --yes to import commands.
-func (p *docPage) runBlock(substring string) string {
-	p.ns.t.Helper()
-	i := slices.IndexFunc(p.pendingBlocks, func(b docs.Block) bool { return strings.Contains(b.Text, substring) })
-	if i < 0 {
-		p.ns.t.Fatalf("%s has no more commands with %q", p.path, substring)
-	}
-	text := strings.ReplaceAll(p.pendingBlocks[i].Text, "kubectl quorate import ", "kubectl quorate import --yes ")
-	p.pendingBlocks = slices.Delete(p.pendingBlocks, i, i+1)
-	var out []byte
-	for tries := 1; ; tries++ {
-		var err error
-		if out, err = p.runShell(text); err == nil {
-			break
-		}
-		if tries == 3 || !bytes.Contains(out, []byte(context.DeadlineExceeded.Error())) { // retry if etcd is busy, as a user would
-			p.ns.t.Fatalf("%s: %v\n%s\n%s", p.path, err, text, out)
-		}
-	}
-	p.ns.t.Logf("%s\n%s", text, out)
-	return string(out)
 }
 
 // findBlock returns the first code block of any kind that contains the substring.
@@ -94,12 +68,4 @@ func (p *docPage) runShell(text string) ([]byte, error) {
 		"PATH="+strings.Join([]string{testEnv.repoPath("bin"), filepath.Dir(testEnv.toolPath("kubectl")), os.Getenv("PATH")}, ":"))
 	cmd.WaitDelay = 5 * time.Second
 	return cmd.CombinedOutput()
-}
-
-// assertAllBlocksRun fails the test if the page has a runnable block that was not run.
-func (p *docPage) assertAllBlocksRun() {
-	p.ns.t.Helper()
-	for _, b := range p.pendingBlocks {
-		p.ns.t.Errorf("%s:%d is marked to be run, and this test does not", p.path, b.Line)
-	}
 }

@@ -22,3 +22,5 @@ exceptions:
 - 'maxlength: field EtcdBackupStatus\.(Location|SHA256|ConfirmedBy|ClusterID|EtcdVersion) '
 # This is the outcome of one request. The state of the cluster is in its conditions.
 - 'nophase: .* RequestStatus\.Phase:'
+# These are the steps of one move, which the plugin follows in order. The condition Ready has its outcome.
+- 'nophase: .* MoveStatus\.Phase:'

@@ -229,7 +229,7 @@ func TestPluginCompletes(t *testing.T) {
 	user := c.newUserFor("restore")
 	createStore(t, c.namespace)
 	for input, want := range map[string]string{
-		"stat": "status", "status d": "demo", "restart demo demo-": "demo-0\ndemo-1\ndemo-2\n", "restore demo --backup n": "nightly",
+		"stat": "status", "status d": "demo", "replace demo demo-": "demo-0\ndemo-1\ndemo-2\n", "restore demo --backup n": "nightly",
 		"restore demo --store m": "main", "download x --from d": "demo",
 	} {
 		assertContains(t, user.run(0, "", append([]string{"__complete"}, strings.Fields(input)...)...), want)

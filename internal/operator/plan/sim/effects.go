@@ -26,12 +26,7 @@ func (s *State) applyEffect(o operation) operation {
 	case opAddLearner:
 		s.addLearner(int(o.ordinal))
 	case opAuthorizeLearner:
-		if o.step == 0 {
-			s.joining = joinRecord{memberRef{o.ordinal, o.id}, o.volume}
-			o.step = 1
-			return o
-		}
-		s.joinCluster(o)
+		return s.authorizeLearner(o)
 	case opPromote:
 		s.promoteLearner(int(o.ordinal), o.id)
 	case opMoveLeader:
@@ -53,6 +48,17 @@ func (s *State) applyEffect(o operation) operation {
 	default:
 		s.applyPodEffect(o)
 	}
+	return operation{}
+}
+
+// authorizeLearner records the join first, and then lets the agent join.
+func (s *State) authorizeLearner(o operation) operation {
+	if o.step == 0 {
+		s.joining = joinRecord{memberRef{o.ordinal, o.id}, o.volume}
+		o.step = 1
+		return o
+	}
+	s.joinCluster(o)
 	return operation{}
 }
 

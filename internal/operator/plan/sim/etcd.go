@@ -68,7 +68,8 @@ func (s *State) writeNoOp() {
 // includes the leader.
 func (s *State) writeQuorums() (sets []uint8) {
 	servesClients := s.anyNode(func(n *node) bool { return n.isUp() && n.confirmed })
-	if !s.hasLeader() || s.alarm.id != 0 || s.isFenced(s.bootstrap.activeToken) || !servesClients || s.scope == scopeSurvivor || s.isCoarse() && s.bootstrap.hasWrites {
+	if !s.hasLeader() || s.alarm.id != 0 || s.isFenced(s.bootstrap.activeToken) || !servesClients ||
+		s.scope == scopeSurvivor || s.isCoarse() && s.bootstrap.hasWrites {
 		return nil
 	}
 	up := s.upVoterMask()

@@ -39,7 +39,8 @@ const (
 var (
 	ownFence  = etcd.FenceOf(clusterUID)
 	moveSteps = [...]label{
-		moveApplied: "the rehearsal's copy arrives", moveRehearsed: "the source is fenced", moveSourceFenced: "the final copy arrives", moveCopied: "the source stops",
+		moveApplied: "the rehearsal's copy arrives", moveRehearsed: "the source is fenced",
+		moveSourceFenced: "the final copy arrives", moveCopied: "the source stops",
 	}
 )
 

@@ -54,13 +54,14 @@ func TestMoveStatefulSet(t *testing.T) {
 	plugintest.RequireExitCode(t, f.run("old --into demo"), exit.NotConfirmed, "To continue: kubectl quorate import old --into demo")
 	f.requireWritable(true)
 
-	f.whenFenced(func(c *v1alpha1.EtcdCluster) {
+	f.whenFenced(func(*v1alpha1.EtcdCluster) {
 		if s := get[corev1.Service](f, "old").Spec; s.Selector["app"] != "" && !s.PublishNotReadyAddresses {
 			t.Error("the Service drops the old pods once their probes fail")
 		}
 	})
 	f.must(f.run(importStatefulSet))
-	f.requireOutput("Writes paused for ", "# BEGIN old names --- apiVersion: v1", "example.com/internal", "loadBalancerClass: private", "hostname: old-2", "# END old names")
+	f.requireOutput("Writes paused for ", "# BEGIN old names --- apiVersion: v1", "example.com/internal", "loadBalancerClass: private",
+		"hostname: old-2", "# END old names")
 	if out := fmt.Sprint(f.sess.Out); strings.Contains(out, "meta.helm.sh") || strings.Contains(out, "ALL clients") {
 		t.Errorf("the output is:\n%s", out)
 	}

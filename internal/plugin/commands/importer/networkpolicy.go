@@ -31,22 +31,28 @@ func (m *move) keepNetworkIsolation(ctx context.Context) error {
 	if err := m.sess.List(ctx, policies, client.InNamespace(m.sess.Namespace)); err != nil && !apierrors.IsForbidden(err) {
 		return err
 	}
-	var isIsolated, isOpen, losesRules, hasOwnRules bool
 	memberLabels := etcdcluster.MemberLabels(m.manifest.Name)
-	for _, p := range policies.Items {
-		selectsOld, selectsNew, hasRules := limitsIngress(p, w.pod.Labels), limitsIngress(p, memberLabels), len(p.Spec.Ingress) > 0
-		isIsolated, isOpen = isIsolated || selectsOld, isOpen || selectsOld && admitsEveryone(p, etcdPort(w.pod))
-		losesRules, hasOwnRules = losesRules || hasRules && selectsOld && !selectsNew, hasOwnRules || hasRules && selectsNew && !selectsOld
-	}
-	if isIsolated && !isOpen && *ingress == "" {
+	isRestricted, keepsClients := comparePolicies(policies.Items, w.pod.Labels, memberLabels, etcdPort(w.pod))
+	if isRestricted && *ingress == "" {
 		*ingress = v1alpha1.IngressRestricted
 	}
-	if *ingress != v1alpha1.IngressRestricted || hasOwnRules || isIsolated && !losesRules || m.options.confirmation.DryRun {
+	if *ingress != v1alpha1.IngressRestricted || keepsClients || m.options.confirmation.DryRun {
 		return nil
 	}
 	return exit.Errorf(exit.Stalled, "%s would have spec.networkPolicy.ingress: Restricted, and no NetworkPolicy admits its clients, so nothing was done. "+
 		"Copy the policy of %s, with a podSelector for %s. Or set that field to Open in a manifest: %s",
 		m.manifest.Name, m.old.name, labels.Set(memberLabels), output.DocsURL("security.md"))
+}
+
+// comparePolicies reports whether the policies restrict the clients of the old pods, and whether they admit clients to the new ones.
+func comparePolicies(policies []networkingv1.NetworkPolicy, oldPods, newPods labels.Set, port corev1.ContainerPort) (isRestricted, keepsClients bool) {
+	var isIsolated, isOpen, losesRules, hasOwnRules bool
+	for _, p := range policies {
+		selectsOld, selectsNew, hasRules := limitsIngress(p, oldPods), limitsIngress(p, newPods), len(p.Spec.Ingress) > 0
+		isIsolated, isOpen = isIsolated || selectsOld, isOpen || selectsOld && admitsEveryone(p, port)
+		losesRules, hasOwnRules = losesRules || hasRules && selectsOld && !selectsNew, hasOwnRules || hasRules && selectsNew && !selectsOld
+	}
+	return isIsolated && !isOpen, hasOwnRules || isIsolated && !losesRules
 }
 
 func limitsIngress(p networkingv1.NetworkPolicy, podLabels labels.Set) bool {

@@ -184,16 +184,24 @@ func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
 		return suggestRecovery(c)
 	case s.Stalled, current == reason.Unschedulable, current == reason.VolumeOnCordonedNode, current == reason.DatabaseNearlyFull:
 		return "Follow the message above. " + output.DocsURL("conditions.md") + " explains " + s.Reason + "."
-	case s.Ready && meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionAuthReady):
-		return "Authentication does not match spec.auth yet: see Auth."
-	case s.Ready && etcdcluster.IsRotatingCAs(c):
-		return "The CAs are being replaced. Make sure that clients reload their Secret in time: see Certificates."
-	case s.Ready && s.BackupProblem != "":
-		return suggestBackupStep(c.Name, s.BackupProblem)
 	case s.Ready:
-		return suggestAgentStep(c)
+		return suggestReadyStep(c, s)
 	default:
 		return "Wait: Quorate is working on it. To follow the progress: kubectl quorate status " + c.Name + " --watch"
+	}
+}
+
+// suggestReadyStep returns the next step for a cluster that serves its clients.
+func suggestReadyStep(c *v1alpha1.EtcdCluster, s Summary) string {
+	switch {
+	case meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionAuthReady):
+		return "Authentication does not match spec.auth yet: see Auth."
+	case etcdcluster.IsRotatingCAs(c):
+		return "The CAs are being replaced. Make sure that clients reload their Secret in time: see Certificates."
+	case s.BackupProblem != "":
+		return suggestBackupStep(c.Name, s.BackupProblem)
+	default:
+		return suggestAgentStep(c)
 	}
 }
 
