@@ -111,7 +111,7 @@ func (e filteredEtcd) sendRequests(t *testing.T, g *generator) {
 }
 
 // invoke returns the response as unknown fields. Any error is a valid answer.
-func (e filteredEtcd) invoke(ctx context.Context, c call) *emptypb.Empty {
+func (e filteredEtcd) invoke(ctx context.Context, c rpc) *emptypb.Empty {
 	timeout := time.Minute
 	if strings.HasPrefix(c.method, "/v3") { // Locks and elections may wait for ever.
 		timeout = 20 * time.Millisecond

@@ -144,12 +144,12 @@ func (g *generator) watch() *pb.WatchRequest {
 	}
 }
 
-type call struct {
+type rpc struct {
 	method  string
 	message any
 }
 
-func (g *generator) call() call {
+func (g *generator) call() rpc {
 	g.rarity = pick(g, 1, 5)
 	switch g.choose(16) {
 	case 0, 1: // Without this, deletes would leave few keys for the other requests.
@@ -157,58 +157,58 @@ func (g *generator) call() call {
 		for _, key := range usualKeys {
 			refill.Success = append(refill.Success, asOperation(&pb.PutRequest{Key: []byte(key), Value: []byte{byte(g.choose(256))}}))
 		}
-		return call{"/etcdserverpb.KV/Txn", refill}
+		return rpc{"/etcdserverpb.KV/Txn", refill}
 	case 2:
-		return call{"/etcdserverpb.KV/Put", g.put()}
+		return rpc{"/etcdserverpb.KV/Put", g.put()}
 	case 3:
-		return call{pick(g, "/etcdserverpb.KV/Range", "/etcdserverpb.KV/RangeStream"), g.read()}
+		return rpc{pick(g, "/etcdserverpb.KV/Range", "/etcdserverpb.KV/RangeStream"), g.read()}
 	case 4:
-		return call{"/etcdserverpb.KV/Compact", &pb.CompactionRequest{Revision: g.pastRevision(), Physical: g.oneIn(2)}}
+		return rpc{"/etcdserverpb.KV/Compact", &pb.CompactionRequest{Revision: g.pastRevision(), Physical: g.oneIn(2)}}
 	case 5:
-		return call{watchMethod, g.watch()}
+		return rpc{watchMethod, g.watch()}
 	case 6:
 		return pick(g,
-			call{"/etcdserverpb.Lease/LeaseGrant", &pb.LeaseGrantRequest{ID: g.leaseID(), TTL: pick[int64](g, 600, 9e9, math.MaxInt64)}},
-			call{"/etcdserverpb.Lease/LeaseGrant", &pb.LeaseGrantRequest{ID: g.leaseID(), TTL: 600}},
-			call{"/etcdserverpb.Lease/LeaseRevoke", &pb.LeaseRevokeRequest{ID: g.leaseID()}},
-			call{"/etcdserverpb.KV/DeleteRange", g.deleteRange()})
+			rpc{"/etcdserverpb.Lease/LeaseGrant", &pb.LeaseGrantRequest{ID: g.leaseID(), TTL: pick[int64](g, 600, 9e9, math.MaxInt64)}},
+			rpc{"/etcdserverpb.Lease/LeaseGrant", &pb.LeaseGrantRequest{ID: g.leaseID(), TTL: 600}},
+			rpc{"/etcdserverpb.Lease/LeaseRevoke", &pb.LeaseRevokeRequest{ID: g.leaseID()}},
+			rpc{"/etcdserverpb.KV/DeleteRange", g.deleteRange()})
 	case 7, 8:
 		return g.rareCall()
 	default:
-		return call{"/etcdserverpb.KV/Txn", g.txn(pick(g, 1, 1, 2, 3))}
+		return rpc{"/etcdserverpb.KV/Txn", g.txn(pick(g, 1, 1, 2, 3))}
 	}
 }
 
 // rareCall leaves out the calls whose purpose is to stop writes or to change the membership.
-func (g *generator) rareCall() call {
+func (g *generator) rareCall() rpc {
 	leader := rarely(g, 5, &v3electionpb.LeaderKey{Name: g.key(), Key: g.key(), Rev: g.pastRevision(), Lease: g.leaseID()}, nil)
 	permission := rarely(g, 5, &authpb.Permission{PermType: authpb.Permission_Type(g.enum(3)), Key: g.key(), RangeEnd: g.rangeEnd()}, nil)
 	return pick(g,
-		call{keepAliveMethod, &pb.LeaseKeepAliveRequest{ID: g.leaseID()}},
-		call{"/etcdserverpb.Lease/LeaseTimeToLive", &pb.LeaseTimeToLiveRequest{ID: g.leaseID(), Keys: true}},
-		call{"/etcdserverpb.Maintenance/Alarm", &pb.AlarmRequest{Action: pb.AlarmRequest_AlarmAction(g.enum(4)), Alarm: pick[pb.AlarmType](g, 0, 99)}},
-		call{"/etcdserverpb.Maintenance/HashKV", &pb.HashKVRequest{Revision: g.pastRevision()}},
-		call{"/etcdserverpb.Maintenance/MoveLeader", &pb.MoveLeaderRequest{TargetID: uint64(g.leaseID())}},
-		call{"/etcdserverpb.Maintenance/Downgrade", &pb.DowngradeRequest{
+		rpc{keepAliveMethod, &pb.LeaseKeepAliveRequest{ID: g.leaseID()}},
+		rpc{"/etcdserverpb.Lease/LeaseTimeToLive", &pb.LeaseTimeToLiveRequest{ID: g.leaseID(), Keys: true}},
+		rpc{"/etcdserverpb.Maintenance/Alarm", &pb.AlarmRequest{Action: pb.AlarmRequest_AlarmAction(g.enum(4)), Alarm: pick[pb.AlarmType](g, 0, 99)}},
+		rpc{"/etcdserverpb.Maintenance/HashKV", &pb.HashKVRequest{Revision: g.pastRevision()}},
+		rpc{"/etcdserverpb.Maintenance/MoveLeader", &pb.MoveLeaderRequest{TargetID: uint64(g.leaseID())}},
+		rpc{"/etcdserverpb.Maintenance/Downgrade", &pb.DowngradeRequest{
 			Action: pb.DowngradeRequest_DowngradeAction(g.enum(3)), Version: pick(g, "", "3.4", "3", "9.9.9", "x"),
 		}},
-		call{"/etcdserverpb.Cluster/MemberUpdate", &pb.MemberUpdateRequest{ID: uint64(g.leaseID()), PeerURLs: []string{g.name()}}},
-		call{"/etcdserverpb.Cluster/MemberRemove", &pb.MemberRemoveRequest{ID: uint64(g.leaseID())}},
-		call{"/etcdserverpb.Cluster/MemberPromote", &pb.MemberPromoteRequest{ID: uint64(g.leaseID())}},
-		call{loginMethod, &pb.AuthenticateRequest{Name: g.name(), Password: g.name()}},
-		call{"/etcdserverpb.Auth/UserAdd", &pb.AuthUserAddRequest{Name: g.name(), Password: g.name()}},
-		call{"/etcdserverpb.Auth/UserGet", &pb.AuthUserGetRequest{Name: g.name()}},
-		call{"/etcdserverpb.Auth/UserDelete", &pb.AuthUserDeleteRequest{Name: g.name()}},
-		call{"/etcdserverpb.Auth/UserChangePassword", &pb.AuthUserChangePasswordRequest{Name: g.name(), HashedPassword: g.name()}},
-		call{"/etcdserverpb.Auth/UserGrantRole", &pb.AuthUserGrantRoleRequest{User: g.name(), Role: g.name()}},
-		call{"/etcdserverpb.Auth/RoleAdd", &pb.AuthRoleAddRequest{Name: g.name()}},
-		call{"/etcdserverpb.Auth/RoleGet", &pb.AuthRoleGetRequest{Role: g.name()}},
-		call{"/etcdserverpb.Auth/RoleDelete", &pb.AuthRoleDeleteRequest{Role: g.name()}},
-		call{"/etcdserverpb.Auth/RoleGrantPermission", &pb.AuthRoleGrantPermissionRequest{Name: g.name(), Perm: permission}},
-		call{"/v3lockpb.Lock/Lock", &v3lockpb.LockRequest{Name: g.key(), Lease: g.leaseID()}},
-		call{"/v3lockpb.Lock/Unlock", &v3lockpb.UnlockRequest{Key: g.key()}},
-		call{"/v3electionpb.Election/Campaign", &v3electionpb.CampaignRequest{Name: g.key(), Lease: g.leaseID()}},
-		call{"/v3electionpb.Election/Proclaim", &v3electionpb.ProclaimRequest{Leader: leader}},
-		call{"/v3electionpb.Election/Resign", &v3electionpb.ResignRequest{Leader: leader}},
-		call{pick(g, "/v3electionpb.Election/Leader", "/v3electionpb.Election/Observe"), &v3electionpb.LeaderRequest{Name: g.key()}})
+		rpc{"/etcdserverpb.Cluster/MemberUpdate", &pb.MemberUpdateRequest{ID: uint64(g.leaseID()), PeerURLs: []string{g.name()}}},
+		rpc{"/etcdserverpb.Cluster/MemberRemove", &pb.MemberRemoveRequest{ID: uint64(g.leaseID())}},
+		rpc{"/etcdserverpb.Cluster/MemberPromote", &pb.MemberPromoteRequest{ID: uint64(g.leaseID())}},
+		rpc{loginMethod, &pb.AuthenticateRequest{Name: g.name(), Password: g.name()}},
+		rpc{"/etcdserverpb.Auth/UserAdd", &pb.AuthUserAddRequest{Name: g.name(), Password: g.name()}},
+		rpc{"/etcdserverpb.Auth/UserGet", &pb.AuthUserGetRequest{Name: g.name()}},
+		rpc{"/etcdserverpb.Auth/UserDelete", &pb.AuthUserDeleteRequest{Name: g.name()}},
+		rpc{"/etcdserverpb.Auth/UserChangePassword", &pb.AuthUserChangePasswordRequest{Name: g.name(), HashedPassword: g.name()}},
+		rpc{"/etcdserverpb.Auth/UserGrantRole", &pb.AuthUserGrantRoleRequest{User: g.name(), Role: g.name()}},
+		rpc{"/etcdserverpb.Auth/RoleAdd", &pb.AuthRoleAddRequest{Name: g.name()}},
+		rpc{"/etcdserverpb.Auth/RoleGet", &pb.AuthRoleGetRequest{Role: g.name()}},
+		rpc{"/etcdserverpb.Auth/RoleDelete", &pb.AuthRoleDeleteRequest{Role: g.name()}},
+		rpc{"/etcdserverpb.Auth/RoleGrantPermission", &pb.AuthRoleGrantPermissionRequest{Name: g.name(), Perm: permission}},
+		rpc{"/v3lockpb.Lock/Lock", &v3lockpb.LockRequest{Name: g.key(), Lease: g.leaseID()}},
+		rpc{"/v3lockpb.Lock/Unlock", &v3lockpb.UnlockRequest{Key: g.key()}},
+		rpc{"/v3electionpb.Election/Campaign", &v3electionpb.CampaignRequest{Name: g.key(), Lease: g.leaseID()}},
+		rpc{"/v3electionpb.Election/Proclaim", &v3electionpb.ProclaimRequest{Leader: leader}},
+		rpc{"/v3electionpb.Election/Resign", &v3electionpb.ResignRequest{Leader: leader}},
+		rpc{pick(g, "/v3electionpb.Election/Leader", "/v3electionpb.Election/Observe"), &v3electionpb.LeaderRequest{Name: g.key()}})
 }
