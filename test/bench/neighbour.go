@@ -148,6 +148,9 @@ func measureAttacks(ctx context.Context, endpoint, prefix string, rounds int, ra
 			if err != nil {
 				return err
 			}
+			for err = rpctypes.ErrTimeout; errors.Is(err, rpctypes.ErrTimeout); { // Plain etcd still applies the attack.
+				_, err = honest.Put(ctx, "/registry/settled", "")
+			}
 			printNote("writes: %s; during %s: %s; %s", baseline, a.name, attacked, summary)
 			ratios, longest = append(ratios, attacked.millis(0.99)/baseline.millis(0.99)), max(longest, slices.Max(attacked))
 		}
