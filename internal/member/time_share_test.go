@@ -133,7 +133,7 @@ func testUserInDebt(t *testing.T, m *sharedMember) {
 	m.succeed(m.blue.Revoke(m.ctx, clientv3.LeaseID(lease)))
 }
 
-func testLargeLease(t *testing.T, m *sharedMember) {
+func testLargeLease(_ *testing.T, m *sharedMember) {
 	blueLease, greenLease := m.newLeaseWithKeys("/blue/", 30_000), m.newLeaseWithKeys("/green/", 30_000)
 	m.requireRefused(blocksTooLong, m.do(m.blue, leasedPuts("/blue/", 100, blueLease)[0]))
 

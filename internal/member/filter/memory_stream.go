@@ -6,7 +6,6 @@ import (
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
-	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -112,7 +111,8 @@ func (f *Filter) refuseStream(inner grpc.ServerStream, opening *request, refusal
 	case <-time.After(firstWatchTimeout):
 		return refusal
 	}
-	rejection := &pb.WatchResponse{Header: f.newHeader(), WatchId: clientv3.InvalidWatchID, Created: true, Canceled: true, CancelReason: refusal.Error()}
+	const noWatchID = -1 // clientv3.InvalidWatchID
+	rejection := &pb.WatchResponse{Header: f.newHeader(), WatchId: noWatchID, Created: true, Canceled: true, CancelReason: refusal.Error()}
 	if err := inner.SendMsg(rejection); err != nil {
 		return err
 	}
