@@ -22,6 +22,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/encoding/gzip"
 	"google.golang.org/grpc/metadata"
 
 	"github.com/quorate/quorate/internal/member/server"
@@ -74,7 +75,7 @@ func TestCallerMemory(t *testing.T) {
 	}
 	for name, test := range map[string]func(*sharedMember){
 		"connections": (*sharedMember).testConnections, "streams without a user": (*sharedMember).testStreamsWithoutUser,
-		"body behind HTTP": (*sharedMember).testBodyBehindHTTP,
+		"body behind HTTP": (*sharedMember).testBodyBehindHTTP, "compression": (*sharedMember).testCompression,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -319,6 +320,34 @@ func (m *sharedMember) testUnreadResponses(path clientPath) {
 	m.succeed(m.green.Get(ctx, "/green/k"))
 	cancel()
 	m.awaitEmptyShare(path)
+}
+
+// testCompression uses gzip, which etcd accepts because one of its dependencies registers it.
+func (m *sharedMember) testCompression() {
+	ctx, cancel := context.WithCancel(m.ctx)
+	defer cancel()
+	compress := grpc.WithDefaultCallOptions(grpc.UseCompressor(gzip.Name))
+	c := newEtcdClient(m.t, clientv3.Config{TLS: m.tlsOf("blue"), DialOptions: []grpc.DialOption{compress}}, m.pod)
+	var streams []pb.Watch_WatchClient
+	for range 5 {
+		streams = append(streams, startRawWatch(ctx, m.t, c.ActiveConnection(), "/blue/k"))
+		m.succeed(streams[len(streams)-1].Recv())
+	}
+	for range 40 { // Events that are read do not add up.
+		putKey(m.t, m.root, "/blue/k", strings.Repeat("v", 128<<10))
+		for _, stream := range streams {
+			m.succeed(stream.Recv())
+		}
+	}
+	m.succeed(c.Get(ctx, "/blue/k"))
+
+	for range 2 * testShare >> 20 { // A stream stays charged for its largest message.
+		response, err := startRawWatch(ctx, m.t, c.ActiveConnection(), "/green/"+strings.Repeat("k", 1<<20)).Recv()
+		if strings.Contains(fmt.Sprint(response, err), shareIsFull) {
+			return
+		}
+	}
+	m.t.Error("compressed messages are not charged with their full size")
 }
 
 // dialIdle opens a connection that has been served once. It returns nil if the member closes it.

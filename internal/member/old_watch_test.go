@@ -35,6 +35,7 @@ func TestOldWatch(t *testing.T) {
 	t.Run("early event", func(t *testing.T) { testChargedOldWatch(t, m, early) })
 	t.Run("slow reader", func(t *testing.T) { testSlowWatcher(t, m, slow) })
 	t.Run("history in turn", func(t *testing.T) { testHistoryInTurn(t, m) })
+	t.Run("many distinct keys", func(t *testing.T) { testDistinctKeys(t, m) })
 }
 
 // oldHistoryMiB is more than one segment of the filter's index. A scan of it counts as oldScanSeconds.
@@ -163,6 +164,23 @@ func testQuietOldWatch(t *testing.T, m *sharedMember) {
 	}
 	if now := m.readBlockingSeconds("blue"); now != charged {
 		t.Errorf("quiet, recent and denied watches are charged %v seconds", now-charged)
+	}
+}
+
+// testDistinctKeys verifies that the watches of a client, which resume one after another, do not each read the history again.
+func testDistinctKeys(t *testing.T, m *sharedMember) {
+	const keysMiB, watches = 40, 20
+	for i := range keysMiB {
+		putKey(t, m.green, fmt.Sprint("/green/", i, strings.Repeat("k", 1<<20)), "")
+	}
+	start := putKey(t, m.green, "/green/last", "") - keysMiB
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	for range watches {
+		m.succeed(catchUp(m.ctx, m.blue.ActiveConnection(), watchPrefix("blue", start)))
+	}
+	if runtime.ReadMemStats(&after); after.TotalAlloc-before.TotalAlloc > 6*keysMiB<<20 {
+		t.Errorf("%d watches allocate %d MiB", watches, (after.TotalAlloc-before.TotalAlloc)>>20)
 	}
 }
 

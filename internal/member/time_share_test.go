@@ -33,6 +33,29 @@ func TestTimeShare(t *testing.T) {
 	}
 }
 
+// TestShareWithoutLeader verifies that a put with a lease does not hold its user's share while the leader is unreachable.
+func TestShareWithoutLeader(t *testing.T) {
+	t.Parallel()
+	pods := newFormedCluster(t, 2, withCheapPasswords, withSettings("backend-batch-limit=1"))
+	m := &sharedMember{pod: pods[0], ctx: t.Context(), root: pods[0].etcd()}
+	m.enablePasswords()
+	blue := m.addUser("blue")
+	batch := leasedPuts("/blue/", 16, m.grantLease(blue))[0]
+	must(t, pods[1].stop())
+	waitFor(t, "the end of the quorum", func() bool { return m.report().Etcd.Leader == 0 })
+	ctx, cancel := context.WithTimeout(m.ctx, time.Second)
+	defer cancel()
+	var senders sync.WaitGroup
+	for range 2 {
+		senders.Go(func() {
+			if err := tryOp(ctx, blue, batch); strings.Contains(fmt.Sprint(err), shareExceeded) {
+				t.Error(err)
+			}
+		})
+	}
+	senders.Wait()
+}
+
 // compareLargeValue returns a transaction that writes nothing, and decodes count times a value of about a megabyte in the apply loop.
 func (m *sharedMember) compareLargeValue(key string, count int) clientv3.Op {
 	const width = 50

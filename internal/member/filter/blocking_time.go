@@ -2,14 +2,14 @@ package filter
 
 import (
 	"context"
-	"errors"
 	"math/rand/v2"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
-	"go.etcd.io/etcd/server/v3/lease"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
 const (
@@ -19,21 +19,19 @@ const (
 	putTime = 10 * time.Microsecond
 	// maxSimpleParts admits a compare-and-swap: a comparison, a write, and a read in case it fails.
 	maxSimpleParts = 4
-	// putsPerLeaseLookup is how many puts with a lease cause one lookup of its keys, on average. A lookup goes to the leader.
+	// putsPerLeaseLookup is how many puts with a lease cause one rehearsal for its keys, on average.
 	putsPerLeaseLookup = 16
 )
 
-var (
-	errBlocksTooLong = status.Errorf(codes.InvalidArgument, "etcdserver: the transaction would delay all writes for more than %s, which only "+
-		"the role root may; read large ranges in a separate request, and put fewer keys at once if their lease has many", maxBlockingTime)
-	errLeaseUnknown = status.Error(codes.Unavailable, "etcdserver: the leader did not list the keys of the lease; the request had no effect, retry later")
-)
+var errBlocksTooLong = status.Errorf(codes.InvalidArgument, "etcdserver: the transaction would delay all writes for more than %s, which only "+
+	"the role root may; read large ranges in a separate request, and put fewer keys at once if their lease has many", maxBlockingTime)
 
 // workload is what the apply loop does for a proposal, in all branches.
 type workload struct {
-	// reads has a request of the same cost for each comparison and read. deletes has one for each deleted range.
-	reads, deletes []*pb.RangeRequest
-	putsByLease    map[int64]int
+	// The requests have the same cost as each comparison, read and deleted range. etcd performs only one of the branchReads.
+	comparisons, deletes []*pb.RangeRequest
+	branchReads          [2][]*pb.RangeRequest
+	putsByLease          map[int64]int
 
 	parts, puts, leasedPuts, rewrites, ranges, nested int
 }
@@ -77,12 +75,13 @@ func (w workload) slots() int64 {
 // listReads fills the requests of a workload. revision is the current one.
 func (w *workload) listReads(message any, revision int64) {
 	w.putsByLease = map[int64]int{}
-	walk(message, func(part any) {
+	reads := &w.comparisons
+	visit := func(part any) {
 		switch p := part.(type) {
 		case *pb.Compare:
-			w.reads = append(w.reads, &pb.RangeRequest{Key: p.Key, RangeEnd: p.RangeEnd})
+			*reads = append(*reads, &pb.RangeRequest{Key: p.Key, RangeEnd: p.RangeEnd})
 		case *pb.RangeRequest:
-			w.reads = append(w.reads, &pb.RangeRequest{
+			*reads = append(*reads, &pb.RangeRequest{
 				Key: p.Key, RangeEnd: p.RangeEnd, Limit: p.Limit, SortOrder: p.SortOrder, SortTarget: p.SortTarget, KeysOnly: p.KeysOnly, CountOnly: p.CountOnly,
 				MinModRevision: p.MinModRevision, MaxModRevision: p.MaxModRevision, MinCreateRevision: p.MinCreateRevision, MaxCreateRevision: p.MaxCreateRevision,
 				Revision: min(p.Revision, revision), // A future revision may exist when the proposal is applied.
@@ -94,7 +93,14 @@ func (w *workload) listReads(message any, revision int64) {
 				w.putsByLease[p.Lease]++
 			}
 		}
-	})
+	}
+	visit(message)
+	txn, _ := message.(*pb.TxnRequest)
+	walkBranch(txn, nil, visit)
+	for i, branch := range branchesOf(txn) {
+		reads = &w.branchReads[i]
+		walkOperations(branch, visit)
+	}
 }
 
 // chargeBlockingTime lets a proposal whose cost depends on stored data wait for its user's share. It holds slots until the
@@ -122,15 +128,11 @@ func (f *Filter) chargeBlockingTime(r *request) error {
 // estimateBlockingTime rehearses the reads and permission checks of a proposal outside the apply loop.
 func (f *Filter) estimateBlockingTime(r *request, work workload) (time.Duration, error) {
 	work.listReads(r.message, f.etcd.KV().Rev())
-	blocking := f.rehearseReads(r, work.reads)
+	blocking := f.rehearseReads(r, work.comparisons)
+	blocking += max(f.rehearseReads(r, work.branchReads[0]), f.rehearseReads(r, work.branchReads[1]))
 	isExact := work.leasedPuts >= putsPerLeaseLookup
 	if isExact || rand.N(putsPerLeaseLookup) < work.leasedPuts {
-		switch checks, err := f.rehearseLeaseChecks(r, work.putsByLease); {
-		case err == nil:
-			r.load.share.leaseCheckTime.Store(int64(checks) / int64(work.leasedPuts))
-		case isExact:
-			return blocking, err
-		}
+		r.load.share.leaseCheckTime.Store(int64(f.rehearseLeaseChecks(r, work.putsByLease)) / int64(work.leasedPuts))
 	}
 	leaseChecks := time.Duration(r.load.share.leaseCheckTime.Load()) * time.Duration(work.leasedPuts)
 	if blocking > maxBlockingTime || isExact && blocking+leaseChecks > maxBlockingTime {
@@ -154,28 +156,13 @@ func (f *Filter) rehearseReads(r *request, reads []*pb.RangeRequest) (total time
 // rehearseLeaseChecks returns the time in which etcd checks the permission for every key of a lease, again for each put.
 //
 // Affects: 3.5, 3.6 and 3.7.
-func (f *Filter) rehearseLeaseChecks(r *request, putsByLease map[int64]int) (total time.Duration, _ error) {
+func (f *Filter) rehearseLeaseChecks(r *request, putsByLease map[int64]int) (total time.Duration) {
 	for id, puts := range putsByLease {
-		keys, err := f.listLeaseKeys(r.ctx, id)
-		if err != nil {
-			return 0, err
-		}
 		total += time.Duration(puts) * measureCPU(func() {
-			for _, key := range keys {
-				_ = f.requireAccess(r.caller.name, access{key: key, isWrite: true})
+			for _, key := range etcdline.ListLeaseKeys(f.etcd, id) {
+				_ = f.requireAccess(r.caller.name, access{key: []byte(key), isWrite: true})
 			}
 		})
 	}
-	return total, nil
-}
-
-// listLeaseKeys returns no keys for a lease that does not exist, because etcd then rejects the put at once.
-func (f *Filter) listLeaseKeys(ctx context.Context, id int64) ([][]byte, error) {
-	for range 3 { // The leader or a user may change during a lookup.
-		found, err := f.etcd.LeaseTimeToLive(f.etcd.AuthStore().WithRoot(ctx), &pb.LeaseTimeToLiveRequest{ID: id, Keys: true})
-		if err == nil || errors.Is(err, lease.ErrLeaseNotFound) {
-			return found.GetKeys(), nil
-		}
-	}
-	return nil, errLeaseUnknown
+	return total
 }

@@ -92,6 +92,7 @@ func New(server *etcdserver.EtcdServer, config Config) *Filter {
 	}
 	f.watchSearch.turn = semaphore.NewWeighted(1)
 	f.callerMemory = max(config.CallerMemory, 8*int64(server.Cfg.MaxRequestBytes))
+	f.watchSearch.index.maxBytes = int(f.callerMemory / 2)
 	f.SetTokenKey(config.TokenKey)
 	return f
 }

@@ -122,11 +122,24 @@ func (c *call) release(bytes int64) {
 	}
 }
 
-// queue charges a response until it is sent.
+// chargeDecoded charges what a compressed message takes beyond its bytes on the wire. It returns false if the caller has no room for that.
+func (c *call) chargeDecoded(bytes int64) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if growth := bytes - c.peakUnread; growth > 0 && !c.ended {
+		if !c.share.charge(growth, c.percent) {
+			return false
+		}
+		c.peakUnread, c.charged = bytes, c.charged+growth
+	}
+	return true
+}
+
+// queue charges a response until it is sent. gRPC holds at most a window before the last one, so the bytes that compression saves do not add up.
 func (c *call) queue(bytes int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.unsent, c.lastResponse = c.unsent+bytes, bytes
+	c.unsent, c.lastResponse = min(c.unsent, StreamWindow+c.lastResponse)+bytes, bytes
 	c.chargeResponsesLocked()
 }
 
@@ -163,7 +176,7 @@ func (f *Filter) checkMemory(r *request) error {
 	switch {
 	case c == nil:
 		return nil
-	case c.refused.Load():
+	case c.refused.Load() || !c.chargeDecoded(encodedSize(r.message)):
 		return errCallerMemory
 	case c.hasRoomForResponse() || r.method == keepAliveMethod || r.method == watchMethod || r.method == loginMethod:
 		return nil

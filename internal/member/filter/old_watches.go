@@ -197,7 +197,7 @@ func (s *watchSearch) endTurn(start time.Time) {
 		s.expiry = time.AfterFunc(indexLifetime, func() {
 			_ = s.turn.Acquire(context.Background(), 1) // fails only if the context ends
 			defer s.turn.Release(1)
-			s.index, s.expiry = watchIndex{}, nil
+			s.index, s.expiry = watchIndex{maxBytes: s.index.maxBytes}, nil
 		})
 	}
 	if work := time.Since(start); work > time.Millisecond { // A timer would prolong a shorter pause.
@@ -209,10 +209,21 @@ func (s *watchSearch) endTurn(start time.Time) {
 
 // backlog tracks how far a client is behind in reading a stream. Only etcd's sending goroutine uses it.
 type backlog struct {
-	blocked time.Duration // in sending, since the last charge
+	blocked  time.Duration // in sending, less the time between the sends, since the last charge
+	lastSend time.Time
 	// end is the revision at which the backlog was first charged, and charged the one at which it was last.
 	end, charged int64
 	charges      int
+}
+
+// addSend reports whether a charge is due. A client that keeps up is never due, so it does not wait for the debt of a slow one.
+func (b *backlog) addSend(start, end time.Time) bool {
+	b.blocked, b.lastSend = max(0, b.blocked-start.Sub(b.lastSend))+end.Sub(start), end
+	if b.blocked < scanInterval {
+		return false
+	}
+	b.blocked = 0
+	return true
 }
 
 // sendAndCharge sends a response of a watch. etcd suspends the watches of a stream that is not read, and scans for them as soon as
@@ -224,10 +235,9 @@ func (s *stream) sendAndCharge(response *pb.WatchResponse) error {
 	if err := s.ServerStream.SendMsg(response); err != nil {
 		return err
 	}
-	if b.blocked += time.Since(start); b.blocked < scanInterval {
+	if !b.addSend(start, time.Now()) {
 		return nil
 	}
-	b.blocked = 0
 	r := &request{ctx: s.Context(), caller: s.verify(), load: s.opening.load}
 	if !r.hasShare() {
 		return nil

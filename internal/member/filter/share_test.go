@@ -82,3 +82,18 @@ func TestMeasureCPU(t *testing.T) {
 		t.Errorf("waiting is charged with %s", idle)
 	}
 }
+
+func TestOnlySlowStreamsAreCharged(t *testing.T) {
+	for idle, want := range map[time.Duration]int{0: 10, 20 * time.Millisecond: 0} {
+		b, now, charges := backlog{}, time.Now(), 0
+		for range 100 {
+			start := now.Add(idle)
+			if now = start.Add(10 * time.Millisecond); b.addSend(start, now) {
+				charges++
+			}
+		}
+		if charges != want {
+			t.Errorf("a stream that is idle for %s between sends is charged %d times, want %d", idle, charges, want)
+		}
+	}
+}

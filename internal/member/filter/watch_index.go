@@ -19,8 +19,6 @@ const (
 
 	// A segment ends with the revision at which a scan of it takes maxSegmentTime. Below minSegmentTime it is not kept.
 	minSegmentTime, maxSegmentTime = 250 * time.Microsecond, 20 * time.Millisecond
-	// maxIndexBytes is enough for a million changes. Further segments are read for each watch.
-	maxIndexBytes = 24 << 20
 )
 
 func scanTime(r records.Record) time.Duration {
@@ -101,6 +99,7 @@ func (s *segment) findKeys(a access) (from, to int) {
 type watchIndex struct {
 	segments []*segment // sorted and disjoint
 	bytes    int
+	maxBytes int // Further segments are read again for each watch.
 }
 
 // findSegment returns the segment with the changes from revision on, and whether it had to be read from the database.
@@ -116,7 +115,7 @@ func (x *watchIndex) findSegment(member Member, revision, current int64) (s *seg
 	case err != nil:
 	case len(s.changes) == 0 && i < len(x.segments): // Revision 1 has no records, and that of a compaction may have none.
 		s = x.segments[i]
-	case s.scanTime >= minSegmentTime && x.bytes+s.bytes <= maxIndexBytes:
+	case s.scanTime >= minSegmentTime && x.bytes+s.bytes <= x.maxBytes:
 		x.segments, x.bytes = slices.Insert(x.segments, i, s), x.bytes+s.bytes
 	}
 	return s, true, err
