@@ -8,6 +8,7 @@ import (
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/server/v3/etcdserver"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb"
 )
 
@@ -42,7 +43,7 @@ func TestDescribeProposal(t *testing.T) {
 // TestLargeWritesInFlight verifies that clients cannot escape the limit by giving up, and do not exhaust it for good.
 func TestLargeWritesInFlight(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		f := New(nil, Config{Member: healthyMember{}})
+		f := New(&etcdserver.EtcdServer{}, Config{Member: healthyMember{}})
 		var proposed atomic.Int32
 		for range 20 {
 			go func() {
