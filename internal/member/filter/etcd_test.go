@@ -53,7 +53,7 @@ func (l plaintextListener) Accept() (net.Conn, error) {
 	}
 	conn := l.conns.Wrap(accepted)
 	l.conns.Establish(conn, nil)
-	return conn, nil
+	return clientconn.FollowFrames(conn), nil
 }
 
 // startRaceHook ignores the panic of an election that coincides with the end of the replay (docs/limits.md). No request
