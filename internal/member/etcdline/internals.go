@@ -2,10 +2,8 @@ package etcdline
 
 import (
 	"expvar"
-	"reflect"
 
 	"go.etcd.io/etcd/server/v3/etcdserver"
-	"go.etcd.io/etcd/server/v3/lease"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 )
@@ -21,16 +19,6 @@ func ReadRaftStatus(id etcd.MemberID) (status RaftStatus, known bool) {
 	}
 	status, ok = published.Value().(RaftStatus)
 	return status, ok && status.ID == uint64(id)
-}
-
-// ListLeaseKeys returns the keys of a lease as this member has applied them. etcd's API would wait for the leader.
-func ListLeaseKeys(s *etcdserver.EtcdServer, id int64) []string {
-	field := reflect.ValueOf(s).Elem().FieldByName("lessor")
-	lessor := reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem().Interface().(lease.Lessor)
-	if found := lessor.Lookup(lease.LeaseID(id)); found != nil {
-		return found.Keys()
-	}
-	return nil
 }
 
 // SetLogLimits changes snapshot-count and snapshot-catchup-entries of a running etcd, which reads them each time that

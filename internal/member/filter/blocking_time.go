@@ -2,14 +2,14 @@ package filter
 
 import (
 	"context"
+	"errors"
 	"math/rand/v2"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/server/v3/lease"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
-
-	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
 const (
@@ -19,12 +19,15 @@ const (
 	putTime = 10 * time.Microsecond
 	// maxSimpleParts admits a compare-and-swap: a comparison, a write, and a read in case it fails.
 	maxSimpleParts = 4
-	// putsPerLeaseLookup is how many puts with a lease cause one rehearsal for its keys, on average.
+	// putsPerLeaseLookup is how many puts with a lease cause one lookup of its keys, on average. A lookup goes to the leader.
 	putsPerLeaseLookup = 16
 )
 
-var errBlocksTooLong = status.Errorf(codes.InvalidArgument, "etcdserver: the transaction would delay all writes for more than %s, which only "+
-	"the role root may; read large ranges in a separate request, and put fewer keys at once if their lease has many", maxBlockingTime)
+var (
+	errBlocksTooLong = status.Errorf(codes.InvalidArgument, "etcdserver: the transaction would delay all writes for more than %s, which only "+
+		"the role root may; read large ranges in a separate request, and put fewer keys at once if their lease has many", maxBlockingTime)
+	errLeaseUnknown = status.Error(codes.Unavailable, "etcdserver: the leader did not list the keys of the lease; the request had no effect, retry later")
+)
 
 // workload is what the apply loop does for a proposal, in all branches.
 type workload struct {
@@ -32,6 +35,8 @@ type workload struct {
 	comparisons, deletes []*pb.RangeRequest
 	branchReads          [2][]*pb.RangeRequest
 	putsByLease          map[int64]int
+	// keysByLease is nil unless the leases were looked up.
+	keysByLease map[int64][][]byte
 
 	parts, puts, leasedPuts, rewrites, ranges, nested int
 }
@@ -66,6 +71,9 @@ func countWork(message any) (w workload) {
 func (w workload) isSimple() bool {
 	return w.parts <= maxSimpleParts && w.leasedPuts+w.rewrites+w.ranges+w.nested == 0
 }
+
+// hasManyLeasedPuts reports whether the leases of a proposal are always looked up, and can cause its refusal.
+func (w workload) hasManyLeasedPuts() bool { return w.leasedPuts >= putsPerLeaseLookup }
 
 // slots returns how much of shareSlots a proposal takes: the more its cost depends on the proposals before it, the more.
 func (w workload) slots() int64 {
@@ -122,20 +130,24 @@ func (f *Filter) chargeBlockingTime(r *request) error {
 		}
 	}
 	r.releases = append(r.releases, func() { share.slots.Release(slots) })
+	work.listReads(r.message, f.etcd.KV().Rev())
+	if rand.N(putsPerLeaseLookup) < work.leasedPuts { // The lookup can wait for the leader, so it must not hold the user's turn.
+		if work.keysByLease = f.lookUpLeases(r.ctx, work.putsByLease); work.keysByLease == nil && work.hasManyLeasedPuts() {
+			return errLeaseUnknown
+		}
+	}
 	return share.spend(r.ctx, time.Until(deadline), func() (time.Duration, error) { return f.estimateBlockingTime(r, work) })
 }
 
 // estimateBlockingTime rehearses the reads and permission checks of a proposal outside the apply loop.
 func (f *Filter) estimateBlockingTime(r *request, work workload) (time.Duration, error) {
-	work.listReads(r.message, f.etcd.KV().Rev())
 	blocking := f.rehearseReads(r, work.comparisons)
 	blocking += max(f.rehearseReads(r, work.branchReads[0]), f.rehearseReads(r, work.branchReads[1]))
-	isExact := work.leasedPuts >= putsPerLeaseLookup
-	if isExact || rand.N(putsPerLeaseLookup) < work.leasedPuts {
-		r.load.share.leaseCheckTime.Store(int64(f.rehearseLeaseChecks(r, work.putsByLease)) / int64(work.leasedPuts))
+	if work.keysByLease != nil {
+		r.load.share.leaseCheckTime.Store(int64(f.rehearseLeaseChecks(r, work)) / int64(work.leasedPuts))
 	}
 	leaseChecks := time.Duration(r.load.share.leaseCheckTime.Load()) * time.Duration(work.leasedPuts)
-	if blocking > maxBlockingTime || isExact && blocking+leaseChecks > maxBlockingTime {
+	if blocking > maxBlockingTime || work.hasManyLeasedPuts() && blocking+leaseChecks > maxBlockingTime {
 		return blocking + time.Duration(r.load.share.leaseCheckTime.Load()), errBlocksTooLong
 	}
 	// A deletion is never too long, because a client cannot split it without knowing the keys.
@@ -156,13 +168,32 @@ func (f *Filter) rehearseReads(r *request, reads []*pb.RangeRequest) (total time
 // rehearseLeaseChecks returns the time in which etcd checks the permission for every key of a lease, again for each put.
 //
 // Affects: 3.5, 3.6 and 3.7.
-func (f *Filter) rehearseLeaseChecks(r *request, putsByLease map[int64]int) (total time.Duration) {
-	for id, puts := range putsByLease {
-		total += time.Duration(puts) * measureCPU(func() {
-			for _, key := range etcdline.ListLeaseKeys(f.etcd, id) {
-				_ = f.requireAccess(r.caller.name, access{key: []byte(key), isWrite: true})
+func (f *Filter) rehearseLeaseChecks(r *request, work workload) (total time.Duration) {
+	for id, keys := range work.keysByLease {
+		total += time.Duration(work.putsByLease[id]) * measureCPU(func() {
+			for _, key := range keys {
+				_ = f.requireAccess(r.caller.name, access{key: key, isWrite: true})
 			}
 		})
 	}
 	return total
+}
+
+// lookUpLeases returns the keys of each lease, or nil if the leader does not answer. A lease that does not exist has no
+// keys, because etcd then rejects the put at once.
+func (f *Filter) lookUpLeases(ctx context.Context, putsByLease map[int64]int) map[int64][][]byte {
+	keysByLease := map[int64][][]byte{}
+	for id := range putsByLease {
+		for attempt := 1; ; attempt++ { // The leader or a user may change during a lookup.
+			found, err := f.etcd.LeaseTimeToLive(f.etcd.AuthStore().WithRoot(ctx), &pb.LeaseTimeToLiveRequest{ID: id, Keys: true})
+			if err == nil || errors.Is(err, lease.ErrLeaseNotFound) {
+				keysByLease[id] = found.GetKeys()
+				break
+			}
+			if attempt == 3 {
+				return nil
+			}
+		}
+	}
+	return keysByLease
 }
