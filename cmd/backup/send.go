@@ -31,13 +31,23 @@ func (v *memberVolume) Name() string { return v.host }
 // Fences implements job.MoveTarget.
 func (v *memberVolume) Fences() []etcd.Fence { return v.staged.Fences }
 
+// AcceptsZstd implements job.Target.
+func (v *memberVolume) AcceptsZstd(ctx context.Context) (bool, error) {
+	return v.client.AcceptsZstd(ctx)
+}
+
 // Put implements job.Target.
-func (v *memberVolume) Put(ctx context.Context, plain backupformat.Content, body io.Reader) (err error) {
-	v.staged, err = v.client.PutSnapshot(ctx, memberapi.SnapshotRequest{VolumeID: v.id, Size: plain.Size, SHA256: plain.SHA256}, body)
-	if refusal, ok := errors.AsType[*memberapi.Refusal](err); ok && slices.Contains(permanentRefusals, refusal.Reason) {
+func (v *memberVolume) Put(ctx context.Context, upload job.Upload, body io.Reader) (err error) {
+	request := memberapi.SnapshotRequest{VolumeID: v.id, Size: upload.Plain.Size, SHA256: upload.Plain.SHA256, IsCompressed: upload.IsCompressed}
+	v.staged, err = v.client.PutSnapshot(ctx, request, body)
+	switch refusal, ok := errors.AsType[*memberapi.Refusal](err); {
+	case !ok || !slices.Contains(permanentRefusals, refusal.Reason):
+		return err
+	case refusal.Reason == memberapi.ReasonCorruptSnapshot && request.SHA256 != "": // The member has checked a backup for the Job.
+		return backupformat.Damaged.Errorf("snapshot is damaged: %w", err)
+	default:
 		return backupformat.SnapshotRefused.Errorf("%w", err)
 	}
-	return err
 }
 
 // permanentRefusals are the refusals of a snapshot that last until the user changes something.

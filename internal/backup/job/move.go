@@ -130,7 +130,7 @@ func (m *Move) copyFrom(ctx context.Context, reader *etcdclient.Reader, member e
 	if err == nil {
 		snapshot = stream.ReadAhead(snapshot)
 		defer func() { _ = snapshot.Close() }()
-		err = copyToTargets(ctx, progressReader{snapshot, stall}, backupformat.Content{Size: size}, m.Targets)
+		err = copyToTargets(ctx, progressReader{snapshot, stall}, Upload{Plain: backupformat.Content{Size: size}}, m.Targets)
 	}
 	if err != nil {
 		return fmt.Errorf("copy from %s: %w", member.Endpoint, cmp.Or(context.Cause(ctx), err))

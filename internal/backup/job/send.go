@@ -8,18 +8,28 @@ import (
 	"sync"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/stream"
 )
 
 // Target is a volume that receives a snapshot.
 type Target interface {
 	// Name identifies the target in error messages.
 	Name() string
-	// Put stores the snapshot atomically. It fails if body does not have the size and any checksum in plain. A target that
-	// already has the snapshot may return without reading body. The error has the reason SnapshotRefused if a retry is useless.
-	Put(ctx context.Context, plain backupformat.Content, body io.Reader) error
+	// AcceptsZstd reports whether Put can decompress.
+	AcceptsZstd(ctx context.Context) (bool, error)
+	// Put stores the snapshot atomically. It fails if body does not have the size and any checksum of the upload. A target that
+	// already has the snapshot may return without reading body. If a retry is useless, the error has the reason SnapshotRefused or Damaged.
+	Put(ctx context.Context, upload Upload, body io.Reader) error
 }
 
-// Send streams the plain snapshot of a backup to all targets concurrently, from a single read of the store. A target
+// Upload describes the bytes that a Target receives.
+type Upload struct {
+	Plain backupformat.Content
+	// IsCompressed is true if the bytes are a zstd stream of the snapshot.
+	IsCompressed bool
+}
+
+// Send streams the snapshot of a backup to all targets concurrently, from a single read of the store. A target
 // has the snapshot once its Put has succeeded, and never keeps a partial one. A file without a manifest is first read
 // once more, to compute its size and checksum.
 func (r Reader) Send(ctx context.Context, s backupformat.Selection, targets []Target) (FetchResult, error) {
@@ -41,7 +51,7 @@ func (r Reader) send(ctx context.Context, s selected, targets []Target) (FetchRe
 		}
 	}
 	defer func() { _ = src.Close() }()
-	if err := copyToTargets(ctx, src, fetched.Plain, targets); err != nil {
+	if err := sendSnapshot(ctx, src, fetched.Plain, targets); err != nil {
 		if errors.Is(ctx.Err(), context.Canceled) { // the Job was stopped, so do not blame a member
 			err = backupformat.Interrupted.Errorf("told to stop")
 		}
@@ -50,8 +60,30 @@ func (r Reader) send(ctx context.Context, s selected, targets []Target) (FetchRe
 	return fetched, nil
 }
 
-// copyToTargets copies src to every target, at the speed of the slowest.
-func copyToTargets[T Target](ctx context.Context, src io.Reader, plain backupformat.Content, targets []T) error {
+// sendSnapshot leaves the plain hash to the targets, and also the decompression if all of them are able to.
+func sendSnapshot(ctx context.Context, src *SnapshotReader, plain backupformat.Content, targets []Target) (err error) {
+	upload := Upload{Plain: plain, IsCompressed: src.IsCompressed()}
+	for i := 0; i < len(targets) && upload.IsCompressed; i++ {
+		if upload.IsCompressed, err = targets[i].AcceptsZstd(ctx); err != nil {
+			return newTargetError(targets[i], err)
+		}
+	}
+	if src.SkipPlainHash(); upload.IsCompressed {
+		src.SkipDecompression()
+	}
+	return copyToTargets(ctx, src, upload, targets)
+}
+
+func newTargetError(target Target, err error) error {
+	reason := ReasonOf(err)
+	if reason != backupformat.SnapshotRefused && reason != backupformat.Damaged {
+		reason = backupformat.SnapshotNotDelivered
+	}
+	return reason.Errorf("%s does not take it: %w", target.Name(), err)
+}
+
+// copyToTargets copies src to every target, at the speed of the slowest. Each has a buffer, so that they work concurrently.
+func copyToTargets[T Target](ctx context.Context, src io.Reader, upload Upload, targets []T) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var wg sync.WaitGroup
@@ -61,17 +93,12 @@ func copyToTargets[T Target](ctx context.Context, src io.Reader, plain backupfor
 		reader, writer := io.Pipe()
 		pipes[i] = writer
 		wg.Go(func() {
-			err := target.Put(ctx, plain, reader)
-			if err != nil {
-				reason := backupformat.SnapshotNotDelivered
-				if ReasonOf(err) == backupformat.SnapshotRefused {
-					reason = backupformat.SnapshotRefused
-				}
-				failures[i] = reason.Errorf("%s does not take it: %w", target.Name(), err)
+			body := stream.ReadAhead(reader)
+			defer func() { _ = body.Close() }() // Unblock the writer: this target does not need the rest of the stream.
+			if err := target.Put(ctx, upload, body); err != nil {
+				failures[i] = newTargetError(target, err)
 				cancel() // the other targets' copies are useless if one fails
 			}
-			// Unblock the writer: this target does not need the rest of the stream.
-			_ = reader.CloseWithError(errors.Join(errReaderDone, err))
 		})
 	}
 	_, err := io.CopyBuffer(fanOutWriter{ctx, pipes}, src, make([]byte, copyBufferSize))
@@ -105,10 +132,8 @@ type fanOutWriter struct {
 func (f fanOutWriter) Write(p []byte) (int, error) {
 	activeReaders := 0
 	for _, pipe := range f.pipes {
-		if _, err := pipe.Write(p); err == nil {
+		if _, err := pipe.Write(p); err == nil { // It fails only if the reader is closed.
 			activeReaders++
-		} else if !errors.Is(err, errReaderDone) && !errors.Is(err, io.ErrClosedPipe) {
-			return 0, err // ErrClosedPipe is expected: net/http closes the request body after the response, possibly before Put returns
 		}
 	}
 	if err := f.ctx.Err(); err != nil {

@@ -24,7 +24,11 @@ type fakeVolume struct {
 
 func (v *fakeVolume) Name() string { return v.name }
 
-func (v *fakeVolume) Put(_ context.Context, plain backupformat.Content, body io.Reader) error {
+// AcceptsZstd is false, as for an agent of an earlier build. The tests of cmd/backup send to real agents.
+func (*fakeVolume) AcceptsZstd(context.Context) (bool, error) { return false, nil }
+
+func (v *fakeVolume) Put(_ context.Context, upload Upload, body io.Reader) error {
+	plain := upload.Plain
 	v.putCalls++
 	if v.putErr != nil || v.snapshot != nil {
 		if v.putErr != nil {
@@ -133,7 +137,9 @@ type unreachableTarget struct{ stop context.CancelCauseFunc }
 
 func (unreachableTarget) Name() string { return "demo-0" }
 
-func (a unreachableTarget) Put(ctx context.Context, _ backupformat.Content, _ io.Reader) error {
+func (unreachableTarget) AcceptsZstd(context.Context) (bool, error) { return true, nil }
+
+func (a unreachableTarget) Put(ctx context.Context, _ Upload, _ io.Reader) error {
 	a.stop(errors.New("terminated signal received"))
 	<-ctx.Done()
 	return context.Cause(ctx)

@@ -18,12 +18,15 @@ const maxWindowBytes = 8 << 20
 type Reader struct {
 	source      *hashingReader
 	decoded     io.Reader
+	compressed  io.Reader // the input of the zstd decoder, or nil
 	close       func()
 	plainDigest *snapshotDigest
 	// manifest is nil for a plain file, which is verified only by its trailing SHA-256.
 	manifest *backupformat.Manifest
 	sums     Sums
 	err      error
+
+	skipsPlainHash, staysCompressed bool
 }
 
 // NewReader returns a Reader that decodes a backup's data from src and compares it with the manifest. Errors have
@@ -54,9 +57,22 @@ func NewReader(src io.Reader, m backupformat.Manifest, ids Identities) (*Reader,
 		if err != nil {
 			return nil, r.classifyError(err)
 		}
-		r.decoded, r.close = decoder, decoder.Close
+		r.compressed, r.decoded, r.close = r.decoded, decoder, decoder.Close
 	}
 	return r, nil
+}
+
+// SkipPlainHash saves the SHA-256 of the plain bytes if that of the stored bytes is another pass. The latter, zstd's checksum and the
+// sizes are still verified, but not that the manifest has the right plain hash. It must be called before Read.
+func (r *Reader) SkipPlainHash() { r.skipsPlainHash = !r.source.skipHash }
+
+// IsCompressed reports whether the data is a backup in zstd.
+func (r *Reader) IsCompressed() bool { return r.compressed != nil }
+
+// SkipDecompression makes Read return the decrypted zstd stream, and verify only the stored bytes. The recipient must bound and verify
+// the plain ones. It requires IsCompressed, and must be called before Read.
+func (r *Reader) SkipDecompression() {
+	r.decoded, r.skipsPlainHash, r.staysCompressed = r.compressed, true, true
 }
 
 // Read implements io.Reader.
@@ -65,7 +81,11 @@ func (r *Reader) Read(p []byte) (int, error) {
 		return 0, r.err
 	}
 	n, err := r.decoded.Read(p)
-	_, _ = r.plainDigest.Write(p[:n])
+	if !r.skipsPlainHash {
+		_, _ = r.plainDigest.Write(p[:n])
+	} else if !r.staysCompressed {
+		r.plainDigest.size += int64(n)
+	}
 	switch {
 	case errors.Is(err, io.EOF) && r.source.err == nil:
 		r.err = r.verify()
@@ -89,10 +109,18 @@ func (r *Reader) verify() error {
 	if _, err := io.Copy(io.Discard, r.source); err != nil {
 		return r.classifyError(err)
 	}
-	if err := r.plainDigest.checkTrailer(); err != nil {
-		return err
+	r.sums.Stored = r.source.hasher.content()
+	switch {
+	case r.staysCompressed:
+		r.sums.Plain = r.manifest.Plain
+	case r.skipsPlainHash:
+		r.sums.Plain = backupformat.Content{Size: r.plainDigest.size, SHA256: r.manifest.Plain.SHA256}
+	default:
+		if err := r.plainDigest.checkTrailer(); err != nil {
+			return err
+		}
+		r.sums.Plain = r.plainDigest.finish()
 	}
-	r.sums = Sums{Plain: r.plainDigest.finish(), Stored: r.source.hasher.content()}
 	if r.source.skipHash {
 		r.sums.Stored = r.sums.Plain
 	}

@@ -67,14 +67,19 @@ func (a *readAheadReader) Read(p []byte) (int, error) {
 		if a.current.buffer != nil {
 			a.bufferPool.Put(a.current.buffer)
 		}
-		a.current, a.offset = <-a.chunks, 0
+		select {
+		case a.current = <-a.chunks:
+		case <-a.done:
+			a.current = chunk{err: io.ErrClosedPipe}
+		}
+		a.offset = 0
 	}
 	n := copy(p, a.current.buffer[a.offset:a.current.n])
 	a.offset += n
 	return n, nil
 }
 
-// Close implements io.Closer. Read must not be called afterwards.
+// Close implements io.Closer. It ends a Read that waits, as net/http requires of a request body.
 func (a *readAheadReader) Close() error {
 	a.closeOnce.Do(func() { close(a.done) })
 	err := a.src.Close()

@@ -23,6 +23,7 @@ var hexSHA256 = regexp.MustCompile(`^[0-9a-f]{64}$`)
 
 // putSnapshot serves memberapi.PathSnapshot.
 func (h *Handler) putSnapshot(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Accept-Encoding", memberapi.EncodingZstd)
 	req, err := parseSnapshotRequest(r)
 	if err != nil {
 		writeJSON(w, http.StatusBadRequest, memberapi.Refuse("", "The request cannot be read: %v.", err))
@@ -34,14 +35,18 @@ func (h *Handler) putSnapshot(w http.ResponseWriter, r *http.Request) {
 }
 
 func parseSnapshotRequest(r *http.Request) (memberapi.SnapshotRequest, error) {
-	query := r.URL.Query()
+	query, encoding := r.URL.Query(), r.Header.Get("Content-Encoding")
 	size, err := strconv.ParseInt(query.Get("size"), 10, 64)
-	req := memberapi.SnapshotRequest{VolumeID: query.Get("volume"), Size: size, SHA256: query.Get("sha256")}
+	req := memberapi.SnapshotRequest{VolumeID: query.Get("volume"), Size: size, SHA256: query.Get("sha256"), IsCompressed: encoding == memberapi.EncodingZstd}
 	switch {
 	case err != nil || size <= 0:
 		return req, fmt.Errorf("size %q is no number of bytes", query.Get("size"))
 	case req.SHA256 != "" && !hexSHA256.MatchString(req.SHA256):
 		return req, fmt.Errorf("sha256 %q is not 64 hexadecimal digits", req.SHA256)
+	case req.IsCompressed:
+		return req, nil
+	case encoding != "":
+		return req, fmt.Errorf("the encoding %q is unknown", encoding)
 	case r.ContentLength >= 0 && r.ContentLength != size:
 		return req, fmt.Errorf("the body has %d bytes and not %d", r.ContentLength, size)
 	default:

@@ -3,9 +3,13 @@ package memberapi
 import "github.com/quorate/quorate/internal/lib/etcd"
 
 // PathSnapshot accepts an etcd snapshot by PUT and responds with a Snapshot. The query holds the SnapshotRequest
-// (volume, size, sha256) and the body holds the complete plain file. The request is idempotent. It is the only request
+// (volume, size, sha256) and the body holds the complete file. The request is idempotent. It is the only request
 // that RestoreCommonName may send.
 const PathSnapshot = "/v1/snapshot"
+
+// EncodingZstd is the Content-Encoding of a compressed upload. An agent that supports it names it in the header Accept-Encoding of
+// every response to PathSnapshot, as in RFC 7694. An earlier agent would take the body for the plain file.
+const EncodingZstd = "zstd"
 
 // RestoreCommonName is the common name of a restore Job's client certificate, signed by the cluster's control CA. The
 // agent allows this client only PathSnapshot: it can upload a file to an empty, waiting volume, but cannot read a
@@ -34,6 +38,8 @@ type SnapshotRequest struct {
 	// SHA256 is the checksum of the entire file, in lowercase hex. It is empty for a stream from a running etcd, which only the
 	// checksum at its end protects.
 	SHA256 string
+	// IsCompressed is true if the body has EncodingZstd. Size and SHA256 still describe the plain file.
+	IsCompressed bool
 }
 
 // Snapshot describes a snapshot that is stored on a volume or being received.

@@ -144,10 +144,29 @@ func (c *Client) PutSnapshot(ctx context.Context, req memberapi.SnapshotRequest,
 	if err != nil {
 		return memberapi.Snapshot{}, fmt.Errorf("build request %s: %w", memberapi.PathSnapshot, err)
 	}
-	put.ContentLength = req.Size
+	if put.ContentLength = req.Size; req.IsCompressed {
+		put.ContentLength = -1
+		put.Header.Set("Content-Encoding", memberapi.EncodingZstd)
+	}
 	put.Header.Set("Content-Type", "application/octet-stream")
 	put.Header.Set("Expect", "100-continue")
 	return send[memberapi.Snapshot](c.upload, put)
+}
+
+// AcceptsZstd reports whether PutSnapshot may send a compressed snapshot. It waits for the agent as PutSnapshot does.
+func (c *Client) AcceptsZstd(ctx context.Context) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, connectTimeout+2*c.http.Timeout)
+	defer cancel()
+	empty, err := http.NewRequestWithContext(ctx, http.MethodPut, c.baseURL+memberapi.PathSnapshot, nil) // Every agent refuses it.
+	if err != nil {
+		return false, fmt.Errorf("build request %s: %w", memberapi.PathSnapshot, err)
+	}
+	resp, err := c.upload.Do(empty)
+	if err != nil {
+		return false, fmt.Errorf("call agent: %w", bounds.SanitizeError(err))
+	}
+	_ = resp.Body.Close()
+	return resp.Header.Get("Accept-Encoding") == memberapi.EncodingZstd, nil
 }
 
 // call sends a JSON request and returns the report in the response.

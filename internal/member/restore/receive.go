@@ -16,6 +16,14 @@ import (
 // Receive writes the snapshot to its temporary file, syncs it and validates it. It returns a *memberapi.Refusal for an
 // unusable snapshot.
 func (s *Staging) Receive(req memberapi.SnapshotRequest, body io.Reader) (memberapi.Snapshot, error) {
+	if req.IsCompressed {
+		plain, err := newDecompressor(body, req.Size)
+		if err != nil {
+			return memberapi.Snapshot{}, err
+		}
+		defer plain.decoder.Close()
+		body = plain
+	}
 	f, err := os.OpenFile(s.Layout.PartialSnapshotFile(), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return memberapi.Snapshot{}, fmt.Errorf("create file for the snapshot: %w", err)
