@@ -126,8 +126,8 @@ type BackupTemplate struct {
 	Timeout *Duration `json:"timeout,omitempty"`
 
 	// Maximum rate at which the database is read, in bytes per second, such as 64Mi; between
-	// 1Mi and 1Ti. The same limit applies to reading the backup back. A lower rate delays
-	// client writes less, but the backup takes longer. Default: 32Mi.
+	// 1Mi and 1Ti. The same limit applies to reading the backup back. While the cluster is
+	// busy, a backup slows down by itself, to 16Mi. Default: no limit.
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:Pattern=`^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$`
 	// +kubebuilder:validation:MaxLength=20

@@ -74,6 +74,17 @@ func (c moveTarget) awaitStaged(revision int64, fences ...etcd.Fence) {
 	}
 }
 
+// awaitEmpty waits until no agent has any part of a snapshot.
+func (c moveTarget) awaitEmpty() {
+	c.t.Helper()
+	hasSnapshot := func(m *realmember.Member) bool { return m.Report().Snapshot != nil }
+	for deadline := time.Now().Add(time.Minute); slices.ContainsFunc(c.Members, hasSnapshot); time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			c.t.Fatal("an agent keeps a snapshot")
+		}
+	}
+}
+
 func raiseAlarm(t *testing.T, m *realetcd.Member, kind pb.AlarmType, id etcd.Fence) {
 	t.Helper()
 	_, err := m.Server.Alarm(t.Context(), &pb.AlarmRequest{Action: pb.AlarmRequest_ACTIVATE, MemberID: uint64(id), Alarm: kind})

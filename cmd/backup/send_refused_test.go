@@ -35,6 +35,9 @@ func startRefusingAgent(t *testing.T, refusal *atomic.Pointer[memberapi.Refusal]
 	listener, err := tls.Listen("tcp", address, &tls.Config{Certificates: []tls.Certificate{pair}, MinVersion: tls.VersionTLS13})
 	must(t, err)
 	server := &http.Server{ReadHeaderTimeout: time.Minute, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if encoding := r.Header.Get("Content-Encoding"); encoding != "" {
+			t.Errorf("an agent that accepts no encoding has received %s", encoding)
+		}
 		if refusal.Load().Reason != memberapi.ReasonNoRoom { // That refusal precedes the upload.
 			_, _ = io.Copy(io.Discard, r.Body)
 		}

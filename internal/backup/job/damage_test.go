@@ -23,7 +23,7 @@ func corruptionRounds() int {
 }
 
 // TestDamage verifies the promise that corruption of the stored data, at any offset, is detected: Save writes no
-// manifest, and Fetch writes no file.
+// manifest, Fetch writes no file, and Send fills no volume.
 func TestDamage(t *testing.T) {
 	seed := time.Now().UnixNano()
 	t.Logf("seed %d", seed)
@@ -126,7 +126,7 @@ func requireCorruptionDetected(t *testing.T, description string, source *fakeClu
 	}
 }
 
-// assertFetchFails checks that Fetch fails with one of the given reasons and leaves no file.
+// assertFetchFails checks that Fetch and both forms of Send fail with one of the given reasons, and leave no file.
 func assertFetchFails(t *testing.T, description string, st Store, ids stream.Identities, want ...backupformat.Reason) {
 	t.Helper()
 	_, path, err := fetchToTempFile(t, st, byName("good"), ids)
@@ -135,5 +135,11 @@ func assertFetchFails(t *testing.T, description string, st Store, ids stream.Ide
 	}
 	if _, err := os.Stat(path); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("%s: there is a file: %v", description, err)
+	}
+	for _, v := range []*fakeVolume{{name: "plain"}, {name: "zstd", acceptsZstd: true}} {
+		_, err := (Reader{Store: st, Identities: ids}).Send(t.Context(), byName("good").Selection, []Target{v})
+		if err == nil || !slices.Contains(want, ReasonOf(err)) || v.snapshot != nil {
+			t.Errorf("%s, sent as %s: %v with reason %s, want %v. The volume has %d bytes", description, v.name, err, ReasonOf(err), want, len(v.snapshot))
+		}
 	}
 }

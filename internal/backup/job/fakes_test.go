@@ -39,6 +39,8 @@ type fakeCluster struct {
 	hangs bool
 	// snapshotEndpoints records the endpoint of each Snapshot call.
 	snapshotEndpoints []string
+	// activity, if set, returns the counters of the first member.
+	activity func() etcdclient.Activity
 }
 
 func newSnapshot(seed int64, size int) []byte {
@@ -85,19 +87,30 @@ func (c *fakeCluster) HashKV(_ context.Context, endpoint string, revision int64)
 	return etcdclient.HashKV{Revision: revision, CompactRevision: 3, Hash: 77}, nil
 }
 
-func (c *fakeCluster) Snapshot(ctx context.Context, endpoint string) (io.ReadCloser, error) {
+func (c *fakeCluster) Snapshot(ctx context.Context, endpoint string) (etcdclient.Snapshot, error) {
+	return etcdclient.Snapshot{ReadCloser: io.NopCloser(c.openContent(ctx, endpoint))}, nil
+}
+
+func (c *fakeCluster) Activities(context.Context) map[string]etcdclient.Activity {
+	if c.activity == nil {
+		return nil
+	}
+	return map[string]etcdclient.Activity{c.statuses[0].Endpoint: c.activity()}
+}
+
+func (c *fakeCluster) openContent(ctx context.Context, endpoint string) io.Reader {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.snapshotEndpoints = append(c.snapshotEndpoints, endpoint)
 	half := bytes.NewReader(c.content[:len(c.content)/2])
 	switch {
 	case c.hangs:
-		return io.NopCloser(io.MultiReader(half, blockingReader{ctx})), nil
+		return io.MultiReader(half, blockingReader{ctx})
 	case c.failingSnapshots > 0:
 		c.failingSnapshots--
-		return io.NopCloser(io.MultiReader(half, iotest.ErrReader(errors.New("transport is closing")))), nil
+		return io.MultiReader(half, iotest.ErrReader(errors.New("transport is closing")))
 	}
-	return io.NopCloser(bytes.NewReader(c.content)), nil
+	return bytes.NewReader(c.content)
 }
 
 // blockingReader blocks until its context is done.

@@ -16,8 +16,9 @@ type Source interface {
 	// Statuses returns the status of each member that responds.
 	Statuses(ctx context.Context) ([]etcdclient.MemberStatus, error)
 	HashKV(ctx context.Context, endpoint string, revision int64) (etcdclient.HashKV, error)
-	// Snapshot streams a member's database, followed by its SHA-256.
-	Snapshot(ctx context.Context, endpoint string) (io.ReadCloser, error)
+	Snapshot(ctx context.Context, endpoint string) (etcdclient.Snapshot, error)
+	// Activities returns the counters of each member that responds, by endpoint.
+	Activities(ctx context.Context) map[string]etcdclient.Activity
 }
 
 // Store is the object storage that holds backups. store.Store implements it and documents the methods.

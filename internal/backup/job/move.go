@@ -3,6 +3,7 @@ package job
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -126,11 +127,12 @@ func (m *Move) copyFrom(ctx context.Context, reader *etcdclient.Reader, member e
 	defer cancel(nil)
 	stall := time.AfterFunc(moveStallTimeout, func() { cancel(errCopyStalled) })
 	defer stall.Stop()
-	snapshot, size, err := reader.SnapshotWithSize(ctx, member.Endpoint)
+	snapshot, err := reader.SnapshotWithSHA256(ctx, member.Endpoint)
+	size := snapshot.DatabaseBytes + sha256.Size
 	if err == nil {
-		snapshot = stream.ReadAhead(snapshot)
-		defer func() { _ = snapshot.Close() }()
-		err = copyToTargets(ctx, progressReader{snapshot, stall}, Upload{Plain: backupformat.Content{Size: size}}, m.Targets)
+		src := stream.ReadAhead(snapshot)
+		defer func() { _ = src.Close() }()
+		err = copyToTargets(ctx, progressReader{src, stall}, Upload{Plain: backupformat.Content{Size: size}}, m.Targets)
 	}
 	if err != nil {
 		return fmt.Errorf("copy from %s: %w", member.Endpoint, cmp.Or(context.Cause(ctx), err))

@@ -30,7 +30,8 @@ type SaveOptions struct {
 	// SnapshotPath, if set, is the file that receives the plain snapshot as it is read back. Save then does not write
 	// the manifest: the caller verifies the file and calls Commit.
 	SnapshotPath string
-	// RateLimit limits how fast the snapshot is read from the member, and then from the store.
+	// RateLimit limits how fast the snapshot is read from the member, and then from the store. While the cluster is busy,
+	// Save may be slower.
 	RateLimit stream.RateLimit
 	// AllowNoQuorum allows a snapshot from a cluster without quorum, or from a member whose key hash matches that of
 	// no other member.
@@ -46,6 +47,8 @@ type SaveOptions struct {
 	// ToolVersion is written into the manifest.
 	ToolVersion string
 	Log         *slog.Logger
+
+	pacer *pacer
 }
 
 func (o *SaveOptions) validateAndDefault() error {
@@ -86,6 +89,8 @@ func Save(ctx context.Context, source Source, st Store, o SaveOptions) (SaveResu
 	if err := st.Check(ctx); err != nil && !isTransient(err) {
 		return SaveResult{}, err
 	}
+	o.pacer = &pacer{}
+	defer o.pacer.start(ctx, source, o.Log)()
 	wait := o.Backoff
 	for attempt := 1; ; attempt++ {
 		saved, err := saveOnce(ctx, source, st, o)
@@ -130,7 +135,7 @@ func saveOnce(ctx context.Context, source Source, st Store, o SaveOptions) (Save
 		return SaveResult{}, err
 	}
 	readBackStart := time.Now()
-	tag, err := verifyUpload(ctx, st, m, o)
+	tag, err := verifyUpload(ctx, st, m, o, true)
 	if err != nil {
 		return SaveResult{}, err
 	}
@@ -163,7 +168,7 @@ func findCompletedBackup(ctx context.Context, st Store, o SaveOptions) (SaveResu
 		return SaveResult{}, backupformat.NotTrusted.Errorf("%s has a manifest of a backup that is not encrypted, and this one shall be: "+
 			"somebody else has written it; look who may write to the store", st.URL(o.Name))
 	}
-	tag, err := verifyUpload(ctx, st, m, o) // another attempt may have written its own data since
+	tag, err := verifyUpload(ctx, st, m, o, false) // another attempt may have written its own data since
 	if err != nil {
 		return SaveResult{}, err
 	}

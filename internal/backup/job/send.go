@@ -106,7 +106,7 @@ func copyToTargets[T Target](ctx context.Context, src io.Reader, upload Upload, 
 		_ = pipe.CloseWithError(err) // a nil error becomes io.EOF, which signals that the data is verified
 	}
 	wg.Wait()
-	if _, ok := errors.AsType[*backupformat.Error](err); ok {
+	if _, ok := errors.AsType[*backupformat.Error](err); ok || isStoreError(err) {
 		return err // this is the cause; the targets only see an interrupted stream
 	}
 	if err != nil && !errors.Is(err, errReaderDone) && ctx.Err() == nil {

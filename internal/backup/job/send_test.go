@@ -9,8 +9,12 @@ import (
 	"io"
 	"strings"
 	"testing"
+	"testing/iotest"
+
+	"github.com/klauspost/compress/zstd"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/backup/store"
 	"github.com/quorate/quorate/internal/backup/stream"
 )
 
@@ -20,12 +24,14 @@ type fakeVolume struct {
 	snapshot []byte
 	putErr   error
 	putCalls int
+	// acceptsZstd is false for an agent of an earlier build.
+	acceptsZstd   bool
+	wasCompressed bool
 }
 
 func (v *fakeVolume) Name() string { return v.name }
 
-// AcceptsZstd is false, as for an agent of an earlier build. The tests of cmd/backup send to real agents.
-func (*fakeVolume) AcceptsZstd(context.Context) (bool, error) { return false, nil }
+func (v *fakeVolume) AcceptsZstd(context.Context) (bool, error) { return v.acceptsZstd, nil }
 
 func (v *fakeVolume) Put(_ context.Context, upload Upload, body io.Reader) error {
 	plain := upload.Plain
@@ -38,6 +44,9 @@ func (v *fakeVolume) Put(_ context.Context, upload Upload, body io.Reader) error
 		return v.putErr              // nil if the volume already has the snapshot
 	}
 	got, err := io.ReadAll(body)
+	if v.wasCompressed = upload.IsCompressed; err == nil && upload.IsCompressed {
+		got, err = zstd.DecodeTo(nil, got)
+	}
 	if err != nil {
 		return err
 	}
@@ -81,6 +90,38 @@ func TestSend(t *testing.T) {
 	}
 }
 
+// TestSendCompressed verifies that a zstd backup stays compressed, unless a volume cannot decompress it.
+func TestSendCompressed(t *testing.T) {
+	source, st := newThreeMemberCluster(), newStore(t)
+	recipients, ids := newAgeKeyPair(t)
+	for _, compression := range []backupformat.Compression{backupformat.CompressionZstd, backupformat.CompressionNone} {
+		o := newSaveOptions(string(compression))
+		o.Stream, o.Identities = stream.Options{Compression: compression, Recipients: recipients}, ids
+		mustSave(t, source, st, o)
+		for _, allAccept := range []bool{true, false} {
+			a, b, c := &fakeVolume{acceptsZstd: true}, &fakeVolume{acceptsZstd: allAccept}, &fakeVolume{acceptsZstd: true}
+			_, err := (Reader{Store: st, Identities: ids}).Send(t.Context(), byName(o.Name).Selection, []Target{a, b, c})
+			must(t, err)
+			for _, v := range []*fakeVolume{a, b, c} {
+				if !bytes.Equal(v.snapshot, source.content) || v.wasCompressed != (allAccept && compression == backupformat.CompressionZstd) {
+					t.Errorf("%s, all accept zstd %t: %d bytes, compressed %t", compression, allAccept, len(v.snapshot), v.wasCompressed)
+				}
+			}
+		}
+	}
+}
+
+// interruptedStore loses the connection in the middle of each download.
+type interruptedStore struct{ Store }
+
+func (s interruptedStore) Get(ctx context.Context, key string) (io.ReadCloser, store.Object, error) {
+	src, object, err := s.Store.Get(ctx, key)
+	return struct {
+		io.Reader
+		io.Closer
+	}{io.MultiReader(io.LimitReader(src, object.Size/2), iotest.ErrReader(&store.Error{Reason: backupformat.Interrupted})), src}, object, err
+}
+
 // TestSendFails verifies that the error names the volume that rejects the snapshot, and that no volume keeps data that
 // is partial, damaged or cannot be decrypted.
 func TestSendFails(t *testing.T) {
@@ -112,6 +153,7 @@ func TestSendFails(t *testing.T) {
 		reason   backupformat.Reason
 	}{
 		"damaged":   {corruptStore, byName("good"), ids, backupformat.Damaged},
+		"cut off":   {interruptedStore{st}, byName("good"), ids, backupformat.Interrupted},
 		"wrong key": {st, byName("good"), wrongIdentities, backupformat.WrongKey},
 		"none":      {st, byName("bad"), ids, backupformat.NoBackup},
 		"plain":     {st, byFile("cut.db"), ids, backupformat.Damaged},

@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/stream"
+	"github.com/quorate/quorate/internal/lib/etcdclient"
 )
 
 // uploadSnapshot streams a member's snapshot into the store, and returns its draft manifest.
@@ -46,7 +47,11 @@ func uploadSnapshot(ctx context.Context, source Source, st Store, o SaveOptions)
 			return backupformat.SnapshotFailed.Errorf("snapshot of member %s: %w", member.ID, err)
 		}
 		defer func() { _ = src.Close() }()
-		sums, err := stream.Encode(w, o.RateLimit.WrapReader(ctx, src), o.Stream)
+		encode := stream.Encode
+		if src.LacksSHA256 {
+			encode = stream.EncodeDatabase
+		}
+		sums, err := encode(w, o.pacer.wrapReader(ctx, o.RateLimit.WrapReader(ctx, src), busySaveBytesPerSecond), o.Stream)
 		m.Plain, m.Stored = sums.Plain, sums.Stored
 		return err
 	})
@@ -68,7 +73,7 @@ type stallTimeoutReader struct {
 	cancel  context.CancelFunc
 }
 
-func openMemberSnapshot(ctx context.Context, source Source, endpoint string, stallTimeout time.Duration) (io.ReadCloser, error) {
+func openMemberSnapshot(ctx context.Context, source Source, endpoint string, stallTimeout time.Duration) (etcdclient.Snapshot, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	r := &stallTimeoutReader{timeout: stallTimeout, cancel: cancel}
 	r.timer = time.AfterFunc(stallTimeout, func() {
@@ -78,11 +83,12 @@ func openMemberSnapshot(ctx context.Context, source Source, endpoint string, sta
 	src, err := source.Snapshot(ctx, endpoint)
 	if err != nil {
 		r.stop()
-		return nil, r.translateError(err)
+		return src, r.translateError(err)
 	}
 	r.timer.Stop()
-	r.ReadCloser = src
-	return stream.ReadAhead(r), nil
+	r.ReadCloser = src.ReadCloser
+	src.ReadCloser = stream.ReadAhead(r)
+	return src, nil
 }
 
 // Read implements io.Reader. Only the time spent in Read counts towards the timeout, because a slow store delays the

@@ -10,8 +10,9 @@ import (
 	"github.com/quorate/quorate/internal/backup/stream"
 )
 
-// verifyUpload reads the stored data back and compares it with the manifest. It returns the tag of the data object.
-func verifyUpload(ctx context.Context, st Store, m backupformat.Manifest, o SaveOptions) (string, error) {
+// verifyUpload reads the stored data back and compares it with the manifest. It returns the tag of the data object. isOwn is
+// true if this process has computed the manifest.
+func verifyUpload(ctx context.Context, st Store, m backupformat.Manifest, o SaveOptions, isOwn bool) (string, error) {
 	src, data, err := st.Get(ctx, m.DataKey())
 	if err != nil {
 		return "", fmt.Errorf("read %s back: %w", m.Name, err)
@@ -23,9 +24,9 @@ func verifyUpload(ctx context.Context, st Store, m backupformat.Manifest, o Save
 	stored := o.RateLimit.WrapReader(ctx, src)
 	if o.SnapshotPath == "" && m.Encryption != nil && o.Identities.Empty() {
 		// Without a private key the data cannot be decrypted, so compare the stored bytes.
-		err = stream.Compare(stored, m.Stored)
+		err = stream.Compare(o.pacer.wrapReader(ctx, stored, busyReadBackBytesPerSecond), m.Stored)
 	} else {
-		err = decodeSnapshot(stored, m, o.Identities, o.SnapshotPath)
+		err = decodeSnapshot(ctx, stored, m, o, isOwn)
 	}
 	if err != nil {
 		return "", fmt.Errorf("read %s back: %w", m.Name, err)
@@ -47,15 +48,19 @@ func drain(src io.Reader) error {
 	return err
 }
 
-// decodeSnapshot decodes and verifies all of a backup's data. It writes the plain snapshot to path unless path is empty.
-func decodeSnapshot(src io.Reader, m backupformat.Manifest, identities stream.Identities, path string) error {
-	plain, err := stream.NewReader(src, m, identities)
+// decodeSnapshot decodes and verifies all of a backup's data. It writes the plain snapshot to o.SnapshotPath unless that is empty.
+func decodeSnapshot(ctx context.Context, src io.Reader, m backupformat.Manifest, o SaveOptions, isOwn bool) error {
+	plain, err := stream.NewReader(src, m, o.Identities)
 	if err != nil {
 		return err
 	}
 	defer plain.Close()
-	if path == "" {
-		return drain(plain)
+	if isOwn { // The plain hash and zstd's checksum were computed from the same bytes.
+		plain.SkipPlainHash()
 	}
-	return writeFileAtomic(path, plain)
+	paced := o.pacer.wrapReader(ctx, plain, busyReadBackBytesPerSecond)
+	if o.SnapshotPath == "" {
+		return drain(paced)
+	}
+	return writeFileAtomic(o.SnapshotPath, paced)
 }

@@ -41,6 +41,15 @@ func (d *snapshotDigest) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
+// appendTrailer adds the SHA-256 of all data to the data, and returns it.
+func (d *snapshotDigest) appendTrailer() []byte {
+	d.hash.Write(d.tail[:d.tailLen])
+	trailer := d.hash.Sum(nil)
+	d.tailLen = 0
+	_, _ = d.Write(trailer)
+	return trailer
+}
+
 // checkTrailer returns a Damaged error unless the data ends with its own SHA-256.
 func (d *snapshotDigest) checkTrailer() error {
 	switch {

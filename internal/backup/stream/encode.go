@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"sync"
 
 	"filippo.io/age"
 	"github.com/klauspost/compress/zstd"
@@ -33,7 +34,14 @@ type Sums struct{ Plain, Stored backupformat.Content }
 
 // Encode reads an etcd snapshot from src, and writes its compressed and encrypted form to dst. It returns a Damaged
 // error if the snapshot does not end with its own SHA-256. After an error, the caller must discard the output.
-func Encode(dst io.Writer, src io.Reader, o Options) (Sums, error) {
+func Encode(dst io.Writer, src io.Reader, o Options) (Sums, error) { return encode(dst, src, o, false) }
+
+// EncodeDatabase is Encode for a database without its SHA-256. The result is the same, because it appends that.
+func EncodeDatabase(dst io.Writer, src io.Reader, o Options) (Sums, error) {
+	return encode(dst, src, o, true)
+}
+
+func encode(dst io.Writer, src io.Reader, o Options, appendsTrailer bool) (Sums, error) {
 	plainDigest := newSnapshotDigest()
 	storedHasher := newCountingHasher()
 	passThrough := o.Compression == backupformat.CompressionNone && !o.Encrypted()
@@ -46,6 +54,11 @@ func Encode(dst io.Writer, src io.Reader, o Options) (Sums, error) {
 	}
 	if err := copyAndHash(out, plainDigest, src); err != nil {
 		return Sums{}, err
+	}
+	if appendsTrailer {
+		if _, err := out.Write(plainDigest.appendTrailer()); err != nil {
+			return Sums{}, fmt.Errorf("write snapshot: %w", err)
+		}
 	}
 	if err := plainDigest.checkTrailer(); err != nil {
 		return Sums{}, err
@@ -76,7 +89,7 @@ func newEncoderChain(dst io.Writer, o Options) (out io.Writer, flush func() erro
 	case backupformat.CompressionNone:
 	case backupformat.CompressionZstd:
 		compressor, err := zstd.NewWriter(out, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(zstdWindowSize),
-			zstd.WithEncoderConcurrency(2), zstd.WithLowerEncoderMem(true))
+			zstd.WithEncoderConcurrency(1))
 		if err != nil {
 			return nil, nil, fmt.Errorf("begin to compress the snapshot: %w", err)
 		}
@@ -94,15 +107,17 @@ func newEncoderChain(dst io.Writer, o Options) (out io.Writer, flush func() erro
 	}, nil
 }
 
-// copyAndHash copies src to dst and to plainDigest. Read errors get the reason SnapshotFailed, so that the caller can
-// retry the snapshot.
+// copyAndHash copies src to dst and to plainDigest, which work concurrently. Read errors get the reason SnapshotFailed, so that the
+// caller can retry the snapshot.
 func copyAndHash(dst io.Writer, plainDigest *snapshotDigest, src io.Reader) error {
 	buffer := make([]byte, bufferSize)
 	for {
 		n, err := io.ReadAtLeast(src, buffer, 1)
-		_, _ = plainDigest.Write(buffer[:n])
 		if n > 0 {
-			if _, err := dst.Write(buffer[:n]); err != nil {
+			var hashing sync.WaitGroup
+			hashing.Go(func() { _, _ = plainDigest.Write(buffer[:n]) })
+			_, err := dst.Write(buffer[:n])
+			if hashing.Wait(); err != nil {
 				return fmt.Errorf("write snapshot: %w", err)
 			}
 		}

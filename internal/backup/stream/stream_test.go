@@ -112,6 +112,40 @@ func TestRoundTrip(t *testing.T) {
 	}
 }
 
+// TestEncodeDatabase verifies that a database without its SHA-256 becomes the snapshot that etcd would have sent.
+func TestEncodeDatabase(t *testing.T) {
+	key, want := newKey(t), newSnapshot(1, 1001)
+	for name, o := range allEncodings(key) {
+		var stored bytes.Buffer
+		sums, err := EncodeDatabase(&stored, bytes.NewReader(want[:len(want)-sha256.Size]), o)
+		if err = errors.Join(err, readBack(&stored, newManifest(o, sums), key.identities)); err != nil || sums.Plain != contentOf(want) {
+			t.Errorf("%s: %+v, %v", name, sums, err)
+		}
+		if _, err := EncodeDatabase(io.Discard, bytes.NewReader(want[:1000]), o); reasonOf(err) != backupformat.Damaged {
+			t.Errorf("%s, with a part of a page: %v", name, err)
+		}
+	}
+}
+
+// TestSkipPlainHash verifies that the plain size is still checked, so that a compression bomb is not decoded to its end.
+func TestSkipPlainHash(t *testing.T) {
+	o := Options{Compression: backupformat.CompressionZstd}
+	var stored bytes.Buffer
+	sums, err := Encode(&stored, bytes.NewReader(newSnapshot(1, 4000)), o)
+	must(t, err)
+	for size, want := range map[int64]backupformat.Reason{sums.Plain.Size: "", pageSize: backupformat.Damaged, sums.Plain.Size + 1: backupformat.Damaged} {
+		m := newManifest(o, sums)
+		m.Plain.Size = size
+		r, err := NewReader(bytes.NewReader(stored.Bytes()), m, Identities{})
+		must(t, err)
+		r.SkipPlainHash()
+		if n, err := io.Copy(io.Discard, r); reasonOf(err) != want || n > size+bufferSize {
+			t.Errorf("with %d bytes in the manifest: %d were read: %v", size, n, err)
+		}
+		r.Close()
+	}
+}
+
 // TestDigest verifies the digest for several write sizes, because small and large writes take different code paths.
 func TestDigest(t *testing.T) {
 	want := newSnapshot(1, 3)

@@ -2,10 +2,8 @@ package etcdclient
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -15,7 +13,6 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/metadata"
 
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -198,60 +195,4 @@ func isCompacted(ctx context.Context, member *clientv3.Client, revision int64) b
 	defer cancel()
 	_, err := member.Get(ctx, "any", clientv3.WithRev(revision), clientv3.WithSerializable(), clientv3.WithCountOnly())
 	return errors.Is(err, rpctypes.ErrCompacted)
-}
-
-// Snapshot streams the database of the member at endpoint, followed by its SHA-256. Closing the stream cancels the
-// transfer.
-func (r *Reader) Snapshot(ctx context.Context, endpoint string) (io.ReadCloser, error) {
-	snapshot, _, err := r.SnapshotWithSize(ctx, endpoint)
-	return snapshot, err
-}
-
-// SnapshotWithSize is like Snapshot, and also returns the number of bytes in the stream.
-func (r *Reader) SnapshotWithSize(ctx context.Context, endpoint string) (io.ReadCloser, int64, error) {
-	ctx, cancel := context.WithCancel(metadata.AppendToOutgoingContext(ctx, etcd.LargeChunksMetadataKey, "true"))
-	stream, err := etcdserverpb.NewMaintenanceClient(r.members[endpoint].ActiveConnection()).
-		Snapshot(ctx, &etcdserverpb.SnapshotRequest{}, grpc.WaitForReady(true), grpc.MaxCallRecvMsgSize(etcd.MaxChunkBytes))
-	reader := &snapshotReader{stream: stream, cancel: cancel}
-	if err == nil {
-		err = reader.receiveChunk() // If the member rejects the request, the error arrives instead of the first chunk.
-	}
-	if err != nil {
-		cancel()
-		return nil, 0, fmt.Errorf("begin a snapshot on %s: %w", endpoint, rpctypes.Error(err))
-	}
-	return reader, int64(len(reader.unread)) + reader.remaining + sha256.Size, nil
-}
-
-// snapshotReader presents the messages of a snapshot as one stream of bytes.
-type snapshotReader struct {
-	stream etcdserverpb.Maintenance_SnapshotClient
-	cancel context.CancelFunc
-	unread []byte
-	// remaining is the number of bytes of the database after those in unread.
-	remaining int64
-}
-
-func (r *snapshotReader) receiveChunk() error {
-	chunk, err := r.stream.Recv()
-	r.unread, r.remaining = chunk.GetBlob(), int64(chunk.GetRemainingBytes())
-	return err
-}
-
-// Read implements io.Reader.
-func (r *snapshotReader) Read(b []byte) (int, error) {
-	for len(r.unread) == 0 {
-		if err := r.receiveChunk(); err != nil {
-			return 0, rpctypes.Error(err)
-		}
-	}
-	n := copy(b, r.unread)
-	r.unread = r.unread[n:]
-	return n, nil
-}
-
-// Close implements io.Closer.
-func (r *snapshotReader) Close() error {
-	r.cancel()
-	return nil
 }

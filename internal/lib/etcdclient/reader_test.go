@@ -53,6 +53,9 @@ func TestReaderOfARealCluster(t *testing.T) {
 		t.Errorf("five writes later the hash is the same: %+v, %v", laterHash, err)
 	}
 	checkSnapshotChecksum(t, reader, running.ClientURL)
+	if got := reader.Activities(t.Context()); len(got) != 1 || got[running.ClientURL] != (Activity{Index: statuses[0].Index}) {
+		t.Errorf("the activities are %+v, at index %d", got, statuses[0].Index)
+	}
 
 	// Adding a voter that never starts makes the cluster lose quorum.
 	if _, err := client.MemberAdd(t.Context(), []string{neverStarted.PeerURL}); err != nil {
@@ -77,7 +80,7 @@ func checkSnapshotChecksum(t *testing.T, reader *Reader, endpoint string) {
 	must(t, err)
 	defer func() { _ = stream.Close() }()
 	content, err := io.ReadAll(stream)
-	if err != nil || len(content) < 1024 {
+	if err != nil || stream.LacksSHA256 || int64(len(content)) != stream.DatabaseBytes+sha256.Size {
 		t.Fatalf("%d bytes: %v", len(content), err)
 	}
 	database, trailer := content[:len(content)-sha256.Size], content[len(content)-sha256.Size:]

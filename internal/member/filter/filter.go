@@ -57,6 +57,8 @@ type Filter struct {
 	streams  sync.Map            // set of *stream
 	inFlight *semaphore.Weighted // bytes of large writes
 
+	requestNanos atomic.Int64 // see RequestTime
+
 	callerMemory int64
 	strangers    strangerTable
 	httpCalls    sync.Map // *call by ID
@@ -125,7 +127,7 @@ func (f *Filter) ServeUnary(ctx context.Context, method string, message any, nex
 		return f.serveLogin(r, login)
 	}
 	r.startExpiry()
-	defer observeDuration(r, time.Now())
+	defer f.observeDuration(r, time.Now())
 	for attempt := 1; ; attempt++ {
 		response, err := r.listInTurn(next)(r.ctx, message)
 		if errors.Is(err, rpctypes.ErrGRPCCorrupt) && f.member.IsFenced(true) { // The fence was raised after the check.

@@ -92,13 +92,17 @@ func (t *loadTable) retain(users *accounts) {
 var readDuration, writeDuration = requestDuration.WithLabelValues("read"), requestDuration.WithLabelValues("write")
 
 // observeDuration ignores the calls that are slow by design, such as waiting for a lock.
-func observeDuration(r *request, start time.Time) {
+func (f *Filter) observeDuration(r *request, start time.Time) {
 	switch r.message.(type) {
 	case *pb.RangeRequest, *pb.PutRequest, *pb.DeleteRangeRequest, *pb.TxnRequest:
-		if r.proposal.bytes > 0 {
-			writeDuration.Observe(time.Since(start).Seconds())
+		duration := time.Since(start)
+		if f.requestNanos.Add(int64(duration)); r.proposal.bytes > 0 {
+			writeDuration.Observe(duration.Seconds())
 		} else {
-			readDuration.Observe(time.Since(start).Seconds())
+			readDuration.Observe(duration.Seconds())
 		}
 	}
 }
+
+// RequestTime returns the total time that etcd has taken for reads and writes of keys.
+func (f *Filter) RequestTime() time.Duration { return time.Duration(f.requestNanos.Load()) }

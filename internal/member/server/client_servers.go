@@ -98,7 +98,7 @@ func (s *Server) newGRPCServer(streamCtx context.Context) *grpc.Server {
 	options := []grpc.ServerOption{
 		grpc.Creds(establishedTLS{}), grpc.ConnectionTimeout(prefaceTimeout),
 		grpc.ChainUnaryInterceptor(s.interceptRequest),
-		endStreams(streamCtx), grpc.ChainStreamInterceptor(filter.MeterStream, s.filter.ServeStream), s.Clients.snapshotReads.interceptor(),
+		endStreams(streamCtx), grpc.ChainStreamInterceptor(filter.MeterStream, s.filter.ServeStream), s.Clients.snapshotReads.interceptor(s.sendSnapshot),
 	}
 	if c.GRPCKeepAliveMinTime > 0 {
 		options = append(options, grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: c.GRPCKeepAliveMinTime}))

@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"strconv"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
@@ -16,7 +17,7 @@ import (
 // each get 10% slower (make bench BENCH_ONLY=gateway).
 func (s *Server) interceptRequest(ctx context.Context, request any, info *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
 	if _, ok := request.(*etcdserverpb.StatusRequest); ok {
-		_ = grpc.SetHeader(ctx, metadata.Pairs(etcd.QuorateMetadataKey, "true"))
+		_ = grpc.SetHeader(ctx, metadata.Pairs(etcd.QuorateMetadataKey, "true", etcd.RequestTimeMetadataKey, strconv.FormatInt(int64(s.filter.RequestTime()), 10)))
 	}
 	if r, ok := request.(*etcdserverpb.HashKVRequest); ok {
 		return s.filter.ServeUnary(ctx, info.FullMethod, r, func(ctx context.Context, _ any) (any, error) { return s.serveHashKV(ctx, r, next) })

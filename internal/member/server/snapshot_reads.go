@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // snapshotReads tracks the snapshot downloads from this member, such as those of backups.
@@ -18,15 +20,18 @@ type snapshotReads struct {
 const stalledReadTimeout = time.Minute
 
 // interceptor returns an option that counts the downloads. A stream counts only once its request has arrived, because
-// etcd checks the client's permission only then.
-func (r *snapshotReads) interceptor() grpc.ServerOption {
+// etcd checks the client's permission only then. sendLarge serves the clients that ask for large messages; others may reject them.
+func (r *snapshotReads) interceptor(sendLarge func(grpc.ServerStream) error) grpc.ServerOption {
 	return grpc.ChainStreamInterceptor(func(srv any, stream grpc.ServerStream, info *grpc.StreamServerInfo, next grpc.StreamHandler) error {
 		if info.FullMethod != "/etcdserverpb.Maintenance/Snapshot" {
 			return next(srv, stream)
 		}
 		counted := &countedRead{ServerStream: stream, reads: r}
 		defer counted.finish()
-		return next(srv, batchIfRequested(counted))
+		if hasMetadata(stream, etcd.LargeChunksMetadataKey) {
+			return sendLarge(counted)
+		}
+		return next(srv, counted)
 	})
 }
 

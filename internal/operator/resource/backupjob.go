@@ -20,8 +20,6 @@ const (
 	componentBackup = "backup"
 	// defaultBackupTimeout applies if spec.timeout is unset.
 	defaultBackupTimeout = 6 * time.Hour
-	// defaultBackupBytesPerSecond is the read rate limit if spec.maxBytesPerSecond is unset.
-	defaultBackupBytesPerSecond = 32 << 20
 	// jobBackoffLimit is low because each pod already retries transient store errors. Persistent errors need a user's
 	// attention.
 	jobBackoffLimit = 3
@@ -67,8 +65,7 @@ func backupLabels(label, name string) map[string]string {
 // first one writes the manifest. Neither is an init container, because those run before a mesh's sidecar carries traffic.
 func SaveJob(b *v1alpha1.EtcdBackup, c *v1alpha1.EtcdCluster, in JobInputs) *batchv1.Job {
 	r := backupformat.Request{Timeout: backupJobTimeout(b), Selection: backupformat.Selection{Name: BackupName(b)}, Save: &backupformat.Save{
-		Compression: toCompression(b.Spec.Compression), MaxBytesPerSecond: defaultBackupBytesPerSecond,
-		WithoutQuorum: b.Spec.WithoutQuorum, AwaitApproval: b.Spec.Verification == v1alpha1.VerificationRestore,
+		Compression: toCompression(b.Spec.Compression), WithoutQuorum: b.Spec.WithoutQuorum, AwaitApproval: b.Spec.Verification == v1alpha1.VerificationRestore,
 	}}
 	if limit := b.Spec.MaxBytesPerSecond; limit != nil {
 		r.Save.MaxBytesPerSecond = limit.Value()

@@ -47,7 +47,7 @@ spec:
       automountServiceAccountToken: false
       containers:
       - args:
-        - '{"version":"v0.0.0-dev","timeout":5400000000000,"store":{"url":"s3://bucket/prefix","region":"eu"},"paths":{"result":"/dev/termination-log","credentials":"/etc/quorate/store-credentials","age":"/etc/quorate/age","signing":"/etc/quorate/signing","source":"/etc/quorate/source","scratch":"/scratch"},"cluster":{"namespace":"prod","name":"demo","uid":"0a1b2c3d-0000-4000-8000-000000000001","id":"c1d"},"source":{"endpoints":["https://demo-0.demo-peers.prod.svc:2379","https://demo-1.demo-peers.prod.svc:2379","https://demo-2.demo-peers.prod.svc:2379"]},"selection":{"name":"prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009"},"save":{"compression":"none","maxBytesPerSecond":33554432,"withoutQuorum":true,"awaitApproval":true}}'
+        - '{"version":"v0.0.0-dev","timeout":5400000000000,"store":{"url":"s3://bucket/prefix","region":"eu"},"paths":{"result":"/dev/termination-log","credentials":"/etc/quorate/store-credentials","age":"/etc/quorate/age","signing":"/etc/quorate/signing","source":"/etc/quorate/source","scratch":"/scratch"},"cluster":{"namespace":"prod","name":"demo","uid":"0a1b2c3d-0000-4000-8000-000000000001","id":"c1d"},"source":{"endpoints":["https://demo-0.demo-peers.prod.svc:2379","https://demo-1.demo-peers.prod.svc:2379","https://demo-2.demo-peers.prod.svc:2379"]},"selection":{"name":"prod/demo/nightly.0a1b2c3d-0000-4000-8000-000000000009"},"save":{"compression":"none","withoutQuorum":true,"awaitApproval":true}}'
         image: backup:v1
         imagePullPolicy: IfNotPresent
         name: save
