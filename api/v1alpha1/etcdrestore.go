@@ -178,7 +178,7 @@ type EtcdRestoreStatus struct {
 	// +optional
 	LastRevision int64 `json:"lastRevision,omitempty"`
 
-	// The time and revision of the restored data, or of the data that a dry run has verified.
+	// The time and revision of the restored data, or of the data that a dry run has selected.
 	// Absent if a backup or file was named.
 	// +optional
 	Reached *RestorePoint `json:"reached,omitempty"`

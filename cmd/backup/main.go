@@ -65,7 +65,7 @@ func run(ctx context.Context, args []string, stderr io.Writer) int {
 		return 0
 	}
 	o.log.Error("failed", "reason", o.result.Reason, "error", err.Error())
-	hasGivenUp := o.isMove() && ctx.Err() == nil // A move repeats its attempts itself.
+	hasGivenUp := o.Send != nil && !o.UsesStore() && ctx.Err() == nil // These repeat their attempts themselves.
 	if decodeErr != nil || hasGivenUp || o.result.Reason.IsPermanent() || o.Save == nil && o.result.Reason.IsPermanentForRestore() {
 		return backupformat.ExitRefused
 	}
@@ -85,6 +85,8 @@ func (o *operation) run(ctx context.Context) error {
 		return o.archive(ctx)
 	case o.isMove():
 		return o.send(ctx, job.Reader{})
+	case o.Send != nil && o.Send.KeptFor != 0:
+		return o.sendKept(ctx)
 	}
 	st, err := o.openStore(ctx)
 	if err != nil {
@@ -119,7 +121,13 @@ func (o *operation) runReader(ctx context.Context, st *store.Store) error {
 	case o.Send != nil:
 		return o.send(ctx, reader)
 	}
-	fetched, err := reader.Read(ctx, o.Selection)
+	read := reader.Read
+	if o.Read.SelectOnly {
+		read = reader.Preview
+	} else if o.Read.KeepFor != 0 {
+		read = reader.ReadAndKeep
+	}
+	fetched, err := read(ctx, o.Selection)
 	return o.recordFetched(st, fetched, err)
 }
 
@@ -131,7 +139,7 @@ func (o *operation) openStore(ctx context.Context) (*store.Store, error) {
 func (o *operation) recordFetched(st job.Store, fetched job.FetchResult, err error) error {
 	if r := &o.result; err == nil {
 		r.Manifest, r.Key, r.Plain, r.Location = fetched.Manifest, fetched.Key, &fetched.Plain, st.URL(fetched.Key)
-		r.Point, r.MergeMillis, r.VerifiedSegments = fetched.Point, fetched.MergeDuration.Milliseconds(), fetched.VerifiedSegments
+		r.Point, r.Kept, r.VerifiedSegments = fetched.Point, fetched.Kept, fetched.VerifiedSegments
 	}
 	return err
 }

@@ -45,7 +45,19 @@ var permanentRefusals = []memberapi.Reason{
 	memberapi.ReasonOlderData, memberapi.ReasonNewerData, memberapi.ReasonCorruptSnapshot, memberapi.ReasonNoRoom, memberapi.ReasonVolumeUnusable,
 }
 
-// send fills the volumes from the reader, or from the source of a move.
+// sendKept waits for the operator to name the volumes and the checksum, and then sends the file that the other container has kept.
+func (o *operation) sendKept(ctx context.Context) error {
+	order, err := o.keptFile().AwaitOrder(ctx, o.Send.KeptFor)
+	if order == nil {
+		return err
+	}
+	o.Send.Volumes, o.Selection.SHA256 = order.Volumes, order.SHA256
+	return o.send(ctx, job.Reader{})
+}
+
+func (o *operation) keptFile() job.KeptFile { return job.KeptFile{Paths: o.Paths, Log: o.log} }
+
+// send fills the volumes from the reader, from the source of a move, or from a kept file.
 func (o *operation) send(ctx context.Context, reader job.Reader) error {
 	config, err := loadControlTLS(o.Paths.Control, "restore")
 	if err != nil {
@@ -64,6 +76,9 @@ func (o *operation) send(ctx context.Context, reader job.Reader) error {
 	}
 	if o.isMove() {
 		return move.Run(ctx)
+	}
+	if o.Send.KeptFor != 0 {
+		return o.keptFile().Send(ctx, o.Selection.SHA256, targets)
 	}
 	fetched, err := reader.Send(ctx, o.Selection, targets)
 	if o.result.StoreEmpty = o.Send.AllowEmpty && errors.Is(err, job.ErrStoreEmpty); o.result.StoreEmpty {

@@ -35,7 +35,7 @@ type Target struct {
 	Time time.Time
 	// KeepHistory is the number of earlier revisions that stay readable, as far as the base has them.
 	KeepHistory int64
-	// KeysOnly means that the users and roles of the result are not used, so segments without revisions may be missing.
+	// KeysOnly means that only Merged.KeysSHA256 is used, so segments without revisions may be missing.
 	KeysOnly bool
 	// FirstRevision, unless it is 0, makes the result the first state of a fork: it has the keys of Revision, and continues after
 	// FirstRevision, without a history.
@@ -48,7 +48,7 @@ type Target struct {
 type Merged struct {
 	Revision int64
 	Plain    backupformat.Content
-	// KeysSHA256 covers the records of all puts. Without KeepHistory, it is the same for every base.
+	// KeysSHA256 covers the records of all puts, and is valid only with KeysOnly. Without KeepHistory, it is the same for every base.
 	KeysSHA256 string
 }
 
@@ -214,7 +214,7 @@ func (m *merger) writeSnapshot(ctx context.Context, path string) (Merged, error)
 		} else if r.Revision() <= m.compact {
 			return nil
 		}
-		if !r.IsTombstone() && len(r.UserKey()) > 0 {
+		if m.target.KeysOnly && !r.IsTombstone() && len(r.UserKey()) > 0 {
 			keysHash.Write(r.Key)
 			keysHash.Write(r.Value)
 		}

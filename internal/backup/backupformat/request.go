@@ -72,6 +72,8 @@ type Paths struct {
 	Control string `json:"control,omitempty"`
 	// Scratch is a directory for large temporary files.
 	Scratch string `json:"scratch,omitempty"`
+	// Order is the file in which a SendOrder appears.
+	Order string `json:"order,omitempty"`
 }
 
 // Source is a running etcd.
@@ -112,7 +114,12 @@ type Archive struct {
 }
 
 // Read verifies every byte of the Selection.
-type Read struct{}
+type Read struct {
+	// SelectOnly describes the Selection, and reads only a sample of it. The size and the checksum of a merge stay unknown.
+	SelectOnly bool `json:"selectOnly,omitempty"`
+	// KeepFor, unless it is zero, keeps the result of a merge in Paths.Scratch. A second container waits this long to send it.
+	KeepFor time.Duration `json:"keepFor,omitempty"`
+}
 
 // Send streams the Selection to the agents of the Cluster.
 type Send struct {
@@ -123,6 +130,20 @@ type Send struct {
 	// Fence is set for a move, which has no store. Send then streams the Source instead of the Selection: once as a rehearsal
 	// unless the Source has this fence already, and again once it has. It ends after a copy that contains the fence.
 	Fence etcd.Fence `json:"fence,omitempty"`
+	// KeptFor is Read.KeepFor, in the second container, which has no store. Send then streams the kept file once it has a
+	// SendOrder. It succeeds without sending if there is no such file, or no order in time.
+	KeptFor time.Duration `json:"keptFor,omitempty"`
+}
+
+// AnnotationSendOrder on a running pod holds a SendOrder as JSON. The kubelet copies it to Paths.Order.
+const AnnotationSendOrder = "etcd.quorate.dev/send-order"
+
+// SendOrder has the inputs of Send that are unknown when a pod with Read.KeepFor is created.
+type SendOrder struct {
+	// Volumes replaces Send.Volumes.
+	Volumes map[string]string `json:"volumes"`
+	// SHA256 is the checksum that the restore has recorded. The agents refuse a file with another one.
+	SHA256 string `json:"sha256"`
 }
 
 // Find returns the manifest of a backup, and does not read its data.
@@ -185,8 +206,10 @@ func (r Request) Operation() (name string) {
 	return name
 }
 
-// UsesStore is false for a relay and for a move.
-func (r Request) UsesStore() bool { return r.Relay == nil && (r.Send == nil || r.Send.Fence == 0) }
+// UsesStore is false for a relay, for a move, and for the Send of a kept file.
+func (r Request) UsesStore() bool {
+	return r.Relay == nil && (r.Send == nil || r.Send.Fence == 0 && r.Send.KeptFor == 0)
+}
 
 // Encode returns the request as JSON.
 func (r Request) Encode() string {

@@ -46,8 +46,8 @@ type Result struct {
 	Plain *Content `json:"plain,omitempty"`
 	// Point is set if the archive was used. Manifest then describes the base, but has the timeline of Point. Plain describes the result.
 	Point *Point `json:"point,omitempty"`
-	// MergeMillis is the time that it took to download and merge the base and the segments.
-	MergeMillis int64 `json:"mergeMillis,omitempty"`
+	// Kept is true if Read has left the result of a merge to the second container of its pod.
+	Kept bool `json:"kept,omitempty"`
 	// VerifiedSegments counts the segments that Selection.VerifyArchive has merged, and ExpiredSegments those that Check has deleted.
 	VerifiedSegments int `json:"verifiedSegments,omitempty"`
 	ExpiredSegments  int `json:"expiredSegments,omitempty"`

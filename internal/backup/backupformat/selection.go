@@ -35,6 +35,9 @@ type Selection struct {
 // IsNamed reports whether the selection is the same whatever else the store contains.
 func (s Selection) IsNamed() bool { return s.Name != "" || s.File != "" }
 
+// MayMerge reports whether the selected state can be the result of a merge.
+func (s Selection) MayMerge() bool { return !s.IsNamed() || s.Point != nil }
+
 // IsEmpty reports whether neither a backup nor a cluster is selected.
 func (s Selection) IsEmpty() bool { return !s.IsNamed() && s.Cluster == "" }
 

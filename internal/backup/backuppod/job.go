@@ -44,7 +44,7 @@ func (s Settings) Pod(store v1alpha1.EtcdBackupStoreSpec) v1alpha1.PodTemplate {
 	return pod
 }
 
-// NewJob returns a Job without name and owner that carries out a request. Its one container has the name of the operation, and
+// NewJob returns a Job without name and owner that carries out a request. A container has the name of its operation, and
 // only the volumes that this operation needs. The variables in env take precedence over those of the settings.
 func NewJob(store v1alpha1.EtcdBackupStoreSpec, settings Settings, r backupformat.Request, env ...corev1.EnvVar) *batchv1.Job {
 	template := settings.Pod(store)
@@ -63,14 +63,16 @@ func NewJob(store v1alpha1.EtcdBackupStoreSpec, settings Settings, r backupforma
 	if needsScratch(r) {
 		r.Paths.Scratch = pod.mount(ScratchMount, corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}})
 	}
-	pod.container.Args = []string{strings.ReplaceAll(r.Encode(), "$", "$$")} // The kubelet would expand $(NAME).
-	pod.Containers = []corev1.Container{pod.container}
+	pod.finishContainer(r)
+	if r.Read != nil && r.Read.KeepFor != 0 {
+		pod.addSender(r)
+	}
 
 	job := &batchv1.Job{Spec: batchv1.JobSpec{Template: corev1.PodTemplateSpec{Spec: pod.PodSpec}}}
 	if r.Timeout != 0 {
 		job.Spec.ActiveDeadlineSeconds = new(int64(r.Timeout.Seconds()))
 	}
-	job.Spec.Template.Annotations = map[string]string{podstatus.DefaultContainerAnnotation: pod.container.Name}
+	job.Spec.Template.Annotations = map[string]string{podstatus.DefaultContainerAnnotation: r.Operation()}
 	podsettings.AddMetadata(job, template.Metadata)
 	podsettings.Apply(&job.Spec.Template, template)
 	if pvc := MountedPVCName(job); pvc != "" {
@@ -93,7 +95,7 @@ func RequestOf(job *batchv1.Job) backupformat.Request {
 }
 
 func needsScratch(r backupformat.Request) bool {
-	mayMerge := !r.Selection.IsNamed() || r.Selection.Point != nil || r.Selection.VerifyArchive
+	mayMerge := r.Selection.MayMerge() || r.Selection.VerifyArchive
 	return r.Query != nil || r.Save != nil && r.Save.AwaitApproval || (r.Read != nil || r.Send != nil) && mayMerge && r.UsesStore()
 }
 
@@ -101,6 +103,32 @@ func needsScratch(r backupformat.Request) bool {
 type podBuilder struct {
 	corev1.PodSpec
 	container corev1.Container
+}
+
+// finishContainer adds the current container to the pod.
+func (p *podBuilder) finishContainer(r backupformat.Request) {
+	p.container.Args = []string{strings.ReplaceAll(r.Encode(), "$", "$$")} // The kubelet would expand $(NAME).
+	p.Containers = append(p.Containers, p.container)
+}
+
+// addSender adds the container that sends the file that read keeps. It is a second container, because only one that has ended can
+// report a result.
+func (p *podBuilder) addSender(read backupformat.Request) {
+	const orderFile = "order.json"
+	r := backupformat.Request{
+		Version: read.Version, Timeout: read.Timeout, Cluster: read.Cluster, Send: &backupformat.Send{KeptFor: read.Read.KeepFor},
+		Paths: backupformat.Paths{Result: read.Paths.Result, Scratch: read.Paths.Scratch},
+	}
+	p.container = corev1.Container{
+		Name: r.Operation(), Image: p.container.Image, Resources: p.container.Resources, VolumeMounts: []corev1.VolumeMount{ScratchMount},
+	}
+	p.mountClusterAccess(&r)
+	order := &corev1.DownwardAPIVolumeSource{Items: []corev1.DownwardAPIVolumeFile{{
+		Path: orderFile, FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.annotations['" + backupformat.AnnotationSendOrder + "']"},
+	}}}
+	mount := corev1.VolumeMount{Name: "order", MountPath: "/etc/quorate/order", ReadOnly: true}
+	r.Paths.Order = p.mount(mount, corev1.VolumeSource{DownwardAPI: order}) + "/" + orderFile
+	p.finishContainer(r)
 }
 
 func (p *podBuilder) mount(mount corev1.VolumeMount, source corev1.VolumeSource) (path string) {

@@ -1,6 +1,8 @@
-// Package handoff orders the two containers of a backup with verification Restore, through files on a shared volume.
-// backupformat.Save writes a draft manifest and waits. "member prove" waits for the draft, verifies the snapshot, and
-// approves the draft. Neither notices if the other fails: the operator then stops the pod.
+// Package handoff orders the two containers of a Job, through files on a shared volume. Neither notices if the other fails: the
+// operator then stops the pod.
+//
+// In a backup with verification Restore, backupformat.Save writes a draft manifest and waits. "member prove" waits for the draft,
+// verifies the snapshot, and approves the draft. In a restore, backupformat.Read approves the snapshot that Send waits for.
 package handoff
 
 import (
@@ -25,12 +27,12 @@ const (
 // WaitForDraft waits until the draft exists. Its writer must create it atomically.
 func WaitForDraft(ctx context.Context, draftPath string) error { return waitForFile(ctx, draftPath) }
 
-// Approve reports that the snapshot matches the draft.
-func Approve(draftPath string) error { return os.WriteFile(draftPath+approvalSuffix, nil, 0o600) }
+// Approve lets the container continue that waits for this file.
+func Approve(path string) error { return os.WriteFile(path+approvalSuffix, nil, 0o600) }
 
-// WaitForApproval waits until Approve was called for the draft.
-func WaitForApproval(ctx context.Context, draftPath string) error {
-	return waitForFile(ctx, draftPath+approvalSuffix)
+// WaitForApproval waits until Approve was called for the file.
+func WaitForApproval(ctx context.Context, path string) error {
+	return waitForFile(ctx, path+approvalSuffix)
 }
 
 func waitForFile(ctx context.Context, path string) error {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"time"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/store"
@@ -25,6 +24,9 @@ type Reader struct {
 	ScratchDir string
 	// Inventories, unless it is nil, lets several operations share one reading of a directory.
 	Inventories *Inventories
+
+	// keepPath, unless it is empty, receives the result of a merge.
+	keepPath string
 }
 
 // Trust holds the requirements that protect a restore from an attacker with write access to the store. Zero fields are
@@ -65,10 +67,11 @@ type FetchResult struct {
 	// Plain is the size and checksum of the snapshot. For a file without a manifest, it is set only after the file has
 	// been read to the end.
 	Plain backupformat.Content
-	// Point and MergeDuration are set if the archive was used. Manifest and Key then describe the base, but Manifest has the
-	// timeline of Point, which may be a later one.
-	Point         *backupformat.Point
-	MergeDuration time.Duration
+	// Point is set if the archive was used. Manifest and Key then describe the base, but Manifest has the timeline of Point,
+	// which may be a later one.
+	Point *backupformat.Point
+	// Kept is true if ReadAndKeep has kept a file.
+	Kept bool
 	// VerifiedSegments is the result of Selection.VerifyArchive.
 	VerifiedSegments int
 }
@@ -84,6 +87,9 @@ func (r Reader) readToEnd(ctx context.Context, s selected) (FetchResult, error) 
 		return FetchResult{}, err
 	}
 	defer func() { _ = src.Close() }()
+	if fetched.Kept { // The merge has just computed its checksum.
+		return fetched, nil
+	}
 	if err := drain(src); err != nil {
 		return FetchResult{}, fmt.Errorf("read %s: %w", fetched.Key, err)
 	}

@@ -1,6 +1,7 @@
 package job
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -104,7 +105,12 @@ func (m *merge) openResult(ctx context.Context, fetched *FetchResult) (*Snapshot
 		return nil, err
 	}
 	fetched.Plain, fetched.Point.Revision = merged.Plain, merged.Revision
-	file, err := os.Open(m.resultPath())
+	if fetched.Kept = m.reader.keepPath != ""; fetched.Kept {
+		if err := os.Rename(m.resultPath(), m.reader.keepPath); err != nil {
+			return nil, backupformat.DiskFailed.Errorf("keep the result of the merge: %w", err)
+		}
+	}
+	file, err := os.Open(cmp.Or(m.reader.keepPath, m.resultPath()))
 	if err != nil {
 		return nil, err
 	}
@@ -122,11 +128,17 @@ func newSnapshotReader(src io.ReadCloser, m backupformat.Manifest, ids stream.Id
 	return &SnapshotReader{reader, src}, nil
 }
 
+// describe returns the description of a backup and its plan before they are read. Plain is that of the base.
+func (s selected) describe() FetchResult {
+	base := s.base.storedBackup()
+	base.Timeline = s.base.Timeline
+	return FetchResult{Manifest: &base, Key: base.DataKey(), Plain: base.Plain, Point: s.plan.point()}
+}
+
 // openMerged is open for a backup with a plan.
 func (r Reader) openMerged(ctx context.Context, s selected) (src *SnapshotReader, _ FetchResult, err error) {
-	start, base := time.Now(), s.base.storedBackup()
-	base.Timeline = s.base.Timeline
-	fetched := FetchResult{Manifest: &base, Key: base.DataKey(), Plain: base.Plain, Point: s.plan.point()}
+	fetched := s.describe()
+	base := fetched.Manifest
 	s.plan.target.KeepHistory = s.KeepHistory
 	err = r.withMerge(ctx, s.base, s.plan, func(m *merge) (err error) {
 		src, err = m.openResult(ctx, &fetched)
@@ -142,6 +154,5 @@ func (r Reader) openMerged(ctx context.Context, s selected) (src *SnapshotReader
 		return nil, FetchResult{}, backupformat.NotTrusted.Errorf("%s or its archive has changed since it was verified: the result has SHA-256 %s, and had %s. "+
 			"Find out who can write to the store, and start again", r.Store.URL(base.Name), fetched.Plain.SHA256, s.SHA256)
 	}
-	fetched.MergeDuration = time.Since(start)
 	return src, fetched, nil
 }

@@ -42,6 +42,19 @@ func (r Reader) CheckRecovery(ctx context.Context, selection backupformat.Select
 	return backupformat.Recovery{}, err
 }
 
+// Preview describes the state that Read would restore, and checks only the sample that CheckRecovery does. The selection must name
+// no file. Plain is zero for a merge.
+func (r Reader) Preview(ctx context.Context, selection backupformat.Selection) (FetchResult, error) {
+	r.OfflineIdentities = false // The restore will need them.
+	return r.withSelected(ctx, selection, func(s selected) (FetchResult, error) {
+		fetched := s.describe()
+		if fetched.Point != nil {
+			fetched.Plain = backupformat.Content{}
+		}
+		return fetched, r.checkSample(ctx, s)
+	})
+}
+
 // sampledSegments is the number of segments that are checked at each end of a merge. A change of keys shows in one of the two.
 const sampledSegments = 2
 

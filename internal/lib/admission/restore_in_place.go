@@ -22,16 +22,19 @@ func (f *Forecast) CheckRestorePVCQuotas(replicas int, size resource.Quantity, c
 }
 
 // CheckRestorePodQuotas checks whether one new pod per replica and the pod of a Job fit after all old pods are
-// deleted. It returns a message about the first exceeded quota, or "" if there is none.
-func (f *Forecast) CheckRestorePodQuotas(replicas int, job corev1.PodSpec) string {
-	jobPod := &corev1.Pod{Spec: *job.DeepCopy()}
-	simulateAdmission(jobPod, f.limitRanges, nil)
+// deleted. It returns a message about the first exceeded quota, or "" if there is none. job is nil if its pod runs already.
+func (f *Forecast) CheckRestorePodQuotas(replicas int, job *corev1.PodSpec) string {
+	var jobPod *corev1.Pod
+	if job != nil {
+		jobPod = &corev1.Pod{Spec: *job.DeepCopy()}
+		simulateAdmission(jobPod, f.limitRanges, nil)
+	}
 	for _, q := range f.quotas {
 		needed := Usage{}
 		if isInScope(q, f.pod) {
 			needed.addResources(replicas, f.podUsage)
 		}
-		if isInScope(q, jobPod) {
+		if jobPod != nil && isInScope(q, jobPod) {
 			needed.addResources(1, computePodUsage(jobPod))
 		}
 		for _, pod := range f.oldPods {

@@ -139,12 +139,10 @@ func (a *Actor) verifyBackup(ctx context.Context, s *Scope, _ action.VerifyBacku
 	return a.CreateJob(ctx, job)
 }
 
-// CreatePreviewJob creates the Job that verifies the source of a dry run. It only reads the store, so it needs no turn among the
+// CreatePreviewJob creates the Job that selects the source of a dry run. It only reads the store, so it needs no turn among the
 // actions on the cluster.
 func (a *Actor) CreatePreviewJob(ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, from resource.RestoreFrom) error {
-	job := resource.VerificationJob(r, from, a.JobInputs(c))
-	job.Name = resource.PreviewJobName(r.Name)
-	return a.CreateJob(ctx, job)
+	return a.CreateJob(ctx, resource.PreviewJob(r, from, a.JobInputs(c)))
 }
 
 // deleteVerificationJobs deletes the Jobs that verified the backup, because their pods would block the deletion of a

@@ -20,22 +20,25 @@ import (
 // res.Observation.RestoreRequest.
 func (o *Observer) observeRestoreAdmission(ctx context.Context, c *v1alpha1.EtcdCluster, res *Result, forecast *admission.Forecast) error {
 	r := res.Observation.RestoreRequest
-	verified := r.Verification.State == state.JobSucceeded
+	verified, kept := r.Verification.State == state.JobSucceeded, r.Verification.FileKept
 	size := c.Spec.Storage.Size
 	class, err := o.predictStorageClass(ctx, c)
 	if err != nil {
 		return err
 	}
-	r.QuotaShortage, r.PVCRejection = forecast.CheckRestorePVCQuotas(res.Desired.Replicas, size, class, verified), forecast.CheckPVCLimitRanges(size)
+	r.QuotaShortage = forecast.CheckRestorePVCQuotas(res.Desired.Replicas, size, class, verified && !kept)
+	r.PVCRejection = forecast.CheckPVCLimitRanges(size)
 	for _, m := range res.Observation.Members {
 		if pvc := res.PVCs[m.Name]; pvc != nil {
 			r.PVCRejection = cmp.Or(r.PVCRejection, forecast.CheckPVCLimitRanges(*pvc.Spec.Resources.Requests.Storage()))
 		}
 	}
-	// Until the backup is verified, the verification pod counts against the quota too.
-	if res.RestoreFrom != nil && (verified || res.Restore.Spec.DryRun && !r.SelectedByJob) {
+	// Until the backup is verified, the verification pod counts against the quota too. One that keeps its file stays, instead of a new one.
+	if kept {
+		r.QuotaShortage = cmp.Or(r.QuotaShortage, forecast.CheckRestorePodQuotas(res.Desired.Replicas, nil))
+	} else if res.RestoreFrom != nil && (verified || res.Restore.Spec.DryRun && !r.SelectedByJob) {
 		job := resource.SendJob(c, res.Restore, *res.RestoreFrom, nil, resource.JobInputs{Defaults: resource.JobDefaults(c)})
-		r.QuotaShortage = cmp.Or(r.QuotaShortage, forecast.CheckRestorePodQuotas(res.Desired.Replicas, job.Spec.Template.Spec))
+		r.QuotaShortage = cmp.Or(r.QuotaShortage, forecast.CheckRestorePodQuotas(res.Desired.Replicas, &job.Spec.Template.Spec))
 	}
 	return nil
 }

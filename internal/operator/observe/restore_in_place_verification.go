@@ -5,10 +5,13 @@ import (
 	"context"
 	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 	"github.com/quorate/quorate/internal/operator/resource"
 )
@@ -19,31 +22,23 @@ import (
 func (o *Observer) observeVerification(
 	ctx context.Context, c *v1alpha1.EtcdCluster, r *v1alpha1.EtcdRestore, out *state.RestoreRequest, from *resource.RestoreFrom,
 ) error {
-	verification := &out.Verification
-	lastJob := resource.SecondVerificationJobName(r.Name)
-	if r.Spec.DryRun {
-		lastJob = resource.PreviewJobName(r.Name)
-	}
-	liveJob, job, err := o.ObserveJob(ctx, r, lastJob)
-	isLastJob := liveJob != nil || r.Spec.DryRun
-	if err == nil && !isLastJob {
-		liveJob, job, err = o.ObserveJob(ctx, r, resource.VerificationJobName(r.Name))
-		verification.Expired = liveJob != nil && liveJob.Status.CompletionTime != nil && o.Now().Sub(liveJob.Status.CompletionTime.Time) > verificationMaxAge
-	}
+	job, err := o.observeVerificationJob(ctx, r)
 	if err != nil {
 		return err
 	}
-	if liveJob != nil {
-		verification.Job = liveJob.Name
+	verification, result := &out.Verification, cmp.Or(job.Result, &backupformat.Result{})
+	verification.Job, verification.FileKept = job.Name, job.keeper != nil
+	if job.live != nil && !job.isLast {
+		completed := job.live.Status.CompletionTime
+		verification.Expired = result.Kept && job.keeper == nil || completed != nil && o.Now().Sub(completed.Time) > resource.VerificationMaxAge
 	}
-	result := cmp.Or(job.Result, &backupformat.Result{})
 	plain, manifest := ptr.Deref(result.Plain, backupformat.Content{}), result.Manifest
 	verification.State, verification.PodProblem, verification.Failure, verification.SizeBytes = job.State, job.PodProblem, job.Failure.Text, plain.Size
 	var verified *backupformat.Result
 	if manifest != nil {
 		verified = result
 		verification.Version, verification.Revision = backupVersionAndRevision(from, verified)
-		verification.Timeline, verification.MergeMillis = manifest.TimelineID(), verified.MergeMillis
+		verification.Timeline = manifest.TimelineID()
 	}
 	switch {
 	// The new backup is not verified automatically, because it may contain the changes that the restore should undo.
@@ -51,14 +46,64 @@ func (o *Observer) observeVerification(
 		verification.State, verification.Failure = state.JobFailed, "its EtcdBackup was deleted and applied again after the old one was verified. "+
 			"Make sure that the new one has the data that you want"
 	case verification.State != state.JobSucceeded || result.Plain != nil:
-	case isLastJob:
+	case job.isLast:
 		verification.State, verification.Failure = state.JobFailed, "the pod that verified it was deleted, and its result with it"
 	default:
 		verification.Expired = true
-		excludeBackupsAfter(from, liveJob.CreationTimestamp.Time)
+		excludeBackupsAfter(from, job.live.CreationTimestamp.Time)
 	}
 	pinVerifiedBackup(from, c.Status.Record.Restore, out.UID, verified, plain.SHA256)
+	if record := c.Status.Record.Restore; result.Kept && from != nil && record != nil && record.UID == out.UID && record.SHA256 == plain.SHA256 {
+		job.standInForSendJob(&out.BackupSource, from)
+	}
 	return nil
+}
+
+// verificationJob is the latest Job that reads the backup of an EtcdRestore. It has succeeded once its first container has.
+type verificationJob struct {
+	backupplan.Job
+	// live is nil if there is no such Job.
+	live *batchv1.Job
+	// isLast is true if no other Job can follow it.
+	isLast bool
+	// keeper is the running pod that has the result of a merge, or nil.
+	keeper *corev1.Pod
+}
+
+func (o *Observer) observeVerificationJob(ctx context.Context, r *v1alpha1.EtcdRestore) (job verificationJob, err error) {
+	name := resource.SecondVerificationJobName(r.Name)
+	if r.Spec.DryRun {
+		name = resource.PreviewJobName(r.Name)
+	}
+	job.live, job.Job, err = o.ObserveJob(ctx, r, name)
+	if job.isLast = job.live != nil || r.Spec.DryRun; err == nil && !job.isLast {
+		job.live, job.Job, err = o.ObserveJob(ctx, r, resource.VerificationJobName(r.Name))
+	}
+	if err != nil || job.live == nil || job.State != state.JobRunning || job.PodProblem != "" || job.Terminating {
+		return job, err
+	}
+	pods, err := o.ListJobPods(ctx, job.live)
+	for _, pod := range pods {
+		if result := pod.decodeSuccess(); result != nil && result.Kept && pod.OwnPhase == corev1.PodRunning && pod.DeletionTimestamp == nil {
+			job.State, job.Result, job.Failure, job.keeper = state.JobSucceeded, result, backupplan.Failure{}, pod.Pod
+		}
+	}
+	return job, err
+}
+
+// standInForSendJob reports a Job that has kept the recorded snapshot as the send Job, unless there is one. If its pod has ended
+// without sending, the planner finds that the volumes lack the snapshot.
+func (j verificationJob) standInForSendJob(src *state.BackupSource, from *resource.RestoreFrom) {
+	switch {
+	case src.State != state.JobAbsent:
+	case j.keeper == nil:
+		src.Job, src.State, src.SHA256 = j.Name, state.JobSucceeded, from.SHA256
+		observeSentBackup(j.Result, from, src)
+	case j.keeper.Annotations[backupformat.AnnotationSendOrder] != "":
+		src.Job, src.State = j.Name, state.JobRunning
+	default:
+		from.KeptBy = j.keeper.Name
+	}
 }
 
 // isDifferentBackup reports whether the restore now refers to a different backup than the verified one.
@@ -73,10 +118,6 @@ func excludeBackupsAfter(from *resource.RestoreFrom, t time.Time) {
 		from.At = t.UTC()
 	}
 }
-
-// verificationMaxAge is how long a verified backup is assumed to still exist, since retention or a user may delete it.
-// A restore that has waited longer verifies the backup again, but only once, because clocks may differ.
-const verificationMaxAge = 10 * time.Minute
 
 // pinVerifiedBackup updates from to select exactly the backup that the record or the Job's result names as verified.
 // Otherwise the restore could read a newer backup, a longer archive or an overwritten file.

@@ -38,25 +38,18 @@ func (p *planner) backupDryRun(request *state.RestoreRequest) RestoreStatus {
 		if job == state.JobFailed {
 			return RestoreStatus{Reason: reason.DryRunBlocked, Message: status.Message}
 		}
-		status.NeedsPreviewJob = job == ""
+		if status.NeedsPreviewJob = job == ""; !status.Blocked {
+			status.Message = fmt.Sprintf("Selecting the backup %s. The cluster is not changed.", request.BackupSource.Location)
+		}
 		return status
 	}
 	return RestoreStatus{
 		Reason: reason.DryRun, PreviewedPoint: request.Reached,
 		Message: fmt.Sprintf(
 			"%s The backup %s would be verified. Then all members would stop, and the cluster would form again on new volumes, "+
-				"with spec.replicas %d. Name, Services and certificates stay. The old volumes would be kept.%s",
-			p.describeLoss(request), request.BackupSource.Location, p.Replicas, describeMergeDowntime(request)),
+				"with spec.replicas %d. Name, Services and certificates stay. The old volumes would be kept.",
+			p.describeLoss(request), request.BackupSource.Location, p.Replicas),
 	}
-}
-
-// describeMergeDowntime estimates the second merge from the first one. It returns "" if the archive is not used.
-func describeMergeDowntime(request *state.RestoreRequest) string {
-	if request.Reached == nil || !request.Reached.FromArchive {
-		return ""
-	}
-	return fmt.Sprintf(" The archive is merged again while the cluster is down, which adds about %d s to the outage.",
-		max(1, (request.Verification.MergeMillis+999)/1000))
 }
 
 // describeLoss says how many revisions a restore would discard. Revisions jump at a fork, so they are only subtracted

@@ -23,9 +23,9 @@ type RestoreStatus struct {
 	Progress *RestoreProgress
 	// PreviewedTimeline is the timeline that a dry run would replace.
 	PreviewedTimeline etcd.ClusterID
-	// PreviewedPoint is the state that a dry run has verified, or nil.
+	// PreviewedPoint is the state that a dry run has selected, or nil.
 	PreviewedPoint *state.RestorePoint
-	// NeedsPreviewJob is true if a dry run has no result until a Job is created to verify its source.
+	// NeedsPreviewJob is true if a dry run has no result until a Job is created to select its source.
 	NeedsPreviewJob bool
 }
 

@@ -1,6 +1,7 @@
 package resource
 
 import (
+	"encoding/json"
 	"strconv"
 	"time"
 
@@ -17,6 +18,10 @@ import (
 const (
 	componentRestore = "restore"
 	restoreDeadline  = 24 * time.Hour
+
+	// VerificationMaxAge is how long a verified backup is assumed to still exist, since retention or a user may delete it.
+	// A restore that has waited longer verifies the backup again, but only once, because clocks may differ.
+	VerificationMaxAge = 10 * time.Minute
 
 	// annotationGeneration is the generation of the EtcdCluster for which the send Job of a bootstrap was created.
 	annotationGeneration = v1alpha1.GroupName + "/cluster-generation"
@@ -40,7 +45,7 @@ func VerificationJobName(restore string) string { return restore + "-proof" }
 // after the first verification.
 func SecondVerificationJobName(restore string) string { return restore + "-proof2" }
 
-// PreviewJobName returns the name of the Job that verifies the source of a dry run. A real restore never uses its result, which
+// PreviewJobName returns the name of the Job that selects the source of a dry run. A real restore never uses its result, which
 // may be long outdated when spec.dryRun is turned off.
 func PreviewJobName(restore string) string { return restore + "-dry" }
 
@@ -76,6 +81,8 @@ type RestoreFrom struct {
 	BackupRevision int64
 	// Reached is the state that a Job has selected. It is nil until then, and for a backup that is named.
 	Reached *v1alpha1.RestorePoint
+	// KeptBy names the running pod that has the verified result of the merge, and waits for a SendOrder. It is empty if there is none.
+	KeptBy string
 	// VerifiedSegments comes from the send Job of a drill.
 	VerifiedSegments int64
 	// OriginUnchecked is true if any writer of the store could have forged the backup: no EtcdBackup has recorded its
@@ -106,13 +113,42 @@ func restoreSelector(cluster string) map[string]string {
 
 // VerificationJob builds the Job that reads and verifies the backup of an EtcdRestore. It has no TTL, because the
 // operator would recreate an expired Job, and the new Job might select a newer backup.
+//
+// The pod keeps the result of a merge, to send it to the new members. That of the first Job does so only for VerificationMaxAge,
+// because its replacement would select again. The second Job repeats a recorded selection.
 func VerificationJob(r *v1alpha1.EtcdRestore, from RestoreFrom, in JobInputs) *batchv1.Job {
+	read := backupformat.Read{}
+	if from.Point != nil {
+		read.KeepFor = restoreDeadline / 2
+	} else if from.MayMerge() {
+		read.KeepFor = VerificationMaxAge
+	}
+	return in.newReadJob(r, VerificationJobName(r.Name), from, read)
+}
+
+// PreviewJob builds the Job that selects the source of a dry run. It merges nothing.
+func PreviewJob(r *v1alpha1.EtcdRestore, from RestoreFrom, in JobInputs) *batchv1.Job {
+	return in.newReadJob(r, PreviewJobName(r.Name), from, backupformat.Read{SelectOnly: true})
+}
+
+func (in JobInputs) newReadJob(r *v1alpha1.EtcdRestore, name string, from RestoreFrom, read backupformat.Read) *batchv1.Job {
 	in.Store = from.Store
-	owner := jobOwner{r, v1alpha1.KindEtcdRestore, mergeMaps(ownedLabels(r.Spec.ClusterName), map[string]string{labelComponent: "proof"})}
-	request := backupformat.Request{Timeout: restoreDeadline, Selection: from.Selection, Read: &backupformat.Read{}}
-	job := in.newJob(owner, VerificationJobName(r.Name), from.Job, request)
-	job.Spec.TTLSecondsAfterFinished = nil
+	cluster, labels := r.Spec.ClusterName, map[string]string{labelComponent: "proof"}
+	request := backupformat.Request{Timeout: restoreDeadline, Selection: from.Selection, Read: &read}
+	if read.KeepFor != 0 {
+		request.Cluster, labels = backupformat.Cluster{Namespace: r.Namespace, Name: cluster}, restoreSelector(cluster)
+	}
+	job := in.newJob(jobOwner{r, v1alpha1.KindEtcdRestore, mergeMaps(ownedLabels(cluster), labels)}, name, from.Job, request)
+	if job.Spec.TTLSecondsAfterFinished = nil; read.KeepFor != 0 {
+		return connectToMembers(job, cluster)
+	}
 	return job
+}
+
+// SendOrder returns the value of backupformat.AnnotationSendOrder for the pod from.KeptBy. It stands for SendJob.
+func SendOrder(c *v1alpha1.EtcdCluster, from RestoreFrom, volumeIDs map[etcd.MemberName]string) string {
+	text, _ := json.Marshal(backupformat.SendOrder{Volumes: newSendRequest(c, volumeIDs).Send.Volumes, SHA256: from.SHA256}) // Strings never fail.
+	return string(text)
 }
 
 // SendJob builds the Job that sends a snapshot to the members' volumes. volumeIDs holds the volume ID that each agent

@@ -26,7 +26,7 @@ func (in JobInputs) newJob(owner jobOwner, name string, own v1alpha1.JobTemplate
 	job.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(owner, v1alpha1.GroupVersion.WithKind(owner.kind))}
 	job.Labels, job.Spec.Template.Labels = mergeMaps(job.Labels, owner.labels), mergeMaps(job.Spec.Template.Labels, owner.labels)
 	job.Spec.BackoffLimit, job.Spec.TTLSecondsAfterFinished = new(int32(jobBackoffLimit)), new(int32(finishedJobTTL.Seconds()))
-	job.Spec.PodFailurePolicy = failOnRefusal(r.Operation())
+	job.Spec.PodFailurePolicy = failOnRefusal(job.Spec.Template.Spec.Containers)
 	return tolerateSidecars(job)
 }
 
@@ -34,15 +34,19 @@ func (in JobInputs) settings(own v1alpha1.JobTemplate) backuppod.Settings {
 	return backuppod.Settings{Image: in.BackupImage, Proxy: in.ProxyEnv, Defaults: in.Defaults, Job: own}
 }
 
-// failOnRefusal returns a policy that starts no further pod after a permanent failure. It names the container, because
+// failOnRefusal returns a policy that starts no further pod after a permanent failure. It names the containers, because
 // a sidecar may use the same exit code.
-func failOnRefusal(container string) *batchv1.PodFailurePolicy {
-	return &batchv1.PodFailurePolicy{Rules: []batchv1.PodFailurePolicyRule{{
-		Action: batchv1.PodFailurePolicyActionFailJob,
-		OnExitCodes: &batchv1.PodFailurePolicyOnExitCodesRequirement{
-			ContainerName: &container, Operator: batchv1.PodFailurePolicyOnExitCodesOpIn, Values: []int32{backupformat.ExitRefused},
-		},
-	}}}
+func failOnRefusal(containers []corev1.Container) *batchv1.PodFailurePolicy {
+	policy := &batchv1.PodFailurePolicy{}
+	for _, c := range containers {
+		policy.Rules = append(policy.Rules, batchv1.PodFailurePolicyRule{
+			Action: batchv1.PodFailurePolicyActionFailJob,
+			OnExitCodes: &batchv1.PodFailurePolicyOnExitCodesRequirement{
+				ContainerName: &c.Name, Operator: batchv1.PodFailurePolicyOnExitCodesOpIn, Values: []int32{backupformat.ExitRefused},
+			},
+		})
+	}
+	return policy
 }
 
 // StorePVCName returns the name of the PVC of a volume:// store, or "" for any other store.

@@ -26,7 +26,7 @@ func (w *podWorker) volumePath(name string) string { return filepath.Join(w.dir,
 
 func (w *podWorker) kubeconfigPath() string { return filepath.Join(w.dir, "kubeconfig") }
 
-// mountVolumes creates the pod's volumes, and updates those of Secrets and ConfigMaps.
+// mountVolumes creates the pod's volumes, and updates those of Secrets, ConfigMaps and the downward API.
 func (w *podWorker) mountVolumes(ctx context.Context) error {
 	errs := []error{os.MkdirAll(w.volumePath(""), 0o700)}
 	for _, v := range w.pod().Spec.Volumes {
@@ -54,6 +54,12 @@ func (w *podWorker) mountVolume(ctx context.Context, v corev1.Volume) error {
 		return projectFiles(w.readSecret, v.Secret.SecretName, v.Secret.Items, v.Secret.Optional)
 	case v.ConfigMap != nil:
 		return projectFiles(w.readConfigMap, v.ConfigMap.Name, v.ConfigMap.Items, v.ConfigMap.Optional)
+	case v.DownwardAPI != nil:
+		files := map[string][]byte{}
+		for _, item := range v.DownwardAPI.Items {
+			files[item.Path] = []byte(w.podField(ptr.Deref(item.FieldRef, corev1.ObjectFieldSelector{}).FieldPath))
+		}
+		return writeFiles(target, files)
 	case v.EmptyDir != nil:
 		return os.MkdirAll(target, 0o700)
 	case v.PersistentVolumeClaim != nil:
@@ -63,7 +69,7 @@ func (w *podWorker) mountVolume(ctx context.Context, v corev1.Volume) error {
 	case v.Projected != nil && strings.HasPrefix(v.Name, "kube-api-access-"): // added by the ServiceAccount admission plugin
 		return w.writeKubeconfig(ctx)
 	}
-	return errors.New("the embedded Kubernetes supports only PVCs, Secrets, ConfigMaps and emptyDir")
+	return errors.New("the embedded Kubernetes supports only PVCs, Secrets, ConfigMaps, the downward API and emptyDir")
 }
 
 func (w *podWorker) readSecret(name string) (map[string][]byte, error) {

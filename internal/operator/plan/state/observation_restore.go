@@ -59,8 +59,8 @@ type Verification struct {
 	Expired bool
 	// Job is the name of the Job. PodProblem explains why its pod does not start, and Failure why it failed.
 	Job, PodProblem, Failure string
-	// MergeMillis is the time that it took to download and merge the archive.
-	MergeMillis int64
+	// FileKept is true while the Job's pod runs to send the result of its merge, so that no send Job is needed.
+	FileKept bool
 	// Timeline and Revision are those of the verified data, or zero if they are unknown.
 	Timeline etcd.ClusterID
 	Revision int64
