@@ -23,6 +23,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/internal/operator/status"
 )
 
 // EtcdBackupReconciler reconciles EtcdBackups.
@@ -112,6 +113,7 @@ func (r *EtcdBackupReconciler) updateStatus(ctx context.Context, b *v1alpha1.Etc
 	if desired.Operator != "" {
 		desired.Operator = r.Observer.Self // A finished backup is handed over too, so that only one operator deletes its data.
 	}
+	desired.Progress = status.ProgressOf(s.Copy, b.Status.Progress)
 	if s.SaveJob != nil && desired.Record.JobUID == "" {
 		desired.Record.JobUID = string(s.SaveJob.UID)
 	}

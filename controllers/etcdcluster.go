@@ -214,11 +214,11 @@ func requeueAfter(decision plan.Decision, observed *observe.Result, now time.Tim
 }
 
 // isMoveFarFromStart reports whether a move waits for its fence, which may take hours, or has much left to copy. Each poll of a copy
-// writes the status, and takes CPU time from it.
+// takes CPU time from it.
 func isMoveFarFromStart(observed *observe.Result) bool {
 	c := state.Cluster{Desired: observed.Desired, Observation: observed.Observation}
-	percent, _ := plan.CopyProgress(c.Members)
-	return c.MovePhase() == state.MoveRehearsed || c.MovePhase() == state.MoveCopying && percent < 70
+	upload := c.SlowestUpload()
+	return c.MovePhase() == state.MoveRehearsed || c.MovePhase() == state.MoveCopying && upload.Bytes < upload.TotalBytes/10*7
 }
 
 // hasStartingMember reports whether a member's pod has an address and no known problem, but the member is not healthy

@@ -45,6 +45,7 @@ func (r *EtcdClusterReconciler) updateStatus(
 	current := withoutAuth(withoutRecord(cluster.Status))
 	desired := status.ForCluster(view, current.Conditions, r.now())
 	desired.Record.MemberImage = observed.ImageRecord
+	desired.Progress = status.ProgressOf(observed.Observation.RunningTransfer(), current.Progress)
 	metrics := &r.clusters.of(cluster).metrics
 	metrics.update(observed, decision, desired)
 	metrics.markObserved(r.Observer.Now())

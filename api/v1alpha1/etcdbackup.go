@@ -191,6 +191,10 @@ type EtcdBackupStatus struct {
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
+	// The copy of the database from the member to the store. Not set before and after it, nor for an external etcd.
+	// +optional
+	Progress *Progress `json:"progress,omitempty"`
+
 	// When the backup started.
 	// +optional
 	StartTime *metav1.Time `json:"startTime,omitempty"`

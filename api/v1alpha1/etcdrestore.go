@@ -211,9 +211,8 @@ type RestoreProgress struct {
 	// +required
 	Step RestoreStep `json:"step"`
 
-	// How much of the step is done, from 0 to 100. 0 if that is unknown.
-	// +optional
-	Percent int32 `json:"percent,omitempty"`
+	// How much of the step is done. Only the step Restoring has bytes and a time.
+	Progress `json:",inline"`
 }
 
 // RestorePoint is the past state of a cluster that a restore has reached.

@@ -40,10 +40,6 @@ type MoveStatus struct {
 	// +optional
 	SizeBytes int64 `json:"sizeBytes,omitempty"`
 
-	// While the phase is Copying, how many bytes the slowest member has received.
-	// +optional
-	CopiedBytes int64 `json:"copiedBytes,omitempty"`
-
 	// While the phase is Rehearsed, how long the rehearsal's copy took, in milliseconds.
 	// +optional
 	CopyMillis int64 `json:"copyMillis,omitempty"`

@@ -127,6 +127,10 @@ type EtcdClusterStatus struct {
 	// +optional
 	Move *MoveStatus `json:"move,omitempty"`
 
+	// The copy of the database that a new member receives, or the slowest member during a restore or a move. Not set at other times.
+	// +optional
+	Progress *Progress `json:"progress,omitempty"`
+
 	// Private to Quorate: the operator's memory of this cluster. Its fields can change in any
 	// release, so do not read or edit them.
 	// +optional

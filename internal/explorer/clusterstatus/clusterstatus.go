@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/units"
 )
 
 // Status describes an EtcdCluster. A part that could not be read is nil, and has an entry in Omitted.
@@ -72,7 +73,8 @@ func (s *Status) readConditions(ctx context.Context, reader client.Reader, clust
 	if stalled := findCondition(s.Conditions, v1alpha1.ConditionStalled); stalled.Status == metav1.ConditionTrue {
 		s.Operation = &Operation{Reason: stalled.Reason, Message: stalled.Message, Stalled: true}
 	} else if progressing := findCondition(s.Conditions, v1alpha1.ConditionProgressing); progressing.Status == metav1.ConditionTrue {
-		s.Operation = &Operation{Reason: progressing.Reason, Message: findCondition(s.Conditions, v1alpha1.ConditionReady).Message}
+		message := findCondition(s.Conditions, v1alpha1.ConditionReady).Message
+		s.Operation = &Operation{Reason: progressing.Reason, Message: units.WithProgress(message, c.Status.Progress)}
 	}
 	return nil
 }
@@ -117,7 +119,8 @@ func summarizeBackup(b *v1alpha1.EtcdBackup) Backup {
 	state := cmp.Or(meta.FindStatusCondition(conditions, v1alpha1.ConditionStalled), meta.FindStatusCondition(conditions, v1alpha1.ConditionReconciling),
 		findCondition(conditions, v1alpha1.ConditionComplete))
 	return Backup{
-		Name: b.Name, Time: *cmp.Or(b.Status.StartTime, &b.CreationTimestamp), Size: b.Status.DisplaySize, Reason: state.Reason, Message: state.Message,
+		Name: b.Name, Time: *cmp.Or(b.Status.StartTime, &b.CreationTimestamp), Size: b.Status.DisplaySize,
+		Reason: state.Reason, Message: units.WithProgress(state.Message, b.Status.Progress),
 		Ready: state.Type == v1alpha1.ConditionComplete && state.Status == metav1.ConditionTrue, Stalled: state.Type == v1alpha1.ConditionStalled,
 	}
 }

@@ -184,6 +184,10 @@ type Etcd struct {
 	NoSpace []etcd.MemberID `json:"noSpace,omitempty"`
 	// NoProgress is empty unless the member has stopped applying entries. Ready is then false.
 	NoProgress NoProgress `json:"noProgress,omitempty"`
+	// Sending is one running download of a snapshot by a client, such as a backup, or nil.
+	Sending *Transfer `json:"sending,omitempty"`
+	// Receiving is the leader's database that arrives at a learner, or nil. Its size is unknown here.
+	Receiving *Transfer `json:"receiving,omitempty"`
 	// SyncLatency is nil until the member has written for two minutes.
 	SyncLatency *SyncLatency `json:"syncLatency,omitempty"`
 	// VolumeSize and VolumeAvailable describe the volume's file system, in bytes. Both are zero if they are unknown.

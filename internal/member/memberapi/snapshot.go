@@ -1,6 +1,10 @@
 package memberapi
 
-import "github.com/quorate/quorate/internal/lib/etcd"
+import (
+	"time"
+
+	"github.com/quorate/quorate/internal/lib/etcd"
+)
 
 // PathSnapshot accepts an etcd snapshot by PUT and responds with a Snapshot. The query holds the SnapshotRequest
 // (volume, size, sha256) and the body holds the complete plain file. The request is idempotent. It is the only request
@@ -43,6 +47,8 @@ type Snapshot struct {
 	State  SnapshotState `json:"state"`
 	// Received is the number of bytes received so far.
 	Received int64 `json:"received"`
+	// BytesPerSecond is as in Transfer, while the upload is in progress.
+	BytesPerSecond int64 `json:"bytesPerSecond,omitempty"`
 	// Revision is the last revision in the snapshot, and Etcd is the release line that wrote it. Both are unset until
 	// the snapshot is staged, or if it does not record them.
 	Revision int64  `json:"revision,omitempty"`
@@ -70,4 +76,20 @@ const (
 type Restore struct {
 	// SHA256 is the checksum of the snapshot that is staged on every volume.
 	SHA256 string `json:"sha256"`
+}
+
+// Transfer is a running copy of a database. Zero values are unknown.
+type Transfer struct {
+	Bytes      int64 `json:"bytes"`
+	TotalBytes int64 `json:"totalBytes,omitempty"`
+	// BytesPerSecond is the mean rate so far.
+	BytesPerSecond int64 `json:"bytesPerSecond,omitempty"`
+}
+
+// Rate returns the value for Transfer.BytesPerSecond. It is zero for less than a second, in which buffers distort it.
+func Rate(bytes int64, elapsed time.Duration) int64 {
+	if elapsed < time.Second {
+		return 0
+	}
+	return int64(float64(bytes) / elapsed.Seconds())
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"sync"
+	"time"
 
 	"go.uber.org/zap"
 
@@ -20,6 +21,7 @@ type Staging struct {
 	mu       sync.Mutex
 	snapshot *memberapi.Snapshot // nil if there is none
 	received string              // SHA-256 of the last snapshot that this process received completely
+	begun    time.Time           // of the last upload
 }
 
 // Status returns a copy of the snapshot's state, or nil if there is no snapshot.
@@ -35,7 +37,7 @@ func (s *Staging) Status() *memberapi.Snapshot {
 func (s *Staging) setStatus(snapshot *memberapi.Snapshot) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.snapshot, s.received = snapshot, ""
+	s.snapshot, s.received, s.begun = snapshot, "", time.Now()
 }
 
 func (s *Staging) wasReceivedByThisProcess(sha256 string) bool {
@@ -55,7 +57,10 @@ func (s *Staging) updateStatus(f func(*memberapi.Snapshot)) {
 
 // Write counts the received bytes and discards them.
 func (s *Staging) Write(p []byte) (int, error) {
-	s.updateStatus(func(snapshot *memberapi.Snapshot) { snapshot.Received += int64(len(p)) })
+	s.updateStatus(func(snapshot *memberapi.Snapshot) {
+		snapshot.Received += int64(len(p))
+		snapshot.BytesPerSecond = memberapi.Rate(snapshot.Received, time.Since(s.begun))
+	})
 	return len(p), nil
 }
 

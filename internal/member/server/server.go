@@ -43,6 +43,7 @@ type Server struct {
 	progress    progressTracker
 	termStart   termStart
 	samples     metricSamples
+	incoming    incomingDatabase
 	database    factsCache
 	hashing     hashState
 	readAhead   readAhead
@@ -100,6 +101,7 @@ func Start(config Config, log *zap.Logger) (*Server, error) {
 	go s.repeat(filter.SweepInterval, s.filter.Sweep)
 	go s.repeat(checksPerKeyRead*s.checkInterval(), s.reloadTokenKey)
 	go s.repeat(usageInterval, s.measureUsage)
+	go s.measureIncomingDatabase()
 	go s.repeat(prefetchInterval, (&compactionPrefetcher{server: s}).prefetchIfCold)
 	go s.renewLeasesWhileFenced()
 	go port.serve(s)

@@ -5,13 +5,18 @@ import (
 	"sync/atomic"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
+
+	"github.com/quorate/quorate/internal/member/memberapi"
 )
 
 // snapshotReads tracks the snapshot downloads from this member, such as those of backups.
 type snapshotReads struct {
 	running      atomic.Int32
 	lastProgress atomic.Int64 // Unix time in nanoseconds at which any download last made progress
+	// transfer is the state of one running download, or nil.
+	transfer atomic.Pointer[memberapi.Transfer]
 }
 
 // stalledReadTimeout is how long downloads may make no progress before waitUntilIdle gives up.
@@ -50,12 +55,16 @@ type countedRead struct {
 	grpc.ServerStream
 	reads   *snapshotReads
 	started bool
+
+	startTime time.Time
+	sent      int64
+	reported  *memberapi.Transfer
 }
 
 func (c *countedRead) RecvMsg(m any) error {
 	err := c.ServerStream.RecvMsg(m)
 	if err == nil && !c.started {
-		c.started = true
+		c.started, c.startTime = true, time.Now()
 		c.reads.lastProgress.Store(time.Now().UnixNano())
 		c.reads.running.Add(1)
 	}
@@ -65,11 +74,24 @@ func (c *countedRead) RecvMsg(m any) error {
 func (c *countedRead) SendMsg(m any) error {
 	err := c.ServerStream.SendMsg(m)
 	c.reads.lastProgress.Store(time.Now().UnixNano())
+	if chunk, ok := m.(*etcdserverpb.SnapshotResponse); ok {
+		c.report(int64(len(chunk.Blob)), int64(chunk.RemainingBytes))
+	}
 	return err
+}
+
+// report counts a message, and publishes the state unless another download does.
+func (c *countedRead) report(sent, remaining int64) {
+	c.sent += sent
+	next := &memberapi.Transfer{Bytes: c.sent, TotalBytes: c.sent + remaining, BytesPerSecond: memberapi.Rate(c.sent, time.Since(c.startTime))}
+	if c.reads.transfer.CompareAndSwap(c.reported, next) {
+		c.reported = next
+	}
 }
 
 func (c *countedRead) finish() {
 	if c.started {
 		c.reads.running.Add(-1)
+		c.reads.transfer.CompareAndSwap(c.reported, nil)
 	}
 }

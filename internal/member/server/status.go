@@ -38,6 +38,7 @@ func (s *Server) Status(ready bool) *memberapi.Etcd {
 		Drained:      &drainID,
 	}
 	status.Hashes, status.Comparing = s.hashes.report(facts.backend, facts.revision, facts.hashes)
+	status.Sending, status.Receiving = s.Clients.snapshotReads.transfer.Load(), s.incoming.transfer.Load()
 	status.Clients = s.conns.Report(time.Now())
 	status.Clients.Policy = s.config.Plaintext
 	space := s.Space()

@@ -2,6 +2,7 @@ package backups
 
 import (
 	"context"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -9,6 +10,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/pki"
+	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan/state"
@@ -23,6 +26,8 @@ type BackupResult struct {
 	Store *v1alpha1.EtcdBackupStore
 	// SaveJob is the Job that saves the backup. It is nil if the Job does not exist.
 	SaveJob *batchv1.Job
+	// Copy is zero unless a member is sending its database to that Job.
+	Copy memberapi.Transfer
 }
 
 // ObserveBackup observes one EtcdBackup, its cluster, its Jobs and the Secrets that they need. An error means that
@@ -60,6 +65,7 @@ func (o Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*B
 		Outcome: observe.RecordedOutcome(b), Location: resource.BackupLocation(b, store, manifest),
 		Cluster: src.summary, ReplacedByRestore: findReplacingRestore(b, cluster), SaveJob: saveStatus, EraseJob: eraseStatus,
 	}
+	res.Copy = o.observeCopy(ctx, res)
 	if err := o.observeBackupOrigin(ctx, b, res); err != nil {
 		return nil, err
 	}
@@ -73,6 +79,27 @@ func (o Observer) ObserveBackup(ctx context.Context, b *v1alpha1.EtcdBackup) (*B
 		res.Observation.NeededBy, err = o.findDependentRestore(ctx, b)
 	}
 	return res, err
+}
+
+// progressDelay spares the agents the requests for a backup that ends at once.
+const progressDelay = 2 * time.Second
+
+// observeCopy asks the agents how much of the database the running Job has read. Errors are ignored, because it is only shown.
+func (o Observer) observeCopy(ctx context.Context, res *BackupResult) memberapi.Transfer {
+	job := res.Observation.SaveJob
+	if res.Cluster == nil || res.SaveJob == nil || res.Observation.Outcome != "" || job.State != state.JobRunning || job.PodProblem != "" ||
+		o.Now().Sub(res.SaveJob.CreationTimestamp.Time) < progressDelay {
+		return memberapi.Transfer{}
+	}
+	if secret, _ := o.GetOwnedSecret(ctx, res.Cluster, pki.OperatorTLS); secret != nil {
+		reports, _ := o.askAgents(ctx, res.Cluster, secret.Data)
+		for _, r := range reports {
+			if r.Etcd != nil && r.Etcd.Sending != nil {
+				return *r.Etcd.Sending
+			}
+		}
+	}
+	return memberapi.Transfer{}
 }
 
 // observeBackupInputs records in res what the backup's next Job lacks. problem is why res.Store is nil.

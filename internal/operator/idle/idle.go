@@ -124,7 +124,7 @@ func withoutMeasurements(report *memberapi.Report) *memberapi.Report {
 	e := *r.Etcd
 	e.Index, e.AppliedIndex, e.Revision, e.Position = 0, 0, 0, nil
 	e.DBSize, e.DBSizeInUse, e.VolumeSize, e.VolumeAvailable, e.SyncLatency = 0, 0, 0, 0, nil
-	e.Compacted, e.Hashes, e.Comparing, e.Usage = 0, nil, nil, nil
+	e.Compacted, e.Hashes, e.Comparing, e.Usage, e.Sending = 0, nil, nil, nil, nil
 	e.Clients.Plaintext, e.Clients.Certificates = nil, nil
 	r.Etcd = &e
 	return &r

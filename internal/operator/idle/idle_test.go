@@ -16,13 +16,13 @@ import (
 func TestReportFieldsAreClassified(t *testing.T) {
 	measurements := strings.Fields(`Etcd.Index Etcd.AppliedIndex Etcd.Revision Etcd.Position Etcd.DBSize Etcd.DBSizeInUse Etcd.VolumeSize
 		Etcd.VolumeAvailable Etcd.SyncLatency Etcd.Compacted Etcd.Hashes Etcd.Comparing Etcd.Usage Archive
-		Etcd.Clients.Plaintext Etcd.Clients.Certificates`)
+		Etcd.Clients.Plaintext Etcd.Clients.Certificates Etcd.Sending`)
 	compared := strings.Fields(`Member State Reason Message Confirmed Binary AgentVersion VolumeFormat Upgrade Snapshot Log Database LocalMembers
 		Volume.ID Volume.Contents Volume.EmptyStarts Volume.RestartWouldCount Volume.Authorization Volume.UpgradeSnapshot Volume.Halted
 		Volume.Survived Volume.ForkShortfall Trust.OnDisk Trust.Loaded Trust.Control Trust.Leaves
 		Etcd.ClusterID Etcd.MemberID Etcd.Leader Etcd.Stalled Etcd.IsLearner Etcd.Voters Etcd.Term Etcd.Quota Etcd.Version Etcd.Storage
 		Etcd.Downgrade Etcd.Alarms Etcd.Auth.Enabled Etcd.Auth.Revision Etcd.Isolated Etcd.Corrupt Etcd.NoSpace Etcd.NoProgress
-		Etcd.VolumeNearlyFull Etcd.Defragmenting Etcd.Defragmented Etcd.Ready Etcd.Drained Etcd.Clients.Policy Etcd.Fences`)
+		Etcd.VolumeNearlyFull Etcd.Defragmenting Etcd.Defragmented Etcd.Ready Etcd.Drained Etcd.Clients.Policy Etcd.Fences Etcd.Receiving`)
 	newReport := func() *memberapi.Report { return &memberapi.Report{Etcd: &memberapi.Etcd{}, Trust: &memberapi.Trust{}} }
 	report := newReport()
 	var visit func(prefix string, parent reflect.Value)

@@ -1,11 +1,16 @@
 package plan
 
-import "github.com/quorate/quorate/internal/operator/plan/state"
+import (
+	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/operator/plan/state"
+)
 
 // RestoreProgress is the step of an EtcdRestore, as its status.progress shows it.
 type RestoreProgress struct {
-	Step    string
+	Step string
+	// Percent is set for the step Starting, and Copy for the step Restoring.
 	Percent int
+	Copy    memberapi.Transfer
 }
 
 // RestoreProgressOf returns the progress of observation.RestoreRequest, which must not be complete.
@@ -21,21 +26,6 @@ func RestoreProgressOf(desired state.Desired, observation state.Observation) Res
 	case !record.FromSurvivor && p.Record.Bootstrap != nil:
 		return RestoreProgress{Step: "Starting"}
 	default:
-		percent, _ := CopyProgress(p.Members)
-		return RestoreProgress{Step: "Restoring", Percent: percent}
+		return RestoreProgress{Step: "Restoring", Copy: p.SlowestUpload()}
 	}
-}
-
-// CopyProgress returns how much of the snapshot the slowest member has received. size is zero if that is unknown.
-func CopyProgress(members []state.Member) (percent int, size int64) {
-	for _, m := range members {
-		if m.Agent == nil || m.Agent.Snapshot == nil || m.Agent.Snapshot.Size <= 0 {
-			continue
-		}
-		snapshot := m.Agent.Snapshot
-		if received := int(min(100, max(0, snapshot.Received*100/snapshot.Size))); size == 0 || received < percent {
-			percent, size = received, snapshot.Size
-		}
-	}
-	return percent, size
 }

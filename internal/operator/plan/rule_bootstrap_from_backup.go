@@ -65,7 +65,7 @@ func copySnapshot(p *planner, candidates []state.Member) *Decision {
 // runSendJob starts the Job that copies the snapshot, and follows it until the snapshot is on every volume.
 func runSendJob(p *planner, source *state.BackupSource, candidates []state.Member) *Decision {
 	staged := joinNamesWithoutSnapshot(candidates, source.SHA256) == ""
-	waitForCopy := wait(reason.Restoring, fmt.Sprintf("Copying the backup %s to the members%s.", source.Location, describeCopyProgress(candidates)))
+	waitForCopy := wait(reason.Restoring, fmt.Sprintf("Copying the backup %s to the members.", source.Location))
 	switch {
 	case source.State == state.JobSucceeded && staged:
 		return checkBackupVersion(p, source)
@@ -130,13 +130,4 @@ func joinNamesWithoutSnapshot(candidates []state.Member, sha256 string) string {
 		return sha256 == "" || snapshot == nil || snapshot.State != memberapi.SnapshotStaged || snapshot.SHA256 != sha256
 	})
 	return list.Join(state.MemberNames(lacking))
-}
-
-// describeCopyProgress returns a message suffix with the progress of the slowest member, or "" if it is unknown.
-func describeCopyProgress(candidates []state.Member) string {
-	percent, size := CopyProgress(candidates)
-	if size == 0 {
-		return ""
-	}
-	return fmt.Sprintf(": %d%% of %d MiB", percent, size>>20)
 }

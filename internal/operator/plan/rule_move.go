@@ -46,7 +46,7 @@ func runMoveJob(p *planner, job *state.BackupSource, candidates []state.Member) 
 	case phase == state.MoveRehearsed:
 		return wait(reason.Moving, "The rehearsal has succeeded. The members start once the writes of the old etcd are stopped."+p.moveAdvice())
 	case job.State == state.JobRunning, phase == state.MoveCopying:
-		return wait(reason.Moving, fmt.Sprintf("Copying the old etcd to the members%s.", describeCopyProgress(candidates)))
+		return wait(reason.Moving, "Copying the old etcd to the members.")
 	case job.State == state.JobSucceeded:
 		return act(action.DeleteSendJob{}, reason.Moving, "Some volumes lack the final copy of the old etcd. Copying it again.")
 	}

@@ -2,7 +2,6 @@ package status
 
 import (
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -17,10 +16,10 @@ func buildMoveStatus(c *state.Cluster) *v1alpha1.MoveStatus {
 		return nil
 	}
 	s := &v1alpha1.MoveStatus{Fence: c.OwnFence().String(), Phase: v1alpha1.MovePhase(phase)}
-	percent, size := plan.CopyProgress(c.Members)
+	size := c.SlowestUpload().TotalBytes
 	switch phase {
 	case state.MoveCopying:
-		s.SizeBytes, s.CopiedBytes = size, size/100*int64(percent) // Whole percents limit the writes of the status.
+		s.SizeBytes = size
 	case state.MoveRehearsed:
 		s.SizeBytes, s.CopyMillis = size, state.CommonSnapshot(c.FirstMembers(c.TargetSize())).ReceiveMillis
 	case state.MoveFenced, state.MoveOpen:

@@ -26,7 +26,9 @@ func ForRestore(r *v1alpha1.EtcdRestore, cluster *v1alpha1.EtcdCluster, s plan.R
 	}
 	out.Progress, out.Reached = nil, toRestorePoint(s.PreviewedPoint)
 	if p := s.Progress; p != nil {
-		out.Progress = &v1alpha1.RestoreProgress{Step: v1alpha1.RestoreStep(p.Step), Percent: int32(p.Percent)}
+		out.Progress = &v1alpha1.RestoreProgress{Step: v1alpha1.RestoreStep(p.Step)}
+		previous := ptr.Deref(r.Status.Progress, v1alpha1.RestoreProgress{}).Progress
+		out.Progress.Progress = ptr.Deref(ProgressOf(p.Copy, &previous), v1alpha1.Progress{Percent: int32(p.Percent)})
 	}
 	if s.PreviewedTimeline != 0 {
 		out.FormerClusterID = s.PreviewedTimeline.String()

@@ -42,19 +42,3 @@ func splitWords(text string) []string {
 	}
 	return append(strings.Fields(strings.TrimSuffix(text, command)), command)
 }
-
-// FormatBytes formats a number of bytes with a binary unit, such as "7.5 MiB".
-func FormatBytes(n int64) string {
-	const units = "KMGT"
-	if n < 1024 {
-		return fmt.Sprintf("%d B", n)
-	}
-	value, unit := float64(n)/1024, 0
-	for ; value >= 1024 && unit < len(units)-1; unit++ {
-		value /= 1024
-	}
-	if value >= 10 {
-		return fmt.Sprintf("%.0f %ciB", value, units[unit])
-	}
-	return fmt.Sprintf("%.1f %ciB", value, units[unit])
-}

@@ -128,7 +128,7 @@ func (s *Session) WaitForObject(ctx context.Context, o client.Object, w WaitOpti
 func (s *Session) WaitForCluster(
 	ctx context.Context, w WaitOptions, c *v1alpha1.EtcdCluster, detachMessage string, isDone func(*v1alpha1.EtcdCluster) (bool, error),
 ) error {
-	start := time.Now()
+	start, line := time.Now(), ProgressLine{}
 	return s.WaitForObject(ctx, c, w, detachMessage, func(context.Context) (string, bool, error) {
 		if c.Status.ObservedGeneration < c.Generation {
 			return UnobservedHint(start), false, nil
@@ -137,7 +137,7 @@ func (s *Session) WaitForCluster(
 		if !done && err == nil {
 			err = etcdcluster.CheckNotPaused(c)
 		}
-		return etcdcluster.FormatCondition(c.Status.Conditions, v1alpha1.ConditionReady), done, err
+		return line.Format(etcdcluster.FormatCondition(c.Status.Conditions, v1alpha1.ConditionReady), c.Status.Progress), done, err
 	})
 }
 

@@ -155,7 +155,7 @@ func checkStorePVC(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdC
 
 // waitForBackup waits until the backup completes or fails. It deletes a backup that is rejected before it has started.
 func waitForBackup(ctx context.Context, sess *session.Session, w session.WaitOptions, b *v1alpha1.EtcdBackup) error {
-	start := time.Now()
+	start, line := time.Now(), session.ProgressLine{}
 	var rejection error
 	err := sess.WaitForObject(ctx, b, w, "The backup continues in the background: kubectl get etcdbackup "+b.Name, func(context.Context) (string, bool, error) {
 		if failed := etcdcluster.FindTrueCondition(b.Status.Conditions, v1alpha1.ConditionFailed); failed != nil {
@@ -164,7 +164,7 @@ func waitForBackup(ctx context.Context, sess *session.Session, w session.WaitOpt
 		if rejection = checkNotRejected(b); rejection != nil {
 			return "", true, nil
 		}
-		progress := etcdcluster.FormatCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
+		progress := line.Format(etcdcluster.FormatCondition(b.Status.Conditions, v1alpha1.ConditionComplete), b.Status.Progress)
 		return cmp.Or(progress, session.UnobservedHint(start)), storejob.IsComplete(b), nil
 	})
 	if rejection == nil {

@@ -17,9 +17,9 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/storeref"
 	"github.com/quorate/quorate/internal/lib/podsettings"
+	"github.com/quorate/quorate/internal/lib/units"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
-	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 	"github.com/quorate/quorate/internal/plugin/storejob"
 )
@@ -127,7 +127,7 @@ func missingBackupFlagError(ctx context.Context, sess *session.Session, c *v1alp
 	for _, b := range backups {
 		if storejob.IsComplete(&b) {
 			createdAt := storejob.EntryOf(&b).CreatedAt.UTC().Format(time.RFC3339)
-			names = append(names, fmt.Sprintf("  --backup %s   # %s, %s", b.Name, createdAt, output.FormatBytes(b.Status.SizeBytes)))
+			names = append(names, fmt.Sprintf("  --backup %s   # %s, %s", b.Name, createdAt, units.FormatBytes(b.Status.SizeBytes)))
 		}
 	}
 	if len(names) == 0 {

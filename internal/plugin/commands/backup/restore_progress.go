@@ -56,10 +56,11 @@ type restoreProgress struct {
 	stepStart    time.Time
 	// explanations counts the messages during the current step. Their interval doubles, so that a long step adds few lines.
 	explanations int
+	line         session.ProgressLine
 }
 
-// update prints the steps that have begun since the last call. It returns the operator's message if the restore is
-// complete or the step is slow, and otherwise "".
+// update prints the steps that have begun since the last call. It returns the progress of a running copy. At other times, it
+// returns the operator's message if the restore is complete or the step is slow, and otherwise "".
 func (p *restoreProgress) update(r *v1alpha1.EtcdRestore, now time.Time) string {
 	complete := meta.IsStatusConditionTrue(r.Status.Conditions, v1alpha1.ConditionComplete)
 	step, stepPercent := -1, 0
@@ -74,6 +75,9 @@ func (p *restoreProgress) update(r *v1alpha1.EtcdRestore, now time.Time) string 
 	}
 	p.percent = max(p.percent, (100*step+stepPercent)/len(restoreSteps))
 	p.bar.Set(p.percent)
+	if current := r.Status.Progress; current != nil && current.TotalBytes > 0 && current.Percent < 100 {
+		return p.line.Format("", &current.Progress)
+	}
 	if !complete && now.Sub(p.stepStart) < slowStepDelay<<p.explanations {
 		return ""
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
+	"github.com/quorate/quorate/internal/lib/units"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 	"github.com/quorate/quorate/internal/plugin/storejob"
@@ -98,7 +99,7 @@ func (l listing) printTable(out io.Writer, wide bool, now time.Time) error {
 		}
 		at := e.CreatedAt.Add(time.Second - 1).UTC().Format(time.RFC3339) // Rounded up, so that it selects this backup in a restore.
 		fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s\n",
-			at, duration.HumanDuration(now.Sub(e.CreatedAt)), e.Revision, output.FormatBytes(e.Size), timeline, yesNo[e.Encrypted], signed, l.formatNotes(e))
+			at, duration.HumanDuration(now.Sub(e.CreatedAt)), e.Revision, units.FormatBytes(e.Size), timeline, yesNo[e.Encrypted], signed, l.formatNotes(e))
 	}
 	return w.Flush()
 }

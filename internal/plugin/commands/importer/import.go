@@ -310,6 +310,7 @@ func (m *move) poll(ctx context.Context, timeout time.Duration, unfinished strin
 }
 
 func (m *move) waitForPhase(ctx context.Context, phase v1alpha1.MovePhase, timeout time.Duration, unfinished string) error {
+	var line session.ProgressLine
 	return m.poll(ctx, timeout, unfinished, func(ctx context.Context) (string, bool, error) {
 		if err := m.refresh(ctx); err != nil {
 			return "", false, err
@@ -319,7 +320,7 @@ func (m *move) waitForPhase(ctx context.Context, phase v1alpha1.MovePhase, timeo
 		case phase:
 			return "", phase == v1alpha1.MoveRehearsed || status.Revision > 0, nil
 		case v1alpha1.MoveCopying:
-			progress = fmt.Sprintf("Copying %s: %d%%", output.FormatBytes(status.SizeBytes), 10*status.CopiedBytes/max(1, status.SizeBytes)*10)
+			progress = line.Format("", m.target.Status.Progress)
 		case v1alpha1.MoveStarting:
 			progress = "Starting the members on the copy."
 		case "", v1alpha1.MovePreparing:

@@ -23,8 +23,8 @@ import (
 	"github.com/quorate/quorate/internal/lib/etcdsettings"
 	"github.com/quorate/quorate/internal/lib/pki"
 	"github.com/quorate/quorate/internal/lib/podsettings"
+	"github.com/quorate/quorate/internal/lib/units"
 	"github.com/quorate/quorate/internal/plugin/exit"
-	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
@@ -180,7 +180,7 @@ func (s *oldEtcd) findMismatch(spec v1alpha1.EtcdClusterSpec) string {
 	case s.dbSizeBytes > quota/10*9: // The database grows until the fence.
 		needed := roundUpToGiB(min(2*s.dbSizeBytes, maxQuotaBytes))
 		return fmt.Sprintf("the database of %s has %s, and the new cluster would refuse writes above %s. "+
-			"Set spec.etcd.quotaBackend to %s, and spec.storage.size to at least %s.", s.name, output.FormatBytes(s.dbSizeBytes), output.FormatBytes(quota),
+			"Set spec.etcd.quotaBackend to %s, and spec.storage.size to at least %s.", s.name, units.FormatBytes(s.dbSizeBytes), units.FormatBytes(quota),
 			&needed, new(roundUpToGiB(etcdsettings.VolumeBytesForQuota(needed.Value()))))
 	}
 	return ""

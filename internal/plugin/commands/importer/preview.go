@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/access"
 	"github.com/quorate/quorate/internal/lib/names"
+	"github.com/quorate/quorate/internal/lib/units"
 	"github.com/quorate/quorate/internal/plugin/output"
 )
 
@@ -82,7 +83,7 @@ func (m *move) preview(ctx context.Context, target *v1alpha1.EtcdCluster) (servi
 		notes = append(notes, target.Name+" has spec.tls.clientCertificates: Optional. It also serves clients that have only a password.")
 	}
 	text := fmt.Sprintf("%s (etcd %s, %s) moves to EtcdCluster %s (etcd %s, volumes of %s), with its revisions, leases and users.\n",
-		m.old.name, m.old.version, output.FormatBytes(m.old.dbSizeBytes), target.Name, target.Spec.Version, &target.Spec.Storage.Size)
+		m.old.name, m.old.version, units.FormatBytes(m.old.dbSizeBytes), target.Name, target.Spec.Version, &target.Spec.Storage.Size)
 	text += "Reads and watches continue. Writes fail during the pause, so applications must retry them." + formatList("Changes", changes)
 	return services, text + formatList("Clients that cannot continue", m.describeClients(target, services, obstacle, lostNames)) + formatList("Notes", notes), nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/explorer/health"
 	"github.com/quorate/quorate/internal/lib/etcdsettings"
+	"github.com/quorate/quorate/internal/lib/units"
 	"github.com/quorate/quorate/internal/plugin/output"
 )
 
@@ -28,6 +29,7 @@ func (s Summary) print(out io.Writer) {
 	}
 	fmt.Fprintf(out, "%s in namespace %s %s.\n\n", s.Name, s.Namespace, state)
 	output.PrintParagraph(out, "Now", cmp.Or(s.Reason, "Unknown")+": "+s.Message)
+	output.PrintParagraph(out, "Progress", units.WithProgress("", s.Progress))
 	output.PrintParagraph(out, "Next step", s.NextStep)
 	fmt.Fprintln(out)
 	if len(s.Members) > 0 {
@@ -101,10 +103,10 @@ func (s Summary) printMembers(out io.Writer) {
 			lag = fmt.Sprint(*m.Lag)
 		}
 		if m.Quota > 0 {
-			quota = fmt.Sprintf("%d%% of %s", 100*m.Size/m.Quota, output.FormatBytes(m.Quota))
+			quota = fmt.Sprintf("%d%% of %s", 100*m.Size/m.Quota, units.FormatBytes(m.Quota))
 		}
 		if m.Size > 0 {
-			database = fmt.Sprintf("%s, %s in use", output.FormatBytes(m.Size), output.FormatBytes(m.InUse))
+			database = fmt.Sprintf("%s, %s in use", units.FormatBytes(m.Size), units.FormatBytes(m.InUse))
 		}
 		cells := []string{m.Name, cmp.Or(m.Role, "-"), yesNo(m.Ready), lag, cmp.Or(m.Version, "-"), database, quota, cmp.Or(m.Node, "-"), cmp.Or(m.ID, "-")}
 		fmt.Fprintln(table, strings.Join(cells, "\t"))

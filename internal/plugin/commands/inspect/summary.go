@@ -43,6 +43,8 @@ type Summary struct {
 	DesiredVersion string `json:"wantedVersion"`
 	// VersionPath lists the versions that the members have yet to reach.
 	VersionPath []string `json:"versionPath,omitempty"`
+	// Progress is the copy of the database that a member is receiving.
+	Progress *v1alpha1.Progress `json:"progress,omitempty"`
 	// AgentProblem and Agents are the reason and the message of the MembersUpToDate condition if that is False.
 	AgentProblem string `json:"agentProblem,omitempty"`
 	Agents       string `json:"agents,omitempty"`
@@ -110,7 +112,7 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 		Version: c.Status.Version, DesiredVersion: c.Spec.Version, VersionPath: c.Status.VersionPath, AvailableVersion: c.Status.AvailableVersion,
 		Timeline: c.Status.ClusterID, Alarms: []string{}, Members: []MemberSummary{},
 		Certificates: etcdcluster.ConditionMessage(c, v1alpha1.ConditionCertificatesValid), Backups: etcdcluster.ConditionMessage(c, v1alpha1.ConditionBackupHealthy),
-		Auth: summarizeAuth(c), State: fleet.StateOf(c), Kind: v1alpha1.KindEtcdCluster,
+		Auth: summarizeAuth(c), State: fleet.StateOf(c), Kind: v1alpha1.KindEtcdCluster, Progress: c.Status.Progress,
 		ExpiringClients: etcdcluster.ConditionMessage(c, v1alpha1.ConditionClientCertificateExpiring),
 		CompactsHistory: c.Spec.Maintenance.Compaction.Policy != v1alpha1.CompactNever,
 	}

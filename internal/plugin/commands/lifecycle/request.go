@@ -9,9 +9,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/units"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
 	"github.com/quorate/quorate/internal/plugin/exit"
-	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
@@ -96,7 +96,7 @@ func sendRequest(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClu
 func printResult(sess *session.Session, result *v1alpha1.RequestStatus) error {
 	for _, d := range result.Defragmentations {
 		if d.SizeAfterBytes > 0 {
-			fmt.Fprintf(sess.Out, "Defragmented %s: %s -> %s.\n", d.Member, output.FormatBytes(d.SizeBeforeBytes), output.FormatBytes(d.SizeAfterBytes))
+			fmt.Fprintf(sess.Out, "Defragmented %s: %s -> %s.\n", d.Member, units.FormatBytes(d.SizeBeforeBytes), units.FormatBytes(d.SizeAfterBytes))
 		}
 	}
 	if result.Phase != v1alpha1.RequestCompleted {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/quorate/quorate/internal/explorer"
 	"github.com/quorate/quorate/internal/explorer/usage"
-	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/lib/units"
 )
 
 // printUsage prints a report as tables. Names are in the last column, as with du, because they can be long.
@@ -19,10 +19,10 @@ func printUsage(out io.Writer, r explorer.UsageReport, top int) {
 		scope = " below " + r.Prefix
 	}
 	if r.Complete {
-		fmt.Fprintf(out, "Keys%s at revision %d: %d, with %s.\n", scope, r.Revision, r.Keys, output.FormatBytes(r.Bytes))
+		fmt.Fprintf(out, "Keys%s at revision %d: %d, with %s.\n", scope, r.Revision, r.Keys, units.FormatBytes(r.Bytes))
 	} else {
 		fmt.Fprintf(out, "INCOMPLETE. Keys%s at revision %d: only %d of %d were read, with %s.\n",
-			scope, r.Revision, r.Keys, r.TotalKeys, output.FormatBytes(r.Bytes))
+			scope, r.Revision, r.Keys, r.TotalKeys, units.FormatBytes(r.Bytes))
 	}
 	printGroups(out, "PREFIX", dividePrefix(r.Summary, usage.Entry{Sum: r.Sum}), top)
 	printGroups(out, "KIND", r.Kinds, top)
@@ -72,7 +72,7 @@ func printGroups(out io.Writer, title string, groups []usage.Group, top int) {
 		fmt.Fprintf(out, "\n%8s  %9s  %8s   %s\n", "SIZE", "KEYS", "SHARE", title)
 	}
 	for _, g := range rows {
-		fmt.Fprintf(out, "%8s  %9d  %7.1f%%   %s\n", output.FormatBytes(g.Bytes), g.Keys, 100*float64(g.Bytes)/float64(total.Bytes), g.Name)
+		fmt.Fprintf(out, "%8s  %9d  %7.1f%%   %s\n", units.FormatBytes(g.Bytes), g.Keys, 100*float64(g.Bytes)/float64(total.Bytes), g.Name)
 	}
 }
 
@@ -81,7 +81,7 @@ func printKeys(out io.Writer, title string, keys []usage.Entry, top int) {
 		fmt.Fprintf(out, "\n%8s  %9s   %s\n", "SIZE", "WRITES", title)
 	}
 	for _, key := range keys[:min(len(keys), top)] {
-		fmt.Fprintf(out, "%8s  %9d   %s\n", output.FormatBytes(key.Bytes), key.Writes, formatPath(key))
+		fmt.Fprintf(out, "%8s  %9d   %s\n", units.FormatBytes(key.Bytes), key.Writes, formatPath(key))
 	}
 }
 
@@ -100,11 +100,11 @@ func printDatabases(out io.Writer, r explorer.UsageReport) {
 	fmt.Fprintf(out, "\n"+row, "FILE", "IN USE", "FREE", "MEMBER")
 	reclaimable, inUse := int64(0), r.Databases[0].InUse
 	for _, d := range r.Databases {
-		fmt.Fprintf(out, row, output.FormatBytes(d.Size), output.FormatBytes(d.InUse), output.FormatBytes(d.Reclaimable), d.Endpoint)
+		fmt.Fprintf(out, row, units.FormatBytes(d.Size), units.FormatBytes(d.InUse), units.FormatBytes(d.Reclaimable), d.Endpoint)
 		reclaimable, inUse = max(reclaimable, d.Reclaimable), min(inUse, d.InUse)
 	}
-	fmt.Fprintf(out, "\nDefragmentation would free up to %s on a member.\n", output.FormatBytes(reclaimable))
+	fmt.Fprintf(out, "\nDefragmentation would free up to %s on a member.\n", units.FormatBytes(reclaimable))
 	if r.Complete && r.Prefix == "" && inUse > r.Bytes {
-		fmt.Fprintf(out, "Of the space in use, %s are storage overhead, and old revisions until they are compacted.\n", output.FormatBytes(inUse-r.Bytes))
+		fmt.Fprintf(out, "Of the space in use, %s are storage overhead, and old revisions until they are compacted.\n", units.FormatBytes(inUse-r.Bytes))
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/explorer"
 	"github.com/quorate/quorate/internal/explorer/health"
 	"github.com/quorate/quorate/internal/lib/etcdsettings"
+	"github.com/quorate/quorate/internal/lib/units"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/keysource"
 	"github.com/quorate/quorate/internal/plugin/output"
@@ -41,7 +42,7 @@ func checkRoom(ctx context.Context, source *keysource.Past, plan *explorer.Rever
 		return exit.Errorf(exit.Stalled, "nothing was written: these keys need about %s, and only %s of the quota are free. "+
 			"Set spec.etcd.quotaBackend to %dMi and spec.storage.size to at least %dGi, and run this command again when the cluster is Ready. "+
 			"Or add --force: etcd may then refuse all writes until Quorate has made room, and the command must not be interrupted",
-			output.FormatBytes(needed), output.FormatBytes(max(0, m.Quota-m.InUse)), quota, etcdsettings.VolumeBytesForQuota(quota*mebibyte)/gibibyte)
+			units.FormatBytes(needed), units.FormatBytes(max(0, m.Quota-m.InUse)), quota, etcdsettings.VolumeBytesForQuota(quota*mebibyte)/gibibyte)
 	}
 	return nil
 }

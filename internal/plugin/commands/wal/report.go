@@ -13,7 +13,7 @@ import (
 
 	"github.com/quorate/quorate/internal/explorer/kubevalue"
 	"github.com/quorate/quorate/internal/lib/raftlog"
-	"github.com/quorate/quorate/internal/plugin/output"
+	"github.com/quorate/quorate/internal/lib/units"
 )
 
 // report is the output of the command in every format. Its entries are sorted oldest first.
@@ -149,7 +149,7 @@ func (op operation) describe() string {
 		text += " " + strings.TrimSpace(op.Detail)
 	}
 	if op.ValueSize > 0 {
-		text += " (" + output.FormatBytes(int64(op.ValueSize)) + ")"
+		text += " (" + units.FormatBytes(int64(op.ValueSize)) + ")"
 	}
 	return text
 }
