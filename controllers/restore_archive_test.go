@@ -23,7 +23,7 @@ const reachedTime = "2026-01-31T12:00:00.25Z"
 func mergedResult(revision int64, sha256 string) backupformat.Result {
 	result := successfulResult()
 	result.Manifest.Name, result.Manifest.Timeline = "prod/demo/base.u1", timeline.Origin{}.Begin(clusterID, 0)
-	result.Plain, result.MergeMillis = &backupformat.Content{Size: 1, SHA256: sha256}, 41_500
+	result.Plain = &backupformat.Content{Size: 1, SHA256: sha256}
 	result.Point = &backupformat.Point{Revision: revision, Time: time.Date(2026, 1, 31, 12, 0, 0, 25e7, time.UTC), LastSegment: "last.seg"}
 	return result
 }
@@ -37,7 +37,7 @@ func wantJobArgs(t *testing.T, job *batchv1.Job, want ...string) {
 	}
 }
 
-// TestRestoreFromArchive verifies that a dry run reports its own merge, that the real restore selects again, and that every later
+// TestRestoreFromArchive verifies that a dry run reports its own selection, that the real restore selects again, and that every later
 // Job repeats that merge, even without the first one's result.
 func TestRestoreFromArchive(t *testing.T) {
 	t.Parallel()
@@ -50,9 +50,10 @@ func TestRestoreFromArchive(t *testing.T) {
 		a.updateReport(func(r *memberapi.Report) { r.Etcd.Revision = 100 })
 	}
 	create(t, r)
-	f.wantRestoreCondition(r, "VerifyingBackup", "keeps serving")
+	f.wantRestoreCondition(r, "VerifyingBackup", "Selecting the backup")
+	wantJobArgs(t, getAs[batchv1.Job](t, keyIn(f.cluster, builders.PreviewJobName(r.Name))), `"selectOnly":true`)
 	finishJob(t, keyIn(f.cluster, builders.PreviewJobName(r.Name)), true, mergedResult(70, "earlier"))
-	for _, want := range []string{"archive up to " + reachedTime + " (revision 70)", "lost: 30 revisions", "about 42 s"} {
+	for _, want := range []string{"archive up to " + reachedTime + " (revision 70)", "lost: 30 revisions"} {
 		f.wantRestoreCondition(r, "DryRun", want)
 	}
 	if c := f.settle(t, f.cluster); c.Status.Record.Restore != nil || r.Status.Reached == nil || r.Status.Reached.Revision != 70 {
@@ -99,7 +100,7 @@ func TestDryRunMissesTarget(t *testing.T) {
 		create(t, r)
 		f.wantRestoreCondition(r, "VerifyingBackup", "")
 		key := keyIn(f.cluster, builders.PreviewJobName(name))
-		wantJobArgs(t, getAs[batchv1.Job](t, key), arg, `"scratch":`)
+		wantJobArgs(t, getAs[batchv1.Job](t, key), arg)
 		finishJob(t, key, result.Reason == "", result)
 		return r
 	}

@@ -8,12 +8,15 @@ import (
 	"fmt"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"testing"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -47,6 +50,13 @@ func TestRestoreToTime(t *testing.T) {
 	got := s.waitForReady().Status.Record.Restore.Reached
 	if got == nil || !got.FromArchive || !got.Time.Time.Equal(before.Time) || got.Revision != before.Revision {
 		t.Errorf("the restore has reached %+v, want %+v", got, before)
+	}
+	jobs := &batchv1.JobList{}
+	must(t, testEnv.List(t.Context(), jobs, client.InNamespace(s.namespace.name), client.MatchingLabels{"app.kubernetes.io/component": "restore"}))
+	for _, job := range jobs.Items {
+		if strings.HasSuffix(job.Name, "-send") {
+			t.Errorf("Job %s has merged again, while the cluster was down", job.Name)
+		}
 	}
 	eventually(t, longTimeout, "the namespace and its object are back", func(ctx context.Context) error {
 		namespace, err := api.Namespaces().Get(ctx, shop.Name, metav1.GetOptions{})

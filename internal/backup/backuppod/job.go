@@ -95,7 +95,7 @@ func RequestOf(job *batchv1.Job) backupformat.Request {
 }
 
 func needsScratch(r backupformat.Request) bool {
-	mayMerge := r.Selection.MayMerge() || r.Selection.VerifyArchive
+	mayMerge := (r.Selection.MayMerge() || r.Selection.VerifyArchive) && (r.Read == nil || !r.Read.SelectOnly)
 	return r.Query != nil || r.Save != nil && r.Save.AwaitApproval || (r.Read != nil || r.Send != nil) && mayMerge && r.UsesStore()
 }
 

@@ -2,11 +2,11 @@ package server
 
 import (
 	"os"
-	"path/filepath"
 	"sync/atomic"
 	"time"
 
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/member/volume"
 )
 
 const (
@@ -27,8 +27,9 @@ type incomingDatabase struct {
 
 // measureIncomingDatabase samples the transfer until the member is a voter.
 func (s *Server) measureIncomingDatabase() {
+	layout := volume.Layout(s.config.Dir)
 	defer s.incoming.transfer.Store(nil)
-	for tick := time.Tick(incomingSampleInterval); ; s.incoming.sample(s.Server.Cfg.SnapDir(), time.Now()) {
+	for tick := time.Tick(incomingSampleInterval); ; s.incoming.sample(layout.IncomingSnapshot(), time.Now()) {
 		select {
 		case <-tick:
 		case <-s.Server.StoppingNotify():
@@ -40,14 +41,7 @@ func (s *Server) measureIncomingDatabase() {
 	}
 }
 
-func (d *incomingDatabase) sample(dir string, now time.Time) {
-	var newest os.FileInfo
-	paths, _ := filepath.Glob(filepath.Join(dir, "tmp*"))
-	for _, path := range paths {
-		if file, err := os.Stat(path); err == nil && (newest == nil || file.ModTime().After(newest.ModTime())) {
-			newest = file
-		}
-	}
+func (d *incomingDatabase) sample(newest os.FileInfo, now time.Time) {
 	if newest == nil || now.Sub(newest.ModTime()) > maxIncomingAge {
 		d.transfer.Store(nil)
 		return

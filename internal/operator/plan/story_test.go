@@ -130,7 +130,8 @@ func (s *story) runRestoreSteps() string {
 	var steps []string
 	for s.Observe().RestoreRequest != nil && s.decide().Outcome == plan.OutcomeAct && len(steps) < 40 {
 		progress := plan.RestoreProgressOf(s.Desired(), s.Observe())
-		steps = append(steps, fmt.Sprintf("%s %d%%", progress.Step, progress.Percent))
+		percent := int64(progress.Percent) + 100*progress.Copy.Bytes/max(1, progress.Copy.TotalBytes)
+		steps = append(steps, fmt.Sprintf("%s %d%%", progress.Step, percent))
 		s.Do(s.decide().Action)
 		s.Settle()
 	}

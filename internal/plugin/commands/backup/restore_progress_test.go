@@ -28,7 +28,7 @@ Restoring: 60% copied.
 		r.Status.Progress = &v1alpha1.RestoreProgress{Step: v1alpha1.RestoreStepChecking}
 		for second := range int32(46) {
 			if second >= 5 {
-				r.Status.Progress = &v1alpha1.RestoreProgress{Step: v1alpha1.RestoreStepRestoring, Percent: 2 * (second - 5)}
+				r.Status.Progress = &v1alpha1.RestoreProgress{Step: v1alpha1.RestoreStepRestoring, Progress: v1alpha1.Progress{Percent: 2 * (second - 5)}}
 			}
 			r.Status.Conditions[0].Message = fmt.Sprintf("%d%% copied.", r.Status.Progress.Percent)
 			if message := p.update(r, time.Unix(int64(second), 0).UTC()); message != "" {
@@ -45,6 +45,16 @@ Restoring: 60% copied.
 	bar.Erase()
 	if got := renderScreen(terminal.String()); got != lines {
 		t.Errorf("after the command:\n%s", got)
+	}
+}
+
+func TestRestoreShowsCopy(t *testing.T) {
+	p, r := &restoreProgress{out: io.Discard, bar: &output.Bar{Terminal: io.Discard}}, newRestore("back", "Restoring", metav1.ConditionFalse)
+	r.Status.Progress = &v1alpha1.RestoreProgress{
+		Step: v1alpha1.RestoreStepRestoring, Progress: v1alpha1.Progress{Percent: 25, CopiedBytes: 1 << 30, TotalBytes: 4 << 30, RemainingSeconds: 45},
+	}
+	if got := p.update(r, time.Now()); got != "Copied 1.0 GiB of 4.0 GiB (25%), about 45s left." {
+		t.Errorf("got %q", got)
 	}
 }
 
