@@ -56,13 +56,15 @@ func shrinkPod(pod *corev1.Pod) {
 	}
 }
 
-// shrinkJob keeps two parts of the pod template: the PVC of the store, and the container of a store check, whose
-// arguments name the expected backups.
+// shrinkJob keeps the PVC of the store, and the containers whose arguments the operator reads: those of a store check name the
+// expected backups, and those of a move name the volumes.
 func shrinkJob(job *batchv1.Job) {
 	spec := job.Spec.Template.Spec
 	job.Spec.Selector = nil
 	job.Spec.Template = corev1.PodTemplateSpec{Spec: corev1.PodSpec{
-		Volumes:    slices.DeleteFunc(spec.Volumes, func(v corev1.Volume) bool { return v.PersistentVolumeClaim == nil }),
-		Containers: slices.DeleteFunc(spec.Containers, func(c corev1.Container) bool { return c.Name != resource.ContainerStoreCheck }),
+		Volumes: slices.DeleteFunc(spec.Volumes, func(v corev1.Volume) bool { return v.PersistentVolumeClaim == nil }),
+		Containers: slices.DeleteFunc(spec.Containers, func(c corev1.Container) bool {
+			return c.Name != resource.ContainerStoreCheck && c.Name != resource.ContainerSend
+		}),
 	}}
 }

@@ -12,6 +12,9 @@ import (
 	"sigs.k8s.io/randfill"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/backup/backuppod"
+	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // TestShrinkKeepsQuotaInputs verifies, for random pods, that usage and scopes of a quota do not change.
@@ -30,6 +33,15 @@ func TestShrinkKeepsQuotaInputs(t *testing.T) {
 		if len(shrunk.Spec.Volumes)+len(shrunk.Spec.Containers[0].Env)+len(shrunk.ManagedFields) > 0 {
 			t.Fatalf("seed %d: the pod was not shrunk", seed)
 		}
+	}
+}
+
+// TestShrinkKeepsVolumesOfMove verifies that the operator can notice a replaced volume while the Job of a move waits.
+func TestShrinkKeepsVolumesOfMove(t *testing.T) {
+	c := &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{Bootstrap: &v1alpha1.Bootstrap{From: &v1alpha1.BootstrapSource{}}}}
+	job := resource.MoveJob(c, map[etcd.MemberName]string{"demo-0": "volume"}, resource.JobInputs{})
+	if _, err := Shrink(job); err != nil || backuppod.RequestOf(job).Send == nil {
+		t.Errorf("the Job has lost its request: %v", err)
 	}
 }
 

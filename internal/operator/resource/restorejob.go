@@ -16,6 +16,9 @@ import (
 )
 
 const (
+	// ContainerSend is the name of the container that sends a snapshot to the members.
+	ContainerSend = "send"
+
 	componentRestore = "restore"
 	restoreDeadline  = 24 * time.Hour
 
