@@ -235,8 +235,8 @@ fleet-programs: kubernetes-programs $(images_dir)/bin/operator
 
 bench: $(if $(findstring fleet,$(or $(BENCH_ONLY),fleet)),fleet-programs)
 
-# The benchmarks of the archive, the explorer, the gateway, the neighbour and the fleet run their servers on the host, and need no images.
-ifeq ($(filter $(BENCH_ONLY),archive explorer gateway neighbour fleet size-chart),)
+# The benchmarks of the archive, the explorer, the gateway, the neighbour, requests and the fleet run their servers on the host, and need no images.
+ifeq ($(filter $(BENCH_ONLY),archive explorer gateway neighbour requests fleet size-chart),)
 .PHONY: bench
 bench: bench-load
 endif

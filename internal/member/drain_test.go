@@ -4,15 +4,19 @@ import (
 	"context"
 	"crypto/tls"
 	"net"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/member/server"
 )
 
 func drainRequest(p *pod, drainID string) memberapi.DrainRequest {
@@ -105,4 +109,60 @@ func TestDrainRefused(t *testing.T) {
 	formCluster(t, []*pod{p})
 	_, err = p.control().Drain(t.Context(), drainRequest(p, ""))
 	requireRefusal(t, err, "names no withdrawal")
+}
+
+// TestManyWatches verifies that streams, which occupy gRPC's workers, neither block requests nor lose an event in a drain.
+func TestManyWatches(t *testing.T) {
+	t.Parallel()
+	m := newSharedMember(t)
+	watches := make([]clientv3.WatchChan, 2000)
+	for i := range watches {
+		ctx := metadata.AppendToOutgoingContext(m.ctx, "stream", strconv.Itoa(i)) // The client has a stream for each metadata.
+		watches[i] = m.blue.Watch(ctx, "/blue/k", clientv3.WithCreatedNotify())
+		<-watches[i]
+	}
+	requireEvent := func(value string) {
+		for i, watch := range watches {
+			if r := <-watch; len(r.Events) != 1 || string(r.Events[0].Kv.Value) != value {
+				t.Fatalf("watch %d has %v and %v, want %q", i, r.Events, r.Err(), value)
+			}
+		}
+	}
+	putKey(t, m.green, "/green/k", "served")
+	putKey(t, m.blue, "/blue/k", "before")
+	requireEvent("before")
+	m.succeed(m.control().Drain(m.ctx, drainRequest(m.pod, "first")))
+	putKey(t, m.root, "/blue/k", "after")
+	requireEvent("after")
+}
+
+// TestStopAfterDrain verifies that a member skips its drain delay only if a drain has moved all clients away.
+func TestStopAfterDrain(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ isDrained, hasClient, waits bool }{
+		"drained":                {isDrained: true},
+		"not drained":            {waits: true},
+		"a client has come back": {isDrained: true, hasClient: true, waits: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			delay := map[bool]time.Duration{true: 2 * time.Second, false: time.Hour}[c.waits]
+			p := newSingleMember(t, func(config *server.Config) { config.DrainDelay = delay })
+			putKey(t, p.etcd(), "k", "by the operator")
+			if c.isDrained {
+				_, err := p.control().Drain(t.Context(), drainRequest(p, "first"))
+				must(t, err)
+			}
+			if c.hasClient {
+				putKey(t, etcdClientWithTLS(t, p.cas.client.clientTLS("application"), p), "k", "v")
+			}
+			start := time.Now()
+			p.cancel()
+			waitFor(t, "the end of etcd", func() bool { return strings.Contains(p.logs.String(), "etcd is closed") })
+			if elapsed := time.Since(start); c.waits && elapsed < delay {
+				t.Errorf("it stopped after %s", elapsed)
+			}
+			must(t, p.stop())
+		})
+	}
 }

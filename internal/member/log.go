@@ -24,8 +24,10 @@ func NewLogger(out io.Writer, level zap.AtomicLevel) *zap.Logger {
 // withTap returns a logger that also passes each entry of level warn or higher to tap, before zap exits on a fatal
 // entry. etcd reports the cause of a crash and its own removal only in its log.
 func withTap(base *zap.Logger, tap func(zapcore.Entry, []zapcore.Field)) *zap.Logger {
-	slowRequests := rate.NewLimiter(1, 20)
-	return base.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core { return tapCore{core, tap, slowRequests} }))
+	limits := &logLimits{
+		slowRequests: rate.NewLimiter(1, 20), unknownPeers: rate.NewLimiter(rate.Every(time.Minute), 3), redials: rate.NewLimiter(1, 100),
+	}
+	return base.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core { return tapCore{core, tap, limits} }))
 }
 
 // newHTTPErrorLog returns a rate-limited logger for client errors. Any client can connect, and must not be able to
@@ -53,11 +55,35 @@ const singlePortWarning = "Running http and grpc server on single port. This is 
 // slowRequestWarning is logged for each request above 300 ms, and so for most requests of a user that waits for its rate limit.
 const slowRequestWarning = "request stats"
 
-// tapCore passes entries to tap regardless of the configured log level. It suppresses singlePortWarning, and limits slowRequestWarning.
+// unknownPeerWarning is logged for each stream that a learner refuses until it has the leader's database.
+const unknownPeerWarning = "failed to find remote peer in cluster"
+
+// logLimits bounds the entries that etcd repeats.
+type logLimits struct{ slowRequests, unknownPeers, redials *rate.Limiter }
+
+// admit reports whether an entry is written. It also delays the refusal of a stream, for which etcd has no other hook: each
+// voter dials twice again after 100 ms, and those TLS handshakes took a fifth of the CPU of a long join.
+func (l *logLimits) admit(e zapcore.Entry) bool {
+	switch e.Message {
+	case singlePortWarning:
+		return false
+	case slowRequestWarning:
+		return e.Level != zapcore.WarnLevel || l.slowRequests.Allow()
+	case unknownPeerWarning:
+		if !l.redials.Allow() {
+			time.Sleep(time.Second)
+		}
+		return l.unknownPeers.Allow()
+	default:
+		return true
+	}
+}
+
+// tapCore passes entries to tap regardless of the configured log level, and applies limits to the log.
 type tapCore struct {
 	zapcore.Core
-	tap          func(zapcore.Entry, []zapcore.Field)
-	slowRequests *rate.Limiter
+	tap    func(zapcore.Entry, []zapcore.Field)
+	limits *logLimits
 }
 
 func (c tapCore) Enabled(level zapcore.Level) bool {
@@ -65,14 +91,14 @@ func (c tapCore) Enabled(level zapcore.Level) bool {
 }
 
 func (c tapCore) With(fields []zapcore.Field) zapcore.Core {
-	return tapCore{c.Core.With(fields), c.tap, c.slowRequests}
+	return tapCore{c.Core.With(fields), c.tap, c.limits}
 }
 
 func (c tapCore) Check(e zapcore.Entry, ce *zapcore.CheckedEntry) *zapcore.CheckedEntry {
 	if e.Level >= zapcore.WarnLevel {
 		ce = ce.AddCore(e, c)
 	}
-	if e.Message == singlePortWarning || e.Message == slowRequestWarning && e.Level == zapcore.WarnLevel && !c.slowRequests.Allow() {
+	if !c.limits.admit(e) {
 		return ce
 	}
 	return c.Core.Check(e, ce)

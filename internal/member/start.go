@@ -126,8 +126,9 @@ func (m *Member) startEtcd() error {
 	// The last attempt at a log that crashes etcd saves all earlier entries, so that a restore of the database loses none.
 	config.CommitEachEntry = m.Crashes.ApplyCrashes() >= volume.MaxCrashes-1
 	config.Gate, config.Fence = authorization.Gate, authorization.Timeline.Fence()
+	collectNormally := collectRarely()
 	s, err := server.Start(config, m.EtcdLog)
-	if err != nil {
+	if collectNormally(); err != nil {
 		m.Crashes.RecordCrash(err.Error())
 		return err
 	}

@@ -1,6 +1,7 @@
 package member
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -17,6 +18,9 @@ const (
 	archiveDelay = time.Second
 	// maxArchiverSilence is the age of its last status at which an archiver counts as gone.
 	maxArchiverSilence = 5 * time.Second
+	// maxDrainAge is how long after a drain the pod is assumed to be still out of the client Service.
+	maxDrainAge       = 10 * time.Second
+	drainPollInterval = 20 * time.Millisecond
 )
 
 // stop shuts the member down gracefully after SIGTERM: it transfers the leadership, drains the clients and closes
@@ -38,10 +42,7 @@ func (m *Member) stop() error {
 	}
 	m.Log.Info("draining", zap.Stringer("leadershipTo", successor), zap.Duration("handOverTook", time.Since(startTime)),
 		zap.Duration("drain", m.Config.DrainDelay))
-	select {
-	case <-time.After(m.Config.DrainDelay):
-	case <-m.skipDrain:
-	case err := <-m.exited:
+	if err := m.awaitDrain(v.Server, startTime); err != nil {
 		return fmt.Errorf("while draining: %w", err)
 	}
 	if s := m.ArchiveStatus(); s != nil && s.AgeMillis < maxArchiverSilence.Milliseconds() {
@@ -51,6 +52,22 @@ func (m *Member) stop() error {
 	m.closeEtcd(v.Server)
 	m.Log.Info("etcd is closed", zap.Duration("took", time.Since(startTime)))
 	return errStopped
+}
+
+// awaitDrain serves clients until the pod has left its Services, unless the operator has just moved them all away.
+func (m *Member) awaitDrain(s *server.Server, stopTime time.Time) error {
+	for timeout := time.After(m.Config.DrainDelay); !s.IsDrainedSince(stopTime.Add(-maxDrainAge)); {
+		select {
+		case <-time.After(drainPollInterval):
+		case <-timeout:
+			return nil
+		case <-m.skipDrain:
+			return nil
+		case err := <-m.exited:
+			return cmp.Or(err, errStopped)
+		}
+	}
+	return nil
 }
 
 // SkipDrain ends the drain delay of a shutdown immediately.

@@ -29,7 +29,9 @@ type options struct {
 const explorerMeasurement = "explorer"
 
 func main() {
-	commands := map[string]func(ctx context.Context, endpoint string) error{serveExplorerCommand: serveExplorer, attackCommand: runAttack}
+	commands := map[string]func(ctx context.Context, argument string) error{
+		serveExplorerCommand: serveExplorer, attackCommand: runAttack, serveMemberCommand: serveMember, servePlainCommand: servePlain,
+	}
 	if len(os.Args) == 3 && commands[os.Args[1]] != nil {
 		if err := commands[os.Args[1]](context.Background(), os.Args[2]); err != nil {
 			fmt.Fprintln(os.Stderr, "bench:", err)
@@ -87,6 +89,7 @@ func (b *bench) measurements() []measurement {
 		{"scale", b.measureScale}, {"replace", b.measureReplace}, {"rollout", b.measureRollout}, {"backup", b.measureBackup}, {"users", b.measureUsers},
 		{"writes", b.measureBackupDisturbance}, {"move", b.measureMove}, {sizeMeasurement, b.measureSizes},
 		{"simulator", b.measureSimulator}, {"crashsweep", b.measureSweep}, {"forcedelete", b.measureForceDelete}, {"applications", b.measureApplications},
+		{requestsMeasurement, b.measureRequests},
 		{gatewayMeasurement, b.measureGateway}, {neighbourMeasurement, b.measureNeighbour}, {archiveMeasurement, b.measureArchive},
 		{explorerMeasurement, b.measureExplorer}, {fleetMeasurement, b.options.fleet.measure}, {soakMeasurement, b.measureSoak},
 	}
@@ -103,6 +106,8 @@ func run(ctx context.Context, o options) error {
 		return o.fleet.measure(ctx)
 	case sizeChartCommand:
 		return o.size.summarize()
+	case requestsMeasurement:
+		return (&bench{}).measureRequests(ctx)
 	case gatewayMeasurement:
 		return (&bench{}).measureGateway(ctx)
 	case neighbourMeasurement:

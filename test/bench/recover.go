@@ -47,8 +47,13 @@ func (s *benchCluster) loseQuorum(ctx context.Context) error {
 
 // recoverFromSurvivor applies an EtcdRestore, and waits until all members are back.
 func (s *benchCluster) recoverFromSurvivor(ctx context.Context) error {
-	restore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: "survivor-" + s.object.Status.ClusterID, Namespace: namespace}}
-	restore.Spec = v1alpha1.EtcdRestoreSpec{ClusterName: s.name(), ReplacesTimeline: s.object.Status.ClusterID, Source: v1alpha1.RestoreSourceSurvivor}
+	return s.completeRestore(ctx, v1alpha1.EtcdRestoreSpec{Source: v1alpha1.RestoreSourceSurvivor})
+}
+
+// completeRestore applies an EtcdRestore for the current timeline, and waits until all members are back.
+func (s *benchCluster) completeRestore(ctx context.Context, spec v1alpha1.EtcdRestoreSpec) error {
+	restore := &v1alpha1.EtcdRestore{ObjectMeta: metav1.ObjectMeta{Name: "restore-" + s.object.Status.ClusterID, Namespace: namespace}, Spec: spec}
+	restore.Spec.ClusterName, restore.Spec.ReplacesTimeline = s.name(), s.object.Status.ClusterID
 	if err := s.b.Create(ctx, restore); err != nil {
 		return err
 	}

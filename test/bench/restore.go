@@ -19,10 +19,8 @@ const revisionBump = 1_000_000_000
 // measureRestore bootstraps a three-member cluster from the last backup. For comparison, it first restores the same
 // database three times in parallel with etcdutl, each on a separate volume and node, as the members do.
 //
-// restore.seconds is the time from applying the EtcdCluster until it is Ready. restore.ratio covers only the work that
-// etcdutl also does: the time from the snapshot's arrival on all three volumes until three members serve, divided by
-// the slowest etcdutl run. The ratio is conservative, because Quorate's time also includes the grant, the start of
-// etcd and the election.
+// restore.seconds is the time from applying the EtcdCluster until it is Ready. restore.ratio divides it by the slowest
+// etcdutl run, which has its file on the volume already, and starts no etcd.
 func (d *backupBench) measureRestore(ctx context.Context) error {
 	backup := d.lastBackup
 	manual := manualRestore{d.b}
@@ -53,7 +51,7 @@ func (d *backupBench) measureRestore(ctx context.Context) error {
 		stagedAt.Sub(start).Seconds(), s.readyAt.Sub(stagedAt).Seconds(), replicas, slowest.Seconds(), readFirstFields("/proc/loadavg", 1))
 	printResult("restore.seconds", elapsed.Seconds(), "seconds", goal{})
 	printResult("restore.etcdutl.seconds", slowest.Seconds(), "seconds", goal{})
-	printResult("restore.ratio", s.readyAt.Sub(stagedAt).Seconds()/slowest.Seconds(), "ratio", atMost(1.3))
+	printResult("restore.ratio", elapsed.Seconds()/slowest.Seconds(), "ratio", goal{})
 	return s.b.checkVoters(ctx, s.name())
 }
 

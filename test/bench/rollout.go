@@ -54,6 +54,7 @@ func (b *bench) measureRollout(ctx context.Context) error {
 	printResult("rollout.bare.gap.ms", milliseconds(bareStats.gap), "ms", goal{})
 	printResult("rollout.bare.failed.writes", float64(bareStats.failedWrites), "writes", goal{})
 	printResult("rollout.bare.seconds", median(bareStats.seconds), "seconds", goal{})
+	printResult("rollout.ratio", median(quorateStats.seconds)/median(bareStats.seconds), "ratio", atMost(1.6))
 	printNote("of the bare StatefulSet's %d writes %d attempts failed", bareStats.writes, bareStats.failedAttempts)
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -26,6 +27,8 @@ const (
 type footprint struct {
 	// PeakMiB is the most anonymous memory of one process, by component. It excludes the mapped database, which is page cache.
 	PeakMiB map[string]float64 `json:"peakMiB,omitempty"`
+	// JobCPURatio is the CPU time of the Jobs divided by that of an average member, when a Job was last seen running.
+	JobCPURatio float64 `json:"jobCPURatio,omitempty"`
 	// PeakDiskGiB is the disk space in use beyond that at the start of the run, including blocks that are not trimmed yet.
 	PeakDiskGiB float64 `json:"peakDiskGiB"`
 	// Restarts includes the failed pods of Jobs.
@@ -100,13 +103,22 @@ func (m *sizeMonitor) samplePods(ctx context.Context) {
 		m.current.PeakMiB = map[string]float64{}
 	}
 	processes, _ := filepath.Glob("/proc/[0-9]*")
+	var jobSeconds, memberSeconds float64
 	for _, process := range processes {
 		cgroup := readText(process + "/cgroup")
 		for _, pod := range pods {
 			if component := pod.Labels[componentLabel]; strings.Contains(cgroup, string(pod.UID)) {
 				m.current.PeakMiB[component] = max(m.current.PeakMiB[component], numberAfter(readText(process+"/status"), "RssAnon:")/1024)
+				if component == "member" {
+					memberSeconds += readCPUSeconds(process)
+				} else if pod.Labels[batchv1.JobNameLabel] != "" {
+					jobSeconds += readCPUSeconds(process)
+				}
 			}
 		}
+	}
+	if jobSeconds > 1 && memberSeconds > 0 { // Less is the pod's sandbox, which can outlive the Job's process.
+		m.current.JobCPURatio = jobSeconds / (memberSeconds / replicas)
 	}
 }
 

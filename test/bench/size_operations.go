@@ -18,7 +18,10 @@ import (
 	"github.com/quorate/quorate/internal/member/volume"
 )
 
-const copyOperation, backupOperation, restoreOperation = "copy", "backup", "restore"
+const (
+	copyOperation, backupOperation, restoreOperation = "copy", "backup", "restore"
+	inPlaceOperation, toTimeOperation                = "inplace", "totime"
+)
 
 // sizeOperation is measured at each size. run sets the times of the result.
 type sizeOperation struct {
@@ -34,6 +37,8 @@ var sizeOperations = []sizeOperation{
 	{"defragment", "Defragment all", (*sizeBench).defragment},
 	{"replace", "Replace a member", (*sizeBench).replaceFollower},
 	{"survivor", "Survivor recovery", (*sizeBench).recoverQuorum},
+	{inPlaceOperation, "Restore in place", (*sizeBench).restoreInPlace},
+	{toTimeOperation, "Restore to a time", (*sizeBench).restoreToTime},
 	{backupOperation, "Backup", (*sizeBench).backUp},
 	{restoreOperation, "Restore", (*sizeBench).restoreBackup},
 }

@@ -68,6 +68,9 @@ func (r sizeResult) print() {
 		printResult(r.name()+".gap.seconds", r.GapSeconds, "seconds", goal{})
 		printResult(r.name()+".failed.writes", float64(r.FailedWrites), "writes", goal{})
 	}
+	if r.Operation == restoreOperation && r.JobCPURatio > 0 {
+		printResult(r.name()+".job.cpu.ratio", r.JobCPURatio, "ratio", atMost(0.4))
+	}
 	for _, component := range slices.Sorted(maps.Keys(r.PeakMiB)) {
 		printResult(r.name()+"."+component+".peak.mib", r.PeakMiB[component], "MiB", goal{})
 	}
@@ -139,6 +142,8 @@ func (o sizeOptions) summarize() error {
 	return os.WriteFile(chart, []byte(results.drawChart(sizes)), 0o644)
 }
 
+var copyRatioGoals = map[string]goal{backupOperation: atMost(8), restoreOperation: atMost(10)}
+
 // printRatios compares each operation with the copy, and with itself at the next smaller size.
 func (results sizeResults) printRatios(sizes []float64) {
 	for _, operation := range sizeOperations {
@@ -149,7 +154,10 @@ func (results sizeResults) printRatios(sizes []float64) {
 				printNote("%s FAILED", r.name())
 			}
 			if r.succeeded() && baseline.succeeded() && operation.name != copyOperation {
-				printResult(r.name()+".copy.ratio", r.Seconds/baseline.Seconds, "ratio", goal{})
+				printResult(r.name()+".copy.ratio", r.Seconds/baseline.Seconds, "ratio", copyRatioGoals[operation.name])
+			}
+			if inPlace := results.latest(inPlaceOperation, size); r.succeeded() && inPlace.succeeded() && operation.name == toTimeOperation {
+				printResult(r.name()+".outage.ratio", r.WritableSeconds/inPlace.WritableSeconds, "ratio", atMost(1.2))
 			}
 			if r.succeeded() && smaller.succeeded() {
 				r.printGrowth(smaller)

@@ -186,7 +186,7 @@ func printDisturbances(rounds []disturbance) {
 	if len(rounds) == 0 {
 		return
 	}
-	target := atMost(1.5)
+	target := atMost(1.1)
 	usable := slices.DeleteFunc(slices.Clone(rounds), func(r disturbance) bool { return hasStalls(r.baseline) })
 	printNote("in %d of %d rounds, writes did not stall before the backup", len(usable), len(rounds))
 	if len(usable) == 0 {
@@ -202,7 +202,8 @@ func printDisturbances(rounds []disturbance) {
 	}
 	printMedian("writes.p99.ms", "ms", goal{}, func(r disturbance) float64 { return p99(r.baseline) })
 	printMedian("writes.backup.p99.ms", "ms", goal{}, func(r disturbance) float64 { return p99(r.backup) })
-	printMedian("writes.p99.ratio", "ratio", target, func(r disturbance) float64 { return p99(r.backup) / p99(r.baseline) })
+	printMedian("writes.p99.ratio", "ratio", target, func(r disturbance) float64 { return p99(r.backup) / p99(r.control) })
+	printMedian("writes.backup.p99.ratio", "ratio", goal{}, func(r disturbance) float64 { return p99(r.backup) / p99(r.baseline) })
 	printMedian("writes.control.p99.ratio", "ratio", goal{}, func(r disturbance) float64 { return p99(r.control) / p99(r.baseline) })
 	printMedian("writes.backup.cores", "cores", goal{}, func(r disturbance) float64 { return r.backupCores })
 	printMedian("writes.control.cores", "cores", goal{}, func(r disturbance) float64 { return r.controlCores })

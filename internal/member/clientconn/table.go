@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc/peer"
 
 	"github.com/quorate/quorate/internal/lib/bounds"
+	"github.com/quorate/quorate/internal/lib/etcd"
 )
 
 // Table holds the connections of one client port. It is safe for concurrent use.
@@ -25,7 +26,9 @@ type Table struct {
 	mu     sync.RWMutex
 	lastID uint64
 	open   map[string]*Conn
-	recent map[client]time.Time // closed connections, with the time at which the last one was opened
+	// drainTime is that of the last MarkDrained.
+	drainTime time.Time
+	recent    map[client]time.Time // closed connections, with the time at which the last one was opened
 }
 
 // NewTable returns an empty table. admit returns the current Admission of clients without a certificate. It is called for each
@@ -79,11 +82,25 @@ func (t *Table) remove(c *Conn) {
 
 // MarkDrained records that all clients were asked to reconnect. Their old connections may stay open for long calls, such as Lock.
 func (t *Table) MarkDrained() {
-	t.mu.RLock()
-	defer t.mu.RUnlock()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.drainTime = time.Now()
 	for _, c := range t.open {
 		c.drained.Store(true)
 	}
+}
+
+// IsDrainedSince reports whether clients were asked to reconnect after a time, and none is connected but Quorate itself.
+// A client that addresses the pod directly, or through a Service of its own, comes back after a drain.
+func (t *Table) IsDrainedSince(since time.Time) bool {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	for _, c := range t.open {
+		if c.CommonName() != etcd.Root {
+			return false
+		}
+	}
+	return t.drainTime.After(since)
 }
 
 type contextKey struct{}

@@ -69,3 +69,8 @@ func FinishFlags(c *embed.Config, _ *flag.FlagSet) error {
 	}
 	return nil
 }
+
+// SetCompactionPace sets the revisions in one batch of a compaction, and the pause after it.
+func SetCompactionPace(c *embed.Config, batchLimit int, sleepInterval time.Duration) {
+	c.ExperimentalCompactionBatchLimit, c.ExperimentalCompactionSleepInterval = batchLimit, sleepInterval
+}

@@ -5,6 +5,7 @@ package etcdline
 import (
 	"flag"
 	"os"
+	"time"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/client/pkg/v3/fileutil"
@@ -143,3 +144,8 @@ func AddFlags(c *embed.Config, set *flag.FlagSet) { c.AddFlags(set) }
 
 // FinishFlags does nothing, because the allowed flags need no step between parsing and validation.
 func FinishFlags(*embed.Config, *flag.FlagSet) error { return nil }
+
+// SetCompactionPace sets the revisions in one batch of a compaction, and the pause after it.
+func SetCompactionPace(c *embed.Config, batchLimit int, sleepInterval time.Duration) {
+	c.CompactionBatchLimit, c.CompactionSleepInterval = batchLimit, sleepInterval
+}

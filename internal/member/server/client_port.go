@@ -126,6 +126,9 @@ func (p *clientPort) dispatchConn(conn net.Conn, detector protocolDetector) {
 	}
 }
 
+// IsDrainedSince reports whether a drain after a time has moved all clients to other members.
+func (s *Server) IsDrainedSince(since time.Time) bool { return s.conns.IsDrainedSince(since) }
+
 // LastDrainID returns the ID of the last drain, or "" if there was none.
 func (p *clientPort) LastDrainID() string {
 	p.mu.RLock()

@@ -42,10 +42,14 @@ const readHeaderTimeout = 5 * time.Minute
 // would otherwise delay the drain of all clients.
 const prefaceTimeout = 2 * time.Second
 
+// streamWorkers is the number of goroutines that gRPC reuses, which spares each request the growth of a new stack. A watch
+// stream occupies one for as long as it is open. If none is idle, gRPC starts a goroutine, as it does in plain etcd.
+const streamWorkers = 256
+
 func (s *Server) newClientServers() (*clientServers, error) {
 	streamCtx, cancel := context.WithCancel(context.Background())
 	c := &clientServers{
-		grpc: s.newGRPCServer(streamCtx), gatewayBackend: s.newGRPCServer(streamCtx), endStreams: cancel,
+		grpc: s.newGRPCServer(streamCtx, streamWorkers), gatewayBackend: s.newGRPCServer(streamCtx, 0), endStreams: cancel,
 		grpcListener: newChanListener(), httpListener: newChanListener(), backendListener: newChanListener(),
 	}
 	var err error
@@ -93,10 +97,10 @@ func (s *Server) newNoCertServer(base *http.Server) *http.Server {
 }
 
 // newGRPCServer returns a gRPC server like the one that package embed creates.
-func (s *Server) newGRPCServer(streamCtx context.Context) *grpc.Server {
+func (s *Server) newGRPCServer(streamCtx context.Context, workers uint32) *grpc.Server {
 	c := s.Config()
 	options := []grpc.ServerOption{
-		grpc.Creds(establishedTLS{}), grpc.ConnectionTimeout(prefaceTimeout),
+		grpc.Creds(establishedTLS{}), grpc.ConnectionTimeout(prefaceTimeout), grpc.NumStreamWorkers(workers),
 		grpc.ChainUnaryInterceptor(s.interceptRequest),
 		endStreams(streamCtx), grpc.ChainStreamInterceptor(filter.MeterStream, s.filter.ServeStream), s.Clients.snapshotReads.interceptor(),
 	}

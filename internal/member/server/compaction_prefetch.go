@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
 
-// etcd's compaction hashes 1,000 values at a time while it blocks writes, on all members at once. Old revisions have
+// etcd's compaction hashes a batch of values while it blocks writes, on all members at once. Old revisions have
 // often left the page cache, and etcd disables read-ahead, so each page of a large value is a separate disk request.
 
 const (

@@ -3,20 +3,26 @@ package server
 import (
 	"fmt"
 	"net/url"
+	"time"
 
 	"go.etcd.io/etcd/client/pkg/v3/tlsutil"
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
 
+	"github.com/quorate/quorate/internal/member/etcdline"
 	"github.com/quorate/quorate/internal/member/volume"
 )
+
+// A compaction blocks writes for one batch at a time. etcd's defaults are 1,000 revisions and 10 ms.
+const compactionBatchLimit, compactionSleepInterval = 100, 2 * time.Millisecond
 
 // EmbedConfig returns etcd's validated configuration for this member, which always starts on existing data. Settings
 // that it does not set keep etcd's defaults.
 func EmbedConfig(c Config) (*embed.Config, error) {
 	e := embed.NewConfig()
 	e.MaxWalFiles = minSegments
+	etcdline.SetCompactionPace(e, compactionBatchLimit, compactionSleepInterval)
 	if err := applySettings(e, c.Options); err != nil {
 		return nil, err
 	}

@@ -10,6 +10,15 @@ import (
 	"go.etcd.io/etcd/server/v3/features"
 )
 
+func TestCompactionPace(t *testing.T) {
+	t.Parallel()
+	c, err := EmbedConfig(Config{Options: []string{"compaction-sleep-interval=7ms"}}.withDefaults())
+	must(t, err)
+	if c.CompactionBatchLimit != compactionBatchLimit || c.CompactionSleepInterval != 7*time.Millisecond {
+		t.Errorf("batches of %d, each %s", c.CompactionBatchLimit, c.CompactionSleepInterval)
+	}
+}
+
 func TestSettingsSince36(t *testing.T) {
 	t.Parallel()
 	c := embed.NewConfig()
