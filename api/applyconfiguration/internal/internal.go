@@ -734,6 +734,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: operator
       type:
         scalar: string
+    - name: progress
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Progress
     - name: readBackDuration
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
@@ -985,6 +988,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: com.github.quorate.quorate.api.v1alpha1.PlaintextClient
           elementRelationship: atomic
+    - name: progress
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Progress
     - name: quorum
       type:
         scalar: string
@@ -1406,9 +1412,6 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.MoveStatus
   map:
     fields:
-    - name: copiedBytes
-      type:
-        scalar: numeric
     - name: copyMillis
       type:
         scalar: numeric
@@ -1573,6 +1576,21 @@ var schemaYAML = typed.YAMLObject(`types:
           keys:
           - topologyKey
           - whenUnsatisfiable
+- name: com.github.quorate.quorate.api.v1alpha1.Progress
+  map:
+    fields:
+    - name: copiedBytes
+      type:
+        scalar: numeric
+    - name: percent
+      type:
+        scalar: numeric
+    - name: remainingSeconds
+      type:
+        scalar: numeric
+    - name: totalBytes
+      type:
+        scalar: numeric
 - name: com.github.quorate.quorate.api.v1alpha1.QuorumLoss
   map:
     fields:
@@ -1661,12 +1679,21 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.RestoreProgress
   map:
     fields:
+    - name: copiedBytes
+      type:
+        scalar: numeric
     - name: percent
+      type:
+        scalar: numeric
+    - name: remainingSeconds
       type:
         scalar: numeric
     - name: step
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.RestoreStep
+    - name: totalBytes
+      type:
+        scalar: numeric
 - name: com.github.quorate.quorate.api.v1alpha1.RestoreRecord
   map:
     fields:

@@ -995,8 +995,8 @@ spec:
                 - type: string
                 description: |-
                   Maximum rate at which the database is read, in bytes per second, such as 64Mi; between
-                  1Mi and 1Ti. The same limit applies to reading the backup back. A lower rate delays
-                  client writes less, but the backup takes longer. Default: 32Mi.
+                  1Mi and 1Ti. The same limit applies to reading the backup back. While the cluster is
+                  busy, a backup slows down by itself, to 16Mi. Default: no limit.
                 maxLength: 20
                 maximum: 9007199254740991
                 minimum: 0
@@ -2207,6 +2207,48 @@ spec:
                 description: The operator that manages this backup, as namespace/name.
                 maxLength: 317
                 type: string
+              progress:
+                description: The copy of the database from the member to the store.
+                  Not set before and after it, nor for an external etcd.
+                properties:
+                  copiedBytes:
+                    description: How many bytes are copied.
+                    format: int64
+                    maximum: 9007199254740991
+                    minimum: -9007199254740991
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  percent:
+                    description: How much is done, from 0 to 100.
+                    format: int32
+                    maximum: 2147483647
+                    minimum: -2147483647
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  remainingSeconds:
+                    description: Estimated time until the copy ends, at its mean rate
+                      so far. Not set if that is unknown.
+                    format: int32
+                    maximum: 2147483647
+                    minimum: -2147483647
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  totalBytes:
+                    description: Size of the database, in bytes.
+                    format: int64
+                    maximum: 9007199254740991
+                    minimum: -9007199254740991
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                type: object
               readBackDuration:
                 description: |-
                   The part of `duration` spent reading the backup back from the store and comparing it.

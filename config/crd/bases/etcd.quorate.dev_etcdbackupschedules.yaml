@@ -1323,8 +1323,8 @@ spec:
                     - type: string
                     description: |-
                       Maximum rate at which the database is read, in bytes per second, such as 64Mi; between
-                      1Mi and 1Ti. The same limit applies to reading the backup back. A lower rate delays
-                      client writes less, but the backup takes longer. Default: 32Mi.
+                      1Mi and 1Ti. The same limit applies to reading the backup back. While the cluster is
+                      busy, a backup slows down by itself, to 16Mi. Default: no limit.
                     maxLength: 20
                     maximum: 9007199254740991
                     minimum: 0

@@ -4910,16 +4910,6 @@ spec:
                 description: The move from another etcd to this cluster. Not set once
                   that has ended and `spec.bootstrap.from` is removed.
                 properties:
-                  copiedBytes:
-                    description: While the phase is Copying, how many bytes the slowest
-                      member has received.
-                    format: int64
-                    maximum: 9007199254740991
-                    minimum: -9007199254740991
-                    type: integer
-                    x-kubernetes-validations:
-                    - message: must be an integer
-                      rule: type(self) == int
                   copyMillis:
                     description: While the phase is Rehearsed, how long the rehearsal's
                       copy took, in milliseconds.
@@ -5038,6 +5028,49 @@ spec:
                 maxItems: 16
                 type: array
                 x-kubernetes-list-type: atomic
+              progress:
+                description: The copy of the database that a new member receives,
+                  or the slowest member during a restore or a move. Not set at other
+                  times.
+                properties:
+                  copiedBytes:
+                    description: How many bytes are copied.
+                    format: int64
+                    maximum: 9007199254740991
+                    minimum: -9007199254740991
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  percent:
+                    description: How much is done, from 0 to 100.
+                    format: int32
+                    maximum: 2147483647
+                    minimum: -2147483647
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  remainingSeconds:
+                    description: Estimated time until the copy ends, at its mean rate
+                      so far. Not set if that is unknown.
+                    format: int32
+                    maximum: 2147483647
+                    minimum: -2147483647
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  totalBytes:
+                    description: Size of the database, in bytes.
+                    format: int64
+                    maximum: 9007199254740991
+                    minimum: -9007199254740991
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                type: object
               quorum:
                 description: '`healthyVoters` out of `voters`, such as "3/3", for
                   display.'

@@ -1251,9 +1251,27 @@ spec:
                 description: The current step. Absent unless the restore is running
                   or is the next to run.
                 properties:
+                  copiedBytes:
+                    description: How many bytes are copied.
+                    format: int64
+                    maximum: 9007199254740991
+                    minimum: -9007199254740991
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                   percent:
-                    description: How much of the step is done, from 0 to 100. 0 if
-                      that is unknown.
+                    description: How much is done, from 0 to 100.
+                    format: int32
+                    maximum: 2147483647
+                    minimum: -2147483647
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
+                  remainingSeconds:
+                    description: Estimated time until the copy ends, at its mean rate
+                      so far. Not set if that is unknown.
                     format: int32
                     maximum: 2147483647
                     minimum: -2147483647
@@ -1270,12 +1288,21 @@ spec:
                     - Restoring
                     - Starting
                     type: string
+                  totalBytes:
+                    description: Size of the database, in bytes.
+                    format: int64
+                    maximum: 9007199254740991
+                    minimum: -9007199254740991
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: must be an integer
+                      rule: type(self) == int
                 required:
                 - step
                 type: object
               reached:
                 description: |-
-                  The time and revision of the restored data, or of the data that a dry run has verified.
+                  The time and revision of the restored data, or of the data that a dry run has selected.
                   Absent if a backup or file was named.
                 properties:
                   fromArchive:

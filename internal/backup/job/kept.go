@@ -91,5 +91,5 @@ func (k KeptFile) sendOnce(ctx context.Context, sha256 string, targets []Target)
 	if err != nil {
 		return err
 	}
-	return copyToTargets(ctx, file, backupformat.Content{Size: stat.Size(), SHA256: sha256}, targets)
+	return copyToTargets(ctx, file, Upload{Plain: backupformat.Content{Size: stat.Size(), SHA256: sha256}}, targets)
 }

@@ -24,8 +24,8 @@ type BackupTemplateApplyConfiguration struct {
 	// Default: 6h.
 	Timeout *apiv1alpha1.Duration `json:"timeout,omitempty"`
 	// Maximum rate at which the database is read, in bytes per second, such as 64Mi; between
-	// 1Mi and 1Ti. The same limit applies to reading the backup back. A lower rate delays
-	// client writes less, but the backup takes longer. Default: 32Mi.
+	// 1Mi and 1Ti. The same limit applies to reading the backup back. While the cluster is
+	// busy, a backup slows down by itself, to 16Mi. Default: no limit.
 	MaxBytesPerSecond *resource.Quantity `json:"maxBytesPerSecond,omitempty"`
 	// Metadata, scheduling, resources and user of the pods of the backup's Jobs.
 	Job *JobTemplateApplyConfiguration `json:"job,omitempty"`

@@ -19,6 +19,8 @@ type EtcdBackupStatusApplyConfiguration struct {
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 	// Whether the backup is complete and verified.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
+	// The copy of the database from the member to the store. Not set before and after it, nor for an external etcd.
+	Progress *ProgressApplyConfiguration `json:"progress,omitempty"`
 	// When the backup started.
 	StartTime *metav1.Time `json:"startTime,omitempty"`
 	// When the backup completed.
@@ -99,6 +101,14 @@ func (b *EtcdBackupStatusApplyConfiguration) WithConditions(values ...*v1.Condit
 		}
 		b.Conditions = append(b.Conditions, *values[i])
 	}
+	return b
+}
+
+// WithProgress sets the Progress field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Progress field is set to the value of the last call.
+func (b *EtcdBackupStatusApplyConfiguration) WithProgress(value *ProgressApplyConfiguration) *EtcdBackupStatusApplyConfiguration {
+	b.Progress = value
 	return b
 }
 

@@ -67,6 +67,8 @@ type EtcdClusterStatusApplyConfiguration struct {
 	Request *RequestStatusApplyConfiguration `json:"request,omitempty"`
 	// The move from another etcd to this cluster. Not set once that has ended and `spec.bootstrap.from` is removed.
 	Move *MoveStatusApplyConfiguration `json:"move,omitempty"`
+	// The copy of the database that a new member receives, or the slowest member during a restore or a move. Not set at other times.
+	Progress *ProgressApplyConfiguration `json:"progress,omitempty"`
 	// Private to Quorate: the operator's memory of this cluster. Its fields can change in any
 	// release, so do not read or edit them.
 	Record *ClusterRecordApplyConfiguration `json:"record,omitempty"`
@@ -276,6 +278,14 @@ func (b *EtcdClusterStatusApplyConfiguration) WithRequest(value *RequestStatusAp
 // If called multiple times, the Move field is set to the value of the last call.
 func (b *EtcdClusterStatusApplyConfiguration) WithMove(value *MoveStatusApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
 	b.Move = value
+	return b
+}
+
+// WithProgress sets the Progress field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Progress field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithProgress(value *ProgressApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
+	b.Progress = value
 	return b
 }
 

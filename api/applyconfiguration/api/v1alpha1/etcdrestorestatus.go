@@ -30,7 +30,7 @@ type EtcdRestoreStatusApplyConfiguration struct {
 	ClusterID *string `json:"clusterID,omitempty"`
 	// The highest known revision before the restore. 0 means unknown.
 	LastRevision *int64 `json:"lastRevision,omitempty"`
-	// The time and revision of the restored data, or of the data that a dry run has verified.
+	// The time and revision of the restored data, or of the data that a dry run has selected.
 	// Absent if a backup or file was named.
 	Reached *RestorePointApplyConfiguration `json:"reached,omitempty"`
 	// Time until which the volumes with the old data are kept. To change it, edit the

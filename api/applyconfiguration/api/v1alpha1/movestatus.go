@@ -18,8 +18,6 @@ type MoveStatusApplyConfiguration struct {
 	Phase *apiv1alpha1.MovePhase `json:"phase,omitempty"`
 	// Size of the copy, in bytes. Not set until a copy has begun.
 	SizeBytes *int64 `json:"sizeBytes,omitempty"`
-	// While the phase is Copying, how many bytes the slowest member has received.
-	CopiedBytes *int64 `json:"copiedBytes,omitempty"`
 	// While the phase is Rehearsed, how long the rehearsal's copy took, in milliseconds.
 	CopyMillis *int64 `json:"copyMillis,omitempty"`
 	// The last revision of the source, at which this cluster begins. Not set before the phase Fenced.
@@ -53,14 +51,6 @@ func (b *MoveStatusApplyConfiguration) WithPhase(value apiv1alpha1.MovePhase) *M
 // If called multiple times, the SizeBytes field is set to the value of the last call.
 func (b *MoveStatusApplyConfiguration) WithSizeBytes(value int64) *MoveStatusApplyConfiguration {
 	b.SizeBytes = &value
-	return b
-}
-
-// WithCopiedBytes sets the CopiedBytes field in the declarative configuration to the given value
-// and returns the receiver, so that objects can be built by chaining "With" function invocations.
-// If called multiple times, the CopiedBytes field is set to the value of the last call.
-func (b *MoveStatusApplyConfiguration) WithCopiedBytes(value int64) *MoveStatusApplyConfiguration {
-	b.CopiedBytes = &value
 	return b
 }
 

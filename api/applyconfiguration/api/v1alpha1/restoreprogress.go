@@ -13,8 +13,8 @@ import (
 type RestoreProgressApplyConfiguration struct {
 	// Checking, Stopping, Restoring or Starting, in this order.
 	Step *apiv1alpha1.RestoreStep `json:"step,omitempty"`
-	// How much of the step is done, from 0 to 100. 0 if that is unknown.
-	Percent *int32 `json:"percent,omitempty"`
+	// How much of the step is done. Only the step Restoring has bytes and a time.
+	ProgressApplyConfiguration `json:""`
 }
 
 // RestoreProgressApplyConfiguration constructs a declarative configuration of the RestoreProgress type for use with
@@ -35,6 +35,30 @@ func (b *RestoreProgressApplyConfiguration) WithStep(value apiv1alpha1.RestoreSt
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Percent field is set to the value of the last call.
 func (b *RestoreProgressApplyConfiguration) WithPercent(value int32) *RestoreProgressApplyConfiguration {
-	b.Percent = &value
+	b.ProgressApplyConfiguration.Percent = &value
+	return b
+}
+
+// WithCopiedBytes sets the CopiedBytes field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the CopiedBytes field is set to the value of the last call.
+func (b *RestoreProgressApplyConfiguration) WithCopiedBytes(value int64) *RestoreProgressApplyConfiguration {
+	b.ProgressApplyConfiguration.CopiedBytes = &value
+	return b
+}
+
+// WithTotalBytes sets the TotalBytes field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the TotalBytes field is set to the value of the last call.
+func (b *RestoreProgressApplyConfiguration) WithTotalBytes(value int64) *RestoreProgressApplyConfiguration {
+	b.ProgressApplyConfiguration.TotalBytes = &value
+	return b
+}
+
+// WithRemainingSeconds sets the RemainingSeconds field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the RemainingSeconds field is set to the value of the last call.
+func (b *RestoreProgressApplyConfiguration) WithRemainingSeconds(value int32) *RestoreProgressApplyConfiguration {
+	b.ProgressApplyConfiguration.RemainingSeconds = &value
 	return b
 }
