@@ -85,7 +85,7 @@ func TestLateWatchCanResume(t *testing.T) {
 	watchUntilUnavailable(t, fakeServer, conns, 1)
 
 	s := startSingleMember(t)
-	watchUntilUnavailable(t, s.newGRPCServer(canceledCtx), conns, 500)
+	watchUntilUnavailable(t, s.newGRPCServer(canceledCtx, 0), conns, 500)
 }
 
 // watchUntilUnavailable starts the given number of watches from each of eight clients, and requires that all end with
