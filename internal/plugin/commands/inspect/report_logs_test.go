@@ -31,6 +31,9 @@ func logOfSlowEtcd(t *testing.T) string {
 	c, err := clientv3.New(clientv3.Config{Endpoints: []string{m.ClientURL}, Logger: zap.NewNop()})
 	must(c, err)
 	defer func() { _ = c.Close() }()
+	for m.Server.ClusterVersion() == nil { // While etcd stores the version, a request would wait before its trace begins.
+		time.Sleep(10 * time.Millisecond)
+	}
 	ctx, tx := t.Context(), m.Server.Backend().BatchTx()
 	tx.LockOutsideApply()
 	time.AfterFunc(time.Second, tx.Unlock) // etcd logs a trace only for a request that takes 100 ms.
