@@ -48,10 +48,13 @@ func TestDamage(t *testing.T) {
 	save := func(keys string) (backupformat.Manifest, []byte) {
 		r := source.NewSaveRequest()
 		r.Store, r.Paths.Age = volumeStore(volume), keys
-		m := runRequest(t, 0, r).Manifest
+		text, err := os.ReadFile(filepath.Join(volume, backupformat.ManifestName(runRequest(t, 0, r).Manifest.Name))) // A result has no recipients.
+		must(t, err)
+		m, err := backupformat.Decode(text)
+		must(t, err)
 		data, err := os.ReadFile(filepath.Join(volume, m.DataKey()))
 		must(t, err)
-		return *m, data
+		return m, data
 	}
 	send := func(code int, m backupformat.Manifest, data []byte, keys string) backupformat.Result {
 		text, err := backupformat.Encode(m)
