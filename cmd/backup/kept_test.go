@@ -35,7 +35,7 @@ func newArchivedStore(t *testing.T, volume string) (read request, revision int64
 // startKeepingPod runs both containers of a verification. finish passes an order unless that is nil, and waits for the second one.
 func startKeepingPod(t *testing.T, read request, target moveTarget, keepFor time.Duration, sendCode int) (backupformat.Result, func(*backupformat.SendOrder)) {
 	read.Paths.Scratch, read.Read = t.TempDir(), &backupformat.Read{KeepFor: keepFor}
-	paths := backupformat.Paths{Scratch: read.Paths.Scratch, Control: target.TLSDir, Order: filepath.Join(t.TempDir(), "order.json")}
+	paths := backupformat.Paths{Scratch: read.Paths.Scratch, Control: filepath.Join(t.TempDir(), "control"), Order: filepath.Join(t.TempDir(), "order.json")}
 	must(t, os.WriteFile(paths.Order, nil, 0o600)) // The kubelet writes an empty file for a missing annotation.
 	done := make(chan struct{})
 	go func() {
@@ -49,6 +49,8 @@ func startKeepingPod(t *testing.T, read request, target moveTarget, keepFor time
 			must(t, err)
 			must(t, os.WriteFile(paths.Order+".next", text, 0o600))
 			must(t, os.Rename(paths.Order+".next", paths.Order))
+			time.Sleep(200 * time.Millisecond) // The kubelet may deliver the certificate after the order.
+			must(t, os.Symlink(target.TLSDir, paths.Control))
 		}
 		<-done
 	}

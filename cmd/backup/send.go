@@ -62,7 +62,21 @@ func (o *operation) sendKept(ctx context.Context) error {
 		return err
 	}
 	o.Send.Volumes, o.Selection.SHA256 = order.Volumes, order.SHA256
+	o.awaitCertificate(ctx)
 	return o.send(ctx, job.Reader{})
+}
+
+// awaitCertificate waits until the kubelet has mounted a certificate that is newer than the pod. It does so when the order changes the
+// pod, or else at its next periodic sync. send reports a certificate that is still missing.
+func (o *operation) awaitCertificate(ctx context.Context) {
+	const timeout, interval = 2 * time.Minute, 50 * time.Millisecond
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	for ; ctx.Err() == nil; time.Sleep(interval) {
+		if _, err := loadControlTLS(o.Paths.Control, "restore"); err == nil {
+			return
+		}
+	}
 }
 
 func (o *operation) keptFile() job.KeptFile { return job.KeptFile{Paths: o.Paths, Log: o.log} }

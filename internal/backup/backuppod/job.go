@@ -187,7 +187,11 @@ func (p *podBuilder) mountClusterAccess(r *backupformat.Request) {
 	case r.Archive != nil:
 		r.Paths.Control = p.mountSecret("control", certificates, nil, pki.KeyArchiveCert, pki.KeyArchiveKey, "control-ca.crt")
 	case r.Send != nil:
-		r.Paths.Control = p.mountSecret("control", certificates, nil, "restore.crt", "restore.key", "control-ca.crt")
+		var optional *bool
+		if r.Send.KeptFor != 0 { // The certificate is issued once the restore has begun, which needs the result of this pod.
+			optional = new(true)
+		}
+		r.Paths.Control = p.mountSecret("control", certificates, optional, "restore.crt", "restore.key", "control-ca.crt")
 	}
 }
 

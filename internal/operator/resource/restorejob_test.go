@@ -36,6 +36,17 @@ func TestRestoreFromAPrivateRegistry(t *testing.T) {
 	}
 }
 
+// TestVerificationStartsWithoutCertificate verifies that the pod does not wait for a certificate that is issued only after its result.
+func TestVerificationStartsWithoutCertificate(t *testing.T) {
+	from := RestoreFromStore(&v1alpha1.EtcdCluster{}, v1alpha1.EtcdBackupStoreSpec{URL: "s3://bucket"}, v1alpha1.BackupSelector{})
+	pod := VerificationJob(&v1alpha1.EtcdRestore{}, from, JobInputs{}).Spec.Template.Spec
+	for _, v := range pod.Volumes {
+		if s := v.Secret; s != nil && (s.Optional == nil || !*s.Optional) {
+			t.Errorf("the pod cannot start without %+v", s.Items)
+		}
+	}
+}
+
 // TestVerificationJobHasNoTTL verifies that the Job never expires. It would be recreated, and the restore could
 // replace the cluster's data a day after it reported failure.
 func TestVerificationJobHasNoTTL(t *testing.T) {
