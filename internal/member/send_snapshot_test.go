@@ -8,6 +8,8 @@ import (
 	"errors"
 	"hash/crc32"
 	"io"
+	"net/http"
+	"strings"
 	"testing"
 	"time"
 
@@ -19,6 +21,7 @@ import (
 
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
+	"github.com/quorate/quorate/internal/member/server"
 )
 
 func openSnapshot(ctx context.Context, t *testing.T, c *clientv3.Client, metadataKeys ...string) pb.Maintenance_SnapshotClient {
@@ -78,6 +81,47 @@ func TestOwnSnapshot(t *testing.T) {
 			t.Errorf("%s: got %v, want %s", user, err, want)
 		}
 	}
+}
+
+// TestOwnSnapshotWithoutCertificate verifies that a caller without a certificate gets the data only with root's token, in gRPC and in JSON.
+func TestOwnSnapshotWithoutCertificate(t *testing.T) {
+	t.Parallel()
+	runWithoutCertificate(t, func(t *testing.T, p *pod, _ func(*server.Config)) {
+		requireAccess := func(user string, want bool) {
+			c := p.httpClientsWithoutCert()["HTTP/1.1"]
+			ctx := metadata.AppendToOutgoingContext(t.Context(), etcd.LargeChunksMetadataKey, "true")
+			if user != "" {
+				c.logIn(user)
+				ctx = metadata.AppendToOutgoingContext(ctx, "token", c.token)
+			}
+			stream, err := pb.NewMaintenanceClient(p.dialWithoutCert()).Snapshot(ctx, &pb.SnapshotRequest{})
+			if err == nil {
+				_, err = stream.Recv()
+			}
+			if (err == nil) != want {
+				t.Errorf("user %q in gRPC: %v", user, err)
+			}
+			r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, c.url+"/v3/maintenance/snapshot", strings.NewReader("{}"))
+			must(t, err)
+			if r.Header.Set("Grpc-Metadata-"+etcd.LargeChunksMetadataKey, "true"); user != "" {
+				r.Header.Set("Authorization", c.token)
+			}
+			var body []byte
+			response, err := c.http.Do(r)
+			if err == nil {
+				body, err = io.ReadAll(response.Body)
+				_ = response.Body.Close()
+			}
+			if bytes.Contains(body, []byte(`"blob"`)) != want {
+				t.Errorf("user %q in JSON: %.200s: %v", user, body, err)
+			}
+		}
+		requireAccess("", false) // Authentication is off.
+		p.enablePasswords()
+		for _, user := range []string{"", "app", "root"} {
+			requireAccess(user, user == "root")
+		}
+	})
 }
 
 // TestDefragmentWaitsForOwnSnapshot verifies that writes continue while a defragmentation waits for a backup.
