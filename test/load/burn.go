@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// burnPeriod is the interval at which a backup with the default rate limit processes a buffer.
+// burnPeriod is the interval at which a backup at 32 MiB/s processes a buffer.
 const burnPeriod = 8 * time.Millisecond
 
 // burn prints the time, and then uses CPU in phases of the form CORES:DURATION, without any I/O.
