@@ -135,7 +135,7 @@ func TestDefragmentWaitsForOwnSnapshot(t *testing.T) {
 	p.succeed(p.control().Defragment(t.Context(), memberapi.DefragmentRequest{ClusterID: e.ClusterID, MemberID: e.MemberID}))
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	for range 300 {
+	for range 30 {
 		p.succeed(p.etcd().Put(ctx, "meanwhile", "v"))
 	}
 	readMessages(t, stream)

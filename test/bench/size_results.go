@@ -157,7 +157,7 @@ func (results sizeResults) printRatios(sizes []float64) {
 				printResult(r.name()+".copy.ratio", r.Seconds/baseline.Seconds, "ratio", copyRatioGoals[operation.name])
 			}
 			if inPlace := results.latest(inPlaceOperation, size); r.succeeded() && inPlace.succeeded() && operation.name == toTimeOperation {
-				printResult(r.name()+".outage.ratio", r.WritableSeconds/inPlace.WritableSeconds, "ratio", atMost(1.2))
+				printResult(fmt.Sprintf("size.restore.time.%ggib.ratio", size), r.WritableSeconds/inPlace.WritableSeconds, "ratio", atMost(1.2))
 			}
 			if r.succeeded() && smaller.succeeded() {
 				r.printGrowth(smaller)

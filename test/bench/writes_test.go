@@ -55,7 +55,8 @@ func Example_stalledBaselineDoesNotCount() {
 	// # in 1 of 2 rounds, writes did not stall before the backup
 	// writes.p99.ms 4 ms
 	// writes.backup.p99.ms 8 ms
-	// writes.p99.ratio 2 ratio  goal <=1.5 miss by 0.5
+	// writes.p99.ratio 1.333 ratio  goal <=1.1 miss by 0.233
+	// writes.backup.p99.ratio 2 ratio
 	// writes.control.p99.ratio 1.5 ratio
 	// writes.backup.cores 0.5 cores
 	// writes.control.cores 0.4 cores
