@@ -11,14 +11,11 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
-	"github.com/quorate/quorate/test/realmember"
 )
 
 // newArchivedStore returns a request that reads a backup and the archive of one later write, and the revision of that write.
 func newArchivedStore(t *testing.T, volume string) (read request, revision int64) {
-	source, err := realmember.Start(t.Context(), t.TempDir(), 1)
-	defer source.Close()
-	must(t, err)
+	source := startFilledMember(t, 0)
 	archive, save, read := source.NewArchiveRequest("", 100*time.Millisecond), source.NewSaveRequest(), source.NewReadRequest()
 	archive.Store, save.Store, read.Store = volumeStore(volume), volumeStore(volume), volumeStore(volume)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

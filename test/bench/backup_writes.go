@@ -51,8 +51,8 @@ func p99(sorted []time.Duration) float64 { return milliseconds(quantile(sorted, 
 // writeLatencies holds the sorted write latencies for each part of a round.
 type writeLatencies struct{ baseline, throttled, unthrottled, etcdctl []time.Duration }
 
-// measureWriteRound measures write latency without a backup, during an unthrottled EtcdBackup, during one at the
-// default rate (including its read-back), and during an etcdctl snapshot. The unthrottled and etcdctl results show the
+// measureWriteRound measures write latency without a backup, during an unthrottled EtcdBackup, during a default
+// one (including its read-back), and during an etcdctl snapshot. The unthrottled and etcdctl results show the
 // cost of any snapshot on this machine.
 func (d *backupBench) measureWriteRound(ctx context.Context, round int) (zero writeLatencies, _ error) {
 	if err := d.clearStore(ctx); err != nil {
