@@ -30,7 +30,8 @@ const (
 	// These first arguments make this binary serve a member or plain etcd, so that its CPU time can be read.
 	serveMemberCommand, servePlainCommand = "serve-member", "serve-plain"
 
-	requestClients, requestsPerClient, requestTurns = 32, 300, 9
+	// Turns are short, because the speed of a shared machine changes within seconds.
+	requestClients, requestsPerClient, requestTurns = 32, 25, 120
 	// idleWatches is about what one member has of a kube-apiserver. Each occupies a worker of the member's gRPC server.
 	idleWatches = 100
 )
@@ -60,19 +61,18 @@ func (*bench) measureRequests(ctx context.Context) error {
 		op   clientv3.Op
 		goal float64
 	}{{"put", clientv3.OpPut("key", strings.Repeat("x", 256)), 1}, {"get", clientv3.OpGet("key"), 0.9}} {
-		var ratios []float64
+		var total [2]float64
 		for turn := range requestTurns {
-			var seconds [2]float64
 			for _, i := range []int{turn % 2, 1 - turn%2} {
-				var err error
-				if seconds[i], err = servers[i].measureCPU(ctx, kind.op); err != nil {
+				seconds, err := servers[i].measureCPU(ctx, kind.op)
+				if err != nil {
 					return fmt.Errorf("%s: %w", kind.name, err)
 				}
+				total[i] += seconds
 			}
-			ratios = append(ratios, seconds[0]/seconds[1])
 		}
-		printNote("the turns of %s: %.2f", kind.name, ratios)
-		printResult(kind.name+".cpu.ratio", median(ratios), "ratio", atMost(kind.goal))
+		printNote("%s: %.1f CPU seconds in the member, and %.1f in plain etcd", kind.name, total[0], total[1])
+		printResult(kind.name+".cpu.ratio", total[0]/total[1], "ratio", atMost(kind.goal))
 	}
 	return nil
 }

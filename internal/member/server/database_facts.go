@@ -137,9 +137,10 @@ func (s *Server) readFacts() databaseFacts {
 	}
 	return s.database.get(func() databaseFacts {
 		db, kv := s.Server.Backend(), s.Server.KV()
-		facts := databaseFacts{backend: db, revision: kv.Rev(), compacted: kv.FirstRev(), storage: etcdline.StorageVersion(s.Server), hashes: s.compactionHashes()}
+		facts := databaseFacts{backend: db, revision: kv.Rev(), compacted: kv.FirstRev(), hashes: s.compactionHashes()}
 		facts.position, facts.auth = s.readPosition(), s.filter.AuthVersion()
 		if s.Self() != nil { // until the member is listed, etcd may replace the database without locking
+			facts.storage = etcdline.StorageVersion(s.Server) // For the empty database of a waiting learner, each call logs a warning.
 			facts.size, facts.inUse = db.Size(), db.SizeInUse()
 			facts.alarms, facts.fences = s.readAlarms()
 			s.fence.isAbsent.Store(len(facts.fences) == 0)
