@@ -82,7 +82,7 @@ func newMemberPod(t *testing.T, c *v1alpha1.EtcdCluster, n int) *corev1.Pod {
 		Spec: sts.Spec.Template.Spec,
 	}
 	pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{
-		Name: builders.ClaimTemplateName(1), VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}},
+		Name: sts.Spec.VolumeClaimTemplates[0].Name, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}},
 	})
 	return pod
 }

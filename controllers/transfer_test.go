@@ -39,7 +39,7 @@ func TestBackupShowsProgress(t *testing.T) {
 func TestNewMemberShowsProgress(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 1, nil)
-	f.scale(2)
+	f.scale(3)
 	f.agents[0].updateReport(func(r *memberapi.Report) { r.Etcd.DBSize = 1000 })
 	report := runningReport(f.memberName(1), f.addLearner(1))
 	report.Etcd.IsLearner, report.Etcd.Ready, report.Etcd.AppliedIndex = true, false, 0
