@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -195,11 +194,8 @@ func requeueAfter(decision plan.Decision, observed *observe.Result, now time.Tim
 		if isMoveFarFromStart(observed) {
 			break
 		}
-		if decision.Reason != reason.Paused && (hasStartingMember(observed) || hasDrainingMember(observed)) {
-			delay = membershipPollInterval
-			if observed.Observation.Record.ClusterID == 0 {
-				delay = bootstrapPollInterval
-			}
+		if decision.Reason != reason.Paused {
+			delay = memberPollInterval(observed, now)
 		}
 	}
 	if observed.Restore != nil {
@@ -221,19 +217,24 @@ func isMoveFarFromStart(observed *observe.Result) bool {
 	return c.MovePhase() == state.MoveRehearsed || c.MovePhase() == state.MoveCopying && upload.Bytes < upload.TotalBytes/10*7
 }
 
-// hasStartingMember reports whether a member's pod has an address and no known problem, but the member is not healthy
-// yet. A short poll interval then speeds up the operation.
-func hasStartingMember(observed *observe.Result) bool {
-	for _, m := range observed.Observation.Members {
-		if _, reachable := observed.Agents[m.Name]; reachable && m.Problem == nil && !m.IsHealthy() {
-			return true
+// memberPollInterval is short while a member starts, or its clients are being moved, because the next action waits for that.
+// A start that takes long, because a large database is copied or loaded, is polled less often: the polls would take its CPU time.
+func memberPollInterval(observed *observe.Result, now time.Time) time.Duration {
+	const pollsPerAge = 40
+	interval, shortest := progressPollInterval, membershipPollInterval
+	if observed.Observation.Record.ClusterID == 0 {
+		shortest = bootstrapPollInterval
+	}
+	c := state.Cluster{Desired: observed.Desired, Observation: observed.Observation}
+	for _, m := range c.Members {
+		_, isReachable := observed.Agents[m.Name]
+		isStarting, pod := isReachable && m.Problem == nil && !m.IsHealthy(), observed.Pods[m.Name]
+		switch {
+		case m.ClientState == state.ClientsLeaving, isStarting && c.MovePhase() != "": // The pods of a move have waited for its fence.
+			return shortest
+		case isStarting && pod != nil:
+			interval = min(interval, max(shortest, now.Sub(pod.CreationTimestamp.Time)/pollsPerAge))
 		}
 	}
-	return false
-}
-
-// hasDrainingMember reports whether clients are being moved off a member. The next action waits for that, so that the
-// clients see no errors.
-func hasDrainingMember(observed *observe.Result) bool {
-	return slices.ContainsFunc(observed.Observation.Members, func(m state.Member) bool { return m.ClientState == state.ClientsLeaving })
+	return interval
 }

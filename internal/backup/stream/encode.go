@@ -89,7 +89,7 @@ func newEncoderChain(dst io.Writer, o Options) (out io.Writer, flush func() erro
 	case backupformat.CompressionNone:
 	case backupformat.CompressionZstd:
 		compressor, err := zstd.NewWriter(out, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(zstdWindowSize),
-			zstd.WithEncoderConcurrency(2), zstd.WithLowerEncoderMem(true))
+			zstd.WithEncoderConcurrency(1))
 		if err != nil {
 			return nil, nil, fmt.Errorf("begin to compress the snapshot: %w", err)
 		}
