@@ -191,9 +191,6 @@ func requeueAfter(decision plan.Decision, observed *observe.Result, now time.Tim
 			break // A free slot triggers a reconcile.
 		}
 		delay = progressPollInterval
-		if isMoveFarFromStart(observed) {
-			break
-		}
 		if decision.Reason != reason.Paused {
 			delay = memberPollInterval(observed, now)
 		}
@@ -209,14 +206,6 @@ func requeueAfter(decision plan.Decision, observed *observe.Result, now time.Tim
 	return delay
 }
 
-// isMoveFarFromStart reports whether a move waits for its fence, which may take hours, or has much left to copy. Each poll of a copy
-// takes CPU time from it.
-func isMoveFarFromStart(observed *observe.Result) bool {
-	c := state.Cluster{Desired: observed.Desired, Observation: observed.Observation}
-	upload := c.SlowestUpload()
-	return c.MovePhase() == state.MoveRehearsed || c.MovePhase() == state.MoveCopying && upload.Bytes < upload.TotalBytes/10*7
-}
-
 // memberPollInterval is short while a member starts, or its clients are being moved, because the next action waits for that.
 // A start that takes long, because a large database is copied or loaded, is polled less often: the polls would take its CPU time.
 func memberPollInterval(observed *observe.Result, now time.Time) time.Duration {
@@ -226,11 +215,15 @@ func memberPollInterval(observed *observe.Result, now time.Time) time.Duration {
 		shortest = bootstrapPollInterval
 	}
 	c := state.Cluster{Desired: observed.Desired, Observation: observed.Observation}
+	// A move may wait hours for its fence. Its pods are old by then, so the copy's progress shows when they are about to start.
+	if upload := c.SlowestUpload(); c.MovePhase() == state.MoveRehearsed || c.MovePhase() == state.MoveCopying && upload.Bytes < upload.TotalBytes/10*7 {
+		return interval
+	}
 	for _, m := range c.Members {
 		_, isReachable := observed.Agents[m.Name]
 		isStarting, pod := isReachable && m.Problem == nil && !m.IsHealthy(), observed.Pods[m.Name]
 		switch {
-		case m.ClientState == state.ClientsLeaving, isStarting && c.MovePhase() != "": // The pods of a move have waited for its fence.
+		case m.ClientState == state.ClientsLeaving, isStarting && c.MovePhase() != "":
 			return shortest
 		case isStarting && pod != nil:
 			interval = min(interval, max(shortest, now.Sub(pod.CreationTimestamp.Time)/pollsPerAge))

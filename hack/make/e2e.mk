@@ -23,12 +23,11 @@ e2e_tell_sweep = test ! -f $(e2e_sweep) || { tr -d '{}"' <$(e2e_sweep) | tr ':,'
 .PHONY: e2e-prepare
 e2e-prepare: bin/helm bin/k9s bin/.argocd/crds bin/kubectl-quorate bin/prometheus dist/prometheus-config patroni chromium e2e-install e2e-certmanager
 
-# The seed of TestCrashSweep is chosen here, so that a retry injects faults into the same writes.
 .PHONY: e2e
 e2e: $(gotestsum) e2e-prepare ## Run the end-to-end tests on the local Kubernetes; one of them: make e2e RUN=TestCreate
 	@rm -f $(e2e_sweep)
 	@$(QUORATE_CLUSTER) tune throughput
-	@export QUORATE_SWEEP_SEED="$${QUORATE_SWEEP_SEED:-$$RANDOM}"; $(e2e_gotest) -timeout $(E2E_TIMEOUT) $(e2e_which)
+	@$(e2e_gotest) -timeout $(E2E_TIMEOUT) $(e2e_which)
 	@$(e2e_tell_sweep)
 
 # For CI: tests of docs/promises.md that assert no latency, and the only images that they need.

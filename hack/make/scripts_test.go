@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -26,19 +27,58 @@ func runGotest(t *testing.T, env ...string) (output string, attempts int, err er
 }
 
 func TestRetryPolicy(t *testing.T) {
-	for failure, want := range map[string]struct {
-		attempts int
-		passes   bool
+	const listed = "hack/make/testdata/failing TestFailure It fails on request.\n"
+	for name, want := range map[string]struct {
+		failure, list string
+		attempts      int
+		passes        bool
 	}{
-		"none": {1, true}, "flaky": {2, true}, "persistent": {2, false},
-		"promise": {1, false}, "race": {1, false}, "panic": {1, false}, "exit": {1, false},
+		"passing":              {"none", "", 1, true},
+		"not listed":           {"flaky", "hack/make/testdata/failing TestFailureOfAnother It has a cause.\n", 1, false},
+		"in another package":   {"flaky", "controllers TestFailure It has a cause.\n", 1, false},
+		"listed without cause": {"flaky", "hack/make/testdata/failing TestFailure\n", 1, false},
+		"listed":               {"flaky", listed, 2, true},
+		"persistent":           {"persistent", listed, 2, false},
+		"broken promise":       {"promise", listed, 1, false},
+		"data race":            {"race", listed, 1, false},
+		"panic":                {"panic", listed, 1, false},
+		"exit":                 {"exit", listed, 1, false},
 	} {
-		t.Run(failure, func(t *testing.T) {
-			output, attempts, err := runGotest(t, "FAILURE="+failure)
-			if attempts != want.attempts || (err == nil) != want.passes || strings.Contains(output, "FLAKY") != (failure == "flaky") {
+		t.Run(name, func(t *testing.T) {
+			list := filepath.Join(t.TempDir(), "flaky.txt")
+			if err := os.WriteFile(list, []byte(want.list), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			output, attempts, err := runGotest(t, "FAILURE="+want.failure, "QUORATE_FLAKY_TESTS="+list)
+			if attempts != want.attempts || (err == nil) != want.passes || strings.Contains(output, "FLAKY "+listed) != (name == "listed") {
 				t.Errorf("%d attempts, error %v; want %+v\n%s", attempts, err, want, output)
 			}
 		})
+	}
+}
+
+func TestFlakyListIsShortAndCurrent(t *testing.T) {
+	list, err := os.ReadFile("../../test/flaky.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	entries := regexp.MustCompile(`(?m)^[^#\n].*`).FindAllString(string(list), -1)
+	if len(entries) > 10 {
+		t.Errorf("test/flaky.txt has %d tests; want at most 10", len(entries))
+	}
+	for _, entry := range entries {
+		fields := strings.Fields(entry)
+		if len(fields) < 3 {
+			t.Errorf("%q needs a package, a test and a cause", entry)
+			continue
+		}
+		files, _ := filepath.Glob(filepath.Join("../..", fields[0], "*_test.go"))
+		if !slices.ContainsFunc(files, func(file string) bool {
+			source, _ := os.ReadFile(file)
+			return strings.Contains(string(source), "\nfunc "+fields[1]+"(")
+		}) {
+			t.Errorf("package %s has no test %s", fields[0], fields[1])
+		}
 	}
 }
 

@@ -2,8 +2,8 @@
 // failure. Examples are a lost acknowledged write, the replacement of a healthy member, the bootstrap of a second
 // cluster, or a simulator trace that leads to one of these.
 //
-// `make test` retries a failed test once and ignores the failure if the retry passes. It never ignores a broken
-// promise, because a violation that occurred once can also occur in production.
+// A test of test/flaky.txt is retried after an ordinary failure. It is never retried after a broken promise, because a
+// violation that occurred once can also occur in production.
 package promise
 
 import "testing"
