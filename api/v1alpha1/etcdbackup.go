@@ -18,6 +18,7 @@ import (
 // +kubebuilder:printcolumn:name=Cluster,type=string,JSONPath=`.spec.clusterName`,description="The EtcdCluster that is backed up."
 // +kubebuilder:printcolumn:name=External,type=string,priority=1,JSONPath=`.spec.external.secretName`,description="The Secret of the external etcd that is backed up."
 // +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Complete")].reason`,description="Complete, the current step, or why it failed."
+// +kubebuilder:printcolumn:name=Percent,type=integer,JSONPath=`.status.progress.percent`,description="How much of the database is copied, while the backup runs."
 // +kubebuilder:printcolumn:name=Revision,type=integer,JSONPath=`.status.revision`,description="Every write up to this revision is in the backup."
 // +kubebuilder:printcolumn:name=Size,type=string,JSONPath=`.status.displaySize`,description="Size of the database."
 // +kubebuilder:printcolumn:name=Verified,type=string,JSONPath=`.status.verified`,description="How the backup was verified."

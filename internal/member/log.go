@@ -24,9 +24,7 @@ func NewLogger(out io.Writer, level zap.AtomicLevel) *zap.Logger {
 // withTap returns a logger that also passes each entry of level warn or higher to tap, before zap exits on a fatal
 // entry. etcd reports the cause of a crash and its own removal only in its log.
 func withTap(base *zap.Logger, tap func(zapcore.Entry, []zapcore.Field)) *zap.Logger {
-	limits := &logLimits{
-		slowRequests: rate.NewLimiter(1, 20), unknownPeers: rate.NewLimiter(rate.Every(time.Minute), 3), redials: rate.NewLimiter(1, 100),
-	}
+	limits := newLogLimits()
 	return base.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core { return tapCore{core, tap, limits} }))
 }
 
@@ -58,32 +56,46 @@ const slowRequestWarning = "request stats"
 // unknownPeerWarning is logged for each stream that a learner refuses until it has the leader's database.
 const unknownPeerWarning = "failed to find remote peer in cluster"
 
-// logLimits bounds the entries that etcd repeats.
-type logLimits struct{ slowRequests, unknownPeers, redials *rate.Limiter }
+// publishWarning is logged each time that a starting member fails to announce itself. While it is more than 5,000 entries behind, as
+// when it loads the leader's database, each attempt fails at once, and etcd repeats it without a pause.
+const publishWarning = "failed to publish local member to cluster through raft"
 
-// admit reports whether an entry is written. It also delays the refusal of a stream, for which etcd has no other hook: each
-// voter dials twice again after 100 ms, and those TLS handshakes took a fifth of the CPU of a long join.
-func (l *logLimits) admit(e zapcore.Entry) bool {
-	switch e.Message {
-	case singlePortWarning:
-		return false
-	case slowRequestWarning:
-		return e.Level != zapcore.WarnLevel || l.slowRequests.Allow()
-	case unknownPeerWarning:
-		if !l.redials.Allow() {
-			time.Sleep(time.Second)
-		}
-		return l.unknownPeers.Allow()
-	default:
+// logLimits bounds the entries that etcd repeats, by their message.
+type logLimits map[string]logLimit
+
+// logLimit bounds one message. An entry that exceeds attempts blocks its goroutine for delay, because etcd has no other hook to
+// slow down its retries. Those took a fifth of the CPU while a learner received a large database, and a core while it loaded it.
+type logLimit struct {
+	entries, attempts *rate.Limiter
+	delay             time.Duration
+}
+
+func newLogLimits() logLimits {
+	return logLimits{
+		singlePortWarning:  {entries: rate.NewLimiter(0, 0)},
+		slowRequestWarning: {entries: rate.NewLimiter(1, 20)},
+		unknownPeerWarning: {entries: rate.NewLimiter(rate.Every(time.Minute), 3), attempts: rate.NewLimiter(1, 100), delay: time.Second},
+		publishWarning:     {entries: rate.NewLimiter(rate.Every(5*time.Second), 3), attempts: rate.NewLimiter(1, 3), delay: 100 * time.Millisecond},
+	}
+}
+
+// admit reports whether an entry is written, after its delay if it has one.
+func (l logLimits) admit(e zapcore.Entry) bool {
+	limit, isLimited := l[e.Message]
+	if !isLimited || e.Level == zapcore.DebugLevel {
 		return true
 	}
+	if limit.attempts != nil && !limit.attempts.Allow() {
+		time.Sleep(limit.delay)
+	}
+	return limit.entries.Allow()
 }
 
 // tapCore passes entries to tap regardless of the configured log level, and applies limits to the log.
 type tapCore struct {
 	zapcore.Core
 	tap    func(zapcore.Entry, []zapcore.Field)
-	limits *logLimits
+	limits logLimits
 }
 
 func (c tapCore) Enabled(level zapcore.Level) bool {

@@ -1,10 +1,14 @@
 package member
 
 import (
+	"bytes"
 	"net/http"
 	"strings"
 	"testing"
 	"time"
+
+	"go.uber.org/zap"
+	"go.uber.org/zap/zapcore"
 
 	"github.com/quorate/quorate/internal/member/etcdline"
 )
@@ -31,4 +35,31 @@ func TestRefusedStreamsAreLimited(t *testing.T) {
 	if lines := strings.Count(p.logs.String(), unknownPeerWarning); lines == 0 || lines > 5 {
 		t.Errorf("the log has %d refusals", lines)
 	}
+}
+
+// TestPublishRetriesAreLimited repeats the warning without a pause, as etcd does while it loads a large database.
+func TestPublishRetriesAreLimited(t *testing.T) {
+	t.Parallel()
+	var out bytes.Buffer
+	log := withTap(NewLogger(&out, zap.NewAtomicLevel()), func(zapcore.Entry, []zapcore.Field) {})
+	const attempts = 10
+	start := time.Now()
+	for range attempts {
+		log.Warn(publishWarning)
+	}
+	if took, lines := time.Since(start), strings.Count(out.String(), "\n"); took < 100*time.Millisecond || lines == 0 || lines == attempts {
+		t.Errorf("%d attempts took %v, and wrote %d lines", attempts, took, lines)
+	}
+}
+
+// TestPublishWarningIsEtcds fails if etcd changes the text by which its retries are recognized.
+func TestPublishWarningIsEtcds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for etcd's timeout")
+	}
+	t.Parallel()
+	pods := newFormedCluster(t, 3)
+	must(t, stopPods(pods...))
+	pods[0].start()
+	waitFor(t, "the warning of a member without a quorum", func() bool { return strings.Contains(pods[0].logs.String(), publishWarning) })
 }

@@ -80,6 +80,21 @@ func TestStatusExplainsLargeDatabase(t *testing.T) {
 	}
 }
 
+func TestStatusShowsBackupProgress(t *testing.T) {
+	newBackup := func(name, cluster string, progress *v1alpha1.Progress) *v1alpha1.EtcdBackup {
+		b := &v1alpha1.EtcdBackup{ObjectMeta: metav1.ObjectMeta{Name: name}}
+		b.Spec.ClusterName, b.Status.Progress = cluster, progress
+		return b
+	}
+	c, progress := plugintest.NewCluster(""), &v1alpha1.Progress{CopiedBytes: 1 << 30, TotalBytes: 4 << 30, Percent: 25, RemainingSeconds: 90}
+	sess := plugintest.NewSession(t, nil, c, newBackup("running", c.Name, progress), newBackup("complete", c.Name, nil), newBackup("foreign", "other", progress))
+	_ = showCluster(t.Context(), sess, []string{c.Name}, "", false)
+	got := sess.Out.(*bytes.Buffer).String()
+	if strings.Count(got, "Backing up") != 1 || !strings.Contains(got, "EtcdBackup running. Copied 1.0 GiB of 4.0 GiB (25%), about 1m30s left.") {
+		t.Error(got)
+	}
+}
+
 // TestFormatQueryError verifies that the status command does not advise running the status command.
 func TestFormatQueryError(t *testing.T) {
 	c := plugintest.NewCluster("")

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -68,6 +69,9 @@ func (s Summary) print(out io.Writer) {
 		backups += " The next one starts at " + s.NextBackup.UTC().Format(time.RFC3339) + "."
 	}
 	output.PrintParagraph(out, "Backups", backups)
+	for _, name := range slices.Sorted(maps.Keys(s.BackupProgress)) {
+		output.PrintParagraph(out, "Backing up", units.WithProgress("EtcdBackup "+name+".", s.BackupProgress[name]))
+	}
 	for _, store := range s.Stores {
 		store.print(out, s.targetFlags)
 	}

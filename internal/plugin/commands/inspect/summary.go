@@ -70,6 +70,8 @@ type Summary struct {
 	Security        string     `json:"security,omitempty"`
 	Backups         string     `json:"backups,omitempty"`
 	NextBackup      *time.Time `json:"nextBackup,omitempty"`
+	// BackupProgress has the progress of each EtcdBackup that is being copied, by its name.
+	BackupProgress map[string]*v1alpha1.Progress `json:"backupProgress,omitempty"`
 	// BackupProblem is the reason of the BackupHealthy condition if that is False.
 	BackupProblem string `json:"backupProblem,omitempty"`
 	// Stores lists the stores that the cluster uses. A list of clusters omits it.
@@ -151,6 +153,7 @@ const noNextStep = "None."
 // addRelatedObjects adds the facts from the cluster's schedules, EtcdUsers and stores.
 func (s *Summary) addRelatedObjects(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) {
 	s.NextBackup, s.Users, s.Stores = findNextBackupTime(ctx, sess, c), summarizeUsers(ctx, sess, c), summarizeStoresOf(ctx, sess, c.Name)
+	s.BackupProgress = findBackupProgress(ctx, sess, c)
 	switch health := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionBackupHealthy); {
 	case s.NextStep != suggestAgentStep(c): // Only outdated members are less urgent than backups.
 	case slices.ContainsFunc(s.Stores, func(store BackupSummary) bool { return store.Problem }):
@@ -289,6 +292,18 @@ func findNextBackupTime(ctx context.Context, sess *session.Session, c *v1alpha1.
 		}
 	}
 	return earliest
+}
+
+// findBackupProgress returns the progress of the cluster's running backups. It is empty if the user may not list them.
+func findBackupProgress(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) map[string]*v1alpha1.Progress {
+	list, progress := &v1alpha1.EtcdBackupList{}, map[string]*v1alpha1.Progress{}
+	_ = sess.List(ctx, list, client.InNamespace(c.Namespace))
+	for _, b := range list.Items {
+		if b.Spec.ClusterName == c.Name && b.Status.Progress != nil {
+			progress[b.Name] = b.Status.Progress
+		}
+	}
+	return progress
 }
 
 // setTargetFlags adds the flags to the commands that the summary suggests.
