@@ -30,6 +30,10 @@ spec:
       jsonPath: .status.conditions[?(@.type=="Complete")].reason
       name: Status
       type: string
+    - description: How much of the database is copied, while the backup runs.
+      jsonPath: .status.progress.percent
+      name: Percent
+      type: integer
     - description: Every write up to this revision is in the backup.
       jsonPath: .status.revision
       name: Revision
