@@ -22,3 +22,19 @@ func TestGuidesAreShort(t *testing.T) {
 		}
 	}
 }
+
+// TestReferencePagesAreShort verifies the length of the reference pages that people read from top to bottom.
+func TestReferencePagesAreShort(t *testing.T) {
+	for _, page := range []struct {
+		path     string
+		maxWords int
+		advice   string
+	}{
+		{"docs/limits.md", 4000, "Move a corner case that only a maintainer needs to its page in docs/decisions"},
+		{"docs/benchmarks.md", 1500, "Keep one figure for each benchmark"},
+	} {
+		if words := len(strings.Fields(readRepoFile(t, page.path))); words > page.maxWords {
+			t.Errorf("%s has %d words, more than %d. %s", page.path, words, page.maxWords, page.advice)
+		}
+	}
+}

@@ -56,7 +56,7 @@ func (l plaintextListener) Accept() (net.Conn, error) {
 	return clientconn.FollowFrames(conn), nil
 }
 
-// startRaceHook ignores the panic of an election that coincides with the end of the replay (docs/limits.md). No request
+// startRaceHook ignores the panic of an election that coincides with the end of the replay (decision 0013). No request
 // causes it, but the short ticks of runEtcd make it likely. The check that fails is needless with one member.
 type startRaceHook struct{}
 

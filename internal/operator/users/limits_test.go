@@ -52,7 +52,7 @@ func TestLimitsOfMostUsers(t *testing.T) {
 	}
 	member := realetcd.StartCluster(t, "demo-0")[0]
 	store, users := member.Server.AuthStore(), make([]*v1alpha1.EtcdUser, v1alpha1.MaxUsers)
-	must(store.RoleAdd(&pb.AuthRoleAddRequest{Name: strings.Repeat("x", 7<<10)})) // the room for other roles in docs/limits.md
+	must(store.RoleAdd(&pb.AuthRoleAddRequest{Name: strings.Repeat("x", 7<<10)})) // the room for other roles in decision 0071
 	for i := range users {
 		u := newUser(fmt.Sprintf("user-%014d", i))
 		u.Spec.Limits = v1alpha1.UserLimits{RequestsPerSecond: new(int32(1_000_000 - i)), WrittenBytesPerSecond: new(resource.MustParse("1Gi"))}
