@@ -3,6 +3,7 @@ import { listPages, readPage, toSitePath } from "./pages.js";
 
 // buildSidebar derives the navigation from docs/README.md: "##" starts a section, "###" starts a group, and a list item that
 // starts with a link is a page. The README of a subdirectory adds the pages that it links to. An unlisted page is an error.
+// The list before the first section belongs to the landing page.
 export function buildSidebar() {
   const unlisted = new Set(listPages().filter((page) => page !== "README.md"));
 
@@ -26,7 +27,7 @@ export function buildSidebar() {
     } else if (line.startsWith("### ")) {
       group = { text: line.slice(4), items: [], collapsed: true };
       sections.at(-1).items.push(group);
-    } else if (link) {
+    } else if (link && group) {
       group.items.push(createItem(link[1], link[2]));
     }
   }

@@ -1,6 +1,7 @@
 import path from "node:path";
 import { slug } from "github-slugger";
 import { defineConfig } from "vitepress";
+import { applyHomeLayout, removeIntroduction } from "../home.js";
 import { checkLinks, rewriteLinks } from "../links.js";
 import { buildSidebar, findFirstLink } from "../navigation.js";
 import { docsDir, repoRoot, repoURL, toSitePath } from "../pages.js";
@@ -25,11 +26,12 @@ export default defineConfig({
   // checkLinks replaces the built-in check, which ignores anchors.
   ignoreDeadLinks: true,
   buildEnd: checkLinks,
+  transformPageData: applyHomeLayout,
   markdown: {
     // Pages use GitHub's Markdown dialect: the same anchors, and no special meaning for braces.
     anchor: { slugify: slug },
     attrs: { disable: true },
-    config: (md) => md.use(rewriteLinks).use(renderDiagrams),
+    config: (md) => md.use(rewriteLinks).use(renderDiagrams).use(removeIntroduction),
   },
   vite: {
     // The pages compile to modules that import Vue, but docs/ has no node_modules directory.
