@@ -107,13 +107,14 @@ func TestWriteNoOp(t *testing.T) {
 	f.wantRejected(action.WriteNoOp{Name: "demo-1"}, "and the recorded one is")
 }
 
-// TestRemoveMember verifies that the action does not remove the leader, the last voter, or a member whose ID does not
-// match the name.
+// TestRemoveMember verifies that the action does not remove the leader, the last voter, a learner that was promoted
+// meanwhile, or a member whose ID does not match the name.
 func TestRemoveMember(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
 	f.wantRejected(action.RemoveMember{Name: "demo-1", ID: 0xa2}, "not as demo-1")
 	f.wantRejected(action.RemoveMember{Name: "demo-0", ID: 0xa0}, "leadership moves first")
+	f.wantRejected(action.RemoveMember{Name: "demo-2", ID: 0xa2, OnlyLearner: true}, "has become a voter")
 	f.mustRunAction(action.RemoveMember{Name: "demo-2", ID: 0xa2})
 	f.wantRejected(action.RemoveMember{Name: "demo-2", ID: 0xa2}, "does not show a2")
 	f.mustRunAction(action.RemoveMember{Name: "demo-1", ID: 0xa1})

@@ -203,11 +203,7 @@ func TestDrainObstacles(t *testing.T) {
 				updateStatus(f.t, pod)
 			}
 		},
-		"LimitRange": func(f *drainFixture) {
-			create(f.t, &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "small"}, Spec: corev1.LimitRangeSpec{
-				Limits: []corev1.LimitRangeItem{{Type: corev1.LimitTypePersistentVolumeClaim, Max: corev1.ResourceList{"storage": resource.MustParse("1Gi")}}},
-			}})
-		},
+		"LimitRange": func(f *drainFixture) { create(f.t, newSmallLimitRange(f.cluster.Namespace)) },
 	} {
 		t.Run(phrase, func(t *testing.T) {
 			t.Parallel()
@@ -224,6 +220,64 @@ func TestDrainObstacles(t *testing.T) {
 			f.wantRemovedAfter(0)
 		})
 	}
+}
+
+// TestDrainOfJoiningMember verifies that a member that does not vote gives up its PVC only after the grace period, with a
+// quorum and with a free node. It needs no evidence of an eviction, and no comparison of the data.
+func TestDrainOfJoiningMember(t *testing.T) {
+	t.Parallel()
+	for step, isLearner := range map[string]bool{"before it is added": false, "as a learner": true} {
+		t.Run(step, func(t *testing.T) {
+			t.Parallel()
+			f := newDrainFixture(t, corev1.LabelHostname)
+			f.removeMember(0xa2)
+			pvc := f.getPVC(2)
+			delete(pvc.Annotations, v1alpha1.AnnotationFormed)
+			delete(pvc.Annotations, v1alpha1.AnnotationMember)
+			update(t, pvc)
+			if isLearner {
+				f.addLearner(2)
+			}
+			for n := range 2 { // As after hibernation.
+				pod := f.getPod(n)
+				pod.Status.Conditions[0].LastTransitionTime = metav1.Now()
+				updateStatus(t, pod)
+			}
+			members := len(f.etcd.Members())
+			wantKeptAfter := func(d time.Duration, reason string, phrases ...string) {
+				t.Helper()
+				conditions := f.advance(d)
+				if len(f.etcd.Members()) != members || f.getPVC(2).DeletionTimestamp != nil {
+					promise.Broken(t, "demo-2 was replaced: %v", f.etcd.Calls())
+				}
+				wantCondition(t, conditions, v1alpha1.ConditionReady, metav1.ConditionFalse, reason, phrases...)
+			}
+			wantKeptAfter(0, onCordonedNode, "is replaced on another node")
+			f.setCordoned(f.newNode, true)
+			wantKeptAfter(time.Hour, onCordonedNode, "no node can take")
+			f.setCordoned(f.newNode, false)
+
+			limits := newSmallLimitRange(f.cluster.Namespace)
+			create(t, limits)
+			wantKeptAfter(0, onCordonedNode, "LimitRange")
+			remove(t, limits)
+
+			f.etcd.SetDown(0xa1, true)
+			f.advance(0)
+			if len(f.etcd.Members()) != members || f.getPVC(2).DeletionTimestamp != nil {
+				promise.Broken(t, "demo-2 was replaced without a quorum: %v", f.etcd.Calls())
+			}
+			f.etcd.SetDown(0xa1, false)
+			f.wantRemovedAfter(0)
+		})
+	}
+}
+
+// newSmallLimitRange returns a LimitRange that rejects the PVC of a member.
+func newSmallLimitRange(namespace string) *corev1.LimitRange {
+	return &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "small"}, Spec: corev1.LimitRangeSpec{
+		Limits: []corev1.LimitRangeItem{{Type: corev1.LimitTypePersistentVolumeClaim, Max: corev1.ResourceList{"storage": resource.MustParse("1Gi")}}},
+	}}
 }
 
 // listOwnPodsOnly has the permissions of a namespaced installation.

@@ -16,9 +16,9 @@ const (
 // NodeDrain configures how members with local volumes leave a drained node. It has no effect on network volumes.
 type NodeDrain struct {
 	// Replace deletes the member's PVC after `gracePeriod`, and starts a new member on another
-	// node. That needs at least three voters, all others healthy and with the same data, and a
-	// node for the pod and a new volume. Wait keeps the member until its node is uncordoned or
-	// deleted. Default: Replace.
+	// node. That needs a quorum, and a node for the pod and a new volume. A voter also needs at
+	// least two other voters, all healthy and with the same data. Wait keeps the member until its
+	// node is uncordoned or deleted. Default: Replace.
 	// +optional
 	Policy NodeDrainPolicy `json:"policy,omitempty"`
 

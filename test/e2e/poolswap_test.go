@@ -3,6 +3,9 @@
 package e2e
 
 import (
+	"context"
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"testing"
@@ -50,6 +53,63 @@ func TestNodePoolSwap(t *testing.T) {
 
 	if got, want := []string{nodeOf(0), nodeOf(1), nodeOf(2)}, []string{newNode, oldNodes[0], oldNodes[1]}; !slices.Equal(got, want) {
 		t.Errorf("the members run on %v, want %v", got, want)
+	}
+	l.waitForWrites(20)
+	l.stopAndVerify()
+	c.assertConverged(c.waitForReady())
+}
+
+// TestDrainOfJoiningMember verifies an upgrade that drains the node of a replacement before it votes. Its new volume stays
+// while all nodes are cordoned, and then the member moves again without a person.
+func TestDrainOfJoiningMember(t *testing.T) {
+	oldPool := listWorkerNames(t)
+	spareNode := addCordonedNode(t)
+	c := newNamespace(t).createReadyCluster("demo", 3, func(o *v1alpha1.EtcdCluster) {
+		o.Spec.Maintenance.NodeDrain.GracePeriod = &metav1.Duration{Duration: 10 * time.Second}
+	})
+	member, pvc := c.memberName(0), c.pvcName(0)
+	before, firstNode := c.identities(), c.pod(member).Spec.NodeName
+	l := c.startLoad(lightLoad)
+	for _, node := range oldPool {
+		t.Cleanup(func() { c.uncordon(node) })
+		kubectl(t, "cordon", node)
+	}
+
+	l.startPhase("first drain")
+	c.uncordon(spareNode)
+	c.drain(firstNode)
+	eventually(t, longTimeout, "the PVC of the evicted member is deleted", func(context.Context) error {
+		if current := c.pvcs()[pvc]; current.UID == before.pvcUIDs[pvc] && current.DeletionTimestamp == nil {
+			return errors.New("it still exists")
+		}
+		return nil
+	})
+	c.update(withPaused(true)) // The replacement needs seconds for its volume and its pod, and now cannot become a voter.
+	c.waitForPaused()
+	c.waitForPod(member, "runs on "+spareNode, func(p *corev1.Pod) error {
+		if p.Spec.NodeName != spareNode || p.Status.Phase != corev1.PodRunning {
+			return fmt.Errorf("its node is %q", p.Spec.NodeName)
+		}
+		return nil
+	})
+	if voters := c.voters(c.client()); len(voters) != 2 {
+		t.Fatalf("the pause came too late: the voters are %v", voters)
+	}
+
+	l.startPhase("second drain")
+	c.drain(spareNode)
+	joining := c.identities()
+	c.update(withPaused(false))
+	c.waitForStalled("VolumeOnCordonedNode", "no node can take", "kubectl uncordon "+spareNode)
+	if current := c.pvcs()[pvc]; current.UID != joining.pvcUIDs[pvc] || current.DeletionTimestamp != nil {
+		promise.Broken(t, "PVC %s was deleted while all nodes were cordoned", pvc)
+	}
+
+	c.uncordon(firstNode)
+	c.waitForReplacement(0, joining)
+	c.assertUnchangedExcept(0, before)
+	if node := c.pod(member).Spec.NodeName; node != firstNode {
+		t.Errorf("%s runs on %s, want %s", member, node, firstNode)
 	}
 	l.waitForWrites(20)
 	l.stopAndVerify()

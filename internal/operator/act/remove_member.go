@@ -21,6 +21,9 @@ func (a *Actor) removeMember(ctx context.Context, s *Scope, step action.RemoveMe
 		return err
 	}
 	if !m.IsLearner {
+		if step.OnlyLearner {
+			return NotYetf("%s has become a voter", step.Name)
+		}
 		if len(members.Voters()) == 1 {
 			return fmt.Errorf("%s is the last voter", step.ID)
 		}

@@ -46,7 +46,7 @@ func (o *Observer) observeEvictions(ctx context.Context, c *v1alpha1.EtcdCluster
 			continue
 		}
 		m.Problem = describeCordon(node, m.Problem.Transient)
-		since := res.findEvictionTime(c, pod, node, o.Now())
+		since := res.findEvictionTime(c, m, node, o.Now())
 		if since.IsZero() {
 			continue
 		}
@@ -110,9 +110,10 @@ func describeCordon(node *corev1.Node, transient bool) *state.Problem {
 	}
 }
 
-// findEvictionTime returns the start of the grace period, or zero if the member was not evicted. The status keeps that
-// time across restarts of the operator. A newer pod or taint reveals an uncordon that the operator has missed.
-func (res *Result) findEvictionTime(c *v1alpha1.EtcdCluster, pod *corev1.Pod, node *corev1.Node, now time.Time) time.Time {
+// findEvictionTime returns the start of the grace period, or zero for a voter that was not evicted. The status keeps
+// that time across restarts of the operator. A newer pod or taint reveals an uncordon that the operator has missed.
+func (res *Result) findEvictionTime(c *v1alpha1.EtcdCluster, member *state.Member, node *corev1.Node, now time.Time) time.Time {
+	pod := res.Pods[member.Name]
 	earliest := pod.CreationTimestamp.Time
 	for _, taint := range placement.CordonTaints(node) {
 		if taint.TimeAdded != nil && taint.TimeAdded.After(earliest) {
@@ -124,8 +125,10 @@ func (res *Result) findEvictionTime(c *v1alpha1.EtcdCluster, pod *corev1.Pod, no
 			return m.EvictionTime.Time
 		}
 	}
+	entry, listed := res.Observation.EntryOf(*member)
+	isJoining := res.Observation.HasQuorum() && (!listed || entry.IsLearner)
 	switch {
-	case !res.wasServingAt(pod.CreationTimestamp):
+	case !isJoining && !res.wasServingAt(pod.CreationTimestamp):
 		return time.Time{}
 	case now.Before(earliest): // The clock of the API server is ahead.
 		return earliest

@@ -41,11 +41,11 @@ func (o *Observer) observeAdmission(ctx context.Context, c *v1alpha1.EtcdCluster
 	return o.observeRestoreAdmission(ctx, c, res, &forecast)
 }
 
-// mayReplaceIntactMember reports whether a member is due for a replacement although it has its data.
+// mayReplaceIntactMember reports whether a member is due for a replacement although its volume is intact.
 func (res *Result) mayReplaceIntactMember(m state.Member) bool {
 	entry, listed := res.Observation.Etcd.Members.ByPeerURL(m.PeerURL)
 	mayRelocate := m.IsPastGracePeriod() && m.Eviction.PlacementObstacle == "" && !res.Desired.KeepEvictedMembers
-	return listed && (mayRelocate || entry.ID == res.Desired.MemberToReplace && m.IsRunning())
+	return mayRelocate && res.Observation.Etcd.QuorumReadOK || listed && entry.ID == res.Desired.MemberToReplace && m.IsRunning()
 }
 
 // observeReplacementAdmission checks the new PVC of a replaced member and a pod from the current template, and stores

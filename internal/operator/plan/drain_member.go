@@ -20,7 +20,8 @@ func (p *planner) drainAndRemove(member state.ListedMember, reasonCode reason.Re
 		return p.reportUnsafeRemoval(member, reasonCode, cause)
 	}
 	if member.Entry.IsLearner {
-		return act(action.RemoveMember{Name: member.Replica.Name, ID: member.Entry.ID}, reasonCode, fmt.Sprintf("Removing learner %s: %s.", member, cause))
+		removal := action.RemoveMember{Name: member.Replica.Name, ID: member.Entry.ID, OnlyLearner: true}
+		return act(removal, reasonCode, fmt.Sprintf("Removing learner %s: %s.", member, cause))
 	}
 	if d := p.drainVoter(member, reasonCode, fmt.Sprintf("must be removed (%s)", cause)); d != nil {
 		return d

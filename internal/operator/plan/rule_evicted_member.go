@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -12,31 +13,63 @@ import (
 // minVotersForRelocation leaves two copies of the data, whose hashes can be compared.
 const minVotersForRelocation = 3
 
+const relocationCause = "it was evicted, and its volume is still on a cordoned node after the grace period"
+
 // replaceEvictedMember removes a voter whose local volume has stayed on a cordoned node for the grace period. The other
 // membership rules then delete its PVC and add a new member. Until then the rule delays no other, and relocationNote
 // explains the wait. See decision 0081.
 func replaceEvictedMember(p *planner) *Decision {
 	for _, voter := range p.Voters() {
-		if voter.Replica == nil || !voter.Replica.IsPastGracePeriod() || p.relocationObstacle(voter) != "" || p.newPodProblem() != nil {
+		if voter.Replica == nil || !p.isRelocationDue(*voter.Replica) {
 			continue
 		}
 		if d := p.compareRemainingVoters(voter); d != nil {
 			return d
 		}
-		return p.drainAndRemove(voter, reason.ReplacingMember, "it was evicted, and its volume is still on a cordoned node after the grace period")
+		return p.drainAndRemove(voter, reason.ReplacingMember, relocationCause)
 	}
 	return nil
 }
 
-// relocationObstacle returns a message clause that explains why a member on a cordoned node is not replaced when its
-// grace period ends, or "" if it is.
-func (p *planner) relocationObstacle(member state.ListedMember) string {
-	isUnscheduled := func(m state.Member) bool { return !p.IsListed(m) && !m.CanJoin() }
-	switch notReady := p.NotReadyVotersExcept(member); {
+// isRelocationDue reports whether an evicted replica gives up its volume now. The rule that acts on this depends on how far
+// the replica has come: replaceEvictedMember removes a voter, advanceLearner a learner, and deleteStalePVCs deletes the PVC
+// once the member list lacks the replica.
+func (p *planner) isRelocationDue(m state.Member) bool {
+	return m.IsPastGracePeriod() && p.relocationObstacle(m) == "" && p.newPodProblem() == nil
+}
+
+// relocationObstacle returns a message clause that explains why a replica on a cordoned node is not replaced when its
+// grace period ends, or "" if it is. It needs a member list.
+func (p *planner) relocationObstacle(m state.Member) string {
+	switch voter, isVoter := p.findVoter(m); {
 	case p.KeepEvictedMembers:
 		return "spec.maintenance.nodeDrain.policy is Wait"
-	case member.Replica.Eviction == nil:
+	case m.Eviction == nil:
 		return "it was not evicted from a running cluster"
+	case isVoter:
+		return cmp.Or(p.voterRelocationObstacle(voter), m.Eviction.PlacementObstacle)
+	case p.mayHaveOtherData(m):
+		return "its volume may have data from before it began to join"
+	default:
+		return m.Eviction.PlacementObstacle
+	}
+}
+
+// findVoter returns the entry of a replica in the member list, or false if it has none or is a learner.
+func (p *planner) findVoter(m state.Member) (state.ListedMember, bool) {
+	return list.First(p.Voters(), func(l state.ListedMember) bool { return l.Replica != nil && l.Replica.Name == m.Name })
+}
+
+// mayHaveOtherData reports whether the PVC of a joining member is one that deleteStalePVCs keeps until an agent has read it.
+func (p *planner) mayHaveOtherData(m state.Member) bool {
+	return m.PVC != nil && m.PVC.UserCreated || m.HasUnreadPVC() || m.HasForeignPVC() || p.reportMisplacedPVC(m) != nil
+}
+
+// voterRelocationObstacle returns the obstacles that protect the quorum and the data. A joining member has none of
+// them: it does not vote, and has at most a copy of the leader's data.
+func (p *planner) voterRelocationObstacle(member state.ListedMember) string {
+	isUnscheduled := func(m state.Member) bool { return !p.IsListed(m) && !m.CanJoin() }
+	switch notReady := p.NotReadyVotersExcept(member); {
 	case len(p.Voters()) < minVotersForRelocation:
 		return "the cluster has fewer than three voters"
 	case len(notReady) > 0:
@@ -48,7 +81,7 @@ func (p *planner) relocationObstacle(member state.ListedMember) string {
 	case !state.CanCompareHashes(p.VotersInQuorumExcept(member.Entry.ID)):
 		return "the data of the other voters cannot be compared while they run different versions"
 	default:
-		return member.Replica.Eviction.PlacementObstacle
+		return ""
 	}
 }
 
@@ -78,14 +111,26 @@ func (p *planner) relocationNote() (note string) {
 	if !slices.ContainsFunc(p.Members, state.Member.IsTiedToCordonedNode) || !p.HasQuorum() || p.Paused || p.Hibernated {
 		return ""
 	}
-	for _, member := range list.Filter(p.ListedMembers(), func(l state.ListedMember) bool { return l.Replica != nil && l.Replica.IsTiedToCordonedNode() }) {
-		note += p.describeRelocation(member) + p.relocationAdvice(member)
+	for _, m := range list.Filter(p.Members, state.Member.IsTiedToCordonedNode) {
+		if voter, isVoter := p.findVoter(m); isVoter {
+			note += p.describeRelocation(m) + p.relocationAdvice(voter)
+		} else {
+			note += p.describeRelocation(m) + p.joiningRelocationAdvice(m)
+		}
 	}
 	return note
 }
 
-func (p *planner) describeRelocation(member state.ListedMember) string {
-	switch m, obstacle := member.Replica, p.relocationObstacle(member); {
+// joiningRelocationAdvice says how to move a learner, or a pod that is no member yet, if Quorate does not.
+func (p *planner) joiningRelocationAdvice(m state.Member) string {
+	if m.PVC == nil || p.relocationObstacle(m) == "" || p.mayHaveOtherData(m) || p.newPodProblem() != nil {
+		return ""
+	}
+	return fmt.Sprintf(" %s is not a voter yet. To move it, provide a node with room for it, and delete PVC %q and the pod.", m.Name, m.PVC.Name)
+}
+
+func (p *planner) describeRelocation(m state.Member) string {
+	switch obstacle := p.relocationObstacle(m); {
 	case obstacle != "":
 		return fmt.Sprintf(" %s is not replaced automatically, because %s.", m.Name, obstacle)
 	case p.newPodProblem() != nil:
@@ -106,7 +151,7 @@ func (p *planner) relocationAdvice(member state.ListedMember) string {
 		return " To move it, uncordon its node, wait until the cluster is Ready, and drain the node again."
 	case p.newPodProblem() != nil:
 		return ""
-	case p.relocationObstacle(member) != "":
+	case p.relocationObstacle(*m) != "":
 		return " To move it, provide a node with room for it, and run " + command
 	default:
 		return " To move it now, run " + command

@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
-// advanceLearner starts the learner, waits until it has caught up, and promotes it. A learner that is no longer needed
-// is removed immediately.
+// advanceLearner starts the learner, waits until it has caught up, and promotes it. A learner that is no longer needed,
+// or that must leave its node, is removed.
 func advanceLearner(p *planner) *Decision {
 	for _, learner := range p.Learners() {
 		if learner.Replica == nil {
@@ -23,6 +23,9 @@ func advanceLearner(p *planner) *Decision {
 		}
 		if cause := p.replacementCause(*learner.Replica); cause != "" {
 			return p.drainAndRemove(learner, reason.ReplacingMember, cause)
+		}
+		if p.isRelocationDue(*learner.Replica) {
+			return p.drainAndRemove(learner, reason.ReplacingMember, relocationCause)
 		}
 		if learner.Replica.ClientState != state.ClientsServed && learner.Replica.Pod == state.PodRunning {
 			return act(action.JoinService{Members: []etcd.MemberName{learner.Replica.Name}}, p.joinReason(learner.Ordinal),

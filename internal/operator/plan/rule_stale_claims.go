@@ -12,7 +12,7 @@ import (
 )
 
 // deleteStalePVCs deletes PVCs that no listed member uses: those of removed members, and those that would give a new
-// member an old volume.
+// member an old volume, or keep it on a drained node.
 func deleteStalePVCs(p *planner) *Decision {
 	if p.StatefulSetReplicas == state.NoStatefulSet {
 		return nil
@@ -30,6 +30,10 @@ func deleteStalePVCs(p *planner) *Decision {
 		}
 		if m.PVC.Deleting && (i >= p.StatefulSetReplicas || m.Pod == state.PodAbsent || m.Pod == state.PodTerminating) {
 			continue // The deletion completes by itself, and rules that need the name wait for it.
+		}
+		if m.PVC.MemberID == 0 && p.isRelocationDue(m) {
+			return act(action.DeleteStaleClaim{Name: m.Name}, reason.DeletingStaleClaim,
+				fmt.Sprintf("%s is not a member, and its volume is on a cordoned node. Deleting its PVC, so that it starts on another node.", m.Name))
 		}
 		return act(action.DeleteStaleClaim{Name: m.Name}, reason.DeletingStaleClaim,
 			fmt.Sprintf("%s is not a member. Deleting its old PVC, so that nothing starts on that data again.", m.Name))
@@ -123,7 +127,7 @@ func (p *planner) isPVCUnfitForNewMember(m state.Member) bool {
 		return true
 	}
 	if m.Agent == nil {
-		return m.VolumeLossEvidence != "" // The PVC is bound to a volume that no pod can ever mount.
+		return m.VolumeLossEvidence != "" || p.isRelocationDue(m) // No pod can mount the volume: it is lost, or on a cordoned node.
 	}
 	return m.Agent.Volume.Authorization != nil || m.IsDataLossConfirmed() || m.Agent.State == memberapi.StateRemoved
 }

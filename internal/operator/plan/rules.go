@@ -150,11 +150,11 @@ var membershipRules = []rule{
 	{"missingCertificates", reportMissingCertificates},
 	// Recreate the StatefulSet when the spec asks for another volume size or StorageClass.
 	{"claimTemplate", updateClaimTemplate},
-	// Delete the PVCs of removed members, so that no new member starts on old data.
+	// Delete the PVCs of removed members, so that no new member starts on old data, and new PVCs on drained nodes.
 	{"staleClaims", deleteStalePVCs},
 	// Start the pod of the next member, and stop the pods of removed members.
 	{"podCount", scaleStatefulSet},
-	// Start the learner, wait until it has caught up, and promote it.
+	// Start the learner, wait until it has caught up, and promote it. Remove it if its node was drained.
 	{"learner", advanceLearner},
 	// Remove an evicted voter whose local volume stays on a cordoned node.
 	{"evictedMember", replaceEvictedMember},

@@ -65,6 +65,8 @@ func (a MoveLeader) describe() Description {
 type RemoveMember struct {
 	Name etcd.MemberName
 	ID   etcd.MemberID
+	// OnlyLearner is true if the removal was decided for a learner, without the checks that a voter needs.
+	OnlyLearner bool
 	// BudgetOverridden is true if the member must go although the PodDisruptionBudget cannot be raised for that.
 	BudgetOverridden bool
 }

@@ -78,6 +78,9 @@ func (s *State) applyBootstrapOrRestoreEffect(o operation) operation {
 }
 
 func (s *State) removeMember(o operation) {
+	if o.onlyLearner && s.nodes[o.ordinal].isVoter() {
+		return
+	}
 	if n := &s.nodes[o.ordinal]; n.isAgentReachable() && n.owner != ownerSelf {
 		n.markedForeign = true
 	}

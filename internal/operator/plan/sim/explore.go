@@ -41,6 +41,8 @@ type Options struct {
 	ByteFlips bool
 	// Drains lets the Node of a local volume be drained. A replacement needs the hashes of ByteFlips.
 	Drains bool
+	// JoinOnly starts just after the last member and its PVC were removed. The only faults are Drains and those of the operator.
+	JoinOnly bool
 	// APIServerRestore lets the API server be restored from a backup of the initial state.
 	APIServerRestore bool
 	// QuorumLoss lets faults destroy more data than the cluster tolerates.
@@ -114,6 +116,9 @@ func (set stateSet) add(s *State) bool {
 func (o Options) initialState() State {
 	s := New(o.Members)
 	s.options, s.faultsLeft, s.changesLeft = &o, int8(o.Faults), int8(o.Changes)
+	if o.JoinOnly {
+		s.nodes[o.Members-1] = node{}
+	}
 	if o.ByteFlips {
 		s.initKeyHashes()
 	}

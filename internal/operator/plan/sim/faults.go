@@ -21,8 +21,13 @@ func (s *State) addFaults(out *transitions) {
 		return
 	case scopeFull:
 	}
+	if s.options.JoinOnly {
+		next.addJoinFaults(out)
+		return
+	}
 	for i := range s.nodes {
 		next.addPodFaults(out, i)
+		next.addDrain(out, i)
 		next.addVolumeFaults(out, i)
 		next.addByteFlip(out, i)
 	}
@@ -59,9 +64,6 @@ func (s *State) addPodFaults(out *transitions, i int) {
 		s.addCrash(out, i)
 		s.addNodeTransition(out, podDeleted, i, func(n *node) { n.pod = podTerminating })
 		s.addNodeTransition(out, podForceDeleted, i, func(n *node) { n.pod, n.staleWriter = podAbsent, n.hasData() && !n.isStartRefused() })
-		if s.options.Drains {
-			s.addNodeTransition(out, nodeDrained, i, (*node).drainNode)
-		}
 		if s.options.FalseReports && s.faultyAgent == 0 && n.isUp() {
 			s.addTransition(out, falseReportsStarted, i, func(s *State) { s.faultyAgent = int8(i + 1) })
 		}

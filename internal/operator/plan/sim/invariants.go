@@ -298,5 +298,6 @@ func (s *State) checkDeleteStalePVC(i int) Violation {
 	return cmp.Or(
 		violationIf(n.id != 0, "a volume is deleted whose member the list counts"),
 		violationIf(n.markedForeign, "a volume is deleted that is another's"),
+		s.checkEvictedPVCDeletion(i),
 	)
 }

@@ -27,12 +27,29 @@ func (n *node) isSchedulable() bool {
 	return n.pod == podPending && n.pvc == pvcBound && !n.volumeLost && n.cordon == notCordoned
 }
 
-// addCordonProgress ends the grace period. If the operator then does nothing, a user follows its advice to uncordon.
+// addDrain adds the fault that drains the Node of a running agent, or of a joining member whose pod has yet to start.
+func (s *State) addDrain(out *transitions, i int) {
+	if n := &s.nodes[i]; s.options.Drains && (n.isAgentUp() || n.isSchedulable() && !n.isVoter()) {
+		s.addNodeTransition(out, nodeDrained, i, (*node).drainNode)
+	}
+}
+
+// addJoinFaults adds the faults of Options.JoinOnly.
+func (s *State) addJoinFaults(out *transitions) {
+	for i := range s.nodes {
+		s.addDrain(out, i)
+	}
+	s.addOperatorFaults(out)
+}
+
+// addCordonProgress ends the grace period. If the operator then does nothing, a user follows its advice to uncordon. No
+// user helps a joining member while there is a quorum, so a run ends with a violation unless the operator moves it.
 func (s *State) addCordonProgress(out *transitions, i int) {
 	switch n := &s.nodes[i]; {
 	case n.cordon == notCordoned, n.pod != podPending, s.scope == scopeStory:
 	case n.cordon == inGracePeriod:
 		s.addNodeTransition(out, gracePeriodEnded, i, func(n *node) { n.cordon = pastGracePeriod })
+	case !n.isVoter() && s.canReachQuorum():
 	default:
 		if d := s.Decide(false); d.Action == nil && strings.Contains(d.Message, uncordonCommand(i)) {
 			s.addNodeTransition(out, nodeUncordoned, i, (*node).uncordon)
@@ -58,11 +75,21 @@ func (s *State) checkEvictedRemoval(i int) Violation {
 	switch {
 	case s.nodes[i].cordon != pastGracePeriod:
 		return "an evicted member is removed within its grace period"
+	case s.nodes[i].learner:
+		return ""
 	case s.clusterSize() < 3 || s.countHealthyExcept(i) < s.clusterSize()-1 || s.hasLearner():
 		return "an evicted member is removed while the cluster is degraded"
 	default:
 		return violationIf(s.hasKeyMismatch(), "an evicted member is removed while the keys of the others differ")
 	}
+}
+
+// checkEvictedPVCDeletion checks the deletion of a PVC that no member has used, and whose only fault is its cordoned Node.
+func (s *State) checkEvictedPVCDeletion(i int) Violation {
+	n := &s.nodes[i]
+	isUnused := n.pvc == pvcBound && n.authorizedID == 0 && n.markedCluster == 0
+	return violationIf(isUnused && n.cordon == inGracePeriod && i < int(s.sts.replicas) && !s.hasRemovalReason(i),
+		"the volume of a joining member is deleted within its grace period")
 }
 
 // evictionOverlay holds the details of an eviction that only stories have.

@@ -24,6 +24,7 @@ type operation struct {
 	step           int8      // index of the next effect, if the action has several
 	config         uint8     // the template's configuration revision, the observed stage for opRotateCAs, or the timeline for opRecordFormed
 	token          uint8     // the bootstrap token
+	onlyLearner    bool      // for opRemoveMember
 	fork           fork      // for opBeginBootstrap and opForceNewCluster
 	volumes        [maxPods]uint8
 	epochsToDelete [3]uint8 // for opDeleteOldVolumes: a bit mask of epochs for each ordinal
@@ -160,7 +161,7 @@ func (s *State) withClusterArgs(o operation, a action.Action) operation {
 	case action.Promote:
 		o.ordinal, o.id = ordinalOf(a.Name), refOf(a.ID).id
 	case action.RemoveMember:
-		o.ordinal, o.id = ordinalOf(a.Name), refOf(a.ID).id
+		o.ordinal, o.id, o.onlyLearner = ordinalOf(a.Name), refOf(a.ID).id, a.OnlyLearner
 	case action.RestartMember:
 		o.ordinal, o.id = ordinalOf(a.Name), refOf(a.ID).id
 	case action.Defragment:

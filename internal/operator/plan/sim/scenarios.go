@@ -28,6 +28,7 @@ func StandardScenarios() []Scenario {
 		{"together: deleted claims, wrong keys and a change of the spec, in the first steps",
 			Options{Members: 3, Faults: 2, Changes: 1, Configs: 2, PVCDeletions: true, ByteFlips: true, Depth: 3}},
 		{"together: drained nodes and wrong keys, in the first steps", Options{Members: 3, Faults: 2, Drains: true, ByteFlips: true, Depth: 6}},
+		{"a member joins, and two nodes are drained or the operator fails", Options{Members: 3, Faults: 2, Drains: true, JoinOnly: true}},
 		{"together: deleted claims and a restore of a backup", Options{Members: 3, Faults: 1, Changes: 1, PVCDeletions: true, RestoreOnly: true}},
 		{"together: deleted claims and a survivor of five", Options{Members: 5, Faults: 3, PVCDeletions: true, SurvivorOnly: true}},
 		{"three members that were just applied, one fault", Options{Members: 3, Faults: 1, Unformed: true}},

@@ -3,7 +3,7 @@ package state
 import "github.com/quorate/quorate/api/reason"
 
 // Eviction describes a member that left a serving cluster, and cannot return because its local volume is on a cordoned
-// node. Its data is intact, so DataVerdict ignores it.
+// node. Its data is intact, so DataVerdict ignores it. The member may also be a learner, or have yet to be added.
 type Eviction struct {
 	// Since is the start of the grace period, in Unix seconds.
 	Since int64

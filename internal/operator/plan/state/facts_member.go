@@ -132,10 +132,10 @@ func (m *Member) CanAnswerClients() bool {
 }
 
 // IsPinnedToNewVolume reports whether the pod cannot be scheduled on the node of its volume, which Quorate created and
-// no member has used.
+// no member has used. It is false for a cordoned node; see Eviction.
 func (m Member) IsPinnedToNewVolume() bool {
 	pvc := m.PVC
-	return pvc != nil && pvc.MemberID == 0 && !pvc.UserCreated && !pvc.Inherited && m.Problem.Has(CauseVolumeNodeAffinity)
+	return pvc != nil && pvc.MemberID == 0 && !pvc.UserCreated && !pvc.Inherited && m.Problem.Has(CauseVolumeNodeAffinity) && !m.IsTiedToCordonedNode()
 }
 
 // CanJoin reports whether the member waits on an empty volume whose PVC is not being deleted.

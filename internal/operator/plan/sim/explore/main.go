@@ -35,6 +35,7 @@ func main() {
 	flag.BoolVar(&options.PVCDeletions, "deletes", false, "with -members: a user may delete the PVCs of any number of members")
 	flag.BoolVar(&options.ByteFlips, "flips", false, "with -members: a byte may flip in a stored value")
 	flag.BoolVar(&options.Drains, "drains", false, "with -members and -flips: the node of a local volume may be drained")
+	flag.BoolVar(&options.JoinOnly, "joins", false, "with -members and -drains: start with a member to add; the only other faults are the operator's")
 	flag.BoolVar(&options.APIServerRestore, "rewinds", false, "with -members: the API server may be restored from a backup")
 	flag.BoolVar(&options.Unformed, "unformed", false, "with -members: start from a newly created cluster")
 	flag.BoolVar(&options.BootstrapOnly, "forms", false, "with -members: explore only the bootstrap")
