@@ -110,7 +110,7 @@ func recordedClusterID(cluster *v1alpha1.EtcdCluster, observed *observe.Result) 
 }
 
 // reportConditionChanges emits an Event when the cluster becomes Ready or stops being Ready, for a nearly full
-// database, for an expiring client, and for each new reason of Stalled. A spec change alone causes no Warning.
+// database, for an expiring client, for a setting without effect, and for each new reason of Stalled. Any other spec change causes no Warning.
 func (r *EtcdClusterReconciler) reportConditionChanges(cluster *v1alpha1.EtcdCluster, observed *observe.Result, desired v1alpha1.EtcdClusterStatus) {
 	oldConditions := cluster.Status.Conditions
 	ready := meta.FindStatusCondition(desired.Conditions, v1alpha1.ConditionReady)
@@ -125,9 +125,10 @@ func (r *EtcdClusterReconciler) reportConditionChanges(cluster *v1alpha1.EtcdClu
 	if old := meta.FindStatusCondition(oldConditions, ready.Type); ready.Reason == string(reason.DatabaseNearlyFull) && old != nil && old.Reason != ready.Reason {
 		r.reportCondition(cluster, nil, true, ready, "Warn")
 	}
-	expiring := meta.FindStatusCondition(desired.Conditions, v1alpha1.ConditionClientCertificateExpiring)
-	if expiring != nil && meta.FindStatusCondition(oldConditions, expiring.Type) == nil {
-		r.reportCondition(cluster, nil, true, expiring, "Warn")
+	for _, warningType := range []string{v1alpha1.ConditionClientCertificateExpiring, v1alpha1.ConditionSettingIneffective} {
+		if c := meta.FindStatusCondition(desired.Conditions, warningType); c != nil && meta.FindStatusCondition(oldConditions, warningType) == nil {
+			r.reportCondition(cluster, nil, true, c, "Warn")
+		}
 	}
 	stalled := meta.FindStatusCondition(desired.Conditions, v1alpha1.ConditionStalled)
 	previous := meta.FindStatusCondition(oldConditions, v1alpha1.ConditionStalled)

@@ -319,6 +319,9 @@ const (
 
 // Reasons that do not come from a decision.
 const (
+	// SelectorMatchesNoMember: a spread constraint or an anti-affinity term in spec.podTemplate does not select the members. It replaces no default.
+	// Next: Set its labelSelector to the labels that the message names: docs/install.md#your-own-spread-constraints.
+	SelectorMatchesNoMember Reason = "SelectorMatchesNoMember"
 	// BackupBlocked: a schedule cannot make backups, or an EtcdBackup cannot start.
 	// Next: Fix the cause that the message names: docs/backup.md#when-it-does-not-work.
 	BackupBlocked Reason = "BackupBlocked"

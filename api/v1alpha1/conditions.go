@@ -22,6 +22,8 @@ const (
 	ConditionCertificatesValid = "CertificatesValid"
 	// ConditionClientCertificateExpiring: True: a client still presents a certificate that is past its renewal. Absent otherwise.
 	ConditionClientCertificateExpiring = "ClientCertificateExpiring"
+	// ConditionSettingIneffective: True: a setting in the spec does not have its intended effect. It does not affect Ready. Absent otherwise.
+	ConditionSettingIneffective = "SettingIneffective"
 	// ConditionSecured: True: all clients and members must use TLS, and no vulnerability of this etcd release is known.
 	ConditionSecured = "Secured"
 	// ConditionMembersUpToDate: True: the members run the operator's member image. False does not affect Ready.

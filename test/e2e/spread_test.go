@@ -40,6 +40,26 @@ func TestSpread(t *testing.T) {
 	w.verify(scaledCluster.client())
 }
 
+// TestSpreadSelectsNothing verifies that a constraint from another chart, whose selector matches no member, does not let the
+// scheduler put all members on the node that it prefers.
+func TestSpreadSelectsNothing(t *testing.T) {
+	preferred := corev1.NodeSelectorRequirement{Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: listWorkerNames(t)[:1]}
+	c := newNamespace(t).createCluster("demo", 3, func(o *v1alpha1.EtcdCluster) {
+		o.Spec.PodTemplate.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{
+			PreferredDuringSchedulingIgnoredDuringExecution: []corev1.PreferredSchedulingTerm{{
+				Weight: 100, Preference: corev1.NodeSelectorTerm{MatchFields: []corev1.NodeSelectorRequirement{preferred}},
+			}},
+		}}
+		o.Spec.PodTemplate.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{{
+			TopologyKey: corev1.LabelHostname, MaxSkew: 1, WhenUnsatisfiable: corev1.DoNotSchedule,
+			LabelSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"app.kubernetes.io/instance": "demo"}},
+		}}
+	})
+	c.waitForCondition(v1alpha1.ConditionSettingIneffective, metav1.ConditionTrue, "SelectorMatchesNoMember", "app.kubernetes.io/instance=demo")
+	c.waitForEvent("Warn", "app.kubernetes.io/instance=demo")
+	c.waitForSpread()
+}
+
 // waitForSpread waits until the cluster is ready, and checks that no node has two of its members.
 func (c *cluster) waitForSpread() {
 	c.t.Helper()

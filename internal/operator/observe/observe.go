@@ -178,6 +178,7 @@ func (o *Observer) Observe(ctx context.Context, cluster *v1alpha1.EtcdCluster) (
 	if err := o.observeEvictions(ctx, cluster, res); err != nil {
 		return nil, err
 	}
+	res.explainIgnoredNodeSharing(cluster)
 	return res, o.observeAdmission(ctx, cluster, res)
 }
 
@@ -207,6 +208,7 @@ func buildDesired(c *v1alpha1.EtcdCluster, now time.Time) state.Desired {
 	}
 	d.KeepEvictedMembers = c.Spec.Maintenance.NodeDrain.Policy == v1alpha1.NodeDrainWait
 	d.SizeWarning = resource.DescribeOversizedSettings(c.Spec.Etcd)
+	d.IneffectiveSelectors = resource.DescribeIneffectiveSelectors(c)
 	if d.MemberToReplace == 0 {
 		d.InvalidReplaceValue = bounds.Truncate(c.Annotations[v1alpha1.AnnotationReplace], 40)
 	}

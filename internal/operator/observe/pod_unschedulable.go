@@ -7,8 +7,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/observe/classify"
 	"github.com/quorate/quorate/internal/operator/plan/state"
+	"github.com/quorate/quorate/internal/operator/resource"
 )
 
 // schedulingGracePeriod is how long an unschedulable pod counts as a transient problem. Node autoscalers add a node
@@ -38,6 +40,17 @@ func findSchedulingProblem(pod *corev1.Pod) *state.Problem {
 	}
 	problem.Message += " " + advice
 	return problem
+}
+
+// explainIgnoredNodeSharing replaces the advice for pods that wait for a node of their own, although the user has tried to let
+// members share nodes.
+func (res *Result) explainIgnoredNodeSharing(c *v1alpha1.EtcdCluster) {
+	for _, m := range res.Observation.Members {
+		if m.Problem.Has(state.CauseTopologySpread) && resource.IgnoresNodeSharing(c) {
+			m.Problem.Message = "its pod cannot be scheduled: " + unschedulableMessage(res.Pods[m.Name]) + " The constraint that lets members share nodes " +
+				"is ignored, because it matches no member. Remove its labelSelector in spec.podTemplate.topologySpreadConstraints"
+		}
+	}
 }
 
 // schedulingAdvice returns advice that names only the spec fields related to the scheduler's causes.

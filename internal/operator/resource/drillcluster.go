@@ -6,7 +6,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backuppod"
@@ -104,7 +103,7 @@ func ChecksRecovery(s *v1alpha1.EtcdBackupSchedule, c *v1alpha1.EtcdCluster) boo
 // relaxAntiAffinity turns required anti-affinity terms that match the source cluster's members into preferred terms.
 // Otherwise the drill's pods could not be scheduled if every node runs a member.
 func relaxAntiAffinity(a *corev1.PodAntiAffinity, source *v1alpha1.EtcdCluster) {
-	memberLabels := labels.Set(mergeMaps(podsettings.ForMembers(source.Spec).Metadata.Labels, Labels(source.Name)))
+	memberLabels := memberPodLabels(source)
 	var required []corev1.PodAffinityTerm
 	for _, term := range a.RequiredDuringSchedulingIgnoredDuringExecution {
 		if selector, err := metav1.LabelSelectorAsSelector(term.LabelSelector); err != nil || !selector.Matches(memberLabels) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/utils/ptr"
 
@@ -12,15 +13,18 @@ import (
 
 // buildSpreadConstraints returns the user's constraints, and the defaults for the topology keys that those do not
 // use. A constraint on the hostname replaces all defaults: it is how a user allows members to share a node.
+// A constraint that does not select the members is left out, because Kubernetes allows no default beside it.
 func buildSpreadConstraints(in Inputs) []corev1.TopologySpreadConstraint {
-	configured := in.Cluster.Spec.PodTemplate.TopologySpreadConstraints
+	configured := slices.DeleteFunc(slices.Clone(in.Cluster.Spec.PodTemplate.TopologySpreadConstraints), func(c corev1.TopologySpreadConstraint) bool {
+		return missesMembers(in.Cluster, c.LabelSelector)
+	})
 	isConfigured := func(key string) bool {
 		return slices.ContainsFunc(configured, func(c corev1.TopologySpreadConstraint) bool { return c.TopologyKey == key })
 	}
 	defaults := slices.DeleteFunc(defaultSpreadConstraints(in), func(c corev1.TopologySpreadConstraint) bool {
 		return isConfigured(corev1.LabelHostname) || isConfigured(c.TopologyKey)
 	})
-	return withDefaultSelector(in.Cluster.Name, slices.Concat(configured, defaults))
+	return withDefaultSelector(in.Cluster, slices.Concat(configured, defaults))
 }
 
 // defaultSpreadConstraints spreads members over nodes so that the loss of one node never breaks quorum, and over zones
@@ -82,13 +86,15 @@ func (p LiveState) shouldSpreadStrictly(replicas int32) bool {
 	return p.Nodes >= minNodeCount(replicas) && len(p.Pods) >= expectedPods
 }
 
-// withDefaultSelector sets the cluster's selector on constraints that have none. Kubernetes would count no pods for
-// such a constraint.
-func withDefaultSelector(cluster string, constraints []corev1.TopologySpreadConstraint) []corev1.TopologySpreadConstraint {
+// withDefaultSelector sets the cluster's selector on constraints that have none or an empty one. Kubernetes would count
+// no pods for such a constraint, unless matchLabelKeys fills the empty selector.
+func withDefaultSelector(cluster *v1alpha1.EtcdCluster, constraints []corev1.TopologySpreadConstraint) []corev1.TopologySpreadConstraint {
 	var result []corev1.TopologySpreadConstraint
 	for _, c := range constraints {
-		if c.LabelSelector == nil {
-			c.LabelSelector = labelSelector(cluster)
+		isEmpty := c.LabelSelector != nil && len(c.LabelSelector.MatchLabels)+len(c.LabelSelector.MatchExpressions) == 0
+		if c.LabelSelector == nil || isEmpty && !slices.ContainsFunc(c.MatchLabelKeys, memberPodLabels(cluster).Has) {
+			c.LabelSelector = labelSelector(cluster.Name)
+			c.MatchLabelKeys = slices.DeleteFunc(slices.Clone(c.MatchLabelKeys), labels.Set(c.LabelSelector.MatchLabels).Has) // A key must not be in both.
 		}
 		result = append(result, c)
 	}

@@ -69,6 +69,7 @@ func ForCluster(v View, previous []metav1.Condition, now metav1.Time) v1alpha1.E
 	s.HealthyVoters, s.Voters = int32(healthy), int32(voters)
 	s.Quorum = formatQuorum(v)
 	s.Conditions = buildConditions(v, previous, now)
+	setSettingIneffective(&s.Conditions, v, now)
 	return s
 }
 

@@ -33,6 +33,8 @@ type Desired struct {
 	Plaintext memberapi.Plaintext
 	// SizeWarning describes the settings that exceed etcd's advice. It is empty, or starts with a space.
 	SizeWarning string
+	// IneffectiveSelectors is a message about the selectors in spec.podTemplate that should match the members but do not, or empty.
+	IneffectiveSelectors string
 	// Hibernated is spec.hibernated, which stops all pods and keeps the volumes.
 	Hibernated bool
 	// Supervised is true if the user must approve each restart of a serving member.

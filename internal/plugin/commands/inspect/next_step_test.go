@@ -20,6 +20,16 @@ func TestNextStepDuringCARotation(t *testing.T) {
 	}
 }
 
+// TestNextStepOfIneffectiveSetting verifies that a ready cluster has a next step while a setting has no effect.
+func TestNextStepOfIneffectiveSetting(t *testing.T) {
+	c := &v1alpha1.EtcdCluster{}
+	c.Status.ObservedGeneration = 1
+	c.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionSettingIneffective, Status: metav1.ConditionTrue, Message: "Correct the selector."}}
+	if got := suggestNextStep(c, Summary{Ready: true}); got != "Correct the selector." {
+		t.Errorf("the next step is %q", got)
+	}
+}
+
 // TestUnhealthyBackupsAreShown verifies that the headline, the next step and the table report the backups of a ready cluster.
 func TestUnhealthyBackupsAreShown(t *testing.T) {
 	c := &v1alpha1.EtcdCluster{}

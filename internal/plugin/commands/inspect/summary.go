@@ -202,6 +202,8 @@ func suggestReadyStep(c *v1alpha1.EtcdCluster, s Summary) string {
 		return "The CAs are being replaced. Make sure that clients reload their Secret in time: see Certificates."
 	case s.BackupProblem != "":
 		return suggestBackupStep(c.Name, s.BackupProblem)
+	case meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionSettingIneffective):
+		return etcdcluster.ConditionMessage(c, v1alpha1.ConditionSettingIneffective)
 	default:
 		return suggestAgentStep(c)
 	}
