@@ -41,7 +41,7 @@ func (p *planner) isRelocationDue(m state.Member) bool {
 // relocationObstacle returns a message clause that explains why a replica on a cordoned node is not replaced when its
 // grace period ends, or "" if it is. It needs a member list.
 func (p *planner) relocationObstacle(m state.Member) string {
-	switch voter, isVoter := p.findVoter(m); {
+	switch voter, isVoter := p.findVoter(m.Name); {
 	case p.KeepEvictedMembers:
 		return "spec.maintenance.nodeDrain.policy is Wait"
 	case m.Eviction == nil:
@@ -53,11 +53,6 @@ func (p *planner) relocationObstacle(m state.Member) string {
 	default:
 		return m.Eviction.PlacementObstacle
 	}
-}
-
-// findVoter returns the entry of a replica in the member list, or false if it has none or is a learner.
-func (p *planner) findVoter(m state.Member) (state.ListedMember, bool) {
-	return list.First(p.Voters(), func(l state.ListedMember) bool { return l.Replica != nil && l.Replica.Name == m.Name })
 }
 
 // mayHaveOtherData reports whether the PVC of a joining member is one that deleteStalePVCs keeps until an agent has read it.
@@ -112,7 +107,7 @@ func (p *planner) relocationNote() (note string) {
 		return ""
 	}
 	for _, m := range list.Filter(p.Members, state.Member.IsTiedToCordonedNode) {
-		if voter, isVoter := p.findVoter(m); isVoter {
+		if voter, isVoter := p.findVoter(m.Name); isVoter {
 			note += p.describeRelocation(m) + p.relocationAdvice(voter)
 		} else {
 			note += p.describeRelocation(m) + p.joiningRelocationAdvice(m)
