@@ -66,7 +66,9 @@ func TestIgnoredNodeSharing(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, withForeignSelector)
 	f.agents[2].stop()
-	pod := f.getPod(2)
+	pod, pvc := f.getPod(2), f.getPVC(2)
+	pvc.Status.Phase = corev1.ClaimBound
+	updateStatus(t, pvc)
 	pod.Status = corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{{
 		Type: corev1.PodScheduled, Status: "False", Reason: "Unschedulable", Message: "2 node(s) didn't match pod topology spread constraints.",
 	}}}

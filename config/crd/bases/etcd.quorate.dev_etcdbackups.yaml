@@ -2118,7 +2118,7 @@ spec:
                       If the Kubernetes cluster has never had enough nodes, members share the available ones.
                       Your constraints are added to these defaults. One on the zone replaces the default for
                       zones, and one on kubernetes.io/hostname replaces all defaults. A constraint without
-                      `labelSelector` counts the members of this cluster.
+                      `labelSelector` counts the members of this cluster. One that selects no member is ignored.
                     items:
                       properties:
                         labelSelector:

@@ -2945,9 +2945,9 @@ spec:
                       policy:
                         description: |-
                           Replace deletes the member's PVC after `gracePeriod`, and starts a new member on another
-                          node. That needs at least three voters, all others healthy and with the same data, and a
-                          node for the pod and a new volume. Wait keeps the member until its node is uncordoned or
-                          deleted. Default: Replace.
+                          node. That needs a quorum, and a node for the pod and a new volume. A voter also needs at
+                          least two other voters, all healthy and with the same data. Wait keeps the member until its
+                          node is uncordoned or deleted. Default: Replace.
                         enum:
                         - Replace
                         - Wait
@@ -4085,7 +4085,7 @@ spec:
                       If the Kubernetes cluster has never had enough nodes, members share the available ones.
                       Your constraints are added to these defaults. One on the zone replaces the default for
                       zones, and one on kubernetes.io/hostname replaces all defaults. A constraint without
-                      `labelSelector` counts the members of this cluster.
+                      `labelSelector` counts the members of this cluster. One that selects no member is ignored.
                     items:
                       description: TopologySpreadConstraint specifies how to spread
                         matching pods among the given topology.
@@ -4770,7 +4770,7 @@ spec:
                 description: |-
                   The cluster's conditions: Ready, QuorumAvailable, Progressing, Stalled, BackupHealthy,
                   CertificatesValid, Secured, MembersUpToDate, AuthReady if `spec.auth.mode` is Enabled or Disabled,
-                  and ClientCertificateExpiring while it is true.
+                  and ClientCertificateExpiring and SettingIneffective while they are true.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

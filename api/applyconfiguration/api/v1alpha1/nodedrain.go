@@ -13,9 +13,9 @@ import (
 // NodeDrain configures how members with local volumes leave a drained node. It has no effect on network volumes.
 type NodeDrainApplyConfiguration struct {
 	// Replace deletes the member's PVC after `gracePeriod`, and starts a new member on another
-	// node. That needs at least three voters, all others healthy and with the same data, and a
-	// node for the pod and a new volume. Wait keeps the member until its node is uncordoned or
-	// deleted. Default: Replace.
+	// node. That needs a quorum, and a node for the pod and a new volume. A voter also needs at
+	// least two other voters, all healthy and with the same data. Wait keeps the member until its
+	// node is uncordoned or deleted. Default: Replace.
 	Policy *apiv1alpha1.NodeDrainPolicy `json:"policy,omitempty"`
 	// How long the member waits for its node, such as 10m; between 10s and 24h. Choose more than
 	// a reboot takes, and less than the drain timeout of your platform. Default: 5m.

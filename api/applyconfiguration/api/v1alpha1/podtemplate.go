@@ -27,7 +27,7 @@ type PodTemplateApplyConfiguration struct {
 	// If the Kubernetes cluster has never had enough nodes, members share the available ones.
 	// Your constraints are added to these defaults. One on the zone replaces the default for
 	// zones, and one on kubernetes.io/hostname replaces all defaults. A constraint without
-	// `labelSelector` counts the members of this cluster.
+	// `labelSelector` counts the members of this cluster. One that selects no member is ignored.
 	TopologySpreadConstraints []v1.TopologySpreadConstraint `json:"topologySpreadConstraints,omitempty"`
 	// CPU and memory of the member's container. Default: requests of 100m CPU and
 	// 256Mi memory, and no limits.
