@@ -16,6 +16,7 @@ package explorer
 //	GET    targets/{target}/download?key&revision&reveal  the stored bytes as a file; with text=true, Value.Text
 //	GET    targets/{target}/history?key&revision&reveal   History
 //	GET    targets/{target}/changes?prefix&revision       lines of ChangesLine
+//	GET    targets/{target}/writers?key&prefix&revisions  keyspace.Writers, for the key if there is one
 //	GET    targets/{target}/archive/activity?from&to      query.Activity
 //	GET    targets/{target}/archive/changes?prefix&revision&deletions   lines of query.Changes
 //	GET    targets/{target}/archive/times?revisions       []query.ChangeTime

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/quorate/quorate/internal/backup/backupformat"
@@ -69,13 +67,10 @@ func (c *call) serveActivity(client *query.Client) error {
 }
 
 func (c *call) serveTimes(client *query.Client) error {
-	var revisions []int64
-	for text := range strings.SplitSeq(c.r.URL.Query().Get("revisions"), ",") {
-		revision, err := strconv.ParseInt(text, 10, 64)
-		if err != nil {
-			return Errorf(CodeInvalid, "%q is not a revision.", text)
-		}
-		revisions = append(revisions, revision)
+	p := c.params()
+	revisions := p.revisions()
+	if p.err != nil {
+		return p.err
 	}
 	times, err := client.FindTimes(c.r.Context(), revisions)
 	if err == nil {

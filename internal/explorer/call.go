@@ -47,6 +47,7 @@ func (s *Server) newAPIHandler() http.Handler {
 		{"GET", "/compare", PermissionRead, (*call).serveCompare},
 		{"GET", "/history", PermissionRead, (*call).serveHistory},
 		{"GET", "/changes", PermissionRead, (*call).serveChanges},
+		{"GET", "/writers", PermissionRead, (*call).serveWriters},
 		{"GET", "/archive/activity", PermissionRead, withArchive((*call).serveActivity)},
 		{"GET", "/archive/changes", PermissionRead, withArchive((*call).serveArchivedChanges)},
 		{"GET", "/archive/times", PermissionRead, withArchive((*call).serveTimes)},

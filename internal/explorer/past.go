@@ -3,6 +3,7 @@ package explorer
 import (
 	"cmp"
 	"fmt"
+	"net/http"
 	"strconv"
 	"strings"
 	"time"
@@ -61,5 +62,24 @@ func (c *call) serveChanges() error {
 		}
 		count, revision = count+len(page.Changes), page.First-1
 	}
+	return nil
+}
+
+// serveWriters asks the members even for a revision from the archive, which has no writers.
+func (c *call) serveWriters() error {
+	p := c.params()
+	key, prefix, revisions := p.decoded("key"), p.decoded("prefix"), p.revisions()
+	switch {
+	case p.err != nil:
+		return p.err
+	case len(revisions) > history.MaxWriterRevisions:
+		return Errorf(CodeInvalid, "A request for writers can have at most %d revisions.", history.MaxWriterRevisions)
+	}
+	findWriters := c.connection.FindPrefixWriters
+	if key != "" {
+		findWriters = c.connection.FindKeyWriters
+	}
+	c.audit("history", cmp.Or(key, prefix))
+	sendJSON(c.w, http.StatusOK, findWriters(c.r.Context(), cmp.Or(key, prefix), revisions))
 	return nil
 }

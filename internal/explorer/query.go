@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"net/url"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -41,6 +42,19 @@ func (p *params) key() string {
 		p.err = cmp.Or(p.err, Errorf(CodeInvalid, "No key is specified."))
 	}
 	return key
+}
+
+// revisions returns the required parameter "revisions", a list with commas.
+func (p *params) revisions() (revisions []int64) {
+	for text := range strings.SplitSeq(p.query.Get("revisions"), ",") {
+		revision, err := strconv.ParseInt(text, 10, 64)
+		if err != nil {
+			p.err = cmp.Or(p.err, Errorf(CodeInvalid, "%q is not a revision.", text))
+			return nil
+		}
+		revisions = append(revisions, revision)
+	}
+	return revisions
 }
 
 // time returns a parameter in milliseconds since 1970, or the zero time if it is absent.

@@ -22,6 +22,8 @@ type RevertOptions struct {
 	IncludeExpired bool
 	// AllowRegistryWrites also writes the keys that a Kubernetes API server manages.
 	AllowRegistryWrites bool
+	// StopAtFirstWrite ends the plan soon after it has a write. It then only tells whether there is one.
+	StopAtFirstWrite bool
 }
 
 // RevertEffect is what a revert does with a key that differs, or why it leaves the key.
@@ -63,13 +65,21 @@ func PlanRevert(ctx context.Context, past, changed, cluster *keyspace.Client, op
 		} else if pending = append(pending, keyPair{before, after}); len(pending) == maxBatchWrites {
 			err, pending = p.planBatch(ctx, pending), nil
 		}
+		if err == nil && options.StopAtFirstWrite && len(p.Writes) > 0 {
+			return errHasWrite
+		}
 		return err
 	})
-	if err == nil && len(pending) > 0 {
+	switch {
+	case errors.Is(err, errHasWrite):
+		err = nil
+	case err == nil && len(pending) > 0:
 		err = p.planBatch(ctx, pending)
 	}
 	return &p.RevertPlan, err
 }
+
+var errHasWrite = errors.New("the plan has a write")
 
 // keyPair is a key at two revisions. The side that lacks the key is zero.
 type keyPair struct{ before, after keyspace.KeyValue }

@@ -3,10 +3,12 @@ package member
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 
 	"github.com/quorate/quorate/internal/lib/history"
 )
@@ -50,4 +52,84 @@ func TestListChanges(t *testing.T) {
 
 	m.succeed(m.root.Compact(m.ctx, first+1))
 	requireChanges(m.blue, "/blue/", "/blue0", want[0])
+}
+
+// TestListWriters verifies that the member names the writer of each kind of write, and only to a user who may read one of its keys.
+func TestListWriters(t *testing.T) {
+	t.Parallel()
+	m := newSharedMember(t)
+	list := func(c *clientv3.Client, prefix string, revision int64) ([]*history.Writer, error) {
+		query := history.WritersQuery{Key: []byte(prefix), End: []byte(clientv3.GetPrefixRangeEnd(prefix)), Revisions: []int64{revision}}
+		return history.ListWriters(m.ctx, c.ActiveConnection(), query)
+	}
+	// requireWriters checks the answers to root, blue and green.
+	requireWriters := func(revision int64, want string) {
+		t.Helper()
+		var got []string
+		for i, c := range []*clientv3.Client{m.root, m.blue, m.green} {
+			writers, err := list(c, []string{"/", "/blue/", "/green/"}[i], revision)
+			if must(t, err); writers[0] == nil {
+				writers[0] = &history.Writer{User: "-"}
+			}
+			got = append(got, writers[0].User)
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("revision %d: got %q, want %s", revision, got, want)
+		}
+	}
+	write := func(err error) int64 { must(t, err); return m.member.View().Server.Server.KV().Rev() }
+	grant := func() clientv3.LeaseID {
+		lease, err := m.root.Grant(m.ctx, 3600)
+		must(t, err)
+		return lease.ID
+	}
+	put, deletePrefix := clientv3.OpPut, func(prefix string) clientv3.Op { return clientv3.OpDelete(prefix, clientv3.WithPrefix()) }
+
+	bluePut := putKey(t, m.blue, "/blue/a", "1")
+	// A request without an effect gets the revision of the last write.
+	m.succeed(m.green.Delete(m.ctx, "/green/missing"))
+	m.succeed(m.green.Txn(m.ctx).If(clientv3.Compare(clientv3.Version("/green/a"), ">", 0)).Then(put("/green/a", "")).Else(deletePrefix("/green/")).Commit())
+	m.succeed(m.green.Revoke(m.ctx, grant()))
+	requireWriters(bluePut, "blue blue -")
+	requireWriters(write(m.do(m.root, txnOf(txnOf(put("/blue/b", "")), put("/green/b", "")))()), "root root root")
+	requireWriters(write(m.do(m.root, txnOf(put("/a", ""), put("/z", "")))()), "root - -")
+
+	lease := grant()
+	lock, err := v3lockpb.NewLockClient(m.green.ActiveConnection()).Lock(m.ctx, &v3lockpb.LockRequest{Name: []byte("/green/lock"), Lease: int64(lease)})
+	requireWriters(write(err), "green - green")
+	_, err = v3lockpb.NewLockClient(m.green.ActiveConnection()).Unlock(m.ctx, &v3lockpb.UnlockRequest{Key: lock.Key})
+	requireWriters(write(err), "green - green")
+
+	var leased, plain []clientv3.Op
+	for i := range 100 {
+		leased, plain = append(leased, put(fmt.Sprint("/green/hidden", i), "", clientv3.WithLease(lease))), append(plain, put(fmt.Sprint("/blue/hidden", i), ""))
+	}
+	must(t, m.do(m.root, txnOf(leased...))())
+	_, err = m.green.Revoke(m.ctx, lease)
+	revocation := write(err)
+	requireWriters(revocation, "green - green")
+	must(t, m.do(m.root, txnOf(plain...))())
+	deletion := write(m.do(m.root, deletePrefix("/blue/"))())
+	requireWriters(deletion, "root root -")
+	for _, fields := range []string{
+		fmt.Sprintf(`"revision":%d,"count":100,"user":"green","address":"127.`, revocation), fmt.Sprintf(`"revision":%d,"count":102,"user":"root"`, deletion),
+	} {
+		if !strings.Contains(m.logs.String(), fields) {
+			t.Errorf("the log lacks %s", fields)
+		}
+	}
+	for line := range strings.Lines(m.logs.String()) {
+		if strings.Contains(line, "deleted many keys") && (strings.Contains(line, "/blue") || strings.Contains(line, "/green")) {
+			t.Errorf("the log has a key: %s", line)
+		}
+	}
+
+	m.succeed(m.root.Compact(m.ctx, putKey(t, m.root, "/a", ""), clientv3.WithCompactPhysical()))
+	requireWriters(deletion, "root root -")
+	requireWriters(revocation, "green - green")
+	for _, prefix := range []string{"/green/", "/"} {
+		m.requireRefused("permission denied", func() error { _, err := list(m.blue, prefix, revocation); return err })
+	}
+	stranger := etcdClientWithTLS(t, m.cas.client.clientTLS("stranger"), m.pod)
+	m.requireRefused("permission denied", func() error { _, err := list(stranger, "/blue/", bluePut); return err })
 }

@@ -73,6 +73,9 @@ func (c *cluster) undoDeletionOfOrders(etcd *clientv3.Client, keys int, source s
 	if command == nil {
 		t.Fatalf("history suggests no revert:\n%s", printed)
 	}
+	if !regexp.MustCompile(`Z +orders +[0-9a-f.:]+ +\d+ +delete +1000 `).MatchString(printed) {
+		t.Errorf("history does not name the writer of the deletion:\n%s", printed)
+	}
 	revert, start := c.pluginCommand(longContext(t), "revert"), time.Now()
 	revert.Args = strings.Fields("kubectl quorate " + command[1] + " --yes") // The suggestion has its own --kubeconfig and -n.
 	out, err := revert.CombinedOutput()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/test/chromium"
 	"github.com/quorate/quorate/test/realetcd"
+	"github.com/quorate/quorate/test/realmember"
 )
 
 func (f *fixture) putOrders(first, last int, state string) (revision int64) {
@@ -90,4 +91,39 @@ func TestBrowsePastRevision(t *testing.T) {
 	b.WaitForText("This revision was compacted")
 	b.Click("Show the current value")
 	b.WaitForText("goodbye")
+}
+
+// TestWritersPage verifies that a key's revisions and the History screen name the writer, and show its name as text.
+func TestWritersPage(t *testing.T) {
+	must := func(_ any, err error) {
+		if t.Helper(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c, err := realmember.StartPlaintext(t.Context(), t.TempDir(), 1)
+	t.Cleanup(c.Close)
+	must(nil, err)
+	must(c.Etcd.Put(t.Context(), "greeting", "forgotten"))
+	c.Members[0].Stop()
+	must(nil, c.Members[0].Start())
+	must(nil, c.AwaitReady(t.Context()))
+	config, err := c.ClientTLS("<img src=x>\u202e")
+	must(nil, err)
+	hostile, err := clientv3.New(clientv3.Config{Endpoints: c.Endpoints, TLS: config})
+	must(nil, err)
+	t.Cleanup(func() { _ = hostile.Close() })
+	must(hostile.Put(t.Context(), "greeting", "hello"))
+	must(c.Etcd.Delete(t.Context(), "greeting"))
+
+	b := browsePlugin(t, "--endpoints", "http://"+c.Hosts[0]+":2379")
+	const hostileWriter = `"<img src=x>\u202e" from 127.`
+	b.Click("History")
+	b.WaitForText("1 key deleted", "root from 127.", hostileWriter, "A writer is unknown if")
+	b.checkScreen("timeline-writers")
+	b.Navigate("etcd?key=greeting&tab=history")
+	b.WaitForText("deleted since", "root from 127.", hostileWriter, "writer and time unknown")
+	b.checkScreen("history-writers")
+	for _, message := range b.TakeConsoleErrors() {
+		t.Error("console error: " + message)
+	}
 }

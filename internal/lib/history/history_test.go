@@ -138,3 +138,27 @@ func TestListChecksTheAnswer(t *testing.T) {
 		}
 	}
 }
+
+// TestWritersAreSafeToPrint verifies that neither a client nor a forged member can put its own text into the output.
+func TestWritersAreSafeToPrint(t *testing.T) {
+	const at = `"time":"2026-01-01T00:00:00Z"`
+	for answer, want := range map[string]string{
+		`[{"user":"system:app-1","address":"10.0.0.1",` + at + `},{}]`:            "system:app-1 10.0.0.1",
+		`[{"user":"a\u001b[2J\n\u009b\u202e","address":"fe80::1%\n",` + at + `}]`: `"a\x1b[2J\n\u009b\u202e" fe80::1`,
+		`[{"user":"r\u043eot","address":"::1",` + at + `}]`:                       `"r\u043eot" ::1`,
+		`[{"user":"unknown","address":"::1",` + at + `}]`:                         `"unknown" ::1`,
+		`[{"user":"(anonymous)","address":"::1",` + at + `}]`:                     `"(anonymous)" ::1`,
+		`[{"address":"::1",` + at + `}]`:                                          "(anonymous) ::1",
+		`[{"address":"\u001b[2J",` + at + `}]`:                                    errInvalidWriters.Error(),
+		`[{"time":"9999-12-31T23:59:59-01:00"}]`:                                  errInvalidWriters.Error(),
+	} {
+		writers, err := ListWriters(t.Context(), forgedMember{answer: answer}, WritersQuery{Revisions: []int64{2}})
+		got := fmt.Sprint(err)
+		if err == nil {
+			got = writers[0].User + " " + writers[0].Address.String()
+		}
+		if got != want {
+			t.Errorf("%s: got %s, want %s", answer, got, want)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"strings"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
@@ -12,33 +13,37 @@ import (
 )
 
 const (
-	serviceName = "quorate.History"
-	methodName  = "ListChanges"
 	// Method takes a RangeRequest, so that etcd's permissions for a range apply. It returns a Page as JSON in a BytesValue.
-	Method = "/" + serviceName + "/" + methodName
+	Method = "/quorate.History/ListChanges"
 
 	maxResponseBytes = 2 << 20
 )
 
 // Register makes server answer Method with list, behind the server's interceptors.
 func Register(server *grpc.Server, list func(context.Context, *pb.RangeRequest) (Page, error)) {
+	registerMethod(server, Method, func(ctx context.Context, request *pb.RangeRequest) (any, error) { return list(ctx, request) })
+}
+
+// registerMethod adds a service with one method, which responds with the result of answer as JSON in a BytesValue.
+func registerMethod[Request any](server *grpc.Server, method string, answer func(context.Context, *Request) (any, error)) {
+	serviceName, methodName, _ := strings.Cut(method[1:], "/")
 	serve := func(ctx context.Context, request any) (any, error) {
-		page, err := list(ctx, request.(*pb.RangeRequest))
+		result, err := answer(ctx, request.(*Request))
 		if err != nil {
 			return nil, err
 		}
-		encoded, err := json.Marshal(page)
+		encoded, err := json.Marshal(result)
 		return wrapperspb.Bytes(encoded), err
 	}
 	handler := func(_ any, ctx context.Context, decode func(any) error, intercept grpc.UnaryServerInterceptor) (any, error) {
-		request := &pb.RangeRequest{}
+		request := new(Request)
 		if err := decode(request); err != nil {
 			return nil, err
 		}
 		if intercept == nil {
 			return serve(ctx, request)
 		}
-		return intercept(ctx, request, &grpc.UnaryServerInfo{FullMethod: Method}, serve)
+		return intercept(ctx, request, &grpc.UnaryServerInfo{FullMethod: method}, serve)
 	}
 	server.RegisterService(&grpc.ServiceDesc{ServiceName: serviceName, Methods: []grpc.MethodDesc{{MethodName: methodName, Handler: handler}}}, nil)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/x509"
 	"net"
+	"net/netip"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -94,6 +95,15 @@ func FromAddr(addr net.Addr) *Conn {
 		return a.conn
 	}
 	return nil
+}
+
+// IP returns the client's address, or the zero value if it has none. The receiver may be nil.
+func (c *Conn) IP() netip.Addr {
+	if c == nil {
+		return netip.Addr{}
+	}
+	address, _ := c.address.Addr.(*net.TCPAddr)
+	return address.AddrPort().Addr()
 }
 
 // IsPlaintext reports whether the connection has no TLS. The receiver may be nil.

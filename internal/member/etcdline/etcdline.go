@@ -108,6 +108,15 @@ func ValueSize(ctx context.Context, s *etcdserver.EtcdServer, key []byte) int64 
 	return int64(len(r.KVs[0].Value))
 }
 
+// FindLease returns the lease that a key had at a revision, or 0 if it had none or the revision is compacted.
+func FindLease(ctx context.Context, s *etcdserver.EtcdServer, key []byte, revision int64) int64 {
+	r, err := s.KV().Range(ctx, key, nil, rangeOptions{Rev: revision})
+	if err != nil || len(r.KVs) == 0 {
+		return 0
+	}
+	return r.KVs[0].Lease
+}
+
 // V2Entries holds the index of the last v2 API entry in a WAL, and the snapshot index from which etcd replays the WAL.
 type V2Entries struct {
 	Last, Snapshot uint64

@@ -7,6 +7,7 @@
 //   - stream.go ends an open stream once its user has lost access.
 //
 // The filter also answers logins, with tokens of its own (login.go). etcd sees only the name of a verified user.
+// And it remembers who has written which revision (writers.go).
 //
 // "Root" is a user with etcd's role root, and every admitted caller while authentication is off.
 // See docs/decisions/0076-request-filter.md.

@@ -67,7 +67,7 @@ func (startRaceHook) OnWrite(entry *zapcore.CheckedEntry, _ []zap.Field) {
 }
 
 // runEtcd starts etcd on dir, calls use, and stops etcd.
-func runEtcd(t *testing.T, dir string, use func(filteredEtcd)) {
+func runEtcd(t testing.TB, dir string, use func(filteredEtcd)) {
 	t.Helper()
 	config := embed.NewConfig()
 	config.Dir, config.ListenPeerUrls, config.ListenClientUrls = dir, nil, nil

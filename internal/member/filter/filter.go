@@ -12,6 +12,7 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/server/v3/etcdserver"
 	"golang.org/x/sync/semaphore"
+	"golang.org/x/time/rate"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -68,6 +69,9 @@ type Filter struct {
 
 	watchSearch watchSearch
 
+	writers     writeRecord
+	deletionLog deletionLog
+
 	sweptVersion etcd.AuthVersion // used only by Sweep
 }
 
@@ -95,6 +99,7 @@ func New(server *etcdserver.EtcdServer, config Config) *Filter {
 	f.watchSearch.turn = semaphore.NewWeighted(1)
 	f.callerMemory = max(config.CallerMemory, 8*int64(server.Cfg.MaxRequestBytes))
 	f.watchSearch.index.maxBytes = int(f.callerMemory / 2)
+	f.deletionLog.limiter = rate.NewLimiter(1, 100)
 	f.SetTokenKey(config.TokenKey)
 	return f
 }
@@ -130,7 +135,7 @@ func (f *Filter) ServeUnary(ctx context.Context, method string, message any, nex
 	r.startExpiry()
 	defer f.observeDuration(r, time.Now())
 	for attempt := 1; ; attempt++ {
-		response, err := r.listInTurn(next)(r.ctx, message)
+		response, err := f.callAndRecord(r, r.listInTurn(next))
 		if errors.Is(err, rpctypes.ErrGRPCCorrupt) && f.member.IsFenced(true) { // The fence was raised after the check.
 			return nil, errFenced
 		}

@@ -36,7 +36,8 @@ func (f *Filter) RegisterLockServices(server *grpc.Server) {
 	v3electionpb.RegisterElectionServer(server, electionServer{v3election.NewElectionServer(shared), shared})
 }
 
-// chargedKV charges the transactions of Lock and Election, which read all candidates, to the share of their user.
+// chargedKV charges the transactions of Lock and Election, which read all candidates, to the share of their user. It also records
+// their writers.
 type chargedKV struct {
 	pb.KVServer
 	filter *Filter
@@ -51,7 +52,16 @@ func (k chargedKV) Txn(ctx context.Context, txn *pb.TxnRequest) (*pb.TxnResponse
 		return nil, err
 	}
 	r.startExpiry()
-	return k.KVServer.Txn(ctx, txn)
+	response, err := k.KVServer.Txn(ctx, txn)
+	k.filter.recordEffect(&r.caller, describeEffect(txn, response))
+	return response, err
+}
+
+func (k chargedKV) DeleteRange(ctx context.Context, deletion *pb.DeleteRangeRequest) (*pb.DeleteRangeResponse, error) {
+	c := k.filter.identify(ctx, "")
+	response, err := k.KVServer.DeleteRange(ctx, deletion)
+	k.filter.recordEffect(&c, describeEffect(deletion, response))
+	return response, err
 }
 
 // separateWatches gives each watch a stream of its own. The client chooses streams by outgoing metadata.

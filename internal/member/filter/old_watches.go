@@ -38,9 +38,9 @@ func newHistoryLoad(label string) *historyLoad {
 	return &historyLoad{listing: semaphore.NewWeighted(1), searching: semaphore.NewWeighted(1), newWatches: newAccount(), slowStreams: newAccount()}
 }
 
-// listInTurn returns next, limited to one call of history.Method for the user.
+// listInTurn returns next, limited to one call of history.Method or history.WritersMethod for the user.
 func (r *request) listInTurn(next grpc.UnaryHandler) grpc.UnaryHandler {
-	if r.method != history.Method {
+	if r.method != history.Method && r.method != history.WritersMethod {
 		return next
 	}
 	return func(ctx context.Context, message any) (any, error) {

@@ -50,6 +50,7 @@ var audiences = map[string]audience{
 	"/etcdserverpb.KV/Txn":                anyUser,
 	watchMethod:                           anyUser,
 	history.Method:                        anyUser,
+	history.WritersMethod:                 anyUser, // ListWriters checks the keys
 	"/etcdserverpb.Lease/LeaseGrant":      anyUser,
 	"/etcdserverpb.Lease/LeaseRevoke":     anyUser,
 	keepAliveMethod:                       anyUser,

@@ -8,6 +8,7 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 	"google.golang.org/grpc/health/grpc_health_v1"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/wrapperspb"
 )
 
 const (
@@ -31,6 +32,8 @@ func describeProposal(message any) proposal {
 	switch m := message.(type) {
 	case *pb.RangeRequest, *pb.WatchRequest, *pb.LeaseKeepAliveRequest, *pb.LeaseTimeToLiveRequest, *pb.MemberListRequest, *pb.StatusRequest,
 		*pb.HashKVRequest, *pb.AuthenticateRequest, *v3electionpb.LeaderRequest, *grpc_health_v1.HealthCheckRequest, *grpc_health_v1.HealthListRequest:
+		return proposal{}
+	case *wrapperspb.BytesValue: // history.WritersMethod
 		return proposal{}
 	case *pb.TxnRequest:
 		if !hasOperation(m, isProposed) {

@@ -226,6 +226,9 @@ func TestRevertFromFormerArchive(t *testing.T) {
 	f.run(0, "history", "add --store")
 	f.run(0, f.findSuggestion(f.run(0, "history --prefix k --store main"), "To undo"), "of the archive")
 	f.requireKeys(map[string]string{"k": "archived"})
+	if printed := f.run(0, "history --prefix k --store main", "needs no undo"); strings.Contains(printed, "To undo") {
+		t.Error("history advises to undo the deletion again")
+	}
 }
 
 // TestOneJobPerCommand runs the commands that ask a store several questions, each with its documented permissions if it has a row.

@@ -9,6 +9,7 @@ import { ErrorPanel, formatCount, Message, PrefixForm } from './components';
 import { formatKey, fromBase64, type Key, toBase64 } from './keys';
 import { href, navigate, type Route } from './route';
 import { TimeAxis } from './timeaxis';
+import { formatWriter, UnknownWriters, useWriters } from './writers';
 
 type ChangesLine = {
   changes?: Change[];
@@ -193,10 +194,17 @@ function Axis({ changes, first, last, ...scope }: Scope & { changes: Change[]; f
 function ChangeTable({ title, changes, ...scope }: Scope & { title: string; changes: Change[] }) {
   const [limit, setLimit] = useState(50);
   const rows = changes.slice(0, limit);
-  const times = useTimes(
-    scope.target,
-    rows.map(({ revision }) => revision),
-  );
+  const revisions = rows.map(({ revision }) => revision);
+  const times = useTimes(scope.target, revisions);
+  const writers = useWriters(scope.target, { prefix: toBase64(scope.prefix) }, revisions);
+  const hasTimes = scope.target.archive || writers;
+  // The archive's time comes first if it is exact, because the axis goes by it.
+  const formatRowTime = (i: number) => {
+    const archived = times.result?.[i];
+    const isExact = archived?.time && !archived.precision;
+    const time = formatChangeTime(isExact ? archived : (writers?.byRevision[revisions[i]] ?? archived));
+    return time || (times.result || times.failure ? 'unknown' : '');
+  };
   return (
     <section aria-label={title}>
       <h2>{title}</h2>
@@ -204,7 +212,8 @@ function ChangeTable({ title, changes, ...scope }: Scope & { title: string; chan
         <thead>
           <tr>
             <th>Revision</th>
-            {scope.target.archive && <th class="time">Time</th>}
+            {hasTimes && <th class="time">Time</th>}
+            {writers && <th>Writer</th>}
             <th>Change</th>
             <th class="changed-keys">Keys</th>
             <th>The moment before</th>
@@ -214,11 +223,8 @@ function ChangeTable({ title, changes, ...scope }: Scope & { title: string; chan
           {rows.map(({ revision, deleted, keys, firstKey, lastKey }, i) => (
             <tr key={`${revision} ${deleted}`}>
               <th>{revision}</th>
-              {scope.target.archive && (
-                <td title={times.failure?.message}>
-                  {times.failure ? 'unknown' : formatChangeTime(times.result?.[i])}
-                </td>
-              )}
+              {hasTimes && <td title={times.failure?.message}>{formatRowTime(i)}</td>}
+              {writers && <td>{formatWriter(writers.byRevision[revision])}</td>}
               <td class={deleted ? 'bad' : undefined}>
                 {formatCount(keys, 'key')} {deleted ? 'deleted' : 'written'}
               </td>
@@ -239,6 +245,7 @@ function ChangeTable({ title, changes, ...scope }: Scope & { title: string; chan
           ))}
         </tbody>
       </table>
+      <UnknownWriters {...{ writers, revisions }} />
       {changes.length > limit && <button onClick={() => setLimit(4 * limit)}>Show more</button>}
     </section>
   );

@@ -3,11 +3,12 @@
 import { fetchHistory, type Target, type Value } from './api';
 import { ErrorPanel, formatSize, Loading } from './components';
 import { DiffViewer } from './editor';
-import type { Key } from './keys';
+import { type Key, toBase64 } from './keys';
 import { useRequest } from './request';
 import { startRestore } from './restore';
 import { href, navigate, type Route } from './route';
 import { detectLanguage, toDiffTexts } from './text';
+import { UnknownWriters, useWriters, WriterLines } from './writers';
 
 type HistoryTabProps = { target: Target; route: Route; keyName: Key; value: Value; reveal: boolean };
 
@@ -16,6 +17,9 @@ export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTab
     (signal) => fetchHistory(route.target, keyName, value.lastRevision, reveal, signal),
     [route.target, keyName, value.lastRevision, reveal, value.modified],
   );
+  const deletion = value.lastRevision ? [value.lastRevision + 1] : [];
+  const revisions = result ? [...deletion, ...result.values.map(({ modified }) => modified)] : [];
+  const writers = useWriters(target, { key: toBase64(keyName) }, revisions);
   if (failure)
     return (
       <ErrorPanel failure={failure}>
@@ -38,6 +42,12 @@ export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTab
   return (
     <section class="history" aria-label="Revisions">
       <div class="revisions">
+        {writers &&
+          deletion.map((revision) => (
+            <p key={revision} class="deletion">
+              <strong>{revision}</strong> deleted <WriterLines writer={writers.byRevision[revision]} />
+            </p>
+          ))}
         <ol aria-label="Revisions, the newest first">
           {values.map((version, i) => (
             <li key={version.modified}>
@@ -53,6 +63,7 @@ export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTab
                       : `write ${version.writes}`}
                 </span>{' '}
                 <small>{formatSize(version.size)}</small>
+                {writers && <WriterLines writer={writers.byRevision[version.modified]} />}
               </a>
             </li>
           ))}
@@ -64,6 +75,7 @@ export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTab
               ? 'Older ones are not shown.'
               : 'This is the full history since the key was created.'}
         </p>
+        <UnknownWriters {...{ writers, revisions }} />
       </div>
       <div class="compared">
         <div class="bar">

@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/backup/query"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
+	"github.com/quorate/quorate/internal/lib/history"
 	"github.com/quorate/quorate/internal/plugin/exit"
 	"github.com/quorate/quorate/internal/plugin/keysource"
 	"github.com/quorate/quorate/internal/plugin/output"
@@ -42,8 +43,9 @@ func NewHistoryCommand(sess *session.Session) *cobra.Command {
 		Long: `List the changes of keys, newest first: from now, --at or --revision backwards. The deletion of a range is one line.
 To undo changes, use the revert command.
 
-Times, and the changes that etcd has compacted, come from the archive, which a temporary Job reads. Without an
-archive, the list has only revisions, and a time stands for the newest backup until then.
+The user, the address and the time come from the memory of the member that took the write. They are unknown after it
+has restarted. Older times, and the changes that etcd has compacted, come from the archive, which a temporary Job
+reads. Without an archive, a time in --at or --since stands for the newest backup until then.
 
 The search runs in small steps, so that it does not delay clients. After Ctrl-C, it prints what it has found.`,
 		Example: `  kubectl quorate history demo --prefix /orders/
@@ -74,6 +76,8 @@ func (o historyOptions) validate() error {
 	return nil
 }
 
+const timeAfterInterrupt = 2 * time.Second
+
 func runHistory(ctx context.Context, sess *session.Session, args []string, options historyOptions) error {
 	if err := options.validate(); err != nil {
 		return err
@@ -91,13 +95,18 @@ func runHistory(ctx context.Context, sess *session.Session, args []string, optio
 	if err = search.run(ctx); search.ArchiveProblem != "" {
 		defer fmt.Fprintf(sess.ErrOut, "Warning: times and compacted changes need an archive, and reading it failed: %s.\n", search.ArchiveProblem)
 	}
-	switch {
-	case err != nil && len(search.Ranges) == 0:
+	if err != nil && len(search.Ranges) == 0 {
 		return err
-	case options.format.IsStructured():
+	}
+	if ctx.Err() != nil { // Ctrl-C ends the search. What it has found still gets its writers and its advice.
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), timeAfterInterrupt)
+		defer cancel()
+	}
+	if search.addWriters(ctx); options.format.IsStructured() {
 		return cmp.Or(err, options.format.Print(sess.Out, search.historyReport))
 	}
-	printChanges(sess.Out, search.Changes)
+	printChanges(sess.Out, search.historyReport)
 	printRanges(sess.Out, search.Ranges)
 	if errors.Is(err, keyspace.ErrHistoryOutOfReach) {
 		fmt.Fprintf(sess.Out, "Older changes are not listed: %v.\n", err)
@@ -105,23 +114,29 @@ func runHistory(ctx context.Context, sess *session.Session, args []string, optio
 	} else {
 		printSearchEnd(sess, search)
 	}
-	suggestRevert(sess, source, search.Changes)
+	suggestRevert(ctx, source, search.Changes)
 	return err
 }
 
-func printChanges(out io.Writer, changes []timedChange) {
-	if len(changes) == 0 {
+func printChanges(out io.Writer, report historyReport) {
+	if len(report.Changes) == 0 {
 		fmt.Fprintln(out, "No changes were found.")
 		return
 	}
-	table, hasTimes := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0), !changes[0].Time.IsZero()
+	table, hasTimes := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0), report.WritersRecorded || !report.Changes[0].Time.IsZero()
 	if hasTimes {
 		fmt.Fprint(table, "TIME\t")
 	}
+	if report.WritersRecorded {
+		fmt.Fprint(table, "USER\tADDRESS\t")
+	}
 	fmt.Fprintln(table, "REVISION\tOPERATION\tKEYS\tKEY")
-	for _, change := range changes {
+	for _, change := range report.Changes {
 		operation, keys := "put", formatKey(string(change.FirstKey))
-		if change.Deleted {
+		switch {
+		case change.Deleted && change.Writer != nil && change.Writer.RevokedLease:
+			operation = "revoke lease"
+		case change.Deleted:
 			operation = "delete"
 		}
 		if change.Keys > 1 {
@@ -130,18 +145,48 @@ func printChanges(out io.Writer, changes []timedChange) {
 		if hasTimes {
 			fmt.Fprintf(table, "%s\t", formatChangeTime(change.ChangeTime))
 		}
+		if report.WritersRecorded {
+			fmt.Fprint(table, formatWriterCells(change.Writer))
+		}
 		fmt.Fprintf(table, "%d\t%s\t%d\t%s\n", change.Revision, operation, change.Keys, keys)
 	}
 	_ = table.Flush()
 	fmt.Fprintln(out)
+	explainUnknownWriters(out, report)
+}
+
+const unknown = "unknown"
+
+func formatWriterCells(w *history.Writer) string {
+	user, address := unknown, unknown
+	if w != nil {
+		if user = w.User; w.Address.IsValid() {
+			address = w.Address.String()
+		}
+	}
+	return user + "\t" + address + "\t"
+}
+
+func explainUnknownWriters(out io.Writer, report historyReport) {
+	switch {
+	case !report.WritersRecorded:
+		fmt.Fprintln(out, "The writers are unknown, because only Quorate's members record them.")
+	case slices.ContainsFunc(report.Changes, func(c timedChange) bool { return c.Writer == nil }):
+		fmt.Fprintln(out, "A writer is unknown if a lease has expired, or if the member that took the write is down, has restarted or has forgotten it.")
+		for _, problem := range report.MemberProblems {
+			fmt.Fprintf(out, "No answer from %s.\n", problem)
+		}
+	}
 }
 
 // formatChangeTime rounds a known time down to the second before its mark, so that --at with it selects a state before the change.
 func formatChangeTime(t query.ChangeTime) string {
-	switch t.Precision {
-	case query.Before:
+	switch {
+	case t.Time.IsZero():
+		return unknown
+	case t.Precision == query.Before:
 		return "before " + t.Time.Add(time.Second).UTC().Format(time.RFC3339)
-	case query.After:
+	case t.Precision == query.After:
 		return "after " + t.Time.UTC().Format(time.RFC3339)
 	}
 	return t.Time.Add(-time.Millisecond).UTC().Format(time.RFC3339)
@@ -183,20 +228,6 @@ func printSearchEnd(sess *session.Session, s *historySearch) {
 	default:
 		fmt.Fprintf(sess.Out, "etcd has compacted the changes up to revision %d, and there is no archive. %s\n",
 			s.Oldest, keysource.OlderStateAdvice)
-	}
-}
-
-// suggestRevert prints the command that undoes the largest deletion, or the newest of equal ones.
-func suggestRevert(sess *session.Session, source *keysource.Past, changes []timedChange) {
-	deletions := slices.DeleteFunc(slices.Clone(changes), func(c timedChange) bool { return !c.Deleted })
-	if len(deletions) == 0 {
-		return
-	}
-	largest := slices.MaxFunc(deletions, func(a, b timedChange) int { return cmp.Compare(a.Keys, b.Keys) })
-	sess.PrintLinef(sess.Out, "To undo the deletion of %s at revision %d: kubectl quorate revert %s--revision %d --until %[2]d",
-		formatKeyCount(int(largest.Keys)), largest.Revision, source.Arguments, largest.Revision-1)
-	if len(deletions) > 1 {
-		fmt.Fprintf(sess.Out, "That is one of %d listed deletions. To undo several, put --revision before the first, and --until at the last.\n", len(deletions))
 	}
 }
 

@@ -29,11 +29,16 @@ type historyReport struct {
 	Ranges []searchedRange `json:"ranges,omitempty"`
 	// ArchiveProblem says why times or older changes are missing.
 	ArchiveProblem string `json:"archiveProblem,omitempty"`
+	// WritersRecorded is false for an etcd that Quorate does not run. MemberProblems lists the members that were asked for writers in vain.
+	WritersRecorded bool     `json:"writersRecorded,omitempty"`
+	MemberProblems  []string `json:"memberProblems,omitempty"`
 }
 
 type timedChange struct {
 	history.Change
 	query.ChangeTime
+	// Writer is nil if it is unknown.
+	Writer *history.Writer `json:"writer,omitempty"`
 }
 
 type searchedRange struct {
@@ -139,15 +144,33 @@ func (s *historySearch) consultArchive(ctx context.Context) error {
 	if client == nil || err != nil && (!isAnswer || failure.Reason.IsOutage()) {
 		return err // The user would wait a second time for a store that is down.
 	}
-	var revisions []int64
-	for _, change := range s.Changes {
-		revisions = append(revisions, change.Revision)
-	}
-	times, timesErr := client.FindTimes(ctx, revisions)
+	times, timesErr := client.FindTimes(ctx, s.listRevisions())
 	for i, t := range times {
 		s.Changes[i].ChangeTime = t
 	}
 	return cmp.Or(err, timesErr)
+}
+
+func (s *historySearch) listRevisions() (revisions []int64) {
+	for _, change := range s.Changes {
+		revisions = append(revisions, change.Revision)
+	}
+	return revisions
+}
+
+// addWriters asks all members. It uses a member's time only if the archive has no exact one, because --at goes by the archive's.
+func (s *historySearch) addWriters(ctx context.Context) {
+	if len(s.Changes) == 0 {
+		return
+	}
+	writers := s.source.FindPrefixWriters(ctx, s.options.Prefix, s.listRevisions())
+	s.WritersRecorded, s.MemberProblems = writers.IsRecorded, writers.Problems
+	for i := range s.Changes {
+		c := &s.Changes[i]
+		if c.Writer = writers.ByRevision[c.Revision]; c.Writer != nil && (c.Time.IsZero() || c.Precision != "") {
+			c.ChangeTime = query.ChangeTime{Time: c.Writer.Time}
+		}
+	}
 }
 
 func (s *historySearch) isDone() bool {

@@ -21,8 +21,8 @@ import (
 type revertOptions struct {
 	keysource.PastOptions
 	session.ConfirmOptions
-	until                                                 int64
-	prune, includeExpired, listAll, force, registryWrites bool
+	until                                                             int64
+	prune, includeExpired, listAll, showValues, force, registryWrites bool
 }
 
 // NewRevertCommand returns the command `kubectl quorate revert`.
@@ -40,7 +40,7 @@ the newest backup until then.
 The command shows what it will write, and asks. It never overwrites a key that has changed since then. Many keys take
 several transactions. If the command is interrupted, run it again.`,
 		Example: `  kubectl quorate revert demo --prefix /orders/ --at 10m
-  kubectl quorate revert demo --prefix /orders/ --revision 1041 --until 1042`,
+  kubectl quorate revert demo --prefix /orders/ --revision 1041 --until 1042 --show-values`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case !cmd.Flags().Changed("prefix"):
@@ -57,6 +57,7 @@ several transactions. If the command is interrupted, run it again.`,
 	flags.BoolVar(&options.prune, "prune", false, "also delete the keys that were created since")
 	flags.BoolVar(&options.includeExpired, "include-expired", false, "also write the keys whose lease has ended; a deleted one then never expires")
 	flags.BoolVar(&options.listAll, "list-all", false, "list all keys in the preview, not only the first ten of each kind")
+	flags.BoolVar(&options.showValues, "show-values", false, "show the values in the preview, except for Secret data")
 	flags.BoolVar(&options.force, "force", false, "write even if the keys may fill the database, and wait until there is room again")
 	keysource.AddRegistryFlag(flags, &options.registryWrites)
 	options.ConfirmOptions.AddFlags(flags)
@@ -140,7 +141,11 @@ func planRevert(ctx context.Context, source *keysource.Past, options revertOptio
 		preview += fmt.Sprintf("There is no archive, so this is the state of %s, and not of %s. For a later one, use --revision: etcd has %d to %d.\n",
 			backupformat.FormatMoment(b.CreatedAt), options.Moment, source.Oldest, source.Current)
 	}
-	return plan, preview + describePlan(plan, options.listAll), err
+	var values map[string]string
+	if err == nil && options.showValues {
+		values, err = describeValues(ctx, source.Client, plan, options.listAll)
+	}
+	return plan, preview + describePlan(plan, values, options.listAll), err
 }
 
 // effectTitles is in the order of the preview.
@@ -157,18 +162,20 @@ var effectTitles = []struct {
 	{explorer.RevertSkipManaged, "Skip %s that Kubernetes manages (--allow-registry-writes writes them, past its validation):"},
 }
 
-func describePlan(plan *explorer.RevertPlan, listAll bool) string {
+func describePlan(plan *explorer.RevertPlan, values map[string]string, listAll bool) string {
 	var text strings.Builder
 	for _, e := range effectTitles {
-		text.WriteString(formatKeyList(e.title, plan.Keys[e.effect], listAll))
+		text.WriteString(formatKeyList(e.title, plan.Keys[e.effect], values, listAll))
 	}
 	fmt.Fprintf(&text, "\nUnchanged: %s.", formatKeyCount(plan.Unchanged))
 	return text.String()
 }
 
-// formatKeyList returns a paragraph with the title, in which %s stands for the count. It returns "" for no keys.
-func formatKeyList(title string, keys []string, listAll bool) string {
-	const maxListedKeys = 10
+const maxListedKeys = 10
+
+// formatKeyList returns a paragraph with the title, in which %s stands for the count. It returns "" for no keys. details has the lines
+// that follow a key.
+func formatKeyList(title string, keys []string, details map[string]string, listAll bool) string {
 	if len(keys) == 0 {
 		return ""
 	}
@@ -179,7 +186,7 @@ func formatKeyList(title string, keys []string, listAll bool) string {
 			fmt.Fprintf(&text, "  and %d more (--list-all shows them)\n", len(keys)-i)
 			break
 		}
-		fmt.Fprintf(&text, "  %s\n", formatKey(key))
+		fmt.Fprintf(&text, "  %s\n%s", formatKey(key), details[key])
 	}
 	return text.String()
 }
@@ -207,6 +214,6 @@ func printOutcome(sess *session.Session, outcome explorer.RevertOutcome, planned
 	for _, w := range outcome.Uncertain {
 		uncertain = append(uncertain, w.Key)
 	}
-	fmt.Fprint(sess.Out, formatKeyList("Left %s that changed, or whose lease ended, after the preview:", outcome.Conflicts, listAll),
-		formatKeyList("May have written %s more:", uncertain, listAll))
+	fmt.Fprint(sess.Out, formatKeyList("Left %s that changed, or whose lease ended, after the preview:", outcome.Conflicts, nil, listAll),
+		formatKeyList("May have written %s more:", uncertain, nil, listAll))
 }

@@ -92,6 +92,16 @@ func (e etcdUnderTest) suggestion(printed, lead string) string {
 	return match[1]
 }
 
+// requireAdvice checks that history prints these sentences about undoing, and no others.
+func (e etcdUnderTest) requireAdvice(commandLine string, want ...string) string {
+	e.t.Helper()
+	printed := e.run(exit.OK, commandLine, want...)
+	if got := strings.Count(printed, "To undo the") + strings.Count(printed, "needs no undo"); got != len(want) {
+		e.t.Fatalf("got %d sentences about undoing, want %q", got, want)
+	}
+	return printed
+}
+
 // TestUndoDeletion follows the printed commands: history finds the deletion, revert undoes it, and the next command undoes that.
 // Later writes of the application survive both.
 func TestUndoDeletion(t *testing.T) {
@@ -117,12 +127,40 @@ func TestUndoDeletion(t *testing.T) {
 	undo := e.suggestion(e.run(exit.OK, revert, "Wrote 340 keys."), "To undo this")
 	e.requireKeys(want)
 	e.run(exit.OK, revert, "nothing to write")
+	e.requireAdvice("history --prefix /orders/ --deletions", "341 keys at revision 343 needs no undo")
 
 	e.do(clientv3.OpPut("/orders/001", "edited"), clientv3.OpPut("/orders/901", "new"))
 	afterMistake["/orders/001"], afterMistake["/orders/901"] = "edited 0", "new 0"
 	e.run(exit.OK, undo, "Delete 339 keys:")
 	e.requireKeys(afterMistake)
-	e.run(exit.OK, "history --deletions", "deletion of 341 keys", "one of 4 listed deletions")
+	e.run(exit.OK, "history --deletions", "deletion of 341 keys", "To undo several changes")
+}
+
+// TestUndoOverwrite follows the printed command, and verifies that history advises only changes that are still in effect.
+func TestUndoOverwrite(t *testing.T) {
+	e, put := newEtcdUnderTest(t), clientv3.OpPut
+	const secret = `{"apiVersion":"v1","kind":"Secret","data":{"password":"%s"}}`
+	long := strings.Repeat("x", 200)
+	e.do(put("a/long", long+"good"+long), put("a/odd", "\x1b[2J\n"), put("a/secret", fmt.Sprintf(secret, "b2xkZXI=")))
+	want := e.dump()
+	e.requireAdvice("history")
+	e.do(put("a/long", long+"bad"+long), put("a/odd", "new"), put("a/secret", fmt.Sprintf(secret, "bmV3ZXI=")))
+	revert := e.suggestion(e.requireAdvice("history --prefix a/", "To undo the overwrite at revision 3"), "To undo the overwrite")
+	if printed := e.run(exit.OK, revert+" --dry-run"); strings.Contains(printed, "now:") {
+		t.Error("the preview has values without --show-values")
+	}
+	printed := e.run(exit.OK, revert+" --show-values", "  a/odd\n    now:   \"new\"\n    after: \"\\x1b[2J\\n\"\n", "xbadx", "xgoodx", `"... (404 bytes)`,
+		"after: Secret data is not shown")
+	if strings.Contains(printed, "b2xkZXI") || strings.Contains(printed, "bmV3ZXI") {
+		t.Error("the preview has Secret data")
+	}
+	e.requireKeys(want)
+	e.requireAdvice("history")
+
+	// New keys in the range of a deletion do not undo it.
+	e.do(clientv3.OpDelete("a/", clientv3.WithPrefix()))
+	e.do(put("a/long", ""), put("a/new", ""), put("a/secret", ""))
+	e.requireAdvice("history", "To undo the deletion of 3 keys")
 }
 
 func TestRevertToRevision(t *testing.T) {
