@@ -121,7 +121,7 @@ func TestWritersPage(t *testing.T) {
 	b.WaitForText("1 key deleted", "root from 127.", hostileWriter, "A writer is unknown if")
 	b.checkScreen("timeline-writers")
 	b.Navigate("etcd?key=greeting&tab=history")
-	b.WaitForText("deleted since", "root from 127.", hostileWriter, "writer and time unknown")
+	b.WaitForText("last value", "root from 127.", hostileWriter, "writer and time unknown")
 	b.checkScreen("history-writers")
 	for _, message := range b.TakeConsoleErrors() {
 		t.Error("console error: " + message)

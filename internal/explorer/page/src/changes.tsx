@@ -212,8 +212,7 @@ function ChangeTable({ title, changes, ...scope }: Scope & { title: string; chan
         <thead>
           <tr>
             <th>Revision</th>
-            {hasTimes && <th class="time">Time</th>}
-            {writers && <th>Writer</th>}
+            {hasTimes && <th class="time">{writers ? 'Time and writer' : 'Time'}</th>}
             <th>Change</th>
             <th class="changed-keys">Keys</th>
             <th>The moment before</th>
@@ -223,8 +222,12 @@ function ChangeTable({ title, changes, ...scope }: Scope & { title: string; chan
           {rows.map(({ revision, deleted, keys, firstKey, lastKey }, i) => (
             <tr key={`${revision} ${deleted}`}>
               <th>{revision}</th>
-              {hasTimes && <td title={times.failure?.message}>{formatRowTime(i)}</td>}
-              {writers && <td>{formatWriter(writers.byRevision[revision])}</td>}
+              {hasTimes && (
+                <td title={times.failure?.message}>
+                  {formatRowTime(i)}
+                  {writers && <div>by {formatWriter(writers.byRevision[revision])}</div>}
+                </td>
+              )}
               <td class={deleted ? 'bad' : undefined}>
                 {formatCount(keys, 'key')} {deleted ? 'deleted' : 'written'}
               </td>

@@ -32,6 +32,8 @@ export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTab
   const selected = values.find(({ modified }) => modified === route.revision) ?? values[0];
   const olderValues = values.filter(({ modified }) => modified < selected.modified);
   const baseline = olderValues.find(({ modified }) => modified === route.before) ?? olderValues.at(0);
+  // Above a writer, "deleted since" would seem to name who has deleted the key.
+  const lastLabel = writers ? 'last value' : 'deleted since';
   const revisionRoute = (revision: number, before?: number) => ({
     target: route.target,
     key: keyName,
@@ -56,7 +58,7 @@ export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTab
                 <span>
                   {i === 0
                     ? value.lastRevision
-                      ? 'deleted since'
+                      ? lastLabel
                       : 'current'
                     : version.writes === 1
                       ? 'created'

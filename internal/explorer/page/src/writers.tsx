@@ -32,7 +32,7 @@ export function useWriters(target: Target, keys: { key: string } | { prefix: str
 export const formatWriter = (writer?: Writer) =>
   writer
     ? `${writer.user} from ${writer.address ?? 'an unknown address'}${writer.revokedLease ? ', by revoking a lease' : ''}`
-    : 'unknown';
+    : 'an unknown writer';
 
 export function WriterLines({ writer }: { writer?: Writer }) {
   return (
