@@ -3,11 +3,12 @@
 import { fetchHistory, type Target, type Value } from './api';
 import { ErrorPanel, formatSize, Loading } from './components';
 import { DiffViewer } from './editor';
-import type { Key } from './keys';
+import { type Key, toBase64 } from './keys';
 import { useRequest } from './request';
 import { startRestore } from './restore';
 import { href, navigate, type Route } from './route';
 import { detectLanguage, toDiffTexts } from './text';
+import { UnknownWriters, useWriters, WriterLines } from './writers';
 
 type HistoryTabProps = { target: Target; route: Route; keyName: Key; value: Value; reveal: boolean };
 
@@ -16,6 +17,9 @@ export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTab
     (signal) => fetchHistory(route.target, keyName, value.lastRevision, reveal, signal),
     [route.target, keyName, value.lastRevision, reveal, value.modified],
   );
+  const deletion = value.lastRevision ? [value.lastRevision + 1] : [];
+  const revisions = result ? [...deletion, ...result.values.map(({ modified }) => modified)] : [];
+  const writers = useWriters(target, { key: toBase64(keyName) }, revisions);
   if (failure)
     return (
       <ErrorPanel failure={failure}>
@@ -28,6 +32,8 @@ export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTab
   const selected = values.find(({ modified }) => modified === route.revision) ?? values[0];
   const olderValues = values.filter(({ modified }) => modified < selected.modified);
   const baseline = olderValues.find(({ modified }) => modified === route.before) ?? olderValues.at(0);
+  // Above a writer, "deleted since" would seem to name who has deleted the key.
+  const lastLabel = writers ? 'last value' : 'deleted since';
   const revisionRoute = (revision: number, before?: number) => ({
     target: route.target,
     key: keyName,
@@ -38,6 +44,12 @@ export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTab
   return (
     <section class="history" aria-label="Revisions">
       <div class="revisions">
+        {writers &&
+          deletion.map((revision) => (
+            <p key={revision} class="deletion">
+              <strong>{revision}</strong> deleted <WriterLines writer={writers.byRevision[revision]} />
+            </p>
+          ))}
         <ol aria-label="Revisions, the newest first">
           {values.map((version, i) => (
             <li key={version.modified}>
@@ -46,13 +58,14 @@ export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTab
                 <span>
                   {i === 0
                     ? value.lastRevision
-                      ? 'deleted since'
+                      ? lastLabel
                       : 'current'
                     : version.writes === 1
                       ? 'created'
                       : `write ${version.writes}`}
                 </span>{' '}
                 <small>{formatSize(version.size)}</small>
+                {writers && <WriterLines writer={writers.byRevision[version.modified]} />}
               </a>
             </li>
           ))}
@@ -64,6 +77,7 @@ export function HistoryTab({ target, route, keyName, value, reveal }: HistoryTab
               ? 'Older ones are not shown.'
               : 'This is the full history since the key was created.'}
         </p>
+        <UnknownWriters {...{ writers, revisions }} />
       </div>
       <div class="compared">
         <div class="bar">
