@@ -41,6 +41,9 @@ type clusterState struct {
 	// progress notices that the cluster does not advance.
 	progress progressTracker
 
+	// outage measures how long members have been unavailable. It is safe for concurrent use.
+	outage outageTracker
+
 	// history holds how far the members have come. A rewind stays in it, so neither a failed status write nor a stale
 	// cache loses it.
 	history state.History

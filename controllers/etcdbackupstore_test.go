@@ -46,6 +46,29 @@ func TestStoreProbe(t *testing.T) {
 	f.wantWrites(t, 0, "a deleted store", func() { reconcileOnce(t, &EtcdBackupStoreReconciler{f.Operator}, store) })
 }
 
+// TestStoreIsCheckedAfterFailedScheduleCheck verifies that a store does not stay Writable during an outage that a schedule reports.
+func TestStoreIsCheckedAfterFailedScheduleCheck(t *testing.T) {
+	t.Parallel()
+	s := newScheduleFixture(t, nil)
+	s.wantStoreReady(metav1.ConditionUnknown, "Checking")
+	finishJob(t, s.probeJobKey(), true, backupformat.Result{})
+	s.wantStoreReady(metav1.ConditionTrue, "Writable")
+	store, schedule := s.getStore(), s.getSchedule()
+	schedule.Status.LastStoreCheckTime = store.Status.LastCheckTime.DeepCopy()
+	store.Status.LastCheckTime = new(metav1.NewTime(store.Status.LastCheckTime.Add(-time.Hour)))
+	updateStatus(t, store)
+	s.wantStoreReady(metav1.ConditionTrue, "Writable")
+	wantNotFound[batchv1.Job](t, s.probeJobKey())
+
+	schedule.Status.Conditions = []metav1.Condition{
+		{Type: v1alpha1.ConditionStoreChecked, Status: metav1.ConditionFalse, Reason: "StoreCheckFailed", LastTransitionTime: metav1.Now()},
+	}
+	updateStatus(t, schedule)
+	s.wantStoreReady(metav1.ConditionTrue, "Writable")
+	finishJob(t, s.probeJobKey(), false, badCredentials)
+	s.wantStoreReady(metav1.ConditionFalse, "BadCredentials")
+}
+
 // TestStoreReportsJobSettings verifies that even an unused store that is not ready has the image and the proxy, and no password.
 func TestStoreReportsJobSettings(t *testing.T) {
 	t.Parallel()

@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -92,9 +93,9 @@ func (r *EtcdRestoreReconciler) observeProgress(
 	if err != nil {
 		return plan.RestoreStatus{}, 0, fmt.Errorf("observe: %w", err)
 	}
-	if kept := r.clusters.find(client.ObjectKeyFromObject(cluster)); kept != nil {
-		observed.Observation.RejectedActions = kept.rejections.activeRejections(cluster, r.Observer.Now())
-	}
+	kept := cmp.Or(r.clusters.find(client.ObjectKeyFromObject(cluster)), &clusterState{})
+	observed.Observation.RejectedActions = kept.rejections.activeRejections(cluster, r.Observer.Now())
+	observed.Observation.OutageIsNew = kept.outage.isNew(observed, r.Observer.Now())
 	if restore.Spec.DryRun {
 		return r.previewRestore(ctx, restore, cluster, observed)
 	}
@@ -135,7 +136,7 @@ func (r *EtcdRestoreReconciler) previewRestore(
 	switch {
 	case preview.Blocked:
 		return preview, blockedPollInterval, nil
-	case preview.Reason == reason.VerifyingBackup:
+	case preview.Reason == reason.VerifyingBackup, preview.Reason == reason.MembersUnreachable:
 		return preview, progressPollInterval, nil
 	}
 	return preview, steadyPollInterval, nil

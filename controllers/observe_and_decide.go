@@ -35,6 +35,8 @@ func (r *EtcdClusterReconciler) observeAndPlan(ctx context.Context, observer *ob
 		return nil, fmt.Errorf("observe: %w", err)
 	}
 	observed.Observation.RejectedActions = kept.rejections.activeRejections(cluster, observer.Now())
+	kept.outage.record(observed, observer.Now())
+	observed.Observation.OutageIsNew = kept.outage.isNew(observed, observer.Now())
 	kept.history = kept.history.With(&observed.Observation)
 	observed.Observation.Record.Rewind = kept.history.Rewind
 	return &clusterPlan{cluster, observed, r.planWithinLimit(cluster, observed)}, nil

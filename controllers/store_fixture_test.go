@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/backup/backupformat"
 	"github.com/quorate/quorate/internal/operator/objectcache"
 	"github.com/quorate/quorate/internal/operator/resource"
+	"github.com/quorate/quorate/internal/operator/status/invariant"
 )
 
 const (
@@ -104,6 +105,9 @@ func (f *clusterFixture) wantStoreReady(status metav1.ConditionStatus, reason st
 		conditionType = v1alpha1.ConditionStoreChecked
 	}
 	wantCondition(f.t, f.getStore().Status.Conditions, conditionType, status, reason, substrings...)
+	if err := invariant.CheckStore(&f.getStore().Status); err != nil {
+		f.t.Error(err)
+	}
 	f.wantWrites(f.t, 0, "a store in the steady state", func() { reconcileOnce(f.t, controller, store) })
 }
 

@@ -144,11 +144,11 @@ const (
 	// Next: Create the user root, with the role root.
 	EtcdRefusesOperator Reason = "EtcdRefusesOperator"
 	// MemberLost: a member has lost its data and cannot be replaced yet, because the other members do not form a safe
-	// quorum or there is no other member.
+	// quorum or there is no other member. Or the PVCs of a new cluster were deleted before it served clients.
 	// Next: Bring back the other members that the message names. If there is no other member, restore a backup:
 	// docs/restore.md. If CORRUPT alarms name most members, disarm them as the message describes.
 	MemberLost Reason = "MemberLost"
-	// MemberNotReady: the cluster has a quorum, but a member is not healthy. However long that lasts, its data
+	// MemberNotReady: etcd answers, but a member is not healthy. However long that lasts, its data
 	// does not count as lost.
 	// Next: Wait, or fix the cause that the message names. If it never comes back, declare it lost: docs/replace-member.md.
 	MemberNotReady Reason = "MemberNotReady"

@@ -32,8 +32,8 @@ const (
 	// Unreachable: the store does not answer.
 	// Next: Check the key endpoint of the Secret, and the network from the pods to the store.
 	Unreachable Reason = "Unreachable"
-	// Interrupted: the store stopped answering, or was too slow.
-	// Next: Create another EtcdBackup. If it repeats, check the network.
+	// Interrupted: the store stopped answering, was too slow, or answered with an error that may be temporary.
+	// Next: Create another EtcdBackup. If it repeats, check the network and the log of the store.
 	Interrupted Reason = "Interrupted"
 	// BadLocation: the URL does not name a store, or a setting in its Secret is invalid.
 	// Next: Correct the field or key that the message names.

@@ -5,8 +5,8 @@ const (
 	// ConditionReady: True: all desired members are healthy, none is known to have diverged data, etcd responds, and
 	// the client Service exists. False: the reason and the message describe the current step, or why Quorate is waiting.
 	ConditionReady = "Ready"
-	// ConditionQuorumAvailable: True: a quorum of voters answers linearizable reads. False: there is no quorum. Unknown: the
-	// operator cannot reach the members.
+	// ConditionQuorumAvailable: True: etcd answers linearizable reads. The reason is QuorumHealthy if a majority of the voters is also
+	// ready for clients, and otherwise MemberNotReady. False: there is no quorum. Unknown: etcd does not answer the operator, but may serve clients.
 	ConditionQuorumAvailable = "QuorumAvailable"
 	// ConditionProgressing: True: Quorate is changing the cluster, or is waiting for an event that normally needs no
 	// user action.

@@ -22,7 +22,7 @@ type section struct {
 
 var sections = []section{
 	{heading: "EtcdCluster", conditionsFile: "conditions.go"},
-	{table: "cluster", text: "The reason of `Ready` also appears in the REASON column of `kubectl get etcd`."},
+	{table: "cluster", text: clusterInvariants + "\nThe reason of `Ready` also appears in the REASON column of `kubectl get etcd`."},
 	{
 		heading: "Why a member does not start", table: "member", label: "For a member",
 		text: "The message of the condition describes one of these causes, after the name of the member.",
@@ -51,6 +51,14 @@ var sections = []section{
 			"`Scheduled` repeats the reason of a failure from `Healthy`, `DrillSucceeded` or `Archiving`.",
 	},
 }
+
+// clusterInvariants summarizes package invariant.
+const clusterInvariants = "These conditions always agree:\n\n" +
+	"- `Ready` is True only with `QuorumHealthy` and all voters healthy. Otherwise the cluster is `Progressing`, `Stalled`, or at rest on your request.\n" +
+	"- `Progressing` and `Stalled` are never both True. `Stalled` has the reason of `Ready`, or `NoProgress`.\n" +
+	"- `QuorumHealthy` means that `status.healthyVoters` is a majority. With `QuorumLost` there is no leader, and no majority is ready.\n" +
+	"- An EtcdRestore that has begun is `Stalled` whenever its cluster is.\n\n" +
+	"If a member or the quorum does not answer, advice that deletes data or gives up appears only after 30 seconds.\n"
 
 // file returns the path of the file that declares the section's own constants.
 func (s section) file() string {

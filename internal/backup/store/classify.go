@@ -48,6 +48,9 @@ func (s *Store) translateError(op, key string, err error) error {
 		reason = WrongBucket
 	}
 	hint := s.selectHint(op, reason)
+	if _, hasAnswered := extractResponse(err); hasAnswered && reason == Interrupted {
+		hint = temporaryErrorHint
+	}
 	if detail != "" {
 		// Redact first, because a truncated credential would not be recognized.
 		hint.cause += " (" + bounds.Truncate(bounds.SanitizeText(s.redactor.Replace(detail)), maxDetailBytes) + ")"

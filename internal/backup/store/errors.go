@@ -94,6 +94,9 @@ var hints = map[Reason]hint{
 	Unknown:     {"the request failed", "look at the store's own log"},
 }
 
+// temporaryErrorHint replaces the hint for Interrupted if the store has answered, so that the connection is not blamed.
+var temporaryErrorHint = hint{"the store answers with an error that may be temporary", "try again, and look at the store's load and its own log"}
+
 // volumeHints overrides the hints that mention credentials or a log, because a volume has neither.
 var volumeHints = map[Reason]hint{
 	AccessDenied: {"the Job may not do this on the volume", "let the Job's user (by default 65532) read and write there"},

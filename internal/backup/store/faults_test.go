@@ -228,7 +228,7 @@ func TestErrorResponses(t *testing.T) {
 		{"azblob", 403, "AuthenticationFailed", BadCredentials}, {"azblob", 403, "AuthorizationPermissionMismatch", AccessDenied},
 		{"azblob", 404, "ContainerNotFound", WrongBucket},
 		{"azblob sas", 403, "AuthenticationFailed", BadCredentials}, {"azblob sas", 403, "AuthorizationFailure", AccessDenied},
-		{"azblob", 503, "ServerBusy", Interrupted},
+		{"azblob", 503, "ServerBusy", Interrupted}, {"s3", 404, "NoSuchUpload", Interrupted},
 		{"s3", 400, "InvalidRequest", Refused}, {"s3", 501, "NotImplemented", Refused}, {"s3 session", 403, "AccessDenied", AccessDenied},
 		{"gs", 400, "invalid", Refused}, {"azblob", 409, "BlobImmutableDueToPolicy", Refused},
 	} {
@@ -264,7 +264,16 @@ func TestErrorResponses(t *testing.T) {
 			if text := fmt.Sprint(err); !strings.Contains(text, c.code+": the explanation") || strings.Contains(text, "\u202e") || len(text) > 1000 {
 				t.Errorf("want the store's explanation, sanitized and bounded: %s", text)
 			}
+			if strings.Contains(fmt.Sprint(err), "connection was lost") {
+				t.Errorf("the store has answered, but the message blames the connection: %s", err)
+			}
 			fixture.assertError(t, s.PutBytes(t.Context(), "a/b", true, []byte("text")), c.want)
+			if c.code == "NoSuchUpload" {
+				if n, err := s.AbortUploads(t.Context(), "", time.Now()); n != 0 || err != nil {
+					t.Errorf("without uploads, %d are aborted: %v", n, err)
+				}
+				return
+			}
 			for _, err := range callAllOperations(t.Context(), s) {
 				fixture.assertError(t, err, c.want, AccessDenied, WrongBucket)
 			}

@@ -89,19 +89,30 @@ func newS3UploadAborter(api *s3.Client, bucket string) func(context.Context, str
 		pages := s3.NewListMultipartUploadsPaginator(api, &s3.ListMultipartUploadsInput{Bucket: &bucket, Prefix: &prefix})
 		for pages.HasMorePages() {
 			page, err := pages.NextPage(ctx)
-			if err != nil {
+			if isNoSuchUpload(err) {
+				break
+			} else if err != nil {
 				return aborted, err
 			}
 			for _, upload := range page.Uploads {
 				if upload.Initiated == nil || !upload.Initiated.Before(before) {
 					continue
 				}
-				if _, err := api.AbortMultipartUpload(ctx, &s3.AbortMultipartUploadInput{Bucket: &bucket, Key: upload.Key, UploadId: upload.UploadId}); err != nil {
+				_, err := api.AbortMultipartUpload(ctx, &s3.AbortMultipartUploadInput{Bucket: &bucket, Key: upload.Key, UploadId: upload.UploadId})
+				if err == nil {
+					aborted++
+				} else if !isNoSuchUpload(err) {
 					return aborted, err
 				}
-				aborted++
 			}
 		}
 		return aborted, nil
 	}
+}
+
+// isNoSuchUpload reports whether the store has nothing to abort. A lifecycle rule may have been faster, and some servers
+// also give this answer to the listing of a bucket that never had an upload.
+func isNoSuchUpload(err error) bool {
+	response, _ := extractResponse(err)
+	return response.code == "NoSuchUpload"
 }

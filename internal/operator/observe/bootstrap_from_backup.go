@@ -115,7 +115,8 @@ func (o *Observer) observeSendJob(ctx context.Context, req backupRequest, from *
 	src.JobOutdated = job.LacksFormerImage || liveJob != nil && resource.IsSendJobOutdated(c, from, liveJob, job.State == state.JobFailed)
 	src.Retryable = backupformat.Reason(job.Failure.Reason).IsOutage() && resource.DrillScheduleName(c) == "" // A drill reports the failure instead.
 	r := cmp.Or(job.Result, &backupformat.Result{})
-	src.StoreEmpty = r.StoreEmpty && from != nil && req.requester == client.Object(c) && resource.MayStartEmpty(c)
+	src.MayStartEmpty = from != nil && req.requester == client.Object(c) && resource.MayStartEmpty(c)
+	src.StoreEmpty = r.StoreEmpty && src.MayStartEmpty
 	if r.Plain != nil {
 		if src.SHA256 = r.Plain.SHA256; r.Manifest != nil {
 			observeSentBackup(r, from, src)

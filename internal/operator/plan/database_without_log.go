@@ -95,7 +95,10 @@ func (p *planner) checkUnreachableWrites(survey memberSurvey) *Decision {
 		return nil
 	}
 	names := list.Join(state.MemberNames(unreachable))
-	return blocked(reason.QuorumLost, unreachableWritesMessage(names))
+	return p.blockedOnceLasted(reason.QuorumLost,
+		fmt.Sprintf("The recovery would lose acknowledged writes that only the database of %s has, and that member does not answer.", names),
+		fmt.Sprintf("Find the cause with `kubectl describe pod %s`, and fix it. Only if you accept the loss of these writes, delete the PVC and the pod of %s.",
+			unreachable[0].Name, names))
 }
 
 // reportNoSurvivor explains how to restore a cluster in which no member can be the survivor.
@@ -119,12 +122,4 @@ func learnerAheadMessage(survivor, learner state.Member) string {
 		"Recovery is blocked, because it would lose acknowledged writes: %s is the voter with the most complete log, "+
 			"and the learner %s has more. %s Only if you accept the loss of these writes, delete the PVC and the pod of %s.",
 		survivor.Name, learner.Name, learner.DatabaseRestoreAdvice(), learner.Name)
-}
-
-func unreachableWritesMessage(names string) string {
-	return fmt.Sprintf(
-		"Recovery is blocked, because it would lose acknowledged writes: the database of %s has writes that the log of no member has. "+
-			"Now it does not answer. Find the cause with kubectl describe pod, and fix it. "+
-			"Only if you accept the loss of these writes, delete the PVC and the pod of %s.",
-		names, names)
 }

@@ -101,7 +101,7 @@ func (p *planner) reportUnsafeRemoval(member state.ListedMember, reasonCode reas
 func unreachableLeaderMessage(voter state.ListedMember, requirement string) string {
 	return fmt.Sprintf(
 		"%s %s, but it is the leader, and only the operator cannot reach it. Quorate waits until another member leads. "+
-			"Fix the network between the operator and its pod, or move leadership yourself: "+
-			"etcdctl move-leader <ID of another voter> --endpoints=<client URL of the leader>. etcdctl member list shows IDs and URLs.",
+			"Fix the network between the operator and its pod, or move leadership yourself with "+
+			"`etcdctl move-leader <ID of another voter> --endpoints=<client URL of the leader>`. The IDs are in status.members.",
 		voter, requirement)
 }

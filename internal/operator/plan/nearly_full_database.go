@@ -46,14 +46,14 @@ func (p *planner) addNearlyFullNote(d Decision) Decision {
 
 // fullDatabaseAdvice explains how to make room in the database.
 func (p *planner) fullDatabaseAdvice(u state.DatabaseUsage) string {
-	deleteKeys := "Delete keys"
+	deleteKeys := "Delete keys that you do not need"
 	if !p.CompactWhenNeeded {
 		if !isNearlyFull(u.LiveBytes, u.Quota) {
 			return enableCompactionAdvice + p.largerQuotaAdvice(u)
 		}
-		deleteKeys += " and compact"
+		deleteKeys += ", and compact the history"
 	}
-	return fmt.Sprintf("%s; to find the largest: kubectl quorate usage %s.%s", deleteKeys, p.Members[0].ClusterName(), p.largerQuotaAdvice(u))
+	return fmt.Sprintf("%s. `kubectl quorate usage %s` shows the largest prefixes.%s", deleteKeys, p.Members[0].ClusterName(), p.largerQuotaAdvice(u))
 }
 
 // largerQuotaAdvice names the settings that at least double the quota. It starts with a space, or is empty.

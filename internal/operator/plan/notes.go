@@ -31,7 +31,7 @@ func (p *planner) addNotes(d Decision) Decision {
 	}
 	d = p.addRewindNote(p.addNetworkNote(d))
 	d.Message += p.imageVersionNote(d) + p.relocationNote() + p.localVolumeNote(d) + p.ignoredReplaceNote()
-	if advice := p.displacementAdvice(); advice != "" { // Only the user can resolve this.
+	if advice := p.lastResort(p.displacementAdvice()); advice != "" { // Only the user can resolve this.
 		d.Outcome, d.Message = OutcomeBlocked, d.Message+advice
 	}
 	d.Message = p.refusedWritesNote(d) + d.Message

@@ -25,7 +25,7 @@ func (p *planner) withReplaceAdvice(members []state.ListedMember, d *Decision) *
 			d.Message += fmt.Sprintf(" %s reports %s. To give it a new copy of the data, run `kubectl quorate replace %s %[1]s`, "+
 				"or annotate the EtcdCluster with etcd.quorate.dev/replace=%[4]s for %[1]s.", name, member.Replica.RefusalReason(), cluster, member.Entry.ID)
 			continue
-		case member.Replica.IsTiedToCordonedNode(): // See relocationNote.
+		case p.OutageIsNew, member.Replica.IsTiedToCordonedNode(): // See lastResort and relocationNote.
 			continue
 		case member.Replica.HasForeignVolume():
 			warning = " Its present volume belongs to another pod: give that back first."

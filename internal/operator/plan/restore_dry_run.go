@@ -24,14 +24,23 @@ func DryRun(desired state.Desired, observation state.Observation) RestoreStatus 
 	status := describe(request)
 	status.PreviewedTimeline = current
 	if status.Reason == reason.DryRun && request.ReplacesTimeline == 0 && !request.FromPlugin {
-		status.Message += " A real restore needs this line in spec: " + replacesTimelineLine(&observation)
+		status.Message += " A real restore needs " + replacesTimelineLine(&observation) + " in its spec."
 	}
 	return status
 }
 
+// blockedDryRun is the result of a dry run whose restore could not begin. While the outage is new there is no result yet,
+// because the obstacle may be one slow answer.
+func (p *planner) blockedDryRun(obstacle string) RestoreStatus {
+	if p.OutageIsNew && p.IsFormed() {
+		return RestoreStatus{Reason: reason.MembersUnreachable, Message: "A member has just become unavailable. The dry run waits to see whether this lasts."}
+	}
+	return RestoreStatus{Reason: reason.DryRunBlocked, Message: "A real restore could not begin now, and would report: " + obstacle}
+}
+
 func (p *planner) backupDryRun(request *state.RestoreRequest) RestoreStatus {
 	if problem := p.restoreBlocker(request); problem != nil {
-		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "A real restore could not begin now, and would report: " + problem.Message}
+		return p.blockedDryRun(problem.Message)
 	}
 	if job := request.Verification.State; request.SelectedByJob && job != state.JobSucceeded {
 		status := p.verificationStatus(request)

@@ -17,11 +17,11 @@ func RestoreRefusal(o *state.Observation, request *state.RestoreRequest) *Restor
 			return &RestoreStatus{Reason: reason.Forming, Message: notFormedMessage}
 		}
 		return &RestoreStatus{Reason: reason.Forming, Message: fmt.Sprintf(
-			"The cluster has not formed, and no volume is known to have timeline %s. If those volumes are lost, apply a new EtcdRestore with %s",
+			"The cluster has not formed, and no volume is known to have timeline %s. If those volumes are lost, apply a new EtcdRestore with %s in its spec.",
 			request.ReplacesTimeline, replacesTimelineLine(o))}
 	case state.RestoreWithoutTimeline:
 		return &RestoreStatus{Blocked: true, Reason: reason.TimelineRequired, Message: "This EtcdRestore does not name the timeline that it replaces, " +
-			"so nothing was changed. To replace the data that the cluster has now, add this line to spec: " + replacesTimelineLine(o)}
+			"so nothing was changed. To replace the data that the cluster has now, add " + replacesTimelineLine(o) + " to its spec."}
 	case state.RestoreOfOtherTimeline:
 		return otherTimelineStatus(o, request)
 	case state.RestoreUnneeded:

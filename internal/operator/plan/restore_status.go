@@ -47,12 +47,8 @@ func RestoreStatusOf(desired state.Desired, observation state.Observation, decis
 	switch {
 	case p.isRestoreCompleted(request):
 		return RestoreComplete(request.BackupSource.OriginUnchecked)
-	case record.InProgress() && record.UID == request.UID:
-		return RestoreStatus{Blocked: decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
-	case p.Paused || acquireOwnership(p) != nil || resolveNameConflicts(p) != nil:
+	case record.InProgress() && record.UID == request.UID, request.FromSurvivor, p.Paused, acquireOwnership(p) != nil, resolveNameConflicts(p) != nil:
 		return RestoreStatus{Blocked: p.Paused || decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
-	case request.FromSurvivor:
-		return RestoreStatus{Blocked: decision.Outcome == OutcomeBlocked, Reason: decision.Reason, Message: decision.Message}
 	}
 	if problem := p.restoreBlocker(request); problem != nil {
 		return RestoreStatus{Blocked: !problem.Transient, Reason: problem.Reason, Message: problem.Message}

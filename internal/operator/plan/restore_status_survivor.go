@@ -17,7 +17,7 @@ func (p *planner) survivorDryRun(request *state.RestoreRequest) RestoreStatus {
 	}
 	survey := p.surveyMembers(request.LostMembers)
 	if d := cmp.Or(reportApplyCrash(p), p.checkRecoveryPreconditions(survey, request.Name)); d != nil {
-		return RestoreStatus{Reason: reason.DryRunBlocked, Message: "A real restore could not begin now, and would report: " + d.Message}
+		return p.blockedDryRun(d.Message)
 	}
 	voters := list.Filter(survey.membersWithData, state.Member.IsVoter)
 	candidates := list.Map(voters, func(m state.Member) string {

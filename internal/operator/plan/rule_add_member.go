@@ -35,7 +35,7 @@ func addMember(p *planner) *Decision {
 		}
 		return awaitMembers(missing, reasonCode, fmt.Sprintf(
 			"A member is added once its pod runs with an empty volume. Waiting for %s.%s",
-			state.NotReadyMessages(missing), wrongVolumeAdvice(missing)))
+			state.NotReadyMessages(missing), p.wrongVolumeAdvice(missing)))
 	}
 	if voters > 1 && !etcd.HasQuorum(healthy, voters+1) || healthy == 0 {
 		outOfQuorum := p.VotersOutOfQuorumExcept(0)
@@ -50,16 +50,17 @@ func addMember(p *planner) *Decision {
 
 // wrongVolumeAdvice returns advice for a PVC whose volume belongs to another pod, or cannot be reached by its own pod.
 // It returns "" if there is none.
-func wrongVolumeAdvice(missing []state.Member) string {
+func (p *planner) wrongVolumeAdvice(missing []state.Member) string {
 	if m, found := list.First(missing, state.Member.HasForeignPVC); found {
 		return fmt.Sprintf(" First check that no other pod or cluster needs that data. Delete PVC %q to give %s a new volume.", m.PVC.Name, m.Name)
 	}
 	if m, found := list.First(missing, func(m state.Member) bool { return m.HasUnreadPVC() && m.Pod == state.PodPending }); found {
-		return fmt.Sprintf(" PVC %q is older than this EtcdCluster, and is kept until its pod has read it. If its volume is gone, delete the PVC.", m.PVC.Name)
+		return fmt.Sprintf(" PVC %q is older than this EtcdCluster, and is kept until its pod has read it.", m.PVC.Name) +
+			p.lastResort(" If its volume is gone, delete the PVC.")
 	}
 	if m, found := list.First(missing, state.Member.IsPinnedToNewVolume); found {
-		return fmt.Sprintf(" %s is not a member yet, and its volume is bound to one node. To start it on another node, delete PVC %q and the pod.",
-			m.Name, m.PVC.Name)
+		return fmt.Sprintf(" %s is not a member yet, and its volume is bound to one node.", m.Name) +
+			p.lastResort(fmt.Sprintf(" To start it on another node, delete PVC %q and the pod.", m.PVC.Name))
 	}
 	return ""
 }

@@ -154,7 +154,7 @@ func awaitAgents(p *planner, candidates, absent []state.Member) *Decision {
 		message += " Waiting for " + state.NotReadyMessages(absent) + "."
 	}
 	if state.FirstProblemReason(absent) != "" {
-		message += p.rollbackAdvice()
+		message += p.lastResort(p.rollbackAdvice())
 	}
 	return awaitMembers(absent, reason.PodsStarting, message)
 }
@@ -167,7 +167,7 @@ func recordIfFormed(p *planner, candidates []state.Member) *Decision {
 			continue
 		}
 		if auth := m.Agent.Volume.Authorization; p.HasQuorumAs(auth.ClusterID) {
-			return act(p.recordFormed(auth.ClusterID), reason.Formed, fmt.Sprintf("Cluster %s has a quorum.", auth.ClusterID))
+			return act(p.recordFormed(auth.ClusterID), reason.Formed, fmt.Sprintf("The members have formed cluster %s.", auth.ClusterID))
 		}
 	}
 	return nil

@@ -63,7 +63,7 @@ func (p *planner) checkEnoughMarkablePVCs(unmarked []state.Member) *Decision {
 	if voters := len(p.Voters()); len(deleted) == 0 || etcd.HasQuorum(voters-len(unmarkable), voters) {
 		return nil
 	}
-	return blocked(reason.QuorumLost, fmt.Sprintf(
+	return blocked(reason.MemberLost, fmt.Sprintf(
 		"The cluster has formed, but the PVCs of %s are being deleted, so it does not begin to serve clients. "+
 			"Delete these pods: the status then says how to recover.",
 		list.Join(state.MemberNames(deleted))))

@@ -55,7 +55,7 @@ func copySnapshot(p *planner, candidates []state.Member) *Decision {
 		return act(action.DeleteSendJob{}, reason.Restoring, fmt.Sprintf("The spec or the operator has changed. Replacing Job %q.", source.Job))
 	case source.State == state.JobFailed && source.Retryable: // The back-off between the Job's pods limits the rate.
 		return act(action.DeleteSendJob{}, reason.Restoring,
-			fmt.Sprintf("The store is not available: %s. Trying again.", strings.TrimSuffix(source.Failure, "."))+p.rollbackAdvice())
+			fmt.Sprintf("The store is not available: %s. Trying again.", strings.TrimSuffix(source.Failure, "."))+p.lastResort(p.rollbackAdvice()))
 	case source.StoreEmpty:
 		return nil
 	}
@@ -65,12 +65,12 @@ func copySnapshot(p *planner, candidates []state.Member) *Decision {
 // runSendJob starts the Job that copies the snapshot, and follows it until the snapshot is on every volume.
 func runSendJob(p *planner, source *state.BackupSource, candidates []state.Member) *Decision {
 	staged := joinNamesWithoutSnapshot(candidates, source.SHA256) == ""
-	waitForCopy := wait(reason.Restoring, fmt.Sprintf("Copying the backup %s to the members.", source.Location))
+	activity := describeSendJob(source, candidates)
 	switch {
 	case source.State == state.JobSucceeded && staged:
 		return checkBackupVersion(p, source)
 	case source.State == state.JobSucceeded && slices.ContainsFunc(candidates, state.Member.IsReceivingSnapshot):
-		return waitForCopy
+		return wait(reason.Restoring, activity)
 	case source.State == state.JobSucceeded:
 		return act(action.DeleteSendJob{}, reason.Restoring,
 			fmt.Sprintf("Some volumes lack the snapshot (%s). Copying it again.", joinNamesWithoutSnapshot(candidates, source.SHA256)))
@@ -85,17 +85,23 @@ func runSendJob(p *planner, source *state.BackupSource, candidates []state.Membe
 			source.Location, strings.TrimSuffix(source.PodProblem, "."), p.jobFieldPath(), source.Job)+p.otherBackupAdvice())
 	case source.State == state.JobRunning && source.Failure != "":
 		return wait(reason.Restoring, fmt.Sprintf(
-			"Copying the backup %s to the members. An attempt failed: %s. It is tried again.",
-			source.Location, strings.TrimSuffix(source.Failure, "."))+p.rollbackAdvice())
+			"%s An attempt failed: %s. It is tried again.", activity, strings.TrimSuffix(source.Failure, "."))+p.lastResort(p.rollbackAdvice()))
 	case source.State == state.JobRunning:
-		return waitForCopy
+		return wait(reason.Restoring, activity)
 	case source.MissingInput != nil && source.MissingInput.Transient:
-		return wait(source.MissingInput.Reason, source.MissingInput.Message+p.rollbackAdvice())
+		return wait(source.MissingInput.Reason, source.MissingInput.Message+p.lastResort(p.rollbackAdvice()))
 	case source.MissingInput != nil:
 		return blocked(source.MissingInput.Reason, source.MissingInput.Message+p.rollbackAdvice())
 	}
-	return act(action.SendSnapshot{Members: asBootstrapMembers(candidates)}, reason.Restoring,
-		fmt.Sprintf("A Job copies the backup %s to the members before they start.", source.Location))
+	return act(action.SendSnapshot{Members: asBootstrapMembers(candidates)}, reason.Restoring, activity)
+}
+
+// describeSendJob says what the Job does. A cluster that may start empty has no backup to copy until a member receives one.
+func describeSendJob(source *state.BackupSource, candidates []state.Member) string {
+	if source.MayStartEmpty && !slices.ContainsFunc(candidates, func(m state.Member) bool { return m.Agent.Snapshot != nil }) {
+		return fmt.Sprintf("A Job looks for the backup %s. If the store has no backup, the cluster starts empty.", source.Location)
+	}
+	return fmt.Sprintf("Copying the backup %s to the members.", source.Location)
 }
 
 // beginFromBackup returns the action that records a bootstrap from the staged snapshot.

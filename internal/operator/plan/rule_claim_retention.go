@@ -15,7 +15,7 @@ func retainPVCs(p *planner) *Decision {
 		return nil
 	}
 	return act(action.Retain(p.OwnerRefsToRemove), reason.MarkingVolumes,
-		fmt.Sprintf("%s are kept when the EtcdCluster is deleted, as spec.storage.whenDeleted asks.", p.OwnerRefsToRemove.Names()))
+		fmt.Sprintf("Keeping %s when the EtcdCluster is deleted, as spec.storage.whenDeleted asks.", p.OwnerRefsToRemove.Names()))
 }
 
 // ownOldVolumes applies spec.storage.whenDeleted: Delete to the PVCs from before a restore. It waits until the restore

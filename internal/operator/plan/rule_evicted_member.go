@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -78,10 +79,11 @@ func (p *planner) relocationNote() (note string) {
 	if !slices.ContainsFunc(p.Members, state.Member.IsTiedToCordonedNode) || !p.HasQuorum() || p.Paused || p.Hibernated {
 		return ""
 	}
+	advice := ""
 	for _, member := range list.Filter(p.ListedMembers(), func(l state.ListedMember) bool { return l.Replica != nil && l.Replica.IsTiedToCordonedNode() }) {
-		note += p.describeRelocation(member) + p.relocationAdvice(member)
+		note, advice = note+p.describeRelocation(member), cmp.Or(advice, p.relocationAdvice(member))
 	}
-	return note
+	return note + advice
 }
 
 func (p *planner) describeRelocation(member state.ListedMember) string {
@@ -99,16 +101,12 @@ func (p *planner) describeRelocation(member state.ListedMember) string {
 }
 
 func (p *planner) relocationAdvice(member state.ListedMember) string {
-	m := member.Replica
-	command := fmt.Sprintf("`kubectl quorate replace %s %s`, which deletes its volume.", m.ClusterName(), m.Name)
 	switch {
 	case p.mayNeedVolumeOf(member), !p.CanRemove(member):
-		return " To move it, uncordon its node, wait until the cluster is Ready, and drain the node again."
+		return " To move such a member, uncordon its node, wait until the cluster is Ready, and drain the node again."
 	case p.newPodProblem() != nil:
 		return ""
-	case p.relocationObstacle(member) != "":
-		return " To move it, provide a node with room for it, and run " + command
 	default:
-		return " To move it now, run " + command
+		return " To move a member by hand, see https://github.com/quorate/quorate/blob/main/docs/upgrade-nodes.md#move-a-member-manually."
 	}
 }

@@ -87,8 +87,8 @@ func (p *planner) clusterIDConflictMessage(clusterID etcd.ClusterID, first state
 		return fmt.Sprintf(
 			"According to %s this is cluster %s, but %s. Quorate changes nothing. "+
 				"Do not delete these volumes: probably somebody has changed annotations, and the status is wrong. "+
-				"Correct the annotation etcd.quorate.dev/formed on all PVCs, then have the status written anew from them, "+
-				"which changes no data: kubectl patch etcd %s --subresource=status --type merge -p '{\"status\":{\"clusterID\":null}}'",
+				"Correct the annotation etcd.quorate.dev/formed on all PVCs. Then have the status rebuilt from them, which changes no data: "+
+				"run `kubectl patch etcd %s --subresource=status --type merge -p '{\"status\":{\"clusterID\":null}}'`.",
 			source, clusterID, strings.Join(conflicts, " and "), p.Members[0].ClusterName())
 	}
 	advice := ""

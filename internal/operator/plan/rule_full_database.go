@@ -3,11 +3,11 @@ package plan
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/action"
+	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
 
@@ -91,28 +91,29 @@ func reportNoSpace(p *planner) *Decision {
 	if slices.ContainsFunc(p.votersNearQuota(), func(l state.ListedMember) bool { return isMeasuring(l.Replica.Agent.Etcd) }) {
 		return wait(reason.NoSpace, "etcd refuses writes: the database has reached its quota. The members are measuring how much space can be freed.")
 	}
-	var details []string
-	for _, voter := range p.Voters() {
-		if voter.IsRunning() {
-			status := voter.Replica.Agent.Etcd
-			if !isMeasured {
-				usage.Quota = status.Quota
-			}
-			details = append(details, fmt.Sprintf(
-				"%s holds %s (%s in use) of %s",
-				voter.Replica.Name, state.FormatMiB(status.DBSize), state.FormatMiB(status.DBSizeInUse), state.FormatMiB(status.Quota)))
-			if failure := describeDefragmentFailure(status); failure != "" {
-				details = append(details, string(voter.Replica.Name)+failure)
-			}
+	var sizes []state.Explanation
+	notes := ""
+	for _, voter := range list.Filter(p.Voters(), state.ListedMember.IsRunning) {
+		status := voter.Replica.Agent.Etcd
+		if !isMeasured {
+			usage.Quota = status.Quota
+		}
+		sizes = append(sizes, state.Explanation{Subject: string(voter.Replica.Name), Cause: fmt.Sprintf("its database takes %s of %s, and %s are in use",
+			state.FormatMiB(status.DBSize), state.FormatMiB(status.Quota), state.FormatMiB(status.DBSizeInUse))})
+		if failure := describeDefragmentFailure(status); failure != "" {
+			notes += fmt.Sprintf(" %s%s.", voter.Replica.Name, failure)
 		}
 	}
 	if outOfQuorum := p.VotersOutOfQuorumExcept(0); len(outOfQuorum) > 0 {
-		details = append(details, p.ExplainOutOfQuorum(outOfQuorum))
+		notes += " " + p.ExplainOutOfQuorum(outOfQuorum) + "."
+	}
+	if len(sizes) > 0 {
+		notes = " " + state.JoinCauses(sizes) + "." + notes
 	}
 	return blocked(reason.NoSpace, fmt.Sprintf(
-		"etcd refuses writes: the database of %s has reached its quota. %s. "+
-			"%s In each case Quorate then defragments the members, and etcd accepts writes again.",
-		p.JoinNamesByID(full), strings.Join(details, "; "), p.fullDatabaseAdvice(usage)))
+		"etcd refuses writes, because the database of %s has reached its quota. Reads and deletions still work.%s %s "+
+			"Quorate then defragments the members, and etcd accepts writes again.",
+		p.JoinNamesByID(full), notes, p.fullDatabaseAdvice(usage)))
 }
 
 // refusedWritesNote returns a message prefix for a full database that another problem hides or prolongs, or "".

@@ -68,4 +68,4 @@ func (p *planner) podsToWake() int {
 
 const allPVCsDeletedMessage = "All pods are stopped, and all PVCs were deleted: the cluster has no data. " +
 	"If you still have the volumes, bind them again (https://github.com/quorate/quorate/blob/main/docs/volumes.md#bind-a-volume-again). " +
-	"If not, set spec.hibernated to false and restore a backup (https://github.com/quorate/quorate/blob/main/docs/restore.md)."
+	"If not, set spec.hibernated to false and restore a backup."

@@ -75,11 +75,12 @@ func (p *planner) checkHashMajority() *Decision {
 	return blocked(reason.KeysDiffer, noHashMajorityMessage(latest))
 }
 
+const compareMembersAdvice = "To compare what each member serves, run `etcdctl get '' --prefix --consistency=s --endpoints=<its client URL>`."
+
 func unprovenMismatchMessage(minority []state.ListedMember) string {
 	return fmt.Sprintf(
 		"The data of %s differs from that of the other members: two comparisons found it. "+
-			"Quorate cannot tell which side is wrong, because it has not seen all of them agree before. Compare what each member serves: "+
-			"etcdctl get '' --prefix --consistency=s --endpoints=<its client URL, from etcdctl member list>. If this member is wrong, "+
+			"Quorate cannot tell which side is wrong, because it has not seen all of them agree before. "+compareMembersAdvice+" If this member is wrong, "+
 			"annotate the EtcdCluster with etcd.quorate.dev/replace=%s: a new member then replaces it, with the data of the others.",
 		state.JoinListedNames(minority), minority[0].Entry.ID)
 }
@@ -87,9 +88,8 @@ func unprovenMismatchMessage(minority []state.ListedMember) string {
 func noHashMajorityMessage(latest state.HashComparison) string {
 	return fmt.Sprintf(
 		"The data of the members differs, and no majority agrees: the comparison at revision %d gives %d hashes. "+
-			"Quorate changes nothing. Compare what each member serves: "+
-			"etcdctl get '' --prefix --consistency=s --endpoints=<its client URL, from etcdctl member list>. "+
-			"Then restore a backup from before, or declare the wrong members lost, one at a time: "+
+			"Quorate changes nothing. "+compareMembersAdvice+
+			" Then restore a backup from before, or declare the wrong members lost, one at a time: "+
 			"annotate the EtcdCluster with etcd.quorate.dev/replace=<member ID>. The IDs are in status.members.",
 		latest.Revision, len(latest.MembersByHash))
 }

@@ -59,15 +59,12 @@ func (p *planner) checkCorruptAlarmCount() *Decision {
 func tooManyCorruptAlarmsMessage(corrupt, voters []state.ListedMember) string {
 	return fmt.Sprintf(
 		"CORRUPT alarms name %d of %d voters (%s), so etcd serves no client. "+
-			"Too few others are left to replace them. Copy these steps, because the first one replaces this message. "+
-			"Set spec.paused to true, so that no member is replaced meanwhile. "+
-			"Run `etcdctl alarm disarm`, then compare the members: `etcdctl endpoint hashkv --cluster --rev=<revision>`, "+
-			"with the lowest revision that `etcdctl endpoint status --cluster -w json` shows. "+
-			"If they differ, annotate the EtcdCluster with etcd.quorate.dev/replace=<ID of the wrong member, from status.members>, "+
-			"or apply an EtcdRestore (https://github.com/quorate/quorate/blob/main/docs/restore.md). Then set spec.paused to false.",
+			"Too few others are left to replace them. "+corruptAlarmAdvice,
 		len(corrupt), len(voters), strings.Join(list.Map(corrupt, state.ListedMember.String), ", "))
 }
 
-const anonymousCorruptAlarmMessage = "etcd raised a CORRUPT alarm and does not say for which member. " +
-	"Compare `etcdctl endpoint hashkv` of all members. Declare the one that differs lost: " +
-	"annotate the EtcdCluster with etcd.quorate.dev/replace=<its ID, from status.members>. Then run `etcdctl alarm disarm`."
+const (
+	corruptAlarmAdvice = "Set spec.paused to true, so that no member is replaced meanwhile. Then run `etcdctl alarm disarm`, and compare the members as " +
+		"https://github.com/quorate/quorate/blob/main/docs/troubleshooting.md#etcd-reports-corruption describes."
+	anonymousCorruptAlarmMessage = "etcd raised a CORRUPT alarm and does not say for which member. " + corruptAlarmAdvice
+)

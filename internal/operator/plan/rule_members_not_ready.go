@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/reason"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -21,6 +22,19 @@ func awaitUnhealthyMembers(p *planner) *Decision {
 		d.Message = fmt.Sprintf("%s First bring %s back, and do not replace it: its data can tell who is right.", d.Message, list.Join(state.MemberNames(replicas)))
 		return d
 	}
-	message := fmt.Sprintf("The cluster has a quorum. Waiting for %s.", state.NotReadyMessages(replicas))
+	message := fmt.Sprintf("%s Waiting for %s.", p.describeAvailability(), state.NotReadyMessages(replicas))
 	return p.withReplaceAdvice(unhealthy, awaitMembers(replicas, reason.MemberNotReady, message))
+}
+
+// describeAvailability says whether a cluster that answers the operator also serves clients. Its members elect a leader
+// before their pods are ready.
+func (p *planner) describeAvailability() string {
+	switch healthy, voters := p.CountHealthyVoters(), len(p.Voters()); {
+	case etcd.HasQuorum(healthy, voters):
+		return "The cluster has a quorum."
+	case p.Record.Restore.InProgress():
+		return fmt.Sprintf("EtcdRestore %q has restored the data, and the members are starting.", p.Record.Restore.Name)
+	default:
+		return fmt.Sprintf("etcd has a leader, but %d of %d voters are not ready for clients.", voters-healthy, voters)
+	}
 }

@@ -23,7 +23,7 @@ func reportWrongPeerURL(p *planner) *Decision {
 			return d
 		}
 		if firstConflict == nil {
-			d.Message += fmt.Sprintf(" (the member with ID %s has that URL now: give it an unused one first).", other.ID)
+			d.Message += fmt.Sprintf(" The member with ID %s has that URL now, so give it an unused one first.", other.ID)
 			firstConflict = d
 		}
 	}
@@ -34,6 +34,6 @@ func wrongPeerURLMessage(member state.ListedMember, replica *state.Member) strin
 	return fmt.Sprintf(
 		"etcd lists %s (member ID %s) with the peer URL %s, which is not that of its pod. Somebody has changed it. "+
 			"Do not remove the member. Until this is corrected, Quorate adds, removes and restarts no members. "+
-			"Correct it: etcdctl member update %s --peer-urls=%s",
+			"To correct it, run `etcdctl member update %s --peer-urls=%s`.",
 		replica.Name, member.Entry.ID, list.JoinQuoted(member.Entry.PeerURLs), member.Entry.ID, replica.PeerURL)
 }

@@ -7,11 +7,12 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/reason"
-	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
+
+const lostQuorumGuide = "https://github.com/quorate/quorate/blob/main/docs/lost-quorum.md"
 
 // reportQuorumLoss explains why a formed cluster answers no linearizable read. It never restarts, removes or wipes a
 // member, because without a quorum each of these actions destroys evidence.
@@ -33,6 +34,11 @@ func reportQuorumLoss(p *planner) *Decision {
 		}
 		return blocked(reason.VolumesCopied, message)
 	}
+	readError := strings.TrimSuffix(p.Etcd.Error, ".")
+	if p.HasHealthyMajority() {
+		return wait(reason.MembersUnreachable, fmt.Sprintf("etcd did not answer the operator (%s), but most members report that they are healthy, "+
+			"so they may still serve clients. If this lasts, check the network between the operator and the pods (port 2379).", readError))
+	}
 	if d := cmp.Or(p.reportPermanentQuorumLoss(expected), p.reportUnknownVoters(expected)); d != nil {
 		return d
 	}
@@ -42,7 +48,7 @@ func reportQuorumLoss(p *planner) *Decision {
 		return wait(reason.Waking,
 			fmt.Sprintf("The cluster was hibernated, and its members are starting. Waiting for %s.", state.NotReadyMessages(unhealthy)))
 	}
-	message := fmt.Sprintf("The cluster has no quorum that answers (%s).", strings.TrimSuffix(p.Etcd.Error, "."))
+	message := fmt.Sprintf("No quorum of members answers (%s).", readError)
 	if len(unhealthy) > 0 {
 		message += " Waiting for " + state.NotReadyMessages(unhealthy) + "."
 	}
@@ -95,29 +101,30 @@ func (p *planner) reportPermanentQuorumLoss(expected []state.Member) *Decision {
 	if len(lost) == 0 || len(mayReturn) > 0 || len(survey.possibleQuorum()) > 0 {
 		return nil // If the members with data are a quorum, they elect a leader by themselves.
 	}
-	advice, symptom := "apply an EtcdRestore with spec.source: Survivor "+
-		"(https://github.com/quorate/quorate/blob/main/docs/lost-quorum.md). Writes that only these members had are then lost", "have no data"
 	restorable, found := mostCompleteDatabase(lost)
-	switch {
-	case found && len(lost) == len(expected):
+	if found && len(lost) == len(expected) {
 		return blocked(reason.QuorumLost, fmt.Sprintf(
 			"Quorum is lost and does not come back by itself: no member can start. %s Until then, Quorate changes nothing.",
 			restorable.RestorableMessage()))
-	case found:
-		symptom = "cannot start"
-		advice += fmt.Sprintf(". The database of %s can be read, up to revision %d: nothing is deleted if it goes further than the survivor",
-			restorable.Name, restorable.Agent.Database.Revision)
-	case len(lost) == len(expected):
-		advice = "restore a backup: apply an EtcdRestore with spec.source: Backup (https://github.com/quorate/quorate/blob/main/docs/restore.md)"
 	}
-	alternative := "If you still have the volumes with their data, bind them again " +
-		"(https://github.com/quorate/quorate/blob/main/docs/volumes.md#bind-a-volume-again). If not"
-	if len(list.Filter(lost, hasDamagedDatabase)) == len(lost) {
-		symptom, alternative = "have a damaged database", "To recover"
+	symptom, lead := "have no data", "If you cannot bind their old volumes again"
+	switch {
+	case len(list.Filter(lost, hasDamagedDatabase)) == len(lost):
+		symptom, lead = "have a damaged database", "To recover"
+	case found:
+		symptom, lead = "cannot start", "To recover"
+	}
+	advice := fmt.Sprintf("run `kubectl quorate restore %s --survivor`, or apply an EtcdRestore with spec.source: Survivor. "+
+		"Writes that only the lost members had are then gone.", lost[0].ClusterName())
+	if len(lost) == len(expected) {
+		advice = fmt.Sprintf("restore a backup: run `kubectl quorate restore %s`, or apply an EtcdRestore with spec.source: Backup.", lost[0].ClusterName())
+	} else if found {
+		advice += fmt.Sprintf(" The database of %s can be read, up to revision %d. Nothing is deleted if it goes further than the survivor.",
+			restorable.Name, restorable.Agent.Database.Revision)
 	}
 	return blocked(reason.QuorumLost, fmt.Sprintf(
-		"Quorum is lost and does not come back by itself: %d of %d members %s. %s. %s, %s. Until then, Quorate changes nothing.%s",
-		len(lost), len(expected), symptom, state.NotReadyMessages(lost), alternative, advice, survey.corruptionNote()))
+		"Quorum is lost and does not come back by itself: %d of %d members %s. %s.%s %s, %s Until then, Quorate changes nothing. See %s.",
+		len(lost), len(expected), symptom, state.NotReadyMessages(lost), survey.corruptionNote(), lead, advice, lostQuorumGuide))
 }
 
 func hasDamagedDatabase(m state.Member) bool {
@@ -133,7 +140,10 @@ func (p *planner) reportUnknownVoters(expected []state.Member) *Decision {
 		slices.ContainsFunc(expected, func(m state.Member) bool { return !state.IsLeaderless(m) || m.IsDiskStalled() }) {
 		return nil
 	}
-	return blocked(reason.QuorumLost, unknownVotersMessage(unknownVoters))
+	return p.blockedOnceLasted(reason.QuorumLost,
+		fmt.Sprintf("Quorum is lost, because etcd counts voters that do not answer. %s.", describeUnreachable(nil, unknownVoters)),
+		"Bring them back if you can. If they will never run again, apply an EtcdRestore with spec.source: Survivor that names them in spec.lostMembers. "+
+			"Until then, Quorate changes nothing. See "+lostQuorumGuide+".")
 }
 
 // hasNoUsableData reports whether a member is known to have no data with which it could ever vote again. For an
@@ -150,12 +160,4 @@ func (p *planner) wrongClusterIDMessage() string {
 			"Keep the other cluster's data: set the reclaim policy of its PersistentVolumes to Retain. "+
 			"Then bind the volumes of this cluster again (https://github.com/quorate/quorate/blob/main/docs/volumes.md#bind-a-volume-again).",
 		p.Etcd.ClusterID, p.Record.ClusterID)
-}
-
-func unknownVotersMessage(unknownVoters etcd.Members) string {
-	return fmt.Sprintf(
-		"Quorum is lost, because etcd counts voters that do not answer (%s). Bring them back if you can. "+
-			"If they will never run again, apply an EtcdRestore with spec.source: Survivor that names them in spec.lostMembers "+
-			"(https://github.com/quorate/quorate/blob/main/docs/lost-quorum.md). Until then, Quorate changes nothing.",
-		strings.Join(list.Map(unknownVoters, state.DescribeUnknownMember), "; "))
 }

@@ -56,7 +56,7 @@ func beginRestore(p *planner) *Decision {
 		return nil
 	}
 	return act(action.BeginRestore{Name: request.Name, UID: request.UID, Epoch: p.nextEpoch()}, reason.Restoring,
-		fmt.Sprintf("EtcdRestore %q: replacing the cluster's data by the backup %s.", request.Name, request.BackupSource.Location))
+		fmt.Sprintf("EtcdRestore %q replaces the cluster's data with the backup %s.", request.Name, request.BackupSource.Location))
 }
 
 // backupToAwait returns the name of a running EtcdBackup that may be meant to save the data that the restore replaces,
@@ -121,7 +121,7 @@ func stopForRestore(p *planner, record *state.RestoreRecord) *Decision {
 			return nil // A node has failed since the restore started. Later rules keep managing the cluster.
 		}
 		return act(action.ScaleStatefulSet{From: p.StatefulSetReplicas, To: 0}, reason.StoppingForRestore,
-			fmt.Sprintf("EtcdRestore %q: stopping all members to replace their data. To roll back, delete the EtcdRestore.", record.Name))
+			fmt.Sprintf("EtcdRestore %q stops all members to replace their data. The old volumes are kept.", record.Name))
 	}
 	if d := awaitAllPodsStopped(p, record); d != nil {
 		return d
@@ -145,8 +145,8 @@ func awaitAllPodsStopped(p *planner, record *state.RestoreRecord) *Decision {
 		return d
 	}
 	return awaitPodTermination(running, reason.StoppingForRestore, fmt.Sprintf(
-		"EtcdRestore %q waits for the pods of %s to stop. No member serves meanwhile. To roll back, delete the EtcdRestore.",
-		record.Name, list.Join(state.MemberNames(running))))
+		"EtcdRestore %q waits for the pods of %s to stop. Clients are served again after the restore.",
+		record.Name, list.Join(state.MemberNames(running)))+p.lastResort(" To roll back, delete the EtcdRestore."))
 }
 
 // isRestoreDeleted reports whether the recorded EtcdRestore no longer exists.

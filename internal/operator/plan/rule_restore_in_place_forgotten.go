@@ -39,7 +39,7 @@ func (p *planner) mayHaveUnreadData() bool {
 func reportUnlabeledPVCs(unlabeled state.UnlabeledPVCs) *Decision {
 	return blocked(reason.VolumeMismatch, fmt.Sprintf(
 		"No member starts: PVC %s may have this cluster's data, but Quorate's labels are missing. "+
-			"Delete those whose data is not needed. To start on the latest of them: kubectl label --overwrite pvc %s %s",
+			"Delete those whose data is not needed. To start on the latest of them, run `kubectl label --overwrite pvc %s %s`.",
 		list.JoinQuoted(epochPVCNames(unlabeled.PVCs)), strings.Join(epochPVCNames(unlabeled.PVCs), " "), unlabeled.MissingLabels))
 }
 

@@ -89,9 +89,9 @@ func (p *planner) checkOldDataSurvivesStop() *Decision {
 		list.Join(state.MemberNames(atRisk)))
 	const discardAdvice = "To give that data up, delete these pods: the restore then begins."
 	if p.HasQuorum() {
-		return wait(reason.ReplacingMember, message+" Waiting until the members have moved to new volumes. "+discardAdvice)
+		return wait(reason.ReplacingMember, message+" Waiting until the members have moved to new volumes."+p.lastResort(" "+discardAdvice))
 	}
-	return blocked(reason.QuorumLost, message+" To save it first, make an EtcdBackup with spec.withoutQuorum. "+discardAdvice)
+	return p.blockedOnceLasted(reason.QuorumLost, message, "To save it first, make an EtcdBackup with spec.withoutQuorum. "+discardAdvice)
 }
 
 // checkPodsReachable keeps a cluster serving if a restore would stop its healthy members and then get stuck. Every old

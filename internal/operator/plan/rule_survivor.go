@@ -66,7 +66,7 @@ func (p *planner) beginRecovery(request *state.RestoreRequest) *Decision {
 		return d
 	}
 	return act(action.BeginRestore{Name: request.Name, UID: request.UID, Epoch: p.Record.Epoch}, reason.RecoveringFromSurvivor, fmt.Sprintf(
-		"EtcdRestore %q: quorum is lost for good. Recovering the cluster from %s.",
+		"Quorum is lost for good. EtcdRestore %q recovers the cluster from %s.",
 		request.Name, describeCandidates(list.Filter(survey.membersWithData, state.Member.IsVoter))))
 }
 
@@ -216,10 +216,11 @@ func (p *planner) awaitRecoveredCluster(record *state.RestoreRecord, survey memb
 	if len(survey.membersWithData) == 0 {
 		return p.reportUndeterminedMembers(survey, record.Name)
 	}
-	return p.awaitUndeterminedMembers(survey, fmt.Sprintf(
-		"Quorum was lost again after EtcdRestore %q. Bring the members back. "+
-			"If one will never run again, delete the EtcdRestore and apply another one.",
-		record.Name))
+	cause := fmt.Sprintf("EtcdRestore %q has recovered the data, but no quorum of the new cluster answers.", record.Name)
+	if unreachable := describeUnreachable(survey.undetermined, survey.unknownMembers); unreachable != "" {
+		cause += " " + unreachable + "."
+	}
+	return p.awaitUndeterminedMembers(survey, cause, "Bring the members back. Only if one will never run again, delete the EtcdRestore and apply another one.")
 }
 
 // cancelUnneededRecovery cancels a recovery whose EtcdRestore was deleted, or whose members are a quorum again.
@@ -239,7 +240,7 @@ func (p *planner) forceNewCluster(record *state.RestoreRecord, survey memberSurv
 	}
 	if running := list.Filter(survey.membersWithData, func(m state.Member) bool { return m.Agent.State != memberapi.StateHalted }); len(running) > 0 {
 		return act(action.HaltEtcd{Members: state.MemberNames(running), RestoreUID: record.UID}, reason.RecoveringFromSurvivor,
-			fmt.Sprintf("EtcdRestore %q: stopping etcd on %s to compare the logs.", record.Name, list.Join(state.MemberNames(running))))
+			fmt.Sprintf("EtcdRestore %q stops etcd on %s to compare the logs.", record.Name, list.Join(state.MemberNames(running))))
 	}
 	isUnreadable := func(m state.Member) bool { return m.Agent.Log == nil || len(m.Agent.LocalMembers) == 0 }
 	if unreadable := list.Filter(survey.membersWithData, isUnreadable); len(unreadable) > 0 {
@@ -280,8 +281,8 @@ func (p *planner) fenceLostMembers(record *state.RestoreRecord, survey memberSur
 	for _, m := range survey.lost {
 		if m.canComeBack() && !m.isTerminating() {
 			return act(action.DeleteLostMember{Name: m.Name}, reason.RecoveringFromSurvivor, fmt.Sprintf(
-				"EtcdRestore %q: %s is lost (%s). Deleting its PVC and its pod, so that it cannot come back beside %s.",
-				record.Name, m, m.evidence, survivor.Name))
+				"%s is lost (%s). EtcdRestore %q deletes its PVC and its pod, so that it cannot come back beside %s.",
+				m, m.evidence, record.Name, survivor.Name))
 		}
 	}
 	if len(terminating) > 0 {
@@ -306,7 +307,7 @@ func (m absentMember) isTerminating() bool {
 // survivor was chosen. Otherwise, it completes the recovery when all members serve.
 func (p *planner) completeRecovery(record *state.RestoreRecord) *Decision {
 	if record.ChosenSurvivor == 0 && !p.hasForcedNewCluster(record) {
-		return p.cancelRecovery(record, fmt.Sprintf("EtcdRestore %q is not needed: the cluster has a quorum", record.Name), "")
+		return p.cancelRecovery(record, fmt.Sprintf("EtcdRestore %q is not needed: etcd answers again", record.Name), "")
 	}
 	halted := list.Filter(p.Members, func(m state.Member) bool { return m.Agent != nil && m.Agent.State == memberapi.StateHalted })
 	if len(halted) > 0 || !p.areAllMembersServing() {

@@ -55,8 +55,8 @@ func (p *planner) awaitPossibleQuorum(survey memberSurvey) *Decision {
 	withLeader := list.Filter(survey.membersWithData, func(m state.Member) bool { return m.Agent.Etcd != nil && m.Agent.Etcd.Leader != 0 && !m.IsLearner() })
 	if len(withLeader) > 0 {
 		return wait(reason.MembersUnreachable, fmt.Sprintf(
-			"%s has a leader: the cluster has a quorum, and only the operator cannot reach it. "+
-				"No recovery is needed. Check the network between the operator and the pods.",
+			"etcd did not answer the operator, but there is a leader according to %s, so no recovery is needed now. "+
+				"If this lasts, check the network between the operator and the pods.",
 			list.Join(state.MemberNames(withLeader))))
 	}
 	if quorum := survey.possibleQuorum(); len(quorum) > 0 {
@@ -72,30 +72,34 @@ func (p *planner) awaitPossibleQuorum(survey memberSurvey) *Decision {
 func (p *planner) reportUndeterminedMembers(survey memberSurvey, restoreName string) *Decision {
 	if len(survey.membersWithData) == 0 {
 		return wait(reason.QuorumLost,
-			fmt.Sprintf("No member with data answers. Waiting for %s.", describeUnreachable(survey.undetermined, survey.unknownMembers)))
+			fmt.Sprintf("No member with data answers, so the recovery waits. %s.", describeUnreachable(survey.undetermined, survey.unknownMembers)))
 	}
 	undeclarable := list.Filter(survey.undetermined, func(m absentMember) bool { return !p.canDeclareLost(m) })
 	if unread := list.Filter(list.Map(undeclarable, absentMember.member), p.hasPVCBeyondReplicas); len(unread) > 0 {
 		return blocked(reason.QuorumLost, fmt.Sprintf(
-			"Recovery is blocked: PVC %s may have data, but no pod reads it. Start one: kubectl scale statefulset %s --replicas=%d. "+
-				"Only if its volume is gone or its data is not needed, delete the PVC instead.",
-			list.JoinQuoted(state.PVCNames(unread)), unread[0].ClusterName(), len(p.Members)))
+			"Recovery is blocked: PVC %s may have data, but no pod reads it. To start one, run `kubectl scale statefulset %s --replicas=%d`.",
+			list.JoinQuoted(state.PVCNames(unread)), unread[0].ClusterName(), len(p.Members))+
+			p.lastResort(" Only if its volume is gone or its data is not needed, delete the PVC instead."))
 	}
-	message := declareLostAdvice(survey, restoreName)
 	if len(undeclarable) > 0 {
-		message = undeclarableMembersMessage(undeclarable)
+		return p.awaitUndeterminedMembers(survey,
+			fmt.Sprintf("The recovery cannot begin while a member may have writes that no other has. %s.", describeUnreachable(undeclarable, nil)),
+			"Bring these members back if you can. They cannot be declared lost by spec.lostMembers. "+
+				"Only if a member will never run again, delete its PVC and its pod. These writes are then lost.")
 	}
-	return p.awaitUndeterminedMembers(survey, message)
+	return p.awaitUndeterminedMembers(survey,
+		fmt.Sprintf("The recovery cannot begin while a member may still have data. %s.", describeUnreachable(survey.undetermined, survey.unknownMembers)),
+		declareLostAdvice(survey, restoreName))
 }
 
 // awaitUndeterminedMembers waits while the pods of these members are only stopping or starting, up to
-// spec.quorumLoss.after. Any other case blocks, because it needs the user.
-func (p *planner) awaitUndeterminedMembers(survey memberSurvey, message string) *Decision {
+// spec.quorumLoss.after. Any other case that lasts needs the user, and gets the advice.
+func (p *planner) awaitUndeterminedMembers(survey memberSurvey, cause, advice string) *Decision {
 	needsUser := slices.ContainsFunc(survey.undetermined, func(m absentMember) bool { return m.Pod == state.PodRunning || m.Problem != nil })
 	if needsUser || len(survey.undetermined) == 0 || len(survey.unknownMembers) > 0 || p.QuorumLossTimedOut {
-		return blocked(reason.QuorumLost, message)
+		return p.blockedOnceLasted(reason.QuorumLost, cause, advice)
 	}
-	return wait(reason.QuorumLost, message)
+	return wait(reason.QuorumLost, cause+" Quorate waits for these pods.")
 }
 
 // hasPVCBeyondReplicas reports whether a member has a PVC at an ordinal for which the StatefulSet creates no pod.
@@ -107,9 +111,12 @@ func (p *planner) hasPVCBeyondReplicas(m state.Member) bool {
 // describeUnreachable lists the members that do not answer, each with the cause and its IDs.
 func describeUnreachable(undetermined []absentMember, unknownMembers etcd.Members) string {
 	parts := list.Map(undetermined, func(m absentMember) string {
-		return fmt.Sprintf("%s (member ID %s)", m.NotReadyMessage(), cmp.Or(list.JoinIDs(m.ids), "unknown"))
+		return fmt.Sprintf("%s (member ID %s): %s", m.Name, cmp.Or(list.JoinIDs(m.ids), "unknown"), m.NotReadyCause())
 	})
-	return strings.Join(append(parts, list.Map(unknownMembers, state.DescribeUnknownMember)...), "; ")
+	for _, entry := range unknownMembers {
+		parts = append(parts, fmt.Sprintf("The %s is no pod of this cluster", state.ListedMember{Entry: entry}))
+	}
+	return strings.Join(parts, ". ")
 }
 
 func declareLostAdvice(survey memberSurvey, restoreName string) string {
@@ -125,17 +132,8 @@ func declareLostAdvice(survey memberSurvey, restoreName string) string {
 		instruction = "apply an EtcdRestore with spec.source: Survivor and"
 	}
 	return fmt.Sprintf(
-		"Recovery is blocked, because these members may still have data: %s. "+
-			"Bring them back if you can. Only if a member will never run again, %s spec.lostMembers: [%s]. "+
-			"Writes that only it has are then lost, and its PVC is deleted. If it still runs somewhere, there will be two clusters. "+
-			"For kubectl quorate restore --survivor, give the IDs with --lost-member.",
-		describeUnreachable(survey.undetermined, survey.unknownMembers), instruction, list.JoinIDs(lost))
-}
-
-func undeclarableMembersMessage(undeclarable []absentMember) string {
-	return fmt.Sprintf(
-		"Recovery is blocked, because these members may have writes that no other has: %s. "+
-			"Bring them back if you can. They cannot be declared lost by spec.lostMembers. "+
-			"Only if a member will never run again, delete its PVC and its pod. These writes are then lost.",
-		describeUnreachable(undeclarable, nil))
+		"Bring these members back if you can. Only if a member will never run again, %s spec.lostMembers: [%s], or give the IDs to "+
+			"`kubectl quorate restore --survivor` with --lost-member. Its PVC is then deleted, with the writes that only it has. "+
+			"If it still runs somewhere, there will be two clusters.",
+		instruction, list.JoinIDs(lost))
 }

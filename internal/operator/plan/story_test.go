@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/action"
 	"github.com/quorate/quorate/internal/operator/plan/sim"
+	"github.com/quorate/quorate/internal/operator/status/invariant"
 	_ "github.com/quorate/quorate/test/fixedreleases"
 )
 
@@ -113,12 +114,18 @@ func (s *story) decide() plan.Decision {
 	if o.RestoreRequest != nil && plan.RestoreRefusal(&o, o.RestoreRequest) != nil {
 		o.RestoreRequest = nil
 	}
-	return decideAndCheckPurity(s.t, s.Desired(), o)
+	d := decideAndCheckPurity(s.t, s.Desired(), o)
+	requireConsistentStatus(s.t, s.Desired(), o, d)
+	requireNoDiagnosisFromSlowAnswer(s.t, s.Desired(), o)
+	return d
 }
 
 func (s *story) formatRestoreStatus() string {
 	o := s.Observe()
 	if refusal := plan.RestoreRefusal(&o, o.RestoreRequest); refusal != nil {
+		if err := invariant.CheckMessage(refusal.Message); err != nil {
+			s.t.Error(err)
+		}
 		return fmt.Sprintf("blocked=%t failed=%t %s\n    %s\n", refusal.Blocked, refusal.Failed, refusal.Reason, refusal.Message)
 	}
 	status := plan.RestoreStatusOf(s.Desired(), o, s.decide())

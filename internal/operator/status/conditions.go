@@ -3,12 +3,14 @@ package status
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/state"
 )
@@ -49,7 +51,7 @@ func (v View) IsReady() bool {
 	if o.Record.ClusterID == 0 || !o.HasQuorumAs(o.Record.ClusterID) || o.Deleting || v.Desired.Hibernated || o.LacksClientService() {
 		return false
 	}
-	if v.isChangingOrDegraded() || v.cluster().Fence() != 0 {
+	if v.isChangingOrDegraded() || v.cluster().Fence() != 0 || v.Decision.Reason == reason.Restoring || v.Decision.Reason == reason.StoppingForRestore {
 		return false
 	}
 	listedMembers := 0
@@ -106,35 +108,50 @@ func quorumAvailableCondition(v View) metav1.Condition {
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.Hibernating), "The members are stopping: spec.hibernated is true."
 	case v.Decision.Reason == reason.Waking && !o.Etcd.QuorumReadOK:
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.Waking), "The members are starting: the cluster was hibernated."
+	case o.Record.ClusterID == 0 && o.Record.Restore.InProgress():
+		c.Status, c.Reason = metav1.ConditionFalse, string(reason.Forming)
+		c.Message = fmt.Sprintf("The cluster is stopped while EtcdRestore %q replaces its data.", o.Record.Restore.Name)
 	case o.Record.ClusterID == 0:
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.Forming), "The cluster is not formed yet."
 	case v.describeClusterIDMismatch() != "":
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.VolumeMismatch), v.describeClusterIDMismatch()+"."
-	case o.HasQuorumAs(o.Record.ClusterID):
-		c.Status, c.Reason = metav1.ConditionTrue, string(reason.QuorumHealthy)
-		c.Message = fmt.Sprintf("%s voters are healthy, and etcd answers linearizable reads.", formatQuorum(v))
-	case o.Etcd.Unauthorized:
-		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, string(reason.EtcdRefusesOperator), "etcd refuses the operator: "+o.Etcd.Error+"."
-	case v.Decision.Reason == reason.QuorumLost, v.Decision.Reason == reason.LogCrashesEtcd,
-		v.Decision.Phase == plan.PhaseRecovery && v.Decision.Reason != reason.MembersUnreachable:
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.QuorumLost), "etcd answers no linearizable read: "+o.Etcd.Error+"."
+	case o.HasQuorum():
+		c.Status, c.Reason, c.Message = v.describeQuorum()
 	default:
 		c.Status, c.Reason, c.Message = v.explainFailedQuorumRead()
 	}
 	return c
 }
 
-// explainFailedQuorumRead returns the fields of QuorumAvailable when the linearizable read failed and the decision
-// gives no cause.
-func (v View) explainFailedQuorumRead() (_ metav1.ConditionStatus, conditionReason, message string) {
-	switch o := v.Observation; {
-	case !v.hasRunningPods():
-		return metav1.ConditionFalse, string(v.Decision.Reason), "No member runs."
-	case v.Decision.Reason == reason.Paused && o.HasLeaderlessMember(): // With the reason QuorumLost, the pause would count towards spec.quorumLoss.after.
-		return metav1.ConditionFalse, string(reason.Paused), "etcd answers no linearizable read: " + o.Etcd.Error + "."
-	default:
-		return metav1.ConditionUnknown, string(reason.MembersUnreachable), "The operator cannot reach any member: " + o.Etcd.Error + "."
+// describeQuorum returns the fields of QuorumAvailable after a successful linearizable read. The members elect a leader
+// before their pods are ready, so the read does not show that a quorum is healthy.
+func (v View) describeQuorum() (_ metav1.ConditionStatus, conditionReason, message string) {
+	healthy, voters := countVoters(v)
+	if !etcd.HasQuorum(healthy, voters) {
+		return metav1.ConditionTrue, string(reason.MemberNotReady),
+			fmt.Sprintf("etcd answers the operator, but %d of %d voters are not ready for clients.", voters-healthy, voters)
 	}
+	return metav1.ConditionTrue, string(reason.QuorumHealthy), fmt.Sprintf("%d/%d voters are healthy, and etcd answers linearizable reads.", healthy, voters)
+}
+
+// explainFailedQuorumRead returns the fields of QuorumAvailable when the linearizable read of a formed cluster failed.
+func (v View) explainFailedQuorumRead() (_ metav1.ConditionStatus, conditionReason, message string) {
+	o, d := &v.Observation, &v.Decision
+	cause := strings.TrimSuffix(o.Etcd.Error, ".")
+	switch {
+	case o.Etcd.Unauthorized:
+		return metav1.ConditionUnknown, string(reason.EtcdRefusesOperator), "etcd refuses the operator: " + cause + "."
+	case d.Reason == reason.StoppingForRestore:
+		return metav1.ConditionFalse, string(d.Reason), "The members stop for a restore."
+	case d.Reason == reason.MembersUnreachable, v.cluster().HasHealthyMajority():
+	case d.Reason == reason.QuorumLost, d.Reason == reason.LogCrashesEtcd, d.Phase == plan.PhaseRecovery:
+		return metav1.ConditionFalse, string(reason.QuorumLost), "etcd answers no linearizable read: " + cause + "."
+	case !v.hasRunningPods():
+		return metav1.ConditionFalse, string(d.Reason), "No member runs."
+	case d.Reason == reason.Paused && o.HasLeaderlessMember(): // With the reason QuorumLost, the pause would count towards spec.quorumLoss.after.
+		return metav1.ConditionFalse, string(reason.Paused), "etcd answers no linearizable read: " + cause + "."
+	}
+	return metav1.ConditionUnknown, string(reason.MembersUnreachable), "etcd does not answer the operator: " + cause + "."
 }
 
 // describeClusterIDMismatch returns a message if the members answer with another cluster's ID, and "" otherwise. Their
@@ -169,7 +186,7 @@ func progressingCondition(v View) metav1.Condition {
 // stalledCondition returns the Stalled condition, which is true when the user must intervene. An unclassified action
 // failure counts only the second time in a row, because a retry may succeed.
 func stalledCondition(v View, previous []metav1.Condition) metav1.Condition {
-	c := metav1.Condition{Type: v1alpha1.ConditionStalled, Status: metav1.ConditionFalse, Reason: string(v.Decision.Reason), Message: "No action required."}
+	c := metav1.Condition{Type: v1alpha1.ConditionStalled, Status: metav1.ConditionFalse, Reason: string(v.Decision.Reason), Message: "Nothing blocks Quorate."}
 	problem, _ := v.findProblemWhilePaused()
 	switch {
 	case v.Failure.Failed():
@@ -192,6 +209,8 @@ func stalledCondition(v View, previous []metav1.Condition) metav1.Condition {
 		c.Message = "A pod has a problem that may be temporary. If it stays, do what condition Ready says."
 	case v.Decision.Outcome == plan.OutcomeWait: // This includes an action that is refused for now, and may be refused for ever.
 		c.Message = "Quorate is waiting. If this lasts, see condition Ready."
+	case v.Decision.Outcome == plan.OutcomeAct:
+		c.Message = "Quorate is working. Condition Ready shows the current step."
 	}
 	return c
 }

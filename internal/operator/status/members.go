@@ -15,9 +15,8 @@ import (
 
 // buildMemberStatuses returns an entry for each member that is in the member list, is desired by the spec, or still
 // has a pod or PVC. Entries are identified by pod name, never by their position in the member list.
-func buildMemberStatuses(v View) []v1alpha1.MemberStatus {
+func buildMemberStatuses(v View, leaderName string) []v1alpha1.MemberStatus {
 	o := v.Observation
-	leaderName := findLeaderName(&o)
 	var statuses []v1alpha1.MemberStatus
 	for i, m := range o.Members {
 		entry, listed := o.EntryOf(m)

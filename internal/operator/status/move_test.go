@@ -1,4 +1,4 @@
-package status
+package status_test
 
 import (
 	"fmt"
@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/plan/sim"
+	"github.com/quorate/quorate/internal/operator/status"
 )
 
 // TestMoveStatus follows the fields on which the plugin and the backups rely through a move, for its target and its source.
@@ -42,9 +43,9 @@ func TestMoveStatus(t *testing.T) {
 func runUntilIdle(story *sim.Story) v1alpha1.EtcdClusterStatus {
 	for {
 		story.Settle()
-		v := View{Desired: story.Desired(), Observation: story.Observe()}
+		v := status.View{Desired: story.Desired(), Observation: story.Observe()}
 		if v.Decision = plan.Next(v.Desired, v.Observation); v.Decision.Action == nil {
-			return ForCluster(v, nil, metav1.Time{})
+			return status.ForCluster(v, nil, metav1.Time{})
 		}
 		story.Do(v.Decision.Action)
 	}

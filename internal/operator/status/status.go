@@ -3,6 +3,7 @@ package status
 import (
 	"fmt"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -36,7 +37,6 @@ func ForCluster(v View, previous []metav1.Condition, now metav1.Time) v1alpha1.E
 		ObservedGeneration:  v.Generation,
 		Selector:            v.Selector,
 		ServiceName:         v.ServiceName,
-		Members:             buildMemberStatuses(v),
 		Version:             lowestRunningVersion(v.Observation),
 		VersionPath:         v.Observation.VersionPath,
 		AvailableVersion:    v.Desired.NewerPatch(),
@@ -64,11 +64,14 @@ func ForCluster(v View, previous []metav1.Condition, now metav1.Time) v1alpha1.E
 	if a := v.Decision.PendingApproval; a != nil {
 		s.PendingApproval = &v1alpha1.PendingApproval{Member: string(a.Member), Change: a.Change, Value: a.Value()}
 	}
-	s.Leader = findLeaderName(&v.Observation)
 	healthy, voters := countVoters(v)
 	s.HealthyVoters, s.Voters = int32(healthy), int32(voters)
 	s.Quorum = formatQuorum(v)
 	s.Conditions = buildConditions(v, previous, now)
+	if !meta.IsStatusConditionFalse(s.Conditions, v1alpha1.ConditionQuorumAvailable) { // A leader takes a moment to notice that it has lost its quorum.
+		s.Leader = findLeaderName(&v.Observation)
+	}
+	s.Members = buildMemberStatuses(v, s.Leader)
 	return s
 }
 
@@ -83,20 +86,7 @@ func countVoters(v View) (healthy, all int) {
 	if o := v.Observation; o.Etcd.QuorumReadOK && v.describeClusterIDMismatch() == "" {
 		return o.CountHealthyVoters(), len(o.Etcd.Members.Voters())
 	}
-	return 0, estimateVoters(v)
-}
-
-// estimateVoters returns the number of voters while the member list cannot be read. It uses the agents' reports and
-// the PVCs, then the bootstrap record, and then spec.replicas.
-func estimateVoters(v View) int {
-	switch known, bootstrap := v.Observation.CountKnownVoters(), v.Observation.Record.Bootstrap; {
-	case known > 0:
-		return known
-	case v.Observation.Record.ClusterID == 0 && bootstrap != nil:
-		return len(bootstrap.Members)
-	default:
-		return v.Desired.Replicas
-	}
+	return 0, v.cluster().EstimateVoters()
 }
 
 // findLeaderName returns the pod name of the leader, or "". The member must report itself as the leader, because a

@@ -69,7 +69,7 @@ func (o Observation) decide(d *Decision, now time.Time) metav1.Condition {
 		return newReady(metav1.ConditionFalse, o.Problem.Reason, "%s.", o.Problem.Message)
 	case o.Job != nil:
 		return o.followJob(d, ready, now)
-	case isCurrent && !isRetryDue(ready, d.Status.LastCheckTime.Time, now):
+	case isCurrent && !o.isCheckDue(ready, d.Status.LastCheckTime.Time, now):
 	case o.User.Description == "" && !o.Secrets.HasCredentials: // The pod would bind a volume on any node, or use any cloud identity.
 		d.Status.Record.LastCheckInputs = v1alpha1.InputHashes{}
 		return newReady(metav1.ConditionUnknown, reason.NotUsed, "The store is checked once an EtcdCluster, a schedule or a backup names it.")
@@ -82,9 +82,14 @@ func (o Observation) decide(d *Decision, now time.Time) metav1.Condition {
 	return ready
 }
 
-func isRetryDue(ready metav1.Condition, lastCheck, now time.Time) bool {
+// isCheckDue reports whether a check with the same inputs is repeated: after it has failed, or after a schedule's later
+// check has. The store would otherwise stay Writable during an outage that its users report.
+func (o Observation) isCheckDue(ready metav1.Condition, lastCheck, now time.Time) bool {
+	if ready.Status == metav1.ConditionTrue {
+		return o.ScheduleCheckFailedAt.After(lastCheck)
+	}
 	delay := min(max(lastCheck.Sub(ready.LastTransitionTime.Time), minRetryDelay), maxRetryDelay)
-	return ready.Status != metav1.ConditionTrue && !now.Before(lastCheck.Add(delay))
+	return !now.Before(lastCheck.Add(delay))
 }
 
 // followJob records the result of the Job, and deletes the Job afterwards. pending is the condition until there is a result.

@@ -2,10 +2,13 @@ package stores
 
 import (
 	"context"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/backup/backuppod"
 	"github.com/quorate/quorate/internal/operator/backups/backupplan"
@@ -24,6 +27,8 @@ type Observation struct {
 	Problem *state.Problem
 	// Inputs are those of a check that would start now. Without a user, they have no settings.
 	Inputs v1alpha1.InputHashes
+	// ScheduleCheckFailedAt is the start of the latest check of a schedule that has failed on this store, or zero.
+	ScheduleCheckFailedAt time.Time
 	// Job is the Job of the check, or nil. JobState is its state.
 	Job      *batchv1.Job
 	JobState backupplan.Job
@@ -38,6 +43,9 @@ func Observe(ctx context.Context, observer *observe.Observer, store *v1alpha1.Et
 	if err != nil {
 		return o, err
 	}
+	if o.ScheduleCheckFailedAt, err = findFailedScheduleCheck(ctx, observer.Cached, client.ObjectKeyFromObject(store)); err != nil {
+		return o, err
+	}
 	var settings *v1alpha1.PodTemplate
 	if user != nil {
 		o.User, settings = *user, new(backuppod.Settings{Defaults: resource.JobDefaults(user.Cluster), Job: user.Job}.Pod(store.Spec))
@@ -50,4 +58,15 @@ func Observe(ctx context.Context, observer *observe.Observer, store *v1alpha1.Et
 	}
 	o.Job, o.JobState, err = observer.ObserveJob(ctx, store, resource.StoreProbeJobName(store.Name))
 	return o, err
+}
+
+func findFailedScheduleCheck(ctx context.Context, cache client.Reader, store client.ObjectKey) (latest time.Time, _ error) {
+	_, schedules, err := ListDependents(ctx, cache, store)
+	for _, s := range schedules {
+		checked, at := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionStoreChecked), s.Status.LastStoreCheckTime
+		if checked != nil && checked.Reason == string(reason.StoreCheckFailed) && at != nil && at.After(latest) {
+			latest = at.Time
+		}
+	}
+	return latest, err
 }

@@ -194,7 +194,7 @@ func describeBlocker(backups []Backup, sources []Source, scheduleOf map[string]s
 		}
 		hasWorkedSince := func(b Backup) bool { return s.isProvenBy(b, scheduleOf) && b.Created.After(s.CheckedAt) }
 		if s.CheckFailure != "" && s.IdleCause == "" && !slices.ContainsFunc(backups, hasWorkedSince) {
-			return fmt.Sprintf("EtcdBackupSchedule %q cannot use its store. %s", s.Name, s.CheckFailure)
+			return fmt.Sprintf("The last store check of EtcdBackupSchedule %q failed. %s", s.Name, s.CheckFailure)
 		}
 	}
 	b, ok := findNewest(backups, func(b Backup) bool {

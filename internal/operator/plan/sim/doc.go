@@ -5,9 +5,9 @@
 // spec changes (spec.go) and steps of the operator (operator.go). Explore visits every state that is reachable within
 // a budget of faults. Walk follows random traces through larger models.
 //
-// Safety invariants are checked on every transition (invariants.go, last_copy.go). Liveness is checked from every
-// state: once faults stop, a fair run must reach a quiescent state, in which neither the environment nor the operator
-// has work left, and that state must match the spec (liveness.go).
+// Safety invariants are checked on every transition (invariants.go, last_copy.go), and the status after every
+// decision (status.go). Liveness is checked from every state: once faults stop, a fair run must reach a quiescent
+// state, in which neither the environment nor the operator has work left, and that state must match the spec (liveness.go).
 //
 // A trace is a list of transition labels, and a counterexample is a trace that leads to a violation. The files in
 // testdata replay traces as regression tests.

@@ -62,6 +62,10 @@ type Options struct {
 	// needed. With SkipLiveCheck, the operator changes the membership based on its cache. With AddAsVoter, AddLearner
 	// adds a voter.
 	SkipLiveCheck, AddAsVoter bool
+	// SkipStatus omits the check of the status, so that the counterexample of a mutant shows the harm that it does.
+	SkipStatus bool
+	// checkedStatuses holds the states whose status is known to be consistent.
+	checkedStatuses stateSet
 	// Stop is polled during the exploration and ends it by returning true. It may be nil.
 	Stop func() bool
 }
@@ -112,6 +116,9 @@ func (set stateSet) add(s *State) bool {
 
 // initialState returns the state in which an exploration starts.
 func (o Options) initialState() State {
+	if !o.SkipStatus {
+		o.checkedStatuses = newStateSet()
+	}
 	s := New(o.Members)
 	s.options, s.faultsLeft, s.changesLeft = &o, int8(o.Faults), int8(o.Changes)
 	if o.ByteFlips {

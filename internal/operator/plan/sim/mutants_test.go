@@ -15,6 +15,9 @@ type mutant struct {
 
 // mutants are plausible mistakes in the rules, which the model checker must detect.
 var mutants = []mutant{
+	{"claims-a-quorum", "rule_members_not_ready.go",
+		`case etcd.HasQuorum(healthy, voters):`, `case etcd.HasQuorum(healthy, voters) || planted("claims-a-quorum"):`,
+		"-members 3 -faults 2 -skip-status=false", "a message claims a quorum only with QuorumHealthy"},
 	{"starts-on-the-rehearsal", "rule_move.go",
 		`case slices.Contains(snapshot.Fences, p.Move.Fence):`, `case slices.Contains(snapshot.Fences, p.Move.Fence) || planted("starts-on-the-rehearsal"):`,
 		"-members 3 -forms -moves", "the target has no fence while the source runs"},

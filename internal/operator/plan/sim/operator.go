@@ -20,10 +20,12 @@ func (s *State) addOperatorStep(out *transitions) {
 		out.addWithOperation(operatorActed, 0, next, s.pending)
 		return
 	}
-	d := s.Decide(false)
+	observation := s.observe(false)
+	d := plan.Next(s.desired(), observation)
 	next := *s
 	next.staleCache = cachedNode{}
-	if d.Action == nil || s.isOutOfScope(d.Action) {
+	next.violation = cmp.Or(next.violation, s.checkStatusOnce(&observation, &d))
+	if d.Action == nil || s.isOutOfScope(d.Action) || next.violation != s.violation {
 		if *s != next {
 			out.add(operatorDecided, 0, next)
 		}

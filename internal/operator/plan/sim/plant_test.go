@@ -172,7 +172,7 @@ func writeOverlay(t *testing.T, sources map[string]string) string {
 // runExplore explores one scenario with the named mutant enabled, and reports whether it found a violation.
 func runExplore(t *testing.T, binary, mutant, scenario string) (out string, violated bool) {
 	t.Helper()
-	c := exec.Command(binary, strings.Fields(scenario)...)
+	c := exec.Command(binary, strings.Fields("-skip-status "+scenario)...)
 	c.Env = append(os.Environ(), "PLANTED="+mutant)
 	text, err := c.CombinedOutput()
 	out = string(text)

@@ -28,7 +28,7 @@ func (s *Story) Observe() state.Observation {
 	o.ThisOperator, o.Record.Operator = overlay.ThisOperator, overlay.Record.Operator
 	o.OwnerRefsToRemove, o.RejectedActions, o.Auth = overlay.OwnerRefsToRemove, overlay.RejectedActions, overlay.Auth
 	o.Deleting, o.Waking, o.QuorumLossTimedOut, o.OwnerRefsToAdd = overlay.Deleting, overlay.Waking, overlay.QuorumLossTimedOut, overlay.OwnerRefsToAdd
-	o.UnlabeledPVCs, o.RestoreSkipped, o.PVCsToLabel = overlay.UnlabeledPVCs, overlay.RestoreSkipped, overlay.PVCsToLabel
+	o.UnlabeledPVCs, o.RestoreSkipped, o.PVCsToLabel, o.OutageIsNew = overlay.UnlabeledPVCs, overlay.RestoreSkipped, overlay.PVCsToLabel, overlay.OutageIsNew
 	o.ClaimTemplateDiff = overrideMessage(o.ClaimTemplateDiff, overlay.ClaimTemplateDiff)
 	o.RestartRequests, o.Record.Request, o.Record.Version = overlay.RestartRequests, overlay.Record.Request, overlay.Record.Version
 	o.Objects = slices.Clone(overlay.Objects)

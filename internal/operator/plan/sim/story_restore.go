@@ -33,8 +33,8 @@ func (s *Story) originKeywords() keywords {
 	return keywords{
 		"trouble": &source.PodProblem, "version": &source.Version, "missing": missingBackupSetter(source),
 		"exactly": &s.desired.KeepRevisions, "receiving": &s.restore.receivingMember,
-		"sending":  func(jobState string) { source.State = state.JobState(jobState) },
-		"failure":  &source.Failure,
+		"sending": func(jobState string) { source.State = state.JobState(jobState) },
+		"failure": &source.Failure, "optional": &source.MayStartEmpty,
 		"outdated": &source.JobOutdated, "retryable": &source.Retryable, "empty": &source.StoreEmpty, "skipped": &s.overlay.RestoreSkipped,
 		"lost": oneOf(memberNames[:], func(i uint8) { s.members[i].volume.snapshotStaged = false }),
 	}

@@ -116,6 +116,7 @@ func (s *Story) clusterKeywords() keywords {
 
 		"wanted":     &d.AutoRecover,                   // spec.quorumLoss.policy is Survivor
 		"longLost":   &o.QuorumLossTimedOut,            // quorum has been lost for long enough
+		"newOutage":  &o.OutageIsNew,                   // a member or the quorum has only just become unavailable
 		"etcd":       s.versions.pinClusterVersion,     // pins the cluster version; an empty value unpins it
 		"schedule":   &d.Defragmentation.ScheduleError, // the parse error of the defragmentation schedule
 		"defragment": s.setDefragmentation,             // percent/MiB/seconds, or off

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/member/memberapi"
 	"github.com/quorate/quorate/internal/operator/plan/list"
 )
@@ -15,8 +14,8 @@ type Explanation struct{ Subject, Cause string }
 // String returns "subject: cause".
 func (e Explanation) String() string { return e.Subject + ": " + e.Cause }
 
-// JoinCauses joins explanations for a message. Causes that differ at most in the name of their subject appear once:
-// "demo-0 (also demo-1, demo-2): its pod is starting".
+// JoinCauses joins explanations as sentences, without the last period. Causes that differ at most in the name of their
+// subject appear once: "demo-0 (also demo-1, demo-2): its pod is starting".
 func JoinCauses(explanations []Explanation) string {
 	var clauses []string
 	for len(explanations) > 0 {
@@ -35,7 +34,7 @@ func JoinCauses(explanations []Explanation) string {
 		}
 		clauses, explanations = append(clauses, first.String()), remaining
 	}
-	return strings.Join(clauses, "; ")
+	return strings.Join(clauses, ". ")
 }
 
 // NotReadyMessages explains why these members are not ready, in the format of JoinCauses.
@@ -46,9 +45,10 @@ func NotReadyMessages(members []Member) string {
 // NotReadyMessage returns "name: cause" with the most direct known cause for which the member is not ready.
 func (m Member) NotReadyMessage() string { return m.explainNotReady().String() }
 
-func (m Member) explainNotReady() Explanation { return Explanation{string(m.Name), m.notReadyCause()} }
+func (m Member) explainNotReady() Explanation { return Explanation{string(m.Name), m.NotReadyCause()} }
 
-func (m Member) notReadyCause() string {
+// NotReadyCause is NotReadyMessage without the name.
+func (m Member) NotReadyCause() string {
 	switch {
 	case m.Problem != nil:
 		return strings.TrimSuffix(m.Problem.Message, ".")
@@ -126,17 +126,10 @@ func (c *Cluster) ExplainNotReady(members []ListedMember) string {
 func (c *Cluster) explainAbsence(member ListedMember) Explanation {
 	switch {
 	case member.Replica == nil:
-		return Explanation{member.String(), unknownMemberCause}
+		return Explanation{member.String(), "it is no pod of this cluster"}
 	case c.LossEvidence(member) != "":
 		return Explanation{member.String(), c.LossEvidence(member)}
 	default:
 		return member.Replica.explainNotReady()
 	}
-}
-
-const unknownMemberCause = "it is no pod of this cluster"
-
-// DescribeUnknownMember returns a message clause for a member that is not one of the cluster's pods.
-func DescribeUnknownMember(entry etcd.Member) string {
-	return ListedMember{Entry: entry}.String() + ": " + unknownMemberCause
 }

@@ -56,6 +56,8 @@ type Observation struct {
 	RestoreRequest *RestoreRequest
 	// QuorumLossTimedOut is true if quorum has been lost for at least spec.quorumLoss.after.
 	QuorumLossTimedOut bool
+	// OutageIsNew is true if a Symptom has only just appeared. It holds back advice, and never changes an action.
+	OutageIsNew bool
 	// Waking is true if the cluster has just left hibernation, and has not had a quorum since.
 	Waking bool
 	// OtherEpochPVCs are the PVCs of all epochs except Record.Epoch.

@@ -105,8 +105,9 @@ type BackupSource struct {
 	JobOutdated bool
 	// Retryable is true if the Job's failure is an outage of the store.
 	Retryable bool
-	// StoreEmpty is true if the store has answered that it has no backup, and the spec allows an empty cluster then.
-	StoreEmpty bool
+	// MayStartEmpty is true if the spec allows an empty cluster if there is no backup. StoreEmpty is true if the store
+	// has also answered that it has none.
+	MayStartEmpty, StoreEmpty bool
 	// State is the state of the Job.
 	State JobState
 	// Job is the name of the Job. PodProblem explains why its pod does not start, and Failure why it failed.

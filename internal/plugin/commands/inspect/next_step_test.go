@@ -99,3 +99,29 @@ func TestOutdatedAgentsAreShown(t *testing.T) {
 		}
 	}
 }
+
+// TestQuorumAgreesWithCondition verifies that the output claims no more than the condition QuorumAvailable, and offers
+// the last resort only once the operator needs the user.
+func TestQuorumAgreesWithCondition(t *testing.T) {
+	for _, test := range []struct {
+		quorum        metav1.ConditionStatus
+		current       reason.Reason
+		stalled       metav1.ConditionStatus
+		want, wantNot string
+	}{
+		{metav1.ConditionUnknown, reason.MembersUnreachable, metav1.ConditionFalse, "Unknown. The message.", "no leader"},
+		{metav1.ConditionTrue, reason.MemberNotReady, metav1.ConditionFalse, "The message.", "0/3 voters are healthy"},
+		{metav1.ConditionFalse, reason.QuorumLost, metav1.ConditionFalse, "--watch", "--survivor"},
+		{metav1.ConditionFalse, reason.QuorumLost, metav1.ConditionTrue, "--survivor", "--watch"},
+	} {
+		c := &v1alpha1.EtcdCluster{Status: v1alpha1.EtcdClusterStatus{ObservedGeneration: 1, Quorum: "0/3", Conditions: []metav1.Condition{
+			{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: string(test.current)},
+			{Type: v1alpha1.ConditionStalled, Status: test.stalled, Reason: string(test.current)},
+			{Type: v1alpha1.ConditionQuorumAvailable, Status: test.quorum, Reason: string(test.current), Message: "The message."},
+		}}}
+		var out strings.Builder
+		if summarize(c).print(&out); !strings.Contains(out.String(), test.want) || strings.Contains(out.String(), test.wantNot) {
+			t.Errorf("want %q and not %q:\n%s", test.want, test.wantNot, &out)
+		}
+	}
+}

@@ -9,6 +9,8 @@ import (
 	"text/tabwriter"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/internal/explorer/health"
 	"github.com/quorate/quorate/internal/lib/etcdsettings"
@@ -77,6 +79,10 @@ func (s Summary) formatQuorum() string {
 	switch {
 	case s.Quorum == "":
 		return "not reported yet"
+	case s.quorumCondition.Status == metav1.ConditionUnknown: // Without an answer from etcd, the counts and the leader say nothing.
+		return "Unknown. " + s.quorumCondition.Message
+	case s.quorumCondition.Reason == string(reason.MemberNotReady):
+		return s.quorumCondition.Message
 	case s.Leader == "":
 		return s.Quorum + " voters are healthy; there is no leader"
 	}

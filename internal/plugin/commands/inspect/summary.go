@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
@@ -80,6 +81,8 @@ type Summary struct {
 	Users []UserSummary `json:"users,omitempty"`
 
 	targetFlags output.TargetFlags
+	// quorumCondition is the condition QuorumAvailable, or empty.
+	quorumCondition metav1.Condition
 	// requiredAction is the result of checkNoActionRequired. Only a list sets it.
 	requiredAction error
 }
@@ -127,6 +130,9 @@ func summarize(c *v1alpha1.EtcdCluster) Summary {
 	}
 	if problem := etcdcluster.AgentProblem(c); problem != "" {
 		s.AgentProblem, s.Agents = string(problem), etcdcluster.ConditionMessage(c, v1alpha1.ConditionMembersUpToDate)
+	}
+	if quorum := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable); quorum != nil {
+		s.quorumCondition = *quorum
 	}
 	if r := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady); r != nil {
 		s.Reason, s.Message = r.Reason, r.Message
@@ -182,7 +188,9 @@ func suggestNextStep(c *v1alpha1.EtcdCluster, s Summary) string {
 			return fmt.Sprintf("Follow the message above. If you cannot fix the cause: kubectl quorate replace %s %s", c.Name, member)
 		}
 		return fmt.Sprintf("Bring %s back. Only if its data is permanently lost: kubectl quorate replace %s %s", member, c.Name, member)
-	case current == reason.QuorumLost:
+	case current == reason.QuorumLost && !s.Stalled: // One slow answer must not lead to advice that gives up data.
+		return "Delete no pod or PVC: the members may come back by themselves. To follow the progress: kubectl quorate status " + c.Name + " --watch"
+	case current == reason.QuorumLost, current == reason.NoProgress && etcdcluster.HasLostQuorum(c):
 		return suggestRecovery(c)
 	case s.Stalled, current == reason.Unschedulable, current == reason.VolumeOnCordonedNode, current == reason.DatabaseNearlyFull:
 		return "Follow the message above. " + output.DocsURL("conditions.md") + " explains " + s.Reason + "."

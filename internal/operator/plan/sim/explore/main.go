@@ -47,6 +47,7 @@ func main() {
 	flag.BoolVar(&options.QuorumLoss, "beyond", false, "with -members: faults may cause a loss of quorum")
 	flag.BoolVar(&options.SkipLiveCheck, "no-second-look", false, "with -members: the operator acts on its cache without a live read")
 	flag.BoolVar(&options.AddAsVoter, "adds-voters", false, "with -members: the operator adds voters instead of learners")
+	flag.BoolVar(&options.SkipStatus, "skip-status", false, "with -members: do not check that the status is consistent")
 	flag.Parse()
 	start := time.Now() //nolint:forbidigo // a budget of time needs a clock
 	if *seed == 0 {

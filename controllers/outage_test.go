@@ -1,0 +1,55 @@
+//go:build envtest
+
+package controllers
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/status/invariant"
+)
+
+// TestAdviceWaitsUntilOutageLasts verifies that the cluster, a restore and a dry run advise giving up a member only
+// after it has been silent for minOutageAge, and that another silent member starts that time again.
+func TestAdviceWaitsUntilOutageLasts(t *testing.T) {
+	t.Parallel()
+	f := newClusterFixture(t, 3, nil)
+	wantAdvice := func(advice string, want bool) {
+		t.Helper()
+		status := f.settle(t, f.cluster).Status
+		if message := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionReady).Message; strings.Contains(message, advice) != want {
+			t.Errorf("want the advice %q: %t, got: %s", advice, want, message)
+		}
+		if err := invariant.CheckCluster(&status); err != nil {
+			t.Error(err)
+		}
+	}
+	f.advanceClock(0) // This stops the clock.
+	wantAdvice("replace=", false)
+	f.agents[2].stop()
+	wantAdvice("replace=", false)
+	f.advanceClock(minOutageAge - time.Second)
+	wantAdvice("replace=", false)
+	f.advanceClock(time.Second)
+	wantAdvice("replace=a2", true)
+
+	f.agents[1].stop()
+	f.loseQuorum()
+	restore, dryRun := f.newRestore("back", v1alpha1.RestoreSourceSurvivor, clusterID.String()), f.newRestore("dry", v1alpha1.RestoreSourceSurvivor, "")
+	dryRun.Spec.DryRun = true
+	create(t, restore)
+	create(t, dryRun)
+	wantAdvice("lostMembers", false)
+	f.wantRestoreCondition(restore, "QuorumLost", "whether this lasts")
+	wantCondition(t, restore.Status.Conditions, v1alpha1.ConditionReconciling, metav1.ConditionTrue, "QuorumLost")
+	f.wantRestoreCondition(dryRun, "MembersUnreachable", "whether this lasts")
+	f.advanceClock(minOutageAge)
+	wantAdvice("lostMembers", true)
+	f.wantRestoreCondition(restore, "QuorumLost", "lostMembers: [a1, a2]")
+	f.wantRestoreCondition(dryRun, "DryRunBlocked", "lostMembers: [a1, a2]")
+}

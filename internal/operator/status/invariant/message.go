@@ -1,0 +1,34 @@
+package invariant
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+)
+
+var (
+	linkPattern    = regexp.MustCompile(`https://github\.com/`)
+	commandPattern = regexp.MustCompile(`\b(?:kubectl(?: quorate)?|etcdctl|etcdutl) [a-z]+`)
+	// sentencePattern also accepts a start with a number, a member, a field, or a program whose name is in lower case.
+	sentencePattern           = regexp.MustCompile(`(?s)^(?:[A-Z0-9]|[a-z0-9-]+-\d+\b|spec\.|etcd\b|cert-manager\b).*\.$`)
+	doubledPunctuationPattern = regexp.MustCompile(`[.,;:] ?[.,;:]|  | [.,;:](?: |$)|\(\)|%!`)
+)
+
+// CheckMessage returns the first fault in the form of a message, or nil. One command that is repeated for several
+// members counts once.
+func CheckMessage(message string) error {
+	var fault string
+	switch {
+	case !sentencePattern.MatchString(message):
+		fault = "does not start and end as a sentence"
+	case doubledPunctuationPattern.MatchString(message):
+		fault = "has doubled punctuation or an empty part"
+	case len(linkPattern.FindAllString(message, -1)) > 1:
+		fault = "has more than one link"
+	case len(slices.Compact(commandPattern.FindAllString(message, -1))) > 1:
+		fault = "has more than one command"
+	default:
+		return nil
+	}
+	return fmt.Errorf("this message %s: %s", fault, message)
+}
