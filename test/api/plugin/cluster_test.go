@@ -112,7 +112,7 @@ func setReadyStatus(o *v1alpha1.EtcdCluster) {
 	}
 	setCondition(o, v1alpha1.ConditionReady, metav1.ConditionTrue, "Steady", "All voters serve.")
 	setCondition(o, v1alpha1.ConditionQuorumAvailable, metav1.ConditionTrue, "QuorumHealthy", "A linearizable read was answered.")
-	setCondition(o, v1alpha1.ConditionStalled, metav1.ConditionFalse, "Steady", "No action required.")
+	setCondition(o, v1alpha1.ConditionStalled, metav1.ConditionFalse, "Steady", "Nothing blocks Quorate.")
 }
 
 func setCondition(o *v1alpha1.EtcdCluster, conditionType string, status metav1.ConditionStatus, reason, message string) {

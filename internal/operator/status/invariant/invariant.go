@@ -43,7 +43,7 @@ func CheckCluster(s *v1alpha1.EtcdClusterStatus) error {
 		{"Ready needs a quorum, and all voters healthy", implies(ready.isTrue(), quorum.has(reason.QuorumHealthy) && s.HealthyVoters == s.Voters)},
 		{"Ready is not True with the reason of an outage", implies(ready.isTrue(), !ready.has(outageReasons...))},
 		{"Steady is Ready, and neither Progressing nor Stalled", implies(ready.has(reason.Steady), ready.isTrue() && !progressing.isTrue() && !stalled.isTrue())},
-		{"a cluster that is not Ready is Progressing, Stalled or at rest", ready.isTrue() || progressing.isTrue() || stalled.isTrue() || ready.has(restingReasons...)},
+		{"a cluster is Ready, Progressing, Stalled or at rest", ready.isTrue() || progressing.isTrue() || stalled.isTrue() || ready.has(restingReasons...)},
 		{"Progressing and Stalled exclude each other", !progressing.isTrue() || !stalled.isTrue()},
 		{"Stalled has the reason of Ready, or NoProgress", stalled.Reason == ready.Reason || stalled.has(reason.NoProgress)},
 		{"QuorumHealthy means that a majority of the voters is healthy", quorum.has(reason.QuorumHealthy) == hasHealthyQuorum},
@@ -104,13 +104,14 @@ func CheckRestore(s *v1alpha1.EtcdRestoreStatus, cluster *v1alpha1.EtcdClusterSt
 	if s.Progress != nil {
 		step = s.Progress.Step
 	}
+	clusterReady, clusterStalled := find(cluster.Conditions, v1alpha1.ConditionReady), find(cluster.Conditions, v1alpha1.ConditionStalled)
 	hasBegun := step != "" && step != v1alpha1.RestoreStepChecking
 	return cmp.Or(firstBroken(s.Conditions, []rule{
 		{"a complete restore is nothing else", implies(complete.isTrue(), !failed.isTrue() && !stalled.isTrue() && !reconciling.isTrue() && step == "")},
 		{"a failed restore is Stalled, and has no progress", implies(failed.isTrue(), stalled.isTrue() && step == "")},
 		{"Reconciling and Stalled exclude each other", !reconciling.isTrue() || !stalled.isTrue()},
-		{"a restore that has begun is Stalled with its cluster", implies(hasBegun && find(cluster.Conditions, v1alpha1.ConditionStalled).isTrue(), stalled.isTrue())},
-		{"a cluster is not Ready while its data is replaced", implies(step == v1alpha1.RestoreStepRestoring, !find(cluster.Conditions, v1alpha1.ConditionReady).isTrue())},
+		{"a restore that has begun is Stalled with its cluster", implies(hasBegun && clusterStalled.isTrue(), stalled.isTrue())},
+		{"a cluster is not Ready while its data is replaced", implies(step == v1alpha1.RestoreStepRestoring, !clusterReady.isTrue())},
 	}), checkClaims(cluster, complete))
 }
 

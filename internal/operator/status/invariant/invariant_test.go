@@ -18,7 +18,7 @@ import (
 // TestConditionsAgree verifies that real statuses pass, and that each planted contradiction is caught by its invariant.
 // The planner's TestStories and the simulator check all other statuses.
 func TestConditionsAgree(t *testing.T) {
-	steady, degraded := clusterStatusAfter(t), clusterStatusAfter(t, `member demo-2 unreachable="timed out"`)
+	steady, degraded := clusterStatusAfter(t), clusterStatusAfter(t, `member demo-2 silent="timed out"`)
 	lost := clusterStatusAfter(t, "member demo-1 pod=Pending", "member demo-2 pod=Pending")
 	t.Run("cluster", func(t *testing.T) { testCluster(t, steady, degraded, lost) })
 	t.Run("restore", func(t *testing.T) { testRestore(t, steady, lost) })
