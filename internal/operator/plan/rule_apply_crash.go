@@ -19,10 +19,11 @@ func reportApplyCrash(p *planner) *Decision {
 	if record.InProgress() && record.FromSurvivor && p.isRecoveryAbandoned(record) {
 		return p.cancelImpossibleRecovery(record)
 	}
-	return blocked(reason.LogCrashesEtcd, fmt.Sprintf(
+	return p.blockedOnceLasted(reason.LogCrashesEtcd, fmt.Sprintf(
 		"etcd crashes on %s while it applies the log after index %d. A recovery from a survivor would apply the same entry. "+
-			"Quorate replaces no member and deletes no data. %s See https://github.com/quorate/quorate/blob/main/docs/lost-quorum.md#a-log-entry-crashes-etcd.",
-		list.Join(slices.Sorted(slices.Values(state.MemberNames(crashed)))), crashed[0].Agent.Database.Index, p.applyCrashAdvice(crashed[0])))
+			"Quorate replaces no member and deletes no data.",
+		list.Join(slices.Sorted(slices.Values(state.MemberNames(crashed)))), crashed[0].Agent.Database.Index),
+		p.applyCrashAdvice(crashed[0])+" See "+lostQuorumGuide+"#a-log-entry-crashes-etcd.")
 }
 
 // applyCrashAdvice explains how to restore the database of a crashed member, and which writes it lacks.

@@ -97,6 +97,6 @@ func (p *planner) clusterIDConflictMessage(clusterID etcd.ClusterID, first state
 	}
 	return fmt.Sprintf(
 		"According to %s this is cluster %s, but %s. Quorate changes nothing. %sIf a volume belongs to another cluster, keep its data: "+
-			"set the reclaim policy of its PersistentVolume to Retain. Then delete the PVC and its pod: the member gets a new volume.",
-		source, clusterID, strings.Join(conflicts, " and "), advice)
+			"set the reclaim policy of its PersistentVolume to Retain.",
+		source, clusterID, strings.Join(conflicts, " and "), advice) + p.lastResort(" Then delete the PVC and its pod: the member gets a new volume.")
 }

@@ -72,7 +72,11 @@ func (p *planner) checkHashMajority() *Decision {
 	if minority, hasMajority := latest.Minority(len(p.Voters())); hasMajority || len(minority) == 0 {
 		return nil
 	}
-	return blocked(reason.KeysDiffer, noHashMajorityMessage(latest))
+	return p.blockedOnceLasted(reason.KeysDiffer, fmt.Sprintf(
+		"The data of the members differs, and no majority agrees: the comparison at revision %d gives %d hashes. Quorate changes nothing.",
+		latest.Revision, len(latest.MembersByHash)),
+		compareMembersAdvice+" Then restore a backup from before, or declare the wrong members lost, one at a time: "+
+			"annotate the EtcdCluster with etcd.quorate.dev/replace=<member ID>. The IDs are in status.members.")
 }
 
 const compareMembersAdvice = "To compare what each member serves, run `etcdctl get '' --prefix --consistency=s --endpoints=<its client URL>`."
@@ -83,13 +87,4 @@ func unprovenMismatchMessage(minority []state.ListedMember) string {
 			"Quorate cannot tell which side is wrong, because it has not seen all of them agree before. "+compareMembersAdvice+" If this member is wrong, "+
 			"annotate the EtcdCluster with etcd.quorate.dev/replace=%s: a new member then replaces it, with the data of the others.",
 		state.JoinListedNames(minority), minority[0].Entry.ID)
-}
-
-func noHashMajorityMessage(latest state.HashComparison) string {
-	return fmt.Sprintf(
-		"The data of the members differs, and no majority agrees: the comparison at revision %d gives %d hashes. "+
-			"Quorate changes nothing. "+compareMembersAdvice+
-			" Then restore a backup from before, or declare the wrong members lost, one at a time: "+
-			"annotate the EtcdCluster with etcd.quorate.dev/replace=<member ID>. The IDs are in status.members.",
-		latest.Revision, len(latest.MembersByHash))
 }

@@ -88,7 +88,7 @@ func (p *planner) checkOldDataSurvivesStop() *Decision {
 		"The PVCs of %s are being deleted. Their data would be lost when the pods stop, and the restore could not be rolled back.",
 		list.Join(state.MemberNames(atRisk)))
 	const discardAdvice = "To give that data up, delete these pods: the restore then begins."
-	if p.HasQuorum() {
+	if p.HasQuorum() || p.HasHealthyMajority() {
 		return wait(reason.ReplacingMember, message+" Waiting until the members have moved to new volumes."+p.lastResort(" "+discardAdvice))
 	}
 	return p.blockedOnceLasted(reason.QuorumLost, message, "To save it first, make an EtcdBackup with spec.withoutQuorum. "+discardAdvice)

@@ -132,8 +132,8 @@ func declareLostAdvice(survey memberSurvey, restoreName string) string {
 		instruction = "apply an EtcdRestore with spec.source: Survivor and"
 	}
 	return fmt.Sprintf(
-		"Bring these members back if you can. Only if a member will never run again, %s spec.lostMembers: [%s], or give the IDs to "+
-			"`kubectl quorate restore --survivor` with --lost-member. Its PVC is then deleted, with the writes that only it has. "+
+		"Bring these members back if you can. Only if a member will never run again, %s spec.lostMembers: [%s], "+
+			"or give the IDs to the plugin with --lost-member. Its PVC is then deleted, with the writes that only it has. "+
 			"If it still runs somewhere, there will be two clusters.",
 		instruction, list.JoinIDs(lost))
 }

@@ -1,6 +1,7 @@
 package plan_test
 
 import (
+	"cmp"
 	"reflect"
 	"regexp"
 	"slices"
@@ -17,6 +18,9 @@ import (
 // messages have the right form.
 func requireConsistentStatus(t *testing.T, desired state.Desired, o state.Observation, d plan.Decision) {
 	t.Helper()
+	// Most stories have no image and no expiry.
+	o.Image.Current, o.Image.Desired = cmp.Or(o.Image.Current, "member:v1"), cmp.Or(o.Image.Desired, "member:v1")
+	o.Certificates.EarliestExpiry = cmp.Or(o.Certificates.EarliestExpiry, "2027-01-01T00:00:00Z")
 	conditions, err := sim.CheckStatus(desired, o, d)
 	if err != nil {
 		t.Error(err)
@@ -36,7 +40,7 @@ func requireConsistentStatus(t *testing.T, desired state.Desired, o state.Observ
 
 // lastResortPattern matches advice that deletes data, or gives up a member or a restore.
 var lastResortPattern = regexp.MustCompile(`(?i)\bdelete (?:(?:the|its|this|that|these) )?(?:PVC|EtcdRestore|EtcdCluster)|give that data up|` +
-	`restore a backup|apply an EtcdRestore|lostMembers|/replace=|quorate replace|member remove`)
+	`restore a backup|apply an EtcdRestore|lostMembers|/replace=|kubectl quorate replace|member remove`)
 
 // requireNoDiagnosisFromSlowAnswer lets the linearizable read, each agent, and both together time out once. It verifies
 // that no message then gains advice of last resort, that the status is consistent, and that only advice waits for the

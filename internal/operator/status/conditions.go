@@ -43,6 +43,9 @@ func shouldResetTransitionTime(old *metav1.Condition, current metav1.Condition) 
 		(current.Reason == string(reason.QuorumLost) || current.Reason == string(reason.Waking)) && old.Reason != current.Reason
 }
 
+// stoppingReasons are those of decisions that stop all members, or follow such a stop. The pods may still look healthy.
+var stoppingReasons = []reason.Reason{reason.Restoring, reason.StoppingForRestore, reason.Waking}
+
 // IsReady reports whether the cluster serves the current generation of its spec. This requires a successful
 // linearizable read, exactly spec.replicas healthy voters, no member about to be removed, no learner, and no pending
 // change.
@@ -51,7 +54,7 @@ func (v View) IsReady() bool {
 	if o.Record.ClusterID == 0 || !o.HasQuorumAs(o.Record.ClusterID) || o.Deleting || v.Desired.Hibernated || o.LacksClientService() {
 		return false
 	}
-	if v.isChangingOrDegraded() || v.cluster().Fence() != 0 || v.Decision.Reason == reason.Restoring || v.Decision.Reason == reason.StoppingForRestore {
+	if v.isChangingOrDegraded() || v.cluster().Fence() != 0 || slices.Contains(stoppingReasons, v.Decision.Reason) {
 		return false
 	}
 	listedMembers := 0
@@ -73,7 +76,7 @@ func (v View) isChangingOrDegraded() bool {
 	_, replacementPending := o.Etcd.Members.ByID(v.Desired.MemberToReplace)
 	return replacementPending || o.JoinNamesOnDeletedPVCs() != "" || o.Template.Changes.Any() || o.ClaimTemplateDiff != "" || len(o.VersionPath) > 1 ||
 		len(o.Etcd.Members.Learners()) > 0 || len(o.FullDatabases()) > 0 || len(o.NamesOnNearlyFullVolumes()) > 0 || o.KeysDiffer() || o.HasTwoHistories() ||
-		o.IsAuthPending() && !v.Desired.Paused ||
+		len(o.CorruptAlarms()) > 0 || o.IsAuthPending() && !v.Desired.Paused ||
 		slices.ContainsFunc(o.Members, func(m state.Member) bool { return m.HasOverriddenVersion(v.Desired.Version) })
 }
 
@@ -111,6 +114,8 @@ func quorumAvailableCondition(v View) metav1.Condition {
 	case o.Record.ClusterID == 0 && o.Record.Restore.InProgress():
 		c.Status, c.Reason = metav1.ConditionFalse, string(reason.Forming)
 		c.Message = fmt.Sprintf("The cluster is stopped while EtcdRestore %q replaces its data.", o.Record.Restore.Name)
+	case o.Record.ClusterID == 0 && o.WasFormed():
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.Forming), "Quorate has not confirmed yet which cluster the volumes belong to."
 	case o.Record.ClusterID == 0:
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(reason.Forming), "The cluster is not formed yet."
 	case v.describeClusterIDMismatch() != "":

@@ -83,10 +83,14 @@ func formatQuorum(v View) string {
 
 // countVoters counts the healthy voters and all voters. Without a linearizable read, no voter is known to be healthy.
 func countVoters(v View) (healthy, all int) {
-	if o := v.Observation; o.Etcd.QuorumReadOK && v.describeClusterIDMismatch() == "" {
+	switch o := &v.Observation; {
+	case !o.Etcd.QuorumReadOK || v.describeClusterIDMismatch() != "":
+		return 0, v.cluster().EstimateVoters()
+	case o.Record.ClusterID == 0: // It is not known yet that the members are this cluster.
+		return 0, len(o.Etcd.Members.Voters())
+	default:
 		return o.CountHealthyVoters(), len(o.Etcd.Members.Voters())
 	}
-	return 0, v.cluster().EstimateVoters()
 }
 
 // findLeaderName returns the pod name of the leader, or "". The member must report itself as the leader, because a

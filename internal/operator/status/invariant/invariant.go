@@ -83,7 +83,7 @@ func checkClaims(s *v1alpha1.EtcdClusterStatus, c condition) error {
 	says := func(phrase string) bool { return strings.Contains(c.Message, phrase) }
 	count := s.Quorum
 	if end := strings.Index(c.Message, " voters are healthy"); end >= 0 {
-		if match := healthyCountPattern.FindStringSubmatch(c.Message[max(0, end-len("99 of the 99")):]); match != nil {
+		if match := healthyCountPattern.FindStringSubmatch(c.Message[max(0, end-len("99 of the 99")):]); match != nil && !says("once "+match[0]) {
 			count = match[1] + "/" + match[2]
 		}
 	}
@@ -91,7 +91,7 @@ func checkClaims(s *v1alpha1.EtcdClusterStatus, c condition) error {
 		{"a message claims a quorum only with QuorumHealthy", implies(says("has a quorum"), quorum.has(reason.QuorumHealthy))},
 		{"a message says that the cluster serves only while etcd answers", implies(says("cluster keeps serving"), quorum.isTrue())},
 		{"a message says that quorum is lost only if QuorumAvailable is False", implies(says("Quorum is lost"), quorum.isFalse())},
-		{"a message denies a quorum only if etcd does not answer", implies(says("No quorum") || says("no quorum") || says("No member "), !quorum.isTrue())},
+		{"a message denies a quorum only if none answers", implies(says("No quorum") || says("no quorum") || says("No member answers"), !quorum.isTrue())},
 		{"a message counts the healthy voters as the status does", count == s.Quorum},
 	})
 }
