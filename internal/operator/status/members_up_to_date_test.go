@@ -47,7 +47,7 @@ func TestMembersUpToDate(t *testing.T) {
 func TestHostileAgentVersion(t *testing.T) {
 	for _, version := range []string{"latest", "v1.0.0\nRun this", "v1.0.0-" + strings.Repeat("a", 64)} {
 		v := View{Observation: state.Observation{Members: []state.Member{{Name: "demo-0", Agent: &memberapi.Report{AgentVersion: version}}}}}
-		if got := buildMemberStatuses(v)[0].AgentVersion; got != "" {
+		if got := buildMemberStatuses(v, "")[0].AgentVersion; got != "" {
 			t.Errorf("the status has %q", got)
 		}
 	}

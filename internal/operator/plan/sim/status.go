@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"hash/maphash"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -30,17 +32,15 @@ func CheckStatus(desired state.Desired, o state.Observation, d plan.Decision) ([
 	return append(cluster.Conditions, restore.Conditions...), invariant.CheckRestore(&restore, &cluster)
 }
 
-// checkStatusOnce is CheckStatus for the operator's decision in this state. It skips a state that differs from an
-// earlier one only in parts that the operator cannot observe.
+// checkStatusOnce is CheckStatus for the operator's decision in this state. Building a status takes as long as
+// deciding, so it skips a state whose status has the same inputs as an earlier one.
 func (s *State) checkStatusOnce(o *state.Observation, d *plan.Decision) Violation {
 	checked := s.options.checkedStatuses
 	if checked.hashes == nil {
 		return ""
 	}
-	observable := *s
-	observable.faultsLeft, observable.changesLeft, observable.delayed = 0, 0, operation{}
-	h, known := checked.lookup(&observable)
-	if known {
+	h := s.hashStatusInputs(o, d)
+	if _, known := checked.hashes[h]; known {
 		return ""
 	}
 	if _, err := CheckStatus(s.desired(), *o, *d); err != nil {
@@ -51,4 +51,33 @@ func (s *State) checkStatusOnce(o *state.Observation, d *plan.Decision) Violatio
 	}
 	checked.hashes[h] = struct{}{}
 	return ""
+}
+
+// hashStatusInputs hashes the facts on which the checked parts of a status depend. A pause and a pending restore from a
+// backup depend on more, so their hash covers the whole state.
+func (s *State) hashStatusInputs(o *state.Observation, d *plan.Decision) uint64 {
+	checked, view := s.options.checkedStatuses, status.View{Desired: s.desired(), Observation: *o, Decision: *d}
+	if request := o.RestoreRequest; s.spec.paused || request != nil && !request.FromSurvivor && !o.Record.Restore.InProgress() {
+		observable := *s
+		observable.faultsLeft, observable.changesLeft, observable.delayed = 0, 0, operation{}
+		h, _ := checked.lookup(&observable)
+		return h
+	}
+	var h maphash.Hash
+	h.SetSeed(checked.seed)
+	maphash.WriteComparable(&h, [...]string{string(d.Outcome), string(d.Reason), string(d.Phase), d.Message})
+	maphash.WriteComparable(&h, [...]bool{view.IsReady(), s.spec.hibernated, o.Etcd.QuorumReadOK, o.HasQuorum(), o.Record.ClusterID == 0, o.WasFormed()})
+	maphash.WriteComparable(&h, [...]int{int(s.spec.replicas), len(o.Etcd.Members.Voters()), o.CountKnownVoters()})
+	if o.RestoreRequest != nil {
+		_, _ = h.WriteString(plan.RestoreProgressOf(view.Desired, *o).Step)
+	}
+	leader := o.Leader()
+	for i := range o.Members {
+		m := &o.Members[i]
+		entry, listed := o.EntryOf(*m)
+		isLeader := m.Agent != nil && m.Agent.Etcd != nil && m.Agent.Etcd.MemberID == leader && m.Agent.Etcd.Leader == leader
+		hasPod := m.Pod == state.PodRunning || m.Pod == state.PodTerminating
+		maphash.WriteComparable(&h, [...]bool{listed, entry.IsLearner, isLeader, hasPod, m.IsHealthy(), m.IsRunning() && m.IsLearner()})
+	}
+	return h.Sum64()
 }
