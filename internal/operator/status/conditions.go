@@ -156,7 +156,7 @@ func (v View) explainFailedQuorumRead() (_ metav1.ConditionStatus, conditionReas
 	case d.Reason == reason.Paused && o.HasLeaderlessMember(): // With the reason QuorumLost, the pause would count towards spec.quorumLoss.after.
 		return metav1.ConditionFalse, string(reason.Paused), "etcd answers no linearizable read: " + cause + "."
 	}
-	return metav1.ConditionUnknown, string(reason.MembersUnreachable), "etcd does not answer the operator: " + cause + "."
+	return metav1.ConditionUnknown, string(reason.MembersUnreachable), "The operator gets no answer from etcd: " + cause + "."
 }
 
 // describeClusterIDMismatch returns a message if the members answer with another cluster's ID, and "" otherwise. Their

@@ -73,7 +73,7 @@ func TestNextStepWithoutQuorum(t *testing.T) {
 	for members, want := range map[int]string{1: "kubectl quorate restore demo", 3: "kubectl quorate restore demo --survivor"} {
 		c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: "demo"}}
 		c.Status.ObservedGeneration, c.Status.Members = 1, make([]v1alpha1.MemberStatus, members)
-		if got := suggestNextStep(c, Summary{Reason: string(reason.QuorumLost)}); !strings.HasSuffix(got, want) {
+		if got := suggestNextStep(c, Summary{Reason: string(reason.QuorumLost), Stalled: true}); !strings.HasSuffix(got, want) {
 			t.Errorf("with %d members, the next step is %q", members, got)
 		}
 	}
