@@ -106,14 +106,16 @@ func (p *planner) relocationNote() (note string) {
 	if !slices.ContainsFunc(p.Members, state.Member.IsTiedToCordonedNode) || !p.HasQuorum() || p.Paused || p.Hibernated {
 		return ""
 	}
+	advice := ""
 	for _, m := range list.Filter(p.Members, state.Member.IsTiedToCordonedNode) {
+		note += p.describeRelocation(m)
 		if voter, isVoter := p.findVoter(m.Name); isVoter {
-			note += p.describeRelocation(m) + p.relocationAdvice(voter)
+			advice = cmp.Or(advice, p.relocationAdvice(voter))
 		} else {
-			note += p.describeRelocation(m) + p.joiningRelocationAdvice(m)
+			advice = cmp.Or(advice, p.lastResort(p.joiningRelocationAdvice(m)))
 		}
 	}
-	return note
+	return note + advice
 }
 
 // joiningRelocationAdvice says how to move a learner, or a pod that is no member yet, if Quorate does not.
@@ -139,16 +141,12 @@ func (p *planner) describeRelocation(m state.Member) string {
 }
 
 func (p *planner) relocationAdvice(member state.ListedMember) string {
-	m := member.Replica
-	command := fmt.Sprintf("`kubectl quorate replace %s %s`, which deletes its volume.", m.ClusterName(), m.Name)
 	switch {
 	case p.mayNeedVolumeOf(member), !p.CanRemove(member):
-		return " To move it, uncordon its node, wait until the cluster is Ready, and drain the node again."
+		return " To move such a member, uncordon its node, wait until the cluster is Ready, and drain the node again."
 	case p.newPodProblem() != nil:
 		return ""
-	case p.relocationObstacle(*m) != "":
-		return " To move it, provide a node with room for it, and run " + command
 	default:
-		return " To move it now, run " + command
+		return " To move a member by hand, see https://github.com/quorate/quorate/blob/main/docs/upgrade-nodes.md#move-a-member-manually."
 	}
 }

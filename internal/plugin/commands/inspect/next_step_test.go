@@ -83,7 +83,7 @@ func TestNextStepWithoutQuorum(t *testing.T) {
 	for members, want := range map[int]string{1: "kubectl quorate restore demo", 3: "kubectl quorate restore demo --survivor"} {
 		c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: "demo"}}
 		c.Status.ObservedGeneration, c.Status.Members = 1, make([]v1alpha1.MemberStatus, members)
-		if got := suggestNextStep(c, Summary{Reason: string(reason.QuorumLost)}); !strings.HasSuffix(got, want) {
+		if got := suggestNextStep(c, Summary{Reason: string(reason.QuorumLost), Stalled: true}); !strings.HasSuffix(got, want) {
 			t.Errorf("with %d members, the next step is %q", members, got)
 		}
 	}
@@ -106,6 +106,32 @@ func TestOutdatedAgentsAreShown(t *testing.T) {
 			if !strings.Contains(out.String(), want) {
 				t.Errorf("the output lacks %q:\n%s", want, &out)
 			}
+		}
+	}
+}
+
+// TestQuorumAgreesWithCondition verifies that the output claims no more than the condition QuorumAvailable, and offers
+// the last resort only once the operator needs the user.
+func TestQuorumAgreesWithCondition(t *testing.T) {
+	for _, test := range []struct {
+		quorum        metav1.ConditionStatus
+		current       reason.Reason
+		stalled       metav1.ConditionStatus
+		want, wantNot string
+	}{
+		{metav1.ConditionUnknown, reason.MembersUnreachable, metav1.ConditionFalse, "Unknown. The message.", "no leader"},
+		{metav1.ConditionTrue, reason.MemberNotReady, metav1.ConditionFalse, "The message.", "0/3 voters are healthy"},
+		{metav1.ConditionFalse, reason.QuorumLost, metav1.ConditionFalse, "--watch", "--survivor"},
+		{metav1.ConditionFalse, reason.QuorumLost, metav1.ConditionTrue, "--survivor", "--watch"},
+	} {
+		c := &v1alpha1.EtcdCluster{Status: v1alpha1.EtcdClusterStatus{ObservedGeneration: 1, Quorum: "0/3", Conditions: []metav1.Condition{
+			{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: string(test.current)},
+			{Type: v1alpha1.ConditionStalled, Status: test.stalled, Reason: string(test.current)},
+			{Type: v1alpha1.ConditionQuorumAvailable, Status: test.quorum, Reason: string(test.current), Message: "The message."},
+		}}}
+		var out strings.Builder
+		if summarize(c).print(&out); !strings.Contains(out.String(), test.want) || strings.Contains(out.String(), test.wantNot) {
+			t.Errorf("want %q and not %q:\n%s", test.want, test.wantNot, &out)
 		}
 	}
 }
