@@ -133,7 +133,7 @@ func (r *EtcdRestoreReconciler) previewRestore(
 		}
 	}
 	switch {
-	case preview.Blocked:
+	case preview.Blocked, preview.Reason == reason.DryRunBlocked: // The cause may be one slow answer, and the plugin waits for the next result.
 		return preview, blockedPollInterval, nil
 	case preview.Reason == reason.VerifyingBackup:
 		return preview, progressPollInterval, nil

@@ -89,7 +89,7 @@ func classifyError(err error) *Error {
 	return classifyEtcdError(err)
 }
 
-const signInAdvice = "To sign in to etcd, run kubectl quorate ui with --etcd-user or --user."
+const signInAdvice = "To sign in to etcd, run kubectl quorate ui with --etcd-user."
 
 // hasStaleCredentials reports whether a new connection may help, because it reads the Secret of an EtcdUser again.
 func hasStaleCredentials(err error) bool {
@@ -117,7 +117,7 @@ func classifyEtcdError(err error) *Error {
 		return &Error{Code: CodeDenied, Message: "etcd rejected the user name or password. " + signInAdvice}
 	case errors.As(err, &etcdErr) && etcdErr.Code() == codes.PermissionDenied:
 		return &Error{Code: CodeDenied, Message: "etcd has authentication enabled, and this user has no permission to read or change these keys. " +
-			"Users lists its permissions. For another user, run kubectl quorate ui with --etcd-user or --user."}
+			"Users lists its permissions. For another user, run kubectl quorate ui with --etcd-user."}
 	case errors.As(err, &etcdErr) && etcdErr.Code() == codes.OutOfRange:
 		return &Error{Code: CodeInvalid, Message: "etcd has not reached this revision yet."}
 	case errors.As(err, &etcdErr) && slices.Contains([]codes.Code{codes.InvalidArgument, codes.FailedPrecondition, codes.ResourceExhausted}, etcdErr.Code()):

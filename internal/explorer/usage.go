@@ -106,9 +106,9 @@ func explainUsageError(err error, report UsageReport) error {
 			"Scan again, or scan a prefix with fewer keys.", report.Revision, report.Keys, report.TotalKeys)
 	case errors.Is(err, rpctypes.ErrPermissionDenied):
 		return Errorf(CodeDenied, "This etcd user has no permission to read all of these keys. Nothing was written. "+
-			"Scan a prefix that the user can read, including its trailing slash, or sign in with --etcd-user or --user.")
+			"Scan a prefix that the user can read, including its trailing slash, or sign in with --etcd-user.")
 	case errors.Is(err, rpctypes.ErrUserEmpty):
-		return Errorf(CodeDenied, "etcd has authentication enabled. Sign in with --etcd-user or --user.")
+		return Errorf(CodeDenied, "etcd has authentication enabled. Sign in with --etcd-user.")
 	}
 	return toAPIError(err)
 }

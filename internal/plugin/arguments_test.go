@@ -31,7 +31,7 @@ func TestTargetArguments(t *testing.T) {
 	t.Cleanup(server.Close)
 	config := filepath.Join(t.TempDir(), "kubeconfig")
 	plugintest.Must(t, os.WriteFile(config, fmt.Appendf(nil, `{apiVersion: v1, kind: Config, current-context: test, clusters: [{name: c, cluster: {server: %q}}],
-contexts: [{name: test, context: {cluster: c, namespace: team}}, {name: prod, context: {cluster: c}}]}`, server.URL), 0o600))
+contexts: [{name: test, context: {cluster: c, namespace: team}}, {name: prod, context: {cluster: c}}], users: [{name: oncall, user: {}}]}`, server.URL), 0o600))
 	check := func(line string, wantCode int, want string) {
 		t.Helper()
 		if code, printed := runPlugin(t, append([]string{"--kubeconfig", config}, strings.Fields(line)...)...); code != wantCode || !strings.Contains(printed, want) {
@@ -52,6 +52,13 @@ contexts: [{name: test, context: {cluster: c, namespace: team}}, {name: prod, co
 		"hibernate /demo":                      "neither NAME nor",
 		"etcdctl demo -- del k -n other":       "before the --",
 		"etcdctl demo -- --context=prod del k": "before the --",
+		"status demo --user root":              "write --etcd-user",
+		"usage --endpoints a:1 --user root":    "write --etcd-user",
+		"import old --into new --user root":    "write --etcd-user",
+		"etcdctl demo --user root -- get k":    "write --etcd-user",
+		"history demo --etcd-user root:secret": "takes no password",
+		"history demo --etcd-password-file f":  "requires --etcd-user",
+		"import old --etcd-password-file f":    "--etcd-password-secret",
 		"status demo -w -o json":               "cannot be combined",
 		"logs demo --level loud":               "unknown level",
 		"status demo -A":                       "Use -n",
@@ -60,6 +67,8 @@ contexts: [{name: test, context: {cluster: c, namespace: team}}, {name: prod, co
 		check(line, exit.Usage, want)
 	}
 	for line, want := range map[string]string{
+		"demo --etcd-user root":             "namespace team, context test.",
+		"demo --user oncall":                "namespace team, context test.",
 		"etcd/single":                       "namespace team, context test.",
 		"etcdcluster.etcd.quorate.dev/demo": "namespace team, context test.",
 		"etcd/demo -n other --context prod": "namespace other, context prod.",

@@ -81,6 +81,7 @@ including those not listed here.
 		return exit.UsageErrorf("%w. Run `%s --help` for usage", err, cmd.CommandPath())
 	})
 	sess.AddConnectionFlags(root)
+	sess.AddEtcdUserFlags(root)
 	addSubcommands(root, sess)
 	return root
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -44,11 +46,11 @@ func LoadPages(root string) ([]Page, error) {
 	}
 	var pages []Page
 	for _, path := range paths {
-		text, err := os.ReadFile(filepath.Join(root, path))
+		page, err := LoadPage(root, path)
 		if err != nil {
 			return nil, err
 		}
-		pages = append(pages, Page{Path: path, Text: string(text), Blocks: parseBlocks(string(text))})
+		pages = append(pages, page)
 	}
 	return pages, nil
 }
@@ -83,4 +85,35 @@ func (p Page) Commands(heading string) []string {
 		}
 	}
 	return commands
+}
+
+// inlineCommandPattern matches a command between backticks.
+var inlineCommandPattern = regexp.MustCompile("`((?:kubectl|helm|etcdctl) [^`]+)`")
+
+// Section returns the part of the page from a heading, such as "## Install", to the next one of the second level.
+func (p Page) Section(heading string) Page {
+	_, rest, _ := strings.Cut(p.Text, "\n"+heading+"\n")
+	text, _, _ := strings.Cut(rest, "\n## ")
+	return Page{Path: p.Path, Text: text, Blocks: parseBlocks(text)}
+}
+
+// CommandLines returns each line of the shell blocks without its comment, and then the commands between backticks.
+func (p Page) CommandLines() (commands []string) {
+	for _, block := range p.Blocks {
+		for line := range strings.Lines(strings.ReplaceAll(block.Text, "\\\n", "")) {
+			if command, _, _ := strings.Cut(" "+line, " #"); block.IsShell() {
+				commands = append(commands, strings.TrimSpace(command))
+			}
+		}
+	}
+	for _, match := range inlineCommandPattern.FindAllStringSubmatch(p.Text, -1) {
+		commands = append(commands, match[1])
+	}
+	return slices.DeleteFunc(commands, func(command string) bool { return command == "" })
+}
+
+// LoadPage reads the page with a path such as docs/install.md.
+func LoadPage(root, path string) (Page, error) {
+	text, err := os.ReadFile(filepath.Join(root, path))
+	return Page{Path: path, Text: string(text), Blocks: parseBlocks(string(text))}, err
 }

@@ -130,11 +130,20 @@ func TestClusterChartRootPassword(t *testing.T) {
 	waitForWrite(t, config, "key")
 }
 
-// TestClusterChartProduction runs the Helm commands and the checklist of docs/production.md with the values for production,
-// made small. It then loses the EtcdCluster, and the whole namespace, and follows docs/emergency.md.
+// TestClusterChartProduction runs the Helm commands and the checklist of docs/production.md.
 func TestClusterChartProduction(t *testing.T) {
 	t.Parallel()
-	s, dir := newSite(t), t.TempDir()
+	s, guide, dir := installProductionChart(t)
+	s.writeKeysWith(s.waitForUser("orders").dial(0), "/orders", 10)
+	for _, check := range []string{"=Secured", "=AuthReady", "=BackupHealthy", "=DrillSucceeded", "| cmp", "| kubectl diff"} {
+		guide.runIn(dir, guide.findBlock(check))
+	}
+}
+
+// installProductionChart follows docs/production.md with the values for production, made small. dir has the files that the guide creates.
+func installProductionChart(t *testing.T) (s *site, guide *docPage, dir string) {
+	t.Helper()
+	s, dir = newSite(t), t.TempDir()
 	s.name = "production"
 	example, err := os.ReadFile(testEnv.repoPath("charts/etcd-cluster/examples/production.yaml"))
 	must(t, err)
@@ -145,23 +154,9 @@ func TestClusterChartProduction(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(dir, "values.yaml"), []byte(values), 0o600))
 	must(t, os.Symlink(testEnv.repoPath("charts"), filepath.Join(dir, "charts")))
 
-	guide := s.loadDocPage("docs/production.md")
+	guide = s.loadDocPage("docs/production.md")
 	guide.runIn(dir, "kubectl quorate backup-keys backup-keys --export --to backup-keys.yaml\n"+guide.findBlock("helm upgrade --install production"))
-	keys := s.writeKeysWith(s.waitForUser("orders").dial(0), "/orders", 10)
-	for _, check := range []string{"=Secured", "=AuthReady", "=BackupHealthy", "=DrillSucceeded", "| cmp", "| kubectl diff"} {
-		guide.runIn(dir, guide.findBlock(check))
-	}
-
-	emergency := s.loadDocPage("docs/emergency.md")
-	recovery := emergency.findBlock("helm upgrade --install production")
-	s.runKubectl("delete", "etcdcluster", s.name, "--cascade=foreground")
-	emergency.runIn(dir, recovery)
-	keys.verifyWith(s.waitForUser("orders").dial(0))
-
-	s.runPlugin("backup", s.name)
-	s.loseNamespace()
-	assertContains(t, emergency.runIn(dir, recovery), "recovery")
-	keys.verifyWith(s.waitForUser("orders").dial(0))
+	return s, guide, dir
 }
 
 // smallChartCluster is an argument of --set.

@@ -24,18 +24,14 @@ type docPage struct {
 
 func (ns *namespace) loadDocPage(path string) *docPage {
 	ns.t.Helper()
-	pages, err := docs.LoadPages(testEnv.repoPath())
+	page, err := docs.LoadPage(testEnv.repoPath(), path)
 	must(ns.t, err)
-	i := slices.IndexFunc(pages, func(p docs.Page) bool { return p.Path == path })
-	if i < 0 {
-		ns.t.Fatalf("there is no page %s", path)
-	}
 	config, err := os.ReadFile(testEnv.kubeconfig)
 	must(ns.t, err)
 	p := &docPage{ns: ns, path: path, kubeconfig: filepath.Join(ns.t.TempDir(), "kubeconfig")}
 	must(ns.t, os.WriteFile(p.kubeconfig, config, 0o600))
 	runCommand(ns.t, testEnv.toolPath("kubectl"), "--kubeconfig", p.kubeconfig, "config", "set-context", "--current", "--namespace="+ns.name)
-	p.blocks = pages[i].Blocks
+	p.blocks = page.Blocks
 	return p
 }
 

@@ -32,7 +32,7 @@ func TestApplicationsMove(t *testing.T) {
 	}
 	s.waitForStartup()
 
-	out := old.runPlugin("import", "old", "--into", "demo", "--password-secret=old-root/password", "--yes")
+	out := old.runPlugin("import", "old", "--into", "demo", "--etcd-password-secret=old-root/password", "--yes")
 	assertContains(t, out, "APISIX")
 	ns.waitForStatefulSet("old", 0)
 	s.waitForProbes("move")

@@ -53,7 +53,7 @@ func newInterruptedMove(t *testing.T) *interruptedMove {
 }
 
 func (m *interruptedMove) command(flags ...string) []string {
-	return append([]string{"import", "old", "-f", m.file, "--password-secret=old-root/password", "--pause-limit=10m", "--yes"}, flags...)
+	return append([]string{"import", "old", "-f", m.file, "--etcd-password-secret=old-root/password", "--pause-limit=10m", "--yes"}, flags...)
 }
 
 // testContinue kills the plugin in steps 1, 3 and 6, and the Job in step 2. The operator is down in steps 3 and 5.

@@ -96,7 +96,7 @@ func TestAuthenticationIsExplained(t *testing.T) {
 	f, b := browseNewCluster(t, "a")
 	realetcd.EnableAuthWithReader(t, f.Client, "reader", "mine/")
 	b.Navigate("demo?folder=")
-	b.waitForOutage("--user")
+	b.waitForOutage("--etcd-user")
 	b.checkScreen("authentication")
 }
 

@@ -19,7 +19,9 @@ import (
 func browsePlugin(t *testing.T, args ...string) *browser {
 	t.Setenv("KUBECONFIG", t.TempDir()) // Reading it would fail.
 	printed, out := io.Pipe()
-	cmd := ui.NewCommand(session.New(genericiooptions.IOStreams{Out: out, ErrOut: io.Discard}))
+	sess := session.New(genericiooptions.IOStreams{Out: out, ErrOut: io.Discard})
+	cmd := ui.NewCommand(sess)
+	sess.AddEtcdUserFlags(cmd)
 	cmd.SetArgs(append(args, "--no-browser"))
 	go func() { _ = out.CloseWithError(cmd.ExecuteContext(t.Context())) }()
 	line, err := bufio.NewReader(printed).ReadString('\n')

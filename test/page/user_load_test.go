@@ -54,7 +54,7 @@ func TestUserLoad(t *testing.T) {
 
 	password := filepath.Join(t.TempDir(), "password")
 	must(nil, os.WriteFile(password, []byte(realetcd.Password), 0o600))
-	b := browsePlugin(t, "--endpoints", a.plaintextEndpoints()[0], "--user", "root", "--password-file", password)
+	b := browsePlugin(t, "--endpoints", a.plaintextEndpoints()[0], "--etcd-user", "root", "--etcd-password-file", password)
 	b.Click("Users")
 	b.WaitForText("100 requests and 4.0 KiB of writes per second on each member", "The load is incomplete")
 	const firstRowJS = `document.querySelector('.users tbody tr').innerText`

@@ -37,7 +37,7 @@ func TestUsersScreen(t *testing.T) {
 	password := filepath.Join(t.TempDir(), "password")
 	must(nil, os.WriteFile(password, []byte(realetcd.Password), 0o600))
 	openUsers := func(user string) *browser {
-		b := browsePlugin(t, "--endpoints", f.Endpoints()[0], "--user", user, "--password-file", password)
+		b := browsePlugin(t, "--endpoints", f.Endpoints()[0], "--etcd-user", user, "--etcd-password-file", password)
 		b.Click("Users")
 		return b
 	}

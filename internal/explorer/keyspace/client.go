@@ -47,6 +47,9 @@ type Client struct {
 }
 
 type connections struct {
+	// RetryReads, unless it is nil, runs each read, and may repeat one that no member has answered. Set it before the first read.
+	RetryReads func(ctx context.Context, read func() error) error
+
 	members     []*member
 	activeIndex atomic.Int32
 	noRateLimit bool
@@ -269,6 +272,13 @@ func (c *Client) probeMember(m *member) {
 // withFailover runs request on the active member, and retries on the next ones while they are unavailable. The request
 // must be read-only.
 func (c *Client) withFailover(ctx context.Context, request func(context.Context, *member) error) error {
+	if c.RetryReads != nil {
+		return c.RetryReads(ctx, func() error { return c.tryEachMember(ctx, request) })
+	}
+	return c.tryEachMember(ctx, request)
+}
+
+func (c *Client) tryEachMember(ctx context.Context, request func(context.Context, *member) error) error {
 	var err error
 	for range c.members {
 		index := c.activeIndex.Load()

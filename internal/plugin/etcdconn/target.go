@@ -12,7 +12,6 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
-	"github.com/quorate/quorate/internal/lib/access"
 	"github.com/quorate/quorate/internal/lib/etcd"
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/plugin/etcdcluster"
@@ -32,9 +31,9 @@ func (e *UnavailableError) Error() string { return e.Cause.Error() + ". " + e.ad
 func (e *UnavailableError) Unwrap() error { return e.Cause }
 
 // ResolveTarget returns the endpoints, credentials and dialer for a cluster. The endpoints are the members'
-// in-cluster URLs, which the dialer maps to port-forwards. user names an EtcdUser, or is empty for the shared client.
-func ResolveTarget(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, user string) (keyspace.Target, error) {
-	credentials, err := access.ReadCredentials(ctx, sess, c, user)
+// in-cluster URLs, which the dialer maps to port-forwards.
+func ResolveTarget(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, login Login) (keyspace.Target, error) {
+	credentials, err := login.readCredentials(ctx, sess, c)
 	if apierrors.IsNotFound(err) {
 		return keyspace.Target{}, &UnavailableError{
 			Cause:  fmt.Errorf("%s has no client certificate yet: %w", c.Name, err),
@@ -104,9 +103,16 @@ func listEndpoints(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdC
 }
 
 // Open connects to the members of a cluster to read their status. etcd allows that even to a shared client without
-// access to keys. The caller must close the client.
+// access to keys, so Open never asks for a password. The caller must close the client.
 func Open(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) (*keyspace.Client, error) {
-	target, err := ResolveTarget(ctx, sess, c, sess.EtcdUser)
+	var login Login
+	if explainMissingSecret(ctx, sess, c) == nil {
+		var err error
+		if login, err = ReadLogin(ctx, sess, c); err != nil {
+			return nil, err
+		}
+	}
+	target, err := ResolveTarget(ctx, sess, c, login)
 	if err != nil {
 		return nil, err
 	}

@@ -1,7 +1,6 @@
 package keysource
 
 import (
-	"bytes"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -12,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/spf13/pflag"
-	"golang.org/x/term"
 
 	"github.com/quorate/quorate/internal/explorer"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
@@ -20,11 +18,10 @@ import (
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
-// Options holds the flags that select a running etcd. There is no flag for the password itself,
-// because other users of the machine can read arguments.
+// Options holds the flags that select a running etcd.
 type Options struct {
-	endpoints                             []string
-	cacert, cert, key, user, passwordFile string
+	endpoints         []string
+	cacert, cert, key string
 	// ReadOnly and Image are the values of --read-only and --image, which AddFlags does not register.
 	ReadOnly bool
 	Image    string
@@ -35,14 +32,12 @@ func AddRegistryFlag(flags *pflag.FlagSet, value *bool) {
 	flags.BoolVar(value, "allow-registry-writes", false, "allow changes to keys owned by a Kubernetes API server; this bypasses its validation")
 }
 
-// AddFlags registers the flags for the address and the credentials.
+// AddFlags registers the flags for the address and the certificates.
 func (o *Options) AddFlags(flags *pflag.FlagSet) {
 	flags.StringSliceVar(&o.endpoints, "endpoints", nil, "client URLs of any etcd cluster, such as https://10.0.0.5:2379")
 	flags.StringVar(&o.cacert, "cacert", "", "with --endpoints: CA bundle file to verify the server certificates")
 	flags.StringVar(&o.cert, "cert", "", "with --endpoints: client certificate file")
 	flags.StringVar(&o.key, "key", "", "with --endpoints: client key file")
-	flags.StringVar(&o.user, "user", "", "etcd user name, if authentication is enabled; prompts for the password")
-	flags.StringVar(&o.passwordFile, "password-file", "", "with --user: file with the password")
 }
 
 // HasEndpoints reports whether --endpoints is set.
@@ -59,11 +54,11 @@ func (o *Options) ResolveEndpoints(ctx context.Context, sess *session.Session) (
 	if external.endpoints, err = external.parseURLs(); err != nil {
 		return explorer.ResolvedTarget{}, err
 	}
-	target := keyspace.Target{Endpoints: external.endpoints, Username: external.user}
+	target := keyspace.Target{Endpoints: external.endpoints, Username: sess.EtcdUser}
 	if target.TLS, err = external.loadTLS(); err != nil {
 		return explorer.ResolvedTarget{}, err
 	}
-	if target.Password, err = readPassword(ctx, sess, external); err != nil {
+	if target.Password, err = sess.ReadEtcdPassword(ctx); err != nil {
 		return explorer.ResolvedTarget{}, err
 	}
 	return explorer.ResolvedTarget{
@@ -129,33 +124,4 @@ func (o *Options) loadTLS() (*tls.Config, error) {
 		config.Certificates = []tls.Certificate{pair}
 	}
 	return config, nil
-}
-
-func readPassword(ctx context.Context, sess *session.Session, options Options) (string, error) {
-	switch {
-	case options.user == "" && options.passwordFile != "":
-		return "", exit.UsageErrorf("--password-file requires --user")
-	case options.user == "":
-		return "", nil
-	case strings.Contains(options.user, ":") && options.passwordFile == "": // This is etcdctl's NAME:PASSWORD.
-		return "", exit.UsageErrorf("--user takes no password, because other users can read arguments. Pass only the name, or add --password-file")
-	case options.passwordFile != "":
-		text, err := os.ReadFile(options.passwordFile)
-		return string(bytes.TrimRight(text, "\r\n")), err
-	}
-	terminal, ok := sess.In.(*os.File)
-	if !ok || !term.IsTerminal(int(terminal.Fd())) {
-		return "", errors.New("cannot prompt for the password: stdin is not a terminal. Use --password-file")
-	}
-	fmt.Fprintf(sess.ErrOut, "Password for etcd user %s: ", options.user)
-	defer fmt.Fprintln(sess.ErrOut)
-	state, err := term.GetState(int(terminal.Fd()))
-	if err != nil {
-		return "", err
-	}
-	defer func() { _ = term.Restore(int(terminal.Fd()), state) }() // Otherwise echo would stay disabled after Ctrl-C.
-	return session.ReadInput(ctx, func() (string, error) {
-		text, err := term.ReadPassword(int(terminal.Fd()))
-		return string(text), err
-	})
 }

@@ -97,7 +97,7 @@ func restrictCertUser(t *testing.T, m *realetcd.Member, certDir string) {
 	realetcd.EnableAuthWithReader(t, etcd, config.Certificates[0].Leaf.Subject.CommonName, "mine/")
 }
 
-// TestPassword verifies authentication with --password-file, and that a password prompt requires a terminal.
+// TestPassword verifies authentication with --etcd-password-file, and that a password prompt requires a terminal.
 func TestPassword(t *testing.T) {
 	t.Parallel()
 	m := realetcd.StartCluster(t, "a")[0]
@@ -110,10 +110,10 @@ func TestPassword(t *testing.T) {
 	realetcd.EnableAuthWithReader(t, etcd, "reader", "mine/")
 
 	file := filepath.Join(t.TempDir(), "password")
-	options := Options{endpoints: []string{m.ClientURL}, user: "reader", passwordFile: file}
+	options, sess := Options{endpoints: []string{m.ClientURL}}, &session.Session{EtcdUser: "reader", EtcdPasswordFile: file}
 	for password, want := range map[string]string{realetcd.Password + "\n": "", "guessed": "authentication failed"} {
 		plugintest.Must(t, os.WriteFile(file, []byte(password), 0o600))
-		target, err := options.ResolveEndpoints(t.Context(), &session.Session{})
+		target, err := options.ResolveEndpoints(t.Context(), sess)
 		plugintest.Must(t, err)
 		c, err := target.Connect(t.Context())
 		if err == nil {
@@ -124,9 +124,9 @@ func TestPassword(t *testing.T) {
 			t.Errorf("with the password %q: %v", password, err)
 		}
 	}
-	options.passwordFile = ""
-	_, err = options.ResolveEndpoints(t.Context(), &session.Session{})
-	if err == nil || !strings.Contains(err.Error(), "--password-file") {
+	sess.EtcdPasswordFile = ""
+	_, err = options.ResolveEndpoints(t.Context(), sess)
+	if err == nil || !strings.Contains(err.Error(), "--etcd-password-file") {
 		t.Errorf("without a terminal: %v", err)
 	}
 }

@@ -1,7 +1,6 @@
 package keysource
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,52 +13,59 @@ import (
 	"github.com/quorate/quorate/internal/plugin/session"
 )
 
-// login holds --user and its password. With the zero value, the credentials come from a Secret.
-type login struct{ user, password string }
-
-// open connects to the members of a cluster. The caller must close the client.
-func (l login) open(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) (*keyspace.Client, error) {
-	etcdUser, err := etcdconn.SelectUser(sess, c, l.user != "")
+// openCluster connects to the members of a cluster. The caller must close the client.
+func openCluster(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, login etcdconn.Login) (*keyspace.Client, error) {
+	login, err := login.ForKeys(c)
 	if err != nil {
 		return nil, err
 	}
-	target, err := etcdconn.ResolveTarget(ctx, sess, c, etcdUser)
+	target, err := etcdconn.ResolveTarget(ctx, sess, c, login)
 	if err != nil {
 		return nil, err
-	}
-	if l.user != "" {
-		target.Username, target.Password = l.user, l.password
 	}
 	return keyspace.Open(ctx, target)
 }
 
+// ConnectWithRetries returns a client for a command, which repeats the connection and each read while no member answers. The
+// explorer's page reports an outage instead. The caller must close the client.
+func ConnectWithRetries(ctx context.Context, sess *session.Session, connect func(context.Context) (*keyspace.Client, error)) (*keyspace.Client, error) {
+	retry := func(ctx context.Context, request func() error) error {
+		return sess.NewRetrier().Do(ctx, "etcd", request)
+	}
+	var etcd *keyspace.Client
+	if err := retry(ctx, func() (err error) { etcd, err = connect(ctx); return err }); err != nil {
+		return nil, ExplainEtcdError(err)
+	}
+	etcd.RetryReads = retry
+	return etcd, nil
+}
+
 // formatTitle names the cluster, and the user whose keys the explorer shows.
-func (l login) formatTitle(sess *session.Session, c *v1alpha1.EtcdCluster) string {
+func formatTitle(c *v1alpha1.EtcdCluster, login etcdconn.Login) string {
 	title := fmt.Sprintf("%s (%s)", c.Name, c.Namespace)
-	etcdUser, _ := etcdconn.SelectUser(sess, c, l.user != "") // open reports the error.
-	if user := cmp.Or(l.user, etcdUser); user != "" {
-		title += " as " + user
+	if login, _ = login.ForKeys(c); login.User != "" { // openCluster reports the error.
+		title += " as " + login.User
 	}
 	return title
 }
 
-// check connects once, and reports a wrong password or a missing --user. The latter is only a warning, because the
+// checkLogin connects once, and reports a wrong password or a missing --etcd-user. The latter is only a warning, because the
 // overview and the log work without access to keys.
-func (l login) check(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster) error {
-	etcd, err := l.open(ctx, sess, c)
-	if errors.Is(err, rpctypes.ErrAuthFailed) && l.user == "" {
+func checkLogin(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, login etcdconn.Login) error {
+	etcd, err := ConnectWithRetries(ctx, sess, func(ctx context.Context) (*keyspace.Client, error) { return openCluster(ctx, sess, c, login) })
+	if errors.Is(err, rpctypes.ErrAuthFailed) && login.Password == "" {
 		return fmt.Errorf("%s rejects the password in the Secret of the EtcdUser. Check that it is Ready: kubectl get etcdusers", c.Name)
 	}
 	if errors.Is(err, rpctypes.ErrAuthFailed) {
-		return fmt.Errorf("%s has no etcd user %s with this password. Check --user and the password", c.Name, l.user)
+		return fmt.Errorf("%s has no etcd user %s with this password. Check --etcd-user and the password", c.Name, login.User)
 	}
 	if err != nil {
 		return err
 	}
 	defer etcd.Close()
-	if _, err := etcd.Ping(ctx, ""); l.user == "" && (errors.Is(err, rpctypes.ErrPermissionDenied) || errors.Is(err, rpctypes.ErrUserEmpty)) {
-		fmt.Fprintf(sess.ErrOut, "Warning: %s has etcd authentication enabled, and these credentials may read no keys. Choose others with --etcd-user or --user.\n",
-			c.Name)
+	etcd.RetryReads = nil // The warning is not worth a delay.
+	if _, err := etcd.Ping(ctx, ""); login.Password == "" && (errors.Is(err, rpctypes.ErrPermissionDenied) || errors.Is(err, rpctypes.ErrUserEmpty)) {
+		fmt.Fprintf(sess.ErrOut, "Warning: %s has etcd authentication enabled, and these credentials may read no keys. Choose others with --etcd-user.\n", c.Name)
 	}
 	return nil
 }

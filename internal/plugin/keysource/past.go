@@ -33,7 +33,6 @@ func (o *PastOptions) AddFlags(cmd *cobra.Command, sess *session.Session) {
 	cmd.Flags().StringVar(&o.store, "store", "", "EtcdBackupStore of an archive that was moved or turned off")
 	cmd.Flags().StringVar(&o.Etcd.Image, "image", "", "image of the temporary Job; defaults to the operator's")
 	o.Etcd.AddFlags(cmd.Flags())
-	sess.AddEtcdUserFlag(cmd)
 }
 
 // Past is a connection to a cluster, with the revisions that it has.
@@ -58,7 +57,7 @@ func (o PastOptions) Connect(ctx context.Context, sess *session.Session, args []
 		return nil, err
 	}
 	source := &Past{Session: sess, Jobs: &storejob.Jobs{Session: sess, Image: o.Etcd.Image}, Arguments: o.formatArguments(sess, target)}
-	if source.Client, err = target.Connect(ctx); err != nil {
+	if source.Client, err = ConnectWithRetries(ctx, sess, target.Connect); err != nil {
 		return nil, err
 	}
 	targets := []explorer.ResolvedTarget{target}
@@ -84,7 +83,7 @@ func (o PastOptions) formatArguments(sess *session.Session, target explorer.Reso
 	if len(e.endpoints) > 0 {
 		arguments = flag("--endpoints", strings.Join(e.endpoints, ",")) + flag("--cacert", e.cacert) + flag("--cert", e.cert) + flag("--key", e.key)
 	}
-	arguments += flag("--user", e.user) + flag("--password-file", e.passwordFile) + flag("--etcd-user", sess.EtcdUser) + flag("--image", o.Etcd.Image)
+	arguments += flag("--etcd-user", sess.EtcdUser) + flag("--etcd-password-file", sess.EtcdPasswordFile) + flag("--image", o.Etcd.Image)
 	arguments += flag("--store", o.store)
 	if o.Prefix == "" {
 		return arguments + "--prefix '' "
@@ -96,7 +95,7 @@ func (o PastOptions) formatArguments(sess *session.Session, target explorer.Reso
 func ExplainEtcdError(err error) error {
 	switch {
 	case errors.Is(err, rpctypes.ErrPermissionDenied), errors.Is(err, rpctypes.ErrUserEmpty):
-		return fmt.Errorf("%w. The etcd user needs permission for the whole prefix. Choose a longer --prefix, or another user with --etcd-user or --user", err)
+		return fmt.Errorf("%w. The etcd user needs permission for the whole prefix. Choose a longer --prefix, or another user with --etcd-user", err)
 	case errors.Is(err, keyspace.ErrCompacted):
 		return fmt.Errorf("etcd has just compacted the revision, so nothing was done. With an archive, run this command again. Otherwise open a backup: %s",
 			output.DocsURL("open-backup.md"))

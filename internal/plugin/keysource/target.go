@@ -21,14 +21,12 @@ import (
 func (o *Options) Validate(sess *session.Session, args []string, controlPlane bool) error {
 	hasEndpoints := o.HasEndpoints()
 	switch {
-	case sess.EtcdUser != "" && (hasEndpoints || controlPlane || o.user != ""):
-		return exit.UsageErrorf("--etcd-user cannot be combined with --endpoints, --control-plane or --user")
 	case hasEndpoints && (len(args) > 0 || controlPlane):
 		return exit.UsageErrorf("--endpoints cannot be combined with NAME or --control-plane")
 	case !hasEndpoints && o.hasCertificateFlags():
 		return exit.UsageErrorf("--cacert, --cert and --key require --endpoints")
-	case controlPlane && (o.user != "" || o.passwordFile != ""):
-		return exit.UsageErrorf("--control-plane uses the certificate of the API server. Omit --user and --password-file")
+	case controlPlane && sess.EtcdUser != "":
+		return exit.UsageErrorf("--control-plane uses the certificate of the API server. Omit --etcd-user")
 	case controlPlane && len(args) > 0:
 		return exit.UsageErrorf("--control-plane shows the etcd of Kubernetes itself, not %s: specify only one of them", args[0])
 	}
@@ -57,17 +55,12 @@ func (o *Options) ResolveOne(ctx context.Context, sess *session.Session, args []
 // ResolveClusters returns the explorer target for the named cluster, or for every cluster in the namespace if
 // args is empty.
 func (o *Options) ResolveClusters(ctx context.Context, sess *session.Session, args []string) ([]explorer.ResolvedTarget, error) {
-	password, err := readPassword(ctx, sess, *o)
-	if err != nil {
-		return nil, err
-	}
-	credentials := login{o.user, password}
-	newClusterTarget := func(c *v1alpha1.EtcdCluster) explorer.ResolvedTarget {
+	newClusterTarget := func(c *v1alpha1.EtcdCluster, login etcdconn.Login) explorer.ResolvedTarget {
 		return explorer.ResolvedTarget{
-			Target: o.newTarget(c.Name, credentials.formatTitle(sess, c)),
+			Target: o.newTarget(c.Name, formatTitle(c, login)),
 			WAL:    walclient.New(sess, c, etcdconn.NewPodDialer(sess, c.Namespace)),
 			Connect: func(ctx context.Context) (*keyspace.Client, error) {
-				etcd, err := credentials.open(ctx, sess, c)
+				etcd, err := openCluster(ctx, sess, c, login)
 				if _, unavailable := errors.AsType[*etcdconn.UnavailableError](err); unavailable || exit.Code(err) == exit.Stalled {
 					err = explorer.Errorf(explorer.CodeUnavailable, "%s", sess.TargetFlags().AddToCommands(output.FormatError(err)))
 				}
@@ -78,19 +71,23 @@ func (o *Options) ResolveClusters(ctx context.Context, sess *session.Session, ar
 			},
 		}
 	}
-	if len(args) > 0 || credentials.user != "" || sess.EtcdUser != "" { // A user belongs to only one cluster.
+	if len(args) > 0 || sess.EtcdUser != "" { // A user belongs to only one cluster.
 		c, err := sess.GetCluster(ctx, args)
 		if err != nil {
 			return nil, err
 		}
+		login, err := etcdconn.ReadLogin(ctx, sess, c)
+		if err != nil {
+			return nil, err
+		}
 		// Check the connection now, so that errors appear in the terminal instead of the browser.
-		err = credentials.check(ctx, sess, c)
-		return []explorer.ResolvedTarget{newClusterTarget(c)}, err
+		err = checkLogin(ctx, sess, c, login)
+		return []explorer.ResolvedTarget{newClusterTarget(c, login)}, err
 	}
 	clusters, err := sess.ListClusters(ctx)
 	var targets []explorer.ResolvedTarget
 	for i := range clusters {
-		targets = append(targets, newClusterTarget(&clusters[i]))
+		targets = append(targets, newClusterTarget(&clusters[i], etcdconn.Login{}))
 	}
 	return targets, err
 }

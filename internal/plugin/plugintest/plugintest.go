@@ -49,7 +49,7 @@ func NewSession(t *testing.T, reconcile func(client.Client, client.Object), obje
 			Must(t, c.Status().Update(ctx, stored))
 			return nil
 		}}).Build()
-	return &session.Session{Client: c, Namespace: "prod", IOStreams: genericiooptions.IOStreams{
+	return &session.Session{Client: c, Namespace: "prod", GracePeriod: session.PollInterval, IOStreams: genericiooptions.IOStreams{
 		In:     &bytes.Buffer{},
 		Out:    &bytes.Buffer{},
 		ErrOut: &bytes.Buffer{},
@@ -119,4 +119,12 @@ func NewCluster(leader string, members ...v1alpha1.MemberStatus) *v1alpha1.EtcdC
 	c := &v1alpha1.EtcdCluster{}
 	c.Name, c.Status.Leader, c.Status.Members = "demo", leader, members
 	return c
+}
+
+// WriterFunc is a stream that lets a test react to what a command prints.
+type WriterFunc func(text string)
+
+func (f WriterFunc) Write(text []byte) (int, error) {
+	f(string(text))
+	return len(text), nil
 }

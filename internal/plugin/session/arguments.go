@@ -52,7 +52,8 @@ func CheckNoTargetFlags(args []string) error {
 			break
 		}
 		name, _, _ := strings.Cut(arg, "=")
-		if strings.HasPrefix(name, "-n") || slices.Contains([]string{"--namespace", "--context", "--kubeconfig", "--server", "--as", "--etcd-user"}, name) {
+		if strings.HasPrefix(name, "-n") || strings.HasPrefix(name, "--etcd-") ||
+			slices.Contains([]string{"--namespace", "--context", "--kubeconfig", "--server", "--as"}, name) {
 			return misplacedFlagError(name)
 		}
 	}

@@ -3,14 +3,17 @@ package session
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/output"
 )
 
 // GetCluster returns the EtcdCluster named by args[0]. Without arguments, it returns the only one in the namespace.
@@ -44,9 +47,24 @@ func (s *Session) getNamedCluster(ctx context.Context, arg string) (*v1alpha1.Et
 	}
 	err = s.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: name}, c)
 	if apierrors.IsNotFound(err) {
-		return nil, fmt.Errorf("there is no EtcdCluster %s in the namespace %s. Run `kubectl quorate status -A` to list all clusters", name, s.Namespace)
+		return nil, s.explainMissingCluster(ctx, name)
 	}
 	return c, err
+}
+
+// explainMissingCluster names the PVCs from which a deleted cluster can resume, if there are any and the user may list them.
+func (s *Session) explainMissingCluster(ctx context.Context, name string) error {
+	pvcs := &corev1.PersistentVolumeClaimList{}
+	_ = s.List(ctx, pvcs, client.InNamespace(s.Namespace), client.MatchingLabels{v1alpha1.LabelCluster: name})
+	left := slices.DeleteFunc(pvcs.Items, func(pvc corev1.PersistentVolumeClaim) bool {
+		return pvc.Status.Phase != corev1.ClaimBound || pvc.DeletionTimestamp != nil
+	})
+	if len(left) == 0 {
+		return fmt.Errorf("there is no EtcdCluster %s in the namespace %s. Run `kubectl quorate status -A` to list all clusters", name, s.Namespace)
+	}
+	return fmt.Errorf("there is no EtcdCluster %s in the namespace %s, but its PVCs are left: %s. "+
+		"To get the cluster back with their data, apply its manifest again. To delete the data instead, see %s",
+		name, s.Namespace, strings.Join(namesOf(left, (*corev1.PersistentVolumeClaim).GetName), ", "), output.DocsURL("uninstall.md#delete-a-cluster"))
 }
 
 // ListClusters returns the EtcdClusters in the namespace, or an error if there are none.

@@ -18,11 +18,11 @@ var CreatedByLabels = map[string]string{v1alpha1.LabelCreatedBy: v1alpha1.Create
 // CreateTimestamped creates o under a name from TimestampedName. It retries if the name is taken, because two users
 // may run a command in the same second.
 func (s *Session) CreateTimestamped(ctx context.Context, o client.Object, cluster string, options ...client.CreateOption) error {
-	const maxAttempts = 20
+	const maxNames = 20
 	now := time.Now()
 	for attempt := 1; ; attempt++ {
 		o.SetName(TimestampedName(cluster, now, attempt))
-		if err := s.Create(ctx, o, options...); !apierrors.IsAlreadyExists(err) || attempt == maxAttempts {
+		if err := s.Create(ctx, o, options...); !apierrors.IsAlreadyExists(err) || attempt == maxNames {
 			return err
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -43,8 +44,10 @@ type Session struct {
 	RESTConfig *rest.Config
 	Clientset  kubernetes.Interface
 	Namespace  string
-	// EtcdUser is the value of --etcd-user.
-	EtcdUser string
+	// EtcdUser and EtcdPasswordFile are the values of --etcd-user and --etcd-password-file.
+	EtcdUser, EtcdPasswordFile string
+	// GracePeriod, unless it is zero, replaces defaultGracePeriod.
+	GracePeriod time.Duration
 	// DialPod, unless it is nil, replaces the port-forward to POD:PORT.
 	DialPod func(ctx context.Context, address string) (net.Conn, error)
 }
@@ -175,7 +178,8 @@ func MaxArgs(n int) cobra.PositionalArgs {
 func (s *Session) TargetFlags() (flags output.TargetFlags) {
 	if f := s.flags; f != nil {
 		flags.Connection = output.FormatFlag("--kubeconfig", *f.KubeConfig) + output.FormatFlag("--context", *f.Context) +
-			output.FormatFlag("--cluster", *f.ClusterName) + output.FormatFlag("--server", *f.APIServer) + output.FormatFlag("--as", *f.Impersonate)
+			output.FormatFlag("--cluster", *f.ClusterName) + output.FormatFlag("--server", *f.APIServer) +
+			output.FormatFlag("--user", *f.AuthInfoName) + output.FormatFlag("--as", *f.Impersonate)
 		flags.Namespace = *f.Namespace
 	}
 	return flags

@@ -36,8 +36,6 @@ const (
 	PollInterval = 500 * time.Millisecond
 	// unobservedHintDelay is how long the operator may take to observe a change before a hint is printed.
 	unobservedHintDelay = 20 * time.Second
-	// stalledGracePeriod is how long a stall must last to end the wait, because a failed step may succeed on retry.
-	stalledGracePeriod = 5 * time.Second
 )
 
 // A wait that ends early returns an error that wraps one of these, followed by the detach message.
@@ -52,7 +50,7 @@ func IsDetached(err error) bool {
 }
 
 // PollFunc checks an operation once. progress is a line for the user, or "". Transient errors are retried, an
-// exit.Stalled error ends the wait if it persists, and any other error ends it immediately.
+// exit.Stalled error ends the wait if it lasts for the grace period, and any other error ends it immediately.
 type PollFunc func(context.Context) (progress string, done bool, err error)
 
 // WaitFor polls until the operation is done, and prints its progress whenever that changes. detachMessage describes
@@ -73,10 +71,10 @@ func (s *Session) WaitFor(ctx context.Context, w WaitOptions, detachMessage stri
 		switch {
 		case err == nil || ctx.Err() != nil:
 			stalledSince = time.Time{}
-		case exit.Code(err) == exit.Stalled && (stalledSince.IsZero() || time.Since(stalledSince) < stalledGracePeriod):
-			if stalledSince.IsZero() {
-				stalledSince = time.Now()
-			}
+		case exit.Code(err) == exit.Stalled && stalledSince.IsZero(): // Its advice is not printed yet: one slow answer may be the cause.
+			stalledSince = time.Now()
+			fmt.Fprintf(s.ErrOut, "The operation is blocked at the moment. Checking again for up to %s.\n", s.gracePeriod())
+		case exit.Code(err) == exit.Stalled && time.Since(stalledSince) < s.gracePeriod():
 		case !isTransient(err):
 			return err
 		default:

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"io"
 	"regexp"
 	"strings"
 	"testing"
@@ -43,7 +44,7 @@ func TestWaitFor(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var out bytes.Buffer
-			sess := &session.Session{IOStreams: genericiooptions.IOStreams{Out: &out}}
+			sess := &session.Session{GracePeriod: session.PollInterval, IOStreams: genericiooptions.IOStreams{Out: &out, ErrOut: io.Discard}}
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
 			polls := 0

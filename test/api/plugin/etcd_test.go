@@ -114,10 +114,10 @@ func TestPluginUI(t *testing.T) {
 	if err := os.WriteFile(file, []byte("secret\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	assertContains(t, fetchFromUI(t, ui, "targets"), "authentication enabled", "--user")
-	assertContains(t, fetchFromUI(t, append(ui, "--user", "root", "--password-file", file), "targets/demo/level"), greeting)
-	assertContains(t, user.run(1, "", "ui", "demo", "--user", "other", "--password-file", file), "no etcd user other with this password")
-	assertContains(t, user.run(2, "", "ui", "demo", "--user", "root:secret"), "takes no password")
+	assertContains(t, fetchFromUI(t, ui, "targets"), "authentication enabled", "--etcd-user")
+	assertContains(t, fetchFromUI(t, append(ui, "--etcd-user", "root", "--etcd-password-file", file), "targets/demo/level"), greeting)
+	assertContains(t, user.run(1, "", "ui", "demo", "--etcd-user", "other", "--etcd-password-file", file), "no etcd user other with this password")
+	assertContains(t, user.run(2, "", "ui", "demo", "--etcd-user", "root:secret"), "takes no password")
 }
 
 // fetchFromUI runs the ui command for one API request. It returns the command's output, followed by the response.

@@ -11,6 +11,8 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -63,6 +65,11 @@ func TestPluginEtcdUser(t *testing.T) {
 	assertContains(t, etcdctl("-- get private"), "sharedClient: Denied", "--etcd-user")
 	assertContains(t, readInPod("private"), "sharedClient: Denied", access.AnnotationExplorerUser)
 	assertContains(t, etcdctl("-- --user root:secret get private"), "hidden")
+	password := filepath.Join(t.TempDir(), "password")
+	plugintest.Must(t, os.WriteFile(password, []byte("secret\n"), 0o600))
+	assertContains(t, etcdctl("--etcd-user root --etcd-password-file "+password+" -- get private"), "hidden")
+	assertContains(t, user.run(0, "", "usage", "demo", "--etcd-user=root", "--etcd-password-file", password), "private")
+	assertContains(t, user.run(0, "", "status", "demo", "--etcd-user=root"), "KiB in use")
 	assertContains(t, etcdctl("--etcd-user admin -- get private", "ETCDCTL_USER=other:x"), "hidden")
 	assertContains(t, etcdctl("--etcd-user orders -- get private", "ETCDCTL_USER=root:secret"), "permission denied")
 	assertContains(t, user.run(0, "", "usage", "demo", "--etcd-user=admin"), "private")

@@ -161,12 +161,18 @@ func waitForBackup(ctx context.Context, sess *session.Session, w session.WaitOpt
 		if failed := etcdcluster.FindTrueCondition(b.Status.Conditions, v1alpha1.ConditionFailed); failed != nil {
 			return "", false, exit.Errorf(exit.Failed, "EtcdBackup %s failed (%s): %s", b.Name, failed.Reason, failed.Message)
 		}
-		if rejection = checkNotRejected(b); rejection != nil {
+		if rejection = storejob.CheckCanStart(b); rejection != nil {
 			return "", true, nil
+		}
+		if c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete); c != nil && c.Reason == string(reason.QuorumLost) {
+			return "", false, newNoQuorumError(b.Spec.ClusterName) // The condition advises an edit of the object that the command deletes.
 		}
 		progress := line.Format(etcdcluster.FormatCondition(b.Status.Conditions, v1alpha1.ConditionComplete), b.Status.Progress)
 		return cmp.Or(progress, session.UnobservedHint(start)), storejob.IsComplete(b), nil
 	})
+	if exit.Code(err) == exit.Stalled {
+		rejection = err
+	}
 	if rejection == nil {
 		return err
 	}
@@ -177,15 +183,6 @@ func waitForBackup(ctx context.Context, sess *session.Session, w session.WaitOpt
 		return exit.Errorf(exit.Stalled, "%w\nEtcdBackup %s could not be deleted (%w). Delete it with `kubectl delete etcdbackup %s`", rejection, b.Name, err, b.Name)
 	}
 	return exit.Errorf(exit.Stalled, "%w\nNothing was written, and EtcdBackup %s was deleted. Fix the cause, then run this command again", rejection, b.Name)
-}
-
-// checkNotRejected returns an error if the backup cannot start until the user corrects its store or Secret, or brings back the quorum.
-func checkNotRejected(b *v1alpha1.EtcdBackup) error {
-	c := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionComplete)
-	if c != nil && c.Reason == string(reason.QuorumLost) {
-		return newNoQuorumError(b.Spec.ClusterName) // The condition advises an edit of the object that the command deletes.
-	}
-	return storejob.CheckCanStart(b)
 }
 
 // chooseTemplate returns the spec of a new backup, with the settings of a schedule of the source, else of its last complete

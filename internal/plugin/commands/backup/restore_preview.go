@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/reason"
@@ -49,25 +48,21 @@ func previewRestore(ctx context.Context, sess *session.Session, r *v1alpha1.Etcd
 	}
 	defer func() { err = cmp.Or(err, sess.DeleteByUID(ctx, r)) }()
 	start := time.Now()
-	var result metav1.Condition
 	err = sess.WaitForObject(ctx, r, session.WaitOptions{Wait: true}, "Nothing was done.", func(context.Context) (string, bool, error) {
-		c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete)
-		if c == nil || r.Status.ObservedGeneration < r.Generation {
+		switch c := meta.FindStatusCondition(r.Status.Conditions, v1alpha1.ConditionComplete); {
+		case c == nil || r.Status.ObservedGeneration < r.Generation:
 			return session.UnobservedHint(start), false, nil
-		}
-		if c.Reason == string(reason.DryRun) || c.Reason == string(reason.DryRunBlocked) {
-			result = *c
+		case c.Reason == string(reason.DryRun):
+			description = c.Message
 			return "", true, nil
+		case c.Reason == string(reason.DryRunBlocked): // The operator repeats a blocked dry run, and the wait ends only if this lasts.
+			elapsed := time.Since(start).Round(time.Second)
+			return "", false, exit.Errorf(exit.Stalled, "the dry run is still blocked after %s, so nothing was done. %s", elapsed, c.Message)
+		default:
+			return c.Reason + ": " + c.Message, false, checkRestoreNotStalled(r)
 		}
-		return c.Reason + ": " + c.Message, false, checkRestoreNotStalled(r)
 	})
-	if err != nil {
-		return "", err
-	}
-	if result.Reason == string(reason.DryRunBlocked) {
-		return "", exit.Errorf(exit.Stalled, "%s Nothing was done", result.Message)
-	}
-	return result.Message, nil
+	return description, err
 }
 
 // stalePreviewAge is the age at which a dry-run EtcdRestore is assumed to have no command waiting for it.

@@ -250,6 +250,28 @@ func TestDryRunIgnoresMessages(t *testing.T) {
 	}
 }
 
+// TestDryRunOutlastsSlowMember verifies that a dry run waits for the operator's next result, and does not print the advice of the first.
+func TestDryRunOutlastsSlowMember(t *testing.T) {
+	c := newFormedCluster()
+	var setResult func(reason.Reason, string)
+	sess := plugintest.NewSession(t, func(api client.Client, o client.Object) {
+		r := o.(*v1alpha1.EtcdRestore)
+		setResult = func(result reason.Reason, message string) {
+			r.Status.Conditions = []metav1.Condition{plugintest.NewCondition(v1alpha1.ConditionComplete, metav1.ConditionFalse, string(result), message)}
+			plugintest.Must(t, api.Status().Update(t.Context(), r))
+		}
+		setResult(reason.DryRunBlocked, "demo-1: no answer in time. Declare it lost.")
+	}, c)
+	sess.ErrOut = plugintest.WriterFunc(func(line string) {
+		fmt.Fprint(sess.Out, line)
+		setResult(reason.DryRun, "All is replaced.")
+	})
+	plugintest.Must(t, restoreInPlace(t.Context(), sess, c, fromFirstBackup, session.ConfirmOptions{DryRun: true}, session.WaitOptions{Wait: true}))
+	if printed := fmt.Sprint(sess.Out); !strings.Contains(printed, "Checking again") || !strings.Contains(printed, "All is") || strings.Contains(printed, "lost") {
+		t.Errorf("got output %q", printed)
+	}
+}
+
 // TestRestoreNewestInStore verifies that both kinds of restore name the confirmed backup and its cluster, and that --into declares no copy,
 // which would exempt a successor from the check of its disaster recovery.
 func TestRestoreNewestInStore(t *testing.T) {

@@ -25,7 +25,7 @@ import (
 
 // NewCommand returns the command `kubectl quorate etcdctl`.
 func NewCommand(sess *session.Session) *cobra.Command {
-	cmd := &cobra.Command{
+	return &cobra.Command{
 		Use:   "etcdctl [NAME] -- COMMAND",
 		Short: "Run the built-in etcdctl against a cluster",
 		Long: `Run etcdctl 3.7 against a cluster. It is built into this plugin, which sets the endpoints and the client certificate.
@@ -52,8 +52,6 @@ The exit code is that of etcdctl.`,
 			})(cmd, args[:dashIndex])
 		},
 	}
-	sess.AddEtcdUserFlag(cmd)
-	return cmd
 }
 
 // runEtcdctl runs etcdctl in this process. etcdctl reads certificates only from files, and temporary files would be
@@ -97,22 +95,26 @@ func runEtcdctl(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdClus
 	return nil
 }
 
-// resolveTarget selects the credentials. For an EtcdUser, it removes etcdctl's own from the environment.
-func resolveTarget(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, args []string) (keyspace.Target, error) {
+// resolveTarget selects the credentials. If they name a user, it removes etcdctl's own from the environment.
+func resolveTarget(ctx context.Context, sess *session.Session, c *v1alpha1.EtcdCluster, args []string) (target keyspace.Target, _ error) {
 	hasUserFlag := slices.ContainsFunc(args, func(arg string) bool { return arg == "--user" || strings.HasPrefix(arg, "--user=") })
 	if hasUserFlag && sess.EtcdUser != "" {
-		return keyspace.Target{}, exit.UsageErrorf("--etcd-user cannot be combined with etcdctl's --user")
+		return target, exit.UsageErrorf("--etcd-user cannot be combined with etcdctl's --user")
 	}
-	user, err := etcdconn.SelectUser(sess, c, hasUserFlag || os.Getenv("ETCDCTL_USER") != "")
+	login, err := etcdconn.ReadLogin(ctx, sess, c)
+	if err == nil && !hasUserFlag && os.Getenv("ETCDCTL_USER") == "" {
+		login, err = login.ForKeys(c)
+	}
 	if err != nil {
-		return keyspace.Target{}, err
+		return target, err
 	}
-	if user != "" {
+	if login.User != "" {
 		for _, setting := range []string{"USER", "PASSWORD", "AUTH_JWT_TOKEN"} {
 			_ = os.Unsetenv("ETCDCTL_" + setting)
 		}
 	}
-	return etcdconn.ResolveTarget(ctx, sess, c, user)
+	err = sess.NewRetrier().Do(ctx, "etcd", func() error { target, err = etcdconn.ResolveTarget(ctx, sess, c, login); return err })
+	return target, err
 }
 
 // useProxy routes all gRPC connections of this process through the proxy. net/http reads the proxy variables only

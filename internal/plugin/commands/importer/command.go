@@ -37,6 +37,12 @@ type importOptions struct {
 // NewCommand returns the command `kubectl quorate import`.
 func NewCommand(sess *session.Session) *cobra.Command {
 	cmd, options := newCommand()
+	cmd.PersistentPreRunE = func(cmd *cobra.Command, args []string) error { // This replaces the root's hook.
+		if sess.EtcdPasswordFile != "" {
+			return exit.UsageErrorf("--etcd-password-file does not apply: the operator reads the old etcd too. Use --etcd-password-secret")
+		}
+		return cmd.Root().PersistentPreRunE(cmd, args)
+	}
 	cmd.RunE = sess.RunE(func(ctx context.Context, args []string) error { return runImport(ctx, sess, cmd, options, args) })
 	return cmd
 }
@@ -52,7 +58,7 @@ writes of the old etcd, copies it again, stops it, and lets the new cluster acce
 command is killed, repeat it to continue, or add --undo to return to the old etcd.
 
 STATEFULSET is an etcd in this namespace. Its Services will lead to the new cluster, and its volumes are kept. The root
-password is read from the Secret of the Bitnami chart, or from --password-secret.
+password is read from the Secret of the Bitnami chart, or from --etcd-password-secret.
 
 --external takes any etcd that pods can reach. The Secret has the key endpoints, and as needed ca.crt, tls.crt, tls.key,
 username and password. You redirect the applications and stop that etcd when the command asks for it.
@@ -115,7 +121,8 @@ func (o *importOptions) validate(flags *pflag.FlagSet) error {
 		flags   []string
 	}{
 		{o.file == "", "-f FILE describes the new cluster", []string{"labels", "annotations", "run-as-user"}},
-		{o.secret == "", "the Secret of --external has the credentials", []string{"user", "password-secret", "tls-secret"}},
+		{o.secret == "", "the Secret of --external has the credentials", []string{"etcd-user", "etcd-password-secret", "tls-secret"}},
+		{o.from == "" || o.credentials.passwordSecret != "", "name an EtcdUser's Secret with --tls-secret, or add --etcd-password-secret", []string{"etcd-user"}},
 		{o.secret != "", "it needs --external", []string{"image"}},
 		{o.from != "", "it needs --from", []string{"endpoints"}},
 	} {

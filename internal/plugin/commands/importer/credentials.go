@@ -30,8 +30,8 @@ const bitnamiPasswordKey = "etcd-root-password"
 type credentialOptions struct{ user, passwordSecret, tlsSecret string }
 
 func (o *credentialOptions) addFlags(flags *pflag.FlagSet) {
-	flags.StringVar(&o.user, "user", "root", "user in the old etcd; must have the root role")
-	flags.StringVar(&o.passwordSecret, "password-secret", "", "Secret with the password of that user, as NAME/KEY")
+	flags.StringVar(&o.user, "etcd-user", "root", "user in the old etcd; must have the root role") // It shadows the global flag, for its default.
+	flags.StringVar(&o.passwordSecret, "etcd-password-secret", "", "Secret with the password of that user, as NAME/KEY")
 	flags.StringVar(&o.tlsSecret, "tls-secret", "", "if the old etcd uses TLS: Secret with ca.crt, plus tls.crt and tls.key if it requires client certificates")
 }
 
@@ -55,7 +55,7 @@ func (w *workload) loadCredentials(ctx context.Context, o credentialOptions) (ex
 	}
 	name, key, explicit := strings.Cut(o.passwordSecret, "/")
 	if o.passwordSecret != "" && !explicit {
-		return nil, exit.UsageErrorf("--password-secret must be NAME/KEY, such as %s/%s", o.passwordSecret, bitnamiPasswordKey)
+		return nil, exit.UsageErrorf("--etcd-password-secret must be NAME/KEY, such as %s/%s", o.passwordSecret, bitnamiPasswordKey)
 	}
 	if !explicit {
 		name, key = w.set.Name, bitnamiPasswordKey

@@ -70,7 +70,13 @@ func (m *move) connectToExternal(ctx context.Context) error {
 	if err := m.startRelay(ctx); err != nil {
 		return err
 	}
-	switch err := m.old.connectToVoter(ctx, m.relay.target); {
+	var err error
+	if connect := func() error { return m.old.connectToVoter(ctx, m.relay.target) }; m.record.isFenced() { // The user may have stopped the source.
+		err = connect()
+	} else {
+		err = m.old.retrier.Do(ctx, m.old.name, connect)
+	}
+	switch {
 	case etcdclient.IsUnauthorized(err):
 		return m.explainDenial(err)
 	case err != nil:

@@ -109,6 +109,9 @@ func (m *move) hasUselessRehearsal() bool {
 // advance takes all steps that are left. A failure before the switch cancels the move. After that the user decides, unless the source has changed.
 func (m *move) advance(ctx context.Context) error {
 	isNew := m.target == nil
+	if !m.record.isFenced() {
+		m.old.retrier = m.sess.NewRetrier()
+	}
 	if !m.record.isSwitching() {
 		if err := m.old.reconnect(ctx); err != nil {
 			return m.withAdvice(ctx, err)
@@ -245,6 +248,7 @@ func (m *move) fence(ctx context.Context, services []savedService) error {
 		return err
 	}
 	m.sess.PrintLinef(m.sess.Out, "%s refuses writes from now on. If this command is killed, repeat it, or go back: %s", m.old.name, m.old.undoCommand)
+	m.old.retrier = session.Retrier{}
 	// Ctrl-C does not cancel the request, which could otherwise arrive after the one that lifts the fence.
 	if err := m.old.retry(ctx, func() error { return m.old.etcd.Fence(context.WithoutCancel(ctx), m.record.Fence) }); err != nil {
 		return err

@@ -385,7 +385,7 @@ func TestFailures(t *testing.T) {
 		"unreachable":         {importExternal, setKey("endpoints", "http://127.0.0.1:1"), exit.Failed, "connection refused"},
 		"wrong password":      {importExternal, withAuth(setKey("password", "wrong")), exit.Failed, "role root"},
 		"not root":            {importExternal, withAuth(setKey("username", "reader")), exit.Failed, "role root"},
-		"no password":         {importStatefulSet, withAuth(setKey(bitnamiPasswordKey, "")), exit.Failed, "--password-secret"},
+		"no password":         {importStatefulSet, withAuth(setKey(bitnamiPasswordKey, "")), exit.Failed, "--etcd-password-secret"},
 		"this Kubernetes":     {importExternal, storeRelay("/registry"), exit.Usage, "the etcd of this Kubernetes"},
 		"another prefix":      {importExternal, storeRelay("/kubernetes.io"), exit.Usage, "the etcd of this Kubernetes"},
 		"only the Events":     {importExternal, put("/registry/events/prod/created"), exit.Usage, "of this Kubernetes"},

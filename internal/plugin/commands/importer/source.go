@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/session"
 )
 
 // oldEtcd is the connection to a source.
@@ -33,6 +34,8 @@ type oldEtcd struct {
 	hasAuth bool
 	// reconnect opens or replaces the connection.
 	reconnect func(context.Context) error
+	// retrier is zero once the source is fenced: a pause would delay writes, and the user may be stopping the source.
+	retrier session.Retrier
 }
 
 func (s *oldEtcd) close() {
@@ -84,22 +87,16 @@ func (s *oldEtcd) connectToMember(ctx context.Context, target keyspace.Target) e
 
 // retry repeats a request after a temporary error, because the source may be under heavy load, or lose a member.
 func (s *oldEtcd) retry(ctx context.Context, request func() error) error {
-	const maxAttempts = 5
-	for attempt := 1; ; attempt++ {
-		err := request()
-		if err == nil {
-			return nil
+	isRepeated := false
+	return bounds.SanitizeError(s.retrier.Do(ctx, s.name, func() error {
+		if isRepeated && s.reconnect != nil {
+			if err := s.reconnect(ctx); err != nil && !etcdclient.IsRetryable(err) {
+				return err
+			}
 		}
-		if attempt == maxAttempts || ctx.Err() != nil || !etcdclient.IsRetryable(err) {
-			return bounds.SanitizeError(err)
-		}
-		if s.reconnect == nil {
-			continue
-		}
-		if err := s.reconnect(ctx); err != nil && !etcdclient.IsRetryable(err) {
-			return bounds.SanitizeError(err)
-		}
-	}
+		isRepeated = true
+		return request()
+	}))
 }
 
 // checkSource returns an error if the source must not be fenced, or its user lacks a permission that is needed after the fence.
@@ -169,7 +166,7 @@ func (m *move) explainDenial(err error) error {
 	if !etcdclient.IsUnauthorized(err) {
 		return err
 	}
-	advice := "Specify its password with --password-secret NAME/KEY, and its name with --user"
+	advice := "Specify its password with --etcd-password-secret NAME/KEY, and its name with --etcd-user"
 	if m.options.secret != "" {
 		advice = "Set the keys username and password of Secret " + m.options.secret
 	} else if m.options.from != "" {

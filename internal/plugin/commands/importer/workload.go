@@ -25,6 +25,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/explorer/keyspace"
 	"github.com/quorate/quorate/internal/lib/etcd"
+	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/etcdclient"
 	"github.com/quorate/quorate/internal/lib/names"
 	"github.com/quorate/quorate/internal/lib/pki"
@@ -163,10 +164,10 @@ func (m *move) connectToWorkload(ctx context.Context) error {
 	for _, p := range pods {
 		target.Endpoints = append(target.Endpoints, fmt.Sprintf("%s%s:%d", scheme, p.Name, etcdPort(&p).ContainerPort))
 	}
-	if err := (&oldEtcd{}).retry(ctx, func() error { return m.old.connectToVoter(ctx, target) }); etcdclient.IsUnauthorized(err) {
-		return m.explainDenial(err)
+	if err := m.old.retrier.Do(ctx, m.old.name, func() error { return m.old.connectToVoter(ctx, target) }); etcdclient.IsUnauthorized(err) {
+		return m.explainDenial(bounds.SanitizeError(err))
 	} else if err != nil {
-		return fmt.Errorf("cannot connect to the old etcd. If it uses TLS, specify a Secret with --tls-secret (%w)", err)
+		return fmt.Errorf("cannot connect to the old etcd. If it uses TLS, specify a Secret with --tls-secret (%w)", bounds.SanitizeError(err))
 	}
 	w.pods, w.pod = pods, &pods[slices.Index(target.Endpoints, m.old.endpoint)]
 	if !w.asksForCert.Load() { // The Secret of a chart has the server's own certificate, which says nothing about its clients.

@@ -62,7 +62,6 @@ For an external etcd, NAME is external.SECRETNAME.`,
 		}),
 	}
 	output.AddFileFlag(cmd, &file, "`file` to write, or - for stdout")
-	sess.AddEtcdUserFlag(cmd)
 	return cmd
 }
 

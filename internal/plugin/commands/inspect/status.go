@@ -57,7 +57,6 @@ The exit code is 3 if a cluster is stalled (action required) or has no quorum.`,
 	cmd.Flags().BoolVar(&list.onlyProblems, "problems", false, "without NAME: hide the healthy clusters, stores and backups")
 	cmd.Flags().BoolVarP(&watch, "watch", "w", false, "with NAME: show progress until the cluster is Ready")
 	format.AddFlag(cmd)
-	sess.AddEtcdUserFlag(cmd)
 	return cmd
 }
 

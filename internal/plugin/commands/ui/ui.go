@@ -69,7 +69,6 @@ and bring keys back. A file needs no Kubernetes.`,
 	keysource.AddRegistryFlag(flags, &options.registryWrites)
 	addTargetFlags(flags, &options)
 	options.addSnapshotFlags(cmd, sess)
-	sess.AddEtcdUserFlag(cmd)
 	return cmd
 }
 

@@ -17,6 +17,7 @@ import (
 
 	"github.com/quorate/quorate/internal/explorer"
 	"github.com/quorate/quorate/internal/plugin/exit"
+	"github.com/quorate/quorate/internal/plugin/keysource"
 	"github.com/quorate/quorate/internal/plugin/output"
 	"github.com/quorate/quorate/internal/plugin/session"
 )
@@ -51,7 +52,6 @@ of the keys that it has read.`,
 	cmd.Flags().IntVar(&options.top, "top", 10, "number of rows in each table; does not apply to -o")
 	options.format.AddFlag(cmd)
 	addTargetFlags(cmd.Flags(), &options.uiOptions)
-	sess.AddEtcdUserFlag(cmd)
 	return cmd
 }
 
@@ -99,7 +99,7 @@ func scanUsage(ctx context.Context, sess *session.Session, args []string, option
 	if err != nil {
 		return err
 	}
-	etcd, err := target.Connect(ctx)
+	etcd, err := keysource.ConnectWithRetries(ctx, sess, target.Connect)
 	if err != nil {
 		return err
 	}

@@ -56,6 +56,7 @@ func TestUsageCommand(t *testing.T) {
 	run := func(args ...string) (string, error) {
 		sess := plugintest.NewSession(t, nil)
 		out, cmd := sess.Out, NewUsageCommand(sess)
+		sess.AddEtcdUserFlags(cmd)
 		cmd.SilenceErrors, cmd.SilenceUsage = true, true
 		cmd.SetArgs(append(args, "--endpoints", endpoint))
 		err := cmd.ExecuteContext(t.Context())
@@ -69,10 +70,10 @@ func TestUsageCommand(t *testing.T) {
 	password := filepath.Join(t.TempDir(), "password")
 	plugintest.Must(t, os.WriteFile(password, []byte(realetcd.Password), 0o600))
 	_, err = run()
-	plugintest.RequireExitCode(t, err, exit.Failed, "--user")
-	_, err = run("--user=reader", "--password-file", password)
+	plugintest.RequireExitCode(t, err, exit.Failed, "--etcd-user")
+	_, err = run("--etcd-user=reader", "--etcd-password-file", password)
 	plugintest.RequireExitCode(t, err, exit.Failed, "no permission", "--prefix")
-	out, err := run("--user=reader", "--password-file", password, "--prefix=/registry/secrets/", "-ojson")
+	out, err := run("--etcd-user=reader", "--etcd-password-file", password, "--prefix=/registry/secrets/", "-ojson")
 	var report explorer.UsageReport
 	if err != nil || json.Unmarshal([]byte(out), &report) != nil || !report.Complete || report.Bytes != 9024 || strings.Contains(out, "xxx") {
 		t.Errorf("got the error %v and:\n%s", err, out)

@@ -64,6 +64,7 @@ func (e etcdUnderTest) run(code int, commandLine string, substrings ...string) s
 	var out bytes.Buffer
 	sess := session.New(genericiooptions.IOStreams{In: strings.NewReader("y\n"), Out: &out, ErrOut: &out})
 	root := &cobra.Command{SilenceErrors: true, SilenceUsage: true}
+	sess.AddEtcdUserFlags(root)
 	root.AddCommand(NewHistoryCommand(sess), NewRevertCommand(sess), ui.NewCommand(sess))
 	if !strings.Contains(commandLine, "--endpoints") {
 		commandLine += " --endpoints " + e.Endpoints()[0]

@@ -1,4 +1,4 @@
-package keysource
+package session_test
 
 import (
 	"bufio"
@@ -34,7 +34,7 @@ func waitForEcho(t *testing.T, terminal *os.File, want bool) {
 func TestPasswordIsTyped(t *testing.T) {
 	t.Parallel()
 	terminal, userEnd := pty.Open(t)
-	sess := &session.Session{IOStreams: genericiooptions.IOStreams{In: terminal, Out: terminal, ErrOut: terminal}}
+	sess := &session.Session{EtcdUser: "reader", IOStreams: genericiooptions.IOStreams{In: terminal, Out: terminal, ErrOut: terminal}}
 	type promptResult struct {
 		password string
 		err      error
@@ -42,7 +42,7 @@ func TestPasswordIsTyped(t *testing.T) {
 	startPrompt := func(ctx context.Context) <-chan promptResult {
 		results := make(chan promptResult, 1)
 		go func() {
-			password, err := readPassword(ctx, sess, Options{user: "reader"})
+			password, err := sess.ReadEtcdPassword(ctx)
 			results <- promptResult{password, err}
 		}()
 		waitForEcho(t, terminal, false)
