@@ -11,8 +11,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
