@@ -86,7 +86,7 @@ func TestFormatQueryError(t *testing.T) {
 	ca, err := pki.NewCA(pki.Plan{Cluster: c.Name}, pki.ClientCA, time.Now())
 	plugintest.Must(t, err)
 	sess := plugintest.NewSession(t, nil, c, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-client-tls"}, Data: ca})
-	_, err = etcdconn.ResolveTarget(t.Context(), sess, c, "")
+	_, err = etcdconn.ResolveTarget(t.Context(), sess, c, etcdconn.Login{})
 	if got := formatQueryError(err); got != "no member of demo is running." {
 		t.Errorf("got %q", got)
 	}
