@@ -24,6 +24,16 @@ func TestMetricsExist(t *testing.T) {
 	}
 }
 
+// TestDashboardShowsPossibleLoss verifies that the dashboard has both figures that bound the writes lost in a disaster.
+func TestDashboardShowsPossibleLoss(t *testing.T) {
+	dashboard := readRepoFile(t, "config/monitoring/dashboard/quorate.json")
+	for _, metric := range []string{"quorate_cluster_last_verified_backup_timestamp_seconds", "quorate_schedule_archive_lag_seconds"} {
+		if !strings.Contains(dashboard, metric+"{") {
+			t.Errorf("no panel queries %s", metric)
+		}
+	}
+}
+
 // TestAlertsAreDocumented verifies that each alert links to its own runbook section.
 func TestAlertsAreDocumented(t *testing.T) {
 	page, rules := readRepoFile(t, "docs/troubleshooting.md"), readRepoFile(t, "config/monitoring/rules.yaml")

@@ -42,7 +42,7 @@ func TestDashboards(t *testing.T) {
 	etcd := c.client()
 	openWatch(t, etcd, "watched")
 	c.createSchedule("nightly", "0 0 29 2 *", st.name, func(o *v1alpha1.EtcdBackupSchedule) {
-		o.Spec.Immediate, o.Spec.Drill = true, &v1alpha1.BackupDrill{}
+		o.Spec.Immediate, o.Spec.Drill, o.Spec.Archive = true, &v1alpha1.BackupDrill{}, &v1alpha1.Archive{}
 	})
 
 	text, err := os.ReadFile(testEnv.repoPath("config/monitoring/dashboard/quorate.json"))
