@@ -57,7 +57,7 @@ func TestSecretsAreMasked(t *testing.T) {
 			{"GET", apiPath("download", "key", key), nil},
 			{"GET", apiPath("search", "text", name), nil},
 			{"GET", apiPath("export", "prefix", key, "reveal", "true"), nil},
-			{"GET", apiPath("sizes", "prefix", key), nil},
+			{"GET", apiPath("sizes", "prefix", key, "reveal", "true"), nil},
 			{"GET", apiPath("keys", "prefix", key), nil},
 			{"POST", apiPath("writes/diff"), Write{Key: edit.Key, Modified: lastRevision, Source: "etcd", Revision: firstRevision}},
 			{"POST", apiPath("writes/apply"), Write{Key: edit.Key, Modified: firstRevision}},

@@ -39,7 +39,7 @@ func TestPlugin(t *testing.T) {
 	b.tab.Click("Review")
 	b.tab.Click("Save")
 	b.tab.WaitForText("Saved as revision")
-	b.tab.Click("Log")
+	b.tab.Click("Raft log")
 	b.tab.WaitForText("then put greeting")
 	b.stop()
 	assertContains(t, runPlugin("etcdctl", "demo", "--", "get", "greeting"), "greeting\nhello from the page\n")

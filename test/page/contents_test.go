@@ -15,11 +15,13 @@ import (
 	"github.com/quorate/quorate/test/realetcd"
 )
 
-// waitForContents waits until the table of a folder matches a regular expression. Its rows are separated by commas.
+// waitForContents waits until the table of a folder matches a regular expression. Its rows are separated by commas,
+// and have no previews.
 func (b *browser) waitForContents(pattern string) {
 	b.Helper()
 	b.WaitUntil("the table matches "+pattern, `new RegExp(`+chromium.Quote("^"+pattern+"$")+`).test(
-		[...document.querySelectorAll('.contents tbody tr')].map(row => row.innerText.trim().replace(/\s+/g, ' ')).join(', '))`)
+		[...document.querySelectorAll('.contents tbody tr')].map(row =>
+			[...row.querySelectorAll(':scope > :not(.preview)')].map(cell => cell.innerText).join(' ').trim().replace(/\s+/g, ' ')).join(', '))`)
 }
 
 func TestFolderTable(t *testing.T) {
@@ -66,6 +68,22 @@ func TestFolderTable(t *testing.T) {
 	snapshot := browsePlugin(t, "--snapshot", path)
 	snapshot.waitForContents(`files/ 1 1 B, shop/ ≥ .*`)
 	snapshot.checkScreen("contents-snapshot")
+}
+
+// TestValuePreviews verifies that the table shows values as text, and no Secret data.
+func TestValuePreviews(t *testing.T) {
+	f, b := browseNewCluster(t, "a")
+	f.populateDemo()
+	for _, entry := range sampleEntries()[:6] {
+		f.put("shop/"+strings.Split(entry.key, "/")[2], encodeProtobuf(t, entry.object))
+	}
+	f.put("shop/catalog", strings.Repeat("x", 1<<20))
+	f.put("shop/terms", strings.Repeat("A long text.\n", 1000))
+	b.Navigate("demo?folder=shop/")
+	b.WaitForText("<script>alert(2)</script>", "shop-7d4b9c-x2x7p", `{"listen":":8080",`, "binary 89 50 4e 47", "Deployment replicas: 2",
+		`ConfigMap data: {"greeting":"hello"}`, "Secret Secret data is masked.", "Open the key to see its value.")
+	b.WaitUntil("the table has no markup and no password", `!document.querySelector('main script') && !/horse|Y29ycmVj/.test(document.body.innerText)`)
+	b.checkScreen("previews")
 }
 
 // TestDemoKeys verifies that the first screens have something to show after the demo.

@@ -28,6 +28,17 @@ const editorsAlignedJS = `[...document.querySelectorAll('.cm-editor')].every(e =
 	return e.getBoundingClientRect().top > innerHeight || Math.abs(end('.cm-lineNumbers .cm-gutterElement') - end('.cm-line')) < 3
 })`
 
+// brokenHeadersJS lists the words of column headers that are split across lines, or do not fit into their cell.
+const brokenHeadersJS = `[...document.querySelectorAll('thead th')].filter(th => th.checkVisibility()).flatMap(th => {
+	const texts = document.createTreeWalker(th, NodeFilter.SHOW_TEXT), range = document.createRange(), broken = []
+	while (texts.nextNode()) for (const {0: word, index} of texts.currentNode.data.matchAll(/\S+/g)) {
+		range.setStart(texts.currentNode, index)
+		range.setEnd(texts.currentNode, index + word.length)
+		if (range.getClientRects().length > 1 || range.getBoundingClientRect().right > th.getBoundingClientRect().right + 1) broken.push(word)
+	}
+	return broken
+})`
+
 // checkScreen checks the layout and takes screenshots in both themes and at phone width. It checks accessibility in
 // both themes.
 func (b *browser) checkScreen(name string) {
@@ -58,6 +69,9 @@ func (b *browser) checkScreen(name string) {
 		}
 		if chromium.Evaluate[bool](b.Tab, `innerWidth < document.documentElement.scrollWidth`) {
 			b.Errorf("%s%s is wider than the window", name, display.name)
+		}
+		for _, word := range chromium.Evaluate[[]string](b.Tab, brokenHeadersJS) {
+			b.Errorf("%s%s breaks the word %q in the header of a table", name, display.name, word)
 		}
 		b.SaveScreenshot(name + display.name)
 	}

@@ -55,7 +55,7 @@ func TestWALView(t *testing.T) {
 			checkNoCredentials(t, a, b, token)
 
 			b.Navigate("demo?folder=")
-			b.Click("Log")
+			b.Click("Raft log")
 			b.WaitForText("NoOp", "user reader", "by root", "LeaseGrant", "MemberAddAsLearner", "http://127.0.0.1:2", "MemberRemove",
 				"if shop/leader has create_revision = 0", "else get shop/leader", "delete shop/cart/ up to shop/cart0")
 			b.WaitUntil("the idle end of the log is committed", `!document.querySelector('.pending')`)

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/reason"
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/lib/bounds"
 	"github.com/quorate/quorate/internal/lib/units"
@@ -24,6 +25,8 @@ type Status struct {
 	Operation *Operation `json:"operation,omitempty"`
 	// Nodes maps the name of a member to its node.
 	Nodes map[string]string `json:"nodes,omitempty"`
+	// Joining maps the name of a member that does not vote yet to its ID, if it has one. etcd learns the name only once the member has caught up.
+	Joining map[string]string `json:"joining,omitempty"`
 	// Backups lists the latest of the cluster's BackupCount backups, newest first.
 	Backups     []Backup `json:"backups,omitzero"`
 	BackupCount int      `json:"backupCount"`
@@ -32,20 +35,43 @@ type Status struct {
 
 // Operation is the change that the operator is making, or cannot make without the user.
 type Operation struct {
+	// Kind is set for an operation that replaces the cluster's data, during all of its steps.
+	Kind    Kind   `json:"kind,omitempty"`
 	Reason  string `json:"reason"`
 	Message string `json:"message"`
 	Stalled bool   `json:"stalled,omitempty"`
+	// NoQuorum is true if the operator knows that the cluster serves no clients.
+	NoQuorum bool      `json:"noQuorum,omitempty"`
+	Progress *Progress `json:"progress,omitempty"`
+}
+
+// Kind is the name of an operation, for people.
+type Kind string
+
+// The operations that replace a cluster's data.
+const (
+	Restore  Kind = "Restore"
+	Recovery Kind = "Recovery from a survivor"
+	Rollback Kind = "Rollback of a restore"
+	Move     Kind = "Move"
+)
+
+// Progress describes a running copy of the database. Text has the bytes, the percentage and the remaining time.
+type Progress struct {
+	Percent int32  `json:"percent"`
+	Text    string `json:"text"`
 }
 
 // Backup summarizes an EtcdBackup. It is Ready if it is complete and still has its data.
 type Backup struct {
-	Name    string      `json:"name"`
-	Time    metav1.Time `json:"time"`
-	Size    string      `json:"size,omitempty"`
-	Ready   bool        `json:"ready,omitempty"`
-	Stalled bool        `json:"stalled,omitempty"`
-	Reason  string      `json:"reason,omitempty"`
-	Message string      `json:"message,omitempty"`
+	Name     string      `json:"name"`
+	Time     metav1.Time `json:"time"`
+	Size     string      `json:"size,omitempty"`
+	Ready    bool        `json:"ready,omitempty"`
+	Stalled  bool        `json:"stalled,omitempty"`
+	Reason   string      `json:"reason,omitempty"`
+	Message  string      `json:"message,omitempty"`
+	Progress *Progress   `json:"progress,omitempty"`
 }
 
 const maxBackups = 5
@@ -69,12 +95,51 @@ func (s *Status) readConditions(ctx context.Context, reader client.Reader, clust
 	if err := reader.Get(ctx, cluster, c); err != nil {
 		return err
 	}
-	s.Conditions = c.Status.Conditions
-	if stalled := findCondition(s.Conditions, v1alpha1.ConditionStalled); stalled.Status == metav1.ConditionTrue {
-		s.Operation = &Operation{Reason: stalled.Reason, Message: stalled.Message, Stalled: true}
-	} else if progressing := findCondition(s.Conditions, v1alpha1.ConditionProgressing); progressing.Status == metav1.ConditionTrue {
-		message := findCondition(s.Conditions, v1alpha1.ConditionReady).Message
-		s.Operation = &Operation{Reason: progressing.Reason, Message: units.WithProgress(message, c.Status.Progress)}
+	s.Conditions, s.Operation, s.Joining = c.Status.Conditions, findOperation(&c.Status), map[string]string{}
+	for _, m := range c.Status.Members {
+		if m.Role == v1alpha1.RoleLearner || m.Role == v1alpha1.RoleJoining {
+			s.Joining[m.Name] = m.ID
+		}
+	}
+	return nil
+}
+
+// findOperation returns nil if the operator is idle.
+func findOperation(s *v1alpha1.EtcdClusterStatus) *Operation {
+	ready, stalled := findCondition(s.Conditions, v1alpha1.ConditionReady), findCondition(s.Conditions, v1alpha1.ConditionStalled)
+	o := &Operation{Kind: findKind(s, reason.Reason(ready.Reason)), NoQuorum: meta.IsStatusConditionFalse(s.Conditions, v1alpha1.ConditionQuorumAvailable)}
+	switch {
+	case stalled.Status == metav1.ConditionTrue:
+		o.Reason, o.Message, o.Stalled = stalled.Reason, stalled.Message, true
+	case o.Kind != "" || meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionProgressing):
+		o.Reason, o.Message, o.Progress = ready.Reason, ready.Message, describeProgress(s.Progress)
+	default:
+		return nil
+	}
+	return o
+}
+
+// findKind prefers the records to the reason, because a restore also has steps such as Creating and ScalingOut.
+func findKind(s *v1alpha1.EtcdClusterStatus, current reason.Reason) Kind {
+	record := s.Record.Restore
+	isRecorded := record != nil && record.CompletionTime == nil
+	switch {
+	case current == reason.RollingBackRestore:
+		return Rollback
+	case isRecorded && record.Source == v1alpha1.RestoreSourceSurvivor:
+		return Recovery
+	case isRecorded, current == reason.Restoring:
+		return Restore
+	case s.Move != nil && s.Move.Phase != v1alpha1.MoveOpen:
+		return Move
+	}
+	return ""
+}
+
+// describeProgress returns nil unless a copy of a known size is running.
+func describeProgress(p *v1alpha1.Progress) *Progress {
+	if text := units.WithProgress("", p); text != "" {
+		return &Progress{Percent: p.Percent, Text: text}
 	}
 	return nil
 }
@@ -120,7 +185,7 @@ func summarizeBackup(b *v1alpha1.EtcdBackup) Backup {
 		findCondition(conditions, v1alpha1.ConditionComplete))
 	return Backup{
 		Name: b.Name, Time: *cmp.Or(b.Status.StartTime, &b.CreationTimestamp), Size: b.Status.DisplaySize,
-		Reason: state.Reason, Message: units.WithProgress(state.Message, b.Status.Progress),
+		Reason: state.Reason, Message: state.Message, Progress: describeProgress(b.Status.Progress),
 		Ready: state.Type == v1alpha1.ConditionComplete && state.Status == metav1.ConditionTrue, Stalled: state.Type == v1alpha1.ConditionStalled,
 	}
 }

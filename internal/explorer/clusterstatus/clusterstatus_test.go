@@ -45,7 +45,35 @@ func TestProgressIsShown(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := Read(t.Context(), fake.NewClientBuilder().WithScheme(scheme).WithObjects(c, b).Build(), client.ObjectKeyFromObject(c))
-	if want := "Working. Copied 1.0 GiB of 4.0 GiB (25%), about 45s left."; s.Operation.Message != want || s.Backups[0].Message != want {
-		t.Errorf("the operation is %+v, and the backups are %+v", s.Operation, s.Backups)
+	want := Progress{Percent: 25, Text: "Copied 1.0 GiB of 4.0 GiB (25%), about 45s left."}
+	if *s.Operation.Progress != want || *s.Backups[0].Progress != want {
+		t.Errorf("the operation has %+v, and the backup has %+v", s.Operation.Progress, s.Backups[0].Progress)
+	}
+}
+
+// TestOperationKind verifies that an operation keeps its kind during steps whose reason is a general one, and loses it at its end.
+func TestOperationKind(t *testing.T) {
+	restore, recovery := &v1alpha1.RestoreRecord{Source: v1alpha1.RestoreSourceBackup}, &v1alpha1.RestoreRecord{Source: v1alpha1.RestoreSourceSurvivor}
+	for _, c := range []struct {
+		reason reason.Reason
+		record *v1alpha1.RestoreRecord
+		move   *v1alpha1.MoveStatus
+		want   Kind
+	}{
+		{reason: reason.VerifyingBackup},
+		{reason: reason.Restoring, want: Restore},
+		{reason: reason.Creating, record: restore, want: Restore},
+		{reason: reason.RollingBackRestore, record: restore, want: Rollback},
+		{reason: reason.ScalingOut, record: recovery, want: Recovery},
+		{reason: reason.ScalingOut, record: &v1alpha1.RestoreRecord{CompletionTime: new(metav1.Now())}},
+		{reason: reason.Forming, move: &v1alpha1.MoveStatus{Phase: v1alpha1.MoveStarting}, want: Move},
+		{reason: reason.RollingOut, move: &v1alpha1.MoveStatus{Phase: v1alpha1.MoveOpen}},
+	} {
+		s := &v1alpha1.EtcdClusterStatus{Move: c.move, Record: v1alpha1.ClusterRecord{Restore: c.record}, Conditions: []metav1.Condition{
+			{Type: v1alpha1.ConditionReady, Reason: string(c.reason)}, {Type: v1alpha1.ConditionProgressing, Status: metav1.ConditionTrue},
+		}}
+		if got := findOperation(s).Kind; got != c.want {
+			t.Errorf("%s: got %q, want %q", c.reason, got, c.want)
+		}
 	}
 }

@@ -14,6 +14,8 @@ type SizedRow struct {
 	Keys, ValueBytes int
 	// Partial is true for a folder of which only the first keys are included.
 	Partial bool
+	// Value is empty for a folder.
+	Value string
 }
 
 // LevelSizes is one page of a level, with sizes.
@@ -107,6 +109,9 @@ func (m *levelMeasurer) countKey(kv *mvccpb.KeyValue) {
 	}
 	last := &m.Rows[len(m.Rows)-1]
 	last.Keys, last.ValueBytes, m.cursor = last.Keys+1, last.ValueBytes+len(kv.Value), nextKey(string(kv.Key))
+	if !isFolder {
+		last.Value = string(kv.Value)
+	}
 	m.rowCost.add(kv)
 }
 

@@ -25,6 +25,7 @@ func checkSizes(t *testing.T, c *Client, page Page, keys []string, valueBytes in
 		sizes, err := c.MeasureLevel(t.Context(), page)
 		must(t, err)
 		for _, row := range sizes.Rows {
+			row.Value = ""
 			got[row.Row] = row
 		}
 		page.From, rows = sizes.Next, rows+len(sizes.Rows)

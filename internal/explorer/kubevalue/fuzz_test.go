@@ -10,7 +10,9 @@ func FuzzRead(f *testing.F) {
 	f.Add([]byte(`{"apiVersion":"a/v1","kind":"B","metadata":{"name":"c"},"spec":{"n":1e3,"m":[1.0,null]}}`))
 	f.Add([]byte("\xd9\xd9\xf7\xa2japiVersionbv1dkindaA"))
 	f.Fuzz(func(t *testing.T, stored []byte) {
-		Read(stored, Masked)
+		if masked, summary := Read(stored, Masked), Summarize(stored); masked.HasSecrets && summary.Text != "" {
+			t.Fatalf("a value with Secret data has the summary %+v", summary)
+		}
 		v := Read(stored, Revealed)
 		if v.ReadOnly != "" {
 			return

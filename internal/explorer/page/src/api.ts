@@ -89,6 +89,9 @@ type ErrorBody = { code: string; message: string; present?: Value; last?: number
 
 // ApiError is a failed request. Its message describes the problem and the remedy to the user.
 export class ApiError extends Error {
+  // isWrite is true if the request may have changed keys.
+  isWrite = false;
+
   constructor(
     readonly code: string,
     message: string,
@@ -128,13 +131,15 @@ async function request(url: string, options?: RequestInit) {
     body = {};
   }
   const code = body.code ?? (response.status === 401 ? 'denied' : 'unavailable');
-  throw new ApiError(
+  const failure = new ApiError(
     code,
     body.message ?? (text.trim().slice(0, 500) || unreachableMessage),
     body.present,
     body.last,
     body.continueAt,
   );
+  failure.isWrite = !!options?.method;
+  throw failure;
 }
 
 export const getJson = async <T>(path: string, query?: Query, signal?: AbortSignal): Promise<T> =>

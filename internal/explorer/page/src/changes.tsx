@@ -5,7 +5,7 @@ import { type ApiError, pastID, streamLines, type Target, targetPath, toApiError
 import { formatChangeTime, useTimes } from './archive';
 import { Bars, findScale, Legend } from './axis';
 import { type Bin, type Change, findLargestDeletions, toBins } from './changebins';
-import { ErrorPanel, formatCount, Message, PrefixForm } from './components';
+import { ErrorPanel, formatCount, Loading, Message, PrefixForm } from './components';
 import { formatKey, fromBase64, type Key, toBase64 } from './keys';
 import { href, navigate, type Route } from './route';
 import { TimeAxis } from './timeaxis';
@@ -133,8 +133,10 @@ function Changes({ onRetry, ...scope }: Scope & { onRetry: () => void }) {
       {deletions.length > 0 && <ChangeTable {...scope} title="Largest deletions" changes={deletions} />}
       {changes.length > 0 ? (
         <ChangeTable {...scope} title="All changes" changes={changes} />
+      ) : isRunning ? (
+        <Loading subject="the changes" />
       ) : (
-        !isRunning && !failure && <p class="state">No key with this prefix has changed in these revisions.</p>
+        !failure && <p class="state">No key with this prefix has changed in these revisions.</p>
       )}
     </>
   );
@@ -215,14 +217,14 @@ function ChangeTable({ title, changes, ...scope }: Scope & { title: string; chan
             <tr key={`${revision} ${deleted}`}>
               <th>{revision}</th>
               {scope.target.archive && (
-                <td title={times.failure?.message}>
-                  {times.failure ? 'unknown' : formatChangeTime(times.result?.[i])}
+                <td class="time" title={times.failure?.message}>
+                  {times.failure ? 'unknown' : times.result ? formatChangeTime(times.result[i]) : '…'}
                 </td>
               )}
               <td class={deleted ? 'bad' : undefined}>
                 {formatCount(keys, 'key')} {deleted ? 'deleted' : 'written'}
               </td>
-              <td>
+              <td class="changed-keys">
                 <KeyName encoded={firstKey} />
                 {lastKey && (
                   <>

@@ -1,11 +1,9 @@
-// The part of the overview that comes from Kubernetes. The types mirror internal/explorer/clusterstatus.
+// The parts of the page that come from Kubernetes. The types mirror internal/explorer/clusterstatus.
 
-import { useEffect, useState } from 'preact/hooks';
-import { targetPath } from './api';
 import { Message } from './components';
-import { poll } from './monitor';
 
 type Condition = { type: string; status: string; reason: string; message: string };
+type Progress = { percent: number; text: string };
 type Backup = {
   name: string;
   time: string;
@@ -14,40 +12,50 @@ type Backup = {
   stalled?: boolean;
   reason?: string;
   message?: string;
+  progress?: Progress;
+};
+type Operation = {
+  kind?: string;
+  reason: string;
+  message: string;
+  stalled?: boolean;
+  noQuorum?: boolean;
+  progress?: Progress;
 };
 export type ClusterStatus = {
   conditions?: Condition[];
-  operation?: { reason: string; message: string; stalled?: boolean };
+  operation?: Operation;
   nodes?: Record<string, string>;
+  joining?: Record<string, string>;
   backups?: Backup[];
   backupCount?: number;
   omitted?: string[];
 };
 
-// useClusterStatus returns the current status. It is empty if the target is not an EtcdCluster.
-export function useClusterStatus(target: string) {
-  const [status, setStatus] = useState<ClusterStatus>({});
-  useEffect(() => {
-    const stop = poll<ClusterStatus | null>(targetPath(target, 'cluster'), 3000, (result, failure) => {
-      if (result === null) stop();
-      setStatus(failure ? { omitted: [`Conditions and backups are not shown. ${failure.message}`] } : (result ?? {}));
-    });
-    return stop;
-  }, [target]);
-  return status;
+function CopyProgress({ progress: { percent, text } }: { progress: Progress }) {
+  return (
+    <label class="copy-progress">
+      <progress value={percent} max={100} /> {text}
+    </label>
+  );
 }
 
-export function Operation({ status: { operation } }: { status: ClusterStatus }) {
-  if (!operation) return null;
+function describeOperation({ kind, reason, stalled }: Operation) {
+  if (stalled) return kind ? `Action required: ${kind} is stalled (${reason})` : `Action required: ${reason}`;
+  return kind ? `${kind} in progress` : `In progress: ${reason}`;
+}
+
+export function OperationBanner({ operation }: { operation: Operation }) {
+  const { kind, message, stalled, noQuorum, progress } = operation;
   return (
-    <div class={operation.stalled ? 'problem' : 'note'}>
-      <strong>
-        {operation.stalled ? 'Action required' : 'In progress'}: {operation.reason}
-      </strong>
+    <section class={stalled ? 'operation problem' : 'operation note'} aria-label="Operation">
+      <strong role="status">{describeOperation(operation)}</strong>
       <p>
-        <Message text={operation.message} />
+        <Message text={message} />
       </p>
-    </div>
+      {progress && <CopyProgress progress={progress} />}
+      {kind && noQuorum && <small>This cluster serves no clients until its members have started.</small>}
+    </section>
   );
 }
 
@@ -56,11 +64,14 @@ function conditionTone({ type, status }: Condition) {
   return status === (type === 'Stalled' ? 'False' : 'True') ? 'good' : 'bad';
 }
 
-export function Conditions({ status: { conditions } }: { status: ClusterStatus }) {
+// Conditions is collapsed while a banner summarizes them: most are false then, as expected.
+export function Conditions({ status: { conditions, operation } }: { status: ClusterStatus }) {
   if (!conditions) return null;
   return (
-    <section class="records">
-      <h2>Conditions</h2>
+    <details class="records" open={!operation?.kind}>
+      <summary>
+        <h2>Conditions</h2>
+      </summary>
       <ul>
         {conditions.map((condition) => (
           <li key={condition.type}>
@@ -72,7 +83,7 @@ export function Conditions({ status: { conditions } }: { status: ClusterStatus }
           </li>
         ))}
       </ul>
-    </section>
+    </details>
   );
 }
 
@@ -87,7 +98,7 @@ export function Backups({ status: { backups, backupCount = 0 } }: { status: Clus
         </p>
       )}
       <ul>
-        {backups.map(({ name, time, size, ready, stalled, reason, message }) => (
+        {backups.map(({ name, time, size, ready, stalled, reason, message, progress }) => (
           <li key={name}>
             <span>{name}</span>
             <span class={`health ${ready ? 'good' : stalled ? 'bad' : ''}`}>{reason ?? 'Pending'}</span>
@@ -97,6 +108,7 @@ export function Backups({ status: { backups, backupCount = 0 } }: { status: Clus
               </time>
               {' · '}
               {ready ? size : <Message text={message} />}
+              {progress && <CopyProgress progress={progress} />}
             </p>
           </li>
         ))}

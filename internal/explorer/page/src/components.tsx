@@ -5,7 +5,9 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { ApiError } from './api';
 import { splitAtDocsLinks } from './docslinks';
 import { formatKey, type Key, parentFolder, parseKey } from './keys';
+import { clusterStatus, interruption } from './monitor';
 import { notify } from './notification';
+import { runningReloads } from './request';
 import { href, navigate, type Route } from './route';
 
 const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
@@ -19,11 +21,22 @@ export function formatSize(bytes: number) {
 export const formatCount = (number: number, singular: string, plural = `${singular}s`) =>
   `${number.toLocaleString('en')} ${number === 1 ? singular : plural}`;
 
-export function Loading({ subject }: { subject: string }) {
+// Loading stands in for content that has not arrived. A fast response replaces it before it becomes visible.
+export function Loading({ subject, detail }: { subject: string; detail?: string }) {
   return (
-    <p class="state slow" role="status">
-      Reading {subject}…
+    <p class="state loading" role="status">
+      Loading {subject}… {detail}
     </p>
+  );
+}
+
+// Reloading says, above all views, that content on the screen is about to be replaced.
+export function Reloading() {
+  if (!runningReloads.value) return null;
+  return (
+    <div class="reloading">
+      <Loading subject="newer data" detail="This view may be out of date." />
+    </div>
   );
 }
 
@@ -58,7 +71,19 @@ const errorTitles: Record<string, string> = {
   unknown: 'Not signed in',
 };
 
+// isExplained is true for a failed read whose cause is in the banner. While the status loads, that is assumed.
+export const isExplained = ({ code, isWrite }: ApiError) =>
+  code === 'unavailable' && !isWrite && (!clusterStatus.value || !!interruption.value);
+
 export function ErrorPanel({ failure, children }: { failure: ApiError; children?: ComponentChildren }) {
+  if (isExplained(failure))
+    return clusterStatus.value ? (
+      <div class="state bar unavailable">
+        This view needs members that serve clients. <div class="buttons">{children}</div>
+      </div>
+    ) : (
+      <Loading subject="the cluster's status" />
+    );
   return (
     <div class="problem" role="alert">
       <strong>{errorTitles[failure.code] ?? 'That did not work'}</strong>

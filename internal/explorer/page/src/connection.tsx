@@ -1,6 +1,6 @@
 // The banner that says why the keys on the screen are missing or may be out of date.
 
-import { ErrorPanel } from './components';
+import { ErrorPanel, isExplained } from './components';
 import type { Route } from './route';
 import { getTree } from './tree';
 import { restartWatch, watchFailure } from './watch';
@@ -11,6 +11,7 @@ export function ConnectionProblem({ route }: { route: Route }) {
   const tree = getTree(route.target);
   const failure = (isExpected ? undefined : watchFailure.value) ?? tree.firstFailure();
   if (!failure) return null;
+  if (isExplained(failure)) return <p class="connection quiet">Not connected. The keys below may be out of date.</p>;
   const retry = () => {
     restartWatch();
     tree.refresh();

@@ -1,15 +1,16 @@
-// The table of a folder's keys and subfolders, with their sizes.
+// The table of a folder's keys and subfolders, with their sizes and the previews of their values.
 
 import { useEffect, useMemo } from 'preact/hooks';
 import { getJson, type Target, targetPath } from './api';
-import { formatSize, Loading, Message } from './components';
+import { formatSize, isExplained, Loading, Message } from './components';
 import { formatKey, fromBase64, type Key, parentFolder, toBase64 } from './keys';
 import { useRequest } from './request';
 import { href, type Route } from './route';
 import { activeMember, recentChanges, watchFailure, watchGeneration } from './watch';
 
 // These types mirror internal/explorer/sizes.go.
-type SizedRow = { name: string; folder?: boolean; keys: number; bytes: number; partial?: boolean };
+type Summary = { label?: string; text?: string; masked?: boolean };
+type SizedRow = { name: string; folder?: boolean; keys: number; bytes: number; partial?: boolean; preview?: Summary };
 type Sizes = { rows: SizedRow[]; next?: string; revision: number; cheap?: boolean };
 
 const maxSkippedFolders = 3;
@@ -75,9 +76,9 @@ export function FolderTable({ target, route }: { target: Target; route: Route })
         </div>
       </div>
       {failure ? (
-        <p class="state">The keys cannot be read. {!watchFailure.value && <Message text={failure.message} />}</p>
+        <p class="state">The keys cannot be read. {!watchFailure.value && !isExplained(failure) && <Message text={failure.message} />}</p>
       ) : !result ? (
-        <Loading subject="the sizes" />
+        <Loading subject="the folder" />
       ) : !result.rows.length ? (
         <p class="state">There are no {from && 'more '}keys in this folder.</p>
       ) : (
@@ -102,14 +103,32 @@ function moveFocus(event: KeyboardEvent) {
   links[next]?.focus();
 }
 
+function ValuePreview({ preview }: { preview?: Summary }) {
+  if (!preview) return <small>Open the key to see its value.</small>;
+  const { label, text, masked } = preview;
+  return (
+    <>
+      {label && <bdi class="label">{label}</bdi>} {masked && <small>Secret data is masked.</small>}
+      {text && (
+        <code>
+          <bdi>{text}</bdi>
+        </code>
+      )}
+    </>
+  );
+}
+
 function SizeTable({ target, folder, prefix, rows }: { target: string; folder: Key; prefix: Key; rows: SizedRow[] }) {
+  const hasKeys = rows.some((row) => !row.folder);
+  const hasFolders = rows.some((row) => row.folder);
   return (
     <div class="scroll">
       <table onKeyDown={moveFocus}>
         <thead>
           <tr>
             <th>Name</th>
-            <th class="number">Keys</th>
+            {hasKeys && <th class="extra">Value</th>}
+            {hasFolders && <th class="number">Keys</th>}
             <th class="number">Value size</th>
           </tr>
         </thead>
@@ -126,7 +145,8 @@ function SizeTable({ target, folder, prefix, rows }: { target: string; folder: K
                     {name.length > maxNameBytes && '…'}
                   </a>
                 </th>
-                <td class="number">{row.folder && bound + row.keys.toLocaleString('en')}</td>
+                {hasKeys && <td class="preview">{!row.folder && <ValuePreview preview={row.preview} />}</td>}
+                {hasFolders && <td class="number">{row.folder && bound + row.keys.toLocaleString('en')}</td>}
                 <td class="number">{bound + formatSize(row.bytes)}</td>
               </tr>
             );

@@ -1,39 +1,31 @@
 // The screen that lists leases and their attached keys.
 
-import { useEffect, useState } from 'preact/hooks';
-import { type ApiError, type Lease, streamLines, type Target, targetPath, toApiError } from './api';
+import { type Lease, streamLines, type Target, targetPath } from './api';
 import { ErrorPanel, formatCount, Loading } from './components';
 import { formatKey, fromBase64 } from './keys';
+import { useRequest } from './request';
 import { href } from './route';
 
 export function LeasesScreen({ target: { id: target, snapshot } }: { target: Target }) {
-  const [{ leases, isDone, failure }, setState] = useState<{ leases: Lease[]; isDone?: boolean; failure?: ApiError }>({
-    leases: [],
-  });
-  const [reloadCount, setReloadCount] = useState(0);
-  useEffect(() => {
-    const controller = new AbortController();
-    const leases: Lease[] = [];
-    const load = async () => {
-      for await (const lease of streamLines<Lease>(targetPath(target, 'leases'), {}, controller.signal))
-        leases.push(lease);
-      setState({ leases, isDone: true });
-    };
-    load().catch((reason) => {
-      if (!controller.signal.aborted) setState({ leases, failure: toApiError(reason) });
-    });
-    return () => controller.abort();
-  }, [target, reloadCount]);
+  const { result, failure, reload } = useRequest(
+    async (signal) => {
+      const leases: Lease[] = [];
+      for await (const lease of streamLines<Lease>(targetPath(target, 'leases'), {}, signal)) leases.push(lease);
+      return leases;
+    },
+    [target],
+  );
+  const leases = result ?? [];
   return (
     <section class="pane wide" aria-label="Leases">
       <div class="bar">
         <h1 tabIndex={-1}>Leases</h1>
-        <button onClick={() => setReloadCount(reloadCount + 1)}>Refresh</button>
+        <button onClick={reload}>Refresh</button>
       </div>
       <p class="quiet">A lease expires after its TTL unless a client keeps it alive. etcd then deletes its keys.</p>
       {failure && <ErrorPanel failure={failure} />}
-      {!isDone && !failure && <Loading subject="the leases" />}
-      {isDone && !leases.length && <p class="state">There are no leases.</p>}
+      {!result && !failure && <Loading subject="the leases" />}
+      {result && !leases.length && <p class="state">There are no leases.</p>}
       {leases.length > 0 && (
         <div class="scroll" tabIndex={0} role="region" aria-label="Table of leases">
           <table>

@@ -1,11 +1,13 @@
 import { render } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { fetchTargets, findTarget, type Target } from './api';
-import { ErrorPanel, Loading } from './components';
+import { OperationBanner } from './clusterstatus';
+import { ErrorPanel, Loading, Reloading } from './components';
 import { ConnectionProblem } from './connection';
 import { FolderScreen } from './folder';
 import { formatKey } from './keys';
 import { Moment } from './moment';
+import { interruption } from './monitor';
 import { NewKeyScreen } from './newkey';
 import { notification } from './notification';
 import { useRequest } from './request';
@@ -51,6 +53,8 @@ function App() {
         <ThemeSwitch />
       </header>
       <main>
+        <Reloading />
+        {interruption.value && <OperationBanner operation={interruption.value} />}
         {target && Screen === KeyBrowser && <ConnectionProblem route={route} />}
         {failure ? (
           <ErrorPanel failure={failure}>

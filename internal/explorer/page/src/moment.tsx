@@ -4,7 +4,7 @@ import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { ApiError, streamLines, type Target, targetPath } from './api';
 import { formatChangeTime, useTimes } from './archive';
-import { ErrorPanel } from './components';
+import { ErrorPanel, Loading } from './components';
 import { useRequest } from './request';
 
 type Source = 'etcd' | 'archive';
@@ -41,9 +41,7 @@ export function Moment({ id, past, children }: { id: string; past: Past; childre
           <button onClick={() => setAttempt(attempt + 1)}>Try again</button>
         </ErrorPanel>
       ) : (
-        <p class="state slow" role="status">
-          {progress ? `This revision comes from the archive. ${progress}` : 'Opening the revision…'}
-        </p>
+        <Loading subject="the revision" detail={progress && `This revision comes from the archive. ${progress}`} />
       )}
     </section>
   );

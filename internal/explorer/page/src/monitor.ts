@@ -1,7 +1,8 @@
-// Polls the health of a target, from the first visit of its overview until the user leaves the target.
+// Polls the status of the current target, and its health from the first visit of its overview.
 
 import { computed, effect, signal } from '@preact/signals';
-import { type ApiError, getJson, targetPath, toApiError } from './api';
+import { type ApiError, findTarget, getJson, targetPath, toApiError } from './api';
+import type { ClusterStatus } from './clusterstatus';
 import { currentRoute } from './route';
 import { addSample, emptyRecording, type Health } from './samples';
 
@@ -42,4 +43,30 @@ effect(() => {
     healthFailure.value = failure;
     recording.value = addSample(recording.value, health);
   });
+});
+
+// clusterStatus is undefined until the first response. It is empty if the target is not an EtcdCluster.
+export const clusterStatus = signal<ClusterStatus | undefined>({});
+
+// interruption is the operation that keeps the cluster from serving as usual. Every view shows it, in place of its errors.
+export const interruption = computed(() => {
+  const operation = clusterStatus.value?.operation;
+  return operation?.kind || operation?.noQuorum ? operation : undefined;
+});
+
+const liveTarget = computed(() => {
+  const target = findTarget(currentRoute.value.target);
+  return target && !target.snapshot && !target.past ? target.id : '';
+});
+
+effect(() => {
+  clusterStatus.value = liveTarget.value ? undefined : {};
+  if (!liveTarget.value) return;
+  const stop = poll<ClusterStatus | null>(targetPath(liveTarget.value, 'cluster'), 3000, (result, failure) => {
+    if (result === null) stop();
+    clusterStatus.value = failure
+      ? { omitted: [`Conditions and backups are not shown. ${failure.message}`] }
+      : (result ?? {});
+  });
+  return stop;
 });

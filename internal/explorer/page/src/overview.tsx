@@ -1,34 +1,38 @@
 // The overview: whether the cluster is healthy, its members, and their recent history.
 
-import type { Target } from './api';
 import { Charts, formatTime, memberColor } from './charts';
-import { Backups, type ClusterStatus, Conditions, Operation, useClusterStatus } from './clusterstatus';
-import { ErrorPanel, formatCount, formatSize, Loading } from './components';
-import { healthFailure, recording } from './monitor';
+import { Backups, type ClusterStatus, Conditions, OperationBanner } from './clusterstatus';
+import { ErrorPanel, formatCount, formatSize, isExplained, Loading } from './components';
+import { clusterStatus, healthFailure, interruption, recording } from './monitor';
 import { findLeader, type Health, type MemberHealth, type Recording, stateLabels } from './samples';
 
-export function OverviewScreen({ target }: { target: Target }) {
-  const status = useClusterStatus(target.id);
+export function OverviewScreen() {
+  const status = clusterStatus.value ?? {};
   const { samples } = recording.value;
   const failure = healthFailure.value;
-  const health = failure ? undefined : samples.at(-1);
+  const sample = failure ? undefined : samples.at(-1);
+  const health = sample && { ...sample, members: nameJoiningMembers(sample.members, status) };
+  const { operation } = status;
+  // While the data is replaced, stopped members and alarms are expected, and the banner is the summary.
+  const isReplacingData = !!operation?.kind;
   return (
     <section class="pane wide overview" aria-label="Overview">
       <h1 class="hidden" tabIndex={-1}>
         Overview
       </h1>
-      {failure && <ErrorPanel failure={failure} />}
-      {!failure && !health && <Loading subject="the member status" />}
-      {health && <Summary health={health} status={status} />}
-      {health && <Alarms health={health} isManaged={!!status.conditions} />}
-      <Operation status={status} />
-      {health && (
+      {failure && !isExplained(failure) && <ErrorPanel failure={failure} />}
+      {!health && !interruption.value && (!failure || isExplained(failure)) && <Loading subject="the member status" />}
+      {health && !isReplacingData && <Summary health={health} status={status} />}
+      {health && !isReplacingData && <Alarms health={health} isManaged={!!status.conditions} />}
+      {operation && !interruption.value && <OperationBanner operation={operation} />}
+      {health && (health.leader || !isReplacingData) && (
         <ul class={health.leader ? 'members' : 'members leaderless'} aria-label="Members">
           {health.members.map((member, i) => (
             <MemberCard
               key={member.id ?? member.name}
               member={member}
               isLeader={member === findLeader(health)}
+              isJoining={isJoining(member, status)}
               node={status.nodes?.[member.name]}
               color={memberColor(i)}
             />
@@ -52,8 +56,23 @@ export function OverviewScreen({ target }: { target: Target }) {
   );
 }
 
+// nameJoiningMembers gives each new member one card. Until it has caught up, its ID and its endpoint look unrelated.
+function nameJoiningMembers(members: MemberHealth[], { joining = {} }: ClusterStatus) {
+  return members.flatMap((member) => {
+    const [name, id] =
+      Object.entries(joining).find(([name, id]) => (member.id ? member.id === id : member.name.includes(`//${name}.`))) ?? [];
+    if (!name) return member;
+    if (member.id) return { ...member, name };
+    return members.some((other) => other.id === id) ? [] : { ...member, name, learner: true };
+  });
+}
+
 const memberTone = ({ state }: MemberHealth) =>
   state === 'healthy' || state === 'connected' ? 'good' : state === 'unknown' ? '' : 'bad';
+
+// isJoining is true for a learner that the operator is adding. It does not answer until it has the database.
+const isJoining = (member: MemberHealth, { operation }: ClusterStatus) =>
+  !!member.learner && member.state !== 'healthy' && !!operation && !operation.stalled;
 
 const isNearlyFull = ({ size = 0, quota = Infinity }: MemberHealth) => size > 0.8 * quota;
 
@@ -68,7 +87,7 @@ function chooseHeadline(health: Health, status: ClusterStatus): [text: string, t
     return voters.running < voters.quorum ? ['No quorum', 'bad'] : ['Electing a leader', 'warning'];
   if (findLeader(health)?.state === 'unreachable') return ['The leader does not answer', 'bad'];
   if (alarms) return ['Writes are rejected', 'bad'];
-  if (members.some((member) => memberTone(member) === 'bad')) return ['Degraded', 'warning'];
+  if (members.some((member) => memberTone(member) === 'bad' && !isJoining(member, status))) return ['Degraded', 'warning'];
   if (status.operation?.stalled) return ['Stalled', 'warning'];
   if (members.some(isNearlyFull)) return ['The database is nearly full', 'warning'];
   if (findBackupProblem(status)) return ['Backups are broken', 'warning'];
@@ -143,11 +162,11 @@ function Alarms({ health: { alarms = [] }, isManaged }: { health: Health; isMana
   );
 }
 
-type MemberCardProps = { member: MemberHealth; isLeader: boolean; node?: string; color: string };
+type MemberCardProps = { member: MemberHealth; isLeader: boolean; isJoining: boolean; node?: string; color: string };
 
-function MemberCard({ member, isLeader, node, color }: MemberCardProps) {
+function MemberCard({ member, isLeader, isJoining, node, color }: MemberCardProps) {
   const { id, name, state, learner, error, version, term, lag } = member;
-  const tone = memberTone(member);
+  const tone = isJoining ? '' : memberTone(member);
   const role = isLeader ? 'Leader' : learner ? 'Learner' : tone === 'good' ? 'Follower' : 'Voter';
   const entries = lag === undefined ? undefined : formatCount(lag, 'entry', 'entries');
   return (
@@ -157,12 +176,12 @@ function MemberCard({ member, isLeader, node, color }: MemberCardProps) {
           <span class="swatch" style={{ background: color }} />
           {name}
         </h3>
-        <span class={`health ${tone}`}>{stateLabels[state].replace(/^is /, '')}</span>
+        <span class={`health ${tone}`}>{isJoining ? 'joining' : stateLabels[state].replace(/^is /, '')}</span>
         {id && <span class="role">{role}</span>}
       </div>
       <Facts facts={{ Node: node, Version: version, Term: term, Lag: entries }} />
-      {error && <small>{error}</small>}
-      {id && !error && !entries && (
+      {error && !isJoining && <small>{error}</small>}
+      {id && !error && !entries && !isJoining && (
         <small>The explorer has no endpoint for this member, and relies on its peers.</small>
       )}
       <Database member={member} />

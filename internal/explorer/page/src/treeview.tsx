@@ -24,7 +24,7 @@ function matchesLine(line: Line, { kind, path, folder }: LineId) {
 
 const renderKey = (line: Line) => Object.values(toLineId(line)).join(' ');
 
-const placeholderLabels = { earlier: 'Earlier keys', more: 'Reading…', empty: 'No keys', failure: '' };
+const placeholderLabels = { earlier: 'Earlier keys', more: 'Loading…', empty: 'No keys', failure: '' };
 
 // failureLabel returns the text of a failure line. The cause does not fit: ConnectionProblem shows it.
 const failureLabel = ({ failure }: Level) =>

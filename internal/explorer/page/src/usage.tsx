@@ -2,7 +2,7 @@
 
 import { useEffect, useState } from 'preact/hooks';
 import { findTarget, type Target } from './api';
-import { ErrorPanel, formatCount, formatSize } from './components';
+import { ErrorPanel, formatCount, formatSize, Loading } from './components';
 import { formatKey, type Key, parentFolder, parseKey } from './keys';
 import { href, navigate, type Route } from './route';
 import { type Tile, Treemap } from './treemap';
@@ -81,10 +81,11 @@ function ScanForm({ target, path, isRunning }: { target: string; path: Key; isRu
 }
 
 function ScanStatus({ scan: { target, report, isRunning, failure, prefix, time } }: { scan: Scan }) {
+  if (!report && isRunning) return <Loading subject="the number of keys" />;
   if (!report)
     return failure ? null : (
       <p class="quiet" role="status">
-        {isRunning ? 'Counting the keys…' : 'Stopped before the first key.'}
+        Stopped before the first key.
       </p>
     );
   const { keys, bytes, totalKeys, revision, complete } = report;

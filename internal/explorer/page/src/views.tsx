@@ -40,7 +40,7 @@ const views: View[] = [
   },
   { screen: 'leases', label: 'Leases', Screen: LeasesScreen, isOffered: ({ past }) => !past },
   { screen: 'users', label: 'Users', Screen: UsersScreen, isOffered: ({ past }) => !past },
-  { screen: 'wal', label: 'Log', Screen: WalScreen, isOffered: (target) => target.wal },
+  { screen: 'wal', label: 'Raft log', Screen: WalScreen, isOffered: (target) => target.wal },
 ];
 
 const offeredViews = (target: Target) => views.filter(({ isOffered }) => !isOffered || isOffered(target));

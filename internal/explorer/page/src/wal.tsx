@@ -19,9 +19,9 @@ export function WalScreen({ target, route }: { target: Target; route: Route }) {
   } = useRequest((signal) => getJson<string[]>(targetPath(target.id, 'wal/members'), {}, signal), [target.id]);
   const memberRoute = { ...route, member: route.member ?? members?.[0] };
   return (
-    <section class="pane wide wal" aria-label="Write-ahead log">
+    <section class="pane wide wal" aria-label="Raft log">
       <div class="bar">
-        <h1 tabIndex={-1}>{route.entry ? `Entry ${route.entry}` : 'Write-ahead log'}</h1>
+        <h1 tabIndex={-1}>{route.entry ? `Entry ${route.entry}` : 'Raft log'}</h1>
         <nav class="tabs" aria-label="Members">
           {[...(members ?? [])].sort().map((member) => (
             <a
@@ -73,7 +73,7 @@ function EntryList({ route }: { route: Route }) {
   return (
     <>
       <p class="quiet">
-        Each write is first appended to this log. When a majority of the members has it, it is committed, and each
+        Each write is first appended to this write-ahead log. When a majority of the members has it, it is committed, and each
         member applies it to its database.
       </p>
       <div class="bar">
@@ -90,7 +90,7 @@ function EntryList({ route }: { route: Route }) {
       ) : page ? (
         <EntryTable route={route} page={page} />
       ) : (
-        <Loading subject="the log" />
+        <Loading subject="the Raft log" />
       )}
       <div class="buttons">
         {before && (
