@@ -217,14 +217,14 @@ function ChangeTable({ title, changes, ...scope }: Scope & { title: string; chan
             <tr key={`${revision} ${deleted}`}>
               <th>{revision}</th>
               {scope.target.archive && (
-                <td class="time" title={times.failure?.message}>
-                  {times.failure ? 'unknown' : times.result ? formatChangeTime(times.result[i]) : '…'}
+                <td title={times.failure?.message}>
+                  {times.failure ? 'unknown' : formatChangeTime(times.result?.[i])}
                 </td>
               )}
               <td class={deleted ? 'bad' : undefined}>
                 {formatCount(keys, 'key')} {deleted ? 'deleted' : 'written'}
               </td>
-              <td class="changed-keys">
+              <td>
                 <KeyName encoded={firstKey} />
                 {lastKey && (
                   <>

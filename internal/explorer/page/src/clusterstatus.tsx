@@ -1,36 +1,7 @@
-// The parts of the page that come from Kubernetes. The types mirror internal/explorer/clusterstatus.
+// The parts of the page that come from Kubernetes.
 
 import { Message } from './components';
-
-type Condition = { type: string; status: string; reason: string; message: string };
-type Progress = { percent: number; text: string };
-type Backup = {
-  name: string;
-  time: string;
-  size?: string;
-  ready?: boolean;
-  stalled?: boolean;
-  reason?: string;
-  message?: string;
-  progress?: Progress;
-};
-type Operation = {
-  kind?: string;
-  reason: string;
-  message: string;
-  stalled?: boolean;
-  noQuorum?: boolean;
-  progress?: Progress;
-};
-export type ClusterStatus = {
-  conditions?: Condition[];
-  operation?: Operation;
-  nodes?: Record<string, string>;
-  joining?: Record<string, string>;
-  backups?: Backup[];
-  backupCount?: number;
-  omitted?: string[];
-};
+import type { ClusterStatus, Condition, Operation, Progress } from './monitor';
 
 function CopyProgress({ progress: { percent, text } }: { progress: Progress }) {
   return (

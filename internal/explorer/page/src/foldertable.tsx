@@ -76,7 +76,9 @@ export function FolderTable({ target, route }: { target: Target; route: Route })
         </div>
       </div>
       {failure ? (
-        <p class="state">The keys cannot be read. {!watchFailure.value && !isExplained(failure) && <Message text={failure.message} />}</p>
+        <p class="state">
+          The keys cannot be read. {!watchFailure.value && !isExplained(failure) && <Message text={failure.message} />}
+        </p>
       ) : !result ? (
         <Loading subject="the folder" />
       ) : !result.rows.length ? (

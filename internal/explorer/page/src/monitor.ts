@@ -2,7 +2,6 @@
 
 import { computed, effect, signal } from '@preact/signals';
 import { type ApiError, findTarget, getJson, targetPath, toApiError } from './api';
-import type { ClusterStatus } from './clusterstatus';
 import { currentRoute } from './route';
 import { addSample, emptyRecording, type Health } from './samples';
 
@@ -44,6 +43,37 @@ effect(() => {
     recording.value = addSample(recording.value, health);
   });
 });
+
+// These types mirror internal/explorer/clusterstatus.
+export type Condition = { type: string; status: string; reason: string; message: string };
+export type Progress = { percent: number; text: string };
+type Backup = {
+  name: string;
+  time: string;
+  size?: string;
+  ready?: boolean;
+  stalled?: boolean;
+  reason?: string;
+  message?: string;
+  progress?: Progress;
+};
+export type Operation = {
+  kind?: string;
+  reason: string;
+  message: string;
+  stalled?: boolean;
+  noQuorum?: boolean;
+  progress?: Progress;
+};
+export type ClusterStatus = {
+  conditions?: Condition[];
+  operation?: Operation;
+  nodes?: Record<string, string>;
+  joining?: Record<string, string>;
+  backups?: Backup[];
+  backupCount?: number;
+  omitted?: string[];
+};
 
 // clusterStatus is undefined until the first response. It is empty if the target is not an EtcdCluster.
 export const clusterStatus = signal<ClusterStatus | undefined>({});

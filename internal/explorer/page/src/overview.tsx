@@ -1,9 +1,9 @@
 // The overview: whether the cluster is healthy, its members, and their recent history.
 
 import { Charts, formatTime, memberColor } from './charts';
-import { Backups, type ClusterStatus, Conditions, OperationBanner } from './clusterstatus';
+import { Backups, Conditions, OperationBanner } from './clusterstatus';
 import { ErrorPanel, formatCount, formatSize, isExplained, Loading } from './components';
-import { clusterStatus, healthFailure, interruption, recording } from './monitor';
+import { type ClusterStatus, clusterStatus, healthFailure, interruption, recording } from './monitor';
 import { findLeader, type Health, type MemberHealth, type Recording, stateLabels } from './samples';
 
 export function OverviewScreen() {
@@ -60,7 +60,9 @@ export function OverviewScreen() {
 function nameJoiningMembers(members: MemberHealth[], { joining = {} }: ClusterStatus) {
   return members.flatMap((member) => {
     const [name, id] =
-      Object.entries(joining).find(([name, id]) => (member.id ? member.id === id : member.name.includes(`//${name}.`))) ?? [];
+      Object.entries(joining).find(([name, id]) =>
+        member.id ? member.id === id : member.name.includes(`//${name}.`),
+      ) ?? [];
     if (!name) return member;
     if (member.id) return { ...member, name };
     return members.some((other) => other.id === id) ? [] : { ...member, name, learner: true };
@@ -87,7 +89,8 @@ function chooseHeadline(health: Health, status: ClusterStatus): [text: string, t
     return voters.running < voters.quorum ? ['No quorum', 'bad'] : ['Electing a leader', 'warning'];
   if (findLeader(health)?.state === 'unreachable') return ['The leader does not answer', 'bad'];
   if (alarms) return ['Writes are rejected', 'bad'];
-  if (members.some((member) => memberTone(member) === 'bad' && !isJoining(member, status))) return ['Degraded', 'warning'];
+  if (members.some((member) => memberTone(member) === 'bad' && !isJoining(member, status)))
+    return ['Degraded', 'warning'];
   if (status.operation?.stalled) return ['Stalled', 'warning'];
   if (members.some(isNearlyFull)) return ['The database is nearly full', 'warning'];
   if (findBackupProblem(status)) return ['Backups are broken', 'warning'];

@@ -12,7 +12,9 @@ export const runningReloads = signal(0);
 // useRequest calls load whenever one of deps changes, and has no result meanwhile. After reload(), the previous result
 // stays until the new one arrives.
 export function useRequest<T>(load: (signal: AbortSignal) => Promise<T>, deps: unknown[]): RequestState<T> {
-  const [state, setState] = useState<{ deps: unknown[]; reloadCount?: number; result?: T; failure?: ApiError }>({ deps });
+  const [state, setState] = useState<{ deps: unknown[]; reloadCount?: number; result?: T; failure?: ApiError }>({
+    deps,
+  });
   const [reloadCount, setReloadCount] = useState(0);
   useEffect(() => {
     const controller = new AbortController();

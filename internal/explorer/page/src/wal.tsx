@@ -73,8 +73,8 @@ function EntryList({ route }: { route: Route }) {
   return (
     <>
       <p class="quiet">
-        Each write is first appended to this write-ahead log. When a majority of the members has it, it is committed, and each
-        member applies it to its database.
+        Each write is first appended to this write-ahead log. When a majority of the members has it, it is committed,
+        and each member applies it to its database.
       </p>
       <div class="bar">
         <PrefixFilter route={route} />
