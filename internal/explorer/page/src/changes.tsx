@@ -5,7 +5,7 @@ import { type ApiError, pastID, streamLines, type Target, targetPath, toApiError
 import { formatChangeTime, useTimes } from './archive';
 import { Bars, findScale, Legend } from './axis';
 import { type Bin, type Change, findLargestDeletions, toBins } from './changebins';
-import { ErrorPanel, formatCount, Message, PrefixForm } from './components';
+import { ErrorPanel, formatCount, Loading, Message, PrefixForm } from './components';
 import { formatKey, fromBase64, type Key, toBase64 } from './keys';
 import { href, navigate, type Route } from './route';
 import { TimeAxis } from './timeaxis';
@@ -134,8 +134,10 @@ function Changes({ onRetry, ...scope }: Scope & { onRetry: () => void }) {
       {deletions.length > 0 && <ChangeTable {...scope} title="Largest deletions" changes={deletions} />}
       {changes.length > 0 ? (
         <ChangeTable {...scope} title="All changes" changes={changes} />
+      ) : isRunning ? (
+        <Loading subject="the changes" />
       ) : (
-        !isRunning && !failure && <p class="state">No key with this prefix has changed in these revisions.</p>
+        !failure && <p class="state">No key with this prefix has changed in these revisions.</p>
       )}
     </>
   );

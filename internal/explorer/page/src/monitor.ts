@@ -1,7 +1,7 @@
-// Polls the health of a target, from the first visit of its overview until the user leaves the target.
+// Polls the status of the current target, and its health from the first visit of its overview.
 
 import { computed, effect, signal } from '@preact/signals';
-import { type ApiError, getJson, targetPath, toApiError } from './api';
+import { type ApiError, findTarget, getJson, targetPath, toApiError } from './api';
 import { currentRoute } from './route';
 import { addSample, emptyRecording, type Health } from './samples';
 
@@ -42,4 +42,61 @@ effect(() => {
     healthFailure.value = failure;
     recording.value = addSample(recording.value, health);
   });
+});
+
+// These types mirror internal/explorer/clusterstatus.
+export type Condition = { type: string; status: string; reason: string; message: string };
+export type Progress = { percent: number; text: string };
+type Backup = {
+  name: string;
+  time: string;
+  size?: string;
+  ready?: boolean;
+  stalled?: boolean;
+  reason?: string;
+  message?: string;
+  progress?: Progress;
+};
+export type Operation = {
+  kind?: string;
+  reason: string;
+  message: string;
+  stalled?: boolean;
+  noQuorum?: boolean;
+  progress?: Progress;
+};
+export type ClusterStatus = {
+  conditions?: Condition[];
+  operation?: Operation;
+  nodes?: Record<string, string>;
+  joining?: Record<string, string>;
+  backups?: Backup[];
+  backupCount?: number;
+  omitted?: string[];
+};
+
+// clusterStatus is undefined until the first response. It is empty if the target is not an EtcdCluster.
+export const clusterStatus = signal<ClusterStatus | undefined>({});
+
+// interruption is the operation that keeps the cluster from serving as usual. Every view shows it, in place of its errors.
+export const interruption = computed(() => {
+  const operation = clusterStatus.value?.operation;
+  return operation?.kind || operation?.noQuorum ? operation : undefined;
+});
+
+const liveTarget = computed(() => {
+  const target = findTarget(currentRoute.value.target);
+  return target && !target.snapshot && !target.past ? target.id : '';
+});
+
+effect(() => {
+  clusterStatus.value = liveTarget.value ? undefined : {};
+  if (!liveTarget.value) return;
+  const stop = poll<ClusterStatus | null>(targetPath(liveTarget.value, 'cluster'), 3000, (result, failure) => {
+    if (result === null) stop();
+    clusterStatus.value = failure
+      ? { omitted: [`Conditions and backups are not shown. ${failure.message}`] }
+      : (result ?? {});
+  });
+  return stop;
 });
