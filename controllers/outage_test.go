@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -19,6 +20,9 @@ import (
 func TestAdviceWaitsUntilOutageLasts(t *testing.T) {
 	t.Parallel()
 	f := newClusterFixture(t, 3, nil)
+	for n := range 3 { // A silent pod without a Node would be deleted.
+		create(t, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: f.getPod(n).Spec.NodeName}})
+	}
 	wantAdvice := func(advice string, want bool) {
 		t.Helper()
 		status := f.settle(t, f.cluster).Status

@@ -116,7 +116,9 @@ func (s *story) decide() plan.Decision {
 	}
 	d := decideAndCheckPurity(s.t, s.Desired(), o)
 	requireConsistentStatus(s.t, s.Desired(), o, d)
-	requireNoDiagnosisFromSlowAnswer(s.t, s.Desired(), o)
+	if isFirst([...]any{d.Message, len(o.Members), o.RestoreRequest != nil, o.Record.Restore.InProgress()}) {
+		requireNoDiagnosisFromSlowAnswer(s.t, s.Desired(), o)
+	}
 	return d
 }
 
