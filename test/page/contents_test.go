@@ -81,9 +81,11 @@ func TestValuePreviews(t *testing.T) {
 	f.put("shop/terms", strings.Repeat("A long text.\n", 1000))
 	b.Navigate("demo?folder=shop/")
 	b.WaitForText("<script>alert(2)</script>", "shop-7d4b9c-x2x7p", `{"listen":":8080",`, "binary 89 50 4e 47", "Deployment replicas: 2",
-		`ConfigMap data: {"greeting":"hello"}`, "Secret Secret data is masked.", "Open the key to see its value.")
+		`ConfigMap data: {"greeting":"hello"}`, "Secret Secret data is masked.", "No preview.")
 	b.WaitUntil("the table has no markup and no password", `!document.querySelector('main script') && !/horse|Y29ycmVj/.test(document.body.innerText)`)
 	b.checkScreen("previews")
+	b.EmulateDisplay("light", 360, viewportHeight)
+	b.WaitUntil("long previews do not widen the table", `(e => e.scrollWidth <= e.clientWidth)(document.querySelector('.contents .scroll'))`)
 }
 
 // TestDemoKeys verifies that the first screens have something to show after the demo.

@@ -106,7 +106,7 @@ function moveFocus(event: KeyboardEvent) {
 }
 
 function ValuePreview({ preview }: { preview?: Summary }) {
-  if (!preview) return <small>Open the key to see its value.</small>;
+  if (!preview) return <small>No preview. Open the key.</small>;
   const { label, text, masked } = preview;
   return (
     <>

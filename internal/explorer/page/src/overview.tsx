@@ -39,7 +39,7 @@ export function OverviewScreen() {
           ))}
         </ul>
       )}
-      {samples.length > 0 && (
+      {samples.length > 0 && (health?.leader || !isReplacingData) && (
         <div class="charts">
           <Charts samples={samples} />
           <Events {...recording.value} />
