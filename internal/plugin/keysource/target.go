@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -80,8 +81,10 @@ func (o *Options) ResolveClusters(ctx context.Context, sess *session.Session, ar
 		if err != nil {
 			return nil, err
 		}
-		// Check the connection now, so that errors appear in the terminal instead of the browser.
-		err = checkLogin(ctx, sess, c, login)
+		// Check the connection now, so that errors appear in the terminal. A restore or a lost quorum is for the page to show.
+		if c.Spec.Hibernated || !meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionQuorumAvailable) {
+			err = checkLogin(ctx, sess, c, login)
+		}
 		return []explorer.ResolvedTarget{newClusterTarget(c, login)}, err
 	}
 	clusters, err := sess.ListClusters(ctx)
