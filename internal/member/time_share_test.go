@@ -94,6 +94,20 @@ func (m *sharedMember) requireDebt(send func(context.Context) error) {
 	})
 }
 
+// keepSending repeats an operation from several goroutines, until stop is called.
+func (m *sharedMember) keepSending(client *clientv3.Client, op clientv3.Op, parallel int) (stop func()) {
+	ctx, cancel := context.WithCancel(m.ctx)
+	var senders sync.WaitGroup
+	for range parallel {
+		senders.Go(func() {
+			for ctx.Err() == nil {
+				_ = tryOp(ctx, client, op)
+			}
+		})
+	}
+	return func() { cancel(); senders.Wait() }
+}
+
 func testParallelTransactions(t *testing.T, m *sharedMember) {
 	const count = 100
 	costly, e := m.compareLargeValue("/blue/k", 50), m.member.View().Server.Server
@@ -131,15 +145,7 @@ func testUserInDebt(t *testing.T, m *sharedMember) {
 	m.requireRefused(blocksTooLong, m.do(m.blue, tooLong))
 
 	// From here on, a request of blue that takes part in the share waits for seconds.
-	ctx, stop := context.WithCancel(m.ctx)
-	var spender sync.WaitGroup
-	defer spender.Wait()
-	defer stop()
-	spender.Go(func() {
-		for ctx.Err() == nil {
-			_ = tryOp(ctx, m.blue, tooLong)
-		}
-	})
+	defer m.keepSending(m.blue, tooLong, 1)()
 	m.requireDebt(func(ctx context.Context) error {
 		return tryOp(ctx, m.blue, clientv3.OpDelete("/blue/none/", clientv3.WithPrefix()))
 	})
@@ -165,6 +171,7 @@ func testLargeLease(_ *testing.T, m *sharedMember) {
 
 	// Small transactions look their lease up only now and then.
 	batch := leasedPuts("/green/", 8, greenLease)[0]
+	defer m.keepSending(m.green, batch, 3)() // These have no deadline, so they are measured also on a busy machine.
 	m.requireDebt(func(ctx context.Context) error { return tryOp(ctx, m.green, batch) })
 }
 

@@ -131,12 +131,19 @@ func (f *Filter) chargeBlockingTime(r *request) error {
 	}
 	r.releases = append(r.releases, func() { share.slots.Release(slots) })
 	work.listReads(r.message, f.etcd.KV().Rev())
-	if rand.N(putsPerLeaseLookup) < work.leasedPuts { // The lookup can wait for the leader, so it must not hold the user's turn.
-		if work.keysByLease = f.lookUpLeases(r.ctx, work.putsByLease); work.keysByLease == nil && work.hasManyLeasedPuts() {
+	if share.isLeaseLookupDue(work.leasedPuts) { // The lookup can wait for the leader, so it must not hold the user's turn.
+		work.keysByLease = f.lookUpLeases(r.ctx, work.putsByLease)
+		if share.hasFailedLookup.Store(work.keysByLease == nil); work.keysByLease == nil && work.hasManyLeasedPuts() {
 			return errLeaseUnknown
 		}
 	}
 	return share.spend(r.ctx, time.Until(deadline), func() (time.Duration, error) { return f.estimateBlockingTime(r, work) })
+}
+
+// isLeaseLookupDue samples the puts with a lease, but takes all of them after a failed lookup. A lookup waits for the apply loop,
+// so a client that delays the loop and gives up early would otherwise never be measured.
+func (s *share) isLeaseLookupDue(leasedPuts int) bool {
+	return rand.N(putsPerLeaseLookup) < leasedPuts || leasedPuts > 0 && s.hasFailedLookup.Load()
 }
 
 // estimateBlockingTime rehearses the reads and permission checks of a proposal outside the apply loop.

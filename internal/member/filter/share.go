@@ -38,7 +38,9 @@ type share struct {
 	// paidAt is when the debt ends. turn guards it.
 	paidAt time.Time
 	// leaseCheckTime is the last measured time.Duration of the permission checks for one put with a lease.
-	leaseCheckTime  atomic.Int64
+	leaseCheckTime atomic.Int64
+	// hasFailedLookup is true from a failed lookup of leases until one succeeds.
+	hasFailedLookup atomic.Bool
 	blockingSeconds prometheus.Counter
 }
 

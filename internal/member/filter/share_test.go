@@ -77,6 +77,23 @@ func TestProposalsTakeTurns(t *testing.T) {
 	}
 }
 
+func TestFailedLeaseLookupIsRepeated(t *testing.T) {
+	s := newTestShare()
+	countLookups := func(leasedPuts int) (count int) {
+		for range 100 {
+			if s.isLeaseLookupDue(leasedPuts) {
+				count++
+			}
+		}
+		return count
+	}
+	sampled := countLookups(1)
+	s.hasFailedLookup.Store(true)
+	if repeated, unleased := countLookups(1), countLookups(0); sampled == 100 || repeated != 100 || unleased != 0 {
+		t.Errorf("100 requests cause %d lookups, %d after a failure, and %d without a lease", sampled, repeated, unleased)
+	}
+}
+
 func TestMeasureCPU(t *testing.T) {
 	if idle := measureCPU(func() { time.Sleep(100 * time.Millisecond) }); idle > 50*time.Millisecond {
 		t.Errorf("waiting is charged with %s", idle)
