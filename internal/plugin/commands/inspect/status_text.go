@@ -66,6 +66,10 @@ func (s Summary) print(out io.Writer) {
 		output.PrintParagraph(out, "Auth", s.targetFlags.AddToCommands(s.Auth.Message))
 	}
 	output.PrintParagraph(out, "EtcdUsers", s.formatUsers())
+	s.printBackups(out)
+}
+
+func (s Summary) printBackups(out io.Writer) {
 	backups := cmp.Or(s.Backups, s.targetFlags.AddToCommands("None, and none is scheduled. To create one: kubectl quorate backup "+s.Name))
 	if s.NextBackup != nil {
 		backups += " The next one starts at " + s.NextBackup.UTC().Format(time.RFC3339) + "."

@@ -19,6 +19,27 @@ func main() {
 	only := flag.String("only", "", "explore only the scenarios whose name contains this text")
 	standard := flag.Bool("standard", false, "explore only the standard scenarios, then exit")
 	var options sim.Options
+	addScenarioFlags(&options)
+	flag.Parse()
+	start := time.Now() //nolint:forbidigo // a budget of time needs a clock
+	if *seed == 0 {
+		*seed = uint64(start.UnixNano())
+	}
+	exhaustive, walks := selectScenarios(options, *standard, *only)
+	if len(exhaustive)+len(walks) == 0 {
+		fmt.Fprintf(os.Stderr, "explore: -only %q matches no scenario\n", *only)
+		os.Exit(2)
+	}
+	e := explorer{stop: func() bool {
+		return time.Since(start).Minutes() > *minutes //nolint:forbidigo // as above
+	}}
+	e.exploreAll(exhaustive)
+	e.walkUntilDeadline(walks, *seed)
+	fmt.Printf("%d states, no promise broken\n", e.states)
+}
+
+// addScenarioFlags adds the flags that describe a custom scenario.
+func addScenarioFlags(options *sim.Options) {
 	flag.IntVar(&options.Members, "members", 0, "explore one custom scenario with this number of members, then exit")
 	flag.IntVar(&options.MaxReplicas, "limit", 0, "with -members: largest spec.replicas that a user can set")
 	flag.IntVar(&options.Faults, "faults", 0, "with -members: maximum number of faults in a trace")
@@ -49,22 +70,6 @@ func main() {
 	flag.BoolVar(&options.SkipLiveCheck, "no-second-look", false, "with -members: the operator acts on its cache without a live read")
 	flag.BoolVar(&options.AddAsVoter, "adds-voters", false, "with -members: the operator adds voters instead of learners")
 	flag.BoolVar(&options.SkipStatus, "skip-status", false, "with -members: do not check that the status is consistent")
-	flag.Parse()
-	start := time.Now() //nolint:forbidigo // a budget of time needs a clock
-	if *seed == 0 {
-		*seed = uint64(start.UnixNano())
-	}
-	exhaustive, walks := selectScenarios(options, *standard, *only)
-	if len(exhaustive)+len(walks) == 0 {
-		fmt.Fprintf(os.Stderr, "explore: -only %q matches no scenario\n", *only)
-		os.Exit(2)
-	}
-	e := explorer{stop: func() bool {
-		return time.Since(start).Minutes() > *minutes //nolint:forbidigo // as above
-	}}
-	e.exploreAll(exhaustive)
-	e.walkUntilDeadline(walks, *seed)
-	fmt.Printf("%d states, no promise broken\n", e.states)
 }
 
 // selectScenarios returns the scenarios to explore exhaustively and those for random walks. It omits scenarios whose
