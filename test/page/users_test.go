@@ -14,7 +14,8 @@ import (
 
 // TestUsersScreen verifies the list of users for an admin and for a restricted user, and the tree of the latter.
 func TestUsersScreen(t *testing.T) {
-	f := &fixture{TB: t, Client: newEtcdClient(t, realetcd.StartCluster(t, "demo-0"))}
+	member := realetcd.StartProcesses(t, "", "demo-0")[0] // In this process, it would serve the metrics of other tests' members.
+	f := &fixture{TB: t, Client: newEtcdClient(t, []*realetcd.Member{{ClientURL: member.ClientURL}})}
 	must := func(_ any, err error) {
 		t.Helper()
 		if err != nil {
