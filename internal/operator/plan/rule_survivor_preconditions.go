@@ -87,9 +87,13 @@ func (p *planner) reportUndeterminedMembers(survey memberSurvey, restoreName str
 			"Bring these members back if you can. They cannot be declared lost by spec.lostMembers. "+
 				"Only if a member will never run again, delete its PVC and its pod. These writes are then lost.")
 	}
-	return p.awaitUndeterminedMembers(survey,
-		fmt.Sprintf("The recovery cannot begin while a member may still have data. %s.", describeUnreachable(survey.undetermined, survey.unknownMembers)),
-		declareLostAdvice(survey, restoreName))
+	advice := declareLostAdvice(survey, restoreName)
+	d := p.awaitUndeterminedMembers(survey,
+		fmt.Sprintf("The recovery cannot begin while a member may still have data. %s.", describeUnreachable(survey.undetermined, survey.unknownMembers)), advice)
+	if d.Outcome == OutcomeWait && slices.ContainsFunc(survey.undetermined, func(m absentMember) bool { return m.Pod == state.PodTerminating }) {
+		d.Message += p.lastResort(" " + advice) // A pod on a dead node never stops.
+	}
+	return d
 }
 
 // awaitUndeterminedMembers waits while the pods of these members are only stopping or starting, up to
