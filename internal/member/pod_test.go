@@ -20,6 +20,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
+	"go.uber.org/zap/zapcore"
 	"google.golang.org/grpc"
 
 	"github.com/quorate/quorate/internal/lib/etcd"
@@ -121,6 +122,7 @@ func newPod(t *testing.T, cas clusterCAs, name string, change ...func(*server.Co
 	if os.Getenv("MEMBER_TEST_LOG") != "" {
 		p.log = NewLogger(os.Stderr, zap.NewAtomicLevel())
 	}
+	p.log = p.log.WithOptions(zap.WithPanicHook(startRaceHook{}))
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("%s at %s logged last:\n%s", name, p.host, p.logs.tail(15))
@@ -361,5 +363,15 @@ func waitFor(t testing.TB, description string, condition func() bool) {
 			t.Fatalf("timed out waiting for %s", description)
 		}
 		time.Sleep(5 * time.Millisecond)
+	}
+}
+
+// startRaceHook ignores raft's panic at an election that coincides with the end of the replay (decision 0013). A container
+// would restart, but here it would end all tests.
+type startRaceHook struct{}
+
+func (startRaceHook) OnWrite(entry *zapcore.CheckedEntry, _ []zap.Field) {
+	if !strings.HasPrefix(entry.Message, "error scanning unapplied entries [1,") {
+		panic(entry.Message)
 	}
 }
