@@ -137,7 +137,7 @@ func (e *emergency) recoverQuorum() {
 	assertContains(e.t, e.run("kubectl quorate restore demo --survivor", "--dry-run", mustNeedAction), lostID)
 	e.run("kubectl quorate restore demo --survivor", "--lost-member", lostID, "--yes --wait=false")
 	recovery := &s.listRestores()[0]
-	s.waitForRestoreReason(recovery, "RecoveringFromSurvivor")
+	s.waitForRestoreReason(recovery, "RecoveringFromSurvivor", "demo-2", "have stopped")
 	release() // This stands for the deletion of the Node.
 	s.waitForRestoreReason(recovery, "Complete")
 	s.waitForReady()
